@@ -8,8 +8,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// conformWatches: which watch is told what, once. "exists watch on missing node arms;
-// getData/getChildren watch on missing node does not".
+// conformWatches checks which events each kind of watch gets, once. On a missing znode, exists sets a watch;
+// getData and getChildren do not.
 func conformWatches(t *testing.T, s *subject) {
 	w, c := s.connect(t, 1), s.connect(t, 0)
 	root := s.root(t, c)

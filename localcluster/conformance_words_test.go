@@ -88,7 +88,7 @@ func conformWordTexts(t *testing.T, s *subject) {
 	matches(t, "the end of conf", conf[strings.LastIndex(conf, "membership"):], `membership: \n(server\.\d=127\.0\.0\.1:\d+(:\d+)?:participant(;\S+)?\n){3}version=[0-9a-f]+`)
 }
 
-// conformWordCons: what is told of a connection, before and after crst.
+// conformWordCons checks the statistics of a connection, before and after crst.
 func conformWordCons(t *testing.T, s *subject) {
 	c := s.connect(t, 0)
 	sid := fmt.Sprintf("0x%x", uint64(c.Resp.SessionID))

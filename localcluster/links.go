@@ -150,7 +150,7 @@ func (s *supervisor) relink(ctx context.Context, change func(linkFaults)) error 
 	change(s.links)
 	now := s.links
 	s.mu.Unlock()
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, operationTimeout)
 	defer cancel()
 	return s.each(s.nodes, func(n *node) error {
 		had, have := old.of(n.id), now.of(n.id)

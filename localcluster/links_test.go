@@ -82,8 +82,8 @@ func TestPartitionedLeader(t *testing.T) {
 	}
 }
 
-// TestLargerPartOfAPartitionGoesOn divides five servers: the larger part goes on, the smaller serves
-// nobody, and heal, which returns when all are ready, makes them agree.
+// TestLargerPartOfAPartitionGoesOn partitions five servers. The majority goes on, the minority serves no
+// clients, and after heal all agree.
 func TestLargerPartOfAPartitionGoesOn(t *testing.T) {
 	ctx := fresh(t)
 	c, st := up(t, ctx, localcluster.Spec{Name: "parts", Size: 5})
@@ -96,7 +96,7 @@ func TestLargerPartOfAPartitionGoesOn(t *testing.T) {
 		t.Fatalf("%+v %v", st.Nodes, err)
 	}
 	setSurely(t, ctx, dial(t, ctx, st.Servers[2:]...), "/a", "of the majority")
-	clustertest.Until(t, "that the minority serves nobody", func() bool {
+	clustertest.Until(t, "that the minority serves no clients", func() bool {
 		st, err := c.Status(ctx)
 		return err == nil && strings.Join(states(st)[:2], " ") == "waiting waiting"
 	})

@@ -17,7 +17,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// patience bounds every wait of these tests. It is no measurement.
+// patience bounds every wait of these tests.
 const patience = 2 * time.Minute
 
 func TestMain(m *testing.M) {

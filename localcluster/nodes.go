@@ -222,7 +222,7 @@ func (s *supervisor) halt(n *node, state string) {
 	if state == "killed" {
 		p.kill()
 	} else {
-		p.stop(stopPatience)
+		p.stop(stopTimeout)
 	}
 }
 

@@ -93,7 +93,7 @@ func (s *supervisor) recovered(ctx context.Context, nodes []*node) error {
 			return err
 		}
 	}
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, operationTimeout)
 	defer cancel()
 	return s.each(nodes, func(n *node) error {
 		if slices.Contains(serving, n) || s.paused(n) {

@@ -2,8 +2,8 @@ package localcluster
 
 import "testing"
 
-// TestPortsAreOneClusters: what one cluster has found free is no other's, also before its servers
-// have bound it and while they do not use it.
+// TestPortsAreOneClusters: a port that one cluster has reserved goes to no other, even while no server has
+// bound it.
 func TestPortsAreOneClusters(t *testing.T) {
 	had := make(map[int]bool)
 	for range 100 {

@@ -25,8 +25,8 @@ const (
 	lastPause  = 50 * time.Millisecond
 )
 
-// wordPatience is the timeout of a four-letter word.
-const wordPatience = time.Second
+// wordTimeout is the timeout of a four-letter word.
+const wordTimeout = time.Second
 
 // ask sends srvr to a server.
 func ask(ctx context.Context, addr string) (answer, error) {
@@ -51,7 +51,7 @@ func ask(ctx context.Context, addr string) (answer, error) {
 
 // say sends a four-letter word to a server and returns the answer: "" while the server does not serve.
 func say(ctx context.Context, addr, word string) (string, error) {
-	ctx, cancel := context.WithTimeout(ctx, wordPatience)
+	ctx, cancel := context.WithTimeout(ctx, wordTimeout)
 	defer cancel()
 	text, err := ops.Word(ctx, addr, nil, word)
 	if errors.Is(err, ops.ErrNoQuorum) {

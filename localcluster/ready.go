@@ -11,7 +11,7 @@ import (
 
 // ready waits until the given servers serve, and a write was committed and read through each of them.
 func (s *supervisor) ready(ctx context.Context, nodes []*node) error {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, operationTimeout)
 	defer cancel()
 	err := s.each(nodes, func(n *node) error {
 		return s.await(ctx, n, func(a answer) bool { return a.mode != "" && s.isOurs(ctx, n) })
@@ -60,7 +60,7 @@ func (s *supervisor) await(ctx context.Context, n *node, wanted func(answer) boo
 		return err == nil && wanted(a), nil
 	})
 	if errors.Is(err, context.DeadlineExceeded) {
-		return &StartError{n.id, fmt.Sprintf("it is not ready after %v", patience), tail(logFile(s.Dir, n.id), 10)}
+		return &StartError{n.id, fmt.Sprintf("it is not ready after %v", operationTimeout), tail(logFile(s.Dir, n.id), 10)}
 	}
 	return err
 }

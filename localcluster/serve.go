@@ -257,7 +257,7 @@ func peerOf(m zoocfg.Member) server.Peer {
 func (s *serving) listenAt(ctx context.Context, whom string, a zoocfg.Address) (net.Listener, error) {
 	if a.Host == "" {
 		a.Host = "127.0.0.1"
-		s.logf("no address configured for %s: listening on %s only", whom, a.Host)
+		s.logf("no address is named for %s: listening on %s alone", whom, a.Host)
 	}
 	var lc net.ListenConfig
 	l, err := lc.Listen(ctx, "tcp", joined(a.Host, a.Port))

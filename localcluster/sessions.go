@@ -71,7 +71,7 @@ var insteadOnApache = map[string]string{
 
 // onSessions sends a request about sessions to all active servers, and returns the sum of their results.
 func (s *supervisor) onSessions(ctx context.Context, op string, session int64) (int, error) {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, operationTimeout)
 	defer cancel()
 	done := 0
 	for _, n := range s.nodes {

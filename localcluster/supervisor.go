@@ -22,12 +22,12 @@ import (
 	"github.com/gofrs/flock"
 )
 
-// patience limits the wait for servers to become ready. On a busy machine, Java takes many times its usual
+// operationTimeout limits the wait for servers to become ready. On a busy machine, Java takes many times its usual
 // second.
-const patience = 90 * time.Second
+const operationTimeout = 90 * time.Second
 
-// stopPatience is the time that a server gets to end before it is killed.
-const stopPatience = 10 * time.Second
+// stopTimeout is the time that a server gets to end before it is killed.
+const stopTimeout = 10 * time.Second
 
 // lookEvery is the interval at which a supervisor checks that its directory exists.
 const lookEvery = time.Second

@@ -44,7 +44,7 @@ func TestRollingRestart(t *testing.T) {
 	writes := 0
 	for round := range 2 {
 		for i := range cs {
-			for k, c := range cs { // whatever is deleted from here on is told
+			for k, c := range cs { // each later deletion sends an event
 				c.Must(wire.OpSync, &wire.PathRequest{Path: "/"})
 				c.Must(wire.OpExists, wiretest.ReadWatch(fmt.Sprintf("/e%d", (k+1)%3)))
 			}

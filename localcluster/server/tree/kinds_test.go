@@ -54,7 +54,7 @@ func TestCreateMakesTheKindThatItIsAskedFor(t *testing.T) {
 	}
 }
 
-// TestKindsInLists: what a creation in a list becomes, and is called in the results.
+// TestKindsInLists checks the kind of znode that a create in a multi makes, and its opcode in the results.
 func TestKindsInLists(t *testing.T) {
 	for i, c := range []struct {
 		op    wire.Op

@@ -15,9 +15,9 @@ const (
 	version = 3
 	// maxRecord limits one record of a snapshot, in bytes. The path and data of a znode fit into one frame.
 	maxRecord = 64 << 20
-	// chunk is the number of znodes, and chunkBytes the number of bytes, that are written between two calls of
+	// chunkSize is the number of znodes, and chunkBytes the number of bytes, that are written between two calls of
 	// yield.
-	chunk      = 512
+	chunkSize  = 512
 	chunkBytes = 128 << 10
 )
 
@@ -163,7 +163,7 @@ type recordWriter struct {
 // rest calls yield after so many znodes or bytes, because a goroutine that needs the tree, and with it the
 // heartbeats of the leader, must not wait for long.
 func (o *recordWriter) rest(yield func()) {
-	if o.nodes >= chunk || o.bytes >= chunkBytes {
+	if o.nodes >= chunkSize || o.bytes >= chunkBytes {
 		o.nodes, o.bytes = 0, 0
 		yield()
 	}

@@ -81,8 +81,8 @@ func TestRemoveAndCounts(t *testing.T) {
 	}
 }
 
-// TestPersistentWatchFiresAgain: a watch that stays is told again and again; a watcher that has several
-// on one path is told once.
+// TestPersistentWatchFiresAgain: a persistent watch fires for each change; a watcher with several watches on
+// one path gets one event.
 func TestPersistentWatchFiresAgain(t *testing.T) {
 	tb := watch.New[string]()
 	tb.Add(watch.Data, watch.Persistent, "/a", "p")

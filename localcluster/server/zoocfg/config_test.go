@@ -123,8 +123,8 @@ func TestWarnings(t *testing.T) {
 	}
 }
 
-// TestUnsupportedKeysAreRefused: what cannot be had, and would be missed, is refused, and so is what
-// Apache ZooKeeper refuses. The place of the fault is named.
+// TestUnsupportedKeysAreRefused: unsupported features and settings that Apache ZooKeeper rejects are refused,
+// with file and line.
 func TestUnsupportedKeysAreRefused(t *testing.T) {
 	ensemble := "dataDir=/d\nclientPort=1\ninitLimit=5\nsyncLimit=2\nserver.1=a:1:2\nserver.2=b:1:2\n"
 	me := files{"/d/myid": "1\n"}
