@@ -14,8 +14,8 @@ import (
 	"github.com/zooctl/zooctl/shell"
 )
 
-// The scripts ask this program how a line goes on. They hand over what was typed as it is:
-// no shell evaluates it.
+// The completion scripts ask this program for suggestions. They pass the typed text literally: no shell
+// evaluates it.
 var (
 	//go:embed complete.bash
 	bashScript string
@@ -45,7 +45,7 @@ func CompletionScript(root *cobra.Command, shell string, out io.Writer) (ok bool
 
 func newCompletion(a *cli.App) *cobra.Command {
 	shells := []string{"bash", "zsh", "fish", "powershell"}
-	var begun begun
+	var begun bashLine
 	cmd := &cobra.Command{
 		Use:   "completion bash|zsh|fish|powershell",
 		Short: "Print a script that completes commands and znodes in your shell",
@@ -75,15 +75,15 @@ clusters, and znodes on the ensemble in use. In bash it needs nothing else.`,
 	return cmd
 }
 
-// begun is a line of bash at the moment of a Tab.
-type begun struct {
-	line  string // as far as the cursor
+// bashLine is a bash command line at the moment of a Tab.
+type bashLine struct {
+	line  string // the text before the cursor
 	word  string // its end, which bash replaces: for bash, words begin at ":" and "=", too
-	width int    // of the terminal, if bash shows the answers and takes none
+	width int    // the terminal's width, if bash only lists the suggestions
 }
 
-// completeBash prints how a line goes on, a line each. It fails if the name of a file can follow.
-func completeBash(a *cli.App, cmd *cobra.Command, t begun) error {
+// completeBash prints one suggestion per line. It fails if a file name can follow.
+func completeBash(a *cli.App, cmd *cobra.Command, t bashLine) error {
 	words, raw := shell.Begun(t.line)
 	list, file := a.Suggest(cmd.Context(), words[min(1, len(words)-1):])
 	if file && len(list) == 0 {
@@ -97,8 +97,8 @@ func completeBash(a *cli.App, cmd *cobra.Command, t begun) error {
 	return err
 }
 
-// answers returns what bash is to put in the place of the word, or to show.
-func (t begun) answers(raw string, list []shell.Suggestion) []string {
+// answers returns the suggestions that bash inserts or lists.
+func (t bashLine) answers(raw string, list []shell.Suggestion) []string {
 	kept, ok := strings.CutSuffix(raw, t.word) // stays as it was typed
 	if !ok {
 		return nil
@@ -126,8 +126,8 @@ func (t begun) answers(raw string, list []shell.Suggestion) []string {
 		}
 		answers = append(answers, strings.TrimPrefix(text, kept))
 	}
-	// bash inserts what all answers begin with. That may end between a backslash and what it
-	// protects, unless there is an answer that ends before.
+	// bash inserts the common prefix of all suggestions. That may end within a backslash escape, unless one
+	// suggestion ends before it.
 	if common, _, ok := shell.Complete(raw, cli.CommonPrefix(texts...)); ok && len(answers) > 1 && t.width == 0 {
 		if common = strings.TrimPrefix(common, kept); cli.CommonPrefix(answers...) != common {
 			answers = append(answers, common)

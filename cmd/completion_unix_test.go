@@ -103,8 +103,8 @@ var openings = map[string]map[string]string{
 // the line then stands for the name, and nothing in it was run.
 func TestCompletionKeepsNamesAsText(t *testing.T) {
 	t.Parallel()
-	seed := uint64(clustertest.Number(t, "COMPLETION_SEED", 1))
-	count := clustertest.Number(t, "COMPLETION_NAMES", 24)
+	seed := uint64(clustertest.EnvInt(t, "COMPLETION_SEED", 1))
+	count := clustertest.EnvInt(t, "COMPLETION_NAMES", 24)
 	random := rand.New(rand.NewPCG(seed, 0))
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)

@@ -167,7 +167,7 @@ func TestLockLostBeforeTheCommandQueuesAgain(t *testing.T) {
 // whether the command has started or not, and the lock is free. LOCK_TURNS is how often.
 func TestSignalWhileTheLockIsGranted(t *testing.T) {
 	t.Parallel()
-	turns := clustertest.Number(t, "LOCK_TURNS", 10)
+	turns := clustertest.EnvInt(t, "LOCK_TURNS", 10)
 	servers := clustertest.Start(t, 3)
 	c := clustertest.Dial(t, servers)
 	for turn := range turns {

@@ -81,7 +81,7 @@ codes that it can give. Without a name it lists the commands.`,
 	}
 }
 
-// showHelp explains cmd on stdout: it is the answer to a question.
+// showHelp prints the help of cmd to stdout, because the user asked for it.
 func showHelp(a *cli.App, cmd *cobra.Command) {
 	w := a.Out
 	fmt.Fprintf(w, "%s\n\n%s\n", synopsis(cmd), strings.TrimSpace(cmd.Long))
@@ -106,7 +106,7 @@ func showHelp(a *cli.App, cmd *cobra.Command) {
 	fmt.Fprint(w, "\n'zooctl help COMMAND' explains a command, 'zooctl help exit-codes' the exit codes.\n")
 }
 
-// synopsis is the line that says how cmd is typed.
+// synopsis returns the usage line of cmd.
 func synopsis(cmd *cobra.Command) string {
 	if !cmd.HasParent() {
 		return "zooctl [FLAGS] COMMAND"

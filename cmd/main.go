@@ -23,8 +23,7 @@ func Main(args []string) int {
 // A lock, a semaphore or a membership that is held for a script has a process of its own.
 var _ = reexec.Register(cli.RoleHold, func() int { return mainLine(os.Args[1:], true) })
 
-// mainLine runs the line that a process was started with. behind says that it is to hold
-// something in the background.
+// mainLine runs the command line of this process. behind is set in the background process of a hold.
 func mainLine(args []string, behind bool) int {
 	debug.SetGCPercent(200) // most commands end before there is anything to collect
 	app := cli.New(os.Stdin, os.Stdout, os.Stderr, os.Getenv, newRoot)

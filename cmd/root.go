@@ -69,7 +69,7 @@ else the context or local cluster chosen last, or else 127.0.0.1:2181.`,
 	return root
 }
 
-// App is what one line may use of the world.
+// App is the input, output and settings of one command line.
 type App = cli.App
 
 // Tree returns the commands for a program that writes documents about them. It
@@ -80,11 +80,10 @@ func Tree() *cobra.Command {
 	return newRoot(&a)
 }
 
-// Synopsis is the line that says how a command of Tree is typed.
+// Synopsis returns the usage line of a command of Tree.
 func Synopsis(cmd *cobra.Command) string { return synopsis(cmd) }
 
-// ExitCodes says, a line each, which exit codes a command of Tree can give; without a
-// parent it says which there are.
+// ExitCodes returns a line for each exit code of a command of Tree; for the root command, all exit codes.
 func ExitCodes(cmd *cobra.Command) string {
 	var b strings.Builder
 	if codes := cli.ExitCodesOf(cmd); codes != nil || !cmd.HasParent() {

@@ -16,9 +16,8 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// TestServerEnsemble runs three servers from three files, as people do who try an
-// ensemble on one machine: what is written through one is read through another, one
-// that was killed comes back with what it missed, and no secret need be told.
+// TestServerEnsemble runs three servers from three files on one machine, without a shared secret. A write
+// through one is read through another, and a killed server catches up.
 func TestServerEnsemble(t *testing.T) {
 	t.Parallel()
 	home := t.TempDir()

@@ -12,8 +12,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// TestCommandsUseTLS: a context, flags and variables lead to a server that asks for a certificate, and
-// so do the commands that run under a lock. Who forgets TLS, or uses it where there is none, is told.
+// TestCommandsUseTLS: contexts, flags and variables connect to a server that requires a certificate, and so do
+// commands under a lock. A TLS mismatch in either direction gets a clear error.
 func TestCommandsUseTLS(t *testing.T) {
 	t.Parallel()
 	certs := wiretest.Certificates(t)

@@ -16,25 +16,25 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// words are the four-letter words, with what they tell.
+// words are the four-letter words, each with a description.
 var words = []string{
 	"conf\tconfiguration", "cons\tconnections", "crst\tresets the figures of connections", "dirs\tsize of files", "dump\tsessions and ephemeral znodes",
 	"envi\tenvironment", "gtmk\ttrace mask", "hash\tdigests of the tree", "isro\twhether it is read-only", "mntr\tall figures", "ruok\twhether it runs",
 	"srst\tresets the figures of the server", "srvr\tthe server in short", "stat\tserver and connections", "wchc\twatches by session", "wchp\twatches by path", "wchs\twatches in short",
 }
 
-// commands are those of an AdminServer that are no words, too.
+// commands are the AdminServer commands that have no four-letter word.
 var commands = []string{
 	"configuration", "connection_stat_reset", "connections", "environment", "get_trace_mask", "initial_configuration", "is_read_only", "last_snapshot", "leader",
 	"monitor", "observer_connection_stat_reset", "observers", "server_stats", "stat_reset", "stats", "system_properties", "voting_view",
 	"watch_summary", "watches", "watches_by_path", "zabstate",
 }
 
-// resets are those that change something on a server.
+// resets are the words and commands that change a server's state.
 var resets = []string{"crst", "srst", "connection_stat_reset", "observer_connection_stat_reset", "stat_reset"}
 
-// told is what a server has answered.
-type told struct {
+// serverAnswer is the answer of one server.
+type serverAnswer struct {
 	Server string `json:"server"`
 	Answer any    `json:"answer"` // text, or the object of an AdminServer
 	text   string
@@ -66,7 +66,7 @@ Apache ZooKeeper answers srvr, and the words that 4lw.commands.whitelist names.`
 			isWord := slices.ContainsFunc(words, func(w string) bool { return strings.HasPrefix(w, word+"\t") })
 			switch {
 			case !isWord && !slices.Contains(commands, word):
-				return cli.Misused(cmd, "%s is neither a four-letter word nor a command of the AdminServer that only asks", word)
+				return cli.Misused(cmd, "%s is neither a four-letter word nor a read-only command of the AdminServer", word)
 			case !isWord && p.admin == 0:
 				return cli.Misused(cmd, "%s is a command of the AdminServer: --admin-port names its port, usually 8080", word)
 			}
@@ -79,18 +79,18 @@ Apache ZooKeeper answers srvr, and the words that 4lw.commands.whitelist names.`
 			if err != nil {
 				return err
 			}
-			answers, failures := askAll(cmd.Context(), cfg, func(ctx context.Context, server string) (told, error) {
+			answers, failures := askAll(cmd.Context(), cfg, func(ctx context.Context, server string) (serverAnswer, error) {
 				if isWord {
 					text, err := ops.Word(ctx, server, cfg.TLS, word)
 					if err == nil && !isAnswer(text) {
 						err = ops.ErrNotZooKeeper
 					}
-					return told{server, text, strings.TrimRight(text, "\n")}, err
+					return serverAnswer{server, text, strings.TrimRight(text, "\n")}, err
 				}
 				answer, err := ops.AdminCommand(ctx, server, int(p.admin), word)
-				return told{server, answer, strings.TrimSpace(string(answer))}, err
+				return serverAnswer{server, answer, strings.TrimSpace(string(answer))}, err
 			})
-			if err := a.Print(showTold(answers, len(cfg.Servers) > 1)); err != nil {
+			if err := a.Print(showAnswers(answers, len(cfg.Servers) > 1)); err != nil {
 				return err
 			}
 			return failures.OrNil()
@@ -100,22 +100,22 @@ Apache ZooKeeper answers srvr, and the words that 4lw.commands.whitelist names.`
 	return cmd
 }
 
-// isAnswer tells what a server may answer to a word from what others send.
+// isAnswer reports whether a reply to a four-letter word looks like ZooKeeper's.
 func isAnswer(text string) bool {
 	return text != "" && utf8.ValidString(text) && !strings.ContainsRune(text, 0) && !strings.HasPrefix(text, "HTTP/")
 }
 
 // askAll asks all servers at once, and returns the answers in their order.
-func askAll(ctx context.Context, cfg ops.Config, ask func(ctx context.Context, server string) (told, error)) ([]told, ops.Failures) {
+func askAll(ctx context.Context, cfg ops.Config, ask func(ctx context.Context, server string) (serverAnswer, error)) ([]serverAnswer, ops.Failures) {
 	ctx, cancel := context.WithTimeout(ctx, cfg.ConnectTimeout)
 	defer cancel()
-	answers, errs := make([]told, len(cfg.Servers)), make([]error, len(cfg.Servers))
+	answers, errs := make([]serverAnswer, len(cfg.Servers)), make([]error, len(cfg.Servers))
 	var wg sync.WaitGroup
 	for i, server := range cfg.Servers {
 		wg.Go(func() { answers[i], errs[i] = ask(ctx, server) })
 	}
 	wg.Wait()
-	var good []told
+	var good []serverAnswer
 	var failures ops.Failures
 	for i, err := range errs {
 		if err == nil {
@@ -133,14 +133,14 @@ func askAll(ctx context.Context, cfg ops.Config, ask func(ctx context.Context, s
 	return good, failures
 }
 
-// unreachable is the failure of a server that was asked, in its own words.
+// unreachable is the error of a server that did not answer.
 type unreachable struct{ error }
 
-// Is has it count as a server that cannot be reached.
+// Is gives the error the exit code of an unreachable server.
 func (*unreachable) Is(target error) bool { return target == ops.ErrNoServer }
 
-// showTold shows answers as they are; those of several servers have the address above.
-func showTold(answers []told, several bool) render.View {
+// showAnswers prints answers unchanged. With several servers, each answer has the address above it.
+func showAnswers(answers []serverAnswer, several bool) render.View {
 	var texts []string
 	for _, t := range answers {
 		if several {
@@ -149,7 +149,7 @@ func showTold(answers []told, several bool) render.View {
 		texts = append(texts, t.text)
 	}
 	if len(texts) == 0 {
-		return render.Silent{Value: []told{}}
+		return render.Silent{Value: []serverAnswer{}}
 	}
 	return render.Text{Text: strings.Join(texts, "\n"), Value: answers}
 }

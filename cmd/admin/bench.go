@@ -85,7 +85,7 @@ other. Requests still unsent at the end count with the time that they have waite
 	return cmd
 }
 
-// read completes the plan.
+// read parses the flags into the plan.
 func (f *benchFlags) read(cmd *cobra.Command) (err error) {
 	if f.plan.Mix, err = load.ParseMix(f.mix); err != nil {
 		return cli.Misused(cmd, "--mix: %v", err)
@@ -103,7 +103,7 @@ func (f *benchFlags) read(cmd *cobra.Command) (err error) {
 	return nil
 }
 
-// warnOfBench says what makes the numbers mean something else than they seem to.
+// warnOfBench warns of conditions that distort the measurement.
 func warnOfBench(a *cli.App, result, before *load.Result) {
 	all := result.Requests[len(result.Requests)-1]
 	if all.Failed > 0 {

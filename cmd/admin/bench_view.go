@@ -30,8 +30,8 @@ func readResult(name string) (*load.Result, error) {
 	return &r, nil
 }
 
-// benched is a Result with the one that it is compared with.
-type benched struct {
+// comparedResult is a Result with its baseline.
+type comparedResult struct {
 	*load.Result
 
 	Before *load.Result `json:"before,omitempty"`
@@ -42,14 +42,14 @@ func benchView(result, before *load.Result, histogram bool) render.View {
 	if before != nil {
 		table.Columns = comparedColumns(before)
 	}
-	value := benched{result, before}
+	value := comparedResult{result, before}
 	if !histogram {
 		return render.Listed[load.Requests]{Value: value, Table: table}
 	}
 	return render.Parts{Value: value, Views: []render.View{table, spreadView(result)}}
 }
 
-// benchColumn is a number that a run has of each kind of request.
+// benchColumn is a measurement that exists for each kind of request.
 type benchColumn struct {
 	name   string
 	number func(load.Requests) float64
@@ -76,7 +76,7 @@ func (c benchColumn) column() render.Column[load.Requests] {
 	}}
 }
 
-// span returns a latency, which is known in microseconds.
+// span converts a latency in microseconds to a table cell.
 func span(millis float64) render.Span {
 	return render.Span(time.Duration(math.Round(millis*1000)) * time.Microsecond)
 }

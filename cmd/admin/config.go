@@ -16,15 +16,15 @@ import (
 // configPath is the znode with the servers of the ensemble.
 const configPath = "/zookeeper/config"
 
-// noMembers is the failure of a command on a server that is no part of an ensemble.
+// noMembers returns the error for a standalone server.
 func noMembers(cmd *cobra.Command) error {
 	return &cli.Failure{
-		Op: cli.CommandName(cmd), Err: recipes.WithText(ops.ErrUnsupported, "the server is standalone: no other is part of its ensemble"),
+		Op: cli.CommandName(cmd), Err: recipes.WithText(ops.ErrUnsupported, "the server is standalone: it has no other members"),
 		Hint: "its zoo.cfg has to name the servers of an ensemble",
 	}
 }
 
-// member is a server of an ensemble as programs see it.
+// member is a server of an ensemble in JSON and YAML.
 type member struct {
 	ID     int64  `json:"id"`
 	Role   string `json:"role"`
@@ -32,7 +32,7 @@ type member struct {
 	Client string `json:"client,omitempty"`
 }
 
-// membersJSON are all of them.
+// membersJSON is the ensemble's configuration in JSON and YAML.
 type membersJSON struct {
 	Version string   `json:"version"`
 	Servers []member `json:"servers"`
@@ -42,9 +42,9 @@ func newConfig(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "config",
 		Short: "Show the servers that the ensemble consists of",
-		Long: `Config shows the members of the ensemble as its servers know them: the number of each, whether
-it votes, where the others connect to it, with the ports for followers and for elections, and
-where clients do. The configuration of one server, such as its tickTime, is in 'admin conf'.`,
+		Long: `Config shows the members of the ensemble as its servers know them: the id of each, whether it
+votes, its address with the quorum and election ports, and its address for
+clients. The configuration of one server, such as its tickTime, is in 'admin conf'.`,
 		Example: `  zooctl config
   zooctl config -o json`,
 		GroupID:           cli.GroupMore,

@@ -9,7 +9,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/render"
 )
 
-// checked is the answer of an ensemble.
+// checked is the result of context check.
 type checked struct {
 	Context string `json:"context"`
 	Server  string `json:"server"`

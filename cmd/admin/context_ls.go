@@ -10,7 +10,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/render"
 )
 
-// listed is a context as programs see it.
+// listed is a context in JSON and YAML.
 type listed struct {
 	Name string `json:"name"`
 	Used bool   `json:"used"`

@@ -11,7 +11,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/render"
 )
 
-// shown is a context as programs see it, with the names of the file.
+// shown is a context in JSON and YAML, with the names of the file.
 type shown struct {
 	Servers        []string `json:"servers"`
 	Chroot         string   `json:"chroot,omitempty"`

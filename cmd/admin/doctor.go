@@ -77,15 +77,15 @@ would stop.
 	f := cmd.Flags()
 	f.BoolVar(&flags.deep, "deep", false, "also apply the rules that read the ACL of every znode")
 	f.StringVar(&flags.explain, "explain", "", "explain `RULE`, and examine nothing")
-	f.StringVar(&flags.baseline, "baseline", "", "leave out what the earlier run has found whose JSON is in `FILE`")
+	f.StringVar(&flags.baseline, "baseline", "", "omit the findings of an earlier run, saved as JSON in `FILE`")
 	f.StringVar(&flags.whatIf, "whatif", "", "say what would follow from a loss: `lose=SERVER`")
 	flags.ports.flags(f)
 	return cmd
 }
 
-// runDoctor examines the tree and the servers; or, if these open no session, the servers alone.
+// runDoctor examines the tree and the servers. If no session can be opened, it examines only the servers.
 func runDoctor(a *cli.App, cmd *cobra.Command, servers *doctor.Servers, o doctor.Options) error {
-	if err := noneServes(servers.Sample); err != nil { // a session would be waited for in vain
+	if err := noneServes(servers.Sample); err != nil { // no session can be opened
 		return cmp.Or(showReport(a, doctor.ExamineServers(servers, o)), err)
 	}
 	connected := false

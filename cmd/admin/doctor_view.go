@@ -11,8 +11,8 @@ import (
 	"github.com/zooctl/zooctl/ops/doctor"
 )
 
-// shownOfRule is how many findings of a rule people see. Programs get all.
-const shownOfRule = 10
+// maxFindingsShown is the number of findings per rule in text output. JSON and YAML have all.
+const maxFindingsShown = 10
 
 func showReport(a *cli.App, r *doctor.Report) error {
 	for _, u := range r.Unchecked {
@@ -21,7 +21,7 @@ func showReport(a *cli.App, r *doctor.Report) error {
 	shown, hidden := make(map[string]int), make(map[string]int)
 	var rows []doctor.Finding
 	for _, f := range r.Findings {
-		if shown[f.Rule]++; shown[f.Rule] <= shownOfRule {
+		if shown[f.Rule]++; shown[f.Rule] <= maxFindingsShown {
 			rows = append(rows, f)
 		} else {
 			hidden[f.Rule]++

@@ -26,7 +26,7 @@ func whatIf(a *cli.App, cmd *cobra.Command, servers *doctor.Servers, lose string
 	clients := fmt.Sprintf("%d reconnect to other servers, which have %d", l.Moving, l.Stay)
 	sessions := "none is too short to survive it"
 	if n := len(l.Expiring); n > 0 {
-		sessions = fmt.Sprintf("%d may expire, as their timeouts are short: %s", n, strings.Join(l.Expiring[:min(n, shownOfRule)], ", "))
+		sessions = fmt.Sprintf("%d may expire, as their timeouts are short: %s", n, strings.Join(l.Expiring[:min(n, maxFindingsShown)], ", "))
 	}
 	if err := a.Print(render.Record{Value: l, Fields: []render.Field{
 		{Name: "lost", Value: strings.Join(l.Lost, ", ")}, {Name: "writes", Value: writes}, {Name: "clients", Value: clients}, {Name: "sessions", Value: sessions},

@@ -55,7 +55,7 @@ do: 0 healthy, 1 degraded, 2 down, 3 not known, also for a mistyped flag.`,
 				if err := a.Print(report(s, v)); err != nil {
 					return err
 				}
-				tellUnseen(a, s)
+				warnOfMissingMetrics(a, s)
 			}
 			return cli.Exit(min(int(v.Level), 1))
 		},
@@ -75,11 +75,11 @@ func examine(ctx context.Context, a *cli.App, p ports) (*health.Sample, health.V
 	return s, v, ctx.Err()
 }
 
-// shownBy are the figures of health that servers tell with one word alone.
+// shownBy lists the metrics that only one four-letter word provides.
 var shownBy = map[string]string{"srvr": "role, zxid and latency", "mntr": "watches, size and fsync times"}
 
-// tellUnseen says which figures the servers have not told, once for all that give the same reason.
-func tellUnseen(a *cli.App, s *health.Sample) {
+// warnOfMissingMetrics names the metrics that servers did not report, once for each reason.
+func warnOfMissingMetrics(a *cli.App, s *health.Sample) {
 	servers := map[health.Unseen][]string{}
 	var all []health.Unseen
 	for _, x := range s.Servers {
@@ -115,7 +115,7 @@ func report(s *health.Sample, v health.Verdict) render.View {
 	}}
 }
 
-// verdictLines are the troubles, or a line that says there are none.
+// verdictLines returns a line for each problem, or one line if the ensemble is healthy.
 func verdictLines(v health.Verdict) []health.Trouble {
 	if len(v.Troubles) == 0 {
 		return []health.Trouble{{}}
@@ -175,7 +175,7 @@ func figure(name, metric string) render.Column[health.Server] {
 	}}
 }
 
-// role is what a server does, or "down" if it opens no session.
+// role returns the role of a server, or "down" if it accepts no session.
 func role(s health.Server) render.State {
 	if s.Err != nil {
 		return render.State{Word: "down", Bad: true}

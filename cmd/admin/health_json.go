@@ -21,7 +21,7 @@ type troubleJSON struct {
 	What   string `json:"what"`
 }
 
-// serverJSON has the figures by the names of the AdminServer.
+// serverJSON has the metrics of a server, under the AdminServer's names.
 type serverJSON struct {
 	Server  string             `json:"server"`
 	Serves  bool               `json:"serves"`

@@ -15,11 +15,11 @@ import (
 // nagiosStates are the words for the exit codes of plugins.
 var nagiosStates = [...]string{"OK", "WARNING", "CRITICAL", "UNKNOWN"}
 
-// unknown is the exit code of a plugin that could not look.
-const unknown = 3
+// nagiosUnknown is the Nagios exit code UNKNOWN.
+const nagiosUnknown = 3
 
-// failAsPlugin has a line of cmd that asks for -o nagios and cannot be understood end as a plugin that could
-// not look: Nagios shows the first line of stdout, and takes other exit codes than 0 to 3 for a missing plugin.
+// failAsPlugin makes usage errors with -o nagios exit as UNKNOWN. Nagios shows the first line of stdout, and
+// takes exit codes above 3 for a missing plugin.
 func failAsPlugin(a *cli.App, cmd *cobra.Command) {
 	explain := func(err error) error {
 		if err == nil || !asksForNagios(a.Line.Words) {
@@ -47,7 +47,7 @@ func nagios(a *cli.App, s *health.Sample, v health.Verdict, err error) error {
 	var code int
 	var text string
 	if err != nil {
-		code, text = unknown, plain(a.Explain(err).Reason)
+		code, text = nagiosUnknown, plain(a.Explain(err).Reason)
 	} else {
 		code, text = int(v.Level), summary(s, v)
 		if figures := performance(s); figures != "" {
@@ -60,15 +60,15 @@ func nagios(a *cli.App, s *health.Sample, v health.Verdict, err error) error {
 	return cli.Exit(code)
 }
 
-// plain returns text that is one line and has no bar, behind which a plugin's figures stand.
+// plain removes line breaks and "|", which starts the performance data of a plugin.
 func plain(text string) string {
 	return strings.NewReplacer("|", "/", "\n", " ", "\r", " ").Replace(text)
 }
 
-// label makes text a label of a figure.
+// label turns text into a label for performance data.
 var label = strings.NewReplacer(" ", "_", "=", "_", "'", "_")
 
-// summary says in a line how an ensemble is.
+// summary describes the health of an ensemble in one line.
 func summary(s *health.Sample, v health.Verdict) string {
 	serving := 0
 	for _, x := range s.Servers {

@@ -8,8 +8,7 @@ import (
 	"github.com/zooctl/zooctl/ops/health"
 )
 
-// exported are the metrics of -o prometheus that come from figures of the servers, and the unit of those in
-// seconds.
+// exported lists the server metrics of -o prometheus. Times have their unit in seconds.
 var exported = []struct {
 	name, kind, help, metric string
 	unit                     float64
@@ -25,7 +24,7 @@ var exported = []struct {
 	{"fsync_seconds", "gauge", "Average time of an fsync since the server has started.", health.AvgFsync, 1e-3},
 }
 
-// labelValue writes text for a label: other than these three, Prometheus takes any character.
+// labelValue escapes the three characters that are special in a Prometheus label.
 var labelValue = strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", `\n`)
 
 // metricsOf writes a sample as Prometheus reads it.

@@ -9,10 +9,10 @@ import (
 	"github.com/zooctl/zooctl/ops/health"
 )
 
-// ports are those on which servers tell what their client port does not.
+// ports are the HTTP ports with metrics that the client port does not provide.
 type ports struct{ admin, metrics uint16 }
 
-// portsHelp says what they are for.
+// portsHelp explains the port flags.
 const portsHelp = `Servers allow few four-letter words unless 4lw.commands.whitelist names more. --admin-port
 and --metrics-port ask for the rest where their AdminServers and Prometheus do.`
 

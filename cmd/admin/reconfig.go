@@ -34,7 +34,7 @@ identities that may write /zookeeper/config: the superuser, unless its ACL names
 	}, newReconfigAdd(a), newReconfigRm(a))
 }
 
-// memberChange is a reconfiguration that was asked for.
+// memberChange is a requested reconfiguration.
 type memberChange struct {
 	joining []health.Member
 	leaving []int64
@@ -81,8 +81,8 @@ func reconfigure(a *cli.App, cmd *cobra.Command, c memberChange, joining, leavin
 // settleTime bounds the wait for a change that is under way when the connection is lost.
 const settleTime = time.Minute
 
-// settled waits until no change is under way. It returns the members if the change was made. Otherwise the error
-// says that they are unchanged, or it is the one that left it open.
+// settled waits until no reconfiguration is in progress. It returns the members if the change was made.
+// Otherwise the error says that they are unchanged, or that the outcome is still unknown.
 func (c *memberChange) settled(ctx context.Context, a *cli.App, conn *ops.Conn, unknown error) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, settleTime)
 	defer cancel()
@@ -105,7 +105,7 @@ func (c *memberChange) settled(ctx context.Context, a *cli.App, conn *ops.Conn, 
 			break
 		}
 		if !told {
-			a.Notice("the connection was lost with the change under way; waits for its end")
+			a.Notice("the connection was lost with the change under way; waiting for its end")
 		}
 		if conn.Err() != nil || !ops.Pause(ctx, 10*ops.RetryPause) {
 			return "", unknown
@@ -122,7 +122,7 @@ func (c *memberChange) settled(ctx context.Context, a *cli.App, conn *ops.Conn, 
 	return string(text), nil
 }
 
-// isMade tells whether the members are as the change wants them.
+// isMade reports whether the configuration includes the change.
 func (c *memberChange) isMade(now *health.Members) bool {
 	has := func(same func(health.Member) bool) bool { return slices.ContainsFunc(now.Servers, same) }
 	return !slices.ContainsFunc(c.leaving, func(id int64) bool {
@@ -172,8 +172,8 @@ func checkMajority(ctx context.Context, a *cli.App, cmd *cobra.Command, voters [
 	}
 }
 
-// busy is a failure that may pass.
+// busy is a temporary failure.
 type busy struct{ error }
 
-// Is has it count as something that cannot be done now.
+// Is gives the error the exit code 75.
 func (*busy) Is(target error) bool { return target == context.DeadlineExceeded }

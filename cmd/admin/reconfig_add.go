@@ -26,7 +26,7 @@ the new server first: it joins when it is added. Quote the semicolon in a shell.
 			for _, arg := range args {
 				m := health.ParseMembers(arg)
 				if m == nil || strings.Contains(arg, ",") || strings.Count(m.Servers[0].Peer, ":") < 2 || m.Servers[0].Client == "" {
-					return cli.Misused(cmd, "%s is no server: want server.ID=HOST:PORT:ELECTION-PORT;CLIENT-PORT", arg)
+					return cli.Misused(cmd, "%s is not a server: want server.ID=HOST:PORT:ELECTION-PORT;CLIENT-PORT", arg)
 				}
 				c.joining = append(c.joining, m.Servers[0])
 			}

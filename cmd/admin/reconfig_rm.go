@@ -25,7 +25,7 @@ was removed goes on without a vote until it is stopped.`,
 			for _, arg := range args {
 				id, err := strconv.ParseInt(arg, 10, 64)
 				if err != nil || id < 0 {
-					return cli.Misused(cmd, "%s is no number of a server", arg)
+					return cli.Misused(cmd, "%s is not a server id", arg)
 				}
 				c.leaving = append(c.leaving, id)
 			}

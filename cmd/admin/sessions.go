@@ -17,10 +17,10 @@ import (
 	"github.com/zooctl/zooctl/ops/health"
 )
 
-// session is a session with its connection, as programs see it.
+// session is a session with its connection in JSON and YAML.
 type session struct {
 	Session     string     `json:"session"`
-	Client      string     `json:"client,omitempty"` // none: it has no connection, and has not expired yet
+	Client      string     `json:"client,omitempty"` // empty: the session is disconnected and has not expired yet
 	Server      string     `json:"server,omitempty"`
 	Since       *time.Time `json:"since,omitempty"`
 	Timeout     int64      `json:"timeout_ms,omitempty"`
@@ -81,13 +81,13 @@ func sessionID(id int64) string { return fmt.Sprintf("0x%x", uint64(id)) }
 func parseSession(cmd *cobra.Command, s string) (int64, error) {
 	id, err := strconv.ParseUint(s, 0, 64)
 	if err != nil || id == 0 {
-		return 0, cli.Misused(cmd, "%s is no session: want its id, such as 0x100001f2b3c0001", s)
+		return 0, cli.Misused(cmd, "%s is not a session: want its id, such as 0x100001f2b3c0001", s)
 	}
 	return int64(id), nil
 }
 
-// findSessions asks all servers for their clients, and for what these hold. Znodes that may not be read, where
-// it reads the tree, go to hidden.
+// findSessions asks all servers for their clients, watches and ephemeral znodes. If it has to read the tree,
+// it adds unreadable znodes to hidden.
 func findSessions(ctx context.Context, a *cli.App, p ports, hidden *ops.Failures) ([]session, error) {
 	m, err := monitor(ctx, a, p)
 	if err != nil {
@@ -114,7 +114,7 @@ func findSessions(ctx context.Context, a *cli.App, p ports, hidden *ops.Failures
 		for id, h := range server.Holdings {
 			x := of(id)
 			x.Watches = append(x.Watches, h.Watches...)
-			if len(x.Ephemerals) == 0 { // every server tells all
+			if len(x.Ephemerals) == 0 { // each server lists those of the whole ensemble
 				x.Ephemerals = append(x.Ephemerals, h.Ephemerals...)
 			}
 		}
@@ -129,7 +129,7 @@ func findSessions(ctx context.Context, a *cli.App, p ports, hidden *ops.Failures
 	}
 	var found []session
 	for id, x := range all {
-		if id != 0 && !own[id] { // a connection without a session asks for a word, as this command does
+		if id != 0 && !own[id] { // a connection without a session is a four-letter word
 			found = append(found, *x)
 		}
 	}
@@ -153,8 +153,8 @@ func missing(s *health.Sample, word string) bool {
 	})
 }
 
-// noneServes returns why, if no server can be used. That one has found no quorum tells more than that another one
-// is down.
+// noneServes returns an error if no server serves clients. It prefers "no quorum" to "down", which explains
+// less.
 func noneServes(s *health.Sample) error {
 	if slices.ContainsFunc(s.Servers, func(x health.Server) bool { return x.Err == nil }) {
 		return nil

@@ -13,8 +13,8 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// errNotOurs means that a session is on servers that let no other client end it.
-var errNotOurs = fmt.Errorf("%w: these servers let only the client itself end its session", localcluster.ErrNotForEngine)
+// errForeignSession means that the servers do not let one client close the session of another.
+var errForeignSession = fmt.Errorf("%w: these servers let only the client itself end its session", localcluster.ErrNotForEngine)
 
 func newSessionsKill(a *cli.App, p *ports) *cobra.Command {
 	return &cobra.Command{
@@ -55,8 +55,7 @@ session of another; there, kill says which client to stop.`,
 	}
 }
 
-// embedded returns the local cluster of embedded servers that the line works on, or nil if it works on
-// others.
+// embedded returns the target's local cluster, or nil if the target is not an embedded cluster.
 func embedded(ctx context.Context, a *cli.App) (*localcluster.Cluster, error) {
 	c := a.Shell.Demo
 	if c == nil || a.Line.Ensemble.Count() > 0 {
@@ -79,7 +78,7 @@ func embedded(ctx context.Context, a *cli.App) (*localcluster.Cluster, error) {
 	return c, nil
 }
 
-// tellClient says what to do about a session that only its client can end.
+// tellClient explains how to end a session that only its own client can close.
 func tellClient(ctx context.Context, cmd *cobra.Command, a *cli.App, p ports, id int64) error {
 	all, err := findSessions(ctx, a, p, new(ops.Failures))
 	if err != nil {
@@ -93,9 +92,9 @@ func tellClient(ctx context.Context, cmd *cobra.Command, a *cli.App, p ports, id
 	if all[i].Client != "" {
 		hint = "stop the client at " + all[i].Client + ", which is connected to " + all[i].Server + "; its ephemeral znodes go when the session expires"
 	}
-	return &cli.Failure{Op: cli.CommandName(cmd), Path: sessionID(id), Err: errNotOurs, Hint: hint}
+	return &cli.Failure{Op: cli.CommandName(cmd), Path: sessionID(id), Err: errForeignSession, Hint: hint}
 }
 
 func noSession(cmd *cobra.Command, id int64) error {
-	return &cli.Failure{Op: cli.CommandName(cmd), Path: sessionID(id), Err: localcluster.ErrNoSession, Hint: "'zooctl sessions' lists those there are"}
+	return &cli.Failure{Op: cli.CommandName(cmd), Path: sessionID(id), Err: localcluster.ErrNoSession, Hint: "'zooctl sessions' lists the sessions"}
 }

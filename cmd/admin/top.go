@@ -15,8 +15,8 @@ import (
 	"github.com/zooctl/zooctl/ops/health"
 )
 
-// patience is how long top waits for a server. One that hangs must not keep the others from being shown.
-const patience = time.Second
+// sampleTimeout is how long top waits for a server. One that hangs must not keep the others from being shown.
+const sampleTimeout = time.Second
 
 func newTop(a *cli.App) *cobra.Command {
 	var p ports
@@ -60,22 +60,22 @@ time in front.
 			})
 		},
 	}
-	cmd.Flags().VarP(&interval, "interval", "", "`TIME` from one look to the next")
-	cmd.Flags().IntVarP(&count, "count", "n", 0, "print `N` looks as lines and end")
+	cmd.Flags().VarP(&interval, "interval", "", "`TIME` between two samples")
+	cmd.Flags().IntVarP(&count, "count", "n", 0, "print `N` samples as lines and exit")
 	p.flags(cmd.Flags())
 	return cmd
 }
 
-// usages yields the load of each server in each interval, as often as count says; 0 is without end.
+// usages yields the load of each server for count intervals; 0 is unlimited.
 func usages(ctx context.Context, m *health.Monitor, every time.Duration, count int) iter.Seq2[usage, error] {
 	return func(yield func(usage, error) bool) {
-		earlier := m.Glance(ctx, health.Detail{}, patience)
+		earlier := m.Glance(ctx, health.Detail{}, sampleTimeout)
 		for n := 0; count == 0 || n < count; n++ {
 			if !ops.Pause(ctx, every) {
 				yield(usage{}, context.Cause(ctx))
 				return
 			}
-			s := m.Glance(ctx, health.Detail{}, patience)
+			s := m.Glance(ctx, health.Detail{}, sampleTimeout)
 			for _, l := range usagesOf(s, earlier) {
 				if !yield(l, nil) {
 					return

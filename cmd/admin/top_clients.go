@@ -11,7 +11,7 @@ import (
 	"github.com/zooctl/zooctl/ops/health"
 )
 
-// client is what one connection does and holds.
+// client is the traffic, watches and ephemeral znodes of one connection.
 type client struct {
 	ops.Client
 	server   string
@@ -34,7 +34,7 @@ func clientsOf(s, earlier *health.Sample, held map[int64]health.Holding) []clien
 			if c.Session == 0 || c.Session == x.Session { // top itself
 				continue
 			}
-			requests := untold
+			requests := unreported
 			if old, ok := before[x.Address+" "+c.Address]; ok && c.Received >= old.Received && seconds > 0 {
 				requests = number(float64(c.Received-old.Received) / seconds)
 			}
@@ -93,14 +93,14 @@ func holdings(h health.Holding) string {
 	return text
 }
 
-// heldBySession is what each session holds on all servers together.
+// heldBySession returns the watches and ephemeral znodes of each session, summed over all servers.
 func heldBySession(s *health.Sample) map[int64]health.Holding {
 	all := make(map[int64]health.Holding)
 	for _, x := range s.Servers {
 		for id, h := range x.Holdings {
 			sum := all[id]
 			sum.Watches = append(sum.Watches, h.Watches...)
-			if len(sum.Ephemerals) == 0 { // every server tells all
+			if len(sum.Ephemerals) == 0 { // each server lists those of the whole ensemble
 				sum.Ephemerals = h.Ephemerals
 			}
 			all[id] = sum

@@ -11,8 +11,8 @@ import (
 	"github.com/zooctl/zooctl/ops/health"
 )
 
-// remembered is how many samples the sparklines have at most.
-const remembered = 300
+// maxSamples is the maximum number of samples in a sparkline.
+const maxSamples = 300
 
 // topPage is top in full screen.
 type topPage struct {
@@ -24,9 +24,9 @@ type topPage struct {
 	now, before *health.Sample
 	history     map[string][]usage // by server
 
-	clients              bool           // the second page is shown
-	people, peopleBefore *health.Sample // with clients
-	holders              *health.Sample // with what sessions hold
+	clients                            bool           // the second page is shown
+	clientSample, previousClientSample *health.Sample // the last two samples that list clients
+	holders                            *health.Sample // the last sample that lists watches and ephemeral znodes
 
 	serverTable screen.Table[usage]
 	clientTable screen.Table[client]
@@ -41,11 +41,11 @@ func newTopPage(w *screen.Window, m *health.Monitor, name string, every time.Dur
 	return p
 }
 
-// holdingsPause is how often the servers are asked what sessions hold, which costs them more than
-// figures do.
+// holdingsPause is the interval for listing watches and ephemeral znodes, which costs servers more than
+// metrics do.
 const holdingsPause = 10 * time.Second
 
-// look takes a sample after a while, and then the next one.
+// look takes a sample after a delay, and schedules the next one.
 func (p *topPage) look(pause time.Duration) {
 	detail := health.Detail{Clients: p.clients}
 	detail.Holdings = p.clients && (p.holders == nil || time.Since(p.holders.Time) > holdingsPause)
@@ -53,11 +53,11 @@ func (p *topPage) look(pause time.Duration) {
 		if pause > 0 && !ops.Pause(ctx, pause) {
 			return nil
 		}
-		s := p.monitor.Glance(ctx, detail, patience)
+		s := p.monitor.Glance(ctx, detail, sampleTimeout)
 		return func() {
 			p.take(s)
 			if detail.Clients {
-				p.peopleBefore, p.people = cmp.Or(p.people, s), s
+				p.previousClientSample, p.clientSample = cmp.Or(p.clientSample, s), s
 			}
 			if detail.Holdings {
 				p.holders = s
@@ -71,7 +71,7 @@ func (p *topPage) take(s *health.Sample) {
 	p.before, p.now = cmp.Or(p.now, s), s
 	for _, l := range usagesOf(s, p.before) {
 		all := append(p.history[l.Server], l)
-		p.history[l.Server] = all[max(0, len(all)-remembered):]
+		p.history[l.Server] = all[max(0, len(all)-maxSamples):]
 	}
 }
 
@@ -131,7 +131,7 @@ func (p *topPage) heading(width int) screen.Row {
 	return screen.Text(" "+p.name+"  "+state).Beside(width-len(clock), screen.Text(clock)).In(style)
 }
 
-// serverRows are the table and, as far as there is room, the course of requests and latency.
+// serverRows returns the table of servers and, if there is room, sparklines of requests and latency.
 func (p *topPage) serverRows(width, height int) []screen.Row {
 	var all []usage
 	for _, s := range p.now.Servers {
@@ -162,18 +162,18 @@ func (p *topPage) course(server string, width int) (requests, latency string) {
 }
 
 func (p *topPage) clientRows(width, height int) []screen.Row {
-	if p.people == nil {
+	if p.clientSample == nil {
 		return []screen.Row{screen.Text("asking the servers for their clients")}
 	}
 	var notes []screen.Row
-	if missing(p.people, "cons") {
-		notes = append(notes, screen.Row{{Text: "the servers do not tell their clients: cons is not in 4lw.commands.whitelist", Style: screen.Yellow}})
+	if missing(p.clientSample, "cons") {
+		notes = append(notes, screen.Row{{Text: "the servers do not list their clients: cons is not in 4lw.commands.whitelist", Style: screen.Yellow}})
 	}
 	if missing(p.holders, "dump") {
-		notes = append(notes, screen.Row{{Text: "what clients hold is not told: dump is not in 4lw.commands.whitelist", Style: screen.Yellow}})
+		notes = append(notes, screen.Row{{Text: "the servers do not list ephemeral znodes: dump is not in 4lw.commands.whitelist", Style: screen.Yellow}})
 	}
 	notes = notes[:min(len(notes), height/2)]
-	return append(notes, p.clientTable.Rows(clientsOf(p.people, p.peopleBefore, heldBySession(p.holders)), width, height-len(notes))...)
+	return append(notes, p.clientTable.Rows(clientsOf(p.clientSample, p.previousClientSample, heldBySession(p.holders)), width, height-len(notes))...)
 }
 
 func serverTable() screen.Table[usage] {

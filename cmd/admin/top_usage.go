@@ -11,7 +11,7 @@ import (
 	"github.com/zooctl/zooctl/ops/health"
 )
 
-// usage is what one server has done between two samples.
+// usage is the load of one server between two samples.
 type usage struct {
 	Time        time.Time `json:"time"`
 	Server      string    `json:"server"`
@@ -21,27 +21,27 @@ type usage struct {
 	Outstanding number    `json:"outstanding"`
 	Connections number    `json:"connections"`
 	Watches     number    `json:"watches"`
-	Behind      number    `json:"behind"` // transactions, of the newest one that any server has applied
+	Behind      number    `json:"behind"` // transactions behind the most advanced server
 	Error       string    `json:"error,omitempty"`
 }
 
-// number is a figure, or NaN where a server has not told it.
+// number is a metric, or NaN if the server did not report it.
 type number float64
 
-// untold is a figure that was not told.
-var untold = number(math.NaN())
+// unreported is a metric that the server did not report.
+var unreported = number(math.NaN())
 
 func known(value float64, ok bool) number {
 	if !ok {
-		return untold
+		return unreported
 	}
 	return number(value)
 }
 
-// MarshalJSON writes null for what is untold.
+// MarshalJSON writes null for a missing metric.
 func (n number) MarshalJSON() ([]byte, error) { return []byte(n.text("null")), nil }
 
-// String is n in a table.
+// String formats n for a table.
 func (n number) String() string { return n.text("-") }
 
 func (n number) text(untold string) string {
@@ -55,7 +55,7 @@ func (n number) text(untold string) string {
 	return strconv.FormatFloat(float64(n), 'f', digits, 64)
 }
 
-// compare puts the highest first and what is untold last.
+// compare sorts high values first and missing ones last.
 func (n number) compare(other number) int { return cmp.Compare(float64(other), float64(n)) }
 
 // usagesOf compares two samples.
@@ -73,12 +73,12 @@ func usagesOf(s, earlier *health.Sample) []usage {
 		}
 		l := usage{
 			Time: s.Time, Server: x.Address, Role: string(x.Role), Outstanding: metric(health.Outstanding),
-			Connections: metric(health.Connections), Watches: metric(health.Watches), Behind: untold,
+			Connections: metric(health.Connections), Watches: metric(health.Watches), Behind: unreported,
 		}
 		l.Requests = known(x.Rate(before, health.Received))
 		latency, ok := x.Latency(before)
 		l.Latency = known(float64(latency)/float64(time.Millisecond), ok)
-		if x.Zxid != 0 && x.Zxid>>32 == newest>>32 { // transactions are counted anew under each leader
+		if x.Zxid != 0 && x.Zxid>>32 == newest>>32 { // the counter of a zxid restarts in each epoch
 			l.Behind = number(newest - x.Zxid)
 		}
 		if x.Err != nil {
@@ -92,7 +92,7 @@ func usagesOf(s, earlier *health.Sample) []usage {
 	return all
 }
 
-// usageColumns are those of a pipe.
+// usageColumns are the columns of top in a pipe.
 var usageColumns = []render.Column[usage]{
 	{Name: "time", Cell: func(l usage) any { return l.Time }},
 	{Name: "server", Cell: func(l usage) any { return l.Server }},

@@ -1,5 +1,5 @@
-// Package browse shows the tree of znodes in full screen. The page belongs to one goroutine; what
-// asks the servers runs beside it, so that no key waits for them.
+// Package browse shows the tree of znodes in full screen. One goroutine owns the page. Requests run in the
+// background, so that no key waits for a server.
 package browse
 
 import (
@@ -43,11 +43,11 @@ and questions.`,
 				return cli.Misused(cmd, "this terminal cannot move the cursor (TERM=dumb); 'zooctl tree' prints the tree")
 			}
 			at := a.Paths(args)[0]
-			err := a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error { // a failure is for the caller's screen
+			err := a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error { // fail before the screen is switched
 				_, err := conn.Stat(ctx, at)
 				return err
 			})
-			if err != nil && !errors.Is(err, ops.ErrNoAuth) { // such a znode is there
+			if err != nil && !errors.Is(err, ops.ErrNoAuth) { // an unreadable znode exists
 				return err
 			}
 			defer func(before cli.Ensemble) { a.Shell.Ensemble = before }(a.Shell.Ensemble)

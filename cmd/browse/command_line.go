@@ -6,8 +6,7 @@ import (
 	"strings"
 )
 
-// run runs a command of zooctl on this ensemble. What it says and asks appears at the bottom of the
-// window.
+// run runs a zooctl command on this ensemble. Its messages and questions appear at the bottom of the window.
 func (p *page) run(words ...string) {
 	if p.running != "" {
 		p.say("one command at a time")
@@ -17,7 +16,7 @@ func (p *page) run(words ...string) {
 	p.window.Do(func(ctx context.Context) func() {
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
-		line, talk := p.app, &talk{page: p, ctx: ctx, answers: make(chan string, 1)}
+		line, talk := p.app, &commandIO{page: p, ctx: ctx, answers: make(chan string, 1)}
 		line.In, line.Out, line.Err, line.Answerable = talk, talk, talk, true
 		line.Run(ctx, words)
 		return func() {
@@ -27,16 +26,16 @@ func (p *page) run(words ...string) {
 	})
 }
 
-// talk is the input and the messages of a command that runs beside the page.
-type talk struct {
+// commandIO is the stdin and stderr of a command that runs in the background.
+type commandIO struct {
 	page    *page
 	ctx     context.Context // of the command
 	answers chan string
-	left    string // of the last answer, which the command has yet to read
+	left    string // the unread rest of the user's last answer
 }
 
-// Write shows text. What does not end its line is a question.
-func (t *talk) Write(b []byte) (int, error) {
+// Write shows text. Text without a final newline is a question.
+func (t *commandIO) Write(b []byte) (int, error) {
 	text := string(b)
 	show := func() {
 		if strings.HasSuffix(text, "\n") {
@@ -52,7 +51,7 @@ func (t *talk) Write(b []byte) (int, error) {
 }
 
 // Read returns what was typed.
-func (t *talk) Read(b []byte) (int, error) {
+func (t *commandIO) Read(b []byte) (int, error) {
 	if t.left == "" {
 		select {
 		case t.left = <-t.answers:
@@ -68,7 +67,7 @@ func (t *talk) Read(b []byte) (int, error) {
 // prompt is a line that is typed at the bottom of the window.
 type prompt struct {
 	question, typed string
-	done            func(typed string) // gets nothing if the user has thought better of it
+	done            func(typed string) // gets "" if the user cancels
 }
 
 func (p *page) typeInto(key string) {

@@ -13,21 +13,21 @@ import (
 )
 
 const (
-	// twoPanes is the width from which on the selected znode is shown beside the tree.
-	twoPanes = 70
-	// withHeading is the height from which on there is more than the tree.
-	withHeading = 4
-	// slow is the time after which a missing answer is mentioned.
-	slow = 2 * time.Second
+	// minTwoPaneWidth is the minimum width for showing the selected znode beside the tree.
+	minTwoPaneWidth = 70
+	// minHeadingHeight is the minimum height for showing more than the tree.
+	minHeadingHeight = 4
+	// slowReplyDelay is the delay after which the page shows that it waits for a server.
+	slowReplyDelay = 2 * time.Second
 )
 
 // Rows draws the window: a heading, the tree and the selected znode, messages, and the keys.
 func (p *page) Rows(width, height int) []screen.Row {
 	if height == 0 {
-		return nil // the size is to come
+		return nil // the window size is not known yet
 	}
 	var head []screen.Row
-	if height >= withHeading {
+	if height >= minHeadingHeight {
 		head = []screen.Row{p.heading(width)}
 	}
 	foot := p.bottom(width, height)
@@ -47,7 +47,7 @@ func (p *page) Rows(width, height int) []screen.Row {
 	return append(rows, foot...)
 }
 
-// heading names the ensemble and what to know before one writes.
+// heading names the ensemble, and shows whether it is read-only or protected.
 func (p *page) heading(width int) screen.Row {
 	style := screen.Title
 	if p.state.Protected {
@@ -65,7 +65,7 @@ func (p *page) heading(width int) screen.Row {
 		left += " (not connected)"
 	case p.reader.err != nil:
 		left += " (" + reason(p.reader.err) + ")"
-	case !since.IsZero() && time.Since(since) > slow:
+	case !since.IsZero() && time.Since(since) > slowReplyDelay:
 		left += fmt.Sprintf(" (no answer for %d s)", int(time.Since(since).Seconds()))
 	}
 	right := fmt.Sprintf("%d of %d ", p.current()+1, 1+p.root.below())
@@ -75,7 +75,7 @@ func (p *page) heading(width int) screen.Row {
 // panes is the tree, with the selected znode beside it where there is room.
 func (p *page) panes(width int) []screen.Row {
 	lines := p.view()
-	if width < twoPanes {
+	if width < minTwoPaneWidth {
 		return p.rowsOf(lines, width)
 	}
 	left := width * 9 / 20
@@ -203,8 +203,8 @@ func (p *page) stat(f ops.Found) []screen.Row {
 	rows := []screen.Row{
 		field("size", "%s", render.Size(s.DataLength).Text(true)),
 		field("version", "%d; children %d, ACL %d", s.Version, s.Cversion, s.Aversion),
-		field("changed", "%s", moment(s.Modified())),
-		field("created", "%s", moment(s.Created())),
+		field("changed", "%s", localTime(s.Modified())),
+		field("created", "%s", localTime(s.Created())),
 		field("mzxid", "0x%x", s.Mzxid),
 		field("czxid", "0x%x", s.Czxid),
 		field("pzxid", "0x%x", s.Pzxid),
@@ -220,8 +220,8 @@ func field(name, format string, values ...any) screen.Row {
 	return screen.Row{{Text: fmt.Sprintf("%-9s", name), Style: screen.Faint}, {Text: fmt.Sprintf(format, values...)}}
 }
 
-// moment is a time of the user's zone. Znodes that the servers make have none.
-func moment(t time.Time) string {
+// localTime formats a time in the user's zone. The servers' own znodes have no time.
+func localTime(t time.Time) string {
 	if t.UnixMilli() == 0 {
 		return "-"
 	}
@@ -236,8 +236,8 @@ func reason(err error) string {
 	return err.Error()
 }
 
-// bottom is what stands below the tree: messages, and the line that is typed or else the keys. Some of
-// the tree stays in view.
+// bottom returns the rows below the tree: messages, then the input line or the key help. Part of the tree
+// stays visible.
 func (p *page) bottom(width, height int) []screen.Row {
 	most := max(1, height/2)
 	var last []screen.Row
@@ -245,7 +245,7 @@ func (p *page) bottom(width, height int) []screen.Row {
 	case p.prompt != nil:
 		last = wrapped(p.prompt.question+p.prompt.typed+"█", width, screen.Bold)
 		last = last[max(0, len(last)-most):]
-	case height >= withHeading:
+	case height >= minHeadingHeight:
 		last = []screen.Row{p.keys(width)}
 	}
 	messages := p.messages
@@ -262,7 +262,7 @@ func (p *page) bottom(width, height int) []screen.Row {
 	return append(rows[:min(len(rows), most-len(last))], last...)
 }
 
-// wrapped is text in as many rows as it takes.
+// wrapped wraps text into rows.
 func wrapped(content string, width int, style screen.Style) []screen.Row {
 	t := text{content: render.Escape(content), width: max(width, 1)}
 	var rows []screen.Row

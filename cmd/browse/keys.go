@@ -8,12 +8,12 @@ import (
 	"github.com/zooctl/zooctl/cmd/render"
 )
 
-// binding says what some keys do in the tree.
+// binding maps keys to an action in the tree.
 type binding struct {
 	keys  []string
-	shown string // at the bottom: the keys
-	short string // at the bottom: what they do; not there if empty
-	long  string // in the help
+	shown string // the keys in the bottom line
+	short string // the action in the bottom line; empty hides the binding there
+	long  string // the action on the help page
 	do    func(*page)
 }
 
@@ -84,7 +84,7 @@ func (p *page) scrollBy(key string) {
 	case "home", "g":
 		p.scroll = 0
 	case "end", "G":
-		p.scroll = 1 << 30 // the drawing finds the last line
+		p.scroll = 1 << 30 // drawing clamps it to the last line
 	case "ctrl+c":
 		p.quit()
 	case "y":
@@ -104,7 +104,7 @@ func (p *page) quit() {
 	p.window.Close()
 }
 
-// copy asks for the place of a copy: a path, or what else cp takes.
+// copy asks for the destination, in any form that cp accepts.
 func (p *page) copy() {
 	from := p.selected
 	p.prompt = &prompt{question: "Copy " + from + " to: ", typed: from, done: func(to string) {
@@ -114,14 +114,14 @@ func (p *page) copy() {
 	}}
 }
 
-// mostCopied is how many bytes the clipboard gets: terminals drop longer texts.
-const mostCopied = 70_000
+// maxClipboardBytes is the maximum number of bytes for the clipboard: terminals drop longer texts.
+const maxClipboardBytes = 70_000
 
 func (p *page) yank() {
 	switch {
 	case p.value.path != p.selected || p.value.err != nil:
 		p.say("the value is not read")
-	case len(p.value.data) > mostCopied:
+	case len(p.value.data) > maxClipboardBytes:
 		p.say("the value is too long for the clipboard: " + render.Size(len(p.value.data)).Text(true))
 	default:
 		p.clip(string(p.value.data), "the value")
@@ -136,7 +136,7 @@ func (p *page) clip(text, what string) {
 // edit gives the terminal to an editor, if the context permits a change.
 func (p *page) edit() {
 	if p.state.ReadOnly || p.running != "" {
-		p.run("edit", p.selected) // refuses
+		p.run("edit", p.selected) // prints the refusal
 		return
 	}
 	path := p.selected
@@ -152,7 +152,7 @@ func (p *page) edit() {
 // waitForLine waits until a line is typed.
 func waitForLine(ctx context.Context, in io.Reader) {
 	typed := make(chan struct{})
-	go func() { // ends with a line, or with the program: a terminal cannot be asked to give up
+	go func() { // ends with a line or with the program: a terminal read cannot be cancelled
 		defer close(typed)
 		for b := make([]byte, 1); b[0] != '\n'; {
 			if _, err := in.Read(b); err != nil {

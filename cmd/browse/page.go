@@ -11,14 +11,14 @@ import (
 
 // page is the tree on the screen, and what is known of the znodes in view.
 type page struct {
-	app      cli.App // for what runs beside the page
-	terminal cli.App // for what gets the terminal
+	app      cli.App // for commands in the background
+	terminal cli.App // for commands that take over the terminal
 	window   *screen.Window
 	state    cli.PromptState
 
 	root     *dir
 	selected string // path
-	row      int    // of the selected znode when it was last seen
+	row      int    // the last known row of the selected znode
 	top      int    // the first row in view
 	height   int    // rows of the tree in view
 
@@ -27,9 +27,9 @@ type page struct {
 	search   *search
 	prompt   *prompt       // a question, or a line that is typed
 	messages []string      // until the next key
-	running  string        // a command that runs beside the page
-	warned   bool          // that leaving ends it
-	late     *bytes.Buffer // what it has said after the window was closed
+	running  string        // the command in the background
+	warned   bool          // the user knows that leaving cancels the command
+	late     *bytes.Buffer // the command's messages after the window closed
 	mode     mode
 	scroll   int // the first line in view of a value or of the help
 }
@@ -45,7 +45,7 @@ const (
 
 func newPage(a *cli.App, w *screen.Window, at string, late *bytes.Buffer) *page {
 	p := &page{app: *a, terminal: *a, window: w, state: a.PromptState(), root: newDir("/"), selected: at, late: late}
-	notices := &talk{page: p}
+	notices := &commandIO{page: p}
 	p.app.Out, p.app.Err, p.app.In, p.app.Answerable, p.app.Terminal = io.Discard, notices, cli.NoInput, false, false
 	p.follow(p.root)
 	p.reveal(at)
@@ -86,10 +86,10 @@ func (p *page) current() int {
 	return p.row
 }
 
-// isUnread reports whether the children of d are to come.
+// isUnread reports whether the children of d are not known yet.
 func (d *dir) isUnread() bool { return d != nil && !d.read && d.err == nil }
 
-// rows yields the rows of the tree from one on.
+// rows yields the rows of the tree, starting at an index.
 func (p *page) rows(from int) func(yield func(line) bool) {
 	return func(yield func(line) bool) {
 		if from == 0 && !yield(line{"/", 0, p.root}) {

@@ -12,8 +12,8 @@ import (
 )
 
 const (
-	// freshness is how often the znodes in view are read again.
-	freshness = time.Second
+	// refreshInterval is the interval at which visible znodes are read again.
+	refreshInterval = time.Second
 	// listPause is the shortest pause between two reads of the same list of children. It grows with
 	// the time that a read takes, so that a busy znode with many children does not occupy the servers.
 	listPause = 100 * time.Millisecond
@@ -21,7 +21,7 @@ const (
 	clientsPause = 10 * time.Second
 )
 
-// reader keeps account of what was read.
+// reader caches the results of reads.
 type reader struct {
 	stats   map[string]ops.Found // of the rows in view
 	wanted  []string             // the rows in view when the last read began
@@ -40,10 +40,10 @@ type value struct {
 	err   error
 }
 
-// tick reads what is in view again and again.
+// tick reads the visible znodes periodically.
 func (p *page) tick() {
 	p.window.Do(func(ctx context.Context) func() {
-		ops.Pause(ctx, freshness)
+		ops.Pause(ctx, refreshInterval)
 		app := p.app
 		state := app.PromptState() // it may read a file
 		return func() {
@@ -97,7 +97,7 @@ func (p *page) read() {
 	})
 }
 
-// readAll runs beside the page.
+// readAll runs in the background.
 func (p *page) readAll(ctx context.Context, paths []string, selected string, old value) ([]ops.Found, value, error) {
 	conn, err := p.app.Conn(ctx)
 	if err != nil {
@@ -153,7 +153,7 @@ func (p *page) follow(d *dir) {
 			case isRefusal(err):
 				d.err = err
 				if errors.Is(err, ops.ErrNoNode) {
-					return // the parent tells the rest
+					return // the parent's watch removes the row
 				}
 			default:
 				p.reader.err = err
@@ -168,7 +168,7 @@ func (p *page) follow(d *dir) {
 func (p *page) await(d *dir, events <-chan ops.Event, pause time.Duration) {
 	p.window.Do(func(ctx context.Context) func() {
 		if events == nil {
-			pause = freshness
+			pause = refreshInterval
 		} else {
 			select {
 			case <-events:
@@ -199,7 +199,7 @@ func (p *page) nameOwner() {
 		}
 		clients, err := conn.Clients(ctx, 0)
 		if err != nil {
-			return nil // the id of the session must do
+			return nil // only the session id is shown then
 		}
 		return func() { p.reader.clients = clients }
 	})

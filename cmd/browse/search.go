@@ -10,10 +10,10 @@ import (
 )
 
 const (
-	// mostFound bounds the matches that are kept.
-	mostFound = 10_000
-	// searchNews is how often a search tells how far it is.
-	searchNews = 200 * time.Millisecond
+	// maxFound bounds the matches that are kept.
+	maxFound = 10_000
+	// searchReportInterval is the interval between progress reports of a search.
+	searchReportInterval = 200 * time.Millisecond
 )
 
 // search looks for znodes by name, in the order of the tree.
@@ -55,7 +55,7 @@ func (p *page) look(text string) {
 			if matches(path, text) {
 				found = append(found, path)
 			}
-			if time.Since(told) > searchNews || len(found) == 1 && visited < mostFound {
+			if time.Since(told) > searchReportInterval || len(found) == 1 && visited < maxFound {
 				tell()
 			}
 			return visited%1000 != 0 || ctx.Err() == nil
@@ -90,14 +90,14 @@ func matches(path, text string) bool {
 	return strings.Contains(strings.ToLower(path), strings.ToLower(text))
 }
 
-// matched takes what a search has found since the last time.
+// matched adds the new matches of a search.
 func (p *page) matched(s *search, visited int, found []string) {
 	if p.search != s {
-		return // another one has begun
+		return // a newer search has started
 	}
 	first := len(s.found) == 0 && len(found) > 0
 	s.visited, s.found = visited, append(s.found, found...)
-	if len(s.found) >= mostFound {
+	if len(s.found) >= maxFound {
 		s.cancel()
 	}
 	if first {
@@ -123,7 +123,7 @@ func (p *page) endSearch() {
 	}
 }
 
-// text says how far the search is.
+// text describes the progress of the search.
 func (s *search) String() string {
 	state := ""
 	switch {

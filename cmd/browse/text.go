@@ -7,21 +7,21 @@ import (
 	"github.com/zooctl/zooctl/cmd/render"
 )
 
-// text is a long text that is wrapped as far as it has been looked at.
+// text is a long text that is wrapped on demand.
 type text struct {
 	content string
 	width   int
 	starts  []int // of the lines found so far, as offsets in content
 }
 
-// wrap has the lines take at most width columns.
+// wrap sets the maximum width of lines.
 func (t *text) wrap(width int) {
 	if width != t.width {
 		t.width, t.starts = width, nil
 	}
 }
 
-// line returns the nth line, and false behind the last.
+// line returns the nth line, or false after the last one.
 func (t *text) line(n int) (string, bool) {
 	if len(t.starts) == 0 {
 		t.starts = []int{0}

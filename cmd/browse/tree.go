@@ -15,7 +15,7 @@ type dir struct {
 	names []string // of the children, in order
 	open  []*dir   // the children that are open, in the same order
 	read  bool     // names are known
-	err   error    // why they are not
+	err   error    // why the children could not be listed
 	done  chan struct{}
 }
 
@@ -37,7 +37,7 @@ func (d *dir) below() int {
 	return n
 }
 
-// lines yields the rows below d, the first of them without.
+// lines yields the rows below d, after skipping a number of them.
 func (d *dir) lines(skip, depth int) iter.Seq[line] {
 	return func(yield func(line) bool) { d.yield(&skip, depth, yield) }
 }

@@ -11,10 +11,9 @@ import (
 	"github.com/zooctl/zooctl/cmd/render"
 )
 
-// What a command does to the ensemble. Every command that runs carries one of
-// these, and TestTree insists: it is what --read-only, protected contexts and
-// the generated documents go by. The numbers are the exit codes that the
-// command can give besides those that every command of its kind can.
+// These annotations declare what a command does to the ensemble. --read-only, protected contexts and the
+// generated documents depend on them, and TestTree requires one for each runnable command. The numbers are the
+// command's exit codes besides those of its kind.
 func Reads(codes ...int) map[string]string {
 	return access("reads", []int{0, 64, 66, 69, 70, 75, 77, 79, SignalBase}, codes)
 }
@@ -28,18 +27,18 @@ func Local(codes ...int) map[string]string {
 	return access("local", []int{0, 64, 70, SignalBase}, codes)
 }
 
-// WithEnv has a command take '-o env', which prints variables for a shell.
+// WithEnv makes a command accept '-o env', which prints variables for a shell.
 func WithEnv(annotations map[string]string) map[string]string {
 	return WithFormats(annotations, render.FormatEnv)
 }
 
-// WithFormats has a command take output formats that others do not.
+// WithFormats makes a command accept additional output formats.
 func WithFormats(annotations map[string]string, formats ...string) map[string]string {
 	annotations["formats"] = strings.Join(formats, " ")
 	return annotations
 }
 
-// hasFormat reports whether cmd takes an output format that others do not.
+// hasFormat reports whether cmd accepts an additional output format.
 func hasFormat(cmd *cobra.Command, format string) bool {
 	return slices.Contains(strings.Fields(cmd.Annotations["formats"]), format)
 }

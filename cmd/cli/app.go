@@ -19,8 +19,7 @@ import (
 	"github.com/zooctl/zooctl/recipes"
 )
 
-// App is the input, output and settings of one line. What the lines of a shell share is in
-// ShellState.
+// App is the input, output and settings of one command line. State that outlives a line is in ShellState.
 type App struct {
 	In         io.Reader
 	Out, Err   io.Writer
@@ -58,9 +57,9 @@ type line struct {
 	Ensemble Ensemble // named by its flags
 	Target   *Target  // the resolved ensemble; nil until the first use
 
-	service      bool    // waits for servers without end
-	chosenBefore bool    // the ensemble is that of 'context use': nothing on the line or in the environment named it
-	Running      running // the flags of commands that run another under a lock
+	service      bool     // waits for servers indefinitely
+	chosenBefore bool     // the ensemble is that of 'context use': nothing on the line or in the environment named it
+	Running      runFlags // the flags of commands that run another under a lock
 }
 
 // New returns an App with nothing set, for the line that starts a program. newRoot makes the
@@ -88,7 +87,7 @@ func (a App) Run(ctx context.Context, words []string) (status int) {
 	defer func() {
 		if r := recover(); r != nil {
 			stack := debug.Stack()
-			if again, ok := r.(interface{ Stack() []byte }); ok { // raised again, elsewhere
+			if again, ok := r.(interface{ Stack() []byte }); ok { // a panic of another goroutine, raised again here
 				stack = again.Stack()
 			}
 			status = a.Report(ctx, &panicked{r, stack})
@@ -124,7 +123,7 @@ func cloned(set map[string]bool) map[string]bool {
 // --read-only, the context or a lost lock forbids.
 func (a *App) Begin(cmd *cobra.Command) error {
 	a.Line.cmd = cmd
-	if err := a.settle(cmd); err != nil {
+	if err := a.completeSettings(cmd); err != nil {
 		return err
 	}
 	if cmd.Annotations["access"] != "writes" {
@@ -174,19 +173,16 @@ func (a *App) fence(cmd *cobra.Command) error {
 	nodes := a.Shell.Getenv(recipes.EnvLockNode) // one on each line
 	if nodes == "" {
 		return &Failure{Op: CommandName(cmd), Err: &UsageError{
-			Reason: "--fenced: this runs under no lock", Hint: "'zooctl lock run' and its like give a command one, and tell it in " + recipes.EnvLockNode,
+			Reason: "--fenced: this process runs under no lock", Hint: "run it under 'lock run', 'semaphore run' or 'elect run', which set " + recipes.EnvLockNode,
 		}}
 	}
 	cmd.SetContext(ops.Fence(cmd.Context(), strings.Split(nodes, "\n")...))
 	return nil
 }
 
-// Path returns the znode that arg names. An absolute path stays as it is; a relative one starts
-// at the working directory of the shell, which is "/" outside a shell.
-// "." and ".." are understood in a relative path only. Whether the result is
-// a path that ZooKeeper takes is for the operation to say; above all, an
-// absolute path is not tidied up, because "rm -r /app/$NAME" with an empty
-// NAME must not become "rm -r /app".
+// Path returns the znode that arg names. A relative path starts at the shell's working directory, or at "/"
+// outside a shell, and may contain "." and "..". An absolute path is not cleaned: "rm -r /app/$NAME" with an
+// empty NAME must not become "rm -r /app". The operation validates the result.
 func (a *App) Path(arg string) string {
 	dir := a.Shell.Dir
 	if strings.HasPrefix(arg, "/") || arg == "" {
@@ -223,7 +219,7 @@ func (a *App) Print(v render.View) error {
 			return err
 		}
 	}
-	out := ending{w: a.Out}
+	out := newlineTracker{w: a.Out}
 	err := render.Printer{
 		Out: &out, Format: a.Output, Terminal: a.Terminal,
 		Colour: a.Shell.Getenv("NO_COLOR") == "" && a.Shell.Getenv("TERM") != "dumb",
@@ -250,13 +246,13 @@ func (a *App) Progress(what string, total int) *progress.Bar {
 
 func (a *App) printError(line string) { fmt.Fprintln(a.Err, "zooctl: "+render.Escape(line)) }
 
-// ending records whether the last byte written was a newline.
-type ending struct {
+// newlineTracker records whether the last byte written was a newline.
+type newlineTracker struct {
 	w    io.Writer
 	open bool
 }
 
-func (e *ending) Write(b []byte) (int, error) {
+func (e *newlineTracker) Write(b []byte) (int, error) {
 	n, err := e.w.Write(b)
 	if n > 0 {
 		e.open = b[n-1] != '\n'

@@ -102,8 +102,7 @@ func (a *App) Password(ctx context.Context, user, where string) (string, error) 
 	return strings.TrimPrefix(string(data), user+":"), err
 }
 
-// secretFile reads a secret that a person wrote into a file: one newline at
-// its end is the editor's.
+// secretFile reads a secret from a file, without the final newline that editors add.
 func secretFile(flag, name string) ([]byte, error) {
 	data, err := smallFile(name)
 	if err != nil {
@@ -134,7 +133,7 @@ func (s *ShellState) TypedSecrets() map[string][]byte {
 	return maps.Clone(s.Secrets)
 }
 
-// forgetSecret has the user asked again.
+// forgetSecret drops a typed secret, so that the user is asked again.
 func (s *ShellState) forgetSecret(which string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -167,7 +166,7 @@ func (a *App) ask(ctx context.Context, flag, what string) ([]byte, error) {
 	}
 	var data []byte
 	typed := make(chan struct{})
-	go func() { // ends with a line, or with the program: a terminal cannot be asked to give up
+	go func() { // ends with a line or with the program: a terminal read cannot be cancelled
 		defer close(typed)
 		data, err = term.ReadPassword(fd)
 	}()
@@ -187,9 +186,8 @@ func (a *App) ask(ctx context.Context, flag, what string) ([]byte, error) {
 	return nil, context.Cause(ctx)
 }
 
-// awaitHidden returns when the terminal no longer has the modes it had, and so does not show what is
-// typed. Were they restored earlier, the terminal would stay like that after the program. One that
-// showed nothing before does not change.
+// awaitHidden waits until the password prompt has turned off the terminal's echo. If the modes were restored
+// before that, echo would stay off after the program ends. A terminal that had no echo does not change.
 func awaitHidden(fd int, modes *term.State, typed <-chan struct{}) {
 	const tries = 200
 	for range tries {

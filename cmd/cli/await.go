@@ -20,13 +20,13 @@ func (w *WaitFlag) Flag(cmd *cobra.Command) {
 	cmd.Flags().VarP(&w.Time, "wait", "w", "wait no longer than `TIME`, then exit with 75")
 }
 
-// leastWait is how much of a long time to wait is left, at least, once the connection is made.
-const leastWait = time.Second
+// minWait is the minimum time that remains of a long wait after connecting.
+const minWait = time.Second
 
-// WaitLeft returns how much of a time to wait is left after the connection was made. 0 stays 0. A
-// server that is slow to connect leaves time enough for a look.
+// WaitLeft returns the rest of a wait after connecting; 0 stays 0. After a slow connection, time for one
+// attempt remains.
 func (a *App) WaitLeft(wait time.Duration) time.Duration {
-	return max(wait-time.Since(a.Line.began), min(wait, leastWait))
+	return max(wait-time.Since(a.Line.began), min(wait, minWait))
 }
 
 // Await runs f on a session of its own, and again on a new one if the session is lost. f waits at
@@ -78,14 +78,14 @@ func (a *App) WithSessionFor(ctx context.Context, wait time.Duration, late error
 	}
 	waiting, cancel := ops.Within(ctx, a.WaitLeft(wait), late)
 	defer cancel()
-	c.StartTimeout = endless
+	c.StartTimeout = noTimeout
 	for {
 		err = f(waiting, conn)
 		_ = conn.Close() // f has ended
 		if !errors.Is(err, ops.ErrSessionExpired) || waiting.Err() != nil {
 			return err
 		}
-		a.Notice("the session was lost; goes on with a new one")
+		a.Notice("the session was lost; continuing with a new one")
 		if conn, err = ops.Dial(waiting, c); err != nil {
 			return TimeoutCause(waiting, err)
 		}

@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// childEnvironment is the environment of a command that is to work on t, as the line does. It says
-// where secrets are, never what they are, and leaves out variables that hold one for this line alone.
+// childEnvironment returns the environment for a child that works on t. It passes references to secrets, never
+// their values, and omits variables that hold a secret only for this command line.
 func (a *App) childEnvironment(t *Target) []string {
 	env := os.Environ()
 	set := func(name, value string) {

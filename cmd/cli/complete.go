@@ -23,8 +23,8 @@ import (
 // ManyPaths stands for any number of arguments that are paths.
 const ManyPaths = 1 << 20
 
-// completionPatience is the longest time that a Tab waits for an ensemble.
-const completionPatience = 2 * time.Second
+// completionTimeout is the longest time that a Tab waits for an ensemble.
+const completionTimeout = 2 * time.Second
 
 // completionLimit is the number of suggestions for one Tab.
 const completionLimit = 500
@@ -35,7 +35,7 @@ func (a *App) CompletePaths(n int) cobra.CompletionFunc {
 	return func(cmd *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
 		switch words := a.Line.Words; {
 		case slices.Contains(words[:len(words)-1], "--"):
-			return nil, cobra.ShellCompDirectiveDefault // a command to run, and what it is given
+			return nil, cobra.ShellCompDirectiveDefault // the child command and its arguments
 		case len(args) >= n:
 			return nil, cobra.ShellCompDirectiveNoFileComp
 		}
@@ -45,10 +45,10 @@ func (a *App) CompletePaths(n int) cobra.CompletionFunc {
 
 func (a *App) completePath(cmd *cobra.Command, word string) ([]string, cobra.ShellCompDirective) {
 	const directive = cobra.ShellCompDirectiveNoSpace | cobra.ShellCompDirectiveNoFileComp
-	if err := a.settle(cmd); err != nil {
+	if err := a.completeSettings(cmd); err != nil {
 		return nil, cobra.ShellCompDirectiveError
 	}
-	ctx, cancel := context.WithTimeout(cmd.Context(), completionPatience)
+	ctx, cancel := context.WithTimeout(cmd.Context(), completionTimeout)
 	defer cancel()
 	cut := strings.LastIndexByte(word, '/') + 1
 	typed, stem := word[:cut], word[cut:]
@@ -73,7 +73,8 @@ func (a *App) completePath(cmd *cobra.Command, word string) ([]string, cobra.She
 	names := WithPrefix(known, stem)
 	var paths []string
 	if n := len(names); n > completionLimit {
-		// Shells insert what all suggestions begin with, so that one must stand for the rest.
+		// Shells insert the common prefix of all suggestions, so one suggestion must represent the omitted
+		// ones.
 		common := CommonPrefix(names[0], names[n-1])
 		paths = append(paths, fmt.Sprintf("%s\t%d of %d are shown", typed+common, completionLimit, n))
 		names = names[:completionLimit]
@@ -147,9 +148,9 @@ func (a *App) flagValues(ctx context.Context, words []string) ([]string, bool) {
 	var values []string
 	switch flag {
 	case "--context":
-		values, _ = a.CompleteContexts(nil, nil, value) // a command tells what is wrong with the file
+		values, _ = a.CompleteContexts(nil, nil, value) // completion shows no errors
 	case "--cluster":
-		all, _ := localcluster.List(ctx) // a command tells
+		all, _ := localcluster.List(ctx) // completion shows no errors
 		for _, s := range all {
 			values = append(values, s.Name)
 		}
@@ -161,9 +162,8 @@ func (a *App) flagValues(ctx context.Context, words []string) ([]string, bool) {
 	return slices.DeleteFunc(slices.Clone(values), func(s string) bool { return !strings.HasPrefix(s, value) }), true
 }
 
-// Suggest asks the commands themselves how the last of the words may go on, by
-// the way that serves the completion of other shells, too. The flags of the command come before
-// those that every command takes. The word may also be the name of a file, for all that they know.
+// Suggest completes the last word through cobra's completion command, which bash, zsh and fish use too. The
+// command's own flags come before global ones. It also reports whether the word may be a file name.
 func (a App) Suggest(ctx context.Context, words []string) (list []shell.Suggestion, file bool) {
 	var out bytes.Buffer
 	a.In, a.Out, a.Err, a.Terminal, a.Answerable = bytes.NewReader(nil), &out, &bytes.Buffer{}, false, false

@@ -14,7 +14,7 @@ import (
 func (a *App) Confirm(ctx context.Context, what string) error {
 	fmt.Fprintf(a.Err, "%s Go on? [y/N] ", render.Escape(what))
 	answer := make(chan string, 1)
-	go func() { // ends with a line, or with the program: a terminal cannot be asked to give up
+	go func() { // ends with a line or with the program: a terminal read cannot be cancelled
 		line, _ := bufio.NewReaderSize(a.In, 16).ReadString('\n')
 		answer <- line
 	}()

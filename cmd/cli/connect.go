@@ -31,7 +31,7 @@ func (a *App) Conn(ctx context.Context) (*ops.Conn, error) {
 			return conn, nil
 		}
 		a.Shell.keep(key, nil)
-		_ = conn.Close() // it is over
+		_ = conn.Close() // the session has ended
 		if a.Shell.Opened == nil {
 			a.Notice("the session was lost, and its ephemeral znodes with it; this line starts a new one")
 		}
@@ -70,7 +70,7 @@ func (s *ShellState) keep(key string, conn *ops.Conn) *ops.Conn {
 	if conn == nil || first == nil {
 		return conn
 	}
-	_ = conn.Close() // nothing was done on it
+	_ = conn.Close() // the session is unused
 	return first
 }
 
@@ -109,7 +109,7 @@ func (a *App) DialConfig(ctx context.Context, usual time.Duration) (ops.Config, 
 		c.SessionTimeout = usual
 	}
 	if c.StartTimeout = a.startTimeout(t); c.StartTimeout > shortWait {
-		c.Starting = func(err error) { a.Notice(err.Error() + "; waits for a server") }
+		c.Starting = func(err error) { a.Notice(err.Error() + "; waiting for a server") }
 	}
 	if a.trace {
 		c.Trace = a.Err
@@ -122,20 +122,19 @@ func (a *App) DialConfig(ctx context.Context, usual time.Duration) (ops.Config, 
 	return c, err
 }
 
-// shortWait is the longest wait for servers that a user is not told of: the error that ends it says the same.
+// shortWait is the longest wait for servers without a notice: the final error gives the same reason.
 const shortWait = 10 * time.Second
 
-// endless is the time that services wait for servers.
-const endless = time.Duration(math.MaxInt64)
+// noTimeout is the time that services wait for servers.
+const noTimeout = time.Duration(math.MaxInt64)
 
-// KeepTrying has the line wait for servers without end, as services do that may be started before
-// ZooKeeper is.
+// KeepTrying makes the command wait for servers indefinitely: a service may start before ZooKeeper does.
 func (a *App) KeepTrying() { a.Line.service = true }
 
 // startTimeout returns how long the line waits for servers that refuse connections because they are
 // starting: as long as --connect-timeout says, or else -w. Without either it does not wait.
 func (a *App) startTimeout(t *Target) time.Duration {
-	if t.patient {
+	if t.waitsForStart {
 		return t.connect
 	}
 	if a.Line.cmd != nil {
@@ -146,7 +145,7 @@ func (a *App) startTimeout(t *Target) time.Duration {
 		}
 	}
 	if a.Line.service {
-		return endless
+		return noTimeout
 	}
 	return 0
 }
@@ -162,8 +161,7 @@ func (a *App) Do(cmd *cobra.Command, f func(ctx context.Context, conn *ops.Conn)
 	return late(ctx, cmd, nameVersions(ctx, cmd, conn, f(ctx, conn)))
 }
 
-// nameVersions adds the versions to a write that was refused because it was for another version than
-// the znode has. The servers do not tell.
+// nameVersions adds the expected and the actual version to a BadVersion error. The server's reply has neither.
 func nameVersions(ctx context.Context, cmd *cobra.Command, conn *ops.Conn, err error) error {
 	wanted := cmd.Flags().Lookup("version")
 	bad, ok := errors.AsType[*ops.Error](err)

@@ -1,6 +1,6 @@
 // Package cli is what all commands share: the App that a line runs with, global flags, the choice of
 // the ensemble, sessions, completion, commands that run others, failures and their exit codes.
 //
-// Every way in which a command can fail has an exit code in one table, exit_codes.go. What a line
-// sets is gone with the line; what the lines of a shell share is in ShellState, and nowhere else.
+// One table, in exit_codes.go, maps every failure to an exit code. Settings last for one command line; state
+// that the lines of a shell share is in ShellState only.
 package cli

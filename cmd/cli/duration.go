@@ -6,10 +6,10 @@ import (
 	"github.com/zooctl/zooctl/cmd/config"
 )
 
-// Duration is the value of a flag that says how long: 1.5s, 300ms, 7d.
+// Duration is the value of a duration flag: 1.5s, 300ms, 7d.
 type Duration time.Duration
 
-// Set reads s.
+// Set parses s.
 func (d *Duration) Set(s string) error {
 	v, err := config.ParseDuration(s)
 	if err == nil {

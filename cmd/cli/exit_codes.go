@@ -23,10 +23,10 @@ import (
 
 // The exit codes that code refers to by name.
 const (
-	usage      = 64
-	internal   = 70
-	broken     = SignalBase + int(syscall.SIGPIPE)
-	SignalBase = 128 // and the number of the signal
+	exitUsage      = 64
+	exitInternal   = 70
+	exitBrokenPipe = SignalBase + int(syscall.SIGPIPE)
+	SignalBase     = 128 // plus the signal number
 )
 
 // ExitCodes says what each exit code means, for the whole program.
@@ -36,11 +36,11 @@ var ExitCodes = []struct {
 }{
 	{0, "done"},
 	{1, "the answer is no"},
-	{usage, "wrong usage, or it would deadlock"},
+	{exitUsage, "wrong usage, or it would deadlock"},
 	{65, "bad data, wrong version, or not empty"},
 	{66, "no such znode, cluster, session, context or file"},
 	{69, "no server reachable, or the connection was lost with nothing written"},
-	{internal, "internal error"},
+	{exitInternal, "internal error"},
 	{73, "exists already, cannot create"},
 	{74, "connection lost with a write in flight: it may have been applied"},
 	{75, "not now: busy, empty or timed out"},
@@ -64,17 +64,17 @@ var (
 	ErrInput = errors.New("bad input")
 )
 
-// outcomes says how a failure ends a line, and what helps the user on. The
-// first row with a matching error holds; any other failure is an internal error.
+// outcomes maps errors to exit codes and hints. The first matching row applies; any other failure is an
+// internal error.
 var outcomes = []struct {
 	err  error
 	code int
 	hint string
 }{
 	{backup.ErrFormat, 65, ""},
-	{backup.ErrMeanwhile, 65, "the same command again compares anew, and continues"},
+	{backup.ErrMeanwhile, 65, "run the command again: it compares once more, and continues"},
 	{backup.ErrEmpty, 65, "'rm -r' deletes a subtree"},
-	{backup.ErrEdited, 65, "the same command again reads it anew, and continues"},
+	{backup.ErrEdited, 65, "run the command again: it reads the new content, and continues"},
 	{backup.ErrHidden, 65, "servers show it only to identities with ADMIN permission; --map-acl OLD=NEW replaces the entry"},
 	{backup.ErrLockedOut, 77, "--auth adds the identity that the ACL names, or one that import uses until it has finished"},
 	{ops.ErrOutcomeUnknown, 74, "read the znode to learn whether the write was applied; repeating it blindly may apply it twice"},
@@ -88,9 +88,9 @@ var outcomes = []struct {
 	{ops.ErrBadVersion, 65, "the znode was changed since: 'stat' shows its version"},
 	{ops.ErrNoAuth, 77, "--auth SCHEME:@FILE or SCHEME:env:VAR adds an identity to the session"},
 	{ops.ErrNoChildrenForEphemerals, 65, ""},
-	{ops.ErrBadPath, usage, "a path is absolute: /a/b, with no empty part, no part '.' or '..', and no '/' at the end"},
-	{ops.ErrTooLarge, 65, "--maxbuffer says how much the servers take, if they have another jute.maxbuffer than usual"},
-	{ops.ErrPreserved, usage, "--no-preserve-root allows it"},
+	{ops.ErrBadPath, exitUsage, "a path is absolute: /a/b, with no empty part, no part '.' or '..', and no '/' at the end"},
+	{ops.ErrTooLarge, 65, "if the servers have a larger jute.maxbuffer, give it with --maxbuffer"},
+	{ops.ErrPreserved, exitUsage, "--no-preserve-root allows it"},
 	{ops.ErrInvalidACL, 65, ""},
 	{ops.ErrBadArguments, 65, ""},
 	{ErrInput, 65, ""},
@@ -106,11 +106,11 @@ var outcomes = []struct {
 	{ops.ErrSessionMoved, 79, ""},
 	{ops.ErrReadOnly, 77, ""},
 	{ops.ErrFenced, 79, "another client may hold the lock: end this job"},
-	{ops.ErrNoFence, usage, ""},
-	{ops.ErrUnsupported, 69, "the servers are too old, or too simple, for it"},
+	{ops.ErrNoFence, exitUsage, ""},
+	{ops.ErrUnsupported, 69, "the servers are too old for this operation, or have it turned off"},
 	{errReadOnly, 77, ""},
 	{errProtected, 77, "--yes allows it"},
-	{errNotSure, usage, "--yes answers for you"},
+	{errNotSure, exitUsage, "--yes answers for you"},
 	{ops.ErrNotTold, 69, "--admin-port 8080 asks the AdminServers; or add cons to 4lw.commands.whitelist"},
 	{ops.ErrWordNotAllowed, 69, "--admin-port 8080 asks the AdminServers; or add the word to the list"},
 	{ops.ErrReconfigDisabled, 69, ""},
@@ -121,7 +121,7 @@ var outcomes = []struct {
 	{content.ErrEncoding, 65, ""},
 	{watch.ErrNotYet, 75, ""},
 	{watch.ErrInUse, 75, "each watch needs a file of its own"},
-	{watch.ErrBadFile, 65, "delete the file to begin anew"},
+	{watch.ErrBadFile, 65, "delete the file to start over"},
 	{journal.ErrNoEntry, 66, "'zooctl undo ls' lists what can be undone"},
 	{folder.ErrExists, 73, "name a new folder, or an empty one; 'mirror --once' keeps a folder up to date"},
 	{mirror.ErrForeign, 65, "name an empty directory, or a new one"},
@@ -140,12 +140,12 @@ var outcomes = []struct {
 	{runner.ErrNoLease, 79, ""},
 	{runner.ErrUnsupported, 69, ""},
 	{runner.ErrCannotRun, 126, ""},
-	{localcluster.ErrNoCluster, 66, "'zooctl cluster ls' shows those there are, 'zooctl cluster up' makes one"},
+	{localcluster.ErrNoCluster, 66, "'zooctl cluster ls' lists the clusters, 'zooctl cluster up' creates one"},
 	{localcluster.ErrNotRunning, 69, "'zooctl cluster up' starts it"},
 	{localcluster.ErrNoNode, 66, "'zooctl cluster status' shows the servers"},
 	{localcluster.ErrNoSession, 66, "'zooctl stat' shows the session of an ephemeral znode"},
 	{localcluster.ErrPortInUse, 69, "without --ports, free ones are found"},
-	{localcluster.ErrBadSpec, usage, ""},
+	{localcluster.ErrBadSpec, exitUsage, ""},
 	{localcluster.ErrNoFile, 66, ""},
 	{localcluster.ErrInUse, 75, ""},
 	{localcluster.ErrConfig, 65, ""},

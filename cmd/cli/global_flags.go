@@ -22,19 +22,19 @@ func (a *App) GlobalFlags(flags *pflag.FlagSet) {
 	flags.StringVarP(&a.Output, "output", "o", a.Output, "output `FORMAT`: "+strings.Join(render.Formats(), ", "))
 	flags.BoolVarP(&a.Yes, "yes", "y", a.Yes, "answer every question with yes")
 	flags.Var(&a.connectTimeout, "connect-timeout", "longest `TIME` to wait for a connection; if given, also to servers that refuse it")
-	flags.Var(&a.sessionTimeout, "session-timeout", "`TIME` after which the ensemble takes the session for dead")
+	flags.Var(&a.sessionTimeout, "session-timeout", "`TIME` without contact after which the session expires")
 	flags.Var(&a.timeout, "timeout", "longest `TIME` for the ZooKeeper work of the command; never for a child, a watch or a shell")
 	flags.BoolVar(&a.readOnly, "read-only", a.readOnly, "refuse commands that write")
 	flags.BoolVar(&a.fenced, "fenced", a.fenced, "write only as long as the lock that this runs under is held; exit with 79 once it is lost")
-	flags.BoolVar(&a.Quiet, "quiet", a.Quiet, "print errors only, for cron; 'busy' and 'too late' are none: the exit status tells")
-	flags.BoolVar(&a.trace, "trace", a.trace, "tell on stderr what goes over the wire")
+	flags.BoolVar(&a.Quiet, "quiet", a.Quiet, "print errors only, for cron; a busy lock or a timeout shows only in the exit status")
+	flags.BoolVar(&a.trace, "trace", a.trace, "print each request on stderr")
 }
 
-// settle completes the settings of the line after its flags were parsed. Flags that are not given are
+// completeSettings completes the settings of the line after its flags were parsed. Flags that are not given are
 // taken from the environment: --connect-timeout from ZOOCTL_CONNECT_TIMEOUT. Only the line that starts
 // the program reads the environment; the lines of a shell start with its settings. --yes has no
 // variable, and [App.Target] reads those that name an ensemble.
-func (a *App) settle(cmd *cobra.Command) error {
+func (a *App) completeSettings(cmd *cobra.Command) error {
 	err := a.fromEnvironment(cmd)
 	if err != nil {
 		return err
@@ -85,7 +85,7 @@ func (a *App) fromEnvironment(cmd *cobra.Command) error {
 		}
 		for _, v := range values {
 			if err := f.Value.Set(v); err != nil {
-				errs = errors.Join(errs, Misused(cmd, "%s: %s", variable, misvalue(f, v, err)))
+				errs = errors.Join(errs, Misused(cmd, "%s: %s", variable, invalidValue(f, v, err)))
 			}
 		}
 		a.IsSet[f.Name] = true

@@ -22,13 +22,12 @@ import (
 	"github.com/zooctl/zooctl/recipes/hold"
 )
 
-// RoleHold is this program as it holds something in the background. It says on its
-// stderr what it has to say until it holds it, and then the answer of the line between two
-// bytes of 0.
+// RoleHold is the role of the background process that holds a lock or an ephemeral znode. It writes its
+// messages to stderr and, once it is the holder, the command's answer between two NUL bytes.
 const RoleHold = "background"
 
-// HoldFor is the value of --pid, for commands that hold something for a script: until the
-// process has ended, by a process of this program in the background.
+// HoldFor is the value of --pid. A background process of zooctl holds a lock or an ephemeral znode until that
+// process ends.
 type HoldFor struct{ PID int }
 
 // Flag gives cmd the flag --pid.
@@ -36,15 +35,15 @@ func (h *HoldFor) Flag(cmd *cobra.Command) {
 	cmd.Flags().IntVar(&h.PID, "pid", 0, "return at once, and go on in the background until the process `P` has ended; $$ is the script itself")
 }
 
-// Beside calls keep in a process of its own, and returns when that calls held. There the
-// context of keep ends with the process P. args are the line's arguments with full paths. What
-// keep has written to a.Out before it calls held is the answer of this line.
-func (a *App) Beside(cmd *cobra.Command, h HoldFor, args []string, keep func(ctx context.Context, held func()) error) error {
+// InBackground calls keep in a background process, and returns when keep calls held. The context of keep ends with
+// the process of --pid. args are the command's arguments with absolute paths. The answer of the command is
+// what keep wrote to a.Out before it called held.
+func (a *App) InBackground(cmd *cobra.Command, h HoldFor, args []string, keep func(ctx context.Context, held func()) error) error {
 	if !hold.Lives(h.PID) {
 		return Misused(cmd, "--pid: there is no process %d; --pid $$ is the script itself", h.PID)
 	}
 	if h.PID == os.Getpid() {
-		return Misused(cmd, "--pid: %d is this command itself, as $BASHPID is within $(…): have me=$BASHPID before, and give $me", h.PID)
+		return Misused(cmd, "--pid: %d is this command itself, as $BASHPID is within $(…): set me=$BASHPID first, and give $me", h.PID)
 	}
 	if !a.Shell.Background {
 		return a.detach(cmd, args)
@@ -84,8 +83,8 @@ func (a *App) Beside(cmd *cobra.Command, h HoldFor, args []string, keep func(ctx
 	return err
 }
 
-// detach runs the line again in the background and returns when it holds what it is to hold,
-// or with its exit status.
+// detach runs the command line again in the background. It returns when that process is the holder, or with
+// its exit status.
 func (a *App) detach(cmd *cobra.Command, args []string) error {
 	if _, err := a.DialConfig(cmd.Context(), 0); err != nil { // it asks for secrets, which has to happen on the terminal
 		return err
@@ -113,7 +112,7 @@ func (a *App) detach(cmd *cobra.Command, args []string) error {
 	if err := run.Start(); err != nil {
 		return err
 	}
-	_ = json.NewEncoder(waits).Encode(a.Shell.TypedSecrets()) // without a reader, the status tells
+	_ = json.NewEncoder(waits).Encode(a.Shell.TypedSecrets()) // if the process has died, its exit status explains why
 	stop := context.AfterFunc(cmd.Context(), func() { _ = run.Process.Signal(syscall.SIGTERM) })
 	defer stop()
 	r := bufio.NewReader(says)
@@ -139,7 +138,8 @@ func (a *App) detach(cmd *cobra.Command, args []string) error {
 	return fmt.Errorf("the process in the background: %w", err)
 }
 
-// copyUntil copies what comes before a byte, as it comes. Without that byte it fails with io.EOF.
+// copyUntil copies input up to a delimiter, without buffering it. It fails with io.EOF if the delimiter is
+// missing.
 func copyUntil(end byte, w io.Writer, r *bufio.Reader) error {
 	for {
 		if _, err := r.Peek(1); err != nil {
@@ -160,12 +160,12 @@ func copyUntil(end byte, w io.Writer, r *bufio.Reader) error {
 	}
 }
 
-// retyped returns the words of a line with its flags first and other arguments. The flags of a
-// shell's own line go with it. What could be asked has been answered.
+// retyped rebuilds the command line with its flags, those of the enclosing shell, and new arguments. The user
+// has answered all questions by then.
 func (a *App) retyped(cmd *cobra.Command, args []string) []string {
 	words := strings.Fields(CommandName(cmd))
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
-		if !f.Changed && (!a.IsSet[f.Name] || f.Value.String() == "") { // the ensemble of a shell stands in the environment
+		if !f.Changed && (!a.IsSet[f.Name] || f.Value.String() == "") { // the environment passes on the shell's ensemble
 			return
 		}
 		values := []string{f.Value.String()}

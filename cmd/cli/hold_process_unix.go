@@ -7,5 +7,5 @@ import (
 	"syscall"
 )
 
-// apart gives a process a session of its own: what ends the terminal does not end it.
+// apart starts a process in a new Unix session, so that it survives a hangup of the terminal.
 func apart(run *exec.Cmd) { run.SysProcAttr = &syscall.SysProcAttr{Setsid: true} }

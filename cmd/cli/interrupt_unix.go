@@ -9,9 +9,9 @@ import (
 	"time"
 )
 
-// InterruptSelf ends this program as an uncaught interrupt does. A script would go on
-// otherwise: a shell takes it that a program which ends by itself has dealt with the interrupt.
-// The target is this program, or 0 for its group, if that has not been interrupted yet.
+// InterruptSelf ends this program by SIGINT. After a normal exit, a shell assumes that the interrupt was
+// handled, and continues the script. The target is this process, or 0 for its process group if that has not
+// received the signal yet.
 func InterruptSelf(target int) {
 	signal.Reset(os.Interrupt)
 	_ = syscall.Kill(target, syscall.SIGINT)

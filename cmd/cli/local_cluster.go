@@ -12,7 +12,7 @@ func LocalCluster(more ...int) map[string]string {
 	return Local(append(more, 65, 66, 69, 73, 75, 77)...)
 }
 
-// ClusterError gives a failure of localcluster the words of the command.
+// ClusterError adds the command's name to an error of localcluster.
 func (a *App) ClusterError(ctx context.Context, cmd *cobra.Command, name string, err error) error {
 	if err == nil {
 		return nil

@@ -5,7 +5,7 @@ import "github.com/zooctl/zooctl/ops"
 // PromptState is what the prompt of a shell tells about its ensemble.
 type PromptState struct {
 	Name         string // of the cluster or context, or the first server
-	Context      string // if the ensemble is one
+	Context      string // empty unless a context names the ensemble
 	ReadOnly     bool   // commands that write are refused
 	Protected    bool   // commands that write need a yes
 	Disconnected bool   // the session has no server at the moment
@@ -18,7 +18,7 @@ func (a *App) PromptState() PromptState {
 	switch {
 	case a.Shell.Demo != nil:
 		s.Name = "demo"
-	case err != nil: // the next command tells
+	case err != nil: // the next command reports it
 	case chosen.Cluster != "":
 		s.Name = chosen.Cluster
 	case chosen.Context != "":
@@ -27,7 +27,7 @@ func (a *App) PromptState() PromptState {
 			s.ReadOnly, s.Protected = s.ReadOnly || c.ReadOnly, c.Protected
 		}
 	case chosen.Servers != "":
-		if servers, chroot, err := ops.ParseServers(chosen.Servers); err == nil { // the next command tells
+		if servers, chroot, err := ops.ParseServers(chosen.Servers); err == nil { // the next command reports errors
 			s.Name = servers[0] + chroot
 		}
 	}

@@ -7,10 +7,10 @@ import (
 	"io"
 )
 
-// WhileRead cannot tell here whether anyone reads out; the next write does.
+// WhileRead cannot detect a closed pipe on this system; the next write does.
 func WhileRead(parent context.Context, _ io.Writer) (ctx context.Context, stop func()) {
 	return context.WithCancel(parent)
 }
 
-// wasOpen says no: files have no numbers here.
+// wasOpen returns false: this system has no file descriptors.
 func wasOpen(int) bool { return false }

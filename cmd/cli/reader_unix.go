@@ -12,7 +12,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// readerPause is between two looks whether anyone reads.
+// readerPause is the interval between checks for a closed pipe.
 const readerPause = 250 * time.Millisecond
 
 // WhileRead returns a context that ends when the reader of out has closed it. A command that
@@ -61,8 +61,8 @@ func isUnread(file *os.File) bool {
 	return err == nil && gone
 }
 
-// wasOpen reports whether file n was open when this program was started. What a program opens
-// itself, sockets above all, is closed for those that it starts.
+// wasOpen reports whether file descriptor n was inherited. Descriptors that this program opens, such as
+// sockets, are close-on-exec.
 func wasOpen(n int) bool {
 	flags, err := unix.FcntlInt(uintptr(n), unix.F_GETFD, 0)
 	return err == nil && flags&unix.FD_CLOEXEC == 0

@@ -24,7 +24,7 @@ import (
 type Failure struct {
 	Op, Path string
 	Err      error
-	Hint     string // instead of the table's
+	Hint     string // replaces the hint from the table of outcomes
 }
 
 func (f *Failure) Error() string { return Label(f.Op, f.Path) + f.Err.Error() }
@@ -53,7 +53,7 @@ type Problem struct {
 
 	Log []string `json:"log,omitempty"` // the last lines of the server that did not start
 
-	notNow bool // it is busy, or took too long: no error for --quiet
+	notNow bool // busy or timed out; --quiet hides it
 }
 
 // Report shows err, if any, to the user and returns the exit status.
@@ -65,7 +65,7 @@ func (a *App) Report(ctx context.Context, err error) int {
 		return int(status)
 	}
 	if errors.Is(err, syscall.EPIPE) || errors.Is(err, io.ErrClosedPipe) {
-		return broken // the reader closed the pipe, as 'head' does
+		return exitBrokenPipe // the reader closed the pipe, as 'head' does
 	}
 	if failures, ok := errors.AsType[ops.Failures](err); ok && len(failures) > 0 {
 		return a.reportEach(failures)
@@ -76,7 +76,7 @@ func (a *App) Report(ctx context.Context, err error) int {
 		if p.Code != 74 {
 			return SignalBase + sig
 		}
-		p.Code = SignalBase + sig // and yet the user must know
+		p.Code = SignalBase + sig // the error is still shown
 	}
 	a.ShowProblem(p)
 	if bad, ok := errors.AsType[*panicked](err); ok && a.trace {
@@ -85,9 +85,9 @@ func (a *App) Report(ctx context.Context, err error) int {
 	return p.Code
 }
 
-// Explain looks err up.
+// Explain returns the message, exit code and hint for err.
 func (a *App) Explain(err error) Problem {
-	p := Problem{Code: internal, Reason: err.Error(), Op: CommandName(a.Line.cmd)}
+	p := Problem{Code: exitInternal, Reason: err.Error(), Op: CommandName(a.Line.cmd)}
 	if bad, ok := errors.AsType[*Failure](err); ok {
 		p.Op, p.Path, p.Reason, p.Hint = bad.Op, bad.Path, bad.Err.Error(), bad.Hint
 	}
@@ -112,7 +112,7 @@ func (a *App) Explain(err error) Problem {
 	}
 	if _, ok := errors.AsType[*panicked](err); ok {
 		p.Reason = "internal error: " + p.Reason
-		p.Hint = "this is a fault of zooctl: --trace shows where, for a report"
+		p.Hint = "this is a bug in zooctl: --trace prints the stack for a report"
 	}
 	return p
 }
@@ -126,8 +126,8 @@ func asked(cmd *cobra.Command, bad *ops.Error) string {
 	return bad.Op
 }
 
-// news reports whether a hint tells something new. One that begins with a flag does not if the line
-// has that flag already, or if the command does not know it.
+// news reports whether a hint is useful. A hint to use a flag is not if the flag is already given, or the
+// command lacks it.
 func (a *App) news(hint string) bool {
 	word, _, _ := strings.Cut(hint, " ")
 	word, _, _ = strings.Cut(word, "=")
@@ -146,7 +146,7 @@ func (a *App) news(hint string) bool {
 // table of outcomes.
 func lookUp(err error) (code int, hint string, ok bool) {
 	if bad, ok := errors.AsType[*UsageError](err); ok {
-		return usage, bad.Hint, true
+		return exitUsage, bad.Hint, true
 	}
 	if _, ok := errors.AsType[*config.FileError](err); ok {
 		return 65, "", true
@@ -165,8 +165,7 @@ func lookUp(err error) (code int, hint string, ok bool) {
 	return 0, "", false
 }
 
-// ShowProblem writes a problem in the form that the line asked for. What comes from
-// outside, a path or a message, cannot act on the terminal.
+// ShowProblem prints a problem in the requested format. It escapes control characters in paths and messages.
 func (a *App) ShowProblem(p Problem) {
 	if a.Quiet && p.notNow {
 		return
@@ -198,8 +197,7 @@ func Label(op, path string) string {
 	return label + ": "
 }
 
-// wants says that the line asks for a format. A line that failed before its
-// flags were read is read here.
+// wants reports whether the command line asks for a format, also if it failed before its flags were parsed.
 func (a *App) wants(format string) bool {
 	if a.IsSet["output"] {
 		return a.Output == format

@@ -14,8 +14,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// RunsCommand makes cmd one that runs another, which stands behind "--", for the paths before it,
-// most of them at most.
+// RunsCommand makes cmd take up to most paths, then "--" and a command to run.
 func (a *App) RunsCommand(cmd *cobra.Command, most int, run func(cmd *cobra.Command, paths, argv []string) error) *cobra.Command {
 	cmd.Annotations, cmd.Args, cmd.ValidArgsFunction = Writes(126, 127), cobra.ArbitraryArgs, a.CompletePaths(most)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
@@ -38,7 +37,7 @@ func (a *App) RunsCommand(cmd *cobra.Command, most int, run func(cmd *cobra.Comm
 	return cmd
 }
 
-// CutAtDash returns what stands before "--", and the command behind it if there is one.
+// CutAtDash splits the arguments into those before "--" and the command after it, if any.
 func CutAtDash(cmd *cobra.Command, args []string) (before, argv []string, err error) {
 	switch dash := cmd.ArgsLenAtDash(); dash {
 	case -1:
@@ -66,8 +65,8 @@ func (a *App) ChildCommand(t *Target, argv []string) runner.Command {
 	return run
 }
 
-// ChildResult turns the outcome of a child that ran under a lock or the like at path into the
-// error, and so the exit status, of the line.
+// ChildResult converts the outcome of a child that ran under a lock, permit or leadership at path into the
+// command's error.
 func (a *App) ChildResult(ctx context.Context, cmd *cobra.Command, path string, o runner.Outcome, err error) error {
 	if sig, ok := errors.AsType[*runner.SignalError](err); ok {
 		return signalled{sig.Signal}
@@ -102,8 +101,8 @@ func TrimPath(err error, path string) error {
 	return recipes.WithText(err, "%s", text)
 }
 
-// lost is the loss of a lock or the like while a command ran. It hides the cause from the table of
-// exit codes, which always gives 79.
+// lost is the loss of a lock, permit or leadership while a child ran. It hides its cause, so that the exit
+// code is always 79.
 type lost struct{ why error }
 
 func (l *lost) Error() string        { return "lost while running: " + l.why.Error() }

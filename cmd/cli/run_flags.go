@@ -14,15 +14,15 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// LateWritesHelp ends the help of commands that run another while they hold something.
+// LateWritesHelp ends the help of commands that run a child under a lease.
 const LateWritesHelp = `
 
 No client can notice that its machine was paused while another client took over, recall a
 request that is on its way, or clean up in a container that ended with its guard. So the
 target must reject late writes: zooctl's own with --fenced, others by ZOOCTL_FENCE.`
 
-// running holds the flags of a command that runs another under a lock or the like.
-type running struct {
+// runFlags holds the flags of commands that run a child under a lease.
+type runFlags struct {
 	Grace     Duration
 	suspend   runner.OnSuspend
 	survivors runner.Survivors
@@ -30,8 +30,7 @@ type running struct {
 	status    statusFile
 }
 
-// RunFlags adds the flags of commands that run another under a lock or the like. [App.ChildCommand]
-// applies them.
+// RunFlags adds the flags of commands that run a child under a lease. [App.ChildCommand] applies them.
 func (a *App) RunFlags(cmd *cobra.Command) {
 	r := &a.Line.Running
 	r.Grace, r.status.inherited = Duration(runner.DefaultGrace), a.Shell.inherited
@@ -43,7 +42,7 @@ func (a *App) RunFlags(cmd *cobra.Command) {
 	flags.Var(&r.status, "status-fd", "write events to the open file descriptor `N`, a JSON object a line: waiting, acquired, suspended, resumed, lost, released")
 }
 
-func (r *running) apply(run *runner.Command) {
+func (r *runFlags) apply(run *runner.Command) {
 	run.Grace, run.OnSuspend, run.Survivors, run.NoGuard = time.Duration(r.Grace), r.suspend, r.survivors, r.unguarded
 	if r.status.file != nil {
 		run.Notify = r.status.write
@@ -59,7 +58,7 @@ type words[T ~int] struct {
 // choose returns a flag value that stores the index of a word in names.
 func choose[T ~int](value *T, names ...string) *words[T] { return &words[T]{value, names} }
 
-// Set reads s.
+// Set parses s.
 func (w *words[T]) Set(s string) error {
 	for i, name := range w.names {
 		if name == s {
@@ -97,7 +96,7 @@ type statusFile struct {
 func (s *statusFile) Set(text string) error {
 	n, err := strconv.Atoi(text)
 	if err != nil || n < 0 {
-		return errors.New("not the number of a file")
+		return errors.New("not a file descriptor")
 	}
 	if !wasOpen(n) {
 		return errors.New("not open")

@@ -9,8 +9,7 @@ import (
 // words.
 var secretFlag = regexp.MustCompile(`--(auth|tls-password)(?:=|\s+)(\S+)`)
 
-// secretWords finds what zkCli.sh and other habits put before a secret, and a user with a
-// password in the form SCHEME:USER:PASSWORD.
+// secretWords matches the words that precede a secret in zkCli.sh and similar tools, and SCHEME:USER:PASSWORD.
 var secretWords = regexp.MustCompile(`(?i)\baddauth\b|\b(?:digest|sasl|super):[^\s:@]+:[^\s:]+(?:\s|['"]|$)`)
 
 var unquoted = strings.NewReplacer("'", "", `"`, "", `\`, "")

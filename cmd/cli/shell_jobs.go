@@ -21,7 +21,7 @@ type Job struct {
 	done   chan struct{} // closed when it has ended
 }
 
-// jobs are those of one shell. They end with it.
+// jobs are the background jobs of one shell. They end with it.
 type jobs struct {
 	mu   sync.Mutex
 	last int
@@ -72,7 +72,7 @@ func (a App) StartJob(ctx context.Context, out io.Writer, words []string) int {
 	}
 	deaf := make(chan struct{})
 	close(deaf) // nothing in a job listens to signals, so that Mute has nothing to wait for
-	a.Shell = &ShellState{hushed: deaf, Getenv: shared.Getenv, newRoot: shared.newRoot, Dir: shared.Dir, Ensemble: shared.Ensemble, Demo: shared.Demo, Secrets: shared.TypedSecrets(), InShell: true, Script: true}
+	a.Shell = &ShellState{listenerDone: deaf, Getenv: shared.Getenv, newRoot: shared.newRoot, Dir: shared.Dir, Ensemble: shared.Ensemble, Demo: shared.Demo, Secrets: shared.TypedSecrets(), InShell: true, Script: true}
 	fmt.Fprintf(a.Err, "[%d] %s\n", this.Number, this.Line)
 	go func() { // ends with the line, or by end
 		defer close(this.done)
@@ -85,5 +85,5 @@ func (a App) StartJob(ctx context.Context, out io.Writer, words []string) int {
 	return 0
 }
 
-// ErrNoJob is a number that no line in the background has.
+// ErrNoJob means that no job has the given number.
 var ErrNoJob = errors.New("no such job")

@@ -25,7 +25,7 @@ type ShellState struct {
 	PreviousDir      string                    // where 'cd -' goes
 	InShell          bool                      // a shell runs the lines
 	Ensemble         Ensemble                  // chosen for the shell's lines
-	Background       bool                      // this process holds a lock or the like for a script
+	Background       bool                      // this is the background process of a hold
 	Sources          int                       // depth of nested source commands
 	Script           bool                      // the lines are read from stdin
 	MidLine          bool                      // the last answer did not end with a newline
@@ -35,11 +35,11 @@ type ShellState struct {
 	ExitStatus       int                       // the status that 'exit' was given
 	ChildInterrupted bool                      // Ctrl-C went to a child that had the terminal
 	Jobs             jobs                      // lines in the background
-	toldForms        map[string]bool           // what zooctl has in place of commands of zkCli.sh, as told
+	toldForms        map[string]bool           // the zooctl equivalents of zkCli.sh commands that were shown already
 	files            map[int]*os.File          // see inherited
 	Muted            atomic.Int32              // while above 0, a child or the line editor handles signals
-	hush             chan chan struct{}        // asks the listener to stop, after the signals that came before
-	hushed           chan struct{}             // closed when the listener has ended
+	muteRequests     chan chan struct{}        // asks the listener to stop, after the signals that came before
+	listenerDone     chan struct{}             // closed when the listener has ended
 	LastSignal       atomic.Int32              // the last signal
 
 	Interrupted bool // SIGINT ended the line, and so this program
@@ -49,7 +49,7 @@ type ShellState struct {
 	CompletePath func(cmd *cobra.Command, a *App, dir, typed, stem string) bool
 	// Show shows an answer at a prompt, unless it returns false.
 	Show func(ctx context.Context, a *App, v render.View) (bool, error)
-	// Opened is told of each new session at a prompt, and tells the user if it is lost.
+	// Opened gets each new session of an interactive shell, to report its loss.
 	Opened func(a *App, conn *ops.Conn)
 }
 

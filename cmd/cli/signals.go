@@ -14,9 +14,9 @@ type signalled struct{ syscall.Signal }
 
 func (s signalled) Error() string { return "ended by signal: " + s.Signal.String() }
 
-// echo is the time in which a second signal counts as the first: timeout(1) sends a signal to the
+// duplicateSignalWindow is the time in which a second signal counts as the first: timeout(1) sends a signal to the
 // program and then to its process group, so that the program gets it twice.
-const echo = 100 * time.Millisecond
+const duplicateSignalWindow = 100 * time.Millisecond
 
 // endSignals are the signals by which a user asks this program to end, without those that it
 // was started to ignore, as by nohup.
@@ -30,11 +30,9 @@ func endSignals() []os.Signal {
 	return signals
 }
 
-// Listen returns a context that the first of the endSignals ends;
-// a second one, after the echo, ends the program at once. While
-// Muted is above 0, a child or the line editor handles them. A broken pipe is
-// no signal for this program: the write that met it says so. stop waits for
-// the goroutine that listens.
+// Listen returns a context that ends at the first of the endSignals. A second signal ends the program at once,
+// unless it is a duplicate of the first. While Muted is above 0, a child or the line editor handles signals.
+// SIGPIPE is ignored: the write fails instead. stop waits for the listening goroutine.
 func (s *ShellState) Listen(parent context.Context) (ctx context.Context, stop func()) {
 	ctx, cancel := context.WithCancelCause(parent)
 	received := make(chan os.Signal, 4)
@@ -49,7 +47,7 @@ func (s *ShellState) Listen(parent context.Context) (ctx context.Context, stop f
 		case first.IsZero():
 			first = time.Now()
 			cancel(signalled{number})
-		case time.Since(first) > echo:
+		case time.Since(first) > duplicateSignalWindow:
 			if sig == syscall.SIGQUIT {
 				sig = syscall.SIGTERM // Go's own way to end by SIGQUIT prints all goroutines
 			}
@@ -60,7 +58,7 @@ func (s *ShellState) Listen(parent context.Context) (ctx context.Context, stop f
 		}
 	}
 	done := make(chan struct{})
-	s.hush, s.hushed = make(chan chan struct{}), done
+	s.muteRequests, s.listenerDone = make(chan chan struct{}), done
 	go func() { // ends when stop closes received
 		defer close(done)
 		for {
@@ -70,7 +68,7 @@ func (s *ShellState) Listen(parent context.Context) (ctx context.Context, stop f
 					return
 				}
 				hear(sig)
-			case deaf := <-s.hush:
+			case deaf := <-s.muteRequests:
 				for n := len(received); n > 0; n-- { // these came before
 					hear(<-received)
 				}
@@ -93,17 +91,16 @@ func (s *ShellState) Listen(parent context.Context) (ctx context.Context, stop f
 func (a *App) Mute() (restore func()) {
 	deaf := make(chan struct{})
 	select {
-	case a.Shell.hush <- deaf:
+	case a.Shell.muteRequests <- deaf:
 		<-deaf
-	case <-a.Shell.hushed:
+	case <-a.Shell.listenerDone:
 		a.Shell.Muted.Add(1) // the listener has ended
 	}
 	return func() { a.Shell.Muted.Add(-1) }
 }
 
-// ended returns the number of the signal that ended a line whose error is
-// err. An interrupt that a shell has turned into the end of a line's context
-// has no cause of its own.
+// ended returns the number of the signal that caused err. An interrupt in a shell cancels the line's context
+// without a cause.
 func ended(ctx context.Context, err error) (int, bool) {
 	for _, e := range []error{context.Cause(ctx), err} {
 		if s, ok := errors.AsType[signalled](e); ok {
@@ -116,9 +113,8 @@ func ended(ctx context.Context, err error) (int, bool) {
 	return 0, false
 }
 
-// TwoStepSignals takes the signals that ask for the end, for a command that has something to
-// finish: the first ends begin, under which it begins anything new, the second ends ctx. stop
-// leaves them to the session again.
+// TwoStepSignals handles signals for a graceful shutdown. The first signal ends begin, so that no new work
+// starts; the second ends ctx. stop restores the normal handling.
 func (a *App) TwoStepSignals(parent context.Context) (ctx, begin context.Context, stop func()) {
 	ctx, cancel := context.WithCancelCause(parent)
 	begin, enough := context.WithCancel(ctx)
@@ -128,7 +124,7 @@ func (a *App) TwoStepSignals(parent context.Context) (ctx, begin context.Context
 	done := make(chan struct{})
 	go func() { // ends when stop closes received
 		defer close(done)
-		var same <-chan time.Time // until then it is the same wish
+		var same <-chan time.Time // until it fires, a signal is a duplicate of the first
 		for asked := false; ; {
 			select {
 			case sig, ok := <-received:
@@ -137,7 +133,7 @@ func (a *App) TwoStepSignals(parent context.Context) (ctx, begin context.Context
 				case !ok:
 					return
 				case !asked:
-					asked, same = true, time.After(echo)
+					asked, same = true, time.After(duplicateSignalWindow)
 					enough()
 				case same == nil:
 					cancel(signalled{number})

@@ -9,7 +9,7 @@ import (
 // size is the value of a flag that is a number of bytes: 1048575, 0xfffff, 4m.
 type size config.Size
 
-// Set reads s.
+// Set parses s.
 func (n *size) Set(s string) error {
 	v, err := config.ParseSize(s)
 	if err == nil {

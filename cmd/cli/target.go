@@ -25,17 +25,17 @@ func (c Ensemble) Count() int {
 	return n
 }
 
-// Target is the ensemble that a line works on, and how.
+// Target is the ensemble of a command line, with its connection settings.
 type Target struct {
 	servers                 []string
 	chroot                  string
 	name                    string // "cluster dev", "context prod"; else the servers
 	readOnly, protected     bool
-	connect, SessionTimeout time.Duration // 0: nothing is asked for
-	patient                 bool          // connect was asked for, and holds for servers that refuse connections, too
+	connect, SessionTimeout time.Duration // 0 is the default
+	waitsForStart           bool          // the user set the connect timeout, so it also covers refused connections
 	auth                    []string
 	tls                     config.TLS
-	maxBuffer               int // 0: as usual
+	maxBuffer               int // 0 is the default
 }
 
 // String is the target as --servers takes it.
@@ -98,9 +98,9 @@ func (a *App) ChosenEnsemble() (Ensemble, error) {
 // defaultEnsemble is where commands go if nothing is chosen.
 const defaultEnsemble = "127.0.0.1:2181"
 
-// unchosen returns the target of a line if nothing is chosen. Once the chosen cluster was brought
-// down, another program may listen on the default port: then the line must say what it means.
-func (a *App) unchosen(ctx context.Context) (*Target, error) {
+// defaultTarget returns the default target. After the chosen cluster was brought down, another program may listen
+// on the default port, so the user must name an ensemble.
+func (a *App) defaultTarget(ctx context.Context) (*Target, error) {
 	former, err := a.Dirs().Former()
 	if err != nil {
 		return nil, err
@@ -109,7 +109,7 @@ func (a *App) unchosen(ctx context.Context) (*Target, error) {
 		return a.find(ctx, Ensemble{Servers: defaultEnsemble})
 	}
 	var up []string
-	all, _ := localcluster.List(ctx) // the list is only a help
+	all, _ := localcluster.List(ctx) // only for the hint
 	for _, s := range all {
 		if s.Up {
 			up = append(up, s.Name)
@@ -129,7 +129,7 @@ func (a *App) unchosen(ctx context.Context) (*Target, error) {
 func (a *App) find(ctx context.Context, c Ensemble) (*Target, error) {
 	switch {
 	case c.Count() == 0:
-		return a.unchosen(ctx)
+		return a.defaultTarget(ctx)
 	case c.Servers != "":
 		servers, chroot, err := ops.ParseServers(c.Servers)
 		if err != nil {
@@ -176,7 +176,7 @@ func contextTarget(name string, c config.Context) (*Target, error) {
 
 // apply lets flags and the environment overrule what a context says.
 func (a *App) apply(t *Target) {
-	t.patient = a.IsSet["connect-timeout"] || t.connect != 0
+	t.waitsForStart = a.IsSet["connect-timeout"] || t.connect != 0
 	if a.IsSet["connect-timeout"] || t.connect == 0 {
 		t.connect = time.Duration(a.connectTimeout)
 	}

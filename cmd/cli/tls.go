@@ -54,8 +54,8 @@ func (f *tlsFlags) apply(t *config.TLS, isSet map[string]bool) {
 	}
 }
 
-// UsesTLS reports whether connections are encrypted: "tls" decides, or else whether anything is said
-// about certificates.
+// UsesTLS reports whether connections are encrypted. The setting "tls" decides; without it, any certificate
+// setting turns TLS on.
 func UsesTLS(t config.TLS) bool {
 	if t.On != nil {
 		return *t.On

@@ -21,7 +21,7 @@ type UsageError struct {
 
 func (e *UsageError) Error() string { return e.Reason }
 
-// Misused returns a usageError of cmd, with the way to its help.
+// Misused returns a UsageError for cmd, with a hint at its help.
 func Misused(cmd *cobra.Command, format string, args ...any) error {
 	return &Failure{Op: CommandName(cmd), Err: misuse(cmd, format, args...)}
 }
@@ -86,13 +86,13 @@ func (a *App) FlagError(cmd *cobra.Command, err error) error {
 		return Misused(cmd, "flag --%s needs a value", bad.GetFlag().Name)
 	}
 	if bad, ok := errors.AsType[*pflag.InvalidValueError](err); ok {
-		return Misused(cmd, "flag --%s: %s", bad.GetFlag().Name, misvalue(bad.GetFlag(), bad.GetValue(), bad.Unwrap()))
+		return Misused(cmd, "flag --%s: %s", bad.GetFlag().Name, invalidValue(bad.GetFlag(), bad.GetValue(), bad.Unwrap()))
 	}
 	return Misused(cmd, "%v", err)
 }
 
-// misvalue says why value does not fit flag.
-func misvalue(flag *pflag.Flag, value string, why error) string {
+// invalidValue explains why value is invalid for flag.
+func invalidValue(flag *pflag.Flag, value string, why error) string {
 	switch kind := flag.Value.Type(); kind {
 	case "int", "int32", "int64", "uint", "uint64", "count":
 		return fmt.Sprintf("%q is not a number that fits", value)
@@ -104,8 +104,7 @@ func misvalue(flag *pflag.Flag, value string, why error) string {
 	return fmt.Sprintf("%q is %v", value, why)
 }
 
-// strayWord finds the word that should have been a command below cmd, where
-// the flags after it were read as those of cmd.
+// strayWord returns the unknown subcommand of cmd whose flags were parsed as those of cmd.
 func (a *App) strayWord(cmd *cobra.Command) (string, bool) {
 	if !cmd.HasSubCommands() {
 		return "", false
@@ -155,8 +154,7 @@ func CommandGroup(cmd *cobra.Command, subs ...*cobra.Command) *cobra.Command {
 	return cmd
 }
 
-// NumbersLast moves numbers behind "--" in the line of a command that takes them, if one has
-// a minus and would be read as a flag.
+// NumbersLast moves numeric arguments after "--" if one is negative and would be parsed as a flag.
 func NumbersLast(root *cobra.Command, words []string) []string {
 	if !slices.ContainsFunc(words, func(w string) bool { return strings.HasPrefix(w, "-") && isNumber(w) }) || slices.Contains(words, "--") {
 		return words
@@ -180,7 +178,7 @@ func isNumber(w string) bool {
 	return err == nil
 }
 
-// CheckName calls use with a name that a znode can have, and refuses every other.
+// CheckName calls use if the name is valid for a znode, and fails otherwise.
 func CheckName(cmd *cobra.Command, what, name string, use func(string)) error {
 	if name == "" || ops.Base("/"+name) != name || ops.CheckPath("/"+name) != nil {
 		return Misused(cmd, "%s %q cannot be the name of a znode", what, name)

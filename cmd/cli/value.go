@@ -21,9 +21,8 @@ func (v *Value) Flag(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&v.File, "file", "", "take the value from the file `F`")
 }
 
-// Read returns the data: that of args, if there is an argument, or the file's.
-// given says that there is any. A value that no server would take is refused
-// before it is read whole.
+// Read returns the data from the argument or the file; given reports whether there was either. It refuses a
+// value above the request limit without reading all of it.
 func (v *Value) Read(a *App, cmd *cobra.Command, path string, args []string) (data []byte, given bool, err error) {
 	byFile := cmd.Flags().Changed("file")
 	limit, err := a.maxRequest(cmd.Context())
@@ -65,7 +64,7 @@ func (a *App) maxRequest(ctx context.Context) (int, error) {
 	return cmp.Or(t.maxBuffer, ops.MaxRequest), nil
 }
 
-// bounded reads all of r, unless that is more than a request can hold.
+// bounded reads all of r, up to the request limit.
 func bounded(r io.Reader, limit int) ([]byte, error) {
 	data, err := io.ReadAll(io.LimitReader(r, int64(limit)+1))
 	if err == nil && len(data) > limit {
@@ -82,7 +81,7 @@ func OwnerOf(s *ops.Stat) string {
 	return fmt.Sprintf("0x%x", uint64(s.EphemeralOwner))
 }
 
-// created is the answer of create as programs see it.
+// created is the answer of create in JSON and YAML.
 type created struct {
 	Path string `json:"path"`
 }

@@ -8,8 +8,7 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// fromZkCli rewrites a line with a command of zkCli.sh to what does the same here. On a terminal it
-// tells the form of zooctl, once per session.
+// fromZkCli translates a zkCli.sh command to zooctl's. On a terminal it shows the translation, once per shell.
 func (a *App) fromZkCli(root *cobra.Command, words []string) []string {
 	completes := len(words) > 1 && words[0] == cobra.ShellCompRequestCmd
 	if completes { // the last word is being typed, and stays as it is
@@ -40,7 +39,7 @@ func (a *App) fromZkCli(root *cobra.Command, words []string) []string {
 	return slices.Concat(words[:at], ours, zk.rewrite(cmd, words[at+1:]))
 }
 
-// rewrite returns the words behind a command of zkCli.sh as cmd takes them.
+// rewrite translates the arguments of a zkCli.sh command for cmd.
 func (zk zkCliWord) rewrite(cmd *cobra.Command, words []string) []string {
 	var line []string
 	for i := 0; i < len(words); i++ {

@@ -1,14 +1,13 @@
 package cli
 
-// habits says what to type here in place of what other tools and shells have taught: commands,
-// flags of commands, and under "…" arguments beyond those that a command takes. The commands of
-// zkCli.sh that work here are in zkCliWords.
+// habits maps words of other tools to hints: commands, flags, and under "…" surplus arguments. The zkCli.sh
+// commands that work here are in zkCliWords.
 var habits = map[string]string{
 	"cat": "'get PATH' prints the data of a znode",
 
 	// zkCli.sh
 	"removewatches": "a watch ends with its command: by Ctrl-C, or in a shell by 'kill %N'",
-	"printwatches":  "only 'watch PATH' tells of changes; with & behind it, a shell goes on meanwhile",
+	"printwatches":  "only 'watch PATH' reports changes; with & behind it, a shell goes on meanwhile",
 	"getEphemerals": "'find --owner SESSION' lists the ephemeral znodes of a session",
 	"connect":       "--servers HOST:PORT names an ensemble",
 	"close":         "'exit' ends the shell and its session",
@@ -17,10 +16,10 @@ var habits = map[string]string{
 	"clear":         "Ctrl-L clears the screen",
 
 	"-s":        "'-z HOST:PORT' names an ensemble", // -server
-	"ls -w":     "'watch PATH' tells of changes",
-	"get -w":    "'watch --values PATH' tells of changes",
-	"stat -w":   "'watch PATH' tells of changes",
-	"exists -w": "'watch PATH' tells of changes, 'wait PATH' waits for a znode",
+	"ls -w":     "'watch PATH' reports changes",
+	"get -w":    "'watch --values PATH' reports changes",
+	"stat -w":   "'watch PATH' reports changes",
+	"exists -w": "'watch PATH' reports changes, 'wait PATH' waits for a znode",
 	"get -b":    "a pipe gets the exact bytes: 'get PATH | base64'",
 	"get -x":    "a pipe gets the exact bytes: 'get PATH | xxd'",
 	"set -b":    "'set PATH - < FILE' takes bytes as they are",
@@ -59,7 +58,7 @@ var habits = map[string]string{
 	"rm --prefix":  "did you mean 'rm -r PATH'?",
 }
 
-// habit is the hint for a word that is no command here, or no flag of a command.
+// habit returns the hint for an unknown command or flag.
 func habit(word string) string {
 	if form := zkCliWords[word].form; form != "" {
 		return "it is a command of zkCli.sh; here it stands for '" + form + "'"

@@ -9,7 +9,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 )
 
-// TestHintsNameCommands: what a hint tells to type is a command with these flags.
+// TestHintsNameCommands: every command and flag that a hint suggests exists.
 func TestHintsNameCommands(t *testing.T) {
 	quoted := regexp.MustCompile(`'([a-z][^']*)'`)
 	for word, hint := range cli.Hints() {

@@ -8,11 +8,11 @@ import (
 
 // zkCliWord is a command as it is typed in zkCli.sh, in terms of zooctl.
 type zkCliWord struct {
-	ours  string                          // the words that stand for it: "rm -r"
-	form  string                          // what to type here, for people; empty where both have the command
-	flags map[string]func(string) string  // its flags with a value that zooctl has not: what stands for them, or nothing
-	most  int                             // the arguments that zooctl takes
-	extra func(arg string) (string, bool) // what stands for the argument behind those
+	ours  string                          // the zooctl command: "rm -r"
+	form  string                          // the equivalent shown to the user; empty if the name is the same
+	flags map[string]func(string) string  // translates the flags with a value that zooctl lacks; "" drops one
+	most  int                             // the maximum number of arguments in zooctl
+	extra func(arg string) (string, bool) // translates one further argument
 }
 
 // zkCliWords are the commands of zkCli.sh that zooctl has under another name or with other
@@ -32,7 +32,7 @@ var zkCliWords = map[string]zkCliWord{
 	"addWatch":             {ours: "watch -r", form: "watch -r PATH", flags: map[string]func(string) string{"-m": asMode}},
 }
 
-// dropped leaves out what zooctl chooses itself.
+// dropped removes a flag whose value zooctl chooses itself.
 func dropped(string) string { return "" }
 
 // asTTL writes milliseconds as a TTL.
@@ -51,7 +51,7 @@ func asMode(value string) string {
 // asVersion is the version of a znode, as old versions of zkCli.sh take it.
 func asVersion(arg string) (string, bool) { return "--version=" + arg, isNumber(arg) }
 
-// aclList is a list of entries of an ACL; a value with blanks that was not quoted is none.
+// aclList matches a list of ACL entries, but not a word of an unquoted value.
 var aclList = regexp.MustCompile(`^[a-z0-9]+:[^ ]*:[cdrwa]+$`)
 
 func asACL(arg string) (string, bool) { return "--acl=" + arg, aclList.MatchString(arg) }

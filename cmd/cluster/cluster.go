@@ -35,8 +35,8 @@ Commands on SERVER… take servers by number or as
 	)
 }
 
-// clusterName is the cluster that a line means: the one that it names, the one with the servers
-// that --servers or the environment names, the one in use, or the default.
+// clusterName returns the target cluster. The first match wins: the named one, the one with the servers of
+// --servers or the environment, the one in use, the default.
 func clusterName(a *cli.App, args []string) (string, error) {
 	if len(args) > 0 {
 		return cmp.Or(args[0], localcluster.DefaultName), nil
@@ -65,8 +65,7 @@ func clusterName(a *cli.App, args []string) (string, error) {
 	return cmp.Or(name, localcluster.DefaultName), nil
 }
 
-// cluster opens the cluster that a line means. In the shell of a demo that is
-// the ensemble of the demo, unless another is named.
+// cluster opens the target cluster. In a demo that is the demo's ensemble, unless another is named.
 func cluster(a *cli.App, args []string) (*localcluster.Cluster, string, error) {
 	if demo := a.Shell.Demo; demo != nil && len(args) == 0 && a.Line.Ensemble.Count() == 0 {
 		return demo, "of the demo", nil
@@ -79,7 +78,7 @@ func cluster(a *cli.App, args []string) (*localcluster.Cluster, string, error) {
 	return c, name, err
 }
 
-// onCluster runs f on the cluster that a line means, within --timeout.
+// onCluster runs f on the target cluster, within --timeout.
 func onCluster(a *cli.App, cmd *cobra.Command, args []string, f func(ctx context.Context, c *localcluster.Cluster, name string) error) error {
 	ctx, cancel := a.WithTimeout(cmd.Context())
 	defer cancel()
@@ -90,7 +89,7 @@ func onCluster(a *cli.App, cmd *cobra.Command, args []string, f func(ctx context
 	return a.ClusterError(ctx, cmd, name, err)
 }
 
-// nodes is how the servers of a cluster are shown.
+// nodes returns the table of a cluster's servers.
 func nodes(s localcluster.Status) render.View {
 	type node = localcluster.NodeStatus
 	return render.Listed[node]{Value: s, Table: render.Table[node]{Rows: render.Rows(s.Nodes), Columns: []render.Column[node]{

@@ -12,8 +12,8 @@ func newClusterDisconnect(a *cli.App) *cobra.Command {
 		Use:   "disconnect SESSION|--path EPHEMERAL|--all",
 		Short: "End the connections of clients",
 		Long: `Disconnect ends the connection of a client with the ensemble in use, or of --cluster,
-as a network does that fails: the client learns of a lost connection, comes back to
-a server, and goes on with its session. It needs the engine embedded.`,
+like a network failure: the client sees a connection loss, reconnects to a server,
+and keeps its session. It needs the engine embedded.`,
 		Example: `  zooctl cluster disconnect --all
   zooctl cluster disconnect --path /members/web-1`,
 	}, (*localcluster.Cluster).Disconnect)

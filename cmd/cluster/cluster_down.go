@@ -16,8 +16,8 @@ func newClusterDown(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "down [NAME]",
 		Short: "Stop an ensemble and delete its data",
-		Long: `Down stops every server of an ensemble and deletes all that there is of it, its
-data too unless --keep-data. If the ensemble was the one in use, commands that name none
+		Long: `Down stops every server of an ensemble and deletes its files, including its data
+unless --keep-data is given. If the ensemble was the one in use, commands that name none
 fail until another is chosen.`,
 		Example: `  zooctl cluster down
   zooctl cluster down --all`,

@@ -12,7 +12,7 @@ import (
 	"github.com/zooctl/zooctl/localcluster"
 )
 
-// environment is the answer of cluster env as programs see it.
+// environment is the answer of cluster env in JSON and YAML.
 type environment struct {
 	Name    string   `json:"name"`
 	Servers []string `json:"servers"`
@@ -54,7 +54,7 @@ func exported(view render.View, s localcluster.Status) render.View {
 	return render.Exported{View: view, Env: append(env, secureVariables(s)...)}
 }
 
-// secureVariables tell programs how to speak TLS with an ensemble, if it does.
+// secureVariables returns the variables with the TLS settings of an ensemble, if it has any.
 func secureVariables(s localcluster.Status) []render.Variable {
 	if len(s.Secure) == 0 {
 		return nil

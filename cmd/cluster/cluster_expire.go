@@ -38,7 +38,7 @@ func newSessionCommand(a *cli.App, cmd *cobra.Command, act func(c *localcluster.
 			}
 		}
 		if given != 1 {
-			return cli.Misused(cmd, "want one of a SESSION and the flags that stand for it")
+			return cli.Misused(cmd, "want either a SESSION or one flag that selects sessions")
 		}
 		return onCluster(a, cmd, nil, func(ctx context.Context, c *localcluster.Cluster, _ string) error {
 			var session int64
@@ -49,7 +49,7 @@ func newSessionCommand(a *cli.App, cmd *cobra.Command, act func(c *localcluster.
 			case !all:
 				var id uint64
 				if id, err = strconv.ParseUint(args[0], 0, 64); err != nil || id == 0 {
-					return cli.Misused(cmd, "%s is no session: want its id, such as 0x100001f2b3c0001", args[0])
+					return cli.Misused(cmd, "%s is not a session: want its id, such as 0x100001f2b3c0001", args[0])
 				}
 				session = int64(id)
 			}

@@ -14,9 +14,9 @@ func newClusterHeal(a *cli.App) *cobra.Command {
 		Use:   "heal [NAME]",
 		Short: "End every fault of an ensemble",
 		Long: `Heal makes every link between the servers of an ensemble work again and lets
-paused servers go on. Those that are down stay so. It returns when a write has
-been committed and read on all that run; where those are too few for a quorum,
-when they answer.`,
+paused servers go on. Stopped servers stay down. It returns when a write has
+been committed and read on all running servers or, if they have no quorum, when
+they answer.`,
 		Example: `  zooctl cluster heal
   zooctl cluster heal dev -o json`,
 		Annotations:       cli.LocalCluster(),

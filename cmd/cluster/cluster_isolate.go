@@ -17,8 +17,8 @@ func newClusterIsolate(a *cli.App) *cobra.Command {
 		Long: `Isolate cuts each of the given servers of the ensemble in use, or of --cluster, off
 from all others: nothing arrives on either side, though no connection breaks.
 Clients still reach an isolated server, which stops serving as soon as it has
-missed its leader or its quorum. With --one-way the others hear nothing of it,
-and it hears them.
+missed its leader or its quorum. With --one-way only the messages that it sends
+are dropped.
 
 It returns when the cut holds. Cuts add up, and outlast a restart of a server,
 until 'cluster heal'. The servers of Apache ZooKeeper cannot be cut off yet.`,
@@ -31,7 +31,7 @@ until 'cluster heal'. The servers of Apache ZooKeeper cannot be cut off yet.`,
 	return cmd
 }
 
-// cutFlags are those of commands that cut links.
+// cutFlags are the flags of commands that cut links.
 func cutFlags(cmd *cobra.Command, opts *localcluster.CutOptions) {
-	cmd.Flags().BoolVar(&opts.OneWay, "one-way", false, "lose what the servers named first send, and nothing else")
+	cmd.Flags().BoolVar(&opts.OneWay, "one-way", false, "drop only the messages from the servers named first")
 }

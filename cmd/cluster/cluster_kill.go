@@ -12,7 +12,7 @@ func newClusterKill(a *cli.App) *cobra.Command {
 		Use:   "kill SERVER…",
 		Short: "Kill servers with SIGKILL",
 		Long: `Kill ends servers of the ensemble in use, or of --cluster, as a power cut would:
-with SIGKILL, and no time to say anything. Their data stays as it is on disk.`,
+with SIGKILL, without a clean shutdown. Their data stays as it is on disk.`,
 		Example: `  zooctl cluster kill leader
   zooctl cluster kill majority`,
 	}, (*localcluster.Cluster).Kill)

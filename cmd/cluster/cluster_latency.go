@@ -16,8 +16,8 @@ func newClusterLatency(a *cli.App) *cobra.Command {
 		Short: "Slow the links between servers down",
 		Long: `Latency delays what servers of the ensemble in use, or of --cluster, and the others
 send to each other by TIME, in each direction; without a server, all links. Clients
-still reach every server as fast. Servers take a leader for dead that they have not
-heard for half a second.
+still reach every server as fast. Followers start an election after half a second
+without their leader.
 
 It lasts until 'cluster heal', or until the TIME is 0. The links of Apache ZooKeeper
 cannot be slowed down.`,
@@ -26,7 +26,7 @@ cannot be slowed down.`,
 	}, func(c *localcluster.Cluster, ctx context.Context, args []string) (localcluster.Status, error) {
 		delay, err := config.ParseDuration(args[0])
 		if err != nil {
-			return localcluster.Status{}, &cli.UsageError{Reason: args[0] + " is no time: want one such as 30ms"}
+			return localcluster.Status{}, &cli.UsageError{Reason: args[0] + " is not a duration: want one such as 30ms"}
 		}
 		nodes := args[1:]
 		if len(nodes) == 0 {

@@ -44,8 +44,8 @@ or the given ones, behind the number of each. The servers may be down.`,
 	return cmd
 }
 
-// numbered returns the servers that the words name: by number, as leader or as followers. No word is
-// all of them.
+// numbered returns the servers that the words select: by id, as leader or as followers. Without words it
+// returns all.
 func numbered(cmd *cobra.Command, c *localcluster.Cluster, words []string) ([]int, error) {
 	size, err := c.Size()
 	if err != nil {
@@ -73,7 +73,7 @@ func numbered(cmd *cobra.Command, c *localcluster.Cluster, words []string) ([]in
 		if n, err := strconv.Atoi(w); err == nil && n >= 1 && n <= size || slices.Contains([]string{"all", "leader", "followers"}, w) {
 			continue
 		}
-		return nil, cli.Misused(cmd, "%s is no server: want 1 to %d, leader, followers or all", w, size)
+		return nil, cli.Misused(cmd, "%s is not a server: want 1 to %d, leader, followers or all", w, size)
 	}
 	return ids, nil
 }

@@ -16,8 +16,8 @@ func newClusterPartition(a *cli.App) *cobra.Command {
 		Use:   "partition SERVER[,SERVER]… …",
 		Short: "Cut the links between groups of servers",
 		Long: `Partition cuts the links between groups of servers of the ensemble in use, or of
---cluster. Each argument is a group: servers with commas between them. Those that
-none names are one more group. Nothing arrives on the other side of a cut, though
+--cluster. Each argument is a group: servers with commas between them. The remaining
+servers form one more group. Nothing arrives on the other side of a cut, though
 no connection breaks; clients still reach every server. With --one-way only what
 a group sends to those after it is lost.
 

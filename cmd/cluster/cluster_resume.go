@@ -11,9 +11,9 @@ func newClusterResume(a *cli.App) *cobra.Command {
 	return newNodeCommand(a, &cobra.Command{
 		Use:   "resume SERVER…",
 		Short: "Let paused servers go on",
-		Long: `Resume lets servers of the ensemble in use, or of --cluster, go on that were
-paused. It returns when a write has been committed and read on all that can be
-ready; where those are too few for a quorum, when they answer.`,
+		Long: `Resume continues paused servers of the ensemble in use, or of --cluster, with
+SIGCONT. It returns when a write has been committed and read on all reachable
+servers or, if they have no quorum, when they answer.`,
 		Example: `  zooctl cluster resume all
   zooctl cluster resume 2`,
 	}, (*localcluster.Cluster).Resume)

@@ -88,7 +88,7 @@ func runOn(cmd *cobra.Command, a *cli.App, spec localcluster.Spec, argv []string
 	failed := c.Down(down, false)
 	_ = conn.Close() // its servers are gone
 	if failed != nil {
-		a.Notice("the ensemble of the command has not ended in order: " + failed.Error())
+		a.Notice("the ensemble of the command did not shut down cleanly: " + failed.Error())
 	}
 	return a.ChildResult(ctx, cmd, "", o, err)
 }

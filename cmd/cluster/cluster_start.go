@@ -13,7 +13,7 @@ func newClusterStart(a *cli.App) *cobra.Command {
 		Short: "Start servers that are down",
 		Long: `Start starts servers of the ensemble in use, or of --cluster, that were stopped or
 killed, with their data. It returns when a write has been committed and read on
-all that run; where those are too few for a quorum, when they run.`,
+all running servers or, if they have no quorum, when they have started.`,
 		Example: `  zooctl cluster start 2
   zooctl cluster start all`,
 	}, (*localcluster.Cluster).Start)

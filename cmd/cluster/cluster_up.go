@@ -58,7 +58,7 @@ side by side each take one with --unique.`,
 			ctx, cancel := a.WithTimeout(cmd.Context())
 			defer cancel()
 			status, already, err := localcluster.Up(ctx, spec)
-			if err == nil && !unique { // jobs that run side by side must not choose for each other
+			if err == nil && !unique { // parallel jobs must not change each other's current cluster
 				err = use(a, spec.Name)
 			}
 			if errors.Is(err, localcluster.ErrPortInUse) && ports == nil {

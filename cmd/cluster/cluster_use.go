@@ -13,8 +13,8 @@ func newClusterUse(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "use NAME",
 		Short: "Make an ensemble the one that later commands use",
-		Long: `Use makes an ensemble of this machine the one that commands work on which name
-none, until another is chosen or it is brought down.`,
+		Long: `Use makes an ensemble of this machine the default for commands that name no
+ensemble, until another is chosen or it is brought down.`,
 		Example: `  zooctl cluster use dev
   zooctl cluster use test && zooctl ls /`,
 		Annotations:       cli.LocalCluster(),

@@ -14,11 +14,10 @@ import (
 	"github.com/zooctl/zooctl/localcluster"
 )
 
-// completionPatience bounds what a Tab waits for a cluster.
-const completionPatience = 2 * time.Second
+// completionTimeout limits how long a Tab waits for a cluster.
+const completionTimeout = 2 * time.Second
 
-// completeNodes offers the servers of the cluster that the line means, by number, and the words that
-// select several.
+// completeNodes suggests the server ids of the target cluster, and the words that select several.
 func completeNodes(a *cli.App) cobra.CompletionFunc {
 	return func(cmd *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
 		var found []string
@@ -36,9 +35,9 @@ func completeNodes(a *cli.App) cobra.CompletionFunc {
 	}
 }
 
-// servers returns those of the cluster that the line means, none if it cannot be asked.
+// servers returns the servers of the target cluster, or none on failure.
 func servers(ctx context.Context, a *cli.App) []localcluster.NodeStatus {
-	ctx, cancel := context.WithTimeout(ctx, completionPatience)
+	ctx, cancel := context.WithTimeout(ctx, completionTimeout)
 	defer cancel()
 	c, _, err := cluster(a, nil)
 	if err != nil {

@@ -19,11 +19,11 @@ func newServer(a *cli.App) *cobra.Command {
 		Short: "Run one server as a zoo.cfg describes it",
 		Long: `Server runs one ZooKeeper server in the foreground, as 'zkServer.sh
 start-foreground' does, from the zoo.cfg that Apache ZooKeeper would take. It prints
-the address of its clients once it listens, tells on stderr what it does, and stops
-in order on an interrupt or SIGTERM.
+its client address once it listens, writes its log to stderr, and shuts down
+cleanly on an interrupt or SIGTERM.
 
-A key that has no effect here is named in a warning; a file that asks for what
-cannot be had is refused. Java's system properties come as -D, or in JVMFLAGS and
+A key that has no effect here is named in a warning; a file that needs an
+unsupported feature is refused. Java's system properties come as -D, or in JVMFLAGS and
 SERVER_JVMFLAGS. Data is kept in the folder zooctl of dataDir.
 
 Where the file names no address, the server listens on 127.0.0.1 alone. The servers
@@ -45,7 +45,7 @@ all be on the loopback address and belong to one user.`,
 			o.Properties = append(jvmFlags(a), o.Properties...)
 			o.Log = escaped{a.Err}
 			o.Started = func(s localcluster.Served) {
-				_ = a.Print(render.Text{Value: s, Text: s.Address}) // a server serves without an audience, too
+				_ = a.Print(render.Text{Value: s, Text: s.Address}) // the server also runs with a closed stdout
 			}
 			err := localcluster.Serve(cmd.Context(), o)
 			switch {
@@ -76,7 +76,7 @@ func jvmFlags(a *cli.App) []string {
 	return all
 }
 
-// escaped writes lines for a terminal, which cannot be acted on by what they quote.
+// escaped is a writer that escapes control characters in each line.
 type escaped struct{ w io.Writer }
 
 func (e escaped) Write(b []byte) (int, error) {

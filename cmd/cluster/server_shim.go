@@ -46,8 +46,8 @@ the one that the variable ZOOCTL names.`,
 	}
 }
 
-// thisProgram is the path of zooctl as it was typed, which stays when the program is
-// replaced by a newer one, if that is the program that runs.
+// thisProgram returns the path of zooctl. It prefers the path as typed, which survives an upgrade, if that
+// leads to the running program.
 func thisProgram() (string, error) {
 	exe, err := os.Executable()
 	if err != nil {

@@ -15,10 +15,10 @@ func newServerStatus(a *cli.App) *cobra.Command {
 	var o localcluster.ServeOptions
 	cmd := &cobra.Command{
 		Use:   "status --config FILE",
-		Short: "Ask the server of a zoo.cfg what it is at the moment",
+		Short: "Show the role of the server that a zoo.cfg describes",
 		Long: `Status asks the server that a zoo.cfg describes whether it leads, follows or
 stands alone, and answers in the words of 'zkServer.sh status'. It exits with 1 if
-the server cannot be reached or serves nobody.`,
+the server cannot be reached or serves no clients.`,
 		Example: `  zooctl server status --config zoo.cfg
   zooctl server status --config zoo.cfg -o json`,
 		Annotations: cli.Local(1, 65, 66),
@@ -31,7 +31,7 @@ the server cannot be reached or serves nobody.`,
 			defer cancel()
 			r, err := localcluster.ServerStatus(ctx, o)
 			if errors.Is(err, localcluster.ErrNotRunning) || err == nil && r.Mode == "" {
-				fmt.Fprintf(a.Err, "the server at %s cannot be reached, or serves nobody\n", render.Escape(r.Address))
+				fmt.Fprintf(a.Err, "the server at %s cannot be reached, or serves no clients\n", render.Escape(r.Address))
 				return cli.Exit(1)
 			}
 			if err != nil {

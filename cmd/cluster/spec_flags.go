@@ -13,13 +13,13 @@ import (
 	"github.com/zooctl/zooctl/localcluster"
 )
 
-// specFlags adds the flags that say what ensemble is started, but for its size.
+// specFlags adds the flags that describe a new ensemble, except for its size.
 func specFlags(a *cli.App, cmd *cobra.Command, spec *localcluster.Spec) {
 	cmd.Flags().StringVar(&spec.Engine, "engine", "", "`ENGINE`: embedded, or apache, which --dist implies (embedded for a new cluster)")
 	cmd.Flags().StringVar(&spec.Dist, "dist", "", "apache: the distribution in the folder `DIR`; else ZOOKEEPER_HOME, or where packages put it")
 	cmd.Flags().Var((*cli.Duration)(&spec.Tick), "tick", "unit of timeouts: sessions may ask for 2 to 20 times this `TIME` (2s for a new cluster)")
 	cmd.Flags().BoolVar(&spec.TLS, "tls", false, "embedded: add ports for clients with TLS, and make certificates for both sides")
-	cmd.Flags().Var(&secret{&spec.Super, a.Shell.Getenv}, "super", "user who may do everything, as USER:PASSWORD in a file or variable: `@FILE|env:VAR`")
+	cmd.Flags().Var(&secret{&spec.Super, a.Shell.Getenv}, "super", "the superuser, as USER:PASSWORD in a file or variable: `@FILE|env:VAR`")
 }
 
 // secret is a flag that names where a secret is, so that it is not among the arguments.

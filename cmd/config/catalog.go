@@ -15,11 +15,11 @@ type catalog map[string]Context
 // UnmarshalYAML reads a mapping of names to contexts.
 func (c *catalog) UnmarshalYAML(n *yaml.Node) error {
 	*c = make(catalog)
-	return c.add(n, mostMerges)
+	return c.add(n, maxMerges)
 }
 
-// mostMerges bounds how deep "<<" may go, since a mapping can name itself there.
-const mostMerges = 10
+// maxMerges bounds how deep "<<" may go, since a mapping can name itself there.
+const maxMerges = 10
 
 // add adds the contexts of a mapping.
 func (c *catalog) add(n *yaml.Node, merges int) error {
@@ -51,7 +51,7 @@ func (c *catalog) add(n *yaml.Node, merges int) error {
 	if len(merged) > 0 && merges == 0 {
 		return fmt.Errorf("line %d: too many mappings are merged into one another", n.Line)
 	}
-	for _, m := range merged { // what the mapping has itself, and what was merged first, wins
+	for _, m := range merged { // the mapping's own keys win, then earlier merges
 		more := make(catalog)
 		if err := more.add(m, merges-1); err != nil {
 			return err
@@ -65,7 +65,7 @@ func (c *catalog) add(n *yaml.Node, merges int) error {
 	return nil
 }
 
-// read reads a context and refuses fields that there are not.
+// read decodes a context and refuses unknown fields.
 func (c *Context) read(n *yaml.Node) error {
 	if err := n.Decode(c); err != nil { // it also refuses a mapping that contains itself
 		return err

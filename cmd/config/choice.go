@@ -86,7 +86,7 @@ func (d Dirs) remove(name string) error {
 	return err
 }
 
-// String is the choice as its file has it.
+// String returns the choice as it is stored.
 func (c Choice) String() string {
 	switch {
 	case c.Cluster != "":

@@ -38,7 +38,7 @@ type TLS struct {
 	Cert     string `yaml:"tls_cert,omitempty"`     // file of the client's certificate, and of its key unless Key names another
 	Key      string `yaml:"tls_key,omitempty"`      // PEM file
 	Password string `yaml:"tls_password,omitempty"` // of the files: @FILE or env:VAR, never a secret
-	Name     string `yaml:"tls_name,omitempty"`     // what the servers' certificates must name instead of the host; * is any
+	Name     string `yaml:"tls_name,omitempty"`     // the name that server certificates must have instead of the host; * is any
 }
 
 // contexts reads the contexts by name. Without a file there are none. An unknown field is an error,

@@ -114,7 +114,7 @@ func write(dir, name string, content []byte) (err error) {
 	}
 	file := filepath.Join(dir, name)
 	if target, err := filepath.EvalSymlinks(file); err == nil {
-		file = target // the user keeps it elsewhere
+		file = target // keep the user's symbolic link
 	}
 	f, err := os.CreateTemp(filepath.Dir(file), name+".*") // mode 0600
 	if err != nil {
@@ -122,7 +122,7 @@ func write(dir, name string, content []byte) (err error) {
 	}
 	defer func() {
 		if err != nil {
-			_ = os.Remove(f.Name()) // what went wrong is told already
+			_ = os.Remove(f.Name()) // the first error is returned
 		}
 	}()
 	_, err = f.Write(content)

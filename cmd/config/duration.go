@@ -18,8 +18,7 @@ func ParseDuration(s string) (time.Duration, error) {
 	}
 	var sum time.Duration
 	if days, rest, ok := strings.Cut(s, "d"); ok {
-		// The library reads the number of days as one of hours: the same
-		// form, and at most a 24th of what a duration can hold.
+		// time.ParseDuration has no days: parse the number as hours, and multiply by 24.
 		d, err := time.ParseDuration(days + "h")
 		if err != nil || strings.Trim(days, "0123456789.") != "" || d > math.MaxInt64/24 {
 			return 0, errDuration

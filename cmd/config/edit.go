@@ -77,8 +77,8 @@ func (d Dirs) RemoveContext(name string) error {
 	})
 }
 
-// edit has change work on the contexts of the file and on their mapping in it, and writes the result,
-// which must read as change has left the contexts.
+// edit calls change with the parsed contexts and their YAML mapping, and writes the mapping back. The new file
+// must parse to the changed contexts.
 func (d Dirs) edit(change func(all map[string]Context, contexts *yaml.Node) error) error {
 	if d.Config == "" {
 		return errNoHome
@@ -122,7 +122,7 @@ func (d Dirs) edit(change func(all map[string]Context, contexts *yaml.Node) erro
 	return write(d.Config, contextFile, b.Bytes())
 }
 
-// plainMerges has "<<" written as people write it: the library would put its type in front.
+// plainMerges removes the tag that the library would write before "<<".
 func plainMerges(n *yaml.Node) {
 	if n.Tag == "!!merge" {
 		n.Tag = ""

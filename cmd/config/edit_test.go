@@ -136,7 +136,7 @@ func FuzzParseSize(f *testing.F) {
 		if err != nil {
 			return
 		}
-		if again, err := ParseSize(strconv.Itoa(int(n))); n <= 0 || n > largest || again != n || err != nil {
+		if again, err := ParseSize(strconv.Itoa(int(n))); n <= 0 || n > maxSize || again != n || err != nil {
 			t.Errorf("%q is %d is %d (%v)", s, n, again, err)
 		}
 	})

@@ -9,8 +9,8 @@ import (
 // Size is a number of bytes as ParseSize reads it.
 type Size int
 
-// largest is what a frame of ZooKeeper's protocol can have.
-const largest = 1<<31 - 1
+// maxSize is the size limit of a frame in ZooKeeper's protocol.
+const maxSize = 1<<31 - 1
 
 var errSize = errors.New("not a number of bytes such as 1048575, 0xfffff, 512k or 4m")
 
@@ -35,7 +35,7 @@ func ParseSize(s string) (Size, error) {
 		}
 	}
 	n, err := strconv.ParseUint(digits, base, 31)
-	if err != nil || n == 0 || int64(n) > largest/unit {
+	if err != nil || n == 0 || int64(n) > maxSize/unit {
 		return 0, errSize
 	}
 	return Size(int64(n) * unit), nil

@@ -10,7 +10,7 @@ import (
 func newBarrierClear(a *cli.App) *cobra.Command {
 	return gates(a, &cobra.Command{
 		Use:   "clear PATH",
-		Short: "Open a barrier for all that wait",
+		Short: "Open a barrier for all waiters",
 		Long: `Clear opens the barrier at PATH by deleting its znode. All processes that wait there go on. It
 succeeds if the barrier is open already.`,
 		Example: `  zooctl barrier clear /maintenance

@@ -11,7 +11,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/barrier"
 )
 
-// gate is a barrier that is open or closed, as programs see it.
+// gate is a barrier that is open or closed in JSON and YAML.
 type gate struct {
 	Path   string `json:"path"`
 	Closed bool   `json:"closed"`

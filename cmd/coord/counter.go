@@ -62,7 +62,7 @@ func counted(a *cli.App, cmd *cobra.Command, f func(ctx context.Context, k *coun
 // formatValue is the value of --format.
 type formatValue counter.Format
 
-// Set reads s.
+// Set parses s.
 func (f *formatValue) Set(s string) error {
 	if !slices.Contains(counter.Formats(), counter.Format(s)) {
 		return fmt.Errorf("none of %v", counter.Formats())

@@ -19,7 +19,7 @@ import (
 
 // candidate holds the flags of a line that takes part in an election.
 type candidate struct {
-	holding
+	lockRequest
 
 	id       string
 	selector bool
@@ -28,7 +28,7 @@ type candidate struct {
 }
 
 func newElectRun(a *cli.App) *cobra.Command {
-	s := &candidate{holding: holding{LockOptions: recipes.LockOptions{Layout: recipes.Curator}, what: "leadership", acquire: takeLeadership, during: func(ctx context.Context, conn *ops.Conn, h *recipes.Held) (context.Context, func()) {
+	s := &candidate{lockRequest: lockRequest{LockOptions: recipes.LockOptions{Layout: recipes.Curator}, what: "leadership", acquire: takeLeadership, during: func(ctx context.Context, conn *ops.Conn, h *recipes.Held) (context.Context, func()) {
 		return election.Term(ctx, conn, h.Node())
 	}}}
 	cmd := a.RunsCommand(&cobra.Command{
@@ -96,7 +96,7 @@ func runCandidate(a *cli.App, cmd *cobra.Command, path string, s *candidate, arg
 	for {
 		began := time.Now()
 		a.Shell.LastSignal.Store(0)
-		o, err := runWhileHeld(a, cmd, path, &s.holding, argv)
+		o, err := runWhileHeld(a, cmd, path, &s.lockRequest, argv)
 		if errors.Is(err, election.ErrResign) {
 			err = nil
 			a.Notice("resigned, as requested")
@@ -107,7 +107,7 @@ func runCandidate(a *cli.App, cmd *cobra.Command, path string, s *candidate, arg
 		asked := a.Shell.LastSignal.Load() != 0 || o.Signal == syscall.SIGINT || o.Signal == syscall.SIGQUIT
 		away := led && errors.Is(err, ops.ErrNoServer) // after leadership was lost, for example
 		if !s.rejoin || err != nil && !away || asked || ctx.Err() != nil {
-			return holdResult(a, cmd, path, &s.holding, o, err)
+			return holdResult(a, cmd, path, &s.lockRequest, o, err)
 		}
 		if o.Lost {
 			a.Notice(fmt.Sprintf("leadership lost: %v; rejoining the election", o.LostErr))

@@ -17,7 +17,7 @@ import (
 )
 
 func newGroupJoin(a *cli.App) *cobra.Command {
-	var j joining
+	var j joinFlags
 	cmd := &cobra.Command{
 		Use:   "join PATH [ID] [--data VALUE] [--health CMD] [--pid P | -- CMD [ARG…]]",
 		Short: "Join a group",
@@ -62,7 +62,7 @@ joined.`,
 			if len(argv) > 0 {
 				return cli.Misused(cmd, "--pid and a command exclude each other")
 			}
-			return a.Beside(cmd, j.script, []string{j.path, j.ID}, func(ctx context.Context, held func()) error {
+			return a.InBackground(cmd, j.script, []string{j.path, j.ID}, func(ctx context.Context, held func()) error {
 				return joinGroup(ctx, a, cmd, &j, nil, func(*ops.Conn) { held() })
 			})
 		},
@@ -80,8 +80,8 @@ joined.`,
 // defaultHealthInterval is the time between two health checks, and the least that one may take.
 const defaultHealthInterval = 10 * time.Second
 
-// joining holds the flags of a line that joins a group.
-type joining struct {
+// joinFlags holds the flags of a line that joins a group.
+type joinFlags struct {
 	members.Member
 	path, data, health string
 	script             cli.HoldFor
@@ -89,9 +89,9 @@ type joining struct {
 
 // joinGroup keeps the member in the group until ctx ends. opened, which may be nil, gets each
 // session before the member joins with it, joined after that.
-func joinGroup(ctx context.Context, a *cli.App, cmd *cobra.Command, j *joining, opened, joined func(*ops.Conn)) error {
+func joinGroup(ctx context.Context, a *cli.App, cmd *cobra.Command, j *joinFlags, opened, joined func(*ops.Conn)) error {
 	if j.Every <= 0 {
-		return cli.Misused(cmd, "--every must be longer than nothing")
+		return cli.Misused(cmd, "--every must be above 0")
 	}
 	if j.health != "" {
 		t, err := a.Target(ctx)
@@ -115,7 +115,7 @@ func joinGroup(ctx context.Context, a *cli.App, cmd *cobra.Command, j *joining, 
 // errNotJoined ends a command whose member cannot join.
 var errNotJoined = errors.New("the member cannot join")
 
-func groupJoin(a *cli.App, cmd *cobra.Command, j *joining, argv []string) error {
+func groupJoin(a *cli.App, cmd *cobra.Command, j *joinFlags, argv []string) error {
 	ctx := cmd.Context()
 	t, err := a.Target(ctx)
 	if err != nil {
@@ -160,7 +160,7 @@ func groupJoin(a *cli.App, cmd *cobra.Command, j *joining, argv []string) error 
 	}
 	o, err := runner.Run(running, run, members.Presence{Session: session})
 	leave()
-	why := <-stayed // unless it has not joined, the member has left, whatever it says
+	why := <-stayed // the error matters only if the member never joined
 	if errors.Is(err, errNotJoined) {
 		return why
 	}

@@ -42,17 +42,17 @@ its data. Without members it prints nothing, like 'lock ls' of an unused lock.`,
 			})
 		},
 	}
-	cmd.Flags().BoolVarP(&long, "long", "l", false, "with what each says of itself")
+	cmd.Flags().BoolVarP(&long, "long", "l", false, "with each member's join time and data")
 	return cmd
 }
 
-// describe adds what the member says of itself.
+// describe adds the member's data.
 func (m *member) describe(e members.Entry) {
 	data := render.Bytes(e.Data)
 	m.Payload, m.Since = &data, &e.Since
 }
 
-// says is what the member says of itself, as text.
+// says returns the member's data as text.
 func (m member) says() string {
 	switch {
 	case m.Payload == nil:

@@ -43,7 +43,7 @@ is lost.`,
 		},
 	}
 	w.Flag(cmd)
-	cmd.Flags().IntVarP(&n, "members", "n", n, "how many have to be there: `N`")
+	cmd.Flags().IntVarP(&n, "members", "n", n, "wait for `N` members")
 	return cmd
 }
 

@@ -65,9 +65,8 @@ exit status is 1 if anything is bad, and 0 if there are only notes, or nothing.`
 	}
 }
 
-// examineSession warns if the session timeout of a lock would be too short. The shortest timeout that
-// the servers grant is two of their ticks, and they take five to notice that one of them has lost
-// the others, unless configured otherwise.
+// examineSession warns if the session timeout is too short for a lock. By default, servers grant at least two
+// ticks, and take five to notice that one of them has lost the quorum.
 func examineSession(ctx context.Context, a *cli.App) (string, error) {
 	c, err := a.DialConfig(ctx, ops.DefaultSessionTimeout)
 	if err != nil {
@@ -79,7 +78,7 @@ func examineSession(ctx context.Context, a *cli.App) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	defer func() { _ = conn.Close() }() // nothing was done on it
+	defer func() { _ = conn.Close() }() // the session is unused
 	tick := conn.SessionTimeout() / 2
 	if wanted >= 5*tick {
 		return "", nil

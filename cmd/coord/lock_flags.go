@@ -21,14 +21,14 @@ import (
 // is for finding a command that would wait for itself.
 const envLocks = "ZOOCTL_LOCKS"
 
-// holding is a request for a lock, a permit or leadership, to run a command while it is held.
-type holding struct {
+// lockRequest is a request for a lock, a permit or leadership, to run a command while it is held.
+type lockRequest struct {
 	recipes.LockOptions
 
 	what    string   // "the lock"
 	others  []string // further paths that acquire takes
-	verbose bool     // show the place in the queue off a terminal, too
-	busy    exitCode // instead of 75
+	verbose bool     // show the queue position also without a terminal
+	busy    exitCode // the exit code that replaces 75
 	acquire func(ctx context.Context, conn *ops.Conn, path string, opts recipes.LockOptions) (*recipes.Held, error)
 	// queue, if set, returns the holders and the waiters, if recipes.Queue does not.
 	queue func(ctx context.Context, conn *ops.Conn, path string) ([]recipes.Queued, error)
@@ -40,7 +40,7 @@ type holding struct {
 	wasHeld bool
 }
 
-func (h *holding) flags(cmd *cobra.Command) {
+func (h *lockRequest) flags(cmd *cobra.Command) {
 	cmd.Flags().BoolVarP(&h.Try, "try", "n", false, "do not wait; exit with 75 if "+h.what+" is taken")
 	cmd.Flags().VarP((*cli.Duration)(&h.Wait), "wait", "w", "wait no longer than `TIME`, then exit with 75")
 	cmd.Flags().VarP(&h.busy, "conflict-exit-code", "E", "exit with `N` instead of 75 without "+h.what)
@@ -50,7 +50,7 @@ func (h *holding) flags(cmd *cobra.Command) {
 // exitCode is the value of a flag that is an exit status; nil is none.
 type exitCode struct{ code *int }
 
-// Set reads s.
+// Set parses s.
 func (e *exitCode) Set(s string) error {
 	n, err := strconv.Atoi(s)
 	if err != nil || n < 0 || n > 255 {
@@ -73,13 +73,13 @@ func (*exitCode) Type() string { return "status" }
 
 // runHolding acquires what h asks for at path, runs argv while it is held, and returns the result of
 // the command line.
-func runHolding(a *cli.App, cmd *cobra.Command, path string, h *holding, argv []string) error {
+func runHolding(a *cli.App, cmd *cobra.Command, path string, h *lockRequest, argv []string) error {
 	o, err := runWhileHeld(a, cmd, path, h, argv)
 	return holdResult(a, cmd, path, h, o, err)
 }
 
 // holdResult turns the results of runWhileHeld into that of the command line.
-func holdResult(a *cli.App, cmd *cobra.Command, path string, h *holding, o runner.Outcome, err error) error {
+func holdResult(a *cli.App, cmd *cobra.Command, path string, h *lockRequest, o runner.Outcome, err error) error {
 	if errors.Is(err, recipes.ErrDone) {
 		a.Notice(path + ": " + err.Error())
 		return nil
@@ -97,7 +97,7 @@ func holdResult(a *cli.App, cmd *cobra.Command, path string, h *holding, o runne
 
 // runWhileHeld acquires what h asks for at path, and runs argv while it is held. If the session is
 // lost before that, only the place in the queue is lost, and it queues again.
-func runWhileHeld(a *cli.App, cmd *cobra.Command, path string, h *holding, argv []string) (o runner.Outcome, err error) {
+func runWhileHeld(a *cli.App, cmd *cobra.Command, path string, h *lockRequest, argv []string) (o runner.Outcome, err error) {
 	waits := cmd.Flags().Changed("wait")
 	if h.Try && waits {
 		return o, cli.Misused(cmd, "--try and --wait exclude each other")
@@ -152,7 +152,7 @@ func runWhileHeld(a *cli.App, cmd *cobra.Command, path string, h *holding, argv 
 
 // started returns the error of the work. If the lock was lost before the work started, it returns
 // that of a lost session, so that the client queues again.
-func (h *holding) started(err error) error {
+func (h *lockRequest) started(err error) error {
 	if errors.Is(err, runner.ErrNoLease) {
 		h.wasHeld = false
 		return fmt.Errorf("%w: %w", ops.ErrSessionExpired, err)

@@ -24,7 +24,7 @@ type heldLock struct {
 }
 
 func newLockHold(a *cli.App) *cobra.Command {
-	h := &holding{what: "the lock", acquire: recipes.Acquire}
+	h := &lockRequest{what: "the lock", acquire: recipes.Acquire}
 	h.Layout = recipes.Curator
 	var script cli.HoldFor
 	term := false
@@ -56,7 +56,7 @@ As with 'lock run' the exit status is 75, or what -E says, without the lock.`,
 			}
 			path := a.Path(args[0])
 			h.Data = []byte(strings.TrimSuffix(recipes.Who(), strconv.Itoa(os.Getpid())) + strconv.Itoa(script.PID))
-			return a.Beside(cmd, script, []string{path}, func(ctx context.Context, told func()) error {
+			return a.InBackground(cmd, script, []string{path}, func(ctx context.Context, told func()) error {
 				cmd.SetContext(ctx)
 				h.keep = func(held *recipes.Held, env []string) error {
 					if err := held.Settle(ctx); err != nil {
@@ -83,7 +83,7 @@ As with 'lock run' the exit status is 75, or what -E says, without the lock.`,
 	return cmd
 }
 
-// tellScript prints what a script has to know of its lock.
+// tellScript prints the variables that describe the lock to a script.
 func tellScript(a *cli.App, held *recipes.Held, file string, env []string) error {
 	_, locks, _ := strings.Cut(env[len(env)-1], "=") // all that the script runs under now
 	lock := variables{recipes.EnvLockPath: held.Path(), recipes.EnvLockNode: held.Node(), recipes.EnvFence: fenceText(held.Fence()), envLocks: locks}

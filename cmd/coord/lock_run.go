@@ -11,7 +11,7 @@ import (
 )
 
 func newLockRun(a *cli.App) *cobra.Command {
-	h := &holding{what: "the lock"}
+	h := &lockRequest{what: "the lock"}
 	h.Layout = recipes.Curator
 	shared := false
 	cmd := a.RunsCommand(&cobra.Command{
@@ -48,7 +48,7 @@ schedules. Otherwise the exit status is 0, and stderr says which machine was fir
 The znode PATH.done records it; delete it to run CMD again.
 
 With --lock-delay, the next holder after one that was lost first waits for work that
-it may have left under way. All who use the lock have to say so. The znode PATH.held
+it may have left under way. Every client of the lock needs the flag. The znode PATH.held
 exists meanwhile.` + cli.LateWritesHelp,
 		Example: `  zooctl lock run /locks/nightly -w 30s -- ./nightly.sh
   zooctl lock run /locks/schema-42 --once -- ./migrate.sh 42

@@ -15,21 +15,21 @@ import (
 )
 
 const (
-	firstLook    = 300 * time.Millisecond // a lock that is acquired at once has no queue to show
-	lookInterval = 2 * time.Second
-	maxLine      = 79 // a longer line would not be overwritten
+	queuePositionDelay = 300 * time.Millisecond // a lock that is acquired at once has no queue to show
+	lookInterval       = 2 * time.Second
+	maxLine            = 79 // a longer line would not be overwritten
 )
 
 // showQueuePosition shows the place of this session in the queue at path until quiet is called: on a
 // terminal in one line that changes, or else, with --verbose, in a line for each change.
-func showQueuePosition(a *cli.App, conn *ops.Conn, path string, h *holding) (quiet func()) {
+func showQueuePosition(a *cli.App, conn *ops.Conn, path string, h *lockRequest) (quiet func()) {
 	if a.Quiet || !a.Answerable && !h.verbose {
 		return func() {}
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	var wg sync.WaitGroup
 	wg.Go(func() {
-		said, wait := "", firstLook
+		said, wait := "", queuePositionDelay
 		for {
 			select {
 			case <-time.After(wait):
@@ -61,7 +61,7 @@ func showQueuePosition(a *cli.App, conn *ops.Conn, path string, h *holding) (qui
 
 // place describes the place of the session in the first of the queues at paths in which it waits. It
 // ignores errors: the request for the lock reports them.
-func (h *holding) place(ctx context.Context, conn *ops.Conn, paths []string) (place string, since time.Time) {
+func (h *lockRequest) place(ctx context.Context, conn *ops.Conn, paths []string) (place string, since time.Time) {
 	look := recipes.Queue
 	if h.queue != nil {
 		look = h.queue

@@ -21,7 +21,7 @@ type queued struct {
 	Owner string    `json:"session"`
 
 	Shared bool `json:"shared,omitempty"`
-	Asked  bool `json:"asked,omitempty"` // to release it
+	Asked  bool `json:"asked,omitempty"` // the holder was asked to release
 }
 
 func queuedAs(state string, all []recipes.Queued) []queued {

@@ -13,7 +13,7 @@ import (
 
 func newSemaphoreRun(a *cli.App) *cobra.Command {
 	permits := 0
-	h := &holding{what: "a permit", queue: forPermits, acquire: func(ctx context.Context, conn *ops.Conn, path string, opts recipes.LockOptions) (*recipes.Held, error) {
+	h := &lockRequest{what: "a permit", queue: forPermits, acquire: func(ctx context.Context, conn *ops.Conn, path string, opts recipes.LockOptions) (*recipes.Held, error) {
 		return recipes.AcquirePermit(ctx, conn, path, permits, opts)
 	}}
 	cmd := a.RunsCommand(&cobra.Command{
@@ -48,7 +48,7 @@ of CMD has ended, and if it is lost, CMD is ended before another client can get 
 func forPermits(ctx context.Context, conn *ops.Conn, path string) ([]recipes.Queued, error) {
 	_, holders, waiters, err := recipes.Permits(ctx, conn, path)
 	for i := range waiters {
-		waiters[i].First = false // of the queue, but not a holder
+		waiters[i].First = false // first in the queue, but not a holder
 	}
 	return slices.Concat(holders[:min(len(holders), 1)], waiters), err
 }

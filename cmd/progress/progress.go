@@ -1,4 +1,4 @@
-// Package progress shows on a terminal how far long work is.
+// Package progress shows the progress of long work on a terminal.
 package progress
 
 import (
@@ -13,8 +13,8 @@ import (
 	"golang.org/x/term"
 )
 
-// patience is how long work takes before a bar appears.
-const patience = 500 * time.Millisecond
+// showDelay is how long work takes before a bar appears.
+const showDelay = 500 * time.Millisecond
 
 // Bar is a line on a terminal. It may be used by several goroutines.
 type Bar struct {
@@ -49,7 +49,7 @@ func (b *Bar) Show(what string, done int) {
 	if what != "" {
 		b.what.Store(&what)
 	}
-	if b.out == nil || b.all == nil && time.Since(b.began) < patience {
+	if b.out == nil || b.all == nil && time.Since(b.began) < showDelay {
 		return
 	}
 	if b.all == nil {

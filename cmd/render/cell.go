@@ -30,10 +30,10 @@ type (
 	}
 )
 
-// cell is a value made ready to be written.
+// cell is a formatted value.
 type cell struct {
 	text   string
-	number bool   // stands at the right
+	number bool   // right-aligned
 	colour string // an SGR parameter, "" for none
 }
 
@@ -45,8 +45,7 @@ const (
 	blue  = "34"
 )
 
-// cell makes v ready for the page: for people on a terminal, for programs in
-// a pipe.
+// cell formats v: readable on a terminal, exact in a pipe.
 func (p *page) cell(v any) cell {
 	switch v := v.(type) {
 	case nil:
@@ -80,13 +79,12 @@ func (p *page) cell(v any) cell {
 // Text is the size as a cell shows it.
 func (s Size) Text(terminal bool) string {
 	if terminal {
-		return sized(int64(s))
+		return formatSize(int64(s))
 	}
 	return strconv.FormatInt(int64(s), 10)
 }
 
-// clean makes s fit for a cell: never more than a line, and on a terminal
-// without a byte that the terminal would obey.
+// clean keeps s on one line, and escapes control characters on a terminal.
 func (p *page) clean(s string) string {
 	if p.terminal {
 		return Escape(s)
@@ -97,9 +95,8 @@ func (p *page) clean(s string) string {
 	return strings.NewReplacer("\t", `\t`, "\n", `\n`, "\r", `\r`).Replace(s)
 }
 
-// Escape returns s with every control character, every byte that is not
-// UTF-8 and every mark that turns the direction of writing shown as an
-// escape of Go: what it returns can be written to a terminal.
+// Escape makes s safe for a terminal. Control characters, invalid UTF-8 and bidirectional marks become Go
+// escapes.
 func Escape(s string) string { return escape(s, "") }
 
 // escape is Escape that lets the characters in keep pass.
@@ -115,7 +112,7 @@ func escape(s, keep string) string {
 			fmt.Fprintf(&b, `\x%02x`, s[0])
 		case r < utf8.RuneSelf && strings.ContainsRune(keep, r):
 			b.WriteRune(r)
-		case obeyed(r):
+		case isControl(r):
 			quoted := strconv.QuoteRuneToASCII(r)
 			b.WriteString(quoted[1 : len(quoted)-1])
 		default:
@@ -126,7 +123,7 @@ func escape(s, keep string) string {
 	return b.String()
 }
 
-// isPlain says that s is printable ASCII, as nearly everything is.
+// isPlain reports whether s is printable ASCII, the common case.
 func isPlain(s string) bool {
 	for i := range len(s) {
 		if s[i] < ' ' || s[i] > '~' {
@@ -136,8 +133,8 @@ func isPlain(s string) bool {
 	return true
 }
 
-// obeyed says that a terminal may act on r instead of showing it.
-func obeyed(r rune) bool {
+// isControl reports whether a terminal may interpret r instead of showing it.
+func isControl(r rune) bool {
 	return unicode.IsControl(r) || unicode.Is(unicode.Bidi_Control, r) || r == '\u2028' || r == '\u2029'
 }
 
@@ -149,8 +146,8 @@ func (p *page) paint(colour, s string) string {
 	return "\x1b[" + colour + "m" + s + "\x1b[0m"
 }
 
-// time shows t relative to now on a terminal and exactly in a pipe. The zero
-// time and the ZooKeeper time 0 are shown as nothing that happened.
+// time formats t: relative to now on a terminal, exact in a pipe. The zero time and ZooKeeper's time 0 mean
+// never.
 func (p *page) time(t time.Time) string {
 	if t.IsZero() || t.UnixMilli() == 0 {
 		return "-"
@@ -160,9 +157,9 @@ func (p *page) time(t time.Time) string {
 	}
 	d := p.now.Sub(t)
 	if d < 0 {
-		return "in " + roughly(-d)
+		return "in " + roughDuration(-d)
 	}
-	return roughly(d) + " ago"
+	return roughDuration(d) + " ago"
 }
 
 func (p *page) span(d time.Duration) string {
@@ -177,8 +174,8 @@ func (p *page) span(d time.Duration) string {
 	return d.String()
 }
 
-// roughly says d in its largest unit.
-func roughly(d time.Duration) string {
+// roughDuration formats d in its largest unit.
+func roughDuration(d time.Duration) string {
 	const day = 24 * time.Hour
 	switch {
 	case d < time.Second:
@@ -195,8 +192,8 @@ func roughly(d time.Duration) string {
 	return strconv.Itoa(int(d/(365*day))) + "y"
 }
 
-// sized says n in the largest decimal unit that it reaches.
-func sized(n int64) string {
+// formatSize formats n in its largest decimal unit.
+func formatSize(n int64) string {
 	if n < 1000 {
 		return strconv.FormatInt(n, 10) + " B"
 	}

@@ -73,13 +73,13 @@ func (d Data) text(p *page) error {
 	return nil
 }
 
-// mostBinary is how many bytes of binary data are shown on a terminal.
-const mostBinary = 512
+// maxBinary is how many bytes of binary data are shown on a terminal.
+const maxBinary = 512
 
-// Readable is data for a terminal: no byte of it acts there.
+// Readable formats data for a terminal, with control characters escaped.
 func Readable(data []byte) string {
-	if !utf8.Valid(data) && len(data) > mostBinary {
-		return escape(string(data[:mostBinary]), "\n\t") + "\n… (binary data of " + sized(int64(len(data))) + "; a pipe gets all of it)\n"
+	if !utf8.Valid(data) && len(data) > maxBinary {
+		return escape(string(data[:maxBinary]), "\n\t") + "\n… (binary data of " + formatSize(int64(len(data))) + "; a pipe gets all of it)\n"
 	}
 	if text := bytes.TrimSpace(data); len(text) > 0 && (text[0] == '{' || text[0] == '[') {
 		var b bytes.Buffer

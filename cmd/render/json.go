@@ -89,16 +89,15 @@ func (w jsonWriter) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// escapeQuoted replaces the characters that a terminal obeys and that JSON and YAML allow
-// between quotes by their escapes, which mean the same there. Both write none of them
-// elsewhere.
+// escapeQuoted escapes the control characters that JSON and YAML allow within quotes. The value stays the
+// same, and neither format writes them outside quotes.
 func escapeQuoted(b []byte) []byte {
-	if !bytes.ContainsFunc(b, obeyedRaw) {
+	if !bytes.ContainsFunc(b, isUnescapedControl) {
 		return b
 	}
 	safe := make([]byte, 0, len(b)+64)
 	for _, r := range string(b) {
-		if obeyedRaw(r) {
+		if isUnescapedControl(r) {
 			safe = fmt.Appendf(safe, `\u%04x`, r)
 		} else {
 			safe = utf8.AppendRune(safe, r)
@@ -107,6 +106,6 @@ func escapeQuoted(b []byte) []byte {
 	return safe
 }
 
-// obeyedRaw reports whether r is obeyed and not one of the characters below the blank, which
-// are escaped already or stand between the values.
-func obeyedRaw(r rune) bool { return r >= ' ' && obeyed(r) }
+// isUnescapedControl reports whether r is a control character above the space. Lower ones are already escaped, or
+// separate values.
+func isUnescapedControl(r rune) bool { return r >= ' ' && isControl(r) }

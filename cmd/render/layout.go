@@ -22,9 +22,9 @@ func (p *page) grid(head []string, rows iter.Seq2[[]any, error]) error {
 	return p.layout(head, rows, math.MaxInt)
 }
 
-// batch is how many rows of a table without lines are laid out together: the
+// batchRows is how many rows of a table without lines are laid out together: the
 // first are shown while the others are read.
-const batch = 500
+const batchRows = 500
 
 // columns lays out a table for a terminal, without lines. An empty table has
 // no heading.
@@ -33,12 +33,11 @@ func (p *page) columns(head []string, rows iter.Seq2[[]any, error]) error {
 	for i, name := range head {
 		titles[i] = p.paint(bold, strings.ToUpper(name))
 	}
-	return p.layout(titles, rows, batch, tablewriter.WithRenderer(&plain{out: p.Writer}), tablewriter.WithPadding(tw.PaddingNone))
+	return p.layout(titles, rows, batchRows, tablewriter.WithRenderer(&plain{out: p.Writer}), tablewriter.WithPadding(tw.PaddingNone))
 }
 
-// layout has tablewriter lay out a table, so many rows at a time. The
-// library's ways with headings ("data_version" becomes "DATA VERSION") and
-// with long cells (it breaks them) are turned off.
+// layout lays out a table with tablewriter, in batches of rows. It turns off the library's formatting of
+// headings ("data_version" becomes "DATA VERSION") and its wrapping of long cells.
 func (p *page) layout(head []string, rows iter.Seq2[[]any, error], together int, style ...tablewriter.Option) error {
 	table := tablewriter.NewTable(p, append(style,
 		tablewriter.WithHeaderAutoFormat(tw.Off),
@@ -102,7 +101,7 @@ func (t *plain) Row(_ []string, row tw.Formatting) {
 	t.line(cells, cells)
 }
 
-// line writes texts, each at the side of its column where cells are.
+// line writes texts with the alignment of cells.
 func (t *plain) line(texts, cells map[int]tw.CellContext) {
 	for i, width := range t.widths {
 		text := texts[i].Data

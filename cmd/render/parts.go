@@ -2,7 +2,7 @@ package render
 
 import "iter"
 
-// Parts are views below one another, for people. Programs get Value.
+// Parts are views below one another, for people. JSON and YAML show Value.
 type Parts struct {
 	Value any
 	Views []View
@@ -10,7 +10,7 @@ type Parts struct {
 
 func (s Parts) values() (shape, iter.Seq2[any, error]) { return single(s.Value) }
 
-// rows has no table to give: the parts have columns of their own.
+// rows returns no table: each part has its own columns.
 func (s Parts) rows() ([]string, iter.Seq2[[]any, error]) { return nil, nil }
 
 func (s Parts) text(p *page) error {

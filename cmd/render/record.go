@@ -8,8 +8,7 @@ type Field struct {
 	Value any // as in Column.Cell
 }
 
-// Record is one thing: a line for each field. Programs get Value in its JSON
-// form.
+// Record is a single object, with a line for each field. JSON and YAML show Value.
 type Record struct {
 	Value  any
 	Fields []Field
@@ -43,7 +42,7 @@ func (r Record) text(p *page) error {
 	})
 }
 
-// Text is an answer of a few words or lines. Programs get Value.
+// Text is an answer of a few words or lines. JSON and YAML show Value.
 type Text struct {
 	Text  string // without the last newline
 	Value any
@@ -51,7 +50,7 @@ type Text struct {
 
 func (t Text) values() (shape, iter.Seq2[any, error]) { return single(t.Value) }
 
-// rows has no table to give: there is nothing to put in columns.
+// rows returns no table: a text has no columns.
 func (t Text) rows() ([]string, iter.Seq2[[]any, error]) { return nil, nil }
 
 func (t Text) text(p *page) error {
@@ -63,18 +62,17 @@ func (t Text) text(p *page) error {
 	return p.WriteByte('\n')
 }
 
-// Silent is the answer of a command that people need not hear of when it went
-// well: no text at all. Programs get Value.
+// Silent is an answer without text output. JSON and YAML show Value.
 type Silent struct{ Value any }
 
 func (s Silent) values() (shape, iter.Seq2[any, error]) { return single(s.Value) }
 
-// rows has no table to give.
+// rows returns no table.
 func (s Silent) rows() ([]string, iter.Seq2[[]any, error]) { return nil, nil }
 
 func (s Silent) text(*page) error { return nil }
 
-// Listed is a thing that people see as a table of its parts, and programs whole.
+// Listed is an object that text output shows as a table of its parts, and JSON and YAML as a whole.
 type Listed[T any] struct {
 	Value any
 	Table[T]

@@ -33,13 +33,13 @@ type View interface {
 	rows() (head []string, rows iter.Seq2[[]any, error])
 }
 
-// shape is how the values of a view hang together.
+// shape says whether a view is one value, a list or a stream.
 type shape int
 
 const (
 	one    shape = iota // a single value
 	list                // a list of values, which may be empty
-	stream              // values that come when they come: one a line, each written at once
+	stream              // events: one per line, each flushed at once
 )
 
 // Printer writes views to one destination in one format.
@@ -58,8 +58,7 @@ type page struct {
 	now                    time.Time
 }
 
-// Print shows v. A write that fails ends it with the writer's error, a view
-// that fails half-way with the view's; what was ready before is written.
+// Print shows v. It stops at the first error of the writer or the view; earlier output is flushed.
 func (p Printer) Print(v View) error {
 	w := bufio.NewWriterSize(p.Out, 32<<10)
 	err := p.print(w, v)
@@ -96,7 +95,7 @@ func (p Printer) page(w *bufio.Writer, wide bool) *page {
 	return &page{Writer: w, terminal: p.Terminal, colour: p.Colour && p.Terminal, wide: wide, now: now()}
 }
 
-// single is the values of a view that is one value.
+// single returns the values of a view that has one.
 func single(v any) (shape, iter.Seq2[any, error]) {
 	return one, func(yield func(any, error) bool) { yield(v, nil) }
 }
@@ -112,7 +111,7 @@ func Rows[T any](rows []T) iter.Seq2[T, error] {
 	}
 }
 
-// anys forgets the type of the values of seq.
+// anys converts the values of seq to any.
 func anys[T any](seq iter.Seq2[T, error]) iter.Seq2[any, error] {
 	return func(yield func(any, error) bool) {
 		if seq == nil {

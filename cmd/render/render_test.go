@@ -102,13 +102,13 @@ func TestGrid(t *testing.T) {
 // TestColumnsKeepTheirPlace shows a table that is laid out in two batches: the second is as
 // wide as the first, and the heading comes once.
 func TestColumnsKeepTheirPlace(t *testing.T) {
-	rows := make([]row, batch+1)
+	rows := make([]row, batchRows+1)
 	for i := range rows {
 		rows[i] = row{Path: "/a", Size: i}
 	}
 	rows[0].Path = "/the-longest"
 	lines := strings.Split(show(t, Printer{Terminal: true}, table(rows...)), "\n")
-	if want := "/a               500 B"; len(lines) != batch+3 || lines[batch+1] != want {
+	if want := "/a               500 B"; len(lines) != batchRows+3 || lines[batchRows+1] != want {
 		t.Errorf("the last of %d lines is %q, want %q", len(lines)-2, lines[len(lines)-2], want)
 	}
 }
@@ -132,7 +132,7 @@ func TestRowsEndWithTheReader(t *testing.T) {
 	}
 }
 
-// full is a writer that takes so many bytes and no more.
+// full is a writer that fails after a number of bytes.
 type full struct {
 	room int
 	err  error
@@ -183,7 +183,7 @@ func TestFormatIsKnown(t *testing.T) {
 
 func TestUnits(t *testing.T) {
 	for n, want := range map[int64]string{0: "0 B", 999: "999 B", 1000: "1.0 kB", 999_950: "1.0 MB", 1 << 20: "1.0 MB", 1 << 60: "1152921.5 TB"} {
-		if got := sized(n); got != want {
+		if got := formatSize(n); got != want {
 			t.Errorf("sized(%d) = %q, want %q", n, got, want)
 		}
 	}
@@ -207,7 +207,7 @@ func FuzzEscape(f *testing.F) {
 	f.Add("\x1b]0;title\x07\u009b31m\xc3\u2028")
 	f.Fuzz(func(t *testing.T, s string) {
 		for _, r := range Escape(s) {
-			if obeyed(r) || r == '\uFFFD' && !strings.ContainsRune(s, '\uFFFD') {
+			if isControl(r) || r == '\uFFFD' && !strings.ContainsRune(s, '\uFFFD') {
 				t.Errorf("Escape(%q) = %q holds %q", s, Escape(s), r)
 			}
 		}
@@ -252,7 +252,7 @@ func FuzzTerminalFormats(f *testing.F) {
 			for name, v := range map[string]View{"record": Record{Value: row{Path: s}}, "table": table(row{Path: s})} {
 				text := show(t, Printer{Format: format, Terminal: true}, v)
 				for _, r := range text {
-					if r != '\n' && obeyed(r) {
+					if r != '\n' && isControl(r) {
 						t.Errorf("%s %s of %q holds %q", format, name, s, r)
 					}
 				}

@@ -13,9 +13,8 @@ type Column[T any] struct {
 	Wide bool        // shown with -o wide and -o table only
 }
 
-// Table is a list of like things. Programs get the rows whole, in the JSON
-// form of T; people get the columns, under a heading on a terminal. Rows may
-// be long: they are read one by one and written as they come.
+// Table is a list of rows. JSON and YAML show all of T; text shows the columns, under a heading on a terminal.
+// Rows are streamed, so there may be many.
 type Table[T any] struct {
 	Rows    iter.Seq2[T, error]
 	Columns []Column[T]
@@ -38,12 +37,12 @@ func (t Table[T]) text(p *page) error {
 type Stream[T any] struct {
 	Events  iter.Seq2[T, error]
 	Columns []Column[T]
-	Below   func(T) []string // if set, lines that belong to a row, indented: what is gone after "-", what is new after "+"
+	Below   func(T) []string // optional lines to indent below a row: "-" marks removals, "+" additions
 }
 
 func (s Stream[T]) values() (shape, iter.Seq2[any, error]) { return stream, anys(s.Events) }
 
-// rows has no table to give: the width of the next event is unknown.
+// rows returns no table: the width of the next event is unknown.
 func (s Stream[T]) rows() ([]string, iter.Seq2[[]any, error]) { return nil, nil }
 
 func (s Stream[T]) text(p *page) error {
@@ -85,7 +84,7 @@ func names[T any](columns []Column[T]) []string {
 	return head
 }
 
-// cells reads the columns of each row, into a slice that holds until the next.
+// cells yields the cells of each row, in a slice that is reused for the next.
 func cells[T any](rows iter.Seq2[T, error], columns []Column[T]) iter.Seq2[[]any, error] {
 	return func(yield func([]any, error) bool) {
 		if rows == nil {

@@ -2,8 +2,7 @@ package render
 
 import "iter"
 
-// Tree is one thing with things below it. Programs get Root whole, in its
-// JSON form.
+// Tree is a hierarchy. JSON and YAML show Root.
 type Tree[T any] struct {
 	Root     T
 	Label    func(T) string
@@ -12,7 +11,7 @@ type Tree[T any] struct {
 
 func (t Tree[T]) values() (shape, iter.Seq2[any, error]) { return single(t.Root) }
 
-// rows has no table to give: the lines of the drawing are its form.
+// rows returns no table: a tree is drawn with lines.
 func (t Tree[T]) rows() ([]string, iter.Seq2[[]any, error]) { return nil, nil }
 
 func (t Tree[T]) text(p *page) error {
@@ -23,8 +22,7 @@ func (t Tree[T]) text(p *page) error {
 	return t.below(p, t.Root, "")
 }
 
-// below draws what hangs under node. It goes as deep as the tree does, and a
-// path of ZooKeeper is short enough for that.
+// below draws the descendants of node. The length of a ZooKeeper path bounds the recursion.
 func (t Tree[T]) below(p *page, node T, indent string) error {
 	children := t.Children(node)
 	for i, c := range children {

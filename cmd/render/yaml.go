@@ -10,9 +10,8 @@ import (
 	"gopkg.in/yaml.v3"
 )
 
-// yaml writes the values of v: what JSON says, in YAML. It is made from the
-// JSON, so that the names and the order of the fields are the same in both.
-// The parts of a stream are documents of their own.
+// yaml writes the values of v as YAML. It converts their JSON, so that both have the same fields in the same
+// order. Each event of a stream is a document.
 func (p Printer) yaml(w *bufio.Writer, v View) error {
 	form, values := v.values()
 	n := 0
@@ -96,8 +95,7 @@ func yamlValue(dec *json.Decoder) (*yaml.Node, error) {
 	return &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!null", Value: "null"}, nil
 }
 
-// style puts a string with anything odd in it between double quotes, where
-// YAML keeps every character: in its other forms it folds line breaks.
+// style double-quotes strings with special characters: YAML's other styles fold line breaks.
 func style(s string) yaml.Style {
 	if escape(s, "\n\t") != s || strings.HasPrefix(s, "\n") || strings.HasPrefix(s, "\t") || strings.HasPrefix(s, " ") {
 		return yaml.DoubleQuotedStyle

@@ -13,7 +13,7 @@ import (
 	"github.com/zooctl/zooctl/shell"
 )
 
-// alias is a name for the first words of a line, as programs see it.
+// alias is a name for the first words of a line in JSON and YAML.
 type alias struct {
 	Name    string `json:"name"`
 	Command string `json:"command"`
@@ -24,7 +24,7 @@ func newAlias(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "alias [NAME COMMAND [ARG…]]",
 		Short: "Give a command a name of your own",
-		Long: `Alias has a name stand for a command and its first arguments, at the beginning of a
+		Long: `Alias defines a name for a command and its first arguments, at the beginning of a
 line. Without arguments it lists the aliases. They end with the shell: put them into
 the file shellrc beside config.yaml, whose lines a shell on a terminal runs first.`,
 		Example: `  alias ll ls -l
@@ -62,7 +62,7 @@ the file shellrc beside config.yaml, whose lines a shell on a terminal runs firs
 		},
 	}
 	cmd.Flags().BoolVarP(&remove, "delete", "d", false, "forget the alias")
-	cmd.Flags().SetInterspersed(false) // the flags behind the command are the command's
+	cmd.Flags().SetInterspersed(false) // later flags belong to the inner command
 	return cmd
 }
 

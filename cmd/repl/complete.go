@@ -18,13 +18,13 @@ import (
 )
 
 const (
-	// mostSuggested is the largest number of znodes that one key suggests.
-	mostSuggested = 500
-	// mostFuzzy is how many names are suggested that do not begin as the word does.
-	mostFuzzy = 20
+	// maxSuggested is the largest number of znodes that one key suggests.
+	maxSuggested = 500
+	// maxFuzzy is the maximum number of fuzzy matches.
+	maxFuzzy = 20
 )
 
-// completion is the suggestions for one line. Its command may find that a path is wanted.
+// completion holds the suggestions for one line. The line's command may ask it to complete a path.
 type completion struct {
 	paths []shell.Suggestion
 	found bool
@@ -32,7 +32,7 @@ type completion struct {
 
 type completionKey struct{}
 
-// complete returns how the last of the words may go on, or if there is no way, what may be meant.
+// complete returns the completions of the last word, or fuzzy matches if there are none.
 func complete(ctx context.Context, a cli.App, words []string) []shell.Suggestion {
 	var c completion
 	ctx = context.WithValue(ctx, completionKey{}, &c)
@@ -59,7 +59,7 @@ func complete(ctx context.Context, a cli.App, words []string) []shell.Suggestion
 		names = append(names, s.Text)
 	}
 	var near []shell.Suggestion
-	for _, name := range shell.Fuzzy(names, words[last], mostFuzzy) {
+	for _, name := range shell.Fuzzy(names, words[last], maxFuzzy) {
 		near = append(near, list[slices.Index(names, name)])
 	}
 	return near
@@ -72,11 +72,11 @@ func suggestFiles(text string) []shell.Suggestion {
 		return nil
 	}
 	dir, stem := filepath.Split(text)
-	files, _ := os.ReadDir(cmp.Or(dir, ".")) // the command tells
+	files, _ := os.ReadDir(cmp.Or(dir, ".")) // completion shows no errors
 	var all []shell.Suggestion
 	for _, f := range files {
-		if len(all) < mostSuggested && strings.HasPrefix(f.Name(), stem) && (stem != "" || f.Name()[0] != '.') {
-			info, err := os.Stat(filepath.Join(dir, f.Name())) // of what a link leads to
+		if len(all) < maxSuggested && strings.HasPrefix(f.Name(), stem) && (stem != "" || f.Name()[0] != '.') {
+			info, err := os.Stat(filepath.Join(dir, f.Name())) // follows symbolic links
 			isDir := err == nil && info.IsDir()
 			all = append(all, shell.Suggestion{Text: dir + f.Name(), Open: isDir, Parent: isDir})
 		}
@@ -95,9 +95,9 @@ func suggestAliases(a *cli.App, text string) []shell.Suggestion {
 	return all
 }
 
-// completePath suggests the znodes in dir whose names begin with stem, or if there are none, those
-// that may be meant. typed is what stands before the stem. It returns false for a line with settings
-// of its own, such as another ensemble.
+// completePath suggests the znodes in dir whose names begin with stem, or fuzzy matches if there are none.
+// typed is the text before the stem. It returns false for a line with its own settings, such as another
+// ensemble.
 func (z *znodeLists) completePath(cmd *cobra.Command, a *cli.App, dir, typed, stem string) bool {
 	c, ok := cmd.Context().Value(completionKey{}).(*completion)
 	cmd.Root().PersistentFlags().VisitAll(func(f *pflag.Flag) { ok = ok && !f.Changed })
@@ -108,18 +108,18 @@ func (z *znodeLists) completePath(cmd *cobra.Command, a *cli.App, dir, typed, st
 	c.found = true
 	all, err := z.children(cmd.Context(), a, dir)
 	if err != nil {
-		return true // the command tells
+		return true // completion shows no errors
 	}
 	names := cli.WithPrefix(all, stem)
 	if len(names) == 0 {
-		names = shell.Fuzzy(all, stem, mostFuzzy)
+		names = shell.Fuzzy(all, stem, maxFuzzy)
 	}
 	total := len(names)
-	if total > mostSuggested { // the first one stands for the rest: Tab types what all of them begin with
+	if total > maxSuggested { // the first one represents the omitted ones: Tab inserts the common prefix
 		c.paths = append(c.paths, shell.Suggestion{Text: typed + cli.CommonPrefix(names[0], names[total-1]), Open: true})
-		names = names[:mostSuggested]
+		names = names[:maxSuggested]
 	}
-	about := z.describe(dir, names[:min(mostDescribed, len(names))])
+	about := z.describe(dir, names[:min(maxDescribed, len(names))])
 	for i, name := range names {
 		if strings.ContainsFunc(name, unicode.IsControl) {
 			continue // it cannot be typed

@@ -7,7 +7,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/render"
 )
 
-// typed is a line of the history as programs see it.
+// typed is a line of the history in JSON and YAML.
 type typed struct {
 	Number int    `json:"number"`
 	Line   string `json:"line"`

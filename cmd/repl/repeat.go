@@ -45,7 +45,7 @@ run.`,
 			return cli.Exit(status)
 		},
 	}
-	cmd.Flags().SetInterspersed(false) // the flags behind the command are the command's
+	cmd.Flags().SetInterspersed(false) // later flags belong to the inner command
 	return cmd
 }
 

@@ -15,15 +15,15 @@ import (
 )
 
 const (
-	// askTime bounds a question about the ensemble.
+	// askTime limits a request for the state of the ensemble.
 	askTime = 2 * time.Second
-	// askPause is the time between two questions while no server is connected.
+	// askPause is the interval between such requests while no server is connected.
 	askPause = 500 * time.Millisecond
-	// mostNamed is how many lost znodes one line names.
-	mostNamed = 10
+	// maxNamed is how many lost znodes one line names.
+	maxNamed = 10
 )
 
-// sessionNews tells what becomes of the sessions of a shell, above the line that is typed.
+// sessionNews reports session events of a shell, above the input line.
 type sessionNews struct {
 	out    io.Writer
 	ctx    context.Context
@@ -40,7 +40,7 @@ func newSessionNews(out io.Writer) *sessionNews {
 	return n
 }
 
-// lineRan has the ephemeral znodes of the sessions looked up again.
+// lineRan triggers a new lookup of the sessions' ephemeral znodes.
 func (n *sessionNews) lineRan() {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -54,7 +54,7 @@ func (n *sessionNews) nextRun() <-chan struct{} {
 	return n.ran
 }
 
-// close ends the news.
+// close stops the reports.
 func (n *sessionNews) close() {
 	n.cancel()
 	n.wg.Wait()
@@ -64,13 +64,12 @@ func (n *sessionNews) close() {
 func (n *sessionNews) opened(a *cli.App, conn *ops.Conn) {
 	c, err := a.DialConfig(n.ctx, 0)
 	if err != nil {
-		return // it was good enough a moment ago
+		return // unlikely: the session was just opened with these settings
 	}
 	n.wg.Go(func() { n.follow(c, conn) }) // ends with the session, or by close
 }
 
-// follow tells when the ensemble has no quorum, when a server is connected again, and which
-// ephemeral znodes went with the session.
+// follow reports a lost quorum, a reconnection, and the ephemeral znodes of an expired session.
 func (n *sessionNews) follow(c ops.Config, conn *ops.Conn) {
 	var ephemerals []string
 	told := "" // why no server is connected
@@ -110,7 +109,7 @@ func (n *sessionNews) tell(text string) {
 	fmt.Fprintln(n.out, "zooctl: "+render.Escape(text)) // the terminal may be gone
 }
 
-// ephemerals returns the ephemeral znodes of a session, or the known ones if no server tells.
+// ephemerals returns the ephemeral znodes of a session, or the last known ones if no server answers.
 func (n *sessionNews) ephemerals(conn *ops.Conn, known []string) []string {
 	ctx, cancel := context.WithTimeout(n.ctx, askTime)
 	defer cancel()
@@ -124,9 +123,9 @@ func (n *sessionNews) ephemerals(conn *ops.Conn, known []string) []string {
 // lostWith names the ephemeral znodes that a session had.
 func lostWith(ephemerals []string) string {
 	more := ""
-	if n := len(ephemerals); n > mostNamed {
-		more = fmt.Sprintf(" and %d more", n-mostNamed)
-		ephemerals = ephemerals[:mostNamed]
+	if n := len(ephemerals); n > maxNamed {
+		more = fmt.Sprintf(" and %d more", n-maxNamed)
+		ephemerals = ephemerals[:maxNamed]
 	}
 	if len(ephemerals) == 0 {
 		return ""

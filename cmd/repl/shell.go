@@ -38,8 +38,8 @@ quote and <<EOF continue on the next lines:
   EOF
 
 With -c, or with lines on stdin, it stops at the first line that fails and exits
-with its status. Between lines on stdin, a value that does not end its line has it
-ended before the next one runs.`,
+with its status. With lines on stdin, it adds a newline to a value that has none
+before it runs the next line.`,
 		Example: `  zooctl shell
   zooctl shell -c 'ls /app'
   zooctl shell -c 'get /app/config | wc -c'
@@ -97,7 +97,7 @@ func lineShell(a *cli.App) *shell.Shell {
 		if out == nil {
 			return run(ctx, &this, words)
 		}
-		this.Out, this.Terminal, this.Answerable = out, false, false // what reads it may have the terminal
+		this.Out, this.Terminal, this.Answerable = out, false, false // the reader of the pipe may use the terminal
 		defer func() { line.Shell.MidLine = false }()                // the answer went elsewhere
 		return run(ctx, &this, words)
 	}
@@ -127,7 +127,7 @@ func lineShell(a *cli.App) *shell.Shell {
 		Leave:  func() (int, bool) { return a.Shell.ExitStatus, a.Shell.Exited },
 		Secret: cli.HoldsSecret,
 		Muffle: a.Mute,
-		Busy:   func() bool { return a.Shell.Muted.Load() > 1 }, // once is the shell's own
+		Busy:   func() bool { return a.Shell.Muted.Load() > 1 }, // the shell itself accounts for 1
 	}
 	s.Start = func(ctx context.Context, words []string) int {
 		return line.StartJob(ctx, s.Beside(), expand(&line, words))
@@ -146,16 +146,16 @@ func system(ctx context.Context, a cli.App, text string, in io.Reader) int {
 	return a.Report(ctx, a.ChildResult(ctx, nil, "", o, err))
 }
 
-// separate ends the line that the last answer of a script left open: the bytes of a znode are
-// as they are, and yet the next answer is not one of them.
+// separate adds a newline if the last answer of a script had none. Znode data is printed exactly, and the next
+// answer must not look like part of it.
 func separate(a *cli.App) {
 	if a.Shell.Script && a.Shell.MidLine {
-		_, _ = io.WriteString(a.Out, "\n") // the next answer finds out what is wrong
+		_, _ = io.WriteString(a.Out, "\n") // the next write reports the error
 		a.Shell.MidLine = false
 	}
 }
 
-// prompt is what the shell shows before a line: where it is, and what to know before one writes.
+// prompt returns the prompt: the ensemble, the working directory, and whether writes are restricted.
 func prompt(a *cli.App) string {
 	s := a.PromptState()
 	state := ""
@@ -168,8 +168,7 @@ func prompt(a *cli.App) string {
 	return state + s.Name + " " + a.Shell.Dir + "> "
 }
 
-// historyFile is where typed lines are kept, for each context apart; without a place for it,
-// nowhere.
+// historyFile returns the history file of the current context, or "" if there is no state directory.
 func historyFile(a *cli.App) string {
 	dir := a.Dirs().State
 	if dir == "" {

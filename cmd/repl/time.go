@@ -28,6 +28,6 @@ the first request to the last line of the answer. The status is that of the comm
 			return cli.Exit(status)
 		},
 	}
-	cmd.Flags().SetInterspersed(false) // the flags behind the command are the command's
+	cmd.Flags().SetInterspersed(false) // later flags belong to the inner command
 	return cmd
 }

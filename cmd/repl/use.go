@@ -10,7 +10,7 @@ func newUse(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "use CONTEXT",
 		Short: "Go on with the ensemble of another context",
-		Long: `Use has the lines that follow work on the ensemble of a context, from its root. Other
+		Long: `Use makes the following lines work on the ensemble of a context, from its root. Other
 shells and commands stay where they are: 'context use' chooses for them.`,
 		Example: `  use prod
   use staging`,

@@ -19,8 +19,8 @@ import (
 	"github.com/zooctl/zooctl/ops/content"
 )
 
-// mostHex is how many bytes of binary data are shown.
-const mostHex = 256
+// maxHex is how many bytes of binary data are shown.
+const maxHex = 256
 
 // showValues shows the values of znodes to a user: JSON in colour, binary data in hexadecimal, and
 // what is longer than the window through $PAGER. It returns false for any other answer.
@@ -63,10 +63,10 @@ func heading(name string, colour bool) string {
 	return name + "\n"
 }
 
-// readable is a value for people. No byte of it acts on the terminal.
+// readable formats a value for a terminal, with control characters escaped.
 func readable(data []byte, colour bool) string {
 	if !utf8.Valid(data) || bytes.IndexByte(data, 0) >= 0 {
-		return summary(data) + "\n" + hex.Dump(data[:min(mostHex, len(data))])
+		return summary(data) + "\n" + hex.Dump(data[:min(maxHex, len(data))])
 	}
 	text := render.Readable(data)
 	if start := bytes.TrimSpace(data); colour && len(start) > 0 && (start[0] == '{' || start[0] == '[') && json.Valid(data) {
@@ -75,19 +75,19 @@ func readable(data []byte, colour bool) string {
 	return text
 }
 
-// summary says what binary data is.
+// summary describes binary data.
 func summary(data []byte) string {
 	text := render.Size(len(data)).Text(true) + " of binary data"
 	if plain, err := content.Decode(data, "auto"); err == nil && !bytes.Equal(plain, data) {
 		text += fmt.Sprintf(", compressed from %s: --decode auto shows it", render.Size(len(plain)).Text(true))
 	}
-	if len(data) > mostHex {
-		text += fmt.Sprintf("; the first %d bytes:", mostHex)
+	if len(data) > maxHex {
+		text += fmt.Sprintf("; the first %d bytes:", maxHex)
 	}
 	return text
 }
 
-// fits tells whether the window has room for a text and the next prompt.
+// fits reports whether the window has room for a text and the next prompt.
 func fits(out io.Writer, text string) bool {
 	f, ok := out.(*os.File)
 	if !ok {
@@ -106,16 +106,16 @@ func fits(out io.Writer, text string) bool {
 	return true
 }
 
-// page has a program show a text, which the user may leave before its end.
+// page shows a text in a pager, which may exit before it has read all.
 func page(ctx context.Context, a cli.App, pager, text string) error {
 	r, w, err := os.Pipe()
 	if err != nil {
 		return err
 	}
 	written := make(chan struct{})
-	go func() { // ends with the pager, which has the other end alone
+	go func() { // ends with the pager, the only reader of the pipe
 		defer close(written)
-		_, _ = io.WriteString(w, text) // the user has seen enough
+		_, _ = io.WriteString(w, text) // the user may quit the pager
 		_ = w.Close()
 	}()
 	status := system(ctx, a, "LESS=${LESS-FRX}; export LESS; "+pager, r)

@@ -11,11 +11,11 @@ import (
 )
 
 const (
-	// mostDescribed is how many of the suggestions are described.
-	mostDescribed = 50
+	// maxDescribed is how many of the suggestions are described.
+	maxDescribed = 50
 	// descriptionAge is the age after which a description is asked for again, at the next key.
 	descriptionAge = 2 * time.Second
-	// maxDescriptions bounds those that are kept.
+	// maxDescriptions limits the cached descriptions.
 	maxDescriptions = 10000
 )
 
@@ -48,17 +48,17 @@ func (z *znodeLists) describe(dir string, names []string) []description {
 	}
 	if s := z.session; len(old) > 0 && !z.about.asking && s != nil {
 		z.about.asking = true
-		z.wg.Go(func() { z.learn(s, old) }) // ends with the answer, after listPatience, or with the session
+		z.wg.Go(func() { z.learn(s, old) }) // ends with the answer, after listTimeout, or with the session
 	}
 	return all
 }
 
-// learn asks for descriptions and has them shown.
+// learn reads descriptions and redraws the suggestions.
 func (z *znodeLists) learn(s *listSession, paths []string) {
 	var found []ops.Found
-	<-s.open // a list has come from it
+	<-s.open // does not block: the session has returned a list
 	if s.err == nil {
-		ctx, cancel := context.WithTimeout(s.ctx, listPatience)
+		ctx, cancel := context.WithTimeout(s.ctx, listTimeout)
 		defer cancel()
 		found, _ = s.conn.ReadAll(ctx, paths, ops.Want{Stat: true}) // the names are enough
 	}
@@ -67,7 +67,7 @@ func (z *znodeLists) learn(s *listSession, paths []string) {
 	}
 }
 
-// keep notes descriptions. It returns false if there is nothing new.
+// keep caches descriptions. It returns false if none has changed.
 func (z *znodeLists) keep(s *listSession, paths []string, found []ops.Found) bool {
 	z.mu.Lock()
 	defer z.mu.Unlock()

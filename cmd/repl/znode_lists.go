@@ -12,14 +12,14 @@ import (
 )
 
 const (
-	// listPatience bounds the time that a list of children may take.
-	listPatience = 10 * time.Second
+	// listTimeout bounds the time that a list of children may take.
+	listTimeout = 10 * time.Second
 	// listIdle is how long the watches last after the last key that needed one.
 	listIdle = time.Minute
 	// maxLists is the largest number of watches.
 	maxLists = 64
-	// readShare is how much longer than a read the pause between two reads is, if no key is pressed:
-	// a directory that changes all the time must not be read all the time.
+	// readShare is the pause between two reads as a multiple of a read's duration, while no key is pressed. It
+	// limits the load from a znode whose children change constantly.
 	readShare = 9
 )
 
@@ -33,7 +33,7 @@ type znodeLists struct {
 	chosen  cli.Ensemble
 	session *listSession // nil until one is needed
 	lists   map[string]*znodeList
-	last    *znodeList // that was asked for
+	last    *znodeList // the most recently requested list
 	about   descriptions
 	timer   *time.Timer // ends the session when it is idle
 	wg      sync.WaitGroup
@@ -41,8 +41,8 @@ type znodeLists struct {
 
 // screen is a shell with suggestions on its screen.
 type screen interface {
-	Renew() // they have changed
-	Hide()  // they are not watched any longer
+	Renew() // the suggestions have changed
+	Hide()  // the suggestions are no longer watched
 }
 
 // znodeList is the children of one znode.
@@ -52,7 +52,7 @@ type znodeList struct {
 	err   error
 }
 
-// listSession is a session that is being opened, or was.
+// listSession is the session for completion, which may still be connecting.
 type listSession struct {
 	ctx    context.Context // ends with it
 	cancel context.CancelFunc
@@ -174,8 +174,8 @@ func (z *znodeLists) follow(s *listSession, path string, l *znodeList) {
 	}
 }
 
-// read sets the names of the list and returns its watch. What other clients have written before is
-// in it, whichever server answers.
+// read fills the list and returns its watch. The list includes earlier writes of other clients, whichever
+// server answers.
 func (l *znodeList) read(s *listSession, path string) (<-chan ops.Event, error) {
 	select {
 	case <-s.open:
@@ -185,7 +185,7 @@ func (l *znodeList) read(s *listSession, path string) (<-chan ops.Event, error) 
 	if s.err != nil {
 		return nil, s.err
 	}
-	ctx, cancel := context.WithTimeout(s.ctx, listPatience)
+	ctx, cancel := context.WithTimeout(s.ctx, listTimeout)
 	defer cancel()
 	if err := s.conn.Sync(ctx, path); err != nil {
 		return nil, err

@@ -12,7 +12,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// fakeScreen counts how often it is told something.
+// fakeScreen counts its calls.
 type fakeScreen struct{ renewed, hidden atomic.Int32 }
 
 func (s *fakeScreen) Renew() { s.renewed.Add(1) }

@@ -23,7 +23,7 @@ const (
 	Title    Style = "1;97;44" // white on blue
 )
 
-// Span is text of one style. Control characters in it are shown, not obeyed.
+// Span is text of one style. Control characters in it are escaped.
 type Span struct {
 	Text  string
 	Style Style

@@ -14,8 +14,8 @@ import (
 	"github.com/zooctl/zooctl/shell"
 )
 
-// Page is what a command shows. Its methods run one at a time, together with what [Window.Do]
-// brings back, so that a page needs no locks. None of them may wait for anything.
+// Page is the content of a window. Its methods and the callbacks of [Window.Do] run one at a time, so a page
+// needs no locks. None of them may block.
 type Page interface {
 	// Key handles a key: "a", "enter", "ctrl+c", "pgdown".
 	Key(key string)
@@ -82,10 +82,10 @@ func Run(ctx context.Context, t Terminal, start func(*Window) Page) error {
 	return err
 }
 
-// Do runs f in the background, with a context that ends with the window, and then hands what it
-// returns to the page: that function may change the page. It may be nil.
+// Do runs f in the background, with a context that ends with the window. The callback that f returns may
+// change the page, and may be nil.
 func (w *Window) Do(f func(ctx context.Context) func()) {
-	w.tasks.Go(func() { // ends when f does, which the context tells
+	w.tasks.Go(func() { // ends with f, which obeys the context
 		w.guard(func() {
 			if then := f(w.ctx); then != nil {
 				w.program.Send(result(then))
@@ -115,7 +115,7 @@ func (w *Window) Update(f func()) bool {
 	}
 }
 
-// Lend gives the terminal to f, as it was before the page, and then calls then.
+// Lend restores the terminal, runs f, shows the page again and calls then.
 func (w *Window) Lend(f func(ctx context.Context), then func()) {
 	run := lent(func() { w.guard(func() { f(w.ctx) }) })
 	w.commands = append(w.commands, tea.Exec(run, func(error) tea.Msg { return result(then) }))
@@ -159,7 +159,7 @@ func (lent) SetStdin(io.Reader)  {}
 func (lent) SetStdout(io.Writer) {}
 func (lent) SetStderr(io.Writer) {}
 
-// model is a page as the library wants it.
+// model adapts a Page to bubbletea.
 type model struct{ *Window }
 
 func (model) Init() tea.Cmd { return nil }

@@ -7,5 +7,5 @@ import (
 	"io"
 )
 
-// arrived knows no more than that writing went well.
+// arrived returns at once: this system cannot tell whether a pipe was read.
 func arrived(context.Context, io.Writer) error { return nil }

@@ -98,7 +98,7 @@ func (s *submission) submit(ctx context.Context, a *cli.App, cmd *cobra.Command,
 			ways++
 		}
 	}
-	if err := s.Check(); err != nil { // what the flags say
+	if err := s.Check(); err != nil { // validates the flags
 		return nil, cli.Misused(cmd, "%v", err)
 	}
 	add := func(list []pool.Task) ([]string, error) { return pool.Submit(ctx, conn, path, list) }

@@ -67,7 +67,7 @@ With a closed stdout it takes nothing. To discard items, redirect stdout to /dev
 	}
 	flags.add(cmd)
 	cmd.Flags().IntVarP(&opts.count, "count", "n", 1, "take up to `N` items")
-	cmd.Flags().BoolVar(&opts.all, "all", false, "take all that there are")
+	cmd.Flags().BoolVar(&opts.all, "all", false, "take all items")
 	cmd.Flags().BoolVarP(&opts.null, "null", "0", false, "end each item with a NUL")
 	cmd.Flags().VarP((*cli.Duration)(&opts.wait), "wait", "w", "wait no longer than `TIME` for the first item")
 	return cmd

@@ -15,7 +15,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// client is the program while it runs.
+// client is the state of a running zkCli.sh.
 type client struct {
 	a       *cli.App
 	o       options
@@ -29,11 +29,11 @@ type client struct {
 
 	mu     sync.Mutex // guards out and events
 	out    *bufio.Writer
-	events bool // are printed
+	events bool // whether events are printed
 	wg     sync.WaitGroup
 }
 
-// status is the end of a command that has failed.
+// status is the exit status of a failed command.
 type status struct {
 	code int
 	text string
@@ -247,7 +247,7 @@ func (c *client) flush() {
 	_ = c.out.Flush() // the reader is gone
 }
 
-// shown is text from the ensemble, which must not control a terminal.
+// shown escapes text from the ensemble for a terminal.
 func (c *client) shown(text string) string {
 	if c.a.Terminal {
 		return render.Escape(text)

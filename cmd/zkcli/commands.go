@@ -15,12 +15,12 @@ import (
 type command struct {
 	usage   string
 	flags   string // as parse takes them
-	least   int    // arguments
-	session bool   // it needs one
+	least   int    // the minimum number of arguments
+	session bool   // whether the command needs a session
 	run     func(ctx context.Context, c *client, line call) error
 }
 
-// commands returns all of them. A variable could not hold redo, which runs them.
+// commands returns all commands. A variable would be an initialization cycle through redo.
 func commands() map[string]command {
 	return map[string]command{
 		"ls":                   {usage: "[-s] [-w] [-R] path", flags: "swR", least: 1, session: true, run: ls},

@@ -8,7 +8,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// messages begin as scripts expect them that search for the reason of a failure.
+// messages have the prefixes that scripts search for in zkCli.sh's output.
 var messages = []struct {
 	err  error
 	text string
@@ -48,7 +48,7 @@ func checkPath(path string) error {
 	return nil
 }
 
-// say prints a line on stderr, behind what stdout has so far.
+// say flushes stdout and prints a line on stderr.
 func (c *client) say(line string) {
 	c.flush()
 	fmt.Fprintln(c.a.Err, render.Escape(line))

@@ -80,7 +80,7 @@ func words(line string) []string {
 
 const blanks = " \t\n\v\f\r"
 
-// call is a command with its flags taken apart.
+// call is a parsed command.
 type call struct {
 	flags map[byte]string
 	args  []string
@@ -91,8 +91,8 @@ func (c call) has(flag byte) bool {
 	return ok
 }
 
-// parse takes the words behind a command apart. spec has the letters of its flags; those before a
-// colon take a value.
+// parse parses the arguments of a command. spec has the letters of its flags; a letter before a colon takes a
+// value.
 func parse(spec string, words []string) (call, error) {
 	c := call{flags: make(map[byte]string)}
 	for i := 0; i < len(words); i++ {

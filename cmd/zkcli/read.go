@@ -59,7 +59,7 @@ func (c *client) printBelow(e *ops.Entry) {
 	}
 }
 
-// byUnit is Java's order of strings.
+// byUnit orders strings by UTF-16 code units, as Java does.
 func byUnit(x, y string) int {
 	return slices.Compare(utf16.Encode([]rune(x)), utf16.Encode([]rune(y)))
 }
@@ -83,7 +83,7 @@ func get(ctx context.Context, c *client, line call) error {
 	if data == nil {
 		data = []byte("null")
 	}
-	text := string([]rune(string(data))) // what is no UTF-8 is replaced
+	text := string([]rune(string(data))) // replaces invalid UTF-8
 	switch {
 	case line.has('x'):
 		text = hexDump(data)

@@ -8,7 +8,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// watch is one that was set.
+// watch is an active watch.
 type watch struct {
 	kind byte            // as removewatches names it: c, d, p or r
 	ctx  context.Context // ends with the watch
@@ -38,7 +38,7 @@ func (c *client) await(path string, kind byte, events <-chan ops.Event) {
 	})
 }
 
-// watch keeps account of a watch.
+// watch registers a watch.
 func (c *client) watch(path string, kind byte) watch {
 	w := watch{kind: kind}
 	w.ctx, w.stop = context.WithCancel(c.session)
@@ -72,7 +72,7 @@ func addWatch(ctx context.Context, c *client, line call) error {
 	}
 	tail, err := conn.Tail(ctx, []string{path}, kind == 'r')
 	if err != nil {
-		_ = conn.Close() // nothing was done on it
+		_ = conn.Close() // the session is unused
 		return err
 	}
 	w := c.watch(path, kind)

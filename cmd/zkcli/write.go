@@ -128,13 +128,13 @@ func setACL(ctx context.Context, c *client, line call) error {
 			return err
 		}
 		if _, err := c.conn.SetACL(ctx, v.Path, acl, int32(version)); err != nil {
-			c.say(explain(err)) // and the others follow
+			c.say(explain(err)) // continue with the other znodes
 		}
 	}
 	return nil
 }
 
-// parseACL reads entries that commas separate, and leaves out those that are none.
+// parseACL parses comma-separated entries, and skips invalid ones.
 func (c *client) parseACL(list string) []wire.ACL {
 	var acl []wire.ACL
 	for text := range strings.SplitSeq(list, ",") {

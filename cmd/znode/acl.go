@@ -24,14 +24,14 @@ parent.`,
 	}, newACLGet(a), newACLSet(a), newACLAdd(a), newACLRm(a), newACLWhy(a))
 }
 
-// access is an entry of an ACL as programs see it.
+// access is an entry of an ACL in JSON and YAML.
 type access struct {
 	Scheme string `json:"scheme"`
 	ID     string `json:"id"`
 	Perms  string `json:"perms"`
 }
 
-// control is the ACL of a znode as programs see it.
+// control is the ACL of a znode in JSON and YAML.
 type control struct {
 	Path    string   `json:"path"`
 	Version int32    `json:"version"`
@@ -46,7 +46,7 @@ func controlOf(path string, stat ops.Stat, acl []wire.ACL) control {
 	return c
 }
 
-// isGoneBelow reports whether err says that a znode does not exist which a walk from paths has found.
+// isGoneBelow reports whether err is about a descendant of paths that was deleted during the walk.
 func isGoneBelow(paths []string, path string, err error) bool {
 	return errors.Is(err, ops.ErrNoNode) && !slices.Contains(paths, path)
 }

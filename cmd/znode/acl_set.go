@@ -17,7 +17,8 @@ func newACLSet(a *cli.App) *cobra.Command {
 	}, func(_, entries []wire.ACL) ([]wire.ACL, error) { return entries, nil })
 }
 
-// aclChange completes a command that changes ACLs: change gets one with the entries of the line.
+// aclChange completes a command that changes ACLs. change gets the current ACL and the entries from the
+// command line.
 func aclChange(a *cli.App, cmd *cobra.Command, change func(acl, entries []wire.ACL) ([]wire.ACL, error)) *cobra.Command {
 	var which aclFlags
 	cmd.Annotations = cli.Writes()

@@ -18,8 +18,8 @@ import (
 type permit struct {
 	Action  string `json:"action"`
 	Allowed bool   `json:"allowed"`
-	Znode   string `json:"znode"`           // with the ACL that decides
-	Entry   string `json:"entry,omitempty"` // that allows it
+	Znode   string `json:"znode"`           // the znode whose ACL decides
+	Entry   string `json:"entry,omitempty"` // the entry that grants the permission
 }
 
 func newACLWhy(a *cli.App) *cobra.Command {

@@ -18,7 +18,7 @@ func (p *adminPort) flag(cmd *cobra.Command) {
 	cmd.Flags().Var(p, "admin-port", "also ask the AdminServer at port `N` of each server for addresses; 8080 is its usual one")
 }
 
-// Set reads s.
+// Set parses s.
 func (p *adminPort) Set(s string) error {
 	n, err := strconv.ParseUint(s, 10, 16)
 	if err != nil || n == 0 {

@@ -29,12 +29,12 @@ func (n applyCounts) String() string {
 }
 
 func newApply(a *cli.App) *cobra.Command {
-	var w wanted
+	var w applyFlags
 	var watch bool
 	cmd := &cobra.Command{
 		Use:   "apply FILE|DIR|- [PATH]",
-		Short: "Make the ensemble like an exported file or a folder",
-		Long: `Apply makes the znodes at PATH like those of an exported file or a folder, perhaps in git: it
+		Short: "Make the ensemble match an exported file or a folder",
+		Long: `Apply makes the znodes at PATH match those of an exported file or a folder, perhaps in git: it
 does what 'plan' shows. On a terminal it shows the plan and asks first, unless --yes is given.
 Only --prune deletes znodes, and never ephemeral ones.
 
@@ -71,21 +71,21 @@ what changes in the file or folder. It keeps trying if there is no server or the
 		},
 	}
 	w.add(cmd)
-	cmd.Flags().BoolVar(&watch, "watch", false, "go on, and keep the ensemble like the file or folder")
+	cmd.Flags().BoolVar(&watch, "watch", false, "keep running, and apply every change of the ensemble or the files")
 	return cmd
 }
 
 // apply makes the ensemble like the tree, perhaps after a question.
-func (w *wanted) apply(a *cli.App, cmd *cobra.Command, ask bool) (applyCounts, error) {
+func (w *applyFlags) apply(a *cli.App, cmd *cobra.Command, ask bool) (applyCounts, error) {
 	tree, closeTree, err := w.open(a, cmd)
 	if err != nil {
 		return applyCounts{}, err
 	}
 	defer closeTree()
-	var plan *planned
+	var plan *undoablePlan
 	err = a.Do(cmd, func(ctx context.Context, conn *ops.Conn) (err error) {
 		if !ask {
-			plan, err = newPlanned(ctx, a, conn, tree, w.opts, nil)
+			plan, err = newUndoablePlan(ctx, a, conn, tree, w.opts, nil)
 			return err
 		}
 		shown := *a
@@ -100,7 +100,7 @@ func (w *wanted) apply(a *cli.App, cmd *cobra.Command, ask bool) (applyCounts, e
 	n := appliedOf(plan.Counts())
 	if ask && changesOf(plan.Counts()) > 0 {
 		question := fmt.Sprintf("apply creates %d, changes %d and deletes %d znodes in %s.", n.Created, n.Changed, n.Deleted, a.Line.Target.Name())
-		if err := plan.final(); err != nil {
+		if err := plan.undoError(); err != nil {
 			question += " This cannot be undone: " + err.Error() + "."
 		}
 		if err := a.Confirm(cmd.Context(), question); err != nil {

@@ -21,16 +21,16 @@ import (
 
 // The pauses of apply --watch.
 const (
-	filesPause = time.Second      // between two looks at the files, which must not change meanwhile
+	filesPause = time.Second      // between two checks of the files
 	retryAfter = 10 * time.Second // until a failed apply is repeated, if nothing changes
 )
 
 // keep applies the tree after each change, of the ensemble or of the files, until the command is ended.
-func (w *wanted) keep(a *cli.App, cmd *cobra.Command) error {
+func (w *applyFlags) keep(a *cli.App, cmd *cobra.Command) error {
 	a.KeepTrying()
 	ask := a.Answerable && !a.Yes
 	first, err := w.apply(a, cmd, ask)
-	if err != nil && !passes(err) { // a mistake in the command line, perhaps
+	if err != nil && !isRace(err) { // a mistake in the command line, perhaps
 		return err
 	}
 	ctx, cancel := context.WithCancelCause(cmd.Context())
@@ -74,8 +74,8 @@ func (w *wanted) keep(a *cli.App, cmd *cobra.Command) error {
 				case err == nil:
 					retry.Stop()
 				case ctx.Err() == nil:
-					a.Notice(err.Error() + "; tries again")
-					if passes(err) {
+					a.Notice(err.Error() + "; trying again")
+					if isRace(err) {
 						signal(changed)
 					}
 				}
@@ -96,7 +96,7 @@ func (w *wanted) keep(a *cli.App, cmd *cobra.Command) error {
 
 // settle waits until the files stay the same for a while: git, for example, writes one after the other. It
 // returns false if ctx has ended.
-func (w *wanted) settle(ctx context.Context) bool {
+func (w *applyFlags) settle(ctx context.Context) bool {
 	for {
 		before := stateOf(w.file)
 		if !ops.Pause(ctx, filesPause) {
@@ -108,13 +108,13 @@ func (w *wanted) settle(ctx context.Context) bool {
 	}
 }
 
-// passes reports whether another apply may succeed at once: another client, or an editor, has been faster.
-func passes(err error) bool {
+// isRace reports whether another apply may succeed at once: another client, or an editor, has been faster.
+func isRace(err error) bool {
 	return errors.Is(err, backup.ErrMeanwhile) || errors.Is(err, backup.ErrEdited)
 }
 
 // watch watches the znodes.
-func (w *wanted) watch(ctx context.Context, a *cli.App) (*watch.Watcher, error) {
+func (w *applyFlags) watch(ctx context.Context, a *cli.App) (*watch.Watcher, error) {
 	dial, err := a.Redialer(ctx)
 	if err != nil {
 		return nil, err

@@ -12,8 +12,8 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// population is the number of znodes below one.
-type population struct {
+// znodeCount is the number of znodes below one.
+type znodeCount struct {
 	Path   string `json:"path"`
 	Znodes int    `json:"znodes"`
 }
@@ -33,12 +33,12 @@ directory of the shell, or all.` + patternHelp,
 		ValidArgsFunction: a.CompletePaths(cli.ManyPaths),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return read(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
-				var all []population
+				var all []znodeCount
 				var failures ops.Failures
 				for _, path := range paths {
 					n, err := conn.Count(ctx, path)
 					if err == nil {
-						all = append(all, population{path, n})
+						all = append(all, znodeCount{path, n})
 					} else if err = failures.AddAll(err); err != nil {
 						return err
 					}
@@ -46,9 +46,9 @@ directory of the shell, or all.` + patternHelp,
 				if !isList(a, args, paths) && len(all) == 1 {
 					return a.Print(render.Text{Text: strconv.Itoa(all[0].Znodes), Value: all[0]})
 				}
-				return cmp.Or(a.Print(render.Table[population]{Rows: orFailures(render.Rows(all), &failures), Columns: []render.Column[population]{
-					{Name: "znodes", Cell: func(p population) any { return p.Znodes }},
-					{Name: "path", Cell: func(p population) any { return p.Path }},
+				return cmp.Or(a.Print(render.Table[znodeCount]{Rows: orFailures(render.Rows(all), &failures), Columns: []render.Column[znodeCount]{
+					{Name: "znodes", Cell: func(p znodeCount) any { return p.Znodes }},
+					{Name: "path", Cell: func(p znodeCount) any { return p.Path }},
 				}}), failures.OrNil())
 			})
 		},

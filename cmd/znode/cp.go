@@ -125,13 +125,13 @@ func (s side) write(ctx context.Context, cmd *cobra.Command, tree backup.Tree, o
 }
 
 // plan compares a tree with a side that is a subtree.
-func (s side) plan(ctx context.Context, cmd *cobra.Command, tree backup.Tree, opts backup.ImportOptions) (*planned, *ops.Conn, error) {
+func (s side) plan(ctx context.Context, cmd *cobra.Command, tree backup.Tree, opts backup.ImportOptions) (*undoablePlan, *ops.Conn, error) {
 	conn, err := s.app.Conn(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
 	opts.Path = s.path
-	plan, err := newPlanned(ctx, s.app, conn, tree, opts, nil)
+	plan, err := newUndoablePlan(ctx, s.app, conn, tree, opts, nil)
 	if bad, differs := errors.AsType[*backup.DiffersError](err); differs {
 		err = &cli.Failure{Op: cli.CommandName(cmd), Path: s.path, Err: bad, Hint: "--overwrite changes them"}
 	}

@@ -11,8 +11,8 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// creation is the flags of create.
-type creation struct {
+// createFlags is the flags of create.
+type createFlags struct {
 	ops.CreateOptions
 
 	value  cli.Value
@@ -21,7 +21,7 @@ type creation struct {
 }
 
 func newCreate(a *cli.App) *cobra.Command {
-	var c creation
+	var c createFlags
 	cmd := &cobra.Command{
 		Use:   "create PATH [VALUE|-]",
 		Short: "Make a znode",
@@ -63,7 +63,7 @@ Without --acl every client has all permissions.
 					return err
 				}
 			}
-			return a.Beside(cmd, c.script, append([]string{"--", path}, args[1:]...), func(ctx context.Context, held func()) error {
+			return a.InBackground(cmd, c.script, append([]string{"--", path}, args[1:]...), func(ctx context.Context, held func()) error {
 				cmd.SetContext(ctx)
 				path, err := c.create(a, cmd, path, args[1:])
 				if err != nil {
@@ -75,18 +75,18 @@ Without --acl every client has all permissions.
 		},
 	}
 	c.value.Flag(cmd)
-	cmd.Flags().BoolVarP(&c.Ephemeral, "ephemeral", "e", false, "it goes with the session")
-	cmd.Flags().BoolVarP(&c.Sequential, "sequential", "s", false, "the servers add a number to the name")
+	cmd.Flags().BoolVarP(&c.Ephemeral, "ephemeral", "e", false, "delete the znode when the session ends")
+	cmd.Flags().BoolVarP(&c.Sequential, "sequential", "s", false, "append a sequence number to the name")
 	cmd.Flags().BoolVarP(&c.Parents, "parents", "p", false, "make missing parents")
-	cmd.Flags().BoolVarP(&c.Container, "container", "c", false, "it goes some time after its last child")
-	cmd.Flags().Var((*cli.Duration)(&c.TTL), "ttl", "it goes after `TIME` without children and changes")
+	cmd.Flags().BoolVarP(&c.Container, "container", "c", false, "servers delete the znode some time after its last child")
+	cmd.Flags().Var((*cli.Duration)(&c.TTL), "ttl", "servers delete the znode after `TIME` without children and changes")
 	cmd.Flags().StringArrayVar(&c.acl, "acl", nil, "entry of its access control list: `ENTRY`; may be repeated")
 	c.script.Flag(cmd)
 	return cmd
 }
 
 // create creates the znode and prints its path.
-func (c *creation) create(a *cli.App, cmd *cobra.Command, path string, value []string) (string, error) {
+func (c *createFlags) create(a *cli.App, cmd *cobra.Command, path string, value []string) (string, error) {
 	var err error
 	if c.ACL, err = parseACL(cmd.Context(), a, cmd, c.acl); err != nil {
 		return "", err
@@ -114,7 +114,7 @@ func (c *creation) create(a *cli.App, cmd *cobra.Command, path string, value []s
 const maxTTL = (1<<40 - 1) * time.Millisecond
 
 // check rejects kinds of znodes that ZooKeeper does not have, and flags that conflict.
-func (c *creation) check(cmd *cobra.Command, args []string) error {
+func (c *createFlags) check(cmd *cobra.Command, args []string) error {
 	background := cmd.Flags().Changed("pid")
 	switch {
 	case c.Container && (c.Ephemeral || c.Sequential || c.TTL != 0):

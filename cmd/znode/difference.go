@@ -16,7 +16,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// difference is what diff, plan and 'import --dry-run' print for a znode.
+// difference is the output of diff and plan for one znode.
 type difference struct {
 	Action string   `json:"action"` // what makes the old state like the new one: create, change or delete
 	Path   string   `json:"path"`
@@ -26,7 +26,7 @@ type difference struct {
 	sameJSON bool // the data has the same fields, in another form
 }
 
-// The notes about data that differs and reads the same.
+// Notes for values that differ invisibly.
 const (
 	onlyNewline = "only by the newline at the end, which editors add"
 	onlyForm    = "only in the form of the JSON"
@@ -61,7 +61,7 @@ func differenceOf(path string, from, to *backup.Node) difference {
 	return d
 }
 
-// noteOn says how two values differ that read the same, or nothing.
+// noteOn describes an invisible difference between two values, or returns "".
 func noteOn(before, after []byte, sameJSON bool) string {
 	withoutNewline := func(data []byte) []byte { return bytes.TrimSuffix(data, []byte("\n")) }
 	unix := func(data []byte) []byte { return bytes.ReplaceAll(data, []byte("\r\n"), []byte("\n")) }
@@ -100,7 +100,7 @@ func onlyIn(acl, other []wire.ACL, sign string) []string {
 	return lines
 }
 
-// differences is how they are shown.
+// differences returns the view of a stream of differences.
 func differences(events func(func(difference, error) bool)) render.View {
 	return render.Stream[difference]{
 		Events: events,

@@ -16,7 +16,7 @@ import (
 type usage struct {
 	Path   string `json:"path"`
 	Size   int64  `json:"size"`   // bytes of data
-	Znodes int    `json:"znodes"` // with the one at Path
+	Znodes int    `json:"znodes"` // including the znode at Path
 }
 
 func newDu(a *cli.App) *cobra.Command {

@@ -78,7 +78,7 @@ type draft struct {
 	text         []byte // in the editor
 	oneLine      bool   // JSON without blanks, which was indented
 	json         bool
-	finalNewline bool // the value ends with one, as files do
+	finalNewline bool // the value ends with a newline
 }
 
 func draftOf(data []byte) draft {

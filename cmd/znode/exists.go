@@ -10,7 +10,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// presence is the answer of exists as programs see it.
+// presence is the answer of exists in JSON and YAML.
 type presence struct {
 	Path   string `json:"path"`
 	Exists bool   `json:"exists"`

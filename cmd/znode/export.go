@@ -100,7 +100,7 @@ func formatOf(name string, usual backup.Format) backup.Format {
 	return usual
 }
 
-// maxExports is how often a subtree is exported that changes meanwhile.
+// maxExports limits the attempts at a stable export.
 const maxExports = 3
 
 // exportFile replaces the file when the export is complete.
@@ -150,7 +150,7 @@ func replaceFile(name string, write func(*os.File) error) error {
 	return err
 }
 
-// writeDevice writes to what is no file, and cannot be replaced.
+// writeDevice writes to a device or pipe, which cannot be replaced.
 func writeDevice(name string, write func(*os.File) error) error {
 	f, err := os.OpenFile(name, os.O_WRONLY, 0)
 	if err != nil {
@@ -159,8 +159,7 @@ func writeDevice(name string, write func(*os.File) error) error {
 	return notWritten(name, errors.Join(write(f), f.Close()))
 }
 
-// notWritten returns an error of the file system as a failure of the file that the user has named. A reader that
-// has read enough is no failure.
+// notWritten reports a file system error under the name that the user gave. It leaves EPIPE as it is.
 func notWritten(name string, err error) error {
 	var reason string
 	if errors.Is(err, syscall.EPIPE) {

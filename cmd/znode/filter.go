@@ -28,9 +28,9 @@ type filter struct {
 	admin                                   adminPort
 
 	byName, byStat []func(v *ops.Visit) bool
-	address        bool           // owner is one, and not a session
-	sessions       map[int64]bool // of owner
-	wanted         wire.ACL       // of acl
+	address        bool           // owner is an address, not a session id
+	sessions       map[int64]bool // the sessions that owner selects
+	wanted         wire.ACL       // the parsed value of acl
 }
 
 func (f *filter) flags(cmd *cobra.Command) {
@@ -57,7 +57,7 @@ func (f *filter) check(cmd *cobra.Command) error {
 	stat := func(holds func(v *ops.Visit) bool) { f.byStat = append(f.byStat, holds) }
 	if changed("name") {
 		if _, err := path.Match(f.name, ""); err != nil {
-			return cli.Misused(cmd, "--name: %q is no pattern", f.name)
+			return cli.Misused(cmd, "--name: %q is not a pattern", f.name)
 		}
 		name(func(v *ops.Visit) bool { ok, _ := path.Match(f.name, ops.Base(v.Path)); return ok })
 	}
@@ -162,7 +162,7 @@ func (f *filter) apply(ctx context.Context, conn *ops.Conn, visits iter.Seq2[ops
 	return f.byACL(ctx, conn, found, failures)
 }
 
-// holds judges all but the ACL. What the Stat of a znode says that cannot be read is not known.
+// holds checks all conditions but the ACL. An unreadable znode has no Stat to check.
 func (f *filter) holds(v *ops.Visit) bool {
 	for _, holds := range f.byName {
 		if !holds(v) {
@@ -241,7 +241,7 @@ func parseComparison(text string) (func(int64) bool, error) {
 	}
 	n, err := strconv.ParseFloat(number, 64)
 	if err != nil || math.IsNaN(n) {
-		return nil, fmt.Errorf("%q is no comparison such as '>=3', '=0' or '<10k'", text)
+		return nil, fmt.Errorf("%q is not a comparison such as '>=3', '=0' or '<10k'", text)
 	}
 	n *= scale
 	switch text[:len(text)-len(operand)] {
@@ -258,5 +258,5 @@ func parseComparison(text string) (func(int64) bool, error) {
 	case ">=":
 		return func(v int64) bool { return float64(v) >= n }, nil
 	}
-	return nil, fmt.Errorf("%q is no comparison such as '>=3', '=0' or '<10k'", text)
+	return nil, fmt.Errorf("%q is not a comparison such as '>=3', '=0' or '<10k'", text)
 }

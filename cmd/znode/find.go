@@ -18,15 +18,15 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// finding is the flags of find.
-type finding struct {
+// findFlags is the flags of find.
+type findFlags struct {
 	filter filter
 	long   bool
 	delete bool
 }
 
 func newFind(a *cli.App) *cobra.Command {
-	var w finding
+	var w findFlags
 	cmd := &cobra.Command{
 		Use:   "find [PATH…] [-- CMD [ARG…]]",
 		Short: "Find znodes by name, age, size, owner or ACL",

@@ -14,7 +14,7 @@ import (
 	"github.com/zooctl/zooctl/ops/content"
 )
 
-// znode is a znode with its data as programs see it.
+// znode is a znode with its data in JSON and YAML.
 type znode struct {
 	Path string `json:"path"`
 	render.Payload

@@ -78,8 +78,8 @@ RE has the syntax of Go, which is that of grep -E for most purposes.` + patternH
 			})
 		},
 	}
-	cmd.Flags().BoolVarP(&ignoreCase, "ignore-case", "i", false, "upper and lower case are the same")
-	cmd.Flags().BoolVarP(&fixed, "fixed-strings", "F", false, "search for RE as it stands")
+	cmd.Flags().BoolVarP(&ignoreCase, "ignore-case", "i", false, "ignore case")
+	cmd.Flags().BoolVarP(&fixed, "fixed-strings", "F", false, "take RE as literal text")
 	cmd.Flags().BoolVarP(&pathsOnly, "paths-only", "l", false, "print nothing but the paths")
 	addSync(cmd)
 	return cmd

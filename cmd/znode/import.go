@@ -43,10 +43,10 @@ func newImport(a *cli.App) *cobra.Command {
 		Use:   "import FILE|DIR|- [PATH]",
 		Short: "Create a subtree from an exported file or a folder",
 		Long: `Import creates the znodes of FILE, which 'export' has written, or of stdin for "-": at the
-path that they had, or at PATH. It skips znodes that exist and are like in the file. If some differ,
+path that they had, or at PATH. It skips znodes that exist and match the file. If some differ,
 it changes nothing and exits with 73; --overwrite changes them. It never deletes znodes. --dry-run
 prints what it would do: a line for each znode that it would create or change. FILE can also be a JSON
-file of zk_shell or zoocreeper, and DIR a folder that 'mirror' or 'cp' has written, or anybody else.
+file of zk_shell or zoocreeper, and DIR a folder from 'mirror' or 'cp', or one made by hand.
 
 After an interruption, the same command continues. To compare a znode, import must be able to read it:
 one that it may not read stays as it is, is named, and makes the exit status 77.
@@ -76,7 +76,7 @@ hidden from the exporting client. OLD and NEW are SCHEME:ID; 'auth:' stands for 
 				return err
 			}
 			defer closeTree()
-			if tree.Root() == "" { // nor does the line
+			if tree.Root() == "" { // neither the folder nor the arguments name a path
 				return cli.Misused(cmd, "%s does not say where its znodes belong: want DIR PATH", args[0])
 			}
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
@@ -86,7 +86,7 @@ hidden from the exporting client. OLD and NEW are SCHEME:ID; 'auth:' stands for 
 						{Name: "path", Cell: func(s plannedStep) any { return s.Path }},
 					}}))
 				}
-				plan, err := newPlanned(ctx, a, conn, tree, opts, nil)
+				plan, err := newUndoablePlan(ctx, a, conn, tree, opts, nil)
 				if err == nil {
 					err = plan.run(ctx, a, cmd, conn)
 				}
@@ -154,7 +154,7 @@ func plannedSteps(ctx context.Context, conn *ops.Conn, tree backup.Tree, opts ba
 	}
 }
 
-// importFailure adds the name of the file, and what helps.
+// importFailure adds the name of the file and a hint.
 func importFailure(file string, err error) error {
 	if _, differs := errors.AsType[*backup.DiffersError](err); differs {
 		return &cli.Failure{Op: "import", Path: file, Err: err, Hint: "--dry-run lists them, --overwrite changes them"}

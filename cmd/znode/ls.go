@@ -115,7 +115,7 @@ func btoi(b bool) int {
 	return 0
 }
 
-// listing is how znodes are shown in a list.
+// listing returns the table for a list of znodes.
 func listing(entries iter.Seq2[ops.Entry, error], full, long bool) render.View {
 	columns := []render.Column[ops.Entry]{{Name: "path", Cell: func(e ops.Entry) any {
 		if full {

@@ -71,7 +71,7 @@ anything; CMD gets the changes as it does from watch.`,
 			return m.run(a, cmd)
 		},
 	}
-	cmd.Flags().BoolVar(&m.once, "once", false, "end when the directory is like the subtree")
+	cmd.Flags().BoolVar(&m.once, "once", false, "exit when the directory matches the subtree")
 	cmd.Flags().BoolVar(&m.copy.DeleteExtra, "delete-extra", false, "also replace and delete files that mirror has not written")
 	cmd.Flags().Var((*cli.Duration)(&m.watch.Pause), "debounce", "gather changes for `TIME` before they are written")
 	m.react.add(cmd)

@@ -33,7 +33,7 @@ continues. A subtree with ephemeral znodes cannot be moved. FROM must be a subtr
 			from, to := parseSide(a, args[0]), parseSide(a, args[1])
 			switch {
 			case !from.znode:
-				return cli.Misused(cmd, "%s is no subtree of an ensemble: 'cp' copies files and folders", args[0])
+				return cli.Misused(cmd, "%s is not a subtree of an ensemble: 'cp' copies files and folders", args[0])
 			case to.znode && from.app == to.app && strings.HasPrefix(to.path+"/", strings.TrimSuffix(from.path, "/")+"/"):
 				return cli.Misused(cmd, "%s cannot move into itself", from.path)
 			}

@@ -10,22 +10,22 @@ import (
 	"github.com/zooctl/zooctl/ops/backup"
 )
 
-// wanted are the arguments and flags of plan and apply: a tree, and where it belongs.
-type wanted struct {
+// applyFlags are the arguments and flags of plan and apply: a tree, and where it belongs.
+type applyFlags struct {
 	opts   backup.ImportOptions
 	ignore []string
 	maps   []string
 	file   string
 }
 
-func (w *wanted) add(cmd *cobra.Command) {
+func (w *applyFlags) add(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&w.opts.Prune, "prune", false, "also delete znodes that the file does not have, except ephemeral ones")
 	cmd.Flags().StringArrayVar(&w.ignore, "ignore", nil, ignoreHelp+"; repeatable")
 	cmd.Flags().StringArrayVar(&w.maps, "map-acl", nil, "replace an entry in all ACLs: `OLD=NEW`; repeatable")
 }
 
 // parse reads the arguments.
-func (w *wanted) parse(a *cli.App, cmd *cobra.Command, args []string) error {
+func (w *applyFlags) parse(a *cli.App, cmd *cobra.Command, args []string) error {
 	w.file, w.opts.Overwrite = args[0], true
 	if len(args) == 2 {
 		w.opts.Path = a.Path(args[1])
@@ -39,7 +39,7 @@ func (w *wanted) parse(a *cli.App, cmd *cobra.Command, args []string) error {
 }
 
 // open returns the tree.
-func (w *wanted) open(a *cli.App, cmd *cobra.Command) (backup.Tree, func(), error) {
+func (w *applyFlags) open(a *cli.App, cmd *cobra.Command) (backup.Tree, func(), error) {
 	tree, closeTree, err := openTree(a, cmd, w.file, w.opts.Path)
 	if err != nil {
 		return nil, nil, err
@@ -55,12 +55,12 @@ func (w *wanted) open(a *cli.App, cmd *cobra.Command) (backup.Tree, func(), erro
 }
 
 // review compares the tree with the ensemble, and prints what would change.
-func (w *wanted) review(ctx context.Context, a *cli.App, conn *ops.Conn, tree backup.Tree) (plan *planned, err error) {
+func (w *applyFlags) review(ctx context.Context, a *cli.App, conn *ops.Conn, tree backup.Tree) (plan *undoablePlan, err error) {
 	printed := a.Print(differences(func(yield func(difference, error) bool) {
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
 		more := true
-		plan, err = newPlanned(ctx, a, conn, tree, w.opts, func(s backup.Step) {
+		plan, err = newUndoablePlan(ctx, a, conn, tree, w.opts, func(s backup.Step) {
 			if !more || s.Action != backup.Create && s.Action != backup.Change && s.Action != backup.Delete {
 				return
 			}
@@ -79,11 +79,11 @@ func (w *wanted) review(ctx context.Context, a *cli.App, conn *ops.Conn, tree ba
 	return plan, err
 }
 
-// changes is how many znodes a plan writes.
+// changesOf returns the number of znodes that a plan writes.
 func changesOf(n backup.Counts) int { return n[backup.Create] + n[backup.Change] + n[backup.Delete] }
 
 func newPlan(a *cli.App) *cobra.Command {
-	var w wanted
+	var w applyFlags
 	cmd := &cobra.Command{
 		Use:   "plan FILE|DIR|- [PATH]",
 		Short: "Show what apply would change",

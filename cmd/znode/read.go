@@ -24,7 +24,7 @@ func addSync(cmd *cobra.Command) {
 }
 
 func syncIfAsked(ctx context.Context, cmd *cobra.Command, conn *ops.Conn) error {
-	if asked, _ := cmd.Flags().GetBool("sync"); !asked { // nor has every command the flag
+	if asked, _ := cmd.Flags().GetBool("sync"); !asked { // false also if the command lacks the flag
 		return nil
 	}
 	return conn.Sync(ctx, "/")
@@ -104,7 +104,7 @@ func subtrees(ctx context.Context, conn *ops.Conn, roots []string, opts ops.Scan
 	}
 }
 
-// below leaves out the znodes at which a visit began.
+// below omits the roots of the subtrees.
 func below(visits iter.Seq2[ops.Visit, error]) iter.Seq2[ops.Visit, error] {
 	return func(yield func(ops.Visit, error) bool) {
 		for v, err := range visits {

@@ -15,7 +15,7 @@ import (
 	"github.com/zooctl/zooctl/ops/journal"
 )
 
-// removal is the answer of rm as programs see it.
+// removal is the answer of rm in JSON and YAML.
 type removal struct {
 	Path    string `json:"path"`
 	Removed int    `json:"removed"`
@@ -78,7 +78,7 @@ After an interruption, the same command continues with what is left.` + patternH
 type victims struct {
 	paths     []string
 	recursive bool
-	number    int           // with those below, if a terminal shows it
+	number    int           // including descendants; counted only on a terminal
 	undo      journal.Draft // their state
 	failures  ops.Failures  // why others were not found, or not deleted
 }
@@ -125,14 +125,14 @@ func (v *victims) question(a *cli.App) string {
 	return text
 }
 
-// later shows the progress of a part of the work, before which some was done.
-type later struct {
+// offsetProgress adds the steps of earlier paths to the progress of the current one.
+type offsetProgress struct {
 	bar    *progress.Bar
 	before int
 }
 
 // Set is called with the steps of this part.
-func (l later) Set(done int) { l.bar.Set(l.before + done) }
+func (l offsetProgress) Set(done int) { l.bar.Set(l.before + done) }
 
 // remove deletes the znodes, and says how many are gone if it is stopped.
 func (v *victims) remove(ctx context.Context, a *cli.App, conn *ops.Conn, opts ops.RemoveOptions) ([]removal, error) {
@@ -141,7 +141,7 @@ func (v *victims) remove(ctx context.Context, a *cli.App, conn *ops.Conn, opts o
 	var all []removal
 	before := 0 // with the paths before this one
 	for _, path := range v.paths {
-		opts.Progress = later{bar, before}
+		opts.Progress = offsetProgress{bar, before}
 		n, err := conn.Remove(ctx, path, opts)
 		before += n
 		if err = v.failures.AddAll(err); err != nil {

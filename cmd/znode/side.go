@@ -25,7 +25,7 @@ folder has an "@", too, and a "/" at its end.`
 type side struct {
 	app   *cli.App // of the ensemble, if it is a subtree
 	znode bool
-	at    bool   // it is no subtree, and has an "@" before its name
+	at    bool   // the argument begins with "@"
 	path  string // of the znode, or the name of the file or folder
 }
 
@@ -42,8 +42,8 @@ func parseSide(a *cli.App, arg string) side {
 	return side{app: a, path: arg}
 }
 
-// open returns the tree of a side, and what closes it. If the other side is a subtree, the znodes of a
-// folder that does not say where they are have the paths of those.
+// open returns the tree of a side and a function that closes it. A folder without a recorded path takes that
+// of the other side.
 func (s side) open(ctx context.Context, cmd *cobra.Command, other side) (backup.Tree, func(), error) {
 	if !s.znode {
 		root := "/"

@@ -11,7 +11,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// status is the Stat of a znode as programs see it.
+// status is the Stat of a znode in JSON and YAML.
 type status struct {
 	Path string   `json:"path"`
 	Stat ops.Stat `json:"stat"`
@@ -24,7 +24,7 @@ func newStat(a *cli.App) *cobra.Command {
 	var admin adminPort
 	cmd := &cobra.Command{
 		Use:   "stat PATH…",
-		Short: "Show what the servers know of znodes besides their data",
+		Short: "Show the metadata (Stat) of znodes",
 		Long: `Stat shows versions, transaction ids, times, owner, size and number of children
 of a znode. Of several znodes it makes a table.
 

@@ -20,7 +20,7 @@ func asksForStat(cmd *cobra.Command) bool {
 	return asked
 }
 
-// statIfAsked shows the Stat of znodes behind an answer that has it in its JSON.
+// statIfAsked prints the Stat of znodes after an answer whose JSON includes it.
 func statIfAsked(a *cli.App, cmd *cobra.Command, all []status) error {
 	if !asksForStat(cmd) || a.Output != "text" {
 		return nil
@@ -41,7 +41,7 @@ func showStats(a *cli.App, all []status) error {
 	return a.Print(statRecord(all[0], false))
 }
 
-// readStatIfAsked is statIfAsked behind an answer that has no Stat of paths.
+// readStatIfAsked is statIfAsked for an answer without the Stat, which it reads first.
 func readStatIfAsked(ctx context.Context, a *cli.App, cmd *cobra.Command, conn *ops.Conn, paths []string) error {
 	if !asksForStat(cmd) {
 		return nil

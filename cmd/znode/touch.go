@@ -50,7 +50,7 @@ new. It never overwrites what another client has written meanwhile.` + patternHe
 	return cmd
 }
 
-// createIfMissing creates an empty znode. That another client was faster is as good.
+// createIfMissing creates an empty znode. It also succeeds if another client was faster.
 func createIfMissing(ctx context.Context, conn *ops.Conn, path string) (ops.Stat, error) {
 	if _, err := conn.Create(ctx, path, nil, ops.CreateOptions{Parents: true}); err != nil && !errors.Is(err, ops.ErrNodeExists) {
 		return ops.Stat{}, err

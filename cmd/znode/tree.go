@@ -12,11 +12,11 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// branch is a znode of a tree as programs see it.
+// branch is a znode of a tree in JSON and YAML.
 type branch struct {
 	Path     string    `json:"path"`
 	Name     string    `json:"name"`
-	Size     *int32    `json:"size,omitempty"` // with --long, as Hidden
+	Size     *int32    `json:"size,omitempty"` // only with --long, like Hidden
 	Hidden   int32     `json:"hidden,omitempty"`
 	Children []*branch `json:"children,omitempty"`
 }

@@ -20,7 +20,7 @@ import (
 	"github.com/zooctl/zooctl/shell"
 )
 
-// step is the result of one operation of a transaction as programs see it.
+// step is the result of one operation of a transaction in JSON and YAML.
 type step struct {
 	Line    int    `json:"line"`
 	Op      string `json:"op"`
@@ -80,7 +80,7 @@ Words are quoted as in the shell of zooctl, also $'a\nb', and # begins a comment
 	}
 }
 
-// readTxn reads the operations of a transaction, and where each stands.
+// readTxn parses the operations of a transaction, with their positions in the input.
 func readTxn(a *cli.App, in io.Reader) (txn []wire.MultiOp, steps []step, err error) {
 	lines := bufio.NewScanner(io.LimitReader(in, 4*ops.MaxRequest)) // a value may be four times as long with its escapes
 	lines.Buffer(nil, 4*ops.MaxRequest)
@@ -138,7 +138,7 @@ func parseStep(a *cli.App, words []string) (wire.MultiOp, error) {
 	path := a.Path(args[0])
 	sent := path
 	if *sequential {
-		sent += "0" // a name may be nothing but its number
+		sent += "0" // the name may consist of the sequence number alone
 	}
 	if err := ops.CheckPath(sent); err != nil {
 		return wire.MultiOp{}, err

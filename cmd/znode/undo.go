@@ -92,7 +92,7 @@ func entriesToUndo(a *cli.App, cmd *cobra.Command, args []string) ([]journal.Ent
 	if len(args) > 0 {
 		var err error
 		if n, err = strconv.Atoi(args[0]); err != nil || n <= 0 {
-			return nil, cli.Misused(cmd, "%q is no number of 'undo ls'", args[0])
+			return nil, cli.Misused(cmd, "%q is not a number from 'undo ls'", args[0])
 		}
 	}
 	all, err := undoJournal(a).List()

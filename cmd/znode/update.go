@@ -102,7 +102,7 @@ func setFields(cmd *cobra.Command, assignments []string) (func([]byte) ([]byte, 
 	}, nil
 }
 
-// filterThrough returns a function that has a command change a value.
+// filterThrough returns a function that pipes a value through a command.
 func filterThrough(a *cli.App, cmd *cobra.Command, argv []string, path string, code *int) (func([]byte) ([]byte, error), error) {
 	if !runner.Supported() {
 		return nil, runner.ErrUnsupported

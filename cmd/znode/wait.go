@@ -22,10 +22,10 @@ func newWait(a *cli.App) *cobra.Command {
 	)
 	cmd := &cobra.Command{
 		Use:   "wait PATH… [-w TIME]",
-		Short: "Wait until znodes are as they should be",
-		Long: `Wait returns when every PATH is what the flags say, all of it at the same time: that
-it exists, if nothing else is said, that it is gone, or what it holds. With --stable it
-must stay so for a while. With -w it gives up after that time, and exits with 75.
+		Short: "Wait until znodes meet conditions",
+		Long: `Wait returns when every PATH meets all conditions of the flags at the same time.
+Without flags it waits until the znodes exist. With --stable the conditions must hold for a
+while. With -w it gives up after that time, and exits with 75.
 
 --children takes a comparison: '>=3', '=0', '<10'.`,
 		Example: `  zooctl wait /app/ready /app/config -w 60s
@@ -37,7 +37,7 @@ must stay so for a while. With -w it gives up after that time, and exits with 75
 		RunE: func(cmd *cobra.Command, args []string) error {
 			f := cmd.Flags()
 			if f.Changed("children") && strings.IndexAny(kn, "=!<>") != 0 {
-				return cli.Misused(cmd, "--children: %q is no comparison such as '>=3', '=0' or '<10'", kn)
+				return cli.Misused(cmd, "--children: %q is not a comparison such as '>=3', '=0' or '<10'", kn)
 			}
 			for _, c := range []struct{ flag, text string }{
 				{"value", "value=" + value}, {"value-re", "value~" + re}, {"children", "children" + kn}, {"version-gt", "version>" + strconv.Itoa(above)},
@@ -52,20 +52,20 @@ must stay so for a while. With -w it gives up after that time, and exits with 75
 				opts.All = append(opts.All, condition)
 			}
 			if opts.Gone && (len(opts.All) > 0 || f.Changed("exists")) {
-				return cli.Misused(cmd, "a znode that is gone cannot be anything else")
+				return cli.Misused(cmd, "--gone excludes the other conditions")
 			}
 			opts.Paths, opts.Tell = a.Paths(args), a.Notice
 			return runWait(a, cmd, opts, time.Duration(limit), f.Changed("wait"))
 		},
 	}
 	f := cmd.Flags()
-	f.Bool("exists", false, "it exists; so it must for all but --gone")
+	f.Bool("exists", false, "it exists; every condition but --gone implies this")
 	f.BoolVar(&opts.Gone, "gone", false, "there is no such znode")
 	f.StringVar(&value, "value", "", "its value is exactly `V`")
 	f.StringVar(&re, "value-re", "", "the regular expression `RE` matches in its value")
 	f.StringVar(&kn, "children", "", "its number of children compares as `EXPR` says")
 	f.IntVar(&above, "version-gt", 0, "its version is greater than `N`")
-	f.Var((*cli.Duration)(&opts.Stable), "stable", "all of it is so for `TIME` without a break")
+	f.Var((*cli.Duration)(&opts.Stable), "stable", "the conditions hold for `TIME` without a break")
 	f.VarP(&limit, "wait", "w", "wait no longer than `TIME`, then exit with 75")
 	return cmd
 }

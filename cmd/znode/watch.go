@@ -16,8 +16,8 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// watching is the flags of watch.
-type watching struct {
+// watchFlags is the flags of watch.
+type watchFlags struct {
 	opts         watch.Options
 	limits       watch.Limits
 	until        string
@@ -27,7 +27,7 @@ type watching struct {
 }
 
 func newWatch(a *cli.App) *cobra.Command {
-	var w watching
+	var w watchFlags
 	cmd := &cobra.Command{
 		Use:   "watch PATH… [-r] [-- CMD [ARG…]]",
 		Short: "Report changes of znodes, or run a command for them",
@@ -72,7 +72,7 @@ reached, the status is 75.`,
 	alsoLetter(f, "recursive", "R")
 	f.BoolVar(&w.values, "values", false, "with the new value")
 	f.BoolVar(&w.diff, "diff", false, "with the difference to the value before: by field if it is JSON, else by line")
-	f.BoolVar(&w.opts.Initial, "initial", false, "begin with what is there")
+	f.BoolVar(&w.opts.Initial, "initial", false, "first report the existing znodes")
 	f.StringVar(&w.state, "state", "", "save the position in `FILE`, and continue from there")
 	f.IntVar(&w.limits.Count, "count", 0, "end after `N` changes")
 	f.StringVar(&w.until, "until", "", "end after the first change that fulfils `EXPR`")
@@ -82,8 +82,8 @@ reached, the status is 75.`,
 	return cmd
 }
 
-// check takes the arguments apart and holds the flags to each other.
-func (w *watching) check(cmd *cobra.Command, args []string) (paths, argv []string, err error) {
+// check parses the arguments and rejects flags that conflict.
+func (w *watchFlags) check(cmd *cobra.Command, args []string) (paths, argv []string, err error) {
 	f := cmd.Flags()
 	if paths, argv, err = cli.CutAtDash(cmd, args); err != nil {
 		return nil, nil, err
@@ -111,7 +111,7 @@ func (w *watching) check(cmd *cobra.Command, args []string) (paths, argv []strin
 }
 
 // runWatch watches, and prints what it sees or runs argv for it.
-func runWatch(a *cli.App, cmd *cobra.Command, w watching, argv []string) error {
+func runWatch(a *cli.App, cmd *cobra.Command, w watchFlags, argv []string) error {
 	ctx, stop := cli.WhileRead(cmd.Context(), a.Out)
 	defer stop()
 	if argv != nil {
@@ -154,16 +154,16 @@ func runWatch(a *cli.App, cmd *cobra.Command, w watching, argv []string) error {
 	return cli.Exit(code)
 }
 
-// ended names the time that was up as the reason where it is one.
-func (w *watching) ended(cmd *cobra.Command, err error) error {
+// ended returns the timeout as the error if that ended the watch.
+func (w *watchFlags) ended(cmd *cobra.Command, err error) error {
 	if errors.Is(err, watch.ErrNotYet) {
 		return &cli.Failure{Op: cli.CommandName(cmd), Path: w.opts.Paths[0], Err: err}
 	}
 	return err
 }
 
-// each gives the events of batches one by one.
-func (w *watching) each(batches iter.Seq2[[]watch.Event, error]) iter.Seq2[change, error] {
+// each yields the events of batches one by one.
+func (w *watchFlags) each(batches iter.Seq2[[]watch.Event, error]) iter.Seq2[change, error] {
 	return func(yield func(change, error) bool) {
 		for events, err := range batches {
 			if err != nil {
@@ -179,18 +179,18 @@ func (w *watching) each(batches iter.Seq2[[]watch.Event, error]) iter.Seq2[chang
 	}
 }
 
-// reaction returns what makes argv a command for some events, which it finds on its input
-// and in its environment.
+// reaction returns a function that prepares argv for a batch of events. The child gets them on stdin and in
+// its environment.
 func reaction(a *cli.App, t *cli.Target, argv []string, diff bool) func([]watch.Event) runner.Command {
 	return func(events []watch.Event) runner.Command {
 		var lines bytes.Buffer
 		enc := json.NewEncoder(&lines)
 		enc.SetEscapeHTML(false)
 		for _, e := range events {
-			_ = enc.Encode(changeOf(e, true, diff)) // a buffer takes all
+			_ = enc.Encode(changeOf(e, true, diff)) // writing to a buffer cannot fail
 		}
 		run := a.ChildCommand(t, argv)
-		run.Muffle = nil // what ends the command ends the watch
+		run.Muffle = nil // a signal that ends the child also ends the watch
 		run.Stdin = &lines
 		run.Env = append(run.Env, variables(events)...)
 		return run
@@ -209,8 +209,8 @@ func variables(events []watch.Event) []string {
 	}
 }
 
-// remembered passes batches on, and calls write to save the position: at the
-// end, and now and then before, for a program that is killed.
+// remembered passes batches on, and calls write to save the position: at the end, and periodically in case
+// zooctl is killed.
 func remembered(batches iter.Seq2[[]watch.Event, error], write func() error) iter.Seq2[[]watch.Event, error] {
 	return func(yield func([]watch.Event, error) bool) {
 		var saved time.Time

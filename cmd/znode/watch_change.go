@@ -9,7 +9,7 @@ import (
 	"github.com/zooctl/zooctl/ops/watch"
 )
 
-// change is an event of a watch as programs see it.
+// change is an event of a watch in JSON and YAML.
 type change struct {
 	Time     time.Time `json:"time"`
 	Event    string    `json:"event"`
@@ -26,7 +26,7 @@ type change struct {
 
 	Synthetic bool       `json:"synthetic,omitempty"`
 	Coalesced bool       `json:"coalesced,omitempty"`
-	After     int64      `json:"after,omitempty"` // of a gap: single steps may be missing from here
+	After     int64      `json:"after,omitempty"` // where a gap starts
 	Since     *time.Time `json:"since,omitempty"`
 }
 
@@ -67,7 +67,7 @@ func (c change) note() string {
 	return ""
 }
 
-// changes is how events are shown as they come.
+// changes returns the view of a stream of events.
 func changes(a *cli.App, events func(func(change, error) bool), values bool) render.View {
 	optional := func(n *int32) any {
 		if n == nil {

@@ -10,7 +10,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// identity is an identity of the session as programs see it.
+// identity is an identity of the session in JSON and YAML.
 type identity struct {
 	Scheme string `json:"scheme"`
 	ID     string `json:"id"`
@@ -19,9 +19,9 @@ type identity struct {
 func newWhoAmI(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "whoami",
-		Short: "Show the identities that the servers know of you",
+		Short: "Show the identities of the session",
 		Long: `Whoami prints the identities of the session, for which ACLs give permissions: the address
-that the servers see, and what --auth or the context adds. Servers before 3.7 do not tell.`,
+that the servers see, and what --auth or the context adds. It needs ZooKeeper 3.7 or later.`,
 		Example: `  zooctl whoami
   zooctl whoami --auth digest:@secret`,
 		GroupID:           cli.GroupZnode,

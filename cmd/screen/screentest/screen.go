@@ -1,7 +1,6 @@
 //go:build linux || darwin
 
-// Package screentest shows what a program in full screen looks like: it runs the program on a
-// terminal of its own and obeys what it writes, as a terminal would.
+// Package screentest runs a full-screen program in a terminal emulator, so that tests can check the screen.
 package screentest
 
 import (
@@ -24,7 +23,7 @@ type Screen struct {
 	*ptytest.Terminal
 	t      testing.TB
 	vt     *vt.SafeEmulator
-	shown  int // bytes of the output that were obeyed
+	shown  int // bytes of output that the emulator has processed
 	answer sync.WaitGroup
 }
 
@@ -33,7 +32,7 @@ func Start(t testing.TB, cmd *exec.Cmd, columns, rows int) *Screen {
 	t.Helper()
 	s := &Screen{t: t, vt: vt.NewSafeEmulator(columns, rows)}
 	s.Terminal = ptytest.StartSized(t, cmd, uint16(rows), uint16(columns))
-	s.answer.Go(func() { // ends with the emulator; what it says is the terminal's answer to a question
+	s.answer.Go(func() { // ends with the emulator; forwards its replies to terminal queries
 		b := make([]byte, 256)
 		for {
 			n, err := s.vt.Read(b)
@@ -56,7 +55,7 @@ func Start(t testing.TB, cmd *exec.Cmd, columns, rows int) *Screen {
 // Text is what the screen shows, without blanks at the ends of its lines.
 func (s *Screen) Text() string {
 	seen := s.Seen()
-	_, _ = s.vt.Write([]byte(seen[s.shown:])) // it takes all
+	_, _ = s.vt.Write([]byte(seen[s.shown:])) // it cannot fail
 	s.shown = len(seen)
 	lines := strings.Split(s.vt.String(), "\n")
 	for i, line := range lines {
@@ -77,9 +76,8 @@ func (s *Screen) Hides(text string) {
 	s.Until("the end of "+text, func() bool { return !strings.Contains(s.Text(), text) })
 }
 
-// Golden waits until the screen is as the file testdata/NAME says, in which every digit that
-// depends on the moment is a 9, and which masks may change further. With ZOOCTL_UPDATE_SCREENS=yes it
-// writes the file, once the screen shows text.
+// Golden waits until the screen equals the file testdata/NAME. Digits that vary between runs count as 9, and
+// masks may replace more. With ZOOCTL_UPDATE_SCREENS=yes it writes the file once the screen shows text.
 func (s *Screen) Golden(name, text string, masks ...func(string) string) {
 	s.t.Helper()
 	s.Shows(text)

@@ -11,8 +11,8 @@ import (
 	"github.com/zooctl/zooctl/ops/journal"
 )
 
-// planned is a plan with what has to be kept so that it can be undone.
-type planned struct {
+// undoablePlan is a plan with its undo record.
+type undoablePlan struct {
 	*backup.Plan
 
 	path    string // where its znodes are
@@ -21,9 +21,9 @@ type planned struct {
 	show    func(work string, done int) // shows the progress; may be nil
 }
 
-// newPlanned compares a tree with the ensemble. report, which may be nil, gets every step.
-func newPlanned(ctx context.Context, a *cli.App, conn *ops.Conn, tree backup.Tree, opts backup.ImportOptions, report func(backup.Step)) (*planned, error) {
-	p := &planned{path: opts.Path}
+// newUndoablePlan compares a tree with the ensemble. report, which may be nil, gets every step.
+func newUndoablePlan(ctx context.Context, a *cli.App, conn *ops.Conn, tree backup.Tree, opts backup.ImportOptions, report func(backup.Step)) (*undoablePlan, error) {
+	p := &undoablePlan{path: opts.Path}
 	if p.path == "" {
 		p.path = tree.Root()
 	}
@@ -49,8 +49,8 @@ func newPlanned(ctx context.Context, a *cli.App, conn *ops.Conn, tree backup.Tre
 	return p, err
 }
 
-// keep notes what a znode is before a step.
-func (p *planned) keep(s backup.Step) {
+// keep adds a step to the undo record.
+func (p *undoablePlan) keep(s backup.Step) {
 	switch s.Action {
 	case backup.Create:
 		p.undo.Add(journal.Change{Path: s.Path, New: &journal.State{Data: s.New.Data, ACL: aclOf(s.New)}})
@@ -71,8 +71,8 @@ func (p *planned) keep(s backup.Step) {
 	}
 }
 
-// final returns why the plan could not be undone, or nil.
-func (p *planned) final() error {
+// undoError returns why the plan could not be undone, or nil.
+func (p *undoablePlan) undoError() error {
 	if len(p.deleted)+p.undo.Len() > journal.MaxZnodes {
 		p.undo.Fail(journal.ErrTooMuch)
 	}
@@ -80,20 +80,20 @@ func (p *planned) final() error {
 }
 
 // run carries the plan out, after it has stored the old state of the znodes for undo.
-func (p *planned) run(ctx context.Context, a *cli.App, cmd *cobra.Command, conn *ops.Conn) error {
+func (p *undoablePlan) run(ctx context.Context, a *cli.App, cmd *cobra.Command, conn *ops.Conn) error {
 	p.save(ctx, a, cmd, conn)
 	return p.write(ctx, a)
 }
 
-func (p *planned) write(ctx context.Context, a *cli.App) error {
+func (p *undoablePlan) write(ctx context.Context, a *cli.App) error {
 	bar := a.Progress("written", 0)
 	defer bar.Stop()
 	p.show = bar.Show
 	return p.Run(ctx)
 }
 
-func (p *planned) save(ctx context.Context, a *cli.App, cmd *cobra.Command, conn *ops.Conn) {
-	if p.final() == nil && len(p.deleted) > 0 {
+func (p *undoablePlan) save(ctx context.Context, a *cli.App, cmd *cobra.Command, conn *ops.Conn) {
+	if p.undoError() == nil && len(p.deleted) > 0 {
 		old, err := journal.Current(ctx, conn, p.deleted...)
 		if err != nil {
 			p.undo.Fail(err)
