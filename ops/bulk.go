@@ -30,8 +30,8 @@ type Found struct {
 const (
 	framesInFlight = 4
 	frameBytes     = 1 << 20 // size of a reply, estimated from the reply before it
-	mostLists      = 250     // lists of children in a frame
-	mostValues     = 60      // values in a frame: each may have a megabyte
+	maxLists       = 250     // lists of children in a frame
+	maxValues      = 60      // values in a frame: each may have a megabyte
 	longValue      = 8 << 10 // from this size on, a value is not read only for its Stat
 )
 
@@ -118,9 +118,9 @@ type reader struct {
 
 // take returns the bounds of the znodes to read next.
 func (r *reader) take() (from, to int) {
-	n := mostLists
+	n := maxLists
 	if r.want.values() {
-		n = mostValues
+		n = maxValues
 	}
 	if mean := r.mean.Load(); mean > 0 {
 		n = int(min(int64(n), max(1, frameBytes/mean)))

@@ -33,7 +33,7 @@ func TestFencedWritesEndWithTheirZnode(t *testing.T) {
 	if r := must(c.Multi(ctx, []wire.MultiOp{create("/m"), {Op: wire.OpSetData, Path: "/a", Version: 1}}))(t); len(r) != 2 || r[0].Path != "/m" || r[1].Stat.Version != 2 {
 		t.Errorf("multi: %+v", r)
 	}
-	// What the write itself is refused for is said as ever.
+	// An error of the write itself is reported unchanged.
 	_, exists := c.Create(ctx, "/a", nil, ops.CreateOptions{})
 	_, version := c.Set(ctx, "/a", nil, 9)
 	_, second := c.Multi(ctx, []wire.MultiOp{create("/never"), create("/m")})

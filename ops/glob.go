@@ -19,7 +19,7 @@ func (c *Conn) Glob(ctx context.Context, pattern string) ([]string, error) {
 		return []string{pattern}, err
 	}
 	if _, err := path.Match(pattern, ""); err != nil {
-		return nil, fail("ls", pattern, fmt.Errorf("%w: it is no pattern either", ErrBadPath))
+		return nil, fail("ls", pattern, fmt.Errorf("%w: it is not a pattern either", ErrBadPath))
 	}
 	g := glob{c: c}
 	found := []string{"/"}

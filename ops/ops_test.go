@@ -186,8 +186,8 @@ func TestWatchAtOnce(t *testing.T) {
 	}
 }
 
-// TestWatchMissesNothing has a znode change while its watcher is without a server, and the
-// answers of the next server come at once: the event is told, and none of what is as it was.
+// TestWatchMissesNothing changes a znode while its watcher is disconnected, and delivers the next server's
+// replies together. The changed znode gets an event, and unchanged ones get none.
 func TestWatchMissesNothing(t *testing.T) {
 	t.Parallel()
 	servers, ctx := clustertest.Start(t, 1), t.Context()

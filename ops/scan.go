@@ -66,7 +66,7 @@ func (c *Conn) Scan(ctx context.Context, root string, opts ScanOptions) iter.Seq
 // Limits for reading ahead. The number of znodes depends on the size of their values and the number of their
 // children. One such batch is read while the caller has another.
 const (
-	mostAhead  = 4000
+	maxAhead   = 4000
 	aheadBytes = 8 << 20
 	firstCost  = aheadBytes / 240 // assumed bytes of a znode before any of its level was read
 	costMemory = 256              // approximate number of cheap znodes after which a costly one is forgotten
@@ -148,7 +148,7 @@ func (s *scan) learn(depth, bytes int) {
 // advance reads the next znodes and adds their children.
 func (s *scan) advance(ctx context.Context) error {
 	top, unread := len(s.waiting), 0
-	for size := 0; top > 0 && unread < mostAhead && size < aheadBytes; {
+	for size := 0; top > 0 && unread < maxAhead && size < aheadBytes; {
 		top--
 		if next := s.waiting[top]; next.visit == nil {
 			unread++

@@ -22,8 +22,8 @@ type Notice struct {
 	Zxid                                int64 // of the last event; 0 on servers before 3.9, which do not send it
 }
 
-// mostNotices limits the number of pending notices.
-const mostNotices = 1 << 17
+// maxNotices limits the number of pending notices.
+const maxNotices = 1 << 17
 
 // readsInFlight limits the number of pending reads of single znodes. More would not be faster, since the
 // servers are busy.
@@ -196,7 +196,7 @@ func (t *Tail) note(typ wire.EventType, path string, zxid int64) bool {
 	i, ok := t.index[path]
 	switch {
 	case ok:
-	case len(t.notices) == mostNotices:
+	case len(t.notices) == maxNotices:
 		t.flooded, t.notices, t.index = true, nil, nil
 	default:
 		i = len(t.notices)

@@ -30,7 +30,7 @@ func TestTailReportsWhatItDropped(t *testing.T) {
 	if err != nil || len(notices) != 1 || notices[0] != (Notice{Path: "/a/x", Created: 2, Zxid: 7}) || seen.Zxid != 7 {
 		t.Errorf("%+v %+v %v", notices, seen, err)
 	}
-	for i := range mostNotices + 1 {
+	for i := range maxNotices + 1 {
 		tell(fmt.Sprintf("/a/%d", i))
 	}
 	if _, _, err := w.Take(t.Context(), 0); !errors.Is(err, ErrMissed) || w.notices != nil || len(s.tails) != 0 {

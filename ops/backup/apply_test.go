@@ -64,7 +64,7 @@ func mustBeLike(t *testing.T, c *ops.Conn, tree backup.Tree) {
 }
 
 func TestPlanAfterAnApplyIsEmpty(t *testing.T) {
-	seed := uint64(clustertest.Number(t, "BACKUP_SEED", 1))
+	seed := uint64(clustertest.EnvInt(t, "BACKUP_SEED", 1))
 	rng := rand.New(rand.NewPCG(seed, 1))
 	_, c := startFor(t, alice)
 	randomTree(t, c, rng, 300)

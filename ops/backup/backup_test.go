@@ -126,7 +126,7 @@ func randomTree(t *testing.T, c *ops.Conn, rng *rand.Rand, n int) {
 }
 
 func TestImportAfterExportIsTheIdentity(t *testing.T) {
-	seed := uint64(clustertest.Number(t, "BACKUP_SEED", 1))
+	seed := uint64(clustertest.EnvInt(t, "BACKUP_SEED", 1))
 	_, c := startFor(t, alice)
 	randomTree(t, c, rand.New(rand.NewPCG(seed, 0)), 400)
 	want := nodes(t, export(t, c, "/r", backup.ExportOptions{}))

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// These write limits and evidence for people.
+// These functions format limits and evidence.
 
 func number(n int64) string {
 	digits := strconv.FormatInt(n, 10)

@@ -14,7 +14,7 @@ import (
 	"github.com/zooctl/zooctl/ops/health"
 )
 
-// fewClients are too few to be spread evenly.
+// fewClients is the number of clients below which an uneven spread means nothing.
 const fewClients = 20
 
 var clientRules = []Rule{
@@ -22,31 +22,31 @@ var clientRules = []Rule{
 		ID: "short-session", Severity: Warning, Looks: "the session timeout of each client",
 		when: "less than syncLimit ticks, or 5 where it is not known", Source: "a server that has lost the leader keeps its clients for this long, and shorter sessions expire meanwhile",
 		Advice: "have the client ask for a longer session timeout", needs: []string{"cons", "conf"},
-		ensemble: func(s *scene, _ int64) []evidence { return s.servers.shortSessions() },
+		ensemble: func(s *examination, _ int64) []evidence { return s.servers.shortSessions() },
 	},
 	{
 		ID: "uneven-connections", Severity: Warning, Looks: "the clients of each server, if there are more than 20",
 		when: "one server has %s times its share", limit: 2, show: number, Source: "clients connect to a server at random, and stay: after restarts the last server has few",
 		Advice: "restart clients of the busy server, or end some of their connections", needs: []string{"cons"},
-		ensemble: func(s *scene, limit int64) []evidence { return s.servers.uneven(limit) },
+		ensemble: func(s *examination, limit int64) []evidence { return s.servers.uneven(limit) },
 	},
 	{
 		ID: "many-connections", Severity: Warning, Looks: "the connections of each host to one server",
 		when: "%s of maxClientCnxns", limit: 80, show: percent, Source: admins + ", maxClientCnxns: a server refuses a host's further connections",
 		Advice: "have the programs of the host share sessions, or raise maxClientCnxns", needs: []string{"cons", "conf"},
-		ensemble: func(s *scene, limit int64) []evidence { return s.servers.crowdedHosts(limit) },
+		ensemble: func(s *examination, limit int64) []evidence { return s.servers.crowdedHosts(limit) },
 	},
 	{
 		ID: "watch-herd", Severity: Warning, Looks: "the sessions that watch each znode",
 		when: "more than %s", limit: 100, show: number, Source: "ZooKeeper Recipes: one change wakes them all, the herd effect",
 		Advice: "have each client watch the znode before its own, as the recipe for locks does", needs: []string{"wchp"},
-		ensemble: func(s *scene, limit int64) []evidence { return s.servers.herds(limit) },
+		ensemble: func(s *examination, limit int64) []evidence { return s.servers.herds(limit) },
 	},
 	{
 		ID: "heavy-watcher", Severity: Warning, Looks: "the paths that each session watches",
 		when: "%s of jute.maxbuffer", limit: 80, show: percent, Source: "ZOOKEEPER-706: older clients send them all in one message when they reconnect, and never succeed if it is too long",
 		Advice: "watch subtrees with addWatch, or fewer znodes", needs: []string{"wchp"},
-		ensemble: func(s *scene, limit int64) []evidence { return s.heavyWatchers(limit) },
+		ensemble: func(s *examination, limit int64) []evidence { return s.heavyWatchers(limit) },
 	},
 }
 
@@ -55,7 +55,7 @@ func (s *Servers) clients() map[string][]ops.Client {
 	all := make(map[string][]ops.Client)
 	for _, x := range s.Sample.Servers {
 		if len(x.Clients) == 0 {
-			continue // it has not told
+			continue // the server did not list its clients
 		}
 		all[x.Address] = slices.DeleteFunc(slices.Clone(x.Clients), func(c ops.Client) bool { return c.Session == 0 || c.Session == x.Session })
 	}
@@ -76,15 +76,16 @@ func (s *Servers) shortSessions() []evidence {
 	return all
 }
 
-// usualSyncLimit is what the example of a configuration that comes with Apache ZooKeeper has.
-const usualSyncLimit = 5
+// defaultSyncLimit is the syncLimit in Apache ZooKeeper's sample configuration.
+const defaultSyncLimit = 5
 
-// syncTime is how long a server goes on without the leader; 0 if it does not tell, or is alone.
+// syncTime returns how long a server continues without the leader; 0 if that is unknown, or the server is
+// standalone.
 func syncTime(x *health.Server) time.Duration {
 	tick, _ := strconv.Atoi(x.Conf["tickTime"])
 	limit, err := strconv.Atoi(x.Conf["syncLimit"])
 	if err != nil {
-		limit = usualSyncLimit
+		limit = defaultSyncLimit
 	}
 	if x.Role == health.Standalone {
 		return 0
@@ -146,8 +147,8 @@ func (s *Servers) addresses() map[int64]string {
 	return all
 }
 
-// mostHosts is how many holders of watches a finding names.
-const mostHosts = 3
+// maxHosts is how many holders of watches a finding names.
+const maxHosts = 3
 
 func (s *Servers) herds(limit int64) []evidence {
 	var all []evidence
@@ -163,7 +164,7 @@ func (s *Servers) herds(limit int64) []evidence {
 		}
 		names := slices.SortedFunc(maps.Keys(hosts), func(a, b string) int { return cmp.Or(hosts[b]-hosts[a], cmp.Compare(a, b)) })
 		var parts []string
-		for _, name := range names[:min(len(names), mostHosts)] {
+		for _, name := range names[:min(len(names), maxHosts)] {
 			parts = append(parts, fmt.Sprintf("%d from %s", hosts[name], name))
 		}
 		all = append(all, evidence{path, fmt.Sprintf("%d sessions watch it: %s", len(sessions), strings.Join(parts, ", "))})
@@ -171,7 +172,7 @@ func (s *Servers) herds(limit int64) []evidence {
 	return all
 }
 
-func (s *scene) heavyWatchers(limit int64) []evidence {
+func (s *examination) heavyWatchers(limit int64) []evidence {
 	type load struct{ paths, bytes int }
 	loads := make(map[int64]load)
 	for path, sessions := range s.servers.watches {

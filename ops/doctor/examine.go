@@ -10,7 +10,7 @@ import (
 
 // Options say what to examine, and how.
 type Options struct {
-	Root      string    // of the tree to examine
+	Root      string    // the subtree to examine
 	Deep      bool      // also the rules that need a request for each znode
 	MaxBuffer int       // the servers' jute.maxbuffer; 0 is [ops.MaxRequest]
 	Now       time.Time // what ages count from; the zero time is now
@@ -29,24 +29,24 @@ type Finding struct {
 	Threshold string   `json:"threshold"`
 	Source    string   `json:"source"`
 	Advice    string   `json:"advice"`
-	More      int      `json:"more,omitempty"` // of the last finding of a rule: how many more there are
+	More      int      `json:"more,omitempty"` // set on the last finding of a rule: the number of omitted ones
 }
 
-// mostFound is how many findings of a rule are kept.
-const mostFound = 1000
+// maxFound is how many findings of a rule are kept.
+const maxFound = 1000
 
 // Report is the result of an examination.
 type Report struct {
 	Findings  []Finding   `json:"findings"` // the worst first
-	Znodes    int         `json:"znodes"`   // that were examined
+	Znodes    int         `json:"znodes"`   // the number of examined znodes
 	Unchecked []Unchecked `json:"unchecked,omitempty"`
 }
 
-// Unchecked names rules that could not look everywhere.
+// Unchecked names rules that lack data from some servers.
 type Unchecked struct {
 	Rules   []string `json:"rules"`
 	Servers []string `json:"servers"`
-	Words   []string `json:"words"` // that these have not answered
+	Words   []string `json:"words"` // the four-letter words that got no answer
 	Why     string   `json:"why"`
 }
 
@@ -59,8 +59,8 @@ func (r *Report) Worst() Severity {
 	return worst
 }
 
-// scene is what the rules see, and what they have found.
-type scene struct {
+// examination holds the input of the rules, and their findings.
+type examination struct {
 	Options
 
 	servers  *Servers
@@ -73,14 +73,14 @@ type scene struct {
 	sessions map[int64]*holdings
 }
 
-func newScene(servers *Servers, o Options) *scene {
+func newScene(servers *Servers, o Options) *examination {
 	if o.Now.IsZero() {
 		o.Now = time.Now()
 	}
 	if o.MaxBuffer == 0 {
 		o.MaxBuffer = ops.MaxRequest
 	}
-	s := &scene{
+	s := &examination{
 		Options: o, servers: servers, rules: Rules(), found: make(map[string][]Finding),
 		known: make(map[[2]string]bool), allKnown: make(map[string]bool), sessions: make(map[int64]*holdings),
 	}
@@ -106,7 +106,7 @@ func Examine(ctx context.Context, conn *ops.Conn, servers *Servers, o Options) (
 }
 
 // conclude applies the rules for the servers and sessions, once the tree has been seen.
-func (s *scene) conclude() *Report {
+func (s *examination) conclude() *Report {
 	for i := range s.rules {
 		if r := &s.rules[i]; r.ensemble != nil {
 			for _, e := range r.ensemble(s, r.limit) {
@@ -118,13 +118,13 @@ func (s *scene) conclude() *Report {
 }
 
 // report adds a finding, unless there is no evidence or it is known.
-func (s *scene) report(r *Rule, where, what string) {
+func (s *examination) report(r *Rule, where, what string) {
 	if what == "" || s.allKnown[r.ID] || s.known[[2]string{r.ID, where}] {
 		return
 	}
 	found := s.found[r.ID]
-	if len(found) == mostFound {
-		found[mostFound-1].More++
+	if len(found) == maxFound {
+		found[maxFound-1].More++
 		return
 	}
 	s.found[r.ID] = append(found, Finding{
@@ -132,7 +132,7 @@ func (s *scene) report(r *Rule, where, what string) {
 	})
 }
 
-func (s *scene) findings() []Finding {
+func (s *examination) findings() []Finding {
 	all := []Finding{}
 	for _, r := range s.rules {
 		all = append(all, s.found[r.ID]...)
@@ -143,7 +143,7 @@ func (s *scene) findings() []Finding {
 
 // unchecked says which rules lack an answer of a server, once for all answers that are missing for the
 // same reason.
-func (s *scene) unchecked() []Unchecked {
+func (s *examination) unchecked() []Unchecked {
 	var all []Unchecked
 	add := func(to []string, what string) []string {
 		if slices.Contains(to, what) {

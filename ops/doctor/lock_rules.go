@@ -16,7 +16,7 @@ var lockRules = []Rule{
 		ID: "blocked-lock", Severity: Critical, Looks: "the first znode in the queue of each lock and election",
 		when: "it belongs to no session, and clients wait behind it", Source: recipeGuide + ": a client holds the lock by an ephemeral znode",
 		Advice: "delete the znode if no client needs it: the servers never do; 'zooctl lock doctor PATH' tells more",
-		folder: func(_ *scene, f *folder, _ int64) string {
+		folder: func(_ *examination, f *folder, _ int64) string {
 			if q := &f.queue; q.permits || q.first == "" || q.owner != 0 || len(q.owners) == 0 {
 				return ""
 			}
@@ -27,13 +27,13 @@ var lockRules = []Rule{
 		ID: "lock-cycle", Severity: Warning, Looks: "sessions that hold one lock and wait for another",
 		when: "they wait for each other", Source: "as a deadlock: no client can go on",
 		Advice:   "take locks in the same order everywhere, or all at once with 'zooctl lock run A B'; elections may look like this and are well",
-		ensemble: func(s *scene, _ int64) []evidence { return s.cycles() },
+		ensemble: func(s *examination, _ int64) []evidence { return s.cycles() },
 	},
 	{
 		ID: "long-queue", Severity: Warning, Looks: "the clients in the queue of each lock",
 		when: "more than %s", limit: 50, show: number, Source: "a lock serves one client after the other: the last one waits for all",
 		Advice: "hold the lock for less time, or give each part of the work a lock of its own",
-		folder: func(_ *scene, f *folder, limit int64) string {
+		folder: func(_ *examination, f *folder, limit int64) string {
 			if f.queue.permits || int64(len(f.queue.owners)) <= limit {
 				return ""
 			}
@@ -44,7 +44,7 @@ var lockRules = []Rule{
 		ID: "long-held-lock", Severity: Info, Looks: "the age of the first znode in the queue of each lock, when clients wait",
 		when: "more than %s", limit: 3600, show: age, Source: "few jobs take so long; leaders of elections do",
 		Advice: "see whether the holder still works: 'zooctl lock ls PATH' names it",
-		folder: func(s *scene, f *folder, limit int64) string {
+		folder: func(s *examination, f *folder, limit int64) string {
 			held := int64(s.Now.Sub(f.queue.since.Created()).Seconds())
 			if f.queue.permits || f.queue.owner == 0 || len(f.queue.owners) < 2 || held <= limit {
 				return ""
@@ -57,7 +57,7 @@ var lockRules = []Rule{
 // queue is the queue of a lock or an election.
 type queue struct {
 	first   string // the name of its first znode, or ""
-	owner   int64  // the session of that, or 0
+	owner   int64  // the session that owns the first znode, or 0
 	since   ops.Stat
 	owners  map[int64]bool // the sessions in the queue
 	permits bool           // several may be first: a semaphore, or readers
@@ -65,7 +65,7 @@ type queue struct {
 }
 
 // add notes a sequential child, if clients queue with such names.
-func (q *queue) add(s *scene, path, name string, stat *ops.Stat) {
+func (q *queue) add(s *examination, path, name string, stat *ops.Stat) {
 	if s.InLine == nil {
 		return
 	}
@@ -92,7 +92,7 @@ type wait struct {
 }
 
 // note keeps which sessions wait for the holder.
-func (q *queue) note(s *scene, path string) {
+func (q *queue) note(s *examination, path string) {
 	if q.permits || q.elects || q.owner == 0 || len(q.owners) < 2 {
 		return
 	}
@@ -105,7 +105,7 @@ func (q *queue) note(s *scene, path string) {
 }
 
 // cycles returns sessions that wait for each other, one cycle for each group of them.
-func (s *scene) cycles() []evidence {
+func (s *examination) cycles() []evidence {
 	var all []evidence
 	done := make(map[int64]bool)
 	var trail []int64
@@ -147,7 +147,7 @@ func describeCycle(sessions []int64, waits []wait) evidence {
 }
 
 // eachSession looks at the ephemeral znodes of each session.
-func (s *scene) eachSession(look func(*holdings) string) []evidence {
+func (s *examination) eachSession(look func(*holdings) string) []evidence {
 	var all []evidence
 	for _, session := range slices.Sorted(maps.Keys(s.sessions)) {
 		if what := look(s.sessions[session]); what != "" {

@@ -13,8 +13,8 @@ import (
 	"github.com/zooctl/zooctl/ops/health"
 )
 
-// What servers of one machine cannot be made to tell is recorded here: figures and answers as those of
-// Apache ZooKeeper 3.9.5, with the numbers changed.
+// These answers cannot be provoked on one machine. They are recorded from Apache ZooKeeper 3.9.5, with changed
+// numbers.
 func TestRulesFireOnRecordedAnswers(t *testing.T) {
 	now := time.Now()
 	client := func(session int64, late time.Duration) ops.Client {

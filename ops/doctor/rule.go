@@ -40,13 +40,13 @@ func (s *Severity) UnmarshalText(text []byte) error {
 	return fmt.Errorf("%q is no severity", text)
 }
 
-// Rule is one thing that may be wrong. One of its functions looks for it: they return the evidence, and
-// nothing if all is well. Each gets the limit of the rule.
+// Rule is one check. One of its functions is set: it gets the rule's limit and returns the evidence, or
+// nothing if all is well.
 type Rule struct {
 	ID       string
 	Severity Severity
 	Looks    string // what it looks at
-	when     string // it fires when; %s stands for the limit
+	when     string // the condition for a finding; %s stands for the limit
 	limit    int64
 	show     func(int64) string // writes the limit
 	Source   string             // what the threshold follows from
@@ -54,10 +54,10 @@ type Rule struct {
 	Deep     bool               // it needs a request for each znode
 	needs    []string           // the words that servers have to answer for it
 
-	znode    func(*scene, *znode, int64) string
-	folder   func(*scene, *folder, int64) string // after its children
+	znode    func(*examination, *znode, int64) string
+	folder   func(*examination, *folder, int64) string // after its children
 	acl      func([]wire.ACL) string
-	ensemble func(*scene, int64) []evidence
+	ensemble func(*examination, int64) []evidence
 }
 
 // evidence is what a rule has found, and where: at a path, a server or a client, or "".

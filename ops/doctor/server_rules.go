@@ -16,19 +16,19 @@ var serverRules = []Rule{
 		ID: "ensemble-down", Severity: Critical, Looks: "whether the servers form one ensemble that serves",
 		when: "clients cannot rely on it", Source: admins + ", Clustered (Multi-Server) Setup",
 		Advice:   "'zooctl health' shows each server; start those that are down, and look into the logs of the others",
-		ensemble: func(s *scene, _ int64) []evidence { return s.servers.troubles(health.Down) },
+		ensemble: func(s *examination, _ int64) []evidence { return s.servers.troubles(health.Down) },
 	},
 	{
 		ID: "server-trouble", Severity: Warning, Looks: "each server",
 		when: "it does not serve, or not fully", Source: admins + ", Supervision",
 		Advice:   "'zooctl health' shows each server; start those that are down, and look into the logs of the others",
-		ensemble: func(s *scene, _ int64) []evidence { return s.servers.troubles(health.Degraded) },
+		ensemble: func(s *examination, _ int64) []evidence { return s.servers.troubles(health.Degraded) },
 	},
 	{
 		ID: "quorum-margin", Severity: Warning, Looks: "the voting servers that are in sync",
 		when: "the ensemble has 3 or more, and cannot lose another one", Source: admins + ", Clustered (Multi-Server) Setup: writes need a majority",
 		Advice: "bring the missing servers back before any other is restarted", needs: []string{"mntr"},
-		ensemble: func(s *scene, _ int64) []evidence {
+		ensemble: func(s *examination, _ int64) []evidence {
 			synced, voters := s.servers.quorum()
 			if voters < 3 || synced > voters/2+1 {
 				return nil
@@ -40,7 +40,7 @@ var serverRules = []Rule{
 		ID: "no-redundancy", Severity: Info, Looks: "the number of voting servers",
 		when: "the loss of one stops the ensemble", Source: admins + ", Clustered (Multi-Server) Setup: it takes three to lose one",
 		Advice: "run three servers in production",
-		ensemble: func(s *scene, _ int64) []evidence {
+		ensemble: func(s *examination, _ int64) []evidence {
 			if _, voters := s.servers.quorum(); voters == 1 || voters == 2 {
 				return []evidence{{"", fmt.Sprintf("%d voting", voters)}}
 			}
@@ -51,7 +51,7 @@ var serverRules = []Rule{
 		ID: "even-voters", Severity: Warning, Looks: "the number of voting servers",
 		when: "it is even", Source: admins + ", Clustered (Multi-Server) Setup: the last one adds work and no safety",
 		Advice: "add a voting server, or make one an observer",
-		ensemble: func(s *scene, _ int64) []evidence {
+		ensemble: func(s *examination, _ int64) []evidence {
 			if _, voters := s.servers.quorum(); voters > 0 && voters%2 == 0 {
 				return []evidence{{"", fmt.Sprintf("%d vote: the ensemble can lose %d, as with %d", voters, (voters-1)/2, voters-1)}}
 			}
@@ -62,13 +62,13 @@ var serverRules = []Rule{
 		ID: "config-drift", Severity: Warning, Looks: "the timeouts, the limits and the members that each server is configured with",
 		when: "servers differ", Source: admins + ", Things to Avoid: Inconsistent lists of servers",
 		Advice: "give all servers the same zoo.cfg, and restart those that differ, one after the other", needs: []string{"conf", "/zookeeper/config"},
-		ensemble: func(s *scene, _ int64) []evidence { return s.servers.drift() },
+		ensemble: func(s *examination, _ int64) []evidence { return s.servers.drift() },
 	},
 	{
 		ID: "mixed-versions", Severity: Warning, Looks: "the version of each server",
 		when: "servers differ", Source: admins + ": an upgrade replaces one server after the other, and then is done",
 		Advice: "finish the upgrade", needs: []string{"srvr"},
-		ensemble: func(s *scene, _ int64) []evidence {
+		ensemble: func(s *examination, _ int64) []evidence {
 			return differing("version", s.servers.each(func(x *health.Server) string { return x.Version }))
 		},
 	},
@@ -76,7 +76,7 @@ var serverRules = []Rule{
 		ID: "replicas-differ", Severity: Critical, Looks: "the checksums of the servers' trees after the same transaction",
 		when: "they differ", Source: "Apache ZooKeeper 3.6 and later, digest.enabled: the trees must be equal",
 		Advice: "compare the servers with 'zooctl diff', stop the one that is wrong, delete its data and let it copy that of the leader", needs: []string{"hash"},
-		ensemble: func(s *scene, _ int64) []evidence { return s.servers.divergence() },
+		ensemble: func(s *examination, _ int64) []evidence { return s.servers.divergence() },
 	},
 	{
 		ID: "slow-fsync", Severity: Warning, Looks: "how long each server takes to write its log to the disk, on average since its start",
@@ -94,13 +94,13 @@ var serverRules = []Rule{
 		ID: "clock-skew", Severity: Warning, Looks: "the clocks of the servers",
 		when: "two differ by more than %s", limit: 1000, show: millis, Source: "times of znodes, TTLs and logs come from these clocks",
 		Advice: "let all servers set their clocks by NTP", needs: []string{"cons"},
-		ensemble: func(s *scene, limit int64) []evidence { return s.servers.skew(limit) },
+		ensemble: func(s *examination, limit int64) []evidence { return s.servers.skew(limit) },
 	},
 	{
 		ID: "zxid-rollover", Severity: Warning, Looks: "the transactions of this leader, which the lower half of the zxid counts",
 		when: "%s of 2^32", limit: 80, show: percent, Source: "ZOOKEEPER-1277: at the end of the counter the leader resigns",
 		Advice: "restart the leader when a short election hurts least", needs: []string{"srvr"},
-		ensemble: func(s *scene, limit int64) []evidence {
+		ensemble: func(s *examination, limit int64) []evidence {
 			most := int64(0)
 			for _, x := range s.servers.Sample.Servers {
 				most = max(most, x.Zxid&math.MaxUint32)
@@ -113,12 +113,12 @@ var serverRules = []Rule{
 	},
 }
 
-// fewEvents are too few for an average: the first ones after a start are slow.
+// fewEvents is the minimum number of events for an average: the first ones after a start are slow.
 const fewEvents = 1000
 
 // overMetric finds servers with an average, in milliseconds, over the limit.
-func overMetric(name, count string) func(*scene, int64) []evidence {
-	return func(s *scene, limit int64) []evidence {
+func overMetric(name, count string) func(*examination, int64) []evidence {
+	return func(s *examination, limit int64) []evidence {
 		var all []evidence
 		for _, x := range s.servers.Sample.Servers {
 			if v := x.Metrics[name]; v > float64(limit) && x.Metrics[count] >= fewEvents {
@@ -129,7 +129,7 @@ func overMetric(name, count string) func(*scene, int64) []evidence {
 	}
 }
 
-// troubles returns those of the verdict that have a level. The margin of the quorum has a rule of its own.
+// troubles returns the verdict's problems of one level. The quorum margin has its own rule.
 func (s *Servers) troubles(level health.Level) []evidence {
 	var all []evidence
 	for _, t := range s.Verdict.Troubles {
@@ -140,7 +140,7 @@ func (s *Servers) troubles(level health.Level) []evidence {
 	return all
 }
 
-// quorum returns how many voting servers are in sync, and how many there are; 0 and 0 if no server tells.
+// quorum returns the number of voters in sync, and of all voters; both are 0 if no server reports them.
 func (s *Servers) quorum() (synced, voters int) {
 	for _, x := range s.Sample.Servers {
 		switch {
@@ -155,7 +155,7 @@ func (s *Servers) quorum() (synced, voters int) {
 		}
 	}
 	if synced == 0 {
-		synced = voters // the leader does not tell
+		synced = voters // the leader does not report it
 	}
 	return synced, voters
 }
@@ -163,7 +163,7 @@ func (s *Servers) quorum() (synced, voters int) {
 // value is what one server says.
 type value struct{ server, text string }
 
-// each returns what a function says of each server that serves. It leaves out "".
+// each returns the non-empty results of a function for each serving server.
 func (s *Servers) each(say func(*health.Server) string) []value {
 	var all []value
 	for i := range s.Sample.Servers {
@@ -230,12 +230,13 @@ func (s *Servers) divergence() []evidence {
 	return all
 }
 
-// skew compares when the servers say that the sessions of this program have connected with when they did.
+// skew estimates clock offsets: it compares the connection times that servers report for this program's
+// sessions with the local ones.
 func (s *Servers) skew(limit int64) []evidence {
 	type clock struct {
 		server string
-		ahead  int64 // of this machine's, in milliseconds
-		within int64 // how much more it may be
+		ahead  int64 // server clock minus local clock, in milliseconds
+		within int64 // the uncertainty of ahead
 	}
 	var clocks []clock
 	for _, x := range s.Sample.Servers {

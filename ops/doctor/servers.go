@@ -15,7 +15,7 @@ import (
 	"github.com/zooctl/zooctl/ops/health"
 )
 
-// Servers is what the servers have told.
+// Servers is the data collected from the servers.
 type Servers struct {
 	Sample  *health.Sample
 	Verdict health.Verdict
@@ -77,11 +77,11 @@ type question struct {
 
 var questions = []question{{"wchp", "watches_by_path", (*Servers).readWatches}, {"hash", "hash", (*Servers).readDigests}}
 
-// mostWatches is how many a server is asked to list, unless the examination is deep.
-const mostWatches = 200_000
+// maxWatches is the maximum number of watches that a server is asked to list, except in a deep examination.
+const maxWatches = 200_000
 
 func (q *question) ask(ctx context.Context, cfg *health.Config, x *health.Server, deep bool) (string, error) {
-	if n := x.Metrics[health.Watches]; q.word == "wchp" && n > mostWatches && !deep {
+	if n := x.Metrics[health.Watches]; q.word == "wchp" && n > maxWatches && !deep {
 		return "", fmt.Errorf("it has %s watches, and lists them only for --deep", number(int64(n)))
 	}
 	ctx, cancel := context.WithTimeout(ctx, cmp.Or(cfg.Ensemble.ConnectTimeout, ops.DefaultConnectTimeout))

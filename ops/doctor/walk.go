@@ -15,7 +15,7 @@ type znode struct {
 	children []string
 }
 
-// folder is a znode with children, and what these have shown. It does not keep them.
+// folder is a znode with a summary of its children.
 type folder struct {
 	znode
 
@@ -32,7 +32,7 @@ type holdings struct {
 }
 
 // walk applies the rules to each znode, and to each folder when its children have been seen.
-func (s *scene) walk(ctx context.Context, conn *ops.Conn) error {
+func (s *examination) walk(ctx context.Context, conn *ops.Conn) error {
 	var failures ops.Failures
 	var open []*folder // the one being visited and those above it
 	leave := func(depth int) {
@@ -76,7 +76,7 @@ func (s *scene) walk(ctx context.Context, conn *ops.Conn) error {
 	return failures.OrNil()
 }
 
-func (s *scene) visit(z *znode) {
+func (s *examination) visit(z *znode) {
 	if owner := z.stat.EphemeralOwner; owner != 0 {
 		h := s.holdings(owner)
 		h.znodes++
@@ -90,10 +90,10 @@ func (s *scene) visit(z *znode) {
 	}
 }
 
-// recordBytes are those that a string in a list takes besides its text.
+// recordBytes is the size of the length prefix of a string in a list.
 const recordBytes = 4
 
-func (s *scene) holdings(session int64) *holdings {
+func (s *examination) holdings(session int64) *holdings {
 	h := s.sessions[session]
 	if h == nil {
 		h = &holdings{}
@@ -102,7 +102,7 @@ func (s *scene) holdings(session int64) *holdings {
 	return h
 }
 
-func (s *scene) leave(f *folder) {
+func (s *examination) leave(f *folder) {
 	f.queue.note(s, f.path)
 	for i := range s.rules {
 		if r := &s.rules[i]; r.folder != nil {
@@ -112,7 +112,7 @@ func (s *scene) leave(f *folder) {
 }
 
 // add notes what a child shows of its folder.
-func (f *folder) add(s *scene, child *znode) {
+func (f *folder) add(s *examination, child *znode) {
 	name := child.path[strings.LastIndexByte(child.path, '/')+1:]
 	if !sequential(name) {
 		return
@@ -123,7 +123,7 @@ func (f *folder) add(s *scene, child *znode) {
 	f.queue.add(s, f.path, name, &child.stat)
 }
 
-// sequential reports whether a name ends as the servers end those of sequential znodes.
+// sequential reports whether a name ends with a sequence number.
 func sequential(name string) bool {
 	const digits = 10
 	if len(name) < digits {
@@ -142,7 +142,7 @@ const aclBatch = 1000
 
 // aclReader applies the rules for ACLs, to many znodes at once.
 type aclReader struct {
-	scene    *scene
+	scene    *examination
 	conn     *ops.Conn
 	failures *ops.Failures
 	paths    []string

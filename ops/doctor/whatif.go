@@ -14,8 +14,8 @@ import (
 // Loss is what follows from the loss of servers.
 type Loss struct {
 	Lost     []string `json:"lost"`
-	Voters   int      `json:"voters"` // of the ensemble
-	Left     int      `json:"left"`   // of those, in sync
+	Voters   int      `json:"voters"` // voters in the ensemble
+	Left     int      `json:"left"`   // remaining voters that are in sync
 	Serves   bool     `json:"serves"` // a majority of them is left
 	Spare    int      `json:"spare"`  // how many more can be lost then
 	Elects   bool     `json:"elects"` // the leader is lost
@@ -24,7 +24,7 @@ type Loss struct {
 	Expiring []string `json:"expiring,omitempty"`
 }
 
-// ErrNoSuchServer means that a server to lose is not known, or not how many servers there are.
+// ErrNoSuchServer means that a named server, or the size of the ensemble, is unknown.
 var ErrNoSuchServer = errors.New("no such server")
 
 // Lost says what would follow if servers were lost: "leader", or addresses, hosts or numbers of servers,

@@ -21,7 +21,7 @@ var znodeRules = []Rule{
 		ID: "large-znode", Severity: Warning, Looks: "the data of each znode",
 		when: "more than %s", limit: 100_000, show: bytes, Source: programmers + ", Data Access: znodes are for kilobytes",
 		Advice: "keep the data elsewhere, and its address in the znode",
-		znode: func(_ *scene, z *znode, limit int64) string {
+		znode: func(_ *examination, z *znode, limit int64) string {
 			if int64(z.stat.DataLength) <= limit {
 				return ""
 			}
@@ -38,7 +38,7 @@ var znodeRules = []Rule{
 		ID: "many-children", Severity: Warning, Looks: "the number of children of each znode",
 		when: "more than %s", limit: 10_000, show: number, Source: admins + ", jute.maxbuffer: the list of children is one message",
 		Advice: "spread them over several parents",
-		znode: func(_ *scene, z *znode, limit int64) string {
+		znode: func(_ *examination, z *znode, limit int64) string {
 			if int64(z.stat.NumChildren) <= limit {
 				return ""
 			}
@@ -49,7 +49,7 @@ var znodeRules = []Rule{
 		ID: "leaked-sequentials", Severity: Warning, Looks: "persistent sequential znodes that are older than 7 days",
 		when: "more than %s below one parent", limit: 100, show: number, Source: programmers + ", Sequence Nodes: no server deletes persistent ones",
 		Advice: "find out which client forgot them; 'zooctl find PATH --sequential --older 7d --delete' deletes them",
-		folder: func(_ *scene, f *folder, limit int64) string {
+		folder: func(_ *examination, f *folder, limit int64) string {
 			if int64(f.old) <= limit {
 				return ""
 			}
@@ -66,7 +66,7 @@ var znodeRules = []Rule{
 		ID: "heavy-session", Severity: Critical, Looks: "the paths of the ephemeral znodes of each session",
 		when: "%s of jute.maxbuffer", limit: 80, show: percent, Source: "Apache ZooKeeper 3.6 and later: the end of a session is one transaction that names them all",
 		Advice: "spread the ephemeral znodes over several sessions, or give them shorter paths",
-		ensemble: func(s *scene, limit int64) []evidence {
+		ensemble: func(s *examination, limit int64) []evidence {
 			return s.eachSession(func(h *holdings) string {
 				if !s.nearBuffer(h.bytes, limit) {
 					return ""
@@ -91,11 +91,11 @@ var znodeRules = []Rule{
 }
 
 // nearBuffer reports whether a message of some bytes needs a part of jute.maxbuffer, in percent.
-func (s *scene) nearBuffer(size int, part int64) bool {
+func (s *examination) nearBuffer(size int, part int64) bool {
 	return int64(size)*100 >= int64(s.MaxBuffer)*part
 }
 
-func nearMaxBuffer(s *scene, z *znode, limit int64) string {
+func nearMaxBuffer(s *examination, z *znode, limit int64) string {
 	names := 0
 	for _, name := range z.children {
 		names += len(name) + recordBytes
@@ -112,9 +112,9 @@ func nearMaxBuffer(s *scene, z *znode, limit int64) string {
 	return ""
 }
 
-func nearOverflow(_ *scene, z *znode, limit int64) string {
+func nearOverflow(_ *examination, z *znode, limit int64) string {
 	near := func(n int64) bool { return n*100 >= limit<<31 }
-	// The servers count created children, and tell twice that number without the children that exist.
+	// Servers report twice the number of created children, minus those that exist.
 	created := int64(uint32(z.stat.Cversion+z.stat.NumChildren) / 2)
 	switch {
 	case near(created):

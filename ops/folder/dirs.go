@@ -8,11 +8,11 @@ import (
 	"syscall"
 )
 
-// mostOpen bounds the directories that are open at once.
-const mostOpen = 64
+// maxOpen bounds the directories that are open at once.
+const maxOpen = 64
 
-// Dirs opens directories below Top. It keeps the last one open, with those above it, so that work
-// deep in a tree does not begin at the top each time. It follows no symbolic link.
+// Dirs opens directories below Top. It keeps the last one and its ancestors open, so that deep paths are not
+// resolved from the top each time. It follows no symbolic link.
 type Dirs struct {
 	Top *os.Root
 
@@ -62,7 +62,7 @@ func (d *Dirs) Dir(name string) (*os.Root, error) {
 		}
 		at += len(part)
 		d.open = append(d.open, openDir{name[:at], next})
-		if len(d.open) > mostOpen {
+		if len(d.open) > maxOpen {
 			_ = d.open[0].Close() // nothing was written through it
 			d.open = d.open[1:]
 		}

@@ -5,9 +5,8 @@
 // with a dot, the dot is written "%2E", and "%" is written "%25" everywhere. So no other file that
 // begins with a dot stands for a znode, and a folder can be in git.
 //
-// Two files at the top say more, where they exist: ".zooctl-mirror" holds the path of the znode, and
-// ".zooctl-acl" a line of JSON for each znode whose access control list is known. The writer leaves out
-// those that give all permissions to every client: new znodes do that anyway.
+// Two optional files are at the top: ".zooctl-mirror" holds the path of the znode, and ".zooctl-acl" a line of
+// JSON for each znode with a known ACL. The writer omits world:anyone:cdrwa, the default for new znodes.
 //
 // The package neither reads nor writes outside a folder, and follows no symbolic link in it.
 package folder

@@ -10,13 +10,13 @@ import (
 
 // The files that stand for no znode. No name of a znode becomes one of these.
 const (
-	Value = ".value"         // of a znode that is a directory
+	Value = ".value"         // holds the value of a znode that is a directory
 	Owner = ".zooctl-mirror" // holds the path of the znode
 	ACLs  = ".zooctl-acl"    // holds the access control lists
 )
 
-// Name returns the file or directory of a znode, seen from the folder. below is the path of the znode
-// from the top; that of the top itself is "", and its name ".".
+// Name returns the file or directory of a znode, relative to the folder. below is the znode's path relative to
+// the top; the top itself has the path "" and the name ".".
 func Name(below string) string {
 	below = strings.TrimPrefix(below, "/")
 	if below == "" {

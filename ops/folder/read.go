@@ -19,14 +19,14 @@ import (
 
 // Znode is a znode in a folder.
 type Znode struct {
-	Path string // from the top, which has "": "/a/b"
+	Path string // relative to the top, such as "/a/b"; "" is the top
 	Data []byte
 	ACL  []string // as [ops.FormatACL] writes it; nil if the folder does not say
 }
 
 // Error is a file that stands for no znode, or cannot be read.
 type Error struct {
-	File string // seen from the folder
+	File string // relative to the folder
 	Err  error
 }
 
@@ -40,7 +40,7 @@ type Folder struct {
 
 	dirs *Dirs
 	path string
-	acls map[string][]string // of some znodes
+	acls map[string][]string // the known ACLs, by path
 }
 
 // Open opens a folder.
@@ -112,7 +112,7 @@ func (f *Folder) Znodes() iter.Seq2[Znode, error] {
 // entry is a file or directory that stands for a znode.
 type entry struct {
 	znode string
-	name  string // seen from the folder
+	name  string // relative to the folder
 	file  bool
 }
 

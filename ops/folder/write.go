@@ -112,8 +112,7 @@ func (w *writer) put(z Znode, hasChildren bool) error {
 	return create(dir, base, z.Data)
 }
 
-// create writes a file that does not exist. It does where the system does not distinguish large and
-// small letters.
+// create writes a new file. It fails where two names collide on a case-insensitive file system.
 func create(dir *os.Root, name string, data []byte) error {
 	f, err := dir.OpenFile(name, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
 	if err != nil {

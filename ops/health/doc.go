@@ -1,4 +1,4 @@
-// Package health asks the servers of an ensemble how they are.
+// Package health collects the state of an ensemble's servers, and judges it.
 //
 // A [Monitor] asks all of them at once, by every way that they answer: four-letter words on the client
 // port, the AdminServer, Prometheus, and a session. Each [Monitor.Sample] is one value per server, and says

@@ -9,14 +9,14 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// Holding is what a session has on a server.
+// Holding lists the ephemeral znodes and watches of a session on one server.
 type Holding struct {
 	Ephemerals []string // every server knows all of them
 	Watches    []string // those that were set on this server
 }
 
-// holdings are the words that tell what sessions hold, with the command of the AdminServer and the field of
-// its answer that tell the same.
+// holdings are the four-letter words that list ephemeral znodes and watches, each with the equivalent
+// AdminServer command and field.
 var holdings = []struct {
 	word, command, field string
 	of                   func(*Holding) *[]string

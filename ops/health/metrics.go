@@ -38,7 +38,7 @@ func readMetrics(s *Server, text string) error {
 	return nil
 }
 
-// put keeps what mntr, or a source like it, tells under a name.
+// put stores a named value from mntr or an equivalent source.
 func (s *Server) put(name, value string) {
 	switch {
 	case name == "version" && s.Version == "":
@@ -49,15 +49,15 @@ func (s *Server) put(name, value string) {
 	s.Metrics.put(strings.Replace(name, ",}", "}", 1), value)
 }
 
-// put keeps a figure. What is no number is not kept: versions, states, and NaN where nothing was measured.
+// put stores a metric. It skips values that are not numbers: versions, states and NaN.
 func (m Metrics) put(name, value string) {
 	if v, err := strconv.ParseFloat(value, 64); err == nil && !math.IsNaN(v) && !math.IsInf(v, 0) {
 		m[name] = v
 	}
 }
 
-// summarize gives figures their usual names. A server that keeps them for Prometheus calls the sum and the
-// number of x x_sum and x_count everywhere; others say sum_x, cnt_x and avg_x.
+// summarize normalizes metric names. With the Prometheus provider a server reports x_sum and x_count;
+// otherwise sum_x, cnt_x and avg_x.
 func (m Metrics) summarize() {
 	for name, sum := range m {
 		kind, ok := strings.CutSuffix(name, "_sum")

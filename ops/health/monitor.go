@@ -12,8 +12,8 @@ import (
 // Config says which servers to ask, and how.
 type Config struct {
 	Ensemble    ops.Config // its ConnectTimeout bounds a sample
-	AdminPort   int        // of the AdminServer beside each server; 0 asks none
-	MetricsPort int        // of Prometheus' metrics beside each server; 0 asks none
+	AdminPort   int        // the port of each server's AdminServer; 0 is none
+	MetricsPort int        // the port of each server's Prometheus metrics; 0 is none
 }
 
 // Detail says what a sample has besides figures.
@@ -28,7 +28,7 @@ type Monitor struct {
 	targets []*target
 }
 
-// Sample is what the servers have told at one time.
+// Sample is the state of all servers at one time.
 type Sample struct {
 	Time    time.Time // when they were asked
 	Servers []Server  // in the order of the configuration
@@ -52,8 +52,8 @@ func (m *Monitor) Sample(ctx context.Context, detail Detail) *Sample {
 	return m.Glance(ctx, detail, m.cfg.Ensemble.ConnectTimeout+time.Second)
 }
 
-// Glance is a Sample for a caller that takes the next one soon. It waits for patience at most, and not again for
-// a server that hangs: that has ErrSilent until an answer comes, which a later Glance returns.
+// Glance is Sample for a caller that polls. It waits for patience at most, and only once for a server that
+// hangs. Such a server has ErrSilent until a later Glance returns its answer.
 func (m *Monitor) Glance(ctx context.Context, detail Detail, patience time.Duration) *Sample {
 	s := &Sample{Time: time.Now(), Servers: make([]Server, len(m.targets))}
 	for _, t := range m.targets {
@@ -67,7 +67,7 @@ func (m *Monitor) Glance(ctx context.Context, detail Detail, patience time.Durat
 	return s
 }
 
-// judgePause is between the samples that must both show two leaders. Leadership changes hands in less.
+// judgePause is the time between two samples that must both show two leaders. A change of leader takes less.
 const judgePause = 500 * time.Millisecond
 
 // Examine takes a sample and judges it. Where two servers lead, it opens new sessions and looks again.

@@ -9,19 +9,19 @@ import (
 // ErrSilent is the Err of a server that has not answered in time.
 var ErrSilent = errors.New("it does not answer")
 
-// silence is the reason that a server has given at last, or ErrSilent itself.
+// silence is the error with which a slow server finally failed, or ErrSilent.
 type silence struct{ error }
 
-// Is has every silence count as ErrSilent.
+// Is makes every silence match ErrSilent.
 func (silence) Is(target error) bool { return target == ErrSilent }
 
 // Unwrap returns the reason.
 func (s silence) Unwrap() error { return s.error }
 
-// question is what a server has been asked, and has not answered yet.
+// question is a pending request to a server.
 type question struct {
 	cancel context.CancelFunc
-	answer chan answer // has room for it
+	answer chan answer // buffered, so that the sender never blocks
 }
 
 type answer struct {
@@ -30,7 +30,7 @@ type answer struct {
 	took time.Duration
 }
 
-// ask asks the server, unless it owes an answer.
+// ask sends a request, unless one is pending.
 func (t *target) ask(ctx context.Context, detail Detail) {
 	if t.pending != nil {
 		return

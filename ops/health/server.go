@@ -6,10 +6,10 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// Role is what a server does in its ensemble, as it says itself.
+// Role is the role that a server reports for itself.
 type Role string
 
-// The roles. A server that has not told its role has none.
+// The roles. The role is empty if the server did not report it.
 const (
 	Leader     Role = "leader"
 	Follower   Role = "follower"
@@ -18,17 +18,17 @@ const (
 	ReadOnly   Role = "read-only" // it has no quorum, and serves reads alone
 )
 
-// Server is what one server has told.
+// Server is the state that one server has reported.
 type Server struct {
 	Address string    // as configured
-	Time    time.Time // when it told the figures
+	Time    time.Time // when it reported the metrics
 	Err     error     // why it opens no session; nil if it serves
 
 	ID      int64   // its number in the ensemble, or 0
 	Role    Role    // or ""
 	Version string  // such as 3.9.5, or ""
 	Zxid    int64   // the last transaction that it has applied, or 0
-	Metrics Metrics // raw counters and figures; what was not told is missing
+	Metrics Metrics // raw metrics; unreported ones are missing
 
 	Session int64         // that of the Monitor, which is one of the Clients
 	Opened  time.Duration // how long a session took to open, which a quorum must agree to
@@ -41,7 +41,7 @@ type Server struct {
 	Unseen   []Unseen
 }
 
-// Unseen is something that a server has not told.
+// Unseen is data that a server did not provide.
 type Unseen struct {
 	What string // the word or address that was asked
 	Why  string
@@ -65,7 +65,7 @@ const (
 	DataSize        = "approximate_data_size" // bytes
 	AvgFsync        = "avg_fsynctime"         // milliseconds, since the start
 	MaxFsync        = "max_fsynctime"
-	SyncedFollowers = "synced_followers" // told by the leader
+	SyncedFollowers = "synced_followers" // only the leader reports it
 )
 
 // Rate returns by how much a counter has grown per second since an earlier sample of the same server. It is

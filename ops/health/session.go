@@ -40,9 +40,9 @@ func (t *target) open(ctx context.Context) error {
 		return err
 	}
 	t.conn = conn
-	t.settled = settled{
+	t.settled = sessionData{
 		opened: time.Since(began),
-		id:     int64(uint64(conn.SessionID()) >> 56), // servers begin the ids of their sessions with their own
+		id:     int64(uint64(conn.SessionID()) >> 56), // the top byte of a session id is the server id
 	}
 	config, _, err := conn.Get(ctx, configPath)
 	t.settled.members = ParseMembers(string(config))
@@ -55,7 +55,7 @@ func (t *target) open(ctx context.Context) error {
 // leave ends the session.
 func (t *target) leave() {
 	if t.conn != nil {
-		_ = t.conn.Close() // it goes in any case
+		_ = t.conn.Close() // the session expires anyway
 		t.conn = nil
 	}
 }

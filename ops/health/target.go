@@ -17,13 +17,13 @@ type target struct {
 	cfg     *Config
 	address string
 	conn    *ops.Conn // nil without a session
-	settled settled
+	settled sessionData
 	pending *question // nil if the server has answered
 	silent  error     // why, if it has not answered in time
 }
 
-// settled is what is read once for each session, because it seldom changes.
-type settled struct {
+// sessionData is the data that is read once per session, because it seldom changes.
+type sessionData struct {
 	id      int64
 	opened  time.Duration
 	conf    map[string]string // costs the server a walk over its files
@@ -31,7 +31,7 @@ type settled struct {
 	unseen  []Unseen
 }
 
-// answers collects what one server tells by several ways at once.
+// answers collects the results of concurrent requests to one server.
 type answers struct {
 	mu sync.Mutex
 	Server
@@ -47,13 +47,13 @@ func (t *target) sample(ctx context.Context, detail Detail) Server {
 	var noSession, noQuorum error
 	wg.Go(func() {
 		if noSession = t.test(trying, a); errors.Is(noSession, ops.ErrNeedsTLS) || errors.Is(noSession, ops.ErrNotZooKeeper) {
-			stop() // words would be waited for in vain
+			stop() // the four-letter words would get no answer
 		}
 	})
 	wg.Go(func() {
 		if err := t.state(ctx, a); errors.Is(err, ops.ErrNoQuorum) {
 			noQuorum = err
-			giveUp() // a session would be waited for in vain
+			giveUp() // the server would grant no session
 		}
 	})
 	wg.Go(func() { t.figures(ctx, a) })
@@ -83,7 +83,7 @@ func missed(all []Unseen, what string, err error) []Unseen {
 	return append(all, Unseen{what, err.Error()})
 }
 
-// read has an answer read, even if an error has cut it short.
+// read parses an answer, even if an error has cut it short.
 func (a *answers) read(text string, err error, read func(*Server, string) error) error {
 	if text == "" && err != nil {
 		return err
@@ -105,7 +105,7 @@ func (t *target) word(ctx context.Context, word string) (string, error) {
 	return ops.Word(ctx, t.address, t.cfg.Ensemble.TLS, word)
 }
 
-// state asks for what srvr tells. This word is always allowed.
+// state reads srvr, which servers always allow.
 func (t *target) state(ctx context.Context, a *answers) error {
 	text, err := t.word(ctx, "srvr")
 	err = a.read(text, err, readSrvr)
@@ -113,7 +113,7 @@ func (t *target) state(ctx context.Context, a *answers) error {
 	return err
 }
 
-// figures asks for what mntr tells: by this word, or else the AdminServer, or Prometheus' metrics.
+// figures reads the metrics from mntr, or else from the AdminServer or the Prometheus port.
 func (t *target) figures(ctx context.Context, a *answers) {
 	text, err := t.word(ctx, "mntr")
 	err = a.read(text, err, readMntr)
@@ -135,7 +135,7 @@ func (t *target) figures(ctx context.Context, a *answers) {
 	}
 }
 
-// configuration asks for what conf tells.
+// configuration reads conf.
 func (t *target) configuration(ctx context.Context) (map[string]string, error) {
 	text, err := t.word(ctx, "conf")
 	if err == nil {

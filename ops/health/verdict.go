@@ -9,7 +9,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// Level says how bad something is. They are in order.
+// Level is the severity of a problem. Higher is worse.
 type Level int
 
 // The levels.
@@ -35,9 +35,9 @@ type Verdict struct {
 	Troubles []Trouble // the worst first
 }
 
-// Judge judges a sample. Two leaders are seen for a moment whenever leadership changes hands, and for longer
-// where the old one is cut off. They are trouble only if a quorum has granted both of them a session, and
-// if earlier, a sample that was taken before, shows the same. It may be nil.
+// Judge judges a sample. Two leaders appear briefly at each change of leader, and longer if the old one is cut
+// off. They are a problem only if both could open a session, and the earlier sample shows the same. earlier
+// may be nil.
 func Judge(s, earlier *Sample) Verdict {
 	var all []Trouble
 	add := func(level Level, server, format string, args ...any) {
@@ -91,7 +91,7 @@ func (s *Sample) Unasked() int {
 	return max(0, most-len(s.Servers))
 }
 
-// Leaders returns the addresses of the servers that lead, as they say, and open sessions.
+// Leaders returns the addresses of the servers that report being the leader and accept sessions.
 func (s *Sample) Leaders() []string {
 	var all []string
 	for _, x := range s.serving() {
@@ -121,8 +121,8 @@ func (s *Sample) apart() string {
 	return strings.Join(alone, " and ") + " standalone: the servers are not one ensemble, and each has its own znodes"
 }
 
-// quorum returns how many voting servers have what the leader has, and how many there are. Only a leader
-// knows, and tells it with mntr.
+// quorum returns the number of voters in sync with the leader, and of all voters. Only the leader's mntr has
+// them.
 func (s *Server) quorum() (synced, voters int, known bool) {
 	followers, told := s.Metrics[SyncedFollowers]
 	if s.Role != Leader || !told || s.Members == nil {

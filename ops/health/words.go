@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// The ways in which an answer is none.
+// Errors for replies that carry no data.
 var (
 	errCutShort = errors.New("the answer is cut short")
 	errForeign  = errors.New("the answer is not ZooKeeper's")

@@ -19,7 +19,7 @@ import (
 // TestUndoWhileServersAreKilled undoes the deletion of a subtree and the change of another one while the leader is
 // killed again and again. In the last round another client writes to one of the znodes meanwhile.
 func TestUndoWhileServersAreKilled(t *testing.T) {
-	seed := uint64(clustertest.Number(t, "UNDO_SEED", 1))
+	seed := uint64(clustertest.EnvInt(t, "UNDO_SEED", 1))
 	rng := rand.New(rand.NewPCG(seed, 0))
 	zk, ctx := clustertest.New(t, clustertest.Size(3)), t.Context()
 	c := must(ops.Dial(ctx, ops.Config{

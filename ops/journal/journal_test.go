@@ -104,7 +104,7 @@ func change(t *testing.T, c *ops.Conn, j journal.Journal, rng *rand.Rand) journa
 }
 
 func TestUndoRestoresBytesAndACLs(t *testing.T) {
-	seed := uint64(clustertest.Number(t, "UNDO_SEED", 1))
+	seed := uint64(clustertest.EnvInt(t, "UNDO_SEED", 1))
 	rng := rand.New(rand.NewPCG(seed, 0))
 	c, j, ctx := start(t), journal.New(filepath.Join(t.TempDir(), "undo")), t.Context()
 	for _, path := range []string{"/t", "/t/a", "/t/b", "/t/a/c"} {

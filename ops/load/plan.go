@@ -91,14 +91,14 @@ func (m *Mix) UnmarshalText(text []byte) (err error) {
 type Plan struct {
 	Mix         Mix           `json:"mix"`
 	Sizes       []int         `json:"sizes"`       // bytes of the values, each as often as the others
-	Znodes      int           `json:"znodes"`      // that get, set and exists go to
+	Znodes      int           `json:"znodes"`      // the number of targets for get, set and exists
 	Connections int           `json:"connections"` // sessions
 	InFlight    int           `json:"inFlight"`    // requests of a connection at the same time
 	Rate        float64       `json:"rate"`        // planned requests per second; 0 is as many as the servers answer
 	Duration    time.Duration `json:"duration"`    // nanoseconds
 }
 
-// ErrPlan is the error of a load that would harm the servers, or is none.
+// ErrPlan means that a load is invalid or would harm the servers.
 var ErrPlan = errors.New("no such load")
 
 // The servers close a session in one transaction that names all of its ephemeral znodes, and no

@@ -14,7 +14,7 @@ type record struct {
 	kinds map[Op]*kind
 }
 
-// kind is what is known of one kind of request. Latencies are in microseconds.
+// kind holds the measurements for one kind of request. Latencies are in microseconds.
 type kind struct {
 	latencies *hdrhistogram.Histogram
 	answered  int64
@@ -24,13 +24,15 @@ type kind struct {
 }
 
 const (
-	longest = time.Hour // that a histogram can hold
-	digits  = 3         // of a latency that are exact
+	maxLatency        = time.Hour // the upper bound of a histogram
+	significantDigits = 3         // significant digits of a latency
 )
 
 func newRecord() *record { return &record{kinds: make(map[Op]*kind)} }
 
-func newKind() *kind { return &kind{latencies: hdrhistogram.New(1, longest.Microseconds(), digits)} }
+func newKind() *kind {
+	return &kind{latencies: hdrhistogram.New(1, maxLatency.Microseconds(), significantDigits)}
+}
 
 func (r *record) note(op Op, took time.Duration, count func(*kind)) {
 	r.mu.Lock()
@@ -41,7 +43,7 @@ func (r *record) note(op Op, took time.Duration, count func(*kind)) {
 		r.kinds[op] = k
 	}
 	count(k)
-	_ = k.latencies.RecordValue(min(max(took, 0), longest).Microseconds()) // it fails for longer ones only
+	_ = k.latencies.RecordValue(min(max(took, 0), maxLatency).Microseconds()) // it fails for longer ones only
 }
 
 // answered notes a request that was sent. A failure counts with its time, too: a client has waited.
@@ -74,7 +76,7 @@ type Result struct {
 // All is the kind of the last Requests of a Result.
 const All Op = "all"
 
-// Requests says how those of one kind went. Latencies are in milliseconds.
+// Requests is the result for one kind of request. Latencies are in milliseconds.
 type Requests struct {
 	Op       Op       `json:"op"`
 	Answered int64    `json:"answered"`

@@ -19,7 +19,7 @@ func Run(ctx context.Context, dial Dial, parent string, plan Plan) (*Result, err
 	if err := plan.Check(); err != nil {
 		return nil, err
 	}
-	f, err := newField(ctx, dial, parent, &plan)
+	f, err := newFixture(ctx, dial, parent, &plan)
 	defer f.remove(ctx)
 	if ctx.Err() != nil {
 		return nil, context.Cause(ctx) // what became of a write does not matter: all is removed
@@ -34,7 +34,7 @@ func Run(ctx context.Context, dial Dial, parent string, plan Plan) (*Result, err
 // run is the part of a Run that is measured.
 type run struct {
 	plan   *Plan
-	field  *field
+	field  *fixture
 	record *record
 
 	began, end time.Time
@@ -104,7 +104,7 @@ func (w *worker) work(ctx context.Context) error {
 		}
 		err := w.send(ctx, op)
 		if ctx.Err() != nil {
-			return nil // broken off
+			return nil // interrupted
 		}
 		w.run.record.answered(op, time.Since(from), err)
 		if errors.Is(err, ops.ErrSessionExpired) || errors.Is(err, ops.ErrClosed) {

@@ -13,9 +13,9 @@ type worker struct {
 	run    *run
 	conn   *ops.Conn
 	random *rand.Rand
-	total  int // of the weights
+	total  int // the sum of the weights
 
-	name  string // of the znodes that it creates
+	name  string // the name of the znodes that the worker creates
 	count int
 	made  string // the one that exists, or ""
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/zooctl/zooctl/ops/folder"
 )
 
-// cleaner deletes what no znode stands for any more.
+// cleaner deletes the files of znodes that no longer exist.
 type cleaner struct {
 	*Mirror
 

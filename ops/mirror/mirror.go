@@ -49,7 +49,7 @@ type Mirror struct {
 	opts     Options
 	dirs     *folder.Dirs
 	written  *written
-	adopt    bool               // what stands for a znode was written by a version that kept no list
+	adopt    bool               // files of znodes count as the mirror's own: the directory has no list
 	problems map[string]Problem // by file
 	fresh    map[string]bool    // those that are not reported yet
 }
@@ -151,8 +151,8 @@ func (m *Mirror) Apply(events []watch.Event) error {
 		if e.Kind == watch.Gap {
 			continue
 		}
-		// The parent becomes a directory before it gets its first file, or ceases to be one
-		// after its last file is gone.
+		// The parent becomes a directory before its first child is written, and a file after its last child is
+		// removed.
 		steps := []string{e.Path}
 		if up := ops.Parent(e.Path); e.Path != m.top {
 			if _, ok := m.w.Get(up); ok {
@@ -200,7 +200,7 @@ func (m *Mirror) put(znode, name string) error {
 		return m.write(name, z.Data)
 	case !ok && znode != m.top:
 		if err := m.removeDir(name); err != nil {
-			if errors.Is(err, ErrInTheWay) { // the directory stays for what others have put there
+			if errors.Is(err, ErrInTheWay) { // the directory has foreign files, and stays
 				return nil
 			}
 			return err
@@ -361,5 +361,5 @@ func (m *Mirror) write(name string, data []byte) error {
 	return dir.Rename(newFile, base)
 }
 
-// name is the file or directory of a znode, seen from the top.
+// name returns the file or directory of a znode, relative to the top.
 func (m *Mirror) name(znode string) string { return folder.Name(strings.TrimPrefix(znode, m.top)) }

@@ -20,7 +20,7 @@ var (
 // Problem is a difference between the directory and the subtree.
 type Problem struct {
 	Znode string // empty if there is none
-	File  string // seen from the directory
+	File  string // relative to the directory
 	Err   error
 }
 
@@ -32,7 +32,7 @@ func (p Problem) local() bool {
 	return slices.ContainsFunc(append([]error{ops.ErrNoAuth, ErrInTheWay, syscall.ENOTDIR}, nameless...), func(err error) bool { return errors.Is(p.Err, err) })
 }
 
-// note records what is wrong with a file, or that nothing is.
+// note records or clears the problem of a file.
 func (m *Mirror) note(p Problem) {
 	old, known := m.problems[p.File]
 	if p.Err == nil {

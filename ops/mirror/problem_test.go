@@ -200,7 +200,7 @@ func TestNameThatNoFileSystemTakes(t *testing.T) {
 // TestMirrorOfADeepTree copies a chain of znodes, and lets it go.
 func TestMirrorOfADeepTree(t *testing.T) {
 	k := start(t)
-	depth := clustertest.Number(t, "MIRROR_DEPTH", 300)
+	depth := clustertest.EnvInt(t, "MIRROR_DEPTH", 300)
 	p := "/m"
 	for range depth {
 		p += "/d"

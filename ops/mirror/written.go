@@ -12,7 +12,7 @@ import (
 // "-NAME" when it is deleted. No name of a znode has a line break.
 const listFile = ".zooctl-files"
 
-// written is what the mirror has written. A name is on disk before its file is.
+// written lists the files that the mirror has written. A name is on disk before its file is.
 type written struct {
 	root  *os.Root
 	names map[string]bool
@@ -36,7 +36,7 @@ func openWritten(root *os.Root) (l *written, listed bool, err error) {
 		for {
 			line, err := r.ReadString('\n')
 			if err != nil {
-				break // what has no line break was not written to the end
+				break // a line without a newline is incomplete
 			}
 			l.lines++
 			if name, ok := strings.CutPrefix(line[:len(line)-1], "+"); ok {

@@ -8,8 +8,8 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// pause is the pause between two attempts to open a session.
-const pause = 100 * time.Millisecond
+// retryPause is the pause between two attempts to open a session.
+const retryPause = 100 * time.Millisecond
 
 // passing reports whether err means that a connection or session has ended and must be replaced.
 func (w *Watcher) passing(err error) bool {
@@ -88,7 +88,7 @@ func (w *Watcher) connect(ctx context.Context) error {
 		} else if !w.opened {
 			return err
 		}
-		if !ops.Pause(ctx, pause) {
+		if !ops.Pause(ctx, retryPause) {
 			return ctx.Err()
 		}
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// permit sets what everybody may do with a znode.
+// permit sets the permissions of world:anyone on a znode.
 func permit(t testing.TB, servers, path string, perms wire.Perm) {
 	t.Helper()
 	check[ops.Stat](t)(dial(t, servers).SetACL(t.Context(), path, []wire.ACL{{Perms: perms, Scheme: "world", ID: "anyone"}}, ops.Any))
@@ -62,8 +62,7 @@ func TestDeletedWhileUnreadable(t *testing.T) {
 	}
 }
 
-// TestUnreadableAppearsAndOpens makes a subtree that may not be read, and then lets
-// everybody read it.
+// TestUnreadableAppearsAndOpens creates an unreadable subtree, and then makes it readable.
 func TestUnreadableAppearsAndOpens(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)

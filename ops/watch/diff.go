@@ -108,9 +108,9 @@ func lines(text []byte) []string {
 	return strings.Split(strings.TrimSuffix(string(text), "\n"), "\n")
 }
 
-// mostCells limits the table for comparing lines. For longer values, everything between the first and the last
+// maxCells limits the table for comparing lines. For longer values, everything between the first and the last
 // difference is reported as changed.
-const mostCells = 1 << 20
+const maxCells = 1 << 20
 
 func byLine(a, b []string) []string {
 	for len(a) > 0 && len(b) > 0 && a[0] == b[0] {
@@ -119,7 +119,7 @@ func byLine(a, b []string) []string {
 	for len(a) > 0 && len(b) > 0 && a[len(a)-1] == b[len(b)-1] {
 		a, b = a[:len(a)-1], b[:len(b)-1]
 	}
-	if len(a)*len(b) > mostCells {
+	if len(a)*len(b) > maxCells {
 		return slices.Concat(marked("-", a), marked("+", b))
 	}
 	// common[i][j] is the length of the longest common subsequence of a[i:] and b[j:].

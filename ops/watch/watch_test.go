@@ -64,8 +64,7 @@ func told(e watch.Event) string {
 	return s
 }
 
-// expectAny waits for so many events, whatever they are; that a list has changed does not
-// count.
+// expectAny waits for a number of events of any kind but a change of children.
 func (s *subject) expectAny(n int) (events []watch.Event) {
 	s.t.Helper()
 	for len(events) < n {

@@ -76,7 +76,7 @@ func (o Op) String() string {
 	return "op " + strconv.Itoa(int(o))
 }
 
-// IsWrite tells whether a client's request for o goes through the log of the
+// IsWrite reports whether a client's request for o goes through the log of the
 // ensemble. Sync does, since it waits for what is in the log before it.
 func (o Op) IsWrite() bool {
 	switch o {
@@ -86,7 +86,7 @@ func (o Op) IsWrite() bool {
 	return false
 }
 
-// Requested tells whether o is an operation that a client of Apache ZooKeeper 3.9 may
+// Requested reports whether o is an operation that a client of Apache ZooKeeper 3.9 may
 // ask for by itself. A check is legal in a multi alone.
 func (o Op) Requested() bool {
 	switch o {

@@ -15,8 +15,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// Patience bounds every wait, and the life of a client. It is no measurement: nothing that
-// works comes near it.
+// Patience limits every wait, and the life of a client. Only a failing test reaches it.
 const Patience = 2 * time.Minute
 
 // Reply is one frame from a server, its header taken off.
@@ -25,7 +24,7 @@ type Reply struct {
 	Body []byte
 }
 
-// Client is one connection. Its methods fail the test where they say nothing else.
+// Client is one connection. Its methods fail the test on an error, unless they return it.
 type Client struct {
 	t    testing.TB
 	br   *bufio.Reader
@@ -34,7 +33,7 @@ type Client struct {
 	Resp wire.ConnectResponse // what the server said to Hello
 }
 
-// Dial connects to a server, which is told nothing yet.
+// Dial connects to a server without a handshake.
 func Dial(t testing.TB, addr string) (*Client, error) {
 	nc, err := net.Dial("tcp", addr)
 	if err != nil {
@@ -45,13 +44,13 @@ func Dial(t testing.TB, addr string) (*Client, error) {
 	return &Client{t: t, Conn: nc, br: bufio.NewReader(nc)}, nil
 }
 
-// Encrypt has the connection go on over TLS.
+// Encrypt switches the connection to TLS.
 func (c *Client) Encrypt(cfg *tls.Config) {
 	c.Conn = tls.Client(c.Conn, cfg)
 	c.br = bufio.NewReader(c.Conn)
 }
 
-// Hello opens or takes up a session.
+// Hello opens or resumes a session.
 func (c *Client) Hello(req wire.ConnectRequest) error {
 	if req.Password == nil {
 		req.Password = make([]byte, wire.PasswordLen)
@@ -112,7 +111,7 @@ func (c *Client) Send(op wire.Op, r wire.Record) int32 {
 // Frame reads the next frame, whatever it is.
 func (c *Client) Frame() ([]byte, error) { return wire.ReadFrame(c.br, 64<<20, nil) }
 
-// TryRecv reads the next frame behind the first.
+// TryRecv reads the next frame after the handshake.
 func (c *Client) TryRecv() (Reply, error) {
 	frame, err := c.Frame()
 	if err != nil {
@@ -125,7 +124,7 @@ func (c *Client) TryRecv() (Reply, error) {
 	return r, d.Err()
 }
 
-// Recv reads the next frame behind the first, which must come.
+// Recv is TryRecv that fails the test on an error.
 func (c *Client) Recv() Reply {
 	c.t.Helper()
 	r, err := c.TryRecv()
@@ -202,7 +201,7 @@ func Word(addr, w string) (string, error) {
 	return string(b), err
 }
 
-// Create asks for a znode that anyone may do anything with.
+// Create returns a request for a znode with the open ACL.
 func Create(path, data string, flags int32) *wire.CreateRequest {
 	return &wire.CreateRequest{Path: path, Data: []byte(data), ACL: wire.WorldACL(), Flags: flags}
 }

@@ -53,7 +53,7 @@ type parcel struct {
 	due   time.Time
 }
 
-// carry passes on what comes from one side, and its end.
+// carry forwards the data and the end of one direction.
 func (d *distance) carry(to, from net.Conn) {
 	if !d.add(from) {
 		_ = to.Close()

@@ -10,13 +10,11 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// Counts is how often each operation was asked for. Pings are left out: they come when
-// time passes.
+// Counts is the number of requests by operation, without pings.
 type Counts map[wire.Op]int
 
-// Proxy stands between clients and one server. It counts what they ask for, and it can do
-// to them what a network does. What it does to the connections that there are it does not
-// do to later ones, unless it says so.
+// Proxy stands between clients and one server. It counts requests and injects network faults. A fault affects
+// only the current connections, unless its method says otherwise.
 type Proxy struct {
 	Addr string // for clients
 
@@ -36,7 +34,7 @@ type Proxy struct {
 	traps  map[wire.Op]*trap
 }
 
-// link is a client's connection and what goes with it.
+// link is the state of one client connection.
 type link struct {
 	client, server net.Conn
 
@@ -70,7 +68,7 @@ func NewProxy(t testing.TB, addr string) *Proxy {
 	return p
 }
 
-// Counts returns what was asked for since the last call.
+// Counts returns the request counts, and resets them.
 func (p *Proxy) Counts() Counts {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -79,15 +77,14 @@ func (p *Proxy) Counts() Counts {
 	return was
 }
 
-// Peek returns what was asked for since the last call of Counts.
+// Peek returns the request counts without resetting them.
 func (p *Proxy) Peek() Counts {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return maps.Clone(p.counts)
 }
 
-// Hold keeps all replies and events back until Release: what is asked for meanwhile was
-// not waiting for any of them.
+// Hold delays all replies and events until Release. Requests that arrive meanwhile are therefore pipelined.
 func (p *Proxy) Hold() { p.set(func() { p.held = true }) }
 
 // Release ends Hold.
@@ -111,7 +108,7 @@ func (p *Proxy) CutReply(op wire.Op) { p.set(func() { p.cut[op]++ }) }
 // Refuse answers the next request for op with code, unseen by the server.
 func (p *Proxy) Refuse(op wire.Op, code wire.Code) { p.set(func() { p.refuse[op] = code }) }
 
-// Mute loses all that the server says on the connections that there are.
+// Mute drops everything that the server sends on the current connections.
 func (p *Proxy) Mute() {
 	for _, k := range p.all() {
 		k.mu.Lock()
@@ -126,7 +123,7 @@ func (p *Proxy) Close() { p.set(func() { p.closed = true }) }
 // Open ends Close.
 func (p *Proxy) Open() { p.set(func() { p.closed = false }) }
 
-// Sever breaks the connections that there are.
+// Sever closes the current connections.
 func (p *Proxy) Sever() {
 	for _, k := range p.all() {
 		_ = k.client.Close()
@@ -176,7 +173,7 @@ func (p *Proxy) accept() {
 	}
 }
 
-// requests passes on what the client asks for. The first frame has no header.
+// requests forwards the client's frames. The first frame has no header.
 func (p *Proxy) requests(k *link) {
 	defer k.server.Close()
 	br := bufio.NewReader(k.client)
@@ -220,7 +217,7 @@ func (p *Proxy) requests(k *link) {
 	}
 }
 
-// replies passes on what the server says.
+// replies forwards the server's frames.
 func (p *Proxy) replies(k *link) {
 	defer func() {
 		_ = k.client.Close()

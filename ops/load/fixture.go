@@ -13,8 +13,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// field is the znodes and the sessions of a run.
-type field struct {
+// fixture holds the znodes and sessions of a run.
+type fixture struct {
 	owner  *ops.Conn   // makes and deletes dir
 	conns  []*ops.Conn // own the znodes in it
 	dir    string
@@ -22,9 +22,9 @@ type field struct {
 	values [][]byte
 }
 
-// newField opens the sessions and creates the znodes. The caller removes the field also if it fails.
-func newField(ctx context.Context, dial Dial, parent string, plan *Plan) (*field, error) {
-	f := &field{dir: ops.Join(parent, "zooctl-bench-"+crypto.Text()[:10])}
+// newFixture opens the sessions and creates the znodes. The caller removes the field also if it fails.
+func newFixture(ctx context.Context, dial Dial, parent string, plan *Plan) (*fixture, error) {
+	f := &fixture{dir: ops.Join(parent, "zooctl-bench-"+crypto.Text()[:10])}
 	for _, size := range plan.Sizes {
 		value := make([]byte, size)
 		_, _ = crypto.Read(value) // it never fails
@@ -55,7 +55,7 @@ func newField(ctx context.Context, dial Dial, parent string, plan *Plan) (*field
 }
 
 // fill creates the znodes, each connection its part, and waits until every connection sees all.
-func (f *field) fill(ctx context.Context) error {
+func (f *fixture) fill(ctx context.Context) error {
 	err := f.each(func(i int, conn *ops.Conn) error {
 		return f.create(ctx, conn, i*len(f.znodes)/len(f.conns), (i+1)*len(f.znodes)/len(f.conns))
 	})
@@ -66,7 +66,7 @@ func (f *field) fill(ctx context.Context) error {
 }
 
 // each calls do for all connections at the same time.
-func (f *field) each(do func(int, *ops.Conn) error) error {
+func (f *fixture) each(do func(int, *ops.Conn) error) error {
 	errs := make([]error, len(f.conns))
 	var wg sync.WaitGroup
 	for i, conn := range f.conns {
@@ -79,7 +79,7 @@ func (f *field) each(do func(int, *ops.Conn) error) error {
 // batchBytes is the limit for the data in a transaction that creates several znodes.
 const batchBytes = 256 << 10
 
-func (f *field) create(ctx context.Context, conn *ops.Conn, from, to int) error {
+func (f *fixture) create(ctx context.Context, conn *ops.Conn, from, to int) error {
 	var batch []wire.MultiOp
 	size := 0
 	for i := from; i < to; i++ {
@@ -98,17 +98,17 @@ func (f *field) create(ctx context.Context, conn *ops.Conn, from, to int) error 
 }
 
 // any returns one of the znodes.
-func (f *field) any(r *rand.Rand) string { return f.znodes[r.IntN(len(f.znodes))] }
+func (f *fixture) any(r *rand.Rand) string { return f.znodes[r.IntN(len(f.znodes))] }
 
 // value returns one of the values.
-func (f *field) value(r *rand.Rand) []byte { return f.values[r.IntN(len(f.values))] }
+func (f *fixture) value(r *rand.Rand) []byte { return f.values[r.IntN(len(f.values))] }
 
-// removeTime limits the removal. What is left after it goes with the sessions: the servers delete the
+// removeTime limits the removal. What is left after delete the znode when the session endss: the servers delete the
 // ephemeral znodes when these expire, and the container some time after that.
 const removeTime = 15 * time.Second
 
 // remove ends the sessions, and their ephemeral znodes with them. It works after the end of ctx, too.
-func (f *field) remove(ctx context.Context) {
+func (f *fixture) remove(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), removeTime)
 	defer cancel()
 	_ = f.each(func(_ int, conn *ops.Conn) error { return conn.Close() }) // what fails is left to the servers
