@@ -32,7 +32,7 @@ const count = `read n < "$1"; sleep 0.01; echo $((n + 1)) > "$1.$$" && mv "$1.$$
 func TestLockUnderFaults(t *testing.T) {
 	t.Parallel()
 	const contenders = 4
-	rounds, seed := clustertest.Number(t, "LOCK_TURNS", 60), uint64(clustertest.Number(t, "LOCK_SEED", 1))
+	rounds, seed := clustertest.EnvInt(t, "LOCK_TURNS", 60), uint64(clustertest.EnvInt(t, "LOCK_SEED", 1))
 	cluster, servers := clustertest.Cluster(t, 3)
 	file := filepath.Join(t.TempDir(), "counter")
 	if err := os.WriteFile(file, []byte("0\n"), 0o600); err != nil {

@@ -215,7 +215,7 @@ func TestParentMayBeDeleted(t *testing.T) {
 			}
 		}
 	})
-	for range clustertest.Number(t, "RECIPES_TURNS", 50) {
+	for range clustertest.EnvInt(t, "RECIPES_TURNS", 50) {
 		release(t, acquire(t, c, "/a/l"))
 	}
 	stop()
@@ -275,7 +275,7 @@ func TestExpiredSessionLeavesNoZnode(t *testing.T) {
 func TestTriesLeaveNoZnode(t *testing.T) {
 	t.Parallel()
 	s := servers(t)
-	n := clustertest.Number(t, "RECIPES_TURNS", 40)
+	n := clustertest.EnvInt(t, "RECIPES_TURNS", 40)
 	var wg sync.WaitGroup
 	var mu sync.Mutex
 	count := make(map[string]int)

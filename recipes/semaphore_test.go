@@ -42,8 +42,7 @@ func tried(t *testing.T, c *ops.Conn, n int) error {
 	return err
 }
 
-// waitPermit asks for a permit in the background and returns when it waits as the last of n
-// in line.
+// waitPermit asks for a permit in the background, and returns when it is the last of n waiters.
 func waitPermit(t *testing.T, c, looker *ops.Conn, permits, n int) *waiter {
 	t.Helper()
 	ctx, stop := context.WithCancelCause(t.Context())
@@ -80,8 +79,8 @@ func idle(t *testing.T, c *ops.Conn) {
 
 var curatorsLease = regexp.MustCompile(`^/s/leases/_c_[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}-lease-[0-9]{10}$`)
 
-// TestPermitsAreNeverExceeded: as many as there are permits have one, the others wait in line, and whichever
-// permit is given back goes to the first of them.
+// TestPermitsAreNeverExceeded: holders never outnumber permits, and a released permit goes to the first
+// waiter.
 func TestPermitsAreNeverExceeded(t *testing.T) {
 	t.Parallel()
 	s := servers(t)
@@ -252,7 +251,7 @@ func TestPermitsSurviveLostReplies(t *testing.T) {
 				t.Errorf("a third one: %v", err)
 			}
 			release(t, keep)
-			// Whoever gives up leaves nothing.
+			// A waiter that gives up leaves no znode.
 			keep = permit(t, other, 2)
 			w = waitPermit(t, c, looker, 2, 1)
 			p.CutReply(op)
@@ -273,7 +272,7 @@ func TestPermitsSurviveLostReplies(t *testing.T) {
 func TestPermitsSurviveFaults(t *testing.T) {
 	t.Parallel()
 	const contenders, permits = 6, 2
-	rounds := clustertest.Number(t, "RECIPES_TURNS", 5)
+	rounds := clustertest.EnvInt(t, "RECIPES_TURNS", 5)
 	s := servers(t)
 	looker := dial(t, s)
 	var inside, most atomic.Int32

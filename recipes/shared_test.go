@@ -54,7 +54,7 @@ func TestWriterIsAlone(t *testing.T) {
 	var readers, writers atomic.Int32
 	var wg sync.WaitGroup
 	var most atomic.Int32
-	rounds := clustertest.Number(t, "RECIPES_TURNS", 5)
+	rounds := clustertest.EnvInt(t, "RECIPES_TURNS", 5)
 	for i := range clients {
 		c := dial(t, s)
 		wg.Go(func() {
@@ -107,7 +107,7 @@ func TestManyLocksNeverDeadlock(t *testing.T) {
 	for i := range 6 {
 		c := dial(t, s)
 		wg.Go(func() {
-			for round := range clustertest.Number(t, "RECIPES_TURNS", 5) {
+			for round := range clustertest.EnvInt(t, "RECIPES_TURNS", 5) {
 				x, y := (i+round)%3, (i+round+1+i%2)%3
 				h, err := recipes.AcquireAll(t.Context(), c, []string{paths[x], paths[y]}, recipes.LockOptions{})
 				if err != nil {

@@ -75,7 +75,7 @@ func isLost(t *testing.T, l *lease.Lease, why error) {
 	}
 }
 
-// silence: what no quorum confirms is lost while the servers still keep the znode.
+// silence: a lease that no quorum confirms is lost while the znode still exists.
 func silence(t *testing.T, h *holder) {
 	node := h.node(clustertest.Shortest)
 	l := h.keep(node)

@@ -124,7 +124,7 @@ func soon(t testing.TB, at <-chan time.Time) time.Time {
 // and servers while ten workers run POOL_TASKS tasks. POOL_SEED decides about the faults.
 func TestEveryTaskIsDoneWhileWorkersAndServersFail(t *testing.T) {
 	t.Parallel()
-	count, seed := clustertest.Number(t, "POOL_TASKS", 150), clustertest.Number(t, "POOL_SEED", 1)
+	count, seed := clustertest.EnvInt(t, "POOL_TASKS", 150), clustertest.EnvInt(t, "POOL_SEED", 1)
 	cluster, servers := clustertest.Cluster(t, 3)
 	log := filepath.Join(t.TempDir(), "log")
 	c := dial(t, servers)

@@ -25,7 +25,7 @@ import (
 func TestNoItemIsLostWhenConsumersAndServersFail(t *testing.T) {
 	t.Parallel()
 	cluster, servers := clustertest.Cluster(t, 3)
-	n, seed := clustertest.Number(t, "QUEUE_ITEMS", 60), clustertest.Number(t, "QUEUE_SEED", 1)
+	n, seed := clustertest.EnvInt(t, "QUEUE_ITEMS", 60), clustertest.EnvInt(t, "QUEUE_SEED", 1)
 	h := &faults{t: t, cluster: cluster, servers: servers, log: newLog(t), rng: rand.New(rand.NewPCG(uint64(seed), 0))}
 	for range 4 {
 		h.consumers = append(h.consumers, startConsumer(t, servers, h.log))

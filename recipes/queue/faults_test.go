@@ -123,7 +123,7 @@ func TestItemKeepsItsNameWhenItIsTriedAgain(t *testing.T) {
 	push(t, q, queue.PushOptions{}, "x")
 	k := q.NewConsumer()
 	var name string
-	n := clustertest.Number(t, "QUEUE_RETRIES", 100)
+	n := clustertest.EnvInt(t, "QUEUE_RETRIES", 100)
 	for try := 1; try <= n; try++ {
 		i := next(t, k)
 		if name != "" && i.Name != name || i.Try != try {
@@ -166,7 +166,7 @@ func TestWaitingAgainAndAgainLeavesNoWatchesGoroutinesOrMemory(t *testing.T) {
 	}
 	pops(20)
 	watches, goroutines, bytes := watchCount(t, s), runtime.NumGoroutine(), heap()
-	n := clustertest.Number(t, "QUEUE_POPS", 60)
+	n := clustertest.EnvInt(t, "QUEUE_POPS", 60)
 	pops(n)
 	t.Logf("%d pops: watches %d, then %d; goroutines %d, then %d; heap %d kB, then %d kB",
 		n, watches, watchCount(t, s), goroutines, runtime.NumGoroutine(), bytes>>10, heap()>>10)

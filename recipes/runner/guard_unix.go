@@ -166,8 +166,8 @@ func (r *run) dismiss() {
 	}
 }
 
-// slack is the time by which this program acts before the guard.
-const slack = 250 * time.Millisecond
+// safetyMargin is the time by which this program acts before the guard.
+const safetyMargin = 250 * time.Millisecond
 
 // inform tells the guard when the command must end.
 func (r *run) inform() {
@@ -179,7 +179,7 @@ func (r *run) inform() {
 	if last := r.last(); !last.IsZero() {
 		left := time.Until(last)
 		o.Kill = now + left
-		o.Term = min(o.Kill, o.Kill-r.session.Grace()+slack)
+		o.Term = min(o.Kill, o.Kill-r.session.Grace()+safetyMargin)
 		r.refresh = time.Now().Add(max(left/8, maxPoll))
 	}
 	if at := now + time.Until(r.killAt); r.stage >= ending && (o.Kill == 0 || at < o.Kill) {

@@ -15,7 +15,7 @@ import (
 // TestDaemonsLeaveTheirGroup: a daemon goes on after the command that has started it, although
 // it is still in the command's group when that ends. RUNNER_DAEMONS says how many to start.
 func TestDaemonsLeaveTheirGroup(t *testing.T) {
-	for range clustertest.Number(t, "RUNNER_DAEMONS", 5) {
+	for range clustertest.EnvInt(t, "RUNNER_DAEMONS", 5) {
 		k := start(t, t.Context(), `setsid sleep 1000 >&- 2>&- & echo $!`, runner.Command{}, nil)
 		pid, err := strconv.Atoi(k.line())
 		if err != nil {

@@ -15,7 +15,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// patience is for what a terminal should show. It is no measurement.
+// patience is for what a terminal should show.
 const patience = 30 * time.Second
 
 // again is the test binary as a program that runs script.

@@ -122,8 +122,8 @@ func isGone(t *testing.T, pid string) bool {
 	return errors.Is(syscall.Kill(n, 0), syscall.ESRCH)
 }
 
-// TestRunReturnsHowTheCommandEnds: how a command ends is how Run says that it has ended, whether it was by a code
-// or by a signal. What was lost meanwhile is told beside it, see TestCommandEndsBeforeItsLease.
+// TestRunReturnsHowTheCommandEnds: Run returns the command's exit code or signal. A lost lease is reported
+// separately, see TestCommandEndsBeforeItsLease.
 func TestRunReturnsHowTheCommandEnds(t *testing.T) {
 	for script, want := range map[string]runner.Outcome{
 		"exit 0":         {},
