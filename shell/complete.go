@@ -10,9 +10,9 @@ import (
 	"github.com/c-bata/go-prompt"
 )
 
-// keyPatience is the longest time that a key waits for computed suggestions. Suggestions from a server are
+// keyTimeout is the longest time that a key waits for computed suggestions. Suggestions from a server are
 // shown when they arrive: see [Later].
-const keyPatience = 8 * time.Millisecond
+const keyTimeout = 8 * time.Millisecond
 
 // laterKey is the key of a context's function that [Later] calls.
 type laterKey struct{}
@@ -153,7 +153,7 @@ func (c *completer) isAsked(line string) bool {
 	return c.asked != "" && c.asked == line
 }
 
-// find returns the suggestions for a line if they are known or come within keyPatience.
+// find returns the suggestions for a line if they are known or come within keyTimeout.
 func (c *completer) find(line string, words []string) ([]Suggestion, bool) {
 	c.mu.Lock()
 	late, pending := c.late, c.asked == line && line != "" && !c.outdated
@@ -172,7 +172,7 @@ func (c *completer) find(line string, words []string) ([]Suggestion, bool) {
 		return nil, false
 	}
 	q := c.question(line, words)
-	t := time.NewTimer(keyPatience)
+	t := time.NewTimer(keyTimeout)
 	defer t.Stop()
 	select {
 	case <-q.done:

@@ -89,8 +89,8 @@ func (s *Shell) Hide() {
 // character is quoted.
 const maxLine = 4 << 20
 
-// failure is the status of an invalid line if Fail is nil.
-const failure = 64
+// exitUsage is the status of an invalid line if Fail is nil.
+const exitUsage = 64
 
 // Eval runs the commands of a line one after the other. It returns the status of the last one that ran, and 0
 // for an empty line.
@@ -327,7 +327,7 @@ func (s *Shell) showMore() {
 func (s *Shell) fail(err error) int {
 	if s.Fail == nil {
 		fmt.Fprintln(s.Err, strings.TrimSpace(err.Error()))
-		return failure
+		return exitUsage
 	}
 	return s.Fail(err)
 }

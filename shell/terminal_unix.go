@@ -256,16 +256,16 @@ func (t *terminal) typed(late bool) []byte {
 	return key
 }
 
-// tabPatience limits the time that keys after Tab wait for suggestions, since they belong after the completed
+// tabTimeout limits the time that keys after Tab wait for suggestions, since they belong after the completed
 // text.
-const tabPatience = 500 * time.Millisecond
+const tabTimeout = 500 * time.Millisecond
 
-// await delays the following keys until goOn is called, or for tabPatience.
+// await delays the following keys until goOn is called, or for tabTimeout.
 func (t *terminal) await() {
 	t.goOn()
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.waiting = time.AfterFunc(tabPatience, t.goOn)
+	t.waiting = time.AfterFunc(tabTimeout, t.goOn)
 }
 
 // goOn releases the delayed keys, and discards repeated Tabs.

@@ -20,11 +20,11 @@ import (
 	"golang.org/x/term"
 )
 
-// patience is the limit for every wait.
-const patience = 2 * time.Minute
+// waitTimeout is the limit for every wait.
+const waitTimeout = 2 * time.Minute
 
-// mostShown is the maximum length of the output in a failure message, in bytes.
-const mostShown = 4000
+// maxShown is the maximum length of the output in a failure message, in bytes.
+const maxShown = 4000
 
 // Terminal is a pseudo-terminal with a program. Its methods fail the test after an error.
 type Terminal struct {
@@ -144,10 +144,10 @@ func (k *Terminal) Seen() string {
 // Until waits until ok returns true. what names the condition for the failure message.
 func (k *Terminal) Until(what string, ok func() bool) {
 	k.t.Helper()
-	for end := time.Now().Add(patience); !ok(); time.Sleep(2 * time.Millisecond) {
+	for end := time.Now().Add(waitTimeout); !ok(); time.Sleep(2 * time.Millisecond) {
 		if time.Now().After(end) {
 			seen := k.Seen()
-			k.t.Fatalf("waited in vain for %s; the last on the terminal: %q", what, seen[max(0, len(seen)-mostShown):])
+			k.t.Fatalf("waited in vain for %s; the last on the terminal: %q", what, seen[max(0, len(seen)-maxShown):])
 		}
 	}
 }
@@ -165,7 +165,7 @@ func (k *Terminal) Note() {
 // terminal is open, it must have the settings that Note has saved.
 func (k *Terminal) Ends() int {
 	k.t.Helper()
-	late := time.AfterFunc(patience, func() { _ = k.Cmd.Process.Kill() })
+	late := time.AfterFunc(waitTimeout, func() { _ = k.Cmd.Process.Kill() })
 	defer late.Stop()
 	_ = k.Cmd.Wait() // its status tells
 	if after, err := term.GetState(int(k.tty.Fd())); err == nil && !reflect.DeepEqual(after, k.before) {
