@@ -205,7 +205,7 @@ func TestPSS(t *testing.T) {
 // servers have.
 func TestLoadCounts(t *testing.T) {
 	servers := strings.Split(clustertest.Start(t, 3), ",")
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), ensembleTimeout)
 	defer cancel()
 	g, err := newGenerator(ctx, servers, shape{connections, inFlight})
 	if err != nil {
@@ -276,7 +276,7 @@ func countNodes(t *testing.T, c *zk.Conn, g *generator) int {
 // end a load with their reason.
 func TestLoadFails(t *testing.T) {
 	servers := strings.Split(clustertest.Start(t, 1), ",")
-	ctx, cancel := context.WithTimeoutCause(context.Background(), patience, errors.New("too slow"))
+	ctx, cancel := context.WithTimeoutCause(context.Background(), ensembleTimeout, errors.New("too slow"))
 	defer cancel()
 	g, err := newGenerator(ctx, servers, shape{2, 4})
 	if err != nil {
@@ -287,7 +287,7 @@ func TestLoadFails(t *testing.T) {
 	if err := g.streams[0].one(deletion(hot)); err != nil {
 		t.Fatal(err)
 	}
-	if took, err := g.run(ctx, opGet, patience); err == nil || !strings.Contains(err.Error(), hot) {
+	if took, err := g.run(ctx, opGet, ensembleTimeout); err == nil || !strings.Contains(err.Error(), hot) {
 		t.Errorf("%+v, %v", took, err)
 	}
 	if err := g.streams[0].one(creation(hot, g.value)); err != nil {
@@ -297,7 +297,7 @@ func TestLoadFails(t *testing.T) {
 	ctx2, end := context.WithCancelCause(ctx)
 	stop := time.AfterFunc(20*time.Millisecond, func() { end(why) })
 	defer stop.Stop()
-	if took, err := g.run(ctx2, opSet, patience); !errors.Is(err, why) {
+	if took, err := g.run(ctx2, opSet, ensembleTimeout); !errors.Is(err, why) {
 		t.Errorf("%+v, %v", took, err)
 	}
 }
@@ -305,7 +305,7 @@ func TestLoadFails(t *testing.T) {
 // TestWriter writes as the measurement of a failover does.
 func TestWriter(t *testing.T) {
 	addr := clustertest.Start(t, 1)
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), ensembleTimeout)
 	defer cancel()
 	marks, done := make(chan mark), make(chan struct{})
 	w := &writer{raw: raw{addr: addr}, path: "/w", marks: marks}

@@ -7,7 +7,7 @@ import (
 	"github.com/go-zookeeper/zk"
 )
 
-// connect returns a session with one server once it is there.
+// connect opens a session with one server, and waits until it is established.
 func connect(ctx context.Context, server string) (*zk.Conn, error) {
 	c, events, err := zk.Connect([]string{server}, sessionTimeout, zk.WithLogInfo(false), zk.WithLogger(silent{}))
 	if err != nil {

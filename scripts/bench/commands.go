@@ -17,7 +17,7 @@ import (
 	"github.com/go-zookeeper/zk"
 )
 
-// command is one that was run again and again, with its wall times in seconds.
+// command is a measured command with its wall times in seconds.
 type command struct {
 	title string
 	argv  []string
@@ -27,7 +27,7 @@ type command struct {
 	times []float64
 }
 
-// zkCliRuns bounds the runs of zkCli.sh, each of which starts a Java.
+// zkCliRuns limits the runs of zkCli.sh, each of which starts a JVM.
 const zkCliRuns = 9
 
 // bed is an embedded ensemble for commands.

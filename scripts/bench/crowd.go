@@ -23,7 +23,7 @@ type crowd struct {
 	more    sync.Cond // signalled with every count
 	events  int
 	replies int
-	err     error // of the first reader that ended before its time
+	err     error // the error of the first reader that failed
 	left    bool
 
 	stop chan struct{}
@@ -67,7 +67,7 @@ func (c *crowd) grow(ctx context.Context, n int) error {
 	return nil
 }
 
-// listen counts what a session is told.
+// listen counts the frames that a session receives.
 func (c *crowd) listen(r *raw) {
 	var frame []byte
 	for {
@@ -120,14 +120,14 @@ func (c *crowd) expect() int {
 	return c.events + 2*len(c.all)
 }
 
-// wait returns when so many events have come.
+// wait waits for a number of events.
 func (c *crowd) wait(ctx context.Context, events int) error {
 	return c.until(ctx, func() bool { return c.events >= events })
 }
 
 // until waits for a condition, which is asked for under the lock.
 func (c *crowd) until(ctx context.Context, done func() bool) error {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, ensembleTimeout)
 	defer cancel()
 	stop := context.AfterFunc(ctx, c.more.Broadcast)
 	defer stop()
@@ -176,7 +176,7 @@ func (c *crowd) leave() {
 	c.wg.Wait()
 }
 
-// send writes one request; whoever listens sees the answer.
+// send writes one request; the session's reader gets the reply.
 func (r *raw) send(op wire.Op, body wire.Record) error {
 	r.xid++
 	_, err := r.nc.Write(wire.Frame(&wire.RequestHeader{Xid: r.xid, Op: op}, body))
@@ -187,7 +187,7 @@ func (r *raw) send(op wire.Op, body wire.Record) error {
 type loader struct {
 	raw
 
-	made map[string]int // by what they are below
+	made map[string]int // the number of znodes, by subtree
 	dirs int
 }
 
@@ -197,8 +197,8 @@ const (
 	underWay   = 8
 )
 
-// fill makes znodes below a path until there are count, in directories of so many, or
-// all in one place if width is 0.
+// fill creates znodes below a path until there are count, with width znodes per parent, or under one parent if
+// width is 0.
 func (l *loader) fill(ctx context.Context, below string, count, width int) error {
 	if l.made == nil {
 		l.made = make(map[string]int)
@@ -233,9 +233,9 @@ func (l *loader) fill(ctx context.Context, below string, count, width int) error
 	return l.submit(ctx, &ops, &waiting, 0)
 }
 
-// submit sends the operations and takes answers until at most so many are waited for.
+// submit sends the operations, and reads replies until no more than most are pending.
 func (l *loader) submit(ctx context.Context, ops *[]wire.MultiOp, waiting *int, most int) error {
-	if err := l.nc.SetDeadline(time.Now().Add(patience)); err != nil {
+	if err := l.nc.SetDeadline(time.Now().Add(ensembleTimeout)); err != nil {
 		return err
 	}
 	if len(*ops) > 0 {

@@ -33,9 +33,9 @@ func (e *ensemble) failovers(ctx context.Context) ([]float64, error) {
 	return all, nil
 }
 
-// whole brings the ensemble back to its full size, and notes who leads.
+// whole restarts the servers that are down, and records the leader.
 func (e *ensemble) whole(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, ensembleTimeout)
 	defer cancel()
 	st, err := e.Cluster.Start(ctx, []string{"all"})
 	if err != nil {
@@ -53,7 +53,7 @@ func (e *ensemble) failover(ctx context.Context) (time.Duration, error) {
 	if err != nil {
 		return 0, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, ensembleTimeout)
 	defer cancel()
 	marks := make(chan mark)
 	done := make(chan struct{})
@@ -115,7 +115,7 @@ func killAndWait(ctx context.Context, leader localcluster.NodeStatus, marks <-ch
 	}
 }
 
-// exists tells whether a process of this user's has not been reaped.
+// exists reports whether a process of this user's has not been reaped.
 func exists(p *os.Process) bool {
 	err := p.Signal(syscall.Signal(0))
 	return err == nil || !errors.Is(err, os.ErrProcessDone) && !errors.Is(err, syscall.ESRCH)

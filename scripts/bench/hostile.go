@@ -13,8 +13,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// An attack is what one bad connection does until its context ends or the server ends
-// it. It is then made again.
+// An attack is the behaviour of one bad connection. It is repeated when the server closes the connection.
 type attack struct {
 	what        string
 	connections int // at once
@@ -27,7 +26,7 @@ const bigValue = 500 << 10
 // pipelined is how many requests are sent in a row without reading an answer.
 const pipelined = 1_000_000
 
-// attacks returns what servers have to bear.
+// attacks returns all attacks.
 func attacks(seed uint64) []attack {
 	return []attack{
 		{"nothing", 0, nil},
@@ -105,7 +104,7 @@ func flood(ctx context.Context, r *raw, op wire.Op, body wire.Record, times int)
 		return err
 	}
 	nc := r.nc
-	stop := context.AfterFunc(ctx, func() { _ = nc.Close() }) // it may be that nobody takes what is sent
+	stop := context.AfterFunc(ctx, func() { _ = nc.Close() }) // the server may stop reading
 	defer stop()
 	one := wire.Frame(&wire.RequestHeader{Xid: 1, Op: op}, body)
 	const batch = 1000
@@ -119,8 +118,7 @@ func flood(ctx context.Context, r *raw, op wire.Op, body wire.Record, times int)
 	return nil
 }
 
-// measureHostile takes the figures of an ensemble under attack: what the others wait,
-// and what it costs in memory.
+// measureHostile measures the latency of other clients and the memory of servers under attack.
 func measureHostile(ctx context.Context, o *options, e *ensemble, f *figures) error {
 	c, err := connect(ctx, e.Servers[0])
 	if err != nil {
@@ -143,8 +141,7 @@ func measureHostile(ctx context.Context, o *options, e *ensemble, f *figures) er
 	return nil
 }
 
-// under lets bad connections loose on all servers and measures what an orderly client
-// of one of them gets.
+// under attacks all servers, and measures the latency of a normal client.
 func (e *ensemble) under(ctx context.Context, o *options, f *figures, a attack) error {
 	calm, err := connect(ctx, e.Servers[0])
 	if err != nil {
@@ -159,9 +156,9 @@ func (e *ensemble) under(ctx context.Context, o *options, f *figures, a attack) 
 		wg.Go(func() { // ends with the context
 			for bad.Err() == nil {
 				r := &raw{addr: e.Servers[i%len(e.Servers)]}
-				_ = a.run(bad, r) // that it fails is what it is for
+				_ = a.run(bad, r) // failure is expected
 				r.hangUp()
-				_ = pause(bad, redial)
+				_ = pause(bad, redialPause)
 			}
 		})
 	}

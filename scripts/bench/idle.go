@@ -12,7 +12,7 @@ func measureIdle(ctx context.Context, o *options, e *ensemble, f *figures) error
 	if err := c.grow(ctx, size); err != nil {
 		return err
 	}
-	if err := pause(ctx, idleTime); err != nil { // what the start has left to do is done
+	if err := pause(ctx, idleTime); err != nil { // let the servers finish starting
 		return err
 	}
 	before, err := e.worked()

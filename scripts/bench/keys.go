@@ -23,8 +23,8 @@ const (
 	keyChildren = 100000
 	// keyLine is typed again and again.
 	keyLine = "get /keys/node-054321"
-	// keyPatience bounds the wait for one key.
-	keyPatience = 10 * time.Second
+	// keyTimeout bounds the wait for one key.
+	keyTimeout = 10 * time.Second
 )
 
 // measureKeys takes the time from a key to its echo in the shell, beside many suggestions, and
@@ -133,7 +133,7 @@ func (t *typist) press(keys, text string) (time.Duration, error) {
 	for len(t.output) > 0 {
 		<-t.output
 	}
-	late := time.After(keyPatience)
+	late := time.After(keyTimeout)
 	began := time.Now()
 	if _, err := t.master.WriteString(keys); err != nil {
 		return 0, err

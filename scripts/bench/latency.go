@@ -17,9 +17,9 @@ import (
 const (
 	latencyRounds      = 1
 	latencyWarm        = 8  // turns of each client that are not counted: Java compiles what it has run for a while
-	latencyTurns       = 20 // that are
+	latencyTurns       = 20 // turns that are counted
 	latencyTurn        = time.Second
-	latencyConnections = 10 // that 'zooctl bench' opens unless it is told another number
+	latencyConnections = 10 // the default of 'zooctl bench'
 )
 
 // The clients that measure latency.
@@ -120,7 +120,7 @@ func (c *javaClient) turn(rate float64) (r load.Requests, err error) {
 	return r, err
 }
 
-func (c *javaClient) stop() { _ = errors.Join(c.in.Close(), c.cmd.Wait()) } // it has told what it had to
+func (c *javaClient) stop() { _ = errors.Join(c.in.Close(), c.cmd.Wait()) } // its results were read
 
 // latencyTable compares the clients on each engine.
 func (r *results) latencyTable(engines []string) string {

@@ -48,9 +48,9 @@ type generator struct {
 // worker does one operation after another. It owns a znode, and those below it.
 type worker struct {
 	dir  string
-	hots int // znodes for set and get
-	made int // others
-	gone int // of those, the oldest, that are deleted again
+	hots int // the number of znodes for set and get
+	made int // the number of other znodes created
+	gone int // the number of those that were deleted again, oldest first
 
 	turn int   // how many operations it has begun in this run
 	task *task // the last
@@ -135,7 +135,7 @@ func (g *generator) next(w *worker, op operation) *task {
 	}
 }
 
-// taken is what a load took.
+// taken holds the times of a load.
 type taken struct {
 	elapsed time.Duration
 	times   []time.Duration // of each operation, sorted
@@ -145,9 +145,8 @@ func (t *taken) rate() float64      { return float64(len(t.times)) / t.elapsed.S
 func (t *taken) p50() time.Duration { return quantile(t.times, 0.50) }
 func (t *taken) p99() time.Duration { return quantile(t.times, 0.99) }
 
-// run has every worker do op again and again, for that long or until one of them has
-// nothing left to do: with fewer at work the rate would be another load's. The clock
-// stops with the last answer.
+// run makes every worker repeat op until the time is up or one worker runs out of work: fewer workers would be
+// a different load. The clock stops at the last reply.
 func (g *generator) run(ctx context.Context, op operation, length time.Duration) (*taken, error) {
 	var over atomic.Bool
 	timer := time.AfterFunc(length, func() { over.Store(true) })
@@ -190,8 +189,8 @@ func (g *generator) clear(ctx context.Context) error {
 	return g.streams[0].one(deletion(g.root))
 }
 
-// each has all workers do what next says, one thing after another, until it says nothing
-// more. It returns what that took, or the errors, or why ctx ended.
+// each makes all workers run the tasks from next until there are none. It returns the times, the errors, or
+// the cause of ctx.
 func (g *generator) each(ctx context.Context, next func(*worker) *task) (*taken, error) {
 	var ncs []net.Conn
 	for _, s := range g.streams {

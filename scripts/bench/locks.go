@@ -17,9 +17,9 @@ import (
 )
 
 const (
-	lockClients  = 8           // who want a lock at once
-	commandTurns = 3           // of commands, in a round; etcdctl's lock is free 10 s after it was killed
-	settled      = time.Second // after which a command waits for the lock, or is gone
+	lockClients  = 8           // clients that contend for a lock
+	commandTurns = 3           // runs of each command in a round; etcdctl's lock is free 10 s after a kill
+	settleTime   = time.Second // the time for a command to queue for the lock, or to exit
 )
 
 // lockColumns are what is measured of a lock. Libraries have no command,
@@ -34,7 +34,7 @@ var lockColumns = []struct {
 	{"holder killed (SIGKILL) → next holder's command runs", seconds},
 }
 
-// lockRival is a way to have a lock. It is compared with another one of its kind.
+// lockRival is a lock implementation. It is compared with another one of its kind.
 type lockRival struct {
 	title, to string
 	measure   func(s *stand, ctx context.Context) ([]float64, error) // in the order of lockColumns
@@ -59,7 +59,7 @@ func lockRivals() []lockRival {
 	}
 }
 
-// measureLocks lets every rival have locks, twice. One that is not installed is left out.
+// measureLocks measures every installed implementation twice.
 func measureLocks(ctx context.Context, o *options, e *ensemble, f *figures) error {
 	return beside(ctx, o, e, "scripts/bench/locks/Locks.java", func(on stand) error {
 		warm := on
@@ -91,12 +91,12 @@ func (s *stand) lockForeign(ctx context.Context, program, script string, flags .
 	return v, s.scan(ctx, []any{&v[0], &v[1], &v[2]}, program, script, "", flags...)
 }
 
-// lockOurs does what locks.py and Locks.java do: one client has the lock again and again; two
-// have it in turn, each long enough for the other to wait; then all want it at once.
+// lockOurs measures the same as locks.py and Locks.java: one client without contention, a handover between two
+// clients, and contention among all.
 func (s *stand) lockOurs(ctx context.Context) ([]float64, error) {
 	var waits []float64
 	for _, clients := range []int{1, 2, s.consumers} {
-		var times []float64    // from when the lock was free, and wanted; the holder's
+		var times []float64    // from a free and requested lock to its acquisition; the holder appends
 		var freed atomic.Int64 // after start; it hands times over, too
 		start := time.Now()
 		s.consumers = clients
@@ -161,7 +161,7 @@ func (s *stand) lockCommands(ctx context.Context, argv ...string) ([]float64, er
 	}
 	times := make([][]float64, 3) // free, handed over, killed
 	for range commandTurns {
-		// The first's command ends, then the second is killed itself, and the third has the lock.
+		// The first holder's command ends, the second holder is killed, and the third acquires the lock.
 		var all []*holder
 		var began time.Time
 		for i := range 3 {
@@ -175,7 +175,7 @@ func (s *stand) lockCommands(ctx context.Context, argv ...string) ([]float64, er
 				err = h.runs()
 				times[0] = append(times[0], time.Since(began).Seconds())
 			}
-			if err := errors.Join(err, pause(ctx, settled)); err != nil {
+			if err := errors.Join(err, pause(ctx, settleTime)); err != nil {
 				return nil, err
 			}
 		}
@@ -187,7 +187,7 @@ func (s *stand) lockCommands(ctx context.Context, argv ...string) ([]float64, er
 			times[i+1] = append(times[i+1], time.Since(began).Seconds())
 		}
 		_ = kill(all[1].child) // etcdctl's runs on
-		if err := errors.Join(kill(all[2].child), pause(ctx, settled)); err != nil {
+		if err := errors.Join(kill(all[2].child), pause(ctx, settleTime)); err != nil {
 			return nil, err
 		}
 	}
@@ -203,7 +203,7 @@ type holder struct {
 
 // hold starts a holder. Its command ends by itself after a minute, whatever becomes of others.
 func hold(ctx context.Context, argv []string) (*holder, error) {
-	ctx, stop := context.WithTimeout(ctx, patience) // if it fails it prints nothing
+	ctx, stop := context.WithTimeout(ctx, ensembleTimeout) // if it fails it prints nothing
 	out, err := held(ctx, append(append([]string{"sh", "-c", `echo $$; exec "$@"`, "sh"}, argv...), "sh", "-c", "echo $$; exec sleep 60")...)
 	h := &holder{out: bufio.NewReader(out), stop: stop}
 	if err == nil {

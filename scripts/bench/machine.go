@@ -67,7 +67,7 @@ func fileSystem(dir string) string {
 		}
 		at := fields[1]
 		within := dir == at || strings.HasPrefix(dir, strings.TrimSuffix(at, "/")+"/")
-		if within && len(at) >= len(best) { // of two on one place the later hides the other
+		if within && len(at) >= len(best) { // a later mount hides an earlier one at the same place
 			best, kind = at, fields[2]
 		}
 	}

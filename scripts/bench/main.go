@@ -14,9 +14,8 @@
 //   - A section of the page is replaced whole or not at all, after its last measurement.
 //   - The ensembles are temporary. They end with this process, however it ends.
 //
-// The embedded servers are this very program, started again: what zooctl starts is
-// zooctl. It asserts nothing. Absolute figures move with the machine, and the load
-// generator takes its share of it; the ratios are what counts.
+// The embedded servers are child processes of this program. It asserts nothing. Absolute figures depend on the
+// machine, which also runs the load generator; the ratios count.
 package main
 
 import (
@@ -35,7 +34,7 @@ import (
 	"github.com/zooctl/zooctl/localcluster"
 )
 
-// options are what the command line says.
+// options are the parsed flags.
 type options struct {
 	readme   string        // file to write the table into; "" is standard output
 	rounds   int           // how often each engine is measured
@@ -45,13 +44,12 @@ type options struct {
 	duration time.Duration // how long each operation is measured in a round
 	warm     time.Duration // how long each is done before, not counted
 	runs     int           // how often each command is run
-	seed     uint64        // of the bytes that bad clients send
+	seed     uint64        // the seed for the bytes that bad clients send
 	idle     time.Duration // how long servers are left alone for their processor time at rest
 	znodes   int           // of the subtree that commands read and delete
 }
 
-// The parts of a run, which -only selects. Ready is measured in any case. What stands apart
-// is no part of the README's table, and is measured only if it is named.
+// The parts of a run, which -only selects. Those in the second group run only if they are named.
 const (
 	partClients  = "clients"
 	partReady    = "ready"
@@ -135,19 +133,19 @@ func parse(args []string) (options, error) {
 	case len(o.engines) > 2 || slices.ContainsFunc(o.engines, func(e string) bool { return e != embedded && e != apache }):
 		return o, fmt.Errorf("-engines %s: want embedded, apache or both", engines)
 	case o.rounds < 1 || o.runs < 1 || o.znodes < 1 || o.duration <= 0 || o.idle <= 0 || o.warm < 0:
-		return o, errors.New("nothing is measured in no time")
+		return o, errors.New("counts and durations must be above 0")
 	case o.readme != "" && !slices.Equal(o.engines, []string{embedded, apache}):
 		return o, errors.New("-readme wants both engines: it does not go with -engines")
 	}
 	return o, o.wholeSections()
 }
 
-// wants tells whether a part is to be measured.
+// wants reports whether a part is to be measured.
 func (o *options) wants(part string) bool {
 	return o.only == nil && !slices.Contains(apart(), part) || slices.Contains(o.only, part)
 }
 
-// wantsAny tells whether one of several parts is to be measured.
+// wantsAny reports whether one of several parts is to be measured.
 func (o *options) wantsAny(parts ...string) bool { return slices.ContainsFunc(parts, o.wants) }
 
 // bench measures, and prints or writes what it found. Progress goes to talk.
@@ -174,7 +172,7 @@ func bench(ctx context.Context, o options, out, talk io.Writer) error {
 	return nil
 }
 
-// measureAll takes the figures of all engines, in turn, for so many rounds.
+// measureAll measures all engines in turn, for a number of rounds.
 func measureAll(ctx context.Context, o *options, rounds int, res *results, talk io.Writer, measure part) error {
 	for round := range rounds {
 		for _, engine := range o.engines {
@@ -190,7 +188,7 @@ func measureAll(ctx context.Context, o *options, rounds int, res *results, talk 
 	return nil
 }
 
-// causeOf prefers the reason why everything was given up to what came of it.
+// causeOf returns the cause of ctx if that has ended, or else err.
 func causeOf(ctx context.Context, err error) error {
 	if ctx.Err() != nil {
 		return context.Cause(ctx)

@@ -22,12 +22,11 @@ const (
 // size is the number of servers of an ensemble.
 const size = 3
 
-// idleTime is how long an ensemble is left alone after the load before its memory is
-// looked at: what it needs in the end is asked for, not what it needed at the height
-// of a load that the faster engine had more of.
+// idleTime is the pause between the load and the measurement of memory. The peak would penalize the faster
+// engine, which gets more load.
 const idleTime = 5 * time.Second
 
-// pause waits for a part of a measurement that is a time.
+// pause waits for a fixed time of a measurement.
 func pause(ctx context.Context, d time.Duration) error {
 	if !ops.Pause(ctx, d) {
 		return context.Cause(ctx)
@@ -35,10 +34,10 @@ func pause(ctx context.Context, d time.Duration) error {
 	return nil
 }
 
-// patience bounds a whole ensemble's start and end. It is no measurement.
-const patience = 2 * time.Minute
+// ensembleTimeout limits the start and the shutdown of an ensemble.
+const ensembleTimeout = 2 * time.Minute
 
-// ensemble is a running one.
+// ensemble is a running ensemble.
 type ensemble struct {
 	engine string
 	*localcluster.Cluster
@@ -47,7 +46,7 @@ type ensemble struct {
 
 // start brings up an ensemble for this process alone.
 func start(ctx context.Context, engine, dist string) (*ensemble, error) {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, ensembleTimeout)
 	defer cancel()
 	spec := localcluster.Spec{Size: size, Engine: engine}
 	if engine == apache {
@@ -62,14 +61,13 @@ func start(ctx context.Context, engine, dist string) (*ensemble, error) {
 
 // down ends the ensemble, whatever has become of the context of the run.
 func (e *ensemble) down() error {
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), ensembleTimeout)
 	defer cancel()
 	return e.Cluster.Down(ctx, false)
 }
 
-// lastWords is the end of what each server wrote to its log, to go behind a failure:
-// the log itself goes with the ensemble.
-func (e *ensemble) lastWords() string {
+// logTails returns the end of each server's log for an error message: the logs are deleted with the ensemble.
+func (e *ensemble) logTails() string {
 	const lines, limit = 5, 64 << 10
 	var b strings.Builder
 	for _, n := range e.Nodes {
@@ -121,7 +119,7 @@ func (measure part) of(ctx context.Context, o *options, engine string) (_ *figur
 	}
 	defer func() {
 		if err != nil && ctx.Err() == nil {
-			err = fmt.Errorf("%w%s", err, e.lastWords())
+			err = fmt.Errorf("%w%s", err, e.logTails())
 		}
 		err = errors.Join(err, e.down())
 	}()
@@ -134,7 +132,7 @@ func (measure part) of(ctx context.Context, o *options, engine string) (_ *figur
 	return f, measure(ctx, o, e, f)
 }
 
-// measureBasics takes the figures that make the README's first table.
+// measureBasics measures start, memory, throughput, latency and failover.
 func measureBasics(ctx context.Context, o *options, e *ensemble, f *figures) error {
 	f.add("from `up` to a write that all three have", seconds, e.ReadyIn.Seconds())
 	if o.wants(partMemory) {

@@ -11,12 +11,10 @@ import (
 	"time"
 )
 
-// memory adds the memory of all processes of the ensemble, supervisor and servers, as
-// the kernel divides it among those who share it (PSS).
+// memory records the proportional set size (PSS) of the supervisor and the servers.
 //
-// The embedded servers share the pages of their program with this process, which is
-// the same program and takes a part of those pages' cost off them. Its whole part is
-// added back: too much rather than too little.
+// The embedded servers share their program's pages with this process, which lowers their PSS. This process's
+// share is added, which overestimates.
 func (e *ensemble) memory(f *figures, row string) error {
 	total, err := e.footprint()
 	if err != nil {
@@ -79,7 +77,7 @@ func (e *ensemble) worked() (time.Duration, error) {
 			if err != nil {
 				return 0, err
 			}
-			total += time.Duration(ticks) * time.Second / 100 // which the kernel tells every program
+			total += time.Duration(ticks) * time.Second / 100 // USER_HZ is 100 on Linux
 		}
 	}
 	return total, nil
@@ -94,7 +92,7 @@ func parentOf(pid int) (int, error) {
 	return strconv.Atoi(fields[1])
 }
 
-// statOf returns what the kernel tells of a process behind its name: the state first.
+// statOf returns the fields of /proc/PID/stat after the name, the state first.
 func statOf(pid int) ([]string, error) {
 	b, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 	if err != nil {

@@ -17,7 +17,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/queue"
 )
 
-// Queues are measured with so many items, by so many consumers.
+// The numbers of items and consumers in the queue measurements.
 const queueItems = 4000
 
 var consumers = []int{1, 4, 16, 64}
@@ -99,7 +99,7 @@ func beside(ctx context.Context, o *options, e *ensemble, source string, measure
 }
 
 func (s *stand) dial(ctx context.Context, i int) (*ops.Conn, error) {
-	return ops.Dial(ctx, ops.Config{Servers: []string{s.Servers[i%len(s.Servers)]}, SessionTimeout: time.Minute, ConnectTimeout: patience})
+	return ops.Dial(ctx, ops.Config{Servers: []string{s.Servers[i%len(s.Servers)]}, SessionTimeout: time.Minute, ConnectTimeout: ensembleTimeout})
 }
 
 func (s *stand) fill(ctx context.Context, l queue.Layout) error {
@@ -187,8 +187,7 @@ func (s *stand) ours(ctx context.Context) (int, time.Duration, error) {
 	})
 }
 
-// racing is what ZooKeeper's own recipe does: everybody lists the queue and tries its first
-// item, then the next.
+// racing is ZooKeeper's own recipe: each consumer lists the queue and tries the items in order.
 func (s *stand) racing(ctx context.Context) (int, time.Duration, error) {
 	return s.together(ctx, func(c *ops.Conn) (func(context.Context) error, error) {
 		return func(ctx context.Context) error {
@@ -237,8 +236,8 @@ func (s *stand) scan(ctx context.Context, numbers []any, program, script, kind s
 	return nil
 }
 
-// queueTable renders pops per second: a line for each rival, a column for each number of
-// consumers, and under them what zooctl is to racing for the head.
+// queueTable renders pops per second: a row for each rival, a column for each number of consumers, and the
+// ratio of zooctl to racing for the head.
 func (r *results) queueTable(engines []string) string {
 	if len(r.rows) == 0 {
 		return ""

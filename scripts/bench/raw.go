@@ -22,7 +22,7 @@ type raw struct {
 	xid     int32
 }
 
-// connect opens the session, or takes it up again; one that is over it replaces.
+// connect opens or resumes the session, and replaces an expired one.
 func (r *raw) connect(ctx context.Context) error {
 	d := net.Dialer{Timeout: r.waits()}
 	nc, err := d.DialContext(ctx, "tcp", r.addr)

@@ -29,7 +29,7 @@ func splice(text, section, figures string) (string, error) {
 	return head + begin + strings.TrimRight(figures, "\n") + "\n" + figuresEnd + tail, nil
 }
 
-// canReplace tells what would keep replaceFigures from its work.
+// canReplace returns the error with which replaceFigures would fail.
 func canReplace(file, section string) error {
 	b, err := os.ReadFile(file)
 	if err != nil {

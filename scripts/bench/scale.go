@@ -11,8 +11,8 @@ import (
 	"github.com/go-zookeeper/zk"
 )
 
-// hundredth is the factor between the two sizes at which a cost is looked at.
-const hundredth = 100
+// scaleFactor is the factor between the two sizes at which a cost is looked at.
+const scaleFactor = 100
 
 // The sizes at which an ensemble ought to be as fast as at a hundredth of them.
 const (
@@ -65,7 +65,7 @@ func measureScale(ctx context.Context, o *options, e *ensemble, f *figures) erro
 func (s *scale) crowds(ctx context.Context) error {
 	c := newCrowd(s.e.Servers, "/scale/watched")
 	defer c.leave()
-	for _, part := range []int{hundredth, 1} {
+	for _, part := range []int{scaleFactor, 1} {
 		if err := c.grow(ctx, manySessions/part); err != nil {
 			return fmt.Errorf("%d sessions: %w", manySessions/part, err)
 		}
@@ -116,7 +116,7 @@ func (s *scale) trees(ctx context.Context) error {
 		what, below string
 		count       int
 	}{
-		{"znodes", "/scale/nodes", manyNodes / hundredth}, {"children of one parent", "/scale/children", manyChildren / hundredth},
+		{"znodes", "/scale/nodes", manyNodes / scaleFactor}, {"children of one parent", "/scale/children", manyChildren / scaleFactor},
 		{"children of one parent", "/scale/children", manyChildren}, {"znodes", "/scale/nodes", manyNodes},
 	}
 	for _, st := range steps {
@@ -127,7 +127,7 @@ func (s *scale) trees(ctx context.Context) error {
 		if err := s.load.fill(ctx, st.below, st.count, width); err != nil {
 			return fmt.Errorf("%d %s: %w", st.count, st.what, err)
 		}
-		// What either engine writes out after so many changes is no part of what it holds.
+		// Snapshots after so many writes must not disturb the measurement.
 		if err := pause(ctx, idleTime); err != nil {
 			return err
 		}

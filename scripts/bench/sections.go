@@ -9,7 +9,7 @@ import (
 
 // section is a table of the page of figures, measured and replaced by itself.
 type section struct {
-	parts   []string // any of them wants it; the first names it
+	parts   []string // any of these selects the section; the first is its name
 	measure func(context.Context, *options, io.Writer) (string, error)
 }
 

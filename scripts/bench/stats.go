@@ -168,7 +168,7 @@ func quantile(sorted []time.Duration, q float64) time.Duration {
 	return sorted[min(int(q*float64(len(sorted))), len(sorted)-1)]
 }
 
-// number writes a ratio with two figures that mean something.
+// number formats a ratio with two significant digits.
 func number(x float64) string {
 	switch {
 	case math.IsNaN(x) || math.IsInf(x, 0):
@@ -206,8 +206,7 @@ func (u unit) format(v float64) string {
 	}
 }
 
-// thousands writes a whole number of three figures that mean something, in groups of
-// three digits.
+// thousands formats an integer with three significant digits and thousands separators.
 func thousands(v float64) string {
 	if v >= 1000 {
 		scale := math.Pow(10, math.Floor(math.Log10(v))-2)

@@ -17,11 +17,9 @@ type task struct {
 	body wire.Record
 }
 
-// stream is one session of a load. Each of its workers has one operation under way, and
-// sends the next when that is answered. Servers answer a session in order, so that one
-// goroutine does for all of them; what is to be sent when all answers that have come are
-// read leaves in one write. The load thus takes little of a machine that it shares with the
-// servers, and what is measured is theirs.
+// stream is one session of a load. Each of its workers has one request pending. Servers answer a session in
+// order, so one goroutine serves all workers, and sends their next requests in one write. This leaves most of
+// the machine to the servers.
 type stream struct {
 	raw
 
@@ -54,10 +52,9 @@ func (s *stream) one(t *task) error {
 	return nil
 }
 
-// run has the workers do what next says, until it says nothing more to any of them. After a
-// failure it begins nothing more.
+// run makes the workers run the tasks from next until there are none, or one fails.
 func (s *stream) run(next func(*worker) *task) error {
-	if err := s.nc.SetDeadline(time.Time{}); err != nil { // whoever waits is ended by the context
+	if err := s.nc.SetDeadline(time.Time{}); err != nil { // the context ends the wait
 		return err
 	}
 	s.times, s.waiting = s.times[:0], s.waiting[:0]
@@ -90,7 +87,7 @@ func (s *stream) run(next func(*worker) *task) error {
 	return failure
 }
 
-// answered tells whether another answer has come.
+// answered reports whether another answer has come.
 func (s *stream) answered() bool {
 	if s.br.Buffered() < 4 {
 		return false

@@ -25,8 +25,8 @@ const (
 	zkCliTree  = "/trees/zkcli"
 	kazooTree  = "/trees/kazoo"
 	undoZnodes = 9_000
-	mostZkCli  = 100_000
-	mostKazoo  = 3_000
+	maxZkCli   = 100_000
+	maxKazoo   = 3_000
 )
 
 // The rows that others are compared with.
@@ -56,10 +56,10 @@ func treeCommands(o *options, zooctl, servers string) []treeCommand {
 		return treeCommand{title: title, tree: ownTree, znodes: o.znodes, quick: args[0] != "rm" && title != treeExport, argv: append([]string{zooctl, "-z", servers}, args...)}
 	}
 	java := func(title string, args ...string) treeCommand {
-		return treeCommand{title: title, tree: zkCliTree, znodes: min(o.znodes, mostZkCli), argv: append([]string{zkCli(o.dist), "-server", servers}, args...)}
+		return treeCommand{title: title, tree: zkCliTree, znodes: min(o.znodes, maxZkCli), argv: append([]string{zkCli(o.dist), "-server", servers}, args...)}
 	}
 	python := func(title, what string) treeCommand {
-		return treeCommand{title: title, tree: kazooTree, znodes: min(o.znodes, mostKazoo), argv: []string{".cache/venv/bin/python", "scripts/bench/trees/trees.py", servers, what, kazooTree}}
+		return treeCommand{title: title, tree: kazooTree, znodes: min(o.znodes, maxKazoo), argv: []string{".cache/venv/bin/python", "scripts/bench/trees/trees.py", servers, what, kazooTree}}
 	}
 	theirList, list, kazooList := java(treeList, "ls", "-R", zkCliTree), own("`zooctl ls -R`", "ls", "-R", ownTree), python("kazoo, `get_children_async` of each", "read")
 	theirList.lines, list.lines, kazooList.lines = true, true, true
@@ -93,7 +93,7 @@ func measureTrees(ctx context.Context, o *options, e *ensemble, f *figures) (err
 		return err
 	}
 	cmds := treeCommands(o, zooctl, strings.Join(e.Servers, ","))
-	c, err := ops.Dial(ctx, ops.Config{Servers: e.Servers, ConnectTimeout: patience})
+	c, err := ops.Dial(ctx, ops.Config{Servers: e.Servers, ConnectTimeout: ensembleTimeout})
 	if err != nil {
 		return err
 	}

@@ -20,8 +20,7 @@ const (
 	openings = 10
 )
 
-// measureBarrier measures how long it takes from the opening of a barrier until the last of
-// all who wait has passed.
+// measureBarrier measures the time from the opening of a barrier until the last waiter has passed.
 func measureBarrier(ctx context.Context, _ *options, e *ensemble, f *figures) error {
 	all, err := e.sessions(ctx, waiters+1)
 	defer func() {
@@ -44,11 +43,10 @@ func measureBarrier(ctx context.Context, _ *options, e *ensemble, f *figures) er
 	return nil
 }
 
-// sessions opens n sessions, spread over the servers. Those that there are it returns in
-// every case.
+// sessions opens n sessions, spread over the servers. After an error it still returns the open ones.
 func (e *ensemble) sessions(ctx context.Context, n int) (all []*ops.Conn, err error) {
 	for range n {
-		c, err := ops.Dial(ctx, ops.Config{Servers: e.Servers, SessionTimeout: sessionTimeout, ConnectTimeout: patience})
+		c, err := ops.Dial(ctx, ops.Config{Servers: e.Servers, SessionTimeout: sessionTimeout, ConnectTimeout: ensembleTimeout})
 		if err != nil {
 			return all, err
 		}
@@ -57,13 +55,13 @@ func (e *ensemble) sessions(ctx context.Context, n int) (all []*ops.Conn, err er
 	return all, nil
 }
 
-// openFor has all wait at a barrier, and opens it when they do.
+// openFor makes all sessions wait at a barrier, and then opens it.
 func (e *ensemble) openFor(ctx context.Context, opener *ops.Conn, all []*ops.Conn) (time.Duration, error) {
 	const path = "/barrier"
 	if err := barrier.Close(ctx, opener, path); err != nil {
 		return 0, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, ensembleTimeout)
 	defer cancel()
 	errs := make([]error, len(all))
 	var wg sync.WaitGroup
@@ -88,12 +86,12 @@ func (e *ensemble) openFor(ctx context.Context, opener *ops.Conn, all []*ops.Con
 // watches is how many watches the servers keep.
 func (e *ensemble) watches(ctx context.Context) (sum int, err error) {
 	for _, addr := range e.Servers {
-		d := net.Dialer{Timeout: patience}
+		d := net.Dialer{Timeout: ensembleTimeout}
 		nc, err := d.DialContext(ctx, "tcp", addr)
 		if err != nil {
 			return 0, err
 		}
-		_ = nc.SetDeadline(time.Now().Add(patience))
+		_ = nc.SetDeadline(time.Now().Add(ensembleTimeout))
 		_, err = io.WriteString(nc, "mntr")
 		text, readErr := io.ReadAll(nc)
 		_ = nc.Close()

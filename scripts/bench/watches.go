@@ -18,13 +18,13 @@ import (
 	"github.com/go-zookeeper/zk"
 )
 
-// watchWrites is how often each watcher is told something in a round.
+// watchWrites is the number of changes per watcher and round.
 const watchWrites = 1000
 
 // etcdKey is what a watcher of etcd watches.
 const etcdKey = "bench"
 
-// watcher is a program that prints what changes, and who changes it.
+// watcher is a program that prints changes, with the function that makes them.
 type watcher struct {
 	command
 
@@ -113,7 +113,7 @@ func held(ctx context.Context, argv ...string) (io.Reader, error) {
 func (w *watcher) ready(ctx context.Context) error {
 	seen := make(chan error, 1)
 	go func() { seen <- w.read("ready") }() // ends with the program at the latest
-	for end := time.Now().Add(patience); time.Now().Before(end); {
+	for end := time.Now().Add(ensembleTimeout); time.Now().Before(end); {
 		if err := w.write(ctx, "ready"); err != nil {
 			return err
 		}
@@ -171,7 +171,7 @@ func startEtcd(ctx context.Context, dir string) (string, error) {
 		"--listen-peer-urls", urls[1], "--initial-advertise-peer-urls", urls[1], "--initial-cluster", "default="+urls[1]); err != nil {
 		return "", err
 	}
-	for end := time.Now().Add(patience); ; {
+	for end := time.Now().Add(ensembleTimeout); ; {
 		err := putEtcd(ctx, urls[0], "")
 		if err == nil {
 			return urls[0], nil

@@ -9,15 +9,15 @@ import (
 )
 
 const (
-	// redial is the pause before a writer connects again. The client libraries wait
+	// redialPause is the pause before a writer connects again. The client libraries wait
 	// a second, which would hide what is measured.
-	redial = 5 * time.Millisecond
+	redialPause = 5 * time.Millisecond
 	// answerTime bounds the wait for one answer of a server: one that is cut off
 	// from its leader may keep a request to itself.
 	answerTime = time.Second
 )
 
-// mark tells of one acknowledged write.
+// mark records one acknowledged write.
 type mark struct {
 	addr        string
 	sent, acked time.Time
@@ -40,7 +40,7 @@ func (w *writer) run(ctx context.Context) {
 		m, err := w.write(ctx)
 		if err != nil {
 			w.hangUp()
-			_ = pause(ctx, redial) // its end is seen above
+			_ = pause(ctx, redialPause) // its end is seen above
 			continue
 		}
 		select {

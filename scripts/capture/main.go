@@ -23,8 +23,8 @@ import (
 	"github.com/zooctl/zooctl/localcluster"
 )
 
-// patience bounds the whole run. It is no measurement.
-const patience = 3 * time.Minute
+// runTimeout limits the whole run.
+const runTimeout = 3 * time.Minute
 
 func main() {
 	if code, ok := localcluster.Child(); ok {
@@ -36,7 +36,7 @@ func main() {
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	defer stop()
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, runTimeout)
 	defer cancel()
 	if err := run(ctx, os.Args[1], os.Args[2]); err != nil {
 		fmt.Fprintln(os.Stderr, "capture:", err)

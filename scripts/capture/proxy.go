@@ -95,7 +95,7 @@ func readFrame(r io.Reader) ([]byte, error) {
 	return frame, err
 }
 
-// cut ends the connections there are: the client takes its session up on another.
+// cut closes the current connections, so that the client resumes its session on another.
 func (p *proxy) cut() {
 	p.mu.Lock()
 	open := p.open

@@ -66,7 +66,7 @@ func answers(text string) [][]string {
 	return all
 }
 
-// same tells whether got says at least what want says.
+// same reports whether got says at least what want says.
 func same(want, got string) bool {
 	var w, g any
 	trim := func(line string) []byte { return []byte(strings.TrimSuffix(line, ",")) }

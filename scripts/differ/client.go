@@ -10,9 +10,9 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// patience bounds the wait for one frame. A server that exceeds it was starved, which is no
+// frameTimeout bounds the wait for one frame. A server that exceeds it was starved, which is no
 // difference.
-const patience = time.Minute
+const frameTimeout = time.Minute
 
 // sessionTime is the longest timeout that servers give, in milliseconds.
 const sessionTime = 40_000
@@ -33,7 +33,7 @@ type client struct {
 	xid      int32
 	id       int64
 	password []byte
-	events   []reply // that came and have not been asked for
+	events   []reply // received, and not yet consumed
 }
 
 // dial opens a session, or takes one up with its id and password.
@@ -67,7 +67,7 @@ func dial(addr string, id int64, password []byte) (*client, error) {
 }
 
 func (c *client) write(frame []byte) error {
-	_ = c.nc.SetDeadline(time.Now().Add(patience))
+	_ = c.nc.SetDeadline(time.Now().Add(frameTimeout))
 	_, err := c.nc.Write(frame)
 	return err
 }
@@ -94,7 +94,7 @@ func (c *client) receive(xid int32) (reply, error) {
 		frame, err := c.frame()
 		var timeout net.Error
 		if errors.As(err, &timeout) && timeout.Timeout() {
-			return reply{}, fmt.Errorf("no reply within %v", patience)
+			return reply{}, fmt.Errorf("no reply within %v", frameTimeout)
 		}
 		if err != nil {
 			return reply{}, errEnded
@@ -126,7 +126,7 @@ func (c *client) call(op wire.Op, body []byte) (reply, error) {
 // reach returns once the server has applied the transaction with this zxid, and so has
 // sent the events that it sets off.
 func (c *client) reach(zxid int64) error {
-	for end := time.Now().Add(patience); ; {
+	for end := time.Now().Add(frameTimeout); ; {
 		r, err := c.call(wire.OpPing, nil)
 		if err != nil || r.Zxid >= zxid {
 			return err
@@ -137,13 +137,13 @@ func (c *client) reach(zxid int64) error {
 	}
 }
 
-// farewell is how many pings a server has to answer before it is taken to go on with a
-// connection. Apache's ends one a moment after the reply that says why, and may answer some.
-const farewell = 1000
+// pingsUntilOpen is the number of answered pings after which a connection counts as open. Apache ZooKeeper may
+// answer a few between an error reply and closing the connection.
+const pingsUntilOpen = 1000
 
-// ends tells whether the server ends the connection.
+// ends reports whether the server ends the connection.
 func (c *client) ends() (bool, error) {
-	for range farewell {
+	for range pingsUntilOpen {
 		if _, err := c.call(wire.OpPing, nil); errors.Is(err, errEnded) {
 			return true, nil
 		} else if err != nil {

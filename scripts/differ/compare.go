@@ -7,11 +7,10 @@ import (
 	"time"
 )
 
-// pair is what is compared.
+// pair is the two ensembles to compare.
 type pair struct{ one, other *ensemble }
 
-// starvedTimes is how often a sequence is tried on an ensemble that does not get to
-// serve it.
+// starvedTimes limits the attempts at a sequence on an overloaded ensemble.
 const starvedTimes = 20
 
 // compare runs a sequence on both and returns the first difference, in words, or "".
@@ -43,13 +42,13 @@ func (p pair) difference(s sequence, one, other []string) string {
 	return ""
 }
 
-// again is how often a difference must come.
-const again = 2
+// minRepeats is how often a difference must repeat.
+const minRepeats = 2
 
-// lasting tells whether a sequence has a difference, and has it again.
+// lasting reports whether a sequence has a reproducible difference.
 func (p pair) lasting(s sequence) (string, error) {
 	var found string
-	for range again {
+	for range minRepeats {
 		var err error
 		if found, err = p.compare(s); found == "" || err != nil {
 			return "", err

@@ -24,7 +24,7 @@ const (
 	workers = 8
 	// enough differences are told before a campaign ends.
 	enough = 3
-	// startTime bounds the start of Apache's servers. It is no measurement.
+	// startTime bounds the start of Apache's servers.
 	startTime = 3 * time.Minute
 	// never is when znodes that the servers collect are collected here.
 	never = math.MaxInt32 * time.Millisecond
@@ -73,10 +73,10 @@ func TestApache(t *testing.T) {
 	p := pair{embedded(t, "embedded", func(*server.Config) {}), apache(t)}
 	p.one.older = p.other.older
 	p.compareStates(t)
-	c := campaign{pair: p, seed: uint64(clustertest.Number(t, "DIFFER_SEED", 1))}
-	from, n := 0, clustertest.Number(t, "DIFFER_SEQUENCES", 500)
+	c := campaign{pair: p, seed: uint64(clustertest.EnvInt(t, "DIFFER_SEED", 1))}
+	from, n := 0, clustertest.EnvInt(t, "DIFFER_SEQUENCES", 500)
 	if os.Getenv("DIFFER_ONLY") != "" {
-		from, n = clustertest.Number(t, "DIFFER_ONLY", 0), 1
+		from, n = clustertest.EnvInt(t, "DIFFER_ONLY", 0), 1
 	}
 	began := time.Now()
 	c.run(t, uint64(from), uint64(n))

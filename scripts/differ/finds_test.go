@@ -9,8 +9,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// TestDifferencesAreFoundAndCutDown has an ensemble that lets everybody pass every ACL beside one that does not:
-// what differs is found, and cut down to what it takes. Two that are alike are alike.
+// TestDifferencesAreFoundAndCutDown compares an ensemble that skips ACL checks with a normal one. The
+// difference is found and minimized, and equal ensembles show none.
 func TestDifferencesAreFoundAndCutDown(t *testing.T) {
 	strict := embedded(t, "strict", func(*server.Config) {})
 	lax := embedded(t, "lax", func(cfg *server.Config) { cfg.SkipACL = true })

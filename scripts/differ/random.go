@@ -48,8 +48,7 @@ func newSequence(seed, number uint64, older bool) sequence {
 // pick returns one of a list.
 func pick[T any](m maker, all ...T) T { return all[m.IntN(len(all))] }
 
-// path returns one of a few paths, so that steps meet each other, and seldom one that is
-// none.
+// path returns one of a few paths, so that steps collide; rarely an invalid one.
 func (m maker) path() string {
 	if m.IntN(25) == 0 {
 		return pick(m, "", "x", root+"/", root+"//a", root+"/a/", root+"/.", root+"/a/..", root+"/\x01", root+"/\u009f", root+"/\uf8ff", root+"/a\x00b",
@@ -74,8 +73,8 @@ func (m maker) data() []byte {
 
 func (m maker) version() int32 { return pick[int32](m, -1, -1, -1, 0, 0, 1, 2, 7, -2) }
 
-// acl returns a list of ACLs. Before 3.8.4 and 3.9.2 watchers were told of what they may
-// not read, so there everyone may read.
+// acl returns an ACL. Before 3.8.4 and 3.9.2, watchers got events for unreadable znodes, so there every client
+// may read.
 func (m maker) acl() []wire.ACL {
 	if m.IntN(3) > 0 {
 		return wire.WorldACL()
@@ -114,7 +113,7 @@ func (m maker) create() (wire.Op, wire.CreateRequest, int64) {
 	return op, r, ttl
 }
 
-// change returns one change, as it may stand in a list, too.
+// change returns one write, which may also be part of a multi.
 func (m maker) change() wire.MultiOp {
 	switch m.IntN(10) {
 	case 0, 1, 2, 3, 4:
@@ -126,7 +125,7 @@ func (m maker) change() wire.MultiOp {
 	return wire.MultiOp{Op: wire.OpDelete, Path: m.path(), Version: m.version()}
 }
 
-// multi makes a list. Before 3.8.2 the flags alone told what was created in it.
+// multi returns a multi. Before 3.8.2, only the flags determined the kind of znode that it creates.
 func (m maker) multi() wire.Record {
 	var r wire.MultiRequest
 	for range m.IntN(6) {
@@ -142,7 +141,7 @@ func (m maker) multi() wire.Record {
 	return &r
 }
 
-// plain tells whether an operation of a list is what its flags say.
+// plain reports whether the opcode of an operation in a multi matches its flags.
 func plain(op wire.MultiOp) bool {
 	switch op.Op {
 	case wire.OpCreate, wire.OpCreate2:
@@ -215,7 +214,7 @@ func (m maker) step() step {
 	return s
 }
 
-// alone makes a request of what may stand in a list.
+// alone converts an operation of a multi to a request of its own.
 func alone(c wire.MultiOp) (wire.Op, wire.Record) {
 	switch c.Op {
 	case wire.OpSetData:

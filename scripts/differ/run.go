@@ -17,7 +17,7 @@ type ensemble struct {
 	name   string
 	addrs  []string
 	leader int  // the index of its address
-	older  bool // 3.8: see notes.go
+	older  bool // ZooKeeper 3.8, which differs from 3.9 in a few answers
 	runs   atomic.Uint32
 }
 
@@ -33,8 +33,8 @@ type run struct {
 	made    map[string]struct{}
 }
 
-// play runs a sequence and returns what came of each step, in words. An error means that
-// this cannot be told, since a server was starved or lost its leader.
+// play runs a sequence and returns the outcome of each step as text. An error means that a server was
+// overloaded or lost its leader.
 func (e *ensemble) play(seq sequence) ([]string, error) {
 	name := fmt.Sprintf("/d-%08x", e.runs.Add(1))
 	r := &run{e: e, seq: seq, tape: newTape(name, e.older), made: make(map[string]struct{})}
@@ -58,7 +58,7 @@ func (e *ensemble) play(seq sequence) ([]string, error) {
 	return r.told(), nil
 }
 
-// step does one step and writes down what came of it, events included.
+// step runs one step and records its outcome and events.
 func (r *run) step(s step) error {
 	r.begin()
 	if err := r.do(s); err != nil {
@@ -190,7 +190,7 @@ func (r *run) fence(zxid int64) error {
 	return nil
 }
 
-// again has the client come back to where it began, after the server has left it.
+// again reconnects the client to its first server after a disconnection.
 func (r *run) again(s step, c *client) error {
 	c.close()
 	back, err := dial(r.e.addrs[r.seq.homes[s.client]], c.id, c.password)
@@ -222,7 +222,7 @@ func (r *run) note(op wire.Op, got reply) {
 	}
 }
 
-// clear ends the sessions and deletes all znodes, those below before those above.
+// clear ends the sessions and deletes all znodes, children first.
 func (r *run) clear() error {
 	for _, c := range r.clients {
 		if c == nil {

@@ -64,7 +64,7 @@ func describe(op wire.Op, r wire.Record) string {
 	return fmt.Sprintf("%v %+v", op, r)
 }
 
-// sequence is what is compared.
+// sequence is the list of steps that both ensembles run.
 type sequence struct {
 	homes [clients]int // the server that each client begins on
 	steps []step

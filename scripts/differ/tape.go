@@ -10,8 +10,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// tape writes down what comes of a sequence, so that two ensembles that do the same make
-// the same text.
+// tape records the outcomes of a sequence as text, which is equal for ensembles that behave the same.
 type tape struct {
 	root     string
 	older    bool
@@ -58,8 +57,7 @@ func zxid(z int64) string {
 	return fmt.Sprintf("<z%d>", z)
 }
 
-// reply writes down a reply. Of one whose zxid is not of this sequence it counts whether
-// it is behind the last write.
+// reply records a reply. For a zxid of another sequence it records only whether it is behind the last write.
 func (t *tape) reply(op wire.Op, r reply, exact bool, last int64) {
 	at := zxid(r.Zxid)
 	switch {
@@ -115,7 +113,7 @@ func (t *tape) body(op wire.Op, d *wire.Decoder) {
 	}
 }
 
-// results writes down a list, as its parts come on the wire.
+// results records the results of a multi in wire order.
 func (t *tape) results(d *wire.Decoder) {
 	for d.Err() == nil {
 		op, done, code := wire.Op(d.Int32()), d.Bool(), d.Int32()
@@ -170,7 +168,7 @@ func (t *tape) event(r reply) string {
 	e.Decode(&d)
 	at := zxid(r.Zxid)
 	if t.older {
-		at = "" // told since 3.9
+		at = "" // reported since 3.9
 	}
 	return fmt.Sprintf("%d %d %q %s %d", e.Type, e.State, e.Path, at, d.Len())
 }

@@ -28,7 +28,7 @@ func TestMain(m *testing.M) {
 	os.Exit(clustertest.Main(m))
 }
 
-// patience bounds waits for what must come. It is no measurement.
+// patience bounds waits for what must come.
 const patience = 2 * time.Minute
 
 // place is a directory in which scripts run, on an ensemble of their own.
@@ -126,8 +126,8 @@ func TestNightlyJobRunsOnce(t *testing.T) {
 	}
 }
 
-// TestRollingRestart: one is restarted at a time, and nobody after one that does not come
-// back, or that dies while it restarts.
+// TestRollingRestart: services restart one at a time, and the rollout stops after one that fails to come back
+// or dies.
 func TestRollingRestart(t *testing.T) {
 	p := newPlace(t)
 	p.script("restart", `mkdir down || { echo two >> together; exit 1; }; echo once >> restarts`)

@@ -6,7 +6,7 @@
 #   ZOOCTL_SERVERS=zk1:2181,zk2:2181,zk3:2181
 #   0 3 * * *  nightly.sh /jobs/report report.sh
 #
-# Who comes first runs it. The others wait, see that it is done, and end. If that machine
+# The first machine runs it. The others wait, see that it is done, and end. If that machine
 # dies, or the job fails, the next one runs it.
 set -euo pipefail
 path=$1

@@ -13,12 +13,11 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// The bounds of what a client waits for: some time between them. A server may be paused,
-// and the client goes elsewhere then, as clients do; the impatient ones are back in time
-// to meet with what they left under way.
+// A client's timeout is between these bounds. After it, the client leaves a paused server for another one.
+// Short timeouts make a client race with its own pending requests.
 const (
-	leastPatience = 50 * time.Millisecond
-	mostPatience  = 600 * time.Millisecond
+	minClientTimeout = 50 * time.Millisecond
+	maxClientTimeout = 600 * time.Millisecond
 )
 
 // askedTimeout is the session timeout that clients ask for, the shortest that servers
@@ -37,7 +36,7 @@ type client struct {
 	session  int64
 	password []byte
 	timeout  time.Duration
-	zxid     int64 // the last that it was shown
+	zxid     int64 // the last zxid that the client has seen
 	xid      int32
 	server   string
 	nc       net.Conn
@@ -49,14 +48,13 @@ func newClient(id int, servers []string, seed uint64, log *ledger) *client {
 	return &client{id: id, servers: servers, rng: rand.New(rand.NewPCG(seed, uint64(id))), log: log, watched: map[string]bool{}}
 }
 
-// note adds a record of now.
+// note adds a record with the current time.
 func (c *client) note(r record) {
 	r.Client, r.Session, r.Server = c.id, c.session, c.server
 	c.log.add(r)
 }
 
-// ready sees to it that there is a connection with a session on it. It fails when ctx
-// ends.
+// ready connects and opens or resumes the session. It fails when ctx ends.
 func (c *client) ready(ctx context.Context) error {
 	for c.nc == nil {
 		if err := ctx.Err(); err != nil {
@@ -73,7 +71,7 @@ func (c *client) ready(ctx context.Context) error {
 
 // greet opens or takes up the session on the server, and its watches.
 func (c *client) greet(ctx context.Context) error {
-	d := net.Dialer{Timeout: mostPatience}
+	d := net.Dialer{Timeout: maxClientTimeout}
 	nc, err := d.DialContext(ctx, "tcp", c.server)
 	if err != nil {
 		return err
@@ -109,9 +107,9 @@ func (c *client) greet(ctx context.Context) error {
 	return c.rearm()
 }
 
-// hurry bounds what is waited for on the connection.
+// hurry sets the deadline of the connection.
 func (c *client) hurry() {
-	wait := leastPatience + time.Duration(c.rng.Int64N(int64(mostPatience-leastPatience)))
+	wait := minClientTimeout + time.Duration(c.rng.Int64N(int64(maxClientTimeout-minClientTimeout)))
 	if c.patient {
 		wait = time.Minute
 	}

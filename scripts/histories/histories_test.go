@@ -27,13 +27,13 @@ const clientsPerServer = 4
 // killsPerRound is the number of kills after which a history of the campaign ends.
 const killsPerRound = 50
 
-// patience bounds what must happen in the end. It is no measurement.
+// patience bounds what must happen in the end.
 const patience = 2 * time.Minute
 
 // TestHistories records histories under everything that a nemesis knows, and checks
 // them.
 func TestHistories(t *testing.T) {
-	length := time.Duration(clustertest.Number(t, "HISTORY_SECONDS", 10)) * time.Second
+	length := time.Duration(clustertest.EnvInt(t, "HISTORY_SECONDS", 10)) * time.Second
 	for _, size := range []int{3, 5} {
 		t.Run(fmt.Sprint(size, " servers"), func(t *testing.T) {
 			t.Parallel()
@@ -49,7 +49,7 @@ func TestHistories(t *testing.T) {
 // no acknowledged write is lost, and every server comes back.
 func TestKilledServersLoseNoWrite(t *testing.T) {
 	t.Parallel()
-	kills := clustertest.Number(t, "HISTORY_KILLS", 10)
+	kills := clustertest.EnvInt(t, "HISTORY_KILLS", 10)
 	s := newStage(t, 3, killing())
 	times, killed := 0, 0
 	for times < kills && !t.Failed() {
@@ -70,7 +70,7 @@ type stage struct {
 
 func newStage(t *testing.T, size int, harm []harm) *stage {
 	t.Helper()
-	seed := uint64(clustertest.Number(t, "HISTORY_SEED", 1))
+	seed := uint64(clustertest.EnvInt(t, "HISTORY_SEED", 1))
 	t.Logf("HISTORY_SEED=%d", seed)
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()

@@ -103,8 +103,8 @@ func operations(h []record) map[string][]porcupine.Operation {
 	return all
 }
 
-// checkPatience bounds porcupine for one znode. What takes longer counts as a failure.
-const checkPatience = time.Minute
+// checkTimeout bounds porcupine for one znode. What takes longer counts as a failure.
+const checkTimeout = time.Minute
 
 // checkZnodes finds znodes whose operations are not linearizable. draw gets the drawing
 // of each.
@@ -112,7 +112,7 @@ func checkZnodes(h []record, draw func(path string, m porcupine.Model, info porc
 	var bad []string
 	m := model()
 	for path, ops := range operations(h) {
-		res, info := porcupine.CheckOperationsVerbose(m, ops, checkPatience)
+		res, info := porcupine.CheckOperationsVerbose(m, ops, checkTimeout)
 		if res != porcupine.Ok {
 			bad = append(bad, fmt.Sprintf("znodes: %s: its %d operations are not linearizable (%s)", path, len(ops), res))
 			draw(path, m, info)

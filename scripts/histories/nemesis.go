@@ -12,7 +12,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// nemesis does harm to an ensemble, and undoes it.
+// nemesis injects faults into an ensemble, and heals them.
 type nemesis struct {
 	cluster *localcluster.Cluster
 	size    int
@@ -20,18 +20,18 @@ type nemesis struct {
 	log     *ledger
 	harm    []harm
 	done    []string // what it did, with the time
-	faults  []span   // from a harm to the end of its undoing
+	faults  []span   // from the start of each fault until it is healed
 	kills   int      // how often it has killed
 	killed  int      // and how many servers in all
 }
 
-// harm is one thing that a nemesis does.
+// harm is one kind of fault.
 type harm struct {
 	name string
 	do   func(ctx context.Context, n *nemesis) (string, error)
 }
 
-// on is a harm done to servers that selectors name.
+// on returns a fault for the servers that selectors name.
 func on(name string, act func(c *localcluster.Cluster, ctx context.Context, nodes []string) (localcluster.Status, error), selectors ...string) harm {
 	return harm{name, func(ctx context.Context, n *nemesis) (string, error) {
 		sel := selectors[n.rng.IntN(len(selectors))]
@@ -78,7 +78,7 @@ func killing() []harm {
 	return []harm{on("kill", kill, "any"), on("kill", kill, "leader"), on("kill", kill, "minority"), on("kill", kill, "majority"), on("kill", kill, "all")}
 }
 
-// everything is all that a nemesis knows.
+// everything returns all kinds of faults.
 func everything() []harm {
 	restart := func(c *localcluster.Cluster, ctx context.Context, nodes []string) (localcluster.Status, error) {
 		if st, err := c.Stop(ctx, nodes); err != nil {
@@ -118,8 +118,8 @@ func partition(ctx context.Context, n *nemesis) (string, error) {
 	return fmt.Sprint(groups, opts), err
 }
 
-// run does harm until enough says so or ctx ends, and then undoes all of it. A server
-// that does not come back is an error.
+// run injects faults until enough returns true or ctx ends, and then heals all of them. A server that does not
+// come back is an error.
 func (n *nemesis) run(ctx, deadline context.Context, enough func() bool) error {
 	for deadline.Err() == nil && !enough() {
 		from := n.log.now()
@@ -141,8 +141,8 @@ func (n *nemesis) run(ctx, deadline context.Context, enough func() bool) error {
 	return nil
 }
 
-// dwell is how long a state of things lasts: most are short, some longer than a client
-// waits, a few longer than a session.
+// dwell returns how long a fault lasts: mostly briefly, sometimes beyond a client's timeout, rarely beyond a
+// session timeout.
 func (n *nemesis) dwell() time.Duration {
 	switch n.rng.IntN(40) {
 	case 0:

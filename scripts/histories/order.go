@@ -9,7 +9,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// acknowledged tells whether the record is of a write that was done.
+// acknowledged reports whether the record is of a write that was done.
 func acknowledged(r *record) bool { return r.writes() && r.Outcome == done }
 
 // floors calls f for each of the records rs, in order of their call, with the highest

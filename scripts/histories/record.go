@@ -12,7 +12,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// kind is what a record tells of.
+// kind is the type of a record.
 type kind string
 
 // The kinds. A multi is several records, one for each znode, with one call and return.
@@ -23,8 +23,8 @@ const (
 	check   kind = "check" // of a version, in a multi
 	next    kind = "next"  // a sequential znode; Value is its name
 	hold    kind = "hold"  // an ephemeral znode
-	get     kind = "get"   // answered by the server as far as it is
-	read    kind = "read"  // the same behind a sync
+	get     kind = "get"   // a read that may be stale
+	read    kind = "read"  // a read after a sync
 	list    kind = "list"  // the children, behind a sync
 	event   kind = "event"
 	connect kind = "connect" // a new connection, and perhaps a new session
@@ -65,12 +65,12 @@ type record struct {
 // never is later than every time.
 const never = time.Duration(math.MaxInt64)
 
-// writes tells whether the record is of an operation that changes something.
+// writes reports whether the record is of an operation that changes something.
 func (r *record) writes() bool {
 	return slices.Contains([]kind{create, set, remove, next, hold}, r.Kind)
 }
 
-// found tells whether the record shows a znode, or that there is none.
+// found reports whether the record shows a znode, or that there is none.
 func (r *record) found() bool { return (r.Kind == get || r.Kind == read) && r.Outcome != unknown }
 
 // ledger gathers the records of all clients.

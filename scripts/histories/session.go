@@ -56,7 +56,7 @@ func checkWatches(h []record) []string {
 	return bad
 }
 
-// changes tells whether r shows that the znode is another than the one that w read.
+// changes reports whether r shows that the znode is another than the one that w read.
 func changes(r, w *record) bool {
 	if r.found() {
 		return r.Code == wire.CodeNoNode || r.Mzxid > w.Mzxid
@@ -105,14 +105,13 @@ func checkSequence(h []record) []string {
 	return bad
 }
 
-// life is what is known of a session. It was there from born to seen, and not from gone
-// on.
+// life is the known lifetime of a session: alive from born to seen, and dead from gone on.
 type life struct {
 	seen, gone time.Duration
 }
 
-// lives returns that of every session. A read proves nothing: a server that lags has
-// sessions that are gone. Writes and new connections do, since they are in the log.
+// lives returns the lifetime of every session. Only writes and new connections count, because they go through
+// the log: a lagging server still answers reads of an expired session.
 func lives(h []record) map[int64]life {
 	all := map[int64]life{}
 	for i := range h {
@@ -163,11 +162,11 @@ func checkEphemerals(h []record) []string {
 	return bad
 }
 
-// span is a time in which something was going on.
+// span is an interval of time.
 type span struct{ from, to time.Duration }
 
-// settled is how long a server may take to pass on that it has heard from a session.
-const settled = time.Second
+// relayTime is how long a server may take to pass on that it has heard from a session.
+const relayTime = time.Second
 
 // checkExpiry finds sessions that ended before their time: earlier than their timeout
 // after the server heard of them, where no fault kept it from passing that on.
@@ -189,7 +188,7 @@ func checkExpiry(h []record, faults []span) []string {
 				if l := heard[r.Session]; l != nil && r.Return < l.Call+r.Timeout {
 					bad = append(bad, fmt.Sprintf("expiry: %v, though its timeout is %v and it was heard of by %v", r, r.Timeout, l))
 				}
-			case r.Outcome != unknown && r.Kind != event && calm(r.Call, r.Return+settled):
+			case r.Outcome != unknown && r.Kind != event && calm(r.Call, r.Return+relayTime):
 				heard[r.Session] = r
 			}
 		}

@@ -13,17 +13,17 @@ import (
 
 // The znodes of one round, below its root.
 const (
-	keys      = 5
-	sequence  = "/s"
-	sessions  = "/e"
-	twins     = "/t" // two znodes that are written by one multi, and so hold the same
-	mostBytes = 40_000
+	keys     = 5
+	sequence = "/s"
+	sessions = "/e"
+	twins    = "/t" // two znodes that are written by one multi, and so hold the same
+	maxBytes = 40_000
 )
 
 func key(root string, i int) string  { return fmt.Sprintf("%s/k%d", root, i) }
 func twin(root string, i int) string { return fmt.Sprintf("%s%s%d", root, twins, i) }
 
-// work is what a client does: something, over and over, until ctx ends.
+// work runs random operations until ctx ends.
 type work struct {
 	*client
 
@@ -39,7 +39,7 @@ func (w *work) run(ctx context.Context) {
 	}
 }
 
-// something does one thing of those that clients do, by their shares in a hundred.
+// something runs one operation, chosen by percentage.
 func (w *work) something(ctx context.Context) {
 	path := key(w.root, w.rng.IntN(keys))
 	switch p := w.rng.Float64() * 100; {
@@ -90,24 +90,24 @@ func (w *work) alive(f func()) {
 	}
 }
 
-// fresh returns a value that nobody has written before.
+// fresh returns a unique value.
 func (w *work) fresh() string {
 	w.n++
 	return fmt.Sprintf("%d.%d", w.id, w.n)
 }
 
-// padded is what is written for a value: it is found again in it, and most are short.
+// padded returns a value with padding; most are short.
 func padded(value string) []byte {
 	h := fnv.New32a()
 	_, _ = h.Write([]byte(value)) // never fails, by its documentation
 	n := h.Sum32() % 100
 	if n == 0 {
-		n = mostBytes
+		n = maxBytes
 	}
 	return []byte(value + strings.Repeat(" ", int(n)))
 }
 
-// valueOf is the other way. What was not written so is a value that nobody wrote.
+// valueOf is the inverse of padded. Data with wrong padding yields a value that no client wrote.
 func valueOf(data []byte) string {
 	value := strings.TrimRight(string(data), " ")
 	if string(padded(value)) != string(data) {
@@ -251,7 +251,7 @@ func (w *work) multi(m *wire.MultiRequest, rs []record) {
 		res := results.Results[i]
 		failed := res.Op == wire.OpError
 		if failed && (res.Err == wire.CodeRuntimeInconsistency || res.Err == wire.CodeOK && r.Kind != check) {
-			continue // what stands beside an operation that was refused has no outcome
+			continue // the other operations of a refused multi have no outcome
 		}
 		got.Err, r.Made, r.Mzxid = res.Err, res.Stat.Version, res.Stat.Mzxid
 		w.end(r, got, nil)

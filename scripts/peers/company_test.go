@@ -17,7 +17,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/election"
 )
 
-// TestPermitsAndLeadershipBesideCurator shares permits and an office with a program that uses Curator's
+// TestPermitsAndLeadershipBesideCurator shares permits and leadership with a program that uses Curator's
 // InterProcessSemaphoreV2 and LeaderLatch.
 func TestPermitsAndLeadershipBesideCurator(t *testing.T) {
 	apache, embedded := bothEngines(t)

@@ -8,10 +8,8 @@
 //   - curator, in Java, with Apache Curator and its recipes
 //   - zkcli, a file of commands for Apache's own zkCli
 //
-// The package's test runs them on both engines and holds both transcripts to those in
-// testdata, which were written on Apache ZooKeeper. What differs from run to run is
-// replaced by what is the same: zxids and sessions by their order. Nothing else is let
-// pass.
+// The test runs them on both engines, and compares the transcripts with those in testdata, which come from
+// Apache ZooKeeper. Zxids and session ids are replaced by their rank; everything else must be equal.
 //
 // Besides, kazoo and Curator share queues with zooctl's own recipes, in queues.
 //

@@ -270,7 +270,7 @@ func (c *company) saysOf(t *testing.T, answers ...string) string {
 	return line
 }
 
-// watches tells whether a client watches a path with that prefix.
+// watches reports whether a client watches a path with that prefix.
 func watches(t *testing.T, servers, prefix string) bool {
 	t.Helper()
 	for addr := range strings.SplitSeq(servers, ",") {
@@ -285,8 +285,8 @@ func watches(t *testing.T, servers, prefix string) bool {
 	return false
 }
 
-// downgrade: a writer of Curator that becomes a reader makes a znode in front of all who wait.
-// Nobody but readers gets the lock before it has released that, too.
+// downgrade: a Curator writer that becomes a reader creates a znode ahead of all waiters. Only readers get the
+// lock until it has released that one too.
 func downgrade(t *testing.T, e ensemble, c *ops.Conn, curator *partner) {
 	curator.answers(t, "write /downgraded", "writes")
 	held := make(chan error, 1)

@@ -14,7 +14,7 @@ import (
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
-// patience bounds every peer's run and every start. It is no measurement.
+// patience bounds every peer's run and every start.
 const patience = 2 * time.Minute
 
 var update = flag.Bool("update", false, "rewrite testdata as it is on Apache ZooKeeper")

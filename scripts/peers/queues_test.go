@@ -146,7 +146,7 @@ func withKazoo(t *testing.T, servers string) {
 	ours.push("b", queue.PushOptions{Prioritized: true, Priority: 3})
 	ours.push("c", queue.PushOptions{})
 	kazoo.says("b", "simple take /simple")
-	ours = share(t, servers, queue.Place{Path: "/simple", Layout: queue.KazooQueue}) // that has met nobody: it takes them in order
+	ours = share(t, servers, queue.Place{Path: "/simple", Layout: queue.KazooQueue}) // without a collision, a consumer takes items in order
 	ours.done("a")
 	ours.done("c")
 	kazoo.says("nothing", "simple take /simple")

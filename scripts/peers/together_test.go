@@ -100,7 +100,7 @@ func doubleBarriers(t *testing.T, c *ops.Conn, partners []*partner) {
 		}
 		for i := range enter {
 			if i == len(enter)-1 {
-				count(t, c, path, i) // so many, and nobody has passed
+				count(t, c, path, i) // i members wait, and none has passed
 				select {
 				case <-entered:
 					t.Fatal("passed when two had come")

@@ -16,8 +16,8 @@ import (
 
 // The size of a character, in units of the picture.
 const (
-	wide = 8.4
-	high = 18
+	charWidth  = 8.4
+	charHeight = 18
 )
 
 const (
@@ -29,7 +29,7 @@ const (
 func draw(screen *vt.SafeEmulator) []byte {
 	var b bytes.Buffer
 	fmt.Fprintf(&b, `<svg xmlns="http://www.w3.org/2000/svg" width="%.0f" height="%d" font-family="ui-monospace,Menlo,Consolas,monospace" font-size="14">`+"\n",
-		columns*wide+24, rows*high+24)
+		columns*charWidth+24, rows*charHeight+24)
 	b.WriteString(`<rect width="100%" height="100%" rx="8" fill="` + paper + `"/>` + "\n")
 	for y := range rows {
 		for x := 0; x < columns; {
@@ -65,15 +65,15 @@ func run(b *bytes.Buffer, style uv.Style, text string, x, y, n int) {
 	if style.Attrs&uv.AttrFaint != 0 {
 		look += ` opacity="0.6"`
 	}
-	left, top := 12+float64(x)*wide, 12+y*high
+	left, top := 12+float64(x)*charWidth, 12+y*charHeight
 	if back != paper {
-		fmt.Fprintf(b, `<rect x="%.1f" y="%d" width="%.1f" height="%d" fill="%s"/>`+"\n", left, top, float64(n)*wide, high, back)
+		fmt.Fprintf(b, `<rect x="%.1f" y="%d" width="%.1f" height="%d" fill="%s"/>`+"\n", left, top, float64(n)*charWidth, charHeight, back)
 	}
 	if strings.TrimSpace(text) == "" {
 		return
 	}
 	fmt.Fprintf(b, `<text x="%.1f" y="%d" fill="%s"%s xml:space="preserve" textLength="%.1f">%s</text>`+"\n",
-		left, top+13, front, look, float64(n)*wide, html.EscapeString(text))
+		left, top+13, front, look, float64(n)*charWidth, html.EscapeString(text))
 }
 
 // basic are the colours 0 to 15 of a terminal.

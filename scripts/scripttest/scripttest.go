@@ -34,8 +34,8 @@ func Main(m *testing.M) {
 	testscript.Main(m, map[string]func(){"zooctl": func() { os.Exit(cmd.Main(via(os.Args[1:]))) }})
 }
 
-// via turns a command line into a line of a shell where the script runs so. A
-// command that is a shell itself stays as it is.
+// via turns a command line into a 'zooctl shell -c' line if the script runs in shell mode. It leaves shell and
+// demo as they are.
 func via(args []string) []string {
 	if os.Getenv("VIA") != "shell" || len(args) == 0 || args[0] == "shell" || args[0] == "demo" {
 		return args
@@ -58,7 +58,7 @@ func Start(t *testing.T) *Ensemble {
 	if spec.Engine == "" {
 		spec.Engine = "embedded"
 	}
-	// The clusters of the scripts would take this port, which each wants first, from each other.
+	// Every cluster prefers this port, so parallel scripts would take it from each other.
 	if usual, err := net.Listen("tcp", "127.0.0.1:2181"); err == nil {
 		t.Cleanup(func() { _ = usual.Close() })
 	}
@@ -101,8 +101,8 @@ func (e *Ensemble) Run(t *testing.T, mode string, update bool, files []string) {
 	})
 }
 
-// shortHome gives a script a home of its own, on a path that leaves room for a
-// socket, and sees to it that no cluster of it stays.
+// shortHome gives a script its own home, with a path short enough for a socket, and removes its clusters at
+// the end.
 func shortHome(env *testscript.Env) error {
 	home, err := os.MkdirTemp("", "zh-")
 	if err != nil {

@@ -17,7 +17,7 @@ import (
 	"time"
 )
 
-// patience bounds each suite. It is no measurement.
+// patience bounds each suite.
 const patience = 15 * time.Minute
 
 // tries is how often a test that fails is run again. kazoo's test_rw_lock loses a race between
@@ -115,8 +115,7 @@ func tail(text string) string {
 	return text[max(0, len(text)-most):]
 }
 
-// freePorts returns the first of n ports in a row that nobody listens on, from base
-// upward. They lie below those that systems give to clients.
+// freePorts returns the first of n consecutive free ports from base upward, below the ephemeral range.
 func freePorts(base, n int) (int, error) {
 	for ; base+n < 32000; base += n {
 		if allFree(base, n) {

@@ -26,7 +26,7 @@ func declare(pkg *types.Package) ([]byte, error) {
 	return s.format("")
 }
 
-// names tells whether the text so far has the name of a type.
+// names reports whether the text so far has the name of a type.
 func (s *source) names(o types.Object) bool {
 	_, ok := o.(*types.TypeName)
 	return ok && regexp.MustCompile(`(^|[^.\w])`+o.Name()+`\b`).Match(s.body.Bytes())

@@ -42,8 +42,7 @@ func (s *source) pkg(p *types.Package) string {
 	return name
 }
 
-// typ is a type as this file writes it. The compiler gives results without a name one that
-// is no Go.
+// typ formats a type for this file, without the compiler's placeholders for unnamed results.
 func (s *source) typ(t types.Type) string {
 	return unnamed.ReplaceAllString(types.TypeString(t, s.pkg), "_")
 }

@@ -3,8 +3,8 @@
 //
 //	gozk HOST:PORT,HOST:PORT,HOST:PORT
 //
-// What differs between two runs on equal ensembles is not printed (times, session ids,
-// addresses), but for zxids: who compares two outputs replaces them by their order.
+// It omits what varies between runs: times, session ids and addresses. It prints zxids, which the test
+// replaces by their rank.
 package main
 
 import (
@@ -20,10 +20,10 @@ import (
 	"github.com/go-zookeeper/zk"
 )
 
-// patience bounds every wait. It measures nothing.
-const patience = time.Minute
+// waitTimeout limits every wait.
+const waitTimeout = time.Minute
 
-// anyone is the ACL that lets everybody do everything.
+// anyone is the open ACL.
 var anyone = zk.WorldACL(zk.PermAll)
 
 func main() {
@@ -66,7 +66,7 @@ func connect(servers []string) (*zk.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	deadline := time.After(patience)
+	deadline := time.After(waitTimeout)
 	for {
 		select {
 		case e := <-events:
@@ -221,6 +221,6 @@ func (p *peer) multi() error {
 
 // words asks what go-zookeeper asks without a session.
 func (p *peer) words() error {
-	p.say("ruok: %v", zk.FLWRuok(p.servers, patience))
+	p.say("ruok: %v", zk.FLWRuok(p.servers, waitTimeout))
 	return nil
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/go-zookeeper/zk"
 )
 
-// transcript is where it is written what came of an operation.
+// transcript records the outcomes of operations.
 type transcript struct{ out io.Writer }
 
 func (t transcript) say(format string, args ...any) { fmt.Fprintf(t.out, format+"\n", args...) }
@@ -64,8 +64,8 @@ func (p *peer) exists(label, path string) {
 	p.result(fmt.Sprintf("%s %t", label, there), err)
 }
 
-// children sorts the names: the protocol gives them in no order. What earlier programs
-// did to the root and to /zookeeper is no matter of this one, nor are their stats.
+// children sorts the names, which the protocol leaves unordered. It omits what earlier programs changed at the
+// root and in /zookeeper.
 func (p *peer) children(label, path string) {
 	names, st, err := p.Children(path)
 	if err == nil {

@@ -15,9 +15,7 @@ import (
 // watches are those that were set, by name, in the order of their names.
 type watches map[string]<-chan zk.Event
 
-// fired writes down which watches have fired by changes until now. Events come in the
-// order of changes, and before the reply to a later one: so a write of this session,
-// once answered, is behind them all.
+// fired records which watches have fired. It first makes a write: all earlier events arrive before its reply.
 func (p *peer) fired(label string, w watches) error {
 	p.fences++
 	fence := fmt.Sprintf("/fence-%d", p.fences)
@@ -30,7 +28,7 @@ func (p *peer) fired(label string, w watches) error {
 	}
 	select {
 	case <-passed:
-	case <-time.After(patience):
+	case <-time.After(waitTimeout):
 		return errors.New("an event never came")
 	}
 	var all []string
@@ -133,7 +131,7 @@ func (p *peer) locks() error {
 	p.result("first again", first.Lock())
 	got := make(chan error, 1)
 	go func() { got <- second.LockWithData([]byte("second")) }() // ends with the lock or the session
-	for n, end := 0, time.Now().Add(patience); n < 2; {
+	for n, end := 0, time.Now().Add(waitTimeout); n < 2; {
 		names, _, err := p.Children("/lock/of/two")
 		if err != nil || time.Now().After(end) {
 			return errors.Join(err, errors.New("the second never queued"))
@@ -150,7 +148,7 @@ func (p *peer) locks() error {
 	select {
 	case err := <-got:
 		p.result("second", err)
-	case <-time.After(patience):
+	case <-time.After(waitTimeout):
 		return errors.New("the second never got the lock")
 	}
 	p.result("first unlocks again", first.Unlock())
