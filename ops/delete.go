@@ -11,9 +11,8 @@ import (
 
 // The limits of the transactions that delete many znodes.
 const (
-	deleteZnodes = 500       // in a transaction
-	deleteBytes  = 256 << 10 // of a request
-	deleteFrames = 6         // pending requests
+	deleteZnodes = 500 // in a transaction
+	deleteFrames = 6   // pending requests
 )
 
 // lastReply limits the wait for pending deletions after ctx has ended.
@@ -55,7 +54,7 @@ type transaction struct {
 }
 
 func (c *Conn) newDeletion(ctx context.Context, opts RemoveOptions) *deletion {
-	d := &deletion{c: c, opts: opts, began: time.Now(), most: min(deleteBytes, c.cfg.MaxBuffer/2)}
+	d := &deletion{c: c, opts: opts, began: time.Now(), most: c.batchBytes()}
 	d.request, d.cancel = linger(ctx, lastReply)
 	return d
 }

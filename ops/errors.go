@@ -93,3 +93,7 @@ func codeError(c wire.Code) error {
 func Transient(err error) bool {
 	return errors.Is(err, ErrConnLost) || isCut(err)
 }
+
+// Unanswered reports whether a request got no answer: it is [Transient], or a write of unknown outcome. The caller
+// must check what was applied before it sends a write again.
+func Unanswered(err error) bool { return Transient(err) || errors.Is(err, ErrOutcomeUnknown) }

@@ -2,7 +2,6 @@ package recipes
 
 import (
 	"context"
-	"errors"
 	"fmt"
 
 	"github.com/zooctl/zooctl/ops"
@@ -30,7 +29,7 @@ func (e *withText) Unwrap() error { return e.kind }
 // Again reports whether a loop that reads the state before it writes should continue after err: there is time
 // left, and either no server can be reached or the connection was lost during a write.
 func Again(ctx context.Context, err error) bool {
-	return ctx.Err() == nil && (ops.Transient(err) || errors.Is(err, ops.ErrOutcomeUnknown))
+	return ctx.Err() == nil && ops.Unanswered(err)
 }
 
 // Await calls look until it returns there. In between it waits for the change that look watches, and passes it

@@ -47,7 +47,7 @@ func Serve(ctx context.Context, dial func(context.Context) (*ops.Conn, error), a
 		if exists {
 			err = q.Work(ctx, cmd, o)
 		}
-		lost := c.Err() != nil || ops.Transient(err) || errors.Is(err, ops.ErrOutcomeUnknown) || errors.Is(err, lease.ErrSilent)
+		lost := c.Err() != nil || ops.Unanswered(err) || errors.Is(err, lease.ErrSilent)
 		_ = c.Close() // if this fails, the session expires
 		switch {
 		case ctx.Err() != nil:

@@ -1,0 +1,57 @@
+package ops
+
+import (
+	"context"
+
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// maxBatchBytes limits a transaction of bulk work, so that it does not hold up other clients for long.
+const maxBatchBytes = 256 << 10
+
+// batchBytes returns the size limit for a transaction of bulk work.
+func (c *Conn) batchBytes() int { return min(maxBatchBytes, c.cfg.MaxBuffer/2) }
+
+// Batches splits writes, in their order, into transactions of up to 256 KiB. A larger write is a batch of its own.
+func (c *Conn) Batches(writes []wire.MultiOp) [][]wire.MultiOp {
+	var batches [][]wire.MultiOp
+	from, bytes := 0, 0
+	for i, w := range writes {
+		size := len(c.cfg.Chroot) + writeBytes(w)
+		if i > from && bytes+size > c.batchBytes() {
+			batches, from, bytes = append(batches, writes[from:i]), i, 0
+		}
+		bytes += size
+	}
+	if from < len(writes) {
+		batches = append(batches, writes[from:])
+	}
+	return batches
+}
+
+// writeBytes returns an upper bound for the size of a write in a transaction.
+func writeBytes(w wire.MultiOp) int {
+	const opOverhead, entryOverhead = 33, 12 // headers, lengths and numbers
+	n := opOverhead + len(w.Path) + len(w.Data) + len(w.Create.Path) + len(w.Create.Data)
+	for _, e := range w.Create.ACL {
+		n += entryOverhead + len(e.Scheme) + len(e.ID)
+	}
+	return n
+}
+
+// Commit applies a batch of writes atomically. It sends a single set or persistent create as a plain request,
+// because the largest values do not fit into a multi.
+func (c *Conn) Commit(ctx context.Context, batch []wire.MultiOp) (err error) {
+	if len(batch) == 0 {
+		return nil
+	}
+	switch w, single := batch[0], len(batch) == 1; {
+	case single && w.Op == wire.OpSetData:
+		_, err = c.Set(ctx, w.Path, w.Data, w.Version)
+	case single && w.Op == wire.OpCreate && w.Create.Flags == 0:
+		_, err = c.Create(ctx, w.Create.Path, w.Create.Data, CreateOptions{ACL: w.Create.ACL})
+	default:
+		_, err = c.Multi(ctx, batch)
+	}
+	return err
+}
