@@ -18,8 +18,8 @@ func newDiff(a *cli.App) *cobra.Command {
 		Long: `Diff compares the data and ACLs of all znodes of two sides, and prints what would make A
 like B: a line for each znode to create, change or delete, and below it what is different.
 JSON is compared by field, so that its form does not matter. The exit status is 1 if the
-sides differ. Ephemeral znodes are left out, and so are ACLs that a folder does
-not name.` + sidesHelp,
+sides differ. Ephemeral znodes are left out, and so are ACLs that a folder or an
+'export --no-acl' does not name.` + sidesHelp,
 		Example: `  zooctl diff prod:/app stage:/app --ignore .host --ignore '/app/*/lock'
   zooctl diff /app @yesterday.yaml`,
 		GroupID:     cli.GroupZnode,

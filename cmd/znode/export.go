@@ -84,7 +84,7 @@ creates persistent znodes; the sequence numbers of their parents start again.`,
 	}
 	cmd.Flags().BoolVar(&opts.Stable, "stable", false, "read twice, to find out whether anything has changed meanwhile")
 	cmd.Flags().BoolVar(&opts.Ephemerals, "ephemerals", false, "also write ephemeral znodes, which 'import' skips")
-	cmd.Flags().BoolVar(&opts.NoACL, "no-acl", false, "without ACLs: 'import' then gives all permissions to every client")
+	cmd.Flags().BoolVar(&opts.NoACL, "no-acl", false, "omit ACLs: in an import, existing znodes keep theirs, and new ones are open to every client")
 	return cmd
 }
 

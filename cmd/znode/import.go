@@ -53,7 +53,7 @@ one that it may not read stays as it is, is named, and makes the exit status 77.
 
 No client gets more access during an import than in the end, except for the identity of --auth.
 Import adds it to the ACLs that keep it out, and removes it when all znodes exist. Without an identity
-it refuses a subtree whose ACLs would keep it from creating children.
+it refuses a subtree whose ACLs would keep it from writing data or children.
 
 --map-acl replaces entries of ACLs, for example those without a password hash, which a server has
 hidden from the exporting client. OLD and NEW are SCHEME:ID; 'auth:' stands for the identity of --auth.`,

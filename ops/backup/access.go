@@ -7,25 +7,22 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// needed are the permissions that an import needs until a znode has its final ACL: to read it again
-// after an interruption, to create its children, and to set the final ACL.
-const needed = wire.PermRead | wire.PermCreate | wire.PermAdmin
-
-// permits reports whether an ACL gives permissions to a session with these identities.
-func permits(own, acl []wire.ACL, perms wire.Perm) bool {
+// granted returns the permissions that an ACL gives to a session with these identities.
+func granted(own, acl []wire.ACL) wire.Perm {
 	var has wire.Perm
 	for _, e := range acl {
 		if e.Scheme == "world" || slices.ContainsFunc(own, func(o wire.ACL) bool { return o.Scheme == e.Scheme && o.ID == e.ID }) {
 			has |= e.Perms
 		}
 	}
-	return has&perms == perms
+	return has
 }
 
 // Temporary returns the ACL that a znode has during an import: the final one, and the identities of the
-// importing session if it needs them.
+// importing session if that lacks a permission. The session may still have to write the data, create and delete
+// children, read the znode after an interruption, and set the final ACL.
 func Temporary(own, acl []wire.ACL) []wire.ACL {
-	if permits(own, acl, needed) {
+	if granted(own, acl) == wire.PermAll {
 		return acl
 	}
 	return append(slices.Clip(acl), own...)

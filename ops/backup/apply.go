@@ -9,9 +9,6 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// txnBytes is the limit for the data in a transaction that writes several znodes.
-const txnBytes = 256 << 10
-
 // apply creates and changes the znodes of a batch. It sets the ACLs of those that exist first: the old
 // ones may let more clients read the new data.
 func (i *importer) apply(ctx context.Context, batch []entry) error {
@@ -22,8 +19,7 @@ func (i *importer) apply(ctx context.Context, batch []entry) error {
 	if err != nil {
 		return err
 	}
-	var txn []entry
-	size := 0
+	var todo []entry
 	for _, n := range batch {
 		t := i.todo[n.at]
 		if t.action != Create && !(t.action == Change && t.data) {
@@ -32,23 +28,20 @@ func (i *importer) apply(ctx context.Context, batch []entry) error {
 		if t.trim {
 			n.Data = withoutNewline(n.Data)
 		}
-		if size+len(n.Data) > txnBytes {
-			if err := i.commit(ctx, txn); err != nil {
-				return err
-			}
-			txn, size = nil, 0
-		}
-		txn, size = append(txn, n), size+len(n.Data)
+		todo = append(todo, n)
 	}
-	return i.commit(ctx, txn)
+	for _, txn := range i.c.Batches(i.writes(todo)) {
+		if err := i.commit(ctx, todo[:len(txn)]); err != nil {
+			return err
+		}
+		todo = todo[len(txn):]
+	}
+	return nil
 }
-
-// unsure reports whether a write may have been applied, or can be sent again.
-func unsure(err error) bool { return errors.Is(err, ops.ErrOutcomeUnknown) || ops.Transient(err) }
 
 // setACL gives a znode its temporary ACL, unless the ACL has another version than it was compared in.
 func (i *importer) setACL(ctx context.Context, n Node, version int32) error {
-	again := func(err error) bool { return unsure(err) || errors.Is(err, ops.ErrBadVersion) }
+	again := func(err error) bool { return ops.Unanswered(err) || errors.Is(err, ops.ErrBadVersion) }
 	return ops.Retry(ctx, again, func() error {
 		acl, stat, err := i.c.ACL(ctx, n.Path)
 		switch {
@@ -66,7 +59,7 @@ func (i *importer) setACL(ctx context.Context, n Node, version int32) error {
 // to the last attempt was lost, it writes those that are not as wanted yet.
 func (i *importer) commit(ctx context.Context, txn []entry) error {
 	again := func(err error) bool {
-		return !errors.Is(err, ErrMeanwhile) && (unsure(err) || errors.Is(err, ops.ErrNodeExists) || errors.Is(err, ops.ErrBadVersion))
+		return !errors.Is(err, ErrMeanwhile) && (ops.Unanswered(err) || errors.Is(err, ops.ErrNodeExists) || errors.Is(err, ops.ErrBadVersion))
 	}
 	first := true
 	return ops.Retry(ctx, again, func() (err error) {
@@ -76,23 +69,12 @@ func (i *importer) commit(ctx context.Context, txn []entry) error {
 			}
 		}
 		first = false
-		return i.send(ctx, txn)
+		return i.c.Commit(ctx, i.writes(txn))
 	})
 }
 
-func (i *importer) send(ctx context.Context, txn []entry) error {
-	if len(txn) == 1 { // a transaction may be too long for a long value
-		n := txn[0]
-		if t := i.todo[n.at]; t.action == Change {
-			_, err := i.c.Set(ctx, n.Path, n.Data, t.version)
-			return err
-		}
-		_, err := i.c.Create(ctx, n.Path, n.Data, ops.CreateOptions{ACL: i.temporary(n.ACL)})
-		return err
-	}
-	if len(txn) == 0 {
-		return nil
-	}
+// writes returns the operation for each znode.
+func (i *importer) writes(txn []entry) []wire.MultiOp {
 	writes := make([]wire.MultiOp, len(txn))
 	for k, n := range txn {
 		if t := i.todo[n.at]; t.action == Change {
@@ -101,8 +83,7 @@ func (i *importer) send(ctx context.Context, txn []entry) error {
 			writes[k] = wire.MultiOp{Op: wire.OpCreate, Create: wire.CreateRequest{Path: n.Path, Data: n.Data, ACL: i.temporary(n.ACL)}}
 		}
 	}
-	_, err := i.c.Multi(ctx, writes)
-	return err
+	return writes
 }
 
 // left returns the znodes that are not as wanted yet. It fails if another client has written one.
@@ -130,7 +111,7 @@ func (i *importer) left(ctx context.Context, txn []entry) ([]entry, error) {
 
 // isTemporary reports whether a znode gets an ACL that is not the final one.
 func (i *importer) isTemporary(n Node, t task) bool {
-	return (t.action == Create || t.action == Finish || t.acl) && len(i.temporary(n.ACL)) > len(n.ACL)
+	return (t.action == Create || t.unfinished) && len(i.temporary(n.ACL)) > len(n.ACL)
 }
 
 // finish takes the identities of the session out of the ACLs.
@@ -140,7 +121,7 @@ func (i *importer) finish(ctx context.Context, batch []entry) error {
 		if !i.isTemporary(n.Node, i.todo[n.at]) {
 			return nil
 		}
-		return ops.Retry(ctx, unsure, func() error {
+		return ops.Retry(ctx, ops.Unanswered, func() error {
 			acl, stat, err := i.c.ACL(ctx, n.Path)
 			switch {
 			case errors.Is(err, ops.ErrNoAuth):

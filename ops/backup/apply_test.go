@@ -279,3 +279,38 @@ func TestAFolderThatIsEditedMeanwhileIsNotApplied(t *testing.T) {
 		t.Error("it was written", err)
 	}
 }
+
+func TestLongPathsAndACLsFitIntoTransactions(t *testing.T) {
+	acl := "'world:anyone:cdrwa'"
+	for i := range 30 {
+		acl += fmt.Sprintf(", 'digest:user%d:RYbu6l5aZwqon8VWmkcGvezdzfc=:r'", i)
+	}
+	for name, record := range map[string]string{
+		"paths": "path: /r/%04d" + strings.Repeat("x", 1200),
+		"ACLs":  "{path: /r/%04d, acl: [" + acl + "]}",
+	} {
+		t.Run(name, func(t *testing.T) {
+			_, c := startFor(t, alice)
+			records := []string{"path: /r"}
+			for i := range 900 {
+				records = append(records, fmt.Sprintf(record, i))
+			}
+			if n, err := backup.Apply(t.Context(), c, treeOf(t, records...), exact); err != nil || n[backup.Create] != len(records) {
+				t.Fatal(n, err)
+			}
+			if n, err := c.Count(t.Context(), "/r"); n != len(records)-1 {
+				t.Error(n, err)
+			}
+		})
+	}
+}
+
+// treeOf returns a file with the root /r and one record for each YAML text.
+func treeOf(t *testing.T, records ...string) backup.Tree {
+	t.Helper()
+	file, err := backup.OpenFile(strings.NewReader("format: zooctl-export/1\nroot: /r\n---\n" + strings.Join(records, "\n---\n") + "\n---\nend: 0\n"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return file
+}

@@ -84,16 +84,15 @@ func (i *importer) action(ctx context.Context, n Node, f ops.Found, acl ops.Foun
 		version: f.Stat.Version, aversion: f.Stat.Aversion,
 		data: !i.Ignore.sameData(f.Data, n.Data), trim: i.Ignore.Newline && !endsWithNewline(f.Data),
 	}
-	final := true
 	if acl.ACL != nil {
 		old.ACL, t.aversion = acl.ACL, acl.Stat.Aversion
-		final = anyACL || SameACL(acl.ACL, n.ACL)
-		t.acl = !final && !SameACL(acl.ACL, i.temporary(n.ACL))
+		t.unfinished = !anyACL && !SameACL(acl.ACL, n.ACL)
+		t.acl = t.unfinished && !SameACL(acl.ACL, i.temporary(n.ACL))
 	}
 	switch {
 	case t.data, t.acl, old.Ephemeral:
 		t.action = Change
-	case !final:
+	case t.unfinished:
 		t.action = Finish
 	}
 	return compared{task: t, old: &old}, nil

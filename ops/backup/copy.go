@@ -68,7 +68,7 @@ func (c *Copy) Len() int { return len(c.from) }
 // MoveAtOnce moves the subtree to another path of its ensemble in one transaction. It returns false, and
 // changes nothing, if the subtree is too large for that, or if its ACLs or existing znodes are in the way.
 func (c *Copy) MoveAtOnce(ctx context.Context, to string) (moved bool, err error) {
-	if c.bytes > txnBytes || len(c.from) > batchNodes {
+	if c.bytes > 256<<10 || len(c.from) > batchNodes {
 		return false, nil
 	}
 	var txn []wire.MultiOp
@@ -88,7 +88,7 @@ func (c *Copy) MoveAtOnce(ctx context.Context, to string) (moved bool, err error
 		return false, err
 	}
 	first := true
-	err = ops.Retry(ctx, unsure, func() error {
+	err = ops.Retry(ctx, ops.Unanswered, func() error {
 		if !first {
 			if gone, err := c.isGone(ctx); gone || err != nil {
 				return err

@@ -15,8 +15,10 @@
 //	stable: true
 //
 // data is left out if it is empty, and data_b64 replaces it if the bytes are not UTF-8. acl is left
-// out if every client has all permissions. denied marks a znode that the exporting client could not
-// read. A [Reader] also reads the JSON files of zk_shell and zoocreeper.
+// out if every client has all permissions; with no_acl in the header, a missing acl is unknown. denied
+// marks a znode that the exporting client could not read.
+//
+// A [Reader] also reads the JSON files of zk_shell and zoocreeper.
 //
 // A [Tree] is a subtree of an ensemble, such a file, or a folder of package folder. [Diff] compares two
 // of them, and a [Plan] makes znodes like those of one.

@@ -18,7 +18,7 @@ import (
 type ExportOptions struct {
 	Format     Format
 	Ephemerals bool // also ephemeral znodes
-	NoACL      bool // without ACLs: an import gives all permissions to every client
+	NoACL      bool // without ACLs: existing znodes keep theirs in an import, and new ones are open
 	Stable     bool // read twice, to find out whether anything has changed meanwhile
 
 	Progress func(done int) // is told the number of znodes now and then; may be nil
@@ -70,7 +70,7 @@ func (e *export) file(ctx context.Context, t Tree, w io.Writer, f Format, check 
 	if err != nil {
 		return err
 	}
-	err = out.encode(record{Format: formatName + "1", Root: t.Root()})
+	err = out.encode(record{Format: formatName + "1", Root: t.Root(), NoACL: omitsACLs(t)})
 	if err == nil {
 		err = e.write(out, t.Nodes(ctx))
 	}

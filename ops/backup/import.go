@@ -16,8 +16,8 @@ import (
 var (
 	// ErrHidden is an ACL entry without its password hash.
 	ErrHidden = errors.New("the password hash is hidden")
-	// ErrLockedOut is an ACL that permits the importing session to create no children.
-	ErrLockedOut = errors.New("its ACL does not permit this session to create its children")
+	// ErrLockedOut is a new ACL that would keep the importing session from finishing.
+	ErrLockedOut = errors.New("its ACL does not permit this session")
 	// ErrMeanwhile is a znode that another client has changed since it was compared with the tree.
 	ErrMeanwhile = errors.New("another client has changed it meanwhile")
 	// ErrEmpty is an empty folder, by which everything would be deleted: it may be the wrong one.
@@ -160,13 +160,11 @@ func (i *importer) write(ctx context.Context) error {
 			return err
 		}
 	}
-	if i.unfinished {
-		i.remember()
-		if err := i.each(ctx, "checked", i.finish); err != nil {
-			return err
-		}
+	if err := i.prune(ctx); err != nil || !i.unfinished { // the final ACLs may forbid the deletions
+		return err
 	}
-	return i.prune(ctx)
+	i.remember()
+	return i.each(ctx, "checked", i.finish)
 }
 
 // makeParents creates the znodes above a path that do not exist.
@@ -175,7 +173,10 @@ func makeParents(ctx context.Context, c *ops.Conn, path string) error {
 	if _, exists, err := c.Exists(ctx, parent); exists || err != nil && !errors.Is(err, ops.ErrNoAuth) {
 		return err
 	}
-	_, err := c.Create(ctx, parent, nil, ops.CreateOptions{Parents: true})
+	err := ops.Retry(ctx, ops.Unanswered, func() error { // a repeated create fails if the first one was applied
+		_, err := c.Create(ctx, parent, nil, ops.CreateOptions{Parents: true})
+		return err
+	})
 	if errors.Is(err, ops.ErrNodeExists) {
 		return nil
 	}

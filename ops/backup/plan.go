@@ -39,9 +39,10 @@ type importer struct {
 // task is what to do with a znode.
 type task struct {
 	action            Action
-	closed            bool // this session could not create children
-	data, acl         bool // what a Change changes
-	trim              bool // the newline at the end of the data is not written
+	lacks             wire.Perm // the permissions that this session lacks under the new ACL
+	unfinished        bool      // the current ACL is not the final one
+	data, acl         bool      // what a Change changes
+	trim              bool      // the newline at the end of the data is not written
 	version, aversion int32
 	sum               uint64 // of the path and the data in the tree
 }
@@ -156,13 +157,18 @@ func (p positions) find(path string) (at int, ok bool) {
 	return at, ok
 }
 
-// place checks that a znode comes once, and behind its parent.
+// place checks that a znode comes once and after its parent, and that the new ACLs let this session write it.
 func (i *importer) place(known positions, n entry, t *task) error {
 	if _, twice := known.find(n.Path); twice {
 		return fmt.Errorf("%w: %s is in it twice", ErrFormat, n.Path)
 	}
 	known.of[maphash.String(known.seed, n.Path)] = n.at
-	t.closed = t.action == Create && !permits(i.own, i.temporary(n.ACL), wire.PermCreate)
+	if t.action == Create || t.acl {
+		t.lacks = wire.PermAll &^ granted(i.own, i.temporary(n.ACL))
+	}
+	if t.data && t.lacks&wire.PermWrite != 0 && i.Overwrite {
+		return &ops.Error{Op: "import", Path: n.Path, Err: fmt.Errorf("%w to write its data", ErrLockedOut)}
+	}
 	if n.Path == i.root {
 		return nil
 	}
@@ -170,8 +176,8 @@ func (i *importer) place(known positions, n entry, t *task) error {
 	if !ok {
 		return fmt.Errorf("%w: the parent of %s is not before it", ErrFormat, n.Path)
 	}
-	if t.action == Create && i.todo[parent].closed {
-		return &ops.Error{Op: "import", Path: ops.Parent(n.Path), Err: ErrLockedOut}
+	if t.action == Create && i.todo[parent].lacks&wire.PermCreate != 0 {
+		return &ops.Error{Op: "import", Path: ops.Parent(n.Path), Err: fmt.Errorf("%w to create its children", ErrLockedOut)}
 	}
 	return nil
 }

@@ -3,8 +3,10 @@ package backup
 import (
 	"context"
 	"errors"
+	"fmt"
 
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // findExtra finds the znodes that the tree does not have. Those below one that could not be read, here or
@@ -41,6 +43,10 @@ func (i *importer) findExtra(ctx context.Context, known positions, denied []stri
 	i.extra = nil
 	for _, e := range all {
 		if !kept[e.Path] {
+			parent := ops.Parent(e.Path)
+			if at, ok := known.find(parent); ok && i.todo[at].lacks&wire.PermDelete != 0 {
+				return &ops.Error{Op: "import", Path: parent, Err: fmt.Errorf("%w to delete its children", ErrLockedOut)}
+			}
 			i.extra = append(i.extra, e)
 			i.counts[Delete]++
 			if i.Report != nil {

@@ -24,6 +24,7 @@ const maxRecord = 16 << 20
 // zoocreeper.
 type Reader struct {
 	root   string
+	noACL  bool
 	decode func(*record) error
 	limit  *limited
 	zstd   *zstd.Decoder // nil if the file is not compressed
@@ -77,7 +78,7 @@ func NewReader(r io.Reader) (*Reader, error) {
 		return nil, err
 	}
 	strict()
-	f.root = header.Root
+	f.root, f.noACL = header.Root, header.NoACL
 	return f, nil
 }
 
@@ -119,7 +120,7 @@ func (f *Reader) Next() (Node, error) {
 	if err != nil {
 		return Node{}, f.bad(err)
 	}
-	f.last = n.Path
+	f.last, n.AnyACL = n.Path, f.noACL && n.ACL == nil
 	return n, nil
 }
 

@@ -46,6 +46,7 @@ func (n *Node) acl() []wire.ACL {
 type record struct {
 	Format string `json:"format,omitempty" yaml:"format,omitempty"`
 	Root   string `json:"root,omitempty" yaml:"root,omitempty"`
+	NoACL  bool   `json:"no_acl,omitempty" yaml:"no_acl,omitempty"` // a znode without acl has an unknown ACL
 
 	Path      string   `json:"path,omitempty" yaml:"path,omitempty"`
 	Data      text     `json:"data,omitempty" yaml:"data,omitempty"`

@@ -33,8 +33,9 @@ func (f Explain) err(err error) error {
 type File struct {
 	Explain Explain
 
-	r    io.ReadSeeker
-	root string
+	r     io.ReadSeeker
+	root  string
+	noACL bool
 }
 
 // OpenFile returns the tree in a file. It fails with [ErrFormat] if r is no export.
@@ -45,7 +46,7 @@ func OpenFile(r io.ReadSeeker) (*File, error) {
 		return nil, err
 	}
 	defer in.Close()
-	f.root = in.Root()
+	f.root, f.noACL = in.root, in.noACL
 	return f, nil
 }
 
@@ -117,6 +118,19 @@ func (f *Folder) Nodes(context.Context) iter.Seq2[Node, error] {
 			}
 		}
 	}
+}
+
+// omitsACLs reports whether a tree leaves the ACLs of some znodes unknown.
+func omitsACLs(t Tree) bool {
+	switch t := t.(type) {
+	case *Subtree:
+		return t.NoACL
+	case *File:
+		return t.noACL
+	case *Folder:
+		return true
+	}
+	return false
 }
 
 // below returns the path of a znode from the root of its tree: "/a/b", or "" for the root.

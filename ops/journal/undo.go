@@ -2,7 +2,6 @@ package journal
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"iter"
 	"slices"
@@ -26,7 +25,7 @@ func (j Journal) Undo(ctx context.Context, c *ops.Conn, id int, dryRun bool) ([]
 		return steps, err
 	}
 	left, first := steps, true
-	err = ops.Retry(ctx, unsure, func() (err error) {
+	err = ops.Retry(ctx, ops.Unanswered, func() (err error) {
 		if !first {
 			if left, err = plan(ctx, c, changes); err != nil {
 				return err
@@ -50,15 +49,12 @@ func (j Journal) Undo(ctx context.Context, c *ops.Conn, id int, dryRun bool) ([]
 	return steps, nil
 }
 
-// unsure reports whether a write may have been applied, or can be sent again.
-func unsure(err error) bool { return errors.Is(err, ops.ErrOutcomeUnknown) || ops.Transient(err) }
-
 // apply does the steps: deletions first, children before parents.
 func apply(ctx context.Context, c *ops.Conn, steps []Step) error {
-	var t txn
+	var writes []wire.MultiOp
 	for _, s := range slices.Backward(steps) {
 		if s.want == nil {
-			t.add(wire.MultiOp{Op: wire.OpDelete, Path: s.Path, Version: s.now.stat.Version}, 0)
+			writes = append(writes, wire.MultiOp{Op: wire.OpDelete, Path: s.Path, Version: s.now.stat.Version})
 		}
 	}
 	created := slices.DeleteFunc(slices.Clone(steps), func(s Step) bool { return s.now != nil })
@@ -70,13 +66,13 @@ func apply(ctx context.Context, c *ops.Conn, steps []Step) error {
 			n++
 		}
 		if n == 1 {
-			t.add(wire.MultiOp{Op: wire.OpCreate, Create: wire.CreateRequest{Path: root.Path, Data: root.want.Data, ACL: root.want.ACL}}, len(root.want.Data))
+			writes = append(writes, wire.MultiOp{Op: wire.OpCreate, Create: wire.CreateRequest{Path: root.Path, Data: root.want.Data, ACL: root.want.ACL}})
 		} else {
 			trees = append(trees, created[:n])
 		}
 		created = created[n:]
 	}
-	if err := t.commit(ctx, c); err != nil {
+	if err := commit(ctx, c, writes); err != nil {
 		return err
 	}
 	for _, tree := range trees {
@@ -126,54 +122,21 @@ func change(ctx context.Context, c *ops.Conn, steps []Step) error {
 	if err != nil {
 		return err
 	}
-	var t txn
+	var writes []wire.MultiOp
 	for _, s := range steps {
 		if !s.now.hasDataOf(s.want) {
-			t.add(wire.MultiOp{Op: wire.OpSetData, Path: s.Path, Data: s.want.Data, Version: s.now.stat.Version}, len(s.want.Data))
+			writes = append(writes, wire.MultiOp{Op: wire.OpSetData, Path: s.Path, Data: s.want.Data, Version: s.now.stat.Version})
 		}
 	}
-	return t.commit(ctx, c)
+	return commit(ctx, c, writes)
 }
 
-// txnBytes is the limit for the bytes in a transaction of several operations.
-const txnBytes = 256 << 10
-
-// txn is operations, in as few transactions as the servers take.
-type txn struct {
-	batches [][]wire.MultiOp
-	bytes   int
-}
-
-func (t *txn) add(op wire.MultiOp, data int) {
-	size := data + len(op.Path) + len(op.Create.Path) + 100
-	if t.bytes += size; t.batches == nil || t.bytes > txnBytes {
-		t.batches, t.bytes = append(t.batches, nil), size
-	}
-	last := &t.batches[len(t.batches)-1]
-	*last = append(*last, op)
-}
-
-func (t *txn) commit(ctx context.Context, c *ops.Conn) error {
-	for _, batch := range t.batches {
-		if err := send(ctx, c, batch); err != nil {
+// commit applies writes in as few transactions as the servers accept.
+func commit(ctx context.Context, c *ops.Conn, writes []wire.MultiOp) error {
+	for _, batch := range c.Batches(writes) {
+		if err := c.Commit(ctx, batch); err != nil {
 			return err
 		}
 	}
 	return nil
-}
-
-// send applies operations together. One with a long value may be too long for a transaction.
-func send(ctx context.Context, c *ops.Conn, batch []wire.MultiOp) error {
-	var err error
-	switch op := batch[0]; {
-	case len(batch) > 1:
-		_, err = c.Multi(ctx, batch)
-	case op.Op == wire.OpSetData:
-		_, err = c.Set(ctx, op.Path, op.Data, op.Version)
-	case op.Op == wire.OpDelete:
-		err = c.Delete(ctx, op.Path, op.Version)
-	default:
-		_, err = c.Create(ctx, op.Create.Path, op.Create.Data, ops.CreateOptions{ACL: op.Create.ACL})
-	}
-	return err
 }
