@@ -212,3 +212,32 @@ func TestWhatIsTooMuchCannotBeUndone(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestUndoRestoresDataBehindAReadOnlyACL(t *testing.T) {
+	c, ctx, j := start(t), t.Context(), journal.New(t.TempDir())
+	readOnly := []wire.ACL{{Perms: wire.PermRead | wire.PermAdmin, Scheme: "world", ID: "anyone"}}
+	must(c.Create(ctx, "/t", []byte("old"), ops.CreateOptions{ACL: readOnly}))(t)
+	before := export(t, c)
+	var d journal.Draft
+	d.Add(journal.Change{Path: "/t", Old: must(journal.Current(ctx, c, "/t"))(t)[0], New: &journal.State{Data: []byte("new"), ACL: wire.WorldACL()}})
+	entry := must(j.Save(journal.Entry{}, &d))(t)
+	must(c.SetACL(ctx, "/t", wire.WorldACL(), ops.Any))(t)
+	must(c.Set(ctx, "/t", []byte("new"), ops.Any))(t)
+	must(j.Undo(ctx, c, entry.ID, false))(t)
+	if got := export(t, c); got != before {
+		t.Error(firstDifference(got, before))
+	}
+}
+
+func TestInterruptedImportCanBeUndone(t *testing.T) {
+	c, ctx, j := start(t), t.Context(), journal.New(t.TempDir())
+	final := []wire.ACL{{Perms: wire.PermRead, Scheme: "world", ID: "anyone"}}
+	var d journal.Draft
+	d.Add(journal.Change{Path: "/t", New: &journal.State{ACL: final}})
+	entry := must(j.Save(journal.Entry{}, &d))(t)
+	must(c.Create(ctx, "/t", nil, ops.CreateOptions{ACL: backup.Temporary(c.Identities(), final)}))(t)
+	must(j.Undo(ctx, c, entry.ID, false))(t)
+	if _, exists, err := c.Exists(ctx, "/t"); exists || err != nil {
+		t.Error(exists, err)
+	}
+}

@@ -54,7 +54,7 @@ func plan(ctx context.Context, c *ops.Conn, changes []Change) ([]Step, error) {
 		return nil, err
 	}
 	var steps []Step
-	changed := &ChangedError{}
+	changed, own := &ChangedError{}, c.Identities()
 	for i, change := range changes {
 		now := current[i]
 		if change.OnlyACL && now != nil {
@@ -62,7 +62,7 @@ func plan(ctx context.Context, c *ops.Conn, changes []Change) ([]Step, error) {
 		}
 		switch {
 		case now.equals(change.Old):
-		case !now.isBetween(change.Old, change.New) && !(change.New == nil && now.isHalfCreated(change.Old, c.Identities())):
+		case !now.isBetween(change, own):
 			changed.add(change.Path)
 		case change.Old == nil:
 			steps = append(steps, Step{"delete", change.Path, now, nil})
@@ -126,18 +126,20 @@ func (s *State) equals(o *State) bool {
 	return !s.isEphemeral() && s.hasDataOf(o) && backup.SameACL(s.ACL, o.ACL)
 }
 
-// isBetween reports whether a znode is as a command leaves it that turns before into after, also if that
-// was interrupted.
-func (s *State) isBetween(before, after *State) bool {
-	if s == nil || before == nil || after == nil {
-		return s.equals(after)
+// isBetween reports whether a znode is in a state that a change or its undo leaves, also after an interruption.
+// Its ACL may then still have the identities own.
+func (s *State) isBetween(change Change, own []wire.ACL) bool {
+	if s == nil {
+		return change.New == nil
 	}
-	return !s.isEphemeral() && (s.hasDataOf(before) || s.hasDataOf(after)) && (backup.SameACL(s.ACL, before.ACL) || backup.SameACL(s.ACL, after.ACL))
-}
-
-// isHalfCreated reports whether an interrupted undo has created a znode again: its ACL is not final.
-func (s *State) isHalfCreated(final *State, own []wire.ACL) bool {
-	return !s.isEphemeral() && s.hasDataOf(final) && backup.SameACL(s.ACL, backup.Temporary(own, final.ACL))
+	var data, acl bool
+	for _, end := range []*State{change.Old, change.New} {
+		if end != nil {
+			data = data || s.hasDataOf(end)
+			acl = acl || backup.SameACL(s.ACL, end.ACL) || backup.SameACL(s.ACL, backup.Temporary(own, end.ACL))
+		}
+	}
+	return data && acl && !s.isEphemeral()
 }
 
 func (s *State) hasDataOf(o *State) bool { return string(s.sum()) == string(o.sum()) }

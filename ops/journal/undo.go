@@ -109,26 +109,38 @@ func restore(ctx context.Context, c *ops.Conn, tree subtree) error {
 	return err
 }
 
-// change restores ACLs and data. The ACL goes first: the current one may let more clients read the data.
+// change restores ACLs and data. The ACL goes first: the current one may let more clients read the data. Until
+// the data is written, the ACL also has the identities of the session, as in an import.
 func change(ctx context.Context, c *ops.Conn, steps []Step) error {
-	err := ops.Parallel(ctx, len(steps), func(ctx context.Context, i int) error {
-		s := steps[i]
-		if backup.SameACL(s.now.ACL, s.want.ACL) {
-			return nil
-		}
-		_, err := c.SetACL(ctx, s.Path, s.want.ACL, s.now.stat.Aversion)
-		return err
-	})
-	if err != nil {
-		return err
-	}
+	acls, versions := make([][]wire.ACL, len(steps)), make([]int32, len(steps))
 	var writes []wire.MultiOp
-	for _, s := range steps {
+	for i, s := range steps {
+		acls[i], versions[i] = s.now.ACL, s.now.stat.Aversion
 		if !s.now.hasDataOf(s.want) {
 			writes = append(writes, wire.MultiOp{Op: wire.OpSetData, Path: s.Path, Data: s.want.Data, Version: s.now.stat.Version})
 		}
 	}
-	return commit(ctx, c, writes)
+	setACLs := func(own []wire.ACL) error {
+		return ops.Parallel(ctx, len(steps), func(ctx context.Context, i int) error {
+			s, next := steps[i], steps[i].want.ACL
+			if !s.now.hasDataOf(s.want) {
+				next = backup.Temporary(own, next)
+			}
+			if backup.SameACL(acls[i], s.want.ACL) || backup.SameACL(acls[i], next) {
+				return nil
+			}
+			stat, err := c.SetACL(ctx, s.Path, next, versions[i])
+			acls[i], versions[i] = next, stat.Aversion
+			return err
+		})
+	}
+	if err := setACLs(c.Identities()); err != nil {
+		return err
+	}
+	if err := commit(ctx, c, writes); err != nil {
+		return err
+	}
+	return setACLs(nil)
 }
 
 // commit applies writes in as few transactions as the servers accept.
