@@ -20,6 +20,8 @@ import (
 // maxRecord is the limit for the bytes of a record. A value of 1 MiB has up to 6 MiB in JSON.
 const maxRecord = 16 << 20
 
+var errCutOff = errors.New("the file was cut off here")
+
 // Reader reads a file that [Export] has written, in any format, and the JSON files of zk_shell and
 // zoocreeper.
 type Reader struct {
@@ -104,12 +106,12 @@ func (f *Reader) Next() (Node, error) {
 	}
 	switch {
 	case errors.Is(err, io.EOF) && !f.ended, errors.Is(err, io.ErrUnexpectedEOF):
-		return Node{}, f.bad(errors.New("the file was cut off here"))
+		return Node{}, f.bad(errCutOff)
 	case err != nil:
 		return Node{}, err
 	case r.End != nil:
 		f.ended, f.stable = true, r.Stable != nil && *r.Stable
-		return Node{}, io.EOF
+		return Node{}, f.checkEnd(r)
 	case r.Path == "":
 		return Node{}, f.bad(errors.New("the path is missing, or the file was cut off here"))
 	}
@@ -122,6 +124,22 @@ func (f *Reader) Next() (Node, error) {
 	}
 	f.last, n.AnyACL = n.Path, f.noACL && n.ACL == nil
 	return n, nil
+}
+
+// checkEnd returns [io.EOF] if only empty records follow the end. An appended znode or a second export would
+// otherwise be dropped silently. Reading to the end also verifies the checksum of a compressed file.
+func (f *Reader) checkEnd(r record) error {
+	var err error
+	for err == nil && r.Path == "" && r.Format == "" {
+		err = f.read(&r)
+	}
+	if err == nil || errors.Is(err, io.ErrUnexpectedEOF) && f.limit.err == nil {
+		return f.bad(errors.New("the record 'end' must be the last one: move it to the end of the file"))
+	}
+	if errors.Is(err, io.ErrUnexpectedEOF) {
+		return f.bad(errCutOff)
+	}
+	return err
 }
 
 func (f *Reader) read(r *record) error {

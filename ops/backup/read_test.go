@@ -90,3 +90,22 @@ func FuzzRead(f *testing.F) {
 		}
 	})
 }
+
+func TestRecordsAfterTheEndAreNotDropped(t *testing.T) {
+	const lines = `{"format":"zooctl-export/1","root":"/a"}` + "\n" + `{"path":"/a"}` + "\n" + `{"end":1}` + "\n"
+	for name, file := range map[string]string{
+		"appended record":   written + "---\npath: /a/c\n",
+		"without separator": written + "path: /a/c\n",
+		"two exports":       lines + lines,
+		"half a record":     lines + `{"path":`,
+	} {
+		if _, err := read(file); !errors.Is(err, backup.ErrFormat) || !strings.Contains(err.Error(), "must be the last") {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+	for _, file := range []string{written + "\n---\n# done\n", lines + "\n\n"} {
+		if _, err := read(file); err != nil {
+			t.Errorf("%q: %v", file, err)
+		}
+	}
+}
