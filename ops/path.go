@@ -68,6 +68,9 @@ func Base(path string) string {
 	return path[strings.LastIndexByte(path, '/')+1:]
 }
 
+// Absolute returns a path as the servers name it: with the chroot of the connection.
+func (c *Conn) Absolute(path string) string { return under(c.cfg.Chroot, path) }
+
 // under adds chroot, which is "" or a path, to path.
 func under(chroot, path string) string {
 	switch {

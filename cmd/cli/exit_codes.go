@@ -75,7 +75,7 @@ var outcomes = []struct {
 	{backup.ErrMeanwhile, 65, "run the command again: it compares once more, and continues"},
 	{backup.ErrEmpty, 65, "'rm -r' deletes a subtree"},
 	{backup.ErrEdited, 65, "run the command again: it reads the new content, and continues"},
-	{backup.ErrHidden, 65, "servers show it only to identities with ADMIN permission; --map-acl OLD=NEW replaces the entry"},
+	{backup.ErrHidden, 65, "servers show it only to identities with ADMIN permission; in import, apply and cp, --map-acl OLD=NEW replaces the entry"},
 	{backup.ErrLockedOut, 77, "--auth adds the identity that the ACL names, or one that import uses until it has finished"},
 	{ops.ErrOutcomeUnknown, 74, "read the znode to learn whether the write was applied; repeating it blindly may apply it twice"},
 	{errTimedOut, 75, "--timeout says how long a command may take"},

@@ -132,7 +132,7 @@ func signal(c chan<- struct{}) {
 // stateOf returns a hash that changes with a file, or with those in a folder.
 func stateOf(name string) uint64 {
 	h := fnv.New64a()
-	_ = filepath.WalkDir(name, func(name string, e fs.DirEntry, err error) error { // what cannot be read is part of the state
+	_ = filepath.WalkDir(linkTarget(name), func(name string, e fs.DirEntry, err error) error { // what cannot be read is part of the state
 		if err == nil {
 			info, failed := e.Info()
 			if err = failed; err == nil {

@@ -25,6 +25,7 @@ type copied struct {
 
 func newCp(a *cli.App) *cobra.Command {
 	var opts backup.ImportOptions
+	var maps []string
 	cmd := &cobra.Command{
 		Use:   "cp FROM TO",
 		Short: "Copy a subtree to another path, ensemble, file or folder",
@@ -33,7 +34,8 @@ znode or folder to put it into. Znodes that exist and are equal are skipped; if 
 changes nothing and exits with 73, unless --overwrite is given. It deletes nothing. A subtree of
 less than 256 KiB and 1000 znodes appears in one transaction.
 
-Ephemeral znodes are left out. A folder as TO must be new or empty.` + sidesHelp,
+Ephemeral znodes are left out. A folder as TO must be new or empty. --map-acl replaces
+entries of ACLs, as in 'import'.` + sidesHelp,
 		Example: `  zooctl cp /app /copies/app
   zooctl cp prod:/app conf/`,
 		GroupID:     cli.GroupZnode,
@@ -42,6 +44,13 @@ Ephemeral znodes are left out. A folder as TO must be new or empty.` + sidesHelp
 		RunE: func(cmd *cobra.Command, args []string) error {
 			from, to := parseSide(a, args[0]), parseSide(a, args[1])
 			if err := to.checkWritable(cmd); err != nil {
+				return err
+			}
+			if len(maps) > 0 && !to.znode {
+				return cli.Misused(cmd, "--map-acl needs a subtree as TO")
+			}
+			var err error
+			if opts.MapACL, err = aclMap(cmd, maps); err != nil {
 				return err
 			}
 			ctx, cancel := a.WithTimeout(cmd.Context())
@@ -63,6 +72,7 @@ Ephemeral znodes are left out. A folder as TO must be new or empty.` + sidesHelp
 		},
 	}
 	cmd.Flags().BoolVar(&opts.Overwrite, "overwrite", false, "change znodes that differ, or replace a file")
+	addMapACL(cmd, &maps)
 	return cmd
 }
 
@@ -93,7 +103,9 @@ func (s side) snapshot(ctx context.Context, cmd *cobra.Command, other side) (bac
 	if err != nil {
 		return nil, nil, notWritten("the copy of "+s.path, err)
 	}
-	c, err := live.Copy(ctx, f)
+	bar := s.app.Progress("exported", 0)
+	defer bar.Stop()
+	c, err := live.Snapshot(ctx, f, bar.Show)
 	if c == nil {
 		_ = f.Close()
 		return nil, nil, notWritten("the copy of "+s.path, err)
@@ -101,20 +113,14 @@ func (s side) snapshot(ctx context.Context, cmd *cobra.Command, other side) (bac
 	return c, func() { _ = f.Close() }, err
 }
 
-// temporaryFile returns a file that is gone when it is closed.
-func temporaryFile() (*os.File, error) {
-	f, err := os.CreateTemp("", "zooctl.*") // mode 0600: values may be secrets
-	if err == nil {
-		_ = os.Remove(f.Name()) // on Windows it stays until the system cleans up
-	}
-	return f, err
-}
-
 // write makes a side like a tree.
 func (s side) write(ctx context.Context, cmd *cobra.Command, tree backup.Tree, opts backup.ImportOptions) (copied, error) {
 	if !s.znode {
-		n, err := s.writeFile(ctx, tree, opts.Overwrite)
-		return copied{Created: n}, err
+		written, err := s.writeFile(ctx, tree, opts.Overwrite)
+		if err == nil {
+			warnOfHiddenHashes(s.app, written)
+		}
+		return copied{Created: written.Znodes}, err
 	}
 	plan, conn, err := s.plan(ctx, cmd, tree, opts)
 	if err != nil {
@@ -139,21 +145,22 @@ func (s side) plan(ctx context.Context, cmd *cobra.Command, tree backup.Tree, op
 }
 
 // writeFile writes a folder, or a file if its name has an "@" before it and no "/" at the end.
-func (s side) writeFile(ctx context.Context, tree backup.Tree, overwrite bool) (int, error) {
+func (s side) writeFile(ctx context.Context, tree backup.Tree, overwrite bool) (written backup.Summary, err error) {
+	bar := s.app.Progress("written", 0)
+	defer bar.Stop()
 	info, err := os.Stat(s.path)
 	exists := err == nil
 	if !s.at || strings.HasSuffix(s.path, "/") || exists && info.IsDir() {
-		n, err := backup.WriteFolder(ctx, s.path, tree)
-		return n, notWritten(s.path, err)
+		written, err = backup.WriteFolder(ctx, s.path, tree, bar.Show)
+		return written, notWritten(s.path, err)
 	}
 	if exists && !overwrite {
-		return 0, &cli.Failure{Op: "cp", Path: s.path, Err: fmt.Errorf("%w: the file exists", cli.ErrNotWritten), Hint: "--overwrite replaces it"}
+		return written, &cli.Failure{Op: "cp", Path: s.path, Err: fmt.Errorf("%w: the file exists", cli.ErrNotWritten), Hint: "--overwrite replaces it"}
 	}
-	n := 0
 	err = replaceFile(s.path, func(f *os.File) (err error) {
 		out := bufio.NewWriterSize(f, 64<<10)
-		n, err = backup.Write(ctx, tree, out, formatOf(s.path, backup.Format{YAML: true}))
+		written, err = backup.Write(ctx, tree, out, formatOf(s.path, backup.Format{YAML: true}), bar.Show)
 		return errors.Join(err, out.Flush())
 	})
-	return n, err
+	return written, err
 }

@@ -6,7 +6,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
 )
 
@@ -19,7 +18,8 @@ func newDiff(a *cli.App) *cobra.Command {
 like B: a line for each znode to create, change or delete, and below it what is different.
 JSON is compared by field, so that its form does not matter. The exit status is 1 if the
 sides differ. Ephemeral znodes are left out, and so are ACLs that a folder or an
-'export --no-acl' does not name.` + sidesHelp,
+'export --no-acl' does not name. A znode that may not be read, or could not be when a file
+was exported, is named, and the exit status is 77.` + sidesHelp,
 		Example: `  zooctl diff prod:/app stage:/app --ignore .host --ignore '/app/*/lock'
   zooctl diff /app @yesterday.yaml`,
 		GroupID:     cli.GroupZnode,
@@ -42,25 +42,19 @@ sides differ. Ephemeral znodes are left out, and so are ACLs that a folder or an
 				defer closeTree()
 				trees[i] = tree
 			}
+			bar := a.Progress("compared", 0)
+			defer bar.Stop()
 			found := false
 			err = a.Print(differences(func(yield func(difference, error) bool) {
-				for d, err := range compared(ctx, trees, ignore) {
+				for d, err := range compared(ctx, trees, ignore, bar.Show) {
+					bar.Stop() // from here on the output shows the progress
 					found = found || err == nil
 					if !yield(d, err) {
 						return
 					}
 				}
 			}))
-			if err != nil {
-				return err
-			}
-			var denied ops.Failures
-			for _, t := range trees {
-				if s, ok := t.(*backup.Subtree); ok {
-					denied = append(denied, s.Denied...)
-				}
-			}
-			if err := denied.OrNil(); err != nil || !found {
+			if err != nil || !found {
 				return err
 			}
 			return cli.Exit(1)
@@ -71,9 +65,9 @@ sides differ. Ephemeral znodes are left out, and so are ACLs that a folder or an
 }
 
 // compared yields the differences that count.
-func compared(ctx context.Context, trees [2]backup.Tree, ignore ignored) func(func(difference, error) bool) {
+func compared(ctx context.Context, trees [2]backup.Tree, ignore ignored, p backup.Progress) func(func(difference, error) bool) {
 	return func(yield func(difference, error) bool) {
-		for d, err := range backup.Diff(ctx, trees[0], trees[1], ignore.Ignore) {
+		for d, err := range backup.Diff(ctx, trees[0], trees[1], ignore.Ignore, p) {
 			if err != nil {
 				yield(difference{}, err)
 				return

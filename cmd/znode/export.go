@@ -6,11 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
-	"syscall"
 
 	"github.com/spf13/cobra"
 
@@ -18,7 +16,6 @@ import (
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
-	"github.com/zooctl/zooctl/recipes"
 )
 
 // exported is the result of export in JSON and YAML.
@@ -58,6 +55,10 @@ creates persistent znodes; the sequence numbers of their parents start again.`,
 			path := a.Path(args[0])
 			opts.Format.YAML = a.Output != "json"
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
+				bar := a.Progress("exported", 0)
+				if len(args) == 2 || isRegularFile(a.Out) { // the reader of a pipe may write to the terminal, too
+					opts.Progress = bar.Show
+				}
 				if len(args) == 1 {
 					out := bufio.NewWriterSize(a.Out, 64<<10)
 					var w io.Writer = out
@@ -65,14 +66,13 @@ creates persistent znodes; the sequence numbers of their parents start again.`,
 						w = render.JSONWriter(out)
 					}
 					s, err := backup.Export(ctx, conn, path, w, opts)
+					bar.Stop()
 					if full := out.Flush(); full != nil {
 						err = notWritten("stdout", full)
 					}
 					return reportExport(a, path, opts.Stable, s, err)
 				}
 				opts.Format = formatOf(args[1], opts.Format)
-				bar := a.Progress("exported", 0)
-				opts.Progress = bar.Set
 				s, err := exportFile(ctx, conn, path, args[1], opts)
 				bar.Stop()
 				if printed := a.Print(render.Silent{Value: exported{path, args[1], s}}); err == nil && printed != nil {
@@ -88,16 +88,16 @@ creates persistent znodes; the sequence numbers of their parents start again.`,
 	return cmd
 }
 
-// formatOf returns the format that the name of a file asks for, or usual.
-func formatOf(name string, usual backup.Format) backup.Format {
-	name, usual.Zstd = strings.CutSuffix(name, ".zst")
+// formatOf returns the format that the name of a file asks for, or else format.
+func formatOf(name string, format backup.Format) backup.Format {
+	name, format.Zstd = strings.CutSuffix(name, ".zst")
 	switch filepath.Ext(name) {
 	case ".yaml", ".yml":
-		usual.YAML = true
+		format.YAML = true
 	case ".json", ".jsonl", ".ndjson":
-		usual.YAML = false
+		format.YAML = false
 	}
-	return usual
+	return format
 }
 
 // maxExports limits the attempts at a stable export.
@@ -113,6 +113,9 @@ func exportFile(ctx context.Context, conn *ops.Conn, path, name string, opts bac
 			if !opts.Stable || s.Stable || err != nil || try == maxExports {
 				return err
 			}
+			if !isRegularFile(f) { // a pipe cannot take a second attempt
+				return nil
+			}
 			if _, err = f.Seek(0, io.SeekStart); err == nil {
 				err = f.Truncate(0)
 			}
@@ -124,65 +127,18 @@ func exportFile(ctx context.Context, conn *ops.Conn, path, name string, opts bac
 	return s, err
 }
 
-// replaceFile replaces a file when write has written all of it. The new one is complete, too, if write
-// returns an error of the type [ops.Failures].
-func replaceFile(name string, write func(*os.File) error) error {
-	if info, err := os.Stat(name); err == nil && !info.Mode().IsRegular() { // /dev/stdout, or a pipe
-		return writeDevice(name, write)
-	}
-	f, err := os.CreateTemp(filepath.Dir(name), filepath.Base(name)+".*") // mode 0600: values may be secrets
-	if err != nil {
-		return notWritten(name, err)
-	}
-	defer func() { _ = os.Remove(f.Name()) }() // it is gone if it was renamed
-	defer f.Close()
-	err = write(f)
-	if _, partial := errors.AsType[ops.Failures](err); err != nil && !partial {
-		return notWritten(name, err)
-	}
-	written := f.Sync()
-	if written == nil {
-		written = os.Rename(f.Name(), name)
-	}
-	if written != nil {
-		return notWritten(name, written)
-	}
-	return err
-}
-
-// writeDevice writes to a device or pipe, which cannot be replaced.
-func writeDevice(name string, write func(*os.File) error) error {
-	f, err := os.OpenFile(name, os.O_WRONLY, 0)
-	if err != nil {
-		return notWritten(name, err)
-	}
-	return notWritten(name, errors.Join(write(f), f.Close()))
-}
-
-// notWritten reports a file system error under the name that the user gave. It leaves EPIPE as it is.
-func notWritten(name string, err error) error {
-	var reason string
-	if errors.Is(err, syscall.EPIPE) {
-		return err
-	}
-	if bad, ok := errors.AsType[*fs.PathError](err); ok {
-		reason = bad.Err.Error()
-	} else if bad, ok := errors.AsType[*os.LinkError](err); ok {
-		reason = bad.Err.Error()
-	} else {
-		return err
-	}
-	return recipes.WithText(cli.ErrNotWritten, "%s was not written: %s", name, reason)
-}
-
 // reportExport tells the user what the file lacks.
 func reportExport(a *cli.App, path string, stable bool, s backup.Summary, err error) error {
-	if s.Hidden > 0 {
-		a.Notice(fmt.Sprintf("%d ACL entries have no password hash, because this session has no ADMIN permission: 'import' needs --map-acl for them", s.Hidden))
-	}
+	warnOfHiddenHashes(a, s)
 	if err != nil || !stable || s.Stable {
 		return err
 	}
 	a.ShowProblem(cli.Problem{Op: "export", Path: path, Reason: "the subtree has changed during the export, so the file may mix two states", Code: 1})
 	return cli.Reported(1)
+}
+
+func warnOfHiddenHashes(a *cli.App, s backup.Summary) {
+	if s.Hidden > 0 {
+		a.Notice(fmt.Sprintf("%d ACL entries have no password hash, because this session has no ADMIN permission: 'import' needs --map-acl for them", s.Hidden))
+	}
 }

@@ -81,7 +81,7 @@ hidden from the exporting client. OLD and NEW are SCHEME:ID; 'auth:' stands for 
 			}
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				if opts.DryRun {
-					return importFailure(args[0], a.Print(render.Stream[plannedStep]{Events: plannedSteps(ctx, conn, tree, opts), Columns: []render.Column[plannedStep]{
+					return importFailure(args[0], a.Print(render.Stream[plannedStep]{Events: plannedSteps(ctx, a, conn, tree, opts), Columns: []render.Column[plannedStep]{
 						{Name: "action", Cell: func(s plannedStep) any { return s.Action }},
 						{Name: "path", Cell: func(s plannedStep) any { return s.Path }},
 					}}))
@@ -111,7 +111,7 @@ hidden from the exporting client. OLD and NEW are SCHEME:ID; 'auth:' stands for 
 	}
 	cmd.Flags().BoolVar(&opts.Overwrite, "overwrite", false, "change znodes that differ from the file")
 	cmd.Flags().BoolVar(&opts.DryRun, "dry-run", false, "change nothing, and print what would change")
-	cmd.Flags().StringArrayVar(&maps, "map-acl", nil, "replace an entry in all ACLs: `OLD=NEW`; repeatable")
+	addMapACL(cmd, &maps)
 	return cmd
 }
 
@@ -136,19 +136,23 @@ func importedFile(a *cli.App, name string) (*os.File, error) {
 }
 
 // plannedSteps yields what import would create or change, and then the reason why it would refuse to.
-func plannedSteps(ctx context.Context, conn *ops.Conn, tree backup.Tree, opts backup.ImportOptions) iter.Seq2[plannedStep, error] {
+func plannedSteps(ctx context.Context, a *cli.App, conn *ops.Conn, tree backup.Tree, opts backup.ImportOptions) iter.Seq2[plannedStep, error] {
 	return func(yield func(plannedStep, error) bool) {
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
+		bar := a.Progress("compared", 0)
+		opts.Progress = bar.Show
 		more := true
 		opts.Report = func(s backup.Step) {
 			if more && (s.Action == backup.Create || s.Action == backup.Change) {
+				bar.Stop() // from here on the output shows the progress
 				if more = yield(plannedStep{s.Action.String(), s.Path}, nil); !more {
 					cancel()
 				}
 			}
 		}
-		if _, err := backup.Apply(ctx, conn, tree, opts); err != nil && more {
+		_, err := backup.Apply(ctx, conn, tree, opts)
+		if bar.Stop(); err != nil && more {
 			yield(plannedStep{}, err)
 		}
 	}
@@ -160,6 +164,11 @@ func importFailure(file string, err error) error {
 		return &cli.Failure{Op: "import", Path: file, Err: err, Hint: "--dry-run lists them, --overwrite changes them"}
 	}
 	return err
+}
+
+// addMapACL gives cmd the flag whose values [aclMap] parses.
+func addMapACL(cmd *cobra.Command, maps *[]string) {
+	cmd.Flags().StringArrayVar(maps, "map-acl", nil, "replace an entry in all ACLs: `OLD=NEW`; repeatable")
 }
 
 // mapping splits OLD=NEW at the first "=" before a scheme: hashes end with "=", too.

@@ -23,7 +23,10 @@ put it into. If TO exists and differs, mv changes nothing and exits with 73.
 Within an ensemble, a subtree of less than 256 KiB and 1000 znodes moves in one transaction: no client
 sees a part of it. Otherwise mv copies the subtree first, and then deletes the znodes that have not
 changed since; it names the others and exits with 65. After an interruption, the same command
-continues. A subtree with ephemeral znodes cannot be moved. FROM must be a subtree.` + sidesHelp,
+continues.
+
+FROM must be a subtree that does not overlap TO. Mv refuses one whose copy would be incomplete: with
+ephemeral znodes, unreadable ones, or password hashes that the servers hide from this session.` + sidesHelp,
 		Example: `  zooctl mv /app/old /app/new
   zooctl mv /app/retired @retired.yaml`,
 		GroupID:     cli.GroupZnode,
@@ -56,59 +59,78 @@ continues. A subtree with ephemeral znodes cannot be moved. FROM must be a subtr
 
 // move copies a subtree and deletes it, if possible at once. It returns the number of znodes.
 func move(ctx context.Context, cmd *cobra.Command, from, to side) (int, error) {
-	tree, closeTree, err := from.snapshot(ctx, cmd, to)
-	if err != nil {
-		return 0, err
-	}
-	defer closeTree()
-	source := tree.(*backup.Copy) // it was a subtree
 	conn, err := from.app.Conn(ctx)
-	if err == nil {
-		err = source.CanMove()
-	}
 	if err != nil {
 		return 0, err
 	}
-	if !to.znode {
-		if _, err := to.writeFile(ctx, tree, false); err != nil {
-			return 0, err
-		}
-		return source.Len(), deleteSource(ctx, cmd, from, conn, source)
-	}
-	plan, target, err := to.plan(ctx, cmd, tree, backup.ImportOptions{})
+	f, err := temporaryFile()
 	if err != nil {
+		return 0, notWritten("the copy of "+from.path, err)
+	}
+	defer f.Close()
+	bar := from.app.Progress("exported", 0)
+	source, err := backup.NewMove(ctx, conn, from.path, f, bar.Show)
+	if bar.Stop(); err != nil {
+		return 0, notWritten("the copy of "+from.path, err)
+	}
+	if to.znode {
+		return source.Len(), moveToSubtree(ctx, cmd, from, to, conn, source)
+	}
+	if _, err := to.writeFile(ctx, source, false); err != nil {
 		return 0, err
 	}
-	if same, err := source.IsAt(ctx, target, to.path); same {
-		return 0, cli.Misused(cmd, "%s cannot move into itself", from.path)
+	if err := syncFiles(to.path); err != nil { // they are about to be the only copy
+		return 0, notWritten(to.path, err)
+	}
+	return source.Len(), saveAndDeleteSource(ctx, cmd, from, conn, source)
+}
+
+// moveToSubtree moves a subtree within its ensemble or to another one.
+func moveToSubtree(ctx context.Context, cmd *cobra.Command, from, to side, conn *ops.Conn, source *backup.Move) error {
+	target, err := to.app.Conn(ctx)
+	if err != nil {
+		return err
+	}
+	if overlap, err := source.Overlaps(ctx, target, to.path); overlap {
+		return cli.Misused(cmd, "%s and %s overlap: move the subtree to a third path first", from.path, to.path)
 	} else if err != nil {
-		return 0, err
+		return err
+	}
+	plan, _, err := to.plan(ctx, cmd, source, backup.ImportOptions{})
+	if err != nil {
+		return err
 	}
 	if target != conn {
 		if err := plan.run(ctx, to.app, cmd, target); err != nil {
-			return 0, err
+			return err
 		}
-		return source.Len(), deleteSource(ctx, cmd, from, conn, source)
+		return saveAndDeleteSource(ctx, cmd, from, conn, source)
 	}
 	if err := plan.undo.AddRemoval(ctx, conn, from.path); err != nil {
-		return 0, err
+		return err
 	}
 	plan.save(ctx, from.app, cmd, conn)
-	if moved, err := source.MoveAtOnce(ctx, to.path); moved || err != nil {
-		return source.Len(), err
+	if moved, err := source.AtOnce(ctx, to.path); moved || err != nil {
+		return err
 	}
 	if err := plan.write(ctx, from.app); err != nil {
-		return 0, err
+		return err
 	}
-	return source.Len(), source.DeleteSource(ctx)
+	return deleteSource(ctx, from.app, source)
 }
 
-// deleteSource deletes a subtree that was copied to somewhere else, and keeps it for undo.
-func deleteSource(ctx context.Context, cmd *cobra.Command, from side, conn *ops.Conn, source *backup.Copy) error {
+// saveAndDeleteSource deletes a subtree that was copied to somewhere else, and keeps it for undo.
+func saveAndDeleteSource(ctx context.Context, cmd *cobra.Command, from side, conn *ops.Conn, source *backup.Move) error {
 	undo := &journal.Draft{}
 	if err := undo.AddRemoval(ctx, conn, from.path); err != nil {
 		return err
 	}
 	saveForUndo(from.app, cmd, from.path, undo)
-	return source.DeleteSource(ctx)
+	return deleteSource(ctx, from.app, source)
+}
+
+func deleteSource(ctx context.Context, a *cli.App, source *backup.Move) error {
+	bar := a.Progress("deleted", source.Len())
+	defer bar.Stop()
+	return source.DeleteSource(ctx, bar.Show)
 }

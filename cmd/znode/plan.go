@@ -21,7 +21,7 @@ type applyFlags struct {
 func (w *applyFlags) add(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&w.opts.Prune, "prune", false, "also delete znodes that the file does not have, except ephemeral ones")
 	cmd.Flags().StringArrayVar(&w.ignore, "ignore", nil, ignoreHelp+"; repeatable")
-	cmd.Flags().StringArrayVar(&w.maps, "map-acl", nil, "replace an entry in all ACLs: `OLD=NEW`; repeatable")
+	addMapACL(cmd, &w.maps)
 }
 
 // parse reads the arguments.
@@ -61,7 +61,7 @@ func (w *applyFlags) review(ctx context.Context, a *cli.App, conn *ops.Conn, tre
 		defer cancel()
 		more := true
 		plan, err = newUndoablePlan(ctx, a, conn, tree, w.opts, func(s backup.Step) {
-			if !more || s.Action != backup.Create && s.Action != backup.Change && s.Action != backup.Delete {
+			if !more {
 				return
 			}
 			d := difference{Action: s.Action.String(), Path: s.Path}

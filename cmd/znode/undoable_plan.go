@@ -18,32 +18,27 @@ type undoablePlan struct {
 	path    string // where its znodes are
 	undo    journal.Draft
 	deleted []string
-	show    func(work string, done int) // shows the progress; may be nil
+	show    backup.Progress // the bar of the current phase
 }
 
-// newUndoablePlan compares a tree with the ensemble. report, which may be nil, gets every step.
+// newUndoablePlan compares a tree with the ensemble. report, which may be nil, gets every step that writes.
 func newUndoablePlan(ctx context.Context, a *cli.App, conn *ops.Conn, tree backup.Tree, opts backup.ImportOptions, report func(backup.Step)) (*undoablePlan, error) {
 	p := &undoablePlan{path: opts.Path}
 	if p.path == "" {
 		p.path = tree.Root()
 	}
+	bar := a.Progress("compared", 0)
+	defer bar.Stop()
+	p.show = bar.Show
+	opts.Progress = func(phase string, done int) { p.show(phase, done) }
 	opts.Report = func(s backup.Step) {
 		p.keep(s)
-		if report != nil {
+		if report != nil && (s.Action == backup.Create || s.Action == backup.Change || s.Action == backup.Delete) {
+			bar.Stop() // from here on the output shows the progress
 			report(s)
 		}
 	}
-	if report == nil { // what it prints shows the progress, too
-		bar := a.Progress("compared", 0)
-		defer bar.Stop()
-		p.show = bar.Show
-	}
 	opts.Memory = importMarks(a)
-	opts.Progress = func(work string, done int) {
-		if p.show != nil {
-			p.show(work, done)
-		}
-	}
 	var err error
 	p.Plan, err = backup.NewPlan(ctx, conn, tree, opts)
 	return p, err

@@ -58,7 +58,7 @@ func mustBeLike(t *testing.T, c *ops.Conn, tree backup.Tree) {
 	if n := plan.Counts(); n != (backup.Counts{backup.Keep: n[backup.Keep]}) {
 		t.Errorf("the plan after an apply: %v", n)
 	}
-	for d, err := range backup.Diff(t.Context(), tree, &backup.Subtree{Conn: c, Path: "/r"}, backup.Ignore{}) {
+	for d, err := range backup.Diff(t.Context(), tree, &backup.Subtree{Conn: c, Path: "/r"}, backup.Ignore{}, nil) {
 		t.Fatalf("%+v %v", d, err)
 	}
 }
@@ -73,7 +73,7 @@ func TestPlanAfterAnApplyIsEmpty(t *testing.T) {
 		t.Fatal(err)
 	}
 	dir := filepath.Join(t.TempDir(), "f")
-	if _, err := backup.WriteFolder(t.Context(), dir, file); err != nil {
+	if _, err := backup.WriteFolder(t.Context(), dir, file, nil); err != nil {
 		t.Fatal(err)
 	}
 	f, err := folder.Open(dir)

@@ -3,9 +3,11 @@ package backup
 import (
 	"context"
 	"iter"
+
+	"github.com/zooctl/zooctl/ops"
 )
 
-// Difference is a znode that two trees do not have alike.
+// Difference is a znode that differs between two trees.
 type Difference struct {
 	Path string // in the first tree
 	A, B *Node  // nil where the tree does not have it
@@ -16,6 +18,16 @@ func (d Difference) ACL() bool {
 	return d.A != nil && d.B != nil && !d.A.AnyACL && !d.B.AnyACL && !SameACL(d.A.acl(), d.B.acl())
 }
 
+// denied returns the first side that could not be read, or nil.
+func (d Difference) denied() *Node {
+	for _, n := range []*Node{d.A, d.B} {
+		if n != nil && n.Denied {
+			return n
+		}
+	}
+	return nil
+}
+
 // is reports whether anything differs that is not ignored.
 func (d Difference) is(ignore Ignore) bool {
 	return d.A == nil || d.B == nil || !ignore.sameData(d.A.Data, d.B.Data) || !ignore.ACL && d.ACL()
@@ -23,31 +35,36 @@ func (d Difference) is(ignore Ignore) bool {
 
 // Diff yields the differences between two trees, in the order of names. It keeps neither in memory, and
 // leaves out ephemeral znodes. What is below a znode that may not be read, or could not be when a file
-// was written, is unknown and not compared.
-func Diff(ctx context.Context, a, b Tree, ignore Ignore) iter.Seq2[Difference, error] {
+// was written, is unknown and not compared. The sequence then ends with an error of the type [ops.Failures].
+func Diff(ctx context.Context, a, b Tree, ignore Ignore, p Progress) iter.Seq2[Difference, error] {
 	return func(yield func(Difference, error) bool) {
+		var denied ops.Failures
 		unknown := "" // the last znode that could not be read
-		for d, err := range pairs(ctx, a, b) {
+		for d, err := range counted(pairs(ctx, a, b, p), p, "compared") {
 			switch {
 			case err != nil:
 				yield(d, err)
 				return
 			case unknown != "" && isBelow(d.Path, unknown), ignore.path(d.Path):
-			case d.A != nil && d.A.Denied, d.B != nil && d.B.Denied:
+			case d.denied() != nil:
 				unknown = d.Path
+				denied = append(denied, &ops.Error{Op: "get", Path: d.denied().Path, Err: ops.ErrNoAuth})
 			case d.A != nil && d.A.Ephemeral, d.B != nil && d.B.Ephemeral:
 			case d.is(ignore) && !yield(d, nil):
 				return
 			}
 		}
+		if len(denied) > 0 {
+			yield(Difference{}, denied)
+		}
 	}
 }
 
 // pairs yields the znodes of two trees, those at the same place together.
-func pairs(ctx context.Context, a, b Tree) iter.Seq2[Difference, error] {
+func pairs(ctx context.Context, a, b Tree, p Progress) iter.Seq2[Difference, error] {
 	return func(yield func(Difference, error) bool) {
-		x, errX := pull(ctx, a)
-		y, errY := pull(ctx, b)
+		x, errX := pull(ctx, a, p)
+		y, errY := pull(ctx, b, p)
 		defer x.stop()
 		defer y.stop()
 		for {
@@ -91,8 +108,8 @@ type side struct {
 	head *Node // nil at the end
 }
 
-func pull(ctx context.Context, t Tree) (*side, error) {
-	nodes, err := inOrder(ctx, t)
+func pull(ctx context.Context, t Tree, p Progress) (*side, error) {
+	nodes, err := inOrder(ctx, t, p)
 	if err != nil {
 		return &side{stop: func() {}}, err
 	}

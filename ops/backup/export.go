@@ -21,7 +21,7 @@ type ExportOptions struct {
 	NoACL      bool // without ACLs: existing znodes keep theirs in an import, and new ones are open
 	Stable     bool // read twice, to find out whether anything has changed meanwhile
 
-	Progress func(done int) // is told the number of znodes now and then; may be nil
+	Progress Progress
 }
 
 // Summary describes a file that was written.
@@ -31,20 +31,23 @@ type Summary struct {
 	Hidden int  `json:"hidden"` // ACL entries without their password hash, see [IsHidden]
 }
 
+func (s *Summary) add(n Node) {
+	s.Znodes++
+	for _, entry := range n.ACL {
+		if IsHidden(entry) {
+			s.Hidden++
+		}
+	}
+}
+
 // Export writes the subtree at root to w. If some znodes cannot be read, the error is of the type
 // [ops.Failures], and the file has all others.
 func Export(ctx context.Context, c *ops.Conn, root string, w io.Writer, o ExportOptions) (Summary, error) {
-	e := &export{c: c, root: root, first: newFingerprint()}
-	read := 0
-	visit := func(v ops.Visit) {
-		if o.Stable {
-			e.first.add(v)
-		}
-		if read++; o.Progress != nil && read%batchNodes == 0 {
-			o.Progress(read)
-		}
+	e := &export{c: c, root: root, first: newFingerprint(), progress: o.Progress}
+	tree := &Subtree{Conn: c, Path: root, Ephemerals: o.Ephemerals, NoACL: o.NoACL}
+	if o.Stable {
+		tree.visit = e.first.add
 	}
-	tree := &Subtree{Conn: c, Path: root, Ephemerals: o.Ephemerals, NoACL: o.NoACL, visit: visit}
 	err := e.file(ctx, tree, w, o.Format, func() error {
 		if e.denied = tree.Denied; !o.Stable {
 			return nil
@@ -57,11 +60,11 @@ func Export(ctx context.Context, c *ops.Conn, root string, w io.Writer, o Export
 	return e.Summary, e.denied.OrNil()
 }
 
-// Write writes a tree to w, and returns the number of its znodes.
-func Write(ctx context.Context, t Tree, w io.Writer, f Format) (int, error) {
-	var e export
+// Write writes a tree to w.
+func Write(ctx context.Context, t Tree, w io.Writer, f Format, p Progress) (Summary, error) {
+	e := export{progress: p}
 	err := e.file(ctx, t, w, f, func() error { return nil })
-	return e.Znodes, err
+	return e.Summary, err
 }
 
 // file writes a whole file. check is called before its end.
@@ -72,7 +75,7 @@ func (e *export) file(ctx context.Context, t Tree, w io.Writer, f Format, check 
 	}
 	err = out.encode(record{Format: formatName + "1", Root: t.Root(), NoACL: omitsACLs(t)})
 	if err == nil {
-		err = e.write(out, t.Nodes(ctx))
+		err = e.write(out, counted(t.Nodes(ctx), e.progress, "exported"))
 	}
 	if err == nil {
 		err = check()
@@ -83,14 +86,15 @@ func (e *export) file(ctx context.Context, t Tree, w io.Writer, f Format, check 
 	return errors.Join(err, out.finish())
 }
 
-// export is one Export.
+// export is the state of one Export.
 type export struct {
 	Summary
 
-	c      *ops.Conn
-	root   string
-	first  fingerprint
-	denied ops.Failures
+	c        *ops.Conn
+	root     string
+	first    fingerprint
+	denied   ops.Failures
+	progress Progress
 }
 
 func (e *export) write(out *writer, nodes iter.Seq2[Node, error]) error {
@@ -101,12 +105,7 @@ func (e *export) write(out *writer, nodes iter.Seq2[Node, error]) error {
 		if err != nil {
 			return err
 		}
-		e.Znodes++
-		for _, entry := range n.ACL {
-			if IsHidden(entry) {
-				e.Hidden++
-			}
-		}
+		e.add(n)
 	}
 	return nil
 }
@@ -115,7 +114,7 @@ func (e *export) write(out *writer, nodes iter.Seq2[Node, error]) error {
 // had: the one between the two readings.
 func (e *export) compare(ctx context.Context) error {
 	second := newFingerprint()
-	for v, err := range e.c.Scan(ctx, e.root, ops.ScanOptions{Stat: true}) {
+	for v, err := range counted(e.c.Scan(ctx, e.root, ops.ScanOptions{Stat: true}), e.progress, "verified") {
 		if errors.Is(err, ops.ErrNoNode) {
 			return nil // the root was deleted
 		}

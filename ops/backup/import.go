@@ -36,8 +36,8 @@ type ImportOptions struct {
 	DryRun    bool                        // change nothing
 	Report    func(Step)                  // gets every znode before anything is changed; may be nil
 
-	Memory   Memory                      // recognizes what an interrupted import has finished; may be nil
-	Progress func(work string, done int) // is told now and then for how many znodes a part of the work is done; may be nil
+	Memory   Memory // recognizes what an interrupted import has finished; may be nil
+	Progress Progress
 }
 
 // Action is what Apply does with a znode.

@@ -44,7 +44,7 @@ type task struct {
 	data, acl         bool      // what a Change changes
 	trim              bool      // the newline at the end of the data is not written
 	version, aversion int32
-	sum               uint64 // of the path and the data in the tree
+	sum               uint64 // hash of the path, data and ACL in the tree
 }
 
 // entry is a znode of the tree with its task.
@@ -54,8 +54,8 @@ type entry struct {
 	at int // its position in the tree
 }
 
-// each calls f with all znodes of the tree, in batches. work says in the past tense what f does.
-func (i *importer) each(ctx context.Context, work string, f func(context.Context, []entry) error) error {
+// each calls f with all znodes of the tree, in batches. phase names the work for [Progress].
+func (i *importer) each(ctx context.Context, phase string, f func(context.Context, []entry) error) error {
 	var batch []entry
 	bytes, at := 0, 0
 	for n, err := range i.tree.Nodes(ctx) {
@@ -79,9 +79,7 @@ func (i *importer) each(ctx context.Context, work string, f func(context.Context
 			if err := f(ctx, batch); err != nil {
 				return err
 			}
-			if i.Progress != nil {
-				i.Progress(work, at)
-			}
+			i.Progress.report(phase, at)
 			batch, bytes = nil, 0
 		}
 	}

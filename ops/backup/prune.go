@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -19,7 +20,7 @@ func (i *importer) findExtra(ctx context.Context, known positions, denied []stri
 	for _, p := range denied {
 		unknown[p] = true
 	}
-	for n, err := range live.Nodes(ctx) {
+	for n, err := range counted(live.Nodes(ctx), i.Progress, "read") {
 		if errors.Is(err, ops.ErrNoNode) {
 			break
 		} else if err != nil {
@@ -74,13 +75,32 @@ func (i *importer) prune(ctx context.Context) error {
 	if len(i.extra) == 0 {
 		return nil
 	}
-	err := ops.Retry(ctx, ops.Transient, func() error {
-		_, err := i.c.DeleteUnchanged(ctx, i.extra, ops.RemoveOptions{})
-		return err
-	})
-	if kept, ok := errors.AsType[ops.Failures](asMeanwhile(err)); ok {
+	err := deleteUnchanged(ctx, i.c, i.extra, i.Progress)
+	if kept, ok := errors.AsType[ops.Failures](err); ok {
 		i.unread = append(i.unread, kept...)
 		return nil
 	}
 	return err
+}
+
+// deleteUnchanged deletes znodes in the versions of entries. One that has changed stays, with [ErrMeanwhile].
+func deleteUnchanged(ctx context.Context, c *ops.Conn, entries []ops.Entry, p Progress) error {
+	err := ops.Retry(ctx, ops.Transient, func() error {
+		_, err := c.DeleteUnchanged(ctx, entries, ops.RemoveOptions{Progress: deletions(p)})
+		return err
+	})
+	kept, ok := errors.AsType[ops.Failures](err)
+	if !ok {
+		return err
+	}
+	others := slices.DeleteFunc(slices.Clone(kept), func(e *ops.Error) bool { return errors.Is(e.Err, ops.ErrNotEmpty) })
+	if len(others) > 0 { // a znode that is kept also keeps those above it
+		kept = others
+	}
+	for _, e := range kept {
+		if errors.Is(e.Err, ops.ErrNotEmpty) || errors.Is(e.Err, ops.ErrBadVersion) {
+			e.Err = ErrMeanwhile
+		}
+	}
+	return kept
 }

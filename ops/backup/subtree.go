@@ -1,7 +1,10 @@
 package backup
 
 import (
+	"bufio"
 	"context"
+	"errors"
+	"io"
 	"iter"
 
 	"github.com/zooctl/zooctl/ops"
@@ -46,6 +49,21 @@ func (s *Subtree) Nodes(ctx context.Context) iter.Seq2[Node, error] {
 			}
 		}
 	}
+}
+
+// Snapshot writes the subtree to an empty file, which stays the same while clients change the subtree. If some
+// znodes cannot be read, the error is of the type [ops.Failures], and the file has all others.
+func (s *Subtree) Snapshot(ctx context.Context, file io.ReadWriteSeeker, p Progress) (*File, error) {
+	out := bufio.NewWriterSize(file, 64<<10)
+	_, err := Write(ctx, s, out, Format{}, p)
+	if err = errors.Join(err, out.Flush()); err != nil {
+		return nil, err
+	}
+	f, err := OpenFile(file)
+	if err != nil {
+		return nil, err
+	}
+	return f, s.Denied.OrNil()
 }
 
 func (s *Subtree) node(v ops.Visit) Node {

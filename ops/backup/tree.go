@@ -167,13 +167,13 @@ func comparePaths(a, b string) int {
 
 // inOrder returns the znodes of a tree in the order of comparePaths. People may have put those of a file
 // in another one: such a file is kept in memory.
-func inOrder(ctx context.Context, t Tree) (iter.Seq2[Node, error], error) {
+func inOrder(ctx context.Context, t Tree, p Progress) (iter.Seq2[Node, error], error) {
 	f, ok := t.(*File)
 	if !ok {
 		return t.Nodes(ctx), nil
 	}
 	last, ordered := "", true
-	for n, err := range f.Nodes(ctx) {
+	for n, err := range counted(f.Nodes(ctx), p, "read") {
 		if err != nil {
 			return nil, err
 		}
@@ -200,21 +200,23 @@ func inOrder(ctx context.Context, t Tree) (iter.Seq2[Node, error], error) {
 	}, nil
 }
 
-// WriteFolder writes a tree to a folder that does not exist, or is empty. It returns the number of znodes.
-func WriteFolder(ctx context.Context, dir string, t Tree) (int, error) {
-	nodes, err := inOrder(ctx, t)
+// WriteFolder writes a tree to a folder that does not exist, or is empty.
+func WriteFolder(ctx context.Context, dir string, t Tree, p Progress) (s Summary, err error) {
+	nodes, err := inOrder(ctx, t, p)
 	if err != nil {
-		return 0, err
+		return s, err
 	}
-	return folder.Write(dir, t.Root(), func(yield func(folder.Znode, error) bool) {
-		for n, err := range nodes {
+	_, err = folder.Write(dir, t.Root(), func(yield func(folder.Znode, error) bool) {
+		for n, err := range counted(nodes, p, "written") {
 			if n.Denied || n.Ephemeral {
 				continue
 			}
+			s.add(n)
 			r := recordOf(n)
 			if !yield(folder.Znode{Path: below(n.Path, t.Root()), Data: n.Data, ACL: r.ACL}, err) {
 				return
 			}
 		}
 	})
+	return s, err
 }

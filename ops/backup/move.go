@@ -1,0 +1,130 @@
+package backup
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// Move is a snapshot of a subtree that is to be deleted once it has been copied.
+type Move struct {
+	*File
+
+	c     *ops.Conn
+	from  []ops.Entry // the znodes with their versions
+	bytes int         // the size of all data
+}
+
+// NewMove writes a snapshot of a subtree to an empty file. It refuses a subtree whose copy would lack something:
+// an ephemeral znode, an unreadable one, or a password hash.
+func NewMove(ctx context.Context, c *ops.Conn, path string, file io.ReadWriteSeeker, p Progress) (*Move, error) {
+	if path == "/" || c.IsReserved(path) {
+		return nil, &ops.Error{Op: "mv", Path: path, Err: fmt.Errorf("%w: the root and /zookeeper cannot move", ops.ErrBadArguments)}
+	}
+	ctx, refuse := context.WithCancelCause(ctx)
+	defer refuse(nil)
+	m := &Move{c: c}
+	tree := &Subtree{Conn: c, Path: path, visit: func(v ops.Visit) {
+		switch {
+		case v.Stat.EphemeralOwner != 0:
+			refuse(&ops.Error{Op: "mv", Path: v.Path, Err: fmt.Errorf("%w: it is ephemeral, and belongs to its session", ops.ErrBadArguments)})
+		case slices.ContainsFunc(v.ACL, IsHidden):
+			refuse(&ops.Error{Op: "mv", Path: v.Path, Err: ErrHidden})
+		}
+		m.from = append(m.from, ops.Entry{Path: v.Path, Stat: &ops.Stat{Version: v.Stat.Version, Czxid: v.Stat.Czxid}})
+		m.bytes += len(v.Data)
+	}}
+	var err error
+	if m.File, err = tree.Snapshot(ctx, file, p); ctx.Err() != nil {
+		err = context.Cause(ctx)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return m, nil
+}
+
+// Overlaps reports whether the subtree shares znodes with the one at path. other may have a different chroot, or
+// belong to a different ensemble.
+func (m *Move) Overlaps(ctx context.Context, other *ops.Conn, path string) (bool, error) {
+	// The root of the inner subtree, as each connection names it.
+	ours, theirs := m.Root(), path
+	switch from, to := m.c.Absolute(ours), other.Absolute(theirs); {
+	case isBelow(from, to):
+		theirs = place(below(from, to), theirs)
+	case isBelow(to, from):
+		ours = place(below(to, from), ours)
+	default:
+		return false, nil
+	}
+	here, exists, err := m.c.Exists(ctx, ours)
+	if !exists || err != nil {
+		return false, err
+	}
+	there, exists, err := other.Exists(ctx, theirs)
+	return exists && there.Czxid == here.Czxid && there.Ctime == here.Ctime, err
+}
+
+// Len returns the number of znodes.
+func (m *Move) Len() int { return len(m.from) }
+
+// AtOnce moves the subtree to another path of its ensemble in one transaction. It returns false, and changes
+// nothing, if the subtree is too large for that, or if its ACLs or existing znodes are in the way.
+func (m *Move) AtOnce(ctx context.Context, to string) (moved bool, err error) {
+	if m.bytes > batchBytes || len(m.from) > batchNodes {
+		return false, nil
+	}
+	var txn []wire.MultiOp
+	for z, err := range m.Nodes(ctx) {
+		if err != nil {
+			return false, err
+		}
+		txn = append(txn, wire.MultiOp{Op: wire.OpCreate, Create: wire.CreateRequest{Path: place(below(z.Path, m.Root()), to), Data: z.Data, ACL: z.acl()}})
+	}
+	if len(m.c.Batches(txn)) > 1 {
+		return false, nil
+	}
+	for _, e := range slices.Backward(m.from) {
+		txn = append(txn, wire.MultiOp{Op: wire.OpDelete, Path: e.Path, Version: e.Stat.Version})
+	}
+	if err := makeParents(ctx, m.c, to); err != nil {
+		return false, err
+	}
+	first := true
+	err = ops.Retry(ctx, ops.Unanswered, func() error {
+		if !first {
+			if gone, err := m.isGone(ctx); gone || err != nil {
+				return err
+			}
+		}
+		first = false
+		_, err := m.c.Multi(ctx, txn)
+		return err
+	})
+	switch {
+	case errors.Is(err, ops.ErrNoAuth), errors.Is(err, ops.ErrNodeExists), errors.Is(err, ops.ErrTooLarge):
+		return false, nil
+	case errors.Is(err, ops.ErrBadVersion), errors.Is(err, ops.ErrNotEmpty), errors.Is(err, ops.ErrNoNode):
+		return false, &ops.Error{Op: "mv", Path: m.Root(), Err: ErrMeanwhile}
+	}
+	return err == nil, err
+}
+
+// isGone reports whether the subtree was deleted: the answer to a transaction was lost.
+func (m *Move) isGone(ctx context.Context) (bool, error) {
+	if err := m.c.Sync(ctx, m.Root()); err != nil {
+		return false, err
+	}
+	_, exists, err := m.c.Exists(ctx, m.Root())
+	return !exists && err == nil, err
+}
+
+// DeleteSource deletes the znodes that were copied, unless they have changed since.
+func (m *Move) DeleteSource(ctx context.Context, p Progress) error {
+	return deleteUnchanged(ctx, m.c, m.from, p)
+}

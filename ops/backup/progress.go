@@ -1,0 +1,33 @@
+package backup
+
+import "iter"
+
+// Progress is called periodically with the number of znodes that are done in one phase of the work. phase is a
+// past participle, such as "written". A Progress may be nil.
+type Progress func(phase string, done int)
+
+func (p Progress) report(phase string, done int) {
+	if p != nil {
+		p(phase, done)
+	}
+}
+
+// counted passes on a sequence, and reports its progress.
+func counted[T any](seq iter.Seq2[T, error], p Progress, phase string) iter.Seq2[T, error] {
+	return func(yield func(T, error) bool) {
+		done := 0
+		for v, err := range seq {
+			if !yield(v, err) {
+				return
+			}
+			if done++; done%batchNodes == 0 {
+				p.report(phase, done)
+			}
+		}
+	}
+}
+
+// deletions is a Progress as an [ops.Progress].
+type deletions Progress
+
+func (d deletions) Set(done int) { Progress(d).report("deleted", done) }
