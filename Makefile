@@ -110,8 +110,9 @@ frames: ## record frames of other clients and a real server; needs 'make tools'
 picture: ## record the pictures in the README
 	go run ./scripts/picture testdata
 
-packages: ## build the archives and packages of a release in dist, and run them; needs 'make tools' and root
-	scripts/release/build.sh
+packages: ## build the archives and packages of a release in dist, and run them; needs Debian and root
+	scripts/ci/install.sh goreleaser
+	$(cache)/bin/goreleaser release --snapshot --clean
 	scripts/release/check.sh
 
 .PHONY: parts help build test race lint cross apache apache-3.8 apache-3.9 differ suites tools ci compat fuzz clients histories soak docs update bench frames picture packages

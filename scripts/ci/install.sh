@@ -12,13 +12,19 @@ mkdir -p "$cache/bin"
 declare -A tools=(
   [apidiff]=golang.org/x/exp/cmd/apidiff@v0.0.0-20261211212107-2c960c75c82f
   [golangci-lint]=github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.5.0
+  [goreleaser]=github.com/goreleaser/goreleaser/v2@v2.11.2
   [gotestsum]=gotest.tools/gotestsum@v1.13.0
-  [nfpm]=github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.43.1
 )
+# goreleaser takes minutes to compile. Where micromamba is installed, conda-forge's build is used.
+prebuilt() {
+  [ "$1" = goreleaser ] && command -v micromamba >/dev/null &&
+    micromamba create -q -y -p "$cache/$1" -c conda-forge "$1=${tools[$1]##*@v}" &&
+    ln -sf "../$1/bin/$1" "$cache/bin/$1"
+}
 tool() {
   local package=${tools[$1]} mark=$cache/bin/.$1@${tools[$1]##*@}
   if [ ! -e "$mark" ]; then
-    GOBIN=$cache/bin GOFLAGS= CGO_ENABLED=0 go install "$package"
+    prebuilt "$1" || GOBIN=$cache/bin GOFLAGS= CGO_ENABLED=0 go install "$package"
     touch "$mark"
   fi
 }

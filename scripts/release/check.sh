@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the main commands of what build.sh has made: from the Debian package, installed below a
+# Runs the main commands of what goreleaser has made: from the Debian package, installed below a
 # scratch root, and from a chroot with the content of the container image. It needs root.
 set -euo pipefail
 cd "$(dirname "$0")/../../dist"
@@ -24,6 +24,7 @@ zooctl queue push /mails one
 same "$(zooctl queue pop /mails)" one 'queue pop'
 man --local-file "$tmp/root/usr/share/man/man1/zooctl-lock-run.1.gz" | grep 'Run a command while holding a lock' >/dev/null
 bash -c '. "$1" && complete -p zooctl' - "$tmp/root/usr/share/bash-completion/completions/zooctl"
+zooctl completion bash | cmp - "$tmp/root/usr/share/bash-completion/completions/zooctl"
 echo "the Debian package works"
 
 # A container runtime mounts /proc and /dev.
@@ -42,4 +43,7 @@ echo "the container image works"
 
 for package in zooctl*.apk zooctl*.tar.gz; do
   tar -tzf "$package" 2>/dev/null | grep 'zooctl-lock-run.1' >/dev/null
+done
+for package in zooctl*.rpm zooctl*.zip; do # both list their files uncompressed
+  grep -q 'zooctl-lock-run.1' "$package"
 done
