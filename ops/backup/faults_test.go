@@ -1,0 +1,105 @@
+package backup_test
+
+import (
+	"bytes"
+	"encoding/base64"
+	"fmt"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/backup"
+)
+
+// traceFunc is a trace that calls a function after each request.
+type traceFunc func(line string)
+
+func (f traceFunc) Write(line []byte) (int, error) { f(string(line)); return len(line), nil }
+
+// TestRoundTripWhileServersAreKilled kills all servers in the middle of an export, a deletion, an import and a
+// diff. BACKUP_ZNODES sets the size of the subtree.
+func TestRoundTripWhileServersAreKilled(t *testing.T) {
+	zk, ctx := clustertest.New(t, clustertest.Size(3)), t.Context()
+	c := dial(t, zk.Servers(), alice)
+	original := binaryTree(t, clustertest.EnvInt(t, "BACKUP_ZNODES", 3000), ops.FormatACL(c.Identities()[0]))
+	if _, err := backup.Apply(ctx, c, original, exact); err != nil {
+		t.Fatal(err)
+	}
+	var file bytes.Buffer
+	withCrash(t, zk, "multiRead", func(c *ops.Conn) error {
+		s, err := backup.Export(ctx, c, "/r", &file, backup.ExportOptions{Stable: true, Format: backup.Format{Zstd: true}})
+		if err == nil && !s.Stable {
+			t.Error("the export is not stable")
+		}
+		return err
+	})
+	withCrash(t, zk, "multi", func(c *ops.Conn) error {
+		_, err := c.Remove(ctx, "/r", ops.RemoveOptions{Recursive: true})
+		return err
+	})
+	withCrash(t, zk, "multi", func(c *ops.Conn) error {
+		n, err := backup.Import(ctx, c, bytes.NewReader(file.Bytes()), backup.ImportOptions{})
+		if n[backup.Keep] > 0 {
+			t.Errorf("%d znodes have survived the deletion", n[backup.Keep])
+		}
+		return err
+	})
+	withCrash(t, zk, "getACL", func(c *ops.Conn) error {
+		for d, err := range backup.Diff(ctx, original, &backup.Subtree{Conn: c, Path: "/r"}, backup.Ignore{}, nil) {
+			return fmt.Errorf("%s differs: %v", d.Path, err)
+		}
+		return nil
+	})
+}
+
+// binaryTree returns a tree with binary values, in which every tenth znode has an ACL with one entry.
+func binaryTree(t *testing.T, znodes int, entry string) backup.Tree {
+	records := []string{"path: /r"}
+	for i := range znodes {
+		record := fmt.Sprintf("path: /r/%04d", i/1000)
+		if i%1000 > 0 {
+			record += fmt.Sprintf("/%03d", i%1000)
+		}
+		record += "\ndata_b64: " + base64.StdEncoding.EncodeToString(fmt.Append([]byte{0xff, 0}, i))
+		if i%10 == 0 {
+			record += "\nacl: ['" + entry + "']"
+		}
+		records = append(records, record)
+	}
+	return treeOf(t, records...)
+}
+
+// withCrash runs work on a new session. After the first reply to a request for op, it kills and restarts all
+// servers.
+func withCrash(t *testing.T, zk *clustertest.Ensemble, op string, work func(*ops.Conn) error) {
+	t.Helper()
+	reached, killed := make(chan struct{}), make(chan struct{})
+	wait := sync.OnceFunc(func() { close(reached); <-killed })
+	c, err := ops.Dial(t.Context(), ops.Config{
+		Servers: zk.Addresses(), Auth: []ops.Auth{alice}, ConnectTimeout: clustertest.Patience, SessionTimeout: clustertest.Patience,
+		Trace: traceFunc(func(line string) {
+			if strings.HasPrefix(line, op+" ") {
+				wait()
+			}
+		}),
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.Close()
+	done := make(chan error, 1)
+	go func() { done <- work(c) }()
+	select {
+	case <-reached:
+	case err := <-done:
+		t.Fatalf("the work ended without a %s: %v", op, err)
+	}
+	zk.Kill("all")
+	close(killed)
+	zk.Start("all")
+	if err := <-done; err != nil {
+		t.Fatal(err)
+	}
+}
