@@ -52,6 +52,7 @@ linters:
         - G304 # and to read the files that the user names
         - G306 # modes are chosen with care where they matter
         - G404 # jitter and free ports need no secrets
+        - G703 # as G304, for names from variables
   exclusions:
     rules:
       - path: ^(cmd/zooctl|scripts/)

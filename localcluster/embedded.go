@@ -47,6 +47,7 @@ func (embedded) command(m member, files []*os.File) (*exec.Cmd, []byte, error) {
 	if m.secure != "" {
 		tlsDir = m.tlsDir
 	}
+	//nolint:gosec // the secret goes to the server on its stdin
 	in, err := json.Marshal(serverInput{TLSDir: tlsDir, ID: m.id, Peers: m.peers, Data: filepath.Join(m.dir, "data"), Secret: m.secret, Version: version(), Links: m.faults, Tick: m.tick, Super: m.super})
 	return cmd, append(in, '\n'), err
 }

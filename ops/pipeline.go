@@ -106,8 +106,8 @@ func (c *Conn) multiThen(ctx context.Context, ops []wire.MultiOp, read wire.Op, 
 		}
 		c.trace(op, path, began, err)
 		found := make([][]byte, len(paths))
-		for i, k := range reads {
-			found[i], _ = c.receiveRead(ctx, k, read, paths[i]) // nil on failure
+		for i, p := range paths {
+			found[i], _ = c.receiveRead(ctx, reads[i], read, p) // nil on failure
 		}
 		if err != nil {
 			return nil, nil, fail(op.String(), path, err)

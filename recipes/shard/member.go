@@ -170,7 +170,7 @@ func (m *member) divide(ctx context.Context, members []string) {
 		stop, has := m.stop[key]
 		switch {
 		case owner[key] == m.name && !has:
-			owned, cancel := context.WithCancel(ctx)
+			owned, cancel := context.WithCancel(ctx) //nolint:gosec // m.stop keeps cancel
 			m.stop[key] = cancel
 			m.wg.Go(func() { m.lookAfter(owned, key) }) // ends with owned
 		case owner[key] != m.name && has:

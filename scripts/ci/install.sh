@@ -11,13 +11,13 @@ mkdir -p "$cache/bin"
 # Go's tools: the package and version of each, which is part of its file's name.
 declare -A tools=(
   [apidiff]=golang.org/x/exp/cmd/apidiff@v0.0.0-20261211212107-2c960c75c82f
-  [golangci-lint]=github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.5.0
+  [golangci-lint]=github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.12.2
   [goreleaser]=github.com/goreleaser/goreleaser/v2@v2.11.2
   [gotestsum]=gotest.tools/gotestsum@v1.13.0
 )
-# goreleaser takes minutes to compile. Where micromamba is installed, conda-forge's build is used.
+# Two tools take minutes to compile. Where micromamba is installed, conda-forge's builds are used.
 prebuilt() {
-  [ "$1" = goreleaser ] && command -v micromamba >/dev/null &&
+  [[ $1 == goreleaser || $1 == golangci-lint ]] && command -v micromamba >/dev/null &&
     micromamba create -q -y -p "$cache/$1" -c conda-forge "$1=${tools[$1]##*@v}" &&
     ln -sf "../$1/bin/$1" "$cache/bin/$1"
 }
