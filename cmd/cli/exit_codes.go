@@ -73,6 +73,7 @@ var outcomes = []struct {
 }{
 	{backup.ErrFormat, 65, ""},
 	{backup.ErrMeanwhile, 65, "run the command again: it compares once more, and continues"},
+	{backup.ErrImmovable, 65, "'cp' copies the subtree"},
 	{backup.ErrEmpty, 65, "'rm -r' deletes a subtree"},
 	{backup.ErrEdited, 65, "run the command again: it reads the new content, and continues"},
 	{backup.ErrHidden, 65, "servers show it only to identities with ADMIN permission; in import, apply and cp, --map-acl OLD=NEW replaces the entry"},

@@ -116,7 +116,7 @@ func (s side) snapshot(ctx context.Context, cmd *cobra.Command, other side) (bac
 // write makes a side like a tree.
 func (s side) write(ctx context.Context, cmd *cobra.Command, tree backup.Tree, opts backup.ImportOptions) (copied, error) {
 	if !s.znode {
-		written, err := s.writeFile(ctx, tree, opts.Overwrite)
+		written, err := s.writeFile(ctx, cmd, tree, opts.Overwrite)
 		if err == nil {
 			warnOfHiddenHashes(s.app, written)
 		}
@@ -145,17 +145,17 @@ func (s side) plan(ctx context.Context, cmd *cobra.Command, tree backup.Tree, op
 }
 
 // writeFile writes a folder, or a file if its name has an "@" before it and no "/" at the end.
-func (s side) writeFile(ctx context.Context, tree backup.Tree, overwrite bool) (written backup.Summary, err error) {
+func (s side) writeFile(ctx context.Context, cmd *cobra.Command, tree backup.Tree, overwrite bool) (written backup.Summary, err error) {
 	bar := s.app.Progress("written", 0)
 	defer bar.Stop()
 	info, err := os.Stat(s.path)
 	exists := err == nil
 	if !s.at || strings.HasSuffix(s.path, "/") || exists && info.IsDir() {
-		written, err = backup.WriteFolder(ctx, s.path, tree, bar.Show)
+		written, err = backup.WriteFolder(ctx, linkTarget(s.path), tree, bar.Show)
 		return written, notWritten(s.path, err)
 	}
 	if exists && !overwrite {
-		return written, &cli.Failure{Op: "cp", Path: s.path, Err: fmt.Errorf("%w: the file exists", cli.ErrNotWritten), Hint: "--overwrite replaces it"}
+		return written, &cli.Failure{Op: cli.CommandName(cmd), Path: s.path, Err: fmt.Errorf("%w: the file exists", cli.ErrNotWritten), Hint: "--overwrite replaces it"}
 	}
 	err = replaceFile(s.path, func(f *os.File) (err error) {
 		out := bufio.NewWriterSize(f, 64<<10)

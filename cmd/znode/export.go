@@ -75,6 +75,9 @@ creates persistent znodes; the sequence numbers of their parents start again.`,
 				opts.Format = formatOf(args[1], opts.Format)
 				s, err := exportFile(ctx, conn, path, args[1], opts)
 				bar.Stop()
+				if _, partial := errors.AsType[ops.Failures](err); err != nil && !partial {
+					return err
+				}
 				if printed := a.Print(render.Silent{Value: exported{path, args[1], s}}); err == nil && printed != nil {
 					return printed
 				}

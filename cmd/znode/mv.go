@@ -76,7 +76,7 @@ func move(ctx context.Context, cmd *cobra.Command, from, to side) (int, error) {
 	if to.znode {
 		return source.Len(), moveToSubtree(ctx, cmd, from, to, conn, source)
 	}
-	if _, err := to.writeFile(ctx, source, false); err != nil {
+	if _, err := to.writeFile(ctx, cmd, source, false); err != nil {
 		return 0, err
 	}
 	if err := syncFiles(to.path); err != nil { // they are about to be the only copy

@@ -11,6 +11,9 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
+// ErrImmovable is a znode that must stay where it is.
+var ErrImmovable = errors.New("the znode cannot move")
+
 // Move is a snapshot of a subtree that is to be deleted once it has been copied.
 type Move struct {
 	*File
@@ -24,7 +27,7 @@ type Move struct {
 // an ephemeral znode, an unreadable one, or a password hash.
 func NewMove(ctx context.Context, c *ops.Conn, path string, file io.ReadWriteSeeker, p Progress) (*Move, error) {
 	if path == "/" || c.IsReserved(path) {
-		return nil, &ops.Error{Op: "mv", Path: path, Err: fmt.Errorf("%w: the root and /zookeeper cannot move", ops.ErrBadArguments)}
+		return nil, &ops.Error{Op: "mv", Path: path, Err: fmt.Errorf("%w: it is the root, or belongs to the servers", ErrImmovable)}
 	}
 	ctx, refuse := context.WithCancelCause(ctx)
 	defer refuse(nil)
@@ -32,7 +35,7 @@ func NewMove(ctx context.Context, c *ops.Conn, path string, file io.ReadWriteSee
 	tree := &Subtree{Conn: c, Path: path, visit: func(v ops.Visit) {
 		switch {
 		case v.Stat.EphemeralOwner != 0:
-			refuse(&ops.Error{Op: "mv", Path: v.Path, Err: fmt.Errorf("%w: it is ephemeral, and belongs to its session", ops.ErrBadArguments)})
+			refuse(&ops.Error{Op: "mv", Path: v.Path, Err: fmt.Errorf("%w: it is ephemeral, and belongs to its session", ErrImmovable)})
 		case slices.ContainsFunc(v.ACL, IsHidden):
 			refuse(&ops.Error{Op: "mv", Path: v.Path, Err: ErrHidden})
 		}

@@ -50,7 +50,7 @@ func NewReader(r io.Reader) (*Reader, error) {
 	case bytes.HasPrefix(magic, []byte("\x1f\x8b")):
 		unzipped, err := gzip.NewReader(in)
 		if err != nil {
-			return nil, err
+			return nil, f.bad(err)
 		}
 		in = bufio.NewReader(unzipped)
 	}
@@ -105,8 +105,8 @@ func (f *Reader) Next() (Node, error) {
 		err = f.read(&r)
 	}
 	switch {
-	case errors.Is(err, io.EOF) && !f.ended, errors.Is(err, io.ErrUnexpectedEOF):
-		return Node{}, f.bad(errCutOff)
+	case errors.Is(err, io.EOF) && !f.ended:
+		return Node{}, f.bad(io.ErrUnexpectedEOF)
 	case err != nil:
 		return Node{}, err
 	case r.End != nil:
@@ -133,11 +133,8 @@ func (f *Reader) checkEnd(r record) error {
 	for err == nil && r.Path == "" && r.Format == "" {
 		err = f.read(&r)
 	}
-	if err == nil || errors.Is(err, io.ErrUnexpectedEOF) && f.limit.err == nil {
+	if err == nil || errors.Is(err, errCutOff) && f.limit.err == nil {
 		return f.bad(errors.New("the record 'end' must be the last one: move it to the end of the file"))
-	}
-	if errors.Is(err, io.ErrUnexpectedEOF) {
-		return f.bad(errCutOff)
 	}
 	return err
 }
@@ -148,7 +145,7 @@ func (f *Reader) read(r *record) error {
 	if f.n++; f.limit.err != nil { // the YAML library ends a value there, and goes on
 		err = f.limit.err
 	}
-	if err == nil || errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
+	if err == nil || errors.Is(err, io.EOF) {
 		return err
 	}
 	return f.bad(err)
@@ -158,6 +155,9 @@ func (f *Reader) read(r *record) error {
 func (f *Reader) bad(err error) error {
 	if unclear, ok := errors.AsType[*plaintext.Error](err); ok {
 		return &Error{fmt.Sprintf("line %d", unclear.Line), unclear.Text, err}
+	}
+	if errors.Is(err, io.ErrUnexpectedEOF) {
+		err = errCutOff
 	}
 	if strings.Contains(err.Error(), "character that cannot start any token") {
 		err = fmt.Errorf("%w, like a tab or a backquote", err)

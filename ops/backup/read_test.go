@@ -1,6 +1,8 @@
 package backup_test
 
 import (
+	"bytes"
+	"compress/gzip"
 	"errors"
 	"io"
 	"strings"
@@ -106,6 +108,26 @@ func TestRecordsAfterTheEndAreNotDropped(t *testing.T) {
 	for _, file := range []string{written + "\n---\n# done\n", lines + "\n\n"} {
 		if _, err := read(file); err != nil {
 			t.Errorf("%q: %v", file, err)
+		}
+	}
+}
+
+func TestCompressedFileThatIsCutAnywhereIsRefused(t *testing.T) {
+	var zstd, gz bytes.Buffer
+	_, err := backup.Write(t.Context(), treeOf(t, "path: /r"), &zstd, backup.Format{Zstd: true}, nil)
+	w := gzip.NewWriter(&gz)
+	io.WriteString(w, written)
+	if err := errors.Join(err, w.Close()); err != nil {
+		t.Fatal(err)
+	}
+	for name, file := range map[string]string{"zstd": zstd.String(), "gzip": gz.String()} {
+		if _, err := read(file); err != nil {
+			t.Fatalf("%s: %v", name, err)
+		}
+		for n := range len(file) {
+			if _, err := read(file[:n]); !errors.Is(err, backup.ErrFormat) {
+				t.Fatalf("%s, %d of %d bytes: %v", name, n, len(file), err)
+			}
 		}
 	}
 }
