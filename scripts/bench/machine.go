@@ -29,7 +29,11 @@ func machineLine(o *options, r *results) string {
 	if t := r.titles[apache]; t != "" {
 		facts = append(facts, strings.TrimSuffix(t+" on Java "+r.java, " on Java "))
 	}
-	return strings.Join(append(facts, fmt.Sprintf("rounds: %d, each with %v of every load", o.rounds, o.duration)), "; ") + "."
+	rounds := fmt.Sprintf("rounds: %d", o.rounds)
+	if o.duration > 0 {
+		rounds += fmt.Sprintf(", each with %v of every load", o.duration)
+	}
+	return strings.Join(append(facts, rounds), "; ") + "."
 }
 
 // cpuModel returns what the processors call themselves, or "".

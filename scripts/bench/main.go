@@ -46,7 +46,6 @@ type options struct {
 	runs     int           // how often each command is run
 	seed     uint64        // the seed for the bytes that bad clients send
 	idle     time.Duration // how long servers are left alone for their processor time at rest
-	znodes   int           // of the subtree that commands read and delete
 }
 
 // The parts of a run, which -only selects. Those in the second group run only if they are named.
@@ -68,6 +67,7 @@ const (
 	partLocks   = "locks"
 	partKeys    = "keys"
 	partTrees   = "trees"
+	partMillion = "million"
 	partLatency = "latency"
 )
 
@@ -76,7 +76,7 @@ func parts() []string {
 }
 
 func apart() []string {
-	return []string{partQueues, partWatch, partBarrier, partLocks, partKeys, partTrees, partLatency}
+	return []string{partQueues, partWatch, partBarrier, partLocks, partKeys, partTrees, partMillion, partLatency}
 }
 
 func main() {
@@ -113,7 +113,6 @@ func parse(args []string) (options, error) {
 	fs.DurationVar(&o.warm, "warm", 3*time.Second, "how long each operation is done before, in each round, without being counted")
 	fs.DurationVar(&o.idle, "idle", time.Minute, "how long idle servers are watched in a round")
 	fs.Uint64Var(&o.seed, "seed", 1, "of the random bytes that bad clients send")
-	fs.IntVar(&o.znodes, "znodes", 100_000, "how many znodes commands for subtrees read and delete")
 	fs.IntVar(&o.runs, "runs", 60, "how often each command is run")
 	if err := fs.Parse(args); err != nil {
 		return o, err
@@ -132,7 +131,7 @@ func parse(args []string) (options, error) {
 		return o, fmt.Errorf("unexpected argument %q", fs.Arg(0))
 	case len(o.engines) > 2 || slices.ContainsFunc(o.engines, func(e string) bool { return e != embedded && e != apache }):
 		return o, fmt.Errorf("-engines %s: want embedded, apache or both", engines)
-	case o.rounds < 1 || o.runs < 1 || o.znodes < 1 || o.duration <= 0 || o.idle <= 0 || o.warm < 0:
+	case o.rounds < 1 || o.runs < 1 || o.duration <= 0 || o.idle <= 0 || o.warm < 0:
 		return o, errors.New("counts and durations must be above 0")
 	case o.readme != "" && !slices.Equal(o.engines, []string{embedded, apache}):
 		return o, errors.New("-readme wants both engines: it does not go with -engines")

@@ -10,8 +10,11 @@ import (
 // section is a table of the page of figures, measured and replaced by itself.
 type section struct {
 	parts   []string // any of these selects the section; the first is its name
-	measure func(context.Context, *options, io.Writer) (string, error)
+	measure measurement
 }
+
+// measurement returns the text of a section. It reports its progress to the writer.
+type measurement func(context.Context, *options, io.Writer) (string, error)
 
 func (s *section) name() string { return s.parts[0] }
 
@@ -28,7 +31,8 @@ func sections() []section {
 		{[]string{partBarrier}, compared(0, measureBarrier, (*results).table)},
 		{[]string{partLocks}, compared(0, measureLocks, (*results).lockTable)},
 		{[]string{partWatch}, timed(measureWatches, watchTable)},
-		{[]string{partTrees}, compared(1, measureTrees, (*results).treeTable)},
+		{[]string{partTrees}, untimed(compared(treeRounds, measureTrees(100_000), (*results).treeTable))},
+		{[]string{partMillion}, untimed(compared(1, measureTrees(1_000_000), (*results).treeTable))},
 		{[]string{partKeys}, timed(measureKeys, keyTable)},
 	}
 }
@@ -49,7 +53,7 @@ func (o *options) wholeSections() error {
 }
 
 // compared measures the engines in turn, for at most so many rounds unless that is 0.
-func compared(most int, measure part, table func(*results, []string) string) func(context.Context, *options, io.Writer) (string, error) {
+func compared(most int, measure part, table func(*results, []string) string) measurement {
 	return func(ctx context.Context, o *options, talk io.Writer) (string, error) {
 		var r results
 		one := *o
@@ -63,8 +67,17 @@ func compared(most int, measure part, table func(*results, []string) string) fun
 	}
 }
 
+// untimed marks a measurement whose loads run to their end, whatever -duration says.
+func untimed(measure measurement) measurement {
+	return func(ctx context.Context, o *options, talk io.Writer) (string, error) {
+		one := *o
+		one.duration = 0
+		return measure(ctx, &one, talk)
+	}
+}
+
 // timed measures whole commands on the embedded ensemble.
-func timed(measure func(context.Context, *options, io.Writer, *bed) ([]command, error), table func([]command) string) func(context.Context, *options, io.Writer) (string, error) {
+func timed(measure func(context.Context, *options, io.Writer, *bed) ([]command, error), table func([]command) string) measurement {
 	return func(ctx context.Context, o *options, talk io.Writer) (string, error) {
 		cmds, err := onBed(ctx, func(b *bed) ([]command, error) { return measure(ctx, o, talk, b) })
 		return machine() + ".\n\n" + strings.TrimLeft(table(cmds), "\n"), err

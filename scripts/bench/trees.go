@@ -1,13 +1,10 @@
 package main
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
-	"path/filepath"
 	"strings"
 	"time"
 
@@ -15,114 +12,88 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// treeWidth is how many siblings the znodes of a measured subtree have.
-const treeWidth = 1000
-
-// The programs that read or delete a subtree. Each has its own, with as many znodes as it can do in about a minute.
 const (
-	ownTree    = "/trees/zooctl"
-	undoTree   = "/trees/undo" // few enough znodes that zooctl keeps them for undo
-	zkCliTree  = "/trees/zkcli"
-	kazooTree  = "/trees/kazoo"
-	undoZnodes = 9_000
-	maxZkCli   = 100_000
-	maxKazoo   = 3_000
+	treeWidth  = 1000 // children of each parent in a measured subtree
+	treeRounds = 3    // at most, for 100,000 znodes
+	quickRuns  = 3    // measured runs of a quick command, after one that warms up the JVM
 )
 
 // The rows that others are compared with.
 const (
 	treeList   = "`zkCli.sh ls -R`"
-	treeExport = "`zooctl export`, JSON with ACLs"
+	treeACLs   = "`getACL` of each znode, 64 in flight"
 	treeDelete = "`zkCli.sh deleteall`"
 )
 
-// treeCommand is a program that reads or deletes a subtree.
-type treeCommand struct {
-	title  string
-	tree   string
-	znodes int
-	argv   []string
-	lines  bool // it prints a line for each znode, at least
-	quick  bool // it takes less than a second, and can be run again
-}
+// memoryRow is the suffix for the row with the peak memory of a command.
+const memoryRow = ": memory"
 
-func (t *treeCommand) row() string {
-	return fmt.Sprintf("%s, %s znodes", t.title, thousands(float64(t.znodes)))
-}
-
-// treeCommands returns the commands, each with what it is compared with before it.
-func treeCommands(o *options, zooctl, servers string) []treeCommand {
-	own := func(title string, args ...string) treeCommand {
-		return treeCommand{title: title, tree: ownTree, znodes: o.znodes, quick: args[0] != "rm" && title != treeExport, argv: append([]string{zooctl, "-z", servers}, args...)}
-	}
-	java := func(title string, args ...string) treeCommand {
-		return treeCommand{title: title, tree: zkCliTree, znodes: min(o.znodes, maxZkCli), argv: append([]string{zkCli(o.dist), "-server", servers}, args...)}
-	}
-	python := func(title, what string) treeCommand {
-		return treeCommand{title: title, tree: kazooTree, znodes: min(o.znodes, maxKazoo), argv: []string{".cache/venv/bin/python", "scripts/bench/trees/trees.py", servers, what, kazooTree}}
-	}
-	theirList, list, kazooList := java(treeList, "ls", "-R", zkCliTree), own("`zooctl ls -R`", "ls", "-R", ownTree), python("kazoo, `get_children_async` of each", "read")
-	theirList.lines, list.lines, kazooList.lines = true, true, true
-	undoable := own("`zooctl rm -r`, kept for `undo`", "rm", "-r", undoTree)
-	undoable.tree, undoable.znodes = undoTree, min(o.znodes, undoZnodes)
-	return []treeCommand{
-		theirList,
-		list,
-		own("`zooctl export --no-acl`, JSON", "export", ownTree, "-o", "json", "--no-acl"),
-		own(treeExport, "export", ownTree, "-o", "json"),
-		own("`zooctl find --name`", "find", ownTree, "--name", "*99"),
-		own("`zooctl grep`", "grep", "nowhere", ownTree),
-		own("`zooctl du`", "du", ownTree),
-		kazooList,
-		java(treeDelete, "deleteall", zkCliTree),
-		own("`zooctl rm -r`", "rm", "-r", ownTree),
-		undoable,
-		python("kazoo, `delete(recursive=True)`", "delete"),
-	}
-}
-
-// measureTrees runs commands that read or delete a subtree with many znodes.
-func measureTrees(ctx context.Context, o *options, e *ensemble, f *figures) (err error) {
-	dir, err := os.MkdirTemp("", "zooctl-bench-")
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	zooctl, err := build(ctx, dir, "github.com/zooctl/zooctl/cmd/zooctl")
-	if err != nil {
-		return err
-	}
-	cmds := treeCommands(o, zooctl, strings.Join(e.Servers, ","))
-	c, err := ops.Dial(ctx, ops.Config{Servers: e.Servers, ConnectTimeout: ensembleTimeout})
-	if err != nil {
-		return err
-	}
-	defer func() { _ = c.Close() }() // nothing depends on it
-	if err := growTrees(ctx, e, c, cmds); err != nil {
-		return err
-	}
-	for _, cmd := range cmds {
-		var before, after time.Duration // of reading the ACLs alone: Apache ZooKeeper gets faster while it runs
-		if cmd.title == treeExport {
-			if before, err = readACLs(ctx, c, cmd.tree); err != nil {
+// measureTrees returns a part that runs commands which read or delete a subtree with a number of znodes.
+func measureTrees(znodes int) part {
+	return func(ctx context.Context, o *options, e *ensemble, f *figures) (err error) {
+		dir, err := os.MkdirTemp("", "zooctl-bench-")
+		if err != nil {
+			return err
+		}
+		defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
+		zooctl, err := build(ctx, dir, "github.com/zooctl/zooctl/cmd/zooctl")
+		if err != nil {
+			return err
+		}
+		// All clients use one server: at a random one, some would meet a cold JVM and others a warm one.
+		_, follower, err := e.roles()
+		if err != nil {
+			return err
+		}
+		c, err := ops.Dial(ctx, ops.Config{Servers: []string{follower.Address}, ConnectTimeout: ensembleTimeout})
+		if err != nil {
+			return err
+		}
+		defer func() { _ = c.Close() }() // nothing depends on it
+		cmds := treeCommands(zooctl, zkCli(o.dist), follower.Address, znodes)
+		if err := growTrees(ctx, e, c, cmds); err != nil {
+			return err
+		}
+		for _, cmd := range cmds {
+			if err := cmd.measure(ctx, c, dir, f); err != nil {
 				return err
 			}
 		}
-		var rates []float64
-		for len(rates) == 0 || cmd.quick && len(rates) < 3 { // the first one of a kind finds cold servers
-			took, err := cmd.run(ctx, dir)
-			if err != nil {
-				return err
-			}
-			rates = append(rates, float64(cmd.znodes)/took.Seconds())
+		return nil
+	}
+}
+
+// measure adds the rate and the peak memory of the command to f.
+func (t *treeCommand) measure(ctx context.Context, c *ops.Conn, dir string, f *figures) (err error) {
+	var before time.Duration
+	if t.acls { // before and after: Apache ZooKeeper gets faster while it runs
+		if before, err = readACLs(ctx, c, t.tree); err != nil {
+			return err
 		}
-		f.add(cmd.row(), perSecond, median(rates))
-		if cmd.title == treeExport {
-			if after, err = readACLs(ctx, c, cmd.tree); err != nil {
-				return err
-			}
-			f.add(fmt.Sprintf("`getACL` of each, %d under way", aclsUnderWay), perSecond, 2*float64(cmd.znodes)/(before+after).Seconds())
+	}
+	warmUp, runs := 0, 1
+	if t.quick {
+		warmUp, runs = 1, quickRuns
+	}
+	var rates []float64
+	var peak int64
+	for range warmUp + runs {
+		took, memory, err := t.run(ctx, dir)
+		if err != nil {
+			return err
 		}
+		rates, peak = append(rates, float64(t.znodes)/took.Seconds()), max(peak, memory)
+	}
+	if t.acls {
+		after, err := readACLs(ctx, c, t.tree)
+		if err != nil {
+			return err
+		}
+		f.add(treeACLs, perSecond, 2*float64(t.znodes)/(before+after).Seconds())
+	}
+	f.add(t.title, perSecond, median(rates[warmUp:]))
+	if t.own && peak > 0 {
+		f.add(t.title+memoryRow, memoryUse, float64(peak))
 	}
 	return nil
 }
@@ -150,32 +121,6 @@ func growTrees(ctx context.Context, e *ensemble, c *ops.Conn, cmds []treeCommand
 		}
 	}
 	return c.Sync(ctx, "/trees")
-}
-
-// run runs the command once, from its start to its end, and checks its answer.
-func (t *treeCommand) run(ctx context.Context, dir string) (time.Duration, error) {
-	out, err := os.Create(filepath.Join(dir, "out"))
-	if err != nil {
-		return 0, err
-	}
-	defer func() { _ = out.Close() }() // it was read
-	var talk bytes.Buffer
-	cmd := exec.CommandContext(ctx, t.argv[0], t.argv[1:]...)
-	cmd.Env = append(os.Environ(), "HOME="+dir, "XDG_STATE_HOME=", "XDG_CONFIG_HOME=", "ZOO_LOG_DIR="+dir)
-	cmd.Stdout, cmd.Stderr = out, &talk
-	began := time.Now()
-	err = cmd.Run()
-	took := time.Since(began)
-	if err != nil && !(strings.Contains(t.title, "grep") && cmd.ProcessState.ExitCode() == 1) { // it finds nothing
-		return 0, fmt.Errorf("%s: %w: %s", t.title, err, bytes.TrimSpace(talk.Bytes()))
-	}
-	if t.lines {
-		text, err := os.ReadFile(out.Name())
-		if lines := bytes.Count(text, []byte("\n")); err != nil || lines < t.znodes {
-			return 0, fmt.Errorf("%s printed %d lines for %d znodes: %w", t.title, lines, t.znodes, err)
-		}
-	}
-	return took, nil
 }
 
 // aclsUnderWay is how many requests a client has under way that reads ACLs and does nothing else.
@@ -210,25 +155,32 @@ func readACLs(ctx context.Context, c *ops.Conn, path string) (time.Duration, err
 	return took.elapsed, nil
 }
 
-// treeTable renders the rates, and how many times as fast each command is as that of zkCli.sh.
+// treeTable renders the rates, their ratios to the last baseline above them, and the peak memory.
 func (r *results) treeTable(engines []string) string {
 	if len(r.rows) == 0 {
 		return ""
 	}
 	var b strings.Builder
-	b.WriteString("| znodes per second of the whole command |")
+	b.WriteString("| znodes per second |")
 	for _, e := range engines {
-		fmt.Fprintf(&b, " %s | times as fast as `zkCli.sh` |", r.titles[e])
+		fmt.Fprintf(&b, " %s | ratio | memory |", r.titles[e])
 	}
-	b.WriteString("\n|" + strings.Repeat("---|", 1+2*len(engines)) + "\n")
-	rival := ""
+	b.WriteString("\n|" + strings.Repeat("---|", 1+3*len(engines)) + "\n")
+	baseline := ""
 	for _, row := range r.rows {
-		if strings.HasPrefix(row, treeList) || strings.HasPrefix(row, treeDelete) {
-			rival = row
+		if strings.HasSuffix(row, memoryRow) {
+			continue
+		}
+		if strings.HasPrefix(row, treeList) || strings.HasPrefix(row, treeDelete) || row == treeACLs {
+			baseline = row
 		}
 		fmt.Fprintf(&b, "| %s |", row)
 		for _, e := range engines {
-			fmt.Fprintf(&b, " %s | %s |", cell(r.values[e][row]), ratioOf(valuesOf(r.values[e][row]), valuesOf(r.values[e][rival])))
+			values, ratio := r.values[e], "baseline"
+			if row != baseline {
+				ratio = ratioOf(valuesOf(values[row]), valuesOf(values[baseline]))
+			}
+			fmt.Fprintf(&b, " %s | %s | %s |", cell(values[row]), ratio, cell(values[row+memoryRow]))
 		}
 		b.WriteString("\n")
 	}

@@ -1,0 +1,127 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"time"
+)
+
+// Each program has its own subtree, with at most as many znodes as it handles in about a minute.
+const (
+	ownTree   = "/trees/zooctl"
+	undoTree  = "/trees/undo"
+	zkCliTree = "/trees/zkcli"
+	kazooTree = "/trees/kazoo"
+
+	undoZnodes  = 9_000 // few enough for the journal of undo
+	zkCliZnodes = 100_000
+	kazooZnodes = 3_000
+)
+
+// treeCommand is a program that reads or deletes a subtree.
+type treeCommand struct {
+	title  string
+	tree   string
+	znodes int
+	argv   []string
+	status int  // its exit status
+	own    bool // it is zooctl
+	lines  bool // it prints at least a line for each znode
+	quick  bool // it only reads, and is short enough to be repeated
+	acls   bool // it is compared with reading the ACLs alone
+}
+
+// treeCommands returns the commands, each after its baseline.
+func treeCommands(zooctl, zkCli, server string, znodes int) []treeCommand {
+	own := func(t treeCommand, args ...string) treeCommand {
+		if t.tree == "" {
+			t.tree, t.znodes = ownTree, znodes
+		}
+		t.own, t.argv = true, append(append([]string{zooctl, "-z", server}, args...), t.tree)
+		return t
+	}
+	java := func(t treeCommand, args ...string) treeCommand {
+		t.tree, t.znodes = zkCliTree, zkCliZnodes
+		t.argv = append(append([]string{zkCli, "-server", server}, args...), t.tree)
+		return t
+	}
+	python := func(t treeCommand, action string) treeCommand {
+		t.tree, t.znodes = kazooTree, kazooZnodes
+		t.argv = []string{".cache/venv/bin/python", "scripts/bench/trees/trees.py", server, action, t.tree}
+		return t
+	}
+	all := []treeCommand{
+		java(treeCommand{title: treeList, lines: true}, "ls", "-R"),
+		own(treeCommand{title: "`zooctl ls -R`", quick: true, lines: true}, "ls", "-R"),
+		own(treeCommand{title: "`zooctl export --no-acl`, JSON", quick: true, lines: true}, "export", "--no-acl", "-o", "json"),
+		own(treeCommand{title: "`zooctl export --no-acl`, YAML", lines: true}, "export", "--no-acl"),
+		own(treeCommand{title: "`zooctl find --name`", quick: true}, "find", "--name", "*99"),
+		own(treeCommand{title: "`zooctl grep`", quick: true, status: 1}, "grep", "nowhere"),
+		own(treeCommand{title: "`zooctl du`", quick: true}, "du"),
+		python(treeCommand{title: "kazoo, `get_children_async` of each", lines: true}, "read"),
+		own(treeCommand{title: "`zooctl export`, JSON with ACLs", acls: true, lines: true}, "export", "-o", "json"),
+		java(treeCommand{title: treeDelete}, "deleteall"),
+		own(treeCommand{title: "`zooctl rm -r`"}, "rm", "-r"),
+		own(treeCommand{title: "`zooctl rm -r`, kept for `undo`", tree: undoTree, znodes: undoZnodes}, "rm", "-r"),
+		python(treeCommand{title: "kazoo, `delete(recursive=True)`"}, "delete"),
+	}
+	for i, t := range all {
+		if t.znodes != znodes {
+			all[i].title += ", " + thousands(float64(t.znodes)) + " znodes"
+		}
+	}
+	return all
+}
+
+// run runs the command once and checks its answer. It returns the wall time and the peak memory in bytes.
+func (t *treeCommand) run(ctx context.Context, dir string) (time.Duration, int64, error) {
+	out, err := os.Create(filepath.Join(dir, "out"))
+	if err != nil {
+		return 0, 0, err
+	}
+	defer out.Close()
+	defer func() { _ = os.Remove(out.Name()) }() // or the kernel writes it to disk during the next command
+	var stderr bytes.Buffer
+	cmd := exec.CommandContext(ctx, t.argv[0], t.argv[1:]...)
+	cmd.Env = append(os.Environ(), "HOME="+dir, "XDG_STATE_HOME=", "XDG_CONFIG_HOME=", "ZOO_LOG_DIR="+dir)
+	cmd.Stdout, cmd.Stderr = out, &stderr
+	began := time.Now()
+	if err := cmd.Start(); err != nil {
+		return 0, 0, fmt.Errorf("%s: %w", t.title, err)
+	}
+	peak := make(chan int64)
+	go func() { peak <- peakMemory(cmd.Process.Pid) }() // ends with the process
+	_ = cmd.Wait()                                      // the status is checked below
+	took, memory := time.Since(began), <-peak
+	if cmd.ProcessState.ExitCode() != t.status {
+		return 0, 0, fmt.Errorf("%s: %v: %s", t.title, cmd.ProcessState, bytes.TrimSpace(stderr.Bytes()))
+	}
+	if t.lines {
+		text, err := os.ReadFile(out.Name())
+		if err != nil {
+			return 0, 0, err
+		}
+		if lines := bytes.Count(text, []byte("\n")); lines < t.znodes {
+			return 0, 0, fmt.Errorf("%s printed %d lines for %d znodes", t.title, lines, t.znodes)
+		}
+	}
+	return took, memory, nil
+}
+
+// peakMemory polls the peak resident size of a process until it ends; 0 is unknown. The rusage of a child would
+// include the memory of this process, which it shares until exec.
+func peakMemory(pid int) int64 {
+	var kB int64
+	for ; ; time.Sleep(20 * time.Millisecond) {
+		status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid)) // empty after the end
+		_, rest, _ := strings.Cut(string(status), "VmHWM:")
+		if _, err := fmt.Sscan(rest, &kB); err != nil {
+			return kB << 10
+		}
+	}
+}
