@@ -277,7 +277,7 @@ func (p *parser) flag(prop Property) error {
 	case !ours && k.from == property:
 		p.warn(0, "-D%s is ignored, as Apache ZooKeeper ignores it: -Dzookeeper.%s sets it", prop.Key, name)
 	case ours && inFile:
-		p.warn(p.lines[name], "%s overrides -D%s", name, prop.Key)
+		p.warn(p.lines[name], "%s takes the place of -D%s", name, prop.Key)
 	default:
 		return p.use(k, prop)
 	}

@@ -234,7 +234,7 @@ func TestFlags(t *testing.T) {
 		said = append(said, w.String())
 	}
 	want := []string{
-		"zoo.cfg:3: snapCount overrides -Dzookeeper.snapCount",
+		"zoo.cfg:3: snapCount takes the place of -Dzookeeper.snapCount",
 		"-Dzookeeper.tickTime is ignored, as Apache ZooKeeper ignores it: tickTime must be in the file",
 		"-Dzookeeper.readonlymode.enabled is ignored, as Apache ZooKeeper ignores it: -Dreadonlymode.enabled sets it",
 		"-DskipACL is ignored, as Apache ZooKeeper ignores it: -Dzookeeper.skipACL sets it",
