@@ -58,6 +58,7 @@ type relative struct {
 	pid, parent, group int
 	name               string
 	state              string // from the kernel: "D" waits and cannot be stopped, "T" is stopped
+	noEnviron          bool   // its environment is empty, and no exec is under way
 	theirs             bool   // it belongs to another zooctl that the command runs
 }
 
@@ -117,20 +118,31 @@ func among(pids []int, group int, mark string) []relative {
 const execTime = 100 * time.Millisecond
 
 // environOf returns the environment of a process, or nothing if it belongs to another user. The kernel shows
-// neither an environment nor arguments while a process calls exec.
+// none while a process calls exec.
 func environOf(pid int) []byte {
-	dir := "/proc/" + strconv.Itoa(pid)
-	started := false // it had arguments: exec has ended, or is about to
 	for end := time.Now().Add(execTime); ; time.Sleep(time.Millisecond) {
-		environ, err := os.ReadFile(dir + "/environ")
+		environ, err := readAtOnce("/proc/" + strconv.Itoa(pid) + "/environ")
 		if len(environ) > 0 || err != nil {
 			return environ
 		}
-		if r, alive := look(pid); !alive || started || r.group == 0 || time.Now().After(end) { // 0: a thread of the kernel
+		if r, alive := look(pid); !alive || r.noEnviron || r.group == 0 || time.Now().After(end) { // 0: a thread of the kernel
 			return nil
 		}
-		args, _ := os.ReadFile(dir + "/cmdline")
-		started = len(args) > 0
+	}
+}
+
+// readAtOnce reads a file with a single system call. An exec between two reads would cut an environment short.
+func readAtOnce(name string) ([]byte, error) {
+	fd, err := unix.Open(name, unix.O_RDONLY|unix.O_CLOEXEC, 0)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = unix.Close(fd) }() // it was only read
+	for size := 16 << 10; ; size *= 4 {
+		b := make([]byte, size)
+		if n, err := unix.Pread(fd, b, 0); n < size {
+			return b[:max(n, 0)], err
+		}
 	}
 }
 
@@ -148,6 +160,8 @@ func look(pid int) (r relative, ok bool) {
 	r = relative{pid: pid, name: string(text[open+1 : end]), state: fields[0]}
 	r.parent, _ = strconv.Atoi(fields[1]) // the kernel writes numbers
 	r.group, _ = strconv.Atoi(fields[2])
+	const startCode, envStart, envEnd = 23, 47, 48 // exec sets the start of the code after the environment
+	r.noEnviron = len(fields) > envEnd && fields[startCode] != "0" && fields[envStart] == fields[envEnd]
 	return r, true
 }
 
