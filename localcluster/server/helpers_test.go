@@ -70,7 +70,8 @@ func (e *ensemble) start(i int, c, p net.Listener) {
 	e.t.Helper()
 	cfg := server.Config{
 		ID: uint64(i + 1), Peers: e.peers, DataDir: e.dirs[i], Client: c, Peer: p,
-		Secret: []byte("a secret of these tests"), TickTime: e.tick, MaxTimeout: lives * time.Millisecond, Version: "test",
+		// Tests reuse ports. With one secret, a server could join the ensemble of another test.
+		Secret: []byte("the secret of " + e.t.Name() + " alone"), TickTime: e.tick, MaxTimeout: lives * time.Millisecond, Version: "test",
 		Logf: func(f string, a ...any) { e.log(i, fmt.Sprintf(f, a...)) },
 	}
 	e.more(i, &cfg)
