@@ -21,8 +21,9 @@ build: ## build ./zooctl
 test: ## run the tests; needs Go alone, takes about two minutes on two cores
 	$(gotest) $(together) -timeout 10m $(product) ./...
 
+# The skipped tests spend their time on starting processes or copying values; 'test' runs them.
 race: ## run the tests with the race detector; needs a C compiler
-	CGO_ENABLED=1 $(gotest) $(together) -race -skip TestScript/shell -timeout 15m $(product)
+	CGO_ENABLED=1 $(gotest) $(together) -race -skip 'TestScript/shell|TestCompletionKeeps|TestExamples|TestKillAllUnderWrites//large' -timeout 15m $(product)
 
 lint: ## check form and style; needs 'make tools'
 	test -z "$$(gofmt -l .)"
@@ -39,11 +40,18 @@ apache-3.9: export ZOOKEEPER_HOME := $(apache39)
 apache-3.9: export ZOOCTL_TEST_DIST := $(apache39)
 apache-3.8 apache-3.9: export JAVA_TOOL_OPTIONS := -XX:TieredStopAtLevel=1 -XX:+UseSerialGC
 apache-3.8 apache-3.9: export DIFFER_SEQUENCES ?= 200
-# What clients do under faults does not depend on the version of the servers.
-apache-3.8: faults := |Faults|ServersAreKilled|Chaos|ServersDie|BeforeItsReport|PartitionHas|Outage
+# Tests that restart JVMs again and again take minutes each. 'test' and 'race' run them on the embedded servers.
+restarts := |Faults|ServersAreKilled|Chaos|ServersDie|BeforeItsReport|PartitionHas|Outage|KillAllUnderWrites
+# Terminals and broken connections do not depend on the version of the servers.
+versionless := |TestShell|TestCompletion|TestDemo|TestSuggestions|Progress|ConnectionsBreak|Reconnects|ServersFail|InDoubt
+apache-3.8: skipped := $(restarts)$(versionless)
+apache-3.9: skipped := $(restarts)
 apache-3.8 apache-3.9:
-	ZOOCTL_TEST_APACHE=required $(gotest) $(together) -count=1 -timeout 20m ./localcluster ./scripts/peers ./scripts/differ
-	ZOOCTL_TEST_ENGINE=apache $(gotest) $(together) -count=1 -timeout 20m -skip 'TestScript/shell$(faults)' ./cmd ./ops/... ./recipes/... ./scripts/examples
+	ZOOCTL_TEST_APACHE=required $(gotest) $(together) -count=1 -timeout 20m -skip 'TestScript/shell$(skipped)' ./localcluster ./scripts/peers ./scripts/differ
+	ZOOCTL_TEST_ENGINE=apache $(gotest) $(together) -count=1 -timeout 20m -skip 'TestScript/shell$(skipped)' ./cmd ./ops/... ./recipes/... ./scripts/examples
+
+apache-all: ## 'apache' with the tests that kill its servers again and again; run it before a release
+	$(MAKE) apache skipped=
 
 differ: ## compare the embedded servers with Apache ZooKeeper, 3.8 and 3.9: DIFFER_SEQUENCES, DIFFER_SEED; 'apache' does it, too
 	ZOOCTL_TEST_APACHE=required go test -count=1 -timeout 0 -v -run TestApache ./scripts/differ
@@ -115,4 +123,4 @@ packages: ## build the archives and packages of a release in dist, and run them;
 	$(cache)/bin/goreleaser release --snapshot --clean
 	scripts/release/check.sh
 
-.PHONY: parts help build test race lint cross apache apache-3.8 apache-3.9 differ suites tools ci compat fuzz clients histories soak docs update bench frames picture packages
+.PHONY: parts help build test race lint cross apache apache-all apache-3.8 apache-3.9 differ suites tools ci compat fuzz clients histories soak docs update bench frames picture packages
