@@ -115,7 +115,7 @@ func heap() uint64 {
 
 // TestClientThatNeverReads: a client that reads no replies has to wait, and no other client does.
 func TestClientThatNeverReads(t *testing.T) {
-	t.Parallel()
+	// Not parallel: it measures the heap of the whole process.
 	e := startEnsemble(t, 1, tick)
 	good := wiretest.Connect(t, e.clients[0], lives)
 	good.Must(wire.OpCreate, wiretest.Create("/big", strings.Repeat("x", 500_000), 0))
