@@ -18,7 +18,7 @@ help: ## print this help
 build: ## build ./zooctl
 	go build -trimpath -o zooctl ./cmd/zooctl
 
-test: ## run the tests; needs Go alone, takes about two minutes on two cores
+test: ## run the tests; needs Go alone, takes two to three minutes on two cores
 	$(gotest) $(together) -timeout 10m $(product) ./...
 
 # The skipped tests spend their time on starting processes or copying values; 'test' runs them.
