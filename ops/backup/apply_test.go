@@ -314,3 +314,16 @@ func treeOf(t *testing.T, records ...string) backup.Tree {
 	}
 	return file
 }
+
+func TestParentWithALostAnswerIsNotCreatedAgain(t *testing.T) {
+	servers, _ := startFor(t, alice)
+	proxy := wiretest.NewProxy(t, servers)
+	c := dial(t, proxy.Addr, alice)
+	proxy.CutReply(wire.OpCreate)
+	if _, err := backup.Apply(t.Context(), c, treeOf(t, "path: /r", "path: /r/a"), backup.ImportOptions{Path: "/parent/r"}); err != nil {
+		t.Fatal(err)
+	}
+	if n := proxy.Peek()[wire.OpCreate]; n != 1 { // the tree itself is a multi
+		t.Errorf("%d creates", n)
+	}
+}

@@ -169,11 +169,17 @@ func (i *importer) write(ctx context.Context) error {
 
 // makeParents creates the znodes above a path that do not exist.
 func makeParents(ctx context.Context, c *ops.Conn, path string) error {
-	parent := ops.Parent(path)
-	if _, exists, err := c.Exists(ctx, parent); exists || err != nil && !errors.Is(err, ops.ErrNoAuth) {
-		return err
-	}
-	err := ops.Retry(ctx, ops.Unanswered, func() error { // a repeated create fails if the first one was applied
+	parent, sent := ops.Parent(path), false
+	err := ops.Retry(ctx, func(err error) bool { return sent && ops.Unanswered(err) }, func() error {
+		if sent { // the create whose answer was lost may come late
+			if err := c.Sync(ctx, parent); err != nil {
+				return err
+			}
+		}
+		if _, exists, err := c.Exists(ctx, parent); exists || err != nil && !errors.Is(err, ops.ErrNoAuth) {
+			return err
+		}
+		sent = true
 		_, err := c.Create(ctx, parent, nil, ops.CreateOptions{Parents: true})
 		return err
 	})
