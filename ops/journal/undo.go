@@ -113,17 +113,18 @@ func restore(ctx context.Context, c *ops.Conn, tree subtree) error {
 // the data is written, the ACL also has the identities of the session, as in an import.
 func change(ctx context.Context, c *ops.Conn, steps []Step) error {
 	acls, versions := make([][]wire.ACL, len(steps)), make([]int32, len(steps))
+	rewritten := make([]bool, len(steps))
 	var writes []wire.MultiOp
 	for i, s := range steps {
 		acls[i], versions[i] = s.now.ACL, s.now.stat.Aversion
-		if !s.now.hasDataOf(s.want) {
+		if rewritten[i] = !s.now.hasDataOf(s.want); rewritten[i] {
 			writes = append(writes, wire.MultiOp{Op: wire.OpSetData, Path: s.Path, Data: s.want.Data, Version: s.now.stat.Version})
 		}
 	}
 	setACLs := func(own []wire.ACL) error {
 		return ops.Parallel(ctx, len(steps), func(ctx context.Context, i int) error {
 			s, next := steps[i], steps[i].want.ACL
-			if !s.now.hasDataOf(s.want) {
+			if rewritten[i] {
 				next = backup.Temporary(own, next)
 			}
 			if backup.SameACL(acls[i], s.want.ACL) || backup.SameACL(acls[i], next) {
