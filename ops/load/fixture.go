@@ -76,23 +76,16 @@ func (f *fixture) each(do func(int, *ops.Conn) error) error {
 	return errors.Join(errs...)
 }
 
-// batchBytes is the limit for the data in a transaction that creates several znodes.
-const batchBytes = 256 << 10
-
 func (f *fixture) create(ctx context.Context, conn *ops.Conn, from, to int) error {
-	var batch []wire.MultiOp
-	size := 0
+	var writes []wire.MultiOp
 	for i := from; i < to; i++ {
 		req := wire.CreateRequest{Path: f.znodes[i], Data: f.values[i%len(f.values)], ACL: wire.WorldACL(), Flags: wire.FlagEphemeral}
-		batch = append(batch, wire.MultiOp{Op: wire.OpCreate, Create: req})
-		size += len(req.Path) + len(req.Data)
-		if i+1 < to && size+len(f.values[(i+1)%len(f.values)]) < batchBytes {
-			continue
-		}
+		writes = append(writes, wire.MultiOp{Op: wire.OpCreate, Create: req})
+	}
+	for _, batch := range conn.Batches(writes) {
 		if _, err := conn.Multi(ctx, batch); err != nil {
 			return err
 		}
-		batch, size = nil, 0
 	}
 	return nil
 }
