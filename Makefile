@@ -25,6 +25,8 @@ test: ## run the tests; needs Go alone, takes two to three minutes on two cores
 race: ## run the tests with the race detector; needs a C compiler
 	CGO_ENABLED=1 $(gotest) $(together) -race -skip 'TestScript/shell|TestCompletionKeeps|TestExamples|TestKillAllUnderWrites//large' -timeout 15m $(product)
 
+# With -trimpath, a shared cache returns findings with the paths of another clone, which no exclusion matches.
+lint: export GOLANGCI_LINT_CACHE := $(cache)/lint
 lint: ## check form and style; needs 'make tools'
 	test -z "$$(gofmt -l .)"
 	$(cache)/bin/golangci-lint run ./...
