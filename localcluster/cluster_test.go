@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -171,10 +170,6 @@ func TestSupervisorKilled(t *testing.T) {
 	for _, engine := range engines() {
 		t.Run(engine, func(t *testing.T) {
 			ctx := fresh(t)
-			// Other clusters want this port first, and would take it while nothing of this one runs.
-			if usual, err := net.Listen("tcp", "127.0.0.1:2181"); err == nil {
-				defer usual.Close()
-			}
 			_, st := up(t, ctx, localcluster.Spec{Name: "orphan", Size: 3, Engine: engine})
 			if _, err := dial(t, ctx, st.Servers...).Create(ctx, "/a", []byte("kept"), ops.CreateOptions{}); err != nil {
 				t.Fatal(err)
