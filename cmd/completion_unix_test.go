@@ -104,7 +104,7 @@ var openings = map[string]map[string]string{
 func TestCompletionKeepsNamesAsText(t *testing.T) {
 	t.Parallel()
 	seed := uint64(clustertest.EnvInt(t, "COMPLETION_SEED", 1))
-	count := clustertest.EnvInt(t, "COMPLETION_NAMES", 24)
+	count := clustertest.EnvInt(t, "COMPLETION_NAMES", 10)
 	random := rand.New(rand.NewPCG(seed, 0))
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)

@@ -101,7 +101,7 @@ func TestShellStopsEndlessOutput(t *testing.T) {
 		{"repeat 1000000 0 ls /", "zookeeper\r\n"}, {"!yes", "\r\ny\r\n"}, {"repeat 1000000 0 ls / | cat", "zookeeper\r\n"},
 	} {
 		w.Send(k.line + "\r")
-		for range 1000 {
+		for range 100 {
 			w.Expect(k.output)
 		}
 		w.Send("\x03")

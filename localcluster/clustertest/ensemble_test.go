@@ -27,6 +27,7 @@ func TestEnsembleGoesOnWithoutAServer(t *testing.T) {
 	}
 	session := conn.SessionID()
 	zk.Pause("1")
+	conn.Cut() // a client of the paused server would wait for two thirds of its session timeout
 	write()
 	zk.Heal()
 	if clustertest.Engine() == "embedded" {

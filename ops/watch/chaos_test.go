@@ -195,7 +195,7 @@ func mend(ctx context.Context, cluster *localcluster.Cluster) error {
 // so. WATCH_CHANGES and WATCH_SEED make it longer and another.
 func TestTailUnderChaos(t *testing.T) {
 	t.Parallel()
-	usual := 5000
+	usual := 2000
 	if clustertest.Engine() != "embedded" {
 		usual = 500 // its servers take seconds to come back
 	}

@@ -18,7 +18,7 @@
 // clients or servers that made it. Doctored histories in the tests show that each of
 // them finds what it is for.
 //
-// The tests obey HISTORY_SECONDS (how long to record, 10 by default), HISTORY_SEED (of
+// The tests obey HISTORY_SECONDS (how long to record, 4 by default), HISTORY_SEED (of
 // the clients' and the nemesis's choices; the course of events depends on the machine as
 // well), HISTORY_KILLS (how often the campaign kills) and HISTORY_DIR (where the history
 // that fails is written, with porcupine's drawing of it).

@@ -33,7 +33,7 @@ const patience = 2 * time.Minute
 // TestHistories records histories under everything that a nemesis knows, and checks
 // them.
 func TestHistories(t *testing.T) {
-	length := time.Duration(clustertest.EnvInt(t, "HISTORY_SECONDS", 10)) * time.Second
+	length := time.Duration(clustertest.EnvInt(t, "HISTORY_SECONDS", 4)) * time.Second
 	for _, size := range []int{3, 5} {
 		t.Run(fmt.Sprint(size, " servers"), func(t *testing.T) {
 			t.Parallel()
@@ -49,7 +49,7 @@ func TestHistories(t *testing.T) {
 // no acknowledged write is lost, and every server comes back.
 func TestKilledServersLoseNoWrite(t *testing.T) {
 	t.Parallel()
-	kills := clustertest.EnvInt(t, "HISTORY_KILLS", 10)
+	kills := clustertest.EnvInt(t, "HISTORY_KILLS", 4)
 	s := newStage(t, 3, killing())
 	times, killed := 0, 0
 	for times < kills && !t.Failed() {

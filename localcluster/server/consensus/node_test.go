@@ -158,7 +158,7 @@ func TestIdleLogShrinks(t *testing.T) {
 // TestSnapshotsCostWithTheLog: the size of all snapshots together is at most a few times that of the log.
 func TestSnapshotsCostWithTheLog(t *testing.T) {
 	t.Parallel()
-	const limit, size, count = 16 << 10, 1 << 10, 2000
+	const limit, size, count = 16 << 10, 4 << 10, 500
 	g := newGroup(t, 1, func(c *consensus.Config) { c.SnapshotBytes = limit })
 	g.leader()
 	for i := range count {
