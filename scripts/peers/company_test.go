@@ -17,19 +17,17 @@ import (
 	"github.com/zooctl/zooctl/recipes/election"
 )
 
-// TestPermitsAndLeadershipBesideCurator shares permits and leadership with a program that uses Curator's
+// permitsAndLeadershipBesideCurator shares permits and leadership with a program that uses Curator's
 // InterProcessSemaphoreV2 and LeaderLatch.
-func TestPermitsAndLeadershipBesideCurator(t *testing.T) {
-	apache, embedded := bothEngines(t)
-	path := compileCurator(t)
-	for _, e := range []ensemble{apache, embedded} {
+func permitsAndLeadershipBesideCurator(t *testing.T, engines []ensemble, classes string) {
+	for _, e := range engines {
 		t.Run(e.engine, func(t *testing.T) {
 			ctx, cancel := context.WithTimeout(context.Background(), 2*patience)
 			t.Cleanup(cancel) // after the program has ended
 			conn := clustertest.Dial(t, e.servers)
-			c := join(t, exec.CommandContext(ctx, e.java[0], "-XX:TieredStopAtLevel=1", "-cp", path, "Company", e.servers))
+			c := join(t, exec.CommandContext(ctx, e.java[0], "-XX:TieredStopAtLevel=1", "-cp", classes, "Company", e.servers))
 			c.permits(ctx, t, conn)
-			c.office(ctx, t, conn)
+			c.leadership(ctx, t, conn)
 		})
 	}
 }
@@ -131,10 +129,10 @@ func (c *company) permits(ctx context.Context, t *testing.T, conn *ops.Conn) {
 	release(ours)
 }
 
-func (c *company) office(ctx context.Context, t *testing.T, conn *ops.Conn) {
+func (c *company) leadership(ctx context.Context, t *testing.T, conn *ops.Conn) {
 	stand := func() *recipes.Held {
 		t.Helper()
-		h, err := recipes.Acquire(ctx, conn, "/office", recipes.LockOptions{Kind: recipes.Latch, Data: []byte("zooctl")})
+		h, err := recipes.Acquire(ctx, conn, "/election", recipes.LockOptions{Kind: recipes.Latch, Data: []byte("zooctl")})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -148,7 +146,7 @@ func (c *company) office(ctx context.Context, t *testing.T, conn *ops.Conn) {
 		t.Fatal(err)
 	}
 	c.does(t, "lead")
-	if l, err := election.Current(ctx, conn, "/office"); err != nil || l == nil || l.ID != "curator" {
+	if l, err := election.Current(ctx, conn, "/election"); err != nil || l == nil || l.ID != "curator" {
 		t.Errorf("%+v leads, %v", l, err)
 	}
 	c.does(t, "leave")

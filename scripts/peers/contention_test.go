@@ -15,20 +15,18 @@ import (
 	"github.com/zooctl/zooctl/recipes"
 )
 
-// TestLockAloneAmongOtherLibraries has programs on Curator and kazoo contend with zooctl for the lock
+// lockAloneAmongOtherLibraries has programs on Curator and kazoo contend with zooctl for the lock
 // of one path, again and again. They do not see each other; zooctl never holds the lock at the
 // same time as one of them.
-func TestLockAloneAmongOtherLibraries(t *testing.T) {
-	apache, embedded := bothEngines(t)
-	path := compileCurator(t)
+func lockAloneAmongOtherLibraries(t *testing.T, engines []ensemble, classes string) {
 	python, err := filepath.Abs("../../.cache/venv/bin/python")
 	if err != nil {
 		t.Fatal(err)
 	}
 	const turns = "100"
-	for _, e := range []ensemble{apache, embedded} {
+	for _, e := range engines {
 		java := func(args ...string) []string {
-			return append([]string{e.java[0], "-XX:TieredStopAtLevel=1", "-cp", path, "Contender", e.servers}, args...)
+			return append([]string{e.java[0], "-XX:TieredStopAtLevel=1", "-cp", classes, "Contender", e.servers}, args...)
 		}
 		t.Run(e.engine+" mutex", func(t *testing.T) {
 			dir := t.TempDir()

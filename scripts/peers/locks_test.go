@@ -19,7 +19,7 @@ import (
 	"github.com/zooctl/zooctl/recipes"
 )
 
-// locksPage has the tables that TestLocksOfOtherLibraries measures, between these marks.
+// locksPage has the tables that locksOfOtherLibraries measures, between these marks.
 const (
 	locksPage  = "../../docs/locks.md"
 	tableBegin = "<!-- exclusion -->\n"
@@ -34,18 +34,16 @@ type contender struct {
 	release func(t *testing.T, path string)
 }
 
-// TestLocksOfOtherLibraries shares locks, permits and leadership with programs on kazoo and
+// locksOfOtherLibraries shares locks, permits and leadership with programs on kazoo and
 // Curator. Which of them exclude each other is the same on both engines, and in the
 // documentation: -update rewrites it.
-func TestLocksOfOtherLibraries(t *testing.T) {
-	apache, embedded := bothEngines(t)
-	classes := compileCurator(t)
+func locksOfOtherLibraries(t *testing.T, engines []ensemble, classes string) {
 	python, err := filepath.Abs("../../.cache/venv/bin/python")
 	if err != nil {
 		t.Fatal(err)
 	}
 	var measured []string
-	for _, e := range []ensemble{apache, embedded} {
+	for _, e := range engines {
 		t.Run(e.engine, func(t *testing.T) {
 			ctx, cancel := context.WithTimeout(context.Background(), 2*patience)
 			t.Cleanup(cancel) // after the programs have ended

@@ -72,6 +72,16 @@ func TestPeers(t *testing.T) {
 	}
 }
 
+// TestRecipesWorkWithOtherLibraries uses the recipes of zooctl, Curator and kazoo on the same paths.
+func TestRecipesWorkWithOtherLibraries(t *testing.T) {
+	apache, embedded := bothEngines(t)
+	engines, classes := []ensemble{apache, embedded}, compileCurator(t)
+	t.Run("locks", func(t *testing.T) { locksOfOtherLibraries(t, engines, classes) })
+	t.Run("contention", func(t *testing.T) { lockAloneAmongOtherLibraries(t, engines, classes) })
+	t.Run("permits and leadership", func(t *testing.T) { permitsAndLeadershipBesideCurator(t, engines, classes) })
+	t.Run("barriers, groups and counters", func(t *testing.T) { barriersGroupsAndCountersAreShared(t, engines, classes) })
+}
+
 func (p peer) file() string { return filepath.Join("testdata", p.name+".txt") }
 
 func (p peer) transcript(t *testing.T, e ensemble) string {

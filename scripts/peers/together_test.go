@@ -18,22 +18,20 @@ import (
 	"github.com/zooctl/zooctl/recipes/group"
 )
 
-// TestBarriersGroupsAndCountersAreShared has kazoo, Curator and this program take part in the same barriers, groups
+// barriersGroupsAndCountersAreShared has kazoo, Curator and this program take part in the same barriers, groups
 // and counters, on both engines.
-func TestBarriersGroupsAndCountersAreShared(t *testing.T) {
-	apache, embedded := bothEngines(t)
-	path := compileCurator(t)
+func barriersGroupsAndCountersAreShared(t *testing.T, engines []ensemble, classes string) {
 	python, err := filepath.Abs("../../.cache/venv/bin/python")
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, e := range []ensemble{apache, embedded} {
+	for _, e := range engines {
 		t.Run(e.engine, func(t *testing.T) {
 			ctx, cancel := context.WithTimeout(context.Background(), 2*patience)
 			t.Cleanup(cancel) // after the programs have ended
 			partners := []*partner{
 				{"kazoo", join(t, exec.CommandContext(ctx, python, "-B", "kazoo/partner.py", e.servers))},
-				{"curator", join(t, exec.CommandContext(ctx, e.java[0], "-XX:TieredStopAtLevel=1", "-cp", path, "Partner", e.servers))},
+				{"curator", join(t, exec.CommandContext(ctx, e.java[0], "-XX:TieredStopAtLevel=1", "-cp", classes, "Partner", e.servers))},
 			}
 			c := clustertest.Dial(t, e.servers)
 			for _, p := range partners {

@@ -9,7 +9,7 @@ import org.apache.curator.framework.recipes.locks.InterProcessSemaphoreV2;
 import org.apache.curator.framework.recipes.locks.Lease;
 
 /**
- * Shares permits and an office with programs that do not use Curator. It does what each line of its
+ * Shares permits and an election with programs that do not use Curator. It does what each line of its
  * standard input says, and answers it with a line, until there are no more.
  */
 final class Company {
@@ -20,7 +20,7 @@ final class Company {
         try (CuratorFramework c = Peer.connect(args[0])) {
             InterProcessSemaphoreV2 semaphore = new InterProcessSemaphoreV2(c, "/permits", 2);
             ArrayDeque<Lease> leases = new ArrayDeque<>();
-            LeaderLatch latch = new LeaderLatch(c, "/office", "curator");
+            LeaderLatch latch = new LeaderLatch(c, "/election", "curator");
             for (String line = in.readLine(); line != null; line = in.readLine()) {
                 switch (line) {
                     case "acquire":
