@@ -7,9 +7,9 @@ cache := $(CURDIR)/.cache
 gotest := go test
 # Tests wait for servers and processes half of the time: more of them than there are cores keep all cores busy.
 jobs := $(shell expr 2 '*' $$(getconf _NPROCESSORS_ONLN))
-together := -p $(jobs) -parallel $(jobs)
-# The packages that take longest start first.
-product := ./cmd ./recipes ./localcluster ./recipes/runner ./scripts/histories ./cmd/... ./localcluster/... ./ops/... ./recipes/... ./shell/...
+together := -p $(shell expr $(jobs) + 2) -parallel $(jobs)
+# The packages that take longest start first, then those that wait most: at the end they would leave cores idle.
+product := ./cmd ./recipes ./localcluster ./recipes/runner ./ops ./ops/health ./cmd/browse ./recipes/... ./scripts/histories ./localcluster/... ./ops/... ./cmd/... ./shell/...
 apache39 := $(cache)/zookeeper-3.9
 
 help: ## print this help
@@ -18,12 +18,17 @@ help: ## print this help
 build: ## build ./zooctl
 	go build -trimpath -o zooctl ./cmd/zooctl
 
-test: ## run the tests; needs Go alone, takes two to three minutes on two cores
-	$(gotest) $(together) -timeout 10m $(product) ./...
+test: ## run the tests; needs Go alone, takes under two minutes on two cores
+	$(gotest) $(together) -timeout 10m -skip TestScript/shell $(product) ./...
 
-# The skipped tests spend their time on starting processes or copying values; 'test' runs them.
+test-shell: ## run the scripts again, with each command sent through 'zooctl shell'
+	$(gotest) $(together) -timeout 10m -run TestScript/shell ./cmd
+
+# These tests spend their time on starting processes or copying values, in one goroutine and with any server.
+bulky := TestScript/shell|TestCompletionKeeps|TestExamples|TestLayers|TakesAMegabyte|WouldFillTheMemory
+
 race: ## run the tests with the race detector; needs a C compiler
-	CGO_ENABLED=1 $(gotest) $(together) -race -skip 'TestScript/shell|TestCompletionKeeps|TestExamples|TestKillAllUnderWrites//large' -timeout 15m $(product)
+	CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(gotest) $(together) -race -vet=off -skip '$(bulky)|TestKillAllUnderWrites//large' -timeout 15m $(product)
 
 # With -trimpath, a shared cache returns findings with the paths of another clone, which no exclusion matches.
 lint: export GOLANGCI_LINT_CACHE := $(cache)/lint
@@ -37,23 +42,30 @@ cross: ## check the code for other systems; 'packages' builds it
 
 apache: apache-3.8 apache-3.9 ## run what runs on Apache ZooKeeper, 3.8 and 3.9; needs 'make tools'
 
-# Servers of tests live for seconds: they start with less work when Java optimizes less.
-apache-3.9: export ZOOKEEPER_HOME := $(apache39)
-apache-3.9: export ZOOCTL_TEST_DIST := $(apache39)
-apache-3.8 apache-3.9: export JAVA_TOOL_OPTIONS := -XX:TieredStopAtLevel=1 -XX:+UseSerialGC
-apache-3.8 apache-3.9: export DIFFER_SEQUENCES ?= 200
 # Tests that restart JVMs again and again take minutes each. 'test' and 'race' run them on the embedded servers.
 restarts := |Faults|ServersAreKilled|Chaos|ServersDie|BeforeItsReport|PartitionHas|Outage|KillAllUnderWrites
-# Terminals and broken connections do not depend on the version of the servers.
-versionless := |TestShell|TestCompletion|TestDemo|TestSuggestions|Progress|ConnectionsBreak|Reconnects|ServersFail|InDoubt
-apache-3.8: skipped := $(restarts)$(versionless)
-apache-3.9: skipped := $(restarts)
+apache-3.9: export ZOOKEEPER_HOME := $(apache39)
+apache-3.9: export ZOOCTL_TEST_DIST := $(apache39)
 apache-3.8 apache-3.9:
-	ZOOCTL_TEST_APACHE=required $(gotest) $(together) -count=1 -timeout 20m -skip 'TestScript/shell$(skipped)' ./localcluster ./scripts/peers ./scripts/differ
-	ZOOCTL_TEST_ENGINE=apache $(gotest) $(together) -count=1 -timeout 20m -skip 'TestScript/shell$(skipped)' ./cmd ./ops/... ./recipes/... ./scripts/examples
+	$(MAKE) -j2 -O $(on-apache)
+
+on-apache := apache-commands apache-packages
+$(on-apache): export ZOOCTL_TEST_ENGINE := apache
+$(on-apache): export ZOOCTL_TEST_APACHE := required
+$(on-apache): export DIFFER_SEQUENCES ?= 200
+# Servers of tests live for seconds: they need less processor time when Java optimizes less.
+$(on-apache): export JAVA_TOOL_OPTIONS := -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=10 -XX:+UseSerialGC -Xmn16m -XX:-UsePerfData
+
+# The scripts of 'cluster' and 'server' start embedded servers, whatever the engine of the tests is.
+apache-commands:
+	$(gotest) -parallel $(jobs) -count=1 -timeout 20m -skip '$(bulky)|TestScript//^(cluster|server)_$(restarts)' ./cmd
+
+# Tests that run one after the other share an ensemble. Each parallel test would start its own JVMs.
+apache-packages:
+	$(gotest) -p $(jobs) -parallel 1 -count=1 -timeout 30m -skip '$(bulky)$(restarts)' ./localcluster ./scripts/peers ./recipes/... ./ops/... ./scripts/differ ./scripts/examples
 
 apache-all: ## 'apache' with the tests that kill its servers again and again; run it before a release
-	$(MAKE) apache skipped=
+	$(MAKE) apache restarts=
 
 differ: ## compare the embedded servers with Apache ZooKeeper, 3.8 and 3.9: DIFFER_SEQUENCES, DIFFER_SEED; 'apache' does it, too
 	ZOOCTL_TEST_APACHE=required go test -count=1 -timeout 0 -v -run TestApache ./scripts/differ
@@ -65,7 +77,7 @@ suites: ## run the tests of kazoo and go-zookeeper on embedded servers; needs 'm
 tools: ## install what CI needs: Apache ZooKeeper, kazoo, the linter
 	scripts/ci/install.sh
 
-parts := tools lint cross compat packages race apache-3.8 apache-3.9 clients
+parts := test-shell tools lint cross compat packages race apache-3.8 apache-3.9 clients
 ci: $(parts) ## all that a change must pass besides 'test'
 parts:
 	@echo $(parts)
@@ -102,6 +114,7 @@ histories: ## record what clients see under faults, and check it, for a minute
 
 soak: ## the same for hours: HISTORY_SECONDS, HISTORY_SEED, HISTORY_KILLS; SOAK says how often other tests kill
 	HISTORY_SECONDS=$${HISTORY_SECONDS:-14400} HISTORY_SEED=$${HISTORY_SEED:-$$(date +%s)} HISTORY_KILLS=$${HISTORY_KILLS:-500} go test -count=1 -timeout 0 -v ./scripts/histories
+	WATCH_CHANGES=$${WATCH_CHANGES:-50000} go test -count=1 -timeout 0 -run TestTailUnderChaos ./ops/watch
 	go test -count=$${SOAK:-200} -timeout 0 -run 'TestKillAllUnderWrites|TestDataSurvives' ./localcluster
 
 docs: ## rewrite the tables in docs/commands.md and docs/doctor.md
@@ -125,4 +138,4 @@ packages: ## build the archives and packages of a release in dist, and run them;
 	$(cache)/bin/goreleaser release --snapshot --clean
 	scripts/release/check.sh
 
-.PHONY: parts help build test race lint cross apache apache-all apache-3.8 apache-3.9 differ suites tools ci compat fuzz clients histories soak docs update bench frames picture packages
+.PHONY: parts help build test test-shell race lint cross apache apache-all apache-3.8 apache-3.9 $(on-apache) differ suites tools ci compat fuzz clients histories soak docs update bench frames picture packages
