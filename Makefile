@@ -2,12 +2,13 @@
 .DEFAULT_GOAL := help
 export CGO_ENABLED ?= 0
 # One way to compile for tests, vet and releases: each finds what the others have compiled.
-export GOFLAGS ?= -trimpath
+# 'lint' runs vet, so tests do not.
+export GOFLAGS ?= -trimpath -vet=off
 cache := $(CURDIR)/.cache
 gotest := go test
 # Tests wait for servers and processes half of the time: more of them than there are cores keep all cores busy.
 jobs := $(shell expr 2 '*' $$(getconf _NPROCESSORS_ONLN))
-together := -p $(shell expr $(jobs) + 2) -parallel $(jobs)
+together := -p $(jobs) -parallel $(jobs)
 # The packages that take longest start first, then those that wait most: at the end they would leave cores idle.
 product := ./cmd ./recipes ./localcluster ./recipes/runner ./ops ./ops/health ./cmd/browse ./recipes/... ./scripts/histories ./localcluster/... ./ops/... ./cmd/... ./shell/...
 apache39 := $(cache)/zookeeper-3.9
@@ -19,16 +20,16 @@ build: ## build ./zooctl
 	go build -trimpath -o zooctl ./cmd/zooctl
 
 test: ## run the tests; needs Go alone, takes under two minutes on two cores
-	$(gotest) $(together) -timeout 10m -skip TestScript/shell $(product) ./...
+	$(gotest) -p $$(($(jobs) + 2)) -parallel $(jobs) -timeout 10m -skip TestScript/shell $(product) ./...
 
 test-shell: ## run the scripts again, with each command sent through 'zooctl shell'
 	$(gotest) $(together) -timeout 10m -run TestScript/shell ./cmd
 
-# These tests spend their time on starting processes or copying values, in one goroutine and with any server.
+# These tests spend their time on starting processes or copying values. 'test' and 'test-shell' run them.
 bulky := TestScript/shell|TestCompletionKeeps|TestExamples|TestLayers|TakesAMegabyte|WouldFillTheMemory
 
 race: ## run the tests with the race detector; needs a C compiler
-	CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(gotest) $(together) -race -vet=off -skip '$(bulky)|TestKillAllUnderWrites//large' -timeout 15m $(product)
+	CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(gotest) $(together) -race -skip '$(bulky)|TestKillAllUnderWrites//large' -timeout 15m $(product)
 
 # With -trimpath, a shared cache returns findings with the paths of another clone, which no exclusion matches.
 lint: export GOLANGCI_LINT_CACHE := $(cache)/lint
@@ -44,6 +45,8 @@ apache: apache-3.8 apache-3.9 ## run what runs on Apache ZooKeeper, 3.8 and 3.9;
 
 # Tests that restart JVMs again and again take minutes each. 'test' and 'race' run them on the embedded servers.
 restarts := |Faults|ServersAreKilled|Chaos|ServersDie|BeforeItsReport|PartitionHas|Outage|KillAllUnderWrites
+# Other clients on embedded servers: the run with 3.9 has the same tests.
+apache-3.8: export repeated := |TestQueuesAreShared|TestPeers/(gozk|kazoo|node|curator)/embedded|WithOtherLibraries/(contention|permits|barriers)/embedded
 apache-3.9: export ZOOKEEPER_HOME := $(apache39)
 apache-3.9: export ZOOCTL_TEST_DIST := $(apache39)
 apache-3.8 apache-3.9:
@@ -62,7 +65,7 @@ apache-commands:
 
 # Tests that run one after the other share an ensemble. Each parallel test would start its own JVMs.
 apache-packages:
-	$(gotest) -p $(jobs) -parallel 1 -count=1 -timeout 30m -skip '$(bulky)$(restarts)' ./localcluster ./scripts/peers ./recipes/... ./ops/... ./scripts/differ ./scripts/examples
+	$(gotest) -p $(jobs) -parallel 1 -count=1 -timeout 30m -skip '$(bulky)$(restarts)$(repeated)' ./localcluster ./scripts/peers ./recipes/... ./ops/... ./scripts/differ ./scripts/examples
 
 apache-all: ## 'apache' with the tests that kill its servers again and again; run it before a release
 	$(MAKE) apache restarts=
@@ -77,10 +80,18 @@ suites: ## run the tests of kazoo and go-zookeeper on embedded servers; needs 'm
 tools: ## install what CI needs: Apache ZooKeeper, kazoo, the linter
 	scripts/ci/install.sh
 
-parts := test-shell tools lint cross compat packages race apache-3.8 apache-3.9 clients
+parts := tools checks race apache-3.8 apache-3.9
 ci: $(parts) ## all that a change must pass besides 'test'
 parts:
 	@echo $(parts)
+
+# The builds use the processor time that these tests leave.
+checks: ## lint, cross and packages beside test-shell, compat and clients
+	$(MAKE) -j2 -Orecurse checks-builds checks-tests
+checks-builds:
+	nice $(MAKE) -j1 lint cross packages
+checks-tests:
+	$(MAKE) -j1 test-shell compat clients
 
 compat: ## check that what worked with the release works: programs, scripts, stored data
 	scripts/ci/install.sh apidiff
@@ -138,4 +149,4 @@ packages: ## build the archives and packages of a release in dist, and run them;
 	$(cache)/bin/goreleaser release --snapshot --clean
 	scripts/release/check.sh
 
-.PHONY: parts help build test test-shell race lint cross apache apache-all apache-3.8 apache-3.9 $(on-apache) differ suites tools ci compat fuzz clients histories soak docs update bench frames picture packages
+.PHONY: parts help build test test-shell race lint cross apache apache-all apache-3.8 apache-3.9 $(on-apache) differ suites tools ci checks checks-builds checks-tests compat fuzz clients histories soak docs update bench frames picture packages
