@@ -263,7 +263,9 @@ func (f *search) wait(a *attempt, lead time.Duration) *attempt {
 			}
 		case <-connected:
 			connected = nil
-			f.s.c.note(a.server, errMute) // replaced if it answers
+			if a.knownClose() == nil {
+				f.s.c.note(a.server, errMute) // replaced if it answers
+			}
 			t.Reset(f.lead)
 		case <-t.C:
 			if connected != nil {

@@ -31,10 +31,8 @@ const (
 // whyClosed finds the reason why a server has closed the connection instead of opening a session. Apache
 // ZooKeeper does that in several cases without a message.
 func (f *search) whyClosed(a *attempt) error {
-	for _, known := range []error{ErrNoQuorum, ErrNeedsTLS, errClosed, errLimit} {
-		if errors.Is(a.before, known) {
-			return known // each request needs another connection
-		}
+	if known := a.knownClose(); known != nil {
+		return known // each request needs another connection
 	}
 	if f.existing {
 		return errClosed
@@ -49,6 +47,16 @@ func (f *search) whyClosed(a *attempt) error {
 		return ErrNeedsTLS
 	}
 	return errLimit
+}
+
+// knownClose returns the reason why the server closed the connection of the previous attempt, or nil.
+func (a *attempt) knownClose() error {
+	for _, known := range []error{ErrNoQuorum, ErrNeedsTLS, errClosed, errLimit} {
+		if errors.Is(a.before, known) {
+			return known
+		}
+	}
+	return nil
 }
 
 // srvr returns the answer of a server to srvr, the word that is always allowed, or "".

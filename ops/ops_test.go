@@ -9,6 +9,7 @@ import (
 	"net"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -270,6 +271,22 @@ func listener(t *testing.T, f func(net.Conn)) string {
 		<-done
 	})
 	return l.Addr().String()
+}
+
+// The timeout of Dial can come at any moment, also between a connect request and the server's reaction.
+func TestTimeoutDuringARetryKeepsTheKnownReason(t *testing.T) {
+	t.Parallel()
+	var requests atomic.Int32
+	server := listener(t, func(nc net.Conn) {
+		b := make([]byte, 100) // unlike srvr and TLS, a connect request begins with 0
+		if n, _ := nc.Read(b); n > 0 && b[0] == 0 && requests.Add(1) > 1 {
+			_, _ = io.Copy(io.Discard, nc)
+		}
+	})
+	_, err := ops.Dial(t.Context(), ops.Config{Servers: []string{server}, ConnectTimeout: 2 * time.Second})
+	if !strings.Contains(fmt.Sprint(err), "maxClientCnxns") || requests.Load() < 2 {
+		t.Errorf("after %d connect requests: %v", requests.Load(), err)
+	}
 }
 
 func TestNoServer(t *testing.T) {
