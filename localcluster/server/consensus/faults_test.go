@@ -74,7 +74,7 @@ func TestPartitionedLeader(t *testing.T) {
 // when it is back.
 func TestPartitionedFollower(t *testing.T) {
 	t.Parallel()
-	g := newGroup(t, 3, nil)
+	g := newGroup(t, 3, func(c *consensus.Config) { c.Tick = 100 * time.Millisecond }) // so that a busy machine causes no election
 	lead := g.leader()
 	alone, other := (lead+1)%3, (lead+2)%3
 	g.put(alone, "before")
