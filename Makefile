@@ -10,7 +10,7 @@ gotest := go test
 jobs := $(shell expr 2 '*' $$(getconf _NPROCESSORS_ONLN))
 together := -p $(jobs) -parallel $(jobs)
 # The packages that take longest start first, then those that wait most: at the end they would leave cores idle.
-product := ./cmd ./recipes ./localcluster ./recipes/runner ./ops ./ops/health ./cmd/browse ./recipes/... ./scripts/histories ./localcluster/... ./ops/... ./cmd/... ./shell/...
+product := ./cmd ./recipes ./localcluster ./recipes/runner ./ops ./ops/health ./ops/load ./cmd/browse ./recipes/... ./scripts/histories ./localcluster/... ./ops/... ./cmd/... ./shell/...
 apache39 := $(cache)/zookeeper-3.9
 
 help: ## print this help

@@ -22,7 +22,7 @@ type fixture struct {
 	values [][]byte
 }
 
-// newFixture opens the sessions and creates the znodes. The caller removes the field also if it fails.
+// newFixture opens the sessions and creates the znodes. The caller removes the fixture also if it fails.
 func newFixture(ctx context.Context, dial Dial, parent string, plan *Plan) (*fixture, error) {
 	f := &fixture{dir: ops.Join(parent, "zooctl-bench-"+crypto.Text()[:10])}
 	for _, size := range plan.Sizes {
@@ -96,8 +96,8 @@ func (f *fixture) any(r *rand.Rand) string { return f.znodes[r.IntN(len(f.znodes
 // value returns one of the values.
 func (f *fixture) value(r *rand.Rand) []byte { return f.values[r.IntN(len(f.values))] }
 
-// removeTime limits the removal. What is left after delete the znode when the session endss: the servers delete the
-// ephemeral znodes when these expire, and the container some time after that.
+// removeTime limits the removal. The servers delete what is left: the ephemeral znodes when their sessions
+// expire, and the container some time after that.
 const removeTime = 15 * time.Second
 
 // remove ends the sessions, and their ephemeral znodes with them. It works after the end of ctx, too.
@@ -106,7 +106,9 @@ func (f *fixture) remove(ctx context.Context) {
 	defer cancel()
 	_ = f.each(func(_ int, conn *ops.Conn) error { return conn.Close() }) // what fails is left to the servers
 	if f.owner != nil {
-		_ = f.owner.Delete(ctx, f.dir, ops.Any)
+		// A busy server ends the sessions later than Close waits.
+		notEmpty := func(err error) bool { return errors.Is(err, ops.ErrNotEmpty) }
+		_ = ops.Retry(ctx, notEmpty, func() error { return f.owner.Delete(ctx, f.dir, ops.Any) })
 		_ = f.owner.Close()
 	}
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/load"
+	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
 func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
@@ -163,6 +164,24 @@ func measures(ctx context.Context, c *ops.Conn) bool {
 		if err != nil || len(roots) > 0 {
 			return err == nil
 		}
+	}
+}
+
+// A busy server ends a session, and deletes its znodes, later than Close waits for it.
+func TestLeavesNothingWhenSessionsEndLate(t *testing.T) {
+	server := clustertest.Start(t, 1)
+	conn := clustertest.Dial(t, server)
+	before := clustertest.Children(t, conn, "/")
+	p := plan(t, "get")
+	p.Connections = 1
+	next, distant := server, wiretest.Distant(t, server, 1100*time.Millisecond)
+	_, err := load.Run(t.Context(), func(context.Context) (*ops.Conn, error) {
+		c := clustertest.Dial(t, next)
+		next = distant // the first session deletes the folder, the second one owns its znodes
+		return c, nil
+	}, "/", p)
+	if after := clustertest.Children(t, conn, "/"); err != nil || !slices.Equal(after, before) {
+		t.Errorf("left %q, %v", after, err)
 	}
 }
 

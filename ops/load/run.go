@@ -27,15 +27,15 @@ func Run(ctx context.Context, dial Dial, parent string, plan Plan) (*Result, err
 	if err != nil {
 		return nil, err
 	}
-	r := &run{plan: &plan, field: f, record: newRecord()}
+	r := &run{plan: &plan, fixture: f, record: newRecord()}
 	return r.measure(ctx)
 }
 
 // run is the part of a Run that is measured.
 type run struct {
-	plan   *Plan
-	field  *fixture
-	record *record
+	plan    *Plan
+	fixture *fixture
+	record  *record
 
 	began, end time.Time
 	taken      atomic.Int64 // planned requests that workers have taken
@@ -47,7 +47,7 @@ func (r *run) measure(ctx context.Context) (*Result, error) {
 	r.began = time.Now()
 	r.end = r.began.Add(r.plan.Duration)
 	var wg sync.WaitGroup
-	for i, conn := range r.field.conns {
+	for i, conn := range r.fixture.conns {
 		for j := range r.plan.InFlight {
 			w := newWorker(r, conn, i*r.plan.InFlight+j)
 			wg.Go(func() {

@@ -43,7 +43,7 @@ func (w *worker) pick() Op {
 }
 
 func (w *worker) send(ctx context.Context, op Op) error {
-	f := w.run.field
+	f := w.run.fixture
 	switch op {
 	case Get:
 		_, _, err := w.conn.Get(ctx, f.any(w.random))
