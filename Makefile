@@ -19,7 +19,7 @@ help: ## print this help
 build: ## build ./zooctl
 	go build -trimpath -o zooctl ./cmd/zooctl
 
-test: ## run the tests; needs Go alone, takes under two minutes on two cores
+test: ## run the tests; needs Go alone, takes about two minutes on two cores
 	$(gotest) -p $$(($(jobs) + 2)) -parallel $(jobs) -timeout 10m -skip TestScript/shell $(product) ./...
 
 test-shell: ## run the scripts again, with each command sent through 'zooctl shell'
