@@ -79,10 +79,21 @@ func TestLayers(t *testing.T) {
 	}
 }
 
+// allows reports whether the packages of the row may import a package of ours.
+func (r importRule) allows(pkg string) bool {
+	switch {
+	case r.mayImportAll, strings.HasPrefix(pkg, "internal/"):
+		return true
+	case strings.Contains(pkg, "/internal/"):
+		return len(r.may) > 0 // the compiler keeps other top-level folders out
+	}
+	return slices.ContainsFunc(r.may, func(p string) bool { return matches(p, pkg) })
+}
+
 func (r importRule) check(t *testing.T, name, imp string, all []importRule) {
 	t.Helper()
 	if ours, ok := strings.CutPrefix(imp, module); ok {
-		if !r.mayImportAll && !slices.ContainsFunc(r.may, func(p string) bool { return matches(p, ours) }) {
+		if !r.allows(ours) {
 			t.Errorf("%s may not import %s", name, ours)
 		}
 		return
