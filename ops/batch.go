@@ -45,11 +45,11 @@ func (c *Conn) Commit(ctx context.Context, batch []wire.MultiOp) (err error) {
 	if len(batch) == 0 {
 		return nil
 	}
-	switch w, single := batch[0], len(batch) == 1; {
+	switch w, single := normalized(batch[0]), len(batch) == 1; {
 	case single && w.Op == wire.OpSetData:
 		_, err = c.Set(ctx, w.Path, w.Data, w.Version)
 	case single && w.Op == wire.OpCreate && w.Create.Flags == 0:
-		_, err = c.Create(ctx, w.Create.Path, w.Create.Data, CreateOptions{ACL: w.Create.ACL})
+		_, err = c.Create(ctx, w.Create.Path, w.Create.Data, CreateOptions{ACL: w.Create.ACL, NullData: true})
 	default:
 		_, err = c.Multi(ctx, batch)
 	}

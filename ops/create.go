@@ -1,0 +1,122 @@
+package ops
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"time"
+
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// CreateOptions select the kind of a new znode.
+type CreateOptions struct {
+	Ephemeral  bool // deleted at the end of the session
+	Sequential bool // the server adds a sequence number of ten digits to the name
+	Parents    bool // create missing parents, persistent and empty
+	Container  bool // the servers delete it some time after its last child was deleted
+	// TTL is the time after which the servers delete the znode if it has no children and its data has not
+	// changed; 0 is never. The servers must have extendedTypesEnabled.
+	TTL time.Duration
+	ACL []wire.ACL // nil gives every client all permissions
+
+	// NullData stores nil data as null, which ZooKeeper distinguishes from empty data.
+	NullData bool
+}
+
+// maxTTL is the longest time to live that servers can store, about 34 years.
+const maxTTL = (1<<40 - 1) * time.Millisecond
+
+// kindError means that options describe no kind of znode. It matches [ErrBadArguments].
+type kindError string
+
+func (e kindError) Error() string { return string(e) }
+
+// Is reports whether target is [ErrBadArguments].
+func (kindError) Is(target error) bool { return target == ErrBadArguments }
+
+// Check returns an error that matches [ErrBadArguments] if ZooKeeper has no such kind of znode.
+func (o CreateOptions) Check() error {
+	switch {
+	case o.TTL < 0:
+		return kindError("the time to live must not be negative")
+	case o.TTL > maxTTL:
+		return kindError("the time to live must not exceed 12725 days")
+	case o.Container && (o.Ephemeral || o.Sequential || o.TTL > 0):
+		return kindError("a container cannot be ephemeral or sequential, or have a time to live")
+	case o.Ephemeral && o.TTL > 0:
+		return kindError("an ephemeral znode cannot have a time to live")
+	}
+	return nil
+}
+
+// badFlags marks a create with options that fail [CreateOptions.Check].
+const badFlags = -1
+
+// kind returns the operation and the flags for this kind of znode.
+func (o CreateOptions) kind() (wire.Op, int32) {
+	switch {
+	case o.Check() != nil:
+		return wire.OpCreate, badFlags
+	case o.Container:
+		return wire.OpCreateContainer, wire.FlagContainer
+	case o.TTL > 0 && o.Sequential:
+		return wire.OpCreateTTL, wire.FlagTTLSeq
+	case o.TTL > 0:
+		return wire.OpCreateTTL, wire.FlagTTL
+	}
+	var flags int32
+	if o.Ephemeral {
+		flags |= wire.FlagEphemeral
+	}
+	if o.Sequential {
+		flags |= wire.FlagSequential
+	}
+	return wire.OpCreate, flags
+}
+
+// Create creates a znode and returns its path, which includes the sequence number of a sequential znode.
+// It refuses options that fail [CreateOptions.Check].
+func (c *Conn) Create(ctx context.Context, path string, data []byte, opts CreateOptions) (string, error) {
+	// The name of a sequential znode may consist of its number only.
+	check := path
+	if opts.Sequential {
+		check += "0"
+	}
+	if err := cmp.Or(CheckPath(check), opts.Check()); err != nil {
+		return "", fail("create", path, err)
+	}
+	op := CreateOp(under(c.cfg.Chroot, path), data, opts)
+	var body wire.Record = &op.Create
+	if op.Op == wire.OpCreateTTL {
+		body = &wire.CreateTTLRequest{CreateRequest: op.Create, TTL: op.TTL}
+	}
+	for {
+		var r wire.CreateResponse
+		err := c.ask(ctx, "create", op.Op, path, body, &r)
+		if err == nil {
+			return outside(c.cfg.Chroot, r.Path), nil
+		}
+		if !opts.Parents || !errors.Is(err, ErrNoNode) || Parent(path) == "/" && c.cfg.Chroot == "" {
+			return "", err
+		}
+		if err := c.ensure(ctx, under(c.cfg.Chroot, Parent(path)), op.Create.ACL); err != nil {
+			return "", fail("create", path, err)
+		}
+	}
+}
+
+// ensure creates a znode and its parents, unless they exist. The path includes the chroot.
+func (c *Conn) ensure(ctx context.Context, path string, acl []wire.ACL) error {
+	err := c.ask(ctx, "create", wire.OpCreate, path, &wire.CreateRequest{Path: path, Data: []byte{}, ACL: acl}, nil)
+	switch {
+	case err == nil, errors.Is(err, ErrNodeExists):
+		return nil
+	case errors.Is(err, ErrNoNode) && path != "/":
+		if err := c.ensure(ctx, Parent(path), acl); err != nil {
+			return err
+		}
+		return c.ensure(ctx, path, acl)
+	}
+	return err
+}

@@ -1,0 +1,125 @@
+package ops
+
+import (
+	"context"
+
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// CreateOp returns an operation that creates a znode. A transaction cannot create missing parents, so
+// opts.Parents has no effect. [Conn.Multi] refuses the operation if opts fail [CreateOptions.Check].
+func CreateOp(path string, data []byte, opts CreateOptions) wire.MultiOp {
+	if data == nil && !opts.NullData {
+		data = []byte{}
+	}
+	if opts.ACL == nil {
+		opts.ACL = wire.WorldACL()
+	}
+	kind, flags := opts.kind()
+	op := wire.MultiOp{Op: kind, Create: wire.CreateRequest{Path: path, Data: data, ACL: opts.ACL, Flags: flags}}
+	if kind == wire.OpCreateTTL {
+		op.TTL = max(1, opts.TTL.Milliseconds())
+	}
+	return op
+}
+
+// SetOp returns an operation that replaces the data of a znode if its version is version, or [Any].
+func SetOp(path string, data []byte, version int32) wire.MultiOp {
+	return wire.MultiOp{Op: wire.OpSetData, Path: path, Data: data, Version: version}
+}
+
+// DeleteOp returns an operation that deletes a znode if its version is version, or [Any].
+func DeleteOp(path string, version int32) wire.MultiOp {
+	return wire.MultiOp{Op: wire.OpDelete, Path: path, Version: version}
+}
+
+// CheckOp returns an operation that fails unless a znode exists and its version is version, or [Any].
+func CheckOp(path string, version int32) wire.MultiOp {
+	return wire.MultiOp{Op: wire.OpCheck, Path: path, Version: version}
+}
+
+func isCreate(op wire.Op) bool {
+	return op == wire.OpCreate || op == wire.OpCreate2 || op == wire.OpCreateContainer || op == wire.OpCreateTTL
+}
+
+// normalized lets a create take its path and data from the fields that all other operations use.
+func normalized(op wire.MultiOp) wire.MultiOp {
+	if !isCreate(op.Op) {
+		return op
+	}
+	if op.Create.Path == "" {
+		op.Create.Path = op.Path
+	}
+	if len(op.Create.Data) == 0 && op.Data != nil {
+		op.Create.Data = op.Data
+	}
+	return op
+}
+
+// checkOps refuses a transaction that creates an impossible kind of znode.
+func checkOps(ops []wire.MultiOp) error {
+	for i, op := range ops {
+		if isCreate(op.Op) && op.Create.Flags == badFlags {
+			return &Error{"create", op.Create.Path, &RefusedError{i, kindError("the options describe no kind of znode")}}
+		}
+	}
+	return nil
+}
+
+// RefusedError names the operation that was the reason why a [Conn.Multi] was refused. No operation was
+// applied.
+type RefusedError struct {
+	Index int
+	Err   error
+}
+
+func (e *RefusedError) Error() string { return e.Err.Error() }
+
+// Unwrap returns the reason.
+func (e *RefusedError) Unwrap() error { return e.Err }
+
+// Multi applies all operations or none. [CreateOp], [SetOp], [DeleteOp] and [CheckOp] build them. If the
+// transaction is refused, the error contains a [RefusedError].
+func (c *Conn) Multi(ctx context.Context, ops []wire.MultiOp) ([]wire.MultiResult, error) {
+	if err := checkOps(ops); err != nil {
+		return nil, err
+	}
+	req := c.multiRequest(ops)
+	var r wire.MultiResponse
+	if err := c.ask(ctx, "multi", wire.OpMulti, "", req, &r); err != nil {
+		return nil, err
+	}
+	return c.results(ops, r.Results)
+}
+
+// multiRequest adds the chroot to the paths of the operations.
+func (c *Conn) multiRequest(ops []wire.MultiOp) *wire.MultiRequest {
+	req := &wire.MultiRequest{Ops: make([]wire.MultiOp, len(ops))}
+	for i, op := range ops {
+		op = normalized(op)
+		if isCreate(op.Op) {
+			op.Create.Path = under(c.cfg.Chroot, op.Create.Path)
+		} else {
+			op.Path = under(c.cfg.Chroot, op.Path)
+		}
+		req.Ops[i] = op
+	}
+	return req
+}
+
+// results removes the chroot from the paths, or returns the reason of the refusal.
+func (c *Conn) results(ops []wire.MultiOp, results []wire.MultiResult) ([]wire.MultiResult, error) {
+	for i, res := range results {
+		if res.Op == wire.OpError && res.Err != wire.CodeOK && res.Err != wire.CodeRuntimeInconsistency && i < len(ops) {
+			path := ops[i].Path
+			if path == "" {
+				path = ops[i].Create.Path
+			}
+			return nil, &Error{ops[i].Op.String(), path, &RefusedError{i, codeError(res.Err)}}
+		}
+		if res.Path != "" {
+			results[i].Path = outside(c.cfg.Chroot, res.Path)
+		}
+	}
+	return results, nil
+}
