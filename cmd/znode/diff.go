@@ -72,12 +72,8 @@ func compared(ctx context.Context, trees [2]backup.Tree, ignore ignored, p backu
 				yield(difference{}, err)
 				return
 			}
-			shown := differenceOf(d.Path, d.A, d.B)
-			shown.Diff = ignore.withoutFields(shown.Diff, d.A, d.B)
-			if shown.Action == "change" && len(shown.Diff) == 0 && (shown.sameJSON || shown.Note == "") {
-				continue
-			}
-			if !yield(shown, nil) {
+			shown, differs := d.DescribeMeaning(ignore.Ignore, ignore.fields)
+			if differs && !yield(shown, nil) {
 				return
 			}
 		}

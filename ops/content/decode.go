@@ -3,6 +3,7 @@ package content
 import (
 	"bytes"
 	"compress/gzip"
+	"compress/zlib"
 	"errors"
 	"fmt"
 	"io"
@@ -18,9 +19,11 @@ var ErrEncoding = errors.New("cannot decompress it")
 // gigabytes.
 const MaxDecoded = 64 << 20
 
-// Encodings are the values that Decode takes. "auto" recognizes gzip, zstd and the stream format of
-// snappy, and returns any other data as it is.
-func Encodings() []string { return []string{"auto", "gzip", "zstd", "snappy"} }
+var errTooLong = fmt.Errorf("%w: the result has more than %d bytes", ErrEncoding, MaxDecoded)
+
+// Encodings are the values that Decode takes. "auto" recognizes gzip, zlib, zstd and the stream
+// format of snappy, and returns any other data as it is.
+func Encodings() []string { return []string{"auto", "gzip", "zstd", "snappy", "zlib"} }
 
 // The first bytes of compressed data.
 var (
@@ -48,19 +51,47 @@ func Decode(data []byte, encoding string) ([]byte, error) {
 		return decodeBlock(data)
 	case is("snappy", snappyMagic):
 		r = snappy.NewReader(bytes.NewReader(data))
+	case encoding == "zlib":
+		r, err = zlib.NewReader(bytes.NewReader(data))
 	case encoding == "auto":
-		return data, nil
+		return decodeIfZlib(data)
 	default:
 		return nil, fmt.Errorf("%w: unknown encoding %q", ErrEncoding, encoding)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrEncoding, err)
 	}
-	plain, err := io.ReadAll(io.LimitReader(r, MaxDecoded+1))
+	plain, err := readBounded(r)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrEncoding, err)
 	}
 	return checked(len(plain), plain)
+}
+
+// decodeIfZlib returns data unchanged unless it inflates: text may begin with the two bytes of a header.
+func decodeIfZlib(data []byte) ([]byte, error) {
+	plain, err := Decode(data, "zlib")
+	if err != nil && !errors.Is(err, errTooLong) {
+		return data, nil
+	}
+	return plain, err
+}
+
+// readBounded reads up to one byte more than MaxDecoded. A large result gets a single buffer, because
+// growing one step by step takes a multiple of its size.
+func readBounded(r io.Reader) ([]byte, error) {
+	const smallBytes = 4 << 20
+	start, err := io.ReadAll(io.LimitReader(r, smallBytes))
+	if err != nil || len(start) < smallBytes {
+		return start, err
+	}
+	all := bytes.NewBuffer(make([]byte, 0, MaxDecoded+1+bytes.MinRead))
+	all.Write(start)
+	_, err = all.ReadFrom(io.LimitReader(r, MaxDecoded+1-smallBytes))
+	if all.Len() < MaxDecoded/4 {
+		return bytes.Clone(all.Bytes()), err
+	}
+	return all.Bytes(), err
 }
 
 // decodeBlock reads the block format of snappy, which begins with the length of the result.
@@ -77,7 +108,7 @@ func decodeBlock(data []byte) ([]byte, error) {
 
 func checked(n int, plain []byte) ([]byte, error) {
 	if n > MaxDecoded {
-		return nil, fmt.Errorf("%w: the result has more than %d bytes", ErrEncoding, MaxDecoded)
+		return nil, errTooLong
 	}
 	return plain, nil
 }

@@ -2,13 +2,12 @@ package watch
 
 import (
 	"bytes"
-	"encoding/json"
 	"fmt"
-	"maps"
 	"slices"
-	"strconv"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/zooctl/zooctl/ops/internal/jsondiff"
 )
 
 // Diff describes the changes from one value to another, with a line for each removed ("-") or added ("+")
@@ -17,88 +16,13 @@ func Diff(before, after []byte) []string {
 	if bytes.Equal(before, after) {
 		return nil
 	}
-	if a, b, ok := fieldsOf(before, after); ok {
-		return byField(a, b)
+	if fields, ok := jsondiff.Diff(before, after); ok {
+		return fields
 	}
 	if !utf8.Valid(before) || !utf8.Valid(after) {
 		return []string{fmt.Sprintf("-%d bytes", len(before)), fmt.Sprintf("+%d bytes", len(after))}
 	}
 	return byLine(lines(before), lines(after))
-}
-
-// fieldsOf returns the fields of two values if both are JSON objects or lists.
-func fieldsOf(before, after []byte) (a, b map[string]string, ok bool) {
-	var both [2]map[string]string
-	for i, text := range [][]byte{before, after} {
-		if len(text) == 0 {
-			continue
-		}
-		d := json.NewDecoder(bytes.NewReader(text))
-		d.UseNumber() // keeps the exact numbers
-		var v any
-		if d.Decode(&v) != nil || d.More() {
-			return nil, nil, false
-		}
-		switch v.(type) {
-		case map[string]any, []any:
-		default:
-			return nil, nil, false
-		}
-		both[i] = make(map[string]string)
-		flatten(both[i], "", v)
-	}
-	return both[0], both[1], true
-}
-
-// flatten adds every leaf of v under its path in the syntax of jq.
-func flatten(all map[string]string, path string, v any) {
-	switch v := v.(type) {
-	case map[string]any:
-		for name, part := range v {
-			key := "." + name
-			if strings.ContainsFunc(name, func(r rune) bool {
-				return r != '_' && !('0' <= r && r <= '9') && !('a' <= r && r <= 'z') && !('A' <= r && r <= 'Z')
-			}) || name == "" {
-				key = "[" + strconv.Quote(name) + "]"
-			}
-			flatten(all, path+key, part)
-		}
-		if len(v) > 0 {
-			return
-		}
-	case []any:
-		for i, part := range v {
-			flatten(all, fmt.Sprintf("%s[%d]", path, i), part)
-		}
-		if len(v) > 0 {
-			return
-		}
-	}
-	var b strings.Builder
-	enc := json.NewEncoder(&b)
-	enc.SetEscapeHTML(false)
-	_ = enc.Encode(v) // cannot fail for decoded JSON
-	if path == "" {
-		path = "."
-	}
-	all[path] = strings.TrimSuffix(b.String(), "\n")
-}
-
-func byField(a, b map[string]string) []string {
-	names := slices.AppendSeq(slices.Collect(maps.Keys(a)), maps.Keys(b))
-	slices.Sort(names)
-	var all []string
-	for _, name := range slices.Compact(names) {
-		was, had := a[name]
-		is, has := b[name]
-		if had && (!has || was != is) {
-			all = append(all, "-"+name+" "+was)
-		}
-		if has && (!had || was != is) {
-			all = append(all, "+"+name+" "+is)
-		}
-	}
-	return all
 }
 
 func lines(text []byte) []string {
