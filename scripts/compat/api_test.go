@@ -12,19 +12,21 @@ import (
 )
 
 // TestProgram compiles a program that uses every name that the release exports.
-func TestProgram(t *testing.T) {
-	required(t)
-	if out, err := exec.Command("go", "build", "-o", os.DevNull, "./program").CombinedOutput(); err != nil {
+func TestProgram(t *testing.T) { eachRelease(t, checkProgram) }
+
+func checkProgram(t *testing.T, r release) {
+	if out, err := exec.Command("go", "build", "-o", os.DevNull, r.file("program")).CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
 }
 
 // TestAPI has apidiff compare what the packages export with what those of the release did.
 // api-allowed.txt has the lines of its report that break no program, and says why.
-func TestAPI(t *testing.T) {
-	required(t)
+func TestAPI(t *testing.T) { eachRelease(t, checkAPI) }
+
+func checkAPI(t *testing.T, r release) {
 	old := t.TempDir()
-	archive, err := txtar.ParseFile(released("api.txtar"))
+	archive, err := txtar.ParseFile(r.file("api.txtar"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -48,7 +50,7 @@ func TestAPI(t *testing.T) {
 	exports := filepath.Join(old, "exports")
 	apidiff(t, old, "-m", "-w", exports, module)
 	report := lines(apidiff(t, "../..", "-m", "-incompatible", exports, module))
-	text, err := os.ReadFile(released("api-allowed.txt"))
+	text, err := os.ReadFile(r.file("api-allowed.txt"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -14,19 +14,21 @@ import (
 
 // TestData has today's program read all that the release has stored, and go on with it. Its
 // answers must be those of the release. JSON may have gained fields.
-func TestData(t *testing.T) {
-	required(t)
+func TestData(t *testing.T) { eachRelease(t, checkData) }
+
+func checkData(t *testing.T, r release) {
 	home, err := os.MkdirTemp("", "zh-") // short enough for a socket
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = os.RemoveAll(home) })
-	if out, err := exec.Command("tar", "-xzf", released("data.tar.gz"), "-C", home).CombinedOutput(); err != nil {
+	// With -m the files are new: old entries of the undo journal would expire.
+	if out, err := exec.Command("tar", "-xmzf", r.file("data.tar.gz"), "-C", home).CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
 	defer cancel()
-	read := exec.CommandContext(ctx, "./read.sh")
+	read := exec.CommandContext(ctx, r.file("read.sh"))
 	read.Env = append(os.Environ(), "HOME="+home, "XDG_STATE_HOME=", "XDG_CONFIG_HOME=", "GORACE=atexit_sleep_ms=0")
 	var said strings.Builder
 	read.Stderr = &said
@@ -34,7 +36,7 @@ func TestData(t *testing.T) {
 	if err != nil {
 		t.Errorf("read.sh: %v", err)
 	}
-	text, err := os.ReadFile(released("data.txt"))
+	text, err := os.ReadFile(r.file("data.txt"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,15 +9,17 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/testkind"
 	"github.com/zooctl/zooctl/scripts/scripttest"
 )
 
 // TestScripts runs the scripts that tested the release on today's program. Every status and
 // all that they check of stdout must be the same. What is said on stderr is for people, and
 // may change. exceptions.txt names each further difference.
-func TestScripts(t *testing.T) {
-	required(t)
-	text, err := os.ReadFile(released("exceptions.txt"))
+func TestScripts(t *testing.T) { eachRelease(t, checkScripts) }
+
+func checkScripts(t *testing.T, r release) {
+	text, err := os.ReadFile(r.file("exceptions.txt"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -25,11 +27,12 @@ func TestScripts(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	files, err := filepath.Glob(released("script/*.txtar"))
+	files, err := filepath.Glob(r.file("script/*.txtar"))
 	if err != nil || len(files) == 0 {
 		t.Fatal(files, err)
 	}
 	dir := t.TempDir()
+	var changed, unchanged []string
 	for i, file := range files {
 		script, err := os.ReadFile(file)
 		if err != nil {
@@ -47,6 +50,11 @@ func TestScripts(t *testing.T) {
 			text = strings.ReplaceAll(text, e.old, e.now)
 		}
 		files[i] = filepath.Join(dir, name)
+		if today, _ := os.ReadFile("../../testdata/script/" + name); sameChecks(string(today), text) {
+			unchanged = append(unchanged, files[i])
+		} else {
+			changed = append(changed, files[i])
+		}
 		if err := os.WriteFile(files[i], []byte(withoutStderr(text)), 0o600); err != nil {
 			t.Fatal(err)
 		}
@@ -56,7 +64,19 @@ func TestScripts(t *testing.T) {
 			t.Errorf("exceptions.txt: there is no %s", e.script)
 		}
 	}
-	scripttest.Start(t).Run(t, "cli", false, files)
+	ensemble := scripttest.Start(t)
+	if changed != nil {
+		ensemble.Run(t, "cli", false, changed)
+	}
+	if unchanged != nil && !testkind.SkipsRepeated() { // 'make test' runs them, too
+		ensemble.Run(t, "cli", false, unchanged)
+	}
+}
+
+// sameChecks reports whether two scripts differ only in checks of stderr and in the engines that they skip.
+func sameChecks(a, b string) bool {
+	skip := regexp.MustCompile(`^\[apache\] skip .*\n+`)
+	return withoutStderr(skip.ReplaceAllString(a, "")) == withoutStderr(skip.ReplaceAllString(b, ""))
 }
 
 // withoutStderr takes the checks of stderr out of a script, and leaves its files alone.

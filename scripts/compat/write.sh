@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Leaves in $HOME what zooctl stores: a cluster that is down, the data of a server with a
-# snapshot, recipes in both, states of watches, a mirror, contexts and the shell's history.
+# snapshot, recipes in both, states of watches, a mirror, exports, folders, the undo journal, a
+# baseline of doctor, contexts and the shell's history.
 # record.sh runs it with the program of a release; read.sh reads all of it.
 set -euo pipefail
 cd "$HOME"
@@ -34,6 +35,11 @@ recipes() {
   zooctl latch hit /latch --id first
   zooctl barrier set /barrier
   zooctl lock run /lock -- true
+  zooctl lock run /once --once -- true
+  zooctl lock run /once-per --once-per 36500d -- true
+  zooctl lock run /once-failed --once -- false || true
+  printf 'one line\n$(another)\n' | zooctl queue push /queues/lines --lines
+  zooctl queue push /queues/lines 'no line'
   zooctl semaphore run /semaphore --permits 2 -- true
   zooctl create -p /znodes/text 'größer'
   printf '\0\377' | zooctl create /znodes/bytes -
@@ -42,8 +48,39 @@ recipes() {
   zooctl set /znodes/text 'größer als vorher'
 }
 
+trees() {
+  zooctl create -p /tree/json '{"replicas":3}'
+  zooctl create /tree/json/below 007
+  printf 'two\r\n  lines \n' | zooctl create /tree/lines -
+  printf '\0\377' | zooctl create /tree/bytes -
+  zooctl create '/tree/100% größer: a?' null
+  zooctl create /tree/.hidden ''
+  zooctl create /tree/guarded yes --acl world:anyone:cdra
+  for file in tree.yaml tree.jsonl tree.yaml.zst tree.jsonl.zst; do zooctl export /tree "$file" --stable; done
+  zooctl export /tree no-acl.yaml --no-acl
+  zooctl cp /tree folder
+
+  # Each command leaves an entry in the undo journal.
+  for name in removed changed moved undone; do zooctl cp /tree "/$name"; done
+  zooctl rm -r /undone
+  zooctl undo
+  zooctl rm -r /removed
+  zooctl acl set -r /changed/json world:anyone:cra
+  VISUAL='sed -i s/two/three/' zooctl edit /changed/lines
+  zooctl mv /moved /moved-away
+  zooctl import tree.yaml /imported
+
+  zooctl create /faults
+  zooctl create /faults/open secret
+  head -c 110000 /dev/zero | zooctl create /faults/large -
+  zooctl doctor /faults -o json >baseline.json || test $? = 1
+
+  zooctl context add added -z 127.0.0.1:24181/tree --session-timeout 10 --auth digest:env:IDENTITY --maxbuffer 2m --read-only
+}
+
 zooctl cluster up kept -n 3 --ports 24181,24182,24183
 recipes
+trees
 zooctl watch -r /znodes --values --state watched --for 1ms
 zooctl mirror /znodes mirrored --once
 printf 'get /znodes/text\nls /\nexit\n' | script -qec 'zooctl shell' /dev/null >/dev/null

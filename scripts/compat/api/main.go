@@ -1,6 +1,6 @@
-// Command api writes down what the packages of this module export, except those below
-// scripts: once as declarations without bodies, for apidiff, and once as a program that
-// uses every name. It runs in the root of the tree that it describes, with Go alone.
+// Command api prints the names that the packages of this module export, except the internal ones and
+// those below scripts. Given two files, it also writes the names as declarations without bodies, for
+// apidiff, and as a program that uses each. It runs in the root of the tree that it describes.
 package main
 
 import (
@@ -18,21 +18,29 @@ import (
 )
 
 func main() {
-	if len(os.Args) != 3 {
-		fmt.Fprintln(os.Stderr, "usage: api DECLARATIONS.txtar PROGRAM.go")
+	if len(os.Args) != 1 && len(os.Args) != 3 {
+		fmt.Fprintln(os.Stderr, "usage: api [DECLARATIONS.txtar PROGRAM.go]")
 		os.Exit(64)
 	}
-	if err := write(os.Args[1], os.Args[2]); err != nil {
+	if err := run(os.Args[1:]); err != nil {
 		fmt.Fprintln(os.Stderr, "api:", err)
 		os.Exit(1)
 	}
 }
 
-func write(declarations, program string) error {
+func run(files []string) error {
 	packages, err := load()
 	if err != nil {
 		return err
 	}
+	fmt.Print(names(packages))
+	if len(files) == 0 {
+		return nil
+	}
+	return write(packages, files[0], files[1])
+}
+
+func write(packages []loaded, declarations, program string) error {
 	var archive bytes.Buffer
 	uses := newSource("main")
 	for _, pkg := range packages {
@@ -71,7 +79,7 @@ func load() ([]loaded, error) {
 		path, module := cells[0], cells[3]
 		files[path] = cells[1]
 		dir := strings.TrimPrefix(path, module+"/")
-		if module != "" && cells[2] != "main" && !strings.HasPrefix(dir, "scripts/") {
+		if module != "" && cells[2] != "main" && !strings.HasPrefix(dir, "scripts/") && !strings.Contains(path+"/", "/internal/") {
 			paths = append(paths, path)
 			dirs[path] = filepath.ToSlash(dir)
 		}

@@ -33,20 +33,11 @@ func (s *source) use(pkg *types.Package) {
 
 // members uses the fields and methods of v, a variable of type t.
 func (s *source) members(t types.Type) {
-	if all, ok := t.Underlying().(*types.Struct); ok {
-		for f := range all.Fields() {
-			if f.Exported() {
-				s.printf("_ = &v.%s\n", f.Name())
-			}
-		}
+	for _, name := range fields(t) {
+		s.printf("_ = &v.%s\n", name)
 	}
-	if !types.IsInterface(t) {
-		t = types.NewPointer(t)
-	}
-	for m := range types.NewMethodSet(t).Methods() {
-		if m.Obj().Exported() {
-			s.printf("_ = v.%s\n", m.Obj().Name())
-		}
+	for _, name := range methods(t) {
+		s.printf("_ = v.%s\n", name)
 	}
 }
 

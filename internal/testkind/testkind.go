@@ -1,0 +1,100 @@
+// Package testkind lets a test declare, in its first line, that it is slow or what it needs. Each
+// function skips the test in the runs that it is not meant for. A test that declares nothing runs
+// on the embedded servers, under the race detector, and on Apache ZooKeeper.
+//
+// The Makefile and scripts/ci describe a run with -short and these variables:
+//
+//	ZOOCTL_TEST_ENGINE=apache      the servers of tests are Apache ZooKeeper
+//	ZOOCTL_TEST_DIST=FOLDER        its distribution; by default the installed one
+//	ZOOCTL_TEST_APACHE=required    'make tools' has run, so a missing tool is a failure
+//	ZOOCTL_TEST_PROGRAMS=required  a missing program, such as zsh or strace, is a failure
+//	ZOOCTL_TEST_RESTARTS=required  the tests that are slow on Apache ZooKeeper run there, too
+//	ZOOCTL_TEST_REPEATED=skip      another part of the same CI run has the repeated tests
+package testkind
+
+import (
+	"os"
+	"os/exec"
+	"strings"
+	"testing"
+)
+
+// Slow marks a test that spends its time starting processes or copying values. 'make test' runs it.
+// The runs with -short, which are 'make race' and 'make apache', would learn nothing new from it.
+func Slow(t testing.TB) {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("slow: 'make test' runs it")
+	}
+}
+
+// SlowOnApache marks a test that restarts or cuts off its servers again and again, which takes
+// minutes with JVMs. Call it in the Test function itself, where 'make apache-slow' looks for it.
+func SlowOnApache(t testing.TB) {
+	t.Helper()
+	if onApache() && !required("restarts") {
+		t.Skip("slow on Apache ZooKeeper: 'make apache-slow' runs it")
+	}
+}
+
+// Embedded marks a test that is for the embedded servers only.
+func Embedded(t testing.TB, why string) {
+	t.Helper()
+	if onApache() {
+		t.Skip("needs the embedded servers: " + why)
+	}
+}
+
+// Apache marks a test that is for Apache ZooKeeper only.
+func Apache(t testing.TB, why string) {
+	t.Helper()
+	if !onApache() {
+		t.Skip("needs Apache ZooKeeper: " + why)
+	}
+}
+
+// Tools marks a test that needs what 'make tools' installs, such as Java or kazoo.
+func Tools(t testing.TB) {
+	t.Helper()
+	if !required("apache") {
+		t.Skip("needs 'make tools': 'make apache' runs it")
+	}
+}
+
+// Program returns the path of a program that the test needs. Without it the test is skipped, but
+// fails in CI, which installs every such program.
+func Program(t testing.TB, name string) string {
+	t.Helper()
+	path, err := exec.LookPath(name)
+	if err != nil && (required("apache") || required("programs")) {
+		t.Fatal(err)
+	}
+	if err != nil {
+		t.Skipf("needs %s", name)
+	}
+	return path
+}
+
+// Target marks a test that only one target of the Makefile runs. The target "compat" sets
+// ZOOCTL_TEST_COMPAT=required, and so on.
+func Target(t testing.TB, target string) {
+	t.Helper()
+	if !required(target) {
+		t.Skipf("'make %s' runs it", target)
+	}
+}
+
+// Repeated marks a test that two parts of CI would run in the very same way.
+func Repeated(t testing.TB) {
+	t.Helper()
+	if SkipsRepeated() {
+		t.Skip("another part of this run has the same test")
+	}
+}
+
+// SkipsRepeated reports whether [Repeated] skips.
+func SkipsRepeated() bool { return os.Getenv("ZOOCTL_TEST_REPEATED") == "skip" }
+
+func onApache() bool { return os.Getenv("ZOOCTL_TEST_ENGINE") == "apache" }
+
+func required(what string) bool { return os.Getenv("ZOOCTL_TEST_"+strings.ToUpper(what)) == "required" }

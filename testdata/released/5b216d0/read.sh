@@ -1,0 +1,110 @@
+#!/usr/bin/env bash
+# Prints what write.sh has left in $HOME, and then goes on with it.
+set -uo pipefail
+cd "$HOME" || exit
+unset "${!ZOOCTL_@}" # no command may reach another ensemble than those of this script
+export TZ=UTC
+
+# run prints a command, its output and its status.
+run() {
+  echo "\$ $*"
+  "$@"
+  echo "[$?]"
+}
+
+znodes() {
+  local paths
+  mapfile -t paths < <(zooctl ls -R / | grep -v -e '^/zookeeper' -e '^/faults/large')
+  run zooctl get -o json "${paths[@]}"
+}
+
+recipes() {
+  for layout in kazoo kazoo-queue curator qn; do
+    run zooctl queue pop "/queues/$layout" --layout "$layout"
+    run zooctl queue len "/queues/$layout" --layout "$layout"
+  done
+  run zooctl queue dead /queues/dead -o json
+  run zooctl queue dead /queues/dead --retry
+  run zooctl queue pop /queues/dead
+  run zooctl pool ls /pool -o json
+  zooctl pool worker /pool --name worker -- cat & worker=$!
+  run sh -c 'zooctl pool wait /pool | cut -f 2-4'
+  zooctl pool drain /pool
+  wait "$worker"
+  for format in text int32 int64; do run zooctl counter add "/counters/$format" --format "$format"; done
+  run zooctl counter next /counters/next
+  run zooctl latch wait /latch -w 0
+  run zooctl latch hit /latch --id second
+  run zooctl latch wait /latch -w 0
+  run zooctl barrier wait /barrier -w 0
+  run zooctl barrier clear /barrier
+  run zooctl lock run /lock --try -- echo locked
+  run zooctl lock run /once --once -- echo again
+  run zooctl lock run /once-per --once-per 36500d -- echo again
+  run zooctl lock run /once-failed --once -- echo again
+  run zooctl queue work /queues/lines --until-empty -- sh -c 'cat; echo "|"'
+  run zooctl semaphore run /semaphore --permits 2 --try -- echo permitted
+}
+
+# content prints the values and ACLs of a subtree, without the code that writes exports.
+content() {
+  local path
+  zooctl ls -R "$1" | while read -r path; do
+    echo "$path" "$(zooctl get "$path" | base64)" "$(zooctl acl get "$path")"
+  done
+}
+
+trees() {
+  run zooctl undo ls -o json
+  for _ in import mv edit acl rm; do run zooctl undo -o json; done
+  for name in removed changed moved; do run content "/$name"; done
+  run zooctl exists /moved-away
+  run zooctl exists /imported
+
+  for file in tree.yaml tree.jsonl tree.yaml.zst tree.jsonl.zst no-acl.yaml folder; do
+    run zooctl import "$file" "/from-$file" -o json
+    run content "/from-$file"
+  done
+  run zooctl diff @tree.yaml /tree
+  run zooctl plan folder /tree --prune
+
+  # Findings about the servers depend on the machine.
+  run sh -c 'zooctl doctor /faults | grep /faults | cut -f 2,3'
+  zooctl get /faults/large | zooctl create /faults/new -
+  run sh -c 'zooctl doctor /faults --baseline baseline.json | grep /faults | cut -f 2,3'
+
+  run zooctl context show added -o json
+  IDENTITY=ann:pw run zooctl --context added get /lines
+  IDENTITY=ann:pw run zooctl --context added rm /lines
+}
+
+run zooctl cluster ls
+zooctl cluster up kept >/dev/null || exit
+run zooctl cluster env kept
+eval "$(zooctl cluster env kept)"
+run znodes
+trees
+run zooctl create -s /znodes/sequence-
+run sh -c 'zooctl watch -r /znodes --values --state watched --count 1 | cut -f 2-'
+run zooctl mirror /znodes mirrored --once
+run sh -c 'grep -ar --exclude=".zooctl-*" "" mirrored | sort'
+recipes
+run cat .local/state/zooctl/history
+printf 'history\nexit\n' | script -qec 'zooctl shell' /dev/null >/dev/null
+run cat .local/state/zooctl/history
+zooctl cluster down kept
+unset ZOOCTL_SERVERS
+
+zooctl server --config zoo.cfg >address & server=$!
+until [ -s address ]; do kill -0 "$server" || exit; sleep 0.05; done
+ZOOCTL_SERVERS=$(cat address)
+export ZOOCTL_SERVERS
+run znodes
+recipes
+kill "$server"
+wait "$server"
+rm address
+unset ZOOCTL_SERVERS
+
+run zooctl --context dev ls
+run zooctl --context prod rm /x
