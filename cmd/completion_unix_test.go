@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/shell/ptytest"
@@ -46,9 +47,7 @@ var shells = map[string]struct {
 func startCompleting(t *testing.T, name, servers string) completing {
 	t.Helper()
 	sh := shells[name]
-	if _, err := exec.LookPath(sh.start[0]); err != nil {
-		t.Skipf("%s is not installed", name)
-	}
+	testkind.Program(t, sh.start[0])
 	home := t.TempDir()
 	if err := os.Symlink(os.Args[0], filepath.Join(home, "zooctl")); err != nil {
 		t.Fatal(err)
@@ -102,6 +101,7 @@ var openings = map[string]map[string]string{
 // TestCompletionKeepsNamesAsText completes random names of znodes in each quote of each shell:
 // the line then stands for the name, and nothing in it was run.
 func TestCompletionKeepsNamesAsText(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	seed := uint64(clustertest.EnvInt(t, "COMPLETION_SEED", 1))
 	count := clustertest.EnvInt(t, "COMPLETION_NAMES", 10)

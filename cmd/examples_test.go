@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/internal/testkind"
 )
 
 // reader is a bash that runs each of its arguments as a line, among programs that succeed, files
@@ -31,6 +32,7 @@ for line; do number=$((number + 1)); (eval "${line//.\//run }"); done
 // TestExamples has bash read every example in help, and the commands take what they are
 // called with: each command, flag and argument that is shown can be typed.
 func TestExamples(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	var lines []string
 	var all func(*cobra.Command)

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/zooctl/zooctl/internal/testkind"
 )
 
 const module = "github.com/zooctl/zooctl/"
@@ -54,6 +56,7 @@ func matches(pattern, name string) bool {
 // TestLayers compares the imports of every package with the table in ARCHITECTURE.md: no other
 // package of ours, and no library that another package holds alone.
 func TestLayers(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	all := importRules(t)
 	out, err := exec.Command("go", "list", "-f", `{{.ImportPath}} {{join .Imports " "}}`, module+"...").Output()

@@ -2,6 +2,7 @@ package cmd_test
 
 import (
 	"flag"
+	"os"
 	"path/filepath"
 	"testing"
 
@@ -11,7 +12,8 @@ import (
 func TestMain(m *testing.M) { scripttest.Main(m) }
 
 // TestScript runs every script twice: with zooctl as the command line, and with each
-// zooctl line sent through the shell. The two must not differ.
+// zooctl line sent through the shell. The two must not differ. ZOOCTL_TEST_VIA=cli or shell
+// selects one of them.
 func TestScript(t *testing.T) {
 	t.Parallel()
 	scripts, err := filepath.Glob("../testdata/script/*.txtar")
@@ -21,6 +23,9 @@ func TestScript(t *testing.T) {
 	update := flag.Lookup("update").Value.String() == "true"
 	ensemble := scripttest.Start(t)
 	for _, mode := range []string{"cli", "shell"} {
+		if only := os.Getenv("ZOOCTL_TEST_VIA"); only != "" && only != mode {
+			continue
+		}
 		t.Run(mode, func(t *testing.T) {
 			if !update { // both would write the same files
 				t.Parallel()

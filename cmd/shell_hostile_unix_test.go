@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/zooctl/zooctl/cmd/screen/screentest"
+	"github.com/zooctl/zooctl/internal/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/shell/ptytest"
@@ -76,10 +77,7 @@ func TestShellInATinyWindow(t *testing.T) {
 func TestShellWithoutAControllingTerminal(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
-	setsid, err := exec.LookPath("setsid")
-	if err != nil {
-		t.Skip("there is no setsid")
-	}
+	setsid := testkind.Program(t, "setsid")
 	cmd := exec.Command(setsid, "--wait", os.Args[0], "-z", servers, "shell")
 	cmd.Env = shellEnv(t.TempDir())
 	w := ptytest.Start(t, cmd)
@@ -129,6 +127,7 @@ func plainShell(t *testing.T, servers string) *ptytest.Terminal {
 
 // TestShellTakesAMegabyte pastes a value that is as long as a server takes, in one line.
 func TestShellTakesAMegabyte(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -40,9 +41,7 @@ func TestNewsAboveTheLine(t *testing.T) {
 // TestLostSessionNamesItsEphemerals has the session expire while a line is typed.
 func TestLostSessionNamesItsEphemerals(t *testing.T) {
 	t.Parallel()
-	if clustertest.Engine() != "embedded" {
-		t.Skip("Apache ZooKeeper ends no sessions on order")
-	}
+	testkind.Embedded(t, "Apache ZooKeeper ends no sessions on order")
 	e := clustertest.New(t, clustertest.Tick(200*time.Millisecond))
 	w := shellOn(t, e.Servers())
 	w.Send("create -e /here x\r")

@@ -13,6 +13,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/testkind"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -101,6 +102,7 @@ func expect(t *testing.T, ctx context.Context, c *ops.Conn, path, want string) {
 // TestKillAllUnderWrites kills every server at once while clients write. What was
 // acknowledged must be there afterwards.
 func TestKillAllUnderWrites(t *testing.T) {
+	testkind.SlowOnApache(t)
 	for _, engine := range engines() {
 		for name, load := range map[string]struct{ writes, size int }{
 			"small values": {300, 0},
@@ -112,6 +114,9 @@ func TestKillAllUnderWrites(t *testing.T) {
 }
 
 func killAllUnderWrites(t *testing.T, engine string, writes int, padding string) {
+	if padding != "" {
+		testkind.Slow(t)
+	}
 	ctx := fresh(t)
 	c, st := up(t, ctx, localcluster.Spec{Name: "all", Size: 3, Engine: engine})
 	var (

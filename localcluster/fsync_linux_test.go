@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testkind"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -25,12 +26,7 @@ type span struct{ begin, end time.Time }
 // begun and ended an fsync: that nothing is lost when servers are killed does not show
 // it, because the kernel keeps what a killed process has written.
 func TestFsyncBeforeAck(t *testing.T) {
-	strace, err := exec.LookPath("strace")
-	if err != nil && os.Getenv("ZOOCTL_TEST_APACHE") != "required" {
-		t.Skip("strace is not installed: nothing was shown about fsync")
-	} else if err != nil {
-		t.Fatal(err)
-	}
+	strace := testkind.Program(t, "strace")
 	ctx := fresh(t)
 	_, st := up(t, ctx, localcluster.Spec{Name: "sync", Size: 3})
 	dir := t.TempDir()

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops"
@@ -12,9 +13,7 @@ import (
 
 func TestReconfigChangesTheMembersThatWereRead(t *testing.T) {
 	t.Parallel()
-	if clustertest.Engine() != "embedded" {
-		t.Skip("the servers of these tests allow no reconfiguration")
-	}
+	testkind.Embedded(t, "the servers of these tests allow no reconfiguration")
 	servers := clustertest.Embedded(t, 3, func(c *server.Config) { c.Reconfig, c.SkipACL = true, true })
 	c, err := ops.Dial(t.Context(), ops.Config{Servers: strings.Split(servers, ",")[:1]})
 	if err != nil {

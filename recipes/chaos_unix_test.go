@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testkind"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -30,6 +31,7 @@ const count = `read n < "$1"; sleep 0.01; echo $((n + 1)) > "$1.$$" && mv "$1.$$
 // those besides that were ended for a lost lock, which may have written before. LOCK_TURNS and
 // LOCK_SEED make it longer and another.
 func TestLockUnderFaults(t *testing.T) {
+	testkind.SlowOnApache(t)
 	t.Parallel()
 	const contenders = 4
 	rounds, seed := clustertest.EnvInt(t, "LOCK_TURNS", 60), uint64(clustertest.EnvInt(t, "LOCK_SEED", 1))

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/internal/testkind"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
@@ -26,10 +26,9 @@ import (
 // The leader rounds the end of a session up to a whole tick. So there are sessions of many
 // lengths: for some of them next to nothing is added.
 func TestFollowerDiesBeforeItsReport(t *testing.T) {
+	testkind.SlowOnApache(t)
 	t.Parallel()
-	if clustertest.Engine() != "apache" {
-		t.Skip("embedded servers report every 250 ms")
-	}
+	testkind.Apache(t, "embedded servers report every 250 ms")
 	const tick, many = 6 * time.Second, 20
 	var client, quorum, election [3]string
 	lines := fmt.Sprintf("tickTime=%d\n", tick.Milliseconds()) // the last of two settings counts

@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -270,6 +271,7 @@ func TestPermitsSurviveLostReplies(t *testing.T) {
 // TestPermitsSurviveFaults has six contend for two permits while their connections break in every way:
 // there are never more than two at once, and all get their turns.
 func TestPermitsSurviveFaults(t *testing.T) {
+	testkind.SlowOnApache(t)
 	t.Parallel()
 	const contenders, permits = 6, 2
 	rounds := clustertest.EnvInt(t, "RECIPES_TURNS", 5)

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testkind"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -67,6 +68,7 @@ func do(t *testing.T, f func(context.Context, []string) (localcluster.Status, er
 
 // TestServersDieAsTheCommandSucceeds: the caller learns how the command has ended, though no server is left to release the lock or to record the success.
 func TestServersDieAsTheCommandSucceeds(t *testing.T) {
+	testkind.SlowOnApache(t)
 	t.Parallel()
 	cluster, servers := clustertest.Cluster(t, 3)
 	plain := runUnderLock(t, servers, "/plain", 40*time.Second, recipes.Terms{})

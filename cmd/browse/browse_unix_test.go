@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/zooctl/zooctl/cmd/screen/screentest"
+	"github.com/zooctl/zooctl/internal/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -354,9 +355,7 @@ func TestBrowseDeniedZnodes(t *testing.T) {
 
 // TestBrowseOutlivesItsSession: the tree follows changes after the session has expired, too.
 func TestBrowseOutlivesItsSession(t *testing.T) {
-	if clustertest.Engine() != "embedded" {
-		t.Skip("Apache ZooKeeper ends no sessions on order")
-	}
+	testkind.Embedded(t, "Apache ZooKeeper ends no sessions on order")
 	zk := clustertest.New(t, clustertest.Size(1))
 	conn := zk.Connect()
 	s := browse(t, 80, 24, zk.Servers(), "")

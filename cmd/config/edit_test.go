@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"runtime"
 	"strconv"
 	"strings"
 	"sync"
@@ -41,7 +42,10 @@ contexts:
 		t.Fatal(err)
 	}
 	if err := os.Symlink(elsewhere, filepath.Join(d.Config, contextFile)); err != nil {
-		t.Skip(err)
+		if runtime.GOOS == "windows" {
+			t.Skipf("links need a privilege: %v", err)
+		}
+		t.Fatal(err)
 	}
 	yes := true
 	added := Context{

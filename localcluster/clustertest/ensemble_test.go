@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -55,9 +56,7 @@ func TestEnsembleGoesOnWithoutAServer(t *testing.T) {
 
 // TestClientsSpeakTLS connects with the certificates of an ensemble, also after a server was killed.
 func TestClientsSpeakTLS(t *testing.T) {
-	if clustertest.Engine() != "embedded" {
-		t.Skip("only embedded servers are given certificates")
-	}
+	testkind.Embedded(t, "only embedded servers are given certificates")
 	zk := clustertest.New(t, clustertest.TLS())
 	servers, config := zk.TLS()
 	ask := func() {

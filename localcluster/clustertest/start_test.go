@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
@@ -29,9 +30,7 @@ func TestStarts(t *testing.T) {
 // TestStartRemovesWhatAKilledTestLeft kills a test program, which has no time to remove its
 // servers' files. The next start does, and leaves alone what is in use.
 func TestStartRemovesWhatAKilledTestLeft(t *testing.T) {
-	if clustertest.Engine() != "embedded" {
-		t.Skip("servers of another engine are no part of the test's process")
-	}
+	testkind.Embedded(t, "servers of another engine are no part of the test's process")
 	t.Setenv("TMPDIR", t.TempDir())
 	folders := func() []string {
 		found, _ := filepath.Glob(os.TempDir() + "/*") // fails for a bad pattern only

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
@@ -21,6 +22,7 @@ func (f traceFunc) Write(line []byte) (int, error) { f(string(line)); return len
 // TestRoundTripWhileServersAreKilled kills all servers in the middle of an export, a deletion, an import and a
 // diff. BACKUP_ZNODES sets the size of the subtree.
 func TestRoundTripWhileServersAreKilled(t *testing.T) {
+	testkind.SlowOnApache(t)
 	zk, ctx := clustertest.New(t, clustertest.Size(3)), t.Context()
 	c := dial(t, zk.Servers(), alice)
 	original := binaryTree(t, clustertest.EnvInt(t, "BACKUP_ZNODES", 3000), ops.FormatACL(c.Identities()[0]))

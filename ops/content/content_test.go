@@ -11,6 +11,7 @@ import (
 	"github.com/klauspost/compress/snappy"
 	"github.com/klauspost/compress/zstd"
 
+	"github.com/zooctl/zooctl/internal/testkind"
 	"github.com/zooctl/zooctl/ops/content"
 )
 
@@ -53,6 +54,7 @@ func TestDecodeRecognizesWhatIsCompressed(t *testing.T) {
 }
 
 func TestDecodeRefusesWhatWouldFillTheMemory(t *testing.T) {
+	testkind.Slow(t)
 	zeros := make([]byte, content.MaxDecoded+1)
 	for encoding, data := range map[string][]byte{"gzip": zipped(t, zeros), "snappy": snappy.Encode(nil, zeros)} {
 		if _, err := content.Decode(data, encoding); !errors.Is(err, content.ErrEncoding) {

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/journal"
@@ -19,6 +20,7 @@ import (
 // TestUndoWhileServersAreKilled undoes the deletion of a subtree and the change of another one while the leader is
 // killed again and again. In the last round another client writes to one of the znodes meanwhile.
 func TestUndoWhileServersAreKilled(t *testing.T) {
+	testkind.SlowOnApache(t)
 	seed := uint64(clustertest.EnvInt(t, "UNDO_SEED", 1))
 	rng := rand.New(rand.NewPCG(seed, 0))
 	zk, ctx := clustertest.New(t, clustertest.Size(3)), t.Context()

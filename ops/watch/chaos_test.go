@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testkind"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -194,6 +195,7 @@ func mend(ctx context.Context, cluster *localcluster.Cluster) error {
 // version that was not told lies in a gap that was reported or before an event that says
 // so. WATCH_CHANGES and WATCH_SEED make it longer and another.
 func TestTailUnderChaos(t *testing.T) {
+	testkind.SlowOnApache(t)
 	t.Parallel()
 	usual := 2000
 	if clustertest.Engine() != "embedded" {

@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/queue"
@@ -64,6 +65,7 @@ func TestConsumerWithoutSessionCannotFinishItsItem(t *testing.T) {
 }
 
 func TestWorkersContinueAfterAnOutageThatEndsTheirSession(t *testing.T) {
+	testkind.SlowOnApache(t)
 	if !runner.Supported() {
 		t.Skip("no commands here")
 	}

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Installs what 'make ci' needs besides Go: Apache ZooKeeper 3.8 from the
+# Installs what .ci/run needs besides Go: Apache ZooKeeper 3.8 from the
 # distribution's package, 3.9 and parts of others from Maven, a Python environment with kazoo, and Go's
 # tools. Safe to run twice: what is there is left alone. 'install.sh NAME' installs
 # one of Go's tools alone.
@@ -10,14 +10,15 @@ mkdir -p "$cache/bin"
 
 # Go's tools: the package and version of each, which is part of its file's name.
 declare -A tools=(
+  [actionlint]=github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
   [apidiff]=golang.org/x/exp/cmd/apidiff@v0.0.0-20261211212107-2c960c75c82f
   [golangci-lint]=github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.12.2
   [goreleaser]=github.com/goreleaser/goreleaser/v2@v2.11.2
   [gotestsum]=gotest.tools/gotestsum@v1.13.0
 )
-# Two tools take minutes to compile. Where micromamba is installed, conda-forge's builds are used.
+# Three tools take minutes to compile. Where micromamba is installed, conda-forge's builds are used.
 prebuilt() {
-  [[ $1 == goreleaser || $1 == golangci-lint ]] && command -v micromamba >/dev/null &&
+  [[ $1 == actionlint || $1 == goreleaser || $1 == golangci-lint ]] && command -v micromamba >/dev/null &&
     micromamba create -q -y -p "$cache/$1" -c conda-forge "$1=${tools[$1]##*@v}" &&
     ln -sf "../$1/bin/$1" "$cache/bin/$1"
 }
@@ -48,6 +49,7 @@ command -v zsh >/dev/null || need+=(zsh)
 command -v fish >/dev/null || need+=(fish)
 command -v strace >/dev/null || need+=(strace)
 command -v ip >/dev/null || need+=(iproute2)
+command -v man >/dev/null || need+=(man-db)
 command -v gcc >/dev/null || need+=(gcc libc6-dev)
 command -v python3 >/dev/null || need+=(python3)
 python3 -c 'import venv, ensurepip' 2>/dev/null || need+=(python3-venv)
@@ -60,11 +62,11 @@ fi
 (for name in "${!tools[@]}"; do tool "$name"; done) & building=$!
 trap 'kill "$building" 2>/dev/null || true' EXIT
 
-# The file is newer than what was installed by an older list of what is needed.
-if [ ! "$cache/zookeeper-3.9/complete" -nt scripts/ci/zookeeper-3.9.xml ]; then
+# Each file named 'complete' is a copy of the list that its folder was installed from.
+if ! cmp -s scripts/ci/zookeeper-3.9.xml "$cache/zookeeper-3.9/complete"; then
   rm -rf "$cache/zookeeper-3.9" "$cache/others"
   mvn -q -B -f scripts/ci/zookeeper-3.9.xml dependency:copy-dependencies -DoutputDirectory="$cache/zookeeper-3.9"
-  touch "$cache/zookeeper-3.9/complete"
+  cp scripts/ci/zookeeper-3.9.xml "$cache/zookeeper-3.9/complete"
 fi
 
 # Other versions run with the libraries of 3.9.

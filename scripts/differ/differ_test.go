@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testkind"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/localcluster/server"
@@ -67,9 +68,7 @@ func apache(t *testing.T) *ensemble {
 
 // TestApache compares the embedded ensemble with the Apache ZooKeeper that is here.
 func TestApache(t *testing.T) {
-	if os.Getenv("ZOOCTL_TEST_APACHE") != "required" {
-		t.Skip("needs Apache ZooKeeper and Java: make tools; then set ZOOCTL_TEST_APACHE=required")
-	}
+	testkind.Tools(t)
 	p := pair{embedded(t, "embedded", func(*server.Config) {}), apache(t)}
 	p.one.older = p.other.older
 	p.compareStates(t)

@@ -22,6 +22,7 @@ import (
 func permitsAndLeadershipBesideCurator(t *testing.T, engines []ensemble, classes string) {
 	for _, e := range engines {
 		t.Run(e.engine, func(t *testing.T) {
+			e.once(t)
 			ctx, cancel := context.WithTimeout(context.Background(), 2*patience)
 			t.Cleanup(cancel) // after the program has ended
 			conn := clustertest.Dial(t, e.servers)

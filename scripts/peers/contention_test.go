@@ -29,6 +29,7 @@ func lockAloneAmongOtherLibraries(t *testing.T, engines []ensemble, classes stri
 			return append([]string{e.java[0], "-XX:TieredStopAtLevel=1", "-cp", classes, "Contender", e.servers}, args...)
 		}
 		t.Run(e.engine+" mutex", func(t *testing.T) {
+			e.once(t)
 			dir := t.TempDir()
 			contend(t, e, "/turns", dir, java("/turns", "mutex", dir, turns), []string{python, "-B", "kazoo/contender.py", e.servers, "/turns", dir, turns})
 		})

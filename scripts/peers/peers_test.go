@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testkind"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
@@ -47,9 +48,7 @@ func TestGoPeer(t *testing.T) {
 // Go.
 func bothEngines(t *testing.T) (apache, embedded ensemble) {
 	t.Helper()
-	if os.Getenv("ZOOCTL_TEST_APACHE") != "required" {
-		t.Skip("needs Apache ZooKeeper, Java and Python: make tools; then set ZOOCTL_TEST_APACHE=required")
-	}
+	testkind.Tools(t)
 	apache = start(t, localcluster.Spec{Size: 3, Engine: "apache"})
 	embedded = start(t, localcluster.Spec{Size: 3})
 	embedded.java = apache.java
@@ -67,7 +66,12 @@ func TestPeers(t *testing.T) {
 				}
 				p.hold(t, apache)
 			})
-			t.Run("embedded", func(t *testing.T) { p.hold(t, embedded) })
+			t.Run("embedded", func(t *testing.T) {
+				if p.name != "zkcli" { // each version of Apache ZooKeeper brings its own
+					embedded.once(t)
+				}
+				p.hold(t, embedded)
+			})
 		})
 	}
 }
@@ -112,6 +116,14 @@ type ensemble struct {
 	cluster         *localcluster.Cluster
 	engine, servers string
 	java            []string // java and its class path, as Apache's servers run with it
+}
+
+// once marks a test on the embedded servers as the same for every version of Apache ZooKeeper.
+func (e ensemble) once(t *testing.T) {
+	t.Helper()
+	if e.engine == "embedded" {
+		testkind.Repeated(t)
+	}
 }
 
 // start brings up an ensemble that ends with the test.

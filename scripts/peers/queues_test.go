@@ -4,13 +4,13 @@ import (
 	"bufio"
 	"fmt"
 	"io"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testkind"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -113,9 +113,8 @@ func (s *shared) done(want string) {
 
 // TestQueuesAreSharedWithOtherLibraries: kazoo, Curator and zooctl push into the same queues and take from them.
 func TestQueuesAreSharedWithOtherLibraries(t *testing.T) {
-	if os.Getenv("ZOOCTL_TEST_APACHE") != "required" {
-		t.Skip("needs Java and Python: make tools; then set ZOOCTL_TEST_APACHE=required")
-	}
+	testkind.Tools(t)
+	testkind.Repeated(t)
 	e := start(t, localcluster.Spec{Size: 3})
 	t.Run("kazoo", func(t *testing.T) { withKazoo(t, e.servers) })
 	t.Run("curator", func(t *testing.T) { withCurator(t, e.servers) })

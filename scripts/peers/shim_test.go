@@ -13,6 +13,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/diff"
 
+	"github.com/zooctl/zooctl/internal/testkind"
 	"github.com/zooctl/zooctl/localcluster"
 )
 
@@ -38,9 +39,7 @@ var sessionEvent = regexp.MustCompile(`\nWATCHER::\n\nWatchedEvent state:\w+ typ
 // TestZkCliShim: the zkCli.sh that zooctl writes prints the same on stdout as Apache's own, and ends
 // with the same status.
 func TestZkCliShim(t *testing.T) {
-	if os.Getenv("ZOOCTL_TEST_APACHE") != "required" {
-		t.Skip("needs Apache ZooKeeper and Java: make tools; then set ZOOCTL_TEST_APACHE=required")
-	}
+	testkind.Tools(t)
 	apache := start(t, localcluster.Spec{Size: 1, Engine: "apache"})
 	embedded := start(t, localcluster.Spec{Size: 1})
 	embedded.java = apache.java

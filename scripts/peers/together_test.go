@@ -27,6 +27,7 @@ func barriersGroupsAndCountersAreShared(t *testing.T, engines []ensemble, classe
 	}
 	for _, e := range engines {
 		t.Run(e.engine, func(t *testing.T) {
+			e.once(t)
 			ctx, cancel := context.WithTimeout(context.Background(), 2*patience)
 			t.Cleanup(cancel) // after the programs have ended
 			partners := []*partner{

@@ -85,7 +85,8 @@ func (e *Ensemble) Run(t *testing.T, mode string, update bool, files []string) {
 	t.Helper()
 	testscript.Run(t, testscript.Params{
 		Files: chosen(t, files), UpdateScripts: update, RequireExplicitExec: true, RequireUniqueNames: true,
-		Cmds: map[string]func(*testscript.TestScript, bool, []string){"exits": exits, "hide": hide(e.conn)},
+		Cmds:      map[string]func(*testscript.TestScript, bool, []string){"exits": exits, "hide": hide(e.conn)},
+		Condition: e.condition,
 		Setup: func(env *testscript.Env) error {
 			root := fmt.Sprintf("/%s-%d", mode, time.Now().UnixNano())
 			if _, err := e.conn.Create(t.Context(), root, nil, ops.CreateOptions{}); err != nil {
@@ -99,6 +100,14 @@ func (e *Ensemble) Run(t *testing.T, mode string, update bool, files []string) {
 			return shortHome(env)
 		},
 	})
+}
+
+// condition lets a script declare its engine: [apache] skip 'REASON', or [embedded] skip 'REASON'.
+func (e *Ensemble) condition(name string) (bool, error) {
+	if name != "apache" && name != "embedded" {
+		return false, fmt.Errorf("unknown condition %q", name)
+	}
+	return name == e.engine, nil
 }
 
 // shortHome gives a script its own home, with a path short enough for a socket, and removes its clusters at

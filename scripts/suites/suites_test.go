@@ -15,6 +15,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/zooctl/zooctl/internal/testkind"
 )
 
 // patience bounds each suite.
@@ -26,9 +28,7 @@ const tries = 3
 
 // TestSuites runs both suites, beside each other: they wait more than they work.
 func TestSuites(t *testing.T) {
-	if os.Getenv("ZOOCTL_TEST_SUITES") != "required" {
-		t.Skip("takes minutes and needs Python: make tools; then make suites")
-	}
+	testkind.Target(t, "suites")
 	table := expectations(t)
 	d := distributionFor(t)
 	for _, s := range []struct {

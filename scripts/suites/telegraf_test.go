@@ -3,12 +3,12 @@
 package suites
 
 import (
-	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
@@ -18,9 +18,7 @@ const telegraf = "v1.37.2"
 // TestSuitesOfTelegraf has its parsers for Prometheus and for plugins of Nagios read the state of an ensemble,
 // of which one server is down.
 func TestSuitesOfTelegraf(t *testing.T) {
-	if os.Getenv("ZOOCTL_TEST_SUITES") != "required" {
-		t.Skip("fetches Telegraf: make suites")
-	}
+	testkind.Target(t, "suites")
 	dir := t.TempDir()
 	copyFiles(t, "testdata", dir)
 	do := func(dir, input string, argv ...string) string {

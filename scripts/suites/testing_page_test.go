@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
@@ -60,9 +61,7 @@ func TestSuitesOfTheTestingPage(t *testing.T) {
 	if len(all) != 4 {
 		t.Errorf("%d examples, want those for Go, Python, Java and Node", len(all))
 	}
-	if os.Getenv("ZOOCTL_TEST_SUITES") != "required" {
-		t.Skip("needs Python, Java and Node: make tools; then make suites")
-	}
+	testkind.Target(t, "suites")
 	bin := t.TempDir()
 	build := exec.CommandContext(t.Context(), "go", "build", "-o", bin, "./cmd/zooctl")
 	build.Dir = repository(t)

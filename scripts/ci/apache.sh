@@ -1,0 +1,30 @@
+#!/usr/bin/env bash
+# Runs the tests on Apache ZooKeeper: apache.sh 3.8|3.9 [slow [FOLDER…]]. With 'slow' it runs only
+# the tests that call testkind.SlowOnApache, and without it all others.
+set -euo pipefail
+cd "$(dirname "$0")/../.."
+case ${1:-}/${2:-slow} in
+  3.8/slow) ;; # the distribution's package
+  3.9/slow) export ZOOKEEPER_HOME=$PWD/.cache/zookeeper-3.9 ZOOCTL_TEST_DIST=$PWD/.cache/zookeeper-3.9 ;;
+  *) echo "usage: $0 3.8|3.9 [slow [FOLDER…]]" >&2; exit 64 ;;
+esac
+export ZOOCTL_TEST_ENGINE=apache ZOOCTL_TEST_APACHE=required ZOOCTL_TEST_VIA=cli
+export DIFFER_SEQUENCES=${DIFFER_SEQUENCES:-200}
+# Servers of tests live for seconds: they need less processor time when Java optimizes less.
+export JAVA_TOOL_OPTIONS='-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=10 -XX:+UseSerialGC -Xmn16m -XX:-UsePerfData'
+status=0
+
+if [ $# -gt 1 ]; then
+  tests=$(scripts/ci/find-tests.sh 'testkind[.]SlowOnApache[(]' "${@:3}")
+  while read -r package name; do
+    ZOOCTL_TEST_RESTARTS=required scripts/ci/gotest -count=1 -parallel 1 -v -run "^$name\$" "$package" </dev/null || status=1
+  done <<<"$tests"
+  exit "$status"
+fi
+
+scripts/ci/gotest -short -count=1 ./cmd & commands=$!
+# Tests that run one after the other share an ensemble. Each parallel test would start its own JVMs.
+scripts/ci/gotest -short -count=1 -parallel 1 -p $((2 * $(getconf _NPROCESSORS_ONLN))) \
+  ./localcluster ./scripts/peers ./recipes/... ./ops/... ./scripts/differ ./scripts/examples || status=1
+wait "$commands" || status=1
+exit "$status"
