@@ -14,13 +14,14 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
+	"github.com/zooctl/zooctl/internal/budget"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // The defaults of a Config.
 const (
 	DefaultConnectTimeout = 5 * time.Second
-	DefaultSessionTimeout = 15 * time.Second
+	DefaultSessionTimeout = budget.DefaultTimeout
 )
 
 // Auth is an identity of a session.

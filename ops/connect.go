@@ -334,14 +334,13 @@ func (s *zkTransport) adopt(a *attempt) error {
 		_ = a.conn.Close()
 		return c.err
 	}
-	if c.session.SessionID != a.resp.SessionID {
-		c.confirmed.begin(a.asked)
-	}
+	c.confirmed.Connect(a.asked, time.Duration(a.resp.Timeout)*time.Millisecond)
 	s.head = append(binary.BigEndian.AppendUint32(nil, uint32(len(a.frame))), a.frame...)
 	s.mu.Lock()
 	s.inner, s.br = a.conn, a.br
 	s.mu.Unlock()
 	c.session, c.server, c.live, c.hopeless = a.resp, a.server, s, nil
+	s.pingLater()
 	clear(c.reasons)
 	close(c.changed)
 	c.changed = make(chan struct{})

@@ -40,14 +40,15 @@ type zkTransport struct {
 	head  []byte // data that the library has not read yet
 	br    *bufio.Reader
 
-	seen   atomic.Pointer[Mark] // all events up to here have been read
-	anew   atomic.Int32         // xid of the library's request that sets the watches of earlier connections; or 0
-	pinged atomic.Int64         // time of the unanswered ping, by Awake; or 0
+	seen atomic.Pointer[Mark] // all events up to here have been read
+	anew atomic.Int32         // xid of the library's request that sets the watches of earlier connections; or 0
 
-	mu    sync.Mutex
-	inner net.Conn // nil before the handshake
-	over  bool
-	tails []*Tail
+	mu     sync.Mutex
+	inner  net.Conn // nil before the handshake
+	over   bool
+	tails  []*Tail
+	pings  []time.Duration // times of the unanswered pings, by Awake
+	pinger *time.Timer     // for the next ping; nil before the handshake
 
 	write sync.Mutex // for writing whole frames
 }
@@ -77,7 +78,7 @@ func (s *zkTransport) Write(b []byte) (int, error) {
 		return len(b), nil
 	}
 	if len(b) >= 8 && int32(binary.BigEndian.Uint32(b[4:])) == wire.XidPing {
-		s.pinged.CompareAndSwap(0, int64(Awake()))
+		s.pingSent()
 	}
 	if len(b) >= 20 && wire.Op(binary.BigEndian.Uint32(b[8:])) == wire.OpSetWatches {
 		since := s.since
@@ -141,9 +142,7 @@ func (s *zkTransport) next() error {
 		}
 	}
 	if h.Xid == wire.XidPing {
-		if sent := s.pinged.Swap(0); sent != 0 {
-			s.c.confirmed.hear(time.Duration(sent), s.c.SessionTimeout())
-		}
+		s.pingAnswered()
 	}
 	switch {
 	case h.Xid >= ownXids:
@@ -210,6 +209,9 @@ func (s *zkTransport) shut() {
 		}
 	}
 	s.over = true
+	if s.pinger != nil {
+		s.pinger.Stop()
+	}
 	if s.inner != nil {
 		_ = s.inner.Close() // nothing is left to send
 	}

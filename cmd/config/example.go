@@ -8,7 +8,7 @@ const Example = `contexts:
   prod:
     servers: [zk1:2281, zk2:2281, zk3:2281]
     chroot: /app                    # every path is below it
-    session_timeout: 15s            # asked of the servers
+    session_timeout: 32s            # asked of the servers
     connect_timeout: 5s             # also for servers that refuse connections
     auth:                           # identities: where each secret is, never the secret
       - digest:@/etc/zk/operator    # a file that holds USER:PASSWORD

@@ -6,6 +6,6 @@
 //
 // A connected server and its answers prove nothing: a server that has lost the quorum still shows the client
 // its own znode after the session has expired. So a lease relies only on writes of the session that a quorum
-// has acknowledged ([ops.Conn.Elapsed]). Every few seconds it sends a small transaction that checks the znode
-// and changes nothing.
+// has acknowledged ([ops.Conn.Elapsed]). Every few seconds the session sends one small transaction that
+// checks the znodes of all its leases and changes nothing.
 package lease

@@ -1,6 +1,7 @@
 package lease
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -8,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/budget"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -21,11 +23,27 @@ var (
 )
 
 // DefaultGrace is the time that a command gets to end by itself when the lease is lost.
-const DefaultGrace = 5 * time.Second
+const DefaultGrace = budget.Grace
+
+// session is what a lease needs of an [ops.Conn]. Tests on simulated time have another.
+type session interface {
+	SessionTimeout() time.Duration
+	Elapsed() time.Duration
+	DoubtAfter() time.Duration
+	Steady() bool
+	ConfirmIn() time.Duration
+	Confirm(ctx context.Context, nodes ...string) error
+	Connected() bool
+	Changed() <-chan struct{}
+	Cut()
+	Lost() <-chan struct{}
+	Err() error
+}
 
 // Lease watches ephemeral znodes of a session. Several goroutines may use it.
 type Lease struct {
-	c     *ops.Conn
+	c     session
+	heart *heart
 	nodes []string
 	end   time.Duration // the part of the session timeout that may be used
 	grace atomic.Int64  // the requested time between the loss of the lease and end, in nanoseconds
@@ -34,26 +52,32 @@ type Lease struct {
 	wg   sync.WaitGroup
 	lost chan struct{}
 
-	certain atomic.Bool // the session has been confirmed recently enough at least once
-
-	mu  sync.Mutex
-	err error
+	mu      sync.Mutex
+	err     error
+	certain bool // silent servers end the lease
+	stopped bool // a heartbeat that is under way must not end the lease
+	ready   bool // Ready has succeeded, so a command may be running
 }
 
-// Keep watches a znode of c's session, and optionally more, until Stop or the loss of the lease. If the
-// session has not written for a while, the lease is not certain at once: see [Lease.Ready]. So a waiter calls
-// Keep before it is the first.
+// Keep watches a znode of c's session, and optionally more, until Stop or the loss of the lease. Call
+// [Lease.Ready] before the work starts.
 //
 // grace is the time between the loss of the lease and its end; 0 is DefaultGrace. It is shorter for a short
 // session timeout. The last tenth of the timeout, at least a second, is never used, because clocks differ and
 // processes need time to end.
 func Keep(c *ops.Conn, node string, grace time.Duration, more ...string) *Lease {
-	timeout := c.SessionTimeout()
+	return keep(c, grace, append([]string{node}, more...))
+}
+
+func keep(c session, grace time.Duration, nodes []string) *Lease {
 	ctx, stop := context.WithCancel(context.Background())
-	l := &Lease{c: c, nodes: append([]string{node}, more...), end: timeout - max(time.Second, timeout/10), stop: stop, lost: make(chan struct{})}
+	l := &Lease{c: c, nodes: nodes, end: budget.Budget{Timeout: c.SessionTimeout()}.End(), stop: stop, lost: make(chan struct{})}
 	l.SetGrace(grace)
-	l.wg.Go(func() { l.confirm(ctx) }) // both end with Stop, or when the lease is lost
-	l.wg.Go(func() { l.clock(ctx) })
+	l.heart = join(l)
+	l.wg.Go(func() { // ends with Stop, or when the lease is lost
+		defer l.heart.leave(l)
+		l.clock(ctx)
+	})
 	return l
 }
 
@@ -64,7 +88,10 @@ func (l *Lease) Node() string { return l.nodes[0] }
 func (l *Lease) Nodes() []string { return slices.Clone(l.nodes) }
 
 // Conn returns the session of the znode.
-func (l *Lease) Conn() *ops.Conn { return l.c }
+func (l *Lease) Conn() *ops.Conn {
+	c, _ := l.c.(*ops.Conn)
+	return c
+}
 
 // SetGrace changes how long before Deadline the lease counts as lost, see [Keep].
 func (l *Lease) SetGrace(grace time.Duration) {
@@ -98,24 +125,46 @@ func (l *Lease) Err() error {
 // earlier.
 func (l *Lease) Deadline() time.Time { return time.Now().Add(l.end - l.c.Elapsed()) }
 
-// Ready waits until the lease is certain for long enough to start a command. It returns at once if
-// the session was just opened, or has just written. Otherwise it takes up to a tenth of the session
-// timeout.
+// Ready waits until the lease has the margin of a steady holder, so that a command that starts now survives
+// what a running one does. On healthy servers that takes at most one write, however long the session was
+// idle. After an outage it takes up to a quarter of the session timeout, or half with observers.
+//
+// The error is the cause of ctx or the reason of the loss. Silent servers do not end a lease during its first
+// Ready.
 func (l *Lease) Ready(ctx context.Context) error {
-	for l.c.Elapsed() >= l.warn() {
-		if err := l.c.Confirm(ctx, l.nodes...); err != nil && !ops.Transient(err) && !errors.Is(err, ops.ErrOutcomeUnknown) {
+	for {
+		beat := l.heart.nextBeat()
+		if done, err := l.tryReady(); done {
 			return err
 		}
-		if !ops.Pause(ctx, l.warn()/16) {
+		select {
+		case <-beat:
+		case <-l.lost:
+		case <-l.heart.done: // after Stop
+			return cmp.Or(l.Err(), context.Canceled)
+		case <-ctx.Done():
 			return context.Cause(ctx)
 		}
 	}
-	l.certain.Store(true)
-	return l.Err()
 }
+
+// tryReady reports whether Ready can return, and with which error.
+func (l *Lease) tryReady() (done bool, err error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	steady := l.steady()
+	l.ready = l.ready || steady
+	l.certain = l.ready
+	return steady || l.err != nil, l.err
+}
+
+func (l *Lease) steady() bool { return l.c.Steady() && l.c.Elapsed() < l.warn() }
 
 // Stop ends the lease. It leaves the znode and the session alone.
 func (l *Lease) Stop() {
+	l.mu.Lock()
+	l.stopped = true
+	l.mu.Unlock()
 	l.stop()
 	l.wg.Wait()
 }
@@ -124,40 +173,10 @@ func (l *Lease) Stop() {
 func (l *Lease) lose(why error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.err == nil {
+	if l.err == nil && !l.stopped {
 		l.err = why
 		close(l.lost)
 		l.stop()
-	}
-}
-
-// maxHeartbeat is the limit for the time between two confirmations.
-const maxHeartbeat = 5 * time.Second
-
-// confirm checks the znode in a small transaction every heartbeat.
-func (l *Lease) confirm(ctx context.Context) {
-	timeout := l.c.SessionTimeout()
-	heartbeat := min(timeout/8, maxHeartbeat)
-	ops.Pause(ctx, heartbeat-l.c.Elapsed()) // a recent write is a confirmation, too
-	for ctx.Err() == nil {
-		wait, cancel := context.WithTimeout(ctx, timeout/4)
-		err := l.c.Confirm(wait, l.nodes...)
-		cancel()
-		switch {
-		case err == nil:
-			ops.Pause(ctx, heartbeat)
-		case ctx.Err() != nil:
-		case errors.Is(err, ops.ErrNoNode):
-			l.lose(ErrDeleted)
-		case l.c.Err() != nil:
-			l.lose(l.c.Err())
-		case errors.Is(err, ops.ErrOutcomeUnknown) && wait.Err() != nil:
-			l.c.Cut() // the server is silent, or has lost the quorum
-		case errors.Is(err, ops.ErrOutcomeUnknown), ops.Transient(err), errors.Is(err, ops.ErrTimeout):
-			ops.Pause(ctx, 20*time.Millisecond)
-		default:
-			l.lose(err)
-		}
 	}
 }
 
@@ -165,19 +184,24 @@ func (l *Lease) confirm(ctx context.Context) {
 // machine sleeps.
 const maxPoll = 250 * time.Millisecond
 
-// clock ends the lease when the session has ended, or may expire soon. A lease that was never certain
-// is not lost because servers are silent.
+// timeLeft returns how long silent servers do not end the lease. They do not end one that was never steady.
+func (l *Lease) timeLeft() time.Duration {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.certain = l.certain || l.steady()
+	if !l.certain {
+		return maxPoll
+	}
+	return l.warn() - l.c.Elapsed()
+}
+
+// clock ends the lease when the session has ended, or may expire soon.
 func (l *Lease) clock(ctx context.Context) {
 	for {
-		left := l.warn() - l.c.Elapsed()
-		switch {
-		case left > 0:
-			l.certain.Store(true)
-		case l.certain.Load():
+		left := l.timeLeft()
+		if left <= 0 {
 			l.lose(ErrSilent)
 			return
-		default:
-			left = maxPoll
 		}
 		timer := time.NewTimer(min(left, maxPoll))
 		select {

@@ -1,0 +1,154 @@
+package lease
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"sync"
+
+	"github.com/zooctl/zooctl/internal/budget"
+	"github.com/zooctl/zooctl/ops"
+)
+
+// heart sends the heartbeat of one session while that has leases.
+type heart struct {
+	c    session
+	stop context.CancelFunc
+	done chan struct{} // closed when run has returned
+
+	// Protected by hearts.mu:
+	leases map[*Lease]bool
+	beat   chan struct{} // closed after the next acknowledged heartbeat
+}
+
+var hearts = struct {
+	mu  sync.Mutex
+	all map[session]*heart
+}{all: make(map[session]*heart)}
+
+// join adds a lease to the heartbeat of its session. The first lease starts it.
+func join(l *Lease) *heart {
+	hearts.mu.Lock()
+	defer hearts.mu.Unlock()
+	h := hearts.all[l.c]
+	if h == nil {
+		ctx, stop := context.WithCancel(context.Background())
+		h = &heart{c: l.c, stop: stop, done: make(chan struct{}), leases: make(map[*Lease]bool), beat: make(chan struct{})}
+		hearts.all[l.c] = h
+		go h.run(ctx) // the last leave waits for it
+	}
+	h.leases[l] = true
+	return h
+}
+
+// leave removes a lease. The last lease ends the heartbeat.
+func (h *heart) leave(l *Lease) {
+	hearts.mu.Lock()
+	delete(h.leases, l)
+	last := len(h.leases) == 0
+	if last {
+		delete(hearts.all, h.c)
+	}
+	hearts.mu.Unlock()
+	if last {
+		h.stop()
+		<-h.done
+	}
+}
+
+// nextBeat returns a channel that is closed after the next acknowledged heartbeat.
+func (h *heart) nextBeat() <-chan struct{} {
+	hearts.mu.Lock()
+	defer hearts.mu.Unlock()
+	return h.beat
+}
+
+func (h *heart) announceBeat() {
+	hearts.mu.Lock()
+	defer hearts.mu.Unlock()
+	close(h.beat)
+	h.beat = make(chan struct{})
+}
+
+// current returns the leases.
+func (h *heart) current() []*Lease {
+	hearts.mu.Lock()
+	defer hearts.mu.Unlock()
+	return slices.Collect(maps.Keys(h.leases))
+}
+
+// run sends heartbeats until ctx ends.
+func (h *heart) run(ctx context.Context) {
+	defer close(h.done)
+	usual := budget.Budget{Timeout: h.c.SessionTimeout()}.ReplyTimeout()
+	limit := usual
+	pause := h.c.ConfirmIn()
+	for ops.Pause(ctx, pause) && h.connected(ctx) {
+		leases := h.current()
+		wait, cancel := context.WithTimeout(ctx, limit)
+		err := h.confirm(wait, leases)
+		late := wait.Err() != nil
+		cancel()
+		pause = ops.RetryPause
+		switch {
+		case err == nil:
+			h.announceBeat()
+			limit = usual
+			pause = max(h.c.ConfirmIn(), ops.RetryPause)
+		case ctx.Err() != nil, h.c.Err() != nil:
+			return
+		case late: // the server is silent, or has lost the quorum
+			h.c.Cut()
+			limit = 2 * usual // or all servers are slow
+		case !ops.Unanswered(err):
+			refused(leases, err)
+		}
+	}
+}
+
+// connected waits for a server, so that a new connection gets the whole time for its first reply.
+func (h *heart) connected(ctx context.Context) bool {
+	for changed := h.c.Changed(); !h.c.Connected(); changed = h.c.Changed() {
+		select {
+		case <-changed:
+		case <-ctx.Done():
+			return false
+		}
+	}
+	return true
+}
+
+// maxChecks is the number of znodes in one transaction. It keeps a heartbeat far below jute.maxbuffer.
+const maxChecks = 500
+
+// confirm checks the znodes of the leases.
+func (h *heart) confirm(ctx context.Context, leases []*Lease) error {
+	var nodes []string
+	for _, l := range leases {
+		nodes = append(nodes, l.nodes...)
+	}
+	slices.Sort(nodes)
+	for part := range slices.Chunk(slices.Compact(nodes), maxChecks) {
+		if err := h.c.Confirm(ctx, part...); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// refused ends the leases on the znode that a heartbeat has failed at, or all if the error names none of them.
+func refused(leases []*Lease, err error) {
+	if bad, ok := errors.AsType[*ops.Error](err); ok {
+		named := slices.DeleteFunc(slices.Clone(leases), func(l *Lease) bool { return !slices.Contains(l.nodes, bad.Path) })
+		if len(named) > 0 {
+			leases = named
+		}
+	}
+	if errors.Is(err, ops.ErrNoNode) {
+		err = ErrDeleted
+	}
+	for _, l := range leases {
+		l.lose(err)
+	}
+}

@@ -1,0 +1,216 @@
+package lease
+
+import (
+	"context"
+	"errors"
+	"math/rand/v2"
+	"slices"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/zooctl/zooctl/internal/budget"
+	"github.com/zooctl/zooctl/ops"
+)
+
+// simulated is a session on simulated time, with the real ledger and the worst servers that the
+// ledger allows for: the leader learns of a request a whole report later, unless an outage loses it.
+type simulated struct {
+	ledger budget.Ledger
+	began  time.Time
+	report time.Duration
+	delay  time.Duration // limit for each way of a request
+
+	mu       sync.Mutex
+	random   *rand.Rand
+	from, to time.Duration   // of the last outage
+	answers  bool            // during it the server answers pings, as one without a quorum does
+	touches  []time.Duration // arrivals of requests at the server, except those that an outage has lost
+	writes   int
+}
+
+func simulate(t *testing.T, seed uint64, b budget.Budget) *simulated {
+	s := &simulated{began: time.Now(), report: b.Report(), random: rand.New(rand.NewPCG(seed, 0))}
+	s.delay = s.upTo(b.Heartbeat() / 20)
+	s.ledger.Connect(0, b.Timeout)
+	s.ledger.SetObservers(b.Observers)
+	go func() { // ends with the test
+		for ops.Pause(t.Context(), b.Heartbeat()) {
+			go s.request(t.Context(), false)
+		}
+	}()
+	return s
+}
+
+func (s *simulated) now() time.Duration { return time.Since(s.began) }
+
+func (s *simulated) upTo(d time.Duration) time.Duration {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return time.Duration(s.random.Int64N(int64(d) + 1))
+}
+
+// fail starts an outage. It returns the earliest time at which the leader expires the session in it.
+func (s *simulated) fail(length time.Duration, answers bool) time.Duration {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.from, s.to = s.now(), s.now()+length
+	s.answers = answers
+	s.touches = slices.DeleteFunc(s.touches, func(at time.Duration) bool { return at+s.report > s.from })
+	return slices.Max(append(s.touches, 0)) + s.SessionTimeout()
+}
+
+// outage returns the rest of the outage, as a write or a ping meets it.
+func (s *simulated) outage(write bool) time.Duration {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.answers && !write {
+		return 0
+	}
+	return s.to - s.now()
+}
+
+func (s *simulated) request(ctx context.Context, write bool) error {
+	sent := s.now()
+	ops.Pause(ctx, s.upTo(s.delay))
+	s.mu.Lock()
+	if s.now() >= s.to {
+		s.touches = append(s.touches, s.now())
+	}
+	s.mu.Unlock()
+	ops.Pause(ctx, s.upTo(s.delay))
+	if rest := s.outage(write); rest > 0 || ctx.Err() != nil {
+		ops.Pause(ctx, rest)
+		return ops.ErrOutcomeUnknown
+	}
+	if write {
+		s.ledger.Agree(sent)
+	} else {
+		s.ledger.Hear(sent)
+	}
+	return nil
+}
+
+func (s *simulated) Confirm(ctx context.Context, _ ...string) error {
+	s.mu.Lock()
+	s.writes++
+	s.mu.Unlock()
+	return s.request(ctx, true)
+}
+
+func (s *simulated) SessionTimeout() time.Duration { return s.ledger.Budget().Timeout }
+func (s *simulated) DoubtAfter() time.Duration     { return s.ledger.Budget().Doubt() }
+func (s *simulated) Elapsed() time.Duration        { return s.now() - s.ledger.Since() }
+func (s *simulated) Steady() bool                  { return s.ledger.Steady(s.now()) }
+func (s *simulated) ConfirmIn() time.Duration      { return s.ledger.Due(s.now()) - s.now() }
+func (*simulated) Connected() bool                 { return true }
+func (*simulated) Changed() <-chan struct{}        { return nil }
+func (*simulated) Lost() <-chan struct{}           { return nil }
+func (*simulated) Err() error                      { return nil }
+func (*simulated) Cut()                            {}
+
+// start returns a lease that is ready, after a wait with or without the lease, and maybe an outage.
+func (s *simulated) start(t *testing.T, seed uint64) *Lease {
+	timeout := s.SessionTimeout()
+	time.Sleep(s.upTo(2 * timeout))
+	outage := seed%3 == 0
+	if outage {
+		s.fail(s.upTo(timeout), false)
+		time.Sleep(s.upTo(timeout))
+	}
+	l := keep(s, 0, []string{"/lock"})
+	t.Cleanup(l.Stop)
+	if seed%3 == 1 {
+		time.Sleep(s.upTo(2 * timeout))
+	}
+	for outage && s.outage(true) > 0 && s.Steady() { // a client cannot know of it yet
+		time.Sleep(timeout / 100)
+	}
+	asked := s.now()
+	if err := l.Ready(t.Context()); err != nil {
+		t.Fatalf("seed %d: %v", seed, err)
+	}
+	if took := s.now() - asked; !outage && took > 2*s.delay {
+		t.Errorf("seed %d: Ready took %v on healthy servers, more than one write", seed, took)
+	}
+	return l
+}
+
+// eachSeed calls f with a lease at the moment when its command starts.
+func eachSeed(t *testing.T, b budget.Budget, seeds uint64, f func(seed uint64, s *simulated, l *Lease)) {
+	for seed := range seeds {
+		synctest.Test(t, func(t *testing.T) {
+			s := simulate(t, seed, b)
+			f(seed, s, s.start(t, seed))
+		})
+	}
+}
+
+var budgets = []budget.Budget{
+	{Timeout: 4 * time.Second}, {Timeout: 15 * time.Second}, {Timeout: 15 * time.Second, Observers: true},
+	{Timeout: budget.DefaultTimeout}, {Timeout: budget.DefaultTimeout, Observers: true}, {Timeout: 2 * time.Minute},
+}
+
+func TestHealthyServersNeverEndALease(t *testing.T) {
+	t.Parallel()
+	for _, b := range budgets {
+		eachSeed(t, b, 90, func(seed uint64, _ *simulated, l *Lease) {
+			time.Sleep(3 * b.Timeout)
+			if l.Err() != nil {
+				t.Errorf("%+v, seed %d: %v", b, seed, l.Err())
+			}
+		})
+	}
+}
+
+func TestDefaultsSurviveAStallAndAChangeOfServer(t *testing.T) {
+	t.Parallel()
+	b := budget.Budget{Timeout: budget.DefaultTimeout}
+	eachSeed(t, b, 600, func(seed uint64, s *simulated, l *Lease) {
+		time.Sleep(s.upTo(s.upTo(b.Timeout)))
+		s.fail(budget.Stall+budget.ServerChange-4*s.delay, false) // the change includes the requests around it
+		time.Sleep(2 * b.Timeout)
+		if l.Err() != nil || l.Grace() != DefaultGrace {
+			t.Errorf("seed %d: %v, with a grace of %v", seed, l.Err(), l.Grace())
+		}
+	})
+}
+
+func TestLeaseEndsBeforeItsSessionCanExpire(t *testing.T) {
+	t.Parallel()
+	for _, b := range budgets {
+		eachSeed(t, b, 90, func(seed uint64, s *simulated, l *Lease) {
+			time.Sleep(s.upTo(s.upTo(2 * b.Timeout)))
+			expiry := s.fail(time.Hour, seed%2 == 0)
+			time.Sleep(expiry - s.now() - time.Second - l.Grace())
+			synctest.Wait()
+			if !errors.Is(l.Err(), ErrSilent) {
+				t.Errorf("%+v, seed %d: the lease is not lost in time: %v", b, seed, l.Err())
+			}
+			if end := l.Deadline().Sub(s.began); end > expiry-time.Second {
+				t.Errorf("%+v, seed %d: the lease ends at %v, the session may expire at %v", b, seed, end, expiry)
+			}
+		})
+	}
+}
+
+func TestLeasesOfASessionShareOneHeartbeat(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		b := budget.Budget{Timeout: budget.DefaultTimeout}
+		s := simulate(t, 1, b)
+		var all []*Lease
+		for range 50 {
+			all = append(all, keep(s, 0, []string{"/lock"}))
+		}
+		time.Sleep(100 * b.Heartbeat())
+		for _, l := range all {
+			l.Stop()
+		}
+		time.Sleep(100 * b.Heartbeat())
+		if s.writes < 80 || s.writes > 110 {
+			t.Errorf("%d writes in the time of 100 heartbeats", s.writes)
+		}
+	})
+}
