@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zooctl/zooctl/cmd/internal/children"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -14,8 +15,7 @@ import (
 const (
 	// refreshInterval is the interval at which visible znodes are read again.
 	refreshInterval = time.Second
-	// listPause is the shortest pause between two reads of the same list of children. It grows with
-	// the time that a read takes, so that a busy znode with many children does not occupy the servers.
+	// listPause is the shortest pause between two reads of the same list of children.
 	listPause = 100 * time.Millisecond
 	// clientsPause is how long a list of clients is used before an unknown owner is looked up again.
 	clientsPause = 10 * time.Second
@@ -129,15 +129,11 @@ func isRefusal(err error) bool {
 // follow keeps the list of children of d up to date until d is closed.
 func (p *page) follow(d *dir) {
 	p.window.Do(func(ctx context.Context) func() {
-		began := time.Now()
-		var names []string
-		var events <-chan ops.Event
+		var list children.List
 		conn, err := p.app.Conn(ctx)
 		if err == nil {
-			names, _, events, err = conn.ChildrenW(ctx, d.path)
-			slices.Sort(names)
+			list, err = children.Watch(ctx, conn, d.path)
 		}
-		pause := max(listPause, 5*time.Since(began))
 		return func() {
 			select {
 			case <-d.done:
@@ -148,7 +144,7 @@ func (p *page) follow(d *dir) {
 			case err == nil:
 				d.err = nil
 				d.read = true
-				d.list(names)
+				d.list(list.Names)
 				p.refresh()
 			case isRefusal(err):
 				d.err = err
@@ -158,20 +154,19 @@ func (p *page) follow(d *dir) {
 			default:
 				p.reader.err = err
 			}
-			p.await(d, events, pause)
+			p.await(d, list)
 		}
 	})
 }
 
-// await reads the children of d again after the next change; if there are no events, after a
-// while.
-func (p *page) await(d *dir, events <-chan ops.Event, pause time.Duration) {
+// await reads the children of d again after the next change, or a while after a failed read.
+func (p *page) await(d *dir, list children.List) {
 	p.window.Do(func(ctx context.Context) func() {
-		if events == nil {
-			pause = refreshInterval
-		} else {
+		pause := refreshInterval
+		if list.Stale() != nil {
 			select {
-			case <-events:
+			case <-list.Stale():
+				pause = max(listPause, list.Rest())
 			case <-d.done:
 				return nil
 			case <-ctx.Done():

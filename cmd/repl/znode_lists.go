@@ -2,11 +2,11 @@ package repl
 
 import (
 	"context"
-	"slices"
 	"sync"
 	"time"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/children"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/shell"
 )
@@ -18,9 +18,6 @@ const (
 	listIdle = time.Minute
 	// maxLists is the largest number of watches.
 	maxLists = 64
-	// readShare is the pause between two reads as a multiple of a read's duration, while no key is pressed. It
-	// limits the load from a znode whose children change constantly.
-	readShare = 9
 )
 
 // znodeLists are the children of the znodes that completion needs. Each list comes with a watch,
@@ -145,15 +142,23 @@ func (z *znodeLists) connect(a *cli.App) *listSession {
 
 // follow reads a list, and forgets it when it changes.
 func (z *znodeLists) follow(s *listSession, path string, l *znodeList) {
-	began := time.Now()
-	events, err := l.read(s, path)
-	took := time.Since(began)
+	<-s.open // the dial has its own timeout, and ends with the session
+	ctx, cancel := context.WithCancelCause(s.ctx)
+	defer cancel(nil)
+	// The timeout is for the read alone: a deadline on ctx would also end the watch.
+	timeout := time.AfterFunc(listTimeout, func() { cancel(context.DeadlineExceeded) })
+	list, err := s.read(ctx, path)
+	timeout.Stop()
+	if err != nil && ctx.Err() != nil {
+		err = context.Cause(ctx)
+	}
+	l.names = list.Names
 	l.err = err
 	close(l.known)
 	if err == nil {
 		select {
-		case <-events:
-		case <-s.ctx.Done():
+		case <-list.Stale():
+		case <-ctx.Done():
 		}
 	}
 	z.mu.Lock()
@@ -162,38 +167,20 @@ func (z *znodeLists) follow(s *listSession, path string, l *znodeList) {
 	}
 	shown := z.last == l
 	z.mu.Unlock()
-	if err != nil || !shown {
-		return
-	}
-	t := time.NewTimer(time.Until(began.Add((1 + readShare) * took)))
-	defer t.Stop()
-	select {
-	case <-t.C:
+	if err == nil && shown && ops.Pause(s.ctx, list.Rest()) {
 		z.screen.Renew()
-	case <-s.ctx.Done():
 	}
 }
 
-// read fills the list and returns its watch. The list includes earlier writes of other clients, whichever
-// server answers.
-func (l *znodeList) read(s *listSession, path string) (<-chan ops.Event, error) {
-	select {
-	case <-s.open:
-	case <-s.ctx.Done():
-		return nil, s.ctx.Err()
-	}
+// read returns a watched list. It includes earlier writes of other clients, whichever server answers.
+func (s *listSession) read(ctx context.Context, path string) (children.List, error) {
 	if s.err != nil {
-		return nil, s.err
+		return children.List{}, s.err
 	}
-	ctx, cancel := context.WithTimeout(s.ctx, listTimeout)
-	defer cancel()
 	if err := s.conn.Sync(ctx, path); err != nil {
-		return nil, err
+		return children.List{}, err
 	}
-	names, _, events, err := s.conn.ChildrenW(ctx, path)
-	slices.Sort(names)
-	l.names = names
-	return events, err
+	return children.Watch(ctx, s.conn, path)
 }
 
 // drop ends the session and forgets the lists. The caller holds mu.
