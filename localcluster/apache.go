@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/atomicfile"
 	"github.com/zooctl/zooctl/localcluster/server"
 )
 
@@ -62,7 +63,7 @@ func (apache) prepare(m member) error {
 		"zoo.cfg": cfg, "data/myid": fmt.Sprintln(m.id), "logback.xml": logbackXML, "log4j.properties": log4jProperties,
 		"simplelogger.properties": "org.slf4j.simpleLogger.defaultLogLevel=warn\n",
 	} {
-		if err := writeWhole(filepath.Join(m.dir, name), []byte(text)); err != nil {
+		if err := atomicfile.Write(filepath.Join(m.dir, name), []byte(text)); err != nil {
 			return err
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/atomicfile"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -105,20 +106,7 @@ func (s *state) write(dir string) error {
 	if err != nil {
 		return err
 	}
-	return writeWhole(stateFile(dir), append(b, '\n'))
-}
-
-func writeWhole(file string, b []byte) error {
-	tmp := file + ".tmp"
-	f, err := os.OpenFile(tmp, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
-	if err != nil {
-		return err
-	}
-	_, err = f.Write(b)
-	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
-		return err
-	}
-	return os.Rename(tmp, file)
+	return atomicfile.Write(stateFile(dir), append(b, '\n'))
 }
 
 // superDigest returns USER:HASH for USER:PASSWORD, or "" for none.

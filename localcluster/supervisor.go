@@ -20,6 +20,8 @@ import (
 	"time"
 
 	"github.com/gofrs/flock"
+
+	"github.com/zooctl/zooctl/internal/atomicfile"
 )
 
 // operationTimeout limits the wait for servers to become ready. On a busy machine, Java takes many times its usual
@@ -165,7 +167,7 @@ func (s *supervisor) open() (err error) {
 	if errors.Is(err, os.ErrNotExist) {
 		s.secret = make([]byte, 32)
 		_, _ = rand.Read(s.secret) // crypto/rand ends the program instead of failing
-		err = writeWhole(file, s.secret)
+		err = atomicfile.Write(file, s.secret)
 	}
 	return err
 }

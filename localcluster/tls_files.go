@@ -16,6 +16,8 @@ import (
 	"os"
 	"path/filepath"
 	"time"
+
+	"github.com/zooctl/zooctl/internal/atomicfile"
 )
 
 // The TLS files of servers and clients. client.pem and server.pem contain a certificate and its key.
@@ -62,11 +64,11 @@ func makeTLS(dir string) error {
 		if err != nil {
 			return err
 		}
-		if err := writeWhole(filepath.Join(dir, name), append(cert, pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: der})...)); err != nil {
+		if err := atomicfile.Write(filepath.Join(dir, name), append(cert, pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: der})...)); err != nil {
 			return err
 		}
 	}
-	return writeWhole(filepath.Join(dir, caFile), ca) // last, because its existence means that all files exist
+	return atomicfile.Write(filepath.Join(dir, caFile), ca) // last, because its existence means that all files exist
 }
 
 // sign creates a key and signs a certificate for it, with the parent's key or, without a parent, its own.

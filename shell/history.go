@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/zooctl/zooctl/internal/atomicfile"
 )
 
 // historySize is the maximum number of lines in the history.
@@ -143,13 +145,6 @@ func (h *history) add(line string) {
 
 // rewrite replaces the file by one with the last historySize lines.
 func (h *history) rewrite() {
-	tmp, err := os.CreateTemp(filepath.Dir(h.file), ".history-*")
-	if err != nil {
-		return
-	}
-	_, err = tmp.WriteString(strings.Join(h.lines, "\n") + "\n")
-	if errors.Join(err, tmp.Close()) == nil && os.Rename(tmp.Name(), h.file) == nil {
-		return
-	}
-	_ = os.Remove(tmp.Name())
+	text := strings.Join(h.lines, "\n") + "\n"
+	_ = atomicfile.Write(h.file, []byte(text)) // after a failure the longer file stays, which does no harm
 }

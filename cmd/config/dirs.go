@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"runtime"
 	"syscall"
+
+	"github.com/zooctl/zooctl/internal/atomicfile"
 )
 
 // FileError means that a file of this package cannot be understood.
@@ -103,31 +105,13 @@ func read(dir, name string) ([]byte, error) {
 	return b.Bytes(), nil
 }
 
-// write creates or replaces a file as a whole. It writes a new file beside it, syncs it and renames
-// it, so that a crash leaves either the old or the new content.
-func write(dir, name string, content []byte) (err error) {
+// write creates or replaces a file, and creates its directory.
+func write(dir, name string, content []byte) error {
 	if dir == "" {
 		return errNoHome
 	}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return err
 	}
-	file := filepath.Join(dir, name)
-	if target, err := filepath.EvalSymlinks(file); err == nil {
-		file = target // keep the user's symbolic link
-	}
-	f, err := os.CreateTemp(filepath.Dir(file), name+".*") // mode 0600
-	if err != nil {
-		return err
-	}
-	defer func() {
-		if err != nil {
-			_ = os.Remove(f.Name()) // the first error is returned
-		}
-	}()
-	_, err = f.Write(content)
-	if err := errors.Join(err, f.Sync(), f.Close()); err != nil {
-		return err
-	}
-	return os.Rename(f.Name(), file)
+	return atomicfile.Write(filepath.Join(dir, name), content)
 }

@@ -22,6 +22,7 @@ import (
 	"strings"
 	"syscall"
 
+	"github.com/zooctl/zooctl/internal/atomicfile"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/folder"
 	"github.com/zooctl/zooctl/ops/watch"
@@ -355,10 +356,7 @@ func (m *Mirror) write(name string, data []byte) error {
 	if err := m.written.add(name); err != nil {
 		return err
 	}
-	if err := dir.WriteFile(newFile, data, 0o600); err != nil {
-		return errors.Join(err, gone(dir.Remove(newFile)))
-	}
-	return dir.Rename(newFile, base)
+	return atomicfile.WriteUnsynced(dir, base, newFile, data)
 }
 
 // name returns the file or directory of a znode, relative to the top.

@@ -6,6 +6,8 @@ import (
 	"io/fs"
 	"os"
 	"strings"
+
+	"github.com/zooctl/zooctl/internal/atomicfile"
 )
 
 // listFile names what the mirror has written: a line "+NAME" for each file and directory, and
@@ -81,19 +83,16 @@ func (l *written) append(line string) error {
 
 // compact replaces the file by one with a line for each name.
 func (l *written) compact() error {
-	f, err := l.root.OpenFile(newFile, os.O_CREATE|os.O_TRUNC|os.O_WRONLY|os.O_APPEND, 0o600)
-	if err != nil {
+	var text []byte
+	for name := range l.names {
+		text = append(text, "+"+name+"\n"...)
+	}
+	if err := atomicfile.WriteUnsynced(l.root, listFile, newFile, text); err != nil {
 		return err
 	}
-	w := bufio.NewWriter(f)
-	for name := range l.names {
-		_, _ = w.WriteString("+" + name + "\n") // Flush returns the error
-	}
-	if err = w.Flush(); err == nil {
-		err = l.root.Rename(newFile, listFile)
-	}
+	f, err := l.root.OpenFile(listFile, os.O_WRONLY|os.O_APPEND, 0)
 	if err != nil {
-		return errors.Join(err, f.Close(), l.root.Remove(newFile))
+		return err
 	}
 	l.close()
 	l.file, l.lines = f, len(l.names)

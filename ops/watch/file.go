@@ -6,9 +6,10 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"path/filepath"
 
 	"github.com/gofrs/flock"
+
+	"github.com/zooctl/zooctl/internal/atomicfile"
 )
 
 // Errors of OpenFile.
@@ -74,18 +75,7 @@ func (f *File) Save(s *State) error {
 	if err != nil {
 		return err
 	}
-	tmp, err := os.CreateTemp(filepath.Dir(f.name), filepath.Base(f.name)+".*") // 0600: values may be secrets
-	if err != nil {
-		return err
-	}
-	_, err = tmp.Write(append(text, '\n'))
-	if err = errors.Join(err, tmp.Sync(), tmp.Close()); err == nil {
-		err = os.Rename(tmp.Name(), f.name)
-	}
-	if err != nil {
-		_ = os.Remove(tmp.Name()) // incomplete
-	}
-	return err
+	return atomicfile.Write(f.name, append(text, '\n'))
 }
 
 // Close releases the file for other processes.

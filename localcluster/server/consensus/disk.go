@@ -15,6 +15,7 @@ import (
 	"go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
 
+	"github.com/zooctl/zooctl/internal/atomicfile"
 	"github.com/zooctl/zooctl/localcluster/server/consensus/wal"
 )
 
@@ -141,30 +142,10 @@ func (d *disk) prepare() error {
 	case wal.Exists(d.walDir()):
 		return fmt.Errorf("%s is missing beside a log: this is not a data directory of this program", file)
 	}
-	return writeWhole(file, func(f *os.File) error {
+	return atomicfile.ReplaceOwned(file, func(f *os.File) error {
 		_, err := f.WriteString(format)
 		return err
 	})
-}
-
-// writeWhole writes a file so that a crash leaves either all of it or nothing.
-func writeWhole(file string, write func(*os.File) error) error {
-	tmp := file + ".tmp"
-	f, err := os.OpenFile(tmp, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
-	if err != nil {
-		return err
-	}
-	if err = write(f); err == nil {
-		err = f.Sync()
-	}
-	err = errors.Join(err, f.Close())
-	if err == nil {
-		err = os.Rename(tmp, file)
-	}
-	if err == nil {
-		err = wal.SyncDir(filepath.Dir(file))
-	}
-	return err
 }
 
 func (d *disk) walDir() string  { return filepath.Join(d.logs, "wal") }

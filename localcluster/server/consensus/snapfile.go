@@ -11,6 +11,8 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+
+	"github.com/zooctl/zooctl/internal/atomicfile"
 )
 
 // The file of a snapshot holds a magic string, the CRC-32C of the rest, index, term, members and the machine's
@@ -27,7 +29,7 @@ func (d *disk) snapFile(index uint64) string {
 
 // saveSnapshot writes a snapshot to disk and returns its size in bytes. The log mentions it only after that.
 func (d *disk) saveSnapshot(m mark, write func(io.Writer) error) (size int64, err error) {
-	err = writeWhole(d.snapFile(m.index), func(f *os.File) error {
+	err = atomicfile.ReplaceOwned(d.snapFile(m.index), func(f *os.File) error {
 		sum := crc32.New(castagnoli())
 		b := bufio.NewWriterSize(io.MultiWriter(f, sum), 64<<10)
 		_, err := f.Write(make([]byte, len(snapMagic)+8))
