@@ -10,6 +10,8 @@ import (
 	"path"
 	"path/filepath"
 	"strings"
+
+	"github.com/zooctl/zooctl/internal/shellquote"
 )
 
 //go:embed shim
@@ -48,7 +50,7 @@ func WriteShim(dir, program string) error {
 		if err != nil {
 			return err
 		}
-		text = bytes.ReplaceAll(text, []byte("@ZOOCTL@"), []byte(quoted(program)))
+		text = bytes.ReplaceAll(text, []byte("@ZOOCTL@"), []byte(shellquote.Quote(program)))
 		if err := os.WriteFile(filepath.Join(dir, name), text, mode); err != nil {
 			return err
 		}
@@ -61,6 +63,3 @@ func isShim(dir string) bool {
 	text, err := readSmall(filepath.Join(dir, "bin", "zkServer.sh"))
 	return err == nil && strings.Contains(text, "'zooctl server shim' has written it")
 }
-
-// quoted returns s as one word of a Unix shell, for use within ${…}.
-func quoted(s string) string { return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'" }

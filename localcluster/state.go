@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/atomicfile"
+	"github.com/zooctl/zooctl/internal/userdir"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -37,15 +38,11 @@ type state struct {
 
 // root returns the directory of this user's clusters.
 func root() (string, error) {
-	base := os.Getenv("XDG_STATE_HOME")
-	if !filepath.IsAbs(base) {
-		home, err := os.UserHomeDir()
-		if err != nil {
-			return "", fmt.Errorf("%w: %w", ErrNoFolder, err)
-		}
-		base = filepath.Join(home, ".local", "state")
+	base := userdir.State(os.Getenv)
+	if base == "" {
+		return "", fmt.Errorf("%w: $HOME is not defined, or is not an absolute path", ErrNoFolder)
 	}
-	dir := filepath.Join(base, "zooctl", "clusters")
+	dir := filepath.Join(base, "clusters")
 	err := errors.Join(checkOwner(filepath.Dir(dir)), checkOwner(dir))
 	if err != nil && !errors.Is(err, ErrUntrusted) {
 		err = fmt.Errorf("%w: %w", ErrNoFolder, err)

@@ -5,7 +5,6 @@ package localcluster
 import (
 	"fmt"
 	"io"
-	"io/fs"
 	"net"
 	"os"
 	"os/exec"
@@ -25,6 +24,5 @@ func suspend(*os.Process) error          { return supported() }
 func proceed(*os.Process) error          { return supported() }
 func isSuspended(int) bool               { return false }
 func peerUID(*net.UnixConn) (int, error) { return 0, supported() }
-func ownerOf(fs.FileInfo) (int, bool)    { return 0, false }
 func closeInherited()                    {}
 func park(string) (io.Closer, error)     { return nil, supported() }

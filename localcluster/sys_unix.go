@@ -3,7 +3,6 @@
 package localcluster
 
 import (
-	"io/fs"
 	"net"
 	"os"
 	"os/exec"
@@ -38,15 +37,6 @@ func peerUID(c *net.UnixConn) (uid int, err error) {
 		return 0, e
 	}
 	return uid, err
-}
-
-// ownerOf returns the user id of a file's owner.
-func ownerOf(info fs.FileInfo) (uid int, known bool) {
-	st, ok := info.Sys().(*syscall.Stat_t)
-	if !ok {
-		return 0, false
-	}
-	return int(st.Uid), true
 }
 
 // closeInherited closes the file descriptors that the caller's shell has left open: a long-lived supervisor

@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"github.com/gofrs/flock"
+
+	"github.com/zooctl/zooctl/internal/userdir"
 )
 
 // tempName is the prefix of this package's temporary folders.
@@ -47,7 +49,7 @@ func removeAbandoned() {
 		if err != nil || !info.IsDir() || strings.Trim(suffix, "0123456789") != "" {
 			continue
 		}
-		if uid, known := ownerOf(info); known && uid != os.Getuid() {
+		if uid, known := userdir.Owner(info); known && uid != os.Getuid() {
 			continue
 		}
 		if _, err := os.Lstat(lockFile(dir)); err != nil {

@@ -6,6 +6,8 @@ import (
 	"io/fs"
 	"os"
 	"strconv"
+
+	"github.com/zooctl/zooctl/internal/userdir"
 )
 
 // ErrUntrusted means that another user could control a file or socket.
@@ -34,7 +36,7 @@ func checkMode(path string, forbidden fs.FileMode, chmod string) error {
 		if err != nil {
 			return err
 		}
-		uid, known := ownerOf(info)
+		uid, known := userdir.Owner(info)
 		switch {
 		case !known: // this system has no owners of files
 		case !trusted(uid):

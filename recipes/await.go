@@ -2,29 +2,21 @@ package recipes
 
 import (
 	"context"
-	"fmt"
 
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
 )
 
 // WithText returns an error that matches kind with errors.Is and has another text. The texts of [ErrBusy] and
 // [ErrWaited] are about locks; other recipes need their own.
 func WithText(kind error, format string, args ...any) error {
-	return &withText{fmt.Sprintf(format, args...), kind}
+	return errtext.New(kind, format, args...)
 }
 
 // Because is the old name of [WithText].
 //
 // Deprecated: use WithText.
 func Because(kind error, format string, args ...any) error { return WithText(kind, format, args...) }
-
-type withText struct {
-	text string
-	kind error
-}
-
-func (e *withText) Error() string { return e.text }
-func (e *withText) Unwrap() error { return e.kind }
 
 // Again reports whether a loop that reads the state before it writes should continue after err: there is time
 // left, and either no server can be reached or the connection was lost during a write.

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/zooctl/zooctl/internal/atomicfile"
+	"github.com/zooctl/zooctl/internal/userdir"
 )
 
 // historySize is the maximum number of lines in the history.
@@ -87,7 +88,7 @@ func resolve(file string) (string, error) {
 			return "", err
 		case info.Mode()&fs.ModeSymlink == 0:
 			return file, nil
-		case !isOurs(info):
+		case !userdir.Owns(info):
 			return "", &fs.PathError{Op: "open", Path: file, Err: errNotOurs}
 		}
 		to, err := os.Readlink(file)
@@ -108,7 +109,7 @@ func openOurs(file string, flag int) (*os.File, error) {
 	if err != nil {
 		return nil, err
 	}
-	if info, err := f.Stat(); err != nil || !info.Mode().IsRegular() || !isOurs(info) {
+	if info, err := f.Stat(); err != nil || !info.Mode().IsRegular() || !userdir.Owns(info) {
 		_ = f.Close() // nothing was written
 		return nil, &fs.PathError{Op: "open", Path: file, Err: errNotOurs}
 	}

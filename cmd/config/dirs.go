@@ -2,16 +2,15 @@ package config
 
 import (
 	"bytes"
-	"cmp"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"path/filepath"
-	"runtime"
 	"syscall"
 
 	"github.com/zooctl/zooctl/internal/atomicfile"
+	"github.com/zooctl/zooctl/internal/userdir"
 )
 
 // FileError means that a file of this package cannot be understood.
@@ -39,33 +38,7 @@ type Dirs struct {
 // and %LocalAppData%. A directory is "" if no variable gives it: reading finds
 // nothing there, and writing is an error.
 func Find(getenv func(string) string) Dirs {
-	absolute := func(name string) string {
-		if dir := getenv(name); filepath.IsAbs(dir) {
-			return dir
-		}
-		return ""
-	}
-	home := absolute("HOME")
-	under := func(parts ...string) string {
-		if home == "" {
-			return ""
-		}
-		return filepath.Join(append([]string{home}, parts...)...)
-	}
-	config, state := under(".config"), under(".local", "state")
-	if runtime.GOOS == "windows" {
-		config, state = absolute("AppData"), absolute("LocalAppData")
-	}
-	zooctl := func(dir string) string {
-		if dir == "" {
-			return ""
-		}
-		return filepath.Join(dir, "zooctl")
-	}
-	return Dirs{
-		Config: zooctl(cmp.Or(absolute("XDG_CONFIG_HOME"), config)),
-		State:  zooctl(cmp.Or(absolute("XDG_STATE_HOME"), state)),
-	}
+	return Dirs{Config: userdir.Config(getenv), State: userdir.State(getenv)}
 }
 
 // ContextFile returns the name of the file of contexts.

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/zooctl/zooctl/internal/shellquote"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/hold"
 )
@@ -75,7 +76,7 @@ func (v variables) shellLine() string {
 		if v[name] == "" {
 			unset += " " + name
 		} else {
-			export += " " + name + "='" + strings.ReplaceAll(v[name], "'", `'\''`) + "'"
+			export += " " + name + "=" + shellquote.Quote(v[name])
 		}
 	}
 	switch {

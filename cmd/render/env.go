@@ -1,9 +1,7 @@
 package render
 
 import (
-	"strings"
-	"unicode"
-	"unicode/utf8"
+	"github.com/zooctl/zooctl/internal/shellquote"
 )
 
 // FormatEnv is the format of the commands that can print variables for a shell. It is not among
@@ -31,14 +29,4 @@ func (e Exported) env(w interface{ WriteString(string) (int, error) }) error {
 
 // Export returns the line by which a POSIX shell sets and exports a variable. Whatever the value
 // contains, the shell expands nothing in it.
-func Export(name, value string) string { return "export " + name + "=" + shellWord(value) }
-
-func shellWord(text string) string {
-	special := func(r rune) bool {
-		return r >= utf8.RuneSelf || !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune("_-.,:/@%+=", r)
-	}
-	if text != "" && !strings.ContainsFunc(text, special) {
-		return text
-	}
-	return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'"
-}
+func Export(name, value string) string { return "export " + name + "=" + shellquote.Word(value) }

@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strconv"
 	"time"
+
+	"github.com/zooctl/zooctl/internal/userdir"
 )
 
 // How much the journal keeps. The oldest entries are deleted first.
@@ -200,7 +202,7 @@ func (j Journal) makeFolder() error {
 		return err
 	case !info.IsDir():
 		return fmt.Errorf("%s is no folder", j.dir)
-	case !isOwn(info):
+	case !userdir.Owns(info):
 		return fmt.Errorf("%s belongs to another user", j.dir)
 	case info.Mode().Perm()&0o077 != 0:
 		return os.Chmod(j.dir, 0o700) //nolint:gosec // a folder

@@ -1,0 +1,17 @@
+// Package errtext gives an error a message of its own while it keeps its kind, and so its exit code.
+package errtext
+
+import "fmt"
+
+// New returns an error with the formatted message that matches kind in errors.Is.
+func New(kind error, format string, args ...any) error {
+	return &reworded{fmt.Sprintf(format, args...), kind}
+}
+
+type reworded struct {
+	text string
+	kind error
+}
+
+func (e *reworded) Error() string { return e.text }
+func (e *reworded) Unwrap() error { return e.kind }

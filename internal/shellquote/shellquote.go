@@ -1,0 +1,20 @@
+// Package shellquote writes text as one word of a POSIX shell.
+package shellquote
+
+import "strings"
+
+const plain = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-.,:/@%+="
+
+// Word quotes text, unless it needs no quotes as an argument.
+func Word(text string) string {
+	if text != "" && strings.Trim(text, plain) == "" {
+		return text
+	}
+	return Quote(text)
+}
+
+// Quote puts text in single quotes.
+func Quote(text string) string { return "'" + Escape(text) + "'" }
+
+// Escape returns text for use between single quotes.
+func Escape(text string) string { return strings.ReplaceAll(text, "'", `'\''`) }
