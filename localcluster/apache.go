@@ -63,7 +63,7 @@ func (apache) prepare(m member) error {
 		"zoo.cfg": cfg, "data/myid": fmt.Sprintln(m.id), "logback.xml": logbackXML, "log4j.properties": log4jProperties,
 		"simplelogger.properties": "org.slf4j.simpleLogger.defaultLogLevel=warn\n",
 	} {
-		if err := atomicfile.Write(filepath.Join(m.dir, name), []byte(text)); err != nil {
+		if err := atomicfile.WriteNoFollow(filepath.Join(m.dir, name), []byte(text)); err != nil {
 			return err
 		}
 	}

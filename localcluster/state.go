@@ -103,7 +103,7 @@ func (s *state) write(dir string) error {
 	if err != nil {
 		return err
 	}
-	return atomicfile.Write(stateFile(dir), append(b, '\n'))
+	return atomicfile.WriteNoFollow(stateFile(dir), append(b, '\n'))
 }
 
 // superDigest returns USER:HASH for USER:PASSWORD, or "" for none.

@@ -167,7 +167,7 @@ func (s *supervisor) open() (err error) {
 	if errors.Is(err, os.ErrNotExist) {
 		s.secret = make([]byte, 32)
 		_, _ = rand.Read(s.secret) // crypto/rand ends the program instead of failing
-		err = atomicfile.Write(file, s.secret)
+		err = atomicfile.WriteNoFollow(file, s.secret)
 	}
 	return err
 }

@@ -64,11 +64,11 @@ func makeTLS(dir string) error {
 		if err != nil {
 			return err
 		}
-		if err := atomicfile.Write(filepath.Join(dir, name), append(cert, pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: der})...)); err != nil {
+		if err := atomicfile.WriteNoFollow(filepath.Join(dir, name), append(cert, pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: der})...)); err != nil {
 			return err
 		}
 	}
-	return atomicfile.Write(filepath.Join(dir, caFile), ca) // last, because its existence means that all files exist
+	return atomicfile.WriteNoFollow(filepath.Join(dir, caFile), ca) // last, because its existence means that all files exist
 }
 
 // sign creates a key and signs a certificate for it, with the parent's key or, without a parent, its own.

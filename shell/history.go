@@ -147,5 +147,5 @@ func (h *history) add(line string) {
 // rewrite replaces the file by one with the last historySize lines.
 func (h *history) rewrite() {
 	text := strings.Join(h.lines, "\n") + "\n"
-	_ = atomicfile.Write(h.file, []byte(text)) // after a failure the longer file stays, which does no harm
+	_ = atomicfile.WriteNoFollow(h.file, []byte(text)) // after a failure the longer file stays, which does no harm
 }

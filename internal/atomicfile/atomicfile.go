@@ -12,11 +12,17 @@ import (
 )
 
 // Write replaces a file by one that holds data, as [Replace] does.
-func Write(name string, data []byte) error {
-	return Replace(name, func(f *os.File) error {
+func Write(name string, data []byte) error { return Replace(name, writing(data)) }
+
+// WriteNoFollow is [Write], but replaces a symbolic link itself. It is for files that root may
+// write in another user's folder.
+func WriteNoFollow(name string, data []byte) error { return replace(name, writing(data)) }
+
+func writing(data []byte) func(*os.File) error {
+	return func(f *os.File) error {
 		_, err := f.Write(data)
 		return err
-	})
+	}
 }
 
 // Replace replaces a file by the output of write, and syncs it. If write fails, the old file stays.
@@ -25,6 +31,10 @@ func Replace(name string, write func(*os.File) error) error {
 	if target, err := filepath.EvalSymlinks(name); err == nil {
 		name = target
 	}
+	return replace(name, write)
+}
+
+func replace(name string, write func(*os.File) error) error {
 	dir := filepath.Dir(name)
 	f, err := os.CreateTemp(dir, ".zooctl-*.tmp") // not made from name, which may have the greatest length
 	if err != nil {

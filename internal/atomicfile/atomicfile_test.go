@@ -55,4 +55,9 @@ func TestLinkStaysAndTargetBecomesPrivate(t *testing.T) {
 	if info, _ := os.Stat(target); info.Mode().Perm() != 0o600 {
 		t.Errorf("mode %v", info.Mode())
 	}
+	if err := WriteNoFollow(link, []byte("own")); err != nil {
+		t.Fatal(err)
+	}
+	wantContent(t, target, "new")
+	wantContent(t, link, "own")
 }

@@ -75,7 +75,7 @@ func (f *File) Save(s *State) error {
 	if err != nil {
 		return err
 	}
-	return atomicfile.Write(f.name, append(text, '\n'))
+	return atomicfile.WriteNoFollow(f.name, append(text, '\n'))
 }
 
 // Close releases the file for other processes.
