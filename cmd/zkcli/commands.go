@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/internal/serverline"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -162,14 +163,11 @@ func config(ctx context.Context, c *client, line call) error {
 
 // clients returns the version of a configuration, and where its servers have their clients.
 func clients(config string) string {
-	version, all := "", []string{}
-	for line := range strings.Lines(config) {
-		key, value, _ := strings.Cut(strings.TrimSpace(line), "=")
-		switch _, client, found := strings.Cut(value, ";"); {
-		case key == "version":
-			version = value
-		case strings.HasPrefix(key, "server.") && found:
-			all = append(all, client)
+	servers, version := serverline.Split(config)
+	var all []string
+	for _, s := range servers {
+		if s.Client != "" {
+			all = append(all, s.Client)
 		}
 	}
 	return version + " " + strings.Join(all, ",")

@@ -4,7 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"strconv"
-	"strings"
+
+	"github.com/zooctl/zooctl/internal/serverline"
 )
 
 // configPath is the znode in which the servers keep the members of the ensemble.
@@ -26,24 +27,14 @@ type Member struct {
 
 // ParseMembers reads /zookeeper/config. It returns nil for a standalone server, which has no members.
 func ParseMembers(text string) *Members {
-	m := &Members{}
-	for line := range strings.Lines(text) {
-		key, value, _ := strings.Cut(strings.TrimSpace(line), "=")
-		if key == "version" {
-			version, _ := strconv.ParseUint(value, 16, 64) // 0 is none
-			m.Version = int64(version)
-		}
-		number, ok := strings.CutPrefix(key, "server.")
-		id, err := strconv.ParseInt(number, 10, 64)
-		if !ok || err != nil {
-			continue
-		}
-		peer, client, _ := strings.Cut(value, ";")
-		peer, observer := strings.CutSuffix(peer, ":observer")
-		m.Servers = append(m.Servers, Member{ID: id, Peer: strings.TrimSuffix(peer, ":participant"), Observer: observer, Client: client})
-	}
-	if len(m.Servers) == 0 {
+	lines, hex := serverline.Split(text)
+	if len(lines) == 0 {
 		return nil
+	}
+	version, _ := strconv.ParseUint(hex, 16, 64) // 0 is none
+	m := &Members{Version: int64(version)}
+	for _, line := range lines {
+		m.Servers = append(m.Servers, Member(line))
 	}
 	slices.SortFunc(m.Servers, func(a, b Member) int { return cmp.Compare(a.ID, b.ID) })
 	return m

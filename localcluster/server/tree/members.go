@@ -4,11 +4,12 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"math"
 	"net"
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/zooctl/zooctl/internal/serverline"
 )
 
 // Member is one server of the ensemble, as /zookeeper/config shows it.
@@ -60,80 +61,40 @@ var (
 	errParse   = errors.New("cannot be read")
 )
 
-// parseMember parses the value of "server.N=": host:port:election[:role], optionally ";" and [host:]port for
-// clients, and ";" and [host:]port for clients with TLS.
-func parseMember(id uint64, s string) (Member, error) {
-	m := Member{ID: id}
-	server, clients, _ := strings.Cut(s, ";")
-	if strings.Contains(server, "|") {
-		return m, errMembers // "Multiple address feature is disabled"
-	}
-	parts, ok := splitHost(server)
-	if !ok || len(parts) < 3 || len(parts) > 4 || parts[1] == parts[2] {
-		return m, errMembers
-	}
-	var err error
-	if m.Addr, err = address(parts[0], parts[1]); err != nil {
-		return m, err
-	}
-	if m.Election, err = address(parts[0], parts[2]); err != nil {
-		return m, err
-	}
-	if len(parts) == 4 {
-		switch strings.ToLower(strings.TrimSpace(parts[3])) {
-		case "observer":
-			m.Observer = true
-		case "participant":
-		default:
-			return m, errMembers
-		}
-	}
-	plain, secure, _ := strings.Cut(clients, ";")
-	if m.Client, err = clientAddress(plain); err != nil || secure == "" {
-		return m, err
-	}
-	secure, err = clientAddress(secure)
-	m.Client += ";" + secure
-	return m, err
-}
-
-func clientAddress(s string) (string, error) {
-	if s == "" {
-		return "", nil
-	}
-	parts, ok := splitHost(s)
+// parseMember parses the value of "server.N=".
+func parseMember(id uint64, value string) (Member, error) {
+	s, err := serverline.Parse(value)
 	switch {
-	case !ok || len(parts) > 2:
-		return "", errMembers
-	case len(parts) == 1:
-		return address("0.0.0.0", parts[0])
+	case errors.Is(err, serverline.ErrPortRange):
+		return Member{}, errParse
+	case err != nil, len(s.Peers) > 1: // Apache ZooKeeper refuses several addresses by default
+		return Member{}, errMembers
 	}
-	return address(parts[0], parts[1])
+	peer := s.Peers[0]
+	m := Member{
+		ID:       id,
+		Addr:     address(peer.Host, peer.Port),
+		Election: address(peer.Host, peer.Election),
+		Observer: peer.Observer,
+		Client:   clientAddress(s.Client),
+	}
+	if s.Secure != nil {
+		m.Client += ";" + clientAddress(s.Secure)
+	}
+	return m, nil
 }
 
-// address joins a host and a port. A port out of range gives another error than one that is no number.
-func address(host, port string) (string, error) {
-	n, err := strconv.ParseInt(port, 10, 32)
+func clientAddress(a *serverline.Address) string {
 	switch {
-	case err != nil:
-		return "", errMembers
-	case n < 0 || n > math.MaxUint16:
-		return "", errParse
+	case a == nil:
+		return ""
+	case !a.HasHost:
+		return address("0.0.0.0", a.Port)
 	}
-	return net.JoinHostPort(host, strconv.FormatInt(n, 10)), nil
+	return address(a.Host, a.Port)
 }
 
-// splitHost splits at colons, except in an IPv6 address in brackets.
-func splitHost(s string) ([]string, bool) {
-	if !strings.HasPrefix(s, "[") {
-		return strings.Split(s, ":"), true
-	}
-	host, rest, ok := strings.Cut(s[1:], "]")
-	if !ok || !strings.HasPrefix(rest, ":") {
-		return nil, false
-	}
-	return append([]string{host}, strings.Split(rest[1:], ":")...), true
-}
+func address(host string, port int) string { return net.JoinHostPort(host, strconv.Itoa(port)) }
 
 // parseID parses the id of a server.
 func parseID(s string) (uint64, error) {
@@ -209,10 +170,10 @@ func whole(s string, least int) ([]Member, error) {
 		if key == "version" {
 			continue
 		}
-		if !strings.HasPrefix(key, "server.") {
+		if !strings.HasPrefix(key, serverline.Prefix) {
 			return nil, errMembers
 		}
-		id, err := parseID(strings.TrimPrefix(key, "server."))
+		id, err := parseID(strings.TrimPrefix(key, serverline.Prefix))
 		if err != nil {
 			return nil, err
 		}

@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/zooctl/zooctl/internal/serverline"
 )
 
 // Member is one server of an ensemble.
@@ -78,7 +80,7 @@ func (p *parser) timeouts() error {
 // members determines the servers of the ensemble, and which of them this server is.
 func (p *parser) members() error {
 	for _, prop := range p.dynamic {
-		if !strings.HasPrefix(prop.Key, "server.") {
+		if !strings.HasPrefix(prop.Key, serverline.Prefix) {
 			return p.inMembers(prop, errors.New("groups and weights of servers are not supported; a quorum is a majority"))
 		}
 		m, err := ParseMember(prop.Key, prop.Value)
@@ -173,88 +175,36 @@ func isAny(host string) bool { return host == "0.0.0.0" || host == "::" }
 // used.
 func ParseMember(key, value string) (Member, error) {
 	var m Member
-	id, err := strconv.Atoi(strings.TrimPrefix(key, "server."))
+	id, err := strconv.Atoi(strings.TrimPrefix(key, serverline.Prefix))
 	if err != nil || id < 1 {
 		return m, errors.New("the id is not a number above 0")
 	}
 	if id > MaxID {
 		return m, fmt.Errorf("not supported: the largest id is %d", MaxID)
 	}
-	m.ID = id
-	servers, client, hasClient := strings.Cut(value, ";")
-	if hasClient {
-		if m.Client, err = clientAddress(client); err != nil {
-			return m, err
-		}
+	s, err := serverline.Parse(trimAround(trimAround(value, ";"), "|"))
+	if err != nil {
+		return m, err
 	}
-	for i, one := range strings.Split(servers, "|") {
-		next := Member{ID: m.ID, Client: m.Client}
-		if err := next.address(one); err != nil {
-			return m, err
-		}
-		if i > 0 && next.Observer != m.Observer {
-			return m, errors.New("its addresses have different roles")
-		}
-		if i == 0 {
-			m = next
-		}
+	peer := s.Peers[0]
+	switch {
+	case peer.Host == "", s.Secure != nil:
+		return m, serverline.ErrForm
+	case peer.Port == 0, peer.Election == 0: // the other servers could not know it
+		return m, errors.New(`"0" is not a port`)
+	}
+	m = Member{ID: id, Host: peer.Host, Port: peer.Port, Election: peer.Election, Observer: peer.Observer}
+	if s.Client != nil {
+		m.Client = &Address{s.Client.Host, s.Client.Port}
 	}
 	return m, nil
 }
 
-var errMember = errors.New("it is not of the form HOST:PORT:ELECTION[:participant|observer][;[CLIENTHOST:]CLIENTPORT]")
-
-// address parses HOST:PORT:ELECTION[:ROLE].
-func (m *Member) address(s string) error {
-	parts, err := hostAndPorts(s)
-	if err != nil || len(parts) < 3 || len(parts) > 4 || parts[0] == "" {
-		return errMember
+// trimAround removes the blanks around each part of a list.
+func trimAround(list, separator string) string {
+	parts := strings.Split(list, separator)
+	for i := range parts {
+		parts[i] = strings.TrimSpace(parts[i])
 	}
-	m.Host = parts[0]
-	for i, n := range []*int{&m.Port, &m.Election} {
-		if port(n, parts[i+1]) != nil || *n == 0 {
-			return fmt.Errorf("%q is not a port", parts[i+1])
-		}
-	}
-	if m.Port == m.Election {
-		return errors.New("the two ports of a server must differ")
-	}
-	if len(parts) == 4 {
-		switch strings.ToLower(strings.TrimSpace(parts[3])) {
-		case "observer":
-			m.Observer = true
-		case "participant":
-		default:
-			return fmt.Errorf("%q is neither participant nor observer", parts[3])
-		}
-	}
-	return nil
-}
-
-func clientAddress(s string) (*Address, error) {
-	parts, err := hostAndPorts(strings.TrimSpace(s))
-	if err != nil || len(parts) > 2 {
-		return nil, errMember
-	}
-	var a Address
-	if len(parts) == 2 {
-		a.Host = parts[0]
-	}
-	if err := port(&a.Port, parts[len(parts)-1]); err != nil {
-		return nil, fmt.Errorf("%q is not a port", parts[len(parts)-1])
-	}
-	return &a, nil
-}
-
-// hostAndPorts splits at colons outside brackets.
-func hostAndPorts(s string) ([]string, error) {
-	s = strings.TrimSpace(s)
-	if !strings.HasPrefix(s, "[") {
-		return strings.Split(s, ":"), nil
-	}
-	host, rest, ok := strings.Cut(s[1:], "]")
-	if !ok || !strings.HasPrefix(rest, ":") {
-		return nil, errMember
-	}
-	return append([]string{host}, strings.Split(rest[1:], ":")...), nil
+	return strings.Join(parts, separator)
 }
