@@ -61,7 +61,7 @@ clients. The configuration of one server, such as its tickTime, is in 'admin con
 				if m == nil {
 					return noMembers(cmd)
 				}
-				return a.Print(members(m))
+				return a.Print(membersView(m))
 			})
 		},
 	}
@@ -84,8 +84,8 @@ func onServers(a *cli.App, cmd *cobra.Command, f func(ctx context.Context, conn 
 	return f(ctx, conn)
 }
 
-// members lists the servers of an ensemble.
-func members(m *health.Members) render.View {
+// membersView lists the servers of an ensemble.
+func membersView(m *health.Members) render.View {
 	all := membersJSON{Version: fmt.Sprintf("0x%x", uint64(m.Version))}
 	for _, s := range m.Servers {
 		role := "participant"

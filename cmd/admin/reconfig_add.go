@@ -1,16 +1,14 @@
 package admin
 
 import (
-	"strings"
-
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/ops/health"
+	"github.com/zooctl/zooctl/ops/members"
 )
 
 func newReconfigAdd(a *cli.App) *cobra.Command {
-	var c memberChange
+	var force bool
 	cmd := &cobra.Command{
 		Use:   "add SERVER…",
 		Short: "Add servers to the ensemble, or change them",
@@ -23,16 +21,15 @@ the new server first: it joins when it is added. Quote the semicolon in a shell.
 		Args:              cli.AtLeast(1),
 		ValidArgsFunction: cobra.NoFileCompletions,
 		RunE: func(cmd *cobra.Command, args []string) error {
+			var change members.Change
 			for _, arg := range args {
-				m := health.ParseMembers(arg)
-				if m == nil || strings.Contains(arg, ",") || strings.Count(m.Servers[0].Peer, ":") < 2 || m.Servers[0].Client == "" {
-					return cli.Misused(cmd, "%s is not a server: want server.ID=HOST:PORT:ELECTION-PORT;CLIENT-PORT", arg)
+				if err := change.Add(arg); err != nil {
+					return cli.Misused(cmd, "%v", err)
 				}
-				c.joining = append(c.joining, m.Servers[0])
 			}
-			return reconfigure(a, cmd, c, strings.Join(args, ","), "")
+			return reconfigure(a, cmd, &change, force)
 		},
 	}
-	cmd.Flags().BoolVar(&c.force, "force", false, forceUsage)
+	cmd.Flags().BoolVar(&force, "force", false, forceUsage)
 	return cmd
 }

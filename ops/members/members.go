@@ -1,0 +1,134 @@
+// Package members adds servers to a running ensemble and removes them, with the checks that
+// [ops.Conn.Reconfig] leaves to its caller.
+package members
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/health"
+)
+
+const configPath = "/zookeeper/config"
+
+// The reasons for which [Change.Apply] refuses a change.
+var (
+	ErrStandalone = errors.New("a standalone server has no members")
+	ErrNoMember   = errors.New("no such server")
+	ErrNoMajority = errors.New("refused: too few of the servers that would vote serve now")
+)
+
+// Change is a reconfiguration. Build it with [Change.Add] and [Change.Remove].
+type Change struct {
+	// Monitor finds out which servers are serving. If it is nil, the majority is not checked.
+	Monitor *health.Monitor
+	// Redial, if set, opens another session if the first one ends during the change.
+	Redial func(context.Context) (*ops.Conn, error)
+	// OnMessage, if set, gets warnings for the user.
+	OnMessage func(line string)
+
+	lines   []string // the joining servers, as given
+	joining []health.Member
+	leaving []int64
+}
+
+// Add adds a server such as "server.4=zk4:2888:3888;2181", or replaces the member with its id.
+func (c *Change) Add(line string) error {
+	m := health.ParseMembers(line)
+	several := strings.ContainsAny(strings.TrimSpace(line), ",\n")
+	if m == nil || several || strings.Count(m.Servers[0].Peer, ":") < 2 || m.Servers[0].Client == "" {
+		return errtext.New(ops.ErrBadArguments, "%s is not a server: want server.ID=HOST:PORT:ELECTION-PORT;CLIENT-PORT", line)
+	}
+	c.lines = append(c.lines, line)
+	c.joining = slices.DeleteFunc(c.joining, withID(m.Servers[0].ID)) // the servers take the last line for an id
+	c.joining = append(c.joining, m.Servers[0])
+	return nil
+}
+
+// Remove removes the member with an id.
+func (c *Change) Remove(id int64) { c.leaving = append(c.leaving, id) }
+
+// Apply checks the change, makes it and returns the new members. conn must have no chroot. If another
+// client changes the members after the check, Apply fails with [ops.ErrBadVersion]. After a lost
+// connection it takes up to a minute to find out whether the change was made.
+func (c *Change) Apply(ctx context.Context, conn *ops.Conn) (*health.Members, error) {
+	now, err := read(ctx, conn)
+	if err != nil {
+		return nil, err
+	}
+	var leaving []string
+	for _, id := range c.leaving {
+		number := strconv.FormatInt(id, 10)
+		if !slices.ContainsFunc(now.Servers, withID(id)) {
+			return nil, &ops.Error{Op: "reconfig", Path: number, Err: ErrNoMember}
+		}
+		leaving = append(leaving, number)
+	}
+	if c.Monitor != nil {
+		servers := c.Monitor.Sample(ctx, health.Detail{}).Servers
+		if err := c.checkMajority(now, servers); err != nil {
+			return nil, err
+		}
+	}
+	text, err := conn.Reconfig(ctx, strings.Join(c.lines, ","), strings.Join(leaving, ","), now.Version)
+	if errors.Is(err, ops.ErrOutcomeUnknown) { // as when the leader itself leaves
+		return c.outcome(ctx, conn, err)
+	}
+	return health.ParseMembers(text), err
+}
+
+func read(ctx context.Context, conn *ops.Conn) (*health.Members, error) {
+	text, _, err := conn.Get(ctx, configPath)
+	if err != nil {
+		return nil, err
+	}
+	now := health.ParseMembers(string(text))
+	if now == nil {
+		return nil, ErrStandalone
+	}
+	return now, nil
+}
+
+func withID(id int64) func(health.Member) bool {
+	return func(m health.Member) bool { return m.ID == id }
+}
+
+// voters returns the servers that vote after the change.
+func (c *Change) voters(now *health.Members) []health.Member {
+	next := slices.DeleteFunc(slices.Clone(now.Servers), func(m health.Member) bool {
+		return slices.Contains(c.leaving, m.ID) || slices.ContainsFunc(c.joining, withID(m.ID))
+	})
+	next = append(next, c.joining...)
+	return slices.DeleteFunc(next, func(m health.Member) bool { return m.Observer })
+}
+
+// checkMajority fails unless more than half of the future voters are serving.
+func (c *Change) checkMajority(now *health.Members, servers []health.Server) error {
+	voters := c.voters(now)
+	var silent []string
+	for _, v := range voters {
+		if !slices.ContainsFunc(servers, func(s health.Server) bool { return s.ID == v.ID && s.Err == nil }) {
+			silent = append(silent, strconv.FormatInt(v.ID, 10))
+		}
+	}
+	serving := len(voters) - len(silent)
+	if 2*serving <= len(voters) {
+		return fmt.Errorf("%w: %d of %d, without %s", ErrNoMajority, serving, len(voters), strings.Join(silent, ", "))
+	}
+	if len(voters)%2 == 0 {
+		c.warn("an even number of servers would vote: %d can lose no more of them than %d", len(voters), len(voters)-1)
+	}
+	return nil
+}
+
+func (c *Change) warn(format string, args ...any) {
+	if c.OnMessage != nil {
+		c.OnMessage(fmt.Sprintf(format, args...))
+	}
+}

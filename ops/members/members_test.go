@@ -1,0 +1,36 @@
+package members
+
+import (
+	"errors"
+	"testing"
+
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/health"
+)
+
+func TestChangeNeedsAMajorityOfFutureVoters(t *testing.T) {
+	now := health.ParseMembers("server.1=a:1:2;3\nserver.2=b:1:2;3\nserver.3=c:1:2;3")
+	servers := []health.Server{{ID: 1}, {ID: 2}, {ID: 3, Err: ops.ErrNoServer}}
+	for name, test := range map[string]struct {
+		add    []string
+		remove []int64
+		want   error
+	}{
+		"the dead server leaves":  {remove: []int64{3}},
+		"a live server leaves":    {remove: []int64{2}, want: ErrNoMajority},
+		"a dead observer joins":   {add: []string{"server.4=d:1:2:observer;3"}},
+		"a dead voter joins":      {add: []string{"server.4=d:1:2;3"}, want: ErrNoMajority},
+		"a role in capitals":      {add: []string{"server.2=b:1:2:OBSERVER;3"}, want: ErrNoMajority},
+		"a server is named twice": {add: []string{"server.1=a:1:2;3", "server.1=a:1:2;3", "server.4=d:1:2;3"}, want: ErrNoMajority},
+	} {
+		c := Change{leaving: test.remove}
+		for _, line := range test.add {
+			if err := c.Add(line); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if err := c.checkMajority(now, servers); !errors.Is(err, test.want) {
+			t.Errorf("%s: got %v, want %v", name, err, test.want)
+		}
+	}
+}
