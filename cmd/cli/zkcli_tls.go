@@ -1,36 +1,41 @@
 package cli
 
 import (
+	"bytes"
 	"cmp"
+	"errors"
 	"strings"
 
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/localcluster/server/keystore"
+	"github.com/zooctl/zooctl/localcluster/server/zoocfg"
 	"github.com/zooctl/zooctl/ops"
 )
 
-// JavaTLS returns how a client of Apache ZooKeeper connects that is given a file of properties, or -D
-// flags in CLIENT_JVMFLAGS and JVMFLAGS. Without any that turn TLS on it returns usual.
+// JavaTLS returns the TLS settings of a Java client: those in a properties file, and the -D flags in
+// CLIENT_JVMFLAGS and JVMFLAGS. If they do not turn TLS on, it returns usual.
 func (a *App) JavaTLS(file string, usual *ops.TLS) (*ops.TLS, error) {
 	p := make(map[string]string)
 	for _, variable := range []string{"JVMFLAGS", "CLIENT_JVMFLAGS"} {
 		for word := range strings.FieldsSeq(a.Shell.Getenv(variable)) {
-			addProperty(p, strings.TrimPrefix(word, "-D"))
+			key, value, _ := strings.Cut(strings.TrimPrefix(word, "-D"), "=")
+			addProperty(p, key, value)
 		}
 	}
 	if file != "" {
-		text, err := smallFile(file)
+		properties, err := readProperties(file)
 		if err != nil {
 			return nil, &Failure{Op: "-client-configuration", Path: file, Err: err}
 		}
-		for line := range strings.Lines(string(text)) {
-			addProperty(p, line)
+		for _, property := range properties {
+			addProperty(p, property.Key, property.Value)
 		}
 	}
-	if p["client.secure"] != "true" && p["ssl.client.enable"] != "true" { // the latter is Kafka's
+	if !strings.EqualFold(p["client.secure"], "true") && !strings.EqualFold(p["ssl.client.enable"], "true") { // the latter is Kafka's
 		return usual, nil
 	}
 	c := &ops.TLS{}
-	if p["ssl.hostnameverification"] == "false" {
+	if strings.EqualFold(p["ssl.hostnameverification"], "false") {
 		c.ServerName = "*"
 	}
 	trusted, err := javaStore(p, "ssl.truststore.")
@@ -49,11 +54,26 @@ func (a *App) JavaTLS(file string, usual *ops.TLS) (*ops.TLS, error) {
 	return c, err
 }
 
-// addProperty adds a line KEY=VALUE. Keys of Kafka differ from ZooKeeper's in upper and lower case.
-func addProperty(p map[string]string, line string) {
-	key, value, ok := strings.Cut(line, "=")
-	key, ours := strings.CutPrefix(strings.TrimSpace(key), "zookeeper.")
-	if ok && ours {
+// readProperties reads a Java properties file. A file that cannot be understood is an error, because
+// a missed key would mean a connection without TLS.
+func readProperties(file string) ([]zoocfg.Property, error) {
+	data, err := smallFile(file)
+	if err != nil {
+		return nil, err
+	}
+	if bytes.IndexByte(data, 0) >= 0 {
+		return nil, errtext.New(ErrInput, "not a properties file: it has NUL bytes; if it is UTF-16, save it as UTF-8")
+	}
+	properties, err := zoocfg.Properties(strings.TrimPrefix(string(data), "\ufeff"))
+	if bad, ok := errors.AsType[*zoocfg.Error](err); ok {
+		return nil, errtext.New(ErrInput, "line %d: %s", bad.Line, bad.Reason)
+	}
+	return properties, err
+}
+
+// addProperty keeps a property of ZooKeeper. Kafka's keys differ from ZooKeeper's only in case.
+func addProperty(p map[string]string, key, value string) {
+	if key, ours := strings.CutPrefix(key, "zookeeper."); ours {
 		p[strings.ToLower(key)] = strings.TrimSpace(value)
 	}
 }
