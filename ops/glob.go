@@ -4,37 +4,37 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"path"
-	"strings"
+
+	"github.com/zooctl/zooctl/internal/pattern"
 )
 
-// Glob returns the paths that match pattern, sorted. "*", "?" and "[…]" match within a name, as in
-// [path.Match]; a part "**" matches any number of levels. If a znode has the pattern as its path, it is the
-// only match. If some znodes cannot be listed, the error is of the type [Failures].
-func (c *Conn) Glob(ctx context.Context, pattern string) ([]string, error) {
-	if !strings.ContainsAny(pattern, `*?[\`) || pattern[0] != '/' {
-		return []string{pattern}, nil
+// Glob returns the paths that match a pattern, sorted. "*", "?", "[a-z]" and "[!a-z]" match within a name, as in
+// sh; a part "**" matches any number of levels. If a znode has the pattern as its path, it is the only match.
+// If some znodes cannot be listed, the error is of the type [Failures].
+func (c *Conn) Glob(ctx context.Context, text string) ([]string, error) {
+	if !pattern.HasMeta(text) || text[0] != '/' {
+		return []string{text}, nil
 	}
-	if _, ok, err := c.Exists(ctx, pattern); ok || err != nil && !errors.Is(err, ErrBadPath) {
-		return []string{pattern}, err
+	if _, ok, err := c.Exists(ctx, text); ok || err != nil && !errors.Is(err, ErrBadPath) {
+		return []string{text}, err
 	}
-	if _, err := path.Match(pattern, ""); err != nil {
-		return nil, fail("ls", pattern, fmt.Errorf("%w: it is not a pattern either", ErrBadPath))
+	parsed, err := pattern.ParsePath(text)
+	if err != nil {
+		return nil, fail("ls", text, fmt.Errorf("%w: it is not a pattern either: %w", ErrBadPath, errors.Unwrap(err)))
 	}
 	g := glob{c: c}
 	found := []string{"/"}
-	parts := strings.Split(pattern[1:], "/")
-	for i, part := range parts {
-		var err error
-		last := i == len(parts)-1
+	for i, part := range parsed.Parts {
+		last := i == len(parsed.Parts)-1
+		name, literal := part.Literal()
 		switch {
-		case part == "**":
+		case part.AnyLevels():
 			found, err = g.below(ctx, found, !last)
-		case strings.ContainsAny(part, `*?[\`):
+		case !literal:
 			found, err = g.children(ctx, found, part)
 		default:
 			for i, p := range found {
-				found[i] = Join(p, part)
+				found[i] = Join(p, name)
 			}
 			if last {
 				found, err = g.existing(ctx, found)
@@ -54,7 +54,7 @@ type glob struct {
 }
 
 // children returns the children of parents that match a part of the pattern.
-func (g *glob) children(ctx context.Context, parents []string, part string) ([]string, error) {
+func (g *glob) children(ctx context.Context, parents []string, part pattern.Name) ([]string, error) {
 	var found []string
 	for _, parent := range parents {
 		for v, err := range g.c.Scan(ctx, parent, ScanOptions{Depth: 1}) {
@@ -67,7 +67,7 @@ func (g *glob) children(ctx context.Context, parents []string, part string) ([]s
 			if v.Err != nil {
 				g.failures = append(g.failures, &Error{"ls", v.Path, v.Err})
 			}
-			if ok, _ := path.Match(part, Base(v.Path)); ok && v.Depth == 1 {
+			if v.Depth == 1 && part.Match(Base(v.Path)) {
 				found = append(found, v.Path)
 			}
 		}

@@ -1,0 +1,162 @@
+// Package pattern is the one dialect of patterns for znodes: that of sh, with "**" for any number of levels.
+//
+// Unlike in sh, "*" also matches a leading dot, because no znode is hidden. And a malformed pattern is an
+// error instead of literal text, because patterns select what is deleted.
+//
+// Names are translated to regular expressions. [path.Match] reads "[!k]" as "! or k", and it lacks classes
+// such as "[[:digit:]]".
+package pattern
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+	"strings"
+	"unicode/utf8"
+)
+
+// HasMeta reports whether text has a character with a special meaning.
+func HasMeta(text string) bool { return strings.ContainsAny(text, `*?[\`) }
+
+// Name is a pattern for the name of one znode.
+type Name struct {
+	text string
+	re   *regexp.Regexp // nil for a literal name
+}
+
+// ParseName parses a pattern for a name.
+func ParseName(text string) (Name, error) {
+	n, err := parseName(text)
+	return n, malformed(text, err)
+}
+
+func malformed(text string, err error) error {
+	if err == nil {
+		return nil
+	}
+	return fmt.Errorf("%q is not a pattern: %w", text, err)
+}
+
+// Match reports whether the whole name matches.
+func (n Name) Match(name string) bool {
+	if n.re == nil {
+		return name == n.text
+	}
+	return n.re.MatchString(name)
+}
+
+// Literal returns the only name that matches, if the pattern has no special character.
+func (n Name) Literal() (string, bool) { return n.text, n.re == nil }
+
+// AnyLevels reports whether the pattern is "**".
+func (n Name) AnyLevels() bool { return n.text == "**" }
+
+// MatchesAll reports whether the pattern consists of stars.
+func (n Name) MatchesAll() bool { return strings.Trim(n.text, "*") == "" }
+
+func parseName(text string) (Name, error) {
+	switch {
+	case text == "":
+		return Name{}, errors.New("a name is empty")
+	case text == "." || text == "..":
+		return Name{}, fmt.Errorf("no znode has the name %q", text)
+	case strings.Contains(text, "/"):
+		return Name{}, errors.New(`a name cannot contain "/"`)
+	case !utf8.ValidString(text):
+		return Name{}, errors.New("it is not UTF-8")
+	case !HasMeta(text):
+		return Name{text: text}, nil
+	}
+	t := translation{rest: text}
+	for t.rest != "" {
+		if err := t.element(); err != nil {
+			return Name{}, err
+		}
+	}
+	re, err := regexp.Compile(`(?s)^` + t.out.String() + `$`)
+	return Name{text, re}, err
+}
+
+// translation turns a pattern into a regular expression.
+type translation struct {
+	rest string
+	out  strings.Builder
+}
+
+func (t *translation) skip(prefix string) (found bool) {
+	t.rest, found = strings.CutPrefix(t.rest, prefix)
+	return found
+}
+
+func (t *translation) element() (err error) {
+	switch {
+	case t.skip("*"):
+		t.out.WriteString(".*")
+	case t.skip("?"):
+		t.out.WriteString(".")
+	case t.skip("["):
+		err = t.set()
+	default:
+		_, err = t.character()
+	}
+	return err
+}
+
+func (t *translation) character() (rune, error) {
+	if t.skip(`\`) && t.rest == "" {
+		return 0, errors.New("a name ends with a backslash")
+	}
+	r, size := utf8.DecodeRuneInString(t.rest)
+	t.rest = t.rest[size:]
+	fmt.Fprintf(&t.out, `\x{%x}`, r)
+	return r, nil
+}
+
+// set translates what follows a "[". A "]" in the first place is a member.
+func (t *translation) set() error {
+	t.out.WriteString("[")
+	if t.skip("!") || t.skip("^") {
+		t.out.WriteString("^")
+	}
+	for t.rest != "" {
+		if err := t.member(); err != nil {
+			return err
+		}
+		if t.skip("]") {
+			t.out.WriteString("]")
+			return nil
+		}
+	}
+	return errors.New(`a "[" has no "]"`)
+}
+
+// member translates a character, a range or a class in a set.
+func (t *translation) member() error {
+	if t.skip("[:") {
+		return t.class()
+	}
+	if t.skip("[.") || t.skip("[=") {
+		return errors.New(`"[." and "[=" depend on a locale`)
+	}
+	low, err := t.character()
+	if err != nil || t.rest == "-" || strings.HasPrefix(t.rest, "-]") || !t.skip("-") {
+		return err
+	}
+	t.out.WriteString("-")
+	high, err := t.character()
+	if err == nil && high < low {
+		return fmt.Errorf("the range %c-%c is empty", low, high)
+	}
+	return err
+}
+
+func (t *translation) class() error {
+	const classes = "alnum alpha blank cntrl digit graph lower print punct space upper xdigit"
+	for name := range strings.FieldsSeq(classes) {
+		if t.skip(name + ":]") {
+			t.out.WriteString("[:" + name + ":]")
+			return nil
+		}
+	}
+	return errors.New(`"[:" begins no class such as [:digit:]`)
+}
