@@ -65,7 +65,7 @@ func ask(ctx context.Context, c *ops.Conn, node string) error {
 }
 
 // Break deletes the znodes of a client that holds a lock or waits for it. The next client gets the
-// lock at once. The old holder notices within an eighth of its session timeout, so two may work
+// lock at once. The old holder notices at its next heartbeat, so two may work
 // under the lock for that long.
 func Break(ctx context.Context, c *ops.Conn, q Queued) error {
 	if err := c.DeleteSurely(ctx, append([]string{q.Node}, q.Also...)...); err != nil {

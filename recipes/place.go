@@ -25,7 +25,6 @@ type Place struct {
 	spots []*spot
 	fence int64
 	clock time.Duration // server clock minus local clock
-	lease *lease.Lease  // set once the client waits or holds the lock
 	sent  bool          // a create request may have reached the servers
 	told  []string      // warnings that the user has got
 }
@@ -242,49 +241,19 @@ func (p *Place) names() (names []string) {
 //
 // The error is [lease.ErrDeleted] if another client has deleted a znode. To try again, leave and enter again.
 func (p *Place) Hold(ctx context.Context) (*Held, error) {
-	for {
-		p.keep()
-		err := p.lease.Ready(ctx)
-		switch {
-		case err == nil:
-			return &Held{Lease: p.lease, c: p.c, paths: p.paths(), names: p.names(), kind: p.opts.Kind, layout: p.opts.Layout,
-				fence: p.fence, clock: p.clock, terms: p.opts.Terms, tell: p.opts.Tell}, nil
-		case errors.Is(err, ops.ErrNoNode):
-			return nil, lease.ErrDeleted
-		case !errors.Is(err, lease.ErrSilent):
-			return nil, err
-		}
-		p.unkeep() // no server was reachable for a while
+	nodes := p.Nodes()
+	l := lease.Keep(p.c, nodes[0], p.opts.Grace, nodes[1:]...)
+	if err := l.Ready(ctx); err != nil {
+		l.Stop()
+		return nil, err
 	}
-}
-
-// keep starts the lease on the znodes.
-func (p *Place) keep() {
-	if p.lease == nil {
-		nodes := p.Nodes()
-		p.lease = lease.Keep(p.c, nodes[0], p.opts.Grace, nodes[1:]...)
-	}
-}
-
-// doubt returns a channel that is closed when the lease is lost; nil without a lease.
-func (p *Place) doubt() <-chan struct{} {
-	if p.lease == nil {
-		return nil
-	}
-	return p.lease.Lost()
-}
-
-func (p *Place) unkeep() {
-	if p.lease != nil {
-		p.lease.Stop()
-		p.lease = nil
-	}
+	return &Held{Lease: l, c: p.c, paths: p.paths(), names: p.names(), kind: p.opts.Kind, layout: p.opts.Layout,
+		fence: p.fence, clock: p.clock, terms: p.opts.Terms, tell: p.opts.Tell}, nil
 }
 
 // Leave deletes the znodes, even if their create request got no answer. It takes at most the session timeout.
 // If it cannot delete the znodes, it closes the session: orphaned znodes would block every client behind them.
 func (p *Place) Leave() {
-	p.unkeep()
 	if !p.sent || p.c.Err() != nil {
 		return
 	}

@@ -5,7 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
+	"github.com/zooctl/zooctl/internal/budget"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/lease"
 	"github.com/zooctl/zooctl/recipes/runner"
@@ -35,25 +37,72 @@ func (p *Place) first(ctx context.Context, s *spot) error {
 		case p.opts.Try:
 			return ErrBusy
 		}
-		if len(before) <= maxLeasedAhead {
-			p.keep()
-		}
 		// Read the queue again afterwards, even if only this client was before the place: a writer of Curator
 		// that becomes a reader creates a znode with its old number.
-		if err := p.gone(ctx, ops.Join(s.path, before[len(before)-1].name)); err != nil {
+		if err := p.gone(ctx, ops.Join(s.path, before[len(before)-1].name), len(before) <= maxCheckedAhead); err != nil {
 			return err
 		}
 	}
 }
 
-// maxLeasedAhead is the largest number of clients before a place with a lease. With a lease, the client can
-// start at once when it is the first, but it costs a small write every few seconds. Clients farther behind
-// need one more round trip at the end.
-const maxLeasedAhead = 10
+// maxCheckedAhead is the largest number of znodes before a waiter that checks its own znodes regularly.
+// Waiters farther back learn of a deletion when the client before them leaves.
+const maxCheckedAhead = 10
+
+// await returns the next event of a watch, and sets that watch to nil. With check, it fails with
+// [lease.ErrDeleted] if a znode of the place is deleted meanwhile. It writes nothing.
+func (p *Place) await(ctx context.Context, on *changes, check bool) (ops.Event, error) {
+	p.guard()
+	times := budget.Budget{Timeout: p.c.SessionTimeout()}
+	var tick <-chan time.Time
+	if check {
+		tick = time.Tick(times.Heartbeat())
+	}
+	for {
+		select {
+		case ev := <-on.taken:
+			on.taken = nil
+			return ev, ev.Err
+		case ev := <-on.number:
+			on.number = nil
+			return ev, ev.Err
+		case <-tick:
+			if p.deleted(ctx, times.ReplyTimeout()) {
+				return ops.Event{}, lease.ErrDeleted
+			}
+		case <-ctx.Done():
+			return ops.Event{}, context.Cause(ctx)
+		}
+	}
+}
+
+// deleted reports whether a znode of the place is known to be deleted. It leaves a server that does not
+// answer within limit.
+func (p *Place) deleted(ctx context.Context, limit time.Duration) bool {
+	if !p.c.Connected() {
+		return false
+	}
+	changed := p.c.Changed()
+	asking, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+	for _, node := range p.names() {
+		if _, exists, err := p.c.Exists(asking, node); err == nil && !exists {
+			return true
+		}
+	}
+	select {
+	case <-changed:
+	default:
+		if asking.Err() != nil && ctx.Err() == nil {
+			p.c.Cut()
+		}
+	}
+	return false
+}
 
 // gone waits until a znode is deleted. It watches the data: if the znode were deleted already, a
 // watch for its existence would stay at the server until the session ends.
-func (p *Place) gone(ctx context.Context, path string) error {
+func (p *Place) gone(ctx context.Context, path string, check bool) error {
 	for {
 		_, _, events, err := p.c.GetW(ctx, path)
 		switch {
@@ -64,19 +113,8 @@ func (p *Place) gone(ctx context.Context, path string) error {
 		case err != nil:
 			return err
 		}
-		p.guard()
-		select {
-		case ev := <-events:
-			if ev.Err != nil || ev.Type == "deleted" {
-				return ev.Err
-			}
-		case <-p.doubt():
-			if err := p.lease.Err(); !errors.Is(err, lease.ErrSilent) {
-				return err
-			}
-			p.unkeep() // no server was reachable for long; the znodes may still exist
-		case <-ctx.Done():
-			return context.Cause(ctx)
+		if ev, err := p.await(ctx, &changes{taken: events}, check); err != nil || ev.Type == "deleted" {
+			return err
 		}
 	}
 }
@@ -120,7 +158,8 @@ func (p *Place) before(ctx context.Context, s *spot) ([]contender, error) {
 		return nil, err
 	}
 	here := slices.IndexFunc(queue, func(c contender) bool { return c.name == ops.Base(s.nodes[0]) })
-	if here < 0 {
+	partly := slices.ContainsFunc(s.nodes, func(node string) bool { return !slices.Contains(names, ops.Base(node)) })
+	if here < 0 || partly {
 		return nil, lease.ErrDeleted
 	}
 	if err := p.judge(s.path, names, queue); err != nil {

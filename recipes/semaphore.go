@@ -204,32 +204,16 @@ func (s *semaphore) among(ctx context.Context, p *Place, wait bool) error {
 		case !wait:
 			return errFull
 		}
-		p.keep() // otherwise the session needs a confirmation when a permit is free
 		if !watching {
 			continue
 		}
-		p.guard()
-		var ev ops.Event
-		select {
-		case ev = <-changes.taken:
-			changes.taken = nil
-		case ev = <-changes.number:
-			changes.number = nil
-		case <-p.lease.Lost():
-			if err := p.lease.Err(); !errors.Is(err, lease.ErrSilent) {
-				return err
-			}
-			p.unkeep()
-		case <-ctx.Done():
-			return context.Cause(ctx)
-		}
-		if ev.Err != nil {
-			return ev.Err
+		if _, err := p.await(ctx, &changes, true); err != nil {
+			return err
 		}
 	}
 }
 
-// changes are watches on the permits in use and on the number of permits. A nil channel is a missing watch.
+// changes are watches on the lock or the permits in use, and on the number of permits. A nil channel is a missing watch.
 type changes struct{ taken, number <-chan ops.Event }
 
 // watch sets the missing watches, and reads what they cover.

@@ -20,11 +20,7 @@ import (
 // ends the command and reports the loss in the Outcome; so does a loss while m waits.
 func (m *Member) Run(ctx context.Context, cmd runner.Command, patience time.Duration) (runner.Outcome, error) {
 	held := lease.Keep(m.c, m.node, 0)
-	err := held.Ready(ctx)
-	var o runner.Outcome
-	if err == nil {
-		o, err = runner.Run(ctx, cmd, held)
-	}
+	o, err := runner.Run(ctx, cmd, held)
 	held.Stop()
 	if err != nil || o.Lost {
 		m.withdraw()

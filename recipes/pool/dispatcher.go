@@ -3,44 +3,42 @@ package pool
 import (
 	"context"
 	"errors"
-	"sync"
 	"time"
 
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes"
+	"github.com/zooctl/zooctl/recipes/lease"
 )
 
 // lead takes part in the election, and distributes tasks whenever this session is elected, until
 // ctx or the session ends.
 func lead(ctx context.Context, p pool, name string, tell func(string, ...any)) {
 	for ctx.Err() == nil && p.c.Err() == nil {
-		held, err := recipes.Acquire(ctx, p.c, p.at(leader), recipes.LockOptions{Data: []byte(name)})
-		if err != nil {
-			if ctx.Err() == nil && !ops.Transient(err) && p.c.Err() == nil {
-				tell("cannot take part in the election of the dispatcher: %v", err)
-			}
-			ops.Pause(ctx, ops.RetryPause)
-			continue
+		err := term(ctx, p, name, tell)
+		if err != nil && ctx.Err() == nil && p.c.Err() == nil && !ops.Transient(err) && !errors.Is(err, lease.ErrDeleted) {
+			tell("not distributing tasks: %v", err)
 		}
-		elected, resign := context.WithCancel(ctx)
-		var watch sync.WaitGroup
-		watch.Go(func() { // ends with elected
-			select {
-			case <-held.Lost():
-				resign()
-			case <-elected.Done():
-			}
-		})
-		if err := newDispatcher(p, held.Node(), tell).serve(elected); err != nil && elected.Err() == nil && p.c.Err() == nil {
-			tell("stopped distributing tasks: %v", err)
-		}
-		resign()
-		watch.Wait()
-		over, cancel := context.WithTimeout(context.WithoutCancel(ctx), p.c.SessionTimeout())
-		_ = held.Release(over) // if this fails, the end of the session does it
-		cancel()
+		ops.Pause(ctx, ops.RetryPause)
 	}
+}
+
+// term waits until this session is elected, and then distributes tasks. It needs no lease, and so
+// no heartbeat: every transaction of the dispatcher checks its znode.
+func term(ctx context.Context, p pool, name string, tell func(string, ...any)) error {
+	place, err := recipes.Enter(ctx, p.c, []string{p.at(leader)}, recipes.LockOptions{Data: []byte(name)})
+	if err != nil {
+		return err
+	}
+	defer func() {
+		if ctx.Err() == nil || p.c.Connected() { // otherwise the worker gives up its session
+			place.Leave()
+		}
+	}()
+	if err := place.First(ctx); err != nil {
+		return err
+	}
+	return newDispatcher(p, place.Nodes()[0], tell).serve(ctx)
 }
 
 // errDeposed means that this dispatcher has lost the election.

@@ -156,7 +156,7 @@ func (w *worker) fetch(ctx context.Context, fresh []string) error {
 			continue
 		}
 		w.jobs.add(&job{entry: e, Job: Job{
-			Task: e.id, Payload: payload.Data, Line: e.order.Line, Try: e.order.Failed + e.order.Later + 1, Node: w.node(e), Fence: e.stat.Czxid, Output: w.set.Output, Lease: w.lease,
+			Task: e.id, Payload: payload.Data, Line: e.order.Line, Try: e.order.Failed + e.order.Later + 1, Node: w.node(e), Fence: e.stat.Czxid, Output: w.set.Output,
 		}})
 	}
 	return nil

@@ -5,10 +5,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 	"time"
 
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/recipes/lease"
 )
 
 // ended is a try that has ended and is not recorded yet.
@@ -31,7 +33,7 @@ func (w *worker) slot(ctx context.Context, stop context.CancelCauseFunc) {
 			return
 		}
 		if last = nil; started {
-			last = w.do(ctx, next)
+			last = w.doLeased(ctx, stop, next)
 		}
 	}
 }
@@ -107,6 +109,32 @@ func (w *worker) applied(ctx context.Context, last *ended, next *job) (bool, err
 	}
 }
 
+// doLeased is do under a lease of its own, so that a worker without tasks sends no heartbeat. The
+// loss of the lease stops the worker.
+func (w *worker) doLeased(ctx context.Context, stop context.CancelCauseFunc, j *job) *ended {
+	held := lease.Keep(w.c, w.at(workers, w.name), w.Grace)
+	j.Lease = held
+	over := make(chan struct{})
+	var watch sync.WaitGroup
+	watch.Go(func() { // ends with the task
+		select {
+		case <-held.Lost():
+		case <-over:
+		}
+		if err := held.Err(); err != nil {
+			stop(sessionLost(err))
+		}
+	})
+	var last *ended
+	if held.Ready(ctx) == nil {
+		last = w.do(ctx, j)
+	}
+	held.Stop()
+	close(over)
+	watch.Wait()
+	return last
+}
+
 // do runs a task and returns its end for record; nil if the task was cancelled or given to another
 // worker.
 func (w *worker) do(ctx context.Context, j *job) *ended {
@@ -116,7 +144,7 @@ func (w *worker) do(ctx context.Context, j *job) *ended {
 	began := time.Now()
 	e := w.Do(ctx, j.Job)
 	w.jobs.remove(j) // before its end is recorded, because the worker may get it again at once
-	if ctx.Err() != nil {
+	if ctx.Err() != nil || j.Lease.Err() != nil {
 		return nil
 	}
 	last := &ended{node: j.Node, ops: []wire.MultiOp{remove(j.Node)}}

@@ -15,6 +15,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes"
+	"github.com/zooctl/zooctl/recipes/internal/idle"
 	"github.com/zooctl/zooctl/recipes/lease"
 )
 
@@ -78,11 +79,10 @@ type worker struct {
 	pool
 	WorkerOptions
 
-	set   Settings
-	name  string // of its znode, and of its folder
-	me    profile
-	lease *lease.Lease
-	jobs  jobs
+	set  Settings
+	name string // of its znode, and of its folder
+	me   profile
+	jobs jobs
 }
 
 // Work runs tasks of a pool until the worker is drained or ctx ends, and then returns nil. It
@@ -101,21 +101,17 @@ func Work(ctx context.Context, c *ops.Conn, path string, opts WorkerOptions) err
 	if err != nil {
 		return err
 	}
-	w.lease = lease.Keep(c, w.at(workers, w.name), opts.Grace)
-	defer w.lease.Stop()
 	work, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 	var helpers, slots sync.WaitGroup
 	helpers.Go(func() { // all end with work
-		select {
-		case <-w.lease.Lost():
-			stop(recipes.WithText(ops.ErrSessionExpired, "%v", w.lease.Err()))
-		case <-work.Done():
+		if err := idle.Watch(work, c); err != nil {
+			stop(sessionLost(err))
 		}
 		w.jobs.close()
 	})
 	helpers.Go(func() { w.drain(work) })
-	helpers.Go(func() { w.awaitDrain(work) })
+	helpers.Go(func() { w.awaitDrain(work, stop) })
 	helpers.Go(func() { w.receive(work, stop) })
 	if opts.MayLead {
 		helpers.Go(func() { lead(work, w.pool, w.name, w.tell) })
@@ -133,6 +129,9 @@ func Work(ctx context.Context, c *ops.Conn, path string, opts WorkerOptions) err
 	w.leave(context.WithoutCancel(ctx))
 	return nil
 }
+
+// sessionLost returns the error with which a worker asks for a new session.
+func sessionLost(why error) error { return recipes.WithText(ops.ErrSessionExpired, "%v", why) }
 
 // errRemoved means that the znodes of the worker were deleted, so that the dispatcher gives its
 // tasks to others.
@@ -210,6 +209,10 @@ func label(name string) string {
 // leave gives the worker's tasks back and deletes its znodes. If that fails, the dispatcher does
 // it after the session has ended.
 func (w *worker) leave(ctx context.Context) {
+	if !w.c.Connected() {
+		_ = w.c.Close() // it expires
+		return
+	}
 	ctx, cancel := context.WithTimeout(ctx, w.c.SessionTimeout())
 	defer cancel()
 	w.giveBack(ctx, func(*entry) bool { return true }, remove(w.at(given, w.name)), remove(w.at(workers, w.name)))
@@ -241,10 +244,14 @@ func (w *worker) giveBack(ctx context.Context, which func(*entry) bool, more ...
 	}
 }
 
-// awaitDrain stops taking tasks once [Drain] has changed the worker's znode.
-func (w *worker) awaitDrain(ctx context.Context) {
+// awaitDrain stops taking tasks once [Drain] has changed the worker's znode. It stops the worker
+// if that znode is deleted.
+func (w *worker) awaitDrain(ctx context.Context, stop context.CancelCauseFunc) {
 	for ctx.Err() == nil {
 		data, _, events, err := w.c.GetW(ctx, w.at(workers, w.name))
+		if errors.Is(err, ops.ErrNoNode) {
+			stop(errRemoved)
+		}
 		if err != nil {
 			ops.Pause(ctx, ops.RetryPause)
 			continue

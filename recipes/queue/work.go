@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/recipes/internal/idle"
 	"github.com/zooctl/zooctl/recipes/lease"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
@@ -82,14 +83,16 @@ func (q *Queue) Work(ctx context.Context, cmd runner.Command, o WorkOptions) err
 	if err != nil {
 		return err
 	}
-	w.lease = lease.Keep(q.c, node, 0)
-	err = w.lease.Ready(ctx)
-	if err == nil {
-		err = w.work(ctx)
-	}
-	w.lease.Stop()
-	if lost := w.lease.Err(); lost != nil {
+	w.node = node
+	w.session, w.lose = context.WithCancelCause(context.Background())
+	defer w.lose(nil)
+	err = w.work(ctx)
+	if lost := context.Cause(w.session); lost != nil {
 		return lost
+	}
+	if !q.c.Connected() { // the end of the session deletes the worker's znodes
+		_ = q.c.Close()
+		return err
 	}
 	return errors.Join(err, q.unregister(node))
 }
@@ -97,9 +100,12 @@ func (q *Queue) Work(ctx context.Context, cmd runner.Command, o WorkOptions) err
 // worker is one call of Work.
 type worker struct {
 	WorkOptions
-	q     *Queue
-	cmd   runner.Command
-	lease *lease.Lease
+	q    *Queue
+	cmd  runner.Command
+	node string // its ephemeral znode, on which each command has a lease
+
+	session context.Context // ends when the worker must give up its session, with the reason
+	lose    context.CancelCauseFunc
 
 	wg sync.WaitGroup
 }
@@ -112,9 +118,14 @@ func (w *worker) work(ctx context.Context) error {
 		select {
 		case <-w.Stop:
 			stop(errStopped)
-		case <-w.lease.Lost():
-			stop(w.lease.Err())
+		case <-w.session.Done():
+			stop(context.Cause(w.session))
 		case <-taking.Done():
+		}
+	})
+	w.wg.Go(func() { // ends with taking
+		if err := idle.Watch(taking, w.q.c); err != nil {
+			w.lose(err)
 		}
 	})
 	k := w.q.NewConsumer()
@@ -137,13 +148,13 @@ func (w *worker) work(ctx context.Context) error {
 		}
 		w.wg.Go(func() { // ends with the item
 			defer func() { <-running }()
-			if err := w.run(ctx, item); err != nil {
-				stop(err) // the command cannot be run
+			if err := w.runLeased(ctx, taking, item); err != nil {
+				stop(err)
 			}
 		})
 	}
 	stop(nil)
-	if w.lease.Err() == nil {
+	if w.session.Err() == nil && w.q.c.Connected() {
 		k.Close() // other consumers may wait behind it
 	}
 	w.wg.Wait()
@@ -162,9 +173,27 @@ var errStopped = errors.New("told to stop")
 // errLimit is the cause when a command has reached its time limit.
 var errLimit = errors.New("the command took too long")
 
+// runLeased is run under a lease of its own, so that a worker without commands sends no heartbeat. The item is
+// given back if taking ends before the lease is ready.
+func (w *worker) runLeased(ctx, taking context.Context, i *Item) error {
+	held := lease.Keep(w.q.c, w.node, 0)
+	defer held.Stop()
+	err := held.Ready(taking)
+	if err == nil {
+		err = w.run(ctx, held, i)
+	} else if w.q.c.Connected() {
+		w.settle(i, "given back", i.Release)
+	}
+	if lost := held.Err(); lost != nil {
+		w.lose(lost)
+		return lost
+	}
+	return err
+}
+
 // run runs the command for an item, and then deletes the item or puts it back. An error means that
 // the command cannot be run.
-func (w *worker) run(ctx context.Context, i *Item) error {
+func (w *worker) run(ctx context.Context, held *lease.Lease, i *Item) error {
 	if i.Try > w.Tries {
 		i.Try-- // this claim is no try
 		w.bury(i, "its last worker died, or lost its session")
@@ -183,7 +212,7 @@ func (w *worker) run(ctx context.Context, i *Item) error {
 	cmd.Env = append(cmd.Env, EnvPath+"="+w.q.path, EnvNode+"="+i.Path(), EnvTry+"="+strconv.Itoa(i.Runs))
 	limited, cancel := ops.Within(ctx, w.Limit, errLimit)
 	defer cancel()
-	out, err := runner.Run(limited, cmd, w.lease)
+	out, err := runner.Run(limited, cmd, held)
 	switch {
 	case out.Lost, errors.Is(err, runner.ErrNoLease):
 		w.tell("%s: the session was lost while the command ran, so the item is in the queue again", i.Name)

@@ -180,7 +180,10 @@ func (r *run) inform() {
 		left := time.Until(last)
 		o.Kill = now + left
 		o.Term = min(o.Kill, o.Kill-r.session.Grace()+safetyMargin)
-		r.refresh = time.Now().Add(max(left/8, maxPoll))
+		r.refresh = time.Now().Add(max((o.Term-now)/4, maxPoll))
+		if o.Told {
+			r.refresh = time.Now().Add(max(left/8, maxPoll))
+		}
 	}
 	if at := now + time.Until(r.killAt); r.stage >= ending && (o.Kill == 0 || at < o.Kill) {
 		o.Kill = at

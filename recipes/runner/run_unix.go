@@ -46,11 +46,14 @@ func Run(ctx context.Context, c Command, lease Lease) (Outcome, error) {
 	c.Leftovers = cmp.Or(c.Leftovers, DefaultLeftovers)
 	r := &run{Command: c, lease: lease, mustEnd: theGroup}
 	defer r.speaker.finish()
-	stop := r.listen()
-	defer stop()
 	if r.session, _ = lease.(session); r.session != nil {
 		r.session.SetGrace(c.Grace)
 	}
+	if err := awaitMargin(ctx, lease); err != nil {
+		return Outcome{}, err
+	}
+	stop := r.listen()
+	defer stop()
 	if err := r.mayStart(ctx); err != nil {
 		return Outcome{}, err
 	}
@@ -70,6 +73,19 @@ func Run(ctx context.Context, c Command, lease Lease) (Outcome, error) {
 	r.watch(ctx)
 	r.pipes.finish()
 	return r.outcome(), r.ended
+}
+
+// awaitMargin waits until a lease that can tell has the margin of a steady holder.
+func awaitMargin(ctx context.Context, lease Lease) error {
+	l, ok := lease.(interface{ Ready(context.Context) error })
+	if !ok {
+		return nil
+	}
+	err := l.Ready(ctx)
+	if err == nil || ctx.Err() != nil {
+		return context.Cause(ctx)
+	}
+	return fmt.Errorf("%w: %w", ErrNoLease, err)
 }
 
 // run is the state of a running command. Only the goroutine of Run uses it.

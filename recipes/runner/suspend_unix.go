@@ -11,22 +11,26 @@ import (
 // errDoubt ends a command with [SuspendTerm].
 var errDoubt = errors.New("no quorum of the servers has confirmed the session for half of its timeout or more")
 
+// maySuspend reports whether the command depends on a confirmed session. A lease without a deadline sends no
+// heartbeat, so its session is never confirmed.
+func (r *run) maySuspend() bool { return r.session != nil && r.lost == nil && !r.last().IsZero() }
+
 // nextCheck returns the time until suspend must be called again.
 func (r *run) nextCheck() time.Duration {
-	if r.session == nil || r.lost != nil {
+	if !r.maySuspend() {
 		return time.Hour
 	}
 	c := r.session.Conn()
 	if left := c.DoubtAfter() - c.Elapsed(); left > 0 && !r.suspended {
 		return left
 	}
-	return maxPoll
+	return slowPoll
 }
 
 // suspend applies OnSuspend when the session has not been confirmed for too long, and undoes it when
 // the session is confirmed again.
 func (r *run) suspend() {
-	if r.session == nil || r.lost != nil || r.status != nil {
+	if !r.maySuspend() || r.status != nil {
 		return
 	}
 	c := r.session.Conn()

@@ -16,7 +16,7 @@ import (
 
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
-	"github.com/zooctl/zooctl/recipes/lease"
+	"github.com/zooctl/zooctl/recipes/internal/idle"
 )
 
 // Options configure a member.
@@ -71,19 +71,15 @@ func Join(ctx context.Context, c *ops.Conn, path string, keys []string, opts Opt
 	if err := m.register(ctx, node); err != nil {
 		return err
 	}
-	held := lease.Keep(c, node, 0)
 	work, stop := context.WithCancelCause(ctx)
 	m.wg.Go(func() { // ends with work
-		select {
-		case <-held.Lost():
-			stop(recipes.WithText(ops.ErrSessionExpired, "%v", held.Err()))
-		case <-work.Done():
+		if err := idle.Watch(work, c); err != nil {
+			stop(recipes.WithText(ops.ErrSessionExpired, "%v", err))
 		}
 	})
 	err := m.follow(work)
 	stop(err)
 	m.wg.Wait()
-	held.Stop()
 	if ctx.Err() == nil {
 		return context.Cause(work)
 	}
@@ -199,6 +195,9 @@ func (m *member) lookAfter(ctx context.Context, key string) {
 			if lock.Err() == nil {
 				ops.Pause(ctx, restartPause)
 			}
+		}
+		if lock.Err() != nil && m.Tell != nil {
+			m.Tell(fmt.Sprintf("the lock of %s is lost: %v", key, lock.Err()))
 		}
 		over, cancel := context.WithTimeout(context.WithoutCancel(ctx), m.c.SessionTimeout())
 		_ = lock.Release(over) // the session releases it when it expires
