@@ -35,6 +35,9 @@ compat: ## check that what worked with the releases works: programs, scripts, st
 	scripts/ci/install.sh apidiff
 	ZOOCTL_TEST_COMPAT=required $(gotest) -count=1 ./scripts/compat
 
+everyday: ## check that jobs finish, with default flags and many processes; sleeps for two minutes
+	ZOOCTL_TEST_EVERYDAY=required $(gotest) -count=1 -v ./scripts/everyday
+
 suites: ## run the tests of kazoo and go-zookeeper on embedded servers; needs 'make tools'
 	ZOOCTL_TEST_SUITES=required $(gotest) -count=1 -v ./scripts/suites
 
