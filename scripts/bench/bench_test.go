@@ -171,7 +171,7 @@ func TestCommandTable(t *testing.T) {
 func TestParse(t *testing.T) {
 	for _, args := range [][]string{
 		{"-rounds", "0"}, {"-engines", "etcd"}, {"-engines", "embedded,apache,apache"}, {"-only", "nothing"}, {"-duration", "0s"}, {"extra"},
-		{"-readme", "R", "-only", "load"}, {"-readme", "R", "-engines", "embedded"},
+		{"-readme", "R", "-only", "memory"}, {"-readme", "R", "-cold"}, {"-readme", "R", "-rounds", "4"}, {"-readme", "R", "-engines", "embedded"},
 	} {
 		if _, err := parse(args); err == nil {
 			t.Errorf("%v was taken", args)
@@ -180,8 +180,8 @@ func TestParse(t *testing.T) {
 	if _, err := parse([]string{"-readme", "R", "-only", "clients,scale"}); err != nil {
 		t.Error(err)
 	}
-	o, err := parse([]string{"-only", "load,ready", "-engines", "apache"})
-	if err != nil || !o.wants(partLoad) || o.wants(partFailover) || o.rounds != 5 || o.duration != 3*time.Second {
+	o, err := parse([]string{"-only", "memory,ready", "-engines", "apache"})
+	if err != nil || !o.wants(partMemory) || o.wants(partFailover) || o.rounds != 5 || o.duration != 3*time.Second {
 		t.Errorf("%+v, %v", o, err)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -26,56 +27,61 @@ var everydayRows = []struct {
 	{"one get, nothing else under way (p50)", seconds},
 }
 
-// measureEveryday loads the servers with the libraries that programs use, each as it comes: none
-// gathers requests as [stream] does.
-func measureEveryday(ctx context.Context, o *options, e *ensemble, f *figures) error {
+// withClients starts the clients on an ensemble, and calls use while they run. The libraries are used
+// as they come: none gathers requests as [stream] does.
+func withClients(ctx context.Context, o *options, e *ensemble, use func([]client) error) error {
+	// Single requests go to the first server, which must have the same role in both engines.
+	_, follower, err := e.roles()
+	if err != nil {
+		return err
+	}
+	e.Servers = rotated(e.Servers, slices.Index(e.Servers, follower.Address))
 	return beside(ctx, o, e, "scripts/bench/everyday/Everyday.java", func(s stand) error {
 		s.consumers = connections
-		warm := s
-		warm.path, warm.length = "/everyday-warm", o.warm/2 // all is done twice
-		if o.warm > 0 {
-			if _, err := warm.everydayGo(ctx); err != nil {
-				return fmt.Errorf("warm-up: %w", err)
-			}
-			if err := warm.clear(ctx); err != nil {
-				return err
-			}
+		s.path = "/everyday"
+		args := []string{strings.Join(s.Servers, ","), fmt.Sprint(connections), fmt.Sprint(s.length.Seconds()), fmt.Sprint(inFlight)}
+		kazoo, err := startProgram(ctx, ".cache/venv/bin/python", append([]string{"scripts/bench/everyday/everyday.py"}, args...)...)
+		if err != nil {
+			return err
 		}
-		for i, client := range []struct {
-			title   string
-			measure func(context.Context) ([]float64, error)
-		}{
-			{"go-zookeeper", s.everydayGo},
-			{"kazoo", func(ctx context.Context) ([]float64, error) {
-				return s.everydayForeign(ctx, ".cache/venv/bin/python", "scripts/bench/everyday/everyday.py")
-			}},
-			{"Java client", func(ctx context.Context) ([]float64, error) {
-				return s.everydayForeign(ctx, "java", "Everyday", "-cp", s.classes)
-			}},
-		} {
-			s.path = fmt.Sprintf("/everyday-%d", i)
-			values, err := client.measure(ctx)
-			if err != nil {
-				return fmt.Errorf("%s: %w", client.title, err)
-			}
-			for i, v := range values {
-				f.add(client.title+": "+everydayRows[i].title, everydayRows[i].unit, v)
-			}
-			if err := s.clear(ctx); err != nil {
-				return err
-			}
+		defer kazoo.stop()
+		java, err := startProgram(ctx, "java", append([]string{"-cp", s.classes, "Everyday"}, args...)...)
+		if err != nil {
+			return err
 		}
-		return nil
+		defer java.stop()
+		return use([]client{
+			{"go-zookeeper", 1, s.everyday(s.everydayGo)},
+			{"kazoo", 0, s.everyday(s.everydayForeign(kazoo))},
+			{"Java client", 3, s.everyday(s.everydayForeign(java))},
+			{"batching client", 0, func(ctx context.Context, f *figures) error { return e.underLoad(ctx, o, f) }},
+		})
 	})
 }
 
-func (s *stand) everydayForeign(ctx context.Context, program, script string, flags ...string) ([]float64, error) {
-	v := make([]float64, len(everydayRows))
-	var numbers []any
-	for i := range v {
-		numbers = append(numbers, &v[i])
+// everyday returns the turn of a client that measures the everydayRows.
+func (s *stand) everyday(measure func(context.Context) ([]float64, error)) func(context.Context, *figures) error {
+	return func(ctx context.Context, f *figures) error {
+		values, err := measure(ctx)
+		if err != nil {
+			return err
+		}
+		for i, v := range values {
+			f.add(everydayRows[i].title, everydayRows[i].unit, v)
+		}
+		return s.clear(ctx)
 	}
-	return v, s.scan(ctx, numbers, program, script, fmt.Sprint(inFlight), flags...)
+}
+
+func (s *stand) everydayForeign(p *program) func(context.Context) ([]float64, error) {
+	return func(context.Context) ([]float64, error) {
+		values := make([]float64, len(everydayRows))
+		var numbers []any
+		for i := range values {
+			numbers = append(numbers, &values[i])
+		}
+		return values, p.ask(s.path, numbers...)
+	}
 }
 
 // everydayGo does what everyday.py and Everyday.java do.
@@ -89,13 +95,7 @@ func (s *stand) everydayGo(ctx context.Context) ([]float64, error) {
 		defer c.Close()
 		clients = append(clients, c)
 	}
-	if err := create(clients[0], s.path, nil); err != nil {
-		return nil, err
-	}
-	if _, err := s.everydayPass(ctx, clients, s.path+"/warm"); err != nil {
-		return nil, err
-	}
-	return s.everydayPass(ctx, clients, s.path+"/counted")
+	return s.everydayPass(ctx, clients, s.path)
 }
 
 func (s *stand) everydayPass(ctx context.Context, clients []*zk.Conn, top string) ([]float64, error) {
@@ -172,7 +172,7 @@ func (s *stand) keep(ctx context.Context, limit int, op func(i int) error) (sent
 // one returns the median seconds of an operation with nothing else under way.
 func (s *stand) one(ctx context.Context, op func(i int) error) (float64, error) {
 	var times []float64
-	for end := time.Now().Add(s.length / 2); time.Now().Before(end); {
+	for end := time.Now().Add(s.length / 4); time.Now().Before(end); {
 		if ctx.Err() != nil {
 			return 0, context.Cause(ctx)
 		}

@@ -1,12 +1,8 @@
 package main
 
 import (
-	"bufio"
 	"context"
-	"errors"
 	"fmt"
-	"io"
-	"os/exec"
 	"strings"
 	"time"
 
@@ -36,7 +32,8 @@ func measureLatency(ctx context.Context, o *options, e *ensemble, f *figures) er
 			Mix: load.Mix{{Op: load.Get, Weight: 90}, {Op: load.Set, Weight: 10}}, Sizes: []int{valueSize}, Znodes: 1000,
 			Connections: latencyConnections, InFlight: 1, Duration: latencyTurn,
 		}
-		java, err := s.startJava(ctx, &plan)
+		java, err := startProgram(ctx, "java", "-cp", s.classes, "Latency", strings.Join(s.Servers, ","), "/latency",
+			fmt.Sprint(plan.Connections), fmt.Sprint(plan.Duration.Seconds()))
 		if err != nil {
 			return err
 		}
@@ -88,49 +85,27 @@ func (s *stand) bench(ctx context.Context, plan load.Plan) (load.Requests, error
 	return all, err
 }
 
-// javaClient is a Java client that measures when it is told to.
-type javaClient struct {
-	cmd *exec.Cmd
-	in  io.WriteCloser
-	out *bufio.Reader
-}
-
-// startJava starts a client, which ends with its input.
-func (s *stand) startJava(ctx context.Context, plan *load.Plan) (*javaClient, error) {
-	cmd := exec.CommandContext(ctx, "java", "-cp", s.classes, "Latency", strings.Join(s.Servers, ","), "/latency",
-		fmt.Sprint(plan.Connections), fmt.Sprint(plan.Duration.Seconds()))
-	in, err := cmd.StdinPipe()
-	if err != nil {
-		return nil, err
-	}
-	out, err := cmd.StdoutPipe()
-	if err != nil {
-		return nil, err
-	}
-	return &javaClient{cmd, in, bufio.NewReader(out)}, cmd.Start()
-}
-
 // turn has the client plan requests at a rate for a while.
-func (c *javaClient) turn(rate float64) (r load.Requests, err error) {
-	if _, err := fmt.Fprintln(c.in, rate); err != nil {
-		return r, err
-	}
-	_, err = fmt.Fscanln(c.out, &r.P50, &r.P99, &r.Rate)
+func (p *program) turn(rate float64) (r load.Requests, err error) {
+	err = p.ask(rate, &r.P50, &r.P99, &r.Rate)
 	r.P50, r.P99 = 1000*r.P50, 1000*r.P99
 	return r, err
 }
 
-func (c *javaClient) stop() { _ = errors.Join(c.in.Close(), c.cmd.Wait()) } // its results were read
-
 // latencyTable compares the clients on each engine.
 func (r *results) latencyTable(engines []string) string {
 	var b strings.Builder
+	var dropped []string
 	b.WriteString("| half of the rate that both reach | `zooctl bench` | Java client | ratio |\n|---|---|---|---|\n")
 	for _, e := range engines {
 		for _, row := range []string{"p50", "p99"} {
 			ours, theirs := r.values[e][benchOurs+row], r.values[e][benchJava+row]
+			if inconclusive(valuesOf(ours), valuesOf(theirs)) {
+				dropped = append(dropped, r.titles[e]+": "+row)
+				continue
+			}
 			fmt.Fprintf(&b, "| %s, %s: %s | %s | %s | %s |\n", r.titles[e], cell(r.values[e]["rate"]), row, cell(ours), cell(theirs), ratioOf(valuesOf(ours), valuesOf(theirs)))
 		}
 	}
-	return b.String()
+	return b.String() + droppedRows(dropped)
 }

@@ -62,13 +62,8 @@ func lockRivals() []lockRival {
 // measureLocks measures every installed implementation twice.
 func measureLocks(ctx context.Context, o *options, e *ensemble, f *figures) error {
 	return beside(ctx, o, e, "scripts/bench/locks/Locks.java", func(on stand) error {
-		warm := on
-		warm.path, warm.consumers, warm.length = "/lock-warm", lockClients, o.warm
-		if _, err := warm.lockOurs(ctx); err != nil {
-			return err
-		}
 		order := lockRivals()
-		for _, r := range slices.Backward(lockRivals()) { // Java's servers get faster all the time
+		for _, r := range slices.Backward(lockRivals()) { // so that none gains from its place in the order
 			order = append(order, r)
 		}
 		for i, r := range order {

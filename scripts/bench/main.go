@@ -5,9 +5,9 @@
 //
 //   - Both engines get the same: three server processes on loopback, started by
 //     localcluster, with their data in the temporary directory of this machine and
-//     fsync on; the same client in this process, which takes little of the machine (see
-//     stream), six connections spread over the servers, 100-byte values, the same warm-up,
-//     which is not counted. While one engine is measured the other is not running.
+//     fsync on; the same clients, six connections spread over the servers, 100-byte values.
+//     While one engine is measured the other is idle or not running.
+//   - Before their speed is compared, the servers are warmed until a request has a flat cost.
 //   - Rounds alternate between the engines. A ratio is the median of the ratios of the
 //     rounds, with the least and the greatest in parentheses.
 //   - Any operation that fails ends the run: a figure is never one of errors.
@@ -34,6 +34,9 @@ import (
 	"github.com/zooctl/zooctl/localcluster"
 )
 
+// minRounds is the least number of rounds for published figures.
+const minRounds = 5
+
 // options are the parsed flags.
 type options struct {
 	readme   string        // file to write the table into; "" is standard output
@@ -42,7 +45,7 @@ type options struct {
 	dist     string        // folder of Apache ZooKeeper; "" looks for one
 	only     []string      // parts to measure; nil is all
 	duration time.Duration // how long each operation is measured in a round
-	warm     time.Duration // how long each is done before, not counted
+	cold     bool          // skip the warm-up of the servers
 	runs     int           // how often each command is run
 	seed     uint64        // the seed for the bytes that bad clients send
 	idle     time.Duration // how long servers are left alone for their processor time at rest
@@ -53,8 +56,6 @@ const (
 	partClients  = "clients"
 	partReady    = "ready"
 	partMemory   = "memory"
-	partLoad     = "load"
-	partSingle   = "single"
 	partFailover = "failover"
 	partCommands = "commands"
 	partScale    = "scale"
@@ -72,7 +73,7 @@ const (
 )
 
 func parts() []string {
-	return append([]string{partClients, partReady, partMemory, partLoad, partSingle, partFailover, partCommands, partScale, partHostile, partIdle}, apart()...)
+	return append([]string{partClients, partReady, partMemory, partFailover, partCommands, partScale, partHostile, partIdle}, apart()...)
 }
 
 func apart() []string {
@@ -105,12 +106,12 @@ func parse(args []string) (options, error) {
 	var engines, only string
 	fs := flag.NewFlagSet("bench", flag.ContinueOnError)
 	fs.StringVar(&o.readme, "readme", "", "`file` to replace the figures in, instead of printing them")
-	fs.IntVar(&o.rounds, "rounds", 5, "how often each engine is measured")
+	fs.IntVar(&o.rounds, "rounds", minRounds, "how often each engine is measured")
 	fs.StringVar(&engines, "engines", "embedded,apache", "what to measure, in the order of a round")
 	fs.StringVar(&o.dist, "dist", "", "`folder` of Apache ZooKeeper, if it is not found by itself")
 	fs.StringVar(&only, "only", "", "parts to measure: "+strings.Join(parts(), ",")+" (all)")
 	fs.DurationVar(&o.duration, "duration", 3*time.Second, "how long each operation is measured in a round")
-	fs.DurationVar(&o.warm, "warm", 3*time.Second, "how long each operation is done before, in each round, without being counted")
+	fs.BoolVar(&o.cold, "cold", false, "skip the warm-up of the servers, for a quick trial")
 	fs.DurationVar(&o.idle, "idle", time.Minute, "how long idle servers are watched in a round")
 	fs.Uint64Var(&o.seed, "seed", 1, "of the random bytes that bad clients send")
 	fs.IntVar(&o.runs, "runs", 60, "how often each command is run")
@@ -131,8 +132,10 @@ func parse(args []string) (options, error) {
 		return o, fmt.Errorf("unexpected argument %q", fs.Arg(0))
 	case len(o.engines) > 2 || slices.ContainsFunc(o.engines, func(e string) bool { return e != embedded && e != apache }):
 		return o, fmt.Errorf("-engines %s: want embedded, apache or both", engines)
-	case o.rounds < 1 || o.runs < 1 || o.duration <= 0 || o.idle <= 0 || o.warm < 0:
+	case o.rounds < 1 || o.runs < 1 || o.duration <= 0 || o.idle <= 0:
 		return o, errors.New("counts and durations must be above 0")
+	case o.readme != "" && (o.cold || o.rounds < minRounds):
+		return o, fmt.Errorf("-readme wants warm servers and at least %d rounds", minRounds)
 	case o.readme != "" && !slices.Equal(o.engines, []string{embedded, apache}):
 		return o, errors.New("-readme wants both engines: it does not go with -engines")
 	}

@@ -132,16 +132,20 @@ func (measure part) of(ctx context.Context, o *options, engine string) (_ *figur
 	return f, measure(ctx, o, e, f)
 }
 
-// measureBasics measures start, memory, throughput, latency and failover.
+// measureBasics measures start, memory and failover.
 func measureBasics(ctx context.Context, o *options, e *ensemble, f *figures) error {
 	f.add("from `up` to a write that all three have", seconds, e.ReadyIn.Seconds())
 	if o.wants(partMemory) {
 		if err := e.memory(f, "memory (PSS) when ready"); err != nil {
 			return err
 		}
-	}
-	if o.wants(partLoad) || o.wants(partMemory) || o.wants(partSingle) || o.wants(partFailover) {
-		if err := e.underLoad(ctx, o, f); err != nil {
+		if err := e.underLoad(ctx, o, new(figures)); err != nil {
+			return err
+		}
+		if err := pause(ctx, idleTime); err != nil {
+			return err
+		}
+		if err := e.memory(f, fmt.Sprintf("memory (PSS) %v after the load", idleTime)); err != nil {
 			return err
 		}
 	}
@@ -155,51 +159,19 @@ func measureBasics(ctx context.Context, o *options, e *ensemble, f *figures) err
 	return nil
 }
 
-// underLoad measures what needs clients, and leaves an empty tree.
+// underLoad measures each operation with the batching client, and leaves an empty tree.
 func (e *ensemble) underLoad(ctx context.Context, o *options, f *figures) error {
 	g, err := newGenerator(ctx, e.Servers, shape{connections, inFlight})
 	if err != nil {
 		return err
 	}
 	defer g.close()
-	load := o.wants(partLoad) || o.wants(partMemory)
-	if err := e.load(ctx, g, o.warm, nil); err != nil {
-		return fmt.Errorf("warm-up: %w", err)
-	}
-	if load {
-		if err := e.load(ctx, g, o.duration, f); err != nil {
-			return err
-		}
-	}
-	if err := g.clear(ctx); err != nil {
-		return err
-	}
-	if o.wants(partMemory) {
-		if err := pause(ctx, idleTime); err != nil {
-			return err
-		}
-		if err := e.memory(f, fmt.Sprintf("memory (PSS) %v after the load", idleTime)); err != nil {
-			return err
-		}
-	}
-	if o.wants(partSingle) {
-		return e.single(ctx, o, f)
-	}
-	return nil
-}
-
-// load runs every operation for that long and adds what they took to f, if there is
-// one.
-func (e *ensemble) load(ctx context.Context, g *generator, length time.Duration, f *figures) error {
-	if length == 0 {
-		return nil
-	}
 	for _, op := range []operation{opCreate, opSet, opGet, opDelete} {
 		before, err := e.worked()
 		if err != nil {
 			return err
 		}
-		t, err := g.run(ctx, op, length)
+		t, err := g.run(ctx, op, o.duration)
 		if err != nil {
 			return err
 		}
@@ -207,44 +179,7 @@ func (e *ensemble) load(ctx context.Context, g *generator, length time.Duration,
 		if err != nil {
 			return err
 		}
-		if f != nil {
-			f.add(fmt.Sprintf("%s, %d in flight", op, inFlight), perSecond, t.rate(), t.p50(), t.p99(), (after-before)/time.Duration(len(t.times)))
-		}
+		f.add(fmt.Sprintf("%s, %d in flight", op, inFlight), perSecond, t.rate(), t.p50(), t.p99(), (after-before)/time.Duration(len(t.times)))
 	}
-	return nil
-}
-
-// single measures operations with nothing else under way.
-func (e *ensemble) single(ctx context.Context, o *options, f *figures) error {
-	leader, follower, err := e.roles()
-	if err != nil {
-		return err
-	}
-	rows := make(map[string]time.Duration)
-	for _, through := range []struct{ what, addr string }{{"leader", leader.Address}, {"follower", follower.Address}} {
-		g, err := newGenerator(ctx, []string{through.addr}, shape{1, 1})
-		if err != nil {
-			return err
-		}
-		for _, op := range []operation{opCreate, opGet} {
-			took, err := g.run(ctx, op, o.duration/2)
-			if err != nil {
-				g.close()
-				return err
-			}
-			rows[string(op)+through.what] = took.p50()
-		}
-		err = g.clear(ctx)
-		g.close()
-		if err != nil {
-			return err
-		}
-	}
-	for _, op := range []operation{opCreate, opGet} {
-		for _, what := range []string{"leader", "follower"} {
-			f.add(fmt.Sprintf("one %s, nothing else under way, through %s (p50)", op, map[string]string{"leader": "the leader", "follower": "a follower"}[what]),
-				seconds, rows[string(op)+what].Seconds())
-		}
-	}
-	return nil
+	return g.clear(ctx)
 }

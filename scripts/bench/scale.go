@@ -22,9 +22,6 @@ const (
 	manyWatches  = 10_000 // on one znode: two of each session
 )
 
-// scaleRounds bounds the rounds of this part, each of which makes a million znodes.
-const scaleRounds = 3
-
 // firings is how often the watches on one znode are set off.
 const firings = 5
 

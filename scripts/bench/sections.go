@@ -20,16 +20,16 @@ func (s *section) name() string { return s.parts[0] }
 
 func sections() []section {
 	return []section{
-		{[]string{partClients}, compared(0, measureEveryday, (*results).table)},
-		{[]string{partLatency}, compared(latencyRounds, measureLatency, (*results).latencyTable)},
-		{[]string{partReady, partMemory, partLoad, partSingle, partFailover}, compared(0, measureBasics, (*results).table)},
+		{[]string{partClients}, measureClients},
+		{[]string{partLatency}, compared(latencyRounds, warmed(measureLatency), (*results).latencyTable)},
+		{[]string{partReady, partMemory, partFailover}, compared(0, measureBasics, (*results).table)},
 		{[]string{partIdle}, compared(0, measureIdle, (*results).table)},
-		{[]string{partScale}, compared(scaleRounds, measureScale, (*results).scaleTable)},
+		{[]string{partScale}, compared(0, warmed(measureScale), (*results).scaleTable)},
 		{[]string{partHostile}, compared(1, measureHostile, (*results).hostileTable)},
 		{[]string{partCommands}, timed(measureCommands, commandTable)},
-		{[]string{partQueues}, compared(0, measureQueues, (*results).queueTable)},
-		{[]string{partBarrier}, compared(0, measureBarrier, (*results).table)},
-		{[]string{partLocks}, compared(0, measureLocks, (*results).lockTable)},
+		{[]string{partQueues}, compared(0, warmed(measureQueues), (*results).queueTable)},
+		{[]string{partBarrier}, compared(0, warmed(measureBarrier), (*results).table)},
+		{[]string{partLocks}, compared(0, warmed(measureLocks), (*results).lockTable)},
 		{[]string{partWatch}, timed(measureWatches, watchTable)},
 		{[]string{partTrees}, untimed(compared(treeRounds, measureTrees(100_000), (*results).treeTable))},
 		{[]string{partMillion}, untimed(compared(1, measureTrees(1_000_000), (*results).treeTable))},

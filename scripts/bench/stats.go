@@ -83,7 +83,12 @@ func (r *results) table(engines []string) string {
 		rule += "---|"
 	}
 	b.WriteString("\n|" + rule + "\n")
+	var dropped []string
 	for _, row := range r.rows {
+		if len(engines) == 2 && inconclusive(valuesOf(r.values[engines[0]][row]), valuesOf(r.values[engines[1]][row])) {
+			dropped = append(dropped, row)
+			continue
+		}
 		fmt.Fprintf(&b, "| %s |", row)
 		var columns [][]float64
 		for _, e := range engines {
@@ -96,7 +101,25 @@ func (r *results) table(engines []string) string {
 		}
 		b.WriteString("\n")
 	}
-	return b.String()
+	return b.String() + droppedRows(dropped)
+}
+
+// inconclusive reports whether the rounds show neither which side is ahead nor that both are about equal.
+func inconclusive(a, b []float64) bool {
+	const maxSpread = 4
+	all := ratios(a, b)
+	if len(all) == 0 {
+		return false
+	}
+	least, most := slices.Min(all), slices.Max(all)
+	return least < 1 && most > 1 && most > maxSpread*least
+}
+
+func droppedRows(rows []string) string {
+	if len(rows) == 0 {
+		return ""
+	}
+	return "\nLeft out, because the rounds disagree too much:\n\n* " + strings.Join(rows, "\n* ") + "\n"
 }
 
 func valuesOf(fs []figure) []float64 {
@@ -131,12 +154,17 @@ func cell(fs []figure) string {
 	return text
 }
 
-// ratioOf is the median of a[i]/b[i], with the least and the greatest of several.
-func ratioOf(a, b []float64) string {
+func ratios(a, b []float64) []float64 {
 	var all []float64
 	for i := range min(len(a), len(b)) {
 		all = append(all, a[i]/b[i])
 	}
+	return all
+}
+
+// ratioOf is the median of a[i]/b[i], with the least and the greatest of several.
+func ratioOf(a, b []float64) string {
+	all := ratios(a, b)
 	switch len(all) {
 	case 0:
 		return "–"

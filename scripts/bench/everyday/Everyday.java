@@ -1,6 +1,7 @@
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Scanner;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import org.apache.zookeeper.CreateMode;
@@ -35,9 +36,9 @@ public final class Everyday {
 
     public static void main(String[] args) throws Exception {
         String[] servers = args[0].split(",");
-        length = (long) (Double.parseDouble(args[3]) * 1e9);
-        inFlight = Integer.parseInt(args[4]);
-        for (int i = 0; i < Integer.parseInt(args[2]); i++) {
+        length = (long) (Double.parseDouble(args[2]) * 1e9);
+        inFlight = Integer.parseInt(args[3]);
+        for (int i = 0; i < Integer.parseInt(args[1]); i++) {
             CountDownLatch connected = new CountDownLatch(1);
             CLIENTS.add(new ZooKeeper(servers[i % servers.length], 30000, event -> {
                 if (event.getState() == Watcher.Event.KeeperState.SyncConnected) {
@@ -46,9 +47,9 @@ public final class Everyday {
             }));
             connected.await();
         }
-        create(CLIENTS.get(0), args[1]);
-        measure(args[1] + "/warm");
-        System.out.println(measure(args[1] + "/counted"));
+        for (Scanner in = new Scanner(System.in); in.hasNextLine(); ) {
+            System.out.println(measure(in.nextLine()));
+        }
         System.exit(0);
     }
 
@@ -94,7 +95,7 @@ public final class Everyday {
         };
         long begun = System.nanoTime();
         int i = 0;
-        for (; System.nanoTime() - begun < length && i != limit && failure[0] == 0; i++) {
+        for (; (i < CLIENTS.size() || System.nanoTime() - begun < length) && i != limit && failure[0] == 0; i++) {
             slots.acquire();
             request.send(i, done);
         }
@@ -107,7 +108,7 @@ public final class Everyday {
 
     private static double one(Call call) throws Exception {
         List<Long> times = new ArrayList<>();
-        long end = System.nanoTime() + length / 2;
+        long end = System.nanoTime() + length / 4;
         while (System.nanoTime() < end) {
             long begun = System.nanoTime();
             call.make(times.size());

@@ -1,8 +1,8 @@
-"""Measures what kazoo gets done: everyday.py SERVERS PATH CLIENTS SECONDS IN-FLIGHT.
+"""Measures what kazoo gets done: everyday.py SERVERS CLIENTS SECONDS IN-FLIGHT.
 
 It prints how many znodes are created, set, read and deleted in a second, with so many requests
-under way, and the median seconds of one create and one get with nothing else under way. All is done
-twice, and the second time counts.
+under way, and the median seconds of one create and one get with nothing else under way. It does
+so for each line of its input, which names a new znode to work below.
 """
 
 import sys
@@ -12,7 +12,7 @@ from statistics import median
 
 from kazoo.client import KazooClient
 
-servers, path, count, seconds, in_flight = sys.argv[1:]
+servers, count, seconds, in_flight = sys.argv[1:]
 count, seconds, in_flight = int(count), float(seconds), int(in_flight)
 hosts = servers.split(",")
 clients = [KazooClient(hosts=hosts[i % len(hosts)], timeout=30) for i in range(count)]
@@ -31,7 +31,7 @@ def load(ask, limit=None):
         slots.release()
 
     begun = time.monotonic()
-    while time.monotonic() - begun < seconds and i != limit and not failures:
+    while (i < count or time.monotonic() - begun < seconds) and i != limit and not failures:
         slots.acquire()
         ask(i).rawlink(answered)
         i += 1
@@ -43,7 +43,7 @@ def load(ask, limit=None):
 
 
 def one(call):
-    times, end = [], time.monotonic() + seconds / 2
+    times, end = [], time.monotonic() + seconds / 4
     while time.monotonic() < end:
         begun = time.monotonic()
         call(len(times))
@@ -65,6 +65,5 @@ def measure(top):
     return creates, sets, gets, deletes, create, get
 
 
-clients[0].create(path)
-measure(path + "/warm")
-print(*measure(path + "/counted"))
+for line in sys.stdin:
+    print(*measure(line.strip()), flush=True)

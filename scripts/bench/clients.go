@@ -1,0 +1,93 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"slices"
+)
+
+// client is a client library on one ensemble.
+type client struct {
+	title     string
+	warmTurns int // turns that are not counted
+	turn      func(context.Context, *figures) error
+}
+
+// side is a warm ensemble with its clients.
+type side struct {
+	engine  string
+	about   figures // the title and the runtime
+	clients []client
+	warmUp  string
+}
+
+// measureClients compares the engines with each client. Servers and clients run through all rounds,
+// so that they stay warm. An idle ensemble takes less than 1 % of a core.
+func measureClients(ctx context.Context, o *options, talk io.Writer) (string, error) {
+	var r results
+	warmUps := ""
+	err := withSides(ctx, o, nil, func(sides []side) error {
+		for _, s := range sides {
+			warmUps += s.warmUp
+		}
+		fmt.Fprint(talk, warmUps)
+		for round := range o.rounds {
+			if err := clientRound(ctx, round, sides, &r); err != nil {
+				return err
+			}
+			fmt.Fprintf(talk, "round %d of %d is measured\n", round+1, o.rounds)
+		}
+		return nil
+	})
+	return machineLine(o, &r) + "\n\n" + warmUps + "\n" + r.table(o.engines), err
+}
+
+// clientRound gives each client a turn on each engine. Each round begins with another client and
+// another engine, so that none gains from its place in the order.
+func clientRound(ctx context.Context, round int, sides []side, r *results) error {
+	for i := range sides[0].clients {
+		for _, s := range rotated(sides, round) {
+			c := rotated(s.clients, round)[i]
+			f := s.about
+			if err := c.turn(ctx, &f); err != nil {
+				return fmt.Errorf("%s on %s, round %d: %w", c.title, s.engine, round+1, err)
+			}
+			for j := range f.all {
+				f.all[j].row = c.title + ": " + f.all[j].row
+			}
+			r.add(s.engine, &f)
+		}
+	}
+	return nil
+}
+
+func rotated[T any](all []T, by int) []T {
+	by %= len(all)
+	return slices.Concat(all[by:], all[:by])
+}
+
+// withSides starts and warms a side for each engine that has none yet, and calls use while all run.
+func withSides(ctx context.Context, o *options, sides []side, use func([]side) error) error {
+	if len(sides) == len(o.engines) {
+		return use(sides)
+	}
+	var next part = func(ctx context.Context, o *options, e *ensemble, f *figures) error {
+		costs, err := e.warmUp(ctx, o)
+		if err != nil {
+			return err
+		}
+		return withClients(ctx, o, e, func(clients []client) error {
+			for _, c := range clients {
+				for range c.warmTurns {
+					if err := c.turn(ctx, new(figures)); err != nil {
+						return fmt.Errorf("warm-up of %s: %w", c.title, err)
+					}
+				}
+			}
+			return withSides(ctx, o, append(sides, side{e.engine, *f, clients, warmLine(f.title, costs)}), use)
+		})
+	}
+	_, err := next.of(ctx, o, o.engines[len(sides)])
+	return err
+}

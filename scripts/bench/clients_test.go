@@ -1,0 +1,55 @@
+package main
+
+import (
+	"context"
+	"strings"
+	"testing"
+)
+
+func TestWarmUpLastsWhileTheCostFalls(t *testing.T) {
+	costs := []float64{9, 9, 9, 9, 9, 9, 9, 9, 8, 7, 6, 5, 4, 9, 4, 4, 4, 4, 4, 4}
+	for n := range 18 {
+		if flat(costs[:n]) {
+			t.Errorf("flat after %v", costs[:n])
+		}
+	}
+	if !flat(costs) {
+		t.Errorf("not flat after %v", costs)
+	}
+}
+
+func TestRoundsRotateClientsAndEngines(t *testing.T) {
+	var order []string
+	sides := []side{{engine: "E"}, {engine: "A"}}
+	for i, s := range sides {
+		for _, title := range []string{"1", "2", "3"} {
+			turn := func(context.Context, *figures) error {
+				order = append(order, s.engine+title)
+				return nil
+			}
+			sides[i].clients = append(sides[i].clients, client{title: title, turn: turn})
+		}
+	}
+	for round := range 2 {
+		if err := clientRound(t.Context(), round, sides, new(results)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if got := strings.Join(order, " "); got != "E1 A1 E2 A2 E3 A3 A2 E2 A3 E3 A1 E1" {
+		t.Error(got)
+	}
+}
+
+func TestTableLeavesOutRowsThatSayNothing(t *testing.T) {
+	var r results
+	for row, ratios := range map[string][]float64{"noise": {0.3, 1, 3}, "equal": {0.9, 1, 1.1}, "faster": {2, 5, 20}} {
+		for _, ratio := range ratios {
+			r.add(embedded, &figures{all: []figure{{row: row, value: ratio}}})
+			r.add(apache, &figures{all: []figure{{row: row, value: 1}}})
+		}
+	}
+	got := r.table([]string{embedded, apache})
+	if strings.Contains(got, "| noise") || !strings.Contains(got, "* noise") || !strings.Contains(got, "| equal") || !strings.Contains(got, "| faster") {
+		t.Error(got)
+	}
+}

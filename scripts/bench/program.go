@@ -1,0 +1,49 @@
+package main
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os/exec"
+	"strings"
+)
+
+// program is a client in another language. It measures once for each line of its input, and answers
+// with a line of numbers. It ends with its input.
+type program struct {
+	cmd    *exec.Cmd
+	in     io.WriteCloser
+	out    *bufio.Reader
+	stderr strings.Builder
+}
+
+func startProgram(ctx context.Context, name string, args ...string) (*program, error) {
+	cmd := exec.CommandContext(ctx, name, args...)
+	in, err := cmd.StdinPipe()
+	if err != nil {
+		return nil, err
+	}
+	out, err := cmd.StdoutPipe()
+	if err != nil {
+		return nil, err
+	}
+	p := &program{cmd: cmd, in: in, out: bufio.NewReader(out)}
+	cmd.Stderr = &p.stderr
+	return p, cmd.Start()
+}
+
+func (p *program) ask(line any, numbers ...any) error {
+	_, err := fmt.Fprintln(p.in, line)
+	if err == nil {
+		_, err = fmt.Fscanln(p.out, numbers...)
+	}
+	if err != nil {
+		p.stop()
+		return fmt.Errorf("%w: %s", err, p.stderr.String())
+	}
+	return nil
+}
+
+func (p *program) stop() { _ = errors.Join(p.in.Close(), p.cmd.Wait()) } // its results were read

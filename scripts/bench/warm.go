@@ -1,0 +1,93 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"time"
+)
+
+// A JVM compiles for hundreds of thousands of requests, and until then a request costs it about
+// twice as much. The warm-up sends batches with a fixed mix of requests, and watches their cost.
+const (
+	warmBatch      = 4 * warmZnodes * inFlight // requests in a batch
+	warmZnodes     = 40                        // that each worker creates, sets, gets and deletes in a batch
+	warmWindow     = 4                         // batches that are compared with as many before them
+	warmMinBatches = 3 * warmWindow            // the cost is level at the start, too, while the compiler is busy
+	warmMaxBatches = 100
+	warmTolerance  = 0.05
+)
+
+// warmed measures a part on warm servers.
+func warmed(measure part) part {
+	return func(ctx context.Context, o *options, e *ensemble, f *figures) error {
+		if _, err := e.warmUp(ctx, o); err != nil {
+			return err
+		}
+		return measure(ctx, o, e, f)
+	}
+}
+
+// warmUp loads the servers until their processor time per request has stopped falling. It returns
+// that time for each batch, in seconds.
+func (e *ensemble) warmUp(ctx context.Context, o *options) ([]float64, error) {
+	if o.cold {
+		return nil, nil
+	}
+	g, err := newGenerator(ctx, e.Servers, shape{connections, inFlight})
+	if err != nil {
+		return nil, err
+	}
+	defer g.close()
+	var costs []float64
+	for !flat(costs) {
+		if len(costs) == warmMaxBatches {
+			return nil, fmt.Errorf("warm-up: the cost of a request still falls after %d requests", len(costs)*warmBatch)
+		}
+		worked, err := e.runBatch(ctx, g)
+		if err != nil {
+			return nil, fmt.Errorf("warm-up: %w", err)
+		}
+		costs = append(costs, worked.Seconds()/warmBatch)
+	}
+	return costs, g.clear(ctx)
+}
+
+// runBatch returns the processor time that the servers take for one batch.
+func (e *ensemble) runBatch(ctx context.Context, g *generator) (time.Duration, error) {
+	before, err := e.worked()
+	if err != nil {
+		return 0, err
+	}
+	for _, op := range []operation{opCreate, opSet, opGet, opDelete} {
+		_, err := g.each(ctx, func(w *worker) *task {
+			if w.turn >= warmZnodes {
+				return nil
+			}
+			return g.next(w, op)
+		})
+		if err != nil {
+			return 0, err
+		}
+	}
+	after, err := e.worked()
+	return after - before, err
+}
+
+// flat reports whether the last batches cost about as much as those before them.
+func flat(costs []float64) bool {
+	n := len(costs)
+	if n < warmMinBatches {
+		return false
+	}
+	return median(costs[n-warmWindow:]) >= (1-warmTolerance)*median(costs[n-2*warmWindow:n-warmWindow])
+}
+
+// warmLine describes a warm-up for the page of figures.
+func warmLine(title string, costs []float64) string {
+	n := len(costs)
+	if n == 0 {
+		return fmt.Sprintf("* %s: no warm-up.\n", title)
+	}
+	return fmt.Sprintf("* %s: %s requests of warm-up.\n  CPU per request was %s at its start and %s at its end.\n",
+		title, thousands(float64(n*warmBatch)), seconds.format(costs[0]), seconds.format(median(costs[n-warmWindow:])))
+}
