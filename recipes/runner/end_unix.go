@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -214,6 +215,8 @@ func (r *run) daemonsGone() bool {
 	switch {
 	case len(left) == 0:
 		return true
+	case slices.ContainsFunc(left, func(p relative) bool { return p.undecided }):
+		return false
 	case r.mustEnd == all:
 		if r.termed < all {
 			r.end(r.Leftovers)

@@ -3,6 +3,7 @@ package runner
 import (
 	"bytes"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -59,6 +60,9 @@ type relative struct {
 	name               string
 	state              string // from the kernel: "D" waits and cannot be stopped, "T" is stopped
 	noEnviron          bool   // its environment is empty, and no exec is under way
+	noMemory           bool   // it is a thread of the kernel, or is exiting
+	inExec             bool   // exec has not yet set up its environment
+	undecided          bool   // it may belong to the command: it gets no signal, and must be looked at again
 	theirs             bool   // it belongs to another zooctl that the command runs
 }
 
@@ -88,7 +92,7 @@ func among(pids []int, group int, mark string) []relative {
 		if !ok {
 			continue
 		}
-		environ := environOf(pid)
+		environ, undecided := environOf(pid)
 		if reexec.Is(environ, guardRole) {
 			continue // the guard must outlive the command
 		}
@@ -96,6 +100,7 @@ func among(pids []int, group int, mark string) []relative {
 		if r.theirs = theirs; marked || group > 0 && r.group == group {
 			in = append(in, r)
 		} else {
+			r.undecided = undecided
 			out = append(out, r)
 		}
 	}
@@ -104,6 +109,7 @@ func among(pids []int, group int, mark string) []relative {
 		for _, r := range out {
 			if r.parent == in[i].pid {
 				r.theirs = in[i].theirs
+				r.undecided = false
 				in = append(in, r)
 			} else {
 				rest = append(rest, r)
@@ -111,23 +117,31 @@ func among(pids []int, group int, mark string) []relative {
 		}
 		out = rest
 	}
-	return in
+	return append(in, slices.DeleteFunc(out, func(r relative) bool { return !r.undecided })...)
 }
 
-// execTime bounds the wait for a process that calls exec.
-const execTime = 100 * time.Millisecond
+// execTries bounds the wait for a process that calls exec. It counts pauses of a millisecond: a time
+// limit would also run out while this process waits for the processor.
+const execTries = 50
 
 // environOf returns the environment of a process, or nothing if it belongs to another user. The kernel shows
-// none while a process calls exec.
-func environOf(pid int) []byte {
-	for end := time.Now().Add(execTime); ; time.Sleep(time.Millisecond) {
+// none while a process calls exec. undecided means that the process still waits for the processor there.
+func environOf(pid int) (environ []byte, undecided bool) {
+	for try := 1; ; try++ {
 		environ, err := readAtOnce("/proc/" + strconv.Itoa(pid) + "/environ")
 		if len(environ) > 0 || err != nil {
-			return environ
+			return environ, false
 		}
-		if r, alive := look(pid); !alive || r.noEnviron || r.group == 0 || time.Now().After(end) { // 0: a thread of the kernel
-			return nil
+		r, alive := look(pid)
+		switch {
+		case !alive, r.noEnviron, r.noMemory:
+			return nil, false
+		case try >= execTries && r.inExec:
+			return nil, r.state == "R"
+		case try > execTries: // one more read, for an exec that has just ended
+			return nil, false
 		}
+		time.Sleep(time.Millisecond)
 	}
 }
 
@@ -162,6 +176,9 @@ func look(pid int) (r relative, ok bool) {
 	r.group, _ = strconv.Atoi(fields[2])
 	const startCode, envStart, envEnd = 23, 47, 48 // exec sets the start of the code after the environment
 	r.noEnviron = len(fields) > envEnd && fields[startCode] != "0" && fields[envStart] == fields[envEnd]
+	const memory = 20
+	r.noMemory = len(fields) > memory && fields[memory] == "0"
+	r.inExec = len(fields) > startCode && fields[startCode] == "0"
 	return r, true
 }
 

@@ -21,6 +21,7 @@ type relative struct {
 	pid, group int
 	name       string
 	theirs     bool
+	undecided  bool
 }
 
 // family returns the first process of the group, which represents all of them, until the group has ended. This

@@ -48,7 +48,7 @@ func signalAll(group int, mark string, s syscall.Signal, except int) {
 		_ = syscall.Kill(-group, s) // the whole group at once; it may have ended
 	}
 	for _, r := range family(group, mark) {
-		if r.pid == except || r.theirs && s != syscall.SIGKILL || r.group == group && except == 0 {
+		if r.pid == except || r.undecided || r.theirs && s != syscall.SIGKILL || r.group == group && except == 0 {
 			continue
 		}
 		_ = syscall.Kill(r.pid, s)
