@@ -85,6 +85,8 @@ func keepSnapshot(dir string, write func(io.Writer) error) (*os.File, int64, err
 		_ = write(failing{err}) // releases the snapshot
 		return nil, 0, err
 	}
+	// Without a name, the file cannot outlast the response or a crash. Windows refuses, and drop removes it.
+	_ = os.Remove(f.Name())
 	err = write(f)
 	size := int64(0)
 	if err == nil {
@@ -104,7 +106,7 @@ type failing struct{ err error }
 
 func (f failing) Write([]byte) (int, error) { return 0, f.err }
 
-func drop(f *os.File) error { return errors.Join(f.Close(), os.Remove(f.Name())) }
+func drop(f *os.File) error { return errors.Join(f.Close(), os.RemoveAll(f.Name())) }
 
 // restore replaces the tree on every server of the ensemble, because the snapshot goes through the log like a
 // write. (Apache ZooKeeper only changes the server that receives the command.) All connections are closed. A
