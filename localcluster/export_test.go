@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 )
 
+var AwaitCommit = awaitCommit
+
 // ApacheServer returns a server of Apache ZooKeeper with a configuration, and with
 // options of Java, whose log settings are in the folder of the configuration.
 func ApacheServer(cfg string, flags ...string) (*exec.Cmd, error) {

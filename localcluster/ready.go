@@ -5,8 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
+
+	"github.com/zooctl/zooctl/ops"
 )
 
 // ready waits until the given servers serve, and a write was committed and read through each of them.
@@ -23,10 +26,22 @@ func (s *supervisor) ready(ctx context.Context, nodes []*node) error {
 	for _, n := range nodes {
 		addrs = append(addrs, n.client)
 	}
-	if err := commits(ctx, addrs); err != nil {
+	allRun := func() bool { return !slices.ContainsFunc(nodes, func(n *node) bool { return !s.running(n) }) }
+	if err := awaitCommit(ctx, addrs, allRun); err != nil {
 		return s.failed(nodes, err)
 	}
 	return nil
+}
+
+// awaitCommit repeats [commits] while the servers run, because an election can interrupt it. Each
+// attempt writes another znode.
+func awaitCommit(ctx context.Context, addrs []string, allRun func() bool) error {
+	again := func(err error) bool {
+		interrupted := ops.Transient(err) || errors.Is(err, ops.ErrOutcomeUnknown) || errors.Is(err, ops.ErrSessionExpired) ||
+			errors.Is(err, ops.ErrNoServer) || errors.Is(err, ops.ErrNoQuorum)
+		return interrupted && allRun()
+	}
+	return ops.Retry(ctx, again, func() error { return commits(ctx, addrs) })
 }
 
 // isOurs reports whether the server that answers at the address of n is the process started for n. A server

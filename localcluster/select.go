@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 )
 
 // Selectors name servers: by number, by role, or by how many. leader and followers depend on the present
@@ -58,14 +59,30 @@ func (s *supervisor) find(ctx context.Context, sel string, fits func(*node) bool
 	if modes == nil {
 		return nil, fmt.Errorf("%w: %q names no server: want %s", ErrBadSpec, sel, Selectors)
 	}
-	found = nil
-	for i, st := range s.status(ctx).Nodes {
-		if slices.Contains(modes, st.State) {
-			found = append(found, s.nodes[i])
-		}
-	}
+	found = s.withRole(ctx, modes)
 	if len(found) == 0 {
 		return nil, fmt.Errorf("%w: none is %s now", ErrNoNode, strings.TrimSuffix(sel, "s"))
 	}
 	return found, nil
+}
+
+// electionWait limits the wait of a selector for a leader.
+const electionWait = 30 * time.Second
+
+// withRole returns the servers that have one of the modes. If a quorum can elect a leader, it waits
+// for that.
+func (s *supervisor) withRole(ctx context.Context, modes []string) (found []*node) {
+	ctx, cancel := context.WithTimeout(ctx, electionWait)
+	defer cancel()
+	_ = until(ctx, func() (bool, error) { // after a timeout none is found
+		led := false
+		for i, st := range s.status(ctx).Nodes {
+			led = led || st.State == "leader" || st.State == "standalone"
+			if slices.Contains(modes, st.State) {
+				found = append(found, s.nodes[i])
+			}
+		}
+		return found != nil || led || len(s.canServe()) == 0, nil
+	})
+	return found
 }
