@@ -3,7 +3,6 @@ package localcluster_test
 import (
 	"context"
 	"fmt"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -13,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testport"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -73,10 +73,7 @@ func fresh(t *testing.T) context.Context {
 		t.Fatal(err)
 	}
 	t.Setenv("XDG_STATE_HOME", dir)
-	// Every cluster prefers this port, so that of another test program would take it while our servers are stopped.
-	if usual, err := net.Listen("tcp", "127.0.0.1:2181"); err == nil {
-		t.Cleanup(func() { _ = usual.Close() })
-	}
+	testport.HoldUsual(t)
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	t.Cleanup(func() {
 		cancel()

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -17,6 +16,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"github.com/zooctl/zooctl/cmd"
+	"github.com/zooctl/zooctl/internal/testport"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -58,10 +58,7 @@ func Start(t *testing.T) *Ensemble {
 	if spec.Engine == "" {
 		spec.Engine = "embedded"
 	}
-	// Every cluster prefers this port, so parallel scripts would take it from each other.
-	if usual, err := net.Listen("tcp", "127.0.0.1:2181"); err == nil {
-		t.Cleanup(func() { _ = usual.Close() })
-	}
+	testport.HoldUsual(t)
 	cluster, status, err := localcluster.Temporary(t.Context(), spec)
 	if err != nil {
 		t.Fatal(err)
