@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -24,8 +25,15 @@ func TestUndoWhileServersAreKilled(t *testing.T) {
 	seed := uint64(clustertest.EnvInt(t, "UNDO_SEED", 1))
 	rng := rand.New(rand.NewPCG(seed, 0))
 	zk, ctx := clustertest.New(t, clustertest.Size(3)), t.Context()
+	var onWrite atomic.Pointer[func()]
+	trace := afterWrite(func() {
+		if f := onWrite.Swap(nil); f != nil {
+			(*f)()
+		}
+	})
 	c := must(ops.Dial(ctx, ops.Config{
 		Servers: zk.Addresses(), Auth: []ops.Auth{{Scheme: "digest", Data: []byte("alice:secret")}}, ConnectTimeout: clustertest.Patience,
+		Trace: trace,
 	}))(t)
 	defer c.Close()
 	readable := []wire.ACL{{Perms: wire.PermRead, Scheme: "world", ID: "anyone"}} // an undo needs more until it is done
@@ -44,7 +52,6 @@ func TestUndoWhileServersAreKilled(t *testing.T) {
 	j := journal.New(t.TempDir())
 
 	const rounds = 5
-	kills := 0
 	for round := range rounds {
 		last := round == rounds-1
 		var d journal.Draft
@@ -66,6 +73,16 @@ func TestUndoWhileServersAreKilled(t *testing.T) {
 		}
 		must(c.Multi(ctx, writes))(t)
 
+		// The first write of the undo holds it until the leader is dead. Later kills come at any moment.
+		writing, killed := make(chan struct{}), make(chan struct{})
+		hold := func() {
+			close(writing)
+			select {
+			case <-killed:
+			case <-ctx.Done():
+			}
+		}
+		onWrite.Store(&hold)
 		undone := make(chan error, 1)
 		go func() {
 			for { // as a user repeats it
@@ -76,13 +93,20 @@ func TestUndoWhileServersAreKilled(t *testing.T) {
 				}
 			}
 		}()
+		select {
+		case <-writing:
+		case err := <-undone:
+			t.Fatalf("round %d: the undo ended without a write: %v", round, err)
+		}
+		zk.Kill("leader")
+		close(killed)
 		if last {
-			time.Sleep(time.Duration(rng.IntN(30)) * time.Millisecond) // at any moment of the undo
 			err := ops.Retry(ctx, func(error) bool { return true }, func() error { _, err := c.Set(ctx, paths[0], []byte("other"), ops.Any); return err })
 			if err != nil {
 				t.Fatal(err)
 			}
 		}
+		zk.Start("all")
 		for running := true; running; {
 			select {
 			case err := <-undone:
@@ -92,7 +116,6 @@ func TestUndoWhileServersAreKilled(t *testing.T) {
 			case <-time.After(time.Duration(rng.IntN(60)) * time.Millisecond):
 				zk.Kill("leader")
 				zk.Start("all")
-				kills++
 			}
 		}
 		if last {
@@ -102,9 +125,6 @@ func TestUndoWhileServersAreKilled(t *testing.T) {
 		} else if got := export(t, c); got != before {
 			t.Fatalf("seed %d, round %d: %s", seed, round, firstDifference(got, before))
 		}
-	}
-	if t.Logf("%d kills", kills); kills == 0 {
-		t.Error("nothing was tested")
 	}
 }
 

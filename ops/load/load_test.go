@@ -4,12 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
-	"net"
 	"os"
-	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -17,6 +13,7 @@ import (
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/load"
+	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
@@ -37,77 +34,41 @@ func dial(servers string) load.Dial {
 	}
 }
 
-// dialOne is dial with one server for each session. A client that knows several asks the next one, too, if the
-// first is slow, and closes the session that it does not need: the servers count that request.
-func dialOne(servers string) load.Dial {
-	all, n := strings.Split(servers, ","), 0
-	return func(ctx context.Context) (*ops.Conn, error) {
-		n++
-		return dial(all[n%len(all)])(ctx)
-	}
-}
-
-// counter adds up a number that each server reports in the answer to mntr.
-func counter(t *testing.T, servers, name string) (sum int64) {
-	t.Helper()
-	for server := range strings.SplitSeq(servers, ",") {
-		conn, err := net.Dial("tcp", server)
-		if err != nil {
-			t.Fatal(err)
-		}
-		_, _ = io.WriteString(conn, "mntr")
-		text, err := io.ReadAll(conn)
-		_ = conn.Close()
-		m := regexp.MustCompile(`(?m)^` + name + `\t(\d+)`).FindSubmatch(text)
-		if err != nil || m == nil {
-			t.Fatalf("no %s from %s: %v\n%s", name, server, err, text)
-		}
-		n, _ := strconv.ParseInt(string(m[1]), 10, 64)
-		sum += n
-	}
-	return sum
-}
-
-// settled returns the counter when it stands still: the servers count a request after they have
-// answered it.
-func settled(t *testing.T, servers, name string) int64 {
-	t.Helper()
-	last, same := int64(-1), 0
-	clustertest.Until(t, name+" stands still", func() bool {
-		if now := counter(t, servers, name); now == last {
-			same++
-		} else {
-			last, same = now, 0
-		}
-		return same == 20
-	})
-	return last
-}
-
+// A proxy counts the requests by their kind. The counters of mntr would mix them with those that open
+// and close sessions, and grow some time after the answer.
 func TestCountsWhatTheServersCount(t *testing.T) {
-	servers := clustertest.Start(t, 3)
-	reads := func() int64 { return settled(t, servers, "zk_cnt_readlatency") }
-	writes := func() int64 { return settled(t, servers, "zk_cnt_updatelatency") }
+	server := clustertest.Start(t, 1)
 	for _, test := range []struct {
-		served    func() int64
 		mix, idle string
-	}{{reads, "get=3,exists,ls", "set"}, {writes, "set,create", "get"}} {
+		kinds     []wire.Op
+	}{
+		{"get=3,exists,ls", "set", []wire.Op{wire.OpGetData, wire.OpExists, wire.OpGetChildren, wire.OpGetChildren2}},
+		{"set,create", "get", []wire.Op{wire.OpSetData, wire.OpCreate, wire.OpCreate2, wire.OpDelete}},
+	} {
 		t.Run(test.mix, func(t *testing.T) {
 			idle := plan(t, test.idle)
 			idle.Rate, idle.Duration = 1, time.Nanosecond // one request of the other kind, and the same preparation
-			grown := func(p load.Plan) (int64, *load.Result) {
-				before := test.served()
-				result, err := load.Run(t.Context(), dialOne(servers), "/", p)
+			run := func(p load.Plan) (served int64, result *load.Result) {
+				proxy := wiretest.NewProxy(t, server)
+				next := server // the first session only creates and deletes the folder
+				result, err := load.Run(t.Context(), func(context.Context) (*ops.Conn, error) {
+					c := clustertest.Dial(t, next)
+					next = proxy.Addr
+					return c, nil
+				}, "/", p)
 				if err != nil {
 					t.Fatal(err)
 				}
-				return test.served() - before, result
+				for _, op := range test.kinds {
+					served += int64(proxy.Peek()[op])
+				}
+				return served, result
 			}
-			preparation, _ := grown(idle)
-			served, result := grown(plan(t, test.mix))
+			preparation, _ := run(idle)
+			served, result := run(plan(t, test.mix))
 			all := result.Requests[len(result.Requests)-1]
 			if all.Op != load.All || all.Failed != 0 || all.Answered == 0 || all.Answered != served-preparation {
-				t.Errorf("counted %+v, the servers %d, and %d without load", all, served, preparation)
+				t.Errorf("counted %+v, the server got %d, and %d without load", all, served, preparation)
 			}
 			sum := int64(0)
 			for _, b := range all.Spread {
@@ -122,23 +83,21 @@ func TestCountsWhatTheServersCount(t *testing.T) {
 
 // Clients that wait for their own answers only would have sent few requests in the pause.
 func TestRateCountsWhatAPauseDelays(t *testing.T) {
-	zk := clustertest.New(t)
-	p := plan(t, "get=5,create")
+	const pause = 600 * time.Millisecond
+	proxy := wiretest.NewProxy(t, clustertest.Start(t, 1))
+	p := plan(t, "set")
+	p.Connections = 1
 	p.Rate, p.Duration = 200, 2*time.Second
-	paused := make(chan time.Duration, 1)
-	observer := zk.Connect()
+	first, free := proxy.Catch(wire.OpSetData)
 	go func() {
-		defer close(paused)
-		if !measures(t.Context(), observer) {
-			return
+		defer free()
+		select {
+		case <-first:
+			time.Sleep(pause) // the fault itself
+		case <-t.Context().Done():
 		}
-		began := time.Now()
-		zk.Pause("all")
-		time.Sleep(600 * time.Millisecond) // the fault itself
-		paused <- time.Since(began)
-		zk.Heal()
 	}()
-	result, err := load.Run(t.Context(), dial(zk.Servers()), "/", p)
+	result, err := load.Run(t.Context(), dial(proxy.Addr), "/", p)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -148,8 +107,7 @@ func TestRateCountsWhatAPauseDelays(t *testing.T) {
 			late += b.Count
 		}
 	}
-	length, ok := <-paused
-	if want := int64((length - 200*time.Millisecond).Seconds() * p.Rate); !ok || late < want {
+	if want := int64((pause - 100*time.Millisecond).Seconds() * p.Rate); late < want {
 		t.Errorf("%d requests took longer than 100 ms, want %d at least: %+v", late, want, all)
 	}
 	if all.Answered+all.Failed+all.Unsent != int64(p.Rate*p.Duration.Seconds()) {

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/recipes/queue"
 )
 
@@ -75,14 +76,36 @@ func TestItemsThatWereNotDeliveredStayInTheQueue(t *testing.T) {
 // A batch that takes too long is cut short, so that others can take the rest of it.
 func TestSlowReaderGetsTheItemsInTheirOrder(t *testing.T) {
 	t.Parallel()
-	q := open(t, dial(t, servers(t)), queue.Kazoo)
+	c := dial(t, servers(t))
+	q := open(t, c, queue.Kazoo)
 	push(t, q, queue.PushOptions{}, numbered(100)...)
-	got, err := deliver(t, q.NewConsumer(), 0, func(item string) error {
-		if item == "00010" || item == "00050" {
+	claimedAt := func(name string) int64 {
+		stat, _, err := c.Exists(t.Context(), "/q/taken/"+name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return stat.Czxid
+	}
+	var last string // the last item of the slow batch
+	var claimed int64
+	checked := false
+	got, err := deliver(t, q.NewConsumer(), 0, func(string) error {
+		switch batch := clustertest.Children(t, c, "/q/taken"); {
+		case last == "" && len(batch) > 1:
+			last = slices.Max(batch)
+			claimed = claimedAt(last)
 			time.Sleep(150 * time.Millisecond) // longer than a batch may take
+		case last != "" && !checked:
+			checked = true
+			if claimedAt(last) == claimed {
+				t.Errorf("%s stayed claimed after its batch took too long", last)
+			}
 		}
 		return nil
 	})
+	if !checked {
+		t.Error("no batch had more than one item")
+	}
 	if err != nil || !slices.Equal(got, numbered(100)) {
 		t.Errorf("%d items: %v %v", len(got), got, err)
 	}

@@ -41,6 +41,7 @@ type Config struct {
 	Logf          func(format string, args ...any)
 
 	sync func(*os.File) error // replaces fsync in tests
+	now  func() time.Time     // replaces the clock of the ticks in tests
 }
 
 // Meter receives the times that the disk takes. Its functions may be nil. The node's goroutines call them, so they
@@ -147,6 +148,9 @@ func (cfg *Config) check() error {
 	setDefault(&cfg.Tick, 20*time.Millisecond)
 	setDefault(&cfg.SnapshotBytes, 16<<20)
 	setDefault(&cfg.KeepBytes, 8<<20)
+	if cfg.now == nil {
+		cfg.now = time.Now
+	}
 	if cfg.Logf == nil {
 		cfg.Logf = func(string, ...any) {}
 	}

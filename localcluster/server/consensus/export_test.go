@@ -3,10 +3,16 @@ package consensus
 import (
 	"math"
 	"os"
+	"time"
 )
+
+const EarlyElectionTime = earlyElectionTime
 
 // SetSync replaces the fsync of the log. Call it before Start.
 func (cfg *Config) SetSync(sync func(*os.File) error) { cfg.sync = sync }
+
+// SetClock replaces the clock of the ticks. Call it before Start.
+func (cfg *Config) SetClock(now func() time.Time) { cfg.now = now }
 
 // Lost reports whether a frame from a peer was dropped.
 func (n *Node) Lost(peer uint64) bool {

@@ -3,6 +3,7 @@ package consensus_test
 import (
 	"fmt"
 	"slices"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -74,24 +75,42 @@ func TestPartitionedLeader(t *testing.T) {
 // when it is back.
 func TestPartitionedFollower(t *testing.T) {
 	t.Parallel()
-	g := newGroup(t, 3, func(c *consensus.Config) { c.Tick = 100 * time.Millisecond }) // so that a busy machine causes no election
+	// The test moves the clock, by one tick for each write. So only the follower can cause an election,
+	// and a busy machine cannot.
+	var ticks atomic.Int64
+	g := newGroup(t, 3, func(c *consensus.Config) {
+		tick := c.Tick
+		c.SetClock(func() time.Time { return time.Unix(0, ticks.Load()*int64(tick)) })
+	})
+	began := time.Now()
+	g.wait("the first election", func() bool {
+		if time.Since(began) > consensus.EarlyElectionTime+time.Duration(ticks.Load())*100*time.Millisecond {
+			ticks.Add(1) // only early elections need no ticks
+		}
+		return g.nodes[0].Status().Leader != 0
+	})
 	lead := g.leader()
 	alone, other := (lead+1)%3, (lead+2)%3
 	g.put(alone, "before")
 	term := g.nodes[lead].Status().Term
-	g.isolate(alone)
-	g.wait("the follower to miss its leader", func() bool { return g.nodes[alone].Status().Leader == 0 })
-	g.wait("the leader to miss the follower", func() bool { return g.nodes[lead].Status().Followers == 1 })
-	for k := range 50 {
-		g.put(other, fmt.Sprint(k))
+	writeUntil := func(what string, ok func() bool) {
+		g.wait(what, func() bool {
+			g.put(other, fmt.Sprint(ticks.Add(1)))
+			return ok()
+		})
 	}
+	g.isolate(alone)
+	writeUntil("the follower to miss its leader", func() bool { return g.nodes[alone].Status().Leader == 0 })
+	writeUntil("the follower to ask for votes", func() bool { return g.nodes[alone].Status().Role == "candidate" })
+	writeUntil("the leader to miss the follower", func() bool { return g.nodes[lead].Status().Followers == 1 })
+	missed := len(g.lists[other].have())
 	g.nodes[alone].SetLinks(nil)
-	g.same(51)
+	writeUntil("the follower to catch up", func() bool { return len(g.lists[alone].have()) > missed })
 	if st := g.nodes[lead].Status(); st.Term != term || st.Role != "leader" {
 		t.Errorf("the leader of term %d is a %s in term %d", term, st.Role, st.Term)
 	}
 	g.put(alone, "after")
-	g.same(52)
+	g.same(len(g.lists[alone].have()))
 }
 
 // TestOneWayPartition: a leader that can only send, or only receive, is replaced.

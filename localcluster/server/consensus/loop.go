@@ -15,7 +15,7 @@ func (n *Node) loop() {
 	defer func() {
 		n.publish(Status{ID: n.cfg.ID, Role: "follower", NoLeader: true, Term: n.status.Load().Term})
 	}()
-	clock := clock{last: time.Now()}
+	clock := clock{last: n.cfg.now()}
 	tick := time.NewTimer(n.cfg.Tick)
 	defer tick.Stop()
 	eager := time.NewTicker(earlyElectionInterval)
@@ -32,7 +32,7 @@ func (n *Node) loop() {
 			n.campaignEarly()
 		case <-n.wakeLoop:
 		}
-		if ticks := clock.passed(time.Now(), n.cfg.Tick); ticks > 0 {
+		if ticks := clock.passed(n.cfg.now(), n.cfg.Tick); ticks > 0 {
 			for range ticks {
 				n.ticks.Add(1)
 				n.tick()
@@ -51,7 +51,7 @@ func (n *Node) loop() {
 			}
 		}
 		clock.sleep = n.sleepTicks()
-		tick.Reset(time.Until(clock.last.Add(time.Duration(clock.sleep) * n.cfg.Tick)))
+		tick.Reset(clock.last.Add(time.Duration(clock.sleep) * n.cfg.Tick).Sub(n.cfg.now()))
 	}
 }
 
