@@ -46,7 +46,8 @@ With -- CMD it runs the command for each change, or with --debounce for each bur
 one at a time. CMD finds the changes on its stdin as JSON, one to a line, and the
 last of them in ZOOCTL_EVENT, ZOOCTL_PATH, ZOOCTL_VERSION and ZOOCTL_ZXID. While it
 runs, changes wait; --skip leaves them out, --restart ends CMD and runs it anew. Watch
-goes on after a CMD that fails, and exits with the status of the last that did.
+continues after a CMD that fails, and exits with the status of the last that did.
+A gap with no difference after it runs and restarts nothing.
 
 It ends after --count, --until or --for, once a CMD that runs has ended. An EXPR
 compares event, path, value, version, size or children: 'value=ready',

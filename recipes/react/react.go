@@ -11,6 +11,7 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"slices"
 	"time"
 
 	"github.com/zooctl/zooctl/ops"
@@ -42,7 +43,7 @@ const firstPause, lastPause = time.Second, time.Minute
 
 // Run runs the command for each batch until there are no more, and returns the exit code of the last command
 // that failed, or 0. It fails with the error of batches, the error of a command that cannot start, or the
-// cause of ctx.
+// cause of ctx. A gap without a change runs and restarts nothing.
 func Run(ctx context.Context, batches iter.Seq2[[]watch.Event, error], opts Options) (int, error) {
 	if !runner.Supported() {
 		return 0, runner.ErrUnsupported
@@ -55,6 +56,9 @@ func Run(ctx context.Context, batches iter.Seq2[[]watch.Event, error], opts Opti
 		if err != nil {
 			r.stop()
 			return r.code, err
+		}
+		if onlyGaps(events) {
+			continue // the watcher has reconnected and found every znode as it was
 		}
 		if r.running() {
 			if opts.Busy == Skip {
@@ -74,6 +78,10 @@ func Run(ctx context.Context, batches iter.Seq2[[]watch.Event, error], opts Opti
 		<-r.done
 	}
 	return r.code, r.err
+}
+
+func onlyGaps(events []watch.Event) bool {
+	return len(events) > 0 && !slices.ContainsFunc(events, func(e watch.Event) bool { return e.Kind != watch.Gap })
 }
 
 // reaction is the state of one call of Run. After done is closed, its goroutine may read what the command's

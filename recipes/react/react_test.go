@@ -138,3 +138,22 @@ func TestContextEndsTheCommand(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestGapWithoutAChangeRunsNothing(t *testing.T) {
+	t.Parallel()
+	gap := watch.Event{Kind: watch.Gap, Path: "gap"}
+	for _, busy := range []react.Busy{react.Queue, react.Skip, react.Restart} {
+		dir := t.TempDir()
+		reconnects := func(yield func([]watch.Event, error) bool) {
+			for _, batch := range [][]watch.Event{{gap}, {gap, {Kind: watch.Changed, Path: "/a"}}, {gap, gap}} {
+				if !yield(batch, nil) {
+					return
+				}
+			}
+		}
+		_, err := react.Run(t.Context(), reconnects, react.Options{Busy: busy, Command: script(dir, `echo "$@" >>log`)})
+		if got := log(t, dir); err != nil || got != "gap /a" {
+			t.Errorf("busy %d: the command ran for %q (%v)", busy, got, err)
+		}
+	}
+}
