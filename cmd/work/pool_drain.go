@@ -8,7 +8,9 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/pool"
 )
 
@@ -29,7 +31,12 @@ and then exits with 75; the workers still drain then.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := a.Path(args[0])
 			return onPool(a, cmd, path, func(ctx context.Context, conn *ops.Conn) error {
-				if err := pool.Drain(ctx, conn, path, args[1:], a.WaitLeft(wait)); err != nil {
+				s := waitingSession{app: a, conn: conn}
+				defer s.close()
+				drainer := pool.Drainer{Path: path, Workers: args[1:]}
+				late := errtext.New(recipes.ErrWaited, "the workers have not ended in time")
+				err := s.outlast(ctx, wait, late, func() error { return drainer.Drain(ctx, s.conn, a.WaitLeft(wait)) })
+				if err != nil {
 					return err
 				}
 				return a.Print(render.Silent{Value: args[1:]})

@@ -54,7 +54,8 @@ With --after a task waits until others are done, and is dead if one of them is. 
 stdin contains a JSON object for each task: "payload" (or "payload_b64", in base64) and, as
 needed, "id", "priority", "tags", "after" and "tries". Such tasks may need each other in any
 order, but not in a circle. With --again the arguments are names of dead tasks to try again;
-without names, all dead tasks are tried again.
+without names, all dead tasks are tried again. Tasks that are dead only because they need
+these come back with them.
 
 If a server fails, submit finds out whether the tasks are in the pool. It exits with 73 if
 the --id of a task was used in the pool before.`,

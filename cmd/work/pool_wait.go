@@ -2,6 +2,8 @@ package work
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"slices"
 	"time"
 
@@ -9,7 +11,9 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/pool"
 )
 
@@ -19,52 +23,146 @@ type outcome struct {
 	render.Payload
 }
 
+// poolWait is one call of pool wait.
+type poolWait struct {
+	pool.Waiter
+
+	limit                time.Duration
+	text, follow, forget bool
+}
+
 func newPoolWait(a *cli.App) *cobra.Command {
-	var (
-		wait         time.Duration
-		text, forget bool
-	)
+	var w poolWait
 	cmd := &cobra.Command{
 		Use:   "wait PATH [TASK…] [-w TIME]",
 		Short: "Wait until tasks have ended, and show their results",
 		Long: `Wait returns when the named tasks, or all tasks of the pool at PATH, have ended, and shows their
 results. The exit status is 1 if one of them is dead. With --text it prints only the output of the
 tasks, in the order in which they were submitted. With --forget it removes the results afterwards,
-so that the next wait shows new ones only.`,
+so that the next wait shows new ones only.
+
+With --follow it prints each result as soon as its task has ended. With --halt it exits with 1 as
+soon as one task is dead, shows the results so far and removes none. The other tasks continue.
+
+A pool keeps only the end of a long output; see 'pool init --keep'. Wait says on stderr when it
+prints output that was cut. After the loss of its session it continues with a new one.`,
 		Example: `  zooctl pool wait /jobs -w 1h
   zooctl pool wait /counts --text --forget | awk '{ sum += $1 } END { print sum }'`,
 		Annotations:       cli.Writes(1),
 		Args:              cli.AtLeast(1),
 		ValidArgsFunction: a.CompletePaths(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if forget && len(args) > 1 {
+			if w.forget && len(args) > 1 {
 				return cli.Misused(cmd, "--forget works for all tasks only: another process may wait for a named one")
 			}
-			path := a.Path(args[0])
-			return onPool(a, cmd, path, func(ctx context.Context, conn *ops.Conn) error {
-				list, err := pool.Wait(ctx, conn, path, args[1:], a.WaitLeft(wait))
-				if err != nil {
-					return err
-				}
-				if err := a.Print(ends(list, text)); err != nil {
-					return err
-				}
-				if forget {
-					if err := pool.Forget(ctx, conn, path, list); err != nil {
-						return err
-					}
-				}
-				if slices.ContainsFunc(list, func(r pool.Result) bool { return r.State == "dead" }) {
-					return cli.Exit(1)
-				}
-				return nil
-			})
+			w.Path = a.Path(args[0])
+			w.Tasks = args[1:]
+			return onPool(a, cmd, w.Path, func(ctx context.Context, conn *ops.Conn) error { return w.run(ctx, a, conn) })
 		},
 	}
-	cmd.Flags().VarP((*cli.Duration)(&wait), "wait", "w", "wait no longer than `TIME`, then exit with 75")
-	cmd.Flags().BoolVar(&text, "text", false, "print only the output of the tasks")
-	cmd.Flags().BoolVar(&forget, "forget", false, "remove the results afterwards")
+	f := cmd.Flags()
+	f.VarP((*cli.Duration)(&w.limit), "wait", "w", "wait no longer than `TIME`, then exit with 75")
+	f.BoolVar(&w.text, "text", false, "print only the output of the tasks")
+	f.BoolVar(&w.follow, "follow", false, "print each result as soon as its task has ended")
+	f.BoolVar(&w.Halt, "halt", false, "exit with 1 as soon as a task is dead")
+	f.BoolVar(&w.forget, "forget", false, "remove the results afterwards")
 	return cmd
+}
+
+func (w *poolWait) run(ctx context.Context, a *cli.App, conn *ops.Conn) error {
+	s := waitingSession{app: a, conn: conn}
+	defer s.close()
+	show := w.showAtEnd
+	if w.follow {
+		show = w.showEach
+	}
+	list, err := show(ctx, &s)
+	if err != nil {
+		return err
+	}
+	failed := slices.ContainsFunc(list, func(r pool.Result) bool { return r.State == "dead" })
+	halted := failed && w.Halt // open tasks may still need the results
+	if w.forget && !halted {
+		if err := pool.Forget(ctx, s.conn, w.Path, list); err != nil {
+			return err
+		}
+	}
+	if failed {
+		return cli.Exit(1)
+	}
+	return nil
+}
+
+func (w *poolWait) await(ctx context.Context, s *waitingSession) (list []pool.Result, err error) {
+	late := errtext.New(recipes.ErrWaited, "not all tasks have ended in time")
+	err = s.outlast(ctx, w.limit, late, func() error {
+		list, err = w.Wait(ctx, s.conn, s.app.WaitLeft(w.limit))
+		return err
+	})
+	return list, err
+}
+
+// showAtEnd waits, and then prints all results.
+func (w *poolWait) showAtEnd(ctx context.Context, s *waitingSession) ([]pool.Result, error) {
+	list, err := w.await(ctx, s)
+	if err != nil {
+		return nil, err
+	}
+	defer w.warnOfCut(s.app, list...)
+	return list, s.app.Print(ends(list, w.text))
+}
+
+// errNotPrinted ends a wait after a failure to print. The printer returns the reason.
+var errNotPrinted = errors.New("the result was not printed")
+
+// showEach prints results as they come, and returns the final ones.
+func (w *poolWait) showEach(ctx context.Context, s *waitingSession) ([]pool.Result, error) {
+	a := s.app
+	ctx, stop := cli.WhileRead(ctx, a.Out)
+	defer stop()
+	var list []pool.Result
+	outcomes := func(yield func(outcome, error) bool) {
+		stopped := false
+		w.OnResult = func(r pool.Result) error {
+			if stopped = !yield(outcome{r, render.Bytes(r.Output)}, nil); stopped {
+				return errNotPrinted
+			}
+			w.warnOfCut(a, r)
+			return nil
+		}
+		var err error
+		if list, err = w.await(ctx, s); err != nil && !stopped {
+			yield(outcome{}, err)
+		}
+	}
+	if !w.text || a.Output != "text" {
+		err := a.Print(render.Stream[outcome]{Events: outcomes, Columns: outcomeColumns()})
+		return list, err
+	}
+	for o, err := range outcomes {
+		if err == nil {
+			err = a.Print(ends([]pool.Result{o.Result}, true))
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	return list, nil
+}
+
+// warnOfCut reports printed output that lacks its beginning.
+func (w *poolWait) warnOfCut(a *cli.App, printed ...pool.Result) {
+	cut := slices.DeleteFunc(slices.Clone(printed), func(r pool.Result) bool { return r.Cut == 0 })
+	if len(cut) == 0 || !w.text && a.Output != "json" && a.Output != "yaml" {
+		return
+	}
+	line := fmt.Sprintf("the output of task %s was cut: its first %d bytes are missing", cut[0].Task, cut[0].Cut)
+	if len(cut) > 1 {
+		line += fmt.Sprintf(" (%d tasks have cut output)", len(cut))
+	}
+	loud := *a
+	loud.Quiet = false // the answer is incomplete, which --quiet must not hide
+	loud.Notice(fmt.Sprintf("%s; 'pool init --keep BYTES' keeps up to %d", line, pool.MaxOutput))
 }
 
 // ends returns the results as a table, or only the output of the tasks.
@@ -80,7 +178,11 @@ func ends(list []pool.Result, text bool) render.View {
 	for i, r := range list {
 		rows[i] = outcome{r, render.Bytes(r.Output)}
 	}
-	return render.Table[outcome]{Rows: render.Rows(rows), Columns: []render.Column[outcome]{
+	return render.Table[outcome]{Rows: render.Rows(rows), Columns: outcomeColumns()}
+}
+
+func outcomeColumns() []render.Column[outcome] {
+	return []render.Column[outcome]{
 		{Name: "task", Cell: func(o outcome) any { return o.Task }},
 		{Name: "state", Cell: func(o outcome) any { return taskState(o.State) }},
 		{Name: "code", Cell: func(o outcome) any { return o.Code }},
@@ -89,7 +191,7 @@ func ends(list []pool.Result, text bool) render.View {
 		{Name: "took", Cell: func(o outcome) any { return render.Span(o.Took) }},
 		{Name: "ended", Cell: func(o outcome) any { return o.Ended }, Wide: true},
 		{Name: "why", Cell: func(o outcome) any { return o.Why }},
-	}}
+	}
 }
 
 // taskState returns the state of a task with its colour.

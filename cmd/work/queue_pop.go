@@ -62,7 +62,9 @@ With a closed stdout it takes nothing. To discard items, redirect stdout to /dev
 				return cli.Misused(cmd, "stdout is closed, so no item was taken; to discard items, redirect stdout to /dev/null")
 			}
 			path := a.Path(args[0])
-			return onQueue(a, cmd, path, flags, func(ctx context.Context, q *queue.Queue) error { return pop(ctx, a, q, opts) })
+			return queueFailure(cmd, path, a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
+				return pop(ctx, a, conn, flags.at(path), opts)
+			}))
 		},
 	}
 	flags.add(cmd)
@@ -74,8 +76,13 @@ With a closed stdout it takes nothing. To discard items, redirect stdout to /dev
 }
 
 // pop prints items, and deletes them after their bytes have been read.
-func pop(ctx context.Context, a *cli.App, q *queue.Queue, opts popOptions) error {
-	k := q.NewConsumer()
+func pop(ctx context.Context, a *cli.App, conn *ops.Conn, at queue.Place, opts popOptions) error {
+	s := waitingSession{app: a, conn: conn}
+	defer s.close()
+	k, first, err := takeFirst(ctx, &s, at, opts.wait)
+	if err != nil {
+		return err
+	}
 	defer k.Close()
 	end, most := "", opts.count
 	switch {
@@ -87,11 +94,28 @@ func pop(ctx context.Context, a *cli.App, q *queue.Queue, opts popOptions) error
 	if opts.all {
 		most = 0
 	}
-	first, err := firstWithin(ctx, k, a.WaitLeft(opts.wait))
-	if err != nil {
+	return k.Deliver(ctx, first, most, func(item *queue.Item) error { return deliver(ctx, a, item, end) })
+}
+
+// takeFirst claims an item and returns it with its consumer. A wait outlasts the session.
+func takeFirst(ctx context.Context, s *waitingSession, at queue.Place, wait time.Duration) (k *queue.Consumer, first *queue.Item, err error) {
+	take := func() error {
+		q, err := queue.Open(s.conn, at)
+		if err != nil {
+			return err
+		}
+		k = q.NewConsumer()
+		if first, err = firstWithin(ctx, k, s.app.WaitLeft(wait)); err != nil {
+			k.Close()
+		}
 		return err
 	}
-	return k.Deliver(ctx, first, most, func(item *queue.Item) error { return deliver(ctx, a, item, end) })
+	if wait == 0 {
+		err = take()
+	} else {
+		err = s.outlast(ctx, wait, queue.ErrEmpty, take)
+	}
+	return k, first, err
 }
 
 // firstWithin takes the next item, or the first that comes within a time.

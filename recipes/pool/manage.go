@@ -64,78 +64,40 @@ func (p pool) cancel(ctx context.Context, id string) (moved bool, err error) {
 	return errors.Is(err, ops.ErrNoNode), err
 }
 
-// Revive puts dead tasks back into the pool as if they were new: those named, or all. It returns
-// their names.
-func Revive(ctx context.Context, c *ops.Conn, path string, ids []string) ([]string, error) {
-	p, _, err := openPool(ctx, c, path, false)
-	if err == nil && len(ids) == 0 {
-		ids, err = p.children(ctx, dead)
-	}
-	if err != nil {
-		return nil, err
-	}
-	nodes := make([]string, len(ids))
-	for i, id := range ids {
-		nodes[i] = p.at(dead, id)
-	}
-	results, err := p.results(ctx, nodes)
-	if err != nil {
-		return nil, err
-	}
-	list, orders := make([]Task, len(ids)), make(map[string]order)
-	for i, r := range results {
-		if r.State == "" {
-			return nil, recipes.WithText(ops.ErrNoNode, "no task %s is dead", ids[i])
-		}
-		list[i], orders[r.Task] = Task{ID: r.Task, Payload: r.Payload, After: r.order.After}, r.order
-	}
-	// Needed tasks first: a task that needs a dead one would be dead again.
-	if list, err = inOrder(list); err != nil {
-		return nil, err
-	}
-	revived := make([]string, 0, len(list))
-	for _, t := range list {
-		o := orders[t.ID]
-		o.Failed, o.Later, o.Why, o.Since = 0, 0, "", 0
-		if _, err := c.Multi(ctx, []wire.MultiOp{remove(p.at(dead, t.ID)), create(p.at(tasks, t.ID), t.Payload), create(p.at(waiting, t.ID), text(o))}); err != nil {
-			return revived, err
-		}
-		revived = append(revived, t.ID)
-	}
-	return revived, nil
-}
-
 // Drain tells workers to take no more tasks and to end when their running tasks have ended: those
 // named, as in [Status], or all. It returns when they have ended, and fails with recipes.ErrWaited
 // if that takes longer than wait, unless that is 0.
 func Drain(ctx context.Context, c *ops.Conn, path string, names []string, wait time.Duration) error {
-	p, _, err := openPool(ctx, c, path, false)
+	d := Drainer{Path: path, Workers: names}
+	return d.Drain(ctx, c, wait)
+}
+
+// Drainer is a [Drain] that can continue on another session.
+type Drainer struct {
+	Path    string
+	Workers []string // none stands for all workers of the pool
+
+	chosen []string // their znodes
+}
+
+// Drain works as the function [Drain] does. A second call waits for the workers of the first, and
+// leaves newer ones alone.
+func (d *Drainer) Drain(ctx context.Context, c *ops.Conn, wait time.Duration) error {
+	p, _, err := openPool(ctx, c, d.Path, false)
+	if err == nil && d.chosen == nil {
+		d.chosen, err = p.workersNamed(ctx, d.Workers)
+	}
 	if err != nil {
 		return err
 	}
-	chosen, err := p.children(ctx, workers)
-	if err != nil {
-		return err
-	}
-	if len(names) > 0 {
-		all := chosen
-		chosen = nil
-		for _, name := range names {
-			i := slices.IndexFunc(all, func(w string) bool { return w == name || label(w) == name })
-			if i < 0 {
-				return recipes.WithText(ops.ErrNoNode, "there is no worker %s", name)
-			}
-			chosen = append(chosen, all[i])
-		}
-	}
-	for _, name := range chosen {
+	for _, name := range d.chosen {
 		if err := p.drain(ctx, name); err != nil {
 			return err
 		}
 	}
 	ctx, cancel := ops.Within(ctx, wait, recipes.WithText(recipes.ErrWaited, "the workers have not ended in time"))
 	defer cancel()
-	for _, name := range chosen {
+	for _, name := range d.chosen {
 		err := recipes.Await(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
 			_, _, change, err := c.GetW(ctx, p.at(workers, name)) // unlike exists, getData leaves no watch on a missing znode
 			if errors.Is(err, ops.ErrNoNode) {
@@ -148,6 +110,23 @@ func Drain(ctx context.Context, c *ops.Conn, path string, names []string, wait t
 		}
 	}
 	return nil
+}
+
+// workersNamed returns the znode names of some workers, or of all if names is empty.
+func (p pool) workersNamed(ctx context.Context, names []string) ([]string, error) {
+	all, err := p.children(ctx, workers)
+	if err != nil || len(names) == 0 {
+		return all, err
+	}
+	var chosen []string
+	for _, name := range names {
+		i := slices.IndexFunc(all, func(w string) bool { return w == name || label(w) == name })
+		if i < 0 {
+			return nil, recipes.WithText(ops.ErrNoNode, "there is no worker %s", name)
+		}
+		chosen = append(chosen, all[i])
+	}
+	return chosen, nil
 }
 
 func (p pool) drain(ctx context.Context, name string) error {

@@ -33,8 +33,9 @@ type entry struct {
 	stat   ops.Stat // of the order
 
 	// For the dispatcher:
-	ready time.Time // the end of the pause after a failure
-	to    *member   // the worker chosen for it
+	ready    time.Time // the end of the pause after a failure
+	to       *member   // the worker chosen for it
+	deadNeed string    // the dead task that it is about to die of
 }
 
 // started reports whether a worker has started the task.

@@ -97,8 +97,13 @@ func (v *view) needs(ctx context.Context) (hopeless []*entry, err error) {
 		e.order.After = slices.DeleteFunc(e.order.After, func(need string) bool { return states[need] == done })
 		i := slices.IndexFunc(e.order.After, func(need string) bool { return unknown[need] && states[need] != tasks })
 		if i >= 0 {
-			e.order.Why = "it needs " + e.order.After[i] + ", which is dead"
-			hopeless = append(hopeless, e)
+			need := e.order.After[i]
+			dying := *e // the view keeps e as it is, in case the need is revived first
+			dying.order.Why = needsDead(need)
+			if states[need] == dead {
+				dying.deadNeed = need
+			}
+			hopeless = append(hopeless, &dying)
 		}
 	}
 	return hopeless, nil

@@ -30,6 +30,7 @@ type Result struct {
 	Payload []byte        `json:"-" yaml:"-"`                               // of a dead task, which can be revived
 
 	order order
+	zxid  int64 // the transaction that ended the task
 }
 
 // resultHeader is the first line of a result's znode, as JSON. The payload, if the task is dead,
@@ -58,6 +59,7 @@ func readResult(path string, f ops.Found) (Result, error) {
 	r := Result{
 		Task: ops.Base(path), State: ops.Base(ops.Parent(path)), Code: e.Code, Tries: e.Order.Failed, Worker: label(e.Worker),
 		Ended: f.Stat.Created(), Took: e.Took, Cut: e.Cut, Output: body[e.Payload:], Payload: body[:e.Payload], order: e.Order,
+		zxid: f.Stat.Czxid,
 	}
 	if r.State == done {
 		r.Tries++
@@ -89,8 +91,14 @@ func (p pool) results(ctx context.Context, nodes []string) ([]Result, error) {
 	return list, nil
 }
 
-// ended returns the results in done, dead or both, in the order in which the tasks were submitted.
-func (p pool) ended(ctx context.Context, folders ...string) ([]Result, error) {
+// existingResults is results without those that are gone.
+func (p pool) existingResults(ctx context.Context, nodes []string) ([]Result, error) {
+	list, err := p.results(ctx, nodes)
+	return slices.DeleteFunc(list, func(r Result) bool { return r.State == "" }), err
+}
+
+// resultPaths returns the znodes in done, dead or both.
+func (p pool) resultPaths(ctx context.Context, folders ...string) ([]string, error) {
 	var nodes []string
 	for _, folder := range folders {
 		names, err := p.children(ctx, folder)
@@ -101,56 +109,20 @@ func (p pool) ended(ctx context.Context, folders ...string) ([]Result, error) {
 			nodes = append(nodes, p.at(folder, id))
 		}
 	}
-	list, err := p.results(ctx, nodes)
-	list = slices.DeleteFunc(list, func(r Result) bool { return r.State == "" })
+	return nodes, nil
+}
+
+// ended returns the results in done, dead or both, in the order in which the tasks were submitted.
+func (p pool) ended(ctx context.Context, folders ...string) ([]Result, error) {
+	nodes, err := p.resultPaths(ctx, folders...)
+	if err != nil {
+		return nil, err
+	}
+	list, err := p.existingResults(ctx, nodes)
 	slices.SortFunc(list, func(a, b Result) int {
 		return cmp.Or(cmp.Compare(a.order.Since, b.order.Since), strings.Compare(a.Task, b.Task))
 	})
 	return list, err
-}
-
-// Wait waits until tasks have ended, those named or all of the pool, and returns their results. It
-// fails with ops.ErrNoNode if a task does not exist, and with recipes.ErrWaited if they have not
-// ended after limit, unless that is 0.
-func Wait(ctx context.Context, c *ops.Conn, path string, ids []string, limit time.Duration) ([]Result, error) {
-	p, _, err := openPool(ctx, c, path, false)
-	if err != nil {
-		return nil, err
-	}
-	if err := c.Sync(ctx, path); err != nil {
-		return nil, err
-	}
-	waiting, cancel := ops.Within(ctx, limit, recipes.WithText(recipes.ErrWaited, "not all tasks have ended in time"))
-	defer cancel()
-	pause := time.Duration(0)
-	err = recipes.Await(waiting, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
-		ops.Pause(ctx, pause)
-		began := time.Now()
-		names, _, change, err := c.ChildrenW(ctx, p.at(tasks))
-		if len(names) > longList {
-			pause = longListPause * time.Since(began)
-		}
-		open := set(names)
-		return err == nil && (len(ids) == 0 && len(open) == 0 || len(ids) > 0 && !slices.ContainsFunc(ids, func(id string) bool { return open[id] })), change, err
-	})
-	if err != nil {
-		return nil, err
-	}
-	if len(ids) == 0 {
-		return p.ended(ctx, done, dead)
-	}
-	states, err := p.states(ctx, ids)
-	if err != nil {
-		return nil, err
-	}
-	nodes := make([]string, len(ids))
-	for i, id := range ids {
-		if states[id] == "" {
-			return nil, recipes.WithText(ops.ErrNoNode, "there is no task %s", id)
-		}
-		nodes[i] = p.at(states[id], id)
-	}
-	return p.results(ctx, nodes)
 }
 
 // Forget deletes results.

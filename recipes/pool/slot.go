@@ -176,5 +176,9 @@ func (w *worker) do(ctx context.Context, j *job) *ended {
 // The result contains all that Revive needs.
 func (p pool) kill(e *entry, end resultHeader, payload, output []byte) []wire.MultiOp {
 	end.Order, end.Worker = e.order, e.worker
-	return []wire.MultiOp{remove(p.at(tasks, e.id)), create(p.at(dead, e.id), end.write(payload, output))}
+	all := []wire.MultiOp{remove(p.at(tasks, e.id)), create(p.at(dead, e.id), end.write(payload, output))}
+	if e.deadNeed != "" {
+		all = append(all, check(p.at(dead, e.deadNeed))) // it may have been revived meanwhile
+	}
+	return all
 }

@@ -1,0 +1,95 @@
+package pool
+
+import (
+	"context"
+	"slices"
+
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/recipes"
+)
+
+// Revive puts dead tasks back into the pool as if they were new: those named, or all. Tasks that
+// are dead only because they need these come back too. It returns the names of all revived tasks.
+func Revive(ctx context.Context, c *ops.Conn, path string, ids []string) ([]string, error) {
+	p, _, err := openPool(ctx, c, path, false)
+	if err == nil && len(ids) == 0 {
+		ids, err = p.children(ctx, dead)
+	}
+	if err != nil {
+		return nil, err
+	}
+	nodes := make([]string, len(ids))
+	for i, id := range ids {
+		nodes[i] = p.at(dead, id)
+	}
+	named, err := p.results(ctx, nodes)
+	if err != nil {
+		return nil, err
+	}
+	for _, r := range named {
+		if r.State == "" {
+			return nil, recipes.WithText(ops.ErrNoNode, "no task %s is dead", r.Task)
+		}
+	}
+	// The dispatcher may still be marking dependents as dead, so look again until there are none.
+	revived := []string{}
+	for {
+		list, err := p.ended(ctx, dead)
+		if err == nil {
+			list, err = toRevive(list, set(ids), set(revived))
+		}
+		if err != nil || len(list) == 0 {
+			return revived, err
+		}
+		for _, r := range list {
+			if err := p.revive(ctx, r); err != nil {
+				return revived, err
+			}
+			revived = append(revived, r.Task)
+		}
+	}
+}
+
+// toRevive chooses among the dead tasks: the named ones and their dependents, unless they were
+// revived already. Needed tasks come first, since a task that needs a dead one would die again.
+func toRevive(results []Result, named, revived map[string]bool) ([]Result, error) {
+	stillDead := make(map[string]*Result, len(results))
+	list := make([]Task, len(results))
+	for i, r := range results {
+		stillDead[r.Task] = &results[i]
+		list[i] = Task{ID: r.Task, After: r.order.After}
+	}
+	list, err := inOrder(list)
+	if err != nil {
+		return nil, err
+	}
+	var chosen []Result
+	for _, t := range list {
+		r := stillDead[t.ID]
+		diedOfNeed := slices.ContainsFunc(t.After, func(need string) bool { return r.Why == needsDead(need) })
+		needsRevived := slices.ContainsFunc(t.After, func(need string) bool { return revived[need] })
+		blocked := slices.ContainsFunc(t.After, func(need string) bool { return stillDead[need] != nil })
+		if !revived[t.ID] && (named[t.ID] || diedOfNeed && needsRevived && !blocked) {
+			chosen = append(chosen, *r)
+			revived[t.ID] = true
+			delete(stillDead, t.ID)
+		}
+	}
+	return chosen, nil
+}
+
+// needsDead is the reason of a task that needs a dead one. Revive recognizes stored results by this
+// text, so it must not change.
+func needsDead(need string) string { return "it needs " + need + ", which is dead" }
+
+func (p pool) revive(ctx context.Context, r Result) error {
+	old := r.order
+	fresh := order{Priority: old.Priority, Tags: old.Tags, After: old.After, Tries: old.Tries, Line: old.Line}
+	_, err := p.c.Multi(ctx, []wire.MultiOp{
+		remove(p.at(dead, r.Task)),
+		create(p.at(tasks, r.Task), r.Payload),
+		create(p.at(waiting, r.Task), text(fresh)),
+	})
+	return err
+}

@@ -1,0 +1,174 @@
+package pool
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/recipes"
+)
+
+// Wait waits until tasks have ended, those named or all of the pool, and returns their results. It
+// fails with ops.ErrNoNode if a task does not exist, and with recipes.ErrWaited if they have not
+// ended after limit, unless that is 0.
+func Wait(ctx context.Context, c *ops.Conn, path string, ids []string, limit time.Duration) ([]Result, error) {
+	w := Waiter{Path: path, Tasks: ids}
+	return w.Wait(ctx, c, limit)
+}
+
+// Waiter is [Wait] with options.
+type Waiter struct {
+	Path  string
+	Tasks []string // none stands for all tasks of the pool
+	// Halt ends the wait as soon as one of the tasks is dead, with the results so far.
+	Halt bool
+	// OnResult, if set, gets each result once, when the task has ended. Its error ends the wait.
+	OnResult func(Result) error
+
+	reported map[string]int64 // the zxid of each result that OnResult got, by path
+}
+
+// Wait waits as the function [Wait] does. After the loss of a session, call it again with a new one.
+func (w *Waiter) Wait(ctx context.Context, c *ops.Conn, limit time.Duration) ([]Result, error) {
+	if err := c.Sync(ctx, w.Path); err != nil {
+		return nil, err
+	}
+	p, _, err := openPool(ctx, c, w.Path, false)
+	if err != nil {
+		return nil, err
+	}
+	waiting, cancel := ops.Within(ctx, limit, recipes.WithText(recipes.ErrWaited, "not all tasks have ended in time"))
+	defer cancel()
+	for {
+		halted, err := w.await(waiting, p)
+		if err != nil {
+			return nil, err
+		}
+		list, err := w.results(ctx, p)
+		if err != nil {
+			return nil, err
+		}
+		failed := w.Halt && slices.ContainsFunc(list, func(r Result) bool { return r.State == dead })
+		if failed || !halted && len(list) >= len(w.Tasks) {
+			return list, w.report(p, list)
+		}
+		// A dead task was revived before its result was read.
+	}
+}
+
+// await returns when all the tasks have ended, or with halted when Halt ends the wait.
+func (w *Waiter) await(ctx context.Context, p pool) (halted bool, err error) {
+	var pause time.Duration
+	err = recipes.Await(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
+		ops.Pause(ctx, pause)
+		began := time.Now()
+		names, _, change, err := p.c.ChildrenW(ctx, p.at(tasks))
+		if err != nil {
+			return false, nil, err
+		}
+		open := set(names)
+		closed := slices.DeleteFunc(slices.Clone(w.Tasks), func(id string) bool { return open[id] })
+		if len(open) == 0 || len(w.Tasks) > 0 && len(closed) == len(w.Tasks) {
+			return true, nil, nil
+		}
+		nodes, err := w.earlyResults(ctx, p, closed)
+		if err != nil {
+			return false, nil, err
+		}
+		pause = 0
+		if len(names)+len(nodes) > longList {
+			pause = longListPause * time.Since(began)
+		}
+		halted = w.Halt && slices.ContainsFunc(nodes, func(node string) bool { return ops.Parent(node) == p.at(dead) })
+		if halted {
+			return true, nil, nil
+		}
+		return false, change, w.reportNew(ctx, p, nodes)
+	})
+	return halted, err
+}
+
+// earlyResults returns the paths of the results that matter while other tasks are open. closed
+// lists the named tasks that are not open.
+func (w *Waiter) earlyResults(ctx context.Context, p pool, closed []string) ([]string, error) {
+	switch {
+	case w.OnResult == nil && !w.Halt:
+		return nil, nil
+	case len(w.Tasks) > 0:
+		return p.resultPathsOf(ctx, closed)
+	case w.OnResult == nil:
+		return p.resultPaths(ctx, dead)
+	}
+	return p.resultPaths(ctx, done, dead)
+}
+
+// resultPathsOf returns the paths of the results of tasks. It leaves out tasks that are open.
+func (p pool) resultPathsOf(ctx context.Context, ids []string) ([]string, error) {
+	states, err := p.states(ctx, ids)
+	if err != nil {
+		return nil, err
+	}
+	var nodes []string
+	for _, id := range ids {
+		switch state := states[id]; state {
+		case "":
+			return nil, recipes.WithText(ops.ErrNoNode, "there is no task %s", id)
+		case done, dead:
+			nodes = append(nodes, p.at(state, id))
+		}
+	}
+	return nodes, nil
+}
+
+// results returns the results of the tasks that have ended.
+func (w *Waiter) results(ctx context.Context, p pool) ([]Result, error) {
+	if len(w.Tasks) == 0 {
+		return p.ended(ctx, done, dead)
+	}
+	nodes, err := p.resultPathsOf(ctx, w.Tasks)
+	if err != nil {
+		return nil, err
+	}
+	return p.existingResults(ctx, nodes)
+}
+
+// reportNew reads and reports the results at nodes that OnResult has not got yet.
+func (w *Waiter) reportNew(ctx context.Context, p pool, nodes []string) error {
+	// A revived task can die again, which is a new result at the same path.
+	existing := set(nodes)
+	maps.DeleteFunc(w.reported, func(node string, _ int64) bool { return !existing[node] })
+	nodes = slices.DeleteFunc(nodes, func(node string) bool { return w.reported[node] != 0 })
+	if w.OnResult == nil || len(nodes) == 0 {
+		return nil
+	}
+	list, err := p.existingResults(ctx, nodes)
+	if err != nil {
+		return err
+	}
+	return w.report(p, list)
+}
+
+// report passes the new results in list to OnResult, in the order in which the tasks ended.
+func (w *Waiter) report(p pool, list []Result) error {
+	if w.OnResult == nil {
+		return nil
+	}
+	if w.reported == nil {
+		w.reported = make(map[string]int64)
+	}
+	byEnd := func(a, b Result) int { return cmp.Compare(a.zxid, b.zxid) }
+	for _, r := range slices.SortedFunc(slices.Values(list), byEnd) {
+		node := p.at(r.State, r.Task)
+		if w.reported[node] == r.zxid {
+			continue
+		}
+		if err := w.OnResult(r); err != nil {
+			return err
+		}
+		w.reported[node] = r.zxid
+	}
+	return nil
+}
