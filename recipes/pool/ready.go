@@ -150,6 +150,7 @@ func (w *worker) fetch(ctx context.Context, fresh []string) error {
 	if err = errors.Join(err, unread); err != nil {
 		return err
 	}
+	slices.SortFunc(list, before) // an idle slot starts the first task before the others are added
 	for _, e := range list {
 		payload := payloads[slices.Index(fresh, e.id)]
 		if e.started() || payload.Err != nil {
