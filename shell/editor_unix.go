@@ -44,6 +44,7 @@ type editor struct {
 	tabbed   string // the line at a Tab that came before the suggestions
 	size     prompt.WinSize
 	search   *search // the search of Ctrl-R, or nil
+	editing
 
 	mu     sync.Mutex
 	cancel context.CancelFunc // of the running command, or nil
@@ -68,8 +69,11 @@ func newEditor(ctx context.Context, s *Shell, term *terminal) *editor {
 			prompt.KeyBind{Key: prompt.F24, Fn: e.accept},
 			prompt.KeyBind{Key: prompt.ControlC, Fn: e.drop},
 			prompt.KeyBind{Key: prompt.ControlZ, Fn: func(*prompt.Buffer) { e.stopping, e.leaving = true, true }},
-			prompt.KeyBind{Key: prompt.F20, Fn: deleteName},
+			prompt.KeyBind{Key: prompt.F20, Fn: e.cutName},
+			prompt.KeyBind{Key: prompt.ControlY, Fn: func(b *prompt.Buffer) { b.InsertText(e.cut, false, true) }},
+			prompt.KeyBind{Key: prompt.Escape, Fn: e.closeMenu},
 		),
+		prompt.OptionAddASCIICodeBind(e.editingKeys()...),
 		prompt.OptionAddKeyBind(e.searchKeys()...),
 		prompt.OptionSetExitCheckerOnInput(func(text string, _ bool) bool {
 			e.text = text
@@ -101,7 +105,7 @@ func (w *writer) WriteStr(text string) {
 		text = "The line is longer than the window. Enter runs it, Ctrl-C drops it.\r\n"
 		w.drawn = true
 	}
-	w.ConsoleWriter.WriteStr(text)
+	w.ConsoleWriter.WriteStr(strings.Map(symbol, text))
 }
 
 // ShowCursor is the library's last call when it draws a line.
@@ -126,8 +130,8 @@ func (w *writer) Flush() error {
 // read lets the user edit a line. It returns none at the end of the input, and when the shell is to end.
 func (e *editor) read(continuing bool) (line string, more bool) {
 	e.text, e.more, e.dropped, e.search = "", continuing, false, nil
-	// The library also remembers lines that are not in the history. It appends to the slice that it gets.
-	e.set(prompt.OptionHistory(slices.Clip(e.typed.lines)))
+	e.editing = editing{cut: e.cut}
+	e.offerHistory("")
 	defer e.beside.edit(nil)
 	for {
 		e.beside.edit(func() { e.term.inject(leaveKey) })
@@ -140,7 +144,7 @@ func (e *editor) read(continuing bool) (line string, more bool) {
 		case e.end() != 0:
 			return "", false
 		case e.entered:
-			return line, true
+			return strings.TrimSuffix(fromEditor(line), "\n"), true // Enter stands for a pasted final line break
 		case e.dropped:
 			fmt.Fprint(e.Out, "\x1b[1A\r\x1b[J") // removes the empty line that the library has drawn
 			return "", true
@@ -188,6 +192,7 @@ func (e *editor) suggest(doc prompt.Document) []prompt.Suggest {
 	if doc.Text == "" && doc.LastKeyStroke() == 0 {
 		return nil // with an empty line, the library resets its list
 	}
+	e.noteChange(doc)
 	if e.search != nil {
 		e.prefix = e.search.prompt(doc.Text, int(e.size.Col))
 		e.fit(doc.Text)
@@ -206,7 +211,7 @@ func (e *editor) suggest(doc prompt.Document) []prompt.Suggest {
 		e.term.goOn()
 	}
 	n := e.fit(doc.Text)
-	if n == 0 {
+	if n == 0 || e.menuClosed || restOfName(&doc) != "" {
 		return nil
 	}
 	const margins = 3 // a blank on each side, and the library's scrollbar
@@ -255,6 +260,16 @@ func width(text string) int {
 // library, which selects a suggestion. If the suggestions are not there yet, it waits for a short time.
 func (e *editor) firstTab(b *prompt.Buffer) {
 	defer e.term.release(false)
+	e.menuClosed = false
+	if e.more && e.search == nil { // the text is part of a value
+		b.InsertText(toEditor("\t"), false, true)
+		return
+	}
+	if rest := restOfName(b.Document()); rest != "" {
+		b.CursorRight(utf8.RuneCountInString(rest))
+		e.term.inject(tabKey)
+		return
+	}
 	line := b.Document().TextBeforeCursor()
 	if e.search == nil && e.completer.isAsked(line) {
 		e.tabbed = line
@@ -300,15 +315,10 @@ func (e *editor) tab(b *prompt.Buffer) {
 	e.term.inject(acceptKey)
 }
 
-// deleteName deletes the last name of a path before the cursor, or the last word if it is no path.
-func deleteName(b *prompt.Buffer) {
-	text := b.Document().TextBeforeCursor()
-	kept := strings.LastIndexAny(strings.TrimRight(text, "/ "), "/ ") + 1
-	b.DeleteBeforeCursor(utf8.RuneCountInString(text[kept:]))
-}
-
 // drop makes Ctrl-C drop the previous lines of the statement too.
 func (e *editor) drop(*prompt.Buffer) {
+	e.editing = editing{cut: e.cut}
+	e.offerHistory("")
 	if e.more {
 		e.dropped, e.leaving = true, true
 	}
@@ -319,6 +329,9 @@ func (e *editor) accept(b *prompt.Buffer) {
 	line := b.Document().TextBeforeCursor()
 	if line == e.accepted && line != "" && b.Document().TextAfterCursor() == "" {
 		b.InsertText(e.follow, false, true)
+	}
+	if strings.HasSuffix(line, "/") && strings.HasPrefix(b.Document().TextAfterCursor(), "/") {
+		b.Delete(1)
 	}
 	e.accepted = ""
 }

@@ -69,7 +69,6 @@ func (e *editor) loop(ctx context.Context) int {
 		if !more {
 			return e.end()
 		}
-		e.remember(line)
 		e.completer.forget()
 		e.run(ctx, line)
 		if status, ok := e.left(); ok {
@@ -109,12 +108,39 @@ func (e *editor) run(ctx context.Context, line string) {
 		cancel()
 	}
 	e.mu.Unlock()
-	if e.completer.rest(ctx) && e.Eval(ctx, line) == 128+int(syscall.SIGINT) {
+	if e.completer.rest(ctx) && e.evalEntered(ctx, line) == 128+int(syscall.SIGINT) {
 		fmt.Fprintln(e.Out) // the terminal has shown ^C
 	}
 	e.mu.Lock()
 	e.cancel = nil
 	e.mu.Unlock()
+}
+
+// evalEntered runs what Enter has ended. Of several pasted statements none runs if one is invalid, and
+// the first failure drops the rest, as in a script.
+func (e *editor) evalEntered(ctx context.Context, text string) (status int) {
+	if len(text) > maxLine {
+		return e.fail(errTooLong)
+	}
+	all := splitStatements(text)
+	for _, line := range all {
+		if _, status := e.commands(line); status != 0 {
+			e.remember(line)
+			return status
+		}
+	}
+	for i, line := range all {
+		e.remember(line)
+		status = e.Eval(ctx, line)
+		if _, left := e.left(); left || ctx.Err() != nil {
+			break
+		}
+		if status != 0 && i+1 < len(all) {
+			e.notice("a pasted line has failed, so the lines after it did not run")
+			break
+		}
+	}
+	return status
 }
 
 // end returns the status with which the shell must end, or 0.
@@ -131,6 +157,9 @@ func (e *editor) end() int {
 func (e *editor) listen(ctx context.Context) (stop func()) {
 	signals := make(chan os.Signal, 8)
 	signal.Notify(signals, os.Interrupt, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGWINCH)
+	if !signal.Ignored(syscall.SIGTSTP) {
+		signal.Notify(signals, syscall.SIGTSTP) // see Stop
+	}
 	done := make(chan struct{})
 	var wg sync.WaitGroup
 	wg.Go(func() {
@@ -164,6 +193,10 @@ func (e *editor) act(sig os.Signal) {
 	}
 	e.mu.Unlock()
 	switch {
+	case number == syscall.SIGTSTP && cancel == nil:
+		e.term.inject(string(rune(keyStop)))
+	case number == syscall.SIGTSTP && !busy:
+		Stop()
 	case cancel != nil && number != syscall.SIGWINCH && !busy:
 		cancel()
 	case cancel == nil && number == syscall.SIGINT:

@@ -26,17 +26,34 @@ const (
 	nameKey   = "\x1b[\x19;2~" // Alt-Backspace deletes the last name of a path
 )
 
+// Keys with actions of our own. The library knows none of these sequences.
+const (
+	cutStartKey = "\x1b[cut-start"
+	cutEndKey   = "\x1b[cut-end"
+	cutWordKey  = "\x1b[cut-word"
+	cutNextKey  = "\x1b[cut-next"
+	argumentKey = "\x1b[argument"
+)
+
+// These sequences turn bracketed paste mode on and off.
+const (
+	markPastes   = "\x1b[?2004h"
+	unmarkPastes = "\x1b[?2004l"
+)
+
 // A terminal in bracketed paste mode puts these marks around pasted text.
 const (
 	pasteBegin = "\x1b[200~"
 	pasteEnd   = "\x1b[201~"
 )
 
-// chords maps keys with Alt, as in the line editors of other shells, to keys that the library knows.
+// chords maps keys with Alt or Ctrl, as in the line editors of other shells, to keys that have an action.
 var chords = map[string]string{
 	"\x1bb": keyWordLeft, "\x1b[1;3D": keyWordLeft,
 	"\x1bf": keyWordRight, "\x1b[1;3C": keyWordRight,
 	"\x1b\x7f": nameKey, "\x1b\b": nameKey,
+	"\x1bd": cutNextKey, "\x1b.": argumentKey, "\x1b_": argumentKey,
+	"\x15": cutStartKey, "\x0b": cutEndKey, "\x17": cutWordKey, // Ctrl-U, Ctrl-K, Ctrl-W
 }
 
 // The sequences that terminals send for keys.
@@ -50,13 +67,42 @@ const (
 type keys struct{ pending []byte }
 
 // add appends input.
-func (k *keys) add(b []byte) { k.pending = append(k.pending, b...) }
+func (k *keys) add(b []byte) {
+	const kept = maxLine + longestEscape // enough to see that a pasted text is too long
+	if n := len(k.pending); n > kept+len(pasteEnd) && k.inPaste() {
+		k.pending = append(k.pending[:kept], k.pending[n-len(pasteEnd):]...)
+	}
+	k.pending = append(k.pending, b...)
+}
+
+// inPaste reports whether the next key is a pasted text that has not ended yet.
+func (k *keys) inPaste() bool {
+	return bytes.HasPrefix(k.pending, []byte(pasteBegin)) && !bytes.Contains(k.pending, []byte(pasteEnd))
+}
+
+// pasted returns pasteBegin and the whole pasted text as one key, or nil before its end. Ctrl-C drops a
+// text that does not end.
+func (k *keys) pasted(late bool) []byte {
+	key, rest, ended := bytes.Cut(k.pending, []byte(pasteEnd))
+	switch {
+	case ended:
+		k.pending = rest
+		return key
+	case late && key[len(key)-1] == keyInterrupt:
+		k.pending = nil
+		return []byte{keyInterrupt}
+	}
+	return nil
+}
 
 // next returns the next key: a control character, an escape sequence, or all printable characters up to the
 // next key. It returns nil if there is no complete key. The rest of an escape sequence may come with the next
 // read. If late is set, it would have come by now, so the start is a key itself, such as Escape.
 func (k *keys) next(late bool) []byte {
 	for {
+		if bytes.HasPrefix(k.pending, []byte(pasteBegin)) {
+			return k.pasted(late)
+		}
 		n := keyLen(k.pending)
 		if n == 0 && late {
 			n = len(k.pending)
@@ -67,7 +113,7 @@ func (k *keys) next(late bool) []byte {
 		key := k.pending[:n:n]
 		k.pending = k.pending[n:]
 		switch {
-		case string(key) == pasteBegin, string(key) == pasteEnd:
+		case string(key) == pasteEnd:
 			continue
 		case key[0] == '\n':
 			return []byte{'\r'}
@@ -110,6 +156,9 @@ const longestEscape = 32
 func escapeLen(b []byte) int {
 	if len(b) == 1 {
 		return 0
+	}
+	if b[1] == keyEscape { // Esc, and then another key
+		return 1
 	}
 	if b[1] != '[' && b[1] != 'O' {
 		return 2

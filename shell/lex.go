@@ -118,6 +118,9 @@ func (l *lexer) word(from int, first bool) token {
 		l.here = append(l.here, len(l.all))
 		return token{text: m[1] + m[2] + m[3], from: from, to: from + len(strings.TrimRight(m[0], "; \t\r\n")), here: true}
 	}
+	if op := redirection(l.line[from:]); op != "" && l.rules == typed {
+		return token{text: op, from: from, to: from + len(op), operator: true}
+	}
 	w := wordReader{lexer: l, from: from, at: from, first: first, misplaced: -1}
 	w.read()
 	t := token{text: w.text.String(), from: from, to: w.at, quote: w.quote}
@@ -133,6 +136,21 @@ func (l *lexer) word(from int, first bool) token {
 		t.err = &SyntaxError{Column: w.at, Reason: "nothing follows the backslash"}
 	}
 	return t
+}
+
+var (
+	toFile     = regexp.MustCompile(`^(>>?)[\w/.~$'"[:^ascii:]]`)
+	comparison = regexp.MustCompile(`^>(\d+(\.\d+)?[A-Za-z]{0,3})+;?(\s|$)`)
+)
+
+// redirection returns the operator if text begins like >FILE or >>FILE. A comparison with a number,
+// such as >3 or >=1k, is a word.
+func redirection(text string) string {
+	m := toFile.FindStringSubmatch(text)
+	if m == nil || comparison.MatchString(text) {
+		return ""
+	}
+	return m[1]
 }
 
 // jsonEnd returns the end of the JSON object or array at offset from, or 0 if there is none. A value without
@@ -228,7 +246,13 @@ var flagBefore = regexp.MustCompile(`^(--?[A-Za-z][\w.-]*=|-[A-Za-z])$`)
 // mayQuote reports whether a quote at this offset can only be syntax: at the start of the word, after another
 // quote, at the start of a name in a path, or at the start of a flag's value.
 func (w *wordReader) mayQuote() bool {
-	return !w.bare || w.closed || w.isPath() && w.line[w.at-1] == '/' || flagBefore.MatchString(w.line[w.from:w.at])
+	return !w.bare || w.closed || w.isPath() && w.line[w.at-1] == '/' || flagBefore.MatchString(w.line[w.from:w.at]) || w.definesAlias()
+}
+
+// definesAlias reports whether the command so far is "alias NAME=".
+func (w *wordReader) definesAlias() bool {
+	n := len(w.all)
+	return n > 0 && w.all[n-1].text == "alias" && (n == 1 || w.all[n-2].operator) && w.line[w.at-1] == '='
 }
 
 // section reads a quoted part.

@@ -2,17 +2,19 @@ package shell
 
 import (
 	"errors"
+	"io"
 	"strings"
 )
 
 // command is one command of a line.
 type command struct {
 	words    []string
-	statuses []int   // the indexes of the words that are $?
-	after    string  // condition on the previous command: && or ||, or "" for none
-	behind   bool    // run in the background
-	document *string // the lines of <<EOF, its input
-	system   string  // a line for the system's shell, which reads the output
+	statuses []int     // the indexes of the words that are $?
+	after    string    // condition on the previous command: && or ||, or "" for none
+	behind   bool      // run in the background
+	document *string   // the lines of <<EOF, its input
+	input    io.Reader // the output of the pipeline before it, or nil
+	system   string    // a line for the system's shell, which reads the output
 }
 
 // empty reports whether the command has no text.

@@ -257,7 +257,7 @@ func TestPastedLinesRunInOrder(t *testing.T) {
 	for _, n := range []string{"1", "2", "3"} {
 		s.Expect("said [" + n + "]")
 	}
-	s.Send(pasteBegin + "say 4\nsay 5\n" + pasteEnd)
+	s.Send(pasteBegin + "say 4\nsay 5\n" + pasteEnd + "\r")
 	s.Expect("said [4]")
 	s.Expect("said [5]")
 	s.bye()

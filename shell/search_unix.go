@@ -89,7 +89,7 @@ func (e *editor) searchKeys() []prompt.KeyBind {
 // take ends the search and puts the line that was found into the editor.
 func (e *editor) take(b *prompt.Buffer) {
 	if e.search != nil {
-		replace(b, e.search.found())
+		replace(b, toEditor(fromEditor(e.search.found())))
 		e.endSearch()
 	}
 }

@@ -42,6 +42,9 @@ type Shell struct {
 	// System runs a line with the system's shell and returns its status. The line reads from in, or from the
 	// input of this shell if in is nil. If System is nil, there is no system shell.
 	System func(ctx context.Context, line string, in io.Reader) int
+	// ReadsInput reports whether the words after a | are a command for Redirect, and not for the system's
+	// shell. It may be nil.
+	ReadsInput func(words []string) bool
 	// Complete returns the completions of the last word, which is "" at the start of a new word. It may block,
 	// and calls [Later] before it does. It is called while a line is typed, never concurrently, and not while
 	// Run runs. It must return when its context ends.
@@ -95,6 +98,15 @@ const exitUsage = 64
 // Eval runs the commands of a line one after the other. It returns the status of the last one that ran, and 0
 // for an empty line.
 func (s *Shell) Eval(ctx context.Context, line string) (status int) {
+	commands, status := s.commands(line)
+	if status != 0 {
+		return status
+	}
+	return s.runAll(ctx, commands)
+}
+
+// commands returns the commands of a line, or reports why it is invalid and returns a status.
+func (s *Shell) commands(line string) ([]command, int) {
 	commands, err := parse(line)
 	if err == nil {
 		err = s.check(commands)
@@ -104,8 +116,13 @@ func (s *Shell) Eval(ctx context.Context, line string) (status int) {
 			bad.form = "" // it contains the line
 		}
 		s.last = s.fail(err)
-		return s.last
+		return nil, s.last
 	}
+	return commands, 0
+}
+
+// runAll runs commands as their conditions say, and returns the status of the last one that ran.
+func (s *Shell) runAll(ctx context.Context, commands []command) (status int) {
 	for _, c := range commands {
 		if c.after == "&&" && status != 0 || c.after == "||" && status == 0 {
 			continue
@@ -137,10 +154,18 @@ func (s *Shell) run(ctx context.Context, c command) int {
 	for _, i := range c.statuses {
 		c.words[i] = strconv.Itoa(s.last)
 	}
-	var in io.Reader
+	in := c.input
 	if c.document != nil {
 		in = strings.NewReader(*c.document)
 	}
+	if stages, rest := s.ownReader(c); rest != "" {
+		return s.pipeBack(ctx, c, in, stages, rest)
+	}
+	return s.runDirectly(ctx, c, in)
+}
+
+// runDirectly runs a command, and leaves all of its pipeline to the system's shell.
+func (s *Shell) runDirectly(ctx context.Context, c command, in io.Reader) int {
 	switch {
 	case c.behind:
 		return s.Start(ctx, c.words)
@@ -359,7 +384,10 @@ func (s *Shell) noHistory(err error) {
 		return
 	}
 	s.forgets = true
-	text := "the history ends with this shell: " + err.Error()
+	s.notice("the history ends with this shell: " + err.Error())
+}
+
+func (s *Shell) notice(text string) {
 	if s.Notice == nil {
 		fmt.Fprintln(s.Err, text)
 		return

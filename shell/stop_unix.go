@@ -3,16 +3,25 @@
 package shell
 
 import (
+	"os/signal"
 	"syscall"
 	"time"
+
+	"golang.org/x/sys/unix"
 )
 
 // stopTime is longer than the delivery of a signal to this process.
 const stopTime = 100 * time.Millisecond
 
 // Stop stops the program like Ctrl-Z, until its parent shell continues it. If there is no such shell, as in a
-// container, the kernel ignores the signal.
+// container, it does nothing.
 func Stop() {
-	_ = syscall.Kill(0, syscall.SIGTSTP) // cannot fail for the own group
+	session, _ := unix.Getsid(0) // cannot fail for this process
+	group, _ := unix.Getpgid(0)
+	if session == group || signal.Ignored(syscall.SIGTSTP) { // a shell gives each job a group of its own
+		return
+	}
+	// Go discards SIGTSTP for good once any part of the program has listened to it.
+	_ = syscall.Kill(0, syscall.SIGSTOP) // cannot fail for the own group
 	time.Sleep(stopTime)
 }

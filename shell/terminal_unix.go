@@ -29,8 +29,9 @@ type terminal struct {
 	mu       sync.Mutex
 	keys     keys
 	injected []string    // keys that the shell generates
+	pasted   []string    // texts that the editor has yet to insert
 	gone     bool        // the terminal was closed
-	held     bool        // Tab or Ctrl-R is not processed yet, and may generate a key or change later ones
+	held     bool        // Tab, Ctrl-R or a paste is not processed yet, and may generate a key or change later ones
 	sought   bool        // Enter accepts the line that Ctrl-R has found
 	choosing bool        // a suggestion may be selected, so the next Tab selects the next one
 	slashed  bool        // Tab has added a / to a word, so ignore a typed one
@@ -70,6 +71,7 @@ func (t *terminal) close() {
 func (t *terminal) Setup() error {
 	t.mu.Lock()
 	t.resting, t.held = false, false
+	t.pasted = nil // the library has dropped the keys that it had read ahead
 	t.mu.Unlock()
 	t.reads.Store(false)
 	for len(t.next) > 0 { // tokens that the last line has not used
@@ -82,11 +84,13 @@ func (t *terminal) Setup() error {
 	raw.Lflag &^= unix.ECHO | unix.ICANON | unix.IEXTEN | unix.ISIG
 	raw.Cc[unix.VMIN], raw.Cc[unix.VTIME] = 0, 0
 	_ = unix.IoctlSetTermios(t.fd, setTermios, &raw) // fails if the terminal is closed, which Read notices
+	_, _ = os.Stdout.WriteString(markPastes)
 	return nil
 }
 
 // TearDown restores the original settings. Text that was typed ahead stays.
 func (t *terminal) TearDown() error {
+	_, _ = os.Stdout.WriteString(unmarkPastes) // commands read pasted text without marks
 	usual := t.usual
 	_ = unix.IoctlSetTermios(t.fd, setTermios, &usual) // fails if the terminal is closed
 	return nil
@@ -191,7 +195,7 @@ const (
 // small parts would be slow.
 func (t *terminal) readPaste(n int) {
 	b := make([]byte, 4096)
-	for n > pasteSize {
+	for n > pasteSize || n > 0 && t.inPaste() {
 		fds := []unix.PollFd{{Fd: int32(t.fd), Events: unix.POLLIN}}
 		if ready, err := unix.Poll(fds, pastePause); err != nil || ready == 0 {
 			return
@@ -214,6 +218,9 @@ func (t *terminal) ready(late bool) ([]byte, bool) {
 	defer t.mu.Unlock()
 	if t.resting || t.held {
 		return []byte{0}, true
+	}
+	if !late && !t.gone && t.keys.inPaste() { // leaving raw mode now would damage the rest of the text
+		return []byte{0}, false
 	}
 	if t.choosing { // a redraw would accept the selected suggestion
 		t.injected = slices.DeleteFunc(t.injected, func(key string) bool { return key == wakeKey })
@@ -238,7 +245,7 @@ func (t *terminal) ready(late bool) ([]byte, bool) {
 		key = []byte(foundKey)
 	}
 	t.choosing = key[0] == '\t' || t.choosing && chooses[string(key)]
-	t.held = key[0] == '\t' || string(key) == tabKey || key[0] == keySearch || string(key) == foundKey
+	t.held = key[0] == '\t' || string(key) == tabKey || key[0] == keySearch || string(key) == foundKey || string(key) == pasteBegin
 	t.resting = key[0] == '\r' || key[0] == keyStop || string(key) == leaveKey
 	return key, true
 }
@@ -253,7 +260,26 @@ func (t *terminal) typed(late bool) []byte {
 		t.slashed = false
 		key = bytes.TrimPrefix(key, []byte("/"))
 	}
+	if text, ok := bytes.CutPrefix(key, []byte(pasteBegin)); ok {
+		t.pasted = append(t.pasted, string(text))
+		return []byte(pasteBegin)
+	}
 	return key
+}
+
+// takePasted returns the text that belongs to the oldest key pasteBegin.
+func (t *terminal) takePasted() string {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	text := t.pasted[0]
+	t.pasted = slices.Delete(t.pasted, 0, 1)
+	return text
+}
+
+func (t *terminal) inPaste() bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.keys.inPaste()
 }
 
 // tabTimeout limits the time that keys after Tab wait for suggestions, since they belong after the completed

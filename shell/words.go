@@ -68,9 +68,13 @@ func Quote(words []string) string {
 }
 
 func quote(w string) string {
-	if w != "" && !strings.ContainsAny(w, " \t\n\r'\"\\") && w[0] != '#' && w[0] != '!' && w != "$?" && !strings.HasPrefix(w, "<<") && !strings.HasSuffix(w, ";") && !operators[w] {
+	if w != "" && !strings.ContainsAny(w, " \t\n\r'\"\\") && w[0] != '#' && w[0] != '!' && w != "$?" && !strings.HasPrefix(w, "<<") && !strings.HasSuffix(w, ";") && !operators[w] && redirection(w) == "" {
 		return w
 	}
+	return singleQuoted(w)
+}
+
+func singleQuoted(w string) string {
 	return "'" + strings.ReplaceAll(w, "'", `'\''`) + "'"
 }
 

@@ -93,9 +93,9 @@ func TestKeys(t *testing.T) {
 		{[]string{"a\x1bxb\x1b[1;9Hc"}, []string{"a", "b", "c"}},                           // an unknown escape is no text
 		{[]string{"\x1b"}, []string{"\x1b"}},
 		{[]string{"\x1b", "[", "A"}, []string{"\x1b[A"}},
-		{[]string{"a\x1b[20", "0~b\x1b[201", "~"}, []string{"a", "b"}},
+		{[]string{"a\x1b[20", "0~b\x1b[201", "~"}, []string{"a", pasteBegin + "b"}},
 		{[]string{"\x1b[["}, nil},
-		{[]string{"\x1b[200~a b\rc\x1b[201~"}, []string{"a b", "\r", "c"}},
+		{[]string{"\x1b[200~a b\rc\x1b[201~"}, []string{pasteBegin + "a b\rc"}},
 		{[]string{"\xc3", "\xa4x"}, []string{"äx"}},
 		{[]string{"\x03\x04\x7f"}, []string{"\x03", "\x04", "\x7f"}},
 	} {

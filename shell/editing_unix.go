@@ -1,0 +1,161 @@
+//go:build linux || darwin
+
+package shell
+
+import (
+	"fmt"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/c-bata/go-prompt"
+)
+
+// editing is the state of the keys that the library lacks.
+type editing struct {
+	cut        string // for Ctrl-Y
+	afterCut   string // the line after the last cut; the next cut from this line adds to it
+	argument   string // what Alt-. has inserted
+	afterAlt   string // the line after that
+	argumentAt int    // the index of its line in the history
+	menuClosed bool   // by Esc, until the line changes
+	seen       string // the line at the last key
+}
+
+// editingKeys returns the actions of these keys.
+func (e *editor) editingKeys() []prompt.ASCIICodeBind {
+	var binds []prompt.ASCIICodeBind
+	for key, do := range map[string]func(*prompt.Buffer){
+		cutStartKey: func(b *prompt.Buffer) { e.cutAround(b, b.Document().TextBeforeCursor(), "") },
+		cutEndKey:   func(b *prompt.Buffer) { e.cutAround(b, "", b.Document().TextAfterCursor()) },
+		cutWordKey:  func(b *prompt.Buffer) { e.cutAround(b, b.Document().GetWordBeforeCursorWithSpace(), "") },
+		cutNextKey:  func(b *prompt.Buffer) { e.cutAround(b, "", firstName(b.Document().TextAfterCursor())) },
+		argumentKey: e.insertLastArgument,
+		pasteBegin:  e.paste,
+	} {
+		binds = append(binds, prompt.ASCIICodeBind{ASCIICode: []byte(key), Fn: func(b *prompt.Buffer) {
+			do(b)
+			e.text = b.Text()
+		}})
+	}
+	return binds
+}
+
+// cutAround deletes the texts before and after the cursor, and keeps them for Ctrl-Y.
+func (e *editor) cutAround(b *prompt.Buffer, before, after string) {
+	if before+after == "" {
+		return
+	}
+	if b.Text() != e.afterCut {
+		e.cut = ""
+	}
+	e.cut = before + e.cut + after
+	b.CursorRight(utf8.RuneCountInString(after))
+	b.DeleteBeforeCursor(utf8.RuneCountInString(before + after))
+	e.afterCut = b.Text()
+}
+
+// cutName cuts the last name of a path before the cursor, or the last word if it is no path.
+func (e *editor) cutName(b *prompt.Buffer) {
+	text := b.Document().TextBeforeCursor()
+	kept := strings.LastIndexAny(strings.TrimRight(text, "/ "), "/ ") + 1
+	e.cutAround(b, text[kept:], "")
+}
+
+// firstName returns text up to the end of its first letters and digits.
+func firstName(text string) string {
+	inName := func(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) }
+	rest := strings.TrimLeftFunc(text, func(r rune) bool { return !inName(r) })
+	return strings.TrimSuffix(text, strings.TrimLeftFunc(rest, inName))
+}
+
+// insertLastArgument inserts the last word of the previous line. Each repetition goes one line back.
+func (e *editor) insertLastArgument(b *prompt.Buffer) {
+	if e.afterAlt == "" || e.afterAlt != b.Text() || !strings.HasSuffix(b.Document().TextBeforeCursor(), e.argument) {
+		e.argument, e.argumentAt = "", len(e.typed.lines)
+	}
+	for e.argumentAt > 0 {
+		e.argumentAt--
+		l := lexer{line: e.typed.lines[e.argumentAt], rules: typed}
+		tokens := l.tokens()
+		for len(tokens) > 0 && tokens[len(tokens)-1].operator {
+			tokens = tokens[:len(tokens)-1]
+		}
+		if len(tokens) == 0 {
+			continue
+		}
+		last := tokens[len(tokens)-1]
+		b.DeleteBeforeCursor(utf8.RuneCountInString(e.argument))
+		e.argument = toEditor(l.line[last.from:last.to])
+		b.InsertText(e.argument, false, true)
+		e.afterAlt = b.Text()
+		return
+	}
+}
+
+// paste inserts pasted text. None of its characters acts as a key.
+func (e *editor) paste(b *prompt.Buffer) {
+	defer e.term.release(e.search != nil)
+	text := e.term.takePasted()
+	if len(text) > maxLine {
+		fmt.Fprintf(e.beside, "the pasted text has more than %d bytes; the line is dropped\n", maxLine)
+		e.term.inject(string(rune(keyInterrupt)))
+		return
+	}
+	text = strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(text) // terminals send a line break as Enter
+	if !e.more && e.search == nil {
+		text = pastedAfter(fromEditor(b.Document().TextBeforeCursor()), text)
+	}
+	b.InsertText(toEditor(text), false, true)
+}
+
+// noteChange opens the menu again when the line changes, and limits Up to lines that begin like it.
+func (e *editor) noteChange(doc prompt.Document) {
+	if doc.Text == e.seen {
+		return
+	}
+	e.seen = doc.Text
+	e.menuClosed = false
+	if doc.LastKeyStroke() != 0 && e.search == nil { // a line from the history has no key
+		e.offerHistory(doc.Text)
+	}
+}
+
+// offerHistory makes Up and Down go through the earlier lines that begin with a text.
+func (e *editor) offerHistory(begin string) {
+	begin = fromEditor(begin)
+	var lines []string
+	last := ""
+	for _, line := range e.typed.lines {
+		if strings.HasPrefix(line, begin) && line != last {
+			lines = append(lines, toEditor(line))
+			last = line
+		}
+	}
+	e.set(prompt.OptionHistory(lines))
+}
+
+// closeMenu hides the suggestions until the line changes or Tab asks for them.
+func (e *editor) closeMenu(b *prompt.Buffer) {
+	e.seen, e.menuClosed = b.Text(), true
+}
+
+// restOfName returns the part of a name that is after the cursor. A suggestion would repeat it.
+func restOfName(doc *prompt.Document) string {
+	at := len(doc.TextBeforeCursor())
+	if at == len(doc.Text) {
+		return ""
+	}
+	l := lexer{line: doc.Text, rules: typed}
+	for _, t := range l.tokens() {
+		if t.operator || at < t.from || at >= t.to {
+			continue
+		}
+		rest := doc.Text[at:t.to]
+		if at > t.from && t.text == doc.Text[t.from:t.to] { // without quotes, each name of a path completes
+			rest, _, _ = strings.Cut(rest, "/")
+		}
+		return rest
+	}
+	return ""
+}

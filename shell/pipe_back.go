@@ -1,0 +1,102 @@
+package shell
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+)
+
+// ownReader looks for a command of this shell in the pipeline of c. It returns the stages for the
+// system's shell before that command, and the rest of the text, or "" if there is no such command.
+func (s *Shell) ownReader(c command) (stages []string, rest string) {
+	if s.ReadsInput == nil {
+		return nil, ""
+	}
+	l := lexer{line: c.system, rules: typed}
+	tokens := l.tokens()
+	start := 0
+	piped := len(c.words) > 0 // the token follows a |
+	compound := false
+	for i, t := range tokens {
+		if piped && s.ReadsInput(firstWords(tokens[i:])) {
+			if compound { // a | may be inside a loop or parentheses
+				stages = []string{c.system[:start-1]}
+			}
+			return stages, c.system[t.from:]
+		}
+		piped = t.operator && t.text == "|"
+		if piped {
+			stages = append(stages, c.system[start:t.from])
+			start = t.to
+		}
+		unquoted := t.text == c.system[t.from:t.to]
+		compound = compound || unquoted && strings.ContainsAny(t.text, ";(`\n")
+	}
+	return nil, ""
+}
+
+// firstWords returns the words before the first operator.
+func firstWords(tokens []token) []string {
+	var words []string
+	for _, t := range tokens {
+		if t.operator {
+			break
+		}
+		words = append(words, t.text)
+	}
+	return words
+}
+
+// pipeBack runs a pipeline that leads into a command of this shell. That command starts only after
+// all stages before it have succeeded, so that it never stores the output of a failure.
+func (s *Shell) pipeBack(ctx context.Context, c command, in io.Reader, stages []string, rest string) int {
+	readers, status := s.commands(rest)
+	if status != 0 {
+		return status
+	}
+	dir, err := os.MkdirTemp("", "zooctl-pipe-")
+	if err != nil {
+		return s.fail(err)
+	}
+	defer func() { _ = os.RemoveAll(dir) }() // only this user can read what may be left
+	output, err := os.CreateTemp(dir, "output")
+	if err != nil {
+		return s.fail(err)
+	}
+	defer output.Close()
+	if status := s.collect(ctx, c, in, stages, output); status != 0 {
+		return status
+	}
+	if _, err := output.Seek(0, io.SeekStart); err != nil {
+		return s.fail(err)
+	}
+	readers[0].input = output
+	return s.runAll(ctx, readers)
+}
+
+// collect writes the output of c and the stages to a file. It returns the status of a failed one.
+func (s *Shell) collect(ctx context.Context, c command, in io.Reader, stages []string, output *os.File) int {
+	if len(stages) == 0 {
+		return s.Redirect(ctx, c.words, in, output)
+	}
+	failures := filepath.Join(filepath.Dir(output.Name()), "failures") // not every sh has pipefail
+	for i, stage := range stages {
+		stages[i] = fmt.Sprintf("{ ( %s\n) || echo $? >> %s; }", stage, singleQuoted(failures))
+	}
+	c.system = strings.Join(stages, " | ") + " > " + singleQuoted(output.Name())
+	if status := s.runDirectly(ctx, c, in); status != 0 {
+		return status
+	}
+	text, _ := os.ReadFile(failures) // it is missing if no stage has failed
+	for word := range strings.FieldsSeq(string(text)) {
+		if status, err := strconv.Atoi(word); err == nil && status != brokenPipe {
+			s.notice(fmt.Sprintf("a program in the pipe failed with status %d, so the command after it did not run", status))
+			return status
+		}
+	}
+	return 0
+}
