@@ -1,7 +1,8 @@
 package cmd
 
 import (
-	"fmt"
+	"cmp"
+	"context"
 	"io"
 	"slices"
 	"strconv"
@@ -10,30 +11,25 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/config"
 )
 
-// topics are the pages of help that explain no command.
-var topics = []struct {
-	name, title string
-	write       func(*cli.App)
-}{
-	{"exit-codes", "The exit codes of all commands", func(a *cli.App) { writeCodes(a.Out, nil) }},
-	{"contexts", "The file of contexts, with an example", func(a *cli.App) {
-		fmt.Fprintf(a.Out, `A context is a named way to connect. Contexts are in %s.
-'zooctl context add' writes them, and so can you. Servers are the only field that a
-context must have; flags and variables overrule the others. Secrets are never in the file.
+// Help is as wide as the window, within these limits.
+const (
+	minHelpWidth   = 40
+	usualHelpWidth = 80
+	maxHelpWidth   = 100
+)
 
-%s`, a.Dirs().ContextFile(), config.Example)
-	}},
-}
+// commandColumn is where the description of a command starts in a list.
+const commandColumn = 15
 
 func newHelp(a *cli.App) *cobra.Command {
 	return &cobra.Command{
-		Use:   "help [COMMAND|exit-codes|contexts]",
-		Short: "Explain a command, the exit codes, or the file of contexts",
+		Use:     "help [COMMAND|TOPIC]",
+		Aliases: []string{"?"},
+		Short:   "Explain a command or a topic",
 		Long: `Help explains a command: what it does, its flags, two examples, and the exit
-codes that it can give. Without a name it lists the commands.`,
+codes that it can give. Without a name it lists the commands and the topics.`,
 		Example: `  zooctl help create
   zooctl help exit-codes`,
 		GroupID:     cli.GroupMore,
@@ -60,8 +56,7 @@ codes that it can give. Without a name it lists the commands.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			for _, t := range topics {
 				if len(args) == 1 && args[0] == t.name {
-					t.write(a)
-					return nil
+					return showPage(cmd.Context(), a, func(p *helpPage) { t.write(p, a, cmd.Root()) })
 				}
 			}
 			at := cmd.Root()
@@ -75,35 +70,51 @@ codes that it can give. Without a name it lists the commands.`,
 				}
 				at = at.Commands()[i]
 			}
-			showHelp(a, at)
-			return nil
+			return showHelp(cmd.Context(), a, at)
 		},
 	}
 }
 
 // showHelp prints the help of cmd to stdout, because the user asked for it.
-func showHelp(a *cli.App, cmd *cobra.Command) {
-	w := a.Out
-	fmt.Fprintf(w, "%s\n\n%s\n", synopsis(cmd), strings.TrimSpace(cmd.Long))
-	if cmd.HasAvailableSubCommands() {
-		writeCommands(w, cmd)
-	}
-	if cmd.HasExample() {
-		fmt.Fprintf(w, "\nExamples:\n%s\n", cmd.Example)
-	}
-	if flags := cmd.LocalNonPersistentFlags(); flags.HasAvailableFlags() {
-		fmt.Fprintf(w, "\nFlags:\n%s", flags.FlagUsages())
-	}
-	if cmd.HasParent() {
-		if codes := cli.ExitCodesOf(cmd); codes != nil {
-			fmt.Fprint(w, "\nExit codes:\n")
-			writeCodes(w, codes)
-		}
-		fmt.Fprint(w, "\n'zooctl help' lists the flags that every command takes.\n")
+func showHelp(ctx context.Context, a *cli.App, cmd *cobra.Command) error {
+	return showPage(ctx, a, func(p *helpPage) { p.command(cmd) })
+}
+
+func showPage(ctx context.Context, a *cli.App, fill func(*helpPage)) error {
+	columns, _ := a.Window()
+	p := helpPage{width: min(max(cmp.Or(columns, usualHelpWidth), minHelpWidth), maxHelpWidth)}
+	fill(&p)
+	return a.Paged(ctx, func(w io.Writer) error {
+		_, err := io.WriteString(w, p.String())
+		return err
+	})
+}
+
+// command adds the help of cmd.
+func (p *helpPage) command(cmd *cobra.Command) {
+	if !cmd.HasParent() {
+		p.overview(cmd)
 		return
 	}
-	fmt.Fprintf(w, "\nFlags of every command; --connect-timeout can be given as ZOOCTL_CONNECT_TIMEOUT, and so on:\n%s", cmd.PersistentFlags().FlagUsages())
-	fmt.Fprint(w, "\n'zooctl help COMMAND' explains a command, 'zooctl help exit-codes' the exit codes.\n")
+	p.prose(synopsis(cmd) + "\n\n" + strings.TrimSpace(cmd.Long))
+	if cmd.HasAvailableSubCommands() {
+		p.commands(cmd)
+	}
+	if cmd.HasExample() {
+		p.heading("Examples")
+		for line := range strings.SplitSeq(cmd.Example, "\n") {
+			p.example(line)
+		}
+	}
+	if flags := cmd.LocalNonPersistentFlags(); flags.HasAvailableFlags() {
+		p.heading("Flags")
+		p.flags(flags)
+	}
+	if codes := cli.ExitCodesOf(cmd); codes != nil {
+		p.heading("Exit codes")
+		p.codes(codes)
+	}
+	p.prose("\n'zooctl help flags' lists the flags that every command takes.")
 }
 
 // synopsis returns the usage line of cmd.
@@ -124,13 +135,13 @@ func synopsis(cmd *cobra.Command) string {
 	return line
 }
 
-// writeCommands lists the commands below cmd, by group where they have one.
-func writeCommands(w io.Writer, cmd *cobra.Command) {
+// commands lists the commands below cmd, by group where they have one.
+func (p *helpPage) commands(cmd *cobra.Command) {
 	list := func(title, id string) {
-		fmt.Fprintf(w, "\n%s:\n", title)
+		p.heading(title)
 		for _, sub := range cmd.Commands() {
 			if sub.IsAvailableCommand() && sub.GroupID == id {
-				fmt.Fprintf(w, "  %-12s %s\n", sub.Name(), sub.Short)
+				p.item(sub.Name(), commandColumn, sub.Short)
 			}
 		}
 	}
@@ -142,8 +153,9 @@ func writeCommands(w io.Writer, cmd *cobra.Command) {
 	}
 }
 
-// writeCodes writes the meaning of each of the codes, or of all there are.
-func writeCodes(w io.Writer, only []int) {
+// codes adds the meaning of each of the codes, or of all there are.
+func (p *helpPage) codes(only []int) {
+	const column = 9
 	for _, c := range cli.ExitCodes {
 		if only != nil && !slices.Contains(only, c.Code) {
 			continue
@@ -153,9 +165,9 @@ func writeCodes(w io.Writer, only []int) {
 			if only != nil && !slices.Contains(only, 126) {
 				meaning, _, _ = strings.Cut(meaning, ";") // it runs no command
 			}
-			fmt.Fprintf(w, "  %-6s %s\n", number, meaning)
+			p.item(number, column, meaning)
 			continue
 		}
-		fmt.Fprintf(w, "  %-6s %s\n", strconv.Itoa(c.Code), c.Meaning)
+		p.item(strconv.Itoa(c.Code), column, c.Meaning)
 	}
 }

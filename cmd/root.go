@@ -1,7 +1,7 @@
 package cmd
 
 import (
-	"strings"
+	"math"
 
 	"github.com/spf13/cobra"
 
@@ -37,11 +37,12 @@ else the context or local cluster chosen last, or else 127.0.0.1:2181.`,
 	root.SetOut(a.Out)
 	root.SetErr(a.Err)
 	root.SetFlagErrorFunc(a.FlagError)
-	root.SetHelpFunc(func(cmd *cobra.Command, _ []string) { showHelp(a, cmd) })
+	root.SetHelpFunc(func(cmd *cobra.Command, _ []string) { _ = showHelp(cmd.Context(), a, cmd) }) // stdout may be closed
 	a.GlobalFlags(root.PersistentFlags())
 	root.AddGroup(
 		&cobra.Group{ID: cli.GroupZnode, Title: "Znodes"},
 		&cobra.Group{ID: cli.GroupRecipe, Title: "Coordination"},
+		&cobra.Group{ID: cli.GroupHealth, Title: "Health and administration"},
 		&cobra.Group{ID: cli.GroupCluster, Title: "Ensembles on this machine"},
 		&cobra.Group{ID: cli.GroupShell, Title: "The shell"},
 		&cobra.Group{ID: cli.GroupMore, Title: "More"},
@@ -55,6 +56,7 @@ else the context or local cluster chosen last, or else 127.0.0.1:2181.`,
 	if a.Shell.InShell {
 		root.AddCommand(repl.ShellCommands(a)...)
 	}
+	acceptHabits(root)
 	help := newHelp(a)
 	root.AddCommand(help)
 	root.SetHelpCommand(help)
@@ -63,8 +65,7 @@ else the context or local cluster chosen last, or else 127.0.0.1:2181.`,
 		if *version {
 			return newVersion(a).RunE(cmd, nil)
 		}
-		showHelp(a, cmd)
-		return nil
+		return showHelp(cmd.Context(), a, cmd)
 	}
 	return root
 }
@@ -85,9 +86,9 @@ func Synopsis(cmd *cobra.Command) string { return synopsis(cmd) }
 
 // ExitCodes returns a line for each exit code of a command of Tree; for the root command, all exit codes.
 func ExitCodes(cmd *cobra.Command) string {
-	var b strings.Builder
+	b := helpPage{width: math.MaxInt}
 	if codes := cli.ExitCodesOf(cmd); codes != nil || !cmd.HasParent() {
-		writeCodes(&b, codes)
+		b.codes(codes)
 	}
 	return b.String()
 }

@@ -52,7 +52,7 @@ Completion knows both.
 Apache ZooKeeper answers srvr, and the words that 4lw.commands.whitelist names.`,
 		Example: `  zooctl admin srvr
   zooctl admin voting_view --admin-port 8080 -o json`,
-		GroupID:     cli.GroupMore,
+		GroupID:     cli.GroupHealth,
 		Annotations: cli.Reads(),
 		Args:        cli.Exactly(1),
 		ValidArgsFunction: func(_ *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {

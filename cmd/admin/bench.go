@@ -43,7 +43,7 @@ other. Requests still unsent at the end count with the time that they have waite
 --compare shows the change since an earlier run, whose output was saved with -o json.`,
 		Example: `  zooctl bench --mix get=90,set=10 --rate 2000 --duration 30s -o json > before.json
   zooctl bench --mix get=90,set=10 --rate 2000 --duration 30s --compare before.json`,
-		GroupID:           cli.GroupMore,
+		GroupID:           cli.GroupHealth,
 		Annotations:       cli.NeverProtected(cli.Writes()),
 		Args:              cli.Between(0, 1),
 		ValidArgsFunction: a.CompletePaths(1),

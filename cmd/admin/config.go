@@ -47,7 +47,7 @@ votes, its address with the quorum and election ports, and its address for
 clients. The configuration of one server, such as its tickTime, is in 'admin conf'.`,
 		Example: `  zooctl config
   zooctl config -o json`,
-		GroupID:           cli.GroupMore,
+		GroupID:           cli.GroupHealth,
 		Annotations:       cli.Reads(),
 		Args:              cli.Exactly(0),
 		ValidArgsFunction: cobra.NoFileCompletions,

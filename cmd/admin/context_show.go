@@ -50,6 +50,13 @@ func newContextShow(a *cli.App) *cobra.Command {
 			case name == "":
 				return cli.Misused(cmd, "no context is in use: want NAME")
 			}
+			if named, _ := a.NamedEnsemble(name); named.Cluster != "" {
+				t, err := a.InContext(name).Target(cmd.Context())
+				if err != nil {
+					return err
+				}
+				return a.Print(record(show(config.Context{Servers: strings.Split(t.String(), ",")})))
+			}
 			c, err := a.Dirs().Context(name)
 			if err != nil {
 				return contextError(cmd, name, err)

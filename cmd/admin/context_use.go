@@ -16,12 +16,13 @@ func newContextUse(a *cli.App) *cobra.Command {
 		Use:   "use NAME|-",
 		Short: "Make a context the one that later commands use",
 		Long: `Use chooses the ensemble for every later command that names none, in scripts, too. With
-"-" it chooses the context or local cluster that was in use before.`,
+"-" it chooses the context or local cluster that was in use before. NAME may be a local cluster, too.
+Shells that are open elsewhere keep their ensembles.`,
 		Example: `  zooctl context use prod
   zooctl context use -`,
 		Annotations:       cli.Local(65, 66),
 		Args:              cli.Exactly(1),
-		ValidArgsFunction: a.CompleteContexts,
+		ValidArgsFunction: a.CompleteEnsembles,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			choice := config.Choice{Context: args[0]}
 			if args[0] == "-" {
@@ -34,12 +35,14 @@ func newContextUse(a *cli.App) *cobra.Command {
 				}
 			}
 			if choice.Context != "" {
-				if _, err := a.Dirs().Context(choice.Context); err != nil {
+				named, err := a.NamedEnsemble(choice.Context)
+				if err != nil {
 					return contextError(cmd, choice.Context, err)
 				}
+				choice = config.Choice{Context: named.Context, Cluster: named.Cluster}
 			}
 			if a.Shell.InShell {
-				a.Shell.Ensemble = cli.Ensemble{Context: choice.Context, Cluster: choice.Cluster}
+				a.UseEnsemble(cli.Ensemble{Context: choice.Context, Cluster: choice.Cluster})
 			}
 			if err := a.Dirs().Choose(choice); err != nil {
 				return err

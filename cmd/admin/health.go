@@ -36,7 +36,7 @@ answer comes within --connect-timeout.
 do: 0 healthy, 1 degraded, 2 down, 3 not known, also for a mistyped flag.`,
 		Example: `  zooctl health -z zk1,zk2,zk3
   zooctl health --context prod -o nagios`,
-		GroupID:           cli.GroupMore,
+		GroupID:           cli.GroupHealth,
 		Annotations:       cli.WithFormats(cli.Reads(1), formatPrometheus, formatNagios),
 		Args:              cli.Exactly(0),
 		ValidArgsFunction: cobra.NoFileCompletions,

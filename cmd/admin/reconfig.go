@@ -22,7 +22,7 @@ the servers that would vote serve now. Apache ZooKeeper allows it with reconfigE
 identities that may write /zookeeper/config: the superuser, unless its ACL names others.`,
 		Example: `  zooctl reconfig add server.4=zk4:2888:3888;2181
   zooctl reconfig rm 4`,
-		GroupID: cli.GroupMore,
+		GroupID: cli.GroupHealth,
 	}, newReconfigAdd(a), newReconfigRm(a))
 }
 

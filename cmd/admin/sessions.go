@@ -46,7 +46,7 @@ It takes the four-letter words cons, dump and wchc, or the AdminServers with --a
 dump is not allowed, sessions finds the owners of ephemeral znodes by reading the tree.`,
 		Example: `  zooctl sessions
   zooctl sessions 0x100001f2b3c0001`,
-		GroupID:           cli.GroupMore,
+		GroupID:           cli.GroupHealth,
 		Annotations:       cli.Reads(),
 		Args:              cli.Between(0, 1),
 		ValidArgsFunction: cobra.NoFileCompletions,

@@ -34,7 +34,7 @@ time in front.
 ` + portsHelp,
 		Example: `  zooctl top
   zooctl top -n 60 --interval 10s -o json > load.json`,
-		GroupID:           cli.GroupCluster,
+		GroupID:           cli.GroupHealth,
 		Annotations:       cli.Reads(),
 		Args:              cli.Exactly(0),
 		ValidArgsFunction: cobra.NoFileCompletions,

@@ -25,6 +25,7 @@ type App struct {
 	Out, Err   io.Writer
 	Terminal   bool // Out is a terminal
 	Answerable bool // In and Err are terminals: a question can be asked
+	NoPager    bool // no answer waits for a key
 
 	settings
 	Line  line
@@ -56,6 +57,8 @@ type line struct {
 	cmd      *cobra.Command
 	Ensemble Ensemble // named by its flags
 	Target   *Target  // the resolved ensemble; nil until the first use
+
+	missing, nearest string // a path that does not exist, and a similar one that does
 
 	service      bool     // waits for servers indefinitely
 	chosenBefore bool     // the ensemble is that of 'context use': nothing on the line or in the environment named it
@@ -100,10 +103,14 @@ func (a App) Run(ctx context.Context, words []string) (status int) {
 		}
 	}
 	root := a.Shell.newRoot(&a)
+	if len(words) > 0 && strings.HasPrefix(words[0], cobra.ShellCompRequestCmd) {
+		a.completeByKind(root)
+	}
 	a.Line.Words = a.fromZkCli(root, a.Line.Words)
 	root.SetArgs(NumbersLast(root, a.Line.Words))
 	cmd, err := root.ExecuteContextC(ctx)
 	a.Line.cmd = cmd
+	a.findNearestPath(ctx, err)
 	status = a.Report(ctx, err)
 	if status != 0 && cmd.Annotations["answer"] == "evaluated" && a.Output == "text" {
 		fmt.Fprintf(a.Out, "(exit %d)\n", status)
@@ -124,6 +131,9 @@ func cloned(set map[string]bool) map[string]bool {
 func (a *App) Begin(cmd *cobra.Command) error {
 	a.Line.cmd = cmd
 	if err := a.completeSettings(cmd); err != nil {
+		return err
+	}
+	if err := a.resolveArguments(cmd); err != nil {
 		return err
 	}
 	if cmd.Annotations["access"] != "writes" {
@@ -219,9 +229,17 @@ func (a *App) Print(v render.View) error {
 			return err
 		}
 	}
-	out := newlineTracker{w: a.Out}
+	if a.mayPage(v) {
+		return a.Paged(a.Line.cmd.Context(), func(w io.Writer) error { return a.printTo(w, v) })
+	}
+	return a.printTo(a.Out, v)
+}
+
+func (a *App) printTo(w io.Writer, v render.View) error {
+	out := newlineTracker{w: w}
+	columns, _ := a.Window()
 	err := render.Printer{
-		Out: &out, Format: a.Output, Terminal: a.Terminal,
+		Out: &out, Format: a.Output, Terminal: a.Terminal, Width: columns,
 		Colour: a.Shell.Getenv("NO_COLOR") == "" && a.Shell.Getenv("TERM") != "dumb",
 	}.Print(v)
 	a.Shell.MidLine = out.open

@@ -4,6 +4,7 @@ package cli
 const (
 	GroupZnode   = "znode"
 	GroupRecipe  = "recipe"
+	GroupHealth  = "health"
 	GroupCluster = "cluster"
 	GroupShell   = "shell"
 	GroupMore    = "more"

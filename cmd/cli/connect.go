@@ -25,7 +25,7 @@ func (a *App) Conn(ctx context.Context) (*ops.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	key := fmt.Sprint(t.String(), t.SessionTimeout, t.auth, t.readOnly, UsesTLS(t.tls), t.tls.CA, t.tls.Cert, t.tls.Name, t.maxBuffer)
+	key := t.key()
 	if conn := a.Shell.conn(key); conn != nil {
 		if !isOver(conn) {
 			return conn, nil
@@ -44,6 +44,11 @@ func (a *App) Conn(ctx context.Context) (*ops.Conn, error) {
 		return nil, err
 	}
 	return a.Shell.keep(key, conn), nil
+}
+
+// key is the same for targets that can share a session.
+func (t *Target) key() string {
+	return fmt.Sprint(t.String(), t.SessionTimeout, t.auth, t.readOnly, UsesTLS(t.tls), t.tls.CA, t.tls.Cert, t.tls.Name, t.maxBuffer)
 }
 
 func (s *ShellState) conn(key string) *ops.Conn {

@@ -104,3 +104,10 @@ func (a *App) CompleteContexts(_ *cobra.Command, _ []string, word string) ([]str
 	}
 	return found, cobra.ShellCompDirectiveNoFileComp
 }
+
+// CompleteEnsembles offers the names of the contexts and of the local clusters.
+func (a *App) CompleteEnsembles(cmd *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
+	contexts, directive := a.CompleteContexts(cmd, args, word)
+	clusters, _ := a.CompleteClusters(cmd, args, word)
+	return append(contexts, clusters...), directive
+}

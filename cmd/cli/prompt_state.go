@@ -16,14 +16,14 @@ func (a *App) PromptState() PromptState {
 	s := PromptState{Name: "zooctl", ReadOnly: a.readOnly, Disconnected: a.Shell.disconnected()}
 	chosen, err := a.ChosenEnsemble()
 	switch {
-	case a.Shell.Demo != nil:
+	case a.Shell.Demo != nil && chosen.Servers != "" && a.Line.Ensemble.Count() == 0:
 		s.Name = "demo"
 	case err != nil: // the next command reports it
 	case chosen.Cluster != "":
 		s.Name = chosen.Cluster
 	case chosen.Context != "":
 		s.Name, s.Context = chosen.Context, chosen.Context
-		if c, err := a.Dirs().Context(chosen.Context); err == nil {
+		if c, err := a.contextNamed(chosen.Context); err == nil {
 			s.ReadOnly, s.Protected = s.ReadOnly || c.ReadOnly, c.Protected
 		}
 	case chosen.Servers != "":

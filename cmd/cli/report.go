@@ -110,6 +110,9 @@ func (a *App) Explain(err error) Problem {
 	if !a.news(p.Hint) {
 		p.Hint = ""
 	}
+	if a.Line.nearest != "" && p.Path == a.Line.missing {
+		p.Hint = strings.TrimSpace("did you mean '" + a.Line.nearest + "'? " + p.Hint)
+	}
 	if _, ok := errors.AsType[*panicked](err); ok {
 		p.Reason = "internal error: " + p.Reason
 		p.Hint = "this is a bug in zooctl: --trace prints the stack for a report"

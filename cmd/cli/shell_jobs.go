@@ -64,7 +64,7 @@ func (j *jobs) End(all []*Job) {
 // output goes to out; on a terminal its messages do, too.
 func (a App) StartJob(ctx context.Context, out io.Writer, words []string) int {
 	ctx, cancel := context.WithCancelCause(context.WithoutCancel(ctx))
-	shared := a.Shell
+	shared, typed := a.Shell, a.atPrompt()
 	this := shared.Jobs.add(shell.Quote(words), cancel)
 	a.In, a.Out, a.Answerable = NoInput, out, false
 	if a.Terminal {
@@ -73,6 +73,7 @@ func (a App) StartJob(ctx context.Context, out io.Writer, words []string) int {
 	deaf := make(chan struct{})
 	close(deaf) // nothing in a job listens to signals, so that Mute has nothing to wait for
 	a.Shell = &ShellState{listenerDone: deaf, Getenv: shared.Getenv, newRoot: shared.newRoot, Dir: shared.Dir, Ensemble: shared.Ensemble, Demo: shared.Demo, Secrets: shared.TypedSecrets(), InShell: true, Script: true}
+	a.Shell.kept, a.Shell.Interactive = shared.kept, typed
 	fmt.Fprintf(a.Err, "[%d] %s\n", this.Number, this.Line)
 	go func() { // ends with the line, or by end
 		defer close(this.done)

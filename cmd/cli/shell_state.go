@@ -25,6 +25,8 @@ type ShellState struct {
 	PreviousDir      string                    // where 'cd -' goes
 	InShell          bool                      // a shell runs the lines
 	Ensemble         Ensemble                  // chosen for the shell's lines
+	kept             *keptEnsemble             // nil outside a shell and browse
+	Interactive      bool                      // a user types the lines, at a prompt or in browse
 	Background       bool                      // this is the background process of a hold
 	Sources          int                       // depth of nested source commands
 	Script           bool                      // the lines are read from stdin

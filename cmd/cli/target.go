@@ -79,7 +79,9 @@ func (a *App) ChosenEnsemble() (Ensemble, error) {
 	if a.Line.Ensemble.Count() > 0 {
 		return a.Line.Ensemble, nil
 	}
+	kept := a.Shell.kept
 	if a.Shell.Ensemble.Count() > 0 {
+		a.Line.chosenBefore = kept != nil && kept.stored && kept.ensemble == a.Shell.Ensemble
 		return a.Shell.Ensemble, nil
 	}
 	env := a.Shell.Getenv
@@ -89,6 +91,9 @@ func (a *App) ChosenEnsemble() (Ensemble, error) {
 		if c.Count() > 0 {
 			return c, nil
 		}
+	}
+	if kept != nil { // what is stored now may be the choice of another process
+		return Ensemble{}, nil
 	}
 	current, err := a.Dirs().Current()
 	a.Line.chosenBefore = current.Context != ""
@@ -104,6 +109,9 @@ func (a *App) defaultTarget(ctx context.Context) (*Target, error) {
 	former, err := a.Dirs().Former()
 	if err != nil {
 		return nil, err
+	}
+	if former == "" && a.Shell.kept != nil {
+		former = a.Shell.kept.former
 	}
 	if former == "" {
 		return a.find(ctx, Ensemble{Servers: defaultEnsemble})
@@ -139,8 +147,11 @@ func (a *App) find(ctx context.Context, c Ensemble) (*Target, error) {
 	case c.Cluster != "":
 		return findCluster(ctx, c.Cluster)
 	}
-	found, err := a.Dirs().Context(c.Context)
+	found, err := a.contextNamed(c.Context)
 	if err != nil {
+		if named, _ := a.NamedEnsemble(c.Context); named.Cluster != "" {
+			return findCluster(ctx, named.Cluster)
+		}
 		return nil, &Failure{Op: "context", Path: c.Context, Err: err}
 	}
 	return contextTarget(c.Context, found)

@@ -46,6 +46,12 @@ func CommandName(cmd *cobra.Command) string {
 	return op
 }
 
+// Command returns the command that words name, or the root command. It is not for running.
+func (a App) Command(words []string) *cobra.Command {
+	cmd, _, _ := a.Shell.newRoot(&a).Find(words) // the root takes any arguments
+	return cmd
+}
+
 // Exactly takes n arguments.
 func Exactly(n int) cobra.PositionalArgs { return Between(n, n) }
 
@@ -77,10 +83,10 @@ func (a *App) FlagError(cmd *cobra.Command, err error) error {
 	}
 	if bad, ok := errors.AsType[*pflag.NotExistError](err); ok {
 		if name := bad.GetSpecifiedName(); len(name) > 1 && bad.GetSpecifiedShortnames() == "" {
-			return withHabitHint(cmd, "--"+name, misuse(cmd, "unknown flag --%s", name))
+			return unknownFlag(cmd, "--"+name, name)
 		}
 		letter := "-" + bad.GetSpecifiedName()
-		return withHabitHint(cmd, letter, misuse(cmd, "unknown flag %s", letter))
+		return unknownFlag(cmd, letter, bad.GetSpecifiedShortnames())
 	}
 	if bad, ok := errors.AsType[*pflag.ValueRequiredError](err); ok {
 		return Misused(cmd, "flag --%s needs a value", bad.GetFlag().Name)

@@ -3,8 +3,6 @@ package cli
 // habits maps words of other tools to hints: commands, flags, and under "…" surplus arguments. The zkCli.sh
 // commands that work here are in zkCliWords.
 var habits = map[string]string{
-	"cat": "'get PATH' prints the data of a znode",
-
 	// zkCli.sh
 	"removewatches": "a watch ends with its command: by Ctrl-C, or in a shell by 'kill %N'",
 	"printwatches":  "only 'watch PATH' reports changes; with & behind it, a shell goes on meanwhile",
@@ -13,7 +11,6 @@ var habits = map[string]string{
 	"close":         "'exit' ends the shell and its session",
 	"addauth":       "--auth SCHEME:@FILE or SCHEME:env:VAR adds an identity to the session",
 	"redo":          "the arrow up brings back earlier lines, Ctrl-R searches them",
-	"clear":         "Ctrl-L clears the screen",
 
 	"-s":        "'-z HOST:PORT' names an ensemble", // -server
 	"ls -w":     "'watch PATH' reports changes",

@@ -123,7 +123,7 @@ func stateOf(s string) render.State {
 // use makes a cluster the one in use, for later lines too.
 func use(a *cli.App, name string) error {
 	if a.Shell.InShell {
-		a.Shell.Ensemble = cli.Ensemble{Cluster: name}
+		a.UseEnsemble(cli.Ensemble{Cluster: name})
 	}
 	return a.Dirs().Choose(config.Choice{Cluster: name})
 }

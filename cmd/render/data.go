@@ -1,10 +1,9 @@
 package render
 
 import (
-	"bytes"
 	"encoding/base64"
-	"encoding/json"
 	"iter"
+	"slices"
 	"unicode/utf8"
 )
 
@@ -22,14 +21,24 @@ type Data struct {
 	Items []Datum
 	Many  bool
 	Lines bool // end each Datum with a newline in a pipe, too
+
+	Stream iter.Seq[Datum] // replaces Items, so that only one Datum is in memory at a time
+}
+
+func (d Data) all() iter.Seq[Datum] {
+	if d.Stream != nil {
+		return d.Stream
+	}
+	return slices.Values(d.Items)
 }
 
 func (d Data) values() (shape, iter.Seq2[any, error]) {
-	if !d.Many && len(d.Items) == 1 {
-		return single(d.Items[0].Value)
+	form := list
+	if !d.Many && (len(d.Items) == 1 || d.Stream != nil) {
+		form = one
 	}
-	return list, func(yield func(any, error) bool) {
-		for _, item := range d.Items {
+	return form, func(yield func(any, error) bool) {
+		for item := range d.all() {
 			if !yield(item.Value, nil) {
 				return
 			}
@@ -39,7 +48,7 @@ func (d Data) values() (shape, iter.Seq2[any, error]) {
 
 func (d Data) rows() ([]string, iter.Seq2[[]any, error]) {
 	return []string{"path", "data"}, func(yield func([]any, error) bool) {
-		for _, item := range d.Items {
+		for item := range d.all() {
 			if !yield([]any{item.Name, string(item.Bytes)}, nil) {
 				return
 			}
@@ -48,7 +57,8 @@ func (d Data) rows() ([]string, iter.Seq2[[]any, error]) {
 }
 
 func (d Data) text(p *page) error {
-	for i, item := range d.Items {
+	first := true
+	for item := range d.all() {
 		if !p.terminal {
 			if _, err := p.Write(item.Bytes); err != nil {
 				return err
@@ -59,35 +69,19 @@ func (d Data) text(p *page) error {
 			continue
 		}
 		if d.Many {
-			if i > 0 {
+			if !first {
 				p.WriteByte('\n')
 			}
-			p.WriteString(p.paint(bold, Escape(item.Name)) + "\n")
+			first = false
+			p.WriteString(p.paint(bold, Escape(ReadableName(item.Name))) + "\n")
 		}
-		s := Readable(item.Bytes)
+		s := p.value(item.Bytes)
 		p.WriteString(s)
 		if s != "" && s[len(s)-1] != '\n' {
 			p.WriteByte('\n')
 		}
 	}
 	return nil
-}
-
-// maxBinary is how many bytes of binary data are shown on a terminal.
-const maxBinary = 512
-
-// Readable formats data for a terminal, with control characters escaped.
-func Readable(data []byte) string {
-	if !utf8.Valid(data) && len(data) > maxBinary {
-		return escape(string(data[:maxBinary]), "\n\t") + "\n… (binary data of " + formatSize(int64(len(data))) + "; a pipe gets all of it)\n"
-	}
-	if text := bytes.TrimSpace(data); len(text) > 0 && (text[0] == '{' || text[0] == '[') {
-		var b bytes.Buffer
-		if json.Indent(&b, text, "", "  ") == nil {
-			data = b.Bytes()
-		}
-	}
-	return escape(string(data), "\n\t")
 }
 
 // Payload holds bytes in JSON: in "data" where they are UTF-8, in "data_b64"

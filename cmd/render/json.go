@@ -14,15 +14,10 @@ import (
 // value a line and no array. On a terminal a single value is indented.
 func (p Printer) json(w *bufio.Writer, v View) error {
 	form, values := v.values()
-	enc := json.NewEncoder(jsonWriter{w, p.Terminal})
-	enc.SetEscapeHTML(false)
-	if form == one && p.Terminal {
-		enc.SetIndent("", "  ")
-	}
 	if form != list {
 		for value, err := range values {
 			if err == nil {
-				err = enc.Encode(value)
+				err = p.jsonValue(w, value, form == one && p.Terminal)
 			}
 			if err == nil && form == stream {
 				err = w.Flush()
@@ -60,13 +55,30 @@ func (p Printer) json(w *bufio.Writer, v View) error {
 	return err
 }
 
+// jsonValue writes one value and a newline.
+func (p Printer) jsonValue(w *bufio.Writer, value any, indent bool) error {
+	text, err := compact(value, p.Terminal)
+	if err != nil {
+		return err
+	}
+	if indent {
+		var b bytes.Buffer
+		if err := json.Indent(&b, text, "", "  "); err != nil {
+			return err
+		}
+		text = b.Bytes()
+	}
+	_, err = w.Write(append(text, '\n'))
+	return err
+}
+
 // compact is the JSON of v without its newline.
 func compact(v any, terminal bool) ([]byte, error) {
 	var b bytes.Buffer
 	enc := json.NewEncoder(jsonWriter{&b, terminal})
 	enc.SetEscapeHTML(false)
 	err := enc.Encode(v)
-	return bytes.TrimSuffix(b.Bytes(), []byte("\n")), err
+	return withHexIDs(bytes.TrimSuffix(b.Bytes(), []byte("\n"))), err
 }
 
 // JSONWriter returns a writer of JSON to a terminal. What is written to it must be whole values.

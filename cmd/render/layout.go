@@ -19,7 +19,8 @@ import (
 // row is there.
 func (p *page) grid(head []string, rows iter.Seq2[[]any, error]) error {
 	p.terminal, p.colour = true, false
-	return p.layout(head, rows, math.MaxInt)
+	const borders = 4
+	return p.layout(head, rows, math.MaxInt, &fitting{room: p.width - borders, gap: 3}, func(name string) string { return name })
 }
 
 // batchRows is how many rows of a table without lines are laid out together: the
@@ -29,16 +30,14 @@ const batchRows = 500
 // columns lays out a table for a terminal, without lines. An empty table has
 // no heading.
 func (p *page) columns(head []string, rows iter.Seq2[[]any, error]) error {
-	titles := make([]string, len(head))
-	for i, name := range head {
-		titles[i] = p.paint(bold, strings.ToUpper(name))
-	}
-	return p.layout(titles, rows, batchRows, tablewriter.WithRenderer(&plain{out: p.Writer}), tablewriter.WithPadding(tw.PaddingNone))
+	fit := &fitting{room: p.width, gap: 2, wrapAll: head == nil}
+	return p.layout(head, rows, batchRows, fit, strings.ToUpper,
+		tablewriter.WithRenderer(&plain{out: p.Writer, fit: fit}), tablewriter.WithPadding(tw.PaddingNone))
 }
 
 // layout lays out a table with tablewriter, in batches of rows. It turns off the library's formatting of
 // headings ("data_version" becomes "DATA VERSION") and its wrapping of long cells.
-func (p *page) layout(head []string, rows iter.Seq2[[]any, error], together int, style ...tablewriter.Option) error {
+func (p *page) layout(head []string, rows iter.Seq2[[]any, error], together int, fit *fitting, title func(string) string, style ...tablewriter.Option) error {
 	table := tablewriter.NewTable(p, append(style,
 		tablewriter.WithHeaderAutoFormat(tw.Off),
 		tablewriter.WithHeaderAutoWrap(tw.WrapNone),
@@ -46,54 +45,109 @@ func (p *page) layout(head []string, rows iter.Seq2[[]any, error], together int,
 		tablewriter.WithTrimSpace(tw.Off),
 		tablewriter.WithHeaderAlignment(tw.AlignLeft),
 	)...)
-	table.Header(head)
-	n := 0
-	for row, err := range rows {
-		if err != nil {
-			return errors.Join(err, table.Render())
+	var batch [][]cell
+	draw := func() error {
+		first := fit.natural == nil
+		fit.measure(head, batch)
+		defer func() { batch = batch[:0] }()
+		if fit.stacked {
+			return p.stack(head, batch)
 		}
-		line := make([]string, len(row))
-		align := make([]tw.Align, len(row))
-		for i, v := range row {
-			c := p.cell(v)
-			line[i], align[i] = p.paint(c.colour, c.text), tw.AlignLeft
-			if c.number {
-				align[i] = tw.AlignRight
+		if first {
+			p.begin(table, fit, head, title, batch)
+		}
+		for _, row := range batch {
+			if err := table.Append(p.fitted(fit, row)); err != nil {
+				return err
 			}
 		}
-		if n == 0 { // the first row tells which columns are numbers
-			table.Options(tablewriter.WithRowAlignmentConfig(tw.CellAlignment{PerColumn: align}))
+		return table.Render()
+	}
+	empty := true
+	for row, err := range rows {
+		if err != nil {
+			return errors.Join(err, draw())
 		}
-		if err := table.Append(line); err != nil {
-			return err
+		empty = false
+		line := make([]cell, len(row))
+		for i, v := range row {
+			line[i] = p.cell(v)
 		}
-		if n++; n%together == 0 {
-			if err := errors.Join(table.Render(), p.Flush()); err != nil {
+		batch = append(batch, line)
+		if len(batch) == together {
+			if err := errors.Join(draw(), p.Flush()); err != nil {
 				return err
 			}
 			table.Reset()
 		}
 	}
-	return table.Render()
+	err := draw()
+	if note := fit.note(head); note != "" && !empty {
+		for _, line := range Wrap(note, p.width) {
+			p.WriteString(p.paint(faint, line) + "\n")
+		}
+	}
+	return err
+}
+
+// stack shows each row as a record.
+func (p *page) stack(head []string, rows [][]cell) error {
+	for _, row := range rows {
+		var r Record
+		for i, c := range row {
+			r.Fields = append(r.Fields, Field{head[i], c})
+		}
+		if err := r.text(p); err != nil {
+			return err
+		}
+		p.WriteByte('\n')
+	}
+	return nil
+}
+
+// begin sets the heading of a table. The first row tells which columns are numbers.
+func (p *page) begin(table *tablewriter.Table, fit *fitting, head []string, title func(string) string, rows [][]cell) {
+	var titles []string
+	align := make([]tw.Align, len(fit.kept))
+	for at, i := range fit.kept {
+		if head != nil {
+			titles = append(titles, p.paint(bold, cutEnd(title(head[i]), fit.widths[at])))
+		}
+		align[at] = tw.AlignLeft
+		if len(rows) > 0 && rows[0][i].number {
+			align[at] = tw.AlignRight
+		}
+	}
+	table.Header(titles)
+	table.Options(tablewriter.WithRowAlignmentConfig(tw.CellAlignment{PerColumn: align}))
+}
+
+// fitted returns the texts of the cells that are shown.
+func (p *page) fitted(fit *fitting, row []cell) []string {
+	texts := make([]string, len(fit.kept))
+	for at, i := range fit.kept {
+		lines := fit.lines(row[i], fit.widths[at])
+		for n, line := range lines {
+			lines[n] = p.paint(row[i].colour, line)
+		}
+		texts[at] = strings.Join(lines, "\n")
+	}
+	return texts
 }
 
 // plain draws the tables of tablewriter without lines and without blanks at
 // the end of a line, which would wrap in a narrow window. Columns keep their
 // place from one batch of rows to the next, unless a cell needs more room.
 type plain struct {
-	out    *bufio.Writer
-	head   map[int]tw.CellContext // waits for the first row
-	widths []int
+	out  *bufio.Writer
+	head map[int]tw.CellContext // waits for the first row
+	fit  *fitting
 }
 
 func (t *plain) Header(_ [][]string, head tw.Formatting) { t.head = head.Row.Current }
 
 func (t *plain) Row(_ []string, row tw.Formatting) {
 	cells := row.Row.Current
-	t.widths = append(t.widths, make([]int, len(cells)-len(t.widths))...)
-	for i := range t.widths {
-		t.widths[i] = max(t.widths[i], row.Row.Widths.Get(i))
-	}
 	if t.head != nil {
 		t.line(t.head, cells)
 		t.head = nil
@@ -103,7 +157,7 @@ func (t *plain) Row(_ []string, row tw.Formatting) {
 
 // line writes texts with the alignment of cells.
 func (t *plain) line(texts, cells map[int]tw.CellContext) {
-	for i, width := range t.widths {
+	for i, width := range t.fit.widths {
 		text := texts[i].Data
 		blanks := strings.Repeat(" ", max(0, width-twwidth.Width(text)))
 		if i > 0 {
@@ -113,7 +167,7 @@ func (t *plain) line(texts, cells map[int]tw.CellContext) {
 			text, blanks = blanks+text, ""
 		}
 		t.out.WriteString(text)
-		if i < len(t.widths)-1 {
+		if i < len(t.fit.widths)-1 {
 			t.out.WriteString(blanks)
 		}
 	}

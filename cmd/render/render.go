@@ -49,6 +49,7 @@ type Printer struct {
 	Terminal bool             // Out is a terminal
 	Colour   bool             // Out understands colour and the user wants it
 	Now      func() time.Time // what relative times count from; nil is time.Now
+	Width    int              // columns of the terminal, which tables fit unless Format is wide; 0 is no limit
 }
 
 // page is the destination of one view as text.
@@ -56,6 +57,7 @@ type page struct {
 	*bufio.Writer
 	terminal, colour, wide bool
 	now                    time.Time
+	width                  int // 0 is no limit
 }
 
 // Print shows v. It stops at the first error of the writer or the view; earlier output is flushed.
@@ -92,7 +94,10 @@ func (p Printer) page(w *bufio.Writer, wide bool) *page {
 	if p.Now != nil {
 		now = p.Now
 	}
-	return &page{Writer: w, terminal: p.Terminal, colour: p.Colour && p.Terminal, wide: wide, now: now()}
+	if wide || !p.Terminal {
+		p.Width = 0
+	}
+	return &page{width: p.Width, Writer: w, terminal: p.Terminal, colour: p.Colour && p.Terminal, wide: wide, now: now()}
 }
 
 // single returns the values of a view that has one.

@@ -42,6 +42,12 @@ type Stream[T any] struct {
 
 func (s Stream[T]) values() (shape, iter.Seq2[any, error]) { return stream, anys(s.Events) }
 
+// IsStream reports whether v shows events as they happen.
+func IsStream(v View) bool {
+	form, _ := v.values()
+	return form == stream
+}
+
 // rows returns no table: the width of the next event is unknown.
 func (s Stream[T]) rows() ([]string, iter.Seq2[[]any, error]) { return nil, nil }
 

@@ -5,7 +5,9 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"regexp"
 	"strings"
+	"sync"
 
 	"gopkg.in/yaml.v3"
 )
@@ -63,7 +65,7 @@ func yamlText(node *yaml.Node) ([]byte, error) {
 }
 
 func yamlNode(v any) (*yaml.Node, error) {
-	text, err := json.Marshal(v)
+	text, err := compact(v, false)
 	if err != nil {
 		return nil, err
 	}
@@ -84,20 +86,44 @@ func yamlValue(dec *json.Decoder) (*yaml.Node, error) {
 	case string:
 		return &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!str", Value: t, Style: style(t)}, nil
 	case json.Number:
-		tag := "!!int"
-		if strings.ContainsAny(t.String(), ".eE") {
-			tag = "!!float"
-		}
-		return &yaml.Node{Kind: yaml.ScalarNode, Tag: tag, Value: t.String()}, nil
+		return yamlNumber(t.String()), nil
 	case bool:
 		return &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!bool", Value: fmt.Sprint(t)}, nil
 	}
 	return &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!null", Value: "null"}, nil
 }
 
+// yamlNumber converts a number of JSON. YAML 1.1 reads an exponent only with a point and a sign.
+func yamlNumber(text string) *yaml.Node {
+	if !strings.ContainsAny(text, ".eE") {
+		return &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!int", Value: text}
+	}
+	if digits, exponent, ok := strings.Cut(strings.ToLower(text), "e"); ok {
+		if !strings.Contains(digits, ".") {
+			digits += ".0"
+		}
+		if !strings.ContainsAny(exponent, "+-") {
+			exponent = "+" + exponent
+		}
+		text = digits + "e" + exponent
+	}
+	return &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!float", Value: text}
+}
+
+// notAString matches what YAML 1.1 reads as a boolean, a special key, a number or a time. The library
+// quotes by YAML 1.2, but PyYAML and SnakeYAML read 1.1.
+var notAString = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`^((?i:y|n|yes|no|on|off)|=|<<` +
+		`|[-+]?(0[xbo][[:xdigit:]_]+|(\d[\d_]*(:[0-5]?\d)*(\.[\d_]*)?|\.[\d_]+)([eE][-+]?\d+)?)` +
+		`|\d{4}-\d\d?-\d\d?([Tt \t].*)?)$`)
+})
+
 // style double-quotes strings with special characters: YAML's other styles fold line breaks.
 func style(s string) yaml.Style {
 	if escape(s, "\n\t") != s || strings.HasPrefix(s, "\n") || strings.HasPrefix(s, "\t") || strings.HasPrefix(s, " ") {
+		return yaml.DoubleQuotedStyle
+	}
+	if notAString().MatchString(s) {
 		return yaml.DoubleQuotedStyle
 	}
 	return 0

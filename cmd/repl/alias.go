@@ -2,8 +2,10 @@ package repl
 
 import (
 	"context"
+	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -28,13 +30,17 @@ func newAlias(a *cli.App) *cobra.Command {
 line. Without arguments it lists the aliases. They end with the shell: put them into
 the file shellrc beside config.yaml, whose lines a shell on a terminal runs first.`,
 		Example: `  alias ll ls -l
+  alias t='tree --values'
   alias --delete ll`,
 		GroupID:           cli.GroupShell,
 		Annotations:       cli.ShellOnly(cli.Local(66)),
 		Args:              cli.AtLeast(0),
 		ValidArgsFunction: completeCommand(a, 1),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			args, err := splitDefinition(args)
 			switch {
+			case err != nil:
+				return cli.Misused(cmd, "%v", err)
 			case remove && len(args) != 1:
 				return cli.Misused(cmd, "want one NAME, got %d arguments", len(args))
 			case remove && a.Shell.Aliases[args[0]] == nil:
@@ -64,6 +70,24 @@ the file shellrc beside config.yaml, whose lines a shell on a terminal runs firs
 	cmd.Flags().BoolVarP(&remove, "delete", "d", false, "forget the alias")
 	cmd.Flags().SetInterspersed(false) // later flags belong to the inner command
 	return cmd
+}
+
+// splitDefinition turns NAME='COMMAND ARG…', as sh takes it, into separate words.
+func splitDefinition(args []string) ([]string, error) {
+	if len(args) == 0 {
+		return nil, nil
+	}
+	name, text, ok := strings.Cut(args[0], "=")
+	if !ok || name == "" {
+		return args, nil
+	}
+	words, err := shell.Split(text)
+	for _, word := range words {
+		if slices.Contains([]string{"|", "||", "&", "&&", ">", ">>"}, word) || strings.HasSuffix(word, ";") {
+			return nil, fmt.Errorf("an alias stands for one command, so it cannot contain %q", word)
+		}
+	}
+	return slices.Concat([]string{name}, words, args[1:]), err
 }
 
 // expand replaces an alias at the beginning of a line. One may stand for another, but none for itself.

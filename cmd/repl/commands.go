@@ -17,5 +17,5 @@ func Commands(a *cli.App) []*cobra.Command {
 
 // ShellCommands returns the commands that work on what the lines of a shell share.
 func ShellCommands(a *cli.App) []*cobra.Command {
-	return []*cobra.Command{newCd(a), newPwd(a), newHistory(a), newJobs(a), newKill(a), newSource(a), newRepeat(a), newTime(a), newAlias(a), newUse(a), newExit(a)}
+	return []*cobra.Command{newCd(a), newPwd(a), newHistory(a), newJobs(a), newKill(a), newSource(a), newRepeat(a), newTime(a), newAlias(a), newUse(a), newClear(a), newExit(a)}
 }

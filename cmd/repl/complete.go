@@ -44,7 +44,7 @@ func complete(ctx context.Context, a cli.App, words []string) []shell.Suggestion
 	if last == 0 {
 		list = append(list, suggestAliases(&a, words[0])...)
 	} else if file && !c.found && len(list) == 0 {
-		list = suggestFiles(words[last])
+		list = suggestFiles(&a, words[last])
 	}
 	if c.found || len(list) > 0 || words[last] == "" || ctx.Err() != nil {
 		return append(c.paths, list...)
@@ -67,18 +67,21 @@ func complete(ctx context.Context, a cli.App, words []string) []shell.Suggestion
 
 // suggestFiles suggests the files of this machine that begin with a text. It suggests none for an
 // empty text, because the word may as well be something else.
-func suggestFiles(text string) []shell.Suggestion {
+func suggestFiles(a *cli.App, text string) []shell.Suggestion {
 	if text == "" {
 		return nil
 	}
-	dir, stem := filepath.Split(text)
+	name := strings.TrimPrefix(text, "@")
+	dir, stem := filepath.Split(name)
+	typed := strings.TrimSuffix(text, stem)
+	dir = a.LocalPath(dir)
 	files, _ := os.ReadDir(cmp.Or(dir, ".")) // completion shows no errors
 	var all []shell.Suggestion
 	for _, f := range files {
 		if len(all) < maxSuggested && strings.HasPrefix(f.Name(), stem) && (stem != "" || f.Name()[0] != '.') {
 			info, err := os.Stat(filepath.Join(dir, f.Name())) // follows symbolic links
 			isDir := err == nil && info.IsDir()
-			all = append(all, shell.Suggestion{Text: dir + f.Name(), Open: isDir, Parent: isDir})
+			all = append(all, shell.Suggestion{Text: typed + f.Name(), Open: isDir, Parent: isDir})
 		}
 	}
 	return all
@@ -101,7 +104,7 @@ func suggestAliases(a *cli.App, text string) []shell.Suggestion {
 func (z *znodeLists) completePath(cmd *cobra.Command, a *cli.App, dir, typed, stem string) bool {
 	c, ok := cmd.Context().Value(completionKey{}).(*completion)
 	cmd.Root().PersistentFlags().VisitAll(func(f *pflag.Flag) { ok = ok && !f.Changed })
-	if !ok {
+	if !ok || a.Line.Ensemble.Count() > 0 {
 		shell.Later(cmd.Context())
 		return false
 	}

@@ -17,12 +17,16 @@ const cleanupTime = 20 * time.Second
 
 func newDemo(a *cli.App) *cobra.Command {
 	spec := localcluster.Spec{Name: "demo"}
+	empty := false
 	cmd := &cobra.Command{
 		Use:   "demo",
 		Short: "Open a shell on a throw-away ensemble",
 		Long: `Demo starts a private ensemble and opens the shell on it. At the end, also after a
 signal, it removes every process and file of the ensemble. It runs the lines on
-stdin one after the other, and exits with the status of the first that fails.`,
+stdin one after the other, and exits with the status of the first that fails.
+
+On a terminal the ensemble starts with a small application below /shop: a configuration, a group,
+a held lock and a queue. Other terminals reach it as the local cluster "demo".`,
 		Example: `  zooctl demo
   printf 'create /a hello\nget /a\n' | zooctl demo -n 1`,
 		GroupID:     cli.GroupCluster,
@@ -38,17 +42,14 @@ stdin one after the other, and exits with the status of the first that fails.`,
 			if spec.Size < 1 {
 				return cli.Misused(cmd, "-n %d: an ensemble has at least 1 server", spec.Size)
 			}
-			cluster, status, err := localcluster.Temporary(cmd.Context(), spec)
+			typed := a.Answerable && a.Terminal
+			cluster, status, reach, err := startDemo(cmd.Context(), spec, typed)
 			if err != nil {
 				return a.ClusterError(cmd.Context(), cmd, "", err)
 			}
-			if a.Answerable {
-				fmt.Fprintf(a.Err, "%d servers are ready after %v at %s\nTab completes, 'help' explains, 'exit' ends and removes all.\n",
-					len(status.Servers), status.ReadyIn.Round(time.Millisecond), strings.Join(status.Servers, ","))
-			}
 			a.Shell.Demo = cluster
-			a.Shell.Ensemble = cli.Ensemble{Servers: strings.Join(status.Servers, ",")}
-			code := lines(cmd.Context(), a, "")
+			a.UseEnsemble(cli.Ensemble{Servers: strings.Join(status.Servers, ",")})
+			code := runDemo(cmd.Context(), a, status, reach, typed && !empty)
 			a.Shell.Close()
 			a.Shell.Demo = nil
 			ctx, cancel := context.WithTimeout(context.WithoutCancel(cmd.Context()), cleanupTime)
@@ -62,5 +63,56 @@ stdin one after the other, and exits with the status of the first that fails.`,
 	cmd.Flags().IntVarP(&spec.Size, "size", "n", 3, "`N` servers")
 	cmd.Flags().StringVar(&spec.Engine, "engine", "embedded", "`ENGINE`: embedded or apache")
 	cmd.Flags().StringVar(&spec.Dist, "dist", "", "apache: the distribution in the folder `DIR`")
+	cmd.Flags().BoolVar(&empty, "empty", false, "start without the application")
 	return cmd
+}
+
+// startDemo starts the ensemble, and returns the flag by which other terminals reach it. A listed
+// one has a name, unless the user's state folder cannot hold it.
+func startDemo(ctx context.Context, spec localcluster.Spec, listed bool) (c *localcluster.Cluster, s localcluster.Status, reach string, err error) {
+	if listed {
+		spec.Name = unusedName(spec.Name)
+		c, s, err = localcluster.Attached(ctx, spec)
+		if err == nil || ctx.Err() != nil {
+			return c, s, "--cluster " + spec.Name, err
+		}
+	}
+	if c, s, err = localcluster.Temporary(ctx, spec); err != nil {
+		return nil, s, "", err
+	}
+	return c, s, "-z " + s.Servers[0], nil
+}
+
+// unusedName returns stem, with a number if a cluster has that name.
+func unusedName(stem string) string {
+	name := stem
+	for n := 2; ; n++ {
+		if _, err := localcluster.Open(name); err != nil {
+			return name
+		}
+		name = fmt.Sprintf("%s-%d", stem, n)
+	}
+}
+
+// runDemo greets the user and runs the lines.
+func runDemo(ctx context.Context, a *cli.App, s localcluster.Status, reach string, withShop bool) int {
+	suggestions := ""
+	if withShop {
+		leave, err := openShop(ctx, s.Servers)
+		if err != nil {
+			return a.Report(ctx, err)
+		}
+		defer leave()
+		suggestions = shopSuggestions
+	}
+	if a.Answerable {
+		servers := fmt.Sprintf("%d servers are", len(s.Servers))
+		if len(s.Servers) == 1 {
+			servers = "1 server is"
+		}
+		fmt.Fprintf(a.Err, "%s ready after %v. In another terminal: zooctl %s ls /\n%s",
+			servers, s.ReadyIn.Round(time.Millisecond), reach, suggestions)
+		fmt.Fprintln(a.Err, "Tab completes, 'help' explains, 'exit' ends the demo and removes all of it.")
+	}
+	return lines(ctx, a, "")
 }

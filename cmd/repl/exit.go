@@ -11,7 +11,7 @@ import (
 func newExit(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:     "exit [STATUS]",
-		Aliases: []string{"quit"},
+		Aliases: []string{"quit", `\q`},
 		Short:   "End the shell",
 		Long: `Exit ends the shell, and with it the session: ephemeral znodes that were made here
 go. The status is 0 unless one is given.`,

@@ -1,8 +1,6 @@
 package repl
 
 import (
-	"bytes"
-	"cmp"
 	"context"
 	"errors"
 	"io/fs"
@@ -24,18 +22,13 @@ func interactive(ctx context.Context, a *cli.App, s *shell.Shell, history string
 	news := newSessionNews(s.Beside())
 	defer news.close()
 	a.Shell.Opened = news.opened
-	a.Shell.Show = showValues
+	a.Shell.Interactive = true
 	s.Prompt = func() string {
 		news.lineRan()
 		return prompt(a)
 	}
 	run := s.Run
 	s.Run = func(ctx context.Context, words []string) int {
-		if words[0] == "help" {
-			var text bytes.Buffer
-			status := s.Redirect(ctx, words, nil, &text)
-			return cmp.Or(status, a.Report(ctx, show(ctx, *a, text.String())))
-		}
 		status := run(ctx, words)
 		if history != "" {
 			s.KeepIn(historyFile(a))

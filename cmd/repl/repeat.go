@@ -32,6 +32,7 @@ run.`,
 			if err := pause.Set(args[1]); err != nil {
 				return cli.Misused(cmd, "%q is not a time: %v", args[1], err)
 			}
+			a.NoPager = true
 			status := 0
 			for i := range n {
 				if i > 0 && !wait(cmd.Context(), time.Duration(pause)) {

@@ -7,10 +7,12 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/ops/plaintext"
 	"github.com/zooctl/zooctl/recipes/runner"
 	"github.com/zooctl/zooctl/shell"
 )
@@ -30,12 +32,16 @@ lists those that do, and kill ends them.
 Words are quoted as in bash, but a value that bash would change, such as {"a":1} or
 C:\temp, stays as it is typed. Nothing is expanded but $?, the status of the last
 command. Commands are separated by ;, && or || between blanks. What follows | or >
-up to the next command is a line for sh, and so is the whole line behind !. An open
+up to the next command is a line for sh, and so is the whole line after !. A pipe may
+lead back into a command that reads stdin: get /a | sed s/x/y/ | set /a -. An open
 quote and <<EOF continue on the next lines:
 
   set /app/config - <<EOF
   any text
   EOF
+
+At the prompt a relative name is a znode, also in cp, mv and diff, where a local file
+is @FILE. Pasted text runs only after Enter.
 
 With -c, or with lines on stdin, it stops at the first line that fails and exits
 with its status. With lines on stdin, it adds a newline to a value that has none
@@ -51,7 +57,8 @@ before it runs the next line.`,
 			if a.Shell.InShell {
 				return cli.Misused(cmd, "this is a shell already")
 			}
-			a.Shell.Ensemble, a.Line.Ensemble = a.Line.Ensemble, cli.Ensemble{} // 'use' may choose another
+			a.KeepEnsemble()
+			a.Line.Ensemble = cli.Ensemble{} // 'use' may choose another
 			if cmd.Flags().Changed("command") {
 				status := lineShell(a).Eval(asShell(cmd.Context(), a), text)
 				if a.Shell.Exited {
@@ -74,6 +81,7 @@ func lines(ctx context.Context, a *cli.App, history string) int {
 		return interactive(ctx, a, s, history)
 	}
 	a.Shell.Script = true
+	s.In = plaintext.NewReader(s.In)
 	return s.Lines(ctx)
 }
 
@@ -103,10 +111,11 @@ func lineShell(a *cli.App) *shell.Shell {
 	}
 	s := &shell.Shell{
 		In: a.In, Out: a.Out, Err: a.Err,
-		Prompt:   func() string { return prompt(a) },
-		Warn:     func() bool { return a.PromptState().Protected },
-		Run:      func(ctx context.Context, words []string) int { return redirect(ctx, words, nil, nil) },
-		Redirect: redirect,
+		Prompt:     func() string { return prompt(a) },
+		Warn:       func() bool { return a.PromptState().Protected },
+		Run:        func(ctx context.Context, words []string) int { return redirect(ctx, words, nil, nil) },
+		Redirect:   redirect,
+		ReadsInput: func(words []string) bool { return readsInput(line.Command(expand(&line, words))) },
 		System: func(ctx context.Context, text string, in io.Reader) int {
 			if in == nil {
 				separate(&line)
@@ -133,6 +142,12 @@ func lineShell(a *cli.App) *shell.Shell {
 		return line.StartJob(ctx, s.Beside(), expand(&line, words))
 	}
 	return s
+}
+
+// readsInput reports whether a command takes "-" for stdin. After a |, any other name means the system's
+// program, such as grep or diff.
+func readsInput(cmd *cobra.Command) bool {
+	return strings.Contains(cmd.Use, "|-") && cmd.GroupID != cli.GroupShell
 }
 
 // system runs a line of the system's shell, on the ensemble of this one. The line has the

@@ -22,6 +22,7 @@ the first request to the last line of the answer. The status is that of the comm
 		Args:              cli.AtLeast(1),
 		ValidArgsFunction: completeCommand(a, 0),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			a.NoPager = true // the time to read is not the command's
 			start := time.Now()
 			status := run(cmd.Context(), a, args)
 			fmt.Fprintf(a.Err, "took %v\n", time.Since(start).Round(10*time.Microsecond))

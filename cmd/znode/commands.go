@@ -23,6 +23,7 @@ func Commands(a *cli.App) []*cobra.Command {
 		newTxn(a),
 		newTouch(a),
 		newCreate(a),
+		newMkdir(a),
 		newRm(a),
 		newACL(a),
 		newQuota(a),

@@ -27,8 +27,11 @@ func newLs(a *cli.App) *cobra.Command {
 Where the names alone would not tell, with -R or several paths, it prints full
 paths. Without a path it lists the working directory of the shell, or the root.
 
+On a terminal the names are in columns, with node-2 before node-10. A parent ends with "/"
+and an ephemeral znode with "*". Encoded URLs are decoded; -o wide shows names as stored.
+
 --sort puts the largest or newest first. JSON has both path and name, and with -l the
-whole Stat.` + patternHelp,
+whole Stat. With -s it is one object of children and stats.` + patternHelp,
 		Example: `  zooctl ls /app
   zooctl ls -R -l /app --sort size --limit 10`,
 		GroupID:           cli.GroupZnode,
@@ -50,11 +53,24 @@ whole Stat.` + patternHelp,
 				}
 				var failures ops.Failures
 				found := entries(below(subtrees(ctx, conn, paths, opts, &failures)))
+				if forPeople(a) && !recursive {
+					found = inNaturalOrder(found)
+				}
 				if compare != nil {
 					found = sorted(found, compare)
 				}
+				found = orFailures(first(limit, found), &failures)
 				full := recursive || isList(a, args, paths)
-				err := a.Print(listing(orFailures(first(limit, found), &failures), full, long))
+				view := listing(found, full, long)
+				switch {
+				case asksForStat(cmd) && (a.Output == "json" || a.Output == "yaml"):
+					return cmp.Or(printWithStats(ctx, a, conn, found, paths), failures.OrNil())
+				case forPeople(a) && (long || recursive):
+					view = listing(withReadableNames(found), full, long)
+				case forPeople(a):
+					view = marked(withReadableNames(withMarks(ctx, a, conn, found)), full)
+				}
+				err := a.Print(view)
 				return cmp.Or(err, readStatIfAsked(ctx, a, cmd, conn, paths), failures.OrNil())
 			})
 		},
@@ -67,6 +83,19 @@ whole Stat.` + patternHelp,
 	addStat(cmd)
 	addSync(cmd)
 	return cmd
+}
+
+// printWithStats prints a list and the Stat of its parents as one document.
+func printWithStats(ctx context.Context, a *cli.App, conn *ops.Conn, found iter.Seq2[ops.Entry, error], parents []string) error {
+	children, err := collect(found)
+	if err != nil {
+		return err
+	}
+	stats, err := readStats(ctx, conn, parents)
+	if err != nil {
+		return err
+	}
+	return a.Print(render.Silent{Value: map[string]any{"children": children, "stats": stats}})
 }
 
 // alsoLetter gives a flag a second letter.
@@ -89,23 +118,15 @@ func orderNames() string { return strings.Join(slices.Sorted(maps.Keys(orders)),
 
 // sorted puts znodes in order. Those that may not be read come last.
 func sorted(found iter.Seq2[ops.Entry, error], compare func(x, y *ops.Stat) int) iter.Seq2[ops.Entry, error] {
-	return func(yield func(ops.Entry, error) bool) {
-		var all []ops.Entry
-		for e, err := range found {
-			if err != nil {
-				yield(e, err)
-				return
-			}
-			all = append(all, e)
-		}
+	return asAWhole(found, func(all []ops.Entry) error {
 		slices.SortStableFunc(all, func(x, y ops.Entry) int {
 			if x.Stat == nil || y.Stat == nil {
 				return cmp.Compare(btoi(x.Stat == nil), btoi(y.Stat == nil))
 			}
 			return compare(x.Stat, y.Stat)
 		})
-		render.Rows(all)(yield)
-	}
+		return nil
+	})
 }
 
 func btoi(b bool) int {

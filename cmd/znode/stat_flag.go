@@ -46,13 +46,21 @@ func readStatIfAsked(ctx context.Context, a *cli.App, cmd *cobra.Command, conn *
 	if !asksForStat(cmd) {
 		return nil
 	}
+	all, err := readStats(ctx, conn, paths)
+	if err != nil {
+		return err
+	}
+	return showStats(a, all)
+}
+
+func readStats(ctx context.Context, conn *ops.Conn, paths []string) ([]status, error) {
 	var all []status
 	for _, path := range paths {
 		stat, err := conn.Stat(ctx, path)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		all = append(all, status{Path: path, Stat: stat})
 	}
-	return showStats(a, all)
+	return all, nil
 }

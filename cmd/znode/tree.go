@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -14,23 +15,26 @@ import (
 
 // branch is a znode of a tree in JSON and YAML.
 type branch struct {
-	Path     string    `json:"path"`
-	Name     string    `json:"name"`
-	Size     *int32    `json:"size,omitempty"` // only with --long, like Hidden
-	Hidden   int32     `json:"hidden,omitempty"`
-	Children []*branch `json:"children,omitempty"`
+	Path           string    `json:"path"`
+	Name           string    `json:"name"`
+	Size           *int32    `json:"size,omitempty"` // only with --long, like Hidden
+	Hidden         int32     `json:"hidden,omitempty"`
+	render.Payload           // only with --values
+	Children       []*branch `json:"children,omitempty"`
+
+	label string
 }
 
 func newTree(a *cli.App) *cobra.Command {
-	var opts ops.WalkOptions
+	var opts ops.ScanOptions
 	cmd := &cobra.Command{
 		Use:   "tree [PATH]",
 		Short: "Draw a znode with all below it",
 		Long: `Tree draws a znode and the subtree below it. Without a path it draws the
 working directory of the shell, or everything. With -l it adds the size of each value,
 and at the last level of --depth the number of children that are not drawn. JSON has the
-same shape.`,
-		Example: `  zooctl tree /app
+same shape. --values adds the beginning of each value, and in JSON the whole value.`,
+		Example: `  zooctl tree --values /app
   zooctl tree --depth 2 -l /`,
 		GroupID:           cli.GroupZnode,
 		Annotations:       cli.Reads(),
@@ -44,45 +48,81 @@ same shape.`,
 				if err := syncIfAsked(ctx, cmd, conn); err != nil {
 					return err
 				}
-				top, err := conn.Walk(ctx, a.Paths(args)[0], opts)
-				if top == nil || len(top.Children) == 0 && err != nil {
+				root, err := readBranches(ctx, a, conn, a.Paths(args)[0], opts)
+				if root == nil || len(root.Children) == 0 && err != nil {
 					return err
 				}
-				root := branchOf(top)
-				root.Name = root.Path // the others are below it
+				if forPeople(a) {
+					root.sortNaturally()
+				}
 				return cmp.Or(a.Print(render.Tree[*branch]{
-					Root: root, Label: func(b *branch) string { return b.label(a.Terminal) }, Children: func(b *branch) []*branch { return b.Children },
+					Root: root, Label: func(b *branch) string { return b.label }, Children: func(b *branch) []*branch { return b.Children },
 				}), err)
 			})
 		},
 	}
 	cmd.Flags().IntVar(&opts.Depth, "depth", 0, "draw `N` levels; 0 is all")
 	cmd.Flags().BoolVarP(&opts.Stat, "long", "l", false, "with the size of each value")
+	cmd.Flags().BoolVar(&opts.Data, "values", false, "with each value, shortened to one line")
 	addSync(cmd)
 	return cmd
 }
 
-func branchOf(e *ops.Entry) *branch {
-	b := &branch{Path: e.Path, Name: e.Name}
-	if e.Stat != nil {
-		b.Size = &e.Stat.DataLength
-		if len(e.Children) == 0 {
-			b.Hidden = e.Stat.NumChildren
+// readBranches reads a subtree. If some znodes may not be read, it returns all others and [ops.Failures].
+func readBranches(ctx context.Context, a *cli.App, conn *ops.Conn, root string, opts ops.ScanOptions) (*branch, error) {
+	const indent, pipeWidth, minPreview = 4, 120, 12
+	columns, _ := a.Window()
+	var failures ops.Failures
+	var above []*branch // the last znode and its parents
+	for v, err := range subtrees(ctx, conn, []string{root}, opts, &failures) {
+		if err != nil {
+			return nil, err
 		}
+		b := newBranch(a, v, opts)
+		switch {
+		case !opts.Data || v.Err != nil:
+		case a.Output == "json" || a.Output == "yaml":
+			b.Payload = render.Bytes(v.Data)
+		case len(v.Data) > 0:
+			b.label += " = "
+			b.label += render.Preview(v.Data, max(minPreview, cmp.Or(columns, pipeWidth)-indent*v.Depth-render.Width(b.label)))
+		}
+		if v.Depth > 0 {
+			parent := above[v.Depth-1]
+			parent.Children = append(parent.Children, b)
+		}
+		above = append(above[:v.Depth], b)
 	}
-	for _, c := range e.Children {
-		b.Children = append(b.Children, branchOf(c))
+	if above == nil {
+		return nil, failures.OrNil()
+	}
+	return above[0], failures.OrNil()
+}
+
+func newBranch(a *cli.App, v ops.Visit, opts ops.ScanOptions) *branch {
+	b := &branch{Path: v.Path, Name: ops.Base(v.Path)}
+	if v.Depth == 0 {
+		b.Name = v.Path // the others are below it
+	}
+	b.label = b.Name
+	if forPeople(a) {
+		b.label = render.ReadableName(b.Name)
+	}
+	if !opts.Stat || v.Err != nil {
+		return b
+	}
+	b.Size = new(v.Stat.DataLength)
+	b.label += "  " + render.Size(*b.Size).Text(a.Terminal)
+	if opts.Depth > 0 && v.Depth == opts.Depth && v.Stat.NumChildren > 0 {
+		b.Hidden = v.Stat.NumChildren
+		b.label += fmt.Sprintf("  +%d", b.Hidden)
 	}
 	return b
 }
 
-func (b *branch) label(terminal bool) string {
-	label := b.Name
-	if b.Size != nil {
-		label += "  " + render.Size(*b.Size).Text(terminal)
+func (b *branch) sortNaturally() {
+	slices.SortFunc(b.Children, func(x, y *branch) int { return compareNaturally(x.Name, y.Name) })
+	for _, c := range b.Children {
+		c.sortNaturally()
 	}
-	if b.Hidden > 0 {
-		label += fmt.Sprintf("  +%d", b.Hidden)
-	}
-	return label
 }

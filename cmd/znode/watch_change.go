@@ -1,6 +1,7 @@
 package znode
 
 import (
+	"fmt"
 	"time"
 
 	"github.com/zooctl/zooctl/cmd/cli"
@@ -69,9 +70,12 @@ func (c change) note() string {
 
 // changes returns the view of a stream of events.
 func changes(a *cli.App, events func(func(change, error) bool), values bool) render.View {
-	optional := func(n *int32) any {
+	optional := func(label string, n *int32) any {
 		if n == nil {
 			return ""
+		}
+		if a.Terminal { // a stream has no heading
+			return fmt.Sprintf("%s %d", label, *n)
 		}
 		return *n
 	}
@@ -84,10 +88,15 @@ func changes(a *cli.App, events func(func(change, error) bool), values bool) ren
 		}},
 		{Name: "event", Cell: func(c change) any { return c.Event }},
 		{Name: "path", Cell: func(c change) any { return c.Path }},
-		{Name: "version", Cell: func(c change) any { return optional(c.Version) }},
-		{Name: "size", Cell: func(c change) any { return optional(c.Size) }},
-		{Name: "children", Cell: func(c change) any { return optional(c.Children) }, Wide: true},
-		{Name: "zxid", Cell: func(c change) any { return render.Hex(c.Zxid) }, Wide: true},
+		{Name: "version", Cell: func(c change) any { return optional("version", c.Version) }},
+		{Name: "size", Cell: func(c change) any { return optional("size", c.Size) }},
+		{Name: "children", Cell: func(c change) any { return optional("children", c.Children) }, Wide: true},
+		{Name: "zxid", Cell: func(c change) any {
+			if a.Terminal {
+				return fmt.Sprintf("zxid 0x%x", c.Zxid)
+			}
+			return render.Hex(c.Zxid)
+		}, Wide: true},
 		{Name: "note", Cell: func(c change) any { return c.note() }},
 	}
 	if values {

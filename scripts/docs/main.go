@@ -72,6 +72,10 @@ func page(c *cobra.Command, name string) []byte {
 	for paragraph := range strings.SplitSeq(strings.TrimSpace(c.Long), "\n\n") {
 		fmt.Fprintf(&b, ".PP\n%s\n", escape(paragraph))
 	}
+	if c.HasAvailableSubCommands() {
+		b.WriteString(".SH COMMANDS\n")
+		listCommands(&b, c)
+	}
 	flags := c.LocalFlags().FlagUsages()
 	if flags != "" {
 		fmt.Fprintf(&b, ".SH OPTIONS\n.nf\n%s.fi\n", escape(flags))
@@ -86,6 +90,17 @@ func page(c *cobra.Command, name string) []byte {
 		fmt.Fprintf(&b, ".SH SEE ALSO\n.BR %s (1)\n", escape(strings.ReplaceAll(c.Parent().CommandPath(), " ", "-")))
 	}
 	return b.Bytes()
+}
+
+// listCommands names the page of each command below c.
+func listCommands(b *bytes.Buffer, c *cobra.Command) {
+	for _, sub := range c.Commands() {
+		if sub.Annotations["shell"] == "only" || sub.Hidden {
+			continue
+		}
+		fmt.Fprintf(b, ".TP\n.BR %s (1)\n%s\n", escape(strings.ReplaceAll(sub.CommandPath(), " ", "-")), escape(sub.Short))
+		listCommands(b, sub)
+	}
 }
 
 // escape keeps roff from acting on text.

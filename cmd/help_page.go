@@ -1,0 +1,143 @@
+package cmd
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/spf13/pflag"
+
+	"github.com/zooctl/zooctl/cmd/render"
+)
+
+// helpPage is a page of help with no line wider than width.
+type helpPage struct {
+	strings.Builder
+	width int
+}
+
+// prose adds paragraphs. Indented lines, such as examples and lists, keep their line breaks.
+func (p *helpPage) prose(text string) {
+	var paragraph []string
+	flush := func() {
+		if paragraph != nil {
+			p.hanging("", strings.Join(paragraph, " "))
+		}
+		paragraph = nil
+	}
+	for line := range strings.SplitSeq(text, "\n") {
+		if line != "" && line[0] != ' ' {
+			paragraph = append(paragraph, line)
+			continue
+		}
+		flush()
+		label := len(line) - len(strings.TrimLeft(line, " "))
+		if gap := strings.LastIndex(line, "  "); gap > label && gap < p.width/2 { // a term and its meaning
+			label = gap + 2
+		}
+		p.hanging(line[:label], line[label:])
+	}
+	flush()
+}
+
+// hanging adds text after a label, and continues it below its own beginning.
+func (p *helpPage) hanging(label, text string) {
+	indent := render.Width(label)
+	for _, line := range render.Wrap(text, p.width-indent) {
+		p.WriteString(label + line + "\n")
+		label = strings.Repeat(" ", indent)
+	}
+}
+
+// item adds a term with its meaning, which starts in a column. A longer term gets its own line.
+func (p *helpPage) item(term string, column int, meaning string) {
+	column = min(column, p.width/2)
+	if render.Width(term)+3 > column {
+		name := strings.TrimLeft(term, " ")
+		p.hanging("  "+strings.TrimSuffix(term, name), name)
+		term = ""
+	}
+	p.hanging(fmt.Sprintf("  %-*s", column-2, term), meaning)
+}
+
+func (p *helpPage) heading(title string) { p.WriteString("\n" + title + ":\n") }
+
+// flags adds the flags as the library describes them.
+func (p *helpPage) flags(flags *pflag.FlagSet) {
+	const maxColumn = 30
+	var terms, meanings []string
+	column := 0
+	for line := range strings.Lines(flags.FlagUsages()) {
+		name := max(0, strings.Index(line, "--"))
+		term, meaning, _ := strings.Cut(line[name:], "  ")
+		term = strings.TrimPrefix(line[:name], "  ") + term
+		terms = append(terms, term)
+		meanings = append(meanings, strings.TrimSpace(meaning))
+		if width := len(term) + 4; width <= maxColumn {
+			column = max(column, width)
+		}
+	}
+	for i, term := range terms {
+		p.item(term, max(column, 10), meanings[i])
+	}
+}
+
+// example adds a command line. It breaks a long one so that sh reads the same words.
+func (p *helpPage) example(line string) {
+	const indent = "    "
+	for render.Width(line) > p.width {
+		at, quote := breakPoint(line, p.width)
+		switch quote {
+		case ' ':
+			p.WriteString(line[:at] + " \\\n")
+			line = indent + line[at+1:]
+		case '#':
+			p.comment("  ", line[at:])
+			line = strings.TrimRight(line[:at], " ")
+		case 0:
+			p.WriteString(line[:at] + "\\\n")
+			line = line[at:]
+		default:
+			p.WriteString(line[:at] + string(quote) + "\\\n")
+			line = string(quote) + line[at:]
+		}
+	}
+	p.WriteString(line + "\n")
+}
+
+// comment adds a comment of sh or YAML on lines of its own.
+func (p *helpPage) comment(indent, text string) {
+	for _, line := range render.Wrap(strings.TrimLeft(text, "# "), p.width-len(indent)-2) {
+		p.WriteString(indent + "# " + line + "\n")
+	}
+}
+
+// breakPoint returns where to break a line for sh, and what is there: a comment (#), a blank between
+// words, or the inside of a word, with its open quote or 0.
+func breakPoint(line string, width int) (at int, kind rune) {
+	start := len(line) - len(strings.TrimLeft(line, " "))
+	var quote rune
+	escaped := false
+	for i, r := range line {
+		switch {
+		case i <= start || escaped:
+		case quote == 0 && r == '#' && line[i-1] == ' ':
+			return i, '#'
+		case i > width-2:
+		case quote == 0 && r == ' ':
+			at, kind = i, ' '
+		case kind != ' ':
+			at, kind = i, quote
+		}
+		switch {
+		case escaped:
+			escaped = false
+		case r == '\\' && quote != '\'':
+			escaped = true
+		case r == quote:
+			quote = 0
+		case quote == 0 && (r == '\'' || r == '"'):
+			quote = r
+		}
+	}
+	return at, kind
+}

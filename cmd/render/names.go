@@ -1,0 +1,60 @@
+package render
+
+import "strings"
+
+// Names is a table that a terminal shows as names side by side, as ls(1) does.
+type Names[T any] struct {
+	Table[T]
+	Label func(T) (name, mark string)
+}
+
+func (n Names[T]) text(p *page) error {
+	if !p.terminal {
+		return n.Table.text(p)
+	}
+	var labels []string
+	var widths []int
+	var failure error
+	for row, err := range n.Rows {
+		if err != nil {
+			failure = err
+			break
+		}
+		name, mark := n.Label(row)
+		name = Escape(name)
+		labels = append(labels, name+mark)
+		widths = append(widths, Width(name+mark))
+	}
+	height, columns := arrange(widths, p.width)
+	for row := range height {
+		for i := row; i < len(labels); i += height {
+			p.WriteString(labels[i])
+			if i+height < len(labels) {
+				p.WriteString(strings.Repeat(" ", columns[i/height]-widths[i]))
+			}
+		}
+		p.WriteByte('\n')
+	}
+	return failure
+}
+
+// arrange returns the fewest rows in which names of these widths fit, and the width of each column
+// with its gap.
+func arrange(widths []int, room int) (height int, columns []int) {
+	const gap = 2
+	for n := min(len(widths), room/(1+gap)+1); n > 1; n-- {
+		height = (len(widths) + n - 1) / n
+		columns = make([]int, n)
+		for i, width := range widths {
+			columns[i/height] = max(columns[i/height], width+gap)
+		}
+		total := -gap
+		for _, width := range columns {
+			total += width
+		}
+		if total <= room {
+			return height, columns
+		}
+	}
+	return len(widths), nil
+}

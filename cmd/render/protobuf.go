@@ -1,0 +1,80 @@
+package render
+
+import (
+	"bytes"
+	"encoding/binary"
+	"fmt"
+	"strconv"
+	"strings"
+)
+
+const (
+	// maxFieldNumber is far below the limit of the format, so that few other bytes pass as protobuf.
+	maxFieldNumber = 10_000
+	// maxMessageDepth limits the messages within messages that are decoded.
+	maxMessageDepth = 10
+)
+
+// The wire types of protobuf, without the obsolete groups.
+const (
+	wireVarint  = 0
+	wireFixed64 = 1
+	wireBytes   = 2
+	wireFixed32 = 5
+)
+
+// afterHBasePrefix returns the message in a znode of HBase. It follows "PBUF", which may follow the
+// byte 0xff, a length and the id of the writer.
+func afterHBasePrefix(data []byte) ([]byte, bool) {
+	const header = 5
+	if len(data) > header && data[0] == 0xff {
+		if n := binary.BigEndian.Uint32(data[1:]); int64(n) <= int64(len(data)-header) {
+			data = data[header+int(n):]
+		}
+	} else if isText(data) && !bytes.HasPrefix(data, []byte("PBUF\n")) {
+		return nil, false
+	}
+	return bytes.CutPrefix(data, []byte("PBUF"))
+}
+
+// protobuf formats a message without its schema. It fails unless all of data is valid fields.
+func protobuf(data []byte, depth int) (string, bool) {
+	var b strings.Builder
+	for len(data) > 0 {
+		tag, n := binary.Uvarint(data)
+		if n <= 0 || tag>>3 == 0 || tag>>3 > maxFieldNumber {
+			return "", false
+		}
+		text, size := protobufField(tag&7, data[n:], depth)
+		if size <= 0 {
+			return "", false
+		}
+		fmt.Fprintf(&b, "%*s%d: %s\n", 2*depth, "", tag>>3, text)
+		data = data[n+size:]
+	}
+	return b.String(), true
+}
+
+// protobufField formats the value at the start of data. Its size is not positive if it is invalid.
+func protobufField(wireType uint64, data []byte, depth int) (text string, size int) {
+	number, n := binary.Uvarint(data)
+	switch {
+	case wireType == wireVarint:
+		return strconv.FormatInt(int64(number), 10), n
+	case wireType == wireFixed64 && len(data) >= 8:
+		return fmt.Sprintf("0x%016x", binary.LittleEndian.Uint64(data)), 8
+	case wireType == wireFixed32 && len(data) >= 4:
+		return fmt.Sprintf("0x%08x", binary.LittleEndian.Uint32(data)), 4
+	case wireType != wireBytes || n <= 0 || number > uint64(len(data)-n):
+		return "", 0
+	}
+	size = n + int(number)
+	inner := data[n:size]
+	// The tag of a string in field 1 is a line break.
+	if depth < maxMessageDepth && (!isText(inner) || bytes.HasPrefix(inner, []byte("\n"))) {
+		if fields, ok := protobuf(inner, depth+1); ok {
+			return fmt.Sprintf("{\n%s%*s}", fields, 2*depth, ""), size
+		}
+	}
+	return strconv.Quote(string(inner)), size
+}

@@ -1,0 +1,192 @@
+package render
+
+import (
+	"bytes"
+	"encoding/hex"
+	"encoding/json"
+	"fmt"
+	"net/url"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/tidwall/pretty"
+
+	"github.com/zooctl/zooctl/ops/content"
+)
+
+const (
+	// maxHex is how many bytes of binary data are shown.
+	maxHex = 256
+	// maxUnpacked is the size of the largest decompressed value that is shown without --decode.
+	maxUnpacked = 8 << 20
+	// maxNesting limits the levels that are indented: the blanks grow with the square of the depth.
+	maxNesting = 32
+	// maxArrayLine is the width up to which an array of JSON stays on one line.
+	maxArrayLine = 60
+)
+
+// value is the data of a znode as people read it.
+type value struct {
+	notes []string // how the text differs from the stored bytes
+	text  string   // safe for a terminal
+	json  bool
+	hex   bool
+}
+
+// Readable formats data for a terminal, with control characters escaped. If the text is decoded
+// from another form, its first line says so.
+func Readable(data []byte) string { return (&page{}).value(data) }
+
+func (p *page) value(data []byte) string {
+	v := interpret(data)
+	if v.json && p.colour {
+		v.text = string(pretty.Color([]byte(v.text), nil))
+	}
+	if len(v.notes) == 0 {
+		return v.text
+	}
+	return p.paint(faint, v.note()) + "\n" + v.text
+}
+
+func (v value) note() string { return "(" + strings.Join(v.notes, "; ") + ")" }
+
+// Preview returns the beginning of [Readable] on one line of at most width columns.
+func Preview(data []byte, width int) string {
+	v := interpret(data)
+	if v.hex || v.text == "" && len(v.notes) > 0 {
+		return cutEnd("("+v.notes[0]+")", width)
+	}
+	var line strings.Builder
+	for word := range strings.FieldsSeq(v.text) {
+		line.WriteString(word + " ")
+		if line.Len() > utf8.UTFMax*width {
+			break
+		}
+	}
+	return strings.Clone(cutEnd(strings.TrimSpace(line.String()), width))
+}
+
+func interpret(data []byte) value {
+	var v value
+	if plain, err := content.Decode(data, "auto"); err == nil && !bytes.Equal(plain, data) {
+		v.notes = append(v.notes, formatSize(int64(len(plain)))+", stored compressed in "+formatSize(int64(len(data))))
+		if len(plain) > maxUnpacked {
+			v.notes = append(v.notes, "--decode auto shows it")
+			return v
+		}
+		data = plain
+	}
+	if note := v.format(data); note != "" {
+		v.notes = append(v.notes, note)
+	}
+	return v
+}
+
+// format sets the text for uncompressed data, and returns a note on its form.
+func (v *value) format(data []byte) (note string) {
+	if message, ok := afterHBasePrefix(data); ok {
+		if v.text, ok = protobuf(message, 0); ok {
+			return "HBase protobuf, by field number"
+		}
+	}
+	if isLatin1(data) {
+		letters := make([]rune, len(data))
+		for i, b := range data {
+			letters[i] = rune(b)
+		}
+		v.setText([]byte(string(letters)))
+		return "not UTF-8, shown as Latin-1"
+	}
+	if !isText(data) {
+		if text, ok := protobuf(data, 0); ok {
+			v.text = text
+			return "looks like protobuf, by field number"
+		}
+	}
+	if !utf8.Valid(data) || bytes.IndexByte(data, 0) >= 0 {
+		v.text, v.hex = hex.Dump(data[:min(maxHex, len(data))]), true
+		note = formatSize(int64(len(data))) + " of binary data"
+		if len(data) > maxHex {
+			note += fmt.Sprintf(", the first %d bytes; a pipe gets all", maxHex)
+		}
+		return note
+	}
+	if plain, ok := decodeURL(string(data)); ok {
+		data, note = []byte(plain), "URL-decoded"
+	}
+	v.setText(data)
+	return note
+}
+
+func (v *value) setText(data []byte) {
+	start := bytes.TrimSpace(data)
+	v.json = len(start) > 0 && (start[0] == '{' || start[0] == '[') && json.Valid(start) && !isDeep(start)
+	if v.json {
+		data = bytes.TrimSpace(pretty.PrettyOptions(start, &pretty.Options{Width: maxArrayLine, Indent: "  "}))
+	}
+	v.text = escape(string(data), "\n\t")
+}
+
+// isDeep reports whether valid JSON has more than maxNesting levels.
+func isDeep(text []byte) bool {
+	depth, quoted := 0, false
+	for i := 0; i < len(text) && depth <= maxNesting; i++ {
+		switch c := text[i]; {
+		case c == '\\':
+			i++
+		case c == '"':
+			quoted = !quoted
+		case quoted:
+		case c == '[' || c == '{':
+			depth++
+		case c == ']' || c == '}':
+			depth--
+		}
+	}
+	return depth > maxNesting
+}
+
+func isBinaryRune(r rune) bool {
+	return r < ' ' && r != '\n' && r != '\t' && r != '\r' || r >= 0x7f && r < 0xa0
+}
+
+func isText(data []byte) bool { return utf8.Valid(data) && !bytes.ContainsFunc(data, isBinaryRune) }
+
+// isLatin1 reports whether data is not UTF-8, but printable in ISO 8859-1 and at least a third ASCII.
+func isLatin1(data []byte) bool {
+	ascii := 0
+	for _, b := range data {
+		if isBinaryRune(rune(b)) {
+			return false
+		}
+		if b < utf8.RuneSelf {
+			ascii++
+		}
+	}
+	return 3*ascii >= len(data) && !utf8.Valid(data)
+}
+
+// ReadableName decodes the names in a path that are encoded URLs, as Dubbo registers them. The
+// result is not escaped.
+func ReadableName(path string) string {
+	if !strings.Contains(path, "%") {
+		return path
+	}
+	names := strings.Split(path, "/")
+	for i, name := range names {
+		if plain, ok := decodeURL(name); ok {
+			names[i] = plain
+		}
+	}
+	return strings.Join(names, "/")
+}
+
+// decodeURL decodes only whole URLs. No name of a znode contains "://", so the result cannot be
+// mistaken for the name of another znode.
+func decodeURL(text string) (string, bool) {
+	if !strings.Contains(text, "%") || strings.ContainsAny(text, "/: \n\"") {
+		return "", false
+	}
+	plain, err := url.PathUnescape(text)
+	return plain, err == nil && strings.Contains(plain, "://")
+}

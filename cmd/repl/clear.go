@@ -1,0 +1,29 @@
+package repl
+
+import (
+	"io"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zooctl/zooctl/cmd/cli"
+)
+
+func newClear(a *cli.App) *cobra.Command {
+	return &cobra.Command{
+		Use:   "clear",
+		Short: "Clear the window",
+		Long:  `Clear empties the window, as Ctrl-L does. It writes nothing to a pipe or a file.`,
+		Example: `  clear
+  clear; health`,
+		GroupID:     cli.GroupShell,
+		Annotations: cli.ShellOnly(cli.Local()),
+		Args:        cli.Exactly(0),
+		RunE: func(*cobra.Command, []string) error {
+			if !a.Terminal || a.Shell.Getenv("TERM") == "dumb" {
+				return nil
+			}
+			_, err := io.WriteString(a.Out, "\x1b[H\x1b[2J")
+			return err
+		},
+	}
+}

@@ -1,0 +1,128 @@
+package znode
+
+import (
+	"cmp"
+	"context"
+	"iter"
+	"slices"
+	"strings"
+
+	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/ops"
+)
+
+// maxMarked is the length of the longest list with marks. Each mark costs a request.
+const maxMarked = 5000
+
+// forPeople reports whether a user reads the answer. With -o wide, names appear as they are stored.
+func forPeople(a *cli.App) bool { return a.Terminal && a.Output == "text" }
+
+// marked returns the view of names side by side: a parent ends with "/", an ephemeral znode with "*".
+func marked(found iter.Seq2[ops.Entry, error], full bool) render.View {
+	return render.Names[ops.Entry]{Table: render.Table[ops.Entry]{Rows: found}, Label: func(e ops.Entry) (name, mark string) {
+		name = e.Name
+		if full {
+			name = e.Path
+		}
+		switch {
+		case e.Stat == nil:
+		case e.Stat.NumChildren > 0:
+			mark = "/"
+		case e.Stat.EphemeralOwner != 0:
+			mark = "*"
+		}
+		return name, mark
+	}}
+}
+
+// withMarks adds the Stat to the znodes of a list that is not too long.
+func withMarks(ctx context.Context, a *cli.App, conn *ops.Conn, found iter.Seq2[ops.Entry, error]) iter.Seq2[ops.Entry, error] {
+	return asAWhole(found, func(all []ops.Entry) error {
+		if len(all) > maxMarked {
+			a.Notice("the list is too long for marks; -l shows children and owners")
+			return nil
+		}
+		paths := make([]string, len(all))
+		for i, e := range all {
+			paths[i] = e.Path
+		}
+		stats, err := conn.ReadAll(ctx, paths, ops.Want{Stat: true})
+		for i := range stats {
+			all[i].Stat = &stats[i].Stat
+		}
+		return err
+	})
+}
+
+// inNaturalOrder sorts znodes so that node-2 comes before node-10.
+func inNaturalOrder(found iter.Seq2[ops.Entry, error]) iter.Seq2[ops.Entry, error] {
+	return asAWhole(found, func(all []ops.Entry) error {
+		slices.SortFunc(all, func(x, y ops.Entry) int { return compareNaturally(x.Path, y.Path) })
+		return nil
+	})
+}
+
+// withReadableNames decodes the names that are encoded URLs.
+func withReadableNames(found iter.Seq2[ops.Entry, error]) iter.Seq2[ops.Entry, error] {
+	return func(yield func(ops.Entry, error) bool) {
+		for e, err := range found {
+			e.Path, e.Name = render.ReadableName(e.Path), render.ReadableName(e.Name)
+			if !yield(e, err) {
+				return
+			}
+		}
+	}
+}
+
+// asAWhole reads all znodes of a list and lets change work on them before it yields the first.
+func asAWhole(found iter.Seq2[ops.Entry, error], change func([]ops.Entry) error) iter.Seq2[ops.Entry, error] {
+	return func(yield func(ops.Entry, error) bool) {
+		all, err := collect(found)
+		if err == nil {
+			err = change(all)
+		}
+		if err != nil {
+			yield(ops.Entry{}, err)
+			return
+		}
+		render.Rows(all)(yield)
+	}
+}
+
+func collect(found iter.Seq2[ops.Entry, error]) ([]ops.Entry, error) {
+	all := []ops.Entry{}
+	for e, err := range found {
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, e)
+	}
+	return all, nil
+}
+
+// compareNaturally compares runs of digits as numbers of any length, and all else as bytes.
+func compareNaturally(x, y string) int {
+	tie := strings.Compare(x, y)
+	for x != "" && y != "" {
+		i, j := leadingDigits(x), leadingDigits(y)
+		order := cmp.Compare(x[0], y[0])
+		if i > 0 && j > 0 {
+			m, n := strings.TrimLeft(x[:i], "0"), strings.TrimLeft(y[:j], "0")
+			order = cmp.Or(len(m)-len(n), strings.Compare(m, n))
+		}
+		if order != 0 {
+			return order
+		}
+		x, y = x[max(i, 1):], y[max(j, 1):]
+	}
+	return cmp.Or(len(x)-len(y), tie)
+}
+
+func leadingDigits(s string) int {
+	n := 0
+	for n < len(s) && s[n] >= '0' && s[n] <= '9' {
+		n++
+	}
+	return n
+}

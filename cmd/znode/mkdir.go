@@ -1,0 +1,39 @@
+package znode
+
+import (
+	"context"
+	"errors"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/ops"
+)
+
+func newMkdir(a *cli.App) *cobra.Command {
+	var opts ops.CreateOptions
+	cmd := &cobra.Command{
+		Use:   "mkdir PATH…",
+		Short: "Create empty znodes",
+		Long: `Mkdir creates an empty znode for each path. Every znode can have both data and children;
+'create' also takes a value.`,
+		Example: `  zooctl mkdir /app /locks
+  zooctl mkdir -p /app/jobs/done`,
+		GroupID:     cli.GroupZnode,
+		Annotations: cli.Writes(73),
+		Args:        cli.AtLeast(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
+				for _, path := range a.Paths(args) {
+					_, err := conn.Create(ctx, path, nil, opts)
+					if err != nil && !(opts.Parents && errors.Is(err, ops.ErrNodeExists)) {
+						return err
+					}
+				}
+				return nil
+			})
+		},
+	}
+	cmd.Flags().BoolVarP(&opts.Parents, "parents", "p", false, "make missing parents, and accept a znode that exists")
+	return cmd
+}
