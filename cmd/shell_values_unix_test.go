@@ -21,7 +21,7 @@ func TestValuesForPeople(t *testing.T) {
 	conn := clustertest.Dial(t, servers)
 	var packed bytes.Buffer
 	z := gzip.NewWriter(&packed)
-	if _, err := z.Write(bytes.Repeat([]byte("text "), 1000)); err != nil || z.Close() != nil {
+	if _, err := z.Write(bytes.Repeat([]byte("text "), 100)); err != nil || z.Close() != nil {
 		t.Fatal(err)
 	}
 	for path, value := range map[string]string{
@@ -38,15 +38,16 @@ func TestValuesForPeople(t *testing.T) {
 	w.Shows("\n  \"port\": 8080\n}\n")
 	w.Until("a coloured number", func() bool { return strings.Contains(w.Seen(), "\x1b[33m8080\x1b[0m") })
 	w.Send("get /packed\r")
-	w.Shows("of binary data, compressed from 5.0 kB: --decode auto shows it\n00000000  1f 8b 08")
+	w.Shows("\n(500 B, stored compressed in ")
+	w.Shows(" B)\ntext text ")
 	w.Send("get /evil\r")
-	w.Shows("\n5 B of binary data\n00000000  00 1b 5b 32 4a  ")
+	w.Shows("\n(5 B of binary data)\n00000000  00 1b 5b 32 4a  ")
 	w.Send("get /text\r")
 	w.Shows("\nplain   text\n")
 	w.Send("get /long\r")
 	w.Shows("\npaged: a line\n")
 	w.Send("help\r")
-	w.Shows("\npaged: 'zooctl help COMMAND' explains")
+	w.Shows("\npaged:   contexts")
 	file := filepath.Join(home, "exact")
 	w.Send("get /json > " + file + "\r")
 	w.Until("the file", func() bool { b, err := os.ReadFile(file); return err == nil && string(b) == `{"port":8080}` })

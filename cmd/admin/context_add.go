@@ -29,7 +29,11 @@ never stored, only where they are: --auth digest:@FILE or digest:env:VAR. With
 				return err
 			}
 			c.Protected = protected
-			return contextError(cmd, args[0], a.Dirs().PutContext(args[0], c, replace))
+			err = a.Dirs().PutContext(args[0], c, replace)
+			if err == nil && a.Shell.Ensemble.Context == args[0] {
+				a.UseEnsemble(a.Shell.Ensemble) // a shell follows its own change
+			}
+			return contextError(cmd, args[0], err)
 		},
 	}
 	cmd.Flags().BoolVar(&protected, "protected", false, "commands that write ask first, or want --yes")

@@ -45,6 +45,9 @@ func clusterName(a *cli.App, args []string) (string, error) {
 	if err != nil || c.Cluster != "" {
 		return c.Cluster, err
 	}
+	if named, _ := a.NamedEnsemble(c.Context); named.Cluster != "" {
+		return named.Cluster, nil
+	}
 	if a.Line.Ensemble.Context != "" {
 		return "", &cli.Failure{Op: "--context", Path: c.Context, Err: &cli.UsageError{Reason: "the command needs a local cluster: name it, or give --cluster"}}
 	}

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/url"
+	"regexp"
 	"strings"
 	"unicode/utf8"
 
@@ -103,7 +104,7 @@ func (v *value) format(data []byte) (note string) {
 			return "looks like protobuf, by field number"
 		}
 	}
-	if !utf8.Valid(data) || bytes.IndexByte(data, 0) >= 0 {
+	if !utf8.Valid(data) && !isDamagedText(data) || bytes.IndexByte(data, 0) >= 0 {
 		v.text, v.hex = hex.Dump(data[:min(maxHex, len(data))]), true
 		note = formatSize(int64(len(data))) + " of binary data"
 		if len(data) > maxHex {
@@ -120,14 +121,30 @@ func (v *value) format(data []byte) (note string) {
 
 func (v *value) setText(data []byte) {
 	start := bytes.TrimSpace(data)
-	v.json = len(start) > 0 && (start[0] == '{' || start[0] == '[') && json.Valid(start) && !isDeep(start)
+	var indented bytes.Buffer
+	v.json = len(start) > 0 && (start[0] == '{' || start[0] == '[') && !isDeep(start) && json.Indent(&indented, start, "", "  ") == nil
 	if v.json {
-		data = bytes.TrimSpace(pretty.PrettyOptions(start, &pretty.Options{Width: maxArrayLine, Indent: "  "}))
+		data = flatArray.ReplaceAllFunc(indented.Bytes(), joinIfShort)
 	}
 	v.text = escape(string(data), "\n\t")
 }
 
-// isDeep reports whether valid JSON has more than maxNesting levels.
+// flatArray matches an indented array in which no line opens another array or object.
+var flatArray = regexp.MustCompile(`\[\n(?:.*[^\[{\n]\n)+? *\]`)
+
+func joinIfShort(array []byte) []byte {
+	var elements [][]byte
+	for line := range bytes.Lines(bytes.TrimSpace(array[1 : len(array)-1])) {
+		elements = append(elements, bytes.TrimSpace(line))
+	}
+	line := fmt.Appendf(nil, "[%s]", bytes.Join(elements, []byte(" ")))
+	if len(line) > maxArrayLine {
+		return array
+	}
+	return line
+}
+
+// isDeep reports whether JSON has more than maxNesting levels.
 func isDeep(text []byte) bool {
 	depth, quoted := 0, false
 	for i := 0; i < len(text) && depth <= maxNesting; i++ {
@@ -151,6 +168,17 @@ func isBinaryRune(r rune) bool {
 }
 
 func isText(data []byte) bool { return utf8.Valid(data) && !bytes.ContainsFunc(data, isBinaryRune) }
+
+// isDamagedText reports whether less than a quarter of data is control characters or invalid UTF-8.
+func isDamagedText(data []byte) bool {
+	bad := 0
+	for _, r := range string(data) {
+		if r == utf8.RuneError || isBinaryRune(r) {
+			bad++
+		}
+	}
+	return 4*bad < len(data)
+}
 
 // isLatin1 reports whether data is not UTF-8, but printable in ISO 8859-1 and at least a third ASCII.
 func isLatin1(data []byte) bool {
