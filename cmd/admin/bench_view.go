@@ -4,13 +4,13 @@ import (
 	"encoding/json"
 	"fmt"
 	"math"
-	"os"
 	"strings"
 	"time"
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops/load"
+	"github.com/zooctl/zooctl/ops/plaintext"
 	"github.com/zooctl/zooctl/recipes"
 )
 
@@ -19,7 +19,7 @@ func readResult(name string) (*load.Result, error) {
 	if name == "" {
 		return nil, nil //nolint:nilnil // no file was asked for
 	}
-	text, err := os.ReadFile(name)
+	text, err := plaintext.ReadFile(name, maxReport)
 	if err != nil {
 		return nil, cli.FileError("compare", name, err)
 	}

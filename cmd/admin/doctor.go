@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"os"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -13,6 +12,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/doctor"
 	"github.com/zooctl/zooctl/ops/health"
+	"github.com/zooctl/zooctl/ops/plaintext"
 	"github.com/zooctl/zooctl/recipes"
 )
 
@@ -103,12 +103,15 @@ func runDoctor(a *cli.App, cmd *cobra.Command, servers *doctor.Servers, o doctor
 	return cmp.Or(showReport(a, doctor.ExamineServers(servers, o)), err)
 }
 
+// maxReport limits the saved output of an earlier run, in bytes.
+const maxReport = 64 << 20
+
 // readBaseline reads the findings of an earlier run. Without a name there are none.
 func readBaseline(name string) ([]doctor.Finding, error) {
 	if name == "" {
 		return nil, nil
 	}
-	text, err := os.ReadFile(name)
+	text, err := plaintext.ReadFile(name, maxReport)
 	if err != nil {
 		return nil, cli.FileError("baseline", name, err)
 	}

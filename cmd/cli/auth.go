@@ -3,8 +3,8 @@ package cli
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"os"
 	"reflect"
@@ -14,6 +14,7 @@ import (
 	"golang.org/x/term"
 
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/plaintext"
 )
 
 // errLiteral refuses a secret on a command line, where every user of the
@@ -64,6 +65,9 @@ func (a *App) identities(ctx context.Context, t *Target) ([]ops.Auth, error) {
 		}
 		scheme, where, _ := strings.Cut(value, ":")
 		data, err := a.secret(ctx, "--auth", where, scheme, fmt.Sprint(t, t.auth[:i+1]))
+		if err == nil && (scheme == "digest" || scheme == "sasl") {
+			err = checkPassword("--auth", where, data)
+		}
 		if err != nil {
 			return nil, err
 		}
@@ -99,29 +103,37 @@ func (a *App) secret(ctx context.Context, flag, where, what, which string) ([]by
 // secret may be the one that --auth takes, USER:PASSWORD.
 func (a *App) Password(ctx context.Context, user, where string) (string, error) {
 	data, err := a.secret(ctx, "digest", where, user, "password of "+user)
+	if err == nil {
+		err = checkPassword("digest", where, data)
+	}
 	return strings.TrimPrefix(string(data), user+":"), err
 }
 
-// secretFile reads a secret from a file, without the final newline that editors add.
+// checkPassword refuses a secret that would silently become another identity: servers accept any digest.
+func checkPassword(flag, where string, data []byte) error {
+	switch {
+	case len(data) == 0 && where != "":
+		return &UsageError{Reason: flag + " " + where + ": the file holds no secret"}
+	case bytes.IndexByte(data, 0) >= 0:
+		return &UsageError{Reason: flag + " " + where + ": the secret contains a NUL", Hint: "save it as UTF-8"}
+	}
+	return nil
+}
+
+// secretFile reads a secret from a file, without what editors add. The password of a key store may be empty.
 func secretFile(flag, name string) ([]byte, error) {
 	data, err := smallFile(name)
 	if err != nil {
 		return nil, &Failure{Op: flag, Path: name, Err: err}
 	}
-	return bytes.TrimSuffix(bytes.TrimSuffix(data, []byte("\n")), []byte("\r")), nil
+	return plaintext.Secret(data), nil
 }
 
 // smallFile reads a file of a secret, a key or certificates.
 func smallFile(name string) ([]byte, error) {
-	const limit = 1 << 20
-	f, err := os.Open(name)
-	if err != nil {
-		return nil, Unreadable(err)
-	}
-	defer f.Close()
-	data, err := io.ReadAll(io.LimitReader(f, limit+1))
-	if err == nil && len(data) > limit {
-		err = &UsageError{Reason: fmt.Sprintf("larger than %d bytes", limit)}
+	data, err := plaintext.ReadFile(name, 1<<20)
+	if errors.Is(err, plaintext.ErrTooLarge) {
+		return nil, &UsageError{Reason: err.Error()}
 	}
 	return data, Unreadable(err)
 }

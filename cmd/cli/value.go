@@ -3,6 +3,7 @@ package cli
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/plaintext"
 )
 
 // Value is where the data of a znode comes from: an argument, "-" for all of
@@ -64,10 +66,16 @@ func (a *App) maxRequest(ctx context.Context) (int, error) {
 	return cmp.Or(t.maxBuffer, ops.MaxRequest), nil
 }
 
+// MaxValue returns the size of the largest value in a file. It works without an ensemble, too.
+func (a *App) MaxValue(ctx context.Context) int {
+	limit, _ := a.maxRequest(ctx) // a command that needs the ensemble fails when it connects
+	return max(limit, int(a.maxBuffer), ops.MaxRequest)
+}
+
 // bounded reads all of r, up to the request limit.
 func bounded(r io.Reader, limit int) ([]byte, error) {
-	data, err := io.ReadAll(io.LimitReader(r, int64(limit)+1))
-	if err == nil && len(data) > limit {
+	data, err := plaintext.ReadAll(r, limit)
+	if errors.Is(err, plaintext.ErrTooLarge) {
 		return nil, fmt.Errorf("%w: it has more than the %d bytes that a server takes in a request", ops.ErrTooLarge, limit)
 	}
 	return data, err

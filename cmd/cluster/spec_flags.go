@@ -3,14 +3,13 @@ package cluster
 import (
 	"errors"
 	"fmt"
-	"io"
-	"os"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/localcluster"
+	"github.com/zooctl/zooctl/ops/plaintext"
 )
 
 // specFlags adds the flags that describe a new ensemble, except for its size.
@@ -43,14 +42,15 @@ func (s *secret) Set(text string) error {
 	if !ok {
 		return errors.New("want @FILE or env:VAR, so that other users do not see the password")
 	}
-	f, err := os.Open(name)
+	data, err := plaintext.ReadFile(name, secretLimit)
 	if err != nil {
 		return err
 	}
-	defer f.Close() // it was only read
-	b, err := io.ReadAll(io.LimitReader(f, secretLimit))
-	*s.value = strings.TrimRight(string(b), "\r\n")
-	return err
+	*s.value = string(plaintext.Secret(data))
+	if *s.value == "" {
+		return errors.New("the file holds no secret")
+	}
+	return nil
 }
 
 func (s *secret) String() string { return "" }

@@ -6,10 +6,14 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/ops/plaintext"
 )
 
 // maxSources is the largest number of files that source each other.
 const maxSources = 20
+
+// maxSourceLine bounds the memory for a file without line ends. The shell has a lower limit of its own.
+const maxSourceLine = 32 << 20
 
 func newSource(a *cli.App) *cobra.Command {
 	return &cobra.Command{
@@ -34,7 +38,9 @@ this shell. It stops at the first line that fails, with its status.`,
 			a.Shell.Sources++
 			defer func() { a.Shell.Sources-- }()
 			s := lineShell(a)
-			s.In = f
+			text := plaintext.NewReader(f)
+			text.MaxLine = maxSourceLine
+			s.In = text
 			return cli.Exit(s.Lines(cmd.Context()))
 		},
 	}

@@ -1,7 +1,6 @@
 package znode
 
 import (
-	"bufio"
 	"bytes"
 	"context"
 	"errors"
@@ -15,6 +14,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/plaintext"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/shell"
@@ -41,7 +41,8 @@ prints the path of each znode that it creates.
   rm [-v N] PATH
   check -v N PATH                 the znode has that version
 
-Words are quoted as in the shell of zooctl, also $'a\nb', and # begins a comment.`,
+Words are quoted as in the shell of zooctl, also $'a\nb'. JSON needs no quotes,
+and # begins a comment.`,
 		Example: `  zooctl txn changes.txt
   printf 'check -v 3 /app/config\nset /app/state ready\n' | zooctl txn`,
 		GroupID:           cli.GroupZnode,
@@ -58,7 +59,7 @@ Words are quoted as in the shell of zooctl, also $'a\nb', and # begins a comment
 				defer f.Close()
 				in, name = f, args[0]
 			}
-			txn, steps, err := readTxn(a, in)
+			txn, steps, err := readTxn(a, in, a.MaxValue(cmd.Context()))
 			if err != nil {
 				return &cli.Failure{Op: "txn", Path: name, Err: err}
 			}
@@ -81,23 +82,24 @@ Words are quoted as in the shell of zooctl, also $'a\nb', and # begins a comment
 }
 
 // readTxn parses the operations of a transaction, with their positions in the input.
-func readTxn(a *cli.App, in io.Reader) (txn []wire.MultiOp, steps []step, err error) {
-	lines := bufio.NewScanner(io.LimitReader(in, 4*ops.MaxRequest)) // a value may be four times as long with its escapes
-	lines.Buffer(nil, 4*ops.MaxRequest)
-	for number := 1; lines.Scan(); number++ {
-		words, err := shell.Split(string(bytes.TrimSuffix(lines.Bytes(), []byte("\r"))))
-		if err == nil && len(words) > 0 {
-			var op wire.MultiOp
-			if op, err = parseStep(a, words); err == nil {
-				txn = append(txn, op)
-				steps = append(steps, step{Line: number, Op: words[0], Path: op.Path + op.Create.Path})
-			}
-		}
-		if err != nil {
-			return nil, nil, &cli.UsageError{Reason: fmt.Sprintf("line %d: %v", number, err), Hint: "'zooctl help txn' shows the operations; nothing was applied"}
-		}
+func readTxn(a *cli.App, in io.Reader, maxValue int) (txn []wire.MultiOp, steps []step, err error) {
+	text, err := plaintext.ReadAll(in, 4*maxValue) // a value may be four times as long with its escapes
+	if err == nil {
+		text, err = io.ReadAll(plaintext.NewReader(bytes.NewReader(text)))
 	}
-	return txn, steps, lines.Err()
+	if err != nil {
+		return nil, nil, cli.Unreadable(err)
+	}
+	line, err := shell.Words(string(text), func(line int, words []string) error {
+		op, err := parseStep(a, words)
+		txn = append(txn, op)
+		steps = append(steps, step{Line: line, Op: words[0], Path: op.Path + op.Create.Path})
+		return err
+	})
+	if err != nil {
+		return nil, nil, &cli.UsageError{Reason: fmt.Sprintf("line %d: %v", line, err), Hint: "'zooctl help txn' shows the operations; nothing was applied"}
+	}
+	return txn, steps, nil
 }
 
 // parseStep reads one operation.

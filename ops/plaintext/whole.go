@@ -1,0 +1,64 @@
+package plaintext
+
+import (
+	"bytes"
+	"errors"
+	"io"
+	"os"
+
+	"github.com/zooctl/zooctl/internal/errtext"
+)
+
+// ErrTooLarge means that input is larger than its limit.
+var ErrTooLarge = errors.New("the input is too large")
+
+// ReadAll returns the bytes of r unchanged. It refuses more than limit bytes.
+func ReadAll(r io.Reader, limit int) ([]byte, error) {
+	data, err := io.ReadAll(io.LimitReader(r, int64(limit)+1))
+	if err == nil && len(data) > limit {
+		return nil, errtext.New(ErrTooLarge, "larger than %d bytes", limit)
+	}
+	return data, err
+}
+
+// ReadFile is [ReadAll] and [Normalize] for a file or a named pipe.
+func ReadFile(name string, limit int) ([]byte, error) {
+	f, err := os.Open(name)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	data, err := ReadAll(f, limit)
+	if err != nil {
+		return nil, err
+	}
+	return Normalize(data), nil
+}
+
+// Normalize returns text as UTF-8 with the line ends of Unix. It removes byte-order marks at the start of
+// every line, since people join files with cat. Other data, such as a binary key store, stays unchanged.
+func Normalize(data []byte) []byte {
+	r := NewReader(bytes.NewReader(data))
+	text, err := io.ReadAll(r)
+	if err != nil || len(data) == 0 || bytes.ContainsFunc(text, isBinary) {
+		return data
+	}
+	return bytes.ReplaceAll(text, []byte("\n\ufeff"), []byte("\n"))
+}
+
+// isBinary reports whether r is a control character that text does not have.
+func isBinary(r rune) bool { return r < '\t' }
+
+// Secret returns the secret in the content of a file, without what editors add: a byte-order mark,
+// the last line end, and blank lines after it. Blanks in the line of the secret belong to it.
+func Secret(data []byte) []byte {
+	text := Normalize(data)
+	end := len(bytes.TrimRight(text, " \t\r\n"))
+	if end == 0 {
+		return nil
+	}
+	if i := bytes.IndexAny(text[end:], "\r\n"); i >= 0 {
+		text = text[:end+i]
+	}
+	return text
+}
