@@ -205,3 +205,18 @@ func TestUnreadableZnodesAreNamed(t *testing.T) {
 	}
 	fires(t, r, "large-znode", "/seen")
 }
+
+func TestCounterBelowItsChildrenIsFound(t *testing.T) {
+	servers := clustertest.Start(t, 1)
+	c := clustertest.Dial(t, servers)
+	create(t, c, "/healthy/n-", 0, ops.CreateOptions{Sequential: true})
+	for _, path := range []string{"/copied/n-0000000001", "/times/1700000000", "/q/taken/entry-100-0000000007"} {
+		create(t, c, path, 0, ops.CreateOptions{})
+	}
+	r := examine(t, servers, Options{})
+	for path, want := range map[string]bool{"/copied": true, "/healthy": false, "/times": false, "/q/taken": false} {
+		if has(r, "counter-behind", path) != want {
+			t.Errorf("%s: %s", path, text(r))
+		}
+	}
+}

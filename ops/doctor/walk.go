@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/internal/sequence"
 )
 
 // znode is one that rules look at.
@@ -19,7 +20,8 @@ type znode struct {
 type folder struct {
 	znode
 
-	old   int // sequential, persistent znodes that are older than oldAge
+	old   int   // sequential, persistent znodes that are older than oldAge
+	after int64 // the counter that the names of its persistent children need
 	queue queue
 }
 
@@ -114,27 +116,16 @@ func (s *examination) leave(f *folder) {
 // add notes what a child shows of its folder.
 func (f *folder) add(s *examination, child *znode) {
 	name := child.path[strings.LastIndexByte(child.path, '/')+1:]
-	if !sequential(name) {
+	if !sequence.InName(name) {
 		return
 	}
 	if child.stat.EphemeralOwner == 0 && s.Now.Sub(child.stat.Created()) > oldAge {
 		f.old++
 	}
+	if child.stat.EphemeralOwner == 0 {
+		f.after = max(f.after, sequence.After(name))
+	}
 	f.queue.add(s, f.path, name, &child.stat)
-}
-
-// sequential reports whether a name ends with a sequence number.
-func sequential(name string) bool {
-	const digits = 10
-	if len(name) < digits {
-		return false
-	}
-	for _, c := range []byte(name[len(name)-digits:]) {
-		if c < '0' || c > '9' {
-			return false
-		}
-	}
-	return true
 }
 
 // aclBatch is how many ACLs are read together.

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/internal/sequence"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
@@ -63,6 +64,12 @@ var znodeRules = []Rule{
 		znode:  nearOverflow,
 	},
 	{
+		ID: "counter-behind", Severity: Warning, Looks: "the sequence counter of each znode, and the numbers of its persistent children",
+		when: "a new child would not get the highest number", Source: programmers + ", Sequence Nodes: the parent counts, and a new parent starts at 0",
+		Advice: "if clients create sequential znodes here, advance the counter: 'zooctl mirror PATH DIR --once', then 'zooctl import DIR' while they are stopped",
+		folder: counterBehind,
+	},
+	{
 		ID: "heavy-session", Severity: Critical, Looks: "the paths of the ephemeral znodes of each session",
 		when: "%s of jute.maxbuffer", limit: 80, show: percent, Source: "Apache ZooKeeper 3.6 and later: the end of a session is one transaction that names them all",
 		Advice: "spread the ephemeral znodes over several sessions, or give them shorter paths",
@@ -114,8 +121,7 @@ func nearMaxBuffer(s *examination, z *znode, limit int64) string {
 
 func nearOverflow(_ *examination, z *znode, limit int64) string {
 	near := func(n int64) bool { return n*100 >= limit<<31 }
-	// Servers report twice the number of created children, minus those that exist.
-	created := int64(uint32(z.stat.Cversion+z.stat.NumChildren) / 2)
+	created := sequence.Next(z.stat)
 	switch {
 	case near(created):
 		return number(created) + " children were created"
@@ -123,4 +129,13 @@ func nearOverflow(_ *examination, z *znode, limit int64) string {
 		return "version " + number(int64(z.stat.Version))
 	}
 	return ""
+}
+
+func counterBehind(_ *examination, f *folder, _ int64) string {
+	next := sequence.Next(f.stat)
+	name := ops.Base(f.path)
+	if next >= f.after || name == "taken" || name == "delayed" { // a queue names these children after its entries
+		return ""
+	}
+	return fmt.Sprintf("the next sequence number is %d, and a child has %d", next, f.after-1)
 }
