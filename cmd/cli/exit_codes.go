@@ -71,6 +71,7 @@ var outcomes = []struct {
 	code int
 	hint string
 }{
+	{backup.ErrCounters, 65, "--max-advance STEPS raises the limit, and --max-advance 0 continues without the counters"},
 	{backup.ErrFormat, 65, ""},
 	{backup.ErrMeanwhile, 65, "run the command again: it compares once more, and continues"},
 	{backup.ErrImmovable, 65, "'cp' copies the subtree"},
@@ -96,6 +97,7 @@ var outcomes = []struct {
 	{ops.ErrBadArguments, 65, ""},
 	{ErrInput, 65, ""},
 	{plaintext.ErrText, 65, ""},
+	{plaintext.ErrTooLarge, 65, ""},
 	{plaintext.ErrTooLong, 65, ""},
 	{ops.ErrNotZooKeeper, 69, "check the port: the client port of ZooKeeper is 2181 unless configured otherwise"},
 	{ops.ErrNeedsTLS, 69, "--tls or --tls-ca FILE connects with TLS"},

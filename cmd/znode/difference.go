@@ -64,5 +64,21 @@ func parseIgnore(cmd *cobra.Command, values []string, fields bool) (ignored, err
 			return g, cli.Misused(cmd, "--ignore %s: want acl, newline or /PATTERN", v)
 		}
 	}
+	if err := g.Check(); err != nil {
+		return g, cli.Misused(cmd, "--ignore: %v", err)
+	}
 	return g, nil
+}
+
+const omitHelp = "leave out `WHAT`: acl, or /PATTERN for a znode of the source and all below it; repeatable"
+
+// parseOmitted reads --ignore of the commands that make a copy.
+func parseOmitted(cmd *cobra.Command, values []string) (backup.Ignore, error) {
+	for _, v := range values {
+		if v != "acl" && !strings.HasPrefix(v, "/") {
+			return backup.Ignore{}, cli.Misused(cmd, "--ignore %s: want acl or /PATTERN", v)
+		}
+	}
+	g, err := parseIgnore(cmd, values, false)
+	return g.Ignore, err
 }

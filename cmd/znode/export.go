@@ -2,6 +2,7 @@ package znode
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -27,24 +28,26 @@ type exported struct {
 
 func newExport(a *cli.App) *cobra.Command {
 	var opts backup.ExportOptions
+	var ignore []string
 	cmd := &cobra.Command{
 		Use:   "export PATH [FILE]",
 		Short: "Write a subtree to a file, with ACLs",
 		Long: `Export writes the subtree at PATH to FILE, or to stdout: the path, data and ACL of each
 znode, except ephemeral ones. 'import' creates the subtree again. The file is YAML, for people and
 reviews, or with -o json a line of JSON for each znode, for large subtrees. The name of FILE decides,
-too: .yaml, .json or .jsonl, and .zst behind it for a compressed file. FILE is replaced only when
-the export is complete, and only its owner can read it.
+too: .yaml, .json or .jsonl, and .zst or .gz after it for a compressed file. FILE is replaced only
+when the export is complete, and only its owner can read it.
 
 While export reads, clients may change the subtree, so that the file mixes two states. With --stable,
 export reads all znodes twice and compares their versions: the file then says 'stable: true' if it
 is a state that the subtree had. If the subtree has changed, export tries again, three times in all if
 there is a FILE, and exits with 1 if no attempt was stable.
 
-A znode that may not be read is named, and the exit status is 77; the file contains all others.
+A znode that may not be read is named, and the exit status is 77; a new file contains all others.
+The file records what it lacks, also by --ignore, and 'apply --prune' spares that.
 Servers show the password hashes in ACLs only to identities with ADMIN permission: use --auth to
 export them. Clients cannot see whether a znode is a container or has a time to live, so an import
-creates persistent znodes; the sequence numbers of their parents start again.`,
+creates persistent znodes. The file keeps sequence counters. Quotas are named, but not exported.`,
 		Example: `  zooctl export /app app.yaml --stable
   zooctl export / -o json | zstd > everything.jsonl.zst`,
 		GroupID:           cli.GroupZnode,
@@ -54,46 +57,32 @@ creates persistent znodes; the sequence numbers of their parents start again.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := a.Path(args[0])
 			opts.Format.YAML = a.Output != "json"
+			ignore, err := parseOmitted(cmd, ignore)
+			if err != nil {
+				return err
+			}
+			opts.Omit = ignore.Paths
+			opts.NoACL = opts.NoACL || ignore.ACL
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
-				bar := a.Progress("exported", 0)
-				if len(args) == 2 || isRegularFile(a.Out) { // the reader of a pipe may write to the terminal, too
-					opts.Progress = bar.Show
-				}
+				warnOfQuotas(ctx, a, conn, path)
 				if len(args) == 1 {
-					out := bufio.NewWriterSize(a.Out, 64<<10)
-					var w io.Writer = out
-					if a.Terminal && !opts.Format.YAML {
-						w = render.JSONWriter(out)
-					}
-					s, err := backup.Export(ctx, conn, path, w, opts)
-					bar.Stop()
-					if full := out.Flush(); full != nil {
-						err = notWritten("stdout", full)
-					}
-					return reportExport(a, path, opts.Stable, s, err)
+					return exportToStdout(ctx, a, conn, path, opts)
 				}
-				opts.Format = formatOf(args[1], opts.Format)
-				s, err := exportFile(ctx, conn, path, args[1], opts)
-				bar.Stop()
-				if _, partial := errors.AsType[ops.Failures](err); err != nil && !partial {
-					return err
-				}
-				if printed := a.Print(render.Silent{Value: exported{path, args[1], s}}); err == nil && printed != nil {
-					return printed
-				}
-				return reportExport(a, path, opts.Stable, s, err)
+				return exportFile(ctx, a, conn, path, args[1], opts)
 			})
 		},
 	}
 	cmd.Flags().BoolVar(&opts.Stable, "stable", false, "read twice, to find out whether anything has changed meanwhile")
 	cmd.Flags().BoolVar(&opts.Ephemerals, "ephemerals", false, "also write ephemeral znodes, which 'import' skips")
 	cmd.Flags().BoolVar(&opts.NoACL, "no-acl", false, "omit ACLs: in an import, existing znodes keep theirs, and new ones are open to every client")
+	cmd.Flags().StringArrayVar(&ignore, "ignore", nil, omitHelp)
 	return cmd
 }
 
 // formatOf returns the format that the name of a file asks for, or else format.
 func formatOf(name string, format backup.Format) backup.Format {
 	name, format.Zstd = strings.CutSuffix(name, ".zst")
+	name, format.Gzip = strings.CutSuffix(name, ".gz")
 	switch filepath.Ext(name) {
 	case ".yaml", ".yml":
 		format.YAML = true
@@ -106,28 +95,77 @@ func formatOf(name string, format backup.Format) backup.Format {
 // maxExports limits the attempts at a stable export.
 const maxExports = 3
 
-// exportFile replaces the file when the export is complete.
-func exportFile(ctx context.Context, conn *ops.Conn, path, name string, opts backup.ExportOptions) (s backup.Summary, err error) {
-	err = replaceFile(name, func(f *os.File) (err error) {
-		for try := 1; ; try++ {
-			out := bufio.NewWriterSize(f, 64<<10)
-			s, err = backup.Export(ctx, conn, path, out, opts)
-			err = errors.Join(err, out.Flush())
-			if !opts.Stable || s.Stable || err != nil || try == maxExports {
-				return err
-			}
-			if !isRegularFile(f) { // a pipe cannot take a second attempt
-				return nil
-			}
-			if _, err = f.Seek(0, io.SeekStart); err == nil {
-				err = f.Truncate(0)
-			}
-			if err != nil {
-				return err
-			}
+// exportFile writes a file, and prints the result.
+func exportFile(ctx context.Context, a *cli.App, conn *ops.Conn, path, name string, opts backup.ExportOptions) error {
+	bar := a.Progress("exported", 0)
+	opts.Progress = bar.Show
+	opts.Format = formatOf(name, opts.Format)
+	var s backup.Summary
+	var unread ops.Failures
+	kept, err := replaceBackup(name, func(f *os.File) (complete bool, err error) {
+		s, err = exportUntilStable(ctx, conn, path, f, opts)
+		if failures, partial := errors.AsType[ops.Failures](err); partial {
+			unread = failures
+			return false, nil
 		}
+		return s.Stable || !opts.Stable, err
 	})
-	return s, err
+	bar.Stop()
+	if err != nil {
+		return err
+	}
+	if kept {
+		a.Notice(name + " is not replaced, because this export is incomplete: name a new file, or leave znodes out with --ignore")
+	} else if err := a.Print(render.Silent{Value: exported{path, name, s}}); err != nil {
+		return err
+	}
+	return reportExport(a, path, opts.Stable, s, unread.OrNil())
+}
+
+func exportUntilStable(ctx context.Context, conn *ops.Conn, path string, f *os.File, opts backup.ExportOptions) (backup.Summary, error) {
+	for try := 1; ; try++ {
+		out := bufio.NewWriterSize(f, 64<<10)
+		s, err := backup.Export(ctx, conn, path, out, opts)
+		err = cmp.Or(out.Flush(), err)
+		if !opts.Stable || s.Stable || err != nil || try == maxExports || !isRegularFile(f) { // a pipe takes one attempt
+			return s, err
+		}
+		if _, err := f.Seek(0, io.SeekStart); err != nil {
+			return s, err
+		}
+		if err := f.Truncate(0); err != nil {
+			return s, err
+		}
+	}
+}
+
+func exportToStdout(ctx context.Context, a *cli.App, conn *ops.Conn, path string, opts backup.ExportOptions) error {
+	bar := a.Progress("exported", 0)
+	if isRegularFile(a.Out) { // the reader of a pipe may write to the terminal, too
+		opts.Progress = bar.Show
+	}
+	out := bufio.NewWriterSize(a.Out, 64<<10)
+	var w io.Writer = out
+	if a.Terminal && !opts.Format.YAML {
+		w = render.JSONWriter(out)
+	}
+	s, err := backup.Export(ctx, conn, path, w, opts)
+	bar.Stop()
+	if full := out.Flush(); full != nil {
+		err = notWritten("stdout", full)
+	}
+	return reportExport(a, path, opts.Stable, s, err)
+}
+
+// warnOfQuotas names the quotas in a subtree. Servers keep them outside it, so no copy has them.
+func warnOfQuotas(ctx context.Context, a *cli.App, conn *ops.Conn, path string) {
+	quotas, err := conn.Quotas(ctx, path)
+	if errors.Is(err, ops.ErrNoAuth) { // the copy itself meets and reports other failures
+		a.Notice("quotas are not copied, and this session may not read whether " + path + " has any")
+	}
+	for _, q := range quotas {
+		a.Notice(fmt.Sprintf("the quota of %s is not copied: 'quota get' shows it, and 'quota set' gives it to the copy", q.Path))
+	}
 }
 
 // reportExport tells the user what the file lacks.

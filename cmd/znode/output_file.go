@@ -6,39 +6,37 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"runtime"
 	"syscall"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/internal/atomicfile"
 	"github.com/zooctl/zooctl/recipes"
 )
 
-// replaceFile replaces a file when write has written all of it. The new one is complete, too, if write
-// returns an error of the type [ops.Failures].
-func replaceFile(name string, write func(*os.File) error) error {
+// replaceBackup replaces a file when write has written all of it. Incomplete content may become a new file,
+// but never replaces an earlier backup: kept is true then.
+func replaceBackup(name string, write func(*os.File) (complete bool, err error)) (kept bool, err error) {
 	if info, err := os.Stat(name); err == nil && !info.Mode().IsRegular() { // /dev/stdout, or a pipe
-		return writeDevice(name, write)
+		return false, writeDevice(name, func(f *os.File) error {
+			_, err := write(f)
+			return err
+		})
 	}
-	target := linkTarget(name)
-	f, err := os.CreateTemp(filepath.Dir(target), filepath.Base(target)+".*") // mode 0600: values may be secrets
-	if err != nil {
-		return notWritten(name, err)
+	err = atomicfile.Replace(name, func(f *os.File) error {
+		complete, err := write(f)
+		if err != nil || complete {
+			return err
+		}
+		if info, err := os.Stat(name); err == nil && info.Size() > 0 {
+			kept = true
+			return fs.ErrExist
+		}
+		return nil
+	})
+	if kept {
+		return true, nil
 	}
-	defer func() { _ = os.Remove(f.Name()) }() // it is gone if it was renamed
-	defer f.Close()
-	err = write(f)
-	if _, partial := errors.AsType[ops.Failures](err); err != nil && !partial {
-		return notWritten(name, err)
-	}
-	written := f.Sync()
-	if written == nil {
-		written = os.Rename(f.Name(), target)
-	}
-	if written != nil {
-		return notWritten(name, written)
-	}
-	return err
+	return false, notWritten(name, err)
 }
 
 // writeDevice writes to a device or pipe, which cannot be replaced.
@@ -91,14 +89,10 @@ func syncFiles(name string) error {
 }
 
 func syncFile(name string, isDir bool) error {
-	mode := os.O_WRONLY
 	if isDir {
-		if runtime.GOOS == "windows" { // it cannot sync directories
-			return nil
-		}
-		mode = os.O_RDONLY
+		return atomicfile.SyncDir(name)
 	}
-	f, err := os.OpenFile(name, mode, 0)
+	f, err := os.OpenFile(name, os.O_WRONLY, 0)
 	if err != nil {
 		return err
 	}
@@ -120,4 +114,10 @@ func isRegularFile(w io.Writer) bool {
 	}
 	info, err := f.Stat()
 	return err == nil && info.Mode().IsRegular()
+}
+
+// replaceFile is [replaceBackup] for content that is complete.
+func replaceFile(name string, write func(*os.File) error) error {
+	_, err := replaceBackup(name, func(f *os.File) (bool, error) { return true, write(f) })
+	return err
 }

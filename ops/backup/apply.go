@@ -14,7 +14,7 @@ import (
 func (i *importer) apply(ctx context.Context, batch []entry) error {
 	closed := slices.DeleteFunc(slices.Clone(batch), func(n entry) bool { return !i.todo[n.at].acl })
 	err := ops.Parallel(ctx, len(closed), func(ctx context.Context, k int) error {
-		return i.setACL(ctx, closed[k].Node, i.todo[closed[k].at].aversion)
+		return i.setACL(ctx, closed[k].Node, i.todo[closed[k].at])
 	})
 	if err != nil {
 		return err
@@ -40,17 +40,17 @@ func (i *importer) apply(ctx context.Context, batch []entry) error {
 }
 
 // setACL gives a znode its temporary ACL, unless the ACL has another version than it was compared in.
-func (i *importer) setACL(ctx context.Context, n Node, version int32) error {
+func (i *importer) setACL(ctx context.Context, n Node, t task) error {
 	again := func(err error) bool { return ops.Unanswered(err) || errors.Is(err, ops.ErrBadVersion) }
 	return ops.Retry(ctx, again, func() error {
 		acl, stat, err := i.c.ACL(ctx, n.Path)
 		switch {
 		case err != nil || SameACL(acl, i.temporary(n.ACL)) || SameACL(acl, n.ACL): // perhaps by another import
 			return err
-		case stat.Aversion != version:
+		case stat.Aversion != t.aversion, stat.Czxid != t.czxid:
 			return &ops.Error{Op: "import", Path: n.Path, Err: ErrMeanwhile}
 		}
-		_, err = i.c.SetACL(ctx, n.Path, i.temporary(n.ACL), version)
+		_, err = i.c.SetACL(ctx, n.Path, i.temporary(n.ACL), t.aversion)
 		return err
 	})
 }
@@ -69,8 +69,43 @@ func (i *importer) commit(ctx context.Context, txn []entry) error {
 			}
 		}
 		first = false
+		var changed []ops.Entry
+		for _, n := range txn {
+			if t := i.todo[n.at]; t.action == Change {
+				changed = append(changed, ops.Entry{Path: n.Path, Stat: &ops.Stat{Czxid: t.czxid}})
+			}
+		}
+		sameZnode := func(was, is ops.Stat) bool { return was.Czxid == is.Czxid }
+		if err := verify(ctx, i.c, changed, sameZnode); err != nil {
+			return err
+		}
 		return i.c.Commit(ctx, i.writes(txn))
 	})
+}
+
+// verify fails with [ErrMeanwhile] unless znodes are the same as in entries. A write checks only the
+// version, which starts again when a znode is deleted and created again.
+func verify(ctx context.Context, c *ops.Conn, entries []ops.Entry, same func(was, is ops.Stat) bool) error {
+	if len(entries) == 0 {
+		return nil
+	}
+	paths := make([]string, len(entries))
+	for k, e := range entries {
+		paths[k] = e.Path
+	}
+	if err := c.Sync(ctx, "/"); err != nil {
+		return err
+	}
+	found, err := c.ReadAll(ctx, paths, ops.Want{Stat: true})
+	if err != nil {
+		return err
+	}
+	for k, f := range found {
+		if errors.Is(f.Err, ops.ErrNoNode) || f.Err == nil && !same(*entries[k].Stat, f.Stat) {
+			return &ops.Error{Op: "import", Path: paths[k], Err: ErrMeanwhile}
+		}
+	}
+	return nil
 }
 
 // writes returns the operation for each znode.
@@ -78,9 +113,9 @@ func (i *importer) writes(txn []entry) []wire.MultiOp {
 	writes := make([]wire.MultiOp, len(txn))
 	for k, n := range txn {
 		if t := i.todo[n.at]; t.action == Change {
-			writes[k] = wire.MultiOp{Op: wire.OpSetData, Path: n.Path, Data: n.Data, Version: t.version}
+			writes[k] = ops.SetOp(n.Path, n.stored(), t.version)
 		} else {
-			writes[k] = wire.MultiOp{Op: wire.OpCreate, Create: wire.CreateRequest{Path: n.Path, Data: n.Data, ACL: i.temporary(n.ACL)}}
+			writes[k] = ops.CreateOp(n.Path, n.stored(), ops.CreateOptions{ACL: i.temporary(n.ACL), NullData: true})
 		}
 	}
 	return writes

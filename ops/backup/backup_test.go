@@ -404,11 +404,19 @@ func TestAFinishedImportIsRecognized(t *testing.T) {
 	if n, err := again(); err != nil || n[backup.Create] != 2 {
 		t.Fatalf("%v %v", n, err)
 	}
+	if _, _, err := importer.Exists(t.Context(), "/s/a"); errors.Is(err, ops.ErrNoAuth) {
+		// This server does not tell when a znode was written, so nothing proves that it is unchanged.
+		if n, err := again(); err != nil || n != (backup.Counts{backup.Unread: 2}) {
+			t.Errorf("%v %v", n, err)
+		}
+		overwrite := backup.ImportOptions{Memory: known, Overwrite: true}
+		if _, err := backup.Import(t.Context(), importer, bytes.NewReader(file), overwrite); !errors.Is(err, ops.ErrNoAuth) {
+			t.Errorf("with Overwrite: %v", err)
+		}
+		return
+	}
 	if n, err := again(); err != nil || n[backup.Keep] != 2 {
 		t.Errorf("%v %v", n, err)
-	}
-	if _, _, err := importer.Exists(t.Context(), "/s/a"); errors.Is(err, ops.ErrNoAuth) {
-		return // this server does not tell when it was written
 	}
 	if _, err := c.Set(t.Context(), "/s/a", []byte("SECRET"), ops.Any); err != nil {
 		t.Fatal(err)

@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/internal/sequence"
 )
 
 // compared is what to do with a znode, and what it is now if that is changed.
@@ -63,14 +64,14 @@ func (i *importer) action(ctx context.Context, n Node, f ops.Found, acl ops.Foun
 	f.Err = cmp.Or(f.Err, acl.Err)
 	simply := func(a Action) (compared, error) { return compared{task: task{action: a}}, nil }
 	switch {
-	case i.Ignore.path(n.Path):
+	case n.Omitted, i.ignored.cover(n.Path):
 		return simply(Keep)
 	case n.Ephemeral:
 		return simply(Ephemeral)
 	case n.Denied:
 		return simply(Denied)
 	case errors.Is(f.Err, ops.ErrNoNode):
-		return compared{task: task{action: Create, trim: i.Ignore.Newline}}, nil
+		return compared{task: task{action: Create, held: true, trim: i.Ignore.Newline}}, nil
 	case errors.Is(f.Err, ops.ErrNoAuth):
 		return i.unreadable(ctx, n)
 	case f.Err != nil:
@@ -79,9 +80,10 @@ func (i *importer) action(ctx context.Context, n Node, f ops.Found, acl ops.Foun
 		return compared{}, &ops.Error{Op: "import", Path: n.Path, Err: fmt.Errorf("%w: it is ephemeral, and cannot become persistent", ops.ErrNodeExists)}
 	}
 	anyACL := i.anyACL(n)
-	old := Node{Path: n.Path, Data: f.Data, AnyACL: anyACL, Ephemeral: f.Stat.EphemeralOwner != 0, version: f.Stat.Version}
+	old := Node{Path: n.Path, Data: f.Data, AnyACL: anyACL, Ephemeral: f.Stat.EphemeralOwner != 0, Null: f.Data == nil}
 	t := task{
-		version: f.Stat.Version, aversion: f.Stat.Aversion,
+		version: f.Stat.Version, aversion: f.Stat.Aversion, czxid: f.Stat.Czxid,
+		held: true, sequence: uint32(sequence.Next(f.Stat)),
 		data: !i.Ignore.sameData(f.Data, n.Data), trim: i.Ignore.Newline && !endsWithNewline(f.Data),
 	}
 	if acl.ACL != nil {

@@ -30,6 +30,9 @@ const (
 func (d Difference) Describe() Description {
 	s := Description{Action: "change", Path: d.Path}
 	switch {
+	case d.omitted():
+		s.Note = "unknown: one side was written without this subtree"
+		return s
 	case d.A == nil:
 		s.Action = "create"
 		s.Diff = watch.Diff(nil, d.B.Data)
@@ -46,7 +49,7 @@ func (d Difference) Describe() Description {
 // DescribeMeaning is [Difference.Describe] without what is ignored, the form of JSON, and some of its
 // fields, such as ".host". differs is false if nothing is left.
 func (d Difference) DescribeMeaning(ignore Ignore, fields []string) (s Description, differs bool) {
-	if d.A == nil || d.B == nil {
+	if d.A == nil || d.B == nil || d.omitted() {
 		return d.Describe(), true
 	}
 	s = Description{Action: "change", Path: d.Path}

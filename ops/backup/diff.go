@@ -28,6 +28,9 @@ func (d Difference) denied() *Node {
 	return nil
 }
 
+// omitted reports whether a side has left the znode out.
+func (d Difference) omitted() bool { return d.A != nil && d.A.Omitted || d.B != nil && d.B.Omitted }
+
 // is reports whether anything differs that is not ignored.
 func (d Difference) is(ignore Ignore) bool {
 	return d.A == nil || d.B == nil || !ignore.sameData(d.A.Data, d.B.Data) || !ignore.ACL && d.ACL()
@@ -36,8 +39,14 @@ func (d Difference) is(ignore Ignore) bool {
 // Diff yields the differences between two trees, in the order of names. It keeps neither in memory, and
 // leaves out ephemeral znodes. What is below a znode that may not be read, or could not be when a file
 // was written, is unknown and not compared. The sequence then ends with an error of the type [ops.Failures].
+// An omitted subtree is one difference. A pattern of ignore may name the path in either tree.
 func Diff(ctx context.Context, a, b Tree, ignore Ignore, p Progress) iter.Seq2[Difference, error] {
 	return func(yield func(Difference, error) bool) {
+		ignored, err := parseSubtrees(ignore.Paths)
+		if err != nil {
+			yield(Difference{}, err)
+			return
+		}
 		var denied ops.Failures
 		unknown := "" // the last znode that could not be read
 		for d, err := range counted(pairs(ctx, a, b, p), p, "compared") {
@@ -45,10 +54,16 @@ func Diff(ctx context.Context, a, b Tree, ignore Ignore, p Progress) iter.Seq2[D
 			case err != nil:
 				yield(d, err)
 				return
-			case unknown != "" && isBelow(d.Path, unknown), ignore.path(d.Path):
+			case unknown != "" && isBelow(d.Path, unknown), ignored.cover(d.Path):
+			case ignored.cover(place(below(d.Path, a.Root()), b.Root())):
 			case d.denied() != nil:
 				unknown = d.Path
 				denied = append(denied, &ops.Error{Op: "get", Path: d.denied().Path, Err: ops.ErrNoAuth})
+			case d.omitted():
+				unknown = d.Path
+				if !yield(d, nil) {
+					return
+				}
 			case d.A != nil && d.A.Ephemeral, d.B != nil && d.B.Ephemeral:
 			case d.is(ignore) && !yield(d, nil):
 				return

@@ -17,9 +17,10 @@ import (
 // ExportOptions selects what Export writes.
 type ExportOptions struct {
 	Format     Format
-	Ephemerals bool // also ephemeral znodes
-	NoACL      bool // without ACLs: existing znodes keep theirs in an import, and new ones are open
-	Stable     bool // read twice, to find out whether anything has changed meanwhile
+	Ephemerals bool     // also ephemeral znodes
+	NoACL      bool     // without ACLs: existing znodes keep theirs in an import, and new ones are open
+	Stable     bool     // read twice, to find out whether anything has changed meanwhile
+	Omit       []string // see [Subtree.Omit]
 
 	Progress Progress
 }
@@ -27,11 +28,18 @@ type ExportOptions struct {
 // Summary describes a file that was written.
 type Summary struct {
 	Znodes int  `json:"znodes"`
-	Stable bool `json:"stable"` // the file is a state that the subtree had
-	Hidden int  `json:"hidden"` // ACL entries without their password hash, see [IsHidden]
+	Stable bool `json:"stable"`           // the file is a state that the subtree had
+	Hidden int  `json:"hidden"`           // ACL entries without their password hash, see [IsHidden]
+	Denied int  `json:"denied,omitempty"` // znodes that could not be read
 }
 
 func (s *Summary) add(n Node) {
+	if n.Omitted {
+		return
+	}
+	if n.Denied {
+		s.Denied++
+	}
 	s.Znodes++
 	for _, entry := range n.ACL {
 		if IsHidden(entry) {
@@ -44,7 +52,7 @@ func (s *Summary) add(n Node) {
 // [ops.Failures], and the file has all others.
 func Export(ctx context.Context, c *ops.Conn, root string, w io.Writer, o ExportOptions) (Summary, error) {
 	e := &export{c: c, root: root, first: newFingerprint(), progress: o.Progress}
-	tree := &Subtree{Conn: c, Path: root, Ephemerals: o.Ephemerals, NoACL: o.NoACL}
+	tree := &Subtree{Conn: c, Path: root, Ephemerals: o.Ephemerals, NoACL: o.NoACL, Omit: o.Omit}
 	if o.Stable {
 		tree.visit = e.first.add
 	}
@@ -52,7 +60,7 @@ func Export(ctx context.Context, c *ops.Conn, root string, w io.Writer, o Export
 		if e.denied = tree.Denied; !o.Stable {
 			return nil
 		}
-		return e.compare(ctx)
+		return e.compare(ctx, o.Omit)
 	})
 	if err != nil {
 		return e.Summary, err
@@ -112,7 +120,11 @@ func (e *export) write(out *writer, nodes iter.Seq2[Node, error]) error {
 
 // compare reads all znodes again. If none has changed, the first reading is a state that the subtree
 // had: the one between the two readings.
-func (e *export) compare(ctx context.Context) error {
+func (e *export) compare(ctx context.Context, patterns []string) error {
+	omit, err := parseSubtrees(patterns)
+	if err != nil {
+		return err
+	}
 	second := newFingerprint()
 	for v, err := range counted(e.c.Scan(ctx, e.root, ops.ScanOptions{Stat: true}), e.progress, "verified") {
 		if errors.Is(err, ops.ErrNoNode) {
@@ -121,7 +133,8 @@ func (e *export) compare(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if !e.c.IsReserved(v.Path) || e.c.IsReserved(e.root) {
+		reserved := e.c.IsReserved(v.Path) && !e.c.IsReserved(e.root)
+		if !reserved && !omit.cover(v.Path) {
 			second.add(v)
 		}
 	}

@@ -19,8 +19,7 @@ type Memory interface {
 // finished recognizes the znodes of an import that was killed at its very end. When the last ACL is final, it may
 // hide all znodes from the importing identity, and nothing on the servers shows who has created them. So the
 // import notes before that which transaction was the last one to write data. A znode that cannot be read, but was
-// not written after that, is as in the tree. Some servers do not tell when it was written; it is taken for the
-// import's, too.
+// not written after that, is as in the tree. Some servers do not tell when it was written; it stays unread then.
 type finished struct {
 	tree    hash.Hash // nil without a memory or an identity
 	written []int64   // the transactions that have written the unread znodes; 0 is unknown
@@ -28,6 +27,9 @@ type finished struct {
 
 // remark adds a znode of the tree to the hash.
 func (i *importer) remark(n Node, now compared) {
+	if now.action == Unread {
+		i.finished.written = append(i.finished.written, now.written)
+	}
 	if i.Memory == nil || len(i.own) == 0 {
 		return
 	}
@@ -36,27 +38,39 @@ func (i *importer) remark(n Node, now compared) {
 		_, _ = fmt.Fprintf(i.finished.tree, "%q", i.own) // it cannot fail, nor can the next one
 	}
 	_, _ = fmt.Fprintf(i.finished.tree, "%q %q %q\n", n.Path, n.Data, n.ACL)
-	if now.action == Unread {
-		i.finished.written = append(i.finished.written, now.written)
-	}
 }
 
 func (i *importer) treeName() string { return hex.EncodeToString(i.finished.tree.Sum(nil)) }
 
-// recognize counts the znodes of an earlier import as equal to the tree.
+// recognize counts an unread znode as equal to the tree if it was not written since an earlier import.
+// Without that proof it stays unread. That is no failure for a repeated import that only creates znodes.
 func (i *importer) recognize() {
-	if i.finished.tree == nil || len(i.unread) == 0 {
+	if len(i.finished.written) == 0 {
 		return
 	}
-	last := i.Memory.Recall(i.treeName())
+	var last int64
+	if i.finished.tree != nil {
+		last = i.Memory.Recall(i.treeName())
+	}
+	repeated := last > 0 || i.counts[Finish] > 0
 	var unread ops.Failures
+	var excused []string
 	for k, written := range i.finished.written {
-		if last == 0 || written > last {
+		dated := written > 0 && last > 0
+		switch {
+		case dated && written <= last:
+			i.counts[Keep]++
+			i.counts[Unread]--
+		case !dated && repeated && !i.Overwrite:
+			excused = append(excused, i.unread[k].Path)
+		default:
 			unread = append(unread, i.unread[k])
 		}
 	}
-	i.counts[Keep] += len(i.unread) - len(unread)
-	i.counts[Unread], i.unread = len(unread), unread
+	i.unread = append(unread, i.unread[len(i.finished.written):]...) // the rest is not in the tree
+	if len(excused) > 0 {
+		i.warn("%s: imported before, and not compared, because this identity has no READ permission", someOf(excused))
+	}
 }
 
 // remember notes that all data is written, and that the ACLs become final.

@@ -3,10 +3,10 @@ package backup
 import (
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -18,25 +18,40 @@ var isForeign = regexp.MustCompile(`^\s*\{\s*"/`)
 
 // foreignNode is a znode in such a file.
 type foreignNode struct {
-	Content   []byte `json:"content"` // of zk_shell
-	Data      []byte `json:"data"`    // of zoocreeper
-	Ephemeral int64  `json:"ephemeralOwner"`
-	ACLs      []struct {
+	Content  foreignData `json:"content"` // of zk_shell
+	Data     foreignData `json:"data"`    // of zoocreeper
+	ops.Stat             // of zoocreeper
+
+	ACLs []struct {
 		Perms  wire.Perm       `json:"perms"`
 		Scheme string          `json:"scheme"` // of zoocreeper
 		ID     json.RawMessage `json:"id"`     // a string, or the object of zk_shell with the scheme
 	} `json:"acls"`
 }
 
+// foreignData is base64 or null. A missing field is neither.
+type foreignData struct {
+	bytes []byte
+	given bool
+}
+
+func (d *foreignData) UnmarshalJSON(text []byte) error {
+	d.given = true
+	return json.Unmarshal(text, &d.bytes)
+}
+
+// maxUnpacked limits the memory for a compressed file, which may be a thousand times smaller.
+const maxUnpacked = 128 << 20
+
 // foreign returns a function that decodes such a file as records. The file is kept in memory, because
 // its znodes have no order.
-func foreign(in io.Reader, limit *limited) func(*record) error {
+func foreign(in io.Reader, limit *limited, compressed bool) func(*record) error {
 	var all []record
 	read := false
 	return func(r *record) (err error) {
 		if !read {
 			read = true
-			if all, err = readForeign(json.NewDecoder(in), limit); err != nil {
+			if all, err = readForeign(json.NewDecoder(in), limit, compressed); err != nil {
 				return err
 			}
 		}
@@ -48,13 +63,18 @@ func foreign(in io.Reader, limit *limited) func(*record) error {
 	}
 }
 
-func readForeign(dec *json.Decoder, limit *limited) ([]record, error) {
+func readForeign(dec *json.Decoder, limit *limited, compressed bool) ([]record, error) {
+	const recordBytes = 200
+	dec.DisallowUnknownFields()
 	var all []record
 	if _, err := dec.Token(); err != nil { // the "{" that isForeign has seen
 		return nil, err
 	}
 	for dec.More() {
 		limit.n = 0
+		if compressed && dec.InputOffset()+int64(len(all))*recordBytes > maxUnpacked {
+			return nil, fmt.Errorf("the file expands to more than %d MiB, which would be kept in memory: decompress it first", maxUnpacked>>20)
+		}
 		path, err := dec.Token()
 		var n foreignNode
 		if err == nil {
@@ -72,10 +92,10 @@ func readForeign(dec *json.Decoder, limit *limited) ([]record, error) {
 	if _, err := dec.Token(); err != nil {
 		return nil, cutOff(err)
 	}
-	// Parents before children: no name contains the byte that replaces "/" here.
-	slices.SortFunc(all, func(a, b record) int {
-		return strings.Compare(strings.ReplaceAll(a.Path, "/", "\x00"), strings.ReplaceAll(b.Path, "/", "\x00"))
-	})
+	slices.SortFunc(all, func(a, b record) int { return comparePaths(a.Path, b.Path) })
+	if all[0].Path == "/" { // those znodes describe the other ensemble, and servers refuse to change them
+		all = slices.DeleteFunc(all, func(r record) bool { return isBelow(r.Path, "/zookeeper") })
+	}
 	count, stable := len(all), false
 	return append(append([]record{{Format: formatName + "1", Root: all[0].Path}}, all...), record{End: &count, Stable: &stable}), nil
 }
@@ -89,7 +109,17 @@ func cutOff(err error) error {
 }
 
 func (n *foreignNode) record(path string) (record, error) {
-	node := Node{Path: path, Data: append(n.Content, n.Data...), Ephemeral: n.Ephemeral != 0}
+	if n.Content.given == n.Data.given {
+		return record{}, fmt.Errorf(`%s needs either "content", as zk_shell writes it, or "data", as zoocreeper does`, path)
+	}
+	data := n.Content.bytes
+	if n.Data.given {
+		data = n.Data.bytes
+	}
+	node := Node{Path: path, Data: data, Null: data == nil, Ephemeral: n.EphemeralOwner != 0}
+	if len(data) == 0 {
+		node.Version = int64(uint32(n.Version))
+	}
 	for _, a := range n.ACLs {
 		id := struct{ Scheme, ID string }{Scheme: a.Scheme}
 		into := any(&id)

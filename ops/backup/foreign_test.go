@@ -15,9 +15,11 @@ func TestFilesOfOtherToolsAreRead(t *testing.T) {
 	const (
 		zkShell = `{
     "/a/b": {"content": "/wA=", "acls": [{"perms": 1, "id": {"scheme": "world", "id": "anyone"}}]},
-    "/a-b": {"content": null, "acls": []},
+    "/a-b": {"content": "", "acls": []},
     "/a": {"content": "aGk=", "acls": [{"perms": 31, "id": {"scheme": "world", "id": "anyone"}}]},
-    "/": {"content": "", "acls": []}
+    "/zookeeper": {"content": "", "acls": []},
+    "/zookeeper/config": {"content": "", "acls": []},
+    "/": {"content": null, "acls": []}
 }`
 		zoocreeper = `{"/":{"aversion":0,"ephemeralOwner":0,"data":null,"acls":[]},
 "/a":{"ctime":1,"ephemeralOwner":0,"data":"aGk=","acls":[{"id":"anyone","scheme":"world","perms":31}]},
@@ -31,7 +33,7 @@ func TestFilesOfOtherToolsAreRead(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := []backup.Node{
-		{Path: "/", Data: []byte{}},
+		{Path: "/", Data: []byte{}, Null: true},
 		{Path: "/a", Data: []byte("hi")},
 		{Path: "/a/b", Data: []byte{0xff, 0}, ACL: []wire.ACL{{Perms: wire.PermRead, Scheme: "world", ID: "anyone"}}},
 		{Path: "/a-b", Data: []byte{}},

@@ -2,8 +2,12 @@ package backup
 
 import (
 	"bytes"
-	"path"
-	"strings"
+	"context"
+	"iter"
+	"slices"
+
+	"github.com/zooctl/zooctl/internal/pattern"
+	"github.com/zooctl/zooctl/ops"
 )
 
 // Ignore says which differences between znodes do not count.
@@ -12,30 +16,80 @@ type Ignore struct {
 	// Newline is the newline that editors add at the end of a file. A value that has none does not get
 	// one.
 	Newline bool
-	// Paths are patterns as in [path.Match]. What is below a znode that matches is ignored, too.
+	// Paths are patterns as in sh, with "**". What is below a znode that matches is ignored, too.
 	Paths []string
 }
 
-func (g Ignore) path(p string) bool {
-	for _, pattern := range g.Paths {
-		if ok, _ := path.Match(pattern, firstParts(p, strings.Count(pattern, "/"))); ok {
-			return true
-		}
-	}
-	return false
+// Check returns an error if a pattern is malformed.
+func (g Ignore) Check() error {
+	_, err := parseSubtrees(g.Paths)
+	return err
 }
 
-// firstParts returns the first n parts of a path.
-func firstParts(p string, n int) string {
-	for i := range len(p) {
-		if p[i] == '/' {
-			if n == 0 {
-				return p[:i]
+// subtrees are the parsed patterns of [Ignore.Paths].
+type subtrees []*pattern.Path
+
+func parseSubtrees(patterns []string) (subtrees, error) {
+	var all subtrees
+	for _, text := range patterns {
+		p, err := pattern.Subtrees(text)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, p)
+	}
+	return all, nil
+}
+
+func (s subtrees) cover(path string) bool {
+	return slices.ContainsFunc(s, func(p *pattern.Path) bool { return p.Covers(path) })
+}
+
+// beginAt reports whether a covered znode is the top of what is left out of the tree at root.
+func (s subtrees) beginAt(path, root string) bool { return path == root || !s.cover(ops.Parent(path)) }
+
+// Without returns a tree without the ignored ACLs and subtrees. It marks those subtrees as omitted, so
+// that a plan neither writes nor deletes there.
+func Without(t Tree, ignore Ignore) Tree {
+	if len(ignore.Paths) == 0 && !ignore.ACL {
+		return t
+	}
+	return &filtered{Tree: t, ignore: ignore}
+}
+
+type filtered struct {
+	Tree
+
+	ignore Ignore
+}
+
+// Nodes yields the znodes of the tree.
+func (f *filtered) Nodes(ctx context.Context) iter.Seq2[Node, error] {
+	return f.filter(f.Tree.Nodes(ctx))
+}
+
+func (f *filtered) filter(nodes iter.Seq2[Node, error]) iter.Seq2[Node, error] {
+	return func(yield func(Node, error) bool) {
+		omit, err := parseSubtrees(f.ignore.Paths)
+		if err != nil {
+			yield(Node{}, err)
+			return
+		}
+		for n, err := range nodes {
+			if err == nil && omit.cover(n.Path) {
+				if !omit.beginAt(n.Path, f.Root()) {
+					continue
+				}
+				n = Node{Path: n.Path, Omitted: true}
 			}
-			n--
+			if f.ignore.ACL {
+				n.ACL, n.AnyACL = nil, true
+			}
+			if !yield(n, err) {
+				return
+			}
 		}
 	}
-	return p
 }
 
 func (g Ignore) sameData(a, b []byte) bool {

@@ -20,7 +20,7 @@ var (
 	ErrLockedOut = errors.New("its ACL does not permit this session")
 	// ErrMeanwhile is a znode that another client has changed since it was compared with the tree.
 	ErrMeanwhile = errors.New("another client has changed it meanwhile")
-	// ErrEmpty is an empty folder, by which everything would be deleted: it may be the wrong one.
+	// ErrEmpty is a tree with nothing below its root, by which everything would be deleted: it may be the wrong one.
 	ErrEmpty = errors.New("the folder is empty, and everything below the path would be deleted")
 	// ErrEdited is a tree that has changed between the comparison and the writing.
 	ErrEdited = errors.New("the file has changed meanwhile")
@@ -38,6 +38,12 @@ type ImportOptions struct {
 
 	Memory   Memory // recognizes what an interrupted import has finished; may be nil
 	Progress Progress
+
+	// RefuseEmpty makes Prune fail with [ErrEmpty] for every kind of tree, as it does for a folder.
+	RefuseEmpty bool
+	// MaxAdvance limits the steps for [Counters]: 0 is [DefaultMaxAdvance], and less than 0 advances none.
+	MaxAdvance int64
+	OnMessage  func(string) // gets warnings; may be nil
 }
 
 // Action is what Apply does with a znode.
@@ -117,6 +123,11 @@ func NewPlan(ctx context.Context, c *ops.Conn, tree Tree, o ImportOptions) (*Pla
 		i.root = tree.Root()
 	}
 	p := &Plan{i}
+	i.lags = make(map[int]*lag)
+	var err error
+	if i.ignored, err = parseSubtrees(o.Ignore.Paths); err != nil {
+		return p, err
+	}
 	if err := i.plan(ctx); err != nil {
 		return p, err
 	}
@@ -124,17 +135,14 @@ func NewPlan(ctx context.Context, c *ops.Conn, tree Tree, o ImportOptions) (*Pla
 		return p, &DiffersError{i.differs, i.counts[Change]}
 	}
 	i.recognize()
-	if i.counts[Finish] > 0 {
-		// This identity has been importing the tree, and the ACLs that were final already hide the
-		// znodes from it.
-		i.counts[Keep] += i.counts[Unread]
-		i.counts[Unread], i.unread = 0, nil
-	}
 	return p, nil
 }
 
 // Counts returns how many znodes the plan treats in each way.
 func (p *Plan) Counts() Counts { return p.i.counts }
+
+// Advances returns how many znodes have [Counters] that Run advances. They may be unchanged otherwise.
+func (p *Plan) Advances() int { return len(p.i.advances) }
 
 // Unread returns the znodes that were not compared, as an error of the type [ops.Failures], or nil.
 func (p *Plan) Unread() error { return p.i.unread.OrNil() }
@@ -159,6 +167,9 @@ func (i *importer) write(ctx context.Context) error {
 		if err := i.each(ctx, "written", i.apply); err != nil {
 			return err
 		}
+	}
+	if err := i.advanceCounters(ctx); err != nil {
+		return err
 	}
 	if err := i.prune(ctx); err != nil || !i.unfinished { // the final ACLs may forbid the deletions
 		return err

@@ -2,6 +2,7 @@ package backup
 
 import (
 	"encoding/base64"
+	"strconv"
 	"unicode/utf8"
 
 	"github.com/zooctl/zooctl/ops"
@@ -11,6 +12,8 @@ import (
 func appendNode(b []byte, n Node) []byte {
 	b = appendQuoted(append(b, `{"path":`...), n.Path)
 	switch {
+	case n.stored() == nil:
+		b = append(b, `,"no_data":true`...)
 	case len(n.Data) == 0:
 	case utf8.Valid(n.Data):
 		b = appendQuoted(append(b, `,"data":`...), n.Data)
@@ -31,6 +34,15 @@ func appendNode(b []byte, n Node) []byte {
 	}
 	if n.Denied {
 		b = append(b, `,"denied":true`...)
+	}
+	if n.Omitted {
+		b = append(b, `,"omitted":true`...)
+	}
+	if n.Sequence != 0 {
+		b = strconv.AppendInt(append(b, `,"sequence":`...), n.Sequence, 10)
+	}
+	if n.Version != 0 {
+		b = strconv.AppendInt(append(b, `,"version":`...), n.Version, 10)
 	}
 	return append(b, "}\n"...)
 }

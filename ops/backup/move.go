@@ -39,7 +39,7 @@ func NewMove(ctx context.Context, c *ops.Conn, path string, file io.ReadWriteSee
 		case slices.ContainsFunc(v.ACL, IsHidden):
 			refuse(&ops.Error{Op: "mv", Path: v.Path, Err: ErrHidden})
 		}
-		m.from = append(m.from, ops.Entry{Path: v.Path, Stat: &ops.Stat{Version: v.Stat.Version, Czxid: v.Stat.Czxid}})
+		m.from = append(m.from, ops.Entry{Path: v.Path, Stat: new(v.Stat)})
 		m.bytes += len(v.Data)
 	}}
 	var err error
@@ -77,23 +77,17 @@ func (m *Move) Overlaps(ctx context.Context, other *ops.Conn, path string) (bool
 func (m *Move) Len() int { return len(m.from) }
 
 // AtOnce moves the subtree to another path of its ensemble in one transaction. It returns false, and changes
-// nothing, if the subtree is too large for that, or if its ACLs or existing znodes are in the way.
+// nothing, if the subtree or its counters are too large, or if its ACLs or existing znodes are in the way.
 func (m *Move) AtOnce(ctx context.Context, to string) (moved bool, err error) {
 	if m.bytes > batchBytes || len(m.from) > batchNodes {
 		return false, nil
 	}
-	var txn []wire.MultiOp
-	for z, err := range m.Nodes(ctx) {
-		if err != nil {
-			return false, err
-		}
-		txn = append(txn, wire.MultiOp{Op: wire.OpCreate, Create: wire.CreateRequest{Path: place(below(z.Path, m.Root()), to), Data: z.Data, ACL: z.acl()}})
-	}
-	if len(m.c.Batches(txn)) > 1 {
-		return false, nil
+	txn, err := m.copyWrites(ctx, to)
+	if err != nil || len(m.c.Batches(txn)) != 1 {
+		return false, err
 	}
 	for _, e := range slices.Backward(m.from) {
-		txn = append(txn, wire.MultiOp{Op: wire.OpDelete, Path: e.Path, Version: e.Stat.Version})
+		txn = append(txn, ops.DeleteOp(e.Path, e.Stat.Version))
 	}
 	if err := makeParents(ctx, m.c, to); err != nil {
 		return false, err
@@ -106,6 +100,9 @@ func (m *Move) AtOnce(ctx context.Context, to string) (moved bool, err error) {
 			}
 		}
 		first = false
+		if err := verify(ctx, m.c, m.from, func(was, is ops.Stat) bool { return was == is }); err != nil {
+			return err
+		}
 		_, err := m.c.Multi(ctx, txn)
 		return err
 	})
@@ -116,6 +113,28 @@ func (m *Move) AtOnce(ctx context.Context, to string) (moved bool, err error) {
 		return false, &ops.Error{Op: "mv", Path: m.Root(), Err: ErrMeanwhile}
 	}
 	return err == nil, err
+}
+
+// copyWrites returns the writes that create the copy, or nil if its counters need too many.
+func (m *Move) copyWrites(ctx context.Context, to string) ([]wire.MultiOp, error) {
+	var txn []wire.MultiOp
+	var cost int64
+	at := 0
+	for z, err := range m.Nodes(ctx) {
+		if err != nil {
+			return nil, err
+		}
+		steps := z.minus(Counters{Sequence: int64(m.from[at].Stat.NumChildren)})
+		at++
+		cost += steps.cost(len(z.Data))
+		if cost > batchNodes {
+			return nil, nil
+		}
+		path := place(below(z.Path, m.Root()), to)
+		txn = append(txn, ops.CreateOp(path, z.stored(), ops.CreateOptions{ACL: z.acl(), NullData: true}))
+		txn = append(txn, steps.writes(path, z.stored(), ops.Any)...)
+	}
+	return txn, nil
 }
 
 // isGone reports whether the subtree was deleted: the answer to a transaction was lost.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"hash/maphash"
 	"slices"
+	"strings"
 
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -34,6 +35,9 @@ type importer struct {
 	differs    string // the first znode that differs
 	unread     ops.Failures
 	finished   finished
+	ignored    subtrees
+	lags       map[int]*lag // by the position of the znode in the tree
+	advances   []*lag
 }
 
 // task is what to do with a znode.
@@ -43,7 +47,10 @@ type task struct {
 	unfinished        bool      // the current ACL is not the final one
 	data, acl         bool      // what a Change changes
 	trim              bool      // the newline at the end of the data is not written
+	held              bool      // the tree has its content, and the session can compare or create it
 	version, aversion int32
+	sequence          uint32 // its counter when its children are created
+	czxid             int64
 	sum               uint64 // hash of the path, data and ACL in the tree
 }
 
@@ -106,7 +113,8 @@ func (i *importer) sum(n Node) uint64 {
 // plan finds out what to do with each znode, and refuses a tree that could not be created completely.
 func (i *importer) plan(ctx context.Context) error {
 	known := positions{i.seed, make(map[uint64]int)}
-	var denied []string // what is below them is unknown
+	var unknown []string // what is below them is unknown, too
+	var lacking []string
 	err := i.each(ctx, "compared", func(ctx context.Context, batch []entry) error {
 		found, err := i.compare(ctx, batch)
 		if err != nil {
@@ -119,9 +127,13 @@ func (i *importer) plan(ctx context.Context) error {
 			if err := i.place(known, n, &t); err != nil {
 				return err
 			}
-			if t.action == Denied || t.action == Unread {
-				denied = append(denied, n.Path)
+			if t.action == Denied || t.action == Unread || n.Omitted {
+				unknown = append(unknown, n.Path)
 			}
+			if (n.Denied || n.Omitted) && !i.ignored.cover(n.Path) {
+				lacking = append(lacking, n.Path)
+			}
+			i.noteCounters(known, n, t)
 			i.unfinished = i.unfinished || i.isTemporary(n.Node, t)
 			i.todo = append(i.todo, t)
 			if t.trim {
@@ -135,13 +147,34 @@ func (i *importer) plan(ctx context.Context) error {
 		return nil
 	})
 	i.planned = true
-	if err != nil || !i.Prune {
+	if err != nil {
+		return err
+	}
+	if len(lacking) > 0 {
+		i.warn("the source lacks %s, which its writer could not read or has left out: nothing is compared or changed there", someOf(lacking))
+	}
+	if err := i.planCounters(); err != nil || !i.Prune {
 		return err
 	}
 	if _, ok := i.tree.(*Folder); ok && len(i.todo) == 1 {
 		return ErrEmpty
 	}
-	return i.findExtra(ctx, known, denied)
+	return i.findExtra(ctx, known, unknown)
+}
+
+func (i *importer) warn(format string, args ...any) {
+	if i.OnMessage != nil {
+		i.OnMessage(fmt.Sprintf(format, args...))
+	}
+}
+
+// someOf names the first of many paths.
+func someOf(paths []string) string {
+	const shown = 5
+	if len(paths) <= shown {
+		return strings.Join(paths, ", ")
+	}
+	return fmt.Sprintf("%s and %d more", strings.Join(paths[:shown], ", "), len(paths)-shown)
 }
 
 // positions knows the znodes of a tree by the hashes of their paths.
@@ -161,6 +194,9 @@ func (i *importer) place(known positions, n entry, t *task) error {
 		return fmt.Errorf("%w: %s is in it twice", ErrFormat, n.Path)
 	}
 	known.of[maphash.String(known.seed, n.Path)] = n.at
+	if err := checkSize(len(n.Data), i.c.MaxBuffer()); err != nil && (t.action == Create || t.data) {
+		return &ops.Error{Op: "import", Path: n.Path, Err: err}
+	}
 	if t.action == Create || t.acl {
 		t.lacks = wire.PermAll &^ granted(i.own, i.temporary(n.ACL))
 	}
@@ -182,6 +218,9 @@ func (i *importer) place(known positions, n entry, t *task) error {
 
 // note counts and reports an action.
 func (i *importer) note(a Action, n Node, old *Node) {
+	if n.Omitted {
+		return
+	}
 	i.counts[a]++
 	switch {
 	case a == Change && i.differs == "":

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 )
@@ -14,17 +15,20 @@ import (
 // by the writer of the tree, are unknown and stay. So do ephemeral znodes, which belong to their
 // sessions, and the znodes above them.
 func (i *importer) findExtra(ctx context.Context, known positions, denied []string) error {
-	live := &Subtree{Conn: i.c, Path: i.root, Ephemerals: true, NoACL: true}
 	kept := make(map[string]bool)
 	unknown := make(map[string]bool)
 	for _, p := range denied {
 		unknown[p] = true
 	}
-	for n, err := range counted(live.Nodes(ctx), i.Progress, "read") {
+	// Some servers show the Stat of an unreadable znode, so only reading the data finds them all.
+	for n, err := range counted(i.c.Scan(ctx, i.root, ops.ScanOptions{Data: true}), i.Progress, "read") {
 		if errors.Is(err, ops.ErrNoNode) {
 			break
 		} else if err != nil {
 			return err
+		}
+		if i.c.IsReserved(n.Path) && !i.c.IsReserved(i.root) {
+			continue
 		}
 		if unknown[ops.Parent(n.Path)] && n.Path != i.root {
 			unknown[n.Path] = true
@@ -32,18 +36,25 @@ func (i *importer) findExtra(ctx context.Context, known positions, denied []stri
 		if _, ok := known.find(n.Path); ok {
 			continue
 		}
-		if n.Ephemeral || n.Denied || unknown[n.Path] || i.Ignore.path(n.Path) {
+		spared := unknown[n.Path] || i.ignored.cover(n.Path)
+		if n.Err != nil && !spared {
+			i.unread = append(i.unread, &ops.Error{Op: "get", Path: n.Path, Err: n.Err})
+		}
+		if spared || n.Err != nil || n.Stat.EphemeralOwner != 0 {
 			for p := n.Path; !kept[p] && p != i.root; p = ops.Parent(p) {
 				kept[p] = true
 			}
 			continue
 		}
-		i.extra = append(i.extra, ops.Entry{Path: n.Path, Stat: &ops.Stat{Version: n.version, Czxid: n.czxid}})
+		i.extra = append(i.extra, ops.Entry{Path: n.Path, Stat: new(n.Stat)})
 	}
 	all := i.extra
 	i.extra = nil
 	for _, e := range all {
 		if !kept[e.Path] {
+			if len(i.todo) == 0 || len(i.todo) == 1 && i.RefuseEmpty {
+				return errtext.New(ErrEmpty, "the source is empty, and everything below %s would be deleted", i.root)
+			}
 			parent := ops.Parent(e.Path)
 			if at, ok := known.find(parent); ok && i.todo[at].lacks&wire.PermDelete != 0 {
 				return &ops.Error{Op: "import", Path: parent, Err: fmt.Errorf("%w to delete its children", ErrLockedOut)}
@@ -55,19 +66,7 @@ func (i *importer) findExtra(ctx context.Context, known positions, denied []stri
 			}
 		}
 	}
-	i.unread = append(i.unread, live.deniedExtra(known)...)
 	return nil
-}
-
-// deniedExtra returns the failures to read znodes that are not in a tree.
-func (s *Subtree) deniedExtra(known positions) ops.Failures {
-	var all ops.Failures
-	for _, e := range s.Denied {
-		if _, ok := known.find(e.Path); !ok {
-			all = append(all, e)
-		}
-	}
-	return all
 }
 
 // prune deletes the znodes that the tree does not have, children first.

@@ -8,42 +8,52 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"strings"
 
 	"github.com/klauspost/compress/zstd"
-	"gopkg.in/yaml.v3"
 
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/plaintext"
 )
 
-// maxRecord is the limit for the bytes of a record. A value of 1 MiB has up to 6 MiB in JSON.
-const maxRecord = 16 << 20
+// A value of 1 MiB has up to 6 MiB in JSON, so a record may be this many times as long as the largest value.
+const recordFactor = 16
+
+// maxWindow limits the memory that a zstd file may ask for, as the zstd program does.
+const maxWindow = 128 << 20
+
+// fieldError is a record that is well-formed, but has a wrong field.
+type fieldError struct{ error }
 
 var errCutOff = errors.New("the file was cut off here")
 
 // Reader reads a file that [Export] has written, in any format, and the JSON files of zk_shell and
 // zoocreeper.
 type Reader struct {
-	root   string
-	noACL  bool
-	decode func(*record) error
-	limit  *limited
-	zstd   *zstd.Decoder // nil if the file is not compressed
-	n      int           // records so far
-	last   string        // the path of the last one
-	stable bool
-	ended  bool
+	root     string
+	noACL    bool
+	maxValue int
+	decode   func(*record) error
+	limit    *limited
+	zstd     *zstd.Decoder // nil if the file is not compressed
+	n        int           // records so far
+	last     string        // the path of the last one
+	stable   bool
+	ended    bool
 }
 
 // NewReader returns a Reader of r. It reads the header, and fails with [ErrFormat] if r is no export.
-func NewReader(r io.Reader) (*Reader, error) {
-	f := &Reader{}
-	in := bufio.NewReader(r)
+func NewReader(r io.Reader) (*Reader, error) { return newReader(r, ops.MaxRequest) }
+
+func newReader(r io.Reader, maxValue int) (*Reader, error) {
+	f := &Reader{maxValue: maxValue}
+	raw := bufio.NewReader(r)
+	in := raw
 	switch magic, _ := in.Peek(4); {
 	case string(magic) == "\x28\xb5\x2f\xfd":
 		var err error
-		if f.zstd, err = zstd.NewReader(in, zstd.WithDecoderConcurrency(1)); err != nil {
+		if f.zstd, err = zstd.NewReader(in, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(maxWindow)); err != nil {
 			return nil, err
 		}
 		in = bufio.NewReader(f.zstd)
@@ -55,33 +65,50 @@ func NewReader(r io.Reader) (*Reader, error) {
 		in = bufio.NewReader(unzipped)
 	}
 	lines := plaintext.NewReader(in)
-	lines.UTF8, lines.MaxLine = true, maxRecord
-	f.limit = &limited{r: lines}
+	lines.UTF8 = true
+	lines.MaxLine = recordFactor * min(maxValue+1, math.MaxInt32/recordFactor)
+	f.limit = &limited{r: lines, max: lines.MaxLine}
 	start := bufio.NewReader(f.limit)
-	first, _ := start.Peek(256)
-	strict := func() {}
-	if isForeign.Match(first) {
-		f.decode = foreign(start, f.limit)
-	} else if bytes.HasPrefix(first, []byte("{")) {
-		dec := json.NewDecoder(start)
-		f.decode, strict = func(r *record) error { return dec.Decode(r) }, dec.DisallowUnknownFields
-	} else {
-		dec := yaml.NewDecoder(start)
-		f.decode, strict = func(r *record) error { return dec.Decode(r) }, func() { dec.KnownFields(true) }
+	switch first, _ := start.Peek(256); {
+	case isForeign.Match(first):
+		f.decode = foreign(start, f.limit, in != raw)
+	case bytes.HasPrefix(first, []byte("{")), bytes.HasPrefix(bytes.TrimSpace(first), []byte(`{"`)):
+		f.decode = jsonRecords(start)
+	default:
+		f.decode = yamlRecords(start, f.limit, maxValue)
 	}
+	if err := f.readHeader(); err != nil {
+		f.Close()
+		return nil, err
+	}
+	return f, nil
+}
+
+func (f *Reader) readHeader() error {
 	var header record
 	err := f.read(&header)
-	if _, other := errors.AsType[*yaml.TypeError](err); err != nil && !errors.Is(err, io.EOF) && !other {
-		f.Close()
-		return nil, err
+	if errors.Is(err, io.EOF) {
+		err = nil
 	}
-	if err := header.checkHeader(); err != nil { // before unknown fields are refused: a newer format may have some
-		f.Close()
-		return nil, err
+	if _, ok := errors.AsType[*fieldError](err); err != nil && !ok {
+		return err
 	}
-	strict()
 	f.root, f.noACL = header.Root, header.NoACL
-	return f, nil
+	return header.checkHeader(err)
+}
+
+// jsonRecords returns a function that decodes the next object of JSON.
+func jsonRecords(in io.Reader) func(*record) error {
+	dec := json.NewDecoder(in)
+	dec.DisallowUnknownFields()
+	return func(r *record) error {
+		before := dec.InputOffset()
+		err := dec.Decode(r)
+		if err != nil && dec.InputOffset() > before { // the decoder has passed a whole value
+			return &fieldError{err}
+		}
+		return err
+	}
 }
 
 // Root returns the path of the exported subtree.
@@ -112,10 +139,12 @@ func (f *Reader) Next() (Node, error) {
 	case r.End != nil:
 		f.ended, f.stable = true, r.Stable != nil && *r.Stable
 		return Node{}, f.checkEnd(r)
+	case r.Format != "":
+		return Node{}, f.bad(errors.New("a second header follows: the first export was cut off here"))
 	case r.Path == "":
 		return Node{}, f.bad(errors.New("the path is missing, or the file was cut off here"))
 	}
-	n, err := r.node()
+	n, err := r.node(f.maxValue)
 	if err == nil && !isBelow(n.Path, f.root) {
 		err = fmt.Errorf("%s is not below %s, the root of the file", n.Path, f.root)
 	}
@@ -182,16 +211,17 @@ type Error struct {
 func (e *Error) Error() string   { return e.Where + ": " + e.Text }
 func (e *Error) Unwrap() []error { return []error{ErrFormat, e.Err} }
 
-// limited refuses more than maxRecord bytes since n was set to 0.
+// limited refuses more than max bytes since n was set to 0.
 type limited struct {
 	r   io.Reader
+	max int
 	n   int
 	err error // why reading has ended before the end of the file
 }
 
 func (l *limited) Read(p []byte) (int, error) {
-	if l.n > maxRecord {
-		l.err = fmt.Errorf("%w: a record has more than %d bytes", ops.ErrTooLarge, maxRecord)
+	if l.n > l.max {
+		l.err = fmt.Errorf("%w: a record has more than %d bytes", ops.ErrTooLarge, l.max)
 	}
 	if l.err != nil {
 		return 0, l.err

@@ -1,6 +1,7 @@
 package backup
 
 import (
+	"cmp"
 	"encoding/base64"
 	"errors"
 	"fmt"
@@ -30,8 +31,20 @@ type Node struct {
 	Denied    bool // the client that wrote the file could not read the znode
 	AnyACL    bool // the tree does not say which ACL the znode has
 
-	version int32 // in a [Subtree], and the next one, too
-	czxid   int64
+	Null    bool // the data is null, which Java clients tell from empty data
+	Omitted bool // the writer has left out the znode and those below it
+	Counters
+}
+
+// stored returns the data to write: nil only for null.
+func (n *Node) stored() []byte {
+	switch {
+	case len(n.Data) > 0:
+		return n.Data
+	case n.Null:
+		return nil
+	}
+	return []byte{}
 }
 
 // acl returns the ACL, which is never nil.
@@ -51,16 +64,20 @@ type record struct {
 	Path      string   `json:"path,omitempty" yaml:"path,omitempty"`
 	Data      text     `json:"data,omitempty" yaml:"data,omitempty"`
 	Base64    string   `json:"data_b64,omitempty" yaml:"data_b64,omitempty"`
+	Null      bool     `json:"no_data,omitempty" yaml:"no_data,omitempty"`
 	ACL       []string `json:"acl,omitempty" yaml:"acl,omitempty,flow"`
 	Ephemeral bool     `json:"ephemeral,omitempty" yaml:"ephemeral,omitempty"`
 	Denied    bool     `json:"denied,omitempty" yaml:"denied,omitempty"`
+	Omitted   bool     `json:"omitted,omitempty" yaml:"omitted,omitempty"`
+	Counters  `yaml:",inline"`
 
 	End    *int  `json:"end,omitempty" yaml:"end,omitempty"` // the number of znodes
 	Stable *bool `json:"stable,omitempty" yaml:"stable,omitempty"`
 }
 
 func recordOf(n Node) record {
-	r := record{Path: n.Path, Ephemeral: n.Ephemeral, Denied: n.Denied}
+	r := record{Path: n.Path, Ephemeral: n.Ephemeral, Denied: n.Denied, Omitted: n.Omitted, Counters: n.Counters}
+	r.Null = n.stored() == nil
 	if utf8.Valid(n.Data) {
 		r.Data = text(n.Data)
 	} else {
@@ -77,8 +94,11 @@ func recordOf(n Node) record {
 func isWorld(acl []wire.ACL) bool { return acl == nil || slices.Equal(acl, wire.WorldACL()) }
 
 // node returns the znode of a record.
-func (r *record) node() (Node, error) {
-	n := Node{Path: r.Path, Data: []byte(r.Data), Ephemeral: r.Ephemeral, Denied: r.Denied}
+func (r *record) node(maxValue int) (Node, error) {
+	n := Node{
+		Path: r.Path, Data: []byte(r.Data), Counters: r.Counters,
+		Ephemeral: r.Ephemeral, Denied: r.Denied, Omitted: r.Omitted,
+	}
 	if err := ops.CheckPath(r.Path); err != nil {
 		return n, fmt.Errorf("path %q: %w", r.Path, err)
 	}
@@ -88,8 +108,13 @@ func (r *record) node() (Node, error) {
 			return n, errors.New("data_b64 is not base64, or there is data as well")
 		}
 	}
-	if len(n.Data) > ops.MaxRequest {
-		return n, fmt.Errorf("%w: it has %d bytes, and a request has %d", ops.ErrTooLarge, len(n.Data), ops.MaxRequest)
+	n.Null = r.Null && len(n.Data) == 0
+	aclBytes := 0 // aliases of YAML repeat an entry at no cost
+	for _, s := range r.ACL {
+		aclBytes += len(s)
+	}
+	if err := cmp.Or(checkSize(max(len(n.Data), aclBytes), maxValue), r.check()); err != nil {
+		return n, err
 	}
 	for _, s := range r.ACL {
 		e, err := parseACL(s)
@@ -104,8 +129,16 @@ func (r *record) node() (Node, error) {
 	return n, nil
 }
 
-// checkHeader refuses a file that this program cannot read. r is its first record.
-func (r *record) checkHeader() error {
+func checkSize(size, limit int) error {
+	if size > limit {
+		return fmt.Errorf("%w: it has %d bytes, and a request has %d", ops.ErrTooLarge, size, limit)
+	}
+	return nil
+}
+
+// checkHeader refuses a file that this program cannot read. r is its first record, and badField the
+// error about one of its fields: a newer format or another kind of file is the better explanation.
+func (r *record) checkHeader(badField error) error {
 	version, ok := strings.CutPrefix(r.Format, formatName)
 	n, err := strconv.Atoi(version)
 	switch {
@@ -113,6 +146,10 @@ func (r *record) checkHeader() error {
 		return fmt.Errorf("%w: it does not begin with a format", ErrFormat)
 	case n > formatVersion:
 		return fmt.Errorf("%w that this program can read: it has format %d, and this program knows %d; use a newer zooctl", ErrFormat, n, formatVersion)
+	case badField != nil:
+		return badField
+	case r.Path != "":
+		return fmt.Errorf("%w: the header has a path: each znode needs a record of its own, in YAML after a line '---'", ErrFormat)
 	case ops.CheckPath(r.Root) != nil:
 		return fmt.Errorf("%w: root %q: %w", ErrFormat, r.Root, ops.CheckPath(r.Root))
 	}

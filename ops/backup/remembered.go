@@ -49,12 +49,18 @@ func (r *remembered) Nodes(ctx context.Context) iter.Seq2[Node, error] {
 	}
 }
 
-func (r *remembered) keep(n Node) {
+// memory estimates the bytes that a kept znode needs.
+func (n *Node) memory() int {
 	const nodeBytes, entryBytes = 120, 80 // besides the texts
-	r.bytes += nodeBytes + len(n.Path) + len(n.Data)
+	size := nodeBytes + len(n.Path) + len(n.Data)
 	for _, e := range n.ACL {
-		r.bytes += entryBytes + len(e.ID)
+		size += entryBytes + len(e.ID)
 	}
+	return size
+}
+
+func (r *remembered) keep(n Node) {
+	r.bytes += n.memory()
 	if r.bytes > rememberedBytes {
 		r.nodes = nil
 		return

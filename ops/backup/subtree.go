@@ -6,6 +6,7 @@ import (
 	"errors"
 	"io"
 	"iter"
+	"math"
 
 	"github.com/zooctl/zooctl/ops"
 )
@@ -14,8 +15,9 @@ import (
 type Subtree struct {
 	Conn       *ops.Conn
 	Path       string
-	Ephemerals bool // also ephemeral znodes
-	NoACL      bool // without ACLs
+	Ephemerals bool     // also ephemeral znodes
+	NoACL      bool     // without ACLs
+	Omit       []string // patterns of subtrees to leave out, as [Without] does; they may be unreadable
 
 	// Denied has the znodes that the last reading has found and could not read.
 	Denied ops.Failures
@@ -30,12 +32,23 @@ func (s *Subtree) Root() string { return s.Path }
 func (s *Subtree) Nodes(ctx context.Context) iter.Seq2[Node, error] {
 	return func(yield func(Node, error) bool) {
 		s.Denied = nil
+		omit, err := parseSubtrees(s.Omit)
+		if err != nil {
+			yield(Node{}, err)
+			return
+		}
 		for v, err := range s.Conn.Scan(ctx, s.Path, ops.ScanOptions{Data: true, ACL: !s.NoACL}) {
 			if err != nil {
 				yield(Node{}, err)
 				return
 			}
 			if s.Conn.IsReserved(v.Path) && !s.Conn.IsReserved(s.Path) {
+				continue
+			}
+			if omit.cover(v.Path) {
+				if omit.beginAt(v.Path, s.Path) && !yield(Node{Path: v.Path, Omitted: true}, nil) {
+					return
+				}
 				continue
 			}
 			if s.visit != nil {
@@ -59,7 +72,7 @@ func (s *Subtree) Snapshot(ctx context.Context, file io.ReadWriteSeeker, p Progr
 	if err = errors.Join(err, out.Flush()); err != nil {
 		return nil, err
 	}
-	f, err := OpenFile(file)
+	f, err := OpenFileLimit(file, math.MaxInt32) // the servers have limited the values
 	if err != nil {
 		return nil, err
 	}
@@ -73,6 +86,6 @@ func (s *Subtree) node(v ops.Visit) Node {
 	}
 	return Node{
 		Path: v.Path, Data: v.Data, ACL: v.ACL, Ephemeral: v.Stat.EphemeralOwner != 0, AnyACL: s.NoACL,
-		version: v.Stat.Version, czxid: v.Stat.Czxid,
+		Null: v.Data == nil, Counters: CountersOf(v.Path, v.Found),
 	}
 }

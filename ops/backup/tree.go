@@ -3,11 +3,13 @@ package backup
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"iter"
 	"slices"
 	"strings"
 
+	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/folder"
 )
 
@@ -33,14 +35,18 @@ func (f Explain) err(err error) error {
 type File struct {
 	Explain Explain
 
-	r     io.ReadSeeker
-	root  string
-	noACL bool
+	r        io.ReadSeeker
+	root     string
+	noACL    bool
+	maxValue int
 }
 
 // OpenFile returns the tree in a file. It fails with [ErrFormat] if r is no export.
-func OpenFile(r io.ReadSeeker) (*File, error) {
-	f := &File{r: r}
+func OpenFile(r io.ReadSeeker) (*File, error) { return OpenFileLimit(r, ops.MaxRequest) }
+
+// OpenFileLimit is [OpenFile] for servers that take values of up to maxValue bytes.
+func OpenFileLimit(r io.ReadSeeker, maxValue int) (*File, error) {
+	f := &File{r: r, maxValue: max(maxValue, ops.MaxRequest)}
 	in, err := f.reader()
 	if err != nil {
 		return nil, err
@@ -54,7 +60,7 @@ func (f *File) reader() (*Reader, error) {
 	if _, err := f.r.Seek(0, io.SeekStart); err != nil {
 		return nil, err
 	}
-	return NewReader(f.r)
+	return newReader(f.r, f.maxValue)
 }
 
 // Root returns the path that the subtree had.
@@ -102,22 +108,46 @@ func (f *Folder) Root() string { return f.root }
 func (f *Folder) Nodes(context.Context) iter.Seq2[Node, error] {
 	return func(yield func(Node, error) bool) {
 		for z, err := range f.f.Znodes() {
-			r := record{Path: place(z.Path, f.root), ACL: z.ACL}
-			n := Node{}
+			var n Node
 			if err == nil {
-				n, err = r.node()
+				n, err = f.node(z)
 			}
 			if bad, ok := errors.AsType[*folder.Error](err); ok {
 				err = &Error{bad.File, bad.Err.Error(), err}
-			} else if err != nil {
-				err = &Error{folder.ACLs, err.Error(), err}
 			}
-			n.Data, n.AnyACL = z.Data, z.ACL == nil
 			if !yield(n, f.Explain.err(err)) || err != nil {
 				return
 			}
 		}
 	}
+}
+
+func (f *Folder) node(z folder.Znode) (Node, error) {
+	r := record{Path: place(z.Path, f.root), ACL: z.ACL, Denied: z.Absence == folder.Denied, Omitted: z.Absence == folder.Omitted}
+	n, err := r.node(ops.MaxRequest)
+	if err != nil {
+		return n, &folder.Error{File: folder.ACLs, Err: err}
+	}
+	n.Data, n.Null = z.Data, z.Null
+	n.AnyACL = z.ACL == nil
+	n.Counters = Counters{Sequence: z.Sequence, Version: z.Version}
+	if err := n.check(); err != nil {
+		return n, &folder.Error{File: folder.Metadata, Err: err}
+	}
+	return n, nil
+}
+
+// inFolder is the inverse of [Folder.node].
+func inFolder(n Node, root string) folder.Znode {
+	z := folder.Znode{Path: below(n.Path, root), Data: n.Data, ACL: recordOf(Node{ACL: n.ACL}).ACL}
+	z.Meta = folder.Meta{Null: n.Null, Sequence: n.Sequence, Version: n.Version}
+	switch {
+	case n.Denied:
+		z.Absence = folder.Denied
+	case n.Omitted:
+		z.Absence = folder.Omitted
+	}
+	return z
 }
 
 // omitsACLs reports whether a tree leaves the ACLs of some znodes unknown.
@@ -129,6 +159,8 @@ func omitsACLs(t Tree) bool {
 		return t.noACL
 	case *Folder:
 		return true
+	case *filtered:
+		return t.ignore.ACL || omitsACLs(t.Tree)
 	}
 	return false
 }
@@ -165,9 +197,18 @@ func comparePaths(a, b string) int {
 	return len(a) - len(b)
 }
 
+// maxUnordered limits the memory for sorting a file.
+const maxUnordered = 256 << 20
+
+var errUnordered = fmt.Errorf("a file of more than %d MiB must have its znodes in the order of names", maxUnordered>>20)
+
 // inOrder returns the znodes of a tree in the order of comparePaths. People may have put those of a file
 // in another one: such a file is kept in memory.
 func inOrder(ctx context.Context, t Tree, p Progress) (iter.Seq2[Node, error], error) {
+	if part, ok := t.(*filtered); ok {
+		nodes, err := inOrder(ctx, part.Tree, p)
+		return part.filter(nodes), err
+	}
 	f, ok := t.(*File)
 	if !ok {
 		return t.Nodes(ctx), nil
@@ -184,9 +225,14 @@ func inOrder(ctx context.Context, t Tree, p Progress) (iter.Seq2[Node, error], e
 		return f.Nodes(ctx), nil
 	}
 	var all []Node
+	size := 0
 	for n, err := range f.Nodes(ctx) {
 		if err != nil {
 			return nil, err
+		}
+		size += n.memory()
+		if size > maxUnordered {
+			return nil, f.Explain.err(&Error{Where: "at " + n.Path, Text: errUnordered.Error(), Err: errUnordered})
 		}
 		all = append(all, n)
 	}
@@ -208,12 +254,17 @@ func WriteFolder(ctx context.Context, dir string, t Tree, p Progress) (s Summary
 	}
 	_, err = folder.Write(dir, t.Root(), func(yield func(folder.Znode, error) bool) {
 		for n, err := range counted(nodes, p, "written") {
-			if n.Denied || n.Ephemeral {
+			if err != nil {
+				yield(folder.Znode{}, err)
+				return
+			}
+			if n.Ephemeral {
 				continue
 			}
-			s.add(n)
-			r := recordOf(n)
-			if !yield(folder.Znode{Path: below(n.Path, t.Root()), Data: n.Data, ACL: r.ACL}, err) {
+			if !n.Denied {
+				s.add(n)
+			}
+			if !yield(inFolder(n, t.Root()), nil) {
 				return
 			}
 		}

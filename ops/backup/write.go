@@ -1,6 +1,7 @@
 package backup
 
 import (
+	"compress/gzip"
 	"encoding/json"
 	"errors"
 	"io"
@@ -15,6 +16,7 @@ import (
 type Format struct {
 	YAML bool
 	Zstd bool // compressed
+	Gzip bool // compressed, unless Zstd is set
 }
 
 // writer writes records.
@@ -31,6 +33,9 @@ func newWriter(w io.Writer, f Format) (*writer, error) {
 		if err != nil {
 			return nil, err
 		}
+		w, out.finish = z, z.Close
+	} else if f.Gzip {
+		z := gzip.NewWriter(w)
 		w, out.finish = z, z.Close
 	}
 	if f.YAML {

@@ -5,8 +5,10 @@
 // with a dot, the dot is written "%2E", and "%" is written "%25" everywhere. So no other file that
 // begins with a dot stands for a znode, and a folder can be in git.
 //
-// Two optional files are at the top: ".zooctl-mirror" holds the path of the znode, and ".zooctl-acl" a line of
+// Optional files are at the top: ".zooctl-mirror" holds the path of the znode, and ".zooctl-acl" a line of
 // JSON for each znode with a known ACL. The writer omits world:anyone:cdrwa, the default for new znodes.
+// ".zooctl-meta" has lines for [Meta] and for names that are too long for a file, and ".zooctl-missing" for
+// znodes that the folder lacks.
 //
 // The package neither reads nor writes outside a folder, and follows no symbolic link in it.
 package folder

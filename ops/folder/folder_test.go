@@ -3,13 +3,13 @@ package folder_test
 import (
 	"errors"
 	"fmt"
+	"io/fs"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"reflect"
 	"slices"
 	"strings"
-	"syscall"
 	"testing"
 
 	"github.com/zooctl/zooctl/ops/folder"
@@ -115,11 +115,11 @@ func TestAFolderWithContentIsNotReplaced(t *testing.T) {
 	}
 }
 
-// A name that no file system takes ends the writing, and nothing is left of the folder.
+// Two names for one file end the writing, and nothing is left of the folder.
 func TestFailedWriteLeavesNothing(t *testing.T) {
 	dir := t.TempDir()
-	_, err := folder.Write(filepath.Join(dir, "f"), "/", each([]folder.Znode{{}, {Path: "/a"}, {Path: "/" + strings.Repeat("n", 256)}}))
-	if !errors.Is(err, syscall.ENAMETOOLONG) {
+	_, err := folder.Write(filepath.Join(dir, "f"), "/", each([]folder.Znode{{}, {Path: "/a"}, {Path: "/a"}}))
+	if !errors.Is(err, fs.ErrExist) {
 		t.Error(err)
 	}
 	if left, err := os.ReadDir(dir); err != nil || len(left) > 0 {

@@ -1,8 +1,12 @@
 package folder
 
 import (
+	"crypto/sha256"
+	"encoding/hex"
 	"fmt"
 	"net/url"
+	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/zooctl/zooctl/ops"
@@ -13,7 +17,19 @@ const (
 	Value = ".value"         // holds the value of a znode that is a directory
 	Owner = ".zooctl-mirror" // holds the path of the znode
 	ACLs  = ".zooctl-acl"    // holds the access control lists
+
+	Metadata = ".zooctl-meta"    // holds null data, counters, and long names in full
+	Missing  = ".zooctl-missing" // lists the znodes that the folder could not hold
 )
+
+// solrValue is Solr's name for [Value]. It has that meaning in folders without [Owner].
+const solrValue = "zknode.data"
+
+// maxName is the length of the longest name that usual file systems take, in bytes.
+const maxName = 255
+
+// shortMark comes before the hash in a shortened name. No other name contains it.
+const shortMark = "%~"
 
 // Name returns the file or directory of a znode, relative to the folder. below is the znode's path relative to
 // the top; the top itself has the path "" and the name ".".
@@ -31,7 +47,44 @@ func Name(below string) string {
 	return strings.Join(parts, "/")
 }
 
+// isLong reports whether the last name of a path is too long for a file.
+func isLong(below string) bool {
+	return len(Name(below[strings.LastIndexByte(below, '/')+1:])) > maxName
+}
+
+// shortName is [Name] with each long name replaced by its start and a hash.
+func shortName(below string) string {
+	const startBytes, hashBytes = 100, 16
+	parts := strings.Split(Name(below), "/")
+	for i, p := range parts {
+		if len(p) > maxName {
+			sum := sha256.Sum256([]byte(p))
+			parts[i] = strings.ToValidUTF8(p[:startBytes], "") + shortMark + hex.EncodeToString(sum[:hashBytes])
+		}
+	}
+	return strings.Join(parts, "/")
+}
+
+// isLeftover reports whether editors and merge tools give such a name to their copies.
+func isLeftover(file string) bool {
+	if strings.HasSuffix(file, "~") || strings.HasPrefix(file, "#") && strings.HasSuffix(file, "#") {
+		return true
+	}
+	return slices.Contains([]string{".bak", ".orig", ".rej", ".save", ".swp"}, filepath.Ext(file))
+}
+
 // znodeOf returns the name of the znode that a file or directory stands for.
+func (l *lists) znodeOf(file string) (string, error) {
+	if name, ok := l.longNames[file]; ok {
+		return name, nil
+	}
+	if strings.Contains(file, shortMark) {
+		return "", fmt.Errorf("it is shortened, and %s lacks the full name", Metadata)
+	}
+	return znodeOf(file)
+}
+
+// znodeOf is the inverse of [Name] for one name.
 func znodeOf(file string) (string, error) {
 	name, err := url.PathUnescape(file)
 	if err != nil {

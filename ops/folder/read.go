@@ -2,12 +2,11 @@ package folder
 
 import (
 	"cmp"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"iter"
+	"maps"
 	"os"
 	"path"
 	"slices"
@@ -22,6 +21,9 @@ type Znode struct {
 	Path string // relative to the top, such as "/a/b"; "" is the top
 	Data []byte
 	ACL  []string // as [ops.FormatACL] writes it; nil if the folder does not say
+	Meta
+
+	Absence Absence // if set, only the path is known
 }
 
 // Error is a file that stands for no znode, or cannot be read.
@@ -37,10 +39,14 @@ func (e *Error) Unwrap() error { return e.Err }
 type Folder struct {
 	// Ignored, if set, is called for each file that stands for no znode, but looks as if it were meant to.
 	Ignored func(file string)
+	// Leftover, if set, is called for each file that stands for a znode, but looks like an editor's backup.
+	Leftover func(file string)
+	// MaxValue is the size of the largest file in bytes; 0 is [ops.MaxRequest].
+	MaxValue int
 
-	dirs *Dirs
-	path string
-	acls map[string][]string // the known ACLs, by path
+	dirs  *Dirs
+	path  string
+	lists *lists
 }
 
 // Open opens a folder.
@@ -52,13 +58,13 @@ func Open(dir string) (*Folder, error) {
 	f := &Folder{dirs: &Dirs{Top: top}}
 	owner, err := top.ReadFile(Owner)
 	if err == nil {
-		f.path = strings.TrimRight(string(owner), "\r\n")
+		f.path = strings.TrimRight(string(plaintext.Normalize(owner)), "\r\n")
 		if err = ops.CheckPath(f.path); err != nil {
 			err = &Error{Owner, err}
 		}
 	}
 	if err == nil || errors.Is(err, fs.ErrNotExist) {
-		err = f.readACLs()
+		f.lists, err = readLists(top)
 	}
 	if err != nil {
 		f.Close()
@@ -73,39 +79,24 @@ func (f *Folder) Close() { f.dirs.Close() }
 // Path returns the path of the znode that the folder was written from, or "".
 func (f *Folder) Path() string { return f.path }
 
-// aclLine is a line of the file [ACLs].
-type aclLine struct {
-	Path string   `json:"path"`
-	ACL  []string `json:"acl"`
-}
-
-func (f *Folder) readACLs() error {
-	file, err := f.dirs.Top.Open(ACLs)
-	if err != nil {
-		if errors.Is(err, fs.ErrNotExist) {
-			return nil
-		}
-		return &Error{ACLs, reason(err)}
-	}
-	defer file.Close()
-	f.acls = make(map[string][]string)
-	dec := json.NewDecoder(plaintext.NewReader(file))
-	for {
-		var l aclLine
-		if err := dec.Decode(&l); errors.Is(err, io.EOF) {
-			return nil
-		} else if err != nil {
-			return &Error{ACLs, fmt.Errorf("line %d is no JSON like {\"path\":\"/a\",\"acl\":[\"world:anyone:r\"]}: %w", len(f.acls)+1, err)}
-		}
-		f.acls[strings.TrimSuffix(l.Path, "/")] = l.ACL
-	}
-}
-
 // Znodes yields the znodes of the folder, parents before children and in the order of names. An error,
 // which is of the type [Error], ends it.
 func (f *Folder) Znodes() iter.Seq2[Znode, error] {
 	return func(yield func(Znode, error) bool) {
-		f.visit(yield, entry{name: "."}, "")
+		unused := maps.Clone(f.lists.acls)
+		use := func(z Znode, err error) bool {
+			delete(unused, z.Path)
+			return yield(z, err)
+		}
+		if !f.visit(use, entry{name: "."}, "") {
+			return
+		}
+		for _, znode := range slices.Sorted(maps.Keys(unused)) {
+			if !f.lists.isMissing(znode) { // after a rename, the new znode would be open to every client
+				yield(Znode{}, &Error{ACLs, fmt.Errorf("%q has an ACL but no file: correct the path, or delete the line", znode)})
+				return
+			}
+		}
 	}
 }
 
@@ -118,31 +109,8 @@ type entry struct {
 
 // visit yields a znode and those below it. It returns false after an error, or if yield has.
 func (f *Folder) visit(yield func(Znode, error) bool, e entry, znode string) bool {
-	stop := func(name string, err error) bool {
-		yield(Znode{}, &Error{name, reason(err)})
-		return false
-	}
-	if e.file {
-		data, err := f.read(e.name)
-		if err != nil {
-			return stop(e.name, err)
-		}
-		return yield(Znode{znode, data, f.acls[znode]}, nil)
-	}
-	list, hasValue, err := f.list(e.name)
-	if bad, ok := errors.AsType[*Error](err); ok {
-		return stop(bad.File, bad.Err)
-	} else if err != nil {
-		return stop(e.name, err)
-	}
-	z := Znode{Path: znode, ACL: f.acls[znode]}
-	if hasValue {
-		value := path.Join(e.name, Value)
-		if z.Data, err = f.read(value); err != nil {
-			return stop(value, err)
-		}
-	}
-	if !yield(z, nil) {
+	z, list, err := f.load(e, znode)
+	if !yield(z, err) || err != nil {
 		return false
 	}
 	for _, below := range list {
@@ -153,48 +121,87 @@ func (f *Folder) visit(yield func(Znode, error) bool, e entry, znode string) boo
 	return true
 }
 
-// list returns what a directory has, in the order of the znodes.
-func (f *Folder) list(name string) (list []entry, hasValue bool, err error) {
+// load reads a znode and lists its children.
+func (f *Folder) load(e entry, znode string) (z Znode, children []entry, err error) {
+	if why := f.lists.missing[znode]; why != "" {
+		return Znode{Path: znode, Absence: why}, nil, nil
+	}
+	z = Znode{Path: znode, ACL: f.lists.acls[znode], Meta: f.lists.meta[znode]}
+	value := e.name
+	if !e.file {
+		children, value, err = f.list(e.name)
+		if _, named := errors.AsType[*Error](err); named {
+			return Znode{}, nil, err
+		} else if err != nil {
+			return Znode{}, nil, &Error{e.name, reason(err)}
+		}
+	}
+	if value != "" {
+		if z.Data, err = f.read(value); err != nil {
+			return Znode{}, nil, &Error{value, reason(err)}
+		}
+	}
+	z.Null = z.Null && len(z.Data) == 0
+	if absent := f.lists.absent[znode]; len(absent) > 0 {
+		children = slices.DeleteFunc(children, func(c entry) bool { return f.lists.missing[znode+"/"+c.znode] != "" })
+		for _, name := range absent {
+			children = append(children, entry{znode: name})
+		}
+		slices.SortFunc(children, byZnode)
+	}
+	return z, children, nil
+}
+
+func byZnode(a, b entry) int {
+	return cmp.Or(strings.Compare(a.znode, b.znode), strings.Compare(a.name, b.name))
+}
+
+// list returns what a directory has, in the order of the znodes, and the file with its value or "".
+func (f *Folder) list(name string) (list []entry, value string, err error) {
 	dir, err := f.dirs.Dir(name)
 	if err != nil {
-		return nil, false, err
+		return nil, "", err
 	}
 	open, err := dir.Open(".")
 	if err != nil {
-		return nil, false, err
+		return nil, "", err
 	}
 	files, err := open.ReadDir(-1)
 	if err = errors.Join(err, open.Close()); err != nil {
-		return nil, false, err
+		return nil, "", err
 	}
 	for _, file := range files {
 		e := entry{name: path.Join(name, file.Name()), file: file.Type().IsRegular()}
 		switch {
-		case file.Name() == Value:
-			hasValue = true
+		case file.Name() == Value, file.Name() == solrValue && e.file && f.path == "":
+			if value != "" {
+				return nil, "", &Error{e.name, fmt.Errorf("%s holds the value of the same znode", value)}
+			}
+			value = e.name
 			continue
 		case strings.HasPrefix(file.Name(), "."):
 			f.ignore(e.name)
 			continue
 		case file.Type()&fs.ModeSymlink != 0:
-			return nil, false, &Error{e.name, errors.New("a symbolic link stands for no znode: put a copy of the file there")}
+			return nil, "", &Error{e.name, errors.New("a symbolic link stands for no znode: put a copy of the file there")}
 		case !e.file && !file.IsDir():
-			return nil, false, &Error{e.name, errors.New("it is neither a file nor a directory")}
+			return nil, "", &Error{e.name, errors.New("it is neither a file nor a directory")}
 		}
-		if e.znode, err = znodeOf(file.Name()); err != nil {
-			return nil, false, &Error{e.name, fmt.Errorf("ZooKeeper takes no znode of this name: %w", err)}
+		if e.znode, err = f.lists.znodeOf(file.Name()); err != nil {
+			return nil, "", &Error{e.name, fmt.Errorf("ZooKeeper takes no znode of this name: %w", err)}
+		}
+		if f.Leftover != nil && e.file && isLeftover(file.Name()) {
+			f.Leftover(e.name)
 		}
 		list = append(list, e)
 	}
-	slices.SortFunc(list, func(a, b entry) int {
-		return cmp.Or(strings.Compare(a.znode, b.znode), strings.Compare(a.name, b.name))
-	})
+	slices.SortFunc(list, byZnode)
 	for i := 1; i < len(list); i++ {
 		if list[i].znode == list[i-1].znode {
-			return nil, false, &Error{list[i].name, fmt.Errorf("%s stands for the same znode", list[i-1].name)}
+			return nil, "", &Error{list[i].name, fmt.Errorf("%s stands for the same znode", list[i-1].name)}
 		}
 	}
-	return list, hasValue, nil
+	return list, value, nil
 }
 
 // ignore reports a file, unless it belongs to git, to the system or to this program.
@@ -211,14 +218,15 @@ func (f *Folder) read(name string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+	limit := cmp.Or(f.MaxValue, ops.MaxRequest)
 	info, err := dir.Lstat(base)
 	switch {
 	case err != nil:
 		return nil, err
 	case !info.Mode().IsRegular():
 		return nil, errors.New("it is no file")
-	case info.Size() > ops.MaxRequest:
-		return nil, fmt.Errorf("%w: it has %d bytes, and a request has %d", ops.ErrTooLarge, info.Size(), ops.MaxRequest)
+	case info.Size() > int64(limit):
+		return nil, fmt.Errorf("%w: it has %d bytes, and a request has %d", ops.ErrTooLarge, info.Size(), limit)
 	}
 	return dir.ReadFile(base)
 }

@@ -2,7 +2,6 @@ package folder
 
 import (
 	"bytes"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -38,13 +37,19 @@ func Write(dir, znode string, znodes iter.Seq2[Znode, error]) (n int, err error)
 	if err != nil {
 		return 0, err
 	}
-	w := writer{dirs: &Dirs{Top: top}}
+	w := writer{dirs: &Dirs{Top: top}, missing: make(map[string]Absence)}
 	err = w.all(znodes)
 	if err == nil {
 		err = top.WriteFile(Owner, []byte(znode+"\n"), 0o600)
 	}
 	if err == nil && w.acls.Len() > 0 {
 		err = top.WriteFile(ACLs, w.acls.Bytes(), 0o600)
+	}
+	if err == nil && w.meta.Len() > 0 {
+		err = top.WriteFile(Metadata, w.meta.Bytes(), 0o600)
+	}
+	if err == nil {
+		err = WriteMissing(top, w.missing)
 	}
 	w.dirs.Close()
 	if err != nil {
@@ -56,9 +61,11 @@ func Write(dir, znode string, znodes iter.Seq2[Znode, error]) (n int, err error)
 
 // writer is one Write.
 type writer struct {
-	dirs *Dirs
-	acls bytes.Buffer
-	n    int
+	dirs    *Dirs
+	acls    bytes.Buffer
+	meta    bytes.Buffer
+	missing map[string]Absence
+	n       int
 }
 
 func (w *writer) all(znodes iter.Seq2[Znode, error]) error {
@@ -66,6 +73,10 @@ func (w *writer) all(znodes iter.Seq2[Znode, error]) error {
 	for z, err := range znodes {
 		if err != nil {
 			return err
+		}
+		if z.Absence != "" {
+			w.missing[z.Path] = z.Absence
+			continue
 		}
 		if last != nil {
 			if err := w.put(*last, strings.HasPrefix(z.Path, last.Path+"/")); err != nil {
@@ -83,13 +94,12 @@ func (w *writer) all(znodes iter.Seq2[Znode, error]) error {
 func (w *writer) put(z Znode, hasChildren bool) error {
 	w.n++
 	if z.ACL != nil {
-		enc := json.NewEncoder(&w.acls)
-		enc.SetEscapeHTML(false)
-		if err := enc.Encode(aclLine{z.Path, z.ACL}); err != nil {
-			return err
-		}
+		appendLine(&w.acls, aclLine{z.Path, z.ACL})
 	}
-	name := Name(z.Path)
+	if z.Meta != (Meta{}) || isLong(z.Path) {
+		appendLine(&w.meta, metaLine{z.Path, z.Meta})
+	}
+	name := shortName(z.Path)
 	dir, base, err := w.dirs.Parent(name)
 	if err != nil {
 		return err

@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -49,8 +50,11 @@ func export(t *testing.T, c *ops.Conn) string {
 	t.Helper()
 	var b bytes.Buffer
 	must(backup.Export(t.Context(), c, "/t", &b, backup.ExportOptions{}))(t)
-	return b.String()
+	return history.ReplaceAllString(b.String(), "")
 }
+
+// history matches the fields of an export that an undo does not turn back.
+var history = regexp.MustCompile(`,"(sequence|version|no_data)":\w+`)
 
 // change is a random change of the tree at /t, as a command does it: saved first.
 func change(t *testing.T, c *ops.Conn, j journal.Journal, rng *rand.Rand) journal.Entry {

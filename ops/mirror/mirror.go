@@ -50,9 +50,10 @@ type Mirror struct {
 	opts     Options
 	dirs     *folder.Dirs
 	written  *written
-	adopt    bool               // files of znodes count as the mirror's own: the directory has no list
-	problems map[string]Problem // by file
-	fresh    map[string]bool    // those that are not reported yet
+	adopt    bool                      // files of znodes count as the mirror's own: the directory has no list
+	problems map[string]Problem        // by file
+	fresh    map[string]bool           // those that are not reported yet
+	missing  map[string]folder.Absence // as the directory records them; nil at first
 }
 
 // Open is [New] without options.
@@ -139,8 +140,8 @@ func (m *Mirror) renew() error {
 		}
 	}
 	m.report()
-	if !m.adopt {
-		return nil
+	if err := m.recordMissing(); err != nil || !m.adopt {
+		return err
 	}
 	m.adopt = false
 	return m.written.compact()
@@ -170,7 +171,7 @@ func (m *Mirror) Apply(events []watch.Event) error {
 		}
 	}
 	m.report()
-	return nil
+	return m.recordMissing()
 }
 
 // update makes the file or directory of a znode like the znode is now. What affects this znode

@@ -26,7 +26,7 @@ func files(t *testing.T, dir string) map[string]string {
 	t.Helper()
 	all := make(map[string]string)
 	err := filepath.WalkDir(dir, func(name string, e fs.DirEntry, err error) error {
-		if err != nil || name == dir || e.Name() == ".zooctl-mirror" || e.Name() == ".zooctl-files" {
+		if err != nil || name == dir || e.Name() == ".zooctl-mirror" || e.Name() == ".zooctl-files" || e.Name() == ".zooctl-missing" {
 			return err
 		}
 		rel, _ := filepath.Rel(dir, name) // it is below dir

@@ -5,9 +5,11 @@ import (
 	"maps"
 	"path"
 	"slices"
+	"strings"
 	"syscall"
 
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/folder"
 )
 
 // Reasons why the directory differs from the subtree, besides [ops.ErrNoAuth] and names that the
@@ -55,6 +57,28 @@ func (m *Mirror) report() {
 		}
 	}
 	clear(m.fresh)
+}
+
+// recordMissing notes in the directory which znodes it lacks, so that an apply does not delete them.
+func (m *Mirror) recordMissing() error {
+	missing := make(map[string]folder.Absence)
+	for _, p := range m.problems {
+		below := strings.TrimSuffix(strings.TrimPrefix(p.Znode, strings.TrimSuffix(m.top, "/")), "/")
+		switch {
+		case errors.Is(p.Err, ops.ErrNoAuth):
+			missing[below] = folder.Denied
+		case p.Znode != "":
+			missing[below] = folder.Omitted
+		}
+	}
+	if m.missing != nil && maps.Equal(m.missing, missing) {
+		return nil
+	}
+	if err := folder.WriteMissing(m.dirs.Top, missing); err != nil {
+		return err
+	}
+	m.missing = missing
+	return nil
 }
 
 // follows reports whether a znode has no file only because the one above it has no directory.

@@ -24,7 +24,8 @@ func Next(ctx context.Context, c *ops.Conn, path string) (uint32, error) {
 	}
 }
 
-// touch writes empty data to the znode, which is empty already, to increase its version.
+// touch increases the version of the empty znode. It writes null data, by which a backup knows that the
+// version matters even if the znode has children.
 func touch(ctx context.Context, c *ops.Conn, path string) (ops.Stat, error) {
 	data, _, err := c.Get(ctx, path)
 	if errors.Is(err, ops.ErrNoNode) {
@@ -39,5 +40,5 @@ func touch(ctx context.Context, c *ops.Conn, path string) (ops.Stat, error) {
 	if len(data) > 0 {
 		return ops.Stat{}, recipes.WithText(ErrFormat, "it holds a value, which would be lost; use a znode of its own for these numbers")
 	}
-	return c.Set(ctx, path, []byte{}, ops.Any)
+	return c.Set(ctx, path, nil, ops.Any)
 }

@@ -1,0 +1,119 @@
+package backup
+
+import (
+	"context"
+	"errors"
+	"math"
+	"slices"
+
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/internal/sequence"
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// Counters are the numbers of a znode that clients rely on, and that a new znode starts at 0. No request
+// sets them, so a copy advances them step by step. 0 means that the number does not matter.
+type Counters struct {
+	Sequence int64 `json:"sequence,omitempty" yaml:"sequence,omitempty"` // the number of the next sequential child
+	Version  int64 `json:"version,omitempty" yaml:"version,omitempty"`
+}
+
+// CountersOf returns the counters that a copy of a znode needs. f must have data, Stat and children.
+func CountersOf(path string, f ops.Found) Counters {
+	var c Counters
+	childless := f.Stat.NumChildren == 0
+	if childless || slices.ContainsFunc(f.Children, sequence.InName) { // an emptied queue must continue, too
+		c.Sequence = sequence.Next(f.Stat)
+	}
+	// Package counter writes null data to count. Other clients write empty data, like a user who clears
+	// the value of a parent.
+	counter := f.Data == nil || len(f.Data) == 0 && childless
+	// An item of a queue has had a child for each claim, and a write for each claim that was not a try.
+	claimed := childless && c.Sequence > 0 && sequence.InName(path)
+	if counter || claimed {
+		c.Version = int64(uint32(f.Stat.Version))
+	}
+	return c
+}
+
+func (c Counters) check() error {
+	if c.Sequence < 0 || c.Sequence > math.MaxInt32 || c.Version < 0 || c.Version > math.MaxUint32 {
+		return errors.New("sequence or version is outside the range that ZooKeeper counts")
+	}
+	return nil
+}
+
+// minus returns the steps that lead from have to c.
+func (c Counters) minus(have Counters) Counters {
+	return Counters{Sequence: max(c.Sequence-have.Sequence, 0), Version: max(c.Version-have.Version, 0)}
+}
+
+// cost weighs steps. A step of the version writes the data again, and counts once more for each KiB.
+func (c Counters) cost(dataBytes int) int64 { return c.Sequence + c.Version*int64(1+dataBytes>>10) }
+
+// writes returns the operations for these steps. The child never exists outside a transaction.
+func (c Counters) writes(path string, data []byte, version int32) []wire.MultiOp {
+	var txn []wire.MultiOp
+	for range c.Version {
+		txn = append(txn, ops.SetOp(path, data, version))
+		version = ops.Any
+	}
+	child := ops.Join(path, "zooctl-advance")
+	for range c.Sequence {
+		txn = append(txn, ops.CreateOp(child, nil, ops.CreateOptions{}), ops.DeleteOp(child, ops.Any))
+	}
+	return txn
+}
+
+// advanceBytes limits a transaction of steps. Servers keep their last 500 transactions in memory.
+const advanceBytes = 32 << 10
+
+// advance raises the counters of a znode to at least want. It reads them before each transaction, so a
+// lost answer or another writer repeats nothing.
+func advance(ctx context.Context, c *ops.Conn, path string, want Counters, report func(steps int64)) error {
+	again := func(err error) bool { return ops.Unanswered(err) || errors.Is(err, ops.ErrBadVersion) }
+	for done := false; !done; {
+		repeated := false
+		err := ops.Retry(ctx, again, func() error {
+			if repeated { // a write without an answer may come late
+				if err := c.Sync(ctx, path); err != nil {
+					return err
+				}
+			}
+			repeated = true
+			steps, left, err := advanceOnce(ctx, c, path, want)
+			if err == nil {
+				done = steps == left
+				report(steps.cost(0))
+			}
+			return err
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// advanceOnce takes as many of the steps that are left as fit into a transaction.
+func advanceOnce(ctx context.Context, c *ops.Conn, path string, want Counters) (steps, left Counters, err error) {
+	var data []byte
+	var stat ops.Stat
+	if want.Version > 0 {
+		data, stat, err = c.Get(ctx, path)
+	} else {
+		stat, err = c.Stat(ctx, path)
+	}
+	if err != nil {
+		return steps, left, err
+	}
+	left = want.minus(Counters{Sequence: sequence.Next(stat), Version: int64(uint32(stat.Version))})
+	room := min(advanceBytes, c.MaxBuffer()/2)
+	opBytes := 50 + len(c.Absolute(path))
+	if left.Version > 0 {
+		steps.Version = min(left.Version, int64(max(room/(opBytes+len(data)), 1)))
+	} else {
+		steps.Sequence = min(left.Sequence, int64(max(room/(2*opBytes), 1)))
+	}
+	return steps, left, c.Commit(ctx, steps.writes(path, data, stat.Version))
+}

@@ -1,0 +1,131 @@
+package backup
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/internal/sequence"
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// DefaultMaxAdvance is how many steps a plan takes to advance [Counters], unless its options say otherwise.
+const DefaultMaxAdvance = 1_000_000
+
+// ErrCounters means that a copy needs more steps for its [Counters] than it may take.
+var ErrCounters = errors.New("the copy would repeat sequence numbers")
+
+// lag is a znode with counters that may be behind those in the tree.
+type lag struct {
+	path      string
+	want      Counters
+	dataBytes int
+	cost      int64
+	recorded  bool // the tree has the sequence counter; otherwise the names of the children suggest it
+	needed    bool // the copy is certain to misbehave without the counters
+}
+
+// noteCounters collects what a znode says about its own counters and that of its parent.
+func (i *importer) noteCounters(known positions, n entry, t task) {
+	if n.Counters != (Counters{}) && t.held {
+		i.lags[n.at] = &lag{path: n.Path, want: n.Counters, dataBytes: len(n.Data), recorded: n.Sequence > 0, needed: n.Version > 0}
+	}
+	if n.Path == i.root {
+		return
+	}
+	at, _ := known.find(ops.Parent(n.Path))
+	if t.action == Create {
+		i.todo[at].sequence++
+	}
+	if !sequence.InName(n.Path) || n.Ephemeral || !i.todo[at].held {
+		return
+	}
+	if i.lags[at] == nil {
+		i.lags[at] = &lag{path: ops.Parent(n.Path)}
+	}
+	if parent := i.lags[at]; parent.recorded {
+		parent.needed = true
+	} else {
+		parent.want.Sequence = max(parent.want.Sequence, sequence.After(n.Path))
+	}
+}
+
+// planCounters chooses the counters to advance: all that are needed, and then the cheapest. An idle lock
+// with a long history must not prevent a restore.
+func (i *importer) planCounters() error {
+	var needed, optional []*lag
+	var cost int64
+	for _, at := range slices.Sorted(maps.Keys(i.lags)) {
+		l, t := i.lags[at], i.todo[at]
+		have := Counters{Sequence: int64(t.sequence), Version: int64(uint32(t.version))}
+		l.cost = l.want.minus(have).cost(l.dataBytes)
+		switch {
+		case l.cost == 0:
+		case l.needed && i.MaxAdvance >= 0:
+			needed = append(needed, l)
+			cost += l.cost
+		default:
+			optional = append(optional, l)
+		}
+	}
+	byCost := func(a, b *lag) int { return cmp.Compare(a.cost, b.cost) }
+	limit := max(cmp.Or(i.MaxAdvance, DefaultMaxAdvance), 0)
+	if cost > limit {
+		err := fmt.Errorf("%w: advancing its counters takes %d steps, and the limit is %d", ErrCounters, cost, limit)
+		return &ops.Error{Op: "import", Path: slices.MaxFunc(needed, byCost).path, Err: err}
+	}
+	i.advances = needed
+	var skipped []string
+	slices.SortStableFunc(optional, byCost)
+	for _, l := range optional {
+		cost += l.cost
+		if cost <= limit {
+			i.advances = append(i.advances, l)
+		} else {
+			skipped = append(skipped, l.path)
+		}
+	}
+	if len(skipped) > 0 {
+		i.warn("sequence numbers may repeat at %s: --max-advance %d advances all counters", someOf(skipped), cost)
+	}
+	return nil
+}
+
+// advanceCounters runs when all znodes exist, and before their ACLs become final.
+func (i *importer) advanceCounters(ctx context.Context) error {
+	var mu sync.Mutex
+	var done int64
+	report := func(steps int64) {
+		mu.Lock()
+		defer mu.Unlock()
+		done += steps
+		i.Progress.report("advanced", int(done))
+	}
+	refusals := make([]error, len(i.advances))
+	err := ops.Parallel(ctx, len(i.advances), func(ctx context.Context, k int) error {
+		err := advance(ctx, i.c, i.advances[k].path, i.advances[k].want, report)
+		for _, reason := range []error{ops.ErrNoAuth, ops.ErrNoNode, wire.CodeQuotaExceeded} {
+			if errors.Is(err, reason) {
+				refusals[k] = reason
+				return nil
+			}
+		}
+		return err
+	})
+	for k, l := range i.advances {
+		switch {
+		case refusals[k] == nil:
+		case l.needed:
+			reason := fmt.Errorf("its counter was not advanced, so sequence numbers may repeat: %w", refusals[k])
+			i.unread = append(i.unread, &ops.Error{Op: "import", Path: l.path, Err: reason})
+		default:
+			i.warn("the counter of %s was not advanced, so sequence numbers may repeat: %v", l.path, refusals[k])
+		}
+	}
+	return err
+}

@@ -1,0 +1,190 @@
+package folder
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/zooctl/zooctl/internal/atomicfile"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/plaintext"
+)
+
+// Meta is what a file cannot say about its znode.
+type Meta struct {
+	Null     bool  `json:"no_data,omitempty"`  // an empty file stands for null data
+	Sequence int64 `json:"sequence,omitempty"` // the number of the next sequential child
+	Version  int64 `json:"version,omitempty"`
+}
+
+// Absence is the reason why a folder lacks a znode and those below it.
+type Absence string
+
+// The reasons.
+const (
+	Denied  Absence = "denied"  // the writer could not read it
+	Omitted Absence = "omitted" // the writer has left it out, or could not store it
+)
+
+// aclLine is a line of the file [ACLs].
+type aclLine struct {
+	Path string   `json:"path"`
+	ACL  []string `json:"acl"`
+}
+
+// metaLine is a line of the file [Metadata]. It also gives a shortened name in full.
+type metaLine struct {
+	Path string `json:"path"`
+	Meta
+}
+
+// missingLine is a line of the file [Missing].
+type missingLine struct {
+	Path   string  `json:"path"`
+	Reason Absence `json:"reason"`
+}
+
+// maxLine limits a line of these files, in bytes.
+const maxLine = 4 << 20
+
+// lists holds the files at the top of a folder. Paths are relative, as in [Znode].
+type lists struct {
+	acls      map[string][]string
+	meta      map[string]Meta
+	missing   map[string]Absence
+	absent    map[string][]string // the names of missing znodes, by their parent
+	longNames map[string]string   // by the name of the file
+}
+
+func readLists(top *os.Root) (*lists, error) {
+	l := &lists{
+		acls:      make(map[string][]string),
+		meta:      make(map[string]Meta),
+		missing:   make(map[string]Absence),
+		absent:    make(map[string][]string),
+		longNames: make(map[string]string),
+	}
+	return l, cmp.Or(
+		readLines(top, ACLs, `{"path":"/a","acl":["world:anyone:r"]}`, l.addACL),
+		readLines(top, Metadata, `{"path":"/a","sequence":7}`, l.addMeta),
+		readLines(top, Missing, `{"path":"/a","reason":"denied"}`, l.addMissing),
+	)
+}
+
+func (l *lists) addACL(line aclLine) error {
+	znode := strings.TrimSuffix(line.Path, "/")
+	if len(line.ACL) == 0 {
+		return errors.New("the ACL is empty")
+	}
+	if old, ok := l.acls[znode]; ok && !slices.Equal(old, line.ACL) {
+		return fmt.Errorf("an earlier line gives %q another ACL", line.Path)
+	}
+	l.acls[znode] = line.ACL
+	return nil
+}
+
+func (l *lists) addMeta(line metaLine) error {
+	znode, err := relativePath(line.Path)
+	if err != nil {
+		return err
+	}
+	l.meta[znode] = line.Meta
+	if isLong(znode) {
+		name := ops.Base(znode)
+		l.longNames[shortName(name)] = name
+	}
+	return nil
+}
+
+func (l *lists) addMissing(line missingLine) error {
+	znode, err := relativePath(line.Path)
+	if err != nil {
+		return err
+	}
+	if line.Reason != Denied && line.Reason != Omitted {
+		return fmt.Errorf("the reason must be %q or %q", Denied, Omitted)
+	}
+	if znode != "" && l.missing[znode] == "" {
+		parent := strings.TrimSuffix(ops.Parent(znode), "/")
+		l.absent[parent] = append(l.absent[parent], ops.Base(znode))
+	}
+	l.missing[znode] = line.Reason
+	return nil
+}
+
+// relativePath checks the path in a line. The top is "" or "/".
+func relativePath(text string) (string, error) {
+	text = strings.TrimSuffix(text, "/")
+	return text, ops.CheckPath(cmp.Or(text, "/"))
+}
+
+// isMissing reports whether a znode is missing, or below a missing one.
+func (l *lists) isMissing(znode string) bool {
+	for l.missing[znode] == "" {
+		slash := strings.LastIndexByte(znode, '/')
+		if slash < 0 {
+			return false
+		}
+		znode = znode[:slash]
+	}
+	return true
+}
+
+// readLines passes each line of an optional file to add.
+func readLines[T any](top *os.Root, name, example string, add func(T) error) error {
+	file, err := top.Open(name)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	if err != nil {
+		return &Error{name, reason(err)}
+	}
+	defer file.Close()
+	text := plaintext.NewReader(file)
+	text.UTF8 = true
+	text.MaxLine = maxLine
+	dec := json.NewDecoder(text)
+	dec.DisallowUnknownFields()
+	for number := 1; ; number++ {
+		var line T
+		err := dec.Decode(&line)
+		if errors.Is(err, io.EOF) {
+			return nil
+		}
+		if err != nil {
+			return &Error{name, fmt.Errorf("line %d is no JSON like %s: %w", number, example, err)}
+		}
+		if err := add(line); err != nil {
+			return &Error{name, fmt.Errorf("line %d: %w", number, err)}
+		}
+	}
+}
+
+func appendLine(b *bytes.Buffer, line any) {
+	enc := json.NewEncoder(b)
+	enc.SetEscapeHTML(false)
+	_ = enc.Encode(line) // the types of lines cannot fail, nor can a buffer
+}
+
+// WriteMissing records which znodes a folder lacks, by their relative paths. It replaces the earlier record.
+func WriteMissing(top *os.Root, missing map[string]Absence) error {
+	if len(missing) == 0 {
+		if err := top.Remove(Missing); !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
+		return nil
+	}
+	var lines bytes.Buffer
+	for _, znode := range slices.Sorted(maps.Keys(missing)) {
+		appendLine(&lines, missingLine{znode, missing[znode]})
+	}
+	return atomicfile.WriteUnsynced(top, Missing, ".zooctl-new", lines.Bytes())
+}
