@@ -308,7 +308,7 @@ func TestWriter(t *testing.T) {
 	ctx, cancel := context.WithTimeout(context.Background(), ensembleTimeout)
 	defer cancel()
 	marks, done := make(chan mark), make(chan struct{})
-	w := &writer{raw: raw{addr: addr}, path: "/w", marks: marks}
+	w := &writer{rawSession: rawSession{addr: addr}, path: "/w", marks: marks}
 	go func() {
 		defer close(done)
 		w.run(ctx)

@@ -17,7 +17,7 @@ const pingEvery = sessionTimeout / 4
 type crowd struct {
 	servers []string
 	path    string
-	all     []*raw
+	all     []*rawSession
 
 	mu      sync.Mutex
 	more    sync.Cond // signalled with every count
@@ -40,13 +40,13 @@ func newCrowd(servers []string, path string) *crowd {
 // grow opens sessions until there are n, spread over the servers.
 func (c *crowd) grow(ctx context.Context, n int) error {
 	const abreast = 16
-	fresh := make([]*raw, n-len(c.all))
+	fresh := make([]*rawSession, n-len(c.all))
 	errs := make([]error, abreast)
 	var wg sync.WaitGroup
 	for w := range abreast {
 		wg.Go(func() {
 			for i := w; i < len(fresh) && errs[w] == nil; i += abreast {
-				fresh[i] = &raw{addr: c.servers[i%len(c.servers)]}
+				fresh[i] = &rawSession{addr: c.servers[i%len(c.servers)]}
 				errs[w] = fresh[i].connect(ctx)
 			}
 		})
@@ -68,7 +68,7 @@ func (c *crowd) grow(ctx context.Context, n int) error {
 }
 
 // listen counts the frames that a session receives.
-func (c *crowd) listen(r *raw) {
+func (c *crowd) listen(r *rawSession) {
 	var frame []byte
 	for {
 		var err error
@@ -177,15 +177,14 @@ func (c *crowd) leave() {
 }
 
 // send writes one request; the session's reader gets the reply.
-func (r *raw) send(op wire.Op, body wire.Record) error {
-	r.xid++
-	_, err := r.nc.Write(wire.Frame(&wire.RequestHeader{Xid: r.xid, Op: op}, body))
+func (r *rawSession) send(op wire.Op, body wire.Record) error {
+	_, err := r.nc.Write(wire.Frame(&wire.RequestHeader{Xid: r.nc.NextXid(op), Op: op}, body))
 	return err
 }
 
 // loader fills a tree, many creations in a request and many requests under way.
 type loader struct {
-	raw
+	rawSession
 
 	made map[string]int // the number of znodes, by subtree
 	dirs int

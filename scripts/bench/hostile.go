@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
-	"net"
 	"slices"
 	"strings"
 	"sync"
@@ -17,7 +16,7 @@ import (
 type attack struct {
 	what        string
 	connections int // at once
-	run         func(context.Context, *raw) error
+	run         func(context.Context, *rawSession) error
 }
 
 // bigValue is the size of the value that is asked for again and again, in bytes.
@@ -30,31 +29,23 @@ const pipelined = 1_000_000
 func attacks(seed uint64) []attack {
 	return []attack{
 		{"nothing", 0, nil},
-		{"random bytes", 20, func(_ context.Context, r *raw) error { return garbage(r, seed) }},
+		{"random bytes", 20, func(_ context.Context, r *rawSession) error { return garbage(r, seed) }},
 		{"half of a frame, and no more", 500, halfFrame},
 		{"a frame of 2 GiB announced", 20, giant},
-		{"a million reads, answers not read", 4, func(ctx context.Context, r *raw) error {
+		{"a million reads, answers not read", 4, func(ctx context.Context, r *rawSession) error {
 			return flood(ctx, r, wire.OpGetData, &wire.PathWatchRequest{Path: "/hostile"}, pipelined)
 		}},
-		{"a million writes, answers not read", 4, func(ctx context.Context, r *raw) error {
+		{"a million writes, answers not read", 4, func(ctx context.Context, r *rawSession) error {
 			return flood(ctx, r, wire.OpSetData, &wire.SetDataRequest{Path: "/hostile", Version: -1}, pipelined)
 		}},
-		{"a value of 500 KiB asked for 10,000 times, answers not read", 20, func(ctx context.Context, r *raw) error {
+		{"a value of 500 KiB asked for 10,000 times, answers not read", 20, func(ctx context.Context, r *rawSession) error {
 			return flood(ctx, r, wire.OpGetData, &wire.PathWatchRequest{Path: "/hostile/big"}, 10_000)
 		}},
 	}
 }
 
-// plain connects without opening a session.
-func (r *raw) plain(ctx context.Context) error {
-	d := net.Dialer{Timeout: answerTime}
-	nc, err := d.DialContext(ctx, "tcp", r.addr)
-	r.nc = nc
-	return err
-}
-
 // garbage sends random bytes in the place of everything that the protocol has.
-func garbage(r *raw, seed uint64) error {
+func garbage(r *rawSession, seed uint64) error {
 	if err := r.plain(context.Background()); err != nil {
 		return err
 	}
@@ -71,7 +62,7 @@ func garbage(r *raw, seed uint64) error {
 }
 
 // halfFrame opens a session and begins a request that never ends.
-func halfFrame(ctx context.Context, r *raw) error {
+func halfFrame(ctx context.Context, r *rawSession) error {
 	if err := r.connect(ctx); err != nil {
 		return err
 	}
@@ -84,7 +75,7 @@ func halfFrame(ctx context.Context, r *raw) error {
 }
 
 // giant opens a session and announces more than any server takes.
-func giant(ctx context.Context, r *raw) error {
+func giant(ctx context.Context, r *rawSession) error {
 	if err := r.connect(ctx); err != nil {
 		return err
 	}
@@ -96,7 +87,7 @@ func giant(ctx context.Context, r *raw) error {
 }
 
 // flood sends the same request over and over and reads nothing.
-func flood(ctx context.Context, r *raw, op wire.Op, body wire.Record, times int) error {
+func flood(ctx context.Context, r *rawSession, op wire.Op, body wire.Record, times int) error {
 	if err := r.connect(ctx); err != nil {
 		return err
 	}
@@ -155,7 +146,7 @@ func (e *ensemble) under(ctx context.Context, o *options, f *figures, a attack) 
 	for i := range a.connections {
 		wg.Go(func() { // ends with the context
 			for bad.Err() == nil {
-				r := &raw{addr: e.Servers[i%len(e.Servers)]}
+				r := &rawSession{addr: e.Servers[i%len(e.Servers)]}
 				_ = a.run(bad, r) // failure is expected
 				r.hangUp()
 				_ = pause(bad, redialPause)

@@ -27,7 +27,7 @@ func TestAttacks(t *testing.T) {
 		ended := make(chan struct{})
 		go func() { // waited for below
 			defer close(ended)
-			r := &raw{addr: server}
+			r := &rawSession{addr: server}
 			_ = a.run(ctx, r) // that it fails is what it is for
 			r.hangUp()
 		}()

@@ -41,7 +41,7 @@ func measureScale(ctx context.Context, o *options, e *ensemble, f *figures) erro
 	if err != nil {
 		return err
 	}
-	s := &scale{e: e, o: o, f: f, load: &loader{raw: raw{addr: leader.Address}}}
+	s := &scale{e: e, o: o, f: f, load: &loader{rawSession: rawSession{addr: leader.Address}}}
 	if s.conn, err = connect(ctx, leader.Address); err != nil {
 		return err
 	}

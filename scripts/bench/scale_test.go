@@ -71,7 +71,7 @@ func TestFill(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer conn.Close()
-	l := &loader{raw: raw{addr: server}}
+	l := &loader{rawSession: rawSession{addr: server}}
 	if err := l.connect(t.Context()); err != nil {
 		t.Fatal(err)
 	}

@@ -21,7 +21,7 @@ type task struct {
 // order, so one goroutine serves all workers, and sends their next requests in one write. This leaves most of
 // the machine to the servers.
 type stream struct {
-	raw
+	rawSession
 
 	br      *bufio.Reader
 	workers []*worker
@@ -31,7 +31,7 @@ type stream struct {
 }
 
 func newStream(ctx context.Context, server string) (*stream, error) {
-	s := &stream{raw: raw{addr: server, patience: sessionTimeout}}
+	s := &stream{rawSession: rawSession{addr: server, patience: sessionTimeout}}
 	if err := s.connect(ctx); err != nil {
 		s.hangUp()
 		return nil, fmt.Errorf("no session with %s: %w", server, err)
@@ -102,12 +102,11 @@ func (s *stream) ask(w *worker, next func(*worker) *task) {
 	if t == nil {
 		return
 	}
-	s.xid++
 	start := len(s.out)
-	h := wire.RequestHeader{Xid: s.xid, Op: t.op}
+	h := wire.RequestHeader{Xid: s.nc.NextXid(t.op), Op: t.op}
 	s.out = wire.PutLength(t.body.Append(h.Append(append(s.out, 0, 0, 0, 0))), start)
 	s.waiting = append(s.waiting, w)
-	w.task, w.xid, w.sent = t, s.xid, time.Now()
+	w.task, w.xid, w.sent = t, h.Xid, time.Now()
 	w.turn++
 }
 

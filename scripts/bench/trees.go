@@ -104,7 +104,7 @@ func growTrees(ctx context.Context, e *ensemble, c *ops.Conn, cmds []treeCommand
 	if err != nil {
 		return err
 	}
-	l := &loader{raw: raw{addr: leader.Address}}
+	l := &loader{rawSession: rawSession{addr: leader.Address}}
 	if err := l.connect(ctx); err != nil {
 		return err
 	}

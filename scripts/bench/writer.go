@@ -27,7 +27,7 @@ type mark struct {
 // takes up again after every failure. It speaks the protocol itself because it has
 // to connect again at once.
 type writer struct {
-	raw
+	rawSession
 
 	path  string
 	marks chan<- mark

@@ -1,13 +1,13 @@
 package differ
 
 import (
-	"bufio"
+	"context"
 	"errors"
 	"fmt"
-	"net"
 	"time"
 
 	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/scripts/internal/raw"
 )
 
 // frameTimeout bounds the wait for one frame. A server that exceeds it was starved, which is no
@@ -17,20 +17,11 @@ const frameTimeout = time.Minute
 // sessionTime is the longest timeout that servers give, in milliseconds.
 const sessionTime = 40_000
 
-// errEnded means that the server has ended the connection.
-var errEnded = errors.New("the server ended the connection")
-
-// reply is one frame, its header taken off.
-type reply struct {
-	wire.ReplyHeader
-	body []byte
-}
+type reply = raw.Reply
 
 // client is one session on one connection.
 type client struct {
-	nc       net.Conn
-	br       *bufio.Reader
-	xid      int32
+	nc       *raw.Conn
 	id       int64
 	password []byte
 	events   []reply // received, and not yet consumed
@@ -38,87 +29,37 @@ type client struct {
 
 // dial opens a session, or takes one up with its id and password.
 func dial(addr string, id int64, password []byte) (*client, error) {
-	nc, err := net.Dial("tcp", addr)
+	nc, err := raw.Dial(context.Background(), addr, frameTimeout)
 	if err != nil {
 		return nil, err
 	}
-	if password == nil {
-		password = make([]byte, wire.PasswordLen)
-	}
-	c := &client{nc: nc, br: bufio.NewReader(nc)}
-	hello := wire.ConnectRequest{Timeout: sessionTime, SessionID: id, Password: password, HasReadOnly: true}
-	err = c.write(wire.Frame(&hello))
-	var frame []byte
-	if err == nil {
-		frame, err = c.frame()
-	}
-	var r wire.ConnectResponse
-	d := wire.NewDecoder(frame)
-	r.Decode(&d)
-	if err = errors.Join(err, d.Err()); err == nil && r.SessionID == 0 {
-		err = fmt.Errorf("session 0x%x is not known", id)
-	}
+	_ = nc.SetDeadline(time.Now().Add(frameTimeout))
+	session, err := nc.Hello(wire.ConnectRequest{Timeout: sessionTime, SessionID: id, Password: password})
 	if err != nil {
 		_ = nc.Close()
 		return nil, err
 	}
-	c.id, c.password = r.SessionID, r.Password
-	return c, nil
+	return &client{nc: nc, id: session.SessionID, password: session.Password}, nil
 }
-
-func (c *client) write(frame []byte) error {
-	_ = c.nc.SetDeadline(time.Now().Add(frameTimeout))
-	_, err := c.nc.Write(frame)
-	return err
-}
-
-func (c *client) frame() ([]byte, error) { return wire.ReadFrame(c.br, 64<<20, nil) }
 
 // send sends a request and returns the xid that its reply will have.
 func (c *client) send(op wire.Op, body []byte) (int32, error) {
-	xid, ok := map[wire.Op]int32{
-		wire.OpPing: wire.XidPing, wire.OpAuth: wire.XidAuth, wire.OpSetWatches: wire.XidSetWatches, wire.OpSetWatches2: wire.XidSetWatches,
-	}[op]
-	if !ok {
-		c.xid++
-		xid = c.xid
-	}
-	h := wire.RequestHeader{Xid: xid, Op: op}
-	b := append(h.Append(make([]byte, 4)), body...)
-	return xid, c.write(wire.PutLength(b, 0))
+	_ = c.nc.SetDeadline(time.Now().Add(frameTimeout))
+	return c.nc.Send(op, body)
 }
 
 // receive returns the reply with an xid, and keeps the events that come before it.
 func (c *client) receive(xid int32) (reply, error) {
-	for {
-		frame, err := c.frame()
-		var timeout net.Error
-		if errors.As(err, &timeout) && timeout.Timeout() {
-			return reply{}, fmt.Errorf("no reply within %v", frameTimeout)
-		}
-		if err != nil {
-			return reply{}, errEnded
-		}
-		var r reply
-		d := wire.NewDecoder(frame)
-		r.Decode(&d)
-		r.body = d.Rest()
-		switch {
-		case d.Err() != nil:
-			return r, d.Err()
-		case r.Xid == xid:
-			return r, nil
-		case r.Xid != wire.XidNotification:
-			return r, fmt.Errorf("a reply to %d, want one to %d", r.Xid, xid)
-		}
-		c.events = append(c.events, r)
-	}
+	return c.nc.Receive(xid, func(event reply) error {
+		c.events = append(c.events, event)
+		return nil
+	})
 }
 
 func (c *client) call(op wire.Op, body []byte) (reply, error) {
 	xid, err := c.send(op, body)
 	if err != nil {
-		return reply{}, errEnded
+		return reply{}, raw.ErrEnded
 	}
 	return c.receive(xid)
 }
@@ -144,7 +85,7 @@ const pingsUntilOpen = 1000
 // ends reports whether the server ends the connection.
 func (c *client) ends() (bool, error) {
 	for range pingsUntilOpen {
-		if _, err := c.call(wire.OpPing, nil); errors.Is(err, errEnded) {
+		if _, err := c.call(wire.OpPing, nil); errors.Is(err, raw.ErrEnded) {
 			return true, nil
 		} else if err != nil {
 			return false, err

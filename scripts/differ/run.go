@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 
 	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/scripts/internal/raw"
 )
 
 // ensemble is one of the two that are compared.
@@ -140,7 +141,7 @@ func (r *run) ask(s step, c *client) error {
 		b = bytes.ReplaceAll(body.Append(nil), []byte(root), []byte(r.root))
 	}
 	got, err := c.call(op, b)
-	if errors.Is(err, errEnded) {
+	if errors.Is(err, raw.ErrEnded) {
 		r.say("the connection ends")
 		return r.again(s, c)
 	}
@@ -207,7 +208,7 @@ func (r *run) note(op wire.Op, got reply) {
 	if got.Err != wire.CodeOK {
 		return
 	}
-	d := wire.NewDecoder(got.body)
+	d := wire.NewDecoder(got.Body)
 	switch op {
 	case wire.OpCreate, wire.OpCreate2, wire.OpCreateContainer, wire.OpCreateTTL:
 		r.made[d.String()] = struct{}{}

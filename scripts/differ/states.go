@@ -31,7 +31,7 @@ func (e *ensemble) states() ([]string, error) {
 			return nil, err
 		}
 		var s wire.Stat
-		d := wire.NewDecoder(got.body)
+		d := wire.NewDecoder(got.Body)
 		d.Bytes()
 		s.Decode(&d)
 		lines = append(lines, fmt.Sprintf("server %d: /zookeeper/config has version %d, its mtime is set: %t", i+1, s.Version, s.Mtime > 0))

@@ -68,7 +68,7 @@ func (t *tape) reply(op wire.Op, r reply, exact bool, last int64) {
 		at = "any"
 	}
 	t.say("%d at %s", int32(r.Err), at)
-	d := wire.NewDecoder(r.body)
+	d := wire.NewDecoder(r.Body)
 	if r.Err == wire.CodeOK {
 		t.body(op, &d)
 	}
@@ -164,7 +164,7 @@ func (t *tape) time(zxid, ms int64) string {
 
 func (t *tape) event(r reply) string {
 	var e wire.WatcherEvent
-	d := wire.NewDecoder(r.body)
+	d := wire.NewDecoder(r.Body)
 	e.Decode(&d)
 	at := zxid(r.Zxid)
 	if t.older {

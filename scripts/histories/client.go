@@ -1,16 +1,14 @@
 package histories
 
 import (
-	"bufio"
 	"context"
 	"errors"
-	"fmt"
 	"math/rand/v2"
-	"net"
 	"time"
 
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/scripts/internal/raw"
 )
 
 // A client's timeout is between these bounds. After it, the client leaves a paused server for another one.
@@ -37,10 +35,8 @@ type client struct {
 	password []byte
 	timeout  time.Duration
 	zxid     int64 // the last zxid that the client has seen
-	xid      int32
 	server   string
-	nc       net.Conn
-	br       *bufio.Reader
+	nc       *raw.Conn
 	watched  map[string]bool
 }
 
@@ -71,37 +67,24 @@ func (c *client) ready(ctx context.Context) error {
 
 // greet opens or takes up the session on the server, and its watches.
 func (c *client) greet(ctx context.Context) error {
-	d := net.Dialer{Timeout: maxClientTimeout}
-	nc, err := d.DialContext(ctx, "tcp", c.server)
+	nc, err := raw.Dial(ctx, c.server, maxClientTimeout)
 	if err != nil {
 		return err
 	}
-	c.nc, c.br = nc, bufio.NewReader(nc)
+	c.nc = nc
 	call := c.log.now()
 	c.hurry()
-	password := c.password
-	if c.session == 0 {
-		password = make([]byte, wire.PasswordLen)
+	resp, err := nc.Hello(wire.ConnectRequest{
+		LastZxidSeen: c.zxid, Timeout: int32(askedTimeout.Milliseconds()), SessionID: c.session, Password: c.password,
+	})
+	if errors.Is(err, raw.ErrExpired) {
+		c.note(record{Kind: expired, Call: call, Return: c.log.now(), Timeout: c.timeout})
+		c.forget()
 	}
-	hello := wire.ConnectRequest{LastZxidSeen: c.zxid, Timeout: int32(askedTimeout.Milliseconds()), SessionID: c.session, Password: password, HasReadOnly: true}
-	if _, err := nc.Write(wire.Frame(&hello)); err != nil {
-		return err
-	}
-	frame, err := wire.ReadFrame(c.br, wire.DefaultMaxFrame, nil)
 	if err != nil {
 		return err
 	}
-	var resp wire.ConnectResponse
-	dec := wire.NewDecoder(frame)
-	if resp.Decode(&dec); dec.Err() != nil {
-		return dec.Err()
-	}
-	if resp.SessionID == 0 {
-		c.note(record{Kind: expired, Call: call, Return: c.log.now(), Timeout: c.timeout})
-		c.forget()
-		return errors.New("the session has expired")
-	}
-	c.session, c.password = resp.SessionID, append([]byte(nil), resp.Password...)
+	c.session, c.password = resp.SessionID, resp.Password
 	c.timeout = time.Duration(resp.Timeout) * time.Millisecond
 	c.note(record{Kind: connect, Call: call, Return: c.log.now(), Timeout: c.timeout})
 	return c.rearm()
@@ -143,67 +126,27 @@ func (c *client) drop() {
 	}
 }
 
-// reply is an answer of a server.
-type reply struct {
-	wire.ReplyHeader
-
-	body []byte
-}
+type reply = raw.Reply
 
 // call sends one request and waits for its answer. Without one the connection is over.
 func (c *client) call(op wire.Op, body wire.Record) (reply, error) {
-	r, err := c.exchange(op, body)
+	c.hurry()
+	r, err := c.nc.Call(op, body, c.fired)
+	if err == nil && (r.Err == wire.CodeSessionMoved || r.Err == wire.CodeSessionExpired) {
+		err = r.Err
+	}
 	if err != nil {
 		c.drop()
-	}
-	return r, err
-}
-
-func (c *client) exchange(op wire.Op, body wire.Record) (reply, error) {
-	c.xid++
-	h := wire.RequestHeader{Xid: c.xid, Op: op}
-	if op == wire.OpSetWatches {
-		h.Xid = wire.XidSetWatches
-	}
-	frame := wire.Frame(&h)
-	if body != nil {
-		frame = wire.Frame(&h, body)
-	}
-	c.hurry()
-	if _, err := c.nc.Write(frame); err != nil {
 		return reply{}, err
 	}
-	for {
-		frame, err := wire.ReadFrame(c.br, 4*wire.DefaultMaxFrame, nil)
-		if err != nil {
-			return reply{}, err
-		}
-		var r reply
-		d := wire.NewDecoder(frame)
-		r.Decode(&d)
-		r.body = d.Rest()
-		switch {
-		case d.Err() != nil:
-			return reply{}, d.Err()
-		case r.Xid == wire.XidNotification:
-			if err := c.fired(r); err != nil {
-				return reply{}, err
-			}
-		case r.Xid != h.Xid:
-			return reply{}, fmt.Errorf("a reply to %d, not to %d", r.Xid, h.Xid)
-		case r.Err == wire.CodeSessionMoved || r.Err == wire.CodeSessionExpired:
-			return reply{}, r.Err
-		default:
-			c.zxid = max(c.zxid, r.Zxid)
-			return r, nil
-		}
-	}
+	c.zxid = max(c.zxid, r.Zxid)
+	return r, nil
 }
 
 // fired notes the event of a watch.
 func (c *client) fired(r reply) error {
 	var e wire.WatcherEvent
-	d := wire.NewDecoder(r.body)
+	d := wire.NewDecoder(r.Body)
 	if e.Decode(&d); d.Err() != nil {
 		return d.Err()
 	}

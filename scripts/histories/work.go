@@ -139,7 +139,7 @@ func (w *work) create(k kind, path string, flags int32) {
 	got, err := w.call(wire.OpCreate, &wire.CreateRequest{Path: path, Data: padded(r.Value), ACL: wire.WorldACL(), Flags: flags})
 	if k == next && err == nil && got.Err == wire.CodeOK {
 		var made wire.CreateResponse
-		d := wire.NewDecoder(got.body)
+		d := wire.NewDecoder(got.Body)
 		made.Decode(&d)
 		r.Value = made.Path
 	}
@@ -151,7 +151,7 @@ func (w *work) set(path string, version int32) {
 	got, err := w.call(wire.OpSetData, &wire.SetDataRequest{Path: path, Data: padded(r.Value), Version: version})
 	if err == nil && got.Err == wire.CodeOK {
 		var stat wire.Stat
-		d := wire.NewDecoder(got.body)
+		d := wire.NewDecoder(got.Body)
 		stat.Decode(&d)
 		r.Made, r.Mzxid = stat.Version, stat.Mzxid
 	}
@@ -182,7 +182,7 @@ func (w *work) look(r record) (record, bool) {
 	got, err := w.call(wire.OpGetData, &wire.PathWatchRequest{Path: r.Path, Watch: r.Watch})
 	if err == nil && got.Err == wire.CodeOK {
 		var data wire.GetDataResponse
-		d := wire.NewDecoder(got.body)
+		d := wire.NewDecoder(got.Body)
 		data.Decode(&d)
 		r.Value, r.Version, r.Mzxid = valueOf(data.Data), data.Stat.Version, data.Stat.Mzxid
 		if r.Watch {
@@ -201,7 +201,7 @@ func (w *work) list(path string) (record, bool) {
 	got, err := w.call(wire.OpGetChildren, &wire.PathWatchRequest{Path: path})
 	if err == nil && got.Err == wire.CodeOK {
 		var children wire.GetChildrenResponse
-		d := wire.NewDecoder(got.body)
+		d := wire.NewDecoder(got.Body)
 		children.Decode(&d)
 		r.Names = append([]string{}, children.Children...)
 	}
@@ -243,7 +243,7 @@ func (w *work) multi(m *wire.MultiRequest, rs []record) {
 		return
 	}
 	var results wire.MultiResponse
-	d := wire.NewDecoder(got.body)
+	d := wire.NewDecoder(got.Body)
 	if results.Decode(&d); d.Err() != nil || len(results.Results) != len(rs) {
 		return // refused as a whole
 	}

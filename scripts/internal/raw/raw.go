@@ -1,0 +1,141 @@
+// Package raw speaks ZooKeeper's protocol for the programs that test and measure servers. It does
+// nothing by itself: no ping, no reconnect, no repetition and no deadline.
+package raw
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"time"
+
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+const maxFrame = 64 << 20
+
+var (
+	// ErrExpired means that the server does not know the session of a handshake.
+	ErrExpired = errors.New("the session has expired")
+	// ErrEnded means that the server has ended the connection.
+	ErrEnded = errors.New("the server ended the connection")
+)
+
+// Conn is one connection to a server. Its reads are buffered.
+type Conn struct {
+	net.Conn
+
+	in  *bufio.Reader
+	xid int32
+}
+
+// Reply is a frame from a server: an answer or an event.
+type Reply struct {
+	wire.ReplyHeader
+
+	Body []byte
+}
+
+// Dial connects without a handshake.
+func Dial(ctx context.Context, addr string, timeout time.Duration) (*Conn, error) {
+	d := net.Dialer{Timeout: timeout}
+	nc, err := d.DialContext(ctx, "tcp", addr)
+	if err != nil {
+		return nil, err
+	}
+	return &Conn{Conn: nc, in: bufio.NewReader(nc)}, nil
+}
+
+// Read implements io.Reader.
+func (c *Conn) Read(b []byte) (int, error) { return c.in.Read(b) }
+
+// Hello opens a session, or resumes the one that req names.
+func (c *Conn) Hello(req wire.ConnectRequest) (wire.ConnectResponse, error) {
+	var resp wire.ConnectResponse
+	if req.Password == nil {
+		req.Password = make([]byte, wire.PasswordLen)
+	}
+	req.HasReadOnly = true
+	if _, err := c.Write(wire.Frame(&req)); err != nil {
+		return resp, err
+	}
+	frame, err := c.frame()
+	if err != nil {
+		return resp, err
+	}
+	d := wire.NewDecoder(frame)
+	resp.Decode(&d)
+	if d.Err() == nil && resp.SessionID == 0 {
+		return resp, ErrExpired
+	}
+	return resp, d.Err()
+}
+
+// NextXid returns the xid for a request. Some operations have a fixed one.
+func (c *Conn) NextXid(op wire.Op) int32 {
+	switch op {
+	case wire.OpPing:
+		return wire.XidPing
+	case wire.OpAuth:
+		return wire.XidAuth
+	case wire.OpSetWatches, wire.OpSetWatches2:
+		return wire.XidSetWatches
+	}
+	c.xid++
+	return c.xid
+}
+
+// Send sends a request with an encoded body, and returns the xid that its reply will have.
+func (c *Conn) Send(op wire.Op, body []byte) (int32, error) {
+	h := wire.RequestHeader{Xid: c.NextXid(op), Op: op}
+	frame := append(h.Append(make([]byte, 4)), body...)
+	_, err := c.Write(wire.PutLength(frame, 0))
+	return h.Xid, err
+}
+
+// Receive returns the reply with an xid. onEvent gets the events before it; if it is nil, an event is
+// an error.
+func (c *Conn) Receive(xid int32, onEvent func(Reply) error) (Reply, error) {
+	for {
+		var r Reply
+		frame, err := c.frame()
+		if err != nil {
+			return r, err
+		}
+		d := wire.NewDecoder(frame)
+		r.Decode(&d)
+		r.Body = d.Rest()
+		if d.Err() != nil || r.Xid == xid {
+			return r, d.Err()
+		}
+		if r.Xid != wire.XidNotification || onEvent == nil {
+			return r, fmt.Errorf("a reply to %d, want one to %d", r.Xid, xid)
+		}
+		if err := onEvent(r); err != nil {
+			return r, err
+		}
+	}
+}
+
+// Call is Send and Receive. A request of nil has no body.
+func (c *Conn) Call(op wire.Op, request wire.Record, onEvent func(Reply) error) (Reply, error) {
+	var body []byte
+	if request != nil {
+		body = request.Append(nil)
+	}
+	xid, err := c.Send(op, body)
+	if err != nil {
+		return Reply{}, err
+	}
+	return c.Receive(xid, onEvent)
+}
+
+func (c *Conn) frame() ([]byte, error) {
+	frame, err := wire.ReadFrame(c.in, maxFrame, nil)
+	if err != nil && !errors.Is(err, os.ErrDeadlineExceeded) {
+		err = fmt.Errorf("%w: %w", ErrEnded, err)
+	}
+	return frame, err
+}
