@@ -2,7 +2,8 @@ package ops
 
 import (
 	"context"
-	"sync"
+
+	"golang.org/x/sync/errgroup"
 )
 
 // parallelCalls is the maximum number of concurrent calls in Parallel.
@@ -10,26 +11,18 @@ const parallelCalls = 64
 
 // Parallel calls f for 0 to n-1 concurrently, and returns the first error.
 func Parallel(ctx context.Context, n int, f func(ctx context.Context, i int) error) error {
-	ctx, cancel := context.WithCancelCause(ctx)
-	defer cancel(nil)
-	next := make(chan int)
-	var wg sync.WaitGroup
-	for range min(n, parallelCalls) {
-		wg.Go(func() { // ends when next is closed
-			for i := range next {
-				if ctx.Err() != nil {
-					continue
-				}
-				if err := f(ctx, i); err != nil {
-					cancel(err) // the first one stays
-				}
+	g, running := errgroup.WithContext(ctx)
+	g.SetLimit(parallelCalls)
+	for i := range n {
+		g.Go(func() error {
+			if running.Err() != nil {
+				return context.Cause(running)
 			}
+			return f(running, i)
 		})
 	}
-	for i := range n {
-		next <- i
+	if g.Wait() != nil {
+		return context.Cause(running) // the first error, or the cause of ctx if that came before
 	}
-	close(next)
-	wg.Wait()
 	return context.Cause(ctx)
 }

@@ -1,27 +1,19 @@
 package queue
 
-import "sync"
+import (
+	"golang.org/x/sync/errgroup"
+)
 
 // maxInFlight is how many requests wait for their answers at the same time.
 const maxInFlight = 64
 
-// each calls f for every element, maxInFlight at a time, and returns the first error of the list.
+// each calls f for every element, maxInFlight at a time, and returns the first error. Unlike
+// ops.Parallel it continues after an error: one item that is gone must not keep the others claimed.
 func each[T any](all []T, f func(i int, one *T) error) error {
-	errs := make([]error, len(all))
-	slots := make(chan struct{}, maxInFlight)
-	var wg sync.WaitGroup
+	var g errgroup.Group
+	g.SetLimit(maxInFlight)
 	for i := range all {
-		slots <- struct{}{}
-		wg.Go(func() { // ends with f
-			defer func() { <-slots }()
-			errs[i] = f(i, &all[i])
-		})
+		g.Go(func() error { return f(i, &all[i]) })
 	}
-	wg.Wait()
-	for _, err := range errs {
-		if err != nil {
-			return err
-		}
-	}
-	return nil
+	return g.Wait()
 }
