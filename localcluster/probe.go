@@ -5,10 +5,10 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
-	"strings"
 	"sync"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/srvr"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -19,7 +19,8 @@ type answer struct {
 	mode    string // "" if it does not serve
 }
 
-// The pauses between two probes of a server that is not ready.
+// The pauses between two probes of a server that is not ready. Those of ops.Retry are ten times as
+// long, which would slow the start of every embedded ensemble.
 const (
 	firstPause = 2 * time.Millisecond
 	lastPause  = 50 * time.Millisecond
@@ -34,19 +35,8 @@ func ask(ctx context.Context, addr string) (answer, error) {
 	if err != nil {
 		return answer{}, err
 	}
-	var a answer
-	for line := range strings.Lines(text) {
-		key, value, _ := strings.Cut(strings.TrimSpace(line), ": ")
-		switch key {
-		case "Zookeeper version":
-			a.version, _, _ = strings.Cut(value, ",")
-		case "Zxid":
-			a.zxid = value
-		case "Mode":
-			a.mode = value
-		}
-	}
-	return a, nil
+	a := srvr.Parse(text)
+	return answer{version: a.Version, zxid: a.Zxid, mode: a.Mode}, nil
 }
 
 // say sends a four-letter word to a server and returns the answer: "" while the server does not serve.

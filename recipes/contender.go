@@ -9,14 +9,9 @@ import (
 	"strconv"
 	"strings"
 	"sync"
-)
 
-// contenderName matches the znodes of queued clients: those of this package, Curator and kazoo (see
-// [layouts]), of the WriteLock of ZooKeeper's own recipes ("x-"), and of its example of a leader election
-// ("-n_"). The sequence number follows: ten digits, or fewer with a minus. The pattern is compiled on demand.
-var contenderName = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`(__READ__lock-|__READ____lock__|(?:^|-)lock-|__lock__|__rlock__|__READ__|__WRIT__|^x-[0-9]+-|-latch-|-lease-|-n_)(-?[0-9]{9,10})$`)
-})
+	"github.com/zooctl/zooctl/internal/lockname"
+)
 
 // unique matches the random id in the names of Curator, kazoo and this package, after its hyphens are removed.
 var unique = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[0-9a-f]{32}$`) })
@@ -31,7 +26,7 @@ type contender struct {
 
 // shared reports whether the znode is a reader's, so that other readers do not wait for it.
 func (c contender) shared() bool {
-	return strings.HasPrefix(c.mark, "__READ__") || c.mark == "__rlock__"
+	return lockname.IsReader(c.mark)
 }
 
 // contenders returns the queue among the children of path, the first client first. Only the sequence numbers
@@ -43,11 +38,11 @@ func (c contender) shared() bool {
 func contenders(path string, children []string) ([]contender, error) {
 	var queue []contender
 	for _, name := range children {
-		m := contenderName().FindStringSubmatch(name)
-		if m == nil || len(m[2]) < 10 {
-			continue // a number without a minus has ten digits
+		mark, number, ok := lockname.Split(name)
+		if !ok {
+			continue
 		}
-		n, err := strconv.ParseInt(m[2], 10, 64)
+		n, err := strconv.ParseInt(number, 10, 64)
 		switch {
 		case err != nil || n > math.MaxInt32 || n < math.MinInt32:
 			return nil, fmt.Errorf("lock %s: %w: the znode %q has a sequence number that no server gives", path, ErrBadLock, name)
@@ -55,8 +50,8 @@ func contenders(path string, children []string) ([]contender, error) {
 			return nil, fmt.Errorf("lock %s: %w: the znode %q has a negative sequence number: the numbers under this path are used up, and the order of the queue is lost; "+
 				"delete the path when it is not in use, and they start again at 0", path, ErrBadLock, name)
 		}
-		c := contender{name: name, number: n, mark: m[1], party: name}
-		id := strings.ReplaceAll(strings.TrimPrefix(strings.TrimSuffix(name, m[1]+m[2]), "_c_"), "-", "")
+		c := contender{name: name, number: n, mark: mark, party: name}
+		id := strings.ReplaceAll(strings.TrimPrefix(strings.TrimSuffix(name, mark+number), "_c_"), "-", "")
 		if unique().MatchString(id) {
 			c.party = id
 		}

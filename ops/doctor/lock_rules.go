@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/zooctl/zooctl/internal/lockname"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -72,8 +73,9 @@ func (q *queue) add(s *examination, path, name string, stat *ops.Stat) {
 	if line, err := s.InLine(path, []string{name}); err != nil || len(line) == 0 {
 		return
 	}
-	q.permits = q.permits || strings.Contains(name, "-lease-") || strings.Contains(name, "__READ__") || strings.Contains(name, "__rlock__")
-	q.elects = q.elects || strings.Contains(name, "-latch-") || strings.Contains(name, "-n_")
+	mark, _, _ := lockname.Split(name)
+	q.permits = q.permits || lockname.IsPermit(mark) || lockname.IsReader(mark)
+	q.elects = q.elects || lockname.IsCandidate(mark)
 	if q.first == "" || ops.BySequence(name, q.first) < 0 {
 		q.first, q.owner, q.since = name, stat.EphemeralOwner, *stat
 	}

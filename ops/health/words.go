@@ -1,9 +1,12 @@
 package health
 
 import (
+	"cmp"
 	"errors"
 	"strconv"
 	"strings"
+
+	"github.com/zooctl/zooctl/internal/srvr"
 )
 
 // Errors for replies that carry no data.
@@ -22,22 +25,19 @@ var srvrNames = map[string]string{
 
 // readSrvr reads the answer to srvr into s.
 func readSrvr(s *Server, text string) error {
-	for line := range strings.Lines(wholeLines(text)) {
-		key, value, ok := strings.Cut(strings.TrimSpace(line), ": ")
-		switch name := srvrNames[key]; {
-		case !ok:
-		case key == "Zookeeper version":
-			s.Version = release(value)
-		case key == "Mode":
-			s.Role = Role(value)
-		case key == "Zxid":
-			zxid, _ := strconv.ParseUint(strings.TrimPrefix(value, "0x"), 16, 64) // 0 is none
-			s.Zxid = int64(zxid)
-		case key == "Latency min/avg/max":
-			for i, v := range strings.SplitN(value, "/", 3) {
-				s.Metrics.put([]string{"min_latency", AvgLatency, MaxLatency}[i], v)
-			}
-		case name != "":
+	a := srvr.Parse(text)
+	s.Version = cmp.Or(release(a.Version), s.Version)
+	s.Role = cmp.Or(Role(a.Mode), s.Role)
+	if zxid, err := strconv.ParseUint(strings.TrimPrefix(a.Zxid, "0x"), 16, 64); err == nil {
+		s.Zxid = int64(zxid)
+	}
+	if latency, ok := a.Lines["Latency min/avg/max"]; ok {
+		for i, v := range strings.SplitN(latency, "/", 3) {
+			s.Metrics.put([]string{"min_latency", AvgLatency, MaxLatency}[i], v)
+		}
+	}
+	for label, name := range srvrNames {
+		if value, ok := a.Lines[label]; ok {
 			s.Metrics.put(name, value)
 		}
 	}

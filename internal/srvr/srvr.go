@@ -1,0 +1,25 @@
+// Package srvr reads a server's answer to the four-letter word srvr.
+package srvr
+
+import "strings"
+
+// Answer is the answer, with its values as text.
+type Answer struct {
+	Version string            // without the date of the build
+	Mode    string            // "" if the server does not serve
+	Zxid    string            // hexadecimal, after 0x
+	Lines   map[string]string // all values, by their labels
+}
+
+// Parse reads an answer. It ignores a last line that was cut off.
+func Parse(text string) Answer {
+	lines := make(map[string]string)
+	for line := range strings.Lines(text) {
+		label, value, ok := strings.Cut(strings.TrimSpace(line), ": ")
+		if ok && strings.HasSuffix(line, "\n") {
+			lines[label] = value
+		}
+	}
+	version, _, _ := strings.Cut(lines["Zookeeper version"], ",")
+	return Answer{Version: version, Mode: lines["Mode"], Zxid: lines["Zxid"], Lines: lines}
+}
