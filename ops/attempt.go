@@ -26,14 +26,15 @@ type attempt struct {
 	conn   net.Conn
 	br     *bufio.Reader
 	asked  time.Duration // time of the connect request, by Awake
+	number int32         // of the connect request, within the search
 	opened bool          // the server may have created a session that only this attempt knows
 	resp   wire.ConnectResponse
 	frame  []byte // the response, still encoded
 	err    error
 }
 
-// ask connects to an address and sends the connect request. The server has to answer within limit.
-func (f *search) ask(a *attempt, limit time.Duration) error {
+// ask connects to an address and sends the connect request.
+func (f *search) ask(a *attempt) error {
 	ctx, cancel := context.WithTimeout(f.ctx, f.limit())
 	defer cancel()
 	conn, err := open(ctx, a.addr)
@@ -51,15 +52,12 @@ func (f *search) ask(a *attempt, limit time.Duration) error {
 			return cmp.Or(secure.tlsError(f.ctx, a.addr, err), err)
 		}
 	}
-	a.br = bufio.NewReaderSize(a.conn, 64<<10)
-	if f.existing {
-		select {
-		case f.asking <- struct{}{}:
-		case <-f.ctx.Done():
-			return f.ctx.Err()
-		}
+	a.br = bufio.NewReader(a.conn)
+	a.number = f.requests.Add(1)
+	if f.ctx.Err() != nil {
+		return f.ctx.Err() // a late request would move the session
 	}
-	_ = a.conn.SetDeadline(time.Now().Add(limit))
+	_ = a.conn.SetDeadline(time.Now().Add(f.limit()))
 	stop := context.AfterFunc(f.ctx, func() { _ = a.conn.SetDeadline(time.Now()) })
 	a.asked, a.opened = Awake(), !f.existing
 	err = f.s.greet(a)
@@ -69,14 +67,10 @@ func (f *search) ask(a *attempt, limit time.Duration) error {
 	if err == nil {
 		return nil
 	}
-	if f.existing {
-		_ = a.conn.Close() // before the next server is asked
-		f.release()
-	}
 	if timeout, ok := errors.AsType[net.Error](err); ok && timeout.Timeout() {
 		return errMute
 	}
-	a.opened = !f.existing && a.resp.SessionID != 0 // the server refused the identity after it had created the session
+	a.opened = !f.existing && a.frame != nil // the server refused the identity after it had created the session
 	if isClosed(err) {
 		return f.whyClosed(a)
 	}
@@ -123,12 +117,19 @@ func (a *attempt) leave() {
 // of its own replies.
 func (s *zkTransport) greet(a *attempt) error {
 	var req wire.ConnectRequest
-	d := wire.NewDecoder(s.hello[min(4, len(s.hello)):])
-	if req.Decode(&d); d.Err() != nil {
-		return d.Err()
+	if err := decode(s.hello[min(4, len(s.hello)):], &req); err != nil {
+		return err
 	}
 	req.LastZxidSeen = max(req.LastZxidSeen, s.c.zxid.Load())
-	if _, err := a.conn.Write(wire.Frame(&req)); err != nil {
+	return a.handshake(&req, s.c.auth())
+}
+
+// keeperNotReady is the protocol version with which ClickHouse Keeper refuses a session while it has no leader.
+const keeperNotReady = 42
+
+// handshake sends a connect request, checks the answer, and authenticates the SASL identities.
+func (a *attempt) handshake(req *wire.ConnectRequest, ids []Auth) error {
+	if _, err := a.conn.Write(wire.Frame(req)); err != nil {
 		return err
 	}
 	frame, err := wire.ReadFrame(a.br, maxHello, nil)
@@ -141,8 +142,10 @@ func (s *zkTransport) greet(a *attempt) error {
 	if err != nil {
 		return err
 	}
-	d = wire.NewDecoder(frame)
-	if a.resp.Decode(&d); d.Err() != nil {
+	switch err := decode(frame, &a.resp); {
+	case err == nil && a.resp.ProtocolVersion == keeperNotReady:
+		return ErrNoQuorum
+	case err != nil, a.resp.ProtocolVersion != 0:
 		return ErrNotZooKeeper
 	}
 	a.resp.Password = slices.Clone(a.resp.Password)
@@ -150,7 +153,7 @@ func (s *zkTransport) greet(a *attempt) error {
 	if a.resp.SessionID == 0 {
 		return nil // the session has ended
 	}
-	for _, id := range s.c.auth() {
+	for _, id := range ids {
 		if id.Scheme == SchemeSASL {
 			if err := a.authenticate(string(id.Data)); err != nil {
 				return err

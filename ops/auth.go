@@ -10,6 +10,9 @@ import (
 // AddAuth adds an identity to the session. Servers do not confirm it; a server that refuses it ends the
 // session.
 func (c *Conn) AddAuth(ctx context.Context, id Auth) error {
+	if err := ctx.Err(); err != nil {
+		return fail("auth", "", err)
+	}
 	c.mu.Lock()
 	c.cfg.Auth = append(slices.Clone(c.cfg.Auth), id) // later connections send it at their start
 	c.mu.Unlock()
@@ -17,14 +20,12 @@ func (c *Conn) AddAuth(ctx context.Context, id Auth) error {
 	if err != nil {
 		return fail("auth", "", err)
 	}
-	s.mu.Lock()
-	inner := s.inner
-	s.mu.Unlock()
-	h := wire.RequestHeader{Xid: wire.XidAuth, Op: wire.OpAuth}
-	s.write.Lock()
-	defer s.write.Unlock()
-	_, _ = inner.Write(wire.Frame(&h, &wire.AuthRequest{Scheme: id.Scheme, Auth: id.Data})) // after a failure the next connection sends it
+	_, _ = s.Write(authFrame(id)) // after a failure the next connection sends it
 	return nil
+}
+
+func authFrame(id Auth) []byte {
+	return wire.Frame(&wire.RequestHeader{Xid: wire.XidAuth, Op: wire.OpAuth}, &wire.AuthRequest{Scheme: id.Scheme, Auth: id.Data})
 }
 
 func (c *Conn) auth() []Auth {

@@ -9,201 +9,208 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// call is a pending request of this package.
-type call struct {
-	xid  int32
-	op   wire.Op
-	sent time.Duration // by the clock of awake
-	done chan outcome
-}
-
-type outcome struct {
-	code wire.Code
-	zxid int64
-	body []byte
-	err  error
-}
-
-// errCut means that the connection was lost while a request was pending.
-var errCut = errors.New("connection lost")
-
-// errUnsent means that a request was not sent.
-var errUnsent = errors.New("not sent")
-
 // MaxRequest is the maximum length of a request in bytes, unless the servers have another jute.maxbuffer. A
 // server closes the connection of a client that sends a longer one.
 const MaxRequest = wire.DefaultMaxFrame
 
-// do sends a request and waits for its reply. If the connection is lost, it repeats a read on the next one. It
-// does not repeat a write that was sent.
-func (c *Conn) do(ctx context.Context, name string, op wire.Op, path string, body wire.Record) ([]byte, int64, error) {
+// The failures of one attempt after which the request may be repeated, besides busyError.
+var (
+	errCut    = errors.New("connection lost") // and nothing was written
+	errUnsent = errors.New("not sent")
+)
+
+// request is what a caller asks of a server.
+type request struct {
+	op    wire.Op
+	path  string // for the trace
+	body  wire.Record
+	watch *watcher // the watch that the request sets, or nil
+}
+
+// call is one attempt at a request. Every call goes through [zkTransport.send] and [call.receive].
+type call struct {
+	request
+	s     *zkTransport
+	write write // the request as it is sent
+	xid   int32
+	end   int           // offset after its frame, among those that are sent together
+	began time.Time     // for the trace
+	sent  time.Duration // by Awake
+	err   error         // why it was not sent
+	done  chan outcome
+}
+
+type outcome struct {
+	code wire.Code
+	body []byte
+	err  error
+}
+
+// changes reports whether op changes znodes. Sync does not, although it goes through the log.
+func changes(op wire.Op) bool { return op.IsWrite() && op != wire.OpSync && op != wire.OpCloseSession }
+
+// do sends a request, repeats it while that is safe, and returns the body of its reply.
+func (c *Conn) do(ctx context.Context, r request) (body []byte, err error) {
+	err = c.repeat(ctx, func(s *zkTransport) (err error) {
+		body, err = s.once(ctx, r)
+		return err
+	})
+	return body, err
+}
+
+// once sends a request on this connection and waits for its reply.
+func (s *zkTransport) once(ctx context.Context, r request) ([]byte, error) {
+	return s.send(ctx, r)[0].receive(ctx)
+}
+
+// send sends requests in one write. The server executes them in order. If one may not be sent, none is. The
+// caller must receive every call, and gets all errors there.
+func (s *zkTransport) send(ctx context.Context, requests ...request) []call {
+	calls := make([]call, len(requests))
 	began := time.Now()
-	b, zxid, err := c.behind(ctx, name, op, body)
-	c.trace(op, path, began, err)
-	return b, zxid, fail(name, path, err)
-}
-
-// behind is retry for a write that may be fenced.
-func (c *Conn) behind(ctx context.Context, name string, op wire.Op, body wire.Record) ([]byte, int64, error) {
-	w, err := c.fence(ctx, op, body)
-	if err != nil {
-		return nil, 0, err
+	for i, r := range requests {
+		calls[i] = call{request: r, s: s, began: began, done: make(chan outcome, 1)}
 	}
-	b, zxid, err := c.retry(ctx, name, w.op, w.body)
+	written := 0
+	frames, err := s.c.encode(ctx, calls)
 	if err == nil {
-		b, err = w.answer(b)
+		written, err = s.transmit(calls, frames)
 	}
-	return b, zxid, err
-}
-
-// changes reports whether op is a write. Sync is none, although it goes through the log.
-func changes(op wire.Op) bool { return op.IsWrite() && op != wire.OpSync }
-
-func (c *Conn) retry(ctx context.Context, name string, op wire.Op, body wire.Record) ([]byte, int64, error) {
-	changes := changes(op)
-	if changes && c.cfg.ReadOnly {
-		return nil, 0, ErrReadOnly
+	if err == nil {
+		return calls
 	}
-	for {
-		s, err := c.await(ctx)
-		if err != nil {
-			return nil, 0, err
-		}
-		b, zxid, err := c.once(ctx, s, name, op, body)
-		switch {
-		case errors.Is(err, errUnsent):
-		case errors.Is(err, errCut) && changes, changes && ctx.Err() != nil && err != nil && errors.Is(err, ctx.Err()):
-			return nil, 0, ErrOutcomeUnknown
-		case errors.Is(err, errCut):
-		default:
-			return b, zxid, err
-		}
-		if err := c.Err(); err != nil {
-			return nil, 0, err
+	for i := range calls {
+		if written == 0 || calls[i].end > written { // a server ignores an incomplete frame
+			calls[i].err = err
 		}
 	}
+	return calls
 }
 
-// once sends a request on one connection and waits for its reply.
-func (c *Conn) once(ctx context.Context, s *zkTransport, _ string, op wire.Op, body wire.Record) ([]byte, int64, error) {
-	k, err := c.send(s, op, body)
-	if err != nil {
-		return nil, 0, err
+// encode checks that calls may be sent, and returns their frames.
+func (c *Conn) encode(ctx context.Context, calls []call) (frames []byte, err error) {
+	for i := range calls {
+		k := &calls[i]
+		if changes(k.op) && c.cfg.ReadOnly {
+			return nil, ErrReadOnly
+		}
+		if k.write, err = c.fence(ctx, k.op, k.body); err != nil {
+			return nil, err
+		}
+		if err := c.require(ctx, k.newestOp()); err != nil {
+			return nil, err
+		}
+		k.xid = ownXids | c.lastXid.Add(1)&(ownXids-1)
+		start := len(frames)
+		h := wire.RequestHeader{Xid: k.xid, Op: k.write.op}
+		frames = h.Append(append(frames, 0, 0, 0, 0))
+		if k.write.body != nil {
+			frames = k.write.body.Append(frames)
+		}
+		frames = wire.PutLength(frames, start)
+		k.end = len(frames)
+		if n := k.end - start - 4; n > c.cfg.MaxBuffer {
+			return nil, fmt.Errorf("%w: the request has %d bytes, the server takes %d", ErrTooLarge, n, c.cfg.MaxBuffer)
+		}
 	}
-	return c.receive(ctx, k)
+	return frames, ctx.Err()
 }
 
-// send sends a request on one connection. Requests from one goroutine are answered in their order.
-func (c *Conn) send(s *zkTransport, op wire.Op, body wire.Record) (*call, error) {
-	k := &call{op: op, done: make(chan outcome, 1)}
-	if err := c.sendTogether(s, []*call{k}, func(int) wire.Record { return body }); err != nil {
-		return nil, err
-	}
-	return k, nil
-}
-
-// sendTogether sends several requests in one write, which is cheaper for both sides. body returns the body of
-// each request, or nil. After an error some may have been sent, so several requests must be reads.
-func (c *Conn) sendTogether(s *zkTransport, calls []*call, body func(i int) wire.Record) error {
+// transmit registers calls for their replies, and writes their frames.
+func (s *zkTransport) transmit(calls []call, frames []byte) (written int, err error) {
+	c := s.c
+	sent := Awake()
 	c.mu.Lock()
 	if c.live != s {
 		c.mu.Unlock()
-		return errUnsent
+		return 0, errUnsent
 	}
-	for _, k := range calls {
-		c.lastXid = (c.lastXid + 1) & (ownXids - 1)
-		k.xid = ownXids | c.lastXid
-		c.calls[k.xid] = k
+	for i := range calls {
+		calls[i].sent = sent
+		c.calls[calls[i].xid] = &calls[i]
 	}
 	c.mu.Unlock()
-	var piece []byte
-	for i, k := range calls {
-		start := len(piece)
-		h := wire.RequestHeader{Xid: k.xid, Op: k.op}
-		piece = h.Append(append(piece, 0, 0, 0, 0))
-		if b := body(i); b != nil {
-			piece = b.Append(piece)
-		}
-		piece = wire.PutLength(piece, start)
-		if n := len(piece) - start - 4; n > c.cfg.MaxBuffer {
-			c.forget(calls...)
-			return fmt.Errorf("%w: the request has %d bytes, the server takes %d", ErrTooLarge, n, c.cfg.MaxBuffer)
-		}
-	}
-	sent := Awake()
-	for _, k := range calls {
-		k.sent = sent
-	}
-	if n, err := s.Write(piece); err != nil && n < len(piece) {
-		// A server ignores an incomplete frame.
-		c.forget(calls...)
+	if written, err = s.Write(frames); err != nil {
 		s.broken()
-		return errUnsent
+		return written, errUnsent
 	}
-	return nil
+	return written, nil
 }
 
-// receive waits for the reply to a request that was sent.
-func (c *Conn) receive(ctx context.Context, k *call) ([]byte, int64, error) {
+// receive waits for the reply. A write that may have been applied fails with [ErrOutcomeUnknown].
+func (k *call) receive(ctx context.Context) (body []byte, err error) {
+	err = k.err
+	if err == nil {
+		body, err = k.interpret(k.wait(ctx))
+	}
+	k.trace(err)
+	return body, err
+}
+
+func (k *call) wait(ctx context.Context) outcome {
 	select {
 	case out := <-k.done:
-		if out.err != nil {
-			return nil, 0, out.err
-		}
-		switch {
-		case out.code == wire.CodeSessionExpired, out.code == wire.CodeSessionMoved:
-			c.lose(codeError(out.code))
-		case changes(k.op) && agreed(out.code):
-			c.confirmed.agree(k.sent, c.SessionTimeout())
-		}
-		return out.body, out.zxid, codeError(out.code)
+		return out
 	case <-ctx.Done():
-		c.forget(k)
-		return nil, 0, ctx.Err()
+		k.s.c.settle(k.xid, outcome{err: ctx.Err()}) // unless the reply has come
+		return <-k.done
 	}
 }
 
-// agreed reports whether a write with this result code went through the log. If the state of the znodes was
-// the reason of a refusal, it did; a server refuses an invalid request by itself.
-func agreed(code wire.Code) bool {
-	switch code {
-	case wire.CodeOK, wire.CodeNoNode, wire.CodeNodeExists, wire.CodeBadVersion, wire.CodeNotEmpty:
-		return true
+// interpret turns an outcome into the result for the caller.
+func (k *call) interpret(out outcome) ([]byte, error) {
+	k.learn(out)
+	write := changes(k.op)
+	switch {
+	case out.err != nil && write:
+		return nil, ErrOutcomeUnknown
+	case out.err != nil:
+		return nil, out.err
 	}
-	return false
+	code := out.code
+	if code == wire.CodeOK && k.write.op == wire.OpMulti {
+		code = multiCode(out.body)
+	}
+	if write && replies[code].effect == logged {
+		k.s.c.confirmed.Agree(k.sent)
+	}
+	err := k.s.judge(code, write)
+	class := replies[code].class
+	if out.code != wire.CodeOK || class == temporary || class == unknown || code == wire.CodeRuntimeInconsistency {
+		return nil, err
+	}
+	return k.write.answer(out.body) // the caller finds the entry that has failed
 }
 
-// deliver passes a reply to the call that waits for it, if there is one.
-func (c *Conn) deliver(h wire.ReplyHeader, body []byte) {
-	c.settle(h.Xid, outcome{code: h.Err, zxid: h.Zxid, body: body})
-}
-
-func (c *Conn) settle(xid int32, o outcome) {
+// settle passes an outcome to the call that waits for it, if there is one.
+func (c *Conn) settle(xid int32, out outcome) {
 	c.mu.Lock()
 	k := c.calls[xid]
 	delete(c.calls, xid)
 	c.mu.Unlock()
-	if k != nil {
-		k.done <- o
-	}
-}
-
-func (c *Conn) forget(calls ...*call) {
-	c.mu.Lock()
-	for _, k := range calls {
-		delete(c.calls, k.xid)
-	}
-	c.mu.Unlock()
-}
-
-// trace writes a line about a request. The line contains the quoted path, but no values.
-func (c *Conn) trace(op wire.Op, path string, began time.Time, err error) {
-	if c.cfg.Trace == nil {
+	if k == nil {
 		return
 	}
-	outcome := "ok"
-	if err != nil {
-		outcome = err.Error()
+	if out.err == nil {
+		k.s.noteRoundTrip(time.Since(k.began))
+		if k.watch != nil { // before the next frame is read, which may be the event
+			c.watches.add(k.watch, k.op, out.code)
+		}
 	}
-	_, _ = fmt.Fprintf(c.cfg.Trace, "%s %q %.3fms %s\n", op, path, float64(time.Since(began).Microseconds())/1000, outcome)
+	k.done <- out
+}
+
+// trace writes a line about a call. The line contains the quoted path, but no values.
+func (k *call) trace(err error) {
+	w := k.s.c.cfg.Trace
+	if w == nil || k.op == wire.OpCloseSession {
+		return
+	}
+	result := "ok"
+	if err != nil {
+		result = err.Error()
+	}
+	k.s.c.tracing.Lock()
+	defer k.s.c.tracing.Unlock()
+	fmt.Fprintf(w, "%s %q %.3fms %s\n", k.op, k.path, float64(time.Since(k.began).Microseconds())/1000, result)
 }

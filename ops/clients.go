@@ -12,8 +12,13 @@ import (
 	"time"
 )
 
-// ErrNotTold means that no server lists its clients.
-var ErrNotTold = errors.New("the servers do not tell the addresses of their clients")
+// ErrClientsUnavailable means that no server lists its clients.
+var ErrClientsUnavailable = errors.New("the servers do not tell the addresses of their clients")
+
+// ErrNotTold is the old name of [ErrClientsUnavailable].
+//
+// Deprecated: use ErrClientsUnavailable.
+var ErrNotTold = ErrClientsUnavailable
 
 const clientsWait = 2 * time.Second // limit for each server
 
@@ -32,11 +37,11 @@ type Client struct {
 }
 
 // Clients returns the client address of each session, by session id. It asks every server in the configuration
-// of the Conn, as [AskClients] does. The error is [ErrNotTold] if no server lists its clients.
+// of the Conn, as [AskClients] does. The error is [ErrClientsUnavailable] if no server lists its clients.
 func (c *Conn) Clients(ctx context.Context, adminPort int) (map[int64]string, error) {
 	all := make(map[int64]string)
 	var reason error
-	told := false
+	listed := false
 	var mu sync.Mutex
 	var wg sync.WaitGroup
 	ctx, cancel := context.WithTimeout(ctx, clientsWait)
@@ -50,7 +55,7 @@ func (c *Conn) Clients(ctx context.Context, adminPort int) (map[int64]string, er
 				reason = fmt.Errorf("%s: %w", server, err)
 				return
 			}
-			told = true
+			listed = true
 			for _, client := range some {
 				all[client.Session] = client.Address
 			}
@@ -58,8 +63,8 @@ func (c *Conn) Clients(ctx context.Context, adminPort int) (map[int64]string, er
 	}
 	wg.Wait()
 	delete(all, 0)
-	if !told {
-		return nil, fail("stat", "", fmt.Errorf("%w: %w", ErrNotTold, reason))
+	if !listed {
+		return nil, fail("stat", "", fmt.Errorf("%w: %w", ErrClientsUnavailable, reason))
 	}
 	return all, nil
 }
@@ -85,8 +90,9 @@ func AskClients(ctx context.Context, server string, secure *TLS, adminPort int) 
 }
 
 // A line of cons describes a client: "
-// /127.0.0.1:33262[1](queued=0,recved=6,sent=6,sid=0x100010ff9c00001,lop=PING,…)".
-var consLine = regexp.MustCompile(`(?m)^\s*/([^\n]+)\[[0-9a-f]+\]\(([^\n]*)\)\r?$`)
+// /127.0.0.1:33262[1](queued=0,recved=6,sent=6,sid=0x100010ff9c00001,lop=PING,…)". ClickHouse Keeper
+// writes neither the slash nor the brackets.
+var consLine = regexp.MustCompile(`(?m)^\s*/?([^\n(]+:\d+)(?:\[[0-9a-f]+\])?\(([^\n]*)\)\r?$`)
 
 // parseCons parses the answer to cons.
 func parseCons(text string) []Client {
@@ -105,7 +111,9 @@ func parseClient(address, fields string) Client {
 		switch key {
 		case "sid":
 			id, _ := strconv.ParseUint(strings.TrimPrefix(value, "0x"), 16, 64) // 0 for none
-			c.Session = int64(id)
+			if int64(id) != -1 {                                                // ClickHouse Keeper's id for none
+				c.Session = int64(id)
+			}
 		case "lop":
 			c.LastOp = value
 		case "queued":
@@ -141,15 +149,15 @@ func parseConnections(answer []byte) ([]Client, error) {
 		Average     float64 `json:"avg_latency"`
 		Longest     int64   `json:"max_latency"`
 	}
-	var told struct {
+	var listed struct {
 		Plain  []connection `json:"connections"`
 		Secure []connection `json:"secure_connections"`
 	}
-	if err := json.Unmarshal(answer, &told); err != nil {
+	if err := json.Unmarshal(answer, &listed); err != nil {
 		return nil, err
 	}
 	all := []Client{}
-	for _, c := range append(told.Plain, told.Secure...) {
+	for _, c := range append(listed.Plain, listed.Secure...) {
 		all = append(all, Client{
 			Address: strings.TrimPrefix(c.Address, "/"), Session: c.Session, Since: time.UnixMilli(c.Established), Timeout: millis(c.Timeout),
 			Received: c.Received, Sent: c.Sent, Outstanding: c.Outstanding, LastOp: c.LastOp,

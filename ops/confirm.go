@@ -17,9 +17,6 @@ type confirmations struct {
 	asked atomic.Pointer[zkTransport] // the connection on which findObservers has got an answer
 }
 
-// agree records that a quorum has acknowledged a write that was sent at the time sent.
-func (k *confirmations) agree(sent, _ time.Duration) { k.Agree(sent) }
-
 // Elapsed returns the maximum part of the session timeout that may have passed at the servers. They keep the
 // session at least for the rest. Only acknowledged writes of the session reduce it, see [Conn.Confirm]. It
 // includes the time when the machine sleeps.
@@ -48,14 +45,11 @@ func (c *Conn) Confirm(ctx context.Context, nodes ...string) error {
 	}
 	checks := make([]wire.MultiOp, len(nodes))
 	for i, n := range nodes {
-		checks[i] = wire.MultiOp{Op: wire.OpCheck, Path: n, Version: Any}
+		checks[i] = CheckOp(n, Any)
 	}
 	_, err := c.Multi(ctx, checks)
 	return err
 }
-
-// ensembleConfig is the znode that lists the servers, on every server since 3.5.
-const ensembleConfig = "/zookeeper/config"
 
 // findObservers reads whether the ensemble has observers, once for each connection, because servers may be
 // added. If the list cannot be read, it assumes that there are some.

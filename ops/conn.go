@@ -37,7 +37,7 @@ type Config struct {
 	Auth           []Auth
 	TLS            *TLS          // nil: connections are not encrypted
 	SessionTimeout time.Duration // requested; the servers may grant another
-	ConnectTimeout time.Duration // limit for the search for a server, at the start and after each loss of the connection
+	ConnectTimeout time.Duration // limit for the search for a server, at the start and after each loss of the connection, and for repeating a throttled request
 	StartTimeout   time.Duration // if longer, the limit for Dial, which then also waits for servers that refuse connections because they are starting
 	Starting       func(error)   // called once if Dial waits for servers that are starting, with the reason why none can be used
 	ReadOnly       bool          // refuse writes without sending them
@@ -55,26 +55,30 @@ type Conn struct {
 	cancel context.CancelFunc
 	wg     sync.WaitGroup
 
-	zxid      atomic.Int64 // the highest one in any reply
-	heard     atomic.Int64 // all events up to this zxid have been read
-	confirmed confirmations
-	oneByOne  atomic.Bool // the servers do not support multiRead
-	oneShot   atomic.Bool // the servers do not support addWatch
-	leaving   atomic.Bool // the session is being closed, so do not reconnect
+	zxid       atomic.Int64 // the highest one in any reply
+	heard      atomic.Int64 // all events up to this zxid have been read
+	confirmed  confirmations
+	can        *abilities
+	budget     *readBudget
+	watches    watchTable
+	reconnects reconnects
+	tracing    sync.Mutex // for writing whole lines
+	lastXid    atomic.Int32
+	leaving    atomic.Bool // the session is being closed, so do not reconnect
 
-	mu       sync.Mutex
-	live     *zkTransport  // nil while disconnected
-	changed  chan struct{} // closed when live changes, and at the end
-	calls    map[int32]*call
-	lastXid  int32
-	next     int // index of the next server to try
-	session  wire.ConnectResponse
-	server   string
-	reasons  map[string]error // by server: why it could not be used since the last connection
-	hopeless error            // set before the first connection only: waiting does not help
-	err      error            // why the session has ended
-	lost     chan struct{}    // closed when the session has ended
-	atEnd    []func()         // called when the session has ended
+	mu        sync.Mutex
+	live      *zkTransport  // nil while disconnected
+	changed   chan struct{} // closed when live changes, and at the end
+	calls     map[int32]*call
+	next      int // index of the next server to try
+	session   wire.ConnectResponse
+	server    string
+	handshake time.Duration    // the shortest one so far
+	reasons   map[string]error // by server: why it could not be used since the last connection
+	hopeless  error            // set before the first connection only: waiting does not help
+	err       error            // why the session has ended
+	lost      chan struct{}    // closed when the session has ended
+	atEnd     []func()         // called when the session has ended
 }
 
 // Dial opens a session. It fails with [ErrNoServer] if no server opens one within the
@@ -96,6 +100,10 @@ func Dial(ctx context.Context, cfg Config) (*Conn, error) {
 	c := &Conn{
 		cfg: cfg, changed: make(chan struct{}), lost: make(chan struct{}), calls: make(map[int32]*call),
 		next: rand.IntN(len(cfg.Servers)), reasons: make(map[string]error),
+		can: newAbilities(), budget: newReadBudget(cfg.MaxBuffer),
+	}
+	if !Pause(ctx, c.reconnects.start(cfg.Servers)) {
+		return nil, fail("connect", strings.Join(cfg.Servers, ","), ctx.Err())
 	}
 	c.zxid.Store(cfg.Seen)
 	c.ctx, c.cancel = context.WithCancel(context.Background())
@@ -154,8 +162,8 @@ func (c *Conn) Close() error {
 	c.mu.Unlock()
 	var err error
 	if s != nil && !over {
-		ctx, cancel := context.WithTimeout(context.Background(), time.Second)
-		_, _, err = c.once(ctx, s, "close", wire.OpCloseSession, nil)
+		ctx, cancel := context.WithTimeout(context.Background(), time.Second+3*c.handshakeTime())
+		_, err = s.once(ctx, request{op: wire.OpCloseSession})
 		cancel()
 	}
 	c.lose(ErrClosed)
@@ -171,6 +179,7 @@ func (c *Conn) lose(err error) {
 		return
 	}
 	c.err = err
+	c.reconnects.end(!errors.Is(err, ErrClosed))
 	s := c.live
 	c.live = nil
 	close(c.lost)
@@ -186,6 +195,7 @@ func (c *Conn) lose(err error) {
 	for _, k := range calls {
 		k.done <- outcome{err: errCut}
 	}
+	c.watches.end(err)
 	for _, f := range atEnd {
 		f()
 	}
@@ -274,6 +284,13 @@ func (c *Conn) Server() string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.server
+}
+
+// handshakeTime returns how long healthy servers take to grant the session.
+func (c *Conn) handshakeTime() time.Duration {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.handshake
 }
 
 // await returns the connection to a server. It waits for one up to ConnectTimeout.

@@ -2,16 +2,14 @@ package ops
 
 import (
 	"context"
-	"encoding/binary"
 	"errors"
 	"math/rand/v2"
 	"net"
 	"net/netip"
 	"slices"
+	"sync/atomic"
 	"syscall"
 	"time"
-
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 const (
@@ -25,28 +23,23 @@ const (
 // search finds a server for the session.
 //
 // It tries one address after the other, and lets slow attempts continue: the first server that answers wins,
-// and the others close the sessions that they have created. An existing session is requested from one server
-// at a time, because each request moves it.
+// and the others close the sessions that they have created. Each request for an existing session moves it, so
+// the winner is asked again if another server was asked after it.
 type search struct {
-	s        *zkTransport
-	ctx      context.Context
-	existing bool
-	lead     time.Duration // time for a server to open a session before the next one is asked
-	answers  chan *attempt
-	pending  map[string]*attempt // by address
-	failures map[string]failures // by address
-	asking   chan struct{}       // holds a token while an existing session is requested from a server, or has moved to it
+	s           *zkTransport
+	ctx         context.Context
+	existing    bool
+	lead        time.Duration // time for a server to open a session before the next one is asked
+	answers     chan *attempt
+	pending     map[string]*attempt // by address
+	failures    map[string]failures // by address
+	tcpLead     time.Duration
+	lookUpLimit time.Duration
+	requests    atomic.Int32 // connect requests so far
 }
 
 // limit returns the time limit for each step of an attempt.
 func (f *search) limit() time.Duration { return max(f.s.c.cfg.ConnectTimeout, minSessionLead) }
-
-// release allows the next request for an existing session.
-func (f *search) release() {
-	if f.existing {
-		<-f.asking
-	}
-}
 
 // failures summarizes the failed attempts at one address.
 type failures struct {
@@ -55,16 +48,57 @@ type failures struct {
 	refused int  // in a row
 }
 
-// connect tries all servers repeatedly until one opens the session.
+// connect finds a server and makes it that of the session.
 func (s *zkTransport) connect() error {
 	c := s.c
+	if timeout := c.SessionTimeout(); timeout > 0 && !Pause(c.ctx, c.reconnects.again(timeout)) {
+		return ErrClosed
+	}
+	f := s.newSearch()
+	won := f.run()
+	if won != nil && f.existing && won.resp.SessionID == c.SessionID() && won.number < f.requests.Load() {
+		_ = won.conn.Close()
+		c.mu.Lock()
+		c.next = slices.Index(c.cfg.Servers, won.server)
+		c.mu.Unlock()
+		f = s.newSearch()
+		f.lead, f.tcpLead = f.limit(), f.limit() // this time, no other server is asked meanwhile
+		won = f.run()
+	}
+	if won == nil {
+		return ErrClosed
+	}
+	return s.adopt(won)
+}
+
+func (s *zkTransport) newSearch() *search {
+	cfg := &s.c.cfg
+	share := max(cfg.ConnectTimeout/time.Duration(2*len(cfg.Servers)), minSessionLead)
+	f := &search{
+		s: s, existing: s.c.SessionID() != 0, lead: share, tcpLead: tcpLead, lookUpLimit: share,
+		answers: make(chan *attempt), pending: make(map[string]*attempt), failures: make(map[string]failures),
+	}
+	if f.existing {
+		f.hurry()
+	}
+	return f
+}
+
+// hurry gives each server little more than its usual time, because the session's timeout is running.
+func (f *search) hurry() {
+	usual := min(f.s.c.handshakeTime()*3/2, f.limit()/2)
+	f.lead = max(minSessionLead, usual)
+	f.tcpLead = max(tcpLead, usual)
+}
+
+// run tries all servers repeatedly until one opens the session. It returns nil if the Conn has ended.
+func (f *search) run() *attempt {
+	c := f.s.c
 	ctx, stop := context.WithCancel(c.ctx)
 	defer stop() // ends the other attempts
-	f := &search{
-		s: s, ctx: ctx, existing: c.SessionID() != 0, lead: max(c.cfg.ConnectTimeout/time.Duration(2*len(c.cfg.Servers)), minSessionLead),
-		answers: make(chan *attempt), pending: make(map[string]*attempt), failures: make(map[string]failures), asking: make(chan struct{}, 1),
-	}
-	for pause := RetryPause; c.ctx.Err() == nil; pause = min(2*pause, lastPause) {
+	f.ctx = ctx
+	var pause backoff
+	for ctx.Err() == nil {
 		won, outlook := f.round()
 		switch outlook {
 		case hopeless:
@@ -73,17 +107,17 @@ func (s *zkTransport) connect() error {
 			c.tellStarting()
 		}
 		if won == nil {
-			won = f.wait(nil, pause)
+			won = f.wait(nil, pause.next())
 		}
 		if won != nil {
-			if err := s.adopt(won); err == nil || c.ctx.Err() != nil {
-				return err
-			}
-			f.release()
+			return won
 		}
-		f.lead = min(2*f.lead, f.limit())
+		f.lookUpLimit = min(2*f.lookUpLimit, f.limit())
+		if f.existing {
+			f.hurry()
+		}
 	}
-	return ErrClosed
+	return nil
 }
 
 // giveUp makes Dial fail. After the first connection, losses are waited out instead.
@@ -136,7 +170,7 @@ func (f *search) round() (won *attempt, all outlook) {
 				all = unclear
 				continue
 			}
-			if won := f.wait(f.begin(server, addr), tcpLead); won != nil || f.ctx.Err() != nil {
+			if won := f.wait(f.begin(server, addr), f.tcpLead); won != nil || f.ctx.Err() != nil {
 				return won, unclear
 			}
 			all = min(all, f.outlook(addr))
@@ -164,7 +198,8 @@ func (f *search) outlook(addr string) outlook {
 // connection, since the names of starting servers may be registered late.
 func (f *search) unresolved(server string, err error) outlook {
 	past := f.failures[server]
-	if past.refused++; !isUnknownName(err) {
+	past.refused++
+	if !isUnknownName(err) {
 		past.refused = 0
 	}
 	f.failures[server] = past
@@ -194,7 +229,7 @@ func (f *search) lookUp(server string) ([]string, error) {
 	if _, err := netip.ParseAddr(host); err == nil {
 		return []string{server}, nil
 	}
-	ctx, cancel := context.WithTimeout(f.ctx, f.lead)
+	ctx, cancel := context.WithTimeout(f.ctx, f.lookUpLimit)
 	defer cancel()
 	ips, err := net.DefaultResolver.LookupNetIP(ctx, "ip", host)
 	if err != nil {
@@ -223,12 +258,8 @@ func (f *search) lookUp(server string) ([]string, error) {
 func (f *search) begin(server, addr string) *attempt {
 	a := &attempt{server: server, addr: addr, before: f.failures[addr].last, connected: make(chan struct{})}
 	f.pending[addr] = a
-	limit := f.limit()
-	if f.existing {
-		limit = f.lead
-	}
 	f.s.c.wg.Go(func() {
-		a.err = f.ask(a, limit)
+		a.err = f.ask(a)
 		select {
 		case f.answers <- a:
 			if a.err == nil {
@@ -282,7 +313,8 @@ func (f *search) wait(a *attempt, lead time.Duration) *attempt {
 func (f *search) note(a *attempt) {
 	past := f.failures[a.addr]
 	past.last, past.final = a.err, isFinal(a.err)
-	if past.refused++; !errors.Is(a.err, syscall.ECONNREFUSED) {
+	past.refused++
+	if !errors.Is(a.err, syscall.ECONNREFUSED) {
 		past.refused = 0
 	}
 	f.failures[a.addr] = past
@@ -307,42 +339,4 @@ func (c *Conn) note(server string, err error) {
 	if c.reasons[server] == nil || !errors.Is(err, syscall.ECONNREFUSED) {
 		c.reasons[server] = err
 	}
-}
-
-// adopt makes the connection of an attempt that of the session. Identities are sent before any other request.
-func (s *zkTransport) adopt(a *attempt) error {
-	c := s.c
-	if a.resp.SessionID == 0 || a.resp.Timeout <= 0 {
-		_ = a.conn.Close()
-		c.lose(ErrSessionExpired)
-		return ErrSessionExpired
-	}
-	_ = a.conn.SetDeadline(time.Time{})
-	for _, id := range c.auth() {
-		if id.Scheme == SchemeSASL {
-			continue // sent by the attempt
-		}
-		h := wire.RequestHeader{Xid: wire.XidAuth, Op: wire.OpAuth}
-		if _, err := a.conn.Write(wire.Frame(&h, &wire.AuthRequest{Scheme: id.Scheme, Auth: id.Data})); err != nil {
-			_ = a.conn.Close()
-			return err
-		}
-	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.err != nil {
-		_ = a.conn.Close()
-		return c.err
-	}
-	c.confirmed.Connect(a.asked, time.Duration(a.resp.Timeout)*time.Millisecond)
-	s.head = append(binary.BigEndian.AppendUint32(nil, uint32(len(a.frame))), a.frame...)
-	s.mu.Lock()
-	s.inner, s.br = a.conn, a.br
-	s.mu.Unlock()
-	c.session, c.server, c.live, c.hopeless = a.resp, a.server, s, nil
-	s.pingLater()
-	clear(c.reasons)
-	close(c.changed)
-	c.changed = make(chan struct{})
-	return nil
 }

@@ -39,8 +39,7 @@ func TestDistantServersAreReached(t *testing.T) {
 	if _, _, err := c.Children(t.Context(), "/"); err != nil {
 		t.Error(err)
 	}
-	// Close waits hardly longer than this round trip. The server gets the request in any case.
-	if err := c.Close(); err != nil && !errors.Is(err, context.DeadlineExceeded) {
+	if err := c.Close(); err != nil {
 		t.Error(err)
 	}
 	clustertest.Until(t, "all sessions are closed", func() bool { return sessions(t, server) == 0 })

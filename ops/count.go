@@ -12,13 +12,10 @@ func (c *Conn) Count(ctx context.Context, path string) (int, error) {
 	if err := CheckPath(path); err != nil {
 		return 0, fail("count", path, err)
 	}
-	if !c.oneByOne.Load() { // older servers end the connection at an unknown operation
-		var r wire.CountResponse
-		err := c.ask(ctx, "count", wire.OpGetAllChildrenNumber, path, &wire.PathRequest{Path: under(c.cfg.Chroot, path)}, &r)
-		if !errors.Is(err, ErrUnsupported) {
-			return int(r.Total), err
-		}
-		c.oneByOne.Store(true)
+	var r wire.CountResponse
+	err := c.ask(ctx, "count", wire.OpGetAllChildrenNumber, path, &wire.PathRequest{Path: under(c.cfg.Chroot, path)}, &r)
+	if !errors.Is(err, ErrUnsupported) {
+		return int(r.Total), err
 	}
 	n := -1
 	var failures Failures

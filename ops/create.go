@@ -75,6 +75,9 @@ func (o CreateOptions) kind() (wire.Op, int32) {
 	return wire.OpCreate, flags
 }
 
+// createTries limits how often Create makes parents that other clients delete again.
+const createTries = 20
+
 // Create creates a znode and returns its path, which includes the sequence number of a sequential znode.
 // It refuses options that fail [CreateOptions.Check].
 func (c *Conn) Create(ctx context.Context, path string, data []byte, opts CreateOptions) (string, error) {
@@ -91,13 +94,13 @@ func (c *Conn) Create(ctx context.Context, path string, data []byte, opts Create
 	if op.Op == wire.OpCreateTTL {
 		body = &wire.CreateTTLRequest{CreateRequest: op.Create, TTL: op.TTL}
 	}
-	for {
+	for try := 1; ; try++ {
 		var r wire.CreateResponse
 		err := c.ask(ctx, "create", op.Op, path, body, &r)
 		if err == nil {
 			return outside(c.cfg.Chroot, r.Path), nil
 		}
-		if !opts.Parents || !errors.Is(err, ErrNoNode) || Parent(path) == "/" && c.cfg.Chroot == "" {
+		if !opts.Parents || try == createTries || !errors.Is(err, ErrNoNode) || Parent(path) == "/" && c.cfg.Chroot == "" {
 			return "", err
 		}
 		if err := c.ensure(ctx, under(c.cfg.Chroot, Parent(path)), op.Create.ACL); err != nil {
@@ -108,15 +111,16 @@ func (c *Conn) Create(ctx context.Context, path string, data []byte, opts Create
 
 // ensure creates a znode and its parents, unless they exist. The path includes the chroot.
 func (c *Conn) ensure(ctx context.Context, path string, acl []wire.ACL) error {
-	err := c.ask(ctx, "create", wire.OpCreate, path, &wire.CreateRequest{Path: path, Data: []byte{}, ACL: acl}, nil)
-	switch {
-	case err == nil, errors.Is(err, ErrNodeExists):
-		return nil
-	case errors.Is(err, ErrNoNode) && path != "/":
+	req := &wire.CreateRequest{Path: path, Data: []byte{}, ACL: acl}
+	err := c.ask(ctx, "create", wire.OpCreate, path, req, nil)
+	if errors.Is(err, ErrNoNode) && path != "/" {
 		if err := c.ensure(ctx, Parent(path), acl); err != nil {
 			return err
 		}
-		return c.ensure(ctx, path, acl)
+		err = c.ask(ctx, "create", wire.OpCreate, path, req, nil)
+	}
+	if errors.Is(err, ErrNodeExists) || errors.Is(err, ErrNoNode) { // Create notices a parent that was deleted again
+		return nil
 	}
 	return err
 }

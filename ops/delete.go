@@ -1,6 +1,7 @@
 package ops
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"iter"
@@ -48,9 +49,7 @@ type deletion struct {
 type transaction struct {
 	victims []victim
 	ops     []wire.MultiOp
-	w       *write
-	k       *call
-	began   time.Time
+	call    *call
 }
 
 func (c *Conn) newDeletion(ctx context.Context, opts RemoveOptions) *deletion {
@@ -69,8 +68,13 @@ func (d *deletion) deleteAll(ctx context.Context, victims iter.Seq2[victim, erro
 	}
 	d.kept = nil
 	err := d.sendAll(ctx, victims)
+	for err == nil && len(d.sent) > 0 {
+		err = d.receive(ctx)
+	}
+	stopped, stop := context.WithCancel(ctx)
+	stop() // after a failure, pending transactions are counted but not repeated
 	for len(d.sent) > 0 {
-		if failed := d.receive(ctx); err == nil {
+		if failed := d.receive(stopped); errors.Is(failed, ErrOutcomeUnknown) {
 			err = failed
 		}
 	}
@@ -108,7 +112,8 @@ func (d *deletion) batch() int {
 // send sends the next transaction.
 func (d *deletion) send(ctx context.Context) error {
 	victims := d.next
-	if d.next, d.bytes = nil, 0; len(victims) == 0 {
+	d.next, d.bytes = nil, 0
+	if len(victims) == 0 {
 		return nil
 	}
 	if err := d.wait(ctx, len(victims)); err != nil {
@@ -121,32 +126,20 @@ func (d *deletion) send(ctx context.Context) error {
 	}
 	t := transaction{victims: victims, ops: make([]wire.MultiOp, len(victims))}
 	for i, v := range victims {
-		t.ops[i] = wire.MultiOp{Op: wire.OpDelete, Path: v.path, Version: v.version}
+		t.ops[i] = DeleteOp(v.path, v.version)
 	}
-	var err error
-	if t.w, err = d.c.fence(ctx, wire.OpMulti, d.c.multiRequest(t.ops)); err != nil {
+	s, err := d.c.await(d.request)
+	if err != nil {
 		return fail("rm", victims[0].path, err)
 	}
-	for {
-		s, err := d.c.await(d.request)
-		if err != nil {
-			return fail("rm", victims[0].path, err)
-		}
-		t.began = time.Now()
-		t.k, err = d.c.send(s, t.w.op, t.w.body)
-		if err == nil {
-			d.sent = append(d.sent, t)
-			return nil
-		}
-		if !errors.Is(err, errUnsent) {
-			return fail("rm", victims[0].path, err)
-		}
-		for len(d.sent) > 0 { // after a reconnect, children must also be deleted before their parents
-			if err := d.receive(ctx); err != nil {
-				return err
-			}
+	for len(d.sent) > 0 && d.sent[0].call.s != s { // after a reconnect, children must still go before their parents
+		if err := d.receive(ctx); err != nil {
+			return err
 		}
 	}
+	t.call = &s.send(d.request, request{op: wire.OpMulti, body: d.c.multiRequest(t.ops)})[0]
+	d.sent = append(d.sent, t)
+	return nil
 }
 
 // wait pauses to keep the rate in the options.
@@ -171,48 +164,41 @@ func (d *deletion) underWay() int {
 func (d *deletion) receive(ctx context.Context) error {
 	t := d.sent[0]
 	d.sent = d.sent[1:]
-	reply, _, err := d.c.receive(d.request, t.k)
-	if err == nil {
-		reply, err = t.w.answer(reply)
-	}
-	if err == nil {
+	reply, err := t.call.receive(d.request)
+	switch {
+	case err == nil:
 		_, err = d.c.decodeResults(wire.OpMulti, reply, t.ops)
+	case mayRepeat(err) && Pause(ctx, jitter(RetryPause)):
+		_, err = d.c.Multi(d.request, t.ops)
 	}
-	d.c.trace(wire.OpMulti, "", t.began, err)
 	switch {
 	case err == nil:
 		d.count(len(t.victims))
 		return nil
-	case errors.Is(err, errCut):
+	case errors.Is(err, ErrOutcomeUnknown):
 		left, err := d.lookAgain(t.victims)
 		if err != nil {
 			return err
 		}
 		return d.deleteSingly(ctx, left)
-	case d.request.Err() != nil, d.c.Err() != nil, errors.Is(err, ErrFenced):
-		return d.failure(t.victims[0], err)
+	case d.c.Err() != nil, errors.Is(err, ErrFenced), Transient(err):
+		return fail("rm", t.victims[0].path, err)
 	}
 	return d.deleteSingly(ctx, t.victims) // one znode has caused the refusal
 }
 
-// failure returns the error of a deletion whose outcome may be unknown.
-func (d *deletion) failure(v victim, err error) error {
-	if d.request.Err() != nil {
-		err = ErrOutcomeUnknown
-	}
-	return fail("rm", v.path, err)
-}
-
 func (d *deletion) count(n int) {
 	d.cuts = 0
-	if d.removed += n; d.opts.Progress != nil {
+	d.removed += n
+	if d.opts.Progress != nil {
 		d.opts.Progress.Set(d.removed)
 	}
 }
 
 // lookAgain returns the znodes that still exist after the connection was lost during their deletion.
 func (d *deletion) lookAgain(victims []victim) ([]victim, error) {
-	if d.cuts++; d.cuts > removeTries {
+	d.cuts++
+	if d.cuts > removeTries {
 		return nil, fail("rm", victims[0].path, ErrOutcomeUnknown)
 	}
 	d.most = max(d.most/2, 1<<10) // the servers may have a lower jute.maxbuffer, and close the connection for that
@@ -246,54 +232,52 @@ func (d *deletion) lookAgain(victims []victim) ([]victim, error) {
 	return left, nil
 }
 
-// deleteSingly deletes znodes with one request each, all pending at once.
+// deleteSingly deletes znodes with one request each, many pending at once.
 func (d *deletion) deleteSingly(ctx context.Context, victims []victim) error {
+	var tries attempts
 	for len(victims) > 0 {
 		if ctx.Err() != nil {
 			return context.Cause(ctx)
 		}
-		s, err := d.c.await(d.request)
-		if err != nil {
+		left, err := d.tryEach(victims)
+		if len(left) < len(victims) {
+			tries = attempts{}
+		}
+		if errors.Is(err, ErrOutcomeUnknown) {
+			left, err = d.lookAgain(left)
+		}
+		if err := tries.wait(ctx, d.c, err); err != nil {
 			return fail("rm", victims[0].path, err)
 		}
-		var unsure, unsent []victim
-		var calls []*call
-		var writes []*write
-		for i, v := range victims {
-			w, err := d.c.fence(ctx, wire.OpDelete, &wire.DeleteRequest{Path: under(d.c.cfg.Chroot, v.path), Version: v.version})
-			if err != nil {
-				return fail("rm", v.path, err)
-			}
-			k, err := d.c.send(s, w.op, w.body)
-			if err != nil {
-				unsent = victims[i:]
-				break
-			}
-			calls, writes = append(calls, k), append(writes, w)
-		}
-		for i, k := range calls {
-			began := time.Now()
-			reply, _, err := d.c.receive(d.request, k)
-			if err == nil {
-				_, err = writes[i].answer(reply)
-			}
-			d.c.trace(wire.OpDelete, victims[i].path, began, err)
-			if errors.Is(err, errCut) {
-				unsure = append(unsure, victims[i])
-			} else if err := d.settle(victims[i], err); err != nil {
-				return err
-			}
-		}
-		victims = unsent
-		if len(unsure) > 0 {
-			left, err := d.lookAgain(unsure)
-			if err != nil {
-				return err
-			}
-			victims = append(left, unsent...)
-		}
+		victims = left
 	}
 	return nil
+}
+
+// tryEach sends one request for each znode. It returns the znodes that need another one, and the reason.
+func (d *deletion) tryEach(victims []victim) (left []victim, reason error) {
+	s, err := d.c.await(d.request)
+	if err != nil {
+		return victims, err
+	}
+	requests := make([]request, len(victims))
+	for i, v := range victims {
+		body := &wire.DeleteRequest{Path: under(d.c.cfg.Chroot, v.path), Version: v.version}
+		requests[i] = request{op: wire.OpDelete, path: v.path, body: body}
+	}
+	var failed error
+	calls := s.send(d.request, requests...)
+	for i, v := range victims {
+		switch _, err := calls[i].receive(d.request); {
+		case errors.Is(err, ErrOutcomeUnknown):
+			left, reason = append(left, v), err
+		case mayRepeat(err), len(left) > 0 && errors.Is(err, ErrNotEmpty): // a child may be among those left
+			left, reason = append(left, v), cmp.Or(reason, err)
+		default:
+			failed = cmp.Or(failed, d.settle(v, err))
+		}
+	}
+	return left, cmp.Or(failed, reason)
 }
 
 // settle records the outcome of one deletion. It returns errors that do not concern this znode only.
@@ -308,7 +292,7 @@ func (d *deletion) settle(v victim, err error) error {
 	case errors.Is(err, ErrNotEmpty), errors.Is(err, ErrNoAuth), errors.Is(err, ErrBadVersion):
 		d.keep(v, err)
 	default:
-		return d.failure(v, err)
+		return fail("rm", v.path, err)
 	}
 	return nil
 }

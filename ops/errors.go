@@ -4,8 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-
-	"github.com/zooctl/zooctl/ops/wire"
+	"io"
+	"net"
 )
 
 // The reasons why an operation fails. Test for them with errors.Is; the texts may change.
@@ -28,9 +28,10 @@ var (
 	ErrOutcomeUnknown          = errors.New("connection lost with the write under way; it may have been applied")
 	ErrSessionExpired          = errors.New("session expired")
 	ErrSessionMoved            = errors.New("session moved to another connection")
+	ErrOverloaded              = errors.New("the server is overloaded; nothing was written")
 	ErrTimeout                 = errors.New("timed out")
 	ErrReadOnly                = errors.New("writing is not allowed here")
-	ErrPreserved               = errors.New("refused: the servers need it")
+	ErrPreserved               = errors.New("refused: znode is reserved")
 	ErrAlive                   = errors.New("its client creates it again and again")
 	ErrClosed                  = errors.New("session is closed")
 	ErrFenced                  = errors.New("refused, because the lock is lost")
@@ -68,30 +69,15 @@ func fail(op, path string, err error) error {
 	return &Error{op, path, err}
 }
 
-var sentinels = map[wire.Code]error{
-	wire.CodeNoNode: ErrNoNode, wire.CodeNodeExists: ErrNodeExists, wire.CodeNotEmpty: ErrNotEmpty, wire.CodeBadVersion: ErrBadVersion,
-	wire.CodeNoAuth: ErrNoAuth, wire.CodeAuthFailed: ErrNoAuth, wire.CodeSessionClosedRequireSASL: ErrNoAuth,
-	wire.CodeNoChildrenForEphemerals: ErrNoChildrenForEphemerals, wire.CodeInvalidACL: ErrInvalidACL, wire.CodeBadArguments: ErrBadArguments,
-	wire.CodeUnimplemented: ErrUnsupported, wire.CodeSessionExpired: ErrSessionExpired, wire.CodeSessionMoved: ErrSessionMoved,
-	wire.CodeNotReadOnly: ErrReadOnly, wire.CodeOperationTimeout: ErrTimeout, wire.CodeRequestTimeout: ErrTimeout,
-}
-
-// codeError returns the error for a server's result code: a sentinel if there is one, otherwise the code.
-func codeError(c wire.Code) error {
-	if c == wire.CodeOK {
-		return nil
-	}
-	if err, ok := sentinels[c]; ok {
-		return err
-	}
-	return c
-}
-
-// Transient reports whether err means that no server was reachable, which may be temporary, and that nothing
-// was written. A call that fails with [ErrConnLost] has waited for a server. A call that sets a watch may also
-// fail with an error of the socket; the next call waits.
+// Transient reports whether err means that no server was reachable or had time for the request, which may be
+// temporary, and that nothing was written. The call has already waited, so the caller may repeat it at once.
 func Transient(err error) bool {
-	return errors.Is(err, ErrConnLost) || isCut(err)
+	return errors.Is(err, ErrConnLost) || errors.Is(err, ErrOverloaded) || isSocketError(err)
+}
+
+func isSocketError(err error) bool {
+	_, network := errors.AsType[*net.OpError](err)
+	return network || errors.Is(err, net.ErrClosed) || errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, io.ErrClosedPipe)
 }
 
 // Unanswered reports whether a request got no answer: it is [Transient], or a write of unknown outcome. The caller

@@ -30,7 +30,7 @@ func (f Failures) Unwrap() []error {
 // can continue. It returns every other error.
 func (f *Failures) Add(err error) error {
 	refusal, ok := errors.AsType[*Error](err)
-	if !ok || settled(&Found{}, refusal.Err) != nil {
+	if !ok || !aboutZnode(refusal.Err) {
 		return err
 	}
 	*f = append(*f, refusal)

@@ -30,24 +30,24 @@ func fences(ctx context.Context) []string {
 type write struct {
 	op     wire.Op
 	body   wire.Record
-	behind []string // the needed znodes, without the chroot
+	locks  []string // the needed znodes, without the chroot
 	single bool     // the caller's request is not a multi
 }
 
 // fence builds the request for a write with ctx.
-func (c *Conn) fence(ctx context.Context, op wire.Op, body wire.Record) (*write, error) {
-	w := &write{op: op, body: body, behind: fences(ctx)}
-	if len(w.behind) == 0 || !changes(op) {
-		w.behind = nil
+func (c *Conn) fence(ctx context.Context, op wire.Op, body wire.Record) (write, error) {
+	w := write{op: op, body: body, locks: fences(ctx)}
+	if len(w.locks) == 0 || !changes(op) {
+		w.locks = nil
 		return w, nil
 	}
 	switch op {
 	case wire.OpCreate, wire.OpCreate2, wire.OpCreateContainer, wire.OpCreateTTL, wire.OpDelete, wire.OpSetData, wire.OpMulti:
 	default:
-		return nil, fmt.Errorf("%w: the servers take %v in no transaction", ErrNoFence, op)
+		return w, fmt.Errorf("%w: a transaction cannot contain %v", ErrNoFence, op)
 	}
 	f := &fenced{op: op, body: body}
-	for _, n := range w.behind {
+	for _, n := range w.locks {
 		f.checks = append(f.checks, wire.CheckRequest{Path: under(c.cfg.Chroot, n), Version: Any})
 	}
 	w.op, w.body, w.single = wire.OpMulti, f, op != wire.OpMulti
@@ -57,11 +57,11 @@ func (c *Conn) fence(ctx context.Context, op wire.Op, body wire.Record) (*write,
 // answer returns the reply without the results of the checks. The error is [ErrFenced] if a check has failed,
 // otherwise that of the write.
 func (w *write) answer(reply []byte) ([]byte, error) {
-	if len(w.behind) == 0 {
+	if len(w.locks) == 0 {
 		return reply, nil
 	}
 	d := wire.NewDecoder(reply)
-	for _, n := range w.behind {
+	for _, n := range w.locks {
 		switch code := result(&d); code {
 		case wire.CodeOK, wire.CodeRuntimeInconsistency: // it exists, or was not checked
 		case wire.CodeNoNode:

@@ -18,8 +18,13 @@ func (c *Conn) Identities() []wire.ACL {
 	return all
 }
 
-// IsReserved reports whether a znode belongs to the servers: /zookeeper and everything below it.
+// IsReserved reports whether a znode belongs to the servers: /zookeeper and everything below it, and on
+// ClickHouse Keeper also /keeper. The first question about /keeper may cost a round trip.
 func (c *Conn) IsReserved(path string) bool {
 	full := under(c.cfg.Chroot, path)
-	return full == "/zookeeper" || strings.HasPrefix(full, "/zookeeper/")
+	if !covers(keeperRoot, full, true) {
+		return covers("/zookeeper", full, true)
+	}
+	kind, _ := c.serverKind(c.ctx) // without a server, the caller's next request fails
+	return kind == kindKeeper
 }

@@ -1,9 +1,8 @@
 package ops
 
 import (
+	"cmp"
 	"context"
-	"errors"
-	"time"
 
 	"github.com/zooctl/zooctl/ops/wire"
 )
@@ -13,32 +12,18 @@ func (c *Conn) FreshChildren(ctx context.Context, path string) ([]string, error)
 	if err := CheckPath(path); err != nil {
 		return nil, fail("ls", path, err)
 	}
-	for {
-		s, err := c.await(ctx)
-		if err != nil {
-			return nil, fail("ls", path, err)
+	sync := request{op: wire.OpSync, path: path, body: &wire.PathRequest{Path: under(c.cfg.Chroot, path)}}
+	var list childrenAndStat
+	err := c.repeat(ctx, func(s *zkTransport) error {
+		calls := s.send(ctx, sync, c.readRequest(wire.OpGetChildren2, path, false))
+		_, syncErr := calls[0].receive(ctx)
+		body, listErr := calls[1].receive(ctx)
+		if err := cmp.Or(syncErr, listErr); err != nil {
+			return err
 		}
-		sync, err := c.send(s, wire.OpSync, &wire.PathRequest{Path: under(c.cfg.Chroot, path)})
-		if err != nil {
-			continue
-		}
-		lists := c.sendReads(s, wire.OpGetChildren2, []string{path})
-		began := time.Now()
-		_, _, err = c.receive(ctx, sync)
-		c.trace(wire.OpSync, path, began, err)
-		body, listErr := c.receiveRead(ctx, lists[0], wire.OpGetChildren2, path)
-		if err == nil {
-			err = listErr
-		}
-		if errors.Is(err, errCut) || errors.Is(err, errUnsent) {
-			continue
-		}
-		if err != nil {
-			return nil, fail("ls", path, err)
-		}
-		names, err := decodeList(body)
-		return names, fail("ls", path, err)
-	}
+		return decode(body, &list)
+	})
+	return list.names, fail("ls", path, err)
 }
 
 // MultiThenChildren is Multi followed by the children of some znodes, in one round trip. A transaction with a
@@ -47,8 +32,9 @@ func (c *Conn) MultiThenChildren(ctx context.Context, ops []wire.MultiOp, paths 
 	results, lists, err := c.multiThen(ctx, ops, wire.OpGetChildren2, paths)
 	children := make([][]string, len(paths))
 	for i, body := range lists {
-		if body != nil {
-			children[i], _ = decodeList(body) // nil on failure
+		var list childrenAndStat
+		if decode(body, &list) == nil {
+			children[i] = list.names
 		}
 	}
 	return results, children, err
@@ -61,102 +47,58 @@ func (c *Conn) MultiThenGet(ctx context.Context, ops []wire.MultiOp, path string
 	if err != nil || bodies[0] == nil {
 		return results, nil, Stat{}, err
 	}
-	d := wire.NewDecoder(bodies[0])
 	var r wire.GetDataResponse
-	if r.Decode(&d); d.Err() != nil {
-		return results, nil, Stat{}, fail("get", path, d.Err())
+	if err := decode(bodies[0], &r); err != nil {
+		return results, nil, Stat{}, fail("get", path, err)
 	}
 	return results, r.Data, statOf(&r.Stat), nil
 }
 
 // multiThen applies a transaction and then reads znodes. A server answers in order, so the reads see the
-// transaction. What could not be read is nil.
+// transaction. The reply to a read that has failed is nil.
 func (c *Conn) multiThen(ctx context.Context, ops []wire.MultiOp, read wire.Op, paths []string) ([]wire.MultiResult, [][]byte, error) {
-	if c.cfg.ReadOnly {
-		return nil, nil, fail("multi", "", ErrReadOnly)
+	if err := checkOps(ops); err != nil {
+		return nil, nil, err
 	}
-	req, op, path := c.multiRequest(ops), wire.OpMulti, ""
-	var body wire.Record = req
+	multi := c.multiRequest(ops)
+	txn := request{op: wire.OpMulti, body: multi}
 	if len(ops) == 1 && ops[0].Op == wire.OpCreate2 {
-		op, path, body = wire.OpCreate2, ops[0].Create.Path, &req.Ops[0].Create
+		txn = request{op: wire.OpCreate2, path: ops[0].Create.Path, body: &multi.Ops[0].Create}
 	}
-	w, err := c.fence(ctx, op, body)
+	requests := []request{txn}
+	for _, p := range paths {
+		requests = append(requests, c.readRequest(read, p, false))
+	}
+	var reply []byte
+	found := make([][]byte, len(paths))
+	err := c.repeat(ctx, func(s *zkTransport) (err error) {
+		calls := s.send(ctx, requests...)
+		reply, err = calls[0].receive(ctx)
+		for i := range found {
+			found[i], _ = calls[1+i].receive(ctx) // a failed read must not repeat the transaction
+		}
+		return err
+	})
 	if err != nil {
-		return nil, nil, fail(op.String(), path, err)
+		return nil, nil, fail(txn.op.String(), txn.path, err)
 	}
-	for {
-		s, err := c.await(ctx)
-		if err != nil {
-			return nil, nil, fail(op.String(), path, err)
-		}
-		began := time.Now()
-		k, err := c.send(s, w.op, w.body)
-		if errors.Is(err, errUnsent) {
-			continue
-		}
-		if err != nil {
-			return nil, nil, fail(op.String(), path, err)
-		}
-		reads := c.sendReads(s, read, paths)
-		reply, _, err := c.receive(ctx, k)
-		if err == nil {
-			reply, err = w.answer(reply)
-		} else if errors.Is(err, errCut) || ctx.Err() != nil && errors.Is(err, ctx.Err()) {
-			err = ErrOutcomeUnknown
-		}
-		c.trace(op, path, began, err)
-		found := make([][]byte, len(paths))
-		for i, p := range paths {
-			found[i], _ = c.receiveRead(ctx, reads[i], read, p) // nil on failure
-		}
-		if err != nil {
-			return nil, nil, fail(op.String(), path, err)
-		}
-		results, err := c.decodeResults(op, reply, ops)
-		return results, found, err
-	}
+	results, err := c.decodeResults(txn.op, reply, ops)
+	return results, found, err
 }
 
+// decodeResults decodes the reply to a transaction that was sent as op.
 func (c *Conn) decodeResults(op wire.Op, reply []byte, ops []wire.MultiOp) ([]wire.MultiResult, error) {
-	d := wire.NewDecoder(reply)
 	var r wire.MultiResponse
+	var err error
 	if op == wire.OpCreate2 {
-		var one wire.MultiResult
-		made := wire.CreateResponse{Stat: &one.Stat}
-		made.Decode(&d)
-		one.Op, one.Path = op, made.Path
-		r.Results = []wire.MultiResult{one}
+		made := wire.CreateResponse{Stat: &wire.Stat{}}
+		err = decode(reply, &made)
+		r.Results = []wire.MultiResult{{Op: op, Path: made.Path, Stat: *made.Stat}}
 	} else {
-		r.Decode(&d)
+		err = decode(reply, &r)
 	}
-	if d.Err() != nil {
-		return nil, fail(op.String(), "", d.Err())
+	if err != nil {
+		return nil, fail(op.String(), "", err)
 	}
 	return c.results(ops, r.Results)
-}
-
-// sendReads sends a read for each znode. A request that was not sent is nil.
-func (c *Conn) sendReads(s *zkTransport, op wire.Op, paths []string) []*call {
-	calls := make([]*call, len(paths))
-	for i, p := range paths {
-		calls[i], _ = c.send(s, op, &wire.PathWatchRequest{Path: under(c.cfg.Chroot, p)})
-	}
-	return calls
-}
-
-func (c *Conn) receiveRead(ctx context.Context, k *call, op wire.Op, path string) ([]byte, error) {
-	if k == nil {
-		return nil, errUnsent
-	}
-	began := time.Now()
-	body, _, err := c.receive(ctx, k)
-	c.trace(op, path, began, err)
-	return body, err
-}
-
-func decodeList(body []byte) ([]string, error) {
-	d := wire.NewDecoder(body)
-	var r childrenAndStat
-	r.Decode(&d)
-	return r.names, d.Err()
 }

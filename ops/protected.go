@@ -16,7 +16,7 @@ import (
 //
 // The parent must exist. The returned path ends with the sequence number.
 func (c *Conn) CreateProtected(ctx context.Context, prefix, guid string, data []byte) (string, error) {
-	for {
+	for range maxFailedAtServer {
 		p, err := c.Create(ctx, prefix, data, CreateOptions{Ephemeral: true, Sequential: true})
 		if !errors.Is(err, ErrOutcomeUnknown) {
 			return p, err
@@ -26,6 +26,7 @@ func (c *Conn) CreateProtected(ctx context.Context, prefix, guid string, data []
 			return p, err
 		}
 	}
+	return "", fail("create", prefix, ErrOutcomeUnknown)
 }
 
 func (c *Conn) adopt(ctx context.Context, prefix, guid string) (string, error) {
@@ -65,14 +66,12 @@ func BySequence(a, b string) int {
 }
 
 // DeleteSurely deletes ephemeral znodes of this session in one transaction. After a loss of the connection it
-// tries again until the znodes are certainly deleted. It also succeeds if the session has ended, which deletes
-// them.
+// tries again, within the limits of [Retry]. It also succeeds if the session has ended, which deletes them.
 func (c *Conn) DeleteSurely(ctx context.Context, paths ...string) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(c.ctx, cancel)()
-	lost := func(err error) bool { return errors.Is(err, ErrOutcomeUnknown) || errors.Is(err, ErrConnLost) }
-	err := Retry(ctx, lost, func() error { return c.deleteAll(ctx, paths) })
+	err := Retry(ctx, Unanswered, func() error { return c.deleteAll(ctx, paths) })
 	if errors.Is(err, ErrSessionExpired) || err != nil && c.Err() != nil {
 		return nil
 	}
@@ -84,7 +83,7 @@ func (c *Conn) deleteAll(ctx context.Context, paths []string) error {
 	if len(paths) > 1 {
 		var txn []wire.MultiOp
 		for _, p := range paths {
-			txn = append(txn, wire.MultiOp{Op: wire.OpDelete, Path: p, Version: Any})
+			txn = append(txn, DeleteOp(p, Any))
 		}
 		if _, err := c.Multi(ctx, txn); !errors.Is(err, ErrNoNode) {
 			return err

@@ -24,14 +24,14 @@ var reconfigErrors = map[wire.Code]error{
 // configuration.
 func (c *Conn) Reconfig(ctx context.Context, joining, leaving string, version int64) (string, error) {
 	req := &wire.ReconfigRequest{Joining: joining, Leaving: leaving, Config: version}
-	body, _, err := c.do(ctx, "reconfig", wire.OpReconfig, "", req)
+	body, err := c.do(ctx, request{op: wire.OpReconfig, body: req})
 	for code, reason := range reconfigErrors {
 		if errors.Is(err, code) {
 			return "", &Error{"reconfig", "", reason}
 		}
 	}
 	if err != nil {
-		return "", err
+		return "", fail("reconfig", "", err)
 	}
 	d := wire.NewDecoder(body)
 	return string(d.Bytes()), d.Err()

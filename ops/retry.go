@@ -2,6 +2,7 @@ package ops
 
 import (
 	"context"
+	"errors"
 	"time"
 )
 
@@ -9,18 +10,27 @@ import (
 // long, up to lastPause.
 const (
 	RetryPause = 20 * time.Millisecond
-	lastPause  = 250 * time.Millisecond
+	lastPause  = 400 * time.Millisecond
 )
 
-// Retry calls f until it succeeds, and returns its last error. It pauses in between, for 20 ms at first and
-// 250 ms at most. It stops when ctx ends, or when again returns false for the error; [Transient] is the usual
-// choice for again.
+// maxFailedAtServer limits the calls of [Retry] that reach a server and get no answer from it.
+const maxFailedAtServer = 12
+
+// Retry calls f until it succeeds, and returns its last error. It pauses in between, with jitter, for 20 ms at
+// first and half a second at most. It stops when ctx ends, or when again returns false for the error;
+// [Transient] is the usual choice for again. It also stops after 12 calls that have cost a connection or found
+// the server overloaded, because f may be the cause. Calls that reach no server do not count.
 //
 // f must be safe to repeat. A write is, if f first checks whether the previous attempt was applied.
 func Retry(ctx context.Context, again func(error) bool, f func() error) error {
-	for pause := RetryPause; ; pause = min(2*pause, lastPause) {
+	var pause backoff
+	failed := 0
+	for {
 		err := f()
-		if err == nil || !again(err) || !Pause(ctx, pause) {
+		if errors.Is(err, ErrOutcomeUnknown) || errors.Is(err, errCutOften) || errors.Is(err, ErrOverloaded) {
+			failed++
+		}
+		if err == nil || !again(err) || failed == maxFailedAtServer || !Pause(ctx, pause.next()) {
 			return err
 		}
 	}

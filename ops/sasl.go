@@ -22,6 +22,9 @@ const (
 
 var errSASL = fmt.Errorf("%w: the server refused the SASL user or password", ErrNoAuth)
 
+var errNoSASL = fmt.Errorf("%w: the server offers no SASL DIGEST-MD5: ZooKeeper needs SASL users and, since 3.9.6, "+
+	"-Dzookeeper.fips-mode=false; ClickHouse Keeper has only the scheme digest", ErrNoAuth)
+
 // authenticate authenticates "user:password" with SASL DIGEST-MD5: the server sends a challenge, the client a
 // response, and the server proves that it knows the password too.
 func (a *attempt) authenticate(identity string) error {
@@ -30,6 +33,9 @@ func (a *attempt) authenticate(identity string) error {
 		return fmt.Errorf("%w: the secret of a SASL identity is USER:PASSWORD", ErrNoAuth)
 	}
 	challenge, err := a.exchange(nil)
+	if errors.Is(err, errSASL) { // the server has not seen the user or the password yet
+		return errNoSASL
+	}
 	if err != nil {
 		return err
 	}

@@ -29,6 +29,8 @@ type Visit struct {
 // Scan visits the subtree at root, parents before children, sorted by name. It reads ahead with many znodes in
 // a request, also while the caller works on those that it has, and keeps no more than those and their siblings in
 // memory. It skips znodes that are deleted during the scan, but root must exist. An error ends the scan.
+//
+// It waits for about 16 MiB of replies at most; see also [WithPace].
 func (c *Conn) Scan(ctx context.Context, root string, opts ScanOptions) iter.Seq2[Visit, error] {
 	return func(yield func(Visit, error) bool) {
 		if err := CheckPath(root); err != nil {
@@ -147,8 +149,9 @@ func (s *scan) learn(depth, bytes int) {
 
 // advance reads the next znodes and adds their children.
 func (s *scan) advance(ctx context.Context) error {
+	pace := pacerOf(ctx)
 	top, unread := len(s.waiting), 0
-	for size := 0; top > 0 && unread < maxAhead && size < aheadBytes; {
+	for size := 0; top > 0 && unread < min(maxAhead, pace.step()) && size < aheadBytes; {
 		top--
 		if next := s.waiting[top]; next.visit == nil {
 			unread++
@@ -157,27 +160,28 @@ func (s *scan) advance(ctx context.Context) error {
 	}
 	taken := slices.Clone(s.waiting[top:])
 	visits := make([]Visit, 0, unread)
-	var inner, outer []*Visit // inner: with children to visit; outer: at the last level
-	for i, p := range slices.Backward(taken) {
-		if p.visit != nil {
-			continue
-		}
-		visits = append(visits, Visit{Path: p.path, Depth: p.depth})
-		v := &visits[len(visits)-1]
-		if taken[i].visit = v; s.opts.Depth > 0 && p.depth >= s.opts.Depth {
-			outer = append(outer, v)
-		} else {
-			inner = append(inner, v)
+	all := make([]*Visit, 0, unread)
+	for _, p := range slices.Backward(taken) {
+		if p.visit == nil {
+			visits = append(visits, Visit{Path: p.path, Depth: p.depth})
+			all = append(all, &visits[len(visits)-1])
 		}
 	}
-	if err := s.fill(ctx, inner, outer); err != nil {
+	if err := pace.wait(ctx, unread); err != nil {
+		return err
+	}
+	filled, err := s.fill(ctx, all)
+	if err != nil {
 		return err
 	}
 	s.waiting = s.waiting[:top]
 	for _, p := range taken {
-		if n := len(visits) - 1; n >= 0 && p.visit == &visits[n] { // and not one that was read before
-			visits = visits[:n]
-			s.await(p)
+		if p.visit == nil {
+			unread--
+			if unread < filled {
+				p.visit = all[unread]
+				s.await(p)
+			}
 		}
 		s.waiting = append(s.waiting, p)
 	}
@@ -213,59 +217,4 @@ func (b *pathBlock) join(parent, name string) string {
 	b.WriteByte('/')
 	b.WriteString(name)
 	return b.String()[from:]
-}
-
-// fill reads znodes: those in inner with their children.
-func (s *scan) fill(ctx context.Context, inner, outer []*Visit) error {
-	want := Want{Stat: s.opts.Stat, Data: s.opts.Data}
-	all := slices.Concat(outer, inner)
-	if err := s.read(ctx, all, want); err != nil {
-		return err
-	}
-	if err := s.readACLs(ctx, all); err != nil {
-		return err
-	}
-	if want != (Want{}) { // the Stat shows which znodes have children
-		inner = slices.DeleteFunc(inner, func(v *Visit) bool { return v.Err != nil || v.Stat.NumChildren == 0 })
-	}
-	err := s.read(ctx, inner, Want{Children: true})
-	if want == (Want{}) {
-		for _, v := range inner {
-			v.Stat = Stat{} // some requests for children bring it
-		}
-	}
-	return err
-}
-
-// readACLs reads the ACLs of znodes. If an ACL cannot be read, it removes the other data of that znode too.
-func (s *scan) readACLs(ctx context.Context, some []*Visit) error {
-	if !s.opts.ACL {
-		return nil
-	}
-	some = slices.DeleteFunc(slices.Clone(some), func(v *Visit) bool { return v.Err != nil })
-	acls, err := s.c.ACLs(ctx, pathsOf(some))
-	if err != nil {
-		return err
-	}
-	for i, v := range some {
-		if v.ACL = acls[i].ACL; acls[i].Err != nil {
-			v.Found = Found{Err: acls[i].Err}
-		}
-	}
-	return nil
-}
-
-func pathsOf(some []*Visit) []string {
-	paths := make([]string, len(some))
-	for i, v := range some {
-		paths[i] = v.Path
-	}
-	return paths
-}
-
-func (s *scan) read(ctx context.Context, some []*Visit, want Want) error {
-	if want == (Want{}) || len(some) == 0 {
-		return nil
-	}
-	return s.c.readInto(ctx, pathsOf(some), want, s.c.read, func(i int) *Found { return &some[i].Found })
 }

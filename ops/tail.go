@@ -25,10 +25,6 @@ type Notice struct {
 // maxNotices limits the number of pending notices.
 const maxNotices = 1 << 17
 
-// readsInFlight limits the number of pending reads of single znodes. More would not be faster, since the
-// servers are busy.
-const readsInFlight = 64
-
 // Tail reports every change of some znodes until the connection is lost. Servers since 3.6 support addWatch,
 // where one watch covers a whole subtree. On older servers a watch ends with its first event, so [Tail.Read]
 // sets it again, and only znodes that were read are watched.
@@ -56,42 +52,46 @@ func (c *Conn) Tail(ctx context.Context, paths []string, recursive bool) (*Tail,
 			return nil, fail("watch", p, err)
 		}
 	}
-	for {
-		s, err := c.await(ctx)
-		if err != nil {
-			return nil, fail("watch", paths[0], err)
-		}
-		t := &Tail{
-			c: c, s: s, paths: paths, recursive: recursive, stays: !c.oneShot.Load(),
+	var t *Tail
+	err := c.repeat(ctx, func(s *zkTransport) error {
+		t = &Tail{
+			c: c, s: s, paths: paths, recursive: recursive,
 			over: make(chan struct{}), news: make(chan struct{}, 1), index: make(map[string]int),
 		}
-		if err = s.add(t); err == nil && t.stays {
-			err = t.arm(ctx)
+		if err := s.add(t); err != nil {
+			return err
 		}
-		switch {
-		case err == nil:
-			return t, nil
-		case errors.Is(err, ErrUnsupported):
-			c.oneShot.Store(true)
-		case !errors.Is(err, errCut) && !errors.Is(err, errUnsent):
-			return nil, fail("watch", paths[0], err)
+		err := t.arm(ctx)
+		if err != nil {
+			s.remove(t)
 		}
-		if err := c.Err(); err != nil {
-			return nil, fail("watch", paths[0], err)
-		}
+		return err
+	})
+	if err != nil {
+		return nil, fail("watch", paths[0], err)
 	}
+	return t, nil
 }
 
+// arm sets watches that stay, if the servers have them.
 func (t *Tail) arm(ctx context.Context) error {
 	mode := wire.WatchPersistent
 	if t.recursive {
 		mode = wire.WatchRecursive
 	}
 	for _, p := range t.paths {
-		if _, _, err := t.c.once(ctx, t.s, "watch", wire.OpAddWatch, &wire.AddWatchRequest{Path: under(t.c.cfg.Chroot, p), Mode: mode}); err != nil {
+		body := &wire.AddWatchRequest{Path: under(t.c.cfg.Chroot, p), Mode: mode}
+		_, err := t.s.once(ctx, request{op: wire.OpAddWatch, path: p, body: body})
+		switch {
+		case t.s.refusedOp.Load():
+			return errCut
+		case errors.Is(err, ErrUnsupported):
+			return nil
+		case err != nil:
 			return err
 		}
 	}
+	t.stays = true
 	return nil
 }
 
@@ -232,63 +232,35 @@ func covers(root, path string, recursive bool) bool {
 // Read reads znodes on the connection of the watch, and fails with [ErrMissed] if that is lost. On servers
 // without addWatch it sets a watch on each znode that it reads.
 func (t *Tail) Read(ctx context.Context, paths []string, want Want) ([]Found, error) {
-	ask := func(ctx context.Context, op wire.Op, _ string, body wire.Record) ([]byte, error) {
-		b, _, err := t.c.once(ctx, t.s, "watch", op, body)
-		if errors.Is(err, errCut) || errors.Is(err, errUnsent) {
-			err = ErrMissed
+	r := reader{c: t.c, pinned: t.s}
+	return readPaced(ctx, paths, func(some []*Visit) error {
+		switch {
+		case !t.stays:
+			return t.readAndWatch(ctx, some, want)
+		case t.recursive || !want.Children:
+			return r.read(ctx, some, want)
+		case want.Data: // names and Stat must be consistent
+			return r.each(ctx, some, wire.OpGetData, wire.OpGetChildren2)
 		}
-		return b, err
-	}
-	if err := checkPaths("read", paths); err != nil {
-		return nil, err
-	}
-	found := make([]Found, len(paths))
-	switch {
-	case t.stays && t.recursive:
-		return t.c.readAll(ctx, paths, want, ask)
-	case t.stays: // names and Stat must be consistent
-		r := &reader{c: t.c, ask: ask, want: want, paths: paths, found: func(i int) *Found { return &found[i] }}
-		return found, r.apart(ctx, 0, len(paths))
-	}
-	errs := make([]error, len(paths))
-	var wg sync.WaitGroup
-	turns := make(chan struct{}, readsInFlight)
-	for i, p := range paths {
-		turns <- struct{}{}
-		wg.Go(func() {
-			errs[i] = settled(&found[i], t.watched(ctx, p, want, ask, &found[i]))
-			<-turns
-		})
-	}
-	wg.Wait()
-	for _, err := range errs {
-		if err != nil {
-			return nil, err
-		}
-	}
-	return found, nil
+		return r.each(ctx, some, wire.OpGetChildren2)
+	})
 }
 
-// watched reads a znode and sets one-time watches. If the znode does not exist, it is watched only if it is
-// one of the Tail's own paths: others appear in their parent's list.
-func (t *Tail) watched(ctx context.Context, path string, want Want, ask asking, f *Found) error {
-	root := t.c.cfg.Chroot
-	if slices.Contains(t.paths, path) {
-		if err := exists(ctx, ask, root, path, true, f); err != nil {
-			return err
-		}
-		if want.Data {
-			if err := getData(ctx, ask, root, path, false, f); err != nil {
-				return err
-			}
-		}
-	} else if err := getData(ctx, ask, root, path, true, f); err != nil {
+// readAndWatch reads znodes and sets one-time watches. Unlike getData, exists also leaves a watch on a missing
+// znode. Only the Tail's own paths need that: others appear in their parent's list.
+func (t *Tail) readAndWatch(ctx context.Context, all []*Visit, want Want) error {
+	r := reader{c: t.c, pinned: t.s, watch: true}
+	own := func(v *Visit) bool { return slices.Contains(t.paths, v.Path) }
+	if err := r.each(ctx, filter(all, own), wire.OpExists); err != nil {
+		return err
+	}
+	if err := r.each(ctx, filter(all, func(v *Visit) bool { return want.Data || !own(v) }), wire.OpGetData); err != nil {
 		return err
 	}
 	if !want.Data {
-		f.Data = nil
+		dropData(all)
 	}
-	return getChildren(ctx, ask, root, path, true, f)
+	return r.each(ctx, all, wire.OpGetChildren2)
 }
 
 // add registers t to receive events.
@@ -302,14 +274,23 @@ func (s *zkTransport) add(t *Tail) error {
 	return nil
 }
 
-// notify passes an event to the Tails without blocking.
-func (s *zkTransport) notify(h wire.ReplyHeader, d wire.Decoder) {
+func (s *zkTransport) remove(t *Tail) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.tails = slices.DeleteFunc(s.tails, func(other *Tail) bool { return other == t })
+}
+
+// notify passes an event to the watches and Tails without blocking.
+func (s *zkTransport) notify(h wire.ReplyHeader, d wire.Decoder) error {
 	var e wire.WatcherEvent
-	if e.Decode(&d); d.Err() != nil {
-		return // the library closes the connection
+	e.Decode(&d)
+	if d.Err() != nil {
+		return d.Err()
 	}
+	s.c.watches.fire(e)
 	path := outside(s.c.cfg.Chroot, e.Path)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.tails = slices.DeleteFunc(s.tails, func(t *Tail) bool { return !t.note(e.Type, path, h.Zxid) })
+	return nil
 }

@@ -7,6 +7,7 @@ import (
 	"io"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
@@ -34,11 +35,11 @@ func (c *Conn) Ticket() Ticket {
 // End closes the session and returns when its ephemeral znodes are deleted. It tries the servers in turn until
 // ctx ends. It moves the session away from its owner, which must have ended.
 func (t Ticket) End(ctx context.Context) error {
-	err := Retry(ctx, func(error) bool { return true }, func() error {
+	err := Retry(ctx, func(err error) bool { return !errors.Is(err, errNotResumed) }, func() error {
 		err := errors.New("no servers are given")
 		for _, server := range t.Servers {
-			if err = t.endAt(ctx, server); err == nil {
-				return nil
+			if err = t.endAt(ctx, server); err == nil || errors.Is(err, errNotResumed) {
+				return err
 			}
 		}
 		return err
@@ -48,6 +49,8 @@ func (t Ticket) End(ctx context.Context) error {
 	}
 	return fail("close", "", err)
 }
+
+var errNotResumed = errtext.New(ErrUnsupported, "the servers cannot resume a session, so it ends after its timeout")
 
 // endTimeout limits the attempt at one server.
 const endTimeout = 2 * time.Second
@@ -69,33 +72,24 @@ func (t Ticket) endAt(ctx context.Context, server string) error {
 		}
 	}
 	hello := wire.ConnectRequest{Timeout: int32(t.Timeout.Milliseconds()), SessionID: t.Session, Password: t.Password}
-	if _, err := nc.Write(wire.Frame(&hello)); err != nil {
+	a := &attempt{conn: nc, br: bufio.NewReader(nc)}
+	if err := a.handshake(&hello, t.SASL); err != nil {
 		return err
 	}
-	br := bufio.NewReader(nc)
-	frame, err := wire.ReadFrame(br, maxHello, nil)
-	if err != nil {
-		return err
-	}
-	var resp wire.ConnectResponse
-	d2 := wire.NewDecoder(frame)
-	if resp.Decode(&d2); d2.Err() != nil {
-		return ErrNotZooKeeper
-	}
-	if resp.SessionID == 0 || resp.Timeout <= 0 {
+	switch err := checkSession(a.resp, t.Session); {
+	case errors.Is(err, errReplaced):
+		a.opened = true
+		a.leave()
+		return errNotResumed
+	case err != nil:
 		return nil // the session has already ended
-	}
-	for _, id := range t.SASL {
-		if err := (&attempt{conn: nc, br: br}).authenticate(string(id.Data)); err != nil {
-			return err
-		}
 	}
 	if _, err := nc.Write(wire.Frame(&wire.RequestHeader{Xid: 1, Op: wire.OpCloseSession})); err != nil {
 		return err
 	}
 	// The reply comes after the end of the session; events of its watches may come before.
 	for {
-		frame, err := wire.ReadFrame(br, maxReply, frame)
+		frame, err := wire.ReadFrame(a.br, maxReply, nil)
 		if err != nil {
 			if errors.Is(err, io.EOF) {
 				return errors.New("the server closed the connection without an answer")
@@ -103,8 +97,7 @@ func (t Ticket) endAt(ctx context.Context, server string) error {
 			return err
 		}
 		var h wire.ReplyHeader
-		d := wire.NewDecoder(frame)
-		if h.Decode(&d); d.Err() == nil && h.Xid == 1 {
+		if decode(frame, &h) == nil && h.Xid == 1 {
 			return codeError(h.Err)
 		}
 	}

@@ -27,21 +27,17 @@ const (
 
 // zkTransport is the net.Conn for go-zookeeper. It finds a server by itself, so that a server that refuses the
 // session costs milliseconds instead of a pause of the library, which is a second. It reads whole frames, and
-// passes only replies to the library's own requests on.
-//
-// It also tracks the events that the session has received. The library uses the zxid of replies for that, but
-// a reply may come before the library sets the watches of a lost connection again. The server would then not
-// report the changes in between.
+// passes each reply to its call, and each event to its watches.
 type zkTransport struct {
-	c     *Conn
-	since int64  // all events up to this zxid were read on earlier connections; 0 on the first
-	again bool   // the watches of earlier connections are set; always true on the first
-	hello []byte // the library's connect request
-	head  []byte // data that the library has not read yet
-	br    *bufio.Reader
+	c         *Conn
+	hello     []byte // the library's connect request
+	head      []byte // data that the library has not read yet
+	br        *bufio.Reader
+	restoring int // unanswered requests that set the watches of earlier connections
 
-	seen atomic.Pointer[Mark] // all events up to here have been read
-	anew atomic.Int32         // xid of the library's request that sets the watches of earlier connections; or 0
+	seen      atomic.Pointer[Mark] // all events up to here have been read
+	fastest   atomic.Int64         // the shortest round trip; 0 before the first reply
+	refusedOp atomic.Bool          // the connection has ended at an operation that the server lacks
 
 	mu     sync.Mutex
 	inner  net.Conn // nil before the handshake
@@ -59,13 +55,12 @@ func (c *Conn) newTransport(string, string, time.Duration) (net.Conn, error) {
 		time.Sleep(time.Millisecond)
 		return nil, ErrClosed
 	}
-	since := c.heard.Load()
-	s := &zkTransport{c: c, since: since, again: since == 0}
+	s := &zkTransport{c: c}
 	s.seen.Store(&Mark{})
 	return s, nil
 }
 
-// Write sends frames of the library, which writes each in one call.
+// Write sends whole frames. The library writes each in one call.
 func (s *zkTransport) Write(b []byte) (int, error) {
 	s.mu.Lock()
 	inner, over := s.inner, s.over
@@ -79,15 +74,6 @@ func (s *zkTransport) Write(b []byte) (int, error) {
 	}
 	if len(b) >= 8 && int32(binary.BigEndian.Uint32(b[4:])) == wire.XidPing {
 		s.pingSent()
-	}
-	if len(b) >= 20 && wire.Op(binary.BigEndian.Uint32(b[8:])) == wire.OpSetWatches {
-		since := s.since
-		if since == 0 { // these watches were set on this connection
-			since = s.seen.Load().Zxid
-		}
-		b = append([]byte(nil), b...)
-		binary.BigEndian.PutUint64(b[12:], uint64(since))
-		s.anew.Store(int32(binary.BigEndian.Uint32(b[4:])))
 	}
 	s.write.Lock()
 	defer s.write.Unlock()
@@ -112,12 +98,28 @@ func (s *zkTransport) Read(b []byte) (int, error) {
 	return n, nil
 }
 
-// next reads one frame. If the server is silent for two thirds of the session timeout, the connection ends;
-// several pings have had no answer by then.
-func (s *zkTransport) next() error {
-	if err := s.inner.SetReadDeadline(time.Now().Add(s.c.SessionTimeout() * 2 / 3)); err != nil {
-		return err
+// silenceLimit returns how long a server may send nothing before the session leaves it. Several pings have had
+// no answer by then.
+func silenceLimit(timeout time.Duration) time.Duration {
+	return min(timeout*2/3, max(timeout/3, 10*time.Second))
+}
+
+// deadlineReader limits each read, and not a whole frame: a long reply on a slow link is no silence.
+type deadlineReader struct {
+	conn  net.Conn
+	r     io.Reader // reads from conn
+	limit time.Duration
+}
+
+func (r deadlineReader) Read(b []byte) (int, error) {
+	if err := r.conn.SetReadDeadline(time.Now().Add(r.limit)); err != nil {
+		return 0, err
 	}
+	return r.r.Read(b)
+}
+
+// next reads one frame. An error ends the connection.
+func (s *zkTransport) next() error {
 	frame, err := wire.ReadFrame(s.br, maxReply, nil)
 	if long, ok := errors.AsType[*wire.FrameTooLongError](err); ok && long.Length > 0 {
 		return s.skip(long)
@@ -127,58 +129,78 @@ func (s *zkTransport) next() error {
 	}
 	var h wire.ReplyHeader
 	d := wire.NewDecoder(frame)
-	if h.Decode(&d); d.Err() != nil {
+	h.Decode(&d)
+	if d.Err() != nil {
 		return d.Err()
 	}
-	for z := s.c.zxid.Load(); h.Zxid > z && !s.c.zxid.CompareAndSwap(z, h.Zxid); z = s.c.zxid.Load() {
-	}
+	s.c.zxid.Store(max(h.Zxid, s.c.zxid.Load())) // only one connection reads at a time
 	if h.Xid == wire.XidNotification {
-		s.notify(h, d)
-	} else { // a server sends the events of a transaction before any reply with its zxid
-		seen := max(h.Zxid, s.seen.Load().Zxid)
-		s.seen.Store(&Mark{seen, time.Now()})
-		if s.again = s.again || h.Xid > 0 && h.Xid == s.anew.Load(); s.again {
-			s.c.heard.Store(seen)
-		}
+		return s.notify(h, d)
 	}
-	if h.Xid == wire.XidPing {
-		s.pingAnswered()
-	}
+	s.noteZxid(h.Zxid)
 	switch {
 	case h.Xid >= ownXids:
-		s.c.deliver(h, d.Rest())
+		s.c.settle(h.Xid, outcome{code: h.Err, body: d.Rest()})
 	case h.Xid == wire.XidAuth:
-		if h.Err != wire.CodeOK {
+		err := s.judge(h.Err, false)
+		if err != nil && !mayRepeat(err) {
 			s.c.lose(fmt.Errorf("%w: the server refused the identity", ErrNoAuth))
 		}
+		return err
+	case h.Xid == wire.XidSetWatches:
+		s.restoring--
+		return s.judge(h.Err, false) // after a failure, the next connection sets them
+	case h.Xid == wire.XidPing:
+		if replies[h.Err].effect == reconnect || replies[h.Err].effect == expired {
+			return s.judge(h.Err, false)
+		}
+		s.pingAnswered()
 	default:
-		clear(frame[4:12]) // the zxid
 		s.head = append(binary.BigEndian.AppendUint32(nil, uint32(len(frame))), frame...)
 	}
 	return nil
 }
 
-// skip skips a reply that is too long. A request of this package fails with an error; a request of the library
-// ends the connection.
+// noteZxid records the zxid of a reply. A server sends the events of a transaction before any reply with its
+// zxid, but only for the watches that it has.
+func (s *zkTransport) noteZxid(zxid int64) {
+	seen := max(zxid, s.seen.Load().Zxid)
+	s.seen.Store(&Mark{seen, time.Now()})
+	if s.restoring == 0 {
+		s.c.heard.Store(max(seen, s.c.heard.Load()))
+	}
+}
+
+func (s *zkTransport) noteRoundTrip(d time.Duration) {
+	if fastest := s.fastest.Load(); fastest == 0 || int64(d) < fastest {
+		s.fastest.Store(int64(d))
+	}
+}
+
+// roundTrip returns the shortest time that the present server has taken to answer, or 0.
+func (c *Conn) roundTrip() time.Duration {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.live == nil {
+		return 0
+	}
+	return time.Duration(c.live.fastest.Load())
+}
+
+// skip skips a reply that is too long, and fails its call.
 func (s *zkTransport) skip(long *wire.FrameTooLongError) error {
-	head := make([]byte, 16)
-	if _, err := io.ReadFull(s.br, head); err != nil {
+	var head [4]byte
+	if _, err := io.ReadFull(s.br, head[:]); err != nil {
 		return err
 	}
-	var h wire.ReplyHeader
-	d := wire.NewDecoder(head)
-	if h.Decode(&d); h.Xid < ownXids {
+	xid := int32(binary.BigEndian.Uint32(head[:]))
+	if xid < ownXids {
 		return long
 	}
-	for left := long.Length - int64(len(head)); left > 0; {
-		n, err := io.CopyN(io.Discard, s.br, min(left, maxReply))
-		if err != nil {
-			return err
-		}
-		left -= n
-		_ = s.inner.SetReadDeadline(time.Now().Add(s.c.SessionTimeout() * 2 / 3)) // on failure the next read fails too
+	if _, err := io.CopyN(io.Discard, s.br, long.Length-int64(len(head))); err != nil {
+		return err
 	}
-	s.c.settle(h.Xid, outcome{err: fmt.Errorf("%w: the reply has %d bytes", ErrTooLarge, long.Length)})
+	s.c.settle(xid, outcome{err: fmt.Errorf("%w: the reply has %d bytes", ErrTooLarge, long.Length)})
 	return nil
 }
 

@@ -3,141 +3,59 @@ package ops
 import (
 	"context"
 	"errors"
-	"io"
-	"net"
 
-	"github.com/go-zookeeper/zk"
+	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // Event is a change of a watched znode.
 type Event struct {
 	Type string // "created", "deleted", "changed", "children"
 	Path string
-	Err  error // the watch ended without a change, because the session has ended
+	Err  error // the watch has ended without a change: the cause of its context, or why the session has ended
 }
 
-var eventTypes = map[zk.EventType]string{
-	zk.EventNodeCreated: "created", zk.EventNodeDeleted: "deleted", zk.EventNodeDataChanged: "changed", zk.EventNodeChildrenChanged: "children",
-}
-
-// GetW is Get with a channel that gets one event when the znode is changed or deleted. The library sets the
-// watch again on a new connection.
+// GetW is Get with a channel that gets one event when the znode is changed or deleted. The watch survives the
+// loss of a connection, and ends with ctx.
 func (c *Conn) GetW(ctx context.Context, path string) ([]byte, Stat, <-chan Event, error) {
-	a := watch(ctx, c, "get", path, func(p string) (a answer[[]byte]) {
-		a.value, a.stat, a.ch, a.err = c.lib.GetW(p)
-		return a
-	})
-	return a.value, fromLib(a.stat), a.events, a.err
+	var r wire.GetDataResponse
+	events, err := c.watch(ctx, wire.OpGetData, path, &r)
+	if err != nil {
+		return nil, Stat{}, nil, fail("get", path, err)
+	}
+	return r.Data, statOf(&r.Stat), events, nil
 }
 
-// ExistsW is Exists with a channel that gets one event when the znode is created, changed or deleted.
+// ExistsW is Exists with a channel that gets one event when the znode is created, changed or deleted. The watch
+// ends with ctx.
 func (c *Conn) ExistsW(ctx context.Context, path string) (Stat, bool, <-chan Event, error) {
-	a := watch(ctx, c, "exists", path, func(p string) (a answer[bool]) {
-		a.value, a.stat, a.ch, a.err = c.lib.ExistsW(p)
-		return a
-	})
-	return fromLib(a.stat), a.value, a.events, a.err
+	var s wire.Stat
+	events, err := c.watch(ctx, wire.OpExists, path, &s)
+	if err != nil && !errors.Is(err, ErrNoNode) {
+		return Stat{}, false, nil, fail("exists", path, err)
+	}
+	return statOf(&s), err == nil, events, nil
 }
 
 // ChildrenW is Children with a channel that gets one event when a child is created or deleted, or the znode is
-// deleted.
+// deleted. The watch ends with ctx.
 func (c *Conn) ChildrenW(ctx context.Context, path string) ([]string, Stat, <-chan Event, error) {
-	a := watch(ctx, c, "ls", path, func(p string) (a answer[[]string]) {
-		a.value, a.stat, a.ch, a.err = c.lib.ChildrenW(p)
-		return a
-	})
-	return a.value, fromLib(a.stat), a.events, a.err
+	var r childrenAndStat
+	events, err := c.watch(ctx, wire.OpGetChildren2, path, &r)
+	if err != nil {
+		return nil, Stat{}, nil, fail("ls", path, err)
+	}
+	return r.names, statOf(&r.stat), events, nil
 }
 
-// answer is the result of a read function of the library.
-type answer[T any] struct {
-	value  T
-	stat   *zk.Stat
-	ch     <-chan zk.Event
-	events <-chan Event
-	err    error
-}
-
-// watch calls a function of the library and forwards its event. The library does not support contexts, so both
-// run in goroutines, which end with the Conn at the latest.
-func watch[T any](ctx context.Context, c *Conn, name, path string, f func(string) answer[T]) (a answer[T]) {
+// watch reads a znode into r and sets a watch.
+func (c *Conn) watch(ctx context.Context, op wire.Op, path string, r decoder) (<-chan Event, error) {
 	if err := CheckPath(path); err != nil {
-		a.err = fail(name, path, err)
-		return a
+		return nil, err
 	}
-	for {
-		if _, err := c.await(ctx); err != nil {
-			a.err = fail(name, path, err)
-			return a
-		}
-		got := make(chan answer[T], 1)
-		c.wg.Go(func() { got <- f(under(c.cfg.Chroot, path)) })
-		select {
-		case a = <-got:
-		case <-ctx.Done():
-			a.err = fail(name, path, ctx.Err())
-			return a
-		case <-c.lost:
-			a.err = fail(name, path, c.Err())
-			return a
-		}
-		switch {
-		case a.err == nil:
-			a.events = c.forward(a.ch, path)
-			return a
-		case errors.Is(a.err, zk.ErrConnectionClosed), errors.Is(a.err, zk.ErrNoServer), isCut(a.err):
-			continue // a read can be repeated
-		}
-		a.err = fail(name, path, libError(a.err))
-		return a
+	w := &watcher{ctx: ctx, path: path, full: under(c.cfg.Chroot, path), events: make(chan Event, 1)}
+	body, err := c.do(ctx, request{op: op, path: path, body: &wire.PathWatchRequest{Path: w.full, Watch: true}, watch: w})
+	if err != nil {
+		return w.events, err
 	}
-}
-
-func (c *Conn) forward(in <-chan zk.Event, path string) <-chan Event {
-	out := make(chan Event, 1)
-	c.wg.Go(func() {
-		select {
-		case ev, ok := <-in:
-			e := Event{Type: eventTypes[ev.Type], Path: path, Err: ev.Err}
-			if !ok || e.Type == "" && e.Err == nil {
-				e.Err = ErrClosed
-			}
-			if e.Err != nil && c.Err() != nil {
-				e.Err = c.Err()
-			}
-			out <- e
-		case <-c.lost:
-			out <- Event{Path: path, Err: c.Err()}
-		}
-	})
-	return out
-}
-
-func fromLib(z *zk.Stat) Stat {
-	if z == nil {
-		return Stat{}
-	}
-	return Stat{
-		Czxid: z.Czxid, Mzxid: z.Mzxid, Pzxid: z.Pzxid, Ctime: z.Ctime, Mtime: z.Mtime, Version: z.Version, Cversion: z.Cversion,
-		Aversion: z.Aversion, EphemeralOwner: z.EphemeralOwner, DataLength: z.DataLength, NumChildren: z.NumChildren,
-	}
-}
-
-// libError converts errors of the library.
-func libError(err error) error {
-	for _, pair := range []struct{ lib, ours error }{
-		{zk.ErrNoNode, ErrNoNode}, {zk.ErrNoAuth, ErrNoAuth}, {zk.ErrSessionExpired, ErrSessionExpired}, {zk.ErrClosing, ErrClosed},
-		{zk.ErrSessionMoved, ErrSessionMoved}, {zk.ErrBadArguments, ErrBadArguments},
-	} {
-		if errors.Is(err, pair.lib) {
-			return pair.ours
-		}
-	}
-	return err
-}
-
-// isCut reports whether err is the library's error for a lost connection.
-func isCut(err error) bool {
-	_, network := errors.AsType[*net.OpError](err)
-	return network || errors.Is(err, net.ErrClosed) || errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, io.ErrClosedPipe)
+	return w.events, decode(body, r)
 }

@@ -6,6 +6,8 @@ import (
 	"errors"
 	"io"
 	"strings"
+
+	"github.com/zooctl/zooctl/internal/errtext"
 )
 
 // maxWords is the maximum length of a page or of an answer to a four-letter word, in bytes. Each client takes
@@ -14,6 +16,9 @@ const maxWords = 64 << 20
 
 // ErrWordNotAllowed means that the configuration of a server does not allow a four-letter word.
 var ErrWordNotAllowed = errors.New("4lw.commands.whitelist does not allow it")
+
+// errNoText is how ClickHouse Keeper refuses a word, and ZooKeeper one that it does not know.
+var errNoText = errtext.New(ErrWordNotAllowed, "the server gave no answer: it does not know or allow this word")
 
 // The answers of servers to words that they do not execute.
 const (
@@ -31,6 +36,8 @@ func Word(ctx context.Context, server string, secure *TLS, word string) (string,
 		return "", ErrNoQuorum
 	case strings.Contains(text, notAllowed):
 		return "", ErrWordNotAllowed
+	case err == nil && text == "" && word != "srvr" && word != "hash": // srvr is always allowed, and hash may have no lines
+		return "", errNoText
 	case err != nil && text == "":
 		err = cmp.Or(secure.tlsError(ctx, server, err), err)
 	}

@@ -15,15 +15,17 @@ type decoder interface{ Decode(*wire.Decoder) }
 
 // ask sends a request about path and decodes the reply into r, if r is not nil.
 func (c *Conn) ask(ctx context.Context, name string, op wire.Op, path string, req wire.Record, r decoder) error {
-	body, _, err := c.do(ctx, name, op, path, req)
-	if err != nil || r == nil {
-		return err
+	body, err := c.do(ctx, request{op: op, path: path, body: req})
+	if err == nil && r != nil {
+		err = decode(body, r)
 	}
+	return fail(name, path, err)
+}
+
+func decode(body []byte, r decoder) error {
 	d := wire.NewDecoder(body)
-	if r.Decode(&d); d.Err() != nil {
-		return fail(name, path, d.Err())
-	}
-	return nil
+	r.Decode(&d)
+	return d.Err()
 }
 
 // Get returns the data of a znode. It is nil for null data, but not for empty data.

@@ -1,6 +1,6 @@
 package wire
 
-// Stat is what a server tells of a znode beside its data.
+// Stat is a znode's metadata.
 type Stat struct {
 	Czxid, Mzxid            int64
 	Ctime, Mtime            int64 // milliseconds since 1970

@@ -11,7 +11,7 @@ type CreateResponse struct {
 	Stat *Stat // create2 alone
 }
 
-// Decode reads the path and, where r.Stat is set, the Stat behind it.
+// Decode reads the path and, where r.Stat is set, the Stat after it.
 func (r *CreateResponse) Decode(d *Decoder) {
 	r.Path = d.String()
 	if r.Stat != nil {
@@ -43,7 +43,7 @@ func (r *GetDataResponse) Decode(d *Decoder) {
 // Append encodes the record.
 func (r *GetDataResponse) Append(b []byte) []byte { return r.Stat.Append(AppendBytes(b, r.Data)) }
 
-// GetChildrenResponse answers getChildren and, with Stat behind, getChildren2.
+// GetChildrenResponse answers getChildren and, with a Stat after it, getChildren2.
 type GetChildrenResponse struct{ Children []string }
 
 // Decode reads the record.
@@ -126,6 +126,10 @@ func (m *MultiResult) Next(d *Decoder) bool {
 		return false
 	}
 	*m = MultiResult{Op: op, Err: code}
+	if op != OpError && code != CodeOK { // ClickHouse Keeper keeps the operation of a failed read, and sends no body
+		m.Op = OpError
+		return true
+	}
 	m.decode(d)
 	return true
 }

@@ -1,6 +1,7 @@
 package queue
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -71,8 +72,8 @@ func (l *line) wait(ctx context.Context, claimed bool, after time.Duration) erro
 		return context.Cause(ctx)
 	}
 	delete(l.events, folder)
-	if ev.Err != nil {
-		return ev.Err
+	if ev.Err != nil { // the watch may also have ended with the context of an earlier call
+		return cmp.Or(context.Cause(ctx), l.q.c.Err())
 	}
 	l.wakeups = min(l.wakeups+1, maxWakeups)
 	// Each step of the other consumers is a change, but seldom an item.

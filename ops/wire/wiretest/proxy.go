@@ -10,7 +10,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// Counts is the number of requests by operation, without pings.
+// Counts is the number of requests by operation, without pings and without the two requests with which a session
+// of package ops recognises the server.
 type Counts map[wire.Op]int
 
 // Proxy stands between clients and one server. It counts requests and injects network faults. A fault affects
@@ -37,6 +38,7 @@ type Proxy struct {
 // link is the state of one client connection.
 type link struct {
 	client, server net.Conn
+	probes         sync.Map // by xid: pending requests that no fault affects
 
 	mu   sync.Mutex
 	ops  map[int32]wire.Op // under way, by transaction id
@@ -184,7 +186,10 @@ func (p *Proxy) requests(k *link) {
 		}
 		var h wire.RequestHeader
 		d := wire.NewDecoder(frame)
-		if h.Decode(&d); !first && d.Err() == nil && h.Op != wire.OpPing {
+		h.Decode(&d)
+		if !first && isProbe(h.Op, d) {
+			k.probes.Store(h.Xid, true)
+		} else if !first && d.Err() == nil && h.Op != wire.OpPing {
 			p.mu.Lock()
 			p.counts[h.Op]++
 			unsent := p.unsent[h.Op]
@@ -217,6 +222,15 @@ func (p *Proxy) requests(k *link) {
 	}
 }
 
+// isProbe reports whether a request asks for the kind of server. d is at its body.
+func isProbe(op wire.Op, d wire.Decoder) bool {
+	if op != wire.OpExists {
+		return false
+	}
+	path := d.String()
+	return path == "/keeper/api_version" || path == "/zookeeper/config"
+}
+
 // replies forwards the server's frames.
 func (p *Proxy) replies(k *link) {
 	defer func() {
@@ -234,13 +248,15 @@ func (p *Proxy) replies(k *link) {
 		}
 		var h wire.ReplyHeader
 		d := wire.NewDecoder(frame)
-		if h.Decode(&d); !first && d.Err() == nil && p.lost(k, h.Xid) {
+		h.Decode(&d)
+		_, probe := k.probes.LoadAndDelete(h.Xid)
+		if !first && !probe && d.Err() == nil && p.lost(k, h.Xid) {
 			return
 		}
 		k.mu.Lock()
 		mute := k.mute
 		k.mu.Unlock()
-		if mute {
+		if mute && !probe {
 			continue
 		}
 		if _, err := k.client.Write(wire.Frame(raw(frame))); err != nil {

@@ -1,0 +1,70 @@
+package faultproxy
+
+import (
+	"bytes"
+	"slices"
+
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// IsOld reports whether ZooKeeper 3.4 knows the operations of a request.
+func (r Request) IsOld() bool {
+	newer := func(op wire.Op) bool { return op > wire.OpMulti && (op < wire.OpAuth || op > wire.OpSASL) }
+	return !newer(r.Op) && !slices.ContainsFunc(r.Ops, func(m wire.MultiOp) bool { return newer(m.Op) })
+}
+
+// Keeper returns rules that imitate ClickHouse Keeper, with or without its feature multiRead.
+func Keeper(multiRead bool) Rules {
+	own := map[string]string{
+		"/keeper/api_version":   "2",
+		"/keeper/feature_flags": "\x80",
+		"/keeper/config":        "server.1=k1:9234;participant;1\nserver.2=k2:9234;learner;1",
+	}
+	if multiRead {
+		own["/keeper/feature_flags"] = "\xc0"
+	}
+	return Rules{
+		Connect: func(hello *wire.ConnectRequest) *wire.ConnectResponse { // no session is resumed
+			*hello = wire.ConnectRequest{Timeout: hello.Timeout, Password: make([]byte, wire.PasswordLen)}
+			return nil
+		},
+		Word: func(word string) string { return keeperWords[word] },
+		Request: func(r Request) Fate {
+			switch value, isOwn := own[r.Path]; {
+			case r.Op == wire.OpMultiRead && multiRead:
+				return Fate{Rewrite: func(body []byte) []byte { return bareErrors(body, r.Ops[0].Op) }}
+			case !r.IsOld(), r.Op == wire.OpSetWatches, r.Op == wire.OpSASL:
+				return Fate{Cut: true}
+			case r.Op == wire.OpCloseSession:
+				return Fate{CutReply: true}
+			case r.Path == "/zookeeper/config":
+				return Fate{Code: wire.CodeNoNode}
+			case isOwn && r.Op == wire.OpExists:
+				return Fate{Body: &wire.Stat{}}
+			case isOwn && r.Op == wire.OpGetData:
+				return Fate{Body: &wire.GetDataResponse{Data: []byte(value)}}
+			}
+			return Fate{}
+		},
+	}
+}
+
+// keeperWords are the allowed words. Any other gets no text.
+var keeperWords = map[string]string{
+	"srvr": "ClickHouse Keeper version: v24.8.4.13-lts-53195bc\nLatency min/avg/max: 0/0/0\nReceived: 2\nSent: 2\nConnections: 1\n" +
+		"Outstanding: 0\nZxid: 100\nMode: standalone\nNode count: 4\n",
+	"mntr": "zk_version\tv24.8.4.13-lts-53195bc\nzk_server_state\tstandalone\nzk_znode_count\t4\nzk_watch_count\t0\n",
+	"conf": "server_id=1\ntcp_port=9181\nsession_timeout_ms=100000\n",
+	"cons": " 10.0.0.1:40000(recved=0,sent=0,sid=0xffffffffffffffff,lop=NA,est=1700000000000,to=0)\n" +
+		" [::1]:40001(recved=9,sent=9,sid=0x0000000000000007,lop=List,est=1700000000000,to=30000)\n\n",
+	"lgif": "first_log_idx\t1\n",
+}
+
+// bareErrors gives the failed reads of a multiRead their operation back, and removes their body.
+func bareErrors(body []byte, op wire.Op) []byte {
+	for _, code := range []wire.Code{wire.CodeNoNode, wire.CodeNoAuth} {
+		apache := wire.AppendInt32(wire.AppendMultiHeader(nil, wire.OpError, false, code), int32(code))
+		body = bytes.ReplaceAll(body, apache, wire.AppendMultiHeader(nil, op, false, code))
+	}
+	return body
+}

@@ -1,0 +1,83 @@
+package ops
+
+import (
+	"bufio"
+	"encoding/binary"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// errReplaced is how ClickHouse Keeper answers every request for an existing session.
+var errReplaced = fmt.Errorf("%w: the server has answered with another session", ErrSessionExpired)
+
+// checkSession returns an error unless a server has granted the session id; 0 is a new one.
+func checkSession(resp wire.ConnectResponse, id int64) error {
+	switch {
+	case resp.SessionID == 0 || resp.Timeout <= 0:
+		return ErrSessionExpired
+	case id != 0 && resp.SessionID != id:
+		return errReplaced
+	}
+	return nil
+}
+
+// adopt makes the connection of an attempt that of the session.
+func (s *zkTransport) adopt(a *attempt) error {
+	c := s.c
+	if err := checkSession(a.resp, c.SessionID()); err != nil {
+		c.lose(err)
+		a.opened = a.resp.SessionID != 0
+		a.leave()
+		return err
+	}
+	timeout := time.Duration(a.resp.Timeout) * time.Millisecond
+	if first := s.firstRequests(); len(first) > 0 {
+		_ = a.conn.SetDeadline(time.Now().Add(silenceLimit(timeout)))
+		if _, err := a.conn.Write(first); err != nil {
+			_ = a.conn.Close() // the first read fails, and the session reconnects
+		}
+	}
+	_ = a.conn.SetDeadline(time.Time{})
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.err != nil {
+		_ = a.conn.Close()
+		return c.err
+	}
+	c.confirmed.Connect(a.asked, timeout)
+	s.head = append(binary.BigEndian.AppendUint32(nil, uint32(len(a.frame))), a.frame...)
+	s.mu.Lock()
+	s.inner = a.conn
+	s.br = bufio.NewReaderSize(deadlineReader{a.conn, a.br, silenceLimit(timeout)}, 64<<10)
+	s.mu.Unlock()
+	c.session, c.live = a.resp, s
+	c.server = a.server
+	if took := Awake() - a.asked; c.handshake == 0 || took < c.handshake {
+		c.handshake = took
+	}
+	c.next = slices.Index(c.cfg.Servers, a.server) + 1
+	c.hopeless = nil
+	s.pingLater()
+	clear(c.reasons)
+	close(c.changed)
+	c.changed = make(chan struct{})
+	return nil
+}
+
+// firstRequests returns the frames that precede all others on a connection: identities, then watches.
+func (s *zkTransport) firstRequests() []byte {
+	var frames []byte
+	for _, id := range s.c.auth() {
+		if id.Scheme != SchemeSASL { // sent by the attempt
+			frames = append(frames, authFrame(id)...)
+		}
+	}
+	for _, r := range s.c.watches.requests(s.c.heard.Load(), s.c.batchBytes()/2) {
+		frames = append(frames, wire.Frame(&wire.RequestHeader{Xid: wire.XidSetWatches, Op: wire.OpSetWatches}, r)...)
+		s.restoring++
+	}
+	return frames
+}

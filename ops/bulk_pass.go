@@ -1,0 +1,232 @@
+package ops
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"sync"
+
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// The limits of the batches of a pass. A batch is one multiRead, or single requests in one write.
+const (
+	batchesInFlight = 4
+	batchReplyBytes = replyBudget / 2 // so the server works on one batch while the client reads another
+	maxInFrame      = 250             // znodes in a multiRead
+	maxInWrite      = 100             // single requests: at 500 pending ones, a follower of three stops reading from all clients
+)
+
+// Lists of children and ACLs have no useful maximum size. A pass expects large ones at first, and smaller ones
+// as the replies allow.
+const (
+	firstGuess = 1 << 20
+	leastGuess = replyBudget / (batchesInFlight * maxInFrame)
+	guessDecay = 8       // the factor by which one batch can lower the guess
+	nameBytes  = 1 << 10 // expected for each child, if the Stat gives their number
+	statBytes  = 100     // a Stat with its headers
+)
+
+// pass sends the same reads for many znodes, within the budget of the session.
+type pass struct {
+	reader
+	reads  []wire.Op
+	enough int  // bytes after which the remaining znodes stay unread; 0 is no limit
+	small  bool // Pace.SmallValues
+
+	mu       sync.Mutex
+	unread   []*Visit
+	multi    bool // use multiRead
+	guess    int  // expected bytes of a result of unknown size
+	received int
+}
+
+// run reads the znodes.
+func (p *pass) run(ctx context.Context) error {
+	p.guess = firstGuess
+	p.small = pacerOf(ctx).SmallValues
+	single := func(op wire.Op) bool { return op != wire.OpGetData && op != wire.OpGetChildren }
+	if len(p.unread) > 1 && !p.watch && !slices.ContainsFunc(p.reads, single) {
+		err := p.c.require(ctx, wire.OpMultiRead)
+		if err != nil && !errors.Is(err, ErrUnsupported) {
+			return fail("read", p.unread[0].Path, err)
+		}
+		p.multi = err == nil
+	}
+	first := p.take()
+	if len(p.unread) == 0 {
+		return p.readBatch(ctx, first)
+	}
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	work := func(batch []*Visit) {
+		for ; len(batch) > 0; batch = p.take() {
+			if err := p.readBatch(ctx, batch); err != nil {
+				cancel(err) // the first one stays
+				return
+			}
+		}
+	}
+	var wg sync.WaitGroup
+	for range batchesInFlight - 1 {
+		wg.Go(func() { work(p.take()) })
+	}
+	work(first)
+	wg.Wait()
+	return context.Cause(ctx)
+}
+
+// take returns the next batch, or none at the end.
+func (p *pass) take() []*Visit {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	var batch []*Visit
+	for len(batch) == 0 && len(p.unread) > 0 && (p.enough == 0 || p.received < p.enough) {
+		n, _ := p.fit(p.unread)
+		batch = slices.DeleteFunc(slices.Clone(p.unread[:n]), func(v *Visit) bool { return v.Err != nil })
+		p.unread = p.unread[n:]
+	}
+	return batch
+}
+
+// fit returns how many of the znodes make a batch, at least one, and the expected size of their replies. The
+// caller holds mu.
+func (p *pass) fit(some []*Visit) (n, size int) {
+	most := maxInWrite / len(p.reads)
+	if p.multi {
+		most = maxInFrame
+	}
+	value := p.c.budget.valueBytes()
+	if p.small {
+		value = p.guess
+	}
+	caution := p.c.budget.caution()
+	room := p.c.batchBytes() // in the request
+	for _, v := range some {
+		const overhead = 14 // bytes of a read, besides the path
+		room -= len(p.reads) * (overhead + len(p.c.cfg.Chroot) + len(v.Path))
+		next := p.expect(v, value)
+		if n > 0 && (n >= most/caution || next > batchReplyBytes/caution-size || room < 0) {
+			break
+		}
+		n++
+		size += next
+	}
+	return n, size
+}
+
+// expect returns the size to reserve for the replies about one znode. value is that of an unknown value.
+func (p *pass) expect(v *Visit, value int) int {
+	size := 0
+	known := v.hasStat()
+	for _, op := range p.reads {
+		switch {
+		case op == wire.OpExists:
+			size += statBytes
+		case op == wire.OpGetData && known:
+			size += statBytes + int(max(v.Stat.DataLength, 0))
+		case op == wire.OpGetData:
+			size += value
+		case op != wire.OpGetACL && known:
+			size += statBytes + listBytes(v.Stat)
+		default:
+			size += p.guess
+		}
+	}
+	return size
+}
+
+// listBytes returns the size to reserve for the list of children of a znode.
+func listBytes(s Stat) int { return min(int(max(s.NumChildren, 0)), replyBudget/nameBytes) * nameBytes }
+
+// readBatch reads znodes. It asks again for those that get no answer, in smaller parts.
+func (p *pass) readBatch(ctx context.Context, batch []*Visit) error {
+	var tries attempts
+	most := len(batch)
+	for len(batch) > 0 {
+		p.mu.Lock()
+		n, size := p.fit(batch[:min(most, len(batch))])
+		multi := p.multi && n > 1
+		p.mu.Unlock()
+		first := batch[0].Path
+		left, err := p.exchange(ctx, batch[:n], size, multi)
+		batch = batch[n-len(left):]
+		copy(batch, left)
+		if len(left) < n {
+			tries = attempts{}
+		}
+		switch {
+		case err == nil:
+		case p.pinned != nil && lostConnection(err):
+			return ErrMissed
+		case multi && errors.Is(err, ErrUnsupported):
+			p.mu.Lock()
+			p.multi = false
+			p.mu.Unlock()
+		case n > 1 && (errors.Is(err, errCut) || errors.Is(err, ErrTooLarge)):
+			most = max(1, n/cutDivisor)
+		default:
+			if err := tries.wait(ctx, p.c, err); err != nil {
+				return fail("read", first, err)
+			}
+			most = max(1, n/2)
+		}
+	}
+	return nil
+}
+
+// exchange asks for znodes once. It returns those without an answer, and the reason.
+func (p *pass) exchange(ctx context.Context, batch []*Visit, size int, multi bool) (left []*Visit, err error) {
+	caution := p.c.budget.caution()
+	release, err := p.c.budget.reserve(ctx, size)
+	if err != nil {
+		return batch, err
+	}
+	defer release()
+	s := p.pinned
+	if s == nil {
+		if s, err = p.c.await(ctx); err != nil {
+			return batch, err
+		}
+	}
+	if p.c.budget.caution() > caution {
+		return batch, nil // a connection was lost meanwhile, so the batch is too large now
+	}
+	if multi {
+		left, err = p.askTogether(ctx, s, batch)
+	} else {
+		left, err = p.askSingly(ctx, s, batch)
+	}
+	if len(batch) > 1 && errors.Is(err, errCut) && !s.refusedOp.Load() {
+		p.c.budget.noteCut(s)
+	}
+	if len(left) < len(batch) {
+		p.learn(batch)
+	}
+	return left, err
+}
+
+// learn adjusts the expected sizes to the results of a batch.
+func (p *pass) learn(batch []*Visit) {
+	var total, largestValue, largestGuessed int
+	for _, v := range batch {
+		guessed := 0
+		for _, name := range v.Children {
+			guessed += 4 + len(name)
+		}
+		for _, e := range v.ACL {
+			guessed += 12 + len(e.Scheme) + len(e.ID)
+		}
+		total += guessed + len(v.Data)
+		largestGuessed = max(largestGuessed, guessed)
+		largestValue = max(largestValue, len(v.Data))
+	}
+	if p.small {
+		largestGuessed = max(largestGuessed, largestValue)
+	}
+	p.c.budget.noteValue(largestValue)
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.received += total
+	p.guess = max(largestGuessed, p.guess/guessDecay, leastGuess)
+}

@@ -1,0 +1,155 @@
+package ops
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// readRequest returns a request that reads one znode.
+func (c *Conn) readRequest(op wire.Op, path string, watch bool) request {
+	full := under(c.cfg.Chroot, path)
+	if op == wire.OpGetACL {
+		return request{op: op, path: path, body: &wire.PathRequest{Path: full}}
+	}
+	return request{op: op, path: path, body: &wire.PathWatchRequest{Path: full, Watch: watch}}
+}
+
+// multiRead is a request with the same reads for each znode.
+type multiRead struct {
+	chroot string
+	znodes []*Visit
+	reads  []wire.Op
+}
+
+// Append encodes the record.
+func (r *multiRead) Append(b []byte) []byte {
+	for _, v := range r.znodes {
+		full := under(r.chroot, v.Path)
+		for _, op := range r.reads {
+			b = wire.AppendMultiRead(b, op, full)
+		}
+	}
+	return wire.AppendMultiHeader(b, wire.OpError, true, -1)
+}
+
+// unanswered collects the znodes of a batch that have got no answer.
+type unanswered struct {
+	znodes []*Visit
+	err    error // the gravest reason
+}
+
+// add stores an error that is about the znode in its result, and collects every other error.
+func (u *unanswered) add(v *Visit, err error) {
+	switch {
+	case err == nil:
+	case aboutZnode(err):
+		v.Found = Found{Err: err}
+		v.ACL = nil
+	default:
+		u.znodes = append(u.znodes, v)
+		if u.err == nil || mayRepeat(u.err) {
+			u.err = err
+		}
+	}
+}
+
+// askTogether reads znodes with one multiRead.
+func (p *pass) askTogether(ctx context.Context, s *zkTransport, batch []*Visit) ([]*Visit, error) {
+	body, err := s.once(ctx, request{op: wire.OpMultiRead, path: batch[0].Path, body: &multiRead{p.c.cfg.Chroot, batch, p.reads}})
+	if err != nil {
+		return batch, err
+	}
+	d := wire.NewDecoder(body)
+	var left unanswered
+	var m wire.MultiResult
+	for _, v := range batch {
+		var failed error
+		for _, op := range p.reads {
+			switch {
+			case !m.Next(&d), d.Err() != nil, m.Err == wire.CodeOK && m.Op != op:
+				return batch, cmp.Or(d.Err(), wire.ErrLength)
+			case m.Err != wire.CodeOK:
+				failed = cmp.Or(failed, s.judge(m.Err, false))
+			case op == wire.OpGetChildren:
+				v.Children = m.Children
+			default:
+				v.Data, v.Stat = m.Data, statOf(&m.Stat)
+			}
+		}
+		left.add(v, failed)
+	}
+	return left.znodes, left.err
+}
+
+// askSingly reads znodes with a request for each read, all in one write.
+func (p *pass) askSingly(ctx context.Context, s *zkTransport, batch []*Visit) ([]*Visit, error) {
+	requests := make([]request, 0, len(batch)*len(p.reads))
+	for _, v := range batch {
+		for _, op := range p.reads {
+			if op == wire.OpGetChildren {
+				op = wire.OpGetChildren2 // its Stat matches the names
+			}
+			requests = append(requests, p.c.readRequest(op, v.Path, p.watch))
+		}
+	}
+	calls := s.send(ctx, requests...)
+	replies := make([]outcome, len(calls))
+	for i := range slices.Backward(replies) { // after the last reply all have come, so this wakes up only once
+		replies[i].body, replies[i].err = calls[i].receive(ctx)
+	}
+	var left unanswered
+	for i, v := range batch {
+		var failed error
+		for j := i * len(p.reads); j < (i+1)*len(p.reads) && failed == nil; j++ {
+			failed = replies[j].err
+			if failed == nil {
+				failed = v.store(calls[j].op, replies[j].body)
+			}
+		}
+		left.add(v, failed)
+	}
+	return left.znodes, left.err
+}
+
+// store adds the reply to a single read to a result.
+func (v *Visit) store(op wire.Op, body []byte) error {
+	d := wire.NewDecoder(body)
+	switch op {
+	case wire.OpExists:
+		var s wire.Stat
+		s.Decode(&d)
+		v.Stat = statOf(&s)
+	case wire.OpGetData:
+		var r wire.GetDataResponse
+		r.Decode(&d)
+		v.Data, v.Stat = r.Data, statOf(&r.Stat)
+	case wire.OpGetACL:
+		var r wire.GetACLResponse
+		r.Decode(&d)
+		v.ACL = r.ACL
+		if !v.hasStat() {
+			v.Stat = statOf(&r.Stat)
+		}
+	default:
+		var r childrenAndStat
+		r.Decode(&d)
+		v.storeChildren(r.names, statOf(&r.stat))
+	}
+	return d.Err()
+}
+
+// storeChildren adds the children to a result. The rest of its Stat must still describe the data and the ACL that
+// were read.
+func (f *Found) storeChildren(names []string, s Stat) {
+	f.Children = names
+	if !f.hasStat() || f.Stat.Czxid != s.Czxid {
+		f.Stat = s
+		return
+	}
+	f.Stat.Pzxid = s.Pzxid
+	f.Stat.Cversion = s.Cversion
+	f.Stat.NumChildren = s.NumChildren
+}

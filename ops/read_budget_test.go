@@ -1,0 +1,98 @@
+package ops_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/zooctl/zooctl/internal/faultproxy"
+	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// plant creates n znodes with values of a size, and returns their paths.
+func plant(t *testing.T, c *ops.Conn, prefix string, n, size int) (paths []string) {
+	t.Helper()
+	if _, err := c.Create(t.Context(), ops.Parent(prefix), nil, ops.CreateOptions{}); err != nil && !errors.Is(err, ops.ErrNodeExists) {
+		t.Fatal(err)
+	}
+	value := make([]byte, size)
+	var writes []wire.MultiOp
+	for i := range n {
+		paths = append(paths, fmt.Sprintf("%s%04d", prefix, i))
+		writes = append(writes, ops.CreateOp(paths[i], value, ops.CreateOptions{}))
+	}
+	for _, batch := range c.Batches(writes) {
+		must(0, c.Commit(t.Context(), batch))(t)
+	}
+	return paths
+}
+
+// scanSize returns the number of znodes below /t, and the bytes of the values that a scan returns.
+func scanSize(ctx context.Context, t *testing.T, c *ops.Conn, opts ops.ScanOptions) (znodes, size int) {
+	t.Helper()
+	for v, err := range c.Scan(ctx, "/t", opts) {
+		must(0, errors.Join(err, v.Err))(t)
+		znodes++
+		size += len(v.Data)
+	}
+	return znodes - 1, size
+}
+
+func TestLargeValuesAfterSmallOnesStayWithinTheBudget(t *testing.T) {
+	t.Parallel()
+	const small, large, size = 1000, 50, 1_000_000
+	direct := dial(t, clustertest.Start(t, 1))
+	plant(t, direct, "/t/a", small, 0)
+	plant(t, direct, "/t/z", large, size)
+	for name, k := range map[string]struct {
+		opts  ops.ScanOptions
+		rules faultproxy.Rules
+		bytes int
+	}{
+		"values":       {opts: ops.ScanOptions{Data: true}, bytes: large * size},
+		"with ACLs":    {opts: ops.ScanOptions{Data: true, ACL: true}, bytes: large * size},
+		"no multiRead": {opts: ops.ScanOptions{Data: true}, bytes: large * size, rules: faultproxy.Keeper(false)},
+		"Stat":         {opts: ops.ScanOptions{Stat: true}},
+		"one level":    {opts: ops.ScanOptions{Stat: true, Depth: 1}},
+	} {
+		c, p := behindProxy(t, direct, k.rules)
+		if znodes, got := scanSize(t.Context(), t, c, k.opts); znodes != small+large || got != k.bytes {
+			t.Errorf("%s: %d znodes with %d bytes", name, znodes, got)
+		}
+		if p.Peak() > 16<<20 || int(p.ReplyBytes.Load()) > k.bytes+size {
+			t.Errorf("%s: %d bytes in flight, %d in all", name, p.Peak(), p.ReplyBytes.Load())
+		}
+	}
+}
+
+func TestRequestThatCostAConnectionIsRepeatedSmaller(t *testing.T) {
+	t.Parallel()
+	direct := dial(t, clustertest.Start(t, 1))
+	plant(t, direct, "/t/a", 300, 1)
+	c, p := behindProxy(t, direct, faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
+		return faultproxy.Fate{Cut: len(r.Ops) > 4}
+	}})
+	if _, size := scanSize(t.Context(), t, c, ops.ScanOptions{Data: true}); size != 300 || p.Connections.Load() > 5 {
+		t.Errorf("%d values over %d connections", size, p.Connections.Load())
+	}
+}
+
+func TestPace(t *testing.T) {
+	t.Parallel()
+	direct := dial(t, clustertest.Start(t, 1))
+	plant(t, direct, "/t/a", 500, 1)
+	began := time.Now()
+	znodes, _ := scanSize(ops.WithPace(t.Context(), ops.Pace{Rate: 1000}), t, direct, ops.ScanOptions{})
+	if took := time.Since(began); znodes != 500 || took < 400*time.Millisecond {
+		t.Errorf("%d znodes in %v at 1000 per second", znodes, took)
+	}
+	c, p := behindProxy(t, direct, faultproxy.Rules{})
+	znodes, size := scanSize(ops.WithPace(t.Context(), ops.Pace{SmallValues: true}), t, c, ops.ScanOptions{Stat: true})
+	if n := p.Requests.Load(); znodes != 500 || size != 0 || n > 30 {
+		t.Errorf("%d znodes with %d bytes in %d requests", znodes, size, n)
+	}
+}

@@ -1,0 +1,133 @@
+package ops
+
+import (
+	"errors"
+
+	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// class says what a reply code proves, and so what may happen next.
+type class int
+
+const (
+	final     class = iota // the request was refused, and would be refused again; it says nothing about a znode
+	answer                 // success, or a fact about a znode
+	temporary              // the request was not executed, and may be repeated
+	unknown                // a write may have been applied; only a read may be repeated
+)
+
+// effect is what a reply code means for the session.
+type effect int
+
+const (
+	none      effect = iota
+	logged           // a write with this code has gone through the log of a quorum
+	reconnect        // the connection no longer owns the session
+	expired          // the session has ended
+)
+
+// replies classifies the codes of replies, and of the entries of a multi. A code that is missing is final.
+var replies = map[wire.Code]struct {
+	class  class
+	effect effect
+	err    error // nil: the code itself is the error
+}{
+	wire.CodeOK:                      {answer, logged, nil},
+	wire.CodeNoNode:                  {answer, logged, ErrNoNode},
+	wire.CodeNodeExists:              {answer, logged, ErrNodeExists},
+	wire.CodeNotEmpty:                {answer, logged, ErrNotEmpty},
+	wire.CodeBadVersion:              {answer, logged, ErrBadVersion},
+	wire.CodeNoAuth:                  {answer, none, ErrNoAuth},
+	wire.CodeNoChildrenForEphemerals: {answer, none, ErrNoChildrenForEphemerals},
+	wire.CodeQuotaExceeded:           {answer, none, nil},
+	wire.CodeNoWatcher:               {answer, none, nil},
+
+	wire.CodeThrottled:    {temporary, none, nil},
+	wire.CodeSessionMoved: {temporary, reconnect, ErrSessionMoved},
+
+	wire.CodeConnectionLoss:   {unknown, reconnect, nil},
+	wire.CodeOperationTimeout: {unknown, none, ErrTimeout},
+	wire.CodeRequestTimeout:   {unknown, none, ErrTimeout},
+	wire.CodeSystemError:      {unknown, none, nil},
+
+	wire.CodeSessionExpired:           {final, expired, ErrSessionExpired},
+	wire.CodeUnknownSession:           {final, expired, ErrSessionExpired},
+	wire.CodeAuthFailed:               {final, none, ErrNoAuth},
+	wire.CodeSessionClosedRequireSASL: {final, none, ErrNoAuth},
+	wire.CodeInvalidACL:               {final, none, ErrInvalidACL},
+	wire.CodeBadArguments:             {final, none, ErrBadArguments},
+	wire.CodeUnimplemented:            {final, none, ErrUnsupported},
+	wire.CodeNotReadOnly:              {final, none, ErrReadOnly},
+	wire.CodeMarshallingError:         {final, none, nil},
+	wire.CodeRuntimeInconsistency:     {final, none, nil},
+	wire.CodeDataInconsistency:        {final, none, nil},
+	wire.CodeAPIError:                 {final, none, nil},
+	wire.CodeInvalidCallback:          {final, none, nil},
+	wire.CodeEphemeralOnLocalSession:  {final, none, nil},
+	wire.CodeNewConfigNoQuorum:        {final, none, nil},
+	wire.CodeReconfigInProgress:       {final, none, nil},
+	wire.CodeReconfigDisabled:         {final, none, nil},
+}
+
+// codeError returns the error for a reply code: a sentinel if there is one, otherwise the code.
+func codeError(code wire.Code) error {
+	if code == wire.CodeOK {
+		return nil
+	}
+	if err := replies[code].err; err != nil {
+		return err
+	}
+	return code
+}
+
+// busyError is a reply after which the request may be repeated on the same connection.
+type busyError struct{ code wire.Code }
+
+func (e busyError) Error() string { return e.code.Error() }
+
+// judge applies a reply code to the session, and returns the error of the request or entry that has got it.
+func (s *zkTransport) judge(code wire.Code, write bool) error {
+	if code == wire.CodeOK {
+		return nil
+	}
+	reply := replies[code]
+	switch reply.effect {
+	case reconnect:
+		s.broken()
+	case expired:
+		s.c.lose(ErrSessionExpired)
+	}
+	switch {
+	case reply.class == answer, reply.class == final:
+		return codeError(code)
+	case reply.class == unknown && write:
+		return errtext.New(ErrOutcomeUnknown, "%v; the write may have been applied", code)
+	case reply.effect == reconnect:
+		return errCut
+	}
+	return busyError{code}
+}
+
+// multiCode returns the code of the entry that has made a transaction fail, or CodeOK. The entries before that
+// one have CodeOK, and those after it CodeRuntimeInconsistency.
+func multiCode(reply []byte) wire.Code {
+	d := wire.NewDecoder(reply)
+	code := wire.CodeOK
+	var m wire.MultiResult
+	for m.Next(&d) && m.Op == wire.OpError {
+		if m.Err != wire.CodeOK && m.Err != wire.CodeRuntimeInconsistency {
+			return m.Err
+		}
+		code = wire.CodeRuntimeInconsistency
+	}
+	return code
+}
+
+// aboutZnode reports whether err concerns one znode only, so that work on other znodes can continue.
+func aboutZnode(err error) bool {
+	if code, ok := errors.AsType[wire.Code](err); ok {
+		return replies[code].class == answer
+	}
+	return errors.Is(err, ErrNoNode) || errors.Is(err, ErrNoAuth)
+}

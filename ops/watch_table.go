@@ -1,0 +1,146 @@
+package ops
+
+import (
+	"context"
+	"sync"
+
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// watchKind is one of the lists of a setWatches request.
+type watchKind int
+
+const (
+	onData watchKind = iota
+	onCreation
+	onChildren
+)
+
+// eventKinds has the name of each event, and the watches that it ends.
+var eventKinds = map[wire.EventType]struct {
+	name string
+	ends []watchKind
+}{
+	wire.EventNodeCreated:         {"created", []watchKind{onCreation}},
+	wire.EventNodeDataChanged:     {"changed", []watchKind{onCreation, onData}},
+	wire.EventNodeChildrenChanged: {"children", []watchKind{onChildren}},
+	wire.EventNodeDeleted:         {"deleted", []watchKind{onCreation, onData, onChildren}},
+}
+
+// watcher waits for one event.
+type watcher struct {
+	ctx        context.Context
+	path, full string // without and with the chroot
+	events     chan Event
+	stop       func() bool // detaches it from ctx
+}
+
+type watchKey struct {
+	full string
+	kind watchKind
+}
+
+// watchTable holds the one-time watches of a session. go-zookeeper has such a table, but can neither remove a
+// watch from it nor repeat a setWatches request that a server has throttled.
+type watchTable struct {
+	mu    sync.Mutex
+	all   map[watchKey]map[*watcher]bool
+	ended error
+}
+
+// add registers w if a read with this reply code has left a watch at the server.
+func (t *watchTable) add(w *watcher, op wire.Op, code wire.Code) {
+	key := watchKey{w.full, onData}
+	switch {
+	case op == wire.OpExists && code == wire.CodeNoNode:
+		key.kind = onCreation
+	case code != wire.CodeOK:
+		return
+	case op == wire.OpGetChildren2:
+		key.kind = onChildren
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.ended != nil {
+		w.events <- Event{Path: w.path, Err: t.ended}
+		return
+	}
+	if t.all == nil {
+		t.all = make(map[watchKey]map[*watcher]bool)
+	}
+	if t.all[key] == nil {
+		t.all[key] = make(map[*watcher]bool)
+	}
+	t.all[key][w] = true
+	w.stop = context.AfterFunc(w.ctx, func() {
+		t.mu.Lock()
+		defer t.mu.Unlock()
+		t.finish(key, w, Event{Err: context.Cause(w.ctx)})
+	})
+}
+
+// finish removes w and sends its event, unless it has had one. The caller holds mu.
+func (t *watchTable) finish(key watchKey, w *watcher, e Event) {
+	if !t.all[key][w] {
+		return
+	}
+	delete(t.all[key], w)
+	if len(t.all[key]) == 0 {
+		delete(t.all, key)
+	}
+	w.stop()
+	e.Path = w.path
+	w.events <- e
+}
+
+// fire passes an event of a server to its watchers.
+func (t *watchTable) fire(e wire.WatcherEvent) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	event := eventKinds[e.Type]
+	for _, kind := range event.ends {
+		key := watchKey{e.Path, kind}
+		for w := range t.all[key] {
+			t.finish(key, w, Event{Type: event.name})
+		}
+	}
+}
+
+// end ends all watches with the reason why the session has ended.
+func (t *watchTable) end(err error) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.ended = err
+	for key, watchers := range t.all {
+		for w := range watchers {
+			t.finish(key, w, Event{Err: err})
+		}
+	}
+}
+
+// requests returns the requests that set all watches on a new connection, each with about limit bytes at most.
+// The server then reports the changes after the zxid since.
+func (t *watchTable) requests(since int64, limit int) []*wire.SetWatches {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	var all []*wire.SetWatches
+	room := 0
+	for key := range t.all {
+		size := 4 + len(key.full)
+		if size > room {
+			// Apache ZooKeeper does not accept null for a list.
+			all = append(all, &wire.SetWatches{RelativeZxid: since, Data: []string{}, Exist: []string{}, Child: []string{}})
+			room = limit
+		}
+		room -= size
+		switch r := all[len(all)-1]; key.kind {
+		case onData:
+			r.Data = append(r.Data, key.full)
+		case onCreation:
+			r.Exist = append(r.Exist, key.full)
+		case onChildren:
+			r.Child = append(r.Child, key.full)
+		}
+	}
+	return all
+}
