@@ -6,33 +6,19 @@ import (
 	"fmt"
 	"log"
 	"os"
-	"sync"
 	"time"
 
-	"github.com/zooctl/zooctl/localcluster"
-	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// ensemble is where the examples run: servers that end with this process. A program has the
-// addresses of its own, as ops.Config{Servers: []string{"zk1:2181", "zk2:2181"}}.
-var ensemble = sync.OnceValue(func() ops.Config {
-	_, status, err := localcluster.Temporary(context.Background(), localcluster.Spec{Size: 1})
-	if err != nil {
-		log.Fatal(err)
-	}
-	return ops.Config{Servers: status.Servers}
-})
-
 // One client at a time works under the lock.
 func ExampleAcquire() {
 	ctx := context.Background()
-	conn, err := ops.Dial(ctx, ensemble())
-	if err != nil {
-		log.Fatal(err)
-	}
-	defer conn.Close()
+	conn, stop := clustertest.Sandbox() // a program calls ops.Dial
+	defer stop()
+
 	held, err := recipes.Acquire(ctx, conn, "/locks/report", recipes.LockOptions{Wait: time.Minute})
 	if errors.Is(err, recipes.ErrWaited) {
 		fmt.Println("another client holds the lock")
@@ -56,11 +42,9 @@ func ExampleAcquire() {
 // A command runs while both locks are held, and is ended before anyone else can get one.
 func ExampleHeld_Run() {
 	ctx := context.Background()
-	conn, err := ops.Dial(ctx, ensemble())
-	if err != nil {
-		log.Fatal(err)
-	}
-	defer conn.Close()
+	conn, stop := clustertest.Sandbox() // a program calls ops.Dial
+	defer stop()
+
 	held, err := recipes.AcquireAll(ctx, conn, []string{"/locks/disk", "/locks/tape"}, recipes.LockOptions{})
 	if err != nil {
 		log.Fatal(err)
@@ -80,11 +64,9 @@ func ExampleHeld_Run() {
 // before it, and leaves.
 func ExamplePlace() {
 	ctx := context.Background()
-	conn, err := ops.Dial(ctx, ensemble())
-	if err != nil {
-		log.Fatal(err)
-	}
-	defer conn.Close()
+	conn, stop := clustertest.Sandbox() // a program calls ops.Dial
+	defer stop()
+
 	first, err := recipes.Enter(ctx, conn, []string{"/line"}, recipes.LockOptions{Data: []byte("ada")})
 	if err != nil {
 		log.Fatal(err)
@@ -108,4 +90,28 @@ func ExamplePlace() {
 	// 1 <nil>
 	// ada true
 	// bob false
+}
+
+// Two clients get a permit, and a third one would have to wait.
+func ExampleAcquirePermit() {
+	ctx := context.Background()
+	conn, stop := clustertest.Sandbox() // a program calls ops.Dial
+	defer stop()
+
+	for range 3 {
+		held, err := recipes.AcquirePermit(ctx, conn, "/restarts", 2, recipes.LockOptions{Try: true})
+		if errors.Is(err, recipes.ErrBusy) {
+			fmt.Println("busy")
+			return
+		}
+		if err != nil {
+			log.Fatal(err)
+		}
+		defer held.Release(ctx)
+		fmt.Println("held")
+	}
+	// Output:
+	// held
+	// held
+	// busy
 }

@@ -1,0 +1,25 @@
+package clustertest
+
+import (
+	"context"
+
+	"github.com/zooctl/zooctl/localcluster"
+	"github.com/zooctl/zooctl/ops"
+)
+
+// Sandbox starts an embedded server and opens a session on it, for Example functions, which have no
+// testing.T. stop removes both. It panics if it fails. TestMain must call [Main].
+func Sandbox() (conn *ops.Conn, stop func()) {
+	ctx := context.Background()
+	cluster, status, err := localcluster.Temporary(ctx, localcluster.Spec{Size: 1})
+	if err == nil {
+		conn, err = ops.Dial(ctx, ops.Config{Servers: status.Servers, ConnectTimeout: Patience})
+	}
+	if err != nil {
+		panic(err)
+	}
+	return conn, func() {
+		_ = conn.Close()
+		_ = cluster.Down(ctx, false) // it ends with this process at the latest
+	}
+}

@@ -1,0 +1,77 @@
+package ops_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log"
+
+	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// A write that names a version fails if the znode has changed since it was read.
+func Example() {
+	ctx := context.Background()
+	conn, stop := clustertest.Sandbox() // a program calls ops.Dial
+	defer stop()
+
+	if _, err := conn.Create(ctx, "/app/mode", []byte("blue"), ops.CreateOptions{Parents: true}); err != nil {
+		log.Fatal(err)
+	}
+	data, stat, err := conn.Get(ctx, "/app/mode")
+	if err != nil {
+		log.Fatal(err)
+	}
+	fmt.Println(string(data), stat.Version)
+	if _, err := conn.Set(ctx, "/app/mode", []byte("green"), stat.Version); err != nil {
+		log.Fatal(err)
+	}
+	_, err = conn.Set(ctx, "/app/mode", []byte("red"), stat.Version)
+	fmt.Println(errors.Is(err, ops.ErrBadVersion))
+	// Output:
+	// blue 0
+	// true
+}
+
+// If one operation fails, none is applied.
+func ExampleConn_Multi() {
+	ctx := context.Background()
+	conn, stop := clustertest.Sandbox() // a program calls ops.Dial
+	defer stop()
+
+	_, err := conn.Multi(ctx, []wire.MultiOp{
+		ops.CreateOp("/release", []byte("1.4"), ops.CreateOptions{}),
+		ops.CheckOp("/approved", ops.Any),
+	})
+	if failed, ok := errors.AsType[*ops.Error](err); ok {
+		fmt.Println("failed at", failed.Path)
+	}
+	_, exists, err := conn.Exists(ctx, "/release")
+	if err != nil {
+		log.Fatal(err)
+	}
+	fmt.Println("created:", exists)
+	// Output:
+	// failed at /approved
+	// created: false
+}
+
+// A watch delivers one event. Package watch follows znodes for longer.
+func ExampleConn_ExistsW() {
+	ctx := context.Background()
+	conn, stop := clustertest.Sandbox() // a program calls ops.Dial
+	defer stop()
+
+	_, _, changed, err := conn.ExistsW(ctx, "/ready")
+	if err != nil {
+		log.Fatal(err)
+	}
+	if _, err := conn.Create(ctx, "/ready", nil, ops.CreateOptions{Ephemeral: true}); err != nil {
+		log.Fatal(err)
+	}
+	event := <-changed
+	fmt.Println(event.Type, event.Path)
+	// Output: created /ready
+}

@@ -1,0 +1,57 @@
+package barrier_test
+
+import (
+	"context"
+	"fmt"
+	"log"
+	"sync"
+
+	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/recipes/barrier"
+)
+
+// No worker starts the second phase before all have finished the first.
+func ExampleMeeting() {
+	ctx := context.Background()
+	conn, stop := clustertest.Sandbox() // a program calls ops.Dial
+	defer stop()
+
+	var workers sync.WaitGroup
+	for range 2 {
+		workers.Go(func() {
+			fmt.Println("map")
+			if err := barrier.NewMeeting("/job/phase", 2).Join(ctx, conn); err != nil {
+				log.Fatal(err)
+			}
+			fmt.Println("reduce")
+		})
+	}
+	workers.Wait()
+	// Output:
+	// map
+	// map
+	// reduce
+	// reduce
+}
+
+// A job that runs twice counts once.
+func ExampleHit() {
+	ctx := context.Background()
+	conn, stop := clustertest.Sandbox() // a program calls ops.Dial
+	defer stop()
+
+	if _, err := barrier.MakeLatch(ctx, conn, "/loaded", 2); err != nil {
+		log.Fatal(err)
+	}
+	for _, job := range []string{"users", "users", "orders"} {
+		latch, err := barrier.Hit(ctx, conn, "/loaded", job)
+		if err != nil {
+			log.Fatal(err)
+		}
+		fmt.Println(job, latch.Hits, latch.Open)
+	}
+	// Output:
+	// users 1 false
+	// users 1 false
+	// orders 2 true
+}

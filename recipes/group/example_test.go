@@ -1,0 +1,39 @@
+package group_test
+
+import (
+	"context"
+	"fmt"
+	"log"
+	"sync"
+
+	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/recipes/group"
+)
+
+// A service announces its address, and a client finds it.
+func Example() {
+	ctx := context.Background()
+	conn, stop := clustertest.Sandbox() // a program calls ops.Dial
+	defer stop()
+
+	serving, leave := context.WithCancel(ctx)
+	var service sync.WaitGroup
+	defer service.Wait()
+	defer leave()
+	service.Go(func() {
+		me := group.Member{ID: "web1", Data: []byte("10.0.0.7:8080")}
+		if err := me.Stay(serving, conn, "/services/web"); serving.Err() == nil {
+			log.Fatal(err)
+		}
+	})
+
+	if _, err := group.Gather(ctx, conn, "/services/web", 1, false); err != nil {
+		log.Fatal(err)
+	}
+	members, err := group.List(ctx, conn, "/services/web", true)
+	if err != nil {
+		log.Fatal(err)
+	}
+	fmt.Println(members[0].ID, string(members[0].Data))
+	// Output: web1 10.0.0.7:8080
+}

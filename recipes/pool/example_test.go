@@ -1,0 +1,51 @@
+package pool_test
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"log"
+	"sync"
+
+	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/recipes/pool"
+)
+
+// A worker runs two tasks, the second after the first, and a client collects their output.
+func Example() {
+	ctx := context.Background()
+	conn, stop := clustertest.Sandbox() // a program calls ops.Dial
+	defer stop()
+
+	ids, err := pool.Submit(ctx, conn, "/jobs", []pool.Task{
+		{ID: "build", Payload: []byte("compile")},
+		{ID: "ship", Payload: []byte("upload"), After: []string{"build"}},
+	})
+	if err != nil {
+		log.Fatal(err)
+	}
+
+	drain := make(chan struct{})
+	var worker sync.WaitGroup
+	defer worker.Wait()
+	defer close(drain)
+	worker.Go(func() {
+		shout := func(_ context.Context, job pool.Job) pool.Ending {
+			return pool.Ending{Output: bytes.ToUpper(job.Payload)}
+		}
+		if err := pool.Work(ctx, conn, "/jobs", pool.WorkerOptions{MayLead: true, Do: shout, Drain: drain}); err != nil {
+			log.Fatal(err)
+		}
+	})
+
+	results, err := pool.Wait(ctx, conn, "/jobs", ids, 0)
+	if err != nil {
+		log.Fatal(err)
+	}
+	for _, r := range results {
+		fmt.Println(r.Task, r.State, string(r.Output))
+	}
+	// Output:
+	// build done COMPILE
+	// ship done UPLOAD
+}
