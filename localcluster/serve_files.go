@@ -5,7 +5,6 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"net"
 	"os"
@@ -15,6 +14,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"github.com/zooctl/zooctl/ops/plaintext"
 )
 
 // dataName is the folder of this server in dataDir, next to the one of Apache ZooKeeper.
@@ -28,13 +29,8 @@ const smallFile = 1 << 20
 
 // readSmall reads a configuration file.
 func readSmall(name string) (string, error) {
-	f, err := os.Open(name)
-	if err != nil {
-		return "", err
-	}
-	defer f.Close() // read only
-	b, err := io.ReadAll(io.LimitReader(f, smallFile+1))
-	if err == nil && len(b) > smallFile {
+	b, err := plaintext.ReadFile(name, smallFile)
+	if errors.Is(err, plaintext.ErrTooLarge) {
 		err = fmt.Errorf("%s has more than %d bytes", name, smallFile)
 	}
 	return string(b), err

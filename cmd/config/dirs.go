@@ -1,16 +1,14 @@
 package config
 
 import (
-	"bytes"
 	"errors"
-	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"syscall"
 
 	"github.com/zooctl/zooctl/internal/atomicfile"
 	"github.com/zooctl/zooctl/internal/userdir"
+	"github.com/zooctl/zooctl/ops/plaintext"
 )
 
 // FileError means that a file of this package cannot be understood.
@@ -60,22 +58,14 @@ func read(dir, name string) ([]byte, error) {
 		return nil, nil
 	}
 	file := filepath.Join(dir, name)
-	f, err := os.Open(file)
+	text, err := plaintext.ReadFile(file, limit)
 	if errors.Is(err, os.ErrNotExist) || errors.Is(err, syscall.ENOTDIR) { // HOME=/dev/null
 		return nil, nil
 	}
-	if err != nil {
-		return nil, err
+	if errors.Is(err, plaintext.ErrTooLarge) {
+		return nil, &FileError{file, err}
 	}
-	defer f.Close()
-	var b bytes.Buffer
-	switch n, err := io.Copy(&b, io.LimitReader(f, limit+1)); {
-	case err != nil:
-		return nil, err
-	case n > limit:
-		return nil, &FileError{file, fmt.Errorf("larger than %d bytes", limit)}
-	}
-	return b.Bytes(), nil
+	return text, err
 }
 
 // write creates or replaces a file, and creates its directory.
