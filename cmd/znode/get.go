@@ -3,6 +3,8 @@ package znode
 import (
 	"cmp"
 	"context"
+	"errors"
+	"runtime"
 	"slices"
 	"strings"
 
@@ -10,6 +12,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/content"
 )
@@ -40,7 +43,7 @@ where it is UTF-8 and in data_b64 where it is not, and the Stat.
 		Args:              cli.AtLeast(1),
 		ValidArgsFunction: a.CompletePaths(cli.ManyPaths),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			v := valueView{encoding: encoding}
+			v := valueView{encoding: encoding, raw: !a.Terminal && cmp.Or(a.Output, "text") == "text"}
 			if cmd.Flags().Changed("decode") && !slices.Contains(content.Encodings(), encoding) {
 				return cli.Misused(cmd, "--decode %s: want one of %s", encoding, strings.Join(content.Encodings(), ", "))
 			}
@@ -51,29 +54,18 @@ where it is UTF-8 and in data_b64 where it is not, and the Stat.
 				}
 			}
 			return read(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
-				view := render.Data{Many: isList(a, args, paths), Lines: v.field != ""}
 				found, err := conn.ReadAll(ctx, paths, ops.Want{Data: true})
 				if err != nil {
 					return err
 				}
-				var failures ops.Failures
-				var statuses []status
-				for i, f := range found {
-					data, err := f.Data, f.Err
-					if err == nil {
-						data, err = v.of(data)
-					}
-					if err != nil {
-						failures = append(failures, &ops.Error{Op: "get", Path: paths[i], Err: err})
-						continue
-					}
-					statuses = append(statuses, status{Path: paths[i], Stat: f.Stat})
-					view.Items = append(view.Items, render.Datum{Name: paths[i], Bytes: data, Value: znode{paths[i], render.Bytes(data), f.Stat}})
+				values := shownValues{view: v, paths: paths, found: found}
+				if !values.next() {
+					return values.failures
 				}
-				if len(view.Items) == 0 {
-					return failures
+				if err := a.Print(render.Data{Many: isList(a, args, paths), Lines: v.field != "", Stream: values.all}); err != nil {
+					return err
 				}
-				return cmp.Or(a.Print(view), statIfAsked(a, cmd, statuses), failures.OrNil())
+				return cmp.Or(statIfAsked(a, cmd, values.statuses), values.failures.OrNil())
 			})
 		},
 	}
@@ -88,6 +80,7 @@ where it is UTF-8 and in data_b64 where it is not, and the Stat.
 type valueView struct {
 	encoding string
 	field    content.FieldPath
+	raw      bool // the output is the bytes themselves
 }
 
 func (v valueView) of(data []byte) ([]byte, error) {
@@ -98,5 +91,70 @@ func (v valueView) of(data []byte) ([]byte, error) {
 	if err == nil && v.field != "" {
 		data, err = content.Field(data, v.field)
 	}
+	if err == nil && v.encoding != "" && !v.raw && tooLargeToFormat(data) {
+		return nil, errtext.New(content.ErrEncoding, "it expands to more than %d MiB of output: send it to a file or pipe, without -o", maxFormatted>>20)
+	}
 	return data, err
+}
+
+// maxFormatted limits a decompressed value with its escapes. Formatting takes a multiple of that in memory.
+const maxFormatted = 16 << 20
+
+func tooLargeToFormat(data []byte) bool {
+	size := len(data)
+	for i := 0; i < len(data) && size <= maxFormatted; i++ {
+		if data[i] < ' ' && data[i] != '\n' {
+			size += len(`u0000`)
+		}
+	}
+	return size > maxFormatted
+}
+
+// shownValues converts one value at a time, because each may expand to [content.MaxDecoded].
+type shownValues struct {
+	view  valueView
+	paths []string // those that are left
+	found []ops.Found
+
+	current  render.Datum
+	statuses []status
+	failures ops.Failures
+}
+
+// next moves to the next value that can be shown, and reports whether there is one.
+func (s *shownValues) next() bool {
+	large := len(s.current.Bytes) > maxFormatted
+	s.current = render.Datum{}
+	for len(s.paths) > 0 {
+		if large {
+			runtime.GC() // by itself, the collector lets several such values pile up
+		}
+		path, f := s.paths[0], s.found[0]
+		s.paths, s.found = s.paths[1:], s.found[1:]
+		data, err := f.Data, f.Err
+		if err == nil {
+			data, err = s.view.of(data)
+		}
+		if err != nil {
+			s.failures = append(s.failures, &ops.Error{Op: "get", Path: path, Err: err})
+			large = errors.Is(err, content.ErrEncoding)
+			continue
+		}
+		s.statuses = append(s.statuses, status{Path: path, Stat: f.Stat})
+		s.current = render.Datum{Name: path, Bytes: data}
+		if !s.view.raw {
+			s.current.Value = znode{path, render.Bytes(data), f.Stat}
+		}
+		return true
+	}
+	return false
+}
+
+// all yields the current value and the following ones.
+func (s *shownValues) all(yield func(render.Datum) bool) {
+	for yield(s.current) {
+		if !s.next() {
+			return
+		}
+	}
 }

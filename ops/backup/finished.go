@@ -53,6 +53,7 @@ func (i *importer) recognize() {
 		last = i.Memory.Recall(i.treeName())
 	}
 	repeated := last > 0 || i.counts[Finish] > 0
+	_, moving := i.tree.(*Move) // its source is deleted next
 	var unread ops.Failures
 	var excused []string
 	for k, written := range i.finished.written {
@@ -61,7 +62,7 @@ func (i *importer) recognize() {
 		case dated && written <= last:
 			i.counts[Keep]++
 			i.counts[Unread]--
-		case !dated && repeated && !i.Overwrite:
+		case !dated && repeated && !i.Overwrite && !moving:
 			excused = append(excused, i.unread[k].Path)
 		default:
 			unread = append(unread, i.unread[k])

@@ -117,8 +117,9 @@ type yamlLines struct {
 	refusal error
 }
 
-// droppedValue matches a value that YAML reads as a comment, such as #ff0000, or as an empty tag.
-var droppedValue = regexp.MustCompile(`^data:[ \t]+(#\S|!\s)`)
+// droppedValue matches a value that YAML reads as a comment, such as #ff0000, as an empty tag, or as a
+// structure.
+var droppedValue = regexp.MustCompile(`^data:[ \t]+(#\S|!\s|[{\[])`)
 
 func (y *yamlLines) Read(p []byte) (int, error) {
 	if len(y.pending) == 0 && y.refusal == nil {
