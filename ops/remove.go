@@ -104,26 +104,59 @@ func (c *Conn) whyNotEmpty(ctx context.Context, path string, err error) error {
 	return err
 }
 
-// DeleteUnchanged deletes the znodes of entries, the last first, if their data has not changed since. It
-// returns the number of deleted znodes. If others remain, the error is of the type [Failures].
+// DeleteUnchanged deletes the znodes of entries, the last first, if they have not changed since. It returns the
+// number of deleted znodes. If others remain, the error is of the type [Failures].
+//
+// Servers compare only versions, and a znode that is created again starts at version 0. So DeleteUnchanged reads
+// the czxids shortly before each transaction.
 func (c *Conn) DeleteUnchanged(ctx context.Context, entries []Entry, opts RemoveOptions) (int, error) {
 	d := c.newDeletion(ctx, opts)
 	defer d.close()
-	err := d.deleteAll(ctx, func(yield func(victim, error) bool) {
-		for _, e := range slices.Backward(entries) {
-			v := victim{path: e.Path, version: Any}
-			if e.Stat != nil {
-				v.version, v.czxid = e.Stat.Version, e.Stat.Czxid
-			}
-			if !yield(v, nil) {
-				return
-			}
-		}
-	})
-	if err != nil {
+	if err := d.deleteAll(ctx, d.unchanged(ctx, entries)); err != nil {
 		return d.removed, err
 	}
 	return d.removed, d.kept.OrNil()
+}
+
+// unchanged yields the entries, the last first, without those that are gone or replaced.
+func (d *deletion) unchanged(ctx context.Context, entries []Entry) iter.Seq2[victim, error] {
+	return func(yield func(victim, error) bool) {
+		for end := len(entries); end > 0; end -= d.batch() {
+			batch := entries[max(0, end-d.batch()):end]
+			paths := make([]string, len(batch))
+			for i, e := range batch {
+				paths[i] = e.Path
+			}
+			found, err := d.c.ReadAll(ctx, paths, Want{Stat: true})
+			if err != nil {
+				yield(victim{}, err)
+				return
+			}
+			for i, e := range slices.Backward(batch) {
+				v := victim{path: e.Path, version: Any}
+				if e.Stat != nil {
+					v.version, v.czxid = e.Stat.Version, e.Stat.Czxid
+				}
+				switch {
+				case errors.Is(found[i].Err, ErrNoNode):
+				case found[i].Err == nil && isReplaced(e.Stat, found[i].Stat):
+					d.keep(v, ErrBadVersion)
+				case !yield(v, nil):
+					return
+				}
+			}
+		}
+	}
+}
+
+// isReplaced reports whether a znode or its ACL is no longer the one that was seen. Callers may fill in only
+// the version of seen, or that and the czxid.
+func isReplaced(seen *Stat, now Stat) bool {
+	if seen == nil || seen.Czxid == 0 {
+		return false
+	}
+	complete := seen.Mzxid != 0
+	return now.Czxid != seen.Czxid || complete && now.Aversion != seen.Aversion
 }
 
 // IsInternal reports whether a znode belongs to the servers: the root, and /zookeeper with all below it.

@@ -135,7 +135,7 @@ func TestDeleteUnchangedLooksAgainAfterALostAnswer(t *testing.T) {
 	proxy := wiretest.NewProxy(t, servers)
 	c := dial(t, proxy.Addr)
 	proxy.CutReply(wire.OpMulti)
-	proxy.Hold()
+	caught, free := proxy.Catch(wire.OpMulti)
 	var n int
 	done := make(chan error, 1)
 	go func() {
@@ -143,6 +143,9 @@ func TestDeleteUnchangedLooksAgainAfterALostAnswer(t *testing.T) {
 		n, err = c.DeleteUnchanged(ctx, found, ops.RemoveOptions{})
 		done <- err
 	}()
+	<-caught
+	proxy.Hold()
+	free()
 	for must(other.Count(ctx, "/a"))(t) > 0 { // until the server has deleted them
 		ops.Pause(ctx, time.Millisecond)
 	}

@@ -1,0 +1,42 @@
+package ops
+
+import (
+	"context"
+	"errors"
+)
+
+// updateTries limits how often a value is read again because another client has changed it.
+const updateTries = 100
+
+// Update replaces the data of a znode by what edit makes of it. If another client changes the znode meanwhile,
+// or deletes it and creates it again, Update calls edit again with the new data. It never repeats a write of
+// unknown outcome.
+func (c *Conn) Update(ctx context.Context, path string, edit func(data []byte, stat Stat) ([]byte, error)) (Stat, error) {
+	for try := 1; ; try++ {
+		data, stat, err := c.Get(ctx, path)
+		if err != nil {
+			return stat, err
+		}
+		data, err = edit(data, stat)
+		if err != nil {
+			return stat, fail("set", path, err)
+		}
+		stat, err = c.SetUnchanged(ctx, path, data, stat)
+		if !errors.Is(err, ErrBadVersion) || try == updateTries {
+			return stat, err
+		}
+	}
+}
+
+// SetUnchanged replaces the data of a znode that still has the czxid and version in seen. Otherwise it fails
+// with [ErrBadVersion]. Servers compare only versions, so it reads the czxid one round trip before the write.
+func (c *Conn) SetUnchanged(ctx context.Context, path string, data []byte, seen Stat) (Stat, error) {
+	now, err := c.Stat(ctx, path)
+	if err != nil {
+		return now, err
+	}
+	if now.Czxid != seen.Czxid {
+		return now, fail("set", path, ErrBadVersion)
+	}
+	return c.Set(ctx, path, data, seen.Version)
+}
