@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"regexp"
 	"strings"
 
 	"github.com/tidwall/gjson"
@@ -27,6 +28,7 @@ func ParseField(name string) (FieldPath, error) {
 	var parts []string
 	for rest := name; rest != ""; {
 		var part string
+		isKey := rest[0] == '.'
 		switch {
 		case strings.HasPrefix(rest, `."`):
 			quoted := json.NewDecoder(strings.NewReader(rest[1:]))
@@ -50,7 +52,11 @@ func ParseField(name string) (FieldPath, error) {
 		if part == "" {
 			return bad()
 		}
-		parts = append(parts, gjson.Escape(part))
+		part = gjson.Escape(part)
+		if part[0] == ':' || isKey && strings.Trim(part, "-0123456789") == "" {
+			part = `\` + part // see forceKeys
+		}
+		parts = append(parts, part)
 	}
 	if len(parts) == 0 {
 		return bad()
@@ -66,7 +72,7 @@ func Field(data []byte, field FieldPath) ([]byte, error) {
 	if !json.Valid(data) {
 		return nil, ErrNotJSON
 	}
-	found := gjson.GetBytes(data, string(field))
+	found := gjson.GetBytes(data, plainKeys(field))
 	if !found.Exists() {
 		return nil, ErrNoField
 	}
@@ -92,11 +98,42 @@ func SetField(data []byte, field FieldPath, value string) ([]byte, error) {
 		}
 		value = quoted
 	}
-	changed, err := sjson.SetRawBytes(bytes.Clone(data), string(field), []byte(value))
+	changed, err := sjson.SetRawBytes(bytes.Clone(data), forceKeys(data, field), []byte(value))
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrBadField, err)
 	}
 	return changed, nil
+}
+
+// fieldPart matches each part of a FieldPath.
+var fieldPart = regexp.MustCompile(`(?s)(\\.|[^.\\])+`)
+
+// numericKey matches a part that [ParseField] has marked as a key, although it looks like an index.
+var numericKey = regexp.MustCompile(`^\\[-0-9]+$`)
+
+// plainKeys returns field for reading, where the data decides between a key and an index.
+func plainKeys(field FieldPath) string {
+	return fieldPart.ReplaceAllStringFunc(string(field), func(part string) string {
+		if numericKey.MatchString(part) {
+			return part[1:]
+		}
+		return part
+	})
+}
+
+// forceKeys returns field for writing. The library makes a list for a number, unless ":" precedes it. A
+// numeric name is an index only in a list that exists.
+func forceKeys(data []byte, field FieldPath) string {
+	parent := gjson.ParseBytes(data)
+	return fieldPart.ReplaceAllStringFunc(string(field), func(part string) string {
+		plain := plainKeys(FieldPath(part))
+		isKey := plain != part && !parent.IsArray()
+		parent = parent.Get(plain)
+		if isKey {
+			return ":" + plain
+		}
+		return plain
+	})
 }
 
 // marshal returns a string as JSON, without the escapes that only HTML needs.
