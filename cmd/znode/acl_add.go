@@ -1,12 +1,10 @@
 package znode
 
 import (
-	"slices"
-
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/ops/acl"
 )
 
 func newACLAdd(a *cli.App) *cobra.Command {
@@ -17,17 +15,5 @@ func newACLAdd(a *cli.App) *cobra.Command {
 			"replaces the one that the same identity has.\n\n" + aclHelp,
 		Example: `  zooctl acl add /app ip:10.0.0.0/8:r
   zooctl acl add -r /app digest:bob:@password:rw`,
-	}, func(acl, entries []wire.ACL) ([]wire.ACL, error) {
-		acl = slices.Clone(acl)
-		for _, e := range entries {
-			if i := slices.IndexFunc(acl, func(old wire.ACL) bool { return sameIdentity(old, e) }); i >= 0 {
-				acl[i].Perms = e.Perms
-			} else {
-				acl = append(acl, e)
-			}
-		}
-		return acl, nil
-	})
+	}, acl.Add)
 }
-
-func sameIdentity(x, y wire.ACL) bool { return x.Scheme == y.Scheme && x.ID == y.ID }

@@ -10,7 +10,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/ops/acl"
 )
 
 func newACLGet(a *cli.App) *cobra.Command {
@@ -29,10 +29,10 @@ password hashes from a client without the permission "a".` + patternHelp,
 			return read(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
 				var all []control
 				var failures ops.Failures
-				err := eachACL(ctx, conn, paths, recursive, &failures, func(path string, stat ops.Stat, acl []wire.ACL) error {
-					all = append(all, controlOf(path, stat, acl))
-					return nil
-				})
+				lists, err := acl.Read(ctx, conn, paths, recursive, &failures)
+				for _, l := range lists {
+					all = append(all, controlOf(l))
+				}
 				if err != nil || len(all) == 0 {
 					return cmp.Or(err, failures.OrNil())
 				}

@@ -1,15 +1,12 @@
 package znode
 
 import (
-	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/ops/acl"
 )
 
 func newACLRm(a *cli.App) *cobra.Command {
@@ -31,23 +28,9 @@ refuse an empty ACL.`,
 					return cli.Misused(cmd, "%q is not SCHEME:ID", id)
 				}
 			}
-			return changeACLs(a, cmd, a.Paths(args[:1]), which, func(acl []wire.ACL) ([]wire.ACL, error) {
-				left := slices.DeleteFunc(slices.Clone(acl), func(e wire.ACL) bool {
-					return slices.ContainsFunc(args[1:], func(id string) bool { return isEntryOf(e, id) })
-				})
-				if len(left) == 0 {
-					return nil, fmt.Errorf("%w: no entry would be left", ops.ErrInvalidACL)
-				}
-				return left, nil
-			})
+			return changeACLs(a, cmd, a.Paths(args[:1]), which, acl.Remove(args[1:]))
 		},
 	}
 	which.add(cmd, "also from everything below")
 	return cmd
-}
-
-// isEntryOf reports whether an entry is that of SCHEME:ID. The hash of a digest identity may be left out.
-func isEntryOf(e wire.ACL, identity string) bool {
-	have := e.Scheme + ":" + e.ID
-	return have == identity || e.Scheme == "digest" && strings.HasPrefix(have, identity+":")
 }

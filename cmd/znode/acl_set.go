@@ -4,6 +4,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/ops/acl"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
@@ -14,12 +15,11 @@ func newACLSet(a *cli.App) *cobra.Command {
 		Long:  "Set replaces the whole ACL of a znode, and with -r those of everything below it.\n\n" + aclHelp,
 		Example: `  zooctl acl set /app world:anyone:r auth::cdrwa
   zooctl acl set -r /app digest:bob:@password`,
-	}, func(_, entries []wire.ACL) ([]wire.ACL, error) { return entries, nil })
+	}, acl.Replace)
 }
 
-// aclChange completes a command that changes ACLs. change gets the current ACL and the entries from the
-// command line.
-func aclChange(a *cli.App, cmd *cobra.Command, change func(acl, entries []wire.ACL) ([]wire.ACL, error)) *cobra.Command {
+// aclChange completes a command that changes ACLs. edit gets the entries from the command line.
+func aclChange(a *cli.App, cmd *cobra.Command, edit func([]wire.ACL) acl.Edit) *cobra.Command {
 	var which aclFlags
 	cmd.Annotations = cli.Writes()
 	cmd.Args = cli.AtLeast(2)
@@ -29,7 +29,7 @@ func aclChange(a *cli.App, cmd *cobra.Command, change func(acl, entries []wire.A
 		if err != nil {
 			return err
 		}
-		return changeACLs(a, cmd, a.Paths(args[:1]), which, func(acl []wire.ACL) ([]wire.ACL, error) { return change(acl, entries) })
+		return changeACLs(a, cmd, a.Paths(args[:1]), which, edit(entries))
 	}
 	which.add(cmd, "also of everything below")
 	return cmd

@@ -2,8 +2,6 @@ package znode
 
 import (
 	"context"
-	"net/netip"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -11,16 +9,8 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/ops/acl"
 )
-
-// permit says whether something is allowed, and why.
-type permit struct {
-	Action  string `json:"action"`
-	Allowed bool   `json:"allowed"`
-	Znode   string `json:"znode"`           // the znode whose ACL decides
-	Entry   string `json:"entry,omitempty"` // the entry that grants the permission
-}
 
 func newACLWhy(a *cli.App) *cobra.Command {
 	var as []string
@@ -54,21 +44,9 @@ The super user may do everything, whatever an ACL says.`,
 						as = append(as, i.Scheme+":"+i.ID)
 					}
 				}
-				acl, _, err := conn.ACL(ctx, path)
+				all, err := acl.Explain(ctx, conn, path, as)
 				if err != nil {
 					return err
-				}
-				all := permits(path, acl, as, []action{
-					{"read", wire.PermRead}, {"set", wire.PermWrite}, {"create children", wire.PermCreate},
-					{"delete children", wire.PermDelete}, {"change the ACL", wire.PermAdmin},
-				})
-				if path != "/" {
-					up := ops.Parent(path)
-					acl, _, err := conn.ACL(ctx, up)
-					if err != nil {
-						return err
-					}
-					all = append(all, permits(up, acl, as, []action{{"delete", wire.PermDelete}})...)
 				}
 				return a.Print(permitTable(all))
 			})
@@ -78,52 +56,17 @@ The super user may do everything, whatever an ACL says.`,
 	return cmd
 }
 
-// action is something that a permission allows.
-type action struct {
-	name string
-	perm wire.Perm
-}
-
-// permits finds the entry of an ACL that allows each action to one of some identities.
-func permits(znode string, acl []wire.ACL, as []string, actions []action) []permit {
-	all := make([]permit, len(actions))
-	for i, act := range actions {
-		all[i] = permit{Action: act.name, Znode: znode}
-		for _, e := range acl {
-			if e.Perms&act.perm != 0 && slices.ContainsFunc(append(as, "world:anyone"), func(id string) bool { return covers(e, id) }) {
-				all[i].Allowed, all[i].Entry = true, ops.FormatACL(e)
-				break
-			}
-		}
-	}
-	return all
-}
-
-// covers reports whether an entry is for an identity: its own, or a network that its address is in.
-func covers(e wire.ACL, identity string) bool {
-	if isEntryOf(e, identity) {
-		return true
-	}
-	network, err := netip.ParsePrefix(e.ID)
-	address, isIP := strings.CutPrefix(identity, "ip:")
-	if e.Scheme != "ip" || err != nil || !isIP {
-		return false
-	}
-	addr, err := netip.ParseAddr(address)
-	return err == nil && network.Masked().Contains(addr)
-}
-
-func permitTable(all []permit) render.View {
-	return render.Table[permit]{Rows: render.Rows(all), Columns: []render.Column[permit]{
-		{Name: "action", Cell: func(p permit) any { return p.Action }},
-		{Name: "allowed", Cell: func(p permit) any {
+func permitTable(all []acl.Permit) render.View {
+	return render.Table[acl.Permit]{Rows: render.Rows(all), Columns: []render.Column[acl.Permit]{
+		{Name: "action", Cell: func(p acl.Permit) any { return p.Action }},
+		{Name: "allowed", Cell: func(p acl.Permit) any {
 			if p.Allowed {
 				return render.State{Word: "yes", Good: true}
 			}
 			return render.State{Word: "no", Bad: true}
 		}},
-		{Name: "znode", Cell: func(p permit) any { return p.Znode }},
-		{Name: "entry", Cell: func(p permit) any {
+		{Name: "znode", Cell: func(p acl.Permit) any { return p.Znode }},
+		{Name: "entry", Cell: func(p acl.Permit) any {
 			if p.Entry == "" {
 				return "-"
 			}

@@ -3,21 +3,14 @@ package znode
 import (
 	"cmp"
 	"context"
-	"slices"
 
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/find"
 )
-
-// usage is the size of a subtree.
-type usage struct {
-	Path   string `json:"path"`
-	Size   int64  `json:"size"`   // bytes of data
-	Znodes int    `json:"znodes"` // including the znode at Path
-}
 
 func newDu(a *cli.App) *cobra.Command {
 	var depth, limit int
@@ -39,14 +32,14 @@ directory of the shell, or everything.` + patternHelp,
 			}
 			return read(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
 				var failures ops.Failures
-				all, err := usages(ctx, conn, paths, depth, &failures)
+				all, err := find.Usages(ctx, conn, paths, depth, &failures)
 				if err != nil {
 					return err
 				}
-				return cmp.Or(a.Print(render.Table[usage]{Rows: orFailures(first(limit, render.Rows(all)), &failures), Columns: []render.Column[usage]{
-					{Name: "size", Cell: func(u usage) any { return render.Size(u.Size) }},
-					{Name: "znodes", Cell: func(u usage) any { return u.Znodes }},
-					{Name: "path", Cell: func(u usage) any { return u.Path }},
+				return cmp.Or(a.Print(render.Table[find.Usage]{Rows: orFailures(first(limit, render.Rows(all)), &failures), Columns: []render.Column[find.Usage]{
+					{Name: "size", Cell: func(u find.Usage) any { return render.Size(u.Size) }},
+					{Name: "znodes", Cell: func(u find.Usage) any { return u.Znodes }},
+					{Name: "path", Cell: func(u find.Usage) any { return u.Path }},
 				}}), failures.OrNil())
 			})
 		},
@@ -55,25 +48,4 @@ directory of the shell, or everything.` + patternHelp,
 	cmd.Flags().IntVar(&limit, "limit", 0, "show the `N` largest only")
 	addSync(cmd)
 	return cmd
-}
-
-// usages measures the subtrees at roots and, down to depth, those below. The largest come first.
-func usages(ctx context.Context, conn *ops.Conn, roots []string, depth int, failures *ops.Failures) ([]usage, error) {
-	var all []usage
-	var open []int // the subtrees that the visited znode is in, by their index
-	for v, err := range subtrees(ctx, conn, roots, ops.ScanOptions{Stat: true}, failures) {
-		if err != nil {
-			return nil, err
-		}
-		if v.Depth <= depth {
-			open = append(open[:v.Depth], len(all))
-			all = append(all, usage{Path: v.Path})
-		}
-		for _, i := range open {
-			all[i].Size += int64(v.Stat.DataLength)
-			all[i].Znodes++
-		}
-	}
-	slices.SortStableFunc(all, func(x, y usage) int { return cmp.Or(cmp.Compare(y.Size, x.Size), cmp.Compare(y.Znodes, x.Znodes)) })
-	return all, nil
 }

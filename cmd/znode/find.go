@@ -20,7 +20,7 @@ import (
 
 // findFlags is the flags of find.
 type findFlags struct {
-	filter filter
+	filter filterFlags
 	long   bool
 	delete bool
 }
@@ -54,9 +54,10 @@ fails, and exits with the status of the last that did.` + patternHelp,
 		ValidArgsFunction: a.CompletePaths(cli.ManyPaths),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			roots, argv, err := cli.CutAtDash(cmd, args)
-			if err == nil {
-				err = w.filter.check(cmd)
+			if err != nil {
+				return err
 			}
+			filter, err := w.filter.parse(cmd)
 			switch {
 			case err != nil:
 				return err
@@ -71,11 +72,8 @@ fails, and exits with the status of the last that did.` + patternHelp,
 				return err
 			}
 			return read(a, cmd, roots, func(ctx context.Context, conn *ops.Conn, roots []string) error {
-				if err := w.filter.findOwner(ctx, conn); err != nil {
-					return err
-				}
 				var failures ops.Failures
-				found := w.filter.apply(ctx, conn, subtrees(ctx, conn, roots, ops.ScanOptions{Stat: w.long || w.delete || w.filter.needsStat()}, &failures), &failures)
+				found := filter.Find(ctx, conn, roots, ops.ScanOptions{Stat: w.long || w.delete}, &failures)
 				switch {
 				case w.delete:
 					err = deleteFound(ctx, a, conn, found, &failures)
@@ -91,7 +89,7 @@ fails, and exits with the status of the last that did.` + patternHelp,
 			})
 		},
 	}
-	w.filter.flags(cmd)
+	w.filter.add(cmd)
 	cmd.Flags().BoolVarP(&w.long, "long", "l", false, "with size, number of children, version, time of change and owner")
 	cmd.Flags().BoolVar(&w.delete, "delete", false, "delete the znodes that are found")
 	addSync(cmd)

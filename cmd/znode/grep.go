@@ -14,6 +14,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/find"
 )
 
 // match is a line of a value in which the expression of grep matches.
@@ -63,7 +64,7 @@ RE has the syntax of Go, which is that of grep -E for most purposes.` + patternH
 				var failures ops.Failures
 				some := false
 				found := func(yield func(match, error) bool) {
-					for m, err := range grep(subtrees(ctx, conn, paths, ops.ScanOptions{Data: true}, &failures), re, pathsOnly) {
+					for m, err := range grep(find.Subtrees(ctx, conn, paths, ops.ScanOptions{Data: true}, &failures), re, pathsOnly) {
 						some = some || err == nil
 						if !yield(m, err) {
 							return

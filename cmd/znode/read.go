@@ -10,6 +10,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/find"
 )
 
 // patternHelp ends the help of commands that take several paths.
@@ -37,7 +38,7 @@ func read(a *cli.App, cmd *cobra.Command, args []string, f func(ctx context.Cont
 		if err := syncIfAsked(ctx, cmd, conn); err != nil {
 			return err
 		}
-		paths, failures, err := matches(ctx, conn, a.Paths(args))
+		paths, failures, err := find.Matches(ctx, conn, a.Paths(args))
 		if err != nil {
 			return err
 		}
@@ -54,54 +55,12 @@ func read(a *cli.App, cmd *cobra.Command, args []string, f func(ctx context.Cont
 	})
 }
 
-// matches replaces each pattern by the znodes that match it. A pattern that none matches stays, and is
-// then reported as a znode that does not exist.
-func matches(ctx context.Context, conn *ops.Conn, patterns []string) (paths []string, failures ops.Failures, err error) {
-	for _, pattern := range patterns {
-		found, err := conn.Glob(ctx, pattern)
-		if partial, ok := errors.AsType[ops.Failures](err); ok {
-			failures = append(failures, partial...)
-		} else if err != nil {
-			return nil, nil, err
-		}
-		if len(found) == 0 {
-			found = []string{pattern}
-		}
-		paths = append(paths, found...)
-	}
-	return paths, failures, nil
-}
-
 // hasPattern reports whether paths, to which args were expanded, come from a pattern.
 func hasPattern(a *cli.App, args, paths []string) bool { return !slices.Equal(a.Paths(args), paths) }
 
 // isList reports whether the answer is a list, even if it has one element.
 func isList(a *cli.App, args, paths []string) bool {
 	return len(paths) > 1 || hasPattern(a, args, paths)
-}
-
-// subtrees visits the znodes at roots and all below them. Those that cannot be read are added to
-// failures, and the others are visited.
-func subtrees(ctx context.Context, conn *ops.Conn, roots []string, opts ops.ScanOptions, failures *ops.Failures) iter.Seq2[ops.Visit, error] {
-	return func(yield func(ops.Visit, error) bool) {
-		for _, root := range roots {
-			for v, err := range conn.Scan(ctx, root, opts) {
-				if err != nil {
-					if err = failures.Add(err); err != nil {
-						yield(v, err)
-						return
-					}
-					break
-				}
-				if v.Err != nil {
-					*failures = append(*failures, &ops.Error{Op: "read", Path: v.Path, Err: v.Err})
-				}
-				if !yield(v, nil) {
-					return
-				}
-			}
-		}
-	}
 }
 
 // below omits the roots of the subtrees.
@@ -162,4 +121,11 @@ func orFailures[T any](rows iter.Seq2[T, error], failures *ops.Failures) iter.Se
 			yield(none, *failures)
 		}
 	}
+}
+
+var subtrees = find.Subtrees
+
+// isGoneBelow reports whether err is about a descendant of paths that was deleted during the walk.
+func isGoneBelow(paths []string, path string, err error) bool {
+	return errors.Is(err, ops.ErrNoNode) && !slices.Contains(paths, path)
 }

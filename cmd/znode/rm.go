@@ -12,6 +12,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/progress"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/find"
 	"github.com/zooctl/zooctl/ops/journal"
 )
 
@@ -85,7 +86,7 @@ type victims struct {
 
 // find finds the znodes that args name, and reads what undo needs.
 func (v *victims) find(ctx context.Context, a *cli.App, conn *ops.Conn, args []string) (err error) {
-	if v.paths, v.failures, err = matches(ctx, conn, a.Paths(args)); err != nil {
+	if v.paths, v.failures, err = find.Matches(ctx, conn, a.Paths(args)); err != nil {
 		return err
 	}
 	if a.Answerable {

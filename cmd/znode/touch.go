@@ -32,7 +32,7 @@ new. It never overwrites what another client has written meanwhile.` + patternHe
 				var all []status
 				var failures ops.Failures
 				for _, path := range paths {
-					stat, err := rewrite(ctx, conn, path, func(data []byte) ([]byte, error) { return data, nil })
+					stat, err := conn.Update(ctx, path, func(data []byte, _ ops.Stat) ([]byte, error) { return data, nil })
 					if errors.Is(err, ops.ErrNoNode) && !noCreate && !strings.ContainsAny(path, "*?[") {
 						stat, err = createIfMissing(ctx, conn, path)
 					}

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
-	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -57,29 +56,6 @@ func saveValue(ctx context.Context, a *cli.App, cmd *cobra.Command, conn *ops.Co
 		d.Add(journal.Change{Path: path, Old: old[0], New: &journal.State{Data: data, ACL: old[0].ACL}})
 	}
 	saveForUndo(a, cmd, path, d)
-}
-
-// saveACLs stores the ACLs of znodes before cmd replaces them by what edit makes of them.
-func saveACLs(ctx context.Context, a *cli.App, cmd *cobra.Command, conn *ops.Conn, paths []string, recursive bool, edit func([]wire.ACL) ([]wire.ACL, error)) {
-	d := &journal.Draft{}
-	for _, path := range paths {
-		if recursive {
-			d.Expect(ctx, conn, path)
-		}
-	}
-	if d.Err() == nil {
-		var unread ops.Failures // cmd reports them
-		err := eachACL(ctx, conn, paths, recursive, &unread, func(path string, _ ops.Stat, acl []wire.ACL) error {
-			if next, err := edit(acl); err == nil && !slices.Equal(next, acl) {
-				d.Add(journal.Change{Path: path, Old: &journal.State{ACL: acl}, New: &journal.State{ACL: next}, OnlyACL: true})
-			}
-			return d.Err()
-		})
-		if err != nil {
-			d.Fail(err)
-		}
-	}
-	saveForUndo(a, cmd, severalOf(paths), d)
 }
 
 // addDeletions reads znodes that rm is about to delete.

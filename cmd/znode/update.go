@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"regexp"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -56,7 +57,7 @@ written, and update exits with its status.`,
 				return err
 			}
 			err = a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
-				stat, err := rewrite(ctx, conn, path, edit)
+				stat, err := conn.Update(ctx, path, func(data []byte, _ ops.Stat) ([]byte, error) { return edit(data) })
 				if err != nil {
 					return err
 				}
@@ -81,7 +82,7 @@ func setFields(cmd *cobra.Command, assignments []string) (func([]byte) ([]byte, 
 	}
 	var all []assignment
 	for _, text := range assignments {
-		name, value, ok := strings.Cut(text, "=")
+		name, value, ok := cutAssignment(text)
 		if !ok {
 			return nil, cli.Misused(cmd, "--field %s: want NAME=VALUE", text)
 		}
@@ -100,6 +101,15 @@ func setFields(cmd *cobra.Command, assignments []string) (func([]byte) ([]byte, 
 		}
 		return data, nil
 	}, nil
+}
+
+// fieldName ends at the first "=" outside quotes.
+var fieldName = regexp.MustCompile(`^(\."(\\.|[^"\\])*"|[^=])*`)
+
+func cutAssignment(text string) (name, value string, ok bool) {
+	name = fieldName.FindString(text)
+	value, ok = strings.CutPrefix(text[len(name):], "=")
+	return name, value, ok
 }
 
 // filterThrough returns a function that pipes a value through a command.

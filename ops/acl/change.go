@@ -1,0 +1,86 @@
+package acl
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// Changed is the ACL of a znode after an edit, with the entries that it has replaced.
+type Changed struct {
+	List
+	Old []wire.ACL
+}
+
+// changeTries limits how often an ACL is read again because another client has changed it.
+const changeTries = 100
+
+// Change edits the ACLs of the znodes at paths if their aversion is version, or [ops.Any]. It skips znodes that
+// are gone. If it cannot change some, it changes the others, and the error is of the type [ops.Failures].
+// progress may be nil.
+func Change(ctx context.Context, conn *ops.Conn, paths []string, version int32, edit Edit, progress ops.Progress) ([]Changed, error) {
+	var all []Changed
+	var failures ops.Failures
+	for batch := range slices.Chunk(paths, batchSize) {
+		found, err := conn.ACLs(ctx, batch)
+		if err != nil {
+			return all, err
+		}
+		changes := make([]change, len(batch))
+		err = ops.Parallel(ctx, len(batch), func(ctx context.Context, i int) error {
+			changes[i] = change{path: batch[i], FoundACL: found[i]}
+			return changes[i].run(ctx, conn, version, edit)
+		})
+		if err != nil {
+			return all, err
+		}
+		for _, c := range changes {
+			switch {
+			case c.Err == nil:
+				all = append(all, Changed{List{c.path, c.Stat.Aversion, c.next}, c.ACL})
+			case !errors.Is(c.Err, ops.ErrNoNode):
+				failures = append(failures, &ops.Error{Op: "acl", Path: c.path, Err: c.Err})
+			}
+		}
+		if progress != nil {
+			progress.Set(len(all))
+		}
+	}
+	return all, failures.OrNil()
+}
+
+// change is the edit of one ACL. Err is the reason of a refusal.
+type change struct {
+	ops.FoundACL
+	path string
+	next []wire.ACL
+}
+
+// run returns only errors that concern more than this znode.
+func (c *change) run(ctx context.Context, conn *ops.Conn, version int32, edit Edit) error {
+	for try := 1; c.Err == nil; try++ {
+		c.next, c.Err = edit(c.ACL)
+		if version != ops.Any && version != c.Stat.Aversion {
+			c.Err = ops.ErrBadVersion
+		}
+		if c.Err != nil || slices.Equal(c.next, c.ACL) {
+			return nil
+		}
+		var err error
+		c.Stat, err = conn.SetACL(ctx, c.path, c.next, c.Stat.Aversion)
+		if errors.Is(err, ops.ErrBadVersion) && try < changeTries {
+			if c.ACL, c.Stat, err = conn.ACL(ctx, c.path); err == nil {
+				continue
+			}
+		}
+		var refused ops.Failures
+		if err := refused.Add(err); err != nil || len(refused) == 0 {
+			return err
+		}
+		c.Err = refused[0].Err
+	}
+	return nil
+}

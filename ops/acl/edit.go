@@ -1,0 +1,53 @@
+package acl
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// Edit returns the ACL that replaces old. It does not modify old.
+type Edit func(old []wire.ACL) ([]wire.ACL, error)
+
+// Replace replaces the whole ACL.
+func Replace(entries []wire.ACL) Edit {
+	return func([]wire.ACL) ([]wire.ACL, error) { return entries, nil }
+}
+
+// Add adds entries. Each replaces the entry of the same identity.
+func Add(entries []wire.ACL) Edit {
+	return func(old []wire.ACL) ([]wire.ACL, error) {
+		next := slices.Clone(old)
+		for _, e := range entries {
+			i := slices.IndexFunc(next, func(o wire.ACL) bool { return o.Scheme == e.Scheme && o.ID == e.ID })
+			if i >= 0 {
+				next[i].Perms = e.Perms
+			} else {
+				next = append(next, e)
+			}
+		}
+		return next, nil
+	}
+}
+
+// Remove removes the entries of identities such as "digest:bob". Like servers, it refuses an empty ACL.
+func Remove(identities []string) Edit {
+	return func(old []wire.ACL) ([]wire.ACL, error) {
+		left := slices.DeleteFunc(slices.Clone(old), func(e wire.ACL) bool {
+			return slices.ContainsFunc(identities, func(id string) bool { return isEntryOf(e, id) })
+		})
+		if len(left) == 0 {
+			return nil, fmt.Errorf("%w: no entry would be left", ops.ErrInvalidACL)
+		}
+		return left, nil
+	}
+}
+
+// isEntryOf reports whether an entry is that of SCHEME:ID. The hash of a digest identity may be left out.
+func isEntryOf(e wire.ACL, identity string) bool {
+	have := e.Scheme + ":" + e.ID
+	return have == identity || e.Scheme == "digest" && strings.HasPrefix(have, identity+":")
+}

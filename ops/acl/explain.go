@@ -1,0 +1,75 @@
+package acl
+
+import (
+	"context"
+	"net/netip"
+	"slices"
+	"strings"
+
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// Permit says whether something is allowed, and why.
+type Permit struct {
+	Action  string `json:"action"`
+	Allowed bool   `json:"allowed"`
+	Znode   string `json:"znode"`           // the znode with the deciding ACL
+	Entry   string `json:"entry,omitempty"` // the entry that grants the permission
+}
+
+// Explain returns what a client with identities such as "digest:bob" may do with a znode.
+func Explain(ctx context.Context, conn *ops.Conn, path string, identities []string) ([]Permit, error) {
+	as := append(slices.Clip(identities), "world:anyone")
+	own, _, err := conn.ACL(ctx, path)
+	if err != nil {
+		return nil, err
+	}
+	all := permits(path, own, as, []action{
+		{"read", wire.PermRead}, {"set", wire.PermWrite}, {"create children", wire.PermCreate},
+		{"delete children", wire.PermDelete}, {"change the ACL", wire.PermAdmin},
+	})
+	if path == "/" {
+		return all, nil
+	}
+	above, _, err := conn.ACL(ctx, ops.Parent(path))
+	if err != nil {
+		return nil, err
+	}
+	return append(all, permits(ops.Parent(path), above, as, []action{{"delete", wire.PermDelete}})...), nil
+}
+
+// action is something that a permission allows.
+type action struct {
+	name string
+	perm wire.Perm
+}
+
+// permits finds the entry of an ACL that allows each action to one of some identities.
+func permits(znode string, acl []wire.ACL, as []string, actions []action) []Permit {
+	all := make([]Permit, len(actions))
+	for i, act := range actions {
+		all[i] = Permit{Action: act.name, Znode: znode}
+		for _, e := range acl {
+			if e.Perms&act.perm != 0 && slices.ContainsFunc(as, func(id string) bool { return covers(e, id) }) {
+				all[i].Allowed, all[i].Entry = true, ops.FormatACL(e)
+				break
+			}
+		}
+	}
+	return all
+}
+
+// covers reports whether an entry is for an identity: its own, or a network that its address is in.
+func covers(e wire.ACL, identity string) bool {
+	if isEntryOf(e, identity) {
+		return true
+	}
+	network, err := netip.ParsePrefix(e.ID)
+	address, isIP := strings.CutPrefix(identity, "ip:")
+	if e.Scheme != "ip" || err != nil || !isIP {
+		return false
+	}
+	addr, err := netip.ParseAddr(address)
+	return err == nil && network.Masked().Contains(addr)
+}

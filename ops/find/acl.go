@@ -1,0 +1,73 @@
+package find
+
+import (
+	"context"
+	"errors"
+	"iter"
+	"slices"
+
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// ACL requires an ACL that gives an identity all permissions of an entry such as "world:anyone:w".
+func (f *Filter) ACL(entry string) error {
+	wanted, err := ops.ParseACL(entry)
+	if err == nil {
+		f.wanted = append(f.wanted, wanted)
+	}
+	return err
+}
+
+// aclBatch is how many znodes have their ACLs read together.
+const aclBatch = 1000
+
+// byACL passes on the znodes that have the wanted entries.
+func (f *Filter) byACL(ctx context.Context, conn *ops.Conn, visits iter.Seq2[ops.Visit, error], failures *ops.Failures) iter.Seq2[ops.Visit, error] {
+	return func(yield func(ops.Visit, error) bool) {
+		var batch []ops.Visit
+		flush := func() bool {
+			paths := make([]string, len(batch))
+			for i, v := range batch {
+				paths[i] = v.Path
+			}
+			acls, err := conn.ACLs(ctx, paths)
+			if err != nil {
+				yield(ops.Visit{}, err)
+				return false
+			}
+			for i, a := range acls {
+				if a.Err != nil && !errors.Is(a.Err, ops.ErrNoNode) {
+					*failures = append(*failures, &ops.Error{Op: "acl get", Path: paths[i], Err: a.Err})
+				}
+				lacks := func(e wire.ACL) bool { return !grants(a.ACL, e) }
+				if !slices.ContainsFunc(f.wanted, lacks) && !yield(batch[i], nil) {
+					return false
+				}
+			}
+			batch = batch[:0]
+			return true
+		}
+		for v, err := range visits {
+			if err != nil {
+				yield(v, err)
+				return
+			}
+			if batch = append(batch, v); len(batch) == aclBatch && !flush() {
+				return
+			}
+		}
+		flush()
+	}
+}
+
+// grants reports whether an ACL gives an identity all the permissions of wanted.
+func grants(acl []wire.ACL, wanted wire.ACL) bool {
+	var perms wire.Perm
+	for _, e := range acl {
+		if e.Scheme == wanted.Scheme && e.ID == wanted.ID {
+			perms |= e.Perms
+		}
+	}
+	return perms&wanted.Perms == wanted.Perms
+}

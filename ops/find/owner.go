@@ -1,0 +1,62 @@
+package find
+
+import (
+	"context"
+	"fmt"
+	"net/netip"
+	"strconv"
+	"strings"
+
+	"github.com/zooctl/zooctl/ops"
+)
+
+// owner is a condition on the session of an ephemeral znode.
+type owner struct {
+	address  string // empty if the session is known
+	sessions map[int64]bool
+}
+
+// Owner requires an ephemeral znode of a session, given by its hexadecimal id or by the address of its client.
+func (f *Filter) Owner(text string) error {
+	o := owner{sessions: make(map[int64]bool)}
+	switch id, err := strconv.ParseUint(strings.TrimPrefix(text, "0x"), 16, 64); {
+	case err == nil && id != 0:
+		o.sessions[int64(id)] = true
+	case isHost(text):
+		o.address = text
+		f.addresses = append(f.addresses, o)
+	default:
+		return fmt.Errorf("%q is neither a session id such as 0x1000a2b3c4d0001 nor an address", text)
+	}
+	f.byStat = append(f.byStat, func(s *ops.Stat) bool { return s.EphemeralOwner != 0 && o.sessions[s.EphemeralOwner] })
+	return nil
+}
+
+// findOwners asks the servers for the sessions of the owners that are given by address.
+func (f *Filter) findOwners(ctx context.Context, conn *ops.Conn) error {
+	if len(f.addresses) == 0 {
+		return nil
+	}
+	clients, err := conn.Clients(ctx, f.AdminPort)
+	for _, o := range f.addresses {
+		for session, address := range clients {
+			o.sessions[session] = address == o.address || hostOf(address) == hostOf(o.address+":")
+		}
+	}
+	return err
+}
+
+// isHost reports whether s is an IP address, perhaps with a port.
+func isHost(s string) bool {
+	_, err := netip.ParseAddr(s)
+	if err != nil {
+		_, err = netip.ParseAddrPort(s)
+	}
+	return err == nil
+}
+
+// hostOf returns the IP address of a client. Java writes that of IPv6 without brackets, too.
+func hostOf(client string) netip.Addr {
+	host, _ := netip.ParseAddr(strings.Trim(client[:max(0, strings.LastIndexByte(client, ':'))], "[]"))
+	return host
+}
