@@ -29,7 +29,7 @@ const removeTries = 5
 // [Failures]. It deletes while it reads, so it needs little memory for any subtree, and continues after the
 // loss of a connection.
 func (c *Conn) Remove(ctx context.Context, path string, opts RemoveOptions) (int, error) {
-	if full := under(c.cfg.Chroot, path); !opts.NoPreserveRoot && (full == "/" || full == "/zookeeper") {
+	if full := under(c.cfg.Chroot, path); !opts.NoPreserveRoot && (full == "/" || Parent(full) == "/" && c.IsReserved(path)) {
 		return 0, fail("rm", path, ErrPreserved)
 	}
 	if !opts.Recursive {

@@ -15,6 +15,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/config"
 	"github.com/zooctl/zooctl/cmd/progress"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/gate"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 )
@@ -59,6 +60,9 @@ type line struct {
 	Target   *Target  // the resolved ensemble; nil until the first use
 
 	missing, nearest string // a path that does not exist, and a similar one that does
+
+	confirmed bool       // the user has agreed to its writes
+	unsaved   *gate.Mark // nil unless the command does its own writing
 
 	service      bool     // waits for servers indefinitely
 	chosenBefore bool     // the ensemble is that of 'context use': nothing on the line or in the environment named it
@@ -111,6 +115,7 @@ func (a App) Run(ctx context.Context, words []string) (status int) {
 	cmd, err := root.ExecuteContextC(ctx)
 	a.Line.cmd = cmd
 	a.findNearestPath(ctx, err)
+	a.settleUnsaved(err)
 	status = a.Report(ctx, err)
 	if status != 0 && cmd.Annotations["answer"] == "evaluated" && a.Output == "text" {
 		fmt.Fprintf(a.Out, "(exit %d)\n", status)
@@ -136,43 +141,13 @@ func (a *App) Begin(cmd *cobra.Command) error {
 	if err := a.resolveArguments(cmd); err != nil {
 		return err
 	}
-	if cmd.Annotations["access"] != "writes" {
+	if err := a.checkRepeatedFlags(cmd); err != nil {
+		return err
+	}
+	if cmd.Annotations["access"] != "writes" || isGated(cmd) {
 		return nil
 	}
 	return a.CheckWritable(cmd)
-}
-
-// CheckWritable refuses a command that writes where --read-only or the context says so, and asks
-// before one on a protected context. With --fenced, what cmd writes then depends on the lock. A
-// command that writes only with some flag calls it for that flag.
-func (a *App) CheckWritable(cmd *cobra.Command) error {
-	if err := a.confirmWritable(cmd); err != nil {
-		return err
-	}
-	return a.fence(cmd)
-}
-
-func (a *App) confirmWritable(cmd *cobra.Command) error {
-	if a.readOnly {
-		return &Failure{Op: CommandName(cmd), Err: errReadOnly}
-	}
-	t, err := a.Target(cmd.Context())
-	if err != nil {
-		return err
-	}
-	switch {
-	case t.readOnly:
-		return &Failure{Op: CommandName(cmd), Path: t.name, Err: errReadOnly}
-	case t.protected && cmd.Annotations["protected"] == "refused":
-		return &Failure{Op: CommandName(cmd), Path: t.name, Err: errProtected, Hint: "try it on a copy: 'zooctl cluster up' starts an ensemble here"}
-	case !t.protected || a.Yes:
-		return nil
-	case !a.Answerable:
-		return &Failure{Op: CommandName(cmd), Path: t.name, Err: errProtected}
-	case cmd.Annotations["question"] == "own":
-		return nil
-	}
-	return a.Confirm(cmd.Context(), CommandName(cmd)+" writes to the protected "+t.name+".")
 }
 
 // fence makes every write of cmd depend on the lock that it runs under, if --fenced is set.

@@ -18,6 +18,10 @@ func (a *App) childEnvironment(t *Target) []string {
 		}
 	}
 	set("ZOOCTL_SERVERS", t.String())
+	for _, guard := range a.GuardEnvironment(t) {
+		name, value, _ := strings.Cut(guard, "=")
+		set(name, value)
+	}
 	if !slices.Equal(t.auth, splitIdentities(a.Shell.Getenv("ZOOCTL_AUTH"))) {
 		var files []string
 		for _, value := range t.auth {

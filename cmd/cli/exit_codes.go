@@ -7,6 +7,7 @@ import (
 	"syscall"
 
 	"github.com/zooctl/zooctl/cmd/config"
+	"github.com/zooctl/zooctl/internal/gate"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
@@ -53,8 +54,8 @@ var ExitCodes = []struct {
 
 // Failures that this package finds by itself.
 var (
-	errReadOnly  = errors.New("refused: the connection is read-only")
-	errProtected = errors.New("refused: the context is protected")
+	errReadOnly  = gate.ErrReadOnly
+	errProtected = gate.ErrProtected
 	errTimedOut  = errors.New("timed out")
 	errNotSure   = errors.New("not confirmed")
 
@@ -80,6 +81,7 @@ var outcomes = []struct {
 	{backup.ErrHidden, 65, "servers show it only to identities with ADMIN permission; in import, apply and cp, --map-acl OLD=NEW replaces the entry"},
 	{backup.ErrLockedOut, 77, "--auth adds the identity that the ACL names, or one that import uses until it has finished"},
 	{ops.ErrOutcomeUnknown, 74, "read the znode to learn whether the write was applied; repeating it blindly may apply it twice"},
+	{ops.ErrOverloaded, 75, "try again later; --connect-timeout says how long a throttled request is repeated"},
 	{errTimedOut, 75, "--timeout says how long a command may take"},
 	{ops.ErrTimeout, 75, "--timeout says how long a command may take"},
 	{context.DeadlineExceeded, 75, ""},
@@ -114,7 +116,7 @@ var outcomes = []struct {
 	{errReadOnly, 77, ""},
 	{errProtected, 77, "--yes allows it"},
 	{errNotSure, exitUsage, "--yes answers for you"},
-	{ops.ErrNotTold, 69, "--admin-port 8080 asks the AdminServers; or add cons to 4lw.commands.whitelist"},
+	{ops.ErrClientsUnavailable, 69, "--admin-port 8080 asks the AdminServers; or add cons to 4lw.commands.whitelist"},
 	{ops.ErrWordNotAllowed, 69, "--admin-port 8080 asks the AdminServers; or add the word to the list"},
 	{ops.ErrReconfigDisabled, 69, ""},
 	{ops.ErrNested, 73, "'quota get' shows the quotas, 'quota rm' removes one"},

@@ -202,4 +202,5 @@ func (a *App) apply(t *Target) {
 		t.auth = a.auth
 	}
 	t.readOnly = t.readOnly || a.readOnly
+	a.inheritGuards(t)
 }

@@ -156,6 +156,7 @@ func system(ctx context.Context, a cli.App, text string, in io.Reader) int {
 	run := runner.Command{Argv: []string{"sh", "-c", text}, Stdin: in, Stdout: a.Out, Stderr: a.Err, Muffle: a.Mute, Tell: a.Notice}
 	if t, err := a.Target(ctx); err == nil { // the line may need none
 		run.Env = append(os.Environ(), "ZOOCTL_SERVERS="+t.String())
+		run.Env = append(run.Env, a.GuardEnvironment(t)...)
 	}
 	o, err := runner.Run(ctx, run, nil)
 	return a.Report(ctx, a.ChildResult(ctx, nil, "", o, err))

@@ -132,7 +132,7 @@ func (c *client) run(ctx context.Context, line []string) int {
 		err = errors.New(line[0] + " " + known.usage)
 	}
 	if err == nil {
-		err = known.run(ctx, c, call)
+		err = known.guarded(ctx, c, call)
 	}
 	if c.conn == nil && !known.session && !c.exited {
 		c.printf("Not connected\n")

@@ -18,7 +18,16 @@ type command struct {
 	flags   string // as parse takes them
 	least   int    // the minimum number of arguments
 	session bool   // whether the command needs a session
+	writes  bool
 	run     func(ctx context.Context, c *client, line call) error
+}
+
+// guarded runs the command, and takes one that writes through the gate.
+func (known command) guarded(ctx context.Context, c *client, line call) error {
+	if !known.writes {
+		return known.run(ctx, c, line)
+	}
+	return c.a.WriteUnsaved(func() error { return known.run(ctx, c, line) })
 }
 
 // commands returns all commands. A variable would be an initialization cycle through redo.
@@ -35,16 +44,16 @@ func commands() map[string]command {
 		"version":              {session: true, run: version},
 		"sync":                 {usage: "path", least: 1, session: true, run: syncWith},
 
-		"create":    {usage: "[-s] [-e] [-c] [-t ttl] path [data] [acl]", flags: "sect:", least: 1, session: true, run: create},
-		"set":       {usage: "[-s] [-v version] [-b] path data", flags: "sv:b", least: 2, session: true, run: set},
-		"delete":    {usage: "[-v version] path", flags: "v:", least: 1, session: true, run: remove},
-		"deleteall": {usage: "path [-b batch size]", flags: "b:", least: 1, session: true, run: removeAll},
-		"setAcl":    {usage: "[-s] [-v version] [-R] path acl", flags: "sv:R", least: 2, session: true, run: setACL},
+		"create":    {usage: "[-s] [-e] [-c] [-t ttl] path [data] [acl]", flags: "sect:", least: 1, session: true, writes: true, run: create},
+		"set":       {usage: "[-s] [-v version] [-b] path data", flags: "sv:b", least: 2, session: true, writes: true, run: set},
+		"delete":    {usage: "[-v version] path", flags: "v:", least: 1, session: true, writes: true, run: remove},
+		"deleteall": {usage: "path [-b batch size]", flags: "b:", least: 1, session: true, writes: true, run: removeAll},
+		"setAcl":    {usage: "[-s] [-v version] [-R] path acl", flags: "sv:R", least: 2, session: true, writes: true, run: setACL},
 		"addauth":   {usage: "scheme auth", least: 1, session: true, run: addAuth},
 
-		"setquota":  {usage: "-n|-b|-N|-B val path", flags: "n:b:N:B:", least: 1, session: true, run: setQuota},
+		"setquota":  {usage: "-n|-b|-N|-B val path", flags: "n:b:N:B:", least: 1, session: true, writes: true, run: setQuota},
 		"listquota": {usage: "path", least: 1, session: true, run: listQuota},
-		"delquota":  {usage: "[-n|-b|-N|-B] path", flags: "nbNB", least: 1, session: true, run: removeQuota},
+		"delquota":  {usage: "[-n|-b|-N|-B] path", flags: "nbNB", least: 1, session: true, writes: true, run: removeQuota},
 
 		"addWatch":      {usage: "[-m mode] path", flags: "m:", least: 1, session: true, run: addWatch},
 		"removewatches": {usage: "path [-c|-d|-p|-r|-a] [-l]", flags: "cdpral", least: 1, session: true, run: removeWatches},

@@ -3,7 +3,6 @@ package znode
 import (
 	"cmp"
 	"context"
-	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -12,7 +11,6 @@ import (
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/acl"
 	"github.com/zooctl/zooctl/ops/find"
-	"github.com/zooctl/zooctl/ops/journal"
 )
 
 func newACL(a *cli.App) *cobra.Command {
@@ -62,34 +60,28 @@ func (f *aclFlags) add(cmd *cobra.Command, recursive string) {
 
 // changeACLs replaces the ACLs of znodes by what edit makes of them.
 func changeACLs(a *cli.App, cmd *cobra.Command, paths []string, which aclFlags, edit acl.Edit) error {
-	return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
-		paths, failures, err := find.Matches(ctx, conn, paths)
-		if err != nil {
-			return err
-		}
-		lists, err := acl.Read(ctx, conn, paths, which.recursive, &failures)
-		if err != nil {
-			return err
-		}
-		var selected []string
-		d := &journal.Draft{}
-		for _, l := range lists {
-			selected = append(selected, l.Path)
-			if next, err := edit(l.Entries); err == nil && !slices.Equal(next, l.Entries) {
-				d.Add(journal.Change{Path: l.Path, Old: &journal.State{ACL: l.Entries}, New: &journal.State{ACL: next}, OnlyACL: true})
-			}
-		}
-		saveForUndo(a, cmd, severalOf(paths), d)
-		bar := a.Progress("changed", 0)
-		changed, err := acl.Change(ctx, conn, selected, which.version, edit, bar)
-		bar.Stop()
-		if err := failures.AddAll(err); err != nil {
-			return err
-		}
-		var all []control
-		for _, c := range changed {
-			all = append(all, controlOf(c.List))
-		}
-		return cmp.Or(a.Print(render.Silent{Value: all}), readStatIfAsked(ctx, a, cmd, conn, paths), failures.OrNil())
+	g, err := a.OpenGate(cmd)
+	if err != nil {
+		return err
+	}
+	var matches []string
+	var failures ops.Failures
+	err = g.Do(func(ctx context.Context, conn *ops.Conn) (err error) {
+		matches, failures, err = find.Matches(ctx, conn, paths)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	changed, err := g.ChangeACLs(matches, which.recursive, which.version, edit)
+	if err := failures.AddAll(err); err != nil {
+		return err
+	}
+	var all []control
+	for _, c := range changed {
+		all = append(all, controlOf(c.List))
+	}
+	return g.Do(func(ctx context.Context, conn *ops.Conn) error {
+		return cmp.Or(a.Print(render.Silent{Value: all}), readStatIfAsked(ctx, a, cmd, conn, matches), failures.OrNil())
 	})
 }

@@ -19,7 +19,7 @@ a znode, and with -r from those of everything below it. The last entry stays: se
 refuse an empty ACL.`,
 		Example: `  zooctl acl rm /app world:anyone
   zooctl acl rm -r /app digest:bob`,
-		Annotations:       cli.Writes(),
+		Annotations:       cli.Gated(cli.Writes()),
 		Args:              cli.AtLeast(2),
 		ValidArgsFunction: a.CompletePaths(1),
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -21,7 +21,7 @@ func newACLSet(a *cli.App) *cobra.Command {
 // aclChange completes a command that changes ACLs. edit gets the entries from the command line.
 func aclChange(a *cli.App, cmd *cobra.Command, edit func([]wire.ACL) acl.Edit) *cobra.Command {
 	var which aclFlags
-	cmd.Annotations = cli.Writes()
+	cmd.Annotations = cli.Gated(cli.Writes())
 	cmd.Args = cli.AtLeast(2)
 	cmd.ValidArgsFunction = a.CompletePaths(1)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {

@@ -2,13 +2,13 @@ package znode
 
 import (
 	"context"
-	"errors"
 	"fmt"
 
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/gate"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
 )
@@ -30,7 +30,7 @@ func (n applyCounts) String() string {
 
 func newApply(a *cli.App) *cobra.Command {
 	var w applyFlags
-	var watch bool
+	var watch, dryRun bool
 	cmd := &cobra.Command{
 		Use:   "apply FILE|DIR|- [PATH]",
 		Short: "Make the ensemble match an exported file or a folder",
@@ -47,7 +47,7 @@ what changes in the file or folder. It keeps trying if there is no server or the
 		Example: `  zooctl apply conf/ /app --prune
   zooctl apply app.yaml --watch --yes`,
 		GroupID:           cli.GroupZnode,
-		Annotations:       cli.AsksItself(cli.Writes(73)),
+		Annotations:       cli.Gated(cli.Writes(1, 73)),
 		Args:              cli.Between(1, 2),
 		ValidArgsFunction: completeFileAndPath(a),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -57,11 +57,21 @@ what changes in the file or folder. It keeps trying if there is no server or the
 			if watch && w.file == "-" {
 				return cli.Misused(cmd, "--watch needs a file or folder, not stdin")
 			}
-			if watch {
-				return w.keep(a, cmd)
+			if watch && dryRun {
+				return cli.Misused(cmd, "--watch and --dry-run exclude each other")
 			}
-			n, err := w.apply(a, cmd, a.Answerable && !a.Yes)
-			if _, partial := errors.AsType[ops.Failures](err); err != nil && !partial {
+			if dryRun {
+				return w.plan(a, cmd)
+			}
+			g, err := a.OpenGate(cmd)
+			if err != nil {
+				return err
+			}
+			if watch {
+				return w.keep(a, cmd, g)
+			}
+			n, err := w.apply(a, cmd, g)
+			if !hasAnswer(err) {
 				return err
 			}
 			if printed := a.Print(render.Text{Text: n.String(), Value: n}); err == nil {
@@ -72,44 +82,36 @@ what changes in the file or folder. It keeps trying if there is no server or the
 	}
 	w.add(cmd)
 	cmd.Flags().BoolVar(&watch, "watch", false, "keep running, and apply every change of the ensemble or the files")
+	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "change nothing: the same as 'plan'")
 	return cmd
 }
 
 // apply makes the ensemble like the tree, perhaps after a question.
-func (w *applyFlags) apply(a *cli.App, cmd *cobra.Command, ask bool) (applyCounts, error) {
+func (w *applyFlags) apply(a *cli.App, cmd *cobra.Command, g *gate.Gate) (applyCounts, error) {
+	ask := a.Answerable && !g.Confirmed
 	tree, closeTree, err := w.open(a, cmd)
 	if err != nil {
 		return applyCounts{}, err
 	}
 	defer closeTree()
-	var plan *undoablePlan
-	err = a.Do(cmd, func(ctx context.Context, conn *ops.Conn) (err error) {
+	var plan *gate.Plan
+	err = g.Do(func(ctx context.Context, conn *ops.Conn) (err error) {
 		if !ask {
-			plan, err = newUndoablePlan(ctx, a, conn, tree, w.opts, nil)
+			plan, err = g.NewPlan(ctx, conn, tree, w.opts, nil)
 			return err
 		}
 		shown := *a
 		shown.Out = a.Err // stdout is for the answer
 		shown.Output = "text"
-		plan, err = w.review(ctx, &shown, conn, tree)
+		plan, err = w.review(ctx, &shown, g, conn, tree)
 		return err
 	})
 	if err != nil {
 		return applyCounts{}, err
 	}
-	n := appliedOf(plan.Counts())
-	if ask && changesOf(plan.Counts()) > 0 {
-		question := fmt.Sprintf("apply creates %d, changes %d and deletes %d znodes in %s.", n.Created, n.Changed, n.Deleted, a.Line.Target.Name())
-		if err := plan.undoError(); err != nil {
-			question += " This cannot be undone: " + err.Error() + "."
-		}
-		if err := a.Confirm(cmd.Context(), question); err != nil {
-			return applyCounts{}, err
-		}
-	}
-	err = a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error { return plan.run(ctx, a, cmd, conn) })
-	if _, partial := errors.AsType[ops.Failures](err); err != nil && !partial {
+	err = plan.Run(ask)
+	if !hasAnswer(err) {
 		return applyCounts{}, err
 	}
-	return n, err
+	return appliedOf(plan.Counts()), err
 }

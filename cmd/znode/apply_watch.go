@@ -14,6 +14,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/gate"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
 	"github.com/zooctl/zooctl/ops/watch"
@@ -26,11 +27,13 @@ const (
 )
 
 // keep applies the tree after each change, of the ensemble or of the files, until the command is ended.
-func (w *applyFlags) keep(a *cli.App, cmd *cobra.Command) error {
+func (w *applyFlags) keep(a *cli.App, cmd *cobra.Command, g *gate.Gate) error {
 	a.KeepTrying()
-	ask := a.Answerable && !a.Yes
-	first, err := w.apply(a, cmd, ask)
+	first, err := w.apply(a, cmd, g)
 	if err != nil && !isRace(err) { // a mistake in the command line, perhaps
+		return err
+	}
+	if err := g.Admit(); err != nil { // a race may have ended the first apply before its question
 		return err
 	}
 	ctx, cancel := context.WithCancelCause(cmd.Context())
@@ -88,10 +91,20 @@ func (w *applyFlags) keep(a *cli.App, cmd *cobra.Command) error {
 					yield(applyCounts{}, context.Cause(ctx))
 					return
 				}
-				n, err = w.apply(a, cmd, false)
+				n, err = w.applyAgain(a, cmd)
 			}
 		},
 	})
+}
+
+// applyAgain applies the tree with a timeout of its own. The first answer holds for all rounds.
+func (w *applyFlags) applyAgain(a *cli.App, cmd *cobra.Command) (applyCounts, error) {
+	g, err := a.Gate(cmd)
+	if err != nil {
+		return applyCounts{}, err
+	}
+	g.Confirmed = true
+	return w.apply(a, cmd, g)
 }
 
 // settle waits until the files stay the same for a while: git, for example, writes one after the other. It

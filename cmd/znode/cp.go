@@ -12,6 +12,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/gate"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
 )
@@ -39,7 +40,7 @@ entries of ACLs, as in 'import'.` + sidesHelp,
 		Example: `  zooctl cp /app /copies/app
   zooctl cp prod:/app conf/`,
 		GroupID:     cli.GroupZnode,
-		Annotations: cli.Reads(65, 73, 74),
+		Annotations: cli.Gated(cli.Reads(65, 73, 74)),
 		Args:        cli.Between(2, 2),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			from, to := parseSide(a, args[0]), parseSide(a, args[1])
@@ -85,7 +86,8 @@ func (s side) checkWritable(cmd *cobra.Command) error {
 	if !s.znode {
 		return nil
 	}
-	return s.app.CheckWritable(cmd)
+	_, err := s.app.OpenGate(cmd)
+	return err
 }
 
 // snapshot returns the tree of a side. It is a copy if the side is a subtree: other clients may change
@@ -122,26 +124,30 @@ func (s side) write(ctx context.Context, cmd *cobra.Command, tree backup.Tree, o
 		}
 		return copied{Created: written.Znodes}, err
 	}
-	plan, conn, err := s.plan(ctx, cmd, tree, opts)
+	plan, err := s.plan(ctx, cmd, tree, opts)
 	if err != nil {
 		return copied{}, err
 	}
 	n := plan.Counts()
-	return copied{n[backup.Create], n[backup.Change], n[backup.Keep] + n[backup.Finish]}, plan.run(ctx, s.app, cmd, conn)
+	return copied{n[backup.Create], n[backup.Change], n[backup.Keep] + n[backup.Finish]}, plan.Run(false)
 }
 
 // plan compares a tree with a side that is a subtree.
-func (s side) plan(ctx context.Context, cmd *cobra.Command, tree backup.Tree, opts backup.ImportOptions) (*undoablePlan, *ops.Conn, error) {
+func (s side) plan(ctx context.Context, cmd *cobra.Command, tree backup.Tree, opts backup.ImportOptions) (*gate.Plan, error) {
+	g, err := s.app.Gate(cmd)
+	if err != nil {
+		return nil, err
+	}
 	conn, err := s.app.Conn(ctx)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	opts.Path = s.path
-	plan, err := newUndoablePlan(ctx, s.app, conn, tree, opts, nil)
+	plan, err := g.NewPlan(ctx, conn, tree, opts, nil)
 	if bad, differs := errors.AsType[*backup.DiffersError](err); differs {
 		err = &cli.Failure{Op: cli.CommandName(cmd), Path: s.path, Err: bad, Hint: "--overwrite changes them"}
 	}
-	return plan, conn, err
+	return plan, err
 }
 
 // writeFile writes a folder, or a file if its name has an "@" before it and no "/" at the end.

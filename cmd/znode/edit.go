@@ -16,6 +16,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/gate"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/content"
 	"github.com/zooctl/zooctl/recipes"
@@ -35,17 +36,24 @@ is kept in a file, which the message names.`,
 		Example: `  zooctl edit /app/config
   EDITOR='code --wait' zooctl edit /app/config`,
 		GroupID:           cli.GroupZnode,
-		Annotations:       cli.Writes(126, 127),
+		Annotations:       cli.Gated(cli.Writes(126, 127)),
 		Args:              cli.Exactly(1),
 		ValidArgsFunction: a.CompletePaths(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if !runner.Supported() {
 				return runner.ErrUnsupported
 			}
+			g, err := a.OpenGate(cmd)
+			if err != nil {
+				return err
+			}
+			if err := g.Admit(); err != nil { // before the user spends time on the text
+				return err
+			}
 			path := a.Path(args[0])
 			var data []byte
 			var stat ops.Stat
-			err := a.Do(cmd, func(ctx context.Context, conn *ops.Conn) (err error) {
+			err = g.Do(func(ctx context.Context, conn *ops.Conn) (err error) {
 				data, stat, err = conn.Get(ctx, path)
 				return err
 			})
@@ -60,7 +68,7 @@ is kept in a file, which the message names.`,
 			if err != nil {
 				return err
 			}
-			err = edit(a, cmd, path, stat.Version, d, file)
+			err = edit(a, cmd, g, path, stat, d, file)
 			if err == nil {
 				return os.RemoveAll(filepath.Dir(file))
 			}
@@ -121,8 +129,8 @@ func (d draft) file(name string) (string, error) {
 	return file, nil
 }
 
-// edit runs the editor and writes the result, unless the znode has another version by then.
-func edit(a *cli.App, cmd *cobra.Command, path string, version int32, d draft, file string) error {
+// edit runs the editor and writes the result, unless the znode has changed by then.
+func edit(a *cli.App, cmd *cobra.Command, g *gate.Gate, path string, seen ops.Stat, d draft, file string) error {
 	t, err := a.Target(cmd.Context())
 	if err != nil {
 		return err
@@ -154,12 +162,9 @@ func edit(a *cli.App, cmd *cobra.Command, path string, version int32, d draft, f
 			return err
 		}
 	}
-	return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
-		saveValue(ctx, a, cmd, conn, path, data)
-		stat, err := conn.Set(ctx, path, data, version)
-		if err != nil {
-			return err
-		}
-		return a.Print(render.Silent{Value: status{Path: path, Stat: stat}})
-	})
+	stat, err := g.Replace(path, data, seen)
+	if err != nil {
+		return err
+	}
+	return a.Print(render.Silent{Value: status{Path: path, Stat: stat}})
 }

@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"iter"
 	"slices"
 	"strings"
@@ -15,14 +14,16 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/find"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
 // findFlags is the flags of find.
 type findFlags struct {
-	filter filterFlags
-	long   bool
-	delete bool
+	filter         filterFlags
+	long           bool
+	delete         bool
+	noPreserveRoot bool
 }
 
 func newFind(a *cli.App) *cobra.Command {
@@ -31,8 +32,8 @@ func newFind(a *cli.App) *cobra.Command {
 		Use:   "find [PATH…] [-- CMD [ARG…]]",
 		Short: "Find znodes by name, age, size, owner or ACL",
 		Long: `Find prints the path of each znode in the subtrees at PATH that fulfils all
-conditions. Without a PATH it searches the working directory of the shell, or
-everything.
+conditions; each may be repeated. Without a PATH it searches the working directory of
+the shell, or everything.
 
 A number is compared as in --children '>=1000'; a size may end with k, M or G. --acl
 takes an entry such as world:anyone:w, and finds the znodes whose ACL gives that identity
@@ -40,8 +41,9 @@ all of these permissions. --owner takes the id of a session, as ls -l shows it, 
 address of a client.
 ` + adminHelp + `
 
---delete deletes what was found, children first. It keeps a znode whose data has changed
-since, and never deletes / or anything in /zookeeper.
+--delete deletes what was found, children first. It keeps a znode that has changed
+since, and never deletes / or anything in /zookeeper. It needs a condition, or a PATH
+other than /. 'undo' restores what it deletes.
 
 With -- CMD, find runs the command for each znode. The command gets the value on stdin and
 the path in ZOOCTL_PATH, and in place of {} in its arguments. Find goes on after a CMD that
@@ -49,7 +51,7 @@ fails, and exits with the status of the last that did.` + patternHelp,
 		Example: `  zooctl find /app --name '*.json' --newer 1h
   zooctl find / --size '>100k' -- sh -c 'echo "$ZOOCTL_PATH"; head -c 80'`,
 		GroupID:           cli.GroupZnode,
-		Annotations:       cli.AsksItself(cli.Reads(65, 74, 126, 127)),
+		Annotations:       cli.Gated(cli.Reads(65, 74, 126, 127)),
 		Args:              cobra.ArbitraryArgs,
 		ValidArgsFunction: a.CompletePaths(cli.ManyPaths),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -64,7 +66,7 @@ fails, and exits with the status of the last that did.` + patternHelp,
 			case w.delete && argv != nil:
 				return cli.Misused(cmd, "--delete and a command exclude each other")
 			case w.delete:
-				err = a.CheckWritable(cmd)
+				return deleteFound(a, cmd, roots, filter, w.noPreserveRoot)
 			case argv != nil:
 				err = checkForEach(cmd, runner.Command{Argv: argv})
 			}
@@ -73,13 +75,10 @@ fails, and exits with the status of the last that did.` + patternHelp,
 			}
 			return read(a, cmd, roots, func(ctx context.Context, conn *ops.Conn, roots []string) error {
 				var failures ops.Failures
-				found := filter.Find(ctx, conn, roots, ops.ScanOptions{Stat: w.long || w.delete}, &failures)
-				switch {
-				case w.delete:
-					err = deleteFound(ctx, a, conn, found, &failures)
-				case argv != nil:
+				found := filter.Find(ctx, conn, roots, ops.ScanOptions{Stat: w.long}, &failures)
+				if argv != nil {
 					err = runForEach(a, cmd, conn, argv, found, &failures)
-				default:
+				} else {
 					err = a.Print(listing(orFailures(entries(found), &failures), true, w.long))
 				}
 				if status, ran := errors.AsType[cli.Reported](err); ran || err == nil {
@@ -92,33 +91,28 @@ fails, and exits with the status of the last that did.` + patternHelp,
 	w.filter.add(cmd)
 	cmd.Flags().BoolVarP(&w.long, "long", "l", false, "with size, number of children, version, time of change and owner")
 	cmd.Flags().BoolVar(&w.delete, "delete", false, "delete the znodes that are found")
+	cmd.Flags().BoolVar(&w.noPreserveRoot, "no-preserve-root", false, "let --delete delete every znode")
 	addSync(cmd)
 	return cmd
 }
 
-// deleteFound deletes the znodes of found, after a question on a terminal.
-func deleteFound(ctx context.Context, a *cli.App, conn *ops.Conn, found iter.Seq2[ops.Visit, error], failures *ops.Failures) error {
-	var victims []ops.Entry
-	for e, err := range entries(found) {
-		if err != nil {
-			return err
-		}
-		if e.Path != "/" && !conn.IsInternal(e.Path) {
-			victims = append(victims, e)
-		}
+func deleteFound(a *cli.App, cmd *cobra.Command, roots []string, filter *find.Filter, noPreserveRoot bool) error {
+	if len(roots) == 0 && filter.SelectsAll() && !noPreserveRoot {
+		return cli.Misused(cmd, "--delete needs a PATH or a condition")
 	}
-	if len(victims) > 0 && a.Answerable && !a.Yes {
-		if err := a.Confirm(ctx, fmt.Sprintf("find --delete deletes %d znodes from %s.", len(victims), a.Line.Target.Name())); err != nil {
-			return err
-		}
-	}
-	bar := a.Progress("deleted", len(victims))
-	n, err := conn.DeleteUnchanged(ctx, victims, ops.RemoveOptions{Progress: bar})
-	bar.Stop()
-	if err := failures.AddAll(err); err != nil {
+	g, err := a.OpenGate(cmd)
+	if err != nil {
 		return err
 	}
-	return a.Print(render.Silent{Value: map[string]int{"removed": n}})
+	err = g.Do(func(ctx context.Context, conn *ops.Conn) error { return syncIfAsked(ctx, cmd, conn) })
+	if err != nil {
+		return err
+	}
+	n, err := g.DeleteFound(a.Paths(roots), filter, noPreserveRoot)
+	if !hasAnswer(err) {
+		return err
+	}
+	return cmp.Or(a.Print(render.Silent{Value: map[string]int{"removed": n}}), err)
 }
 
 // placeholder stands for the path in the arguments of a command.

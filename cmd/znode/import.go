@@ -1,6 +1,7 @@
 package znode
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,6 +14,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/gate"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -60,14 +62,20 @@ hidden from the exporting client. OLD and NEW are SCHEME:ID; 'auth:' stands for 
 		Example: `  zooctl import app.yaml --dry-run
   zooctl export /app -o json | zooctl -z backup:2181 import - /copies/app`,
 		GroupID:           cli.GroupZnode,
-		Annotations:       cli.Writes(73),
+		Annotations:       cli.Gated(cli.Writes(73)),
 		Args:              cli.Between(1, 2),
 		ValidArgsFunction: completeFileAndPath(a),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if err := refuseEmpty(cmd, args); err != nil {
+				return err
+			}
 			if len(args) == 2 {
 				opts.Path = a.Path(args[1])
 			}
-			var err error
+			g, err := gateFor(a, cmd, opts.DryRun)
+			if err != nil {
+				return err
+			}
 			if opts.MapACL, err = aclMap(cmd, maps); err != nil {
 				return err
 			}
@@ -79,40 +87,48 @@ hidden from the exporting client. OLD and NEW are SCHEME:ID; 'auth:' stands for 
 			if tree.Root() == "" { // neither the folder nor the arguments name a path
 				return cli.Misused(cmd, "%s does not say where its znodes belong: want DIR PATH", args[0])
 			}
-			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
+			var plan *gate.Plan
+			err = g.Do(func(ctx context.Context, conn *ops.Conn) error {
 				if opts.DryRun {
-					return importFailure(args[0], a.Print(render.Stream[plannedStep]{Events: plannedSteps(ctx, a, conn, tree, opts), Columns: []render.Column[plannedStep]{
+					return importFailure(args[0], a.Print(render.Stream[plannedStep]{Events: plannedSteps(ctx, g, conn, tree, opts), Columns: []render.Column[plannedStep]{
 						{Name: "action", Cell: func(s plannedStep) any { return s.Action }},
 						{Name: "path", Cell: func(s plannedStep) any { return s.Path }},
 					}}))
 				}
-				plan, err := newUndoablePlan(ctx, a, conn, tree, opts, nil)
-				if err == nil {
-					err = plan.run(ctx, a, cmd, conn)
-				}
-				n := plan.Counts()
-				if _, partial := errors.AsType[ops.Failures](err); err != nil && !partial {
-					return importFailure(args[0], err)
-				}
-				result := imported{n[backup.Create], n[backup.Change], n[backup.Keep] + n[backup.Finish], n[backup.Unread], n[backup.Ephemeral], n[backup.Denied]}
-				if result.Denied > 0 {
-					a.Notice(fmt.Sprintf("%d znodes are missing in the file, because the exporting client could not read them", result.Denied))
-				}
-				printed := a.Print(render.Text{
-					Text:  fmt.Sprintf("created %d, changed %d, unchanged %d", result.Created, result.Changed, result.Unchanged),
-					Value: result,
-				})
-				if err == nil {
-					err = printed
-				}
-				return err
+				plan, err = g.NewPlan(ctx, conn, tree, opts, nil)
+				return importFailure(args[0], err)
 			})
+			if err != nil || opts.DryRun {
+				return err
+			}
+			return runImport(a, plan)
 		},
 	}
 	cmd.Flags().BoolVar(&opts.Overwrite, "overwrite", false, "change znodes that differ from the file")
 	cmd.Flags().BoolVar(&opts.DryRun, "dry-run", false, "change nothing, and print what would change")
 	addMapACL(cmd, &maps)
 	return cmd
+}
+
+// runImport carries a plan out and prints its result.
+func runImport(a *cli.App, plan *gate.Plan) error {
+	err := plan.Run(false)
+	if !hasAnswer(err) {
+		return err
+	}
+	n := plan.Counts()
+	result := imported{n[backup.Create], n[backup.Change], n[backup.Keep] + n[backup.Finish], n[backup.Unread], n[backup.Ephemeral], n[backup.Denied]}
+	if result.Denied > 0 {
+		a.Notice(fmt.Sprintf("%d znodes are missing in the file, because the exporting client could not read them", result.Denied))
+	}
+	printed := a.Print(render.Text{
+		Text:  fmt.Sprintf("created %d, changed %d, unchanged %d", result.Created, result.Changed, result.Unchanged),
+		Value: result,
+	})
+	if err == nil {
+		err = printed
+	}
+	return err
 }
 
 // importedFile opens the file, or copies stdin into one, because import reads it several times.
@@ -136,23 +152,18 @@ func importedFile(a *cli.App, name string) (*os.File, error) {
 }
 
 // plannedSteps yields what import would create or change, and then the reason why it would refuse to.
-func plannedSteps(ctx context.Context, a *cli.App, conn *ops.Conn, tree backup.Tree, opts backup.ImportOptions) iter.Seq2[plannedStep, error] {
+func plannedSteps(ctx context.Context, g *gate.Gate, conn *ops.Conn, tree backup.Tree, opts backup.ImportOptions) iter.Seq2[plannedStep, error] {
 	return func(yield func(plannedStep, error) bool) {
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
-		bar := a.Progress("compared", 0)
-		opts.Progress = bar.Show
 		more := true
-		opts.Report = func(s backup.Step) {
-			if more && (s.Action == backup.Create || s.Action == backup.Change) {
-				bar.Stop() // from here on the output shows the progress
-				if more = yield(plannedStep{s.Action.String(), s.Path}, nil); !more {
-					cancel()
-				}
+		plan, err := g.NewPlan(ctx, conn, tree, opts, func(s backup.Step) {
+			more = more && yield(plannedStep{s.Action.String(), s.Path}, nil)
+			if !more {
+				cancel()
 			}
-		}
-		_, err := backup.Apply(ctx, conn, tree, opts)
-		if bar.Stop(); err != nil && more {
+		})
+		if err = cmp.Or(err, plan.Unread()); err != nil && more {
 			yield(plannedStep{}, err)
 		}
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/find"
 )
 
 func newLs(a *cli.App) *cobra.Command {
@@ -52,7 +53,7 @@ whole Stat. With -s it is one object of children and stats.` + patternHelp,
 					opts.Depth = 0
 				}
 				var failures ops.Failures
-				found := entries(below(subtrees(ctx, conn, paths, opts, &failures)))
+				found := entries(below(find.Subtrees(ctx, conn, paths, opts, &failures)))
 				if forPeople(a) && !recursive {
 					found = inNaturalOrder(found)
 				}

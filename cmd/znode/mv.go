@@ -2,15 +2,15 @@ package znode
 
 import (
 	"context"
+	"fmt"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/render"
-	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/internal/gate"
 	"github.com/zooctl/zooctl/ops/backup"
-	"github.com/zooctl/zooctl/ops/journal"
 )
 
 func newMv(a *cli.App) *cobra.Command {
@@ -30,7 +30,7 @@ ephemeral znodes, unreadable ones, or password hashes that the servers hide from
 		Example: `  zooctl mv /app/old /app/new
   zooctl mv /app/retired @retired.yaml`,
 		GroupID:     cli.GroupZnode,
-		Annotations: cli.Writes(73),
+		Annotations: cli.Gated(cli.Writes(73)),
 		Args:        cli.Between(2, 2),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			from, to := parseSide(a, args[0]), parseSide(a, args[1])
@@ -51,7 +51,7 @@ ephemeral znodes, unreadable ones, or password hashes that the servers hide from
 			if err != nil {
 				return err
 			}
-			return a.Print(render.Silent{Value: removal{from.path, n}})
+			return a.Print(render.Silent{Value: gate.Removed{Path: from.path, Removed: n}})
 		},
 	}
 	return cmd
@@ -59,6 +59,10 @@ ephemeral znodes, unreadable ones, or password hashes that the servers hide from
 
 // move copies a subtree and deletes it, if possible at once. It returns the number of znodes.
 func move(ctx context.Context, cmd *cobra.Command, from, to side) (int, error) {
+	g, err := from.app.Gate(cmd)
+	if err != nil {
+		return 0, err
+	}
 	conn, err := from.app.Conn(ctx)
 	if err != nil {
 		return 0, err
@@ -74,19 +78,22 @@ func move(ctx context.Context, cmd *cobra.Command, from, to side) (int, error) {
 		return 0, notWritten("the copy of "+from.path, err)
 	}
 	if to.znode {
-		return source.Len(), moveToSubtree(ctx, cmd, from, to, conn, source)
+		return source.Len(), moveToSubtree(ctx, cmd, from, to, g, source)
 	}
-	if _, err := to.writeFile(ctx, cmd, source, false); err != nil {
-		return 0, err
+	err = g.MoveOut(source, to.path, func(ctx context.Context) error {
+		if _, err := to.writeFile(ctx, cmd, source, false); err != nil {
+			return err
+		}
+		return notWritten(to.path, syncFiles(to.path)) // they are about to be the only copy
+	})
+	if err == nil { // also with --quiet: TO may be a znode with a forgotten "/"
+		fmt.Fprintf(from.app.Err, "zooctl: moved %d znodes out of the ensemble to the local file or folder %s\n", source.Len(), render.Escape(to.path))
 	}
-	if err := syncFiles(to.path); err != nil { // they are about to be the only copy
-		return 0, notWritten(to.path, err)
-	}
-	return source.Len(), saveAndDeleteSource(ctx, cmd, from, conn, source)
+	return source.Len(), err
 }
 
 // moveToSubtree moves a subtree within its ensemble or to another one.
-func moveToSubtree(ctx context.Context, cmd *cobra.Command, from, to side, conn *ops.Conn, source *backup.Move) error {
+func moveToSubtree(ctx context.Context, cmd *cobra.Command, from, to side, g *gate.Gate, source *backup.Move) error {
 	target, err := to.app.Conn(ctx)
 	if err != nil {
 		return err
@@ -96,41 +103,9 @@ func moveToSubtree(ctx context.Context, cmd *cobra.Command, from, to side, conn 
 	} else if err != nil {
 		return err
 	}
-	plan, _, err := to.plan(ctx, cmd, source, backup.ImportOptions{})
+	plan, err := to.plan(ctx, cmd, source, backup.ImportOptions{})
 	if err != nil {
 		return err
 	}
-	if target != conn {
-		if err := plan.run(ctx, to.app, cmd, target); err != nil {
-			return err
-		}
-		return saveAndDeleteSource(ctx, cmd, from, conn, source)
-	}
-	if err := plan.undo.AddRemoval(ctx, conn, from.path); err != nil {
-		return err
-	}
-	plan.save(ctx, from.app, cmd, conn)
-	if moved, err := source.AtOnce(ctx, to.path); moved || err != nil {
-		return err
-	}
-	if err := plan.write(ctx, from.app); err != nil {
-		return err
-	}
-	return deleteSource(ctx, from.app, source)
-}
-
-// saveAndDeleteSource deletes a subtree that was copied to somewhere else, and keeps it for undo.
-func saveAndDeleteSource(ctx context.Context, cmd *cobra.Command, from side, conn *ops.Conn, source *backup.Move) error {
-	undo := &journal.Draft{}
-	if err := undo.AddRemoval(ctx, conn, from.path); err != nil {
-		return err
-	}
-	saveForUndo(from.app, cmd, from.path, undo)
-	return deleteSource(ctx, from.app, source)
-}
-
-func deleteSource(ctx context.Context, a *cli.App, source *backup.Move) error {
-	bar := a.Progress("deleted", source.Len())
-	defer bar.Stop()
-	return source.DeleteSource(ctx, bar.Show)
+	return g.Move(source, plan)
 }

@@ -2,10 +2,12 @@ package znode
 
 import (
 	"context"
+	"slices"
 
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/internal/gate"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
 )
@@ -27,6 +29,9 @@ func (w *applyFlags) add(cmd *cobra.Command) {
 // parse reads the arguments.
 func (w *applyFlags) parse(a *cli.App, cmd *cobra.Command, args []string) error {
 	w.file, w.opts.Overwrite = args[0], true
+	if err := refuseEmpty(cmd, args); err != nil {
+		return err
+	}
 	if len(args) == 2 {
 		w.opts.Path = a.Path(args[1])
 	}
@@ -36,6 +41,14 @@ func (w *applyFlags) parse(a *cli.App, cmd *cobra.Command, args []string) error 
 	}
 	w.opts.Ignore = ignore.Ignore
 	return err
+}
+
+// refuseEmpty refuses an empty argument. An empty PATH would mean the path in the file, and so the original.
+func refuseEmpty(cmd *cobra.Command, args []string) error {
+	if slices.Contains(args, "") {
+		return cli.Misused(cmd, "an argument is empty")
+	}
+	return nil
 }
 
 // open returns the tree.
@@ -55,12 +68,12 @@ func (w *applyFlags) open(a *cli.App, cmd *cobra.Command) (backup.Tree, func(), 
 }
 
 // review compares the tree with the ensemble, and prints what would change.
-func (w *applyFlags) review(ctx context.Context, a *cli.App, conn *ops.Conn, tree backup.Tree) (plan *undoablePlan, err error) {
+func (w *applyFlags) review(ctx context.Context, a *cli.App, g *gate.Gate, conn *ops.Conn, tree backup.Tree) (plan *gate.Plan, err error) {
 	printed := a.Print(differences(func(yield func(difference, error) bool) {
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
 		more := true
-		plan, err = newUndoablePlan(ctx, a, conn, tree, w.opts, func(s backup.Step) {
+		plan, err = g.NewPlan(ctx, conn, tree, w.opts, func(s backup.Step) {
 			if !more {
 				return
 			}
@@ -79,8 +92,28 @@ func (w *applyFlags) review(ctx context.Context, a *cli.App, conn *ops.Conn, tre
 	return plan, err
 }
 
-// changesOf returns the number of znodes that a plan writes.
-func changesOf(n backup.Counts) int { return n[backup.Create] + n[backup.Change] + n[backup.Delete] }
+// plan prints what apply would change. The status is 1 if there is anything.
+func (w *applyFlags) plan(a *cli.App, cmd *cobra.Command) error {
+	g, err := a.Gate(cmd)
+	if err != nil {
+		return err
+	}
+	tree, closeTree, err := w.open(a, cmd)
+	if err != nil {
+		return err
+	}
+	defer closeTree()
+	return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
+		plan, err := w.review(ctx, a, g, conn, tree)
+		if err == nil {
+			err = plan.Unread()
+		}
+		if err == nil && plan.Changes() > 0 {
+			return cli.Exit(1)
+		}
+		return err
+	})
+}
 
 func newPlan(a *cli.App) *cobra.Command {
 	var w applyFlags
@@ -105,21 +138,7 @@ ensemble has stay, unless --prune is given. Znodes keep their ACLs where a folde
 			if err := w.parse(a, cmd, args); err != nil {
 				return err
 			}
-			tree, closeTree, err := w.open(a, cmd)
-			if err != nil {
-				return err
-			}
-			defer closeTree()
-			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
-				plan, err := w.review(ctx, a, conn, tree)
-				if err == nil {
-					err = plan.Unread()
-				}
-				if err == nil && changesOf(plan.Counts()) > 0 {
-					return cli.Exit(1)
-				}
-				return err
-			})
+			return w.plan(a, cmd)
 		},
 	}
 	w.add(cmd)

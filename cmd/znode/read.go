@@ -123,9 +123,13 @@ func orFailures[T any](rows iter.Seq2[T, error], failures *ops.Failures) iter.Se
 	}
 }
 
-var subtrees = find.Subtrees
-
 // isGoneBelow reports whether err is about a descendant of paths that was deleted during the walk.
 func isGoneBelow(paths []string, path string, err error) bool {
 	return errors.Is(err, ops.ErrNoNode) && !slices.Contains(paths, path)
+}
+
+// hasAnswer reports whether err is nil, or concerns only some znodes: the command has an answer for the others.
+func hasAnswer(err error) bool {
+	_, partial := errors.AsType[ops.Failures](err)
+	return err == nil || partial
 }

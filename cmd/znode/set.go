@@ -2,10 +2,6 @@ package znode
 
 import (
 	"cmp"
-	"context"
-	"errors"
-	"fmt"
-	"strconv"
 
 	"github.com/spf13/cobra"
 
@@ -29,7 +25,7 @@ is none.`,
 		Example: `  zooctl set /app/config '{"replicas":5}'
   zooctl set -v 3 /app/config - < config.json`,
 		GroupID:           cli.GroupZnode,
-		Annotations:       cli.AsksItself(cli.Writes()),
+		Annotations:       cli.Gated(cli.Writes()),
 		Args:              cli.Between(1, 2),
 		ValidArgsFunction: a.CompletePaths(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -43,25 +39,16 @@ is none.`,
 			case create && version != ops.Any:
 				return cli.Misused(cmd, "-v and --create exclude each other")
 			}
-			if a.IsProtected() {
-				if err := confirmValue(a, cmd, path, data); err != nil {
-					return err
-				}
+			g, err := a.OpenGate(cmd)
+			if err != nil {
+				return err
 			}
-			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
-				if a.Answerable {
-					saveValue(ctx, a, cmd, conn, path, data)
-				}
-				stat, err := conn.Set(ctx, path, data, version)
-				if create && errors.Is(err, ops.ErrNoNode) {
-					stat, err = createOrSet(ctx, conn, path, data)
-				}
-				if err != nil {
-					return err
-				}
-				now := status{Path: path, Stat: stat}
-				return cmp.Or(a.Print(render.Silent{Value: now}), statIfAsked(a, cmd, []status{now}))
-			})
+			stat, err := g.Set(path, data, version, create)
+			if err != nil {
+				return err
+			}
+			now := status{Path: path, Stat: stat}
+			return cmp.Or(a.Print(render.Silent{Value: now}), statIfAsked(a, cmd, []status{now}))
 		},
 	}
 	v.Flag(cmd)
@@ -69,38 +56,4 @@ is none.`,
 	cmd.Flags().BoolVar(&create, "create", false, "create the znode if there is none")
 	addStat(cmd)
 	return cmd
-}
-
-// createOrSet creates a znode that was missing a moment ago. Another client may create it first.
-func createOrSet(ctx context.Context, conn *ops.Conn, path string, data []byte) (ops.Stat, error) {
-	_, err := conn.Create(ctx, path, data, ops.CreateOptions{Parents: true})
-	if errors.Is(err, ops.ErrNodeExists) {
-		return conn.Set(ctx, path, data, ops.Any)
-	}
-	if err != nil {
-		return ops.Stat{}, err
-	}
-	return conn.Stat(ctx, path)
-}
-
-// confirmValue shows the old and the new value of a znode, and asks whether to replace it.
-func confirmValue(a *cli.App, cmd *cobra.Command, path string, data []byte) error {
-	var old []byte
-	err := a.Do(cmd, func(ctx context.Context, conn *ops.Conn) (err error) {
-		old, _, err = conn.Get(ctx, path)
-		return err
-	})
-	if err != nil && !errors.Is(err, ops.ErrNoNode) {
-		return err
-	}
-	return a.Confirm(cmd.Context(), fmt.Sprintf("set replaces %s by %s at %s in %s.", excerpt(old), excerpt(data), path, a.Line.Target.Name()))
-}
-
-// excerpt is the beginning of a value for a question.
-func excerpt(data []byte) string {
-	const most = 60
-	if len(data) <= most {
-		return strconv.Quote(string(data))
-	}
-	return fmt.Sprintf("%q… (%d bytes)", data[:most], len(data))
 }

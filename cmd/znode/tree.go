@@ -11,6 +11,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/find"
 )
 
 // branch is a znode of a tree in JSON and YAML.
@@ -74,7 +75,7 @@ func readBranches(ctx context.Context, a *cli.App, conn *ops.Conn, root string, 
 	columns, _ := a.Window()
 	var failures ops.Failures
 	var above []*branch // the last znode and its parents
-	for v, err := range subtrees(ctx, conn, []string{root}, opts, &failures) {
+	for v, err := range find.Subtrees(ctx, conn, []string{root}, opts, &failures) {
 		if err != nil {
 			return nil, err
 		}

@@ -2,7 +2,6 @@ package znode
 
 import (
 	"bytes"
-	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -46,7 +45,7 @@ and # begins a comment.`,
 		Example: `  zooctl txn changes.txt
   printf 'check -v 3 /app/config\nset /app/state ready\n' | zooctl txn`,
 		GroupID:           cli.GroupZnode,
-		Annotations:       cli.Writes(73),
+		Annotations:       cli.Gated(cli.Writes(73)),
 		Args:              cli.Between(0, 1),
 		ValidArgsFunction: cobra.FixedCompletions(nil, cobra.ShellCompDirectiveDefault),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -66,17 +65,19 @@ and # begins a comment.`,
 			if len(txn) == 0 {
 				return cli.Misused(cmd, "%s has no operation", name)
 			}
-			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
-				results, err := conn.Multi(ctx, txn)
-				if refused, ok := errors.AsType[*ops.RefusedError](err); ok && refused.Index < len(steps) {
-					s := steps[refused.Index]
-					return &cli.Failure{Op: "txn", Path: name, Err: recipes.WithText(refused, "line %d: %s %s: %v", s.Line, s.Op, s.Path, refused), Hint: "nothing was applied"}
-				}
-				if err != nil {
-					return err
-				}
-				return a.Print(applied(steps, results))
-			})
+			g, err := a.OpenGate(cmd)
+			if err != nil {
+				return err
+			}
+			results, err := g.Multi(txn)
+			if refused, ok := errors.AsType[*ops.RefusedError](err); ok && refused.Index < len(steps) {
+				s := steps[refused.Index]
+				return &cli.Failure{Op: "txn", Path: name, Err: recipes.WithText(refused, "line %d: %s %s: %v", s.Line, s.Op, s.Path, refused), Hint: "nothing was applied"}
+			}
+			if err != nil {
+				return err
+			}
+			return a.Print(applied(steps, results))
 		},
 	}
 }

@@ -1,16 +1,17 @@
 package znode
 
 import (
-	"context"
+	"cmp"
+	"errors"
 	"fmt"
+	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/render"
-	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/internal/gate"
 	"github.com/zooctl/zooctl/ops/journal"
 )
 
@@ -33,14 +34,17 @@ on this ensemble that is not undone yet, or number N of 'undo ls'. If another cl
 of the znodes since, undo changes nothing and exits with 65. --dry-run prints what it would do. An undo
 can be undone, too, by its number.
 
-Zooctl keeps the old state before rm -r, import, apply, cp, mv, edit and changes of ACLs, and on a
-terminal also before set and rm. It keeps the last 100 commands for 30 days, in a folder that only you can read. A
-command that changes more than %d znodes or %d MiB cannot be undone; rm -r says so before it asks.
+Zooctl saves the old state before rm, find --delete, txn, import, apply, cp, mv, edit and changes
+of ACLs. It saves set, update and rm of one znode only on a terminal. It saves no other command,
+and none that changes more than %d znodes or %d MiB. If the last command was not saved, undo
+without N changes nothing and exits with 65.
+
+The journal keeps the last 100 commands for 30 days, in a folder that only you can read.
 Ephemeral znodes cannot be restored.`, journal.MaxZnodes, journal.MaxBytes>>20),
 		Example: `  zooctl undo --dry-run
   zooctl undo 12`,
 		GroupID:     cli.GroupZnode,
-		Annotations: cli.Writes(73),
+		Annotations: cli.Gated(cli.Writes(73)),
 		Args:        cli.Between(0, 1),
 		ValidArgsFunction: func(_ *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
 			if len(args) > 0 {
@@ -48,76 +52,93 @@ Ephemeral znodes cannot be restored.`, journal.MaxZnodes, journal.MaxBytes>>20),
 			}
 			return undoable(a), cobra.ShellCompDirectiveNoFileComp | cobra.ShellCompDirectiveKeepOrder
 		},
-		RunE: func(cmd *cobra.Command, args []string) error {
-			entries, err := entriesToUndo(a, cmd, args)
-			if err != nil {
-				return err
-			}
-			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
-				var e journal.Entry
-				var steps []journal.Step
-				for _, e = range entries { // a command that has failed has left nothing to undo
-					if steps, err = undoJournal(a).Undo(ctx, conn, e.ID, dryRun); err != nil {
-						return &cli.Failure{Op: "undo", Path: strconv.Itoa(e.ID), Err: err}
-					}
-					if len(steps) > 0 {
-						break
-					}
-				}
-				if dryRun {
-					return a.Print(render.Table[journal.Step]{Rows: render.Rows(steps), Columns: []render.Column[journal.Step]{
-						{Name: "action", Cell: func(s journal.Step) any { return s.Action }},
-						{Name: "path", Cell: func(s journal.Step) any { return s.Path }},
-					}})
-				}
-				r := restored{ID: e.ID, Command: e.Command}
-				for _, s := range steps {
-					*map[string]*int{"create": &r.Created, "change": &r.Changed, "delete": &r.Deleted}[s.Action]++
-				}
-				return a.Print(render.Text{
-					Text:  fmt.Sprintf("undone: %s; created %d, changed %d, deleted %d", e.Command, r.Created, r.Changed, r.Deleted),
-					Value: r,
-				})
-			})
-		},
+		RunE: func(cmd *cobra.Command, args []string) error { return undo(a, cmd, args, dryRun) },
 	}
 	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "change nothing, and print what would change")
 	cmd.AddCommand(newUndoLs(a))
 	return cmd
 }
 
-// entriesToUndo returns the entry that the line names, or all those on its ensemble that are not undone.
-func entriesToUndo(a *cli.App, cmd *cobra.Command, args []string) ([]journal.Entry, error) {
-	n := 0
-	if len(args) > 0 {
-		var err error
-		if n, err = strconv.Atoi(args[0]); err != nil || n <= 0 {
-			return nil, cli.Misused(cmd, "%q is not a number from 'undo ls'", args[0])
-		}
-	}
-	all, err := undoJournal(a).List()
+func undo(a *cli.App, cmd *cobra.Command, args []string, dryRun bool) error {
+	g, err := gateFor(a, cmd, dryRun)
 	if err != nil {
-		return nil, &cli.Failure{Op: "undo", Err: err}
+		return err
 	}
-	here := a.Line.Target.String()
-	var found []journal.Entry
-	for _, e := range all {
-		switch {
-		case n == 0 && e.Ensemble == here && !e.Undone && e.Undoes == 0, e.ID == n && e.Ensemble == here:
-			found = append(found, e)
-		case e.ID == n:
-			return nil, &cli.Failure{Op: "undo", Path: args[0], Err: &cli.UsageError{Reason: e.Command + " was on another ensemble", Hint: "--servers " + e.Ensemble + " undoes it"}}
+	e, err := entryToUndo(g, cmd, args)
+	if err != nil {
+		return err
+	}
+	var source *gate.Gate
+	if e.Source != "" {
+		if source, err = a.OnEnsemble(cmd.Context(), e.Source, e.SourceContext).Gate(cmd); err != nil {
+			return err
+		}
+		if g, err = a.OnEnsemble(cmd.Context(), e.Ensemble, e.Context).Gate(cmd); err != nil {
+			return err
 		}
 	}
-	if len(found) == 0 {
-		return nil, &cli.Failure{Op: "undo", Path: strings.Join(args, ""), Err: journal.ErrNoEntry}
+	steps, err := g.Undo(e, source, dryRun)
+	if _, named := errors.AsType[*cli.Failure](err); named {
+		return err
 	}
-	return found, nil
+	if err != nil {
+		return &cli.Failure{Op: "undo", Path: strconv.Itoa(e.ID), Err: err}
+	}
+	if dryRun {
+		return a.Print(render.Table[journal.Step]{Rows: render.Rows(steps), Columns: []render.Column[journal.Step]{
+			{Name: "action", Cell: func(s journal.Step) any { return s.Action }},
+			{Name: "path", Cell: func(s journal.Step) any { return s.Path }},
+		}})
+	}
+	n := make(map[string]int)
+	for _, s := range steps {
+		n[s.Action]++
+	}
+	r := restored{e.ID, e.Command, n["create"], n["change"], n["delete"]}
+	return a.Print(render.Text{
+		Text:  fmt.Sprintf("undone: %s; created %d, changed %d, deleted %d", e.Command, r.Created, r.Changed, r.Deleted),
+		Value: r,
+	})
+}
+
+// gateFor returns the gate of the line. For a dry run it checks no guard.
+func gateFor(a *cli.App, cmd *cobra.Command, dryRun bool) (*gate.Gate, error) {
+	if dryRun {
+		return a.Gate(cmd)
+	}
+	return a.OpenGate(cmd)
+}
+
+// entryToUndo returns the entry that the line names, or the last one on its ensemble.
+func entryToUndo(g *gate.Gate, cmd *cobra.Command, args []string) (journal.Entry, error) {
+	if len(args) == 0 {
+		e, err := g.Journal.Last(g.Ensemble.Servers)
+		if unsaved, ok := errors.AsType[*journal.UnsavedError](err); ok {
+			hint := fmt.Sprintf("'zooctl undo %d' takes back the last saved command: %s", unsaved.Before.ID, unsaved.Before.Command)
+			return e, &cli.Failure{Op: "undo", Err: err, Hint: hint}
+		}
+		return e, err
+	}
+	n, err := strconv.Atoi(args[0])
+	if err != nil || n <= 0 {
+		return journal.Entry{}, cli.Misused(cmd, "%q is not a number from 'undo ls'", args[0])
+	}
+	all, err := g.Journal.List()
+	i := slices.IndexFunc(all, func(e journal.Entry) bool { return e.ID == n })
+	if i < 0 {
+		return journal.Entry{}, &cli.Failure{Op: "undo", Path: args[0], Err: cmp.Or(err, journal.ErrNoEntry)}
+	}
+	e := all[i]
+	if !e.IsOn(g.Ensemble.Servers) {
+		elsewhere := &cli.UsageError{Reason: e.Command + " was on another ensemble", Hint: "--servers " + e.Ensemble + " undoes it"}
+		return e, &cli.Failure{Op: "undo", Path: args[0], Err: elsewhere}
+	}
+	return e, nil
 }
 
 // undoable returns the numbers of the commands that can be undone, for completion.
 func undoable(a *cli.App) []string {
-	all, _ := undoJournal(a).List() // a completion shows no errors
+	all, _ := a.Journal().List() // a completion shows no errors
 	var numbers []string
 	for _, e := range all {
 		if !e.Undone {

@@ -20,7 +20,7 @@ the number of znodes, and the ensemble. A star marks those that are undone.`,
 		Args:              cli.Exactly(0),
 		ValidArgsFunction: cobra.NoFileCompletions,
 		RunE: func(*cobra.Command, []string) error {
-			all, err := undoJournal(a).List()
+			all, err := a.Journal().List()
 			if err != nil {
 				return &cli.Failure{Op: "undo ls", Err: err}
 			}

@@ -2,7 +2,6 @@ package znode
 
 import (
 	"bytes"
-	"context"
 	"errors"
 	"regexp"
 	"strings"
@@ -11,7 +10,6 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/render"
-	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/content"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
@@ -34,7 +32,7 @@ written, and update exits with its status.`,
 		Example: `  zooctl update /app/config --field .replicas=5
   zooctl update /app/config -- sed 's/debug/info/'`,
 		GroupID:           cli.GroupZnode,
-		Annotations:       cli.Writes(126, 127),
+		Annotations:       cli.Gated(cli.Writes(126, 127)),
 		Args:              cobra.ArbitraryArgs,
 		ValidArgsFunction: a.CompletePaths(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -56,18 +54,19 @@ written, and update exits with its status.`,
 			if err != nil {
 				return err
 			}
-			err = a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
-				stat, err := conn.Update(ctx, path, func(data []byte, _ ops.Stat) ([]byte, error) { return edit(data) })
-				if err != nil {
-					return err
-				}
-				return a.Print(render.Silent{Value: status{Path: path, Stat: stat}})
-			})
+			g, err := a.OpenGate(cmd)
+			if err != nil {
+				return err
+			}
+			stat, err := g.Update(path, edit)
 			if errors.Is(err, errUnchanged) {
 				a.Notice("update " + path + ": " + errUnchanged.Error())
 				return cli.Exit(code)
 			}
-			return err
+			if err != nil {
+				return err
+			}
+			return a.Print(render.Silent{Value: status{Path: path, Stat: stat}})
 		},
 	}
 	cmd.Flags().StringArrayVar(&fields, "field", nil, "set a field of a JSON value, as `NAME=VALUE`; may be repeated")

@@ -1,9 +1,11 @@
 package journal
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/zooctl/zooctl/ops"
@@ -30,7 +32,12 @@ type State struct {
 
 	hash []byte   // of the data, if that is not known
 	stat ops.Stat // zero if it comes from a file
+
+	counters backup.Counters // of a deleted znode in a file
 }
+
+// Stat returns the Stat of a State from [Current].
+func (s *State) Stat() ops.Stat { return s.stat }
 
 func (s *State) isEphemeral() bool { return s.stat.EphemeralOwner != 0 }
 
@@ -41,6 +48,9 @@ type Change struct {
 	New  *State // nil if the command deletes it
 
 	OnlyACL bool // the data stays as it is, and is not in Old and New
+	Parent  bool // created only to hold another znode: undo leaves it if other clients use it
+
+	atSource bool // on the ensemble Entry.Source
 }
 
 // Current returns the states of znodes, in the order of paths. It is nil for one that does not exist.
@@ -55,7 +65,7 @@ func Current(ctx context.Context, c *ops.Conn, paths ...string) ([]*State, error
 	}
 	states := make([]*State, len(paths))
 	for i, f := range found {
-		switch err := errors.Join(f.Err, acls[i].Err); {
+		switch err := cmp.Or(f.Err, acls[i].Err); {
 		case errors.Is(err, ops.ErrNoNode):
 		case err != nil:
 			return nil, &ops.Error{Op: "get", Path: paths[i], Err: err}
@@ -69,20 +79,63 @@ func Current(ctx context.Context, c *ops.Conn, paths ...string) ([]*State, error
 // Draft is the changes that a command is about to make. When they cannot be undone, it forgets them,
 // and Err says why. The zero Draft is empty.
 type Draft struct {
-	changes []Change
-	bytes   int
-	err     error
+	changes    map[string]Change // by path
+	source     *Draft
+	ephemerals bool
+	bytes      int
+	err        error
 }
 
 // Len returns how many changes there are.
-func (d *Draft) Len() int { return len(d.changes) }
+func (d *Draft) Len() int {
+	if d.source != nil {
+		return len(d.changes) + d.source.Len()
+	}
+	return len(d.changes)
+}
 
 // Err returns why the changes cannot be undone, or nil.
-func (d *Draft) Err() error { return d.err }
+func (d *Draft) Err() error {
+	if d.err == nil && d.source != nil {
+		return d.source.err
+	}
+	return d.err
+}
 
-// Add adds a change. Ephemeral znodes are left out, because they cannot be restored.
+// HasEphemerals reports whether Add has left out an ephemeral znode.
+func (d *Draft) HasEphemerals() bool { return d.ephemerals }
+
+// Source returns the part of the draft for the other ensemble of a move, [Entry.Source].
+func (d *Draft) Source() *Draft {
+	if d.source == nil {
+		d.source = &Draft{}
+	}
+	return d.source
+}
+
+// CancelDeletion removes the deletion of a znode that has stayed.
+func (d *Draft) CancelDeletion(path string) {
+	if d.changes[path].New == nil {
+		d.remove(path)
+	}
+}
+
+func (d *Draft) remove(path string) {
+	if old := d.changes[path].Old; old != nil {
+		d.bytes -= len(old.Data)
+	}
+	delete(d.changes, path)
+}
+
+// Add adds a change, in place of an earlier one of the same znode. Ephemeral znodes are left out, because they
+// cannot be restored.
 func (d *Draft) Add(c Change) {
-	if d.err != nil || c.Old != nil && c.Old.isEphemeral() {
+	if d.err != nil {
+		return
+	}
+	d.remove(c.Path)
+	if c.Old != nil && c.Old.isEphemeral() {
+		d.ephemerals = true
 		return
 	}
 	if c.Old != nil {
@@ -95,7 +148,10 @@ func (d *Draft) Add(c Change) {
 	if c.New != nil {
 		c.New = &State{hash: c.New.sum(), ACL: c.New.ACL} // the new data may need much memory
 	}
-	d.changes = append(d.changes, c)
+	if d.changes == nil {
+		d.changes = make(map[string]Change)
+	}
+	d.changes[c.Path] = c
 	if len(d.changes) > MaxZnodes || d.bytes > MaxBytes {
 		d.Fail(ErrTooMuch)
 	}
@@ -118,23 +174,80 @@ func (d *Draft) Expect(ctx context.Context, c *ops.Conn, root string) {
 // AddRemoval adds the deletion of the znode at root and of everything below it. A znode that cannot be
 // read is a reason why it cannot be undone.
 func (d *Draft) AddRemoval(ctx context.Context, c *ops.Conn, root string) error {
-	if d.Expect(ctx, c, root); d.err != nil {
-		return nil
+	_, err := d.AddSubtree(ctx, c, root)
+	return err
+}
+
+// AddSubtree is AddRemoval, and returns the znodes for [ops.Conn.DeleteUnchanged] unless the draft fails.
+func (d *Draft) AddSubtree(ctx context.Context, c *ops.Conn, root string) ([]ops.Entry, error) {
+	if d.err == nil {
+		d.Expect(ctx, c, root)
 	}
+	if d.err != nil {
+		return nil, nil
+	}
+	var all []ops.Entry
 	for v, err := range c.Scan(ctx, root, ops.ScanOptions{Data: true, ACL: true}) {
 		if err != nil {
-			return err
+			return nil, err
 		}
+		old := &State{Data: v.Data, ACL: v.ACL, stat: v.Stat}
 		switch {
-		case c.IsInternal(v.Path): // the servers keep it
+		case v.Path == "/": // it stays
 		case v.Err != nil:
 			d.Fail(&ops.Error{Op: "get", Path: v.Path, Err: v.Err})
+		case c.IsInternal(v.Path), old.isEphemeral(): // not restored, so any version may go
+			d.ephemerals = d.ephemerals || old.isEphemeral()
+			all = append(all, ops.Entry{Path: v.Path})
 		default:
-			d.Add(Change{Path: v.Path, Old: &State{Data: v.Data, ACL: v.ACL, stat: v.Stat}})
+			d.Add(Change{Path: v.Path, Old: old})
+			all = append(all, ops.Entry{Path: v.Path, Stat: &old.stat})
 		}
 		if d.err != nil {
-			return nil
+			return nil, nil
 		}
 	}
-	return nil
+	return all, nil
+}
+
+// readTogether limits how many values are read before the size of the draft is checked.
+const readTogether = 100
+
+// AddDeletions is AddSubtree for single znodes. It skips those that do not exist.
+func (d *Draft) AddDeletions(ctx context.Context, c *ops.Conn, paths []string) ([]ops.Entry, error) {
+	if len(d.changes)+len(paths) > MaxZnodes {
+		d.Fail(ErrTooMuch)
+	}
+	var all []ops.Entry
+	for batch := range slices.Chunk(paths, readTogether) {
+		if d.err != nil {
+			return nil, nil
+		}
+		states, err := Current(ctx, c, batch...)
+		if errors.Is(err, ops.ErrNoAuth) {
+			d.Fail(err)
+		} else if err != nil {
+			return nil, err
+		}
+		for i, old := range states {
+			if old != nil {
+				d.Add(Change{Path: batch[i], Old: old})
+				all = append(all, ops.Entry{Path: batch[i], Stat: &old.stat})
+			}
+		}
+	}
+	return all, nil
+}
+
+// Verify fails with [backup.ErrMeanwhile] if a znode is no longer in its old state, or was created again.
+func (d *Draft) Verify(ctx context.Context, c *ops.Conn) error {
+	paths := slices.Sorted(maps.Keys(d.changes))
+	states, err := Current(ctx, c, paths...)
+	for i, now := range states {
+		old := d.changes[paths[i]].Old
+		if !now.equals(old) || old != nil && old.stat.Czxid != 0 && old.stat.Czxid != now.stat.Czxid {
+			return &ops.Error{Op: "verify", Path: paths[i], Err: backup.ErrMeanwhile}
+		}
+	}
+	return err
 }

@@ -10,8 +10,10 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/atomicfile"
 	"github.com/zooctl/zooctl/internal/userdir"
 )
 
@@ -40,10 +42,29 @@ type Entry struct {
 	Znodes   int       `json:"znodes"`
 	Undoes   int       `json:"undoes,omitempty"` // the entry that the command has undone
 	Undone   bool      `json:"undone"`
+
+	// A move between ensembles has its target in Ensemble. The contexts, if any, say how to connect to each.
+	Source        string `json:"source,omitempty"`
+	SourceContext string `json:"source_context,omitempty"`
+	Context       string `json:"context,omitempty"`
+}
+
+// IsOn reports whether the command has changed an ensemble, given as --servers takes it.
+func (e Entry) IsOn(ensemble string) bool {
+	return canonical(e.Ensemble) == canonical(ensemble) || e.Source != "" && canonical(e.Source) == canonical(ensemble)
+}
+
+// canonical sorts the servers of an ensemble.
+func canonical(ensemble string) string {
+	list, chroot, _ := strings.Cut(ensemble, "/")
+	return strings.Join(slices.Sorted(strings.SplitSeq(list, ",")), ",") + "/" + chroot
 }
 
 // formatName begins every file. The header has the fields of an Entry, too; a line for each change follows.
 const formatName = "zooctl-undo/1"
+
+// moveFormatName is for entries with a Source. A reader of the first format would apply both sides to one ensemble.
+const moveFormatName = "zooctl-undo/2"
 
 type header struct {
 	Format string `json:"format"`
@@ -52,8 +73,8 @@ type header struct {
 
 // Save stores what a command is about to do, and returns the entry with its ID.
 func (j Journal) Save(e Entry, d *Draft) (Entry, error) {
-	if d.err != nil {
-		return e, d.err
+	if err := d.Err(); err != nil {
+		return e, err
 	}
 	if err := j.makeFolder(); err != nil {
 		return e, err
@@ -62,7 +83,7 @@ func (j Journal) Save(e Entry, d *Draft) (Entry, error) {
 	if err != nil {
 		return e, err
 	}
-	e.ID, e.Time, e.Znodes = 1, time.Now(), len(d.changes)
+	e.ID, e.Time, e.Znodes = 1, time.Now(), d.Len()
 	if len(ids) > 0 {
 		e.ID = ids[len(ids)-1] + 1
 	}
@@ -70,11 +91,23 @@ func (j Journal) Save(e Entry, d *Draft) (Entry, error) {
 	if err != nil {
 		return e, err
 	}
-	if err := errors.Join(write(f, e, d.changes), f.Sync(), f.Close()); err != nil {
+	if err := errors.Join(write(f, e, d), f.Sync(), f.Close()); err != nil {
 		return e, errors.Join(err, os.Remove(f.Name()))
 	}
 	return e, j.prune(append(ids, e.ID))
 }
+
+// Amend replaces the changes of an entry that Save has returned.
+func (j Journal) Amend(e Entry, d *Draft) error {
+	if err := d.Err(); err != nil {
+		return err
+	}
+	e.Znodes = d.Len()
+	return atomicfile.Replace(j.file(e.ID), func(f *os.File) error { return write(f, e, d) })
+}
+
+// Discard deletes the entry of a command that has changed nothing.
+func (j Journal) Discard(id int) error { return os.Remove(j.file(id)) }
 
 // create creates the file of an entry. If another command has taken the ID, it takes the next one.
 func (j Journal) create(id *int) (*os.File, error) {
@@ -87,12 +120,16 @@ func (j Journal) create(id *int) (*os.File, error) {
 	}
 }
 
-func write(f *os.File, e Entry, changes []Change) error {
+func write(f *os.File, e Entry, d *Draft) error {
 	w := bufio.NewWriter(f)
 	enc := json.NewEncoder(w)
-	err := enc.Encode(header{formatName, e})
-	for _, c := range changes {
-		err = errors.Join(err, enc.Encode(lineOf(c)))
+	h := header{formatName, e}
+	if e.Source != "" {
+		h.Format = moveFormatName
+	}
+	err := enc.Encode(h)
+	for _, l := range d.lines() {
+		err = errors.Join(err, enc.Encode(l))
 	}
 	return errors.Join(err, w.Flush())
 }
@@ -150,7 +187,7 @@ func (j Journal) read(id int, changes bool) (Entry, []Change, error) {
 	damaged := func(err error) error { return fmt.Errorf("%s is damaged: %w", f.Name(), err) }
 	dec := json.NewDecoder(bufio.NewReader(f))
 	var h header
-	if err := dec.Decode(&h); err != nil || h.Format != formatName {
+	if err := dec.Decode(&h); err != nil || h.Format != formatName && h.Format != moveFormatName {
 		return Entry{}, nil, damaged(errors.Join(err, fmt.Errorf("it does not begin with %s", formatName)))
 	}
 	h.ID = id
@@ -175,6 +212,7 @@ func (j Journal) read(id int, changes bool) (Entry, []Change, error) {
 // prune deletes the oldest entries when there are too many. The last of ids stays.
 func (j Journal) prune(ids []int) error {
 	total := int64(0)
+	pruned := 0
 	for n, id := range slices.Backward(ids) {
 		info, err := os.Stat(j.file(id))
 		if err != nil {
@@ -186,7 +224,11 @@ func (j Journal) prune(ids []int) error {
 			if err := os.Remove(j.file(id)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 				return err
 			}
+			pruned = max(pruned, id)
 		}
+	}
+	if pruned > 0 {
+		j.pruneUnsaved(pruned)
 	}
 	return nil
 }

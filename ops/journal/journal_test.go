@@ -54,7 +54,7 @@ func export(t *testing.T, c *ops.Conn) string {
 }
 
 // history matches the fields of an export that an undo does not turn back.
-var history = regexp.MustCompile(`,"(sequence|version|no_data)":\w+`)
+var history = regexp.MustCompile(`,"(sequence|version)":\w+`)
 
 // change is a random change of the tree at /t, as a command does it: saved first.
 func change(t *testing.T, c *ops.Conn, j journal.Journal, rng *rand.Rand) journal.Entry {

@@ -2,8 +2,11 @@ package journal
 
 import (
 	"crypto/sha256"
+	"maps"
+	"slices"
 
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/backup"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
@@ -14,19 +17,47 @@ type line struct {
 	Old  *lineState `json:"old"`
 	New  *lineState `json:"new"`
 
-	OnlyACL bool `json:"only_acl,omitempty"`
+	OnlyACL  bool `json:"only_acl,omitempty"`
+	Parent   bool `json:"parent,omitempty"`
+	AtSource bool `json:"at_source,omitempty"`
 }
 
 type lineState struct {
 	Data []byte     `json:"data,omitempty"`
 	Hash []byte     `json:"sha256,omitempty"`
 	ACL  []wire.ACL `json:"acl"`
+	Null bool       `json:"null,omitempty"`
+	backup.Counters
+}
+
+// lines returns the changes of a draft as a file holds them.
+func (d *Draft) lines() []line {
+	paths := slices.Sorted(maps.Keys(d.changes))
+	children := make(map[string][]string) // complete for a deleted znode
+	for _, path := range paths {
+		children[ops.Parent(path)] = append(children[ops.Parent(path)], ops.Base(path))
+	}
+	all := make([]line, len(paths))
+	for i, path := range paths {
+		c := d.changes[path]
+		all[i] = lineOf(c)
+		if c.Old != nil && c.New == nil {
+			all[i].Old.Counters = backup.CountersOf(path, ops.Found{Data: c.Old.Data, Stat: c.Old.stat, Children: children[path]})
+		}
+	}
+	if d.source != nil {
+		for _, l := range d.source.lines() {
+			l.AtSource = true
+			all = append(all, l)
+		}
+	}
+	return all
 }
 
 func lineOf(c Change) line {
-	l := line{Path: c.Path, OnlyACL: c.OnlyACL}
+	l := line{Path: c.Path, OnlyACL: c.OnlyACL, Parent: c.Parent}
 	if c.Old != nil {
-		l.Old = &lineState{Data: c.Old.Data, ACL: c.Old.ACL}
+		l.Old = &lineState{Data: c.Old.Data, ACL: c.Old.ACL, Null: c.Old.Data == nil}
 	}
 	if c.New != nil {
 		l.New = &lineState{Hash: c.New.sum(), ACL: c.New.ACL}
@@ -35,9 +66,12 @@ func lineOf(c Change) line {
 }
 
 func (l line) change() (Change, error) {
-	c := Change{Path: l.Path, OnlyACL: l.OnlyACL}
+	c := Change{Path: l.Path, OnlyACL: l.OnlyACL, Parent: l.Parent, atSource: l.AtSource}
 	if l.Old != nil {
-		c.Old = &State{Data: l.Old.Data, ACL: l.Old.ACL}
+		c.Old = &State{Data: l.Old.Data, ACL: l.Old.ACL, counters: l.Old.Counters}
+		if c.Old.Data == nil && !l.Old.Null {
+			c.Old.Data = []byte{}
+		}
 	}
 	if l.New != nil {
 		c.New = &State{hash: l.New.Hash, ACL: l.New.ACL}

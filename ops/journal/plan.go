@@ -35,6 +35,7 @@ type Step struct {
 	Path   string `json:"path"`
 
 	now, want *State
+	parent    bool // see Change.Parent
 }
 
 // plan compares the znodes with the changes of a command, and returns how to undo those that are still
@@ -42,6 +43,7 @@ type Step struct {
 func plan(ctx context.Context, c *ops.Conn, changes []Change) ([]Step, error) {
 	changes = slices.Clone(changes)
 	slices.SortFunc(changes, func(a, b Change) int { return strings.Compare(inOrder(a.Path), inOrder(b.Path)) })
+	changes = slices.CompactFunc(changes, func(a, b Change) bool { return a.Path == b.Path }) // a file may repeat a znode
 	paths := make([]string, len(changes))
 	for i, change := range changes {
 		paths[i] = change.Path
@@ -62,17 +64,21 @@ func plan(ctx context.Context, c *ops.Conn, changes []Change) ([]Step, error) {
 		}
 		switch {
 		case now.equals(change.Old):
+		case change.Parent && !now.isBetween(change, own):
 		case !now.isBetween(change, own):
 			changed.add(change.Path)
 		case change.Old == nil:
-			steps = append(steps, Step{"delete", change.Path, now, nil})
+			steps = append(steps, Step{"delete", change.Path, now, nil, change.Parent})
 		case now == nil:
-			steps = append(steps, Step{"create", change.Path, nil, change.Old})
+			steps = append(steps, Step{"create", change.Path, nil, change.Old, false})
 		default:
-			steps = append(steps, Step{"change", change.Path, now, change.Old})
+			steps = append(steps, Step{"change", change.Path, now, change.Old, false})
 		}
 	}
-	if err := checkChildren(ctx, c, steps, changed); err != nil {
+	if steps, err = checkChildren(ctx, c, steps, changed); err != nil {
+		return nil, err
+	}
+	if err := checkParents(ctx, c, steps, changed); err != nil {
 		return nil, err
 	}
 	if changed.N > 0 {
@@ -91,31 +97,57 @@ func (e *ChangedError) add(path string) {
 	}
 }
 
-// checkChildren finds children that other clients have created below the znodes that will be deleted.
-func checkChildren(ctx context.Context, c *ops.Conn, steps []Step, changed *ChangedError) error {
-	var doomed []string
-	known := make(map[string]bool)
-	for _, s := range steps {
+// checkChildren finds children that other clients have created below the znodes that will be deleted. It returns
+// the steps without the deletions of mere parents that have such children.
+func checkChildren(ctx context.Context, c *ops.Conn, steps []Step, changed *ChangedError) ([]Step, error) {
+	var paths []string
+	doomed := make(map[string]*Step)
+	for i, s := range slices.Backward(steps) {
 		if s.want == nil {
-			doomed = append(doomed, s.Path)
-			known[s.Path] = true
+			paths = append(paths, s.Path)
+			doomed[s.Path] = &steps[i]
 		}
 	}
-	found, err := c.ReadAll(ctx, doomed, ops.Want{Children: true})
+	found, err := c.ReadAll(ctx, paths, ops.Want{Children: true})
 	if err != nil {
-		return err
+		return nil, err
 	}
 	for i, f := range found {
 		if f.Err != nil && !errors.Is(f.Err, ops.ErrNoNode) {
-			return &ops.Error{Op: "ls", Path: doomed[i], Err: f.Err}
+			return nil, &ops.Error{Op: "ls", Path: paths[i], Err: f.Err}
 		}
+		step := doomed[paths[i]]
 		for _, name := range f.Children {
-			if path := ops.Join(doomed[i], name); !known[path] {
-				changed.add(path)
+			switch child := ops.Join(step.Path, name); {
+			case doomed[child] != nil:
+			case step.parent:
+				delete(doomed, step.Path)
+			default:
+				changed.add(child)
 			}
 		}
 	}
-	return nil
+	return slices.DeleteFunc(steps, func(s Step) bool { return s.want == nil && doomed[s.Path] == nil }), nil
+}
+
+// checkParents finds parents that other clients have deleted above the znodes that will be created.
+func checkParents(ctx context.Context, c *ops.Conn, steps []Step, changed *ChangedError) error {
+	var parents []string
+	known := make(map[string]bool)
+	for _, s := range steps {
+		known[s.Path] = true
+		if parent := ops.Parent(s.Path); s.now == nil && !known[parent] {
+			known[parent] = true
+			parents = append(parents, parent)
+		}
+	}
+	found, err := c.ReadAll(ctx, parents, ops.Want{Stat: true})
+	for i, f := range found {
+		if errors.Is(f.Err, ops.ErrNoNode) || f.Stat.EphemeralOwner != 0 {
+			changed.add(parents[i])
+		}
+	}
+	return err
 }
 
 // equals reports whether a znode is in a state; nil stands for no znode.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"iter"
+	"math"
 	"slices"
 	"strings"
 
@@ -16,37 +17,79 @@ import (
 // It changes nothing if one of them has changed since: [ChangedError]. After an interruption, the next
 // call continues. The undo is an entry, too, and can be undone.
 func (j Journal) Undo(ctx context.Context, c *ops.Conn, id int, dryRun bool) ([]Step, error) {
+	return j.UndoMove(ctx, nil, c, id, dryRun)
+}
+
+// UndoMove is Undo for an entry that may have a [Entry.Source]. It checks both ensembles first, and deletes on
+// one only after it has created the znodes on the other.
+func (j Journal) UndoMove(ctx context.Context, source, target *ops.Conn, id int, dryRun bool) ([]Step, error) {
 	entry, changes, err := j.read(id, true)
 	if err != nil {
 		return nil, err
 	}
-	steps, err := plan(ctx, c, changes)
-	if err != nil || dryRun || len(steps) == 0 {
-		return steps, err
+	if entry.Source != "" && source == nil {
+		return nil, fmt.Errorf("%s has also changed %s: UndoMove undoes it", entry.Command, entry.Source)
 	}
-	left, first := steps, true
-	err = ops.Retry(ctx, ops.Unanswered, func() (err error) {
-		if !first {
-			if left, err = plan(ctx, c, changes); err != nil {
+	redo := &Draft{}
+	sides := []*side{{conn: target, redo: redo}, {conn: source, redo: redo.Source()}}
+	for _, c := range changes {
+		s := sides[0]
+		if c.atSource && source != nil {
+			s = sides[1]
+		}
+		s.changes = append(s.changes, c)
+	}
+	if slices.ContainsFunc(sides[1].changes, func(c Change) bool { return c.New == nil }) {
+		slices.Reverse(sides)
+	}
+	sides = slices.DeleteFunc(sides, func(s *side) bool { return len(s.changes) == 0 })
+	var steps []Step
+	for _, s := range sides {
+		if s.steps, err = plan(ctx, s.conn, s.changes); err != nil {
+			return nil, err
+		}
+		steps = append(steps, s.steps...)
+	}
+	if dryRun || len(steps) == 0 {
+		return steps, nil
+	}
+	for i, s := range sides {
+		if err := s.undo(ctx, i > 0); err != nil {
+			return steps, err
+		}
+	}
+	// At the end: an entry counts as undone when another one says so, and a killed undo has to be repeated.
+	if redo.Err() != nil {
+		redo = &Draft{}
+	}
+	entry.Command, entry.Undoes = fmt.Sprintf("undo %d", id), id
+	_, _ = j.Save(entry, redo) // the znodes are restored in any case
+	return steps, nil
+}
+
+// side is the part of an entry on one ensemble.
+type side struct {
+	conn    *ops.Conn
+	changes []Change
+	steps   []Step
+	redo    *Draft
+}
+
+// undo does the steps. It plans them again if they are stale, and after a lost answer.
+func (s *side) undo(ctx context.Context, stale bool) error {
+	for _, step := range s.steps {
+		s.redo.Add(Change{Path: step.Path, Old: step.now, New: step.want})
+	}
+	left := s.steps
+	return ops.Retry(ctx, ops.Unanswered, func() (err error) {
+		if stale {
+			if left, err = plan(ctx, s.conn, s.changes); err != nil {
 				return err
 			}
 		}
-		first = false
-		return apply(ctx, c, left)
+		stale = true
+		return apply(ctx, s.conn, left)
 	})
-	if err != nil {
-		return steps, err
-	}
-	// At the end: an entry counts as undone when another one says so, and a killed undo has to be repeated.
-	draft := &Draft{}
-	for _, s := range steps {
-		draft.Add(Change{Path: s.Path, Old: s.now, New: s.want})
-	}
-	if draft.err != nil {
-		draft = &Draft{} // it marks the entry as undone
-	}
-	_, _ = j.Save(Entry{Command: fmt.Sprintf("undo %d", id), Ensemble: entry.Ensemble, Undoes: id}, draft) // the znodes are restored in any case
-	return steps, nil
 }
 
 // apply does the steps: deletions first, children before parents.
@@ -65,7 +108,7 @@ func apply(ctx context.Context, c *ops.Conn, steps []Step) error {
 		for n < len(created) && strings.HasPrefix(created[n].Path, root.Path+"/") {
 			n++
 		}
-		if n == 1 {
+		if n == 1 && root.want.counters == (backup.Counters{}) {
 			writes = append(writes, wire.MultiOp{Op: wire.OpCreate, Create: wire.CreateRequest{Path: root.Path, Data: root.want.Data, ACL: root.want.ACL}})
 		} else {
 			trees = append(trees, created[:n])
@@ -93,7 +136,7 @@ func (s subtree) Root() string { return s[0].Path }
 func (s subtree) Nodes(context.Context) iter.Seq2[backup.Node, error] {
 	return func(yield func(backup.Node, error) bool) {
 		for _, z := range s {
-			if !yield(backup.Node{Path: z.Path, Data: z.want.Data, ACL: z.want.ACL}, nil) {
+			if !yield(backup.Node{Path: z.Path, Data: z.want.Data, ACL: z.want.ACL, Null: z.want.Data == nil, Counters: z.want.counters}, nil) {
 				return
 			}
 		}
@@ -105,7 +148,7 @@ func restore(ctx context.Context, c *ops.Conn, tree subtree) error {
 	if _, err := c.Stat(ctx, ops.Parent(tree.Root())); err != nil {
 		return err // an import would create the parent, and the journal does not know its ACL
 	}
-	_, err := backup.Apply(ctx, c, tree, backup.ImportOptions{})
+	_, err := backup.Apply(ctx, c, tree, backup.ImportOptions{MaxAdvance: math.MaxInt64}) // the journal has the only copy
 	return err
 }
 

@@ -1,0 +1,160 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zooctl/zooctl/internal/gate"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/journal"
+)
+
+// Gated marks a command that makes all its changes through [App.OpenGate]. [App.Begin] then leaves the guards to
+// the gate, which knows the ensembles that the command changes, and what to ask.
+func Gated(annotations map[string]string) map[string]string {
+	annotations = maps.Clone(annotations)
+	annotations["gate"] = "own"
+	return annotations
+}
+
+func isGated(cmd *cobra.Command) bool { return cmd.Annotations["gate"] != "" }
+
+// Journal returns the user's undo journal.
+func (a *App) Journal() journal.Journal {
+	dir := a.Dirs().State
+	if dir == "" {
+		return journal.New("")
+	}
+	return journal.New(filepath.Join(dir, "undo"))
+}
+
+// OpenGate returns the gate for a command that is going to write. It refuses at once what the guards forbid. With
+// --fenced, what cmd writes then depends on the lock.
+func (a *App) OpenGate(cmd *cobra.Command) (*gate.Gate, error) {
+	if a.readOnly { // on any ensemble, so there is no need to find it
+		return nil, &Failure{Op: CommandName(cmd), Err: errReadOnly}
+	}
+	g, err := a.Gate(cmd)
+	if err != nil {
+		return nil, err
+	}
+	if g.Ensemble.Protected && cmd.Annotations["protected"] == "refused" {
+		return nil, &Failure{Op: g.Command, Path: g.Ensemble.Name, Err: errProtected, Hint: "try it on a copy: 'zooctl cluster up' starts an ensemble here"}
+	}
+	return g, cmp.Or(g.Check(), a.fence(cmd))
+}
+
+// Gate returns the gate to the ensemble of the line. It checks nothing yet, so it also serves dry runs.
+func (a *App) Gate(cmd *cobra.Command) (*gate.Gate, error) {
+	t, err := a.Target(cmd.Context())
+	if err != nil {
+		return nil, err
+	}
+	g := &gate.Gate{
+		Command:   CommandName(cmd),
+		Ensemble:  gate.Ensemble{Servers: t.String(), Name: t.name, ReadOnly: t.readOnly, Protected: t.protected},
+		Journal:   a.Journal(),
+		Confirmed: a.Yes,
+		Notice:    a.Notice,
+		Progress:  func(phase string, total int) gate.Bar { return a.Progress(phase, total) },
+		Do:        a.sharingTimeout(cmd),
+	}
+	if name, ok := strings.CutPrefix(t.name, "context "); ok {
+		g.Ensemble.Context = name
+	}
+	if dir := a.Dirs().State; dir != "" {
+		g.Imports = journal.Marks{Dir: filepath.Join(dir, "imports"), Ensemble: t.String()}
+	}
+	if a.Answerable {
+		g.Ask = func(question string) error { return a.Confirm(cmd.Context(), question) }
+	}
+	return g, nil
+}
+
+// sharingTimeout returns an [App.Do] for several steps that have one --timeout together.
+func (a *App) sharingTimeout(cmd *cobra.Command) func(gate.Work) error {
+	var spent Duration
+	return func(work gate.Work) error {
+		step := *a
+		if a.timeout > 0 {
+			step.timeout = max(a.timeout-spent, 1)
+		}
+		began := time.Now()
+		defer func() { spent += Duration(time.Since(began)) }()
+		return step.Do(cmd, work)
+	}
+}
+
+// onlyHolding are the commands that change nothing beyond their own run. They leave no mark, so that
+// 'lock run -- zooctl undo' works.
+var onlyHolding = []string{"lock run", "lock hold", "semaphore run", "elect run", "group join"}
+
+// CheckWritable takes a command that does its own writing through the gate: it refuses where --read-only or the
+// context says so, asks on a protected context, and leaves a mark for undo. A command that writes only with
+// some flag calls it for that flag.
+func (a *App) CheckWritable(cmd *cobra.Command) error {
+	g, err := a.OpenGate(cmd)
+	if err != nil {
+		return err
+	}
+	g.Confirmed = g.Confirmed || cmd.Annotations["question"] == "own"
+	if slices.Contains(onlyHolding, g.Command) {
+		err = g.Admit()
+	} else {
+		a.Line.unsaved, err = g.Unsaved()
+	}
+	a.Line.confirmed = g.Confirmed
+	return err
+}
+
+// settleUnsaved removes the mark of a command that has written nothing.
+func (a *App) settleUnsaved(err error) {
+	if _, misused := errors.AsType[*UsageError](err); misused {
+		err = ops.ErrBadArguments
+	}
+	if a.Line.unsaved != nil {
+		a.Line.unsaved.Done(err)
+	}
+}
+
+// WriteUnsaved takes one write of a command with many through the gate. It asks no question, because stdin
+// holds the next commands.
+func (a *App) WriteUnsaved(write func() error) error {
+	g, err := a.Gate(a.Line.cmd)
+	if err != nil {
+		return err
+	}
+	g.Ask = nil
+	mark, err := g.Unsaved()
+	if err != nil {
+		return err
+	}
+	err = write()
+	mark.Done(err)
+	return err
+}
+
+// OnEnsemble returns the App for servers that an earlier command has used. It prefers that command's context,
+// which has the identities and guards, as long as it names the same servers.
+func (a *App) OnEnsemble(ctx context.Context, servers, contextName string) *App {
+	candidates := []*App{a}
+	if contextName != "" {
+		candidates = []*App{a.InContext(contextName), a}
+	}
+	for _, other := range candidates {
+		if t, err := other.Target(ctx); err == nil && t.String() == servers {
+			return other
+		}
+	}
+	other := *a
+	other.Line.Ensemble, other.Line.Target = Ensemble{Servers: servers}, nil
+	return &other
+}

@@ -1,0 +1,201 @@
+//go:build linux
+
+package cmd
+
+import (
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// TestRandomChangesCanBeUndone runs random commands beside a second writer. Nothing unselected may change, and
+// undo must restore the last command exactly, or refuse and change nothing. Without the writer it must not refuse
+// a saved command. GATE_SEED and GATE_STEPS make other and longer runs.
+func TestRandomChangesCanBeUndone(t *testing.T) {
+	t.Parallel()
+	seed := clustertest.EnvInt(t, "GATE_SEED", 1)
+	m := &model{operator: newOperator(t, clustertest.Start(t, 1)), random: rand.New(rand.NewPCG(uint64(seed), 0))}
+	defer func() {
+		t.Logf("GATE_SEED=%d: %d undone, %d refused; the last steps:\n%s", seed, m.undone, m.refused, strings.Join(m.log[max(0, len(m.log)-6):], "\n"))
+	}()
+	steps := clustertest.EnvInt(t, "GATE_STEPS", 200)
+	for range steps {
+		m.step()
+	}
+	if m.undone < steps/5 || m.refused == 0 {
+		t.Error("too few commands have changed anything")
+	}
+}
+
+type model struct {
+	*operator
+
+	random          *rand.Rand
+	want            contents // the tree without the current command, and with the writer's changes
+	values          int
+	undone, refused int
+	log             []string
+}
+
+func (m *model) value() string {
+	m.values++
+	return fmt.Sprintf(`{"n":%d}`, m.values)
+}
+
+func (m *model) oneOf(all ...string) string { return all[m.random.IntN(len(all))] }
+
+func (m *model) anyPath() string {
+	path := ""
+	for range 1 + m.random.IntN(3) {
+		path += "/" + m.oneOf("a", "b", "ab", "k")
+	}
+	return path
+}
+
+// existing returns the paths in the context "one".
+func (m *model) existing() []string {
+	var paths []string
+	for _, path := range slices.Sorted(maps.Keys(m.want)) {
+		if strings.HasPrefix(path, "/one/") {
+			paths = append(paths, strings.TrimPrefix(path, "/one"))
+		}
+	}
+	return paths
+}
+
+// refill keeps the tree at a useful size, with null and empty data in it.
+func (m *model) refill() {
+	m.want = m.contents()
+	if len(m.want) > 60 {
+		m.other.Remove(m.t.Context(), "/", ops.RemoveOptions{Recursive: true})
+		m.create("/two", "")
+		m.want = nil
+	}
+	for len(m.existing()) < 10 {
+		m.other.Create(m.t.Context(), "/one"+m.anyPath(), []byte(m.value()), ops.CreateOptions{Parents: true})
+		m.other.Create(m.t.Context(), "/one"+m.anyPath(), nil, ops.CreateOptions{Parents: true, NullData: true})
+		m.want = m.contents()
+	}
+}
+
+// modelCommands have a regular expression for the paths that they select. P and Q exist, N is any path.
+var modelCommands = []struct {
+	line, selects string
+	terminalOnly  bool // it is saved only there
+}{
+	{"rm P", "/oneP", true},
+	{"rm -r P Q", "/one(P|Q)(/.*)?", false},
+	{"rm -r P/[!k]*", "/oneP/[^k].*", false},
+	{"rm P/**", "/oneP/.*", false},
+	{"find / P --name a* --name *b --delete", "/one.*/ab", false},
+	{"set P V", "/oneP", true},
+	{"set --create N V", "/oneN", true},
+	{"update P --field .n=V", "/oneP", true},
+	{"edit P --yes", "/oneP", false},
+	{"txn ~/txn", "/one(P|Q|P/s-[0-9]+)", false},
+	{"acl add -r P ip:10.0.0.1:r", "/oneP(/.*)?", false},
+	{"acl set P/* world:anyone ip:10.0.0.2:r", "/oneP/[^/]*", false},
+	{"import ~/tree.json N --overwrite", "/oneN(/.*)?", false},
+	{"apply ~/tree.json P --prune --ignore P/k/", "/oneP(/[^k].*)?", false},
+	{"cp P N --overwrite", "/oneN(/.*)?", false},
+	{"mv P N", "/one(P|N)(/.*)?", false},
+	{"mv P two:N", "(/oneP|/twoN)(/.*)?", false},
+}
+
+func (m *model) step() {
+	m.refill()
+	command := modelCommands[m.random.IntN(len(modelCommands))]
+	p, n := m.oneOf(m.existing()...), m.anyPath()
+	fill := strings.NewReplacer("P", p, "Q", m.oneOf(m.existing()...), "N", n, "V", m.value()).Replace
+	m.file("txn", fill("set P 'V'\ncreate -s P/s-\nrm Q\n"))
+	if strings.Contains(command.line, "tree.json") {
+		m.must(fill("export Q ~/tree.json"))
+	}
+	line := fill(command.line) + " --trace"
+	d := &dialog{answer: m.oneOf("", "y")}
+	timing := m.oneOf("never", "never", "question", "request", "request", "after")
+	write := m.writer(m.oneOf(p, p, m.oneOf(m.existing()...)), timing != "request")
+	switch timing {
+	case "question":
+		line += " --context protected"
+		d.answer, d.onQuestion = "y", write
+	case "request":
+		left := 1 + m.random.IntN(12)
+		d.onOutput = func(string) {
+			left--
+			if left == 0 {
+				write()
+			}
+		}
+	}
+	status := m.run(line, d)
+	m.log = append(m.log, fmt.Sprintf("%s (answer %q, writer: %s): %d", line, d.answer, timing, status))
+	if !slices.Contains([]int{0, 64, 65, 66, 73}, status) {
+		m.t.Fatalf("status %d: %s", status, &d.output)
+	}
+	selected := regexp.MustCompile("^(" + fill(command.selects) + ")$")
+	changed := m.contents().differences(m.want)
+	for _, path := range changed {
+		_, existed := m.want[path]
+		newParent := !existed && strings.HasPrefix(n, path[len("/one"):]+"/")
+		if !selected.MatchString(path) && !newParent {
+			m.t.Fatalf("%s has changed, and was not selected", path)
+		}
+	}
+	if timing == "after" {
+		write()
+	}
+	if keep := m.random.IntN(4) == 0; !keep && len(changed) > 0 {
+		m.undo(timing == "never" && (d.answer != "" || !command.terminalOnly))
+	}
+}
+
+// writer returns one write of the second client. Between two requests it does not create a znode again: the
+// protocol cannot show that to a command that has already checked the czxid.
+func (m *model) writer(path string, mayRecreate bool) func() {
+	path = "/one" + path
+	next := content{data: m.value(), acl: fmt.Sprint(wire.WorldACL())}
+	var txn []wire.MultiOp
+	switch kind := m.random.IntN(3); {
+	case kind == 0:
+		path += "/w"
+		txn = append(txn, ops.CreateOp(path, []byte(next.data), ops.CreateOptions{}))
+		if _, exists := m.want[path]; exists {
+			return func() {}
+		}
+	case kind == 1 && mayRecreate:
+		txn = append(txn, ops.DeleteOp(path, ops.Any), ops.CreateOp(path, []byte(next.data), ops.CreateOptions{}))
+	default:
+		next.acl = m.want[path].acl
+		txn = append(txn, ops.SetOp(path, []byte(next.data), ops.Any))
+	}
+	return func() {
+		if _, err := m.other.Multi(m.t.Context(), txn); err == nil {
+			m.want[path] = next
+			m.log = append(m.log, fmt.Sprint("  writer: ", txn[0].Op, " ", path))
+		}
+	}
+}
+
+func (m *model) undo(mustWork bool) {
+	before := m.contents()
+	d := &dialog{}
+	switch status := m.run("undo --yes", d); {
+	case status == 0:
+		m.undone++
+		m.holds(m.want, "undo")
+	case mustWork || status != 65 && status != 66:
+		m.t.Fatalf("undo: status %d: %s", status, &d.output)
+	default:
+		m.refused++
+		m.holds(before, "a refused undo")
+	}
+}

@@ -1,0 +1,73 @@
+package gate
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/backup"
+	"github.com/zooctl/zooctl/ops/journal"
+)
+
+// Move moves a subtree of this ensemble to the place of a plan, which may be on another ensemble. Both sides
+// share one question and one entry of the journal.
+func (g *Gate) Move(source *backup.Move, to *Plan) error {
+	if err := to.g.Do(to.complete); err != nil {
+		return err
+	}
+	removal := to.draft
+	to.effect = fmt.Sprintf("moves %s (%d znodes) from %s to %s", source.Root(), source.Len(), g.Ensemble, to.subject)
+	err := g.Do(func(ctx context.Context, conn *ops.Conn) error {
+		if conn != to.conn {
+			to.source = g
+			to.effect += " in " + to.g.Ensemble.String()
+			removal = to.draft.Source()
+		}
+		return removal.AddRemoval(ctx, conn, source.Root())
+	})
+	if err != nil {
+		return err
+	}
+	to.g.Ensemble.Protected = to.g.Ensemble.Protected || g.Ensemble.Protected // two contexts may share a session
+	to.write = func(ctx context.Context, conn *ops.Conn) error {
+		if to.source == nil {
+			if moved, err := source.AtOnce(ctx, to.subject); moved || err != nil {
+				return err
+			}
+		}
+		if err := to.run(ctx, conn); err != nil {
+			return err
+		}
+		err := g.deleteSource(ctx, source)
+		to.g.forgetKept(&to.change, removal, err)
+		return err
+	}
+	return to.g.pass(&to.change)
+}
+
+// MoveOut deletes a subtree after store has put a lasting copy into the file or folder with this name.
+func (g *Gate) MoveOut(source *backup.Move, name string, store func(context.Context) error) error {
+	c := &change{subject: source.Root(), draft: &journal.Draft{}}
+	c.effect = fmt.Sprintf("moves %s (%d znodes) from %s to the local %s", source.Root(), source.Len(), g.Ensemble, name)
+	c.refresh = c.draft.Verify
+	err := g.Do(func(ctx context.Context, conn *ops.Conn) error { return c.draft.AddRemoval(ctx, conn, source.Root()) })
+	if err != nil {
+		return err
+	}
+	c.write = func(ctx context.Context, _ *ops.Conn) error {
+		if err := store(ctx); err != nil {
+			g.discard(c)
+			return err
+		}
+		err := g.deleteSource(ctx, source)
+		g.forgetKept(c, c.draft, err)
+		return err
+	}
+	return g.pass(c)
+}
+
+func (g *Gate) deleteSource(ctx context.Context, source *backup.Move) error {
+	bar := g.Progress("deleted", source.Len())
+	defer bar.Stop()
+	return source.DeleteSource(ctx, bar.Show)
+}

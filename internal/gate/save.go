@@ -1,0 +1,117 @@
+package gate
+
+import (
+	"context"
+	"errors"
+	"strings"
+
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/journal"
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// saveTries limits how often a change is read and saved again because other clients write its znodes. After
+// that it is written without being saved: a busy client must not keep an operator out.
+const saveTries = 8
+
+var errBusy = errors.New("other clients change the znodes faster than they can be saved")
+
+// save brings the journal up to date with the draft of c. If that fails, the command continues with a mark.
+func (g *Gate) save(c *change) {
+	if c.draft != nil {
+		err := g.store(c)
+		if err == nil {
+			return
+		}
+		if !c.warned && (g.onTerminal() || errors.Is(err, errBusy)) {
+			g.Notice(g.entry(c).Command + ": this cannot be undone: " + err.Error())
+			c.warned = true
+		}
+	}
+	if c.unmark != nil {
+		return
+	}
+	for _, side := range g.gates(c) {
+		c.unmark = append(c.unmark, g.Journal.MarkUnsaved(side.Ensemble.Servers, g.entry(c).Command, c.valueOf))
+	}
+}
+
+func (g *Gate) store(c *change) error {
+	switch {
+	case c.draft.Err() != nil:
+		return c.draft.Err()
+	case c.draft.Len() == 0 && c.draft.HasEphemerals():
+		return errors.New("ephemeral znodes cannot be restored")
+	case c.draft.Len() == 0:
+		g.discard(c)
+		return nil
+	case c.saved.ID != 0:
+		return g.Journal.Amend(c.saved, c.draft)
+	}
+	saved, err := g.Journal.Save(g.entry(c), c.draft)
+	if err == nil {
+		c.saved = saved
+	}
+	return err
+}
+
+func (g *Gate) entry(c *change) journal.Entry {
+	e := journal.Entry{Command: strings.TrimSpace(g.Command + " " + c.subject), Ensemble: g.Ensemble.Servers}
+	if c.source != nil {
+		e.Context = g.Ensemble.Context
+		e.Source = c.source.Ensemble.Servers
+		e.SourceContext = c.source.Ensemble.Context
+	}
+	return e
+}
+
+// discard takes a change that has written nothing out of the journal.
+func (g *Gate) discard(c *change) {
+	if c.saved.ID != 0 {
+		_ = g.Journal.Discard(c.saved.ID) // undo finds nothing to do in an entry that stays
+	}
+	for _, unmark := range c.unmark {
+		unmark()
+	}
+	c.saved, c.unmark = journal.Entry{}, nil
+}
+
+// discardIfFailed is for changes that consist of one request.
+func (g *Gate) discardIfFailed(c *change, err error) error {
+	if err != nil && !errors.Is(err, ops.ErrOutcomeUnknown) {
+		g.discard(c)
+	}
+	return err
+}
+
+// forgetKept takes the znodes that a deletion has kept out of the journal. Their changes would make undo refuse
+// the others.
+func (g *Gate) forgetKept(c *change, d *journal.Draft, err error) {
+	kept, partial := errors.AsType[ops.Failures](err)
+	if !partial {
+		return
+	}
+	for _, k := range kept {
+		d.CancelDeletion(k.Path)
+	}
+	g.save(c)
+}
+
+// scriptDraft returns the draft for a change of single znodes. Scripts make such changes in loops, where
+// saving would cost an fsync each and push all other entries out of the journal.
+func (g *Gate) scriptDraft() *journal.Draft {
+	if !g.onTerminal() {
+		return nil
+	}
+	return &journal.Draft{}
+}
+
+// addParents adds the missing znodes above path, which a change creates.
+func addParents(ctx context.Context, conn *ops.Conn, d *journal.Draft, path string) {
+	for path = ops.Parent(path); len(path) > 1; path = ops.Parent(path) {
+		if _, exists, err := conn.Exists(ctx, path); exists || err != nil {
+			return
+		}
+		d.Add(journal.Change{Path: path, New: &journal.State{ACL: wire.WorldACL()}, Parent: true})
+	}
+}

@@ -1,0 +1,38 @@
+package gate
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/journal"
+)
+
+// Undo restores what the command of an entry has changed on this ensemble. source is the gate of e.Source, or
+// nil if the entry has none. A dry run passes no guard.
+func (g *Gate) Undo(e journal.Entry, source *Gate, dryRun bool) (steps []journal.Step, err error) {
+	undo := func(ctx context.Context, conn *ops.Conn) (err error) {
+		if source == nil {
+			steps, err = g.Journal.Undo(ctx, conn, e.ID, dryRun)
+			return err
+		}
+		return source.Do(func(ctx context.Context, from *ops.Conn) (err error) {
+			steps, err = g.Journal.UndoMove(ctx, from, conn, e.ID, dryRun)
+			return err
+		})
+	}
+	if dryRun {
+		err = g.Do(undo)
+		return steps, err
+	}
+	c := &change{source: source, write: undo, draft: &journal.Draft{}} // the journal saves an undo by itself
+	c.effect = fmt.Sprintf("takes back '%s' (%d znodes) in %s", e.Command, e.Znodes, g.Ensemble)
+	if source != nil {
+		c.effect += " and " + source.Ensemble.String()
+	}
+	err = g.pass(c)
+	if err == nil && len(steps) == 0 && !e.Undone { // so that the next undo reaches the command before
+		_, err = g.Journal.Save(journal.Entry{Command: fmt.Sprintf("undo %d", e.ID), Ensemble: e.Ensemble, Undoes: e.ID}, c.draft)
+	}
+	return steps, err
+}

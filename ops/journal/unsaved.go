@@ -1,0 +1,130 @@
+package journal
+
+import (
+	"bytes"
+	"cmp"
+	"crypto/sha256"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/zooctl/zooctl/ops"
+)
+
+// UnsavedError means that a command that was not saved came after the last one that was. It is an
+// [ops.ErrBadVersion].
+type UnsavedError struct {
+	Command string
+	Before  Entry
+}
+
+func (e *UnsavedError) Error() string {
+	return fmt.Sprintf("'%s' was not saved for undo, so nothing is undone", e.Command)
+}
+
+// Unwrap returns the kind of the error.
+func (e *UnsavedError) Unwrap() error { return ops.ErrBadVersion }
+
+// The mark of an unsaved command is a file named by the last entry before it and by the ensemble. So any number
+// of commands in a row take one file, and push no entry out.
+const markInfix = ".then-"
+
+func markSuffix(ensemble string) string {
+	sum := sha256.Sum256([]byte(canonical(ensemble)))
+	return fmt.Sprintf("%s%x", markInfix, sum[:8])
+}
+
+// MarkUnsaved notes that a command changes an ensemble without an entry, so that [Journal.Last] stops there.
+// valueOf is the znode if the command only sets one value. The caller calls unmark if nothing was written.
+//
+// It does not sync, and reports no error: a script must be able to write without a usable journal.
+func (j Journal) MarkUnsaved(ensemble, command, valueOf string) (unmark func()) {
+	ids, _ := j.ids()
+	if len(ids) == 0 || j.changesOnlyValue(ids[len(ids)-1], ensemble, valueOf) {
+		return func() {}
+	}
+	name := j.file(ids[len(ids)-1]) + markSuffix(ensemble)
+	previous, missing := os.ReadFile(name)
+	text := fmt.Appendf(nil, "%s\n%d %d\n", command, os.Getpid(), time.Now().UnixNano())
+	_ = os.WriteFile(name, text, 0o600)
+	return func() {
+		switch now, _ := os.ReadFile(name); {
+		case !bytes.Equal(now, text): // another command needs the mark
+		case missing != nil:
+			_ = os.Remove(name)
+		default:
+			_ = os.WriteFile(name, previous, 0o600)
+		}
+	}
+}
+
+// changesOnlyValue reports whether an entry holds nothing but a new value of this znode. Another value then
+// needs no mark: Undo notices it, and refuses until the user has put the entry's value back.
+func (j Journal) changesOnlyValue(id int, ensemble, path string) bool {
+	if path == "" {
+		return false
+	}
+	e, _, err := j.read(id, false)
+	if err != nil || e.Znodes != 1 || e.Undoes != 0 || !e.IsOn(ensemble) {
+		return false
+	}
+	_, changes, err := j.read(id, true)
+	if err != nil || len(changes) != 1 {
+		return false
+	}
+	c := changes[0]
+	return c.Path == path && c.Old != nil && c.New != nil && !c.OnlyACL
+}
+
+// Last returns the last command on an ensemble that is not undone. If it was not saved, the error is an
+// [UnsavedError].
+func (j Journal) Last(ensemble string) (Entry, error) {
+	all, err := j.List()
+	if err != nil {
+		return Entry{}, err
+	}
+	i := slices.IndexFunc(all, func(e Entry) bool { return e.IsOn(ensemble) && !e.Undone && e.Undoes == 0 })
+	if i < 0 {
+		return Entry{}, ErrNoEntry
+	}
+	marks, err := j.unsaved()
+	latest := 0
+	for name, after := range marks {
+		if strings.HasSuffix(name, markSuffix(ensemble)) {
+			latest = max(latest, after)
+		}
+	}
+	if err != nil || latest < all[i].ID {
+		return all[i], err
+	}
+	text, _ := os.ReadFile(j.file(latest) + markSuffix(ensemble)) // on a full disk it is empty
+	command, _, _ := strings.Cut(string(text), "\n")
+	return Entry{}, &UnsavedError{cmp.Or(command, "the last command"), all[i]}
+}
+
+// unsaved returns the files of all marks, each with the entry before it.
+func (j Journal) unsaved() (map[string]int, error) {
+	files, err := os.ReadDir(j.dir)
+	marks := make(map[string]int)
+	for _, f := range files {
+		number, _, isMark := strings.Cut(f.Name(), markInfix)
+		if after, err := strconv.Atoi(number); isMark && err == nil {
+			marks[filepath.Join(j.dir, f.Name())] = after
+		}
+	}
+	return marks, err
+}
+
+// pruneUnsaved deletes the marks after entries up to id, which are gone.
+func (j Journal) pruneUnsaved(id int) {
+	marks, _ := j.unsaved() // a mark that stays does no harm
+	for name, after := range marks {
+		if after <= id {
+			_ = os.Remove(name)
+		}
+	}
+}
