@@ -88,6 +88,12 @@ func (r *run) next(ctx context.Context, a *alarm) (from time.Time, ok bool) {
 	return planned, true
 }
 
+// missed reports whether the run has ended before a planned request could be sent, because the servers
+// are too slow for the rate. Without a rate no request is planned.
+func (r *run) missed(planned time.Time) bool {
+	return r.plan.Rate > 0 && planned.Before(r.end) && !time.Now().Before(r.end)
+}
+
 // work sends one request after another. It fails if the session is lost.
 func (w *worker) work(ctx context.Context) error {
 	a := newAlarm(ctx)
@@ -98,7 +104,7 @@ func (w *worker) work(ctx context.Context) error {
 			return nil
 		}
 		op := w.pick()
-		if from.Before(w.run.end) && !time.Now().Before(w.run.end) { // the servers are too slow for the rate
+		if w.run.missed(from) {
 			w.run.record.unsent(op, w.run.end.Sub(from))
 			continue
 		}
