@@ -15,7 +15,7 @@ import (
 	"github.com/zooctl/zooctl/ops/health"
 )
 
-// sampleTimeout is how long top waits for a server. One that hangs must not keep the others from being shown.
+// sampleTimeout is how long top waits for a server by default. One that hangs must not keep the others from being shown.
 const sampleTimeout = time.Second
 
 func newTop(a *cli.App) *cobra.Command {
@@ -27,9 +27,9 @@ func newTop(a *cli.App) *cobra.Command {
 		Short: "Watch the load of the servers and what their clients do",
 		Long: `Top shows, for each server, its requests per second, latency, outstanding requests,
 connections and watches, and how many transactions it is behind the newest one. Tab shows the
-clients: what they do, and the watches and ephemeral znodes that they hold. A server that hangs is shown as
-'no answer' and does not delay the others. In a pipe top prints a line for each server and interval, with the
-time in front.
+clients: what they do, and the watches and ephemeral znodes that they hold. A server that takes
+more than a second, or than --connect-timeout if that is given, is shown as 'no answer' and does not
+delay the others. In a pipe top prints a line for each server and interval, with the time in front.
 
 ` + portsHelp,
 		Example: `  zooctl top
@@ -47,16 +47,20 @@ time in front.
 				return err
 			}
 			defer m.Close()
+			patience, err := samplePatience(cmd, a)
+			if err != nil {
+				return err
+			}
 			every := time.Duration(interval)
 			if !a.Terminal || !a.Answerable || a.Output != "text" || count > 0 || a.Shell.Getenv("TERM") == "dumb" {
-				return a.Print(render.Stream[usage]{Events: usages(cmd.Context(), m, every, count), Columns: usageColumns})
+				return a.Print(render.Stream[usage]{Events: usages(cmd.Context(), m, every, patience, count), Columns: usageColumns})
 			}
 			if trace, _ := cmd.Flags().GetBool("trace"); trace {
 				return cli.Misused(cmd, "--trace writes where top draws; -n prints lines")
 			}
 			terminal := screen.Terminal{In: a.In, Out: a.Out, Environ: os.Environ()}
 			return screen.Run(cmd.Context(), terminal, func(w *screen.Window) screen.Page {
-				return newTopPage(w, m, a.PromptState().Name, every)
+				return newTopPage(w, m, a.PromptState().Name, every, patience)
 			})
 		},
 	}
@@ -66,16 +70,25 @@ time in front.
 	return cmd
 }
 
+// samplePatience returns how long top waits for a server. Distant or busy ones need more than the default.
+func samplePatience(cmd *cobra.Command, a *cli.App) (time.Duration, error) {
+	if !cmd.Flags().Changed("connect-timeout") {
+		return sampleTimeout, nil
+	}
+	cfg, err := a.DialConfig(cmd.Context(), 0)
+	return cfg.ConnectTimeout, err
+}
+
 // usages yields the load of each server for count intervals; 0 is unlimited.
-func usages(ctx context.Context, m *health.Monitor, every time.Duration, count int) iter.Seq2[usage, error] {
+func usages(ctx context.Context, m *health.Monitor, every, patience time.Duration, count int) iter.Seq2[usage, error] {
 	return func(yield func(usage, error) bool) {
-		earlier := m.Glance(ctx, health.Detail{}, sampleTimeout)
+		earlier := m.Glance(ctx, health.Detail{}, patience)
 		for n := 0; count == 0 || n < count; n++ {
 			if !ops.Pause(ctx, every) {
 				yield(usage{}, context.Cause(ctx))
 				return
 			}
-			s := m.Glance(ctx, health.Detail{}, sampleTimeout)
+			s := m.Glance(ctx, health.Detail{}, patience)
 			for _, l := range usagesOf(s, earlier) {
 				if !yield(l, nil) {
 					return

@@ -16,10 +16,11 @@ const maxSamples = 300
 
 // topPage is top in full screen.
 type topPage struct {
-	window  *screen.Window
-	monitor *health.Monitor
-	name    string
-	every   time.Duration
+	window   *screen.Window
+	monitor  *health.Monitor
+	name     string
+	every    time.Duration
+	patience time.Duration // with a server that does not answer
 
 	now, before *health.Sample
 	history     map[string][]usage // by server
@@ -32,9 +33,9 @@ type topPage struct {
 	clientTable screen.Table[client]
 }
 
-func newTopPage(w *screen.Window, m *health.Monitor, name string, every time.Duration) *topPage {
+func newTopPage(w *screen.Window, m *health.Monitor, name string, every, patience time.Duration) *topPage {
 	p := &topPage{
-		window: w, monitor: m, name: name, every: every, history: make(map[string][]usage),
+		window: w, monitor: m, name: name, every: every, patience: patience, history: make(map[string][]usage),
 		serverTable: serverTable(), clientTable: clientTable(),
 	}
 	p.look(0)
@@ -53,7 +54,7 @@ func (p *topPage) look(pause time.Duration) {
 		if pause > 0 && !ops.Pause(ctx, pause) {
 			return nil
 		}
-		s := p.monitor.Glance(ctx, detail, sampleTimeout)
+		s := p.monitor.Glance(ctx, detail, p.patience)
 		return func() {
 			p.take(s)
 			if detail.Clients {
