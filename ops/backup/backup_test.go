@@ -9,7 +9,6 @@ import (
 	"math/rand/v2"
 	"reflect"
 	"strings"
-	"sync/atomic"
 	"testing"
 
 	"github.com/zooctl/zooctl/localcluster/clustertest"
@@ -199,8 +198,53 @@ func TestNothingChangesIfAZnodeDiffers(t *testing.T) {
 	}
 }
 
-// The importer is bob, whom no ACL in the file mentions. A client without an identity tries all the
-// time to read the secrets.
+// importedWithin imports a file as bob, and cuts the importer off if it sends more than so many writes.
+func importedWithin(t *testing.T, server string, file []byte, writes int, beforeWrite func()) bool {
+	t.Helper()
+	proxy := wiretest.NewProxy(t, server)
+	importer := dial(t, proxy.Addr, bob)
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	caught, free := nextWrite(proxy)
+	defer func() { free() }()
+	done := make(chan error, 1)
+	go func() {
+		_, err := backup.Import(ctx, importer, bytes.NewReader(file), backup.ImportOptions{})
+		done <- err
+	}()
+	for passed := 0; ; passed++ {
+		select {
+		case err := <-done:
+			if err != nil {
+				t.Fatal(err)
+			}
+			return true
+		case <-caught:
+		}
+		beforeWrite()
+		if passed == writes {
+			break
+		}
+		pass := free
+		caught, free = nextWrite(proxy)
+		pass()
+	}
+	cancel()
+	proxy.Close()
+	proxy.Sever()
+	if err := <-done; err == nil {
+		t.Fatal("the import succeeded without one of its writes")
+	}
+	// After a sync of the same session, none of its writes can be applied during the next attempt.
+	free()
+	proxy.Open()
+	clustertest.Until(t, "the importer is connected", func() bool { return importer.Sync(t.Context(), "/") == nil })
+	_ = importer.Close()
+	return false
+}
+
+// The importer is bob, whom no ACL in the file mentions. A client without an identity tries to read
+// the secrets at each write.
 func TestInterruptedImportContinuesAndShowsNoSecret(t *testing.T) {
 	servers, c := startFor(t, alice)
 	create(t, c, "/s", "", c.Identities()...)
@@ -214,61 +258,32 @@ func TestInterruptedImportContinuesAndShowsNoSecret(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	var denied atomic.Int64
-	spying, stop := context.WithCancel(t.Context())
-	spied := make(chan struct{})
 	spy := dial(t, servers)
-	go func() { // ends with spying
-		defer close(spied)
-		for i := 0; spying.Err() == nil; i++ {
-			switch data, _, err := spy.Get(spying, want[i%len(want)].Path); {
-			case err == nil:
-				t.Errorf("%s was readable: %q", want[i%len(want)].Path, data)
-				return
-			case errors.Is(err, ops.ErrNoAuth):
-				denied.Add(1)
-			}
-		}
-	}()
-	proxy := wiretest.NewProxy(t, servers)
-	attempts := 0
-	for writes := 1; ; writes *= 3 {
-		attempts++
-		ctx, cancel := context.WithCancel(t.Context())
-		importer := dial(t, proxy.Addr, bob)
-		sent := func() int { n := proxy.Peek(); return n[wire.OpMulti] + n[wire.OpCreate] + n[wire.OpSetACL] }
-		until := sent() + writes
-		done := make(chan error, 1)
-		go func() {
-			_, err := backup.Import(ctx, importer, bytes.NewReader(file), backup.ImportOptions{})
-			done <- err
-		}()
-		var err error
-		for running := true; running; {
-			select {
-			case err = <-done:
-				running = false
-			default:
-				if sent() >= until {
-					proxy.Sever()
-					cancel()
-				}
-			}
-		}
-		cancel()
-		_ = importer.Close()
-		if _, unread := errors.AsType[ops.Failures](err); err == nil || unread {
-			break // if the last attempt was interrupted at its end, bob may read no znode any more
-		}
-		if !errors.Is(err, context.Canceled) && !errors.Is(err, ops.ErrOutcomeUnknown) {
+	var paths []string
+	for _, n := range want {
+		paths = append(paths, n.Path)
+	}
+	interruptions, denied := 0, 0
+	look := func() {
+		found, err := spy.ReadAll(t.Context(), paths, ops.Want{Data: true})
+		if err != nil {
 			t.Fatal(err)
 		}
+		for i, f := range found {
+			if f.Err == nil {
+				t.Fatalf("%s is readable: %q", paths[i], f.Data)
+			}
+			if errors.Is(f.Err, ops.ErrNoAuth) {
+				denied++
+			}
+		}
 	}
-	stop()
-	<-spied
-	t.Logf("%d attempts; %d reads were denied", attempts, denied.Load())
-	if attempts < 3 || denied.Load() == 0 {
-		t.Errorf("%d attempts, %d reads denied: nothing was tested", attempts, denied.Load())
+	for writes := 1; !importedWithin(t, servers, file, writes, look); writes *= 3 {
+		interruptions++
+		look()
+	}
+	if interruptions < 2 || denied == 0 {
+		t.Errorf("%d interruptions, %d reads denied: nothing was tested", interruptions, denied)
 	}
 	if got := nodes(t, export(t, c, "/s", backup.ExportOptions{})); !reflect.DeepEqual(got, want) {
 		t.Errorf("%d znodes, want %d", len(got), len(want))
@@ -324,7 +339,7 @@ func TestHiddenPasswordHashesAreNotImported(t *testing.T) {
 	var b bytes.Buffer
 	s, err := backup.Export(t.Context(), dial(t, servers), "/h", &b, backup.ExportOptions{})
 	if err != nil || s.Hidden != 1 || !strings.Contains(b.String(), "digest:alice:x:cdrwa") {
-		t.Skipf("this server hides nothing: %+v %v\n%s", s, err, b.String())
+		t.Fatalf("the export does not report the hidden hash: %+v %v\n%s", s, err, b.String())
 	}
 	if counts, err := backup.Import(t.Context(), c, bytes.NewReader(b.Bytes()), backup.ImportOptions{}); err != nil || counts[backup.Keep] != 2 {
 		t.Errorf("where it exists: %v %v", counts, err)
