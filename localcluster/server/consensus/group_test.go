@@ -23,6 +23,7 @@ const patience = time.Minute
 type list struct {
 	mu       sync.Mutex
 	items    []string
+	term     uint64 // of the last applied entry
 	restored int
 	changes  int
 	history  *history
@@ -37,6 +38,7 @@ type list struct {
 func (l *list) Apply(e consensus.Entry) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	l.term = e.Term
 	for _, p := range e.Payloads {
 		l.items = append(l.items, string(p))
 	}
@@ -187,7 +189,7 @@ func newGroup(t testing.TB, n int, tune func(*consensus.Config)) *group {
 func (g *group) start(i int, l net.Listener, secret string) error {
 	g.lists[i] = &list{history: &g.history}
 	cfg := consensus.Config{ID: uint64(i + 1), Peers: g.peers, Dir: g.dirs[i], Listener: l, Secret: []byte(secret), Machine: g.lists[i], Join: g.joins[i],
-		Tick: 8 * time.Millisecond} // these tests wait for many elections, and put up with some more
+		Tick: 20 * time.Millisecond}
 	cfg.Logf = g.logf(i)
 	if g.tune != nil {
 		g.tune(&cfg)
@@ -255,11 +257,21 @@ func (g *group) leader() int {
 	return int(id) - 1
 }
 
-// put proposes s on node i and waits until it is applied there.
+// put proposes s on node i and waits until it is applied there. A proposal is valid for one term, so
+// put repeats it if an entry of a later term is applied first.
 func (g *group) put(i int, s string) {
 	g.t.Helper()
-	g.wait("a proposal to be taken", func() bool { return g.nodes[i].Propose([]byte(s)) == nil })
-	g.wait("the proposal to be applied", func() bool { return slices.Contains(g.lists[i].have(), s) })
+	for applied := false; !applied; {
+		g.wait("a proposal to be taken", func() bool { return g.nodes[i].Propose([]byte(s)) == nil })
+		term := g.nodes[i].Status().Term
+		g.wait("the proposal to be applied", func() bool {
+			l := g.lists[i]
+			l.mu.Lock()
+			defer l.mu.Unlock()
+			applied = slices.Contains(l.items, s)
+			return applied || l.term > term
+		})
+	}
 }
 
 // same waits until all running nodes have applied the same n items.

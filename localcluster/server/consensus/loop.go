@@ -32,7 +32,14 @@ func (n *Node) loop() {
 			n.campaignEarly()
 		case <-n.wakeLoop:
 		}
-		if ticks := clock.passed(n.cfg.now(), n.cfg.Tick); ticks > 0 {
+		ticks, stalled := clock.passed(n.cfg.now(), n.cfg.Tick)
+		if stalled && n.status.Load().Leader == n.cfg.ID {
+			for peer := range *n.links.Load() { // the few ticks may not bring a heartbeat
+				n.announceTo(peer)
+			}
+			n.flushLinks()
+		}
+		if ticks > 0 {
 			for range ticks {
 				n.ticks.Add(1)
 				n.tick()
@@ -61,16 +68,19 @@ type clock struct {
 	sleep int       // ticks until the loop wakes up by itself
 }
 
-// passed returns the number of ticks since the last call. If the process was stopped or got no processor time, no
-// more ticks count than the loop meant to sleep: messages of the leader may be waiting to be read.
-func (c *clock) passed(now time.Time, tick time.Duration) int {
-	ticks := int(now.Sub(c.last) / tick)
-	if most := max(c.sleep, heartbeatTicks+1); ticks > most {
+// stalledTicks is what a stall counts for. A node wakes up eight times before stalls add up to a timeout.
+const stalledTicks = 3
+
+// passed returns the number of ticks since the last call. If the process was stopped or got no processor time, only
+// a few count: the messages of its peers may be waiting to be read, or the peers have stalled, too.
+func (c *clock) passed(now time.Time, tick time.Duration) (ticks int, stalled bool) {
+	ticks = int(now.Sub(c.last) / tick)
+	if ticks > max(c.sleep, heartbeatTicks)+1 {
 		c.last = now
-		return most
+		return stalledTicks, true
 	}
 	c.last = c.last.Add(time.Duration(ticks) * tick)
-	return ticks
+	return ticks, false
 }
 
 // sleepTicks returns the number of ticks after which the loop must wake up by itself. Heartbeats wake up an idle
