@@ -7,6 +7,9 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/aymanbagabas/go-udiff/lcs"
+	"github.com/rogpeppe/go-internal/diff"
+
 	"github.com/zooctl/zooctl/ops/internal/jsondiff"
 )
 
@@ -22,58 +25,42 @@ func Diff(before, after []byte) []string {
 	if !utf8.Valid(before) || !utf8.Valid(after) {
 		return []string{fmt.Sprintf("-%d bytes", len(before)), fmt.Sprintf("+%d bytes", len(after))}
 	}
-	return byLine(lines(before), lines(after))
+	return byLine(before, after)
 }
 
-func lines(text []byte) []string {
-	if len(text) == 0 {
-		return nil
-	}
-	return strings.Split(strings.TrimSuffix(string(text), "\n"), "\n")
-}
-
-// maxCells limits the table for comparing lines. For longer values, everything between the first and the last
-// difference is reported as changed.
-const maxCells = 1 << 20
-
-func byLine(a, b []string) []string {
-	for len(a) > 0 && len(b) > 0 && a[0] == b[0] {
-		a, b = a[1:], b[1:]
-	}
-	for len(a) > 0 && len(b) > 0 && a[len(a)-1] == b[len(b)-1] {
-		a, b = a[:len(a)-1], b[:len(b)-1]
-	}
-	if len(a)*len(b) > maxCells {
-		return slices.Concat(marked("-", a), marked("+", b))
-	}
-	// common[i][j] is the length of the longest common subsequence of a[i:] and b[j:].
-	common := make([][]int32, len(a)+1)
-	for i := range common {
-		common[i] = make([]int32, len(b)+1)
-	}
-	for i := len(a) - 1; i >= 0; i-- {
-		for j := len(b) - 1; j >= 0; j-- {
-			if a[i] == b[j] {
-				common[i][j] = common[i+1][j+1] + 1
-			} else {
-				common[i][j] = max(common[i+1][j], common[i][j+1])
-			}
+// byLine compares in two steps, each of which is quick for any input. The first aligns the lines that
+// are unique in both values. The second finds a shortest difference between those, where lines repeat;
+// by itself it would give up after about a hundred changes.
+func byLine(before, after []byte) []string {
+	var all, removed, added []string
+	flush := func() {
+		for _, d := range lcs.DiffLines(removed, added) {
+			all = append(all, marked("-", removed[d.Start:d.End])...)
+			all = append(all, marked("+", added[d.ReplStart:d.ReplEnd])...)
 		}
+		removed, added = nil, nil
 	}
-	var all []string
-	for i, j := 0, 0; i < len(a) || j < len(b); {
+	unified := diff.Diff("", terminated(before), "", terminated(after))
+	_, hunks, _ := strings.Cut(string(unified), "@@\n")
+	for line := range strings.SplitSeq(hunks, "\n") { // the last one is empty, and ends the last change
 		switch {
-		case i < len(a) && j < len(b) && a[i] == b[j]:
-			i, j = i+1, j+1
-		case j == len(b) || i < len(a) && common[i+1][j] >= common[i][j+1]:
-			all = append(all, "-"+a[i])
-			i++
-		default:
-			all = append(all, "+"+b[j])
-			j++
+		case strings.HasPrefix(line, "-"):
+			removed = append(removed, line[1:])
+		case strings.HasPrefix(line, "+"):
+			added = append(added, line[1:])
+		case removed != nil || added != nil:
+			flush()
 		}
 	}
 	return all
+}
+
+// terminated returns text with a newline after its last line.
+func terminated(text []byte) []byte {
+	if len(text) == 0 || text[len(text)-1] == '\n' {
+		return text
+	}
+	return append(slices.Clip(text), '\n')
 }
 
 func marked(mark string, all []string) []string {

@@ -2,6 +2,7 @@ package watch
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -49,6 +50,28 @@ func TestConditions(t *testing.T) {
 	for _, text := range []string{"", "value", "colour=red", "version>many", "value~(", "value!x"} {
 		if _, err := ParseCondition(text); !errors.Is(err, ErrCondition) {
 			t.Errorf("%q: %v", text, err)
+		}
+	}
+}
+
+func TestDiffOfLongValuesShowsOnlyChangedLines(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct{ lines, distinct, changeEvery int }{
+		{1500, 1500, 1499}, {1500, 1, 1499}, {1500, 7, 100}, {50_000, 50_000, 10},
+	} {
+		var before, after []byte
+		want := 0
+		for i := range c.lines {
+			line := fmt.Sprintf("-- @@ %d @@\n", i%c.distinct)
+			before = append(before, line...)
+			if i%c.changeEvery == 0 {
+				line = "changed\n"
+				want += 2
+			}
+			after = append(after, line...)
+		}
+		if got := len(Diff(before, after)); got != want {
+			t.Errorf("%+v: %d lines, want %d", c, got, want)
 		}
 	}
 }
