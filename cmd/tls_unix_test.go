@@ -40,7 +40,7 @@ func TestCommandsUseTLS(t *testing.T) {
 		"missing file":    {"{servers: ['" + secure + "'], tls_ca: /none}", `"$0" exists /; echo $?`, "--tls-ca /none: no such file or directory\n66\n"},
 		"no key store":    {"{servers: ['" + secure + "'], tls_ca: " + cfg + "}", `"$0" exists /; echo $?`, "zoo.cfg: it is no PEM, PKCS12 or JKS file\n"},
 		"no certificate":  {"{servers: ['" + secure + "'], tls_ca: " + certs + "/ca.pem}", `"$0" exists /; echo $?`, "the server asks for one of the client"},
-		"password needed": {"{servers: ['" + secure + "'], tls_ca: ../localcluster/server/keystore/testdata/trust.p12}", `"$0" exists /; echo $?`, "trust.p12: there is no terminal to ask on\nhint: give @FILE "},
+		"password needed": {"{servers: ['" + secure + "'], tls_ca: ../internal/keystore/testdata/trust.p12}", `"$0" exists /; echo $?`, "trust.p12: there is no terminal to ask on\nhint: give @FILE "},
 	} {
 		t.Run(name, func(t *testing.T) {
 			out, _ := script(t, k.context, k.line).CombinedOutput() // the text tells

@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/keystore"
 	"github.com/zooctl/zooctl/localcluster"
-	"github.com/zooctl/zooctl/localcluster/server/keystore"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/zooctl/zooctl/localcluster/server/keystore"
+	"github.com/zooctl/zooctl/internal/keystore"
 	"github.com/zooctl/zooctl/localcluster/server/zoocfg"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/zooctl/zooctl/internal/errtext"
-	"github.com/zooctl/zooctl/localcluster/server/keystore"
+	"github.com/zooctl/zooctl/internal/keystore"
 	"github.com/zooctl/zooctl/localcluster/server/zoocfg"
 	"github.com/zooctl/zooctl/ops"
 )

@@ -1,182 +1,33 @@
-// Package keystore reads the key stores and trust stores of Apache ZooKeeper's clients and servers: PEM,
-// PKCS12, and JKS, the old format of Java's keytool. It refuses other formats, and names the command that
-// converts them.
+// Package keystore reads the key stores and trust stores of Apache ZooKeeper: PEM, PKCS12 and JKS.
 //
-// It checks a length in a file before it allocates memory for it, and refuses a JKS file that was changed
-// without its password. No error contains a password. The package opens no file.
+// It stays for programs that import it. zooctl's clients and servers share the code behind it.
 package keystore
 
 import (
-	"bytes"
-	"cmp"
-	"crypto"
 	"crypto/tls"
 	"crypto/x509"
-	"encoding/pem"
-	"errors"
-	"fmt"
-	"strings"
+
+	"github.com/zooctl/zooctl/internal/keystore"
 )
+
+// ErrPassword means that the password of a store is wrong or missing.
+var ErrPassword = keystore.ErrPassword
 
 // Store is the content of a key store.
 type Store struct {
 	Name     string // of the file, for messages
-	Type     string // PEM, JKS, PKCS12, BCFKS, or "" to detect it
+	Type     string // PEM, JKS, PKCS12, or "" to detect it
 	Password string
 	Data     []byte
 }
 
-// kind returns the type of a store. The content decides between JKS and PKCS12, as in Java: keytool writes
-// PKCS12 even if the name ends in .jks.
-func (s *Store) kind() (string, error) {
-	found := ""
-	switch {
-	case bytes.HasPrefix(s.Data, []byte{0xfe, 0xed, 0xfe, 0xed}):
-		found = "JKS"
-	case bytes.HasPrefix(s.Data, []byte{0x30}): // a sequence in DER
-		found = "PKCS12"
-	case bytes.Contains(s.Data, []byte("-----BEGIN ")):
-		found = "PEM"
-	}
-	switch kind := strings.ToUpper(s.Type); kind {
-	case "BCFKS":
-		return "", s.errorf("BCFKS is not supported: convert it with 'keytool -importkeystore -deststoretype PKCS12'")
-	case "", "PEM", "JKS", "PKCS12":
-		if found == "" || kind != "" && (kind == "PEM") != (found == "PEM") {
-			return "", s.errorf("it is no %s file", cmp.Or(kind, "PEM, PKCS12 or JKS"))
-		}
-		return found, nil
-	}
-	return "", s.errorf("%s is not a type of key store", s.Type)
-}
-
-func (s *Store) errorf(format string, args ...any) error {
-	return fmt.Errorf(s.Name+": "+format, args...)
-}
-
 // Key returns the key in a store with its certificate chain.
-func Key(s Store) (tls.Certificate, error) {
-	kind, err := s.kind()
-	if err != nil {
-		return tls.Certificate{}, err
-	}
-	c, err := map[string]func() (tls.Certificate, error){"PEM": s.pemKey, "JKS": s.jksKey, "PKCS12": s.pkcs12Key}[kind]()
-	if err == nil {
-		err = fits(&c)
-	}
-	if err != nil {
-		return tls.Certificate{}, s.errorf("%w", err)
-	}
-	return c, nil
-}
-
-// fits checks that a key and its certificate belong together.
-func fits(c *tls.Certificate) error {
-	if len(c.Certificate) == 0 {
-		return errors.New("it contains no certificate")
-	}
-	leaf, err := x509.ParseCertificate(c.Certificate[0])
-	if err != nil {
-		return err
-	}
-	type key interface {
-		Public() crypto.PublicKey
-	}
-	type public interface{ Equal(x crypto.PublicKey) bool }
-	mine, ok := c.PrivateKey.(key)
-	if !ok {
-		return errors.New("the type of its key is not supported")
-	}
-	if theirs, ok := leaf.PublicKey.(public); !ok || !theirs.Equal(mine.Public()) {
-		return errors.New("its key does not match its certificate")
-	}
-	c.Leaf = leaf
-	return nil
-}
+func Key(s Store) (tls.Certificate, error) { return keystore.Key(keystore.Store(s)) }
 
 // Trusted returns the certificates in a store as a pool.
-func Trusted(s Store) (*x509.CertPool, error) {
-	certs, err := Certificates(s)
-	if err != nil {
-		return nil, err
-	}
-	pool := x509.NewCertPool()
-	for _, c := range certs {
-		pool.AddCert(c)
-	}
-	return pool, nil
-}
+func Trusted(s Store) (*x509.CertPool, error) { return keystore.Trusted(keystore.Store(s)) }
 
 // Certificates returns the trusted certificates in a store.
 func Certificates(s Store) ([]*x509.Certificate, error) {
-	kind, err := s.kind()
-	if err != nil {
-		return nil, err
-	}
-	ders, err := map[string]func() ([][]byte, error){"PEM": s.pemTrusted, "JKS": s.jksTrusted, "PKCS12": s.pkcs12Trusted}[kind]()
-	if err == nil && len(ders) == 0 {
-		err = errors.New("it contains no certificate")
-	}
-	var certs []*x509.Certificate
-	for _, der := range ders {
-		c, bad := x509.ParseCertificate(der)
-		if bad != nil {
-			err = bad
-			break
-		}
-		certs = append(certs, c)
-	}
-	if err != nil {
-		return nil, s.errorf("%w", err)
-	}
-	return certs, nil
-}
-
-// pemBlocks returns the certificates of a PEM file, and its key if it has one.
-func (s *Store) pemBlocks() (key []byte, certs [][]byte, err error) {
-	for rest := s.Data; ; {
-		var b *pem.Block
-		if b, rest = pem.Decode(rest); b == nil {
-			return key, certs, nil
-		}
-		switch {
-		case b.Type == "CERTIFICATE":
-			certs = append(certs, b.Bytes)
-		case b.Type == "ENCRYPTED PRIVATE KEY", b.Headers["Proc-Type"] != "":
-			return nil, nil, fmt.Errorf("its key is encrypted, which is not supported: 'openssl pkey -in %s' writes it unencrypted", s.Name)
-		case strings.HasSuffix(b.Type, "PRIVATE KEY"):
-			key = b.Bytes
-		}
-	}
-}
-
-func (s *Store) pemTrusted() ([][]byte, error) {
-	_, certs, err := s.pemBlocks()
-	return certs, err
-}
-
-func (s *Store) pemKey() (tls.Certificate, error) {
-	key, certs, err := s.pemBlocks()
-	if err != nil {
-		return tls.Certificate{}, err
-	}
-	if key == nil {
-		return tls.Certificate{}, errors.New("it contains no key")
-	}
-	private, err := parseKey(key)
-	return tls.Certificate{Certificate: certs, PrivateKey: private}, err
-}
-
-// parseKey parses a key in PKCS #8, PKCS #1 or SEC 1.
-func parseKey(der []byte) (crypto.PrivateKey, error) {
-	if k, err := x509.ParsePKCS8PrivateKey(der); err == nil {
-		return k, nil
-	}
-	if k, err := x509.ParsePKCS1PrivateKey(der); err == nil {
-		return k, nil
-	}
-	if k, err := x509.ParseECPrivateKey(der); err == nil {
-		return k, nil
-	}
-	return nil, errors.New("the format of its key is unknown")
+	return keystore.Certificates(keystore.Store(s))
 }

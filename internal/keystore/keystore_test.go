@@ -11,7 +11,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/zooctl/zooctl/localcluster/server/keystore"
+	"github.com/zooctl/zooctl/internal/keystore"
 )
 
 // The files in testdata were written by keytool and openssl, with this password. All
