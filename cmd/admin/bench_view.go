@@ -9,9 +9,9 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops/load"
 	"github.com/zooctl/zooctl/ops/plaintext"
-	"github.com/zooctl/zooctl/recipes"
 )
 
 // readResult reads the output of an earlier run. Without a name there is none.
@@ -25,7 +25,7 @@ func readResult(name string) (*load.Result, error) {
 	}
 	var r load.Result
 	if err := json.Unmarshal(text, &r); err != nil || len(r.Requests) == 0 {
-		return nil, recipes.WithText(cli.ErrInput, "--compare %s: it is not the JSON of a run: 'zooctl bench -o json' prints that", name)
+		return nil, errtext.New(cli.ErrInput, "--compare %s: it is not the JSON of a run: 'zooctl bench -o json' prints that", name)
 	}
 	return &r, nil
 }

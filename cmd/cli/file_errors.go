@@ -4,7 +4,7 @@ import (
 	"errors"
 	"io/fs"
 
-	"github.com/zooctl/zooctl/recipes"
+	"github.com/zooctl/zooctl/internal/errtext"
 )
 
 // errNoFile is the failure to read a file.
@@ -15,12 +15,12 @@ func FileError(flag, name string, err error) error {
 	if _, ok := errors.AsType[*fs.PathError](err); !ok {
 		return err
 	}
-	return recipes.WithText(errNoFile, "--%s %s: %s", flag, name, reasonOf(err))
+	return errtext.New(errNoFile, "--%s %s: %s", flag, name, reasonOf(err))
 }
 
 // InputFileError returns err as a failure to read the file that an argument names.
 func InputFileError(name string, err error) error {
-	return recipes.WithText(errNoFile, "%s: %s", name, reasonOf(err))
+	return errtext.New(errNoFile, "%s: %s", name, reasonOf(err))
 }
 
 // WriteError returns err as a failure to write the file that a flag names.
@@ -28,7 +28,7 @@ func WriteError(flag, name string, err error) error {
 	if _, ok := errors.AsType[*fs.PathError](err); !ok {
 		return err
 	}
-	return recipes.WithText(ErrNotWritten, "--%s %s: %s", flag, name, reasonOf(err))
+	return errtext.New(ErrNotWritten, "--%s %s: %s", flag, name, reasonOf(err))
 }
 
 // Unreadable returns err as a failure to read a file that the message names already.
@@ -36,7 +36,7 @@ func Unreadable(err error) error {
 	if _, ok := errors.AsType[*fs.PathError](err); !ok {
 		return err
 	}
-	return recipes.WithText(errNoFile, "%s", reasonOf(err))
+	return errtext.New(errNoFile, "%s", reasonOf(err))
 }
 
 // reasonOf returns the system's reason for a file error without the file's name, which the message

@@ -9,12 +9,13 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 )
 
 // errFree is a lock without a holder.
-var errFree = recipes.WithText(ops.ErrNoNode, "no client holds it")
+var errFree = errtext.New(ops.ErrNoNode, "no client holds it")
 
 func newLockBreak(a *cli.App) *cobra.Command {
 	return &cobra.Command{

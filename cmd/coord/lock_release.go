@@ -10,12 +10,12 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/hold"
 )
 
-var errNotHeld = recipes.WithText(ops.ErrNoNode, "the script does not hold that lock")
+var errNotHeld = errtext.New(ops.ErrNoNode, "the script does not hold that lock")
 
 // releasedLocks is the JSON of lock release.
 type releasedLocks struct {

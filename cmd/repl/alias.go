@@ -11,7 +11,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/render"
-	"github.com/zooctl/zooctl/recipes"
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/shell"
 )
 
@@ -44,7 +44,7 @@ the file shellrc beside config.yaml, whose lines a shell on a terminal runs firs
 			case remove && len(args) != 1:
 				return cli.Misused(cmd, "want one NAME, got %d arguments", len(args))
 			case remove && a.Shell.Aliases[args[0]] == nil:
-				return &cli.Failure{Op: "alias", Path: args[0], Err: recipes.WithText(cli.ErrNoJob, "no such alias")}
+				return &cli.Failure{Op: "alias", Path: args[0], Err: errtext.New(cli.ErrNoJob, "no such alias")}
 			case remove:
 				delete(a.Shell.Aliases, args[0])
 				return nil

@@ -14,9 +14,9 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/plaintext"
-	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/pool"
 )
 
@@ -189,7 +189,7 @@ func (s *submission) fromJSON(in io.Reader) ([]pool.Task, error) {
 		if err := lines.Decode(&t); errors.Is(err, io.EOF) {
 			return list, nil
 		} else if err != nil {
-			return nil, recipes.WithText(cli.ErrInput, "task %d on stdin: %s", n, jsonProblem(err))
+			return nil, errtext.New(cli.ErrInput, "task %d on stdin: %s", n, jsonProblem(err))
 		}
 		list = append(list, pool.Task{
 			ID: t.ID, Payload: bytes.Join([][]byte{[]byte(t.Payload), t.Bytes}, nil), Priority: t.Priority, Tags: t.Tags, After: t.After, Tries: t.Tries,

@@ -10,7 +10,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/internal/atomicfile"
-	"github.com/zooctl/zooctl/recipes"
+	"github.com/zooctl/zooctl/internal/errtext"
 )
 
 // replaceBackup replaces a file when write has written all of it. Incomplete content may become a new file,
@@ -61,7 +61,7 @@ func notWritten(name string, err error) error {
 	} else {
 		return err
 	}
-	return recipes.WithText(cli.ErrNotWritten, "%s was not written: %s", name, reason)
+	return errtext.New(cli.ErrNotWritten, "%s was not written: %s", name, reason)
 }
 
 // temporaryFile returns a file that is gone when it is closed.

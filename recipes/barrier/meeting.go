@@ -11,7 +11,6 @@ import (
 	"strings"
 
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes"
 )
 
@@ -205,7 +204,7 @@ func (m *Meeting) open(ctx context.Context, c *ops.Conn, n int, last int64, vers
 		for _, w := range waiting[:n] {
 			all = append(all, w.name)
 		}
-		_, err = c.Multi(ctx, ifPresent(m.path, all, wire.MultiOp{Op: wire.OpSetData, Path: m.path, Data: formatState(n, waiting[n-1].number), Version: version}))
+		_, err = c.Multi(ctx, ifPresent(m.path, all, ops.SetOp(m.path, formatState(n, waiting[n-1].number), version)))
 	}
 	if isConflict(err) {
 		err = nil

@@ -31,7 +31,7 @@ func checkSize(path string, n int) error {
 func ifPresent(path string, names []string, op wire.MultiOp) []wire.MultiOp {
 	all := make([]wire.MultiOp, 0, len(names)+1)
 	for _, name := range names {
-		all = append(all, wire.MultiOp{Op: wire.OpCheck, Path: ops.Join(path, name), Version: ops.Any})
+		all = append(all, ops.CheckOp(ops.Join(path, name), ops.Any))
 	}
 	return append(all, op)
 }

@@ -148,7 +148,7 @@ func (k *Counter) setAt(ctx context.Context, v int64, version int32) (done bool,
 // Versions wrap around to negative numbers, and a request with version -1 replaces any version.
 // So write never leaves a znode at version -1: it skips it with two writes in one transaction.
 func (k *Counter) write(ctx context.Context, data []byte, version int32) error {
-	set := wire.MultiOp{Op: wire.OpSetData, Path: k.path, Data: data, Version: version}
+	set := ops.SetOp(k.path, data, version)
 	switch version {
 	case ops.Any:
 		return at(k.path, recipes.WithText(ErrRange, "the version of the znode has reached -1, where ZooKeeper cannot detect changes by other clients; "+

@@ -8,6 +8,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes"
+	"github.com/zooctl/zooctl/recipes/internal/txn"
 	"github.com/zooctl/zooctl/recipes/lease"
 )
 
@@ -130,7 +131,7 @@ const batchOrders = 100
 
 // commit applies operations if this dispatcher is still elected.
 func (d *dispatcher) commit(ctx context.Context, all []wire.MultiOp) error {
-	_, err := d.c.Multi(ctx, append([]wire.MultiOp{check(d.election)}, all...))
+	_, err := d.c.Multi(ctx, append([]wire.MultiOp{txn.Exists(d.election)}, all...))
 	if errors.Is(err, ops.ErrNoNode) && failedPath(err) == d.election {
 		return errDeposed
 	}
@@ -150,12 +151,12 @@ func (d *dispatcher) give(ctx context.Context, batch []*entry) error {
 // move returns the operations that move a task to the worker chosen for it, or to the waiting
 // tasks if there is none. They fail if a worker has started the task since it was read.
 func (d *dispatcher) move(e *entry) []wire.MultiOp {
-	from, to := remove(d.node(e)), entry{id: e.id}
+	from, to := txn.Delete(d.node(e)), entry{id: e.id}
 	from.Version = e.stat.Version
 	if e.to != nil {
 		to.worker = e.to.name
 	}
-	return []wire.MultiOp{from, create(d.node(&to), text(e.order))}
+	return []wire.MultiOp{from, txn.Create(d.node(&to), text(e.order))}
 }
 
 // reassign gives the tasks of a dead worker to others, and deletes the parent of the tasks. The
@@ -186,7 +187,7 @@ func (d *dispatcher) reassign(ctx context.Context, m *member) error {
 		}
 	}
 	folder := d.at(given, m.name)
-	err = d.commit(ctx, append(all, remove(folder)))
+	err = d.commit(ctx, append(all, txn.Delete(folder)))
 	if err == nil || errors.Is(err, ops.ErrNoNode) && failedPath(err) == folder {
 		delete(d.members, m.name) // the worker itself has deleted the parent
 		return nil
@@ -200,7 +201,7 @@ func (d *dispatcher) kill(ctx context.Context, e *entry) error {
 	if err != nil {
 		return err
 	}
-	if err := d.commit(ctx, append([]wire.MultiOp{remove(d.node(e))}, d.pool.kill(e, resultHeader{}, payload, nil)...)); err != nil {
+	if err := d.commit(ctx, append([]wire.MultiOp{txn.Delete(d.node(e))}, d.pool.kill(e, resultHeader{}, payload, nil)...)); err != nil {
 		return err
 	}
 	d.tell("task %s is dead after %d tries: %s", e.id, e.order.Failed, e.order.Why)

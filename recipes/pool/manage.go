@@ -11,6 +11,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes"
+	"github.com/zooctl/zooctl/recipes/internal/txn"
 )
 
 // cancelAttempts is how often Cancel looks for a task that moves between workers.
@@ -60,7 +61,7 @@ func (p pool) cancel(ctx context.Context, id string) (moved bool, err error) {
 	}
 	e := list[0]
 	e.order.Why = "cancelled"
-	_, err = p.c.Multi(ctx, append([]wire.MultiOp{remove(p.node(e))}, p.kill(e, resultHeader{}, payload, nil)...))
+	_, err = p.c.Multi(ctx, append([]wire.MultiOp{txn.Delete(p.node(e))}, p.kill(e, resultHeader{}, payload, nil)...))
 	return errors.Is(err, ops.ErrNoNode), err
 }
 

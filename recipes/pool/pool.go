@@ -12,6 +12,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes"
+	"github.com/zooctl/zooctl/recipes/internal/txn"
 )
 
 // The defaults of Settings.
@@ -93,7 +94,7 @@ func Init(ctx context.Context, c *ops.Conn, path string, s Settings) error {
 func (p pool) createChildren(ctx context.Context) error {
 	var all []wire.MultiOp
 	for _, name := range []string{tasks, waiting, given, workers, leader, done, dead} {
-		all = append(all, create(p.at(name), nil))
+		all = append(all, txn.Create(p.at(name), nil))
 	}
 	_, err := p.c.Multi(ctx, all)
 	if !errors.Is(err, ops.ErrNodeExists) {
@@ -130,26 +131,6 @@ func openPool(ctx context.Context, c *ops.Conn, path string, create bool) (pool,
 	}
 	return p, s.complete(), p.createChildren(ctx)
 }
-
-// Operations of a transaction.
-
-func create(path string, data []byte) wire.MultiOp {
-	if data == nil {
-		data = []byte{}
-	}
-	return wire.MultiOp{Op: wire.OpCreate, Create: wire.CreateRequest{Path: path, Data: data, ACL: wire.WorldACL()}}
-}
-
-func remove(path string) wire.MultiOp {
-	return wire.MultiOp{Op: wire.OpDelete, Path: path, Version: ops.Any}
-}
-
-func check(path string) wire.MultiOp {
-	return wire.MultiOp{Op: wire.OpCheck, Path: path, Version: ops.Any}
-}
-
-// absent returns operations that fail if there is a znode at path.
-func absent(path string) []wire.MultiOp { return []wire.MultiOp{create(path, nil), remove(path)} }
 
 // text returns v as JSON. It is called only with types that cannot fail.
 func text(v any) []byte {

@@ -13,6 +13,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes"
+	"github.com/zooctl/zooctl/recipes/internal/txn"
 )
 
 // Result is the result of a task.
@@ -131,7 +132,7 @@ func Forget(ctx context.Context, c *ops.Conn, path string, list []Result) error 
 	for batch := range slices.Chunk(list, 2*batchOrders) {
 		var all []wire.MultiOp
 		for _, r := range batch {
-			all = append(all, remove(p.at(r.State, r.Task)))
+			all = append(all, txn.Delete(p.at(r.State, r.Task)))
 		}
 		if _, err := c.Multi(ctx, all); err != nil {
 			return err

@@ -7,6 +7,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes"
+	"github.com/zooctl/zooctl/recipes/internal/txn"
 )
 
 // Revive puts dead tasks back into the pool as if they were new: those named, or all. Tasks that
@@ -87,9 +88,9 @@ func (p pool) revive(ctx context.Context, r Result) error {
 	old := r.order
 	fresh := order{Priority: old.Priority, Tags: old.Tags, After: old.After, Tries: old.Tries, Line: old.Line}
 	_, err := p.c.Multi(ctx, []wire.MultiOp{
-		remove(p.at(dead, r.Task)),
-		create(p.at(tasks, r.Task), r.Payload),
-		create(p.at(waiting, r.Task), text(fresh)),
+		txn.Delete(p.at(dead, r.Task)),
+		txn.Create(p.at(tasks, r.Task), r.Payload),
+		txn.Create(p.at(waiting, r.Task), text(fresh)),
 	})
 	return err
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/recipes/internal/txn"
 	"github.com/zooctl/zooctl/recipes/lease"
 )
 
@@ -46,12 +47,12 @@ func (w *worker) slot(ctx context.Context, stop context.CancelCauseFunc) {
 // never have been changed before. So it cannot be applied twice.
 func (w *worker) record(ctx context.Context, last *ended, next *job) (started bool, err error) {
 	for last != nil || next != nil {
-		all := []wire.MultiOp{check(w.at(workers, w.name))}
+		all := []wire.MultiOp{txn.Exists(w.at(workers, w.name))}
 		if last != nil {
 			all = append(all, last.ops...)
 		}
 		if next != nil {
-			all = append(all, wire.MultiOp{Op: wire.OpSetData, Path: next.Node, Data: text(next.entry.order)})
+			all = append(all, ops.SetOp(next.Node, text(next.entry.order), 0))
 		}
 		// The worker needs the outcome even if it is being stopped.
 		results, err := w.c.Multi(context.WithoutCancel(ctx), all)
@@ -147,7 +148,7 @@ func (w *worker) do(ctx context.Context, j *job) *ended {
 	if ctx.Err() != nil || j.Lease.Err() != nil {
 		return nil
 	}
-	last := &ended{node: j.Node, ops: []wire.MultiOp{remove(j.Node)}}
+	last := &ended{node: j.Node, ops: []wire.MultiOp{txn.Delete(j.Node)}}
 	end := resultHeader{Order: j.entry.order, Code: e.Code, Worker: w.name, Took: time.Since(began), Cut: e.Cut}
 	if extra := len(e.Output) - w.set.Output; extra > 0 {
 		e.Output, end.Cut = e.Output[extra:], end.Cut+int64(extra)
@@ -155,7 +156,7 @@ func (w *worker) do(ctx context.Context, j *job) *ended {
 	o := &end.Order
 	switch e.Code {
 	case 0:
-		last.ops = append(last.ops, remove(w.at(tasks, j.Task)), create(w.at(done, j.Task), end.write(nil, e.Output)))
+		last.ops = append(last.ops, txn.Delete(w.at(tasks, j.Task)), txn.Create(w.at(done, j.Task), end.write(nil, e.Output)))
 		return last
 	case codeLater:
 		o.Later++
@@ -167,7 +168,7 @@ func (w *worker) do(ctx context.Context, j *job) *ended {
 		last.ops = append(last.ops, w.kill(&entry{id: j.Task, worker: w.name, order: *o}, end, j.Payload, e.Output)...)
 		w.tell("task %s is dead after %d tries: %s", j.Task, o.Failed, o.Why)
 	} else {
-		last.ops = append(last.ops, create(w.at(waiting, j.Task), text(o)))
+		last.ops = append(last.ops, txn.Create(w.at(waiting, j.Task), text(o)))
 	}
 	return last
 }
@@ -176,9 +177,9 @@ func (w *worker) do(ctx context.Context, j *job) *ended {
 // The result contains all that Revive needs.
 func (p pool) kill(e *entry, end resultHeader, payload, output []byte) []wire.MultiOp {
 	end.Order, end.Worker = e.order, e.worker
-	all := []wire.MultiOp{remove(p.at(tasks, e.id)), create(p.at(dead, e.id), end.write(payload, output))}
+	all := []wire.MultiOp{txn.Delete(p.at(tasks, e.id)), txn.Create(p.at(dead, e.id), end.write(payload, output))}
 	if e.deadNeed != "" {
-		all = append(all, check(p.at(dead, e.deadNeed))) // it may have been revived meanwhile
+		all = append(all, txn.Exists(p.at(dead, e.deadNeed))) // it may have been revived meanwhile
 	}
 	return all
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes"
+	"github.com/zooctl/zooctl/recipes/internal/txn"
 )
 
 // Priorities are 0, which comes first, to MaxPriority.
@@ -226,10 +227,10 @@ func (p pool) put(ctx context.Context, batch []Task, stamp string, set Settings)
 	for _, t := range batch {
 		o := order{Priority: t.Priority, Tags: t.Tags, After: t.After, Tries: cmp.Or(t.Tries, set.Tries), Line: t.Line}
 		if !strings.HasPrefix(t.ID, stamp) { // the caller's ID: it must not belong to a task that has ended
-			all = append(all, absent(p.at(done, t.ID))...)
-			all = append(all, absent(p.at(dead, t.ID))...)
+			all = append(all, txn.Absent(p.at(done, t.ID))...)
+			all = append(all, txn.Absent(p.at(dead, t.ID))...)
 		}
-		all = append(all, create(p.at(tasks, t.ID), t.Payload), create(p.at(waiting, t.ID), text(o)))
+		all = append(all, txn.Create(p.at(tasks, t.ID), t.Payload), txn.Create(p.at(waiting, t.ID), text(o)))
 	}
 	for {
 		_, err := p.c.Multi(ctx, all)

@@ -16,6 +16,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/internal/idle"
+	"github.com/zooctl/zooctl/recipes/internal/txn"
 	"github.com/zooctl/zooctl/recipes/lease"
 )
 
@@ -162,10 +163,10 @@ func (w *worker) join(ctx context.Context) (err error) {
 		return err
 	}
 	w.name = name + "." + strings.ToLower(rand.Text()[:8])
-	node := create(w.at(workers, w.name), text(w.me))
+	node := txn.Create(w.at(workers, w.name), text(w.me))
 	node.Create.Flags = wire.FlagEphemeral
 	for {
-		_, err := w.c.Multi(ctx, []wire.MultiOp{node, create(w.at(given, w.name), nil)})
+		_, err := w.c.Multi(ctx, []wire.MultiOp{node, txn.Create(w.at(given, w.name), nil)})
 		if err == nil || errors.Is(err, ops.ErrNodeExists) { // an earlier attempt was applied: the name is unique
 			return nil
 		}
@@ -215,7 +216,7 @@ func (w *worker) leave(ctx context.Context) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, w.c.SessionTimeout())
 	defer cancel()
-	w.giveBack(ctx, func(*entry) bool { return true }, remove(w.at(given, w.name)), remove(w.at(workers, w.name)))
+	w.giveBack(ctx, func(*entry) bool { return true }, txn.Delete(w.at(given, w.name)), txn.Delete(w.at(workers, w.name)))
 }
 
 // giveBack moves some of this worker's tasks to the waiting ones, in one transaction with more. It
@@ -227,9 +228,9 @@ func (w *worker) giveBack(ctx context.Context, which func(*entry) bool, more ...
 			var all []wire.MultiOp
 			for _, e := range list {
 				if which(e) {
-					from := remove(w.node(e))
+					from := txn.Delete(w.node(e))
 					from.Version = e.stat.Version
-					all = append(all, from, create(w.at(waiting, e.id), text(e.order)))
+					all = append(all, from, txn.Create(w.at(waiting, e.id), text(e.order)))
 				}
 			}
 			if all = append(all, more...); len(all) == 0 {

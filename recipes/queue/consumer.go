@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/recipes/internal/txn"
 )
 
 // Consumer takes items from a queue. One goroutine may use it at a time; any goroutine may use the
@@ -146,9 +147,9 @@ func (i *Item) open(ctx context.Context) (bool, error) {
 		i.Data = items[0]
 		return true, nil
 	default:
-		parts := []wire.MultiOp{remove(i.Path())}
+		parts := []wire.MultiOp{txn.Delete(i.Path())}
 		for _, item := range items {
-			parts = append(parts, create(i.q.entry(i.q.layout.sibling(i.Name)), i.q.layout.pack(item), wire.FlagSequential))
+			parts = append(parts, txn.Sequential(i.q.entry(i.q.layout.sibling(i.Name)), i.q.layout.pack(item)))
 		}
 		err = i.leave(ctx, parts...)
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/recipes/internal/txn"
 )
 
 // Letter is a dead letter: an item that was given up.
@@ -93,13 +94,13 @@ func (q *Queue) Revive(ctx context.Context, l Letter) error {
 		return fmt.Errorf("queue %s: %w", q.path, l.err)
 	}
 	path := q.side + "dead/" + l.Name
-	return q.write(ctx, []wire.MultiOp{remove(path), asLine(create(q.entry(q.layout.sibling(l.Entry)), l.raw, wire.FlagSequential), l.Line)}, q.isDeleted(ctx, path))
+	return q.write(ctx, []wire.MultiOp{txn.Delete(path), asLine(txn.Sequential(q.entry(q.layout.sibling(l.Entry)), l.raw), l.Line)}, q.isDeleted(ctx, path))
 }
 
 // Forget deletes a dead letter.
 func (q *Queue) Forget(ctx context.Context, l Letter) error {
 	path := q.side + "dead/" + l.Name
-	return q.write(ctx, []wire.MultiOp{remove(path)}, q.isDeleted(ctx, path))
+	return q.write(ctx, []wire.MultiOp{txn.Delete(path)}, q.isDeleted(ctx, path))
 }
 
 // isDeleted returns a function that reports whether a transaction that deletes path was applied.

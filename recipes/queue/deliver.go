@@ -8,6 +8,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes"
+	"github.com/zooctl/zooctl/recipes/internal/txn"
 )
 
 // How many items a delivery claims at once. A reader that is slow gets fewer: other consumers
@@ -103,7 +104,7 @@ func (q *Queue) takeAll(ctx context.Context, names []string) ([]*Item, error) {
 	for i, name := range names {
 		paths[i] = q.entry(name)
 		mark := ops.Join(paths[i], "try")
-		claims = append(claims, create(q.claim(name), who, wire.FlagEphemeral), create(mark, nil, 0), remove(mark))
+		claims = append(claims, txn.Ephemeral(q.claim(name), who), txn.Create(mark, nil), txn.Delete(mark))
 	}
 	err := q.write(ctx, claims, func() (bool, error) { return q.has(ctx, names[0]) })
 	if unknown(err) {
@@ -139,7 +140,7 @@ func (q *Queue) finish(ctx context.Context, items []*Item) error {
 	}
 	var all []wire.MultiOp
 	for _, i := range items {
-		all = append(all, remove(q.claim(i.Name)), remove(i.Path()))
+		all = append(all, txn.Delete(q.claim(i.Name)), txn.Delete(i.Path()))
 	}
 	err := q.write(ctx, all, func() (bool, error) {
 		mine, err := q.has(ctx, items[0].Name)

@@ -9,6 +9,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes"
+	"github.com/zooctl/zooctl/recipes/internal/txn"
 )
 
 // Item is an item that this session has claimed. No consumer that respects claims gets it until one
@@ -41,7 +42,7 @@ func (q *Queue) take(ctx context.Context, name string) (*Item, error) {
 		stat ops.Stat
 	)
 	mark := ops.Join(q.entry(name), "try")
-	claim := []wire.MultiOp{create(q.claim(name), []byte(recipes.Who()), wire.FlagEphemeral), create(mark, nil, 0), remove(mark)}
+	claim := []wire.MultiOp{txn.Ephemeral(q.claim(name), []byte(recipes.Who())), txn.Create(mark, nil), txn.Delete(mark)}
 	err := q.writeBy(ctx, claim, func() (bool, error) { return q.has(ctx, name) }, func() (err error) {
 		_, data, stat, err = q.c.MultiThenGet(ctx, claim, q.entry(name))
 		return err
@@ -113,7 +114,7 @@ func (q *Queue) drop(names ...string) {
 // Done deletes the item. It fails with ErrNotClaimed if the claim was lost, so that another consumer
 // has the item or will get it. It fails with ErrBad if a client that ignores claims has taken the
 // item.
-func (i *Item) Done(ctx context.Context) error { return i.leave(ctx, remove(i.Path())) }
+func (i *Item) Done(ctx context.Context) error { return i.leave(ctx, txn.Delete(i.Path())) }
 
 // Release puts the item back as if it had not been tried.
 func (i *Item) Release(ctx context.Context) error { return i.leave(ctx, i.keepTries()) }
@@ -141,19 +142,19 @@ func (i *Item) Bury(ctx context.Context, reason string) error {
 	if err != nil {
 		return err
 	}
-	return i.leave(ctx, remove(i.Path()), create(i.q.side+"dead/letter-", letter, wire.FlagSequential))
+	return i.leave(ctx, txn.Delete(i.Path()), txn.Sequential(i.q.side+"dead/letter-", letter))
 }
 
 // keepTries takes the current claim out of the number of tries: see tries. It writes the same data again, which
 // increases the version of the entry.
 func (i *Item) keepTries() wire.MultiOp {
-	return wire.MultiOp{Op: wire.OpSetData, Path: i.Path(), Data: i.raw, Version: ops.Any}
+	return ops.SetOp(i.Path(), i.raw, ops.Any)
 }
 
 // leave deletes the claim in one transaction with ops.
 func (i *Item) leave(ctx context.Context, ops ...wire.MultiOp) error {
 	claim := i.q.claim(i.Name)
-	err := i.q.write(ctx, append([]wire.MultiOp{remove(claim)}, ops...), func() (bool, error) {
+	err := i.q.write(ctx, append([]wire.MultiOp{txn.Delete(claim)}, ops...), func() (bool, error) {
 		mine, err := i.q.has(ctx, i.Name)
 		return !mine, err
 	})
@@ -178,7 +179,7 @@ func (i *Item) explain(claim string, err error) error {
 func (q *Queue) delay(name string, d time.Duration) []wire.MultiOp {
 	until := time.Now().Add(d)
 	return []wire.MultiOp{
-		create(q.claim(name), fmt.Appendf(nil, "delayed until %s", until.UTC().Format(time.RFC3339)), 0),
-		create(fmt.Sprintf("%sdelayed/%013d-%s", q.side, until.UnixMilli(), name), nil, 0),
+		txn.Create(q.claim(name), fmt.Appendf(nil, "delayed until %s", until.UTC().Format(time.RFC3339))),
+		txn.Create(fmt.Sprintf("%sdelayed/%013d-%s", q.side, until.UnixMilli(), name), nil),
 	}
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/recipes/internal/txn"
 )
 
 // names is what the names of the znodes tell about a queue.
@@ -105,7 +106,7 @@ func (k *Consumer) refresh(ctx context.Context) error {
 // endDelay ends the delay of an entry, unless another consumer has done so.
 func (q *Queue) endDelay(ctx context.Context, name, note string) error {
 	path := q.side + "delayed/" + note
-	err := q.write(ctx, []wire.MultiOp{remove(path), remove(q.claim(name))}, q.isDeleted(ctx, path))
+	err := q.write(ctx, []wire.MultiOp{txn.Delete(path), txn.Delete(q.claim(name))}, q.isDeleted(ctx, path))
 	if errors.Is(err, ops.ErrNoNode) {
 		return nil
 	}

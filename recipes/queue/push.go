@@ -10,6 +10,7 @@ import (
 
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/recipes/internal/txn"
 )
 
 // The limits of a push that is not forced: ZooKeeper keeps everything in memory, and sends a znode
@@ -60,7 +61,7 @@ func (q *Queue) Push(ctx context.Context, items [][]byte, o PushOptions) (int, e
 			all = append(all, ops...)
 			continue
 		}
-		all = append(all, asLine(create(q.entry(name), q.layout.pack(item), wire.FlagSequential), o.Lines))
+		all = append(all, asLine(txn.Sequential(q.entry(name), q.layout.pack(item)), o.Lines))
 	}
 	err = q.once(ctx, all, o.ID)
 	if errors.Is(err, errKnown) {
@@ -113,7 +114,7 @@ func (q *Queue) delayed(ctx context.Context, name string, item []byte, o PushOpt
 	}
 	created := (stat.Cversion + stat.NumChildren) / 2
 	name = fmt.Sprintf("%s%010d-%s", name, created, rand.Text()[:8])
-	return append([]wire.MultiOp{asLine(create(q.entry(name), q.layout.pack(item), 0), o.Lines)}, q.delay(name, o.Delay)...), nil
+	return append([]wire.MultiOp{asLine(txn.Create(q.entry(name), q.layout.pack(item)), o.Lines)}, q.delay(name, o.Delay)...), nil
 }
 
 // errKnown is an id that was used before.
@@ -125,9 +126,9 @@ func (q *Queue) once(ctx context.Context, push []wire.MultiOp, id string) error 
 	defer q.mu.Unlock()
 	path := fmt.Sprintf("%spushing/%x", q.side, uint64(q.c.SessionID()))
 	this := rand.Text()
-	mark := create(path, []byte(this), wire.FlagEphemeral)
+	mark := txn.Ephemeral(path, []byte(this))
 	if q.last != "" {
-		mark = wire.MultiOp{Op: wire.OpSetData, Path: path, Data: []byte(this), Version: ops.Any}
+		mark = ops.SetOp(path, []byte(this), ops.Any)
 	}
 	for {
 		all := append([]wire.MultiOp{mark}, push...)
@@ -147,9 +148,9 @@ func (q *Queue) once(ctx context.Context, push []wire.MultiOp, id string) error 
 			q.last = this
 			return nil
 		case errors.Is(err, ops.ErrNodeExists) && bad.Path == path: // another Queue of this session has created it
-			mark = wire.MultiOp{Op: wire.OpSetData, Path: path, Data: []byte(this), Version: ops.Any}
+			mark = ops.SetOp(path, []byte(this), ops.Any)
 		case errors.Is(err, ops.ErrNoNode) && bad.Path == path: // a user has deleted it
-			mark = create(path, []byte(this), wire.FlagEphemeral)
+			mark = txn.Ephemeral(path, []byte(this))
 		case errors.Is(err, ops.ErrNodeExists) && id != "":
 			return errKnown
 		default:
@@ -166,9 +167,9 @@ func useID(folder, id string, now time.Time) []wire.MultiOp {
 	var all []wire.MultiOp
 	for _, days := range []int{-1, 1} {
 		path := folder + day(now, days) + "/" + name
-		all = append(all, create(path, nil, 0), remove(path))
+		all = append(all, txn.Create(path, nil), txn.Delete(path))
 	}
-	return append(all, create(folder+day(now, 0)+"/"+name, nil, 0))
+	return append(all, txn.Create(folder+day(now, 0)+"/"+name, nil))
 }
 
 func day(now time.Time, later int) string {

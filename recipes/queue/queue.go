@@ -177,14 +177,3 @@ func (q *Queue) awaitCreation(ctx context.Context) error {
 		return there, change, err
 	})
 }
-
-func create(path string, data []byte, flags int32) wire.MultiOp {
-	if data == nil {
-		data = []byte{}
-	}
-	return wire.MultiOp{Op: wire.OpCreate, Create: wire.CreateRequest{Path: path, Data: data, ACL: wire.WorldACL(), Flags: flags}}
-}
-
-func remove(path string) wire.MultiOp {
-	return wire.MultiOp{Op: wire.OpDelete, Path: path, Version: ops.Any}
-}
