@@ -75,3 +75,22 @@ func ExampleConn_ExistsW() {
 	fmt.Println(event.Type, event.Path)
 	// Output: created /ready
 }
+
+// Update calls the function again if another client writes in between.
+func ExampleConn_Update() {
+	ctx := context.Background()
+	conn, stop := clustertest.Sandbox() // a program calls ops.Dial
+	defer stop()
+
+	if _, err := conn.Create(ctx, "/hosts", []byte("web1"), ops.CreateOptions{}); err != nil {
+		log.Fatal(err)
+	}
+	stat, err := conn.Update(ctx, "/hosts", func(data []byte, _ ops.Stat) ([]byte, error) {
+		return append(data, ",web2"...), nil
+	})
+	if err != nil {
+		log.Fatal(err)
+	}
+	fmt.Println("version", stat.Version, "has", stat.DataLength, "bytes")
+	// Output: version 1 has 9 bytes
+}
