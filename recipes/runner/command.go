@@ -55,6 +55,10 @@ type Command struct {
 	// that it returns.
 	Muffle func() (restore func())
 
+	// Interrupted, if set, is called when Run forwards a signal that asks the command to end. The
+	// command may then exit with 0 although its work is not done.
+	Interrupted func(syscall.Signal)
+
 	// Tell, if set, gets messages for the user.
 	Tell func(line string)
 	// Notify, if set, gets the events of the lease.

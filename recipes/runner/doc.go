@@ -11,6 +11,7 @@
 // A daemon is a process that has left the group for one of its own. It goes on after a command
 // that has ended by itself. On Linux, Run ends it with a command that gets a signal or loses its
 // lock. Processes that are still in the group when the command has ended have a second to leave it.
+// On Linux this program adopts the orphans of its commands, and reaps them when they end.
 //
 // The guard is a process that outlives this program for a short time. If this program is killed,
 // the guard ends the command and all processes that the command has started, and then closes the

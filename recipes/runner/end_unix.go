@@ -3,6 +3,7 @@
 package runner
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -86,15 +87,21 @@ func (r *run) act() {
 // lose ends the group because the lease is lost.
 func (r *run) lose(why error) {
 	if r.lost == nil {
-		if why == nil {
-			why = errors.New("lost") // a lease without a reason
-		}
-		r.lost = why
-		r.tell("%v: stopping the command", why)
-		r.notify(EventLost, why)
+		r.tell("%v: stopping the command", cmp.Or(why, errNoReason))
 	}
+	r.noteLoss(why)
 	r.mustEnd = all
 	r.end(r.Grace)
+}
+
+var errNoReason = errors.New("lost")
+
+// noteLoss records the first reason for the loss of the lease.
+func (r *run) noteLoss(why error) {
+	if r.lost == nil {
+		r.lost = cmp.Or(why, errNoReason)
+		r.notify(EventLost, r.lost)
+	}
 }
 
 // end sends SIGTERM to the processes that must end, and sets the time of SIGKILL. A second call
@@ -107,7 +114,6 @@ func (r *run) end(grace time.Duration) {
 	if r.termed < r.mustEnd {
 		r.termed = r.mustEnd
 		r.signal(syscall.SIGTERM)
-		r.signal(syscall.SIGCONT) // a stopped process would not handle SIGTERM
 	}
 	r.inform()
 }
@@ -141,9 +147,12 @@ func (r *run) forward(s syscall.Signal) {
 		r.asked[s] = true
 	}
 	r.signal(s)
-	if ends(s) {
-		r.signal(syscall.SIGCONT)
+	reload := s == syscall.SIGHUP && r.status == nil // unless the command dies of it: see changed
+	if ends(s) && !reload {
 		r.mustEnd = all
+		if r.Interrupted != nil && r.status == nil {
+			r.Interrupted(s)
+		}
 	}
 }
 
@@ -151,6 +160,9 @@ func (r *run) forward(s syscall.Signal) {
 func (r *run) changed(status syscall.WaitStatus) {
 	if !status.Stopped() {
 		r.status = &status
+		if status.Signaled() && status.Signal() == syscall.SIGHUP {
+			r.mustEnd = all
+		}
 		switch {
 		case r.groupGone():
 		case r.stage >= ending: // they have got SIGTERM already
@@ -199,16 +211,22 @@ func (r *run) mayStick() bool {
 // out which processes are left.
 func (r *run) signal(s syscall.Signal) {
 	if r.mustEnd == all {
-		signalAll(r.group, r.mark, s, 0)
+		r.signalAll(s, 0)
 	} else {
-		_ = syscall.Kill(-r.group, s)
+		signalAwake(-r.group, s)
 	}
 }
 
 // daemonsGone reports whether all daemons have ended or may go on. It is called after the group has
 // ended.
 func (r *run) daemonsGone() bool {
-	left := daemonsOf(r.group, r.mark, r.began)
+	if len(r.known) == 0 && !r.mayHaveDaemons() {
+		return true
+	}
+	if r.stage == killing && r.mustEnd == all {
+		return r.killRest()
+	}
+	left := r.living()
 	if r.Survivors == SurvivorsKill {
 		r.mustEnd = all
 	}
@@ -220,11 +238,6 @@ func (r *run) daemonsGone() bool {
 	case r.mustEnd == all:
 		if r.termed < all {
 			r.end(r.Leftovers)
-		}
-		for _, p := range left {
-			if r.stage == killing {
-				_ = syscall.Kill(p.pid, syscall.SIGKILL)
-			}
 		}
 		return false
 	case r.Survivors == SurvivorsLeave:

@@ -6,13 +6,12 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 	"syscall"
 	"time"
-	"unsafe"
 
 	"golang.org/x/sys/unix"
 
+	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/reexec"
 )
 
@@ -23,52 +22,21 @@ func dieWithParent(attr *syscall.SysProcAttr, s syscall.Signal) { attr.Pdeathsig
 // toldByKernel returns the process that gets SIGTERM from the kernel when its parent dies.
 func (c *guardedCommand) toldByKernel() int { return c.Group }
 
-// adopters counts the calls of Run that need this program to adopt orphans.
-var adopters struct {
-	mu sync.Mutex
-	n  int
-}
-
-// adoptOrphans makes this program the parent of its orphaned descendants, until every caller
-// has called release. So it can reap them: the first process of a container may not do that, and
-// the kernel counts a dead process as a member of its group until it is reaped. An orphan that has
-// left the group of its command is not reaped before this program ends.
-func adoptOrphans() (release func()) {
-	set := func(to uintptr) { _ = unix.Prctl(unix.PR_SET_CHILD_SUBREAPER, to, 0, 0, 0) } // known since Linux 3.4
-	adopters.mu.Lock()
-	defer adopters.mu.Unlock()
-	if adopters.n == 0 {
-		var was int32
-		if unix.Prctl(unix.PR_GET_CHILD_SUBREAPER, uintptr(unsafe.Pointer(&was)), 0, 0, 0) == nil && was != 0 {
-			return func() {} // the program has set it itself
-		}
-		set(1)
-	}
-	adopters.n++
-	return func() {
-		adopters.mu.Lock()
-		defer adopters.mu.Unlock()
-		if adopters.n--; adopters.n == 0 {
-			set(0)
-		}
-	}
-}
-
 // relative is a living process of a command.
 type relative struct {
 	pid, parent, group int
 	name               string
-	state              string // from the kernel: "D" waits and cannot be stopped, "T" is stopped
-	noEnviron          bool   // its environment is empty, and no exec is under way
-	noMemory           bool   // it is a thread of the kernel, or is exiting
-	inExec             bool   // exec has not yet set up its environment
-	undecided          bool   // it may belong to the command: it gets no signal, and must be looked at again
-	theirs             bool   // it belongs to another zooctl that the command runs
+	state              string        // from the kernel: "D" waits and cannot be stopped, "T" is stopped
+	began              time.Duration // by ops.Awake, rounded down to a clockTick; 0 is unknown
+	noEnviron          bool          // its environment is empty, and no exec is under way
+	noMemory           bool          // it is a thread of the kernel, or is exiting
+	inExec             bool          // exec has not yet set up its environment
+	undecided          bool          // it may belong to the command: it gets no signal, and must be looked at again
+	theirs             bool          // it belongs to another zooctl that the command runs
 }
 
-// family returns the living processes of a command: those of its group, those with its mark in
-// their environment, and the children of these.
-func family(group int, mark string) []relative {
+// allProcesses returns the ids of the processes of the machine.
+func allProcesses() []int {
 	dir, err := os.Open("/proc")
 	if err != nil {
 		return nil
@@ -81,23 +49,35 @@ func family(group int, mark string) []relative {
 			pids = append(pids, pid)
 		}
 	}
-	return among(pids, group, mark)
+	return pids
 }
 
-// among is family, restricted to the processes in pids.
-func among(pids []int, group int, mark string) []relative {
+// clockTick is the unit of times in /proc.
+const clockTick = 10 * time.Millisecond
+
+// among returns the living processes of the family that are in pids. A process group with a member
+// that is older than the command costs one system call for each further member.
+func (f *family) among(pids []int) []relative {
 	var in, out []relative
+	foreign := map[int]bool{0: true} // by process group; threads of the kernel have 0
 	for _, pid := range pids {
+		if group, err := syscall.Getpgid(pid); err == nil && foreign[group] && pid != f.group {
+			continue
+		}
 		r, ok := look(pid)
 		if !ok {
+			continue
+		}
+		if r.group != f.group && r.began > 0 && r.began+clockTick < f.began {
+			foreign[r.group] = true
 			continue
 		}
 		environ, undecided := environOf(pid)
 		if reexec.Is(environ, guardRole) {
 			continue // the guard must outlive the command
 		}
-		marked, theirs := isMarked(environ, mark)
-		if r.theirs = theirs; marked || group > 0 && r.group == group {
+		marked, theirs := isMarked(environ, f.mark)
+		if r.theirs = theirs; marked || f.group > 0 && r.group == f.group {
 			in = append(in, r)
 		} else {
 			r.undecided = undecided
@@ -152,7 +132,7 @@ func readAtOnce(name string) ([]byte, error) {
 		return nil, err
 	}
 	defer func() { _ = unix.Close(fd) }() // it was only read
-	for size := 16 << 10; ; size *= 4 {
+	for size := 1 << 10; ; size *= 8 {
 		b := make([]byte, size)
 		if n, err := unix.Pread(fd, b, 0); n < size {
 			return b[:max(n, 0)], err
@@ -162,7 +142,7 @@ func readAtOnce(name string) ([]byte, error) {
 
 // look returns the state of a process. ok is false if the process is dead.
 func look(pid int) (r relative, ok bool) {
-	text, err := os.ReadFile("/proc/" + strconv.Itoa(pid) + "/stat")
+	text, err := readAtOnce("/proc/" + strconv.Itoa(pid) + "/stat")
 	open, end := bytes.IndexByte(text, '('), bytes.LastIndexByte(text, ')') // the name may hold either
 	if err != nil || open < 0 || end < open {
 		return r, false
@@ -174,6 +154,11 @@ func look(pid int) (r relative, ok bool) {
 	r = relative{pid: pid, name: string(text[open+1 : end]), state: fields[0]}
 	r.parent, _ = strconv.Atoi(fields[1]) // the kernel writes numbers
 	r.group, _ = strconv.Atoi(fields[2])
+	const startTime = 19
+	if len(fields) > startTime {
+		ticks, _ := strconv.ParseInt(fields[startTime], 10, 64)
+		r.began = time.Duration(ticks) * clockTick
+	}
 	const startCode, envStart, envEnd = 23, 47, 48 // exec sets the start of the code after the environment
 	r.noEnviron = len(fields) > envEnd && fields[startCode] != "0" && fields[envStart] == fields[envEnd]
 	const memory = 20
@@ -203,22 +188,21 @@ func stuck(pid int) bool {
 // ids. The kernel assigns ids in order, and starts again after some ten thousands.
 const pidOrderTime = 10 * time.Second
 
-// daemonsOf returns the daemons of a command after the end of its process group. For a short command it needs only a
-// few system calls, because it does not read all processes of the machine.
-func daemonsOf(group int, mark string, began time.Time) []relative {
+// mayHaveDaemons returns false if no process is left after the end of the command's group. For a short
+// command that takes a few system calls instead of a scan.
+func (f *family) mayHaveDaemons() bool {
 	last := 0
-	if text, err := os.ReadFile("/proc/loadavg"); err == nil && time.Since(began) < pidOrderTime {
+	if text, err := readAtOnce("/proc/loadavg"); err == nil && ops.Awake()-f.began < pidOrderTime {
 		last, _ = strconv.Atoi(strings.TrimSpace(string(text[bytes.LastIndexByte(text, ' ')+1:])))
 	}
-	if last < group {
-		return family(group, mark)
+	if last < f.group {
+		return true
 	}
-	here, _ := syscall.Getpgid(0) // it cannot fail
-	var pids []int
-	for pid := group + 1; pid <= last; pid++ {
-		if g, err := syscall.Getpgid(pid); err == nil && g != here {
-			pids = append(pids, pid)
+	// This program adopts orphans, so every daemon is its child or descends from one.
+	for pid := f.group + 1; pid <= last; pid++ {
+		if isChild(pid) && !isCommand(pid) && isChild(pid) { // again, for a command that has just ended
+			return true
 		}
 	}
-	return among(pids, group, mark)
+	return false
 }

@@ -3,8 +3,8 @@
 package runner
 
 import (
+	"os"
 	"syscall"
-	"time"
 )
 
 // dieWithParent has no effect: only Linux has the parent-death signal.
@@ -24,16 +24,24 @@ type relative struct {
 	undecided  bool
 }
 
-// family returns the first process of the group, which represents all of them, until the group has ended. This
-// system cannot find daemons.
-func family(group int, _ string) []relative {
-	if group <= 0 || syscall.Kill(-group, 0) == syscall.ESRCH {
-		return nil
-	}
-	return []relative{{pid: group, group: group}}
+// startProcess is os.StartProcess.
+func startProcess(path string, argv []string, attr *os.ProcAttr) (p *os.Process, done func(), err error) {
+	p, err = os.StartProcess(path, argv, attr)
+	return p, func() {}, err
 }
 
-func daemonsOf(int, string, time.Time) []relative { return nil }
+func allProcesses() []int { return nil }
+
+// among returns the first process of the group, which represents all of them, until the group has ended. This
+// system cannot find daemons.
+func (f *family) among([]int) []relative {
+	if f.group <= 0 || syscall.Kill(-f.group, 0) == syscall.ESRCH {
+		return nil
+	}
+	return []relative{{pid: f.group, group: f.group}}
+}
+
+func (*family) mayHaveDaemons() bool { return false }
 
 // stuck returns false: this system does not show what a process waits for.
 func stuck(int) bool { return false }

@@ -8,11 +8,13 @@ import (
 	"os"
 	"os/exec"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/reexec"
+	"github.com/zooctl/zooctl/recipes/internal/dormant"
 )
 
 // guard is the process that ends commands and their session if this program cannot. All commands of
@@ -21,6 +23,9 @@ type guard struct {
 	start func() error // once
 	proc  *exec.Cmd
 	pipe  *os.File // for orders; closed when this program ends
+
+	alarm  *os.File // closing it wakes a dormant guard
+	orders atomic.Int64
 
 	users int // running commands, plus one for the session; protected by guards.mu
 }
@@ -64,12 +69,19 @@ func Guard(c *ops.Conn) error {
 // begin starts the process. It runs until the session has ended and there is no command.
 func (g *guard) begin(c *ops.Conn) error {
 	defer c.AtEnd(func() { g.leave(c) })
-	cmd, err := reexec.Command(guardRole, fmt.Sprintf("guard of %d", os.Getpid()), nil)
+	cmd, err := reexec.Command(guardRole, fmt.Sprintf("guard of %d", os.Getpid()), []string{dormant.Setting, "GOMAXPROCS=1"})
 	if err != nil {
 		return err
 	}
+	bell, alarm, err := os.Pipe()
+	if err != nil {
+		return err
+	}
+	defer bell.Close() // the guard inherits it
+	cmd.ExtraFiles, g.alarm = []*os.File{bell}, alarm
 	theirs, ours, err := os.Pipe()
 	if err != nil {
+		_ = alarm.Close()
 		return err
 	}
 	cmd.Stdin, cmd.Dir, cmd.SysProcAttr = theirs, "/", &syscall.SysProcAttr{Setsid: true}
@@ -81,6 +93,7 @@ func (g *guard) begin(c *ops.Conn) error {
 	_ = theirs.Close() // the guard has inherited it
 	if err != nil {
 		_ = ours.Close()
+		_ = alarm.Close()
 		return err
 	}
 	g.proc = cmd
@@ -102,6 +115,7 @@ func (g *guard) leave(c *ops.Conn) {
 	_ = g.proc.Process.Kill() // it may have ended by itself
 	_ = g.proc.Wait()
 	_ = g.pipe.Close()
+	_ = g.alarm.Close()
 }
 
 // order is a message to a guard, a line of JSON.
@@ -110,6 +124,7 @@ type order struct {
 
 	Mark  string        `json:",omitempty"` // of the command to which the other fields apply
 	Group int           `json:",omitempty"` // its process group, once it is known
+	Began time.Duration `json:",omitempty"` // just before its start, by ops.Awake
 	Grace time.Duration `json:",omitempty"` // between SIGTERM and SIGKILL
 	Term  time.Duration `json:",omitempty"` // time of SIGTERM unless another order comes, by ops.Awake
 	Kill  time.Duration `json:",omitempty"` // time of SIGKILL
@@ -120,7 +135,14 @@ type order struct {
 // orderTimeout limits the wait for a guard that does not read. The pipe has room for hundreds of orders.
 const orderTimeout = 100 * time.Millisecond
 
+// dormantOrders is the number of orders that may wait for a dormant guard. They fit into the smallest pipe.
+const dormantOrders = 8
+
 func (g *guard) order(o order) error {
+	soon := o.Kill > 0 && min(o.Term, o.Kill)-ops.Awake() < 2*dormant.Seconds*time.Second
+	if g.orders.Add(1) == dormantOrders || soon {
+		_ = g.alarm.Close() // it may be closed already
+	}
 	line, err := json.Marshal(o)
 	if err != nil {
 		return err
@@ -175,7 +197,7 @@ func (r *run) inform() {
 		return
 	}
 	now := ops.Awake()
-	o := order{Mark: r.mark, Group: r.group, Grace: r.Grace, Told: r.stage >= ending}
+	o := order{Mark: r.mark, Group: r.group, Began: r.began, Grace: r.Grace, Told: r.stage >= ending}
 	if last := r.last(); !last.IsZero() {
 		left := time.Until(last)
 		o.Kill = now + left

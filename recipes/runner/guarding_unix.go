@@ -57,7 +57,11 @@ type guarding struct {
 }
 
 // guardedCommand is a command that the guard may have to end.
-type guardedCommand struct{ order }
+type guardedCommand struct {
+	order
+	family
+	killed bool // it has got SIGKILL
+}
 
 func (g *guarding) note(o order) {
 	switch c := g.commands[o.Mark]; {
@@ -66,21 +70,23 @@ func (g *guarding) note(o order) {
 	case o.Gone:
 		delete(g.commands, o.Mark)
 	case c == nil:
-		g.commands[o.Mark] = &guardedCommand{order: o}
+		g.commands[o.Mark] = &guardedCommand{order: o, family: family{group: o.Group, mark: o.Mark, began: o.Began}}
 	default:
 		o.Told = o.Told || c.Told
-		c.order = o
+		c.order, c.group = o, o.Group
 	}
 }
 
 // act ends the commands whose time is up, and returns the time until the next one.
 func (g *guarding) act() time.Duration {
 	now, wait := ops.Awake(), time.Hour
-	for _, c := range g.commands {
+	for mark, c := range g.commands {
 		switch {
 		case c.Kill == 0: // no limit
 		case now >= c.Kill:
-			c.signal(syscall.SIGKILL, 0)
+			if c.kill() {
+				delete(g.commands, mark)
+			}
 			wait = min(wait, maxPoll) // repeated, because the group may have new processes
 		case now >= c.Term && !c.Told:
 			c.term(0)
@@ -108,7 +114,7 @@ func (g *guarding) inherit() int {
 	}
 	for pause := minPoll; ; pause = min(2*pause, maxPoll) {
 		for mark, c := range g.commands {
-			if len(family(c.Group, mark)) == 0 {
+			if len(c.living()) == 0 {
 				delete(g.commands, mark)
 			}
 		}
@@ -131,8 +137,15 @@ func (g *guarding) inherit() int {
 // term sends SIGTERM to the processes of the command, except for one.
 func (c *guardedCommand) term(except int) {
 	c.Told = true
-	c.signal(syscall.SIGTERM, except)
-	c.signal(syscall.SIGCONT, 0) // a stopped process would not handle SIGTERM
+	c.signalAll(syscall.SIGTERM, except)
 }
 
-func (c *guardedCommand) signal(s syscall.Signal, except int) { signalAll(c.Group, c.Mark, s, except) }
+// kill kills the processes of the command, and reports whether all have ended.
+func (c *guardedCommand) kill() bool {
+	if c.killed {
+		return c.killRest()
+	}
+	c.killed = true
+	c.signalAll(syscall.SIGKILL, 0)
+	return len(c.known) == 0
+}

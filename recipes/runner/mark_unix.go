@@ -5,8 +5,8 @@ package runner
 import (
 	"crypto/rand"
 	"os"
+	"os/exec"
 	"strings"
-	"syscall"
 )
 
 // EnvRun is the variable that marks the processes of a command. If zooctl runs under another zooctl,
@@ -26,7 +26,9 @@ func marked(env []string) (with []string, mark string) {
 			value = above + "/" + mark
 		}
 	}
-	return append(env[:len(env):len(env)], EnvRun+"="+value), mark
+	// Environ keeps the last value of each name. Shells would do that too, but other programs read the first.
+	all := exec.Cmd{Env: append(env[:len(env):len(env)], EnvRun+"="+value)}
+	return all.Environ(), mark
 }
 
 // isMarked reports whether an environment has the mark of a command, and whether other marks follow:
@@ -39,18 +41,4 @@ func isMarked(environ []byte, mark string) (is, theirs bool) {
 		}
 	}
 	return is, theirs
-}
-
-// signalAll sends s to the processes of a command, except for one. Processes of another zooctl,
-// which the command runs, get signals from that one; only SIGKILL goes to all.
-func signalAll(group int, mark string, s syscall.Signal, except int) {
-	if group > 0 && except == 0 {
-		_ = syscall.Kill(-group, s) // the whole group at once; it may have ended
-	}
-	for _, r := range family(group, mark) {
-		if r.pid == except || r.undecided || r.theirs && s != syscall.SIGKILL || r.group == group && except == 0 {
-			continue
-		}
-		_ = syscall.Kill(r.pid, s)
-	}
 }

@@ -10,6 +10,8 @@ import (
 	"os/signal"
 	"syscall"
 	"time"
+
+	"github.com/zooctl/zooctl/ops"
 )
 
 // There is no event for the end of a process group, so Run polls it.
@@ -60,6 +62,7 @@ func Run(ctx context.Context, c Command, lease Lease) (Outcome, error) {
 	release := adoptOrphans()
 	defer release()
 	r.Env, r.mark = marked(c.Env)
+	r.began = ops.Awake()
 	r.hire()
 	defer r.dismiss()
 	r.notify(EventAcquired, nil)
@@ -98,12 +101,10 @@ type run struct {
 	tty     *terminal
 	pipes   pipes
 
-	mark    string // in the environment of its processes
+	family
 	guard   *guard // or nil
 	told    order  // last order to the guard
 	refresh time.Time
-	began   time.Time
-	group   int                     // process id of the first process and of its group
 	changes chan syscall.WaitStatus // of the first process; the last one is its end
 	pause   time.Duration           // until the next poll of the group
 
@@ -218,6 +219,11 @@ func (r *run) watch(ctx context.Context) {
 		case <-timer.C:
 		}
 		r.act()
+	}
+	select {
+	case <-lost: // at the same time as the end of the command
+		r.noteLoss(r.lease.Err())
+	default:
 	}
 }
 

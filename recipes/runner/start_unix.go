@@ -6,7 +6,6 @@ import (
 	"os"
 	"runtime"
 	"syscall"
-	"time"
 )
 
 // start starts the command in a group of its own. The goroutine that forks
@@ -28,7 +27,6 @@ func (r *run) start(path string) error {
 	}
 	r.tty.foreground(attr.Sys, r.Stdin, r.Stdout)
 
-	r.began = time.Now()
 	r.changes = make(chan syscall.WaitStatus)
 	type started struct {
 		pid int
@@ -38,11 +36,12 @@ func (r *run) start(path string) error {
 	go func() {
 		runtime.LockOSThread()
 		defer runtime.UnlockOSThread()
-		p, err := os.StartProcess(path, r.Argv, attr)
+		p, done, err := startProcess(path, r.Argv, attr)
 		if err != nil {
 			begun <- started{err: err}
 			return
 		}
+		defer done()
 		begun <- started{pid: p.Pid}
 		report(p.Pid, r.changes)
 		_ = p.Release() // it is reaped, so this releases the handle only
