@@ -4,17 +4,15 @@ import (
 	"cmp"
 	"fmt"
 	"math"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 
 	"github.com/zooctl/zooctl/internal/lockname"
 )
 
-// unique matches the random id in the names of Curator, kazoo and this package, after its hyphens are removed.
-var unique = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[0-9a-f]{32}$`) })
+// isUnique reports whether id is the random part of a name of Curator, kazoo or this package, without hyphens.
+func isUnique(id string) bool { return len(id) == 32 && strings.Trim(id, "0123456789abcdef") == "" }
 
 // contender is a znode in a queue.
 type contender struct {
@@ -52,7 +50,7 @@ func contenders(path string, children []string) ([]contender, error) {
 		}
 		c := contender{name: name, number: n, mark: mark, party: name}
 		id := strings.ReplaceAll(strings.TrimPrefix(strings.TrimSuffix(name, mark+number), "_c_"), "-", "")
-		if unique().MatchString(id) {
+		if isUnique(id) {
 			c.party = id
 		}
 		queue = append(queue, c)

@@ -54,7 +54,7 @@ const kazooHolds = "kazoo's Semaphore is in use there and counts other permits: 
 // of this kind and layout, or "".
 func overlooks(path string, children []string, k Kind, l Layout) string {
 	if k == Permit {
-		if slices.ContainsFunc(children, unique().MatchString) {
+		if slices.ContainsFunc(children, isUnique) {
 			return kazooHolds
 		}
 		return ""

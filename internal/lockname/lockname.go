@@ -2,25 +2,41 @@
 // zooctl, Curator and kazoo, and of ZooKeeper's own WriteLock ("x-") and election example ("-n_").
 package lockname
 
-import (
-	"regexp"
-	"strings"
-	"sync"
-)
+import "strings"
 
-// pattern is compiled on demand, to keep the start of the program short.
-var pattern = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`(__READ__lock-|__READ____lock__|(?:^|-)lock-|__lock__|__rlock__|__READ__|__WRIT__|^x-[0-9]+-|-latch-|-lease-|-n_)(-?[0-9]{9,10})$`)
-})
+// marks stand before the sequence number. Each is listed before its own suffixes.
+var marks = []string{"__READ__lock-", "__READ____lock__", "-lock-", "__lock__", "__rlock__", "__READ__", "__WRIT__", "-latch-", "-lease-", "-n_"}
+
+const digits = "0123456789"
 
 // Split returns the two parts at the end of a name: the mark of the kind of lock, and the sequence
-// number. ok is false for other znodes.
+// number. ok is false for other znodes. Every waiter parses the whole queue, for which a regular
+// expression is too slow.
 func Split(name string) (mark, number string, ok bool) {
-	m := pattern().FindStringSubmatch(name)
-	if m == nil || len(m[2]) < 10 { // a number has nine digits only after a minus
-		return "", "", false
+	stem := strings.TrimRight(name, digits)
+	number = name[len(stem):]
+	if mark = markOf(stem); mark != "" && len(number) == 10 {
+		return mark, number, true
 	}
-	return m[1], m[2], true
+	stem, negative := strings.CutSuffix(stem, "-")
+	if mark = markOf(stem); mark != "" && negative && (len(number) == 9 || len(number) == 10) {
+		return mark, "-" + number, true
+	}
+	return "", "", false
+}
+
+// markOf returns the mark at the end of a name without its number, or "".
+func markOf(stem string) string {
+	for _, mark := range marks {
+		if strings.HasSuffix(stem, mark) {
+			return mark
+		}
+	}
+	session, isWriteLock := strings.CutPrefix(stem, "x-")
+	if stem == "lock-" || isWriteLock && session != "-" && strings.TrimLeft(session, digits) == "-" {
+		return stem
+	}
+	return ""
 }
 
 // IsReader reports whether mark is that of a shared lock.

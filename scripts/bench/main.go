@@ -66,6 +66,7 @@ const (
 	partWatch   = "watch"
 	partBarrier = "barrier"
 	partLocks   = "locks"
+	partJobs    = "jobs"
 	partKeys    = "keys"
 	partTrees   = "trees"
 	partMillion = "million"
@@ -77,7 +78,7 @@ func parts() []string {
 }
 
 func apart() []string {
-	return []string{partQueues, partWatch, partBarrier, partLocks, partKeys, partTrees, partMillion, partLatency}
+	return []string{partQueues, partWatch, partBarrier, partLocks, partJobs, partKeys, partTrees, partMillion, partLatency}
 }
 
 func main() {

@@ -30,6 +30,7 @@ func sections() []section {
 		{[]string{partQueues}, compared(0, warmed(measureQueues), (*results).queueTable)},
 		{[]string{partBarrier}, compared(0, warmed(measureBarrier), (*results).table)},
 		{[]string{partLocks}, compared(0, warmed(measureLocks), (*results).lockTable)},
+		{[]string{partJobs}, measureJobs},
 		{[]string{partWatch}, timed(measureWatches, watchTable)},
 		{[]string{partTrees}, untimed(compared(treeRounds, measureTrees(100_000), (*results).treeTable))},
 		{[]string{partMillion}, untimed(compared(1, measureTrees(1_000_000), (*results).treeTable))},

@@ -3,12 +3,9 @@ package main
 import (
 	"bufio"
 	"context"
-	"encoding/base64"
 	"errors"
 	"fmt"
 	"io"
-	"net"
-	"net/http"
 	"os/exec"
 	"path/filepath"
 	"slices"
@@ -148,67 +145,6 @@ func (w *watcher) read(value string) error {
 			return err
 		}
 	}
-}
-
-// startEtcd starts a server of etcd, with its data on the same disk as the others', and
-// returns its address. Where there is none to start, the error is exec.ErrNotFound.
-func startEtcd(ctx context.Context, dir string) (string, error) {
-	for _, name := range []string{"etcd", "etcdctl"} {
-		if _, err := exec.LookPath(name); err != nil {
-			return "", err
-		}
-	}
-	var urls []string
-	for range 2 {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			return "", err
-		}
-		urls = append(urls, "http://"+l.Addr().String())
-		_ = l.Close() // etcd opens its sockets itself
-	}
-	if _, err := held(ctx, "etcd", "--data-dir", filepath.Join(dir, "etcd"), "--log-level", "error", "--listen-client-urls", urls[0], "--advertise-client-urls", urls[0],
-		"--listen-peer-urls", urls[1], "--initial-advertise-peer-urls", urls[1], "--initial-cluster", "default="+urls[1]); err != nil {
-		return "", err
-	}
-	for end := time.Now().Add(ensembleTimeout); ; {
-		err := putEtcd(ctx, urls[0], "")
-		if err == nil {
-			return urls[0], nil
-		}
-		if time.Now().After(end) {
-			return "", err
-		}
-		if err := pause(ctx, 50*time.Millisecond); err != nil {
-			return "", err
-		}
-	}
-}
-
-// etcdctl is a command line for a server of etcd.
-func etcdctl(url string, args ...string) []string {
-	return append([]string{"env", "ETCDCTL_API=3", "etcdctl", "--endpoints", url}, args...)
-}
-
-// putEtcd sets the key that is watched.
-func putEtcd(ctx context.Context, url, value string) error {
-	body := fmt.Sprintf(`{"key":%q,"value":%q}`, base64.StdEncoding.EncodeToString([]byte(etcdKey)), base64.StdEncoding.EncodeToString([]byte(value)))
-	req, err := http.NewRequestWithContext(ctx, http.MethodPost, url+"/v3/kv/put", strings.NewReader(body))
-	if err != nil {
-		return err
-	}
-	resp, err := http.DefaultClient.Do(req)
-	if err != nil {
-		return err
-	}
-	defer resp.Body.Close()
-	if _, err := io.Copy(io.Discard, resp.Body); err != nil {
-		return err
-	}
-	if resp.StatusCode != http.StatusOK {
-		return errors.New(resp.Status)
-	}
-	return nil
 }
 
 // watchTable renders how long the watchers took. There is none without any.

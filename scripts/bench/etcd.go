@@ -1,0 +1,103 @@
+package main
+
+import (
+	"context"
+	"encoding/base64"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"time"
+)
+
+// startEtcd is startEtcds for a single server.
+func startEtcd(ctx context.Context, dir string) (string, error) {
+	urls, err := startEtcds(ctx, dir, 1)
+	return strings.Join(urls, ""), err
+}
+
+// startEtcds starts n servers of etcd, with their data on the same disk as the others', and returns their
+// addresses. If etcd is not installed, the error is exec.ErrNotFound.
+func startEtcds(ctx context.Context, dir string, n int) ([]string, error) {
+	for _, name := range []string{"etcd", "etcdctl"} {
+		if _, err := exec.LookPath(name); err != nil {
+			return nil, err
+		}
+	}
+	urls, err := freeURLs(2 * n)
+	if err != nil {
+		return nil, err
+	}
+	clients, peers := urls[:n], urls[n:]
+	var members []string
+	for i, peer := range peers {
+		members = append(members, fmt.Sprintf("etcd%d=%s", i, peer))
+	}
+	for i, peer := range peers {
+		name := fmt.Sprint("etcd", i)
+		_, err := held(ctx, "etcd", "--name", name, "--data-dir", filepath.Join(dir, name), "--log-level", "error",
+			"--listen-client-urls", clients[i], "--advertise-client-urls", clients[i],
+			"--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer, "--initial-cluster", strings.Join(members, ","))
+		if err != nil {
+			return nil, err
+		}
+	}
+	for end := time.Now().Add(ensembleTimeout); ; {
+		if err := putEtcd(ctx, clients[0], ""); err == nil || time.Now().After(end) {
+			return clients, err
+		}
+		if err := pause(ctx, 50*time.Millisecond); err != nil {
+			return nil, err
+		}
+	}
+}
+
+// freeURLs returns addresses on loopback for etcd, which opens its sockets itself.
+func freeURLs(n int) (urls []string, err error) {
+	for range n {
+		l, err := net.Listen("tcp", "127.0.0.1:0")
+		if err != nil {
+			return nil, err
+		}
+		defer l.Close()
+		urls = append(urls, "http://"+l.Addr().String())
+	}
+	return urls, nil
+}
+
+func etcdVersion(ctx context.Context) (version string, err error) {
+	out, err := exec.CommandContext(ctx, "etcd", "--version").Output()
+	if err == nil {
+		_, err = fmt.Sscanf(string(out), "etcd Version: %s", &version)
+	}
+	return version, err
+}
+
+// etcdctl is a command line for a server of etcd.
+func etcdctl(url string, args ...string) []string {
+	return append([]string{"env", "ETCDCTL_API=3", "etcdctl", "--endpoints", url}, args...)
+}
+
+// putEtcd sets the key that is watched.
+func putEtcd(ctx context.Context, url, value string) error {
+	body := fmt.Sprintf(`{"key":%q,"value":%q}`, base64.StdEncoding.EncodeToString([]byte(etcdKey)), base64.StdEncoding.EncodeToString([]byte(value)))
+	req, err := http.NewRequestWithContext(ctx, http.MethodPost, url+"/v3/kv/put", strings.NewReader(body))
+	if err != nil {
+		return err
+	}
+	resp, err := http.DefaultClient.Do(req)
+	if err != nil {
+		return err
+	}
+	defer resp.Body.Close()
+	if _, err := io.Copy(io.Discard, resp.Body); err != nil {
+		return err
+	}
+	if resp.StatusCode != http.StatusOK {
+		return errors.New(resp.Status)
+	}
+	return nil
+}

@@ -1,0 +1,78 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+// measureJobs counts whole commands that run 'true' under one lock, beside etcdctl.
+func measureJobs(ctx context.Context, o *options, talk io.Writer) (table string, err error) {
+	_, err = onBed(ctx, func(b *bed) ([]command, error) {
+		ctx, cancel := context.WithCancel(ctx)
+		defer cancel()
+		etcd, err := startEtcds(ctx, b.dir, size)
+		if err != nil {
+			return nil, fmt.Errorf("etcd: %w", err)
+		}
+		version, err := etcdVersion(ctx)
+		if err != nil {
+			return nil, err
+		}
+		table, err = compareJobs(ctx, o, talk, []command{
+			{title: "`zooctl lock run`, embedded", argv: []string{b.zooctl, "-z", b.servers, "lock", "run", "/job", "--", "true"}},
+			{title: "`etcdctl lock` " + version, argv: []string{"etcdctl", "--endpoints", strings.Join(etcd, ","), "lock", "/job", "--", "true"}},
+		})
+		return nil, err
+	})
+	return table, err
+}
+
+func compareJobs(ctx context.Context, o *options, talk io.Writer, rivals []command) (string, error) {
+	titles := []string{rivals[0].title, rivals[1].title}
+	var r results
+	for round := range o.rounds + 1 { // the first one warms up
+		for _, c := range rivals {
+			f := &figures{title: c.title}
+			for _, scripts := range []int{1, 20} {
+				rate, err := c.rate(ctx, scripts, o.duration)
+				if err != nil {
+					return "", err
+				}
+				f.add(fmt.Sprintf("scripts in line: %d", scripts), perSecond, rate)
+			}
+			if round > 0 {
+				r.add(c.title, f)
+			}
+		}
+		slices.Reverse(rivals)
+		fmt.Fprintf(talk, "round %d of %d\n", round, o.rounds)
+	}
+	return fmt.Sprintf("%s; %d rounds of %v.\n\n%s", machine(), o.rounds, o.duration, r.table(titles)), nil
+}
+
+// rate returns how often the command ends in a second if several scripts repeat it.
+func (c *command) rate(ctx context.Context, scripts int, length time.Duration) (float64, error) {
+	env := append(os.Environ(), "ETCDCTL_API=3")
+	errs := make([]error, scripts)
+	var runs atomic.Int64
+	var wg sync.WaitGroup
+	began := time.Now()
+	for i := range scripts {
+		wg.Go(func() {
+			for errs[i] == nil && time.Since(began) < length {
+				_, errs[i] = c.run(ctx, "", env)
+				runs.Add(1)
+			}
+		})
+	}
+	wg.Wait()
+	return float64(runs.Load()) / time.Since(began).Seconds(), errors.Join(errs...)
+}
