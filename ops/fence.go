@@ -17,13 +17,50 @@ type fenceKey struct{}
 //
 // The paths are relative to the chroot of the Conn.
 func Fence(ctx context.Context, nodes ...string) context.Context {
-	return context.WithValue(ctx, fenceKey{}, append(slices.Clip(fences(ctx)), nodes...))
+	locks := slices.Clip(fences(ctx))
+	for _, node := range nodes {
+		locks = append(locks, fenceLock{node: node})
+	}
+	return context.WithValue(ctx, fenceKey{}, locks)
 }
 
-// fences returns the znodes in ctx that writes need.
-func fences(ctx context.Context) []string {
-	nodes, _ := ctx.Value(fenceKey{}).([]string)
-	return nodes
+// FenceAt is [Fence] for a lock on the ensemble with these servers. The path of its znode includes any chroot.
+//
+// No transaction spans ensembles. Before each write to another one, held must report whether the lock is held.
+func FenceAt(ctx context.Context, servers []string, node string, held func(context.Context) (bool, error)) context.Context {
+	return context.WithValue(ctx, fenceKey{}, append(slices.Clip(fences(ctx)), fenceLock{node, servers, held}))
+}
+
+// fenceLock is a lock that writes need. Fence sets only node.
+type fenceLock struct {
+	node    string
+	servers []string
+	held    func(context.Context) (bool, error)
+}
+
+func fences(ctx context.Context) []fenceLock {
+	locks, _ := ctx.Value(fenceKey{}).([]fenceLock)
+	return locks
+}
+
+// locate returns the path of a lock on this ensemble, with the chroot. It returns "" for a lock that is held
+// on another ensemble.
+func (c *Conn) locate(ctx context.Context, l fenceLock) (string, error) {
+	if l.held == nil {
+		return under(c.cfg.Chroot, l.node), nil
+	}
+	if slices.ContainsFunc(l.servers, func(s string) bool { return slices.Contains(c.cfg.Servers, s) }) {
+		return l.node, nil
+	}
+	// These may be other names for the same servers. The name of a lock's znode is unique.
+	if err := c.ask(ctx, "exists", wire.OpExists, l.node, &wire.PathWatchRequest{Path: l.node}, &wire.Stat{}); err == nil {
+		return l.node, nil
+	}
+	held, err := l.held(ctx)
+	if err == nil && !held {
+		err = fmt.Errorf("%w: %s is gone", ErrFenced, l.node)
+	}
+	return "", err
 }
 
 // write is a write request as it is sent. If it needs znodes, it is a multi that first checks them.
@@ -36,9 +73,8 @@ type write struct {
 
 // fence builds the request for a write with ctx.
 func (c *Conn) fence(ctx context.Context, op wire.Op, body wire.Record) (write, error) {
-	w := write{op: op, body: body, locks: fences(ctx)}
-	if len(w.locks) == 0 || !changes(op) {
-		w.locks = nil
+	w := write{op: op, body: body}
+	if len(fences(ctx)) == 0 || !changes(op) {
 		return w, nil
 	}
 	switch op {
@@ -47,8 +83,18 @@ func (c *Conn) fence(ctx context.Context, op wire.Op, body wire.Record) (write, 
 		return w, fmt.Errorf("%w: a transaction cannot contain %v", ErrNoFence, op)
 	}
 	f := &fenced{op: op, body: body}
-	for _, n := range w.locks {
-		f.checks = append(f.checks, wire.CheckRequest{Path: under(c.cfg.Chroot, n), Version: Any})
+	for _, l := range fences(ctx) {
+		node, err := c.locate(ctx, l)
+		if err != nil {
+			return w, err
+		}
+		if node != "" {
+			f.checks = append(f.checks, wire.CheckRequest{Path: node, Version: Any})
+			w.locks = append(w.locks, outside(c.cfg.Chroot, node))
+		}
+	}
+	if len(w.locks) == 0 {
+		return w, nil
 	}
 	w.op, w.body, w.single = wire.OpMulti, f, op != wire.OpMulti
 	return w, nil

@@ -36,7 +36,10 @@ func Examine(ctx context.Context, c *ops.Conn, path string) ([]Finding, error) {
 		return nil, err
 	}
 	found := worn(path, stat)
-	if slices.Contains(names, permits) && slices.Contains(names, line) {
+	switch there, err := isSemaphore(ctx, c, path, names); {
+	case err != nil:
+		return nil, err
+	case there:
 		return append(found, Finding{true, path, "a semaphore is there, not a lock", "use another path for the lock"}), nil
 	}
 	slices.Sort(names)

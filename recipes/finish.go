@@ -6,28 +6,33 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/budget"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/lease"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
 const (
-	releaseTime     = 5 * time.Second // how long to wait for servers to release a lock
-	lostReleaseTime = time.Second     // the same for a lock that is lost
-	quietTime       = time.Second     // delay before the user is told about the wait
+	releaseTime     = budget.Stall + budget.ServerChange // how long to wait for servers to release a lock
+	lostReleaseTime = time.Second                        // the same for a lock that is lost
+	quietTime       = time.Second                        // delay before the user is told about the wait
 )
 
 // giveBack releases the lock after a command. It waits only briefly for servers that do not answer, since the
-// end of the session releases the lock too.
-func (h *Held) giveBack(ctx context.Context, o runner.Outcome) {
+// end of the session releases the lock too. It returns the reason if it finds that the lock was lost.
+func (h *Held) giveBack(ctx context.Context, o runner.Outcome) (lost error) {
 	limit := releaseTime
 	if o.Lost && !errors.Is(o.LostErr, lease.ErrDeleted) {
 		limit = lostReleaseTime
 	}
-	err := h.finish(ctx, min(limit, h.c.SessionTimeout()), "release "+h.Path(), h.Release)
+	err := h.finish(ctx, min(limit, h.c.SessionTimeout()), "release "+h.Path(), func(ctx context.Context) (err error) {
+		lost, err = h.release(ctx)
+		return err
+	})
 	if err != nil {
 		_ = h.c.Close() // the session expires even if this fails
 	}
+	return lost
 }
 
 // finish calls f with a time limit, even if ctx has ended. It tells the user if that takes long.

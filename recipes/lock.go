@@ -1,6 +1,7 @@
 package recipes
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -19,6 +20,8 @@ var (
 	ErrBusy = errors.New("another client holds the lock")
 	// ErrWaited means that the time to wait is over.
 	ErrWaited = errors.New("the lock did not become free in time")
+	// ErrHalted means that a client was asked to halt at the first final failure, and a command has failed.
+	ErrHalted = errors.New("halted after a failure")
 	// ErrBadLock means that there is unexpected data under the path of a lock.
 	ErrBadLock = errors.New("unexpected data under the lock path")
 	// ErrBadData means that data does not fit the recipe, for example a counter without a number. It matches
@@ -70,6 +73,7 @@ func AcquireAll(ctx context.Context, c *ops.Conn, paths []string, opts LockOptio
 
 // acquire enters the queue and waits. If another client deletes its znodes, it enters again, at the end.
 func acquire(ctx context.Context, c *ops.Conn, paths []string, opts LockOptions) (*Held, error) {
+	opts.Terms.Asked = cmp.Or(opts.Terms.Asked, time.Now())
 	if opts.Try {
 		for _, path := range paths {
 			if err := free(ctx, c, path, opts.Kind); err != nil {

@@ -1,6 +1,7 @@
 package recipes
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -46,6 +47,7 @@ func Enter(ctx context.Context, c *ops.Conn, paths []string, opts LockOptions) (
 	if opts.Data == nil {
 		opts.Data = []byte(Who())
 	}
+	opts.Terms.Asked = cmp.Or(opts.Terms.Asked, time.Now())
 	// If a name lacks Curator's mark, Curator compares the whole name with its sequence numbers. A name that
 	// begins with a letter is greater than any number, so Curator never waits for it.
 	p := &Place{c: c, opts: opts, guid: "f" + NewID()[1:]}

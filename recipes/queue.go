@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/budget"
+	"github.com/zooctl/zooctl/internal/lockname"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/lease"
 	"github.com/zooctl/zooctl/recipes/runner"
@@ -162,7 +163,7 @@ func (p *Place) before(ctx context.Context, s *spot) ([]contender, error) {
 	if here < 0 || partly {
 		return nil, lease.ErrDeleted
 	}
-	if err := p.judge(s.path, names, queue); err != nil {
+	if err := p.judge(ctx, s.path, names, queue); err != nil {
 		return nil, err
 	}
 	return slices.DeleteFunc(queue[:here], func(c contender) bool { return p.opts.Kind == Reader && c.shared() }), nil
@@ -203,8 +204,11 @@ func (p *Place) list(ctx context.Context, s *spot) ([]string, error) {
 const lowSequence = 1 << 27
 
 // judge fails if the path cannot be used for this lock, and warns of possible problems.
-func (p *Place) judge(path string, names []string, queue []contender) error {
-	if slices.Contains(names, line) && slices.Contains(names, permits) {
+func (p *Place) judge(ctx context.Context, path string, names []string, queue []contender) error {
+	switch there, err := isSemaphore(ctx, p.c, path, names); {
+	case err != nil:
+		return err
+	case there:
 		return fmt.Errorf("lock %s: %w: a semaphore is there", path, ErrBadLock)
 	}
 	if p.opts.Tell == nil && !p.opts.Strict {
@@ -220,6 +224,30 @@ func (p *Place) judge(path string, names []string, queue []contender) error {
 		p.tell(fmt.Sprintf("%s: %d sequence numbers are left for the clients that queue there; delete the path when it is not in use, and they start again at 0", path, 1<<31-1-last))
 	}
 	return nil
+}
+
+// isSemaphore reports whether path, which has the children names, belongs to a semaphore.
+func isSemaphore(ctx context.Context, c *ops.Conn, path string, names []string) (bool, error) {
+	if !slices.Contains(names, permits) {
+		return false, nil
+	}
+	if slices.Contains(names, line) {
+		return true, nil
+	}
+	held, err := contendersAt(ctx, c, ops.Join(path, permits))
+	return slices.ContainsFunc(held, func(c contender) bool { return lockname.IsPermit(c.mark) }), err
+}
+
+// contendersAt reads the queue at path, which may be missing.
+func contendersAt(ctx context.Context, c *ops.Conn, path string) ([]contender, error) {
+	names, err := retry(ctx, func() ([]string, error) {
+		names, _, err := c.Children(ctx, path)
+		return names, err
+	})
+	if err != nil && !errors.Is(err, ops.ErrNoNode) {
+		return nil, err
+	}
+	return contenders(path, names)
 }
 
 // tell passes a warning to the user, once.

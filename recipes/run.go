@@ -2,13 +2,15 @@ package recipes
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
-	"slices"
 	"strconv"
 	"strings"
+	"syscall"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/enclosing"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
@@ -47,30 +49,52 @@ func RunLocked(ctx context.Context, c *ops.Conn, path string, opts LockOptions, 
 // ended. The environment tells the command what is held. Run applies LockOptions.Terms. If the
 // znodes cannot be deleted, it closes the session, as [Acquire] does.
 func (h *Held) Run(ctx context.Context, cmd runner.Command) (runner.Outcome, error) {
-	o, err := h.run(ctx, cmd)
-	h.giveBack(ctx, o)
+	var o runner.Outcome
+	once, err := h.beginOnce(ctx)
+	if err == nil {
+		err = h.Settle(ctx)
+	}
+	began := time.Now()
+	if err == nil {
+		o, err = h.run(ctx, cmd, once)
+	}
+	ran := err == nil
+	if rest := h.terms.MinHold - time.Since(began); rest > 0 && ran && !o.Lost {
+		ran = false // a loss from now on is none of the command
+		if errors.Is(h.keep(ctx, rest), runner.ErrNoLease) && h.tell != nil {
+			h.tell(fmt.Sprintf("%s was lost after the command had ended: %v", h.Path(), h.Err()))
+		}
+	}
+	if lost := h.giveBack(ctx, o); lost != nil && ran && !o.Lost { // since the last heartbeat
+		o.Lost, o.LostErr = true, lost
+		if cmd.Notify != nil {
+			cmd.Notify(runner.Event{Event: runner.EventLost, Path: h.Path(), Node: h.Node(), Fence: h.fence, Reason: lost.Error()})
+		}
+	}
 	return o, err
 }
 
-func (h *Held) run(ctx context.Context, cmd runner.Command) (runner.Outcome, error) {
-	if err := h.checkDone(ctx); err != nil {
-		return runner.Outcome{}, err
-	}
-	if err := h.Settle(ctx); err != nil {
-		return runner.Outcome{}, err
-	}
+// run runs the command, and records its success if once is not nil.
+func (h *Held) run(ctx context.Context, cmd runner.Command, once *onceRun) (runner.Outcome, error) {
 	cmd.Env = h.environment(cmd.Env)
-	began, now := time.Now(), h.now()
-	limited, cancel := ops.Within(ctx, h.terms.MaxHold, errHeldLong)
+	interrupted, callers := false, cmd.Interrupted
+	cmd.Interrupted = func(s syscall.Signal) {
+		interrupted = true
+		if callers != nil {
+			callers(s)
+		}
+	}
+	limited, cancel := ops.Within(ctx, h.terms.MaxHold, ErrHeldLong)
 	defer cancel()
 	stop := h.watchNewcomers(limited)
 	o, err := runner.Run(limited, cmd, h)
 	stop()
-	if err == nil && !o.Lost && o.Code == 0 && h.terms.once() {
-		err = h.recordDone(ctx, now)
-	}
-	if rest := h.terms.MinHold - time.Since(began); rest > 0 && err == nil {
-		_ = h.keep(ctx, rest) // the command has run, whatever ends the wait
+	switch {
+	case err != nil, o.Lost, o.Code != 0, once == nil:
+	case !interrupted:
+		err = h.recordDone(ctx, once)
+	case h.tell != nil:
+		h.tell("the command was interrupted, so it is not recorded as done")
 	}
 	return o, err
 }
@@ -80,7 +104,7 @@ func (h *Held) environment(env []string) []string {
 	if env == nil {
 		env = os.Environ()
 	}
-	return append(slices.Clip(env), // the last value of a name counts
+	return append(enclosing.Add(env, h.names...), // the last value of a name counts
 		EnvLockPath+"="+strings.Join(h.Paths(), "\n"),
 		EnvLockNode+"="+strings.Join(h.names, "\n"),
 		EnvFence+"="+strconv.FormatInt(h.Fence(), 10),

@@ -18,8 +18,9 @@ const (
 )
 
 var (
-	errFull = WithText(ErrBusy, "every permit is taken")
-	errLate = WithText(ErrWaited, "no permit became free in time")
+	errFull      = WithText(ErrBusy, "every permit is taken")
+	errLockThere = WithText(ErrBadLock, "a lock or an election is there, which a semaphore does not exclude; use another path")
+	errLate      = WithText(ErrWaited, "no permit became free in time")
 )
 
 // AcquirePermit asks for one of n permits and returns when it is held. Apart from that it behaves like
@@ -33,7 +34,7 @@ var (
 // the last one wins. If it falls below the number of holders, they keep their permits, and the next client
 // waits until enough are released.
 //
-// It fails with [ErrBadLock] if kazoo's Semaphore is in use at path, because that counts other permits.
+// It fails with [ErrBadLock] if a lock or kazoo's Semaphore is in use at path: they count other znodes.
 func AcquirePermit(ctx context.Context, c *ops.Conn, path string, n int, opts LockOptions) (*Held, error) {
 	if err := ops.CheckPath(path); err != nil {
 		return nil, fmt.Errorf("semaphore %s: %w", path, err)
@@ -55,10 +56,12 @@ type semaphore struct {
 	n      int  // number of permits, as far as known
 	stated bool // this client has written n, so a different number is newer
 	opts   LockOptions
+	taken  string // with TakePermit, the start of the name of the permit
 }
 
 func (s *semaphore) acquire(ctx context.Context) (*Held, error) {
-	if err := s.check(ctx); err != nil {
+	again := func(err error) bool { return !s.opts.Try && patient(ctx, err) }
+	if err := ops.Retry(ctx, again, func() error { return s.check(ctx) }); err != nil {
 		return nil, err
 	}
 	for {
@@ -72,7 +75,7 @@ func (s *semaphore) acquire(ctx context.Context) (*Held, error) {
 	}
 }
 
-// check fails if kazoo's Semaphore is in use at the path, and with Try if no permit is free. It writes
+// check fails if a lock or kazoo's Semaphore is in use at the path, and with Try if no permit is free. It writes
 // nothing: kazoo counts every child of the path as a permit.
 func (s *semaphore) check(ctx context.Context) error {
 	names, err := s.c.FreshChildren(ctx, s.path)
@@ -85,7 +88,10 @@ func (s *semaphore) check(ctx context.Context) error {
 	if warning := overlooks(s.path, names, Permit, Curator); warning != "" {
 		return fmt.Errorf("semaphore %s: %w", s.path, WithText(ErrBadLock, "%s", warning))
 	}
-	if !s.opts.Try {
+	if queue, _ := contenders(s.path, names); len(queue) > 0 {
+		return fmt.Errorf("semaphore %s: %w", s.path, errLockThere)
+	}
+	if !s.opts.Try || s.stated { // then the number of permits is not known yet
 		return nil
 	}
 	names, err = s.c.FreshChildren(ctx, ops.Join(s.path, permits))
@@ -127,7 +133,7 @@ func (s *semaphore) take(ctx context.Context, wait bool) (*Held, error) {
 	if err != nil {
 		return nil, err
 	}
-	err = s.state(ctx)
+	err = s.state(ctx, !wait)
 	if err == nil {
 		err = s.among(ctx, p, wait)
 	}
@@ -142,10 +148,23 @@ func (s *semaphore) take(ctx context.Context, wait bool) (*Held, error) {
 	return nil, err
 }
 
-// state writes s.n as the number of permits at the first call. Later calls read the number.
-func (s *semaphore) state(ctx context.Context) error {
+// checkAlone fails if a lock has come to the path since check. A later one sees this client's znode.
+func (s *semaphore) checkAlone(ctx context.Context) error {
+	queue, err := contendersAt(ctx, s.c, s.path)
+	if len(queue) > 0 {
+		return fmt.Errorf("semaphore %s: %w", s.path, errLockThere)
+	}
+	return err
+}
+
+// state writes s.n as the number of permits at the first call. Later calls read the number. For a newcomer it
+// also calls checkAlone, if the path has other children than the permits.
+func (s *semaphore) state(ctx context.Context, newcomer bool) error {
 	for {
 		data, stat, err := s.c.Get(ctx, s.path)
+		if err == nil && newcomer && stat.NumChildren > 1 {
+			err = s.checkAlone(ctx)
+		}
 		if err == nil {
 			n, bad := s.count(data)
 			if bad != nil {
@@ -199,6 +218,8 @@ func (s *semaphore) among(ctx context.Context, p *Place, wait bool) error {
 		switch {
 		case err != nil:
 			return err
+		case slices.ContainsFunc(before, func(c contender) bool { return s.isTaken(c.name) }):
+			return errHasPermit
 		case len(before) < s.n:
 			return nil
 		case !wait:

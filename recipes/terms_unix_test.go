@@ -56,6 +56,32 @@ func TestCommandRunsOncePerPeriod(t *testing.T) {
 	}
 }
 
+// TestEachTickSucceedsOnce: the period counts from the first request of a tick, not from the run.
+func TestEachTickSucceedsOnce(t *testing.T) {
+	t.Parallel()
+	c := dial(t, servers(t))
+	first := time.Now().Add(-100 * time.Hour)
+	for _, step := range []struct {
+		what   string
+		hour   int
+		script string
+		err    error
+	}{
+		{"a job that has waited for long", 0, "true", nil},
+		{"a host that has waited through it", 0, "true", recipes.ErrDone},
+		{"the next tick fails", 24, "false", nil},
+		{"a retry at noon", 36, "true", nil},
+		{"a second retry", 37, "true", recipes.ErrDone},
+		{"the tick after the retry", 48, "true", nil},
+		{"a host that is a tick late", 24, "true", recipes.ErrDone},
+	} {
+		terms := recipes.Terms{OncePer: 24 * time.Hour, Asked: first.Add(time.Duration(step.hour) * time.Hour)}
+		if _, _, err := sh(t, c, terms, step.script); !errors.Is(err, step.err) {
+			t.Errorf("%s: %v, want %v", step.what, err, step.err)
+		}
+	}
+}
+
 // TestMigrationRunsOnce: a migration runs until it has succeeded once, however long ago that was.
 func TestMigrationRunsOnce(t *testing.T) {
 	t.Parallel()

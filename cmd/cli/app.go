@@ -16,8 +16,6 @@ import (
 	"github.com/zooctl/zooctl/cmd/progress"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/gate"
-	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/recipes"
 )
 
 // App is the input, output and settings of one command line. State that outlives a line is in ShellState.
@@ -148,21 +146,6 @@ func (a *App) Begin(cmd *cobra.Command) error {
 		return nil
 	}
 	return a.CheckWritable(cmd)
-}
-
-// fence makes every write of cmd depend on the lock that it runs under, if --fenced is set.
-func (a *App) fence(cmd *cobra.Command) error {
-	if !a.fenced {
-		return nil
-	}
-	nodes := a.Shell.Getenv(recipes.EnvLockNode) // one on each line
-	if nodes == "" {
-		return &Failure{Op: CommandName(cmd), Err: &UsageError{
-			Reason: "--fenced: this process runs under no lock", Hint: "run it under 'lock run', 'semaphore run' or 'elect run', which set " + recipes.EnvLockNode,
-		}}
-	}
-	cmd.SetContext(ops.Fence(cmd.Context(), strings.Split(nodes, "\n")...))
-	return nil
 }
 
 // Path returns the znode that arg names. A relative path starts at the shell's working directory, or at "/"

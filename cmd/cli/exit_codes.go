@@ -137,6 +137,8 @@ var outcomes = []struct {
 	{ErrNoJob, 66, ""},
 	{errNoFile, 66, ""},
 	{ErrExpired, 79, "its ephemeral znodes are gone"},
+	{recipes.ErrHalted, 1, ""},
+	{recipes.ErrHeldLong, 75, "--max-hold sets the limit"},
 	{recipes.ErrBusy, 75, "-w TIME waits for it"},
 	{recipes.ErrWaited, 75, ""},
 	{recipes.ErrBadLock, 65, ""},

@@ -25,7 +25,7 @@ func (a *App) GlobalFlags(flags *pflag.FlagSet) {
 	flags.Var(&a.sessionTimeout, "session-timeout", "`TIME` without contact after which the session expires")
 	flags.Var(&a.timeout, "timeout", "longest `TIME` for the ZooKeeper work of the command; never for a child, a watch or a shell")
 	flags.BoolVar(&a.readOnly, "read-only", a.readOnly, "refuse commands that write")
-	flags.BoolVar(&a.fenced, "fenced", a.fenced, "write only as long as the lock that this runs under is held; exit with 79 once it is lost")
+	flags.BoolVar(&a.fenced, "fenced", a.fenced, "write only as long as every lock that this runs under is held; exit with 79 once one is lost")
 	flags.BoolVar(&a.Quiet, "quiet", a.Quiet, "print errors only, for cron; a busy lock or a timeout shows only in the exit status")
 	flags.BoolVar(&a.trace, "trace", a.trace, "print each request on stderr")
 }

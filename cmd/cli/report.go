@@ -94,7 +94,7 @@ func (a *App) Explain(err error) Problem {
 	if bad, ok := errors.AsType[*ops.Error](err); ok {
 		p.Op, p.Path, p.Reason = asked(a.Line.cmd, bad), cmp.Or(bad.Path, p.Path), bad.Err.Error()
 	}
-	p.notNow = errors.Is(err, recipes.ErrBusy) || errors.Is(err, recipes.ErrWaited)
+	p.notNow = errors.Is(err, recipes.ErrBusy) || errors.Is(err, recipes.ErrWaited) && !errors.Is(err, recipes.ErrHeldLong)
 	if bad, ok := errors.AsType[*localcluster.StartError](err); ok {
 		p.Reason, p.Log = bad.Summary(), bad.Log
 	}

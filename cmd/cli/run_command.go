@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/zooctl/zooctl/internal/enclosing"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/lease"
@@ -55,7 +56,7 @@ func CutAtDash(cmd *cobra.Command, args []string) (before, argv []string, err er
 func (a *App) ChildCommand(t *Target, argv []string) runner.Command {
 	run := runner.Command{
 		Argv: argv, Stdout: a.Out, Stderr: a.Err, Muffle: a.Mute,
-		Env:  a.childEnvironment(t),
+		Env:  enclosing.On(a.childEnvironment(t), t.lockEnsemble()),
 		Tell: a.Notice,
 	}
 	if a.In != NoInput {
@@ -71,7 +72,7 @@ func (a *App) ChildResult(ctx context.Context, cmd *cobra.Command, path string, 
 	if sig, ok := errors.AsType[*runner.SignalError](err); ok {
 		return signalled{sig.Signal}
 	}
-	if err == nil && o.Lost {
+	if o.Lost {
 		err = cmp.Or(o.LostErr, ErrExpired)
 		hint := "its command ended before another client could take over"
 		if errors.Is(err, lease.ErrDeleted) || errors.Is(err, ops.ErrSessionExpired) { // the session ended before the command did

@@ -42,6 +42,8 @@ type ShellState struct {
 	Muted            atomic.Int32              // while above 0, a child or the line editor handles signals
 	muteRequests     chan chan struct{}        // asks the listener to stop, after the signals that came before
 	listenerDone     chan struct{}             // closed when the listener has ended
+	reloads          atomic.Int32              // while above 0, SIGHUP is a reload
+	hadTerminal      atomic.Bool               // there was a controlling terminal when reloads began
 	LastSignal       atomic.Int32              // the last signal
 
 	Interrupted bool // SIGINT ended the line, and so this program

@@ -41,7 +41,7 @@ func (s *ShellState) Listen(parent context.Context) (ctx context.Context, stop f
 	hear := func(sig os.Signal) {
 		number, _ := sig.(syscall.Signal)
 		switch {
-		case sig == syscall.SIGPIPE:
+		case sig == syscall.SIGPIPE, sig == syscall.SIGHUP && s.isReload():
 		case s.Muted.Load() > 0:
 			s.LastSignal.Store(int32(number))
 		case first.IsZero():
@@ -83,6 +83,27 @@ func (s *ShellState) Listen(parent context.Context) (ctx context.Context, stop f
 		<-done
 		cancel(nil)
 	}
+}
+
+// OutlastReloads keeps SIGHUP from ending the line until restore is called. A running child still gets the
+// signal. The hangup of the terminal ends the line, because nothing may outlive its owner.
+func (a *App) OutlastReloads() (restore func()) {
+	a.Shell.hadTerminal.Store(hasTerminal())
+	a.Shell.reloads.Add(1)
+	return func() { a.Shell.reloads.Add(-1) }
+}
+
+func (s *ShellState) isReload() bool {
+	return s.reloads.Load() > 0 && (!s.hadTerminal.Load() || hasTerminal())
+}
+
+// hasTerminal reports whether this process has a controlling terminal that is not hung up.
+func hasTerminal() bool {
+	tty, err := os.Open("/dev/tty")
+	if err == nil {
+		_ = tty.Close()
+	}
+	return err == nil
 }
 
 // Mute leaves signals to the line editor or to the child of a command until the function that it returns is called. A signal that came before

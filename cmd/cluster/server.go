@@ -9,6 +9,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/sdnotify"
 	"github.com/zooctl/zooctl/localcluster"
 )
 
@@ -45,6 +46,7 @@ all be on the loopback address and belong to one user.`,
 			o.Properties = append(jvmFlags(a), o.Properties...)
 			o.Log = escaped{a.Err}
 			o.Started = func(s localcluster.Served) {
+				sdnotify.Ready("listening on " + s.Address)
 				_ = a.Print(render.Text{Value: s, Text: s.Address}) // the server also runs with a closed stdout
 			}
 			err := localcluster.Serve(cmd.Context(), o)

@@ -18,8 +18,9 @@ func newBarrierRun(a *cli.App) *cobra.Command {
 	var w cli.WaitFlag
 	var meet meetingFlags
 	var leave time.Duration
+	var halt bool
 	cmd := a.RunsCommand(&cobra.Command{
-		Use:   "run PATH -n N [-w TIME] [--leave-wait TIME] -- CMD [ARG…]",
+		Use:   "run PATH -n N [-w TIME] [--leave-wait TIME] [--halt] -- CMD [ARG…]",
 		Short: "Run a command together with N-1 others, and wait for all N",
 		Long: `Run waits until N processes have arrived at PATH, runs CMD, and exits as CMD does once all N
 commands have ended. With -w it waits that long for the others to arrive, and then exits with
@@ -27,7 +28,8 @@ commands have ended. With -w it waits that long for the others to arrive, and th
 then exits with 75, else as CMD did. A process that arrives during a round waits for the next.
 
 CMD runs, and is ended, as by 'zooctl lock run'. If a member dies, the others wait for it until
-its session has expired.
+its session has ended. With --halt, a failed command or a dead member ends the round: the other
+commands are stopped, and the exit status is 1. Give --halt to every member.
 
 Members of Curator's DistributedDoubleBarrier and kazoo's DoubleBarrier can take part. When they
 leave, they also wait for processes that have arrived for the next round, which in turn wait for
@@ -39,17 +41,19 @@ them. With such members, give every round its own path with --round.`,
 		if err != nil {
 			return err
 		}
-		o, err := inBarrier(a, cmd, path, meet.n, w, leave, argv)
+		o, err := inBarrier(a, cmd, path, meet.n, w, leave, halt, argv)
 		return a.ChildResult(cmd.Context(), cmd, path, o, err)
 	})
 	w.Flag(cmd)
 	meet.flag(cmd)
 	cmd.Flags().Var((*cli.Duration)(&leave), "leave-wait", "wait no longer than `TIME` for the other commands to end")
+	cmd.Flags().BoolVar(&halt, "halt", false, "stop CMD and exit with 1 when the command of any member fails")
+	cmd.Annotations = cli.Writes(1, 126, 127)
 	return cmd
 }
 
 // inBarrier runs argv while n members are in the barrier at path.
-func inBarrier(a *cli.App, cmd *cobra.Command, path string, n int, w cli.WaitFlag, leave time.Duration, argv []string) (o runner.Outcome, err error) {
+func inBarrier(a *cli.App, cmd *cobra.Command, path string, n int, w cli.WaitFlag, leave time.Duration, halt bool, argv []string) (o runner.Outcome, err error) {
 	run, err := childUnder(a, cmd, argv, path)
 	if err == nil {
 		err = run.Check()
@@ -57,12 +61,16 @@ func inBarrier(a *cli.App, cmd *cobra.Command, path string, n int, w cli.WaitFla
 	if err != nil {
 		return o, err
 	}
+	enter := barrier.Enter
+	if halt {
+		enter = barrier.EnterHalting
+	}
 	ctx := cmd.Context()
 	late := recipes.WithText(recipes.ErrWaited, "%s", fewer(n))
 	a.NotifyStatus(runner.EventWaiting, path)
 	err = a.WithSessionFor(ctx, time.Duration(w.Time), late, func(entering context.Context, conn *ops.Conn) error {
 		a.StartGuard(conn)
-		m, err := barrier.Enter(entering, conn, path, n)
+		m, err := enter(entering, conn, path, n)
 		if err != nil {
 			return cli.TimeoutCause(entering, err)
 		}

@@ -37,7 +37,8 @@ func newElectRun(a *cli.App) *cobra.Command {
 		Long: `Run joins the election at PATH, runs CMD once it is the leader, and resigns when CMD has
 ended, with CMD's exit status. 'zooctl elect who' prints the leader's ID, which is HOST:PID
 unless given. With --rejoin it then joins the election again, behind the waiting candidates,
-until a signal ends it.
+until SIGTERM or SIGINT ends it. SIGHUP is a reload: a leader passes it on to CMD, and a
+standby ignores it.
 
 If the leader loses its session with the servers, CMD and all that it has started are ended
 before another candidate can lead, and the exit status is 79. 'zooctl elect resign' ends CMD,
@@ -92,11 +93,15 @@ func runCandidate(a *cli.App, cmd *cobra.Command, path string, s *candidate, arg
 	if !s.Try {
 		a.KeepTrying()
 	}
+	defer a.OutlastReloads()()
 	led, alone := false, false
 	for {
 		began := time.Now()
 		a.Shell.LastSignal.Store(0)
 		o, err := runWhileHeld(a, cmd, path, &s.lockRequest, argv)
+		if sig, ok := errors.AsType[*runner.SignalError](err); ok && sig.Signal == syscall.SIGHUP && a.Shell.LastSignal.Load() == 0 {
+			continue // a reload just before the start of the command
+		}
 		if errors.Is(err, election.ErrResign) {
 			err = nil
 			a.Notice("resigned, as requested")

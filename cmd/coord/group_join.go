@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/internal/sdnotify"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 	members "github.com/zooctl/zooctl/recipes/group"
@@ -100,7 +101,15 @@ func joinGroup(ctx context.Context, a *cli.App, cmd *cobra.Command, j *joinFlags
 		}
 		j.Health = healthy(a, t, j.health, max(j.Every, defaultHealthInterval))
 	}
-	j.Data, j.Tell, j.Joined = []byte(j.data), a.Notice, joined
+	j.Data, j.Tell = []byte(j.data), a.Notice
+	j.Joined = func(conn *ops.Conn) {
+		if !a.Shell.Background { // there the script is the service
+			sdnotify.Ready("member of " + j.path)
+		}
+		if joined != nil {
+			joined(conn)
+		}
+	}
 	a.KeepTrying()
 	err := a.WithSession(ctx, func(conn *ops.Conn) error {
 		a.StartGuard(conn)

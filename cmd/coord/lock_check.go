@@ -1,7 +1,7 @@
 package coord
 
 import (
-	"context"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -29,7 +29,7 @@ names the lock, and asks the servers whether it is held.`,
 		Annotations: cli.Reads(79),
 		Args:        cli.Exactly(0),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if a.Shell.Getenv(hold.EnvHold) == "" && a.Shell.Getenv(recipes.EnvLockNode) != "" {
+			if a.Shell.Getenv(hold.EnvHold) == "" && len(a.EnclosingLocks()) > 0 {
 				return checkOuterLocks(a, cmd)
 			}
 			files, err := scriptLocks(a, cmd)
@@ -54,24 +54,26 @@ func lockLost(cmd *cobra.Command, path string, err error) error {
 // script.
 func checkOuterLocks(a *cli.App, cmd *cobra.Command) error {
 	paths := strings.Split(a.Shell.Getenv(recipes.EnvLockPath), "\n")
-	return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
-		for i, node := range strings.Split(a.Shell.Getenv(recipes.EnvLockNode), "\n") {
-			path := ops.Parent(node)
-			if i < len(paths) {
-				path = paths[i]
-			}
-			if err := conn.Sync(ctx, node); err != nil {
-				return err
-			}
-			_, ok, err := conn.Exists(ctx, node)
-			if err != nil {
-				return err
-			}
-			if !ok {
-				return lockLost(cmd, path, lease.ErrDeleted)
-			}
-			a.Notice(path + " is held by the zooctl that started this script, and ends it if the lock is lost")
+	innermost := strings.Split(a.Shell.Getenv(recipes.EnvLockNode), "\n")
+	ctx, cancel := a.WithTimeout(cmd.Context())
+	defer cancel()
+	for _, node := range a.EnclosingLocks() {
+		path := ops.Parent(node)
+		if i := slices.Index(innermost, node); i >= 0 && i < len(paths) && paths[i] != "" {
+			path = paths[i]
 		}
-		return nil
-	})
+		on, err := a.OnLock(ctx, node)
+		if err != nil {
+			return err
+		}
+		held, err := on.LockHeld(ctx, node)
+		if err != nil {
+			return err
+		}
+		if !held {
+			return lockLost(cmd, path, lease.ErrDeleted)
+		}
+		a.Notice(path + " is held by the zooctl that started this script, and ends it if the lock is lost")
+	}
+	return nil
 }

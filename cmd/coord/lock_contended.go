@@ -36,7 +36,12 @@ number of waiters on a terminal and as JSON. ZOOCTL_LOCK_NODE names the znode of
 			if nodes == "" {
 				return cli.Misused(cmd, "%s is not set: this process does not run under a lock", recipes.EnvLockNode)
 			}
-			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
+			first, _, _ := strings.Cut(nodes, "\n") // one command has taken them, on one ensemble
+			on, err := a.OnLock(cmd.Context(), first)
+			if err != nil {
+				return err
+			}
+			return on.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				var all contention
 				for node := range strings.SplitSeq(nodes, "\n") {
 					waiting, asked, err := recipes.Contended(ctx, conn, node)

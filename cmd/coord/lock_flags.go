@@ -8,10 +8,12 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/internal/sdnotify"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/runner"
@@ -121,10 +123,12 @@ func runWhileHeld(a *cli.App, cmd *cobra.Command, path string, h *lockRequest, a
 	if cmd.Flags().Changed("grace") {
 		opts.Grace = run.Grace
 	}
+	opts.Terms.Asked = time.Now()
 	var first sync.Once
 	a.NotifyStatus(runner.EventWaiting, path)
 	err = a.WithSessionFor(ctx, h.Wait, late, func(waiting context.Context, conn *ops.Conn) error {
 		first.Do(func() { warnOfShortSession(a, conn) })
+		h.ready("waiting for", path)
 		quiet := showQueuePosition(a, conn, path, h)
 		held, err := h.acquire(waiting, conn, path, opts)
 		quiet()
@@ -132,6 +136,7 @@ func runWhileHeld(a *cli.App, cmd *cobra.Command, path string, h *lockRequest, a
 			return cli.TimeoutCause(waiting, err)
 		}
 		h.wasHeld = true
+		h.ready("holding", path)
 		if h.keep != nil {
 			return h.started(h.keep(held, run.Env))
 		}
@@ -148,6 +153,14 @@ func runWhileHeld(a *cli.App, cmd *cobra.Command, path string, h *lockRequest, a
 		return err
 	})
 	return o, err
+}
+
+// ready tells systemd the state. A standby is ready too: it may wait for days. With keep, the script is the
+// service.
+func (h *lockRequest) ready(state, path string) {
+	if h.keep == nil {
+		sdnotify.Ready(state + " " + h.what + " at " + path)
+	}
 }
 
 // started returns the error of the work. If the lock was lost before the work started, it returns

@@ -11,6 +11,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/enclosing"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/hold"
 )
@@ -85,8 +86,11 @@ As with 'lock run' the exit status is 75, or what -E says, without the lock.`,
 
 // tellScript prints the variables that describe the lock to a script.
 func tellScript(a *cli.App, held *recipes.Held, file string, env []string) error {
-	_, locks, _ := strings.Cut(env[len(env)-1], "=") // all that the script runs under now
-	lock := variables{recipes.EnvLockPath: held.Path(), recipes.EnvLockNode: held.Node(), recipes.EnvFence: fenceText(held.Fence()), envLocks: locks}
+	env = enclosing.Add(env, held.Node())
+	lock := variables{recipes.EnvLockPath: held.Path(), recipes.EnvLockNode: held.Node(), recipes.EnvFence: fenceText(held.Fence())}
+	for _, name := range []string{envLocks, enclosing.Variable} { // all that the script runs under now
+		lock[name] = enclosing.Lookup(env, name)
+	}
 	return a.Print(render.Text{
 		Text:  afterHold(a.Shell.Getenv, file, lock).shellLine(),
 		Value: heldLock{held.Path(), held.Node(), held.Fence(), file},

@@ -42,10 +42,12 @@ Lock does not wait for it, of which zooctl warns, or refuses to start (65) with
 --strict-layout.
 
 With --once CMD runs until it has succeeded once, on any machine: for migrations.
-With --once-per 1d it runs if no CMD has succeeded under this lock for a day, so the
-same line can be in every crontab; a tenth of the time is allowed for uneven
-schedules. Otherwise the exit status is 0, and stderr says which machine was first.
-The znode PATH.done records it; delete it to run CMD again.
+With --once-per 1d it succeeds once for each tick of a daily schedule, so the same
+line can be in every crontab. The day counts from the first request for the lock, and
+a tenth of it is allowed for uneven schedules. Otherwise the exit status is 0, and
+stderr says which machine was first. A CMD that was interrupted has not succeeded.
+The znode PATH.done records the success; delete it to run CMD again. If that znode
+cannot be written, CMD is not run. Each set of several paths has its own record.
 
 With --lock-delay, the next holder after one that was lost first waits for work that
 it may have left under way. Every client of the lock needs the flag. The znode PATH.held

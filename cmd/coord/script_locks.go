@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/zooctl/zooctl/internal/enclosing"
 	"github.com/zooctl/zooctl/internal/shellquote"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/hold"
@@ -15,7 +16,7 @@ import (
 const envOuter = "ZOOCTL_HOLD_OUTER"
 
 // lockVariables tell a script of the lock that it took last, and of all locks that it runs under.
-var lockVariables = []string{recipes.EnvLockPath, recipes.EnvLockNode, recipes.EnvFence, envLocks}
+var lockVariables = []string{recipes.EnvLockPath, recipes.EnvLockNode, recipes.EnvFence, envLocks, enclosing.Variable}
 
 // variables are environment variables. "" is one that is not set.
 type variables map[string]string
@@ -41,8 +42,7 @@ func afterRelease(getenv func(string) string, files, released []string) variable
 	env := variables{hold.EnvHold: strings.Join(files, ":")}
 	if len(files) == 0 {
 		env[envOuter] = ""
-		outer := variables{}
-		_ = json.Unmarshal([]byte(getenv(envOuter)), &outer) // without it, there was nothing
+		outer := outerVariables(getenv)
 		for _, name := range lockVariables {
 			env[name] = outer[name]
 		}
@@ -51,6 +51,7 @@ func afterRelease(getenv func(string) string, files, released []string) variable
 	if last, err := hold.Read(files[len(files)-1]); err == nil {
 		env[recipes.EnvLockPath], env[recipes.EnvLockNode], env[recipes.EnvFence] = last.Path, last.Node, fenceText(last.Fence)
 	}
+	env[enclosing.Variable] = keptFences(getenv, files)
 	locks := strings.Split(getenv(envLocks), "\n")
 	for _, path := range released {
 		for i, line := range slices.Backward(locks) {
@@ -62,6 +63,26 @@ func afterRelease(getenv func(string) string, files, released []string) variable
 	}
 	env[envLocks] = strings.Join(locks, "\n")
 	return env
+}
+
+func outerVariables(getenv func(string) string) variables {
+	outer := variables{}
+	_ = json.Unmarshal([]byte(getenv(envOuter)), &outer) // without it, there was nothing
+	return outer
+}
+
+// keptFences returns the list of enclosing locks for a script that holds only the locks with these files.
+func keptFences(getenv func(string) string, files []string) string {
+	var kept []string
+	for _, l := range enclosing.Parse(outerVariables(getenv)[enclosing.Variable]) {
+		kept = append(kept, l.Node)
+	}
+	for _, file := range files {
+		if lock, err := hold.Read(file); err == nil {
+			kept = append(kept, lock.Node)
+		}
+	}
+	return enclosing.Only(getenv(enclosing.Variable), kept)
 }
 
 // shellLine returns the changes as a line for the shell.

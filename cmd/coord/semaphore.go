@@ -15,5 +15,5 @@ Services with Apache Curator's InterProcessSemaphoreV2 share them.`,
 		Example: `  zooctl semaphore run /limits/downloads --permits 3 -- ./download.sh
   zooctl semaphore ls /limits/downloads`,
 		GroupID: cli.GroupRecipe,
-	}, newSemaphoreRun(a), newSemaphoreLs(a))
+	}, newSemaphoreRun(a), newSemaphoreTake(a), newSemaphoreGive(a), newSemaphoreLs(a))
 }

@@ -3,12 +3,13 @@ package work
 import (
 	"context"
 	"fmt"
-	"slices"
 	"strconv"
 
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/internal/enclosing"
+	"github.com/zooctl/zooctl/internal/sdnotify"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/runner"
@@ -67,10 +68,10 @@ func poolShard(a *cli.App, cmd *cobra.Command, path string, keys []string, opts 
 	opts.Tell = a.Notice
 	opts.Do = func(ctx context.Context, key string, lock *recipes.Held) {
 		run := run
-		run.Env = append(slices.Clip(run.Env), envKey+"="+key, recipes.EnvLockPath+"="+lock.Path(), recipes.EnvLockNode+"="+lock.Node(),
+		run.Env = append(enclosing.Add(run.Env, lock.Node()), envKey+"="+key, recipes.EnvLockPath+"="+lock.Path(), recipes.EnvLockNode+"="+lock.Node(),
 			recipes.EnvFence+"="+strconv.FormatInt(lock.Fence(), 10))
 		o, err := runner.Run(ctx, run, lock)
-		if ctx.Err() != nil {
+		if ctx.Err() != nil || lock.Err() != nil {
 			return
 		}
 		if err == nil {
@@ -79,7 +80,10 @@ func poolShard(a *cli.App, cmd *cobra.Command, path string, keys []string, opts 
 		a.Notice(fmt.Sprintf("the command for %s has ended; starting it again: %v", key, err))
 	}
 	a.KeepTrying()
-	err = a.WithSession(cmd.Context(), func(conn *ops.Conn) error { return shard.Join(cmd.Context(), conn, path, keys, opts) })
+	err = a.WithSession(cmd.Context(), func(conn *ops.Conn) error {
+		sdnotify.Ready("sharing the keys of " + path)
+		return shard.Join(cmd.Context(), conn, path, keys, opts)
+	})
 	if cmd.Context().Err() != nil {
 		return context.Cause(cmd.Context())
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/internal/sdnotify"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/pool"
 	"github.com/zooctl/zooctl/recipes/runner"
@@ -76,7 +77,10 @@ func poolWorker(a *cli.App, cmd *cobra.Command, path string, opts pool.WorkerOpt
 	opts.Do, opts.Drain = pool.CommandWith(run, replace), begin.Done()
 	opts.Tell = a.Notice
 	a.KeepTrying()
-	err = a.WithSession(begin, func(conn *ops.Conn) error { return pool.Work(ctx, conn, path, opts) })
+	err = a.WithSession(begin, func(conn *ops.Conn) error {
+		sdnotify.Ready("working in the pool " + path)
+		return pool.Work(ctx, conn, path, opts)
+	})
 	switch {
 	case ctx.Err() != nil:
 		return context.Cause(ctx)

@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/internal/sdnotify"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/queue"
 )
@@ -16,7 +17,7 @@ func newQueueWork(a *cli.App) *cobra.Command {
 		opts  queue.WorkOptions
 	)
 	cmd := a.RunsCommand(&cobra.Command{
-		Use:   "work PATH [-j N] [--until-empty] -- CMD [ARG…]",
+		Use:   "work PATH [-j N] [--until-empty] [--halt] -- CMD [ARG…]",
 		Short: "Run a command for each item of a queue",
 		Long: `Work takes items from the queue at PATH and runs CMD for each, with the item on its
 stdin: one at a time, or with -j several. The exit status of CMD decides about the item:
@@ -43,7 +44,9 @@ which may be half done: CMD must allow for an item that is processed twice. A wo
 its session ends its commands, connects again and goes on.
 
 With --until-empty it exits with 0 once the queue has no items left, delayed ones and those of
-other workers included. Without it, it waits for more.`,
+other workers included. Without it, it waits for more. With --halt it takes no more items
+once the queue has a dead letter, of any worker or of an earlier run, waits for the running
+commands, and exits with 1.`,
 		Example: `  zooctl queue work /todo -j 4 --until-empty -- ./convert.sh
   zooctl queue work /videos -I {} -- ffmpeg -i {} {}.webm`,
 	}, 1, func(cmd *cobra.Command, paths, argv []string) error {
@@ -61,6 +64,8 @@ other workers included. Without it, it waits for more.`,
 	flags.add(cmd)
 	cmd.Flags().IntVarP(&opts.Jobs, "jobs", "j", 1, "run up to `N` commands at the same time")
 	cmd.Flags().BoolVar(&opts.Drain, "until-empty", false, "exit when the queue has no items left")
+	cmd.Flags().BoolVar(&opts.Halt, "halt", false, "exit with 1 when the queue has a dead letter")
+	cmd.Annotations = cli.Writes(1, 126, 127)
 	cmd.Flags().IntVar(&opts.Tries, "tries", queue.DefaultTries, "give an item up after `N` failures")
 	replaceFlag(cmd, &opts.Placeholder)
 	opts.Pause = queue.DefaultPause
@@ -81,6 +86,12 @@ func queueWork(a *cli.App, cmd *cobra.Command, path string, flags queueFlags, op
 	if !opts.Drain {
 		a.KeepTrying()
 	}
-	dial := func(ctx context.Context) (*ops.Conn, error) { return a.Dial(ctx, ops.DefaultSessionTimeout) }
+	dial := func(ctx context.Context) (*ops.Conn, error) {
+		conn, err := a.Dial(ctx, ops.DefaultSessionTimeout)
+		if err == nil {
+			sdnotify.Ready("working on the queue " + path)
+		}
+		return conn, err
+	}
 	return queueFailure(cmd, path, queue.Serve(ctx, dial, flags.at(path), run, opts))
 }

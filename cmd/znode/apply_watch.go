@@ -15,6 +15,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/gate"
+	"github.com/zooctl/zooctl/internal/sdnotify"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
 	"github.com/zooctl/zooctl/ops/watch"
@@ -55,6 +56,7 @@ func (w *applyFlags) keep(a *cli.App, cmd *cobra.Command, g *gate.Gate) error {
 			signal(changed)
 		}
 	})
+	sdnotify.Ready("applying " + w.file)
 	last := stateOf(w.file)
 	signal(changed)      // something may have changed since the first apply
 	watchers.Go(func() { // ends with ctx

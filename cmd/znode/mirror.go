@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/internal/sdnotify"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/mirror"
 	"github.com/zooctl/zooctl/ops/watch"
@@ -112,6 +113,7 @@ func (m *mirrorFlags) run(a *cli.App, cmd *cobra.Command) error {
 	if m.once {
 		return failures.OrNil()
 	}
+	sdnotify.Ready("mirroring " + m.watch.Paths[0])
 	batches := m.apply(ctx, cmd, w, copied)
 	if m.argv == nil {
 		for _, err := range batches {

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/internal/sdnotify"
 	"github.com/zooctl/zooctl/ops/watch"
 	"github.com/zooctl/zooctl/recipes/react"
 	"github.com/zooctl/zooctl/recipes/runner"
@@ -135,6 +136,7 @@ func runWatch(a *cli.App, cmd *cobra.Command, w watchFlags, argv []string) error
 		return err
 	}
 	defer watcher.Close()
+	sdnotify.Ready("watching " + w.opts.Paths[0])
 	batches := watcher.Follow(ctx, w.limits)
 	if file != nil {
 		batches = remembered(batches, func() error { return cli.WriteError("state", w.state, file.Save(watcher.State())) })

@@ -19,6 +19,9 @@ type Member struct {
 	path string
 	n    int
 	node string
+
+	halts bool              // see EnterHalting
+	round map[string]string // the members that halt: their names by znode
 }
 
 // Enter returns when n processes have entered the double barrier at path. If a round has started
@@ -27,10 +30,13 @@ type Member struct {
 // If ctx ends before, this process is not counted, and the error is the cause of ctx. If the session
 // is lost, Enter can be called again with another one.
 func Enter(ctx context.Context, c *ops.Conn, path string, n int) (*Member, error) {
-	if err := checkSize(path, n); err != nil {
+	return enter(ctx, &Member{c: c, path: path, n: n})
+}
+
+func enter(ctx context.Context, m *Member) (*Member, error) {
+	if err := checkSize(m.path, m.n); err != nil {
 		return nil, err
 	}
-	m := &Member{c: c, path: path, n: n}
 	for {
 		err := m.awaitEnd(ctx)
 		if err == nil {
@@ -83,7 +89,7 @@ func (m *Member) awaitEnd(ctx context.Context) error {
 func (m *Member) create(ctx context.Context) error {
 	m.node = ops.Join(m.path, recipes.NewID())
 	for {
-		_, err := m.c.Create(ctx, m.node, []byte(recipes.Who()), ops.CreateOptions{Ephemeral: true, Parents: true})
+		_, err := m.c.Create(ctx, m.node, m.data(), ops.CreateOptions{Ephemeral: true, Parents: true})
 		switch {
 		case err == nil, errors.Is(err, ops.ErrNodeExists):
 			return nil

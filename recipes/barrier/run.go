@@ -19,16 +19,26 @@ import (
 // failed, Run returns its exit code without the error of the wait. If the session is lost, Run
 // ends the command and reports the loss in the Outcome; so does a loss while m waits.
 func (m *Member) Run(ctx context.Context, cmd runner.Command, patience time.Duration) (runner.Outcome, error) {
+	round, stop := m.watchVerdict(ctx)
+	defer stop()
 	held := lease.Keep(m.c, m.node, 0)
-	o, err := runner.Run(ctx, cmd, held)
+	o, err := runner.Run(round, cmd, held)
 	held.Stop()
+	if errors.Is(err, ops.ErrSessionExpired) && m.halts { // the caller must not enter again
+		o.Lost, o.LostErr = true, err
+		return o, nil
+	}
 	if err != nil || o.Lost {
 		m.withdraw()
 		return o, err
 	}
 	ctx, cancel := ops.Within(ctx, patience, recipes.WithText(recipes.ErrWaited, "the other members have not finished in time"))
 	defer cancel()
-	err = m.Leave(ctx)
+	if err = m.conclude(ctx, round, o); err == nil {
+		err = m.Leave(ctx)
+	} else {
+		m.withdraw()
+	}
 	switch {
 	case errors.Is(err, ops.ErrSessionExpired):
 		o.Lost, o.LostErr = true, err

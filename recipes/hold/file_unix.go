@@ -78,14 +78,23 @@ func Check(file string) error {
 	return check(f)
 }
 
-func check(f *os.File) error {
+// readDeadline returns the deadline in the file, or the loss that the keeper has written instead.
+func readDeadline(f *os.File) (int64, error) {
 	status := make([]byte, statusSize)
 	n, _ := f.ReadAt(status, 0) // a short file has no deadline
 	text := strings.TrimSpace(string(status[:n]))
 	deadline, err := strconv.ParseInt(text, 10, 64)
+	if err != nil {
+		return 0, fmt.Errorf("%w: %s", ErrLost, text)
+	}
+	return deadline, nil
+}
+
+func check(f *os.File) error {
+	deadline, err := readDeadline(f)
 	switch {
 	case err != nil:
-		return fmt.Errorf("%w: %s", ErrLost, text)
+		return err
 	case !holderRuns(f):
 		return fmt.Errorf("%w: its holder was killed", ErrLost)
 	case int64(ops.Awake()) >= deadline:
@@ -119,6 +128,9 @@ func Release(ctx context.Context, file string) error {
 		defer close(ended)
 		defer f.Close()
 		for unix.Flock(int(f.Fd()), unix.LOCK_SH) == unix.EINTR {
+		}
+		if _, err := readDeadline(f); err != nil {
+			lost = err
 		}
 	}()
 	select {

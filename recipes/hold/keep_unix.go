@@ -4,12 +4,15 @@ package hold
 
 import (
 	"context"
+	"errors"
 	"os"
 	"time"
 
 	"golang.org/x/sys/unix"
 
+	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
+	"github.com/zooctl/zooctl/recipes/lease"
 )
 
 // Keep keeps a lock until ctx ends, and then releases it. It calls begun with the name of the file for
@@ -37,7 +40,7 @@ func Keep(ctx context.Context, held *recipes.Held, begun func(file string) error
 		return err
 	}
 	timeout := held.Conn().SessionTimeout()
-	refresh := time.NewTicker(timeout / 32)
+	refresh := time.NewTicker(min(timeout/32, 250*time.Millisecond))
 	defer refresh.Stop()
 	for {
 		select {
@@ -54,6 +57,9 @@ func Keep(ctx context.Context, held *recipes.Held, begun func(file string) error
 		case <-ctx.Done():
 			ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), timeout)
 			defer cancel()
+			if err := held.Conn().Confirm(ctx, held.Nodes()...); errors.Is(err, ops.ErrNoNode) { // since the last heartbeat
+				_ = writeStatus(f, lease.ErrDeleted.Error())
+			}
 			return held.Release(ctx)
 		}
 	}

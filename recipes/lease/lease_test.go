@@ -143,12 +143,15 @@ func deleted(t *testing.T, h *holder) {
 
 // oneDeleted: a lease over several znodes is lost with any of them.
 func oneDeleted(t *testing.T, h *holder) {
-	first, second := h.node(clustertest.Shortest), h.node(clustertest.Shortest)
-	l := h.keep(first, second)
+	first, second := h.node(12*time.Second), h.node(12*time.Second)
+	l, other := h.keep(first, second), h.keep(first)
 	if err := clustertest.Dial(t, h.servers).Delete(t.Context(), second, ops.Any); err != nil {
 		t.Fatal(err)
 	}
 	isLost(t, l, lease.ErrDeleted)
+	if other.Err() != nil {
+		t.Errorf("another lease of the session is lost too: %v", other.Err())
+	}
 }
 
 // stopped: a lease that was stopped is not lost when its znode is deleted, and the session goes on.

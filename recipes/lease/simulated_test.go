@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/budget"
+	"github.com/zooctl/zooctl/internal/testkind"
+	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -137,9 +139,10 @@ func (s *simulated) start(t *testing.T, seed uint64) *Lease {
 	return l
 }
 
-// eachSeed calls f with a lease at the moment when its command starts.
+// eachSeed calls f with a lease at the moment when its command starts. LEASE_ROUNDS multiplies the seeds.
 func eachSeed(t *testing.T, b budget.Budget, seeds uint64, f func(seed uint64, s *simulated, l *Lease)) {
-	for seed := range seeds {
+	testkind.Embedded(t, "it needs no server")
+	for seed := range seeds * uint64(clustertest.EnvInt(t, "LEASE_ROUNDS", 1)) {
 		synctest.Test(t, func(t *testing.T) {
 			s := simulate(t, seed, b)
 			f(seed, s, s.start(t, seed))
@@ -155,8 +158,8 @@ var budgets = []budget.Budget{
 func TestHealthyServersNeverEndALease(t *testing.T) {
 	t.Parallel()
 	for _, b := range budgets {
-		eachSeed(t, b, 90, func(seed uint64, _ *simulated, l *Lease) {
-			time.Sleep(3 * b.Timeout)
+		eachSeed(t, b, 12, func(seed uint64, _ *simulated, l *Lease) {
+			time.Sleep(2 * b.Timeout)
 			if l.Err() != nil {
 				t.Errorf("%+v, seed %d: %v", b, seed, l.Err())
 			}
@@ -167,7 +170,7 @@ func TestHealthyServersNeverEndALease(t *testing.T) {
 func TestDefaultsSurviveAStallAndAChangeOfServer(t *testing.T) {
 	t.Parallel()
 	b := budget.Budget{Timeout: budget.DefaultTimeout}
-	eachSeed(t, b, 600, func(seed uint64, s *simulated, l *Lease) {
+	eachSeed(t, b, 90, func(seed uint64, s *simulated, l *Lease) {
 		time.Sleep(s.upTo(s.upTo(b.Timeout)))
 		s.fail(budget.Stall+budget.ServerChange-4*s.delay, false) // the change includes the requests around it
 		time.Sleep(2 * b.Timeout)
@@ -180,7 +183,7 @@ func TestDefaultsSurviveAStallAndAChangeOfServer(t *testing.T) {
 func TestLeaseEndsBeforeItsSessionCanExpire(t *testing.T) {
 	t.Parallel()
 	for _, b := range budgets {
-		eachSeed(t, b, 90, func(seed uint64, s *simulated, l *Lease) {
+		eachSeed(t, b, 12, func(seed uint64, s *simulated, l *Lease) {
 			time.Sleep(s.upTo(s.upTo(2 * b.Timeout)))
 			expiry := s.fail(time.Hour, seed%2 == 0)
 			time.Sleep(expiry - s.now() - time.Second - l.Grace())

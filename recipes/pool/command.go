@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"sync"
 
+	"github.com/zooctl/zooctl/internal/enclosing"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
@@ -40,6 +41,9 @@ func CommandWith(c runner.Command, placeholder string) func(context.Context, Job
 		}
 		run.Env = append(run.Env, EnvTask+"="+j.Task, EnvTry+"="+strconv.Itoa(j.Try),
 			recipes.EnvLockNode+"="+j.Node, recipes.EnvFence+"="+strconv.FormatInt(j.Fence, 10))
+		if j.Lease != nil {
+			run.Env = enclosing.Add(run.Env, j.Lease.Node(), j.Node)
+		}
 		o, err := runner.Run(ctx, run, j.Lease)
 		e := Ending{Code: o.Code}
 		e.Output, e.Cut = out.bytes()

@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/enclosing"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/internal/idle"
 	"github.com/zooctl/zooctl/recipes/lease"
@@ -45,6 +46,7 @@ type WorkOptions struct {
 	Pause time.Duration   // after the first failure of an item, doubled after each further one; 0 is DefaultPause
 	Limit time.Duration   // for the time of a command; 0 is none
 	Drain bool            // return when the queue has no items left
+	Halt  bool            // take no more items once the queue has a dead letter, and fail with recipes.ErrHalted
 	Stop  <-chan struct{} // when it is closed, Work takes no more items and returns when the running commands have ended
 	Tell  func(string)    // gets messages for the user
 
@@ -128,6 +130,9 @@ func (w *worker) work(ctx context.Context) error {
 			w.lose(err)
 		}
 	})
+	if w.Halt {
+		w.wg.Go(func() { stop(w.awaitHalt(taking)) }) // ends with taking
+	}
 	k := w.q.NewConsumer()
 	k.line.noGuard = w.cmd.NoGuard
 	running := make(chan struct{}, w.Jobs)
@@ -140,7 +145,10 @@ func (w *worker) work(ctx context.Context) error {
 			continue
 		}
 		var item *Item
-		if item, err = k.Next(taking, w.Drain); err != nil {
+		if err = w.checkHalt(taking); err == nil {
+			item, err = k.Next(taking, w.Drain)
+		}
+		if err != nil {
 			if taking.Err() != nil {
 				err = context.Cause(taking)
 			}
@@ -161,7 +169,9 @@ func (w *worker) work(ctx context.Context) error {
 	switch {
 	case ctx.Err() != nil:
 		return context.Cause(ctx)
-	case errors.Is(err, errStopped), errors.Is(err, ErrEmpty):
+	case errors.Is(err, ErrEmpty):
+		return w.checkHalt(ctx)
+	case errors.Is(err, errStopped):
 		return nil
 	}
 	return err
@@ -209,7 +219,8 @@ func (w *worker) run(ctx context.Context, held *lease.Lease, i *Item) error {
 		w.bury(i, err.Error())
 		return nil
 	}
-	cmd.Env = append(cmd.Env, EnvPath+"="+w.q.path, EnvNode+"="+i.Path(), EnvTry+"="+strconv.Itoa(i.Runs))
+	// The claim alone would not do as a fence: the next worker creates it again.
+	cmd.Env = append(enclosing.Add(cmd.Env, w.node, w.q.claim(i.Name)), EnvPath+"="+w.q.path, EnvNode+"="+i.Path(), EnvTry+"="+strconv.Itoa(i.Runs))
 	limited, cancel := ops.Within(ctx, w.Limit, errLimit)
 	defer cancel()
 	out, err := runner.Run(limited, cmd, held)

@@ -30,6 +30,7 @@ part test
   part cross
   part packages
 ) &
+part everyday &
 part test-shell
 ZOOCTL_TEST_REPEATED=skip part compat
 part suites &

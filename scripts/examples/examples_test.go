@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"syscall"
@@ -93,7 +94,9 @@ func (p *place) atOnce(n int, name string, args ...string) (failed int) {
 	errs := make([]error, n)
 	var all sync.WaitGroup
 	for i := range n {
-		all.Go(func() { _, errs[i] = p.run(name, args...) })
+		machine := *p
+		machine.env = append(slices.Clip(p.env), fmt.Sprint("ID=machine", i))
+		all.Go(func() { _, errs[i] = machine.run(name, args...) })
 	}
 	all.Wait()
 	for _, err := range errs {
@@ -138,14 +141,14 @@ func TestRollingRestart(t *testing.T) {
 	if n, together := strings.Count(p.read("restarts"), "once"), p.read("together"); n != 4 || together != "" {
 		t.Errorf("%d were restarted, %q", n, together)
 	}
-	p.env = append(p.env, "PAUSE=0")
+	p.env = append(p.env, "PAUSE=0", "WAIT=0")
 	if failed := p.atOnce(3, "rolling-restart.sh", "/web", "echo once >> broken", "false"); failed != 3 {
 		t.Errorf("%d have failed", failed)
 	}
 	if n := strings.Count(p.read("broken"), "once"); n != 1 {
 		t.Errorf("%d were restarted after one had not come back", n)
 	}
-	if failed := p.atOnce(3, "rolling-restart.sh", "/db", "echo once >> killed; kill -9 $PPID $$", "true"); failed != 3 {
+	if failed := p.atOnce(3, "rolling-restart.sh", "/db", "echo once >> killed; kill -9 $$", "true"); failed != 3 {
 		t.Errorf("%d have failed", failed)
 	}
 	if n := strings.Count(p.read("killed"), "once"); n != 1 {
@@ -183,6 +186,23 @@ func TestMachinesCountWordsTogether(t *testing.T) {
 	}
 	if want := "and 6\nsession 6\nthe 18\nwatch 6\nznode 6\n"; sums.String() != want {
 		t.Errorf("counted %q, want %q", sums.String(), want)
+	}
+}
+
+func TestDeadItemEndsEveryMachineOfAMapReduce(t *testing.T) {
+	p := newPlace(t)
+	texts := t.TempDir()
+	if err := os.WriteFile(texts+"/gone", nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := p.run("mapreduce.sh", "plan", "/counts", texts); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.Remove(texts + "/gone"); err != nil {
+		t.Fatal(err)
+	}
+	if failed := p.atOnce(3, "mapreduce.sh", "work", "/counts", texts); failed != 3 {
+		t.Errorf("%d of 3 machines have failed", failed)
 	}
 }
 

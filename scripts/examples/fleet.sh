@@ -3,6 +3,7 @@
 #
 #   fleet.sh /jobs 4 ./job.sh
 #   zooctl pool submit /jobs --lines < jobs.txt
+#   zooctl pool wait /jobs --follow --halt
 #
 # A worker that dies, even by 'kill -9', is replaced, and what it was doing goes to the
 # others, on this machine or another, as soon as its command is gone. The first SIGTERM

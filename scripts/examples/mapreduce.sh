@@ -8,12 +8,14 @@
 # The first phase counts the words of each file, the second adds up the counts of each first
 # letter. Between them stands a latch, which every file hits once it is counted: nobody adds
 # up before. The result is in /shared/texts/sums. A machine may die at any time: the others
-# do its share, and more can join them. Every run wants a path of its own.
+# do its share, and more can join them. If a file cannot be counted, every machine exits
+# with 1. Every run wants a path of its own.
 set -euo pipefail
 path=$2 dir=$3
 
 map() { # counts the words of a file into a file for each first letter
   file=$(cat)
+  [[ -r $dir/$file ]] || exit 65 # another try would not help
   tr -cs '[:alpha:]' '\n' < "$dir/$file" | tr '[:upper:]' '[:lower:]' | sed '/^$/d' | sort | uniq -c |
     awk -v out="$dir/counts/$file." '{ print $2, $1 > out substr($2, 1, 1) }'
   zooctl latch hit "$path/counted" --id "$file"
@@ -35,9 +37,9 @@ case $1 in
     zooctl queue push "$path/map" --lines <<< "$files"
     ;;
   work)
-    zooctl queue work "$path/map" -j 2 --until-empty -- "$0" map "$path" "$dir"
+    zooctl queue work "$path/map" -j 2 --until-empty --halt -- "$0" map "$path" "$dir"
     zooctl latch wait "$path/counted"
-    zooctl queue work "$path/reduce" -j 2 --until-empty -- "$0" reduce "$path" "$dir"
+    zooctl queue work "$path/reduce" -j 2 --until-empty --halt -- "$0" reduce "$path" "$dir"
     ;;
   map | reduce) "$1" ;;
 esac

@@ -3,21 +3,16 @@
 #
 #   rolling-restart.sh /services/web 'systemctl restart web' 'curl -fsS localhost/health'
 #
-# The next machine begins when this one is healthy again. If it does not become so, or dies,
-# the others do not begin: /services/web/restarting says which it was, until somebody
-# removes it.
+# The next machine begins when this one is healthy again. A machine that stays unhealthy, or
+# dies, keeps its permit, and the others give up after WAIT. 'zooctl semaphore ls' names that
+# machine. Running the script there again continues the rollout.
 set -euo pipefail
-export RESTART=$2 HEALTHY=$3 MARK=$1/restarting
+path=$1/restarts restart=$2 healthy=$3 id=${ID:-$HOSTNAME}
 
-exec zooctl lock run "$1/turn" -- bash -c '
-  if ! zooctl create "$MARK" "$(hostname)" &> /dev/null; then
-    echo "not restarted: $(zooctl get "$MARK") has not come back" >&2
-    exit 1
-  fi
-  if eval "$RESTART"; then
-    for try in {1..60}; do
-      if eval "$HEALTHY"; then exec zooctl rm "$MARK"; fi
-      sleep "${PAUSE:-1}"
-    done
-  fi
-  exit 1'
+zooctl semaphore take "$path" --id "$id" -w "${WAIT:-1h}"
+eval "$restart"
+for _ in {1..60}; do
+  if eval "$healthy"; then exec zooctl semaphore give "$path" --id "$id"; fi
+  sleep "${PAUSE:-1}"
+done
+exit 1

@@ -1,0 +1,132 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zooctl/zooctl/cmd/config"
+	"github.com/zooctl/zooctl/internal/enclosing"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/recipes"
+)
+
+// lockEnsemble returns what a child needs to find a lock that is taken on t.
+func (t *Target) lockEnsemble() enclosing.Ensemble {
+	e := enclosing.Ensemble{Servers: t.String()}
+	if name, ok := strings.CutPrefix(t.name, "context "); ok {
+		e.Context = name
+	}
+	return e
+}
+
+// EnclosingLocks returns the znodes of all locks that this process runs under, the outermost first.
+func (a *App) EnclosingLocks() (nodes []string) {
+	for _, l := range enclosing.Parse(a.Shell.Getenv(enclosing.Variable)) {
+		nodes = append(nodes, l.Node)
+	}
+	for node := range strings.SplitSeq(a.Shell.Getenv(recipes.EnvLockNode), "\n") { // a script may have set it
+		if node != "" && !slices.Contains(nodes, node) {
+			nodes = append(nodes, node)
+		}
+	}
+	return nodes
+}
+
+// OnLock returns an App for the ensemble of an enclosing lock. That is a itself if the ensemble is unknown.
+func (a *App) OnLock(ctx context.Context, node string) (*App, error) {
+	for _, l := range slices.Backward(enclosing.Parse(a.Shell.Getenv(enclosing.Variable))) {
+		if l.Node == node && l.Servers != "" {
+			on := *a
+			var err error
+			on.Line.Target, err = a.lockTarget(ctx, l.Ensemble)
+			return &on, err
+		}
+	}
+	return a, nil
+}
+
+// lockTarget returns the settings for the ensemble of a lock. Identities go only to the servers that they were
+// given for.
+func (a *App) lockTarget(ctx context.Context, e enclosing.Ensemble) (*Target, error) {
+	t, err := a.find(ctx, Ensemble{Servers: e.Servers})
+	if err != nil {
+		return nil, err
+	}
+	isLocks := func(server string) bool { return slices.Contains(t.servers, server) }
+	if own, err := a.Target(ctx); err == nil && slices.ContainsFunc(own.servers, isLocks) {
+		same := *own
+		same.servers, same.chroot = t.servers, t.chroot
+		return &same, nil
+	}
+	if e.Context != "" {
+		if named, err := a.find(ctx, Ensemble{Context: e.Context}); err == nil && named.String() == e.Servers {
+			return named, nil
+		}
+	}
+	if env := a.Shell.Getenv; env("ZOOCTL_SERVERS") == e.Servers {
+		if auth := env("ZOOCTL_AUTH"); auth != "" {
+			t.auth = splitIdentities(auth)
+		}
+		t.tls = config.TLS{
+			CA: env("ZOOCTL_TLS_CA"), Cert: env("ZOOCTL_TLS_CERT"), Key: env("ZOOCTL_TLS_KEY"),
+			Password: env("ZOOCTL_TLS_PASSWORD"), Name: env("ZOOCTL_TLS_NAME"),
+		}
+		if on, err := strconv.ParseBool(env("ZOOCTL_TLS")); err == nil {
+			t.tls.On = &on
+		}
+	}
+	return t, nil
+}
+
+// fence makes every write of cmd depend on the locks that it runs under, if --fenced is set.
+func (a *App) fence(cmd *cobra.Command) error {
+	if !a.fenced {
+		return nil
+	}
+	nodes := a.EnclosingLocks()
+	if len(nodes) == 0 {
+		return &Failure{Op: CommandName(cmd), Err: &UsageError{
+			Reason: "--fenced: this process runs under no lock", Hint: "run it under 'lock run', 'semaphore run', 'elect run' or a worker",
+		}}
+	}
+	ctx := cmd.Context()
+	for _, node := range nodes {
+		on, err := a.OnLock(ctx, node)
+		if err != nil {
+			return err
+		}
+		if on == a {
+			ctx = ops.Fence(ctx, node)
+			continue
+		}
+		t := on.Line.Target
+		ctx = ops.FenceAt(ctx, t.servers, path.Join(t.chroot, node), func(ctx context.Context) (bool, error) {
+			held, err := on.LockHeld(ctx, node)
+			if err != nil {
+				return false, fmt.Errorf("--fenced cannot check %s: %w", node, err)
+			}
+			return held, nil
+		})
+	}
+	cmd.SetContext(ctx)
+	return nil
+}
+
+// LockHeld asks the servers whether the znode of a lock exists now.
+func (a *App) LockHeld(ctx context.Context, node string) (bool, error) {
+	conn, err := a.Conn(ctx)
+	if err != nil {
+		return false, err
+	}
+	if err := conn.Sync(ctx, node); err != nil {
+		return false, err
+	}
+	_, held, err := conn.Exists(ctx, node)
+	return held, err
+}

@@ -1,0 +1,44 @@
+package coord
+
+import (
+	"context"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/recipes"
+)
+
+func newSemaphoreGive(a *cli.App) *cobra.Command {
+	var p namedPermit
+	cmd := &cobra.Command{
+		Use:   "give PATH --id ID",
+		Short: "Give back a permit of 'semaphore take'",
+		Long: `Give releases the permit that 'semaphore take' has assigned to ID. If ID has none, it says
+so and exits with 0, so a machine can run it at every boot.`,
+		Example: `  zooctl semaphore give /reboots --id "$HOSTNAME"
+  zooctl semaphore give /reboots --id web1 -o json`,
+		Annotations:       cli.Writes(),
+		Args:              cli.Exactly(1),
+		ValidArgsFunction: a.CompletePaths(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if err := p.check(cmd); err != nil {
+				return err
+			}
+			p.Path = a.Path(args[0])
+			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) (err error) {
+				if p.Changed, err = recipes.GivePermit(ctx, conn, p.Path, p.ID); err != nil {
+					return err
+				}
+				if !p.Changed {
+					a.Notice(p.ID + " has no permit of " + p.Path)
+				}
+				return a.Print(render.Silent{Value: p})
+			})
+		},
+	}
+	p.flag(cmd)
+	return cmd
+}

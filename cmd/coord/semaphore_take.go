@@ -1,0 +1,80 @@
+package coord
+
+import (
+	"context"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/recipes"
+)
+
+// namedPermit is the JSON of semaphore take and give.
+type namedPermit struct {
+	Path    string `json:"path"`
+	ID      string `json:"id"`
+	Changed bool   `json:"changed"`
+}
+
+func (p *namedPermit) flag(cmd *cobra.Command) {
+	cmd.Flags().StringVar(&p.ID, "id", "", "the owner of the permit, such as the host's name: `ID`")
+}
+
+func (p *namedPermit) check(cmd *cobra.Command) error {
+	if p.ID == "" || strings.ContainsRune(p.ID, '\n') {
+		return cli.Misused(cmd, "--id ID is missing, or has more than one line")
+	}
+	return nil
+}
+
+func newSemaphoreTake(a *cli.App) *cobra.Command {
+	var (
+		p       namedPermit
+		w       cli.WaitFlag
+		permits int
+		try     bool
+	)
+	cmd := &cobra.Command{
+		Use:   "take PATH --id ID [--permits N] [-n|--try] [-w TIME]",
+		Short: "Take a permit that stays until it is given back",
+		Long: `Take waits for a permit of the semaphore at PATH, assigns it to ID, and exits. The permit
+belongs to no process and never expires, so it outlasts a reboot. 'semaphore give' releases it,
+from any machine. 'semaphore ls' lists it.
+
+Take can be repeated: if ID has a permit, it exits with 0 at once. Without a permit it exits
+with 75, at once with --try, or after the time of -w. Without --permits, the number of permits
+stays as it is; a semaphore that is not in use has one.`,
+		Example: `  zooctl semaphore take /reboots --id "$HOSTNAME" --permits 2
+  zooctl semaphore take /reboots --id web1 -w 1h`,
+		Annotations:       cli.Writes(),
+		Args:              cli.Exactly(1),
+		ValidArgsFunction: a.CompletePaths(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			switch err := p.check(cmd); {
+			case err != nil:
+				return err
+			case permits < 1 && cmd.Flags().Changed("permits"):
+				return cli.Misused(cmd, "--permits is less than 1")
+			case try && cmd.Flags().Changed("wait"):
+				return cli.Misused(cmd, "--try and --wait exclude each other")
+			}
+			p.Path = a.Path(args[0])
+			err := a.Await(cmd, w, p.Path, "every permit is taken", func(ctx context.Context, conn *ops.Conn, now bool) (err error) {
+				p.Changed, err = recipes.TakePermit(ctx, conn, p.Path, p.ID, permits, recipes.LockOptions{Try: try || now, Guard: true, Tell: a.Notice})
+				return err
+			})
+			if err != nil {
+				return err
+			}
+			return a.Print(render.Silent{Value: p})
+		},
+	}
+	p.flag(cmd)
+	w.Flag(cmd)
+	cmd.Flags().IntVar(&permits, "permits", 0, "how many permits there are: `N`")
+	cmd.Flags().BoolVarP(&try, "try", "n", false, "do not wait; exit with 75 if every permit is taken")
+	return cmd
+}

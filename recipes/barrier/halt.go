@@ -1,0 +1,168 @@
+package barrier
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"strings"
+
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/recipes"
+	"github.com/zooctl/zooctl/recipes/runner"
+)
+
+// Members that halt agree on one verdict for their round: the first write to the ready znode. Each stays until
+// there is a verdict, so a member that disappears earlier has died.
+const (
+	haltMark  = "\nhalts"   // ends the data of such a member; it writes the data again when its command has succeeded
+	succeeded = "succeeded" // the verdict if all commands have; any other is the reason of the first failure
+)
+
+// EnterHalting is [Enter] for a member that halts at the first failure: if the command of a member fails, or a
+// member that halts dies, [Member.Run] ends its own command and fails with [recipes.ErrHalted].
+func EnterHalting(ctx context.Context, c *ops.Conn, path string, n int) (*Member, error) {
+	return enter(ctx, &Member{c: c, path: path, n: n, halts: true})
+}
+
+// data returns the data of the member's znode.
+func (m *Member) data() []byte {
+	if m.halts {
+		return []byte(recipes.Who() + haltMark)
+	}
+	return []byte(recipes.Who())
+}
+
+// watchVerdict returns a context that ends when the round has a verdict. Its cause is errSucceeded, an
+// ErrHalted, or the reason why the verdict cannot be read.
+func (m *Member) watchVerdict(ctx context.Context) (_ context.Context, stop func()) {
+	ctx, end := context.WithCancelCause(ctx)
+	if !m.halts {
+		return ctx, func() { end(nil) }
+	}
+	// A member that dies before this read goes unnoticed, so the read comes before the command.
+	err := persevere(ctx, func() (err error) {
+		m.round, _, err = m.halting(ctx)
+		return err
+	})
+	done := make(chan struct{})
+	go func() { // ends with ctx
+		defer close(done)
+		if err == nil {
+			err = persevere(ctx, func() error { return m.awaitVerdict(ctx) })
+		}
+		end(err)
+	}()
+	return ctx, func() {
+		end(nil)
+		<-done
+	}
+}
+
+var errSucceeded = errors.New(succeeded)
+
+// persevere repeats f while the servers do not answer.
+func persevere(ctx context.Context, f func() error) error { return ops.Retry(ctx, ops.Unanswered, f) }
+
+// halting returns the members of the round that halt, as their names by znode, and how many of them have
+// succeeded.
+func (m *Member) halting(ctx context.Context) (round map[string]string, done int, err error) {
+	names, _, err := m.c.Children(ctx, m.path)
+	if err != nil {
+		return nil, 0, err
+	}
+	nodes := []string{m.ready()}
+	for _, name := range members(names) {
+		nodes = append(nodes, ops.Join(m.path, name))
+	}
+	found, err := m.c.ReadAll(ctx, nodes, ops.Want{Data: true})
+	round = make(map[string]string)
+	for i, f := range found {
+		if who, halts := strings.CutSuffix(string(f.Data), haltMark); halts && f.Stat.Czxid < found[0].Stat.Czxid {
+			round[ops.Base(nodes[i])] = who
+			done += int(min(f.Stat.Version, 1))
+		}
+	}
+	return round, done, err
+}
+
+// awaitVerdict returns the verdict as an error. It gives the verdict itself if a member dies.
+func (m *Member) awaitVerdict(ctx context.Context) error {
+	for ctx.Err() == nil {
+		names, _, left, err := m.c.ChildrenW(ctx, m.path)
+		if err != nil {
+			return err
+		}
+		verdict, stat, decided, err := m.c.GetW(ctx, m.ready())
+		switch {
+		case err != nil:
+			return err
+		case string(verdict) == succeeded:
+			return errSucceeded
+		case stat.Version > 0:
+			return recipes.WithText(recipes.ErrHalted, "halted: %s", verdict)
+		}
+		gone := maps.Clone(m.round)
+		for _, name := range names {
+			delete(gone, name)
+		}
+		for _, who := range gone {
+			if err := m.decide(ctx, who+" has left before the end of the round"); err != nil {
+				return err
+			}
+		}
+		select {
+		case <-left:
+		case <-decided:
+		case <-ctx.Done():
+		}
+	}
+	return context.Cause(ctx)
+}
+
+// decide gives the verdict, unless there is one.
+func (m *Member) decide(ctx context.Context, verdict string) error {
+	_, err := m.c.Set(ctx, m.ready(), []byte(verdict), 0)
+	if isConflict(err) {
+		return nil
+	}
+	return err
+}
+
+// report tells the members that halt how the command has ended. Each of its writes can be repeated.
+func (m *Member) report(ctx context.Context, o runner.Outcome) error {
+	if o.Code != 0 {
+		return m.decide(ctx, fmt.Sprintf("the command of %s has failed with exit code %d", recipes.Who(), o.Code))
+	}
+	if !m.halts {
+		return nil
+	}
+	if _, err := m.c.Set(ctx, m.node, m.data(), ops.Any); err != nil {
+		return err
+	}
+	if _, done, err := m.halting(ctx); err != nil || done < len(m.round) {
+		return err
+	}
+	return m.decide(ctx, succeeded)
+}
+
+// conclude reports the end of the command. A member that halts then waits for the verdict, which ends round.
+func (m *Member) conclude(ctx, round context.Context, o runner.Outcome) error {
+	err := persevere(ctx, func() error { return m.report(ctx, o) })
+	if !m.halts {
+		return nil // the report is a favour to the others
+	}
+	if err != nil {
+		return cmp.Or(context.Cause(ctx), err)
+	}
+	select {
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	case <-round.Done():
+	}
+	if verdict := context.Cause(round); !errors.Is(verdict, errSucceeded) {
+		return verdict
+	}
+	return nil
+}

@@ -1,0 +1,194 @@
+package recipes
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// ErrDone means that the command was not run, because it has succeeded before.
+var ErrDone = errors.New("done already")
+
+// The suffixes of the records beside a lock.
+const (
+	doneSuffix  = ".done"  // the last run that has succeeded
+	triedSuffix = ".tried" // with OncePer, a run of the tick that has had no success yet
+)
+
+// runRecord describes a run. Its times are by the clock of the servers.
+type runRecord struct {
+	Began time.Time `json:"began"`
+	Who   string    `json:"who"`
+	// Tick is when the first client asked for the lock for this run. The period counts from it, so a wait, a
+	// takeover or a retry does not shift the schedule. If it is missing, Began stands for it.
+	Tick  time.Time `json:"tick,omitzero"`
+	Paths []string  `json:"paths,omitempty"` // of the locks; if missing, the first lock and any others
+}
+
+// recordNode is the znode of a runRecord, as it was read.
+type recordNode struct {
+	runRecord
+	path    string
+	exists  bool
+	version int32
+}
+
+// write returns the operation that replaces the record, unless another client has done that.
+func (n recordNode) write(data []byte) wire.MultiOp {
+	if n.exists {
+		return ops.SetOp(n.path, data, n.version)
+	}
+	return ops.CreateOp(n.path, data, ops.CreateOptions{})
+}
+
+// scheduleSlack: OncePer is shortened by 1/10, because schedules and clocks are not exact, and a skipped daily
+// job is worse than one that runs a little early.
+const scheduleSlack = 10
+
+// covers reports whether a record is about the same run as a request at the time asked.
+func (t Terms) covers(n recordNode, asked time.Time) bool {
+	return n.exists && (t.Once || asked.Sub(n.Tick) < t.OncePer-t.OncePer/scheduleSlack)
+}
+
+// recordPath returns the path of a record. Each set of locks has its own, since jobs may share a lock.
+func (h *Held) recordPath(suffix string) string {
+	if len(h.paths) == 1 {
+		return h.Path() + suffix
+	}
+	sum := sha256.Sum256([]byte(strings.Join(h.paths, "\n")))
+	return fmt.Sprintf("%s.%x%s", h.Path(), sum[:6], suffix)
+}
+
+func (h *Held) readRecord(ctx context.Context, path string) (recordNode, error) {
+	n := recordNode{path: path}
+	data, err := retry(ctx, func() ([]byte, error) {
+		data, stat, err := h.c.Get(ctx, path)
+		n.version = stat.Version
+		return data, err
+	})
+	if errors.Is(err, ops.ErrNoNode) {
+		return n, nil
+	}
+	if err != nil {
+		return n, err
+	}
+	if err := json.Unmarshal(data, &n.runRecord); err != nil {
+		return n, fmt.Errorf("lock %s: %w", h.Path(), WithText(ErrBadData, "%s does not say when the command has succeeded", path))
+	}
+	if n.Tick.IsZero() {
+		n.Tick = n.Began
+	}
+	n.exists = true
+	return n, nil
+}
+
+// onceRun is a run that must be recorded if it succeeds.
+type onceRun struct {
+	done recordNode
+	data []byte // the next record
+}
+
+// beginOnce applies Terms.Once and Terms.OncePer; without them it returns nil. It fails with ErrDone if an
+// earlier success makes the command unnecessary, and with the servers' refusal if they would not take the record.
+func (h *Held) beginOnce(ctx context.Context) (run *onceRun, err error) {
+	if !h.terms.Once && h.terms.OncePer <= 0 {
+		return nil, nil
+	}
+	ctx, stop := h.whileHeld(ctx)
+	defer stop()
+	defer func() { err = causeOr(ctx, err) }()
+	// Round drops the monotonic time, which stands still while the machine sleeps.
+	next := runRecord{Began: h.now(), Who: Who(), Tick: h.terms.Asked.Round(0).Add(h.clock), Paths: h.paths}
+	run = &onceRun{}
+	if run.done, err = h.checkDone(ctx, next.Tick); err != nil {
+		return nil, err
+	}
+	tried := recordNode{path: h.recordPath(triedSuffix)}
+	if !h.terms.Once {
+		if tried, err = h.readRecord(ctx, tried.path); err != nil && !errors.Is(err, ops.ErrNoAuth) {
+			return nil, err
+		}
+	}
+	if h.terms.covers(tried, next.Tick) {
+		next.Tick = tried.Tick
+	}
+	if run.data, err = json.Marshal(next); err != nil {
+		return nil, err
+	}
+	if err := h.rehearse(ctx, run.done.write(run.data)); err != nil {
+		return nil, &ops.Error{Op: "lock", Path: run.done.path, Err: fmt.Errorf("the command was not run, because its success cannot be recorded: %w", err)}
+	}
+	if !h.terms.Once {
+		_ = h.put(ctx, tried.path, run.data) // without it, a retry counts from its own request
+	}
+	return run, nil
+}
+
+// checkDone returns the record of the last success, or ErrDone if that covers a request at the time asked.
+func (h *Held) checkDone(ctx context.Context, asked time.Time) (recordNode, error) {
+	done, err := h.readRecord(ctx, h.recordPath(doneSuffix))
+	if err != nil {
+		return done, err
+	}
+	last, remark := done, ""
+	if len(h.paths) > 1 {
+		remark = "; the record is " + done.path
+		first, err := h.readRecord(ctx, h.Path()+doneSuffix)
+		if err != nil {
+			return done, err
+		}
+		if first.Paths == nil && h.terms.covers(first, asked) {
+			last, remark = first, "; "+first.path+" does not name its locks: delete it if it is about another job"
+		}
+	}
+	if h.terms.covers(last, asked) {
+		return done, WithText(ErrDone, "done already by %s, at %s%s", last.Who, last.Began.Format(time.RFC3339), remark)
+	}
+	return done, nil
+}
+
+// rehearse returns the reason why the servers refuse op, without applying it: the transaction ends with a
+// check that fails.
+func (h *Held) rehearse(ctx context.Context, op wire.MultiOp) error {
+	never := ops.Join(h.Node(), "never") // an ephemeral znode has no children
+	_, err := retry(ctx, func() (any, error) { return h.c.Multi(ctx, []wire.MultiOp{op, ops.CheckOp(never, ops.Any)}) })
+	bad, ok := errors.AsType[*ops.Error](err)
+	switch {
+	case !ok:
+		return err
+	case bad.Path == never:
+		return nil
+	}
+	return bad.Err
+}
+
+// recordDone records that the command has succeeded. That is true even if the lock was lost since, so the write
+// is not fenced. Its error never matches a lost session, after which callers would run the command again.
+func (h *Held) recordDone(ctx context.Context, run *onceRun) error {
+	return h.finish(ctx, h.c.SessionTimeout(), "record that the command has succeeded", func(ctx context.Context) error {
+		_, err := retry(ctx, func() (any, error) { return h.c.Multi(ctx, []wire.MultiOp{run.done.write(run.data)}) })
+		if errors.Is(err, ops.ErrNoNode) { // a user has deleted the last record
+			err = h.put(ctx, run.done.path, run.data)
+		}
+		switch {
+		case err == nil, errors.Is(err, ops.ErrBadVersion), errors.Is(err, ops.ErrNodeExists): // by an earlier attempt, or a later holder
+			if !h.terms.Once {
+				_ = h.c.DeleteSurely(ctx, h.recordPath(triedSuffix)) // the next tick ignores it
+			}
+			return nil
+		case ctx.Err() != nil, h.c.Err() != nil:
+			return WithText(ops.ErrOutcomeUnknown, "the command has succeeded, but no server has recorded that: it will run again")
+		}
+		if bad, ok := errors.AsType[*ops.Error](err); ok {
+			err = bad.Err
+		}
+		return fmt.Errorf("the command has succeeded, but will run again, because %s cannot be written: %w", run.done.path, err)
+	})
+}

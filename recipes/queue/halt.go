@@ -1,0 +1,40 @@
+package queue
+
+import (
+	"context"
+	"errors"
+
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/recipes"
+)
+
+var errHalted = recipes.WithText(recipes.ErrHalted, "halted: the queue has a dead letter, which 'queue dead' lists")
+
+// checkHalt fails with errHalted if the worker must halt.
+func (w *worker) checkHalt(ctx context.Context) error {
+	if !w.Halt {
+		return nil
+	}
+	return w.q.retryRead(ctx, func() error {
+		stat, _, err := w.q.c.Exists(ctx, w.q.side+"dead")
+		if stat.NumChildren > 0 {
+			return errHalted
+		}
+		return err
+	})
+}
+
+// awaitHalt returns errHalted when any worker has made a dead letter.
+func (w *worker) awaitHalt(ctx context.Context) error {
+	folder := w.q.side + "dead"
+	return recipes.Await(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
+		names, _, change, err := w.q.c.ChildrenW(ctx, folder)
+		if errors.Is(err, ops.ErrNoNode) {
+			return false, nil, w.q.makeFolder(ctx, folder)
+		}
+		if len(names) > 0 {
+			err = errHalted
+		}
+		return false, change, err
+	})
+}

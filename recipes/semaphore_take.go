@@ -1,0 +1,118 @@
+package recipes
+
+import (
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/recipes/lease"
+)
+
+// errHasPermit means that the id has a permit already.
+var errHasPermit = errors.New("the id has a permit")
+
+// takenPrefix returns the name of the permit of an id, up to its sequence number.
+func takenPrefix(id string) string {
+	sum := sha256.Sum256([]byte(id))
+	return fmt.Sprintf("taken-%x-lease-", sum[:12])
+}
+
+// TakePermit is [AcquirePermit] for a permit that belongs to an id instead of a session. It stays until
+// [GivePermit]. An id has one permit at most: TakePermit returns false if it had one already. If n is 0, the
+// number of permits stays as it is, or becomes 1.
+func TakePermit(ctx context.Context, c *ops.Conn, path, id string, n int, opts LockOptions) (bool, error) {
+	if err := ops.CheckPath(path); err != nil {
+		return false, fmt.Errorf("semaphore %s: %w", path, err)
+	}
+	ctx, cancel := ops.Within(ctx, opts.Wait, errLate)
+	defer cancel()
+	opts.Data = []byte(id)
+	s := &semaphore{c: c, path: path, n: max(n, 1), stated: n == 0, opts: opts, taken: takenPrefix(id)}
+	for {
+		err := s.takeOnce(ctx)
+		switch {
+		case err == nil, errors.Is(err, errHasPermit):
+			return err == nil, nil
+		case !errors.Is(err, lease.ErrDeleted):
+			return false, reason(ctx, path, err)
+		}
+	}
+}
+
+func (s *semaphore) takeOnce(ctx context.Context) error {
+	switch own, err := s.takenNodes(ctx); {
+	case err != nil:
+		return err
+	case len(own) > 0:
+		return errHasPermit
+	}
+	h, err := s.acquire(ctx)
+	if err != nil {
+		return err
+	}
+	return s.persist(ctx, h)
+}
+
+// persist replaces the ephemeral znode of a permit by a persistent one. That keeps the sequence number, so
+// waiters stay after it. The transaction cannot be applied twice.
+func (s *semaphore) persist(ctx context.Context, h *Held) error {
+	h.Stop()
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), s.c.SessionTimeout())
+	defer cancel()
+	node := h.Node()
+	taken := ops.Join(ops.Parent(node), s.taken+node[strings.LastIndexByte(node, '-')+1:])
+	swap := []wire.MultiOp{ops.CreateOp(taken, s.opts.Data, ops.CreateOptions{}), ops.DeleteOp(node, ops.Any)}
+	_, err := retry(ctx, func() (any, error) { return s.c.Multi(ctx, swap) })
+	switch {
+	case err == nil, errors.Is(err, ops.ErrNodeExists):
+		if own, _ := s.takenNodes(ctx); len(own) > 1 { // two processes with the id have found two free permits
+			_ = s.c.DeleteSurely(ctx, own[1:]...) // otherwise GivePermit deletes them
+		}
+		return nil
+	case errors.Is(err, ops.ErrNoNode):
+		return lease.ErrDeleted
+	}
+	drop(ctx, s.c, h.Nodes())
+	return err
+}
+
+// takenNodes returns the znodes of the id's permit, the oldest first.
+func (s *semaphore) takenNodes(ctx context.Context) (nodes []string, err error) {
+	dir := ops.Join(s.path, permits)
+	names, err := retry(ctx, func() ([]string, error) { return s.c.FreshChildren(ctx, dir) })
+	if errors.Is(err, ops.ErrNoNode) {
+		return nil, nil
+	}
+	for _, name := range slices.Sorted(slices.Values(names)) {
+		if s.isTaken(name) {
+			nodes = append(nodes, ops.Join(dir, name))
+		}
+	}
+	return nodes, err
+}
+
+// isTaken reports whether a znode is the permit of the request's id.
+func (s *semaphore) isTaken(name string) bool {
+	return s.taken != "" && strings.HasPrefix(name, s.taken)
+}
+
+// GivePermit releases the permit that [TakePermit] has taken for an id. It returns false if there is none.
+func GivePermit(ctx context.Context, c *ops.Conn, path, id string) (bool, error) {
+	if err := ops.CheckPath(path); err != nil {
+		return false, fmt.Errorf("semaphore %s: %w", path, err)
+	}
+	s := &semaphore{c: c, path: path, taken: takenPrefix(id)}
+	nodes, err := s.takenNodes(ctx)
+	if err != nil || len(nodes) == 0 {
+		return false, err
+	}
+	if err := c.DeleteSurely(ctx, nodes...); err != nil {
+		return false, err
+	}
+	return true, c.Err() // DeleteSurely also succeeds if the session has ended
+}
