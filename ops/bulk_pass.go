@@ -3,6 +3,7 @@ package ops
 import (
 	"context"
 	"errors"
+	"math/bits"
 	"slices"
 	"sync"
 
@@ -18,13 +19,13 @@ const (
 )
 
 // Lists of children and ACLs have no useful maximum size. A pass expects large ones at first, and smaller ones
-// as the replies allow.
+// as its sample grows.
 const (
 	firstGuess = 1 << 20
 	leastGuess = replyBudget / (batchesInFlight * maxInFrame)
-	guessDecay = 8       // the factor by which one batch can lower the guess
-	nameBytes  = 1 << 10 // expected for each child, if the Stat gives their number
-	statBytes  = 100     // a Stat with its headers
+	doubtBytes = replyBudget / 4 // added to the sample: at most four results are pending for each that has come
+	nameBytes  = 1 << 10         // expected for each child, if the Stat gives their number
+	statBytes  = 100             // a Stat with its headers
 )
 
 // pass sends the same reads for many znodes, within the budget of the session.
@@ -34,11 +35,12 @@ type pass struct {
 	enough int  // bytes after which the remaining znodes stay unread; 0 is no limit
 	small  bool // Pace.SmallValues
 
-	mu       sync.Mutex
-	unread   []*Visit
-	multi    bool // use multiRead
-	guess    int  // expected bytes of a result of unknown size
-	received int
+	mu                    sync.Mutex
+	unread                []*Visit
+	multi                 bool // use multiRead
+	guess                 int  // expected bytes of a result of unknown size
+	received              int  // bytes
+	sampled, sampledBytes int  // the results of unknown size so far
 }
 
 // run reads the znodes.
@@ -52,6 +54,9 @@ func (p *pass) run(ctx context.Context) error {
 			return fail("read", p.unread[0].Path, err)
 		}
 		p.multi = err == nil
+	}
+	if len(p.unread) > replyBudget/firstGuess && p.enough == 0 && p.guesses(p.unread[0]) {
+		p.unread = scattered(p.unread)
 	}
 	first := p.take()
 	if len(p.unread) == 0 {
@@ -74,6 +79,25 @@ func (p *pass) run(ctx context.Context) error {
 	work(first)
 	wg.Wait()
 	return context.Cause(ctx)
+}
+
+// guesses reports whether the size of a reply about v has no known limit.
+func (p *pass) guesses(v *Visit) bool {
+	last := p.reads[len(p.reads)-1]
+	return last == wire.OpGetACL || !v.hasStat() && last != wire.OpExists && (last != wire.OpGetData || p.small)
+}
+
+// scattered returns znodes in an order in which any part is an even sample of all. Large ones tend to be
+// neighbours, and would otherwise fill a batch after thousands of small ones.
+func scattered(all []*Visit) []*Visit {
+	mixed := make([]*Visit, 0, len(all))
+	width := bits.Len(uint(len(all) - 1))
+	for i := range uint(1) << width {
+		if j := bits.Reverse(i) >> (bits.UintSize - width); j < uint(len(all)) {
+			mixed = append(mixed, all[j])
+		}
+	}
+	return mixed
 }
 
 // take returns the next batch, or none at the end.
@@ -208,25 +232,26 @@ func (p *pass) exchange(ctx context.Context, batch []*Visit, size int, multi boo
 
 // learn adjusts the expected sizes to the results of a batch.
 func (p *pass) learn(batch []*Visit) {
-	var total, largestValue, largestGuessed int
+	var lists, values, largest int
 	for _, v := range batch {
-		guessed := 0
 		for _, name := range v.Children {
-			guessed += 4 + len(name)
+			lists += 4 + len(name)
 		}
 		for _, e := range v.ACL {
-			guessed += 12 + len(e.Scheme) + len(e.ID)
+			lists += 12 + len(e.Scheme) + len(e.ID)
 		}
-		total += guessed + len(v.Data)
-		largestGuessed = max(largestGuessed, guessed)
-		largestValue = max(largestValue, len(v.Data))
+		values += len(v.Data)
+		largest = max(largest, len(v.Data))
 	}
+	p.c.budget.noteValue(largest)
+	guessed := lists
 	if p.small {
-		largestGuessed = max(largestGuessed, largestValue)
+		guessed += values
 	}
-	p.c.budget.noteValue(largestValue)
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.received += total
-	p.guess = max(largestGuessed, p.guess/guessDecay, leastGuess)
+	p.received += lists + values
+	p.sampled += len(batch)
+	p.sampledBytes += guessed
+	p.guess = max((doubtBytes+2*p.sampledBytes)/p.sampled, guessed/len(batch), leastGuess)
 }

@@ -30,14 +30,15 @@ type request struct {
 // call is one attempt at a request. Every call goes through [zkTransport.send] and [call.receive].
 type call struct {
 	request
-	s     *zkTransport
-	write write // the request as it is sent
-	xid   int32
-	end   int           // offset after its frame, among those that are sent together
-	began time.Time     // for the trace
-	sent  time.Duration // by Awake
-	err   error         // why it was not sent
-	done  chan outcome
+	s       *zkTransport
+	write   write  // the request as it is sent
+	encoded []byte // of a write: its frame after the xid
+	xid     int32
+	end     int           // offset after its frame, among those that are sent together
+	began   time.Time     // for the trace
+	sent    time.Duration // by Awake
+	err     error         // why it was not sent
+	done    chan outcome
 }
 
 type outcome struct {
@@ -112,6 +113,12 @@ func (c *Conn) encode(ctx context.Context, calls []call) (frames []byte, err err
 		if n := k.end - start - 4; n > c.cfg.MaxBuffer {
 			return nil, fmt.Errorf("%w: the request has %d bytes, the server takes %d", ErrTooLarge, n, c.cfg.MaxBuffer)
 		}
+		if changes(k.op) {
+			k.encoded = frames[start+8:]
+			if err := c.harmful.admit(k); err != nil {
+				return nil, err
+			}
+		}
 	}
 	return frames, ctx.Err()
 }
@@ -161,6 +168,9 @@ func (k *call) wait(ctx context.Context) outcome {
 func (k *call) interpret(out outcome) ([]byte, error) {
 	k.learn(out)
 	write := changes(k.op)
+	if write {
+		k.s.c.harmful.note(k, out)
+	}
 	switch {
 	case out.err != nil && write:
 		return nil, ErrOutcomeUnknown

@@ -55,16 +55,18 @@ type Conn struct {
 	cancel context.CancelFunc
 	wg     sync.WaitGroup
 
-	zxid       atomic.Int64 // the highest one in any reply
-	heard      atomic.Int64 // all events up to this zxid have been read
-	confirmed  confirmations
-	can        *abilities
-	budget     *readBudget
-	watches    watchTable
-	reconnects reconnects
-	tracing    sync.Mutex // for writing whole lines
-	lastXid    atomic.Int32
-	leaving    atomic.Bool // the session is being closed, so do not reconnect
+	zxid        atomic.Int64 // the highest one in any reply
+	heard       atomic.Int64 // all events up to this zxid have been read
+	confirmed   confirmations
+	can         *abilities
+	budget      *readBudget
+	watches     watchTable
+	reconnects  reconnects
+	tracing     sync.Mutex // for writing whole lines
+	harmful     harmfulWrites
+	connections atomic.Int32
+	lastXid     atomic.Int32
+	leaving     atomic.Bool // the session is being closed, so do not reconnect
 
 	mu        sync.Mutex
 	live      *zkTransport  // nil while disconnected

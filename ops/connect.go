@@ -10,6 +10,8 @@ import (
 	"sync/atomic"
 	"syscall"
 	"time"
+
+	"github.com/zooctl/zooctl/internal/backoff"
 )
 
 const (
@@ -97,7 +99,7 @@ func (f *search) run() *attempt {
 	ctx, stop := context.WithCancel(c.ctx)
 	defer stop() // ends the other attempts
 	f.ctx = ctx
-	var pause backoff
+	var pause backoff.Pauses
 	for ctx.Err() == nil {
 		won, outlook := f.round()
 		switch outlook {
@@ -107,7 +109,7 @@ func (f *search) run() *attempt {
 			c.tellStarting()
 		}
 		if won == nil {
-			won = f.wait(nil, pause.next())
+			won = f.wait(nil, pause.Next())
 		}
 		if won != nil {
 			return won

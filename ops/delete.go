@@ -7,6 +7,7 @@ import (
 	"iter"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/backoff"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
@@ -168,7 +169,7 @@ func (d *deletion) receive(ctx context.Context) error {
 	switch {
 	case err == nil:
 		_, err = d.c.decodeResults(wire.OpMulti, reply, t.ops)
-	case mayRepeat(err) && Pause(ctx, jitter(RetryPause)):
+	case mayRepeat(err) && Pause(ctx, backoff.Jitter(RetryPause)):
 		_, err = d.c.Multi(d.request, t.ops)
 	}
 	switch {

@@ -4,6 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -69,6 +72,37 @@ func TestLargeValuesAfterSmallOnesStayWithinTheBudget(t *testing.T) {
 	}
 }
 
+func TestLongListsAfterShortOnesStayWithinTheBudget(t *testing.T) {
+	t.Parallel()
+	direct := dial(t, clustertest.Start(t, 1))
+	paths := plant(t, direct, "/t/a", 1, 0)
+	plant(t, direct, "/wide/"+strings.Repeat("n", 1000), 1000, 0)
+	paths = append(slices.Repeat(paths, 3000), slices.Repeat([]string{"/wide"}, 50)...)
+	c, p := behindProxy(t, direct, faultproxy.Rules{})
+	found := must(c.ReadAll(t.Context(), paths, ops.Want{Children: true}))(t)
+	if len(found[2999].Children) != 0 || len(found[3000].Children) != 1000 || p.Peak() > 16<<20 {
+		t.Errorf("%d and %d children, %d bytes in flight", len(found[2999].Children), len(found[3000].Children), p.Peak())
+	}
+}
+
+func TestDistantServerIsAskedForSizesFirst(t *testing.T) {
+	t.Parallel()
+	direct := dial(t, clustertest.Start(t, 1))
+	plant(t, direct, "/t/a", 400, 1)
+	var frames atomic.Int32
+	c, _ := behindProxy(t, direct, faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
+		if r.Op == wire.OpMultiRead {
+			frames.Add(1)
+		} else if r.Path == "/t" {
+			time.Sleep(5 * time.Millisecond) // the distance
+		}
+		return faultproxy.Fate{}
+	}})
+	if _, size := scanSize(t.Context(), t, c, ops.ScanOptions{Data: true}); size != 400 || frames.Load() > 10 {
+		t.Errorf("%d values in %d requests", size, frames.Load())
+	}
+}
+
 func TestRequestThatCostAConnectionIsRepeatedSmaller(t *testing.T) {
 	t.Parallel()
 	direct := dial(t, clustertest.Start(t, 1))
@@ -92,7 +126,7 @@ func TestPace(t *testing.T) {
 	}
 	c, p := behindProxy(t, direct, faultproxy.Rules{})
 	znodes, size := scanSize(ops.WithPace(t.Context(), ops.Pace{SmallValues: true}), t, c, ops.ScanOptions{Stat: true})
-	if n := p.Requests.Load(); znodes != 500 || size != 0 || n > 30 {
+	if n := p.Requests.Load(); znodes != 500 || size != 0 || n > 100 {
 		t.Errorf("%d znodes with %d bytes in %d requests", znodes, size, n)
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/zooctl/zooctl/internal/backoff"
 )
 
 // reconnectBurst is the number of connections that a session may open without a pause.
@@ -32,7 +34,7 @@ func (r *reconnects) start(servers []string) time.Duration {
 	return r.take()
 }
 
-// again returns the time to wait before another connection: after a burst, about lastPause. A short session waits
+// again returns the time to wait before another connection: after a burst, about backoff.Last. A short session waits
 // less, so that it does not expire.
 func (r *reconnects) again(timeout time.Duration) time.Duration {
 	r.mu.Lock()
@@ -43,9 +45,9 @@ func (r *reconnects) again(timeout time.Duration) time.Duration {
 
 func (r *reconnects) take() time.Duration {
 	now := time.Now()
-	debt := min(max(r.due.Sub(now), 0), reconnectBurst*lastPause) + jitter(lastPause)
+	debt := min(max(r.due.Sub(now), 0), reconnectBurst*backoff.Last) + backoff.Jitter(backoff.Last)
 	r.due = now.Add(debt)
-	return debt - reconnectBurst*lastPause
+	return debt - reconnectBurst*backoff.Last
 }
 
 // end records the end of the session.

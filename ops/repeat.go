@@ -4,22 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math/rand/v2"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/backoff"
 	"github.com/zooctl/zooctl/internal/errtext"
 )
-
-// backoff yields pauses that double from RetryPause to lastPause.
-type backoff struct{ last time.Duration }
-
-func (b *backoff) next() time.Duration {
-	b.last = min(max(2*b.last, RetryPause), lastPause)
-	return jitter(b.last)
-}
-
-// jitter lengthens d by up to a quarter, so that clients that have failed together do not return together.
-func jitter(d time.Duration) time.Duration { return d + rand.N(d/4+1) }
 
 // maxCuts is the number of connections that one request may cost.
 const maxCuts = 5
@@ -28,9 +17,9 @@ var errCutOften = errtext.New(ErrConnLost, "the connection was lost %d times at 
 
 // attempts limits the repetitions of one request.
 type attempts struct {
-	backoff
-	cuts int
-	busy time.Time // of the first busyError
+	pause backoff.Pauses
+	cuts  int
+	busy  time.Time // of the first busyError
 }
 
 // mayRepeat reports whether it is safe and useful to send a request again that has failed with err.
@@ -63,7 +52,7 @@ func (a *attempts) wait(ctx context.Context, c *Conn, err error) error {
 	} else if time.Since(a.busy) >= c.cfg.ConnectTimeout {
 		return fmt.Errorf("%w: %w", ErrOverloaded, codeError(busy.code))
 	}
-	Pause(ctx, a.next())
+	Pause(ctx, a.pause.Next())
 	return ctx.Err()
 }
 

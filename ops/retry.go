@@ -4,14 +4,13 @@ import (
 	"context"
 	"errors"
 	"time"
+
+	"github.com/zooctl/zooctl/internal/backoff"
 )
 
 // RetryPause is the pause before the first repetition of a failed request. Each further pause is twice as
-// long, up to lastPause.
-const (
-	RetryPause = 20 * time.Millisecond
-	lastPause  = 400 * time.Millisecond
-)
+// long, up to a limit.
+const RetryPause = backoff.First
 
 // maxFailedAtServer limits the calls of [Retry] that reach a server and get no answer from it.
 const maxFailedAtServer = 12
@@ -23,14 +22,14 @@ const maxFailedAtServer = 12
 //
 // f must be safe to repeat. A write is, if f first checks whether the previous attempt was applied.
 func Retry(ctx context.Context, again func(error) bool, f func() error) error {
-	var pause backoff
+	var pause backoff.Pauses
 	failed := 0
 	for {
 		err := f()
 		if errors.Is(err, ErrOutcomeUnknown) || errors.Is(err, errCutOften) || errors.Is(err, ErrOverloaded) {
 			failed++
 		}
-		if err == nil || !again(err) || failed == maxFailedAtServer || !Pause(ctx, pause.next()) {
+		if err == nil || !again(err) || failed == maxFailedAtServer || !Pause(ctx, pause.Next()) {
 			return err
 		}
 	}

@@ -112,6 +112,19 @@ func TestRepetitionsEnd(t *testing.T) {
 	}
 }
 
+func TestLoopOverAWriteThatCostsTheConnectionEnds(t *testing.T) {
+	t.Parallel()
+	c, p := behindProxy(t, dial(t, clustertest.Start(t, 1)), atFirst(20, wire.OpCreate, faultproxy.Fate{Cut: true}))
+	err := ops.ErrOutcomeUnknown
+	for ops.Unanswered(err) {
+		_, err = c.Create(t.Context(), "/a", nil, ops.CreateOptions{})
+	}
+	if !errors.Is(err, ops.ErrNoServer) {
+		t.Errorf("%v after %d connections", err, p.Connections.Load())
+	}
+	must(c.Set(t.Context(), "/", nil, ops.Any))(t)
+}
+
 func TestCancelledContextSendsNothing(t *testing.T) {
 	t.Parallel()
 	c, p := behindProxy(t, dial(t, clustertest.Start(t, 1)), faultproxy.Rules{})

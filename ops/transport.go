@@ -29,6 +29,7 @@ const (
 // session costs milliseconds instead of a pause of the library, which is a second. It reads whole frames, and
 // passes each reply to its call, and each event to its watches.
 type zkTransport struct {
+	number    int32 // 1 for the first connection of the session
 	c         *Conn
 	hello     []byte // the library's connect request
 	head      []byte // data that the library has not read yet
@@ -55,7 +56,7 @@ func (c *Conn) newTransport(string, string, time.Duration) (net.Conn, error) {
 		time.Sleep(time.Millisecond)
 		return nil, ErrClosed
 	}
-	s := &zkTransport{c: c}
+	s := &zkTransport{c: c, number: c.connections.Add(1)}
 	s.seen.Store(&Mark{})
 	return s, nil
 }
