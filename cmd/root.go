@@ -10,6 +10,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/cluster"
 	"github.com/zooctl/zooctl/cmd/coord"
+	"github.com/zooctl/zooctl/cmd/internal/walkflags"
 	"github.com/zooctl/zooctl/cmd/repl"
 	"github.com/zooctl/zooctl/cmd/work"
 	"github.com/zooctl/zooctl/cmd/zkcli"
@@ -19,6 +20,7 @@ import (
 // newRoot returns the whole tree of commands over a. It touches nothing: a tree
 // is cheap and is used for one line only.
 func newRoot(a *cli.App) *cobra.Command {
+	var walks walkflags.Flags
 	root := &cobra.Command{
 		Use:   "zooctl",
 		Short: "Work with Apache ZooKeeper",
@@ -31,7 +33,12 @@ else the context or local cluster chosen last, or else 127.0.0.1:2181.`,
 		SilenceErrors:     true, // App.Run reports
 		SilenceUsage:      true,
 		CompletionOptions: cobra.CompletionOptions{DisableDefaultCmd: true},
-		PersistentPreRunE: func(cmd *cobra.Command, _ []string) error { return a.Begin(cmd) },
+		PersistentPreRunE: func(cmd *cobra.Command, _ []string) error {
+			if err := walks.Apply(cmd); err != nil {
+				return err
+			}
+			return a.Begin(cmd)
+		},
 	}
 	root.SetIn(a.In)
 	root.SetOut(a.Out)
@@ -52,6 +59,7 @@ else the context or local cluster chosen last, or else 127.0.0.1:2181.`,
 	} {
 		root.AddCommand(commands(a)...)
 	}
+	walks.Add(root)
 	root.AddCommand(newCompletion(a), newVersion(a))
 	if a.Shell.InShell {
 		root.AddCommand(repl.ShellCommands(a)...)
