@@ -9,7 +9,8 @@ import (
 )
 
 // TestOlderServers runs scripts of the commands that read and write many znodes on Apache ZooKeeper
-// before 3.7. Version 3.5 knows neither multiRead nor addWatch nor a count of all children.
+// before 3.7. Version 3.5 knows neither multiRead nor addWatch nor a count of all children, and
+// 3.4 no containers or TTLs either.
 func TestOlderServers(t *testing.T) {
 	if os.Getenv("ZOOCTL_TEST_ENGINE") != "apache" || os.Getenv("ZOOCTL_TEST_DIST") == "" {
 		t.Skip("make apache-3.9 runs it")
@@ -17,12 +18,17 @@ func TestOlderServers(t *testing.T) {
 	names := []string{
 		"acl_set", "count", "create", "du", "export", "find", "get", "grep", "import", "lock_run", "mirror", "quota_set", "rm", "set", "tree", "txn", "update", "wait", "watch",
 	}
-	var scripts []string
-	for _, name := range names {
-		scripts = append(scripts, "../testdata/script/"+name+".txtar")
-	}
-	for _, version := range []string{"3.5", "3.6"} {
+	for _, version := range []string{"3.4", "3.5", "3.6"} {
 		t.Run(version, func(t *testing.T) {
+			var scripts []string
+			if version == "3.4" {
+				scripts = append(scripts, "testdata/zookeeper34.txtar")
+			}
+			for _, name := range names {
+				if version != "3.4" || name != "create" && name != "txn" { // these create containers
+					scripts = append(scripts, "../testdata/script/"+name+".txtar")
+				}
+			}
 			dist, err := filepath.Abs("../.cache/others/zookeeper-" + version)
 			if err != nil {
 				t.Fatal(err)

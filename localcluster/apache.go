@@ -56,7 +56,11 @@ func (apache) prepare(m member) error {
 			if err != nil {
 				return err
 			}
-			cfg += fmt.Sprintf("server.%d=%s:%s;%s\n", p.ID, p.Addr, election, p.Client)
+			cfg += fmt.Sprintf("server.%d=%s:%s", p.ID, p.Addr, election)
+			if !isRelease34(m.dist) {
+				cfg += ";" + p.Client
+			}
+			cfg += "\n"
 		}
 	}
 	for name, text := range map[string]string{
@@ -68,6 +72,13 @@ func (apache) prepare(m member) error {
 		}
 	}
 	return nil
+}
+
+// isRelease34 reports whether a distribution is ZooKeeper 3.4, which takes no client address in a server's line.
+func isRelease34(dist string) bool {
+	cp, _ := classpath(dist)                                                          // check has reported a failure
+	found, _ := filepath.Glob(filepath.Join(filepath.Dir(cp), "zookeeper-3.4.*.jar")) // fails for a bad pattern only
+	return len(found) > 0
 }
 
 const logbackXML = `<configuration>
@@ -96,6 +107,7 @@ func (apache) command(m member, _ []*os.File) (*exec.Cmd, []byte, error) {
 		return nil, nil, err
 	}
 	cmd := exec.Command(java, "-Xmx1000m", "-Dznode.container.checkIntervalMs=1000", "-Dzookeeper.fastleader.maxNotificationInterval=1000",
+		"-Dzookeeper.jmx.log4j.disable=true", // or 3.4 does not start with another logging library
 		"-cp", m.dir+string(os.PathListSeparator)+cp,
 		"org.apache.zookeeper.server.quorum.QuorumPeerMain", filepath.Join(m.dir, "zoo.cfg"))
 	cmd.Dir = m.dir

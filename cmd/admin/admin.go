@@ -21,6 +21,7 @@ var words = []string{
 	"conf\tconfiguration", "cons\tconnections", "crst\tresets the figures of connections", "dirs\tsize of files", "dump\tsessions and ephemeral znodes",
 	"envi\tenvironment", "gtmk\ttrace mask", "hash\tdigests of the tree", "isro\twhether it is read-only", "mntr\tall figures", "ruok\twhether it runs",
 	"srst\tresets the figures of the server", "srvr\tthe server in short", "stat\tserver and connections", "wchc\twatches by session", "wchp\twatches by path", "wchs\twatches in short",
+	"apiv\tKeeper: API version", "ftfl\tKeeper: feature flags", "lgif\tKeeper: state of the log", "pfev\tKeeper: profile events",
 }
 
 // commands are the AdminServer commands that have no four-letter word.

@@ -13,9 +13,6 @@ import (
 	"github.com/zooctl/zooctl/recipes"
 )
 
-// configPath is the znode with the servers of the ensemble.
-const configPath = "/zookeeper/config"
-
 // noMembers returns the error for a standalone server.
 func noMembers(cmd *cobra.Command) error {
 	return &cli.Failure{
@@ -53,7 +50,7 @@ clients. The configuration of one server, such as its tickTime, is in 'admin con
 		ValidArgsFunction: cobra.NoFileCompletions,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return onServers(a, cmd, func(ctx context.Context, conn *ops.Conn) error {
-				text, _, err := conn.Get(ctx, configPath)
+				text, _, err := conn.EnsembleConfig(ctx)
 				if err != nil {
 					return err
 				}

@@ -29,7 +29,7 @@ type session struct {
 	LastOp      string     `json:"last_op,omitempty"`
 	Latency     float64    `json:"latency_ms"`
 	Ephemerals  []string   `json:"ephemerals"`
-	Watches     []string   `json:"watches"`
+	Watches     []string   `json:"watches"` // nil: its server does not list them
 }
 
 func newSessions(a *cli.App) *cobra.Command {
@@ -127,6 +127,9 @@ func findSessions(ctx context.Context, a *cli.App, p ports, hidden *ops.Failures
 	if missing(s, "cons") {
 		a.Notice("the servers do not tell the addresses of their clients: --admin-port 8080 asks the AdminServers; or add cons to 4lw.commands.whitelist")
 	}
+	if markUnknownWatches(s, all) {
+		a.Notice("not all servers list their watches: --admin-port 8080 asks the AdminServers; or add wchc to 4lw.commands.whitelist")
+	}
 	var found []session
 	for id, x := range all {
 		if id != 0 && !own[id] { // a connection without a session is a four-letter word
@@ -137,6 +140,23 @@ func findSessions(ctx context.Context, a *cli.App, p ports, hidden *ops.Failures
 		return cmp.Or(cmp.Compare(x.Server, y.Server), cmp.Compare(x.Session, y.Session))
 	})
 	return found, nil
+}
+
+// markUnknownWatches marks the sessions that may be on a server that has not listed its watches. It reports
+// whether there is such a server.
+func markUnknownWatches(s *health.Sample, all map[int64]*session) (some bool) {
+	for _, server := range s.Servers {
+		if !slices.ContainsFunc(server.Unseen, func(u health.Unseen) bool { return u.What == "wchc" }) {
+			continue
+		}
+		some = true
+		for _, x := range all {
+			if len(x.Watches) == 0 && (x.Server == "" || x.Server == server.Address) {
+				x.Watches = nil
+			}
+		}
+	}
+	return some
 }
 
 func (s *session) connect(c ops.Client, server string) {
@@ -191,7 +211,12 @@ var sessionColumns = []render.Column[session]{
 	{Name: "client", Cell: func(s session) any { return orDash(s.Client) }},
 	{Name: "server", Cell: func(s session) any { return orDash(s.Server) }},
 	{Name: "ephemerals", Cell: func(s session) any { return len(s.Ephemerals) }},
-	{Name: "watches", Cell: func(s session) any { return len(s.Watches) }},
+	{Name: "watches", Cell: func(s session) any {
+		if s.Watches == nil {
+			return "-"
+		}
+		return len(s.Watches)
+	}},
 	{Name: "since", Cell: func(s session) any {
 		if s.Since == nil {
 			return "-"

@@ -1,13 +1,16 @@
 // Package srvr reads a server's answer to the four-letter word srvr.
 package srvr
 
-import "strings"
+import (
+	"cmp"
+	"strings"
+)
 
 // Answer is the answer, with its values as text.
 type Answer struct {
 	Version string            // without the date of the build
 	Mode    string            // "" if the server does not serve
-	Zxid    string            // hexadecimal, after 0x
+	Zxid    string            // hexadecimal, after 0x; decimal on old releases of ClickHouse Keeper
 	Lines   map[string]string // all values, by their labels
 }
 
@@ -20,6 +23,6 @@ func Parse(text string) Answer {
 			lines[label] = value
 		}
 	}
-	version, _, _ := strings.Cut(lines["Zookeeper version"], ",")
+	version, _, _ := strings.Cut(cmp.Or(lines["Zookeeper version"], lines["ClickHouse Keeper version"]), ",")
 	return Answer{Version: version, Mode: lines["Mode"], Zxid: lines["Zxid"], Lines: lines}
 }

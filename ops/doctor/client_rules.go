@@ -21,7 +21,7 @@ var clientRules = []Rule{
 	{
 		ID: "short-session", Severity: Warning, Looks: "the session timeout of each client",
 		when: "less than syncLimit ticks, or 5 where it is not known", Source: "a server that has lost the leader keeps its clients for this long, and shorter sessions expire meanwhile",
-		Advice: "have the client ask for a longer session timeout", needs: []string{"cons", "conf"},
+		Advice: "have the client ask for a longer session timeout", needs: []string{"cons", "conf", "tickTime"},
 		ensemble: func(s *examination, _ int64) []evidence { return s.servers.shortSessions() },
 	},
 	{
@@ -33,7 +33,7 @@ var clientRules = []Rule{
 	{
 		ID: "many-connections", Severity: Warning, Looks: "the connections of each host to one server",
 		when: "%s of maxClientCnxns", limit: 80, show: percent, Source: admins + ", maxClientCnxns: a server refuses a host's further connections",
-		Advice: "have the programs of the host share sessions, or raise maxClientCnxns", needs: []string{"cons", "conf"},
+		Advice: "have the programs of the host share sessions, or raise maxClientCnxns", needs: []string{"cons", "conf", "maxClientCnxns"},
 		ensemble: func(s *examination, limit int64) []evidence { return s.servers.crowdedHosts(limit) },
 	},
 	{

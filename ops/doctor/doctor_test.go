@@ -85,7 +85,9 @@ func TestHealthyEnsembleHasNothingWorseThanInfo(t *testing.T) {
 		create(t, c, "/tasks/qn-", 1000, ops.CreateOptions{Sequential: true})
 	}
 	r := examine(t, servers, Options{Deep: true})
-	if r.Worst() != Info || r.Znodes < 9 || len(r.Unchecked) != 0 {
+	// Embedded servers have no checksums, and Apache ZooKeeper has none for its first transactions.
+	others := slices.ContainsFunc(r.Unchecked, func(u Unchecked) bool { return !slices.Equal(u.Rules, []string{"replicas-differ"}) })
+	if r.Worst() != Info || r.Znodes < 9 || others {
 		t.Error(r.Znodes, text(r))
 	}
 	fires(t, r, "open-acl", "/tasks")

@@ -152,7 +152,7 @@ func (s *examination) unchecked() []Unchecked {
 		return append(to, what)
 	}
 	for _, x := range s.servers.Sample.Servers {
-		for _, u := range append(slices.Clone(x.Unseen), s.servers.unseen[x.Address]...) {
+		for _, u := range slices.Concat(x.Unseen, s.servers.unseen[x.Address], s.servers.omitted(&x)) {
 			for _, r := range s.rules {
 				if !slices.Contains(r.needs, u.What) {
 					continue

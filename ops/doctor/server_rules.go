@@ -11,6 +11,9 @@ import (
 	"github.com/zooctl/zooctl/ops/health"
 )
 
+// membersZnode is how package health names the list of members if it cannot be read.
+const membersZnode = "/zookeeper/config"
+
 var serverRules = []Rule{
 	{
 		ID: "ensemble-down", Severity: Critical, Looks: "whether the servers form one ensemble that serves",
@@ -27,7 +30,7 @@ var serverRules = []Rule{
 	{
 		ID: "quorum-margin", Severity: Warning, Looks: "the voting servers that are in sync",
 		when: "the ensemble has 3 or more, and cannot lose another one", Source: admins + ", Clustered (Multi-Server) Setup: writes need a majority",
-		Advice: "bring the missing servers back before any other is restarted", needs: []string{"mntr"},
+		Advice: "bring the missing servers back before any other is restarted", needs: []string{"mntr", membersZnode},
 		ensemble: func(s *examination, _ int64) []evidence {
 			synced, voters := s.servers.quorum()
 			if voters < 3 || synced > voters/2+1 {
@@ -39,7 +42,7 @@ var serverRules = []Rule{
 	{
 		ID: "no-redundancy", Severity: Info, Looks: "the number of voting servers",
 		when: "the loss of one stops the ensemble", Source: admins + ", Clustered (Multi-Server) Setup: it takes three to lose one",
-		Advice: "run three servers in production",
+		Advice: "run three servers in production", needs: []string{membersZnode},
 		ensemble: func(s *examination, _ int64) []evidence {
 			if _, voters := s.servers.quorum(); voters == 1 || voters == 2 {
 				return []evidence{{"", fmt.Sprintf("%d voting", voters)}}
@@ -50,7 +53,7 @@ var serverRules = []Rule{
 	{
 		ID: "even-voters", Severity: Warning, Looks: "the number of voting servers",
 		when: "it is even", Source: admins + ", Clustered (Multi-Server) Setup: the last one adds work and no safety",
-		Advice: "add a voting server, or make one an observer",
+		Advice: "add a voting server, or make one an observer", needs: []string{membersZnode},
 		ensemble: func(s *examination, _ int64) []evidence {
 			if _, voters := s.servers.quorum(); voters > 0 && voters%2 == 0 {
 				return []evidence{{"", fmt.Sprintf("%d vote: the ensemble can lose %d, as with %d", voters, (voters-1)/2, voters-1)}}
@@ -61,7 +64,7 @@ var serverRules = []Rule{
 	{
 		ID: "config-drift", Severity: Warning, Looks: "the timeouts, the limits and the members that each server is configured with",
 		when: "servers differ", Source: admins + ", Things to Avoid: Inconsistent lists of servers",
-		Advice: "give all servers the same zoo.cfg, and restart those that differ, one after the other", needs: []string{"conf", "/zookeeper/config"},
+		Advice: "give all servers the same zoo.cfg, and restart those that differ, one after the other", needs: []string{"conf", "tickTime", membersZnode},
 		ensemble: func(s *examination, _ int64) []evidence { return s.servers.drift() },
 	},
 	{
@@ -81,7 +84,7 @@ var serverRules = []Rule{
 	{
 		ID: "slow-fsync", Severity: Warning, Looks: "how long each server takes to write its log to the disk, on average since its start",
 		when: "more than %s", limit: 100, show: millis, Source: "ZooKeeper Monitor Guide: every write waits for it",
-		Advice: "give the log (dataLogDir) a disk of its own, and a fast one", needs: []string{"mntr"},
+		Advice: "give the log (dataLogDir) a disk of its own, and a fast one", needs: []string{"mntr", health.AvgFsync},
 		ensemble: overMetric(health.AvgFsync, "cnt_fsynctime"),
 	},
 	{

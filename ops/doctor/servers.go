@@ -69,6 +69,24 @@ func newServers(sample *health.Sample, verdict health.Verdict) *Servers {
 	}
 }
 
+// omitted returns the figures that a server has left out of its answers, as ZooKeeper 3.4 and ClickHouse Keeper do.
+func (s *Servers) omitted(x *health.Server) []health.Unseen {
+	var all []health.Unseen
+	_, hasMntr := x.Metrics[health.Watches]
+	if _, ok := x.Metrics[health.AvgFsync]; hasMntr && !ok {
+		all = append(all, health.Unseen{What: health.AvgFsync, Why: "the server does not report it"})
+	}
+	for _, key := range []string{"tickTime", "maxClientCnxns"} {
+		if len(x.Conf) > 0 && x.Conf[key] == "" {
+			all = append(all, health.Unseen{What: key, Why: "the server does not report it"})
+		}
+	}
+	if sums, answered := s.digests[x.Address]; answered && len(sums) == 0 && x.Role != health.Standalone {
+		all = append(all, health.Unseen{What: "hash", Why: "the server has no checksums of its tree"})
+	}
+	return all
+}
+
 // question is a four-letter word, and the command of the AdminServer that tells the same as JSON.
 type question struct {
 	word, command string

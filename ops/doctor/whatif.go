@@ -14,13 +14,14 @@ import (
 // Loss is what follows from the loss of servers.
 type Loss struct {
 	Lost     []string `json:"lost"`
-	Voters   int      `json:"voters"` // voters in the ensemble
-	Left     int      `json:"left"`   // remaining voters that are in sync
-	Serves   bool     `json:"serves"` // a majority of them is left
-	Spare    int      `json:"spare"`  // how many more can be lost then
-	Elects   bool     `json:"elects"` // the leader is lost
-	Moving   int      `json:"moving"` // clients that have to connect to another server
-	Stay     int      `json:"stay"`   // clients of the other servers
+	Voters   int      `json:"voters"`            // voters in the ensemble
+	Left     int      `json:"left"`              // remaining voters that are in sync
+	Serves   bool     `json:"serves"`            // a majority of them is left
+	Spare    int      `json:"spare"`             // how many more can be lost then
+	Elects   bool     `json:"elects"`            // the leader is lost
+	Moving   int      `json:"moving"`            // clients that have to connect to another server
+	Stay     int      `json:"stay"`              // clients of the other servers
+	Assumed  bool     `json:"assumed,omitempty"` // the servers do not list the members, so Voters counts the named ones
 	Expiring []string `json:"expiring,omitempty"`
 }
 
@@ -40,6 +41,10 @@ func (s *Servers) Lost(names string) (*Loss, error) {
 	}
 	l := &Loss{}
 	l.Left, l.Voters = s.quorum()
+	if l.Voters == 0 {
+		l.Assumed = true
+		l.Left, l.Voters = s.namedVoters()
+	}
 	clients := s.clients()
 	longest := slices.MaxFunc(s.Sample.Servers, func(a, b health.Server) int { return cmp.Compare(syncTime(&a), syncTime(&b)) })
 	for _, x := range s.Sample.Servers {
@@ -66,6 +71,20 @@ func (s *Servers) Lost(names string) (*Loss, error) {
 		}
 	}
 	return l, nil
+}
+
+// namedVoters counts the servers that were asked, except observers: those that serve, and all.
+func (s *Servers) namedVoters() (serving, voters int) {
+	for _, x := range s.Sample.Servers {
+		if x.Role == health.Observer {
+			continue
+		}
+		voters++
+		if x.Err == nil {
+			serving++
+		}
+	}
+	return serving, voters
 }
 
 // named reports whether a user means a server by a name.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/zooctl/zooctl/internal/serverline"
 )
@@ -34,6 +35,10 @@ func ParseMembers(text string) *Members {
 	version, _ := strconv.ParseUint(hex, 16, 64) // 0 is none
 	m := &Members{Version: int64(version)}
 	for _, line := range lines {
+		// ClickHouse Keeper writes ROLE;PRIORITY where ZooKeeper has the address for clients.
+		if role, _, _ := strings.Cut(line.Client, ";"); role == "participant" || role == "learner" {
+			line.Observer, line.Client = role == "learner", ""
+		}
 		m.Servers = append(m.Servers, Member(line))
 	}
 	slices.SortFunc(m.Servers, func(a, b Member) int { return cmp.Compare(a.ID, b.ID) })

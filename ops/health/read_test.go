@@ -54,3 +54,11 @@ func FuzzRead(f *testing.F) {
 		}
 	})
 }
+
+func TestReadsSrvrOfKeeper(t *testing.T) {
+	s := Server{Metrics: Metrics{}}
+	err := readSrvr(&s, "ClickHouse Keeper version: v22.3.1.1-lts-abc\nZxid: 100\nMode: leader\n")
+	if err != nil || s.Version != "Keeper 22.3.1.1" || s.Zxid != 100 {
+		t.Errorf("%+v, %v", s, err)
+	}
+}

@@ -3,6 +3,7 @@ package health
 import (
 	"context"
 	"errors"
+	"strconv"
 	"time"
 
 	"github.com/zooctl/zooctl/ops"
@@ -44,11 +45,14 @@ func (t *target) open(ctx context.Context) error {
 		opened: time.Since(began),
 		id:     int64(uint64(conn.SessionID()) >> 56), // the top byte of a session id is the server id
 	}
-	config, _, err := conn.Get(ctx, configPath)
+	config, _, err := conn.EnsembleConfig(ctx)
 	t.settled.members = ParseMembers(string(config))
 	t.settled.unseen = missed(nil, configPath, reason(err))
 	t.settled.conf, err = t.configuration(ctx)
 	t.settled.unseen = missed(t.settled.unseen, "conf", err)
+	if id, err := strconv.ParseInt(t.settled.conf["server_id"], 10, 64); err == nil { // Keeper's session ids lack it
+		t.settled.id = id
+	}
 	return nil
 }
 

@@ -23,12 +23,15 @@ var srvrNames = map[string]string{
 	"Received": Received, "Sent": "packets_sent", "Connections": Connections, "Outstanding": Outstanding, "Node count": Znodes,
 }
 
+// keeperPrefix starts the version of a ClickHouse Keeper.
+const keeperPrefix = "Keeper "
+
 // readSrvr reads the answer to srvr into s.
 func readSrvr(s *Server, text string) error {
 	a := srvr.Parse(text)
 	s.Version = cmp.Or(release(a.Version), s.Version)
 	s.Role = cmp.Or(Role(a.Mode), s.Role)
-	if zxid, err := strconv.ParseUint(strings.TrimPrefix(a.Zxid, "0x"), 16, 64); err == nil {
+	if zxid, err := strconv.ParseUint(a.Zxid, 0, 64); err == nil {
 		s.Zxid = int64(zxid)
 	}
 	if latency, ok := a.Lines["Latency min/avg/max"]; ok {
@@ -54,6 +57,9 @@ func readSrvr(s *Server, text string) error {
 // names zooctl, too, and is left whole.
 func release(version string) string {
 	version, _, _ = strings.Cut(version, ",")
+	if number, ok := strings.CutPrefix(version, "v"); ok { // only Keeper writes the letter
+		version = keeperPrefix + number
+	}
 	if number, _, ok := strings.Cut(version, "-"); ok && !strings.Contains(version, "zooctl") {
 		return number
 	}

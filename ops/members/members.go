@@ -15,8 +15,6 @@ import (
 	"github.com/zooctl/zooctl/ops/health"
 )
 
-const configPath = "/zookeeper/config"
-
 // The reasons for which [Change.Apply] refuses a change.
 var (
 	ErrStandalone = errors.New("a standalone server has no members")
@@ -84,7 +82,7 @@ func (c *Change) Apply(ctx context.Context, conn *ops.Conn) (*health.Members, er
 }
 
 func read(ctx context.Context, conn *ops.Conn) (*health.Members, error) {
-	text, _, err := conn.Get(ctx, configPath)
+	text, _, err := conn.EnsembleConfig(ctx)
 	if err != nil {
 		return nil, err
 	}

@@ -8,6 +8,7 @@
   <build><plugins><plugin>
     <artifactId>maven-dependency-plugin</artifactId>
     <configuration><artifactItems>
+      <artifactItem><groupId>org.apache.zookeeper</groupId><artifactId>zookeeper</artifactId><version>3.4.14</version><outputDirectory>${to}/zookeeper-3.4</outputDirectory></artifactItem>
       <artifactItem><groupId>org.apache.zookeeper</groupId><artifactId>zookeeper</artifactId><version>3.5.10</version><outputDirectory>${to}/zookeeper-3.5</outputDirectory></artifactItem>
       <artifactItem><groupId>org.apache.zookeeper</groupId><artifactId>zookeeper-jute</artifactId><version>3.5.10</version><outputDirectory>${to}/zookeeper-3.5</outputDirectory></artifactItem>
       <artifactItem><groupId>org.apache.zookeeper</groupId><artifactId>zookeeper</artifactId><version>3.6.4</version><outputDirectory>${to}/zookeeper-3.6</outputDirectory></artifactItem>
