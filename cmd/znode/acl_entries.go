@@ -36,7 +36,7 @@ func splitEntries(list string) []string {
 
 // parseACL reads entries of an access control list, and hashes the passwords of digest identities.
 func parseACL(ctx context.Context, a *cli.App, cmd *cobra.Command, lists []string) ([]wire.ACL, error) {
-	var acl []wire.ACL
+	var entries []wire.ACL
 	for _, list := range lists {
 		for _, text := range splitEntries(list) {
 			e, err := ops.ParseACL(text)
@@ -48,10 +48,10 @@ func parseACL(ctx context.Context, a *cli.App, cmd *cobra.Command, lists []strin
 					return nil, err
 				}
 			}
-			acl = append(acl, e)
+			entries = append(entries, e)
 		}
 	}
-	return acl, nil
+	return entries, nil
 }
 
 // digestID returns the id of a digest identity: id itself if it has the hash already, or else with that of

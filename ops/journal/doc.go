@@ -5,6 +5,8 @@
 // command ended: it restores the znodes that are as the command left them, skips those that are as they
 // were before it, and refuses all if another client has changed one since.
 //
+// A command that is not saved calls [Journal.MarkUnsaved], so that [Journal.Last] does not reach past it.
+//
 // The files hold values, which may be secrets. Only their owner can read them, and the oldest are
 // deleted.
 package journal

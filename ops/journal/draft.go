@@ -116,15 +116,11 @@ func (d *Draft) Source() *Draft {
 // CancelDeletion removes the deletion of a znode that has stayed.
 func (d *Draft) CancelDeletion(path string) {
 	if d.changes[path].New == nil {
-		d.remove(path)
+		if old := d.changes[path].Old; old != nil {
+			d.bytes -= len(old.Data)
+		}
+		delete(d.changes, path)
 	}
-}
-
-func (d *Draft) remove(path string) {
-	if old := d.changes[path].Old; old != nil {
-		d.bytes -= len(old.Data)
-	}
-	delete(d.changes, path)
 }
 
 // Add adds a change, in place of an earlier one of the same znode. Ephemeral znodes are left out, because they
@@ -133,7 +129,7 @@ func (d *Draft) Add(c Change) {
 	if d.err != nil {
 		return
 	}
-	d.remove(c.Path)
+	delete(d.changes, c.Path)
 	if c.Old != nil && c.Old.isEphemeral() {
 		d.ephemerals = true
 		return
