@@ -41,7 +41,7 @@ would stop.
 ` + portsHelp + ` Doctor names the rules that it could not check.`,
 		Example: `  zooctl doctor --context prod -o json > known.json
   zooctl doctor --context prod --baseline known.json`,
-		GroupID:           cli.GroupMore,
+		GroupID:           cli.GroupHealth,
 		Annotations:       cli.Reads(1, 65),
 		Args:              cli.Between(0, 1),
 		ValidArgsFunction: a.CompletePaths(1),

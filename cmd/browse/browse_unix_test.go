@@ -152,6 +152,32 @@ func TestCommandsFromTheTree(t *testing.T) {
 	}
 }
 
+func TestAddAndCopyTakeRelativeNames(t *testing.T) {
+	servers := clustertest.Start(t, 1)
+	conn := clustertest.Dial(t, servers)
+	fill(t, conn, map[string]string{"/app/config": "x"})
+	s := browse(t, 80, 24, servers, "", "/app/config")
+	s.Shows("world:anyone:cdrwa")
+	s.Send("acancelled\r\x03aport\r-1\r")
+	s.Shows("/app/config/port")
+	s.Hides("under way")
+	s.Send("c\x15backup\r")
+	s.Shows("created 2,")
+	if data, _, err := conn.Get(t.Context(), "/app/backup/port"); err != nil || string(data) != "-1" {
+		t.Errorf("the copy has %q, %v", data, err)
+	}
+}
+
+func TestWholeNameIsShownDecoded(t *testing.T) {
+	servers := clustertest.Start(t, 1)
+	name := "/dubbo%3A%2F%2Fhost%2F" + strings.Repeat("a", 250) + "%3Fside%3Dprovider"
+	fill(t, clustertest.Dial(t, servers), map[string]string{name: ""})
+	s := browse(t, 80, 24, servers, "", name)
+	s.Shows("  dubbo://host/aaa")
+	s.Send("\r")
+	s.Shows("?side=provider\nstored as /dubbo%3A")
+}
+
 // TestClipboardKeys: the value and the path go to the clipboard of the terminal, a long value does not.
 func TestClipboardKeys(t *testing.T) {
 	servers := clustertest.Start(t, 1)

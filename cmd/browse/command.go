@@ -22,9 +22,9 @@ func newBrowse(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "browse [PATH]",
 		Short: "Look through the tree of znodes in full screen",
-		Long: `Browse shows the tree of znodes, and of the selected one its value, its Stat and the client
+		Long: `Browse shows the tree of znodes, and of the selected one its value, its ACL, its Stat and the client
 that owns it. All of it follows the changes of other clients. The keys are at the bottom, and
-"?" explains them. Edit, copy and delete are the commands edit, cp and rm, with their checks
+"?" explains them. Add, edit, copy and delete are the commands create, edit, cp and rm, with their checks
 and questions.`,
 		Example: `  zooctl browse
   zooctl --context prod --read-only browse /app`,
@@ -50,10 +50,10 @@ and questions.`,
 			if err != nil && !errors.Is(err, ops.ErrNoAuth) { // an unreadable znode exists
 				return err
 			}
-			defer func(before cli.Ensemble) { a.Shell.Ensemble = before }(a.Shell.Ensemble)
-			if a.Line.Ensemble.Count() > 0 {
-				a.Shell.Ensemble = a.Line.Ensemble // the commands that run from here work on it
-			}
+			defer a.KeepEnsemble()()
+			dir, interactive := a.Shell.Dir, a.Shell.Interactive
+			defer func() { a.Shell.Dir, a.Shell.Interactive = dir, interactive }()
+			a.Shell.Interactive = true
 			var late bytes.Buffer
 			terminal := screen.Terminal{In: a.In, Out: a.Out, Environ: os.Environ()}
 			err = screen.Run(cmd.Context(), terminal, func(w *screen.Window) screen.Page { return newPage(a, w, at, &late) })

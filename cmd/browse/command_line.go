@@ -7,12 +7,16 @@ import (
 )
 
 // run runs a zooctl command on this ensemble. Its messages and questions appear at the bottom of the window.
-func (p *page) run(words ...string) {
+func (p *page) run(words ...string) { p.runIn("/", words...) }
+
+// runIn is run with relative paths that start at dir.
+func (p *page) runIn(dir string, words ...string) {
 	if p.running != "" {
 		p.say("one command at a time")
 		return
 	}
 	p.running, p.warned = strings.Join(words, " "), false
+	p.app.Shell.Dir = dir
 	p.window.Do(func(ctx context.Context) func() {
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
@@ -68,6 +72,7 @@ func (t *commandIO) Read(b []byte) (int, error) {
 type prompt struct {
 	question, typed string
 	done            func(typed string) // gets "" if the user cancels
+	mayBeEmpty      bool               // "" is an answer, so cancelling does not call done
 }
 
 func (p *page) typeInto(key string) {
@@ -78,7 +83,9 @@ func (p *page) typeInto(key string) {
 		q.done(q.typed)
 	case "esc", "ctrl+c":
 		p.prompt = nil
-		q.done("")
+		if !q.mayBeEmpty {
+			q.done("")
+		}
 	case "backspace":
 		if r := []rune(q.typed); len(r) > 0 {
 			q.typed = string(r[:len(r)-1])

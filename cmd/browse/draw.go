@@ -6,7 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/cmd/screen"
 	"github.com/zooctl/zooctl/ops"
@@ -120,7 +119,7 @@ func (p *page) rowsOf(lines []line, width int) []screen.Row {
 		if width < 30 {
 			size = ""
 		}
-		row := screen.Row{{Text: strings.Repeat("  ", l.depth) + mark, Style: screen.Faint}, {Text: name, Style: style}}
+		row := screen.Row{{Text: strings.Repeat("  ", l.depth) + mark, Style: screen.Faint}, {Text: render.ReadableName(name), Style: style}}
 		if l.open != nil && l.open.err != nil {
 			row = append(row, screen.Span{Text: " " + reason(l.open.err), Style: screen.Red})
 		}
@@ -142,29 +141,6 @@ func summary(children, size int32) string {
 		return "1 child"
 	}
 	return fmt.Sprintf("%d children", children)
-}
-
-// details yields the rows that describe the selected znode: its Stat, and then its value.
-func (p *page) details(width int) func(n int) (screen.Row, bool) {
-	head := []screen.Row{{{Text: p.selected, Style: screen.Bold}}}
-	found, ok := p.reader.stats[p.selected]
-	if ok {
-		head = append(head, p.stat(found)...)
-	}
-	if p.value.path != p.selected {
-		return func(n int) (screen.Row, bool) { return at(head, n) }
-	}
-	if p.value.err != nil && found.Err == nil {
-		head = append(head, screen.Row{{Text: reason(p.value.err), Style: screen.Red}})
-	}
-	p.value.text.wrap(max(width, 1))
-	return func(n int) (screen.Row, bool) {
-		if n < len(head) {
-			return head[n], true
-		}
-		text, ok := p.value.text.line(n - len(head))
-		return screen.Text(text), ok
-	}
 }
 
 func at(rows []screen.Row, n int) (screen.Row, bool) {
@@ -192,40 +168,6 @@ func (p *page) scrolled(row func(n int) (screen.Row, bool)) []screen.Row {
 		rows = append(rows, r)
 	}
 	return rows
-}
-
-// stat describes a znode besides its value.
-func (p *page) stat(f ops.Found) []screen.Row {
-	if f.Err != nil {
-		return []screen.Row{{{Text: reason(f.Err), Style: screen.Red}}}
-	}
-	s := f.Stat
-	rows := []screen.Row{
-		field("size", "%s", render.Size(s.DataLength).Text(true)),
-		field("version", "%d; children %d, ACL %d", s.Version, s.Cversion, s.Aversion),
-		field("changed", "%s", localTime(s.Modified())),
-		field("created", "%s", localTime(s.Created())),
-		field("mzxid", "0x%x", s.Mzxid),
-		field("czxid", "0x%x", s.Czxid),
-		field("pzxid", "0x%x", s.Pzxid),
-		field("children", "%d", s.NumChildren),
-	}
-	if s.EphemeralOwner != 0 {
-		rows = append(rows, field("owner", "%s %s", cli.OwnerOf(&s), p.reader.clients[s.EphemeralOwner]))
-	}
-	return append(rows, nil)
-}
-
-func field(name, format string, values ...any) screen.Row {
-	return screen.Row{{Text: fmt.Sprintf("%-9s", name), Style: screen.Faint}, {Text: fmt.Sprintf(format, values...)}}
-}
-
-// localTime formats a time in the user's zone. The servers' own znodes have no time.
-func localTime(t time.Time) string {
-	if t.UnixMilli() == 0 {
-		return "-"
-	}
-	return t.Local().Format("2006-01-02 15:04:05")
 }
 
 // reason is a failure without the operation and the path, which are on the screen.

@@ -4,8 +4,10 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"strings"
 
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/ops"
 )
 
 // binding maps keys to an action in the tree.
@@ -24,8 +26,9 @@ func bindings() []binding {
 		{[]string{"?"}, "?", "help", "explain the keys", func(p *page) { p.mode, p.scroll = help, 0 }},
 		{[]string{"right", "l"}, "→←", "open", "→ shows the children of the znode", (*page).open},
 		{[]string{"left", "h"}, "", "", "← hides them, or goes to the parent", (*page).shut},
-		{[]string{"enter", "v"}, "⏎", "value", "show the whole value", func(p *page) { p.mode, p.scroll = wholeValue, 0 }},
+		{[]string{"enter", "v"}, "⏎", "value", "show the whole name and value", func(p *page) { p.mode, p.scroll = wholeValue, 0 }},
 		{[]string{"/"}, "/", "find", "search the whole tree for names", (*page).askSearch},
+		{[]string{"a", "insert"}, "a", "add", "create a znode below this one, as 'zooctl create -p' does", (*page).add},
 		{[]string{"e"}, "e", "edit", "edit the value, as 'zooctl edit' does", (*page).edit},
 		{[]string{"c"}, "c", "copy", "copy the znode and all below it, as 'zooctl cp' does", (*page).copy},
 		{[]string{"d", "delete"}, "d", "delete", "delete the znode and all below it, as 'zooctl rm -r' does", func(p *page) { p.run("rm", "-r", p.selected) }},
@@ -66,7 +69,7 @@ func (p *page) Key(key string) {
 // Paste takes text for the line that is typed.
 func (p *page) Paste(text string) {
 	if p.prompt != nil {
-		p.prompt.typed += text
+		p.prompt.typed += strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(text) // terminals send a line break as Enter
 	}
 }
 
@@ -104,13 +107,33 @@ func (p *page) quit() {
 	p.window.Close()
 }
 
-// copy asks for the destination, in any form that cp accepts.
+// copy asks for the destination, in any form that cp accepts. A relative name is a sibling.
 func (p *page) copy() {
 	from := p.selected
 	p.prompt = &prompt{question: "Copy " + from + " to: ", typed: from, done: func(to string) {
 		if to != "" && to != from {
-			p.run("cp", from, to)
+			p.runIn(ops.Parent(from), "cp", "--", from, to)
 		}
+	}}
+}
+
+// add asks for the name and the value of a new znode.
+func (p *page) add() {
+	parent := p.selected
+	p.prompt = &prompt{question: "Name of the new znode below " + parent + ": ", done: func(name string) {
+		if name == "" {
+			return
+		}
+		p.prompt = &prompt{question: "Value of " + name + ": ", mayBeEmpty: true, done: func(value string) {
+			if value == "-" {
+				p.say(`"-" stands for stdin: create the znode without a value, then edit it`)
+				return
+			}
+			p.runIn(parent, "create", "-p", "--", name, value)
+			if above := p.root.find(ops.Parent(parent)); above != nil && p.root.find(parent) == nil {
+				p.follow(above.expand(parent))
+			}
+		}}
 	}}
 }
 

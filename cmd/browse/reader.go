@@ -33,11 +33,13 @@ type reader struct {
 
 // value is the data of a znode.
 type value struct {
-	path  string
-	mzxid int64
-	data  []byte
-	text  text
-	err   error
+	path     string
+	mzxid    int64
+	data     []byte
+	text     text
+	aversion int32
+	acl      []string // its entries, or why they are unknown
+	err      error
 }
 
 // tick reads the visible znodes periodically.
@@ -108,16 +110,31 @@ func (p *page) readAll(ctx context.Context, paths []string, selected string, old
 		return nil, old, err
 	}
 	f := found[slices.Index(paths, selected)]
-	if f.Err == nil && old.path == selected && old.mzxid == f.Stat.Mzxid && old.err == nil {
+	if f.Err == nil && old.path == selected && old.mzxid == f.Stat.Mzxid && old.aversion == f.Stat.Aversion && old.err == nil {
 		return found, old, nil
 	}
 	data, stat, err := conn.Get(ctx, selected)
-	now := value{path: selected, mzxid: stat.Mzxid, data: data}
+	now := value{path: selected, mzxid: stat.Mzxid, aversion: stat.Aversion, data: data}
 	if isRefusal(err) {
 		now.err, err = err, nil
 	}
 	now.text.content = strings.ReplaceAll(render.Readable(data), "\t", "    ")
+	if err == nil {
+		now.acl, err = readACL(ctx, conn, selected)
+	}
 	return found, now, err
+}
+
+func readACL(ctx context.Context, conn *ops.Conn, path string) ([]string, error) {
+	acl, _, err := conn.ACL(ctx, path)
+	if isRefusal(err) {
+		return []string{"unknown: " + reason(err)}, nil
+	}
+	var entries []string
+	for _, entry := range acl {
+		entries = append(entries, ops.FormatACL(entry))
+	}
+	return entries, err
 }
 
 // isRefusal reports whether err is about one znode, and not about the servers.

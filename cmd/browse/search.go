@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -52,7 +53,7 @@ func (p *page) look(text string) {
 		}
 		err := p.scan(ctx, func(path string) bool {
 			visited++
-			if matches(path, text) {
+			if matches(path, text) || matchesDecoded(path, text) {
 				found = append(found, path)
 			}
 			if time.Since(told) > searchReportInterval || len(found) == 1 && visited < maxFound {
@@ -88,6 +89,13 @@ func matches(path, text string) bool {
 		path = ops.Base(path)
 	}
 	return strings.Contains(strings.ToLower(path), strings.ToLower(text))
+}
+
+// matchesDecoded compares with a name that the tree shows decoded.
+func matchesDecoded(path, text string) bool {
+	name := ops.Base(path)
+	shown := render.ReadableName(name)
+	return shown != name && strings.Contains(strings.ToLower(shown), strings.ToLower(text))
 }
 
 // matched adds the new matches of a search.

@@ -39,6 +39,9 @@ func (t *text) line(n int) (string, bool) {
 	return strings.TrimSuffix(t.content[t.starts[n]:t.starts[n+1]], "\n"), true
 }
 
+// known returns the number of lines found so far: all of them, once line has returned false.
+func (t *text) known() int { return len(t.starts) - 1 }
+
 // lineLength is the length of the first line of s, its newline included.
 func lineLength(s string, width int) int {
 	columns := 0

@@ -23,7 +23,7 @@ func (a *App) KeepEnsemble() (restore func()) {
 	ensemble, kept := a.Shell.Ensemble, a.Shell.kept
 	restore = func() { a.Shell.Ensemble, a.Shell.kept = ensemble, kept }
 	chosen, err := a.ChosenEnsemble()
-	if err != nil || kept != nil && chosen == kept.ensemble {
+	if err != nil || kept != nil && chosen == ensemble {
 		return restore // the next command reports an error
 	}
 	former, _ := a.Dirs().Former() // the next command reports an error

@@ -20,8 +20,8 @@ import (
 )
 
 const (
-	columns = 92
-	rows    = 30
+	columns = 100
+	rows    = 38
 )
 
 // step is what is typed once a text is on the screen.
@@ -30,24 +30,17 @@ type step struct{ wait, keys string }
 // pictures are the files, and how the terminal gets there.
 var pictures = map[string][]step{
 	"demo.svg": {
-		{"demo /> ", "create -p /app/config '{\"replicas\":3}'\r"},
-		{"/app/config\ndemo /> ", "create -s /app/job- first\r"},
-		{"/app/job-0000000001\ndemo /> ", "tree /app\r"},
-		{"job-0000000001\ndemo /> ", "cluster kill leader\r"},
-		{"killed", "set /app/config '{\"replicas\":5}'\r"},
-		{"5}'\ndemo /> ", "lock run /locks/report -- sh -c 'echo \"alone, token $ZOOCTL_FENCE\"'\r"},
-		{"alone, token", "cluster start all\r"},
-		{"leader", "get /app/"},
-		{"/app/job-0000000001", ""},
+		{"demo /> ", "tree --values /shop\r"},
+		{"web-2", "cluster kill leader > /dev/null\r"},
+		{"demo /> ", "lock run /shop/report -- sh -c 'echo \"alone, token $ZOOCTL_FENCE\"'\r"},
+		{"\nalone, token", "cluster start all > /dev/null\r"},
+		{"demo /> ", "health\r"},
+		{"\nhealthy", "get /shop/"},
+		{"2 children", ""},
 	},
 	"browse.svg": {
-		{"demo /> ", "create -p /shop/config '{\"replicas\":3,\"image\":\"shop:1.4\",\"region\":\"eu\"}'\r"},
-		{"/shop/config\ndemo /> ", "create -p /shop/orders/pending 17\r"},
-		{"/pending\ndemo /> ", "create -e /shop/worker-1 10.0.0.7:8080\r"},
-		{"/worker-1\ndemo /> ", "create -e /shop/worker-2 10.0.0.8:8080\r"},
-		{"/worker-2\ndemo /> ", "create -p /locks/nightly\r"},
-		{"/nightly\ndemo /> ", "browse /shop/config\r"},
-		{"\"region\": \"eu\"", ""},
+		{"demo /> ", "browse /shop/config\r"},
+		{"world:anyone", ""},
 	},
 }
 

@@ -1,0 +1,104 @@
+package browse
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/cmd/screen"
+)
+
+// paneNameRows is the most rows that a name takes beside the tree.
+const paneNameRows = 4
+
+// details yields the rows that describe the selected znode: its name, its value, its ACL and its Stat.
+func (p *page) details(width int) func(n int) (screen.Row, bool) {
+	head, tail := p.name(width), p.metadata(width)
+	value := &text{}
+	if p.value.path == p.selected {
+		value = &p.value.text
+	}
+	value.wrap(max(width, 1))
+	room := max(p.height/2, p.height-len(head)-len(tail))
+	_, long := value.line(room)
+	cut := long && p.mode == tree
+	if cut {
+		tail[0] = screen.Row{{Text: "… ⏎ shows all", Style: screen.Faint}}
+	}
+	return func(n int) (screen.Row, bool) {
+		if n < len(head) {
+			return head[n], true
+		}
+		n -= len(head)
+		if cut && n >= room {
+			return at(tail, n-room)
+		}
+		if line, ok := value.line(n); ok {
+			return screen.Text(line), true
+		}
+		return at(tail, n-value.known())
+	}
+}
+
+// name returns the path of the selected znode. The whole page adds the stored form of a decoded one.
+func (p *page) name(width int) []screen.Row {
+	readable := render.ReadableName(p.selected)
+	rows := wrapped(readable, width, screen.Bold)
+	switch {
+	case p.mode == tree && len(rows) > paneNameRows:
+		return append(rows[:paneNameRows-1], screen.Row{{Text: "… ⏎ shows the whole name", Style: screen.Faint}})
+	case p.mode != tree && readable != p.selected:
+		return append(rows, wrapped("stored as "+p.selected, width, screen.Faint)...)
+	}
+	return rows
+}
+
+// metadata returns an empty row, and then what is known of the selected znode besides its value.
+func (p *page) metadata(width int) []screen.Row {
+	const labelWidth = 9
+	rows := []screen.Row{nil}
+	field := func(name, format string, values ...any) {
+		for _, row := range wrapped(fmt.Sprintf(format, values...), width-labelWidth, screen.Plain) {
+			rows = append(rows, screen.Row{{Text: name, Style: screen.Faint}}.Beside(labelWidth, row))
+			name = ""
+		}
+	}
+	found, known := p.reader.stats[p.selected]
+	if p.value.path == p.selected {
+		if p.value.err != nil && found.Err == nil {
+			rows = append(rows, screen.Row{{Text: reason(p.value.err), Style: screen.Red}})
+		}
+		for _, entry := range p.value.acl {
+			field("ACL", "%s", entry)
+		}
+	}
+	if !known {
+		return rows
+	}
+	if found.Err != nil {
+		return append(rows, screen.Row{{Text: reason(found.Err), Style: screen.Red}})
+	}
+	s := found.Stat
+	if s.EphemeralOwner != 0 {
+		field("owner", "%s", cli.OwnerOf(&s))
+		field("client", "%s", p.reader.clients[s.EphemeralOwner])
+	}
+	field("size", "%s", render.Size(s.DataLength).Text(true))
+	field("children", "%d", s.NumChildren)
+	field("version", "%d; children %d, ACL %d", s.Version, s.Cversion, s.Aversion)
+	field("changed", "%s", localTime(s.Modified()))
+	field("created", "%s", localTime(s.Created()))
+	field("mzxid", "0x%x", s.Mzxid)
+	field("czxid", "0x%x", s.Czxid)
+	field("pzxid", "0x%x", s.Pzxid)
+	return rows
+}
+
+// localTime formats a time in the user's zone. The servers' own znodes have no time.
+func localTime(t time.Time) string {
+	if t.UnixMilli() == 0 {
+		return "-"
+	}
+	return t.Local().Format(time.DateTime)
+}

@@ -1,0 +1,115 @@
+package render
+
+import (
+	"bytes"
+	"compress/zlib"
+	"encoding/json"
+	"fmt"
+	"strings"
+	"testing"
+)
+
+func printed(t *testing.T, p Printer, v View) string {
+	t.Helper()
+	var b strings.Builder
+	p.Out = &b
+	if err := p.Print(v); err != nil {
+		t.Fatal(err)
+	}
+	return b.String()
+}
+
+func realValues() map[string]string {
+	var solr bytes.Buffer
+	z := zlib.NewWriter(&solr)
+	z.Write([]byte(`{"shards":1}`))
+	z.Close()
+	const server = "\n\x08\n\x03hb1\x10\x80}\x10\x00"
+	const fields = "by field number)\n1: {\n  1: \"hb1\"\n  2: 16000\n}\n2: 0\n"
+	deep := strings.Repeat("[", 5000) + strings.Repeat("]", 5000)
+	return map[string]string{
+		solr.String():                         fmt.Sprintf("(12 B, stored compressed in %d B)\n{\n  \"shards\": 1\n}", solr.Len()),
+		server:                                "(looks like protobuf, " + fields,
+		"\xff\x00\x00\x00\x02idPBUF" + server: "(HBase protobuf, " + fields,
+		"Gr\xf6\xdfe":                         "(not UTF-8, shown as Latin-1)\nGröße",
+		"dubbo%3A%2F%2Fh%3A1%2F%1b":           "(URL-decoded)\ndubbo://h:1/\\x1b",
+		`{"isr":[1,"]",[]],"a":[[2]]}`:        "{\n  \"isr\": [1, \"]\", []],\n  \"a\": [\n    [2]\n  ]\n}",
+		deep:                                  deep,
+		"100%25":                              "100%25",
+		"hi":                                  "hi", // valid protobuf, too
+		"PBUF":                                "PBUF",
+	}
+}
+
+func TestRealValuesAreReadable(t *testing.T) {
+	for data, want := range realValues() {
+		if got := Readable([]byte(data)); got != want {
+			t.Errorf("%.40q is shown as %.200q, want %.200q", data, got, want)
+		}
+		if got := printed(t, Printer{}, Data{Items: []Datum{{Bytes: []byte(data)}}}); got != data {
+			t.Errorf("a pipe gets %q for %q", got, data)
+		}
+	}
+}
+
+func FuzzReadable(f *testing.F) {
+	for data := range realValues() {
+		f.Add([]byte(data))
+	}
+	f.Fuzz(func(t *testing.T, data []byte) {
+		if text := Readable(data); escape(text, "\n\t") != text {
+			t.Errorf("a terminal would obey %q", text)
+		}
+		if line := Preview(data, 20); Width(line) > 20 || Escape(line) != line {
+			t.Errorf("the preview is %q", line)
+		}
+	})
+}
+
+func TestTablesFitTheWindow(t *testing.T) {
+	numbers := make([]int, batchRows+2)
+	numbers[batchRows] = 70 // a later batch needs more room
+	table := Table[int]{Rows: Rows(numbers), Columns: []Column[int]{
+		{Name: "path", Cell: func(n int) any { return "/begin" + strings.Repeat("語", n) + "end" }},
+	}}
+	for i := range 9 {
+		table.Columns = append(table.Columns, Column[int]{Name: fmt.Sprint("figure", i), Cell: func(n int) any { return n }})
+	}
+	for _, p := range []Printer{{Width: 40}, {Width: 80}, {Width: 80, Format: "table"}} {
+		p.Terminal = true
+		text := printed(t, p, table)
+		for line := range strings.Lines(text) {
+			if Width(line) > p.Width {
+				t.Fatalf("%+v: too wide: %s", p, line)
+			}
+		}
+		if strings.Count(text, "end") != len(numbers) || !strings.Contains(text, "figure8,") {
+			t.Errorf("%+v: the end of a name or the note is missing:\n%s", p, text[len(text)-400:])
+		}
+	}
+	for _, p := range []Printer{{Width: 40}, {Width: 40, Terminal: true, Format: "wide"}} {
+		if strings.Contains(printed(t, p, table), "…") {
+			t.Errorf("%+v shortens a cell", p)
+		}
+	}
+}
+
+func TestNarrowTablesKeepTheirSentences(t *testing.T) {
+	table := Table[string]{Rows: Rows([]string{"raise the limit on all of the servers"})}
+	for _, name := range []string{"rule", "evidence", "advice"} {
+		table.Columns = append(table.Columns, Column[string]{Name: name, Cell: func(s string) any { return s }})
+	}
+	for _, width := range []int{40, 80} {
+		if text := printed(t, Printer{Terminal: true, Width: width}, table); strings.Count(text, "servers") != 3 {
+			t.Errorf("in %d columns:\n%s", width, text)
+		}
+	}
+}
+
+func TestIDsHaveAString(t *testing.T) {
+	value := json.RawMessage(`{"data":"{\"zxid\":1}\\","after":["zxid"],"zxid":"0x1","ephemeralOwner":-2}`)
+	want := strings.TrimSuffix(string(value), "}") + `,"ephemeralOwner_hex":"0xfffffffffffffffe"}` + "\n"
+	if got := printed(t, Printer{Format: "json"}, Silent{value}); got != want {
+		t.Errorf("got %s", got)
+	}
+}

@@ -1,0 +1,48 @@
+//go:build linux || darwin
+
+package cmd_test
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/zooctl/zooctl/localcluster/clustertest"
+)
+
+func TestRelativeNamesAtThePromptAreZnodes(t *testing.T) {
+	t.Parallel()
+	servers := clustertest.Start(t, 1)
+	create(t, clustertest.Dial(t, servers), "/w/n10/child", "/w/n9", "/w/old", "/w/x%3A%2F%2Fh")
+	home := t.TempDir()
+	w := shellIn(t, home, "-z", servers, "shell")
+	w.Send("cd /w/; create -e own; mv -y old new; cp -r n10/ @~/saved.yaml; clear; list\r")
+	w.Shows("n9  n10/  new  own*  x://h\n")
+	if _, err := os.Stat(filepath.Join(home, "saved.yaml")); err != nil {
+		t.Error(err)
+	}
+	w.Shows("/w>")
+	w.Send("diff n10 @~/sa")
+	w.Shows("@~/saved.yaml")
+	w.Send("\x1b") // closes the menu
+	w.Hides("saved.yaml")
+	w.Send("\t")
+	w.Shows("diff n10 @~/saved.yaml")
+	w.Send("\x15watch --initial n9\r")
+	w.Shows("version 0")
+}
+
+func TestCtrlZWorksAfterAPipe(t *testing.T) {
+	t.Parallel()
+	w := interactive(t, clustertest.Start(t, 1))
+	w.Send("TERM=xterm $zooctl shell\r")
+	w.Expect("/> ")
+	w.Send("ls / | tr a-z A-Z\r")
+	w.Expect("ZOOKEEPER")
+	w.Expect("/> ")
+	w.Send("\x1a")
+	w.Expect("Stopped")
+	w.Send("fg\r")
+	w.Expect("/> ")
+	w.Send("exit\r")
+}
