@@ -180,6 +180,25 @@ func (a *App) completeByKind(cmd *cobra.Command) {
 	}
 }
 
+// completePathFlag makes the value of a flag such as --path complete like an argument. The library
+// would keep a function for a flag for as long as the program runs.
+func (a *App) completePathFlag(root *cobra.Command) {
+	words := a.Line.Words
+	at := len(words) - 2
+	if at < 1 || !strings.HasPrefix(words[at], "--") {
+		return
+	}
+	cmd, _, _ := root.Find(words[1:at]) // the root takes any arguments
+	flag := cmd.Flag(words[at][2:])
+	if flag == nil {
+		return
+	}
+	if placeholder, _ := pflag.UnquoteUsage(flag); kindOf(placeholder) == znodeArgument {
+		cmd.ValidArgsFunction = a.CompletePaths(ManyPaths)
+		a.Line.Words = slices.Delete(words, at, at+1)
+	}
+}
+
 // completeSide offers what resolveSide takes the word for. It asks the ensemble of a context, but
 // no server that is only half typed.
 func (a *App) completeSide(cmd *cobra.Command, word string) ([]string, cobra.ShellCompDirective) {
