@@ -42,7 +42,8 @@ func (w window) ends(status int) {
 	w.Until("the end of every process", func() bool { return len(w.processes()) == 0 })
 	w.Until("the removal of every file", func() bool {
 		left, err := filepath.Glob(w.tmp + "/zooctl-*")
-		return err == nil && len(left) == 0
+		listed, _ := filepath.Glob(w.tmp + "/.local/state/zooctl/clusters/demo")
+		return err == nil && len(left)+len(listed) == 0
 	})
 }
 
@@ -89,6 +90,27 @@ func TestDemoOnTerminal(t *testing.T) {
 	w.Expect("demo /app> ")
 	w.Send("exit\r")
 	w.ends(0)
+}
+
+func TestDemoHasAShopAndKeepsNoRecords(t *testing.T) {
+	t.Parallel()
+	w := open(t, "demo", "-n", "1")
+	w.Expect("zooctl --cluster demo ls /")
+	w.Expect("demo /> ")
+	second := exec.Command(os.Args[0], "--cluster", "demo", "rm", "-r", "/shop/orders")
+	second.Env = w.Cmd.Env
+	if out, err := second.CombinedOutput(); err != nil {
+		t.Fatal(err, string(out))
+	}
+	w.Send("undo -y && lock ls /shop/lock && tree --values /shop/orders\r")
+	w.Expect("web-1")
+	w.Expect(`"item": "tea"`)
+	w.Expect("demo /> ")
+	w.Send("exit\r")
+	w.ends(0)
+	if left, _ := filepath.Glob(w.tmp + "/.local/state/zooctl/*/*"); left != nil {
+		t.Errorf("left behind: %v", left)
+	}
 }
 
 // TestDemoLeavesNothingBehind ends a demo in every way that there is: nothing is left.

@@ -107,10 +107,10 @@ func (a *App) withoutFinalSlash(cmd *cobra.Command, path string) string {
 	return path
 }
 
-// onlyReads reports whether cmd, with its flags, writes no znode and runs no program.
+// onlyReads reports whether cmd, with its flags, writes no znode, deletes no file and runs no program.
 func onlyReads(cmd *cobra.Command) bool {
 	const outcomeUnknown = 74 // only a write ends with it
-	if cmd.ArgsLenAtDash() >= 0 {
+	if cmd.ArgsLenAtDash() >= 0 || cmd.Name() == "mirror" {
 		return false
 	}
 	if cmd.Name() == "find" {

@@ -29,7 +29,7 @@ func isGated(cmd *cobra.Command) bool { return cmd.Annotations["gate"] != "" }
 
 // Journal returns the user's undo journal.
 func (a *App) Journal() journal.Journal {
-	dir := a.Dirs().State
+	dir := a.recordsDir()
 	if dir == "" {
 		return journal.New("")
 	}
@@ -70,7 +70,7 @@ func (a *App) Gate(cmd *cobra.Command) (*gate.Gate, error) {
 	if name, ok := strings.CutPrefix(t.name, "context "); ok {
 		g.Ensemble.Context = name
 	}
-	if dir := a.Dirs().State; dir != "" {
+	if dir := a.recordsDir(); dir != "" {
 		g.Imports = journal.Marks{Dir: filepath.Join(dir, "imports"), Ensemble: t.String()}
 	}
 	if a.Answerable {

@@ -13,6 +13,7 @@ import (
 type keptEnsemble struct {
 	ensemble Ensemble
 	stored   bool            // 'context use' had chosen it
+	demo     bool            // it is the ensemble that a demo has started with
 	former   string          // the cluster to name when nothing is chosen any more
 	context  *config.Context // the definition of ensemble.Context
 }
@@ -38,7 +39,7 @@ func (a *App) KeepEnsemble() (restore func()) {
 
 // UseEnsemble makes the following lines of a shell work on an ensemble.
 func (a *App) UseEnsemble(e Ensemble) {
-	kept := &keptEnsemble{}
+	kept := &keptEnsemble{demo: a.Shell.Demo != nil && a.Shell.kept == nil}
 	if e.Context != "" {
 		if c, err := a.Dirs().Context(e.Context); err == nil {
 			kept.context = &c
@@ -73,4 +74,10 @@ func (a *App) contextNamed(name string) (config.Context, error) {
 	c.ReadOnly = c.ReadOnly || now.ReadOnly
 	c.Protected = c.Protected || now.Protected
 	return c, nil
+}
+
+// isDemo reports whether servers are those of this shell's demo.
+func (a *App) isDemo(servers string) bool {
+	kept := a.Shell.kept
+	return kept != nil && kept.demo && kept.ensemble.Servers == servers
 }

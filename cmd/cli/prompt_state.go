@@ -16,7 +16,7 @@ func (a *App) PromptState() PromptState {
 	s := PromptState{Name: "zooctl", ReadOnly: a.readOnly, Disconnected: a.Shell.disconnected()}
 	chosen, err := a.ChosenEnsemble()
 	switch {
-	case a.Shell.Demo != nil && chosen.Servers != "" && a.Line.Ensemble.Count() == 0:
+	case a.isDemo(chosen.Servers):
 		s.Name = "demo"
 	case err != nil: // the next command reports it
 	case chosen.Cluster != "":

@@ -3,6 +3,8 @@ package repl
 import (
 	"context"
 	"fmt"
+	"os"
+	"path/filepath"
 	"strings"
 	"time"
 
@@ -96,6 +98,9 @@ func unusedName(stem string) string {
 
 // runDemo greets the user and runs the lines.
 func runDemo(ctx context.Context, a *cli.App, s localcluster.Status, reach string, withShop bool) int {
+	if err := os.Mkdir(filepath.Join(s.Dir, cli.DemoRecords), 0o700); err != nil {
+		return a.Report(ctx, err)
+	}
 	suggestions := ""
 	if withShop {
 		leave, err := openShop(ctx, s.Servers)

@@ -157,6 +157,8 @@ func system(ctx context.Context, a cli.App, text string, in io.Reader) int {
 	if t, err := a.Target(ctx); err == nil { // the line may need none
 		run.Env = append(os.Environ(), "ZOOCTL_SERVERS="+t.String())
 		run.Env = append(run.Env, a.GuardEnvironment(t)...)
+	} else if e := a.Shell.Ensemble; e.Count() > 0 { // zooctl must fail there too, and not use another ensemble
+		run.Env = append(os.Environ(), "ZOOCTL_SERVERS="+e.Servers, "ZOOCTL_CLUSTER="+e.Cluster, "ZOOCTL_CONTEXT="+e.Context)
 	}
 	o, err := runner.Run(ctx, run, nil)
 	return a.Report(ctx, a.ChildResult(ctx, nil, "", o, err))
