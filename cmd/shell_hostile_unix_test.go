@@ -54,7 +54,7 @@ func TestShellInATinyWindow(t *testing.T) {
 	w := ptytest.StartSized(t, shellCommand(t, servers), 3, 80)
 	w.Expect("/> ")
 	w.Send("ls /\r")
-	w.Expect("zookeeper\r\n")
+	w.Expect("zookeeper/\r\n")
 	w.Expect("/> ")
 	w.Send("exit\r")
 	w.Ends()
@@ -67,7 +67,7 @@ func TestShellInATinyWindow(t *testing.T) {
 	s.Expect("\r\n") // the end of the line
 	s.Expect("/> ")
 	s.Send("ls /\r")
-	s.Expect("zookeeper\r\n")
+	s.Expect("zookeeper/\r\n")
 	s.Expect("/> ")
 	s.Send("exit\r")
 	s.Ends()
@@ -83,7 +83,7 @@ func TestShellWithoutAControllingTerminal(t *testing.T) {
 	w := ptytest.Start(t, cmd)
 	w.Expect("/> ")
 	w.Send("ls /\n")
-	w.Expect("zookeeper\r\n")
+	w.Expect("zookeeper/\r\n")
 	w.Expect("/> ")
 	w.Send("exit\n")
 	if status := w.Ends(); status != 0 {
@@ -96,7 +96,7 @@ func TestShellStopsEndlessOutput(t *testing.T) {
 	t.Parallel()
 	w := plainShell(t, clustertest.Start(t, 1))
 	for _, k := range []struct{ line, output string }{
-		{"repeat 1000000 0 ls /", "zookeeper\r\n"}, {"!yes", "\r\ny\r\n"}, {"repeat 1000000 0 ls / | cat", "zookeeper\r\n"},
+		{"repeat 1000000 0 ls /", "zookeeper/\r\n"}, {"!yes", "\r\ny\r\n"}, {"repeat 1000000 0 ls / | cat", "zookeeper\r\n"},
 	} {
 		w.Send(k.line + "\r")
 		for range 100 {

@@ -56,7 +56,7 @@ func TestLostSessionNamesItsEphemerals(t *testing.T) {
 	w.Shows("zooctl: the session was lost, and with it the ephemeral /here; the next command")
 	w.Shows("> say half\n")
 	w.Send("\x03ls /\r")
-	w.Shows("zookeeper\n")
+	w.Shows("zookeeper/\n")
 	w.Send("exit\r")
 	w.Ends()
 }
@@ -68,7 +68,7 @@ func TestShellSaysThatThereIsNoQuorum(t *testing.T) {
 	e := clustertest.New(t, clustertest.Size(3))
 	w := shellOn(t, e.Servers())
 	w.Send("ls /\r")
-	w.Shows("zookeeper\n")
+	w.Shows("zookeeper/\n")
 	w.Send("get /z")
 	w.Shows("> get /z\n")
 	e.Kill("majority")

@@ -57,6 +57,7 @@ type line struct {
 	Ensemble Ensemble // named by its flags
 	Target   *Target  // the resolved ensemble; nil until the first use
 
+	answered         bool   // a YAML document was printed
 	missing, nearest string // a path that does not exist, and a similar one that does
 
 	confirmed bool       // the user has agreed to its writes
@@ -107,6 +108,7 @@ func (a App) Run(ctx context.Context, words []string) (status int) {
 	root := a.Shell.newRoot(&a)
 	if len(words) > 0 && strings.HasPrefix(words[0], cobra.ShellCompRequestCmd) {
 		a.completeByKind(root)
+		a.completePathFlag(root)
 	}
 	a.Line.Words = a.fromZkCli(root, a.Line.Words)
 	root.SetArgs(NumbersLast(root, a.Line.Words))
@@ -194,6 +196,12 @@ func (a *App) Print(v render.View) error {
 }
 
 func (a *App) printTo(w io.Writer, v render.View) error {
+	if a.Output == "yaml" {
+		if a.Line.answered && !render.IsStream(v) {
+			fmt.Fprintln(w, "---") // or the fields of two answers would merge
+		}
+		a.Line.answered = true
+	}
 	out := newlineTracker{w: w}
 	columns, _ := a.Window()
 	err := render.Printer{

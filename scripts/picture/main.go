@@ -20,8 +20,8 @@ import (
 )
 
 const (
-	columns = 100
-	rows    = 38
+	columns = 106
+	rows    = 41
 )
 
 // step is what is typed once a text is on the screen.
@@ -35,7 +35,7 @@ var pictures = map[string][]step{
 		{"demo /> ", "lock run /shop/report -- sh -c 'echo \"alone, token $ZOOCTL_FENCE\"'\r"},
 		{"\nalone, token", "cluster start all > /dev/null\r"},
 		{"demo /> ", "health\r"},
-		{"\nhealthy", "get /shop/"},
+		{"healthy", "get /shop/"},
 		{"2 children", ""},
 	},
 	"browse.svg": {
