@@ -22,7 +22,7 @@ func TestEveryCommandAcceptsWhatTabCompletes(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)
 	w := screentest.Start(t, u.zooctl("-z", servers, "shell"), 160, 50)
-	const more = "pool worker /p -- echo child …\npool shard /p child -- sh -c 'echo $ZOOCTL_KEY; sleep 600' …\nbrowse /p …"
+	const more = "pool worker /p -- sh -c 'echo child > /dev/tty' …\npool shard /p child -- sh -c 'echo $ZOOCTL_KEY; sleep 600' …\nbrowse /p …"
 	for n, s := range stops(tour + more) {
 		at := slices.IndexFunc(s.args, func(arg string) bool { return arg[0] == '/' })
 		if at < 0 {

@@ -96,6 +96,8 @@ sessions
 lock break /lock -y
 semaphore run /permits --permits 2 -- true
 semaphore ls /permits
+semaphore take /slots --permits 2 --id me
+semaphore give /slots --id me
 elect run /election -- true
 elect who /election
 elect resign /election
