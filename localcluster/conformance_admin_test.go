@@ -38,8 +38,8 @@ var ours = regexp.MustCompile(`\.(non_mtls\w+|fsync_\w+) |zabstate \.election_ad
 // is a peer.
 const noElections = "three voting_view .current_config.*.election_addresses []"
 
-// TestAdmin compares the answers of AdminServers with those of 3.9.4, key by key and in
-// kind: a server alone, and one of three, each with a client that watches. 3.9.4 itself
+// TestAdmin compares the answers of AdminServers with those of 3.9, key by key and in
+// kind: a server alone, and one of three, each with a client that watches. 3.9 itself
 // is held to them where ZOOKEEPER_HOME names it; the AdminServer of 3.8 knows less.
 func TestAdmin(t *testing.T) {
 	raw, err := os.ReadFile(adminShapes)
@@ -70,6 +70,7 @@ func TestAdmin(t *testing.T) {
 				}
 				for _, base := range admins {
 					for _, name := range strings.Fields(askable) {
+						c.Must(wire.OpExists, wiretest.Read("/e")) // this client sends no pings, and the answers must show its session
 						shape(kind+" "+strings.Split(name, "?")[0]+" ", answer(t, base+"/commands/"+name), got)
 					}
 				}
@@ -84,7 +85,7 @@ func TestAdmin(t *testing.T) {
 			}
 			for _, l := range lines {
 				if !slices.Contains(golden, l) && (engine == "apache" || l != noElections) {
-					t.Errorf("3.9.4 does not say: %s", l)
+					t.Errorf("3.9 does not say: %s", l)
 				}
 			}
 			for _, l := range golden {
