@@ -222,6 +222,7 @@ func kill(t *testing.T, pid int) {
 // TestOwnerKilled kills the process that owns a temporary cluster, which has no time
 // to clean up: no process and no file may be left.
 func TestOwnerKilled(t *testing.T) {
+	testkind.Embedded(t, "it starts no others")
 	fresh(t)
 	cmd := exec.Command(os.Args[0])
 	cmd.Env = append(os.Environ(), "ZOOCTL_TEST_OWNER=yes")
@@ -253,6 +254,7 @@ func TestOwnerKilled(t *testing.T) {
 
 // TestTemporaryClusterLeavesNothing brings a cluster up and down that leaves nothing.
 func TestTemporaryClusterLeavesNothing(t *testing.T) {
+	testkind.Embedded(t, "it starts no others")
 	ctx := fresh(t)
 	c, st, err := localcluster.Temporary(ctx, localcluster.Spec{Size: 1})
 	if err != nil {
@@ -272,6 +274,7 @@ func TestTemporaryClusterLeavesNothing(t *testing.T) {
 // TestDirectoryRemoved deletes the state of a running cluster: its processes end, since
 // no command could stop them any more, and a new cluster of that name is left alone.
 func TestDirectoryRemoved(t *testing.T) {
+	testkind.Embedded(t, "it starts no others")
 	ctx := fresh(t)
 	_, st := up(t, ctx, localcluster.Spec{Name: "gone", Size: 3})
 	if err := os.RemoveAll(st.Dir); err != nil {

@@ -26,6 +26,7 @@ type span struct{ begin, end time.Time }
 // begun and ended an fsync: that nothing is lost when servers are killed does not show
 // it, because the kernel keeps what a killed process has written.
 func TestFsyncBeforeAck(t *testing.T) {
+	testkind.Embedded(t, "it starts no others")
 	strace := testkind.Program(t, "strace")
 	ctx := fresh(t)
 	_, st := up(t, ctx, localcluster.Spec{Name: "sync", Size: 3})

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/testkind"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -51,6 +52,7 @@ func refused(t *testing.T, c *wiretest.Client, path, value string) {
 // TestPartitionedLeader cuts the leader off, in each direction: it acknowledges no
 // write, the others elect another and go on, and after that all agree.
 func TestPartitionedLeader(t *testing.T) {
+	testkind.Embedded(t, "it starts no others")
 	for name, cut := range map[string]func(context.Context, *localcluster.Cluster) (localcluster.Status, error){
 		"both ways": func(ctx context.Context, c *localcluster.Cluster) (localcluster.Status, error) {
 			return c.Isolate(ctx, []string{"leader"}, localcluster.CutOptions{})
@@ -85,6 +87,7 @@ func TestPartitionedLeader(t *testing.T) {
 // TestLargerPartOfAPartitionGoesOn partitions five servers. The majority goes on, the minority serves no
 // clients, and after heal all agree.
 func TestLargerPartOfAPartitionGoesOn(t *testing.T) {
+	testkind.Embedded(t, "it starts no others")
 	ctx := fresh(t)
 	c, st := up(t, ctx, localcluster.Spec{Name: "parts", Size: 5})
 	conn := dial(t, ctx, st.Servers...)
@@ -109,6 +112,7 @@ func TestLargerPartOfAPartitionGoesOn(t *testing.T) {
 // TestCutFollower cuts what a follower sends: no other server is disturbed. The fault holds
 // for the server that takes its place, also if the cut comes while it is paused or down.
 func TestCutFollower(t *testing.T) {
+	testkind.Embedded(t, "it starts no others")
 	ctx := fresh(t)
 	c, st := up(t, ctx, localcluster.Spec{Name: "mute", Size: 3})
 	leader := leaderOf(t, st)
@@ -184,6 +188,7 @@ func TestImpossibleCutsAreRefused(t *testing.T) {
 // TestWordsWithoutLeader asks a server without a leader, which calls for elections all
 // the time: every one of its changes of mind must leave the answers alone.
 func TestWordsWithoutLeader(t *testing.T) {
+	testkind.Embedded(t, "it starts no others")
 	ctx := fresh(t)
 	c, st := up(t, ctx, localcluster.Spec{Name: "words", Size: 3})
 	if _, err := c.Kill(ctx, []string{"2", "3"}); err != nil {

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/testkind"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -91,6 +92,7 @@ func setSurely(t *testing.T, ctx context.Context, c *ops.Conn, path, value strin
 
 // TestPausedServersEnd ends paused servers in every way, and none of them hangs.
 func TestPausedServersEnd(t *testing.T) {
+	testkind.Embedded(t, "it starts no others")
 	ctx := fresh(t)
 	c, _ := up(t, ctx, localcluster.Spec{Name: "still", Size: 3})
 	for _, end := range []func(context.Context, []string) (localcluster.Status, error){c.Kill, c.Stop} {

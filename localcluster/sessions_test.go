@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testkind"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
@@ -13,6 +14,7 @@ import (
 // TestSessionsEndOnOrder disconnects a client, which comes back to its session, and lets the session
 // expire, after which it cannot.
 func TestSessionsEndOnOrder(t *testing.T) {
+	testkind.Embedded(t, "it starts no others")
 	ctx := fresh(t)
 	c, st := up(t, ctx, localcluster.Spec{Name: "sessions", Size: 3})
 	client, watcher := wiretest.Connect(t, st.Servers[1], 20_000), wiretest.Connect(t, st.Servers[2], 20_000)

@@ -13,6 +13,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/testkind"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -163,6 +164,7 @@ func TestPortsOfTheDeadAreKept(t *testing.T) {
 // TestTwoUpsAtOnce has several processes' worth of callers want the same cluster:
 // one starts it, the others find it.
 func TestTwoUpsAtOnce(t *testing.T) {
+	testkind.Embedded(t, "it starts no others")
 	ctx := fresh(t)
 	var (
 		wg    sync.WaitGroup
@@ -189,6 +191,7 @@ func TestTwoUpsAtOnce(t *testing.T) {
 
 // TestCancelledUp gives up while servers start: nothing may stay.
 func TestCancelledUp(t *testing.T) {
+	testkind.Embedded(t, "it starts no others")
 	ctx := fresh(t)
 	ctx, cancel := context.WithCancel(ctx)
 	cancel()
