@@ -24,7 +24,7 @@ func newLockBreak(a *cli.App) *cobra.Command {
 		Long: `Break deletes the znodes of the holder of the lock at PATH, and prints the holder. CLIENT
 names another client in the queue instead, by name or by znode, as 'lock ls' shows it.
 
-The next client in the queue gets the lock at once. The old holder notices within an eighth
+The next client in the queue gets the lock at once. The old holder notices within a tenth
 of its session timeout, usually two seconds, and zooctl then ends its command; so two
 commands may run for that long. 'lock ask' avoids that. On a terminal, break asks first.`,
 		Example: `  zooctl lock break /locks/nightly

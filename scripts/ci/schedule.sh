@@ -22,6 +22,8 @@ part() {
 part tools || exit
 export ZOOCTL_TEST_PROGRAMS=required
 part test
+# Alone: the recorded cluster has fixed ports, which another part's cluster could take.
+ZOOCTL_TEST_REPEATED=skip part compat
 
 # The builds use the processor time that these tests leave idle.
 (
@@ -32,7 +34,6 @@ part test
 ) &
 part everyday &
 part test-shell
-ZOOCTL_TEST_REPEATED=skip part compat
 part suites &
 part histories
 wait
