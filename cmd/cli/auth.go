@@ -80,7 +80,11 @@ func (a *App) identities(ctx context.Context, t *Target) ([]ops.Auth, error) {
 // it. A typed secret is asked for once and kept under the key which.
 func (a *App) secret(ctx context.Context, flag, where, what, which string) ([]byte, error) {
 	if file, ok := strings.CutPrefix(where, "@"); ok {
-		return secretFile(flag, file)
+		data, err := secretFile(flag, file)
+		if len(bytes.TrimSpace(data)) < len(data) {
+			a.Notice(flag + " " + where + ": the secret begins or ends with a blank, which counts as part of it")
+		}
+		return data, err
 	}
 	if name, ok := strings.CutPrefix(where, "env:"); ok {
 		data := []byte(a.Shell.Getenv(name))

@@ -72,7 +72,7 @@ var outcomes = []struct {
 	code int
 	hint string
 }{
-	{backup.ErrCounters, 65, "--max-advance STEPS raises the limit, and --max-advance 0 continues without the counters"},
+	{backup.ErrCounters, 65, "raise the limit with --max-advance STEPS, or continue without the counters with --max-advance 0"},
 	{backup.ErrFormat, 65, ""},
 	{backup.ErrMeanwhile, 65, "run the command again: it compares once more, and continues"},
 	{backup.ErrImmovable, 65, "'cp' copies the subtree"},

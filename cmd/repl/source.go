@@ -40,6 +40,7 @@ this shell. It stops at the first line that fails, with its status.`,
 			s := lineShell(a)
 			text := plaintext.NewReader(f)
 			text.MaxLine = maxSourceLine
+			text.RefuseCR = true
 			s.In = text
 			return cli.Exit(s.Lines(cmd.Context()))
 		},

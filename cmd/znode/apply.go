@@ -1,6 +1,7 @@
 package znode
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -32,7 +33,7 @@ func newApply(a *cli.App) *cobra.Command {
 	var w applyFlags
 	var watch, dryRun bool
 	cmd := &cobra.Command{
-		Use:   "apply FILE|DIR|- [PATH]",
+		Use:   "apply FILE|DIR|SIDE|- [PATH]",
 		Short: "Make the ensemble match an exported file or a folder",
 		Long: `Apply makes the znodes at PATH match those of an exported file or a folder, perhaps in git: it
 does what 'plan' shows. On a terminal it shows the plan and asks first, unless --yes is given.
@@ -43,7 +44,7 @@ apply, has written it meanwhile, apply stops with 65 and leaves it as it is. Aft
 or a failure, the same command continues. 'undo' restores what was there before.
 
 With --watch, apply goes on until it is ended: it puts back what other clients change, and applies
-what changes in the file or folder. It keeps trying if there is no server or the file is wrong.`,
+what changes in the file or folder. It keeps trying if there is no server or the file is wrong.` + sourceHelp,
 		Example: `  zooctl apply conf/ /app --prune
   zooctl apply app.yaml --watch --yes`,
 		GroupID:           cli.GroupZnode,
@@ -54,8 +55,8 @@ what changes in the file or folder. It keeps trying if there is no server or the
 			if err := w.parse(a, cmd, args); err != nil {
 				return err
 			}
-			if watch && w.file == "-" {
-				return cli.Misused(cmd, "--watch needs a file or folder, not stdin")
+			if watch && isPipe(w.file) {
+				return cli.Misused(cmd, "--watch needs a file or folder, not stdin or a pipe")
 			}
 			if watch && dryRun {
 				return cli.Misused(cmd, "--watch and --dry-run exclude each other")
@@ -113,5 +114,5 @@ func (w *applyFlags) apply(a *cli.App, cmd *cobra.Command, g *gate.Gate) (applyC
 	if !hasAnswer(err) {
 		return applyCounts{}, err
 	}
-	return appliedOf(plan.Counts()), err
+	return appliedOf(plan.Counts()), cmp.Or(err, w.unread)
 }

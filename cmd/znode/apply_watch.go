@@ -30,6 +30,7 @@ const (
 // keep applies the tree after each change, of the ensemble or of the files, until the command is ended.
 func (w *applyFlags) keep(a *cli.App, cmd *cobra.Command, g *gate.Gate) error {
 	a.KeepTrying()
+	w.source.app.KeepTrying()
 	first, err := w.apply(a, cmd, g)
 	if err != nil && !isRace(err) { // a mistake in the command line, perhaps
 		return err
@@ -42,21 +43,27 @@ func (w *applyFlags) keep(a *cli.App, cmd *cobra.Command, g *gate.Gate) error {
 	var watchers sync.WaitGroup
 	defer watchers.Wait()
 	defer cancel(nil)
-	watcher, err := w.watch(ctx, a)
-	if err != nil {
-		return err
+	watched := []side{{app: a, znode: true, path: w.opts.Path}}
+	if w.source.znode {
+		watched = append(watched, w.source)
 	}
-	watchers.Go(func() { // ends with ctx
-		defer watcher.Close()
-		for _, err := range watcher.Follow(ctx, watch.Limits{}) {
-			if err != nil {
-				cancel(err) // without the watch, changes would go unnoticed
-				return
-			}
-			signal(changed)
+	for _, s := range watched {
+		watcher, err := s.watch(ctx)
+		if err != nil {
+			return err
 		}
-	})
-	sdnotify.Ready("applying " + w.file)
+		watchers.Go(func() { // ends with ctx
+			defer watcher.Close()
+			for _, err := range watcher.Follow(ctx, watch.Limits{}) {
+				if err != nil {
+					cancel(err) // without the watch, changes would go unnoticed
+					return
+				}
+				signal(changed)
+			}
+		})
+	}
+	sdnotify.Ready("applying " + w.source.path)
 	last := stateOf(w.file)
 	signal(changed)      // something may have changed since the first apply
 	watchers.Go(func() { // ends with ctx
@@ -129,12 +136,13 @@ func isRace(err error) bool {
 }
 
 // watch watches the znodes.
-func (w *applyFlags) watch(ctx context.Context, a *cli.App) (*watch.Watcher, error) {
+func (s side) watch(ctx context.Context) (*watch.Watcher, error) {
+	a := s.app
 	dial, err := a.Redialer(ctx)
 	if err != nil {
 		return nil, err
 	}
-	return watch.Open(ctx, dial, watch.Options{Paths: []string{w.opts.Path}, Recursive: true, Tell: a.Notice})
+	return watch.Open(ctx, dial, watch.Options{Paths: []string{s.path}, Recursive: true, Tell: a.Notice})
 }
 
 func signal(c chan<- struct{}) {
@@ -146,6 +154,9 @@ func signal(c chan<- struct{}) {
 
 // stateOf returns a hash that changes with a file, or with those in a folder.
 func stateOf(name string) uint64 {
+	if name == "" { // the source is a subtree
+		return 0
+	}
 	h := fnv.New64a()
 	_ = filepath.WalkDir(linkTarget(name), func(name string, e fs.DirEntry, err error) error { // what cannot be read is part of the state
 		if err == nil {

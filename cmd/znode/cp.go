@@ -12,6 +12,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/internal/gate"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
@@ -26,11 +27,11 @@ type copied struct {
 
 func newCp(a *cli.App) *cobra.Command {
 	var opts backup.ImportOptions
-	var maps []string
+	var maps, omit []string
 	cmd := &cobra.Command{
 		Use:   "cp FROM TO",
 		Short: "Copy a subtree to another path, ensemble, file or folder",
-		Long: `Cp copies a znode with all below it, with data and ACLs. TO is the copy itself, and not the
+		Long: `Cp copies a znode with all below it, with data, ACLs and counters. TO is the copy itself, not the
 znode or folder to put it into. Znodes that exist and are equal are skipped; if some differ, cp
 changes nothing and exits with 73, unless --overwrite is given. It deletes nothing. A subtree of
 less than 256 KiB and 1000 znodes appears in one transaction.
@@ -43,6 +44,9 @@ entries of ACLs, as in 'import'.` + sidesHelp,
 		Annotations: cli.Gated(cli.Reads(65, 73, 74)),
 		Args:        cli.Between(2, 2),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if err := refuseEmpty(cmd, args); err != nil {
+				return err
+			}
 			from, to := parseSide(a, args[0]), parseSide(a, args[1])
 			if err := to.checkWritable(cmd); err != nil {
 				return err
@@ -50,13 +54,16 @@ entries of ACLs, as in 'import'.` + sidesHelp,
 			if len(maps) > 0 && !to.znode {
 				return cli.Misused(cmd, "--map-acl needs a subtree as TO")
 			}
-			var err error
+			ignore, err := parseOmitted(cmd, omit)
+			if err != nil {
+				return err
+			}
 			if opts.MapACL, err = aclMap(cmd, maps); err != nil {
 				return err
 			}
 			ctx, cancel := a.WithTimeout(cmd.Context())
 			defer cancel()
-			tree, closeTree, err := from.snapshot(ctx, cmd, to)
+			tree, closeTree, err := from.snapshot(ctx, cmd, to, ignore)
 			unread, partial := errors.AsType[ops.Failures](err)
 			if err != nil && !partial {
 				return err
@@ -73,7 +80,9 @@ entries of ACLs, as in 'import'.` + sidesHelp,
 		},
 	}
 	cmd.Flags().BoolVar(&opts.Overwrite, "overwrite", false, "change znodes that differ, or replace a file")
+	cmd.Flags().StringArrayVar(&omit, "ignore", nil, omitHelp)
 	addMapACL(cmd, &maps)
+	addMaxAdvance(cmd, &opts.MaxAdvance)
 	return cmd
 }
 
@@ -92,14 +101,18 @@ func (s side) checkWritable(cmd *cobra.Command) error {
 
 // snapshot returns the tree of a side. It is a copy if the side is a subtree: other clients may change
 // that, and the other side may be in it.
-func (s side) snapshot(ctx context.Context, cmd *cobra.Command, other side) (backup.Tree, func(), error) {
+func (s side) snapshot(ctx context.Context, cmd *cobra.Command, other side, ignore backup.Ignore) (backup.Tree, func(), error) {
 	tree, closeTree, err := s.open(ctx, cmd, other)
 	if err != nil {
 		return nil, nil, err
 	}
 	live, ok := tree.(*backup.Subtree)
 	if !ok {
-		return tree, closeTree, nil
+		return backup.Without(tree, ignore), closeTree, nil
+	}
+	live.Omit, live.NoACL = ignore.Paths, ignore.ACL
+	if !cmd.Flags().Changed("watch") { // it would repeat them in each round
+		warnOfQuotas(ctx, s.app, live.Conn, s.path)
 	}
 	f, err := temporaryFile()
 	if err != nil {
@@ -163,10 +176,14 @@ func (s side) writeFile(ctx context.Context, cmd *cobra.Command, tree backup.Tre
 	if exists && !overwrite {
 		return written, &cli.Failure{Op: cli.CommandName(cmd), Path: s.path, Err: fmt.Errorf("%w: the file exists", cli.ErrNotWritten), Hint: "--overwrite replaces it"}
 	}
-	err = replaceFile(s.path, func(f *os.File) (err error) {
+	kept, err := replaceBackup(s.path, func(f *os.File) (complete bool, err error) {
 		out := bufio.NewWriterSize(f, 64<<10)
 		written, err = backup.Write(ctx, tree, out, formatOf(s.path, backup.Format{YAML: true}), bar.Show)
-		return errors.Join(err, out.Flush())
+		return written.Denied == 0, errors.Join(err, out.Flush())
 	})
+	if kept {
+		err = errtext.New(ops.ErrNoAuth, "the file is not replaced, because %d znodes of the source could not be read", written.Denied)
+		return written, &cli.Failure{Op: cli.CommandName(cmd), Path: s.path, Err: err, Hint: "name a new file, or leave them out with --ignore"}
+	}
 	return written, err
 }

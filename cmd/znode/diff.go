@@ -26,6 +26,9 @@ was exported, is named, and the exit status is 77.` + sidesHelp,
 		Annotations: cli.Reads(1, 65),
 		Args:        cli.Between(2, 2),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if err := refuseEmpty(cmd, args); err != nil {
+				return err
+			}
 			ignore, err := parseIgnore(cmd, ignore, true)
 			if err != nil {
 				return err

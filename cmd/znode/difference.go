@@ -8,23 +8,10 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops/backup"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // difference is the output of diff and plan for one znode.
 type difference = backup.Description
-
-// differenceOf describes how a znode changes. One of the two may be nil.
-func differenceOf(path string, from, to *backup.Node) difference {
-	return backup.Difference{Path: path, A: from, B: to}.Describe()
-}
-
-func aclOf(n *backup.Node) []wire.ACL {
-	if n.ACL == nil {
-		return wire.WorldACL()
-	}
-	return n.ACL
-}
 
 // differences returns the view of a stream of differences.
 func differences(events func(func(difference, error) bool)) render.View {

@@ -107,6 +107,7 @@ hidden from the exporting client. OLD and NEW are SCHEME:ID; 'auth:' stands for 
 	cmd.Flags().BoolVar(&opts.Overwrite, "overwrite", false, "change znodes that differ from the file")
 	cmd.Flags().BoolVar(&opts.DryRun, "dry-run", false, "change nothing, and print what would change")
 	addMapACL(cmd, &maps)
+	addMaxAdvance(cmd, &opts.MaxAdvance)
 	return cmd
 }
 
@@ -118,9 +119,6 @@ func runImport(a *cli.App, plan *gate.Plan) error {
 	}
 	n := plan.Counts()
 	result := imported{n[backup.Create], n[backup.Change], n[backup.Keep] + n[backup.Finish], n[backup.Unread], n[backup.Ephemeral], n[backup.Denied]}
-	if result.Denied > 0 {
-		a.Notice(fmt.Sprintf("%d znodes are missing in the file, because the exporting client could not read them", result.Denied))
-	}
 	printed := a.Print(render.Text{
 		Text:  fmt.Sprintf("created %d, changed %d, unchanged %d", result.Created, result.Changed, result.Unchanged),
 		Value: result,
@@ -131,22 +129,30 @@ func runImport(a *cli.App, plan *gate.Plan) error {
 	return err
 }
 
-// importedFile opens the file, or copies stdin into one, because import reads it several times.
+// importedFile opens a file. It copies stdin or a named pipe into one, because import reads it several times.
 func importedFile(a *cli.App, name string) (*os.File, error) {
-	if name != "-" {
-		f, err := os.Open(name)
-		if err != nil {
-			return nil, cli.InputFileError(name, err)
-		}
+	if name == "-" {
+		return spool(a.In, "stdin")
+	}
+	f, err := os.Open(name)
+	if err != nil {
+		return nil, cli.InputFileError(name, err)
+	}
+	if _, err := f.Seek(0, io.SeekStart); err == nil {
 		return f, nil
 	}
+	defer f.Close()
+	return spool(f, name)
+}
+
+func spool(r io.Reader, name string) (*os.File, error) {
 	f, err := temporaryFile()
 	if err != nil {
-		return nil, notWritten("the copy of stdin", err)
+		return nil, notWritten("the copy of "+name, err)
 	}
-	if _, err := io.Copy(f, a.In); err != nil {
+	if _, err := io.Copy(f, r); err != nil {
 		_ = f.Close()
-		return nil, notWritten("the copy of stdin", err)
+		return nil, notWritten("the copy of "+name, err)
 	}
 	return f, nil
 }

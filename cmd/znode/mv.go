@@ -14,6 +14,7 @@ import (
 )
 
 func newMv(a *cli.App) *cobra.Command {
+	var opts backup.ImportOptions
 	cmd := &cobra.Command{
 		Use:   "mv FROM TO",
 		Short: "Move a subtree to another path, ensemble, file or folder",
@@ -21,9 +22,9 @@ func newMv(a *cli.App) *cobra.Command {
 put it into. If TO exists and differs, mv changes nothing and exits with 73.
 
 Within an ensemble, a subtree of less than 256 KiB and 1000 znodes moves in one transaction: no client
-sees a part of it. Otherwise mv copies the subtree first, and then deletes the znodes that have not
-changed since; it names the others and exits with 65. After an interruption, the same command
-continues.
+sees a part of it. If it is larger, or its sequence counters need more than 1000 steps, mv copies it
+first, and then deletes the znodes that have not changed since; it names the others and exits with 65.
+After an interruption, the same command continues.
 
 FROM must be a subtree that does not overlap TO. Mv refuses one whose copy would be incomplete: with
 ephemeral znodes, unreadable ones, or password hashes that the servers hide from this session.` + sidesHelp,
@@ -33,6 +34,9 @@ ephemeral znodes, unreadable ones, or password hashes that the servers hide from
 		Annotations: cli.Gated(cli.Writes(73)),
 		Args:        cli.Between(2, 2),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if err := refuseEmpty(cmd, args); err != nil {
+				return err
+			}
 			from, to := parseSide(a, args[0]), parseSide(a, args[1])
 			switch {
 			case !from.znode:
@@ -47,18 +51,19 @@ ephemeral znodes, unreadable ones, or password hashes that the servers hide from
 			}
 			ctx, cancel := a.WithTimeout(cmd.Context())
 			defer cancel()
-			n, err := move(ctx, cmd, from, to)
+			n, err := move(ctx, cmd, from, to, opts)
 			if err != nil {
 				return err
 			}
 			return a.Print(render.Silent{Value: gate.Removed{Path: from.path, Removed: n}})
 		},
 	}
+	addMaxAdvance(cmd, &opts.MaxAdvance)
 	return cmd
 }
 
 // move copies a subtree and deletes it, if possible at once. It returns the number of znodes.
-func move(ctx context.Context, cmd *cobra.Command, from, to side) (int, error) {
+func move(ctx context.Context, cmd *cobra.Command, from, to side, opts backup.ImportOptions) (int, error) {
 	g, err := from.app.Gate(cmd)
 	if err != nil {
 		return 0, err
@@ -77,8 +82,9 @@ func move(ctx context.Context, cmd *cobra.Command, from, to side) (int, error) {
 	if bar.Stop(); err != nil {
 		return 0, notWritten("the copy of "+from.path, err)
 	}
+	warnOfQuotas(ctx, from.app, conn, from.path)
 	if to.znode {
-		return source.Len(), moveToSubtree(ctx, cmd, from, to, g, source)
+		return source.Len(), moveToSubtree(ctx, cmd, from, to, g, source, opts)
 	}
 	err = g.MoveOut(source, to.path, func(ctx context.Context) error {
 		if _, err := to.writeFile(ctx, cmd, source, false); err != nil {
@@ -93,7 +99,7 @@ func move(ctx context.Context, cmd *cobra.Command, from, to side) (int, error) {
 }
 
 // moveToSubtree moves a subtree within its ensemble or to another one.
-func moveToSubtree(ctx context.Context, cmd *cobra.Command, from, to side, g *gate.Gate, source *backup.Move) error {
+func moveToSubtree(ctx context.Context, cmd *cobra.Command, from, to side, g *gate.Gate, source *backup.Move, opts backup.ImportOptions) error {
 	target, err := to.app.Conn(ctx)
 	if err != nil {
 		return err
@@ -103,7 +109,7 @@ func moveToSubtree(ctx context.Context, cmd *cobra.Command, from, to side, g *ga
 	} else if err != nil {
 		return err
 	}
-	plan, err := to.plan(ctx, cmd, source, backup.ImportOptions{})
+	plan, err := to.plan(ctx, cmd, source, opts)
 	if err != nil {
 		return err
 	}

@@ -115,9 +115,3 @@ func isRegularFile(w io.Writer) bool {
 	info, err := f.Stat()
 	return err == nil && info.Mode().IsRegular()
 }
-
-// replaceFile is [replaceBackup] for content that is complete.
-func replaceFile(name string, write func(*os.File) error) error {
-	_, err := replaceBackup(name, func(f *os.File) (bool, error) { return true, write(f) })
-	return err
-}

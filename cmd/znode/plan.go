@@ -1,7 +1,9 @@
 package znode
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -17,18 +19,25 @@ type applyFlags struct {
 	opts   backup.ImportOptions
 	ignore []string
 	maps   []string
-	file   string
+	file   string // "" if the source is a subtree
+	source side
+	unread error // the znodes of such a source that cannot be read
 }
 
 func (w *applyFlags) add(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&w.opts.Prune, "prune", false, "also delete znodes that the file does not have, except ephemeral ones")
 	cmd.Flags().StringArrayVar(&w.ignore, "ignore", nil, ignoreHelp+"; repeatable")
 	addMapACL(cmd, &w.maps)
+	addMaxAdvance(cmd, &w.opts.MaxAdvance)
 }
 
 // parse reads the arguments.
 func (w *applyFlags) parse(a *cli.App, cmd *cobra.Command, args []string) error {
-	w.file, w.opts.Overwrite = args[0], true
+	w.opts.Overwrite = true
+	w.source = parseSource(a, args)
+	if !w.source.znode {
+		w.file = w.source.path
+	}
 	if err := refuseEmpty(cmd, args); err != nil {
 		return err
 	}
@@ -53,7 +62,7 @@ func refuseEmpty(cmd *cobra.Command, args []string) error {
 
 // open returns the tree.
 func (w *applyFlags) open(a *cli.App, cmd *cobra.Command) (backup.Tree, func(), error) {
-	tree, closeTree, err := openTree(a, cmd, w.file, w.opts.Path)
+	tree, closeTree, err := w.openSource(a, cmd)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -79,7 +88,7 @@ func (w *applyFlags) review(ctx context.Context, a *cli.App, g *gate.Gate, conn 
 			}
 			d := difference{Action: s.Action.String(), Path: s.Path}
 			if s.New != nil {
-				d = differenceOf(s.Path, s.Old, s.New)
+				d = backup.Difference{Path: s.Path, A: s.Old, B: s.New}.Describe()
 			}
 			if more = yield(d, nil); !more {
 				cancel()
@@ -106,7 +115,10 @@ func (w *applyFlags) plan(a *cli.App, cmd *cobra.Command) error {
 	return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 		plan, err := w.review(ctx, a, g, conn, tree)
 		if err == nil {
-			err = plan.Unread()
+			err = cmp.Or(plan.Unread(), w.unread)
+		}
+		if err == nil && plan.Advances() > 0 {
+			a.Notice(fmt.Sprintf("apply would advance the counters of %d znodes", plan.Advances()))
 		}
 		if err == nil && plan.Changes() > 0 {
 			return cli.Exit(1)
@@ -118,7 +130,7 @@ func (w *applyFlags) plan(a *cli.App, cmd *cobra.Command) error {
 func newPlan(a *cli.App) *cobra.Command {
 	var w applyFlags
 	cmd := &cobra.Command{
-		Use:   "plan FILE|DIR|- [PATH]",
+		Use:   "plan FILE|DIR|SIDE|- [PATH]",
 		Short: "Show what apply would change",
 		Long: `Plan compares an exported file or a folder, perhaps in git, with the ensemble. It prints a line
 for each znode that 'apply' would create, change or delete, and below it what would be different:
@@ -127,7 +139,7 @@ change, so that a monitor notices drift.
 
 The znodes belong at PATH, or where the file or folder says that they were. Znodes that only the
 ensemble has stay, unless --prune is given. Znodes keep their ACLs where a folder names none.
---ignore newline is for files whose last newline is the editor's, and not part of the value.`,
+--ignore newline is for files whose last newline is the editor's, and not part of the value.` + sourceHelp,
 		Example: `  zooctl plan conf/ /app
   zooctl plan app.yaml --prune --ignore /app/locks`,
 		GroupID:           cli.GroupZnode,

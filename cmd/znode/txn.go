@@ -86,7 +86,9 @@ and # begins a comment.`,
 func readTxn(a *cli.App, in io.Reader, maxValue int) (txn []wire.MultiOp, steps []step, err error) {
 	text, err := plaintext.ReadAll(in, 4*maxValue) // a value may be four times as long with its escapes
 	if err == nil {
-		text, err = io.ReadAll(plaintext.NewReader(bytes.NewReader(text)))
+		lines := plaintext.NewReader(bytes.NewReader(text))
+		lines.RefuseCR = true
+		text, err = io.ReadAll(lines)
 	}
 	if err != nil {
 		return nil, nil, cli.Unreadable(err)

@@ -56,6 +56,9 @@ func (p *Plan) Changes() int {
 	return n[backup.Create] + n[backup.Change] + n[backup.Delete]
 }
 
+// Advances returns how many znodes have counters that the plan advances.
+func (p *Plan) Advances() int { return p.plan.Advances() }
+
 // Unread returns the znodes that were not compared, as an error of the type [ops.Failures], or nil.
 func (p *Plan) Unread() error { return p.plan.Unread() }
 

@@ -103,3 +103,23 @@ func TestRecreatedZnodeIsNeitherOverwrittenNorMoved(t *testing.T) {
 		t.Errorf("plan: %v", err)
 	}
 }
+
+func TestOnlyCountersThatClientsUseAreKept(t *testing.T) {
+	value := []byte("v")
+	parent := ops.Stat{Version: 2, Cversion: 5, NumChildren: 1}
+	for path, test := range map[string]struct {
+		found ops.Found
+		want  backup.Counters
+	}{
+		"/config":               {ops.Found{Data: value, Stat: ops.Stat{Version: 9}}, backup.Counters{}},
+		"/cleared":              {ops.Found{Data: []byte{}, Stat: parent, Children: []string{"a"}}, backup.Counters{}},
+		"/ids":                  {ops.Found{Stat: parent, Children: []string{"a"}}, backup.Counters{Version: 2}},
+		"/wrapped":              {ops.Found{Data: []byte{}, Stat: ops.Stat{Version: -2}}, backup.Counters{Version: 1<<32 - 2}},
+		"/queue":                {ops.Found{Data: value, Stat: parent, Children: []string{"0000000001"}}, backup.Counters{Sequence: 3}},
+		"/postponed-0000000001": {ops.Found{Data: value, Stat: ops.Stat{Version: 2, Cversion: 6}}, backup.Counters{Sequence: 3, Version: 2}},
+	} {
+		if got := backup.CountersOf(path, test.found); got != test.want {
+			t.Errorf("%s: %+v, want %+v", path, got, test.want)
+		}
+	}
+}

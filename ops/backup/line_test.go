@@ -19,6 +19,7 @@ func TestLineOfAZnodeIsItsRecordInJSON(t *testing.T) {
 	nodes := []Node{
 		{Path: "/"}, {Path: "/all", Data: []byte(all.String())}, {Path: "/binary", Data: []byte("\xff\x00")},
 		{Path: "/denied", Denied: true}, {Path: "/a\"ä", Data: []byte("<&>"), ACL: digest, Ephemeral: true},
+		{Path: "/null", Null: true, ACL: digest, Counters: Counters{Sequence: 7, Version: 3}}, {Path: "/omitted", Omitted: true},
 		{Path: "/world", ACL: wire.WorldACL()}, {Path: "/none", ACL: []wire.ACL{}},
 	}
 	random := rand.New(rand.NewPCG(1, 2))

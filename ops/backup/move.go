@@ -55,22 +55,7 @@ func NewMove(ctx context.Context, c *ops.Conn, path string, file io.ReadWriteSee
 // Overlaps reports whether the subtree shares znodes with the one at path. other may have a different chroot, or
 // belong to a different ensemble.
 func (m *Move) Overlaps(ctx context.Context, other *ops.Conn, path string) (bool, error) {
-	// The root of the inner subtree, as each connection names it.
-	ours, theirs := m.Root(), path
-	switch from, to := m.c.Absolute(ours), other.Absolute(theirs); {
-	case isBelow(from, to):
-		theirs = place(below(from, to), theirs)
-	case isBelow(to, from):
-		ours = place(below(to, from), ours)
-	default:
-		return false, nil
-	}
-	here, exists, err := m.c.Exists(ctx, ours)
-	if !exists || err != nil {
-		return false, err
-	}
-	there, exists, err := other.Exists(ctx, theirs)
-	return exists && there.Czxid == here.Czxid && there.Ctime == here.Ctime, err
+	return (&Subtree{Conn: m.c, Path: m.Root()}).Overlaps(ctx, other, path)
 }
 
 // Len returns the number of znodes.

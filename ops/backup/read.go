@@ -198,7 +198,7 @@ func (f *Reader) bad(err error) error {
 	if f.last != "" {
 		where += ", after " + f.last
 	}
-	text := strings.NewReplacer("yaml: ", "", "json: ", "", "unmarshal errors:\n  ", "", " in type backup.record", "", " into backup.record", "", " Go struct field record.", " field ", "\n", ";").Replace(err.Error())
+	text := strings.NewReplacer("yaml: ", "", "json: ", "", "unmarshal errors:\n  ", "", " in type backup.record", "", " into backup.record", "", " Go struct field record.Counters.", " field ", " Go struct field record.", " field ", "\n", ";").Replace(err.Error())
 	return &Error{where, text, err}
 }
 

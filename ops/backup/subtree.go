@@ -89,3 +89,34 @@ func (s *Subtree) node(v ops.Visit) Node {
 		Null: v.Data == nil, Counters: CountersOf(v.Path, v.Found),
 	}
 }
+
+// Overlaps reports whether the subtree shares znodes with the one at path, or would if that existed. other may
+// have a different chroot, or belong to a different ensemble.
+func (s *Subtree) Overlaps(ctx context.Context, other *ops.Conn, path string) (bool, error) {
+	// The root of the inner subtree, as each connection names it.
+	ours, theirs := s.Path, path
+	switch from, to := s.Conn.Absolute(ours), other.Absolute(theirs); {
+	case isBelow(from, to):
+		theirs = place(below(from, to), theirs)
+	case isBelow(to, from):
+		ours = place(below(to, from), ours)
+	default:
+		return false, nil
+	}
+	if other == s.Conn {
+		return true, nil
+	}
+	here, exists, err := s.Conn.Exists(ctx, ours)
+	for !exists && err == nil && ours != s.Path && theirs != "/" {
+		ours, theirs = ops.Parent(ours), ops.Parent(theirs)
+		here, exists, err = s.Conn.Exists(ctx, ours)
+	}
+	if !exists || err != nil {
+		return false, err
+	}
+	there, exists, err := other.Exists(ctx, theirs)
+	if here.Czxid == 0 { // the roots of all ensembles are created alike
+		return other.Server() == s.Conn.Server(), err
+	}
+	return exists && there.Czxid == here.Czxid && there.Ctime == here.Ctime, err
+}

@@ -39,6 +39,8 @@ type Reader struct {
 	// UTF8 refuses text that is neither UTF-8 nor UTF-16 with a byte-order mark. Without it, such bytes are
 	// returned unchanged, since names of files may contain any bytes.
 	UTF8 bool
+	// RefuseCR makes Read refuse lines that end with CR alone, as Line does.
+	RefuseCR bool
 
 	in      *bufio.Reader
 	begun   bool
@@ -57,14 +59,21 @@ func (r *Reader) Waits() bool { return r.in.Buffered() == 0 }
 // keep it.
 func (r *Reader) Line() ([]byte, error) {
 	line, ended, err := r.next()
-	if err != nil || ended {
-		return line, err
+	if err == nil && !ended {
+		err = r.checkLast(line)
 	}
-	// Only the last line can be without a newline.
-	if r.line == 1 && bytes.IndexByte(line, '\r') >= 0 {
-		return nil, r.refuse(ErrText, `ends with CR alone, as old Macs save it: convert the text with "tr '\r' '\n'"`)
+	if err != nil {
+		return nil, err
 	}
 	return line, nil
+}
+
+// checkLast refuses text that is a single line only because its lines end with CR.
+func (r *Reader) checkLast(line []byte) error {
+	if r.line == 1 && bytes.IndexByte(line, '\r') >= 0 {
+		return r.refuse(ErrText, `ends with CR alone, as old Macs save it: convert the text with "tr '\r' '\n'"`)
+	}
+	return nil
 }
 
 // next returns the next line, and whether it ended with a newline.
@@ -147,6 +156,9 @@ func (r *Reader) refuse(kind error, text string) error { return &Error{r.line, t
 func (r *Reader) Read(p []byte) (int, error) {
 	for len(r.pending) == 0 {
 		line, ended, err := r.next()
+		if err == nil && !ended && r.RefuseCR {
+			err = r.checkLast(bytes.TrimSuffix(line, []byte("\r")))
+		}
 		if err != nil {
 			return 0, err
 		}

@@ -1,0 +1,34 @@
+package znode
+
+import (
+	"cmp"
+	"errors"
+	"strconv"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zooctl/zooctl/ops/backup"
+)
+
+// maxAdvance is [backup.ImportOptions.MaxAdvance] as a flag, where 0 means no steps.
+type maxAdvance int64
+
+func addMaxAdvance(cmd *cobra.Command, steps *int64) {
+	*steps = backup.DefaultMaxAdvance
+	cmd.Flags().Var((*maxAdvance)(steps), "max-advance", "take up to `STEPS` to advance sequence counters and versions; 0 advances none")
+}
+
+// Set parses the value.
+func (m *maxAdvance) Set(text string) error {
+	n, err := strconv.ParseInt(text, 10, 64)
+	if err != nil || n < 0 {
+		return errors.New("want a number, 0 or more")
+	}
+	*m = maxAdvance(cmp.Or(n, -1))
+	return nil
+}
+
+func (m *maxAdvance) String() string { return strconv.FormatInt(max(int64(*m), 0), 10) }
+
+// Type names the value in help.
+func (m *maxAdvance) Type() string { return "int" }
