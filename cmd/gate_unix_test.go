@@ -106,7 +106,7 @@ func passesTheGate(o *operator, line string, saved bool) {
 func TestCommandsDoNotWriteByThemselves(t *testing.T) {
 	t.Parallel()
 	writes := strings.Fields("Create Set SetUnchanged Update Delete DeleteUnchanged Remove Multi Commit SetACL SetQuota RemoveQuota " +
-		"Apply Import Change AtOnce DeleteSource Undo UndoMove")
+		"Apply Import Change AtOnce DeleteSource Undo UndoWith")
 	files, _ := filepath.Glob("znode/*.go")
 	more, _ := filepath.Glob("browse/*.go")
 	guarded := make(map[string]bool) // by App.Begin

@@ -25,7 +25,7 @@ type restored struct {
 }
 
 func newUndo(a *cli.App) *cobra.Command {
-	dryRun := false
+	var opts journal.UndoOptions
 	cmd := &cobra.Command{
 		Use:   "undo [N]",
 		Short: "Restore znodes as they were before a command",
@@ -52,15 +52,16 @@ Ephemeral znodes cannot be restored.`, journal.MaxZnodes, journal.MaxBytes>>20),
 			}
 			return undoable(a), cobra.ShellCompDirectiveNoFileComp | cobra.ShellCompDirectiveKeepOrder
 		},
-		RunE: func(cmd *cobra.Command, args []string) error { return undo(a, cmd, args, dryRun) },
+		RunE: func(cmd *cobra.Command, args []string) error { return undo(a, cmd, args, opts) },
 	}
-	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "change nothing, and print what would change")
+	cmd.Flags().BoolVar(&opts.DryRun, "dry-run", false, "change nothing, and print what would change")
+	addMaxAdvance(cmd, &opts.MaxAdvance)
 	cmd.AddCommand(newUndoLs(a))
 	return cmd
 }
 
-func undo(a *cli.App, cmd *cobra.Command, args []string, dryRun bool) error {
-	g, err := gateFor(a, cmd, dryRun)
+func undo(a *cli.App, cmd *cobra.Command, args []string, opts journal.UndoOptions) error {
+	g, err := gateFor(a, cmd, opts.DryRun)
 	if err != nil {
 		return err
 	}
@@ -77,14 +78,14 @@ func undo(a *cli.App, cmd *cobra.Command, args []string, dryRun bool) error {
 			return err
 		}
 	}
-	steps, err := g.Undo(e, source, dryRun)
+	steps, err := g.Undo(e, source, opts)
 	if _, named := errors.AsType[*cli.Failure](err); named {
 		return err
 	}
 	if err != nil {
 		return &cli.Failure{Op: "undo", Path: strconv.Itoa(e.ID), Err: err}
 	}
-	if dryRun {
+	if opts.DryRun {
 		return a.Print(render.Table[journal.Step]{Rows: render.Rows(steps), Columns: []render.Column[journal.Step]{
 			{Name: "action", Cell: func(s journal.Step) any { return s.Action }},
 			{Name: "path", Cell: func(s journal.Step) any { return s.Path }},

@@ -10,18 +10,20 @@ import (
 
 // Undo restores what the command of an entry has changed on this ensemble. source is the gate of e.Source, or
 // nil if the entry has none. A dry run passes no guard.
-func (g *Gate) Undo(e journal.Entry, source *Gate, dryRun bool) (steps []journal.Step, err error) {
+func (g *Gate) Undo(e journal.Entry, source *Gate, opts journal.UndoOptions) (steps []journal.Step, err error) {
+	opts.OnMessage = g.Notice
 	undo := func(ctx context.Context, conn *ops.Conn) (err error) {
 		if source == nil {
-			steps, err = g.Journal.Undo(ctx, conn, e.ID, dryRun)
+			steps, err = g.Journal.UndoWith(ctx, conn, e.ID, opts)
 			return err
 		}
 		return source.Do(func(ctx context.Context, from *ops.Conn) (err error) {
-			steps, err = g.Journal.UndoMove(ctx, from, conn, e.ID, dryRun)
+			opts.Source = from
+			steps, err = g.Journal.UndoWith(ctx, conn, e.ID, opts)
 			return err
 		})
 	}
-	if dryRun {
+	if opts.DryRun {
 		err = g.Do(undo)
 		return steps, err
 	}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"iter"
-	"math"
 	"slices"
 	"strings"
 
@@ -17,24 +16,34 @@ import (
 // It changes nothing if one of them has changed since: [ChangedError]. After an interruption, the next
 // call continues. The undo is an entry, too, and can be undone.
 func (j Journal) Undo(ctx context.Context, c *ops.Conn, id int, dryRun bool) ([]Step, error) {
-	return j.UndoMove(ctx, nil, c, id, dryRun)
+	return j.UndoWith(ctx, c, id, UndoOptions{DryRun: dryRun})
 }
 
-// UndoMove is Undo for an entry that may have a [Entry.Source]. It checks both ensembles first, and deletes on
-// one only after it has created the znodes on the other.
-func (j Journal) UndoMove(ctx context.Context, source, target *ops.Conn, id int, dryRun bool) ([]Step, error) {
+// UndoOptions are the options of UndoWith.
+type UndoOptions struct {
+	Source *ops.Conn // a session on [Entry.Source], if the entry has one
+	DryRun bool
+
+	// As in [backup.ImportOptions], for each subtree that is created.
+	MaxAdvance int64
+	OnMessage  func(string)
+}
+
+// UndoWith is Undo with options. For a move between ensembles it checks both first, and deletes on one only
+// after it has created the znodes on the other.
+func (j Journal) UndoWith(ctx context.Context, target *ops.Conn, id int, o UndoOptions) ([]Step, error) {
 	entry, changes, err := j.read(id, true)
 	if err != nil {
 		return nil, err
 	}
-	if entry.Source != "" && source == nil {
-		return nil, fmt.Errorf("%s has also changed %s: UndoMove undoes it", entry.Command, entry.Source)
+	if entry.Source != "" && o.Source == nil {
+		return nil, fmt.Errorf("%s has also changed %s: UndoOptions.Source is missing", entry.Command, entry.Source)
 	}
 	redo := &Draft{}
-	sides := []*side{{conn: target, redo: redo}, {conn: source, redo: redo.Source()}}
+	sides := []*side{{conn: target, redo: redo}, {conn: o.Source, redo: redo.Source()}}
 	for _, c := range changes {
 		s := sides[0]
-		if c.atSource && source != nil {
+		if c.atSource && o.Source != nil {
 			s = sides[1]
 		}
 		s.changes = append(s.changes, c)
@@ -48,13 +57,16 @@ func (j Journal) UndoMove(ctx context.Context, source, target *ops.Conn, id int,
 		if s.steps, err = plan(ctx, s.conn, s.changes); err != nil {
 			return nil, err
 		}
+		if err := s.checkCost(ctx, o.MaxAdvance); err != nil {
+			return nil, err
+		}
 		steps = append(steps, s.steps...)
 	}
-	if dryRun || len(steps) == 0 {
+	if o.DryRun || len(steps) == 0 {
 		return steps, nil
 	}
 	for i, s := range sides {
-		if err := s.undo(ctx, i > 0); err != nil {
+		if err := s.undo(ctx, i > 0, o); err != nil {
 			return steps, err
 		}
 	}
@@ -75,8 +87,21 @@ type side struct {
 	redo    *Draft
 }
 
+// checkCost refuses counters that take too many steps, before anything is written.
+func (s *side) checkCost(ctx context.Context, limit int64) error {
+	for _, tree := range subtreesOf(s.steps) {
+		if !tree.hasCounters() {
+			continue
+		}
+		if _, err := backup.NewPlan(ctx, s.conn, tree, backup.ImportOptions{MaxAdvance: limit}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // undo does the steps. It plans them again if they are stale, and after a lost answer.
-func (s *side) undo(ctx context.Context, stale bool) error {
+func (s *side) undo(ctx context.Context, stale bool, o UndoOptions) error {
 	for _, step := range s.steps {
 		s.redo.Add(Change{Path: step.Path, Old: step.now, New: step.want})
 	}
@@ -88,38 +113,31 @@ func (s *side) undo(ctx context.Context, stale bool) error {
 			}
 		}
 		stale = true
-		return apply(ctx, s.conn, left)
+		return apply(ctx, s.conn, left, o)
 	})
 }
 
 // apply does the steps: deletions first, children before parents.
-func apply(ctx context.Context, c *ops.Conn, steps []Step) error {
+func apply(ctx context.Context, c *ops.Conn, steps []Step, o UndoOptions) error {
 	var writes []wire.MultiOp
 	for _, s := range slices.Backward(steps) {
 		if s.want == nil {
 			writes = append(writes, wire.MultiOp{Op: wire.OpDelete, Path: s.Path, Version: s.now.stat.Version})
 		}
 	}
-	created := slices.DeleteFunc(slices.Clone(steps), func(s Step) bool { return s.now != nil })
 	var trees []subtree
-	for len(created) > 0 {
-		root := created[0]
-		n := 1
-		for n < len(created) && strings.HasPrefix(created[n].Path, root.Path+"/") {
-			n++
-		}
-		if n == 1 && root.want.counters == (backup.Counters{}) {
-			writes = append(writes, wire.MultiOp{Op: wire.OpCreate, Create: wire.CreateRequest{Path: root.Path, Data: root.want.Data, ACL: root.want.ACL}})
+	for _, tree := range subtreesOf(steps) {
+		if root := tree[0]; len(tree) == 1 && !tree.hasCounters() {
+			writes = append(writes, ops.CreateOp(root.Path, root.want.Data, ops.CreateOptions{ACL: root.want.ACL, NullData: true}))
 		} else {
-			trees = append(trees, created[:n])
+			trees = append(trees, tree)
 		}
-		created = created[n:]
 	}
 	if err := commit(ctx, c, writes); err != nil {
 		return err
 	}
 	for _, tree := range trees {
-		if err := restore(ctx, c, tree); err != nil {
+		if err := restore(ctx, c, tree, o); err != nil {
 			return err
 		}
 	}
@@ -128,6 +146,25 @@ func apply(ctx context.Context, c *ops.Conn, steps []Step) error {
 
 // subtree is znodes to create, as a tree for an import.
 type subtree []Step
+
+// subtreesOf groups the steps that create znodes.
+func subtreesOf(steps []Step) []subtree {
+	var trees []subtree
+	for _, s := range steps {
+		switch last := len(trees) - 1; {
+		case s.now != nil:
+		case last >= 0 && strings.HasPrefix(s.Path, trees[last].Root()+"/"):
+			trees[last] = append(trees[last], s)
+		default:
+			trees = append(trees, subtree{s})
+		}
+	}
+	return trees
+}
+
+func (s subtree) hasCounters() bool {
+	return slices.ContainsFunc(s, func(z Step) bool { return z.want.counters != backup.Counters{} })
+}
 
 // Root returns the path of the first znode.
 func (s subtree) Root() string { return s[0].Path }
@@ -144,11 +181,11 @@ func (s subtree) Nodes(context.Context) iter.Seq2[backup.Node, error] {
 }
 
 // restore creates a subtree. An import gives no client more access meanwhile than in the end.
-func restore(ctx context.Context, c *ops.Conn, tree subtree) error {
+func restore(ctx context.Context, c *ops.Conn, tree subtree, o UndoOptions) error {
 	if _, err := c.Stat(ctx, ops.Parent(tree.Root())); err != nil {
 		return err // an import would create the parent, and the journal does not know its ACL
 	}
-	_, err := backup.Apply(ctx, c, tree, backup.ImportOptions{MaxAdvance: math.MaxInt64}) // the journal has the only copy
+	_, err := backup.Apply(ctx, c, tree, backup.ImportOptions{MaxAdvance: o.MaxAdvance, OnMessage: o.OnMessage})
 	return err
 }
 
