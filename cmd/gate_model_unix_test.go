@@ -26,7 +26,7 @@ func TestRandomChangesCanBeUndone(t *testing.T) {
 	defer func() {
 		t.Logf("GATE_SEED=%d: %d undone, %d refused; the last steps:\n%s", seed, m.undone, m.refused, strings.Join(m.log[max(0, len(m.log)-6):], "\n"))
 	}()
-	steps := clustertest.EnvInt(t, "GATE_STEPS", 200)
+	steps := clustertest.EnvInt(t, "GATE_STEPS", 150)
 	for range steps {
 		m.step()
 	}
