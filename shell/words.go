@@ -3,6 +3,8 @@ package shell
 import (
 	"fmt"
 	"strings"
+
+	"github.com/zooctl/zooctl/internal/shellquote"
 )
 
 // SyntaxError is an error in a line.
@@ -75,7 +77,7 @@ func quote(w string) string {
 }
 
 func singleQuoted(w string) string {
-	return "'" + strings.ReplaceAll(w, "'", `'\''`) + "'"
+	return shellquote.Quote(w)
 }
 
 // Complete returns the text that completes a word in bash, whose beginning was typed as raw, so that bash
@@ -96,7 +98,7 @@ func (r rules) complete(raw, word string) (text, quote string, ok bool) {
 	rest, ok := strings.CutPrefix(word, begun)
 	switch {
 	case w.quote == "'":
-		rest = strings.ReplaceAll(rest, "'", `'\''`)
+		rest = shellquote.Escape(rest)
 	case w.quote == `"`:
 		rest = escape(rest, "\"\\$`")
 		if r == posix { // bash replaces ! by an earlier line, also between double quotes

@@ -8,15 +8,15 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/health"
-	"github.com/zooctl/zooctl/recipes"
 )
 
 // noMembers returns the error for a standalone server.
 func noMembers(cmd *cobra.Command) error {
 	return &cli.Failure{
-		Op: cli.CommandName(cmd), Err: recipes.WithText(ops.ErrUnsupported, "the server is standalone: it has no other members"),
+		Op: cli.CommandName(cmd), Err: errtext.New(ops.ErrUnsupported, "the server is standalone: it has no other members"),
 		Hint: "its zoo.cfg has to name the servers of an ensemble",
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/doctor"
 	"github.com/zooctl/zooctl/ops/health"
@@ -117,7 +118,7 @@ func readBaseline(name string) ([]doctor.Finding, error) {
 	}
 	var r doctor.Report
 	if err := json.Unmarshal(text, &r); err != nil || r.Findings == nil {
-		return nil, recipes.WithText(cli.ErrInput, "--baseline %s: it is not the output of 'zooctl doctor -o json'", name)
+		return nil, errtext.New(cli.ErrInput, "--baseline %s: it is not the output of 'zooctl doctor -o json'", name)
 	}
 	return r.Findings, nil
 }

@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/internal/enclosing"
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/lease"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
@@ -99,7 +99,7 @@ func TrimPath(err error, path string) error {
 	if !ok {
 		return err
 	}
-	return recipes.WithText(err, "%s", text)
+	return errtext.New(err, "%s", text)
 }
 
 // lost is the loss of a lock, permit or leadership while a child ran. It hides its cause, so that the exit

@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/zooctl/zooctl/cmd/config"
-	"github.com/zooctl/zooctl/localcluster/server/keystore"
+	"github.com/zooctl/zooctl/internal/keystore"
 	"github.com/zooctl/zooctl/ops"
 )
 

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/barrier"
@@ -66,7 +67,7 @@ func inBarrier(a *cli.App, cmd *cobra.Command, path string, n int, w cli.WaitFla
 		enter = barrier.EnterHalting
 	}
 	ctx := cmd.Context()
-	late := recipes.WithText(recipes.ErrWaited, "%s", fewer(n))
+	late := errtext.New(recipes.ErrWaited, "%s", fewer(n))
 	a.NotifyStatus(runner.EventWaiting, path)
 	err = a.WithSessionFor(ctx, time.Duration(w.Time), late, func(entering context.Context, conn *ops.Conn) error {
 		a.StartGuard(conn)

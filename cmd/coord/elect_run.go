@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/election"
@@ -78,7 +79,7 @@ CMD is told what it holds, and ended, as 'zooctl help lock run' says.` + cli.Lat
 func takeLeadership(ctx context.Context, conn *ops.Conn, path string, opts recipes.LockOptions) (*recipes.Held, error) {
 	h, err := recipes.Acquire(ctx, conn, path, opts)
 	if errors.Is(err, recipes.ErrBusy) {
-		err = recipes.WithText(recipes.ErrBusy, "somebody else leads")
+		err = errtext.New(recipes.ErrBusy, "somebody else leads")
 	}
 	return h, err
 }

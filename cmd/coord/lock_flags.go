@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/internal/sdnotify"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
@@ -117,7 +118,7 @@ func runWhileHeld(a *cli.App, cmd *cobra.Command, path string, h *lockRequest, a
 		}
 	}
 	ctx := cmd.Context()
-	late := recipes.WithText(recipes.ErrWaited, "%s did not become free in time", h.what)
+	late := errtext.New(recipes.ErrWaited, "%s did not become free in time", h.what)
 	opts := h.LockOptions
 	h.wasHeld, opts.Try, opts.Wait, opts.Tell, opts.Guard = false, h.Try || waits && h.Wait == 0, 0, a.Notice, h.keep == nil && !run.NoGuard
 	if cmd.Flags().Changed("grace") {

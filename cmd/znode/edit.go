@@ -16,10 +16,10 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/internal/gate"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/content"
-	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
@@ -156,7 +156,7 @@ func edit(a *cli.App, cmd *cobra.Command, g *gate.Gate, path string, seen ops.St
 		return nil
 	case d.json && !json.Valid(data) && !a.Yes:
 		if !a.Answerable {
-			return &cli.Failure{Op: "edit", Path: path, Err: recipes.WithText(content.ErrNotJSON, "the text is no longer valid JSON"), Hint: "--yes writes it all the same"}
+			return &cli.Failure{Op: "edit", Path: path, Err: errtext.New(content.ErrNotJSON, "the text is no longer valid JSON"), Hint: "--yes writes it all the same"}
 		}
 		if err := a.Confirm(cmd.Context(), "The text is no longer valid JSON."); err != nil {
 			return err

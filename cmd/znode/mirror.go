@@ -12,11 +12,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/internal/sdnotify"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/mirror"
 	"github.com/zooctl/zooctl/ops/watch"
-	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/react"
 )
 
@@ -161,7 +161,7 @@ func (m *mirrorFlags) notWritten(cmd *cobra.Command, err error) error {
 	if errors.Is(err, syscall.ENOTDIR) {
 		err = &cli.UsageError{Reason: reason}
 	} else {
-		err = recipes.WithText(cli.ErrNotWritten, "%s", reason)
+		err = errtext.New(cli.ErrNotWritten, "%s", reason)
 	}
 	return &cli.Failure{Op: cli.CommandName(cmd), Path: m.dir, Err: err}
 }

@@ -142,7 +142,7 @@ func (m *Member) open(ctx context.Context, change <-chan ops.Event) (<-chan ops.
 	if len(all) < m.n {
 		return change, nil
 	}
-	_, err = m.c.Multi(ctx, ifPresent(m.path, all[:m.n], wire.MultiOp{Op: wire.OpCreate, Create: wire.CreateRequest{Path: m.ready(), Data: []byte{}, ACL: wire.WorldACL()}}))
+	_, err = m.c.Multi(ctx, ifPresent(m.path, all[:m.n], ops.CreateOp(m.ready(), nil, ops.CreateOptions{})))
 	if isConflict(err) {
 		return nil, nil // a member has left; there may still be n without it
 	}
@@ -215,7 +215,7 @@ func (m *Member) step(ctx context.Context, rest []string, opened int64) (left bo
 	case len(rest) == 0:
 		return m.removeReady(ctx, opened)
 	case len(rest) == 1 && own == 0:
-		_, err := m.c.Multi(ctx, []wire.MultiOp{{Op: wire.OpDelete, Path: m.node, Version: ops.Any}, {Op: wire.OpDelete, Path: m.ready(), Version: ops.Any}})
+		_, err := m.c.Multi(ctx, []wire.MultiOp{ops.DeleteOp(m.node, ops.Any), ops.DeleteOp(m.ready(), ops.Any)})
 		if errors.Is(err, ops.ErrNoNode) { // a kazoo member has deleted ready
 			return false, nil, m.c.DeleteSurely(ctx, m.node)
 		}
