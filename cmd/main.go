@@ -23,13 +23,13 @@ func Main(args []string) int {
 // A lock, a semaphore or a membership that is held for a script has a process of its own.
 var _ = reexec.Register(cli.RoleHold, func() int { return mainLine(os.Args[1:], true) })
 
-// mainLine runs the command line of this process. behind is set in the background process of a hold.
-func mainLine(args []string, behind bool) int {
+// mainLine runs the command line of this process. background is set in the background process of a hold.
+func mainLine(args []string, background bool) int {
 	debug.SetGCPercent(200) // most commands end before there is anything to collect
 	app := cli.New(os.Stdin, os.Stdout, os.Stderr, os.Getenv, newRoot)
 	app.Terminal = isTerminal(os.Stdout)
 	app.Answerable = isTerminal(os.Stdin) && isTerminal(os.Stderr)
-	app.Shell.Background = behind
+	app.Shell.Background = background
 	defer func() { // last
 		switch {
 		case app.Shell.ChildInterrupted:

@@ -37,7 +37,7 @@ func ParseServers(s string) (servers []string, chroot string, err error) {
 		switch {
 		case root == "" || root == chroot:
 		case chroot == "":
-			return nil, "", fmt.Errorf("put the chroot behind the last server: %s%s", strings.Join(servers, ","), root)
+			return nil, "", fmt.Errorf("put the chroot after the last server: %s%s", strings.Join(servers, ","), root)
 		default:
 			return nil, "", fmt.Errorf("the servers have different chroots, %s and %s", root, chroot)
 		}

@@ -42,7 +42,7 @@ func TestParseServersReadsOtherWaysToWriteThem(t *testing.T) {
 		"a, b ; c":                     "[a:2181 b:2181 c:2181]",
 		"zk://a,b/prod":                "[a:2181 b:2181]/prod",
 		"zookeeper://a:1/p,ZK://b:1/p": "[a:1 b:1]/p",
-		"a/prod,b":                     "error: put the chroot behind the last server: a:2181,b:2181/prod",
+		"a/prod,b":                     "error: put the chroot after the last server: a:2181,b:2181/prod",
 		"a/prod,b/test":                "error: /prod and /test",
 		"a/,b/prod":                    "error: / and /prod",
 		"http://a:2181":                "error: http:// is not ZooKeeper's",

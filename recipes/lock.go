@@ -49,7 +49,7 @@ type LockOptions struct {
 // The error is ErrBusy, ErrWaited, ErrBadLock, the cause of ctx, or one of package ops. If the session has
 // ended, it matches ops.ErrSessionExpired, and the place in the queue is lost. Acquire waits for a server that
 // cannot be reached. After a failure it deletes its znodes or closes the session: otherwise an orphaned znode
-// would block every client behind it.
+// would block every client after it.
 func Acquire(ctx context.Context, c *ops.Conn, path string, opts LockOptions) (*Held, error) {
 	return AcquireAll(ctx, c, []string{path}, opts)
 }

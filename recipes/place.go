@@ -254,7 +254,7 @@ func (p *Place) Hold(ctx context.Context) (*Held, error) {
 }
 
 // Leave deletes the znodes, even if their create request got no answer. It takes at most the session timeout.
-// If it cannot delete the znodes, it closes the session: orphaned znodes would block every client behind them.
+// If it cannot delete the znodes, it closes the session: orphaned znodes would block every client after them.
 func (p *Place) Leave() {
 	if !p.sent || p.c.Err() != nil {
 		return

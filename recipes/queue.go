@@ -121,13 +121,13 @@ func (p *Place) gone(ctx context.Context, path string, check bool) error {
 }
 
 // guard starts a guard process that closes the session if this program is killed, so that clients
-// behind it go on at once. A free lock is acquired without one.
+// after it continue at once. A free lock is acquired without one.
 func (p *Place) guard() {
 	if !p.opts.Guard {
 		return
 	}
 	if err := runner.Guard(p.c); err != nil && !errors.Is(err, runner.ErrUnsupported) {
-		p.tell(fmt.Sprintf("no guard process: if this program is killed, clients behind it wait until its session times out: %v", err))
+		p.tell(fmt.Sprintf("no guard process: if this program is killed, clients after it wait until its session times out: %v", err))
 	}
 }
 

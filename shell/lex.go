@@ -318,7 +318,7 @@ func (w *wordReader) settle(text string) (string, *SyntaxError) {
 	case w.dangling:
 		return text, &SyntaxError{Column: w.at, Reason: "nothing follows the backslash", form: quote(raw)}
 	case raw[0] == '#':
-		return text, w.doubt("a comment has a blank behind its #", raw, "")
+		return text, w.doubt("a comment has a blank after its #", raw, "")
 	case w.misplaced >= 0, w.idle && (w.quoted || w.needed):
 		return text, w.doubt("quotes and backslashes inside a word have two meanings", raw, text)
 	case !w.idle && w.doubled && !w.quoted && !w.needed && strings.HasPrefix(raw, `\\`) && !strings.HasPrefix(raw, `\\\`):

@@ -8,13 +8,13 @@ import (
 
 // command is one command of a line.
 type command struct {
-	words    []string
-	statuses []int     // the indexes of the words that are $?
-	after    string    // condition on the previous command: && or ||, or "" for none
-	behind   bool      // run in the background
-	document *string   // the lines of <<EOF, its input
-	input    io.Reader // the output of the pipeline before it, or nil
-	system   string    // a line for the system's shell, which reads the output
+	words      []string
+	statuses   []int     // the indexes of the words that are $?
+	after      string    // condition on the previous command: && or ||, or "" for none
+	background bool      // run in the background
+	document   *string   // the lines of <<EOF, its input
+	input      io.Reader // the output of the pipeline before it, or nil
+	system     string    // a line for the system's shell, which reads the output
 }
 
 // empty reports whether the command has no text.
@@ -55,8 +55,8 @@ func parse(line string) ([]command, error) {
 				return nil, err
 			}
 		default:
-			c.behind = t.text == "&"
-			if c.behind && (c.system != "" || c.document != nil) {
+			c.background = t.text == "&"
+			if c.background && (c.system != "" || c.document != nil) {
 				return nil, &SyntaxError{Column: t.from + 1, Reason: "a command with |, > or << does not run in the background"}
 			}
 			all = append(all, c)

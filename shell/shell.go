@@ -140,7 +140,7 @@ func (s *Shell) runAll(ctx context.Context, commands []command) (status int) {
 func (s *Shell) check(commands []command) error {
 	for _, c := range commands {
 		switch {
-		case c.behind && s.Start == nil:
+		case c.background && s.Start == nil:
 			return &SyntaxError{Column: 1, Reason: "nothing runs in the background here"}
 		case c.system != "" && s.System == nil, (c.system != "" || c.document != nil) && len(c.words) > 0 && s.Redirect == nil:
 			return &SyntaxError{Column: 1, Reason: "lines cannot redirect here"}
@@ -167,7 +167,7 @@ func (s *Shell) run(ctx context.Context, c command) int {
 // runDirectly runs a command, and leaves all of its pipeline to the system's shell.
 func (s *Shell) runDirectly(ctx context.Context, c command, in io.Reader) int {
 	switch {
-	case c.behind:
+	case c.background:
 		return s.Start(ctx, c.words)
 	case len(c.words) == 0:
 		// This line gives $? the same value in the system's shell.

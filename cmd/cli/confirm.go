@@ -9,7 +9,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/render"
 )
 
-// Confirm asks on the terminal whether to go on. Anything but a yes, also the
+// Confirm asks on the terminal whether to continue. Anything but a yes, also the
 // end of the input or of ctx, is a no.
 func (a *App) Confirm(ctx context.Context, what string) error {
 	fmt.Fprintf(a.Err, "%s Go on? [y/N] ", render.Escape(what))

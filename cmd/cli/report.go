@@ -107,7 +107,7 @@ func (a *App) Explain(err error) Problem {
 	if t := a.Line.Target; t != nil {
 		p.Hint = cmp.Or(t.hint(err, p.Path), p.Hint)
 	}
-	if !a.news(p.Hint) {
+	if !a.hintApplies(p.Hint) {
 		p.Hint = ""
 	}
 	if a.Line.nearest != "" && p.Path == a.Line.missing {
@@ -129,9 +129,9 @@ func asked(cmd *cobra.Command, bad *ops.Error) string {
 	return bad.Op
 }
 
-// news reports whether a hint is useful. A hint to use a flag is not if the flag is already given, or the
+// hintApplies reports whether a hint is useful. A hint to use a flag is not if the flag is already given, or the
 // command lacks it.
-func (a *App) news(hint string) bool {
+func (a *App) hintApplies(hint string) bool {
 	word, _, _ := strings.Cut(hint, " ")
 	word, _, _ = strings.Cut(word, "=")
 	if a.Line.cmd == nil || !strings.HasPrefix(word, "-") {

@@ -5,7 +5,7 @@ package cli
 var habits = map[string]string{
 	// zkCli.sh
 	"removewatches": "a watch ends with its command: by Ctrl-C, or in a shell by 'kill %N'",
-	"printwatches":  "only 'watch PATH' reports changes; with & behind it, a shell goes on meanwhile",
+	"printwatches":  "only 'watch PATH' reports changes; with & after it, a shell continues meanwhile",
 	"getEphemerals": "'find --owner SESSION' lists the ephemeral znodes of a session",
 	"connect":       "--servers HOST:PORT names an ensemble",
 	"close":         "'exit' ends the shell and its session",

@@ -14,7 +14,7 @@ func newClusterHeal(a *cli.App) *cobra.Command {
 		Use:   "heal [NAME]",
 		Short: "End every fault of an ensemble",
 		Long: `Heal makes every link between the servers of an ensemble work again and lets
-paused servers go on. Stopped servers stay down. It returns when a write has
+paused servers continue. Stopped servers stay down. It returns when a write has
 been committed and read on all running servers or, if they have no quorum, when
 they answer.`,
 		Example: `  zooctl cluster heal

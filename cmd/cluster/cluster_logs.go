@@ -18,7 +18,7 @@ func newClusterLogs(a *cli.App) *cobra.Command {
 		Use:   "logs [-f] [SERVER…]",
 		Short: "Print the logs of servers",
 		Long: `Logs prints what servers of the ensemble in use, or of --cluster, have logged, all
-or the given ones, behind the number of each. The servers may be down.`,
+or the given ones, after the number of each. The servers may be down.`,
 		Example: `  zooctl cluster logs 2
   zooctl cluster logs -f`,
 		Annotations:       cli.LocalCluster(),
@@ -40,7 +40,7 @@ or the given ones, behind the number of each. The servers may be down.`,
 			}})
 		},
 	}
-	cmd.Flags().BoolVarP(&follow, "follow", "f", false, "go on with new lines until Ctrl-C")
+	cmd.Flags().BoolVarP(&follow, "follow", "f", false, "continue with new lines until Ctrl-C")
 	return cmd
 }
 

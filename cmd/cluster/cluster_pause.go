@@ -14,7 +14,7 @@ func newClusterPause(a *cli.App) *cobra.Command {
 		Long: `Pause stops servers of the ensemble in use, or of --cluster, where they are, with
 SIGSTOP: their connections stay open and nothing is answered, as with a machine
 that hangs. It returns when they are stopped. 'cluster resume' and 'cluster
-heal' let them go on; a paused server can also be stopped and killed.`,
+heal' let them continue; a paused server can also be stopped and killed.`,
 		Example: `  zooctl cluster pause leader
   zooctl cluster pause 2 3`,
 	}, (*localcluster.Cluster).Pause)

@@ -11,7 +11,7 @@ func newBarrierClear(a *cli.App) *cobra.Command {
 	return gates(a, &cobra.Command{
 		Use:   "clear PATH",
 		Short: "Open a barrier for all waiters",
-		Long: `Clear opens the barrier at PATH by deleting its znode. All processes that wait there go on. It
+		Long: `Clear opens the barrier at PATH by deleting its znode. All processes that wait there continue. It
 succeeds if the barrier is open already.`,
 		Example: `  zooctl barrier clear /maintenance
   zooctl barrier clear -o json /maintenance`,

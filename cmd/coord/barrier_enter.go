@@ -38,12 +38,12 @@ func newBarrierEnter(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "enter PATH -n N [-w TIME]",
 		Short: "Wait until N processes have arrived",
-		Long: `Enter returns when N processes have arrived at PATH. They go on together, in the order of their
+		Long: `Enter returns when N processes have arrived at PATH. They continue together, in the order of their
 arrival, and the next N can meet there at once, so one path serves for all phases of a job.
 Further processes wait for the next N.
 
 With -w it waits that long and then exits with 75. A process that gives up, or dies, does not
-count. It exits with 65 if other processes there wait for another N. It goes on waiting if the
+count. It exits with 65 if other processes there wait for another N. It keeps waiting if the
 servers are down, or its session is lost.
 
 To meet members of Curator's DistributedDoubleBarrier or kazoo's DoubleBarrier, use

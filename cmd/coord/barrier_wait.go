@@ -16,7 +16,7 @@ func newBarrierWait(a *cli.App) *cobra.Command {
 		Use:   "wait PATH [-w TIME]",
 		Short: "Wait until a barrier is open",
 		Long: `Wait returns when the barrier at PATH is open, at once if it is not closed. With -w it waits that
-long and then exits with 75; -w 0 checks once. It goes on waiting if the servers are down, or its
+long and then exits with 75; -w 0 checks once. It keeps waiting if the servers are down, or its
 session is lost.`,
 		Example: `  zooctl barrier wait /maintenance && ./start.sh
   zooctl barrier wait /maintenance -w 10m`,

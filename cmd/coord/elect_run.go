@@ -37,7 +37,7 @@ func newElectRun(a *cli.App) *cobra.Command {
 		Short: "Run a command while leading",
 		Long: `Run joins the election at PATH, runs CMD once it is the leader, and resigns when CMD has
 ended, with CMD's exit status. 'zooctl elect who' prints the leader's ID, which is HOST:PID
-unless given. With --rejoin it then joins the election again, behind the waiting candidates,
+unless given. With --rejoin it then joins the election again, after the waiting candidates,
 until SIGTERM or SIGINT ends it. SIGHUP is a reload: a leader passes it on to CMD, and a
 standby ignores it.
 

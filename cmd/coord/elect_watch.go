@@ -26,7 +26,7 @@ func newElectWatch(a *cli.App) *cobra.Command {
 line with the ID and the fencing token, a number that is greater than that of every leader
 before. "-" and 0 mean that there is no leader. JSON has the time, too.
 
-It goes on when a server or its session is lost, and says so once if no server answers. It
+It continues when a server or its session is lost, and says so once if no server answers. It
 never prints a former leader, whichever server answers. If leaders change faster than the
 output is read, some may be left out, but never the last one.`,
 		Example: `  zooctl elect watch /leaders/billing

@@ -29,7 +29,7 @@ ended: --pid $$ is for the rest of a script.
 
 If there is a member with that ID already, as there is for a while after a crash, join
 waits until it has gone; with --unique it exits with 75. A member whose znode is deleted, or
-whose session is lost, joins again by itself, and CMD goes on meanwhile: a group is a list and
+whose session is lost, joins again by itself, and CMD continues meanwhile: a group is a list and
 no lock.
 
 With --health, a shell runs that line every --every. The member is in the group only while the

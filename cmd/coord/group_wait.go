@@ -21,7 +21,7 @@ func newGroupWait(a *cli.App) *cobra.Command {
 		Short: "Wait until a group has N members",
 		Long: `Wait returns when the group at PATH has N members or more, one unless -n says otherwise,
 and prints how many. The group need not exist yet. With -w it waits that long and then exits
-with 75; -w 0 does not wait. It goes on waiting while no server answers, and when its session
+with 75; -w 0 does not wait. It keeps waiting while no server answers, and when its session
 is lost.`,
 		Example: `  zooctl group wait /services/web -n 3 -w 5m && ./switch-traffic.sh
   zooctl group wait /workers -w 0 || echo nobody works`,

@@ -33,7 +33,7 @@ func newGroupWatch(a *cli.App) *cobra.Command {
 signal ends it: +ID for a member that has joined, -ID for one that has left, =ID for one with
 new data. With -o wide it also prints the time and the data, as JSON does.
 
-It goes on when a server or its session is lost, and then prints what has changed meanwhile.
+It continues when a server or its session is lost, and then prints what has changed meanwhile.
 Members that have joined and left again in between may be left out.`,
 		Example: `  zooctl group watch /services/web
   zooctl group watch /services/web | while read -r change; do ./write-upstreams; done`,

@@ -17,7 +17,7 @@ func newLatchWait(a *cli.App) *cobra.Command {
 		Short: "Wait until a latch is open",
 		Long: `Wait returns when the latch at PATH is open, at once if it is open already. It also waits for a
 latch that does not exist yet. With -w it waits that long and then exits with 75; -w 0 checks
-once. It goes on waiting if the servers are down, or its session is lost.`,
+once. It keeps waiting if the servers are down, or its session is lost.`,
 		Example: `  zooctl latch wait /loaded && ./serve.sh
   zooctl latch wait /loaded -w 10m`,
 		Annotations:       cli.Reads(65, 74),

@@ -47,7 +47,7 @@ func (h *lockRequest) flags(cmd *cobra.Command) {
 	cmd.Flags().BoolVarP(&h.Try, "try", "n", false, "do not wait; exit with 75 if "+h.what+" is taken")
 	cmd.Flags().VarP((*cli.Duration)(&h.Wait), "wait", "w", "wait no longer than `TIME`, then exit with 75")
 	cmd.Flags().VarP(&h.busy, "conflict-exit-code", "E", "exit with `N` instead of 75 without "+h.what)
-	cmd.Flags().BoolVarP(&h.verbose, "verbose", "v", false, "show the place in the queue, even if stderr is no terminal")
+	cmd.Flags().BoolVarP(&h.verbose, "verbose", "v", false, "show the place in the queue, even if stderr is not a terminal")
 }
 
 // exitCode is the value of a flag that is an exit status; nil is none.

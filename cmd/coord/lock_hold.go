@@ -38,7 +38,7 @@ lock release'. With --pid $$ that is the script. For a subshell note its PID fir
 me=$BASHPID, and give $me: within $(…) there is another one.
 
 It prints what the script has to know, as a line for the shell. Take it in two steps,
-as in the example: "eval" alone would go on if zooctl is missing. 'zooctl lock check'
+as in the example: "eval" alone would continue if zooctl is missing. 'zooctl lock check'
 tells whether the lock is still held. It costs no more than to start a program, so
 check before each step that needs the lock; or let --term end the script. Writes with
 --fenced are refused once the lock is lost.

@@ -44,7 +44,7 @@ of CMD has ended, and if it is lost, CMD is ended before another client can get 
 	return cmd
 }
 
-// forPermits returns the waiters for a permit, behind the oldest holder.
+// forPermits returns the waiters for a permit, after the oldest holder.
 func forPermits(ctx context.Context, conn *ops.Conn, path string) ([]recipes.Queued, error) {
 	_, holders, waiters, err := recipes.Permits(ctx, conn, path)
 	for i := range waiters {

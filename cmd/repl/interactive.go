@@ -42,7 +42,7 @@ func interactive(ctx context.Context, a *cli.App, s *shell.Shell, history string
 	return s.Interactive(ctx)
 }
 
-// startUp runs the lines of the user's file, if there is one. The shell goes on if one fails.
+// startUp runs the lines of the user's file, if there is one. The shell continues if one fails.
 func startUp(ctx context.Context, a *cli.App) {
 	dir := a.Dirs().Config
 	if dir == "" {

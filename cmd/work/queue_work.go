@@ -41,7 +41,7 @@ After the first SIGTERM or SIGINT, the worker takes no more items, waits for the
 commands, and exits with 0. After the second it ends them, and their items are in the queue as
 if they had not been tried. If a worker dies, or loses its session, other workers get its items,
 which may be half done: CMD must allow for an item that is processed twice. A worker that loses
-its session ends its commands, connects again and goes on.
+its session ends its commands, connects again and continues.
 
 With --until-empty it exits with 0 once the queue has no items left, delayed ones and those of
 other workers included. Without it, it waits for more. With --halt it takes no more items

@@ -28,7 +28,7 @@ directory of the shell, or everything.` + patternHelp,
 		ValidArgsFunction: a.CompletePaths(cli.ManyPaths),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if depth < 0 || limit < 0 {
-				return cli.Misused(cmd, "--depth and --limit take no negative number")
+				return cli.Misused(cmd, "--depth and --limit must not be negative")
 			}
 			return read(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
 				var failures ops.Failures

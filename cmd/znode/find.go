@@ -46,7 +46,7 @@ since, and never deletes / or anything in /zookeeper. It needs a condition, or a
 other than /. 'undo' restores what it deletes.
 
 With -- CMD, find runs the command for each znode. The command gets the value on stdin and
-the path in ZOOCTL_PATH, and in place of {} in its arguments. Find goes on after a CMD that
+the path in ZOOCTL_PATH, and in place of {} in its arguments. Find continues after a CMD that
 fails, and exits with the status of the last that did.` + patternHelp,
 		Example: `  zooctl find /app --name '*.json' --newer 1h
   zooctl find / --size '>100k' -- sh -c 'echo "$ZOOCTL_PATH"; head -c 80'`,

@@ -16,7 +16,7 @@ type status struct {
 	Path string   `json:"path"`
 	Stat ops.Stat `json:"stat"`
 
-	Client string `json:"client,omitempty"` // the address behind an ephemeral znode, with --owner
+	Client string `json:"client,omitempty"` // the address of the owner of an ephemeral znode, with --owner
 }
 
 func newStat(a *cli.App) *cobra.Command {

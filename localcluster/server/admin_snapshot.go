@@ -178,7 +178,7 @@ func loadWhole(body []byte) (*tree.Tree, error) {
 // errUnknown means that the outcome of a restore is unknown.
 var errUnknown = errors.New("timed out: the snapshot may or may not have been restored")
 
-// restoreAll proposes a snapshot, waits until this server has applied it, and returns its zxid. It goes on waiting
+// restoreAll proposes a snapshot, waits until this server has applied it, and returns its zxid. It keeps waiting
 // when the leader changes: applying a large snapshot may take a leader longer than the election timeout, and the
 // next leader has the entry too.
 func (s *Server) restoreAll(ctx context.Context, body []byte) (int64, error) {

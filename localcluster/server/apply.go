@@ -149,7 +149,7 @@ func (s *Server) touch(c *conn) {
 	}
 }
 
-// complete answers a write of this connection, and the reads behind it up to
+// complete answers a write of this connection, and the reads after it up to
 // the next write. The caller holds the tree's lock.
 func (c *conn) complete(txn *tree.Txn, res *tree.Result, now time.Time) {
 	c.mu.Lock()

@@ -45,7 +45,7 @@ func (s *Server) listenAt(addr string) {
 	}
 	l, err := net.Listen("tcp", addr)
 	if err != nil {
-		s.cfg.Logf("clients go on at %s, not at %s as the reconfig says: %v", was, addr, err)
+		s.cfg.Logf("clients continue at %s, not at %s as the reconfig says: %v", was, addr, err)
 		return
 	}
 	s.connsMu.Lock()

@@ -23,7 +23,7 @@ const (
 )
 
 // conn is one client connection. Its reader goroutine decodes requests and
-// answers reads; writes, and reads behind writes, are answered by the goroutine
+// answers reads; writes, and reads after writes, are answered by the goroutine
 // that applies entries.
 type conn struct {
 	s     *Server
@@ -151,7 +151,7 @@ func (c *conn) handshake(frame []byte) bool {
 	return c.s.openSession(c, &req)
 }
 
-// request handles one frame and reports whether the connection goes on.
+// request handles one frame and reports whether the connection continues.
 func (c *conn) request(frame []byte) bool {
 	var h wire.RequestHeader
 	d := wire.NewDecoder(frame)

@@ -8,7 +8,7 @@ import (
 
 // Limits for the pending requests of one connection.
 const (
-	maxQueued      = 2000    // requests behind the oldest unanswered write
+	maxQueued      = 2000    // requests after the oldest unanswered write
 	maxQueuedBytes = 4 << 20 // and their bytes
 )
 

@@ -39,7 +39,7 @@ var readers = map[wire.Op]func(*Server, readRequest, *wire.Decoder) wire.Code{
 // earlier entries.
 func knownWrite(op wire.Op) bool { return op.IsWrite() }
 
-// read answers one request from the local tree and reports whether the connection goes on. The caller holds the
+// read answers one request from the local tree and reports whether the connection continues. The caller holds the
 // lock of the tree.
 func (s *Server) read(a readRequest, body []byte) bool {
 	f, ok := readers[a.h.Op]

@@ -47,7 +47,7 @@ func (s *Server) dismissReaders() {
 
 // greetReader opens a read-only session. It is known to this server alone and ends with its connection. Only a
 // client that accepts read-only mode gets one. A client with a session of the ensemble must find another server,
-// since that session may still be alive there. The result says whether the connection goes on.
+// since that session may still be alive there. The result says whether the connection continues.
 func (c *conn) greetReader(frame []byte) bool {
 	var req wire.ConnectRequest
 	d := wire.NewDecoder(frame)

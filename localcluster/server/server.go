@@ -263,7 +263,7 @@ type Link = consensus.Link
 // leader or its quorum disconnects its clients itself.
 func (s *Server) SetLinks(faults []Link) { s.node.SetLinks(faults) }
 
-// Failed is closed when the server cannot go on, for example because of a disk error, which Err returns. Call Stop
+// Failed is closed when the server cannot continue, for example because of a disk error, which Err returns. Call Stop
 // nevertheless.
 func (s *Server) Failed() <-chan struct{} { return s.node.Failed() }
 

@@ -36,7 +36,7 @@ func (s *Server) ExpireSession(ctx context.Context, id int64) (found bool, err e
 }
 
 // Disconnect ends the connections of a session, or those of all clients if id is 0, and returns their
-// number. The sessions go on.
+// number. The sessions continue.
 func (s *Server) Disconnect(id int64) int {
 	n := 0
 	for _, c := range s.clients() {

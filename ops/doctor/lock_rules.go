@@ -26,8 +26,8 @@ var lockRules = []Rule{
 	},
 	{
 		ID: "lock-cycle", Severity: Warning, Looks: "sessions that hold one lock and wait for another",
-		when: "they wait for each other", Source: "as a deadlock: no client can go on",
-		Advice:   "take locks in the same order everywhere, or all at once with 'zooctl lock run A B'; elections may look like this and are well",
+		when: "they wait for each other", Source: "as a deadlock: no client can continue",
+		Advice:   "take locks in the same order everywhere, or all at once with 'zooctl lock run A B'; elections can cause this harmlessly",
 		ensemble: func(s *examination, _ int64) []evidence { return s.cycles() },
 	},
 	{

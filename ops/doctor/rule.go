@@ -37,7 +37,7 @@ func (s *Severity) UnmarshalText(text []byte) error {
 			return nil
 		}
 	}
-	return fmt.Errorf("%q is no severity", text)
+	return fmt.Errorf("%q is not a severity", text)
 }
 
 // Rule is one check. One of its functions is set: it gets the rule's limit and returns the evidence, or

@@ -121,7 +121,7 @@ func (s *Servers) watch(path string, session int64) {
 	s.watches[path][session] = true
 }
 
-// readWatches reads the answer to wchp: a path on each line, and behind a tab on the next ones the sessions
+// readWatches reads the answer to wchp: a path on each line, and after a tab on the next ones the sessions
 // that watch it. That of the AdminServer is an object.
 func (s *Servers) readWatches(_, text string) error {
 	if strings.HasPrefix(text, "{") {

@@ -224,7 +224,7 @@ func (f *Folder) read(name string) ([]byte, error) {
 	case err != nil:
 		return nil, err
 	case !info.Mode().IsRegular():
-		return nil, errors.New("it is no file")
+		return nil, errors.New("it is not a file")
 	case info.Size() > int64(limit):
 		return nil, fmt.Errorf("%w: it has %d bytes, and a request has %d", ops.ErrTooLarge, info.Size(), limit)
 	}

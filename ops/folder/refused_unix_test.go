@@ -17,7 +17,7 @@ func TestFilesThatStandForNoZnodeAreRefused(t *testing.T) {
 			return os.Symlink("../a", filepath.Join(dir, "sub", "link"))
 		},
 		"dirlink: a symbolic link stands for no znode: put a copy of the file there": func(dir string) error { return os.Symlink("/", filepath.Join(dir, "dirlink")) },
-		"sub/.value: it is no file":                  func(dir string) error { return os.Symlink("../a", filepath.Join(dir, "sub", ".value")) },
+		"sub/.value: it is not a file":               func(dir string) error { return os.Symlink("../a", filepath.Join(dir, "sub", ".value")) },
 		"fifo: it is neither a file nor a directory": func(dir string) error { return syscall.Mkfifo(filepath.Join(dir, "fifo"), 0o600) },
 		`100%: ZooKeeper takes no znode of this name: "%" in a name is written "%25"`: func(dir string) error {
 			return os.WriteFile(filepath.Join(dir, "100%"), nil, 0o600)

@@ -243,7 +243,7 @@ func (j Journal) makeFolder() error {
 	case err != nil:
 		return err
 	case !info.IsDir():
-		return fmt.Errorf("%s is no folder", j.dir)
+		return fmt.Errorf("%s is not a folder", j.dir)
 	case !userdir.Owns(info):
 		return fmt.Errorf("%s belongs to another user", j.dir)
 	case info.Mode().Perm()&0o077 != 0:

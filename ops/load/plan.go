@@ -114,7 +114,7 @@ func (p *Plan) Check() error {
 	sum := 0
 	for _, size := range p.Sizes {
 		if size < 0 {
-			return fmt.Errorf("%w: a value has no negative size", ErrPlan)
+			return fmt.Errorf("%w: size must not be negative", ErrPlan)
 		}
 		sum += size
 	}

@@ -3,7 +3,7 @@
 // Package folder says which file stands for a znode. A file is replaced whole or not at all.
 //
 // The package deletes and replaces only what it has written itself, which it remembers in the
-// directory. What it cannot copy it reports as a [Problem], and goes on: a znode that may not be
+// directory. What it cannot copy it reports as a [Problem], and continues: a znode that may not be
 // read keeps the file that it has.
 //
 // It writes to no ensemble, and never through a symbolic link that leads out of the directory. It

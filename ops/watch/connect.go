@@ -42,20 +42,20 @@ func (w *Watcher) resume(ctx context.Context) ([]Event, error) {
 		return nil, err
 	}
 	w.tail = tail
-	sights, err := w.read(ctx, w.opts.Paths, true)
+	reads, err := w.read(ctx, w.opts.Paths, true)
 	if err != nil {
 		w.tail = nil
 		return nil, err
 	}
 	if !w.known {
-		for _, s := range sights[:len(w.opts.Paths)] {
+		for _, s := range reads[:len(w.opts.Paths)] {
 			if errors.Is(s.Err, ops.ErrNoAuth) {
 				return nil, &ops.Error{Op: "watch", Path: s.path, Err: s.Err}
 			}
 		}
 	}
 	w.tell(false, "a server is there again")
-	events := w.compare(sights, tail.Seen())
+	events := w.compare(reads, tail.Seen())
 	w.looks = schedule{}
 	w.looks.looked(w.nodes)
 	return events, nil

@@ -28,21 +28,21 @@ type difference struct {
 //
 // It returns the znodes that must wait for the next notices, since their parent is about to be reported as
 // deleted or created.
-func (d *difference) take(sights []sight) (early []sight) {
-	sights = slices.DeleteFunc(sights, func(s sight) bool {
+func (d *difference) take(reads []readResult) (early []readResult) {
+	reads = slices.DeleteFunc(reads, func(s readResult) bool {
 		wait := d.isEarly(s)
 		if wait {
 			early = append(early, s)
 		}
 		return wait
 	})
-	for _, s := range sights {
+	for _, s := range reads {
 		if old := d.nodes[s.path]; old != nil && (errors.Is(s.Err, ops.ErrNoNode) || s.Err == nil && !old.is(s.Stat)) {
 			d.remove(s.path, s.Stat)
 		}
 	}
-	slices.SortStableFunc(sights, func(a, b sight) int { return cmp.Compare(d.turn(a), d.turn(b)) })
-	for _, s := range sights {
+	slices.SortStableFunc(reads, func(a, b readResult) int { return cmp.Compare(d.turn(a), d.turn(b)) })
+	for _, s := range reads {
 		d.settle(s)
 	}
 	return early
@@ -50,7 +50,7 @@ func (d *difference) take(sights []sight) (early []sight) {
 
 // isEarly reports whether a znode is new, and one of its parents was deleted or created after that one was
 // read. The notices of the parent are already there, because they came before the answer with the new znode.
-func (d *difference) isEarly(s sight) bool {
+func (d *difference) isEarly(s readResult) bool {
 	if old := d.nodes[s.path]; s.Err != nil || old != nil && old.is(s.Stat) {
 		return false
 	}
@@ -93,7 +93,7 @@ func (d *difference) tell(e Event) {
 
 // settle compares one znode that was read with the mirror. Deleted znodes have been removed from the mirror
 // before.
-func (d *difference) settle(s sight) {
+func (d *difference) settle(s readResult) {
 	old := d.nodes[s.path]
 	switch {
 	case errors.Is(s.Err, ops.ErrNoNode):
@@ -117,7 +117,7 @@ func (d *difference) settle(s sight) {
 	}
 }
 
-func (d *difference) create(s sight, again bool) {
+func (d *difference) create(s readResult, again bool) {
 	n := &node{read: true, stat: s.Stat, data: bytes.Clone(s.Data)}
 	d.add(s.path, n)
 	if d.lists() {
@@ -128,7 +128,7 @@ func (d *difference) create(s sight, again bool) {
 }
 
 // change reports changed data and changed names of children.
-func (d *difference) change(s sight, old *node) {
+func (d *difference) change(s readResult, old *node) {
 	was, before := old.stat, old.data
 	old.stat, old.denied = s.Stat, false
 	if was.Mzxid != s.Stat.Mzxid {

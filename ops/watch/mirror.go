@@ -70,17 +70,17 @@ func (w *Watcher) IsDenied(path string) bool {
 	return n != nil && n.denied
 }
 
-// sight is the result of reading one path.
-type sight struct {
+// readResult is the result of reading one path.
+type readResult struct {
 	path string
 	ops.Found
 }
 
 // read reads znodes, and with whole everything below them. If new znodes are found only by lists, it also
 // reads the znodes with new names.
-func (w *Watcher) read(ctx context.Context, paths []string, whole bool) ([]sight, error) {
+func (w *Watcher) read(ctx context.Context, paths []string, whole bool) ([]readResult, error) {
 	want := ops.Want{Stat: true, Data: w.opts.Values, Children: whole || !w.opts.Recursive}
-	var all []sight
+	var all []readResult
 	for len(paths) > 0 {
 		found, err := w.tail.Read(ctx, paths, want)
 		if err != nil {
@@ -88,7 +88,7 @@ func (w *Watcher) read(ctx context.Context, paths []string, whole bool) ([]sight
 		}
 		var below []string
 		for i, f := range found {
-			all = append(all, sight{paths[i], f})
+			all = append(all, readResult{paths[i], f})
 			if !w.opts.Recursive {
 				continue
 			}
@@ -117,13 +117,13 @@ func (w *Watcher) apply(ctx context.Context) ([]Event, error) {
 	for i, n := range w.batch {
 		paths[i], heard[n.Path] = n.Path, n
 	}
-	sights, err := w.read(ctx, paths, false)
+	reads, err := w.read(ctx, paths, false)
 	if err != nil {
 		return nil, err
 	}
 	d := &difference{Watcher: w, heard: heard, gone: make(map[string]bool), pending: make(map[string]bool)}
 	w.left = nil
-	for _, s := range d.take(sights) {
+	for _, s := range d.take(reads) {
 		n := heard[s.path]
 		n.Path = s.path
 		w.left = append(w.left, n)
@@ -132,13 +132,13 @@ func (w *Watcher) apply(ctx context.Context) ([]Event, error) {
 }
 
 // compare updates the mirror and returns the differences, after the gap in which they have happened.
-func (w *Watcher) compare(sights []sight, seen ops.Mark) []Event {
+func (w *Watcher) compare(reads []readResult, seen ops.Mark) []Event {
 	d := &difference{Watcher: w, synthetic: true, gone: make(map[string]bool), pending: make(map[string]bool)}
 	if w.known && seen.Zxid > w.sure.Zxid {
 		d.events = append(d.events, Event{Time: time.Now(), Kind: Gap, Zxid: seen.Zxid, After: w.sure})
 	}
-	there := make(map[string]bool, len(sights))
-	for _, s := range sights {
+	there := make(map[string]bool, len(reads))
+	for _, s := range reads {
 		there[s.path] = there[s.path] || !errors.Is(s.Err, ops.ErrNoNode)
 	}
 	for _, p := range slices.Sorted(maps.Keys(w.nodes)) {
@@ -146,7 +146,7 @@ func (w *Watcher) compare(sights []sight, seen ops.Mark) []Event {
 			d.remove(p, ops.Stat{})
 		}
 	}
-	d.take(sights)
+	d.take(reads)
 	first := !w.known
 	w.known, w.sure = true, seen
 	if first && !w.opts.Initial {
@@ -156,7 +156,7 @@ func (w *Watcher) compare(sights []sight, seen ops.Mark) []Event {
 }
 
 // turn returns the order of a new or changed znode: a parent is always older than its children.
-func (w *Watcher) turn(s sight) int64 {
+func (w *Watcher) turn(s readResult) int64 {
 	if old := w.nodes[s.path]; old != nil && old.stat.Czxid == s.Stat.Czxid {
 		return s.Stat.Mzxid
 	}

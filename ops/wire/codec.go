@@ -9,7 +9,7 @@ import (
 
 // The ways in which bytes fail to be a record.
 var (
-	// ErrShort means that a record goes on where its frame has ended.
+	// ErrShort means that a record continues where its frame has ended.
 	ErrShort = errors.New("record is cut short")
 	// ErrLength means a negative length, or one that the frame cannot hold.
 	ErrLength = errors.New("record holds an impossible length")
@@ -177,7 +177,7 @@ func AppendStrings(b []byte, v []string) []byte {
 // A Record encodes itself.
 type Record interface{ Append([]byte) []byte }
 
-// Frame returns records behind their common length, ready to be written.
+// Frame returns records after their common length, ready to be written.
 func Frame(records ...Record) []byte {
 	b := make([]byte, 4, 64)
 	for _, r := range records {

@@ -1,7 +1,7 @@
 package wire
 
 // CreateRequest asks for a new znode (create, create2, createContainer and, with
-// the time to live behind it, createTTL).
+// the time to live after it, createTTL).
 type CreateRequest struct {
 	Path  string
 	Data  []byte // nil is null

@@ -147,7 +147,7 @@ func (r *SetWatches) Append(b []byte) []byte {
 	return AppendStrings(AppendStrings(AppendStrings(AppendInt64(b, r.RelativeZxid), r.Data), r.Exist), r.Child)
 }
 
-// SetWatches2 is a SetWatches with the watches of addWatch behind it. Those
+// SetWatches2 is a SetWatches with the watches of addWatch after it. Those
 // never fire for what was missed: they are armed again and no more.
 type SetWatches2 struct {
 	SetWatches

@@ -17,7 +17,7 @@ type Change struct {
 }
 
 // Follow yields the members of the group at path, and then every change, until ctx ends, whose
-// cause is the last error. It goes on after the loss of a server or a session, and then yields what
+// cause is the last error. It continues after the loss of a server or a session, and then yields what
 // has changed meanwhile, except for members that have joined and left again. tell gets a line for
 // the user when no server answers, and when one does again.
 func Follow(ctx context.Context, dial watch.Dial, path string, tell func(string)) iter.Seq2[Change, error] {

@@ -131,7 +131,7 @@ type Line struct {
 func List(ctx context.Context, c *ops.Conn, path string, states []string) ([]Line, error) {
 	for _, s := range states {
 		if !slices.Contains(States(), s) {
-			return nil, recipes.WithText(recipes.ErrBadData, "%q is no state of a task: want %s", s, strings.Join(States(), ", "))
+			return nil, recipes.WithText(recipes.ErrBadData, "%q is not a task state: want %s", s, strings.Join(States(), ", "))
 		}
 	}
 	p, _, err := openPool(ctx, c, path, false)

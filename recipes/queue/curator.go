@@ -36,7 +36,7 @@ func (l Layout) unpack(b []byte) ([][]byte, error) {
 		case len(rest) > 0 && rest[0] == endTag:
 			return items, nil
 		case len(rest) < 5 || rest[0] != itemTag:
-			return nil, refuse(ErrBad, "it does not go on as Curator's items do, after %d bytes", len(b)-len(rest))
+			return nil, refuse(ErrBad, "it does not continue as Curator's items do, after %d bytes", len(b)-len(rest))
 		}
 		n := binary.BigEndian.Uint32(rest[1:])
 		if uint64(n) > uint64(len(rest)-5) {

@@ -217,7 +217,7 @@ func (r *run) signal(s syscall.Signal) {
 	}
 }
 
-// daemonsGone reports whether all daemons have ended or may go on. It is called after the group has
+// daemonsGone reports whether all daemons have ended or may continue. It is called after the group has
 // ended.
 func (r *run) daemonsGone() bool {
 	if len(r.known) == 0 && !r.mayHaveDaemons() {

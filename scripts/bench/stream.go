@@ -96,7 +96,7 @@ func (s *stream) answered() bool {
 	return err == nil && s.br.Buffered() >= 4+int(binary.BigEndian.Uint32(head))
 }
 
-// ask puts the next request of a worker, if there is one, behind those that are to be sent.
+// ask puts the next request of a worker, if there is one, after those that are to be sent.
 func (s *stream) ask(w *worker, next func(*worker) *task) {
 	t := next(w)
 	if t == nil {

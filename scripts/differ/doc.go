@@ -1,6 +1,6 @@
 // Package differ sends random sequences of operations to an embedded ensemble and to
 // one of Apache ZooKeeper, and compares what comes back: every reply, error, Stat and
-// event, and whether the connection goes on.
+// event, and whether the connection continues.
 //
 // A sequence is a list of steps by a few clients on three servers: all operations and their failures,
 // sequential znodes, multi, ACLs and identities, quotas, containers and TTLs, all kinds of watches, and

@@ -2,7 +2,7 @@
 // its servers are killed, paused, cut off and restarted, and checks afterwards that
 // all of it is what ZooKeeper promises:
 //
-//   - Writes, and reads behind a sync, are linearizable: of each znode, by porcupine;
+//   - Writes, and reads after a sync, are linearizable: of each znode, by porcupine;
 //     of all znodes together, by their zxids. What was acknowledged is there at the end,
 //     on every server.
 //   - Any read shows the tree as it was at the zxid in its reply. In a session that zxid

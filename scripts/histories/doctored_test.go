@@ -78,9 +78,9 @@ func TestDoctoredHistoriesAreFound(t *testing.T) {
 		finder string
 		edits  map[string]edit
 	}{
-		"a stale read behind a sync": {"znodes", map[string]edit{"read none": found("d", 3, 7, 8)}},
-		"a stale read, at its zxid":  {"order", map[string]edit{"read none": found("d", 3, 7, 7)}},
-		"a lost write":               {"znodes", map[string]edit{"read e": func(r *record) { r.Outcome, r.Code = refused, wire.CodeNoNode }}},
+		"a stale read after a sync": {"znodes", map[string]edit{"read none": found("d", 3, 7, 8)}},
+		"a stale read, at its zxid": {"order", map[string]edit{"read none": found("d", 3, 7, 7)}},
+		"a lost write":              {"znodes", map[string]edit{"read e": func(r *record) { r.Outcome, r.Code = refused, wire.CodeNoNode }}},
 		"a lost write, in a plain read": {"snapshot", map[string]edit{
 			"get e": func(r *record) { r.Outcome, r.Code = refused, wire.CodeNoNode },
 		}},

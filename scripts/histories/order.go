@@ -29,7 +29,7 @@ func floors(writes, rs []*record, f func(r, floor *record)) {
 	}
 }
 
-// checkOrder finds writes, and reads behind a sync, whose zxids are not in the order of
+// checkOrder finds writes, and reads after a sync, whose zxids are not in the order of
 // real time; and connections on which something is older than what was acknowledged
 // before they were asked for.
 func checkOrder(h []record) []string {

@@ -25,7 +25,7 @@ const (
 	hold    kind = "hold"  // an ephemeral znode
 	get     kind = "get"   // a read that may be stale
 	read    kind = "read"  // a read after a sync
-	list    kind = "list"  // the children, behind a sync
+	list    kind = "list"  // the children, after a sync
 	event   kind = "event"
 	connect kind = "connect" // a new connection, and perhaps a new session
 	expired kind = "expired" // the client was told so

@@ -169,7 +169,7 @@ func (w *work) get(path string, watch bool) (record, bool) {
 	return w.look(record{Kind: get, Path: path, Watch: watch, Call: w.log.now()})
 }
 
-// read reads a znode behind a sync.
+// read reads a znode after a sync.
 func (w *work) read(path string) (record, bool) {
 	r := record{Kind: read, Path: path, Call: w.log.now()}
 	if got, err := w.call(wire.OpSync, &wire.PathRequest{Path: path}); err != nil || got.Err != wire.CodeOK {
@@ -192,7 +192,7 @@ func (w *work) look(r record) (record, bool) {
 	return r, w.end(r, got, err)
 }
 
-// list reads the children of a znode behind a sync.
+// list reads the children of a znode after a sync.
 func (w *work) list(path string) (record, bool) {
 	r := record{Kind: list, Path: path, Call: w.log.now()}
 	if got, err := w.call(wire.OpSync, &wire.PathRequest{Path: path}); err != nil || got.Err != wire.CodeOK {

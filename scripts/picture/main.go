@@ -142,7 +142,7 @@ func until(screen *vt.SafeEmulator, f func(text string) bool) error {
 }
 
 // lines is the text of the screen without the blanks at the ends, but for the one
-// behind a prompt.
+// after a prompt.
 func lines(screen *vt.SafeEmulator) []string {
 	all := strings.Split(screen.String(), "\n")
 	for i, line := range all {

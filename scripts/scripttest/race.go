@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// background is a line of a script that goes on while the next one runs.
+// background is a line of a script that continues while the next one runs.
 var background = regexp.MustCompile(`(?m)^[^#\n]*&(\w+&)?$`)
 
 // chosen leaves out scripts that run one command after the other: the race detector makes each of their

@@ -135,7 +135,7 @@ func (cfg *Config) check() error {
 	cfg.Peers = slices.Clone(cfg.Peers)
 	slices.SortFunc(cfg.Peers, func(a, b Peer) int { return int(a.ID) - int(b.ID) })
 	if cfg.ID == 0 {
-		return errors.New("0 is no valid server id")
+		return errors.New("0 is not a valid server id")
 	}
 	for i, p := range cfg.Peers {
 		if i > 0 && cfg.Peers[i-1].ID == p.ID {

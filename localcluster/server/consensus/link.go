@@ -151,7 +151,7 @@ func (l *link) handshake(nc net.Conn) error {
 			return ErrNotFirst
 		}
 		n.noteRemoved(g.version)
-		return fmt.Errorf("%w: this server is no member of the ensemble", errRefused)
+		return fmt.Errorf("%w: this server is not a member of the ensemble", errRefused)
 	case verdictLostData:
 		err := &lostDataError{n.cfg.ID}
 		n.fail(err)
@@ -256,7 +256,7 @@ func (l *link) flush() {
 	}
 }
 
-// finishWrite lets the next writer go on and keeps the buffer for reuse. The caller holds the lock.
+// finishWrite lets the next writer continue and keeps the buffer for reuse. The caller holds the lock.
 func (l *link) finishWrite(b []byte) {
 	l.busy = false
 	if cap(b) <= keepQueue {

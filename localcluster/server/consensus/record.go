@@ -156,7 +156,7 @@ func (p *replayedLog) storage(m mark) (*storage, error) {
 	last := m.index
 	if n := len(p.entries); n > 0 {
 		if first := p.entries[0].GetIndex(); first != m.index+1 {
-			return nil, fmt.Errorf("the log goes on with entry %d after the snapshot at %d", first, m.index)
+			return nil, fmt.Errorf("the log continues with entry %d after the snapshot at %d", first, m.index)
 		}
 		last = p.entries[n-1].GetIndex()
 	}

@@ -61,7 +61,7 @@ func (d *disk) loadSnapshot(m mark) ([]byte, error) {
 		return nil, err
 	}
 	if len(b) < snapHead || string(b[:len(snapMagic)]) != snapMagic {
-		return nil, fmt.Errorf("%s is no snapshot", name)
+		return nil, fmt.Errorf("%s is not a snapshot", name)
 	}
 	rest := b[len(snapMagic)+8:]
 	if binary.LittleEndian.Uint64(b[len(snapMagic):]) != uint64(crc32.Checksum(rest, castagnoli())) || !bytes.Equal(rest[:16], appendUints(nil, m.index, m.term)) {

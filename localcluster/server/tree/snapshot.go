@@ -28,7 +28,7 @@ const (
 	recACL
 	recNode
 	recEnd
-	recConfig // behind the head
+	recConfig // after the head
 )
 
 func castagnoli() *crc32.Table { return crc32.MakeTable(crc32.Castagnoli) } // made once by the library

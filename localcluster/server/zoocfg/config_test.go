@@ -131,7 +131,7 @@ func TestUnsupportedKeysAreRefused(t *testing.T) {
 	for _, c := range []struct{ text, want string }{
 		{"clientPort=1", "zoo.cfg: dataDir is not set"},
 		{"dataDir=/d", "zoo.cfg: neither clientPort nor secureClientPort is set"},
-		{"dataDir=\n", "zoo.cfg:1: dataDir=: it is no file name"},
+		{"dataDir=\n", "zoo.cfg:1: dataDir=: it is not a file name"},
 		{single + "tickTime=0", "zoo.cfg:3: tickTime is not above 0"},
 		{single + "tickTime=2s", "zoo.cfg:3: tickTime=2s: it is not a number in the allowed range"},
 		{single + "tickTime=99999999999", "zoo.cfg:3: tickTime=99999999999: it is not a number in the allowed range"},

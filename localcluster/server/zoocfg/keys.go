@@ -210,7 +210,7 @@ func host(s *string, v string) error {
 
 func file(s *string, v string) error {
 	if v == "" {
-		return errors.New("it is no file name")
+		return errors.New("it is not a file name")
 	}
 	return text(s, v)
 }

@@ -92,7 +92,7 @@ func (p *Proxy) Hold() { p.set(func() { p.held = true }) }
 // Release ends Hold.
 func (p *Proxy) Release() { p.set(func() { p.held = false }) }
 
-// Catch keeps the next request for op, and all that come behind it on its connection, from
+// Catch keeps the next request for op, and all that come after it on its connection, from
 // the server until free is called. caught is closed once it is there.
 func (p *Proxy) Catch(op wire.Op) (caught <-chan struct{}, free func()) {
 	t := &trap{make(chan struct{}), make(chan struct{})}
