@@ -133,7 +133,9 @@ func (s *supervisor) status(ctx context.Context) *Status {
 			case a.mode == "":
 				n.State = "waiting"
 			default:
-				n.State, n.Version, n.Zxid = a.mode, a.version, a.zxid
+				n.State = a.mode
+				n.Version = a.version
+				n.Zxid = a.zxid
 			}
 		})
 	}

@@ -41,6 +41,8 @@ func ServerStatus(ctx context.Context, o ServeOptions) (Running, error) {
 	if err != nil {
 		return r, fmt.Errorf("%w: %s", ErrNotRunning, r.Address)
 	}
-	r.Mode, r.Version, r.Zxid = says.mode, says.version, says.zxid
+	r.Mode = says.mode
+	r.Version = says.version
+	r.Zxid = says.zxid
 	return r, nil
 }

@@ -19,7 +19,9 @@ func (c *Conn) Batches(writes []wire.MultiOp) [][]wire.MultiOp {
 	for i, w := range writes {
 		size := len(c.cfg.Chroot) + writeBytes(w)
 		if i > from && bytes+size > c.batchBytes() {
-			batches, from, bytes = append(batches, writes[from:i]), i, 0
+			batches = append(batches, writes[from:i])
+			from = i
+			bytes = 0
 		}
 		bytes += size
 	}

@@ -304,7 +304,10 @@ func (c *Conn) awaitFor(ctx context.Context, limit time.Duration) (*zkTransport,
 	var late <-chan time.Time
 	for {
 		c.mu.Lock()
-		s, err, changed, hopeless := c.live, c.err, c.changed, c.hopeless
+		s := c.live
+		err := c.err
+		changed := c.changed
+		hopeless := c.hopeless
 		c.mu.Unlock()
 		switch {
 		case err != nil:

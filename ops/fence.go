@@ -96,7 +96,9 @@ func (c *Conn) fence(ctx context.Context, op wire.Op, body wire.Record) (write, 
 	if len(w.locks) == 0 {
 		return w, nil
 	}
-	w.op, w.body, w.single = wire.OpMulti, f, op != wire.OpMulti
+	w.op = wire.OpMulti
+	w.body = f
+	w.single = op != wire.OpMulti
 	return w, nil
 }
 

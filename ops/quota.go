@@ -81,7 +81,10 @@ func (c *Conn) quota(ctx context.Context, full string) (Quota, error) {
 	}
 	l, s := parseTrack(limits.Data), parseTrack(stats.Data)
 	q.Znodes, q.Bytes = s.get("count"), s.get("bytes")
-	q.SoftZnodes, q.SoftBytes, q.HardZnodes, q.HardBytes = l.get("count"), l.get("bytes"), l.get("countHardLimit"), l.get("byteHardLimit")
+	q.SoftZnodes = l.get("count")
+	q.SoftBytes = l.get("bytes")
+	q.HardZnodes = l.get("countHardLimit")
+	q.HardBytes = l.get("byteHardLimit")
 	return q, err
 }
 

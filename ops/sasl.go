@@ -92,10 +92,12 @@ func (a *attempt) exchange(token []byte) ([]byte, error) {
 	var reply wire.ReplyHeader
 	var next wire.SASLToken
 	d := wire.NewDecoder(frame)
-	if reply.Decode(&d); reply.Err != wire.CodeOK {
+	reply.Decode(&d)
+	if reply.Err != wire.CodeOK {
 		return nil, errSASL
 	}
-	if next.Decode(&d); d.Err() != nil {
+	next.Decode(&d)
+	if d.Err() != nil {
 		return nil, ErrNotZooKeeper
 	}
 	return next.Token, nil

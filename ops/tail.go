@@ -197,7 +197,9 @@ func (t *Tail) note(typ wire.EventType, path string, zxid int64) bool {
 	switch {
 	case ok:
 	case len(t.notices) == maxNotices:
-		t.flooded, t.notices, t.index = true, nil, nil
+		t.flooded = true
+		t.notices = nil
+		t.index = nil
 	default:
 		i = len(t.notices)
 		t.index[path] = i

@@ -129,7 +129,10 @@ func (w *writer) Flush() error {
 
 // read lets the user edit a line. It returns none at the end of the input, and when the shell is to end.
 func (e *editor) read(continuing bool) (line string, more bool) {
-	e.text, e.more, e.dropped, e.search = "", continuing, false, nil
+	e.text = ""
+	e.more = continuing
+	e.dropped = false
+	e.search = nil
 	e.editing = editing{cut: e.cut}
 	e.offerHistory("")
 	defer e.beside.edit(nil)

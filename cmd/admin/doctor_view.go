@@ -21,7 +21,8 @@ func showReport(a *cli.App, r *doctor.Report) error {
 	shown, hidden := make(map[string]int), make(map[string]int)
 	var rows []doctor.Finding
 	for _, f := range r.Findings {
-		if shown[f.Rule]++; shown[f.Rule] <= maxFindingsShown {
+		shown[f.Rule]++
+		if shown[f.Rule] <= maxFindingsShown {
 			rows = append(rows, f)
 		} else {
 			hidden[f.Rule]++

@@ -20,7 +20,7 @@ func whatIf(a *cli.App, cmd *cobra.Command, servers *doctor.Servers, lose string
 	if l.Assumed {
 		a.Notice("the servers do not list their members, which needs ZooKeeper 3.5; assuming that the named servers are all")
 	}
-	writes := fmt.Sprintf("continue with %d of %d voting servers; the ensemble can lose %d more", l.Left, l.Voters, l.Spare)
+	writes := fmt.Sprintf("go on with %d of %d voting servers; the ensemble can lose %d more", l.Left, l.Voters, l.Spare)
 	if !l.Serves {
 		writes = fmt.Sprintf("stop: %d of %d voting servers would be left, and it takes %d", l.Left, l.Voters, l.Voters/2+1)
 	} else if l.Elects {

@@ -160,8 +160,13 @@ func markUnknownWatches(s *health.Sample, all map[int64]*session) (some bool) {
 }
 
 func (s *session) connect(c ops.Client, server string) {
-	s.Client, s.Server, s.Timeout = c.Address, server, c.Timeout.Milliseconds()
-	s.Requests, s.Outstanding, s.LastOp, s.Latency = c.Received, c.Outstanding, c.LastOp, millis(c.AvgLatency)
+	s.Client = c.Address
+	s.Server = server
+	s.Timeout = c.Timeout.Milliseconds()
+	s.Requests = c.Received
+	s.Outstanding = c.Outstanding
+	s.LastOp = c.LastOp
+	s.Latency = millis(c.AvgLatency)
 	since := c.Since.UTC()
 	s.Since = &since
 }

@@ -100,7 +100,9 @@ func (p *topPage) Rows(width, height int) []screen.Row {
 	if p.now == nil {
 		return []screen.Row{screen.Text(p.name + ": asking the servers")}
 	}
-	keys, head, foot := "q quit  Tab clients  s sort  r reverse", []screen.Row{p.heading(width)}, 1
+	keys := "q quit  Tab clients  s sort  r reverse"
+	head := []screen.Row{p.heading(width)}
+	foot := 1
 	if p.clients {
 		keys = "q quit  Tab servers  s sort  r reverse  ↑↓ scroll"
 	}

@@ -21,7 +21,10 @@ func (p *page) runIn(dir string, words ...string) {
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
 		line, talk := p.app, &commandIO{page: p, ctx: ctx, answers: make(chan string, 1)}
-		line.In, line.Out, line.Err, line.Answerable = talk, talk, talk, true
+		line.In = talk
+		line.Out = talk
+		line.Err = talk
+		line.Answerable = true
 		line.Run(ctx, words)
 		return func() {
 			p.running, p.prompt = "", nil

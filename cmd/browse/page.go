@@ -46,7 +46,11 @@ const (
 func newPage(a *cli.App, w *screen.Window, at string, late *bytes.Buffer) *page {
 	p := &page{app: *a, terminal: *a, window: w, state: a.PromptState(), root: newDir("/"), selected: at, late: late}
 	notices := &commandIO{page: p}
-	p.app.Out, p.app.Err, p.app.In, p.app.Answerable, p.app.Terminal = io.Discard, notices, cli.NoInput, false, false
+	p.app.Out = io.Discard
+	p.app.Err = notices
+	p.app.In = cli.NoInput
+	p.app.Answerable = false
+	p.app.Terminal = false
 	p.follow(p.root)
 	p.reveal(at)
 	p.tick()

@@ -80,7 +80,9 @@ func (p *page) read() {
 	if !p.reader.since.IsZero() {
 		return
 	}
-	paths, selected, old := p.inView(), p.selected, p.value
+	paths := p.inView()
+	selected := p.selected
+	old := p.value
 	p.reader.wanted, p.reader.since = paths, time.Now()
 	p.window.Do(func(ctx context.Context) func() {
 		found, now, err := p.readAll(ctx, paths, selected, old)

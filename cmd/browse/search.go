@@ -45,7 +45,9 @@ func (p *page) look(text string) {
 	p.window.Do(func(all context.Context) func() {
 		defer cancel()
 		defer context.AfterFunc(all, cancel)()
-		visited, found, told := 0, []string(nil), time.Now()
+		visited := 0
+		found := []string(nil)
+		told := time.Now()
 		tell := func() {
 			n, more := visited, found
 			found, told = nil, time.Now()

@@ -166,7 +166,11 @@ func (a *App) flagValues(ctx context.Context, words []string) ([]string, bool) {
 // command's own flags come before global ones. It also reports whether the word may be a file name.
 func (a App) Suggest(ctx context.Context, words []string) (list []shell.Suggestion, file bool) {
 	var out bytes.Buffer
-	a.In, a.Out, a.Err, a.Terminal, a.Answerable = bytes.NewReader(nil), &out, &bytes.Buffer{}, false, false
+	a.In = bytes.NewReader(nil)
+	a.Out = &out
+	a.Err = &bytes.Buffer{}
+	a.Terminal = false
+	a.Answerable = false
 	a.Run(ctx, append([]string{cobra.ShellCompRequestCmd}, words...))
 	lines := strings.Split(strings.TrimRight(out.String(), "\n"), "\n")
 	last, err := strconv.Atoi(strings.TrimPrefix(lines[len(lines)-1], ":"))

@@ -89,10 +89,15 @@ func (a *App) Report(ctx context.Context, err error) int {
 func (a *App) Explain(err error) Problem {
 	p := Problem{Code: exitInternal, Reason: err.Error(), Op: CommandName(a.Line.cmd)}
 	if bad, ok := errors.AsType[*Failure](err); ok {
-		p.Op, p.Path, p.Reason, p.Hint = bad.Op, bad.Path, bad.Err.Error(), bad.Hint
+		p.Op = bad.Op
+		p.Path = bad.Path
+		p.Reason = bad.Err.Error()
+		p.Hint = bad.Hint
 	}
 	if bad, ok := errors.AsType[*ops.Error](err); ok {
-		p.Op, p.Path, p.Reason = asked(a.Line.cmd, bad), cmp.Or(bad.Path, p.Path), bad.Err.Error()
+		p.Op = asked(a.Line.cmd, bad)
+		p.Path = cmp.Or(bad.Path, p.Path)
+		p.Reason = bad.Err.Error()
 	}
 	p.notNow = errors.Is(err, recipes.ErrBusy) || errors.Is(err, recipes.ErrWaited) && !errors.Is(err, recipes.ErrHeldLong)
 	if bad, ok := errors.AsType[*localcluster.StartError](err); ok {

@@ -17,7 +17,9 @@ import (
 
 // RunsCommand makes cmd take up to most paths, then "--" and a command to run.
 func (a *App) RunsCommand(cmd *cobra.Command, most int, run func(cmd *cobra.Command, paths, argv []string) error) *cobra.Command {
-	cmd.Annotations, cmd.Args, cmd.ValidArgsFunction = Writes(126, 127), cobra.ArbitraryArgs, a.CompletePaths(most)
+	cmd.Annotations = Writes(126, 127)
+	cmd.Args = cobra.ArbitraryArgs
+	cmd.ValidArgsFunction = a.CompletePaths(most)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		paths, argv, err := CutAtDash(cmd, args)
 		wanted := "PATH"

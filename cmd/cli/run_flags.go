@@ -43,7 +43,10 @@ func (a *App) RunFlags(cmd *cobra.Command) {
 }
 
 func (r *runFlags) apply(run *runner.Command) {
-	run.Grace, run.OnSuspend, run.Survivors, run.NoGuard = time.Duration(r.Grace), r.suspend, r.survivors, r.unguarded
+	run.Grace = time.Duration(r.Grace)
+	run.OnSuspend = r.suspend
+	run.Survivors = r.survivors
+	run.NoGuard = r.unguarded
 	if r.status.file != nil {
 		run.Notify = r.status.write
 	}

@@ -31,7 +31,9 @@ DistributedBarrier and kazoo's Barrier use the same znode.`,
 
 // gates returns a command that opens or closes a barrier with f.
 func gates(a *cli.App, cmd *cobra.Command, closed bool, f func(ctx context.Context, conn *ops.Conn, path string) error) *cobra.Command {
-	cmd.Annotations, cmd.Args, cmd.ValidArgsFunction = cli.Writes(), cli.Exactly(1), a.CompletePaths(1)
+	cmd.Annotations = cli.Writes()
+	cmd.Args = cli.Exactly(1)
+	cmd.ValidArgsFunction = a.CompletePaths(1)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		path := a.Path(args[0])
 		return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {

@@ -179,7 +179,12 @@ func groupJoin(a *cli.App, cmd *cobra.Command, j *joinFlags, argv []string) erro
 // healthy returns a health check that runs a line of the shell.
 func healthy(a *cli.App, t *cli.Target, line string, patience time.Duration) func(context.Context) error {
 	run := a.ChildCommand(t, []string{"sh", "-c", line})
-	run.Stdin, run.Stdout, run.Stderr, run.Tell, run.Muffle, run.Notify = nil, nil, nil, nil, nil, nil
+	run.Stdin = nil
+	run.Stdout = nil
+	run.Stderr = nil
+	run.Tell = nil
+	run.Muffle = nil
+	run.Notify = nil
 	run.Grace = time.Second
 	return func(ctx context.Context) error {
 		ctx, cancel := context.WithTimeoutCause(ctx, patience, fmt.Errorf("%q took longer than %v", line, patience))

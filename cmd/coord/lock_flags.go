@@ -120,7 +120,11 @@ func runWhileHeld(a *cli.App, cmd *cobra.Command, path string, h *lockRequest, a
 	ctx := cmd.Context()
 	late := errtext.New(recipes.ErrWaited, "%s did not become free in time", h.what)
 	opts := h.LockOptions
-	h.wasHeld, opts.Try, opts.Wait, opts.Tell, opts.Guard = false, h.Try || waits && h.Wait == 0, 0, a.Notice, h.keep == nil && !run.NoGuard
+	h.wasHeld = false
+	opts.Try = h.Try || waits && h.Wait == 0
+	opts.Wait = 0
+	opts.Tell = a.Notice
+	opts.Guard = h.keep == nil && !run.NoGuard
 	if cmd.Flags().Changed("grace") {
 		opts.Grace = run.Grace
 	}

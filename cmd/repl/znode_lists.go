@@ -188,7 +188,9 @@ func (z *znodeLists) drop() {
 	if z.session != nil {
 		z.session.cancel()
 	}
-	z.session, z.lists, z.about = nil, nil, descriptions{}
+	z.session = nil
+	z.lists = nil
+	z.about = descriptions{}
 }
 
 // end drops everything. What is needed later is read again.

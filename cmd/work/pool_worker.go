@@ -101,6 +101,8 @@ func parallelCommand(a *cli.App, cmd *cobra.Command, argv []string) (runner.Comm
 		return runner.Command{}, runner.ErrUnsupported
 	}
 	run := a.ChildCommand(t, argv)
-	run.Stdin, run.Muffle, run.Deaf = nil, nil, true
+	run.Stdin = nil
+	run.Muffle = nil
+	run.Deaf = true
 	return run, run.Check()
 }

@@ -23,7 +23,8 @@ func parseOptions(args []string) (options, error) {
 		flag := args[i]
 		switch flag {
 		case "-server", "-z", "--servers", "-timeout", "-client-configuration", "-zk-tls-config-file":
-			if i++; i == len(args) {
+			i++
+			if i == len(args) {
 				return o, fmt.Errorf("flag %s needs a value", flag)
 			}
 		}
@@ -116,7 +117,8 @@ func parse(spec string, words []string) (call, error) {
 			}
 			value := strings.TrimPrefix(word[j+1:], "=")
 			if value == "" {
-				if i++; i == len(words) {
+				i++
+				if i == len(words) {
 					return c, fmt.Errorf("flag -%c needs a value", word[j])
 				}
 				value = words[i]

@@ -68,7 +68,10 @@ anything; CMD gets the changes as it does from watch.`,
 				return cli.Misused(cmd, "--once and a command exclude each other")
 			}
 			m.dir, m.argv = args[1], argv
-			m.watch.Paths, m.watch.Recursive, m.watch.Values, m.watch.Initial = []string{a.Path(args[0])}, true, true, argv != nil
+			m.watch.Paths = []string{a.Path(args[0])}
+			m.watch.Recursive = true
+			m.watch.Values = true
+			m.watch.Initial = argv != nil
 			return m.run(a, cmd)
 		},
 	}

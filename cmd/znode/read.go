@@ -98,7 +98,8 @@ func first[T any](n int, rows iter.Seq2[T, error]) iter.Seq2[T, error] {
 	return func(yield func(T, error) bool) {
 		left := n
 		for v, err := range rows {
-			if left--; !yield(v, err) || left == 0 {
+			left--
+			if !yield(v, err) || left == 0 {
 				return
 			}
 		}

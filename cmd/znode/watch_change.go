@@ -41,7 +41,10 @@ func changeOf(e watch.Event, values, diff bool) change {
 		c.After, c.Since = e.After.Zxid, &e.After.Time
 	}
 	if e.Stat != (ops.Stat{}) {
-		c.Version, c.Size, c.Children, c.Owner = &e.Stat.Version, &e.Stat.DataLength, &e.Stat.NumChildren, e.Stat.EphemeralOwner
+		c.Version = &e.Stat.Version
+		c.Size = &e.Stat.DataLength
+		c.Children = &e.Stat.NumChildren
+		c.Owner = e.Stat.EphemeralOwner
 	}
 	told := e.Kind == watch.Created || e.Kind == watch.Changed
 	if values && told {

@@ -44,7 +44,9 @@ func (s *Store) jks() ([]jksEntry, error) {
 	}
 	body, sum := s.Data[:len(s.Data)-sha1.Size], s.Data[len(s.Data)-sha1.Size:]
 	r := reader{b: body}
-	magic, version, count := r.number(), r.number(), r.number()
+	magic := r.number()
+	version := r.number()
+	count := r.number()
 	if magic != jksMagic || version != 1 && version != 2 {
 		return nil, errNotJKS
 	}

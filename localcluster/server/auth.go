@@ -79,7 +79,8 @@ func (c *conn) prove(more ...wire.Identity) bool {
 // requests. Later requests have the identity.
 func (c *conn) auth(h wire.RequestHeader, d *wire.Decoder) bool {
 	var r wire.AuthRequest
-	if r.Decode(d); d.Err() != nil {
+	r.Decode(d)
+	if d.Err() != nil {
 		return false
 	}
 	ok := false

@@ -90,7 +90,8 @@ func (s *Server) allowed(a readRequest, n *tree.Node, perm wire.Perm) bool {
 // named returns the znode of a request that has no watch.
 func (s *Server) named(a readRequest, d *wire.Decoder, perm wire.Perm) (*tree.Node, wire.Code) {
 	var r wire.PathRequest
-	if r.Decode(d); d.Err() != nil {
+	r.Decode(d)
+	if d.Err() != nil {
 		return nil, wire.CodeMarshallingError
 	}
 	return s.find(a, r.Path, perm)
@@ -99,7 +100,8 @@ func (s *Server) named(a readRequest, d *wire.Decoder, perm wire.Perm) (*tree.No
 // watchedZnode returns the path of a request that may set a watch.
 func (s *Server) watchedZnode(a readRequest, d *wire.Decoder, kind watch.Kind) (*tree.Node, wire.Code) {
 	var r wire.PathWatchRequest
-	if r.Decode(d); d.Err() != nil {
+	r.Decode(d)
+	if d.Err() != nil {
 		return nil, wire.CodeMarshallingError
 	}
 	return s.watched(a, &r, kind)

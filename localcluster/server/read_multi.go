@@ -16,7 +16,9 @@ func (s *Server) multiRead(a readRequest, d *wire.Decoder) wire.Code {
 	var ops []wire.Op
 	var reads []wire.PathWatchRequest
 	for {
-		op, done, _ := wire.Op(d.Int32()), d.Bool(), d.Int32()
+		op := wire.Op(d.Int32())
+		done := d.Bool()
+		d.Int32() // the error code, which a request does not use
 		if _, ok := kinds[op]; d.Err() != nil || !done && !ok {
 			return wire.CodeMarshallingError
 		}

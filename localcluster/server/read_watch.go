@@ -62,7 +62,8 @@ func (s *Server) addPersistentWatch(path string, mode wire.AddWatchMode, c *conn
 // addWatch neither checks whether the znode exists nor whether the client may read it.
 func (s *Server) addWatch(a readRequest, d *wire.Decoder) wire.Code {
 	var r wire.AddWatchRequest
-	if r.Decode(d); d.Err() != nil || r.Mode != wire.WatchPersistent && r.Mode != wire.WatchRecursive {
+	r.Decode(d)
+	if d.Err() != nil || r.Mode != wire.WatchPersistent && r.Mode != wire.WatchRecursive {
 		return wire.CodeMarshallingError // as Apache ZooKeeper answers an unknown mode
 	}
 	s.addPersistentWatch(r.Path, r.Mode, a.c)
@@ -73,7 +74,8 @@ func (s *Server) addWatch(a readRequest, d *wire.Decoder) wire.Code {
 // checkWatches answers checkWatches and removeWatches: "-121 if none".
 func (s *Server) checkWatches(a readRequest, d *wire.Decoder) wire.Code {
 	var r wire.WatchesRequest
-	if r.Decode(d); d.Err() != nil || r.Type < wire.WatcherChildren || r.Type > wire.WatcherRecursive {
+	r.Decode(d)
+	if d.Err() != nil || r.Type < wire.WatcherChildren || r.Type > wire.WatcherRecursive {
 		return wire.CodeMarshallingError
 	}
 	look := s.watches.Watches

@@ -14,7 +14,8 @@ func (s *Server) ping(a readRequest, _ *wire.Decoder) wire.Code { return s.answe
 // missing node does not".
 func (s *Server) exists(a readRequest, d *wire.Decoder) wire.Code {
 	var r wire.PathWatchRequest
-	if r.Decode(d); d.Err() != nil {
+	r.Decode(d)
+	if d.Err() != nil {
 		return wire.CodeMarshallingError
 	}
 	if strings.Contains(r.Path, "\x00") {
@@ -90,7 +91,8 @@ func (s *Server) getAllChildrenNumber(a readRequest, d *wire.Decoder) wire.Code 
 // getEphemerals lists the ephemeral znodes of this session that have a path with this prefix.
 func (s *Server) getEphemerals(a readRequest, d *wire.Decoder) wire.Code {
 	var r wire.PathRequest
-	if r.Decode(d); d.Err() != nil {
+	r.Decode(d)
+	if d.Err() != nil {
 		return wire.CodeMarshallingError
 	}
 	if p := strings.TrimSpace(r.Path); p == "" || p == "/" {

@@ -31,7 +31,10 @@ func whole(name string, kind metrics.Kind, v int64) metrics.Sample {
 
 func (s *Server) gauges() []metrics.Sample {
 	s.mu.RLock()
-	nodes, size, eph, sessions := s.tree.NodeCount(), s.tree.DataSize(), s.tree.EphemeralCount(), s.tree.SessionCount()
+	nodes := s.tree.NodeCount()
+	size := s.tree.DataSize()
+	eph := s.tree.EphemeralCount()
+	sessions := s.tree.SessionCount()
 	s.mu.RUnlock()
 	_, _, watches := s.watches.Counts()
 	lat := s.stats.latency()

@@ -32,7 +32,8 @@ type saslExchange struct {
 // server without SASL users sends an empty token, like one without a Server section in its JAAS file.
 func (c *conn) saslStep(h wire.RequestHeader, d *wire.Decoder) bool {
 	var r wire.SASLToken
-	if r.Decode(d); d.Err() != nil {
+	r.Decode(d)
+	if d.Err() != nil {
 		return false
 	}
 	if c.s.cfg.SASLUsers == nil {

@@ -199,7 +199,10 @@ func (x *seen) add(op wire.Op, xid int32, r reply, at, took time.Duration) {
 	x.count++
 	x.total += took
 	x.max = max(x.max, took)
-	x.at, x.latency, x.op, x.zxid = at, took, op, r.zxid
+	x.at = at
+	x.latency = took
+	x.op = op
+	x.zxid = r.zxid
 	if xid >= 0 {
 		x.cxid = int64(xid) + 1
 	}
@@ -224,9 +227,15 @@ func (x *seen) merge(o seen) {
 		x.min = o.min
 	}
 	if x.count == 0 || o.at >= x.at {
-		x.at, x.latency, x.op, x.zxid = o.at, o.latency, o.op, o.zxid
+		x.at = o.at
+		x.latency = o.latency
+		x.op = o.op
+		x.zxid = o.zxid
 	}
-	x.count, x.total, x.max, x.cxid = x.count+o.count, x.total+o.total, max(x.max, o.max), max(x.cxid, o.cxid)
+	x.count = x.count + o.count
+	x.total = x.total + o.total
+	x.max = max(x.max, o.max)
+	x.cxid = max(x.cxid, o.cxid)
 }
 
 // average returns the mean latency.

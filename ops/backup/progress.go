@@ -20,7 +20,8 @@ func counted[T any](seq iter.Seq2[T, error], p Progress, phase string) iter.Seq2
 			if !yield(v, err) {
 				return
 			}
-			if done++; done%batchNodes == 0 {
+			done++
+			if done%batchNodes == 0 {
 				p.report(phase, done)
 			}
 		}

@@ -77,7 +77,9 @@ func (q *queue) add(s *examination, path, name string, stat *ops.Stat) {
 	q.permits = q.permits || lockname.IsPermit(mark) || lockname.IsReader(mark)
 	q.elects = q.elects || lockname.IsCandidate(mark)
 	if q.first == "" || ops.BySequence(name, q.first) < 0 {
-		q.first, q.owner, q.since = name, stat.EphemeralOwner, *stat
+		q.first = name
+		q.owner = stat.EphemeralOwner
+		q.since = *stat
 	}
 	if stat.EphemeralOwner != 0 {
 		if q.owners == nil {

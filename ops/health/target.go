@@ -66,7 +66,9 @@ func (t *target) sample(ctx context.Context, detail Detail) Server {
 	wg.Wait()
 	if a.Err = cmp.Or(noQuorum, noSession); a.Err == nil {
 		a.Session, a.ID = t.conn.SessionID(), t.settled.id
-		a.Opened, a.Conf, a.Members = t.settled.opened, t.settled.conf, t.settled.members
+		a.Opened = t.settled.opened
+		a.Conf = t.settled.conf
+		a.Members = t.settled.members
 		a.Unseen = append(a.Unseen, t.settled.unseen...)
 	} else if len(a.Metrics) == 0 {
 		a.Unseen = nil // nothing was seen, and Err says why

@@ -83,7 +83,9 @@ func (j Journal) Save(e Entry, d *Draft) (Entry, error) {
 	if err != nil {
 		return e, err
 	}
-	e.ID, e.Time, e.Znodes = 1, time.Now(), d.Len()
+	e.ID = 1
+	e.Time = time.Now()
+	e.Znodes = d.Len()
 	if len(ids) > 0 {
 		e.ID = ids[len(ids)-1] + 1
 	}

@@ -92,7 +92,8 @@ func plan(ctx context.Context, c *ops.Conn, changes []Change) ([]Step, error) {
 func inOrder(path string) string { return strings.ReplaceAll(path, "/", "\x00") }
 
 func (e *ChangedError) add(path string) {
-	if e.N++; e.N == 1 {
+	e.N++
+	if e.N == 1 {
 		e.Path = path
 	}
 }

@@ -13,7 +13,9 @@ const retryPause = 100 * time.Millisecond
 
 // passing reports whether err means that a connection or session has ended and must be replaced.
 func (w *Watcher) passing(err error) bool {
-	w.tail, w.batch, w.left = nil, nil, nil
+	w.tail = nil
+	w.batch = nil
+	w.left = nil
 	switch {
 	case errors.Is(err, ops.ErrMissed), errors.Is(err, ops.ErrSessionExpired), errors.Is(err, ops.ErrSessionMoved):
 		return true
@@ -79,7 +81,8 @@ func (w *Watcher) connect(ctx context.Context) error {
 		// Servers that refuse a client because it has seen later transactions either lag behind and will catch
 		// up, or have lost data.
 		if conn, err = w.dial(ctx, 0); err == nil {
-			if refused++; refused > 1 && conn.Sync(ctx, "/") == nil && conn.Seen() < w.sure.Zxid {
+			refused++
+			if refused > 1 && conn.Sync(ctx, "/") == nil && conn.Seen() < w.sure.Zxid {
 				w.tell(false, "the servers have lost their data, or are others; comparing with what they have")
 				w.conn, w.sure.Zxid = conn, 1
 				return nil

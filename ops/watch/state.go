@@ -56,6 +56,8 @@ func (w *Watcher) restore(s *State) error {
 	for _, m := range s.Znodes {
 		w.add(m.Path, &node{read: true, stat: m.Stat, data: m.Data, listed: set(m.Names)})
 	}
-	w.known, w.sure, w.first = true, ops.Mark{Zxid: s.Zxid, Time: s.Time}, s.Rest
+	w.known = true
+	w.sure = ops.Mark{Zxid: s.Zxid, Time: s.Time}
+	w.first = s.Rest
 	return nil
 }

@@ -154,7 +154,10 @@ func merged(older, notices []ops.Notice) []ops.Notice {
 			continue
 		}
 		n := &notices[i]
-		n.Created, n.Changed, n.Deleted, n.Children = n.Created+o.Created, n.Changed+o.Changed, n.Deleted+o.Deleted, n.Children+o.Children
+		n.Created = n.Created + o.Created
+		n.Changed = n.Changed + o.Changed
+		n.Deleted = n.Deleted + o.Deleted
+		n.Children = n.Children + o.Children
 	}
 	return notices
 }

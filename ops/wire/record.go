@@ -16,9 +16,17 @@ const StatLen = 68
 
 // Decode reads the record.
 func (s *Stat) Decode(d *Decoder) {
-	s.Czxid, s.Mzxid, s.Ctime, s.Mtime = d.Int64(), d.Int64(), d.Int64(), d.Int64()
-	s.Version, s.Cversion, s.Aversion, s.EphemeralOwner = d.Int32(), d.Int32(), d.Int32(), d.Int64()
-	s.DataLength, s.NumChildren, s.Pzxid = d.Int32(), d.Int32(), d.Int64()
+	s.Czxid = d.Int64()
+	s.Mzxid = d.Int64()
+	s.Ctime = d.Int64()
+	s.Mtime = d.Int64()
+	s.Version = d.Int32()
+	s.Cversion = d.Int32()
+	s.Aversion = d.Int32()
+	s.EphemeralOwner = d.Int64()
+	s.DataLength = d.Int32()
+	s.NumChildren = d.Int32()
+	s.Pzxid = d.Int64()
 }
 
 // Append encodes the record.

@@ -11,7 +11,10 @@ type CreateRequest struct {
 
 // Decode reads the record. Data aliases the frame.
 func (r *CreateRequest) Decode(d *Decoder) {
-	r.Path, r.Data, r.ACL, r.Flags = d.String(), d.Bytes(), decodeACLs(d), d.Int32()
+	r.Path = d.String()
+	r.Data = d.Bytes()
+	r.ACL = decodeACLs(d)
+	r.Flags = d.Int32()
 }
 
 // Append encodes the record.
@@ -48,7 +51,9 @@ type SetDataRequest struct {
 
 // Decode reads the record. Data aliases the frame.
 func (r *SetDataRequest) Decode(d *Decoder) {
-	r.Path, r.Data, r.Version = d.String(), d.Bytes(), d.Int32()
+	r.Path = d.String()
+	r.Data = d.Bytes()
+	r.Version = d.Int32()
 }
 
 // Append encodes the record.
@@ -110,7 +115,9 @@ type SetACLRequest struct {
 
 // Decode reads the record.
 func (r *SetACLRequest) Decode(d *Decoder) {
-	r.Path, r.ACL, r.Version = d.String(), decodeACLs(d), d.Int32()
+	r.Path = d.String()
+	r.ACL = decodeACLs(d)
+	r.Version = d.Int32()
 }
 
 // Append encodes the record.
@@ -130,7 +137,10 @@ type ReconfigRequest struct {
 
 // Decode reads the record.
 func (r *ReconfigRequest) Decode(d *Decoder) {
-	r.Joining, r.Leaving, r.NewMembers, r.Config = d.String(), d.String(), d.String(), d.Int64()
+	r.Joining = d.String()
+	r.Leaving = d.String()
+	r.NewMembers = d.String()
+	r.Config = d.Int64()
 }
 
 // Append encodes the record.
@@ -172,7 +182,9 @@ const MaxMultiOps = 1 << 20
 func (r *MultiRequest) Decode(d *Decoder) {
 	r.Ops = r.Ops[:0]
 	for {
-		op, done, _ := Op(d.Int32()), d.Bool(), d.Int32()
+		op := Op(d.Int32())
+		done := d.Bool()
+		d.Int32() // the error code, which a request does not use
 		if d.err != nil || done {
 			return
 		}
@@ -195,7 +207,9 @@ func (m *MultiOp) decode(d *Decoder) {
 	case OpDelete, OpCheck:
 		m.Path, m.Version = d.String(), d.Int32()
 	case OpSetData:
-		m.Path, m.Data, m.Version = d.String(), d.Bytes(), d.Int32()
+		m.Path = d.String()
+		m.Data = d.Bytes()
+		m.Version = d.Int32()
 	case OpGetData, OpGetChildren:
 		m.Path, _ = d.String(), d.Bool()
 	default:

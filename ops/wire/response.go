@@ -121,7 +121,9 @@ func (r *MultiResponse) Decode(d *Decoder) {
 // Next reads one result, and returns false at the end of the list. It suits long lists, of which a
 // [MultiResponse] would keep every result.
 func (m *MultiResult) Next(d *Decoder) bool {
-	op, done, code := Op(d.Int32()), d.Bool(), Code(d.Int32())
+	op := Op(d.Int32())
+	done := d.Bool()
+	code := Code(d.Int32())
 	if d.err != nil || done {
 		return false
 	}

@@ -15,7 +15,10 @@ type ConnectRequest struct {
 // Decode reads the record. The last byte may be missing, as it is from clients
 // older than 3.4 and from go-zookeeper/zk.
 func (r *ConnectRequest) Decode(d *Decoder) {
-	r.ProtocolVersion, r.LastZxidSeen, r.Timeout, r.SessionID = d.Int32(), d.Int64(), d.Int32(), d.Int64()
+	r.ProtocolVersion = d.Int32()
+	r.LastZxidSeen = d.Int64()
+	r.Timeout = d.Int32()
+	r.SessionID = d.Int64()
 	r.Password = d.Bytes()
 	r.HasReadOnly = d.err == nil && d.Len() > 0
 	r.ReadOnly = r.HasReadOnly && d.Bool()
@@ -44,7 +47,9 @@ type ConnectResponse struct {
 
 // Decode reads the record.
 func (r *ConnectResponse) Decode(d *Decoder) {
-	r.ProtocolVersion, r.Timeout, r.SessionID = d.Int32(), d.Int32(), d.Int64()
+	r.ProtocolVersion = d.Int32()
+	r.Timeout = d.Int32()
+	r.SessionID = d.Int64()
 	r.Password = d.Bytes()
 	r.HasReadOnly = d.err == nil && d.Len() > 0
 	r.ReadOnly = r.HasReadOnly && d.Bool()
@@ -84,7 +89,9 @@ type ReplyHeader struct {
 
 // Decode reads the record.
 func (r *ReplyHeader) Decode(d *Decoder) {
-	r.Xid, r.Zxid, r.Err = d.Int32(), d.Int64(), Code(d.Int32())
+	r.Xid = d.Int32()
+	r.Zxid = d.Int64()
+	r.Err = Code(d.Int32())
 }
 
 // Append encodes the record.
@@ -122,7 +129,9 @@ type WatcherEvent struct {
 
 // Decode reads the record.
 func (r *WatcherEvent) Decode(d *Decoder) {
-	r.Type, r.State, r.Path = EventType(d.Int32()), d.Int32(), d.String()
+	r.Type = EventType(d.Int32())
+	r.State = d.Int32()
+	r.Path = d.String()
 }
 
 // Append encodes the record.
@@ -139,7 +148,10 @@ type SetWatches struct {
 
 // Decode reads the record.
 func (r *SetWatches) Decode(d *Decoder) {
-	r.RelativeZxid, r.Data, r.Exist, r.Child = d.Int64(), d.Strings(), d.Strings(), d.Strings()
+	r.RelativeZxid = d.Int64()
+	r.Data = d.Strings()
+	r.Exist = d.Strings()
+	r.Child = d.Strings()
 }
 
 // Append encodes the record.

@@ -141,7 +141,10 @@ func (m *Meeting) check(ctx context.Context, c *ops.Conn, exists bool) (through 
 // createNode creates the znode of this process, or its parent if that is missing.
 func (m *Meeting) createNode(ctx context.Context, c *ops.Conn) error {
 	if m.guid == "" || m.node != "" {
-		m.guid, m.node, m.number, m.created = recipes.NewID(), "", -1, 0
+		m.guid = recipes.NewID()
+		m.node = ""
+		m.number = -1
+		m.created = 0
 	} else if err := m.find(ctx, c); err != nil || m.node != "" {
 		return err // an earlier request was applied, but its answer was lost
 	}

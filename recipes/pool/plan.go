@@ -63,7 +63,8 @@ func (v *view) plan(most int) []*entry {
 		if v.orders[e.id] != e || len(e.order.After) > 0 || now.Before(e.ready) {
 			continue
 		}
-		if v.choose(e); e.to != nil {
+		v.choose(e)
+		if e.to != nil {
 			batch = append(batch, e)
 		}
 	}
@@ -153,7 +154,8 @@ func (v *view) movable(from *member, had []*entry) []*entry {
 		if e.started() || len(from.has) <= from.profile.Slots {
 			continue
 		}
-		if v.chooseBy(e, (*member).free); e.to != nil { // another worker: from has no free slot
+		v.chooseBy(e, (*member).free)
+		if e.to != nil { // another worker: from has no free slot
 			delete(from.has, e.id)
 			moved = append(moved, e)
 		}

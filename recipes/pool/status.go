@@ -170,6 +170,10 @@ func List(ctx context.Context, c *ops.Conn, path string, states []string) ([]Lin
 
 // withOrder adds the fields of a task's order.
 func (l Line) withOrder(o *order) Line {
-	l.Priority, l.Tags, l.After, l.Failed, l.Why = o.Priority, o.Tags, o.After, o.Failed, o.Why
+	l.Priority = o.Priority
+	l.Tags = o.Tags
+	l.After = o.After
+	l.Failed = o.Failed
+	l.Why = o.Why
 	return l
 }

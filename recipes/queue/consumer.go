@@ -104,7 +104,9 @@ func (k *Consumer) pick() (entry, bool) {
 		return entry{}, false
 	}
 	if k.shares > 1 && time.Since(k.collided) > shareBackoff {
-		k.shares, k.collided, k.from = k.shares/2, time.Now(), 0
+		k.shares = k.shares / 2
+		k.collided = time.Now()
+		k.from = 0
 	}
 	if e, ok := k.pickShare(); ok || k.used || len(k.list) == 0 {
 		return e, ok

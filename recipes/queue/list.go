@@ -65,7 +65,9 @@ func (q *Queue) describe(ctx context.Context, e *Entry) error {
 		return err
 	}
 	pushed := stat.Created()
-	e.Tries, e.Size, e.Pushed = max(tries(stat), 0), int(stat.DataLength), &pushed
+	e.Tries = max(tries(stat), 0)
+	e.Size = int(stat.DataLength)
+	e.Pushed = &pushed
 	if e.State != Taken {
 		return nil
 	}

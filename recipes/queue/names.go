@@ -81,7 +81,13 @@ func (k *Consumer) refresh(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	k.list, k.from, k.read, k.used, k.left, k.next, k.collisions = k.list[:0], 0, time.Now(), false, len(n.entries), 0, 0
+	k.list = k.list[:0]
+	k.from = 0
+	k.read = time.Now()
+	k.used = false
+	k.left = len(n.entries)
+	k.next = 0
+	k.collisions = 0
 	var over []entry
 	for _, e := range n.entries {
 		due := n.dueAt(e)

@@ -84,7 +84,9 @@ func (g *guard) begin(c *ops.Conn) error {
 		_ = alarm.Close()
 		return err
 	}
-	cmd.Stdin, cmd.Dir, cmd.SysProcAttr = theirs, "/", &syscall.SysProcAttr{Setsid: true}
+	cmd.Stdin = theirs
+	cmd.Dir = "/"
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	g.pipe = ours
 	ticket := c.Ticket()
 	if err = g.order(order{Ticket: &ticket}); err == nil { // the guard finds it in the pipe even if this program is killed now

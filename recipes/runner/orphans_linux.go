@@ -38,7 +38,8 @@ func adoptOrphans() (release func()) {
 	return func() {
 		adopters.mu.Lock()
 		defer adopters.mu.Unlock()
-		if adopters.n--; adopters.n == 0 {
+		adopters.n--
+		if adopters.n == 0 {
 			set(0)
 		}
 	}

@@ -134,7 +134,10 @@ func runsOf(cmds []command) []int {
 func (c *command) run(ctx context.Context, dir string, env []string) (time.Duration, error) {
 	var out, talk bytes.Buffer
 	cmd := exec.CommandContext(ctx, c.argv[0], c.argv[1:]...)
-	cmd.Dir, cmd.Env, cmd.Stdout, cmd.Stderr = dir, env, &out, &talk
+	cmd.Dir = dir
+	cmd.Env = env
+	cmd.Stdout = &out
+	cmd.Stderr = &talk
 	began := time.Now()
 	err := cmd.Run()
 	took := time.Since(began)

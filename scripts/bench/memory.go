@@ -108,7 +108,9 @@ func statOf(pid int) ([]string, error) {
 // sumPSS adds up the lines "Pss: N kB" of a file smaps or smaps_rollup, in bytes; of
 // the mappings of file only, if one is named. A text without any is an error.
 func sumPSS(smaps []byte, file string) (int64, error) {
-	total, found, counts := int64(0), false, file == ""
+	total := int64(0)
+	found := false
+	counts := file == ""
 	sc := bufio.NewScanner(bytes.NewReader(smaps))
 	for sc.Scan() {
 		fields := strings.Fields(sc.Text())

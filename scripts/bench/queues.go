@@ -145,7 +145,9 @@ func (s *stand) together(ctx context.Context, begin func(*ops.Conn) (f func(cont
 		}
 		takers = append(takers, f)
 	}
-	counts, errs, ends := make([]int, len(takers)), make([]error, len(takers)), make([]time.Duration, len(takers))
+	counts := make([]int, len(takers))
+	errs := make([]error, len(takers))
+	ends := make([]time.Duration, len(takers))
 	var wg sync.WaitGroup
 	began := time.Now()
 	for i, take := range takers {

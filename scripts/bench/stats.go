@@ -48,7 +48,9 @@ type results struct {
 
 func (r *results) add(engine string, f *figures) {
 	if r.values == nil {
-		r.units, r.titles, r.values = make(map[string]unit), make(map[string]string), make(map[string]map[string][]figure)
+		r.units = make(map[string]unit)
+		r.titles = make(map[string]string)
+		r.values = make(map[string]map[string][]figure)
 	}
 	if r.values[engine] == nil {
 		r.values[engine] = make(map[string][]figure)

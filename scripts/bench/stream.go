@@ -106,7 +106,9 @@ func (s *stream) ask(w *worker, next func(*worker) *task) {
 	h := wire.RequestHeader{Xid: s.nc.NextXid(t.op), Op: t.op}
 	s.out = wire.PutLength(t.body.Append(h.Append(append(s.out, 0, 0, 0, 0))), start)
 	s.waiting = append(s.waiting, w)
-	w.task, w.xid, w.sent = t, h.Xid, time.Now()
+	w.task = t
+	w.xid = h.Xid
+	w.sent = time.Now()
 	w.turn++
 }
 

@@ -67,7 +67,9 @@ func (p pair) shortest(s sequence) (sequence, string) {
 			less := s
 			less.steps = append(append([]step(nil), s.steps[:at]...), s.steps[min(at+size, len(s.steps)):]...)
 			if text, err := p.lasting(less); err == nil && text != "" {
-				s, found, smaller = less, text, true
+				s = less
+				found = text
+				smaller = true
 				continue
 			}
 			at += size

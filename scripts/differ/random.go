@@ -29,7 +29,9 @@ func newSequence(seed, number uint64, older bool) sequence {
 	m := maker{Rand: rand.New(rand.NewPCG(seed, number)), older: older, once: true, persistent: true, recursive: true}
 	if older { // the last watch of a client on a path replaced those of other kinds before 3.9
 		kind := m.IntN(4)
-		m.once, m.persistent, m.recursive = kind < 2, kind == 2, kind == 3
+		m.once = kind < 2
+		m.persistent = kind == 2
+		m.recursive = kind == 3
 	}
 	s := sequence{alone: number%20 == 0}
 	for i := range s.homes {

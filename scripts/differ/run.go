@@ -98,7 +98,9 @@ func (r *run) do(s step) error {
 
 // move opens a session or takes it to another server.
 func (r *run) move(s step, c *client) error {
-	server, id, password := r.seq.homes[s.client], int64(0), []byte(nil)
+	server := r.seq.homes[s.client]
+	id := int64(0)
+	password := []byte(nil)
 	if s.op == opMove {
 		server = s.server
 	}

@@ -116,7 +116,9 @@ func (t *tape) body(op wire.Op, d *wire.Decoder) {
 // results records the results of a multi in wire order.
 func (t *tape) results(d *wire.Decoder) {
 	for d.Err() == nil {
-		op, done, code := wire.Op(d.Int32()), d.Bool(), d.Int32()
+		op := wire.Op(d.Int32())
+		done := d.Bool()
+		code := d.Int32()
 		plain := t.older && op == wire.OpCreate2
 		if plain { // in a list it was taken for a create before 3.8.2, and answered without a Stat
 			op = wire.OpCreate

@@ -46,7 +46,9 @@ func newClient(id int, servers []string, seed uint64, log *ledger) *client {
 
 // note adds a record with the current time.
 func (c *client) note(r record) {
-	r.Client, r.Session, r.Server = c.id, c.session, c.server
+	r.Client = c.id
+	r.Session = c.session
+	r.Server = c.server
 	c.log.add(r)
 }
 
@@ -114,7 +116,9 @@ func (c *client) rearm() error {
 
 // forget lets go of the session.
 func (c *client) forget() {
-	c.session, c.password, c.zxid = 0, nil, 0
+	c.session = 0
+	c.password = nil
+	c.zxid = 0
 	clear(c.watched)
 }
 
@@ -147,7 +151,8 @@ func (c *client) call(op wire.Op, body wire.Record) (reply, error) {
 func (c *client) fired(r reply) error {
 	var e wire.WatcherEvent
 	d := wire.NewDecoder(r.Body)
-	if e.Decode(&d); d.Err() != nil {
+	e.Decode(&d)
+	if d.Err() != nil {
 		return d.Err()
 	}
 	delete(c.watched, e.Path)

@@ -119,7 +119,9 @@ func valueOf(data []byte) string {
 // end completes the record of an operation by its reply, if one came, and adds it. It
 // tells whether the operation was done.
 func (w *work) end(r record, got reply, err error) bool {
-	r.Return, r.Zxid, r.Code = w.log.now(), got.Zxid, got.Err
+	r.Return = w.log.now()
+	r.Zxid = got.Zxid
+	r.Code = got.Err
 	switch {
 	case err != nil && !r.writes():
 		return false // it has shown nothing
@@ -184,7 +186,9 @@ func (w *work) look(r record) (record, bool) {
 		var data wire.GetDataResponse
 		d := wire.NewDecoder(got.Body)
 		data.Decode(&d)
-		r.Value, r.Version, r.Mzxid = valueOf(data.Data), data.Stat.Version, data.Stat.Mzxid
+		r.Value = valueOf(data.Data)
+		r.Version = data.Stat.Version
+		r.Mzxid = data.Stat.Mzxid
 		if r.Watch {
 			w.watched[r.Path] = true
 		}
@@ -244,7 +248,8 @@ func (w *work) multi(m *wire.MultiRequest, rs []record) {
 	}
 	var results wire.MultiResponse
 	d := wire.NewDecoder(got.Body)
-	if results.Decode(&d); d.Err() != nil || len(results.Results) != len(rs) {
+	results.Decode(&d)
+	if d.Err() != nil || len(results.Results) != len(rs) {
 		return // refused as a whole
 	}
 	for i, r := range rs {
@@ -253,7 +258,9 @@ func (w *work) multi(m *wire.MultiRequest, rs []record) {
 		if failed && (res.Err == wire.CodeRuntimeInconsistency || res.Err == wire.CodeOK && r.Kind != check) {
 			continue // the other operations of a refused multi have no outcome
 		}
-		got.Err, r.Made, r.Mzxid = res.Err, res.Stat.Version, res.Stat.Mzxid
+		got.Err = res.Err
+		r.Made = res.Stat.Version
+		r.Mzxid = res.Stat.Mzxid
 		w.end(r, got, nil)
 	}
 }

@@ -65,7 +65,9 @@ func StartSized(t testing.TB, cmd *exec.Cmd, rows, columns uint16) *Terminal {
 	k := &Terminal{Cmd: cmd, t: t, master: os.NewFile(uintptr(fd), "master"), tty: tty, fd: fd, done: make(chan struct{})}
 	k.Resize(rows, columns)
 	k.Note()
-	cmd.Stdin, cmd.Stdout, cmd.Stderr = tty, tty, tty
+	cmd.Stdin = tty
+	cmd.Stdout = tty
+	cmd.Stderr = tty
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Setctty: true}
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)

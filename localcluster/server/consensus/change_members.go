@@ -77,7 +77,8 @@ func (n *Node) moveMembers() {
 // endChange proposes the entry that ends a joint consensus. The Raft library proposes it itself when it applies
 // the first entry of the change, but not during a leadership transfer; then it would wait for another entry.
 func (n *Node) endChange() {
-	if n.retryChangeIn--; n.retryChangeIn <= 0 {
+	n.retryChangeIn--
+	if n.retryChangeIn <= 0 {
 		n.retryChangeIn = changeTicks
 		_ = n.rn.ProposeConfChange(new(pb.ConfChangeV2)) // it has no effect if the change has ended
 	}
@@ -203,7 +204,8 @@ func (n *Node) mayCatchUp(id uint64, pr tracker.Progress) bool {
 		j = &newVoter{}
 		n.newVoters[id] = j
 	}
-	if j.idle++; pr.Match > j.match {
+	j.idle++
+	if pr.Match > j.match {
 		j.match, j.idle = pr.Match, 0
 	}
 	l := n.link(id)

@@ -66,7 +66,9 @@ func openDisk(cfg *Config) (*disk, *storage, error) {
 	}
 	d.wal = w
 	if isNew {
-		p.hard, p.marks, p.number = d.hard, d.marks, d.number
+		p.hard = d.hard
+		p.marks = d.marks
+		p.number = d.number
 		if err := wal.SyncDir(d.logs); err != nil {
 			return nil, nil, errors.Join(err, w.Close())
 		}
@@ -80,7 +82,9 @@ func openDisk(cfg *Config) (*disk, *storage, error) {
 	if err != nil {
 		return nil, nil, errors.Join(fmt.Errorf("log in %s: %w", d.walDir(), err), w.Close())
 	}
-	d.hard, d.marks, d.number = p.hard, p.marks, p.number
+	d.hard = p.hard
+	d.marks = p.marks
+	d.number = p.number
 	st.keep = cfg.KeepBytes
 	return d, st, nil
 }
@@ -154,7 +158,9 @@ func (d *disk) snapDir() string { return filepath.Join(d.dir, "snap") }
 // append writes the messages' entries, votes and snapshots with a single fsync. After that it adds them to the log
 // in memory.
 func (d *disk) append(ms []*pb.Message, made []mark, st *storage) error {
-	hard, b, tag := d.hard, d.buf[:0], uint64(0)
+	hard := d.hard
+	b := d.buf[:0]
+	tag := uint64(0)
 	var fresh []mark
 	for _, m := range made {
 		if m.index > d.newestSnapshot() {

@@ -128,7 +128,10 @@ func (l *link) takeQueue(mine bool) (p delayedFrames, ok bool) {
 		return p, false
 	}
 	p = delayedFrames{b: l.queue, snaps: l.snaps}
-	l.busy, l.queue, l.snaps, l.spare = true, l.spare[:0], 0, nil
+	l.busy = true
+	l.queue = l.spare[:0]
+	l.snaps = 0
+	l.spare = nil
 	if l.fault.Delay > 0 {
 		p.due = time.Now().Add(l.fault.Delay)
 	}

@@ -114,7 +114,9 @@ func acceptHandshake(nc net.Conn, own uint64) (*inbound, error) {
 	}
 	said := hello[len(handshakeMagic):]
 	in := &inbound{nc: nc, hello: hello}
-	in.id, in.number, in.version = binary.BigEndian.Uint64(said), binary.BigEndian.Uint64(said[16:]), binary.BigEndian.Uint64(said[24:])
+	in.id = binary.BigEndian.Uint64(said)
+	in.number = binary.BigEndian.Uint64(said[16:])
+	in.version = binary.BigEndian.Uint64(said[24:])
 	in.addr = string(hello[helloLen:])
 	if to := binary.BigEndian.Uint64(said[8:]); to != own {
 		return nil, fmt.Errorf("it wants server %d, this is %d", to, own)

@@ -167,7 +167,12 @@ func (l *link) handshake(nc net.Conn) error {
 // closed the connection; it ends when the connection is closed.
 func (l *link) serve(nc net.Conn) {
 	l.mu.Lock()
-	l.conn, l.try, l.busy, l.queue, l.snaps, l.lost = nc, socket.TryWriter(nc), false, nil, 0, false
+	l.conn = nc
+	l.try = socket.TryWriter(nc)
+	l.busy = false
+	l.queue = nil
+	l.snaps = 0
+	l.lost = false
 	l.mu.Unlock()
 	l.up.Store(true)
 	l.n.mu.Lock()
@@ -238,8 +243,12 @@ func (l *link) flush() {
 		wake(l.more)
 		return
 	}
-	b, nc, try := l.queue, l.conn, l.try
-	l.busy, l.queue, l.spare = true, l.spare[:0], nil
+	b := l.queue
+	nc := l.conn
+	try := l.try
+	l.busy = true
+	l.queue = l.spare[:0]
+	l.spare = nil
 	l.mu.Unlock()
 	n, err := try(b)
 	l.mu.Lock()

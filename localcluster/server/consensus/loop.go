@@ -102,8 +102,20 @@ func (n *Node) sleepTicks() int {
 // anything.
 func (n *Node) takeInputs() bool {
 	n.mu.Lock()
-	inbox, batches, broken, connected, sent, snap, to := n.inbox, n.batches, n.broken, n.connected, n.sent, n.snapshot, n.transfer
-	n.inbox, n.batches, n.broken, n.connected, n.sent, n.snapshot, n.transfer = nil, nil, nil, nil, nil, nil, 0
+	inbox := n.inbox
+	batches := n.batches
+	broken := n.broken
+	connected := n.connected
+	sent := n.sent
+	snap := n.snapshot
+	to := n.transfer
+	n.inbox = nil
+	n.batches = nil
+	n.broken = nil
+	n.connected = nil
+	n.sent = nil
+	n.snapshot = nil
+	n.transfer = 0
 	if k := len(batches); k > 0 {
 		n.lastBatchSize = len(batches[k-1])
 	}

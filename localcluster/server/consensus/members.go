@@ -160,7 +160,9 @@ func (r *reader) members() []member {
 		m := member{Peer: Peer{ID: r.uint()}, since: r.uint()}
 		role := r.byte()
 		m.Observer, m.left = role != roleVoter, role == roleLeft
-		m.Addr, m.Election, m.Client = string(r.bytes()), string(r.bytes()), string(r.bytes())
+		m.Addr = string(r.bytes())
+		m.Election = string(r.bytes())
+		m.Client = string(r.bytes())
 		if r.short {
 			return nil
 		}

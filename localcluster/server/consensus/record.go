@@ -76,10 +76,14 @@ func (p *replayedLog) read(data []byte) error {
 	for len(r.b) > 0 && !r.short {
 		switch kind := r.byte(); kind {
 		case itemHard:
-			term, vote, commit := r.uint(), r.uint(), r.uint()
+			term := r.uint()
+			vote := r.uint()
+			commit := r.uint()
 			p.hard = &pb.HardState{Term: &term, Vote: &vote, Commit: &commit}
 		case itemEntry:
-			index, term, typ := r.uint(), r.uint(), pb.EntryType(r.byte())
+			index := r.uint()
+			term := r.uint()
+			typ := pb.EntryType(r.byte())
 			e := &pb.Entry{Index: &index, Term: &term, Type: &typ, Data: r.bytes()}
 			if r.short {
 				break

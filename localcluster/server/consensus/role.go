@@ -33,7 +33,9 @@ func (n *Node) campaignEarly() {
 	if me := find(m.now, n.cfg.ID); me == nil || me.Observer || m.next != nil || n.isRemoved() {
 		return
 	}
-	reach, rank, voters := 1, 0, 0
+	reach := 1
+	rank := 0
+	voters := 0
 	for _, p := range m.now {
 		if p.Observer {
 			continue
@@ -51,7 +53,8 @@ func (n *Node) campaignEarly() {
 		n.campaigns = 0
 		return
 	}
-	if n.campaigns++; n.campaigns > 6*rank {
+	n.campaigns++
+	if n.campaigns > 6*rank {
 		_ = n.rn.Campaign() // it fails if this node cannot be a candidate
 	}
 }

@@ -80,7 +80,8 @@ func (s *storage) trimAtRest(applied uint64) {
 		s.lastApplied, s.ticksAtRest = applied, 0
 		return
 	}
-	if s.ticksAtRest++; s.ticksAtRest != restTicks || s.held < 2*restBytes {
+	s.ticksAtRest++
+	if s.ticksAtRest != restTicks || s.held < 2*restBytes {
 		return
 	}
 	first, err := s.FirstIndex()

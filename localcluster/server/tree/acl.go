@@ -99,7 +99,8 @@ func (e *Guard) String() string { return fmt.Sprint(e.list) }
 // drop removes a reference.
 func (a *acls) drop(id int32) {
 	e := a.all[id]
-	if e.users--; e.users > 0 {
+	e.users--
+	if e.users > 0 {
 		return
 	}
 	delete(a.ids, e.raw)
@@ -125,7 +126,8 @@ func (e *Guard) Permits(perm wire.Perm, who []byte) bool {
 	}
 	var ids wire.Identities
 	d := wire.NewDecoder(who)
-	if ids.Decode(&d); d.Err() != nil {
+	ids.Decode(&d)
+	if d.Err() != nil {
 		return false
 	}
 	if slices.ContainsFunc(ids, func(id wire.Identity) bool { return id.Scheme == superScheme }) {

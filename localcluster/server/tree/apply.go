@@ -144,7 +144,9 @@ func (t *Tree) applyMulti(txn *Txn, d *wire.Decoder, res *Result) {
 	failed := wire.CodeOK
 	at := 0
 	for {
-		op, done, _ := wire.Op(d.Int32()), d.Bool(), d.Int32()
+		op := wire.Op(d.Int32())
+		done := d.Bool()
+		d.Int32() // the error code, which a request does not use
 		if d.Err() != nil {
 			t.rollBack(res)
 			res.Code, res.Multi = wire.CodeMarshallingError, res.Multi[:0]
@@ -228,7 +230,10 @@ func (t *Tree) endMulti() {
 	}
 	clear(t.undo)
 	clear(t.books)
-	t.multi, t.undo, t.books, t.dropped = false, t.undo[:0], t.books[:0], t.dropped[:0]
+	t.multi = false
+	t.undo = t.undo[:0]
+	t.books = t.books[:0]
+	t.dropped = t.dropped[:0]
 }
 
 // createSession opens a session with the id and password that its first server has chosen. A second proposal of it
@@ -240,7 +245,8 @@ func (t *Tree) createSession(txn *Txn, res *Result) {
 	res.Zxid = t.next(txn.Term)
 	var r wire.SessionRecord
 	d := wire.NewDecoder(txn.Body)
-	if r.Decode(&d); d.Err() != nil {
+	r.Decode(&d)
+	if d.Err() != nil {
 		res.Code = wire.CodeMarshallingError
 		return
 	}

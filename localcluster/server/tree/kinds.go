@@ -98,7 +98,9 @@ func (n *Node) Collect() []byte {
 func (t *Tree) collect(txn *Txn, res *Result) {
 	d := wire.NewDecoder(txn.Body)
 	n := t.Node(d.String())
-	czxid, mzxid, pzxid := d.Int64(), d.Int64(), d.Int64()
+	czxid := d.Int64()
+	mzxid := d.Int64()
+	pzxid := d.Int64()
 	switch {
 	case d.Err() != nil:
 		res.Code = wire.CodeMarshallingError

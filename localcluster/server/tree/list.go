@@ -19,7 +19,9 @@ func (t *Tree) SessionCount() int { return len(t.sessions) }
 // the password of old, which t may lack.
 func (t *Tree) Succeed(old *Tree, term uint64) {
 	t.zxid = max(t.zxid, old.next(term))
-	t.members, t.configVersion, t.pending = old.members, old.configVersion, old.pending
+	t.members = old.members
+	t.configVersion = old.configVersion
+	t.pending = old.pending
 	for id, s := range t.sessions {
 		if was := old.sessions[id]; was != nil {
 			s.Password = was.Password

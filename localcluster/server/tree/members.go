@@ -27,7 +27,9 @@ type Member struct {
 
 // line returns the value of "server.N=".
 func (m Member) line() string {
-	role, election, client := "participant", m.Election, m.Client
+	role := "participant"
+	election := m.Election
+	client := m.Client
 	if m.Observer {
 		role = "observer"
 	}

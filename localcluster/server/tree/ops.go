@@ -201,7 +201,10 @@ func (t *Tree) setData(txn *Txn, d *wire.Decoder, res *Result, out *wire.MultiRe
 	if t.multi {
 		t.undo = append(t.undo, func() {
 			t.dataSize -= more
-			n.data, n.version, n.mzxid, n.mtime = data, old.version, old.mzxid, old.mtime
+			n.data = data
+			n.version = old.version
+			n.mzxid = old.mzxid
+			n.mtime = old.mtime
 		})
 	}
 	t.charge(n.path, more, 0)

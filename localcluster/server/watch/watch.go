@@ -181,11 +181,13 @@ func (t *Table[W]) take(at key, w W, m Mode) bool {
 		ws[w] = left
 		return true
 	}
-	if delete(ws, w); len(ws) == 0 {
+	delete(ws, w)
+	if len(ws) == 0 {
 		delete(t.byPath[at.kind], at.path)
 	}
 	keys := t.byW[w]
-	if delete(keys, at); len(keys) == 0 {
+	delete(keys, at)
+	if len(keys) == 0 {
 		delete(t.byW, w)
 	}
 	t.total--

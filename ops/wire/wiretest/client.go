@@ -164,7 +164,8 @@ func (c *Client) Event() wire.WatcherEvent {
 	}
 	var e wire.WatcherEvent
 	d := wire.NewDecoder(r.Body)
-	if e.Decode(&d); d.Err() != nil {
+	e.Decode(&d)
+	if d.Err() != nil {
 		c.t.Fatal(d.Err())
 	}
 	return e
@@ -219,7 +220,8 @@ func Data(t testing.TB, r Reply) (string, wire.Stat) {
 	t.Helper()
 	var g wire.GetDataResponse
 	d := wire.NewDecoder(r.Body)
-	if g.Decode(&d); d.Err() != nil || r.Err != wire.CodeOK {
+	g.Decode(&d)
+	if d.Err() != nil || r.Err != wire.CodeOK {
 		t.Fatalf("getData: %v, %v", r.Err, d.Err())
 	}
 	return string(g.Data), g.Stat

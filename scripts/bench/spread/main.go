@@ -43,7 +43,9 @@ func run(ctx context.Context) error {
 		return err
 	}
 	defer func() { _ = cluster.Down(ctx, false) }() // it ends with this process at the latest
-	random, inTurn, share := make([]float64, rounds), make([]float64, rounds), make([]float64, rounds)
+	random := make([]float64, rounds)
+	inTurn := make([]float64, rounds)
+	share := make([]float64, rounds)
 	for i := range rounds {
 		dice := rand.New(rand.NewPCG(uint64(i), 0))
 		skewed, equal := make([]time.Duration, tasks), make([]time.Duration, tasks)

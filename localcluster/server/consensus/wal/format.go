@@ -69,6 +69,8 @@ func header(seg []byte) (salt, number, first uint64, ok bool) {
 	if len(seg) < headerLen {
 		return 0, 0, 0, false
 	}
-	salt, number, first = binary.LittleEndian.Uint64(seg[8:]), binary.LittleEndian.Uint64(seg[16:]), binary.LittleEndian.Uint64(seg[24:])
+	salt = binary.LittleEndian.Uint64(seg[8:])
+	number = binary.LittleEndian.Uint64(seg[16:])
+	first = binary.LittleEndian.Uint64(seg[24:])
 	return salt, number, first, bytes.Equal(seg[:headerLen], appendHeader(nil, salt, number, first))
 }
