@@ -5,11 +5,12 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/zooctl/zooctl/internal/lazyregexp"
 )
 
 // ErrClientsUnavailable means that no server lists its clients.
@@ -92,12 +93,12 @@ func AskClients(ctx context.Context, server string, secure *TLS, adminPort int) 
 // A line of cons describes a client: "
 // /127.0.0.1:33262[1](queued=0,recved=6,sent=6,sid=0x100010ff9c00001,lop=PING,…)". ClickHouse Keeper
 // writes neither the slash nor the brackets.
-var consLine = regexp.MustCompile(`(?m)^\s*/?([^\n(]+:\d+)(?:\[[0-9a-f]+\])?\(([^\n]*)\)\r?$`)
+var consLine = lazyregexp.New(`(?m)^\s*/?([^\n(]+:\d+)(?:\[[0-9a-f]+\])?\(([^\n]*)\)\r?$`)
 
 // parseCons parses the answer to cons.
 func parseCons(text string) []Client {
 	var all []Client
-	for _, m := range consLine.FindAllStringSubmatch(text, -1) {
+	for _, m := range consLine().FindAllStringSubmatch(text, -1) {
 		all = append(all, parseClient(m[1], m[2]))
 	}
 	return all

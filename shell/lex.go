@@ -5,9 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"regexp"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/zooctl/zooctl/internal/lazyregexp"
 )
 
 // rules select how a line is split.
@@ -79,7 +80,7 @@ func (l *lexer) tokens() []token {
 }
 
 // hereDocument matches <<EOF, with or without quotes; without them, there is no expansion either.
-var hereDocument = regexp.MustCompile(`^<<(?:(\w+)|'(\w+)'|"(\w+)")(?:\s|;\s|;?$)`)
+var hereDocument = lazyregexp.New(`^<<(?:(\w+)|'(\w+)'|"(\w+)")(?:\s|;\s|;?$)`)
 
 // bodies reads the lines for each <<EOF of the line before offset i, and returns the offset after them.
 func (l *lexer) bodies(i int) int {
@@ -114,7 +115,7 @@ func (l *lexer) word(from int, first bool) token {
 	if to := l.jsonEnd(from); to > 0 {
 		return token{text: l.line[from:to], from: from, to: to}
 	}
-	if m := hereDocument.FindStringSubmatch(l.line[from:min(len(l.line), from+maxMark)]); m != nil && l.rules == typed {
+	if m := hereDocument().FindStringSubmatch(l.line[from:min(len(l.line), from+maxMark)]); m != nil && l.rules == typed {
 		l.here = append(l.here, len(l.all))
 		return token{text: m[1] + m[2] + m[3], from: from, to: from + len(strings.TrimRight(m[0], "; \t\r\n")), here: true}
 	}
@@ -139,15 +140,15 @@ func (l *lexer) word(from int, first bool) token {
 }
 
 var (
-	toFile     = regexp.MustCompile(`^(>>?)[\w/.~$'"[:^ascii:]]`)
-	comparison = regexp.MustCompile(`^>(\d+(\.\d+)?[A-Za-z]{0,3})+;?(\s|$)`)
+	toFile     = lazyregexp.New(`^(>>?)[\w/.~$'"[:^ascii:]]`)
+	comparison = lazyregexp.New(`^>(\d+(\.\d+)?[A-Za-z]{0,3})+;?(\s|$)`)
 )
 
 // redirection returns the operator if text begins like >FILE or >>FILE. A comparison with a number,
 // such as >3 or >=1k, is a word.
 func redirection(text string) string {
-	m := toFile.FindStringSubmatch(text)
-	if m == nil || comparison.MatchString(text) {
+	m := toFile().FindStringSubmatch(text)
+	if m == nil || comparison().MatchString(text) {
 		return ""
 	}
 	return m[1]
@@ -241,12 +242,12 @@ func (w *wordReader) misplace(at int) {
 func (w *wordReader) isPath() bool { return strings.HasPrefix(w.text.String(), "/") }
 
 // flagBefore matches the text before the quoted value of a flag: --name= or -n.
-var flagBefore = regexp.MustCompile(`^(--?[A-Za-z][\w.-]*=|-[A-Za-z])$`)
+var flagBefore = lazyregexp.New(`^(--?[A-Za-z][\w.-]*=|-[A-Za-z])$`)
 
 // mayQuote reports whether a quote at this offset can only be syntax: at the start of the word, after another
 // quote, at the start of a name in a path, or at the start of a flag's value.
 func (w *wordReader) mayQuote() bool {
-	return !w.bare || w.closed || w.isPath() && w.line[w.at-1] == '/' || flagBefore.MatchString(w.line[w.from:w.at]) || w.definesAlias()
+	return !w.bare || w.closed || w.isPath() && w.line[w.at-1] == '/' || flagBefore().MatchString(w.line[w.from:w.at]) || w.definesAlias()
 }
 
 // definesAlias reports whether the command so far is "alias NAME=".

@@ -2,12 +2,13 @@ package cli
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"github.com/zooctl/zooctl/internal/lazyregexp"
 )
 
 // argumentKind is what an argument names. The synopsis of a command tells it, so that all commands
@@ -120,11 +121,11 @@ func onlyReads(cmd *cobra.Command) bool {
 }
 
 // otherEnsemble matches a side such as CONTEXT:/path or HOST:PORT/path.
-var otherEnsemble = regexp.MustCompile(`^([^/@][^/]*:\d*)(/.*)$`)
+var otherEnsemble = lazyregexp.New(`^([^/@][^/]*:\d*)(/.*)$`)
 
 // resolveSide decides whether a relative name is a znode or a local folder.
 func (a *App) resolveSide(cmd *cobra.Command, arg string) (string, error) {
-	if m := otherEnsemble.FindStringSubmatch(arg); m != nil {
+	if m := otherEnsemble().FindStringSubmatch(arg); m != nil {
 		return m[1] + a.withoutFinalSlash(cmd, m[2]), nil
 	}
 	switch {
@@ -202,7 +203,7 @@ func (a *App) completePathFlag(root *cobra.Command) {
 // completeSide offers what resolveSide takes the word for. It asks the ensemble of a context, but
 // no server that is only half typed.
 func (a *App) completeSide(cmd *cobra.Command, word string) ([]string, cobra.ShellCompDirective) {
-	if m := otherEnsemble.FindStringSubmatch(word); m != nil {
+	if m := otherEnsemble().FindStringSubmatch(word); m != nil {
 		name, ok := strings.CutSuffix(m[1], ":")
 		if !ok {
 			return nil, cobra.ShellCompDirectiveNoFileComp

@@ -8,13 +8,13 @@ import (
 	"io"
 	"os"
 	"os/exec"
-	"regexp"
 	"strings"
 	"syscall"
 
 	"golang.org/x/term"
 
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/lazyregexp"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
@@ -101,13 +101,13 @@ func (p *pager) Write(b []byte) (int, error) {
 	return len(b), err
 }
 
-var colourSequence = regexp.MustCompile("\x1b\\[[0-9;]*m")
+var colourSequence = lazyregexp.New("\x1b\\[[0-9;]*m")
 
 // fits reports whether the window has room for the held output and the next prompt.
 func (p *pager) fits() bool {
 	rows := p.rows
 	for line := range bytes.Lines(p.held.Bytes()) {
-		width := render.Width(string(colourSequence.ReplaceAll(line, nil)))
+		width := render.Width(string(colourSequence().ReplaceAll(line, nil)))
 		rows -= 1 + max(0, width-1)/p.columns
 		if rows <= 0 {
 			return false

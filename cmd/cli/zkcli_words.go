@@ -1,9 +1,10 @@
 package cli
 
 import (
-	"regexp"
 	"strconv"
 	"strings"
+
+	"github.com/zooctl/zooctl/internal/lazyregexp"
 )
 
 // zkCliWord is a command as it is typed in zkCli.sh, in terms of zooctl.
@@ -52,6 +53,6 @@ func asMode(value string) string {
 func asVersion(arg string) (string, bool) { return "--version=" + arg, isNumber(arg) }
 
 // aclList matches a list of ACL entries, but not a word of an unquoted value.
-var aclList = regexp.MustCompile(`^[a-z0-9]+:[^ ]*:[cdrwa]+$`)
+var aclList = lazyregexp.New(`^[a-z0-9]+:[^ ]*:[cdrwa]+$`)
 
-func asACL(arg string) (string, bool) { return "--acl=" + arg, aclList.MatchString(arg) }
+func asACL(arg string) (string, bool) { return "--acl=" + arg, aclList().MatchString(arg) }

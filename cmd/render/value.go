@@ -6,12 +6,12 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/url"
-	"regexp"
 	"strings"
 	"unicode/utf8"
 
 	"github.com/tidwall/pretty"
 
+	"github.com/zooctl/zooctl/internal/lazyregexp"
 	"github.com/zooctl/zooctl/ops/content"
 )
 
@@ -124,13 +124,13 @@ func (v *value) setText(data []byte) {
 	var indented bytes.Buffer
 	v.json = len(start) > 0 && (start[0] == '{' || start[0] == '[') && !isDeep(start) && json.Indent(&indented, start, "", "  ") == nil
 	if v.json {
-		data = flatArray.ReplaceAllFunc(indented.Bytes(), joinIfShort)
+		data = flatArray().ReplaceAllFunc(indented.Bytes(), joinIfShort)
 	}
 	v.text = escape(string(data), "\n\t")
 }
 
 // flatArray matches an indented array in which no line opens another array or object.
-var flatArray = regexp.MustCompile(`\[\n(?:.*[^\[{\n]\n)+? *\]`)
+var flatArray = lazyregexp.New(`\[\n(?:.*[^\[{\n]\n)+? *\]`)
 
 func joinIfShort(array []byte) []byte {
 	var elements [][]byte

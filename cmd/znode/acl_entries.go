@@ -3,12 +3,12 @@ package znode
 import (
 	"context"
 	"encoding/base64"
-	"regexp"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/internal/lazyregexp"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 )
@@ -20,13 +20,13 @@ and a(dmin), all of them if none are given. The password of digest:bob is typed,
 comes from digest:bob:@FILE or digest:bob:env:VAR; only its hash is sent.`
 
 // entryStart is the comma between two entries. Ids of certificates contain commas, too.
-var entryStart = regexp.MustCompile(`,(world|auth|digest|ip|sasl|x509|super):`)
+var entryStart = lazyregexp.New(`,(world|auth|digest|ip|sasl|x509|super):`)
 
 // splitEntries splits a list as zkCli.sh takes it.
 func splitEntries(list string) []string {
 	var all []string
 	for {
-		at := entryStart.FindStringIndex(list)
+		at := entryStart().FindStringIndex(list)
 		if at == nil {
 			return append(all, list)
 		}

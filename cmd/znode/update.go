@@ -3,13 +3,13 @@ package znode
 import (
 	"bytes"
 	"errors"
-	"regexp"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/lazyregexp"
 	"github.com/zooctl/zooctl/ops/content"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
@@ -103,10 +103,10 @@ func setFields(cmd *cobra.Command, assignments []string) (func([]byte) ([]byte, 
 }
 
 // fieldName ends at the first "=" outside quotes.
-var fieldName = regexp.MustCompile(`^(\."(\\.|[^"\\])*"|[^=])*`)
+var fieldName = lazyregexp.New(`^(\."(\\.|[^"\\])*"|[^=])*`)
 
 func cutAssignment(text string) (name, value string, ok bool) {
-	name = fieldName.FindString(text)
+	name = fieldName().FindString(text)
 	value, ok = strings.CutPrefix(text[len(name):], "=")
 	return name, value, ok
 }

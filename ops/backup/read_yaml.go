@@ -5,11 +5,11 @@ import (
 	"bytes"
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/zooctl/zooctl/internal/lazyregexp"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -119,7 +119,7 @@ type yamlLines struct {
 
 // droppedValue matches a value that YAML reads as a comment, such as #ff0000, as an empty tag, or as a
 // structure.
-var droppedValue = regexp.MustCompile(`^data:[ \t]+(#\S|!\s|[{\[])`)
+var droppedValue = lazyregexp.New(`^data:[ \t]+(#\S|!\s|[{\[])`)
 
 func (y *yamlLines) Read(p []byte) (int, error) {
 	if len(y.pending) == 0 && y.refusal == nil {
@@ -150,7 +150,7 @@ func (y *yamlLines) check(line []byte) error {
 			return errRepeated("path")
 		}
 		y.hasPath = true
-	case droppedValue.Match(line):
+	case droppedValue().Match(line):
 		return errUnquoted("data")
 	}
 	y.items++

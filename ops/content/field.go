@@ -5,11 +5,12 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"regexp"
 	"strings"
 
 	"github.com/tidwall/gjson"
 	"github.com/tidwall/sjson"
+
+	"github.com/zooctl/zooctl/internal/lazyregexp"
 )
 
 // The errors of this package.
@@ -106,15 +107,15 @@ func SetField(data []byte, field FieldPath, value string) ([]byte, error) {
 }
 
 // fieldPart matches each part of a FieldPath.
-var fieldPart = regexp.MustCompile(`(?s)(\\.|[^.\\])+`)
+var fieldPart = lazyregexp.New(`(?s)(\\.|[^.\\])+`)
 
 // numericKey matches a part that [ParseField] has marked as a key, although it looks like an index.
-var numericKey = regexp.MustCompile(`^\\[-0-9]+$`)
+var numericKey = lazyregexp.New(`^\\[-0-9]+$`)
 
 // plainKeys returns field for reading, where the data decides between a key and an index.
 func plainKeys(field FieldPath) string {
-	return fieldPart.ReplaceAllStringFunc(string(field), func(part string) string {
-		if numericKey.MatchString(part) {
+	return fieldPart().ReplaceAllStringFunc(string(field), func(part string) string {
+		if numericKey().MatchString(part) {
 			return part[1:]
 		}
 		return part
@@ -125,7 +126,7 @@ func plainKeys(field FieldPath) string {
 // numeric name is an index only in a list that exists.
 func forceKeys(data []byte, field FieldPath) string {
 	parent := gjson.ParseBytes(data)
-	return fieldPart.ReplaceAllStringFunc(string(field), func(part string) string {
+	return fieldPart().ReplaceAllStringFunc(string(field), func(part string) string {
 		plain := plainKeys(FieldPath(part))
 		isKey := plain != part && !parent.IsArray()
 		parent = parent.Get(plain)

@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/lazyregexp"
 	"github.com/zooctl/zooctl/internal/pattern"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -37,19 +38,19 @@ func (f *Filter) Name(text string) error {
 // Regex requires that a regular expression matches in the path.
 func (f *Filter) Regex(text string) error {
 	re, err := regexp.Compile(text)
-	if err == nil && !matchesEveryPath.MatchString(text) {
+	if err == nil && !matchesEveryPath().MatchString(text) {
 		f.byPath = append(f.byPath, re.MatchString)
 	}
 	return err
 }
 
 // matchesEveryPath recognizes what an empty variable leaves of expressions such as "^/$APP.*".
-var matchesEveryPath = regexp.MustCompile(`^(\$|\^?/?((\.\*)+\$?)?)$`)
+var matchesEveryPath = lazyregexp.New(`^(\$|\^?/?((\.\*)+\$?)?)$`)
 
-var sequenceNumber = regexp.MustCompile(`\d{10}$`)
+var sequenceNumber = lazyregexp.New(`\d{10}$`)
 
 // Sequential requires a name that ends with a sequence number.
-func (f *Filter) Sequential() { f.byPath = append(f.byPath, sequenceNumber.MatchString) }
+func (f *Filter) Sequential() { f.byPath = append(f.byPath, sequenceNumber().MatchString) }
 
 // Ephemeral requires an ephemeral znode.
 func (f *Filter) Ephemeral() {
