@@ -18,6 +18,18 @@ func number(n int64) string {
 
 func percent(n int64) string { return fmt.Sprintf("%d %%", n) }
 
+func bytes(n int64) string {
+	switch {
+	case n >= 1_000_000_000:
+		return fmt.Sprintf("%.1f GB", float64(n)/1e9)
+	case n >= 1_000_000:
+		return fmt.Sprintf("%.1f MB", float64(n)/1e6)
+	case n >= 1000:
+		return fmt.Sprintf("%d kB", n/1000)
+	}
+	return fmt.Sprintf("%d bytes", n)
+}
+
 func millis(n int64) string { return (time.Duration(n) * time.Millisecond).String() }
 
 // age writes a number of seconds in its largest unit.

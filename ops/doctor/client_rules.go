@@ -10,7 +10,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/bytesize"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/health"
 )
@@ -188,7 +187,7 @@ func (s *examination) heavyWatchers(limit int64) []evidence {
 		if l := loads[session]; s.nearBuffer(l.bytes, limit) {
 			all = append(all, evidence{
 				cmp.Or(addresses[session], fmt.Sprintf("session 0x%x", uint64(session))),
-				fmt.Sprintf("session 0x%x watches %s znodes, whose paths have %s", uint64(session), number(int64(l.paths)), bytesize.Format(int64(l.bytes))),
+				fmt.Sprintf("session 0x%x watches %s znodes, whose paths have %s", uint64(session), number(int64(l.paths)), bytes(int64(l.bytes))),
 			})
 		}
 	}

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/bytesize"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/internal/sequence"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -21,13 +20,13 @@ const oldAge = 7 * 24 * time.Hour
 var znodeRules = []Rule{
 	{
 		ID: "large-znode", Severity: Warning, Looks: "the data of each znode",
-		when: "more than %s", limit: 100_000, show: bytesize.Format, Source: programmers + ", Data Access: znodes are for kilobytes",
+		when: "more than %s", limit: 100_000, show: bytes, Source: programmers + ", Data Access: znodes are for kilobytes",
 		Advice: "keep the data elsewhere, and its address in the znode",
 		znode: func(_ *examination, z *znode, limit int64) string {
 			if int64(z.stat.DataLength) <= limit {
 				return ""
 			}
-			return bytesize.Format(int64(z.stat.DataLength)) + " of data"
+			return bytes(int64(z.stat.DataLength)) + " of data"
 		},
 	},
 	{
@@ -79,7 +78,7 @@ var znodeRules = []Rule{
 				if !s.nearBuffer(h.bytes, limit) {
 					return ""
 				}
-				return fmt.Sprintf("%s of paths of %s ephemeral znodes, such as %s", bytesize.Format(int64(h.bytes)), number(int64(h.znodes)), h.example)
+				return fmt.Sprintf("%s of paths of %s ephemeral znodes, such as %s", bytes(int64(h.bytes)), number(int64(h.znodes)), h.example)
 			})
 		},
 	},
@@ -109,7 +108,7 @@ func nearMaxBuffer(s *examination, z *znode, limit int64) string {
 		names += len(name) + recordBytes
 	}
 	of := func(size int, what string) string {
-		return fmt.Sprintf("%s of %s, %d %% of %s", bytesize.Format(int64(size)), what, size*100/s.MaxBuffer, bytesize.Format(int64(s.MaxBuffer)))
+		return fmt.Sprintf("%s of %s, %d %% of %s", bytes(int64(size)), what, size*100/s.MaxBuffer, bytes(int64(s.MaxBuffer)))
 	}
 	switch {
 	case s.nearBuffer(int(z.stat.DataLength), limit):
