@@ -49,7 +49,7 @@ func TestWalksSpareSmallHeaps(t *testing.T) {
 	for _, line := range []string{
 		"ls -R /t", "ls -l /t", "tree /t", "count /t", "find /t --name z1", "du /t", "grep nowhere /t", "get /t/*",
 		"acl get --recursive /t", "doctor /t --deep", "export /t t.json -o json", "diff /t @t.json", "plan t.json", "apply t.json",
-		"import t.json", "mirror /t folder --once", "cp /t " + elsewhere + "/t", "rm -r /t --yes",
+		"import t.json", "mirror /t folder --once", "context add other --servers " + elsewhere, "cp /t other:/t", "rm -r /t --yes",
 	} {
 		cmd := exec.Command(os.Args[0], strings.Fields(line)...)
 		cmd.Env = append(os.Environ(), "ZOOCTL_TEST_MAIN=1", "ZOOCTL_SERVERS="+other.Server(), "HOME="+home, "XDG_STATE_HOME=", "XDG_CONFIG_HOME=")

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/backoff"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes"
@@ -15,12 +16,13 @@ import (
 // lead takes part in the election, and distributes tasks whenever this session is elected, until
 // ctx or the session ends.
 func lead(ctx context.Context, p pool, name string, tell func(string, ...any)) {
+	var pause backoff.Pauses
 	for ctx.Err() == nil && p.c.Err() == nil {
 		err := term(ctx, p, name, tell)
 		if err != nil && ctx.Err() == nil && p.c.Err() == nil && !ops.Transient(err) && !errors.Is(err, lease.ErrDeleted) {
 			tell("not distributing tasks: %v", err)
 		}
-		ops.Pause(ctx, ops.RetryPause)
+		ops.Pause(ctx, pause.Next())
 	}
 }
 
@@ -66,6 +68,7 @@ func (d *dispatcher) serve(ctx context.Context) error {
 	defer cancel()
 	d.done = ctx.Done()
 	started := false
+	var pause backoff.Pauses
 	for ctx.Err() == nil {
 		var err error
 		if !started {
@@ -84,7 +87,7 @@ func (d *dispatcher) serve(ctx context.Context) error {
 		default: // the view was out of date, or there is no server
 			if ctx.Err() == nil && !ops.Transient(err) && !isConflict(err) {
 				d.tell("cannot distribute tasks: %v", err)
-				ops.Pause(ctx, ops.RetryPause)
+				ops.Pause(ctx, pause.Next())
 			}
 			_ = d.c.Sync(ctx, d.path) // the next read must see the changes that this view lacks
 			d.readAgain()

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/zooctl/zooctl/internal/backoff"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -111,6 +112,7 @@ func (s *jobs) update(names []string) (fresh []string) {
 
 // receive keeps the jobs equal to the list of tasks that the dispatcher has given to the worker.
 func (w *worker) receive(ctx context.Context, stop context.CancelCauseFunc) {
+	var pause backoff.Pauses
 	for ctx.Err() == nil {
 		names, _, events, err := w.c.ChildrenW(ctx, w.at(given, w.name))
 		if errors.Is(err, ops.ErrNoNode) {
@@ -121,7 +123,7 @@ func (w *worker) receive(ctx context.Context, stop context.CancelCauseFunc) {
 			err = w.fetch(ctx, w.jobs.update(names))
 		}
 		if err != nil {
-			ops.Pause(ctx, ops.RetryPause)
+			ops.Pause(ctx, pause.Next())
 			continue
 		}
 		select {

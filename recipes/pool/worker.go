@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/backoff"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes"
@@ -222,6 +223,7 @@ func (w *worker) leave(ctx context.Context) {
 // giveBack moves some of this worker's tasks to the waiting ones, in one transaction with more. It
 // tries again until that is done, the dispatcher has done it, or ctx ends.
 func (w *worker) giveBack(ctx context.Context, which func(*entry) bool, more ...wire.MultiOp) {
+	var pause backoff.Pauses
 	for ctx.Err() == nil && w.c.Err() == nil {
 		list, err := w.tasksOf(ctx, w.name)
 		if err == nil {
@@ -241,20 +243,21 @@ func (w *worker) giveBack(ctx context.Context, which func(*entry) bool, more ...
 		if err == nil || errors.Is(err, ops.ErrNoNode) && failedPath(err) == w.at(given, w.name) {
 			return
 		}
-		ops.Pause(ctx, ops.RetryPause)
+		ops.Pause(ctx, pause.Next())
 	}
 }
 
 // awaitDrain stops taking tasks once [Drain] has changed the worker's znode. It stops the worker
 // if that znode is deleted.
 func (w *worker) awaitDrain(ctx context.Context, stop context.CancelCauseFunc) {
+	var pause backoff.Pauses
 	for ctx.Err() == nil {
 		data, _, events, err := w.c.GetW(ctx, w.at(workers, w.name))
 		if errors.Is(err, ops.ErrNoNode) {
 			stop(errRemoved)
 		}
 		if err != nil {
-			ops.Pause(ctx, ops.RetryPause)
+			ops.Pause(ctx, pause.Next())
 			continue
 		}
 		var current profile
