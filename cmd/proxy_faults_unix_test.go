@@ -164,6 +164,19 @@ func TestServerThatClosesEveryConnectionGetsFew(t *testing.T) {
 	}
 }
 
+// This Keeper has no /keeper/api_version, so each unknown operation costs a session.
+func TestLockFallsBackOnAnUnrecognisedKeeper(t *testing.T) {
+	testkind.Slow(t)
+	t.Parallel()
+	lab := newFaultLab(t)
+	rules := faultproxy.Keeper(false)
+	rules.Request = func(r faultproxy.Request) faultproxy.Fate { return faultproxy.Fate{Cut: !r.IsOld()} }
+	got, stderr := lab.run(t.Context(), t, faultproxy.New(t, lab.conn.Server(), rules), "lock run /l -w 1m -- echo ran")
+	if got.status != 0 || got.stdout != "ran\n" {
+		t.Errorf("%+v: %s", got, stderr)
+	}
+}
+
 func TestServerCommandsOnKeeper(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()

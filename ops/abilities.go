@@ -5,7 +5,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -71,6 +73,27 @@ func newAbilities() *abilities {
 	return a
 }
 
+// lastReplaced is the last session of this process that its servers could not resume.
+var lastReplaced atomic.Pointer[Conn]
+
+// inherit continues with what lastReplaced has learnt about the same servers. There an unknown operation costs the
+// session, so no session alone reaches cutsOfUnknownOp.
+func (a *abilities) inherit(servers []string) {
+	last := lastReplaced.Load()
+	if last == nil || !slices.Equal(last.cfg.Servers, servers) {
+		return
+	}
+	for op := range addedIn {
+		last.can.mu.Lock()
+		known := *last.can.ops[op]
+		last.can.mu.Unlock()
+		known.lastCut = nil
+		a.mu.Lock()
+		*a.ops[op] = known
+		a.mu.Unlock()
+	}
+}
+
 // newestOp returns the operation of a request that the fewest servers know.
 func (r *request) newestOp() wire.Op {
 	newest := r.op
@@ -111,6 +134,7 @@ func (c *Conn) serverKind(ctx context.Context) (serverKind, error) {
 	if kind := c.can.knownKind(); kind != kindUnknown {
 		return kind, nil
 	}
+	c.can.inherit(c.cfg.Servers)
 	err := c.repeat(ctx, func(s *zkTransport) error { return c.can.probe(ctx, s) })
 	return c.can.knownKind(), err
 }

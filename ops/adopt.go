@@ -3,6 +3,7 @@ package ops
 import (
 	"bufio"
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -28,6 +29,9 @@ func checkSession(resp wire.ConnectResponse, id int64) error {
 func (s *zkTransport) adopt(a *attempt) error {
 	c := s.c
 	if err := checkSession(a.resp, c.SessionID()); err != nil {
+		if errors.Is(err, errReplaced) {
+			lastReplaced.Store(c)
+		}
 		c.lose(err)
 		a.opened = a.resp.SessionID != 0
 		a.leave()
