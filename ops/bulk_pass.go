@@ -13,7 +13,8 @@ import (
 // The limits of the batches of a pass. A batch is one multiRead, or single requests in one write.
 const (
 	batchesInFlight = 4
-	batchReplyBytes = replyBudget / 2 // so the server works on one batch while the client reads another
+	batchReplyBytes = replyBudget / 2 // at worst: the server works on one batch while the client reads another
+	likelyBytes     = 1 << 20         // of the replies to a batch: a server needs several times their size to build them
 	maxInFrame      = 250             // znodes in a multiRead
 	maxInWrite      = 100             // single requests: at 500 pending ones, a follower of three stops reading from all clients
 )
@@ -38,7 +39,8 @@ type pass struct {
 	mu                    sync.Mutex
 	unread                []*Visit
 	multi                 bool // use multiRead
-	guess                 int  // expected bytes of a result of unknown size
+	guess                 int  // bytes to reserve for a result without a maximum size
+	typical               int  // likely bytes of a result of unknown size
 	received              int  // bytes
 	sampled, sampledBytes int  // the results of unknown size so far
 }
@@ -46,6 +48,7 @@ type pass struct {
 // run reads the znodes.
 func (p *pass) run(ctx context.Context) error {
 	p.guess = firstGuess
+	p.typical = likelyBytes / 2
 	p.small = pacerOf(ctx).SmallValues
 	single := func(op wire.Op) bool { return op != wire.OpGetData && op != wire.OpGetChildren }
 	if len(p.unread) > 1 && !p.watch && !slices.ContainsFunc(p.reads, single) {
@@ -55,7 +58,7 @@ func (p *pass) run(ctx context.Context) error {
 		}
 		p.multi = err == nil
 	}
-	if len(p.unread) > replyBudget/firstGuess && p.enough == 0 && p.guesses(p.unread[0]) {
+	if len(p.unread) > replyBudget/firstGuess && !p.knowsSize(p.unread[0]) {
 		p.unread = scattered(p.unread)
 	}
 	first := p.take()
@@ -81,10 +84,9 @@ func (p *pass) run(ctx context.Context) error {
 	return context.Cause(ctx)
 }
 
-// guesses reports whether the size of a reply about v has no known limit.
-func (p *pass) guesses(v *Visit) bool {
-	last := p.reads[len(p.reads)-1]
-	return last == wire.OpGetACL || !v.hasStat() && last != wire.OpExists && (last != wire.OpGetData || p.small)
+// knowsSize reports whether the size of the replies about v is known beforehand.
+func (p *pass) knowsSize(v *Visit) bool {
+	return p.reads[0] == wire.OpExists || p.reads[0] != wire.OpGetACL && v.hasStat()
 }
 
 // scattered returns znodes in an order in which any part is an even sample of all. Large ones tend to be
@@ -126,11 +128,17 @@ func (p *pass) fit(some []*Visit) (n, size int) {
 	}
 	caution := p.c.budget.caution()
 	room := p.c.batchBytes() // in the request
+	likely := 0
 	for _, v := range some {
 		const overhead = 14 // bytes of a read, besides the path
 		room -= len(p.reads) * (overhead + len(p.c.cfg.Chroot) + len(v.Path))
 		next := p.expect(v, value)
-		if n > 0 && (n >= most/caution || next > batchReplyBytes/caution-size || room < 0) {
+		if p.knowsSize(v) {
+			likely += next
+		} else {
+			likely += p.typical
+		}
+		if n > 0 && (likely > likelyBytes || n >= most/caution || next > batchReplyBytes/caution-size || room < 0) {
 			break
 		}
 		n++
@@ -167,15 +175,17 @@ func listBytes(s Stat) int { return min(int(max(s.NumChildren, 0)), replyBudget/
 func (p *pass) readBatch(ctx context.Context, batch []*Visit) error {
 	var tries attempts
 	most := len(batch)
+	failed := false
 	for len(batch) > 0 {
 		p.mu.Lock()
 		n, size := p.fit(batch[:min(most, len(batch))])
-		multi := p.multi && n > 1
+		multi := p.multi && (n > 1 || !failed) // servers cache the replies to single reads, which doubles large values
 		p.mu.Unlock()
 		first := batch[0].Path
 		left, err := p.exchange(ctx, batch[:n], size, multi)
 		batch = batch[n-len(left):]
 		copy(batch, left)
+		failed = failed || err != nil
 		if len(left) < n {
 			tries = attempts{}
 		}
@@ -253,5 +263,6 @@ func (p *pass) learn(batch []*Visit) {
 	p.received += lists + values
 	p.sampled += len(batch)
 	p.sampledBytes += guessed
+	p.typical = max(p.received/p.sampled, (lists+values)/len(batch))
 	p.guess = max((doubtBytes+2*p.sampledBytes)/p.sampled, guessed/len(batch), leastGuess)
 }

@@ -66,6 +66,9 @@ func TestLargeValuesAfterSmallOnesStayWithinTheBudget(t *testing.T) {
 		if znodes, got := scanSize(t.Context(), t, c, k.opts); znodes != small+large || got != k.bytes {
 			t.Errorf("%s: %d znodes with %d bytes", name, znodes, got)
 		}
+		if n := p.Longest.Load(); n > 4<<20 {
+			t.Errorf("%s: a reply has %d bytes", name, n)
+		}
 		if p.Peak() > 16<<20 || int(p.ReplyBytes.Load()) > k.bytes+size {
 			t.Errorf("%s: %d bytes in flight, %d in all", name, p.Peak(), p.ReplyBytes.Load())
 		}
@@ -88,7 +91,7 @@ func TestLongListsAfterShortOnesStayWithinTheBudget(t *testing.T) {
 func TestDistantServerIsAskedForSizesFirst(t *testing.T) {
 	t.Parallel()
 	direct := dial(t, clustertest.Start(t, 1))
-	plant(t, direct, "/t/a", 400, 1)
+	plant(t, direct, "/t/a", 200, 1) // one batch of the scan, which follows the slow requests
 	var frames atomic.Int32
 	c, _ := behindProxy(t, direct, faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
 		if r.Op == wire.OpMultiRead {
@@ -98,7 +101,7 @@ func TestDistantServerIsAskedForSizesFirst(t *testing.T) {
 		}
 		return faultproxy.Fate{}
 	}})
-	if _, size := scanSize(t.Context(), t, c, ops.ScanOptions{Data: true}); size != 400 || frames.Load() > 10 {
+	if _, size := scanSize(t.Context(), t, c, ops.ScanOptions{Data: true}); size != 200 || frames.Load() > 10 {
 		t.Errorf("%d values in %d requests", size, frames.Load())
 	}
 }

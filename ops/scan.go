@@ -156,6 +156,8 @@ func (s *scan) advance(ctx context.Context) error {
 		if next := s.waiting[top]; next.visit == nil {
 			unread++
 			size += s.cost(next.depth)
+		} else {
+			size += len(next.visit.Data)
 		}
 	}
 	taken := slices.Clone(s.waiting[top:])
@@ -176,12 +178,10 @@ func (s *scan) advance(ctx context.Context) error {
 	}
 	s.waiting = s.waiting[:top]
 	for _, p := range taken {
-		if p.visit == nil {
-			unread--
-			if unread < filled {
-				p.visit = all[unread]
-				s.await(p)
-			}
+		if last := len(filled) - 1; last >= 0 && filled[last].Path == p.path {
+			p.visit = filled[last]
+			filled = filled[:last]
+			s.await(p)
 		}
 		s.waiting = append(s.waiting, p)
 	}

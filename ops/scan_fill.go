@@ -2,16 +2,18 @@ package ops
 
 import (
 	"context"
+	"slices"
 
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// fill reads znodes, and returns how many. It leaves out the last ones if the values take too much memory.
-func (s *scan) fill(ctx context.Context, all []*Visit) (n int, err error) {
+// fill reads znodes, and returns them in their order. It leaves out some, but not the first, if
+// the values take too much memory.
+func (s *scan) fill(ctx context.Context, all []*Visit) (filled []*Visit, err error) {
 	r := reader{c: s.c}
 	if s.opts.ACL { // first, because its Stat gives the size of the value
 		if err := r.each(ctx, all, wire.OpGetACL); err != nil {
-			return 0, err
+			return nil, err
 		}
 	}
 	readable := s.opts.Data // the server has checked the permission to read
@@ -23,11 +25,11 @@ func (s *scan) fill(ctx context.Context, all []*Visit) (n int, err error) {
 		readable = pacerOf(ctx).SmallValues
 	}
 	if err != nil {
-		return 0, err
+		return nil, err
 	}
 	parents := filter(all, func(v *Visit) bool { return !s.atLastLevel(v) && (!readable || v.Stat.NumChildren > 0) })
 	if err := r.each(ctx, parents, wire.OpGetChildren); err != nil {
-		return 0, err
+		return nil, err
 	}
 	switch {
 	case readable:
@@ -38,12 +40,12 @@ func (s *scan) fill(ctx context.Context, all []*Visit) (n int, err error) {
 			v.Stat = Stat{} // only some requests bring it
 		}
 	}
-	return len(all), err
+	return all, err
 }
 
 func (s *scan) atLastLevel(v *Visit) bool { return s.opts.Depth > 0 && v.Depth >= s.opts.Depth }
 
-// readValues reads the values of the first znodes, and returns these znodes.
+// readValues reads values until there are enough, and returns their znodes.
 func (s *scan) readValues(ctx context.Context, all []*Visit) ([]*Visit, error) {
 	r := reader{c: s.c}
 	if err := r.measure(ctx, all); err != nil {
@@ -60,13 +62,19 @@ func (s *scan) readValues(ctx context.Context, all []*Visit) ([]*Visit, error) {
 	if err := p.run(ctx); err != nil {
 		return nil, err
 	}
-	all = all[:len(all)-len(p.unread)]
 	// An ACL must not be older than the Stat with which callers detect changes.
 	var stale []*Visit
 	for i, v := range all {
 		if s.opts.ACL && (v.Stat.Aversion != atACL[i].Aversion || v.Stat.Czxid != atACL[i].Czxid) {
 			stale = append(stale, v)
 		}
+	}
+	if len(p.unread) > 0 {
+		unread := make(map[*Visit]bool)
+		for _, v := range p.unread {
+			unread[v] = true
+		}
+		all = slices.DeleteFunc(all, func(v *Visit) bool { return unread[v] })
 	}
 	return all, r.each(ctx, stale, wire.OpGetACL)
 }

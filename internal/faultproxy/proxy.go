@@ -46,6 +46,7 @@ type Proxy struct {
 	Addr        string
 	Connections atomic.Int32 // that have asked for a session
 	Requests    atomic.Int32
+	Longest     atomic.Int64 // reply, in bytes
 	ReplyBytes  atomic.Int64
 
 	server string
@@ -238,6 +239,7 @@ func (p *Proxy) reply(k *link, frame []byte) []byte {
 	p.ReplyBytes.Add(int64(len(frame)))
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	p.Longest.Store(max(p.Longest.Load(), int64(len(frame))))
 	req, ok := k.pending[h.Xid]
 	if !ok {
 		return frame
