@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -91,4 +92,27 @@ func TestIdleWorkersAndStandbysWriteNothing(t *testing.T) {
 		}
 		return now[wire.OpExists] >= checks+6
 	})
+}
+
+func TestNextSessionEndsTheOneThatWasGivenUp(t *testing.T) {
+	t.Parallel()
+	servers := clustertest.Start(t, 1)
+	proxy := wiretest.NewProxy(t, clustertest.First(servers))
+	var a cli.App
+	old, err := a.DialAfter(t.Context(), ops.Config{Servers: []string{proxy.Addr}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	hold(t, old, "/l").Stop()
+	proxy.Close()
+	proxy.Sever()
+	old.Close() // reaches no server
+	next, err := a.DialAfter(t.Context(), ops.Config{Servers: []string{clustertest.First(servers)}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer next.Close()
+	if left := clustertest.Children(t, next, "/l"); len(left) > 0 {
+		t.Errorf("the old session still has %q", left)
+	}
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/progress"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/gate"
+	"github.com/zooctl/zooctl/ops"
 )
 
 // App is the input, output and settings of one command line. State that outlives a line is in ShellState.
@@ -63,9 +64,10 @@ type line struct {
 	confirmed bool       // the user has agreed to its writes
 	unsaved   *gate.Mark // nil unless the command does its own writing
 
-	service      bool     // waits for servers indefinitely
-	chosenBefore bool     // the ensemble is that of 'context use': nothing on the line or in the environment named it
-	Running      runFlags // the flags of commands that run another under a lock
+	lastSession  *ops.Ticket // of WithSession; see DialAfter
+	service      bool        // waits for servers indefinitely
+	chosenBefore bool        // the ensemble is that of 'context use': nothing on the line or in the environment named it
+	Running      runFlags    // the flags of commands that run another under a lock
 }
 
 // New returns an App with nothing set, for the line that starts a program. newRoot makes the

@@ -73,7 +73,7 @@ func (a *App) WithSessionFor(ctx context.Context, wait time.Duration, late error
 	if a.Line.chosenBefore && !a.Answerable {
 		a.Notice("this works on " + a.Line.Target.name + ", which 'context use' has chosen; --context names it in scripts")
 	}
-	conn, err := ops.Dial(ctx, c)
+	conn, err := a.DialAfter(ctx, c)
 	if err != nil {
 		return err
 	}
@@ -87,10 +87,27 @@ func (a *App) WithSessionFor(ctx context.Context, wait time.Duration, late error
 			return err
 		}
 		a.Notice("the session was lost; continuing with a new one")
-		if conn, err = ops.Dial(waiting, c); err != nil {
+		if conn, err = a.DialAfter(waiting, c); err != nil {
 			return TimeoutCause(waiting, err)
 		}
 	}
+}
+
+// DialAfter opens the next session of a line that has finished all work on its last one. It also ends that
+// one: if it was given up during an outage, it would keep its locks for a whole timeout afterwards.
+func (a *App) DialAfter(ctx context.Context, c ops.Config) (*ops.Conn, error) {
+	conn, err := ops.Dial(ctx, c)
+	if err != nil {
+		return nil, err
+	}
+	if last := a.Line.lastSession; last != nil {
+		ctx, cancel := context.WithTimeout(ctx, ops.DefaultConnectTimeout)
+		defer cancel()
+		last.Servers = []string{conn.Server()}
+		_ = last.End(ctx) // otherwise it expires
+	}
+	a.Line.lastSession = new(conn.Ticket())
+	return conn, nil
 }
 
 // StartGuard starts a guard process that closes the session if zooctl is killed, so that waiters go

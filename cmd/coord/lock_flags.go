@@ -152,6 +152,9 @@ func runWhileHeld(a *cli.App, cmd *cobra.Command, path string, h *lockRequest, a
 			defer stop()
 		}
 		o, err = held.Run(during, run)
+		if o.Lost {
+			h.ready("lost", path)
+		}
 		if err = h.started(err); h.wasHeld && !o.Lost {
 			a.NotifyStatus(runner.EventReleased, path)
 		}

@@ -147,22 +147,32 @@ func (r *run) forward(s syscall.Signal) {
 		r.asked[s] = true
 	}
 	r.signal(s)
-	reload := s == syscall.SIGHUP && r.status == nil // unless the command dies of it: see changed
-	if ends(s) && !reload {
-		r.mustEnd = all
-		if r.Interrupted != nil && r.status == nil {
-			r.Interrupted(s)
-		}
+	switch {
+	case s == syscall.SIGHUP && r.status == nil:
+		r.hungUp = time.Now()
+	case ends(s):
+		r.interrupt(s)
+	}
+}
+
+// reloadTime is how long a command must survive SIGHUP for that to count as a reload.
+const reloadTime = time.Second
+
+// interrupt notes that a signal ends the command.
+func (r *run) interrupt(s syscall.Signal) {
+	r.mustEnd = all
+	if r.Interrupted != nil && r.status == nil {
+		r.Interrupted(s)
 	}
 }
 
 // changed handles the stop or the end of the first process.
 func (r *run) changed(status syscall.WaitStatus) {
 	if !status.Stopped() {
-		r.status = &status
-		if status.Signaled() && status.Signal() == syscall.SIGHUP {
-			r.mustEnd = all
+		if time.Since(r.hungUp) < reloadTime || status.Signaled() && status.Signal() == syscall.SIGHUP {
+			r.interrupt(syscall.SIGHUP)
 		}
+		r.status = &status
 		switch {
 		case r.groupGone():
 		case r.stage >= ending: // they have got SIGTERM already

@@ -114,6 +114,7 @@ type run struct {
 	status  *syscall.WaitStatus // of the first process, once it has ended
 	mustEnd scope               // the processes that must end before Run returns
 	termed  scope               // the processes that have got SIGTERM
+	hungUp  time.Time           // when SIGHUP was last forwarded
 	asked   map[syscall.Signal]bool
 
 	lost      error // why the lease was lost

@@ -35,8 +35,10 @@ case $1 in
     mkdir "$dir/counts" "$dir/sums"
     printf '%s\n' {a..z} | zooctl queue push "$path/reduce" --lines
     zooctl queue push "$path/map" --lines <<< "$files"
+    zooctl create "$path/planned"
     ;;
   work)
+    zooctl wait "$path/planned" > /dev/null
     zooctl queue work "$path/map" -j 2 --until-empty --halt -- "$0" map "$path" "$dir"
     zooctl latch wait "$path/counted"
     zooctl queue work "$path/reduce" -j 2 --until-empty --halt -- "$0" reduce "$path" "$dir"
