@@ -3,11 +3,13 @@ package cli
 import (
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 )
 
 func TestEverySpellingOfAPropertyTurnsTLSOn(t *testing.T) {
 	const key = "zookeeper.client.secure"
+	utf16 := strings.Join(strings.Split(key+"=true", ""), "\x00") + "\x00"
 	for text, want := range map[string]string{
 		key + "=true":                      "TLS",
 		key + ": true":                     "TLS",
@@ -19,7 +21,8 @@ func TestEverySpellingOfAPropertyTurnsTLSOn(t *testing.T) {
 		"! " + key + "=true":               "plain",
 		key + "=true\n" + key + ":false":   "plain",
 		"a=\\u12\n" + key + "=true":        "refused",
-		"\xff\xfez\x00o\x00o\x00":          "refused",
+		"\xff\xfe" + utf16:                 "TLS",
+		utf16:                              "refused",
 	} {
 		file := filepath.Join(t.TempDir(), "client.properties")
 		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
