@@ -55,7 +55,7 @@ stdin contains a JSON object for each task: "payload" (or "payload_b64", in base
 needed, "id", "priority", "tags", "after" and "tries". Such tasks may need each other in any
 order, but not in a circle. With --again the arguments are names of dead tasks to try again;
 without names, all dead tasks are tried again. Tasks that are dead only because they need
-these come back with them.
+these come back with them. A task that needs another dead one is refused with 65.
 
 If a server fails, submit finds out whether the tasks are in the pool. It exits with 73 if
 the --id of a task was used in the pool before.`,

@@ -80,7 +80,16 @@ func (w *poolWait) run(ctx context.Context, a *cli.App, conn *ops.Conn) error {
 	if err != nil {
 		return err
 	}
-	failed := slices.ContainsFunc(list, func(r pool.Result) bool { return r.State == "dead" })
+	failed := false
+	for _, r := range list {
+		if r.State != "dead" {
+			continue
+		}
+		failed = true
+		if w.text { // the table has a column for the reason
+			warn(a, "task %s is dead: %s", r.Task, r.Why)
+		}
+	}
 	halted := failed && w.Halt // open tasks may still need the results
 	if w.forget && !halted {
 		if err := pool.Forget(ctx, s.conn, w.Path, list); err != nil {
@@ -160,9 +169,14 @@ func (w *poolWait) warnOfCut(a *cli.App, printed ...pool.Result) {
 	if len(cut) > 1 {
 		line += fmt.Sprintf(" (%d tasks have cut output)", len(cut))
 	}
+	warn(a, "%s; 'pool init --keep BYTES' keeps up to %d", line, pool.MaxOutput)
+}
+
+// warn says why an answer is incomplete, which --quiet must not hide.
+func warn(a *cli.App, format string, args ...any) {
 	loud := *a
-	loud.Quiet = false // the answer is incomplete, which --quiet must not hide
-	loud.Notice(fmt.Sprintf("%s; 'pool init --keep BYTES' keeps up to %d", line, pool.MaxOutput))
+	loud.Quiet = false
+	loud.Notice(fmt.Sprintf(format, args...))
 }
 
 // ends returns the results as a table, or only the output of the tasks.

@@ -194,3 +194,20 @@ func TestCancelledTaskEnds(t *testing.T) {
 		}
 	}
 }
+
+func TestForgetSkipsResultsThatAreGone(t *testing.T) {
+	t.Parallel()
+	c := dial(t, clustertest.Start(t, 1))
+	if err := pool.Cancel(t.Context(), c, "/pool", submit(t, c, pool.Task{ID: "a"}, pool.Task{ID: "b"})); err != nil {
+		t.Fatal(err)
+	}
+	r := finish(t, c)
+	for _, list := range [][]pool.Result{{r["a"]}, {r["a"], r["b"]}} {
+		if err := pool.Forget(t.Context(), c, "/pool", list); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if left := finish(t, c); len(left) > 0 {
+		t.Errorf("left: %v", left)
+	}
+}

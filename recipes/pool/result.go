@@ -126,7 +126,7 @@ func (p pool) ended(ctx context.Context, folders ...string) ([]Result, error) {
 	return list, err
 }
 
-// Forget deletes results.
+// Forget deletes results. It skips those that another client has deleted first.
 func Forget(ctx context.Context, c *ops.Conn, path string, list []Result) error {
 	p := pool{c, path}
 	for batch := range slices.Chunk(list, 2*batchOrders) {
@@ -134,7 +134,16 @@ func Forget(ctx context.Context, c *ops.Conn, path string, list []Result) error 
 		for _, r := range batch {
 			all = append(all, txn.Delete(p.at(r.State, r.Task)))
 		}
-		if _, err := c.Multi(ctx, all); err != nil {
+		_, err := c.Multi(ctx, all)
+		if errors.Is(err, ops.ErrNoNode) {
+			err = ops.Parallel(ctx, len(all), func(ctx context.Context, i int) error {
+				if err := c.Delete(ctx, all[i].Path, ops.Any); !errors.Is(err, ops.ErrNoNode) {
+					return err
+				}
+				return nil
+			})
+		}
+		if err != nil {
 			return err
 		}
 	}

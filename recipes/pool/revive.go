@@ -12,6 +12,7 @@ import (
 
 // Revive puts dead tasks back into the pool as if they were new: those named, or all. Tasks that
 // are dead only because they need these come back too. It returns the names of all revived tasks.
+// If a named task needs one that would stay dead, it revives none and fails with recipes.ErrBadData.
 func Revive(ctx context.Context, c *ops.Conn, path string, ids []string) ([]string, error) {
 	p, _, err := openPool(ctx, c, path, false)
 	if err == nil && len(ids) == 0 {
@@ -70,8 +71,13 @@ func toRevive(results []Result, named, revived map[string]bool) ([]Result, error
 		r := stillDead[t.ID]
 		diedOfNeed := slices.ContainsFunc(t.After, func(need string) bool { return r.Why == needsDead(need) })
 		needsRevived := slices.ContainsFunc(t.After, func(need string) bool { return revived[need] })
-		blocked := slices.ContainsFunc(t.After, func(need string) bool { return stillDead[need] != nil })
-		if !revived[t.ID] && (named[t.ID] || diedOfNeed && needsRevived && !blocked) {
+		blocker := slices.IndexFunc(t.After, func(need string) bool { return stillDead[need] != nil })
+		switch {
+		case revived[t.ID]:
+		case named[t.ID] && blocker >= 0:
+			need := t.After[blocker]
+			return nil, recipes.WithText(recipes.ErrBadData, "task %s needs %s, which is dead: try %s again, too", t.ID, need, need)
+		case named[t.ID], diedOfNeed && needsRevived && blocker < 0:
 			chosen = append(chosen, *r)
 			revived[t.ID] = true
 			delete(stillDead, t.ID)
