@@ -12,10 +12,10 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/plaintext"
 	"github.com/zooctl/zooctl/ops/wire"
-	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/shell"
 )
 
@@ -72,7 +72,7 @@ and # begins a comment.`,
 			results, err := g.Multi(txn)
 			if refused, ok := errors.AsType[*ops.RefusedError](err); ok && refused.Index < len(steps) {
 				s := steps[refused.Index]
-				return &cli.Failure{Op: "txn", Path: name, Err: recipes.WithText(refused, "line %d: %s %s: %v", s.Line, s.Op, s.Path, refused), Hint: "nothing was applied"}
+				return &cli.Failure{Op: "txn", Path: name, Err: errtext.New(refused, "line %d: %s %s: %v", s.Line, s.Op, s.Path, refused), Hint: "nothing was applied"}
 			}
 			if err != nil {
 				return err
@@ -154,11 +154,11 @@ func parseStep(a *cli.App, words []string) (wire.MultiOp, error) {
 	}
 	switch words[0] {
 	case "set":
-		return wire.MultiOp{Op: wire.OpSetData, Path: path, Data: data, Version: *version}, nil
+		return ops.SetOp(path, data, *version), nil
 	case "rm":
-		return wire.MultiOp{Op: wire.OpDelete, Path: path, Version: *version}, nil
+		return ops.DeleteOp(path, *version), nil
 	case "check":
-		return wire.MultiOp{Op: wire.OpCheck, Path: path, Version: *version}, nil
+		return ops.CheckOp(path, *version), nil
 	}
 	op := wire.MultiOp{Op: wire.OpCreate, Create: wire.CreateRequest{Path: path, Data: append([]byte{}, data...), ACL: wire.WorldACL()}}
 	if *sequential {

@@ -122,7 +122,7 @@ func apply(ctx context.Context, c *ops.Conn, steps []Step, o UndoOptions) error 
 	var writes []wire.MultiOp
 	for _, s := range slices.Backward(steps) {
 		if s.want == nil {
-			writes = append(writes, wire.MultiOp{Op: wire.OpDelete, Path: s.Path, Version: s.now.stat.Version})
+			writes = append(writes, ops.DeleteOp(s.Path, s.now.stat.Version))
 		}
 	}
 	var trees []subtree
@@ -198,7 +198,7 @@ func change(ctx context.Context, c *ops.Conn, steps []Step) error {
 	for i, s := range steps {
 		acls[i], versions[i] = s.now.ACL, s.now.stat.Aversion
 		if rewritten[i] = !s.now.hasDataOf(s.want); rewritten[i] {
-			writes = append(writes, wire.MultiOp{Op: wire.OpSetData, Path: s.Path, Data: s.want.Data, Version: s.now.stat.Version})
+			writes = append(writes, ops.SetOp(s.Path, s.want.Data, s.now.stat.Version))
 		}
 	}
 	setACLs := func(own []wire.ACL) error {
