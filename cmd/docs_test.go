@@ -4,10 +4,13 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/spf13/cobra"
+
+	"github.com/zooctl/zooctl/cmd/cli"
 )
 
 var update = flag.Bool("update", false, "rewrite generated text and the expected output of scripts")
@@ -46,6 +49,9 @@ func commandTable() string {
 			return
 		}
 		access := c.Annotations["access"]
+		if access == "reads" && slices.Contains(cli.ExitCodesOf(c), 74) { // only a write has an unknown outcome
+			access = "can write"
+		}
 		if c.Annotations["shell"] == "only" {
 			access += ", in a shell"
 		}

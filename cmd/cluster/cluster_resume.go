@@ -10,7 +10,7 @@ import (
 func newClusterResume(a *cli.App) *cobra.Command {
 	return newNodeCommand(a, &cobra.Command{
 		Use:   "resume SERVER…",
-		Short: "Let paused servers go on",
+		Short: "Let paused servers continue",
 		Long: `Resume continues paused servers of the ensemble in use, or of --cluster, with
 SIGCONT. It returns when a write has been committed and read on all reachable
 servers or, if they have no quorum, when they answer.`,

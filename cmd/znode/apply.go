@@ -43,7 +43,7 @@ A znode is changed or deleted only in the version that was compared. If another 
 apply, has written it meanwhile, apply stops with 65 and leaves it as it is. After an interruption
 or a failure, the same command continues. 'undo' restores what was there before.
 
-With --watch, apply goes on until it is ended: it puts back what other clients change, and applies
+With --watch, apply continues until it is ended: it puts back what other clients change, and applies
 what changes in the file or folder. It keeps trying if there is no server or the file is wrong.` + sourceHelp,
 		Example: `  zooctl apply conf/ /app --prune
   zooctl apply app.yaml --watch --yes`,

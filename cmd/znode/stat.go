@@ -67,7 +67,7 @@ of a znode. Of several znodes it makes a table.
 			})
 		},
 	}
-	cmd.Flags().BoolVar(&owner, "owner", false, "with the address of the client behind an ephemeral znode")
+	cmd.Flags().BoolVar(&owner, "owner", false, "with the address of the client that owns an ephemeral znode")
 	admin.flag(cmd)
 	addSync(cmd)
 	return cmd

@@ -171,7 +171,7 @@ func (f *Reader) checkEnd(r record) error {
 func (f *Reader) read(r *record) error {
 	f.limit.n = 0
 	err := f.decode(r)
-	if f.n++; f.limit.err != nil { // the YAML library ends a value there, and goes on
+	if f.n++; f.limit.err != nil { // the YAML library ends a value there, and continues
 		err = f.limit.err
 	}
 	if err == nil || errors.Is(err, io.EOF) {
