@@ -8,13 +8,13 @@ import (
 	"io"
 	"iter"
 	"os"
-	"regexp"
 
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/gate"
+	"github.com/zooctl/zooctl/internal/lazyregexp"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -189,13 +189,13 @@ func addMapACL(cmd *cobra.Command, maps *[]string) {
 }
 
 // mapping splits OLD=NEW at the first "=" before a scheme: hashes end with "=", too.
-var mapping = regexp.MustCompile(`^(\w+:.*?)=(\w+:.*)$`)
+var mapping = lazyregexp.New(`^(\w+:.*?)=(\w+:.*)$`)
 
 // aclMap returns a function that replaces entries of ACLs.
 func aclMap(cmd *cobra.Command, maps []string) (func([]wire.ACL) []wire.ACL, error) {
 	replace := make(map[string]wire.ACL)
 	for _, m := range maps {
-		parts := mapping.FindStringSubmatch(m)
+		parts := mapping().FindStringSubmatch(m)
 		if parts == nil {
 			return nil, cli.Misused(cmd, "--map-acl %q: want OLD=NEW, each SCHEME:ID", m)
 		}

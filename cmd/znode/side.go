@@ -4,12 +4,12 @@ import (
 	"context"
 	"errors"
 	"os"
-	"regexp"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/internal/lazyregexp"
 	"github.com/zooctl/zooctl/ops/backup"
 	"github.com/zooctl/zooctl/ops/folder"
 )
@@ -30,7 +30,7 @@ type side struct {
 }
 
 // serversSide matches HOST:PORT/path. Two digits are the time in a folder's name, as in saved-10:30/.
-var serversSide = regexp.MustCompile(`^([^/]+:\d{3,5})(/.*)$`)
+var serversSide = lazyregexp.New(`^([^/]+:\d{3,5})(/.*)$`)
 
 func parseSide(a *cli.App, arg string) side {
 	if name, ok := strings.CutPrefix(arg, "@"); ok {
@@ -39,7 +39,7 @@ func parseSide(a *cli.App, arg string) side {
 	if strings.HasPrefix(arg, "/") || strings.HasPrefix(arg, ":/") {
 		return side{app: a, znode: true, path: strings.TrimPrefix(arg, ":")}
 	}
-	if m := serversSide.FindStringSubmatch(arg); m != nil && !isFolder(m[1]) {
+	if m := serversSide().FindStringSubmatch(arg); m != nil && !isFolder(m[1]) {
 		other := *a
 		other.Line.Ensemble = cli.Ensemble{Servers: m[1]}
 		other.Line.Target = nil

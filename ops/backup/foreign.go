@@ -5,16 +5,16 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"regexp"
 	"slices"
 
+	"github.com/zooctl/zooctl/internal/lazyregexp"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // isForeign matches the start of a JSON object whose fields are paths of znodes: zk_shell and
 // zoocreeper write such files.
-var isForeign = regexp.MustCompile(`^\s*\{\s*"/`)
+var isForeign = lazyregexp.New(`^\s*\{\s*"/`)
 
 // foreignNode is a znode in such a file.
 type foreignNode struct {

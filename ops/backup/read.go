@@ -70,7 +70,7 @@ func newReader(r io.Reader, maxValue int) (*Reader, error) {
 	f.limit = &limited{r: lines, max: lines.MaxLine}
 	start := bufio.NewReader(f.limit)
 	switch first, _ := start.Peek(256); {
-	case isForeign.Match(first):
+	case isForeign().Match(first):
 		f.decode = foreign(start, f.limit, in != raw)
 	case bytes.HasPrefix(first, []byte("{")), bytes.HasPrefix(bytes.TrimSpace(first), []byte(`{"`)):
 		f.decode = jsonRecords(start)
