@@ -87,7 +87,7 @@ func typeKeys(ctx context.Context, o *options, b *bed, servers string, before fu
 	}()
 	t := &typist{master: master, output: make(chan []byte, 1024)}
 	go t.read() // until the terminal is closed
-	if _, err := t.press("ls /\r", "zookeeper\r\n"); err != nil {
+	if _, err := t.press("ls /\r", "zookeeper/\r\n"); err != nil {
 		return nil, err
 	}
 	if err := before(); err != nil {
