@@ -141,11 +141,11 @@ func TestFlagsAndFilesAreSuggested(t *testing.T) {
 	t.Cleanup(func() { _ = os.RemoveAll(home) })
 	write(t, filepath.Join(home, "lines", "first.txt"), "create /sourced\n")
 	w := shellIn(t, home, "-z", clustertest.Start(t, 1), "shell")
-	w.Send("get -")
-	w.Shows(" --decode ")
+	w.Send("mkdir -") // few flags, so that the menu also has a global one
+	w.Shows(" --parents ")
 	w.Shows(" --auth ")
-	if text := w.Text(); strings.Index(text, "--sync") > strings.Index(text, "--auth") {
-		t.Errorf("the flags of get are not the first:\n%s", text)
+	if text := w.Text(); strings.Index(text, "--parents") > strings.Index(text, "--auth") {
+		t.Errorf("the flags of mkdir are not the first:\n%s", text)
 	}
 	w.Send("\x03source " + home + "/li")
 	w.Shows("/lines\n")

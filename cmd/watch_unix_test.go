@@ -17,7 +17,7 @@ func TestWatchBehind(t *testing.T) {
 	w := open(t, "demo")
 	var servers string
 	w.Until("the addresses", func() bool {
-		m := regexp.MustCompile(`ready after \S+ at (\S+)\r\n`).FindStringSubmatch(w.Seen())
+		m := regexp.MustCompile(`ready after \S+ at\s+(\S+)\r\n`).FindStringSubmatch(w.Seen())
 		if m != nil {
 			servers = m[1]
 		}

@@ -59,6 +59,7 @@ func TestPastedTextIsData(t *testing.T) {
 		{paste("exit\r") + "\x03say alive", "said [alive]"},
 		{paste("exit\rsay a\"b\"c"), "two meanings"},
 		{"exit " + paste(strings.Repeat("x", maxLine+9000)), "the line is dropped"},
+		{paste("say a \\\r  b"), "said [a|b]"},
 		{"say alive", "said [alive]"},
 	})
 }

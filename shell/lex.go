@@ -62,6 +62,8 @@ func (l *lexer) tokens() []token {
 			i = l.bodies(i + 1)
 		case isBlank(c):
 			i++
+		case l.rules == typed && strings.HasPrefix(l.line[i:], "\\\n"): // a pasted command continues
+			i += 2
 		case c == '#' && l.comment(i, first):
 			end := strings.IndexByte(l.line[i:], '\n')
 			if end < 0 || l.rules == posix {
@@ -140,8 +142,10 @@ func (l *lexer) word(from int, first bool) token {
 }
 
 var (
-	toFile     = lazyregexp.New(`^(>>?)[\w/.~$'"[:^ascii:]]`)
-	comparison = lazyregexp.New(`^>(\d+(\.\d+)?[A-Za-z]{0,3})+;?(\s|$)`)
+	toFile = lazyregexp.New(`^(>>?)[\w/.~$'"[:^ascii:]]`)
+	// otherStream matches what redirects stderr or a numbered stream in sh.
+	otherStream = lazyregexp.New(`^[12&]>($|[^\d=])`)
+	comparison  = lazyregexp.New(`^>(\d+(\.\d+)?[A-Za-z]{0,3})+;?(\s|$)`)
 )
 
 // redirection returns the operator if text begins like >FILE or >>FILE. A comparison with a number,

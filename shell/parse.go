@@ -37,6 +37,8 @@ func parse(line string) ([]command, error) {
 			return append(all, c), nil
 		case t.err != nil:
 			return nil, t.err
+		case otherStream().MatchString(line[t.from:t.to]):
+			return nil, &SyntaxError{Column: t.from + 1, Reason: "only > and >> redirect in this shell, and a value like this needs quotes", form: quote(t.text)}
 		case t.here:
 			c.document = &t.body
 		case !t.operator:

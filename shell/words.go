@@ -70,7 +70,7 @@ func Quote(words []string) string {
 }
 
 func quote(w string) string {
-	if w != "" && !strings.ContainsAny(w, " \t\n\r'\"\\") && w[0] != '#' && w[0] != '!' && w != "$?" && !strings.HasPrefix(w, "<<") && !strings.HasSuffix(w, ";") && !operators[w] && redirection(w) == "" {
+	if w != "" && !strings.ContainsAny(w, " \t\n\r'\"\\") && w[0] != '#' && w[0] != '!' && w != "$?" && !strings.HasPrefix(w, "<<") && !strings.HasSuffix(w, ";") && !operators[w] && redirection(w) == "" && !otherStream().MatchString(w) {
 		return w
 	}
 	return singleQuoted(w)

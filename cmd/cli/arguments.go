@@ -29,7 +29,7 @@ func kindOf(placeholder string) argumentKind {
 		return znodeArgument
 	case "F", "FILE", "DIR":
 		return fileArgument
-	case "FROM", "TO", "A", "B", "SOURCE":
+	case "FROM", "TO", "A", "B":
 		return sideArgument
 	}
 	return otherArgument
@@ -121,7 +121,7 @@ func onlyReads(cmd *cobra.Command) bool {
 }
 
 // otherEnsemble matches a side such as CONTEXT:/path or HOST:PORT/path.
-var otherEnsemble = lazyregexp.New(`^([^/@][^/]*:\d*)(/.*)$`)
+var otherEnsemble = lazyregexp.New(`^(:|[^/@][^/]*:(?:\d{3,5})?)(/.*)$`)
 
 // resolveSide decides whether a relative name is a znode or a local folder.
 func (a *App) resolveSide(cmd *cobra.Command, arg string) (string, error) {
@@ -205,7 +205,7 @@ func (a *App) completePathFlag(root *cobra.Command) {
 func (a *App) completeSide(cmd *cobra.Command, word string) ([]string, cobra.ShellCompDirective) {
 	if m := otherEnsemble().FindStringSubmatch(word); m != nil {
 		name, ok := strings.CutSuffix(m[1], ":")
-		if !ok {
+		if !ok || name == "" {
 			return nil, cobra.ShellCompDirectiveNoFileComp
 		}
 		paths, directive := a.InContext(name).completePath(cmd, m[2])

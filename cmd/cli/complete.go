@@ -3,6 +3,7 @@ package cli
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"sort"
@@ -171,6 +172,9 @@ func (a App) Suggest(ctx context.Context, words []string) (list []shell.Suggesti
 	a.Err = &bytes.Buffer{}
 	a.Terminal = false
 	a.Answerable = false
+	if a.hasBadFlag(words) {
+		return nil, false
+	}
 	a.Run(ctx, append([]string{cobra.ShellCompRequestCmd}, words...))
 	lines := strings.Split(strings.TrimRight(out.String(), "\n"), "\n")
 	last, err := strconv.Atoi(strings.TrimPrefix(lines[len(lines)-1], ":"))
@@ -199,4 +203,22 @@ func (a App) Suggest(ctx context.Context, words []string) (list []shell.Suggesti
 		slices.SortStableFunc(list, func(x, y shell.Suggestion) int { return rank(x) - rank(y) })
 	}
 	return list, directive&cobra.ShellCompDirectiveNoFileComp == 0
+}
+
+// hasBadFlag reports whether a line that is being typed has a flag that its command refuses. The
+// library would print that to the stderr of the process, into the line.
+func (a App) hasBadFlag(words []string) bool {
+	last := len(words) - 1
+	whole := words[:last:last]
+	if flag, _, ok := strings.Cut(words[last], "="); ok {
+		whole = append(whole, flag)
+	}
+	if !slices.ContainsFunc(whole, func(word string) bool { return strings.HasPrefix(word, "-") }) {
+		return false
+	}
+	root := a.Shell.newRoot(&a)
+	cmd, rest, _ := root.Find(a.fromZkCli(root, whole)) // the root takes any arguments
+	err := cmd.ParseFlags(rest)
+	_, valueFollows := errors.AsType[*pflag.ValueRequiredError](err)
+	return err != nil && !valueFollows
 }

@@ -122,7 +122,7 @@ var outcomes = []struct {
 	{ops.ErrNested, 73, "'quota get' shows the quotas, 'quota rm' removes one"},
 	{content.ErrNoField, 66, ""},
 	{content.ErrNotText, 65, ""},
-	{content.ErrNotJSON, 65, ""},
+	{content.ErrNotJSON, 65, "--decode auto decompresses a value first"},
 	{content.ErrEncoding, 65, ""},
 	{watch.ErrNotYet, 75, ""},
 	{watch.ErrInUse, 75, "each watch needs a file of its own"},

@@ -79,7 +79,25 @@ func unknownFlag(cmd *cobra.Command, flag, name string) error {
 	default:
 		err.Hint = "did you mean '--" + near + "'?"
 	}
+	if isNumber(flag) {
+		err.Hint = "a value that begins with - goes after '--'"
+	}
 	return withHabitHint(cmd, flag, err)
+}
+
+// slipHint explains an unknown command that has two letters swapped or lacks a blank, or returns "".
+func slipHint(parent *cobra.Command, word string) string {
+	if strings.ContainsAny(word, "|>") {
+		return "put blanks around | and before >"
+	}
+	for _, c := range parent.Commands() {
+		for i, name := 1, c.Name(); i < len(name); i++ {
+			if word == name[:i-1]+name[i:i+1]+name[i-1:i]+name[i+1:] {
+				return "did you mean '" + name + "'?"
+			}
+		}
+	}
+	return ""
 }
 
 // findNearestPath looks for the znode that was meant, if err says that one is missing. It uses only a

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -135,6 +136,7 @@ func UnknownCommand(cmd *cobra.Command, word string) error {
 	if near := cmd.SuggestionsFor(word); len(near) > 0 {
 		err.Hint = "did you mean '" + strings.Join(near, "' or '") + "'?"
 	}
+	err.Hint = cmp.Or(slipHint(cmd, word), err.Hint)
 	return withHabitHint(cmd, word, err)
 }
 

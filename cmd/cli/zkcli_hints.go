@@ -3,6 +3,13 @@ package cli
 // habits maps words of other tools to hints: commands, flags, and under "…" surplus arguments. The zkCli.sh
 // commands that work here are in zkCliWords.
 var habits = map[string]string{
+	// sh
+	"echo":  "in a shell, '!echo $?' runs the system's echo",
+	"less":  "'get PATH' pages a long value",
+	"rmdir": "'rm PATH' deletes a znode without children",
+	"vi":    "'edit PATH' opens the value in $EDITOR",
+	"vim":   "'edit PATH' opens the value in $EDITOR",
+
 	// zkCli.sh
 	"removewatches": "a watch ends with its command: by Ctrl-C, or in a shell by 'kill %N'",
 	"printwatches":  "only 'watch PATH' reports changes; with & after it, a shell continues meanwhile",

@@ -115,7 +115,7 @@ func runDemo(ctx context.Context, a *cli.App, s localcluster.Status, reach strin
 		if len(s.Servers) == 1 {
 			servers = "1 server is"
 		}
-		fmt.Fprintf(a.Err, "%s ready after %v at %s\nIn another terminal: zooctl %s ls /\n%s",
+		fmt.Fprintf(a.Err, "%s ready after %v at\n  %s\nIn another terminal: zooctl %s ls /\n%s",
 			servers, s.ReadyIn.Round(time.Millisecond), strings.Join(s.Servers, ","), reach, suggestions)
 		fmt.Fprintln(a.Err, "Tab completes, 'help' explains, 'exit' ends the demo and removes all of it.")
 	}

@@ -3,6 +3,8 @@ package repl
 import (
 	"context"
 	"errors"
+	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -27,6 +29,11 @@ func interactive(ctx context.Context, a *cli.App, s *shell.Shell, history string
 		news.lineRan()
 		return prompt(a)
 	}
+	system := s.System
+	s.System = func(ctx context.Context, line string, in io.Reader) int {
+		defer endRow(a)
+		return system(ctx, line, in)
+	}
 	run := s.Run
 	s.Run = func(ctx context.Context, words []string) int {
 		status := run(ctx, words)
@@ -40,6 +47,14 @@ func interactive(ctx context.Context, a *cli.App, s *shell.Shell, history string
 		return a.Shell.ExitStatus
 	}
 	return s.Interactive(ctx)
+}
+
+// endRow moves to the next row, unless the cursor is at the start of one: only there does a whole
+// row of blanks fit without wrapping.
+func endRow(a *cli.App) {
+	if columns, _ := a.Window(); columns > 0 && a.Shell.Getenv("TERM") != "dumb" {
+		fmt.Fprintf(a.Out, "%*s\r\x1b[K", columns, "")
+	}
 }
 
 // startUp runs the lines of the user's file, if there is one. The shell continues if one fails.

@@ -128,7 +128,7 @@ func lineShell(a *cli.App) *shell.Shell {
 		Complete: func(ctx context.Context, words []string) []shell.Suggestion { return complete(ctx, line, words) },
 		Fail: func(err error) int {
 			if bad, ok := errors.AsType[*shell.SyntaxError](err); ok {
-				err = &cli.UsageError{Reason: bad.Error()}
+				err = &cli.Failure{Op: "shell", Err: &cli.UsageError{Reason: bad.Error()}}
 			}
 			return line.Report(context.Background(), err)
 		},

@@ -95,13 +95,18 @@ func record(file string, script []step) (err error) {
 	svg := draw(screen)
 	if screen.IsAltScreen() {
 		_, _ = master.WriteString("q")
-		if err := until(screen, func(string) bool { return !screen.IsAltScreen() }); err != nil {
+		atPrompt := func(text string) bool {
+			return !screen.IsAltScreen() && strings.HasSuffix(strings.TrimSpace(text), ">")
+		}
+		if err := until(screen, atPrompt); err != nil {
 			return err
 		}
 	}
 	_, _ = master.WriteString("\x03\x04") // clear the line and leave
+	late := time.AfterFunc(30*time.Second, func() { _ = cmd.Process.Kill() })
+	defer late.Stop()
 	if err := cmd.Wait(); err != nil {
-		return err
+		return fmt.Errorf("%s: the demo did not end: %w", file, err)
 	}
 	return os.WriteFile(file, svg, 0o644)
 }
