@@ -135,7 +135,10 @@ func (s side) write(ctx context.Context, cmd *cobra.Command, tree backup.Tree, o
 		if err == nil {
 			warnOfHiddenHashes(s.app, written)
 		}
-		return copied{Created: written.Znodes}, err
+		if err == nil && written.Denied > 0 {
+			s.app.Notice(fmt.Sprintf("%s lacks %d znodes that could not be read, and those below them", s.path, written.Denied))
+		}
+		return copied{Created: written.Znodes - written.Denied}, err
 	}
 	plan, err := s.plan(ctx, cmd, tree, opts)
 	if err != nil {

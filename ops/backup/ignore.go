@@ -82,6 +82,9 @@ func (f *filtered) filter(nodes iter.Seq2[Node, error]) iter.Seq2[Node, error] {
 				}
 				n = Node{Path: n.Path, Omitted: true}
 			}
+			if n.Path == f.Root() {
+				n.ignored = slices.Concat(n.ignored, f.ignore.Paths)
+			}
 			if f.ignore.ACL {
 				n.ACL, n.AnyACL = nil, true
 			}

@@ -44,6 +44,14 @@ func appendNode(b []byte, n Node) []byte {
 	if n.Version != 0 {
 		b = strconv.AppendInt(append(b, `,"version":`...), n.Version, 10)
 	}
+	if len(n.ignored) > 0 {
+		open := `,"ignored":[`
+		for _, pattern := range n.ignored {
+			b = appendQuoted(append(b, open...), pattern)
+			open = ","
+		}
+		b = append(b, ']')
+	}
 	return append(b, "}\n"...)
 }
 

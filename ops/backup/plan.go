@@ -36,6 +36,7 @@ type importer struct {
 	unread     ops.Failures
 	finished   finished
 	ignored    subtrees
+	leftOut    []string     // the patterns that the writer of the tree has ignored
 	lags       map[int]*lag // by the position of the znode in the tree
 	advances   []*lag
 }
@@ -133,6 +134,7 @@ func (i *importer) plan(ctx context.Context) error {
 			if (n.Denied || n.Omitted) && !i.ignored.cover(n.Path) {
 				lacking = append(lacking, n.Path)
 			}
+			i.leftOut = append(i.leftOut, n.ignored...)
 			i.noteCounters(known, n, t)
 			i.unfinished = i.unfinished || i.isTemporary(n.Node, t)
 			i.todo = append(i.todo, t)

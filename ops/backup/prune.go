@@ -15,6 +15,10 @@ import (
 // by the writer of the tree, are unknown and stay. So do ephemeral znodes, which belong to their
 // sessions, and the znodes above them.
 func (i *importer) findExtra(ctx context.Context, known positions, denied []string) error {
+	leftOut, err := parseSubtrees(i.leftOut)
+	if err != nil {
+		return fmt.Errorf("%w: ignored: %w", ErrFormat, err)
+	}
 	kept := make(map[string]bool)
 	unknown := make(map[string]bool)
 	for _, p := range denied {
@@ -36,7 +40,8 @@ func (i *importer) findExtra(ctx context.Context, known positions, denied []stri
 		if _, ok := known.find(n.Path); ok {
 			continue
 		}
-		spared := unknown[n.Path] || i.ignored.cover(n.Path)
+		original := place(below(n.Path, i.root), i.tree.Root())
+		spared := unknown[n.Path] || i.ignored.cover(n.Path) || leftOut.cover(original)
 		if n.Err != nil && !spared {
 			i.unread = append(i.unread, &ops.Error{Op: "get", Path: n.Path, Err: n.Err})
 		}

@@ -33,7 +33,7 @@ func yamlRecords(in *bufio.Reader, limit *limited, maxValue int) func(*record) e
 // yamlFields are the names of the fields of a record.
 var yamlFields = []string{
 	"format", "root", "no_acl", "path", "data", "data_b64", "no_data", "acl", "sequence", "version",
-	"ephemeral", "denied", "omitted", "end", "stable", "<<",
+	"ephemeral", "denied", "omitted", "ignored", "end", "stable", "<<",
 }
 
 // fromYAML decodes a record. The library compares all pairs of keys and reports each equal pair, so it
@@ -68,7 +68,7 @@ func checkMapping(n *yaml.Node, mayMerge bool) error {
 			err = fmt.Errorf("line %d: %w", key.Line, errRepeated(key.Value))
 		case key.Value == "<<" && mayMerge:
 			err = checkMapping(value, false)
-		case key.Value == "acl" && value.Kind == yaml.SequenceNode:
+		case (key.Value == "acl" || key.Value == "ignored") && value.Kind == yaml.SequenceNode:
 			for i := 0; i < len(value.Content) && err == nil; i++ {
 				err = checkScalar(key.Value, resolved(value.Content[i]))
 			}

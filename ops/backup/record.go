@@ -34,6 +34,8 @@ type Node struct {
 	Null    bool // the data is null, which Java clients tell from empty data
 	Omitted bool // the writer has left out the znode and those below it
 	Counters
+
+	ignored []string // at the root: the patterns of what the writer has left out
 }
 
 // stored returns the data to write: nil only for null.
@@ -70,6 +72,7 @@ type record struct {
 	Denied    bool     `json:"denied,omitempty" yaml:"denied,omitempty"`
 	Omitted   bool     `json:"omitted,omitempty" yaml:"omitted,omitempty"`
 	Counters  `yaml:",inline"`
+	Ignored   []string `json:"ignored,omitempty" yaml:"ignored,omitempty,flow"`
 
 	End    *int  `json:"end,omitempty" yaml:"end,omitempty"` // the number of znodes
 	Stable *bool `json:"stable,omitempty" yaml:"stable,omitempty"`
@@ -77,6 +80,7 @@ type record struct {
 
 func recordOf(n Node) record {
 	r := record{Path: n.Path, Ephemeral: n.Ephemeral, Denied: n.Denied, Omitted: n.Omitted, Counters: n.Counters}
+	r.Ignored = n.ignored
 	r.Null = n.stored() == nil
 	if utf8.Valid(n.Data) {
 		r.Data = text(n.Data)
@@ -97,7 +101,7 @@ func isWorld(acl []wire.ACL) bool { return acl == nil || slices.Equal(acl, wire.
 func (r *record) node(maxValue int) (Node, error) {
 	n := Node{
 		Path: r.Path, Data: []byte(r.Data), Counters: r.Counters,
-		Ephemeral: r.Ephemeral, Denied: r.Denied, Omitted: r.Omitted,
+		Ephemeral: r.Ephemeral, Denied: r.Denied, Omitted: r.Omitted, ignored: r.Ignored,
 	}
 	if err := ops.CheckPath(r.Path); err != nil {
 		return n, fmt.Errorf("path %q: %w", r.Path, err)

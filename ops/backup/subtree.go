@@ -57,7 +57,11 @@ func (s *Subtree) Nodes(ctx context.Context) iter.Seq2[Node, error] {
 			if v.Stat.EphemeralOwner != 0 && !s.Ephemerals {
 				continue
 			}
-			if !yield(s.node(v), nil) {
+			n := s.node(v)
+			if v.Depth == 0 {
+				n.ignored = s.Omit
+			}
+			if !yield(n, nil) {
 				return
 			}
 		}

@@ -129,6 +129,7 @@ func (f *Folder) node(z folder.Znode) (Node, error) {
 		return n, &folder.Error{File: folder.ACLs, Err: err}
 	}
 	n.Data, n.Null = z.Data, z.Null
+	n.ignored = z.Ignored
 	n.AnyACL = z.ACL == nil
 	n.Counters = Counters{Sequence: z.Sequence, Version: z.Version}
 	if err := n.check(); err != nil {
@@ -140,6 +141,7 @@ func (f *Folder) node(z folder.Znode) (Node, error) {
 // inFolder is the inverse of [Folder.node].
 func inFolder(n Node, root string) folder.Znode {
 	z := folder.Znode{Path: below(n.Path, root), Data: n.Data, ACL: recordOf(Node{ACL: n.ACL}).ACL}
+	z.Ignored = n.ignored
 	z.Meta = folder.Meta{Null: n.Null, Sequence: n.Sequence, Version: n.Version}
 	switch {
 	case n.Denied:

@@ -80,7 +80,7 @@ func TestReadingAWrittenFolderIsTheIdentity(t *testing.T) {
 			}
 		}
 		if !reflect.DeepEqual(got, want) {
-			t.Fatalf("got %q\nwant %q", got, want)
+			t.Fatalf("got %+v\nwant %+v", got, want)
 		}
 	}
 }

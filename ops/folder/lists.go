@@ -44,6 +44,8 @@ type aclLine struct {
 type metaLine struct {
 	Path string `json:"path"`
 	Meta
+
+	Ignored []string `json:"ignored,omitempty"`
 }
 
 // missingLine is a line of the file [Missing].
@@ -57,6 +59,7 @@ const maxLine = 4 << 20
 
 // lists holds the files at the top of a folder. Paths are relative, as in [Znode].
 type lists struct {
+	ignored   []string
 	acls      map[string][]string
 	meta      map[string]Meta
 	missing   map[string]Absence
@@ -97,6 +100,7 @@ func (l *lists) addMeta(line metaLine) error {
 		return err
 	}
 	l.meta[znode] = line.Meta
+	l.ignored = append(l.ignored, line.Ignored...)
 	if isLong(znode) {
 		name := ops.Base(znode)
 		l.longNames[shortName(name)] = name

@@ -23,7 +23,8 @@ type Znode struct {
 	ACL  []string // as [ops.FormatACL] writes it; nil if the folder does not say
 	Meta
 
-	Absence Absence // if set, only the path is known
+	Absence Absence  // if set, only the path is known
+	Ignored []string // at the top: the patterns of what the writer has left out
 }
 
 // Error is a file that stands for no znode, or cannot be read.
@@ -127,6 +128,9 @@ func (f *Folder) load(e entry, znode string) (z Znode, children []entry, err err
 		return Znode{Path: znode, Absence: why}, nil, nil
 	}
 	z = Znode{Path: znode, ACL: f.lists.acls[znode], Meta: f.lists.meta[znode]}
+	if znode == "" {
+		z.Ignored = f.lists.ignored
+	}
 	value := e.name
 	if !e.file {
 		children, value, err = f.list(e.name)

@@ -96,8 +96,8 @@ func (w *writer) put(z Znode, hasChildren bool) error {
 	if z.ACL != nil {
 		appendLine(&w.acls, aclLine{z.Path, z.ACL})
 	}
-	if z.Meta != (Meta{}) || isLong(z.Path) {
-		appendLine(&w.meta, metaLine{z.Path, z.Meta})
+	if z.Meta != (Meta{}) || isLong(z.Path) || len(z.Ignored) > 0 {
+		appendLine(&w.meta, metaLine{z.Path, z.Meta, z.Ignored})
 	}
 	name := shortName(z.Path)
 	dir, base, err := w.dirs.Parent(name)
