@@ -71,7 +71,7 @@ func (e *ensemble) logTails() string {
 	const lines, limit = 5, 64 << 10
 	var b strings.Builder
 	for _, n := range e.Nodes {
-		text, err := os.ReadFile(filepath.Join(e.Dir, "nodes", fmt.Sprint(n.ID), "log"))
+		text, err := os.ReadFile(filepath.Join(e.Status.Dir, "nodes", fmt.Sprint(n.ID), "log"))
 		if err != nil {
 			text = []byte(err.Error())
 		}
