@@ -69,6 +69,7 @@ func (c *Conn) Scan(ctx context.Context, root string, opts ScanOptions) iter.Seq
 // children. One such batch is read while the caller has another.
 const (
 	maxAhead   = 4000
+	namesAhead = 16000 // if only names are read: each batch starts with small requests, to sample the lists
 	aheadBytes = 8 << 20
 	firstCost  = aheadBytes / 240 // assumed bytes of a znode before any of its level was read
 	costMemory = 256              // approximate number of cheap znodes after which a costly one is forgotten
@@ -150,8 +151,12 @@ func (s *scan) learn(depth, bytes int) {
 // advance reads the next znodes and adds their children.
 func (s *scan) advance(ctx context.Context) error {
 	pace := pacerOf(ctx)
+	most := namesAhead
+	if s.opts.Stat || s.opts.Data || s.opts.ACL {
+		most = maxAhead
+	}
 	top, unread := len(s.waiting), 0
-	for size := 0; top > 0 && unread < min(maxAhead, pace.step()) && size < aheadBytes; {
+	for size := 0; top > 0 && unread < min(most, pace.step()) && size < aheadBytes; {
 		top--
 		if next := s.waiting[top]; next.visit == nil {
 			unread++
