@@ -15,7 +15,7 @@ import (
 // Errors of OpenFile.
 var (
 	ErrInUse   = errors.New("another watch uses this state file")
-	ErrBadFile = errors.New("this is no state of a watch") // released scripts match this text
+	ErrBadFile = errors.New("not a watch state file")
 )
 
 // File stores the State of a Watcher between runs. Only one process at a time can use it. It is replaced
