@@ -107,16 +107,16 @@ func TestUndoWhileServersAreKilled(t *testing.T) {
 			}
 		}
 		zk.Start("all")
-		for running := true; running; {
-			select {
-			case err := <-undone:
-				if running = false; err != nil && !(last && errors.Is(err, ops.ErrBadVersion)) {
-					t.Fatalf("seed %d, round %d: %v", seed, round, err)
-				}
-			case <-time.After(time.Duration(rng.IntN(60)) * time.Millisecond):
-				zk.Kill("leader")
-				zk.Start("all")
+		for range 2 { // without a limit, a slow undo would never end
+			time.Sleep(time.Duration(rng.IntN(60)) * time.Millisecond)
+			if len(undone) > 0 {
+				break
 			}
+			zk.Kill("leader")
+			zk.Start("all")
+		}
+		if err := <-undone; err != nil && !(last && errors.Is(err, ops.ErrBadVersion)) {
+			t.Fatalf("seed %d, round %d: %v", seed, round, err)
 		}
 		if last {
 			if data, _, err := c.Get(ctx, paths[0]); err != nil || string(data) != "other" {
