@@ -176,8 +176,8 @@ func removeDetached() error {
 // UniqueName returns a name that no other cluster has.
 func UniqueName() string { return "run-" + strings.ToLower(rand.Text()[:10]) }
 
-// Dir returns the folder of the cluster, which is removed with its data.
-func (c *Cluster) Dir() string { return c.dir }
+// Folder returns the folder of the cluster, which is removed with its data.
+func (c *Cluster) Folder() string { return c.dir }
 
 // Open returns the cluster with that name, running or not, or ErrNoCluster.
 func Open(name string) (*Cluster, error) {

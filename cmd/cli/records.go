@@ -15,7 +15,7 @@ const DemoRecords = "records"
 // line, or "". The records of a demo end with it, also those of other terminals.
 func (a *App) recordsDir() string {
 	if c := a.localCluster(); c != nil {
-		dir := filepath.Join(c.Dir(), DemoRecords)
+		dir := filepath.Join(c.Folder(), DemoRecords)
 		if _, err := os.Stat(dir); err == nil {
 			return dir
 		}
