@@ -57,10 +57,13 @@ func (j Journal) UndoWith(ctx context.Context, target *ops.Conn, id int, o UndoO
 		if s.steps, err = plan(ctx, s.conn, s.changes); err != nil {
 			return nil, err
 		}
+		steps = append(steps, s.steps...)
+	}
+	carryCounters(steps)
+	for _, s := range sides {
 		if err := s.checkCost(ctx, o.MaxAdvance); err != nil {
 			return nil, err
 		}
-		steps = append(steps, s.steps...)
 	}
 	if o.DryRun || len(steps) == 0 {
 		return steps, nil
