@@ -4,7 +4,6 @@ package cmd
 
 import (
 	"fmt"
-	"io"
 	"maps"
 	"os"
 	"os/exec"
@@ -62,7 +61,7 @@ func (o *operator) file(name, text string) {
 	}
 }
 
-// dialog is the stdin and stderr of a line.
+// dialog is the input and output of a line.
 type dialog struct {
 	answer     string // to every question; without one, the line runs as in a script
 	onQuestion func()
@@ -98,7 +97,7 @@ func (o *operator) run(line string, d *dialog) int {
 		return o.runProcess(line, d)
 	}
 	env := map[string]string{"HOME": o.home, "ZOOCTL_CONTEXT": "one"}
-	a := cli.New(cli.NoInput, io.Discard, d, func(name string) string { return env[name] }, newRoot)
+	a := cli.New(cli.NoInput, d, d, func(name string) string { return env[name] }, newRoot)
 	defer a.Shell.Close()
 	if d.answer != "" {
 		a.In, a.Answerable = d, true

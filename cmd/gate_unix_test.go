@@ -201,3 +201,13 @@ func TestApplyWatchAsksWithNothingToChangeYet(t *testing.T) {
 	o := gateFixture(t, clustertest.Start(t, 1))
 	o.expect(64, "apply ~/b.yaml --watch --context protected", &dialog{answer: "n"})
 }
+
+func TestApplyCountsOnlyWhatItHasDeleted(t *testing.T) {
+	t.Parallel()
+	o := gateFixture(t, clustertest.Start(t, 1))
+	d := &dialog{answer: "y", onQuestion: func() { o.create("/one/app/b/c/late", "theirs") }}
+	o.expect(65, "apply ~/b.yaml /app --prune", d)
+	if !strings.Contains(d.output.String(), "deleted 1\n") {
+		t.Error(d.output.String())
+	}
+}

@@ -20,6 +20,8 @@ type Plan struct {
 	plan    *backup.Plan
 	conn    *ops.Conn
 	deleted []string
+	pruned  int // deleted so far
+	started bool
 	bar     Bar // of the current phase
 }
 
@@ -34,7 +36,12 @@ func (g *Gate) NewPlan(ctx context.Context, conn *ops.Conn, tree backup.Tree, op
 	opts.Memory = g.Imports
 	opts.OnMessage = g.Notice
 	opts.RefuseEmpty = true
-	opts.Progress = func(phase string, done int) { p.bar.Show(phase, done) }
+	opts.Progress = func(phase string, done int) {
+		if phase == "deleted" {
+			p.pruned = done
+		}
+		p.bar.Show(phase, done)
+	}
 	opts.Report = func(s backup.Step) {
 		p.add(s)
 		if report != nil && (s.Action == backup.Create || s.Action == backup.Change || s.Action == backup.Delete) {
@@ -47,8 +54,14 @@ func (g *Gate) NewPlan(ctx context.Context, conn *ops.Conn, tree backup.Tree, op
 	return p, err
 }
 
-// Counts returns how many znodes the plan treats in each way.
-func (p *Plan) Counts() backup.Counts { return p.plan.Counts() }
+// Counts returns how many znodes the plan treats in each way. After Run, it counts only deletions that happened.
+func (p *Plan) Counts() backup.Counts {
+	n := p.plan.Counts()
+	if p.started {
+		n[backup.Delete] = p.pruned
+	}
+	return n
+}
 
 // Changes returns how many znodes the plan creates, changes or deletes.
 func (p *Plan) Changes() int {
@@ -120,6 +133,7 @@ func (p *Plan) Run(ask bool) error {
 
 func (p *Plan) run(ctx context.Context, conn *ops.Conn) error {
 	p.bar = p.g.Progress("written", 0)
+	p.started = true
 	err := p.plan.Run(ctx)
 	p.bar.Stop()
 	p.g.forgetKept(&p.change, p.draft, err)

@@ -51,8 +51,11 @@ func (n Name) Literal() (string, bool) { return n.text, n.re == nil }
 // AnyLevels reports whether the pattern is "**".
 func (n Name) AnyLevels() bool { return n.text == "**" }
 
-// MatchesAll reports whether the pattern consists of stars.
-func (n Name) MatchesAll() bool { return strings.Trim(n.text, "*") == "" }
+// MatchesAll reports whether every name matches: the pattern is stars, and at most one "?".
+func (n Name) MatchesAll() bool {
+	rest := strings.Trim(n.text, "*")
+	return rest == "" || rest == "?" && n.text != rest
+}
 
 func parseName(text string) (Name, error) {
 	switch {

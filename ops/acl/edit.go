@@ -2,6 +2,7 @@ package acl
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -39,12 +40,20 @@ func Remove(identities []string) Edit {
 		left := slices.DeleteFunc(slices.Clone(old), func(e wire.ACL) bool {
 			return slices.ContainsFunc(identities, func(id string) bool { return isEntryOf(e, id) })
 		})
+		for _, id := range identities {
+			bare := permissions.ReplaceAllString(id, "")
+			if slices.ContainsFunc(left, func(e wire.ACL) bool { return isEntryOf(e, bare) && strings.Contains(bare, ":") }) {
+				return nil, fmt.Errorf("%w: %s names permissions; remove %s, or add it with those that it keeps", ops.ErrInvalidACL, id, bare)
+			}
+		}
 		if len(left) == 0 {
 			return nil, fmt.Errorf("%w: no entry would be left", ops.ErrInvalidACL)
 		}
 		return left, nil
 	}
 }
+
+var permissions = regexp.MustCompile(`:[cdrwa]+$`)
 
 // isEntryOf reports whether an entry is that of SCHEME:ID. The hash of a digest identity may be left out.
 func isEntryOf(e wire.ACL, identity string) bool {
