@@ -45,7 +45,7 @@ func (r *reconnects) again(timeout time.Duration) time.Duration {
 
 func (r *reconnects) take() time.Duration {
 	now := time.Now()
-	debt := min(max(r.due.Sub(now), 0), reconnectBurst*backoff.Last) + backoff.Jitter(backoff.Last)
+	debt := min(max(r.due.Sub(now), 0), (reconnectBurst+1)*backoff.Last) + backoff.Jitter(backoff.Last)
 	r.due = now.Add(debt)
 	return debt - reconnectBurst*backoff.Last
 }
@@ -54,6 +54,9 @@ func (r *reconnects) take() time.Duration {
 func (r *reconnects) end(lost bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if lost {
+		r.take() // for the connection with which a guard tries to close the session
+	}
 	if lost || r.failed {
 		lastFailed.mu.Lock()
 		defer lastFailed.mu.Unlock()
