@@ -50,7 +50,7 @@ func TestZxidsAreToldByTheirOrder(t *testing.T) {
 		tp := newTape(name, false)
 		for _, z := range zxids {
 			tp.begin()
-			tp.reply(wire.OpCreate, reply{wire.ReplyHeader{Xid: 1, Zxid: z}, wire.AppendString(nil, name+"/a")}, true, 0)
+			tp.reply(wire.OpCreate, reply{ReplyHeader: wire.ReplyHeader{Xid: 1, Zxid: z}, Body: wire.AppendString(nil, name+"/a")}, true, 0)
 		}
 		return strings.Join(tp.told(), "\n")
 	}
