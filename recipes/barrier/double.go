@@ -20,8 +20,7 @@ type Member struct {
 	n    int
 	node string
 
-	halts bool              // see EnterHalting
-	round map[string]string // the members that halt: their names by znode
+	peers *peers // nil unless the member halts: see EnterHalting
 }
 
 // Enter returns when n processes have entered the double barrier at path. If a round has started

@@ -23,12 +23,19 @@ const (
 // EnterHalting is [Enter] for a member that halts at the first failure: if the command of a member fails, or a
 // member that halts dies, [Member.Run] ends its own command and fails with [recipes.ErrHalted].
 func EnterHalting(ctx context.Context, c *ops.Conn, path string, n int) (*Member, error) {
-	return enter(ctx, &Member{c: c, path: path, n: n, halts: true})
+	return enter(ctx, &Member{c: c, path: path, n: n, peers: &peers{}})
 }
+
+// peers are the members of a round that halt.
+type peers struct {
+	names map[string]string // by znode
+}
+
+func (m *Member) halts() bool { return m.peers != nil }
 
 // data returns the data of the member's znode.
 func (m *Member) data() []byte {
-	if m.halts {
+	if m.halts() {
 		return []byte(recipes.Who() + haltMark)
 	}
 	return []byte(recipes.Who())
@@ -38,12 +45,12 @@ func (m *Member) data() []byte {
 // ErrHalted, or the reason why the verdict cannot be read.
 func (m *Member) watchVerdict(ctx context.Context) (_ context.Context, stop func()) {
 	ctx, end := context.WithCancelCause(ctx)
-	if !m.halts {
+	if !m.halts() {
 		return ctx, func() { end(nil) }
 	}
 	// A member that dies before this read goes unnoticed, so the read comes before the command.
 	err := persevere(ctx, func() (err error) {
-		m.round, _, err = m.halting(ctx)
+		m.peers.names, _, err = m.halting(ctx)
 		return err
 	})
 	done := make(chan struct{})
@@ -103,7 +110,7 @@ func (m *Member) awaitVerdict(ctx context.Context) error {
 		case stat.Version > 0:
 			return recipes.WithText(recipes.ErrHalted, "halted: %s", verdict)
 		}
-		gone := maps.Clone(m.round)
+		gone := maps.Clone(m.peers.names)
 		for _, name := range names {
 			delete(gone, name)
 		}
@@ -135,13 +142,13 @@ func (m *Member) report(ctx context.Context, o runner.Outcome) error {
 	if o.Code != 0 {
 		return m.decide(ctx, fmt.Sprintf("the command of %s has failed with exit code %d", recipes.Who(), o.Code))
 	}
-	if !m.halts {
+	if !m.halts() {
 		return nil
 	}
 	if _, err := m.c.Set(ctx, m.node, m.data(), ops.Any); err != nil {
 		return err
 	}
-	if _, done, err := m.halting(ctx); err != nil || done < len(m.round) {
+	if _, done, err := m.halting(ctx); err != nil || done < len(m.peers.names) {
 		return err
 	}
 	return m.decide(ctx, succeeded)
@@ -150,7 +157,7 @@ func (m *Member) report(ctx context.Context, o runner.Outcome) error {
 // conclude reports the end of the command. A member that halts then waits for the verdict, which ends round.
 func (m *Member) conclude(ctx, round context.Context, o runner.Outcome) error {
 	err := persevere(ctx, func() error { return m.report(ctx, o) })
-	if !m.halts {
+	if !m.halts() {
 		return nil // the report is a favour to the others
 	}
 	if err != nil {

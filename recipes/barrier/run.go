@@ -24,7 +24,7 @@ func (m *Member) Run(ctx context.Context, cmd runner.Command, patience time.Dura
 	held := lease.Keep(m.c, m.node, 0)
 	o, err := runner.Run(round, cmd, held)
 	held.Stop()
-	if errors.Is(err, ops.ErrSessionExpired) && m.halts { // the caller must not enter again
+	if errors.Is(err, ops.ErrSessionExpired) && m.halts() { // the caller must not enter again
 		o.Lost, o.LostErr = true, err
 		return o, nil
 	}
