@@ -32,7 +32,9 @@ func contextError(cmd *cobra.Command, name string, err error) error {
 
 // current returns the name of the context in use, or "".
 func current(a *cli.App) (string, error) {
-	if a.Shell.Ensemble.Count() > 0 {
+	// ZOOCTL_SERVERS does not hide the stored choice, inside a shell or outside.
+	inherited := cli.Ensemble{Servers: a.Shell.Getenv("ZOOCTL_SERVERS")}
+	if a.Shell.Ensemble.Count() > 0 && a.Shell.Ensemble != inherited {
 		return a.Shell.Ensemble.Context, nil
 	}
 	chosen, err := a.Dirs().Current()
