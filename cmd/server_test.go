@@ -10,6 +10,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -131,12 +132,15 @@ func kill(t *testing.T, cmd *exec.Cmd) {
 	_ = cmd.Wait() // it was killed
 }
 
-// freePorts returns ports on which no program listens at the moment, below those that the
-// system gives to outgoing connections.
+var portsTried atomic.Int32
+
+// freePorts returns ports that no other test of this program gets. They are below those of local
+// clusters and of outgoing connections, so they stay free while their servers are down.
 func freePorts(t *testing.T, n int) []int {
 	t.Helper()
 	var all []int
-	for p := 21000 + os.Getpid()%9000; len(all) < n && p < 32000; p++ {
+	for tries := 0; len(all) < n && tries < 500; tries++ {
+		p := 14000 + os.Getpid()%50*100 + int(portsTried.Add(1))%1000
 		l, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", p))
 		if err == nil {
 			_ = l.Close()

@@ -34,7 +34,7 @@ func runKazoo(t *testing.T, d distribution, only []string) map[string]outcome {
 	for i := range workers {
 		wg.Go(func() {
 			for file := range files {
-				if err := k.file(file, 20000+i*1000); err != nil {
+				if err := k.file(file, 11000+i*1000); err != nil { // below the ports of local clusters
 					k.note(func() { k.errors = append(k.errors, err) })
 				}
 			}
