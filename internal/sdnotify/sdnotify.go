@@ -22,7 +22,7 @@ func Ready(status string) {
 	if err != nil {
 		return
 	}
-	defer conn.Close()
+	defer func() { _ = conn.Close() }() // the datagram is sent
 	_ = conn.SetDeadline(time.Now().Add(limit))
 	_, _ = conn.Write([]byte("READY=1\nSTATUS=" + strings.ReplaceAll(status, "\n", " ") + "\n"))
 }
