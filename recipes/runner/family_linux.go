@@ -184,10 +184,6 @@ func stuck(pid int) bool {
 	return false
 }
 
-// pidOrderTime is how long after the start of a command all newer processes have higher process
-// ids. The kernel assigns ids in order, and starts again after some ten thousands.
-const pidOrderTime = 10 * time.Second
-
 // mayHaveDaemons returns false if no process is left after the end of the command's group. For a short
 // command that takes a few system calls instead of a scan.
 func (f *family) mayHaveDaemons() bool {

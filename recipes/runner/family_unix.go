@@ -3,8 +3,11 @@
 package runner
 
 import (
+	"slices"
 	"syscall"
 	"time"
+
+	"github.com/zooctl/zooctl/ops"
 )
 
 // family finds the living processes of a command: those of its group, those with its mark in their
@@ -14,11 +17,30 @@ type family struct {
 	mark  string        // in the environment of its processes
 	began time.Duration // just before the start, by ops.Awake
 	known []relative    // found last
+
+	strangers map[int]bool  // the processes of the last scan, except those of the family
+	since     time.Duration // when strangers was last empty, by ops.Awake
 }
 
-// scan looks through all processes of the machine. Loops call living instead.
+// pidOrderTime is how long all newer processes have higher ids. The kernel assigns ids in order, and
+// starts again after some ten thousands.
+const pidOrderTime = 10 * time.Second
+
+// scan looks through the processes of the machine, except those that a recent scan has ruled out.
+// Loops call living instead.
 func (f *family) scan() []relative {
-	f.known = f.among(allProcesses())
+	if ops.Awake()-f.since > pidOrderTime {
+		f.strangers, f.since = nil, ops.Awake()
+	}
+	all := allProcesses()
+	f.known = f.among(slices.DeleteFunc(slices.Clone(all), func(pid int) bool { return f.strangers[pid] }))
+	f.strangers = make(map[int]bool, len(all))
+	for _, pid := range all {
+		f.strangers[pid] = f.group > 0 // before that, the first process may have no mark yet
+	}
+	for _, r := range f.known {
+		delete(f.strangers, r.pid)
+	}
 	return f.known
 }
 

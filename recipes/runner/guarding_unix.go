@@ -61,6 +61,7 @@ type guardedCommand struct {
 	order
 	family
 	killed bool // it has got SIGKILL
+	dead   bool // no process was left after that
 }
 
 func (g *guarding) note(o order) {
@@ -73,6 +74,7 @@ func (g *guarding) note(o order) {
 		g.commands[o.Mark] = &guardedCommand{order: o, family: family{group: o.Group, mark: o.Mark, began: o.Began}}
 	default:
 		o.Told = o.Told || c.Told
+		c.dead = c.dead && c.group == o.Group
 		c.order, c.group = o, o.Group
 	}
 }
@@ -80,13 +82,11 @@ func (g *guarding) note(o order) {
 // act ends the commands whose time is up, and returns the time until the next one.
 func (g *guarding) act() time.Duration {
 	now, wait := ops.Awake(), time.Hour
-	for mark, c := range g.commands {
+	for _, c := range g.commands {
 		switch {
-		case c.Kill == 0: // no limit
+		case c.Kill == 0, c.dead: // no limit, or nothing left
 		case now >= c.Kill:
-			if c.kill() {
-				delete(g.commands, mark)
-			}
+			c.dead = c.kill()
 			wait = min(wait, maxPoll) // repeated, because the group may have new processes
 		case now >= c.Term && !c.Told:
 			c.term(0)
