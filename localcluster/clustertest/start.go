@@ -23,6 +23,7 @@ import (
 	"net"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/server"
@@ -35,7 +36,7 @@ func Start(t testing.TB, n int) string {
 	if Engine() != "embedded" {
 		return shared(t, n)
 	}
-	return Embedded(t, n, func(*server.Config) {})
+	return Embedded(t, n, func(c *server.Config) { c.PeerTick = sharedProcessTick })
 }
 
 // Embedded is [Start] for tests of the embedded servers. configure changes the configuration of each server.
@@ -95,3 +96,7 @@ func listen(t testing.TB) net.Listener {
 	}
 	return l
 }
+
+// sharedProcessTick is for servers that share the Go scheduler with their tests. Busy tests can delay a
+// leader's messages for longer than the usual election timeout, and an election cuts pending writes.
+const sharedProcessTick = 100 * time.Millisecond

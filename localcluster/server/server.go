@@ -49,6 +49,7 @@ type Config struct {
 	Peer     net.Listener  // nil for a single server
 	Secret   []byte        // shared by all servers; peers authenticate with it
 	TickTime time.Duration // the unit of timeouts; 0 is DefaultTickTime
+	PeerTick time.Duration // an election starts after 25 to 50 of these without a leader; 0 is 20 ms
 	MaxFrame int           // jute.maxbuffer, in bytes; 0 is wire.DefaultMaxFrame
 	Links    []Link        // simulated faults from the start; see SetLinks
 	NoSync   bool          // no fsync: acknowledged writes may be lost if the machine fails
@@ -163,7 +164,7 @@ func Start(cfg Config) (*Server, error) {
 	s.sessions.Store(int64(cfg.ID)<<56 | time.Now().UnixMilli()<<24>>8&(1<<56-1))
 	node, err := consensus.Start(consensus.Config{
 		ID: cfg.ID, Peers: cfg.Peers, Join: cfg.Join, Dir: cfg.DataDir, LogDir: cfg.LogDir, Listener: cfg.Peer, Secret: cfg.Secret,
-		NoSync: cfg.NoSync, SnapshotCount: cfg.SnapCount, Links: cfg.Links, Machine: (*machine)(s), Meter: s.meter(), Logf: cfg.Logf,
+		Tick: cfg.PeerTick, NoSync: cfg.NoSync, SnapshotCount: cfg.SnapCount, Links: cfg.Links, Machine: (*machine)(s), Meter: s.meter(), Logf: cfg.Logf,
 	})
 	if err != nil {
 		cancel()
