@@ -197,9 +197,10 @@ func TestUnreadableZnodesAreNamed(t *testing.T) {
 	c := clustertest.Dial(t, servers)
 	create(t, c, "/hidden/below", 0, ops.CreateOptions{})
 	create(t, c, "/seen", 200_000, ops.CreateOptions{})
-	if _, err := c.SetACL(t.Context(), "/hidden", []wire.ACL{{Perms: wire.PermWrite, Scheme: "world", ID: "anyone"}}, ops.Any); err != nil {
+	if _, err := c.SetACL(t.Context(), "/hidden", []wire.ACL{{Perms: wire.PermWrite | wire.PermAdmin, Scheme: "world", ID: "anyone"}}, ops.Any); err != nil {
 		t.Fatal(err)
 	}
+	defer c.SetACL(t.Context(), "/hidden", wire.WorldACL(), ops.Any) // the next test on these servers deletes it
 	none := newServers(&health.Sample{}, health.Verdict{})
 	r, err := Examine(context.Background(), c, none, Options{Root: "/"})
 	if failures, ok := errors.AsType[ops.Failures](err); !ok || len(failures) != 1 || failures[0].Path != "/hidden" {
