@@ -90,7 +90,7 @@ func TestAnotherProcessEndsSessions(t *testing.T) {
 			certs := wiretest.Certificates(t)
 			roots, key := clientKeys(t, certs)
 			secure, plain := secured(t, engine, certs+"/server.pem", certs+"/ca.pem", "ssl.clientAuth=need")
-			owner, err := ops.Dial(t.Context(), ops.Config{Servers: []string{secure}, TLS: &ops.TLS{Roots: roots, Certificate: &key}, SessionTimeout: time.Hour})
+			owner, err := ops.Dial(t.Context(), ops.Config{Servers: []string{secure}, TLS: &ops.TLS{Roots: roots, Certificate: &key}, SessionTimeout: time.Hour, ConnectTimeout: patience})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -109,7 +109,7 @@ func TestAnotherProcessEndsSessions(t *testing.T) {
 			if err := ticket.End(t.Context()); err != nil {
 				t.Fatal(err)
 			}
-			c, err := ops.Dial(t.Context(), ops.Config{Servers: []string{plain}})
+			c, err := ops.Dial(t.Context(), ops.Config{Servers: []string{plain}, ConnectTimeout: patience})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -131,11 +131,12 @@ func TestClientsProveSASLUsers(t *testing.T) {
 			if err := os.WriteFile(jaas, []byte(text), 0o600); err != nil {
 				t.Fatal(err)
 			}
-			addr := configured(t, engine, []string{"-Djava.security.auth.login.config=" + jaas},
+			// In FIPS mode, the default of 3.9.6, a server offers no DIGEST-MD5.
+			addr := configured(t, engine, []string{"-Djava.security.auth.login.config=" + jaas, "-Dzookeeper.fips-mode=false"},
 				"authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider")
 			dial := func(secret string) (*ops.Conn, error) {
 				return ops.Dial(t.Context(), ops.Config{
-					Servers: []string{addr}, Auth: []ops.Auth{{Scheme: ops.SchemeSASL, Data: []byte(secret)}, {Scheme: "digest", Data: []byte("a:b")}},
+					ConnectTimeout: patience, Servers: []string{addr}, Auth: []ops.Auth{{Scheme: ops.SchemeSASL, Data: []byte(secret)}, {Scheme: "digest", Data: []byte("a:b")}},
 				})
 			}
 			bob, err := dial("bob:b\"ö b")

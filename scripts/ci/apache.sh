@@ -24,7 +24,7 @@ fi
 
 scripts/ci/gotest -short -count=1 -timeout 20m ./cmd & commands=$!
 # Tests that run one after the other share an ensemble. Each parallel test would start its own JVMs.
-scripts/ci/gotest -short -count=1 -timeout 20m -parallel 1 -p $((2 * $(getconf _NPROCESSORS_ONLN))) \
+scripts/ci/gotest -short -count=1 -timeout 20m -parallel 1 -p $((1 + $(getconf _NPROCESSORS_ONLN))) \
   ./localcluster ./scripts/peers ./recipes/... ./ops/... ./scripts/differ ./scripts/examples || status=1
 wait "$commands" || status=1
 exit "$status"

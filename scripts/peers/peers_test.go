@@ -15,8 +15,8 @@ import (
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
-// patience bounds every peer's run and every start.
-const patience = 2 * time.Minute
+// patience bounds every peer's run and every start. Curator's takes two minutes beside other tests.
+const patience = 5 * time.Minute
 
 var update = flag.Bool("update", false, "rewrite testdata as it is on Apache ZooKeeper")
 
