@@ -19,13 +19,18 @@ func (s *Server) setWatches(a readRequest, d *wire.Decoder) wire.Code {
 		return wire.CodeMarshallingError
 	}
 	c := a.c
+	missed := func(event wire.EventType, path string) { // like every event, it needs the permission to read
+		if _, code := s.find(a, path, wire.PermRead); code == wire.CodeOK {
+			c.event(event, path, noZxid)
+		}
+	}
 	renew := func(paths []string, kind watch.Kind, changed wire.EventType, when func(wire.Stat) int64) {
 		for _, p := range paths {
 			switch n := s.tree.Node(p); {
 			case n == nil:
 				c.event(wire.EventNodeDeleted, p, noZxid)
 			case when(n.Stat()) > r.RelativeZxid:
-				c.event(changed, p, noZxid)
+				missed(changed, p)
 			default:
 				s.watches.Add(kind, watch.Once, p, c)
 			}
@@ -34,7 +39,7 @@ func (s *Server) setWatches(a readRequest, d *wire.Decoder) wire.Code {
 	renew(r.Data, watch.Data, wire.EventNodeDataChanged, func(st wire.Stat) int64 { return st.Mzxid })
 	for _, p := range r.Exist {
 		if s.tree.Node(p) != nil {
-			c.event(wire.EventNodeCreated, p, noZxid)
+			missed(wire.EventNodeCreated, p)
 		} else {
 			s.watches.Add(watch.Data, watch.Once, p, c)
 		}
