@@ -45,6 +45,8 @@ type Config struct {
 	Trace          io.Writer     // gets a line for each request, with operation, path, time and outcome, but without values
 	Seen           int64         // use only servers that have applied this transaction; 0 is any
 	MaxBuffer      int           // the servers' jute.maxbuffer, in bytes; 0 is [MaxRequest]
+	DefaultACL     []wire.ACL    // of znodes that are created without an ACL; nil gives every client all permissions
+	ParentACL      bool          // such znodes get the ACL of their parent instead
 }
 
 // Conn is one session. Several goroutines may use it.

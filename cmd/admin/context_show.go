@@ -18,6 +18,7 @@ type shown struct {
 	SessionTimeout string   `json:"session_timeout,omitempty"`
 	ConnectTimeout string   `json:"connect_timeout,omitempty"`
 	Auth           []string `json:"auth,omitempty"`
+	DefaultACL     string   `json:"default_acl,omitempty"`
 	TLS            bool     `json:"tls"`
 	TLSCA          string   `json:"tls_ca,omitempty"`
 	TLSCert        string   `json:"tls_cert,omitempty"`
@@ -76,7 +77,7 @@ func show(c config.Context) shown {
 	return shown{
 		Servers: c.Servers, Chroot: c.Chroot, SessionTimeout: span(c.SessionTimeout), ConnectTimeout: span(c.ConnectTimeout), Auth: c.Auth,
 		TLS: cli.UsesTLS(c.TLS), TLSCA: c.CA, TLSCert: c.Cert, TLSKey: c.Key, TLSPassword: c.Password, TLSName: c.Name,
-		MaxBuffer: int(c.MaxBuffer), ReadOnly: c.ReadOnly, Protected: c.Protected,
+		DefaultACL: c.DefaultACL, MaxBuffer: int(c.MaxBuffer), ReadOnly: c.ReadOnly, Protected: c.Protected,
 	}
 }
 
@@ -88,6 +89,7 @@ func record(s shown) render.Record {
 	}{
 		{"servers", strings.Join(s.Servers, ",")}, {"chroot", s.Chroot}, {"session_timeout", s.SessionTimeout}, {"connect_timeout", s.ConnectTimeout},
 		{"auth", strings.Join(s.Auth, ",")}, {"tls_ca", s.TLSCA}, {"tls_cert", s.TLSCert}, {"tls_key", s.TLSKey}, {"tls_password", s.TLSPassword}, {"tls_name", s.TLSName},
+		{"default_acl", s.DefaultACL},
 	} {
 		if f.value != "" {
 			r.Fields = append(r.Fields, render.Field{Name: f.name, Value: f.value})

@@ -38,6 +38,7 @@ type settings struct {
 	auth           []string
 	tls            tlsFlags
 	maxBuffer      size
+	defaultACL     string
 	Output         string
 	connectTimeout Duration
 	sessionTimeout Duration

@@ -34,6 +34,7 @@ func (a *App) childEnvironment(t *Target) []string {
 		}
 		set("ZOOCTL_AUTH", strings.Join(files, ","))
 	}
+	set("ZOOCTL_DEFAULT_ACL", t.defaultACL)
 	if t.maxBuffer > 0 {
 		set("ZOOCTL_MAXBUFFER", strconv.Itoa(t.maxBuffer))
 	}

@@ -48,7 +48,7 @@ func (a *App) Conn(ctx context.Context) (*ops.Conn, error) {
 
 // key is the same for targets that can share a session.
 func (t *Target) key() string {
-	return fmt.Sprint(t.String(), t.SessionTimeout, t.auth, t.readOnly, UsesTLS(t.tls), t.tls.CA, t.tls.Cert, t.tls.Name, t.maxBuffer)
+	return fmt.Sprint(t.String(), t.SessionTimeout, t.auth, t.readOnly, UsesTLS(t.tls), t.tls.CA, t.tls.Cert, t.tls.Name, t.maxBuffer, t.defaultACL)
 }
 
 func (s *ShellState) conn(key string) *ops.Conn {
@@ -120,6 +120,9 @@ func (a *App) DialConfig(ctx context.Context, usual time.Duration) (ops.Config, 
 		c.Trace = a.Err
 	}
 	c.MaxBuffer = t.maxBuffer
+	if err := a.configureACL(ctx, t.defaultACL, &c); err != nil {
+		return c, err
+	}
 	if c.TLS, err = a.tlsConfig(ctx, t); err != nil {
 		return c, err
 	}

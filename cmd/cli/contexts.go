@@ -31,6 +31,9 @@ func (a *App) ContextOfFlags(cmd *cobra.Command) (config.Context, error) {
 	if flags.Changed("maxbuffer") {
 		c.MaxBuffer = config.Size(a.maxBuffer)
 	}
+	if flags.Changed("default-acl") {
+		c.DefaultACL = a.defaultACL
+	}
 	if flags.Changed("auth") {
 		for _, value := range a.auth {
 			scheme, where, _ := strings.Cut(value, ":")

@@ -17,6 +17,7 @@ func (a *App) GlobalFlags(flags *pflag.FlagSet) {
 	flags.StringVar(&a.Line.Ensemble.Cluster, "cluster", "", "ensemble that is the local cluster `NAME`")
 	flags.StringVar(&a.Line.Ensemble.Context, "context", "", "ensemble that the context `NAME` of the configuration describes")
 	flags.StringArrayVar(&a.auth, "auth", a.auth, "identity, digest or sasl, as `SCHEME:@FILE`, SCHEME:env:VAR, or SCHEME to be asked for it; may be repeated")
+	flags.StringVar(&a.defaultACL, "default-acl", a.defaultACL, "`ACL` of new znodes and recipes that are given none, such as auth::cdrwa; parent copies that of the parent")
 	a.tls.flags(flags)
 	flags.Var(&a.maxBuffer, "maxbuffer", "the servers' jute.maxbuffer: the largest request that they take, as `BYTES` or 4m")
 	flags.StringVarP(&a.Output, "output", "o", a.Output, "output `FORMAT`: "+strings.Join(render.Formats(), ", "))
@@ -42,7 +43,7 @@ func (a *App) completeSettings(cmd *cobra.Command) error {
 	if a.Line.Ensemble.Count() > 1 {
 		return Misused(cmd, "--servers, --cluster and --context name one ensemble each: give one of them")
 	}
-	for _, s := range []struct{ flag, value string }{{"servers", a.Line.Ensemble.Servers}, {"cluster", a.Line.Ensemble.Cluster}, {"context", a.Line.Ensemble.Context}} {
+	for _, s := range []struct{ flag, value string }{{"servers", a.Line.Ensemble.Servers}, {"cluster", a.Line.Ensemble.Cluster}, {"context", a.Line.Ensemble.Context}, {"default-acl", a.defaultACL}} {
 		if cmd.Flags().Changed(s.flag) && s.value == "" {
 			return Misused(cmd, "--%s is empty", s.flag)
 		}
@@ -51,6 +52,9 @@ func (a *App) completeSettings(cmd *cobra.Command) error {
 		format := a.Output
 		a.Output = "text"
 		return Misused(cmd, "-o %s: %v", format, err)
+	}
+	if a.defaultACL, err = portableACL(a.defaultACL); err != nil {
+		return err
 	}
 	for _, auth := range a.auth {
 		if err := checkAuth(auth); err != nil {

@@ -35,7 +35,8 @@ type Target struct {
 	waitsForStart           bool          // the user set the connect timeout, so it also covers refused connections
 	auth                    []string
 	tls                     config.TLS
-	maxBuffer               int // 0 is the default
+	maxBuffer               int    // 0 is the default
+	defaultACL              string // as --default-acl takes it
 }
 
 // String is the target as --servers takes it.
@@ -180,7 +181,7 @@ func contextTarget(name string, c config.Context) (*Target, error) {
 	return &Target{
 		servers: servers, chroot: chroot, name: "context " + name,
 		readOnly: c.ReadOnly, protected: c.Protected, auth: c.Auth,
-		tls: c.TLS, maxBuffer: int(c.MaxBuffer),
+		tls: c.TLS, maxBuffer: int(c.MaxBuffer), defaultACL: c.DefaultACL,
 		connect: time.Duration(c.ConnectTimeout), SessionTimeout: time.Duration(c.SessionTimeout),
 	}, nil
 }
@@ -196,6 +197,9 @@ func (a *App) apply(t *Target) {
 	}
 	if a.IsSet["maxbuffer"] {
 		t.maxBuffer = int(a.maxBuffer)
+	}
+	if a.IsSet["default-acl"] {
+		t.defaultACL = a.defaultACL
 	}
 	a.tls.apply(&t.tls, a.IsSet)
 	if len(a.auth) > 0 {

@@ -25,6 +25,7 @@ type Context struct {
 	SessionTimeout Duration `yaml:"session_timeout,omitempty"` // asked of the server
 	ConnectTimeout Duration `yaml:"connect_timeout,omitempty"` // until connected
 	Auth           []string `yaml:"auth,omitempty"`            // SCHEME:@FILE or SCHEME:env:VAR, never a secret
+	DefaultACL     string   `yaml:"default_acl,omitempty"`     // of new znodes: entries with commas between them, or "parent"
 	TLS            `yaml:",inline"`
 	MaxBuffer      Size `yaml:"maxbuffer,omitempty"` // the servers' jute.maxbuffer
 	ReadOnly       bool `yaml:"read_only,omitempty"` // commands that write are refused

@@ -13,6 +13,7 @@ const Example = `contexts:
     auth:                           # identities: where each secret is, never the secret
       - digest:@/etc/zk/operator    # a file that holds USER:PASSWORD
       - sasl:env:ZK_SASL            # a variable that holds USER:PASSWORD
+    default_acl: auth::cdrwa        # of new znodes and recipes; parent copies that of the parent
     tls: true                       # any field that begins with tls_ implies it
     tls_ca: /etc/zk/ca.pem          # certificates to trust; PEM, PKCS12 or JKS
     tls_cert: /etc/zk/client.pem    # certificate and key of the client

@@ -2,13 +2,12 @@ package znode
 
 import (
 	"context"
-	"encoding/base64"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/internal/lazyregexp"
+	"github.com/zooctl/zooctl/internal/acltext"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 )
@@ -19,26 +18,11 @@ the identities of this session. The permissions are c(reate), d(elete), r(ead), 
 and a(dmin), all of them if none are given. The password of digest:bob is typed, or
 comes from digest:bob:@FILE or digest:bob:env:VAR; only its hash is sent.`
 
-// entryStart is the comma between two entries. Ids of certificates contain commas, too.
-var entryStart = lazyregexp.New(`,(world|auth|digest|ip|sasl|x509|super):`)
-
-// splitEntries splits a list as zkCli.sh takes it.
-func splitEntries(list string) []string {
-	var all []string
-	for {
-		at := entryStart().FindStringIndex(list)
-		if at == nil {
-			return append(all, list)
-		}
-		all, list = append(all, list[:at[0]]), list[at[0]+1:]
-	}
-}
-
 // parseACL reads entries of an access control list, and hashes the passwords of digest identities.
 func parseACL(ctx context.Context, a *cli.App, cmd *cobra.Command, lists []string) ([]wire.ACL, error) {
 	var entries []wire.ACL
 	for _, list := range lists {
-		for _, text := range splitEntries(list) {
+		for _, text := range acltext.Split(list) {
 			e, err := ops.ParseACL(text)
 			if err != nil {
 				return nil, cli.Misused(cmd, "%v", err)
@@ -58,8 +42,8 @@ func parseACL(ctx context.Context, a *cli.App, cmd *cobra.Command, lists []strin
 // the password that it names.
 func digestID(ctx context.Context, a *cli.App, cmd *cobra.Command, id string) (string, error) {
 	user, secret, _ := strings.Cut(id, ":")
-	switch hash, err := base64.StdEncoding.DecodeString(secret); {
-	case err == nil && len(hash) == 20: // SHA-1
+	switch {
+	case acltext.IsHash(secret):
 		return id, nil
 	case user == "":
 		return "", cli.Misused(cmd, "digest: the user is missing")
