@@ -1,0 +1,128 @@
+// Package layout knows the znodes of the recipes of zooctl, Curator and kazoo: their names and their values. The
+// recipes write by it, and status and doctor read by it. It sends no request. See docs/layouts.md.
+package layout
+
+import (
+	"slices"
+	"strings"
+)
+
+// Kind is a kind of recipe.
+type Kind string
+
+// The kinds.
+const (
+	Lock      Kind = "lock"
+	Election  Kind = "election"
+	Semaphore Kind = "semaphore"
+	Barrier   Kind = "barrier"
+	Latch     Kind = "latch"
+	Queue     Kind = "queue"
+	Pool      Kind = "pool"
+	Shards    Kind = "shards"
+	Group     Kind = "group"
+)
+
+// Recognize returns the recipes that the names of a znode's children indicate. There may be several: a queue's
+// path can also serve as a lock. The folders of a recipe can look like recipes too: see [Owner] and [Folders].
+//
+// Names do not show groups, kazoo's semaphores, or double barriers that have not opened.
+func Recognize(children []string) []Kind {
+	var kinds []Kind
+	add := func(kind Kind, found bool) {
+		if found && !slices.Contains(kinds, kind) {
+			kinds = append(kinds, kind)
+		}
+	}
+	has := func(name string) bool { return slices.Contains(children, name) }
+	for _, name := range children {
+		switch name {
+		case Permits:
+			add(Semaphore, len(children) == 1 || len(children) == 2 && has(PermitWaiters))
+		case QueueEntries:
+			add(Queue, has(QueueTaken) || has(QueuePushing) || has(QueueIdle) || has(QueueWorkers))
+		case QueueIdle:
+			add(Queue, has(QueueWorkers))
+		case PoolGiven:
+			add(Pool, !slices.ContainsFunc(Folders(Pool), func(folder string) bool { return !has(folder) }))
+		case ShardMembers:
+			add(Shards, slices.ContainsFunc(children, IsShardKey))
+		case BarrierReady:
+			add(Barrier, slices.ContainsFunc(children, IsRandom))
+		default:
+			kind := kindOfEntry(name)
+			add(kind, kind != "")
+		}
+	}
+	if slices.Contains(kinds, Election) { // a candidate can have the znodes of a lock too
+		return slices.DeleteFunc(kinds, func(k Kind) bool { return k == Lock })
+	}
+	return kinds
+}
+
+// kindOfEntry returns the recipe that names its clients or items in this way, or "".
+func kindOfEntry(name string) Kind {
+	if strings.HasPrefix(name, LatchHit) {
+		return Latch
+	}
+	if len(name) <= SequenceDigits {
+		return ""
+	}
+	mark, _, queues := Split(name)
+	_, meets := MeetingNumber(name)
+	switch {
+	case IsItem(name):
+		return Queue
+	case IsPermit(mark):
+		return Semaphore
+	case IsCandidate(mark):
+		return Election
+	case queues:
+		return Lock
+	case meets:
+		return Barrier
+	}
+	return ""
+}
+
+// Folders returns the names of the folders that a recipe has below its path.
+func Folders(kind Kind) []string {
+	switch kind {
+	case Semaphore:
+		return []string{Permits, PermitWaiters}
+	case Queue:
+		return []string{QueueEntries, QueueTaken, QueueDelayed, QueueDead, QueueIDs, QueueIdle, QueuePushing, QueueWorkers}
+	case Pool:
+		return []string{PoolTasks, PoolWaiting, PoolGiven, PoolWorkers, PoolLeader, PoolDone, PoolDead}
+	case Shards:
+		return []string{ShardMembers}
+	}
+	return nil
+}
+
+// Owner returns the path of the recipe that was recognized at path: for a folder of permits or items, the parent.
+func Owner(kind Kind, path string) string {
+	slash := strings.LastIndexByte(path, '/')
+	name := path[slash+1:]
+	if kind == Semaphore && name == Permits || kind == Queue && name == QueueEntries {
+		return path[:max(slash, 1)]
+	}
+	return path
+}
+
+// SequenceDigits is the length of the number that a server appends to the name of a sequential znode.
+const SequenceDigits = 10
+
+// The lengths of a UUID with and without hyphens.
+const (
+	GUIDLength = 36
+	hexLength  = 32
+)
+
+// IsHex reports whether id is a UUID without hyphens, as kazoo writes it.
+func IsHex(id string) bool { return len(id) == hexLength && strings.Trim(id, "0123456789abcdef") == "" }
+
+// IsRandom reports whether name is a UUID, with or without hyphens.
+func IsRandom(name string) bool {
+	return IsHex(name) || len(name) == GUIDLength && IsHex(strings.ReplaceAll(name, "-", ""))
+}

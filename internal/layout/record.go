@@ -1,0 +1,60 @@
+package layout
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"strings"
+	"time"
+)
+
+// The suffixes of the records beside a lock.
+const (
+	DoneSuffix  = ".done"  // the last run that has succeeded
+	TriedSuffix = ".tried" // with --once-per, a run of the tick that has had no success yet
+)
+
+// Run is the value of a record, as JSON. Its times are by the clock of the servers.
+type Run struct {
+	Began time.Time `json:"began"`
+	Who   string    `json:"who"`
+	// Tick is when the first client asked for the lock for this run. The period counts from it, so a wait, a
+	// takeover or a retry does not shift the schedule. If it is missing, Began stands for it.
+	Tick  time.Time `json:"tick,omitzero"`
+	Paths []string  `json:"paths,omitempty"` // of the locks; if missing, the first lock and any others
+	Once  bool      `json:"once,omitempty"`  // no further run is due
+}
+
+const stemHashBytes = 6
+
+// RecordStem returns the path of the records of a job, without a suffix. Each set of locks has its own, since
+// jobs may share a lock.
+func RecordStem(locks []string) string {
+	if len(locks) == 1 {
+		return locks[0]
+	}
+	sum := sha256.Sum256([]byte(strings.Join(locks, "\n")))
+	return fmt.Sprintf("%s.%x", locks[0], sum[:stemHashBytes])
+}
+
+// FirstLock returns the first of the locks from which RecordStem has made stem.
+func FirstLock(stem string) string {
+	dot := len(stem) - 2*stemHashBytes - 1
+	if dot > 0 && stem[dot] == '.' && strings.Trim(stem[dot+1:], "0123456789abcdef") == "" {
+		return stem[:dot]
+	}
+	return stem
+}
+
+// Beside recognizes a znode that a recipe keeps beside its path. It returns the name or path without its suffix,
+// and the kind, which is "" for other znodes.
+func Beside(name string) (stem string, kind Kind) {
+	for _, s := range [...]struct {
+		suffix string
+		kind   Kind
+	}{{DoneSuffix, Lock}, {TriedSuffix, Lock}, {QueueSideSuffix, Queue}, {KazooWaitersSuffix, Semaphore}} {
+		if stem, ok := strings.CutSuffix(name, s.suffix); ok {
+			return stem, s.kind
+		}
+	}
+	return "", ""
+}
