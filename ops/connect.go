@@ -325,7 +325,7 @@ func (f *search) note(a *attempt) {
 
 // isFinal reports whether waiting does not help.
 func isFinal(err error) bool {
-	for _, e := range []error{ErrNotZooKeeper, ErrNeedsTLS, ErrNoTLS, ErrCertificate, ErrNoAuth} {
+	for _, e := range []error{ErrNotZooKeeper, ErrNeedsTLS, ErrNoTLS, ErrCertificate, errTLSLimits, ErrNoAuth} {
 		if errors.Is(err, e) {
 			return true
 		}

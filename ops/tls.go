@@ -1,6 +1,7 @@
 package ops
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -18,18 +19,21 @@ type TLS struct {
 	Roots       []*x509.Certificate // trusted certificates; nil is those of the system
 	Certificate *tls.Certificate    // client certificate, or nil
 	ServerName  string              // expected name in the servers' certificates; "" is the host of the connection, "*" is any name
+	Versions    []uint16            // allowed versions, of TLS 1.2 and 1.3; empty is both
+	Ciphers     []uint16            // allowed cipher suites; empty is the defaults of crypto/tls
 }
 
 // storedTLS is TLS in a form for another process. It contains the client's key.
 type storedTLS struct {
-	Roots, Chain [][]byte
-	Key          []byte
-	ServerName   string
+	Roots, Chain      [][]byte
+	Key               []byte
+	ServerName        string
+	Versions, Ciphers []uint16
 }
 
 // MarshalJSON encodes t with the client's key, for another process.
 func (t *TLS) MarshalJSON() ([]byte, error) {
-	s := storedTLS{ServerName: t.ServerName}
+	s := storedTLS{ServerName: t.ServerName, Versions: t.Versions, Ciphers: t.Ciphers}
 	for _, c := range t.Roots {
 		s.Roots = append(s.Roots, c.Raw)
 	}
@@ -49,7 +53,7 @@ func (t *TLS) UnmarshalJSON(text []byte) error {
 	if err := json.Unmarshal(text, &s); err != nil {
 		return err
 	}
-	*t = TLS{ServerName: s.ServerName}
+	*t = TLS{ServerName: s.ServerName, Versions: s.Versions, Ciphers: s.Ciphers}
 	for _, der := range s.Roots {
 		c, err := x509.ParseCertificate(der)
 		if err != nil {
@@ -84,7 +88,12 @@ func (t *TLS) encrypt(ctx context.Context, conn net.Conn, server string) (net.Co
 	cfg := &tls.Config{
 		MinVersion: tls.VersionTLS12, ServerName: strings.Trim(name, "*"),
 		InsecureSkipVerify: true, //nolint:gosec // VerifyConnection does it, and also reads common names
-		VerifyConnection:   func(s tls.ConnectionState) error { return t.verify(s.PeerCertificates, name) },
+		VerifyConnection: func(s tls.ConnectionState) error {
+			return cmp.Or(t.verify(s.PeerCertificates, name), t.checkCipher(s.CipherSuite))
+		},
+	}
+	if err := t.limit(cfg); err != nil {
+		return nil, err
 	}
 	if t.Certificate != nil {
 		// A server lists the issuers that it accepts. Java omits issuers of unknown chains, so the certificate
@@ -136,10 +145,12 @@ func (t *TLS) tlsError(ctx context.Context, addr string, err error) error {
 	switch {
 	case t == nil:
 		return nil
-	case errors.Is(err, ErrCertificate):
+	case errors.Is(err, ErrCertificate), errors.Is(err, errTLSLimits):
 		return err
 	case plain:
 		return ErrNoTLS
+	case isNet && refused.Op == "remote error" && t.refusesLimits(refused.Err):
+		return fmt.Errorf("%w (%w)", errTLSLimits, refused.Err)
 	case isNet && refused.Op == "remote error" && t.Certificate == nil:
 		return fmt.Errorf("%w: the server asks for one of the client (%w)", ErrCertificate, refused.Err)
 	case isNet && refused.Op == "remote error":

@@ -24,6 +24,9 @@ type shown struct {
 	TLSCert        string   `json:"tls_cert,omitempty"`
 	TLSKey         string   `json:"tls_key,omitempty"`
 	TLSPassword    string   `json:"tls_password,omitempty"`
+	TLSCAPassword  string   `json:"tls_ca_password,omitempty"`
+	TLSVersions    string   `json:"tls_versions,omitempty"`
+	TLSCiphers     string   `json:"tls_ciphers,omitempty"`
 	TLSName        string   `json:"tls_name,omitempty"`
 	MaxBuffer      int      `json:"maxbuffer,omitempty"`
 	ReadOnly       bool     `json:"read_only"`
@@ -77,6 +80,7 @@ func show(c config.Context) shown {
 	return shown{
 		Servers: c.Servers, Chroot: c.Chroot, SessionTimeout: span(c.SessionTimeout), ConnectTimeout: span(c.ConnectTimeout), Auth: c.Auth,
 		TLS: cli.UsesTLS(c.TLS), TLSCA: c.CA, TLSCert: c.Cert, TLSKey: c.Key, TLSPassword: c.Password, TLSName: c.Name,
+		TLSCAPassword: c.CAPassword, TLSVersions: c.Versions, TLSCiphers: c.Ciphers,
 		DefaultACL: c.DefaultACL, MaxBuffer: int(c.MaxBuffer), ReadOnly: c.ReadOnly, Protected: c.Protected,
 	}
 }
@@ -89,6 +93,7 @@ func record(s shown) render.Record {
 	}{
 		{"servers", strings.Join(s.Servers, ",")}, {"chroot", s.Chroot}, {"session_timeout", s.SessionTimeout}, {"connect_timeout", s.ConnectTimeout},
 		{"auth", strings.Join(s.Auth, ",")}, {"tls_ca", s.TLSCA}, {"tls_cert", s.TLSCert}, {"tls_key", s.TLSKey}, {"tls_password", s.TLSPassword}, {"tls_name", s.TLSName},
+		{"tls_ca_password", s.TLSCAPassword}, {"tls_versions", s.TLSVersions}, {"tls_ciphers", s.TLSCiphers},
 		{"default_acl", s.DefaultACL},
 	} {
 		if f.value != "" {

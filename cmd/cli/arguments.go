@@ -75,6 +75,7 @@ func (a *App) resolveArguments(cmd *cobra.Command) (err error) {
 		a.auth[i] = a.homeInReference(identity)
 	}
 	a.tls.Password = a.homeInReference(a.tls.Password)
+	a.tls.CAPassword = a.homeInReference(a.tls.CAPassword)
 	return err
 }
 

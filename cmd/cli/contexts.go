@@ -44,7 +44,7 @@ func (a *App) ContextOfFlags(cmd *cobra.Command) (config.Context, error) {
 		}
 	}
 	set := make(map[string]bool)
-	for _, name := range []string{"tls", "tls-ca", "tls-cert", "tls-key", "tls-password", "tls-name"} {
+	for _, name := range []string{"tls", "tls-ca", "tls-cert", "tls-key", "tls-password", "tls-name", "tls-ca-password", "tls-versions", "tls-ciphers"} {
 		set[name] = flags.Changed(name)
 	}
 	a.tls.apply(&c.TLS, set)
@@ -54,6 +54,9 @@ func (a *App) ContextOfFlags(cmd *cobra.Command) (config.Context, error) {
 				return c, err
 			}
 		}
+	}
+	if c.CAPassword, err = absoluteReference(c.CAPassword); err != nil {
+		return c, err
 	}
 	c.Password, err = absoluteReference(c.Password)
 	return c, err

@@ -61,8 +61,8 @@ func (a *App) completeSettings(cmd *cobra.Command) error {
 			return &Failure{Op: CommandName(cmd), Err: err}
 		}
 	}
-	if p := a.tls.Password; p != "" && !isReference(p) {
-		return &Failure{Op: CommandName(cmd), Err: errLiteralPassword}
+	if err := checkTLS(a.tls.TLS); err != nil {
+		return &Failure{Op: CommandName(cmd), Err: err}
 	}
 	return nil
 }

@@ -8,7 +8,7 @@ import (
 
 // secretFlag finds the values of flags about secrets in a line, also in one that cannot be split into
 // words.
-var secretFlag = lazyregexp.New(`--(auth|tls-password)(?:=|\s+)(\S+)`)
+var secretFlag = lazyregexp.New(`--(auth|tls-password|tls-ca-password)(?:=|\s+)(\S+)`)
 
 // secretWords matches the words that precede a secret in zkCli.sh and similar tools, and SCHEME:USER:PASSWORD.
 var secretWords = lazyregexp.New(`(?i)\baddauth\b|\b(?:digest|sasl|super):[^\s:@]+:[^\s:]+(?:\s|['"]|$)`)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/config"
 	"github.com/zooctl/zooctl/internal/keystore"
+	"github.com/zooctl/zooctl/internal/tlsnames"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -31,6 +32,9 @@ func (f *tlsFlags) flags(flags *pflag.FlagSet) {
 	flags.StringVar(&f.Cert, "tls-cert", f.Cert, "show servers the certificate in `FILE`, which also has its key")
 	flags.StringVar(&f.Key, "tls-key", f.Key, "the key of --tls-cert is in the PEM file `FILE`")
 	flags.StringVar(&f.Password, "tls-password", f.Password, "password of these files as `@FILE` or env:VAR")
+	flags.StringVar(&f.CAPassword, "tls-ca-password", f.CAPassword, "password of --tls-ca, if it has another, as `@FILE` or env:VAR")
+	flags.StringVar(&f.Versions, "tls-versions", f.Versions, "allow only the TLS versions in `LIST`: TLSv1.2,TLSv1.3")
+	flags.StringVar(&f.Ciphers, "tls-ciphers", f.Ciphers, "allow only the cipher suites in `LIST`, by their IANA names")
 	flags.StringVar(&f.Name, "tls-name", f.Name, "expect `NAME` in the servers' certificates instead of the host name; '*' is any")
 }
 
@@ -44,6 +48,7 @@ func (f *tlsFlags) apply(t *config.TLS, isSet map[string]bool) {
 		from, to *string
 	}{
 		{"tls-ca", &f.CA, &t.CA}, {"tls-cert", &f.Cert, &t.Cert}, {"tls-key", &f.Key, &t.Key}, {"tls-password", &f.Password, &t.Password}, {"tls-name", &f.Name, &t.Name},
+		{"tls-ca-password", &f.CAPassword, &t.CAPassword}, {"tls-versions", &f.Versions, &t.Versions}, {"tls-ciphers", &f.Ciphers, &t.Ciphers},
 	} {
 		if isSet[s.flag] {
 			*s.to = *s.from
@@ -60,7 +65,32 @@ func UsesTLS(t config.TLS) bool {
 	if t.On != nil {
 		return *t.On
 	}
-	return t.CA != "" || t.Cert != "" || t.Name != ""
+	return t.CA != "" || t.Cert != "" || t.Name != "" || t.Versions != "" || t.Ciphers != ""
+}
+
+// checkTLS refuses settings that are wrong whatever the files hold.
+func checkTLS(t config.TLS) error {
+	_, err := tlsWithoutFiles(t)
+	return err
+}
+
+// tlsWithoutFiles returns the part of the settings that needs no file.
+func tlsWithoutFiles(t config.TLS) (*ops.TLS, error) {
+	if t.Password != "" && !isReference(t.Password) {
+		return nil, errLiteralPassword
+	}
+	if t.CAPassword != "" && !isReference(t.CAPassword) {
+		return nil, &UsageError{Reason: "--tls-ca-password: a secret has no place on a command line", Hint: errLiteralPassword.Hint}
+	}
+	versions, err := tlsnames.ClientVersions(t.Versions)
+	if err != nil {
+		return nil, &UsageError{Reason: "--tls-versions: " + err.Error()}
+	}
+	ciphers, err := tlsnames.ClientCiphers(t.Ciphers)
+	if err != nil {
+		return nil, &UsageError{Reason: "--tls-ciphers: " + err.Error()}
+	}
+	return &ops.TLS{ServerName: t.Name, Versions: versions, Ciphers: ciphers}, nil
 }
 
 // tlsConfig reads the files that the flags about TLS or the context name.
@@ -68,7 +98,10 @@ func (a *App) tlsConfig(ctx context.Context, t *Target) (*ops.TLS, error) {
 	if !UsesTLS(t.tls) {
 		return nil, nil
 	}
-	c := &ops.TLS{ServerName: t.tls.Name}
+	c, err := tlsWithoutFiles(t.tls)
+	if err != nil {
+		return nil, err
+	}
 	if t.tls.CA != "" {
 		err := a.openStore(ctx, t, "--tls-ca", t.tls.CA, func(s keystore.Store) (err error) {
 			c.Roots, err = keystore.Certificates(s)
@@ -83,7 +116,6 @@ func (a *App) tlsConfig(ctx context.Context, t *Target) (*ops.TLS, error) {
 	}
 	var key []byte
 	if t.tls.Key != "" {
-		var err error
 		if key, err = smallFile(t.tls.Key); err != nil {
 			return nil, &Failure{Op: "--tls-key", Path: t.tls.Key, Err: err}
 		}
@@ -106,18 +138,19 @@ func (a *App) openStore(ctx context.Context, t *Target, flag, file string, read 
 		return &Failure{Op: flag, Path: file, Err: err}
 	}
 	s := keystore.Store{Name: file, Data: data}
-	if t.tls.Password != "" {
-		if !isReference(t.tls.Password) {
-			return errLiteralPassword
-		}
-		password, err := a.secret(ctx, "--tls-password", t.tls.Password, "", "")
+	passwordFlag, where := "--tls-password", t.tls.Password
+	if flag == "--tls-ca" && t.tls.CAPassword != "" {
+		passwordFlag, where = "--tls-ca-password", t.tls.CAPassword
+	}
+	if where != "" {
+		password, err := a.secret(ctx, passwordFlag, where, "", "")
 		if err != nil {
 			return err
 		}
 		s.Password = string(password)
 	}
 	err = read(s)
-	if errors.Is(err, keystore.ErrPassword) && t.tls.Password == "" {
+	if errors.Is(err, keystore.ErrPassword) && where == "" {
 		typed := fmt.Sprint("tls ", file)
 		password, failed := a.secret(ctx, "--tls-password", "", file, typed)
 		if failed != nil {
@@ -127,6 +160,9 @@ func (a *App) openStore(ctx context.Context, t *Target, flag, file string, read 
 		if err = read(s); err != nil {
 			a.Shell.forgetSecret(typed)
 		}
+	}
+	if errors.Is(err, keystore.ErrPassword) && flag == "--tls-ca" && t.tls.CAPassword == "" {
+		return &Failure{Op: flag, Err: &UsageError{Reason: err.Error(), Hint: "--tls-ca-password gives the trust store a password of its own"}}
 	}
 	if err != nil {
 		return &Failure{Op: flag, Err: &UsageError{Reason: err.Error()}}

@@ -40,6 +40,10 @@ type TLS struct {
 	Key      string `yaml:"tls_key,omitempty"`      // PEM file
 	Password string `yaml:"tls_password,omitempty"` // of the files: @FILE or env:VAR, never a secret
 	Name     string `yaml:"tls_name,omitempty"`     // the name that server certificates must have instead of the host; * is any
+
+	CAPassword string `yaml:"tls_ca_password,omitempty"` // of CA, if it differs from Password
+	Versions   string `yaml:"tls_versions,omitempty"`    // allowed versions, with commas between them
+	Ciphers    string `yaml:"tls_ciphers,omitempty"`     // allowed cipher suites, with commas between them
 }
 
 // contexts reads the contexts by name. Without a file there are none. An unknown field is an error,

@@ -19,6 +19,9 @@ const Example = `contexts:
     tls_cert: /etc/zk/client.pem    # certificate and key of the client
     tls_key: /etc/zk/client.key     # its key, if it is in a PEM file of its own
     tls_password: "@/etc/zk/store"  # of PKCS12 and JKS files: @FILE or env:VAR
+    tls_ca_password: env:ZK_TRUST   # of tls_ca, if that has another password
+    tls_versions: TLSv1.2,TLSv1.3   # allowed versions
+    tls_ciphers: ""                 # allowed cipher suites, with commas between them
     tls_name: zookeeper.internal    # expected in the servers' certificates instead of the host name; "*" is any
     maxbuffer: 4m                   # the servers' jute.maxbuffer, if they have another than usual
     protected: true                 # commands that write ask first, or want --yes

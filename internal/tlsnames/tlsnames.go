@@ -1,0 +1,62 @@
+// Package tlsnames reads the names that Java gives to TLS versions and cipher suites.
+package tlsnames
+
+import (
+	"crypto/tls"
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// Version returns the version with a name such as TLSv1.3 or 1.3.
+func Version(name string) (version uint16, known bool) {
+	version, known = map[string]uint16{
+		"1": tls.VersionTLS10, "1.1": tls.VersionTLS11, "1.2": tls.VersionTLS12, "1.3": tls.VersionTLS13,
+	}[strings.TrimPrefix(name, "TLSv")]
+	return version, known
+}
+
+// ClientVersions returns the versions in a list that a client of zooctl speaks. An empty list is no limit.
+func ClientVersions(list string) ([]uint16, error) {
+	var versions []uint16
+	for _, name := range split(list) {
+		version, known := Version(name)
+		if !known && !strings.HasPrefix(name, "SSLv") {
+			return nil, fmt.Errorf("%.40q is not a TLS version: want TLSv1.2 or TLSv1.3", name)
+		}
+		if version >= tls.VersionTLS12 {
+			versions = append(versions, version)
+		}
+	}
+	if list != "" && len(versions) == 0 {
+		return nil, fmt.Errorf("%.40q is not supported: want TLSv1.2 or TLSv1.3", list)
+	}
+	return versions, nil
+}
+
+// Cipher returns the cipher suite with an IANA name.
+func Cipher(name string) (id uint16, known bool) {
+	for _, suite := range slices.Concat(tls.CipherSuites(), tls.InsecureCipherSuites()) {
+		if suite.Name == name {
+			return suite.ID, true
+		}
+	}
+	return 0, false
+}
+
+// ClientCiphers returns the cipher suites in a list that Go has. Java has more, and a client that offers
+// fewer still obeys the list. An empty list is no limit.
+func ClientCiphers(list string) ([]uint16, error) {
+	var ids []uint16
+	for _, name := range split(list) {
+		if id, known := Cipher(name); known {
+			ids = append(ids, id)
+		}
+	}
+	if list != "" && len(ids) == 0 {
+		return nil, fmt.Errorf("%.80q has no supported cipher suite, such as TLS_AES_128_GCM_SHA256", list)
+	}
+	return ids, nil
+}
+
+func split(list string) []string { return strings.Fields(strings.ReplaceAll(list, ",", " ")) }

@@ -1,0 +1,56 @@
+package ops
+
+import (
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"slices"
+)
+
+var errTLSLimits = errors.New("client and server do not agree on a TLS version and cipher suite")
+
+// limit restricts a handshake to the allowed versions and cipher suites.
+func (t *TLS) limit(cfg *tls.Config) error {
+	versions := slices.DeleteFunc([]uint16{tls.VersionTLS12, tls.VersionTLS13}, func(v uint16) bool { return !t.allows(v) })
+	if len(versions) == 0 {
+		return fmt.Errorf("%w: no allowed suite belongs to an allowed version", errTLSLimits)
+	}
+	cfg.MinVersion = slices.Min(versions)
+	cfg.MaxVersion = slices.Max(versions)
+	if len(t.Ciphers) > 0 {
+		cfg.CipherSuites = t.Ciphers
+	}
+	return nil
+}
+
+// allows reports whether a version is allowed and has an allowed cipher suite.
+func (t *TLS) allows(version uint16) bool {
+	if len(t.Versions) > 0 && !slices.Contains(t.Versions, version) {
+		return false
+	}
+	for _, suite := range slices.Concat(tls.CipherSuites(), tls.InsecureCipherSuites()) {
+		if t.allowsCipher(suite.ID) && slices.Contains(suite.SupportedVersions, version) {
+			return true
+		}
+	}
+	return false
+}
+
+func (t *TLS) allowsCipher(id uint16) bool {
+	return len(t.Ciphers) == 0 || slices.Contains(t.Ciphers, id)
+}
+
+// checkCipher refuses the server's choice of a suite that is not allowed: Go offers all suites of TLS 1.3.
+func (t *TLS) checkCipher(id uint16) error {
+	if t.allowsCipher(id) {
+		return nil
+	}
+	return fmt.Errorf("%w: the server chose %s; allow that suite, or only TLSv1.2", errTLSLimits, tls.CipherSuiteName(id))
+}
+
+// refusesLimits reports whether a server's alert may answer the offered versions and cipher suites.
+// The type of alerts is not exported.
+func (t *TLS) refusesLimits(alert error) bool {
+	const handshakeFailure, protocolVersion = tls.AlertError(40), tls.AlertError(70)
+	return alert.Error() == protocolVersion.Error() || len(t.Ciphers) > 0 && alert.Error() == handshakeFailure.Error()
+}
