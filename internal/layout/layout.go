@@ -91,7 +91,7 @@ func Folders(kind Kind) []string {
 	case Semaphore:
 		return []string{Permits, PermitWaiters}
 	case Queue:
-		return []string{QueueEntries, QueueTaken, QueueDelayed, QueueDead, QueueIDs, QueueIdle, QueuePushing, QueueWorkers}
+		return []string{QueueEntries, QueueTaken, QueueDelayed, QueueDead, QueueIDs, QueueIdle, QueueLines, QueuePushing, QueueWorkers}
 	case Pool:
 		return []string{PoolTasks, PoolWaiting, PoolGiven, PoolWorkers, PoolLeader, PoolDone, PoolDead}
 	case Shards:

@@ -14,6 +14,7 @@ const (
 	QueueDead    = "dead"
 	QueueIDs     = "ids"
 	QueueIdle    = "idle"
+	QueueLines   = "lines"
 	QueuePushing = "pushing"
 	QueueWorkers = "workers"
 )

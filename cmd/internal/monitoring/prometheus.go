@@ -1,0 +1,31 @@
+package monitoring
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// labelValue escapes the three characters that are special in a label.
+var labelValue = strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", `\n`)
+
+// Metrics builds text in the format of Prometheus. Every name gets the prefix "zooctl_".
+type Metrics struct{ strings.Builder }
+
+// Head starts a metric of a kind, "gauge" or "counter".
+func (m *Metrics) Head(name, kind, help string) {
+	fmt.Fprintf(m, "# HELP zooctl_%s %s\n# TYPE zooctl_%s %s\n", name, help, name, kind)
+}
+
+// Row adds a sample. labels are pairs of a name and any text.
+func (m *Metrics) Row(name string, value float64, labels ...string) {
+	var pairs []string
+	for pair := range slices.Chunk(labels, 2) {
+		pairs = append(pairs, pair[0]+`="`+labelValue.Replace(strings.ToValidUTF8(pair[1], "\uFFFD"))+`"`)
+	}
+	if len(pairs) > 0 {
+		name += "{" + strings.Join(pairs, ",") + "}"
+	}
+	fmt.Fprintf(m, "zooctl_%s %s\n", name, strconv.FormatFloat(value, 'g', -1, 64))
+}
