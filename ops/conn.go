@@ -35,6 +35,7 @@ type Config struct {
 	Servers        []string // host:port
 	Chroot         string   // "" or a path
 	Auth           []Auth
+	Kerberos       *Kerberos     // nil: no login with Kerberos
 	TLS            *TLS          // nil: connections are not encrypted
 	SessionTimeout time.Duration // requested; the servers may grant another
 	ConnectTimeout time.Duration // limit for the search for a server, at the start and after each loss of the connection, and for repeating a throttled request

@@ -13,24 +13,30 @@ import (
 
 // shown is a context in JSON and YAML, with the names of the file.
 type shown struct {
-	Servers        []string `json:"servers"`
-	Chroot         string   `json:"chroot,omitempty"`
-	SessionTimeout string   `json:"session_timeout,omitempty"`
-	ConnectTimeout string   `json:"connect_timeout,omitempty"`
-	Auth           []string `json:"auth,omitempty"`
-	DefaultACL     string   `json:"default_acl,omitempty"`
-	TLS            bool     `json:"tls"`
-	TLSCA          string   `json:"tls_ca,omitempty"`
-	TLSCert        string   `json:"tls_cert,omitempty"`
-	TLSKey         string   `json:"tls_key,omitempty"`
-	TLSPassword    string   `json:"tls_password,omitempty"`
-	TLSCAPassword  string   `json:"tls_ca_password,omitempty"`
-	TLSVersions    string   `json:"tls_versions,omitempty"`
-	TLSCiphers     string   `json:"tls_ciphers,omitempty"`
-	TLSName        string   `json:"tls_name,omitempty"`
-	MaxBuffer      int      `json:"maxbuffer,omitempty"`
-	ReadOnly       bool     `json:"read_only"`
-	Protected      bool     `json:"protected"`
+	Servers              []string `json:"servers"`
+	Chroot               string   `json:"chroot,omitempty"`
+	SessionTimeout       string   `json:"session_timeout,omitempty"`
+	ConnectTimeout       string   `json:"connect_timeout,omitempty"`
+	Auth                 []string `json:"auth,omitempty"`
+	DefaultACL           string   `json:"default_acl,omitempty"`
+	TLS                  bool     `json:"tls"`
+	TLSCA                string   `json:"tls_ca,omitempty"`
+	TLSCert              string   `json:"tls_cert,omitempty"`
+	TLSKey               string   `json:"tls_key,omitempty"`
+	TLSPassword          string   `json:"tls_password,omitempty"`
+	TLSCAPassword        string   `json:"tls_ca_password,omitempty"`
+	TLSVersions          string   `json:"tls_versions,omitempty"`
+	TLSCiphers           string   `json:"tls_ciphers,omitempty"`
+	TLSName              string   `json:"tls_name,omitempty"`
+	KerberosPrincipal    string   `json:"kerberos_principal,omitempty"`
+	KerberosService      string   `json:"kerberos_service,omitempty"`
+	KerberosServerRealm  string   `json:"kerberos_server_realm,omitempty"`
+	KerberosCanonicalize *bool    `json:"kerberos_canonicalize,omitempty"`
+	KerberosConfig       string   `json:"kerberos_config,omitempty"`
+	KerberosCache        string   `json:"kerberos_cache,omitempty"`
+	MaxBuffer            int      `json:"maxbuffer,omitempty"`
+	ReadOnly             bool     `json:"read_only"`
+	Protected            bool     `json:"protected"`
 }
 
 func newContextShow(a *cli.App) *cobra.Command {
@@ -81,6 +87,8 @@ func show(c config.Context) shown {
 		Servers: c.Servers, Chroot: c.Chroot, SessionTimeout: span(c.SessionTimeout), ConnectTimeout: span(c.ConnectTimeout), Auth: c.Auth,
 		TLS: cli.UsesTLS(c.TLS), TLSCA: c.CA, TLSCert: c.Cert, TLSKey: c.Key, TLSPassword: c.Password, TLSName: c.Name,
 		TLSCAPassword: c.CAPassword, TLSVersions: c.Versions, TLSCiphers: c.Ciphers,
+		KerberosPrincipal: c.Principal, KerberosService: c.Service, KerberosServerRealm: c.ServerRealm,
+		KerberosCanonicalize: c.Canonicalize, KerberosConfig: c.Krb5Conf, KerberosCache: c.Cache,
 		DefaultACL: c.DefaultACL, MaxBuffer: int(c.MaxBuffer), ReadOnly: c.ReadOnly, Protected: c.Protected,
 	}
 }
@@ -94,11 +102,16 @@ func record(s shown) render.Record {
 		{"servers", strings.Join(s.Servers, ",")}, {"chroot", s.Chroot}, {"session_timeout", s.SessionTimeout}, {"connect_timeout", s.ConnectTimeout},
 		{"auth", strings.Join(s.Auth, ",")}, {"tls_ca", s.TLSCA}, {"tls_cert", s.TLSCert}, {"tls_key", s.TLSKey}, {"tls_password", s.TLSPassword}, {"tls_name", s.TLSName},
 		{"tls_ca_password", s.TLSCAPassword}, {"tls_versions", s.TLSVersions}, {"tls_ciphers", s.TLSCiphers},
+		{"kerberos_principal", s.KerberosPrincipal}, {"kerberos_service", s.KerberosService}, {"kerberos_server_realm", s.KerberosServerRealm},
+		{"kerberos_config", s.KerberosConfig}, {"kerberos_cache", s.KerberosCache},
 		{"default_acl", s.DefaultACL},
 	} {
 		if f.value != "" {
 			r.Fields = append(r.Fields, render.Field{Name: f.name, Value: f.value})
 		}
+	}
+	if s.KerberosCanonicalize != nil {
+		r.Fields = append(r.Fields, render.Field{Name: "kerberos_canonicalize", Value: *s.KerberosCanonicalize})
 	}
 	if s.MaxBuffer > 0 {
 		r.Fields = append(r.Fields, render.Field{Name: "maxbuffer", Value: s.MaxBuffer})

@@ -37,6 +37,7 @@ type App struct {
 type settings struct {
 	auth           []string
 	tls            tlsFlags
+	kerberos       kerberosFlags
 	maxBuffer      size
 	defaultACL     string
 	Output         string

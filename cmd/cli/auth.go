@@ -64,6 +64,9 @@ func (a *App) identities(ctx context.Context, t *Target) ([]ops.Auth, error) {
 			return nil, err
 		}
 		scheme, where, _ := strings.Cut(value, ":")
+		if scheme == schemeKerberos {
+			continue
+		}
 		data, err := a.secret(ctx, "--auth", where, scheme, fmt.Sprint(t, t.auth[:i+1]))
 		if err == nil && (scheme == "digest" || scheme == "sasl") {
 			err = checkPassword("--auth", where, data)

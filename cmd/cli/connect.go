@@ -126,6 +126,7 @@ func (a *App) DialConfig(ctx context.Context, usual time.Duration) (ops.Config, 
 	if c.TLS, err = a.tlsConfig(ctx, t); err != nil {
 		return c, err
 	}
+	c.Kerberos = KerberosLogin(t.auth, t.kerberos)
 	c.Auth, err = a.identities(ctx, t)
 	return c, err
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/zooctl/zooctl/cmd/config"
 	"github.com/zooctl/zooctl/ops"
@@ -44,9 +45,8 @@ func (a *App) ContextOfFlags(cmd *cobra.Command) (config.Context, error) {
 		}
 	}
 	set := make(map[string]bool)
-	for _, name := range []string{"tls", "tls-ca", "tls-cert", "tls-key", "tls-password", "tls-name", "tls-ca-password", "tls-versions", "tls-ciphers"} {
-		set[name] = flags.Changed(name)
-	}
+	flags.Visit(func(f *pflag.Flag) { set[f.Name] = true })
+	a.kerberos.apply(&c.Kerberos, set)
 	a.tls.apply(&c.TLS, set)
 	for _, file := range []*string{&c.CA, &c.Cert, &c.Key} {
 		if *file != "" {

@@ -35,6 +35,7 @@ type Target struct {
 	waitsForStart           bool          // the user set the connect timeout, so it also covers refused connections
 	auth                    []string
 	tls                     config.TLS
+	kerberos                config.Kerberos
 	maxBuffer               int    // 0 is the default
 	defaultACL              string // as --default-acl takes it
 }
@@ -181,7 +182,7 @@ func contextTarget(name string, c config.Context) (*Target, error) {
 	return &Target{
 		servers: servers, chroot: chroot, name: "context " + name,
 		readOnly: c.ReadOnly, protected: c.Protected, auth: c.Auth,
-		tls: c.TLS, maxBuffer: int(c.MaxBuffer), defaultACL: c.DefaultACL,
+		tls: c.TLS, kerberos: c.Kerberos, maxBuffer: int(c.MaxBuffer), defaultACL: c.DefaultACL,
 		connect: time.Duration(c.ConnectTimeout), SessionTimeout: time.Duration(c.SessionTimeout),
 	}, nil
 }
@@ -202,6 +203,7 @@ func (a *App) apply(t *Target) {
 		t.defaultACL = a.defaultACL
 	}
 	a.tls.apply(&t.tls, a.IsSet)
+	a.kerberos.apply(&t.kerberos, a.IsSet)
 	if len(a.auth) > 0 {
 		t.auth = a.auth
 	}

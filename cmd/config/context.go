@@ -27,6 +27,7 @@ type Context struct {
 	Auth           []string `yaml:"auth,omitempty"`            // SCHEME:@FILE or SCHEME:env:VAR, never a secret
 	DefaultACL     string   `yaml:"default_acl,omitempty"`     // of new znodes: entries with commas between them, or "parent"
 	TLS            `yaml:",inline"`
+	Kerberos       `yaml:",inline"`
 	MaxBuffer      Size `yaml:"maxbuffer,omitempty"` // the servers' jute.maxbuffer
 	ReadOnly       bool `yaml:"read_only,omitempty"` // commands that write are refused
 	Protected      bool `yaml:"protected,omitempty"` // commands that write need a yes
@@ -44,6 +45,16 @@ type TLS struct {
 	CAPassword string `yaml:"tls_ca_password,omitempty"` // of CA, if it differs from Password
 	Versions   string `yaml:"tls_versions,omitempty"`    // allowed versions, with commas between them
 	Ciphers    string `yaml:"tls_ciphers,omitempty"`     // allowed cipher suites, with commas between them
+}
+
+// Kerberos has the settings of the identities "kerberos" and "kerberos:@KEYTAB".
+type Kerberos struct {
+	Principal    string `yaml:"kerberos_principal,omitempty"`    // of the client
+	Service      string `yaml:"kerberos_service,omitempty"`      // a name such as zookeeper, or the servers' principal NAME/HOST@REALM
+	ServerRealm  string `yaml:"kerberos_server_realm,omitempty"` // if it is not the client's
+	Canonicalize *bool  `yaml:"kerberos_canonicalize,omitempty"` // the host in the servers' principal; nil: as krb5.conf says
+	Krb5Conf     string `yaml:"kerberos_config,omitempty"`       // as KRB5_CONFIG
+	Cache        string `yaml:"kerberos_cache,omitempty"`        // as KRB5CCNAME
 }
 
 // contexts reads the contexts by name. Without a file there are none. An unknown field is an error,

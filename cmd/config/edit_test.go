@@ -16,7 +16,7 @@ import (
 // TestExampleIsComplete: the example reads, and shows every field.
 func TestExampleIsComplete(t *testing.T) {
 	all, err := parseContexts([]byte(Example))
-	if err != nil || len(all) != 2 {
+	if err != nil || len(all) != 3 {
 		t.Fatal(all, err)
 	}
 	for field := range contextFields {

@@ -26,4 +26,14 @@ const Example = `contexts:
     maxbuffer: 4m                   # the servers' jute.maxbuffer, if they have another than usual
     protected: true                 # commands that write ask first, or want --yes
     read_only: false                # true: commands that write are refused
+
+  hadoop:
+    servers: [zk1.example.com:2181]
+    auth: ["kerberos:@/etc/zk/app.keytab"]  # kerberos alone uses the ticket cache
+    kerberos_principal: app@EXAMPLE.COM     # instead of the first of the keytab
+    kerberos_service: zookeeper             # or the servers' principal, NAME/HOST@REALM
+    kerberos_server_realm: EXAMPLE.COM      # if it is not the client's
+    kerberos_canonicalize: false            # HOST is the name as given, not the canonical one
+    kerberos_config: /etc/zk/krb5.conf      # instead of KRB5_CONFIG or /etc/krb5.conf
+    kerberos_cache: /run/app/krb5cc         # instead of KRB5CCNAME or the user's
 `

@@ -1,0 +1,67 @@
+package cli
+
+import (
+	"strings"
+
+	"github.com/spf13/pflag"
+
+	"github.com/zooctl/zooctl/cmd/config"
+	"github.com/zooctl/zooctl/ops"
+)
+
+// schemeKerberos is the scheme of --auth that logs in with a ticket cache or a keytab.
+const schemeKerberos = "kerberos"
+
+// kerberosFlags are the flags about Kerberos.
+type kerberosFlags struct {
+	config.Kerberos
+	canonicalize bool
+}
+
+func (f *kerberosFlags) flags(flags *pflag.FlagSet) {
+	flags.StringVar(&f.Principal, "kerberos-principal", f.Principal, "log in as `PRINCIPAL`, instead of that of the ticket cache or the first of the keytab")
+	flags.StringVar(&f.Service, "kerberos-service", f.Service, "the servers' service `NAME` instead of zookeeper, or their whole principal NAME/HOST@REALM")
+	flags.StringVar(&f.ServerRealm, "kerberos-server-realm", f.ServerRealm, "the servers' `REALM`, if it is not the client's")
+	flags.BoolVar(&f.canonicalize, "kerberos-canonicalize", f.canonicalize, "put the canonical name of a server's host into its principal; =false: the name as given")
+	flags.StringVar(&f.Krb5Conf, "kerberos-config", f.Krb5Conf, "read `FILE` instead of KRB5_CONFIG or /etc/krb5.conf")
+	flags.StringVar(&f.Cache, "kerberos-cache", f.Cache, "use the ticket cache `FILE` instead of KRB5CCNAME or the user's")
+}
+
+// apply overrules what a context says by the flags and variables that are set.
+func (f *kerberosFlags) apply(k *config.Kerberos, isSet map[string]bool) {
+	if isSet["kerberos-canonicalize"] {
+		k.Canonicalize = &f.canonicalize
+	}
+	for _, s := range []struct {
+		flag     string
+		from, to *string
+	}{
+		{"kerberos-principal", &f.Principal, &k.Principal}, {"kerberos-service", &f.Service, &k.Service},
+		{"kerberos-server-realm", &f.ServerRealm, &k.ServerRealm}, {"kerberos-config", &f.Krb5Conf, &k.Krb5Conf},
+		{"kerberos-cache", &f.Cache, &k.Cache},
+	} {
+		if isSet[s.flag] {
+			*s.to = *s.from
+		}
+	}
+}
+
+// KerberosLogin returns the login that the identities and settings of a context describe, or nil if no identity
+// is kerberos or kerberos:@KEYTAB. With both, the ticket cache goes first.
+func KerberosLogin(auth []string, k config.Kerberos) *ops.Kerberos {
+	var cache bool
+	var keytab string
+	for _, value := range auth {
+		if file, ok := strings.CutPrefix(value, schemeKerberos+":@"); ok {
+			keytab = file
+		}
+		cache = cache || value == schemeKerberos
+	}
+	if !cache && keytab == "" {
+		return nil
+	}
+	return &ops.Kerberos{
+		Keytab: keytab, CacheFirst: cache && keytab != "", Cache: k.Cache, Principal: k.Principal, Config: k.Krb5Conf,
+		Service: k.Service, ServerRealm: k.ServerRealm, Canonicalize: k.Canonicalize,
+	}
+}
