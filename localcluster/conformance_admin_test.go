@@ -15,6 +15,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/localcluster/server"
@@ -223,6 +224,8 @@ func startEmbeddedAdmin(t *testing.T, n int) (clients, admins []string) {
 	}
 	for _, cfg := range cfgs {
 		cfg.Peers = peers
+		// The tests of this process can delay a leader.
+		cfg.PeerTick = 100 * time.Millisecond
 		if n == 1 { // as Apache ZooKeeper, which shows the file of a server that stands alone
 			cfg.Initial = "tickTime=2000\n"
 		}

@@ -36,7 +36,7 @@ func Start(t testing.TB, n int) string {
 	if Engine() != "embedded" {
 		return shared(t, n)
 	}
-	return Embedded(t, n, func(c *server.Config) { c.PeerTick = sharedProcessTick })
+	return Embedded(t, n, func(*server.Config) {})
 }
 
 // Embedded is [Start] for tests of the embedded servers. configure changes the configuration of each server.
@@ -67,6 +67,7 @@ func Embedded(t testing.TB, n int, configure func(*server.Config)) string {
 	for i := range n {
 		cfg := server.Config{
 			ID: uint64(i + 1), Peers: peers, DataDir: dir + "/" + string(rune('1'+i)), Client: clients[i], Peer: inner[i], Secret: secret,
+			PeerTick: sharedProcessTick,
 		}
 		configure(&cfg)
 		s, err := server.Start(cfg)

@@ -15,7 +15,6 @@ import (
 
 	"github.com/zooctl/zooctl/localcluster/server/consensus"
 	"github.com/zooctl/zooctl/localcluster/server/tree"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // snapshotPattern names the file that a snapshot is kept in while it is sent.
@@ -173,59 +172,4 @@ func loadWhole(body []byte) (*tree.Tree, error) {
 		err = fmt.Errorf("%w: %d bytes follow it", tree.ErrSnapshot, in.Len())
 	}
 	return t, err
-}
-
-// errUnknown means that the outcome of a restore is unknown.
-var errUnknown = errors.New("timed out: the snapshot may or may not have been restored")
-
-// restoreAll proposes a snapshot, waits until this server has applied it, and returns its zxid. It keeps waiting
-// when the leader changes: applying a large snapshot may take a leader longer than the election timeout, and the
-// next leader has the entry too.
-func (s *Server) restoreAll(ctx context.Context, body []byte) (int64, error) {
-	nonce, done := s.nextNonce(), make(chan int64, 1)
-	s.connsMu.Lock()
-	s.restoring[nonce] = done
-	s.connsMu.Unlock()
-	defer func() {
-		s.connsMu.Lock()
-		delete(s.restoring, nonce)
-		s.connsMu.Unlock()
-	}()
-	if err := s.propose(&tree.Txn{Conn: nonce, Op: wire.OpRestore, Body: body}); err != nil {
-		return 0, err
-	}
-	select {
-	case <-ctx.Done():
-		return 0, errUnknown
-	case zxid := <-done:
-		return zxid, nil
-	}
-}
-
-// restored applies a restored snapshot and informs the request that waits for it. The caller holds the lock of the
-// tree and closes all connections afterwards. A snapshot that cannot be read changes nothing, and that is the same
-// on every server.
-func (s *Server) restored(txn *tree.Txn, now time.Time) bool {
-	t, err := loadWhole(txn.Body)
-	if err != nil {
-		s.cfg.Logf("restore: %v", err)
-		return false
-	}
-	t.Succeed(s.tree, txn.Term)
-	s.tree = t
-	s.clockMu.Lock()
-	if s.leading {
-		s.clock.Reset()
-		s.grace(now)
-	}
-	s.clockMu.Unlock()
-	s.wakeSweep()
-	s.connsMu.Lock()
-	select {
-	case s.restoring[txn.Conn] <- t.LastZxid():
-	default: // no request waits here
-	}
-	s.connsMu.Unlock()
-	s.cfg.Logf("restored a snapshot: %d znodes, zxid 0x%x", t.NodeCount(), uint64(t.LastZxid()))
-	return true
 }

@@ -5,9 +5,12 @@ import (
 	"fmt"
 	"net/http"
 	"path/filepath"
+	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 
+	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
@@ -17,7 +20,7 @@ import (
 func TestSnapshotAndRestore(t *testing.T) {
 	t.Parallel()
 	e := startAdmin(t, 3, asIs)
-	c := wiretest.Connect(t, e.clients[0], 10_000)
+	c := wiretest.Connect(t, e.clients[0], lives)
 	c.Must(wire.OpCreate, wiretest.Create("/a", "before", 0))
 	for i := range 40 {
 		c.Must(wire.OpCreate, wiretest.Create(fmt.Sprintf("/a/%d", i), strings.Repeat("x", 100_000), 0))
@@ -74,7 +77,7 @@ func TestSnapshotAndRestore(t *testing.T) {
 	// The session was alive in the snapshot, so its client can continue it.
 	back, err := wiretest.Dial(t, e.clients[2])
 	if err == nil {
-		err = back.Hello(wire.ConnectRequest{SessionID: c.Resp.SessionID, Password: c.Resp.Password, Timeout: 10_000})
+		err = back.Hello(wire.ConnectRequest{SessionID: c.Resp.SessionID, Password: c.Resp.Password, Timeout: lives})
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -89,6 +92,46 @@ func TestSnapshotAndRestore(t *testing.T) {
 	check()
 	if n := value(t, e.clients[1], "restore_error_count") + value(t, e.clients[0], "restore_error_count"); n != 0 {
 		t.Errorf("%v errors are remembered after a restart", n)
+	}
+}
+
+// TestRestoreOutlastsAnElection: a snapshot that a follower sends to a cut-off leader goes to the next leader, and
+// is restored once.
+func TestRestoreOutlastsAnElection(t *testing.T) {
+	t.Parallel()
+	var restores atomic.Int32
+	e := startAdmin(t, 3, func(cfg *server.Config) {
+		logf := cfg.Logf
+		cfg.Logf = func(format string, args ...any) {
+			logf(format, args...)
+			if strings.HasPrefix(format, "restored a snapshot") {
+				restores.Add(1)
+			}
+		}
+	})
+	c := wiretest.Connect(t, e.clients[0], lives)
+	c.Must(wire.OpCreate, wiretest.Create("/a", "before", 0))
+	_, snap := ask(t, "GET", e.admins[0]+"/commands/snapshot", "digest a:b", nil)
+	c.Must(wire.OpSetData, &wire.SetDataRequest{Path: "/a", Data: []byte("after"), Version: -1})
+	leader := slices.IndexFunc(e.clients, func(addr string) bool {
+		return strings.Contains(waitWord(t, addr, "srvr", "Mode: "), "Mode: leader")
+	})
+	follower, other := (leader+1)%3, (leader+2)%3
+	e.servers[leader].SetLinks([]server.Link{
+		{Peer: uint64(follower + 1), Mute: true, Deaf: true},
+		{Peer: uint64(other + 1), Mute: true, Deaf: true},
+	})
+	if res, body := ask(t, "POST", e.admins[follower]+"/commands/restore", "digest a:b", []byte(snap)); res.StatusCode != http.StatusOK {
+		t.Fatalf("restore: %d %q", res.StatusCode, body)
+	}
+	for _, i := range []int{follower, other} {
+		c := wiretest.Connect(t, e.clients[i], lives)
+		if got, _ := wiretest.Data(t, c.Must(wire.OpGetData, wiretest.Read("/a"))); got != "before" {
+			t.Errorf("server %d: /a is %q", i+1, got)
+		}
+	}
+	if n := restores.Load(); n != 2 {
+		t.Errorf("two servers restored the snapshot %d times in all", n)
 	}
 }
 

@@ -88,6 +88,7 @@ func (m *machine) Apply(e consensus.Entry) {
 	s.flush()
 	if len(e.Payloads) == 0 {
 		s.tellLost(e.Term)
+		s.dropRestores(e.Term)
 	}
 	if cut {
 		s.cutAll()
@@ -296,6 +297,7 @@ func (m *machine) Restore(r io.Reader) error {
 	s.tree = t
 	s.aim()
 	s.mu.Unlock()
+	s.loseRestores()
 	s.cutAll()
 	return nil
 }

@@ -18,6 +18,10 @@ const patience = time.Minute
 // busy machine a client may say nothing for seconds.
 const lives = 30_000
 
+// peerTick gives an election timeout of 2.5 s. The servers share the Go scheduler with all tests, which can delay a
+// leader for longer than the usual half second, and an election cuts pending writes.
+const peerTick = 100 * time.Millisecond
+
 // ensemble is a few servers in this process.
 type ensemble struct {
 	t       testing.TB
@@ -72,7 +76,8 @@ func (e *ensemble) start(i int, c, p net.Listener) {
 		ID: uint64(i + 1), Peers: e.peers, DataDir: e.dirs[i], Client: c, Peer: p,
 		// Tests reuse ports. With one secret, a server could join the ensemble of another test.
 		Secret: []byte("the secret of " + e.t.Name() + " alone"), TickTime: e.tick, MaxTimeout: lives * time.Millisecond, Version: "test",
-		Logf: func(f string, a ...any) { e.log(i, fmt.Sprintf(f, a...)) },
+		PeerTick: peerTick,
+		Logf:     func(f string, a ...any) { e.log(i, fmt.Sprintf(f, a...)) },
 	}
 	e.more(i, &cfg)
 	s, err := server.Start(cfg)

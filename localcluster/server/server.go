@@ -106,7 +106,7 @@ type Server struct {
 	turn    chan struct{} // closed when the status changes
 	limits  limits
 
-	restoring map[uint64]chan int64 // requests that wait for a restore, by its nonce
+	restoring map[uint64]*pendingRestore // requests that wait for a restore, by its nonce
 
 	clockMu sync.Mutex // the clock, which runs on the leader only
 	clock   *session.Clock
@@ -153,7 +153,7 @@ func Start(cfg Config) (*Server, error) {
 	s := &Server{
 		cfg: cfg, rules: cfg.rules(), started: time.Now(), ctx: ctx, cancel: cancel, turn: make(chan struct{}), sweepSoon: make(chan struct{}, 1),
 		client: cfg.Client, tree: tree.New(), watches: watch.New[*conn](), clock: session.NewClock(),
-		refusals: socket.Refusals{Logf: cfg.Logf}, conns: make(map[uint64]*conn), restoring: make(map[uint64]chan int64), limits: limits{perAddr: make(map[netip.Addr]int)},
+		refusals: socket.Refusals{Logf: cfg.Logf}, conns: make(map[uint64]*conn), restoring: make(map[uint64]*pendingRestore), limits: limits{perAddr: make(map[netip.Addr]int)},
 	}
 	s.nonces.Store(binary.BigEndian.Uint64(seed[:]))
 	s.status.Store(&consensus.Status{ID: cfg.ID})

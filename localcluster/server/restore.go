@@ -1,0 +1,121 @@
+package server
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/zooctl/zooctl/localcluster/server/consensus"
+	"github.com/zooctl/zooctl/localcluster/server/tree"
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+var (
+	errUnknown = errors.New("the snapshot may or may not have been restored")
+	errDropped = errors.New("an election dropped the snapshot, and nothing was restored")
+)
+
+// pendingRestore is a proposed snapshot that this server has not applied yet.
+type pendingRestore struct {
+	term    uint64              // no later term can log the proposal; 0 until it is sent. Protected by connsMu
+	outcome chan restoreOutcome // holds the first outcome
+}
+
+type restoreOutcome struct {
+	zxid int64
+	err  error
+}
+
+func (r *pendingRestore) end(zxid int64, err error) {
+	select {
+	case r.outcome <- restoreOutcome{zxid, err}:
+	default:
+	}
+}
+
+// restoreAll proposes a snapshot, waits until this server has applied it, and returns its zxid. A large snapshot
+// can keep the servers busy for long enough to cause an election. If it is then missing in the log of the new
+// leader, it is proposed again.
+func (s *Server) restoreAll(ctx context.Context, body []byte) (int64, error) {
+	for {
+		zxid, err := s.restoreOnce(ctx, body)
+		if !errors.Is(err, errDropped) || ctx.Err() != nil {
+			return zxid, err
+		}
+	}
+}
+
+func (s *Server) restoreOnce(ctx context.Context, body []byte) (int64, error) {
+	if !s.awaitLeader() {
+		return 0, consensus.ErrNoLeader
+	}
+	nonce := s.nextNonce()
+	r := &pendingRestore{outcome: make(chan restoreOutcome, 1)}
+	s.connsMu.Lock()
+	s.restoring[nonce] = r
+	s.connsMu.Unlock()
+	defer func() {
+		s.connsMu.Lock()
+		delete(s.restoring, nonce)
+		s.connsMu.Unlock()
+	}()
+	if err := s.propose(&tree.Txn{Conn: nonce, Op: wire.OpRestore, Body: body}); err != nil {
+		return 0, err
+	}
+	s.connsMu.Lock()
+	r.term = s.node.Status().Term
+	s.connsMu.Unlock()
+	select {
+	case <-ctx.Done():
+		return 0, errUnknown
+	case o := <-r.outcome:
+		return o.zxid, o.err
+	}
+}
+
+// dropRestores ends the restores that were proposed before a term. It is called with the first entry of that term.
+func (s *Server) dropRestores(term uint64) {
+	s.connsMu.Lock()
+	defer s.connsMu.Unlock()
+	for _, r := range s.restoring {
+		if r.term != 0 && r.term < term {
+			r.end(0, errDropped)
+		}
+	}
+}
+
+// loseRestores ends all restores when this server skips entries, which may hold their proposals.
+func (s *Server) loseRestores() {
+	s.connsMu.Lock()
+	defer s.connsMu.Unlock()
+	for _, r := range s.restoring {
+		r.end(0, errUnknown)
+	}
+}
+
+// restored applies a restored snapshot and informs the request that waits for it. The caller holds the lock of the
+// tree and closes all connections afterwards. A snapshot that cannot be read changes nothing, and that is the same
+// on every server.
+func (s *Server) restored(txn *tree.Txn, now time.Time) bool {
+	t, err := loadWhole(txn.Body)
+	if err != nil {
+		s.cfg.Logf("restore: %v", err)
+		return false
+	}
+	t.Succeed(s.tree, txn.Term)
+	s.tree = t
+	s.clockMu.Lock()
+	if s.leading {
+		s.clock.Reset()
+		s.grace(now)
+	}
+	s.clockMu.Unlock()
+	s.wakeSweep()
+	s.connsMu.Lock()
+	if r := s.restoring[txn.Conn]; r != nil {
+		r.end(t.LastZxid(), nil)
+	}
+	s.connsMu.Unlock()
+	s.cfg.Logf("restored a snapshot: %d znodes, zxid 0x%x", t.NodeCount(), uint64(t.LastZxid()))
+	return true
+}
