@@ -14,6 +14,9 @@ const (
 	LatchHit     = "h-" // the prefix of a hit
 )
 
+// HaltMark ends the value of a member of a double barrier that halts at the first failure.
+const HaltMark = "\nhalts"
+
 // Count parses the value of a latch or a semaphore: the hits that open it, or its permits.
 func Count(data []byte) (n int, ok bool) {
 	n, err := strconv.Atoi(string(data))

@@ -58,3 +58,22 @@ const KazooWaitersSuffix = "-__lock__"
 
 // Revoke is the data that Curator's Revoker writes to the znode of a holder, to ask for the lock.
 const Revoke = "__REVOKE__"
+
+// Asked splits the value of a client's znode into the name of the client, and whether it was asked to release the
+// lock. In Curator's own znodes the request replaces the name.
+func Asked(data []byte) (who string, yes bool) {
+	who, yes = strings.CutSuffix(string(data), Revoke)
+	return strings.TrimSuffix(who, "\n"), yes
+}
+
+// Party returns what the znodes of one client in a queue have in common: the UUID, or else the whole name. mark
+// and number are those of Split.
+func Party(name, mark, number string) string {
+	id := strings.TrimSuffix(name, mark+number)
+	id = strings.TrimPrefix(id, "_c_")
+	id = strings.ReplaceAll(id, "-", "")
+	if IsHex(id) {
+		return id
+	}
+	return name
+}
