@@ -48,6 +48,7 @@ type Config struct {
 	MaxBuffer      int           // the servers' jute.maxbuffer, in bytes; 0 is [MaxRequest]
 	DefaultACL     []wire.ACL    // of znodes that are created without an ACL; nil gives every client all permissions
 	ParentACL      bool          // such znodes get the ACL of their parent instead
+	Warn           func(string)  // gets warnings about the ACLs of new znodes and about Kerberos tickets, from any goroutine; the same one may come again
 }
 
 // Conn is one session. Several goroutines may use it.
