@@ -152,7 +152,7 @@ func hash(parts ...[]byte) []byte {
 // password returns the password in the form that Java hashes: UTF-16, big-endian.
 func (s *Store) password() []byte {
 	var b []byte
-	for _, u := range utf16.Encode([]rune(s.Password)) {
+	for _, u := range utf16.Encode([]rune(s.passwordText())) {
 		b = binary.BigEndian.AppendUint16(b, u)
 	}
 	return b

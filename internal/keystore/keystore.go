@@ -16,6 +16,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"unicode/utf8"
 )
 
 // Store is the content of a key store.
@@ -48,6 +49,18 @@ func (s *Store) kind() (string, error) {
 		return found, nil
 	}
 	return "", s.errorf("%s is not a type of key store", s.Type)
+}
+
+// passwordText returns the password as UTF-8. Java reads a properties file as ISO 8859-1.
+func (s *Store) passwordText() string {
+	if utf8.ValidString(s.Password) {
+		return s.Password
+	}
+	var b strings.Builder
+	for _, c := range []byte(s.Password) {
+		b.WriteRune(rune(c))
+	}
+	return b.String()
 }
 
 func (s *Store) errorf(format string, args ...any) error {
@@ -107,7 +120,9 @@ func Trusted(s Store) (*x509.CertPool, error) {
 	return pool, nil
 }
 
-// Certificates returns the trusted certificates in a store.
+// Certificates returns the trusted certificates in a store, which may also hold a key. These are all of a PEM
+// file, and otherwise those that keytool has marked as trusted. openssl sets no mark: of its PKCS12 files, the
+// certificates beside that of the key count.
 func Certificates(s Store) ([]*x509.Certificate, error) {
 	kind, err := s.kind()
 	if err != nil {
@@ -133,37 +148,35 @@ func Certificates(s Store) ([]*x509.Certificate, error) {
 }
 
 // pemBlocks returns the certificates of a PEM file, and its key if it has one.
-func (s *Store) pemBlocks() (key []byte, certs [][]byte, err error) {
+func (s *Store) pemBlocks() (key *pem.Block, certs [][]byte) {
 	for rest := s.Data; ; {
 		var b *pem.Block
 		if b, rest = pem.Decode(rest); b == nil {
-			return key, certs, nil
+			return key, certs
 		}
 		switch {
 		case b.Type == "CERTIFICATE":
 			certs = append(certs, b.Bytes)
-		case b.Type == "ENCRYPTED PRIVATE KEY", b.Headers["Proc-Type"] != "":
-			return nil, nil, fmt.Errorf("its key is encrypted, which is not supported: 'openssl pkey -in %s' writes it unencrypted", s.Name)
 		case strings.HasSuffix(b.Type, "PRIVATE KEY"):
-			key = b.Bytes
+			key = b
 		}
 	}
 }
 
 func (s *Store) pemTrusted() ([][]byte, error) {
-	_, certs, err := s.pemBlocks()
-	return certs, err
+	_, certs := s.pemBlocks()
+	return certs, nil
 }
 
 func (s *Store) pemKey() (tls.Certificate, error) {
-	key, certs, err := s.pemBlocks()
-	if err != nil {
-		return tls.Certificate{}, err
-	}
+	key, certs := s.pemBlocks()
 	if key == nil {
 		return tls.Certificate{}, errors.New("it contains no key")
 	}
-	private, err := parseKey(key)
+	if key.Type == "ENCRYPTED PRIVATE KEY" || key.Headers["Proc-Type"] != "" {
+		return tls.Certificate{}, fmt.Errorf("its key is encrypted, which is not supported: 'openssl pkey -in %s' writes it unencrypted", s.Name)
+	}
+	private, err := parseKey(key.Bytes)
 	return tls.Certificate{Certificate: certs, PrivateKey: private}, err
 }
 

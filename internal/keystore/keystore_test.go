@@ -101,7 +101,7 @@ func TestUnreadableStoresAreRefused(t *testing.T) {
 
 // FuzzStores: no file makes the reader fail otherwise than with an error.
 func FuzzStores(f *testing.F) {
-	for _, name := range []string{"server.p12", "trust.p12", "server.pem", "encrypted.pem", "server.jks"} {
+	for _, name := range []string{"server.p12", "trust.p12", "server.pem", "encrypted.pem", "server.jks", "both.p12"} {
 		data, err := os.ReadFile(filepath.Join("testdata", name))
 		if err != nil {
 			f.Fatal(err)

@@ -1,30 +1,60 @@
 package keystore
 
 import (
+	"bytes"
 	"crypto/tls"
+	"crypto/x509"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"software.sslmate.com/src/go-pkcs12"
 )
 
 func (s *Store) pkcs12Key() (tls.Certificate, error) {
-	key, leaf, chain, err := pkcs12.DecodeChain(s.Data, s.Password)
+	key, first, others, err := pkcs12.DecodeChain(s.Data, s.passwordText())
 	if err != nil {
 		return tls.Certificate{}, pkcs12Error(err)
 	}
-	c := tls.Certificate{PrivateKey: key, Certificate: [][]byte{leaf.Raw}}
-	for _, ca := range chain {
-		c.Certificate = append(c.Certificate, ca.Raw)
+	// Trusted certificates may stand before and after those of the key.
+	all := append([]*x509.Certificate{first}, others...)
+	leaf := first
+	for _, c := range all {
+		if fits(&tls.Certificate{PrivateKey: key, Certificate: [][]byte{c.Raw}}) == nil {
+			leaf = c
+			break
+		}
 	}
-	return c, nil
+	return tls.Certificate{PrivateKey: key, Certificate: chainOf(leaf, all)}, nil
 }
 
-// pkcs12Trusted returns the certificates that keytool has marked as trusted. Java trusts no others. openssl
-// does not set the mark.
+// chainOf returns a certificate and those of its issuers, each once.
+func chainOf(leaf *x509.Certificate, all []*x509.Certificate) [][]byte {
+	chain := []*x509.Certificate{leaf}
+	var ders [][]byte
+	for i := 0; i < len(chain); i++ {
+		ders = append(ders, chain[i].Raw)
+		for _, c := range all {
+			if len(chain) < maxChain && bytes.Equal(c.RawSubject, chain[i].RawIssuer) && !slices.ContainsFunc(chain, c.Equal) {
+				chain = append(chain, c)
+			}
+		}
+	}
+	return ders
+}
+
+// maxChain is the longest chain that Java accepts in a handshake.
+const maxChain = 10
+
 func (s *Store) pkcs12Trusted() (ders [][]byte, err error) {
-	certs, err := pkcs12.DecodeTrustStore(s.Data, s.Password)
+	certs, err := pkcs12.DecodeTrustStore(s.Data, s.passwordText())
+	if err != nil && !errors.Is(err, pkcs12.ErrIncorrectPassword) {
+		// The library takes only stores without a key for trust stores. This call checks the password, too.
+		if key, noKey := s.pkcs12Key(); noKey == nil {
+			return s.trustedBesideKey(key.Certificate[0])
+		}
+	}
 	if err != nil {
 		return nil, pkcs12Error(err)
 	}
