@@ -79,6 +79,7 @@ func (m *machine) Apply(e consensus.Entry) {
 		if leads {
 			s.stats.proposals.add(len(p))
 			s.stats.commits.Add(1)
+			s.countRefusal(s.result.Refuser)
 		} else {
 			s.stats.learned.Add(1)
 		}

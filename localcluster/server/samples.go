@@ -22,6 +22,7 @@ func (s *Server) samples() []metrics.Sample {
 		all = append(all, s.leaderGauges()...)
 	}
 	all = append(all, s.quotaGauges()...)
+	all = append(all, s.quotaCounters()...)
 	return append(append(all, s.counters()...), s.summaries()...)
 }
 

@@ -99,6 +99,8 @@ type Server struct {
 	tree    *tree.Tree
 	watches *watch.Table[*conn]
 
+	quotaRefusals map[string]int64 // writes that hard quotas refused while this server led, by namespace; under mu
+
 	connsMu sync.Mutex
 	conns   map[uint64]*conn
 	client  net.Listener // a reconfig may replace it

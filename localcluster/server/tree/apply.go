@@ -28,6 +28,7 @@ type Result struct {
 	Multi   []wire.MultiResult
 	Changes []Change
 	Over    string // description of an exceeded quota, or ""
+	Refuser string // the path with the hard quota that has refused the write, or ""
 	Data    []byte // reconfig
 	Pending bool   // a reconfig has started; the client gets its reply at the end
 	Asker   uint64 // the connection whose reconfig this transaction has ended, or 0

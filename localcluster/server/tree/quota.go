@@ -175,7 +175,11 @@ func (t *Tree) exceeds(txn *Txn, path string, bytes, count int64, res *Result) b
 		res.Over = fmt.Sprintf("quota of %q exceeded: %s %d, %s limit %d", p, what, sum, kind, limit)
 		return hard && txn.Rules&RuleHardQuota != 0
 	}
-	return beyond("count", "countHardLimit", count) || beyond("bytes", "byteHardLimit", bytes)
+	refused := beyond("count", "countHardLimit", count) || beyond("bytes", "byteHardLimit", bytes)
+	if refused {
+		res.Refuser = p
+	}
+	return refused
 }
 
 // findQuotas builds the table of quotas from the tree.
