@@ -19,7 +19,7 @@ var topics = []struct {
 		p.prose("'zooctl help COMMAND' explains a command.")
 		p.commands(root)
 	}},
-	{"flags", "The flags of every command, such as --servers", func(p *helpPage, _ *cli.App, root *cobra.Command) {
+	{"flags", "The flags of every command, from --servers to --tls-ca-password", func(p *helpPage, _ *cli.App, root *cobra.Command) {
 		p.prose(root.Long + "\n\nA variable can stand for a flag: ZOOCTL_CONNECT_TIMEOUT for --connect-timeout, and so on.")
 		p.heading("Flags of every command")
 		p.flags(root.PersistentFlags())

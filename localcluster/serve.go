@@ -16,6 +16,7 @@ import (
 
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/localcluster/server/zoocfg"
+	"github.com/zooctl/zooctl/ops"
 )
 
 // ServeOptions configure [Serve].
@@ -26,12 +27,15 @@ type ServeOptions struct {
 	Log        io.Writer
 	// Started is called when the server listens, before it serves clients. It may be nil.
 	Started func(Served)
+	// ClientTLS is for [ServerStatus] of a server that has only a secure port. If it is nil or returns nil, the
+	// query shows the server's own certificate.
+	ClientTLS func() (*ops.TLS, error)
 }
 
 // Served describes a running server.
 type Served struct {
 	ID      int    `json:"id"`
-	Address string `json:"address"`         // for clients
+	Address string `json:"address"`         // for clients; with TLS if there is no other
 	Admin   string `json:"admin,omitempty"` // host:port of the AdminServer
 }
 
@@ -86,7 +90,7 @@ func (s *serving) serve(ctx context.Context, started func(Served)) error {
 		return fmt.Errorf("%w: %w", ErrData, err)
 	}
 	s.handOver()
-	s.logf("server %d serves clients on %s; its data is in %s", s.cfg.ID, s.cfg.Client.Addr(), s.cfg.DataDir)
+	s.logf("server %d serves clients on %s; its data is in %s", s.cfg.ID, s.served().Address, s.cfg.DataDir)
 	if started != nil {
 		started(s.served())
 	}
@@ -100,7 +104,11 @@ func (s *serving) serve(ctx context.Context, started func(Served)) error {
 }
 
 func (s *serving) served() Served {
-	v := Served{ID: int(s.cfg.ID), Address: s.cfg.Client.Addr().String()}
+	clients := s.cfg.Client
+	if clients == nil {
+		clients = s.cfg.Secure
+	}
+	v := Served{ID: int(s.cfg.ID), Address: clients.Addr().String()}
 	if s.cfg.Admin != nil {
 		v.Admin = s.cfg.Admin.Addr().String()
 	}
@@ -158,7 +166,8 @@ func (s *serving) configure(o ServeOptions) error {
 		MinTimeout: zoo.MinTimeout, MaxTimeout: zoo.MaxTimeout, MaxConns: zoo.MaxConns, MaxTotal: zoo.MaxTotal,
 		MaxOutstanding: zoo.MaxOutstanding, SnapCount: zoo.SnapCount,
 		Words: zoo.Words, Reconfig: zoo.Reconfig, Alone: !zoo.Standalone, Join: zoo.Join && len(zoo.Members) > 0, SkipACL: zoo.SkipACL, ReadOnly: zoo.ReadOnly,
-		SuperDigest: zoo.SuperDigest, SASLUsers: zoo.SASLUsers, SASLSupers: zoo.SASLSupers, EnforceQuota: zoo.EnforceQuota, NoTypes: !zoo.ExtendedTypes,
+		SuperDigest: zoo.SuperDigest, SASLUsers: zoo.SASLUsers, SASLSupers: zoo.SASLSupers, SASLOptional: zoo.SASLOptional,
+		EnforceQuota: zoo.EnforceQuota, NoTypes: !zoo.ExtendedTypes,
 		ContainerInterval: zoo.ContainerInterval, AdminPath: zoo.Admin.Path, Initial: zoo.Text, OldDates: zoo.OldDates,
 		NoSnapshot: zoo.Admin.NoSnapshot, NoRestore: zoo.Admin.NoRestore, AdminInterval: zoo.Admin.Interval,
 	}
@@ -168,6 +177,9 @@ func (s *serving) configure(o ServeOptions) error {
 	if zoo.Secure != nil {
 		if s.tls, err = tlsConfig(zoo.TLS); err != nil {
 			return err
+		}
+		if zoo.TLS.Reload {
+			s.tls = reloading(zoo.TLS, s.tls, s.logf)
 		}
 	}
 	return nil
@@ -189,11 +201,10 @@ func properties(words []string) ([]zoocfg.Property, error) {
 // listen opens the listeners.
 func (s *serving) listen(ctx context.Context) error {
 	var err error
-	if s.zoo.Client == nil {
-		return fmt.Errorf("%w: clientPort is not set; it is required", ErrConfig)
-	}
-	if s.cfg.Client, err = s.listenAt(ctx, "clients", *s.zoo.Client); err != nil {
-		return err
+	if s.zoo.Client != nil {
+		if s.cfg.Client, err = s.listenAt(ctx, "clients", *s.zoo.Client); err != nil {
+			return err
+		}
 	}
 	if err := s.listenAside(ctx); err != nil {
 		return err

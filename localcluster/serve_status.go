@@ -2,9 +2,16 @@ package localcluster
 
 import (
 	"context"
+	"crypto/x509"
+	"errors"
 	"fmt"
+	"slices"
+	"strings"
 
+	"github.com/zooctl/zooctl/internal/keystore"
+	"github.com/zooctl/zooctl/internal/srvr"
 	"github.com/zooctl/zooctl/localcluster/server/zoocfg"
+	"github.com/zooctl/zooctl/ops"
 )
 
 // Running is the state of a running server.
@@ -15,6 +22,7 @@ type Running struct {
 	Mode    string `json:"mode"` // leader, follower, observer or standalone; "" if it does not serve
 	Version string `json:"version,omitempty"`
 	Zxid    string `json:"zxid,omitempty"`
+	Secure  bool   `json:"secure,omitempty"` // the port takes only TLS
 }
 
 // ServerStatus returns the state of the server that the configuration in o describes, an embedded one or
@@ -24,25 +32,73 @@ func ServerStatus(ctx context.Context, o ServeOptions) (Running, error) {
 	if err != nil {
 		return Running{}, fileError(err)
 	}
-	zoo, _, err := zoocfg.Parse(zoocfg.Input{Name: o.Config, Text: text, ID: o.ID, Read: readSmall})
+	flags, err := properties(o.Properties)
+	if err != nil {
+		return Running{}, err
+	}
+	// Only the stores matter here. The JAAS file may be secret, or for Kerberos.
+	flags = slices.DeleteFunc(flags, func(p zoocfg.Property) bool {
+		key := strings.ToLower(p.Key)
+		return !strings.HasPrefix(key, "zookeeper.ssl.") || !strings.Contains(key, "store.")
+	})
+	zoo, _, err := zoocfg.Parse(zoocfg.Input{Name: o.Config, Text: text, Flags: flags, ID: o.ID, Read: readSmall})
 	if err != nil {
 		return Running{}, fmt.Errorf("%w: %w", ErrConfig, err)
 	}
-	if zoo.Client == nil {
-		return Running{}, fmt.Errorf("%w: clientPort is not set, and the status of a server is read without TLS", ErrConfig)
+	at := zoo.Client
+	var secure *ops.TLS
+	if at == nil {
+		at = zoo.Secure
+		if secure, err = statusTLS(o, zoo.TLS); err != nil {
+			return Running{}, err
+		}
 	}
-	r := Running{Host: zoo.Client.Host, Port: zoo.Client.Port}
+	r := Running{Host: at.Host, Port: at.Port, Secure: secure != nil}
 	switch r.Host {
 	case "", "0.0.0.0", "::":
 		r.Host = "localhost"
 	}
 	r.Address = joined(r.Host, r.Port)
-	says, err := ask(ctx, r.Address)
-	if err != nil {
+	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
+	defer cancel()
+	text, err = ops.Word(ctx, r.Address, secure, "srvr")
+	switch {
+	case errors.Is(err, ops.ErrNoQuorum):
+		return r, nil
+	case errors.Is(err, ops.ErrCertificate):
+		return r, err
+	case err != nil:
 		return r, fmt.Errorf("%w: %s", ErrNotRunning, r.Address)
 	}
-	r.Mode = says.mode
-	r.Version = says.version
-	r.Zxid = says.zxid
+	says := srvr.Parse(text)
+	r.Mode = says.Mode
+	r.Version = says.Version
+	r.Zxid = says.Zxid
 	return r, nil
+}
+
+// statusTimeout leaves time for the first TLS handshake of a JVM.
+const statusTimeout = 5 * wordTimeout
+
+// statusTLS returns the TLS settings for a query of the secure port. Without settings for a client, it trusts only
+// the server's certificate, and shows the same one.
+func statusTLS(o ServeOptions, z zoocfg.TLS) (*ops.TLS, error) {
+	if o.ClientTLS != nil {
+		if secure, err := o.ClientTLS(); secure != nil || err != nil {
+			return secure, err
+		}
+	}
+	store, err := readStore(z.Key)
+	if err != nil {
+		return nil, err
+	}
+	cert, err := keystore.Key(store)
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrConfig, err)
+	}
+	secure := &ops.TLS{Roots: []*x509.Certificate{cert.Leaf}, ServerName: "*"}
+	if z.Auth == "need" {
+		secure.Certificate = &cert
+	}
+	return secure, nil
 }

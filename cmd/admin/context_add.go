@@ -1,42 +1,121 @@
 package admin
 
 import (
+	"cmp"
+	"slices"
+	"strings"
+
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/config"
+	"github.com/zooctl/zooctl/cmd/internal/javafiles"
 )
 
+// contextAdd is one run of 'context add'.
+type contextAdd struct {
+	protected, replace bool
+	from               fromFlag
+}
+
 func newContextAdd(a *cli.App) *cobra.Command {
-	var protected, replace bool
+	var o contextAdd
 	cmd := &cobra.Command{
-		Use:   "add NAME --servers SERVERS [FLAG…]",
+		Use:   "add NAME --servers SERVERS [--from FILE…] [FLAG…]",
 		Short: "Store how to connect to an ensemble",
-		Long: `Add stores the flags of this line that say how to connect, under a name. Secrets are
-never stored, only where they are: --auth digest:@FILE or digest:env:VAR. With
---read-only, commands that write are refused; with --protected, they ask first.`,
+		Long: `Add stores the flags of this line that say how to connect, under a name. A context
+holds no secret, only where it is: --auth digest:@FILE or digest:env:VAR. With
+--read-only, commands that write are refused; with --protected, they ask first.
+
+--from takes the settings from the files of a Java client: properties of ZooKeeper or
+Kafka, JAAS, JVM flags, java.env. Flags overrule them, and zookeeper.connect can stand
+for --servers. Passwords in these files are copied to files that only you can read,
+and are removed with the context. A security setting is honoured or refused.`,
 		Example: `  zooctl context add dev -z localhost:2181
-  zooctl context add prod -z zk1,zk2,zk3/app --tls-ca ca.pem --auth digest:@/etc/zk.secret --protected`,
-		Annotations:       cli.Local(65, 73),
-		Args:              cli.Exactly(1),
-		ValidArgsFunction: cobra.NoFileCompletions,
+  zooctl context add prod -z zk1,zk2,zk3/app --tls-ca ca.pem --auth digest:@/etc/zk.secret --protected
+  zooctl context add kafka --from server.properties jaas.conf`,
+		Annotations: cli.Local(65, 66, 73),
+		Args: func(cmd *cobra.Command, args []string) error {
+			if len(o.from.files) > 0 {
+				return cli.AtLeast(1)(cmd, args)
+			}
+			return cli.Exactly(1)(cmd, args)
+		},
+		ValidArgsFunction: func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
+			if len(o.from.files) > 0 {
+				return nil, cobra.ShellCompDirectiveDefault
+			}
+			return nil, cobra.ShellCompDirectiveNoFileComp
+		},
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := config.CheckContextName(args[0]); err != nil {
 				return cli.Misused(cmd, "%v", err)
 			}
-			c, err := a.ContextOfFlags(cmd)
-			if err != nil {
-				return err
-			}
-			c.Protected = protected
-			err = a.Dirs().PutContext(args[0], c, replace)
-			if err == nil && a.Shell.Ensemble.Context == args[0] {
-				a.UseEnsemble(a.Shell.Ensemble) // a shell follows its own change
-			}
-			return contextError(cmd, args[0], err)
+			secrets := javafiles.SecretsOf(a.Dirs(), args[0])
+			err := o.run(a, cmd, args, secrets)
+			return cmp.Or(err, contextError(cmd, args[0], secrets.Prune()))
 		},
 	}
-	cmd.Flags().BoolVar(&protected, "protected", false, "commands that write ask first, or want --yes")
-	cmd.Flags().BoolVar(&replace, "replace", false, "replace the context if there is one of this name")
+	o.from.flags = cmd.Flags()
+	cmd.Flags().Var(&o.from, "from", "take the settings from `FILE` of a Java client, and from the files that follow")
+	cmd.Flags().BoolVar(&o.protected, "protected", false, "commands that write ask first, or want --yes")
+	cmd.Flags().BoolVar(&o.replace, "replace", false, "replace the context if there is one of this name")
 	return cmd
+}
+
+func (o *contextAdd) run(a *cli.App, cmd *cobra.Command, args []string, secrets *javafiles.Secrets) error {
+	name := args[0]
+	imported, err := javafiles.Open(a, o.from.with(args), secrets)
+	if err != nil {
+		return contextError(cmd, name, err)
+	}
+	if servers := imported.Connection.Servers; servers != "" && !cmd.Flags().Changed("servers") {
+		if err := cmd.Flags().Set("servers", servers); err != nil {
+			return err
+		}
+	}
+	c, err := a.ContextOfFlags(cmd)
+	if err != nil {
+		return err
+	}
+	c.Protected = o.protected
+	if err := imported.Fill(&c); err != nil {
+		return contextError(cmd, name, err)
+	}
+	if err := a.Dirs().PutContext(name, c, o.replace); err != nil {
+		return contextError(cmd, name, err)
+	}
+	for _, note := range imported.Notes() {
+		a.Notice(note)
+	}
+	if a.Shell.Ensemble.Context == name {
+		a.UseEnsemble(a.Shell.Ensemble) // a shell follows its own change
+	}
+	return nil
+}
+
+// fromFlag is --from. It may be repeated, and be followed by further files. Their order matters.
+type fromFlag struct {
+	flags  *pflag.FlagSet
+	files  []string
+	places []int // for each file, the number of arguments before it
+}
+
+func (f *fromFlag) String() string { return strings.Join(f.files, ",") }
+func (f *fromFlag) Type() string   { return "stringArray" }
+
+func (f *fromFlag) Set(file string) error {
+	f.files = append(f.files, file)
+	f.places = append(f.places, f.flags.NArg())
+	return nil
+}
+
+// with returns the files of the flag and the arguments after NAME, in the order of the line.
+func (f *fromFlag) with(args []string) []string {
+	all := slices.Clone(args[1:])
+	for i, file := range slices.Backward(f.files) {
+		all = slices.Insert(all, max(f.places[i]-1, 0), file)
+	}
+	return all
 }

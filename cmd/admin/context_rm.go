@@ -1,23 +1,28 @@
 package admin
 
 import (
+	"cmp"
+
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/config"
+	"github.com/zooctl/zooctl/cmd/internal/javafiles"
 )
 
 func newContextRm(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "rm NAME",
 		Short: "Remove a context",
-		Long:  `Rm removes a context from the configuration. The ensemble stays as it is.`,
+		Long: `Rm removes a context from the configuration, with the passwords that
+'context add --from' has copied for it. The ensemble stays as it is.`,
 		Example: `  zooctl context rm staging
   zooctl context rm staging && zooctl context ls`,
-		Annotations:       cli.Local(65, 66),
+		Annotations:       cli.Local(65, 66, 73),
 		Args:              cli.Exactly(1),
 		ValidArgsFunction: a.CompleteContexts,
 		RunE: func(cmd *cobra.Command, args []string) error {
+			secrets := javafiles.SecretsOf(a.Dirs(), args[0])
 			if err := a.Dirs().RemoveContext(args[0]); err != nil {
 				return contextError(cmd, args[0], err)
 			}
@@ -25,10 +30,10 @@ func newContextRm(a *cli.App) *cobra.Command {
 				a.Shell.Ensemble = cli.Ensemble{}
 			}
 			chosen, err := a.Dirs().Current()
-			if err != nil || chosen.Context != args[0] {
-				return err
+			if err == nil && chosen.Context == args[0] {
+				err = a.Dirs().Choose(config.Choice{})
 			}
-			return a.Dirs().Choose(config.Choice{})
+			return cmp.Or(err, contextError(cmd, args[0], secrets.Prune()))
 		},
 	}
 }

@@ -8,7 +8,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/javafiles"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/javaconf"
 	"github.com/zooctl/zooctl/internal/sdnotify"
 	"github.com/zooctl/zooctl/localcluster"
 )
@@ -24,8 +26,8 @@ its client address once it listens, writes its log to stderr, and shuts down
 cleanly on an interrupt or SIGTERM.
 
 A key that has no effect here is named in a warning; a file that needs an
-unsupported feature is refused. Java's system properties come as -D, or in JVMFLAGS and
-SERVER_JVMFLAGS. Data is kept in the folder zooctl of dataDir.
+unsupported feature is refused. Java's system properties come as -D, or in JVMFLAGS,
+SERVER_JVMFLAGS and KAFKA_OPTS. Data is kept in the folder zooctl of dataDir.
 
 Where the file names no address, the server listens on 127.0.0.1 alone. The servers
 of an ensemble, server.N in the file, prove to each other that they know a secret:
@@ -43,13 +45,17 @@ all be on the loopback address and belong to one user.`,
 			if cmd.Flags().Changed("myid") && o.ID < 1 {
 				return cli.Misused(cmd, "--myid %d: a server's number is above 0", o.ID)
 			}
-			o.Properties = append(jvmFlags(a), o.Properties...)
+			flags, err := jvmFlags(a)
+			if err != nil {
+				return &cli.Failure{Op: cli.CommandName(cmd), Err: err}
+			}
+			o.Properties = append(flags, o.Properties...)
 			o.Log = escaped{a.Err}
 			o.Started = func(s localcluster.Served) {
 				sdnotify.Ready("listening on " + s.Address)
 				_ = a.Print(render.Text{Value: s, Text: s.Address}) // the server also runs with a closed stdout
 			}
-			err := localcluster.Serve(cmd.Context(), o)
+			err = localcluster.Serve(cmd.Context(), o)
 			switch {
 			case err == nil:
 				return nil
@@ -66,16 +72,17 @@ all be on the loopback address and belong to one user.`,
 	return cmd
 }
 
-// jvmFlags are the system properties that the environment sets for servers, as
-// zkServer.sh would pass them on.
-func jvmFlags(a *cli.App) []string {
-	var all []string
-	for word := range strings.FieldsSeq(a.Shell.Getenv("SERVER_JVMFLAGS") + " " + a.Shell.Getenv("JVMFLAGS")) {
-		if p, ok := strings.CutPrefix(word, "-D"); ok && p != "" {
-			all = append(all, p)
-		}
+// jvmFlags returns the system properties that the environment sets for servers, each KEY=VALUE.
+func jvmFlags(a *cli.App) ([]string, error) {
+	loader := javafiles.NewLoader(a)
+	if err := loader.AddEnvironment(javaconf.ServerFlags); err != nil {
+		return nil, javafiles.Failure(err)
 	}
-	return all
+	var all []string
+	for _, s := range loader.Settings {
+		all = append(all, s.Key+"="+s.Value)
+	}
+	return all, nil
 }
 
 // escaped is a writer that escapes control characters in each line.

@@ -9,6 +9,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/localcluster"
+	"github.com/zooctl/zooctl/ops"
 )
 
 func newServerStatus(a *cli.App) *cobra.Command {
@@ -27,6 +28,11 @@ the server cannot be reached or serves no clients.`,
 			if o.Config == "" {
 				return cli.Misused(cmd, "--config is missing: want the path of a zoo.cfg")
 			}
+			var err error
+			if o.Properties, err = jvmFlags(a); err != nil {
+				return &cli.Failure{Op: cli.CommandName(cmd), Err: err}
+			}
+			o.ClientTLS = func() (*ops.TLS, error) { return a.JavaTLS("", nil) }
 			ctx, cancel := a.WithTimeout(cmd.Context())
 			defer cancel()
 			r, err := localcluster.ServerStatus(ctx, o)
@@ -34,10 +40,13 @@ the server cannot be reached or serves no clients.`,
 				fmt.Fprintf(a.Err, "the server at %s cannot be reached, or serves no clients\n", render.Escape(r.Address))
 				return cli.Exit(1)
 			}
+			if errors.Is(err, ops.ErrCertificate) {
+				return &cli.Failure{Op: cli.CommandName(cmd), Err: err, Hint: "-D flags in CLIENT_JVMFLAGS turn TLS on and name a client's stores"}
+			}
 			if err != nil {
 				return &cli.Failure{Op: cli.CommandName(cmd), Err: err}
 			}
-			return a.Print(render.Text{Value: r, Text: fmt.Sprintf("Client port found: %d. Client address: %s. Client SSL: false.\nMode: %s", r.Port, r.Host, r.Mode)})
+			return a.Print(render.Text{Value: r, Text: fmt.Sprintf("Client port found: %d. Client address: %s. Client SSL: %t.\nMode: %s", r.Port, r.Host, r.Secure, r.Mode)})
 		},
 	}
 	cmd.Flags().StringVar(&o.Config, "config", "", "the configuration in `FILE`")

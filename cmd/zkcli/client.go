@@ -22,7 +22,8 @@ type client struct {
 	history []string
 	exited  bool
 
-	conn    *ops.Conn // nil while there is no session
+	cfg     ops.Config // of the session
+	conn    *ops.Conn  // nil while there is no session
 	session context.Context
 	end     context.CancelFunc // ends what belongs to the session
 	watches map[string][]watch // by path
@@ -169,12 +170,13 @@ func (c *client) connect(ctx context.Context, server string) error {
 	if c.o.wait {
 		cfg.StartTimeout = c.o.timeout
 	}
-	if cfg.TLS, err = c.a.JavaTLS(c.o.properties, cfg.TLS); err != nil {
+	if err := c.a.ConfigureAsJava(&cfg, c.o.properties...); err != nil {
 		return err
 	}
 	if c.conn, err = ops.Dial(ctx, cfg); err != nil {
 		return err
 	}
+	c.cfg = cfg
 	c.session, c.end = context.WithCancel(ctx)
 	c.event("SyncConnected", "None", "null")
 	c.wg.Go(func() { c.follow(c.session, c.conn) })

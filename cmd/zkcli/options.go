@@ -2,6 +2,7 @@ package zkcli
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -12,17 +13,27 @@ type options struct {
 	server     string
 	timeout    time.Duration // of the session
 	wait       bool          // for servers that are starting
-	properties string        // the file that says how to use TLS
+	properties []string      // files with settings of the client
 	command    []string      // or none, to read lines
 }
+
+// The flags that name a properties file.
+const (
+	propertiesFlag = "-client-configuration"
+	kafkaFlag      = "-zk-tls-config-file"
+)
 
 // parseOptions reads the program's arguments. As in zkCli.sh, flags that are not known are passed over.
 func parseOptions(args []string) (options, error) {
 	o := options{server: "localhost:2181", timeout: 30 * time.Second}
+	if i := slices.Index(args, kafkaFlag); i >= 0 && i+1 < len(args) { // Kafka takes it anywhere
+		o.properties = []string{args[i+1]}
+		args = slices.Concat(args[:i], args[i+2:])
+	}
 	for i := 0; i < len(args); i++ {
 		flag := args[i]
 		switch flag {
-		case "-server", "-z", "--servers", "-timeout", "-client-configuration", "-zk-tls-config-file":
+		case "-server", "-z", "--servers", "-timeout", propertiesFlag, kafkaFlag:
 			i++
 			if i == len(args) {
 				return o, fmt.Errorf("flag %s needs a value", flag)
@@ -37,13 +48,20 @@ func parseOptions(args []string) (options, error) {
 				return o, fmt.Errorf("-timeout %s: want milliseconds", args[i])
 			}
 			o.timeout = time.Duration(ms) * time.Millisecond
-		case "-client-configuration", "-zk-tls-config-file":
-			o.properties = args[i]
+		case propertiesFlag, kafkaFlag:
+			o.properties = append(o.properties, args[i])
 		case "-waitforconnection":
 			o.wait = true
 		default:
+			name, _, _ := strings.Cut(flag, "=")
 			if strings.HasPrefix(flag, "--") {
-				return o, fmt.Errorf("flag %s is none of zkCli.sh", flag)
+				return o, fmt.Errorf("flag %s is none of zkCli.sh", name)
+			}
+			if name == propertiesFlag || name == kafkaFlag { // to pass over it would drop TLS
+				return o, fmt.Errorf("flag %s takes its file as the next argument", name)
+			}
+			if strings.HasPrefix(name, "-Dzookeeper.") || strings.HasPrefix(name, "-Djava.security.") {
+				return o, fmt.Errorf("flag %s has no effect here: put it into CLIENT_JVMFLAGS", name)
 			}
 			if !strings.HasPrefix(flag, "-") {
 				o.command = args[i:]

@@ -59,14 +59,7 @@ func addWatch(ctx context.Context, c *client, line call) error {
 	if err := checkPath(path); err != nil {
 		return err
 	}
-	cfg, err := c.a.DialConfig(ctx, c.o.timeout)
-	if err != nil {
-		return err
-	}
-	if cfg.TLS, err = c.a.JavaTLS(c.o.properties, cfg.TLS); err != nil {
-		return err
-	}
-	conn, err := ops.Dial(ctx, cfg)
+	conn, err := ops.Dial(ctx, c.cfg)
 	if err != nil {
 		return err
 	}

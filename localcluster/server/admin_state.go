@@ -75,7 +75,7 @@ func (s *Server) adminVoters() object {
 			}
 			client := p.Client
 			if p.ID == s.cfg.ID {
-				client = s.clientListener().Addr().String()
+				client = s.clientAddress()
 			}
 			voters = append(voters, figure{strconv.FormatUint(p.ID, 10), object{
 				{"server_addresses", list{p.Addr}}, {"election_addresses", elections}, {"client_address", client}, {"learner_type", "participant"},
@@ -113,7 +113,7 @@ func (s *Server) adminZab() object {
 		o = append(o, figure{"election_address", addressOf(p.Election)})
 	}
 	return append(o, object{
-		{"client_address", s.clientListener().Addr().String()}, {"voting", !p.Observer}, {"last_zxid", fmt.Sprintf("0x%x", uint64(zxid))},
+		{"client_address", s.clientAddress()}, {"voting", !p.Observer}, {"last_zxid", fmt.Sprintf("0x%x", uint64(zxid))},
 		{"zab_epoch", uint64(zxid) >> 32}, {"zab_counter", zxid & 0xffffffff}, {"zabstate", "broadcast"},
 	}...)
 }

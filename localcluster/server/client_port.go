@@ -7,11 +7,19 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// clientListener returns the listener for clients without TLS.
+// clientListener returns the listener for clients without TLS, or nil.
 func (s *Server) clientListener() net.Listener {
 	s.connsMu.Lock()
 	defer s.connsMu.Unlock()
 	return s.client
+}
+
+// clientAddress returns the address for clients: the one without TLS, if there is one.
+func (s *Server) clientAddress() string {
+	if l := s.clientListener(); l != nil {
+		return l.Addr().String()
+	}
+	return s.cfg.Secure.Addr().String()
 }
 
 // moveClients opens the client port that a reconfig has given to this server, and closes the old one. Connected
@@ -31,6 +39,9 @@ func (s *Server) moveClients(members []Peer, stat *wire.Stat) {
 
 func (s *Server) listenAt(addr string) {
 	old := s.clientListener()
+	if old == nil {
+		return // a reconfig opens no port without TLS on a server that has none
+	}
 	was, ok := old.Addr().(*net.TCPAddr)
 	host, port, err := net.SplitHostPort(addr)
 	if err != nil || !ok {

@@ -28,8 +28,9 @@ type saslExchange struct {
 	done  bool
 }
 
-// saslStep answers one token. If the authentication fails, the client gets an error and the connection ends. A
-// server without SASL users sends an empty token, like one without a Server section in its JAAS file.
+// saslStep answers one token. If the authentication fails, the client gets an error and the connection ends,
+// unless SASL is optional. A server without SASL users sends an empty token, like one without a Server section in its
+// JAAS file.
 func (c *conn) saslStep(h wire.RequestHeader, d *wire.Decoder) bool {
 	var r wire.SASLToken
 	r.Decode(d)
@@ -47,6 +48,10 @@ func (c *conn) saslStep(h wire.RequestHeader, d *wire.Decoder) bool {
 	if err != nil {
 		c.s.stats.authFailed.Add(1)
 		c.s.refusals.Log(c.nc.RemoteAddr(), err)
+		if c.s.cfg.SASLOptional {
+			c.replyAhead(wire.ReplyHeader{Xid: h.Xid}, &wire.SASLToken{})
+			return true
+		}
 		c.replyAhead(wire.ReplyHeader{Xid: h.Xid, Err: wire.CodeAuthFailed}, &wire.SASLToken{})
 		c.out.closeAfterLast()
 		return false

@@ -37,15 +37,15 @@ const MaxID = 254
 // Config describes one server. Its listeners are open, so that the caller knows their addresses before the
 // server starts. The server closes them.
 type Config struct {
-	ID       uint64 // 1 to MaxID
-	Peers    []Peer // the first members, including this server; the membership in DataDir has precedence
-	Join     bool   // a server without data waits until a reconfig adds it; Peers is not needed
-	Reconfig bool   // reconfigEnabled
-	Alone    bool   // standaloneEnabled=false: a single server is an ensemble, and a reconfig can add others
-	SkipACL  bool   // every client passes every ACL
-	ReadOnly bool   // readonlymode.enabled: without a quorum, the server answers reads of clients that accept read-only mode
-	DataDir  string // used by this server only; created if missing
-	Client   net.Listener
+	ID       uint64        // 1 to MaxID
+	Peers    []Peer        // the first members, including this server; the membership in DataDir has precedence
+	Join     bool          // a server without data waits until a reconfig adds it; Peers is not needed
+	Reconfig bool          // reconfigEnabled
+	Alone    bool          // standaloneEnabled=false: a single server is an ensemble, and a reconfig can add others
+	SkipACL  bool          // every client passes every ACL
+	ReadOnly bool          // readonlymode.enabled: without a quorum, the server answers reads of clients that accept read-only mode
+	DataDir  string        // used by this server only; created if missing
+	Client   net.Listener  // nil if there is only Secure
 	Peer     net.Listener  // nil for a single server
 	Secret   []byte        // shared by all servers; peers authenticate with it
 	TickTime time.Duration // the unit of timeouts; 0 is DefaultTickTime
@@ -57,11 +57,12 @@ type Config struct {
 	OldDates bool          // srvr and envi show the build date in the format before 3.7, which some clients require
 	Logf     func(format string, args ...any)
 
-	Secure      net.Listener      // for TLS clients; nil for none
-	TLS         *tls.Config       // with Secure
-	SuperDigest string            // DigestAuthenticationProvider.superDigest: "super:" and a hash; bypasses every ACL
-	SASLUsers   map[string]string // passwords of the DIGEST-MD5 users by name; nil turns SASL off
-	SASLSupers  []string          // zookeeper.superUser: names in SASLUsers that bypass every ACL
+	Secure       net.Listener      // for TLS clients; nil for none
+	TLS          *tls.Config       // with Secure
+	SuperDigest  string            // DigestAuthenticationProvider.superDigest: "super:" and a hash; bypasses every ACL
+	SASLUsers    map[string]string // passwords of the DIGEST-MD5 users by name; nil turns SASL off
+	SASLSupers   []string          // zookeeper.superUser: names in SASLUsers that bypass every ACL
+	SASLOptional bool              // allowSaslFailedClients: a failed login leaves the client connected, without an identity
 
 	NoTypes           bool          // extendedTypesEnabled=false: no TTL znodes
 	EnforceQuota      bool          // enforceQuota: writes beyond a hard quota fail
@@ -187,7 +188,7 @@ func (cfg *Config) check() error {
 	if cfg.ID < 1 || cfg.ID > MaxID {
 		return fmt.Errorf("server id %d: want 1 to %d", cfg.ID, MaxID)
 	}
-	if cfg.Client == nil {
+	if cfg.Client == nil && cfg.Secure == nil {
 		return errors.New("no listener for clients")
 	}
 	if cfg.TickTime <= 0 {
@@ -229,10 +230,14 @@ func (cfg *Config) check() error {
 
 // listeners returns the listeners for clients.
 func (cfg *Config) listeners() []net.Listener {
-	if cfg.Secure == nil {
-		return []net.Listener{cfg.Client}
+	var all []net.Listener
+	if cfg.Client != nil {
+		all = append(all, cfg.Client)
 	}
-	return []net.Listener{cfg.Client, tls.NewListener(cfg.Secure, cfg.TLS)}
+	if cfg.Secure != nil {
+		all = append(all, tls.NewListener(cfg.Secure, cfg.TLS))
+	}
+	return all
 }
 
 // TransferLeader transfers leadership to another voter, and waits until this server follows it. See
@@ -249,7 +254,9 @@ func (s *Server) Stop() error {
 	s.connsMu.Lock()
 	s.stopped = true
 	s.connsMu.Unlock()
-	_ = s.clientListener().Close() // no more connections; accept ends
+	if l := s.clientListener(); l != nil {
+		_ = l.Close() // no more connections; accept ends
+	}
 	if s.cfg.Secure != nil {
 		_ = s.cfg.Secure.Close() // likewise
 	}

@@ -8,6 +8,6 @@ command -v "$zooctl" >/dev/null 2>&1 || zooctl=zooctl
 conf=${ZOOCFGDIR:-$(dirname "$0")/../conf}
 [ -f "$conf/zookeeper-env.sh" ] && . "$conf/zookeeper-env.sh"
 [ -f "$conf/java.env" ] && . "$conf/java.env"
-export JVMFLAGS CLIENT_JVMFLAGS # zooctl reads the -D in them
+export JVMFLAGS CLIENT_JVMFLAGS KAFKA_OPTS # zooctl reads the -D in them
 
 exec "$zooctl" zkcli "$@"

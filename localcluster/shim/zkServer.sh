@@ -17,7 +17,7 @@ ZOOCFGDIR=${ZOOCFGDIR:-$prefix/conf}
 [ -f "$ZOOCFGDIR/zookeeper-env.sh" ] && . "$ZOOCFGDIR/zookeeper-env.sh"
 cfg=$ZOOCFGDIR/${ZOOCFG:-zoo.cfg}
 [ -f "$ZOOCFGDIR/java.env" ] && . "$ZOOCFGDIR/java.env"
-export JVMFLAGS SERVER_JVMFLAGS # zooctl reads the -D in them
+export JVMFLAGS SERVER_JVMFLAGS KAFKA_OPTS # zooctl reads the -D in them
 
 # A name alone is a file in the configuration's folder; a path is a path.
 case ${2-} in

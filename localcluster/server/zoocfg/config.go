@@ -6,6 +6,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/zooctl/zooctl/internal/javaconf"
 )
 
 // Address is the address of a listener. Without a Host, Apache ZooKeeper listens on all addresses of the machine.
@@ -43,6 +45,7 @@ type Config struct {
 	SuperDigest   string            // super:HASH
 	SASLUsers     map[string]string // name to password, of the section Server in the JAAS file
 	SASLSupers    []string          // superUser, superUser.1 …: SASL users that bypass every ACL
+	SASLOptional  bool              // allowSaslFailedClients: a failed login leaves the client connected, without an identity
 	SkipACL       bool
 	EnforceQuota  bool
 	ExtendedTypes bool // TTL znodes
@@ -71,6 +74,7 @@ type TLS struct {
 	Auth       string   // of clients: "need", "want" or "none"
 	Protocols  []string // in Java's names; empty for the defaults
 	Ciphers    []string // by IANA name; empty for the defaults
+	Reload     bool     // client.certReload: changes of the stores take effect without a restart
 }
 
 // Store is a file with keys or certificates.
@@ -127,6 +131,7 @@ type parser struct {
 	stores   struct{ key, trust string } // files that hold the passwords of the stores
 	jaas     string
 	sasl     string // the section of the JAAS file
+	fips     bool   // fips-mode=true
 	sessions struct{ min, max int }
 	clientAt struct{ host, secureHost string }
 	ports    struct{ client, secure int } // -1 where not set
@@ -170,14 +175,14 @@ func (p *parser) defaults() {
 	p.sessions.min, p.sessions.max = -1, -1
 	p.ports.client, p.ports.secure = -1, -1
 	p.metrics.port = 7000
-	p.sasl = "Server"
+	p.sasl = serverSection
 }
 
 // last returns the last occurrence of each key, in the order of the file.
 func last(props []Property) []Property {
 	at := map[string]int{}
 	for i := range props {
-		props[i].Key, props[i].Value = strings.TrimSpace(props[i].Key), strings.TrimSpace(props[i].Value)
+		props[i].Key, props[i].Value = spelling(strings.TrimSpace(props[i].Key)), strings.TrimSpace(props[i].Value)
 		at[props[i].Key] = i
 	}
 	var kept []Property
@@ -187,6 +192,33 @@ func last(props []Property) []Property {
 		}
 	}
 	return kept
+}
+
+// spelling turns Kafka's spelling of a key about TLS into ZooKeeper's.
+func spelling(key string) string {
+	name, _ := strings.CutPrefix(key, "zookeeper.")
+	if !javaconf.IsSecurityKey(name) {
+		return key
+	}
+	return strings.TrimSuffix(key, name) + javaconf.Spelling(name)
+}
+
+// unknown handles a key that no table has. name lacks the prefix of a flag. A misspelled key about security
+// would leave the server less safe than its operator thinks.
+func (p *parser) unknown(name string, prop Property) error {
+	label := prop.Key
+	if prop.Line == 0 {
+		label = "-D" + label
+	}
+	switch {
+	case javaconf.IsClientKey(name):
+		p.warn(prop.Line, "%s is ignored: it configures clients", label)
+	case javaconf.IsSecurityKey(name):
+		return fmt.Errorf("%s is not a known setting: correct or remove it", prop.Key)
+	default:
+		p.warn(prop.Line, "%s is ignored: Apache ZooKeeper 3.9 has no such key", label)
+	}
+	return nil
 }
 
 // file applies the properties of the file.
@@ -219,9 +251,9 @@ func (p *parser) property(prop Property) error {
 	k, ok := lookUp(prop.Key)
 	switch {
 	case !ok:
-		p.warn(prop.Line, "%s is ignored: Apache ZooKeeper 3.9 has no such key", prop.Key)
+		return p.unknown(prop.Key, prop)
 	case k.from == bareFlag:
-		p.warn(prop.Line, "%s is ignored, as Apache ZooKeeper ignores it in a file: -D%s=%s sets it", k.name, k.name, prop.Value)
+		p.warn(prop.Line, "%s is ignored, as Apache ZooKeeper ignores it in a file: -D%s=%s sets it", k.name, k.name, shown(prop))
 	default:
 		return p.use(k, prop)
 	}
@@ -268,7 +300,7 @@ func (p *parser) flag(prop Property) error {
 	_, inFile := p.lines[name]
 	switch {
 	case !ok && ours:
-		p.warn(0, "-D%s is ignored: Apache ZooKeeper 3.9 has no such key", prop.Key)
+		return p.unknown(name, prop)
 	case !ok || !ours && k.from == fileOnly: // Java's own, or of a library there
 	case k.from == fileOnly:
 		p.warn(0, "-D%s is ignored, as Apache ZooKeeper ignores it: %s must be in the file", prop.Key, name)

@@ -86,6 +86,10 @@ func TestKeys(t *testing.T) {
 		{"ssl.enabledProtocols=TLSv1.2,TLSv1.3", func(c *zoocfg.Config) any { return c.TLS.Protocols }, []string{"TLSv1.2", "TLSv1.3"}},
 		{"secureClientPort=2281\nssl.clientAuth=none\nssl.keyStore.location=/k.pem\nssl.keyStore.passwordPath=/pw",
 			func(c *zoocfg.Config) any { return c.TLS.Key }, zoocfg.Store{Location: "/k.pem", Password: "secret"}},
+		{"ssl.enabled.protocols=TLSv1.3", func(c *zoocfg.Config) any { return c.TLS.Protocols }, []string{"TLSv1.3"}},
+		{"ssl.keystore.location=/k.jks", func(c *zoocfg.Config) any { return c.TLS.Key.Location }, "/k.jks"},
+		{"client.certReload=true", func(c *zoocfg.Config) any { return c.TLS.Reload }, true},
+		{"allowSaslFailedClients=true", func(c *zoocfg.Config) any { return c.SASLOptional }, true},
 		{"zooctl.join=true", func(c *zoocfg.Config) any { return c.Join }, true},
 		{"zooctl.secretFile=/s", func(c *zoocfg.Config) any { return c.SecretFile }, "/s"},
 		{"authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider", func(c *zoocfg.Config) any { return len(c.SASLUsers) }, 0},
@@ -112,6 +116,7 @@ func TestWarnings(t *testing.T) {
 		"nonsense=1":                     "zoo.cfg:3: nonsense is ignored: Apache ZooKeeper 3.9 has no such key",
 		"server.1=a:1:2":                 "zoo.cfg:3: server.N is ignored, as in Apache ZooKeeper when there is only one",
 		"ssl.quorum.keyStore.location=x": "zoo.cfg:3: ssl.quorum.keyStore.location is ignored: it configures TLS between servers",
+		"sasl.client=false":              "zoo.cfg:3: sasl.client is ignored: it configures clients",
 		"preAllocSize=1":                 "zoo.cfg:3: preAllocSize is ignored: ",
 		"leaderServes=no":                "zoo.cfg:3: leaderServes is ignored: ",
 		"dataLogDir=~/zk":                "zoo.cfg:3: dataLogDir=~/zk: only a shell expands ~",
@@ -143,6 +148,10 @@ func TestUnsupportedKeysAreRefused(t *testing.T) {
 		{single + "peerType=leader", "zoo.cfg:3: peerType=leader: it is neither participant nor observer"},
 		{single + "sslQuorum=true", "zoo.cfg:3: sslQuorum=true: refused: TLS between servers"},
 		{single + "quorum.auth.enableSasl=true", "zoo.cfg:3: quorum.auth.enableSasl=true: refused: "},
+		{single + "quorum.auth.serverRequireSasl=true", "zoo.cfg:3: quorum.auth.serverRequireSasl=true: refused: "},
+		{single + "admin.portUnification=true", "zoo.cfg:3: admin.portUnification=true: refused: "},
+		{single + "ssl.crl.enable=true", "zoo.cfg:3: ssl.crl=true: refused: "},
+		{single + "ssl.client.auth=required", "zoo.cfg:3: ssl.client.auth is not a known setting"},
 		{single + "authProvider.1=com.example.Mine", "zoo.cfg:3: authProvider.1=com.example.Mine: Java classes are not supported"},
 		{single + "metricsProvider.className=com.example.Mine", "zoo.cfg:3: metricsProvider.className=com.example.Mine: refused: "},
 		{single + "SASLAuthenticationProvider.superPassword=hush", "zoo.cfg:3: SASLAuthenticationProvider.superPassword=…: refused: "},
@@ -280,6 +289,29 @@ Server {
 		if _, _, err := parse(single, files{"/jaas": text}, flag); err == nil || !strings.HasPrefix(err.Error(), want) {
 			t.Errorf("%q: %v, want %q", text, err, want)
 		}
+	}
+}
+
+// TestSASLThatCannotBeHadIsNamed: the operator learns that the users of a JAAS file will not work.
+func TestSASLThatCannotBeHadIsNamed(t *testing.T) {
+	other := files{"/jaas": `Server { org.apache.kafka.common.security.plain.PlainLoginModule required user_ann="${pw}"; };`, "/empty": ""}
+	jaas := zoocfg.Property{Key: "java.security.auth.login.config", Value: "=file:///jaas"}
+	password := zoocfg.Property{Key: "pw", Value: "secret"}
+	got, warnings, err := parse(single, other, jaas, password)
+	if err != nil || len(warnings) > 0 || got.SASLUsers["ann"] != "secret" {
+		t.Errorf("Kafka's module: %+v, %v, %v", got, warnings, err)
+	}
+	for line, want := range map[string]string{
+		"fips-mode=true":          "zoo.cfg:3: fips-mode=true forbids DIGEST-MD5",
+		"sasl.serverconfig=Other": "/jaas: it has no section Other",
+	} {
+		if _, _, err := parse(single+line, other, jaas, password); err == nil || !strings.HasPrefix(err.Error(), want) {
+			t.Errorf("%s: %v, want %q", line, err, want)
+		}
+	}
+	jaas.Value = "/empty"
+	if _, warnings, _ := parse(single, other, jaas); len(warnings) != 1 || !strings.Contains(warnings[0].String(), "SASL is off") {
+		t.Errorf("no section: %v", warnings)
 	}
 }
 

@@ -6,6 +6,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/zooctl/zooctl/internal/javaconf"
 )
 
 // source is where Apache ZooKeeper looks for a key.
@@ -95,6 +97,8 @@ var serverKeys = []key{
 	}},
 }
 
+const noQuorumSASL = "SASL between servers is not supported; they authenticate with a shared secret, see zooctl.secretFile"
+
 // securityKeys configure permissions and identities.
 var securityKeys = []key{
 	{name: "ssl.keyStore.location", from: property, set: func(p *parser, v string) error { return file(&p.cfg.TLS.Key.Location, v) }},
@@ -106,12 +110,12 @@ var securityKeys = []key{
 	{name: "ssl.trustStore.password", from: property, set: func(p *parser, v string) error { return text(&p.cfg.TLS.Trust.Password, v) }},
 	{name: "ssl.trustStore.passwordPath", from: property, set: func(p *parser, v string) error { return file(&p.stores.trust, v) }},
 	{name: "ssl.clientAuth", from: property, set: setClientAuth},
-	{name: "ssl.protocol", from: property, set: func(p *parser, v string) error {
-		if len(p.cfg.TLS.Protocols) == 0 {
-			p.cfg.TLS.Protocols = list(v)
-		}
-		return nil
-	}},
+	{name: "ssl.protocol", from: property, set: func(p *parser, v string) error { return unlessSet(&p.cfg.TLS.Protocols, v) }},
+	{name: "jdk.tls.server.protocols", from: bareFlag, set: func(p *parser, v string) error { return unlessSet(&p.cfg.TLS.Protocols, v) }},
+	{name: "jdk.tls.server.cipherSuites", from: bareFlag, set: func(p *parser, v string) error { return unlessSet(&p.cfg.TLS.Ciphers, v) }},
+	{name: "client.certReload", from: property, set: func(p *parser, v string) error { return truth(&p.cfg.TLS.Reload, v) }},
+	{name: "fips-mode", from: property, set: func(p *parser, v string) error { return truth(&p.fips, v) }},
+	{name: "allowSaslFailedClients", from: property, set: func(p *parser, v string) error { return truth(&p.cfg.SASLOptional, v) }},
 	{name: "ssl.enabledProtocols", from: property, set: func(p *parser, v string) error {
 		p.cfg.TLS.Protocols = list(v)
 		return nil
@@ -121,6 +125,7 @@ var securityKeys = []key{
 		return nil
 	}},
 	{name: "ssl.crl", from: property, set: refuseTrue("revocation lists are not supported")},
+	{name: "com.sun.net.ssl.checkRevocation", from: bareFlag, set: refuseTrue("revocation lists are not supported")},
 	{name: "ssl.ocsp", from: property, set: refuseTrue("OCSP is not supported")},
 	{name: "ssl.clientHostnameVerification", from: property, set: refuseTrue("verifying the host names of clients is not supported")},
 	{name: "ssl.authProvider", from: property, set: func(_ *parser, v string) error {
@@ -130,7 +135,9 @@ var securityKeys = []key{
 	{name: "client.portUnification", from: property, set: refuseTrue("a port serves clients either with or without TLS: use secureClientPort for TLS")},
 	{name: "sslQuorum", set: refuseTrue("TLS between servers is not supported; they authenticate with a shared secret, see zooctl.secretFile")},
 	{name: "portUnification", set: refuseTrue("TLS between servers is not supported; they authenticate with a shared secret, see zooctl.secretFile")},
-	{name: "quorum.auth.enableSasl", set: refuseTrue("SASL between servers is not supported; they authenticate with a shared secret, see zooctl.secretFile")},
+	{name: "quorum.auth.enableSasl", set: refuseTrue(noQuorumSASL)},
+	{name: "quorum.auth.learnerRequireSasl", set: refuseTrue(noQuorumSASL)},
+	{name: "quorum.auth.serverRequireSasl", set: refuseTrue(noQuorumSASL)},
 	{name: "oraclePath", set: refuse("an ensemble of two with an oracle is not supported")},
 	{name: "authProvider.*", from: property, set: setAuthProvider},
 	{name: "DigestAuthenticationProvider.superDigest", from: property, set: setSuperDigest},
@@ -153,7 +160,10 @@ var securityKeys = []key{
 	{name: "ensembleAuthName", from: property, set: refuse("the scheme ensemble is not supported")},
 	{name: "sasl.serverconfig", from: property, set: func(p *parser, v string) error { return text(&p.sasl, v) }},
 	{name: "requireKerberosConfig", from: property, set: refuseTrue("Kerberos is not supported")},
-	{name: "java.security.auth.login.config", from: bareFlag, set: func(p *parser, v string) error { return file(&p.jaas, v) }},
+	{name: "java.security.auth.login.config", from: bareFlag, set: func(p *parser, v string) (err error) {
+		p.jaas, err = javaconf.JAASFile(v)
+		return err
+	}},
 	{name: "snapshot.trust.empty", from: property, why: "a log without its snapshot is never trusted"},
 }
 
@@ -289,6 +299,14 @@ func list(v string) []string {
 		}
 	}
 	return words
+}
+
+// unlessSet takes a list for a setting that a more specific key has not set.
+func unlessSet(words *[]string, v string) error {
+	if len(*words) == 0 {
+		*words = list(v)
+	}
+	return nil
 }
 
 // Keys with parsers of their own

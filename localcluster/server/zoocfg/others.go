@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+
+	"github.com/zooctl/zooctl/internal/javaconf"
 )
 
 // readOthers reads the other files that make up the configuration.
@@ -106,6 +108,9 @@ func (p *parser) passwords() error {
 	return nil
 }
 
+// serverSection is the usual section of a server in a JAAS file.
+const serverSection = "Server"
+
 // users reads the names and passwords of SASL users.
 func (p *parser) users() error {
 	if p.jaas == "" {
@@ -115,10 +120,22 @@ func (p *parser) users() error {
 	if err != nil {
 		return &Error{File: "-Djava.security.auth.login.config", Reason: err.Error()}
 	}
-	users, err := Users(content, p.sasl)
-	if err != nil {
+	system := make(map[string]string)
+	for _, flag := range p.in.Flags {
+		system[flag.Key] = flag.Value
+	}
+	p.cfg.SASLUsers, err = javaconf.Users(content, p.sasl, system)
+	if err = ownError(err); err != nil {
 		return &Error{File: p.jaas, Line: lineOf(err), Reason: reasonOf(err)}
 	}
-	p.cfg.SASLUsers = users
+	missing := fmt.Sprintf("it has no section %s", p.sasl)
+	switch found := p.cfg.SASLUsers != nil; {
+	case found && p.fips:
+		return p.because("fips-mode", errors.New("fips-mode=true forbids DIGEST-MD5, which the JAAS file asks for: set it to false"))
+	case !found && p.sasl != serverSection:
+		return &Error{File: p.jaas, Reason: missing + ", which sasl.serverconfig names"}
+	case !found:
+		p.warnings = append(p.warnings, Warning{File: p.jaas, Text: missing + ", so SASL is off, as in Apache ZooKeeper"})
+	}
 	return nil
 }

@@ -1,15 +1,15 @@
-package zoocfg_test
+package javaconf_test
 
 import (
 	"slices"
 	"testing"
 
-	"github.com/zooctl/zooctl/localcluster/server/zoocfg"
+	"github.com/zooctl/zooctl/internal/javaconf"
 )
 
 // TestProperties says what java.util.Properties makes of a text.
 func TestProperties(t *testing.T) {
-	type props = []zoocfg.Property
+	type props = []javaconf.Property
 	for _, c := range []struct {
 		name, text string
 		want       props
@@ -32,13 +32,13 @@ func TestProperties(t *testing.T) {
 		{"UTF-8 stays", "a=/dätä", props{{"a", "/dätä", 1}}},
 		{"more than once", "a=1\na=2", props{{"a", "1", 1}, {"a", "2", 2}}},
 	} {
-		got, err := zoocfg.Properties(c.text)
+		got, err := javaconf.Properties(c.text)
 		if err != nil || !slices.Equal(got, c.want) {
 			t.Errorf("%s: Properties(%q) = %+v, %v, want %+v", c.name, c.text, got, err, c.want)
 		}
 	}
 	for _, text := range []string{`a=\u12`, `a=\u12g4`, "ok=1\nb=\\u"} {
-		if got, err := zoocfg.Properties(text); err == nil {
+		if got, err := javaconf.Properties(text); err == nil {
 			t.Errorf("Properties(%q) = %v, want an error", text, got)
 		}
 	}

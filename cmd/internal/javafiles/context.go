@@ -1,0 +1,131 @@
+package javafiles
+
+import (
+	"cmp"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/config"
+	"github.com/zooctl/zooctl/internal/javaconf"
+	"github.com/zooctl/zooctl/ops"
+)
+
+// kafkaACL is the ACL that Kafka gives its znodes with zookeeper.set.acl.
+const kafkaACL = "auth::cdrwa,world:anyone:r"
+
+// Import fills a context from the files of a Java client.
+type Import struct {
+	Connection javaconf.Connection
+
+	client  *javaconf.Client
+	secrets *Secrets
+	notes   []string
+	err     error // the first one of absolute and keep
+}
+
+// Open reads the files. secrets takes the passwords in them.
+func Open(a *cli.App, files []string, secrets *Secrets) (*Import, error) {
+	loader := NewLoader(a)
+	for _, file := range files {
+		if err := loader.AddFile(file); err != nil {
+			return nil, Failure(err)
+		}
+	}
+	client, err := loader.Client()
+	if err != nil {
+		return nil, Failure(err)
+	}
+	conn, err := client.Connection()
+	return &Import{Connection: conn, client: client, secrets: secrets}, Failure(err)
+}
+
+// Fill sets the fields of c that the flags have left empty.
+func (im *Import) Fill(c *config.Context) error {
+	c.SessionTimeout = cmp.Or(c.SessionTimeout, config.Duration(im.Connection.SessionTimeout))
+	c.ConnectTimeout = cmp.Or(c.ConnectTimeout, config.Duration(im.Connection.ConnectTimeout))
+	c.MaxBuffer = cmp.Or(c.MaxBuffer, config.Size(im.Connection.MaxBuffer))
+	if im.Connection.SetACL {
+		c.DefaultACL = cmp.Or(c.DefaultACL, kafkaACL)
+	}
+	if err := im.fillTLS(&c.TLS); err != nil {
+		return Failure(err)
+	}
+	if err := im.fillLogin(c); err != nil {
+		return Failure(err)
+	}
+	return im.err
+}
+
+// Notes returns what the user should know: settings without an effect, files that cannot be used, and where the
+// passwords are now.
+func (im *Import) Notes() []string { return slices.Concat(im.client.Warnings, im.notes) }
+
+func (im *Import) fillLogin(c *config.Context) error {
+	login, err := im.client.Login()
+	if err != nil {
+		return err
+	}
+	k := &c.Kerberos
+	k.Service = cmp.Or(k.Service, login.Service)
+	k.ServerRealm = cmp.Or(k.ServerRealm, login.ServerRealm)
+	k.Canonicalize = cmp.Or(k.Canonicalize, login.Canonicalize)
+	k.Krb5Conf = cmp.Or(k.Krb5Conf, im.absolute(login.Krb5Conf))
+	if login.User == "" && !login.IsKerberos() {
+		return nil
+	}
+	if slices.ContainsFunc(c.Auth, isSASL) { // a session has one SASL login
+		im.notes = append(im.notes, "--auth replaces the login of the JAAS file")
+		return nil
+	}
+	if login.User != "" {
+		secret := login.User + ":" + login.Password
+		c.Auth = append(c.Auth, ops.SchemeSASL+":"+im.keep("sasl", "the SASL password of "+login.User, secret))
+		return nil
+	}
+	k.Principal = cmp.Or(k.Principal, login.Principal)
+	if login.UseCache {
+		k.Cache = cmp.Or(k.Cache, im.absolute(login.Cache))
+		c.Auth = append(c.Auth, "kerberos")
+	}
+	if login.Keytab != "" {
+		c.Auth = append(c.Auth, "kerberos:@"+im.absolute(login.Keytab))
+		im.check("the keytab", login.Keytab)
+	}
+	return nil
+}
+
+func isSASL(identity string) bool {
+	scheme, _, _ := strings.Cut(identity, ":")
+	return scheme == ops.SchemeSASL || scheme == "kerberos"
+}
+
+// absolute resolves a file name as Java does, from the working directory. A ticket cache such as KEYRING:1000 stays.
+func (im *Import) absolute(name string) string {
+	kind, _, hasKind := strings.Cut(name, ":")
+	if name == "" || hasKind && slices.Contains([]string{"DIR", "KEYRING", "KCM", "API", "MEMORY"}, kind) {
+		return name
+	}
+	name, err := filepath.Abs(name)
+	im.err = cmp.Or(im.err, err)
+	return name
+}
+
+// keep stores a secret, and returns the reference to it.
+func (im *Import) keep(kind, what, secret string) string {
+	file, err := im.secrets.write(kind, what, secret)
+	im.err = cmp.Or(im.err, err)
+	im.notes = append(im.notes, "copied "+what+" to "+file+" (mode 0600); 'context rm' removes it")
+	return "@" + file
+}
+
+// check returns the content of a file that the context names. A missing file gets only a note, since a context may
+// be made before its files arrive.
+func (im *Import) check(what, file string) (content string, found bool) {
+	content, err := read(file)
+	if err != nil {
+		im.notes = append(im.notes, "cannot read "+what+" "+im.absolute(file)+": "+err.Error())
+	}
+	return content, err == nil
+}

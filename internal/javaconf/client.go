@@ -1,0 +1,153 @@
+package javaconf
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// Client has the settings of a client. Each method refuses the settings that it cannot honour.
+type Client struct {
+	// Warnings name the settings that have no effect, in Java either, or that are not about security.
+	// The methods add to them.
+	Warnings []string
+
+	loader *Loader
+	byName map[string]Setting
+}
+
+// Client returns the settings that concern a client. It refuses unknown keys about TLS and SASL.
+func (l *Loader) Client() (*Client, error) {
+	c := &Client{loader: l, byName: make(map[string]Setting)}
+	told := make(map[string]bool) // a file of a Kafka broker has many keys for its own listeners
+	for _, s := range l.Settings {
+		key, ours := cutPrefix(s.Key)
+		lower := strings.ToLower(key)
+		switch name := s.clientName(); {
+		case name != "":
+			s.Value = strings.TrimSpace(s.Value)
+			c.byName[name] = s
+		case !ours && Spelling(key) == "client.secure", !ours && hidesSwitch(s):
+			return nil, s.errorf("it does not turn TLS on: want a line %sclient.secure=true", prefix)
+		case !ours && IsSecurityKey(key) && !told[s.File]:
+			told[s.File] = true
+			c.warn(s, "no effect, as in Java: the keys of ZooKeeper's client begin with %q", prefix)
+		case !ours, slices.Contains(needlessKeys(), lower), strings.HasPrefix(lower, "ssl.quorum."):
+		case IsSecurityKey(key), strings.HasPrefix(lower, "client.sec"):
+			return nil, s.errorf("not a known setting: correct or remove it")
+		case !s.Flag:
+			c.warn(s, "no effect on this client")
+		}
+	}
+	return c, c.checkSecurityProperties()
+}
+
+// hidesSwitch reports whether the key that turns TLS on stands behind something else, such as -D or a quote.
+func hidesSwitch(s Setting) bool {
+	lower := strings.ToLower(s.Key)
+	return strings.Contains(lower, prefix+"client.secure") || strings.Contains(lower, prefix+"ssl.client.enable")
+}
+
+// checkSecurityProperties refuses a file of Java's security properties that changes TLS or logins. Most such
+// files only set how long names are cached.
+func (c *Client) checkSecurityProperties() error {
+	s := c.byName["java.security.properties"]
+	if s.Value == "" {
+		return nil
+	}
+	file, err := JAASFile(s.Value) // it has the same form
+	if err != nil {
+		return s.errorf("%v", err)
+	}
+	text, err := c.loader.text(file, s)
+	if err != nil {
+		return err
+	}
+	properties, err := Properties(text)
+	for _, p := range properties {
+		if group, _, _ := strings.Cut(p.Key, "."); slices.Contains([]string{"jdk", "login", "ocsp", "ssl"}, group) {
+			return Setting{Property: p, File: file}.errorf("Java's security properties are not supported")
+		}
+	}
+	return inFile(file, err)
+}
+
+func (c *Client) warn(s Setting, format string, args ...any) {
+	const most = 20
+	if len(c.Warnings) < most {
+		c.Warnings = append(c.Warnings, s.errorf(format, args...).Error())
+	}
+}
+
+// first returns the first of these settings that has a value.
+func (c *Client) first(names ...string) Setting {
+	for _, name := range names {
+		if s := c.byName[name]; s.Value != "" {
+			return s
+		}
+	}
+	return Setting{}
+}
+
+// boolean returns a setting that is true or false, or usual if it is not set. Java takes any other word for false,
+// which would turn a protection off.
+func (c *Client) boolean(name string, usual bool) (bool, error) {
+	s, found := c.byName[name]
+	if !found {
+		return usual, nil
+	}
+	return s.boolean()
+}
+
+func (s Setting) boolean() (bool, error) {
+	on := strings.EqualFold(s.Value, "true")
+	if !on && !strings.EqualFold(s.Value, "false") {
+		return false, s.errorf("want true or false, and nothing else")
+	}
+	return on, nil
+}
+
+// Connection has the settings that are about neither TLS nor logins. All but MaxBuffer are Kafka's.
+type Connection struct {
+	Servers                        string // HOST:PORT,…[/chroot]
+	SessionTimeout, ConnectTimeout time.Duration
+	MaxBuffer                      int  // jute.maxbuffer
+	SetACL                         bool // only their creator may change new znodes
+}
+
+// Connection returns the settings of the connection. Those that are not set are zero.
+func (c *Client) Connection() (Connection, error) {
+	conn := Connection{Servers: strings.Join(strings.Fields(c.byName["connect"].Value), "")}
+	session, err := c.number("session.timeout.ms")
+	if err != nil {
+		return conn, err
+	}
+	conn.SessionTimeout = time.Duration(session) * time.Millisecond
+	connect, err := c.number("connection.timeout.ms")
+	if err != nil {
+		return conn, err
+	}
+	conn.ConnectTimeout = time.Duration(connect) * time.Millisecond
+	if conn.MaxBuffer, err = c.number("jute.maxbuffer"); err != nil {
+		return conn, err
+	}
+	conn.SetACL, err = c.boolean("set.acl", false)
+	return conn, err
+}
+
+func (c *Client) number(name string) (int, error) {
+	s := c.byName[name]
+	if s.Value == "" {
+		return 0, nil
+	}
+	base := 10
+	if name == "jute.maxbuffer" {
+		base = 0 // ZooKeeper's manual writes it as 0xfffff
+	}
+	n, err := strconv.ParseInt(s.Value, base, 32)
+	if err != nil || n < 1 {
+		return 0, s.errorf("want a number from 1 to 2147483647")
+	}
+	return int(n), nil
+}

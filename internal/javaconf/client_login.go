@@ -1,0 +1,196 @@
+package javaconf
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// Login is a client's SASL login: by password, by Kerberos, or none.
+type Login struct {
+	User, Password string // for DIGEST-MD5
+
+	UseCache                 bool   // Kerberos with the ticket cache, which goes before the keytab
+	Cache, Keytab, Principal string // "" if they are not set
+
+	// These settings also hold for a Kerberos login that is not from a JAAS file.
+	Service, ServerRealm string // Service is a name or a whole principal
+	Canonicalize         *bool
+	Krb5Conf             string
+}
+
+// IsKerberos reports whether the client logs in with Kerberos.
+func (l Login) IsKerberos() bool { return l.UseCache || l.Keytab != "" }
+
+// Login returns the login that the client's section of the JAAS file describes.
+func (c *Client) Login() (Login, error) {
+	login := Login{
+		Service: c.first("server.principal", "sasl.client.username").Value, ServerRealm: c.byName["server.realm"].Value,
+		Krb5Conf: c.byName["java.security.krb5.conf"].Value,
+	}
+	if s, found := c.byName["sasl.client.canonicalize.hostname"]; found {
+		on, err := s.boolean()
+		if err != nil {
+			return login, err
+		}
+		login.Canonicalize = &on
+	}
+	if on, err := c.boolean("sasl.client", true); err != nil || !on {
+		if err == nil && len(c.loader.jaas) > 0 {
+			c.warn(c.byName["sasl.client"], "it turns the login of %s off", c.loader.jaas[0].name)
+		}
+		return login, err
+	}
+	file, found, err := c.section()
+	if found == nil {
+		return login, err
+	}
+	if len(found.modules) != 1 {
+		return login, inFile(file, errorAt(found.line, "the section has %d login modules: want one", len(found.modules)))
+	}
+	err = c.module(file, found.modules[0], &login)
+	return login, inFile(file, err)
+}
+
+// section returns the client's section and its file, or nil.
+func (c *Client) section() (string, *section, error) {
+	files, err := c.jaasFiles()
+	if err != nil {
+		return "", nil, err
+	}
+	chosen := c.first("sasl.clientconfig")
+	name := cmp.Or(chosen.Value, "Client")
+	for _, f := range slices.Backward(files) {
+		if found, err := findSection(f.sections, name); found != nil || err != nil {
+			return f.name, found, inFile(f.name, err)
+		}
+	}
+	if len(files) == 0 {
+		if chosen.Value != "" {
+			return "", nil, chosen.errorf("no JAAS file is named: set %s", keyJAAS)
+		}
+		return "", nil, nil
+	}
+	missing := &Error{File: files[len(files)-1].name, Reason: fmt.Sprintf("it has no section %.60s", name)}
+	if chosen.Value != "" || len(c.loader.jaas) > 0 {
+		missing.Reason += "; " + prefix + "sasl.clientconfig names the section"
+		return "", nil, missing
+	}
+	// Kafka's tools often get a file that has only sections for Kafka.
+	c.Warnings = append(c.Warnings, missing.Error()+", so the client does not log in, as in Java")
+	return "", nil, nil
+}
+
+func (c *Client) jaasFiles() ([]jaasFile, error) {
+	s := c.first(keyJAAS)
+	if len(c.loader.jaas) > 0 || s.Value == "" {
+		return c.loader.jaas, nil
+	}
+	file, err := JAASFile(s.Value)
+	if err != nil {
+		return nil, s.errorf("%v", err)
+	}
+	text, err := c.loader.text(file, s)
+	if err != nil {
+		return nil, err
+	}
+	sections, err := parseJAAS(text)
+	return []jaasFile{{file, sections}}, inFile(file, err)
+}
+
+// options are those of a module, by name.
+type options map[string]Setting
+
+// module adds what a login module says to login.
+func (c *Client) module(file string, m module, login *Login) error {
+	known := []string{"debug", "serviceName"} // ZooKeeper reads neither
+	var read func(line int, o options, login *Login) error
+	switch {
+	case m.hasPasswords():
+		known = append(known, "username", "password")
+		read = c.passwordModule
+	case m.class == "com.sun.security.auth.module.Krb5LoginModule":
+		known = append(known, "useKeyTab", "keyTab", "principal", "useTicketCache", "ticketCache", "isInitiator",
+			// zooctl never prompts, and reads its files again for each login.
+			"storeKey", "doNotPrompt", "renewTGT", "renewTicket", "refreshKrb5Config", "client", "storePass", "clearPass", "useFirstPass", "tryFirstPass")
+		read = c.kerberosModule
+	default:
+		return errorAt(m.line, "%.100s is not supported: want DigestLoginModule, PlainLoginModule or Sun's Krb5LoginModule", m.class)
+	}
+	expanded, err := m.expand(c.loader.system())
+	if err != nil {
+		return err
+	}
+	o := make(options)
+	for _, p := range expanded {
+		o[p.Key] = Setting{Property: p, File: file}
+		isUser := m.hasPasswords() && strings.HasPrefix(p.Key, userPrefix) // a copy of the server's section
+		if !isUser && !slices.Contains(known, p.Key) {
+			return o[p.Key].errorf("not a known option of this module: correct or remove it")
+		}
+	}
+	return read(m.line, o, login)
+}
+
+func (c *Client) passwordModule(line int, o options, login *Login) error {
+	fips, err := c.boolean("fips-mode", false)
+	if err != nil {
+		return err
+	}
+	login.User = o["username"].Value
+	login.Password = o["password"].Value
+	switch _, hasPassword := o["password"]; {
+	case fips:
+		return c.byName["fips-mode"].errorf("it forbids DIGEST-MD5, which the JAAS file asks for: set it to false, or use Kerberos")
+	case login.User == "" || !hasPassword:
+		return errorAt(line, "the module needs the options username and password")
+	case strings.Contains(login.User, ":"):
+		return o["username"].errorf("a name with a colon is not supported")
+	}
+	return nil
+}
+
+func (o options) boolean(name string, usual bool) (bool, error) {
+	if s, found := o[name]; found {
+		return s.boolean()
+	}
+	return usual, nil
+}
+
+func (c *Client) kerberosModule(line int, o options, login *Login) error {
+	useKeytab, err1 := o.boolean("useKeyTab", false)
+	useCache, err2 := o.boolean("useTicketCache", false)
+	initiates, err3 := o.boolean("isInitiator", true)
+	if err := cmp.Or(err1, err2, err3); err != nil {
+		return err
+	}
+	keytab := o["keyTab"]
+	switch realm := c.first("java.security.krb5.realm", "java.security.krb5.kdc"); {
+	case realm.Value != "":
+		return realm.errorf("not supported: put the realm and its KDC into a krb5.conf, and name that with java.security.krb5.conf")
+	case !initiates:
+		return o["isInitiator"].errorf("false is for servers")
+	case !useKeytab && !useCache:
+		return errorAt(line, "a login with a typed password is not supported: set useKeyTab=true, or run kinit and set useTicketCache=true")
+	case useKeytab && keytab.Value == "":
+		return o["useKeyTab"].errorf("the option keyTab is missing")
+	case !useCache && o["ticketCache"].Value != "":
+		return o["ticketCache"].errorf("it needs useTicketCache=true")
+	case useKeytab:
+		login.Keytab = withoutFileScheme(keytab.Value)
+	case keytab.Value != "":
+		c.warn(keytab, "no effect without useKeyTab=true, as in Java")
+	}
+	login.UseCache = useCache
+	login.Cache = withoutFileScheme(o["ticketCache"].Value)
+	login.Principal = cmp.Or(c.first("sun.security.krb5.principal").Value, o["principal"].Value)
+	return nil
+}
+
+func withoutFileScheme(name string) string {
+	if scheme, rest, _ := strings.Cut(name, ":"); strings.EqualFold(scheme, "file") && rest != "" {
+		return rest
+	}
+	return name
+}

@@ -1,0 +1,156 @@
+package javaconf
+
+import (
+	"strings"
+	"unicode"
+)
+
+// The variables with JVM flags for one side.
+const (
+	ClientFlags = "CLIENT_JVMFLAGS"
+	ServerFlags = "SERVER_JVMFLAGS"
+)
+
+// flagVariables returns the variables with JVM flags. A later one overrules an earlier one, as on the command
+// lines of Apache's scripts.
+func flagVariables(side string) []string {
+	return []string{"JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "KAFKA_OPTS", side, "JVMFLAGS", "_JAVA_OPTIONS"}
+}
+
+// AddEnvironment adds the -D flags in the variables that the JVM and the scripts of ZooKeeper and Kafka read. side is
+// ClientFlags or ServerFlags.
+func (l *Loader) AddEnvironment(side string) error {
+	for _, name := range flagVariables(side) {
+		if err := l.addVariable(name, l.Getenv(name), Setting{File: name}); err != nil {
+			return inFile(name, err)
+		}
+	}
+	return nil
+}
+
+// addVariable adds the flags in a variable. The JVM knows quotes in its own variables; scripts split theirs at
+// every blank.
+func (l *Loader) addVariable(name, value string, origin Setting) error {
+	words := strings.Fields(value)
+	if strings.HasSuffix(name, "_OPTIONS") {
+		var err error
+		if words, err = quotedWords(value, false); err != nil {
+			return err
+		}
+	}
+	for _, word := range words {
+		file, named := flagFileOf(word)
+		if !named {
+			if err := l.addFlag(word, origin); err != nil {
+				return err
+			}
+			continue
+		}
+		origin.Key = "file of flags"
+		text, err := l.text(file, origin)
+		if err != nil {
+			return err
+		}
+		if err := l.addFlagFile(file, text); err != nil {
+			return inFile(file, err)
+		}
+	}
+	return nil
+}
+
+// flagFileOf returns the file with further flags that a flag names.
+func flagFileOf(word string) (file string, named bool) {
+	if file, named = strings.CutPrefix(word, "@"); named {
+		return file, true
+	}
+	return strings.CutPrefix(word, "-XX:VMOptionsFile=")
+}
+
+// addFlagFile adds a file of flags, as in 'java @FILE'.
+func (l *Loader) addFlagFile(file, text string) error {
+	line := 0
+	for natural := range strings.Lines(text) {
+		line++
+		words, err := quotedWords(natural, true)
+		if err != nil {
+			return errorAt(line, "%v", err)
+		}
+		for _, word := range words {
+			if _, named := flagFileOf(word); named {
+				return errorAt(line, "a file of flags cannot name another one")
+			}
+			if err := l.addFlag(word, Setting{File: file, Property: Property{Line: line}}); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// addFlag adds a -D flag. Other flags tune the JVM.
+func (l *Loader) addFlag(word string, s Setting) error {
+	text, defines := strings.CutPrefix(word, "-D")
+	if defines && text != "" {
+		s.Key, s.Value, _ = strings.Cut(text, "=")
+		s.Flag = true
+		l.Settings = append(l.Settings, s)
+		return nil
+	}
+	// A property behind a quote, a typographic dash or no dash at all would be lost.
+	key, _, hasValue := strings.Cut(word, "=")
+	key = strings.TrimLeftFunc(key, func(r rune) bool { return !unicode.IsLetter(r) })
+	s.Key = strings.TrimLeft(key, "Dd")
+	if hasValue && (strings.HasPrefix(s.Key, prefix) || strings.HasPrefix(s.Key, "java.security.")) {
+		return s.errorf("its flag does not begin with -D")
+	}
+	return nil
+}
+
+// quotedWords splits text at blanks outside quotes. In a file, # begins a comment, and a backslash within quotes
+// is an escape.
+func quotedWords(text string, isFile bool) ([]string, error) {
+	var words []string
+	var b strings.Builder
+	var quote byte
+	flush := func() {
+		if b.Len() > 0 {
+			words = append(words, b.String())
+		}
+		b.Reset()
+	}
+	for i := 0; i < len(text); i++ {
+		switch c := text[i]; {
+		case quote != 0 && c == quote:
+			quote = 0
+		case quote != 0 && isFile && c == '\\' && i+1 < len(text):
+			i++
+			b.WriteString(meaning(text[i : i+1]))
+		case quote != 0:
+			b.WriteByte(c)
+		case c == '"' || c == '\'':
+			quote = c
+		case c == '#' && isFile && b.Len() == 0:
+			return words, nil
+		case c <= ' ':
+			flush()
+		default:
+			b.WriteByte(c)
+		}
+	}
+	if quote != 0 {
+		return nil, errorAt(0, "a quote does not end")
+	}
+	flush()
+	return words, nil
+}
+
+// isFlags reports whether the first line that is no comment begins with a flag.
+func isFlags(text string) bool {
+	for line := range strings.Lines(text) {
+		line = strings.TrimSpace(line)
+		if line != "" && line[0] != '#' {
+			return strings.HasPrefix(strings.TrimLeft(line, `"'`), "-")
+		}
+	}
+	return false
+}

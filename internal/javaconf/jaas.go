@@ -1,0 +1,126 @@
+package javaconf
+
+import (
+	"slices"
+	"strings"
+)
+
+// section is an entry of a JAAS file, such as Client.
+type section struct {
+	name    string
+	line    int
+	modules []module
+}
+
+// module is a login module with its options.
+type module struct {
+	class   string
+	line    int
+	options []Property
+}
+
+// parseJAAS reads all sections of a JAAS file.
+func parseJAAS(text string) ([]section, error) {
+	s := jaasScanner{text: text, line: 1}
+	var all []section
+	for {
+		name, err := s.next()
+		if err != nil || name.kind == endOfText {
+			return all, err
+		}
+		if name.kind == sign {
+			return nil, errorAt(s.line, "the name of a section is missing before %q", name.text)
+		}
+		found := section{name: name.text, line: s.line}
+		if err := s.want("{"); err != nil {
+			return nil, err
+		}
+		if found.modules, err = s.modules(); err != nil {
+			return nil, err
+		}
+		if err := s.want(";"); err != nil {
+			return nil, err
+		}
+		all = append(all, found)
+	}
+}
+
+// modules reads the part of a section between the braces.
+func (s *jaasScanner) modules() ([]module, error) {
+	var all []module
+	for {
+		class, err := s.next()
+		switch {
+		case err != nil:
+			return nil, err
+		case class.is("}"):
+			return all, nil
+		case class.kind == endOfText:
+			return nil, errorAt(s.line, "a section does not end")
+		}
+		m := module{class: class.text, line: s.line}
+		flag, err := s.next()
+		switch {
+		case err != nil:
+			return nil, err
+		case flag.is("="):
+			return nil, errorAt(m.line, "an option stands outside a module: only the last option ends with a semicolon")
+		case !slices.Contains([]string{"required", "requisite", "sufficient", "optional"}, strings.ToLower(flag.text)):
+			return nil, errorAt(m.line, "a module is a class and one of required, requisite, sufficient and optional")
+		}
+		if m.options, err = s.options(); err != nil {
+			return nil, err
+		}
+		all = append(all, m)
+	}
+}
+
+// options reads NAME=VALUE up to the semicolon.
+func (s *jaasScanner) options() ([]Property, error) {
+	var all []Property
+	for {
+		name, err := s.next()
+		switch {
+		case err != nil:
+			return nil, err
+		case name.is(";"):
+			return all, nil
+		case name.kind != word:
+			return nil, errorAt(s.line, "a module does not end with a semicolon")
+		}
+		line := s.line
+		if err := s.want("="); err != nil {
+			return nil, err
+		}
+		value, err := s.next()
+		if err != nil {
+			return nil, err
+		}
+		if value.kind != word {
+			return nil, errorAt(line, "an option has no value")
+		}
+		all = append(all, Property{Key: name.text, Value: value.text, Line: line})
+	}
+}
+
+// findSection returns the section with a name, or nil.
+func findSection(all []section, name string) (*section, error) {
+	var found *section
+	for i := range all {
+		if all[i].name != name {
+			continue
+		}
+		if found != nil {
+			return nil, errorAt(all[i].line, "there is a second section %s: remove one", name)
+		}
+		found = &all[i]
+	}
+	return found, nil
+}
+
+// isJAAS reports whether text begins like a JAAS file.
+func isJAAS(text string) bool {
+	s := jaasScanner{text: text}
+	name, err := s.next()
+	return err == nil && name.kind == word && !strings.ContainsAny(name.text, "$:(") && s.want("{") == nil
+}

@@ -1,0 +1,113 @@
+package javaconf
+
+import (
+	"slices"
+	"strings"
+)
+
+// prefix begins ZooKeeper's keys, except in zoo.cfg.
+const prefix = "zookeeper."
+
+const keyJAAS = "java.security.auth.login.config"
+
+// tlsKeys are the keys that clients and servers share, without the prefix.
+func tlsKeys() []string {
+	return []string{
+		"ssl.keyStore.location", "ssl.keyStore.password", "ssl.keyStore.passwordPath", "ssl.keyStore.type",
+		"ssl.trustStore.location", "ssl.trustStore.password", "ssl.trustStore.passwordPath", "ssl.trustStore.type",
+		"ssl.protocol", "ssl.enabledProtocols", "ssl.ciphersuites", "ssl.crl", "ssl.ocsp", "ssl.hostnameVerification",
+		"ssl.context.supplier.class", "ssl.clientAuth",
+	}
+}
+
+// clientKeys are the other keys with an effect on a client, without the prefix.
+func clientKeys() []string {
+	return []string{
+		"client.secure", "ssl.endpoint.identification.algorithm", "fips-mode",
+		"sasl.client", "sasl.clientconfig", "sasl.client.username", "sasl.client.canonicalize.hostname", "server.principal", "server.realm",
+		"connect", "session.timeout.ms", "connection.timeout.ms", "set.acl", // Kafka's
+	}
+}
+
+// needlessKeys have no bearing on whom a client trusts or who it is: they choose Java classes, tune timers, or
+// belong to servers, which share JVMFLAGS with clients. They are in lower case, without the prefix.
+func needlessKeys() []string {
+	return []string{
+		"clientcnxnsocket", "ssl.sslprovider", "ssl.handshakedetectiontimeoutmillis", "kinit", "kerberos.minrelogintimems",
+		"max.in.flight.requests", "sync.time.ms", "metadata.migration.enable",
+		"ssl.authprovider", "ssl.clienthostnameverification", "sasl.serverconfig", "client.portunification", "client.certreload",
+		"ssl.allowreversednslookup", // without reverse lookups, the check of host names is stricter
+	}
+}
+
+// jvmKeys are the system properties of Java with an effect on a client.
+func jvmKeys() []string {
+	return []string{
+		keyJAAS, "java.security.krb5.conf", "java.security.krb5.realm", "java.security.krb5.kdc", "sun.security.krb5.principal",
+		"javax.net.ssl.trustStore", "javax.net.ssl.trustStorePassword", "javax.net.ssl.trustStoreType", "javax.net.ssl.keyStore",
+		"jdk.tls.client.protocols", "jdk.tls.client.cipherSuites", "com.sun.net.ssl.checkRevocation", "java.security.properties",
+		"jute.maxbuffer",
+	}
+}
+
+// Spelling returns ZooKeeper's spelling of a key without the prefix. Kafka writes keys in lower case, and has other
+// names for some. An unknown key stays as it is.
+func Spelling(key string) string {
+	lower := strings.ToLower(key)
+	switch lower {
+	case "ssl.client.enable":
+		return "client.secure"
+	case "ssl.enabled.protocols":
+		return "ssl.enabledProtocols"
+	case "ssl.cipher.suites":
+		return "ssl.ciphersuites"
+	case "ssl.crl.enable", "ssl.ocsp.enable":
+		return strings.TrimSuffix(lower, ".enable")
+	}
+	for _, known := range tlsKeys() {
+		if strings.EqualFold(known, key) {
+			return known
+		}
+	}
+	if slices.Contains(clientKeys(), lower) {
+		return lower
+	}
+	return key
+}
+
+// IsClientKey reports whether a key in ZooKeeper's spelling, without the prefix, has an effect on clients.
+func IsClientKey(key string) bool {
+	return slices.Contains(tlsKeys(), key) || slices.Contains(clientKeys(), key)
+}
+
+// IsSecurityKey reports whether a key without the prefix is about TLS or SASL, even if it is misspelled.
+func IsSecurityKey(key string) bool {
+	group, _, _ := strings.Cut(strings.ToLower(key), ".")
+	return group == "ssl" || group == "sasl" || group == "tls"
+}
+
+// clientName returns the name under which a client looks a setting up: ZooKeeper's spelling without the prefix,
+// or the key of a system property of Java. It returns "" for other settings.
+func (s Setting) clientName() string {
+	if slices.Contains(jvmKeys(), s.Key) {
+		return s.Key
+	}
+	key, ours := cutPrefix(s.Key)
+	if key = Spelling(key); ours && IsClientKey(key) {
+		return key
+	}
+	return ""
+}
+
+func (s Setting) isForClient() bool {
+	_, ours := cutPrefix(s.Key)
+	return ours || s.clientName() != ""
+}
+
+// cutPrefix removes the prefix in any case.
+func cutPrefix(key string) (rest string, found bool) {
+	if len(key) < len(prefix) || !strings.EqualFold(key[:len(prefix)], prefix) {
+		return key, false
+	}
+	return key[len(prefix):], true
+}

@@ -1,0 +1,121 @@
+package javaconf
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// MaxFile is the size limit of a file, in bytes.
+const MaxFile = 1 << 20
+
+// Setting is a property with its origin.
+type Setting struct {
+	Property
+	File string // or the variable with the flag
+	Flag bool   // it is a -D flag, which may also be meant for a server or a library
+}
+
+// errorf refuses a setting.
+func (s Setting) errorf(format string, args ...any) *Error {
+	key := s.Key
+	if i := strings.Index(key, ".password"); i >= 0 && !strings.HasSuffix(key, ".passwordPath") {
+		key = key[:i] + ".password" // without its separator, the password is part of the key
+	}
+	return &Error{File: s.File, Line: s.Line, Reason: fmt.Sprintf("%.100s: ", key) + fmt.Sprintf(format, args...)}
+}
+
+// Loader collects settings. A later setting replaces an earlier one.
+type Loader struct {
+	Getenv func(name string) string
+	// Read returns the text of a file as UTF-8.
+	Read func(name string) (string, error)
+
+	Settings []Setting
+	jaas     []jaasFile // given to AddFile; they replace the file that a setting names
+}
+
+type jaasFile struct {
+	name     string
+	sections []section
+}
+
+// text reads a file. by is the setting that names it, if any.
+func (l *Loader) text(file string, by Setting) (string, error) {
+	text, err := l.Read(file)
+	if err != nil {
+		bad := &Error{File: file, Reason: err.Error()}
+		if by.Key != "" {
+			bad = by.errorf("%s: %v", file, err)
+		}
+		bad.Err = err
+		return "", bad
+	}
+	if strings.Contains(text, "\x00") {
+		return "", &Error{File: file, Reason: "not a text file: it has NUL bytes; if it is UTF-16, save it as UTF-8"}
+	}
+	return strings.TrimPrefix(text, "\ufeff"), nil
+}
+
+// AddProperties adds a properties file.
+func (l *Loader) AddProperties(file string) error {
+	text, err := l.text(file, Setting{})
+	if err != nil {
+		return err
+	}
+	if isJAAS(text) {
+		return &Error{File: file, Reason: "a JAAS file, not a properties file: name it with -D" + keyJAAS}
+	}
+	return inFile(file, l.addProperties(file, text))
+}
+
+func (l *Loader) addProperties(file, text string) error {
+	properties, err := Properties(text)
+	for _, p := range properties {
+		p.Key = strings.TrimSpace(p.Key)
+		p.Value = strings.TrimSpace(p.Value)
+		l.Settings = append(l.Settings, Setting{Property: p, File: file})
+	}
+	return err
+}
+
+// AddFile adds a client's file of any kind: properties, JAAS, JVM flags, or a script such as java.env that sets
+// them. The content decides. It refuses a file without a setting for ZooKeeper's client.
+func (l *Loader) AddFile(file string) error {
+	text, err := l.text(file, Setting{})
+	if err != nil {
+		return err
+	}
+	before := len(l.Settings)
+	switch {
+	case isJAAS(text):
+		sections, err := parseJAAS(text)
+		l.jaas = append(l.jaas, jaasFile{file, sections})
+		return inFile(file, err)
+	case isScript(text):
+		err = l.addScript(file, text)
+	case isFlags(text):
+		err = l.addFlagFile(file, text)
+	default:
+		err = l.addProperties(file, text)
+	}
+	added := l.Settings[before:]
+	switch {
+	case err != nil:
+		return inFile(file, err)
+	case slices.ContainsFunc(added, func(s Setting) bool { return s.Key == "dataDir" }):
+		return &Error{File: file, Reason: "it configures a server: want the files of a client"}
+	case !slices.ContainsFunc(added, Setting.isForClient):
+		return &Error{File: file, Reason: "it has no setting of a ZooKeeper client: want zookeeper.* properties, -D flags or a JAAS section"}
+	}
+	return nil
+}
+
+// system returns the values of the settings by their exact keys.
+func (l *Loader) system() map[string]string {
+	values := make(map[string]string)
+	for _, s := range l.Settings {
+		values[s.Key] = s.Value
+	}
+	return values
+}

@@ -1,0 +1,222 @@
+package javaconf
+
+import (
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+// isScript reports whether text assigns a variable with JVM flags, as java.env and zookeeper-env.sh do.
+func isScript(text string) bool {
+	for _, word := range strings.Fields(text) {
+		name, _, assigns := strings.Cut(word, "=")
+		if assigns && holdsFlags(strings.TrimSuffix(name, "+")) {
+			return true
+		}
+	}
+	return false
+}
+
+func holdsFlags(name string) bool {
+	return name == ServerFlags || slices.Contains(flagVariables(ClientFlags), name)
+}
+
+// variable is a variable of a script.
+type variable struct {
+	value   string
+	line    int
+	unknown error // why only a shell can tell the value
+}
+
+// script reads the assignments of a shell script. It runs nothing: a file of settings must be safe to import.
+type script struct {
+	text      string
+	line      int
+	room      int // bytes that expansions may still add
+	getenv    func(string) string
+	variables map[string]variable
+}
+
+// addScript adds the flags that a script gives to clients.
+func (l *Loader) addScript(file, text string) error {
+	s := script{text: text, line: 1, room: MaxFile, getenv: l.Getenv, variables: map[string]variable{
+		"ZOOCFGDIR": {value: filepath.Dir(file)}, // Apache's scripts read java.env from this folder
+	}}
+	for s.text != "" {
+		if err := s.statement(); err != nil {
+			return needsShell(s.line, err)
+		}
+	}
+	for _, name := range flagVariables(ClientFlags) {
+		v := s.variables[name]
+		if v.unknown != nil {
+			return needsShell(v.line, v.unknown)
+		}
+		if err := l.addVariable(name, v.value, Setting{File: file, Property: Property{Line: v.line}}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func needsShell(line int, why error) error {
+	return errorAt(line, "%v; let a shell read the script, and give its flags: <(. FILE; echo $KAFKA_OPTS $CLIENT_JVMFLAGS $JVMFLAGS)", why)
+}
+
+// statement reads up to the end of a line or a semicolon.
+func (s *script) statement() error {
+	exports := false
+	last := ""
+	for s.skipBlanks() {
+		line := s.line
+		word, err := s.word()
+		if err != nil {
+			return err
+		}
+		name, value, assigns := strings.Cut(word.value, "=")
+		name, appends := strings.CutSuffix(name, "+")
+		switch {
+		case assigns && isName(name):
+			v := variable{value: value, line: line, unknown: word.unknown}
+			if appends {
+				v = s.variables[name].plus(v)
+			}
+			s.variables[name] = v
+			last = name
+		case word.value == "export":
+			exports = true
+		case exports && isName(word.value):
+		case last != "" && strings.HasPrefix(word.value, "-"): // the files of systemd and Docker need no quotes
+			word.value = " " + word.value
+			word.line = line
+			s.variables[last] = s.variables[last].plus(word)
+		default:
+			return errors.New("this is no assignment")
+		}
+		if s.room -= len(s.variables[last].value) / 16; s.room < 0 { // bounds the copying of a growing value
+			return errTooLarge
+		}
+	}
+	return nil
+}
+
+var errTooLarge = errors.New("the variables grow too large")
+
+func (v variable) plus(more variable) variable {
+	more.value = v.value + more.value
+	if v.unknown != nil {
+		more.unknown = v.unknown
+	}
+	return more
+}
+
+// skipBlanks reports whether the statement has another word.
+func (s *script) skipBlanks() bool {
+	for s.text != "" {
+		switch c := s.text[0]; {
+		case c == '\n' || c == ';':
+			s.take(1)
+			return false
+		case c <= ' ':
+			s.take(1)
+		case strings.HasPrefix(s.text, "\\\n"):
+			s.take(2)
+		case c == '#':
+			comment, _, _ := strings.Cut(s.text, "\n")
+			s.take(len(comment))
+		default:
+			return true
+		}
+	}
+	return false
+}
+
+func (s *script) take(n int) string {
+	taken := s.text[:n]
+	s.text = s.text[n:]
+	s.line += strings.Count(taken, "\n")
+	return taken
+}
+
+// word reads a word, without its quotes and with its variables expanded.
+func (s *script) word() (variable, error) {
+	var b strings.Builder
+	var unknown error
+	var quote byte
+	for s.text != "" && (quote != 0 || s.text[0] > ' ' && s.text[0] != ';') {
+		switch c := s.take(1)[0]; {
+		case quote != 0 && c == quote:
+			quote = 0
+		case quote == '\'':
+			b.WriteByte(c)
+		case quote == 0 && (c == '"' || c == '\''):
+			quote = c
+		case c == '\\' && s.text != "" && (quote == 0 || strings.IndexByte("$`\"\\\n", s.text[0]) >= 0):
+			b.WriteString(strings.TrimSuffix(s.take(1), "\n"))
+		case c == '`', c == '$' && strings.HasPrefix(s.text, "("), quote == 0 && strings.IndexByte("&|<>()", c) >= 0:
+			return variable{}, errors.New("this runs a command")
+		case c == '$':
+			v := s.expansion()
+			if v.unknown != nil {
+				unknown = v.unknown
+			}
+			if s.room -= len(v.value); s.room < 0 {
+				return variable{}, errTooLarge
+			}
+			b.WriteString(v.value)
+		default:
+			b.WriteByte(c)
+		}
+	}
+	if quote != 0 {
+		return variable{}, errors.New("a quote does not end")
+	}
+	return variable{value: b.String(), unknown: unknown}, nil
+}
+
+// expansion reads what follows a dollar sign: NAME, {NAME} or {NAME:-DEFAULT}.
+func (s *script) expansion() variable {
+	if !strings.HasPrefix(s.text, "{") {
+		name := s.take(nameLength(s.text))
+		if name == "" {
+			return variable{value: "$"}
+		}
+		return s.lookUp(name)
+	}
+	inner, _, _ := strings.Cut(s.text[1:], "}")
+	s.take(min(len(inner)+2, len(s.text)))
+	name, fallback, hasFallback := strings.Cut(inner, ":-")
+	if !isName(name) || strings.ContainsAny(fallback, "$`\"'\\") {
+		return variable{unknown: errors.New("this form of ${…} is not supported")}
+	}
+	v := s.lookUp(name)
+	if hasFallback && v.value == "" && s.variables[name].unknown == nil {
+		return variable{value: fallback}
+	}
+	return v
+}
+
+// lookUp returns a variable of the script or of the environment. Flags come from the script alone.
+func (s *script) lookUp(name string) variable {
+	if v, found := s.variables[name]; found || holdsFlags(name) {
+		return v
+	}
+	if value := s.getenv(name); value != "" {
+		return variable{value: value}
+	}
+	if name != strings.ToUpper(name) { // it may be the rest of a password with a dollar sign
+		name = "…"
+	}
+	return variable{unknown: fmt.Errorf("$%.60s is not set", name)}
+}
+
+func isName(text string) bool { return text != "" && nameLength(text) == len(text) }
+
+func nameLength(text string) int {
+	rest := strings.TrimLeftFunc(text, func(r rune) bool {
+		return r == '_' || r >= '0' && r <= '9' || r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z'
+	})
+	return len(text) - len(rest)
+}

@@ -1,0 +1,61 @@
+package javaconf
+
+import (
+	"errors"
+	"net/url"
+	"strings"
+)
+
+// userPrefix begins the options that give a server its users: user_NAME="PASSWORD".
+const userPrefix = "user_"
+
+// hasPasswords reports whether a module stands for SASL DIGEST-MD5. ZooKeeper takes Kafka's module for that, too.
+func (m module) hasPasswords() bool {
+	return strings.HasSuffix(m.class, ".DigestLoginModule") || strings.HasSuffix(m.class, ".PlainLoginModule")
+}
+
+// Users returns the users and passwords in a server's section of a JAAS file, or nil if there is no such section.
+// It refuses modules that use something else than passwords. system has the values for ${PROPERTY}.
+func Users(text, name string, system map[string]string) (map[string]string, error) {
+	sections, err := parseJAAS(text)
+	if err != nil {
+		return nil, err
+	}
+	found, err := findSection(sections, name)
+	if found == nil {
+		return nil, err
+	}
+	users := make(map[string]string)
+	for _, m := range found.modules {
+		if !m.hasPasswords() {
+			return nil, errorAt(m.line, "%.100s is not supported: only the users of a DigestLoginModule or a PlainLoginModule are", m.class)
+		}
+		options, err := m.expand(system)
+		if err != nil {
+			return nil, err
+		}
+		for _, option := range options {
+			if user, ok := strings.CutPrefix(option.Key, userPrefix); ok {
+				users[user] = option.Value
+			}
+		}
+	}
+	return users, nil
+}
+
+// JAASFile returns the file that a value of java.security.auth.login.config names. The value may be a file: URL,
+// and begin with "=", which tells Java to read no other file.
+func JAASFile(value string) (string, error) {
+	value = strings.TrimPrefix(value, "=")
+	if value == "" {
+		return "", errors.New("it is not a file name")
+	}
+	if !strings.HasPrefix(value, "file:") && !strings.Contains(value, "://") {
+		return value, nil
+	}
+	u, err := url.Parse(value)
+	if err != nil || u.Scheme != "file" || u.Host != "" && u.Host != "localhost" {
+		return "", errors.New("only a file on this machine is supported")
+	}
+	return u.Opaque + u.Path, nil
+}

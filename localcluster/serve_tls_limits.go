@@ -1,0 +1,69 @@
+package localcluster
+
+import (
+	"crypto/tls"
+	"fmt"
+	"slices"
+
+	"github.com/zooctl/zooctl/internal/tlsnames"
+	"github.com/zooctl/zooctl/localcluster/server/zoocfg"
+)
+
+// limitTLS restricts the secure port to the configured versions and cipher suites.
+func limitTLS(c *tls.Config, z zoocfg.TLS) error {
+	versions, err := serverVersions(z.Protocols)
+	if err != nil {
+		return err
+	}
+	for _, name := range z.Ciphers {
+		id, known := tlsnames.Cipher(name)
+		if !known {
+			return fmt.Errorf("%w: ssl.ciphersuites: %s is not supported", ErrConfig, name)
+		}
+		c.CipherSuites = append(c.CipherSuites, id)
+	}
+	suites := c.CipherSuites
+	versions = slices.DeleteFunc(versions, func(v uint16) bool { return len(suites) > 0 && !servesWith(v, suites) })
+	if len(versions) == 0 {
+		return fmt.Errorf("%w: ssl.ciphersuites has no suite for an enabled protocol; TLSv1.3 needs TLS_AES_128_GCM_SHA256", ErrConfig)
+	}
+	c.MinVersion = slices.Min(versions)
+	c.MaxVersion = slices.Max(versions)
+	// Go enables all versions between these two, and all suites of TLS 1.3.
+	c.VerifyConnection = func(s tls.ConnectionState) error {
+		if !slices.Contains(versions, s.Version) || len(suites) > 0 && !slices.Contains(suites, s.CipherSuite) {
+			return fmt.Errorf("%s with %s is not enabled", tls.VersionName(s.Version), tls.CipherSuiteName(s.CipherSuite))
+		}
+		return nil
+	}
+	return nil
+}
+
+// serverVersions returns the protocol versions with these names in Java. "TLS" or no name is 1.2 and 1.3.
+func serverVersions(names []string) ([]uint16, error) {
+	var versions []uint16
+	for _, name := range names {
+		version, known := tlsnames.Version(name)
+		switch {
+		case known:
+			versions = append(versions, version)
+		case name != "TLS":
+			return nil, fmt.Errorf("%w: ssl.enabledProtocols: %s is not supported: want TLSv1.2 or TLSv1.3", ErrConfig, name)
+		}
+	}
+	if len(versions) == 0 {
+		return []uint16{tls.VersionTLS12, tls.VersionTLS13}, nil
+	}
+	return versions, nil
+}
+
+// servesWith reports whether the server can speak a version with these suites alone. In TLS 1.3, Go chooses the
+// suite itself, and prefers one.
+func servesWith(version uint16, suites []uint16) bool {
+	if version == tls.VersionTLS13 {
+		return slices.Contains(suites, tls.TLS_AES_128_GCM_SHA256)
+	}
+	return slices.ContainsFunc(slices.Concat(tls.CipherSuites(), tls.InsecureCipherSuites()), func(s *tls.CipherSuite) bool {
+		return slices.Contains(suites, s.ID) && slices.Contains(s.SupportedVersions, version)
+	})
+}

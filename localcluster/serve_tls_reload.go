@@ -1,0 +1,39 @@
+package localcluster
+
+import (
+	"crypto/tls"
+	"sync/atomic"
+
+	"github.com/zooctl/zooctl/localcluster/server/zoocfg"
+)
+
+// loadedTLS is a configuration with the content of the stores that it was last tried with.
+type loadedTLS struct {
+	config *tls.Config
+	stores [2]string
+}
+
+// reloading returns a configuration that follows changes of the stores. Each handshake compares their content,
+// which costs less than its signature. Stores that cannot be used leave the last good configuration in place.
+func reloading(z zoocfg.TLS, first *tls.Config, logf func(string, ...any)) *tls.Config {
+	var current atomic.Pointer[loadedTLS]
+	current.Store(&loadedTLS{config: first})
+	forClient := func(*tls.ClientHelloInfo) (*tls.Config, error) {
+		last := current.Load()
+		next := &loadedTLS{config: last.config}
+		next.stores[0], _ = readSmall(z.Key.Location) // tlsConfig reports the error
+		next.stores[1], _ = readSmall(z.Trust.Location)
+		if next.stores == last.stores {
+			return last.config, nil
+		}
+		config, err := tlsConfig(z)
+		if err != nil {
+			logf("the former certificates stay in use: %v", err)
+		} else {
+			next.config = config
+		}
+		current.Store(next)
+		return next.config, nil
+	}
+	return &tls.Config{MinVersion: tls.VersionTLS12, GetConfigForClient: forClient}
+}

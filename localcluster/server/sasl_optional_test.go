@@ -1,0 +1,27 @@
+package server_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/zooctl/zooctl/localcluster/server"
+	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/ops/wire/wiretest"
+)
+
+func TestAFailedOptionalLoginLeavesAnAnonymousSession(t *testing.T) {
+	t.Parallel()
+	e := startWith(t, 1, time.Second, func(_ int, cfg *server.Config) {
+		cfg.SASLUsers = map[string]string{"ann": "secret"}
+		cfg.SASLOptional = true
+	})
+	c := wiretest.Connect(t, e.clients[0], lives)
+	c.Must(wire.OpSASL, &wire.SASLToken{})
+	c.Must(wire.OpSASL, &wire.SASLToken{Token: []byte(`username="ann",response=0`)})
+	private := wiretest.Create("/private", "", 0)
+	private.ACL = []wire.ACL{{Perms: wire.PermAll, Scheme: "sasl", ID: "ann"}}
+	c.Must(wire.OpCreate, private)
+	if got := c.Call(wire.OpGetData, wiretest.Read("/private")).Err; got != wire.CodeNoAuth {
+		t.Errorf("a read after a failed login: %v", got)
+	}
+}
