@@ -17,6 +17,9 @@ func (c *Conn) Batches(writes []wire.MultiOp) [][]wire.MultiOp {
 	var batches [][]wire.MultiOp
 	from, bytes := 0, 0
 	for i, w := range writes {
+		if len(c.cfg.DefaultACL) > 0 && lacksACL(w) {
+			w.Create.ACL = c.cfg.DefaultACL
+		}
 		size := len(c.cfg.Chroot) + writeBytes(w)
 		if i > from && bytes+size > c.batchBytes() {
 			batches = append(batches, writes[from:i])
@@ -51,7 +54,11 @@ func (c *Conn) Commit(ctx context.Context, batch []wire.MultiOp) (err error) {
 	case single && w.Op == wire.OpSetData:
 		_, err = c.Set(ctx, w.Path, w.Data, w.Version)
 	case single && w.Op == wire.OpCreate && w.Create.Flags == 0:
-		_, err = c.Create(ctx, w.Create.Path, w.Create.Data, CreateOptions{ACL: w.Create.ACL, NullData: true})
+		opts := CreateOptions{NullData: true}
+		if !lacksACL(w) {
+			opts.ACL = w.Create.ACL
+		}
+		_, err = c.Create(ctx, w.Create.Path, w.Create.Data, opts)
 	default:
 		_, err = c.Multi(ctx, batch)
 	}

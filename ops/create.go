@@ -18,7 +18,7 @@ type CreateOptions struct {
 	// TTL is the time after which the servers delete the znode if it has no children and its data has not
 	// changed; 0 is never. The servers must have extendedTypesEnabled.
 	TTL time.Duration
-	ACL []wire.ACL // nil gives every client all permissions
+	ACL []wire.ACL // nil leaves it to the session: see [Config] and [Recipe]
 
 	// NullData stores nil data as null, which ZooKeeper distinguishes from empty data.
 	NullData bool
@@ -90,34 +90,38 @@ func (c *Conn) Create(ctx context.Context, path string, data []byte, opts Create
 		return "", fail("create", path, err)
 	}
 	op := CreateOp(under(c.cfg.Chroot, path), data, opts)
-	var body wire.Record = &op.Create
-	if op.Op == wire.OpCreateTTL {
-		body = &wire.CreateTTLRequest{CreateRequest: op.Create, TTL: op.TTL}
-	}
 	for try := 1; ; try++ {
-		var r wire.CreateResponse
-		err := c.ask(ctx, "create", op.Op, path, body, &r)
+		made, err := c.createOne(ctx, path, op)
 		if err == nil {
-			return outside(c.cfg.Chroot, r.Path), nil
+			return outside(c.cfg.Chroot, made), nil
 		}
 		if !opts.Parents || try == createTries || !errors.Is(err, ErrNoNode) || Parent(path) == "/" && c.cfg.Chroot == "" {
 			return "", err
 		}
-		if err := c.ensure(ctx, under(c.cfg.Chroot, Parent(path)), op.Create.ACL); err != nil {
+		if err := c.ensure(ctx, under(c.cfg.Chroot, Parent(path)), opts.ACL); err != nil {
 			return "", fail("create", path, err)
 		}
 	}
 }
 
-// ensure creates a znode and its parents, unless they exist. The path includes the chroot.
+// createOne sends a create as a plain request. The path of op and the result include the chroot.
+func (c *Conn) createOne(ctx context.Context, shown string, op wire.MultiOp) (string, error) {
+	s := submission{txn: []wire.MultiOp{op}, alone: shown}
+	if err := c.submit(ctx, &s); err != nil {
+		return "", fail("create", shown, err)
+	}
+	return s.results[0].Path, nil
+}
+
+// ensure creates a znode and its parents, unless they exist. The path includes the chroot. acl may be nil.
 func (c *Conn) ensure(ctx context.Context, path string, acl []wire.ACL) error {
-	req := &wire.CreateRequest{Path: path, Data: []byte{}, ACL: acl}
-	err := c.ask(ctx, "create", wire.OpCreate, path, req, nil)
+	op := CreateOp(path, nil, CreateOptions{ACL: acl})
+	_, err := c.createOne(ctx, path, op)
 	if errors.Is(err, ErrNoNode) && path != "/" {
 		if err := c.ensure(ctx, Parent(path), acl); err != nil {
 			return err
 		}
-		err = c.ask(ctx, "create", wire.OpCreate, path, req, nil)
+		_, err = c.createOne(ctx, path, op)
 	}
 	if errors.Is(err, ErrNodeExists) || errors.Is(err, ErrNoNode) { // Create notices a parent that was deleted again
 		return nil

@@ -138,7 +138,7 @@ func (d *deletion) send(ctx context.Context) error {
 			return err
 		}
 	}
-	t.call = &s.send(d.request, request{op: wire.OpMulti, body: d.c.multiRequest(t.ops)})[0]
+	t.call = &s.send(d.request, request{op: wire.OpMulti, body: &wire.MultiRequest{Ops: d.c.withChroot(t.ops)}})[0]
 	d.sent = append(d.sent, t)
 	return nil
 }
@@ -168,7 +168,7 @@ func (d *deletion) receive(ctx context.Context) error {
 	reply, err := t.call.receive(d.request)
 	switch {
 	case err == nil:
-		_, err = d.c.decodeResults(wire.OpMulti, reply, t.ops)
+		err = d.c.refusal(t.ops, reply)
 	case mayRepeat(err) && Pause(ctx, backoff.Jitter(RetryPause)):
 		_, err = d.c.Multi(d.request, t.ops)
 	}

@@ -12,11 +12,12 @@ func CreateOp(path string, data []byte, opts CreateOptions) wire.MultiOp {
 	if data == nil && !opts.NullData {
 		data = []byte{}
 	}
-	if opts.ACL == nil {
-		opts.ACL = wire.WorldACL()
-	}
 	kind, flags := opts.kind()
 	op := wire.MultiOp{Op: kind, Create: wire.CreateRequest{Path: path, Data: data, ACL: opts.ACL, Flags: flags}}
+	if opts.ACL == nil {
+		op.Create.ACL = wire.WorldACL()
+		op.DefaultACL = true
+	}
 	if kind == wire.OpCreateTTL {
 		op.TTL = max(1, opts.TTL.Milliseconds())
 	}
@@ -84,17 +85,16 @@ func (c *Conn) Multi(ctx context.Context, ops []wire.MultiOp) ([]wire.MultiResul
 	if err := checkOps(ops); err != nil {
 		return nil, err
 	}
-	req := c.multiRequest(ops)
-	var r wire.MultiResponse
-	if err := c.ask(ctx, "multi", wire.OpMulti, "", req, &r); err != nil {
-		return nil, err
+	s := submission{txn: c.withChroot(ops)}
+	if err := c.submit(ctx, &s); err != nil {
+		return nil, fail("multi", "", err)
 	}
-	return c.results(ops, r.Results)
+	return c.results(ops, s.results)
 }
 
-// multiRequest adds the chroot to the paths of the operations.
-func (c *Conn) multiRequest(ops []wire.MultiOp) *wire.MultiRequest {
-	req := &wire.MultiRequest{Ops: make([]wire.MultiOp, len(ops))}
+// withChroot adds the chroot to the paths of the operations.
+func (c *Conn) withChroot(ops []wire.MultiOp) []wire.MultiOp {
+	txn := make([]wire.MultiOp, len(ops))
 	for i, op := range ops {
 		op = normalized(op)
 		if isCreate(op.Op) {
@@ -102,9 +102,18 @@ func (c *Conn) multiRequest(ops []wire.MultiOp) *wire.MultiRequest {
 		} else {
 			op.Path = under(c.cfg.Chroot, op.Path)
 		}
-		req.Ops[i] = op
+		txn[i] = op
 	}
-	return req
+	return txn
+}
+
+// refusal returns the error in the reply to a multi.
+func (c *Conn) refusal(ops []wire.MultiOp, reply []byte) error {
+	results, err := decodeResults(wire.OpMulti, reply)
+	if err == nil {
+		_, err = c.results(ops, results)
+	}
+	return fail("multi", "", err)
 }
 
 // results removes the chroot from the paths, or returns the reason of the refusal.

@@ -60,45 +60,22 @@ func (c *Conn) multiThen(ctx context.Context, ops []wire.MultiOp, read wire.Op, 
 	if err := checkOps(ops); err != nil {
 		return nil, nil, err
 	}
-	multi := c.multiRequest(ops)
-	txn := request{op: wire.OpMulti, body: multi}
+	s := submission{txn: c.withChroot(ops)}
+	name := wire.OpMulti
 	if len(ops) == 1 && ops[0].Op == wire.OpCreate2 {
-		txn = request{op: wire.OpCreate2, path: ops[0].Create.Path, body: &multi.Ops[0].Create}
+		name = wire.OpCreate2
+		s.alone = normalized(ops[0]).Create.Path
 	}
-	requests := []request{txn}
 	for _, p := range paths {
-		requests = append(requests, c.readRequest(read, p, false))
+		s.reads = append(s.reads, c.readRequest(read, p, false))
 	}
-	var reply []byte
+	if err := c.submit(ctx, &s); err != nil {
+		return nil, nil, fail(name.String(), s.alone, err)
+	}
 	found := make([][]byte, len(paths))
-	err := c.repeat(ctx, func(s *zkTransport) (err error) {
-		calls := s.send(ctx, requests...)
-		reply, err = calls[0].receive(ctx)
-		for i := range found {
-			found[i], _ = calls[1+i].receive(ctx) // a failed read must not repeat the transaction
-		}
-		return err
-	})
-	if err != nil {
-		return nil, nil, fail(txn.op.String(), txn.path, err)
+	for i := range found {
+		found[i] = s.replies[i].body
 	}
-	results, err := c.decodeResults(txn.op, reply, ops)
+	results, err := c.results(ops, s.results)
 	return results, found, err
-}
-
-// decodeResults decodes the reply to a transaction that was sent as op.
-func (c *Conn) decodeResults(op wire.Op, reply []byte, ops []wire.MultiOp) ([]wire.MultiResult, error) {
-	var r wire.MultiResponse
-	var err error
-	if op == wire.OpCreate2 {
-		made := wire.CreateResponse{Stat: &wire.Stat{}}
-		err = decode(reply, &made)
-		r.Results = []wire.MultiResult{{Op: op, Path: made.Path, Stat: *made.Stat}}
-	} else {
-		err = decode(reply, &r)
-	}
-	if err != nil {
-		return nil, fail(op.String(), "", err)
-	}
-	return c.results(ops, r.Results)
 }

@@ -123,7 +123,7 @@ func (c *Conn) SetQuota(ctx context.Context, q Quota) error {
 	if exists {
 		return c.ask(ctx, "quota set", wire.OpSetData, q.Path, &wire.SetDataRequest{Path: quotaRoot + full + limitsName, Data: limits, Version: Any}, nil)
 	}
-	if err := c.ensure(ctx, quotaRoot+full, wire.WorldACL()); err != nil {
+	if err := c.ensure(ctx, quotaRoot+full, nil); err != nil {
 		return fail("quota set", q.Path, err)
 	}
 	// The servers start to count when the second of these znodes is created.
@@ -131,9 +131,10 @@ func (c *Conn) SetQuota(ctx context.Context, q Quota) error {
 		name string
 		data []byte
 	}{{limitsName, limits}, {statsName, []byte("count=0,bytes=0")}} {
-		err := c.ask(ctx, "quota set", wire.OpCreate, q.Path, &wire.CreateRequest{Path: quotaRoot + full + part.name, Data: part.data, ACL: wire.WorldACL()}, nil)
+		op := CreateOp(quotaRoot+full+part.name, part.data, CreateOptions{})
+		err := c.submit(ctx, &submission{txn: []wire.MultiOp{op}, alone: q.Path})
 		if err != nil && !errors.Is(err, ErrNodeExists) {
-			return err
+			return fail("quota set", q.Path, err)
 		}
 	}
 	return nil

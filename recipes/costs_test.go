@@ -42,13 +42,13 @@ func TestRequestsOfEachStep(t *testing.T) {
 	p := wiretest.NewProxy(t, first(s))
 	c := dial(t, p.Addr)
 
-	// A free lock: its znodes are made, and the queue is read without waiting for that.
+	// A free lock: its znodes are made, and the queue and the ACL are read without waiting for that.
 	p.Hold()
 	w := waitSeenBy(t, c, other, "/l", 1)
-	until(t, "both are under way", func() bool { return len(p.Peek()) == 2 })
+	until(t, "all are under way", func() bool { return len(p.Peek()) == 3 })
 	p.Release()
 	h := w.has(t)
-	asked(t, "a free lock", p, wiretest.Counts{wire.OpMulti: 1, wire.OpGetChildren2: 1})
+	asked(t, "a free lock", p, wiretest.Counts{wire.OpMulti: 1, wire.OpGetACL: 1, wire.OpGetChildren2: 1})
 	release(t, h)
 	asked(t, "a release", p, wiretest.Counts{wire.OpMulti: 1})
 
@@ -60,7 +60,7 @@ func TestRequestsOfEachStep(t *testing.T) {
 	asked(t, "a try that fails", p, wiretest.Counts{wire.OpSync: 1, wire.OpGetChildren2: 1})
 	next := waitSeenBy(t, c, other, "/l", 2)
 	until(t, "it watches", func() bool { return p.Peek()[wire.OpGetData] > 0 })
-	asked(t, "a waiter", p, wiretest.Counts{wire.OpMulti: 1, wire.OpGetChildren2: 1, wire.OpGetData: 1})
+	asked(t, "a waiter", p, wiretest.Counts{wire.OpMulti: 1, wire.OpGetACL: 1, wire.OpGetChildren2: 1, wire.OpGetData: 1})
 	release(t, h)
 	h = next.has(t)
 	asked(t, "its turn", p, wiretest.Counts{wire.OpGetChildren2: 1})
@@ -72,7 +72,7 @@ func TestRequestsOfEachStep(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	asked(t, "three locks", p, wiretest.Counts{wire.OpMulti: 1, wire.OpGetChildren2: 3})
+	asked(t, "three locks", p, wiretest.Counts{wire.OpMulti: 1, wire.OpGetACL: 3, wire.OpGetChildren2: 3})
 	release(t, h)
 	asked(t, "their release", p, wiretest.Counts{wire.OpMulti: 1})
 }

@@ -37,6 +37,8 @@
 // waits for znodes whose names it does not know, and it repeats no write before it has looked what
 // became of the first.
 //
+// Every recipe creates its znodes through [ops.Conn.Recipe], which gives them the ACL of its path.
+//
 // No client can exclude a process that stands still, with its whole machine, for longer than its
 // session lives, and writes when it wakes. The target of the write can: [Held.Fence] grows with
 // every grant. With a context of [ops.Fence] the ZooKeeper servers refuse what is written under a

@@ -40,11 +40,13 @@ type LockOptions struct {
 	Grace  time.Duration     // how long before its lease ends the lock counts as lost; 0 is [lease.DefaultGrace]
 	Terms  Terms             // for [Held.Run]
 	Guard  bool              // run a guard while waiting for another client: see [runner.Guard]
+	Within string            // the path of a larger recipe that the lock is part of, and gets its ACL from
 	Tell   func(line string) // gets warnings for the user, from any goroutine, until Acquire or [Held.Run] returns
 }
 
 // Acquire asks for the lock of a path and returns when it is held. It creates missing parents, and the path
-// itself, as containers, which the servers delete some time after the last lock.
+// itself, as containers, which the servers delete some time after the last lock. A closed one stays if
+// every client could take its place. The znodes get the ACL of the path: see [ops.Recipe].
 //
 // The error is ErrBusy, ErrWaited, ErrBadLock, the cause of ctx, or one of package ops. If the session has
 // ended, it matches ops.ErrSessionExpired, and the place in the queue is lost. Acquire waits for a server that

@@ -91,6 +91,7 @@ func (h *Held) readRecord(ctx context.Context, path string) (recordNode, error) 
 
 // onceRun is a run that must be recorded if it succeeds.
 type onceRun struct {
+	c    *ops.Recipe
 	done recordNode
 	data []byte // the next record
 }
@@ -106,7 +107,7 @@ func (h *Held) beginOnce(ctx context.Context) (run *onceRun, err error) {
 	defer func() { err = causeOr(ctx, err) }()
 	// Round drops the monotonic time, which stands still while the machine sleeps.
 	next := runRecord{Began: h.now(), Who: Who(), Tick: h.terms.Asked.Round(0).Add(h.clock), Paths: h.paths}
-	run = &onceRun{}
+	run = &onceRun{c: h.beside(h.recordPath(doneSuffix))}
 	if run.done, err = h.checkDone(ctx, next.Tick); err != nil {
 		return nil, err
 	}
@@ -122,7 +123,7 @@ func (h *Held) beginOnce(ctx context.Context) (run *onceRun, err error) {
 	if run.data, err = json.Marshal(next); err != nil {
 		return nil, err
 	}
-	if err := h.rehearse(ctx, run.done.write(run.data)); err != nil {
+	if err := h.rehearse(ctx, run.c, run.done.write(run.data)); err != nil {
 		return nil, &ops.Error{Op: "lock", Path: run.done.path, Err: fmt.Errorf("the command was not run, because its success cannot be recorded: %w", err)}
 	}
 	if !h.terms.Once {
@@ -156,9 +157,9 @@ func (h *Held) checkDone(ctx context.Context, asked time.Time) (recordNode, erro
 
 // rehearse returns the reason why the servers refuse op, without applying it: the transaction ends with a
 // check that fails.
-func (h *Held) rehearse(ctx context.Context, op wire.MultiOp) error {
+func (h *Held) rehearse(ctx context.Context, c *ops.Recipe, op wire.MultiOp) error {
 	never := ops.Join(h.Node(), "never") // an ephemeral znode has no children
-	_, err := retry(ctx, func() (any, error) { return h.c.Multi(ctx, []wire.MultiOp{op, ops.CheckOp(never, ops.Any)}) })
+	_, err := retry(ctx, func() (any, error) { return c.Multi(ctx, []wire.MultiOp{op, ops.CheckOp(never, ops.Any)}) })
 	bad, ok := errors.AsType[*ops.Error](err)
 	switch {
 	case !ok:
@@ -173,7 +174,7 @@ func (h *Held) rehearse(ctx context.Context, op wire.MultiOp) error {
 // is not fenced. Its error never matches a lost session, after which callers would run the command again.
 func (h *Held) recordDone(ctx context.Context, run *onceRun) error {
 	return h.finish(ctx, h.c.SessionTimeout(), "record that the command has succeeded", func(ctx context.Context) error {
-		_, err := retry(ctx, func() (any, error) { return h.c.Multi(ctx, []wire.MultiOp{run.done.write(run.data)}) })
+		_, err := retry(ctx, func() (any, error) { return run.c.Multi(ctx, []wire.MultiOp{run.done.write(run.data)}) })
 		if errors.Is(err, ops.ErrNoNode) { // a user has deleted the last record
 			err = h.put(ctx, run.done.path, run.data)
 		}

@@ -19,7 +19,7 @@ import (
 // A Place watches only the znode before its own, so that a release wakes one client. It belongs to one
 // goroutine.
 type Place struct {
-	c     *ops.Conn
+	c     *ops.Recipe
 	opts  LockOptions
 	guid  string // in the names of its znodes only
 	hex   string // the same without hyphens
@@ -48,9 +48,13 @@ func Enter(ctx context.Context, c *ops.Conn, paths []string, opts LockOptions) (
 		opts.Data = []byte(Who())
 	}
 	opts.Terms.Asked = cmp.Or(opts.Terms.Asked, time.Now())
+	homes := paths
+	if opts.Within != "" {
+		homes = []string{opts.Within}
+	}
 	// If a name lacks Curator's mark, Curator compares the whole name with its sequence numbers. A name that
 	// begins with a letter is greater than any number, so Curator never waits for it.
-	p := &Place{c: c, opts: opts, guid: "f" + NewID()[1:]}
+	p := &Place{c: c.Recipe(homes...), opts: opts, guid: "f" + NewID()[1:]}
 	p.hex = strings.ReplaceAll(p.guid, "-", "")
 	for _, path := range slices.Compact(slices.Sorted(slices.Values(paths))) {
 		p.spots = append(p.spots, &spot{path: path})
@@ -105,17 +109,13 @@ func (p *Place) enter(ctx context.Context) error {
 // creation returns the transaction that creates the znodes.
 func (p *Place) creation(parent, node wire.Op, missing []string) (txn []wire.MultiOp) {
 	for _, m := range missing {
-		op := wire.MultiOp{Op: parent, Create: wire.CreateRequest{Path: m, Data: []byte{}, ACL: wire.WorldACL()}}
-		if parent == wire.OpCreateContainer {
-			op.Create.Flags = wire.FlagContainer
-		}
-		txn = append(txn, op)
+		txn = append(txn, ops.CreateOp(m, nil, ops.CreateOptions{Container: parent == wire.OpCreateContainer}))
 	}
 	for _, s := range p.spots {
 		for _, prefix := range prefixes(s.path, p.opts.Kind, p.opts.Layout, p.guid, p.hex) {
-			txn = append(txn, wire.MultiOp{Op: node, Create: wire.CreateRequest{
-				Path: prefix, Data: p.opts.Data, ACL: wire.WorldACL(), Flags: wire.FlagEphemeral | wire.FlagSequential,
-			}})
+			op := ops.CreateOp(prefix, p.opts.Data, ops.CreateOptions{Ephemeral: true, Sequential: true})
+			op.Op = node
+			txn = append(txn, op)
 		}
 	}
 	return txn
@@ -244,12 +244,12 @@ func (p *Place) names() (names []string) {
 // The error is [lease.ErrDeleted] if another client has deleted a znode. To try again, leave and enter again.
 func (p *Place) Hold(ctx context.Context) (*Held, error) {
 	nodes := p.Nodes()
-	l := lease.Keep(p.c, nodes[0], p.opts.Grace, nodes[1:]...)
+	l := lease.Keep(p.c.Conn, nodes[0], p.opts.Grace, nodes[1:]...)
 	if err := l.Ready(ctx); err != nil {
 		l.Stop()
 		return nil, err
 	}
-	return &Held{Lease: l, c: p.c, paths: p.paths(), names: p.names(), kind: p.opts.Kind, layout: p.opts.Layout,
+	return &Held{Lease: l, c: p.c.Conn, paths: p.paths(), names: p.names(), kind: p.opts.Kind, layout: p.opts.Layout,
 		fence: p.fence, clock: p.clock, terms: p.opts.Terms, tell: p.opts.Tell}, nil
 }
 
@@ -266,7 +266,7 @@ func (p *Place) Leave() {
 			return
 		}
 	}
-	drop(ctx, p.c, p.Nodes())
+	drop(ctx, p.c.Conn, p.Nodes())
 }
 
 // drop deletes znodes or closes their session. If nodes is empty, the znodes could not be found, so

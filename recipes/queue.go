@@ -126,7 +126,7 @@ func (p *Place) guard() {
 	if !p.opts.Guard {
 		return
 	}
-	if err := runner.Guard(p.c); err != nil && !errors.Is(err, runner.ErrUnsupported) {
+	if err := runner.Guard(p.c.Conn); err != nil && !errors.Is(err, runner.ErrUnsupported) {
 		p.tell(fmt.Sprintf("no guard process: if this program is killed, clients after it wait until its session times out: %v", err))
 	}
 }
@@ -205,7 +205,7 @@ const lowSequence = 1 << 27
 
 // judge fails if the path cannot be used for this lock, and warns of possible problems.
 func (p *Place) judge(ctx context.Context, path string, names []string, queue []contender) error {
-	switch there, err := isSemaphore(ctx, p.c, path, names); {
+	switch there, err := isSemaphore(ctx, p.c.Conn, path, names); {
 	case err != nil:
 		return err
 	case there:

@@ -1,6 +1,7 @@
 package recipes
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -113,6 +114,7 @@ func (s *semaphore) queue(ctx context.Context) (*Held, error) {
 	opts := s.opts
 	opts.Kind, opts.Layout = Selector, Curator // the queue of Curator's mutex; no other library uses it here
 	opts.Tell, opts.Strict = nil, false
+	opts.Within = cmp.Or(opts.Within, s.path)
 	p, err := Enter(ctx, s.c, []string{ops.Join(s.path, line)}, opts)
 	if err != nil {
 		return nil, err
@@ -129,6 +131,7 @@ func (s *semaphore) queue(ctx context.Context) (*Held, error) {
 func (s *semaphore) take(ctx context.Context, wait bool) (*Held, error) {
 	opts := s.opts
 	opts.Kind, opts.Layout = Permit, Curator
+	opts.Within = cmp.Or(opts.Within, s.path)
 	p, err := Enter(ctx, s.c, []string{ops.Join(s.path, permits)}, opts)
 	if err != nil {
 		return nil, err

@@ -1,6 +1,7 @@
 package recipes
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -67,7 +68,7 @@ func (s *semaphore) persist(ctx context.Context, h *Held) error {
 	node := h.Node()
 	taken := ops.Join(ops.Parent(node), s.taken+node[strings.LastIndexByte(node, '-')+1:])
 	swap := []wire.MultiOp{ops.CreateOp(taken, s.opts.Data, ops.CreateOptions{}), ops.DeleteOp(node, ops.Any)}
-	_, err := retry(ctx, func() (any, error) { return s.c.Multi(ctx, swap) })
+	_, err := retry(ctx, func() (any, error) { return s.c.Recipe(cmp.Or(s.opts.Within, s.path)).Multi(ctx, swap) })
 	switch {
 	case err == nil, errors.Is(err, ops.ErrNodeExists):
 		if own, _ := s.takenNodes(ctx); len(own) > 1 { // two processes with the id have found two free permits

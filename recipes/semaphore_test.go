@@ -215,7 +215,7 @@ func TestPermitCosts(t *testing.T) {
 	p := wiretest.NewProxy(t, first(s))
 	c := dial(t, p.Addr)
 	h := permit(t, c, 2)
-	asked(t, "a free permit", p, wiretest.Counts{wire.OpSync: 1, wire.OpCreate2: 1, wire.OpGetChildren2: 2, wire.OpGetData: 1})
+	asked(t, "a free permit", p, wiretest.Counts{wire.OpSync: 1, wire.OpCreate2: 1, wire.OpGetACL: 1, wire.OpGetChildren2: 2, wire.OpGetData: 1})
 	if err := tried(t, dial(t, s), 2); !errors.Is(err, recipes.ErrBusy) {
 		t.Errorf("%v", err)
 	}

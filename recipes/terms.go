@@ -70,13 +70,16 @@ func (h *Held) keep(ctx context.Context, d time.Duration) error {
 	}
 }
 
+// beside returns the session for a znode beside the lock, which gets the ACL of the lock's path.
+func (h *Held) beside(path string) *ops.Recipe { return h.c.Recipe(h.Path()).Beside(path) }
+
 // put sets or creates a znode if the lock is still held at that moment.
 func (h *Held) put(ctx context.Context, path string, data []byte) error {
 	ctx = ops.Fence(ctx, h.Nodes()...)
 	_, err := retry(ctx, func() (any, error) {
 		_, err := h.c.Set(ctx, path, data, ops.Any)
 		if errors.Is(err, ops.ErrNoNode) {
-			_, err = h.c.Create(ctx, path, data, ops.CreateOptions{})
+			_, err = h.beside(path).Create(ctx, path, data, ops.CreateOptions{})
 		}
 		return nil, err
 	})

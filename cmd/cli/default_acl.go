@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"strings"
+	"sync"
 
 	"github.com/zooctl/zooctl/internal/acltext"
 	"github.com/zooctl/zooctl/ops"
@@ -81,5 +82,11 @@ func (a *App) configureACL(ctx context.Context, text string, c *ops.Config) erro
 	}
 	c.DefaultACL = entries
 	c.ParentACL = text == parentACL
+	var told sync.Map // a service creates znodes again and again, also with later sessions
+	c.Warn = func(line string) {
+		if _, again := told.LoadOrStore(line, true); !again {
+			a.Notice(line)
+		}
+	}
 	return nil
 }

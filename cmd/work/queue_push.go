@@ -9,6 +9,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/queue"
 )
 
@@ -96,7 +97,7 @@ func pushMany(a *cli.App, cmd *cobra.Command, path string, flags queueFlags, opt
 	return onQueue(a, cmd, path, flags, func(ctx context.Context, q *queue.Queue) error {
 		sum := 0
 		err := many.batches(a, func(batch [][]byte) error {
-			n, err := q.Push(ctx, batch, opts)
+			n, err := pushBatch(ctx, q, batch, opts)
 			sum += n
 			return err
 		})
@@ -108,4 +109,18 @@ func pushMany(a *cli.App, cmd *cobra.Command, path string, flags queueFlags, opt
 		}
 		return a.Print(render.Silent{Value: pushed{path, sum}})
 	})
+}
+
+// pushBatch divides a batch that does not fit into a request: each item carries the ACL of the queue.
+func pushBatch(ctx context.Context, q *queue.Queue, batch [][]byte, opts queue.PushOptions) (int, error) {
+	n, err := q.Push(ctx, batch, opts)
+	if len(batch) == 1 || !errors.Is(err, ops.ErrTooLarge) {
+		return n, err
+	}
+	half := len(batch) / 2
+	if n, err = pushBatch(ctx, q, batch[:half], opts); err != nil {
+		return n, err
+	}
+	more, err := pushBatch(ctx, q, batch[half:], opts)
+	return n + more, err
 }

@@ -160,7 +160,7 @@ func parseStep(a *cli.App, words []string) (wire.MultiOp, error) {
 	case "check":
 		return ops.CheckOp(path, *version), nil
 	}
-	op := wire.MultiOp{Op: wire.OpCreate, Create: wire.CreateRequest{Path: path, Data: append([]byte{}, data...), ACL: wire.WorldACL()}}
+	op := ops.CreateOp(path, append([]byte{}, data...), ops.CreateOptions{})
 	if *sequential {
 		op.Create.Flags = wire.FlagSequential
 	}

@@ -7,7 +7,6 @@ import (
 
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/journal"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // saveTries limits how often a change is read and saved again because other clients write its znodes. After
@@ -112,6 +111,10 @@ func addParents(ctx context.Context, conn *ops.Conn, d *journal.Draft, path stri
 		if _, exists, err := conn.Exists(ctx, path); exists || err != nil {
 			return
 		}
-		d.Add(journal.Change{Path: path, New: &journal.State{ACL: wire.WorldACL()}, Parent: true})
+		acl, err := conn.DefaultACL(ctx, path)
+		if err != nil {
+			return
+		}
+		d.Add(journal.Change{Path: path, New: &journal.State{ACL: acl}, Parent: true})
 	}
 }

@@ -42,10 +42,21 @@ func (g *Gate) Multi(writes []wire.MultiOp) (results []wire.MultiResult, err err
 	if err != nil {
 		t.draft.Fail(err)
 	}
-	for i, w := range writes {
-		if isSequential(w) && i < len(results) {
-			t.draft.Add(journal.Change{Path: results[i].Path, New: stateAfter(w, nil)})
+	unread := g.Do(func(ctx context.Context, conn *ops.Conn) error {
+		for i, r := range results {
+			if !isSequential(writes[i]) {
+				continue
+			}
+			state, err := stateAfter(ctx, conn, writes[i], r.Path, nil)
+			if err != nil {
+				return err
+			}
+			t.draft.Add(journal.Change{Path: r.Path, New: state})
 		}
+		return nil
+	})
+	if unread != nil {
+		t.draft.Fail(unread)
 	}
 	g.save(&t.change)
 	return results, err
@@ -137,7 +148,9 @@ func (t *transaction) read(ctx context.Context, conn *ops.Conn) ([]wire.MultiOp,
 			}
 		}
 		written[path] = true
-		now[path] = stateAfter(w, now[path])
+		if now[path], err = stateAfter(ctx, conn, w, path, now[path]); err != nil {
+			return nil, err
+		}
 	}
 	for i, path := range paths {
 		t.draft.Add(journal.Change{Path: path, Old: states[i], New: now[path]})
@@ -148,14 +161,19 @@ func (t *transaction) read(ctx context.Context, conn *ops.Conn) ([]wire.MultiOp,
 	return pinned, nil
 }
 
-func stateAfter(w wire.MultiOp, before *journal.State) *journal.State {
+// stateAfter returns what a write makes of the znode at path.
+func stateAfter(ctx context.Context, conn *ops.Conn, w wire.MultiOp, path string, before *journal.State) (*journal.State, error) {
+	data := w.Create.Data
 	switch {
 	case w.Op == wire.OpDelete:
-		return nil
-	case w.Op != wire.OpSetData:
-		return &journal.State{Data: w.Create.Data, ACL: w.Create.ACL}
-	case before == nil:
-		return &journal.State{Data: w.Data, ACL: wire.WorldACL()}
+		return nil, nil
+	case w.Op == wire.OpSetData && before != nil:
+		return &journal.State{Data: w.Data, ACL: before.ACL}, nil
+	case w.Op == wire.OpSetData:
+		data = w.Data
+	case !w.DefaultACL:
+		return &journal.State{Data: data, ACL: w.Create.ACL}, nil
 	}
-	return &journal.State{Data: w.Data, ACL: before.ACL}
+	acl, err := conn.DefaultACL(ctx, path)
+	return &journal.State{Data: data, ACL: acl}, err
 }

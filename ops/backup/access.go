@@ -11,7 +11,7 @@ import (
 func granted(own, acl []wire.ACL) wire.Perm {
 	var has wire.Perm
 	for _, e := range acl {
-		if e.Scheme == "world" || slices.ContainsFunc(own, func(o wire.ACL) bool { return o.Scheme == e.Scheme && o.ID == e.ID }) {
+		if e.Scheme == "world" || e.Scheme == "auth" || slices.ContainsFunc(own, func(o wire.ACL) bool { return o.Scheme == e.Scheme && o.ID == e.ID }) {
 			has |= e.Perms
 		}
 	}

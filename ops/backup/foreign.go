@@ -67,6 +67,7 @@ func readForeign(dec *json.Decoder, limit *limited, compressed bool) ([]record, 
 	const recordBytes = 200
 	dec.DisallowUnknownFields()
 	var all []record
+	noACL := true
 	if _, err := dec.Token(); err != nil { // the "{" that isForeign has seen
 		return nil, err
 	}
@@ -88,6 +89,7 @@ func readForeign(dec *json.Decoder, limit *limited, compressed bool) ([]record, 
 			return nil, err
 		}
 		all = append(all, r)
+		noACL = noACL && len(n.ACLs) == 0
 	}
 	if _, err := dec.Token(); err != nil {
 		return nil, cutOff(err)
@@ -97,7 +99,7 @@ func readForeign(dec *json.Decoder, limit *limited, compressed bool) ([]record, 
 		all = slices.DeleteFunc(all, func(r record) bool { return isBelow(r.Path, "/zookeeper") })
 	}
 	count, stable := len(all), false
-	return append(append([]record{{Format: formatName + "1", Root: all[0].Path}}, all...), record{End: &count, Stable: &stable}), nil
+	return append(append([]record{{Format: formatName + "1", Root: all[0].Path, NoACL: noACL}}, all...), record{End: &count, Stable: &stable}), nil
 }
 
 // cutOff returns the end of a file within a znode as that of a file that was cut off.

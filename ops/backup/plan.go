@@ -2,6 +2,7 @@ package backup
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"hash/maphash"
 	"slices"
@@ -39,6 +40,8 @@ type importer struct {
 	leftOut    []string     // the patterns that the writer of the tree has ignored
 	lags       map[int]*lag // by the position of the znode in the tree
 	advances   []*lag
+	heirs      map[string]inheritance // by parent, if new znodes get the ACL of their parent
+	opens      string                 // the first new znode that the tree leaves open, against the default ACL
 }
 
 // task is what to do with a znode.
@@ -59,7 +62,8 @@ type task struct {
 type entry struct {
 	Node
 
-	at int // its position in the tree
+	at    int   // its position in the tree
+	noACL error // why the session has no ACL to create it with
 }
 
 // each calls f with all znodes of the tree, in batches. phase names the work for [Progress].
@@ -74,14 +78,17 @@ func (i *importer) each(ctx context.Context, phase string, f func(context.Contex
 		if i.MapACL != nil && n.ACL != nil {
 			n.ACL = i.MapACL(n.ACL)
 		}
-		if n.ACL == nil {
-			n.ACL = wire.WorldACL()
+		e := entry{at: at}
+		if e.Node, err = i.withACL(ctx, n); errors.Is(err, ops.ErrNoAuth) {
+			e.noACL = err
+		} else if err != nil {
+			return err
 		}
-		n.ACL = i.expand(n.ACL)
+		n = e.Node
 		if i.planned && (at >= len(i.todo) || i.todo[at].sum != i.sum(n)) {
 			return &ops.Error{Op: "import", Path: n.Path, Err: ErrEdited}
 		}
-		batch, bytes = append(batch, entry{n, at}), bytes+len(n.Data)
+		batch, bytes = append(batch, e), bytes+len(n.Data)
 		at++
 		if len(batch) == batchNodes || bytes > batchBytes {
 			if err := f(ctx, batch); err != nil {
@@ -128,6 +135,9 @@ func (i *importer) plan(ctx context.Context) error {
 			if err := i.place(known, n, &t); err != nil {
 				return err
 			}
+			if err := i.checkNewACL(ctx, n, t); err != nil {
+				return err
+			}
 			if t.action == Denied || t.action == Unread || n.Omitted {
 				unknown = append(unknown, n.Path)
 			}
@@ -151,6 +161,9 @@ func (i *importer) plan(ctx context.Context) error {
 	i.planned = true
 	if err != nil {
 		return err
+	}
+	if i.opens != "" {
+		i.warn("%s is open to every client in the source, and so is its copy; with --ignore acl, new znodes get the ACL of --default-acl", i.opens)
 	}
 	if len(lacking) > 0 {
 		i.warn("the source lacks %s, which its writer could not read or has left out: nothing is compared or changed there", someOf(lacking))
@@ -199,7 +212,7 @@ func (i *importer) place(known positions, n entry, t *task) error {
 	if err := checkSize(len(n.Data), i.c.MaxBuffer()); err != nil && (t.action == Create || t.data) {
 		return &ops.Error{Op: "import", Path: n.Path, Err: err}
 	}
-	if t.action == Create || t.acl {
+	if t.action == Create && !n.defaultACL || t.acl {
 		t.lacks = wire.PermAll &^ granted(i.own, i.temporary(n.ACL))
 	}
 	if t.data && t.lacks&wire.PermWrite != 0 && i.Overwrite {

@@ -35,7 +35,8 @@ type Node struct {
 	Omitted bool // the writer has left out the znode and those below it
 	Counters
 
-	ignored []string // at the root: the patterns of what the writer has left out
+	defaultACL bool     // an import has chosen the ACL, because the tree has none
+	ignored    []string // at the root: the patterns of what the writer has left out
 }
 
 // stored returns the data to write: nil only for null.

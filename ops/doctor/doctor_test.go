@@ -132,6 +132,29 @@ func TestTreeRulesFire(t *testing.T) {
 	}
 }
 
+func TestOpenRecipesBelowClosedZnodesAreFoundOnce(t *testing.T) {
+	servers := clustertest.Start(t, 1)
+	c := clustertest.Dial(t, servers)
+	closed := ops.CreateOptions{ACL: []wire.ACL{{Perms: wire.PermAll, Scheme: "ip", ID: "127.0.0.0/8"}}}
+	for _, path := range []string{"/team/half/idle", "/team/closed/lock-0000000001"} {
+		create(t, c, path, 0, closed)
+	}
+	for _, path := range []string{
+		"/team/a/q/entries/entry-100-0000000000", "/team/a/q/taken", "/team/half/workers", "/team/job.done", "/team/config/x", "/open/lock-0000000001",
+	} {
+		create(t, c, path, 0, ops.CreateOptions{})
+	}
+	var found []string
+	for _, f := range examine(t, servers, Options{}).Findings {
+		if f.Rule == "open-recipe" {
+			found = append(found, f.Where)
+		}
+	}
+	if want := []string{"/team/a/q", "/team/half", "/team/job.done"}; !slices.Equal(found, want) {
+		t.Errorf("found %q, want %q", found, want)
+	}
+}
+
 func TestClientRulesFire(t *testing.T) {
 	servers := clustertest.Start(t, 3)
 	one := clustertest.First(servers)

@@ -44,6 +44,7 @@ func (s *examination) walk(ctx context.Context, conn *ops.Conn) error {
 		}
 	}
 	acls := aclReader{scene: s, conn: conn, failures: &failures}
+	recipes := recipeACLs{scene: s, conn: conn}
 	for v, err := range conn.Scan(ctx, s.Root, ops.ScanOptions{Stat: true}) {
 		if err != nil {
 			return err
@@ -59,6 +60,9 @@ func (s *examination) walk(ctx context.Context, conn *ops.Conn) error {
 		}
 		z := znode{path: v.Path, depth: v.Depth, stat: v.Stat, children: v.Children}
 		s.visit(&z)
+		if err := recipes.add(ctx, &z); err != nil {
+			return err
+		}
 		if len(open) > 0 {
 			open[len(open)-1].add(s, &z)
 		}
@@ -72,6 +76,9 @@ func (s *examination) walk(ctx context.Context, conn *ops.Conn) error {
 		}
 	}
 	leave(0)
+	if err := recipes.flush(ctx); err != nil {
+		return err
+	}
 	if err := acls.flush(ctx); err != nil {
 		return err
 	}

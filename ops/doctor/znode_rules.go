@@ -96,6 +96,7 @@ var znodeRules = []Rule{
 			return ""
 		},
 	},
+	openRecipeRule,
 }
 
 // nearBuffer reports whether a message of some bytes needs a part of jute.maxbuffer, in percent.

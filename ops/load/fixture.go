@@ -20,6 +20,7 @@ type fixture struct {
 	dir    string
 	znodes []string
 	values [][]byte
+	znode  ops.CreateOptions // with its ACL, so that no measured create has to read one
 }
 
 // newFixture opens the sessions and creates the znodes. The caller removes the fixture also if it fails.
@@ -37,6 +38,11 @@ func newFixture(ctx context.Context, dial Dial, parent string, plan *Plan) (*fix
 	if f.owner, err = dial(ctx); err != nil {
 		return f, err
 	}
+	acl, err := f.owner.DefaultACL(ctx, f.dir)
+	if err != nil {
+		return f, err
+	}
+	f.znode = ops.CreateOptions{Ephemeral: true, ACL: acl}
 	_, err = f.owner.Create(ctx, f.dir, nil, ops.CreateOptions{Container: true})
 	if errors.Is(err, ops.ErrUnsupported) {
 		_, err = f.owner.Create(ctx, f.dir, nil, ops.CreateOptions{})
@@ -79,8 +85,7 @@ func (f *fixture) each(do func(int, *ops.Conn) error) error {
 func (f *fixture) create(ctx context.Context, conn *ops.Conn, from, to int) error {
 	var writes []wire.MultiOp
 	for i := from; i < to; i++ {
-		req := wire.CreateRequest{Path: f.znodes[i], Data: f.values[i%len(f.values)], ACL: wire.WorldACL(), Flags: wire.FlagEphemeral}
-		writes = append(writes, wire.MultiOp{Op: wire.OpCreate, Create: req})
+		writes = append(writes, ops.CreateOp(f.znodes[i], f.values[i%len(f.values)], f.znode))
 	}
 	for _, batch := range conn.Batches(writes) {
 		if _, err := conn.Multi(ctx, batch); err != nil {

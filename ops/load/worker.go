@@ -64,7 +64,7 @@ func (w *worker) send(ctx context.Context, op Op) error {
 	}
 	w.count++
 	path := fmt.Sprintf("%s/%s-%d", f.dir, w.name, w.count)
-	_, err := w.conn.Create(ctx, path, f.value(w.random), ops.CreateOptions{Ephemeral: true})
+	_, err := w.conn.Create(ctx, path, f.value(w.random), f.znode)
 	if err == nil {
 		w.made = path
 	}

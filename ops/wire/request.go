@@ -166,6 +166,9 @@ type MultiOp struct {
 	Path    string
 	Data    []byte
 	Version int32
+
+	// DefaultACL is not sent. It says that the open ACL of a create stands for none, so that the session chooses.
+	DefaultACL bool
 }
 
 // MultiRequest is a list of operations: all or none for a multi, each on its

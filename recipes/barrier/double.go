@@ -88,7 +88,7 @@ func (m *Member) awaitEnd(ctx context.Context) error {
 func (m *Member) create(ctx context.Context) error {
 	m.node = ops.Join(m.path, recipes.NewID())
 	for {
-		_, err := m.c.Create(ctx, m.node, m.data(), ops.CreateOptions{Ephemeral: true, Parents: true})
+		_, err := m.c.Recipe(m.path).Create(ctx, m.node, m.data(), ops.CreateOptions{Ephemeral: true, Parents: true})
 		switch {
 		case err == nil, errors.Is(err, ops.ErrNodeExists):
 			return nil
@@ -141,7 +141,7 @@ func (m *Member) open(ctx context.Context, change <-chan ops.Event) (<-chan ops.
 	if len(all) < m.n {
 		return change, nil
 	}
-	_, err = m.c.Multi(ctx, ifPresent(m.path, all[:m.n], ops.CreateOp(m.ready(), nil, ops.CreateOptions{})))
+	_, err = m.c.Recipe(m.path).Multi(ctx, ifPresent(m.path, all[:m.n], ops.CreateOp(m.ready(), nil, ops.CreateOptions{})))
 	if isConflict(err) {
 		return nil, nil // a member has left; there may still be n without it
 	}

@@ -12,7 +12,7 @@ import (
 // already, it does nothing.
 func Close(ctx context.Context, c *ops.Conn, path string) error {
 	for {
-		_, err := c.Create(ctx, path, nil, ops.CreateOptions{Parents: true})
+		_, err := c.Recipe(path).Create(ctx, path, nil, ops.CreateOptions{Parents: true})
 		if recipes.Again(ctx, err) {
 			continue // closing it twice changes nothing
 		}

@@ -36,7 +36,7 @@ func MakeLatch(ctx context.Context, c *ops.Conn, path string, n int) (Latch, err
 	if n < 1 {
 		return Latch{}, recipes.WithText(ops.ErrBadArguments, "a latch needs 1 hit or more, not %d", n)
 	}
-	_, err := c.Create(ctx, path, strconv.AppendInt(nil, int64(n), 10), ops.CreateOptions{Parents: true})
+	_, err := c.Recipe(path).Create(ctx, path, strconv.AppendInt(nil, int64(n), 10), ops.CreateOptions{Parents: true})
 	return Latch{Path: path, N: n}, err
 }
 
@@ -44,19 +44,20 @@ func MakeLatch(ctx context.Context, c *ops.Conn, path string, n int) (Latch, err
 // of unknown outcome. The last hit opens the latch.
 func Hit(ctx context.Context, c *ops.Conn, path, id string) (Latch, error) {
 	l := Latch{Path: path}
+	latch := c.Recipe(path)
 	err := recipes.Await(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
 		// The data of the parent is the only sign that it is a latch.
 		if _, err := l.read(ctx, c); err != nil {
 			return false, nil, err
 		}
-		_, err := c.Create(ctx, ops.Join(path, hitPrefix+id), []byte(recipes.Who()), ops.CreateOptions{})
+		_, err := latch.Create(ctx, ops.Join(path, hitPrefix+id), []byte(recipes.Who()), ops.CreateOptions{})
 		if err != nil && !errors.Is(err, ops.ErrNodeExists) {
 			return false, nil, err
 		}
 		if err = l.count(ctx, c); err != nil || l.Open || l.Hits < l.N {
 			return err == nil, nil, err
 		}
-		_, err = c.Create(ctx, ops.Join(path, openName), nil, ops.CreateOptions{})
+		_, err = latch.Create(ctx, ops.Join(path, openName), nil, ops.CreateOptions{})
 		l.Open = err == nil || errors.Is(err, ops.ErrNodeExists)
 		return l.Open, nil, err
 	})

@@ -148,9 +148,10 @@ func (m *Meeting) createNode(ctx context.Context, c *ops.Conn) error {
 	} else if err := m.find(ctx, c); err != nil || m.node != "" {
 		return err // an earlier request was applied, but its answer was lost
 	}
-	node, err := c.CreateProtected(ctx, ops.Join(m.path, m.guid+"-"), m.guid, []byte(recipes.Who()))
+	meeting := c.Recipe(m.path)
+	node, err := meeting.CreateProtected(ctx, ops.Join(m.path, m.guid+"-"), m.guid, []byte(recipes.Who()))
 	if errors.Is(err, ops.ErrNoNode) {
-		_, err = c.Create(ctx, m.path, formatState(m.n, -1), ops.CreateOptions{Parents: true})
+		_, err = meeting.Create(ctx, m.path, formatState(m.n, -1), ops.CreateOptions{Parents: true})
 		if errors.Is(err, ops.ErrNodeExists) {
 			err = nil
 		}

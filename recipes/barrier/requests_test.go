@@ -52,7 +52,7 @@ func TestWaitingTakesFewRequests(t *testing.T) {
 	if err := <-met; err != nil {
 		t.Fatal(err)
 	}
-	sent("a process at a meeting", wiretest.Counts{wire.OpCreate: 1, wire.OpGetData: 3})
+	sent("a process at a meeting", wiretest.Counts{wire.OpGetACL: 1, wire.OpCreate: 1, wire.OpGetData: 3})
 
 	// A double barrier: create the znode and read the number of members, not their names.
 	if _, err := other.Create(t.Context(), "/double", nil, ops.CreateOptions{}); err != nil {
@@ -72,5 +72,5 @@ func TestWaitingTakesFewRequests(t *testing.T) {
 	if err := <-in; err != nil {
 		t.Fatal(err)
 	}
-	sent("a process that enters a double barrier", wiretest.Counts{wire.OpCreate: 1, wire.OpExists: 3, wire.OpSync: 1})
+	sent("a process that enters a double barrier", wiretest.Counts{wire.OpGetACL: 1, wire.OpCreate: 1, wire.OpExists: 3, wire.OpSync: 1})
 }

@@ -53,7 +53,7 @@ func (k *Counter) Set(ctx context.Context, v int64) error {
 	for {
 		_, err := k.c.Set(ctx, k.path, data, ops.Any)
 		if errors.Is(err, ops.ErrNoNode) {
-			_, err = k.c.Create(ctx, k.path, data, ops.CreateOptions{Parents: true})
+			_, err = k.c.Recipe(k.path).Create(ctx, k.path, data, ops.CreateOptions{Parents: true})
 			if errors.Is(err, ops.ErrNodeExists) {
 				continue // another client has created it
 			}
@@ -111,7 +111,7 @@ func (k *Counter) create(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	_, err = k.c.Create(ctx, k.path, zero, ops.CreateOptions{Parents: true})
+	_, err = k.c.Recipe(k.path).Create(ctx, k.path, zero, ops.CreateOptions{Parents: true})
 	if errors.Is(err, ops.ErrNodeExists) || recipes.Again(ctx, err) {
 		return nil
 	}

@@ -29,7 +29,7 @@ func Next(ctx context.Context, c *ops.Conn, path string) (uint32, error) {
 func touch(ctx context.Context, c *ops.Conn, path string) (ops.Stat, error) {
 	data, _, err := c.Get(ctx, path)
 	if errors.Is(err, ops.ErrNoNode) {
-		_, err = c.Create(ctx, path, nil, ops.CreateOptions{Parents: true})
+		_, err = c.Recipe(path).Create(ctx, path, nil, ops.CreateOptions{Parents: true})
 		if errors.Is(err, ops.ErrNodeExists) {
 			err = nil
 		}

@@ -89,7 +89,7 @@ func (m *Member) recover(ctx context.Context, starting bool) error {
 func (m *Member) join(ctx context.Context, c *ops.Conn, node string) error {
 	told := false
 	err := recipes.Await(ctx, m.Unique, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
-		_, err := c.Create(ctx, node, m.Data, ops.CreateOptions{Ephemeral: true, Parents: true})
+		_, err := c.Recipe(ops.Parent(node)).Create(ctx, node, m.Data, ops.CreateOptions{Ephemeral: true, Parents: true})
 		if !errors.Is(err, ops.ErrNodeExists) {
 			return err == nil, nil, err
 		}

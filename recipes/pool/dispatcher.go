@@ -29,7 +29,7 @@ func lead(ctx context.Context, p pool, name string, tell func(string, ...any)) {
 // term waits until this session is elected, and then distributes tasks. It needs no lease, and so
 // no heartbeat: every transaction of the dispatcher checks its znode.
 func term(ctx context.Context, p pool, name string, tell func(string, ...any)) error {
-	place, err := recipes.Enter(ctx, p.c, []string{p.at(leader)}, recipes.LockOptions{Data: []byte(name)})
+	place, err := recipes.Enter(ctx, p.c.Conn, []string{p.at(leader)}, recipes.LockOptions{Data: []byte(name), Within: p.path})
 	if err != nil {
 		return err
 	}

@@ -23,7 +23,7 @@ func TestDispatcherThatLostTheElectionGivesNoMoreTasks(t *testing.T) {
 	if _, err := Submit(ctx, c, "/pool", make([]Task, 20)); err != nil {
 		t.Fatal(err)
 	}
-	p := pool{c, "/pool"}
+	p := newPool(c, "/pool")
 	for _, name := range []string{"a.1", "b.1"} {
 		me := text(profile{Slots: 20})
 		for _, node := range []string{p.at(workers, name), p.at(given, name)} {

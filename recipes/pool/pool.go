@@ -44,9 +44,11 @@ func (s Settings) complete() Settings {
 
 // pool is a pool at a path, used with one session.
 type pool struct {
-	c    *ops.Conn
+	c    *ops.Recipe
 	path string
 }
+
+func newPool(c *ops.Conn, path string) pool { return pool{c.Recipe(path), path} }
 
 // The children of a pool's znode.
 const (
@@ -77,7 +79,8 @@ func Init(ctx context.Context, c *ops.Conn, path string, s Settings) error {
 	if err != nil {
 		return err
 	}
-	_, err = c.Create(ctx, path, data, ops.CreateOptions{Parents: true})
+	p := newPool(c, path)
+	_, err = p.c.Create(ctx, path, data, ops.CreateOptions{Parents: true})
 	if errors.Is(err, ops.ErrNodeExists) {
 		if _, _, err = openPool(ctx, c, path, true); err == nil {
 			_, err = c.Set(ctx, path, data, ops.Any)
@@ -87,7 +90,7 @@ func Init(ctx context.Context, c *ops.Conn, path string, s Settings) error {
 	if err != nil {
 		return err
 	}
-	return pool{c, path}.createChildren(ctx)
+	return p.createChildren(ctx)
 }
 
 // createChildren creates the children of the pool's znode, unless they exist.
@@ -109,7 +112,7 @@ func (p pool) createChildren(ctx context.Context) error {
 
 // openPool returns the pool at a path and its settings. With create, it creates a missing pool.
 func openPool(ctx context.Context, c *ops.Conn, path string, create bool) (pool, Settings, error) {
-	p := pool{c, path}
+	p := newPool(c, path)
 	data, _, err := c.Get(ctx, path)
 	if errors.Is(err, ops.ErrNoNode) && create {
 		return p, Settings{}.complete(), Init(ctx, c, path, Settings{})

@@ -128,7 +128,7 @@ func (p pool) ended(ctx context.Context, folders ...string) ([]Result, error) {
 
 // Forget deletes results. It skips those that another client has deleted first.
 func Forget(ctx context.Context, c *ops.Conn, path string, list []Result) error {
-	p := pool{c, path}
+	p := newPool(c, path)
 	for batch := range slices.Chunk(list, 2*batchOrders) {
 		var all []wire.MultiOp
 		for _, r := range batch {

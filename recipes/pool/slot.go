@@ -113,7 +113,7 @@ func (w *worker) applied(ctx context.Context, last *ended, next *job) (bool, err
 // doLeased is do under a lease of its own, so that a worker without tasks sends no heartbeat. The
 // loss of the lease stops the worker.
 func (w *worker) doLeased(ctx context.Context, stop context.CancelCauseFunc, j *job) *ended {
-	held := lease.Keep(w.c, w.at(workers, w.name), w.Grace)
+	held := lease.Keep(w.c.Conn, w.at(workers, w.name), w.Grace)
 	j.Lease = held
 	over := make(chan struct{})
 	var watch sync.WaitGroup

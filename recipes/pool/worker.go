@@ -94,7 +94,7 @@ type worker struct {
 // ops.ErrSessionExpired if the session is lost: all calls of Do have returned then, and the caller
 // may call Work again with a new session.
 func Work(ctx context.Context, c *ops.Conn, path string, opts WorkerOptions) error {
-	w := &worker{pool: pool{c, path}, WorkerOptions: opts}
+	w := &worker{pool: newPool(c, path), WorkerOptions: opts}
 	w.jobs.init()
 	err := w.join(ctx)
 	for recipes.Again(ctx, err) { // until the session ends
@@ -148,7 +148,7 @@ func (w *worker) tell(format string, args ...any) {
 // join creates the znode of the worker and the parent of its tasks. Their name is unique, so that
 // a restarted worker is not taken for the dead one.
 func (w *worker) join(ctx context.Context) (err error) {
-	if _, w.set, err = openPool(ctx, w.c, w.path, true); err != nil {
+	if _, w.set, err = openPool(ctx, w.c.Conn, w.path, true); err != nil {
 		return err
 	}
 	host, err := os.Hostname()
@@ -164,8 +164,7 @@ func (w *worker) join(ctx context.Context) (err error) {
 		return err
 	}
 	w.name = name + "." + strings.ToLower(rand.Text()[:8])
-	node := txn.Create(w.at(workers, w.name), text(w.me))
-	node.Create.Flags = wire.FlagEphemeral
+	node := txn.Ephemeral(w.at(workers, w.name), text(w.me))
 	for {
 		_, err := w.c.Multi(ctx, []wire.MultiOp{node, txn.Create(w.at(given, w.name), nil)})
 		if err == nil || errors.Is(err, ops.ErrNodeExists) { // an earlier attempt was applied: the name is unique

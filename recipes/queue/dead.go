@@ -94,7 +94,10 @@ func (q *Queue) Revive(ctx context.Context, l Letter) error {
 		return fmt.Errorf("queue %s: %w", q.path, l.err)
 	}
 	path := q.side + "dead/" + l.Name
-	return q.write(ctx, []wire.MultiOp{txn.Delete(path), asLine(txn.Sequential(q.entry(q.layout.sibling(l.Entry)), l.raw), l.Line)}, q.isDeleted(ctx, path))
+	move := []wire.MultiOp{txn.Delete(path), txn.Sequential(q.entry(q.layout.sibling(l.Entry)), l.raw)}
+	return q.add(ctx, move, l.Line, func(all []wire.MultiOp) ([]wire.MultiResult, error) {
+		return q.writeWithResults(ctx, all, q.isDeleted(ctx, path))
+	})
 }
 
 // Forget deletes a dead letter.

@@ -25,6 +25,7 @@
 //	delayed/TIME-ENTRY    the end of a delay; meanwhile a persistent znode in taken claims ENTRY
 //	ids/DAY/ID            the ids of pushed items
 //	idle/                 the queue of consumers that wait for an item
+//	lines/FIRST+COUNT     the sequence numbers of items that are lines of text
 //	pushing/SESSION       the last push of a session
 //	workers/              the running workers
 //

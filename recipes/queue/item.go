@@ -22,6 +22,7 @@ type Item struct {
 
 	q       *Queue
 	raw     []byte // the data of its znode
+	created int64  // the transaction that created its znode
 	excused int    // how many claims do not count as tries
 }
 
@@ -72,7 +73,7 @@ func (q *Queue) take(ctx context.Context, name string) (*Item, error) {
 // claimed returns the item of an entry that this session has claimed.
 func (q *Queue) claimed(name string, data []byte, stat ops.Stat) *Item {
 	// A user may have changed the data of the entry, which looks like an excused claim.
-	return &Item{Name: name, Data: data, Try: max(tries(stat), 1), Runs: max(runs(stat), 1), q: q, raw: data, excused: int(stat.Version)}
+	return &Item{Name: name, Data: data, Try: max(tries(stat), 1), Runs: max(runs(stat), 1), q: q, raw: data, created: stat.Czxid, excused: int(stat.Version)}
 }
 
 // tries is how often an entry was tried: how often it was claimed, without the excused claims.

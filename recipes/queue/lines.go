@@ -1,40 +1,240 @@
 package queue
 
 import (
+	"cmp"
 	"context"
+	"crypto/rand"
 	"errors"
+	"fmt"
 	"slices"
+	"strconv"
+	"strings"
+	"sync"
 
+	"github.com/zooctl/zooctl/internal/layout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/recipes/internal/txn"
 )
 
-// A line of text is stored without its newline, because other clients of the queue expect the
-// bytes of the item and nothing else. A command that reads lines from its stdin needs the
-// newline. So the entry of a line has a second, redundant entry in its ACL, which permits
-// nothing that the first does not: the ACL is the one property of a znode that a transaction
-// can set while it creates the znode, and that no client of a queue interprets.
-func lineACL() []wire.ACL {
-	return append(wire.WorldACL(), wire.ACL{Perms: wire.PermRead, Scheme: "world", ID: "anyone"})
+// A line of text is stored without its newline, because other clients of the queue expect the bytes of the item
+// and nothing else. A command that reads lines from its stdin needs the newline. Other clients also depend on
+// the names of entries, and delete them only without children, so the folder of lines has a mark for each push.
+//
+// The servers choose the names of the entries. The transaction of the push therefore creates a provisional mark,
+// which covers the entries with the same czxid. The pusher then replaces it by a mark FIRST+COUNT with their
+// sequence numbers, which also holds in a copy of the queue.
+const (
+	provisionalMark = "new-"
+	lineSuffix      = "-line" // marks an entry with a name that zooctl has chosen
+)
+
+// pushesPerSweep: a pusher deletes old marks that often, for consumers that do not know them.
+const pushesPerSweep = 64
+
+func (q *Queue) linesFolder() string { return q.side + layout.QueueLines }
+
+func (q *Queue) lineMark(name string) string { return q.linesFolder() + "/" + name }
+
+// add sends a transaction that creates sequential entries. With lines, it marks them.
+func (q *Queue) add(ctx context.Context, all []wire.MultiOp, lines bool, send func([]wire.MultiOp) ([]wire.MultiResult, error)) error {
+	if !lines {
+		_, err := send(all)
+		return err
+	}
+	provisional := q.lineMark(provisionalMark + rand.Text())
+	results, err := send(append(all, txn.Create(provisional, nil)))
+	var span lineSpan
+	for _, r := range results {
+		if n, ok := sequenceOf(r.Path); ok && ops.Parent(r.Path) == q.entries {
+			span.count++
+			span.first = n + 1 - span.count
+		}
+	}
+	if span.count == 0 {
+		return err
+	}
+	replace := []wire.MultiOp{txn.Delete(provisional), txn.Create(q.lineMark(span.String()), nil)}
+	_, _, folder, _ := q.c.MultiThenGet(ctx, replace, q.linesFolder()) // after a failure the provisional mark holds
+	if created := (folder.Cversion + folder.NumChildren) / 2; created > 0 && created/2%pushesPerSweep == 0 {
+		q.removeOldLineMarks(ctx)
+	}
+	return nil
 }
 
-// asLine marks the entry that op creates as a line of text, if line says so.
-func asLine(op wire.MultiOp, line bool) wire.MultiOp {
-	if line {
-		op.Create.ACL = lineACL()
+// lineSpan is the sequence numbers of the entries of one push.
+type lineSpan struct{ first, count int64 }
+
+func (s lineSpan) String() string { return fmt.Sprintf("%d+%d", s.first, s.count) }
+
+func parseLineSpan(mark string) (lineSpan, bool) {
+	a, b, _ := strings.Cut(mark, "+")
+	first, err1 := strconv.ParseUint(a, 10, 32)
+	count, err2 := strconv.ParseUint(b, 10, 32)
+	return lineSpan{int64(first), int64(count)}, err1 == nil && err2 == nil
+}
+
+func (s lineSpan) covers(n int64) bool { return s.first <= n && n < s.first+s.count }
+
+// sequenceOf returns the sequence number at the end of a name.
+func sequenceOf(name string) (int64, bool) {
+	n, err := strconv.ParseUint(name[max(len(name)-layout.SequenceDigits, 0):], 10, 32)
+	return int64(n), err == nil
+}
+
+// lineMarks is the folder of lines, as it was read.
+type lineMarks struct {
+	names  []string
+	spans  []lineSpan
+	pushes []int64 // the czxids of the provisional marks
+	seen   int64   // it has the marks of all entries that were created up to this transaction
+}
+
+func (m *lineMarks) cover(i *Item) bool {
+	n, ok := sequenceOf(i.Name)
+	return slices.Contains(m.pushes, i.created) || ok && slices.ContainsFunc(m.spans, func(s lineSpan) bool { return s.covers(n) })
+}
+
+// lineCache has the marks that were read last.
+type lineCache struct {
+	mu   sync.Mutex
+	last lineMarks
+}
+
+func (c *lineCache) get() lineMarks {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.last
+}
+
+func (c *lineCache) set(m lineMarks) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.last = m
+}
+
+// forget keeps marks from being deleted twice.
+func (c *lineCache) forget(names []string) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.last.names = slices.DeleteFunc(slices.Clone(c.last.names), func(name string) bool {
+		_, found := slices.BinarySearch(names, name)
+		return found
+	})
+}
+
+// readLineMarks reads the marks of all entries that the session has seen.
+func (q *Queue) readLineMarks(ctx context.Context) (m lineMarks, err error) {
+	m.seen = q.c.Seen()
+	if m.names, err = q.list(ctx, q.linesFolder()); err != nil {
+		return m, err
 	}
-	return op
+	replaced := false
+	for _, name := range m.names {
+		if !strings.HasPrefix(name, provisionalMark) {
+			continue
+		}
+		stat, exists, err := q.c.Exists(ctx, q.lineMark(name))
+		if err != nil {
+			return m, err
+		}
+		if exists {
+			m.pushes = append(m.pushes, stat.Czxid)
+		}
+		replaced = replaced || !exists
+	}
+	if replaced { // provisional marks that are new in this list are of pushes after m.seen
+		if m.names, err = q.list(ctx, q.linesFolder()); err != nil {
+			return m, err
+		}
+	}
+	slices.Sort(m.names)
+	for _, name := range m.names {
+		if span, ok := parseLineSpan(name); ok {
+			m.spans = append(m.spans, span)
+		}
+	}
+	return m, nil
 }
 
 // IsLine reports whether the item was pushed as a line of text: see [PushOptions.Lines].
-func (i *Item) IsLine(ctx context.Context) (bool, error) {
-	var acl []wire.ACL
-	err := i.q.retryRead(ctx, func() (err error) {
-		acl, _, err = i.q.c.ACL(ctx, i.Path())
+func (i *Item) IsLine(ctx context.Context) (line bool, err error) {
+	if strings.HasSuffix(i.Name, lineSuffix) {
+		return true, nil
+	}
+	err = i.q.retryRead(ctx, func() (err error) {
+		line, err = i.isLine(ctx)
 		return err
 	})
+	return line, err
+}
+
+// isLine takes one round trip at most, unless a push is under way.
+func (i *Item) isLine(ctx context.Context) (bool, error) {
+	marks := i.q.lines.get()
+	current := i.created <= marks.seen
+	if current && marks.cover(i) {
+		return true, nil
+	}
+	var wg sync.WaitGroup
+	var unread error
+	if !current {
+		wg.Go(func() {
+			if marks, unread = i.q.readLineMarks(ctx); unread == nil {
+				i.q.lines.set(marks)
+			}
+		})
+	}
+	acl, _, err := i.q.c.ACL(ctx, i.Path())
+	wg.Wait()
 	if errors.Is(err, ops.ErrNoNode) {
 		err = nil // whatever happens to the item next says that it is gone
 	}
-	return slices.Equal(acl, lineACL()), err
+	return marks.cover(i) || isReleasedLineACL(acl), cmp.Or(unread, err)
+}
+
+// isReleasedLineACL recognizes how the releases mark a line: by a redundant entry in an open ACL.
+func isReleasedLineACL(acl []wire.ACL) bool {
+	return len(acl) == 2 && acl[0] == wire.ACL{Perms: wire.PermAll, Scheme: "world", ID: "anyone"} &&
+		acl[1] == wire.ACL{Perms: wire.PermRead, Scheme: "world", ID: "anyone"}
+}
+
+// removeOldLineMarks deletes the marks of entries that no longer exist.
+func (q *Queue) removeOldLineMarks(ctx context.Context) {
+	marks, err := q.list(ctx, q.linesFolder())
+	if err != nil || len(marks) == 0 {
+		return
+	}
+	if n, err := q.readNames(ctx); err == nil {
+		slices.Sort(marks)
+		q.removeLineMarks(ctx, marks, n.entries)
+	}
+}
+
+// removeLineMarks deletes those of the sorted marks that cover no entry. entries must have been read after them.
+// A mark that it fails to delete does no harm, and a later call deletes it.
+func (q *Queue) removeLineMarks(ctx context.Context, marks []string, entries []entry) {
+	if len(marks) == 0 {
+		return
+	}
+	var numbers []int64
+	for _, e := range entries {
+		if n, ok := sequenceOf(e.name); ok {
+			numbers = append(numbers, n)
+		}
+	}
+	slices.Sort(numbers)
+	old := slices.DeleteFunc(slices.Clone(marks), func(mark string) bool {
+		span, ok := parseLineSpan(mark)
+		if !ok {
+			return len(entries) > 0 || !strings.HasPrefix(mark, provisionalMark)
+		}
+		next, _ := slices.BinarySearch(numbers, span.first)
+		return next < len(numbers) && span.covers(numbers[next])
+	})
+	q.lines.forget(old)
+	_ = each(old, func(_ int, mark *string) error {
+		_ = q.c.Delete(ctx, q.lineMark(*mark), ops.Any)
+		return nil
+	})
 }

@@ -77,10 +77,12 @@ func (n *names) dueAt(e entry) time.Time {
 // refresh reads the list of free entries. It also ends delays that are over, up to maxInFlight at
 // a time.
 func (k *Consumer) refresh(ctx context.Context) error {
+	marks := k.q.lines.get().names
 	n, err := k.q.readNames(ctx)
 	if err != nil {
 		return err
 	}
+	k.q.removeLineMarks(ctx, marks, n.entries)
 	k.list = k.list[:0]
 	k.from = 0
 	k.read = time.Now()

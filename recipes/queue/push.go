@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
+	"sync"
 	"time"
 
 	"github.com/zooctl/zooctl/ops"
@@ -48,12 +49,17 @@ func (q *Queue) Push(ctx context.Context, items [][]byte, o PushOptions) (int, e
 	if err != nil {
 		return 0, err
 	}
-	if err := q.checkLimits(ctx, items, o.Force); err != nil {
+	var acl sync.WaitGroup
+	acl.Go(func() { q.c.Prepare(ctx) }) // in the round trip of the limits
+	err = q.checkLimits(ctx, items, o.Force)
+	acl.Wait()
+	if err != nil {
 		return 0, fmt.Errorf("queue %s: %w", q.path, err)
 	}
 	var all []wire.MultiOp
+	named := o.Delay > 0 && q.layout == Kazoo
 	for _, item := range items {
-		if o.Delay > 0 && q.layout == Kazoo {
+		if named {
 			ops, err := q.delayed(ctx, name, item, o)
 			if err != nil {
 				return 0, err
@@ -61,9 +67,10 @@ func (q *Queue) Push(ctx context.Context, items [][]byte, o PushOptions) (int, e
 			all = append(all, ops...)
 			continue
 		}
-		all = append(all, asLine(txn.Sequential(q.entry(name), q.layout.pack(item)), o.Lines))
+		all = append(all, txn.Sequential(q.entry(name), q.layout.pack(item)))
 	}
-	err = q.once(ctx, all, o.ID)
+	send := func(all []wire.MultiOp) ([]wire.MultiResult, error) { return q.once(ctx, all, o.ID) }
+	err = q.add(ctx, all, o.Lines && !named, send)
 	if errors.Is(err, errKnown) {
 		return 0, nil
 	}
@@ -114,14 +121,17 @@ func (q *Queue) delayed(ctx context.Context, name string, item []byte, o PushOpt
 	}
 	created := (stat.Cversion + stat.NumChildren) / 2
 	name = fmt.Sprintf("%s%010d-%s", name, created, rand.Text()[:8])
-	return append([]wire.MultiOp{asLine(txn.Create(q.entry(name), q.layout.pack(item)), o.Lines)}, q.delay(name, o.Delay)...), nil
+	if o.Lines {
+		name += lineSuffix
+	}
+	return append([]wire.MultiOp{txn.Create(q.entry(name), q.layout.pack(item))}, q.delay(name, o.Delay)...), nil
 }
 
 // errKnown is an id that was used before.
 var errKnown = errors.New("an item with this id was pushed before")
 
 // once applies a push exactly once. mark writes the name of the push into a znode of this session.
-func (q *Queue) once(ctx context.Context, push []wire.MultiOp, id string) error {
+func (q *Queue) once(ctx context.Context, push []wire.MultiOp, id string) ([]wire.MultiResult, error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	path := fmt.Sprintf("%spushing/%x", q.side, uint64(q.c.SessionID()))
@@ -135,7 +145,7 @@ func (q *Queue) once(ctx context.Context, push []wire.MultiOp, id string) error 
 		if id != "" {
 			all = append(all, useID(q.side+"ids/", id, time.Now())...)
 		}
-		err := q.write(ctx, all, func() (bool, error) {
+		results, err := q.writeWithResults(ctx, all, func() (bool, error) {
 			data, _, err := q.c.Get(ctx, path)
 			if errors.Is(err, ops.ErrNoNode) {
 				return false, nil
@@ -146,15 +156,15 @@ func (q *Queue) once(ctx context.Context, push []wire.MultiOp, id string) error 
 		switch {
 		case err == nil:
 			q.last = this
-			return nil
+			return results, nil
 		case errors.Is(err, ops.ErrNodeExists) && bad.Path == path: // another Queue of this session has created it
 			mark = ops.SetOp(path, []byte(this), ops.Any)
 		case errors.Is(err, ops.ErrNoNode) && bad.Path == path: // a user has deleted it
 			mark = txn.Ephemeral(path, []byte(this))
 		case errors.Is(err, ops.ErrNodeExists) && id != "":
-			return errKnown
+			return nil, errKnown
 		default:
-			return err
+			return nil, err
 		}
 	}
 }

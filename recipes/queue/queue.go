@@ -16,7 +16,7 @@ import (
 
 // Queue is a queue as one session sees it. It may be used by several goroutines.
 type Queue struct {
-	c       *ops.Conn
+	c       *ops.Recipe
 	path    string
 	layout  Layout
 	entries string // the parent of the items
@@ -25,6 +25,8 @@ type Queue struct {
 
 	mu   sync.Mutex // one push at a time; it guards last
 	last string     // the name of this session's last push
+
+	lines lineCache
 }
 
 // Place is the path and the layout of a queue.
@@ -43,7 +45,7 @@ func Open(c *ops.Conn, at Place) (*Queue, error) {
 	if err := ops.CheckPath(at.Path); err != nil {
 		return nil, fmt.Errorf("queue %s: %w", at.Path, err)
 	}
-	q := &Queue{c: c, path: at.Path, layout: l, entries: at.Path, side: at.Path + "-zooctl/"}
+	q := &Queue{path: at.Path, layout: l, entries: at.Path, side: at.Path + "-zooctl/"}
 	if l.nested() {
 		q.entries, q.side = ops.Join(at.Path, "entries"), strings.TrimSuffix(at.Path, "/")+"/"
 	}
@@ -57,6 +59,7 @@ func Open(c *ops.Conn, at Place) (*Queue, error) {
 	default:
 		q.taken = at.Locks
 	}
+	q.c = c.Recipe(q.path).Beside(q.path+"-zooctl", q.taken)
 	return q, nil
 }
 
@@ -79,10 +82,17 @@ func (q *Queue) mayPass(err error, began time.Time) bool {
 // server has applied all earlier writes, and repeats the transaction only if applied returns
 // false. It creates missing parents, and waits for a server if there is none.
 func (q *Queue) write(ctx context.Context, all []wire.MultiOp, applied func() (bool, error)) error {
-	return q.writeBy(ctx, all, applied, func() error {
-		_, err := q.c.Multi(ctx, all)
+	_, err := q.writeWithResults(ctx, all, applied)
+	return err
+}
+
+// writeWithResults is write that also returns the results, or nil if the answer was lost.
+func (q *Queue) writeWithResults(ctx context.Context, all []wire.MultiOp, applied func() (bool, error)) (results []wire.MultiResult, err error) {
+	err = q.writeBy(ctx, all, applied, func() (err error) {
+		results, err = q.c.Multi(ctx, all)
 		return err
 	})
+	return results, err
 }
 
 // writeBy is write with a function that sends the transaction.
@@ -149,6 +159,9 @@ func (q *Queue) missing(all []wire.MultiOp, err error) (folder string, ok bool) 
 func (q *Queue) makeFolder(ctx context.Context, folder string) error {
 	if strings.HasPrefix(folder, q.side+"ids/") {
 		q.removeOldIDs(ctx, time.Now())
+	}
+	if folder == q.entries { // the sequence numbers start again
+		q.removeOldLineMarks(ctx)
 	}
 	_, err := q.c.Create(ctx, folder, nil, ops.CreateOptions{Parents: true})
 	if errors.Is(err, ops.ErrNodeExists) || unknown(err) || ops.Transient(err) {

@@ -112,7 +112,7 @@ func (l *line) awaitTurn(ctx context.Context) error {
 	for {
 		if l.node == "" {
 			if !l.noGuard {
-				_ = runner.Guard(l.q.c) // without a guard, the next consumer waits for the session timeout if this process is killed
+				_ = runner.Guard(l.q.c.Conn) // without a guard, the next consumer waits for the session timeout if this process is killed
 			}
 			node, err := l.q.register(ctx, "idle")
 			if err != nil {

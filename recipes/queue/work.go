@@ -126,7 +126,7 @@ func (w *worker) work(ctx context.Context) error {
 		}
 	})
 	w.wg.Go(func() { // ends with taking
-		if err := idle.Watch(taking, w.q.c); err != nil {
+		if err := idle.Watch(taking, w.q.c.Conn); err != nil {
 			w.lose(err)
 		}
 	})
@@ -186,7 +186,7 @@ var errLimit = errors.New("the command took too long")
 // runLeased is run under a lease of its own, so that a worker without commands sends no heartbeat. The item is
 // given back if taking ends before the lease is ready.
 func (w *worker) runLeased(ctx, taking context.Context, i *Item) error {
-	held := lease.Keep(w.q.c, w.node, 0)
+	held := lease.Keep(w.q.c.Conn, w.node, 0)
 	defer held.Stop()
 	err := held.Ready(taking)
 	if err == nil {

@@ -100,7 +100,7 @@ func (m *member) register(ctx context.Context, node string) error {
 		return err
 	}
 	return recipes.Await(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
-		_, err := m.c.Create(ctx, node, about, ops.CreateOptions{Ephemeral: true, Parents: true})
+		_, err := m.c.Recipe(m.path).Create(ctx, node, about, ops.CreateOptions{Ephemeral: true, Parents: true})
 		if !errors.Is(err, ops.ErrNodeExists) {
 			return err == nil, nil, err
 		}
@@ -182,7 +182,7 @@ const restartPause = time.Second
 // lookAfter calls Do for a key, under the lock of the key, until ctx ends.
 func (m *member) lookAfter(ctx context.Context, key string) {
 	for ctx.Err() == nil && m.c.Err() == nil {
-		lock, err := recipes.Acquire(ctx, m.c, Lock(m.path, key), recipes.LockOptions{Data: []byte(m.name)})
+		lock, err := recipes.Acquire(ctx, m.c, Lock(m.path, key), recipes.LockOptions{Data: []byte(m.name), Within: m.path})
 		if err != nil {
 			if ctx.Err() == nil && !ops.Transient(err) && m.Tell != nil {
 				m.Tell(err.Error())

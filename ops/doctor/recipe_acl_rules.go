@@ -1,0 +1,107 @@
+package doctor
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/zooctl/zooctl/internal/layout"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// openRecipeRule gets its evidence from recipeACLs.
+var openRecipeRule = Rule{
+	ID: "open-recipe", Severity: Warning, Looks: "the ACLs of locks, queues and other recipes, and of the znodes above them",
+	when: "a recipe is open to every client below a znode that is not", Source: programmers + ", Access Control using ACLs: a child inherits nothing",
+	Advice: "close it with 'zooctl acl set -r', and give its clients --default-acl",
+}
+
+// recipeACLs applies openRecipeRule. It reads the ACLs of many recipes at once, and of no other znodes than
+// those above them.
+type recipeACLs struct {
+	scene *examination
+	conn  *ops.Conn
+
+	recipes  []recipeZnodes
+	reported string // the last recipe with a finding, which also stands for those inside it
+}
+
+// recipeZnodes is the path of a recipe, followed by its folders.
+type recipeZnodes []string
+
+func (r *recipeACLs) add(ctx context.Context, z *znode) error {
+	kinds := layout.Recognize(z.children)
+	if _, beside := layout.Beside(z.path); len(kinds) == 0 && beside == "" {
+		return nil
+	}
+	znodes := recipeZnodes{z.path}
+	for _, kind := range kinds {
+		for _, name := range layout.Folders(kind) {
+			if slices.Contains(z.children, name) {
+				znodes = append(znodes, ops.Join(z.path, name))
+			}
+		}
+	}
+	r.recipes = append(r.recipes, znodes)
+	if len(r.recipes) < aclBatch {
+		return nil
+	}
+	return r.flush(ctx)
+}
+
+func (r *recipeACLs) flush(ctx context.Context) error {
+	acls, err := r.read(ctx)
+	if err != nil {
+		return err
+	}
+	for _, znodes := range r.recipes {
+		if r.reported != "" && strings.HasPrefix(znodes[0], r.reported+"/") {
+			continue
+		}
+		if what := openBelowClosed(znodes, acls); what != "" {
+			r.scene.report(&openRecipeRule, znodes[0], what)
+			r.reported = znodes[0]
+		}
+	}
+	r.recipes = r.recipes[:0]
+	return nil
+}
+
+// read returns the ACLs of the recipes' znodes and of all above them.
+func (r *recipeACLs) read(ctx context.Context) (map[string]ops.FoundACL, error) {
+	acls := make(map[string]ops.FoundACL)
+	var paths []string
+	for _, znodes := range r.recipes {
+		for _, path := range znodes {
+			for _, listed := acls[path]; !listed; _, listed = acls[path] {
+				acls[path] = ops.FoundACL{}
+				paths = append(paths, path)
+				path = ops.Parent(path)
+			}
+		}
+	}
+	found, err := r.conn.ACLs(ctx, paths)
+	for i := range found {
+		acls[paths[i]] = found[i]
+	}
+	return acls, err
+}
+
+func openBelowClosed(znodes recipeZnodes, acls map[string]ops.FoundACL) string {
+	const use = wire.PermAll &^ wire.PermAdmin
+	isOpen := func(path string) bool { return ops.WorldPerms(acls[path].ACL)&use == use }
+	isClosed := func(path string) bool {
+		return len(acls[path].ACL) > 0 && !isOpen(path) || errors.Is(acls[path].Err, ops.ErrNoAuth)
+	}
+	for _, path := range znodes {
+		for above := path; above != "/" && isOpen(path); {
+			above = ops.Parent(above)
+			if isClosed(above) {
+				return path + " is open to every client, and " + above + " is not"
+			}
+		}
+	}
+	return ""
+}

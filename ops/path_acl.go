@@ -1,0 +1,76 @@
+package ops
+
+import (
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// pathACL is what a session can learn of the ACL of a znode.
+type pathACL struct {
+	entries []wire.ACL // nil if the znode is missing, or the session may not read them
+	missing bool
+	partial bool // the servers hide the entries, or a password hash in them, so they cannot be copied
+}
+
+func (p pathACL) equal(o pathACL) bool {
+	return p.missing == o.missing && p.partial == o.partial && slices.Equal(p.entries, o.entries)
+}
+
+// isOpen reports whether an ACL is as good as none.
+func isOpen(acl []wire.ACL) bool { return WorldPerms(acl) == wire.PermAll }
+
+// WorldPerms returns the permissions that an ACL gives to every client.
+func WorldPerms(acl []wire.ACL) (perms wire.Perm) {
+	for _, e := range acl {
+		if e.Scheme == "world" {
+			perms |= e.Perms
+		}
+	}
+	return perms
+}
+
+func aclRequest(full string) request {
+	return request{op: wire.OpGetACL, path: full, body: &wire.PathRequest{Path: full}}
+}
+
+// pathACLOf interprets the answer to an aclRequest.
+func (c *Conn) pathACLOf(body []byte, err error) (pathACL, error) {
+	var r wire.GetACLResponse
+	if err == nil {
+		err = decode(body, &r)
+	}
+	switch {
+	case errors.Is(err, ErrNoNode):
+		return pathACL{missing: true}, nil
+	case errors.Is(err, ErrNoAuth):
+		return pathACL{partial: true}, nil
+	case err != nil && !errors.Is(err, ErrUnsupported):
+		return pathACL{}, err
+	case len(r.ACL) == 0: // ClickHouse Keeper stores no entry for an open znode
+		return pathACL{entries: wire.WorldACL()}, nil
+	}
+	entries, complete := withHashes(r.ACL, slices.Concat(c.Identities(), c.cfg.DefaultACL))
+	return pathACL{entries: entries, partial: !complete}, nil
+}
+
+// withHashes puts the password hashes that servers hide from a session without ADMIN permission back into an
+// ACL, as far as known has them. A user with two hidden entries may have two passwords.
+func withHashes(acl, known []wire.ACL) (entries []wire.ACL, complete bool) {
+	entries = slices.Clone(acl)
+	for i, e := range acl {
+		if e.Scheme != "digest" || !strings.HasSuffix(e.ID, ":x") {
+			continue
+		}
+		user := strings.TrimSuffix(e.ID, "x")
+		ofUser := func(o wire.ACL) bool { return o.Scheme == "digest" && strings.HasPrefix(o.ID, user) }
+		at := slices.IndexFunc(known, ofUser)
+		if at < 0 || slices.ContainsFunc(acl[:i], ofUser) {
+			return acl, false
+		}
+		entries[i].ID = known[at].ID
+	}
+	return entries, true
+}

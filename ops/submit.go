@@ -1,0 +1,139 @@
+package ops
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// submission is a transaction with the reads that follow it in the same round trip. Every create is sent as one,
+// so that none escapes the choice of its ACL. Its paths include the chroot.
+type submission struct {
+	txn   []wire.MultiOp
+	alone string // if set, the only operation is a create that is sent as a plain request, with this path in the trace
+	reads []request
+
+	results []wire.MultiResult
+	replies []outcome // to the reads
+}
+
+// submit sends a submission and stores the replies.
+func (c *Conn) submit(ctx context.Context, s *submission) error {
+	plain := ctx.Value(recipeKey{}) == nil && !c.hasACLSetting()
+	if plain || c.cfg.ReadOnly || !slices.ContainsFunc(s.txn, lacksACL) {
+		return c.exchange(ctx, s, s.txn, s.reads)
+	}
+	choice := c.newACLChoice(ctx)
+	choice.guesses = c.mayGuess(s.txn)
+	sent, err := choice.fill(ctx, s.txn)
+	if err != nil {
+		return err
+	}
+	reads := slices.Clip(s.reads)
+	for _, path := range choice.verify {
+		reads = append(reads, aclRequest(path))
+	}
+	if err := c.exchange(ctx, s, sent, reads); err != nil {
+		return err
+	}
+	changed := choice.learn(s.replies[len(s.reads):])
+	if len(s.results) != len(sent) || s.results[0].Op == wire.OpError {
+		return nil // refused
+	}
+	if changed {
+		choice.correct(ctx, s, sent)
+	}
+	choice.report()
+	return nil
+}
+
+// exchange sends a transaction and reads in one write. A server answers in order, so the reads see the
+// transaction.
+func (c *Conn) exchange(ctx context.Context, s *submission, txn []wire.MultiOp, reads []request) error {
+	first := request{op: wire.OpMulti, body: &wire.MultiRequest{Ops: txn}}
+	if s.alone != "" {
+		first = request{op: txn[0].Op, path: s.alone, body: createBody(txn[0])}
+	}
+	requests := append([]request{first}, reads...)
+	var reply []byte
+	s.replies = make([]outcome, len(reads))
+	err := c.repeat(ctx, func(t *zkTransport) (err error) {
+		calls := t.send(ctx, requests...)
+		reply, err = calls[0].receive(ctx)
+		for i := range s.replies {
+			s.replies[i].body, s.replies[i].err = calls[1+i].receive(ctx) // a failed read must not repeat the transaction
+		}
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	s.results, err = decodeResults(first.op, reply)
+	return err
+}
+
+func createBody(op wire.MultiOp) wire.Record {
+	if op.Op == wire.OpCreateTTL {
+		return &wire.CreateTTLRequest{CreateRequest: op.Create, TTL: op.TTL}
+	}
+	return &op.Create
+}
+
+// decodeResults decodes the reply to a transaction that was sent as op.
+func decodeResults(op wire.Op, reply []byte) ([]wire.MultiResult, error) {
+	if op == wire.OpMulti {
+		var r wire.MultiResponse
+		err := decode(reply, &r)
+		return r.Results, err
+	}
+	var stat wire.Stat
+	var made wire.CreateResponse
+	if op == wire.OpCreate2 {
+		made.Stat = &stat
+	}
+	err := decode(reply, &made)
+	return []wire.MultiResult{{Op: op, Path: made.Path, Stat: stat}}, err
+}
+
+// learn takes the replies for the paths in a.verify. It reports whether the choice rests on a wrong ACL.
+func (a *aclChoice) learn(replies []outcome) (changed bool) {
+	for i, path := range a.verify {
+		found, err := a.c.pathACLOf(replies[i].body, replies[i].err)
+		if err != nil {
+			continue
+		}
+		if assumed, ok := a.known[path]; ok && !assumed.equal(found) {
+			changed = true
+		}
+		a.known[path] = found
+		a.recipe.remember(path, found)
+	}
+	return changed
+}
+
+// correct chooses again, and sets the ACLs of the new znodes that have got another one.
+func (a *aclChoice) correct(ctx context.Context, s *submission, sent []wire.MultiOp) {
+	ctx = context.WithValue(ctx, fenceKey{}, []fenceLock(nil)) // no transaction can set an ACL
+	a.warnings = nil
+	wanted, err := a.fill(ctx, s.txn)
+	if err == nil {
+		err = Parallel(ctx, len(sent), func(ctx context.Context, i int) error {
+			if slices.Equal(wanted[i].Create.ACL, sent[i].Create.ACL) {
+				return nil
+			}
+			req := &wire.SetACLRequest{Path: s.results[i].Path, ACL: wanted[i].Create.ACL}
+			_, err := a.c.do(ctx, request{op: wire.OpSetACL, path: req.Path, body: req})
+			if errors.Is(err, ErrNoNode) || errors.Is(err, ErrBadVersion) { // another client has deleted it, or set its ACL
+				return nil
+			}
+			return err
+		})
+	}
+	if err != nil {
+		a.warnings = append(a.warnings, fmt.Sprintf(
+			"the ACL of %s has just changed, and a new znode keeps the old one: %v; run 'zooctl acl set -r' again", a.shown(a.verify[0]), err))
+	}
+}
