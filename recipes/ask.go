@@ -7,19 +7,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/zooctl/zooctl/internal/layout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/lease"
 )
-
-// revoke is the data that Curator's Revoker writes to the znode of a holder, to ask for the lock.
-const revoke = "__REVOKE__"
-
-// asked splits the data of a znode into the name of the client and whether the client was asked to
-// release the lock. In Curator's own znodes the request replaces the name.
-func asked(data []byte) (who string, yes bool) {
-	who, yes = strings.CutSuffix(string(data), revoke)
-	return strings.TrimSuffix(who, "\n"), yes
-}
 
 // Ask asks the holders of a lock to release it as soon as possible, and returns the holders. A command finds
 // out with [Contended], a client of Curator with its RevocationListener. Holders may ignore the request.
@@ -45,13 +36,13 @@ func ask(ctx context.Context, c *ops.Conn, node string) error {
 	for {
 		data, stat, err := c.Get(ctx, node)
 		if err == nil {
-			who, yes := asked(data)
+			who, yes := layout.Asked(data)
 			if yes {
 				return nil
 			}
-			text := who + "\n" + revoke
+			text := who + "\n" + layout.Revoke
 			if (who == "" || net.ParseIP(who) != nil) && !strings.Contains(node, "-latch-") { // a znode of Curator: its listener compares all data with the request
-				text = revoke
+				text = layout.Revoke
 			}
 			_, err = c.Set(ctx, node, []byte(text), stat.Version)
 		}

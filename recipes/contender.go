@@ -6,13 +6,9 @@ import (
 	"math"
 	"slices"
 	"strconv"
-	"strings"
 
-	"github.com/zooctl/zooctl/internal/lockname"
+	"github.com/zooctl/zooctl/internal/layout"
 )
-
-// isUnique reports whether id is the random part of a name of Curator, kazoo or this package, without hyphens.
-func isUnique(id string) bool { return len(id) == 32 && strings.Trim(id, "0123456789abcdef") == "" }
 
 // contender is a znode in a queue.
 type contender struct {
@@ -24,7 +20,7 @@ type contender struct {
 
 // shared reports whether the znode is a reader's, so that other readers do not wait for it.
 func (c contender) shared() bool {
-	return lockname.IsReader(c.mark)
+	return layout.IsReader(c.mark)
 }
 
 // contenders returns the queue among the children of path, the first client first. Only the sequence numbers
@@ -36,7 +32,7 @@ func (c contender) shared() bool {
 func contenders(path string, children []string) ([]contender, error) {
 	var queue []contender
 	for _, name := range children {
-		mark, number, ok := lockname.Split(name)
+		mark, number, ok := layout.Split(name)
 		if !ok {
 			continue
 		}
@@ -48,12 +44,7 @@ func contenders(path string, children []string) ([]contender, error) {
 			return nil, fmt.Errorf("lock %s: %w: the znode %q has a negative sequence number: the numbers under this path are used up, and the order of the queue is lost; "+
 				"delete the path when it is not in use, and they start again at 0", path, ErrBadLock, name)
 		}
-		c := contender{name: name, number: n, mark: mark, party: name}
-		id := strings.ReplaceAll(strings.TrimPrefix(strings.TrimSuffix(name, mark+number), "_c_"), "-", "")
-		if isUnique(id) {
-			c.party = id
-		}
-		queue = append(queue, c)
+		queue = append(queue, contender{name: name, number: n, mark: mark, party: layout.Party(name, mark, number)})
 	}
 	slices.SortFunc(queue, func(a, b contender) int {
 		// Two znodes have the same number if a client has chosen the name: for example, a reader of Curator

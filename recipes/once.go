@@ -2,13 +2,12 @@ package recipes
 
 import (
 	"context"
-	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/layout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 )
@@ -16,25 +15,9 @@ import (
 // ErrDone means that the command was not run, because it has succeeded before.
 var ErrDone = errors.New("done already")
 
-// The suffixes of the records beside a lock.
-const (
-	doneSuffix  = ".done"  // the last run that has succeeded
-	triedSuffix = ".tried" // with OncePer, a run of the tick that has had no success yet
-)
-
-// runRecord describes a run. Its times are by the clock of the servers.
-type runRecord struct {
-	Began time.Time `json:"began"`
-	Who   string    `json:"who"`
-	// Tick is when the first client asked for the lock for this run. The period counts from it, so a wait, a
-	// takeover or a retry does not shift the schedule. If it is missing, Began stands for it.
-	Tick  time.Time `json:"tick,omitzero"`
-	Paths []string  `json:"paths,omitempty"` // of the locks; if missing, the first lock and any others
-}
-
-// recordNode is the znode of a runRecord, as it was read.
+// recordNode is the znode of a record, as it was read.
 type recordNode struct {
-	runRecord
+	layout.Run
 	path    string
 	exists  bool
 	version int32
@@ -57,14 +40,7 @@ func (t Terms) covers(n recordNode, asked time.Time) bool {
 	return n.exists && (t.Once || asked.Sub(n.Tick) < t.OncePer-t.OncePer/scheduleSlack)
 }
 
-// recordPath returns the path of a record. Each set of locks has its own, since jobs may share a lock.
-func (h *Held) recordPath(suffix string) string {
-	if len(h.paths) == 1 {
-		return h.Path() + suffix
-	}
-	sum := sha256.Sum256([]byte(strings.Join(h.paths, "\n")))
-	return fmt.Sprintf("%s.%x%s", h.Path(), sum[:6], suffix)
-}
+func (h *Held) recordPath(suffix string) string { return layout.RecordStem(h.paths) + suffix }
 
 func (h *Held) readRecord(ctx context.Context, path string) (recordNode, error) {
 	n := recordNode{path: path}
@@ -79,7 +55,7 @@ func (h *Held) readRecord(ctx context.Context, path string) (recordNode, error) 
 	if err != nil {
 		return n, err
 	}
-	if err := json.Unmarshal(data, &n.runRecord); err != nil {
+	if err := json.Unmarshal(data, &n.Run); err != nil {
 		return n, fmt.Errorf("lock %s: %w", h.Path(), WithText(ErrBadData, "%s does not say when the command has succeeded", path))
 	}
 	if n.Tick.IsZero() {
@@ -106,12 +82,12 @@ func (h *Held) beginOnce(ctx context.Context) (run *onceRun, err error) {
 	defer stop()
 	defer func() { err = causeOr(ctx, err) }()
 	// Round drops the monotonic time, which stands still while the machine sleeps.
-	next := runRecord{Began: h.now(), Who: Who(), Tick: h.terms.Asked.Round(0).Add(h.clock), Paths: h.paths}
-	run = &onceRun{c: h.beside(h.recordPath(doneSuffix))}
+	next := layout.Run{Began: h.now(), Who: Who(), Tick: h.terms.Asked.Round(0).Add(h.clock), Paths: h.paths, Once: h.terms.Once}
+	run = &onceRun{c: h.beside(h.recordPath(layout.DoneSuffix))}
 	if run.done, err = h.checkDone(ctx, next.Tick); err != nil {
 		return nil, err
 	}
-	tried := recordNode{path: h.recordPath(triedSuffix)}
+	tried := recordNode{path: h.recordPath(layout.TriedSuffix)}
 	if !h.terms.Once {
 		if tried, err = h.readRecord(ctx, tried.path); err != nil && !errors.Is(err, ops.ErrNoAuth) {
 			return nil, err
@@ -134,14 +110,14 @@ func (h *Held) beginOnce(ctx context.Context) (run *onceRun, err error) {
 
 // checkDone returns the record of the last success, or ErrDone if that covers a request at the time asked.
 func (h *Held) checkDone(ctx context.Context, asked time.Time) (recordNode, error) {
-	done, err := h.readRecord(ctx, h.recordPath(doneSuffix))
+	done, err := h.readRecord(ctx, h.recordPath(layout.DoneSuffix))
 	if err != nil {
 		return done, err
 	}
 	last, remark := done, ""
 	if len(h.paths) > 1 {
 		remark = "; the record is " + done.path
-		first, err := h.readRecord(ctx, h.Path()+doneSuffix)
+		first, err := h.readRecord(ctx, h.Path()+layout.DoneSuffix)
 		if err != nil {
 			return done, err
 		}
@@ -181,7 +157,7 @@ func (h *Held) recordDone(ctx context.Context, run *onceRun) error {
 		switch {
 		case err == nil, errors.Is(err, ops.ErrBadVersion), errors.Is(err, ops.ErrNodeExists): // by an earlier attempt, or a later holder
 			if !h.terms.Once {
-				_ = h.c.DeleteSurely(ctx, h.recordPath(triedSuffix)) // the next tick ignores it
+				_ = h.c.DeleteSurely(ctx, h.recordPath(layout.TriedSuffix)) // the next tick ignores it
 			}
 			return nil
 		case ctx.Err() != nil, h.c.Err() != nil:

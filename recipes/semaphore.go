@@ -8,14 +8,9 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/zooctl/zooctl/internal/layout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/lease"
-)
-
-// The children of a semaphore's path, as in Curator's InterProcessSemaphoreV2.
-const (
-	permits = "leases" // a znode for each permit that is held, and one for the first waiter
-	line    = "locks"  // the waiters
 )
 
 var (
@@ -95,7 +90,7 @@ func (s *semaphore) check(ctx context.Context) error {
 	if !s.opts.Try || s.stated { // then the number of permits is not known yet
 		return nil
 	}
-	names, err = s.c.FreshChildren(ctx, ops.Join(s.path, permits))
+	names, err = s.c.FreshChildren(ctx, ops.Join(s.path, layout.Permits))
 	if errors.Is(err, ops.ErrNoNode) {
 		return nil
 	}
@@ -115,7 +110,7 @@ func (s *semaphore) queue(ctx context.Context) (*Held, error) {
 	opts.Kind, opts.Layout = Selector, Curator // the queue of Curator's mutex; no other library uses it here
 	opts.Tell, opts.Strict = nil, false
 	opts.Within = cmp.Or(opts.Within, s.path)
-	p, err := Enter(ctx, s.c, []string{ops.Join(s.path, line)}, opts)
+	p, err := Enter(ctx, s.c, []string{ops.Join(s.path, layout.PermitWaiters)}, opts)
 	if err != nil {
 		return nil, err
 	}
@@ -132,7 +127,7 @@ func (s *semaphore) take(ctx context.Context, wait bool) (*Held, error) {
 	opts := s.opts
 	opts.Kind, opts.Layout = Permit, Curator
 	opts.Within = cmp.Or(opts.Within, s.path)
-	p, err := Enter(ctx, s.c, []string{ops.Join(s.path, permits)}, opts)
+	p, err := Enter(ctx, s.c, []string{ops.Join(s.path, layout.Permits)}, opts)
 	if err != nil {
 		return nil, err
 	}
@@ -196,8 +191,8 @@ func (s *semaphore) count(data []byte) (int, error) {
 	if len(data) == 0 {
 		return 0, nil
 	}
-	n, err := strconv.Atoi(string(data))
-	if err != nil || n < 1 {
+	n, ok := layout.Count(data)
+	if !ok {
 		return 0, fmt.Errorf("semaphore %s: %w", s.path, WithText(ErrBadData, "its data is not a number of permits"))
 	}
 	return n, nil
@@ -263,9 +258,9 @@ func (s *semaphore) watch(ctx context.Context, spot *spot, on *changes) (err err
 // Permits returns the number of permits at path (0 if no client has set it), the holders, and the waiters, the
 // first one first.
 func Permits(ctx context.Context, c *ops.Conn, path string) (n int, holders, waiters []Queued, err error) {
-	holders, err = Queue(ctx, c, ops.Join(path, permits))
+	holders, err = Queue(ctx, c, ops.Join(path, layout.Permits))
 	if err == nil {
-		waiters, err = Queue(ctx, c, ops.Join(path, line))
+		waiters, err = Queue(ctx, c, ops.Join(path, layout.PermitWaiters))
 	}
 	if err != nil {
 		return 0, nil, nil, err

@@ -5,13 +5,11 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/zooctl/zooctl/internal/layout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes"
 )
-
-// readyName is the child whose creation opens a double barrier.
-const readyName = "ready"
 
 // Member is a process in a double barrier.
 type Member struct {
@@ -55,7 +53,7 @@ func enter(ctx context.Context, m *Member) (*Member, error) {
 	}
 }
 
-func (m *Member) ready() string { return ops.Join(m.path, readyName) }
+func (m *Member) ready() string { return ops.Join(m.path, layout.BarrierReady) }
 
 // awaitEnd returns when no round has started. It deletes the ready znode of a round whose members
 // have crashed: with it, Curator and kazoo would let in the next process at once.
@@ -150,7 +148,7 @@ func (m *Member) open(ctx context.Context, change <-chan ops.Event) (<-chan ops.
 
 // members returns the names of the members, in the order in which they leave.
 func members(names []string) []string {
-	all := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name == readyName })
+	all := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name == layout.BarrierReady })
 	slices.Sort(all)
 	return all
 }

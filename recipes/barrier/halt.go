@@ -8,17 +8,16 @@ import (
 	"maps"
 	"strings"
 
+	"github.com/zooctl/zooctl/internal/layout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
 // Members that halt agree on one verdict for their round: the first write to the ready znode. Each stays until
-// there is a verdict, so a member that disappears earlier has died.
-const (
-	haltMark  = "\nhalts"   // ends the data of such a member; it writes the data again when its command has succeeded
-	succeeded = "succeeded" // the verdict if all commands have; any other is the reason of the first failure
-)
+// there is a verdict, so a member that disappears earlier has died. It writes its data again when its command has
+// succeeded.
+const succeeded = "succeeded" // the verdict if all commands have; any other is the reason of the first failure
 
 // EnterHalting is [Enter] for a member that halts at the first failure: if the command of a member fails, or a
 // member that halts dies, [Member.Run] ends its own command and fails with [recipes.ErrHalted].
@@ -36,7 +35,7 @@ func (m *Member) halts() bool { return m.peers != nil }
 // data returns the data of the member's znode.
 func (m *Member) data() []byte {
 	if m.halts() {
-		return []byte(recipes.Who() + haltMark)
+		return []byte(recipes.Who() + layout.HaltMark)
 	}
 	return []byte(recipes.Who())
 }
@@ -86,7 +85,7 @@ func (m *Member) halting(ctx context.Context) (round map[string]string, done int
 	found, err := m.c.ReadAll(ctx, nodes, ops.Want{Data: true})
 	round = make(map[string]string)
 	for i, f := range found {
-		if who, halts := strings.CutSuffix(string(f.Data), haltMark); halts && f.Stat.Czxid < found[0].Stat.Czxid {
+		if who, halts := strings.CutSuffix(string(f.Data), layout.HaltMark); halts && f.Stat.Czxid < found[0].Stat.Czxid {
 			round[ops.Base(nodes[i])] = who
 			done += int(min(f.Stat.Version, 1))
 		}

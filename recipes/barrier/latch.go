@@ -8,15 +8,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/layout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
-)
-
-// The data of a latch's znode is the number of hits that open it. Each hit is a child, and so is
-// the mark that the latch is open.
-const (
-	openName  = "open"
-	hitPrefix = "h-"
 )
 
 // ErrNoLatch is a znode that is no latch.
@@ -50,14 +44,14 @@ func Hit(ctx context.Context, c *ops.Conn, path, id string) (Latch, error) {
 		if _, err := l.read(ctx, c); err != nil {
 			return false, nil, err
 		}
-		_, err := latch.Create(ctx, ops.Join(path, hitPrefix+id), []byte(recipes.Who()), ops.CreateOptions{})
+		_, err := latch.Create(ctx, ops.Join(path, layout.LatchHit+id), []byte(recipes.Who()), ops.CreateOptions{})
 		if err != nil && !errors.Is(err, ops.ErrNodeExists) {
 			return false, nil, err
 		}
 		if err = l.count(ctx, c); err != nil || l.Open || l.Hits < l.N {
 			return err == nil, nil, err
 		}
-		_, err = latch.Create(ctx, ops.Join(path, openName), nil, ops.CreateOptions{})
+		_, err = latch.Create(ctx, ops.Join(path, layout.LatchOpen), nil, ops.CreateOptions{})
 		l.Open = err == nil || errors.Is(err, ops.ErrNodeExists)
 		return l.Open, nil, err
 	})
@@ -79,7 +73,7 @@ func PassLatch(ctx context.Context, c *ops.Conn, path string, try bool) error {
 		if last.Type == "created" {
 			return true, nil, nil
 		}
-		_, open, change, err := c.ExistsW(ctx, ops.Join(path, openName))
+		_, open, change, err := c.ExistsW(ctx, ops.Join(path, layout.LatchOpen))
 		if open || err != nil {
 			return open, change, err
 		}
@@ -106,7 +100,8 @@ func (l *Latch) read(ctx context.Context, c *ops.Conn) (ops.Stat, error) {
 	if err != nil {
 		return stat, err
 	}
-	if l.N, err = strconv.Atoi(string(data)); err != nil || l.N < 1 {
+	var ok bool
+	if l.N, ok = layout.Count(data); !ok {
 		return stat, &ops.Error{Op: "get", Path: l.Path, Err: ErrNoLatch}
 	}
 	return stat, nil
@@ -128,10 +123,10 @@ func (l *Latch) count(ctx context.Context, c *ops.Conn) error {
 	}
 	l.Hits = 0
 	for _, name := range names {
-		if strings.HasPrefix(name, hitPrefix) {
+		if strings.HasPrefix(name, layout.LatchHit) {
 			l.Hits++
 		}
-		l.Open = l.Open || name == openName
+		l.Open = l.Open || name == layout.LatchOpen
 	}
 	return nil
 }

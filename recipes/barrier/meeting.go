@@ -4,12 +4,10 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
-	"math"
 	"slices"
-	"strconv"
 	"strings"
 
+	"github.com/zooctl/zooctl/internal/layout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 )
@@ -151,7 +149,7 @@ func (m *Meeting) createNode(ctx context.Context, c *ops.Conn) error {
 	meeting := c.Recipe(m.path)
 	node, err := meeting.CreateProtected(ctx, ops.Join(m.path, m.guid+"-"), m.guid, []byte(recipes.Who()))
 	if errors.Is(err, ops.ErrNoNode) {
-		_, err = meeting.Create(ctx, m.path, formatState(m.n, -1), ops.CreateOptions{Parents: true})
+		_, err = meeting.Create(ctx, m.path, layout.FormatMeeting(m.n, -1), ops.CreateOptions{Parents: true})
 		if errors.Is(err, ops.ErrNodeExists) {
 			err = nil
 		}
@@ -180,11 +178,11 @@ func (m *Meeting) find(ctx context.Context, c *ops.Conn) error {
 
 func (m *Meeting) setNode(node string) error {
 	m.node = node
-	w, ok := parseWaiter(ops.Base(node))
+	number, ok := layout.MeetingNumber(ops.Base(node))
 	if !ok {
 		return errOther(m.path, "the sequence numbers under this path are used up; delete it while no process waits")
 	}
-	m.number = w.number
+	m.number = number
 	return nil
 }
 
@@ -200,7 +198,7 @@ func (m *Meeting) open(ctx context.Context, c *ops.Conn, n int, last int64, vers
 	case n != m.n && len(waiting) > 1:
 		return nil, errOther(m.path, "others wait there until %d have come, not %d", n, m.n)
 	case n != m.n: // no other process waits, so n can change
-		_, err = c.Set(ctx, m.path, formatState(m.n, last), version)
+		_, err = c.Set(ctx, m.path, layout.FormatMeeting(m.n, last), version)
 	case len(waiting) < n:
 		return change, nil // some of the znodes are of an earlier round
 	default:
@@ -208,7 +206,7 @@ func (m *Meeting) open(ctx context.Context, c *ops.Conn, n int, last int64, vers
 		for _, w := range waiting[:n] {
 			all = append(all, w.name)
 		}
-		_, err = c.Multi(ctx, ifPresent(m.path, all, ops.SetOp(m.path, formatState(n, waiting[n-1].number), version)))
+		_, err = c.Multi(ctx, ifPresent(m.path, all, ops.SetOp(m.path, layout.FormatMeeting(n, waiting[n-1].number), version)))
 	}
 	if isConflict(err) {
 		err = nil
@@ -245,16 +243,10 @@ func (m *Meeting) withdraw(c *ops.Conn) (through bool) {
 	return err == nil && m.number <= last
 }
 
-// formatState returns the data of the parent: n, and the sequence number of the last process that was
-// let through.
-func formatState(n int, last int64) []byte { return fmt.Appendf(nil, "%d %d", n, last) }
-
-// parseState reads what formatState writes.
+// parseState returns n, and the sequence number of the last process that was let through.
 func parseState(path string, data []byte) (n int, last int64, err error) {
-	a, b, ok := strings.Cut(string(data), " ")
-	n, err1 := strconv.Atoi(a)
-	last, err2 := strconv.ParseInt(b, 10, 32)
-	if !ok || err1 != nil || err2 != nil || n < 1 || last < -1 {
+	n, last, ok := layout.ParseMeeting(data)
+	if !ok {
 		return 0, 0, errOther(path, "the path is used for something else")
 	}
 	return n, last, nil
@@ -266,32 +258,19 @@ type waiter struct {
 	number int64
 }
 
-// guidLength is the length of an id of package recipes.
-const guidLength = 36
-
-// parseWaiter reads the name of a znode: an id, a dash and the sequence number. After the greatest
-// int32, sequence numbers are negative.
-func parseWaiter(name string) (waiter, bool) {
-	if len(name) != guidLength+1+10 || name[guidLength] != '-' {
-		return waiter{}, false
-	}
-	n, err := strconv.ParseInt(name[guidLength+1:], 10, 64)
-	return waiter{name, n}, err == nil && n >= 0 && n <= math.MaxInt32
-}
-
 // waiters returns the znodes with sequence numbers above last, in their order. If a process has two,
 // because a create request was applied after its connection was lost, the first one counts.
 func waiters(names []string, last int64) []waiter {
 	var all []waiter
 	for _, name := range names {
-		if w, ok := parseWaiter(name); ok && w.number > last {
-			all = append(all, w)
+		if number, ok := layout.MeetingNumber(name); ok && number > last {
+			all = append(all, waiter{name, number})
 		}
 	}
 	slices.SortFunc(all, func(a, b waiter) int { return cmp.Compare(a.number, b.number) })
 	seen := make(map[string]bool, len(all))
 	return slices.DeleteFunc(all, func(w waiter) bool {
-		id := w.name[:guidLength]
+		id := w.name[:layout.GUIDLength]
 		twice := seen[id]
 		seen[id] = true
 		return twice

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/backoff"
+	"github.com/zooctl/zooctl/internal/layout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes"
@@ -173,7 +174,7 @@ func (d *dispatcher) reassign(ctx context.Context, m *member) error {
 	for _, e := range list {
 		if e.started() {
 			e.order.Failed++
-			e.order.Why = "its worker " + label(m.name) + " was lost"
+			e.order.Why = "its worker " + layout.WorkerName(m.name) + " was lost"
 		}
 		if e.order.Failed >= e.order.Tries {
 			if err := d.kill(ctx, e); err != nil {

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/zooctl/zooctl/internal/layout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes"
@@ -52,13 +53,13 @@ func newPool(c *ops.Conn, path string) pool { return pool{c.Recipe(path), path} 
 
 // The children of a pool's znode.
 const (
-	tasks   = "tasks"
-	waiting = "waiting"
-	given   = "given"
-	workers = "workers"
-	leader  = "leader"
-	done    = "done"
-	dead    = "dead"
+	tasks   = layout.PoolTasks
+	waiting = layout.PoolWaiting
+	given   = layout.PoolGiven
+	workers = layout.PoolWorkers
+	leader  = layout.PoolLeader
+	done    = layout.PoolDone
+	dead    = layout.PoolDead
 )
 
 // at returns a path under that of the pool.
@@ -96,7 +97,7 @@ func Init(ctx context.Context, c *ops.Conn, path string, s Settings) error {
 // createChildren creates the children of the pool's znode, unless they exist.
 func (p pool) createChildren(ctx context.Context) error {
 	var all []wire.MultiOp
-	for _, name := range []string{tasks, waiting, given, workers, leader, done, dead} {
+	for _, name := range layout.Folders(layout.Pool) {
 		all = append(all, txn.Create(p.at(name), nil))
 	}
 	_, err := p.c.Multi(ctx, all)

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/backoff"
+	"github.com/zooctl/zooctl/internal/layout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes"
@@ -184,7 +185,7 @@ func (w *worker) checkName(ctx context.Context, name string) error {
 		return err
 	}
 	for _, other := range names {
-		if label(other) != name {
+		if layout.WorkerName(other) != name {
 			continue
 		}
 		data, _, err := w.c.Get(ctx, w.at(workers, other))
@@ -197,14 +198,6 @@ func (w *worker) checkName(ctx context.Context, name string) error {
 		}
 	}
 	return nil
-}
-
-// label returns the name of a worker without its unique end.
-func label(name string) string {
-	if i := strings.LastIndexByte(name, '.'); i > 0 {
-		return name[:i]
-	}
-	return name
 }
 
 // leave gives the worker's tasks back and deletes its znodes. If that fails, the dispatcher does

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/layout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes/internal/txn"
@@ -62,7 +63,7 @@ func (q *Queue) Letters(ctx context.Context, names []string) ([]Letter, error) {
 	all := len(names) == 0
 	if all {
 		var err error
-		if names, err = q.list(ctx, q.side+"dead"); err != nil {
+		if names, err = q.list(ctx, q.at(layout.QueueDead)); err != nil {
 			return nil, err
 		}
 		if err := q.checkLayout(ctx, len(names)); err != nil {
@@ -74,7 +75,7 @@ func (q *Queue) Letters(ctx context.Context, names []string) ([]Letter, error) {
 	err := each(names, func(i int, name *string) error {
 		var data []byte
 		err := q.retryRead(ctx, func() (err error) {
-			data, _, err = q.c.Get(ctx, q.side+"dead/"+*name)
+			data, _, err = q.c.Get(ctx, q.at(layout.QueueDead, *name))
 			return err
 		})
 		if err == nil {
@@ -93,7 +94,7 @@ func (q *Queue) Revive(ctx context.Context, l Letter) error {
 	if l.err != nil {
 		return fmt.Errorf("queue %s: %w", q.path, l.err)
 	}
-	path := q.side + "dead/" + l.Name
+	path := q.at(layout.QueueDead, l.Name)
 	move := []wire.MultiOp{txn.Delete(path), txn.Sequential(q.entry(q.layout.sibling(l.Entry)), l.raw)}
 	return q.add(ctx, move, l.Line, func(all []wire.MultiOp) ([]wire.MultiResult, error) {
 		return q.writeWithResults(ctx, all, q.isDeleted(ctx, path))
@@ -102,7 +103,7 @@ func (q *Queue) Revive(ctx context.Context, l Letter) error {
 
 // Forget deletes a dead letter.
 func (q *Queue) Forget(ctx context.Context, l Letter) error {
-	path := q.side + "dead/" + l.Name
+	path := q.at(layout.QueueDead, l.Name)
 	return q.write(ctx, []wire.MultiOp{txn.Delete(path)}, q.isDeleted(ctx, path))
 }
 

@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/zooctl/zooctl/internal/layout"
 )
 
 // Layout is the way in which the entries of a queue are named and encoded. It decides which other
@@ -44,11 +46,11 @@ func (l Layout) framed() bool { return l == Curator || l == CuratorDelay }
 func (l Layout) prefix() string {
 	switch l {
 	case Kazoo, KazooQueue:
-		return "entry-"
+		return layout.KazooItem
 	case Plain:
-		return "qn-"
+		return layout.PlainItem
 	}
-	return "queue-"
+	return layout.CuratorItem
 }
 
 // The priorities of kazoo's queues. Lower numbers come first.
@@ -76,9 +78,9 @@ func (l Layout) name(o PushOptions, now time.Time) (string, error) {
 		if p < 0 || p > maxPriority {
 			return "", refuse(ErrOptions, "a priority of the layout %s is a number from 0, which comes first, to %d", l, maxPriority)
 		}
-		return fmt.Sprintf("entry-%03d-", p), nil
+		return fmt.Sprintf(layout.KazooItem+"%03d-", p), nil
 	case CuratorDelay:
-		return fmt.Sprintf("queue-|%08X|", now.Add(o.Delay).UnixMilli()), nil
+		return fmt.Sprintf(layout.CuratorItem+"|%08X|", now.Add(o.Delay).UnixMilli()), nil
 	case Curator:
 		return curatorName(o)
 	}
@@ -92,24 +94,21 @@ func curatorName(o PushOptions) (string, error) {
 	case o.Prioritized && (o.Priority < math.MinInt32 || o.Priority > math.MaxInt32):
 		return "", refuse(ErrOptions, "a priority of the layout %s has 32 bits", Curator)
 	case o.Prioritized && o.Priority < 0:
-		return fmt.Sprintf("queue-0%08X", uint32(o.Priority)), nil
+		return fmt.Sprintf(layout.CuratorItem+"0%08X", uint32(o.Priority)), nil
 	case o.Prioritized:
-		return fmt.Sprintf("queue-1%08X", o.Priority), nil
+		return fmt.Sprintf(layout.CuratorItem+"1%08X", o.Priority), nil
 	case o.ID != "":
-		return "queue-|" + strings.NewReplacer("/", "_", "|", "_").Replace(o.ID) + "|", nil
+		return layout.CuratorItem + "|" + strings.NewReplacer("/", "_", "|", "_").Replace(o.ID) + "|", nil
 	}
-	return "queue-", nil
+	return layout.CuratorItem, nil
 }
-
-// sequenceDigits is the length of a sequence number in a name.
-const sequenceDigits = 10
 
 // sibling returns the name for a new entry like the one called name, without its sequence number.
 func (l Layout) sibling(name string) string {
 	if l == Kazoo || l == KazooQueue {
 		return name[:min(len(name), len("entry-100-"))]
 	}
-	return name[:max(len(name)-sequenceDigits, len(l.prefix()))]
+	return name[:max(len(name)-layout.SequenceDigits, len(l.prefix()))]
 }
 
 // entry is what the name of an item's znode tells.
@@ -148,7 +147,7 @@ func (l Layout) priority(name string) (p int, ok bool) {
 	case (l == Kazoo || l == KazooQueue) && len(rest) > 3:
 		p, err := strconv.Atoi(rest[:3])
 		return p, err == nil
-	case l == Curator && len(rest) == 9+sequenceDigits:
+	case l == Curator && len(rest) == 9+layout.SequenceDigits:
 		p, err := strconv.ParseUint(rest[1:9], 16, 32)
 		return int(int32(p)), err == nil
 	}

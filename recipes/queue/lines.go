@@ -32,9 +32,9 @@ const (
 // pushesPerSweep: a pusher deletes old marks that often, for consumers that do not know them.
 const pushesPerSweep = 64
 
-func (q *Queue) linesFolder() string { return q.side + layout.QueueLines }
+func (q *Queue) linesFolder() string { return q.at(layout.QueueLines) }
 
-func (q *Queue) lineMark(name string) string { return q.linesFolder() + "/" + name }
+func (q *Queue) lineMark(name string) string { return q.at(layout.QueueLines, name) }
 
 // add sends a transaction that creates sequential entries. With lines, it marks them.
 func (q *Queue) add(ctx context.Context, all []wire.MultiOp, lines bool, send func([]wire.MultiOp) ([]wire.MultiResult, error)) error {

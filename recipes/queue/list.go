@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/layout"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -89,7 +90,7 @@ type Counts struct {
 
 // Count counts the items without reading their names.
 func (q *Queue) Count(ctx context.Context) (Counts, error) {
-	folders := []string{q.entries, q.taken, q.side + "delayed", q.side + "dead"}
+	folders := []string{q.entries, q.taken, q.at(layout.QueueDelayed), q.at(layout.QueueDead)}
 	n := make([]int, len(folders))
 	err := each(folders, func(i int, folder *string) error {
 		stat, _, err := q.c.Exists(ctx, *folder)
@@ -149,7 +150,7 @@ func (q *Queue) checkLayout(ctx context.Context, entries int) error {
 				return refuse(ErrLayout, "%s has items of another layout, such as %s", q.path, name)
 			}
 		}
-		if name == "entries" && !q.layout.nested() {
+		if name == layout.QueueEntries && !q.layout.nested() {
 			return refuse(ErrLayout, "%s has its items in %s, as the layout %s does", q.path, ops.Join(q.path, name), Kazoo)
 		}
 	}

@@ -6,11 +6,10 @@ import (
 	"errors"
 	"hash/fnv"
 	"slices"
-	"strconv"
-	"strings"
 	"sync"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/layout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes/internal/txn"
@@ -37,7 +36,7 @@ func (q *Queue) readNames(ctx context.Context) (names, error) {
 		all  [3][]string
 		errs [3]error
 	)
-	for i, folder := range []string{q.entries, q.taken, q.side + "delayed"} {
+	for i, folder := range []string{q.entries, q.taken, q.at(layout.QueueDelayed)} {
 		wg.Go(func() { all[i], errs[i] = q.list(ctx, folder) })
 	}
 	wg.Wait()
@@ -58,7 +57,7 @@ func (q *Queue) readNames(ctx context.Context) (names, error) {
 		n.taken[name] = true
 	}
 	for _, note := range all[2] {
-		if _, name, ok := strings.Cut(note, "-"); ok {
+		if name, _ := layout.ParseDelay(note); name != "" {
 			n.delayed[name] = note
 		}
 	}
@@ -67,9 +66,8 @@ func (q *Queue) readNames(ctx context.Context) (names, error) {
 
 // dueAt returns the end of an entry's delay; zero if it has none.
 func (n *names) dueAt(e entry) time.Time {
-	ms, _, ok := strings.Cut(n.delayed[e.name], "-")
-	if at, err := strconv.ParseInt(ms, 10, 64); ok && err == nil {
-		return time.UnixMilli(at)
+	if _, due := layout.ParseDelay(n.delayed[e.name]); !due.IsZero() {
+		return due
 	}
 	return e.due
 }
@@ -113,7 +111,7 @@ func (k *Consumer) refresh(ctx context.Context) error {
 
 // endDelay ends the delay of an entry, unless another consumer has done so.
 func (q *Queue) endDelay(ctx context.Context, name, note string) error {
-	path := q.side + "delayed/" + note
+	path := q.at(layout.QueueDelayed, note)
 	err := q.write(ctx, []wire.MultiOp{txn.Delete(path), txn.Delete(q.claim(name))}, q.isDeleted(ctx, path))
 	if errors.Is(err, ops.ErrNoNode) {
 		return nil

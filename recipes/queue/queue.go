@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/layout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes"
@@ -45,11 +46,11 @@ func Open(c *ops.Conn, at Place) (*Queue, error) {
 	if err := ops.CheckPath(at.Path); err != nil {
 		return nil, fmt.Errorf("queue %s: %w", at.Path, err)
 	}
-	q := &Queue{path: at.Path, layout: l, entries: at.Path, side: at.Path + "-zooctl/"}
+	q := &Queue{path: at.Path, layout: l, entries: at.Path, side: at.Path + layout.QueueSideSuffix + "/"}
 	if l.nested() {
-		q.entries, q.side = ops.Join(at.Path, "entries"), strings.TrimSuffix(at.Path, "/")+"/"
+		q.entries, q.side = ops.Join(at.Path, layout.QueueEntries), strings.TrimSuffix(at.Path, "/")+"/"
 	}
-	q.taken = q.side + "taken"
+	q.taken = q.at(layout.QueueTaken)
 	switch {
 	case at.Locks == "":
 	case l.nested():
@@ -59,9 +60,12 @@ func Open(c *ops.Conn, at Place) (*Queue, error) {
 	default:
 		q.taken = at.Locks
 	}
-	q.c = c.Recipe(q.path).Beside(q.path+"-zooctl", q.taken)
+	q.c = c.Recipe(q.path).Beside(q.path+layout.QueueSideSuffix, q.taken)
 	return q, nil
 }
+
+// at returns a path among those that only zooctl uses.
+func (q *Queue) at(names ...string) string { return q.side + strings.Join(names, "/") }
 
 func (q *Queue) entry(name string) string { return ops.Join(q.entries, name) }
 func (q *Queue) claim(name string) string { return ops.Join(q.taken, name) }
@@ -157,7 +161,7 @@ func (q *Queue) missing(all []wire.MultiOp, err error) (folder string, ok bool) 
 }
 
 func (q *Queue) makeFolder(ctx context.Context, folder string) error {
-	if strings.HasPrefix(folder, q.side+"ids/") {
+	if strings.HasPrefix(folder, q.at(layout.QueueIDs, "")) {
 		q.removeOldIDs(ctx, time.Now())
 	}
 	if folder == q.entries { // the sequence numbers start again

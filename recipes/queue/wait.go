@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/layout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/runner"
@@ -114,7 +115,7 @@ func (l *line) awaitTurn(ctx context.Context) error {
 			if !l.noGuard {
 				_ = runner.Guard(l.q.c.Conn) // without a guard, the next consumer waits for the session timeout if this process is killed
 			}
-			node, err := l.q.register(ctx, "idle")
+			node, err := l.q.register(ctx, layout.QueueIdle)
 			if err != nil {
 				return err
 			}
@@ -145,7 +146,7 @@ func (l *line) awaitTurn(ctx context.Context) error {
 // connection was lost and after a second request, and the consumer would wait behind its own znode.
 func (l *line) removeOthers(ctx context.Context, names []string) ([]string, error) {
 	own := ops.Base(l.node)
-	guid := own[:len(own)-sequenceDigits]
+	guid := own[:len(own)-layout.SequenceDigits]
 	var rest []string
 	for _, name := range names {
 		if name == own || !strings.HasPrefix(name, guid) {
@@ -196,13 +197,13 @@ func (q *Queue) register(ctx context.Context, folder string) (node string, err e
 	guid := strings.ToLower(rand.Text())
 	for {
 		err := q.retryRead(ctx, func() (err error) {
-			node, err = q.c.CreateProtected(ctx, q.side+folder+"/"+guid+"-", guid, []byte(recipes.Who()))
+			node, err = q.c.CreateProtected(ctx, q.at(folder, guid+"-"), guid, []byte(recipes.Who()))
 			return err
 		})
 		if !errors.Is(err, ops.ErrNoNode) {
 			return node, err
 		}
-		if err := q.makeFolder(ctx, q.side+folder); err != nil {
+		if err := q.makeFolder(ctx, q.at(folder)); err != nil {
 			return "", err
 		}
 	}
