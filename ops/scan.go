@@ -32,13 +32,20 @@ type Visit struct {
 //
 // It waits for about 16 MiB of replies at most; see also [WithPace].
 func (c *Conn) Scan(ctx context.Context, root string, opts ScanOptions) iter.Seq2[Visit, error] {
+	return c.ScanSome(ctx, root, opts, nil)
+}
+
+// ScanSome is [Conn.Scan] for a part of the subtree. choose gets the children of a znode, in no order, and returns
+// those to visit; it must not change the list. It runs ahead of the visits, on another goroutine. A nil choose
+// takes all.
+func (c *Conn) ScanSome(ctx context.Context, root string, opts ScanOptions, choose func(path string, children []string) []string) iter.Seq2[Visit, error] {
 	return func(yield func(Visit, error) bool) {
 		if err := CheckPath(root); err != nil {
 			yield(Visit{}, fail("read", root, err))
 			return
 		}
 		ctx, cancel := context.WithCancel(ctx)
-		s := scan{c: c, opts: opts, waiting: []pending{{path: root}}}
+		s := scan{c: c, opts: opts, choose: choose, waiting: []pending{{path: root}}}
 		batches := make(chan []*Visit)
 		var failed error
 		go func() { // ends with the scan, or with ctx
@@ -88,6 +95,7 @@ type pending struct {
 type scan struct {
 	c       *Conn
 	opts    ScanOptions
+	choose  func(path string, children []string) []string
 	costs   []int     // by level: typical bytes of a znode, with its list of children
 	waiting []pending // znodes to visit, the next one last
 	paths   pathBlock
@@ -196,8 +204,15 @@ func (s *scan) advance(ctx context.Context) error {
 // await puts the children of a znode that was read in front of those that wait.
 func (s *scan) await(p pending) {
 	bytes := len(p.visit.Data)
-	slices.Sort(p.visit.Children)
-	for _, name := range slices.Backward(p.visit.Children) {
+	names := p.visit.Children
+	if s.choose != nil && len(names) > 0 {
+		names = s.choose(p.path, names)
+		for _, name := range p.visit.Children { // the list takes memory, whichever are chosen
+			bytes += len(name)
+		}
+	}
+	slices.Sort(names)
+	for _, name := range slices.Backward(names) {
 		below := pending{path: s.paths.join(p.path, name), depth: p.depth + 1}
 		bytes += len(below.path) + pendingBytes
 		s.waiting = append(s.waiting, below)
