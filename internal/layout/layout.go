@@ -21,6 +21,7 @@ const (
 	Pool      Kind = "pool"
 	Shards    Kind = "shards"
 	Group     Kind = "group"
+	Once      Kind = "once" // the records of --once and --once-per
 )
 
 // Recognize returns the recipes that the names of a znode's children indicate. There may be several: a queue's
@@ -60,6 +61,12 @@ func Recognize(children []string) []Kind {
 	return kinds
 }
 
+// IsEntry reports whether name is that of a client or an item of a recipe, by its mark and its sequence number.
+func IsEntry(name string) bool {
+	kind := kindOfEntry(name)
+	return kind != "" && kind != Latch
+}
+
 // kindOfEntry returns the recipe that names its clients or items in this way, or "".
 func kindOfEntry(name string) Kind {
 	if strings.HasPrefix(name, LatchHit) {
@@ -68,11 +75,12 @@ func kindOfEntry(name string) Kind {
 	if len(name) <= SequenceDigits {
 		return ""
 	}
+	if IsItem(name) {
+		return Queue
+	}
 	mark, _, queues := Split(name)
 	_, meets := MeetingNumber(name)
 	switch {
-	case IsItem(name):
-		return Queue
 	case IsPermit(mark):
 		return Semaphore
 	case IsCandidate(mark):

@@ -45,16 +45,28 @@ func FirstLock(stem string) string {
 	return stem
 }
 
+// siblings are the znodes that a recipe keeps beside its path.
+var siblings = [...]struct {
+	suffix string
+	kind   Kind
+}{{DoneSuffix, Once}, {TriedSuffix, Once}, {QueueSideSuffix, Queue}, {KazooWaitersSuffix, Semaphore}}
+
 // Beside recognizes a znode that a recipe keeps beside its path. It returns the name or path without its suffix,
 // and the kind, which is "" for other znodes.
 func Beside(name string) (stem string, kind Kind) {
-	for _, s := range [...]struct {
-		suffix string
-		kind   Kind
-	}{{DoneSuffix, Lock}, {TriedSuffix, Lock}, {QueueSideSuffix, Queue}, {KazooWaitersSuffix, Semaphore}} {
+	for _, s := range siblings {
 		if stem, ok := strings.CutSuffix(name, s.suffix); ok {
 			return stem, s.kind
 		}
 	}
 	return "", ""
+}
+
+// Siblings returns the paths that Beside recognizes for a recipe at path.
+func Siblings(path string) []string {
+	var all []string
+	for _, s := range siblings {
+		all = append(all, path+s.suffix)
+	}
+	return all
 }

@@ -30,14 +30,27 @@ const (
 )
 
 // IsItem reports whether name is that of an item in a queue.
-func IsItem(name string) bool {
-	cut := len(name) - SequenceDigits
-	if cut < 0 || strings.Trim(name[cut:], digits) != "" {
-		return false
+func IsItem(name string) bool { return ItemNumber(name) != "" }
+
+// ItemNumber returns the sequence number in the name of an item, or "" for other names.
+func ItemNumber(name string) string {
+	if rest, ok := strings.CutPrefix(name, KazooItem); ok { // PRIORITY-SEQ, and more if it was pushed with a delay
+		priority, rest, _ := strings.Cut(rest, "-")
+		number, _, _ := strings.Cut(rest, "-")
+		if isNumber(priority) && len(number) == SequenceDigits && isNumber(number) {
+			return number
+		}
+		return ""
 	}
-	stem := name[:cut]
-	return stem == PlainItem || strings.HasPrefix(stem, CuratorItem) || strings.HasPrefix(stem, KazooItem) && stem != KazooItem
+	cut := max(len(name)-SequenceDigits, 0)
+	stem, number := name[:cut], name[cut:]
+	if (stem == PlainItem || strings.HasPrefix(stem, CuratorItem)) && isNumber(number) {
+		return number
+	}
+	return ""
 }
+
+func isNumber(s string) bool { return s != "" && strings.TrimLeft(s, digits) == "" }
 
 // ParseDelay parses the name of a child of QueueDelayed: the item, and the end of its delay or zero.
 func ParseDelay(name string) (item string, due time.Time) {

@@ -1,0 +1,54 @@
+package jobs
+
+import (
+	"reflect"
+	"slices"
+
+	"github.com/zooctl/zooctl/internal/layout"
+	"github.com/zooctl/zooctl/ops"
+)
+
+// Changes remembers the jobs of the last report.
+type Changes struct{ last map[place]Job }
+
+// Next returns the jobs that differ from the last report, by path. One that is missing is gone, or unknown if it
+// could be hidden by a znode that cannot be read.
+func (c *Changes) Next(r *Report) []Job {
+	unread := make(map[string]bool)
+	for _, e := range r.Unread {
+		unread[e.Path] = true
+	}
+	next := make(map[place]Job)
+	for _, j := range r.Jobs {
+		next[j.place()] = j
+	}
+	var changed []Job
+	for p := range c.last {
+		switch _, found := next[p]; {
+		case found:
+		case isHidden(p.path, unread):
+			next[p] = Job{Path: p.path, Kind: p.kind, State: Unknown}
+		default:
+			changed = append(changed, Job{Path: p.path, Kind: p.kind, State: Gone})
+		}
+	}
+	for p, j := range next {
+		if !reflect.DeepEqual(j, c.last[p]) {
+			changed = append(changed, j)
+		}
+	}
+	c.last = next
+	slices.SortFunc(changed, byPlace)
+	return changed
+}
+
+// isHidden reports whether the znodes of a recipe at path may be among those that cannot be read.
+func isHidden(path string, unread map[string]bool) bool {
+	if slices.ContainsFunc(layout.Siblings(path), func(p string) bool { return unread[p] }) {
+		return true
+	}
+	for path != "/" && !unread[path] {
+		path = ops.Parent(path)
+	}
+	return unread[path]
+}

@@ -1,0 +1,147 @@
+package jobs
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/zooctl/zooctl/internal/layout"
+	"github.com/zooctl/zooctl/ops"
+)
+
+// place is where names suggest a recipe. Its values and metadata decide.
+type place struct {
+	path string
+	kind layout.Kind
+}
+
+// finder collects the places of recipes. It reads names, as 'ls -R' does.
+type finder struct {
+	conn   *ops.Conn
+	places map[place]bool
+	unread ops.Failures
+}
+
+// walk finds the places in the subtree at root.
+func (f *finder) walk(ctx context.Context, root string) error {
+	groups := newGroupFinder(f.conn)
+	for v, err := range f.conn.ScanSome(ctx, root, ops.ScanOptions{}, f.choose) {
+		if err != nil {
+			return err
+		}
+		if v.Err != nil {
+			f.unread = append(f.unread, &ops.Error{Op: "status", Path: v.Path, Err: v.Err})
+		}
+		named := f.recognize(v.Path, v.Children)
+		if err := groups.visit(ctx, &v, named); err != nil {
+			return err
+		}
+	}
+	paths, err := groups.finish(ctx)
+	for _, path := range paths {
+		f.places[place{path, layout.Group}] = true
+	}
+	return err
+}
+
+// recognize notes the places that a znode suggests, and reports whether its children are accounted for.
+func (f *finder) recognize(path string, children []string) (named bool) {
+	add := func(path string, kind layout.Kind) { f.places[place{strings.Clone(path), kind}] = true }
+	if stem, kind := beside(path, children); kind != "" {
+		add(stem, kind)
+		if kind != layout.Once {
+			return true
+		}
+	}
+	for _, kind := range layout.Recognize(children) {
+		add(layout.Owner(kind, path), kind)
+		named = named || kind != layout.Latch // members of a group can have the names of hits
+	}
+	return named
+}
+
+// beside returns the recipe for which the znode at path is a sibling with records or folders, or no kind.
+func beside(path string, children []string) (stem string, kind layout.Kind) {
+	stem, kind = layout.Beside(path)
+	if kind == "" || ops.CheckPath(stem) != nil || stem == "/" {
+		return "", ""
+	}
+	foreign := func(name string) bool { return !slices.Contains(layout.Folders(layout.Queue), name) }
+	if kind == layout.Queue && (len(children) == 0 || slices.ContainsFunc(children, foreign)) {
+		return "", ""
+	}
+	return stem, kind
+}
+
+// choose returns the children that the walk visits. It leaves out the clients, items and folders of recipes, so
+// that a long queue costs one list of names.
+func (f *finder) choose(path string, children []string) []string {
+	if _, kind := beside(path, children); kind == layout.Queue || f.conn.IsReserved(path) {
+		return nil
+	}
+	kinds := layout.Recognize(children)
+	if len(kinds) == 0 {
+		return children
+	}
+	var folders []string
+	for _, kind := range kinds {
+		if kind != layout.Semaphore { // applications also have folders named "locks"
+			folders = append(folders, layout.Folders(kind)...)
+		}
+	}
+	keys := slices.Contains(kinds, layout.Shards)
+	var chosen []string
+	for _, name := range children {
+		if !layout.IsEntry(name) && !slices.Contains(folders, name) && !(keys && layout.IsShardKey(name)) {
+			chosen = append(chosen, name)
+		}
+	}
+	return chosen
+}
+
+// lookBeside finds the records and folders that a recipe at root keeps in its siblings. It reports whether there
+// are any: the path of an idle lock may not exist.
+func (f *finder) lookBeside(ctx context.Context, root string) (found bool, err error) {
+	paths, err := f.siblings(ctx, root)
+	if err != nil {
+		return false, err
+	}
+	all, err := f.conn.ReadAll(ctx, paths, ops.Want{Children: true})
+	for i, sibling := range all {
+		if errors.Is(sibling.Err, ops.ErrNoNode) {
+			continue
+		}
+		found = true
+		if sibling.Err != nil {
+			f.unread = append(f.unread, &ops.Error{Op: "status", Path: paths[i], Err: sibling.Err})
+		}
+		if stem, kind := beside(paths[i], sibling.Children); kind != "" {
+			f.places[place{stem, kind}] = true
+		}
+	}
+	return found, err
+}
+
+// siblings returns the paths that may belong to a recipe at root.
+func (f *finder) siblings(ctx context.Context, root string) ([]string, error) {
+	if root == "/" {
+		return nil, nil
+	}
+	parent := ops.Parent(root)
+	names, _, err := f.conn.Children(ctx, parent)
+	switch {
+	case errors.Is(err, ops.ErrNoAuth): // a client may be allowed to read only its own part
+		return layout.Siblings(root), nil
+	case errors.Is(err, ops.ErrNoNode):
+		return nil, nil
+	}
+	var paths []string
+	for _, name := range names {
+		stem, kind := layout.Beside(name)
+		if kind != "" && stem == ops.Base(root) || kind == layout.Once && layout.FirstLock(stem) == ops.Base(root) {
+			paths = append(paths, ops.Join(parent, name))
+		}
+	}
+	return paths, err
+}

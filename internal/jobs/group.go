@@ -1,0 +1,71 @@
+package jobs
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/zooctl/zooctl/internal/layout"
+	"github.com/zooctl/zooctl/ops"
+)
+
+// group reads a znode with only ephemeral children. That is a group, unless their names are random: then it may
+// be kazoo's Semaphore, or a double barrier that has not opened.
+func (r *reader) group(path string) *Job {
+	members, ok := r.children(path, wantStat)
+	if ok && len(members) == 0 || slices.ContainsFunc(members, isPersistent) {
+		return nil
+	}
+	var names []string
+	for _, z := range members {
+		names = append(names, z.name)
+	}
+	if ok && len(matching(names, layout.IsRandom)) == len(names) {
+		if job := r.withRandomNames(path, names); job != nil {
+			return job
+		}
+	}
+	if slices.ContainsFunc(names, layout.IsPartyMember) {
+		var read bool
+		members, read = r.all(below(path, names), wantValue)
+		ok = ok && read
+	}
+	return &Job{State: Active, Members: seenIf(clients(members, memberID), ok)}
+}
+
+// withRandomNames returns the semaphore or the barrier that has these children, or nil for a group.
+func (r *reader) withRandomNames(path string, names []string) *Job {
+	if layout.IsHex(names[0]) {
+		if job := r.semaphore(path); job != nil {
+			return job
+		}
+	}
+	first, _ := r.one(ops.Join(path, names[0]), wantValue)
+	if strings.HasPrefix(string(first.Data), "{") { // an instance in Curator's ServiceDiscovery
+		return nil
+	}
+	return r.barrier(path)
+}
+
+func isPersistent(z znode) bool { return z.Stat.EphemeralOwner == 0 }
+
+func byCreation(a, b znode) int { return cmp.Compare(a.Stat.Czxid, b.Stat.Czxid) }
+
+// clients returns the clients that have created the znodes, the oldest first.
+func clients(all []znode, name func(znode) string) []Client {
+	slices.SortFunc(all, byCreation)
+	list := make([]Client, len(all))
+	for i, z := range all {
+		list[i] = newClient(name(z), z.Stat)
+	}
+	return list
+}
+
+func byName(z znode) string { return z.name }
+
+func memberID(z znode) string {
+	if layout.IsPartyMember(z.name) {
+		return string(z.Data)
+	}
+	return layout.MemberID(z.name)
+}

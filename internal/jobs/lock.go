@@ -1,0 +1,122 @@
+package jobs
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/internal/layout"
+	"github.com/zooctl/zooctl/ops"
+)
+
+// contender is a client in the queue of a lock, an election or a semaphore.
+type contender struct {
+	znode // its first one
+
+	shared bool
+}
+
+func (c contender) client() Client {
+	who, _ := layout.Asked(c.Data)
+	return newClient(who, c.Stat)
+}
+
+var errOrderLost = errtext.New(ops.ErrBadArguments, "the sequence numbers are used up, so the order of the clients is lost; delete the path when it is not in use")
+
+// maxLists limits how often a list is read again because all its znodes were deleted before they could be read.
+const maxLists = 3
+
+// line returns the clients in the queue at path, the first one first.
+func (r *reader) line(path string) (line []contender, ok bool) {
+	for range maxLists {
+		names, listed := r.names(path)
+		names, ordered := firstZnodes(names)
+		if !ordered {
+			r.fail(path, errOrderLost)
+		}
+		all, read := r.all(below(path, names), wantValue)
+		for _, z := range all {
+			mark, _, _ := layout.Split(z.name)
+			line = append(line, contender{z, layout.IsReader(mark)})
+		}
+		ok = listed && ordered && read
+		if !ok || len(line) > 0 || len(names) == 0 {
+			break
+		}
+	}
+	return line, ok
+}
+
+// firstZnodes returns the first znode of each client among names, in the order of the queue.
+func firstZnodes(names []string) (first []string, ordered bool) {
+	type entry struct{ name, number, party string }
+	var entries []entry
+	for _, name := range names {
+		mark, number, queues := layout.Split(name)
+		if strings.HasPrefix(number, "-") {
+			return nil, false
+		}
+		if queues {
+			entries = append(entries, entry{name, number, layout.Party(name, mark, number)})
+		}
+	}
+	slices.SortFunc(entries, func(a, b entry) int { return cmp.Or(cmp.Compare(a.number, b.number), cmp.Compare(a.name, b.name)) })
+	seen := make(map[string]bool)
+	for _, e := range entries {
+		if !seen[e.party] {
+			first = append(first, e.name)
+		}
+		seen[e.party] = true
+	}
+	return first, true
+}
+
+// lock reads a lock or an election.
+func (r *reader) lock(path string, kind layout.Kind) *Job {
+	line, ok := r.line(path)
+	if ok && len(line) == 0 {
+		return nil
+	}
+	n := min(1, len(line))
+	for n < len(line) && line[0].shared && line[n].shared {
+		n++
+	}
+	holders, waiters := line[:n], line[n:]
+	job := &Job{State: Held}
+	if kind == layout.Election {
+		job.State = Led
+	}
+	job.setHolders(holders, ok)
+	job.setWaiters(waiters, ok)
+	hasSession := func(c contender) bool { return c.Stat.EphemeralOwner != 0 }
+	orphan := slices.IndexFunc(holders, func(c contender) bool { return !hasSession(c) })
+	if ok && orphan >= 0 && slices.ContainsFunc(waiters, hasSession) {
+		job.State = Blocked
+		job.Trouble = fmt.Sprintf("clients wait for %s, which no session owns", holders[orphan].name)
+	}
+	return job
+}
+
+func (j *Job) setHolders(holders []contender, ok bool) {
+	clients := []Client{}
+	for _, c := range holders {
+		clients = append(clients, c.client())
+	}
+	j.Holders = seenIf(clients, ok)
+	j.Since = timeIf(firstCreated(holders), ok)
+}
+
+func (j *Job) setWaiters(waiters []contender, ok bool) {
+	j.Waiters = seenIf(len(waiters), ok)
+	j.Oldest = timeIf(firstCreated(waiters), ok)
+}
+
+func firstCreated(all []contender) (first time.Time) {
+	for _, c := range all {
+		first = earlier(first, created(c.Stat))
+	}
+	return first
+}

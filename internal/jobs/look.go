@@ -1,0 +1,126 @@
+package jobs
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/zooctl/zooctl/internal/layout"
+	"github.com/zooctl/zooctl/ops"
+)
+
+// Report is the state of the recipes at and below a path.
+type Report struct {
+	Time   time.Time    // by the clock of this machine
+	Jobs   []Job        // by path
+	Unread ops.Failures // by path; recipes may be missing below these znodes
+}
+
+// parallelJobs is the number of recipes that are read at a time.
+const parallelJobs = 16
+
+// Look reads the recipes at and below root. With a limit above 0, those with a client, an item or a last success
+// that is older are stuck or overdue.
+func Look(ctx context.Context, conn *ops.Conn, root string, limit time.Duration) (*Report, error) {
+	if err := conn.Sync(ctx, root); err != nil { // a server that has lost its quorum shows holders that are gone
+		return nil, err
+	}
+	f := finder{conn: conn, places: make(map[place]bool)}
+	hasSiblings, err := f.lookBeside(ctx, root)
+	if err != nil {
+		return nil, err
+	}
+	if err := f.walk(ctx, root); err != nil && !(hasSiblings && errors.Is(err, ops.ErrNoNode)) {
+		return nil, err
+	}
+	report := &Report{Unread: f.unread}
+	if err := report.read(ctx, conn, slices.Collect(maps.Keys(f.places))); err != nil {
+		return nil, err
+	}
+	report.Time = time.Now()
+	report.tidy()
+	for i := range report.Jobs {
+		report.Jobs[i].judge(report.Time, limit)
+	}
+	return report, nil
+}
+
+// read adds the recipes that really are at the places.
+func (r *Report) read(ctx context.Context, conn *ops.Conn, places []place) error {
+	var results, bulk sync.Mutex
+	group, ctx := errgroup.WithContext(ctx)
+	group.SetLimit(parallelJobs)
+	for _, p := range places {
+		group.Go(func() error {
+			reader := reader{ctx: ctx, conn: conn, bulk: &bulk}
+			job := reader.job(p)
+			results.Lock()
+			defer results.Unlock()
+			r.Unread = append(r.Unread, reader.unread...)
+			if job != nil {
+				r.Jobs = append(r.Jobs, *job)
+			}
+			return reader.err
+		})
+	}
+	return group.Wait()
+}
+
+// job returns the recipe at a place, or nil if the names only look like one, or its last client has left.
+func (r *reader) job(p place) *Job {
+	var job *Job
+	switch p.kind {
+	case layout.Lock, layout.Election:
+		job = r.lock(p.path, p.kind)
+	case layout.Semaphore:
+		job = r.semaphore(p.path)
+	case layout.Once:
+		job = r.once(p.path)
+	case layout.Queue:
+		job = r.queue(p.path)
+	case layout.Pool:
+		job = r.pool(p.path)
+	case layout.Shards:
+		job = r.shards(p.path)
+	case layout.Barrier:
+		job = r.barrier(p.path)
+	case layout.Latch:
+		job = r.latch(p.path)
+	case layout.Group:
+		job = r.group(p.path)
+	}
+	if job == nil {
+		return nil
+	}
+	job.Path = p.path
+	job.Kind = cmp.Or(job.Kind, p.kind)
+	if len(r.unread) > 0 && job.State != Blocked {
+		job.State = Unknown
+	}
+	return job
+}
+
+func (j *Job) place() place { return place{j.Path, j.Kind} }
+
+func byPlace(a, b Job) int { return cmp.Or(cmp.Compare(a.Path, b.Path), cmp.Compare(a.Kind, b.Kind)) }
+
+// tidy sorts the report, and removes what was found twice.
+func (r *Report) tidy() {
+	waiters := make(map[place]bool) // the waiters of a semaphore form a lock
+	for _, j := range r.Jobs {
+		if j.Kind == layout.Semaphore {
+			waiters[place{ops.Join(j.Path, layout.PermitWaiters), layout.Lock}] = true
+		}
+	}
+	r.Jobs = slices.DeleteFunc(r.Jobs, func(j Job) bool { return waiters[j.place()] })
+	slices.SortFunc(r.Jobs, byPlace)
+	r.Jobs = slices.CompactFunc(r.Jobs, func(a, b Job) bool { return a.place() == b.place() })
+	slices.SortFunc(r.Unread, func(a, b *ops.Error) int { return cmp.Compare(a.Path, b.Path) })
+	r.Unread = slices.CompactFunc(r.Unread, func(a, b *ops.Error) bool { return a.Path == b.Path })
+}

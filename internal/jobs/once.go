@@ -1,0 +1,41 @@
+package jobs
+
+import (
+	"encoding/json"
+	"time"
+
+	"github.com/zooctl/zooctl/internal/layout"
+)
+
+// once reads the records of --once and --once-per. stem is their path without a suffix.
+func (r *reader) once(stem string) *Job {
+	done, _, doneRead := r.run(stem + layout.DoneSuffix)
+	tried, firstTry, triedRead := r.run(stem + layout.TriedSuffix)
+	if doneRead && triedRead && done.Began.IsZero() && tried.Began.IsZero() {
+		return nil
+	}
+	job := &Job{State: Done, Success: timeIf(done.Began, doneRead), By: clientName(done.Who), Final: done.Once}
+	last := done
+	if tried.Began.After(done.Began) || !triedRead {
+		last = tried
+		job.State = Tried
+		job.Tried = timeIf(earlier(firstTry, tried.Began), triedRead)
+	}
+	if len(last.Paths) > 1 {
+		job.Locks = last.Paths
+	}
+	return job
+}
+
+// run returns a record, and when its znode was created. It is zero if the znode is missing or no record:
+// applications have names with the same suffixes.
+func (r *reader) run(path string) (run layout.Run, since time.Time, ok bool) {
+	z, ok := r.one(path, wantValue)
+	if json.Unmarshal(z.Data, &run) != nil || run.Began.IsZero() {
+		return layout.Run{}, time.Time{}, ok
+	}
+	if year := run.Began.UTC().Year(); year < 1 || year > 9999 { // JSON cannot show it
+		return layout.Run{}, time.Time{}, ok
+	}
+	return run, created(z.Stat), ok
+}

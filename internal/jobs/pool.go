@@ -1,0 +1,83 @@
+package jobs
+
+import (
+	"slices"
+	"time"
+
+	"github.com/zooctl/zooctl/internal/layout"
+	"github.com/zooctl/zooctl/ops"
+)
+
+// pool reads a pool. The ids of tasks have no order, so it reads the Stat of each one that has not ended.
+func (r *reader) pool(path string) *Job {
+	job := &Job{
+		Workers: r.count(ops.Join(path, layout.PoolWorkers)),
+		Done:    r.count(ops.Join(path, layout.PoolDone)),
+		Dead:    r.count(ops.Join(path, layout.PoolDead)),
+	}
+	candidates, ok := r.line(ops.Join(path, layout.PoolLeader))
+	leader := []Client{}
+	if len(candidates) > 0 {
+		leader = append(leader, newClient(layout.WorkerName(string(candidates[0].Data)), candidates[0].Stat))
+	}
+	job.Holders = seenIf(leader, ok)
+
+	waiting, waitingRead := r.children(ops.Join(path, layout.PoolWaiting), wantStat)
+	given, givenRead := r.given(ops.Join(path, layout.PoolGiven))
+	running := 0
+	var firstStart time.Time
+	for _, task := range given {
+		if !layout.TaskStarted(task.Stat.Version) {
+			waiting = append(waiting, task)
+			continue
+		}
+		running++
+		firstStart = earlier(firstStart, task.Stat.Modified())
+	}
+	job.Backlog = seenIf(len(waiting), waitingRead && givenRead)
+	job.Oldest = timeIf(oldest(waiting), waitingRead && givenRead)
+	job.Running = seenIf(running, givenRead)
+	job.Since = timeIf(firstStart, givenRead)
+	job.State = workState(running, len(waiting))
+	return job
+}
+
+// children reads all children of a znode.
+func (r *reader) children(path string, want ops.Want) ([]znode, bool) {
+	names, listed := r.names(path)
+	slices.Sort(names)
+	all, read := r.all(below(path, names), want)
+	return all, listed && read
+}
+
+// given returns the tasks that workers have.
+func (r *reader) given(path string) ([]znode, bool) {
+	workers, listed := r.children(path, wantNames)
+	var paths []string
+	for _, w := range workers {
+		paths = append(paths, below(ops.Join(path, w.name), w.Children)...)
+	}
+	tasks, read := r.all(paths, wantStat)
+	return tasks, listed && read
+}
+
+// shards reads the members of 'pool shard', and counts the keys that they hold.
+func (r *reader) shards(path string) *Job {
+	members, membersRead := r.children(ops.Join(path, layout.ShardMembers), wantStat)
+	if slices.ContainsFunc(members, isPersistent) {
+		return nil
+	}
+	names, listed := r.names(path)
+	keys, keysRead := r.all(below(path, matching(names, layout.IsShardKey)), wantNames)
+	held := 0
+	for _, key := range keys {
+		if slices.ContainsFunc(key.Children, layout.IsEntry) {
+			held++
+		}
+	}
+	job := &Job{State: Active, Members: seenIf(clients(members, byName), membersRead), Keys: seenIf(held, listed && keysRead)}
+	if len(members) == 0 {
+		job.State = Idle
+	}
+	return job
+}

@@ -1,0 +1,151 @@
+package jobs
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/zooctl/zooctl/internal/layout"
+	"github.com/zooctl/zooctl/ops"
+)
+
+// queue reads a queue of any layout. It lists the items once, and reads the Stat of a few.
+func (r *reader) queue(path string) *Job {
+	children, listed := r.names(path)
+	folder, side, folders := path, path, children
+	items := matching(children, layout.IsItem)
+	if len(items) == 0 && slices.ContainsFunc(children, isQueueFolder) {
+		folder = ops.Join(path, layout.QueueEntries)
+		items, listed = r.names(folder)
+		items = matching(items, layout.IsItem)
+	}
+	sideListed := true
+	if folder == path {
+		side = path + layout.QueueSideSuffix
+		folders, sideListed = r.names(side)
+	}
+	taken, takenListed := r.folder(side, folders, layout.QueueTaken)
+	delays, delaysListed := r.folder(side, folders, layout.QueueDelayed)
+	ok := listed && sideListed && takenListed && delaysListed
+
+	b := sortItems(items, taken, delays, time.Now())
+	job := &Job{Backlog: seenIf(len(b.ready)+b.due, ok), Running: seenIf(len(b.claimed), ok), Delayed: seenIf(b.delayed, ok)}
+	job.State = workState(len(b.claimed), len(items))
+	job.Oldest = unknown[time.Time]()
+	job.Since = unknown[time.Time]()
+	if ok {
+		pushed, read := r.firstPush(folder, b.ready)
+		job.Oldest = timeIf(earlier(pushed, b.firstDue), read)
+		claims, read := r.all(below(ops.Join(side, layout.QueueTaken), b.claimed), wantStat)
+		job.Since = timeIf(oldest(claims), read)
+	}
+	switch {
+	case !sideListed:
+		job.Dead = unknown[int]()
+		job.Workers = unknown[int]()
+	case slices.ContainsFunc(folders, isOwnFolder): // consumers of Curator and kazoo leave no znode to count
+		job.Dead = r.count(ops.Join(side, layout.QueueDead))
+		job.Workers = r.count(ops.Join(side, layout.QueueWorkers))
+	}
+	return job
+}
+
+func isQueueFolder(name string) bool { return slices.Contains(layout.Folders(layout.Queue), name) }
+
+// isOwnFolder reports whether only zooctl creates this folder of a queue.
+func isOwnFolder(name string) bool {
+	return isQueueFolder(name) && name != layout.QueueEntries && name != layout.QueueTaken
+}
+
+// folder returns the names in a folder, if that is among the children of parent.
+func (r *reader) folder(parent string, children []string, name string) ([]string, bool) {
+	if !slices.Contains(children, name) {
+		return nil, true
+	}
+	return r.names(ops.Join(parent, name))
+}
+
+func workState(running, all int) State {
+	switch {
+	case running > 0:
+		return Running
+	case all > 0:
+		return Waiting
+	}
+	return Idle
+}
+
+// backlog is the items of a queue by their state.
+type backlog struct {
+	ready    []string // without a claim or a delay
+	claimed  []string
+	delayed  int
+	due      int // their delay has ended
+	firstDue time.Time
+}
+
+// sortItems divides the items by the names in the folders of claims and delays.
+func sortItems(items, taken, delays []string, now time.Time) (b backlog) {
+	claimed := make(map[string]bool, len(taken))
+	for _, name := range taken {
+		claimed[name] = true
+	}
+	ends := make(map[string]time.Time, len(delays))
+	for _, name := range delays {
+		item, due := layout.ParseDelay(name)
+		ends[item] = due
+		delete(claimed, item) // that claim only keeps kazoo's consumers away
+	}
+	for _, name := range items {
+		due := ends[name]
+		if due.IsZero() {
+			due = layout.CuratorDue(name)
+		}
+		switch {
+		case claimed[name]:
+			b.claimed = append(b.claimed, name)
+		case due.IsZero():
+			b.ready = append(b.ready, name)
+		case due.After(now):
+			b.delayed++
+		default:
+			b.due++
+			b.firstDue = earlier(b.firstDue, due)
+		}
+	}
+	return b
+}
+
+// firstPush returns when the oldest of the items was pushed. Consumers delete the first ones meanwhile, so it asks
+// for the 1st, 2nd, 4th, 8th and so on.
+func (r *reader) firstPush(folder string, names []string) (time.Time, bool) {
+	type item struct{ number, name string }
+	items := make([]item, len(names))
+	for i, name := range names {
+		items[i] = item{layout.ItemNumber(name), name}
+	}
+	slices.SortFunc(items, func(a, b item) int { return cmp.Compare(a.number, b.number) }) // not by priority
+	var paths []string
+	for n := 1; n <= len(items); n *= 2 {
+		paths = append(paths, ops.Join(folder, items[n-1].name))
+	}
+	for i, f := range r.fetch(paths, wantStat) {
+		switch {
+		case f.Err == nil:
+			return created(f.Stat), true
+		case !errors.Is(f.Err, ops.ErrNoNode):
+			r.fail(paths[i], f.Err)
+			return time.Time{}, false
+		}
+	}
+	return time.Time{}, true
+}
+
+// oldest returns when the first of the znodes was created.
+func oldest(all []znode) (first time.Time) {
+	for _, z := range all {
+		first = earlier(first, created(z.Stat))
+	}
+	return first
+}

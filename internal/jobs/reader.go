@@ -1,0 +1,112 @@
+package jobs
+
+import (
+	"context"
+	"errors"
+	"sync"
+
+	"github.com/zooctl/zooctl/ops"
+)
+
+// reader reads the znodes of one recipe. A znode that does not exist counts as empty, since recipes create their
+// folders late and clients leave at any time. The methods return ok = false if a znode cannot be read.
+type reader struct {
+	ctx  context.Context
+	conn *ops.Conn
+	bulk *sync.Mutex // shared by the readers of a session
+
+	unread ops.Failures
+	err    error // ends the whole report
+}
+
+// fewZnodes is the most that a reader asks for beside other readers. Larger reads take turns, or their pending
+// requests would add up to more than a server accepts.
+const fewZnodes = 8
+
+// znode is one that exists and was read.
+type znode struct {
+	name string
+	ops.Found
+}
+
+// fetch returns a result for each path, or none after an error of the session.
+func (r *reader) fetch(paths []string, want ops.Want) []ops.Found {
+	if r.err != nil || len(paths) == 0 {
+		return nil
+	}
+	if len(paths) > fewZnodes {
+		r.bulk.Lock()
+		defer r.bulk.Unlock()
+	}
+	var found []ops.Found
+	found, r.err = r.conn.ReadAll(r.ctx, paths, want)
+	return found
+}
+
+// fail records that a znode cannot be read, or makes no sense.
+func (r *reader) fail(path string, err error) {
+	r.unread = append(r.unread, &ops.Error{Op: "status", Path: path, Err: err})
+}
+
+// all returns the znodes at paths that exist, in order.
+func (r *reader) all(paths []string, want ops.Want) (all []znode, ok bool) {
+	ok = true
+	for i, f := range r.fetch(paths, want) {
+		switch {
+		case f.Err == nil:
+			all = append(all, znode{ops.Base(paths[i]), f})
+		case !errors.Is(f.Err, ops.ErrNoNode):
+			r.fail(paths[i], f.Err)
+			ok = false
+		}
+	}
+	return all, ok
+}
+
+// one returns the znode at path, or an empty one if there is none.
+func (r *reader) one(path string, want ops.Want) (z znode, ok bool) {
+	all, ok := r.all([]string{path}, want)
+	if len(all) == 0 {
+		return znode{}, ok
+	}
+	return all[0], ok
+}
+
+// What to read of a znode.
+var (
+	wantStat  = ops.Want{Stat: true}
+	wantValue = ops.Want{Data: true}
+	wantNames = ops.Want{Children: true}
+)
+
+// names returns the children of a znode, in no order.
+func (r *reader) names(path string) (names []string, ok bool) {
+	z, ok := r.one(path, wantNames)
+	return z.Children, ok
+}
+
+// count returns the number of children without their names.
+func (r *reader) count(path string) Figure[int] {
+	z, ok := r.one(path, wantStat)
+	return seenIf(int(z.Stat.NumChildren), ok)
+}
+
+// below returns the paths of children.
+func below(parent string, names []string) []string {
+	paths := make([]string, len(names))
+	for i, name := range names {
+		paths[i] = ops.Join(parent, name)
+	}
+	return paths
+}
+
+// matching returns the names for which keep is true.
+func matching(names []string, keep func(string) bool) []string {
+	var some []string
+	for _, name := range names {
+		if keep(name) {
+			some = append(some, name)
+		}
+	}
+	return some
+}

@@ -1,0 +1,67 @@
+package jobs
+
+import (
+	"slices"
+
+	"github.com/zooctl/zooctl/internal/layout"
+	"github.com/zooctl/zooctl/ops"
+)
+
+// semaphore reads a semaphore of zooctl, Curator or kazoo.
+func (r *reader) semaphore(path string) *Job {
+	top, read := r.one(path, ops.Want{Data: true, Children: true})
+	permits, counted := layout.Count(top.Data)
+	job := &Job{Kind: layout.Semaphore, State: Idle}
+	if counted || !read { // Curator does not store the number
+		job.Permits = seenIf(permits, read)
+	}
+	var holders, waiters []contender
+	var held, queued bool
+	if slices.Contains(top.Children, layout.Permits) {
+		holders, held = r.line(ops.Join(path, layout.Permits))
+		waiters, queued = r.line(ops.Join(path, layout.PermitWaiters))
+		if !counted && held && len(holders) == 0 {
+			return nil // these are common names of folders
+		}
+		holders = withoutFirstWaiter(holders, waiters, permits)
+	} else {
+		if read && !counted {
+			return nil
+		}
+		holders, held = r.kazooHolders(path, top.Children)
+		waiters, queued = r.line(path + layout.KazooWaitersSuffix)
+	}
+	job.setHolders(holders, read && held)
+	job.setWaiters(waiters, read && queued)
+	switch {
+	case len(holders) > 0:
+		job.State = Held
+	case len(waiters) > 0:
+		job.State = Waiting
+	}
+	return job
+}
+
+// withoutFirstWaiter removes the znode that the first waiter has among the permits. permits is 0 if unknown.
+func withoutFirstWaiter(holders, waiters []contender, permits int) []contender {
+	if len(waiters) == 0 {
+		return holders
+	}
+	first := waiters[0].Stat
+	for i := len(holders) - 1; i >= permits; i-- {
+		if s := holders[i].Stat; s.EphemeralOwner == first.EphemeralOwner && s.Czxid > first.Czxid {
+			return slices.Delete(holders, i, i+1)
+		}
+	}
+	return holders
+}
+
+// kazooHolders returns the holders of kazoo's Semaphore, the oldest first.
+func (r *reader) kazooHolders(path string, children []string) (holders []contender, ok bool) {
+	all, ok := r.all(below(path, matching(children, layout.IsHex)), wantValue)
+	slices.SortFunc(all, byCreation)
+	for _, z := range all {
+		holders = append(holders, contender{znode: z})
+	}
+	return holders, ok
+}

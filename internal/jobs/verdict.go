@@ -1,0 +1,71 @@
+package jobs
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/zooctl/zooctl/internal/layout"
+)
+
+// judge marks a job that has something older than limit. A limit of 0 is none.
+func (j *Job) judge(now time.Time, limit time.Duration) {
+	if limit <= 0 || j.State == Blocked {
+		return
+	}
+	check := func(f Figure[time.Time], state State, format string) {
+		if since, ok := f.Get(); ok && now.Sub(since) > limit && j.Trouble == "" {
+			j.State = state
+			j.Trouble = fmt.Sprintf(format, since.Format(time.RFC3339))
+		}
+	}
+	switch j.Kind {
+	case layout.Lock, layout.Semaphore:
+		check(j.Since, Stuck, "a holder has been there since %s")
+		check(j.Oldest, Stuck, "a client has waited since %s")
+	case layout.Barrier:
+		check(j.Since, Stuck, "the round has run since %s")
+		check(j.Oldest, Stuck, "a member has waited since %s")
+	case layout.Latch:
+		check(j.Since, Stuck, "it has been closed since %s")
+	case layout.Queue, layout.Pool:
+		check(j.Oldest, Stuck, "an item has waited since %s")
+		check(j.Since, Stuck, "an item has run since %s")
+	case layout.Once:
+		if !j.Final {
+			check(j.Success, Overdue, "the last success began at %s")
+			check(j.Tried, Overdue, "no run has succeeded since the first try at %s")
+		}
+	}
+}
+
+// Verdict is the answer about all recipes of a report.
+type Verdict string
+
+// The verdicts.
+const (
+	AllWell     Verdict = "ok"
+	SomeStuck   Verdict = "stuck"   // also blocked or overdue
+	SomeUnknown Verdict = "unknown" // nothing that was read is stuck
+)
+
+// Verdict judges the report.
+func (r *Report) Verdict() Verdict {
+	switch {
+	case len(r.Troubled()) > 0:
+		return SomeStuck
+	case len(r.Unread) > 0:
+		return SomeUnknown
+	}
+	return AllWell
+}
+
+// Troubled returns the jobs that are blocked, stuck or overdue.
+func (r *Report) Troubled() []Job {
+	var some []Job
+	for _, j := range r.Jobs {
+		if j.Trouble != "" {
+			some = append(some, j)
+		}
+	}
+	return some
+}
