@@ -74,7 +74,7 @@ func understood(words []string) error {
 	a := cli.New(strings.NewReader(""), nil, nil, func(string) string { return "" }, newRoot)
 	a.Line.Words, a.IsSet = words, map[string]bool{}
 	root := newRoot(&a)
-	root.PersistentPreRunE = nil
+	root.PersistentPreRunE = func(*cobra.Command, []string) error { return nil }
 	each(root, func(c *cobra.Command) { c.RunE = func(*cobra.Command, []string) error { return nil } })
 	root.SetArgs(cli.NumbersLast(root, words))
 	return root.Execute()

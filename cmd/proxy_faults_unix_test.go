@@ -31,6 +31,7 @@ var proxiedLines = []string{
 	"touch /n", "rm /t/b", "rm -r /t", "cp /t /u", "mv /t /u", "acl add /t/a ip:10.0.0.1:r", "update /t/a -- echo w",
 	"txn<create /n v\nset /t/a w\n", "counter add /c 1", "queue push /q v", "lock run /t/b -- echo ran",
 	"elect run /t/b -- echo ran", "barrier set /n", "latch create /n 1", "group ls /t", "pool init /p",
+	"status /t",
 }
 
 // faultLab runs command lines through proxies, each on a tree of its own.

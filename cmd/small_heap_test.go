@@ -48,7 +48,7 @@ func TestWalksSpareSmallHeaps(t *testing.T) {
 	elsewhere := clustertest.Embedded(t, 1, func(*server.Config) {}) // a second copy would not fit
 	for _, line := range []string{
 		"ls -R /t", "ls -l /t", "tree /t", "count /t", "find /t --name z1", "du /t", "grep nowhere /t", "get /t/*",
-		"acl get --recursive /t", "doctor /t --deep", "export /t t.json -o json", "diff /t @t.json", "plan t.json", "apply t.json",
+		"acl get --recursive /t", "doctor /t --deep", "status /t", "export /t t.json -o json", "diff /t @t.json", "plan t.json", "apply t.json",
 		"import t.json", "mirror /t folder --once", "context add other --servers " + elsewhere, "cp /t other:/t", "rm -r /t --yes",
 	} {
 		cmd := exec.Command(os.Args[0], strings.Fields(line)...)

@@ -107,6 +107,10 @@ func (u tourist) checkDocuments(format string, decoder func(io.Reader) func(any)
 	streams := strings.Split(strings.Join(strings.Fields(list), " "), ", ")
 	for _, s := range stops(tour) {
 		out := u.output(s, format)
+		name := s.name
+		if slices.Contains(s.args, "--follow") {
+			name += " --follow"
+		}
 		decode := decoder(bytes.NewReader(out))
 		for n := 0; ; n++ {
 			var document any
@@ -115,7 +119,7 @@ func (u tourist) checkDocuments(format string, decoder func(io.Reader) func(any)
 				break
 			}
 			_, text := document.(string)
-			if err != nil || text || n > 0 && !slices.Contains(streams, s.name) {
+			if err != nil || text || n > 0 && !slices.Contains(streams, name) {
 				u.t.Errorf("%s prints neither one document nor documented lines (%v):\n%s", s.name, err, out)
 				break
 			}

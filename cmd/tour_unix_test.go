@@ -118,6 +118,8 @@ pool init /pool
 pool submit /pool task --id first
 pool ls /pool
 pool status /pool
+status
+status --follow …
 pool cancel /pool first
 pool wait /pool -w 1s
 pool drain /pool

@@ -1,4 +1,4 @@
-// Package work holds the commands of queues and worker pools.
+// Package work holds the commands of queues and worker pools, and the status of all recipes.
 package work
 
 import (
@@ -12,5 +12,6 @@ func Commands(a *cli.App) []*cobra.Command {
 	return []*cobra.Command{
 		newQueue(a),
 		newPool(a),
+		newStatus(a),
 	}
 }

@@ -58,6 +58,7 @@ func treeCommands(zooctl, zkCli, server string, znodes int) []treeCommand {
 	all := []treeCommand{
 		java(treeCommand{title: treeList, lines: true}, "ls", "-R"),
 		own(treeCommand{title: "`zooctl ls -R`", quick: true, lines: true}, "ls", "-R"),
+		own(treeCommand{title: "`zooctl status`", quick: true}, "status"),
 		own(treeCommand{title: "`zooctl export --no-acl`, JSON", quick: true, lines: true}, "export", "--no-acl", "-o", "json"),
 		own(treeCommand{title: "`zooctl export --no-acl`, YAML", lines: true}, "export", "--no-acl"),
 		own(treeCommand{title: "`zooctl find --name`", quick: true}, "find", "--name", "*99"),

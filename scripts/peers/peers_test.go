@@ -84,6 +84,7 @@ func TestRecipesWorkWithOtherLibraries(t *testing.T) {
 	t.Run("contention", func(t *testing.T) { lockAloneAmongOtherLibraries(t, engines, classes) })
 	t.Run("permits and leadership", func(t *testing.T) { permitsAndLeadershipBesideCurator(t, engines, classes) })
 	t.Run("barriers, groups and counters", func(t *testing.T) { barriersGroupsAndCountersAreShared(t, engines, classes) })
+	t.Run("status", func(t *testing.T) { statusBesideAllLibraries(t, apache, classes) })
 }
 
 func (p peer) file() string { return filepath.Join("testdata", p.name+".txt") }

@@ -14,7 +14,7 @@ import (
 // own, for deletions.
 var walkers = []string{
 	"acl", "apply", "count", "cp", "diff", "doctor", "du", "export", "find", "get", "grep", "import", "ls", "mirror", "mv",
-	"plan", "sessions", "tree", "watch",
+	"plan", "sessions", "status", "tree", "watch",
 }
 
 // Flags are the flags that set the pace of walks.

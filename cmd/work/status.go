@@ -1,0 +1,116 @@
+package work
+
+import (
+	"context"
+	"io"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/monitoring"
+	"github.com/zooctl/zooctl/internal/jobs"
+	"github.com/zooctl/zooctl/ops"
+)
+
+// statusFlags are the flags of status.
+type statusFlags struct {
+	follow          bool
+	older, interval cli.Duration
+}
+
+func newStatus(a *cli.App) *cobra.Command {
+	flags := statusFlags{interval: cli.Duration(time.Second)}
+	cmd := &cobra.Command{
+		Use:   "status [PATH]",
+		Short: "Show all locks, queues and other recipes at a glance",
+		Long: `Status finds the locks, semaphores, elections, barriers, latches, queues, pools and groups at
+and below PATH, also those of Curator and kazoo. It prints a line for each: the holder or leader
+and since when, waiters, the backlog and its age, dead items, workers, and the last success of
+--once-per. A figure that cannot be read is "-", and the exit status is then 77.
+
+With --older the exit status is 1 if a holder, a waiter, an item, a closed latch or the last
+success is older than TIME. Leaders and members of groups may have any age.
+
+-f redraws the table on a terminal, and elsewhere prints a line for each recipe that has changed.
+-o prometheus prints metrics. -o nagios prints and exits as a plugin of Nagios: 0 OK, 1 stuck or
+overdue, 3 not known, also for a mistyped flag.`,
+		Example: `  zooctl status
+  zooctl status /jobs -f
+  zooctl status /locks/nightly --older 26h -o nagios`,
+		GroupID:           cli.GroupRecipe,
+		Annotations:       cli.WithFormats(cli.Reads(1, 65), monitoring.FormatPrometheus, monitoring.FormatNagios),
+		Args:              cli.Between(0, 1),
+		ValidArgsFunction: a.CompletePaths(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			root := a.Paths(args)[0]
+			err := flags.check(cmd, a.Output)
+			if err == nil && flags.follow {
+				return followStatus(cmd, a, root, flags)
+			}
+			var report *jobs.Report
+			if err == nil {
+				report, err = lookAtJobs(cmd, a, root, flags)
+			}
+			switch {
+			case a.Output == monitoring.FormatNagios && err != nil:
+				problem := a.Explain(err)
+				return monitoring.Nagios(a, monitoring.CodeUnknown, cli.Label("", problem.Path)+problem.Reason, "")
+			case a.Output == monitoring.FormatNagios:
+				return statusAsPlugin(a, root, report)
+			case err != nil:
+				return err
+			}
+			return printStatus(a, root, report, flags)
+		},
+	}
+	cmd.Flags().BoolVarP(&flags.follow, "follow", "f", false, "show changes until a signal ends it")
+	cmd.Flags().Var(&flags.interval, "interval", "with -f, the least `TIME` between two walks")
+	cmd.Flags().Var(&flags.older, "older", "exit with 1 if a recipe is stuck or overdue for more than `TIME`")
+	monitoring.FailAsPlugin(a, cmd)
+	return cmd
+}
+
+func (f statusFlags) check(cmd *cobra.Command, format string) error {
+	switch {
+	case cmd.Flags().Changed("older") && f.older <= 0:
+		return cli.Misused(cmd, "--older: want a time above 0")
+	case f.interval <= 0:
+		return cli.Misused(cmd, "--interval: want a time above 0")
+	case cmd.Flags().Changed("interval") && !f.follow:
+		return cli.Misused(cmd, "--interval needs -f")
+	case f.follow && (format == monitoring.FormatNagios || format == monitoring.FormatPrometheus):
+		return cli.Misused(cmd, "-o %s prints one answer: leave out -f", format)
+	}
+	return nil
+}
+
+func lookAtJobs(cmd *cobra.Command, a *cli.App, root string, flags statusFlags) (report *jobs.Report, err error) {
+	err = a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
+		report, err = jobs.Look(ctx, conn, root, time.Duration(flags.older))
+		return err
+	})
+	return report, err
+}
+
+// printStatus prints a report, and returns the outcome of the command.
+func printStatus(a *cli.App, root string, report *jobs.Report, flags statusFlags) (err error) {
+	if a.Output == monitoring.FormatPrometheus {
+		_, err = io.WriteString(a.Out, statusMetrics(root, report))
+	} else {
+		err = a.Print(statusView(a, root, report))
+	}
+	switch {
+	case err != nil:
+		return err
+	case len(report.Unread) > 0:
+		return report.Unread
+	case len(report.Jobs) == 0 && a.Terminal:
+		a.Notice(noRecipes(root))
+	case flags.older > 0 && report.Verdict() == jobs.SomeStuck:
+		return cli.Exit(1)
+	}
+	return nil
+}
+
+func noRecipes(root string) string { return "no recipe is in use at or below " + root }

@@ -1,0 +1,150 @@
+package work
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"iter"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/jobs"
+	"github.com/zooctl/zooctl/ops"
+)
+
+// restFactor: the pause after a walk is at least this many times as long as the walk, so that following a large
+// tree keeps a server busy for a fifth of the time at most.
+const restFactor = 4
+
+// followStatus shows the recipes until a signal ends it.
+func followStatus(cmd *cobra.Command, a *cli.App, root string, flags statusFlags) error {
+	ctx, stop := cli.WhileRead(cmd.Context(), a.Out)
+	defer stop()
+	cmd.SetContext(ctx)
+	reports := statusReports(cmd, a, root, flags)
+	if !a.Terminal || a.Output != "text" && a.Output != "wide" {
+		return a.Print(changeStream(a, reports))
+	}
+	for r, err := range reports {
+		if err == nil {
+			err = redrawStatus(a, root, r)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// statusReports yields a report after each walk. Once a walk has succeeded, a failure of the servers gives a report
+// in which root cannot be read.
+func statusReports(cmd *cobra.Command, a *cli.App, root string, flags statusFlags) iter.Seq2[*jobs.Report, error] {
+	ctx := cmd.Context()
+	return func(yield func(*jobs.Report, error) bool) {
+		for first := true; ; first = false {
+			began := time.Now()
+			report, err := lookAtJobs(cmd, a, root, flags)
+			pause := time.Duration(flags.interval)
+			switch {
+			case ctx.Err() != nil:
+				err = context.Cause(ctx)
+			case err == nil:
+				pause = max(pause, restFactor*time.Since(began))
+			case errors.Is(err, ops.ErrNoNode): // servers delete the path of an idle lock
+				if first {
+					a.Notice(root + " does not exist; waiting for it")
+				}
+				report, err = &jobs.Report{Time: time.Now()}, nil
+			case !first:
+				reason := errors.New(a.Explain(err).Reason)
+				report, err = &jobs.Report{Time: time.Now(), Unread: ops.Failures{{Op: "status", Path: root, Err: reason}}}, nil
+			}
+			if !yield(report, err) || err != nil {
+				return
+			}
+			if !ops.Pause(ctx, pause) {
+				yield(nil, context.Cause(ctx))
+				return
+			}
+		}
+	}
+}
+
+// jobChange is an event of status -f.
+type jobChange struct {
+	Time time.Time `json:"time"`
+	jobs.Job
+}
+
+// changeStream has a line for each recipe at first, and then for each that has changed.
+func changeStream(a *cli.App, reports iter.Seq2[*jobs.Report, error]) render.View {
+	columns := []render.Column[jobChange]{{Name: "time", Cell: func(c jobChange) any { return c.Time }}}
+	for _, column := range (wording{}).columns() {
+		columns = append(columns, render.Column[jobChange]{Name: column.Name, Cell: func(c jobChange) any { return column.Cell(c.Job) }})
+	}
+	events := func(yield func(jobChange, error) bool) {
+		var changes jobs.Changes
+		var named map[string]bool
+		for r, err := range reports {
+			if err != nil {
+				yield(jobChange{}, err)
+				return
+			}
+			named = nameUnread(a, r.Unread, named)
+			for _, j := range changes.Next(r) {
+				if !yield(jobChange{r.Time.UTC(), j}, nil) {
+					return
+				}
+			}
+		}
+	}
+	return render.Stream[jobChange]{Events: events, Columns: columns}
+}
+
+// nameUnread reports the znodes that could be read before, and returns the paths of all.
+func nameUnread(a *cli.App, unread ops.Failures, before map[string]bool) map[string]bool {
+	named := make(map[string]bool)
+	for _, e := range unread {
+		named[e.Path] = true
+		if !before[e.Path] {
+			a.ShowProblem(a.Explain(e))
+		}
+	}
+	return named
+}
+
+// redrawStatus replaces the content of the window. Znodes that cannot be read come first, so that they never
+// scroll away.
+func redrawStatus(a *cli.App, root string, r *jobs.Report) error {
+	columns, rows := a.Window()
+	var page strings.Builder
+	head := fmt.Sprintf("%s at %s: recipes %d, stuck or overdue %d", root, r.Time.Format(time.TimeOnly), len(r.Jobs), len(r.Troubled()))
+	if len(r.Unread) > 0 {
+		head = fmt.Sprintf("%s at %s: cannot read %s: %v", root, r.Time.Format(time.TimeOnly), r.Unread[0].Path, r.Unread[0].Err)
+	}
+	if len(r.Unread) > 1 {
+		head += fmt.Sprintf(", and %d more", len(r.Unread)-1)
+	}
+	for _, line := range render.Wrap(render.Escape(head), cmp.Or(columns, 80)) {
+		page.WriteString(line + "\n")
+	}
+	page.WriteString("\n")
+	colour := a.Shell.Getenv("NO_COLOR") == "" && a.Shell.Getenv("TERM") != "dumb"
+	printer := render.Printer{Out: &page, Format: a.Output, Terminal: true, Colour: colour, Width: columns}
+	if err := printer.Print(statusView(a, root, r)); err != nil {
+		return err
+	}
+	lines := strings.Split(strings.TrimSuffix(page.String(), "\n"), "\n")
+	if room := rows - 2; room > 0 && len(lines) > room+1 {
+		lines = append(lines[:room], fmt.Sprintf("(%d more lines)", len(lines)-room))
+	}
+	const clearWindow = "\x1b[H\x1b[2J"
+	_, err := io.WriteString(a.Out, clearWindow+strings.Join(lines, "\n")+"\n")
+	return err
+}

@@ -1,0 +1,142 @@
+package work
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/monitoring"
+	"github.com/zooctl/zooctl/internal/jobs"
+)
+
+// gauge is a figure of a job for Prometheus and Nagios. An unknown figure has no sample.
+type gauge struct {
+	name, help string
+	value      func(j *jobs.Job) (float64, bool)
+}
+
+// gauges returns the figures, with ages at the time now.
+func gauges(now time.Time) []gauge {
+	type job = *jobs.Job
+	count := func(f jobs.Figure[int]) (float64, bool) {
+		n, known := f.Get()
+		return float64(n), known
+	}
+	clients := func(f jobs.Figure[[]jobs.Client]) (float64, bool) {
+		all, known := f.Get()
+		return float64(len(all)), known
+	}
+	age := func(f jobs.Figure[time.Time]) (float64, bool) {
+		t, known := f.Get()
+		return max(now.Sub(t), 0).Round(time.Millisecond).Seconds(), known
+	}
+	return []gauge{
+		{"holders", "Holders of the lock or of permits; 1 for a leader.", func(j job) (float64, bool) { return clients(j.Holders) }},
+		{"members", "Members of the group or the barrier.", func(j job) (float64, bool) { return clients(j.Members) }},
+		{"waiters", "Clients that wait.", func(j job) (float64, bool) { return count(j.Waiters) }},
+		{"permits", "Permits of the semaphore, held or free.", func(j job) (float64, bool) { return count(j.Permits) }},
+		{"needed", "Members or hits that open the barrier or the latch.", func(j job) (float64, bool) { return count(j.Needed) }},
+		{"hits", "Hits of the latch.", func(j job) (float64, bool) { return count(j.Hits) }},
+		{"backlog", "Items that are neither running nor delayed.", func(j job) (float64, bool) { return count(j.Backlog) }},
+		{"running", "Items that a worker has started.", func(j job) (float64, bool) { return count(j.Running) }},
+		{"delayed", "Items that are not due yet.", func(j job) (float64, bool) { return count(j.Delayed) }},
+		{"done", "Results that the pool keeps.", func(j job) (float64, bool) { return count(j.Done) }},
+		{"dead", "Items that were given up.", func(j job) (float64, bool) { return count(j.Dead) }},
+		{"workers", "Workers of zooctl.", func(j job) (float64, bool) { return count(j.Workers) }},
+		{"keys", "Keys that a member holds.", func(j job) (float64, bool) { return count(j.Keys) }},
+		{"active_seconds", "Age of the oldest holder, running item, round or closed latch.", func(j job) (float64, bool) { return age(j.Since) }},
+		{"waiting_seconds", "Age of the first waiter, or of the oldest item in the backlog.", func(j job) (float64, bool) { return age(j.Oldest) }},
+		{"last_success_seconds", "Time since the last successful run began.", func(j job) (float64, bool) { return age(j.Success) }},
+	}
+}
+
+// pluginCodes are the exit codes of -o nagios, and the values of the metric zooctl_status.
+var pluginCodes = [...]jobs.Verdict{monitoring.CodeOK: jobs.AllWell, monitoring.CodeWarning: jobs.SomeStuck, monitoring.CodeUnknown: jobs.SomeUnknown}
+
+func pluginCode(r *jobs.Report) int { return slices.Index(pluginCodes[:], r.Verdict()) }
+
+// statusMetrics writes a report as Prometheus reads it.
+func statusMetrics(root string, r *jobs.Report) string {
+	var m monitoring.Metrics
+	m.Head("status", "gauge", "0 if all is well, 1 if a recipe is stuck or overdue, else 3 if znodes cannot be read.")
+	m.Row("status", float64(pluginCode(r)), "path", root)
+	m.Head("status_unread_znodes", "gauge", "Znodes that cannot be read.")
+	m.Row("status_unread_znodes", float64(len(r.Unread)), "path", root)
+	m.Head("recipe_state", "gauge", "1 for the state that the recipe has.")
+	for _, j := range r.Jobs {
+		m.Row("recipe_state", 1, "path", j.Path, "kind", string(j.Kind), "state", string(j.State))
+	}
+	for _, g := range gauges(r.Time) {
+		name := "recipe_" + g.name
+		m.Head(name, "gauge", g.help)
+		for _, j := range r.Jobs {
+			if value, known := g.value(&j); known {
+				m.Row(name, value, "path", j.Path, "kind", string(j.Kind))
+			}
+		}
+	}
+	return m.String()
+}
+
+// Nagios cuts the output of a plugin after a few kilobytes.
+const (
+	pluginExamples = 5  // troubles, and znodes that cannot be read
+	pluginJobs     = 10 // with more, the performance data has only the totals
+)
+
+// statusAsPlugin prints a report as plugins of Nagios do, and returns their exit code.
+func statusAsPlugin(a *cli.App, root string, r *jobs.Report) error {
+	var troubles, unread []string
+	for _, j := range r.Troubled() {
+		troubles = append(troubles, fmt.Sprintf("%s %s is %s: %s", j.Kind, j.Path, j.State, j.Trouble))
+	}
+	for _, e := range r.Unread {
+		unread = append(unread, fmt.Sprintf("cannot read %s: %v", e.Path, e.Err))
+	}
+	summary := fmt.Sprintf("%d of %d recipes at %s are stuck or overdue", len(troubles), len(r.Jobs), root)
+	switch {
+	case len(troubles) > 0:
+	case len(unread) > 0:
+		summary = fmt.Sprintf("recipes found at %s: %d", root, len(r.Jobs))
+	case len(r.Jobs) == 0:
+		summary = noRecipes(root)
+	default:
+		summary = fmt.Sprintf("recipes at %s: %d", root, len(r.Jobs))
+	}
+	text := strings.Join(slices.Concat([]string{summary}, firstFew(troubles), firstFew(unread)), "; ")
+	figures := fmt.Sprintf("recipes=%d stuck=%d unread=%d", len(r.Jobs), len(troubles), len(unread))
+	if len(r.Jobs) <= pluginJobs {
+		figures += performanceData(r)
+	}
+	return monitoring.Nagios(a, pluginCode(r), text, figures)
+}
+
+func firstFew(lines []string) []string {
+	if len(lines) <= pluginExamples {
+		return lines
+	}
+	return append(lines[:pluginExamples:pluginExamples], fmt.Sprintf("and %d more", len(lines)-pluginExamples))
+}
+
+// performanceData returns the figures of each job, each after a space.
+func performanceData(r *jobs.Report) string {
+	var b strings.Builder
+	all := gauges(r.Time)
+	for _, j := range r.Jobs {
+		for _, g := range all {
+			value, known := g.value(&j)
+			if !known {
+				continue
+			}
+			name, isTime := strings.CutSuffix(g.name, "_seconds")
+			fmt.Fprintf(&b, " %s_%s_%s=%s", monitoring.Label(j.Path), j.Kind, name, strconv.FormatFloat(value, 'f', -1, 64))
+			if isTime {
+				b.WriteString("s")
+			}
+		}
+	}
+	return b.String()
+}

@@ -1,0 +1,231 @@
+package work
+
+import (
+	"cmp"
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/jobs"
+	"github.com/zooctl/zooctl/internal/layout"
+)
+
+// statusJSON is the answer of status for programs.
+type statusJSON struct {
+	Verdict jobs.Verdict `json:"verdict"`
+	Time    time.Time    `json:"time"`
+	Path    string       `json:"path"`
+	Recipes []jobs.Job   `json:"recipes"`
+	Unread  []unreadJSON `json:"unread"`
+}
+
+type unreadJSON struct {
+	Path  string `json:"path"`
+	Error string `json:"error"`
+}
+
+func statusView(a *cli.App, root string, r *jobs.Report) render.View {
+	value := statusJSON{Verdict: r.Verdict(), Time: r.Time.UTC(), Path: root, Recipes: append([]jobs.Job{}, r.Jobs...), Unread: []unreadJSON{}}
+	for _, e := range r.Unread {
+		value.Unread = append(value.Unread, unreadJSON{e.Path, e.Err.Error()})
+	}
+	words := wording{now: r.Time, terminal: a.Terminal || a.Output == "table"}
+	return render.Listed[jobs.Job]{Value: value, Table: render.Table[jobs.Job]{Rows: render.Rows(r.Jobs), Columns: words.columns()}}
+}
+
+// wording describes jobs in words.
+type wording struct {
+	now      time.Time
+	terminal bool // show ages instead of times, and shorten names
+}
+
+// columns are few, because the kinds of recipes have few figures in common, and the table must fit 80 columns.
+func (w wording) columns() []render.Column[jobs.Job] {
+	return []render.Column[jobs.Job]{
+		{Name: "path", Cell: func(j jobs.Job) any { return j.Path }},
+		{Name: "kind", Cell: func(j jobs.Job) any { return string(j.Kind) }},
+		{Name: "state", Cell: func(j jobs.Job) any {
+			return render.State{Word: string(j.State), Bad: j.Trouble != "" || j.State == jobs.Unknown}
+		}},
+		{Name: "details", Cell: func(j jobs.Job) any { return w.details(j) }},
+	}
+}
+
+// details lists the figures that apply to a job. It leaves out minor ones that are 0.
+func (w wording) details(j jobs.Job) string {
+	var parts []string
+	add := func(name, value, remark string) {
+		if value != "" {
+			parts = append(parts, name+" "+value+remark)
+		}
+	}
+	switch j.Kind {
+	case layout.Pool:
+		add("backlog", figure(j.Backlog), w.age(j.Oldest))
+		add("running", unlessZero(j.Running), w.age(j.Since))
+		add("done", unlessZero(j.Done), "")
+		add("dead", unlessZero(j.Dead), "")
+		add("workers", figure(j.Workers), "")
+		if leader, known := j.Holders.Get(); !j.Holders.IsZero() && (!known || len(leader) > 0) {
+			add("leader", w.names(j.Holders), "")
+		}
+	case layout.Queue:
+		add("backlog", figure(j.Backlog), w.age(j.Oldest))
+		add("running", unlessZero(j.Running), w.age(j.Since))
+		add("delayed", unlessZero(j.Delayed), "")
+		add("dead", unlessZero(j.Dead), "")
+		add("workers", figure(j.Workers), "")
+	case layout.Lock, layout.Election:
+		add(holderNoun(j), w.names(j.Holders), w.age(j.Since))
+		add("waiters", unlessZero(j.Waiters), w.age(j.Oldest))
+	case layout.Semaphore:
+		add("permits", number(j.Holders), of(j.Permits))
+		if holders, _ := j.Holders.Get(); len(holders) > 0 {
+			add(holderNoun(j), w.names(j.Holders), w.age(j.Since))
+		}
+		add("waiters", unlessZero(j.Waiters), w.age(j.Oldest))
+	case layout.Barrier:
+		add("members", number(j.Members), of(j.Needed)+w.age(j.Since)+w.age(j.Oldest)+w.examples(j.Members))
+	case layout.Latch:
+		add("hits", figure(j.Hits), of(j.Needed)+w.age(j.Since))
+	case layout.Group, layout.Shards:
+		add("keys", figure(j.Keys), "")
+		add("members", number(j.Members), w.examples(j.Members))
+	case layout.Once:
+		add("last success", w.success(j), "")
+		add("first try", w.moment(j.Tried), "")
+		add("locks", strings.Join(j.Locks, " "), "")
+	}
+	if j.State == jobs.Blocked {
+		parts = append(parts, "no session owns the first znode")
+	}
+	return cmp.Or(strings.Join(parts, ", "), "-")
+}
+
+func holderNoun(j jobs.Job) string {
+	holders, _ := j.Holders.Get()
+	switch {
+	case j.Kind == layout.Election:
+		return "leader"
+	case len(holders) > 1:
+		return "holders"
+	}
+	return "holder"
+}
+
+// show returns "" for a figure that does not apply, and "-" for an unknown one.
+func show[T any](f jobs.Figure[T], text func(T) string) string {
+	value, known := f.Get()
+	switch {
+	case f.IsZero():
+		return ""
+	case !known:
+		return "-"
+	}
+	return text(value)
+}
+
+func figure(f jobs.Figure[int]) string { return show(f, strconv.Itoa) }
+
+func unlessZero(f jobs.Figure[int]) string {
+	if n, known := f.Get(); known && n == 0 {
+		return ""
+	}
+	return figure(f)
+}
+
+func number(f jobs.Figure[[]jobs.Client]) string {
+	return show(f, func(all []jobs.Client) string { return strconv.Itoa(len(all)) })
+}
+
+func of(total jobs.Figure[int]) string {
+	if total.IsZero() {
+		return ""
+	}
+	return " of " + figure(total)
+}
+
+// A line has room for a few names. JSON has all.
+const (
+	namesShown = 3
+	nameWidth  = 32
+)
+
+func (w wording) names(f jobs.Figure[[]jobs.Client]) string {
+	return show(f, func(all []jobs.Client) string {
+		var names []string
+		for _, c := range all[:min(len(all), namesShown)] {
+			names = append(names, w.name(cmp.Or(c.Who, c.Session, "(unnamed)")))
+		}
+		if more := len(all) - len(names); more > 0 {
+			names = append(names, fmt.Sprint("+", more))
+		}
+		return strings.Join(names, " ")
+	})
+}
+
+func (w wording) name(who string) string {
+	if w.terminal && render.Width(who) > nameWidth {
+		return render.Truncate(who, nameWidth-1) + "…"
+	}
+	return who
+}
+
+func (w wording) examples(f jobs.Figure[[]jobs.Client]) string {
+	if all, _ := f.Get(); len(all) == 0 {
+		return ""
+	}
+	return ": " + w.names(f)
+}
+
+// exactTime is the format of times in a pipe, as in the cells of every table.
+const exactTime = "2006-01-02T15:04:05.000Z"
+
+// age returns a remark on the age of the oldest client or item.
+func (w wording) age(f jobs.Figure[time.Time]) string {
+	if f.IsZero() {
+		return ""
+	}
+	return " (" + show(f, func(t time.Time) string {
+		if w.terminal {
+			return shortAge(w.now.Sub(t))
+		}
+		return "since " + t.Format(exactTime)
+	}) + ")"
+}
+
+func (w wording) moment(f jobs.Figure[time.Time]) string {
+	return show(f, func(t time.Time) string {
+		if w.terminal {
+			return shortAge(w.now.Sub(t)) + " ago"
+		}
+		return t.Format(exactTime)
+	})
+}
+
+func (w wording) success(j jobs.Job) string {
+	switch {
+	case j.Success.IsZero() && !j.Tried.IsZero():
+		return "never"
+	case j.By == "":
+		return w.moment(j.Success)
+	}
+	return w.moment(j.Success) + " by " + w.name(j.By)
+}
+
+// shortAge formats d in its largest unit. The clock of the servers may be ahead of this one.
+func shortAge(d time.Duration) string {
+	const day = 24 * time.Hour
+	switch {
+	case d < time.Minute:
+		return fmt.Sprintf("%ds", max(d, 0)/time.Second)
+	case d < time.Hour:
+		return fmt.Sprintf("%dm", d/time.Minute)
+	case d < 2*day:
+		return fmt.Sprintf("%dh", d/time.Hour)
+	}
+	return fmt.Sprintf("%dd", d/day)
+}

@@ -1,0 +1,87 @@
+import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.framework.recipes.barriers.DistributedDoubleBarrier;
+import org.apache.curator.framework.recipes.leader.LeaderLatch;
+import org.apache.curator.framework.recipes.locks.InterProcessMutex;
+import org.apache.curator.framework.recipes.locks.InterProcessReadWriteLock;
+import org.apache.curator.framework.recipes.locks.InterProcessSemaphoreV2;
+import org.apache.curator.framework.recipes.nodes.GroupMember;
+import org.apache.curator.framework.recipes.queue.DistributedDelayQueue;
+import org.apache.curator.framework.recipes.queue.DistributedIdQueue;
+import org.apache.curator.framework.recipes.queue.DistributedPriorityQueue;
+import org.apache.curator.framework.recipes.queue.QueueBuilder;
+import org.apache.curator.framework.recipes.queue.QueueSerializer;
+import org.apache.curator.framework.recipes.queue.SimpleDistributedQueue;
+
+/**
+ * Uses each recipe of Curator below /status/curator, until stdin ends.
+ *
+ * <pre>java Busy HOST:PORT,HOST:PORT</pre>
+ */
+public final class Busy {
+    private static final String ROOT = "/status/curator/";
+
+    public static void main(String[] args) throws Exception {
+        CuratorFramework c = Peer.connect(CuratorFrameworkFactory.builder().connectString(args[0]).defaultData("c".getBytes()), 30_000);
+
+        new InterProcessMutex(c, ROOT + "lock").acquire();
+        blocks(() -> {
+            new InterProcessMutex(c, ROOT + "lock").acquire();
+            return null;
+        });
+
+        new InterProcessReadWriteLock(c, ROOT + "rw").readLock().acquire();
+        new InterProcessReadWriteLock(c, ROOT + "rw").readLock().acquire();
+
+        LeaderLatch leader = new LeaderLatch(c, ROOT + "election", "c1");
+        leader.start();
+        leader.await();
+        new LeaderLatch(c, ROOT + "election", "c2").start();
+
+        new InterProcessSemaphoreV2(c, ROOT + "semaphore", 2).acquire(2);
+        blocks(() -> new InterProcessSemaphoreV2(c, ROOT + "semaphore", 2).acquire());
+
+        blocks(() -> {
+            new DistributedDoubleBarrier(c, ROOT + "barrier", 2).enter();
+            return null;
+        });
+
+        new GroupMember(c, ROOT + "group", "c1").start();
+
+        new SimpleDistributedQueue(c, ROOT + "simple").offer(new byte[1]);
+        DistributedPriorityQueue<String> priority = queue(c, "priority").buildPriorityQueue(0);
+        priority.start();
+        priority.put("one", -5);
+        DistributedIdQueue<String> id = queue(c, "id").buildIdQueue();
+        id.start();
+        id.put("one", "cafe");
+        DistributedDelayQueue<String> delay = queue(c, "delay").buildDelayQueue();
+        delay.start();
+        delay.put("due", System.currentTimeMillis());
+        delay.put("later", System.currentTimeMillis() + 3_600_000);
+
+        System.out.println("busy");
+        while (System.in.read() >= 0) {}
+        Runtime.getRuntime().halt(0); // the threads wait for ever
+    }
+
+    private static void blocks(Callable<Object> call) {
+        new Thread(new FutureTask<>(call)).start();
+    }
+
+    private static QueueBuilder<String> queue(CuratorFramework c, String name) {
+        return QueueBuilder.builder(c, null, new QueueSerializer<String>() {
+            @Override
+            public byte[] serialize(String item) {
+                return item.getBytes();
+            }
+
+            @Override
+            public String deserialize(byte[] bytes) {
+                return new String(bytes);
+            }
+        }, ROOT + name);
+    }
+}
