@@ -27,6 +27,9 @@ func (a *App) ConfigureAsJava(cfg *ops.Config, files ...string) error {
 	if conn.MaxBuffer > ops.MaxRequest { // in Java, a smaller one limits only replies
 		cfg.MaxBuffer = conn.MaxBuffer
 	}
+	if conn.SetACL {
+		client.Warnings = append(client.Warnings, "zookeeper.set.acl: no effect, as in Kafka's shell: give 'create' an ACL")
+	}
 	if cfg.TLS, err = javaTLS(client, cfg.TLS); err != nil {
 		return javaFailure(err)
 	}
@@ -96,12 +99,19 @@ func javaTLS(client *javaconf.Client, usual *ops.TLS) (*ops.TLS, error) {
 	if err != nil {
 		return nil, err
 	}
-	c, err := tlsWithoutFiles(config.TLS{Versions: t.Versions, Ciphers: t.Ciphers})
+	limits, err := tlsWithoutFiles(config.TLS{Versions: t.Versions, Ciphers: t.Ciphers})
 	if err != nil {
 		return nil, err
 	}
+	c := &ops.TLS{}
 	if !on { // a variable of zooctl has turned TLS on
-		c.Roots, c.Certificate, c.ServerName = usual.Roots, usual.Certificate, usual.ServerName
+		*c = *usual
+	}
+	if t.Versions != "" {
+		c.Versions = limits.Versions
+	}
+	if t.Ciphers != "" {
+		c.Ciphers = limits.Ciphers
 	}
 	if t.AnyName {
 		c.ServerName = "*"

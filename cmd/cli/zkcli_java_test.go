@@ -1,10 +1,14 @@
 package cli
 
 import (
+	"crypto/tls"
 	"os"
 	"path/filepath"
+	"reflect"
 	"strings"
 	"testing"
+
+	"github.com/zooctl/zooctl/ops"
 )
 
 func TestEverySpellingOfAPropertyTurnsTLSOn(t *testing.T) {
@@ -39,5 +43,21 @@ func TestEverySpellingOfAPropertyTurnsTLSOn(t *testing.T) {
 		if got != want {
 			t.Errorf("%q: %s (%v), want %s", text, got, err, want)
 		}
+	}
+}
+
+func TestJavasSettingsAddToThoseOfZooctl(t *testing.T) {
+	jaas := filepath.Join(t.TempDir(), "jaas.conf")
+	if err := os.WriteFile(jaas, []byte("Client { a.DigestLoginModule required username=ann password=pw; };"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	env := map[string]string{"JAVA_TOOL_OPTIONS": "-Dzookeeper.ssl.hostnameVerification=false -Djava.security.auth.login.config='" + jaas + "'"}
+	a := App{Shell: &ShellState{Getenv: func(name string) string { return env[name] }}}
+	digest := ops.Auth{Scheme: "digest", Data: []byte("bob:pw")}
+	versions := []uint16{tls.VersionTLS13}
+	cfg := ops.Config{TLS: &ops.TLS{Versions: versions}, Auth: []ops.Auth{{Scheme: "sasl", Data: []byte("eve:pw")}, digest}}
+	want := ops.Config{TLS: &ops.TLS{Versions: versions, ServerName: "*"}, Auth: []ops.Auth{digest, {Scheme: "sasl", Data: []byte("ann:pw")}}}
+	if err := a.ConfigureAsJava(&cfg); err != nil || !reflect.DeepEqual(cfg, want) {
+		t.Errorf("%+v, %q, %v", cfg.TLS, cfg.Auth, err)
 	}
 }

@@ -100,7 +100,7 @@ func TestBothSpellingsGiveTheSameTLS(t *testing.T) {
 	} {
 		flags := "-D" + strings.ReplaceAll(text, "\n", " -D")
 		for _, w := range []world{
-			{"from": text}, {"from": "# flags\n-Xmx1g\n" + flags}, {"from": "export CLIENT_JVMFLAGS=\"\n" + flags + "\""}, {"from": "KAFKA_OPTS=" + flags},
+			{"from": "# or set KAFKA_OPTS=…\n" + text}, {"from": "-Xmx1g # old Macs\r" + flags}, {"from": "# flags\n-Xmx1g\n" + flags}, {"from": "export CLIENT_JVMFLAGS=\"\n" + flags + "\""}, {"from": "KAFKA_OPTS=" + flags},
 			{"$CLIENT_JVMFLAGS": flags}, {"$KAFKA_OPTS": flags}, {"$JAVA_TOOL_OPTIONS": flags}, {"$JVMFLAGS": "@f", "f": flags},
 		} {
 			if got := w.must(t); !got.Secure || got.TLS != want || got.Warnings != nil {

@@ -40,7 +40,7 @@ type jaasFile struct {
 	sections []section
 }
 
-// text reads a file. by is the setting that names it, if any.
+// text reads a file, with the line ends of Unix. by is the setting that names it, if any.
 func (l *Loader) text(file string, by Setting) (string, error) {
 	text, err := l.Read(file)
 	if err != nil {
@@ -54,7 +54,8 @@ func (l *Loader) text(file string, by Setting) (string, error) {
 	if strings.Contains(text, "\x00") {
 		return "", &Error{File: file, Reason: "not a text file: it has NUL bytes; if it is UTF-16, save it as UTF-8"}
 	}
-	return strings.TrimPrefix(text, "\ufeff"), nil
+	text = strings.TrimPrefix(text, "\ufeff")
+	return strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(text), nil
 }
 
 // AddProperties adds a properties file.

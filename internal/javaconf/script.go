@@ -10,10 +10,15 @@ import (
 
 // isScript reports whether text assigns a variable with JVM flags, as java.env and zookeeper-env.sh do.
 func isScript(text string) bool {
-	for _, word := range strings.Fields(text) {
-		name, _, assigns := strings.Cut(word, "=")
-		if assigns && holdsFlags(strings.TrimSuffix(name, "+")) {
-			return true
+	for line := range strings.Lines(text) {
+		for word := range strings.FieldsSeq(line) {
+			if word[0] == '#' || word[0] == '!' { // a comment, also in a properties file
+				break
+			}
+			name, _, assigns := strings.Cut(word, "=")
+			if assigns && holdsFlags(strings.TrimSuffix(name, "+")) {
+				return true
+			}
 		}
 	}
 	return false
