@@ -100,19 +100,17 @@ func (f *finder) choose(path string, children []string) []string {
 	return chosen
 }
 
-// lookBeside finds the records and folders that a recipe at root keeps in its siblings. It reports whether there
-// are any: the path of an idle lock may not exist.
-func (f *finder) lookBeside(ctx context.Context, root string) (found bool, err error) {
+// lookBeside finds the records and folders that a recipe at root keeps in its siblings.
+func (f *finder) lookBeside(ctx context.Context, root string) error {
 	paths, err := f.siblings(ctx, root)
 	if err != nil {
-		return false, err
+		return err
 	}
 	all, err := f.conn.ReadAll(ctx, paths, ops.Want{Children: true})
 	for i, sibling := range all {
 		if errors.Is(sibling.Err, ops.ErrNoNode) {
 			continue
 		}
-		found = true
 		if sibling.Err != nil {
 			f.unread = append(f.unread, &ops.Error{Op: "status", Path: paths[i], Err: sibling.Err})
 		}
@@ -120,7 +118,7 @@ func (f *finder) lookBeside(ctx context.Context, root string) (found bool, err e
 			f.places[place{stem, kind}] = true
 		}
 	}
-	return found, err
+	return err
 }
 
 // siblings returns the paths that may belong to a recipe at root.

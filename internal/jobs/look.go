@@ -32,16 +32,19 @@ func Look(ctx context.Context, conn *ops.Conn, root string, limit time.Duration)
 		return nil, err
 	}
 	f := finder{conn: conn, places: make(map[place]bool)}
-	hasSiblings, err := f.lookBeside(ctx, root)
-	if err != nil {
+	if err := f.lookBeside(ctx, root); err != nil {
 		return nil, err
 	}
-	if err := f.walk(ctx, root); err != nil && !(hasSiblings && errors.Is(err, ops.ErrNoNode)) {
-		return nil, err
+	missing := f.walk(ctx, root)
+	if missing != nil && !errors.Is(missing, ops.ErrNoNode) {
+		return nil, missing
 	}
 	report := &Report{Unread: f.unread}
 	if err := report.read(ctx, conn, slices.Collect(maps.Keys(f.places))); err != nil {
 		return nil, err
+	}
+	if missing != nil && len(report.Jobs) == 0 && len(report.Unread) == 0 { // an idle lock may have only its records
+		return nil, missing
 	}
 	report.Time = time.Now()
 	report.tidy()
