@@ -42,7 +42,7 @@ type serverAnswer struct {
 }
 
 func newAdmin(a *cli.App) *cobra.Command {
-	var p ports
+	var p sources
 	cmd := &cobra.Command{
 		Use:   "admin WORD",
 		Short: "Ask servers a four-letter word or a command of the AdminServer",

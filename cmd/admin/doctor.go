@@ -12,7 +12,6 @@ import (
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/doctor"
-	"github.com/zooctl/zooctl/ops/health"
 	"github.com/zooctl/zooctl/ops/plaintext"
 	"github.com/zooctl/zooctl/recipes"
 )
@@ -21,7 +20,7 @@ import (
 type doctorFlags struct {
 	deep                      bool
 	explain, baseline, whatIf string
-	ports                     ports
+	sources                   sources
 }
 
 func newDoctor(a *cli.App) *cobra.Command {
@@ -36,10 +35,10 @@ The exit status is 0 if nothing is worse than "info", and 1 otherwise.
 
 --baseline takes the output of an earlier run with -o json, and leaves out what that has
 found. --whatif lose=leader says what would follow from the loss of a server: leader, or
-addresses or numbers of servers, separated by commas; the exit status is 1 if the ensemble
-would stop.
+hosts, addresses or ids of servers, separated by commas. The answer is "goes on", with exit
+status 0; or "stops" or "cannot tell", with 1.
 
-` + portsHelp + ` Doctor names the rules that it could not check.`,
+` + sourcesHelp + ` Doctor names the rules that it could not check.`,
 		Example: `  zooctl doctor --context prod -o json > known.json
   zooctl doctor --context prod --baseline known.json`,
 		GroupID:           cli.GroupHealth,
@@ -55,7 +54,7 @@ would stop.
 				return err
 			}
 			lose, ok := strings.CutPrefix(flags.whatIf, "lose=")
-			if !ok && flags.whatIf != "" {
+			if (!ok || lose == "") && flags.whatIf != "" {
 				return cli.Misused(cmd, "--whatif: %q is not lose=SERVER", flags.whatIf)
 			}
 			ctx, cancel := a.WithTimeout(cmd.Context())
@@ -64,7 +63,10 @@ would stop.
 			if err != nil {
 				return err
 			}
-			servers := doctor.Ask(ctx, health.Config{Ensemble: cfg, AdminPort: int(flags.ports.admin), MetricsPort: int(flags.ports.metrics)}, flags.deep)
+			servers := doctor.Ask(ctx, flags.sources.config(cfg), flags.deep)
+			if ctx.Err() != nil && lose != "" {
+				return context.Cause(ctx) // servers that were cut short are not down
+			}
 			if lose != "" {
 				return whatIf(a, cmd, servers, lose)
 			}
@@ -80,14 +82,14 @@ would stop.
 	f.StringVar(&flags.explain, "explain", "", "explain `RULE`, and examine nothing")
 	f.StringVar(&flags.baseline, "baseline", "", "omit the findings of an earlier run, saved as JSON in `FILE`")
 	f.StringVar(&flags.whatIf, "whatif", "", "say what would follow from a loss: `lose=SERVER`")
-	flags.ports.flags(f)
+	flags.sources.flags(f)
 	return cmd
 }
 
 // runDoctor examines the tree and the servers. If no session can be opened, it examines only the servers.
 func runDoctor(a *cli.App, cmd *cobra.Command, servers *doctor.Servers, o doctor.Options) error {
 	if err := noneServes(servers.Sample); err != nil { // no session can be opened
-		return cmp.Or(showReport(a, doctor.ExamineServers(servers, o)), err)
+		return cmp.Or(showReport(a, doctor.ExamineServers(servers, o), false), err)
 	}
 	connected := false
 	err := a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
@@ -96,12 +98,12 @@ func runDoctor(a *cli.App, cmd *cobra.Command, servers *doctor.Servers, o doctor
 		if report == nil {
 			return err
 		}
-		return cmp.Or(showReport(a, report), err, cli.Exit(min(int(report.Worst()), 1)))
+		return cmp.Or(showReport(a, report, err == nil), err, cli.Exit(min(int(report.Worst()), 1)))
 	})
 	if connected || err == nil {
 		return err
 	}
-	return cmp.Or(showReport(a, doctor.ExamineServers(servers, o)), err)
+	return cmp.Or(showReport(a, doctor.ExamineServers(servers, o), false), err)
 }
 
 // maxReport limits the saved output of an earlier run, in bytes.

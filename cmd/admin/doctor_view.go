@@ -14,10 +14,8 @@ import (
 // maxFindingsShown is the number of findings per rule in text output. JSON and YAML have all.
 const maxFindingsShown = 10
 
-func showReport(a *cli.App, r *doctor.Report) error {
-	for _, u := range r.Unchecked {
-		a.Notice(fmt.Sprintf("not checked on %s: %s; no answer to %s: %s", strings.Join(u.Servers, ", "), strings.Join(u.Rules, ", "), strings.Join(u.Words, ", "), u.Why))
-	}
+// showReport prints the findings, and the rules that were not checked. whole says that all znodes were read.
+func showReport(a *cli.App, r *doctor.Report, whole bool) error {
 	shown, hidden := make(map[string]int), make(map[string]int)
 	var rows []doctor.Finding
 	for _, f := range r.Findings {
@@ -29,19 +27,75 @@ func showReport(a *cli.App, r *doctor.Report) error {
 		}
 		hidden[f.Rule] += f.More
 	}
-	if err := a.Print(render.Listed[doctor.Finding]{Value: r, Table: render.Table[doctor.Finding]{Rows: render.Rows(rows), Columns: findingColumns}}); err != nil {
-		return err
-	}
+	var notes []string
 	for _, f := range rows {
 		if n := hidden[f.Rule]; n > 0 {
-			a.Notice(fmt.Sprintf("%d more of %s", n, f.Rule))
+			notes = append(notes, fmt.Sprintf("%d more of %s", n, f.Rule))
 			delete(hidden, f.Rule)
 		}
 	}
-	if len(rows) == 0 {
-		a.Notice(fmt.Sprintf("nothing found in %d znodes", r.Znodes))
+	for _, u := range r.Unchecked {
+		notes = append(notes, uncheckedText(u))
+	}
+	table := render.Table[doctor.Finding]{Rows: render.Rows(rows), Columns: findingColumns}
+	if forPeople(a) {
+		views := []render.View{render.Text{Text: sentence(conclusion(r, whole))}}
+		if len(rows) > 0 {
+			views = append(views, table)
+		}
+		return printWithNotes(a, render.Parts{Value: r, Views: views}, notes)
+	}
+	if err := a.Print(render.Listed[doctor.Finding]{Value: r, Table: table}); err != nil {
+		return err
+	}
+	if len(rows) == 0 && whole {
+		notes = append(notes, fmt.Sprintf("nothing found in %d znodes", r.Znodes))
+	}
+	for _, note := range notes {
+		a.Notice(note)
 	}
 	return nil
+}
+
+func uncheckedText(u doctor.Unchecked) string {
+	why := u.Why
+	if len(u.Words) > 0 {
+		why = fmt.Sprintf("no answer to %s: %s", strings.Join(u.Words, ", "), why)
+	}
+	return fmt.Sprintf("not checked on %s: %s; %s", strings.Join(u.Servers, ", "), strings.Join(u.Rules, ", "), why)
+}
+
+// conclusion sums up a report.
+func conclusion(r *doctor.Report, whole bool) string {
+	counts := make(map[doctor.Severity]int)
+	for _, f := range r.Findings {
+		counts[f.Severity] += 1 + f.More
+	}
+	var found []string
+	for _, kind := range []struct {
+		severity doctor.Severity
+		noun     string
+	}{{doctor.Critical, "critical problem"}, {doctor.Warning, "warning"}} {
+		if n := counts[kind.severity]; n > 0 {
+			found = append(found, counted(n, kind.noun))
+		}
+	}
+	if len(found) == 0 {
+		found = []string{"no problems"}
+	}
+	text := fmt.Sprintf("doctor found %s in the servers and %s", strings.Join(found, " and "), counted(r.Znodes, "znode"))
+	if n := counts[doctor.Info]; n > 0 {
+		text += ", and has " + counted(n, "note")
+	}
+	switch {
+	case !whole && r.Znodes == 0 && len(r.Findings) == 0:
+		return "doctor could not examine the ensemble"
+	case !whole:
+		return text + "; it could not read all znodes"
+	case len(r.Unchecked) > 0:
+		return text + "; some rules were not checked"
+	}
+	return text
 }
 
 var findingColumns = []render.Column[doctor.Finding]{

@@ -2,6 +2,7 @@ package admin
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -11,33 +12,78 @@ import (
 	"github.com/zooctl/zooctl/ops/doctor"
 )
 
-// whatIf says what follows from the loss of servers. It fails if the ensemble would stop.
+// whatIf says what follows from the loss of servers. It fails unless writes are certain to go on.
 func whatIf(a *cli.App, cmd *cobra.Command, servers *doctor.Servers, lose string) error {
 	l, err := servers.Lost(lose)
 	if err != nil {
 		return cli.Misused(cmd, "--whatif: %v", err)
 	}
-	if l.Assumed {
-		a.Notice("the servers do not list their members, which needs ZooKeeper 3.5; assuming that the named servers are all")
+	fields := []render.Field{
+		{Name: "lost", Value: strings.Join(l.Lost, ", ")},
+		{Name: "writes", Value: writesAfter(l)},
+		{Name: "clients", Value: clientsAfter(l)},
+		{Name: "sessions", Value: sessionsAfter(l)},
+		{Name: "answer", Value: l.Answer},
 	}
-	writes := fmt.Sprintf("go on with %d of %d voting servers; the ensemble can lose %d more", l.Left, l.Voters, l.Spare)
-	if !l.Serves {
-		writes = fmt.Sprintf("stop: %d of %d voting servers would be left, and it takes %d", l.Left, l.Voters, l.Voters/2+1)
-	} else if l.Elects {
-		writes = "wait for the election of a leader, then " + writes
+	notes := slices.Clone(l.Gaps)
+	if slices.Contains(l.Unknown, "expiring") && !slices.Contains(l.Unknown, "voters") {
+		notes = append(notes, "not checked: clients and sessions, which need cons and conf from every server")
 	}
-	clients := fmt.Sprintf("%d reconnect to other servers, which have %d", l.Moving, l.Stay)
-	sessions := "none is too short to survive it"
-	if n := len(l.Expiring); n > 0 {
-		sessions = fmt.Sprintf("%d may expire, as their timeouts are short: %s", n, strings.Join(l.Expiring[:min(n, maxFindingsShown)], ", "))
+	if forPeople(a) {
+		views := []render.View{render.Text{Text: sentence(lossText(l))}, render.Record{Fields: fields[1:4]}}
+		err = printWithNotes(a, render.Parts{Value: l, Views: views}, notes)
+	} else {
+		for _, note := range notes {
+			a.Notice(note)
+		}
+		err = a.Print(render.Record{Value: l, Fields: fields})
 	}
-	if err := a.Print(render.Record{Value: l, Fields: []render.Field{
-		{Name: "lost", Value: strings.Join(l.Lost, ", ")}, {Name: "writes", Value: writes}, {Name: "clients", Value: clients}, {Name: "sessions", Value: sessions},
-	}}); err != nil {
+	if err != nil || l.Serves {
 		return err
 	}
-	if !l.Serves {
-		return cli.Exit(1)
+	return cli.Exit(1)
+}
+
+// lossText is the answer as a sentence.
+func lossText(l *doctor.Loss) string {
+	without := "without " + strings.Join(l.Lost, ", ")
+	if l.Answer == doctor.CannotTell {
+		return "doctor cannot tell whether the ensemble goes on " + without
 	}
-	return nil
+	return "the ensemble " + l.Answer + " " + without
+}
+
+func writesAfter(l *doctor.Loss) string {
+	switch {
+	case l.Answer == doctor.Stops:
+		return "stop: " + l.Why
+	case l.Answer == doctor.CannotTell:
+		return "cannot tell: " + l.Why
+	case l.Elects:
+		return "wait for the election of a leader, then go on with " + l.Why
+	case slices.Contains(l.Unknown, "elects"):
+		return "may wait for the election of a leader, then go on with " + l.Why
+	}
+	return "go on with " + l.Why
+}
+
+func sessionsAfter(l *doctor.Loss) string {
+	n := len(l.Expiring)
+	switch {
+	case n > 0:
+		return fmt.Sprintf("%d may expire, as their timeouts are short: %s", n, strings.Join(l.Expiring[:min(n, maxFindingsShown)], ", "))
+	case slices.Contains(l.Unknown, "expiring"):
+		return "-"
+	}
+	return "none is too short to survive it"
+}
+
+func clientsAfter(l *doctor.Loss) string {
+	switch {
+	case slices.Contains(l.Unknown, "moving"):
+		return "-"
+	case slices.Contains(l.Unknown, "stay"):
+		return fmt.Sprintf("%d reconnect to other servers", l.Moving)
+	}
+	return fmt.Sprintf("%d reconnect to other servers, which have %d", l.Moving, l.Stay)
 }

@@ -13,6 +13,10 @@ type healthJSON struct {
 	Troubles []troubleJSON `json:"troubles"`
 	Time     time.Time     `json:"time"`
 	Servers  []serverJSON  `json:"servers"`
+	Voters   *int          `json:"voters"` // these three are nil if they are unknown
+	InSync   *int          `json:"in_sync"`
+	Unasked  *int          `json:"unasked"`
+	Gaps     []string      `json:"gaps"`
 }
 
 type troubleJSON struct {
@@ -26,7 +30,7 @@ type serverJSON struct {
 	Server  string             `json:"server"`
 	Serves  bool               `json:"serves"`
 	Error   string             `json:"error,omitempty"`
-	ID      int64              `json:"id,omitempty"`
+	ID      *int64             `json:"id,omitempty"`
 	Role    string             `json:"role,omitempty"`
 	Version string             `json:"version,omitempty"`
 	Zxid    string             `json:"zxid,omitempty"`
@@ -34,17 +38,28 @@ type serverJSON struct {
 	Synced  float64            `json:"sync_ms,omitempty"`
 	Metrics map[string]float64 `json:"metrics"`
 	Unseen  map[string]string  `json:"unseen,omitempty"`
+	Aliases []string           `json:"aliases,omitempty"`
+	Behind  []int64            `json:"behind,omitempty"`
 }
 
-func healthOf(s *health.Sample, v health.Verdict) healthJSON {
-	h := healthJSON{Verdict: v.Level.String(), Troubles: []troubleJSON{}, Time: s.Time.UTC()}
+func healthOf(s *health.Picture, v health.Verdict) healthJSON {
+	h := healthJSON{Verdict: v.Level.String(), Troubles: []troubleJSON{}, Time: s.Time.UTC(), Gaps: append([]string{}, s.Gaps()...)}
+	if s.Census != nil && !s.Assumed {
+		h.Voters, h.Unasked = new(len(s.Census.Voters)), new(s.Unasked())
+	}
+	if n, known := inSync(s); known {
+		h.InSync = &n
+	}
 	for _, t := range v.Troubles {
 		h.Troubles = append(h.Troubles, troubleJSON{t.Level.String(), t.Server, t.What})
 	}
 	for _, x := range s.Servers {
 		j := serverJSON{
-			Server: x.Address, Serves: x.Err == nil, ID: x.ID, Role: string(x.Role), Version: x.Version,
-			Opened: millis(x.Opened), Synced: millis(x.Synced), Metrics: x.Metrics,
+			Server: x.Address, Serves: x.Err == nil, Role: string(x.Role), Version: x.Version,
+			Opened: millis(x.Opened), Synced: millis(x.Synced), Metrics: x.Metrics, Aliases: x.Aliases, Behind: x.Behind,
+		}
+		if id, known := idOf(x); known {
+			j.ID = &id
 		}
 		if x.Err != nil {
 			j.Error = x.Err.Error()

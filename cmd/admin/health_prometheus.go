@@ -1,10 +1,7 @@
 package admin
 
 import (
-	"fmt"
-	"strconv"
-	"strings"
-
+	"github.com/zooctl/zooctl/cmd/internal/monitoring"
 	"github.com/zooctl/zooctl/ops/health"
 )
 
@@ -24,41 +21,54 @@ var exported = []struct {
 	{"fsync_seconds", "gauge", "Average time of an fsync since the server has started.", health.AvgFsync, 1e-3},
 }
 
-// labelValue escapes the three characters that are special in a Prometheus label.
-var labelValue = strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", `\n`)
-
-// metricsOf writes a sample as Prometheus reads it.
-func metricsOf(s *health.Sample, v health.Verdict) string {
-	var b strings.Builder
-	head := func(name, kind, help string) {
-		fmt.Fprintf(&b, "# HELP zooctl_%s %s\n# TYPE zooctl_%s %s\n", name, help, name, kind)
-	}
-	row := func(name string, x *health.Server, more string, value float64) {
-		fmt.Fprintf(&b, "zooctl_%s{server=\"%s\"%s} %s\n", name, labelValue.Replace(x.Address), more, strconv.FormatFloat(value, 'g', -1, 64))
-	}
-	head("health", "gauge", "0 for a healthy ensemble, 1 for a degraded one, 2 for one that is down.")
-	fmt.Fprintf(&b, "zooctl_health %d\n", v.Level)
-	head("up", "gauge", "1 if the server opens sessions.")
-	for i := range s.Servers {
-		up := 0.0
-		if s.Servers[i].Err == nil {
-			up = 1
-		}
-		row("up", &s.Servers[i], "", up)
-	}
-	head("role", "gauge", "1 for the role that the server has.")
-	for i := range s.Servers {
-		if x := &s.Servers[i]; x.Role != "" {
-			row("role", x, fmt.Sprintf(`,role="%s"`, labelValue.Replace(string(x.Role))), 1)
+// metricsOf writes a picture as Prometheus reads it. A figure that is unknown has no row.
+func metricsOf(p *health.Picture, v health.Verdict) string {
+	var m monitoring.Metrics
+	m.Head("health", "gauge", "0 for a healthy ensemble, 1 for a degraded one, 2 for one that is down, 3 if that is unknown.")
+	m.Row("health", float64(v.Level))
+	quorumMetrics(&m, p)
+	m.Head("up", "gauge", "1 if the server opens sessions.")
+	for _, x := range p.Servers {
+		switch {
+		case x.Err == nil:
+			m.Row("up", 1, "server", x.Address)
+		case !x.Unknown():
+			m.Row("up", 0, "server", x.Address)
 		}
 	}
-	for _, m := range exported {
-		head(m.name, m.kind, m.help)
-		for i := range s.Servers {
-			if value, ok := s.Servers[i].Metrics[m.metric]; ok {
-				row(m.name, &s.Servers[i], "", value*m.unit)
+	m.Head("role", "gauge", "1 for the role that the server has.")
+	for _, x := range p.Servers {
+		if x.Role != "" {
+			m.Row("role", 1, "server", x.Address, "role", string(x.Role))
+		}
+	}
+	m.Head("unseen", "gauge", "1 for what the server was asked and did not tell.")
+	for _, x := range p.Servers {
+		for _, u := range x.Unseen {
+			m.Row("unseen", 1, "server", x.Address, "what", u.What)
+		}
+	}
+	for _, e := range exported {
+		m.Head(e.name, e.kind, e.help)
+		for _, x := range p.Servers {
+			if value, ok := x.Metrics[e.metric]; ok {
+				m.Row(e.name, value*e.unit, "server", x.Address)
 			}
 		}
 	}
-	return b.String()
+	return m.String()
+}
+
+func quorumMetrics(m *monitoring.Metrics, p *health.Picture) {
+	if p.Census == nil || p.Assumed {
+		return
+	}
+	m.Head("unasked_servers", "gauge", "Members of the ensemble that were not asked.")
+	m.Row("unasked_servers", float64(p.Unasked()))
+	m.Head("voters", "gauge", "Members that vote.")
+	m.Row("voters", float64(len(p.Census.Voters)))
+	if n, known := inSync(p); known {
+		m.Head("voters_in_sync", "gauge", "Members that vote and are in sync.")
+		m.Row("voters_in_sync", float64(n))
+	}
 }

@@ -9,16 +9,17 @@ import (
 	"github.com/prometheus/common/expfmt"
 	"github.com/prometheus/common/model"
 
+	"github.com/zooctl/zooctl/cmd/internal/monitoring"
 	"github.com/zooctl/zooctl/ops/health"
 )
 
 // sample has a server that tells much, and one with a hostile address that is down.
-func sample() (*health.Sample, health.Verdict) {
+func sample() (*health.Picture, health.Verdict) {
 	s := &health.Sample{Servers: []health.Server{
 		{Address: "zk1:2181", Role: health.Leader, Metrics: health.Metrics{health.Received: 12, health.AvgLatency: 0.5, health.DataSize: 1 << 40, health.AvgFsync: 3}},
 		{Address: "a\"b\\c\nd|e'f g=h:2181", Err: errors.New("connection refused | 'x'=1\nmore"), Metrics: health.Metrics{health.Received: 1}},
 	}}
-	return s, health.Judge(s, nil)
+	return s.Picture(), health.Judge(s, nil)
 }
 
 func TestPrometheusReadsTheMetrics(t *testing.T) {
@@ -46,7 +47,7 @@ var pluginOutput = regexp.MustCompile(`^[^|\n]+ \| ([^ '=|]+=-?[0-9.]+(|s|us|ms|
 
 func TestNagiosReadsTheFigures(t *testing.T) {
 	s, v := sample()
-	if text := summary(s, v) + " | " + performance(s); !pluginOutput.MatchString(text) {
+	if text := monitoring.Plain(summary(s, v)) + " | " + performance(s); !pluginOutput.MatchString(text) {
 		t.Errorf("%q", text)
 	}
 }

@@ -26,10 +26,19 @@ identities that may write /zookeeper/config: the superuser, unless its ACL names
 	}, newReconfigAdd(a), newReconfigRm(a))
 }
 
-const forceUsage = "change the members without asking whether enough of them serve"
+// reconfigFlags say how a change is checked.
+type reconfigFlags struct {
+	force   bool
+	sources sources
+}
+
+func (f *reconfigFlags) add(cmd *cobra.Command) {
+	cmd.Flags().BoolVar(&f.force, "force", false, "change the members without asking whether enough of them serve")
+	f.sources.discoverFlag(cmd.Flags())
+}
 
 // reconfigure makes a change and prints the new members.
-func reconfigure(a *cli.App, cmd *cobra.Command, change *members.Change, force bool) error {
+func reconfigure(a *cli.App, cmd *cobra.Command, change *members.Change, flags reconfigFlags) error {
 	change.OnMessage = a.Notice
 	change.Redial = func(ctx context.Context) (*ops.Conn, error) {
 		cfg, err := a.DialConfig(ctx, 0)
@@ -40,8 +49,8 @@ func reconfigure(a *cli.App, cmd *cobra.Command, change *members.Change, force b
 		return ops.Dial(ctx, cfg)
 	}
 	return onServers(a, cmd, func(ctx context.Context, conn *ops.Conn) error {
-		if !force {
-			m, err := monitor(ctx, a, ports{})
+		if !flags.force {
+			m, err := monitor(ctx, a, flags.sources)
 			if err != nil {
 				return err
 			}
@@ -67,7 +76,7 @@ func reconfigFailure(cmd *cobra.Command, err error) error {
 		return &cli.Failure{Op: name, Path: failed.Path, Err: localcluster.ErrNoNode, Hint: "'zooctl config' lists the servers"}
 	case errors.Is(err, members.ErrNoMajority):
 		temporary := errtext.New(context.DeadlineExceeded, "%v", err)
-		return &cli.Failure{Op: name, Err: temporary, Hint: "start them, or name them in --servers if they run; --force skips the check"}
+		return &cli.Failure{Op: name, Err: temporary, Hint: "start them, or if they run, name them in --servers or add --discover; --force skips the check"}
 	case errors.Is(err, ops.ErrOutcomeUnknown):
 		return &cli.Failure{Op: name, Err: err, Hint: "'zooctl config' shows whether the change was made"}
 	}

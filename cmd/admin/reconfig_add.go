@@ -8,7 +8,7 @@ import (
 )
 
 func newReconfigAdd(a *cli.App) *cobra.Command {
-	var force bool
+	var flags reconfigFlags
 	cmd := &cobra.Command{
 		Use:   "add SERVER…",
 		Short: "Add servers to the ensemble, or change them",
@@ -27,9 +27,9 @@ the new server first: it joins when it is added. Quote the semicolon in a shell.
 					return cli.Misused(cmd, "%v", err)
 				}
 			}
-			return reconfigure(a, cmd, &change, force)
+			return reconfigure(a, cmd, &change, flags)
 		},
 	}
-	cmd.Flags().BoolVar(&force, "force", false, forceUsage)
+	flags.add(cmd)
 	return cmd
 }

@@ -10,7 +10,7 @@ import (
 )
 
 func newReconfigRm(a *cli.App) *cobra.Command {
-	var force bool
+	var flags reconfigFlags
 	cmd := &cobra.Command{
 		Use:   "rm ID…",
 		Short: "Remove servers from the ensemble",
@@ -30,9 +30,9 @@ was removed keeps running without a vote until it is stopped.`,
 				}
 				change.Remove(id)
 			}
-			return reconfigure(a, cmd, &change, force)
+			return reconfigure(a, cmd, &change, flags)
 		},
 	}
-	cmd.Flags().BoolVar(&force, "force", false, forceUsage)
+	flags.add(cmd)
 	return cmd
 }

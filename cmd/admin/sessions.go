@@ -24,23 +24,23 @@ type session struct {
 	Server      string     `json:"server,omitempty"`
 	Since       *time.Time `json:"since,omitempty"`
 	Timeout     int64      `json:"timeout_ms,omitempty"`
-	Requests    int64      `json:"requests"`
-	Outstanding int64      `json:"outstanding"`
+	Requests    number     `json:"requests"`
+	Outstanding number     `json:"outstanding"`
 	LastOp      string     `json:"last_op,omitempty"`
-	Latency     float64    `json:"latency_ms"`
+	Latency     number     `json:"latency_ms"`
 	Ephemerals  []string   `json:"ephemerals"`
 	Watches     []string   `json:"watches"` // nil: its server does not list them
 }
 
 func newSessions(a *cli.App) *cobra.Command {
-	var p ports
+	var p sources
 	cmd := &cobra.Command{
 		Use:   "sessions [SESSION]",
 		Short: "Show which clients are connected where, and what they hold",
 		Long: `Sessions lists the session of each client, with the server that it is connected to and how many
-ephemeral znodes and watches it holds. A session without a client has lost its connection, and
-has not expired yet. With a SESSION it lists the paths that this session holds. They are absolute,
-without regard to a chroot.
+ephemeral znodes and watches it holds. A session without a client is on a server that was not
+asked, or has lost its connection and has not expired yet. With a SESSION it lists the paths that
+this session holds. They are absolute, without regard to a chroot.
 
 It takes the four-letter words cons, dump and wchc, or the AdminServers with --admin-port. Where
 dump is not allowed, sessions finds the owners of ephemeral znodes by reading the tree.`,
@@ -71,6 +71,7 @@ dump is not allowed, sessions finds the owners of ephemeral znodes by reading th
 		},
 	}
 	p.adminFlag(cmd.PersistentFlags())
+	p.discoverFlag(cmd.PersistentFlags())
 	cmd.AddCommand(newSessionsKill(a, &p))
 	return cmd
 }
@@ -88,26 +89,24 @@ func parseSession(cmd *cobra.Command, s string) (int64, error) {
 
 // findSessions asks all servers for their clients, watches and ephemeral znodes. If it has to read the tree,
 // it adds unreadable znodes to hidden.
-func findSessions(ctx context.Context, a *cli.App, p ports, hidden *ops.Failures) ([]session, error) {
+func findSessions(ctx context.Context, a *cli.App, p sources, hidden *ops.Failures) ([]session, error) {
 	m, err := monitor(ctx, a, p)
 	if err != nil {
 		return nil, err
 	}
 	defer m.Close()
-	s := m.Sample(ctx, health.Detail{Clients: true, Holdings: true})
-	if err := noneServes(s); err != nil {
+	s := m.Sample(ctx, health.Detail{Clients: true, Holdings: true}).Picture()
+	if err := noneServes(&s.Sample); err != nil {
 		return nil, err
 	}
 	all := make(map[int64]*session)
 	of := func(id int64) *session {
 		if all[id] == nil {
-			all[id] = &session{Session: sessionID(id), Ephemerals: []string{}, Watches: []string{}}
+			all[id] = &session{Session: sessionID(id), Ephemerals: []string{}, Watches: []string{}, Requests: unreported, Outstanding: unreported, Latency: unreported}
 		}
 		return all[id]
 	}
-	own := make(map[int64]bool)
 	for _, server := range s.Servers {
-		own[server.Session] = true
 		for _, c := range server.Clients {
 			of(c.Session).connect(c, server.Address)
 		}
@@ -124,15 +123,13 @@ func findSessions(ctx context.Context, a *cli.App, p ports, hidden *ops.Failures
 			return nil, err
 		}
 	}
-	if missing(s, "cons") {
-		a.Notice("the servers do not tell the addresses of their clients: --admin-port 8080 asks the AdminServers; or add cons to 4lw.commands.whitelist")
-	}
-	if markUnknownWatches(s, all) {
-		a.Notice("not all servers list their watches: --admin-port 8080 asks the AdminServers; or add wchc to 4lw.commands.whitelist")
+	markUnknownWatches(s, all)
+	for _, note := range clientNotes(s, s) {
+		a.Notice(note)
 	}
 	var found []session
 	for id, x := range all {
-		if id != 0 && !own[id] { // a connection without a session is a four-letter word
+		if s.IsClient(id) {
 			found = append(found, *x)
 		}
 	}
@@ -142,40 +139,27 @@ func findSessions(ctx context.Context, a *cli.App, p ports, hidden *ops.Failures
 	return found, nil
 }
 
-// markUnknownWatches marks the sessions that may be on a server that has not listed its watches. It reports
-// whether there is such a server.
-func markUnknownWatches(s *health.Sample, all map[int64]*session) (some bool) {
-	for _, server := range s.Servers {
-		if !slices.ContainsFunc(server.Unseen, func(u health.Unseen) bool { return u.What == "wchc" }) {
-			continue
-		}
-		some = true
-		for _, x := range all {
-			if len(x.Watches) == 0 && (x.Server == "" || x.Server == server.Address) {
-				x.Watches = nil
-			}
+// markUnknownWatches marks the sessions that may be on a server that has not listed its watches.
+func markUnknownWatches(p *health.Picture, all map[int64]*session) {
+	silent := lacking(p, "wchc")
+	partial := len(silent) > 0 || p.Unasked() > 0 || slices.ContainsFunc(p.Servers, func(x health.Server) bool { return x.Err != nil })
+	for _, x := range all {
+		if len(x.Watches) == 0 && (x.Server == "" && partial || slices.Contains(silent, x.Server)) {
+			x.Watches = nil
 		}
 	}
-	return some
 }
 
 func (s *session) connect(c ops.Client, server string) {
 	s.Client = c.Address
 	s.Server = server
 	s.Timeout = c.Timeout.Milliseconds()
-	s.Requests = c.Received
-	s.Outstanding = c.Outstanding
+	s.Requests = number(c.Received)
+	s.Outstanding = number(c.Outstanding)
 	s.LastOp = c.LastOp
-	s.Latency = millis(c.AvgLatency)
+	s.Latency = number(millis(c.AvgLatency))
 	since := c.Since.UTC()
 	s.Since = &since
-}
-
-// missing reports whether no server has answered a word.
-func missing(s *health.Sample, word string) bool {
-	return !slices.ContainsFunc(s.Servers, func(x health.Server) bool {
-		return x.Err == nil && !slices.ContainsFunc(x.Unseen, func(u health.Unseen) bool { return u.What == word })
-	})
 }
 
 // noneServes returns an error if no server serves clients. It prefers "no quorum" to "down", which explains
@@ -190,10 +174,16 @@ func noneServes(s *health.Sample) error {
 
 // findEphemerals reads the tree, and names the owner of each ephemeral znode.
 func findEphemerals(ctx context.Context, a *cli.App, hidden *ops.Failures, found func(id int64, path string)) error {
-	conn, err := a.Conn(ctx)
+	cfg, err := a.DialConfig(ctx, 0)
 	if err != nil {
 		return err
 	}
+	cfg.Chroot = "" // servers list absolute paths, and sessions hold znodes outside the chroot, too
+	conn, err := ops.Dial(ctx, cfg)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = conn.Close() }() // it holds nothing
 	for v, err := range conn.Scan(ctx, "/", ops.ScanOptions{Stat: true}) {
 		if err != nil {
 			return err
@@ -234,9 +224,19 @@ var sessionColumns = []render.Column[session]{
 		}
 		return render.Span(time.Duration(s.Timeout) * time.Millisecond)
 	}},
-	{Name: "requests", Wide: true, Cell: func(s session) any { return s.Requests }},
+	{Name: "requests", Wide: true, Cell: func(s session) any {
+		if s.Client == "" {
+			return "-"
+		}
+		return int64(s.Requests)
+	}},
 	{Name: "last", Wide: true, Cell: func(s session) any { return orDash(s.LastOp) }},
-	{Name: "latency", Wide: true, Cell: func(s session) any { return fmt.Sprintf("%.1fms", s.Latency) }},
+	{Name: "latency", Wide: true, Cell: func(s session) any {
+		if s.Client == "" {
+			return "-"
+		}
+		return fmt.Sprintf("%.1fms", float64(s.Latency))
+	}},
 }
 
 // held lists the paths that a session holds.

@@ -16,7 +16,7 @@ import (
 // errForeignSession means that the servers do not let one client close the session of another.
 var errForeignSession = fmt.Errorf("%w: these servers let only the client itself end its session", localcluster.ErrNotForEngine)
 
-func newSessionsKill(a *cli.App, p *ports) *cobra.Command {
+func newSessionsKill(a *cli.App, p *sources) *cobra.Command {
 	return &cobra.Command{
 		Use:   "kill SESSION…",
 		Short: "End sessions of other clients on embedded servers",
@@ -79,7 +79,7 @@ func embedded(ctx context.Context, a *cli.App) (*localcluster.Cluster, error) {
 }
 
 // tellClient explains how to end a session that only its own client can close.
-func tellClient(ctx context.Context, cmd *cobra.Command, a *cli.App, p ports, id int64) error {
+func tellClient(ctx context.Context, cmd *cobra.Command, a *cli.App, p sources, id int64) error {
 	all, err := findSessions(ctx, a, p, new(ops.Failures))
 	if err != nil {
 		return err

@@ -19,7 +19,7 @@ import (
 const sampleTimeout = time.Second
 
 func newTop(a *cli.App) *cobra.Command {
-	var p ports
+	var p sources
 	interval := cli.Duration(time.Second)
 	count := 0
 	cmd := &cobra.Command{
@@ -31,7 +31,7 @@ clients: what they do, and the watches and ephemeral znodes that they hold. A se
 more than a second, or than --connect-timeout if that is given, is shown as 'no answer' and does not
 delay the others. In a pipe top prints a line for each server and interval, with the time in front.
 
-` + portsHelp,
+` + sourcesHelp,
 		Example: `  zooctl top
   zooctl top -n 60 --interval 10s -o json > load.json`,
 		GroupID:           cli.GroupHealth,
@@ -53,7 +53,7 @@ delay the others. In a pipe top prints a line for each server and interval, with
 			}
 			every := time.Duration(interval)
 			if !a.Terminal || !a.Answerable || a.Output != "text" || count > 0 || a.Shell.Getenv("TERM") == "dumb" {
-				return a.Print(render.Stream[usage]{Events: usages(cmd.Context(), m, every, patience, count), Columns: usageColumns})
+				return a.Print(render.Stream[usage]{Events: usages(cmd.Context(), a, m, every, patience, count), Columns: usageColumns})
 			}
 			if trace, _ := cmd.Flags().GetBool("trace"); trace {
 				return cli.Misused(cmd, "--trace writes where top draws; -n prints lines")
@@ -79,16 +79,24 @@ func samplePatience(cmd *cobra.Command, a *cli.App) (time.Duration, error) {
 	return cfg.ConnectTimeout, err
 }
 
-// usages yields the load of each server for count intervals; 0 is unlimited.
-func usages(ctx context.Context, m *health.Monitor, every, patience time.Duration, count int) iter.Seq2[usage, error] {
+// usages yields the load of each server for count intervals; 0 is unlimited. It says once which
+// servers and figures it lacks.
+func usages(ctx context.Context, a *cli.App, m *health.Monitor, every, patience time.Duration, count int) iter.Seq2[usage, error] {
 	return func(yield func(usage, error) bool) {
-		earlier := m.Glance(ctx, health.Detail{}, patience)
+		earlier := m.Glance(ctx, health.Detail{}, patience).Picture()
+		told := make(map[string]bool)
 		for n := 0; count == 0 || n < count; n++ {
 			if !ops.Pause(ctx, every) {
 				yield(usage{}, context.Cause(ctx))
 				return
 			}
-			s := m.Glance(ctx, health.Detail{}, patience)
+			s := m.Glance(ctx, health.Detail{}, patience).Picture()
+			for _, note := range notesOf(s) {
+				if !told[note] {
+					a.Notice(note)
+				}
+				told[note] = true
+			}
 			for _, l := range usagesOf(s, earlier) {
 				if !yield(l, nil) {
 					return

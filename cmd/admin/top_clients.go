@@ -3,6 +3,7 @@ package admin
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -17,10 +18,13 @@ type client struct {
 	server   string
 	requests number
 	holds    health.Holding
+	unlisted bool // it may hold more than the servers list
 }
 
 // clientsOf compares two samples.
-func clientsOf(s, earlier *health.Sample, held map[int64]health.Holding) []client {
+func clientsOf(s, earlier, holders *health.Picture) []client {
+	held, unlisted := heldBySession(holders), lacking(holders, "wchc")
+	noEphemerals := missing(holders, "dump")
 	before := make(map[string]ops.Client)
 	for _, x := range earlier.Servers {
 		for _, c := range x.Clients {
@@ -31,14 +35,14 @@ func clientsOf(s, earlier *health.Sample, held map[int64]health.Holding) []clien
 	var all []client
 	for _, x := range s.Servers {
 		for _, c := range x.Clients {
-			if c.Session == 0 || c.Session == x.Session { // top itself
+			if !s.IsClient(c.Session) {
 				continue
 			}
 			requests := unreported
 			if old, ok := before[x.Address+" "+c.Address]; ok && c.Received >= old.Received && seconds > 0 {
 				requests = number(float64(c.Received-old.Received) / seconds)
 			}
-			all = append(all, client{c, x.Address, requests, held[c.Session]})
+			all = append(all, client{c, x.Address, requests, held[c.Session], noEphemerals || slices.Contains(unlisted, x.Address)})
 		}
 	}
 	return all
@@ -63,7 +67,12 @@ func clientTable() screen.Table[client] {
 	requests.Number, requests.Compare = true, func(a, b client) int { return a.requests.compare(b.requests) }
 	latency := text("LATENCY", 8, func(c client) string { return milliseconds(c.AvgLatency) })
 	latency.Number, latency.Compare = true, func(a, b client) int { return cmp.Compare(b.AvgLatency, a.AvgLatency) }
-	holds := text("HOLDS", 20, func(c client) string { return holdings(c.holds) })
+	holds := text("HOLDS", 20, func(c client) string {
+		if c.unlisted {
+			return cmp.Or(holdings(c.holds), "-")
+		}
+		return holdings(c.holds)
+	})
 	holds.Compare = func(a, b client) int {
 		return cmp.Compare(len(b.holds.Ephemerals)+len(b.holds.Watches), len(a.holds.Ephemerals)+len(a.holds.Watches))
 	}
@@ -94,7 +103,7 @@ func holdings(h health.Holding) string {
 }
 
 // heldBySession returns the watches and ephemeral znodes of each session, summed over all servers.
-func heldBySession(s *health.Sample) map[int64]health.Holding {
+func heldBySession(s *health.Picture) map[int64]health.Holding {
 	all := make(map[int64]health.Holding)
 	for _, x := range s.Servers {
 		for id, h := range x.Holdings {

@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"strings"
 	"time"
 
+	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/cmd/screen"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/health"
@@ -22,12 +24,14 @@ type topPage struct {
 	every    time.Duration
 	patience time.Duration // with a server that does not answer
 
-	now, before *health.Sample
+	now, before *health.Picture
+	sample      *health.Sample // of now
+	verdict     health.Verdict
 	history     map[string][]usage // by server
 
-	clients                            bool           // the second page is shown
-	clientSample, previousClientSample *health.Sample // the last two samples that list clients
-	holders                            *health.Sample // the last sample that lists watches and ephemeral znodes
+	clients                            bool            // the second page is shown
+	clientSample, previousClientSample *health.Picture // the last two samples that list clients
+	holders                            *health.Picture // the last sample that lists watches and ephemeral znodes
 
 	serverTable screen.Table[usage]
 	clientTable screen.Table[client]
@@ -54,8 +58,10 @@ func (p *topPage) look(pause time.Duration) {
 		if pause > 0 && !ops.Pause(ctx, pause) {
 			return nil
 		}
-		s := p.monitor.Glance(ctx, detail, p.patience)
+		sample := p.monitor.Glance(ctx, detail, p.patience)
+		s := sample.Picture()
 		return func() {
+			p.verdict, p.sample = health.Judge(sample, p.sample), sample
 			p.take(s)
 			if detail.Clients {
 				p.previousClientSample, p.clientSample = cmp.Or(p.clientSample, s), s
@@ -68,7 +74,7 @@ func (p *topPage) look(pause time.Duration) {
 	})
 }
 
-func (p *topPage) take(s *health.Sample) {
+func (p *topPage) take(s *health.Picture) {
 	p.before, p.now = cmp.Or(p.now, s), s
 	for _, l := range usagesOf(s, p.before) {
 		all := append(p.history[l.Server], l)
@@ -124,11 +130,11 @@ func (p *topPage) Rows(width, height int) []screen.Row {
 
 // heading is the ensemble and the verdict on it.
 func (p *topPage) heading(width int) screen.Row {
-	v := health.Judge(p.now, p.before)
+	v := p.verdict
 	style, state := screen.Title, v.Level.String()
 	if v.Level != health.Healthy {
 		style = screen.Alarm
-		state += ": " + v.Troubles[0].Server + " " + v.Troubles[0].What
+		state += ": " + strings.TrimSpace(v.Troubles[0].Server+" "+v.Troubles[0].What)
 	}
 	clock := p.now.Time.Local().Format("2006-01-02 15:04:05 ")
 	return screen.Text(" "+p.name+"  "+state).Beside(width-len(clock), screen.Text(clock)).In(style)
@@ -141,7 +147,8 @@ func (p *topPage) serverRows(width, height int) []screen.Row {
 		history := p.history[s.Address]
 		all = append(all, history[len(history)-1])
 	}
-	rows := p.serverTable.Rows(all, width, height)
+	rows := noteRows(notesOf(p.now), min(height/2, height-len(all)-1))
+	rows = append(rows, p.serverTable.Rows(all, width, height-len(rows))...)
 	const name = 22
 	each := (width - name - 2) / 2
 	if height < len(rows)+3 || each < 10 {
@@ -168,15 +175,21 @@ func (p *topPage) clientRows(width, height int) []screen.Row {
 	if p.clientSample == nil {
 		return []screen.Row{screen.Text("asking the servers for their clients")}
 	}
-	var notes []screen.Row
-	if missing(p.clientSample, "cons") {
-		notes = append(notes, screen.Row{{Text: "the servers do not list their clients: cons is not in 4lw.commands.whitelist", Style: screen.Yellow}})
-	}
+	notes := clientNotes(p.clientSample, p.holders)
 	if missing(p.holders, "dump") {
-		notes = append(notes, screen.Row{{Text: "the servers do not list ephemeral znodes: dump is not in 4lw.commands.whitelist", Style: screen.Yellow}})
+		notes = append(notes, "not seen: ephemeral znodes, which need dump in 4lw.commands.whitelist")
 	}
-	notes = notes[:min(len(notes), height/2)]
-	return append(notes, p.clientTable.Rows(clientsOf(p.clientSample, p.previousClientSample, heldBySession(p.holders)), width, height-len(notes))...)
+	rows := noteRows(notes, height/2)
+	return append(rows, p.clientTable.Rows(clientsOf(p.clientSample, p.previousClientSample, p.holders), width, height-len(rows))...)
+}
+
+// noteRows returns a row for each note that has room.
+func noteRows(notes []string, room int) []screen.Row {
+	var rows []screen.Row
+	for _, note := range notes[:min(len(notes), max(room, 0))] {
+		rows = append(rows, screen.Row{{Text: render.Escape(note), Style: screen.Yellow}})
+	}
+	return rows
 }
 
 func serverTable() screen.Table[usage] {
@@ -206,7 +219,7 @@ func serverTable() screen.Table[usage] {
 func roleOf(u usage) screen.Span {
 	switch {
 	case u.Error != "":
-		return screen.Span{Text: u.Role, Style: screen.Red}
+		return screen.Span{Text: cmp.Or(u.Role, "-"), Style: screen.Red}
 	case u.Role == string(health.Leader):
 		return screen.Span{Text: u.Role, Style: screen.Green}
 	}

@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"errors"
 	"math"
+	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/zooctl/zooctl/cmd/render"
@@ -23,6 +25,7 @@ type usage struct {
 	Watches     number    `json:"watches"`
 	Behind      number    `json:"behind"` // transactions behind the most advanced server
 	Error       string    `json:"error,omitempty"`
+	Unasked     int       `json:"unasked,omitempty"` // members of the ensemble that have no line
 }
 
 // number is a metric, or NaN if the server did not report it.
@@ -59,30 +62,36 @@ func (n number) text(untold string) string {
 func (n number) compare(other number) int { return cmp.Compare(float64(other), float64(n)) }
 
 // usagesOf compares two samples.
-func usagesOf(s, earlier *health.Sample) []usage {
+func usagesOf(s, earlier *health.Picture) []usage {
 	var newest int64
 	for _, x := range s.Servers {
 		newest = max(newest, x.Zxid)
 	}
+	unasked := s.Unasked()
+	led := len(s.Leaders()) > 0 // otherwise a server that was not asked may be ahead of all
 	all := make([]usage, len(s.Servers))
 	for i := range s.Servers {
-		x, before := &s.Servers[i], &earlier.Servers[i]
+		x, before := &s.Servers[i], &health.Server{}
+		j := slices.IndexFunc(earlier.Servers, func(y health.Server) bool { return y.Address == x.Address && y.ID == x.ID })
+		if j >= 0 {
+			before = &earlier.Servers[j]
+		}
 		metric := func(name string) number {
 			v, ok := x.Metrics[name]
 			return known(v, ok)
 		}
 		l := usage{
 			Time: s.Time, Server: x.Address, Role: string(x.Role), Outstanding: metric(health.Outstanding),
-			Connections: metric(health.Connections), Watches: metric(health.Watches), Behind: unreported,
+			Connections: metric(health.Connections), Watches: metric(health.Watches), Behind: unreported, Unasked: unasked,
 		}
 		l.Requests = known(x.Rate(before, health.Received))
 		latency, ok := x.Latency(before)
-		l.Latency = known(float64(latency)/float64(time.Millisecond), ok)
-		if x.Zxid != 0 && x.Zxid>>32 == newest>>32 { // the counter of a zxid restarts in each epoch
+		l.Latency = known(float64(latency)/float64(time.Millisecond), ok && len(before.Metrics) > 0)
+		if x.Zxid != 0 && x.Zxid>>32 == newest>>32 && (unasked == 0 || led) { // the counter of a zxid restarts in each epoch
 			l.Behind = number(newest - x.Zxid)
 		}
 		if x.Err != nil {
-			l.Role, l.Error = "down", x.Err.Error()
+			l.Role, l.Error = strings.TrimPrefix(role(*x).Word, "-"), x.Err.Error()
 			if errors.Is(x.Err, health.ErrSilent) {
 				l.Role = "no answer"
 			}

@@ -17,6 +17,9 @@ import (
 // fewClients is the number of clients below which an uneven spread means nothing.
 const fewClients = 20
 
+// maxWatchers is the number of sessions that may watch one znode.
+const maxWatchers = 100
+
 var clientRules = []Rule{
 	{
 		ID: "short-session", Severity: Warning, Looks: "the session timeout of each client",
@@ -38,7 +41,7 @@ var clientRules = []Rule{
 	},
 	{
 		ID: "watch-herd", Severity: Warning, Looks: "the sessions that watch each znode",
-		when: "more than %s", limit: 100, show: number, Source: "ZooKeeper Recipes: one change wakes them all, the herd effect",
+		when: "more than %s", limit: maxWatchers, show: number, Source: "ZooKeeper Recipes: one change wakes them all, the herd effect",
 		Advice: "have each client watch the znode before its own, as the recipe for locks does", needs: []string{"wchp"},
 		ensemble: func(s *examination, limit int64) []evidence { return s.servers.herds(limit) },
 	},
@@ -53,19 +56,23 @@ var clientRules = []Rule{
 // clients returns the clients with a session, without this program, by server.
 func (s *Servers) clients() map[string][]ops.Client {
 	all := make(map[string][]ops.Client)
-	for _, x := range s.Sample.Servers {
+	for _, x := range s.picture().Servers {
 		if len(x.Clients) == 0 {
 			continue // the server did not list its clients
 		}
-		all[x.Address] = slices.DeleteFunc(slices.Clone(x.Clients), func(c ops.Client) bool { return c.Session == 0 || c.Session == x.Session })
+		all[x.Address] = clientsOf(s.picture(), &x)
 	}
 	return all
+}
+
+func clientsOf(p *health.Picture, x *health.Server) []ops.Client {
+	return slices.DeleteFunc(slices.Clone(x.Clients), func(c ops.Client) bool { return !p.IsClient(c.Session) })
 }
 
 func (s *Servers) shortSessions() []evidence {
 	var all []evidence
 	clients := s.clients()
-	for _, x := range s.Sample.Servers {
+	for _, x := range s.picture().Servers {
 		safe := syncTime(&x)
 		for _, c := range clients[x.Address] {
 			if c.Timeout > 0 && c.Timeout < safe {
@@ -110,7 +117,7 @@ func (s *Servers) uneven(limit int64) []evidence {
 
 func (s *Servers) crowdedHosts(limit int64) []evidence {
 	var all []evidence
-	for _, x := range s.Sample.Servers {
+	for _, x := range s.picture().Servers {
 		allowed, _ := strconv.Atoi(x.Conf["maxClientCnxns"])
 		if allowed <= 0 {
 			continue
@@ -139,7 +146,7 @@ func host(address string) string {
 // addresses returns where each session comes from.
 func (s *Servers) addresses() map[int64]string {
 	all := make(map[int64]string)
-	for _, x := range s.Sample.Servers {
+	for _, x := range s.picture().Servers {
 		for _, c := range x.Clients {
 			all[c.Session] = c.Address
 		}

@@ -140,31 +140,3 @@ func (s *examination) findings() []Finding {
 	slices.SortStableFunc(all, func(a, b Finding) int { return int(b.Severity - a.Severity) })
 	return all
 }
-
-// unchecked says which rules lack an answer of a server, once for all answers that are missing for the
-// same reason.
-func (s *examination) unchecked() []Unchecked {
-	var all []Unchecked
-	add := func(to []string, what string) []string {
-		if slices.Contains(to, what) {
-			return to
-		}
-		return append(to, what)
-	}
-	for _, x := range s.servers.Sample.Servers {
-		for _, u := range slices.Concat(x.Unseen, s.servers.unseen[x.Address], s.servers.omitted(&x)) {
-			for _, r := range s.rules {
-				if !slices.Contains(r.needs, u.What) {
-					continue
-				}
-				i := slices.IndexFunc(all, func(same Unchecked) bool { return same.Why == u.Why })
-				if i < 0 {
-					i = len(all)
-					all = append(all, Unchecked{Why: u.Why})
-				}
-				all[i].Rules, all[i].Servers, all[i].Words = add(all[i].Rules, r.ID), add(all[i].Servers, x.Address), add(all[i].Words, u.What)
-			}
-		}
-	}
-	return all
-}

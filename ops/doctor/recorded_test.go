@@ -60,6 +60,44 @@ func TestRulesFireOnRecordedAnswers(t *testing.T) {
 	}
 }
 
+// Apache ZooKeeper counts watches on children, and wchp does not list them.
+func TestWatchesOnChildrenCountAsUnchecked(t *testing.T) {
+	for watches, want := range map[float64]bool{1: false, 111: true} {
+		servers := newServers(&health.Sample{Servers: []health.Server{
+			{Address: "zk1:2181", Role: health.Standalone, Metrics: health.Metrics{health.Watches: watches, health.AvgFsync: 1}},
+		}}, health.Verdict{})
+		if err := servers.readWatches("zk1:2181", "/a\n\t0x1\n"); err != nil {
+			t.Fatal(err)
+		}
+		r := ExamineServers(servers, Options{})
+		if got := strings.Contains(text(r), "110 watches are on children"); got != want || len(r.Unchecked) > 0 != want {
+			t.Errorf("%v watches: %s", watches, text(r))
+		}
+	}
+}
+
+func TestMembersAreComparedByMeaning(t *testing.T) {
+	const usual = "server.1=zk1:1:2\nserver.2=zk2:1:2\nserver.3=zk3:1:2\n"
+	for other, drifts := range map[string]bool{
+		strings.Replace(usual, "zk2", "0.0.0.0", 1):               false,
+		strings.Replace(usual, "zk2", "[::]", 1):                  false,
+		strings.Replace(usual, "zk3", "ZK3.example.com.", 1):      false,
+		strings.Replace(usual, "2:1:2", "2:1:2:participant;3", 1): false,
+		strings.Replace(usual, "zk3", "zk4", 1):                   true,
+		strings.Replace(usual, "zk2:1", "0.0.0.0:7", 1):           true,
+		strings.Replace(usual, "3:1:2", "3:1:2:observer", 1):      true,
+		usual + "group.1=1:2:3\nweight.1=5":                       true,
+	} {
+		r := ExamineServers(newServers(&health.Sample{Servers: []health.Server{
+			{Address: "zk1:3", ID: 1, Role: health.Leader, Members: health.ParseMembers(usual)},
+			{Address: "zk2:3", ID: 2, Role: health.Follower, Members: health.ParseMembers(other)},
+		}}, health.Verdict{}), Options{})
+		if has(r, "config-drift", "members") != drifts {
+			t.Errorf("%q: %s", other, text(r))
+		}
+	}
+}
+
 // Each rule must be planted or recorded by a test of this package.
 func TestEveryRuleIsTested(t *testing.T) {
 	var tests strings.Builder

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/zooctl/zooctl/internal/ensemble"
 	"github.com/zooctl/zooctl/ops/health"
 )
 
@@ -30,13 +31,17 @@ var serverRules = []Rule{
 	{
 		ID: "quorum-margin", Severity: Warning, Looks: "the voting servers that are in sync",
 		when: "the ensemble has 3 or more, and cannot lose another one", Source: admins + ", Clustered (Multi-Server) Setup: writes need a majority",
-		Advice: "bring the missing servers back before any other is restarted", needs: []string{"mntr", membersZnode},
+		Advice: "bring the missing servers back before any other is restarted", needs: []string{membersZnode},
 		ensemble: func(s *examination, _ int64) []evidence {
-			synced, voters := s.servers.quorum()
-			if voters < 3 || synced > voters/2+1 {
+			c := s.servers.census()
+			if c == nil {
 				return nil
 			}
-			return []evidence{{"", fmt.Sprintf("%d of %d are in sync", synced, voters)}}
+			now := c.Now()
+			if len(c.Voters) < 3 || now.Spare.Max > 0 || now.Left.Max == len(c.Voters) {
+				return nil
+			}
+			return []evidence{{"", fmt.Sprintf("%v of %d are in sync", now.Left, len(c.Voters))}}
 		},
 	},
 	{
@@ -44,10 +49,14 @@ var serverRules = []Rule{
 		when: "the loss of one stops the ensemble", Source: admins + ", Clustered (Multi-Server) Setup: it takes three to lose one",
 		Advice: "run three servers in production", needs: []string{membersZnode},
 		ensemble: func(s *examination, _ int64) []evidence {
-			if _, voters := s.servers.quorum(); voters == 1 || voters == 2 {
-				return []evidence{{"", fmt.Sprintf("%d voting", voters)}}
+			c := s.servers.census()
+			if c == nil || c.Spare(setOf(c.Voters)) > 0 {
+				return nil
 			}
-			return nil
+			if c.Weighted() {
+				return []evidence{{"", fmt.Sprintf("%d voting, and the weights leave no quorum without one of them", len(c.Voters))}}
+			}
+			return []evidence{{"", fmt.Sprintf("%d voting", len(c.Voters))}}
 		},
 	},
 	{
@@ -55,10 +64,12 @@ var serverRules = []Rule{
 		when: "it is even", Source: admins + ", Clustered (Multi-Server) Setup: the last one adds work and no safety",
 		Advice: "add a voting server, or make one an observer", needs: []string{membersZnode},
 		ensemble: func(s *examination, _ int64) []evidence {
-			if _, voters := s.servers.quorum(); voters > 0 && voters%2 == 0 {
-				return []evidence{{"", fmt.Sprintf("%d vote: the ensemble can lose %d, as with %d", voters, (voters-1)/2, voters-1)}}
+			c := s.servers.census()
+			if c == nil || c.Weighted() || len(c.Voters)%2 == 1 {
+				return nil
 			}
-			return nil
+			voters := len(c.Voters)
+			return []evidence{{"", fmt.Sprintf("%d vote: the ensemble can lose %d, as with %d", voters, (voters-1)/2, voters-1)}}
 		},
 	},
 	{
@@ -105,7 +116,7 @@ var serverRules = []Rule{
 		Advice: "restart the leader when a short election hurts least", needs: []string{"srvr"},
 		ensemble: func(s *examination, limit int64) []evidence {
 			most := int64(0)
-			for _, x := range s.servers.Sample.Servers {
+			for _, x := range s.servers.picture().Servers {
 				most = max(most, x.Zxid&math.MaxUint32)
 			}
 			if most*100 < limit<<32 {
@@ -123,7 +134,7 @@ const fewEvents = 1000
 func overMetric(name, count string) func(*examination, int64) []evidence {
 	return func(s *examination, limit int64) []evidence {
 		var all []evidence
-		for _, x := range s.servers.Sample.Servers {
+		for _, x := range s.servers.picture().Servers {
 			if v := x.Metrics[name]; v > float64(limit) && x.Metrics[count] >= fewEvents {
 				all = append(all, evidence{x.Address, millis(int64(v))})
 			}
@@ -132,35 +143,32 @@ func overMetric(name, count string) func(*examination, int64) []evidence {
 	}
 }
 
-// troubles returns the verdict's problems of one level. The quorum margin has its own rule.
+// troubles returns the verdict's problems of one level. The count of voters in sync is left out if a server's
+// own problem explains it.
 func (s *Servers) troubles(level health.Level) []evidence {
 	var all []evidence
 	for _, t := range s.Verdict.Troubles {
-		if t.Level == level && (level == health.Down || t.Server != "") {
+		if t.Level == level && (level == health.Down || t.Server != "" || len(all) == 0) {
 			all = append(all, evidence{t.Server, t.What})
 		}
 	}
 	return all
 }
 
-// quorum returns the number of voters in sync, and of all voters; both are 0 if no server reports them.
-func (s *Servers) quorum() (synced, voters int) {
-	for _, x := range s.Sample.Servers {
-		switch {
-		case x.Err != nil:
-		case x.Role == health.Standalone:
-			return 1, 1
-		case x.Members != nil:
-			voters = max(voters, x.Members.Voters())
-			if followers, told := x.Metrics[health.SyncedFollowers]; x.Role == health.Leader && told {
-				synced = int(followers) + 1
-			}
-		}
+// census returns what is known of the members; nil if they are unknown.
+func (s *Servers) census() *ensemble.Census {
+	if p := s.picture(); !p.Assumed {
+		return p.Census
 	}
-	if synced == 0 {
-		synced = voters // the leader does not report it
+	return nil
+}
+
+func setOf(ids []int64) ensemble.Set {
+	all := make(ensemble.Set)
+	for _, id := range ids {
+		all[id] = true
 	}
-	return synced, voters
+	return all
 }
 
 // value is what one server says.
@@ -169,9 +177,9 @@ type value struct{ server, text string }
 // each returns the non-empty results of a function for each serving server.
 func (s *Servers) each(say func(*health.Server) string) []value {
 	var all []value
-	for i := range s.Sample.Servers {
-		if x := &s.Sample.Servers[i]; x.Err == nil {
-			if text := say(x); text != "" {
+	for _, x := range s.picture().Servers {
+		if x.Err == nil {
+			if text := say(&x); text != "" {
 				all = append(all, value{x.Address, text})
 			}
 		}
@@ -199,18 +207,14 @@ func (s *Servers) drift() []evidence {
 	for _, key := range shared {
 		all = append(all, differing(key, s.each(func(x *health.Server) string { return x.Conf[key] }))...)
 	}
+	if !s.picture().Drifts() {
+		return all
+	}
 	return append(all, differing("members", s.each(func(x *health.Server) string {
 		if x.Members == nil {
 			return ""
 		}
-		parts := make([]string, len(x.Members.Servers))
-		for i, m := range x.Members.Servers {
-			parts[i] = fmt.Sprintf("%d=%s", m.ID, m.Peer)
-			if m.Observer {
-				parts[i] += " (observer)"
-			}
-		}
-		return strings.Join(parts, " ")
+		return x.Members.String()
 	}))...)
 }
 
@@ -242,7 +246,7 @@ func (s *Servers) skew(limit int64) []evidence {
 		within int64 // the uncertainty of ahead
 	}
 	var clocks []clock
-	for _, x := range s.Sample.Servers {
+	for _, x := range s.picture().Servers {
 		for _, c := range x.Clients {
 			if c.Session != 0 && c.Session == x.Session && !c.Since.IsZero() {
 				clocks = append(clocks, clock{x.Address, c.Since.Sub(s.began).Milliseconds(), x.Opened.Milliseconds()})

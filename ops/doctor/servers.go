@@ -20,6 +20,8 @@ type Servers struct {
 	Sample  *health.Sample
 	Verdict health.Verdict
 
+	seen    *health.Picture             // of Sample
+	listed  map[string]int              // how many watches each server has listed
 	began   time.Time                   // before the sessions of the sample were opened
 	watches map[string]map[int64]bool   // the sessions that watch each path
 	digests map[string]map[int64]string // checksums of each server's tree, by the transaction before them
@@ -33,14 +35,14 @@ func Ask(ctx context.Context, cfg health.Config, deep bool) *Servers {
 	defer m.Close()
 	sample, verdict := m.Examine(ctx)
 	began := sample.Time
-	if verdict.Level < health.Down { // or no server has clients
+	if verdict.Level != health.Down && len(sample.Picture().Serving()) > 0 { // or no server has clients
 		sample = m.Sample(ctx, health.Detail{Clients: true})
 	}
 	s := newServers(sample, verdict)
 	s.began = began
 	var wg sync.WaitGroup
 	var mu sync.Mutex
-	for _, x := range sample.Servers {
+	for _, x := range s.picture().Servers {
 		if x.Err != nil {
 			continue // the verdict says so
 		}
@@ -64,9 +66,17 @@ func Ask(ctx context.Context, cfg health.Config, deep bool) *Servers {
 
 func newServers(sample *health.Sample, verdict health.Verdict) *Servers {
 	return &Servers{
-		Sample: sample, Verdict: verdict, began: sample.Time,
+		Sample: sample, seen: sample.Picture(), Verdict: verdict, began: sample.Time, listed: make(map[string]int),
 		watches: make(map[string]map[int64]bool), digests: make(map[string]map[int64]string), unseen: make(map[string][]health.Unseen),
 	}
+}
+
+// picture returns the sample by servers.
+func (s *Servers) picture() *health.Picture {
+	if s.seen == nil {
+		return s.Sample.Picture() // the caller has made s
+	}
+	return s.seen
 }
 
 // omitted returns the figures that a server has left out of its answers, as ZooKeeper 3.4 and ClickHouse Keeper do.
@@ -99,12 +109,15 @@ var questions = []question{{"wchp", "watches_by_path", (*Servers).readWatches}, 
 const maxWatches = 200_000
 
 func (q *question) ask(ctx context.Context, cfg *health.Config, x *health.Server, deep bool) (string, error) {
+	if len(x.Behind) > 0 {
+		return "", errors.New("the address leads to several servers; --discover asks each of them")
+	}
 	if n := x.Metrics[health.Watches]; q.word == "wchp" && n > maxWatches && !deep {
 		return "", fmt.Errorf("it has %s watches, and lists them only for --deep", number(int64(n)))
 	}
 	ctx, cancel := context.WithTimeout(ctx, cmp.Or(cfg.Ensemble.ConnectTimeout, ops.DefaultConnectTimeout))
 	defer cancel()
-	text, err := ops.Word(ctx, x.Address, cfg.Ensemble.TLS, q.word)
+	text, err := x.Word(ctx, q.word)
 	if err == nil || cfg.AdminPort == 0 {
 		return text, err
 	}
@@ -114,7 +127,8 @@ func (q *question) ask(ctx context.Context, cfg *health.Config, x *health.Server
 
 var errForeign = errors.New("the answer is not ZooKeeper's")
 
-func (s *Servers) watch(path string, session int64) {
+func (s *Servers) watch(server, path string, session int64) {
+	s.listed[server]++
 	if s.watches[path] == nil {
 		s.watches[path] = make(map[int64]bool)
 	}
@@ -123,7 +137,8 @@ func (s *Servers) watch(path string, session int64) {
 
 // readWatches reads the answer to wchp: a path on each line, and after a tab on the next ones the sessions
 // that watch it. That of the AdminServer is an object.
-func (s *Servers) readWatches(_, text string) error {
+func (s *Servers) readWatches(server, text string) error {
+	s.listed[server] = 0
 	if strings.HasPrefix(text, "{") {
 		var answer struct {
 			Sessions map[string][]int64 `json:"path_to_session_ids"`
@@ -131,7 +146,7 @@ func (s *Servers) readWatches(_, text string) error {
 		err := json.Unmarshal([]byte(text), &answer)
 		for path, sessions := range answer.Sessions {
 			for _, session := range sessions {
-				s.watch(path, session)
+				s.watch(server, path, session)
 			}
 		}
 		return err
@@ -148,7 +163,7 @@ func (s *Servers) readWatches(_, text string) error {
 		case path == "" || !watcher || err != nil:
 			return errForeign
 		default:
-			s.watch(path, int64(session))
+			s.watch(server, path, int64(session))
 		}
 	}
 	return nil

@@ -1,94 +1,259 @@
 package doctor
 
 import (
-	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
+	"github.com/zooctl/zooctl/internal/ensemble"
 	"github.com/zooctl/zooctl/ops/health"
+)
+
+// The values of [Loss.Answer].
+const (
+	GoesOn     = "goes on"
+	Stops      = "stops"
+	CannotTell = "cannot tell"
 )
 
 // Loss is what follows from the loss of servers.
 type Loss struct {
+	Answer   string   `json:"answer"` // for writes: GoesOn, Stops or CannotTell
+	Why      string   `json:"why"`    // the count of votes, or what is missing for it
 	Lost     []string `json:"lost"`
 	Voters   int      `json:"voters"`            // voters in the ensemble
 	Left     int      `json:"left"`              // remaining voters that are in sync
-	Serves   bool     `json:"serves"`            // a majority of them is left
-	Spare    int      `json:"spare"`             // how many more can be lost then
+	Serves   bool     `json:"serves"`            // a quorum is certain to be left
+	Spare    int      `json:"spare"`             // how many more can be lost then, whichever they are
 	Elects   bool     `json:"elects"`            // the leader is lost
 	Moving   int      `json:"moving"`            // clients that have to connect to another server
 	Stay     int      `json:"stay"`              // clients of the other servers
 	Assumed  bool     `json:"assumed,omitempty"` // the servers do not list the members, so Voters counts the named ones
 	Expiring []string `json:"expiring,omitempty"`
+
+	// Unknown has the JSON names of the fields that are not known. They hold a lower bound, and are null in JSON.
+	Unknown []string `json:"unknown,omitempty"`
+	// Gaps says which servers were not asked.
+	Gaps []string `json:"gaps,omitempty"`
+}
+
+// MarshalJSON writes null for the fields that are not known.
+func (l Loss) MarshalJSON() ([]byte, error) {
+	type plain Loss
+	field := func(name string, value any) any {
+		if slices.Contains(l.Unknown, name) {
+			return nil
+		}
+		return value
+	}
+	return json.Marshal(struct {
+		plain
+
+		Voters any `json:"voters"`
+		Left   any `json:"left"`
+		Spare  any `json:"spare"`
+		Elects any `json:"elects"`
+		Moving any `json:"moving"`
+		Stay   any `json:"stay"`
+	}{
+		plain(l), field("voters", l.Voters), field("left", l.Left), field("spare", l.Spare),
+		field("elects", l.Elects), field("moving", l.Moving), field("stay", l.Stay),
+	})
+}
+
+func (l *Loss) unknownIf(unknown bool, fields ...string) {
+	if unknown {
+		l.Unknown = append(l.Unknown, fields...)
+	}
 }
 
 // ErrNoSuchServer means that a named server, or the size of the ensemble, is unknown.
 var ErrNoSuchServer = errors.New("no such server")
 
 // Lost says what would follow if servers were lost: "leader", or addresses, hosts or numbers of servers,
-// separated by commas.
+// separated by commas. A host stands for all its servers.
 func (s *Servers) Lost(names string) (*Loss, error) {
-	lost := make(map[string]bool)
-	for name := range strings.SplitSeq(names, ",") {
-		i := slices.IndexFunc(s.Sample.Servers, func(x health.Server) bool { return x.Err == nil && named(&x, name) })
-		if i < 0 {
-			return nil, fmt.Errorf("%w that serves: %q", ErrNoSuchServer, name)
+	p := s.picture()
+	l := &Loss{Lost: []string{}, Assumed: p.Assumed, Gaps: p.Gaps()}
+	if p.Census == nil {
+		l.Lost = strings.Split(names, ",")
+		l.Answer, l.Why = s.withoutCensus(p)
+		l.unknownIf(true, "voters", "left", "spare", "elects", "moving", "stay", "expiring")
+		return l, nil
+	}
+	v, err := findVictims(p, names)
+	if err != nil {
+		return nil, err
+	}
+	l.Lost = v.names
+	l.count(p.Census, p.Census.Lose(v.members, v.leader))
+	if doubt := s.doubt(p); doubt != "" {
+		l.Answer, l.Why, l.Serves = CannotTell, doubt, false
+	}
+	l.countClients(p, v)
+	return l, nil
+}
+
+// withoutCensus returns the answer where no votes can be counted.
+func (s *Servers) withoutCensus(p *health.Picture) (answer, why string) {
+	if s.Verdict.Level == health.Down && len(p.Serving()) == 0 && len(p.Servers) > 1 {
+		return Stops, "they have stopped already: " + s.Verdict.Troubles[0].What
+	}
+	return CannotTell, s.doubt(p)
+}
+
+// doubt says why a count of votes means nothing, or "".
+func (s *Servers) doubt(p *health.Picture) string {
+	var what []string
+	for _, t := range s.Verdict.Troubles {
+		if t.Level == health.Down || len(p.Serving()) == 0 {
+			what = append(what, strings.TrimPrefix(t.Server+": "+t.What, ": "))
 		}
-		lost[s.Sample.Servers[i].Address] = true
 	}
-	l := &Loss{}
-	l.Left, l.Voters = s.quorum()
-	if l.Voters == 0 {
-		l.Assumed = true
-		l.Left, l.Voters = s.namedVoters()
+	if len(what) > 0 {
+		return strings.Join(what, "; ")
 	}
-	clients := s.clients()
-	longest := slices.MaxFunc(s.Sample.Servers, func(a, b health.Server) int { return cmp.Compare(syncTime(&a), syncTime(&b)) })
-	for _, x := range s.Sample.Servers {
-		switch {
-		case x.Err != nil:
-		case !lost[x.Address]:
-			l.Stay += len(clients[x.Address])
-		default:
-			l.Lost = append(l.Lost, x.Address)
-			l.Moving += len(clients[x.Address])
-			l.Elects = l.Elects || x.Role == health.Leader
-			if x.Role != health.Observer {
-				l.Left--
+	return p.Doubt()
+}
+
+func (l *Loss) count(c *ensemble.Census, o ensemble.Outcome) {
+	l.Voters, l.Left, l.Spare = len(c.Voters), o.Left.Min, o.Spare.Min
+	l.Serves, l.Elects = o.Commits == ensemble.Yes, o.Elects == ensemble.Yes
+	l.unknownIf(o.Left.Min != o.Left.Max, "left")
+	l.unknownIf(o.Spare.Min != o.Spare.Max, "spare")
+	l.unknownIf(o.Elects == ensemble.CannotTell, "elects")
+	left := fmt.Sprintf("%v of %d voting servers", o.Left, l.Voters)
+	needed := fmt.Sprintf("it takes %d", l.Voters/2+1)
+	if c.Weighted() {
+		needed = "it takes most of the weight in most of the groups"
+	}
+	switch o.Commits {
+	case ensemble.Yes:
+		l.Answer, l.Why = GoesOn, fmt.Sprintf("%s; the ensemble can lose %v more", left, o.Spare)
+	case ensemble.No:
+		l.Answer, l.Why = Stops, fmt.Sprintf("%s would be left, and %s", left, needed)
+	case ensemble.CannotTell:
+		l.Answer, l.Why = CannotTell, fmt.Sprintf("%s would be left, and %s", left, needed)
+	}
+}
+
+// countClients counts the clients that move, stay and may expire.
+func (l *Loss) countClients(p *health.Picture, v *victims) {
+	var longest time.Duration
+	for _, x := range p.Servers {
+		longest = max(longest, syncTime(&x))
+	}
+	lacksLost, lacksOthers := v.unasked, p.Unasked() > 0
+	for _, x := range p.Servers {
+		if x.Err != nil {
+			continue
+		}
+		lost := v.addresses[x.Address]
+		if slices.ContainsFunc(x.Unseen, func(u health.Unseen) bool { return u.What == "cons" }) {
+			lacksLost, lacksOthers = lacksLost || lost, lacksOthers || !lost
+		}
+		for _, c := range clientsOf(p, &x) {
+			if lost {
+				l.Moving++
+			} else {
+				l.Stay++
 			}
-		}
-	}
-	l.Serves = l.Left > l.Voters/2
-	l.Spare = max(0, l.Left-l.Voters/2-1)
-	for _, x := range s.Sample.Servers {
-		for _, c := range clients[x.Address] {
-			if (l.Elects || lost[x.Address]) && c.Timeout > 0 && c.Timeout < syncTime(&longest) {
+			if (l.Elects || lost) && c.Timeout > 0 && c.Timeout < longest {
 				l.Expiring = append(l.Expiring, c.Address)
 			}
 		}
 	}
-	return l, nil
+	keepsLeader := !l.Elects && !slices.Contains(l.Unknown, "elects")
+	l.unknownIf(lacksLost, "moving")
+	l.unknownIf(lacksOthers, "stay")
+	l.unknownIf(lacksLost || lacksOthers && !keepsLeader || longest == 0 && l.Voters > 1, "expiring")
 }
 
-// namedVoters counts the servers that were asked, except observers: those that serve, and all.
-func (s *Servers) namedVoters() (serving, voters int) {
-	for _, x := range s.Sample.Servers {
-		if x.Role == health.Observer {
-			continue
-		}
-		voters++
-		if x.Err == nil {
-			serving++
+// victims are the servers that a user has named.
+type victims struct {
+	members   ensemble.Set
+	leader    bool            // the leader, too, whichever member it is
+	addresses map[string]bool // of those that were asked
+	unasked   bool            // some were not asked on their own
+	names     []string
+}
+
+func findVictims(p *health.Picture, names string) (*victims, error) {
+	v := &victims{members: make(ensemble.Set), addresses: make(map[string]bool)}
+	for name := range strings.SplitSeq(names, ",") {
+		asked := v.addAsked(p, name)
+		missing := v.addMissing(p, name)
+		switch {
+		case asked || missing:
+		case name == "leader":
+			v.leader, v.unasked = true, true
+			v.add("the leader")
+		case slices.ContainsFunc(p.Servers, func(x health.Server) bool { return len(x.Behind) > 0 && named(&x, name) }):
+			return nil, fmt.Errorf("%w: %q leads to several servers; name one by its id", ErrNoSuchServer, name)
+		default:
+			return nil, fmt.Errorf("%w that serves: %q", ErrNoSuchServer, name)
 		}
 	}
-	return serving, voters
+	return v, nil
+}
+
+func (v *victims) add(name string) {
+	if !slices.Contains(v.names, name) {
+		v.names = append(v.names, name)
+	}
+}
+
+// addAsked adds the servers with a name that have an address of their own.
+func (v *victims) addAsked(p *health.Picture, name string) (found bool) {
+	for _, x := range p.Servers {
+		id, isMember := x.Member()
+		if len(x.Behind) > 0 || !isMember && x.Err != nil || !named(&x, name) {
+			continue
+		}
+		found = true
+		v.addresses[x.Address] = true
+		v.add(x.Address)
+		if isMember {
+			v.members[id] = true
+		}
+	}
+	return found
+}
+
+// addMissing adds the members with a name that have no address of their own.
+func (v *victims) addMissing(p *health.Picture, name string) (found bool) {
+	if p.Members == nil {
+		return false
+	}
+	for _, m := range p.Members.Servers {
+		peer, _ := ensemble.Split(m.Peer)
+		client := ensemble.ClientAddress(m.Peer, m.Client, false)
+		if name == "" || name != strconv.FormatInt(m.ID, 10) && name != peer && name != client {
+			continue
+		}
+		found = true
+		i := slices.IndexFunc(p.Servers, func(x health.Server) bool { id, known := x.Member(); return known && id == m.ID })
+		v.members[m.ID] = true
+		if i < 0 {
+			v.unasked = true
+			v.add(ensemble.Name([]int64{m.ID}))
+			continue
+		}
+		v.addresses[p.Servers[i].Address] = true
+		v.add(p.Servers[i].Address)
+	}
+	return found
 }
 
 // named reports whether a user means a server by a name.
 func named(x *health.Server, name string) bool {
-	return name == "leader" && (x.Role == health.Leader || x.Role == health.Standalone) ||
-		name == x.Address || name == host(x.Address) || x.ID != 0 && name == strconv.FormatInt(x.ID, 10)
+	if name == "leader" {
+		return x.Err == nil && (x.Role == health.Leader || x.Role == health.Standalone)
+	}
+	isAddress := slices.ContainsFunc(append([]string{x.Address}, x.Aliases...), func(a string) bool { return name == a || name == host(a) })
+	return isAddress || x.Err == nil && len(x.Behind) == 0 && name == strconv.FormatInt(x.ID, 10)
 }

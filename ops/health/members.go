@@ -2,10 +2,13 @@ package health
 
 import (
 	"cmp"
+	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/zooctl/zooctl/internal/ensemble"
 	"github.com/zooctl/zooctl/internal/serverline"
 )
 
@@ -16,6 +19,8 @@ const configPath = "/zookeeper/config"
 type Members struct {
 	Version int64    // the transaction that has changed them last
 	Servers []Member // by their numbers
+
+	groups ensemble.Quorum // without its voters
 }
 
 // Member is one server of an ensemble.
@@ -33,7 +38,7 @@ func ParseMembers(text string) *Members {
 		return nil
 	}
 	version, _ := strconv.ParseUint(hex, 16, 64) // 0 is none
-	m := &Members{Version: int64(version)}
+	m := &Members{Version: int64(version), groups: ensemble.ParseGroups(text)}
 	for _, line := range lines {
 		// ClickHouse Keeper writes ROLE;PRIORITY where ZooKeeper has the address for clients.
 		if role, _, _ := strings.Cut(line.Client, ";"); role == "participant" || role == "learner" {
@@ -46,12 +51,108 @@ func ParseMembers(text string) *Members {
 }
 
 // Voters returns how many servers vote.
-func (m *Members) Voters() int {
-	n := 0
+func (m *Members) Voters() int { return len(m.quorum().Voters) }
+
+// String writes the members in one line, without their addresses for clients.
+func (m *Members) String() string {
+	q := m.quorum()
+	var parts []string
+	for _, s := range m.Servers {
+		part := fmt.Sprintf("%d=%s", s.ID, s.Peer)
+		switch {
+		case s.Observer:
+			part += " (observer)"
+		case q.Weighted():
+			part += fmt.Sprintf(" (weight %d)", q.Weight(s.ID))
+		}
+		parts = append(parts, part)
+	}
+	for _, group := range slices.Sorted(maps.Keys(q.Groups)) {
+		parts = append(parts, fmt.Sprintf("group %d=%v", group, q.Groups[group]))
+	}
+	return strings.Join(parts, " ")
+}
+
+func (m *Members) quorum() ensemble.Quorum {
+	q := m.groups
 	for _, s := range m.Servers {
 		if !s.Observer {
-			n++
+			q.Voters = append(q.Voters, s.ID)
 		}
 	}
-	return n
+	return q
+}
+
+func (m *Members) find(id int64) (Member, bool) {
+	i := slices.IndexFunc(m.Servers, func(s Member) bool { return s.ID == id })
+	if i < 0 {
+		return Member{}, false
+	}
+	return m.Servers[i], true
+}
+
+// fullID returns the id of the server that has opened a session. A session id has only its lowest byte.
+func (m *Members) fullID(session int64) int64 {
+	low := int64(uint64(session) >> 56)
+	if m == nil {
+		return low
+	}
+	fitting := slices.DeleteFunc(slices.Clone(m.Servers), func(s Member) bool { return s.ID&0xff != low })
+	if len(fitting) != 1 {
+		return low
+	}
+	return fitting[0].ID
+}
+
+// sameQuorum reports whether two lists have the same voters, groups and weights.
+func (m *Members) sameQuorum(other *Members) bool {
+	a, b := m.quorum(), other.quorum()
+	sameWeights := !slices.ContainsFunc(a.Voters, func(id int64) bool { return a.Weight(id) != b.Weight(id) })
+	return slices.Equal(a.Voters, b.Voters) && maps.EqualFunc(a.Groups, b.Groups, slices.Equal) && sameWeights
+}
+
+// same reports whether two lists mean the same. It ignores the addresses for clients, which a server often
+// knows only of itself.
+func (m *Members) same(other *Members, hosts ensemble.Hosts) bool {
+	return m.sameQuorum(other) && slices.EqualFunc(m.Servers, other.Servers, func(a, b Member) bool {
+		return a.ID == b.ID && hosts.ComparePeers(a.Peer, b.Peer) != ensemble.Different
+	})
+}
+
+// related reports whether two lists can be those of one ensemble: they have a member in common.
+func (m *Members) related(other *Members, hosts ensemble.Hosts) bool {
+	matches := make(map[ensemble.Match]bool)
+	for _, a := range m.Servers {
+		if b, ok := other.find(a.ID); ok {
+			matches[hosts.ComparePeers(a.Peer, b.Peer)] = true
+		}
+	}
+	return matches[ensemble.Equal] || matches[ensemble.Possible] && !matches[ensemble.Different]
+}
+
+// ownHost returns the host of a member, or "" if it is unknown or another member has it, too.
+func (m *Members) ownHost(member Member, hosts ensemble.Hosts) string {
+	host, _ := ensemble.Split(member.Peer)
+	shared := slices.ContainsFunc(m.Servers, func(s Member) bool {
+		other, _ := ensemble.Split(s.Peer)
+		return s.ID != member.ID && hosts.Same(host, other)
+	})
+	if shared || ensemble.IsWildcard(host) {
+		return ""
+	}
+	return host
+}
+
+// isAt reports whether the list says that an address is that of a member.
+func (m *Members) isAt(id int64, address string, r *reach) bool {
+	member, ok := m.find(id)
+	if !ok {
+		return false
+	}
+	if client := ensemble.ClientAddress(member.Peer, member.Client, r.secure); client != "" {
+		return r.hosts.SameAddress(client, address)
+	}
+	host, _ := ensemble.Split(address)
+	own := m.ownHost(member, r.hosts)
+	return own != "" && r.hosts.Same(own, host)
 }

@@ -17,7 +17,12 @@ import (
 // mock serves connections with f, each until f returns.
 func mock(t *testing.T, f func(net.Conn)) string {
 	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
+	return mockAt(t, "127.0.0.1:0", f)
+}
+
+func mockAt(t *testing.T, address string, f func(net.Conn)) string {
+	t.Helper()
+	l, err := net.Listen("tcp", address)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -31,7 +31,7 @@ type answer struct {
 }
 
 // ask sends a request, unless one is pending.
-func (t *target) ask(ctx context.Context, detail Detail) {
+func (t *target) ask(ctx context.Context, detail Detail, r *round) {
 	if t.pending != nil {
 		return
 	}
@@ -40,7 +40,7 @@ func (t *target) ask(ctx context.Context, detail Detail) {
 	t.pending = q
 	go func() { // told or drop waits for it
 		began := time.Now()
-		s := t.sample(ctx, detail)
+		s := t.sample(ctx, detail, r)
 		q.answer <- answer{s, time.Since(began)}
 	}()
 }
@@ -62,7 +62,9 @@ func (t *target) told(over <-chan struct{}, patience time.Duration) Server {
 	if t.silent == nil {
 		t.silent = silence{ErrSilent}
 	}
-	return Server{Address: t.address, Time: time.Now(), Err: t.silent, Metrics: make(Metrics)}
+	s := t.blank()
+	s.Err = t.silent
+	return s
 }
 
 func (t *target) take(a answer, patience time.Duration) Server {

@@ -1,6 +1,7 @@
 package health
 
 import (
+	"context"
 	"time"
 
 	"github.com/zooctl/zooctl/ops"
@@ -20,7 +21,7 @@ const (
 
 // Server is the state that one server has reported.
 type Server struct {
-	Address string    // as configured
+	Address string    // as configured; with an IP address if the name has several
 	Time    time.Time // when it reported the metrics
 	Err     error     // why it opens no session; nil if it serves
 
@@ -31,7 +32,7 @@ type Server struct {
 	Metrics Metrics // raw metrics; unreported ones are missing
 
 	Session int64         // that of the Monitor, which is one of the Clients
-	Opened  time.Duration // how long a session took to open, which a quorum must agree to
+	Opened  time.Duration // how long a session took to open
 	Synced  time.Duration // a round trip to the leader, through this server
 
 	Conf     map[string]string  // the answer to conf: tickTime, maxClientCnxns, dataDir, …
@@ -39,7 +40,48 @@ type Server struct {
 	Clients  []ops.Client       // on request
 	Holdings map[int64]*Holding // on request, by session
 	Unseen   []Unseen
+
+	Aliases []string // in a Picture: the other addresses and names of this server
+	Behind  []int64  // the ids of the servers at Address, if it leads to several; their figures are then unknown
+
+	origin        origin
+	tls           *ops.TLS
+	fresh         bool    // Session was opened for this sample
+	membersHidden bool    // the server has a list of members, and does not show it
+	probes        []int64 // the sessions that have found Behind
+	member        *int64  // in a Picture: the member that this is, if known
 }
+
+// Member returns which member of the ensemble a server of a [Picture] is. That is unknown for a server that does
+// not serve, unless the list of members has its address.
+func (s *Server) Member() (id int64, known bool) {
+	if s.member == nil {
+		return 0, false
+	}
+	return *s.member, true
+}
+
+// Unknown reports whether Err comes from the settings of the Monitor, and says nothing about the server.
+func (s *Server) Unknown() bool { return ops.IsSettingsError(s.Err) }
+
+// Word sends a four-letter word to the server, with the TLS settings that the Monitor has used for it.
+func (s *Server) Word(ctx context.Context, word string) (string, error) {
+	return ops.Word(ctx, s.Address, s.tls, word)
+}
+
+// ids returns the ids of the servers that have opened a session at the address.
+func (s *Server) ids() []int64 {
+	switch {
+	case s.Err != nil || s.Session == 0 && s.ID == 0:
+		return nil
+	case len(s.Behind) > 0:
+		return s.Behind
+	}
+	return []int64{s.ID}
+}
+
+// epoch returns the number of the leader that has proposed the server's last transaction; 0 is unknown.
+func (s *Server) epoch() int64 { return s.Zxid >> 32 }
 
 // Unseen is data that a server did not provide.
 type Unseen struct {

@@ -16,7 +16,10 @@ import (
 type target struct {
 	cfg     *Config
 	address string
+	origin  origin
+	tls     *ops.TLS
 	conn    *ops.Conn // nil without a session
+	broken  bool      // conn has failed. Closing it can take a second, which the sample does not have
 	settled sessionData
 	pending *question // nil if the server has answered
 	silent  error     // why, if it has not answered in time
@@ -24,11 +27,17 @@ type target struct {
 
 // sessionData is the data that is read once per session, because it seldom changes.
 type sessionData struct {
-	id      int64
 	opened  time.Duration
 	conf    map[string]string // costs the server a walk over its files
-	members *Members
+	members *Members          // from conf
 	unseen  []Unseen
+
+	probed time.Time // when other sessions were opened to find behind
+	behind []int64
+}
+
+func (t *target) blank() Server {
+	return Server{Address: t.address, Time: time.Now(), Metrics: make(Metrics), origin: t.origin, tls: t.tls}
 }
 
 // answers collects the results of concurrent requests to one server.
@@ -37,8 +46,8 @@ type answers struct {
 	Server
 }
 
-func (t *target) sample(ctx context.Context, detail Detail) Server {
-	a := &answers{Server: Server{Address: t.address, Time: time.Now(), Metrics: make(Metrics)}}
+func (t *target) sample(ctx context.Context, detail Detail, r *round) Server {
+	a := &answers{Server: t.blank()}
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	trying, giveUp := context.WithCancel(ctx)
@@ -46,7 +55,7 @@ func (t *target) sample(ctx context.Context, detail Detail) Server {
 	var wg sync.WaitGroup
 	var noSession, noQuorum error
 	wg.Go(func() {
-		if noSession = t.test(trying, a); errors.Is(noSession, ops.ErrNeedsTLS) || errors.Is(noSession, ops.ErrNotZooKeeper) {
+		if noSession = t.test(trying, a, r); errors.Is(noSession, ops.ErrNeedsTLS) || errors.Is(noSession, ops.ErrNotZooKeeper) {
 			stop() // the four-letter words would get no answer
 		}
 	})
@@ -65,11 +74,8 @@ func (t *target) sample(ctx context.Context, detail Detail) Server {
 	}
 	wg.Wait()
 	if a.Err = cmp.Or(noQuorum, noSession); a.Err == nil {
-		a.Session, a.ID = t.conn.SessionID(), t.settled.id
-		a.Opened = t.settled.opened
-		a.Conf = t.settled.conf
-		a.Members = t.settled.members
-		a.Unseen = append(a.Unseen, t.settled.unseen...)
+		t.identify(&a.Server)
+		t.probe(ctx, &a.Server, r)
 	} else if len(a.Metrics) == 0 {
 		a.Unseen = nil // nothing was seen, and Err says why
 	}
@@ -104,7 +110,7 @@ func (a *answers) miss(unseen ...Unseen) {
 }
 
 func (t *target) word(ctx context.Context, word string) (string, error) {
-	return ops.Word(ctx, t.address, t.cfg.Ensemble.TLS, word)
+	return ops.Word(ctx, t.address, t.tls, word)
 }
 
 // state reads srvr, which servers always allow.
@@ -112,6 +118,11 @@ func (t *target) state(ctx context.Context, a *answers) error {
 	text, err := t.word(ctx, "srvr")
 	err = a.read(text, err, readSrvr)
 	a.miss(missed(nil, "srvr", err)...)
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.Role == ReadOnly {
+		return errReadOnly
+	}
 	return err
 }
 
@@ -137,25 +148,30 @@ func (t *target) figures(ctx context.Context, a *answers) {
 	}
 }
 
-// configuration reads conf.
-func (t *target) configuration(ctx context.Context) (map[string]string, error) {
+// configuration reads conf into t.settled.
+func (t *target) configuration(ctx context.Context) error {
 	text, err := t.word(ctx, "conf")
 	if err == nil {
-		return parseConf(text)
+		if strings.Contains(text, "\nversion=") { // the last line: the list is whole
+			t.settled.members = ParseMembers(text)
+		}
+		t.settled.conf, err = parseConf(text)
+		return err
 	}
 	if t.cfg.AdminPort == 0 {
-		return nil, err
+		return err
 	}
 	answer, err := ops.AdminCommand(ctx, t.address, t.cfg.AdminPort, "configuration")
 	if err != nil {
-		return nil, err
+		return err
 	}
-	return parseConfiguration(answer)
+	t.settled.conf, err = parseConfiguration(answer)
+	return err
 }
 
 // clients asks for the connections of the server.
 func (t *target) clients(ctx context.Context, a *answers) {
-	all, err := ops.AskClients(ctx, t.address, t.cfg.Ensemble.TLS, t.cfg.AdminPort)
+	all, err := ops.AskClients(ctx, t.address, t.tls, t.cfg.AdminPort)
 	a.miss(missed(nil, "cons", err)...)
 	a.mu.Lock()
 	defer a.mu.Unlock()

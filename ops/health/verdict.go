@@ -3,24 +3,27 @@ package health
 import (
 	"errors"
 	"fmt"
+	"maps"
+	"net"
 	"slices"
 	"strings"
 
 	"github.com/zooctl/zooctl/ops"
 )
 
-// Level is the severity of a problem. Higher is worse.
+// Level is the severity of a problem. Of the first three, higher is worse.
 type Level int
 
-// The levels.
+// The levels. They are the exit codes of a plugin of Nagios.
 const (
 	Healthy  Level = iota
 	Degraded       // the ensemble serves, and something is wrong with it
 	Down           // clients cannot rely on it
+	Unknown        // no problem was seen, but too little to call it healthy
 )
 
 // String returns the level as people read it.
-func (l Level) String() string { return [...]string{"healthy", "degraded", "down"}[l] }
+func (l Level) String() string { return [...]string{"healthy", "degraded", "down", "unknown"}[l] }
 
 // Trouble is one thing that is wrong.
 type Trouble struct {
@@ -36,97 +39,144 @@ type Verdict struct {
 }
 
 // Judge judges a sample. Two leaders appear briefly at each change of leader, and longer if the old one is cut
-// off. They are a problem only if both could open a session, and the earlier sample shows the same. earlier
-// may be nil.
+// off. They are a problem only if both could commit, and the earlier sample shows the same. earlier may be nil.
 func Judge(s, earlier *Sample) Verdict {
-	var all []Trouble
-	add := func(level Level, server, format string, args ...any) {
-		all = append(all, Trouble{level, server, fmt.Sprintf(format, args...)})
+	p := s.Picture()
+	all := p.blindness()
+	if all == nil {
+		all = slices.Concat(p.outage(), p.splits(earlier), p.serverTroubles(), p.margin())
 	}
-	serving := s.serving()
-	switch {
-	case len(serving) == 0 && slices.ContainsFunc(s.Servers, func(x Server) bool { return errors.Is(x.Err, ops.ErrNoQuorum) }):
-		add(Down, "", "the servers that run have found no quorum")
-	case len(serving) == 0:
-		add(Down, "", "no server serves")
+	if all == nil {
+		all = p.uncertainty()
 	}
-	for _, x := range s.Servers {
-		if x.Err != nil {
-			add(Degraded, x.Address, "%v", x.Err)
-		} else if x.Role == ReadOnly {
-			add(Degraded, x.Address, "it has lost the quorum and serves reads alone")
-		}
+	if all == nil {
+		return Verdict{}
 	}
-	if apart := s.apart(); apart != "" {
-		add(Down, "", "%s", apart)
-	}
-	if leaders := s.Leaders(); len(leaders) > 1 && earlier != nil && slices.Equal(leaders, earlier.Leaders()) {
-		add(Down, "", "%s each lead an ensemble", strings.Join(leaders, " and "))
-	}
-	for _, x := range serving {
-		if synced, voters, known := x.quorum(); known && synced < voters {
-			text := "%d of %d voting servers are in sync"
-			if synced == voters/2+1 {
-				text += ": writes stop if one more is lost"
-			}
-			add(Degraded, "", text, synced, voters)
-		}
-	}
-	slices.SortStableFunc(all, func(a, b Trouble) int { return int(b.Level - a.Level) })
-	v := Verdict{Troubles: all}
-	if len(all) > 0 {
-		v.Level = all[0].Level
-	}
-	return v
+	return Verdict{Level: all[0].Level, Troubles: all}
 }
 
-// Unasked returns how many servers the ensemble has besides those that were asked.
-func (s *Sample) Unasked() int {
-	most := 0
-	for _, x := range s.Servers {
-		if x.Members != nil {
-			most = max(most, len(x.Members.Servers))
-		}
+// blindness returns the failures of a Monitor that could not look at any server, because of its own settings.
+func (p *Picture) blindness() []Trouble {
+	misnamed := func(x Server) bool {
+		dns, ok := errors.AsType[*net.DNSError](x.Err)
+		return ok && (dns.IsNotFound || dns.IsTimeout || dns.IsTemporary)
 	}
-	return max(0, most-len(s.Servers))
-}
-
-// Leaders returns the addresses of the servers that report being the leader and accept sessions.
-func (s *Sample) Leaders() []string {
-	var all []string
-	for _, x := range s.serving() {
-		if x.Role == Leader {
-			all = append(all, x.Address)
-		}
+	refused := slices.ContainsFunc(p.Servers, func(x Server) bool { return x.Unknown() })
+	resolved := slices.ContainsFunc(p.Servers, func(x Server) bool { return !misnamed(x) })
+	if len(p.serving()) > 0 || p.lacksQuorum() || resolved && !refused || len(p.Servers) == 0 {
+		return nil
+	}
+	all := []Trouble{{Unknown, "", "no server could be asked with these settings"}}
+	for _, x := range p.Servers {
+		all = append(all, Trouble{Unknown, x.Address, x.Err.Error()})
 	}
 	return all
 }
 
+func (p *Picture) lacksQuorum() bool {
+	return slices.ContainsFunc(p.Servers, func(x Server) bool { return errors.Is(x.Err, ops.ErrNoQuorum) })
+}
+
+func (p *Picture) outage() []Trouble {
+	switch {
+	case len(p.serving()) > 0:
+		return nil
+	case p.lacksQuorum():
+		return []Trouble{{Down, "", "the servers that run have found no quorum"}}
+	}
+	return []Trouble{{Down, "", "no server serves"}}
+}
+
+// splits returns the signs that the servers are not one ensemble.
+func (p *Picture) splits(earlier *Sample) []Trouble {
+	var all []Trouble
+	add := func(format string, args ...any) { all = append(all, Trouble{Down, "", fmt.Sprintf(format, args...)}) }
+	serving := p.serving()
+	var alone []string
+	for i, x := range serving {
+		twin := slices.IndexFunc(serving[:i], func(y Server) bool { return twins(&x, &y) && !p.foreign(&y) && y.Role != Standalone })
+		switch {
+		case x.Role == Standalone:
+			alone = append(alone, x.Address)
+		case p.foreign(&x):
+			add("%s has other members than the rest: the servers are not one ensemble", x.Address)
+		case twin >= 0:
+			add("%s and %s are two servers with the id %d: the servers are not one ensemble", serving[twin].Address, x.Address, x.ID)
+		}
+	}
+	if len(alone) > 0 && len(serving) > 1 {
+		add("%s standalone: the servers are not one ensemble, and each has its own znodes", strings.Join(alone, " and "))
+	}
+	if earlier == nil {
+		return all
+	}
+	before := earlier.Picture()
+	if leaders := p.leaders(); len(leaders) > 1 && slices.Equal(leaders, before.leaders()) {
+		add("%s each lead an ensemble", strings.Join(leaders, " and "))
+	}
+	if epochs := p.epochs(); all == nil && len(epochs) > 1 && maps.EqualFunc(epochs, before.epochs(), slices.Equal) {
+		order := slices.Sorted(maps.Keys(epochs))
+		add("%s and %s follow different leaders: the servers are not one ensemble", epochs[order[0]][0], epochs[order[1]][0])
+	}
+	return all
+}
+
+func (p *Picture) serverTroubles() []Trouble {
+	var all []Trouble
+	for _, x := range p.Servers {
+		id, isMember := x.Member()
+		switch {
+		case x.Err != nil:
+			all = append(all, Trouble{Degraded, x.Address, x.Err.Error()})
+		case x.Role == ReadOnly:
+			all = append(all, Trouble{Degraded, x.Address, errReadOnly.Error()})
+		case isMember && p.Census != nil && p.Census.Down[id]:
+			all = append(all, Trouble{Degraded, x.Address, "it runs as an observer, but the list of members gives it a vote"})
+		}
+	}
+	for _, x := range p.guests() {
+		all = append(all, Trouble{Degraded, x.Address, fmt.Sprintf("server %d follows the leader, but is no member and has no vote", x.ID)})
+	}
+	return all
+}
+
+// margin returns a trouble if a voter is certain to be out of sync.
+func (p *Picture) margin() []Trouble {
+	if p.Census == nil || p.Assumed {
+		return nil
+	}
+	now, voters := p.Census.Now(), len(p.Census.Voters)
+	if now.Left.Max == voters {
+		return nil
+	}
+	text := fmt.Sprintf("%v of %d voting servers are in sync", now.Left, voters)
+	switch {
+	case now.Spare.Max > 0:
+	case p.Census.Weighted():
+		text += ": the loss of one more can stop writes"
+	default:
+		text += ": writes stop if one more is lost"
+	}
+	return []Trouble{{Degraded, "", text}}
+}
+
+// uncertainty returns a trouble unless all voters are certain to be in sync.
+func (p *Picture) uncertainty() []Trouble {
+	if p.Census == nil {
+		return []Trouble{{Unknown, "", "the servers that were asked serve, but there may be others"}}
+	}
+	now, voters := p.Census.Now(), len(p.Census.Voters)
+	if now.Left.Min == voters {
+		return nil
+	}
+	return []Trouble{{Unknown, "", fmt.Sprintf("writes go on, but only %d of %d voting servers are known to be in sync", now.Left.Min, voters)}}
+}
+
+// Leaders returns the addresses of the servers that report being the leader and accept sessions. It names
+// each server once.
+func (s *Sample) Leaders() []string { return s.Picture().leaders() }
+
 // serving returns the servers that open sessions.
 func (s *Sample) serving() []Server {
 	return slices.DeleteFunc(slices.Clone(s.Servers), func(x Server) bool { return x.Err != nil })
-}
-
-// apart says why the servers are not one ensemble, or "".
-func (s *Sample) apart() string {
-	var alone []string
-	for _, x := range s.Servers {
-		if x.Role == Standalone {
-			alone = append(alone, x.Address)
-		}
-	}
-	if len(alone) == 0 || len(s.serving()) < 2 {
-		return ""
-	}
-	return strings.Join(alone, " and ") + " standalone: the servers are not one ensemble, and each has its own znodes"
-}
-
-// quorum returns the number of voters in sync with the leader, and of all voters. Only the leader's mntr has
-// them.
-func (s *Server) quorum() (synced, voters int, known bool) {
-	followers, told := s.Metrics[SyncedFollowers]
-	if s.Role != Leader || !told || s.Members == nil {
-		return 0, 0, false
-	}
-	return int(followers) + 1, s.Members.Voters(), true
 }

@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/zooctl/zooctl/internal/ensemble"
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/health"
@@ -21,6 +22,9 @@ var (
 	ErrNoMember   = errors.New("no such server")
 	ErrNoMajority = errors.New("refused: too few of the servers that would vote serve now")
 )
+
+var errWeighted = errtext.New(ops.ErrBadArguments,
+	"the ensemble has groups and weights, and then takes no single additions or removals; replace all members with zkCli.sh reconfig -file")
 
 // Change is a reconfiguration. Build it with [Change.Add] and [Change.Remove].
 type Change struct {
@@ -69,8 +73,8 @@ func (c *Change) Apply(ctx context.Context, conn *ops.Conn) (*health.Members, er
 		leaving = append(leaving, number)
 	}
 	if c.Monitor != nil {
-		servers := c.Monitor.Sample(ctx, health.Detail{}).Servers
-		if err := c.checkMajority(now, servers); err != nil {
+		picture := c.Monitor.Sample(ctx, health.Detail{}).Picture()
+		if err := c.checkMajority(now, picture); err != nil {
 			return nil, err
 		}
 	}
@@ -90,6 +94,9 @@ func read(ctx context.Context, conn *ops.Conn) (*health.Members, error) {
 	if now == nil {
 		return nil, ErrStandalone
 	}
+	if ensemble.ParseGroups(string(text)).Weighted() {
+		return nil, errWeighted
+	}
 	return now, nil
 }
 
@@ -106,18 +113,32 @@ func (c *Change) voters(now *health.Members) []health.Member {
 	return slices.DeleteFunc(next, func(m health.Member) bool { return m.Observer })
 }
 
-// checkMajority fails unless more than half of the future voters are serving.
-func (c *Change) checkMajority(now *health.Members, servers []health.Server) error {
-	voters := c.voters(now)
-	var silent []string
-	for _, v := range voters {
-		if !slices.ContainsFunc(servers, func(s health.Server) bool { return s.ID == v.ID && s.Err == nil }) {
-			silent = append(silent, strconv.FormatInt(v.ID, 10))
-		}
+// checkMajority fails unless a quorum of the future voters is certain to be up.
+func (c *Change) checkMajority(now *health.Members, p *health.Picture) error {
+	var next ensemble.Quorum
+	for _, v := range c.voters(now) {
+		next.Voters = append(next.Voters, v.ID)
 	}
-	serving := len(voters) - len(silent)
-	if 2*serving <= len(voters) {
-		return fmt.Errorf("%w: %d of %d, without %s", ErrNoMajority, serving, len(voters), strings.Join(silent, ", "))
+	serving := make(ensemble.Set)
+	for _, id := range p.Serving() {
+		serving[id] = true
+	}
+	census := &ensemble.Census{}
+	if p.Members != nil {
+		census = p.Census
+	}
+	voters := next.Voters
+	if after := census.Under(next, serving); after.Commits != ensemble.Yes {
+		var silent []string
+		for _, id := range voters {
+			if census.Under(ensemble.Quorum{Voters: []int64{id}}, serving).Commits != ensemble.Yes {
+				silent = append(silent, strconv.FormatInt(id, 10))
+			}
+		}
+		for _, gap := range p.Gaps() {
+			c.warn("%s", gap)
+		}
+		return fmt.Errorf("%w: %d of %d, without %s", ErrNoMajority, after.Left.Min, len(voters), strings.Join(silent, ", "))
 	}
 	if len(voters)%2 == 0 {
 		c.warn("an even number of servers would vote: %d can lose no more of them than %d", len(voters), len(voters)-1)

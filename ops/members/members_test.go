@@ -10,7 +10,11 @@ import (
 
 func TestChangeNeedsAMajorityOfFutureVoters(t *testing.T) {
 	now := health.ParseMembers("server.1=a:1:2;3\nserver.2=b:1:2;3\nserver.3=c:1:2;3")
-	servers := []health.Server{{ID: 1}, {ID: 2}, {ID: 3, Err: ops.ErrNoServer}}
+	sample := health.Sample{Servers: []health.Server{
+		{Address: "a:3", ID: 1, Members: now}, {Address: "alias:3", ID: 1, Members: now}, {Address: "b:3", ID: 2, Members: now},
+		{Address: "c:3", Err: ops.ErrNoServer},
+		{Address: "z:3", ID: 3, Members: health.ParseMembers("server.3=z:1:2;3")}, // of another ensemble
+	}}
 	for name, test := range map[string]struct {
 		add    []string
 		remove []int64
@@ -29,7 +33,7 @@ func TestChangeNeedsAMajorityOfFutureVoters(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if err := c.checkMajority(now, servers); !errors.Is(err, test.want) {
+		if err := c.checkMajority(now, sample.Picture()); !errors.Is(err, test.want) {
 			t.Errorf("%s: got %v, want %v", name, err, test.want)
 		}
 	}

@@ -1,0 +1,239 @@
+package admin
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/ops/health"
+)
+
+// forPeople reports whether the answer is text on a terminal. It then starts with a sentence, and ends with
+// the notes that otherwise go to stderr.
+func forPeople(a *cli.App) bool { return a.Terminal && (a.Output == "text" || a.Output == "wide") }
+
+// printWithNotes prints views, and then what they lack.
+func printWithNotes(a *cli.App, answer render.Parts, notes []string) error {
+	if forPeople(a) && len(notes) > 0 {
+		lines := make([]string, len(notes))
+		for i, note := range notes {
+			lines[i] = sentence(note)
+		}
+		answer.Views = append(answer.Views, render.Text{Text: strings.Join(lines, "\n")})
+		notes = nil
+	}
+	if err := a.Print(answer); err != nil {
+		return err
+	}
+	for _, note := range notes {
+		a.Notice(note)
+	}
+	return nil
+}
+
+// sentence gives a text a capital and a full stop, and keeps it on one line.
+func sentence(text string) string {
+	return render.Escape(strings.ToUpper(text[:1]) + text[1:] + ".")
+}
+
+// counted writes a number with its noun.
+func counted(n int, noun string) string {
+	if n != 1 {
+		noun += "s"
+	}
+	return fmt.Sprintf("%d %s", n, noun)
+}
+
+// showHealth prints a line for each server and then the verdict. For people the verdict comes first.
+func showHealth(a *cli.App, p *health.Picture, v health.Verdict) error {
+	servers := render.Table[health.Server]{Rows: render.Rows(p.Servers), Columns: serverColumns}
+	views := []render.View{servers, render.Table[health.Trouble]{Rows: render.Rows(verdictLines(v)), Columns: troubleColumns}}
+	if forPeople(a) {
+		views = []render.View{render.Text{Text: verdictText(p, v)}, servers}
+	}
+	return printWithNotes(a, render.Parts{Value: healthOf(p, v), Views: views}, notesOf(p))
+}
+
+// verdictText is the verdict as a sentence, with a line for each trouble.
+func verdictText(p *health.Picture, v health.Verdict) string {
+	state := "the ensemble is " + v.Level.String()
+	if v.Level == health.Unknown {
+		state = "the health of the ensemble is unknown"
+	}
+	text := sentence(state + ": " + tally(p))
+	for _, t := range v.Troubles {
+		text += "\n  " + render.Escape(describe(t))
+	}
+	return text
+}
+
+func describe(t health.Trouble) string {
+	if t.Server == "" {
+		return t.What
+	}
+	return t.Server + ": " + t.What
+}
+
+// tally counts the servers that serve.
+func tally(p *health.Picture) string {
+	serving, unknown, all := 0, p.Unasked(), p.Unasked()
+	for _, x := range p.Servers {
+		all += max(1, len(x.Behind))
+		switch {
+		case x.Err == nil:
+			serving += max(1, len(x.Behind))
+		case x.Unknown():
+			unknown++
+		}
+	}
+	switch unknown {
+	case 0:
+		return fmt.Sprintf("%d of %d servers serve", serving, all)
+	case all:
+		return counted(all, "server") + " not seen"
+	}
+	return fmt.Sprintf("%d of %d servers serve, %d not seen", serving, all, unknown)
+}
+
+// shownBy lists the metrics that only one four-letter word provides.
+var shownBy = map[string]string{"srvr": "role, zxid and latency", "mntr": "watches, size and fsync times"}
+
+// notesOf names the servers that were not asked, and the metrics that servers did not report, once for each
+// reason.
+func notesOf(p *health.Picture) []string {
+	servers := map[health.Unseen][]string{}
+	var all []health.Unseen
+	for _, x := range p.Servers {
+		for _, u := range x.Unseen {
+			if shownBy[u.What] == "" {
+				continue
+			}
+			if servers[u] == nil {
+				all = append(all, u)
+			}
+			servers[u] = append(servers[u], x.Address)
+		}
+	}
+	notes := p.Gaps()
+	for _, u := range all {
+		notes = append(notes, fmt.Sprintf("not seen on %s: %s (%s: %s)", strings.Join(servers[u], ", "), shownBy[u.What], u.What, u.Why))
+	}
+	return notes
+}
+
+// inSync returns the number of voters in sync, if it is certain.
+func inSync(p *health.Picture) (n int, known bool) {
+	if p.Census == nil || p.Assumed {
+		return 0, false
+	}
+	return p.Census.Now().Left.Exact()
+}
+
+var troubleColumns = []render.Column[health.Trouble]{
+	{Name: "verdict", Cell: func(t health.Trouble) any {
+		return render.State{Word: t.Level.String(), Good: t.Level == health.Healthy, Bad: t.Level != health.Healthy}
+	}},
+	{Name: "server", Cell: func(t health.Trouble) any { return orDash(t.Server) }},
+	{Name: "reason", Cell: func(t health.Trouble) any { return orDash(t.What) }},
+}
+
+// verdictLines returns a line for each problem, or one line if the ensemble is healthy.
+func verdictLines(v health.Verdict) []health.Trouble {
+	if len(v.Troubles) == 0 {
+		return []health.Trouble{{}}
+	}
+	return v.Troubles
+}
+
+func orDash(s string) string {
+	if s == "" {
+		return "-"
+	}
+	return s
+}
+
+var serverColumns = []render.Column[health.Server]{
+	{Name: "server", Cell: func(s health.Server) any { return s.Address }},
+	{Name: "role", Cell: func(s health.Server) any { return role(s) }},
+	{Name: "zxid", Cell: func(s health.Server) any {
+		if s.Zxid == 0 {
+			return "-"
+		}
+		return render.Hex(s.Zxid)
+	}},
+	figure("latency", health.AvgLatency),
+	figure("outstanding", health.Outstanding),
+	figure("connections", health.Connections),
+	figure("watches", health.Watches),
+	figure("znodes", health.Znodes),
+	{Name: "size", Cell: func(s health.Server) any {
+		if size, ok := s.Metrics[health.DataSize]; ok {
+			return render.Size(size)
+		}
+		return "-"
+	}},
+	figure("fsync", health.AvgFsync),
+	wide(figure("requests", health.Received)),
+	{Name: "session", Wide: true, Cell: func(s health.Server) any {
+		if s.Err != nil {
+			return "-"
+		}
+		return render.Span(s.Opened)
+	}},
+	{Name: "version", Wide: true, Cell: func(s health.Server) any { return orDash(s.Version) }},
+	{Name: "id", Wide: true, Cell: func(s health.Server) any {
+		id, known := idOf(s)
+		switch {
+		case len(s.Behind) > 0:
+			ids := make([]string, len(s.Behind))
+			for i, id := range s.Behind {
+				ids[i] = strconv.FormatInt(id, 10)
+			}
+			return strings.Join(ids, ",")
+		case !known:
+			return "-"
+		}
+		return id
+	}},
+	{Name: "aliases", Wide: true, Cell: func(s health.Server) any { return orDash(strings.Join(s.Aliases, ",")) }},
+}
+
+func wide(c render.Column[health.Server]) render.Column[health.Server] {
+	c.Wide = true
+	return c
+}
+
+// figure is a column for one of the metrics. Latencies are in milliseconds.
+func figure(name, metric string) render.Column[health.Server] {
+	return render.Column[health.Server]{Name: name, Cell: func(s health.Server) any {
+		v, ok := s.Metrics[metric]
+		switch {
+		case !ok:
+			return "-"
+		case slices.Contains([]string{health.AvgLatency, health.AvgFsync}, metric):
+			return fmt.Sprintf("%.1fms", v)
+		}
+		return int64(v)
+	}}
+}
+
+// idOf returns the id of a server, unless it is unknown or the address leads to several.
+func idOf(s health.Server) (id int64, known bool) {
+	return s.ID, len(s.Behind) == 0 && (s.Err == nil || s.ID != 0)
+}
+
+// role returns the role of a server, or "down" if it accepts no session.
+func role(s health.Server) render.State {
+	switch {
+	case s.Role == health.ReadOnly:
+		return render.State{Word: string(s.Role), Bad: true}
+	case s.Unknown():
+		return render.State{Word: "-"}
+	case s.Err != nil:
+		return render.State{Word: "down", Bad: true}
+	}
+	return render.State{Word: orDash(string(s.Role))}
+}

@@ -1,0 +1,81 @@
+package admin
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/zooctl/zooctl/ops/health"
+)
+
+// unanswered returns why a server has not answered a word, or "".
+func unanswered(x *health.Server, word string) string {
+	i := slices.IndexFunc(x.Unseen, func(u health.Unseen) bool { return u.What == word })
+	if i < 0 {
+		return ""
+	}
+	return x.Unseen[i].Why
+}
+
+// lacking returns the addresses of the servers that serve and have not answered a word.
+func lacking(p *health.Picture, word string) []string {
+	var all []string
+	for _, x := range p.Servers {
+		if x.Err == nil && unanswered(&x, word) != "" {
+			all = append(all, x.Address)
+		}
+	}
+	return all
+}
+
+// missing reports whether no server has answered a word.
+func missing(p *health.Picture, word string) bool {
+	return !slices.ContainsFunc(p.Servers, func(x health.Server) bool { return x.Err == nil && unanswered(&x, word) == "" })
+}
+
+// clientNotes says what a list of clients lacks. clients is a picture with their connections, and holders one
+// with their watches.
+func clientNotes(clients, holders *health.Picture) []string {
+	notes := clients.Gaps()
+	for _, x := range clients.Servers {
+		if x.Err != nil {
+			notes = append(notes, fmt.Sprintf("not seen: the clients of %s: %v", x.Address, x.Err))
+		}
+	}
+	for _, part := range []struct {
+		picture    *health.Picture
+		word, what string
+	}{{clients, "cons", "clients"}, {holders, "wchc", "watches"}} {
+		servers := lacking(part.picture, part.word)
+		if len(servers) == 0 {
+			continue
+		}
+		i := slices.IndexFunc(part.picture.Servers, func(x health.Server) bool { return x.Address == servers[0] })
+		x := &part.picture.Servers[i]
+		note := fmt.Sprintf("not seen: the %s of %s (%s: %s)", part.what, strings.Join(servers, ", "), part.word, unanswered(x, part.word))
+		if len(x.Behind) == 0 {
+			note += "; --admin-port 8080 asks the AdminServers"
+		}
+		notes = append(notes, note)
+	}
+	if n := unlistedWatches(holders); n > 0 {
+		notes = append(notes, fmt.Sprintf("not seen: watches on children, which servers do not list; they count %d more than they list", n))
+	}
+	return notes
+}
+
+// unlistedWatches returns how many more watches the servers count than they list.
+func unlistedWatches(p *health.Picture) int {
+	sum := 0
+	for _, x := range p.Servers {
+		if x.Err != nil || unanswered(&x, "wchc") != "" {
+			continue
+		}
+		n := int(x.Metrics[health.Watches])
+		for _, h := range x.Holdings {
+			n -= len(h.Watches)
+		}
+		sum += max(n, 0)
+	}
+	return sum
+}

@@ -1,0 +1,183 @@
+package ensemble
+
+import (
+	"maps"
+	"slices"
+	"strconv"
+)
+
+// Answer is the answer to a question of yes or no.
+type Answer int
+
+// The answers.
+const (
+	CannotTell Answer = iota
+	Yes
+	No
+)
+
+// Range is a number of which only bounds may be known.
+type Range struct{ Min, Max int }
+
+// Exact returns the number, if the bounds are equal.
+func (r Range) Exact() (n int, known bool) { return r.Min, r.Min == r.Max }
+
+// String writes "2" or "1 to 3".
+func (r Range) String() string {
+	if r.Min == r.Max {
+		return strconv.Itoa(r.Min)
+	}
+	return strconv.Itoa(r.Min) + " to " + strconv.Itoa(r.Max)
+}
+
+// Census is what is known about the members of an ensemble that has just committed a write. It answers a
+// question only if all states of the ensemble that fit these facts give the same answer.
+type Census struct {
+	Quorum
+
+	Members  []int64 // voters and observers
+	Up, Down Set     // the state of the other members is unknown
+	Unplaced int     // at least this many of the other members are down
+	Synced   *Range  // the voters that are up, by the leader's count; or nil
+	Leaders  Set     // the members that may be the leader
+}
+
+// maxUnknown limits the members of unknown state for which every combination is tried.
+const maxUnknown = 12
+
+// states returns the sets of members that may be up.
+//
+// The facts are collected one after the other, and a failed address may be no member's, so they can contradict
+// each other. The weakest ones are then left out.
+func (c Census) states() []Set {
+	var all []Set
+	for _, facts := range []Census{
+		c,
+		{Down: c.Down, Synced: c.Synced},
+		{Down: c.Down, Unplaced: c.Unplaced},
+		{Down: c.Down},
+		{Synced: c.Synced},
+		{},
+	} {
+		facts.Quorum, facts.Members, facts.Up = c.Quorum, c.Members, c.Up
+		if all = facts.fitting(); len(all) > 0 {
+			return all
+		}
+	}
+	return []Set{c.Up}
+}
+
+func (c Census) fitting() []Set {
+	unknown := slices.DeleteFunc(slices.Clone(c.Members), func(id int64) bool { return c.Up[id] || c.Down[id] })
+	with := func(isUp func(i int) bool) Set {
+		up := make(Set)
+		maps.Copy(up, c.Up)
+		for i, id := range unknown {
+			if isUp(i) {
+				up[id] = true
+			}
+		}
+		return up
+	}
+	if len(unknown) > maxUnknown { // the worst and the best state bound all others
+		return []Set{c.Up, with(func(int) bool { return true })}
+	}
+	var all []Set
+	for bits := range 1 << len(unknown) {
+		up := with(func(i int) bool { return bits>>i&1 == 1 })
+		down := len(unknown) - (len(up) - len(c.Up))
+		voters := c.Count(up)
+		counted := c.Synced == nil || c.Synced.Min <= voters && voters <= c.Synced.Max
+		if counted && down >= min(c.Unplaced, len(unknown)) && c.Holds(up) {
+			all = append(all, up)
+		}
+	}
+	return all
+}
+
+// Outcome is the state of an ensemble after a loss.
+type Outcome struct {
+	Commits Answer // writes go on
+	Elects  Answer // the leader is lost
+	Left    Range  // voters that are up
+	Spare   Range  // how many more servers can be lost, whichever they are
+}
+
+// Now returns the present state.
+func (c Census) Now() Outcome { return c.Lose(nil, false) }
+
+// Lose returns the state after the loss of some members and, if leader is set, of the leader.
+func (c Census) Lose(lost Set, leader bool) Outcome {
+	var all []Outcome
+	for _, up := range c.states() {
+		left := without(up, lost)
+		same := c.outcome(left)
+		for _, id := range c.leadersIn(up) {
+			o := same
+			if leader {
+				o = c.outcome(without(left, Set{id: true}))
+			}
+			o.Elects = answer(leader || lost[id])
+			all = append(all, o)
+		}
+	}
+	if len(all) == 0 {
+		return Outcome{Left: Range{0, len(c.Voters)}, Spare: Range{0, len(c.Voters)}}
+	}
+	return merge(all)
+}
+
+// Under returns the state that the members would have with another rule. joining are up besides them.
+func (c Census) Under(next Quorum, joining Set) Outcome {
+	var all []Outcome
+	for _, up := range c.states() {
+		both := make(Set)
+		maps.Copy(both, up)
+		maps.Copy(both, joining)
+		all = append(all, next.outcome(both))
+	}
+	return merge(all)
+}
+
+// leadersIn returns the members that may lead in a state. A server of weight 0 is never elected.
+func (c Census) leadersIn(up Set) []int64 {
+	able := slices.DeleteFunc(slices.Clone(c.Voters), func(id int64) bool { return !up[id] || c.Weight(id) == 0 })
+	likely := slices.DeleteFunc(slices.Clone(able), func(id int64) bool { return !c.Leaders[id] })
+	if len(likely) == 0 { // the leader changed while the servers were asked
+		return able
+	}
+	return likely
+}
+
+func (q Quorum) outcome(up Set) Outcome {
+	left, spare := q.Count(up), q.Spare(up)
+	return Outcome{Commits: answer(spare >= 0), Left: Range{left, left}, Spare: Range{max(spare, 0), max(spare, 0)}}
+}
+
+func merge(all []Outcome) Outcome {
+	sum := all[0]
+	for _, o := range all[1:] {
+		if o.Commits != sum.Commits {
+			sum.Commits = CannotTell
+		}
+		if o.Elects != sum.Elects {
+			sum.Elects = CannotTell
+		}
+		sum.Left = Range{min(sum.Left.Min, o.Left.Min), max(sum.Left.Max, o.Left.Max)}
+		sum.Spare = Range{min(sum.Spare.Min, o.Spare.Min), max(sum.Spare.Max, o.Spare.Max)}
+	}
+	return sum
+}
+
+func answer(yes bool) Answer {
+	if yes {
+		return Yes
+	}
+	return No
+}
+
+func without(up, lost Set) Set {
+	left := maps.Clone(up)
+	maps.DeleteFunc(left, func(id int64, _ bool) bool { return lost[id] })
+	return left
+}

@@ -1,0 +1,144 @@
+package ensemble
+
+import (
+	"context"
+	"net"
+	"net/netip"
+	"slices"
+	"strings"
+	"sync"
+)
+
+// Hosts has the IP addresses of host names. A name without an entry is compared by its text alone.
+type Hosts map[string][]netip.Addr
+
+// LookUp finds the addresses of a host name.
+type LookUp func(ctx context.Context, host string) ([]netip.Addr, error)
+
+// Resolve looks up names, all at once. It leaves out those that fail.
+func Resolve(ctx context.Context, lookUp LookUp, names []string) Hosts {
+	all := make(Hosts)
+	var mu sync.Mutex
+	var wg sync.WaitGroup
+	for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
+		if _, err := netip.ParseAddr(name); err == nil || name == "" {
+			continue
+		}
+		wg.Go(func() {
+			found, err := lookUp(ctx, name)
+			if err != nil {
+				return
+			}
+			ips := make([]netip.Addr, len(found))
+			for i, ip := range found {
+				ips[i] = ip.Unmap()
+			}
+			slices.SortFunc(ips, netip.Addr.Compare)
+			mu.Lock()
+			defer mu.Unlock()
+			all[name] = slices.Compact(ips)
+		})
+	}
+	wg.Wait()
+	return all
+}
+
+// Machines returns the addresses of a host in one family, IPv4 if it has any: an address of the other family
+// is usually the same machine again.
+func (h Hosts) Machines(host string) []netip.Addr {
+	ips := h.addresses(host)
+	return slices.DeleteFunc(slices.Clone(ips), func(ip netip.Addr) bool { return ip.Is4() != ips[0].Is4() })
+}
+
+func (h Hosts) addresses(host string) []netip.Addr {
+	if ip, err := netip.ParseAddr(host); err == nil {
+		return []netip.Addr{ip.Unmap()}
+	}
+	if len(h[host]) == 0 && strings.EqualFold(host, "localhost") {
+		return []netip.Addr{netip.AddrFrom4([4]byte{127, 0, 0, 1}), netip.IPv6Loopback()}
+	}
+	return h[host]
+}
+
+// Same reports whether two names mean one host.
+func (h Hosts) Same(a, b string) bool {
+	ofA, ofB := h.addresses(a), h.addresses(b)
+	if len(ofA) > 0 && len(ofB) > 0 {
+		return slices.ContainsFunc(ofA, func(ip netip.Addr) bool { return slices.Contains(ofB, ip) })
+	}
+	a, b = strings.ToLower(strings.TrimSuffix(a, "."))+".", strings.ToLower(strings.TrimSuffix(b, "."))+"."
+	return strings.HasPrefix(a, b) || strings.HasPrefix(b, a) // a search domain completes the shorter name
+}
+
+// SameAddress reports whether two addresses of the form HOST:PORT mean the same.
+func (h Hosts) SameAddress(a, b string) bool {
+	hostA, portA := Split(a)
+	hostB, portB := Split(b)
+	return portA == portB && h.Same(hostA, hostB)
+}
+
+// Match says how two members' addresses compare.
+type Match int
+
+// The matches, from worst to best.
+const (
+	Different Match = iota
+	Possible        // a server names itself by a wildcard address
+	Equal
+)
+
+// ComparePeers compares two values of the form HOST:PORT:ELECTION[|…].
+func (h Hosts) ComparePeers(a, b string) Match {
+	best := Different
+	for one := range strings.SplitSeq(a, "|") {
+		for other := range strings.SplitSeq(b, "|") {
+			hostA, portsA := Split(one)
+			hostB, portsB := Split(other)
+			switch {
+			case portsA != portsB:
+			case IsWildcard(hostA) || IsWildcard(hostB):
+				best = Possible
+			case h.Same(hostA, hostB):
+				return Equal
+			}
+		}
+	}
+	return best
+}
+
+// Split separates the host from the ports that follow it. Of several addresses it takes the first.
+func Split(address string) (host, ports string) {
+	address, _, _ = strings.Cut(address, "|")
+	if rest, ok := strings.CutPrefix(address, "["); ok {
+		host, ports, _ = strings.Cut(rest, "]:")
+		return host, ports
+	}
+	host, ports, _ = strings.Cut(address, ":")
+	return host, ports
+}
+
+// IsWildcard reports whether a host stands for all interfaces of a server.
+func IsWildcard(host string) bool {
+	ip, err := netip.ParseAddr(host)
+	return host == "" || err == nil && ip.IsUnspecified()
+}
+
+// ClientAddress returns where clients reach a member, from the two parts of its line; "" if the line does not
+// tell. secure asks for the port with TLS.
+func ClientAddress(peer, client string, secure bool) string {
+	address, withTLS, _ := strings.Cut(client, ";")
+	if secure {
+		address = withTLS
+	}
+	host, port := "", address
+	if colon := strings.LastIndexByte(address, ':'); colon >= 0 {
+		host, port = strings.Trim(address[:colon], "[]"), address[colon+1:]
+	}
+	if IsWildcard(host) {
+		host, _ = Split(peer)
+	}
+	if port == "" || IsWildcard(host) {
+		return ""
+	}
+	return net.JoinHostPort(host, port)
+}

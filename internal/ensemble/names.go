@@ -1,0 +1,18 @@
+package ensemble
+
+import (
+	"strconv"
+	"strings"
+)
+
+// Name writes "server 3" or "servers 2, 3".
+func Name(ids []int64) string {
+	numbers := make([]string, len(ids))
+	for i, id := range ids {
+		numbers[i] = strconv.FormatInt(id, 10)
+	}
+	if len(ids) == 1 {
+		return "server " + numbers[0]
+	}
+	return "servers " + strings.Join(numbers, ", ")
+}

@@ -1,0 +1,120 @@
+// Package ensemble calculates quorums as Apache ZooKeeper does, also where the state of some servers is
+// unknown, and compares the addresses of members by their meaning.
+package ensemble
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// Set is a set of server ids.
+type Set map[int64]bool
+
+// Quorum is the rule by which servers commit a write. Without groups it takes more than half of the voters.
+// With groups it takes more than half of the weight in more than half of the groups.
+type Quorum struct {
+	Voters  []int64
+	Groups  map[int64][]int64 // the servers of each group
+	Weights map[int64]int64   // a voter that is missing here weighs 1
+}
+
+// ParseGroups reads the lines group.N=ID:ID… and weight.ID=N of /zookeeper/config. It leaves Voters empty.
+func ParseGroups(config string) Quorum {
+	q := Quorum{Groups: make(map[int64][]int64), Weights: make(map[int64]int64)}
+	for line := range strings.Lines(config) {
+		key, value, _ := strings.Cut(strings.TrimSpace(line), "=")
+		kind, number, _ := strings.Cut(key, ".")
+		n, err := strconv.ParseInt(number, 10, 64)
+		if err != nil {
+			continue
+		}
+		for text := range strings.SplitSeq(value, ":") {
+			v, err := strconv.ParseInt(text, 10, 64)
+			switch {
+			case err != nil:
+			case kind == "group":
+				q.Groups[n] = append(q.Groups[n], v)
+			case kind == "weight":
+				q.Weights[n] = v
+			}
+		}
+	}
+	for _, ids := range q.Groups {
+		slices.Sort(ids)
+	}
+	return q
+}
+
+// Weighted reports whether groups and weights decide, instead of a majority.
+func (q Quorum) Weighted() bool { return len(q.Groups) > 0 }
+
+// Weight returns the weight of a server's vote.
+func (q Quorum) Weight(id int64) int64 {
+	if weight, ok := q.Weights[id]; ok && q.Weighted() {
+		return weight
+	}
+	if slices.Contains(q.Voters, id) {
+		return 1
+	}
+	return 0
+}
+
+// Count returns the number of voters in a set.
+func (q Quorum) Count(up Set) int {
+	n := 0
+	for _, id := range q.Voters {
+		if up[id] {
+			n++
+		}
+	}
+	return n
+}
+
+// Holds reports whether a set of servers can commit a write.
+func (q Quorum) Holds(up Set) bool { return q.Spare(up) >= 0 }
+
+// Spare returns how many servers a set can lose, whichever they are, and still commit. It is -1 if the set
+// cannot commit.
+func (q Quorum) Spare(up Set) int {
+	groups := q.Groups
+	if !q.Weighted() {
+		groups = map[int64][]int64{0: q.Voters}
+	}
+	counted := 0
+	var costs []int
+	for _, ids := range groups {
+		cost, weighs := q.lossesToBreak(ids, up)
+		if weighs { // Apache ZooKeeper ignores a group of weight 0
+			counted++
+			costs = append(costs, cost)
+		}
+	}
+	slices.Sort(costs)
+	losses := 0
+	for _, cost := range costs[:counted-counted/2] { // the other groups are no majority
+		losses += cost
+	}
+	return losses - 1
+}
+
+// lossesToBreak returns the fewest losses after which a group has no majority, and whether it has any weight.
+func (q Quorum) lossesToBreak(group []int64, up Set) (losses int, weighs bool) {
+	var total, present int64
+	var weights []int64
+	for _, id := range group {
+		weight := q.Weight(id)
+		total += weight
+		if up[id] && slices.Contains(q.Voters, id) {
+			present += weight
+			weights = append(weights, weight)
+		}
+	}
+	slices.SortFunc(weights, func(a, b int64) int { return cmp.Compare(b, a) })
+	for losses < len(weights) && present > total/2 {
+		present -= weights[losses]
+		losses++
+	}
+	return losses, total != 0
+}

@@ -1,0 +1,106 @@
+package doctor
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/zooctl/zooctl/internal/ensemble"
+	"github.com/zooctl/zooctl/ops/health"
+)
+
+// unchecked says which rules lack data, and why.
+func (s *examination) unchecked() []Unchecked {
+	return slices.Concat(s.unanswered(), s.unasked(), s.servers.unlistedWatches())
+}
+
+// unanswered says which rules lack an answer of a server, once for all answers that are missing for the
+// same reason.
+func (s *examination) unanswered() []Unchecked {
+	var all []Unchecked
+	add := func(to []string, what string) []string {
+		if slices.Contains(to, what) {
+			return to
+		}
+		return append(to, what)
+	}
+	for _, x := range s.servers.picture().Servers {
+		for _, u := range slices.Concat(x.Unseen, s.servers.unseen[x.Address], s.servers.omitted(&x)) {
+			for _, r := range s.rules {
+				if !slices.Contains(r.needs, u.What) {
+					continue
+				}
+				i := slices.IndexFunc(all, func(same Unchecked) bool { return same.Why == u.Why })
+				if i < 0 {
+					i = len(all)
+					all = append(all, Unchecked{Why: u.Why})
+				}
+				all[i].Rules, all[i].Servers, all[i].Words = add(all[i].Rules, r.ID), add(all[i].Servers, x.Address), add(all[i].Words, u.What)
+			}
+		}
+	}
+	return all
+}
+
+// unasked names the servers on which no rule was checked.
+func (s *examination) unasked() []Unchecked {
+	p := s.servers.picture()
+	u := Unchecked{Words: []string{}, Why: strings.Join(p.Gaps(), "; ")}
+	if p.Unasked() > 0 {
+		for _, id := range p.Missing {
+			u.Servers = append(u.Servers, ensemble.Name([]int64{id}))
+		}
+	}
+	for _, t := range s.servers.Verdict.Troubles {
+		if t.Level == health.Unknown && t.Server != "" {
+			u.Servers, u.Why = append(u.Servers, t.Server), t.What
+		}
+	}
+	if len(u.Servers) == 0 {
+		return nil
+	}
+	for _, r := range s.rules {
+		if r.ID == "server-trouble" || r.ensemble != nil && len(r.needs) > 0 && s.dependsOnAll(&r) {
+			u.Rules = append(u.Rules, r.ID)
+		}
+	}
+	return []Unchecked{u}
+}
+
+// dependsOnAll reports whether a rule needs more than the servers that were asked have told.
+func (s *examination) dependsOnAll(r *Rule) bool {
+	c := s.servers.picture().Census
+	switch {
+	case c == nil:
+		return true
+	case r.ID == "quorum-margin":
+		spare := c.Now().Spare
+		return spare.Min == 0 && spare.Max > 0
+	}
+	return !slices.Equal(r.needs, []string{membersZnode})
+}
+
+// unlistedWatches names the servers whose watches could hide a herd. Apache ZooKeeper counts watches on
+// children, but wchp does not list them.
+func (s *Servers) unlistedWatches() []Unchecked {
+	u := Unchecked{Rules: []string{"watch-herd", "heavy-watcher"}, Words: []string{}}
+	hidden, counted := 0, true
+	for _, x := range s.picture().Servers {
+		listed, answered := s.listed[x.Address]
+		total, told := x.Metrics[health.Watches]
+		if answered && (!told || int(total) > listed) {
+			u.Servers = append(u.Servers, x.Address)
+			hidden += max(0, int(total)-listed)
+			counted = counted && told
+		}
+	}
+	switch {
+	case !counted:
+		u.Why = "servers do not list watches on children, and only mntr counts them"
+	case hidden > maxWatchers:
+		u.Why = fmt.Sprintf("%s watches are on children, which servers count but do not list; a herd can hide among them", number(int64(hidden)))
+	default:
+		return nil
+	}
+	return []Unchecked{u}
+}

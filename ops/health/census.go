@@ -1,0 +1,158 @@
+package health
+
+import (
+	"errors"
+	"slices"
+	"syscall"
+
+	"github.com/zooctl/zooctl/internal/ensemble"
+	"github.com/zooctl/zooctl/ops"
+)
+
+// nonVotingFollowers is the part of SyncedFollowers that is not in the list of members, since ZooKeeper 3.6.
+const nonVotingFollowers = "synced_non_voting_followers"
+
+// takeCensus finds out which members are up.
+func (p *Picture) takeCensus() {
+	serving := p.serving()
+	switch {
+	case p.Members != nil:
+		p.countMembers()
+	case len(serving) == 0 || slices.ContainsFunc(serving, func(x Server) bool { return x.membersHidden && x.Role != Standalone }):
+	default:
+		p.countNamed()
+	}
+}
+
+func newCensus() *ensemble.Census {
+	return &ensemble.Census{Up: make(ensemble.Set), Down: make(ensemble.Set), Leaders: make(ensemble.Set)}
+}
+
+func (p *Picture) countMembers() {
+	c := newCensus()
+	c.Quorum = p.Members.quorum()
+	seen := p.seen()
+	for _, m := range p.Members.Servers {
+		c.Members = append(c.Members, m.ID)
+		c.Leaders[m.ID] = true
+		if seen[m.ID] {
+			c.Up[m.ID] = true
+		}
+	}
+	asked := make(ensemble.Set)
+	for i := range p.Servers {
+		x := &p.Servers[i]
+		x.member = p.place(x, seen)
+		id, placed := x.Member()
+		switch {
+		case !placed && isDown(x) && !p.allListed():
+			c.Unplaced++
+		case !placed:
+		case isDown(x), x.Role == Observer && slices.Contains(c.Voters, id): // peerType=observer takes the vote away
+			c.Down[id] = true
+			delete(c.Up, id)
+		case x.Role == Follower:
+			delete(c.Leaders, id)
+		}
+		if placed {
+			x.ID, asked[id] = id, true
+		}
+	}
+	p.Missing = slices.DeleteFunc(slices.Clone(c.Members), func(id int64) bool { return seen[id] || asked[id] })
+	p.unplaced = min(c.Unplaced, len(p.Missing))
+	p.askLeader(c)
+	p.Census = c
+}
+
+// place returns which member a server is, or nil.
+func (p *Picture) place(x *Server, seen ensemble.Set) *int64 {
+	for _, m := range p.Members.Servers {
+		answered := slices.Equal(x.ids(), []int64{m.ID}) && !p.foreign(x)
+		failed := x.Err != nil && !seen[m.ID] && p.Members.isAt(m.ID, x.Address, &p.reach)
+		if answered || failed {
+			return &m.ID
+		}
+	}
+	return nil
+}
+
+// allListed reports whether the user names servers as the list of members does. A failed address that is not in
+// the list is then no member's.
+func (p *Picture) allListed() bool {
+	lacksAddress := func(m Member) bool { return ensemble.ClientAddress(m.Peer, m.Client, p.reach.secure) == "" }
+	indirect := func(x Server) bool { return !p.isDirect(&x) }
+	return !slices.ContainsFunc(p.Members.Servers, lacksAddress) && !slices.ContainsFunc(p.serving(), indirect)
+}
+
+// isDown reports whether a server has lost its vote. One that only refuses this client has not.
+func isDown(x *Server) bool {
+	votes := x.Role == Leader || x.Role == Follower
+	return x.Err != nil && !x.Unknown() && (!votes || errors.Is(x.Err, ops.ErrNoQuorum))
+}
+
+// askLeader adds the leader, and its count of voters.
+func (p *Picture) askLeader(c *ensemble.Census) {
+	leaders := slices.DeleteFunc(p.serving(), func(x Server) bool { return x.Role != Leader || p.foreign(&x) })
+	if len(leaders) == 1 {
+		if id, known := leaders[0].Member(); known {
+			c.Leaders = ensemble.Set{id: true}
+		}
+	}
+	i := slices.IndexFunc(leaders, func(x Server) bool { _, told := x.Metrics[SyncedFollowers]; return told })
+	if i < 0 {
+		return
+	}
+	followers := leaders[i].Metrics[SyncedFollowers]
+	guests, told := leaders[i].Metrics[nonVotingFollowers]
+	if !told {
+		guests = float64(len(p.guests()))
+	}
+	synced := int(followers-guests) + 1
+	hung := 0 // the leader counts these for syncLimit ticks
+	for _, x := range p.Servers {
+		if isDown(&x) && !errors.Is(x.Err, syscall.ECONNREFUSED) && !errors.Is(x.Err, ops.ErrNoQuorum) {
+			hung++
+		}
+	}
+	c.Synced = &ensemble.Range{Min: synced - hung, Max: synced}
+}
+
+// guests returns the followers that are no members: not yet, or not any more.
+func (p *Picture) guests() []Server {
+	return slices.DeleteFunc(p.serving(), func(x Server) bool {
+		_, isMember := x.Member()
+		return p.Members == nil || isMember || x.Role != Follower || len(x.ids()) == 0 || p.foreign(&x)
+	})
+}
+
+// countNamed counts a standalone server, or else the servers that were asked: ZooKeeper 3.4 has no list of
+// members. It gives up where the answers show that there are more.
+func (p *Picture) countNamed() {
+	alone := slices.IndexFunc(p.Servers, func(x Server) bool { return x.Err == nil && x.Role == Standalone })
+	c := newCensus()
+	for i := range p.Servers {
+		x, id := &p.Servers[i], int64(i) // a server that is down does not tell its id
+		if alone >= 0 && i != alone {
+			continue
+		}
+		x.member = &id
+		c.Members = append(c.Members, id)
+		if x.Role != Observer {
+			c.Voters = append(c.Voters, id)
+		}
+		if x.Err == nil {
+			c.Up[id] = true
+		}
+		c.Down[id] = isDown(x)
+		c.Leaders[id] = x.Role == Leader || x.Role == Standalone
+	}
+	if alone < 0 {
+		p.askLeader(c)
+		more := c.Synced != nil && c.Synced.Max > len(c.Voters)
+		if more || len(c.Voters) < 2 || len(p.leaders()) == 0 {
+			return
+		}
+		p.Assumed = true
+	}
+	p.Census = c
+}

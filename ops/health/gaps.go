@@ -1,0 +1,65 @@
+package health
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/zooctl/zooctl/internal/ensemble"
+)
+
+// Unasked returns how many members the ensemble has besides those that were asked.
+func (s *Sample) Unasked() int { return s.Picture().Unasked() }
+
+// Unasked returns how many members the ensemble has besides those that were asked.
+func (p *Picture) Unasked() int { return len(p.Missing) - p.unplaced }
+
+// Gaps returns a sentence for each part of the ensemble that the picture lacks.
+func (p *Picture) Gaps() []string {
+	var all []string
+	switch {
+	case p.Assumed:
+		all = append(all, "the servers do not list their members, which needs ZooKeeper 3.5; assuming that the named servers are all")
+	case p.Census == nil && len(p.serving()) > 0:
+		all = append(all, p.unknownMembers())
+	case p.Unasked() > 0:
+		all = append(all, p.unasked())
+	}
+	for _, x := range p.unreached {
+		all = append(all, fmt.Sprintf("not reached: server %d at %s: %v; no member serves at such an address", x.origin.member, x.Address, x.Err))
+	}
+	return all
+}
+
+func (p *Picture) unasked() string {
+	which := ensemble.Name(p.Missing)
+	if p.unplaced > 0 {
+		which = fmt.Sprintf("%d of %s", p.Unasked(), which)
+	}
+	if p.discovered {
+		return "not asked: " + which + "; the list of members has no usable address, so use --servers"
+	}
+	return "not asked: " + which + "; use --servers or --discover"
+}
+
+func (p *Picture) unknownMembers() string {
+	for _, x := range p.serving() {
+		if i := slices.IndexFunc(x.Unseen, func(u Unseen) bool { return u.What == configPath }); i >= 0 && x.membersHidden {
+			return "the members are unknown: " + configPath + ": " + x.Unseen[i].Why
+		}
+	}
+	return "the members are unknown: the servers do not list them, and not all were asked; name all in --servers"
+}
+
+// Doubt says why the loss of a server cannot be calculated, or "".
+func (p *Picture) Doubt() string {
+	if p.Census == nil {
+		return strings.Join(p.Gaps(), "; ")
+	}
+	for _, x := range p.serving() {
+		if _, isMember := x.Member(); isMember && p.Members != nil && x.Members != nil && !x.Members.sameQuorum(p.Members) {
+			return "the servers disagree on the voters, and a new leader would go by its own list"
+		}
+	}
+	return ""
+}

@@ -1,0 +1,76 @@
+package health
+
+import (
+	"fmt"
+	"net"
+	"strings"
+	"syscall"
+	"testing"
+
+	"github.com/zooctl/zooctl/ops"
+)
+
+// TestPictures judges the answers of ensembles on several hosts.
+func TestPictures(t *testing.T) {
+	const static = "server.1=a:1:2\nserver.2=b:1:2\nserver.3=c:1:2\n"
+	three := ParseMembers(static)
+	up := func(address string, id int64, role Role, changes ...func(*Server)) Server {
+		s := Server{Address: address, ID: id, Role: role, Members: three, Session: id<<56 | 1<<40, Zxid: 1 << 32, fresh: true}
+		for _, change := range changes {
+			change(&s)
+		}
+		return s
+	}
+	listing := func(text string) func(*Server) { return func(s *Server) { s.Members = ParseMembers(text) } }
+	counting := func(followers, guests float64) func(*Server) {
+		return func(s *Server) { s.Metrics = Metrics{SyncedFollowers: followers, nonVotingFollowers: guests} }
+	}
+	restarted := func(s *Server) { s.Session += 1 << 20 }
+	hidden := func(s *Server) {
+		s.Members, s.membersHidden, s.Unseen = nil, true, []Unseen{{configPath, "not authorized"}}
+	}
+	guess := func(address string, id int64) Server {
+		return Server{Address: address, Err: syscall.ECONNREFUSED, origin: origin{discovered: true, member: id, guessed: true}}
+	}
+	a, b, c := up("a:3", 1, Leader), up("b:3", 2, Follower), up("c:3", 3, Follower)
+	for name, test := range map[string]struct {
+		servers []Server
+		level   Level
+		says    string
+	}{
+		"all serve":               {[]Server{a, b, c}, Healthy, "3 servers"},
+		"one was not asked":       {[]Server{a, b}, Unknown, "not asked: server 3"},
+		"an alias is no third":    {[]Server{a, b, up("other:3", 2, Follower)}, Unknown, "not asked: server 3"},
+		"a leader with two names": {[]Server{up("other:3", 1, Leader), a, b, c}, Healthy, "3 servers"},
+		"the leader counts all":   {[]Server{up("a:3", 1, Leader, counting(2, 0))}, Healthy, "not asked: servers 2, 3"},
+		"it counts a guest":       {[]Server{up("a:3", 1, Leader, counting(2, 1)), b}, Degraded, "2 of 3 voting"},
+		"a guest is named":        {[]Server{a, b, up("d:3", 4, Follower, listing(static+"server.4=d:1:2"))}, Degraded, "is no member"},
+		"a voter that observes":   {[]Server{a, b, up("c:3", 3, Observer)}, Degraded, "2 of 3 voting"},
+		"an observer not asked":   {[]Server{up("a:3", 1, Leader, listing(static+"server.4=d:1:2:observer")), b, c}, Healthy, "not asked: server 4"},
+		"a dead server":           {[]Server{a, b, {Address: "x:3", Err: syscall.ECONNREFUSED}}, Degraded, "2 of 3 voting"},
+		"a foreign follower":      {[]Server{a, b, up("z:3", 3, Follower, listing("server.2=y:1:2\nserver.3=0.0.0.0:1:2"))}, Down, "z:3 has other members"},
+		"two with one id":         {[]Server{a, b, up("z:3", 2, Follower, restarted)}, Down, "two servers with the id 2"},
+		"another epoch":           {[]Server{a, b, up("c:3", 3, Follower, func(s *Server) { s.Zxid = 7 << 32 })}, Down, "different leaders"},
+		"one standalone server":   {[]Server{up("a:3", 1, Standalone, listing("")), up("b:3", 1, Standalone, listing(""))}, Healthy, "1 servers"},
+		"two standalone servers":  {[]Server{up("a:3", 1, Standalone, listing("")), up("b:3", 1, Standalone, listing(""), restarted)}, Down, "standalone"},
+		"hidden members":          {[]Server{up("a:3", 1, Leader, hidden), up("b:3", 2, Follower, hidden)}, Unknown, "not authorized"},
+		"one follower of 3.4":     {[]Server{up("b:3", 2, Follower, listing(""))}, Unknown, "members are unknown"},
+		"a port that others use":  {[]Server{a, b, guess("c:3", 3)}, Degraded, "2 of 3 voting"},
+		"a port that none uses":   {[]Server{up("lb:9", 1, Leader), guess("b:9", 2), guess("c:9", 3)}, Unknown, "not reached: server 2 at b:9"},
+		"a refused identity":      {[]Server{{Address: "a:3", Err: ops.ErrNoAuth}, {Address: "b:3", Err: syscall.ECONNREFUSED}}, Unknown, "these settings"},
+		"a mistyped name":         {[]Server{{Address: "a:3", Err: &net.DNSError{IsNotFound: true}}}, Unknown, "these settings"},
+	} {
+		s := &Sample{Servers: test.servers}
+		p, v := s.Picture(), Judge(s, s)
+		text := fmt.Sprintf("%d servers; %v; %v", len(p.Servers), v.Troubles, p.Gaps())
+		if v.Level != test.level || !strings.Contains(text, test.says) {
+			t.Errorf("%s: %v, %s", name, v.Level, text)
+		}
+	}
+}
+
+func TestLargeServerIDsAreCompleted(t *testing.T) {
+	if id := ParseMembers("server.300=a:1:2\nserver.301=b:1:2").fullID(301 & 0xff << 56); id != 301 {
+		t.Error(id)
+	}
+}
