@@ -51,12 +51,13 @@ func (r *reader) fail(path string, err error) {
 // all returns the znodes at paths that exist, in order.
 func (r *reader) all(paths []string, want ops.Want) (all []znode, ok bool) {
 	ok = true
-	for i, f := range r.fetch(paths, want) {
-		switch {
+	found := r.fetch(paths, want)
+	for i, path := range paths[:len(found)] {
+		switch f := found[i]; {
 		case f.Err == nil:
-			all = append(all, znode{ops.Base(paths[i]), f})
+			all = append(all, znode{ops.Base(path), f})
 		case !errors.Is(f.Err, ops.ErrNoNode):
-			r.fail(paths[i], f.Err)
+			r.fail(path, f.Err)
 			ok = false
 		}
 	}

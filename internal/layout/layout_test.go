@@ -24,7 +24,9 @@ func FuzzNames(f *testing.F) {
 			t.Errorf("%q is beside %q", name, stem)
 		}
 		mark, number, _ := Split(name)
-		Party(name, mark, number)
+		if party := Party(name, mark, number); party != name && !IsHex(party) {
+			t.Errorf("%q is of the client %q", name, party)
+		}
 		ParseDelay(name)
 		CuratorDue(name)
 		ParseMeeting([]byte(name))
