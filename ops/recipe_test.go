@@ -81,10 +81,10 @@ func TestClosedContainerBelowAnOpenParentIsPersistent(t *testing.T) {
 
 func TestRecipeWarnsOfAnACLThatItMayNotRead(t *testing.T) {
 	t.Parallel()
-	p := wiretest.NewProxy(t, clustertest.First(clustertest.Start(t, 1)))
+	server := clustertest.First(clustertest.Start(t, 1))
 	var warnings []string
 	warn := func(line string) { warnings = append(warnings, line) }
-	c, err := ops.Dial(t.Context(), ops.Config{Servers: []string{p.Addr}, ConnectTimeout: clustertest.Patience, Warn: warn})
+	c, err := ops.Dial(t.Context(), ops.Config{Servers: []string{server}, ConnectTimeout: clustertest.Patience, Warn: warn})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -95,5 +95,9 @@ func TestRecipeWarnsOfAnACLThatItMayNotRead(t *testing.T) {
 	createWithACL(t, c.Recipe("/drop"), "/drop/a", ops.CreateOptions{Ephemeral: true}, wire.WorldACL())
 	if len(warnings) != 1 {
 		t.Errorf("warnings: %q, want one", warnings)
+	}
+	// The next test on a shared ensemble could not list it.
+	if _, err := c.Multi(t.Context(), []wire.MultiOp{ops.DeleteOp("/drop/a", ops.Any), ops.DeleteOp("/drop", ops.Any)}); err != nil {
+		t.Error(err)
 	}
 }

@@ -48,7 +48,7 @@ func (g *Gate) ChangeACLs(paths []string, recursive bool, version int32, edit ac
 			addACL(c.draft, l.Path, l.Old, l.Entries)
 		}
 		g.save(c)
-		g.warnOfContainers(ctx, conn, roots, changed)
+		g.warnOfGaps(ctx, conn, roots, recursive, changed)
 		return failures.OrNil()
 	}
 	err = g.pass(c)

@@ -1,6 +1,7 @@
 package backup
 
 import (
+	"context"
 	"slices"
 	"strings"
 
@@ -16,6 +17,20 @@ func granted(own, acl []wire.ACL) wire.Perm {
 		}
 	}
 	return has
+}
+
+// lacking returns the permissions that an ACL does not give to the session, which may have logged in with SASL,
+// Kerberos or a certificate.
+func (i *importer) lacking(ctx context.Context, acl []wire.ACL) wire.Perm {
+	lacks := wire.PermAll &^ granted(i.own, acl)
+	if lacks != 0 && i.proven == nil {
+		i.proven = []wire.ACL{}
+		ids, _ := i.c.WhoAmI(ctx) // servers before 3.7 do not tell
+		for _, id := range ids {
+			i.proven = append(i.proven, wire.ACL{Scheme: id.Scheme, ID: id.ID})
+		}
+	}
+	return lacks &^ granted(i.proven, acl)
 }
 
 // Temporary returns the ACL that a znode has during an import: the final one, and the identities of the

@@ -25,6 +25,7 @@ type importer struct {
 	c       *ops.Conn
 	tree    Tree
 	own     []wire.ACL // the identities of the session
+	proven  []wire.ACL // those that only the servers know; nil until they are needed
 	root    string     // where the subtree is created
 	seed    maphash.Seed
 	todo    []task // by the position of the znode in the tree
@@ -132,7 +133,7 @@ func (i *importer) plan(ctx context.Context) error {
 			t := found[k].task
 			t.sum = i.sum(n.Node)
 			i.remark(n.Node, found[k])
-			if err := i.place(known, n, &t); err != nil {
+			if err := i.place(ctx, known, n, &t); err != nil {
 				return err
 			}
 			if err := i.checkNewACL(ctx, n, t); err != nil {
@@ -204,7 +205,7 @@ func (p positions) find(path string) (at int, ok bool) {
 }
 
 // place checks that a znode comes once and after its parent, and that the new ACLs let this session write it.
-func (i *importer) place(known positions, n entry, t *task) error {
+func (i *importer) place(ctx context.Context, known positions, n entry, t *task) error {
 	if _, twice := known.find(n.Path); twice {
 		return fmt.Errorf("%w: %s is in it twice", ErrFormat, n.Path)
 	}
@@ -213,7 +214,7 @@ func (i *importer) place(known positions, n entry, t *task) error {
 		return &ops.Error{Op: "import", Path: n.Path, Err: err}
 	}
 	if t.action == Create && !n.defaultACL || t.acl {
-		t.lacks = wire.PermAll &^ granted(i.own, i.temporary(n.ACL))
+		t.lacks = i.lacking(ctx, i.temporary(n.ACL))
 	}
 	if t.data && t.lacks&wire.PermWrite != 0 && i.Overwrite {
 		return &ops.Error{Op: "import", Path: n.Path, Err: fmt.Errorf("%w to write its data", ErrLockedOut)}
