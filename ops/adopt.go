@@ -75,7 +75,7 @@ func (s *zkTransport) adopt(a *attempt) error {
 func (s *zkTransport) firstRequests() []byte {
 	var frames []byte
 	for _, id := range s.c.auth() {
-		if id.Scheme != SchemeSASL { // sent by the attempt
+		if !id.isSASL() { // sent by the attempt
 			frames = append(frames, authFrame(id)...)
 		}
 	}

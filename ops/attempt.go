@@ -11,6 +11,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/kerberos"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
@@ -23,6 +24,7 @@ type attempt struct {
 	before       error         // result of the previous attempt at this address
 	connected    chan struct{} // closed when the connection is established
 
+	login  *kerberos.Login // nil without Kerberos
 	conn   net.Conn
 	br     *bufio.Reader
 	asked  time.Duration // time of the connect request, by Awake
@@ -35,6 +37,10 @@ type attempt struct {
 
 // ask connects to an address and sends the connect request.
 func (f *search) ask(a *attempt) error {
+	// A silent KDC must fail before Dial does, or the server gets the blame.
+	if err := a.prepare(f.ctx, f.s.c.kerberos, f.limit()*3/4); err != nil {
+		return err
+	}
 	ctx, cancel := context.WithTimeout(f.ctx, f.limit())
 	defer cancel()
 	conn, err := open(ctx, a.addr)
@@ -153,8 +159,11 @@ func (a *attempt) handshake(req *wire.ConnectRequest, ids []Auth) error {
 	if a.resp.SessionID == 0 {
 		return nil // the session has ended
 	}
+	if a.login != nil {
+		return a.logIn()
+	}
 	for _, id := range ids {
-		if id.Scheme == SchemeSASL {
+		if id.isSASL() {
 			if err := a.authenticate(string(id.Data)); err != nil {
 				return err
 			}

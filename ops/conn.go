@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -15,6 +16,7 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"github.com/zooctl/zooctl/internal/budget"
+	"github.com/zooctl/zooctl/internal/kerberos"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
@@ -29,6 +31,8 @@ type Auth struct {
 	Scheme string // "digest", or SchemeSASL
 	Data   []byte // in the format of the scheme, such as "user:password"; never logged
 }
+
+func (id Auth) isSASL() bool { return id.Scheme == SchemeSASL }
 
 // Config describes the ensemble and the session.
 type Config struct {
@@ -63,6 +67,7 @@ type Conn struct {
 	heard       atomic.Int64 // all events up to this zxid have been read
 	confirmed   confirmations
 	can         *abilities
+	kerberos    *kerberos.Client // nil without Kerberos
 	budget      *readBudget
 	watches     watchTable
 	reconnects  reconnects
@@ -94,6 +99,9 @@ func Dial(ctx context.Context, cfg Config) (*Conn, error) {
 	if len(cfg.Servers) == 0 {
 		return nil, &Error{"connect", "", errors.New("no servers are given")}
 	}
+	if cfg.Kerberos != nil && slices.ContainsFunc(cfg.Auth, Auth.isSASL) {
+		return nil, &Error{"connect", "", errTwoSASL}
+	}
 	if cfg.ConnectTimeout <= 0 {
 		cfg.ConnectTimeout = DefaultConnectTimeout
 	}
@@ -106,7 +114,7 @@ func Dial(ctx context.Context, cfg Config) (*Conn, error) {
 	c := &Conn{
 		cfg: cfg, changed: make(chan struct{}), lost: make(chan struct{}), calls: make(map[int32]*call),
 		next: rand.IntN(len(cfg.Servers)), reasons: make(map[string]error),
-		can: newAbilities(), budget: newReadBudget(cfg.MaxBuffer),
+		can: newAbilities(), budget: newReadBudget(cfg.MaxBuffer), kerberos: cfg.Kerberos.client(),
 	}
 	if !Pause(ctx, c.reconnects.start(cfg.Servers)) {
 		return nil, fail("connect", strings.Join(cfg.Servers, ","), ctx.Err())
@@ -124,6 +132,9 @@ func Dial(ctx context.Context, cfg Config) (*Conn, error) {
 		_ = c.Close() // there is no session yet
 		return nil, c.connectError(err)
 	}
+	if c.kerberos != nil {
+		c.wg.Go(c.renewTickets)
+	}
 	return c, nil
 }
 
@@ -138,7 +149,7 @@ func (c *Conn) connectError(err error) error {
 		if errors.Is(r, ErrNotZooKeeper) {
 			foreign++
 		}
-		silent := errors.Is(r, syscall.ECONNREFUSED) // other errors say more
+		silent := errors.Is(r, syscall.ECONNREFUSED) && !isKerberos(r) // other errors say more
 		if r != nil && !silent && len(c.cfg.Servers) > 1 {
 			r = fmt.Errorf("%s: %w", s, r)
 		}
@@ -151,6 +162,8 @@ func (c *Conn) connectError(err error) error {
 		return fail("connect", where, c.err)
 	case foreign == len(c.cfg.Servers):
 		return fail("connect", where, ErrNotZooKeeper)
+	case isKerberos(why) && !errors.Is(err, context.Canceled):
+		return fail("connect", where, why)
 	case why != nil && !errors.Is(err, context.Canceled):
 		return fail("connect", where, fmt.Errorf("%w: %w", ErrNoServer, why))
 	case errors.Is(err, ErrConnLost):

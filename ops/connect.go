@@ -338,7 +338,10 @@ func isFinal(err error) bool {
 func (c *Conn) note(server string, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.reasons[server] == nil || !errors.Is(err, syscall.ECONNREFUSED) {
+	if isKerberos(c.reasons[server]) && errors.Is(err, errNoAnswer) {
+		return // the attempt waits for the KDC again
+	}
+	if c.reasons[server] == nil || isKerberos(err) || !errors.Is(err, syscall.ECONNREFUSED) {
 		c.reasons[server] = err
 	}
 }

@@ -1,7 +1,17 @@
 package ops
 
+import (
+	"context"
+	"errors"
+	"net"
+	"time"
+
+	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/internal/kerberos"
+)
+
 // Kerberos describes a login with SASL GSSAPI. It holds no secret, only the names of files, which are read
-// again for each connection. The zero value logs in with the user's ticket cache.
+// again for each new ticket. The zero value logs in with the user's ticket cache.
 type Kerberos struct {
 	Keytab     string `json:",omitempty"` // file of the client's keys; "" uses the ticket cache
 	CacheFirst bool   `json:",omitempty"` // use Keytab only if the ticket cache has no valid ticket
@@ -17,4 +27,72 @@ type Kerberos struct {
 	// Canonicalize says whether the host in the servers' principal is the canonical name from the resolver
 	// or the name as given. With nil, the name as given is tried first, unless krb5.conf decides.
 	Canonicalize *bool `json:",omitempty"`
+}
+
+func (k *Kerberos) client() *kerberos.Client {
+	if k == nil {
+		return nil
+	}
+	return kerberos.New(kerberos.Settings(*k))
+}
+
+var errTwoSASL = errors.New("a session has one SASL identity: give Kerberos or a SASL password")
+
+// prepare gets the ticket for the server of an attempt, within limit. That precedes the connect request, so that
+// a slow KDC does not keep a session at a server that cannot use it.
+func (a *attempt) prepare(ctx context.Context, client *kerberos.Client, limit time.Duration) (err error) {
+	if client == nil {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+	a.login, err = client.Prepare(ctx, kerberos.Server{Host: hostOf(a.server), IP: hostOf(a.addr)})
+	return kerberosError(err)
+}
+
+// logIn authenticates with the prepared ticket.
+func (a *attempt) logIn() error {
+	return kerberosError(a.login.Run(func(token []byte) ([]byte, error) {
+		reply, err := a.exchange(token)
+		if errors.Is(err, errSASL) {
+			return nil, kerberos.ErrRefused
+		}
+		return reply, err
+	}))
+}
+
+// kerberosError makes a failed login match ErrNoServer if no KDC answers, and else ErrNoAuth.
+func kerberosError(err error) error {
+	failed, ok := errors.AsType[*kerberos.Error](err)
+	if !ok {
+		return err
+	}
+	kind := ErrNoAuth
+	if failed.NoKDC {
+		kind = ErrNoServer
+	}
+	return errtext.New(errors.Join(kind, failed), "%v", failed)
+}
+
+func isKerberos(err error) bool {
+	_, ok := errors.AsType[*kerberos.Error](err)
+	return ok
+}
+
+// renewTickets keeps tickets for all servers until the session ends.
+func (c *Conn) renewTickets() {
+	var hosts []string
+	for _, server := range c.cfg.Servers {
+		hosts = append(hosts, hostOf(server))
+	}
+	c.kerberos.Renew(c.ctx, hosts, func(err error) {
+		if c.cfg.Warn != nil {
+			c.cfg.Warn(err.Error() + "; the session stays, but needs a new ticket to reconnect")
+		}
+	})
+}
+
+func hostOf(server string) string {
+	host, _, _ := net.SplitHostPort(server) // "" for what cannot be dialled either
+	return host
 }

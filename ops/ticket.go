@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/internal/kerberos"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
@@ -17,17 +18,26 @@ type Ticket struct {
 	Session  int64
 	Password []byte
 	Timeout  time.Duration
-	TLS      *TLS   `json:",omitempty"`
-	SASL     []Auth `json:",omitempty"` // servers may require SASL on every connection
+	TLS      *TLS `json:",omitempty"`
+
+	// Servers may require an identity on every connection.
+	SASL     []Auth `json:",omitempty"`
+	Auth     []Auth `json:",omitempty"` // of the other schemes
+	Kerberos []byte `json:",omitempty"` // the settings and the tickets, in a private format
 }
 
 // Ticket returns the session's ticket.
 func (c *Conn) Ticket() Ticket {
 	t := Ticket{Servers: c.cfg.Servers, Session: c.SessionID(), Password: c.Password(), Timeout: c.SessionTimeout(), TLS: c.cfg.TLS}
 	for _, id := range c.auth() {
-		if id.Scheme == SchemeSASL {
+		if id.isSASL() {
 			t.SASL = append(t.SASL, id)
+		} else {
+			t.Auth = append(t.Auth, id)
 		}
+	}
+	if c.kerberos != nil {
+		t.Kerberos = c.kerberos.Save()
 	}
 	return t
 }
@@ -35,10 +45,11 @@ func (c *Conn) Ticket() Ticket {
 // End closes the session and returns when its ephemeral znodes are deleted. It tries the servers in turn until
 // ctx ends. It moves the session away from its owner, which must have ended.
 func (t Ticket) End(ctx context.Context) error {
+	login := kerberos.Restore(t.Kerberos)
 	err := Retry(ctx, func(err error) bool { return !errors.Is(err, errNotResumed) }, func() error {
 		err := errors.New("no servers are given")
 		for _, server := range t.Servers {
-			if err = t.endAt(ctx, server); err == nil || errors.Is(err, errNotResumed) {
+			if err = t.endAt(ctx, server, login); err == nil || errors.Is(err, errNotResumed) {
 				return err
 			}
 		}
@@ -55,7 +66,7 @@ var errNotResumed = errtext.New(ErrUnsupported, "the servers cannot resume a ses
 // endTimeout limits the attempt at one server.
 const endTimeout = 2 * time.Second
 
-func (t Ticket) endAt(ctx context.Context, server string) error {
+func (t Ticket) endAt(ctx context.Context, server string, login *kerberos.Client) error {
 	ctx, cancel := context.WithTimeout(ctx, endTimeout)
 	defer cancel()
 	tcp, err := open(ctx, server)
@@ -72,7 +83,8 @@ func (t Ticket) endAt(ctx context.Context, server string) error {
 		}
 	}
 	hello := wire.ConnectRequest{Timeout: int32(t.Timeout.Milliseconds()), SessionID: t.Session, Password: t.Password}
-	a := &attempt{conn: nc, br: bufio.NewReader(nc)}
+	a := &attempt{server: server, addr: tcp.RemoteAddr().String(), conn: nc, br: bufio.NewReader(nc)}
+	_ = a.prepare(ctx, login, endTimeout/2) // most servers close a session without a login, too
 	if err := a.handshake(&hello, t.SASL); err != nil {
 		return err
 	}
@@ -84,7 +96,12 @@ func (t Ticket) endAt(ctx context.Context, server string) error {
 	case err != nil:
 		return nil // the session has already ended
 	}
-	if _, err := nc.Write(wire.Frame(&wire.RequestHeader{Xid: 1, Op: wire.OpCloseSession})); err != nil {
+	var frames []byte
+	for _, id := range t.Auth {
+		frames = append(frames, authFrame(id)...)
+	}
+	frames = append(frames, wire.Frame(&wire.RequestHeader{Xid: 1, Op: wire.OpCloseSession})...)
+	if _, err := nc.Write(frames); err != nil {
 		return err
 	}
 	// The reply comes after the end of the session; events of its watches may come before.

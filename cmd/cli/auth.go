@@ -30,6 +30,8 @@ func checkAuth(value string) error {
 	switch {
 	case scheme == "":
 		return &UsageError{Reason: "--auth: the scheme is missing", Hint: errLiteral.Hint}
+	case scheme == schemeKerberos && ok && (!strings.HasPrefix(where, "@") || where == "@"):
+		return &UsageError{Reason: "--auth: want kerberos for the ticket cache, or kerberos:@KEYTAB"}
 	case ok && !isReference(where):
 		return errLiteral
 	}
@@ -47,7 +49,7 @@ func splitIdentities(value string) []string {
 	var all []string
 	for part := range strings.SplitSeq(value, ",") {
 		_, where, _ := strings.Cut(part, ":")
-		if len(all) == 0 || isReference(where) {
+		if len(all) == 0 || isReference(where) || part == schemeKerberos {
 			all = append(all, part)
 		} else {
 			all[len(all)-1] += "," + part

@@ -126,7 +126,11 @@ func (a *App) DialConfig(ctx context.Context, usual time.Duration) (ops.Config, 
 	if c.TLS, err = a.tlsConfig(ctx, t); err != nil {
 		return c, err
 	}
-	c.Kerberos = KerberosLogin(t.auth, t.kerberos)
+	if c.Kerberos = KerberosLogin(t.auth, t.kerberos); c.Kerberos != nil {
+		if err := checkKerberos(t.auth); err != nil {
+			return c, err
+		}
+	}
 	c.Auth, err = a.identities(ctx, t)
 	return c, err
 }

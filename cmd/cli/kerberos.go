@@ -1,11 +1,14 @@
 package cli
 
 import (
+	"errors"
+	"io/fs"
 	"strings"
 
 	"github.com/spf13/pflag"
 
 	"github.com/zooctl/zooctl/cmd/config"
+	"github.com/zooctl/zooctl/internal/kerberos"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -64,4 +67,32 @@ func KerberosLogin(auth []string, k config.Kerberos) *ops.Kerberos {
 		Keytab: keytab, CacheFirst: cache && keytab != "", Cache: k.Cache, Principal: k.Principal, Config: k.Krb5Conf,
 		Service: k.Service, ServerRealm: k.ServerRealm, Canonicalize: k.Canonicalize,
 	}
+}
+
+// checkKerberos refuses identities that cannot be used together with Kerberos.
+func checkKerberos(auth []string) error {
+	var keytabs, passwords int
+	for _, value := range auth {
+		if strings.HasPrefix(value, schemeKerberos+":") {
+			keytabs++
+		}
+		if scheme, _, _ := strings.Cut(value, ":"); scheme == ops.SchemeSASL {
+			passwords++
+		}
+	}
+	if keytabs > 1 || passwords > 0 {
+		return &UsageError{Reason: "--auth: a session has one SASL identity: give one keytab, the ticket cache, or sasl"}
+	}
+	return nil
+}
+
+// kerberosCode returns the exit code of a failed login.
+func kerberosCode(err *kerberos.Error) int {
+	switch {
+	case err.NoKDC:
+		return 69
+	case errors.Is(err, fs.ErrNotExist):
+		return 66
+	}
+	return 77
 }

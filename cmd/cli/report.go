@@ -14,6 +14,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/config"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/kerberos"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
@@ -164,6 +165,9 @@ func lookUp(err error) (code int, hint string, ok bool) {
 	}
 	if _, ok := errors.AsType[*localcluster.StartError](err); ok {
 		return 69, "", true
+	}
+	if bad, ok := errors.AsType[*kerberos.Error](err); ok { // its message has the remedy
+		return kerberosCode(bad), "", true
 	}
 	for _, o := range outcomes {
 		if errors.Is(err, o.err) {

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Installs what .ci/run needs besides Go: Apache ZooKeeper 3.8 from the
-# distribution's package, 3.9 and parts of others from Maven, a Python environment with kazoo, and Go's
+# Installs what .ci/run needs besides Go: Apache ZooKeeper 3.8 and MIT Kerberos from the
+# distribution's packages, 3.9 and parts of others from Maven, a Python environment with kazoo, and Go's
 # tools. Safe to run twice: what is there is left alone. 'install.sh NAME' installs
 # one of Go's tools alone.
 set -euo pipefail
@@ -50,6 +50,9 @@ command -v fish >/dev/null || need+=(fish)
 command -v strace >/dev/null || need+=(strace)
 command -v ip >/dev/null || need+=(iproute2)
 command -v man >/dev/null || need+=(man-db)
+[ -x /usr/sbin/krb5kdc ] || need+=(krb5-kdc)
+[ -x /usr/sbin/kadmin.local ] || need+=(krb5-admin-server)
+command -v kinit >/dev/null || need+=(krb5-user)
 command -v gcc >/dev/null || need+=(gcc libc6-dev)
 command -v python3 >/dev/null || need+=(python3)
 python3 -c 'import venv, ensurepip' 2>/dev/null || need+=(python3-venv)

@@ -1,0 +1,95 @@
+package kerberos
+
+import (
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/oiweiwei/gokrb5.fork/v9/iana/errorcode"
+)
+
+// Error is a failed login. Its message is one line with the remedy, and holds no secret.
+type Error struct {
+	NoKDC bool // no KDC has answered, so a later attempt may succeed
+
+	text  string
+	cause error
+}
+
+func (e *Error) Error() string { return "Kerberos: " + e.text }
+func (e *Error) Unwrap() error { return e.cause }
+
+func failure(format string, args ...any) *Error { return &Error{text: fmt.Sprintf(format, args...)} }
+
+// because adds a cause for errors.Is. The message stays as it is.
+func (e *Error) because(cause error) *Error {
+	e.cause = cause
+	return e
+}
+
+var (
+	errUnknownService = errors.New("unknown service")
+	errMalformed      = errors.New("malformed")
+)
+
+// guarded runs a function of the library on bytes from outside. The library panics on some, and quotes keys in
+// its errors.
+func guarded(parse func() error) (err error) {
+	defer func() {
+		if recover() != nil {
+			err = errMalformed
+		}
+	}()
+	if parse() != nil {
+		return errMalformed
+	}
+	return nil
+}
+
+// explain turns the KDC's refusal of a client's request for a service into an Error.
+func explain(r *refusal, client, service principal) *Error {
+	switch r.Code {
+	case errorcode.KDC_ERR_C_PRINCIPAL_UNKNOWN:
+		return failure("the KDC does not know %s; name another principal with --kerberos-principal, or use a newer keytab", client)
+	case errorcode.KDC_ERR_S_PRINCIPAL_UNKNOWN:
+		if service.isTGS() {
+			return failure("the KDC does not know %s, so the realms share no trust; check --kerberos-server-realm and krb5.conf", service)
+		}
+		return unknownService(service.String())
+	case errorcode.KDC_ERR_PREAUTH_FAILED:
+		return staleKeytab(client)
+	case errorcode.KDC_ERR_CLIENT_REVOKED, errorcode.KDC_ERR_NAME_EXP, errorcode.KDC_ERR_KEY_EXPIRED:
+		return failure("the account or password of %s is locked or has expired; ask the administrator of the realm", client)
+	case errorcode.KRB_AP_ERR_TKT_EXPIRED:
+		return failure("the ticket of %s has expired by the KDC's clock; run kinit", client)
+	case errorcode.KRB_AP_ERR_SKEW, errorcode.KRB_AP_ERR_TKT_NYV:
+		return skewed(r.Time)
+	case errorcode.KDC_ERR_ETYPE_NOSUPP:
+		return failure("%s and %s share no allowed encryption type; give both AES keys, since RC4 and DES session keys are not supported", client, service)
+	case errorcode.KDC_ERR_NEVER_VALID:
+		if time.Since(r.Time).Abs() > usualSkew {
+			return skewed(r.Time)
+		}
+	}
+	return failure("the KDC refuses %s a ticket for %s: %s; its log says more", client, service, errorcode.Lookup(r.Code))
+}
+
+func unknownService(names string) *Error {
+	return failure("the KDC does not know the service %s; name the servers' principal with --kerberos-service NAME or NAME/HOST@REALM", names).because(errUnknownService)
+}
+
+func staleKeytab(client principal) *Error {
+	return failure("the KDC does not accept the key of %s; the keytab is out of date, so export a new one", client)
+}
+
+// usualSkew is the difference between clocks that Kerberos tolerates by default.
+const usualSkew = 5 * time.Minute
+
+func skewed(kdcTime time.Time) *Error {
+	ahead := time.Since(kdcTime).Round(time.Second)
+	direction := "ahead of"
+	if ahead < 0 {
+		direction = "behind"
+	}
+	return failure("clock skew: this machine is %s %s the KDC; synchronize the clocks, for example with NTP", ahead.Abs(), direction)
+}

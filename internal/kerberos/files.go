@@ -1,0 +1,77 @@
+package kerberos
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+)
+
+// maxFile is the maximum size of a keytab, a ticket cache or a configuration file, in bytes.
+const maxFile = 16 << 20
+
+// readFile reads a file. Its errors do not repeat the name.
+func readFile(name string) (data []byte, err error) {
+	defer func() {
+		if bad, ok := errors.AsType[*fs.PathError](err); ok {
+			err = bad.Err
+		}
+	}()
+	info, err := os.Stat(name)
+	if err != nil {
+		return nil, err
+	}
+	if info.Mode()&fs.ModeNamedPipe != 0 {
+		return nil, errors.New("it is a pipe, and each login reads it again")
+	}
+	f, err := os.Open(name)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	data, err = io.ReadAll(io.LimitReader(f, maxFile+1))
+	if len(data) > maxFile {
+		return nil, fmt.Errorf("it is larger than %d MiB", maxFile>>20)
+	}
+	return data, err
+}
+
+// absolute returns a file name that works in every directory. "" stays.
+func absolute(name string) string {
+	abs, err := filepath.Abs(name)
+	if name == "" || err != nil {
+		return name
+	}
+	return abs
+}
+
+// AbsoluteConfig makes the files in a value of KRB5_CONFIG absolute.
+func AbsoluteConfig(list string) string {
+	files := filepath.SplitList(list)
+	for i, file := range files {
+		files[i] = absolute(file)
+	}
+	return strings.Join(files, string(filepath.ListSeparator))
+}
+
+// AbsoluteCache makes the file in a value of KRB5CCNAME absolute.
+func AbsoluteCache(name string) string {
+	kind, rest := splitType(name)
+	if kind != "FILE" && kind != "DIR" {
+		return name
+	}
+	file := strings.TrimPrefix(rest, ":")
+	return strings.TrimSuffix(name, file) + absolute(file)
+}
+
+// splitType splits TYPE:REST. A name without a type is a file.
+func splitType(name string) (kind, rest string) {
+	kind, rest, typed := strings.Cut(name, ":")
+	if !typed || len(kind) < 2 || strings.ContainsAny(kind, `/\.`) { // one letter is a drive
+		return "FILE", name
+	}
+	return kind, rest
+}

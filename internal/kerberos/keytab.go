@@ -1,0 +1,62 @@
+package kerberos
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/oiweiwei/gokrb5.fork/v9/keytab"
+)
+
+// keys are the entries of one client in a keytab, the newest first.
+type keys struct {
+	client  principal
+	entries []keytab.Entry
+}
+
+// loadKeys reads the keys of a client. If its name or realm is open, the first entry that fits decides; for
+// the realm, usualRealm goes first.
+func loadKeys(file string, client principal, usualRealm string) (*keys, error) {
+	data, err := readFile(file)
+	if err != nil {
+		return nil, failure("cannot read the keytab %s: %v", file, err).because(err)
+	}
+	entries, ok := parseKeytab(data)
+	if !ok {
+		return nil, failure("%s is empty, cut off or no keytab; export it again with kadmin's ktadd", file)
+	}
+	at := -1
+	if client.Name != "" && client.Realm == "" {
+		at = slices.IndexFunc(entries, func(e keytab.Entry) bool { return owner(e) == principal{client.Name, usualRealm} })
+	}
+	if at < 0 {
+		at = slices.IndexFunc(entries, func(e keytab.Entry) bool { return client.admits(owner(e)) })
+	}
+	if at < 0 {
+		return nil, failure("the keytab %s has no key of %s, but of %s; name one of its principals with --kerberos-principal", file, client, owner(entries[0]))
+	}
+	k := &keys{client: owner(entries[at])}
+	k.entries = slices.DeleteFunc(entries, func(e keytab.Entry) bool { return owner(e) != k.client })
+	slices.SortStableFunc(k.entries, func(a, b keytab.Entry) int { return cmp.Compare(b.KVNO, a.KVNO) })
+	return k, nil
+}
+
+func parseKeytab(data []byte) ([]keytab.Entry, bool) {
+	var table keytab.Keytab
+	err := guarded(func() error { return table.Unmarshal(data) })
+	return table.Entries, err == nil && len(table.Entries) > 0
+}
+
+func owner(e keytab.Entry) principal {
+	return principal{strings.Join(e.Principal.Components, "/"), e.Principal.Realm}
+}
+
+// newest returns the newest key of an encryption type.
+func (k *keys) newest(enctype int32) (keytab.Entry, bool) {
+	for _, e := range k.entries {
+		if e.Key.KeyType == enctype {
+			return e, true
+		}
+	}
+	return keytab.Entry{}, false
+}

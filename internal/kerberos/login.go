@@ -1,0 +1,148 @@
+package kerberos
+
+import (
+	"bytes"
+	"encoding/binary"
+	"errors"
+	"slices"
+
+	"github.com/oiweiwei/gokrb5.fork/v9/asn1tools"
+	"github.com/oiweiwei/gokrb5.fork/v9/crypto"
+	"github.com/oiweiwei/gokrb5.fork/v9/gssapi"
+	"github.com/oiweiwei/gokrb5.fork/v9/iana/chksumtype"
+	"github.com/oiweiwei/gokrb5.fork/v9/iana/flags"
+	"github.com/oiweiwei/gokrb5.fork/v9/iana/keyusage"
+	"github.com/oiweiwei/gokrb5.fork/v9/types"
+)
+
+// Login is a ticket for one connection to a server.
+type Login struct {
+	client *Client
+	server Server
+	credential
+	notRenewed error // why the ticket is an old one
+}
+
+// ErrRefused is what the function that sends a token returns if the server refuses it.
+var ErrRefused = errors.New("the server refused the token")
+
+const (
+	mechanism    = "\x06\x09\x2a\x86\x48\x86\xf7\x12\x01\x02\x02" // the OID of Kerberos 5
+	requestToken = mechanism + "\x01\x00"
+	replyToken   = mechanism + "\x02\x00"
+
+	acceptorSubkey = 4 // flag of wrap tokens
+	noLayer        = 1 // SASL's security layer: ZooKeeper neither signs nor encrypts later traffic
+)
+
+// Run authenticates the client to the server, and the server to the client. send sends a token and returns the
+// server's. Its errors other than [ErrRefused] are returned as they are.
+func (l *Login) Run(send func(token []byte) ([]byte, error)) error {
+	err := l.run(send)
+	if !errors.Is(err, ErrRefused) && !errors.Is(err, errMalformed) {
+		return err
+	}
+	l.client.withTicket(l.server, func(t *ticket) { t.Refused = true })
+	switch {
+	case l.notRenewed != nil:
+		return l.notRenewed
+	case errors.Is(err, errMalformed):
+		return failure("the server has not proved that it is %s; check that it uses Kerberos, and name its principal with --kerberos-service", l.Service)
+	}
+	return failure("the server refused the ticket of %s for %s; check that it uses Kerberos as that principal (--kerberos-service), with a current keytab and clock", l.Client, l.Service)
+}
+
+func (l *Login) run(send func([]byte) ([]byte, error)) error {
+	if !isAES(l.Key.KeyType) {
+		return failure("the session key for %s is RC4 or DES, which is not supported; give that principal AES keys", l.Service)
+	}
+	h := handshake{credential: l.credential}
+	var token []byte
+	if guarded(func() (err error) { token, err = h.request(); return err }) != nil {
+		return unusable(l.Client)
+	}
+	for _, step := range []func([]byte) ([]byte, error){h.verify, h.chooseLayer} {
+		reply, err := send(token)
+		if err != nil {
+			return err
+		}
+		if len(reply) == 0 { // with allowSaslFailedClients, a failure has no error code
+			return ErrRefused
+		}
+		if err := guarded(func() (err error) { token, err = step(reply); return err }); err != nil {
+			return err
+		}
+	}
+	_, err := send(token)
+	return err
+}
+
+// handshake is the state of RFC 4752's exchange. Each step returns the client's next token.
+type handshake struct {
+	credential
+	authenticator types.Authenticator
+	wrapFlags     byte
+}
+
+// request shows the ticket, and asks the server to prove itself.
+func (h *handshake) request() (_ []byte, err error) {
+	if h.authenticator, err = types.NewAuthenticator(h.Client.Realm, h.Client.wire()); err != nil {
+		return nil, err
+	}
+	const bindingBytes = 16 // of the channel binding, which is zero
+	options := make([]byte, 4+bindingBytes+4)
+	binary.LittleEndian.PutUint32(options, bindingBytes)
+	binary.LittleEndian.PutUint32(options[4+bindingBytes:], gssapi.ContextFlagMutual|gssapi.ContextFlagInteg)
+	h.authenticator.Cksum = types.Checksum{CksumType: chksumtype.GSSAPI, Checksum: options}
+	mutual := types.NewKrbFlags()
+	types.SetFlag(&mutual, flags.APOptionMutualRequired)
+	body, err := h.show(h.authenticator, keyusage.AP_REQ_AUTHENTICATOR, mutual)
+	return asn1tools.AddASNAppTag(slices.Concat([]byte(requestToken), body), 0), err
+}
+
+// verify checks the server's proof: only the service can read the time in the request.
+func (h *handshake) verify(token []byte) ([]byte, error) {
+	_, body, _ := bytes.Cut(token, []byte(replyToken))
+	var reply apReply
+	if err := kindAPReply.decode(body, &reply); err != nil {
+		return nil, err
+	}
+	plain, err := decrypt(reply.Proof, h.Key, keyusage.AP_REP_ENCPART)
+	if err != nil {
+		return nil, err
+	}
+	var proof apProof
+	if err := kindAPProof.decode(plain, &proof); err != nil {
+		return nil, err
+	}
+	if proof.ClientTime.Unix() != h.authenticator.CTime.Unix() || proof.ClientMicros != h.authenticator.Cusec {
+		return nil, errMalformed
+	}
+	if len(proof.Subkey.KeyValue) > 0 {
+		h.Key, h.wrapFlags = proof.Subkey, acceptorSubkey
+	}
+	return []byte{}, nil
+}
+
+// chooseLayer answers the server's offer of security layers. Without this step the session stays anonymous.
+func (h *handshake) chooseLayer(token []byte) ([]byte, error) {
+	var offer gssapi.WrapToken
+	if err := offer.Unmarshal(token, true); err != nil {
+		return nil, err
+	}
+	if ok, _ := offer.Verify(h.Key, keyusage.GSSAPI_ACCEPTOR_SEAL); !ok || len(offer.Payload) != 4 || offer.Payload[0]&noLayer == 0 {
+		return nil, errMalformed
+	}
+	enctype, err := crypto.GetEtype(h.Key.KeyType)
+	if err != nil {
+		return nil, err
+	}
+	choice := gssapi.WrapToken{
+		Flags: h.wrapFlags, EC: uint16(enctype.GetHMACBitLength() / 8),
+		SndSeqNum: uint64(h.authenticator.SeqNumber), Payload: []byte{noLayer, 0, 0, 0},
+	}
+	if err := choice.SetCheckSum(h.Key, keyusage.GSSAPI_INITIATOR_SEAL); err != nil {
+		return nil, err
+	}
+	return choice.Marshal()
+}

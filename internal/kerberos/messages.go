@@ -1,0 +1,160 @@
+package kerberos
+
+import (
+	"crypto/rand"
+	"encoding/binary"
+	"strconv"
+	"time"
+
+	"github.com/jcmturner/gofork/encoding/asn1"
+	"github.com/oiweiwei/gokrb5.fork/v9/asn1tools"
+	"github.com/oiweiwei/gokrb5.fork/v9/crypto"
+	"github.com/oiweiwei/gokrb5.fork/v9/types"
+)
+
+// The messages of RFC 4120, section 5. Those that the client only reads end with the last field that it needs.
+// The library's package of messages would add encoding/gob to the start of every command, which costs 0.3 ms.
+
+const protocolVersion = 5
+
+// kind is the application tag of a message, and its type.
+type kind int
+
+const (
+	kindAuthenticator kind = 2
+	kindASRequest     kind = 10
+	kindASReply       kind = 11
+	kindTGSRequest    kind = 12
+	kindTGSReply      kind = 13
+	kindAPRequest     kind = 14
+	kindAPReply       kind = 15
+	kindASGrant       kind = 25
+	kindTGSGrant      kind = 26
+	kindAPProof       kind = 27
+	kindRefusal       kind = 30
+)
+
+type kdcRequest struct {
+	Version int            `asn1:"explicit,tag:1"`
+	Kind    int            `asn1:"explicit,tag:2"`
+	Proofs  []types.PAData `asn1:"explicit,optional,tag:3"`
+	Body    requestBody    `asn1:"explicit,tag:4"`
+}
+
+type requestBody struct {
+	Options  asn1.BitString      `asn1:"explicit,tag:0"`
+	Client   types.PrincipalName `asn1:"explicit,optional,tag:1"`
+	Realm    string              `asn1:"generalstring,explicit,tag:2"`
+	Service  types.PrincipalName `asn1:"explicit,tag:3"`
+	Until    time.Time           `asn1:"generalized,explicit,tag:5"`
+	Nonce    int64               `asn1:"explicit,tag:7"`
+	Enctypes []int32             `asn1:"explicit,tag:8"`
+}
+
+type kdcReply struct {
+	Version     int                 `asn1:"explicit,tag:0"`
+	Kind        int                 `asn1:"explicit,tag:1"`
+	Hints       []types.PAData      `asn1:"explicit,optional,tag:2"`
+	ClientRealm string              `asn1:"generalstring,explicit,tag:3"`
+	Client      types.PrincipalName `asn1:"explicit,tag:4"`
+	Ticket      asn1.RawValue       `asn1:"explicit,tag:5"`
+	Grant       types.EncryptedData `asn1:"explicit,tag:6"`
+}
+
+// grant is the encrypted part of a kdcReply.
+type grant struct {
+	Key          types.EncryptionKey `asn1:"explicit,tag:0"`
+	LastRequests asn1.RawValue       `asn1:"explicit,tag:1"`
+	Nonce        int64               `asn1:"explicit,tag:2"`
+	KeyEnd       time.Time           `asn1:"generalized,explicit,optional,tag:3"`
+	Flags        asn1.BitString      `asn1:"explicit,tag:4"`
+	LoggedIn     time.Time           `asn1:"generalized,explicit,tag:5"`
+	Start        time.Time           `asn1:"generalized,explicit,optional,tag:6"`
+	End          time.Time           `asn1:"generalized,explicit,tag:7"`
+	RenewalEnd   time.Time           `asn1:"generalized,explicit,optional,tag:8"`
+	Realm        string              `asn1:"generalstring,explicit,tag:9"`
+	Service      types.PrincipalName `asn1:"explicit,tag:10"`
+}
+
+type apRequest struct {
+	Version       int                 `asn1:"explicit,tag:0"`
+	Kind          int                 `asn1:"explicit,tag:1"`
+	Options       asn1.BitString      `asn1:"explicit,tag:2"`
+	Ticket        asn1.RawValue       `asn1:"explicit,tag:3"`
+	Authenticator types.EncryptedData `asn1:"explicit,tag:4"`
+}
+
+type apReply struct {
+	Version int                 `asn1:"explicit,tag:0"`
+	Kind    int                 `asn1:"explicit,tag:1"`
+	Proof   types.EncryptedData `asn1:"explicit,tag:2"`
+}
+
+// apProof is the encrypted part of an apReply.
+type apProof struct {
+	ClientTime   time.Time           `asn1:"generalized,explicit,tag:0"`
+	ClientMicros int                 `asn1:"explicit,tag:1"`
+	Subkey       types.EncryptionKey `asn1:"explicit,optional,tag:2"`
+}
+
+// refusal is KRB-ERROR.
+type refusal struct {
+	Version      int                 `asn1:"explicit,tag:0"`
+	Kind         int                 `asn1:"explicit,tag:1"`
+	ClientTime   time.Time           `asn1:"generalized,explicit,optional,tag:2"`
+	ClientMicros int                 `asn1:"explicit,optional,tag:3"`
+	Time         time.Time           `asn1:"generalized,explicit,tag:4"`
+	Micros       int                 `asn1:"explicit,tag:5"`
+	Code         int32               `asn1:"explicit,tag:6"`
+	ClientRealm  string              `asn1:"generalstring,explicit,optional,tag:7"`
+	Client       types.PrincipalName `asn1:"explicit,optional,tag:8"`
+	Realm        string              `asn1:"generalstring,explicit,tag:9"`
+	Service      types.PrincipalName `asn1:"explicit,tag:10"`
+	Text         string              `asn1:"generalstring,explicit,optional,tag:11"`
+	Hints        []byte              `asn1:"explicit,optional,tag:12"`
+}
+
+func (k kind) encode(message any) ([]byte, error) {
+	data, err := asn1.Marshal(message)
+	return asn1tools.AddASNAppTag(data, int(k)), err
+}
+
+func (k kind) decode(data []byte, message any) error {
+	return guarded(func() error {
+		_, err := asn1.UnmarshalWithParams(data, message, "application,explicit,tag:"+strconv.Itoa(int(k)))
+		return err
+	})
+}
+
+func decrypt(sealed types.EncryptedData, key types.EncryptionKey, usage uint32) (plain []byte, err error) {
+	err = guarded(func() (err error) {
+		plain, err = crypto.DecryptEncPart(sealed, key, usage)
+		return err
+	})
+	return plain, err
+}
+
+// newRequest returns a request for a ticket. The KDC shortens the lifetime to its limit.
+func newRequest(k kind, service principal, enctypes []int32) kdcRequest {
+	var nonce [4]byte
+	_, _ = rand.Read(nonce[:]) // it never fails
+	return kdcRequest{Version: protocolVersion, Kind: int(k), Body: requestBody{
+		Options: types.NewKrbFlags(), Realm: service.Realm, Service: service.wire(), Enctypes: enctypes,
+		Until: time.Now().UTC().Add(24 * time.Hour),
+		Nonce: int64(binary.BigEndian.Uint32(nonce[:]) >> 1), // KDCs disagree on its sign
+	}}
+}
+
+// show returns the message with which the client shows a ticket.
+func (c credential) show(a types.Authenticator, usage uint32, options asn1.BitString) ([]byte, error) {
+	plain, err := kindAuthenticator.encode(a)
+	if err != nil {
+		return nil, err
+	}
+	sealed, err := crypto.GetEncryptedData(plain, c.Key, usage, 0)
+	if err != nil {
+		return nil, err
+	}
+	ticket := asn1.RawValue{Class: asn1.ClassContextSpecific, IsCompound: true, Tag: 3, Bytes: c.Ticket}
+	return kindAPRequest.encode(apRequest{protocolVersion, int(kindAPRequest), options, ticket, sealed})
+}

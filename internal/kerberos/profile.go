@@ -1,0 +1,215 @@
+package kerberos
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+)
+
+const (
+	systemConfig = "/etc/krb5.conf"
+	maxIncludes  = 200      // files in all; it also ends a file that includes itself
+	maxKeyBytes  = 1 << 10  // of a setting's name with those of its blocks
+	maxTextBytes = 16 << 20 // of all files together
+)
+
+// profile is the content of krb5.conf: the values of each setting in the order of the files. A key has the
+// section, the blocks and the name, with newlines between them.
+type profile map[string][]string
+
+func (p profile) values(path ...string) []string { return p[strings.Join(path, "\n")] }
+
+// word returns the first word of the first value, or "". What follows it is a comment.
+func (p profile) word(path ...string) string {
+	for _, value := range p.values(path...) {
+		return firstWord(value)
+	}
+	return ""
+}
+
+func firstWord(text string) string {
+	for word := range strings.FieldsSeq(text) {
+		return word
+	}
+	return ""
+}
+
+// loadProfile reads the files in a value of KRB5_CONFIG, or the system's for "". Like kinit, it skips those
+// that are missing.
+func loadProfile(list string) (profile, error) {
+	files := filepath.SplitList(list)
+	if list == "" {
+		files = []string{systemConfig}
+	}
+	r := profileReader{profile: profile{}}
+	found := false
+	for _, file := range files {
+		info, err := os.Stat(file)
+		if errors.Is(err, fs.ErrNotExist) {
+			continue
+		}
+		found = true
+		read := r.file
+		if err == nil && info.IsDir() {
+			read = r.folder
+		}
+		if err := read(file); err != nil {
+			return nil, failure("%v; correct it, or name another krb5.conf with --kerberos-config", err)
+		}
+	}
+	switch {
+	case list == "", list == os.DevNull:
+	case !found:
+		return nil, failure("%s: no such file; name a krb5.conf with --kerberos-config or KRB5_CONFIG", list).because(fs.ErrNotExist)
+	case len(r.profile) == 0:
+		return nil, failure("%s has no settings; name a krb5.conf with --kerberos-config or KRB5_CONFIG", list)
+	}
+	return r.profile, nil
+}
+
+// profileReader reads files and what they include.
+type profileReader struct {
+	profile      profile
+	files, bytes int
+}
+
+func (r *profileReader) folder(name string) error {
+	entries, err := os.ReadDir(name)
+	if err != nil {
+		return err
+	}
+	for _, e := range entries {
+		if e.IsDir() || !isIncluded(e.Name()) {
+			continue
+		}
+		if err := r.file(filepath.Join(name, e.Name())); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// isIncluded reports whether includedir reads a file. It omits what editors and package managers leave behind.
+func isIncluded(name string) bool {
+	if strings.HasSuffix(name, ".conf") {
+		return !strings.HasPrefix(name, ".")
+	}
+	return !strings.ContainsFunc(strings.ToLower(name), func(c rune) bool {
+		return (c < 'a' || c > 'z') && (c < '0' || c > '9') && c != '-' && c != '_'
+	})
+}
+
+func (r *profileReader) file(name string) error {
+	data, err := readFile(name)
+	if err != nil {
+		return fmt.Errorf("%s: %w", name, err)
+	}
+	r.files++
+	r.bytes += len(data)
+	if r.files > maxIncludes || r.bytes > maxTextBytes {
+		return fmt.Errorf("%s: more than %d files or %d MiB are included, perhaps in a circle", name, maxIncludes, maxTextBytes>>20)
+	}
+	return r.profile.parse(name, string(data), r.include)
+}
+
+func (r *profileReader) include(directive, name string) error {
+	if directive == "includedir" {
+		return r.folder(name)
+	}
+	return r.file(name)
+}
+
+// parse adds the settings in the text of a file. Errors quote none of it: the file may be a keytab.
+func (p profile) parse(name, text string, include func(directive, name string) error) error {
+	var at position
+	number := 0
+	for line := range strings.Lines(strings.TrimPrefix(text, "\ufeff")) {
+		number++
+		line = strings.TrimSpace(line)
+		word := firstWord(line)
+		rest := strings.TrimSpace(line[len(word):])
+		if (word == "include" || word == "includedir") && rest != "" && rest[0] != '=' {
+			if err := include(word, rest); err != nil {
+				return err
+			}
+		} else if err := at.read(p, line); err != nil {
+			return fmt.Errorf("%s: line %d: %w", name, number, err)
+		}
+	}
+	if len(at.open) > 1 {
+		return fmt.Errorf("%s ends inside a block: } is missing", name)
+	}
+	return nil
+}
+
+// position is where the parser is in a file.
+type position struct {
+	open  []string // the keys of the section and of each open block
+	empty string   // the key of the previous line if that had no value: its { may follow
+}
+
+func (at *position) read(p profile, line string) error {
+	if line == "" || line[0] == '#' || line[0] == ';' {
+		return nil
+	}
+	empty := at.empty
+	at.empty = ""
+	switch {
+	case line[0] == '[':
+		section, _, closed := strings.Cut(line[1:], "]")
+		if !closed {
+			return errors.New("] is missing")
+		}
+		if len(at.open) > 1 {
+			return errors.New("a section begins inside a block: } is missing")
+		}
+		at.open = []string{section}
+	case len(at.open) == 0: // kinit ignores text before the first section
+	case line[0] == '{' && empty != "":
+		at.open = append(at.open, empty)
+	case line[0] == '}':
+		if len(at.open) == 1 {
+			return errors.New("} closes no block")
+		}
+		at.open = at.open[:len(at.open)-1]
+	default:
+		return at.relation(p, line)
+	}
+	return nil
+}
+
+// relation reads NAME = VALUE or NAME = {.
+func (at *position) relation(p profile, line string) error {
+	name, value, ok := strings.Cut(line, "=")
+	name = strings.TrimRight(name, " \t*")
+	if !ok || name == "" {
+		return errors.New("want NAME = VALUE")
+	}
+	key := at.open[len(at.open)-1] + "\n" + name
+	if len(key) > maxKeyBytes {
+		return errors.New("the name is too long, or in too many blocks")
+	}
+	value = strings.TrimSpace(value)
+	switch {
+	case value == "":
+		at.empty = key
+	case firstWord(value) == "{":
+		at.open = append(at.open, key)
+	default:
+		p[key] = append(p[key], unquoted(value))
+	}
+	return nil
+}
+
+func unquoted(value string) string {
+	quoted, err := strconv.QuotedPrefix(value)
+	if err != nil || value[0] != '"' {
+		return value
+	}
+	value, _ = strconv.Unquote(quoted) // QuotedPrefix has checked it
+	return value
+}
