@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/zooctl/zooctl/cmd/config"
 	"github.com/zooctl/zooctl/cmd/progress"
@@ -49,6 +50,7 @@ type settings struct {
 	trace          bool
 	fenced         bool
 	Quiet          bool            // print errors, but no notices
+	outerFlags     []boundFlags    // of the enclosing lines, the outermost first
 	IsSet          map[string]bool // the settings that a flag or the environment has set
 }
 
@@ -59,6 +61,9 @@ type line struct {
 	cmd      *cobra.Command
 	Ensemble Ensemble // named by its flags
 	Target   *Target  // the resolved ensemble; nil until the first use
+
+	flags    *pflag.FlagSet // the global ones; nil until they are parsed
+	flagsFor Ensemble       // the only ensemble that gets their identities and TLS settings, if there is one
 
 	answered         bool   // a YAML document was printed
 	missing, nearest string // a path that does not exist, and a similar one that does
@@ -91,6 +96,7 @@ func (a App) Run(ctx context.Context, words []string) (status int) {
 	if a.Shell.InShell && len(words) > 1 && words[0] == "zooctl" {
 		words = words[1:] // a line copied from a script or the manual
 	}
+	a.outerFlags = append(slices.Clip(a.outerFlags), a.Line.boundFlags())
 	a.Line = line{began: time.Now(), Words: append([]string{}, words...)} // never nil, or cobra reads os.Args
 	a.IsSet = cloned(a.IsSet)
 	a.auth = slices.Clone(a.auth)

@@ -61,7 +61,7 @@ func splitIdentities(value string) []string {
 // identities reads the secrets that --auth or the context refers to.
 func (a *App) identities(ctx context.Context, t *Target) ([]ops.Auth, error) {
 	var all []ops.Auth
-	for i, value := range t.auth {
+	for i, value := range t.access.Auth {
 		if err := checkAuth(value); err != nil {
 			return nil, err
 		}
@@ -69,7 +69,7 @@ func (a *App) identities(ctx context.Context, t *Target) ([]ops.Auth, error) {
 		if scheme == schemeKerberos {
 			continue
 		}
-		data, err := a.secret(ctx, "--auth", where, scheme, fmt.Sprint(t, t.auth[:i+1]))
+		data, err := a.secret(ctx, "--auth", where, scheme, fmt.Sprint(t, t.access.Auth[:i+1]))
 		if err == nil && (scheme == "digest" || scheme == "sasl") {
 			err = checkPassword("--auth", where, data)
 		}

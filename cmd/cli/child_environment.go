@@ -1,50 +1,97 @@
 package cli
 
 import (
+	"encoding/json"
 	"os"
 	"slices"
-	"strconv"
 	"strings"
 )
 
-// childEnvironment returns the environment for a child that works on t. It passes references to secrets, never
-// their values, and omits variables that hold a secret only for this command line.
+// environment is a list of NAME=VALUE.
+type environment []string
+
+// set replaces a variable. The value "" removes it.
+func (e *environment) set(name, value string) {
+	*e = slices.DeleteFunc(*e, func(v string) bool { return strings.HasPrefix(v, name+"=") })
+	if value != "" {
+		*e = append(*e, name+"="+value)
+	}
+}
+
+// childEnvironment returns the environment for a command that works on t. It omits variables that hold a secret
+// only for this command line, and their identities.
 func (a *App) childEnvironment(t *Target) []string {
-	env := os.Environ()
-	set := func(name, value string) {
-		env = slices.DeleteFunc(env, func(v string) bool { return strings.HasPrefix(v, name+"=") })
-		if value != "" {
-			env = append(env, name+"="+value)
+	env := a.environmentOn(t)
+	s := t.access
+	s.Auth = nil
+	for _, value := range t.access.Auth {
+		_, where, _ := strings.Cut(value, ":")
+		if name, ok := strings.CutPrefix(where, "env:"); ok && !a.isExported(value) {
+			env.set(name, "")
+		} else if !a.isTyped(value) {
+			s.Auth = append(s.Auth, value)
 		}
 	}
-	set("ZOOCTL_SERVERS", t.String())
+	return a.handDown(env, t, s)
+}
+
+// ShellEnvironment returns the environment for a line of the system's shell that works on t. The user types that
+// line, so it keeps all of the user's variables.
+func (a *App) ShellEnvironment(t *Target) []string {
+	s := t.access
+	s.Auth = slices.DeleteFunc(slices.Clone(s.Auth), a.isTyped)
+	return a.handDown(a.environmentOn(t), t, s)
+}
+
+// isExported reports whether ZOOCTL_AUTH has an identity: the user then wants all commands to have it.
+func (a *App) isExported(identity string) bool {
+	return slices.Contains(splitIdentities(a.Shell.Getenv(variableOf("auth"))), identity)
+}
+
+// isTyped reports whether the secret of an identity was typed for this process alone.
+func (a *App) isTyped(identity string) bool {
+	return !strings.Contains(strings.TrimSuffix(identity, ":"), ":") && identity != schemeKerberos && !a.isExported(identity)
+}
+
+// environmentOn returns this process's environment with the servers and the guards of t.
+func (a *App) environmentOn(t *Target) environment {
+	env := environment(os.Environ())
+	env.set("ZOOCTL_SERVERS", t.String())
 	for _, guard := range a.GuardEnvironment(t) {
 		name, value, _ := strings.Cut(guard, "=")
-		set(name, value)
+		env.set(name, value)
 	}
-	if !slices.Equal(t.auth, splitIdentities(a.Shell.Getenv("ZOOCTL_AUTH"))) {
-		var files []string
-		for _, value := range t.auth {
-			_, where, _ := strings.Cut(value, ":")
-			if name, ok := strings.CutPrefix(where, "env:"); ok {
-				set(name, "")
-			} else if where != "" {
-				files = append(files, value)
-			}
+	return env
+}
+
+// handDown adds the settings s of t to the environment of a child, which may change its directory.
+func (a *App) handDown(env environment, t *Target, s accessSettings) []string {
+	if UsesTLS(s.TLS) {
+		s.On = new(true)
+	}
+	portable, _ := s.absolute() // the child reports a setting that is wrong
+	shown := portable
+	shown.Auth = s.Auth // scripts see the identities as they were given
+	return a.withInherited(env, t, portable.layer(), shown.layer())
+}
+
+// withInherited binds settings to the ensemble t in env, and sets their variables to shown.
+func (a *App) withInherited(env environment, t *Target, settings, shown layer) []string {
+	h, _ := a.inherited() // completeSettings has reported it
+	next := inherited{Variables: map[string]shownVariable{}}
+	next.Ensembles = slices.DeleteFunc(h.Ensembles, func(e inheritedEnsemble) bool {
+		return slices.Equal(e.Servers, t.servers) && e.Context == t.context()
+	})
+	next.Ensembles = append(next.Ensembles, inheritedEnsemble{t.servers, t.context(), settings})
+	for _, name := range accessFlags() {
+		variable := variableOf(name)
+		v := shownVariable{Shown: strings.ToValidUTF8(strings.Join(shown[name], ","), "\uFFFD"), Own: h.own(variable, a.Shell.Getenv(variable))}
+		env.set(variable, v.Shown)
+		if v != (shownVariable{}) {
+			next.Variables[variable] = v
 		}
-		set("ZOOCTL_AUTH", strings.Join(files, ","))
 	}
-	set("ZOOCTL_DEFAULT_ACL", t.defaultACL)
-	if t.maxBuffer > 0 {
-		set("ZOOCTL_MAXBUFFER", strconv.Itoa(t.maxBuffer))
-	}
-	if UsesTLS(t.tls) || t.tls.On != nil {
-		set("ZOOCTL_TLS", strconv.FormatBool(UsesTLS(t.tls)))
-		set("ZOOCTL_TLS_CA", t.tls.CA)
-		set("ZOOCTL_TLS_CERT", t.tls.Cert)
-		set("ZOOCTL_TLS_KEY", t.tls.Key)
-		set("ZOOCTL_TLS_PASSWORD", t.tls.Password)
-		set("ZOOCTL_TLS_NAME", t.tls.Name)
-	}
+	text, _ := json.Marshal(next) // it has only strings
+	env.set(envInherited, string(text))
 	return env
 }

@@ -48,7 +48,7 @@ func (a *App) Conn(ctx context.Context) (*ops.Conn, error) {
 
 // key is the same for targets that can share a session.
 func (t *Target) key() string {
-	return fmt.Sprint(t.String(), t.SessionTimeout, t.auth, t.readOnly, UsesTLS(t.tls), t.tls.CA, t.tls.Cert, t.tls.Name, t.maxBuffer, t.defaultACL)
+	return fmt.Sprint(t.String(), t.SessionTimeout, t.readOnly, t.access.layer())
 }
 
 func (s *ShellState) conn(key string) *ops.Conn {
@@ -119,17 +119,15 @@ func (a *App) DialConfig(ctx context.Context, usual time.Duration) (ops.Config, 
 	if a.trace {
 		c.Trace = a.Err
 	}
-	c.MaxBuffer = t.maxBuffer
-	if err := a.configureACL(ctx, t.defaultACL, &c); err != nil {
+	c.MaxBuffer = int(t.access.MaxBuffer)
+	if err := a.configureACL(ctx, t.access.DefaultACL, &c); err != nil {
 		return c, err
 	}
 	if c.TLS, err = a.tlsConfig(ctx, t); err != nil {
 		return c, err
 	}
-	if c.Kerberos = KerberosLogin(t.auth, t.kerberos); c.Kerberos != nil {
-		if err := checkKerberos(t.auth); err != nil {
-			return c, err
-		}
+	if c.Kerberos, err = a.kerberosConfig(t); err != nil {
+		return c, err
 	}
 	c.Auth, err = a.identities(ctx, t)
 	return c, err

@@ -1,11 +1,10 @@
 package cli
 
 import (
-	"path/filepath"
+	"cmp"
 	"strings"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"github.com/zooctl/zooctl/cmd/config"
 	"github.com/zooctl/zooctl/ops"
@@ -29,52 +28,18 @@ func (a *App) ContextOfFlags(cmd *cobra.Command) (config.Context, error) {
 	if flags.Changed("connect-timeout") {
 		c.ConnectTimeout = config.Duration(a.connectTimeout)
 	}
-	if flags.Changed("maxbuffer") {
-		c.MaxBuffer = config.Size(a.maxBuffer)
-	}
-	if flags.Changed("default-acl") {
-		c.DefaultACL = a.defaultACL
-	}
-	if flags.Changed("auth") {
-		for _, value := range a.auth {
-			scheme, where, _ := strings.Cut(value, ":")
-			if where, err = absoluteReference(where); err != nil {
-				return c, err
-			}
-			c.Auth = append(c.Auth, strings.TrimSuffix(scheme+":"+where, ":"))
-		}
-	}
-	set := make(map[string]bool)
-	flags.Visit(func(f *pflag.Flag) { set[f.Name] = true })
-	a.kerberos.apply(&c.Kerberos, set)
-	a.tls.apply(&c.TLS, set)
-	for _, file := range []*string{&c.CA, &c.Cert, &c.Key} {
-		if *file != "" {
-			if *file, err = filepath.Abs(*file); err != nil {
-				return c, err
-			}
-		}
-	}
-	if c.CAPassword, err = absoluteReference(c.CAPassword); err != nil {
-		return c, err
-	}
-	c.Password, err = absoluteReference(c.Password)
+	var given accessSettings
+	given.overrule(givenFlags(flags))
+	given, err = given.absolute()
+	given.putInto(&c)
 	return c, err
 }
 
-// absoluteReference makes the file in @FILE absolute.
-func absoluteReference(where string) (string, error) {
-	file, ok := strings.CutPrefix(where, "@")
-	if !ok {
-		return where, nil
-	}
-	file, err := filepath.Abs(file)
-	return "@" + file, err
-}
-
-// InContext returns the App with the ensemble of a context instead of that of the line.
+// InContext returns the App with the ensemble of a context instead of that of the line. If the line names an
+// ensemble, its identities and TLS settings stay with that one.
 func (a *App) InContext(name string) *App {
 	other := *a
+	other.Line.flagsFor = cmp.Or(a.Line.flagsFor, a.Line.Ensemble)
 	other.Line.Ensemble, other.Line.Target = Ensemble{Context: name}, nil
 	return &other
 }

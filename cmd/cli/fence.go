@@ -5,12 +5,10 @@ import (
 	"fmt"
 	"path"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
 
-	"github.com/zooctl/zooctl/cmd/config"
 	"github.com/zooctl/zooctl/internal/enclosing"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
@@ -18,11 +16,7 @@ import (
 
 // lockEnsemble returns what a child needs to find a lock that is taken on t.
 func (t *Target) lockEnsemble() enclosing.Ensemble {
-	e := enclosing.Ensemble{Servers: t.String()}
-	if name, ok := strings.CutPrefix(t.name, "context "); ok {
-		e.Context = name
-	}
-	return e
+	return enclosing.Ensemble{Servers: t.String(), Context: t.context()}
 }
 
 // EnclosingLocks returns the znodes of all locks that this process runs under, the outermost first.
@@ -66,20 +60,14 @@ func (a *App) lockTarget(ctx context.Context, e enclosing.Ensemble) (*Target, er
 	}
 	if e.Context != "" {
 		if named, err := a.find(ctx, Ensemble{Context: e.Context}); err == nil && named.String() == e.Servers {
-			return named, nil
+			t = named
 		}
 	}
-	if env := a.Shell.Getenv; env("ZOOCTL_SERVERS") == e.Servers {
-		if auth := env("ZOOCTL_AUTH"); auth != "" {
-			t.auth = splitIdentities(auth)
-		}
-		t.tls = config.TLS{
-			CA: env("ZOOCTL_TLS_CA"), Cert: env("ZOOCTL_TLS_CERT"), Key: env("ZOOCTL_TLS_KEY"),
-			Password: env("ZOOCTL_TLS_PASSWORD"), Name: env("ZOOCTL_TLS_NAME"),
-		}
-		if on, err := strconv.ParseBool(env("ZOOCTL_TLS")); err == nil {
-			t.tls.On = &on
-		}
+	h, _ := a.inherited() // completeSettings has reported it
+	if settings, ok := h.settingsFor(t); ok {
+		t.access.overrule(settings)
+	} else if t.context() == "" && a.Shell.Getenv("ZOOCTL_SERVERS") == e.Servers { // the parent is an older zooctl
+		t.access.overrule(a.environmentFor(t))
 	}
 	return t, nil
 }

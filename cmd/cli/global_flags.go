@@ -69,8 +69,9 @@ func (a *App) completeSettings(cmd *cobra.Command) error {
 }
 
 func (a *App) fromEnvironment(cmd *cobra.Command) error {
-	var errs error
-	cmd.Root().PersistentFlags().VisitAll(func(f *pflag.Flag) {
+	a.Line.flags = cmd.Root().PersistentFlags()
+	h, errs := a.inherited()
+	a.Line.flags.VisitAll(func(f *pflag.Flag) {
 		if f.Changed {
 			a.IsSet[f.Name] = true
 			return
@@ -80,15 +81,11 @@ func (a *App) fromEnvironment(cmd *cobra.Command) error {
 			return
 		}
 		variable := variableOf(f.Name)
-		value := a.Shell.Getenv(variable)
+		value := h.own(variable, a.Shell.Getenv(variable))
 		if value == "" || a.Shell.InShell {
 			return
 		}
-		values := []string{value}
-		if f.Name == "auth" {
-			values = splitIdentities(value)
-		}
-		for _, v := range values {
+		for _, v := range a.variableValues(f.Name, value) {
 			if err := f.Value.Set(v); err != nil {
 				errs = errors.Join(errs, Misused(cmd, "%s: %s", variable, invalidValue(f, v, err)))
 			}

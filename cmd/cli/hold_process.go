@@ -89,7 +89,12 @@ func (a *App) detach(cmd *cobra.Command, args []string) error {
 	if _, err := a.DialConfig(cmd.Context(), 0); err != nil { // it asks for secrets, which has to happen on the terminal
 		return err
 	}
-	env := os.Environ()
+	t, err := a.Target(cmd.Context())
+	if err != nil {
+		return err
+	}
+	settings := t.access.layer() // as they are: the process has this directory, and gets the typed secrets
+	env := a.withInherited(os.Environ(), t, settings, settings)
 	if c := a.Shell.Ensemble; c.Count() > 0 && a.Line.Ensemble.Count() == 0 {
 		env = append(env, "ZOOCTL_SERVERS="+c.Servers, "ZOOCTL_CLUSTER="+c.Cluster, "ZOOCTL_CONTEXT="+c.Context)
 	}
@@ -165,14 +170,11 @@ func copyUntil(end byte, w io.Writer, r *bufio.Reader) error {
 func (a *App) retyped(cmd *cobra.Command, args []string) []string {
 	words := strings.Fields(CommandName(cmd))
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
-		if !f.Changed && (!a.IsSet[f.Name] || f.Value.String() == "") { // the environment passes on the shell's ensemble
+		// The environment passes on the shell's ensemble, and its settings.
+		if !f.Changed && (!a.IsSet[f.Name] || f.Value.String() == "" || slices.Contains(accessFlags(), f.Name)) {
 			return
 		}
-		values := []string{f.Value.String()}
-		if many, ok := f.Value.(pflag.SliceValue); ok {
-			values = many.GetSlice()
-		}
-		for _, v := range values {
+		for _, v := range flagValues(f) {
 			words = append(words, "--"+f.Name+"="+v)
 		}
 	})

@@ -27,11 +27,15 @@ func (a *App) KeepEnsemble() (restore func()) {
 	if err != nil || kept != nil && chosen == ensemble {
 		return restore // the next command reports an error
 	}
+	named := chosen.Count() > 0
 	former, _ := a.Dirs().Former() // the next command reports an error
 	if chosen.Count() == 0 && former == "" {
 		chosen.Servers = defaultEnsemble
 	}
 	a.UseEnsemble(chosen)
+	if named {
+		a.Line.flagsFor = a.Shell.Ensemble // they do not follow 'use'
+	}
 	a.Shell.kept.stored = a.Line.chosenBefore
 	a.Shell.kept.former = cmp.Or(a.Shell.kept.former, former)
 	return restore

@@ -3,6 +3,8 @@ package cli
 import (
 	"errors"
 	"io/fs"
+	"maps"
+	"slices"
 	"strings"
 
 	"github.com/spf13/pflag"
@@ -30,25 +32,6 @@ func (f *kerberosFlags) flags(flags *pflag.FlagSet) {
 	flags.StringVar(&f.Cache, "kerberos-cache", f.Cache, "use the ticket cache `FILE` instead of KRB5CCNAME or the user's")
 }
 
-// apply overrules what a context says by the flags and variables that are set.
-func (f *kerberosFlags) apply(k *config.Kerberos, isSet map[string]bool) {
-	if isSet["kerberos-canonicalize"] {
-		k.Canonicalize = &f.canonicalize
-	}
-	for _, s := range []struct {
-		flag     string
-		from, to *string
-	}{
-		{"kerberos-principal", &f.Principal, &k.Principal}, {"kerberos-service", &f.Service, &k.Service},
-		{"kerberos-server-realm", &f.ServerRealm, &k.ServerRealm}, {"kerberos-config", &f.Krb5Conf, &k.Krb5Conf},
-		{"kerberos-cache", &f.Cache, &k.Cache},
-	} {
-		if isSet[s.flag] {
-			*s.to = *s.from
-		}
-	}
-}
-
 // KerberosLogin returns the login that the identities and settings of a context describe, or nil if no identity
 // is kerberos or kerberos:@KEYTAB. With both, the ticket cache goes first.
 func KerberosLogin(auth []string, k config.Kerberos) *ops.Kerberos {
@@ -67,6 +50,19 @@ func KerberosLogin(auth []string, k config.Kerberos) *ops.Kerberos {
 		Keytab: keytab, CacheFirst: cache && keytab != "", Cache: k.Cache, Principal: k.Principal, Config: k.Krb5Conf,
 		Service: k.Service, ServerRealm: k.ServerRealm, Canonicalize: k.Canonicalize,
 	}
+}
+
+// kerberosConfig returns the Kerberos login of a target, or nil.
+func (a *App) kerberosConfig(t *Target) (*ops.Kerberos, error) {
+	if login := KerberosLogin(t.access.Auth, t.access.Kerberos); login != nil {
+		return login, checkKerberos(t.access.Auth)
+	}
+	for _, flag := range slices.Sorted(maps.Keys(givenFlags(a.Line.flags))) {
+		if strings.HasPrefix(flag, "kerberos-") && a.Line.flagsFor.Count() == 0 {
+			a.Notice("--" + flag + " has no effect without --auth kerberos or --auth kerberos:@KEYTAB")
+		}
+	}
+	return nil, nil
 }
 
 // checkKerberos refuses identities that cannot be used together with Kerberos.

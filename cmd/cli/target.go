@@ -33,15 +33,19 @@ type Target struct {
 	readOnly, protected     bool
 	connect, SessionTimeout time.Duration // 0 is the default
 	waitsForStart           bool          // the user set the connect timeout, so it also covers refused connections
-	auth                    []string
-	tls                     config.TLS
-	kerberos                config.Kerberos
-	maxBuffer               int    // 0 is the default
-	defaultACL              string // as --default-acl takes it
+	access                  accessSettings
 }
 
 // String is the target as --servers takes it.
 func (t *Target) String() string { return strings.Join(t.servers, ",") + t.chroot }
+
+// context returns the name of the target's context, or "".
+func (t *Target) context() string {
+	if name, ok := strings.CutPrefix(t.name, "context "); ok {
+		return name
+	}
+	return ""
+}
 
 // hint says what to do about a failure, if that depends on the ensemble.
 func (t *Target) hint(err error, path string) string {
@@ -69,7 +73,7 @@ func (a *App) Target(ctx context.Context) (*Target, error) {
 		if err != nil {
 			return nil, err
 		}
-		a.apply(t)
+		a.apply(ctx, t)
 		a.Line.Target = t
 	}
 	return a.Line.Target, nil
@@ -181,14 +185,13 @@ func contextTarget(name string, c config.Context) (*Target, error) {
 	}
 	return &Target{
 		servers: servers, chroot: chroot, name: "context " + name,
-		readOnly: c.ReadOnly, protected: c.Protected, auth: c.Auth,
-		tls: c.TLS, kerberos: c.Kerberos, maxBuffer: int(c.MaxBuffer), defaultACL: c.DefaultACL,
+		readOnly: c.ReadOnly, protected: c.Protected, access: accessOf(c),
 		connect: time.Duration(c.ConnectTimeout), SessionTimeout: time.Duration(c.SessionTimeout),
 	}, nil
 }
 
 // apply lets flags and the environment overrule what a context says.
-func (a *App) apply(t *Target) {
+func (a *App) apply(ctx context.Context, t *Target) {
 	t.waitsForStart = a.IsSet["connect-timeout"] || t.connect != 0
 	if a.IsSet["connect-timeout"] || t.connect == 0 {
 		t.connect = time.Duration(a.connectTimeout)
@@ -196,17 +199,7 @@ func (a *App) apply(t *Target) {
 	if a.IsSet["session-timeout"] || t.SessionTimeout == 0 {
 		t.SessionTimeout = time.Duration(a.sessionTimeout)
 	}
-	if a.IsSet["maxbuffer"] {
-		t.maxBuffer = int(a.maxBuffer)
-	}
-	if a.IsSet["default-acl"] {
-		t.defaultACL = a.defaultACL
-	}
-	a.tls.apply(&t.tls, a.IsSet)
-	a.kerberos.apply(&t.kerberos, a.IsSet)
-	if len(a.auth) > 0 {
-		t.auth = a.auth
-	}
+	a.applyAccess(ctx, t)
 	t.readOnly = t.readOnly || a.readOnly
 	a.inheritGuards(t)
 }

@@ -38,27 +38,6 @@ func (f *tlsFlags) flags(flags *pflag.FlagSet) {
 	flags.StringVar(&f.Name, "tls-name", f.Name, "expect `NAME` in the servers' certificates instead of the host name; '*' is any")
 }
 
-// apply overrules what a context says by the flags and variables that are set.
-func (f *tlsFlags) apply(t *config.TLS, isSet map[string]bool) {
-	if isSet["tls"] {
-		t.On = &f.on
-	}
-	for _, s := range []struct {
-		flag     string
-		from, to *string
-	}{
-		{"tls-ca", &f.CA, &t.CA}, {"tls-cert", &f.Cert, &t.Cert}, {"tls-key", &f.Key, &t.Key}, {"tls-password", &f.Password, &t.Password}, {"tls-name", &f.Name, &t.Name},
-		{"tls-ca-password", &f.CAPassword, &t.CAPassword}, {"tls-versions", &f.Versions, &t.Versions}, {"tls-ciphers", &f.Ciphers, &t.Ciphers},
-	} {
-		if isSet[s.flag] {
-			*s.to = *s.from
-		}
-	}
-	if isSet["tls-cert"] && !isSet["tls-key"] {
-		t.Key = "" // that of the context belongs to another certificate
-	}
-}
-
 // UsesTLS reports whether connections are encrypted. The setting "tls" decides; without it, any certificate
 // setting turns TLS on.
 func UsesTLS(t config.TLS) bool {
@@ -95,15 +74,15 @@ func tlsWithoutFiles(t config.TLS) (*ops.TLS, error) {
 
 // tlsConfig reads the files that the flags about TLS or the context name.
 func (a *App) tlsConfig(ctx context.Context, t *Target) (*ops.TLS, error) {
-	if !UsesTLS(t.tls) {
+	if !UsesTLS(t.access.TLS) {
 		return nil, nil
 	}
-	c, err := tlsWithoutFiles(t.tls)
+	c, err := tlsWithoutFiles(t.access.TLS)
 	if err != nil {
 		return nil, err
 	}
-	if t.tls.CA != "" {
-		err := a.openStore(ctx, t, "--tls-ca", t.tls.CA, func(s keystore.Store) (err error) {
+	if t.access.CA != "" {
+		err := a.openStore(ctx, t, "--tls-ca", t.access.CA, func(s keystore.Store) (err error) {
 			c.Roots, err = keystore.Certificates(s)
 			return err
 		})
@@ -111,16 +90,16 @@ func (a *App) tlsConfig(ctx context.Context, t *Target) (*ops.TLS, error) {
 			return nil, err
 		}
 	}
-	if t.tls.Cert == "" {
+	if t.access.Cert == "" {
 		return c, nil
 	}
 	var key []byte
-	if t.tls.Key != "" {
-		if key, err = smallFile(t.tls.Key); err != nil {
-			return nil, &Failure{Op: "--tls-key", Path: t.tls.Key, Err: err}
+	if t.access.Key != "" {
+		if key, err = smallFile(t.access.Key); err != nil {
+			return nil, &Failure{Op: "--tls-key", Path: t.access.Key, Err: err}
 		}
 	}
-	return c, a.openStore(ctx, t, "--tls-cert", t.tls.Cert, func(s keystore.Store) error {
+	return c, a.openStore(ctx, t, "--tls-cert", t.access.Cert, func(s keystore.Store) error {
 		s.Data = append(append(s.Data, '\n'), key...)
 		if key == nil {
 			s.Data = s.Data[:len(s.Data)-1]
@@ -138,9 +117,9 @@ func (a *App) openStore(ctx context.Context, t *Target, flag, file string, read 
 		return &Failure{Op: flag, Path: file, Err: err}
 	}
 	s := keystore.Store{Name: file, Data: data}
-	passwordFlag, where := "--tls-password", t.tls.Password
-	if flag == "--tls-ca" && t.tls.CAPassword != "" {
-		passwordFlag, where = "--tls-ca-password", t.tls.CAPassword
+	passwordFlag, where := "--tls-password", t.access.Password
+	if flag == "--tls-ca" && t.access.CAPassword != "" {
+		passwordFlag, where = "--tls-ca-password", t.access.CAPassword
 	}
 	if where != "" {
 		password, err := a.secret(ctx, passwordFlag, where, "", "")
@@ -161,7 +140,7 @@ func (a *App) openStore(ctx context.Context, t *Target, flag, file string, read 
 			a.Shell.forgetSecret(typed)
 		}
 	}
-	if errors.Is(err, keystore.ErrPassword) && flag == "--tls-ca" && t.tls.CAPassword == "" {
+	if errors.Is(err, keystore.ErrPassword) && flag == "--tls-ca" && t.access.CAPassword == "" {
 		return &Failure{Op: flag, Err: &UsageError{Reason: err.Error(), Hint: "--tls-ca-password gives the trust store a password of its own"}}
 	}
 	if err != nil {

@@ -155,8 +155,7 @@ func readsInput(cmd *cobra.Command) bool {
 func system(ctx context.Context, a cli.App, text string, in io.Reader) int {
 	run := runner.Command{Argv: []string{"sh", "-c", text}, Stdin: in, Stdout: a.Out, Stderr: a.Err, Muffle: a.Mute, Tell: a.Notice}
 	if t, err := a.Target(ctx); err == nil { // the line may need none
-		run.Env = append(os.Environ(), "ZOOCTL_SERVERS="+t.String())
-		run.Env = append(run.Env, a.GuardEnvironment(t)...)
+		run.Env = a.ShellEnvironment(t)
 	} else if e := a.Shell.Ensemble; e.Count() > 0 { // zooctl must fail there too, and not use another ensemble
 		run.Env = append(os.Environ(), "ZOOCTL_SERVERS="+e.Servers, "ZOOCTL_CLUSTER="+e.Cluster, "ZOOCTL_CONTEXT="+e.Context)
 	}

@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -41,14 +42,20 @@ func StartNamed(t testing.TB, name string) *Realm {
 	r := &Realm{Name: name, Config: filepath.Join(dir, "krb5.conf"), t: t, dir: dir}
 	r.configure()
 	r.run("kdb5_util", "create", "-s", "-r", name, "-P", "master-test")
-	for tries := 1; !r.listen(); tries++ { // another program may take the port first
-		if tries == 5 {
-			t.Fatalf("the KDC does not start:\n%s", r.Log())
-		}
+	starting.Lock()
+	defer starting.Unlock()
+	for range 5 { // another program may take the port first
 		r.configure()
+		if r.listen() {
+			return r
+		}
 	}
-	return r
+	t.Fatalf("the KDC does not start:\n%s", r.Log())
+	return nil
 }
+
+// starting keeps two KDCs from choosing one free port, which they would share without an error.
+var starting sync.Mutex
 
 // configure writes the configuration, with a port that is free now.
 func (r *Realm) configure() {

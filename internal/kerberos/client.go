@@ -3,7 +3,6 @@ package kerberos
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"os"
 	"strings"
@@ -178,38 +177,4 @@ func (s source) ticket(ctx context.Context, p profile, service principal) (got c
 		}
 	}
 	return got, err
-}
-
-// savedClient is a Client in a form for another process.
-type savedClient struct {
-	Settings Settings
-	Self     principal
-	Servers  []Server
-	Tickets  []*ticket // of Servers
-}
-
-// Save encodes the client with its tickets, for another process. The result is as secret as a ticket cache.
-func (c *Client) Save() []byte {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	s := savedClient{Settings: c.settings, Self: c.self}
-	for server, t := range c.tickets {
-		s.Servers = append(s.Servers, server)
-		s.Tickets = append(s.Tickets, t)
-	}
-	data, _ := json.Marshal(s) // all fields can be encoded
-	return data
-}
-
-// Restore decodes the result of [Client.Save]. It returns nil for anything else.
-func Restore(data []byte) *Client {
-	var s savedClient
-	if json.Unmarshal(data, &s) != nil || len(s.Servers) != len(s.Tickets) {
-		return nil
-	}
-	c := &Client{settings: s.Settings, self: s.Self, tickets: map[Server]*ticket{}}
-	for i, server := range s.Servers {
-		c.tickets[server] = s.Tickets[i]
-	}
-	return c
 }

@@ -1,6 +1,7 @@
 package kerberos
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"time"
@@ -71,7 +72,7 @@ func explain(r *refusal, client, service principal) *Error {
 			return skewed(r.Time)
 		}
 	}
-	return failure("the KDC refuses %s a ticket for %s: %s; its log says more", client, service, errorcode.Lookup(r.Code))
+	return failure("the KDC refuses %s a ticket for %s with error %d (%.200q); its log says more", client, service, r.Code, cmp.Or(r.Text, errorcode.Lookup(r.Code)))
 }
 
 func unknownService(names string) *Error {

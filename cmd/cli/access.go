@@ -1,0 +1,173 @@
+package cli
+
+import (
+	"cmp"
+	"iter"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/pflag"
+
+	"github.com/zooctl/zooctl/cmd/config"
+	"github.com/zooctl/zooctl/internal/kerberos"
+)
+
+// accessSettings has the settings that belong to one ensemble and must reach no other. It holds the places of secrets,
+// never secrets. Each field has a flag, a variable and a field of contexts, all named by its tag.
+type accessSettings struct {
+	Auth       []string    `yaml:"auth"`
+	DefaultACL string      `yaml:"default_acl"`
+	MaxBuffer  config.Size `yaml:"maxbuffer"`
+	config.TLS
+	config.Kerberos
+}
+
+func accessOf(c config.Context) accessSettings {
+	return accessSettings{c.Auth, c.DefaultACL, c.MaxBuffer, c.TLS, c.Kerberos}
+}
+
+func (s accessSettings) putInto(c *config.Context) {
+	c.Auth, c.DefaultACL, c.MaxBuffer, c.TLS, c.Kerberos = s.Auth, s.DefaultACL, s.MaxBuffer, s.TLS, s.Kerberos
+}
+
+// fields yields the name of each setting's flag, and a pointer to its value.
+func (s *accessSettings) fields() iter.Seq2[string, any] {
+	return func(yield func(string, any) bool) {
+		v := reflect.ValueOf(s).Elem()
+		for _, f := range reflect.VisibleFields(v.Type()) {
+			name, _, _ := strings.Cut(f.Tag.Get("yaml"), ",")
+			if !f.Anonymous && !yield(strings.ReplaceAll(name, "_", "-"), v.FieldByIndex(f.Index).Addr().Interface()) {
+				return
+			}
+		}
+	}
+}
+
+// accessFlags returns the names of the flags of all accessSettings.
+func accessFlags() (names []string) {
+	for name := range new(accessSettings).fields() {
+		names = append(names, name)
+	}
+	return names
+}
+
+// layer has some accessSettings, by the names of their flags and as those take them. Only auth has several
+// values.
+type layer map[string][]string
+
+// layer returns the settings that are not empty.
+func (s accessSettings) layer() layer {
+	l := layer{}
+	for name, field := range s.fields() {
+		if reflect.ValueOf(field).Elem().IsZero() {
+			continue
+		}
+		switch v := field.(type) {
+		case *[]string:
+			l[name] = *v
+		case *string:
+			l[name] = []string{*v}
+		case **bool:
+			l[name] = []string{strconv.FormatBool(**v)}
+		case *config.Size:
+			l[name] = []string{strconv.Itoa(int(*v))}
+		}
+	}
+	return l
+}
+
+// overrule replaces the settings that a layer has. Their flags have checked the values.
+func (s *accessSettings) overrule(l layer) {
+	if len(l) == 0 {
+		return
+	}
+	if len(l["tls-cert"]) > 0 {
+		s.Key = "" // it belongs to the former certificate
+	}
+	for name, field := range s.fields() {
+		values := l[name]
+		if len(values) == 0 {
+			continue
+		}
+		switch v := field.(type) {
+		case *[]string:
+			*v = values
+		case *string:
+			*v = values[0]
+		case **bool:
+			on, _ := strconv.ParseBool(values[0])
+			*v = &on
+		case *config.Size:
+			*v, _ = config.ParseSize(values[0])
+		}
+	}
+}
+
+// givenFlags returns the settings that a command line has. flags may be nil.
+func givenFlags(flags *pflag.FlagSet) layer {
+	l := layer{}
+	if flags == nil {
+		return l
+	}
+	for _, name := range accessFlags() {
+		if f := flags.Lookup(name); f != nil && f.Changed {
+			l[name] = flagValues(f)
+		}
+	}
+	return l
+}
+
+// flagValues returns the values that set a flag as it is.
+func flagValues(f *pflag.Flag) []string {
+	if many, ok := f.Value.(pflag.SliceValue); ok {
+		return many.GetSlice()
+	}
+	return []string{f.Value.String()}
+}
+
+// absolute returns the settings in a form that works in every directory.
+func (s accessSettings) absolute() (accessSettings, error) {
+	var failed error
+	change := func(value *string, to func(string) (string, error)) {
+		if *value == "" {
+			return
+		}
+		abs, err := to(*value)
+		if failed = cmp.Or(failed, err); err == nil {
+			*value = abs
+		}
+	}
+	s.Auth = slices.Clone(s.Auth)
+	for i := range s.Auth {
+		change(&s.Auth[i], absoluteIdentity)
+	}
+	change(&s.DefaultACL, portableACL)
+	change(&s.CA, filepath.Abs)
+	change(&s.Cert, filepath.Abs)
+	change(&s.Key, filepath.Abs)
+	change(&s.Password, absoluteReference)
+	change(&s.CAPassword, absoluteReference)
+	s.Krb5Conf = kerberos.AbsoluteConfig(s.Krb5Conf)
+	s.Cache = kerberos.AbsoluteCache(s.Cache)
+	return s, failed
+}
+
+// absoluteIdentity makes the file in SCHEME:@FILE absolute.
+func absoluteIdentity(value string) (string, error) {
+	scheme, where, _ := strings.Cut(value, ":")
+	where, err := absoluteReference(where)
+	return strings.TrimSuffix(scheme+":"+where, ":"), err
+}
+
+// absoluteReference makes the file in @FILE absolute.
+func absoluteReference(where string) (string, error) {
+	file, ok := strings.CutPrefix(where, "@")
+	if !ok {
+		return where, nil
+	}
+	file, err := filepath.Abs(file)
+	return "@" + file, err
+}

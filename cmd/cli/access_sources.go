@@ -1,0 +1,132 @@
+package cli
+
+import (
+	"context"
+	"encoding/json"
+	"maps"
+	"slices"
+	"strings"
+)
+
+// applyAccess overrules the settings of t's context. From the weakest to the strongest, the sources are the
+// environment, the flags of an enclosing shell, and those of the line.
+func (a *App) applyAccess(ctx context.Context, t *Target) {
+	t.access.overrule(a.environmentFor(t))
+	for _, flags := range append(slices.Clip(a.outerFlags), a.Line.boundFlags()) {
+		if len(flags.settings) > 0 && a.isEnsembleOf(ctx, flags, t) {
+			t.access.overrule(flags.settings)
+		}
+	}
+}
+
+// boundFlags are settings from a command line, with the ensemble that they were given for.
+type boundFlags struct {
+	settings layer
+	ensemble Ensemble // the zero value is every ensemble
+}
+
+func (l *line) boundFlags() boundFlags { return boundFlags{givenFlags(l.flags), l.flagsFor} }
+
+// isEnsembleOf reports whether flags were given for t. Two contexts may name the same servers with different
+// identities.
+func (a *App) isEnsembleOf(ctx context.Context, flags boundFlags, t *Target) bool {
+	e := flags.ensemble
+	switch {
+	case e.Count() == 0, t.name == "cluster "+e.Cluster:
+		return true
+	case e.Context != "" && t.context() != "":
+		return e.Context == t.context()
+	}
+	owner, err := a.find(ctx, e)
+	return err == nil && t.isAmong(owner.servers)
+}
+
+// isAmong reports whether all servers of t are in a list. One other server would get the secrets, too.
+func (t *Target) isAmong(servers []string) bool {
+	return !slices.ContainsFunc(t.servers, func(s string) bool { return !slices.Contains(servers, s) })
+}
+
+// envInherited passes [inherited] to child processes, as JSON.
+const envInherited = "ZOOCTL_INHERITED"
+
+// inherited is what the zooctl processes above this one have handed down.
+//
+// A parent also shows its settings in variables such as ZOOCTL_AUTH, for scripts. A user's own variable holds for
+// every ensemble, so a child has to tell the two apart.
+type inherited struct {
+	Ensembles []inheritedEnsemble      `json:"ensembles"` // the outermost first
+	Variables map[string]shownVariable `json:"variables,omitempty"`
+}
+
+type inheritedEnsemble struct {
+	Servers  []string `json:"servers"`
+	Context  string   `json:"context,omitempty"`
+	Settings layer    `json:"settings,omitempty"`
+}
+
+// shownVariable is the variable of a setting.
+type shownVariable struct {
+	Shown string `json:"shown,omitempty"` // the parent's value; any other is from a script in between
+	Own   string `json:"own,omitempty"`   // the user's value, which the parent has replaced
+}
+
+func (a *App) inherited() (h inherited, err error) {
+	text := a.Shell.Getenv(envInherited)
+	if text != "" && json.Unmarshal([]byte(text), &h) != nil {
+		return inherited{}, &UsageError{Reason: envInherited + " is damaged", Hint: "zooctl sets it for the commands that it runs: pass it on unchanged, or unset it"}
+	}
+	return h, nil
+}
+
+// settingsFor returns the settings that were handed down for t. A context gets only its own.
+func (h inherited) settingsFor(t *Target) (layer, bool) {
+	for _, e := range slices.Backward(h.Ensembles) {
+		if t.isAmong(e.Servers) && (t.context() == "" || t.context() == e.Context) {
+			return e.Settings, true
+		}
+	}
+	return nil, false
+}
+
+// own returns the user's value of a variable that is now value.
+func (h inherited) own(variable, value string) string {
+	if v := h.Variables[variable]; value == v.Shown {
+		return v.Own
+	}
+	return value
+}
+
+// environmentFor returns the settings that the environment has for t: those of a parent if t is its ensemble, and
+// else the user's variables. A variable that a script has changed or removed since overrules the parent.
+func (a *App) environmentFor(t *Target) layer {
+	h, _ := a.inherited() // completeSettings reports it
+	handed, same := h.settingsFor(t)
+	l := layer{}
+	maps.Copy(l, handed)
+	for _, name := range accessFlags() {
+		variable := variableOf(name)
+		value := a.Shell.Getenv(variable)
+		if same && value == h.Variables[variable].Shown {
+			continue
+		}
+		delete(l, name)
+		if value = h.own(variable, value); value != "" {
+			l[name] = a.variableValues(name, value)
+		}
+	}
+	return l
+}
+
+// variableValues returns the values of a flag in its variable.
+func (a *App) variableValues(flag, value string) []string {
+	values := []string{value}
+	if flag == "auth" {
+		values = splitIdentities(value)
+	}
+	if flag == "auth" || strings.HasSuffix(flag, "-password") {
+		for i := range values {
+			values[i] = a.homeInReference(values[i])
+		}
+	}
+	return values
+}

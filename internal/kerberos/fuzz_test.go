@@ -1,0 +1,74 @@
+package kerberos
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/oiweiwei/gokrb5.fork/v9/keytab"
+	"github.com/oiweiwei/gokrb5.fork/v9/types"
+)
+
+func FuzzProfile(f *testing.F) {
+	f.Add("include /x\n[libdefaults]\npermitted_enctypes = DEFAULT,-aes +\nclockskew = 1m\n[realms]\nA =\n{\nkdc = \"tcp/[::1]\"\nb = {\n}\n}*\n[domain_realm]\n.b = A")
+	f.Add("[a]\n" + strings.Repeat("b = {\n", 2000))
+	f.Fuzz(func(t *testing.T, text string) {
+		p := profile{}
+		if err := p.parse("f", text, func(string, string) error { return nil }); err != nil && strings.Contains(err.Error(), "\n") {
+			t.Error(err)
+		}
+		p.enctypes("default_tkt_enctypes")
+		p.realmOf("a.b")
+		p.defaultCache()
+		splitKDC(p.word("realms", "A", "kdc"))
+		if p.clockSkew() <= 0 {
+			t.Error("no clock would do")
+		}
+	})
+}
+
+func FuzzCache(f *testing.F) {
+	const client = "\x00\x00\x00\x01\x00\x00\x00\x01\x00\x00\x00\x01R\x00\x00\x00\x01a"
+	f.Add([]byte("\x05\x04\x00\x00" + client + client + client + "\x00\x12" + strings.Repeat("\x00", 41)))
+	f.Add([]byte("\x05\x04\x00\x00" + client + client + client + "\x00\x12" + strings.Repeat("\x00", 25) + "\x7f\xff\xff\xff"))
+	f.Add([]byte("\x05\x03\x00\x00\x00\x01\xff\xff\xff\xff\x00\x00\x00\x00"))
+	f.Fuzz(func(t *testing.T, data []byte) {
+		if c, ok := parseCache(data); ok {
+			c.tgt()
+		}
+	})
+}
+
+func FuzzKeytab(f *testing.F) {
+	table := keytab.New()
+	if err := table.AddEntry("app/host", "R", "x", time.Unix(1, 0), 1, aes128); err != nil {
+		f.Fatal(err)
+	}
+	data, _ := table.Marshal()
+	f.Add(data)
+	f.Add([]byte("\x05\x02\x80\x00\x00\x00"))
+	f.Fuzz(func(t *testing.T, data []byte) {
+		if entries, ok := parseKeytab(data); ok {
+			owner(entries[0])
+		}
+	})
+}
+
+// FuzzReplies: without the key, no reply of a KDC or a server is accepted, and none panics.
+func FuzzReplies(f *testing.F) {
+	sealed, _ := kindAPReply.encode(apReply{protocolVersion, int(kindAPReply), types.EncryptedData{EType: aes128, Cipher: []byte("short")}})
+	f.Add(append([]byte(replyToken), sealed...))
+	f.Add([]byte("\x05\x04\x01\xff\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x01\x01\x00\x00"))
+	key := types.EncryptionKey{KeyType: aes128, KeyValue: make([]byte, 16)}
+	f.Fuzz(func(t *testing.T, data []byte) {
+		h := handshake{credential: credential{Key: key}}
+		_, proof := h.verify(data)
+		_, offer := h.chooseLayer(data)
+		var reply kdcReply
+		kindTGSReply.decode(data, &reply)
+		if _, granted := reply.open(key, 8); proof == nil || offer == nil || granted == nil {
+			t.Error("accepted")
+		}
+		kindRefusal.decode(data, new(refusal))
+	})
+}
