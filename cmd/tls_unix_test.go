@@ -29,18 +29,25 @@ func TestCommandsUseTLS(t *testing.T) {
 	plain, secure := fmt.Sprint("127.0.0.1:", ports[0]), fmt.Sprint("127.0.0.1:", ports[1])
 	pair := fmt.Sprintf("tls_ca: %s/ca.pem, tls_cert: %s/client.pem", certs, certs)
 	for name, k := range map[string]struct{ context, line, want string }{
-		"context":         {"{servers: ['" + secure + "'], " + pair + "}", `"$0" exists /zookeeper && echo yes`, "yes"},
-		"under a lock":    {"{servers: ['" + secure + "'], " + pair + "}", `"$0" lock run /l -- "$0" exists /zookeeper && echo yes`, "yes"},
-		"flags":           {"{servers: [a]}", `"$0" -z ` + secure + ` --tls-ca ` + certs + `/ca.pem --tls-cert ` + certs + `/client.pem exists /zookeeper && echo yes`, "yes"},
-		"variables":       {"{servers: [a]}", `ZOOCTL_SERVERS=` + secure + ` ZOOCTL_TLS_CA=` + certs + `/ca.pem ZOOCTL_TLS_CERT=` + certs + `/client.pem "$0" exists /zookeeper && echo yes`, "yes"},
-		"no TLS":          {"{servers: ['" + secure + "']}", `"$0" exists /; echo $?`, "connect " + secure + ": no server can be reached: the server expects TLS on this port\nhint: --tls "},
-		"TLS on plain":    {"{servers: ['" + plain + "'], " + pair + "}", `"$0" exists /; echo $?`, "the server does not use TLS on this port\nhint: --tls=false "},
-		"TLS off":         {"{servers: ['" + plain + "'], " + pair + "}", `"$0" --tls=false exists /zookeeper && echo yes`, "yes"},
-		"unknown issuer":  {"{servers: ['" + secure + "'], tls: true}", `"$0" exists /; echo $?`, "certificate signed by unknown authority\nhint: --tls-ca "},
-		"missing file":    {"{servers: ['" + secure + "'], tls_ca: /none}", `"$0" exists /; echo $?`, "--tls-ca /none: no such file or directory\n66\n"},
-		"no key store":    {"{servers: ['" + secure + "'], tls_ca: " + cfg + "}", `"$0" exists /; echo $?`, "zoo.cfg: it is no PEM, PKCS12 or JKS file\n"},
-		"no certificate":  {"{servers: ['" + secure + "'], tls_ca: " + certs + "/ca.pem}", `"$0" exists /; echo $?`, "the server asks for one of the client"},
-		"password needed": {"{servers: ['" + secure + "'], tls_ca: ../internal/keystore/testdata/trust.p12}", `"$0" exists /; echo $?`, "trust.p12: there is no terminal to ask on\nhint: give @FILE "},
+		"context":                     {"{servers: ['" + secure + "'], " + pair + "}", `"$0" exists /zookeeper && echo yes`, "yes"},
+		"under a lock":                {"{servers: ['" + secure + "'], " + pair + "}", `"$0" lock run /l -- "$0" exists /zookeeper && echo yes`, "yes"},
+		"flags":                       {"{servers: [a]}", `"$0" -z ` + secure + ` --tls-ca ` + certs + `/ca.pem --tls-cert ` + certs + `/client.pem exists /zookeeper && echo yes`, "yes"},
+		"variables":                   {"{servers: [a]}", `ZOOCTL_SERVERS=` + secure + ` ZOOCTL_TLS_CA=` + certs + `/ca.pem ZOOCTL_TLS_CERT=` + certs + `/client.pem "$0" exists /zookeeper && echo yes`, "yes"},
+		"from another directory":      {"{servers: [a]}", `cd ` + certs + `; "$0" -z ` + secure + ` --tls-ca ca.pem --tls-cert client.pem --tls-versions TLSv1.2 lock run /m -- sh -c 'cd /; "$0" exists /zookeeper && echo yes $ZOOCTL_TLS_VERSIONS' "$0"`, "yes TLSv1.2"},
+		"not on another ensemble":     {"{servers: ['" + secure + "'], " + pair + "}", `"$0" lock run /n -- "$0" -z ` + plain + ` exists /zookeeper && echo yes`, "yes"},
+		"common suite":                {"{servers: ['" + secure + "'], " + pair + ", tls_ciphers: TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384}", `"$0" exists /zookeeper && echo yes`, "yes"},
+		"no common suite":             {"{servers: ['" + secure + "'], " + pair + ", tls_ciphers: TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384}", `"$0" exists /`, "do not agree on a TLS version and cipher suite"},
+		"suite of another version":    {"{servers: ['" + secure + "'], " + pair + ", tls_versions: TLSv1.2, tls_ciphers: TLS_AES_128_GCM_SHA256}", `"$0" exists /`, "no allowed suite belongs to an allowed version"},
+		"old version":                 {"{servers: ['" + secure + "'], tls_versions: TLSv1.1}", `"$0" exists /; echo $?`, "want TLSv1.2 or TLSv1.3\n64\n"},
+		"password of the trust store": {"{servers: ['" + secure + "'], tls_ca: ../internal/keystore/testdata/trust.p12, tls_password: 'env:KEY', tls_ca_password: 'env:TRUST'}", `KEY=other TRUST=apassword "$0" exists /`, "that of the server: x509"},
+		"no TLS":                      {"{servers: ['" + secure + "']}", `"$0" exists /; echo $?`, "connect " + secure + ": no server can be reached: the server expects TLS on this port\nhint: --tls "},
+		"TLS on plain":                {"{servers: ['" + plain + "'], " + pair + "}", `"$0" exists /; echo $?`, "the server does not use TLS on this port\nhint: --tls=false "},
+		"TLS off":                     {"{servers: ['" + plain + "'], " + pair + "}", `"$0" --tls=false exists /zookeeper && echo yes`, "yes"},
+		"unknown issuer":              {"{servers: ['" + secure + "'], tls: true}", `"$0" exists /; echo $?`, "certificate signed by unknown authority\nhint: --tls-ca "},
+		"missing file":                {"{servers: ['" + secure + "'], tls_ca: /none}", `"$0" exists /; echo $?`, "--tls-ca /none: no such file or directory\n66\n"},
+		"no key store":                {"{servers: ['" + secure + "'], tls_ca: " + cfg + "}", `"$0" exists /; echo $?`, "zoo.cfg: it is no PEM, PKCS12 or JKS file\n"},
+		"no certificate":              {"{servers: ['" + secure + "'], tls_ca: " + certs + "/ca.pem}", `"$0" exists /; echo $?`, "the server asks for one of the client"},
+		"password needed":             {"{servers: ['" + secure + "'], tls_ca: ../internal/keystore/testdata/trust.p12}", `"$0" exists /; echo $?`, "trust.p12: there is no terminal to ask on\nhint: give @FILE "},
 	} {
 		t.Run(name, func(t *testing.T) {
 			out, _ := script(t, k.context, k.line).CombinedOutput() // the text tells
