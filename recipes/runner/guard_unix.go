@@ -89,7 +89,7 @@ func (g *guard) begin(c *ops.Conn) error {
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	g.pipe = ours
 	ticket := c.Ticket()
-	if err = g.order(order{Ticket: &ticket}); err == nil { // the guard finds it in the pipe even if this program is killed now
+	if err = g.order(order{Ticket: &ticket, Owner: os.Getpid()}); err == nil { // the guard finds it in the pipe even if this program is killed now
 		err = cmd.Start()
 	}
 	_ = theirs.Close() // the guard has inherited it
@@ -123,6 +123,7 @@ func (g *guard) leave(c *ops.Conn) {
 // order is a message to a guard, a line of JSON.
 type order struct {
 	Ticket *ops.Ticket `json:",omitempty"` // the session to close at the end; only in the first order
+	Owner  int         `json:",omitempty"` // the process that sends the orders; only in the first order
 
 	Mark  string        `json:",omitempty"` // of the command to which the other fields apply
 	Group int           `json:",omitempty"` // its process group, once it is known

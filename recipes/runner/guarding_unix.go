@@ -53,6 +53,7 @@ func guardMain() int {
 // guarding is the state of the guard.
 type guarding struct {
 	ticket   ops.Ticket
+	owner    int
 	commands map[string]*guardedCommand // by mark
 }
 
@@ -68,6 +69,7 @@ func (g *guarding) note(o order) {
 	switch c := g.commands[o.Mark]; {
 	case o.Ticket != nil:
 		g.ticket = *o.Ticket
+		g.owner = o.Owner
 	case o.Gone:
 		delete(g.commands, o.Mark)
 	case c == nil:
@@ -103,6 +105,7 @@ func (g *guarding) act() time.Duration {
 // inherit ends every command, and then the session, after the owner has died.
 func (g *guarding) inherit() int {
 	end := ops.Awake() + g.ticket.Timeout
+	g.awaitOwnersEnd()
 	for _, c := range g.commands {
 		if !c.Told {
 			c.term(c.toldByKernel())
@@ -132,6 +135,19 @@ func (g *guarding) inherit() int {
 		return 1 // the session will expire
 	}
 	return 0
+}
+
+// exitTime limits the wait for an owner that is exiting.
+const exitTime = time.Second
+
+// awaitOwnersEnd waits until the guard has another parent. The kernel closes the pipe of a dying process first, and
+// sends its commands SIGTERM later. A script must get that signal before its children do, or it takes their end for
+// a finished step and starts the next one.
+func (g *guarding) awaitOwnersEnd() {
+	end := ops.Awake() + exitTime
+	for pause := minPoll; os.Getppid() == g.owner && ops.Awake() < end; pause = min(2*pause, maxPoll) {
+		time.Sleep(min(pause, max(g.act(), minPoll)))
+	}
 }
 
 // term sends SIGTERM to the processes of the command, except for one.
