@@ -194,6 +194,22 @@ func TestCannotStart(t *testing.T) {
 	}
 }
 
+func TestScriptWithoutItsInterpreterSaysWhy(t *testing.T) {
+	for text, want := range map[string]string{
+		"#!/bin/sh\r\ntrue\r\n": "its #! line ends with CRLF",
+		"#!/no/python -u\n":     `its interpreter "/no/python" is missing`,
+	} {
+		script := filepath.Join(t.TempDir(), "script")
+		if err := os.WriteFile(script, []byte(text), 0o700); err != nil {
+			t.Fatal(err)
+		}
+		_, err := runner.Run(t.Context(), runner.Command{Argv: []string{script}}, nil)
+		if !errors.Is(err, runner.ErrNotFound) || !strings.Contains(err.Error(), want) {
+			t.Errorf("%q: %v", text, err)
+		}
+	}
+}
+
 // TestWholeGroupGoes: what the first process leaves behind is ended, also if it
 // ignores SIGTERM, also if no parent is left to wait for it.
 func TestWholeGroupGoes(t *testing.T) {

@@ -3,9 +3,15 @@
 package runner
 
 import (
+	"bufio"
+	"errors"
+	"io"
 	"os"
 	"runtime"
+	"strings"
 	"syscall"
+
+	"github.com/zooctl/zooctl/internal/errtext"
 )
 
 // start starts the command in a group of its own. The goroutine that forks
@@ -36,7 +42,9 @@ func (r *run) start(path string) error {
 	go func() {
 		runtime.LockOSThread()
 		defer runtime.UnlockOSThread()
+		restore := r.tty.allowStops()
 		p, done, err := startProcess(path, r.Argv, attr)
+		restore()
 		if err != nil {
 			begun <- started{err: err}
 			return
@@ -49,7 +57,7 @@ func (r *run) start(path string) error {
 	s := <-begun
 	if s.err != nil {
 		r.pipes.abandon()
-		return startError(r.Argv[0], s.err)
+		return explainScript(path, startError(r.Argv[0], s.err))
 	}
 	r.group = s.pid
 	r.inform()
@@ -81,4 +89,30 @@ func report(pid int, changes chan<- syscall.WaitStatus) {
 			return
 		}
 	}
+}
+
+// explainScript says why the kernel reports a script as missing that exists.
+func explainScript(path string, err error) error {
+	if !errors.Is(err, ErrNotFound) {
+		return err
+	}
+	f, failed := os.Open(path)
+	if failed != nil {
+		return err
+	}
+	defer f.Close()
+	const maxLine = 256                                                     // as much as Linux reads
+	line, _ := bufio.NewReader(io.LimitReader(f, maxLine)).ReadString('\n') // a cut line has the name, too
+	line, isScript := strings.CutPrefix(line, "#!")
+	words := strings.Fields(line)
+	switch {
+	case !isScript || len(words) == 0:
+		return err
+	case len(words) == 1 && strings.HasSuffix(line, "\r\n"):
+		return errtext.New(ErrNotFound, "%s: its #! line ends with CRLF; save it with LF", path)
+	}
+	if _, failed := os.Stat(words[0]); failed == nil {
+		return err
+	}
+	return errtext.New(ErrNotFound, "%s: its interpreter %q is missing", path, words[0])
 }

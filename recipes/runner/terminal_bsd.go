@@ -2,7 +2,12 @@
 
 package runner
 
-import "golang.org/x/sys/unix"
+import (
+	"os"
+	"syscall"
+
+	"golang.org/x/sys/unix"
+)
 
 // The requests that read and set the modes of a terminal; the second drains
 // its output first.
@@ -10,3 +15,6 @@ const (
 	getModes = unix.TIOCGETA
 	setModes = unix.TIOCSETAW
 )
+
+// ignoredAmong returns none: Go does not tell whether an inherited signal of job control is ignored.
+func ignoredAmong(...syscall.Signal) []os.Signal { return nil }

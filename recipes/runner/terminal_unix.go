@@ -5,6 +5,7 @@ package runner
 import (
 	"os"
 	"os/signal"
+	"sync"
 	"syscall"
 
 	"golang.org/x/sys/unix"
@@ -42,6 +43,28 @@ func (t *terminal) foreground(attr *syscall.SysProcAttr, stdin, stdout any) {
 	attr.Foreground = true
 	attr.Ctty = int(t.file.Fd())
 	t.given = true
+}
+
+// dispositions is held while this program changes how it treats the signals of the terminal.
+var dispositions sync.Mutex
+
+// allowStops gives a command that starts before the call of restore the default action for SIGTTIN and SIGTTOU. It
+// gets the terminal when one of them stops it. tmux, and bash in $(…), pass them on as ignored, and a read from the
+// terminal then fails.
+func (t *terminal) allowStops() (restore func()) {
+	if t == nil {
+		return func() {}
+	}
+	dispositions.Lock()
+	ignored := ignoredAmong(syscall.SIGTTIN, syscall.SIGTTOU)
+	if len(ignored) == 0 {
+		return dispositions.Unlock
+	}
+	signal.Notify(make(chan os.Signal, 1), ignored...) // exec resets a signal that is handled
+	return func() {
+		signal.Ignore(ignored...)
+		dispositions.Unlock()
+	}
 }
 
 func atTerminal(f any) bool {
@@ -93,8 +116,9 @@ func (t *terminal) takeBack(group int) {
 	if owner != group && owner != 0 && syscall.Kill(-owner, 0) != syscall.ESRCH {
 		return
 	}
-	// SIGTTOU stops a background program that changes the terminal, unless the program ignores
-	// it. A process that is started meanwhile would ignore it, too.
+	// SIGTTOU stops a background program that changes the terminal, unless the program ignores it.
+	dispositions.Lock()
+	defer dispositions.Unlock()
 	signal.Ignore(syscall.SIGTTOU)
 	defer signal.Reset(syscall.SIGTTOU)
 	if t.set(unix.Getpgrp()) == nil {
