@@ -51,7 +51,7 @@ func (p *pass) run(ctx context.Context) error {
 	p.typical = likelyBytes / 2
 	p.small = pacerOf(ctx).SmallValues
 	single := func(op wire.Op) bool { return op != wire.OpGetData && op != wire.OpGetChildren }
-	if len(p.unread) > 1 && !p.watch && !slices.ContainsFunc(p.reads, single) {
+	if p.isOneOfMany() && !p.watch && !slices.ContainsFunc(p.reads, single) {
 		err := p.c.require(ctx, wire.OpMultiRead)
 		if err != nil && !errors.Is(err, ErrUnsupported) {
 			return fail("read", p.unread[0].Path, err)
@@ -82,6 +82,15 @@ func (p *pass) run(ctx context.Context) error {
 	work(first)
 	wg.Wait()
 	return context.Cause(ctx)
+}
+
+// isOneOfMany reports whether the session reads many znodes, at once or in turn. A server keeps the replies to the
+// last 400 getData requests in its heap, but none of a multiRead.
+func (p *pass) isOneOfMany() bool {
+	if len(p.unread) != 1 {
+		return len(p.unread) > 1
+	}
+	return p.pinned == nil && p.reads[0] == wire.OpGetData && p.c.budget.readValue.Swap(true)
 }
 
 // knowsSize reports whether the size of the replies about v is known beforehand.

@@ -3,6 +3,7 @@ package ops
 import (
 	"context"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/sync/semaphore"
@@ -21,7 +22,8 @@ const (
 
 // readBudget shares replyBudget among the bulk reads of a session.
 type readBudget struct {
-	bytes *semaphore.Weighted
+	bytes     *semaphore.Weighted
+	readValue atomic.Bool // a bulk read has asked for a single value
 
 	mu      sync.Mutex
 	divisor int

@@ -14,6 +14,7 @@ import (
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
 // plant creates n znodes with values of a size, and returns their paths.
@@ -72,6 +73,24 @@ func TestLargeValuesAfterSmallOnesStayWithinTheBudget(t *testing.T) {
 		if p.Peak() > 16<<20 || int(p.ReplyBytes.Load()) > k.bytes+size {
 			t.Errorf("%s: %d bytes in flight, %d in all", name, p.Peak(), p.ReplyBytes.Load())
 		}
+	}
+}
+
+// TestValuesReadInTurnPassTheServersCache: Apache ZooKeeper keeps the replies to getData in its heap.
+func TestValuesReadInTurnPassTheServersCache(t *testing.T) {
+	t.Parallel()
+	servers := clustertest.Start(t, 1)
+	paths := plant(t, dial(t, servers), "/t/a", 20, 10)
+	proxy := wiretest.NewProxy(t, servers)
+	c := dial(t, proxy.Addr)
+	for _, path := range paths {
+		found := must(c.ReadAll(t.Context(), []string{path}, ops.Want{Data: true}))(t)
+		if len(found[0].Data) != 10 {
+			t.Fatalf("%s: %+v", path, found[0])
+		}
+	}
+	if n := proxy.Counts()[wire.OpMultiRead]; n < len(paths)-1 {
+		t.Errorf("%d of %d values were read by multiRead", n, len(paths))
 	}
 }
 

@@ -115,15 +115,17 @@ func (p *page) readAll(ctx context.Context, paths []string, selected string, old
 	if f.Err == nil && old.path == selected && old.mzxid == f.Stat.Mzxid && old.aversion == f.Stat.Aversion && old.err == nil {
 		return found, old, nil
 	}
-	data, stat, err := conn.Get(ctx, selected)
-	now := value{path: selected, mzxid: stat.Mzxid, aversion: stat.Aversion, data: data}
-	if isRefusal(err) {
-		now.err, err = err, nil
+	values, err := conn.ReadAll(ctx, []string{selected}, ops.Want{Data: true}) // Get would fill the server's cache
+	if err != nil {
+		return nil, old, err
 	}
-	now.text.content = strings.ReplaceAll(render.Readable(data), "\t", "    ")
-	if err == nil {
-		now.acl, err = readACL(ctx, conn, selected)
+	f = values[0]
+	now := value{path: selected, mzxid: f.Stat.Mzxid, aversion: f.Stat.Aversion, data: f.Data}
+	if f.Err != nil {
+		now.err = &ops.Error{Op: "get", Path: selected, Err: f.Err}
 	}
+	now.text.content = strings.ReplaceAll(render.Readable(f.Data), "\t", "    ")
+	now.acl, err = readACL(ctx, conn, selected)
 	return found, now, err
 }
 

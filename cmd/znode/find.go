@@ -143,11 +143,12 @@ func runForEach(a *cli.App, cmd *cobra.Command, conn *ops.Conn, argv []string, f
 		if err != nil {
 			return err
 		}
-		data, _, err := conn.Get(ctx, v.Path)
+		values, err := conn.ReadAll(ctx, []string{v.Path}, ops.Want{Data: true}) // Get would fill the server's cache
 		if err != nil {
-			if err = failures.Add(err); err != nil {
-				return err
-			}
+			return err
+		}
+		if err := values[0].Err; err != nil {
+			*failures = append(*failures, &ops.Error{Op: "get", Path: v.Path, Err: err})
 			continue
 		}
 		run, err := a.ChildCommand(a.Line.Target, argv).WithItem(runner.Item{Data: []byte(v.Path)}, placeholder)
@@ -155,7 +156,7 @@ func runForEach(a *cli.App, cmd *cobra.Command, conn *ops.Conn, argv []string, f
 			return err
 		}
 		run.Env = append(run.Env, "ZOOCTL_PATH="+v.Path)
-		run.Stdin = bytes.NewReader(data)
+		run.Stdin = bytes.NewReader(values[0].Data)
 		o, err := runner.Run(ctx, run, nil)
 		if err != nil {
 			return err
