@@ -2,6 +2,7 @@ package ops
 
 import (
 	"context"
+	"errors"
 
 	"github.com/zooctl/zooctl/ops/wire"
 )
@@ -45,7 +46,8 @@ func writeBytes(w wire.MultiOp) int {
 }
 
 // Commit applies a batch of writes atomically. It sends a single set or persistent create as a plain request,
-// because the largest values do not fit into a multi.
+// because the largest values do not fit into a multi. A value that fits into a set, but not beside its ACL, takes
+// two requests, between which the znode is empty.
 func (c *Conn) Commit(ctx context.Context, batch []wire.MultiOp) (err error) {
 	if len(batch) == 0 {
 		return nil
@@ -59,8 +61,22 @@ func (c *Conn) Commit(ctx context.Context, batch []wire.MultiOp) (err error) {
 			opts.ACL = w.Create.ACL
 		}
 		_, err = c.Create(ctx, w.Create.Path, w.Create.Data, opts)
+		if errors.Is(err, ErrTooLarge) && len(w.Create.Data) < c.cfg.MaxBuffer {
+			err = c.createThenSet(ctx, w.Create.Path, w.Create.Data, opts)
+		}
 	default:
 		_, err = c.Multi(ctx, batch)
+	}
+	return err
+}
+
+func (c *Conn) createThenSet(ctx context.Context, path string, data []byte, opts CreateOptions) error {
+	if _, err := c.Create(ctx, path, nil, opts); err != nil {
+		return err
+	}
+	_, err := c.Set(ctx, path, data, 0)
+	if errors.Is(err, ErrTooLarge) || errors.Is(err, ErrNoAuth) {
+		_ = c.Delete(ctx, path, 0) // the refusal is the error to report
 	}
 	return err
 }
