@@ -49,3 +49,12 @@ func TestQuestionSaysWhatCannotBeUndone(t *testing.T) {
 	w.Expect("nothing to undo")
 	w.Ends()
 }
+
+func TestSetFromAPipeAtThePromptCanBeUndone(t *testing.T) {
+	t.Parallel()
+	w := interactive(t, clustertest.Start(t, 1))
+	w.Send("$zooctl create /piped old; TERM=xterm $zooctl shell\r")
+	w.Expect("/> ")
+	w.Send("get /piped | tr a-z A-Z | set /piped - && undo\r")
+	w.Expect("undone: set /piped; created 0, changed 1, deleted 0")
+}

@@ -63,6 +63,7 @@ func (a *App) Gate(cmd *cobra.Command) (*gate.Gate, error) {
 		Ensemble:  gate.Ensemble{Servers: t.String(), Name: t.name, ReadOnly: t.readOnly, Protected: t.protected},
 		Journal:   a.Journal(),
 		Confirmed: a.Yes,
+		Typed:     a.atPrompt(),
 		Notice:    a.Notice,
 		Progress:  func(phase string, total int) gate.Bar { return a.Progress(phase, total) },
 		Do:        a.sharingTimeout(cmd),

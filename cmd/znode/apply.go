@@ -83,6 +83,7 @@ what changes in the file or folder. It keeps trying if there is no server or the
 	}
 	w.add(cmd)
 	cmd.Flags().BoolVar(&watch, "watch", false, "keep running, and apply every change of the ensemble or the files")
+	cmd.Flags().BoolVar(&w.noPreserveRoot, "no-preserve-root", false, "let --prune delete every znode below /")
 	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "change nothing: the same as 'plan'")
 	return cmd
 }
@@ -107,6 +108,9 @@ func (w *applyFlags) apply(a *cli.App, cmd *cobra.Command, g *gate.Gate) (applyC
 		plan, err = w.review(ctx, &shown, g, conn, tree)
 		return err
 	})
+	if err == nil && !w.noPreserveRoot {
+		err = plan.PreserveRoot()
+	}
 	if err != nil {
 		return applyCounts{}, err
 	}

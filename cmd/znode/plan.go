@@ -22,6 +22,8 @@ type applyFlags struct {
 	file   string // "" if the source is a subtree
 	source side
 	unread error // the znodes of such a source that cannot be read
+
+	noPreserveRoot bool
 }
 
 func (w *applyFlags) add(cmd *cobra.Command) {

@@ -57,6 +57,7 @@ type Gate struct {
 
 	Confirmed bool                        // the user has agreed, by --yes or by an answer
 	Ask       func(question string) error // nil without a terminal
+	Typed     bool                        // a user has typed the command, even if its input is a pipe
 	Notice    func(message string)
 	Progress  func(phase string, total int) Bar
 

@@ -32,6 +32,7 @@ func (g *Gate) Move(source *backup.Move, to *Plan) error {
 	to.write = func(ctx context.Context, conn *ops.Conn) error {
 		if to.source == nil {
 			if moved, err := source.AtOnce(ctx, to.subject); moved || err != nil {
+				to.discardIfRefused(ctx, conn, err)
 				return err
 			}
 		}

@@ -116,6 +116,16 @@ func (p *Plan) complete(ctx context.Context, conn *ops.Conn) error {
 	return err
 }
 
+// PreserveRoot refuses a plan that deletes every znode below "/", which an empty variable in the path can cause.
+func (p *Plan) PreserveRoot() error {
+	n := p.plan.Counts()
+	shared := n[backup.Keep] + n[backup.Change] + n[backup.Finish] + n[backup.Unread] // with "/" itself
+	if p.subject == "/" && n[backup.Delete] > 0 && shared <= 1 {
+		return &ops.Error{Op: p.g.Command, Path: "/", Err: ErrEverything}
+	}
+	return nil
+}
+
 // Run carries the plan out. With ask, it asks on a terminal even if the ensemble is not protected.
 func (p *Plan) Run(ask bool) error {
 	if err := p.g.Do(p.complete); err != nil {
@@ -137,8 +147,13 @@ func (p *Plan) run(ctx context.Context, conn *ops.Conn) error {
 	err := p.plan.Run(ctx)
 	p.bar.Stop()
 	p.g.forgetKept(&p.change, p.draft, err)
+	p.discardIfRefused(ctx, conn, err)
+	return err
+}
+
+// discardIfRefused takes the plan out of the journal if the servers have refused its first write.
+func (p *Plan) discardIfRefused(ctx context.Context, conn *ops.Conn, err error) {
 	if isRefusal(err) && p.draft.Err() == nil && p.draft.Verify(ctx, conn) == nil {
 		p.g.discard(&p.change)
 	}
-	return err
 }

@@ -99,7 +99,7 @@ func (g *Gate) forgetKept(c *change, d *journal.Draft, err error) {
 // scriptDraft returns the draft for a change of single znodes. Scripts make such changes in loops, where
 // saving would cost an fsync each and push all other entries out of the journal.
 func (g *Gate) scriptDraft() *journal.Draft {
-	if !g.onTerminal() {
+	if !g.onTerminal() && !g.Typed {
 		return nil
 	}
 	return &journal.Draft{}
