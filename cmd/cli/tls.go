@@ -119,7 +119,7 @@ func (a *App) openStore(ctx context.Context, t *Target, flag, file string, read 
 	s := keystore.Store{Name: file, Data: data}
 	passwordFlag, where := "--tls-password", t.access.Password
 	if flag == "--tls-ca" && t.access.CAPassword != "" {
-		passwordFlag, where = "--tls-ca-password", t.access.CAPassword
+		passwordFlag, where = "--tls-ca-password", t.access.CAPassword //nolint:gosec // the name of a flag
 	}
 	if where != "" {
 		password, err := a.secret(ctx, passwordFlag, where, "", "")
