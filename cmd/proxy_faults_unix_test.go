@@ -96,17 +96,19 @@ func TestEachRequestOfEachCommandMayFail(t *testing.T) {
 			}
 			try := func(n int, fate faultproxy.Fate) (write bool) {
 				var hit atomic.Int32
+				var withWrite atomic.Bool
 				p := faultproxy.New(t, lab.conn.Server(), faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
 					if r.N != n {
 						return faultproxy.Fate{}
 					}
 					hit.Store(int32(r.Op))
+					withWrite.Store(r.WithWrite)
 					return fate
 				}})
 				got, stderr := lab.run(t.Context(), t, p, line)
 				op := wire.Op(hit.Load())
 				write = op.IsWrite() && op != wire.OpSync && op != wire.OpCloseSession
-				unknown := write && fate.Code == wire.CodeOK && got.status == 74
+				unknown := (write || withWrite.Load()) && fate.Code == wire.CodeOK && got.status == 74
 				if got != want && !unknown || p.Connections.Load() > plain.Connections.Load()+2 {
 					t.Errorf("request %d (%v) with %+v, %d connections: %s\ngot  %+v\nwant %+v", n, op, fate, p.Connections.Load(), stderr, got, want)
 				}

@@ -39,7 +39,7 @@ func showReport(a *cli.App, r *doctor.Report, whole bool) error {
 	}
 	table := render.Table[doctor.Finding]{Rows: render.Rows(rows), Columns: findingColumns}
 	if forPeople(a) {
-		views := []render.View{render.Text{Text: sentence(conclusion(r, whole))}}
+		views := []render.View{render.Text{Text: sentence(a, conclusion(r, whole))}}
 		if len(rows) > 0 {
 			views = append(views, table)
 		}

@@ -30,7 +30,7 @@ func whatIf(a *cli.App, cmd *cobra.Command, servers *doctor.Servers, lose string
 		notes = append(notes, "not checked: clients and sessions, which need cons and conf from every server")
 	}
 	if forPeople(a) {
-		views := []render.View{render.Text{Text: sentence(lossText(l))}, render.Record{Fields: fields[1:4]}}
+		views := []render.View{render.Text{Text: sentence(a, lossText(l))}, render.Record{Fields: fields[1:4]}}
 		err = printWithNotes(a, render.Parts{Value: l, Views: views}, notes)
 	} else {
 		for _, note := range notes {

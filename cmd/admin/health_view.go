@@ -20,7 +20,7 @@ func printWithNotes(a *cli.App, answer render.Parts, notes []string) error {
 	if forPeople(a) && len(notes) > 0 {
 		lines := make([]string, len(notes))
 		for i, note := range notes {
-			lines[i] = sentence(note)
+			lines[i] = sentence(a, note)
 		}
 		answer.Views = append(answer.Views, render.Text{Text: strings.Join(lines, "\n")})
 		notes = nil
@@ -34,9 +34,18 @@ func printWithNotes(a *cli.App, answer render.Parts, notes []string) error {
 	return nil
 }
 
-// sentence gives a text a capital and a full stop, and keeps it on one line.
-func sentence(text string) string {
-	return render.Escape(strings.ToUpper(text[:1]) + text[1:] + ".")
+// sentence gives a text a capital and a full stop, and wraps it to the window.
+func sentence(a *cli.App, text string) string {
+	return paragraph(a, "", strings.ToUpper(text[:1])+text[1:]+".")
+}
+
+// paragraph wraps a text to the window, with an indent on each line.
+func paragraph(a *cli.App, indent, text string) string {
+	lines := []string{render.Escape(text)}
+	if columns, _ := a.Window(); columns > len(indent) {
+		lines = render.Wrap(lines[0], columns-len(indent))
+	}
+	return indent + strings.Join(lines, "\n"+indent)
 }
 
 // counted writes a number with its noun.
@@ -52,20 +61,20 @@ func showHealth(a *cli.App, p *health.Picture, v health.Verdict) error {
 	servers := render.Table[health.Server]{Rows: render.Rows(p.Servers), Columns: serverColumns}
 	views := []render.View{servers, render.Table[health.Trouble]{Rows: render.Rows(verdictLines(v)), Columns: troubleColumns}}
 	if forPeople(a) {
-		views = []render.View{render.Text{Text: verdictText(p, v)}, servers}
+		views = []render.View{render.Text{Text: verdictText(a, p, v)}, servers}
 	}
 	return printWithNotes(a, render.Parts{Value: healthOf(p, v), Views: views}, notesOf(p))
 }
 
 // verdictText is the verdict as a sentence, with a line for each trouble.
-func verdictText(p *health.Picture, v health.Verdict) string {
+func verdictText(a *cli.App, p *health.Picture, v health.Verdict) string {
 	state := "the ensemble is " + v.Level.String()
 	if v.Level == health.Unknown {
 		state = "the health of the ensemble is unknown"
 	}
-	text := sentence(state + ": " + tally(p))
+	text := sentence(a, state+": "+tally(p))
 	for _, t := range v.Troubles {
-		text += "\n  " + render.Escape(describe(t))
+		text += "\n" + paragraph(a, "  ", describe(t))
 	}
 	return text
 }

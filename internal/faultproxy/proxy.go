@@ -20,6 +20,8 @@ type Request struct {
 	Op   wire.Op
 	Path string         // of a request about one znode
 	Ops  []wire.MultiOp // of a multi or a multiRead
+
+	WithWrite bool // it has come in one piece with an earlier write, which a cut may leave without a reply
 }
 
 // Fate is what happens to a request. The zero value passes it on.
@@ -108,6 +110,8 @@ type link struct {
 	client, server net.Conn
 	pending        map[int32]pending
 	replied        int // bytes so far
+
+	withWrite bool // of the next request; only the reader of requests uses it
 }
 
 type pending struct {
@@ -170,7 +174,7 @@ func (p *Proxy) connect(k *link, r io.Reader) bool {
 	return err == nil
 }
 
-func (p *Proxy) requests(k *link, r io.Reader) {
+func (p *Proxy) requests(k *link, r *bufio.Reader) {
 	for {
 		frame, err := wire.ReadFrame(r, maxFrame, nil)
 		if err != nil {
@@ -179,7 +183,9 @@ func (p *Proxy) requests(k *link, r io.Reader) {
 		var h wire.RequestHeader
 		d := wire.NewDecoder(frame)
 		h.Decode(&d)
-		switch fate := p.decide(k, h, &d); {
+		fate := p.decide(k, h, &d)
+		k.withWrite = (k.withWrite || h.Op.IsWrite() && h.Op != wire.OpSync) && r.Buffered() > 0
+		switch {
 		case fate.Cut:
 			return
 		case fate.Drop:
@@ -195,7 +201,7 @@ func (p *Proxy) requests(k *link, r io.Reader) {
 }
 
 func (p *Proxy) decide(k *link, h wire.RequestHeader, d *wire.Decoder) Fate {
-	r := Request{Op: h.Op}
+	r := Request{Op: h.Op, WithWrite: k.withWrite}
 	switch h.Op {
 	case wire.OpPing:
 		return Fate{}

@@ -27,7 +27,7 @@ type Queue struct {
 	mu   sync.Mutex // one push at a time; it guards last
 	last string     // the name of this session's last push
 
-	lines lineCache
+	lines *lineCache
 }
 
 // Place is the path and the layout of a queue.
@@ -46,7 +46,7 @@ func Open(c *ops.Conn, at Place) (*Queue, error) {
 	if err := ops.CheckPath(at.Path); err != nil {
 		return nil, fmt.Errorf("queue %s: %w", at.Path, err)
 	}
-	q := &Queue{path: at.Path, layout: l, entries: at.Path, side: at.Path + layout.QueueSideSuffix + "/"}
+	q := &Queue{lines: &lineCache{}, path: at.Path, layout: l, entries: at.Path, side: at.Path + layout.QueueSideSuffix + "/"}
 	if l.nested() {
 		q.entries, q.side = ops.Join(at.Path, layout.QueueEntries), strings.TrimSuffix(at.Path, "/")+"/"
 	}
