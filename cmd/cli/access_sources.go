@@ -56,6 +56,7 @@ const envInherited = "ZOOCTL_INHERITED"
 type inherited struct {
 	Ensembles []inheritedEnsemble      `json:"ensembles"` // the outermost first
 	Variables map[string]shownVariable `json:"variables,omitempty"`
+	Named     Ensemble                 `json:"named,omitzero"` // the variables that name an ensemble, as the parent left them
 }
 
 type inheritedEnsemble struct {
@@ -76,6 +77,32 @@ func (a *App) inherited() (h inherited, err error) {
 		return inherited{}, &UsageError{Reason: envInherited + " is damaged", Hint: "zooctl sets it for the commands that it runs: pass it on unchanged, or unset it"}
 	}
 	return h, nil
+}
+
+// namedByVariables returns what ZOOCTL_SERVERS, ZOOCTL_CLUSTER and ZOOCTL_CONTEXT name. A parent sets the first for
+// its children, which must not hide a cluster or a context that a script has named since.
+func (a *App) namedByVariables() Ensemble {
+	named := ensembleIn(a.Shell.Getenv)
+	h, _ := a.inherited() // completeSettings reports it
+	if parent := h.Named; named.Servers != "" && named.Servers == parent.Servers {
+		switch {
+		case named.Cluster != "" && named.Cluster != parent.Cluster:
+			return Ensemble{Cluster: named.Cluster}
+		case named.Context != "" && named.Context != parent.Context:
+			return Ensemble{Context: named.Context}
+		}
+	}
+	switch {
+	case named.Servers != "":
+		return Ensemble{Servers: named.Servers}
+	case named.Cluster != "":
+		return Ensemble{Cluster: named.Cluster}
+	}
+	return named
+}
+
+func ensembleIn(getenv func(string) string) Ensemble {
+	return Ensemble{Servers: getenv("ZOOCTL_SERVERS"), Cluster: getenv("ZOOCTL_CLUSTER"), Context: getenv("ZOOCTL_CONTEXT")}
 }
 
 // settingsFor returns the settings that were handed down for t. A context gets only its own.

@@ -71,14 +71,16 @@ func (a *App) handDown(env environment, t *Target, s accessSettings) []string {
 	}
 	portable, _ := s.absolute() // the child reports a setting that is wrong
 	shown := portable
-	shown.Auth = s.Auth // scripts see the identities as they were given
-	return a.withInherited(env, t, portable.layer(), shown.layer())
+	shown.Auth = s.Auth   // scripts see the identities as they were given
+	h, _ := a.inherited() // completeSettings has reported it
+	h.Named = ensembleIn(os.Getenv)
+	h.Named.Servers = t.String()
+	return a.withInherited(env, h, t, portable.layer(), shown.layer())
 }
 
-// withInherited binds settings to the ensemble t in env, and sets their variables to shown.
-func (a *App) withInherited(env environment, t *Target, settings, shown layer) []string {
-	h, _ := a.inherited() // completeSettings has reported it
-	next := inherited{Variables: map[string]shownVariable{}}
+// withInherited adds settings for the ensemble t to h, puts that into env, and sets their variables to shown.
+func (a *App) withInherited(env environment, h inherited, t *Target, settings, shown layer) []string {
+	next := inherited{Variables: map[string]shownVariable{}, Named: h.Named}
 	next.Ensembles = slices.DeleteFunc(h.Ensembles, func(e inheritedEnsemble) bool {
 		return slices.Equal(e.Servers, t.servers) && e.Context == t.context()
 	})

@@ -94,7 +94,8 @@ func (a *App) detach(cmd *cobra.Command, args []string) error {
 		return err
 	}
 	settings := t.access.layer() // as they are: the process has this directory, and gets the typed secrets
-	env := a.withInherited(os.Environ(), t, settings, settings)
+	handed, _ := a.inherited()   // completeSettings has reported it
+	env := a.withInherited(os.Environ(), handed, t, settings, settings)
 	if c := a.Shell.Ensemble; c.Count() > 0 && a.Line.Ensemble.Count() == 0 {
 		env = append(env, "ZOOCTL_SERVERS="+c.Servers, "ZOOCTL_CLUSTER="+c.Cluster, "ZOOCTL_CONTEXT="+c.Context)
 	}

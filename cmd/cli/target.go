@@ -55,6 +55,8 @@ func (t *Target) hint(err error, path string) string {
 		return "'zooctl cluster up " + name + "' starts those of its servers that are down"
 	case t.chroot != "" && path == "/" && errors.Is(err, ops.ErrNoNode):
 		return "the chroot " + t.chroot + " is missing: 'create -p' of anything in it makes it, too"
+	case errors.Is(err, ops.ErrInvalidACL) && strings.Contains(t.access.DefaultACL, "auth:") && len(t.access.Auth) == 0:
+		return "the default ACL " + t.access.DefaultACL + " needs an identity: give one with --auth"
 	}
 	return ""
 }
@@ -90,13 +92,8 @@ func (a *App) ChosenEnsemble() (Ensemble, error) {
 		a.Line.chosenBefore = kept != nil && kept.stored && kept.ensemble == a.Shell.Ensemble
 		return a.Shell.Ensemble, nil
 	}
-	env := a.Shell.Getenv
-	for _, c := range []Ensemble{
-		{Servers: env("ZOOCTL_SERVERS")}, {Cluster: env("ZOOCTL_CLUSTER")}, {Context: env("ZOOCTL_CONTEXT")},
-	} {
-		if c.Count() > 0 {
-			return c, nil
-		}
+	if named := a.namedByVariables(); named.Count() > 0 {
+		return named, nil
 	}
 	if kept != nil { // what is stored now may be the choice of another process
 		return Ensemble{}, nil
