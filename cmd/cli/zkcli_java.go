@@ -166,6 +166,7 @@ func applyLogin(cfg *ops.Config, login javaconf.Login) {
 	if login.IsKerberos() {
 		cfg.Kerberos = &ops.Kerberos{
 			Keytab: login.Keytab, CacheFirst: login.UseCache && login.Keytab != "", Cache: login.Cache, Principal: login.Principal,
+			Canonicalize: new(true), // Java's default, whatever krb5.conf says
 		}
 	}
 	if k := cfg.Kerberos; k != nil {

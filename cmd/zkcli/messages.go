@@ -30,7 +30,11 @@ func explain(err error) string {
 		return err.Error()
 	}
 	for _, m := range messages {
-		if errors.Is(err, m.err) {
+		switch {
+		case !errors.Is(err, m.err):
+		case bad.Op == "connect": // the reason tells a failed login from an ACL
+			return m.text + bad.Path + ": " + bad.Err.Error()
+		default:
 			return m.text + bad.Path
 		}
 	}

@@ -26,7 +26,25 @@ func (g *Gate) warnOfGaps(ctx context.Context, conn *ops.Conn, roots []string, r
 		if !recursive && ops.WorldPerms(c.Old) == wire.PermAll && hasRecipeFolders(ctx, conn, c.Path) {
 			g.Notice(fmt.Sprintf("the znodes below %s keep their ACLs, so every client may still use the recipe: add -r", c.Path))
 		}
+		for _, path := range openSiblings(ctx, conn, c.Path) {
+			g.Notice(fmt.Sprintf("%s belongs to the recipe at %s, and is still open to every client: set its ACL too", path, c.Path))
+		}
 	}
+}
+
+// openSiblings returns the open znodes that a recipe at path keeps beside it.
+func openSiblings(ctx context.Context, conn *ops.Conn, path string) (open []string) {
+	if path == "/" {
+		return nil
+	}
+	siblings := layout.Siblings(path)
+	found, _ := conn.ACLs(ctx, siblings) // a failure costs only the warning
+	for i, f := range found {
+		if f.Err == nil && ops.WorldPerms(f.ACL) == wire.PermAll {
+			open = append(open, siblings[i])
+		}
+	}
+	return open
 }
 
 func hasRecipeFolders(ctx context.Context, conn *ops.Conn, path string) bool {

@@ -46,8 +46,9 @@ func (im *Import) Fill(c *config.Context) error {
 	c.SessionTimeout = cmp.Or(c.SessionTimeout, config.Duration(im.Connection.SessionTimeout))
 	c.ConnectTimeout = cmp.Or(c.ConnectTimeout, config.Duration(im.Connection.ConnectTimeout))
 	c.MaxBuffer = cmp.Or(c.MaxBuffer, config.Size(im.Connection.MaxBuffer))
-	if im.Connection.SetACL {
-		c.DefaultACL = cmp.Or(c.DefaultACL, kafkaACL)
+	if im.Connection.SetACL && c.DefaultACL == "" {
+		c.DefaultACL = kafkaACL
+		im.notes = append(im.notes, "zookeeper.set.acl: every client may read new znodes; create those with credentials with --acl auth::cdrwa")
 	}
 	if err := im.fillTLS(&c.TLS); err != nil {
 		return Failure(err)
@@ -84,6 +85,7 @@ func (im *Import) fillLogin(c *config.Context) error {
 		c.Auth = append(c.Auth, ops.SchemeSASL+":"+im.keep("sasl", "the SASL password of "+login.User, secret))
 		return nil
 	}
+	k.Canonicalize = cmp.Or(k.Canonicalize, new(true)) // Java's default, whatever krb5.conf says
 	k.Principal = cmp.Or(k.Principal, login.Principal)
 	if login.UseCache {
 		k.Cache = cmp.Or(k.Cache, im.absolute(login.Cache))
