@@ -68,7 +68,7 @@ func (p *Picture) countMembers() {
 func (p *Picture) place(x *Server, seen ensemble.Set) *int64 {
 	for _, m := range p.Members.Servers {
 		answered := slices.Equal(x.ids(), []int64{m.ID}) && !p.foreign(x)
-		failed := x.Err != nil && !seen[m.ID] && p.Members.isAt(m.ID, x.Address, &p.reach)
+		failed := x.Err != nil && !seen[m.ID] && p.isAt(m.ID, x.Address)
 		if answered || failed {
 			return &m.ID
 		}

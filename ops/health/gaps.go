@@ -36,10 +36,20 @@ func (p *Picture) unasked() string {
 	if p.unplaced > 0 {
 		which = fmt.Sprintf("%d of %s", p.Unasked(), which)
 	}
-	if p.discovered {
-		return "not asked: " + which + "; the list of members has no usable address, so use --servers"
+	switch {
+	case !p.discovered:
+		return "not asked: " + which + "; use --servers or --discover"
+	case len(p.unreached) > 0:
+		return "not asked: " + which + "; --discover found no address that answers, so use --servers"
+	case slices.ContainsFunc(p.Missing, p.hasClientAddress):
+		return "not asked: " + which + "; the servers list different addresses, so use --servers"
 	}
-	return "not asked: " + which + "; use --servers or --discover"
+	return "not asked: " + which + "; the list of members has no usable address, so use --servers"
+}
+
+// hasClientAddress reports whether any server lists an address for the clients of a member.
+func (p *Picture) hasClientAddress(id int64) bool {
+	return slices.ContainsFunc(p.lists, func(x Server) bool { return x.Members.clientAddress(id, &p.reach) != "" })
 }
 
 func (p *Picture) unknownMembers() string {

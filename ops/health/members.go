@@ -143,6 +143,12 @@ func (m *Members) ownHost(member Member, hosts ensemble.Hosts) string {
 	return host
 }
 
+// clientAddress returns the address for clients in the line of a member, or "".
+func (m *Members) clientAddress(id int64, r *reach) string {
+	member, _ := m.find(id)
+	return ensemble.ClientAddress(member.Peer, member.Client, r.secure)
+}
+
 // isAt reports whether the list says that an address is that of a member.
 func (m *Members) isAt(id int64, address string, r *reach) bool {
 	member, ok := m.find(id)

@@ -20,6 +20,7 @@ type Picture struct {
 	Census *ensemble.Census
 
 	own       map[int64]bool // the Monitor's sessions
+	lists     []Server       // the servers of the ensemble that list the current version of the members
 	unreached []Server       // discovered addresses that failed, and may be wrong
 	unplaced  int            // failed addresses that belong to some of Missing
 }
@@ -33,6 +34,9 @@ func (s *Sample) Picture() *Picture {
 		}
 	}
 	p.Members = p.reference()
+	p.lists = slices.DeleteFunc(p.serving(), func(x Server) bool {
+		return p.Members == nil || x.Members == nil || x.Members.Version != p.Members.Version || p.foreign(&x)
+	})
 	p.mergeAliases()
 	p.dropDetours()
 	p.takeCensus()
@@ -107,7 +111,25 @@ func (p *Picture) mergeAliases() {
 
 // isDirect reports whether a server serves at the address that the list of members has for it.
 func (p *Picture) isDirect(x *Server) bool {
-	return p.Members != nil && len(x.ids()) == 1 && !p.foreign(x) && p.Members.isAt(x.ID, x.Address, &p.reach)
+	return p.Members != nil && len(x.ids()) == 1 && !p.foreign(x) && p.isAt(x.ID, x.Address)
+}
+
+// isAt reports whether the servers list an address as that of a member. Followers go before the leader: after a
+// restart with a changed zoo.cfg, the leader of Apache ZooKeeper shows the old list from its snapshot.
+func (p *Picture) isAt(id int64, address string) bool {
+	byLeader, elsewhere := false, false
+	for _, x := range p.lists {
+		listed := x.Members.isAt(id, address, &p.reach)
+		switch {
+		case x.Role == Leader:
+			byLeader = byLeader || listed
+		case listed:
+			return true
+		default:
+			elsewhere = elsewhere || x.Members.clientAddress(id, &p.reach) != ""
+		}
+	}
+	return byLeader && !elsewhere
 }
 
 func (p *Picture) sameServer(x, y *Server) bool {
@@ -164,7 +186,7 @@ func (p *Picture) dropDetours() {
 		case x.origin.name != "" && complete && p.servesAs(x.origin.name): // another interface of a server
 		case !x.origin.discovered || p.Members == nil:
 			kept = append(kept, x)
-		case seen[x.origin.member] || !p.Members.isAt(x.origin.member, x.Address, &p.reach):
+		case seen[x.origin.member] || !p.isAt(x.origin.member, x.Address):
 		case p.trusts(&x):
 			kept = append(kept, x)
 		default:

@@ -69,6 +69,40 @@ func TestPictures(t *testing.T) {
 	}
 }
 
+// After a restart with a changed zoo.cfg, the leader of Apache ZooKeeper 3.9 lists the members of its snapshot.
+func TestLeaderWithOldAddressesHidesNoFailure(t *testing.T) {
+	const (
+		bare   = "server.1=a:11:21\nserver.2=a:12:22\nserver.3=a:13:23\n"
+		ports  = "server.1=a:11:21;a:1\nserver.2=a:12:22;a:2\nserver.3=a:13:23;a:3\n"
+		moved  = "server.1=a:11:21;a:1\nserver.2=a:12:22;a:9\nserver.3=a:13:23;a:3\n"
+		spread = "server.1=a:11:21\nserver.2=b:11:21\nserver.3=c:11:21\n"
+	)
+	for name, c := range map[string]struct {
+		ofFollower, ofLeader string
+		addresses            [3]string // of the follower, the member that fails, and the leader
+		level                Level
+		says                 string
+	}{
+		"ports were added":      {ports, bare, [3]string{"a:1", "a:2", "a:3"}, Degraded, "2 of 3 voting"},
+		"hosts have changed":    {spread, ports, [3]string{"a:1", "b:1", "c:1"}, Degraded, "2 of 3 voting"},
+		"only the leader tells": {bare, ports, [3]string{"a:1", "a:2", "a:3"}, Degraded, "2 of 3 voting"},
+		"an old address fails":  {moved, ports, [3]string{"a:1", "a:2", "a:3"}, Unknown, "server 2; the servers list different addresses"},
+		"another network":       {ports, ports, [3]string{"x:1", "a:2", "x:3"}, Unknown, "server 2; --discover found no address that answers"},
+		"no address is listed":  {bare, bare, [3]string{"a:1", "a:2", "a:3"}, Unknown, "server 2; the list of members has no usable address"},
+	} {
+		s := &Sample{discovered: true, Servers: []Server{
+			{Address: c.addresses[0], ID: 1, Role: Follower, Members: ParseMembers(c.ofFollower)},
+			{Address: c.addresses[1], Err: syscall.ECONNREFUSED, origin: origin{discovered: true, member: 2}},
+			{Address: c.addresses[2], ID: 3, Role: Leader, Members: ParseMembers(c.ofLeader)},
+		}}
+		p, v := s.Picture(), Judge(s, nil)
+		text := fmt.Sprint(v.Troubles, p.Gaps())
+		if v.Level != c.level || !strings.Contains(text, c.says) || p.Census.Down[2] != (c.level == Degraded) {
+			t.Errorf("%s: %v, %s", name, v.Level, text)
+		}
+	}
+}
+
 func TestLargeServerIDsAreCompleted(t *testing.T) {
 	if id := ParseMembers("server.300=a:1:2\nserver.301=b:1:2").fullID(301 & 0xff << 56); id != 301 {
 		t.Error(id)
