@@ -98,6 +98,26 @@ func TestMembersAreComparedByMeaning(t *testing.T) {
 	}
 }
 
+func TestLostServersAreNamedByMeaning(t *testing.T) {
+	members := health.ParseMembers("server.1=127.0.0.1:1:2;3\nserver.2=zk2.example.com:1:2;3\nserver.3=zk3.example.com:1:2;3\n")
+	s := newServers(&health.Sample{Servers: []health.Server{
+		{Address: "127.0.0.1:3", ID: 1, Role: health.Leader, Members: members},
+		{Address: "zk2.example.com:3", ID: 2, Role: health.Follower, Members: members},
+	}}, health.Verdict{})
+	for name, want := range map[string]string{
+		"localhost:3": "127.0.0.1:3", "localhost": "127.0.0.1:3", "ZK2:3": "zk2.example.com:3", "zk3": "server 3", "zk3:3": "server 3",
+		"localhost:4": "", "127": "", "127.0": "", "zk": "", ":3": "", "": "",
+	} {
+		got := ""
+		if l, err := s.Lost(name); err == nil {
+			got = strings.Join(l.Lost, ",")
+		}
+		if got != want {
+			t.Errorf("%q: %q, want %q", name, got, want)
+		}
+	}
+}
+
 // Each rule must be planted or recorded by a test of this package.
 func TestEveryRuleIsTested(t *testing.T) {
 	var tests strings.Builder

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"net"
 	"slices"
 	"strconv"
 	"strings"
@@ -195,7 +196,7 @@ func findVictims(p *health.Picture, names string) (*victims, error) {
 		case slices.ContainsFunc(p.Servers, func(x health.Server) bool { return len(x.Behind) > 0 && named(&x, name) }):
 			return nil, fmt.Errorf("%w: %q leads to several servers; name one by its id", ErrNoSuchServer, name)
 		default:
-			return nil, fmt.Errorf("%w that serves: %q", ErrNoSuchServer, name)
+			return nil, fmt.Errorf("%w: %q; name a server by its id, or as 'zooctl health' shows it", ErrNoSuchServer, name)
 		}
 	}
 	return v, nil
@@ -232,7 +233,7 @@ func (v *victims) addMissing(p *health.Picture, name string) (found bool) {
 	for _, m := range p.Members.Servers {
 		peer, _ := ensemble.Split(m.Peer)
 		client := ensemble.ClientAddress(m.Peer, m.Client, false)
-		if name == "" || name != strconv.FormatInt(m.ID, 10) && name != peer && name != client {
+		if name == "" || name != strconv.FormatInt(m.ID, 10) && !sameHost(name, peer) && !sameAddress(name, client) {
 			continue
 		}
 		found = true
@@ -254,6 +255,22 @@ func named(x *health.Server, name string) bool {
 	if name == "leader" {
 		return x.Err == nil && (x.Role == health.Leader || x.Role == health.Standalone)
 	}
-	isAddress := slices.ContainsFunc(append([]string{x.Address}, x.Aliases...), func(a string) bool { return name == a || name == host(a) })
+	isAddress := slices.ContainsFunc(append([]string{x.Address}, x.Aliases...), func(a string) bool { return sameAddress(name, a) || sameHost(name, host(a)) })
 	return isAddress || x.Err == nil && len(x.Behind) == 0 && name == strconv.FormatInt(x.ID, 10)
+}
+
+func sameAddress(name, address string) bool {
+	nameHost, namePort, err := net.SplitHostPort(name)
+	ownHost, ownPort := ensemble.Split(address)
+	return name == address || err == nil && namePort == ownPort && sameHost(nameHost, ownHost)
+}
+
+// sameHost compares hosts by meaning, without a look-up. A number is the id of a server, and the start of an IP
+// address is no short name.
+func sameHost(name, host string) bool {
+	var hosts ensemble.Hosts
+	_, err := strconv.Atoi(name)
+	isID := err == nil
+	alike := (len(hosts.Machines(name)) > 0) == (len(hosts.Machines(host)) > 0)
+	return name == host || !isID && alike && hosts.Same(name, host)
 }
