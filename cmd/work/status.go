@@ -2,6 +2,7 @@ package work
 
 import (
 	"context"
+	"errors"
 	"io"
 	"time"
 
@@ -54,12 +55,11 @@ overdue, 3 not known, also for a mistyped flag.`,
 			}
 			switch {
 			case a.Output == monitoring.FormatNagios && err != nil:
-				problem := a.Explain(err)
-				return monitoring.Nagios(a, monitoring.CodeUnknown, cli.Label("", problem.Path)+problem.Reason, "")
+				return failureAsPlugin(a, err)
 			case a.Output == monitoring.FormatNagios:
 				return statusAsPlugin(a, root, report)
 			case err != nil:
-				return err
+				return printFailure(cmd.Context(), a, root, err)
 			}
 			return printStatus(a, root, report, flags)
 		},
@@ -90,16 +90,42 @@ func lookAtJobs(cmd *cobra.Command, a *cli.App, root string, flags statusFlags) 
 		report, err = jobs.Look(ctx, conn, root, time.Duration(flags.older))
 		return err
 	})
+	if errors.Is(err, ops.ErrNoNode) {
+		err = &cli.Failure{Op: "status", Path: root, Err: err, Hint: idleHint}
+	}
 	return report, err
 }
 
-// printStatus prints a report, and returns the outcome of the command.
-func printStatus(a *cli.App, root string, report *jobs.Report, flags statusFlags) (err error) {
-	if a.Output == monitoring.FormatPrometheus {
-		_, err = io.WriteString(a.Out, statusMetrics(root, report))
-	} else {
-		err = a.Print(statusView(a, root, report))
+// idleHint is for a missing path, which may be mistyped or just not in use.
+const idleHint = "an idle lock has no znode: keep its path with 'zooctl create -p', or check a parent that stays"
+
+// unreadRoot returns the report of a walk that has failed as a whole.
+func unreadRoot(a *cli.App, root string, err error) *jobs.Report {
+	reason := errors.New(a.Explain(err).Reason)
+	return &jobs.Report{Time: time.Now(), Unread: ops.Failures{{Op: "status", Path: root, Err: reason}}}
+}
+
+// printFailure gives programs the verdict unknown, so that they do not keep the last answer. It returns err.
+func printFailure(ctx context.Context, a *cli.App, root string, err error) error {
+	const exitUsage = 64
+	forPrograms := a.Output == monitoring.FormatPrometheus || a.Output == "json" || a.Output == "yaml"
+	if forPrograms && ctx.Err() == nil && a.Explain(err).Code != exitUsage {
+		_ = printReport(a, root, unreadRoot(a, root, err)) // err says more than a failure to print
 	}
+	return err
+}
+
+func printReport(a *cli.App, root string, report *jobs.Report) error {
+	if a.Output == monitoring.FormatPrometheus {
+		_, err := io.WriteString(a.Out, statusMetrics(root, report))
+		return err
+	}
+	return a.Print(statusView(a, root, report))
+}
+
+// printStatus prints a report, and returns the outcome of the command.
+func printStatus(a *cli.App, root string, report *jobs.Report, flags statusFlags) error {
+	err := printReport(a, root, report)
 	switch {
 	case err != nil:
 		return err

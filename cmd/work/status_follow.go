@@ -62,8 +62,7 @@ func statusReports(cmd *cobra.Command, a *cli.App, root string, flags statusFlag
 				}
 				report, err = &jobs.Report{Time: time.Now()}, nil
 			case !first:
-				reason := errors.New(a.Explain(err).Reason)
-				report, err = &jobs.Report{Time: time.Now(), Unread: ops.Failures{{Op: "status", Path: root, Err: reason}}}, nil
+				report, err = unreadRoot(a, root, err), nil
 			}
 			if !yield(report, err) || err != nil {
 				return

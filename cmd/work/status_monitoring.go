@@ -1,6 +1,7 @@
 package work
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -10,6 +11,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/monitoring"
 	"github.com/zooctl/zooctl/internal/jobs"
+	"github.com/zooctl/zooctl/ops"
 )
 
 // gauge is a figure of a job for Prometheus and Nagios. An unknown figure has no sample.
@@ -112,6 +114,16 @@ func statusAsPlugin(a *cli.App, root string, r *jobs.Report) error {
 		figures += performanceData(r)
 	}
 	return monitoring.Nagios(a, pluginCode(r), text, figures)
+}
+
+// failureAsPlugin prints why there is no report.
+func failureAsPlugin(a *cli.App, err error) error {
+	problem := a.Explain(err)
+	text := cli.Label("", problem.Path) + problem.Reason
+	if errors.Is(err, ops.ErrNoNode) {
+		text += "; " + problem.Hint
+	}
+	return monitoring.Nagios(a, monitoring.CodeUnknown, text, "")
 }
 
 func firstFew(lines []string) []string {
