@@ -29,7 +29,7 @@ func clientKeys() []string {
 	}
 }
 
-// needlessKeys have no bearing on whom a client trusts or who it is: they choose Java classes, tune timers, or
+// needlessKeys change neither the trust nor the identity of a client: they choose Java classes, tune timers, or
 // belong to servers, which share JVMFLAGS with clients. They are in lower case, without the prefix.
 func needlessKeys() []string {
 	return []string{
