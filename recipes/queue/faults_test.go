@@ -25,11 +25,15 @@ import (
 func TestItemThatIsDoneSinceTheListWasReadIsSkipped(t *testing.T) {
 	t.Parallel()
 	s := servers(t)
-	c := dial(t, s)
-	a, b := open(t, c, queue.Kazoo).NewConsumer(), open(t, dial(t, s), queue.Kazoo).NewConsumer()
+	c, other := dial(t, s), dial(t, s)
+	a, b := open(t, c, queue.Kazoo).NewConsumer(), open(t, other, queue.Kazoo).NewConsumer()
 	push(t, open(t, c, queue.Kazoo), queue.PushOptions{}, "1", "2", "3")
 	if got := done(t, next(t, a)); got != "1" {
 		t.Errorf("first: %s", got)
+	}
+	// A server that lags still lists 1 as free. After that collision, b would choose its item at random.
+	if err := other.Sync(t.Context(), "/q"); err != nil {
+		t.Fatal(err)
 	}
 	if got := done(t, next(t, b)); got != "2" {
 		t.Errorf("second: %s", got)
