@@ -26,6 +26,18 @@ func TestWaitingTakesFewRequests(t *testing.T) {
 		}
 	}
 
+	// If the server of c lags and lacks the path, the process reads the path's ACL twice.
+	create := func(path string, data []byte) {
+		t.Helper()
+		if _, err := other.Create(t.Context(), path, data, ops.CreateOptions{}); err != nil {
+			t.Fatal(err)
+		}
+		if err := c.Sync(t.Context(), path); err != nil {
+			t.Fatal(err)
+		}
+		sent("the test", wiretest.Counts{wire.OpSync: 1})
+	}
+
 	// A gate: one read to wait, and none after it opens.
 	if err := barrier.Close(t.Context(), other, "/gate"); err != nil {
 		t.Fatal(err)
@@ -41,9 +53,7 @@ func TestWaitingTakesFewRequests(t *testing.T) {
 	sent("a process at a gate", wiretest.Counts{wire.OpSync: 1, wire.OpGetData: 1})
 
 	// A meeting: create the znode, read it and its parent, and read the parent again at the opening.
-	if _, err := other.Create(t.Context(), "/meeting", []byte("2 -1"), ops.CreateOptions{}); err != nil {
-		t.Fatal(err)
-	}
+	create("/meeting", []byte("2 -1"))
 	met := begin(t, func(ctx context.Context) error { return barrier.NewMeeting("/meeting", 2).Join(ctx, c) })
 	armed(t, s, 2)
 	if err := barrier.NewMeeting("/meeting", 2).Join(t.Context(), other); err != nil {
@@ -55,9 +65,7 @@ func TestWaitingTakesFewRequests(t *testing.T) {
 	sent("a process at a meeting", wiretest.Counts{wire.OpGetACL: 1, wire.OpCreate: 1, wire.OpGetData: 3})
 
 	// A double barrier: create the znode and read the number of members, not their names.
-	if _, err := other.Create(t.Context(), "/double", nil, ops.CreateOptions{}); err != nil {
-		t.Fatal(err)
-	}
+	create("/double", nil)
 	in := begin(t, func(ctx context.Context) error {
 		_, err := barrier.Enter(ctx, c, "/double", 2)
 		return err
