@@ -9,7 +9,7 @@ import (
 	"github.com/zooctl/zooctl/internal/keystore"
 )
 
-// TestOneStoreHasAKeyAndTrustedCertificates uses stores with the key of "client", whose issuer is "issuer".
+// TestOneStoreHasAKeyAndTrustedCertificates uses stores with the key of "client", issued by "issuer".
 // both.p12 is from keytool, and begins with the trusted certificate of "localhost". chain.p12 is from openssl,
 // and legacy.p12 from openssl -legacy.
 func TestOneStoreHasAKeyAndTrustedCertificates(t *testing.T) {

@@ -80,7 +80,7 @@ func (s *examination) dependsOnAll(r *Rule) bool {
 	return !slices.Equal(r.needs, []string{membersZnode})
 }
 
-// unlistedWatches names the servers whose watches could hide a herd. Apache ZooKeeper counts watches on
+// unlistedWatches names the servers with watches that could hide a herd. Apache ZooKeeper counts watches on
 // children, but wchp does not list them.
 func (s *Servers) unlistedWatches() []Unchecked {
 	u := Unchecked{Rules: []string{"watch-herd", "heavy-watcher"}, Words: []string{}}
