@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/side"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
 )
@@ -22,28 +23,28 @@ The source may also be a subtree: CONTEXT:/PATH, HOST:PORT/PATH, or :/PATH in th
 /PATH alone is a subtree if no local file or folder has that name.`
 
 // parseSource reads the first argument of plan and apply.
-func parseSource(a *cli.App, args []string) side {
+func parseSource(a *cli.App, args []string) side.Side {
 	_, err := os.Lstat(args[0])
 	// Without a PATH, a subtree of this ensemble would be applied to itself.
 	mayBeZnode := errors.Is(err, fs.ErrNotExist) && len(args) == 2 && ops.CheckPath(args[0]) == nil
 	if err == nil || strings.HasPrefix(args[0], "/") && !mayBeZnode {
-		return side{app: a, path: args[0]}
+		return side.Side{App: a, Path: args[0]}
 	}
-	return parseSide(a, args[0])
+	return side.Parse(a, args[0])
 }
 
 // openSource returns the source as it is now, and notes which of its znodes cannot be read.
 func (w *applyFlags) openSource(a *cli.App, cmd *cobra.Command) (backup.Tree, func(), error) {
-	if !w.source.znode {
-		return openTree(a, cmd, w.source.path, w.opts.Path)
+	if !w.source.Znode {
+		return side.OpenLocal(a, cmd, w.source.Path, w.opts.Path)
 	}
 	ctx, cancel := a.WithTimeout(cmd.Context())
 	defer cancel()
-	target := side{app: a, znode: true, path: cmp.Or(w.opts.Path, w.source.path)}
+	target := side.Side{App: a, Znode: true, Path: cmp.Or(w.opts.Path, w.source.Path)}
 	if err := refuseOverlap(ctx, cmd, w.source, target); err != nil {
 		return nil, nil, err
 	}
-	tree, closeTree, err := w.source.snapshot(ctx, cmd, target, backup.Ignore{Paths: w.opts.Ignore.Paths})
+	tree, closeTree, err := w.source.Snapshot(ctx, cmd, target, backup.Ignore{Paths: w.opts.Ignore.Paths})
 	if !hasAnswer(err) {
 		return nil, nil, err
 	}
@@ -52,18 +53,18 @@ func (w *applyFlags) openSource(a *cli.App, cmd *cobra.Command) (backup.Tree, fu
 }
 
 // refuseOverlap keeps --prune from deleting its source, and --watch from copying its own copies.
-func refuseOverlap(ctx context.Context, cmd *cobra.Command, from, to side) error {
-	source, err := from.app.Conn(ctx)
+func refuseOverlap(ctx context.Context, cmd *cobra.Command, from, to side.Side) error {
+	source, err := from.App.Conn(ctx)
 	if err != nil {
 		return err
 	}
-	target, err := to.app.Conn(ctx)
+	target, err := to.App.Conn(ctx)
 	if err != nil {
 		return err
 	}
-	overlap, err := (&backup.Subtree{Conn: source, Path: from.path}).Overlaps(ctx, target, to.path)
+	overlap, err := (&backup.Subtree{Conn: source, Path: from.Path}).Overlaps(ctx, target, to.Path)
 	if overlap {
-		return cli.Misused(cmd, "%s and %s overlap: copy the source to another path first", from.path, to.path)
+		return cli.Misused(cmd, "%s and %s overlap: copy the source to another path first", from.Path, to.Path)
 	}
 	return err
 }

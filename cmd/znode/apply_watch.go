@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/side"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/gate"
 	"github.com/zooctl/zooctl/internal/sdnotify"
@@ -30,7 +31,7 @@ const (
 // keep applies the tree after each change, of the ensemble or of the files, until the command is ended.
 func (w *applyFlags) keep(a *cli.App, cmd *cobra.Command, g *gate.Gate) error {
 	a.KeepTrying()
-	w.source.app.KeepTrying()
+	w.source.App.KeepTrying()
 	first, err := w.apply(a, cmd, g)
 	if err != nil && !isRace(err) { // a mistake in the command line, perhaps
 		return err
@@ -43,12 +44,12 @@ func (w *applyFlags) keep(a *cli.App, cmd *cobra.Command, g *gate.Gate) error {
 	var watchers sync.WaitGroup
 	defer watchers.Wait()
 	defer cancel(nil)
-	watched := []side{{app: a, znode: true, path: w.opts.Path}}
-	if w.source.znode {
+	watched := []side.Side{{App: a, Znode: true, Path: w.opts.Path}}
+	if w.source.Znode {
 		watched = append(watched, w.source)
 	}
 	for _, s := range watched {
-		watcher, err := s.watch(ctx)
+		watcher, err := watchSide(ctx, s)
 		if err != nil {
 			return err
 		}
@@ -63,7 +64,7 @@ func (w *applyFlags) keep(a *cli.App, cmd *cobra.Command, g *gate.Gate) error {
 			}
 		})
 	}
-	sdnotify.Ready("applying " + w.source.path)
+	sdnotify.Ready("applying " + w.source.Path)
 	last := stateOf(w.file)
 	signal(changed)      // something may have changed since the first apply
 	watchers.Go(func() { // ends with ctx
@@ -135,14 +136,14 @@ func isRace(err error) bool {
 	return errors.Is(err, backup.ErrMeanwhile) || errors.Is(err, backup.ErrEdited)
 }
 
-// watch watches the znodes.
-func (s side) watch(ctx context.Context) (*watch.Watcher, error) {
-	a := s.app
+// watchSide watches the znodes.
+func watchSide(ctx context.Context, s side.Side) (*watch.Watcher, error) {
+	a := s.App
 	dial, err := a.Redialer(ctx)
 	if err != nil {
 		return nil, err
 	}
-	return watch.Open(ctx, dial, watch.Options{Paths: []string{s.path}, Recursive: true, Tell: a.Notice})
+	return watch.Open(ctx, dial, watch.Options{Paths: []string{s.Path}, Recursive: true, Tell: a.Notice})
 }
 
 func signal(c chan<- struct{}) {

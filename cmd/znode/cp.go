@@ -11,6 +11,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/localfile"
+	"github.com/zooctl/zooctl/cmd/internal/side"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/internal/gate"
@@ -37,7 +39,7 @@ changes nothing and exits with 73, unless --overwrite is given. It deletes nothi
 less than 256 KiB and 1000 znodes appears in one transaction.
 
 Ephemeral znodes are left out. A folder as TO must be new or empty. --map-acl replaces
-entries of ACLs, as in 'import'.` + sidesHelp,
+entries of ACLs, as in 'import'.` + side.Help,
 		Example: `  zooctl cp /app /copies/app
   zooctl cp prod:/app conf/`,
 		GroupID:     cli.GroupZnode,
@@ -47,11 +49,11 @@ entries of ACLs, as in 'import'.` + sidesHelp,
 			if err := refuseEmpty(cmd, args); err != nil {
 				return err
 			}
-			from, to := parseSide(a, args[0]), parseSide(a, args[1])
-			if err := to.checkWritable(cmd); err != nil {
+			from, to := side.Parse(a, args[0]), side.Parse(a, args[1])
+			if err := checkWritable(cmd, to); err != nil {
 				return err
 			}
-			if len(maps) > 0 && !to.znode {
+			if len(maps) > 0 && !to.Znode {
 				return cli.Misused(cmd, "--map-acl needs a subtree as TO")
 			}
 			ignore, err := parseOmitted(cmd, omit)
@@ -63,13 +65,13 @@ entries of ACLs, as in 'import'.` + sidesHelp,
 			}
 			ctx, cancel := a.WithTimeout(cmd.Context())
 			defer cancel()
-			tree, closeTree, err := from.snapshot(ctx, cmd, to, ignore)
+			tree, closeTree, err := from.Snapshot(ctx, cmd, to, ignore)
 			unread, partial := errors.AsType[ops.Failures](err)
 			if err != nil && !partial {
 				return err
 			}
 			defer closeTree()
-			n, err := to.write(ctx, cmd, tree, opts)
+			n, err := writeSide(ctx, cmd, to, tree, opts)
 			if err = unread.AddAll(err); err != nil {
 				return err
 			}
@@ -91,56 +93,27 @@ func (n copied) String() string {
 }
 
 // checkWritable refuses a subtree of an ensemble that --read-only or its context protects.
-func (s side) checkWritable(cmd *cobra.Command) error {
-	if !s.znode {
+func checkWritable(cmd *cobra.Command, s side.Side) error {
+	if !s.Znode {
 		return nil
 	}
-	_, err := s.app.OpenGate(cmd)
+	_, err := s.App.OpenGate(cmd)
 	return err
 }
 
-// snapshot returns the tree of a side. It is a copy if the side is a subtree: other clients may change
-// that, and the other side may be in it.
-func (s side) snapshot(ctx context.Context, cmd *cobra.Command, other side, ignore backup.Ignore) (backup.Tree, func(), error) {
-	tree, closeTree, err := s.open(ctx, cmd, other)
-	if err != nil {
-		return nil, nil, err
-	}
-	live, ok := tree.(*backup.Subtree)
-	if !ok {
-		return backup.Without(tree, ignore), closeTree, nil
-	}
-	live.Omit, live.NoACL = ignore.Paths, ignore.ACL
-	if !cmd.Flags().Changed("watch") { // it would repeat them in each round
-		warnOfQuotas(ctx, s.app, live.Conn, s.path)
-	}
-	f, err := temporaryFile()
-	if err != nil {
-		return nil, nil, notWritten("the copy of "+s.path, err)
-	}
-	bar := s.app.Progress("exported", 0)
-	defer bar.Stop()
-	c, err := live.Snapshot(ctx, f, bar.Show)
-	if c == nil {
-		_ = f.Close()
-		return nil, nil, notWritten("the copy of "+s.path, err)
-	}
-	return c, func() { _ = f.Close() }, err
-}
-
-// write makes a side like a tree.
-func (s side) write(ctx context.Context, cmd *cobra.Command, tree backup.Tree, opts backup.ImportOptions) (copied, error) {
-	if !s.znode {
-		written, err := s.writeFile(ctx, cmd, tree, opts.Overwrite)
+// writeSide makes a side like a tree.
+func writeSide(ctx context.Context, cmd *cobra.Command, s side.Side, tree backup.Tree, opts backup.ImportOptions) (copied, error) {
+	if !s.Znode {
+		written, err := writeLocal(ctx, cmd, s, tree, opts.Overwrite)
 		if err == nil {
-			warnOfHiddenHashes(s.app, written)
+			warnOfHiddenHashes(s.App, written)
 		}
 		if err == nil && written.Denied > 0 {
-			s.app.Notice(fmt.Sprintf("%s lacks %d znodes that could not be read, and those below them", s.path, written.Denied))
+			s.App.Notice(fmt.Sprintf("%s lacks %d znodes that could not be read, and those below them", s.Path, written.Denied))
 		}
 		return copied{Created: written.Znodes - written.Denied}, err
 	}
-	plan, err := s.plan(ctx, cmd, tree, opts)
+	plan, err := planSide(ctx, cmd, s, tree, opts)
 	if err != nil {
 		return copied{}, err
 	}
@@ -148,45 +121,45 @@ func (s side) write(ctx context.Context, cmd *cobra.Command, tree backup.Tree, o
 	return copied{n[backup.Create], n[backup.Change], n[backup.Keep] + n[backup.Finish]}, plan.Run(false)
 }
 
-// plan compares a tree with a side that is a subtree.
-func (s side) plan(ctx context.Context, cmd *cobra.Command, tree backup.Tree, opts backup.ImportOptions) (*gate.Plan, error) {
-	g, err := s.app.Gate(cmd)
+// planSide compares a tree with a side that is a subtree.
+func planSide(ctx context.Context, cmd *cobra.Command, s side.Side, tree backup.Tree, opts backup.ImportOptions) (*gate.Plan, error) {
+	g, err := s.App.Gate(cmd)
 	if err != nil {
 		return nil, err
 	}
-	conn, err := s.app.Conn(ctx)
+	conn, err := s.App.Conn(ctx)
 	if err != nil {
 		return nil, err
 	}
-	opts.Path = s.path
+	opts.Path = s.Path
 	plan, err := g.NewPlan(ctx, conn, tree, opts, nil)
 	if bad, differs := errors.AsType[*backup.DiffersError](err); differs {
-		err = &cli.Failure{Op: cli.CommandName(cmd), Path: s.path, Err: bad, Hint: "--overwrite changes them"}
+		err = &cli.Failure{Op: cli.CommandName(cmd), Path: s.Path, Err: bad, Hint: "--overwrite changes them"}
 	}
 	return plan, err
 }
 
-// writeFile writes a folder, or a file if its name has an "@" before it and no "/" at the end.
-func (s side) writeFile(ctx context.Context, cmd *cobra.Command, tree backup.Tree, overwrite bool) (written backup.Summary, err error) {
-	bar := s.app.Progress("written", 0)
+// writeLocal writes a folder, or a file if its name has an "@" before it and no "/" at the end.
+func writeLocal(ctx context.Context, cmd *cobra.Command, s side.Side, tree backup.Tree, overwrite bool) (written backup.Summary, err error) {
+	bar := s.App.Progress("written", 0)
 	defer bar.Stop()
-	info, err := os.Stat(s.path)
+	info, err := os.Stat(s.Path)
 	exists := err == nil
-	if !s.at || strings.HasSuffix(s.path, "/") || exists && info.IsDir() {
-		written, err = backup.WriteFolder(ctx, linkTarget(s.path), tree, bar.Show)
-		return written, notWritten(s.path, err)
+	if !s.Marked || strings.HasSuffix(s.Path, "/") || exists && info.IsDir() {
+		written, err = backup.WriteFolder(ctx, linkTarget(s.Path), tree, bar.Show)
+		return written, localfile.NotWritten(s.Path, err)
 	}
 	if exists && !overwrite {
-		return written, &cli.Failure{Op: cli.CommandName(cmd), Path: s.path, Err: fmt.Errorf("%w: the file exists", cli.ErrNotWritten), Hint: "--overwrite replaces it"}
+		return written, &cli.Failure{Op: cli.CommandName(cmd), Path: s.Path, Err: fmt.Errorf("%w: the file exists", cli.ErrNotWritten), Hint: "--overwrite replaces it"}
 	}
-	kept, err := replaceBackup(s.path, func(f *os.File) (complete bool, err error) {
+	kept, err := replaceBackup(s.Path, func(f *os.File) (complete bool, err error) {
 		out := bufio.NewWriterSize(f, 64<<10)
-		written, err = backup.Write(ctx, tree, out, formatOf(s.path, backup.Format{YAML: true}), bar.Show)
+		written, err = backup.Write(ctx, tree, out, formatOf(s.Path, backup.Format{YAML: true}), bar.Show)
 		return written.Denied == 0, errors.Join(err, out.Flush())
 	})
 	if kept {
 		err = errtext.New(ops.ErrNoAuth, "the file is not replaced, because %d znodes of the source could not be read", written.Denied)
-		return written, &cli.Failure{Op: cli.CommandName(cmd), Path: s.path, Err: err, Hint: "name a new file, or leave them out with --ignore"}
+		return written, &cli.Failure{Op: cli.CommandName(cmd), Path: s.Path, Err: err, Hint: "name a new file, or leave them out with --ignore"}
 	}
 	return written, err
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/side"
 	"github.com/zooctl/zooctl/ops/backup"
 )
 
@@ -19,7 +20,7 @@ like B: a line for each znode to create, change or delete, and below it what is 
 JSON is compared by field, so that its form does not matter. The exit status is 1 if the
 sides differ. Ephemeral znodes are left out, and so are ACLs that a folder or an
 'export --no-acl' does not name. A znode that may not be read, or could not be when a file
-was exported, is named, and the exit status is 77.` + sidesHelp,
+was exported, is named, and the exit status is 77.` + side.Help,
 		Example: `  zooctl diff prod:/app stage:/app --ignore .host --ignore '/app/*/lock'
   zooctl diff /app @yesterday.yaml`,
 		GroupID:     cli.GroupZnode,
@@ -35,10 +36,10 @@ was exported, is named, and the exit status is 77.` + sidesHelp,
 			}
 			ctx, cancel := a.WithTimeout(cmd.Context())
 			defer cancel()
-			sides := [2]side{parseSide(a, args[0]), parseSide(a, args[1])}
+			sides := [2]side.Side{side.Parse(a, args[0]), side.Parse(a, args[1])}
 			var trees [2]backup.Tree
 			for i, s := range sides {
-				tree, closeTree, err := s.open(ctx, cmd, sides[1-i])
+				tree, closeTree, err := s.Open(ctx, cmd, sides[1-i])
 				if err != nil {
 					return err
 				}

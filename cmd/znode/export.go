@@ -14,6 +14,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/localfile"
+	"github.com/zooctl/zooctl/cmd/internal/side"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
@@ -64,7 +66,7 @@ creates persistent znodes. The file keeps sequence counters. Quotas are named, b
 			opts.Omit = ignore.Paths
 			opts.NoACL = opts.NoACL || ignore.ACL
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
-				warnOfQuotas(ctx, a, conn, path)
+				side.WarnOfQuotas(ctx, a, conn, path)
 				if len(args) == 1 {
 					return exportToStdout(ctx, a, conn, path, opts)
 				}
@@ -152,20 +154,9 @@ func exportToStdout(ctx context.Context, a *cli.App, conn *ops.Conn, path string
 	s, err := backup.Export(ctx, conn, path, w, opts)
 	bar.Stop()
 	if full := out.Flush(); full != nil {
-		err = notWritten("stdout", full)
+		err = localfile.NotWritten("stdout", full)
 	}
 	return reportExport(a, path, opts.Stable, s, err)
-}
-
-// warnOfQuotas names the quotas in a subtree. Servers keep them outside it, so no copy has them.
-func warnOfQuotas(ctx context.Context, a *cli.App, conn *ops.Conn, path string) {
-	quotas, err := conn.Quotas(ctx, path)
-	if errors.Is(err, ops.ErrNoAuth) { // the copy itself meets and reports other failures
-		a.Notice("quotas are not copied, and this session may not read whether " + path + " has any")
-	}
-	for _, q := range quotas {
-		a.Notice(fmt.Sprintf("the quota of %s is not copied: 'quota get' shows it, and 'quota set' gives it to the copy", q.Path))
-	}
 }
 
 // reportExport tells the user what the file lacks.

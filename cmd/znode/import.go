@@ -5,13 +5,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"iter"
-	"os"
 
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/side"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/gate"
 	"github.com/zooctl/zooctl/internal/lazyregexp"
@@ -79,7 +78,7 @@ hidden from the exporting client. OLD and NEW are SCHEME:ID; 'auth:' stands for 
 			if opts.MapACL, err = aclMap(cmd, maps); err != nil {
 				return err
 			}
-			tree, closeTree, err := openTree(a, cmd, args[0], opts.Path)
+			tree, closeTree, err := side.OpenLocal(a, cmd, args[0], opts.Path)
 			if err != nil {
 				return err
 			}
@@ -127,34 +126,6 @@ func runImport(a *cli.App, plan *gate.Plan) error {
 		err = printed
 	}
 	return err
-}
-
-// importedFile opens a file. It copies stdin or a named pipe into one, because import reads it several times.
-func importedFile(a *cli.App, name string) (*os.File, error) {
-	if name == "-" {
-		return spool(a.In, "stdin")
-	}
-	f, err := os.Open(name)
-	if err != nil {
-		return nil, cli.InputFileError(name, err)
-	}
-	if _, err := f.Seek(0, io.SeekStart); err == nil {
-		return f, nil
-	}
-	defer f.Close()
-	return spool(f, name)
-}
-
-func spool(r io.Reader, name string) (*os.File, error) {
-	f, err := temporaryFile()
-	if err != nil {
-		return nil, notWritten("the copy of "+name, err)
-	}
-	if _, err := io.Copy(f, r); err != nil {
-		_ = f.Close()
-		return nil, notWritten("the copy of "+name, err)
-	}
-	return f, nil
 }
 
 // plannedSteps yields what import would create or change, and then the reason why it would refuse to.

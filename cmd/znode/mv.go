@@ -8,6 +8,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/localfile"
+	"github.com/zooctl/zooctl/cmd/internal/side"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/gate"
 	"github.com/zooctl/zooctl/ops/backup"
@@ -27,7 +29,7 @@ first, and then deletes the znodes that have not changed since; it names the oth
 After an interruption, the same command continues.
 
 FROM must be a subtree that does not overlap TO. Mv refuses one whose copy would be incomplete: with
-ephemeral znodes, unreadable ones, or password hashes that the servers hide from this session.` + sidesHelp,
+ephemeral znodes, unreadable ones, or password hashes that the servers hide from this session.` + side.Help,
 		Example: `  zooctl mv /app/old /app/new
   zooctl mv /app/retired @retired.yaml`,
 		GroupID:     cli.GroupZnode,
@@ -37,15 +39,15 @@ ephemeral znodes, unreadable ones, or password hashes that the servers hide from
 			if err := refuseEmpty(cmd, args); err != nil {
 				return err
 			}
-			from, to := parseSide(a, args[0]), parseSide(a, args[1])
+			from, to := side.Parse(a, args[0]), side.Parse(a, args[1])
 			switch {
-			case !from.znode:
+			case !from.Znode:
 				return cli.Misused(cmd, "%s is not a subtree of an ensemble: 'cp' copies files and folders", args[0])
-			case to.znode && from.app == to.app && strings.HasPrefix(to.path+"/", strings.TrimSuffix(from.path, "/")+"/"):
-				return cli.Misused(cmd, "%s cannot move into itself", from.path)
+			case to.Znode && from.App == to.App && strings.HasPrefix(to.Path+"/", strings.TrimSuffix(from.Path, "/")+"/"):
+				return cli.Misused(cmd, "%s cannot move into itself", from.Path)
 			}
-			for _, s := range []side{from, to} {
-				if err := s.checkWritable(cmd); err != nil {
+			for _, s := range []side.Side{from, to} {
+				if err := checkWritable(cmd, s); err != nil {
 					return err
 				}
 			}
@@ -55,7 +57,7 @@ ephemeral znodes, unreadable ones, or password hashes that the servers hide from
 			if err != nil {
 				return err
 			}
-			return a.Print(render.Silent{Value: gate.Removed{Path: from.path, Removed: n}})
+			return a.Print(render.Silent{Value: gate.Removed{Path: from.Path, Removed: n}})
 		},
 	}
 	addMaxAdvance(cmd, &opts.MaxAdvance)
@@ -63,53 +65,53 @@ ephemeral znodes, unreadable ones, or password hashes that the servers hide from
 }
 
 // move copies a subtree and deletes it, if possible at once. It returns the number of znodes.
-func move(ctx context.Context, cmd *cobra.Command, from, to side, opts backup.ImportOptions) (int, error) {
-	g, err := from.app.Gate(cmd)
+func move(ctx context.Context, cmd *cobra.Command, from, to side.Side, opts backup.ImportOptions) (int, error) {
+	g, err := from.App.Gate(cmd)
 	if err != nil {
 		return 0, err
 	}
-	conn, err := from.app.Conn(ctx)
+	conn, err := from.App.Conn(ctx)
 	if err != nil {
 		return 0, err
 	}
-	f, err := temporaryFile()
+	f, err := localfile.Temporary()
 	if err != nil {
-		return 0, notWritten("the copy of "+from.path, err)
+		return 0, localfile.NotWritten("the copy of "+from.Path, err)
 	}
 	defer f.Close()
-	bar := from.app.Progress("exported", 0)
-	source, err := backup.NewMove(ctx, conn, from.path, f, bar.Show)
+	bar := from.App.Progress("exported", 0)
+	source, err := backup.NewMove(ctx, conn, from.Path, f, bar.Show)
 	if bar.Stop(); err != nil {
-		return 0, notWritten("the copy of "+from.path, err)
+		return 0, localfile.NotWritten("the copy of "+from.Path, err)
 	}
-	warnOfQuotas(ctx, from.app, conn, from.path)
-	if to.znode {
+	side.WarnOfQuotas(ctx, from.App, conn, from.Path)
+	if to.Znode {
 		return source.Len(), moveToSubtree(ctx, cmd, from, to, g, source, opts)
 	}
-	err = g.MoveOut(source, to.path, func(ctx context.Context) error {
-		if _, err := to.writeFile(ctx, cmd, source, false); err != nil {
+	err = g.MoveOut(source, to.Path, func(ctx context.Context) error {
+		if _, err := writeLocal(ctx, cmd, to, source, false); err != nil {
 			return err
 		}
-		return notWritten(to.path, syncFiles(to.path)) // they are about to be the only copy
+		return localfile.NotWritten(to.Path, syncFiles(to.Path)) // they are about to be the only copy
 	})
 	if err == nil { // also with --quiet: TO may be a znode with a forgotten "/"
-		fmt.Fprintf(from.app.Err, "zooctl: moved %d znodes out of the ensemble to the local file or folder %s\n", source.Len(), render.Escape(to.path))
+		fmt.Fprintf(from.App.Err, "zooctl: moved %d znodes out of the ensemble to the local file or folder %s\n", source.Len(), render.Escape(to.Path))
 	}
 	return source.Len(), err
 }
 
 // moveToSubtree moves a subtree within its ensemble or to another one.
-func moveToSubtree(ctx context.Context, cmd *cobra.Command, from, to side, g *gate.Gate, source *backup.Move, opts backup.ImportOptions) error {
-	target, err := to.app.Conn(ctx)
+func moveToSubtree(ctx context.Context, cmd *cobra.Command, from, to side.Side, g *gate.Gate, source *backup.Move, opts backup.ImportOptions) error {
+	target, err := to.App.Conn(ctx)
 	if err != nil {
 		return err
 	}
-	if overlap, err := source.Overlaps(ctx, target, to.path); overlap {
-		return cli.Misused(cmd, "%s and %s overlap: move the subtree to a third path first", from.path, to.path)
+	if overlap, err := source.Overlaps(ctx, target, to.Path); overlap {
+		return cli.Misused(cmd, "%s and %s overlap: move the subtree to a third path first", from.Path, to.Path)
 	} else if err != nil {
 		return err
 	}
-	plan, err := to.plan(ctx, cmd, source, opts)
+	plan, err := planSide(ctx, cmd, to, source, opts)
 	if err != nil {
 		return err
 	}

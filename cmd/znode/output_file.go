@@ -6,11 +6,9 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"syscall"
 
-	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/localfile"
 	"github.com/zooctl/zooctl/internal/atomicfile"
-	"github.com/zooctl/zooctl/internal/errtext"
 )
 
 // replaceBackup replaces a file when write has written all of it. Incomplete content may become a new file,
@@ -36,41 +34,16 @@ func replaceBackup(name string, write func(*os.File) (complete bool, err error))
 	if kept {
 		return true, nil
 	}
-	return false, notWritten(name, err)
+	return false, localfile.NotWritten(name, err)
 }
 
 // writeDevice writes to a device or pipe, which cannot be replaced.
 func writeDevice(name string, write func(*os.File) error) error {
 	f, err := os.OpenFile(name, os.O_WRONLY, 0)
 	if err != nil {
-		return notWritten(name, err)
+		return localfile.NotWritten(name, err)
 	}
-	return notWritten(name, errors.Join(write(f), f.Close()))
-}
-
-// notWritten reports a file system error under the name that the user gave. It leaves EPIPE as it is.
-func notWritten(name string, err error) error {
-	var reason string
-	if errors.Is(err, syscall.EPIPE) {
-		return err
-	}
-	if bad, ok := errors.AsType[*fs.PathError](err); ok {
-		reason = bad.Err.Error()
-	} else if bad, ok := errors.AsType[*os.LinkError](err); ok {
-		reason = bad.Err.Error()
-	} else {
-		return err
-	}
-	return errtext.New(cli.ErrNotWritten, "%s was not written: %s", name, reason)
-}
-
-// temporaryFile returns a file that is gone when it is closed.
-func temporaryFile() (*os.File, error) {
-	f, err := os.CreateTemp("", "zooctl.*") // mode 0600: values may be secrets
-	if err == nil {
-		_ = os.Remove(f.Name()) // on Windows it stays until the system cleans up
-	}
-	return f, err
+	return localfile.NotWritten(name, errors.Join(write(f), f.Close()))
 }
 
 // syncFiles writes a file, or a folder with its content, through to the disk.

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/side"
 	"github.com/zooctl/zooctl/internal/gate"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
@@ -20,7 +21,7 @@ type applyFlags struct {
 	ignore []string
 	maps   []string
 	file   string // "" if the source is a subtree
-	source side
+	source side.Side
 	unread error // the znodes of such a source that cannot be read
 
 	noPreserveRoot bool
@@ -37,8 +38,8 @@ func (w *applyFlags) add(cmd *cobra.Command) {
 func (w *applyFlags) parse(a *cli.App, cmd *cobra.Command, args []string) error {
 	w.opts.Overwrite = true
 	w.source = parseSource(a, args)
-	if !w.source.znode {
-		w.file = w.source.path
+	if !w.source.Znode {
+		w.file = w.source.Path
 	}
 	if err := refuseEmpty(cmd, args); err != nil {
 		return err

@@ -1,0 +1,196 @@
+// Package side reads the arguments that name a tree of znodes: a subtree, an exported file or a folder.
+package side
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/localfile"
+	"github.com/zooctl/zooctl/internal/lazyregexp"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/backup"
+	"github.com/zooctl/zooctl/ops/folder"
+)
+
+// Help ends the help of commands whose arguments are sides.
+const Help = `
+
+A side is a znode with all below it, as /PATH or, in another ensemble, as CONTEXT:/PATH or
+HOST:PORT/PATH; an exported file, as @FILE; or a folder, by its name. An absolute name of a
+folder has an "@", too, and a "/" at its end.`
+
+// Side is an argument of diff, cp or mv: a subtree of an ensemble, or else a file or folder.
+type Side struct {
+	App    *cli.App // of the ensemble, if it is a subtree
+	Znode  bool
+	Marked bool   // the argument begins with "@"
+	Path   string // of the znode, or the name of the file or folder
+}
+
+// serversSide matches HOST:PORT/path. Two digits are the time in a folder's name, as in saved-10:30/.
+var serversSide = lazyregexp.New(`^([^/]+:\d{3,5})(/.*)$`)
+
+// Parse reads an argument.
+func Parse(a *cli.App, arg string) Side {
+	if name, ok := strings.CutPrefix(arg, "@"); ok {
+		return Side{App: a, Marked: true, Path: name}
+	}
+	if strings.HasPrefix(arg, "/") || strings.HasPrefix(arg, ":/") {
+		return Side{App: a, Znode: true, Path: strings.TrimPrefix(arg, ":")}
+	}
+	if m := serversSide().FindStringSubmatch(arg); m != nil && !isFolder(m[1]) {
+		other := *a
+		other.Line.Ensemble = cli.Ensemble{Servers: m[1]}
+		other.Line.Target = nil
+		return Side{App: &other, Znode: true, Path: m[2]}
+	}
+	if name, path, ok := strings.Cut(arg, ":/"); ok && name != "" {
+		return Side{App: a.InContext(name), Znode: true, Path: "/" + path}
+	}
+	return Side{App: a, Path: arg}
+}
+
+func isFolder(name string) bool {
+	info, err := os.Stat(name)
+	return err == nil && info.IsDir()
+}
+
+// Open returns the tree of a side and a function that closes it. A folder without a recorded path takes that
+// of the other side.
+func (s Side) Open(ctx context.Context, cmd *cobra.Command, other Side) (backup.Tree, func(), error) {
+	if !s.Znode {
+		root := "/"
+		if other.Znode {
+			root = other.Path
+		}
+		return OpenLocal(other.App, cmd, s.Path, root) // the other ensemble limits the values
+	}
+	conn, err := s.App.Conn(ctx)
+	return &backup.Subtree{Conn: conn, Path: s.Path}, func() {}, err
+}
+
+// OpenLocal opens an exported file, stdin for "-", or a folder.
+func OpenLocal(a *cli.App, cmd *cobra.Command, name, root string) (backup.Tree, func(), error) {
+	explain := func(err error) error { return treeFailure(cmd, name, err) }
+	maxValue := a.MaxValue(cmd.Context())
+	if isFolder(name) {
+		f, err := folder.Open(name)
+		if err != nil {
+			return nil, nil, explain(err)
+		}
+		f.MaxValue = maxValue
+		f.Ignored = noticeOnce(a, name, `is left out: a name that begins with a dot stands for no znode; with "%2E" instead of the dot it does`)
+		f.Leftover = noticeOnce(a, name, "looks like an editor's backup, and counts as a znode: delete the file if it is none")
+		t := backup.OpenFolder(f, root)
+		t.Explain = explain
+		return t, f.Close, nil
+	}
+	file, err := importedFile(a, name)
+	if err != nil {
+		return nil, nil, &cli.Failure{Op: cli.CommandName(cmd), Err: err}
+	}
+	t, err := backup.OpenFileLimit(file, maxValue)
+	if err != nil {
+		_ = file.Close() // it was only read
+		return nil, nil, explain(err)
+	}
+	t.Explain = explain
+	return t, func() { _ = file.Close() }, nil
+}
+
+// noticeOnce returns a function that points out files of a folder. A plan reads the folder several times.
+func noticeOnce(a *cli.App, dir, text string) func(file string) {
+	said := make(map[string]bool)
+	return func(file string) {
+		if !said[file] {
+			said[file] = true
+			a.Notice(strings.TrimSuffix(dir, "/") + "/" + file + " " + text)
+		}
+	}
+}
+
+// treeFailure adds the name of a file or folder to what is wrong in it.
+func treeFailure(cmd *cobra.Command, name string, err error) error {
+	if bad, ok := errors.AsType[*folder.Error](err); ok && !errors.Is(err, backup.ErrFormat) {
+		err = &backup.Error{Where: bad.File, Text: bad.Err.Error(), Err: bad}
+	}
+	if !errors.Is(err, backup.ErrFormat) {
+		return err
+	}
+	return &cli.Failure{Op: cli.CommandName(cmd), Path: name, Err: err}
+}
+
+// importedFile opens a file. It copies stdin or a named pipe into one, because import reads it several times.
+func importedFile(a *cli.App, name string) (*os.File, error) {
+	if name == "-" {
+		return spool(a.In, "stdin")
+	}
+	f, err := os.Open(name)
+	if err != nil {
+		return nil, cli.InputFileError(name, err)
+	}
+	if _, err := f.Seek(0, io.SeekStart); err == nil {
+		return f, nil
+	}
+	defer f.Close()
+	return spool(f, name)
+}
+
+func spool(r io.Reader, name string) (*os.File, error) {
+	f, err := localfile.Temporary()
+	if err != nil {
+		return nil, localfile.NotWritten("the copy of "+name, err)
+	}
+	if _, err := io.Copy(f, r); err != nil {
+		_ = f.Close()
+		return nil, localfile.NotWritten("the copy of "+name, err)
+	}
+	return f, nil
+}
+
+// Snapshot returns the tree of a side. It is a copy if the side is a subtree: other clients may change
+// that, and the other side may be in it.
+func (s Side) Snapshot(ctx context.Context, cmd *cobra.Command, other Side, ignore backup.Ignore) (backup.Tree, func(), error) {
+	tree, closeTree, err := s.Open(ctx, cmd, other)
+	if err != nil {
+		return nil, nil, err
+	}
+	live, ok := tree.(*backup.Subtree)
+	if !ok {
+		return backup.Without(tree, ignore), closeTree, nil
+	}
+	live.Omit, live.NoACL = ignore.Paths, ignore.ACL
+	if !cmd.Flags().Changed("watch") { // it would repeat them in each round
+		WarnOfQuotas(ctx, s.App, live.Conn, s.Path)
+	}
+	f, err := localfile.Temporary()
+	if err != nil {
+		return nil, nil, localfile.NotWritten("the copy of "+s.Path, err)
+	}
+	bar := s.App.Progress("exported", 0)
+	defer bar.Stop()
+	c, err := live.Snapshot(ctx, f, bar.Show)
+	if c == nil {
+		_ = f.Close()
+		return nil, nil, localfile.NotWritten("the copy of "+s.Path, err)
+	}
+	return c, func() { _ = f.Close() }, err
+}
+
+// WarnOfQuotas names the quotas in a subtree. Servers keep them outside it, so no copy has them.
+func WarnOfQuotas(ctx context.Context, a *cli.App, conn *ops.Conn, path string) {
+	quotas, err := conn.Quotas(ctx, path)
+	if errors.Is(err, ops.ErrNoAuth) { // the copy itself meets and reports other failures
+		a.Notice("quotas are not copied, and this session may not read whether " + path + " has any")
+	}
+	for _, q := range quotas {
+		a.Notice(fmt.Sprintf("the quota of %s is not copied: 'quota get' shows it, and 'quota set' gives it to the copy", q.Path))
+	}
+}
