@@ -7,9 +7,11 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 	"github.com/zooctl/zooctl/recipes/barrier"
 )
@@ -289,4 +291,37 @@ func TestRoundsStayInStepWhileConnectionsBreak(t *testing.T) {
 		}
 		wg.Wait()
 	})
+}
+
+// The late process sees the ready znode of the last round. Before it lists the members, that znode is deleted, and
+// the first process of the next round arrives.
+func TestProcessDoesNotTakeTheNextRoundForTheLast(t *testing.T) {
+	t.Parallel()
+	s := clustertest.Start(t, 1)
+	proxy := wiretest.NewProxy(t, s)
+	c := clustertest.Dial(t, s)
+	if _, err := c.Create(t.Context(), "/b/ready", nil, ops.CreateOptions{Parents: true}); err != nil {
+		t.Fatal(err)
+	}
+	enter := func(own *ops.Conn) <-chan error {
+		return begin(t, func(ctx context.Context) error {
+			ctx, cancel := context.WithTimeout(ctx, time.Minute)
+			defer cancel()
+			_, err := barrier.Enter(ctx, own, "/b", 2)
+			return err
+		})
+	}
+	slow := clustertest.Dial(t, proxy.Addr)
+	caught, free := proxy.Catch(wire.OpGetChildren2)
+	late := enter(slow)
+	<-caught
+	first := enter(c)
+	clustertest.Until(t, "the first process has entered", func() bool {
+		names, _, err := c.Children(t.Context(), "/b")
+		return err == nil && len(names) == 1 && names[0] != "ready"
+	})
+	free()
+	if err := errors.Join(<-late, <-first); err != nil {
+		t.Errorf("the two do not meet: %v", err)
+	}
 }
