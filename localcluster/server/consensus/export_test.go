@@ -6,8 +6,6 @@ import (
 	"time"
 )
 
-const EarlyElectionTime = earlyElectionTime
-
 // SetSync replaces the fsync of the log. Call it before Start.
 func (cfg *Config) SetSync(sync func(*os.File) error) { cfg.sync = sync }
 

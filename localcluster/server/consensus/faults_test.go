@@ -75,19 +75,13 @@ func TestPartitionedLeader(t *testing.T) {
 // when it is back.
 func TestPartitionedFollower(t *testing.T) {
 	t.Parallel()
-	// The test moves the clock, by one tick for each write. So only the follower can cause an election,
-	// and a busy machine cannot.
+	// The test moves the clock by one tick for each write, so a busy machine causes no election. The clock also
+	// creeps by itself: only a heartbeat makes the leader repeat what was lost before a link was up.
 	var ticks atomic.Int64
+	began := time.Now()
 	g := newGroup(t, 3, func(c *consensus.Config) {
 		tick := c.Tick
-		c.SetClock(func() time.Time { return time.Unix(0, ticks.Load()*int64(tick)) })
-	})
-	began := time.Now()
-	g.wait("the first election", func() bool {
-		if time.Since(began) > consensus.EarlyElectionTime+time.Duration(ticks.Load())*100*time.Millisecond {
-			ticks.Add(1) // only early elections need no ticks
-		}
-		return g.nodes[0].Status().Leader != 0
+		c.SetClock(func() time.Time { return began.Add(time.Duration(ticks.Load())*tick + time.Since(began)/10) })
 	})
 	lead := g.leader()
 	alone, other := (lead+1)%3, (lead+2)%3
