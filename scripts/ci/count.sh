@@ -1,21 +1,34 @@
 #!/usr/bin/env bash
-# Counts the tests in all records of scripts/ci/gotest. It names those that failed, and those that
-# every part has skipped.
+# Counts the tests in all records of scripts/ci/gotest. It names those that every part has skipped,
+# and those that failed or never ended, with their last lines: a long log is read from its end.
 set -euo pipefail
 cd "$ZOOCTL_TEST_RECORDS"
 awk '
   function field(name,  part) { split($0, part, "\"" name "\":\""); sub(/".*/, "", part[2]); return part[2] }
-  !/"Test":/ || !/"Action":"(pass|fail|skip)"/ { next }
+  function report(what, run,  i, part) {
+    split(run, part, SUBSEP)
+    bad = bad what ": " part[2] "\n"
+    for (i = lines[run] - 12; i < lines[run]; i++) if (i >= 0) bad = bad "    " last[run, i % 12] "\n"
+  }
+  !/"Test":/ { next }
   {
     test = field("Package") " " field("Test")
+    run = FILENAME SUBSEP test
     action = field("Action")
-    if (action == "skip") { skipped[test]; next }
-    ran[test]
-    n[action]++
-    if (action == "fail") print "failed: " test
   }
+  action == "run" { running[run] }
+  action == "output" && !/"Output":" *(===|---) / {
+    text = substr($0, index($0, "\"Output\":\"") + 10)
+    sub(/(\\n)?"}$/, "", text)
+    last[run, lines[run]++ % 12] = substr(text, 1, 200)
+  }
+  action ~ /^(pass|fail|skip)$/ { delete running[run] }
+  action == "skip" { skipped[test] }
+  action == "pass" { ran[test]; n["pass"]++ }
+  action == "fail" { ran[test]; n["fail"]++; report("failed", run) }
   END {
+    for (run in running) report("never ended", run)
     for (test in skipped) if (!(test in ran)) { n["skip"]++; print "skipped in every part: " test }
-    printf "%d passed, %d failed, %d skipped\n", n["pass"], n["fail"], n["skip"]
+    printf "%s%d passed, %d failed, %d skipped\n", bad, n["pass"], n["fail"], n["skip"]
     exit n["fail"] > 0 || n["pass"] == 0
   }' ./*.json

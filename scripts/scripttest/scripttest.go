@@ -94,6 +94,7 @@ func (e *Ensemble) Run(t *testing.T, mode string, update bool, files []string) {
 			env.Setenv("VIA", mode)
 			env.Setenv("ENGINE", e.engine)
 			env.Setenv("GORACE", "atexit_sleep_ms=0") // or every process costs a second under -race
+			endIfStuck(env)
 			return shortHome(env)
 		},
 	})
