@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"math"
+	"os"
 	"slices"
 	"strings"
 	"sync"
@@ -13,12 +14,14 @@ import (
 	"github.com/go-zookeeper/zk"
 )
 
-// everydayRows are what is measured with each everyday client, in the order in which their programs
-// print it.
-var everydayRows = []struct {
+type everydayRow struct {
 	title string
 	unit  unit
-}{
+}
+
+// everydayRows are what is measured with each everyday client, in the order in which their programs
+// print it.
+var everydayRows = []everydayRow{
 	{fmt.Sprintf("create, %d in flight", inFlight), perSecond},
 	{fmt.Sprintf("set, %d in flight", inFlight), perSecond},
 	{fmt.Sprintf("get, %d in flight", inFlight), perSecond},
@@ -26,6 +29,9 @@ var everydayRows = []struct {
 	{"one create, nothing else under way (p50)", seconds},
 	{"one get, nothing else under way (p50)", seconds},
 }
+
+// costRows follow for go-zookeeper. They show how much of a write's cost faster servers can remove.
+var costRows = []everydayRow{{"CPU of the servers for a set", seconds}, {"CPU of the client for a set", seconds}}
 
 // withClients starts the clients on an ensemble, and calls use while they run. The libraries are used
 // as they come: none gathers requests as [stream] does.
@@ -66,8 +72,9 @@ func (s *stand) everyday(measure func(context.Context) ([]float64, error)) func(
 		if err != nil {
 			return err
 		}
+		rows := slices.Concat(everydayRows, costRows)
 		for i, v := range values {
-			f.add(everydayRows[i].title, everydayRows[i].unit, v)
+			f.add(rows[i].title, rows[i].unit, v)
 		}
 		return s.clear(ctx)
 	}
@@ -118,7 +125,7 @@ func (s *stand) everydayPass(ctx context.Context, clients []*zk.Conn, top string
 	if whole == 0 {
 		return nil, fmt.Errorf("%d znodes were created in %v", made, s.length)
 	}
-	_, sets, err := s.keep(ctx, math.MaxInt, func(i int) error { _, err := of(i).Set(node(i%whole), value, -1); return err })
+	sets, perSet, err := s.keepCosted(ctx, func(i int) error { _, err := of(i).Set(node(i%whole), value, -1); return err })
 	if err != nil {
 		return nil, err
 	}
@@ -135,7 +142,34 @@ func (s *stand) everydayPass(ctx context.Context, clients []*zk.Conn, top string
 		return nil, err
 	}
 	get, err := s.one(ctx, func(int) error { _, _, err := of(0).Get(top + "/one-0"); return err })
-	return []float64{creates, sets, gets, deletes, one, get}, err
+	return []float64{creates, sets, gets, deletes, one, get, perSet.servers, perSet.client}, err
+}
+
+// cost is processor time in seconds.
+type cost struct{ servers, client float64 }
+
+// keepCosted is keep without a limit. It also returns the cost of one request.
+func (s *stand) keepCosted(ctx context.Context, op func(i int) error) (rate float64, each cost, err error) {
+	before, err := s.costSoFar()
+	if err != nil {
+		return 0, each, err
+	}
+	sent, rate, err := s.keep(ctx, math.MaxInt, op)
+	if err != nil {
+		return 0, each, err
+	}
+	after, err := s.costSoFar()
+	n := float64(sent)
+	return rate, cost{(after.servers - before.servers) / n, (after.client - before.client) / n}, err
+}
+
+func (s *stand) costSoFar() (cost, error) {
+	servers, err := s.worked()
+	if err != nil {
+		return cost{}, err
+	}
+	client, err := workedBy(os.Getpid())
+	return cost{servers.Seconds(), client.Seconds()}, err
 }
 
 // keep has requests under way until the time is up, or as many are sent as limit says.

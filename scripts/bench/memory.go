@@ -68,17 +68,28 @@ func (e *ensemble) footprint() (int64, error) {
 func (e *ensemble) worked() (time.Duration, error) {
 	total := time.Duration(0)
 	for _, n := range e.Nodes {
-		fields, err := statOf(n.PID)
+		own, err := workedBy(n.PID)
 		if err != nil {
 			return 0, err
 		}
-		for _, f := range fields[11:13] { // in user mode, and in the kernel
-			ticks, err := strconv.ParseInt(f, 10, 64)
-			if err != nil {
-				return 0, err
-			}
-			total += time.Duration(ticks) * time.Second / 100 // USER_HZ is 100 on Linux
+		total += own
+	}
+	return total, nil
+}
+
+// workedBy returns the processor time that a process has used.
+func workedBy(pid int) (time.Duration, error) {
+	fields, err := statOf(pid)
+	if err != nil {
+		return 0, err
+	}
+	total := time.Duration(0)
+	for _, f := range fields[11:13] { // in user mode, and in the kernel
+		ticks, err := strconv.ParseInt(f, 10, 64)
+		if err != nil {
+			return 0, err
 		}
+		total += time.Duration(ticks) * time.Second / 100 // USER_HZ is 100 on Linux
 	}
 	return total, nil
 }
