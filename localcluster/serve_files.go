@@ -62,7 +62,8 @@ func listenError(addr string, err error) error {
 func (s *serving) holdData() error {
 	for _, dir := range []string{s.zoo.DataDir, s.zoo.LogDir} {
 		if name := apacheData(dir); name != "" {
-			return fmt.Errorf("%w: %s is data of Apache ZooKeeper, which this server does not read; another dataDir starts an empty ensemble", ErrData, name)
+			return fmt.Errorf("%w: %s is data of Apache ZooKeeper, which this server does not read; another dataDir starts an empty ensemble, "+
+				"and 'zooctl import disk:%s' copies the znodes into it", ErrData, name, s.apacheFolders())
 		}
 	}
 	for _, dir := range []string{s.cfg.DataDir, s.cfg.LogDir} {
@@ -81,15 +82,26 @@ func (s *serving) holdData() error {
 	return nil
 }
 
+// apacheFolders names dataDir and dataLogDir as a disk: side does.
+func (s *serving) apacheFolders() string {
+	if s.zoo.LogDir == "" || s.zoo.LogDir == s.zoo.DataDir {
+		return s.zoo.DataDir
+	}
+	return s.zoo.DataDir + "," + s.zoo.LogDir
+}
+
 // apacheData returns the first file with data of Apache ZooKeeper in dir, or "".
 func apacheData(dir string) string {
 	if dir == "" {
 		return ""
 	}
-	entries, _ := os.ReadDir(filepath.Join(dir, "version-2")) // a missing directory has no data
+	if filepath.Base(dir) != "version-2" {
+		dir = filepath.Join(dir, "version-2")
+	}
+	entries, _ := os.ReadDir(dir) // a missing directory has no data
 	for _, e := range entries {
 		if strings.HasPrefix(e.Name(), "snapshot.") || strings.HasPrefix(e.Name(), "log.") {
-			return filepath.Join(dir, "version-2", e.Name())
+			return filepath.Join(dir, e.Name())
 		}
 	}
 	return ""

@@ -9,5 +9,5 @@ import (
 
 // Commands returns the commands of this package.
 func Commands(a *cli.App) []*cobra.Command {
-	return []*cobra.Command{newHealth(a), newTop(a), newContext(a), newBench(a), newDoctor(a), newSessions(a), newAdmin(a), newConfig(a), newReconfig(a)}
+	return []*cobra.Command{newHealth(a), newTop(a), newContext(a), newBench(a), newDoctor(a), newDisk(a), newSessions(a), newAdmin(a), newConfig(a), newReconfig(a)}
 }

@@ -126,6 +126,9 @@ var otherEnsemble = lazyregexp.New(`^(:|[^/@][^/]*:(?:\d{3,5})?)(/.*)$`)
 
 // resolveSide decides whether a relative name is a znode or a local folder.
 func (a *App) resolveSide(cmd *cobra.Command, arg string) (string, error) {
+	if _, _, ok := a.DiskSide(arg); ok {
+		return arg, nil
+	}
 	if m := otherEnsemble().FindStringSubmatch(arg); m != nil {
 		return m[1] + a.withoutFinalSlash(cmd, m[2]), nil
 	}
@@ -171,6 +174,8 @@ func (a *App) completeByKind(cmd *cobra.Command) {
 	cmd.ValidArgsFunction = func(cmd *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
 		kind := kindAt(cmd, len(args))
 		switch {
+		case a.completesDisk(cmd, kind, word):
+			return a.completeDisk(word)
 		case kind == sideArgument:
 			return a.completeSide(cmd, word)
 		case kind == znodeArgument:

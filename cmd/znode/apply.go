@@ -58,6 +58,9 @@ what changes in the file or folder. It keeps trying if there is no server or the
 			if watch && isPipe(w.file) {
 				return cli.Misused(cmd, "--watch needs a file or folder, not stdin or a pipe")
 			}
+			if watch && w.source.Disk != "" {
+				return cli.Misused(cmd, "--watch does not follow a data directory")
+			}
 			if watch && dryRun {
 				return cli.Misused(cmd, "--watch and --dry-run exclude each other")
 			}

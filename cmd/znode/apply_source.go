@@ -20,7 +20,7 @@ import (
 const sourceHelp = `
 
 The source may also be a subtree: CONTEXT:/PATH, HOST:PORT/PATH, or :/PATH in this ensemble.
-/PATH alone is a subtree if no local file or folder has that name.`
+/PATH alone is a subtree if no local file or folder has that name.` + side.DiskHelp
 
 // parseSource reads the first argument of plan and apply.
 func parseSource(a *cli.App, args []string) side.Side {
@@ -35,11 +35,14 @@ func parseSource(a *cli.App, args []string) side.Side {
 
 // openSource returns the source as it is now, and notes which of its znodes cannot be read.
 func (w *applyFlags) openSource(a *cli.App, cmd *cobra.Command) (backup.Tree, func(), error) {
-	if !w.source.Znode {
+	if w.source.Local() {
 		return side.OpenLocal(a, cmd, w.source.Path, w.opts.Path)
 	}
 	ctx, cancel := a.WithTimeout(cmd.Context())
 	defer cancel()
+	if w.source.Disk != "" {
+		return side.Trusted(w.source.Snapshot(ctx, cmd, side.Side{App: a}, backup.Ignore{}))
+	}
 	target := side.Side{App: a, Znode: true, Path: cmp.Or(w.opts.Path, w.source.Path)}
 	if err := refuseOverlap(ctx, cmd, w.source, target); err != nil {
 		return nil, nil, err

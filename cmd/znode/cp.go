@@ -2,6 +2,7 @@ package znode
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -41,7 +42,8 @@ less than 256 KiB and 1000 znodes appears in one transaction.
 Ephemeral znodes are left out. A folder as TO must be new or empty. --map-acl replaces
 entries of ACLs, as in 'import'.` + side.Help,
 		Example: `  zooctl cp /app /copies/app
-  zooctl cp prod:/app conf/`,
+  zooctl cp prod:/app conf/
+  zooctl cp disk:/var/lib/zookeeper:/app /app --at 12:00`,
 		GroupID:     cli.GroupZnode,
 		Annotations: cli.Gated(cli.Reads(65, 73, 74)),
 		Args:        cli.Between(2, 2),
@@ -51,6 +53,9 @@ entries of ACLs, as in 'import'.` + side.Help,
 			}
 			from, to := side.Parse(a, args[0]), side.Parse(a, args[1])
 			if err := checkWritable(cmd, to); err != nil {
+				return err
+			}
+			if err := side.CheckAt(cmd, from); err != nil {
 				return err
 			}
 			if len(maps) > 0 && !to.Znode {
@@ -66,6 +71,11 @@ entries of ACLs, as in 'import'.` + side.Help,
 			ctx, cancel := a.WithTimeout(cmd.Context())
 			defer cancel()
 			tree, closeTree, err := from.Snapshot(ctx, cmd, to, ignore)
+			var diverged error
+			if side.Diverged(err) && to.Local() { // a file harms nothing, and may be all that is left
+				diverged, err = err, nil
+			}
+			tree, closeTree, err = side.Trusted(tree, closeTree, err)
 			unread, partial := errors.AsType[ops.Failures](err)
 			if err != nil && !partial {
 				return err
@@ -78,13 +88,14 @@ entries of ACLs, as in 'import'.` + side.Help,
 			if err := a.Print(render.Text{Text: n.String(), Value: n}); err != nil {
 				return err
 			}
-			return unread.OrNil()
+			return cmp.Or(diverged, unread.OrNil())
 		},
 	}
 	cmd.Flags().BoolVar(&opts.Overwrite, "overwrite", false, "change znodes that differ, or replace a file")
 	cmd.Flags().StringArrayVar(&omit, "ignore", nil, omitHelp)
 	addMapACL(cmd, &maps)
 	addMaxAdvance(cmd, &opts.MaxAdvance)
+	side.AddAt(cmd)
 	return cmd
 }
 
@@ -92,8 +103,11 @@ func (n copied) String() string {
 	return fmt.Sprintf("created %d, changed %d, unchanged %d", n.Created, n.Changed, n.Unchanged)
 }
 
-// checkWritable refuses a subtree of an ensemble that --read-only or its context protects.
+// checkWritable refuses a data directory, and a subtree of an ensemble that --read-only or its context protects.
 func checkWritable(cmd *cobra.Command, s side.Side) error {
+	if s.Disk != "" {
+		return cli.Misused(cmd, "a data directory is only read: 'cp disk:%s TO' copies from it", s.Disk)
+	}
 	if !s.Znode {
 		return nil
 	}

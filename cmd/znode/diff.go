@@ -7,6 +7,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/side"
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops/backup"
 )
 
@@ -37,10 +38,17 @@ was exported, is named, and the exit status is 77.` + side.Help,
 			ctx, cancel := a.WithTimeout(cmd.Context())
 			defer cancel()
 			sides := [2]side.Side{side.Parse(a, args[0]), side.Parse(a, args[1])}
+			if err := side.CheckAt(cmd, sides[:]...); err != nil {
+				return err
+			}
 			var trees [2]backup.Tree
+			var diverged error
 			for i, s := range sides {
 				tree, closeTree, err := s.Open(ctx, cmd, sides[1-i])
-				if err != nil {
+				if side.Diverged(err) {
+					a.Notice(err.Error())
+					diverged = err
+				} else if err != nil {
 					return err
 				}
 				defer closeTree()
@@ -58,13 +66,19 @@ was exported, is named, and the exit status is 77.` + side.Help,
 					}
 				}
 			}))
-			if err != nil || !found {
+			switch {
+			case err != nil:
 				return err
+			case found:
+				return cli.Exit(1)
+			case diverged != nil:
+				return &cli.Failure{Op: "diff", Err: errtext.New(cli.ErrInput, "the sides are equal, but one does not match its digest")}
 			}
-			return cli.Exit(1)
+			return nil
 		},
 	}
 	cmd.Flags().StringArrayVar(&ignore, "ignore", nil, ignoreHelp+", or .FIELD of JSON; repeatable")
+	side.AddAt(cmd)
 	return cmd
 }
 

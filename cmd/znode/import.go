@@ -57,7 +57,7 @@ Import adds it to the ACLs that keep it out, and removes it when all znodes exis
 it refuses a subtree whose ACLs would keep it from writing data or children.
 
 --map-acl replaces entries of ACLs, for example those without a password hash, which a server has
-hidden from the exporting client. OLD and NEW are SCHEME:ID; 'auth:' stands for the identity of --auth.`,
+hidden from the exporting client. OLD and NEW are SCHEME:ID; 'auth:' stands for the identity of --auth.` + side.DiskHelp,
 		Example: `  zooctl import app.yaml --dry-run
   zooctl export /app -o json | zooctl -z backup:2181 import - /copies/app`,
 		GroupID:           cli.GroupZnode,
@@ -78,7 +78,7 @@ hidden from the exporting client. OLD and NEW are SCHEME:ID; 'auth:' stands for 
 			if opts.MapACL, err = aclMap(cmd, maps); err != nil {
 				return err
 			}
-			tree, closeTree, err := side.OpenLocal(a, cmd, args[0], opts.Path)
+			tree, closeTree, err := openImported(a, cmd, args[0], opts.Path)
 			if err != nil {
 				return err
 			}
@@ -107,7 +107,22 @@ hidden from the exporting client. OLD and NEW are SCHEME:ID; 'auth:' stands for 
 	cmd.Flags().BoolVar(&opts.DryRun, "dry-run", false, "change nothing, and print what would change")
 	addMapACL(cmd, &maps)
 	addMaxAdvance(cmd, &opts.MaxAdvance)
+	side.AddAt(cmd)
 	return cmd
+}
+
+// openImported opens a file, a folder or a data directory.
+func openImported(a *cli.App, cmd *cobra.Command, name, root string) (backup.Tree, func(), error) {
+	source := side.Parse(a, name)
+	if err := side.CheckAt(cmd, source); err != nil {
+		return nil, nil, err
+	}
+	if source.Disk == "" {
+		return side.OpenLocal(a, cmd, name, root)
+	}
+	ctx, cancel := a.WithTimeout(cmd.Context())
+	defer cancel()
+	return side.Trusted(source.Snapshot(ctx, cmd, side.Side{App: a}, backup.Ignore{}))
 }
 
 // runImport carries a plan out and prints its result.

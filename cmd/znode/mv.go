@@ -41,7 +41,7 @@ ephemeral znodes, unreadable ones, or password hashes that the servers hide from
 			}
 			from, to := side.Parse(a, args[0]), side.Parse(a, args[1])
 			switch {
-			case !from.Znode:
+			case from.Local():
 				return cli.Misused(cmd, "%s is not a subtree of an ensemble: 'cp' copies files and folders", args[0])
 			case to.Znode && from.App == to.App && strings.HasPrefix(to.Path+"/", strings.TrimSuffix(from.Path, "/")+"/"):
 				return cli.Misused(cmd, "%s cannot move into itself", from.Path)

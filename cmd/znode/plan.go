@@ -32,14 +32,18 @@ func (w *applyFlags) add(cmd *cobra.Command) {
 	cmd.Flags().StringArrayVar(&w.ignore, "ignore", nil, ignoreHelp+"; repeatable")
 	addMapACL(cmd, &w.maps)
 	addMaxAdvance(cmd, &w.opts.MaxAdvance)
+	side.AddAt(cmd)
 }
 
 // parse reads the arguments.
 func (w *applyFlags) parse(a *cli.App, cmd *cobra.Command, args []string) error {
 	w.opts.Overwrite = true
 	w.source = parseSource(a, args)
-	if !w.source.Znode {
+	if w.source.Local() {
 		w.file = w.source.Path
+	}
+	if err := side.CheckAt(cmd, w.source); err != nil {
+		return err
 	}
 	if err := refuseEmpty(cmd, args); err != nil {
 		return err

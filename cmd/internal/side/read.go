@@ -10,11 +10,6 @@ import (
 	"github.com/zooctl/zooctl/ops/backup"
 )
 
-// AddAt gives cmd the flag --at, which applies to each of its sides that is a data directory.
-func AddAt(cmd *cobra.Command) {
-	cmd.Flags().String("at", "", "read a disk: side as it was at `ZXID|TIME`")
-}
-
 // Read returns the tree that the value of a flag names, and a function that closes it. A local file or
 // folder of that name wins over a subtree. The tree stays the same while it is open, and a folder without
 // a recorded path begins at "/". If some znodes cannot be read, the error is of the type ops.Failures,
@@ -24,8 +19,11 @@ func Read(ctx context.Context, a *cli.App, cmd *cobra.Command, arg string) (back
 	if _, err := os.Lstat(a.LocalPath(arg)); err == nil && arg != "/" {
 		s = Side{App: a, Path: arg}
 	}
-	if !s.Znode {
+	if s.Local() {
 		s.Path = a.LocalPath(s.Path)
 	}
-	return s.Snapshot(ctx, cmd, Side{App: a}, backup.Ignore{})
+	if err := CheckAt(cmd, s); err != nil {
+		return nil, nil, err
+	}
+	return Trusted(s.Snapshot(ctx, cmd, Side{App: a}, backup.Ignore{}))
 }

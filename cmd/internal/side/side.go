@@ -1,4 +1,5 @@
-// Package side reads the arguments that name a tree of znodes: a subtree, an exported file or a folder.
+// Package side reads the arguments that name a tree of znodes: a subtree, an exported file, a folder,
+// or a data directory of Apache ZooKeeper.
 package side
 
 import (
@@ -13,6 +14,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/localfile"
+	"github.com/zooctl/zooctl/internal/datadir"
 	"github.com/zooctl/zooctl/internal/lazyregexp"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
@@ -24,13 +26,15 @@ const Help = `
 
 A side is a znode with all below it, as /PATH or, in another ensemble, as CONTEXT:/PATH or
 HOST:PORT/PATH; an exported file, as @FILE; or a folder, by its name. An absolute name of a
-folder has an "@", too, and a "/" at its end.`
+folder has an "@", too, and a "/" at its end.` + DiskHelp
 
-// Side is an argument of diff, cp or mv: a subtree of an ensemble, or else a file or folder.
+// Side is an argument of diff, cp or mv: a subtree of an ensemble or of a data directory, or else a file
+// or folder.
 type Side struct {
 	App    *cli.App // of the ensemble, if it is a subtree
 	Znode  bool
 	Marked bool   // the argument begins with "@"
+	Disk   string // the data directory, if it is a subtree of one
 	Path   string // of the znode, or the name of the file or folder
 }
 
@@ -51,11 +55,17 @@ func Parse(a *cli.App, arg string) Side {
 		other.Line.Target = nil
 		return Side{App: &other, Znode: true, Path: m[2]}
 	}
+	if dir, path, ok := a.DiskSide(arg); ok {
+		return Side{App: a, Disk: dir, Path: path}
+	}
 	if name, path, ok := strings.Cut(arg, ":/"); ok && name != "" {
 		return Side{App: a.InContext(name), Znode: true, Path: "/" + path}
 	}
 	return Side{App: a, Path: arg}
 }
+
+// Local reports whether the side is an exported file or a folder.
+func (s Side) Local() bool { return !s.Znode && s.Disk == "" }
 
 func isFolder(name string) bool {
 	info, err := os.Stat(name)
@@ -63,8 +73,11 @@ func isFolder(name string) bool {
 }
 
 // Open returns the tree of a side and a function that closes it. A folder without a recorded path takes that
-// of the other side.
+// of the other side. With an error for which [Diverged] is true, the tree is valid.
 func (s Side) Open(ctx context.Context, cmd *cobra.Command, other Side) (backup.Tree, func(), error) {
+	if s.Disk != "" {
+		return s.openDisk(ctx, cmd)
+	}
 	if !s.Znode {
 		root := "/"
 		if other.Znode {
@@ -80,6 +93,9 @@ func (s Side) Open(ctx context.Context, cmd *cobra.Command, other Side) (backup.
 func OpenLocal(a *cli.App, cmd *cobra.Command, name, root string) (backup.Tree, func(), error) {
 	explain := func(err error) error { return treeFailure(cmd, name, err) }
 	maxValue := a.MaxValue(cmd.Context())
+	if isFolder(name) && datadir.IsDir(name) {
+		return nil, nil, forgotDisk(cmd, name, "data directory")
+	}
 	if isFolder(name) {
 		f, err := folder.Open(name)
 		if err != nil {
@@ -95,6 +111,10 @@ func OpenLocal(a *cli.App, cmd *cobra.Command, name, root string) (backup.Tree, 
 	file, err := importedFile(a, name)
 	if err != nil {
 		return nil, nil, &cli.Failure{Op: cli.CommandName(cmd), Err: err}
+	}
+	if kind := datadir.Sniff(file); kind != "" {
+		_ = file.Close() // it was only read
+		return nil, nil, forgotDisk(cmd, name, kind)
 	}
 	t, err := backup.OpenFileLimit(file, maxValue)
 	if err != nil {
@@ -159,12 +179,17 @@ func spool(r io.Reader, name string) (*os.File, error) {
 // that, and the other side may be in it.
 func (s Side) Snapshot(ctx context.Context, cmd *cobra.Command, other Side, ignore backup.Ignore) (backup.Tree, func(), error) {
 	tree, closeTree, err := s.Open(ctx, cmd, other)
-	if err != nil {
+	if err != nil && !Diverged(err) {
 		return nil, nil, err
+	}
+	if stored, ok := tree.(*datadir.Subtree); ok {
+		for _, path := range stored.Quotas {
+			s.App.Notice("the quota of " + path + " is not copied: 'quota set' gives it to the copy")
+		}
 	}
 	live, ok := tree.(*backup.Subtree)
 	if !ok {
-		return backup.Without(tree, ignore), closeTree, nil
+		return backup.Without(tree, ignore), closeTree, err
 	}
 	live.Omit, live.NoACL = ignore.Paths, ignore.ACL
 	if !cmd.Flags().Changed("watch") { // it would repeat them in each round

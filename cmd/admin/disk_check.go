@@ -1,0 +1,148 @@
+package admin
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/side"
+	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/datadir"
+)
+
+// diskReport is the result of disk check in JSON and YAML.
+type diskReport struct {
+	Sound        bool              `json:"sound"`
+	Starts       *bool             `json:"starts,omitempty"` // unknown for a single file
+	LosesData    *bool             `json:"loses_data,omitempty"`
+	Zxid         int64             `json:"zxid"`
+	Time         time.Time         `json:"time,omitzero"`
+	Snapshot     string            `json:"snapshot,omitempty"`
+	Znodes       int               `json:"znodes"`
+	Replayed     int               `json:"replayed"`
+	Digests      int               `json:"digests"`
+	Snapshots    int               `json:"snapshots"`
+	Logs         int               `json:"logs"`
+	Transactions int               `json:"transactions"`
+	Findings     []datadir.Finding `json:"findings"`
+	Spare        []string          `json:"spare"`
+	SpareBytes   int64             `json:"spare_bytes"`
+}
+
+func newDiskCheck(a *cli.App) *cobra.Command {
+	return &cobra.Command{
+		Use:   "check DIR",
+		Short: "Say whether a server would start, and what it would lose",
+		Long: `Check verifies the checksums of all snapshots and logs, looks for missing transactions, replays
+the logs as a starting server does, and compares the tree with the leader's digests and the epoch
+files with the last zxid. Each finding has a file, an offset, a remedy, and one of these severities:
+fatal, the server does not start; loss, it starts with a wrong or older tree; warning, it starts,
+but a file is damaged; info, a crash or normal operation leaves this.
+
+The exit status is 0 if nothing is worse than info, and 1 otherwise. With 0, check lists as spare
+the files that the three newest snapshots do not need. It repairs and deletes nothing.`,
+		Example: `  zooctl disk check /var/lib/zookeeper
+  zooctl disk check /data,/datalog -o json`,
+		Annotations: cli.Local(1, 65, 66, 75),
+		Args:        cli.Exactly(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			name, path, err := diskArguments(a, cmd, args[0])
+			if err != nil {
+				return err
+			}
+			if path != "/" {
+				return cli.Misused(cmd, "check reads all of %s: leave out :%s", name, path)
+			}
+			dir, err := side.OpenDir(a, cmd, name)
+			if err != nil {
+				return err
+			}
+			ctx, cancel := a.WithTimeout(cmd.Context())
+			defer cancel()
+			report, err := dir.Check(ctx)
+			if err != nil {
+				return side.DiskFailure(cmd, name, err)
+			}
+			if err := a.Print(diskReportView(a, report)); err != nil || report.Sound() {
+				return err
+			}
+			return cli.Exit(1)
+		},
+	}
+}
+
+func diskReportOf(r *datadir.Report) diskReport {
+	v := diskReport{
+		Sound: r.Sound(), Zxid: r.At.Zxid, Time: r.At.Time.UTC(), Snapshot: r.Snapshot, Znodes: r.Znodes, Replayed: r.Replayed,
+		Digests: r.Digests, Snapshots: r.Snapshots, Logs: r.Logs, Transactions: r.Transactions,
+		Findings: append([]datadir.Finding{}, r.Findings...), Spare: []string{},
+	}
+	if !r.OneFile {
+		v.Starts = new(!r.Has(datadir.Fatal))
+		v.LosesData = new(r.Has(datadir.Loss))
+	}
+	for _, f := range r.Spare {
+		v.Spare = append(v.Spare, f.Path)
+		v.SpareBytes += f.Size
+	}
+	return v
+}
+
+// diskReportView is a page for people. In a pipe, each row has a severity, "spare" or "verdict" first.
+func diskReportView(a *cli.App, r *datadir.Report) render.View {
+	value := diskReportOf(r)
+	if forPeople(a) {
+		return render.Text{Text: diskPage(a, r, value)}
+	}
+	rows := append([]datadir.Finding{}, r.Findings...)
+	for _, f := range r.Spare {
+		rows = append(rows, datadir.Finding{Severity: "spare", File: f.Path, Problem: fmt.Sprintf("%d bytes", f.Size), Remedy: "it can be deleted"})
+	}
+	rows = append(rows, datadir.Finding{Severity: "verdict", File: "-", Problem: diskVerdict(r), Remedy: "-"})
+	type row = datadir.Finding
+	return render.Listed[row]{Value: value, Table: render.Table[row]{Rows: render.Rows(rows), Columns: []render.Column[row]{
+		{Name: "severity", Cell: func(f row) any { return string(f.Severity) }},
+		{Name: "file", Cell: func(f row) any { return f.File }},
+		{Name: "offset", Cell: func(f row) any { return f.Offset }},
+		{Name: "problem", Cell: func(f row) any { return f.Problem }},
+		{Name: "remedy", Cell: func(f row) any { return f.Remedy }},
+	}}}
+}
+
+func diskPage(a *cli.App, r *datadir.Report, value diskReport) string {
+	lines := []string{sentence(a, diskVerdict(r))}
+	for _, f := range r.Findings {
+		lines = append(lines, "", render.Escape(fmt.Sprintf("%s: %s, offset %d", f.Severity, f.File, f.Offset)))
+		lines = append(lines, paragraph(a, "  ", f.Problem), paragraph(a, "  ", "remedy: "+f.Remedy))
+	}
+	if len(r.Spare) > 0 {
+		size := render.Size(value.SpareBytes).Text(true)
+		lines = append(lines, "", sentence(a, fmt.Sprintf("the three newest snapshots do not need these files (%s)", size)))
+	}
+	for _, f := range r.Spare {
+		lines = append(lines, "  "+render.Escape(f.Path))
+	}
+	return strings.Join(lines, "\n")
+}
+
+func diskVerdict(r *datadir.Report) string {
+	switch {
+	case r.OneFile && r.Sound():
+		return "the file is intact; whether a server starts depends on its whole directory"
+	case r.OneFile:
+		return "the file is damaged; whether a server starts depends on its whole directory"
+	case r.Has(datadir.Fatal):
+		return "Apache ZooKeeper would not start"
+	case r.Has(datadir.Loss):
+		return fmt.Sprintf("Apache ZooKeeper would start at %v, but with a wrong tree: it would lose data", r.At)
+	}
+	digests := "no digest to compare"
+	if r.Digests > 0 {
+		digests = counted(r.Digests, "matching digest")
+	}
+	return fmt.Sprintf("Apache ZooKeeper would start at %v with %s; read %s, and %s in %s, with %s", r.At, counted(r.Znodes, "znode"),
+		counted(r.Snapshots, "snapshot"), counted(r.Transactions, "transaction"), counted(r.Logs, "log"), digests)
+}

@@ -1,0 +1,163 @@
+package admin
+
+import (
+	"iter"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/datadir"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// loggedChange is a line of disk log in JSON and YAML.
+type loggedChange struct {
+	Time    time.Time `json:"time"`
+	Zxid    int64     `json:"zxid"`
+	Session string    `json:"session"`
+	Op      string    `json:"op"`
+	PartOf  string    `json:"part_of,omitempty"`
+	Path    string    `json:"path,omitempty"`
+	render.Payload
+	ACL       []string `json:"acl,omitempty"`
+	Version   *int32   `json:"version,omitempty"`
+	Ephemeral bool     `json:"ephemeral,omitempty"`
+	TTL       int64    `json:"ttl_ms,omitempty"`
+	Timeout   int32    `json:"timeout_ms,omitempty"`
+	Error     string   `json:"error,omitempty"`
+}
+
+func changesView(a *cli.App, changes iter.Seq2[*datadir.Change, error]) render.View {
+	if a.Output == "json" || a.Output == "yaml" {
+		return render.Stream[loggedChange]{Events: func(yield func(loggedChange, error) bool) {
+			for c, err := range changes {
+				var line loggedChange
+				if err == nil {
+					line = loggedChangeOf(c)
+				}
+				if !yield(line, err) {
+					return
+				}
+			}
+		}}
+	}
+	type change = *datadir.Change
+	// A relative time is of no use for --at, so people get the local one.
+	formatTime := func(ms int64) any { return time.UnixMilli(ms).UTC().Format("2006-01-02T15:04:05.000Z") }
+	if a.Terminal {
+		formatTime = func(ms int64) any { return time.UnixMilli(ms).Format("2006-01-02 15:04:05.000") }
+	}
+	when := remembered(formatTime)
+	session := remembered(func(id int64) any { return sessionID(id) })
+	op := remembered(func(op wire.Op) any { return op.String() })
+	details := remembered(changeDetails.text)
+	return render.Table[change]{Rows: changes, Columns: []render.Column[change]{
+		{Name: "time", Cell: func(c change) any { return when(c.Millis) }},
+		{Name: "zxid", Cell: func(c change) any { return render.Hex(c.Zxid) }},
+		{Name: "session", Cell: func(c change) any { return session(c.Session) }},
+		{Name: "op", Cell: func(c change) any { return op(c.Op) }},
+		{Name: "path", Cell: func(c change) any {
+			if c.Path == nil {
+				return "-"
+			}
+			return string(c.Path)
+		}},
+		{Name: "details", Cell: func(c change) any { return details(detailsOf(c)) }},
+		{Name: "acl", Wide: true, Cell: func(c change) any { return strings.Join(aclOf(c), ",") }},
+		{Name: "value", Wide: true, Cell: func(c change) any { return render.Preview(c.Data, previewColumns) }},
+	}}
+}
+
+const previewColumns = 60
+
+// remembered keeps the last result of format. Most cells of a log repeat the one above them.
+func remembered[K comparable](format func(K) any) func(K) any {
+	var last K
+	var cell any
+	return func(key K) any {
+		if cell == nil || key != last {
+			last, cell = key, format(key)
+		}
+		return cell
+	}
+}
+
+func loggedChangeOf(c *datadir.Change) loggedChange {
+	line := loggedChange{
+		Time: time.UnixMilli(c.Millis).UTC(), Zxid: c.Zxid, Session: sessionID(c.Session), Op: c.Op.String(),
+		Path: string(c.Path), ACL: aclOf(c), Ephemeral: c.Ephemeral, TTL: c.TTL, Timeout: c.Timeout,
+	}
+	if c.Data != nil {
+		line.Payload = render.Bytes(c.Data)
+	}
+	if c.Part != 0 {
+		line.PartOf = c.Part.String()
+	}
+	if c.Op == wire.OpSetData || c.Op == wire.OpSetACL {
+		line.Version = new(c.Version)
+	}
+	if c.Failure != wire.CodeOK {
+		line.Error = c.Failure.Error()
+	}
+	return line
+}
+
+func aclOf(c *datadir.Change) []string {
+	var entries []string
+	for _, e := range c.ACL() {
+		entries = append(entries, ops.FormatACL(e))
+	}
+	return entries
+}
+
+// changeDetails is what the column "details" says. Zeros are left out.
+type changeDetails struct {
+	bytes            int // -1 without data
+	version, timeout int32
+	ttl              int64
+	ephemeral        bool
+	part             wire.Op
+	failure          wire.Code
+}
+
+func detailsOf(c *datadir.Change) changeDetails {
+	d := changeDetails{bytes: -1, timeout: c.Timeout, ttl: c.TTL, ephemeral: c.Ephemeral, part: c.Part, failure: c.Failure}
+	if c.Data != nil {
+		d.bytes = len(c.Data)
+	}
+	if c.Op == wire.OpSetData || c.Op == wire.OpSetACL {
+		d.version = c.Version
+	}
+	return d
+}
+
+func (d changeDetails) text() any {
+	parts := make([]string, 0, 4)
+	if d.bytes >= 0 {
+		parts = append(parts, strconv.Itoa(d.bytes)+" B")
+	}
+	if d.version != 0 {
+		parts = append(parts, "version "+strconv.Itoa(int(d.version)))
+	}
+	if d.ephemeral {
+		parts = append(parts, "ephemeral")
+	}
+	if d.ttl != 0 {
+		parts = append(parts, "TTL "+(time.Duration(d.ttl)*time.Millisecond).String())
+	}
+	if d.timeout != 0 {
+		parts = append(parts, "timeout "+(time.Duration(d.timeout)*time.Millisecond).String())
+	}
+	switch {
+	case d.failure != wire.CodeOK:
+		parts = append(parts, "failed: "+d.failure.Error())
+	case d.part == wire.OpMulti:
+		parts = append(parts, "in a multi")
+	case d.part == wire.OpCloseSession:
+		parts = append(parts, "its session has ended")
+	}
+	return strings.Join(parts, ", ")
+}

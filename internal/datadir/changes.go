@@ -1,0 +1,159 @@
+package datadir
+
+import (
+	"context"
+	"errors"
+	"iter"
+	"maps"
+	"slices"
+
+	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// Change is what a transaction has done to one znode, or a transaction that changes none. Its bytes are valid
+// until the next Change.
+type Change struct {
+	Zxid, Session, Millis int64
+
+	Op   wire.Op // for a create, one of create, createContainer and createTTL
+	Part wire.Op // the transaction if it can have several changes: multi or closeSession
+	Path []byte
+
+	Data      []byte // nil is null, or no write of data
+	Version   int32  // after a write of data or ACL
+	Ephemeral bool
+	TTL       int64     // in milliseconds
+	Timeout   int32     // of a new session, in milliseconds
+	Failure   wire.Code // why the transaction has changed nothing
+
+	acl []byte
+}
+
+// ACL returns the ACL that the change sets, or none.
+func (c *Change) ACL() []wire.ACL { return decodeACL(c.acl) }
+
+// Filter selects changes. Zero fields select all.
+type Filter struct {
+	Path         string // with all below it
+	Session      int64
+	Since, Until Point // both included
+}
+
+// Changes yields what the logs have. It continues after a [*Damage], which it yields if that is within the
+// time of the filter. Any other error ends it.
+func (d *Dir) Changes(ctx context.Context, f Filter) iter.Seq2[*Change, error] {
+	return func(yield func(*Change, error) bool) {
+		switch {
+		case d.single() && len(d.logs) == 0:
+			yield(nil, errtext.New(ErrData, "it is a snapshot, which has no transactions: name the data directory or a log"))
+		case d.logsElsewhere():
+			yield(nil, errtext.New(ErrData, "it has no logs: %s", nameBothFolders))
+		default:
+			l := &lister{Filter: f, inPath: below(f.Path), yield: yield, owners: make(map[string]int64), owned: make(map[int64]map[string]bool)}
+			l.list(ctx, d)
+		}
+	}
+}
+
+type lister struct {
+	Filter
+
+	inPath func([]byte) bool
+	yield  func(*Change, error) bool
+	change Change
+
+	// The ephemeral znodes of servers before 3.6, which do not list them when a session ends.
+	owners map[string]int64
+	owned  map[int64]map[string]bool
+}
+
+func (l *lister) list(ctx context.Context, d *Dir) {
+	var prev int64
+	var damage []*Damage // since prev
+	report := func() bool {
+		return !slices.ContainsFunc(damage, func(bad *Damage) bool { return !l.yield(nil, bad) })
+	}
+	for t, err := range d.transactions(ctx, d.logsAround(ctx, l.Since)) {
+		if bad, ok := errors.AsType[*Damage](err); ok {
+			damage = append(damage, bad)
+			continue
+		}
+		if err != nil {
+			l.yield(nil, err)
+			return
+		}
+		if prev != 0 && t.zxid > prev && !slices.ContainsFunc(damage, (*Damage).MayHide) {
+			if bad := d.gapBefore(prev, t); bad != nil {
+				damage = append(damage, bad)
+			}
+		}
+		if !t.hasDigest {
+			l.followEphemerals(t)
+		}
+		if l.Since.IsZero() || !t.before(l.Since) {
+			if !report() || !l.Until.IsZero() && t.after(l.Until) || !l.show(t) {
+				return
+			}
+		}
+		if t.zxid == l.Until.Zxid {
+			return
+		}
+		prev = t.zxid
+		damage = damage[:0]
+	}
+	report()
+}
+
+// followEphemerals adds the deletions to the end of a session, as far as the logs have the creates.
+func (l *lister) followEphemerals(t *txn) {
+	if t.op == wire.OpCloseSession && len(t.steps) == 0 {
+		for _, path := range slices.Sorted(maps.Keys(l.owned[t.session])) {
+			t.steps = append(t.steps, step{op: wire.OpDelete, path: []byte(path)})
+		}
+	}
+	for _, s := range t.steps {
+		switch {
+		case s.ephemeral && l.inPath(s.path):
+			if l.owned[t.session] == nil {
+				l.owned[t.session] = make(map[string]bool)
+			}
+			l.owned[t.session][string(s.path)] = true
+			l.owners[string(s.path)] = t.session
+		case s.op == wire.OpDelete:
+			delete(l.owned[l.owners[string(s.path)]], string(s.path))
+			delete(l.owners, string(s.path))
+		}
+	}
+	if t.op == wire.OpCloseSession {
+		delete(l.owned, t.session)
+	}
+}
+
+// show yields the changes of a transaction, and reports whether yield wants more.
+func (l *lister) show(t *txn) bool {
+	if l.Session != 0 && t.session != l.Session {
+		return true
+	}
+	c := &l.change
+	*c = Change{Zxid: t.zxid, Session: t.session, Millis: t.millis, Op: t.op, Timeout: t.timeout, Failure: t.failure}
+	alone := len(t.steps) == 0 || t.op == wire.OpCloseSession
+	if alone && l.inPath(nil) && !l.yield(c, nil) {
+		return false
+	}
+	if t.op == wire.OpMulti || t.op == wire.OpCloseSession {
+		c.Part = t.op
+	}
+	for i := range t.steps {
+		s := &t.steps[i]
+		if !l.inPath(s.path) {
+			continue
+		}
+		c.Op, c.Path, c.Data, c.acl = s.op, s.path, s.data, s.acl
+		c.Version, c.Ephemeral, c.TTL = s.version, s.ephemeral, s.ttl
+		if !l.yield(c, nil) {
+			return false
+		}
+	}
+	return true
+}

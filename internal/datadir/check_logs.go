@@ -1,0 +1,139 @@
+package datadir
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+)
+
+// maxFindingsPerLog keeps the report short if a disk has spoilt a log in many places.
+const maxFindingsPerLog = 3
+
+// logCheck reads all logs, and replays those records that a starting server would.
+type logCheck struct {
+	*checker
+
+	prev    int64          // the last zxid that was read
+	doubt   *Damage        // since prev
+	damaged map[string]int // the number of damaged places, by file
+
+	hidden *Damage // where the server stops reading the current log
+	lost   int     // the intact records after it that the snapshot lacks
+	kept   int64   // the last zxid before it
+}
+
+func (c *checker) checkLogs(ctx context.Context) error {
+	l := &logCheck{checker: c, damaged: make(map[string]int)}
+	for t, err := range c.transactions(ctx, c.logs) {
+		bad, damaged := errors.AsType[*Damage](err)
+		switch {
+		case damaged:
+			l.damage(bad)
+		case err != nil:
+			return err
+		default:
+			l.record(t)
+		}
+	}
+	l.reportHidden()
+	return nil
+}
+
+func (l *logCheck) record(t *txn) {
+	l.Transactions++
+	if l.hidden != nil && l.hidden.File != t.file {
+		l.reportHidden()
+	}
+	if l.prev != 0 && t.zxid <= l.prev {
+		l.damage(&Damage{File: t.file, Offset: t.offset, Text: fmt.Sprintf("transaction %#x comes after %#x", t.zxid, l.prev), harm: gap})
+	} else {
+		l.checkGap(t)
+	}
+	l.prev = t.zxid
+	l.doubt = nil
+	switch {
+	case l.hidden == nil:
+		l.replay.take(t)
+	case t.zxid > l.replay.base.Zxid:
+		l.lost++
+	}
+}
+
+func (l *logCheck) checkGap(t *txn) {
+	base := l.replay.base
+	if l.doubt != nil && l.doubt.harm != cut || l.prev == 0 && base.Path == "" { // it is reported, or nothing comes before
+		return
+	}
+	if t.zxid > base.Zxid {
+		if bad := l.gapBefore(max(l.prev, base.Zxid), t); bad != nil {
+			l.addDamage(Loss, bad, "; the server starts without them, so changes are undone and deleted znodes come back",
+				"restore the missing log; or "+resync)
+			return
+		}
+	}
+	if l.prev == 0 {
+		return
+	}
+	if bad := l.gapBefore(l.prev, t); bad != nil {
+		l.addDamage(Info, bad, "; a later snapshot has their changes, as after a copy from the leader", "none, but --at cannot reach them")
+	}
+}
+
+func (l *logCheck) damage(bad *Damage) {
+	l.doubt = firstDoubt(l.doubt, bad)
+	if l.hidden != nil && l.hidden.File != bad.File {
+		l.reportHidden()
+	}
+	l.damaged[bad.File]++
+	if l.hidden != nil || l.damaged[bad.File] > maxFindingsPerLog {
+		return
+	}
+	base := l.replay.base
+	opened := l.logsAfter(base.Zxid)
+	i := slices.IndexFunc(opened, func(f File) bool { return f.Path == bad.File })
+	replaced := i < 0 || i+1 < len(opened) && opened[i+1].Zxid <= base.Zxid+1 // the snapshot has all of this log
+	switch {
+	case bad.harm == torn:
+		l.addDamage(Info, bad, "; a crash leaves this, before any client has the answer", "none")
+	case bad.harm == gap:
+		l.addDamage(Warning, bad, "", "'zooctl diff' with another server's directory shows whether the tree is right")
+	case i < 0:
+		l.addDamage(Warning, bad, "; only older snapshots need this log", "none for the server, but --at cannot pass this place")
+	case bad.harm == cut:
+		l.addDamage(Warning, bad, "; the server starts without whatever followed", "if the file is a copy, copy it again")
+	case bad.harm == hiding:
+		l.hidden = bad
+		l.kept = l.replay.at.Zxid
+	case bad.harm == overlong:
+		l.addDamage(Fatal, bad, "", "start with a -Djute.maxbuffer of at least that length, if the server has none; nothing is lost")
+	case replaced:
+		l.addDamage(Fatal, bad, "", "move the file away; nothing is lost, since "+base.Path+" has its changes")
+	case bad.endsLogs():
+		l.addDamage(Fatal, bad, "", "move the file away; it has no transaction")
+	default:
+		l.addDamage(Fatal, bad, "", fmt.Sprintf("%s; otherwise, in a copy, %s and remove the later logs, which loses all after %#x",
+			resync, cutAt(bad.Offset), max(l.prev, base.Zxid)))
+	}
+}
+
+func cutAt(offset int64) string {
+	if offset == 0 {
+		return "remove the file"
+	}
+	return fmt.Sprintf("cut the file with 'truncate -s %d'", offset)
+}
+
+// reportHidden reports the place where the server stops reading a log, now that the rest is counted.
+func (l *logCheck) reportHidden() {
+	switch {
+	case l.hidden == nil:
+	case l.lost == 0:
+		l.addDamage(Warning, l.hidden, "; the snapshot has their changes", "none for the server, but --at cannot pass this place")
+	default:
+		effect := fmt.Sprintf("; the server silently skips it and the %d transactions up to %#x", l.lost, l.prev)
+		l.addDamage(Loss, l.hidden, effect, fmt.Sprintf("%s; otherwise --at %#x reads the tree before the damage", resync, l.kept))
+	}
+	l.hidden = nil
+	l.lost = 0
+}

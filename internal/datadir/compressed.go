@@ -1,0 +1,95 @@
+package datadir
+
+import (
+	"bufio"
+	"bytes"
+	"compress/gzip"
+	"encoding/binary"
+	"errors"
+	"io"
+
+	"github.com/klauspost/compress/s2"
+)
+
+const (
+	readBytes         = 256 << 10
+	snappyHeaderBytes = 16
+	maxSnappyBlock    = 4 << 20 // servers write 32 KiB
+)
+
+var errSnappy = errors.New("a block of snappy is damaged")
+
+// decompress returns the content of a plain, gz or snappy file.
+func decompress(file io.Reader) (content io.Reader, compressed bool) {
+	in := bufio.NewReader(file)
+	start, _ := in.Peek(snappyHeaderBytes) // the next read reports an error
+	switch {
+	case bytes.HasPrefix(start, []byte("\x1f\x8b")):
+		unzipped, err := gzip.NewReader(in)
+		if err == nil {
+			return unzipped, true
+		}
+	case bytes.HasPrefix(start, []byte("\x82SNAPPY\x00")):
+		_, _ = in.Discard(len(start)) // they are buffered
+		return &snappyReader{in: in}, true
+	}
+	return in, false
+}
+
+// snappyReader reads the framing of Java's snappy library, which is not the standard one: each raw block
+// follows its length.
+type snappyReader struct {
+	in                  io.Reader
+	packed, block, rest []byte
+}
+
+func (r *snappyReader) Read(p []byte) (int, error) {
+	for len(r.rest) == 0 {
+		if err := r.nextBlock(); err != nil {
+			return 0, err
+		}
+	}
+	n := copy(p, r.rest)
+	r.rest = r.rest[n:]
+	return n, nil
+}
+
+func (r *snappyReader) nextBlock() error {
+	var length uint32
+	if err := binary.Read(r.in, binary.BigEndian, &length); err != nil {
+		return err
+	}
+	if length > maxSnappyBlock {
+		return errSnappy
+	}
+	r.packed = resized(r.packed, int(length))
+	if _, err := io.ReadFull(r.in, r.packed); err != nil {
+		return unexpected(err)
+	}
+	size, err := s2.DecodedLen(r.packed)
+	if err != nil || size > maxSnappyBlock {
+		return errSnappy
+	}
+	r.block, err = s2.Decode(resized(r.block, size), r.packed)
+	if err != nil {
+		return errSnappy
+	}
+	r.rest = r.block
+	return nil
+}
+
+// resized returns n bytes with any content, in the memory of b if that is enough.
+func resized(b []byte, n int) []byte {
+	if cap(b) < n {
+		return make([]byte, n)
+	}
+	return b[:n]
+}
+
+// unexpected is for a read in the middle of a record.
+func unexpected(err error) error {
+	if errors.Is(err, io.EOF) {
+		return io.ErrUnexpectedEOF
+	}
+	return err
+}

@@ -1,0 +1,50 @@
+package datadir
+
+import (
+	"cmp"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/localcluster/server/zoocfg"
+	"github.com/zooctl/zooctl/ops/plaintext"
+)
+
+const maxConfigBytes = 1 << 20
+
+// openConfig opens the folders that a zoo.cfg names.
+func openConfig(name string) (*Dir, error) {
+	text, err := plaintext.ReadFile(name, maxConfigBytes)
+	if _, unreadable := errors.AsType[*fs.PathError](err); unreadable {
+		return nil, err
+	}
+	properties, _ := zoocfg.Properties(string(text)) // a foreign file has no dataDir
+	values := make(map[string]string)
+	for _, p := range properties {
+		values[p.Key] = strings.TrimSpace(p.Value)
+	}
+	dataDir := values["dataDir"]
+	if dataDir == "" {
+		return nil, errtext.New(ErrData, "it is no snapshot or log of Apache ZooKeeper, and no zoo.cfg with a dataDir")
+	}
+	logDir := cmp.Or(values["dataLogDir"], dataDir)
+	return openPair(beside(name, dataDir), beside(name, logDir))
+}
+
+// beside finds a relative folder of a zoo.cfg. It starts at the server's working directory, which is
+// unknown: usually that of the file, or the one above conf.
+func beside(config, folder string) string {
+	if filepath.IsAbs(folder) {
+		return folder
+	}
+	for _, up := range []string{".", ".."} {
+		path := filepath.Join(filepath.Dir(config), up, folder)
+		if _, err := os.Stat(path); err == nil {
+			return path
+		}
+	}
+	return folder
+}

@@ -1,0 +1,57 @@
+package datadir
+
+import (
+	"fmt"
+	"slices"
+)
+
+// harm classifies damage by what a server does when it meets it.
+type harm int
+
+const (
+	torn     harm = iota // a write was interrupted, or is under way; no intact record follows
+	cut                  // the file ends too early; the server takes that for the end
+	hiding               // the server silently skips the rest of the log
+	corrupt              // the server does not start from this log, and skips this snapshot
+	overlong             // an intact record exceeds the default jute.maxbuffer
+	gap                  // transactions are missing; the server does not notice
+)
+
+// Damage is a place where a file is not as a server writes it. It is an [ErrData].
+type Damage struct {
+	File   string
+	Offset int64 // in a compressed file, of the content
+	Text   string
+
+	harm  harm
+	last  bool // the file is the newest log
+	atEOF bool // the file ends within its header or a record
+}
+
+func (d *Damage) Error() string { return fmt.Sprintf("%s, offset %d: %s", d.File, d.Offset, d.Text) }
+func (d *Damage) Unwrap() error { return ErrData }
+
+// MayHide reports whether transactions may be missing at this place.
+func (d *Damage) MayHide() bool { return d.harm != torn && d.harm != overlong }
+
+func epochOf(zxid int64) int64 { return zxid >> 32 }
+
+func counterOf(zxid int64) int64 { return zxid & (1<<32 - 1) }
+
+// gapBefore returns the damage if transactions are missing between the zxid prev and t, or else nil. The
+// logs do not say where an epoch ends, but the name of a file may show that it went on.
+func (d *Dir) gapBefore(prev int64, t *txn) *Damage {
+	if t.zxid == prev+1 {
+		return nil
+	}
+	between := func(f File) bool { return prev < f.Zxid && f.Zxid < t.zxid && counterOf(f.Zxid) != 0 }
+	newEpoch := epochOf(t.zxid) > epochOf(prev) && counterOf(t.zxid) == 1
+	if newEpoch && !slices.ContainsFunc(d.snapshots, between) && !slices.ContainsFunc(d.logs, between) {
+		return nil
+	}
+	text := fmt.Sprintf("the transactions between %#x and %#x are missing", prev, t.zxid)
+	return &Damage{File: t.file, Offset: t.offset, Text: text, harm: gap}
+}
+
+// endsLogs reports whether the newest log just ends here. A crash or a full disk can leave it so.
+func (d *Damage) endsLogs() bool { return d.last && d.atEOF }

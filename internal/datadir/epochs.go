@@ -1,0 +1,76 @@
+package datadir
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+)
+
+// The files in which a member of an ensemble keeps its epochs.
+const (
+	currentEpoch  = "currentEpoch"
+	acceptedEpoch = "acceptedEpoch"
+)
+
+var errNoNumber = errors.New("the file has no number")
+
+func (d *Dir) readEpoch(name string) (int64, error) {
+	path := filepath.Join(d.dataDir, name)
+	if info, err := os.Stat(path); d.single() || err == nil && !info.Mode().IsRegular() {
+		return 0, fs.ErrNotExist
+	}
+	f, err := os.Open(path)
+	if err != nil {
+		return 0, err
+	}
+	defer f.Close()
+	text, err := io.ReadAll(io.LimitReader(f, 64))
+	if err != nil {
+		return 0, err
+	}
+	line, _, _ := strings.Cut(string(text), "\n")
+	epoch, err := strconv.ParseInt(strings.TrimSuffix(line, "\r"), 10, 64)
+	if err != nil {
+		return 0, errNoNumber
+	}
+	return epoch, nil
+}
+
+// checkEpochs applies the rules by which a member refuses to start. It takes the epoch of its last zxid for a
+// missing file.
+func (c *checker) checkEpochs(lastZxid int64) error {
+	logged := epochOf(lastZxid)
+	least := logged
+	reason := "that of the last zxid"
+	for _, name := range []string{currentEpoch, acceptedEpoch} {
+		epoch, err := c.readEpoch(name)
+		if errors.Is(err, fs.ErrNotExist) {
+			epoch, err = logged, nil
+		}
+		if name == currentEpoch && err == nil && epoch < least {
+			if next, err := c.readEpoch(currentEpoch + ".tmp"); err == nil { // the server was about to rename it
+				epoch = next
+			}
+		}
+		f := Finding{Severity: Fatal, File: filepath.Join(c.dataDir, name), Remedy: fmt.Sprintf("write %d into the file; nothing is lost", least)}
+		switch {
+		case errors.Is(err, errNoNumber):
+			f.Problem = err.Error()
+			c.add(f)
+		case err != nil:
+			return err
+		case epoch < least:
+			f.Problem = fmt.Sprintf("the epoch %d is below %s, %d", epoch, reason, least)
+			c.add(f)
+		case name == currentEpoch:
+			least = epoch
+			reason = currentEpoch
+		}
+	}
+	return nil
+}

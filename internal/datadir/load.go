@@ -1,0 +1,173 @@
+package datadir
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/ops"
+)
+
+// Load returns the subtree at root as it was at a point, or with the zero Point at the end of the logs. If
+// there is no such znode, the error is [ops.ErrNoNode]. If transactions are missing, it is an [*Incomplete].
+func (d *Dir) Load(ctx context.Context, root string, at Point) (*Subtree, error) {
+	if err := d.loadable(); err != nil {
+		return nil, err
+	}
+	l := &loader{Dir: d, target: at.Zxid, keeps: below(root)}
+	if !at.Time.IsZero() {
+		var err error
+		if l.target, err = d.zxidAt(ctx, at); err != nil {
+			return nil, err
+		}
+		if l.target == 0 {
+			l.note("the logs have no transaction after %v", at)
+		}
+	}
+	r, err := l.load(ctx)
+	if err != nil {
+		return nil, err
+	}
+	s := newSubtree(r, root)
+	s.Notes = l.notes
+	if s.top == nil && s.Wrong == nil {
+		return nil, errtext.New(ops.ErrNoNode, "there is no znode %s at %v", root, r.at)
+	}
+	if s.top == nil {
+		return nil, s.Wrong
+	}
+	return s, nil
+}
+
+func (d *Dir) loadable() error {
+	switch {
+	case d.logsElsewhere():
+		newest := d.snapshots[len(d.snapshots)-1]
+		return errtext.New(ErrData, "it has no logs, so later changes are unknown: %s; or read %s alone", nameBothFolders, newest.Path)
+	case d.single() && len(d.logs) > 0:
+		return errtext.New(ErrData, "it is a log, and a tree needs a snapshot, too: name the data directory")
+	}
+	return nil
+}
+
+// loader chooses the snapshot to start from.
+type loader struct {
+	*Dir
+
+	target int64 // 0 is the end
+	keeps  func([]byte) bool
+	notes  []string
+}
+
+func (l *loader) note(format string, args ...any) {
+	l.notes = append(l.notes, fmt.Sprintf(format, args...))
+}
+
+func (l *loader) load(ctx context.Context) (*replay, error) {
+	base, err := l.newest(ctx, l.snapshots)
+	if err != nil {
+		return nil, err
+	}
+	if l.single() && base.end > base.Zxid {
+		l.note("clients were writing during the snapshot: it has only some of the changes from %#x to %#x", base.Zxid+1, base.end)
+	}
+	if l.target == 0 || base.endKnown || l.single() {
+		return l.replayFrom(ctx, base)
+	}
+	// An old server's snapshot does not say when it was finished, but that was before the next one began.
+	older, err := l.newest(ctx, l.snapshots[:slices.Index(l.snapshots, base.File)])
+	if err == nil {
+		if r, err := l.replayFrom(ctx, older); err == nil && r.wrong == nil {
+			return r, nil
+		}
+	}
+	if base.Zxid != 0 {
+		l.note("%s does not say when it was finished: znodes that were deleted soon after %#x may be missing", base.Path, l.target)
+	}
+	return l.replayFrom(ctx, base)
+}
+
+// newest returns the last of some snapshots that is intact and has no change after the target.
+func (l *loader) newest(ctx context.Context, files []File) (snapshot, error) {
+	var damaged []error
+	var tooNew int64
+	for _, f := range slices.Backward(files) {
+		if l.target != 0 && f.Zxid > l.target {
+			tooNew = f.Zxid
+			continue
+		}
+		s, err := readSnapshot(ctx, f, nil)
+		switch {
+		case errors.Is(err, ErrData):
+			damaged = append(damaged, err)
+		case err != nil:
+			return s, err
+		case l.target != 0 && s.end > l.target:
+			tooNew = s.end
+		default:
+			l.skipped(damaged)
+			if s.Zxid < 0 { // the file was renamed
+				s.Zxid = s.end
+			}
+			return s, nil
+		}
+	}
+	switch {
+	case l.fromTheStart():
+		l.skipped(damaged)
+		return snapshot{endKnown: true}, nil
+	case len(damaged) > 0:
+		return snapshot{}, damaged[0]
+	case tooNew != 0:
+		return snapshot{}, errtext.New(ErrData, "%#x is before the oldest snapshot, which has changes up to %#x", l.target, tooNew)
+	}
+	return snapshot{}, errtext.New(ErrData, "it has logs, but no snapshot: %s", nameBothFolders)
+}
+
+func (l *loader) skipped(damaged []error) {
+	for _, err := range damaged {
+		l.note("%v; the logs replace it", err)
+	}
+}
+
+// fromTheStart reports whether the logs begin with a server's first transaction. 3.4 needs no snapshot then.
+func (d *Dir) fromTheStart() bool {
+	return len(d.logs) > 0 && epochOf(d.logs[0].Zxid) <= 1 && counterOf(d.logs[0].Zxid) == 1
+}
+
+func (l *loader) replayFrom(ctx context.Context, base snapshot) (*replay, error) {
+	r, err := startReplay(ctx, base, l.keeps)
+	if err != nil {
+		return nil, err
+	}
+	passed, err := r.run(ctx, l.Dir, l.target)
+	if err == nil && l.target == 0 {
+		err = l.reaches(r.at.Zxid)
+	}
+	if err != nil {
+		return nil, err
+	}
+	for _, bad := range passed {
+		l.note("%v", bad)
+	}
+	return r, nil
+}
+
+// reaches returns an error if the name of a damaged file shows that the logs end too early.
+func (d *Dir) reaches(end int64) error {
+	for _, f := range slices.Backward(d.snapshots) {
+		if f.Zxid > end && counterOf(f.Zxid) != 0 {
+			text := fmt.Sprintf("the snapshot is damaged, and the logs end before it, at %#x", end)
+			return incomplete(&Damage{File: f.Path, Text: text, harm: gap}, end)
+		}
+	}
+	for _, f := range d.logs {
+		if f.Zxid > end+1 && counterOf(f.Zxid) != 1 {
+			text := fmt.Sprintf("the transactions between %#x and %#x are missing", end, f.Zxid)
+			return incomplete(&Damage{File: f.Path, Text: text, harm: gap}, end)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,256 @@
+package datadir
+
+import (
+	"bufio"
+	"bytes"
+	"context"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"hash/adler32"
+	"io"
+	"iter"
+	"math"
+	"os"
+
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// A record is the Adler-32 of its body in 8 bytes, the length of the body, the body, and endMark. Zeros
+// follow the last one.
+const (
+	recordHeadBytes = 12
+	endMark         = 0x42
+
+	apacheMaxRecord = 2 * wire.DefaultMaxFrame // what a server reads with the default jute.maxbuffer
+	maxRecord       = 256 << 20
+)
+
+// transactions yields the records of logs. It continues after a [*Damage], with the next intact record. Any
+// other error ends it.
+func (d *Dir) transactions(ctx context.Context, logs []File) iter.Seq2[*txn, error] {
+	return func(yield func(*txn, error) bool) {
+		r := &logReader{in: bufio.NewReaderSize(nil, readBytes)}
+		for i, f := range logs {
+			r.last = f == d.logs[len(d.logs)-1]
+			r.successor = 0
+			if i+1 < len(logs) {
+				r.successor = logs[i+1].Zxid
+			}
+			more, err := r.readFile(ctx, f, yield)
+			if err != nil {
+				yield(nil, err)
+			}
+			if err != nil || !more {
+				return
+			}
+		}
+	}
+}
+
+type logReader struct {
+	file      *os.File
+	in        *bufio.Reader
+	offset    int64 // of the next record
+	last      bool  // the file is the newest log
+	successor int64 // the first zxid of the next log, or 0
+	body      []byte
+	txn       txn
+}
+
+// readFile yields the records of one log, and reports whether yield wants more.
+func (r *logReader) readFile(ctx context.Context, f File, yield func(*txn, error) bool) (more bool, err error) {
+	r.file, err = os.Open(f.Path)
+	if err != nil {
+		return false, err
+	}
+	defer r.file.Close()
+	r.txn.file = f.Path
+	r.txn.zxid = f.Zxid - 1
+	r.seek(0)
+	bad, err := r.readHeader()
+	if err != nil || bad != nil && !yield(nil, bad) {
+		return false, err
+	}
+	for n := 0; r.offset >= 0; n++ {
+		if n%1024 == 0 && ctx.Err() != nil {
+			return false, context.Cause(ctx)
+		}
+		intact, bad, err := r.next(ctx)
+		if err != nil || bad != nil && !yield(nil, bad) || intact && !yield(&r.txn, nil) {
+			return false, err
+		}
+	}
+	return true, nil
+}
+
+func (r *logReader) seek(offset int64) {
+	r.offset = offset
+	r.in.Reset(r.from(max(offset, 0)))
+}
+
+func (r *logReader) from(offset int64) io.Reader {
+	return io.NewSectionReader(r.file, offset, math.MaxInt64-offset)
+}
+
+func (r *logReader) damage(h harm, format string, args ...any) *Damage {
+	return &Damage{File: r.txn.file, Offset: r.offset, Text: fmt.Sprintf(format, args...), harm: h, last: r.last, atEOF: h == cut}
+}
+
+func (r *logReader) readHeader() (bad *Damage, err error) {
+	header, err := r.in.Peek(headerBytes)
+	switch {
+	case err != nil && !errors.Is(err, io.EOF):
+		return nil, err
+	case len(header) == 0 && r.last:
+		bad = r.damage(torn, "the log is empty")
+	case len(header) == 0:
+		bad = r.damage(corrupt, "the log is empty")
+	case len(header) < headerBytes:
+		bad = r.damage(corrupt, "the log ends within its header")
+		bad.atEOF = true
+	case string(header[:len(logMagic)]) != logMagic:
+		bad = r.damage(corrupt, "the file does not begin with the header of a log")
+	}
+	r.seek(headerBytes)
+	return bad, nil
+}
+
+// next reads a record into r.txn. After damage it moves to the next intact record. At the end of the file,
+// r.offset is negative.
+func (r *logReader) next(ctx context.Context) (intact bool, bad *Damage, err error) {
+	start, prev := r.offset, r.txn.zxid
+	intact, bad, err = r.readRecord()
+	if intact || err != nil {
+		return intact, bad, err
+	}
+	resume := int64(-1)
+	if bad != nil || prev+1 != r.successor { // otherwise the zeros can hide nothing
+		resume, err = r.search(ctx, start+1, prev)
+		if err != nil {
+			return false, nil, err
+		}
+	}
+	if resume >= 0 || bad != nil { // a running server may have completed the record meanwhile
+		r.seek(start)
+		intact, bad, err = r.readRecord()
+		if intact || err != nil {
+			return intact, bad, err
+		}
+	}
+	if resume >= 0 && (bad == nil || bad.harm < hiding) {
+		bad = r.damage(hiding, "a record is unreadable, and intact ones follow it")
+	}
+	r.txn.zxid = prev
+	r.seek(resume)
+	return false, bad, nil
+}
+
+// readRecord reads the record at r.offset, and moves on if it is intact. At the end of the records it
+// returns only zero values.
+func (r *logReader) readRecord() (intact bool, bad *Damage, err error) {
+	head, err := r.in.Peek(recordHeadBytes)
+	if err != nil {
+		return r.endOfFile(err, len(bytes.Trim(head, "\x00")) > 0)
+	}
+	sum, length := parseHead(head)
+	switch {
+	case length == 0 && sum == 0:
+		return false, nil, nil
+	case length == 0:
+		return false, r.damage(torn, "the last record is incomplete"), nil
+	case length < 0 || length > apacheMaxRecord && !r.verify(r.offset, sum, length):
+		return false, r.damage(corrupt, "a record has the impossible length %d", length), nil
+	}
+	r.body = resized(r.body, recordHeadBytes+length+1)
+	if _, err := io.ReadFull(r.in, r.body); err != nil {
+		return r.endOfFile(err, true)
+	}
+	body := r.body[recordHeadBytes : recordHeadBytes+length]
+	switch {
+	case r.body[len(r.body)-1] != endMark:
+		return false, r.damage(torn, "the last record is incomplete"), nil
+	case uint64(adler32.Checksum(body)) != sum:
+		return false, r.damage(corrupt, "a record has a wrong checksum"), nil
+	}
+	if err := r.txn.decode(body); err != nil {
+		return false, r.damage(corrupt, "a record is no transaction: %v", err), nil
+	}
+	if length > apacheMaxRecord {
+		bad = r.damage(overlong, "a record has %d bytes, more than the default jute.maxbuffer allows", length)
+	}
+	r.txn.offset = r.offset
+	r.offset += int64(len(r.body))
+	return true, bad, nil
+}
+
+func (r *logReader) endOfFile(err error, inRecord bool) (bool, *Damage, error) {
+	switch {
+	case !errors.Is(unexpected(err), io.ErrUnexpectedEOF):
+		return false, nil, err
+	case inRecord:
+		return false, r.damage(cut, "the log ends within a record"), nil
+	}
+	return false, nil, nil
+}
+
+func parseHead(head []byte) (sum uint64, length int) {
+	return binary.BigEndian.Uint64(head), int(int32(binary.BigEndian.Uint32(head[8:])))
+}
+
+// verify reports whether there is an intact record at offset. It needs no memory for the record.
+func (r *logReader) verify(offset int64, sum uint64, length int) bool {
+	var mark [1]byte
+	body := offset + recordHeadBytes
+	_, _ = r.file.ReadAt(mark[:], body+int64(length)) // past the end there is no mark
+	if mark[0] != endMark || length > maxRecord {
+		return false
+	}
+	h := adler32.New()
+	_, err := io.CopyN(h, r.from(body), int64(length))
+	return err == nil && uint64(h.Sum32()) == sum
+}
+
+// maxGuesses limits the work of a search in values that look like records.
+const maxGuesses = 100
+
+// search returns the offset of the first intact record from offset on with a zxid above prev, or -1.
+func (r *logReader) search(ctx context.Context, offset, prev int64) (int64, error) {
+	const window = recordHeadBytes + txnHeaderBytes
+	r.in.Reset(r.from(offset))
+	for guesses := 0; ctx.Err() == nil; {
+		chunk, err := r.in.Peek(readBytes)
+		starts := len(chunk) - window + 1
+		if bytes.Count(chunk, []byte{0}) < len(chunk) {
+			for i := 0; i < starts && guesses < maxGuesses; i++ {
+				if !looksLikeRecord(chunk[i:], prev) {
+					continue
+				}
+				sum, length := parseHead(chunk[i:])
+				if r.verify(offset+int64(i), sum, length) {
+					return offset + int64(i), nil
+				}
+				guesses++
+			}
+		}
+		if errors.Is(err, io.EOF) {
+			return -1, nil
+		}
+		if err != nil {
+			return -1, err
+		}
+		_, _ = r.in.Discard(starts) // they are buffered
+		offset += int64(starts)
+	}
+	return -1, context.Cause(ctx)
+}
+
+func looksLikeRecord(b []byte, prev int64) bool {
+	sum, length := parseHead(b)
+	if sum == 0 || sum > math.MaxUint32 || length < txnHeaderBytes || length > maxRecord {
+		return false
+	}
+	zxid := int64(binary.BigEndian.Uint64(b[recordHeadBytes+12:]))
+	op := wire.Op(binary.BigEndian.Uint32(b[recordHeadBytes+28:]))
+	return zxid > prev && op >= wire.OpCloseSession && op <= wire.OpCreateTTL && op != 0
+}

@@ -1,0 +1,96 @@
+package datadir
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/zooctl/zooctl/internal/errtext"
+)
+
+// Point is a place in a server's history: a zxid or a time. The zero Point is none.
+type Point struct {
+	Zxid int64
+	Time time.Time
+}
+
+// IsZero reports whether p is none.
+func (p Point) IsZero() bool { return p.Zxid == 0 && p.Time.IsZero() }
+
+// String returns what p has of zxid and time.
+func (p Point) String() string {
+	switch {
+	case p.Time.IsZero():
+		return fmt.Sprintf("%#x", p.Zxid)
+	case p.Zxid == 0:
+		return p.Time.Local().Format(timeLayout)
+	}
+	return fmt.Sprintf("%#x (%s)", p.Zxid, p.Time.Local().Format(timeLayout))
+}
+
+const timeLayout = "2006-01-02 15:04:05.000 MST"
+
+func (t *txn) point() Point { return Point{t.zxid, time.UnixMilli(t.millis)} }
+
+// after reports whether t is later than a point that is not zero.
+func (t *txn) after(p Point) bool {
+	if p.Time.IsZero() {
+		return t.zxid > p.Zxid
+	}
+	return t.millis > p.Time.UnixMilli()
+}
+
+// before reports whether t is earlier than a point that is not zero.
+func (t *txn) before(p Point) bool {
+	if p.Time.IsZero() {
+		return t.zxid < p.Zxid
+	}
+	return t.millis < p.Time.UnixMilli()
+}
+
+// logsAround returns the logs from the last one that begins before a point.
+func (d *Dir) logsAround(ctx context.Context, p Point) []File {
+	if p.Time.IsZero() {
+		return d.logsAfter(p.Zxid - 1)
+	}
+	for i := len(d.logs) - 1; i > 0; i-- {
+		for t, err := range d.transactions(ctx, d.logs[i:i+1]) {
+			if err == nil && t.before(p) {
+				return d.logs[i:]
+			}
+			break
+		}
+	}
+	return d.logs
+}
+
+// zxidAt returns the last transaction up to a time. It returns 0 if no later one is known.
+func (d *Dir) zxidAt(ctx context.Context, p Point) (int64, error) {
+	var last int64
+	var doubt *Damage
+	for t, err := range d.transactions(ctx, d.logsAround(ctx, p)) {
+		if bad, ok := errors.AsType[*Damage](err); ok {
+			doubt = firstDoubt(doubt, bad)
+			continue
+		}
+		switch {
+		case err != nil:
+			return 0, err
+		case !t.after(p):
+			last = t.zxid
+			doubt = nil
+			continue
+		case last == 0:
+			return 0, errtext.New(ErrData, "%v is before the oldest logged transaction, %v", p, t.point())
+		}
+		if bad := d.breakBefore(last, t, doubt); bad != nil {
+			return 0, fmt.Errorf("the tree at %v is unknown: %w", p, incomplete(bad, last))
+		}
+		return last, nil
+	}
+	if last == 0 {
+		return 0, errtext.New(ErrData, "there is no logged transaction to tell the tree at a time")
+	}
+	return 0, nil
+}

@@ -1,0 +1,159 @@
+package datadir
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/zooctl/zooctl/internal/errtext"
+)
+
+// replay is a tree on its way from a snapshot through the logs.
+type replay struct {
+	*tree
+
+	base    snapshot // without a path for the empty tree of a new server
+	at      Point
+	applied int
+	matched int     // digests
+	wrong   *Damage // the first of the transactions that do not fit the tree, unless a later digest does
+	right   int64   // the last zxid before wrong
+}
+
+func startReplay(ctx context.Context, base snapshot, keeps func([]byte) bool) (*replay, error) {
+	r := &replay{tree: newTree(keeps), base: base, at: Point{Zxid: base.Zxid}}
+	if base.Path == "" {
+		r.plant()
+		return r, nil
+	}
+	_, err := readSnapshot(ctx, base.File, r.tree)
+	return r, err
+}
+
+// take applies a transaction, unless the snapshot began after it, and compares the tree with the leader's.
+func (r *replay) take(t *txn) {
+	if t.zxid < r.at.Zxid {
+		return
+	}
+	prev := r.at.Zxid
+	fits := true
+	if t.zxid > prev {
+		fits = r.apply(t)
+		r.applied++
+	}
+	r.at = t.point()
+	var text string
+	switch {
+	case t.zxid < r.base.end:
+		return
+	case t.hasDigest && slices.Contains(r.digests[:], t.digest):
+		r.matched++
+		r.wrong = nil // it was a snapshot that had more changes than it said
+		return
+	case r.wrong != nil:
+		return
+	case t.hasDigest:
+		text = "from %#x on, the tree differs from the leader's digest"
+	case !fits && epochOf(t.zxid) > epochOf(r.base.end): // without digests, this is the only trace of a lost log
+		text = "transaction %#x does not fit the tree"
+	default:
+		return
+	}
+	text = fmt.Sprintf(text, t.zxid) + ": a log is missing, or this server has diverged"
+	r.wrong = &Damage{File: t.file, Offset: t.offset, Text: text, harm: gap}
+	r.right = prev
+}
+
+// firstDoubt returns the first damage that may hide transactions.
+func firstDoubt(earlier, bad *Damage) *Damage {
+	if earlier == nil && bad.MayHide() {
+		return bad
+	}
+	return earlier
+}
+
+// breakBefore returns the reason why t may not be the transaction after prev, or nil. doubt is damage
+// between the two.
+func (d *Dir) breakBefore(prev int64, t *txn, doubt *Damage) *Damage {
+	if t.zxid == prev+1 {
+		return nil
+	}
+	return cmp.Or(doubt, d.gapBefore(prev, t))
+}
+
+// Incomplete is damage that a replay cannot pass.
+type Incomplete struct {
+	*Damage
+
+	Last int64 // the zxid before the damage
+}
+
+func (e *Incomplete) Unwrap() error { return e.Damage }
+
+func incomplete(bad *Damage, last int64) error { return &Incomplete{bad, last} }
+
+// run replays the logs up to a zxid, or with 0 to their end. It returns the damage that it could pass.
+func (r *replay) run(ctx context.Context, d *Dir, target int64) (passed []*Damage, err error) {
+	var doubt *Damage
+	for t, err := range d.transactions(ctx, d.logsAfter(r.base.Zxid)) {
+		if bad, ok := errors.AsType[*Damage](err); ok {
+			doubt = firstDoubt(doubt, bad)
+			if bad.harm == torn && bad.last && target == 0 {
+				passed = append(passed, bad)
+			}
+			continue
+		}
+		if err != nil {
+			return nil, err
+		}
+		if target != 0 && r.at.Zxid == target && t.zxid > target {
+			return passed, nil
+		}
+		if t.zxid > r.at.Zxid {
+			if bad := d.breakBefore(r.at.Zxid, t, doubt); bad != nil {
+				return nil, incomplete(bad, r.at.Zxid)
+			}
+		}
+		if target != 0 && t.zxid > target {
+			return passed, r.stopBefore(t, target)
+		}
+		if doubt != nil {
+			passed = append(passed, doubt)
+			doubt = nil
+		}
+		r.take(t)
+	}
+	switch {
+	case target != 0 && r.at.Zxid == target:
+		return passed, nil
+	case doubt != nil && !doubt.endsLogs():
+		return nil, incomplete(doubt, r.at.Zxid)
+	case doubt != nil:
+		passed = append(passed, doubt)
+	}
+	return passed, r.stopAtEnd(d, target)
+}
+
+// stopBefore accepts a target between two epochs if it is the zxid that servers show after an election.
+func (r *replay) stopBefore(next *txn, target int64) error {
+	if counterOf(target) == 0 {
+		return nil
+	}
+	return errtext.New(ErrData, "there is no transaction %#x: after %v comes %#x", target, r.at, next.zxid)
+}
+
+func (r *replay) stopAtEnd(d *Dir, target int64) error {
+	if r.at.Zxid < r.base.end && counterOf(r.base.end) != 0 && !d.single() {
+		return errtext.New(ErrData, "the logs end at %#x, but %s has changes up to %#x: a log is missing; name the snapshot to read it alone",
+			r.at.Zxid, r.base.Path, r.base.end)
+	}
+	if target == 0 {
+		return nil
+	}
+	if epoch, err := d.readEpoch(currentEpoch); err == nil && counterOf(target) == 0 && epochOf(target) <= epoch {
+		return nil
+	}
+	return errtext.New(ErrData, "%#x is after the last transaction, %v", target, r.at)
+}

@@ -1,0 +1,236 @@
+package datadir
+
+import (
+	"bufio"
+	"context"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"hash"
+	"hash/adler32"
+	"io"
+	"io/fs"
+	"os"
+
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+const (
+	sessionBytes = 12
+	nodeBytes    = 68 // the key of the ACL, and the stored Stat
+	sealBytes    = 13 // the Adler-32 of all before it in 8 bytes, and the string "/"
+	openACLKey   = -1
+)
+
+// snapshot is an intact snapshot. Servers write one while clients go on writing, so it may have any of the
+// changes after Zxid, up to end.
+type snapshot struct {
+	File
+
+	end      int64
+	endKnown bool // before 3.6, end is only a lower bound
+}
+
+// readSnapshot reads a snapshot into a tree. Without a tree it only verifies the file, in constant memory.
+func readSnapshot(ctx context.Context, f File, into *tree) (snapshot, error) {
+	file, err := os.Open(f.Path)
+	if err != nil {
+		return snapshot{}, err
+	}
+	defer file.Close()
+	content, _ := decompress(file)
+	r := &snapshotReader{in: bufio.NewReaderSize(content, readBytes), sum: adler32.New(), tree: into}
+	r.found = snapshot{File: f, end: max(f.Zxid, 0)}
+	r.read(ctx)
+	if _, unreadable := errors.AsType[*fs.PathError](r.err); unreadable || r.err == nil {
+		return r.found, r.err
+	}
+	if ctx.Err() != nil {
+		return snapshot{}, context.Cause(ctx)
+	}
+	bad := &Damage{File: f.Path, Offset: r.offset, Text: r.err.Error(), harm: corrupt}
+	if errors.Is(r.err, io.ErrUnexpectedEOF) {
+		bad.Text = "the snapshot ends too early"
+		bad.harm = cut
+	}
+	return snapshot{}, bad
+}
+
+// snapshotReader keeps its first error. After it, reads return zeros.
+type snapshotReader struct {
+	in     *bufio.Reader
+	sum    hash.Hash32
+	offset int64
+	err    error
+
+	tree       *tree
+	acls       map[int64]*[]wire.ACL
+	path, data []byte
+	found      snapshot
+}
+
+func (r *snapshotReader) read(ctx context.Context) {
+	if start, _ := r.in.Peek(len(snapshotMagic)); string(start) != snapshotMagic[:len(start)] {
+		r.fail("the file does not begin with the header of a snapshot")
+	}
+	r.take(headerBytes)
+	r.skip(int64(r.count()) * sessionBytes)
+	r.readACLs()
+	for n := 0; r.err == nil && r.readNode(); n++ {
+		if n%1024 == 0 && r.err == nil {
+			r.err = ctx.Err()
+		}
+	}
+	r.readSeal()
+	r.readTrailers()
+}
+
+func (r *snapshotReader) readACLs() {
+	r.acls = make(map[int64]*[]wire.ACL)
+	if r.tree != nil {
+		r.acls[openACLKey] = r.tree.acl(wire.AppendACLs(nil, wire.WorldACL()))
+	}
+	for lists := r.count(); lists > 0 && r.err == nil; lists-- {
+		key := r.int64()
+		var acl []wire.ACL
+		for entries := r.count(); entries > 0 && r.err == nil; entries-- {
+			e := wire.ACL{Perms: wire.Perm(r.int32())}
+			e.Scheme = string(r.buffer(&r.data))
+			e.ID = string(r.buffer(&r.data))
+			if r.tree != nil {
+				acl = append(acl, e)
+			}
+		}
+		if r.tree != nil {
+			r.acls[key] = &acl
+		}
+	}
+}
+
+// readNode reports whether there was another znode. The root has the empty path, and "/" ends the list.
+func (r *snapshotReader) readNode() bool {
+	const listEnd = "\x00\x00\x00\x01/"
+	if next, _ := r.in.Peek(len(listEnd)); string(next) == listEnd {
+		r.take(len(listEnd))
+		return false
+	}
+	path := r.buffer(&r.path)
+	data := r.buffer(&r.data)
+	d := wire.NewDecoder(r.take(nodeBytes))
+	key := d.Int64()
+	s := stat{czxid: d.Int64(), mzxid: d.Int64(), ctime: d.Int64(), mtime: d.Int64()}
+	s.version = d.Int32()
+	s.cversion = d.Int32()
+	s.aversion = d.Int32()
+	s.owner = d.Int64()
+	s.pzxid = d.Int64()
+	r.found.end = max(r.found.end, s.mzxid, s.pzxid)
+	if r.tree != nil && r.err == nil {
+		r.tree.insert(path, data, r.acls[key], s)
+	}
+	return true
+}
+
+// readTrailers reads the digest of 3.6 and the last zxid of 3.9. Either may be turned off, and only their
+// lengths tell them apart. Both begin with the last zxid that the snapshot may have.
+func (r *snapshotReader) readTrailers() {
+	const digestTrailer, zxidTrailer = 20, 8
+	for r.err == nil {
+		rest, err := r.in.Peek(digestTrailer + sealBytes)
+		if len(rest) == 0 {
+			if !errors.Is(err, io.EOF) {
+				r.err = err
+			}
+			return
+		}
+		zxid := r.int64()
+		if len(rest) != zxidTrailer+sealBytes {
+			r.take(digestTrailer - zxidTrailer)
+		}
+		r.readSeal()
+		r.found.end = max(r.found.end, zxid)
+		r.found.endKnown = true
+	}
+}
+
+func (r *snapshotReader) readSeal() {
+	want := wire.AppendInt64(nil, int64(r.sum.Sum32()))
+	want = wire.AppendString(want, "/")
+	got := r.take(sealBytes)
+	if r.err == nil && string(got) != string(want) {
+		r.offset -= sealBytes
+		r.fail("the snapshot has a wrong checksum")
+	}
+}
+
+func (r *snapshotReader) fail(format string, args ...any) {
+	if r.err == nil {
+		r.err = fmt.Errorf(format, args...)
+	}
+}
+
+// take returns the next n bytes, at most readBytes, which are valid until the next read.
+func (r *snapshotReader) take(n int) []byte {
+	if r.err != nil {
+		return nil
+	}
+	b, err := r.in.Peek(n)
+	if err != nil {
+		r.offset += int64(len(b))
+		r.err = unexpected(err)
+		return nil
+	}
+	_, _ = r.sum.Write(b)  // it cannot fail
+	_, _ = r.in.Discard(n) // they are buffered
+	r.offset += int64(n)
+	return b
+}
+
+func (r *snapshotReader) skip(n int64) {
+	for ; n > 0 && r.err == nil; n -= readBytes {
+		r.take(int(min(n, readBytes)))
+	}
+}
+
+func (r *snapshotReader) int32() int32 {
+	if b := r.take(4); b != nil {
+		return int32(binary.BigEndian.Uint32(b))
+	}
+	return 0
+}
+
+func (r *snapshotReader) int64() int64 {
+	if b := r.take(8); b != nil {
+		return int64(binary.BigEndian.Uint64(b))
+	}
+	return 0
+}
+
+// count reads a length. -1 stands for null.
+func (r *snapshotReader) count() int {
+	n := r.int32()
+	if n < -1 || n > maxRecord {
+		r.offset -= 4
+		r.fail("the snapshot has the impossible length %d", n)
+		return 0
+	}
+	return int(n)
+}
+
+// buffer reads bytes after their length into memory. It returns nil for null, and without a tree.
+func (r *snapshotReader) buffer(memory *[]byte) []byte {
+	n := r.count()
+	if n < 0 || r.tree == nil {
+		r.skip(int64(n))
+		return nil
+	}
+	b := (*memory)[:0]
+	for ; n > 0 && r.err == nil; n -= readBytes {
+		b = append(b, r.take(min(n, readBytes))...)
+	}
+	*memory = b
+	if b == nil {
+		return []byte{}
+	}
+	return b
+}

@@ -1,0 +1,54 @@
+package datadir
+
+import (
+	"io"
+	"math"
+	"os"
+	"slices"
+)
+
+// Kind is a kind of Apache's files, and the prefix of their names.
+type Kind string
+
+// The kinds of files.
+const (
+	Snapshot Kind = "snapshot"
+	Log      Kind = "log"
+)
+
+// A file begins with a magic, the version 2, and 8 bytes that servers do not use.
+const (
+	snapshotMagic = "ZKSN\x00\x00\x00\x02"
+	logMagic      = "ZKLG\x00\x00\x00\x02"
+	headerBytes   = 16
+)
+
+// Sniff returns the kind of a file by its first bytes, or "".
+func Sniff(file io.ReaderAt) Kind {
+	var magic [len(snapshotMagic)]byte
+	in, compressed := decompress(io.NewSectionReader(file, 0, math.MaxInt64))
+	_, _ = io.ReadFull(in, magic[:]) // a shorter file has no magic
+	switch {
+	case string(magic[:]) == snapshotMagic:
+		return Snapshot
+	case string(magic[:]) == logMagic && !compressed:
+		return Log
+	}
+	return ""
+}
+
+// IsDir reports whether a folder, or its version-2, has snapshots or logs.
+func IsDir(folder string) bool {
+	d, err := list(folder)
+	if err != nil {
+		return false
+	}
+	return slices.ContainsFunc(slices.Concat(d.snapshots, d.logs), func(f File) bool {
+		file, err := os.Open(f.Path)
+		if err != nil {
+			return false
+		}
+		defer file.Close()
+		return Sniff(file) != ""
+	})
+}

@@ -1,0 +1,114 @@
+package datadir
+
+import (
+	"context"
+	"iter"
+	"slices"
+	"strings"
+
+	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/backup"
+)
+
+// Subtree is a part of a server's tree as a [backup.Tree]. Like an export, it leaves out ephemeral znodes
+// and /zookeeper.
+type Subtree struct {
+	At     Point
+	Notes  []string // what the user should know about the files
+	Quotas []string // the paths in the subtree that have one
+	// Wrong is an [*Incomplete] if the tree is this server's, but not the leader's.
+	Wrong error
+
+	root     string
+	top      *znode
+	children map[*znode][]child // in the order of names
+}
+
+type child struct {
+	name string
+	*znode
+}
+
+func newSubtree(r *replay, root string) *Subtree {
+	prefix := strings.TrimSuffix(root, "/")
+	s := &Subtree{At: r.at, root: root, top: r.znodes[prefix], children: make(map[*znode][]child)}
+	if r.wrong != nil {
+		s.Wrong = incomplete(r.wrong, r.right)
+	}
+	prefix += "/"
+	for path, n := range r.znodes {
+		if limited, ok := quotaOf(path); ok && strings.HasPrefix(limited+"/", prefix) {
+			s.Quotas = append(s.Quotas, limited)
+		}
+		if strings.HasPrefix(path, prefix) {
+			slash := strings.LastIndexByte(path, '/')
+			parent := r.znodes[path[:slash]]
+			s.children[parent] = append(s.children[parent], child{path[slash+1:], n})
+		}
+	}
+	for _, children := range s.children {
+		slices.SortFunc(children, func(a, b child) int { return strings.Compare(a.name, b.name) })
+	}
+	slices.Sort(s.Quotas)
+	return s
+}
+
+// quotaOf returns the path whose limits a znode stores.
+func quotaOf(path string) (string, bool) {
+	rest, ok := strings.CutPrefix(path, "/zookeeper/quota")
+	if !ok {
+		return "", false
+	}
+	return strings.CutSuffix(rest, "/zookeeper_limits")
+}
+
+// Root returns the path of the subtree.
+func (s *Subtree) Root() string { return s.root }
+
+// Nodes yields the znodes in the order of names.
+func (s *Subtree) Nodes(ctx context.Context) iter.Seq2[backup.Node, error] {
+	return func(yield func(backup.Node, error) bool) { s.walk(ctx, s.root, s.top, yield) }
+}
+
+func (s *Subtree) walk(ctx context.Context, path string, n *znode, yield func(backup.Node, error) bool) bool {
+	if n.ephemeral() || path == "/zookeeper" && s.root == "/" {
+		return true
+	}
+	node, err := s.node(path, n)
+	if ctx.Err() != nil {
+		err = context.Cause(ctx)
+	}
+	if !yield(node, err) || err != nil {
+		return false
+	}
+	for _, c := range s.children[n] {
+		if !s.walk(ctx, ops.Join(path, c.name), c.znode, yield) {
+			return false
+		}
+	}
+	return true
+}
+
+func (s *Subtree) node(path string, n *znode) (backup.Node, error) {
+	if err := ops.CheckPath(path); err != nil || path == "/" && n != s.top {
+		return backup.Node{}, errtext.New(ErrData, "the files have a znode with the impossible path %q", path)
+	}
+	if n.acl == nil || len(*n.acl) == 0 {
+		return backup.Node{}, errtext.New(ErrData, "the snapshot lacks the ACL of %s; the logs after it have that", path)
+	}
+	found := ops.Found{Data: n.data}
+	for _, c := range s.children[n] {
+		found.Children = append(found.Children, c.name)
+	}
+	found.Stat.NumChildren = int32(len(found.Children))
+	found.Stat.Cversion = 2*n.cversion - found.Stat.NumChildren // as clients see it
+	found.Stat.Version = n.version
+	return backup.Node{
+		Path:     path,
+		Data:     n.data,
+		Null:     n.data == nil,
+		ACL:      slices.Clone(*n.acl), // znodes share it, and --map-acl changes it
+		Counters: backup.CountersOf(path, found),
+	}, nil
+}

@@ -1,0 +1,237 @@
+package datadir
+
+import (
+	"bytes"
+	"encoding/binary"
+	"hash/crc32"
+	"math"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// The owners that are no sessions.
+const (
+	containerOwner = math.MinInt64
+	ttlOwner       = -1 << 56 // plus the TTL in the lower 40 bits
+)
+
+// stat is the Stat that a server stores. Its cversion counts only the children that were created.
+type stat struct {
+	czxid, mzxid, pzxid, ctime, mtime, owner int64
+	version, cversion, aversion              int32
+}
+
+func (s *stat) ephemeral() bool {
+	return s.owner != 0 && s.owner != containerOwner && s.owner>>40 != ttlOwner>>40
+}
+
+// digests are two sums over all znodes. Servers hash a path in the charset of their JVM, which is UTF-8, or
+// ASCII in a container without a locale.
+type digests [2]uint64
+
+type znode struct {
+	stat
+
+	content [len(digests{})]uint32 // the CRC of path and value, so that the digest does not need the value
+	data    []byte
+	acl     *[]wire.ACL // nil if a snapshot lacks the list
+}
+
+// tree is the state of a server. The root has the empty path.
+type tree struct {
+	znodes     map[string]*znode
+	ephemerals map[int64]map[string]bool // by session
+	acls       map[string]*[]wire.ACL    // by encoding
+	digests    digests
+	keeps      func(path []byte) bool // whether the value of a znode is needed
+	scratch    []byte
+}
+
+func newTree(keeps func(path []byte) bool) *tree {
+	return &tree{
+		znodes:     make(map[string]*znode),
+		ephemerals: make(map[int64]map[string]bool),
+		acls:       make(map[string]*[]wire.ACL),
+		keeps:      keeps,
+	}
+}
+
+// plant creates the znodes of a new server.
+func (t *tree) plant() {
+	open := t.acl(wire.AppendACLs(nil, wire.WorldACL()))
+	for _, path := range []string{"", "/zookeeper", "/zookeeper/quota"} {
+		t.insert([]byte(path), []byte{}, open, stat{})
+	}
+}
+
+func (t *tree) acl(encoded []byte) *[]wire.ACL {
+	if known := t.acls[string(encoded)]; known != nil {
+		return known
+	}
+	acl := decodeACL(encoded)
+	t.acls[string(encoded)] = &acl
+	return &acl
+}
+
+func (t *tree) insert(path, data []byte, acl *[]wire.ACL, s stat) {
+	name := string(path)
+	n := &znode{stat: s, acl: acl}
+	t.setData(path, n, data)
+	t.znodes[name] = n
+	t.count(path, n, 1)
+	if !s.ephemeral() {
+		return
+	}
+	if t.ephemerals[s.owner] == nil {
+		t.ephemerals[s.owner] = make(map[string]bool)
+	}
+	t.ephemerals[s.owner][name] = true
+}
+
+func (t *tree) setData(path []byte, n *znode, data []byte) {
+	if t.keeps(path) {
+		n.data = bytes.Clone(data)
+	}
+	n.content[0] = crc32.Update(crc32.ChecksumIEEE(path), crc32.IEEETable, data)
+	n.content[1] = n.content[0]
+	if utf8.RuneCount(path) < len(path) {
+		n.content[1] = crc32.Update(crc32.ChecksumIEEE(inASCII(path)), crc32.IEEETable, data)
+	}
+}
+
+func inASCII(path []byte) []byte {
+	return bytes.Map(func(r rune) rune {
+		if r >= utf8.RuneSelf {
+			return '?'
+		}
+		return r
+	}, path)
+}
+
+// count adds a znode to the digests, or with the sign -1 takes it out.
+func (t *tree) count(path []byte, n *znode, sign int64) {
+	if bytes.HasPrefix(path, []byte("/zookeeper/")) {
+		return
+	}
+	b := t.scratch[:0]
+	for _, v := range [...]int64{n.czxid, n.mzxid, n.pzxid, n.ctime, n.mtime} {
+		b = binary.BigEndian.AppendUint64(b, uint64(v))
+	}
+	for _, v := range [...]int32{n.version, n.cversion, n.aversion} {
+		b = binary.BigEndian.AppendUint32(b, uint32(v))
+	}
+	t.scratch = binary.BigEndian.AppendUint64(b, uint64(n.owner))
+	var crc uint32
+	for i, content := range n.content {
+		if i == 0 || content != n.content[0] {
+			crc = crc32.Update(content, crc32.IEEETable, t.scratch)
+		}
+		t.digests[i] += uint64(sign * int64(crc))
+	}
+}
+
+// apply replays a transaction, and reports whether the tree was in the state before it. That need not be so
+// after a snapshot, which may have the change already.
+func (t *tree) apply(x *txn) (fits bool) {
+	fits = true
+	for i := range x.steps {
+		fits = t.applyStep(x, &x.steps[i]) && fits
+	}
+	if x.op == wire.OpCloseSession {
+		for path := range t.ephemerals[x.session] {
+			t.remove([]byte(path), x.zxid)
+		}
+		delete(t.ephemerals, x.session)
+	}
+	return fits
+}
+
+func (t *tree) applyStep(x *txn, s *step) (fits bool) {
+	path := bytes.TrimSuffix(s.path, []byte("/"))
+	switch s.op {
+	case wire.OpCreate, wire.OpCreateContainer, wire.OpCreateTTL:
+		return t.create(path, x, s)
+	case wire.OpDelete, wire.OpDeleteContainer:
+		return t.remove(path, x.zxid)
+	}
+	n := t.znodes[string(path)]
+	if n == nil {
+		return s.op == wire.OpReconfig // servers create its znode by themselves
+	}
+	t.count(path, n, -1)
+	defer t.count(path, n, 1)
+	if s.op == wire.OpSetACL {
+		fits = s.version == n.aversion+1
+		n.acl = t.acl(s.acl)
+		n.aversion = s.version
+		return fits
+	}
+	fits = s.version == n.version+1 || s.op == wire.OpReconfig
+	t.setData(path, n, s.data)
+	n.mzxid = x.zxid
+	n.mtime = x.millis
+	n.version = s.version
+	return fits
+}
+
+func (t *tree) create(path []byte, x *txn, s *step) (fits bool) {
+	above := parentOf(path)
+	parent := t.znodes[string(above)]
+	if parent == nil {
+		return false
+	}
+	fits = s.version == parent.cversion+1
+	if s.version > parent.cversion {
+		t.count(above, parent, -1)
+		parent.cversion = s.version
+		parent.pzxid = x.zxid
+		t.count(above, parent, 1)
+	}
+	if n := t.znodes[string(path)]; n != nil {
+		n.acl = t.acl(s.acl) // the snapshot has written its lists before this one existed
+		return false
+	}
+	created := stat{czxid: x.zxid, mzxid: x.zxid, pzxid: x.zxid, ctime: x.millis, mtime: x.millis}
+	switch {
+	case s.ephemeral:
+		created.owner = x.session
+	case s.op == wire.OpCreateContainer:
+		created.owner = containerOwner
+	case s.op == wire.OpCreateTTL:
+		created.owner = ttlOwner | s.ttl
+	}
+	t.insert(path, s.data, t.acl(s.acl), created)
+	return fits
+}
+
+func (t *tree) remove(path []byte, zxid int64) (existed bool) {
+	above := parentOf(path)
+	if parent := t.znodes[string(above)]; parent != nil && zxid > parent.pzxid {
+		t.count(above, parent, -1)
+		parent.pzxid = zxid
+		t.count(above, parent, 1)
+	}
+	n := t.znodes[string(path)]
+	if n == nil {
+		return false
+	}
+	t.count(path, n, -1)
+	delete(t.znodes, string(path))
+	delete(t.ephemerals[n.owner], string(path))
+	return true
+}
+
+func parentOf(path []byte) []byte { return path[:max(bytes.LastIndexByte(path, '/'), 0)] }
+
+// below returns a function that reports whether a path is root, or below it.
+func below(root string) func(path []byte) bool {
+	root = strings.TrimSuffix(root, "/")
+	return func(path []byte) bool {
+		if len(path) < len(root) || string(path[:len(root)]) != root {
+			return false
+		}
+		return len(path) == len(root) || path[len(root)] == '/'
+	}
+}

@@ -1,0 +1,156 @@
+package datadir
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+const (
+	txnHeaderBytes = 32
+	digestBytes    = 12
+	digestVersion  = 2 // the only one that servers have used
+)
+
+// txn is a record of a log. Its bytes are valid until the next record is read.
+type txn struct {
+	file   string
+	offset int64
+
+	session, zxid, millis int64
+	op                    wire.Op
+	steps                 []step    // what it changes: nothing if it has failed
+	failure               wire.Code // why it has failed
+	timeout               int32     // of a new session, in milliseconds
+
+	digest    uint64 // of the leader's tree after the transaction
+	hasDigest bool
+}
+
+// step is the change of one znode.
+type step struct {
+	op         wire.Op
+	path, data []byte
+	acl        []byte // encoded
+	version    int32  // the new one; for a create, the parent's cversion
+	ephemeral  bool
+	ttl        int64
+}
+
+func (t *txn) decode(body []byte) error {
+	d := wire.NewDecoder(body)
+	*t = txn{file: t.file, offset: t.offset, steps: t.steps[:0]}
+	t.session = d.Int64()
+	d.Int32() // the client's number for the request
+	t.zxid = d.Int64()
+	t.millis = d.Int64()
+	t.op = wire.Op(d.Int32())
+	var err error
+	switch t.op {
+	case wire.OpCreateSession:
+		t.timeout = d.Int32()
+	case wire.OpCloseSession:
+		t.decodeClose(&d)
+	case wire.OpMulti:
+		err = t.decodeMulti(&d)
+	default:
+		err = t.decodeStep(t.op, &d)
+	}
+	if d.Len() >= digestBytes {
+		t.hasDigest = d.Int32() == digestVersion
+		t.digest = uint64(d.Int64())
+	}
+	if t.failure != wire.CodeOK { // a failed multi is logged with its earlier steps intact
+		t.steps = t.steps[:0]
+	}
+	if err != nil {
+		return err
+	}
+	return d.Err()
+}
+
+// decodeClose reads the paths of a session's ephemeral znodes. Servers list them from 3.6 on, unless that
+// is turned off.
+func (t *txn) decodeClose(d *wire.Decoder) {
+	ahead := *d
+	onlyDigest := d.Len() == digestBytes && ahead.Int32() == digestVersion // too short for two paths
+	if d.Len() == 0 || onlyDigest {
+		return
+	}
+	for n := d.Count(4); n > 0 && d.Err() == nil; n-- {
+		t.steps = append(t.steps, step{op: wire.OpDelete, path: d.Bytes()})
+	}
+}
+
+func (t *txn) decodeMulti(d *wire.Decoder) error {
+	for range d.Count(8) {
+		op := wire.Op(d.Int32())
+		part := wire.NewDecoder(d.Bytes())
+		if err := t.decodeStep(op, &part); err != nil {
+			return cmp.Or(d.Err(), err)
+		}
+	}
+	return nil
+}
+
+func (t *txn) decodeStep(op wire.Op, d *wire.Decoder) error {
+	if op == wire.OpError {
+		code := wire.Code(d.Int32())
+		if t.failure == wire.CodeOK { // the steps after the cause fail, too
+			t.failure = code
+		}
+		return d.Err()
+	}
+	s := step{op: op, path: d.Bytes()}
+	switch op {
+	case wire.OpCreate, wire.OpCreate2, wire.OpCreateContainer, wire.OpCreateTTL:
+		s.data = d.Bytes()
+		s.acl = encodedACL(d)
+		if op == wire.OpCreate || op == wire.OpCreate2 {
+			s.op = wire.OpCreate
+			s.ephemeral = d.Bool()
+		}
+		s.version = d.Int32()
+		if op == wire.OpCreateTTL {
+			s.ttl = d.Int64()
+		}
+	case wire.OpDelete, wire.OpDeleteContainer:
+	case wire.OpSetData, wire.OpReconfig:
+		s.data = d.Bytes()
+		s.version = d.Int32()
+	case wire.OpSetACL:
+		s.acl = encodedACL(d)
+		s.version = d.Int32()
+	case wire.OpCheck:
+		d.Int32()
+		return d.Err()
+	default:
+		return fmt.Errorf("its type %d is unknown", op)
+	}
+	t.steps = append(t.steps, s)
+	return d.Err()
+}
+
+// aclEntryBytes is the length of an entry with empty strings.
+const aclEntryBytes = 12
+
+// encodedACL passes an ACL and returns its bytes.
+func encodedACL(d *wire.Decoder) []byte {
+	start := d.Rest()
+	for range d.Count(aclEntryBytes) {
+		d.Int32()
+		d.Bytes()
+		d.Bytes()
+	}
+	return start[:len(start)-d.Len()]
+}
+
+func decodeACL(encoded []byte) []wire.ACL {
+	d := wire.NewDecoder(encoded)
+	acl := make([]wire.ACL, d.Count(aclEntryBytes))
+	for i := range acl {
+		acl[i].Decode(&d)
+	}
+	return acl
+}
