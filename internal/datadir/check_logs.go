@@ -112,16 +112,16 @@ func (l *logCheck) damage(bad *Damage) {
 	case bad.endsLogs():
 		l.addDamage(Fatal, bad, "", "move the file away; it has no transaction")
 	default:
-		l.addDamage(Fatal, bad, "", fmt.Sprintf("%s; otherwise, in a copy, %s and remove the later logs, which loses all after %#x",
+		l.addDamage(Fatal, bad, "", fmt.Sprintf("%s; otherwise, in a copy, %s, which loses all after %#x",
 			resync, cutAt(bad.Offset), max(l.prev, base.Zxid)))
 	}
 }
 
 func cutAt(offset int64) string {
 	if offset == 0 {
-		return "remove the file"
+		return "remove this log and the later ones"
 	}
-	return fmt.Sprintf("cut the file with 'truncate -s %d'", offset)
+	return fmt.Sprintf("cut the file with 'truncate -s %d' and remove the later logs", offset)
 }
 
 // reportHidden reports the place where the server stops reading a log, now that the rest is counted.

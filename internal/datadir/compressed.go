@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	readBytes         = 256 << 10
+	readBytes         = 64 << 10
 	snappyHeaderBytes = 16
 	maxSnappyBlock    = 4 << 20 // servers write 32 KiB
 )

@@ -68,7 +68,7 @@ func (r *logReader) readFile(ctx context.Context, f File, yield func(*txn, error
 	r.txn.file = f.Path
 	r.txn.zxid = f.Zxid - 1
 	r.seek(0)
-	bad, err := r.readHeader()
+	bad, err := r.readHeader(ctx)
 	if err != nil || bad != nil && !yield(nil, bad) {
 		return false, err
 	}
@@ -97,7 +97,7 @@ func (r *logReader) damage(h harm, format string, args ...any) *Damage {
 	return &Damage{File: r.txn.file, Offset: r.offset, Text: fmt.Sprintf(format, args...), harm: h, last: r.last, atEOF: h == cut}
 }
 
-func (r *logReader) readHeader() (bad *Damage, err error) {
+func (r *logReader) readHeader(ctx context.Context) (bad *Damage, err error) {
 	header, err := r.in.Peek(headerBytes)
 	switch {
 	case err != nil && !errors.Is(err, io.EOF):
@@ -112,8 +112,12 @@ func (r *logReader) readHeader() (bad *Damage, err error) {
 	case string(header[:len(logMagic)]) != logMagic:
 		bad = r.damage(corrupt, "the file does not begin with the header of a log")
 	}
-	r.seek(headerBytes)
-	return bad, nil
+	first := int64(headerBytes)
+	if bad != nil {
+		first, err = r.search(ctx, first, r.txn.zxid)
+	}
+	r.seek(first)
+	return bad, err
 }
 
 // next reads a record into r.txn. After damage it moves to the next intact record. At the end of the file,

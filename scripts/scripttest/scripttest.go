@@ -80,6 +80,10 @@ func Start(t *testing.T) *Ensemble {
 // zooctl line sent through the shell ("shell").
 func (e *Ensemble) Run(t *testing.T, mode string, update bool, files []string) {
 	t.Helper()
+	samples, err := filepath.Abs("../testdata/datadir") // files of Apache ZooKeeper, for the tests of cmd
+	if err != nil {
+		t.Fatal(err)
+	}
 	testscript.Run(t, testscript.Params{
 		Files: chosen(t, files), UpdateScripts: update, RequireExplicitExec: true, RequireUniqueNames: true,
 		Cmds:      map[string]func(*testscript.TestScript, bool, []string){"exits": exits, "hide": hide(e.conn)},
@@ -92,6 +96,7 @@ func (e *Ensemble) Run(t *testing.T, mode string, update bool, files []string) {
 			env.Setenv("ENSEMBLE", e.servers)
 			env.Setenv("ZOOCTL_SERVERS", e.servers+root)
 			env.Setenv("VIA", mode)
+			env.Setenv("DATADIRS", samples)
 			env.Setenv("ENGINE", e.engine)
 			env.Setenv("GORACE", "atexit_sleep_ms=0") // or every process costs a second under -race
 			endIfStuck(env)

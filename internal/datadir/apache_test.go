@@ -1,0 +1,185 @@
+package datadir
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	"github.com/zooctl/zooctl/internal/apachetest"
+	"github.com/zooctl/zooctl/internal/testkind"
+	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// TestApacheDoesWhatCheckSays starts a server on each damaged directory.
+func TestApacheDoesWhatCheckSays(t *testing.T) {
+	testkind.SlowOnApache(t)
+	needServers(t)
+	for _, in := range injuries() {
+		t.Run(in.name, func(t *testing.T) {
+			server := newServers(t, "3.9", 1, 100_000)[0]
+			must(t, os.CopyFS(server.Dir, os.DirFS(filepath.Join(samplesDir, "3.9"))))
+			in.do(newVictim(t, server.Data()))
+			d := open(t, server.Data())
+			report, err := d.Check(t.Context())
+			must(t, err)
+			want := readFile(t, server.Dir, "end.yaml")
+			if !report.Has(Fatal, Loss) { // a torn record is gone
+				tree, err := d.Load(t.Context(), "/", Point{})
+				must(t, err)
+				want = exported(t, tree)
+			}
+			must(t, server.Start())
+			srvr, err := await(t, server)
+			if report.Has(Fatal) {
+				if !errors.Is(err, apachetest.ErrEnded) || !strings.Contains(server.Log(), "Unable to load database on disk") {
+					t.Fatalf("check says %+v, the server: %v\n%s", report.Findings, err, srvr)
+				}
+				return
+			}
+			must(t, err)
+			// The server counts the root twice.
+			if count := fmt.Sprintf("Node count: %d\n", report.Znodes+1); !strings.Contains(srvr, count) {
+				t.Errorf("check says %d znodes, the server:\n%s", report.Znodes, srvr)
+			}
+			if lost := dial(t, server).export() != want; lost != report.Has(Loss) {
+				t.Errorf("check says %+v; the server has lost data: %v", report.Findings, lost)
+			}
+		})
+	}
+}
+
+func TestThreeServersUnderLoadWithAKilledLeader(t *testing.T) {
+	testkind.SlowOnApache(t)
+	needServers(t)
+	servers := newServers(t, "3.9", 3, 1000)
+	start(t, servers...)
+	leader := servers[slices.IndexFunc(servers, func(s *apachetest.Server) bool {
+		srvr, _ := await(t, s)
+		return strings.Contains(srvr, "Mode: leader")
+	})]
+	underLoad(t, servers, func(progress func()) {
+		progress()
+		checkWhileInUse(t, leader)
+		leader.Kill()
+		progress()
+	})
+	start(t, leader)
+	c := dial(t, leader)
+	middle := c.set("/", "middle")
+	before := c.export()
+	underLoad(t, servers, func(progress func()) { progress() })
+	last := c.set("/", "end")
+	end := c.export()
+	for _, s := range servers {
+		clustertest.Until(t, "the server has logged all", func() bool {
+			_, err := open(t, s.Data()).Load(t.Context(), "/", Point{Zxid: last})
+			return err == nil
+		})
+	}
+	for _, s := range servers {
+		stop(t, s)
+	}
+	for _, s := range servers {
+		d := open(t, s.Data())
+		wantTree(t, d, Point{}, end)
+		wantTree(t, d, Point{Zxid: middle}, before)
+		report, err := d.Check(t.Context())
+		must(t, err)
+		if !report.Sound() {
+			t.Errorf("%s: %+v", s.Dir, report.Findings)
+		}
+		if len(report.Findings) == 0 { // a copy from the leader leaves a gap
+			checkDigests(t, d, true)
+		}
+		t.Logf("%d znodes, %d snapshots, %d transactions, findings: %v", report.Znodes, report.Snapshots, report.Transactions, report.Findings)
+	}
+}
+
+func checkWhileInUse(t *testing.T, s *apachetest.Server) {
+	t.Helper()
+	if _, err := os.Stat("/proc/self/fd"); err == nil {
+		clustertest.Until(t, "the server is seen", func() bool { return open(t, s.Data()).Writer() != 0 })
+	}
+	for range 20 {
+		tree, err := open(t, s.Data()).Load(t.Context(), "/", Point{})
+		must(t, err)
+		must(t, tree.Wrong)
+		report, err := open(t, s.Data()).Check(t.Context())
+		must(t, err)
+		if !report.Sound() {
+			t.Fatalf("in use: %+v", report.Findings)
+		}
+	}
+}
+
+// underLoad writes to all servers while steps runs. progress waits for some thousand writes.
+func underLoad(t *testing.T, servers []*apachetest.Server, steps func(progress func())) {
+	var writes atomic.Int64
+	var writers sync.WaitGroup
+	ctx, cancel := context.WithCancel(t.Context())
+	var addresses []string
+	for _, s := range servers {
+		addresses = append(addresses, s.Address)
+	}
+	var conns []*ops.Conn
+	defer func() {
+		cancel()
+		writers.Wait()
+		for _, c := range conns {
+			_ = c.Sync(t.Context(), "/") // it waits for a connection, which the close needs
+			_ = c.Close()
+		}
+	}()
+	for range 4 {
+		c := clustertest.Dial(t, strings.Join(addresses, ","))
+		conns = append(conns, c)
+		for range 8 {
+			writers.Go(func() {
+				for ctx.Err() == nil {
+					if randomWrite(t.Context(), c) == nil {
+						writes.Add(1)
+					}
+				}
+			})
+		}
+	}
+	steps(func() {
+		goal := writes.Load() + 3000
+		clustertest.Until(t, "writes succeed", func() bool { return writes.Load() > goal })
+	})
+}
+
+// randomWrite often fails, and that is logged, too.
+func randomWrite(ctx context.Context, c *ops.Conn) (err error) {
+	parent := fmt.Sprint("/p", rand.IntN(30))
+	path := fmt.Sprint(parent, "/", rand.IntN(30))
+	value := fmt.Append(nil, rand.Int())
+	acl := []wire.ACL{wire.WorldACL()[0], {Perms: wire.PermRead, Scheme: "ip", ID: fmt.Sprint("10.0.0.", rand.IntN(200))}}
+	switch rand.IntN(8) {
+	case 0:
+		_, err = c.Create(ctx, path, value, ops.CreateOptions{Parents: true, ACL: acl})
+	case 1:
+		_, err = c.Create(ctx, path, value, ops.CreateOptions{Ephemeral: true})
+	case 2:
+		_, err = c.Create(ctx, path+"-", value, ops.CreateOptions{Sequential: true})
+	case 3:
+		err = c.Delete(ctx, path, ops.Any)
+	case 4:
+		_, err = c.SetACL(ctx, path, acl, ops.Any)
+	case 5:
+		_, err = c.Multi(ctx, []wire.MultiOp{ops.SetOp(parent, value, ops.Any), ops.DeleteOp(path, ops.Any), ops.CreateOp(path, value, ops.CreateOptions{})})
+	default:
+		_, err = c.Set(ctx, path, value, ops.Any)
+	}
+	return err
+}
