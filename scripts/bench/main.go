@@ -71,6 +71,7 @@ const (
 	partTrees   = "trees"
 	partMillion = "million"
 	partLatency = "latency"
+	partDisk    = "disk"
 )
 
 func parts() []string {
@@ -78,7 +79,7 @@ func parts() []string {
 }
 
 func apart() []string {
-	return []string{partQueues, partWatch, partBarrier, partLocks, partJobs, partKeys, partTrees, partMillion, partLatency}
+	return []string{partQueues, partWatch, partBarrier, partLocks, partJobs, partKeys, partTrees, partMillion, partLatency, partDisk}
 }
 
 func main() {

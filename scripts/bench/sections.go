@@ -35,6 +35,7 @@ func sections() []section {
 		{[]string{partTrees}, untimed(compared(treeRounds, measureTrees(100_000), (*results).treeTable))},
 		{[]string{partMillion}, untimed(compared(1, measureTrees(1_000_000), (*results).treeTable))},
 		{[]string{partKeys}, timed(measureKeys, keyTable)},
+		{[]string{partDisk}, measureDisk},
 	}
 }
 

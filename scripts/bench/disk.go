@@ -1,0 +1,182 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"sync"
+	"sync/atomic"
+
+	"github.com/zooctl/zooctl/internal/apachetest"
+	"github.com/zooctl/zooctl/ops"
+)
+
+const (
+	diskZnodes  = 500_000
+	diskUpdates = 150_000
+	diskWriters = 200
+	diskJars    = ".cache/zookeeper-3.9" // from 'make tools'
+)
+
+// diskCommand is a command that reads a data directory.
+type diskCommand struct {
+	title string
+	argv  []string
+	lines int // it prints at least so many
+
+	cpu  []float64 // seconds, of each round
+	peak int64
+}
+
+// measureDisk has Apache write a data directory, and measures the programs that read it. All transactions
+// are in one log, so that TxnLogToolkit starts and warms up its JVM only once.
+func measureDisk(ctx context.Context, o *options, talk io.Writer) (_ string, err error) {
+	dir, err := os.MkdirTemp("", "zooctl-bench-")
+	if err != nil {
+		return "", err
+	}
+	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
+	zooctl, err := build(ctx, dir, "github.com/zooctl/zooctl/cmd/zooctl")
+	if err != nil {
+		return "", err
+	}
+	jars := diskJars
+	if o.dist != "" {
+		jars = filepath.Join(o.dist, "lib")
+	}
+	if jars, err = filepath.Abs(jars); err != nil {
+		return "", err
+	}
+	server := apachetest.New(dir, jars, 0)[0]
+	version, err := writeDisk(ctx, server)
+	if err != nil {
+		return "", err
+	}
+	cmds := diskCommands(zooctl, server)
+	for round := range o.rounds {
+		for _, cmd := range cmds {
+			if err := cmd.run(ctx, dir); err != nil {
+				return "", err
+			}
+		}
+		fmt.Fprintf(talk, "round %d of %d measured\n", round+1, o.rounds)
+	}
+	java, err := javaVersion(ctx)
+	facts := fmt.Sprintf("%s; Apache ZooKeeper %s on Java %s; rounds: %d.", machine(), version, java, o.rounds)
+	return facts + "\n\n" + diskTable(cmds), err
+}
+
+// writeDisk leaves an empty snapshot and a log with all transactions, and returns the server's version.
+func writeDisk(ctx context.Context, server *apachetest.Server) (string, error) {
+	server.JVM = []string{"-Dzookeeper.snapCount=100000000", "-Dzookeeper.forceSync=no"}
+	if err := server.Start(); err != nil {
+		return "", err
+	}
+	defer server.Kill()
+	srvr, err := server.Await(ctx)
+	if err != nil {
+		return "", fmt.Errorf("%w: %s", err, server.Log())
+	}
+	c, err := ops.Dial(ctx, ops.Config{Servers: []string{server.Address}, SessionTimeout: ensembleTimeout})
+	if err != nil {
+		return "", err
+	}
+	defer func() { _ = c.Close() }() // nothing depends on it
+	value := bytes.Repeat([]byte("v"), valueSize)
+	parent := func(n int) string { return fmt.Sprintf("/p%03d", n%(diskZnodes/treeWidth)) }
+	path := func(n int) string { return fmt.Sprintf("%s/znode-%07d", parent(n), n) }
+	create := func(path string) error {
+		_, err := c.Create(ctx, path, value, ops.CreateOptions{})
+		return err
+	}
+	err = errors.Join(
+		inParallel(diskZnodes/treeWidth, func(n int) error { return create(parent(n)) }),
+		inParallel(diskZnodes, func(n int) error { return create(path(n)) }),
+		inParallel(diskUpdates, func(n int) error {
+			_, err := c.Set(ctx, path(n), value, ops.Any)
+			return err
+		}))
+	version, _, _ := strings.Cut(strings.TrimPrefix(srvr, "Zookeeper version: "), "-")
+	return version, err
+}
+
+// inParallel calls write for each number below count, and returns the first error.
+func inParallel(count int, write func(n int) error) error {
+	var next atomic.Int64
+	var writers sync.WaitGroup
+	failures := make(chan error, diskWriters)
+	for range diskWriters {
+		writers.Go(func() {
+			for n := int(next.Add(1)) - 1; n < count && len(failures) == 0; n = int(next.Add(1)) - 1 {
+				if err := write(n); err != nil {
+					failures <- err
+				}
+			}
+		})
+	}
+	writers.Wait()
+	close(failures)
+	return <-failures
+}
+
+func diskCommands(zooctl string, server *apachetest.Server) []*diskCommand {
+	const all = diskZnodes + diskUpdates
+	data := server.Data()
+	toolkit := "org.apache.zookeeper.server.persistence.TxnLogToolkit"
+	return []*diskCommand{
+		{title: "`TxnLogToolkit`", lines: all, argv: []string{"java", "-cp", filepath.Join(server.Jars, "*"), toolkit, filepath.Join(data, "version-2", "log.1")}},
+		{title: "`zooctl disk log DIR`", lines: all, argv: []string{zooctl, "disk", "log", data}},
+		{title: "`zooctl disk log DIR PATH`", lines: 2, argv: []string{zooctl, "disk", "log", data, "/p007/znode-0000007"}},
+		{title: "`zooctl disk check DIR`: replay, all digests", lines: 1, argv: []string{zooctl, "disk", "check", data}},
+		{title: "`zooctl cp disk:DIR:/p007 @FILE.json`: replay, 1,000 znodes", lines: 1, argv: []string{zooctl, "cp", "--overwrite", "disk:" + data + ":/p007", "@part.json"}},
+		{title: "`zooctl cp disk:DIR @FILE.json`: replay, all znodes", lines: 1, argv: []string{zooctl, "cp", "--overwrite", "disk:" + data, "@all.json"}},
+	}
+}
+
+// run measures processor time, which depends less on other work of the machine than wall time does.
+func (c *diskCommand) run(ctx context.Context, dir string) error {
+	out, err := os.Create(filepath.Join(dir, "out"))
+	if err != nil {
+		return err
+	}
+	defer out.Close()
+	var stderr bytes.Buffer
+	cmd := exec.CommandContext(ctx, c.argv[0], c.argv[1:]...)
+	cmd.Env = append(os.Environ(), "HOME="+dir, "XDG_STATE_HOME=", "XDG_CONFIG_HOME=")
+	cmd.Dir, cmd.Stdout, cmd.Stderr = dir, out, &stderr
+	if err := cmd.Start(); err != nil {
+		return err
+	}
+	peak := make(chan int64, 1)
+	go func() { peak <- peakMemory(cmd.Process.Pid) }() // ends with the process
+	if err := cmd.Wait(); err != nil {
+		return fmt.Errorf("%s: %w: %s", c.title, err, bytes.TrimSpace(stderr.Bytes()))
+	}
+	c.peak = max(c.peak, <-peak)
+	c.cpu = append(c.cpu, (cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()).Seconds())
+	text, err := os.ReadFile(out.Name())
+	if lines := bytes.Count(text, []byte("\n")); err == nil && lines < c.lines {
+		return fmt.Errorf("%s printed %d lines, not %d", c.title, lines, c.lines)
+	}
+	return err
+}
+
+// diskTable compares the commands that list transactions with the first one.
+func diskTable(cmds []*diskCommand) string {
+	var b strings.Builder
+	b.WriteString("| command | processor time | times as fast | peak memory |\n|---|---|---|---|\n")
+	for i, c := range cmds {
+		ratio := "–"
+		if i > 0 && c.lines == cmds[0].lines {
+			ratio = ratioOf(cmds[0].cpu, c.cpu)
+		}
+		fmt.Fprintf(&b, "| %s | %s | %s | %s |\n", c.title, seconds.format(median(c.cpu)), ratio, memoryUse.format(float64(c.peak)))
+	}
+	return b.String()
+}
