@@ -65,7 +65,7 @@ func (p *page) cell(v any) cell {
 	case Size:
 		return cell{text: v.Text(p.terminal), number: true}
 	case Hex:
-		return cell{text: "0x" + strconv.FormatUint(uint64(v), 16)}
+		return cell{text: string(v.appendTo(nil))}
 	case Span:
 		return cell{text: p.span(time.Duration(v)), number: true}
 	case time.Time:
@@ -75,6 +75,8 @@ func (p *page) cell(v any) cell {
 	}
 	return cell{text: p.clean(fmt.Sprint(v)), number: true}
 }
+
+func (h Hex) appendTo(b []byte) []byte { return strconv.AppendUint(append(b, "0x"...), uint64(h), 16) }
 
 // Text is the size as a cell shows it.
 func (s Size) Text(terminal bool) string {
@@ -89,10 +91,12 @@ func (p *page) clean(s string) string {
 	if p.terminal {
 		return Escape(s)
 	}
-	if !strings.ContainsAny(s, "\t\n\r") {
-		return s
+	for i := range len(s) {
+		if s[i] <= '\r' {
+			return strings.NewReplacer("\t", `\t`, "\n", `\n`, "\r", `\r`).Replace(s)
+		}
 	}
-	return strings.NewReplacer("\t", `\t`, "\n", `\n`, "\r", `\r`).Replace(s)
+	return s
 }
 
 // Escape makes s safe for a terminal. Control characters, invalid UTF-8 and bidirectional marks become Go

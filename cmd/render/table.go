@@ -131,12 +131,21 @@ func (p *page) table(head []string, rows iter.Seq2[[]any, error]) error {
 
 // bare writes a row with a tab between its cells.
 func (p *page) bare(row []any) error {
+	line := p.AvailableBuffer()
 	for i, v := range row {
 		if i > 0 {
-			p.WriteByte('\t')
+			line = append(line, '\t')
 		}
-		c := p.cell(v)
-		p.WriteString(p.paint(c.colour, c.text))
+		switch v := v.(type) { // the first two only save time, in answers with millions of rows
+		case string:
+			line = append(line, p.clean(v)...)
+		case Hex:
+			line = v.appendTo(line)
+		default:
+			c := p.cell(v)
+			line = append(line, p.paint(c.colour, c.text)...)
+		}
 	}
-	return p.WriteByte('\n')
+	_, err := p.Write(append(line, '\n'))
+	return err
 }

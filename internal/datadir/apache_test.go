@@ -58,10 +58,55 @@ func TestApacheDoesWhatCheckSays(t *testing.T) {
 	}
 }
 
+func TestSettingsThatChangeTheFormat(t *testing.T) {
+	testkind.SlowOnApache(t)
+	needServers(t)
+	for _, setting := range []string{"digest.enabled", "closeSessionTxn.enabled", "serializeLastProcessedZxid.enabled"} {
+		t.Run(setting, func(t *testing.T) {
+			s := sample{version: "3.9", jvm: []string{"-Dzookeeper." + setting + "=false"}}
+			checkSample(t, s.write(t), setting != "digest.enabled")
+		})
+	}
+}
+
+func TestLargeRecordsNeedALargerBuffer(t *testing.T) {
+	testkind.SlowOnApache(t)
+	needServers(t)
+	server := newServers(t, "3.9", 0, 100_000)[0]
+	usual := server.JVM
+	server.JVM = append(slices.Clone(usual), "-Djute.maxbuffer=8000000")
+	start(t, server)
+	c, err := ops.Dial(t.Context(), ops.Config{Servers: []string{server.Address}, MaxBuffer: 8_000_000})
+	must(t, err)
+	writer := client{c, t}
+	writer.create("/large", strings.Repeat("v", 3<<20), ops.CreateOptions{})
+	want := writer.export()
+	must(t, c.Close())
+	stop(t, server)
+	d := open(t, server.Data())
+	wantTree(t, d, Point{}, want)
+	report, err := d.Check(t.Context())
+	must(t, err)
+	if !report.Has(Fatal) || !strings.Contains(report.Findings[0].Remedy, "jute.maxbuffer") {
+		t.Errorf("findings: %+v", report.Findings)
+	}
+	server.JVM = usual
+	must(t, server.Start())
+	if _, err := await(t, server); !errors.Is(err, apachetest.ErrEnded) {
+		t.Errorf("the server with the default: %v", err)
+	}
+}
+
 func TestThreeServersUnderLoadWithAKilledLeader(t *testing.T) {
 	testkind.SlowOnApache(t)
 	needServers(t)
-	servers := newServers(t, "3.9", 3, 1000)
+	for _, version := range []string{"3.4", "3.9"} {
+		t.Run(version, func(t *testing.T) { killLeaderUnderLoad(t, version) })
+	}
+}
+
+func killLeaderUnderLoad(t *testing.T, version string) {
+	servers := newServers(t, version, 3, 1000)
 	start(t, servers...)
 	leader := servers[slices.IndexFunc(servers, func(s *apachetest.Server) bool {
 		srvr, _ := await(t, s)
@@ -99,7 +144,7 @@ func TestThreeServersUnderLoadWithAKilledLeader(t *testing.T) {
 			t.Errorf("%s: %+v", s.Dir, report.Findings)
 		}
 		if len(report.Findings) == 0 { // a copy from the leader leaves a gap
-			checkDigests(t, d, true)
+			checkDigests(t, d, version != "3.4")
 		}
 		t.Logf("%d znodes, %d snapshots, %d transactions, findings: %v", report.Znodes, report.Snapshots, report.Transactions, report.Findings)
 	}

@@ -73,7 +73,7 @@ func (l *loader) load(ctx context.Context) (*replay, error) {
 	if l.single() && base.end > base.Zxid {
 		l.note("clients were writing during the snapshot: it has only some of the changes from %#x to %#x", base.Zxid+1, base.end)
 	}
-	if l.target == 0 || base.endKnown || l.single() {
+	if l.target == 0 || base.endKnown || base.Zxid == 0 || l.single() {
 		return l.replayFrom(ctx, base)
 	}
 	// An old server's snapshot does not say when it was finished, but that was before the next one began.
@@ -83,9 +83,7 @@ func (l *loader) load(ctx context.Context) (*replay, error) {
 			return r, nil
 		}
 	}
-	if base.Zxid != 0 {
-		l.note("%s does not say when it was finished: znodes that were deleted soon after %#x may be missing", base.Path, l.target)
-	}
+	l.note("%s does not say when it was finished: znodes that were deleted soon after %#x may be missing", base.Path, l.target)
 	return l.replayFrom(ctx, base)
 }
 

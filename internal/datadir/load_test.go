@@ -75,7 +75,7 @@ func records(t testing.TB, d *Dir, logs ...File) []txn {
 	return all
 }
 
-func checkSample(t *testing.T, dir string, s sample) {
+func checkSample(t *testing.T, dir string, hasDigests bool) {
 	d := open(t, dir)
 	end := wantTree(t, d, Point{}, readFile(t, dir, "end.yaml"))
 	if !slices.Equal(end.Quotas, []string{"/app"}) {
@@ -83,7 +83,7 @@ func checkSample(t *testing.T, dir string, s sample) {
 	}
 	before := wantTree(t, d, Point{Zxid: zxidBefore(t, dir)}, readFile(t, dir, "before.yaml"))
 	wantTree(t, d, Point{Time: before.At.Time.Add(time.Millisecond)}, readFile(t, dir, "before.yaml"))
-	checkDigests(t, d, s.version >= "3.6")
+	checkDigests(t, d, hasDigests)
 	report, err := d.Check(t.Context())
 	must(t, err)
 	if len(report.Findings) > 0 || report.At != end.At {
@@ -113,7 +113,7 @@ func checkDigests(t *testing.T, d *Dir, hasDigests bool) {
 
 func TestTreesEqualTheLiveExports(t *testing.T) {
 	for _, s := range samples() {
-		t.Run(s.version, func(t *testing.T) { checkSample(t, filepath.Join(samplesDir, s.version), s) })
+		t.Run(s.version, func(t *testing.T) { checkSample(t, filepath.Join(samplesDir, s.version), s.hasDigests()) })
 	}
 }
 

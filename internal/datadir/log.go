@@ -51,10 +51,10 @@ func (d *Dir) transactions(ctx context.Context, logs []File) iter.Seq2[*txn, err
 type logReader struct {
 	file      *os.File
 	in        *bufio.Reader
-	offset    int64 // of the next record
-	last      bool  // the file is the newest log
-	successor int64 // the first zxid of the next log, or 0
-	body      []byte
+	offset    int64  // of the next record
+	last      bool   // the file is the newest log
+	successor int64  // the first zxid of the next log, or 0
+	large     []byte // for records that exceed the buffer
 	txn       txn
 }
 
@@ -166,13 +166,13 @@ func (r *logReader) readRecord() (intact bool, bad *Damage, err error) {
 	case length < 0 || length > apacheMaxRecord && !r.verify(r.offset, sum, length):
 		return false, r.damage(corrupt, "a record has the impossible length %d", length), nil
 	}
-	r.body = resized(r.body, recordHeadBytes+length+1)
-	if _, err := io.ReadFull(r.in, r.body); err != nil {
+	record, err := r.take(recordHeadBytes + length + 1)
+	if err != nil {
 		return r.endOfFile(err, true)
 	}
-	body := r.body[recordHeadBytes : recordHeadBytes+length]
+	body := record[recordHeadBytes : recordHeadBytes+length]
 	switch {
-	case r.body[len(r.body)-1] != endMark:
+	case record[len(record)-1] != endMark:
 		return false, r.damage(torn, "the last record is incomplete"), nil
 	case uint64(adler32.Checksum(body)) != sum:
 		return false, r.damage(corrupt, "a record has a wrong checksum"), nil
@@ -184,8 +184,20 @@ func (r *logReader) readRecord() (intact bool, bad *Damage, err error) {
 		bad = r.damage(overlong, "a record has %d bytes, more than the default jute.maxbuffer allows", length)
 	}
 	r.txn.offset = r.offset
-	r.offset += int64(len(r.body))
+	r.offset += int64(len(record))
 	return true, bad, nil
+}
+
+// take returns the next n bytes, which are valid until the next read.
+func (r *logReader) take(n int) ([]byte, error) {
+	if n > readBytes {
+		r.large = resized(r.large, n)
+		_, err := io.ReadFull(r.in, r.large)
+		return r.large, err
+	}
+	b, err := r.in.Peek(n)
+	_, _ = r.in.Discard(len(b)) // they are buffered
+	return b, err
 }
 
 func (r *logReader) endOfFile(err error, inRecord bool) (bool, *Damage, error) {

@@ -56,7 +56,7 @@ func (r *replay) take(t *txn) {
 		return
 	case t.hasDigest:
 		text = "from %#x on, the tree differs from the leader's digest"
-	case !fits && epochOf(t.zxid) > epochOf(r.base.end): // without digests, this is the only trace of a lost log
+	case !fits && r.pastBase(t): // without digests, this is the only trace of a lost log
 		text = "transaction %#x does not fit the tree"
 	default:
 		return
@@ -64,6 +64,11 @@ func (r *replay) take(t *txn) {
 	text = fmt.Sprintf(text, t.zxid) + ": a log is missing, or this server has diverged"
 	r.wrong = &Damage{File: t.file, Offset: t.offset, Text: text, harm: gap}
 	r.right = prev
+}
+
+// pastBase reports whether the snapshot cannot have a transaction, even if it does not say where it ends.
+func (r *replay) pastBase(t *txn) bool {
+	return r.base.Path == "" || epochOf(t.zxid) > epochOf(r.base.end)
 }
 
 // firstDoubt returns the first damage that may hide transactions.

@@ -33,6 +33,8 @@ type sample struct {
 	config, jvm []string
 }
 
+func (s sample) hasDigests() bool { return s.version >= "3.6" }
+
 func samples() []sample {
 	return []sample{
 		{version: "3.4"},
@@ -50,7 +52,7 @@ func TestServersWriteSamples(t *testing.T) {
 	for _, s := range samples() {
 		t.Run(s.version, func(t *testing.T) {
 			dir := s.write(t)
-			checkSample(t, dir, s)
+			checkSample(t, dir, s.hasDigests())
 			if *update && !t.Failed() {
 				stored := filepath.Join(samplesDir, s.version)
 				must(t, os.RemoveAll(stored))

@@ -22,7 +22,7 @@ const DiskHelp = `
 disk:DIR or disk:DIR:/PATH reads a data directory of Apache ZooKeeper: see 'zooctl help disk'.`
 
 // treeGCPercent applies while a replayed tree is in memory. By default, garbage could double that memory.
-const treeGCPercent = 40
+const treeGCPercent = 25
 
 func (s Side) openDisk(ctx context.Context, cmd *cobra.Command) (backup.Tree, func(), error) {
 	if err := ops.CheckPath(s.Path); err != nil {
