@@ -3,6 +3,7 @@ package zoocfg
 import (
 	"errors"
 	"fmt"
+	"path/filepath"
 	"strconv"
 	"strings"
 	"time"
@@ -232,12 +233,19 @@ func (p *parser) file(props []Property) error {
 		}
 		if prop.Value == "~" || strings.HasPrefix(prop.Value, "~/") {
 			p.warn(prop.Line, "%s=%s: only a shell expands ~ to the home directory; here it is a folder with the name ~", prop.Key, prop.Value)
+		} else if isRelativeData(prop) {
+			p.warn(prop.Line, "%s=%s is relative: a start from another working directory finds no data; write an absolute path", prop.Key, prop.Value)
 		}
 		if err := p.property(prop); err != nil {
 			return p.at(err, prop.Line)
 		}
 	}
 	return nil
+}
+
+// isRelativeData reports whether a property names a folder for data by a relative path.
+func isRelativeData(prop Property) bool {
+	return (prop.Key == "dataDir" || prop.Key == "dataLogDir") && prop.Value != "" && !filepath.IsAbs(prop.Value)
 }
 
 func (p *parser) property(prop Property) error {

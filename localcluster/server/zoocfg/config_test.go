@@ -119,6 +119,11 @@ func TestWarnings(t *testing.T) {
 		"sasl.client=false":              "zoo.cfg:3: sasl.client is ignored: it configures clients",
 		"preAllocSize=1":                 "zoo.cfg:3: preAllocSize is ignored: ",
 		"leaderServes=no":                "zoo.cfg:3: leaderServes is ignored: ",
+		"dataDir=data":                   "zoo.cfg:3: dataDir=data is relative: ",
+		"dataDir=./data":                 "zoo.cfg:3: dataDir=./data is relative: ",
+		"dataDir=~bob/data":              "zoo.cfg:3: dataDir=~bob/data is relative: ",
+		"dataDir=$HOME/data":             "zoo.cfg:3: dataDir=$HOME/data is relative: ",
+		"dataLogDir=../log":              "zoo.cfg:3: dataLogDir=../log is relative: ",
 		"dataLogDir=~/zk":                "zoo.cfg:3: dataLogDir=~/zk: only a shell expands ~",
 	} {
 		_, warnings, err := parse(single+line, nil)
