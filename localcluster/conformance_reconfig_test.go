@@ -23,6 +23,7 @@ func TestConformanceReconfig(t *testing.T) {
 			t.Run("removed server goes on", func(t *testing.T) { conformRemoved(t, clients, members) })
 			t.Run("members as they are", func(t *testing.T) { conformSameMembers(t, clients, members) })
 			t.Run("client port moves", func(t *testing.T) { conformClientPort(t, clients, members) })
+			t.Run("client port is taken", func(t *testing.T) { conformTakenPort(t, engine, clients, members) })
 		})
 	}
 }
@@ -58,6 +59,28 @@ func conformClientPort(t *testing.T, clients, members []string) {
 		return err != nil
 	})
 	stays.Must(wire.OpExists, wiretest.Read("/"))
+}
+
+// conformTakenPort: a reconfig to a client port that another program has succeeds. The embedded server keeps
+// its old port, and Apache ZooKeeper has none afterwards.
+func conformTakenPort(t *testing.T, engine string, clients, members []string) {
+	c := wiretest.Connect(t, clients[2], 20_000)
+	l := wiretest.Listen(t)
+	defer l.Close()
+	taken := l.Addr().String()
+	head, _, _ := strings.Cut(members[2], ";")
+	now, _ := wiretest.Data(t, c.Must(wire.OpReconfig, &wire.ReconfigRequest{Joining: head + ";" + taken, Config: -1}))
+	if !strings.Contains(now, taken) {
+		t.Errorf("members are %q", now)
+	}
+	c.Must(wire.OpCreate, wiretest.Create("/taken", "", 0)) // the server has handled the reconfig by now
+	clustertest.Until(t, "the state of the old port", func() bool {
+		nc, err := net.Dial("tcp", clients[2])
+		if err == nil {
+			_ = nc.Close() // nothing was sent
+		}
+		return (err == nil) == (engine == "embedded")
+	})
 }
 
 // conformRemoved: a server that a reconfig has removed follows without a vote. Its clients
