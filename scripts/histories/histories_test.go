@@ -3,13 +3,13 @@ package histories
 import (
 	"context"
 	"fmt"
-	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"sync"
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/chaos"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -37,7 +37,7 @@ func TestHistories(t *testing.T) {
 	for _, size := range []int{3, 5} {
 		t.Run(fmt.Sprint(size, " servers"), func(t *testing.T) {
 			t.Parallel()
-			s := newStage(t, size, everything())
+			s := newStage(t, size, everything(size))
 			for end := time.Now().Add(length / 2); time.Now().Before(end) && !t.Failed(); {
 				s.round(t, min(roundTime, time.Until(end)), 0)
 			}
@@ -50,7 +50,7 @@ func TestHistories(t *testing.T) {
 func TestKilledServersLoseNoWrite(t *testing.T) {
 	t.Parallel()
 	kills := clustertest.EnvInt(t, "HISTORY_KILLS", 4)
-	s := newStage(t, 3, killing())
+	s := newStage(t, 3, killing(3))
 	times, killed := 0, 0
 	for times < kills && !t.Failed() {
 		n := s.round(t, patience, min(killsPerRound, kills-times))
@@ -63,12 +63,12 @@ func TestKilledServersLoseNoWrite(t *testing.T) {
 type stage struct {
 	cluster *localcluster.Cluster
 	servers []string
-	harm    []harm
+	mix     chaos.Mix
 	seed    uint64
 	rounds  int
 }
 
-func newStage(t *testing.T, size int, harm []harm) *stage {
+func newStage(t *testing.T, size int, mix chaos.Mix) *stage {
 	t.Helper()
 	seed := uint64(clustertest.EnvInt(t, "HISTORY_SEED", 1))
 	t.Logf("HISTORY_SEED=%d", seed)
@@ -83,7 +83,7 @@ func newStage(t *testing.T, size int, harm []harm) *stage {
 			t.Error(err)
 		}
 	})
-	return &stage{cluster: c, servers: st.Servers, harm: harm, seed: seed}
+	return &stage{cluster: c, servers: st.Servers, mix: mix, seed: seed}
 }
 
 // round makes one history and checks it. It lasts so long, or until so many servers were
@@ -95,7 +95,7 @@ func (s *stage) round(t *testing.T, length time.Duration, kills int) *nemesis {
 	log := &ledger{began: time.Now()}
 	seed := s.seed + uint64(s.rounds)
 	s.prepare(t, root, log, seed)
-	n := &nemesis{cluster: s.cluster, size: len(s.servers), rng: rand.New(rand.NewPCG(seed, 0)), log: log, harm: s.harm}
+	n := &nemesis{cluster: s.cluster, schedule: chaos.Schedule(seed, s.mix), log: log}
 	deadline, cancel := context.WithTimeout(t.Context(), length)
 	defer cancel()
 	var wg sync.WaitGroup

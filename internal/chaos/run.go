@@ -1,0 +1,181 @@
+package chaos
+
+import (
+	"context"
+	"fmt"
+	"iter"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/zooctl/zooctl/localcluster"
+	"github.com/zooctl/zooctl/ops"
+)
+
+// lookEvery is the time between two looks at the roles of the servers.
+const lookEvery = 50 * time.Millisecond
+
+// lastLook limits the look at the end of a run.
+const lastLook = 2 * time.Second
+
+// Event is a fault, its end, or an election.
+type Event struct {
+	Time time.Time
+	Text string
+}
+
+// Report is what has happened in a [Run].
+type Report struct {
+	Events            []Event // by time
+	Faults, Elections int
+	Err               error // why the faults have stopped early
+}
+
+// Run plays a schedule in the background, and records the elections.
+type Run struct {
+	cluster *localcluster.Cluster
+	cancel  context.CancelFunc
+	wg      sync.WaitGroup
+
+	leaders map[int]bool // the servers that led when they were last heard
+
+	mu     sync.Mutex
+	report Report
+}
+
+// Start returns when the first fault is in force, so that even a short command meets it. status is that of
+// the ready cluster.
+func Start(ctx context.Context, c *localcluster.Cluster, status localcluster.Status, schedule iter.Seq[Round]) *Run {
+	ctx, cancel := context.WithCancel(ctx)
+	r := &Run{cluster: c, cancel: cancel, leaders: make(map[int]bool)}
+	for _, n := range status.Nodes {
+		r.leaders[n.ID] = n.State == "leader"
+	}
+	first := make(chan struct{})
+	inForce := sync.OnceFunc(func() { close(first) })
+	r.wg.Go(func() { // ends with ctx
+		defer inForce()
+		for round := range schedule {
+			if err := r.play(ctx, round, inForce); err != nil {
+				if ctx.Err() == nil {
+					r.report.Err = err
+				}
+				return
+			}
+		}
+	})
+	r.wg.Go(func() { // ends with ctx
+		for ops.Pause(ctx, lookEvery) {
+			r.look(ctx)
+		}
+	})
+	<-first
+	return r
+}
+
+// Stop ends the schedule. A fault that is in force stays.
+func (r *Run) Stop() Report {
+	r.cancel()
+	r.wg.Wait()
+	ctx, cancel := context.WithTimeout(context.Background(), lastLook)
+	defer cancel()
+	r.look(ctx) // the last election may be the one that matters
+	return r.report
+}
+
+// play plays one round. It fails when ctx ends.
+func (r *Run) play(ctx context.Context, round Round, inForce func()) error {
+	roles, err := r.awaitRoles(ctx)
+	if err != nil {
+		return err
+	}
+	for _, f := range round.Faults {
+		aimed := f
+		aimed.Servers = nil
+		for _, role := range f.Servers {
+			aimed.Servers = append(aimed.Servers, roles[role])
+		}
+		r.note(fmt.Sprintf("%v for %v (server %s)", f, f.Lasts, strings.Join(aimed.Servers, ", ")), &r.report.Faults)
+		if _, err := Inject(ctx, r.cluster, aimed); err != nil {
+			return fmt.Errorf("%v: %w", f, err)
+		}
+		inForce()
+		if !ops.Pause(ctx, f.Lasts) {
+			return ctx.Err()
+		}
+	}
+	r.note("the fault ends", nil)
+	if err := Mend(ctx, r.cluster, round); err != nil {
+		return err
+	}
+	r.note("all servers serve", nil)
+	ops.Pause(ctx, round.Rest)
+	return ctx.Err()
+}
+
+// awaitRoles waits until all servers serve, and returns their numbers by role. The command may have
+// injected a fault of its own, and one more could cost the quorum.
+func (r *Run) awaitRoles(ctx context.Context) (map[string]string, error) {
+	for {
+		status, err := r.cluster.Status(ctx)
+		if err != nil {
+			return nil, err
+		}
+		if roles := rolesOf(status); roles != nil {
+			return roles, nil
+		}
+		if !ops.Pause(ctx, lookEvery) {
+			return nil, ctx.Err()
+		}
+	}
+}
+
+// rolesOf returns the numbers of the servers by role, or nil unless one leads and all others follow.
+func rolesOf(status localcluster.Status) map[string]string {
+	roles := make(map[string]string)
+	followers := 0
+	for _, n := range status.Nodes {
+		switch {
+		case n.Faults() != "":
+			return nil
+		case n.State == "leader":
+			roles["leader"] = strconv.Itoa(n.ID)
+		case n.State == "follower":
+			roles[Follower(followers)] = strconv.Itoa(n.ID)
+			followers++
+		}
+	}
+	if roles["leader"] == "" || followers != len(status.Nodes)-1 {
+		return nil
+	}
+	return roles
+}
+
+// look records the servers that have become leader since the last look.
+func (r *Run) look(ctx context.Context) {
+	status, err := r.cluster.Status(ctx)
+	if err != nil {
+		return // play reports it
+	}
+	for _, n := range status.Nodes {
+		if n.State == "paused" || n.State == "unreachable" {
+			continue // it may still lead afterwards
+		}
+		leads := n.State == "leader"
+		if leads && !r.leaders[n.ID] {
+			r.note(fmt.Sprintf("server %d is elected leader", n.ID), &r.report.Elections)
+		}
+		r.leaders[n.ID] = leads
+	}
+}
+
+// note records an event, and counts it unless count is nil.
+func (r *Run) note(text string, count *int) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.report.Events = append(r.report.Events, Event{time.Now(), text})
+	if count != nil {
+		*count++
+	}
+}
