@@ -38,17 +38,20 @@ func (apache) prepare(m member) error {
 	if err := os.MkdirAll(data, 0o700); err != nil {
 		return err
 	}
-	_, port, err := net.SplitHostPort(m.client)
-	if err != nil {
-		return err
-	}
 	tick := cmp.Or(m.tick, server.DefaultTickTime)
 	cfg := strings.Join([]string{
-		fmt.Sprintf("tickTime=%d", tick.Milliseconds()), fmt.Sprintf("initLimit=%d", 20*time.Second/tick+1), fmt.Sprintf("syncLimit=%d", 10*time.Second/tick+1), "dataDir=" + data, "clientPort=" + port, "clientPortAddress=127.0.0.1",
+		fmt.Sprintf("tickTime=%d", tick.Milliseconds()), fmt.Sprintf("initLimit=%d", 20*time.Second/tick+1), fmt.Sprintf("syncLimit=%d", 10*time.Second/tick+1), "dataDir=" + data, fmt.Sprintf("clientPort=%d", m.port), "clientPortAddress=" + m.host,
 		"admin.enableServer=false", "4lw.commands.whitelist=*", "maxClientCnxns=0", "extendedTypesEnabled=true", "",
 	}, "\n")
 	if m.super != "" {
 		cfg += "DigestAuthenticationProvider.superDigest=" + m.super + "\n"
+	}
+	if m.seeded {
+		cfg += "authProvider.sasl=org.apache.zookeeper.server.auth.SASLAuthenticationProvider\n"
+		cfg += "authProvider.x509=org.apache.zookeeper.server.auth.X509AuthenticationProvider\n"
+	}
+	if m.skipACL {
+		cfg += "skipACL=yes\n"
 	}
 	if len(m.peers) > 1 {
 		for _, p := range m.peers {
@@ -57,7 +60,7 @@ func (apache) prepare(m member) error {
 				return err
 			}
 			cfg += fmt.Sprintf("server.%d=%s:%s", p.ID, p.Addr, election)
-			if !isRelease34(m.dist) {
+			if p.Client != "" && !isRelease34(m.dist) {
 				cfg += ";" + p.Client
 			}
 			cfg += "\n"

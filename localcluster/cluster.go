@@ -85,6 +85,9 @@ func up(ctx context.Context, dir string, spec Spec) (st *Status, already bool, e
 	if err != nil {
 		return nil, false, err
 	}
+	if st, err = own.seed(ctx, spec, st); err != nil {
+		return nil, false, err
+	}
 	own.release()
 	return st, false, nil
 }
@@ -98,7 +101,10 @@ func absolute(dir string) string {
 }
 
 func (s *Spec) state() state {
-	return state{Format: stateFormat, Name: s.Name, Engine: s.Engine, Size: s.Size, Dist: absolute(s.Dist), Ports: s.Ports, Tick: s.Tick, SuperDigest: superDigest(s.Super), TLS: s.TLS}
+	return state{
+		Format: stateFormat, Name: s.Name, Engine: s.Engine, Size: s.Size, Dist: absolute(s.Dist), Ports: s.Ports, Tick: s.Tick, SuperDigest: superDigest(s.Super), TLS: s.TLS,
+		Listen: s.Listen, Seeded: s.Seed != nil, SkipACL: s.SkipACL,
+	}
 }
 
 // Temporary starts a cluster that 'cluster ls' does not list. Down removes it with its files, and so does the
@@ -116,6 +122,9 @@ func Temporary(ctx context.Context, spec Spec) (*Cluster, Status, error) {
 	began := time.Now()
 	own, st, err := launch(ctx, order{State: spec.state(), Fresh: true, Temporary: true})
 	if err != nil {
+		return nil, Status{}, err
+	}
+	if st, err = own.seed(ctx, spec, st); err != nil {
 		return nil, Status{}, err
 	}
 	st.ReadyIn = time.Since(began)
@@ -149,6 +158,9 @@ func Attached(ctx context.Context, spec Spec) (*Cluster, Status, error) {
 	o.State.Attached = true
 	own, st, err := launch(ctx, o)
 	if err != nil {
+		return nil, Status{}, err
+	}
+	if st, err = own.seed(ctx, spec, st); err != nil {
 		return nil, Status{}, err
 	}
 	st.ReadyIn = time.Since(began)
@@ -241,9 +253,10 @@ func (c *Cluster) Status(ctx context.Context) (Status, error) {
 	if !errors.Is(err, ErrNotRunning) {
 		return Status{}, err
 	}
-	down := Status{Name: s.Name, Engine: s.Engine, Dir: c.dir}
+	down := Status{Name: s.Name, Engine: s.Engine, Dir: c.dir, Listen: s.Listen}
+	host := s.announced()
 	for i, port := range s.Ports {
-		addr := address(port)
+		addr := address(host, port)
 		down.Servers = append(down.Servers, addr)
 		down.Nodes = append(down.Nodes, NodeStatus{ID: i + 1, Address: addr, State: "stopped"})
 	}

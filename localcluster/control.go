@@ -103,6 +103,8 @@ func (s *supervisor) handle(ctx context.Context, r request) error {
 		return s.partition(ctx, r.Groups, r.OneWay)
 	case "heal":
 		return s.heal(ctx)
+	case "seeded":
+		return s.seeded(ctx)
 	}
 	return fmt.Errorf("%w: request %q", ErrBadSpec, r.Op)
 }
@@ -135,24 +137,24 @@ func (s *supervisor) restart(n *node) (err error) {
 	if !s.engine.listens() {
 		return s.launch(n, nil)
 	}
-	var ports []int
-	addrs := []string{n.client, n.peers[n.id-1].Addr}
-	if n.secure != "" {
-		addrs = append(addrs, n.secure)
+	addrs := []string{address(n.host, n.port), n.peers[n.id-1].Addr}
+	if n.secure != 0 {
+		addrs = append(addrs, address(n.host, n.secure))
 	}
+	var bound []net.Listener
+	defer func() { closeAll(bound) }()
 	for _, addr := range addrs {
 		a, err := net.ResolveTCPAddr("tcp", addr)
 		if err != nil {
 			return err
 		}
-		ports = append(ports, a.Port)
+		l, err := rebind(a.IP.String(), []int{a.Port})
+		if err != nil {
+			return err
+		}
+		bound = append(bound, l...)
 	}
-	pair, err := rebind(ports)
-	if err != nil {
-		return err
-	}
-	defer closeAll(pair)
-	return s.launch(n, pair)
+	return s.launch(n, bound)
 }
 
 // haltAll stops servers concurrently.

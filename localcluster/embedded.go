@@ -35,6 +35,8 @@ type serverInput struct {
 	Tick    time.Duration `json:"tick,omitempty"`
 	Super   string        `json:"super,omitempty"`
 	TLSDir  string        `json:"tls_dir,omitempty"` // "" without TLS
+	Seeded  bool          `json:"seeded,omitempty"`
+	SkipACL bool          `json:"skip_acl,omitempty"`
 }
 
 func (embedded) command(m member, files []*os.File) (*exec.Cmd, []byte, error) {
@@ -44,11 +46,11 @@ func (embedded) command(m member, files []*os.File) (*exec.Cmd, []byte, error) {
 	}
 	cmd.ExtraFiles = files
 	tlsDir := ""
-	if m.secure != "" {
+	if m.secure != 0 {
 		tlsDir = m.tlsDir
 	}
 	//nolint:gosec // the secret goes to the server on its stdin
-	in, err := json.Marshal(serverInput{TLSDir: tlsDir, ID: m.id, Peers: m.peers, Data: filepath.Join(m.dir, "data"), Secret: m.secret, Version: version(), Links: m.faults, Tick: m.tick, Super: m.super})
+	in, err := json.Marshal(serverInput{TLSDir: tlsDir, ID: m.id, Peers: m.peers, Data: filepath.Join(m.dir, "data"), Secret: m.secret, Version: version(), Links: m.faults, Tick: m.tick, Super: m.super, Seeded: m.seeded, SkipACL: m.skipACL})
 	return cmd, append(in, '\n'), err
 }
 
@@ -94,7 +96,10 @@ func serve(logf func(string, ...any)) error {
 	if err != nil {
 		return err
 	}
-	cfg := server.Config{ID: uint64(in.ID), DataDir: in.Data, Client: client, Peer: peers, Secret: in.Secret, Version: in.Version, Links: in.Links, Logf: logf, TickTime: in.Tick, SuperDigest: in.Super}
+	cfg := server.Config{ID: uint64(in.ID), DataDir: in.Data, Client: client, Peer: peers, Secret: in.Secret, Version: in.Version, Links: in.Links, Logf: logf, TickTime: in.Tick, SuperDigest: in.Super, SkipACL: in.SkipACL}
+	if in.Seeded {
+		cfg.SASLUsers = map[string]string{} // makes the scheme sasl valid in ACLs
+	}
 	if in.TLSDir != "" {
 		if cfg.Secure, err = socketAt(secureFD); err != nil {
 			return err

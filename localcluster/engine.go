@@ -14,15 +14,20 @@ import (
 type member struct {
 	id     int
 	dir    string // of this server only: configuration, data, log
-	client string // host:port for clients
+	host   string // to which the client ports are bound
+	port   int    // for clients
+	client string // host:port at which the supervisor reaches that port
 	peers  []peer // all servers
 	secret []byte
 	dist   string        // apache: folder of the distribution
 	faults []server.Link // of its links at the start
 	tick   time.Duration // 0 is the default
 	super  string        // USER:HASH of the super user, or ""
-	secure string        // host:port for TLS clients, or ""
+	secure int           // port for TLS clients, or 0
 	tlsDir string        // with the certificates
+
+	seeded  bool // ACLs may have the schemes of production, although no client can log in with them
+	skipACL bool
 }
 
 // peer holds the addresses of one server for the others.
@@ -58,13 +63,6 @@ func engineOf(name string) (engine, error) {
 	}
 	return nil, fmt.Errorf("%w: engine %q: want embedded or apache", ErrBadSpec, name)
 }
-
-// listenAt listens on a port of the loopback address; 0 is any port.
-func listenAt(port int) (net.Listener, error) {
-	return net.Listen("tcp", address(port))
-}
-
-func address(port int) string { return fmt.Sprintf("127.0.0.1:%d", port) }
 
 // portOf returns the port of l.
 func portOf(l net.Listener) int {

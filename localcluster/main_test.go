@@ -27,6 +27,8 @@ func TestMain(m *testing.M) {
 	}
 	switch os.Getenv("ZOOCTL_TEST_OWNER") {
 	case "":
+	case "seeding":
+		os.Exit(seedingMain())
 	case "up":
 		_, _, err := localcluster.Up(context.Background(), localcluster.Spec{Name: "left", Size: 3})
 		if err != nil {

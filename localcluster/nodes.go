@@ -41,7 +41,7 @@ func (s *supervisor) startOnce(ctx context.Context) error {
 		return err
 	}
 	defer closeAll(clients)
-	inner, err := ports.sockets(2 * s.State.Size)
+	inner, err := ports.sockets(loopback, 2*s.State.Size)
 	if err != nil {
 		return err
 	}
@@ -89,13 +89,13 @@ func (s *supervisor) bindSecure(ports *block) (all []net.Listener, err error) {
 	if !s.State.TLS {
 		return nil, nil
 	}
-	if err := makeTLS(tlsDir(s.Dir)); err != nil {
+	if err := makeTLS(tlsDir(s.Dir), s.State.hosts()); err != nil {
 		return nil, err
 	}
 	if s.State.SecurePorts != nil {
-		return rebind(s.State.SecurePorts)
+		return rebind(s.State.bound(), s.State.SecurePorts)
 	}
-	if all, err = ports.sockets(s.State.Size); err == nil {
+	if all, err = ports.sockets(s.State.bound(), s.State.Size); err == nil {
 		s.State.SecurePorts = portsOf(all)
 	}
 	return all, err
@@ -106,16 +106,22 @@ func (s *supervisor) bindSecure(ports *block) (all []net.Listener, err error) {
 func (s *supervisor) members(inner []net.Listener) []*node {
 	var peers []peer
 	for i := range s.State.Size {
-		peers = append(peers, peer{ID: i + 1, Addr: inner[i].Addr().String(), Election: inner[s.State.Size+i].Addr().String(), Client: address(s.State.Ports[i])})
+		p := peer{ID: i + 1, Addr: inner[i].Addr().String(), Election: inner[s.State.Size+i].Addr().String()}
+		// Curator follows /zookeeper/config. For 0.0.0.0 it takes the quorum address, which is the container's own.
+		if !s.State.onAll() {
+			p.Client = address(s.State.bound(), s.State.Ports[i])
+		}
+		peers = append(peers, p)
 	}
 	var all []*node
-	for i := range s.State.Size {
-		secure := ""
+	for i, port := range s.State.Ports {
+		secure := 0
 		if s.State.TLS {
-			secure = address(s.State.SecurePorts[i])
+			secure = s.State.SecurePorts[i]
 		}
 		all = append(all, &node{state: "stopped", member: member{
-			id: i + 1, dir: nodeDir(s.Dir, i+1), client: peers[i].Client, peers: peers, secret: s.secret, dist: s.State.Dist,
+			id: i + 1, dir: nodeDir(s.Dir, i+1), peers: peers, secret: s.secret, dist: s.State.Dist,
+			host: s.State.bound(), port: port, client: address(s.State.nearby(), port), seeded: s.State.Seeded, skipACL: s.State.SkipACL,
 			tick: s.State.Tick, super: s.State.SuperDigest, secure: secure, tlsDir: tlsDir(s.Dir),
 		}})
 	}
@@ -203,10 +209,14 @@ func (s *supervisor) unpark(n *node) {
 	}
 }
 
-// addresses returns the addresses on which the server listens for clients.
+// addresses returns the addresses on which the server listens.
 func (n *node) addresses() []string {
 	mine := n.peers[n.id-1]
-	return slices.DeleteFunc([]string{n.client, mine.Addr, mine.Election, n.secure}, func(a string) bool { return a == "" })
+	all := []string{address(n.host, n.port), mine.Addr, mine.Election}
+	if n.secure != 0 {
+		all = append(all, address(n.host, n.secure))
+	}
+	return all
 }
 
 // halt stops a server, with SIGKILL if state is "killed".

@@ -17,12 +17,13 @@ type parked int
 // park reserves the port of a stopped server. Otherwise another program, or another cluster of this user,
 // could listen on it, and get this cluster's clients.
 func park(addr string) (io.Closer, error) {
-	a, err := net.ResolveTCPAddr("tcp4", addr)
+	a, err := net.ResolveTCPAddr("tcp", addr)
 	if err != nil {
 		return nil, err
 	}
+	family, at := socketAddress(a)
 	syscall.ForkLock.RLock()
-	fd, err := unix.Socket(unix.AF_INET, unix.SOCK_STREAM, 0)
+	fd, err := unix.Socket(family, unix.SOCK_STREAM, 0)
 	if err == nil {
 		unix.CloseOnExec(fd)
 	}
@@ -35,7 +36,7 @@ func park(addr string) (io.Closer, error) {
 	// nevertheless. It is cleared afterwards, because it would allow others to listen on the port.
 	err = unix.SetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_REUSEADDR, 1)
 	if err == nil {
-		err = unix.Bind(fd, &unix.SockaddrInet4{Port: a.Port, Addr: [4]byte(a.IP.To4())})
+		err = unix.Bind(fd, at)
 	}
 	if err == nil {
 		err = unix.SetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_REUSEADDR, 0)
@@ -45,6 +46,13 @@ func park(addr string) (io.Closer, error) {
 		return nil, err
 	}
 	return p, nil
+}
+
+func socketAddress(a *net.TCPAddr) (family int, at unix.Sockaddr) {
+	if v4 := a.IP.To4(); v4 != nil {
+		return unix.AF_INET, &unix.SockaddrInet4{Port: a.Port, Addr: [4]byte(v4)}
+	}
+	return unix.AF_INET6, &unix.SockaddrInet6{Port: a.Port, Addr: [16]byte(a.IP)}
 }
 
 // Close releases the port.

@@ -39,7 +39,7 @@ func keepBlock() (*block, error) {
 	var last error
 	for range blockTries {
 		first := lowPort + rand.IntN((highPort-lowPort)/blockSize)*blockSize
-		keeper, err := listenAt(first)
+		keeper, err := listenAt(loopback, first)
 		if err == nil {
 			return &block{keeper, first + 1}, nil
 		}
@@ -49,11 +49,11 @@ func keepBlock() (*block, error) {
 }
 
 // sockets binds n sockets to the next ports of the block, and skips ports that other programs use.
-func (b *block) sockets(n int) ([]net.Listener, error) {
+func (b *block) sockets(host string, n int) ([]net.Listener, error) {
 	var all []net.Listener
 	var last error
 	for end := portOf(b.keeper) + blockSize; len(all) < n && b.next < end; b.next++ {
-		l, err := listenAt(b.next)
+		l, err := listenAt(host, b.next)
 		if err != nil {
 			last = err
 			continue
@@ -62,19 +62,19 @@ func (b *block) sockets(n int) ([]net.Listener, error) {
 	}
 	if len(all) < n {
 		closeAll(all)
-		return nil, fmt.Errorf("%w: too few are free from 127.0.0.1:%d on: %w", ErrPortInUse, portOf(b.keeper), errors.Unwrap(last))
+		return nil, fmt.Errorf("%w: too few are free from %s on: %w", ErrPortInUse, address(host, portOf(b.keeper)), errors.Unwrap(last))
 	}
 	return all, nil
 }
 
 // sockets binds a socket for each port.
-func sockets(ports []int) ([]net.Listener, error) {
+func sockets(host string, ports []int) ([]net.Listener, error) {
 	var all []net.Listener
 	for _, p := range ports {
-		l, err := listenAt(p)
+		l, err := listenAt(host, p)
 		if err != nil {
 			closeAll(all)
-			return nil, fmt.Errorf("%w: 127.0.0.1:%d: %w", ErrPortInUse, p, errors.Unwrap(err))
+			return nil, fmt.Errorf("%w: %s: %w", ErrPortInUse, address(host, p), errors.Unwrap(err))
 		}
 		all = append(all, l)
 	}
@@ -91,9 +91,9 @@ func span(first, n int) []int {
 
 // rebind binds the previous ports of servers. The kernel may need a moment to release the ports of a killed
 // process.
-func rebind(ports []int) ([]net.Listener, error) {
+func rebind(host string, ports []int) ([]net.Listener, error) {
 	for end := time.Now().Add(2 * time.Second); ; time.Sleep(firstPause) {
-		all, err := sockets(ports)
+		all, err := sockets(host, ports)
 		if err == nil || time.Now().After(end) {
 			return all, err
 		}

@@ -12,7 +12,7 @@ func TestPortsAreOneClusters(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer b.keeper.Close()
-		all, err := b.sockets(3 * 3)
+		all, err := b.sockets(loopback, 3*3)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -98,7 +98,8 @@ func (s *supervisor) each(nodes []*node, f func(*node) error) error {
 
 // status returns the state of the cluster, and asks every running server.
 func (s *supervisor) status(ctx context.Context) *Status {
-	st := &Status{Name: s.State.Name, Engine: s.State.Engine, Up: true, Dir: s.Dir}
+	st := &Status{Name: s.State.Name, Engine: s.State.Engine, Up: true, Dir: s.Dir, Listen: s.State.Listen}
+	host := s.State.announced()
 	if s.State.TLS {
 		st.TLSDir = tlsDir(s.Dir)
 	}
@@ -106,11 +107,11 @@ func (s *supervisor) status(ctx context.Context) *Status {
 	nodes := append([]*node{}, s.nodes...)
 	st.Nodes = make([]NodeStatus, len(nodes))
 	for i, n := range nodes {
-		st.Servers = append(st.Servers, n.client)
-		if n.secure != "" {
-			st.Secure = append(st.Secure, n.secure)
+		st.Servers = append(st.Servers, address(host, n.port))
+		if n.secure != 0 {
+			st.Secure = append(st.Secure, address(host, n.secure))
 		}
-		st.Nodes[i] = NodeStatus{ID: n.id, Address: n.client, State: n.state}
+		st.Nodes[i] = NodeStatus{ID: n.id, Address: st.Servers[i], State: n.state}
 		if n.proc != nil && (n.state == "running" || n.state == "paused") {
 			st.Nodes[i].PID = n.proc.pid
 		}
@@ -126,7 +127,7 @@ func (s *supervisor) status(ctx context.Context) *Status {
 			continue
 		}
 		wg.Go(func() {
-			a, err := ask(ctx, n.Address)
+			a, err := ask(ctx, nodes[i].client)
 			switch {
 			case err != nil:
 				n.State = "unreachable"

@@ -1,6 +1,7 @@
 package localcluster
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"regexp"
@@ -32,6 +33,15 @@ type Spec struct {
 	Super string
 	// TLS adds a TLS port for clients to each server. The cluster creates its own certificates.
 	TLS bool
+	// Listen is the IP address of the client ports; "0.0.0.0" is every address of this machine. Every client
+	// that reaches it can connect. All other ports stay on 127.0.0.1. "" is that of the existing cluster, or
+	// 127.0.0.1.
+	Listen string
+	// Seed, if set, fills a new cluster with znodes, and an existing cluster is refused. The cluster is ready
+	// when every server has them. If Seed fails, or this process ends first, the cluster is removed.
+	Seed func(ctx context.Context, servers []string) error
+	// SkipACL makes the servers of a new cluster store ACLs without enforcing them.
+	SkipACL bool
 }
 
 // maxTick is the largest tick.
@@ -48,6 +58,7 @@ type Status struct {
 	Dir     string        `json:"dir" yaml:"dir"`
 	Secure  []string      `json:"secure,omitempty" yaml:"secure,omitempty"`   // host:port of the TLS ports
 	TLSDir  string        `json:"tls_dir,omitempty" yaml:"tls_dir,omitempty"` // contains ca.pem, and client.pem and server.pem, each with its key
+	Listen  string        `json:"listen,omitempty" yaml:"listen,omitempty"`   // address of the client ports, unless it is 127.0.0.1
 	Problem string        `json:"problem,omitempty" yaml:"problem,omitempty"` // why the state cannot be read; only from List
 
 	missing bool // the directory contains no cluster
@@ -166,6 +177,10 @@ func (s *Spec) complete() error {
 			return fmt.Errorf("%w: port %d is given to two servers", ErrBadSpec, port)
 		}
 	}
-	_, err := engineOf(s.Engine)
+	var err error
+	if s.Listen, err = parseListen(s.Listen); err != nil {
+		return err
+	}
+	_, err = engineOf(s.Engine)
 	return err
 }

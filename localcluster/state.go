@@ -8,7 +8,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -34,6 +33,9 @@ type state struct {
 	TLS         bool          `json:"tls,omitempty"`
 	SecurePorts []int         `json:"secure_ports,omitempty"` // for TLS clients
 	Attached    bool          `json:"attached,omitempty"`     // the cluster ends with the process that started it
+	Listen      string        `json:"listen,omitempty"`       // "" is the loopback address
+	Seeded      bool          `json:"seeded,omitempty"`
+	SkipACL     bool          `json:"skip_acl,omitempty"`
 }
 
 // root returns the directory of this user's clusters.
@@ -88,7 +90,7 @@ func readState(dir string) (*state, error) {
 	switch {
 	case s.Format != stateFormat:
 		return nil, &StateError{file, fmt.Errorf("its format is %d, this program reads %d", s.Format, stateFormat)}
-	case s.Size < 1 || s.Size > maxSize || len(s.Ports) != s.Size || checkName(s.Name) != nil:
+	case s.Size < 1 || s.Size > maxSize || len(s.Ports) != s.Size || checkName(s.Name) != nil || net.ParseIP(s.bound()) == nil:
 		return nil, &StateError{file, errors.New("it is corrupt: its values are invalid")}
 	}
 	if _, err := engineOf(s.Engine); err != nil {
@@ -117,7 +119,16 @@ func superDigest(pair string) string {
 
 // match returns an error if an existing cluster differs from spec.
 func (s *state) match(spec Spec) error {
+	listen, err := parseListen(spec.Listen)
 	switch {
+	case err != nil:
+		return err
+	case spec.Seed != nil:
+		return fmt.Errorf("%w: cluster %s exists, and a seed is for a new one; give another name, or remove it with 'zooctl cluster down %s'", ErrBadSpec, s.Name, s.Name)
+	case spec.Listen != "" && listen != s.Listen:
+		return fmt.Errorf("%w: cluster %s exists on %s, not on %s; 'zooctl cluster down %s' removes it", ErrBadSpec, s.Name, s.bound(), spec.Listen, s.Name)
+	case spec.SkipACL && !s.SkipACL:
+		return fmt.Errorf("%w: cluster %s exists, and enforces ACLs; 'zooctl cluster down %s' removes it", ErrBadSpec, s.Name, s.Name)
 	case spec.Size != 0 && spec.Size != s.Size:
 		return fmt.Errorf("%w: cluster %s exists with %d servers, not %d; 'zooctl cluster down %s' removes it", ErrBadSpec, s.Name, s.Size, spec.Size, s.Name)
 	case spec.Engine != "" && spec.Engine != s.Engine:
@@ -150,12 +161,8 @@ func WithServer(addrs []string) (string, error) {
 		if err != nil {
 			continue // an unreadable cluster can still be found by its name
 		}
-		for _, addr := range addrs {
-			host, port, err := net.SplitHostPort(addr)
-			n, err1 := strconv.Atoi(port)
-			if err == nil && err1 == nil && (host == "localhost" || host == "127.0.0.1") && slices.Contains(s.Ports, n) {
-				return name, nil
-			}
+		if slices.ContainsFunc(addrs, s.serves) {
+			return name, nil
 		}
 	}
 	return "", nil

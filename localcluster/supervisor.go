@@ -35,7 +35,7 @@ const stopTimeout = 10 * time.Second
 const lookEvery = time.Second
 
 // order is the first value on a supervisor's standard input. When that input ends, a temporary cluster ends;
-// any other cluster ends only if its servers are not ready yet.
+// any other cluster ends only if its servers are not ready yet, or its seed is not complete.
 type order struct {
 	Dir       string `json:"dir"` // "" for a temporary cluster, which gets its own directory
 	State     state  `json:"state"`
@@ -63,6 +63,7 @@ type supervisor struct {
 	wg      sync.WaitGroup // the goroutines that wait for processes
 	turn    chan struct{}  // holds one token: operations run one at a time
 	ended   chan struct{}  // closed by the operation that ends the cluster
+	draft   atomic.Bool    // the cluster waits for its seed, and has no state on disk yet
 
 	mu    sync.Mutex
 	nodes []*node
@@ -92,10 +93,10 @@ func supervisorMain() int {
 	}
 	ctx, abort := context.WithCancelCause(ctx)
 	defer abort(nil)
-	var told atomic.Bool
+	var told atomic.Pointer[supervisor]
 	go func() { // ends with the owner, or with this process
 		_, _ = io.Copy(io.Discard, io.MultiReader(dec.Buffered(), os.Stdin))
-		if o.Temporary || !told.Load() { // otherwise the cluster outlives the owner
+		if s := told.Load(); s == nil || o.Temporary || s.draft.Load() { // otherwise the cluster outlives the owner
 			abort(errors.New("the owner is gone"))
 		}
 	}()
@@ -106,7 +107,7 @@ func supervisorMain() int {
 	}
 	return s.serve(ctx, func() error {
 		defer os.Stdout.Close() // the reader waits for the end
-		told.Store(true)
+		told.Store(s)
 		return tell.Encode(report{Status: status})
 	})
 }
@@ -141,7 +142,9 @@ func boot(ctx context.Context, o order) (_ *supervisor, _ *Status, err error) {
 	if s.control, err = listenControl(s.Dir); err != nil {
 		return nil, nil, err
 	}
-	if err := s.State.write(s.Dir); err != nil {
+	if o.Fresh && o.State.Seeded && !o.Temporary {
+		s.draft.Store(true)
+	} else if err := s.State.write(s.Dir); err != nil {
 		return nil, nil, err
 	}
 	return s, s.status(ctx), nil
@@ -154,6 +157,14 @@ func (s *supervisor) open() (err error) {
 	}
 	if err := s.engine.check(s.State.Dist); err != nil {
 		return err
+	}
+	if err := s.State.checkListen(); err != nil {
+		return err
+	}
+	if s.Fresh {
+		if err := removeDraft(s.Dir); err != nil {
+			return err
+		}
 	}
 	if s.log, err = appendTo(filepath.Join(s.Dir, "supervisor.log")); err != nil {
 		return err
@@ -192,7 +203,7 @@ func (s *supervisor) serve(ctx context.Context, ready func() error) int {
 			return 0
 		case <-ctx.Done():
 			s.logf("ends: %v", context.Cause(ctx))
-			return s.finish(s.Temporary)
+			return s.finish(s.Temporary || s.draft.Load())
 		case <-look.C:
 			if !holds(s.lock, s.Dir) {
 				// The directory has been removed, so no client can reach this cluster.
@@ -270,18 +281,19 @@ func (s *supervisor) logf(format string, args ...any) {
 
 // bind binds the client ports: the given ones, the default ones if free, or others from a block.
 func (s *supervisor) bind(ports *block) ([]net.Listener, error) {
+	host := s.State.bound()
 	if s.State.Ports != nil && s.Fresh {
-		return sockets(s.State.Ports)
+		return sockets(host, s.State.Ports)
 	}
 	if s.State.Ports != nil {
-		return rebind(s.State.Ports)
+		return rebind(host, s.State.Ports)
 	}
 	if !s.Temporary {
-		if all, err := sockets(span(firstPort, s.State.Size)); err == nil {
+		if all, err := sockets(host, span(firstPort, s.State.Size)); err == nil {
 			return all, nil
 		}
 	}
-	return ports.sockets(s.State.Size)
+	return ports.sockets(host, s.State.Size)
 }
 
 // tail returns the last lines of a server's log, without the lines of Java stack traces. It may contain

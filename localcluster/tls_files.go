@@ -34,8 +34,8 @@ const certificateTime = 10 * 365 * 24 * time.Hour
 func tlsDir(dir string) string { return filepath.Join(dir, "tls") }
 
 // makeTLS creates the files in dir unless they exist: a certificate authority, and certificates for the
-// servers and for a client.
-func makeTLS(dir string) error {
+// servers at hosts and for a client.
+func makeTLS(dir string, hosts []string) error {
 	if _, err := os.Stat(filepath.Join(dir, caFile)); !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
@@ -49,9 +49,15 @@ func makeTLS(dir string) error {
 	if err != nil {
 		return err
 	}
+	ips := []net.IP{net.IPv4(127, 0, 0, 1), net.IPv6loopback}
+	for _, host := range hosts {
+		if host != loopback {
+			ips = append(ips, net.ParseIP(host))
+		}
+	}
 	for name, c := range map[string]*x509.Certificate{
 		serverFile: {
-			Subject: pkix.Name{CommonName: "localhost"}, DNSNames: []string{"localhost"}, IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1), net.IPv6loopback},
+			Subject: pkix.Name{CommonName: "localhost"}, DNSNames: []string{"localhost"}, IPAddresses: ips,
 			ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth}, KeyUsage: x509.KeyUsageDigitalSignature,
 		},
 		clientFile: {Subject: pkix.Name{CommonName: "client"}, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}, KeyUsage: x509.KeyUsageDigitalSignature},

@@ -12,7 +12,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/seed"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/chaos"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/group"
@@ -24,8 +26,9 @@ const downTime = 20 * time.Second
 
 func newClusterRun(a *cli.App) *cobra.Command {
 	spec := localcluster.Spec{Size: 1}
+	var faults chaosFlag
 	cmd := &cobra.Command{
-		Use:   "run [-n N] -- CMD [ARG…]",
+		Use:   "run [-n N] [--chaos[=SEED]] -- CMD [ARG…]",
 		Short: "Run a command on an ensemble of its own",
 		Long: `Run starts an ensemble, runs CMD with its servers in the environment, and removes
 the ensemble when CMD has ended, however that ends. It exits as CMD does. If CMD
@@ -35,9 +38,16 @@ CMD finds the servers as host:port,host:port in ZOOCTL_SERVERS, and in variables
 other programs read: ` + strings.Join(connectVariables, ", ") + `.
 With --tls, ZOOCTL_TLS_SERVERS, ZOOCTL_TLS_CA and ZOOCTL_TLS_CERT are set, too; the last
 names a file with a certificate and its key.
-In CMD, 'zooctl cluster kill leader' and the like work on this ensemble.`,
+In CMD, 'zooctl cluster kill leader' and the like work on this ensemble.
+
+--chaos kills, pauses and cuts off a minority of the servers, again and again, while CMD
+runs. If CMD fails, stderr shows the faults and elections with their times, and the line
+that repeats the schedule. Apache's servers are only killed and paused.
+
+` + seed.Help,
 		Example: `  zooctl cluster run -- pytest
-  zooctl cluster run -n 3 --tick 10ms -- go test ./...`,
+  zooctl cluster run -n 3 --tick 10ms -- go test ./...
+  zooctl cluster run -n 3 --chaos --seed app.yaml -- ./job.sh`,
 		Annotations: cli.LocalCluster(126, 127),
 		Args:        cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -47,24 +57,29 @@ In CMD, 'zooctl cluster kill leader' and the like work on this ensemble.`,
 				return err
 			case argv == nil:
 				return cli.Misused(cmd, "a command is missing: want -- CMD [ARG…]")
+			case len(before) == 1 && faults.on:
+				return cli.Misused(cmd, "want nothing before --, got %q; a seed is written --chaos=SEED", before[0])
 			case len(before) > 0:
 				return cli.Misused(cmd, "want nothing before --, got %d arguments", len(before))
 			case a.Line.Ensemble.Count() > 0:
 				return cli.Misused(cmd, "run makes an ensemble of its own: --servers, --cluster and --context do not go with it")
 			case spec.Size < 1:
 				return cli.Misused(cmd, "-n %d: an ensemble has at least 1 server", spec.Size)
+			case faults.on && spec.Size < chaos.MinSize:
+				return cli.Misused(cmd, "--chaos needs a minority of servers that can fail: give -n %d or more", chaos.MinSize)
 			case spec.Dist != "" && spec.Engine != "" && spec.Engine != "apache":
 				return cli.Misused(cmd, "--dist is for --engine apache")
 			}
-			return runOn(cmd, a, spec, argv)
+			return runOn(cmd, a, spec, &faults, argv)
 		},
 	}
 	cmd.Flags().IntVarP(&spec.Size, "size", "n", spec.Size, "`N` servers")
 	specFlags(a, cmd, &spec)
+	faults.addTo(cmd)
 	return cmd
 }
 
-func runOn(cmd *cobra.Command, a *cli.App, spec localcluster.Spec, argv []string) error {
+func runOn(cmd *cobra.Command, a *cli.App, spec localcluster.Spec, faults *chaosFlag, argv []string) error {
 	ctx := cmd.Context()
 	run := runner.Command{Argv: argv, Stdin: a.In, Stdout: a.Out, Stderr: a.Err, Muffle: a.Mute, Tell: a.Notice}
 	if a.Shell.Script {
@@ -73,15 +88,21 @@ func runOn(cmd *cobra.Command, a *cli.App, spec localcluster.Spec, argv []string
 	if err := run.Check(); err != nil {
 		return a.ChildResult(ctx, cmd, "", runner.Outcome{}, err)
 	}
-	c, conn, status, err := start(ctx, a, spec)
+	c, conn, status, err := start(cmd, a, spec)
 	if err != nil {
-		return a.ClusterError(ctx, cmd, "", err)
+		return err
 	}
+	warnOfListen(a, status)
+	stopFaults := faults.start(ctx, a, c, status)
 	run.Env = withServers(os.Environ(), status)
 	// The session gives the command a guard, which ends it if this program is killed.
 	o, err := runner.Run(ctx, run, group.Presence{Session: conn})
+	report := stopFaults()
 	if err != nil || o.Code != 0 {
-		keepLogs(a, c)
+		logs := keepLogs(a, c)
+		if report != nil {
+			showChaos(a, report, logs, repeatLine(cmd, argv))
+		}
 	}
 	down, cancel := context.WithTimeout(context.WithoutCancel(ctx), downTime)
 	defer cancel()
@@ -94,21 +115,26 @@ func runOn(cmd *cobra.Command, a *cli.App, spec localcluster.Spec, argv []string
 }
 
 // start starts an ensemble that ends with this program, and connects to it.
-func start(ctx context.Context, a *cli.App, spec localcluster.Spec) (*localcluster.Cluster, *ops.Conn, localcluster.Status, error) {
-	ctx, cancel := a.WithTimeout(ctx)
+func start(cmd *cobra.Command, a *cli.App, spec localcluster.Spec) (*localcluster.Cluster, *ops.Conn, localcluster.Status, error) {
+	ctx, cancel := a.WithTimeout(cmd.Context())
 	defer cancel()
+	source, err := seed.Open(ctx, a, cmd, &spec)
+	if err != nil {
+		return nil, nil, localcluster.Status{}, err
+	}
+	defer source.Close()
 	c, status, err := localcluster.Attached(ctx, spec)
 	if errors.Is(err, localcluster.ErrNoFolder) { // only 'zooctl cluster' in the command needs it
 		c, status, err = localcluster.Temporary(ctx, spec)
 	}
 	if err != nil {
-		return nil, nil, status, err
+		return nil, nil, status, a.ClusterError(ctx, cmd, "", err)
 	}
 	conn, err := ops.Dial(ctx, ops.Config{Servers: status.Servers})
 	if err != nil {
 		down, cancel := context.WithTimeout(context.WithoutCancel(ctx), downTime)
 		defer cancel()
-		return nil, nil, status, errors.Join(err, c.Down(down, false))
+		return nil, nil, status, a.ClusterError(ctx, cmd, "", errors.Join(err, c.Down(down, false)))
 	}
 	return c, conn, status, nil
 }
@@ -133,15 +159,16 @@ func withServers(env []string, status localcluster.Status) []string {
 	return env
 }
 
-// keepLogs copies the logs to a folder that stays.
-func keepLogs(a *cli.App, c *localcluster.Cluster) {
+// keepLogs copies the logs to a folder that stays, and returns it, or "".
+func keepLogs(a *cli.App, c *localcluster.Cluster) string {
 	dir, err := os.MkdirTemp("", "zooctl-logs-")
 	if err == nil {
 		err = c.CopyLogs(dir)
 	}
 	if err != nil {
 		a.Notice("the logs of the servers are lost: " + err.Error())
-		return
+		return ""
 	}
 	fmt.Fprintf(a.Err, "the logs of the servers are in %s\n", render.Escape(dir))
+	return dir
 }

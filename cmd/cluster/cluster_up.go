@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/seed"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/localcluster"
 )
@@ -27,11 +28,16 @@ and later commands use it. A cluster that is up already is left as it is; server
 that are down start again with their data.
 
 Clients find it on port 2181 and those that follow if they are free, or else on
-others; --ports asks for certain ones.
+others; --ports asks for certain ones. --listen opens these ports, and no others, for
+containers and other machines.
+
+` + seed.Help + `
+A cluster that exists takes no seed.
 
 With '-o env' the answer is what a shell evaluates to use the ensemble. Jobs that run
 side by side each take one with --unique.`,
 		Example: `  zooctl cluster up -n 3
+  zooctl cluster up copy --seed prod:/ --listen 172.17.0.1
   eval "$(zooctl cluster up --unique -o env)"; make test; zooctl cluster down
   zooctl cluster up real --engine apache --dist /opt/apache-zookeeper-3.9.4-bin`,
 		Annotations:       cli.WithEnv(cli.LocalCluster()),
@@ -57,6 +63,14 @@ side by side each take one with --unique.`,
 			}
 			ctx, cancel := a.WithTimeout(cmd.Context())
 			defer cancel()
+			if seed.Given(cmd) && exists(spec.Name) { // Up would refuse it only after the source is read
+				return cli.Misused(cmd, "cluster %[1]s exists, and --seed is for a new one: give another name, or remove it with 'zooctl cluster down %[1]s'", spec.Name)
+			}
+			source, err := seed.Open(ctx, a, cmd, &spec)
+			if err != nil {
+				return err
+			}
+			defer source.Close()
 			status, already, err := localcluster.Up(ctx, spec)
 			if err == nil && !unique { // parallel jobs must not change each other's current cluster
 				err = use(a, spec.Name)
@@ -67,11 +81,7 @@ side by side each take one with --unique.`,
 			if err != nil {
 				return a.ClusterError(ctx, cmd, spec.Name, err)
 			}
-			if already {
-				fmt.Fprintf(a.Err, "cluster %s is up already\n", spec.Name)
-			} else {
-				fmt.Fprintf(a.Err, "cluster %s is ready after %v\n", spec.Name, status.ReadyIn.Round(time.Millisecond))
-			}
+			announce(a, status, already, !unique)
 			if spec.Dist != "" && status.Engine != "apache" {
 				a.Notice(fmt.Sprintf("--dist is not used: the engine of cluster %s is %s", spec.Name, status.Engine))
 			}
@@ -87,6 +97,44 @@ side by side each take one with --unique.`,
 	specFlags(a, cmd, &spec)
 	cmd.Flags().StringSliceVar(&ports, "ports", nil, "client `PORTS`, one for each server: 2181,2182,2183")
 	return cmd
+}
+
+func exists(name string) bool {
+	c, err := localcluster.Open(name)
+	if err == nil {
+		_, err = c.Size()
+	}
+	return err == nil
+}
+
+// announce says that a cluster is ready, and whether later commands use it.
+func announce(a *cli.App, s localcluster.Status, already, current bool) {
+	if already {
+		fmt.Fprintf(a.Err, "cluster %s is up already\n", s.Name)
+	} else {
+		fmt.Fprintf(a.Err, "cluster %s is ready after %v\n", s.Name, s.ReadyIn.Round(time.Millisecond))
+	}
+	if current {
+		fmt.Fprintf(a.Err, "cluster %s is now the current ensemble%s\n", s.Name, overridden(a, s))
+	}
+	warnOfListen(a, s)
+}
+
+// overridden names a variable that sends later commands to another ensemble, if there is one.
+func overridden(a *cli.App, s localcluster.Status) string {
+	if a.Shell.InShell {
+		return ""
+	}
+	for _, name := range []string{"ZOOCTL_SERVERS", "ZOOCTL_CLUSTER", "ZOOCTL_CONTEXT"} {
+		switch a.Shell.Getenv(name) {
+		case "":
+		case s.Name, strings.Join(s.Servers, ","):
+			return ""
+		default:
+			return ", but " + name + " takes precedence while it is set"
+		}
+	}
+	return ""
 }
 
 func portsOf(words []string) ([]int, error) {

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/seed"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops/plaintext"
 )
@@ -18,13 +19,16 @@ func specFlags(a *cli.App, cmd *cobra.Command, spec *localcluster.Spec) {
 	cmd.Flags().StringVar(&spec.Dist, "dist", "", "apache: the distribution in the folder `DIR`; else ZOOKEEPER_HOME, or where packages put it")
 	cmd.Flags().Var((*cli.Duration)(&spec.Tick), "tick", "unit of timeouts: sessions may ask for 2 to 20 times this `TIME` (2s for a new cluster)")
 	cmd.Flags().BoolVar(&spec.TLS, "tls", false, "embedded: add ports for clients with TLS, and make certificates for both sides")
-	cmd.Flags().Var(&secret{&spec.Super, a.Shell.Getenv}, "super", "the superuser, as USER:PASSWORD in a file or variable: `@FILE|env:VAR`")
+	cmd.Flags().Var(&secret{value: &spec.Super, getenv: a.Shell.Getenv}, "super", "the superuser, as USER:PASSWORD in a file or variable: `@FILE|env:VAR`")
+	cmd.Flags().StringVar(&spec.Listen, "listen", "", "open the client ports on the IP `ADDRESS`, for containers; 0.0.0.0 is every address (127.0.0.1 for a new cluster)")
+	seed.AddFlags(cmd)
 }
 
 // secret is a flag that names where a secret is, so that it is not among the arguments.
 type secret struct {
 	value  *string
 	getenv func(string) string
+	source string // as typed
 }
 
 // secretLimit bounds a file with a secret, in bytes.
@@ -32,6 +36,7 @@ const secretLimit = 4 << 10
 
 // Set reads the secret.
 func (s *secret) Set(text string) error {
+	s.source = text
 	if name, ok := strings.CutPrefix(text, "env:"); ok {
 		if *s.value = s.getenv(name); *s.value == "" {
 			return fmt.Errorf("the variable %s is not set", name)
@@ -53,7 +58,7 @@ func (s *secret) Set(text string) error {
 	return nil
 }
 
-func (s *secret) String() string { return "" }
+func (s *secret) String() string { return s.source }
 
 // Type names the value in help.
 func (s *secret) Type() string { return "secret" }

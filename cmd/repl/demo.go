@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/seed"
 	"github.com/zooctl/zooctl/localcluster"
 )
 
@@ -28,8 +29,11 @@ signal, it removes every process and file of the ensemble. It runs the lines on
 stdin one after the other, and exits with the status of the first that fails.
 
 On a terminal the ensemble starts with a small application below /shop: a configuration, a group,
-a held lock and a queue. Other terminals reach it as the local cluster "demo".`,
+a held lock and a queue. Other terminals reach it as the local cluster "demo".
+
+` + seed.Help,
 		Example: `  zooctl demo
+  zooctl demo --seed disk:/backups/zookeeper --at 12:00
   printf 'create /a hello\nget /a\n' | zooctl demo -n 1`,
 		GroupID:     cli.GroupCluster,
 		Annotations: cli.LocalCluster(),
@@ -44,14 +48,22 @@ a held lock and a queue. Other terminals reach it as the local cluster "demo".`,
 			if spec.Size < 1 {
 				return cli.Misused(cmd, "-n %d: an ensemble has at least 1 server", spec.Size)
 			}
+			if empty && seed.Given(cmd) {
+				return cli.Misused(cmd, "--empty and --seed are both given")
+			}
 			typed := a.Answerable && a.Terminal
+			source, err := seed.Open(cmd.Context(), a, cmd, &spec)
+			if err != nil {
+				return err
+			}
 			cluster, status, reach, err := startDemo(cmd.Context(), spec, typed)
+			source.Close()
 			if err != nil {
 				return a.ClusterError(cmd.Context(), cmd, "", err)
 			}
 			a.Shell.Demo = cluster
 			a.UseEnsemble(cli.Ensemble{Servers: strings.Join(status.Servers, ",")})
-			code := runDemo(cmd.Context(), a, status, reach, typed && !empty)
+			code := runDemo(cmd.Context(), a, status, reach, typed && !empty && !seed.Given(cmd))
 			a.Shell.Close()
 			a.Shell.Demo = nil
 			ctx, cancel := context.WithTimeout(context.WithoutCancel(cmd.Context()), cleanupTime)
@@ -66,6 +78,7 @@ a held lock and a queue. Other terminals reach it as the local cluster "demo".`,
 	cmd.Flags().StringVar(&spec.Engine, "engine", "embedded", "`ENGINE`: embedded or apache")
 	cmd.Flags().StringVar(&spec.Dist, "dist", "", "apache: the distribution in the folder `DIR`")
 	cmd.Flags().BoolVar(&empty, "empty", false, "start without the application")
+	seed.AddFlags(cmd)
 	return cmd
 }
 

@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -49,7 +50,34 @@ func newPlace(t *testing.T) *place {
 	if err := os.Symlink(self, filepath.Join(dir, "zooctl")); err != nil {
 		t.Fatal(err)
 	}
-	return &place{t: t, dir: dir, env: append(os.Environ(), "PATH="+dir+":"+os.Getenv("PATH"), "HOME="+dir, "ZOOCTL_SERVERS="+clustertest.Start(t, 3), "GORACE=atexit_sleep_ms=0")}
+	return &place{t: t, dir: dir, env: append(os.Environ(), "PATH="+dir+":"+os.Getenv("PATH"), "HOME="+dir, "ZOOCTL_SERVERS="+ensemble(t, dir), "GORACE=atexit_sleep_ms=0")}
+}
+
+// ensemble starts three servers. With EXAMPLES_CHAOS=SEED they are those of 'cluster run --chaos=SEED'.
+func ensemble(t *testing.T, dir string) (servers string) {
+	t.Helper()
+	seed := os.Getenv("EXAMPLES_CHAOS")
+	if seed == "" {
+		return clustertest.Start(t, 3)
+	}
+	run := exec.Command(filepath.Join(dir, "zooctl"), "cluster", "run", "-n", "3", "--engine", clustertest.Engine(), "--chaos="+seed,
+		"--", "sh", "-c", `echo "$ZOOCTL_SERVERS"; cat`)
+	run.Env = append(os.Environ(), "XDG_STATE_HOME="+dir)
+	run.Stderr = t.Output()
+	stdin, err1 := run.StdinPipe()
+	stdout, err2 := run.StdoutPipe()
+	if err := errors.Join(err1, err2, run.Start()); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		if err := errors.Join(stdin.Close(), run.Wait()); err != nil {
+			t.Error(err)
+		}
+	})
+	if _, err := fmt.Fscanln(stdout, &servers); err != nil {
+		t.Fatal(err)
+	}
+	return servers
 }
 
 // script writes a file that can be run.

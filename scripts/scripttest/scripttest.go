@@ -106,7 +106,11 @@ func (e *Ensemble) Run(t *testing.T, mode string, update bool, files []string) {
 }
 
 // condition lets a script declare its engine: [apache] skip 'REASON', or [embedded] skip 'REASON'.
+// [netns] holds where a script can make network namespaces.
 func (e *Ensemble) condition(name string) (bool, error) {
+	if name == "netns" {
+		return exec.Command("unshare", "-rn", "ip", "link", "add", "type", "veth").Run() == nil, nil
+	}
 	if name != "apache" && name != "embedded" {
 		return false, fmt.Errorf("unknown condition %q", name)
 	}

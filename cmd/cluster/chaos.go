@@ -1,0 +1,132 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/chaos"
+	"github.com/zooctl/zooctl/internal/shellquote"
+	"github.com/zooctl/zooctl/localcluster"
+)
+
+// randomSeed is the value of --chaos without one. Help shows it as --chaos[=SEED].
+const randomSeed = "SEED"
+
+// shownEvents is how many of the last events a report shows. The folder of the logs has all.
+const shownEvents = 60
+
+// chaosFlag is --chaos[=SEED].
+type chaosFlag struct {
+	on   bool
+	seed uint64
+}
+
+func (f *chaosFlag) addTo(cmd *cobra.Command) {
+	cmd.Flags().Var(f, "chaos", "kill, pause and cut off a minority of the servers while CMD runs; the same SEED repeats the schedule")
+	cmd.Flags().Lookup("chaos").NoOptDefVal = randomSeed
+}
+
+// Set parses the seed, or draws one that is short enough to type.
+func (f *chaosFlag) Set(text string) (err error) {
+	f.on = true
+	if text == randomSeed {
+		f.seed = rand.Uint64N(1_000_000)
+		return nil
+	}
+	if f.seed, err = strconv.ParseUint(text, 10, 64); err != nil {
+		return errors.New("want a whole number, 0 or more, as the seed")
+	}
+	return nil
+}
+
+func (f *chaosFlag) String() string {
+	if !f.on {
+		return ""
+	}
+	return strconv.FormatUint(f.seed, 10)
+}
+
+// Type is empty, or help would show the seed as a word of its own.
+func (f *chaosFlag) Type() string { return "" }
+
+// start starts the faults, and returns a function that stops them. The report is nil without --chaos.
+func (f *chaosFlag) start(ctx context.Context, a *cli.App, c *localcluster.Cluster, status localcluster.Status) (stop func() *chaos.Report) {
+	if !f.on {
+		return func() *chaos.Report { return nil }
+	}
+	cuts := status.Engine == "embedded"
+	kinds := "killed or paused"
+	if cuts {
+		kinds = "killed, paused or cut off"
+	}
+	a.Notice(fmt.Sprintf("--chaos=%d: a minority of the servers is %s while the command runs", f.seed, kinds))
+	run := chaos.Start(ctx, c, status, chaos.Schedule(f.seed, chaos.Minority(len(status.Servers), cuts)))
+	return func() *chaos.Report {
+		report := run.Stop()
+		if report.Err != nil {
+			fmt.Fprintf(a.Err, "zooctl: --chaos=%d stopped early: %s\n", f.seed, render.Escape(report.Err.Error()))
+		}
+		a.Notice(fmt.Sprintf("--chaos=%d: faults %d, elections %d", f.seed, report.Faults, report.Elections))
+		return &report
+	}
+}
+
+// showChaos prints what happened to the servers of a command that has failed, and adds it to the folder of
+// the logs, if there is one.
+func showChaos(a *cli.App, report *chaos.Report, logs, repeat string) {
+	var lines []string
+	for _, e := range report.Events {
+		since := e.Time.Sub(report.Events[0].Time)
+		lines = append(lines, fmt.Sprintf("  %s %8.3fs  %s\n", e.Time.Format("15:04:05.000"), since.Seconds(), e.Text))
+	}
+	kept := logs != "" && os.WriteFile(filepath.Join(logs, "chaos.log"), []byte(strings.Join(lines, "")), 0o600) == nil
+	heading := "the faults and elections:"
+	if kept && len(lines) > shownEvents {
+		heading = "the last faults and elections; chaos.log in that folder has all:"
+		lines = lines[len(lines)-shownEvents:]
+	}
+	fmt.Fprintf(a.Err, "%s\n%sto repeat the schedule:\n  %s\n", heading, strings.Join(lines, ""), repeat)
+}
+
+// repeatLine returns the command line with its seed, for a shell. It leaves out the global flags: they do not
+// change the ensemble, and one of them may hold a password.
+func repeatLine(cmd *cobra.Command, argv []string) string {
+	words := []string{"zooctl", "cluster", "run", "-n", cmd.Flag("size").Value.String()}
+	cmd.LocalNonPersistentFlags().VisitAll(func(f *pflag.Flag) {
+		if f.Changed && f.Name != "size" {
+			words = append(words, "--"+f.Name+"="+pasteable(f.Value.String()))
+		}
+	})
+	words = append(words, "--")
+	for _, word := range argv {
+		words = append(words, pasteable(word))
+	}
+	return strings.Join(words, " ")
+}
+
+// pasteable quotes a word. Bytes that a terminal would not show, except newlines, become escapes in $'…'.
+func pasteable(word string) string {
+	if flat := strings.ReplaceAll(word, "\n", ""); render.Escape(flat) == flat {
+		return shellquote.Word(word)
+	}
+	var quoted strings.Builder
+	for _, b := range []byte(word) {
+		if b < ' ' || b > '~' || b == '\'' || b == '\\' {
+			fmt.Fprintf(&quoted, `\x%02x`, b)
+		} else {
+			quoted.WriteByte(b)
+		}
+	}
+	return "$'" + quoted.String() + "'"
+}

@@ -1,0 +1,23 @@
+package cluster
+
+import (
+	"fmt"
+	"net"
+	"strings"
+
+	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/localcluster"
+)
+
+// warnOfListen says that other machines may reach a cluster. --quiet does not hide it.
+func warnOfListen(a *cli.App, s localcluster.Status) {
+	ip := net.ParseIP(s.Listen)
+	if ip == nil || ip.IsLoopback() {
+		return
+	}
+	where := s.Listen
+	if ip.IsUnspecified() {
+		where = "every address of this machine"
+	}
+	fmt.Fprintf(a.Err, "zooctl: warning: the client ports are open on %s, and need no password; containers connect to %s\n", where, strings.Join(s.Servers, ","))
+}

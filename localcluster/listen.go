@@ -1,0 +1,119 @@
+package localcluster
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"net"
+	"net/netip"
+	"slices"
+	"strconv"
+)
+
+// loopback is the address of all ports, except for the client ports of a cluster with [Spec.Listen].
+const loopback = "127.0.0.1"
+
+// bridges are the interfaces by which containers reach this machine. Their addresses stay the same when a
+// laptop changes the network.
+var bridges = []string{"docker0", "podman0", "cni-podman0"}
+
+// parseListen returns [Spec.Listen] as the state stores it: "" for the loopback address.
+func parseListen(text string) (string, error) {
+	if text == "" || text == loopback || text == "localhost" {
+		return "", nil
+	}
+	ip, err := netip.ParseAddr(text)
+	if err != nil || ip.Zone() != "" || ip.IsMulticast() {
+		return "", fmt.Errorf("%w: listen address %q: want an IP address of this machine without a port, or 0.0.0.0 for all", ErrBadSpec, text)
+	}
+	return ip.Unmap().String(), nil
+}
+
+// checkListen fails if the client ports cannot be bound to the address.
+func (s *state) checkListen() error {
+	if s.Listen == "" {
+		return nil
+	}
+	l, err := listenAt(s.Listen, 0)
+	if err != nil {
+		return fmt.Errorf("%w: listen address %s: %w", ErrNotHere, s.Listen, errors.Unwrap(err))
+	}
+	return l.Close()
+}
+
+// bound returns the host to which the client ports are bound.
+func (s *state) bound() string { return cmp.Or(s.Listen, loopback) }
+
+// onAll reports whether the client ports are bound to all addresses.
+func (s *state) onAll() bool { return net.ParseIP(s.Listen).IsUnspecified() }
+
+// nearby returns the host at which the supervisor reaches the client ports.
+func (s *state) nearby() string {
+	if s.onAll() {
+		return loopback
+	}
+	return s.bound()
+}
+
+// announced returns the host of connection strings. It works on this machine and in its containers.
+func (s *state) announced() string {
+	if s.onAll() {
+		return s.hosts()[0]
+	}
+	return s.bound()
+}
+
+// hosts returns the addresses at which clients reach the cluster now, with the best one for containers first.
+func (s *state) hosts() []string {
+	if !s.onAll() {
+		return []string{s.bound()}
+	}
+	var first, others []string
+	interfaces, _ := net.Interfaces() // the loopback address remains
+	for _, in := range interfaces {
+		if slices.Contains(bridges, in.Name) {
+			first = append(first, addressesOf(in)...)
+		} else {
+			others = append(others, addressesOf(in)...)
+		}
+	}
+	return slices.Concat(first, others, []string{loopback})
+}
+
+// addressesOf returns the IPv4 addresses of an interface that other machines can use.
+func addressesOf(in net.Interface) (hosts []string) {
+	if in.Flags&net.FlagUp == 0 {
+		return nil
+	}
+	addrs, _ := in.Addrs() // it may be gone
+	for _, a := range addrs {
+		if n, ok := a.(*net.IPNet); ok && n.IP.To4() != nil && n.IP.IsGlobalUnicast() {
+			hosts = append(hosts, n.IP.String())
+		}
+	}
+	return hosts
+}
+
+// serves reports whether host:port is a client port of the cluster.
+func (s *state) serves(addr string) bool {
+	host, digits, err := net.SplitHostPort(addr)
+	if err != nil {
+		return false
+	}
+	if host == "localhost" {
+		host = loopback
+	}
+	port, err := strconv.Atoi(digits)
+	return err == nil && slices.Contains(s.Ports, port) && slices.Contains(s.hosts(), host)
+}
+
+// listenAt listens on a port of host; 0 is any port.
+func listenAt(host string, port int) (net.Listener, error) {
+	network := "tcp"
+	if net.ParseIP(host).To4() != nil {
+		network = "tcp4" // otherwise 0.0.0.0 opens IPv6, too
+	}
+	return net.Listen(network, address(host, port))
+}
+
+func address(host string, port int) string { return net.JoinHostPort(host, strconv.Itoa(port)) }
