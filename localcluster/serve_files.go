@@ -95,7 +95,8 @@ func apacheData(dir string) string {
 	if dir == "" {
 		return ""
 	}
-	if filepath.Base(dir) != "version-2" {
+	_, err := os.Stat(filepath.Join(dir, dataName))
+	if filepath.Base(dir) != "version-2" || err == nil { // a new server must not begin inside Apache's folder either
 		dir = filepath.Join(dir, "version-2")
 	}
 	entries, _ := os.ReadDir(dir) // a missing directory has no data
