@@ -87,7 +87,8 @@ func Minority(size int, cuts bool) Mix {
 		default:
 			f.Lasts = Between(rng, 100, 1200)
 		}
-		return Round{Faults: []Fault{f}, Rest: Between(rng, 250, 600)}
+		// A start waits for a quorum. Before the heal, it would keep a paused leader paused for all of syncLimit.
+		return Round{Faults: []Fault{f}, HealFirst: true, Rest: Between(rng, 250, 600)}
 	}
 }
 

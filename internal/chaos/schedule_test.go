@@ -47,6 +47,14 @@ func TestMinorityLeavesAQuorumAndTheLeaseOfAHolder(t *testing.T) {
 	}
 }
 
+func TestPausedLeaderResumesWithoutWaitingForAnElection(t *testing.T) {
+	for _, r := range rounds(1, 3, false) {
+		if r.Faults[0].Kind == Pause && !r.HealFirst {
+			t.Fatalf("%v ends only when the other servers serve", r.Faults[0])
+		}
+	}
+}
+
 func TestMinorityUsesTheFaultsOfTheEngine(t *testing.T) {
 	for cuts, want := range map[bool]map[Kind]bool{true: {Kill: true, Pause: true, Isolate: true}, false: {Kill: true, Pause: true}} {
 		got := make(map[Kind]bool)
