@@ -44,6 +44,9 @@ func newTourist(t *testing.T) tourist {
 		os.RemoveAll(home)
 	})
 	write(t, filepath.Join(home, "changes.txt"), "create /together 1\n")
+	if err := os.CopyFS(filepath.Join(home, "apache"), os.DirFS("../testdata/datadir/3.9/data")); err != nil {
+		t.Fatal(err)
+	}
 	return u
 }
 

@@ -73,6 +73,8 @@ rm /moved -r -y
 undo ls
 undo -y
 txn changes.txt
+disk log apache /app/config
+disk check apache
 bench /app --duration 50ms
 counter set /counter 1
 counter add /counter
