@@ -25,3 +25,15 @@ func TestConnectError(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+// The search continues while Dial reads the reasons.
+func TestUnfinishedAttemptDoesNotHideAFinalReason(t *testing.T) {
+	for _, unfinished := range []error{errMute, errNoAnswer} {
+		c := &Conn{cfg: Config{Servers: []string{"a:1"}}, reasons: make(map[string]error)}
+		c.note("a:1", ErrCertificate)
+		c.note("a:1", unfinished)
+		if err := c.connectError(ErrNoServer); !errors.Is(err, ErrCertificate) {
+			t.Error(err)
+		}
+	}
+}

@@ -341,6 +341,9 @@ func (c *Conn) note(server string, err error) {
 	if isKerberos(c.reasons[server]) && errors.Is(err, errNoAnswer) {
 		return // the attempt waits for the KDC again
 	}
+	if isFinal(c.reasons[server]) && (errors.Is(err, errMute) || errors.Is(err, errNoAnswer)) {
+		return // the next attempt has only begun
+	}
 	if c.reasons[server] == nil || isKerberos(err) || !errors.Is(err, syscall.ECONNREFUSED) {
 		c.reasons[server] = err
 	}
