@@ -56,6 +56,8 @@ func (r *Report) Sound() bool { return !r.Has(Fatal, Loss, Warning) }
 // keptSnapshots is the least autopurge.snapRetainCount.
 const keptSnapshots = 3
 
+const moveOut = "move the file out of " + versionDir
+
 const resync = "in an ensemble with a healthy quorum, move this server's version-2 away, and it copies the leader's tree"
 
 type checker struct {
@@ -102,6 +104,7 @@ func (d *Dir) Check(ctx context.Context) (*Report, error) {
 	}
 	c.checkTree()
 	c.checkFolders()
+	c.checkNames()
 	if err := c.checkEpochs(c.At.Zxid); err != nil {
 		return nil, err
 	}
@@ -122,7 +125,7 @@ func (c *checker) checkSnapshots(ctx context.Context) error {
 		case damaged && bad.harm == cut && running && i == len(c.snapshots)-1:
 			c.addDamage(Info, bad, "; the server may be writing it", "none")
 		case damaged:
-			c.addDamage(Warning, bad, "; the server skips it", "move the file away, since autopurge may count it as a good one")
+			c.addDamage(Warning, bad, "; the server skips it", moveOut+", since autopurge may count it as a good one")
 		case err != nil:
 			return err
 		default:
@@ -134,7 +137,7 @@ func (c *checker) checkSnapshots(ctx context.Context) error {
 	}
 	remedy := nameBothFolders + "; otherwise restore a snapshot, or " + resync
 	if c.fromTheStart() {
-		remedy = "the logs begin with the first transaction: start once with -Dzookeeper.snapshot.trust.empty=true and without damaged snapshots; 3.4 needs no flag"
+		remedy = nameBothFolders + "; otherwise, since the logs begin with the first transaction, start once with -Dzookeeper.snapshot.trust.empty=true and without damaged snapshots; 3.4 needs no flag"
 	}
 	c.add(Finding{Severity: Fatal, File: c.dataDir, Problem: "there is no intact snapshot", Remedy: remedy})
 	return nil
@@ -171,6 +174,16 @@ func (c *checker) checkFolders() {
 		if misplaced >= 0 {
 			problem := "with a dataLogDir, the server refuses logs among its snapshots, and snapshots among its logs"
 			c.add(Finding{Severity: Fatal, File: kind.files[misplaced].Path, Problem: problem, Remedy: "move all such files to " + kind.folder})
+		}
+	}
+}
+
+// checkNames finds files that an operator has probably meant to put aside.
+func (c *checker) checkNames() {
+	for _, f := range slices.Concat(c.snapshots, c.logs) {
+		if f.renamed() {
+			problem := "a suffix hides no file: the server takes it for one of its own"
+			c.add(Finding{Severity: Warning, File: f.Path, Problem: problem, Remedy: "if it is a copy, " + moveOut + "; otherwise remove the suffix"})
 		}
 	}
 }

@@ -108,9 +108,9 @@ func (l *logCheck) damage(bad *Damage) {
 	case bad.harm == overlong:
 		l.addDamage(Fatal, bad, "", "start with a -Djute.maxbuffer of at least that length, if the server has none; nothing is lost")
 	case replaced:
-		l.addDamage(Fatal, bad, "", "move the file away; nothing is lost, since "+base.Path+" has its changes")
+		l.addDamage(Fatal, bad, "", moveOut+"; nothing is lost, since "+base.Path+" has its changes")
 	case bad.endsLogs():
-		l.addDamage(Fatal, bad, "", "move the file away; it has no transaction")
+		l.addDamage(Fatal, bad, "", moveOut+"; it has no transaction")
 	default:
 		l.addDamage(Fatal, bad, "", fmt.Sprintf("%s; otherwise, in a copy, %s, which loses all after %#x",
 			resync, cutAt(bad.Offset), max(l.prev, base.Zxid)))

@@ -171,19 +171,22 @@ func list(folder string) (*Dir, error) {
 	return d, nil
 }
 
-// parseName reads log.ZXID, or snapshot.ZXID with perhaps .gz or .snappy. For other names the zxid is -1.
+// parseName reads log.ZXID or snapshot.ZXID. Like a server, it ignores any suffix. For other names the zxid is -1.
 func parseName(name string) (Kind, int64) {
 	prefix, number, _ := strings.Cut(name, ".")
 	kind := Kind(prefix)
-	if kind == Snapshot {
-		number = strings.TrimSuffix(number, ".gz")
-		number = strings.TrimSuffix(number, ".snappy")
-	}
+	number, _, _ = strings.Cut(number, ".")
 	zxid, err := strconv.ParseUint(number, 16, 63)
 	if err != nil || kind != Snapshot && kind != Log {
 		return "", -1
 	}
 	return kind, int64(zxid)
+}
+
+// renamed reports whether a file has a suffix that no server writes, such as .bak.
+func (f File) renamed() bool {
+	parts := strings.SplitN(filepath.Base(f.Path), ".", 3)
+	return len(parts) == 3 && (Kind(parts[0]) == Log || parts[2] != "gz" && parts[2] != "snappy")
 }
 
 func sorted(files []File) []File {
