@@ -79,7 +79,7 @@ var outcomes = []struct {
 	{backup.ErrEmpty, 65, "'rm -r' deletes a subtree"},
 	{backup.ErrEdited, 65, "run the command again: it reads the new content, and continues"},
 	{backup.ErrHidden, 65, "servers show it only to identities with ADMIN permission; in import, apply and cp, --map-acl OLD=NEW replaces the entry"},
-	{backup.ErrLockedOut, 77, "--auth adds the identity that the ACL names, or one that import uses until it has finished"},
+	{backup.ErrLockedOut, 77, "give --auth: the identity that the ACL names, or any other, which keeps access until zooctl has finished"},
 	{ops.ErrOutcomeUnknown, 74, "read the znode to learn whether the write was applied; repeating it blindly may apply it twice"},
 	{ops.ErrOverloaded, 75, "try again later; --connect-timeout says how long a throttled request is repeated"},
 	{errTimedOut, 75, "--timeout says how long a command may take"},

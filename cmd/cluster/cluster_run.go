@@ -37,7 +37,8 @@ fails, the logs of the servers are kept in a folder that is named on stderr.
 CMD finds the servers as host:port,host:port in ZOOCTL_SERVERS, and in variables that
 other programs read: ` + strings.Join(connectVariables, ", ") + `.
 With --tls, ZOOCTL_TLS_SERVERS, ZOOCTL_TLS_CA and ZOOCTL_TLS_CERT are set, too; the last
-names a file with a certificate and its key.
+names a file with a certificate and its key. zooctl in CMD then needs
+-z $ZOOCTL_TLS_SERVERS, or --tls=false.
 In CMD, 'zooctl cluster kill leader' and the like work on this ensemble.
 
 --chaos kills, pauses and cuts off a minority of the servers, again and again, while CMD

@@ -75,7 +75,7 @@ func DiskFailure(cmd *cobra.Command, name string, err error) error {
 	}
 	switch {
 	case errors.Is(err, ops.ErrNoNode):
-		failure.Hint = "'zooctl disk log DIR PATH' shows when it was deleted, and --at reads the tree before that"
+		failure.Hint = "'zooctl disk log DIR PATH' shows the zxid of its delete; give --at that zxid minus 1"
 	case errors.Is(err, datadir.ErrData):
 		failure.Err = errtext.New(cli.ErrInput, "%v", err)
 	}

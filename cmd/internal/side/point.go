@@ -33,6 +33,9 @@ func (p *Point) String() string {
 	if p.IsZero() {
 		return ""
 	}
+	if p.Zxid == 0 {
+		return p.Time.Format(time.RFC3339Nano) // the same moment in every time zone
+	}
 	return p.Point.String()
 }
 
@@ -53,6 +56,10 @@ func parsePoint(s string, now time.Time) (datadir.Point, error) {
 		if t, err := time.Parse(clock, s); err == nil {
 			return datadir.Point{Time: lastTimeOfDay(t, now)}, nil
 		}
+	}
+	// As messages print it. The name of another zone does not tell its offset.
+	if t, err := time.ParseInLocation(time.DateTime+" MST", s, now.Location()); err == nil && (t.Location() == now.Location() || t.Location() == time.UTC) {
+		return datadir.Point{Time: t}, nil
 	}
 	s = strings.Replace(s, " ", "T", 1)
 	for _, clock := range []string{"", "T15:04", "T15:04:05", "T15:04Z07:00", "T15:04:05Z07:00"} {
