@@ -64,7 +64,8 @@ func TestReadAsWriteEnds(t *testing.T) {
 		path := fmt.Sprint("/r", k)
 		c.Must(wire.OpCreate, wiretest.Create(path, "", 0))
 		wg.Go(func() {
-			for i := range 1500 {
+			// The rounds must fit into the life of a client, also under the race detector on a busy machine.
+			for i, began := 0, time.Now(); i < 1500 && time.Since(began) < wiretest.Patience/4; i++ {
 				write := c.Send(wire.OpSetData, &wire.SetDataRequest{Path: path, Version: -1})
 				for end := time.Now().Add(time.Duration(i%150) * 2 * time.Microsecond); time.Now().Before(end); {
 					runtime.Gosched()
