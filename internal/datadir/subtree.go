@@ -54,7 +54,7 @@ func newSubtree(r *replay, root string) *Subtree {
 	return s
 }
 
-// quotaOf returns the path whose limits a znode stores.
+// quotaOf returns the limited path, if the znode at path stores the limits of a quota.
 func quotaOf(path string) (string, bool) {
 	rest, ok := strings.CutPrefix(path, "/zookeeper/quota")
 	if !ok {

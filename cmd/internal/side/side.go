@@ -21,7 +21,7 @@ import (
 	"github.com/zooctl/zooctl/ops/folder"
 )
 
-// Help ends the help of commands whose arguments are sides.
+// Help ends the help of commands that take sides.
 const Help = `
 
 A side is a znode with all below it, as /PATH or, in another ensemble, as CONTEXT:/PATH or
