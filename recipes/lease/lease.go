@@ -48,9 +48,10 @@ type Lease struct {
 	end   time.Duration // the part of the session timeout that may be used
 	grace atomic.Int64  // the requested time between the loss of the lease and end, in nanoseconds
 
-	stop context.CancelFunc
-	wg   sync.WaitGroup
-	lost chan struct{}
+	stop  context.CancelFunc
+	ended <-chan struct{} // closed by Stop, and after the loss
+	wg    sync.WaitGroup
+	lost  chan struct{}
 
 	mu      sync.Mutex
 	err     error
@@ -71,7 +72,7 @@ func Keep(c *ops.Conn, node string, grace time.Duration, more ...string) *Lease 
 
 func keep(c session, grace time.Duration, nodes []string) *Lease {
 	ctx, stop := context.WithCancel(context.Background())
-	l := &Lease{c: c, nodes: nodes, end: budget.Budget{Timeout: c.SessionTimeout()}.End(), stop: stop, lost: make(chan struct{})}
+	l := &Lease{c: c, nodes: nodes, end: budget.Budget{Timeout: c.SessionTimeout()}.End(), stop: stop, ended: ctx.Done(), lost: make(chan struct{})}
 	l.SetGrace(grace)
 	l.heart = join(l)
 	l.wg.Go(func() { // ends with Stop, or when the lease is lost
@@ -139,8 +140,7 @@ func (l *Lease) Ready(ctx context.Context) error {
 		}
 		select {
 		case <-beat:
-		case <-l.lost:
-		case <-l.heart.done: // after Stop
+		case <-l.ended:
 			return cmp.Or(l.Err(), context.Canceled)
 		case <-ctx.Done():
 			return context.Cause(ctx)

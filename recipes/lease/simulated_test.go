@@ -217,3 +217,32 @@ func TestLeasesOfASessionShareOneHeartbeat(t *testing.T) {
 		}
 	})
 }
+
+// expiring is a session whose heartbeat learns of the expiry before the clock of its lease does.
+type expiring struct {
+	*simulated
+	lost chan struct{}
+}
+
+func (expiring) Steady() bool                             { return false }
+func (expiring) Confirm(context.Context, ...string) error { return ops.ErrSessionExpired }
+func (expiring) Err() error                               { return ops.ErrSessionExpired }
+func (e expiring) Lost() <-chan struct{}                  { return e.lost }
+
+// A waiter queues again only if the error says that its session has expired.
+func TestReadyReportsAnExpiryThatTheHeartbeatFinds(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		s := expiring{simulate(t, 1, budget.Budget{Timeout: 4 * time.Second}), make(chan struct{})}
+		l := keep(s, 0, []string{"/lock"})
+		defer l.Stop()
+		ready := make(chan error, 1)
+		go func() { ready <- l.Ready(t.Context()) }()
+		<-l.heart.done
+		synctest.Wait()
+		close(s.lost)
+		if err := <-ready; !errors.Is(err, ops.ErrSessionExpired) {
+			t.Errorf("Ready: %v", err)
+		}
+	})
+}
