@@ -52,6 +52,8 @@ type link struct {
 	logged  atomic.Bool // the reason of a failed connection is in the log
 	refused atomic.Bool // nothing listens at the peer's address: its process has ended
 
+	connections atomic.Int64 // how many it has had
+
 	heard atomic.Int64 // tick of the last frame from the peer
 	leads atomic.Bool  // the peer has sent messages of a leader on its present connection
 
@@ -174,6 +176,7 @@ func (l *link) serve(nc net.Conn) {
 	l.snaps = 0
 	l.lost = false
 	l.mu.Unlock()
+	l.connections.Add(1)
 	l.up.Store(true)
 	l.n.mu.Lock()
 	l.n.connected = append(l.n.connected, l.peer)

@@ -324,14 +324,17 @@ func (n *Node) appender() {
 	}
 }
 
-// repeatsAck reports whether a response repeats the last one within the same tick. The library makes a follower
-// acknowledge its log again at each new commit index. A leader that misses an acknowledgement gets it after the
-// next heartbeat.
+// repeatsAck reports whether a response repeats the last one within the same tick and on the same connection. The
+// library makes a follower acknowledge its log again at each new commit index. A leader that misses an
+// acknowledgement gets it after the next heartbeat or connection.
 func (n *Node) repeatsAck(r *pb.Message) bool {
 	if r.GetType() != pb.MsgAppResp || r.GetReject() || r.GetTo() == n.cfg.ID {
 		return false
 	}
 	a := ack{to: r.GetTo(), term: r.GetTerm(), index: r.GetIndex(), tick: n.ticks.Load()}
+	if l := n.link(a.to); l != nil {
+		a.connection = l.connections.Load()
+	}
 	again := a == n.acked
 	n.acked = a
 	return again

@@ -81,6 +81,7 @@ type Node struct {
 type ack struct {
 	to, term, index uint64
 	tick            int64
+	connection      int64 // see link.connections
 }
 
 // Start opens the data directory, restores the machine and starts the node. The node closes the listener when it
