@@ -301,7 +301,7 @@ func (f *search) wait(a *attempt, lead time.Duration) *attempt {
 			}
 			t.Reset(f.lead)
 		case <-t.C:
-			if connected != nil {
+			if connected != nil && a.knownClose() == nil {
 				f.s.c.note(a.server, errNoAnswer)
 			}
 			return nil

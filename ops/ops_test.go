@@ -276,17 +276,30 @@ func listener(t *testing.T, f func(net.Conn)) string {
 // The timeout of Dial can come at any moment, also between a connect request and the server's reaction.
 func TestTimeoutDuringARetryKeepsTheKnownReason(t *testing.T) {
 	t.Parallel()
+	ctx, timeIsOver := context.WithCancel(t.Context())
+	defer timeIsOver()
 	var requests atomic.Int32
 	server := listener(t, func(nc net.Conn) {
 		b := make([]byte, 100) // unlike srvr and TLS, a connect request begins with 0
 		if n, _ := nc.Read(b); n > 0 && b[0] == 0 && requests.Add(1) > 1 {
+			timeIsOver()
 			_, _ = io.Copy(io.Discard, nc)
 		}
 	})
-	_, err := ops.Dial(t.Context(), ops.Config{Servers: []string{server}, ConnectTimeout: 2 * time.Second})
+	_, err := ops.Dial(timedOut{ctx}, ops.Config{Servers: []string{server}, ConnectTimeout: time.Minute})
 	if !strings.Contains(fmt.Sprint(err), "maxClientCnxns") || requests.Load() < 2 {
 		t.Errorf("after %d connect requests: %v", requests.Load(), err)
 	}
+}
+
+// timedOut is a context whose time is over when it is cancelled.
+type timedOut struct{ context.Context }
+
+func (c timedOut) Err() error {
+	if c.Context.Err() != nil {
+		return context.DeadlineExceeded
+	}
+	return nil
 }
 
 func TestNoServer(t *testing.T) {
