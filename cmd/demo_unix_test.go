@@ -10,6 +10,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/testproc"
 	"github.com/zooctl/zooctl/shell/ptytest"
 )
 
@@ -49,19 +50,7 @@ func (w window) ends(status int) {
 
 // processes are those that zooctl has started, and their descendants: they have its
 // environment.
-func (w window) processes() []string {
-	var found []string
-	files, err := filepath.Glob("/proc/[0-9]*/environ")
-	if err != nil {
-		w.t.Fatal(err)
-	}
-	for _, f := range files {
-		if env, err := os.ReadFile(f); err == nil && strings.Contains(string(env), "TMPDIR="+w.tmp) {
-			found = append(found, filepath.Base(filepath.Dir(f)))
-		}
-	}
-	return found
-}
+func (w window) processes() []testproc.Process { return testproc.WithEnvironment("TMPDIR=" + w.tmp) }
 
 // TestDemoOnTerminal does what a newcomer does: types, completes, interrupts, leaves.
 func TestDemoOnTerminal(t *testing.T) {

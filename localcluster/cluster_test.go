@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"github.com/zooctl/zooctl/internal/testkind"
+	"github.com/zooctl/zooctl/internal/testproc"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -284,7 +285,7 @@ func TestDirectoryRemoved(t *testing.T) {
 	for _, n := range st.Nodes {
 		clustertest.Until(t, "the end of the old servers", func() bool { return !alive(n.PID) })
 	}
-	clustertest.Until(t, "the end of the old supervisor", func() bool { return len(processes(os.Getenv("XDG_STATE_HOME"))) == 2 })
+	clustertest.Until(t, "the end of the old supervisor", func() bool { return len(testproc.WithEnvironment(os.Getenv("XDG_STATE_HOME"))) == 2 })
 	c := dial(t, ctx, again.Servers...)
 	if _, err := c.Create(ctx, "/a", nil, ops.CreateOptions{}); err != nil {
 		t.Error(err)

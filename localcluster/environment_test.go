@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/testproc"
 	"github.com/zooctl/zooctl/localcluster"
 )
 
@@ -17,11 +18,11 @@ func TestServersDoNotKeepTheCallersSecrets(t *testing.T) {
 	const secret = "of-bob-31415926"
 	t.Setenv("BOBS_PASSWORD", secret)
 	_, st := up(t, ctx, localcluster.Spec{Name: "plain", Size: 1})
-	if len(processes(os.Getenv("XDG_STATE_HOME"))) != 2 {
+	if len(testproc.WithEnvironment(os.Getenv("XDG_STATE_HOME"))) != 2 {
 		t.Fatalf("no environment is seen of a supervisor and a server: %v", st)
 	}
-	if all := processes(secret); len(all) > 0 {
-		t.Errorf("%s is in the environment of %q", secret, all)
+	if all := testproc.WithEnvironment(secret); len(all) > 0 {
+		t.Errorf("%s is in the environment of %v", secret, all)
 	}
 }
 

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,6 +12,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/testport"
+	"github.com/zooctl/zooctl/internal/testproc"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -94,27 +94,12 @@ func fresh(t *testing.T) context.Context {
 				t.Errorf("down %s: %v", s.Name, err)
 			}
 		}
-		clustertest.Until(t, "the end of every process", func() bool { return len(processes(dir)) == 0 })
+		clustertest.Until(t, "the end of every process", func() bool { return len(testproc.WithEnvironment(dir)) == 0 })
 		if err := os.RemoveAll(dir); err != nil {
 			t.Error(err)
 		}
 	})
 	return ctx
-}
-
-// processes returns those that have text in their environment, and are not this one.
-func processes(text string) []string {
-	var found []string
-	files, _ := filepath.Glob("/proc/[0-9]*/environ")
-	for _, f := range files {
-		pid := filepath.Base(filepath.Dir(f))
-		env, err := os.ReadFile(f)
-		if err == nil && strings.Contains(string(env), text) && pid != strconv.Itoa(os.Getpid()) {
-			cmd, _ := os.ReadFile(filepath.Dir(f) + "/cmdline")
-			found = append(found, pid+" "+strings.ReplaceAll(string(cmd), "\x00", " "))
-		}
-	}
-	return found
 }
 
 // alive reports whether a process exists and is no zombie.

@@ -11,7 +11,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// serverGC is GOGC of a server: it uses less memory and a quietBytes more CPU time, since several servers share
+// serverGC is GOGC of a server: it uses less memory and a little more CPU time, since several servers share
 // the machine with the programs under test.
 const serverGC = 50
 

@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"github.com/zooctl/zooctl/internal/testkind"
+	"github.com/zooctl/zooctl/internal/testproc"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -99,7 +100,7 @@ func TestFailedStart(t *testing.T) {
 	if !ok || bad.Node != 2 || !strings.Contains(strings.Join(bad.Log, "\n"), "nodes/2/data/wal") {
 		t.Fatalf("%v", err)
 	}
-	if left := processes(os.Getenv("XDG_STATE_HOME")); len(left) > 0 {
+	if left := testproc.WithEnvironment(os.Getenv("XDG_STATE_HOME")); len(left) > 0 {
 		t.Errorf("running: %v", left)
 	}
 }

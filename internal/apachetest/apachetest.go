@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"math/rand/v2"
 	"net"
 	"os"
 	"os/exec"
@@ -15,6 +14,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/zooctl/zooctl/internal/testport"
 )
 
 // ErrEnded means that a server has ended instead of serving.
@@ -34,35 +35,31 @@ type Server struct {
 
 // New returns n members of an ensemble in numbered folders below dir. With n = 0 it returns one standalone
 // server.
-func New(dir, jars string, n int) []*Server {
+func New(dir, jars string, n int) (servers []*Server, err error) {
 	var members []string
-	for id := 1; id <= n; id++ {
-		members = append(members, fmt.Sprintf("server.%d=127.0.0.1:%d:%d", id, freePort(), freePort()))
+	for id := 1; id <= max(n, 1); id++ {
+		var ports [3]int // for clients, the quorum and elections
+		for i := range ports {
+			if ports[i], err = testport.Reserve(); err != nil {
+				return nil, err
+			}
+		}
+		if n > 0 {
+			members = append(members, fmt.Sprintf("server.%d=127.0.0.1:%d:%d", id, ports[1], ports[2]))
+		}
+		own := []string{fmt.Sprint("clientPort=", ports[0]), "clientPortAddress=127.0.0.1", "dataDir=./data", "tickTime=2000", "initLimit=30", "syncLimit=30"}
+		servers = append(servers, &Server{
+			Dir: filepath.Join(dir, fmt.Sprint(id)), Jars: jars, Config: own,
+			Address: fmt.Sprint("127.0.0.1:", ports[0]), id: id,
+		})
 	}
 	if n == 1 {
 		members = append(members, "standaloneEnabled=false")
 	}
-	var servers []*Server
-	for id := 1; id <= max(n, 1); id++ {
-		port := freePort()
-		own := []string{fmt.Sprint("clientPort=", port), "clientPortAddress=127.0.0.1", "dataDir=./data", "tickTime=2000", "initLimit=30", "syncLimit=30"}
-		servers = append(servers, &Server{
-			Dir: filepath.Join(dir, fmt.Sprint(id)), Jars: jars, Config: slices.Concat(own, members),
-			Address: fmt.Sprint("127.0.0.1:", port), id: id,
-		})
+	for _, s := range servers {
+		s.Config = append(s.Config, members...)
 	}
-	return servers
-}
-
-// freePort returns a port below those that the kernel gives to connections, so it stays free.
-func freePort() int {
-	for {
-		port := 10000 + rand.IntN(10000)
-		if l, err := net.Listen("tcp", fmt.Sprint("127.0.0.1:", port)); err == nil {
-			_ = l.Close()
-			return port
-		}
-	}
+	return servers, nil
 }
 
 // Data returns the dataDir.

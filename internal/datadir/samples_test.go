@@ -86,7 +86,8 @@ func newServers(t *testing.T, version string, members, snapCount int) []*apachet
 	}
 	jars, err := filepath.Abs(jars)
 	must(t, err)
-	servers := apachetest.New(t.TempDir(), jars, members)
+	servers, err := apachetest.New(t.TempDir(), jars, members)
+	must(t, err)
 	for _, s := range servers {
 		s.JVM = []string{
 			fmt.Sprint("-Dzookeeper.snapCount=", snapCount), "-Dzookeeper.preAllocSize=1",

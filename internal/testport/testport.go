@@ -1,4 +1,4 @@
-// Package testport keeps the clusters of tests away from ZooKeeper's usual port.
+// Package testport keeps the servers of tests away from each other's ports, and from ZooKeeper's usual one.
 package testport
 
 import (

@@ -53,7 +53,11 @@ func measureDisk(ctx context.Context, o *options, talk io.Writer) (_ string, err
 	if jars, err = filepath.Abs(jars); err != nil {
 		return "", err
 	}
-	server := apachetest.New(dir, jars, 0)[0]
+	servers, err := apachetest.New(dir, jars, 0)
+	if err != nil {
+		return "", err
+	}
+	server := servers[0]
 	version, err := writeDisk(ctx, server)
 	if err != nil {
 		return "", err

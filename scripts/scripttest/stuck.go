@@ -1,17 +1,15 @@
 package scripttest
 
 import (
-	"bytes"
 	"fmt"
 	"os"
-	"path/filepath"
-	"slices"
-	"strconv"
 	"strings"
 	"syscall"
 	"time"
 
 	"github.com/rogpeppe/go-internal/testscript"
+
+	"github.com/zooctl/zooctl/internal/testproc"
 )
 
 // patience is how long a script may take. The longest need ten seconds on a quiet machine.
@@ -20,7 +18,7 @@ const patience = 3 * time.Minute
 // endIfStuck makes a stuck script fail alone, with its log and a list of its processes. testscript only
 // signals the process that it has started, and then waits for all that share its output.
 func endIfStuck(env *testscript.Env) {
-	mark := "WORK=" + env.WorkDir
+	mark := "WORK=" + env.WorkDir + "\x00"
 	ended, stopped := make(chan struct{}), make(chan struct{})
 	var report strings.Builder
 	go func() {
@@ -32,9 +30,9 @@ func endIfStuck(env *testscript.Env) {
 				return
 			case <-time.After(wait):
 			}
-			for _, pid := range marked(mark) {
-				fmt.Fprintf(&report, "\n%v: %d %s", signal, pid, commandLine(pid))
-				if p, err := os.FindProcess(pid); err == nil {
+			for _, stuck := range testproc.WithEnvironment(mark) {
+				fmt.Fprintf(&report, "\n%v: %d %s", signal, stuck.PID, stuck.CommandLine)
+				if p, err := os.FindProcess(stuck.PID); err == nil {
 					_ = p.Signal(signal) // it may have ended
 				}
 			}
@@ -47,22 +45,4 @@ func endIfStuck(env *testscript.Env) {
 			env.T().Fatal("the script was stuck for ", patience, ", with these processes:", report.String())
 		}
 	})
-}
-
-// marked lists the processes with a variable in their environment. Without /proc it finds none.
-func marked(variable string) (pids []int) {
-	files, _ := filepath.Glob("/proc/[0-9]*/environ") // fails for a bad pattern only
-	for _, file := range files {
-		environ, _ := os.ReadFile(file) // empty for a process that has ended
-		if slices.Contains(strings.Split(string(environ), "\x00"), variable) {
-			pid, _ := strconv.Atoi(filepath.Base(filepath.Dir(file))) // the pattern has digits
-			pids = append(pids, pid)
-		}
-	}
-	return pids
-}
-
-func commandLine(pid int) []byte {
-	line, _ := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", pid)) // empty for a process that has ended
-	return bytes.ReplaceAll(line, []byte{0}, []byte{' '})
 }

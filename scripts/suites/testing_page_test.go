@@ -9,13 +9,13 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"strconv"
 	"strings"
 	"syscall"
 	"testing"
 	"time"
 
 	"github.com/zooctl/zooctl/internal/testkind"
+	"github.com/zooctl/zooctl/internal/testproc"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
@@ -160,15 +160,9 @@ func (s scene) killHalfWay(t *testing.T) {
 // processes returns the titles of the processes that have the folder of the scene in their environment.
 func (s scene) processes() map[int]string {
 	found := map[int]string{}
-	files, _ := filepath.Glob("/proc/[0-9]*/environ") // fails for a bad pattern only
-	for _, file := range files {
-		env, err := os.ReadFile(file)
-		if err != nil || !strings.Contains(string(env), s.dir) {
-			continue
-		}
-		title, _ := os.ReadFile(filepath.Join(filepath.Dir(file), "cmdline")) // it may have ended
-		if pid, err := strconv.Atoi(filepath.Base(filepath.Dir(file))); err == nil && len(title) > 0 {
-			found[pid] = strings.ReplaceAll(string(title), "\x00", " ")
+	for _, p := range testproc.WithEnvironment(s.dir) {
+		if p.CommandLine != "" {
+			found[p.PID] = p.CommandLine
 		}
 	}
 	return found

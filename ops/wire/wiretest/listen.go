@@ -1,80 +1,16 @@
 package wiretest
 
 import (
-	"fmt"
 	"net"
-	"os"
-	"sync"
 	"testing"
+
+	"github.com/zooctl/zooctl/internal/testport"
 )
-
-// Every test program has blocks of ports to itself. A socket on the first port of a block reserves the others.
-const (
-	firstPort, lastPort = 10_000, 20_000
-	portsEach           = 125
-)
-
-var ports portPool
-
-// portPool lends each port to one test at a time.
-type portPool struct {
-	mu     sync.Mutex
-	blocks []net.Listener // stay open until the program ends
-	free   []int          // the longest unused first
-}
-
-func (p *portPool) take() (port int, err error) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if len(p.free) == 0 {
-		if err := p.addBlock(); err != nil {
-			return 0, err
-		}
-	}
-	port, p.free = p.free[0], p.free[1:]
-	return port, nil
-}
-
-func (p *portPool) addBlock() (err error) {
-	const blocks = (lastPort - firstPort) / portsEach
-	for i := range blocks {
-		first := firstPort + (os.Getpid()+i)%blocks*portsEach
-		var l net.Listener
-		if l, err = listen(first); err != nil {
-			continue
-		}
-		p.blocks = append(p.blocks, l)
-		for port := first + 1; port < first+portsEach; port++ {
-			p.free = append(p.free, port)
-		}
-		return nil
-	}
-	return err
-}
-
-func (p *portPool) giveBack(port int) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.free = append(p.free, port)
-}
-
-func listen(port int) (net.Listener, error) {
-	return net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", port))
-}
 
 // Listen returns a socket on loopback whose port can be bound again after it was closed: a
 // server that is started again wants its own. Until the test ends, no system gives the port to
 // an outgoing connection, and no other test listens there.
 func Listen(t testing.TB) net.Listener {
 	t.Helper()
-	for {
-		port, err := ports.take()
-		if err != nil {
-			t.Fatal(err)
-		}
-		t.Cleanup(func() { ports.giveBack(port) })
-		if l, err := listen(port); err == nil {
-			return l
-		}
-	}
+	return testport.Listen(t)
 }

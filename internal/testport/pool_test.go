@@ -1,4 +1,4 @@
-package wiretest
+package testport
 
 import "testing"
 

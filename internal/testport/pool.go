@@ -1,0 +1,96 @@
+package testport
+
+import (
+	"fmt"
+	"net"
+	"os"
+	"sync"
+	"testing"
+)
+
+// Every test program has blocks of ports to itself. A socket on the first port of a block reserves the others.
+const (
+	firstPort, lastPort = 10_000, 20_000
+	portsEach           = 125
+)
+
+var ports portPool
+
+// portPool lends each port to one test at a time.
+type portPool struct {
+	mu     sync.Mutex
+	blocks []net.Listener // stay open until the program ends
+	free   []int          // the longest unused first
+}
+
+func (p *portPool) take() (port int, err error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if len(p.free) == 0 {
+		if err := p.addBlock(); err != nil {
+			return 0, err
+		}
+	}
+	port, p.free = p.free[0], p.free[1:]
+	return port, nil
+}
+
+// listen takes a port and listens on it. Ports that other programs occupy leave the pool.
+func (p *portPool) listen() (l net.Listener, port int, err error) {
+	for {
+		if port, err = p.take(); err != nil {
+			return nil, 0, err
+		}
+		if l, err = listen(port); err == nil {
+			return l, port, nil
+		}
+	}
+}
+
+func (p *portPool) addBlock() (err error) {
+	const blocks = (lastPort - firstPort) / portsEach
+	for i := range blocks {
+		first := firstPort + (os.Getpid()+i)%blocks*portsEach
+		var l net.Listener
+		if l, err = listen(first); err != nil {
+			continue
+		}
+		p.blocks = append(p.blocks, l)
+		for port := first + 1; port < first+portsEach; port++ {
+			p.free = append(p.free, port)
+		}
+		return nil
+	}
+	return err
+}
+
+func (p *portPool) giveBack(port int) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.free = append(p.free, port)
+}
+
+func listen(port int) (net.Listener, error) {
+	return net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", port))
+}
+
+// Listen returns a socket on loopback. Until the test ends, no other test listens on its port, and no system
+// gives that to an outgoing connection.
+func Listen(t testing.TB) net.Listener {
+	t.Helper()
+	l, port, err := ports.listen()
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { ports.giveBack(port) })
+	return l
+}
+
+// Reserve returns a port for another process to listen on. It is reserved until this program ends.
+func Reserve() (int, error) {
+	l, port, err := ports.listen()
+	if err != nil {
+		return 0, err
+	}
+	return port, l.Close()
+}
