@@ -30,6 +30,14 @@ func (a *App) DiskSide(arg string) (dir, path string, ok bool) {
 	return a.DataDirectory(cmp.Or(volume+dir, ".")), "/" + strings.TrimSuffix(path, "/"), true
 }
 
+// diskHint explains a missing znode whose path was probably meant as a data directory.
+func diskHint(path string) string {
+	if !strings.Contains(path, "/"+diskPrefix) {
+		return ""
+	}
+	return "this command reads an ensemble: 'zooctl demo --seed disk:DIR' starts one from a data directory, and 'zooctl cp disk:DIR @FILE' exports it"
+}
+
 // DataDirectory applies LocalPath to DIR, or to both of DATADIR,DATALOGDIR.
 func (a *App) DataDirectory(name string) string {
 	if data, logs, two := strings.Cut(name, ","); two {

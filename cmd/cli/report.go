@@ -113,6 +113,9 @@ func (a *App) Explain(err error) Problem {
 	if t := a.Line.Target; t != nil {
 		p.Hint = cmp.Or(t.hint(err, p.Path), p.Hint)
 	}
+	if errors.Is(err, ops.ErrNoNode) {
+		p.Hint = cmp.Or(p.Hint, diskHint(p.Path))
+	}
 	if !a.hintApplies(p.Hint) {
 		p.Hint = ""
 	}

@@ -74,13 +74,17 @@ func Open(ctx context.Context, a *cli.App, cmd *cobra.Command, spec *localcluste
 	return s, nil
 }
 
-// wholeEnsemble returns the side for the bare name of a context or cluster, and any other argument as it is.
+// wholeEnsemble returns the side for the bare name of a context or cluster, or for HOST:PORT, and any other
+// argument as it is.
 func wholeEnsemble(a *cli.App, arg string) string {
 	if _, err := os.Lstat(a.LocalPath(arg)); err == nil {
 		return arg
 	}
 	if _, err := a.NamedEnsemble(arg); err == nil {
 		return arg + ":/"
+	}
+	if !strings.Contains(arg, "/") && side.Parse(a, arg+"/").Znode {
+		return arg + "/"
 	}
 	return arg
 }
