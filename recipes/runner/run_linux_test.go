@@ -53,13 +53,16 @@ func TestDiesWithTheProgram(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	orphan, err := os.FindProcess(pid) // with a handle, the reaper of other tests leaves it alone
+	if err != nil {
+		t.Fatal(err)
+	}
 	if err := cmd.Process.Kill(); err != nil {
 		t.Fatal(err)
 	}
 	_ = cmd.Wait() // it says "killed"
-	var status syscall.WaitStatus
-	if who, err := syscall.Wait4(pid, &status, 0, nil); who != pid || err != nil || status.Signal() != syscall.SIGKILL {
-		t.Errorf("process %d: %d %v %v", pid, who, err, status)
+	if state, err := orphan.Wait(); err != nil || state.Sys().(syscall.WaitStatus).Signal() != syscall.SIGKILL {
+		t.Errorf("process %d: %v, %v", pid, state, err)
 	}
 }
 
