@@ -6,7 +6,8 @@ targets=$(scripts/ci/find-tests.sh '^func Fuzz' "$@")
 failed=
 while read -r package name; do
   echo "=== $package $name"
-  go test -run '^$' -fuzz "^$name\$" -fuzztime "${FUZZTIME:-10s}" "$package" </dev/null || failed+=" $package:$name"
+  # By default, go spends up to a minute on shrinking each new input.
+  go test -run '^$' -fuzz "^$name\$" -fuzztime "${FUZZTIME:-10s}" -fuzzminimizetime 20x "$package" </dev/null || failed+=" $package:$name"
 done <<<"$targets"
 if [ -n "$failed" ]; then
   echo "failed:$failed" >&2
