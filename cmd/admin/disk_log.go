@@ -7,8 +7,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/datadir"
 	"github.com/zooctl/zooctl/cmd/internal/side"
-	"github.com/zooctl/zooctl/internal/datadir"
 	"github.com/zooctl/zooctl/ops"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/config"
-	"github.com/zooctl/zooctl/internal/datadir"
+	"github.com/zooctl/zooctl/cmd/internal/datadir"
 )
 
 // PointHelp explains the value of a [Point].

@@ -13,8 +13,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/datadir"
 	"github.com/zooctl/zooctl/cmd/internal/localfile"
-	"github.com/zooctl/zooctl/internal/datadir"
 	"github.com/zooctl/zooctl/internal/lazyregexp"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"

@@ -23,7 +23,7 @@ import (
 
 var update = flag.Bool("update", false, "let TestServersWriteSamples rewrite testdata/datadir")
 
-const samplesDir = "../../testdata/datadir"
+const samplesDir = "../../../testdata/datadir"
 
 // sample is a folder with the files of a real server, and with its exports: before.yaml at the zxid in
 // before.zxid, which is just before an accident, and end.yaml.
@@ -80,9 +80,9 @@ func must(t testing.TB, err error) {
 // newServers returns servers that take a snapshot after a few transactions.
 func newServers(t *testing.T, version string, members, snapCount int) []*apachetest.Server {
 	t.Helper()
-	jars := "../../.cache/others/zookeeper-" + version
+	jars := "../../../.cache/others/zookeeper-" + version
 	if version == "3.9" {
-		jars = "../../.cache/zookeeper-3.9"
+		jars = "../../../.cache/zookeeper-3.9"
 	}
 	jars, err := filepath.Abs(jars)
 	must(t, err)
