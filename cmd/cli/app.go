@@ -14,9 +14,9 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/zooctl/zooctl/cmd/config"
+	"github.com/zooctl/zooctl/cmd/internal/gate"
 	"github.com/zooctl/zooctl/cmd/progress"
 	"github.com/zooctl/zooctl/cmd/render"
-	"github.com/zooctl/zooctl/internal/gate"
 	"github.com/zooctl/zooctl/ops"
 )
 

@@ -7,7 +7,7 @@ import (
 	"syscall"
 
 	"github.com/zooctl/zooctl/cmd/config"
-	"github.com/zooctl/zooctl/internal/gate"
+	"github.com/zooctl/zooctl/cmd/internal/gate"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"

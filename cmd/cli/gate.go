@@ -12,7 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/zooctl/zooctl/internal/gate"
+	"github.com/zooctl/zooctl/cmd/internal/gate"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/journal"
 )

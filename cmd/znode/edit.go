@@ -15,9 +15,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/gate"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/errtext"
-	"github.com/zooctl/zooctl/internal/gate"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/content"
 	"github.com/zooctl/zooctl/recipes/runner"

@@ -10,8 +10,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/gate"
 	"github.com/zooctl/zooctl/cmd/render"
-	"github.com/zooctl/zooctl/internal/gate"
 	"github.com/zooctl/zooctl/ops/journal"
 )
 
