@@ -10,7 +10,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/monitoring"
-	"github.com/zooctl/zooctl/internal/jobs"
+	"github.com/zooctl/zooctl/cmd/internal/status"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -49,7 +49,7 @@ overdue, 3 not known, also for a mistyped flag.`,
 			if err == nil && flags.follow {
 				return followStatus(cmd, a, root, flags)
 			}
-			var report *jobs.Report
+			var report *status.Report
 			if err == nil {
 				report, err = lookAtJobs(cmd, a, root, flags)
 			}
@@ -85,9 +85,9 @@ func (f statusFlags) check(cmd *cobra.Command, format string) error {
 	return nil
 }
 
-func lookAtJobs(cmd *cobra.Command, a *cli.App, root string, flags statusFlags) (report *jobs.Report, err error) {
+func lookAtJobs(cmd *cobra.Command, a *cli.App, root string, flags statusFlags) (report *status.Report, err error) {
 	err = a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
-		report, err = jobs.Look(ctx, conn, root, time.Duration(flags.older))
+		report, err = status.Look(ctx, conn, root, time.Duration(flags.older))
 		return err
 	})
 	if errors.Is(err, ops.ErrNoNode) {
@@ -100,9 +100,9 @@ func lookAtJobs(cmd *cobra.Command, a *cli.App, root string, flags statusFlags) 
 const idleHint = "an idle lock has no znode: keep its path with 'zooctl create -p', or check a parent that stays"
 
 // unreadRoot returns the report of a walk that has failed as a whole.
-func unreadRoot(a *cli.App, root string, err error) *jobs.Report {
+func unreadRoot(a *cli.App, root string, err error) *status.Report {
 	reason := errors.New(a.Explain(err).Reason)
-	return &jobs.Report{Time: time.Now(), Unread: ops.Failures{{Op: "status", Path: root, Err: reason}}}
+	return &status.Report{Time: time.Now(), Unread: ops.Failures{{Op: "status", Path: root, Err: reason}}}
 }
 
 // printFailure gives programs the verdict unknown, so that they do not keep the last answer. It returns err.
@@ -115,7 +115,7 @@ func printFailure(ctx context.Context, a *cli.App, root string, err error) error
 	return err
 }
 
-func printReport(a *cli.App, root string, report *jobs.Report) error {
+func printReport(a *cli.App, root string, report *status.Report) error {
 	if a.Output == monitoring.FormatPrometheus {
 		_, err := io.WriteString(a.Out, statusMetrics(root, report))
 		return err
@@ -124,7 +124,7 @@ func printReport(a *cli.App, root string, report *jobs.Report) error {
 }
 
 // printStatus prints a report, and returns the outcome of the command.
-func printStatus(a *cli.App, root string, report *jobs.Report, flags statusFlags) error {
+func printStatus(a *cli.App, root string, report *status.Report, flags statusFlags) error {
 	err := printReport(a, root, report)
 	switch {
 	case err != nil:
@@ -133,7 +133,7 @@ func printStatus(a *cli.App, root string, report *jobs.Report, flags statusFlags
 		return report.Unread
 	case len(report.Jobs) == 0 && a.Terminal:
 		a.Notice(noRecipes(root))
-	case flags.older > 0 && report.Verdict() == jobs.SomeStuck:
+	case flags.older > 0 && report.Verdict() == status.SomeStuck:
 		return cli.Exit(1)
 	}
 	return nil

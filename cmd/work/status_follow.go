@@ -13,8 +13,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/status"
 	"github.com/zooctl/zooctl/cmd/render"
-	"github.com/zooctl/zooctl/internal/jobs"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -44,9 +44,9 @@ func followStatus(cmd *cobra.Command, a *cli.App, root string, flags statusFlags
 
 // statusReports yields a report after each walk. Once a walk has succeeded, a failure of the servers gives a report
 // in which root cannot be read.
-func statusReports(cmd *cobra.Command, a *cli.App, root string, flags statusFlags) iter.Seq2[*jobs.Report, error] {
+func statusReports(cmd *cobra.Command, a *cli.App, root string, flags statusFlags) iter.Seq2[*status.Report, error] {
 	ctx := cmd.Context()
-	return func(yield func(*jobs.Report, error) bool) {
+	return func(yield func(*status.Report, error) bool) {
 		for first := true; ; first = false {
 			began := time.Now()
 			report, err := lookAtJobs(cmd, a, root, flags)
@@ -60,7 +60,7 @@ func statusReports(cmd *cobra.Command, a *cli.App, root string, flags statusFlag
 				if first {
 					a.Notice(root + " does not exist; waiting for it")
 				}
-				report, err = &jobs.Report{Time: time.Now()}, nil
+				report, err = &status.Report{Time: time.Now()}, nil
 			case !first:
 				report, err = unreadRoot(a, root, err), nil
 			}
@@ -78,17 +78,17 @@ func statusReports(cmd *cobra.Command, a *cli.App, root string, flags statusFlag
 // jobChange is an event of status -f.
 type jobChange struct {
 	Time time.Time `json:"time"`
-	jobs.Job
+	status.Job
 }
 
 // changeStream has a line for each recipe at first, and then for each that has changed.
-func changeStream(a *cli.App, reports iter.Seq2[*jobs.Report, error]) render.View {
+func changeStream(a *cli.App, reports iter.Seq2[*status.Report, error]) render.View {
 	columns := []render.Column[jobChange]{{Name: "time", Cell: func(c jobChange) any { return c.Time }}}
 	for _, column := range (wording{}).columns() {
 		columns = append(columns, render.Column[jobChange]{Name: column.Name, Cell: func(c jobChange) any { return column.Cell(c.Job) }})
 	}
 	events := func(yield func(jobChange, error) bool) {
-		var changes jobs.Changes
+		var changes status.Changes
 		var named map[string]bool
 		for r, err := range reports {
 			if err != nil {
@@ -120,7 +120,7 @@ func nameUnread(a *cli.App, unread ops.Failures, before map[string]bool) map[str
 
 // redrawStatus replaces the content of the window. Znodes that cannot be read come first, so that they never
 // scroll away.
-func redrawStatus(a *cli.App, root string, r *jobs.Report) error {
+func redrawStatus(a *cli.App, root string, r *status.Report) error {
 	columns, rows := a.Window()
 	var page strings.Builder
 	head := fmt.Sprintf("%s at %s: recipes %d, stuck or overdue %d", root, r.Time.Format(time.TimeOnly), len(r.Jobs), len(r.Troubled()))

@@ -10,28 +10,28 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/monitoring"
-	"github.com/zooctl/zooctl/internal/jobs"
+	"github.com/zooctl/zooctl/cmd/internal/status"
 	"github.com/zooctl/zooctl/ops"
 )
 
 // gauge is a figure of a job for Prometheus and Nagios. An unknown figure has no sample.
 type gauge struct {
 	name, help string
-	value      func(j *jobs.Job) (float64, bool)
+	value      func(j *status.Job) (float64, bool)
 }
 
 // gauges returns the figures, with ages at the time now.
 func gauges(now time.Time) []gauge {
-	type job = *jobs.Job
-	count := func(f jobs.Figure[int]) (float64, bool) {
+	type job = *status.Job
+	count := func(f status.Figure[int]) (float64, bool) {
 		n, known := f.Get()
 		return float64(n), known
 	}
-	clients := func(f jobs.Figure[[]jobs.Client]) (float64, bool) {
+	clients := func(f status.Figure[[]status.Client]) (float64, bool) {
 		all, known := f.Get()
 		return float64(len(all)), known
 	}
-	age := func(f jobs.Figure[time.Time]) (float64, bool) {
+	age := func(f status.Figure[time.Time]) (float64, bool) {
 		t, known := f.Get()
 		return max(now.Sub(t), 0).Round(time.Millisecond).Seconds(), known
 	}
@@ -56,12 +56,12 @@ func gauges(now time.Time) []gauge {
 }
 
 // pluginCodes are the exit codes of -o nagios, and the values of the metric zooctl_status.
-var pluginCodes = [...]jobs.Verdict{monitoring.CodeOK: jobs.AllWell, monitoring.CodeWarning: jobs.SomeStuck, monitoring.CodeUnknown: jobs.SomeUnknown}
+var pluginCodes = [...]status.Verdict{monitoring.CodeOK: status.AllWell, monitoring.CodeWarning: status.SomeStuck, monitoring.CodeUnknown: status.SomeUnknown}
 
-func pluginCode(r *jobs.Report) int { return slices.Index(pluginCodes[:], r.Verdict()) }
+func pluginCode(r *status.Report) int { return slices.Index(pluginCodes[:], r.Verdict()) }
 
 // statusMetrics writes a report as Prometheus reads it.
-func statusMetrics(root string, r *jobs.Report) string {
+func statusMetrics(root string, r *status.Report) string {
 	var m monitoring.Metrics
 	m.Head("status", "gauge", "0 if all is well, 1 if a recipe is stuck or overdue, else 3 if znodes cannot be read.")
 	m.Row("status", float64(pluginCode(r)), "path", root)
@@ -90,7 +90,7 @@ const (
 )
 
 // statusAsPlugin prints a report as plugins of Nagios do, and returns their exit code.
-func statusAsPlugin(a *cli.App, root string, r *jobs.Report) error {
+func statusAsPlugin(a *cli.App, root string, r *status.Report) error {
 	var troubles, unread []string
 	for _, j := range r.Troubled() {
 		troubles = append(troubles, fmt.Sprintf("%s %s is %s: %s", j.Kind, j.Path, j.State, j.Trouble))
@@ -134,7 +134,7 @@ func firstFew(lines []string) []string {
 }
 
 // performanceData returns the figures of each job, each after a space.
-func performanceData(r *jobs.Report) string {
+func performanceData(r *status.Report) string {
 	var b strings.Builder
 	all := gauges(r.Time)
 	for _, j := range r.Jobs {

@@ -8,18 +8,18 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/status"
 	"github.com/zooctl/zooctl/cmd/render"
-	"github.com/zooctl/zooctl/internal/jobs"
 	"github.com/zooctl/zooctl/internal/layout"
 )
 
 // statusJSON is the answer of status for programs.
 type statusJSON struct {
-	Verdict jobs.Verdict `json:"verdict"`
-	Time    time.Time    `json:"time"`
-	Path    string       `json:"path"`
-	Recipes []jobs.Job   `json:"recipes"`
-	Unread  []unreadJSON `json:"unread"`
+	Verdict status.Verdict `json:"verdict"`
+	Time    time.Time      `json:"time"`
+	Path    string         `json:"path"`
+	Recipes []status.Job   `json:"recipes"`
+	Unread  []unreadJSON   `json:"unread"`
 }
 
 type unreadJSON struct {
@@ -27,13 +27,13 @@ type unreadJSON struct {
 	Error string `json:"error"`
 }
 
-func statusView(a *cli.App, root string, r *jobs.Report) render.View {
-	value := statusJSON{Verdict: r.Verdict(), Time: r.Time.UTC(), Path: root, Recipes: append([]jobs.Job{}, r.Jobs...), Unread: []unreadJSON{}}
+func statusView(a *cli.App, root string, r *status.Report) render.View {
+	value := statusJSON{Verdict: r.Verdict(), Time: r.Time.UTC(), Path: root, Recipes: append([]status.Job{}, r.Jobs...), Unread: []unreadJSON{}}
 	for _, e := range r.Unread {
 		value.Unread = append(value.Unread, unreadJSON{e.Path, e.Err.Error()})
 	}
 	words := wording{now: r.Time, terminal: a.Terminal || a.Output == "table"}
-	return render.Listed[jobs.Job]{Value: value, Table: render.Table[jobs.Job]{Rows: render.Rows(r.Jobs), Columns: words.columns()}}
+	return render.Listed[status.Job]{Value: value, Table: render.Table[status.Job]{Rows: render.Rows(r.Jobs), Columns: words.columns()}}
 }
 
 // wording describes jobs in words.
@@ -43,19 +43,19 @@ type wording struct {
 }
 
 // columns are few, because the kinds of recipes have few figures in common, and the table must fit 80 columns.
-func (w wording) columns() []render.Column[jobs.Job] {
-	return []render.Column[jobs.Job]{
-		{Name: "path", Cell: func(j jobs.Job) any { return j.Path }},
-		{Name: "kind", Cell: func(j jobs.Job) any { return string(j.Kind) }},
-		{Name: "state", Cell: func(j jobs.Job) any {
-			return render.State{Word: string(j.State), Bad: j.Trouble != "" || j.State == jobs.Unknown}
+func (w wording) columns() []render.Column[status.Job] {
+	return []render.Column[status.Job]{
+		{Name: "path", Cell: func(j status.Job) any { return j.Path }},
+		{Name: "kind", Cell: func(j status.Job) any { return string(j.Kind) }},
+		{Name: "state", Cell: func(j status.Job) any {
+			return render.State{Word: string(j.State), Bad: j.Trouble != "" || j.State == status.Unknown}
 		}},
-		{Name: "details", Cell: func(j jobs.Job) any { return w.details(j) }},
+		{Name: "details", Cell: func(j status.Job) any { return w.details(j) }},
 	}
 }
 
 // details lists the figures that apply to a job. It leaves out minor ones that are 0.
-func (w wording) details(j jobs.Job) string {
+func (w wording) details(j status.Job) string {
 	var parts []string
 	add := func(name, value, remark string) {
 		if value != "" {
@@ -99,13 +99,13 @@ func (w wording) details(j jobs.Job) string {
 		add("first try", w.moment(j.Tried), "")
 		add("locks", strings.Join(j.Locks, " "), "")
 	}
-	if j.State == jobs.Blocked {
+	if j.State == status.Blocked {
 		parts = append(parts, "no session owns the first znode")
 	}
 	return cmp.Or(strings.Join(parts, ", "), "-")
 }
 
-func holderNoun(j jobs.Job) string {
+func holderNoun(j status.Job) string {
 	holders, _ := j.Holders.Get()
 	switch {
 	case j.Kind == layout.Election:
@@ -117,7 +117,7 @@ func holderNoun(j jobs.Job) string {
 }
 
 // show returns "" for a figure that does not apply, and "-" for an unknown one.
-func show[T any](f jobs.Figure[T], text func(T) string) string {
+func show[T any](f status.Figure[T], text func(T) string) string {
 	value, known := f.Get()
 	switch {
 	case f.IsZero():
@@ -128,20 +128,20 @@ func show[T any](f jobs.Figure[T], text func(T) string) string {
 	return text(value)
 }
 
-func figure(f jobs.Figure[int]) string { return show(f, strconv.Itoa) }
+func figure(f status.Figure[int]) string { return show(f, strconv.Itoa) }
 
-func unlessZero(f jobs.Figure[int]) string {
+func unlessZero(f status.Figure[int]) string {
 	if n, known := f.Get(); known && n == 0 {
 		return ""
 	}
 	return figure(f)
 }
 
-func number(f jobs.Figure[[]jobs.Client]) string {
-	return show(f, func(all []jobs.Client) string { return strconv.Itoa(len(all)) })
+func number(f status.Figure[[]status.Client]) string {
+	return show(f, func(all []status.Client) string { return strconv.Itoa(len(all)) })
 }
 
-func of(total jobs.Figure[int]) string {
+func of(total status.Figure[int]) string {
 	if total.IsZero() {
 		return ""
 	}
@@ -154,8 +154,8 @@ const (
 	nameWidth  = 32
 )
 
-func (w wording) names(f jobs.Figure[[]jobs.Client]) string {
-	return show(f, func(all []jobs.Client) string {
+func (w wording) names(f status.Figure[[]status.Client]) string {
+	return show(f, func(all []status.Client) string {
 		var names []string
 		for _, c := range all[:min(len(all), namesShown)] {
 			names = append(names, w.name(cmp.Or(c.Who, c.Session, "(unnamed)")))
@@ -174,7 +174,7 @@ func (w wording) name(who string) string {
 	return who
 }
 
-func (w wording) examples(f jobs.Figure[[]jobs.Client]) string {
+func (w wording) examples(f status.Figure[[]status.Client]) string {
 	if all, _ := f.Get(); len(all) == 0 {
 		return ""
 	}
@@ -185,7 +185,7 @@ func (w wording) examples(f jobs.Figure[[]jobs.Client]) string {
 const exactTime = "2006-01-02T15:04:05.000Z"
 
 // age returns a remark on the age of the oldest client or item.
-func (w wording) age(f jobs.Figure[time.Time]) string {
+func (w wording) age(f status.Figure[time.Time]) string {
 	if f.IsZero() {
 		return ""
 	}
@@ -197,7 +197,7 @@ func (w wording) age(f jobs.Figure[time.Time]) string {
 	}) + ")"
 }
 
-func (w wording) moment(f jobs.Figure[time.Time]) string {
+func (w wording) moment(f status.Figure[time.Time]) string {
 	return show(f, func(t time.Time) string {
 		if w.terminal {
 			return shortAge(w.now.Sub(t)) + " ago"
@@ -206,7 +206,7 @@ func (w wording) moment(f jobs.Figure[time.Time]) string {
 	})
 }
 
-func (w wording) success(j jobs.Job) string {
+func (w wording) success(j status.Job) string {
 	switch {
 	case j.Success.IsZero() && !j.Tried.IsZero():
 		return "never"

@@ -1,4 +1,4 @@
-package jobs_test
+package status_test
 
 import (
 	"encoding/json"
@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/cmd/internal/status"
 	"github.com/zooctl/zooctl/internal/faultproxy"
-	"github.com/zooctl/zooctl/internal/jobs"
 	"github.com/zooctl/zooctl/internal/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/localcluster/server"
@@ -58,9 +58,9 @@ func hide(t *testing.T, c *ops.Conn, path string) {
 	}
 }
 
-func look(t *testing.T, c *ops.Conn, root string, limit time.Duration) *jobs.Report {
+func look(t *testing.T, c *ops.Conn, root string, limit time.Duration) *status.Report {
 	t.Helper()
-	report, err := jobs.Look(t.Context(), c, root, limit)
+	report, err := status.Look(t.Context(), c, root, limit)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -73,7 +73,7 @@ var (
 )
 
 // brief returns the JSON of jobs without times and punctuation, and with paths from root on.
-func brief(t *testing.T, root string, all []jobs.Job) string {
+func brief(t *testing.T, root string, all []status.Job) string {
 	t.Helper()
 	var lines []string
 	for _, j := range all {
@@ -133,7 +133,7 @@ func TestRecipesAreToldFromOtherZnodes(t *testing.T) {
 			for _, e := range report.Unread {
 				unread = append(unread, strings.TrimPrefix(e.Path, root+"/"))
 			}
-			if !slices.Equal(unread, strings.Fields(ids.Replace(test.unread))) || unread != nil && report.Verdict() == jobs.AllWell {
+			if !slices.Equal(unread, strings.Fields(ids.Replace(test.unread))) || unread != nil && report.Verdict() == status.AllWell {
 				t.Errorf("unread: %q, verdict %s", unread, report.Verdict())
 			}
 		})
@@ -175,7 +175,7 @@ func TestAHiddenRecipeIsNotGone(t *testing.T) {
 	t.Parallel()
 	c := connect(t)
 	plant(t, c, "/t", "~a/l/lock-#0=a ~b/lock-#0=b ~c/lock-#0=c")
-	var changes jobs.Changes
+	var changes status.Changes
 	changes.Next(look(t, c, "/t", 0))
 	hide(t, c, "/t/a")
 	if err := c.Delete(t.Context(), "/t/b/lock-0000000000", ops.Any); err != nil {
@@ -202,7 +202,7 @@ func createMany(t *testing.T, c *ops.Conn, format string, n int, opts ops.Create
 }
 
 // cost returns a report, and the number of znodes that were asked for in multiReads and singly.
-func cost(t *testing.T, c *ops.Conn, root string) (report *jobs.Report, together, singly int) {
+func cost(t *testing.T, c *ops.Conn, root string) (report *status.Report, together, singly int) {
 	var inMulti, alone atomic.Int32
 	proxy := faultproxy.New(t, c.Server(), faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
 		inMulti.Add(int32(len(r.Ops)))

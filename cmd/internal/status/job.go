@@ -1,5 +1,5 @@
-// Package jobs finds the recipes below a path, and tells what each is doing. It only reads.
-package jobs
+// Package status finds the recipes below a path, and tells what each is doing. It only reads.
+package status
 
 import (
 	"encoding/json"
