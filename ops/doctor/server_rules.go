@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zooctl/zooctl/internal/ensemble"
 	"github.com/zooctl/zooctl/ops/health"
+	"github.com/zooctl/zooctl/ops/internal/quorum"
 )
 
 // membersZnode is how package health names the list of members if it cannot be read.
@@ -156,15 +156,15 @@ func (s *Servers) troubles(level health.Level) []evidence {
 }
 
 // census returns what is known of the members; nil if they are unknown.
-func (s *Servers) census() *ensemble.Census {
+func (s *Servers) census() *quorum.Census {
 	if p := s.picture(); !p.Assumed {
 		return p.Census
 	}
 	return nil
 }
 
-func setOf(ids []int64) ensemble.Set {
-	all := make(ensemble.Set)
+func setOf(ids []int64) quorum.Set {
+	all := make(quorum.Set)
 	for _, id := range ids {
 		all[id] = true
 	}

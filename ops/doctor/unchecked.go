@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zooctl/zooctl/internal/ensemble"
 	"github.com/zooctl/zooctl/ops/health"
+	"github.com/zooctl/zooctl/ops/internal/quorum"
 )
 
 // unchecked says which rules lack data, and why.
@@ -48,7 +48,7 @@ func (s *examination) unasked() []Unchecked {
 	u := Unchecked{Words: []string{}, Why: strings.Join(p.Gaps(), "; ")}
 	if p.Unasked() > 0 {
 		for _, id := range p.Missing {
-			u.Servers = append(u.Servers, ensemble.Name([]int64{id}))
+			u.Servers = append(u.Servers, quorum.Name([]int64{id}))
 		}
 	}
 	for _, t := range s.servers.Verdict.Troubles {

@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/ensemble"
 	"github.com/zooctl/zooctl/ops/health"
+	"github.com/zooctl/zooctl/ops/internal/quorum"
 )
 
 // The values of [Loss.Answer].
@@ -121,23 +121,23 @@ func (s *Servers) doubt(p *health.Picture) string {
 	return p.Doubt()
 }
 
-func (l *Loss) count(c *ensemble.Census, o ensemble.Outcome) {
+func (l *Loss) count(c *quorum.Census, o quorum.Outcome) {
 	l.Voters, l.Left, l.Spare = len(c.Voters), o.Left.Min, o.Spare.Min
-	l.Serves, l.Elects = o.Commits == ensemble.Yes, o.Elects == ensemble.Yes
+	l.Serves, l.Elects = o.Commits == quorum.Yes, o.Elects == quorum.Yes
 	l.unknownIf(o.Left.Min != o.Left.Max, "left")
 	l.unknownIf(o.Spare.Min != o.Spare.Max, "spare")
-	l.unknownIf(o.Elects == ensemble.CannotTell, "elects")
+	l.unknownIf(o.Elects == quorum.CannotTell, "elects")
 	left := fmt.Sprintf("%v of %d voting servers", o.Left, l.Voters)
 	needed := fmt.Sprintf("it takes %d", l.Voters/2+1)
 	if c.Weighted() {
 		needed = "it takes most of the weight in most of the groups"
 	}
 	switch o.Commits {
-	case ensemble.Yes:
+	case quorum.Yes:
 		l.Answer, l.Why = GoesOn, fmt.Sprintf("%s; the ensemble can lose %v more", left, o.Spare)
-	case ensemble.No:
+	case quorum.No:
 		l.Answer, l.Why = Stops, fmt.Sprintf("%s would be left, and %s", left, needed)
-	case ensemble.CannotTell:
+	case quorum.CannotTell:
 		l.Answer, l.Why = CannotTell, fmt.Sprintf("%s would be left, and %s", left, needed)
 	}
 }
@@ -176,7 +176,7 @@ func (l *Loss) countClients(p *health.Picture, v *victims) {
 
 // victims are the servers that a user has named.
 type victims struct {
-	members   ensemble.Set
+	members   quorum.Set
 	leader    bool            // the leader, too, whichever member it is
 	addresses map[string]bool // of those that were asked
 	unasked   bool            // some were not asked on their own
@@ -184,7 +184,7 @@ type victims struct {
 }
 
 func findVictims(p *health.Picture, names string) (*victims, error) {
-	v := &victims{members: make(ensemble.Set), addresses: make(map[string]bool)}
+	v := &victims{members: make(quorum.Set), addresses: make(map[string]bool)}
 	for name := range strings.SplitSeq(names, ",") {
 		asked := v.addAsked(p, name)
 		missing := v.addMissing(p, name)
@@ -231,8 +231,8 @@ func (v *victims) addMissing(p *health.Picture, name string) (found bool) {
 		return false
 	}
 	for _, m := range p.Members.Servers {
-		peer, _ := ensemble.Split(m.Peer)
-		client := ensemble.ClientAddress(m.Peer, m.Client, false)
+		peer, _ := quorum.Split(m.Peer)
+		client := quorum.ClientAddress(m.Peer, m.Client, false)
 		if name == "" || name != strconv.FormatInt(m.ID, 10) && !sameHost(name, peer) && !sameAddress(name, client) {
 			continue
 		}
@@ -241,7 +241,7 @@ func (v *victims) addMissing(p *health.Picture, name string) (found bool) {
 		v.members[m.ID] = true
 		if i < 0 {
 			v.unasked = true
-			v.add(ensemble.Name([]int64{m.ID}))
+			v.add(quorum.Name([]int64{m.ID}))
 			continue
 		}
 		v.addresses[p.Servers[i].Address] = true
@@ -261,14 +261,14 @@ func named(x *health.Server, name string) bool {
 
 func sameAddress(name, address string) bool {
 	nameHost, namePort, err := net.SplitHostPort(name)
-	ownHost, ownPort := ensemble.Split(address)
+	ownHost, ownPort := quorum.Split(address)
 	return name == address || err == nil && namePort == ownPort && sameHost(nameHost, ownHost)
 }
 
 // sameHost compares hosts by meaning, without a look-up. A number is the id of a server, and the start of an IP
 // address is no short name.
 func sameHost(name, host string) bool {
-	var hosts ensemble.Hosts
+	var hosts quorum.Hosts
 	_, err := strconv.Atoi(name)
 	isID := err == nil
 	alike := (len(hosts.Machines(name)) > 0) == (len(hosts.Machines(host)) > 0)

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/ensemble"
+	"github.com/zooctl/zooctl/ops/internal/quorum"
 )
 
 // origin says why an address is asked.
@@ -30,9 +30,9 @@ const (
 func (m *Monitor) resolve(ctx context.Context, names []string) {
 	ctx, cancel := context.WithTimeout(ctx, min(lookUpTime, m.cfg.Ensemble.ConnectTimeout/4))
 	defer cancel()
-	hosts := make(ensemble.Hosts)
+	hosts := make(quorum.Hosts)
 	maps.Copy(hosts, m.next.hosts)
-	maps.Copy(hosts, ensemble.Resolve(ctx, m.lookUp, names))
+	maps.Copy(hosts, quorum.Resolve(ctx, m.lookUp, names))
 	m.next.hosts = hosts
 	for _, name := range names {
 		m.names[name] = true
@@ -44,7 +44,7 @@ func (m *Monitor) resolve(ctx context.Context, names []string) {
 func (m *Monitor) aim(ctx context.Context) {
 	var names []string
 	for _, address := range m.cfg.Ensemble.Servers {
-		host, _ := ensemble.Split(address)
+		host, _ := quorum.Split(address)
 		names = append(names, host)
 	}
 	m.resolve(ctx, names)
@@ -60,7 +60,7 @@ func (m *Monitor) aim(ctx context.Context) {
 		old = slices.Delete(old, i, i+1)
 	}
 	for _, address := range m.cfg.Ensemble.Servers {
-		host, port := ensemble.Split(address)
+		host, port := quorum.Split(address)
 		machines := m.next.hosts.Machines(host)
 		if len(machines) < 2 {
 			add(address, origin{})
@@ -97,7 +97,7 @@ func (m *Monitor) newTarget(address string, from origin) *target {
 	t := &target{cfg: &m.cfg, address: address, origin: from, tls: m.cfg.Ensemble.TLS}
 	if t.tls != nil && t.tls.ServerName == "" && from.name != "" { // the certificate is for the name
 		named := *t.tls
-		named.ServerName, _ = ensemble.Split(from.name)
+		named.ServerName, _ = quorum.Split(from.name)
 		t.tls = &named
 	}
 	return t
@@ -116,7 +116,7 @@ func (m *Monitor) resolveMembers(ctx context.Context, s *Sample) {
 		first = cmp.Or(first, x.Members)
 		needed = needed || !first.same(x.Members, m.next.hosts)
 		for _, member := range x.Members.Servers[:min(len(x.Members.Servers), maxDiscovered)] {
-			if host, _ := ensemble.Split(member.Peer); !m.names[host] {
+			if host, _ := quorum.Split(member.Peer); !m.names[host] {
 				names = append(names, host)
 			}
 		}
@@ -136,7 +136,7 @@ func (m *Monitor) discover(s *Sample) []*target {
 	var found []*target
 	for _, member := range p.Members.Servers[:min(len(p.Members.Servers), maxDiscovered)] {
 		from := origin{discovered: true, member: member.ID}
-		address := ensemble.ClientAddress(member.Peer, member.Client, s.reach.secure)
+		address := quorum.ClientAddress(member.Peer, member.Client, s.reach.secure)
 		if host := p.Members.ownHost(member, s.reach.hosts); address == "" && host != "" {
 			address, from.guessed = net.JoinHostPort(host, p.usualPort()), true
 		}
@@ -155,7 +155,7 @@ func (p *Picture) usualPort() string {
 		key = "secureClientPort"
 	}
 	x := p.Servers[slices.IndexFunc(p.Servers, func(x Server) bool { return x.Err == nil && !p.foreign(&x) })]
-	_, port := ensemble.Split(x.Address)
+	_, port := quorum.Split(x.Address)
 	if own := x.Conf[key]; own != "" && own != "-1" {
 		return own
 	}

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/ensemble"
+	"github.com/zooctl/zooctl/ops/internal/quorum"
 )
 
 const (
@@ -46,7 +46,7 @@ func (t *target) probe(ctx context.Context, s *Server, r *round) {
 // findBehind opens sessions until it has met all members, or no new one for a while.
 func (t *target) findBehind(ctx context.Context, s *Server) []int64 {
 	members := len(s.Members.Servers)
-	met := ensemble.Set{s.ID: true}
+	met := quorum.Set{s.ID: true}
 	ids := []int64{s.ID}
 	for tries, left := 0, 2*members; tries < maxProbes && left > 0 && len(ids) < members; tries++ {
 		left--

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"syscall"
 
-	"github.com/zooctl/zooctl/internal/ensemble"
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/internal/quorum"
 )
 
 // nonVotingFollowers is the part of SyncedFollowers that is not in the list of members, since ZooKeeper 3.6.
@@ -24,8 +24,8 @@ func (p *Picture) takeCensus() {
 	}
 }
 
-func newCensus() *ensemble.Census {
-	return &ensemble.Census{Up: make(ensemble.Set), Down: make(ensemble.Set), Leaders: make(ensemble.Set)}
+func newCensus() *quorum.Census {
+	return &quorum.Census{Up: make(quorum.Set), Down: make(quorum.Set), Leaders: make(quorum.Set)}
 }
 
 func (p *Picture) countMembers() {
@@ -39,7 +39,7 @@ func (p *Picture) countMembers() {
 			c.Up[m.ID] = true
 		}
 	}
-	asked := make(ensemble.Set)
+	asked := make(quorum.Set)
 	for i := range p.Servers {
 		x := &p.Servers[i]
 		x.member = p.place(x, seen)
@@ -65,7 +65,7 @@ func (p *Picture) countMembers() {
 }
 
 // place returns which member a server is, or nil.
-func (p *Picture) place(x *Server, seen ensemble.Set) *int64 {
+func (p *Picture) place(x *Server, seen quorum.Set) *int64 {
 	for _, m := range p.Members.Servers {
 		answered := slices.Equal(x.ids(), []int64{m.ID}) && !p.foreign(x)
 		failed := x.Err != nil && !seen[m.ID] && p.isAt(m.ID, x.Address)
@@ -79,7 +79,7 @@ func (p *Picture) place(x *Server, seen ensemble.Set) *int64 {
 // allListed reports whether the user names servers as the list of members does. A failed address that is not in
 // the list is then no member's.
 func (p *Picture) allListed() bool {
-	lacksAddress := func(m Member) bool { return ensemble.ClientAddress(m.Peer, m.Client, p.reach.secure) == "" }
+	lacksAddress := func(m Member) bool { return quorum.ClientAddress(m.Peer, m.Client, p.reach.secure) == "" }
 	indirect := func(x Server) bool { return !p.isDirect(&x) }
 	return !slices.ContainsFunc(p.Members.Servers, lacksAddress) && !slices.ContainsFunc(p.serving(), indirect)
 }
@@ -91,11 +91,11 @@ func isDown(x *Server) bool {
 }
 
 // askLeader adds the leader, and its count of voters.
-func (p *Picture) askLeader(c *ensemble.Census) {
+func (p *Picture) askLeader(c *quorum.Census) {
 	leaders := slices.DeleteFunc(p.serving(), func(x Server) bool { return x.Role != Leader || p.foreign(&x) })
 	if len(leaders) == 1 {
 		if id, known := leaders[0].Member(); known {
-			c.Leaders = ensemble.Set{id: true}
+			c.Leaders = quorum.Set{id: true}
 		}
 	}
 	i := slices.IndexFunc(leaders, func(x Server) bool { _, told := x.Metrics[SyncedFollowers]; return told })
@@ -114,7 +114,7 @@ func (p *Picture) askLeader(c *ensemble.Census) {
 			hung++
 		}
 	}
-	c.Synced = &ensemble.Range{Min: synced - hung, Max: synced}
+	c.Synced = &quorum.Range{Min: synced - hung, Max: synced}
 }
 
 // guests returns the followers that are no members: not yet, or not any more.

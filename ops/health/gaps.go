@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zooctl/zooctl/internal/ensemble"
+	"github.com/zooctl/zooctl/ops/internal/quorum"
 )
 
 // Unasked returns how many members the ensemble has besides those that were asked.
@@ -32,7 +32,7 @@ func (p *Picture) Gaps() []string {
 }
 
 func (p *Picture) unasked() string {
-	which := ensemble.Name(p.Missing)
+	which := quorum.Name(p.Missing)
 	if p.unplaced > 0 {
 		which = fmt.Sprintf("%d of %s", p.Unasked(), which)
 	}

@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/zooctl/zooctl/internal/ensemble"
 	"github.com/zooctl/zooctl/internal/serverline"
+	"github.com/zooctl/zooctl/ops/internal/quorum"
 )
 
 // configPath is the znode in which the servers keep the members of the ensemble.
@@ -20,7 +20,7 @@ type Members struct {
 	Version int64    // the transaction that has changed them last
 	Servers []Member // by their numbers
 
-	groups ensemble.Quorum // without its voters
+	groups quorum.Quorum // without its voters
 }
 
 // Member is one server of an ensemble.
@@ -38,7 +38,7 @@ func ParseMembers(text string) *Members {
 		return nil
 	}
 	version, _ := strconv.ParseUint(hex, 16, 64) // 0 is none
-	m := &Members{Version: int64(version), groups: ensemble.ParseGroups(text)}
+	m := &Members{Version: int64(version), groups: quorum.ParseGroups(text)}
 	for _, line := range lines {
 		// ClickHouse Keeper writes ROLE;PRIORITY where ZooKeeper has the address for clients.
 		if role, _, _ := strings.Cut(line.Client, ";"); role == "participant" || role == "learner" {
@@ -73,7 +73,7 @@ func (m *Members) String() string {
 	return strings.Join(parts, " ")
 }
 
-func (m *Members) quorum() ensemble.Quorum {
+func (m *Members) quorum() quorum.Quorum {
 	q := m.groups
 	for _, s := range m.Servers {
 		if !s.Observer {
@@ -113,31 +113,31 @@ func (m *Members) sameQuorum(other *Members) bool {
 
 // same reports whether two lists mean the same. It ignores the addresses for clients, which a server often
 // knows only of itself.
-func (m *Members) same(other *Members, hosts ensemble.Hosts) bool {
+func (m *Members) same(other *Members, hosts quorum.Hosts) bool {
 	return m.sameQuorum(other) && slices.EqualFunc(m.Servers, other.Servers, func(a, b Member) bool {
-		return a.ID == b.ID && hosts.ComparePeers(a.Peer, b.Peer) != ensemble.Different
+		return a.ID == b.ID && hosts.ComparePeers(a.Peer, b.Peer) != quorum.Different
 	})
 }
 
 // related reports whether two lists can be those of one ensemble: they have a member in common.
-func (m *Members) related(other *Members, hosts ensemble.Hosts) bool {
-	matches := make(map[ensemble.Match]bool)
+func (m *Members) related(other *Members, hosts quorum.Hosts) bool {
+	matches := make(map[quorum.Match]bool)
 	for _, a := range m.Servers {
 		if b, ok := other.find(a.ID); ok {
 			matches[hosts.ComparePeers(a.Peer, b.Peer)] = true
 		}
 	}
-	return matches[ensemble.Equal] || matches[ensemble.Possible] && !matches[ensemble.Different]
+	return matches[quorum.Equal] || matches[quorum.Possible] && !matches[quorum.Different]
 }
 
 // ownHost returns the host of a member, or "" if it is unknown or another member has it, too.
-func (m *Members) ownHost(member Member, hosts ensemble.Hosts) string {
-	host, _ := ensemble.Split(member.Peer)
+func (m *Members) ownHost(member Member, hosts quorum.Hosts) string {
+	host, _ := quorum.Split(member.Peer)
 	shared := slices.ContainsFunc(m.Servers, func(s Member) bool {
-		other, _ := ensemble.Split(s.Peer)
+		other, _ := quorum.Split(s.Peer)
 		return s.ID != member.ID && hosts.Same(host, other)
 	})
-	if shared || ensemble.IsWildcard(host) {
+	if shared || quorum.IsWildcard(host) {
 		return ""
 	}
 	return host
@@ -146,7 +146,7 @@ func (m *Members) ownHost(member Member, hosts ensemble.Hosts) string {
 // clientAddress returns the address for clients in the line of a member, or "".
 func (m *Members) clientAddress(id int64, r *reach) string {
 	member, _ := m.find(id)
-	return ensemble.ClientAddress(member.Peer, member.Client, r.secure)
+	return quorum.ClientAddress(member.Peer, member.Client, r.secure)
 }
 
 // isAt reports whether the list says that an address is that of a member.
@@ -155,10 +155,10 @@ func (m *Members) isAt(id int64, address string, r *reach) bool {
 	if !ok {
 		return false
 	}
-	if client := ensemble.ClientAddress(member.Peer, member.Client, r.secure); client != "" {
+	if client := quorum.ClientAddress(member.Peer, member.Client, r.secure); client != "" {
 		return r.hosts.SameAddress(client, address)
 	}
-	host, _ := ensemble.Split(address)
+	host, _ := quorum.Split(address)
 	own := m.ownHost(member, r.hosts)
 	return own != "" && r.hosts.Same(own, host)
 }

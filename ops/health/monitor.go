@@ -9,8 +9,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/ensemble"
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/internal/quorum"
 )
 
 // Config says which servers to ask, and how.
@@ -33,7 +33,7 @@ type Detail struct {
 // Monitor asks the servers of one ensemble, again and again. One sample is taken at a time.
 type Monitor struct {
 	cfg     Config
-	lookUp  ensemble.LookUp
+	lookUp  quorum.LookUp
 	targets []*target // the named ones first
 	next    round
 	names   map[string]bool // hosts that were looked up
@@ -41,7 +41,7 @@ type Monitor struct {
 
 // reach says how addresses are compared. Its map is replaced, never changed.
 type reach struct {
-	hosts  ensemble.Hosts
+	hosts  quorum.Hosts
 	secure bool // clients use TLS
 }
 

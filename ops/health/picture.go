@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/zooctl/zooctl/internal/ensemble"
+	"github.com/zooctl/zooctl/ops/internal/quorum"
 )
 
 // Picture is a sample by servers instead of addresses, with what follows from it for the quorum.
@@ -17,7 +17,7 @@ type Picture struct {
 
 	// Census calculates quorums for the packages of zooctl. It is nil if no server serves, or if the
 	// members are unknown.
-	Census *ensemble.Census
+	Census *quorum.Census
 
 	own       map[int64]bool // the Monitor's sessions
 	lists     []Server       // the servers of the ensemble that list the current version of the members
@@ -141,33 +141,33 @@ func (p *Picture) sameServer(x, y *Server) bool {
 	case len(x.ids()) != 1 || !slices.Equal(x.ids(), y.ids()) || p.foreign(x) != p.foreign(y):
 		return false
 	case x.Members == nil || x.Role == Standalone: // every standalone server has the same id
-		return sameProcess(x, y) == ensemble.Yes
+		return sameProcess(x, y) == quorum.Yes
 	}
 	return !twins(x, y)
 }
 
 // twins reports whether two servers have the same id and are not the same.
 func twins(x, y *Server) bool {
-	return len(x.ids()) == 1 && slices.Equal(x.ids(), y.ids()) && x.fresh && y.fresh && sameProcess(x, y) == ensemble.No
+	return len(x.ids()) == 1 && slices.Equal(x.ids(), y.ids()) && x.fresh && y.fresh && sameProcess(x, y) == quorum.No
 }
 
 // sameProcess answers whether one process has opened the sessions of two entries. Apache ZooKeeper counts
 // session ids up from its start time, with 65536 for each millisecond. ClickHouse Keeper counts from 1.
-func sameProcess(x, y *Server) ensemble.Answer {
+func sameProcess(x, y *Server) quorum.Answer {
 	const near, counter = 1 << 15, 1 << 32
 	switch distance := x.Session - y.Session; {
 	case uint64(x.Session) < counter || uint64(y.Session) < counter:
-		return ensemble.CannotTell
+		return quorum.CannotTell
 	case -near < distance && distance < near:
-		return ensemble.Yes
+		return quorum.Yes
 	}
-	return ensemble.No
+	return quorum.No
 }
 
 // dropDetours removes the addresses that add nothing: a balancer in front of servers that have their own entry,
 // and failed addresses that the user has not named and that stand for no missing server.
 func (p *Picture) dropDetours() {
-	seen, single := p.seen(), make(ensemble.Set)
+	seen, single := p.seen(), make(quorum.Set)
 	for _, x := range p.Servers {
 		if len(x.ids()) == 1 && !p.foreign(&x) {
 			single[x.ID] = true
@@ -203,16 +203,16 @@ func (p *Picture) servesAs(name string) bool {
 // trusts reports whether the failure of a discovered address tells about its server. It does if another member
 // serves at such an address. Otherwise the members may be in another network, or use another port.
 func (p *Picture) trusts(failed *Server) bool {
-	_, port := ensemble.Split(failed.Address)
+	_, port := quorum.Split(failed.Address)
 	return slices.ContainsFunc(p.Servers, func(x Server) bool {
-		_, own := ensemble.Split(x.Address)
+		_, own := quorum.Split(x.Address)
 		return p.isDirect(&x) && (!failed.origin.guessed || own == port)
 	})
 }
 
 // seen returns the servers of the ensemble that serve.
-func (p *Picture) seen() ensemble.Set {
-	all := make(ensemble.Set)
+func (p *Picture) seen() quorum.Set {
+	all := make(quorum.Set)
 	for _, x := range p.Servers {
 		if p.foreign(&x) {
 			continue

@@ -10,10 +10,10 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/zooctl/zooctl/internal/ensemble"
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/health"
+	"github.com/zooctl/zooctl/ops/internal/quorum"
 )
 
 // The reasons for which [Change.Apply] refuses a change.
@@ -94,7 +94,7 @@ func read(ctx context.Context, conn *ops.Conn) (*health.Members, error) {
 	if now == nil {
 		return nil, ErrStandalone
 	}
-	if ensemble.ParseGroups(string(text)).Weighted() {
+	if quorum.ParseGroups(string(text)).Weighted() {
 		return nil, errWeighted
 	}
 	return now, nil
@@ -115,23 +115,23 @@ func (c *Change) voters(now *health.Members) []health.Member {
 
 // checkMajority fails unless a quorum of the future voters is certain to be up.
 func (c *Change) checkMajority(now *health.Members, p *health.Picture) error {
-	var next ensemble.Quorum
+	var next quorum.Quorum
 	for _, v := range c.voters(now) {
 		next.Voters = append(next.Voters, v.ID)
 	}
-	serving := make(ensemble.Set)
+	serving := make(quorum.Set)
 	for _, id := range p.Serving() {
 		serving[id] = true
 	}
-	census := &ensemble.Census{}
+	census := &quorum.Census{}
 	if p.Members != nil {
 		census = p.Census
 	}
 	voters := next.Voters
-	if after := census.Under(next, serving); after.Commits != ensemble.Yes {
+	if after := census.Under(next, serving); after.Commits != quorum.Yes {
 		var silent []string
 		for _, id := range voters {
-			if census.Under(ensemble.Quorum{Voters: []int64{id}}, serving).Commits != ensemble.Yes {
+			if census.Under(quorum.Quorum{Voters: []int64{id}}, serving).Commits != quorum.Yes {
 				silent = append(silent, strconv.FormatInt(id, 10))
 			}
 		}

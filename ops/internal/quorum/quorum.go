@@ -1,6 +1,6 @@
-// Package ensemble calculates quorums as Apache ZooKeeper does, also where the state of some servers is
+// Package quorum calculates quorums as Apache ZooKeeper does, also where the state of some servers is
 // unknown, and compares the addresses of members by their meaning.
-package ensemble
+package quorum
 
 import (
 	"cmp"

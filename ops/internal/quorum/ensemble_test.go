@@ -1,4 +1,4 @@
-package ensemble
+package quorum
 
 import (
 	"math/bits"
