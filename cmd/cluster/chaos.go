@@ -15,9 +15,9 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/render"
-	"github.com/zooctl/zooctl/internal/chaos"
 	"github.com/zooctl/zooctl/internal/shellquote"
 	"github.com/zooctl/zooctl/localcluster"
+	"github.com/zooctl/zooctl/localcluster/chaos"
 )
 
 // randomSeed is the value of --chaos without one. Help shows it as --chaos[=SEED].

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/chaos"
+	"github.com/zooctl/zooctl/localcluster/chaos"
 )
 
 // harm draws one kind of fault for an ensemble of a size.

@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/chaos"
 	"github.com/zooctl/zooctl/localcluster"
+	"github.com/zooctl/zooctl/localcluster/chaos"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )

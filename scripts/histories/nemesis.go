@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"iter"
 
-	"github.com/zooctl/zooctl/internal/chaos"
 	"github.com/zooctl/zooctl/localcluster"
+	"github.com/zooctl/zooctl/localcluster/chaos"
 	"github.com/zooctl/zooctl/ops"
 )
 
