@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zooctl/zooctl/internal/layout"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/lease"
 )
@@ -36,13 +36,13 @@ func ask(ctx context.Context, c *ops.Conn, node string) error {
 	for {
 		data, stat, err := c.Get(ctx, node)
 		if err == nil {
-			who, yes := layout.Asked(data)
+			who, yes := recipelayout.Asked(data)
 			if yes {
 				return nil
 			}
-			text := who + "\n" + layout.Revoke
+			text := who + "\n" + recipelayout.Revoke
 			if (who == "" || net.ParseIP(who) != nil) && !strings.Contains(node, "-latch-") { // a znode of Curator: its listener compares all data with the request
-				text = layout.Revoke
+				text = recipelayout.Revoke
 			}
 			_, err = c.Set(ctx, node, []byte(text), stat.Version)
 		}

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/zooctl/zooctl/internal/layout"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 )
 
 // contender is a znode in a queue.
@@ -20,7 +20,7 @@ type contender struct {
 
 // shared reports whether the znode is a reader's, so that other readers do not wait for it.
 func (c contender) shared() bool {
-	return layout.IsReader(c.mark)
+	return recipelayout.IsReader(c.mark)
 }
 
 // contenders returns the queue among the children of path, the first client first. Only the sequence numbers
@@ -32,7 +32,7 @@ func (c contender) shared() bool {
 func contenders(path string, children []string) ([]contender, error) {
 	var queue []contender
 	for _, name := range children {
-		mark, number, ok := layout.Split(name)
+		mark, number, ok := recipelayout.Split(name)
 		if !ok {
 			continue
 		}
@@ -44,7 +44,7 @@ func contenders(path string, children []string) ([]contender, error) {
 			return nil, fmt.Errorf("lock %s: %w: the znode %q has a negative sequence number: the numbers under this path are used up, and the order of the queue is lost; "+
 				"delete the path when it is not in use, and they start again at 0", path, ErrBadLock, name)
 		}
-		queue = append(queue, contender{name: name, number: n, mark: mark, party: layout.Party(name, mark, number)})
+		queue = append(queue, contender{name: name, number: n, mark: mark, party: recipelayout.Party(name, mark, number)})
 	}
 	slices.SortFunc(queue, func(a, b contender) int {
 		// Two znodes have the same number if a client has chosen the name: for example, a reader of Curator

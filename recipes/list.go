@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"github.com/zooctl/zooctl/internal/layout"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -52,12 +52,12 @@ func Queue(ctx context.Context, c *ops.Conn, path string) ([]Queued, error) {
 			return nil, &ops.Error{Op: "get", Path: nodes[i], Err: f.Err}
 		case known:
 			queue[at].Also = append(queue[at].Also, nodes[i])
-			_, yes := layout.Asked(f.Data)
+			_, yes := recipelayout.Asked(f.Data)
 			queue[at].Asked = queue[at].Asked || yes
 			continue
 		}
 		q := Queued{Node: nodes[i], Shared: line[i].shared(), Stat: f.Stat}
-		q.Who, q.Asked = layout.Asked(f.Data)
+		q.Who, q.Asked = recipelayout.Asked(f.Data)
 		q.First = !writers && (q.Shared || !readers)
 		readers, writers = readers || q.Shared, writers || !q.Shared
 		at[line[i].party] = len(queue)

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/layout"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 )
@@ -17,7 +17,7 @@ var ErrDone = errors.New("done already")
 
 // recordNode is the znode of a record, as it was read.
 type recordNode struct {
-	layout.Run
+	recipelayout.Run
 	path    string
 	exists  bool
 	version int32
@@ -40,7 +40,7 @@ func (t Terms) covers(n recordNode, asked time.Time) bool {
 	return n.exists && (t.Once || asked.Sub(n.Tick) < t.OncePer-t.OncePer/scheduleSlack)
 }
 
-func (h *Held) recordPath(suffix string) string { return layout.RecordStem(h.paths) + suffix }
+func (h *Held) recordPath(suffix string) string { return recipelayout.RecordStem(h.paths) + suffix }
 
 func (h *Held) readRecord(ctx context.Context, path string) (recordNode, error) {
 	n := recordNode{path: path}
@@ -82,12 +82,12 @@ func (h *Held) beginOnce(ctx context.Context) (run *onceRun, err error) {
 	defer stop()
 	defer func() { err = causeOr(ctx, err) }()
 	// Round drops the monotonic time, which stands still while the machine sleeps.
-	next := layout.Run{Began: h.now(), Who: Who(), Tick: h.terms.Asked.Round(0).Add(h.clock), Paths: h.paths, Once: h.terms.Once}
-	run = &onceRun{c: h.beside(h.recordPath(layout.DoneSuffix))}
+	next := recipelayout.Run{Began: h.now(), Who: Who(), Tick: h.terms.Asked.Round(0).Add(h.clock), Paths: h.paths, Once: h.terms.Once}
+	run = &onceRun{c: h.beside(h.recordPath(recipelayout.DoneSuffix))}
 	if run.done, err = h.checkDone(ctx, next.Tick); err != nil {
 		return nil, err
 	}
-	tried := recordNode{path: h.recordPath(layout.TriedSuffix)}
+	tried := recordNode{path: h.recordPath(recipelayout.TriedSuffix)}
 	if !h.terms.Once {
 		if tried, err = h.readRecord(ctx, tried.path); err != nil && !errors.Is(err, ops.ErrNoAuth) {
 			return nil, err
@@ -110,14 +110,14 @@ func (h *Held) beginOnce(ctx context.Context) (run *onceRun, err error) {
 
 // checkDone returns the record of the last success, or ErrDone if that covers a request at the time asked.
 func (h *Held) checkDone(ctx context.Context, asked time.Time) (recordNode, error) {
-	done, err := h.readRecord(ctx, h.recordPath(layout.DoneSuffix))
+	done, err := h.readRecord(ctx, h.recordPath(recipelayout.DoneSuffix))
 	if err != nil {
 		return done, err
 	}
 	last, remark := done, ""
 	if len(h.paths) > 1 {
 		remark = "; the record is " + done.path
-		first, err := h.readRecord(ctx, h.Path()+layout.DoneSuffix)
+		first, err := h.readRecord(ctx, h.Path()+recipelayout.DoneSuffix)
 		if err != nil {
 			return done, err
 		}
@@ -157,7 +157,7 @@ func (h *Held) recordDone(ctx context.Context, run *onceRun) error {
 		switch {
 		case err == nil, errors.Is(err, ops.ErrBadVersion), errors.Is(err, ops.ErrNodeExists): // by an earlier attempt, or a later holder
 			if !h.terms.Once {
-				_ = h.c.DeleteSurely(ctx, h.recordPath(layout.TriedSuffix)) // the next tick ignores it
+				_ = h.c.DeleteSurely(ctx, h.recordPath(recipelayout.TriedSuffix)) // the next tick ignores it
 			}
 			return nil
 		case ctx.Err() != nil, h.c.Err() != nil:

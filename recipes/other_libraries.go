@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/layout"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -55,7 +55,7 @@ const kazooHolds = "kazoo's Semaphore is in use there and counts other permits: 
 // of this kind and layout, or "".
 func overlooks(path string, children []string, k Kind, l Layout) string {
 	if k == Permit {
-		if slices.ContainsFunc(children, layout.IsHex) {
+		if slices.ContainsFunc(children, recipelayout.IsHex) {
 			return kazooHolds
 		}
 		return ""

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/budget"
-	"github.com/zooctl/zooctl/internal/layout"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/lease"
 	"github.com/zooctl/zooctl/recipes/runner"
@@ -228,14 +228,14 @@ func (p *Place) judge(ctx context.Context, path string, names []string, queue []
 
 // isSemaphore reports whether path, which has the children names, belongs to a semaphore.
 func isSemaphore(ctx context.Context, c *ops.Conn, path string, names []string) (bool, error) {
-	if !slices.Contains(names, layout.Permits) {
+	if !slices.Contains(names, recipelayout.Permits) {
 		return false, nil
 	}
-	if slices.Contains(names, layout.PermitWaiters) {
+	if slices.Contains(names, recipelayout.PermitWaiters) {
 		return true, nil
 	}
-	held, err := contendersAt(ctx, c, ops.Join(path, layout.Permits))
-	return slices.ContainsFunc(held, func(c contender) bool { return layout.IsPermit(c.mark) }), err
+	held, err := contendersAt(ctx, c, ops.Join(path, recipelayout.Permits))
+	return slices.ContainsFunc(held, func(c contender) bool { return recipelayout.IsPermit(c.mark) }), err
 }
 
 // contendersAt reads the queue at path, which may be missing.

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/zooctl/zooctl/internal/layout"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/lease"
 )
@@ -90,7 +90,7 @@ func (s *semaphore) check(ctx context.Context) error {
 	if !s.opts.Try || s.stated { // then the number of permits is not known yet
 		return nil
 	}
-	names, err = s.c.FreshChildren(ctx, ops.Join(s.path, layout.Permits))
+	names, err = s.c.FreshChildren(ctx, ops.Join(s.path, recipelayout.Permits))
 	if errors.Is(err, ops.ErrNoNode) {
 		return nil
 	}
@@ -110,7 +110,7 @@ func (s *semaphore) queue(ctx context.Context) (*Held, error) {
 	opts.Kind, opts.Layout = Selector, Curator // the queue of Curator's mutex; no other library uses it here
 	opts.Tell, opts.Strict = nil, false
 	opts.Within = cmp.Or(opts.Within, s.path)
-	p, err := Enter(ctx, s.c, []string{ops.Join(s.path, layout.PermitWaiters)}, opts)
+	p, err := Enter(ctx, s.c, []string{ops.Join(s.path, recipelayout.PermitWaiters)}, opts)
 	if err != nil {
 		return nil, err
 	}
@@ -127,7 +127,7 @@ func (s *semaphore) take(ctx context.Context, wait bool) (*Held, error) {
 	opts := s.opts
 	opts.Kind, opts.Layout = Permit, Curator
 	opts.Within = cmp.Or(opts.Within, s.path)
-	p, err := Enter(ctx, s.c, []string{ops.Join(s.path, layout.Permits)}, opts)
+	p, err := Enter(ctx, s.c, []string{ops.Join(s.path, recipelayout.Permits)}, opts)
 	if err != nil {
 		return nil, err
 	}
@@ -191,7 +191,7 @@ func (s *semaphore) count(data []byte) (int, error) {
 	if len(data) == 0 {
 		return 0, nil
 	}
-	n, ok := layout.Count(data)
+	n, ok := recipelayout.Count(data)
 	if !ok {
 		return 0, fmt.Errorf("semaphore %s: %w", s.path, WithText(ErrBadData, "its data is not a number of permits"))
 	}
@@ -258,9 +258,9 @@ func (s *semaphore) watch(ctx context.Context, spot *spot, on *changes) (err err
 // Permits returns the number of permits at path (0 if no client has set it), the holders, and the waiters, the
 // first one first.
 func Permits(ctx context.Context, c *ops.Conn, path string) (n int, holders, waiters []Queued, err error) {
-	holders, err = Queue(ctx, c, ops.Join(path, layout.Permits))
+	holders, err = Queue(ctx, c, ops.Join(path, recipelayout.Permits))
 	if err == nil {
-		waiters, err = Queue(ctx, c, ops.Join(path, layout.PermitWaiters))
+		waiters, err = Queue(ctx, c, ops.Join(path, recipelayout.PermitWaiters))
 	}
 	if err != nil {
 		return 0, nil, nil, err

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zooctl/zooctl/internal/layout"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes/lease"
@@ -85,7 +85,7 @@ func (s *semaphore) persist(ctx context.Context, h *Held) error {
 
 // takenNodes returns the znodes of the id's permit, the oldest first.
 func (s *semaphore) takenNodes(ctx context.Context) (nodes []string, err error) {
-	dir := ops.Join(s.path, layout.Permits)
+	dir := ops.Join(s.path, recipelayout.Permits)
 	names, err := retry(ctx, func() ([]string, error) { return s.c.FreshChildren(ctx, dir) })
 	if errors.Is(err, ops.ErrNoNode) {
 		return nil, nil

@@ -10,7 +10,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/status"
 	"github.com/zooctl/zooctl/cmd/render"
-	"github.com/zooctl/zooctl/internal/layout"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 )
 
 // statusJSON is the answer of status for programs.
@@ -63,7 +63,7 @@ func (w wording) details(j status.Job) string {
 		}
 	}
 	switch j.Kind {
-	case layout.Pool:
+	case recipelayout.Pool:
 		add("backlog", figure(j.Backlog), w.age(j.Oldest))
 		add("running", unlessZero(j.Running), w.age(j.Since))
 		add("done", unlessZero(j.Done), "")
@@ -72,29 +72,29 @@ func (w wording) details(j status.Job) string {
 		if leader, known := j.Holders.Get(); !j.Holders.IsZero() && (!known || len(leader) > 0) {
 			add("leader", w.names(j.Holders), "")
 		}
-	case layout.Queue:
+	case recipelayout.Queue:
 		add("backlog", figure(j.Backlog), w.age(j.Oldest))
 		add("running", unlessZero(j.Running), w.age(j.Since))
 		add("delayed", unlessZero(j.Delayed), "")
 		add("dead", unlessZero(j.Dead), "")
 		add("workers", figure(j.Workers), "")
-	case layout.Lock, layout.Election:
+	case recipelayout.Lock, recipelayout.Election:
 		add(holderNoun(j), w.names(j.Holders), w.age(j.Since))
 		add("waiters", unlessZero(j.Waiters), w.age(j.Oldest))
-	case layout.Semaphore:
+	case recipelayout.Semaphore:
 		add("permits", number(j.Holders), of(j.Permits))
 		if holders, _ := j.Holders.Get(); len(holders) > 0 {
 			add(holderNoun(j), w.names(j.Holders), w.age(j.Since))
 		}
 		add("waiters", unlessZero(j.Waiters), w.age(j.Oldest))
-	case layout.Barrier:
+	case recipelayout.Barrier:
 		add("members", number(j.Members), of(j.Needed)+w.age(j.Since)+w.age(j.Oldest)+w.examples(j.Members))
-	case layout.Latch:
+	case recipelayout.Latch:
 		add("hits", figure(j.Hits), of(j.Needed)+w.age(j.Since))
-	case layout.Group, layout.Shards:
+	case recipelayout.Group, recipelayout.Shards:
 		add("keys", figure(j.Keys), "")
 		add("members", number(j.Members), w.examples(j.Members))
-	case layout.Once:
+	case recipelayout.Once:
 		add("last success", w.success(j), "")
 		add("first try", w.moment(j.Tried), "")
 		add("locks", strings.Join(j.Locks, " "), "")
@@ -108,7 +108,7 @@ func (w wording) details(j status.Job) string {
 func holderNoun(j status.Job) string {
 	holders, _ := j.Holders.Get()
 	switch {
-	case j.Kind == layout.Election:
+	case j.Kind == recipelayout.Election:
 		return "leader"
 	case len(holders) > 1:
 		return "holders"

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zooctl/zooctl/internal/layout"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -73,9 +73,9 @@ func (q *queue) add(s *examination, path, name string, stat *ops.Stat) {
 	if line, err := s.InLine(path, []string{name}); err != nil || len(line) == 0 {
 		return
 	}
-	mark, _, _ := layout.Split(name)
-	q.permits = q.permits || layout.IsPermit(mark) || layout.IsReader(mark)
-	q.elects = q.elects || layout.IsCandidate(mark)
+	mark, _, _ := recipelayout.Split(name)
+	q.permits = q.permits || recipelayout.IsPermit(mark) || recipelayout.IsReader(mark)
+	q.elects = q.elects || recipelayout.IsCandidate(mark)
 	if q.first == "" || ops.BySequence(name, q.first) < 0 {
 		q.first = name
 		q.owner = stat.EphemeralOwner

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zooctl/zooctl/internal/layout"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 )
@@ -32,13 +32,13 @@ type recipeACLs struct {
 type recipeZnodes []string
 
 func (r *recipeACLs) add(ctx context.Context, z *znode) error {
-	kinds := layout.Recognize(z.children)
-	if _, beside := layout.Beside(z.path); len(kinds) == 0 && beside == "" {
+	kinds := recipelayout.Recognize(z.children)
+	if _, beside := recipelayout.Beside(z.path); len(kinds) == 0 && beside == "" {
 		return nil
 	}
 	znodes := recipeZnodes{z.path}
 	for _, kind := range kinds {
-		for _, name := range layout.Folders(kind) {
+		for _, name := range recipelayout.Folders(kind) {
 			if slices.Contains(z.children, name) {
 				znodes = append(znodes, ops.Join(z.path, name))
 			}

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/layout"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/internal/sequence"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -136,7 +136,7 @@ func nearOverflow(_ *examination, z *znode, limit int64) string {
 func counterBehind(_ *examination, f *folder, _ int64) string {
 	next := sequence.Next(f.stat)
 	name := ops.Base(f.path)
-	if next >= f.after || name == layout.QueueTaken || name == layout.QueueDelayed { // a queue names these children after its entries
+	if next >= f.after || name == recipelayout.QueueTaken || name == recipelayout.QueueDelayed { // a queue names these children after its entries
 		return ""
 	}
 	return fmt.Sprintf("the next sequence number is %d, and a child has %d", next, f.after-1)

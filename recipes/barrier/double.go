@@ -5,7 +5,7 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/zooctl/zooctl/internal/layout"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes"
@@ -53,7 +53,7 @@ func enter(ctx context.Context, m *Member) (*Member, error) {
 	}
 }
 
-func (m *Member) ready() string { return ops.Join(m.path, layout.BarrierReady) }
+func (m *Member) ready() string { return ops.Join(m.path, recipelayout.BarrierReady) }
 
 // awaitEnd returns when no round has started. It deletes the ready znode of a round whose members
 // have crashed: with it, Curator and kazoo would let in the next process at once.
@@ -65,7 +65,7 @@ func (m *Member) awaitEnd(ctx context.Context) error {
 			return err == nil, nil, err
 		}
 		names, _, change, err := m.c.ChildrenW(ctx, m.path)
-		if errors.Is(err, ops.ErrNoNode) || err == nil && !slices.Contains(names, layout.BarrierReady) {
+		if errors.Is(err, ops.ErrNoNode) || err == nil && !slices.Contains(names, recipelayout.BarrierReady) {
 			return true, nil, nil // the round has just ended; these members wait for the next
 		}
 		if err != nil || len(members(names)) > 0 {
@@ -148,7 +148,7 @@ func (m *Member) open(ctx context.Context, change <-chan ops.Event) (<-chan ops.
 
 // members returns the names of the members, in the order in which they leave.
 func members(names []string) []string {
-	all := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name == layout.BarrierReady })
+	all := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name == recipelayout.BarrierReady })
 	slices.Sort(all)
 	return all
 }

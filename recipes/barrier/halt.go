@@ -8,7 +8,7 @@ import (
 	"maps"
 	"strings"
 
-	"github.com/zooctl/zooctl/internal/layout"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/runner"
@@ -35,7 +35,7 @@ func (m *Member) halts() bool { return m.peers != nil }
 // data returns the data of the member's znode.
 func (m *Member) data() []byte {
 	if m.halts() {
-		return []byte(recipes.Who() + layout.HaltMark)
+		return []byte(recipes.Who() + recipelayout.HaltMark)
 	}
 	return []byte(recipes.Who())
 }
@@ -85,7 +85,7 @@ func (m *Member) halting(ctx context.Context) (round map[string]string, done int
 	found, err := m.c.ReadAll(ctx, nodes, ops.Want{Data: true})
 	round = make(map[string]string)
 	for i, f := range found {
-		if who, halts := strings.CutSuffix(string(f.Data), layout.HaltMark); halts && f.Stat.Czxid < found[0].Stat.Czxid {
+		if who, halts := strings.CutSuffix(string(f.Data), recipelayout.HaltMark); halts && f.Stat.Czxid < found[0].Stat.Czxid {
 			round[ops.Base(nodes[i])] = who
 			done += int(min(f.Stat.Version, 1))
 		}

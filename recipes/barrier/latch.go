@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/layout"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 )
@@ -44,14 +44,14 @@ func Hit(ctx context.Context, c *ops.Conn, path, id string) (Latch, error) {
 		if _, err := l.read(ctx, c); err != nil {
 			return false, nil, err
 		}
-		_, err := latch.Create(ctx, ops.Join(path, layout.LatchHit+id), []byte(recipes.Who()), ops.CreateOptions{})
+		_, err := latch.Create(ctx, ops.Join(path, recipelayout.LatchHit+id), []byte(recipes.Who()), ops.CreateOptions{})
 		if err != nil && !errors.Is(err, ops.ErrNodeExists) {
 			return false, nil, err
 		}
 		if err = l.count(ctx, c); err != nil || l.Open || l.Hits < l.N {
 			return err == nil, nil, err
 		}
-		_, err = latch.Create(ctx, ops.Join(path, layout.LatchOpen), nil, ops.CreateOptions{})
+		_, err = latch.Create(ctx, ops.Join(path, recipelayout.LatchOpen), nil, ops.CreateOptions{})
 		l.Open = err == nil || errors.Is(err, ops.ErrNodeExists)
 		return l.Open, nil, err
 	})
@@ -73,7 +73,7 @@ func PassLatch(ctx context.Context, c *ops.Conn, path string, try bool) error {
 		if last.Type == "created" {
 			return true, nil, nil
 		}
-		_, open, change, err := c.ExistsW(ctx, ops.Join(path, layout.LatchOpen))
+		_, open, change, err := c.ExistsW(ctx, ops.Join(path, recipelayout.LatchOpen))
 		if open || err != nil {
 			return open, change, err
 		}
@@ -101,7 +101,7 @@ func (l *Latch) read(ctx context.Context, c *ops.Conn) (ops.Stat, error) {
 		return stat, err
 	}
 	var ok bool
-	if l.N, ok = layout.Count(data); !ok {
+	if l.N, ok = recipelayout.Count(data); !ok {
 		return stat, &ops.Error{Op: "get", Path: l.Path, Err: ErrNoLatch}
 	}
 	return stat, nil
@@ -123,10 +123,10 @@ func (l *Latch) count(ctx context.Context, c *ops.Conn) error {
 	}
 	l.Hits = 0
 	for _, name := range names {
-		if strings.HasPrefix(name, layout.LatchHit) {
+		if strings.HasPrefix(name, recipelayout.LatchHit) {
 			l.Hits++
 		}
-		l.Open = l.Open || name == layout.LatchOpen
+		l.Open = l.Open || name == recipelayout.LatchOpen
 	}
 	return nil
 }

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zooctl/zooctl/internal/layout"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 )
@@ -149,7 +149,7 @@ func (m *Meeting) createNode(ctx context.Context, c *ops.Conn) error {
 	meeting := c.Recipe(m.path)
 	node, err := meeting.CreateProtected(ctx, ops.Join(m.path, m.guid+"-"), m.guid, []byte(recipes.Who()))
 	if errors.Is(err, ops.ErrNoNode) {
-		_, err = meeting.Create(ctx, m.path, layout.FormatMeeting(m.n, -1), ops.CreateOptions{Parents: true})
+		_, err = meeting.Create(ctx, m.path, recipelayout.FormatMeeting(m.n, -1), ops.CreateOptions{Parents: true})
 		if errors.Is(err, ops.ErrNodeExists) {
 			err = nil
 		}
@@ -178,7 +178,7 @@ func (m *Meeting) find(ctx context.Context, c *ops.Conn) error {
 
 func (m *Meeting) setNode(node string) error {
 	m.node = node
-	number, ok := layout.MeetingNumber(ops.Base(node))
+	number, ok := recipelayout.MeetingNumber(ops.Base(node))
 	if !ok {
 		return errOther(m.path, "the sequence numbers under this path are used up; delete it while no process waits")
 	}
@@ -198,7 +198,7 @@ func (m *Meeting) open(ctx context.Context, c *ops.Conn, n int, last int64, vers
 	case n != m.n && len(waiting) > 1:
 		return nil, errOther(m.path, "others wait there until %d have come, not %d", n, m.n)
 	case n != m.n: // no other process waits, so n can change
-		_, err = c.Set(ctx, m.path, layout.FormatMeeting(m.n, last), version)
+		_, err = c.Set(ctx, m.path, recipelayout.FormatMeeting(m.n, last), version)
 	case len(waiting) < n:
 		return change, nil // some of the znodes are of an earlier round
 	default:
@@ -206,7 +206,7 @@ func (m *Meeting) open(ctx context.Context, c *ops.Conn, n int, last int64, vers
 		for _, w := range waiting[:n] {
 			all = append(all, w.name)
 		}
-		_, err = c.Multi(ctx, ifPresent(m.path, all, ops.SetOp(m.path, layout.FormatMeeting(n, waiting[n-1].number), version)))
+		_, err = c.Multi(ctx, ifPresent(m.path, all, ops.SetOp(m.path, recipelayout.FormatMeeting(n, waiting[n-1].number), version)))
 	}
 	if isConflict(err) {
 		err = nil
@@ -245,7 +245,7 @@ func (m *Meeting) withdraw(c *ops.Conn) (through bool) {
 
 // parseState returns n, and the sequence number of the last process that was let through.
 func parseState(path string, data []byte) (n int, last int64, err error) {
-	n, last, ok := layout.ParseMeeting(data)
+	n, last, ok := recipelayout.ParseMeeting(data)
 	if !ok {
 		return 0, 0, errOther(path, "the path is used for something else")
 	}
@@ -263,14 +263,14 @@ type waiter struct {
 func waiters(names []string, last int64) []waiter {
 	var all []waiter
 	for _, name := range names {
-		if number, ok := layout.MeetingNumber(name); ok && number > last {
+		if number, ok := recipelayout.MeetingNumber(name); ok && number > last {
 			all = append(all, waiter{name, number})
 		}
 	}
 	slices.SortFunc(all, func(a, b waiter) int { return cmp.Compare(a.number, b.number) })
 	seen := make(map[string]bool, len(all))
 	return slices.DeleteFunc(all, func(w waiter) bool {
-		id := w.name[:layout.GUIDLength]
+		id := w.name[:recipelayout.GUIDLength]
 		twice := seen[id]
 		seen[id] = true
 		return twice

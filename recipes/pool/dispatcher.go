@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/backoff"
-	"github.com/zooctl/zooctl/internal/layout"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes"
@@ -174,7 +174,7 @@ func (d *dispatcher) reassign(ctx context.Context, m *member) error {
 	for _, e := range list {
 		if e.started() {
 			e.order.Failed++
-			e.order.Why = "its worker " + layout.WorkerName(m.name) + " was lost"
+			e.order.Why = "its worker " + recipelayout.WorkerName(m.name) + " was lost"
 		}
 		if e.order.Failed >= e.order.Tries {
 			if err := d.kill(ctx, e); err != nil {

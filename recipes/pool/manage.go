@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/layout"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes"
@@ -122,7 +122,7 @@ func (p pool) workersNamed(ctx context.Context, names []string) ([]string, error
 	}
 	var chosen []string
 	for _, name := range names {
-		i := slices.IndexFunc(all, func(w string) bool { return w == name || layout.WorkerName(w) == name })
+		i := slices.IndexFunc(all, func(w string) bool { return w == name || recipelayout.WorkerName(w) == name })
 		if i < 0 {
 			return nil, recipes.WithText(ops.ErrNoNode, "there is no worker %s", name)
 		}

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/layout"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -40,7 +40,7 @@ type entry struct {
 }
 
 // started reports whether a worker has started the task.
-func (e *entry) started() bool { return e.worker != "" && layout.TaskStarted(e.stat.Version) }
+func (e *entry) started() bool { return e.worker != "" && recipelayout.TaskStarted(e.stat.Version) }
 
 // node returns the path of a task's order.
 func (p pool) node(e *entry) string {

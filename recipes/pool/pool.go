@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zooctl/zooctl/internal/layout"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes"
@@ -53,13 +53,13 @@ func newPool(c *ops.Conn, path string) pool { return pool{c.Recipe(path), path} 
 
 // The children of a pool's znode.
 const (
-	tasks   = layout.PoolTasks
-	waiting = layout.PoolWaiting
-	given   = layout.PoolGiven
-	workers = layout.PoolWorkers
-	leader  = layout.PoolLeader
-	done    = layout.PoolDone
-	dead    = layout.PoolDead
+	tasks   = recipelayout.PoolTasks
+	waiting = recipelayout.PoolWaiting
+	given   = recipelayout.PoolGiven
+	workers = recipelayout.PoolWorkers
+	leader  = recipelayout.PoolLeader
+	done    = recipelayout.PoolDone
+	dead    = recipelayout.PoolDead
 )
 
 // at returns a path under that of the pool.
@@ -97,7 +97,7 @@ func Init(ctx context.Context, c *ops.Conn, path string, s Settings) error {
 // createChildren creates the children of the pool's znode, unless they exist.
 func (p pool) createChildren(ctx context.Context) error {
 	var all []wire.MultiOp
-	for _, name := range layout.Folders(layout.Pool) {
+	for _, name := range recipelayout.Folders(recipelayout.Pool) {
 		all = append(all, txn.Create(p.at(name), nil))
 	}
 	_, err := p.c.Multi(ctx, all)

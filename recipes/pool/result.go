@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/layout"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes"
@@ -59,7 +59,7 @@ func readResult(path string, f ops.Found) (Result, error) {
 		return Result{}, recipes.WithText(recipes.ErrBadData, "%s is not the result of a task", path)
 	}
 	r := Result{
-		Task: ops.Base(path), State: ops.Base(ops.Parent(path)), Code: e.Code, Tries: e.Order.Failed, Worker: layout.WorkerName(e.Worker),
+		Task: ops.Base(path), State: ops.Base(ops.Parent(path)), Code: e.Code, Tries: e.Order.Failed, Worker: recipelayout.WorkerName(e.Worker),
 		Ended: f.Stat.Created(), Took: e.Took, Cut: e.Cut, Output: body[e.Payload:], Payload: body[:e.Payload], order: e.Order,
 		zxid: f.Stat.Czxid,
 	}

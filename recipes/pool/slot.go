@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/layout"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes/internal/txn"
@@ -97,7 +97,7 @@ func (w *worker) applied(ctx context.Context, last *ended, next *job) (bool, err
 			var stat ops.Stat
 			stat, _, err = w.c.Exists(ctx, next.Node)
 			if err == nil {
-				return layout.TaskStarted(stat.Version), nil
+				return recipelayout.TaskStarted(stat.Version), nil
 			}
 		} else if err == nil {
 			var there bool

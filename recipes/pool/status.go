@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/layout"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 )
@@ -90,7 +90,7 @@ func Look(ctx context.Context, c *ops.Conn, path string) (Status, error) {
 			continue // the worker has just ended
 		}
 		s.Workers = append(s.Workers, WorkerStatus{
-			Name: layout.WorkerName(names[i]), Host: me.Host, Pid: me.Pid, Slots: me.Slots, Tags: me.Tags, Drain: me.Drain,
+			Name: recipelayout.WorkerName(names[i]), Host: me.Host, Pid: me.Pid, Slots: me.Slots, Tags: me.Tags, Drain: me.Drain,
 			Running: running[names[i]], Ready: ready[names[i]], Since: f.Stat.Created(),
 		})
 	}
@@ -108,7 +108,7 @@ func (p pool) dispatcherName(ctx context.Context) (string, error) {
 	if errors.Is(err, ops.ErrNoNode) {
 		err = nil
 	}
-	return layout.WorkerName(string(data)), err
+	return recipelayout.WorkerName(string(data)), err
 }
 
 // States returns the states of a task, in their order.
@@ -145,7 +145,7 @@ func List(ctx context.Context, c *ops.Conn, path string, states []string) ([]Lin
 	}
 	var lines []Line
 	for _, e := range list {
-		l := Line{Task: e.id, State: "ready", Worker: layout.WorkerName(e.worker), Changed: e.stat.Modified()}
+		l := Line{Task: e.id, State: "ready", Worker: recipelayout.WorkerName(e.worker), Changed: e.stat.Modified()}
 		if e.worker == "" {
 			l.State = "waiting"
 		} else if e.started() {

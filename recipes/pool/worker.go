@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/backoff"
-	"github.com/zooctl/zooctl/internal/layout"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes"
@@ -185,7 +185,7 @@ func (w *worker) checkName(ctx context.Context, name string) error {
 		return err
 	}
 	for _, other := range names {
-		if layout.WorkerName(other) != name {
+		if recipelayout.WorkerName(other) != name {
 			continue
 		}
 		data, _, err := w.c.Get(ctx, w.at(workers, other))

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/layout"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes"
@@ -144,7 +144,7 @@ func (i *Item) Bury(ctx context.Context, reason string) error {
 	if err != nil {
 		return err
 	}
-	return i.leave(ctx, txn.Delete(i.Path()), txn.Sequential(i.q.at(layout.QueueDead, "letter-"), letter))
+	return i.leave(ctx, txn.Delete(i.Path()), txn.Sequential(i.q.at(recipelayout.QueueDead, "letter-"), letter))
 }
 
 // keepTries takes the current claim out of the number of tries: see tries. It writes the same data again, which
@@ -182,6 +182,6 @@ func (q *Queue) delay(name string, d time.Duration) []wire.MultiOp {
 	until := time.Now().Add(d)
 	return []wire.MultiOp{
 		txn.Create(q.claim(name), fmt.Appendf(nil, "delayed until %s", until.UTC().Format(time.RFC3339))),
-		txn.Create(q.at(layout.QueueDelayed, fmt.Sprintf("%013d-%s", until.UnixMilli(), name)), nil),
+		txn.Create(q.at(recipelayout.QueueDelayed, fmt.Sprintf("%013d-%s", until.UnixMilli(), name)), nil),
 	}
 }

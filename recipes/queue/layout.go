@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/layout"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 )
 
 // Layout is the way in which the entries of a queue are named and encoded. It decides which other
@@ -46,11 +46,11 @@ func (l Layout) framed() bool { return l == Curator || l == CuratorDelay }
 func (l Layout) prefix() string {
 	switch l {
 	case Kazoo, KazooQueue:
-		return layout.KazooItem
+		return recipelayout.KazooItem
 	case Plain:
-		return layout.PlainItem
+		return recipelayout.PlainItem
 	}
-	return layout.CuratorItem
+	return recipelayout.CuratorItem
 }
 
 // The priorities of kazoo's queues. Lower numbers come first.
@@ -78,9 +78,9 @@ func (l Layout) name(o PushOptions, now time.Time) (string, error) {
 		if p < 0 || p > maxPriority {
 			return "", refuse(ErrOptions, "a priority of the layout %s is a number from 0, which comes first, to %d", l, maxPriority)
 		}
-		return fmt.Sprintf(layout.KazooItem+"%03d-", p), nil
+		return fmt.Sprintf(recipelayout.KazooItem+"%03d-", p), nil
 	case CuratorDelay:
-		return fmt.Sprintf(layout.CuratorItem+"|%08X|", now.Add(o.Delay).UnixMilli()), nil
+		return fmt.Sprintf(recipelayout.CuratorItem+"|%08X|", now.Add(o.Delay).UnixMilli()), nil
 	case Curator:
 		return curatorName(o)
 	}
@@ -94,13 +94,13 @@ func curatorName(o PushOptions) (string, error) {
 	case o.Prioritized && (o.Priority < math.MinInt32 || o.Priority > math.MaxInt32):
 		return "", refuse(ErrOptions, "a priority of the layout %s has 32 bits", Curator)
 	case o.Prioritized && o.Priority < 0:
-		return fmt.Sprintf(layout.CuratorItem+"0%08X", uint32(o.Priority)), nil
+		return fmt.Sprintf(recipelayout.CuratorItem+"0%08X", uint32(o.Priority)), nil
 	case o.Prioritized:
-		return fmt.Sprintf(layout.CuratorItem+"1%08X", o.Priority), nil
+		return fmt.Sprintf(recipelayout.CuratorItem+"1%08X", o.Priority), nil
 	case o.ID != "":
-		return layout.CuratorItem + "|" + strings.NewReplacer("/", "_", "|", "_").Replace(o.ID) + "|", nil
+		return recipelayout.CuratorItem + "|" + strings.NewReplacer("/", "_", "|", "_").Replace(o.ID) + "|", nil
 	}
-	return layout.CuratorItem, nil
+	return recipelayout.CuratorItem, nil
 }
 
 // sibling returns the name for a new entry like the one called name, without its sequence number.
@@ -108,7 +108,7 @@ func (l Layout) sibling(name string) string {
 	if l == Kazoo || l == KazooQueue {
 		return name[:min(len(name), len("entry-100-"))]
 	}
-	return name[:max(len(name)-layout.SequenceDigits, len(l.prefix()))]
+	return name[:max(len(name)-recipelayout.SequenceDigits, len(l.prefix()))]
 }
 
 // entry is what the name of an item's znode tells.
@@ -147,7 +147,7 @@ func (l Layout) priority(name string) (p int, ok bool) {
 	case (l == Kazoo || l == KazooQueue) && len(rest) > 3:
 		p, err := strconv.Atoi(rest[:3])
 		return p, err == nil
-	case l == Curator && len(rest) == 9+layout.SequenceDigits:
+	case l == Curator && len(rest) == 9+recipelayout.SequenceDigits:
 		p, err := strconv.ParseUint(rest[1:9], 16, 32)
 		return int(int32(p)), err == nil
 	}

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/zooctl/zooctl/internal/layout"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes/internal/txn"
@@ -32,9 +32,9 @@ const (
 // pushesPerSweep: a pusher deletes old marks that often, for consumers that do not know them.
 const pushesPerSweep = 64
 
-func (q *Queue) linesFolder() string { return q.at(layout.QueueLines) }
+func (q *Queue) linesFolder() string { return q.at(recipelayout.QueueLines) }
 
-func (q *Queue) lineMark(name string) string { return q.at(layout.QueueLines, name) }
+func (q *Queue) lineMark(name string) string { return q.at(recipelayout.QueueLines, name) }
 
 // add sends a transaction that creates sequential entries. With lines, it marks them.
 func (q *Queue) add(ctx context.Context, all []wire.MultiOp, lines bool, send func([]wire.MultiOp) ([]wire.MultiResult, error)) error {
@@ -78,7 +78,7 @@ func (s lineSpan) covers(n int64) bool { return s.first <= n && n < s.first+s.co
 
 // sequenceOf returns the sequence number at the end of a name.
 func sequenceOf(name string) (int64, bool) {
-	n, err := strconv.ParseUint(name[max(len(name)-layout.SequenceDigits, 0):], 10, 32)
+	n, err := strconv.ParseUint(name[max(len(name)-recipelayout.SequenceDigits, 0):], 10, 32)
 	return int64(n), err == nil
 }
 

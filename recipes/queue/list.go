@@ -5,7 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/layout"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -90,7 +90,7 @@ type Counts struct {
 
 // Count counts the items without reading their names.
 func (q *Queue) Count(ctx context.Context) (Counts, error) {
-	folders := []string{q.entries, q.taken, q.at(layout.QueueDelayed), q.at(layout.QueueDead)}
+	folders := []string{q.entries, q.taken, q.at(recipelayout.QueueDelayed), q.at(recipelayout.QueueDead)}
 	n := make([]int, len(folders))
 	err := each(folders, func(i int, folder *string) error {
 		stat, _, err := q.c.Exists(ctx, *folder)
@@ -150,7 +150,7 @@ func (q *Queue) checkLayout(ctx context.Context, entries int) error {
 				return refuse(ErrLayout, "%s has items of another layout, such as %s", q.path, name)
 			}
 		}
-		if name == layout.QueueEntries && !q.layout.nested() {
+		if name == recipelayout.QueueEntries && !q.layout.nested() {
 			return refuse(ErrLayout, "%s has its items in %s, as the layout %s does", q.path, ops.Join(q.path, name), Kazoo)
 		}
 	}

@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/layout"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes/internal/txn"
@@ -36,7 +36,7 @@ func (q *Queue) readNames(ctx context.Context) (names, error) {
 		all  [3][]string
 		errs [3]error
 	)
-	for i, folder := range []string{q.entries, q.taken, q.at(layout.QueueDelayed)} {
+	for i, folder := range []string{q.entries, q.taken, q.at(recipelayout.QueueDelayed)} {
 		wg.Go(func() { all[i], errs[i] = q.list(ctx, folder) })
 	}
 	wg.Wait()
@@ -57,7 +57,7 @@ func (q *Queue) readNames(ctx context.Context) (names, error) {
 		n.taken[name] = true
 	}
 	for _, note := range all[2] {
-		if name, _ := layout.ParseDelay(note); name != "" {
+		if name, _ := recipelayout.ParseDelay(note); name != "" {
 			n.delayed[name] = note
 		}
 	}
@@ -66,7 +66,7 @@ func (q *Queue) readNames(ctx context.Context) (names, error) {
 
 // dueAt returns the end of an entry's delay; zero if it has none.
 func (n *names) dueAt(e entry) time.Time {
-	if _, due := layout.ParseDelay(n.delayed[e.name]); !due.IsZero() {
+	if _, due := recipelayout.ParseDelay(n.delayed[e.name]); !due.IsZero() {
 		return due
 	}
 	return e.due
@@ -111,7 +111,7 @@ func (k *Consumer) refresh(ctx context.Context) error {
 
 // endDelay ends the delay of an entry, unless another consumer has done so.
 func (q *Queue) endDelay(ctx context.Context, name, note string) error {
-	path := q.at(layout.QueueDelayed, note)
+	path := q.at(recipelayout.QueueDelayed, note)
 	err := q.write(ctx, []wire.MultiOp{txn.Delete(path), txn.Delete(q.claim(name))}, q.isDeleted(ctx, path))
 	if errors.Is(err, ops.ErrNoNode) {
 		return nil

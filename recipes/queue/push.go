@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/layout"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes/internal/txn"
@@ -135,7 +135,7 @@ var errKnown = errors.New("an item with this id was pushed before")
 func (q *Queue) once(ctx context.Context, push []wire.MultiOp, id string) ([]wire.MultiResult, error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	path := q.at(layout.QueuePushing, fmt.Sprintf("%x", uint64(q.c.SessionID())))
+	path := q.at(recipelayout.QueuePushing, fmt.Sprintf("%x", uint64(q.c.SessionID())))
 	this := rand.Text()
 	mark := txn.Ephemeral(path, []byte(this))
 	if q.last != "" {
@@ -144,7 +144,7 @@ func (q *Queue) once(ctx context.Context, push []wire.MultiOp, id string) ([]wir
 	for {
 		all := append([]wire.MultiOp{mark}, push...)
 		if id != "" {
-			all = append(all, useID(q.at(layout.QueueIDs, ""), id, time.Now())...)
+			all = append(all, useID(q.at(recipelayout.QueueIDs, ""), id, time.Now())...)
 		}
 		results, err := q.writeWithResults(ctx, all, func() (bool, error) {
 			data, _, err := q.c.Get(ctx, path)
@@ -190,10 +190,10 @@ func day(now time.Time, later int) string {
 // removeOldIDs deletes the ids of days that no push checks any more. The first push of a day calls
 // it. If it fails, the next day's call deletes them.
 func (q *Queue) removeOldIDs(ctx context.Context, now time.Time) {
-	days, err := q.list(ctx, q.at(layout.QueueIDs))
+	days, err := q.list(ctx, q.at(recipelayout.QueueIDs))
 	for _, d := range days {
 		if err == nil && d < day(now, -2) {
-			_, err = q.c.Remove(ctx, q.at(layout.QueueIDs, d), ops.RemoveOptions{Recursive: true, Version: ops.Any})
+			_, err = q.c.Remove(ctx, q.at(recipelayout.QueueIDs, d), ops.RemoveOptions{Recursive: true, Version: ops.Any})
 		}
 	}
 }

@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/layout"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes"
@@ -46,11 +46,11 @@ func Open(c *ops.Conn, at Place) (*Queue, error) {
 	if err := ops.CheckPath(at.Path); err != nil {
 		return nil, fmt.Errorf("queue %s: %w", at.Path, err)
 	}
-	q := &Queue{lines: &lineCache{}, path: at.Path, layout: l, entries: at.Path, side: at.Path + layout.QueueSideSuffix + "/"}
+	q := &Queue{lines: &lineCache{}, path: at.Path, layout: l, entries: at.Path, side: at.Path + recipelayout.QueueSideSuffix + "/"}
 	if l.nested() {
-		q.entries, q.side = ops.Join(at.Path, layout.QueueEntries), strings.TrimSuffix(at.Path, "/")+"/"
+		q.entries, q.side = ops.Join(at.Path, recipelayout.QueueEntries), strings.TrimSuffix(at.Path, "/")+"/"
 	}
-	q.taken = q.at(layout.QueueTaken)
+	q.taken = q.at(recipelayout.QueueTaken)
 	switch {
 	case at.Locks == "":
 	case l.nested():
@@ -60,7 +60,7 @@ func Open(c *ops.Conn, at Place) (*Queue, error) {
 	default:
 		q.taken = at.Locks
 	}
-	q.c = c.Recipe(q.path).Beside(q.path+layout.QueueSideSuffix, q.taken)
+	q.c = c.Recipe(q.path).Beside(q.path+recipelayout.QueueSideSuffix, q.taken)
 	return q, nil
 }
 
@@ -161,7 +161,7 @@ func (q *Queue) missing(all []wire.MultiOp, err error) (folder string, ok bool) 
 }
 
 func (q *Queue) makeFolder(ctx context.Context, folder string) error {
-	if strings.HasPrefix(folder, q.at(layout.QueueIDs, "")) {
+	if strings.HasPrefix(folder, q.at(recipelayout.QueueIDs, "")) {
 		q.removeOldIDs(ctx, time.Now())
 	}
 	if folder == q.entries { // the sequence numbers start again

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/layout"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/runner"
@@ -115,7 +115,7 @@ func (l *line) awaitTurn(ctx context.Context) error {
 			if !l.noGuard {
 				_ = runner.Guard(l.q.c.Conn) // without a guard, the next consumer waits for the session timeout if this process is killed
 			}
-			node, err := l.q.register(ctx, layout.QueueIdle)
+			node, err := l.q.register(ctx, recipelayout.QueueIdle)
 			if err != nil {
 				return err
 			}
@@ -146,7 +146,7 @@ func (l *line) awaitTurn(ctx context.Context) error {
 // connection was lost and after a second request, and the consumer would wait behind its own znode.
 func (l *line) removeOthers(ctx context.Context, names []string) ([]string, error) {
 	own := ops.Base(l.node)
-	guid := own[:len(own)-layout.SequenceDigits]
+	guid := own[:len(own)-recipelayout.SequenceDigits]
 	var rest []string
 	for _, name := range names {
 		if name == own || !strings.HasPrefix(name, guid) {

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/enclosing"
-	"github.com/zooctl/zooctl/internal/layout"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/internal/idle"
 	"github.com/zooctl/zooctl/recipes/lease"
@@ -82,7 +82,7 @@ func (q *Queue) Work(ctx context.Context, cmd runner.Command, o WorkOptions) err
 	}
 	cmd.Muffle, cmd.Deaf = nil, true
 	w := &worker{q: q, cmd: cmd, WorkOptions: o}
-	node, err := q.register(ctx, layout.QueueWorkers)
+	node, err := q.register(ctx, recipelayout.QueueWorkers)
 	if err != nil {
 		return err
 	}

@@ -14,7 +14,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/layout"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/internal/idle"
@@ -91,7 +91,7 @@ func Join(ctx context.Context, c *ops.Conn, path string, keys []string, opts Opt
 }
 
 // membersPath is the parent of the members' znodes. The locks of the keys are its siblings.
-func membersPath(path string) string { return ops.Join(path, layout.ShardMembers) }
+func membersPath(path string) string { return ops.Join(path, recipelayout.ShardMembers) }
 
 // register creates the znode of the member. If the name is in use, register waits until that znode is deleted,
 // so that a restarted member gets the same keys again.
@@ -224,4 +224,4 @@ func (m *member) do(ctx context.Context, key string, lock *recipes.Held) {
 }
 
 // Lock is the path of the lock of a key.
-func Lock(path, key string) string { return ops.Join(path, layout.ShardKey+url.PathEscape(key)) }
+func Lock(path, key string) string { return ops.Join(path, recipelayout.ShardKey+url.PathEscape(key)) }

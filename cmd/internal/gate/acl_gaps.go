@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/zooctl/zooctl/internal/layout"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/acl"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -37,7 +37,7 @@ func openSiblings(ctx context.Context, conn *ops.Conn, path string) (open []stri
 	if path == "/" {
 		return nil
 	}
-	siblings := layout.Siblings(path)
+	siblings := recipelayout.Siblings(path)
 	found, _ := conn.ACLs(ctx, siblings) // a failure costs only the warning
 	for i, f := range found {
 		if f.Err == nil && ops.WorldPerms(f.ACL) == wire.PermAll {
@@ -53,8 +53,8 @@ func hasRecipeFolders(ctx context.Context, conn *ops.Conn, path string) bool {
 		return false
 	}
 	names, _, _ := conn.Children(ctx, path) // the new ACL may forbid it
-	return slices.ContainsFunc(layout.Recognize(names), func(kind layout.Kind) bool {
-		return slices.ContainsFunc(layout.Folders(kind), func(folder string) bool { return slices.Contains(names, folder) })
+	return slices.ContainsFunc(recipelayout.Recognize(names), func(kind recipelayout.Kind) bool {
+		return slices.ContainsFunc(recipelayout.Folders(kind), func(folder string) bool { return slices.Contains(names, folder) })
 	})
 }
 
@@ -85,8 +85,8 @@ func (s *containerSearch) mayVanish(ctx context.Context, path string) bool {
 	if err != nil {
 		return false
 	}
-	if kinds := layout.Recognize(names); len(kinds) > 0 {
-		return len(kinds) == 1 && slices.Contains([]layout.Kind{layout.Lock, layout.Election, layout.Semaphore}, kinds[0])
+	if kinds := recipelayout.Recognize(names); len(kinds) > 0 {
+		return len(kinds) == 1 && slices.Contains([]recipelayout.Kind{recipelayout.Lock, recipelayout.Election, recipelayout.Semaphore}, kinds[0])
 	}
 	stays := func(name string) bool { return !s.mayVanish(ctx, ops.Join(path, name)) }
 	return stat.DataLength == 0 && !slices.ContainsFunc(names, stays)

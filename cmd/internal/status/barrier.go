@@ -4,19 +4,19 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zooctl/zooctl/internal/layout"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 )
 
 // barrier reads a meeting or a double barrier.
 func (r *reader) barrier(path string) *Job {
 	top, ok := r.one(path, ops.Want{Data: true, Children: true})
-	job := &Job{Kind: layout.Barrier, State: Waiting}
-	names := matching(top.Children, layout.IsRandom)
-	if needed, last, meets := layout.ParseMeeting(top.Data); meets {
+	job := &Job{Kind: recipelayout.Barrier, State: Waiting}
+	names := matching(top.Children, recipelayout.IsRandom)
+	if needed, last, meets := recipelayout.ParseMeeting(top.Data); meets {
 		job.Needed = Seen(needed)
 		names = matching(top.Children, func(name string) bool {
-			number, ok := layout.MeetingNumber(name)
+			number, ok := recipelayout.MeetingNumber(name)
 			return ok && number > last // the others have passed
 		})
 	}
@@ -26,8 +26,8 @@ func (r *reader) barrier(path string) *Job {
 		return nil
 	}
 	job.Members = seenIf(clients(members, barrierMember), ok)
-	if slices.Contains(top.Children, layout.BarrierReady) {
-		ready, read := r.all([]string{ops.Join(path, layout.BarrierReady)}, wantStat)
+	if slices.Contains(top.Children, recipelayout.BarrierReady) {
+		ready, read := r.all([]string{ops.Join(path, recipelayout.BarrierReady)}, wantStat)
 		job.State = Running
 		job.Since = timeIf(oldest(ready), read)
 		return job
@@ -37,18 +37,18 @@ func (r *reader) barrier(path string) *Job {
 	return job
 }
 
-func barrierMember(z znode) string { return strings.TrimSuffix(string(z.Data), layout.HaltMark) }
+func barrierMember(z znode) string { return strings.TrimSuffix(string(z.Data), recipelayout.HaltMark) }
 
 // latch reads a latch that has been hit.
 func (r *reader) latch(path string) *Job {
 	top, _ := r.one(path, ops.Want{Data: true, Children: true})
-	needed, ok := layout.Count(top.Data)
+	needed, ok := recipelayout.Count(top.Data)
 	if !ok {
 		return nil
 	}
-	hits := len(matching(top.Children, func(name string) bool { return strings.HasPrefix(name, layout.LatchHit) }))
+	hits := len(matching(top.Children, func(name string) bool { return strings.HasPrefix(name, recipelayout.LatchHit) }))
 	job := &Job{State: Open, Needed: Seen(needed), Hits: Seen(hits)}
-	if hits < needed && !slices.Contains(top.Children, layout.LatchOpen) {
+	if hits < needed && !slices.Contains(top.Children, recipelayout.LatchOpen) {
 		job.State = Waiting
 		job.Since = Seen(created(top.Stat))
 	}

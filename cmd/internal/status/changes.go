@@ -4,7 +4,7 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/zooctl/zooctl/internal/layout"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -44,7 +44,7 @@ func (c *Changes) Next(r *Report) []Job {
 
 // isHidden reports whether the znodes of a recipe at path may be among those that cannot be read.
 func isHidden(path string, unread map[string]bool) bool {
-	if slices.ContainsFunc(layout.Siblings(path), func(p string) bool { return unread[p] }) {
+	if slices.ContainsFunc(recipelayout.Siblings(path), func(p string) bool { return unread[p] }) {
 		return true
 	}
 	for path != "/" && !unread[path] {

@@ -6,14 +6,14 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zooctl/zooctl/internal/layout"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 )
 
 // place is where names suggest a recipe. Its values and metadata decide.
 type place struct {
 	path string
-	kind layout.Kind
+	kind recipelayout.Kind
 }
 
 // finder collects the places of recipes. It reads names, as 'ls -R' does.
@@ -40,35 +40,35 @@ func (f *finder) walk(ctx context.Context, root string) error {
 	}
 	paths, err := groups.finish(ctx)
 	for _, path := range paths {
-		f.places[place{path, layout.Group}] = true
+		f.places[place{path, recipelayout.Group}] = true
 	}
 	return err
 }
 
 // recognize notes the places that a znode suggests, and reports whether its children are accounted for.
 func (f *finder) recognize(path string, children []string) (named bool) {
-	add := func(path string, kind layout.Kind) { f.places[place{strings.Clone(path), kind}] = true }
+	add := func(path string, kind recipelayout.Kind) { f.places[place{strings.Clone(path), kind}] = true }
 	if stem, kind := beside(path, children); kind != "" {
 		add(stem, kind)
-		if kind != layout.Once {
+		if kind != recipelayout.Once {
 			return true
 		}
 	}
-	for _, kind := range layout.Recognize(children) {
-		add(layout.Owner(kind, path), kind)
-		named = named || kind != layout.Latch // members of a group can have the names of hits
+	for _, kind := range recipelayout.Recognize(children) {
+		add(recipelayout.Owner(kind, path), kind)
+		named = named || kind != recipelayout.Latch // members of a group can have the names of hits
 	}
 	return named
 }
 
 // beside returns the recipe for which the znode at path is a sibling with records or folders, or no kind.
-func beside(path string, children []string) (stem string, kind layout.Kind) {
-	stem, kind = layout.Beside(path)
+func beside(path string, children []string) (stem string, kind recipelayout.Kind) {
+	stem, kind = recipelayout.Beside(path)
 	if kind == "" || ops.CheckPath(stem) != nil || stem == "/" {
 		return "", ""
 	}
-	foreign := func(name string) bool { return !slices.Contains(layout.Folders(layout.Queue), name) }
-	if kind == layout.Queue && (len(children) == 0 || slices.ContainsFunc(children, foreign)) {
+	foreign := func(name string) bool { return !slices.Contains(recipelayout.Folders(recipelayout.Queue), name) }
+	if kind == recipelayout.Queue && (len(children) == 0 || slices.ContainsFunc(children, foreign)) {
 		return "", ""
 	}
 	return stem, kind
@@ -77,23 +77,23 @@ func beside(path string, children []string) (stem string, kind layout.Kind) {
 // choose returns the children that the walk visits. It leaves out the clients, items and folders of recipes, so
 // that a long queue costs one list of names.
 func (f *finder) choose(path string, children []string) []string {
-	if _, kind := beside(path, children); kind == layout.Queue || f.conn.IsReserved(path) {
+	if _, kind := beside(path, children); kind == recipelayout.Queue || f.conn.IsReserved(path) {
 		return nil
 	}
-	kinds := layout.Recognize(children)
+	kinds := recipelayout.Recognize(children)
 	if len(kinds) == 0 {
 		return children
 	}
 	var folders []string
 	for _, kind := range kinds {
-		if kind != layout.Semaphore { // applications also have folders named "locks"
-			folders = append(folders, layout.Folders(kind)...)
+		if kind != recipelayout.Semaphore { // applications also have folders named "locks"
+			folders = append(folders, recipelayout.Folders(kind)...)
 		}
 	}
-	keys := slices.Contains(kinds, layout.Shards)
+	keys := slices.Contains(kinds, recipelayout.Shards)
 	var chosen []string
 	for _, name := range children {
-		if !layout.IsEntry(name) && !slices.Contains(folders, name) && !(keys && layout.IsShardKey(name)) {
+		if !recipelayout.IsEntry(name) && !slices.Contains(folders, name) && !(keys && recipelayout.IsShardKey(name)) {
 			chosen = append(chosen, name)
 		}
 	}
@@ -130,14 +130,14 @@ func (f *finder) siblings(ctx context.Context, root string) ([]string, error) {
 	names, _, err := f.conn.Children(ctx, parent)
 	switch {
 	case errors.Is(err, ops.ErrNoAuth): // a client may be allowed to read only its own part
-		return layout.Siblings(root), nil
+		return recipelayout.Siblings(root), nil
 	case errors.Is(err, ops.ErrNoNode):
 		return nil, nil
 	}
 	var paths []string
 	for _, name := range names {
-		stem, kind := layout.Beside(name)
-		if kind != "" && stem == ops.Base(root) || kind == layout.Once && layout.FirstLock(stem) == ops.Base(root) {
+		stem, kind := recipelayout.Beside(name)
+		if kind != "" && stem == ops.Base(root) || kind == recipelayout.Once && recipelayout.FirstLock(stem) == ops.Base(root) {
 			paths = append(paths, ops.Join(parent, name))
 		}
 	}

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zooctl/zooctl/internal/layout"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -20,12 +20,12 @@ func (r *reader) group(path string) *Job {
 	for _, z := range members {
 		names = append(names, z.name)
 	}
-	if ok && len(matching(names, layout.IsRandom)) == len(names) {
+	if ok && len(matching(names, recipelayout.IsRandom)) == len(names) {
 		if job := r.withRandomNames(path, names); job != nil {
 			return job
 		}
 	}
-	if slices.ContainsFunc(names, layout.IsPartyMember) {
+	if slices.ContainsFunc(names, recipelayout.IsPartyMember) {
 		var read bool
 		members, read = r.all(below(path, names), wantValue)
 		ok = ok && read
@@ -35,7 +35,7 @@ func (r *reader) group(path string) *Job {
 
 // withRandomNames returns the semaphore or the barrier that has these children, or nil for a group.
 func (r *reader) withRandomNames(path string, names []string) *Job {
-	if layout.IsHex(names[0]) {
+	if recipelayout.IsHex(names[0]) {
 		if job := r.semaphore(path); job != nil {
 			return job
 		}
@@ -64,8 +64,8 @@ func clients(all []znode, name func(znode) string) []Client {
 func byName(z znode) string { return z.name }
 
 func memberID(z znode) string {
-	if layout.IsPartyMember(z.name) {
+	if recipelayout.IsPartyMember(z.name) {
 		return string(z.Data)
 	}
-	return layout.MemberID(z.name)
+	return recipelayout.MemberID(z.name)
 }

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/layout"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -34,10 +34,10 @@ const (
 
 // Job is a recipe at a path.
 type Job struct {
-	Path    string      `json:"path"`
-	Kind    layout.Kind `json:"kind"`
-	State   State       `json:"state"`
-	Trouble string      `json:"trouble,omitempty"` // why it is blocked, stuck or overdue
+	Path    string            `json:"path"`
+	Kind    recipelayout.Kind `json:"kind"`
+	State   State             `json:"state"`
+	Trouble string            `json:"trouble,omitempty"` // why it is blocked, stuck or overdue
 
 	Holders Figure[[]Client]  `json:"holders,omitzero"` // also the leader
 	Members Figure[[]Client]  `json:"members,omitzero"`

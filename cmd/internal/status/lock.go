@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/errtext"
-	"github.com/zooctl/zooctl/internal/layout"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -20,7 +20,7 @@ type contender struct {
 }
 
 func (c contender) client() Client {
-	who, _ := layout.Asked(c.Data)
+	who, _ := recipelayout.Asked(c.Data)
 	return newClient(who, c.Stat)
 }
 
@@ -39,8 +39,8 @@ func (r *reader) line(path string) (line []contender, ok bool) {
 		}
 		all, read := r.all(below(path, names), wantValue)
 		for _, z := range all {
-			mark, _, _ := layout.Split(z.name)
-			line = append(line, contender{z, layout.IsReader(mark)})
+			mark, _, _ := recipelayout.Split(z.name)
+			line = append(line, contender{z, recipelayout.IsReader(mark)})
 		}
 		ok = listed && ordered && read
 		if !ok || len(line) > 0 || len(names) == 0 {
@@ -55,12 +55,12 @@ func firstZnodes(names []string) (first []string, ordered bool) {
 	type entry struct{ name, number, party string }
 	var entries []entry
 	for _, name := range names {
-		mark, number, queues := layout.Split(name)
+		mark, number, queues := recipelayout.Split(name)
 		if strings.HasPrefix(number, "-") {
 			return nil, false
 		}
 		if queues {
-			entries = append(entries, entry{name, number, layout.Party(name, mark, number)})
+			entries = append(entries, entry{name, number, recipelayout.Party(name, mark, number)})
 		}
 	}
 	slices.SortFunc(entries, func(a, b entry) int { return cmp.Or(cmp.Compare(a.number, b.number), cmp.Compare(a.name, b.name)) })
@@ -75,7 +75,7 @@ func firstZnodes(names []string) (first []string, ordered bool) {
 }
 
 // lock reads a lock or an election.
-func (r *reader) lock(path string, kind layout.Kind) *Job {
+func (r *reader) lock(path string, kind recipelayout.Kind) *Job {
 	line, ok := r.line(path)
 	if ok && len(line) == 0 {
 		return nil
@@ -86,7 +86,7 @@ func (r *reader) lock(path string, kind layout.Kind) *Job {
 	}
 	holders, waiters := line[:n], line[n:]
 	job := &Job{State: Held}
-	if kind == layout.Election {
+	if kind == recipelayout.Election {
 		job.State = Led
 	}
 	job.setHolders(holders, ok)

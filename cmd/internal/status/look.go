@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/zooctl/zooctl/internal/layout"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -79,23 +79,23 @@ func (r *Report) read(ctx context.Context, conn *ops.Conn, places []place) error
 func (r *reader) job(p place) *Job {
 	var job *Job
 	switch p.kind {
-	case layout.Lock, layout.Election:
+	case recipelayout.Lock, recipelayout.Election:
 		job = r.lock(p.path, p.kind)
-	case layout.Semaphore:
+	case recipelayout.Semaphore:
 		job = r.semaphore(p.path)
-	case layout.Once:
+	case recipelayout.Once:
 		job = r.once(p.path)
-	case layout.Queue:
+	case recipelayout.Queue:
 		job = r.queue(p.path)
-	case layout.Pool:
+	case recipelayout.Pool:
 		job = r.pool(p.path)
-	case layout.Shards:
+	case recipelayout.Shards:
 		job = r.shards(p.path)
-	case layout.Barrier:
+	case recipelayout.Barrier:
 		job = r.barrier(p.path)
-	case layout.Latch:
+	case recipelayout.Latch:
 		job = r.latch(p.path)
-	case layout.Group:
+	case recipelayout.Group:
 		job = r.group(p.path)
 	}
 	if job == nil {
@@ -117,8 +117,8 @@ func byPlace(a, b Job) int { return cmp.Or(cmp.Compare(a.Path, b.Path), cmp.Comp
 func (r *Report) tidy() {
 	waiters := make(map[place]bool) // the waiters of a semaphore form a lock
 	for _, j := range r.Jobs {
-		if j.Kind == layout.Semaphore {
-			waiters[place{ops.Join(j.Path, layout.PermitWaiters), layout.Lock}] = true
+		if j.Kind == recipelayout.Semaphore {
+			waiters[place{ops.Join(j.Path, recipelayout.PermitWaiters), recipelayout.Lock}] = true
 		}
 	}
 	r.Jobs = slices.DeleteFunc(r.Jobs, func(j Job) bool { return waiters[j.place()] })

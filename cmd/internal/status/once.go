@@ -4,13 +4,13 @@ import (
 	"encoding/json"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/layout"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 )
 
 // once reads the records of --once and --once-per. stem is their path without a suffix.
 func (r *reader) once(stem string) *Job {
-	done, _, doneRead := r.run(stem + layout.DoneSuffix)
-	tried, firstTry, triedRead := r.run(stem + layout.TriedSuffix)
+	done, _, doneRead := r.run(stem + recipelayout.DoneSuffix)
+	tried, firstTry, triedRead := r.run(stem + recipelayout.TriedSuffix)
 	if doneRead && triedRead && done.Began.IsZero() && tried.Began.IsZero() {
 		return nil
 	}
@@ -29,13 +29,13 @@ func (r *reader) once(stem string) *Job {
 
 // run returns a record, and when its znode was created. It is zero if the znode is missing or no record:
 // applications have names with the same suffixes.
-func (r *reader) run(path string) (run layout.Run, since time.Time, ok bool) {
+func (r *reader) run(path string) (run recipelayout.Run, since time.Time, ok bool) {
 	z, ok := r.one(path, wantValue)
 	if json.Unmarshal(z.Data, &run) != nil || run.Began.IsZero() {
-		return layout.Run{}, time.Time{}, ok
+		return recipelayout.Run{}, time.Time{}, ok
 	}
 	if year := run.Began.UTC().Year(); year < 1 || year > 9999 { // JSON cannot show it
-		return layout.Run{}, time.Time{}, ok
+		return recipelayout.Run{}, time.Time{}, ok
 	}
 	return run, created(z.Stat), ok
 }

@@ -4,30 +4,30 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/layout"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 )
 
 // pool reads a pool. The ids of tasks have no order, so it reads the Stat of each one that has not ended.
 func (r *reader) pool(path string) *Job {
 	job := &Job{
-		Workers: r.count(ops.Join(path, layout.PoolWorkers)),
-		Done:    r.count(ops.Join(path, layout.PoolDone)),
-		Dead:    r.count(ops.Join(path, layout.PoolDead)),
+		Workers: r.count(ops.Join(path, recipelayout.PoolWorkers)),
+		Done:    r.count(ops.Join(path, recipelayout.PoolDone)),
+		Dead:    r.count(ops.Join(path, recipelayout.PoolDead)),
 	}
-	candidates, ok := r.line(ops.Join(path, layout.PoolLeader))
+	candidates, ok := r.line(ops.Join(path, recipelayout.PoolLeader))
 	leader := []Client{}
 	if len(candidates) > 0 {
-		leader = append(leader, newClient(layout.WorkerName(string(candidates[0].Data)), candidates[0].Stat))
+		leader = append(leader, newClient(recipelayout.WorkerName(string(candidates[0].Data)), candidates[0].Stat))
 	}
 	job.Holders = seenIf(leader, ok)
 
-	waiting, waitingRead := r.children(ops.Join(path, layout.PoolWaiting), wantStat)
-	given, givenRead := r.given(ops.Join(path, layout.PoolGiven))
+	waiting, waitingRead := r.children(ops.Join(path, recipelayout.PoolWaiting), wantStat)
+	given, givenRead := r.given(ops.Join(path, recipelayout.PoolGiven))
 	running := 0
 	var firstStart time.Time
 	for _, task := range given {
-		if !layout.TaskStarted(task.Stat.Version) {
+		if !recipelayout.TaskStarted(task.Stat.Version) {
 			waiting = append(waiting, task)
 			continue
 		}
@@ -63,15 +63,15 @@ func (r *reader) given(path string) ([]znode, bool) {
 
 // shards reads the members of 'pool shard', and counts the keys that they hold.
 func (r *reader) shards(path string) *Job {
-	members, membersRead := r.children(ops.Join(path, layout.ShardMembers), wantStat)
+	members, membersRead := r.children(ops.Join(path, recipelayout.ShardMembers), wantStat)
 	if slices.ContainsFunc(members, isPersistent) {
 		return nil
 	}
 	names, listed := r.names(path)
-	keys, keysRead := r.all(below(path, matching(names, layout.IsShardKey)), wantNames)
+	keys, keysRead := r.all(below(path, matching(names, recipelayout.IsShardKey)), wantNames)
 	held := 0
 	for _, key := range keys {
-		if slices.ContainsFunc(key.Children, layout.IsEntry) {
+		if slices.ContainsFunc(key.Children, recipelayout.IsEntry) {
 			held++
 		}
 	}

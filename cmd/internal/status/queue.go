@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/layout"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -14,19 +14,19 @@ import (
 func (r *reader) queue(path string) *Job {
 	children, listed := r.names(path)
 	folder, side, folders := path, path, children
-	items := matching(children, layout.IsItem)
+	items := matching(children, recipelayout.IsItem)
 	if len(items) == 0 && slices.ContainsFunc(children, isQueueFolder) {
-		folder = ops.Join(path, layout.QueueEntries)
+		folder = ops.Join(path, recipelayout.QueueEntries)
 		items, listed = r.names(folder)
-		items = matching(items, layout.IsItem)
+		items = matching(items, recipelayout.IsItem)
 	}
 	sideListed := true
 	if folder == path {
-		side = path + layout.QueueSideSuffix
+		side = path + recipelayout.QueueSideSuffix
 		folders, sideListed = r.names(side)
 	}
-	taken, takenListed := r.folder(side, folders, layout.QueueTaken)
-	delays, delaysListed := r.folder(side, folders, layout.QueueDelayed)
+	taken, takenListed := r.folder(side, folders, recipelayout.QueueTaken)
+	delays, delaysListed := r.folder(side, folders, recipelayout.QueueDelayed)
 	ok := listed && sideListed && takenListed && delaysListed
 
 	b := sortItems(items, taken, delays, time.Now())
@@ -37,7 +37,7 @@ func (r *reader) queue(path string) *Job {
 	if ok {
 		pushed, read := r.firstPush(folder, b.ready)
 		job.Oldest = timeIf(earlier(pushed, b.firstDue), read)
-		claims, read := r.all(below(ops.Join(side, layout.QueueTaken), b.claimed), wantStat)
+		claims, read := r.all(below(ops.Join(side, recipelayout.QueueTaken), b.claimed), wantStat)
 		job.Since = timeIf(oldest(claims), read)
 	}
 	switch {
@@ -45,17 +45,19 @@ func (r *reader) queue(path string) *Job {
 		job.Dead = unknown[int]()
 		job.Workers = unknown[int]()
 	case slices.ContainsFunc(folders, isOwnFolder): // consumers of Curator and kazoo leave no znode to count
-		job.Dead = r.count(ops.Join(side, layout.QueueDead))
-		job.Workers = r.count(ops.Join(side, layout.QueueWorkers))
+		job.Dead = r.count(ops.Join(side, recipelayout.QueueDead))
+		job.Workers = r.count(ops.Join(side, recipelayout.QueueWorkers))
 	}
 	return job
 }
 
-func isQueueFolder(name string) bool { return slices.Contains(layout.Folders(layout.Queue), name) }
+func isQueueFolder(name string) bool {
+	return slices.Contains(recipelayout.Folders(recipelayout.Queue), name)
+}
 
 // isOwnFolder reports whether only zooctl creates this folder of a queue.
 func isOwnFolder(name string) bool {
-	return isQueueFolder(name) && name != layout.QueueEntries && name != layout.QueueTaken
+	return isQueueFolder(name) && name != recipelayout.QueueEntries && name != recipelayout.QueueTaken
 }
 
 // folder returns the names in a folder, if that is among the children of parent.
@@ -93,14 +95,14 @@ func sortItems(items, taken, delays []string, now time.Time) (b backlog) {
 	}
 	ends := make(map[string]time.Time, len(delays))
 	for _, name := range delays {
-		item, due := layout.ParseDelay(name)
+		item, due := recipelayout.ParseDelay(name)
 		ends[item] = due
 		delete(claimed, item) // that claim only keeps kazoo's consumers away
 	}
 	for _, name := range items {
 		due := ends[name]
 		if due.IsZero() {
-			due = layout.CuratorDue(name)
+			due = recipelayout.CuratorDue(name)
 		}
 		switch {
 		case claimed[name]:
@@ -123,7 +125,7 @@ func (r *reader) firstPush(folder string, names []string) (time.Time, bool) {
 	type item struct{ number, name string }
 	items := make([]item, len(names))
 	for i, name := range names {
-		items[i] = item{layout.ItemNumber(name), name}
+		items[i] = item{recipelayout.ItemNumber(name), name}
 	}
 	slices.SortFunc(items, func(a, b item) int { return cmp.Compare(a.number, b.number) }) // not by priority
 	var paths []string

@@ -3,23 +3,23 @@ package status
 import (
 	"slices"
 
-	"github.com/zooctl/zooctl/internal/layout"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 )
 
 // semaphore reads a semaphore of zooctl, Curator or kazoo.
 func (r *reader) semaphore(path string) *Job {
 	top, read := r.one(path, ops.Want{Data: true, Children: true})
-	permits, counted := layout.Count(top.Data)
-	job := &Job{Kind: layout.Semaphore, State: Idle}
+	permits, counted := recipelayout.Count(top.Data)
+	job := &Job{Kind: recipelayout.Semaphore, State: Idle}
 	if counted || !read { // Curator does not store the number
 		job.Permits = seenIf(permits, read)
 	}
 	var holders, waiters []contender
 	var held, queued bool
-	if slices.Contains(top.Children, layout.Permits) {
-		holders, held = r.line(ops.Join(path, layout.Permits))
-		waiters, queued = r.line(ops.Join(path, layout.PermitWaiters))
+	if slices.Contains(top.Children, recipelayout.Permits) {
+		holders, held = r.line(ops.Join(path, recipelayout.Permits))
+		waiters, queued = r.line(ops.Join(path, recipelayout.PermitWaiters))
 		if !counted && held && len(holders) == 0 {
 			return nil // these are common names of folders
 		}
@@ -29,7 +29,7 @@ func (r *reader) semaphore(path string) *Job {
 			return nil
 		}
 		holders, held = r.kazooHolders(path, top.Children)
-		waiters, queued = r.line(path + layout.KazooWaitersSuffix)
+		waiters, queued = r.line(path + recipelayout.KazooWaitersSuffix)
 	}
 	job.setHolders(holders, read && held)
 	job.setWaiters(waiters, read && queued)
@@ -58,7 +58,7 @@ func withoutFirstWaiter(holders, waiters []contender, permits int) []contender {
 
 // kazooHolders returns the holders of kazoo's Semaphore, the oldest first.
 func (r *reader) kazooHolders(path string, children []string) (holders []contender, ok bool) {
-	all, ok := r.all(below(path, matching(children, layout.IsHex)), wantValue)
+	all, ok := r.all(below(path, matching(children, recipelayout.IsHex)), wantValue)
 	slices.SortFunc(all, byCreation)
 	for _, z := range all {
 		holders = append(holders, contender{znode: z})

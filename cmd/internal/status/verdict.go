@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/layout"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 )
 
 // judge marks a job that has something older than limit. A limit of 0 is none.
@@ -19,18 +19,18 @@ func (j *Job) judge(now time.Time, limit time.Duration) {
 		}
 	}
 	switch j.Kind {
-	case layout.Lock, layout.Semaphore:
+	case recipelayout.Lock, recipelayout.Semaphore:
 		check(j.Since, Stuck, "a holder has been there since %s")
 		check(j.Oldest, Stuck, "a client has waited since %s")
-	case layout.Barrier:
+	case recipelayout.Barrier:
 		check(j.Since, Stuck, "the round has run since %s")
 		check(j.Oldest, Stuck, "a member has waited since %s")
-	case layout.Latch:
+	case recipelayout.Latch:
 		check(j.Since, Stuck, "it has been closed since %s")
-	case layout.Queue, layout.Pool:
+	case recipelayout.Queue, recipelayout.Pool:
 		check(j.Oldest, Stuck, "an item has waited since %s")
 		check(j.Since, Stuck, "an item has run since %s")
-	case layout.Once:
+	case recipelayout.Once:
 		if !j.Final {
 			check(j.Success, Overdue, "the last success began at %s")
 			check(j.Tried, Overdue, "no run has succeeded since the first try at %s")

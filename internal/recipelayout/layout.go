@@ -1,6 +1,6 @@
-// Package layout knows the znodes of the recipes of zooctl, Curator and kazoo: their names and their values. The
+// Package recipelayout knows the znodes of the recipes of zooctl, Curator and kazoo: their names and their values. The
 // recipes write by it, and status and doctor read by it. It sends no request. See docs/layouts.md.
-package layout
+package recipelayout
 
 import (
 	"slices"
