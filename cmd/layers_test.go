@@ -1,9 +1,7 @@
 package cmd
 
 import (
-	"os"
 	"os/exec"
-	"path"
 	"slices"
 	"strings"
 	"testing"
@@ -13,102 +11,117 @@ import (
 
 const module = "github.com/zooctl/zooctl/"
 
-// importRule is a row of the table of imports in ARCHITECTURE.md.
-type importRule struct {
-	pkg            string
-	may, libraries []string
-	mayImportAll   bool
+// foldersBelow says which other top-level folders the packages of a folder may import. This and
+// the following lists are the layer rules of ARCHITECTURE.md.
+var foldersBelow = map[string][]string{
+	"cmd":          {"shell", "recipes", "localcluster", "ops", "internal"},
+	"recipes":      {"ops", "internal"},
+	"localcluster": {"ops", "internal"},
+	"ops":          {"internal"},
+	"shell":        {"internal"},
+	"internal":     {},
 }
 
-// importRules reads the table.
-func importRules(t *testing.T) []importRule {
+var commandGroups = []string{
+	"cmd/admin", "cmd/browse", "cmd/cluster", "cmd/coord", "cmd/repl", "cmd/work", "cmd/zkcli", "cmd/znode",
+}
+
+// declaringHelpers are the packages below cmd/internal that declare flags or commands.
+var declaringHelpers = []string{"cmd/internal/spec", "cmd/internal/walkflags"}
+
+// stillKnowTheCommandLine are packages of logic that import cmd/cli or cobra.
+var stillKnowTheCommandLine = []string{"cmd/internal/side", "cmd/internal/seed", "cmd/internal/javafiles", "cmd/internal/localfile", "cmd/internal/monitoring", "cmd/internal/children"}
+
+// sharedLibraries may be imported by several packages.
+var sharedLibraries = []string{
+	"golang.org/x/sys", "golang.org/x/term", "golang.org/x/sync", "golang.org/x/time", "gopkg.in/yaml.v3",
+	"github.com/spf13/cobra", "github.com/spf13/pflag", "github.com/gofrs/flock", "github.com/klauspost/compress",
+}
+
+func within(pkg string, folders ...string) bool {
+	return slices.ContainsFunc(folders, func(f string) bool { return pkg == f || strings.HasPrefix(pkg, f+"/") })
+}
+
+func topFolder(pkg string) string {
+	folder, _, _ := strings.Cut(pkg, "/")
+	return folder
+}
+
+func isTestHelper(pkg string) bool {
+	return strings.HasSuffix(pkg, "test") || within(pkg, "scripts", "internal/faultproxy")
+}
+
+// brokenRule returns the rule that forbids an import, or "". Our packages are named without the module.
+func brokenRule(pkg, imp string) string {
+	from, to := topFolder(pkg), topFolder(imp)
+	_, ours := foldersBelow[to]
+	declares := imp == "cmd/cli" || within(imp, "github.com/spf13/cobra")
+	switch {
+	case ours && from != to && !slices.Contains(foldersBelow[from], to):
+		return "imports point down"
+	case within(imp, commandGroups...) && pkg != "cmd" && !within(imp, pkg) && !within(pkg, imp):
+		return "only cmd imports the groups of commands"
+	case declares && (from != "cmd" || (within(pkg, "cmd/internal") && !within(pkg, declaringHelpers...) && !within(pkg, stillKnowTheCommandLine...))):
+		return "logic knows no command line"
+	case within(pkg, "localcluster/server") && ours && !within(imp, "localcluster/server", "ops/wire", "internal"):
+		return "the server shares only the protocol with the client"
+	}
+	return ""
+}
+
+// productImports returns the imports of every package that is not for tests alone.
+func productImports(t *testing.T) map[string][]string {
 	t.Helper()
-	text, err := os.ReadFile("../ARCHITECTURE.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, rest, ok := strings.Cut(string(text), "<!-- layers -->\n")
-	table, _, end := strings.Cut(rest, "<!-- end -->")
-	if !ok || !end {
-		t.Fatal("ARCHITECTURE.md has no table of imports")
-	}
-	words := func(cell string) []string {
-		return strings.FieldsFunc(cell, func(r rune) bool { return r == '`' || r == ' ' || r == '–' })
-	}
-	var all []importRule
-	for line := range strings.Lines(table) {
-		cells := strings.Split(line, "|")
-		if len(cells) != 5 || !strings.Contains(cells[1], "`") {
-			continue // the heading
-		}
-		r := importRule{pkg: words(cells[1])[0], may: words(cells[2]), libraries: words(cells[3])}
-		r.mayImportAll = slices.Equal(r.may, []string{"*"})
-		all = append(all, r)
-	}
-	return all
-}
-
-func matches(pattern, name string) bool {
-	ok, err := path.Match(pattern, name)
-	return err == nil && ok
-}
-
-// TestLayers compares the imports of every package with the table in ARCHITECTURE.md: no other
-// package of ours, and no library that another package holds alone.
-func TestLayers(t *testing.T) {
-	testkind.Slow(t)
-	t.Parallel()
-	all := importRules(t)
 	out, err := exec.Command("go", "list", "-f", `{{.ImportPath}} {{join .Imports " "}}`, module+"...").Output()
 	if err != nil {
 		t.Fatal(err)
 	}
-	seen := 0
-	for line := range strings.Lines(string(out)) {
-		fields := strings.Fields(line)
-		name := strings.TrimPrefix(fields[0], module)
-		i := slices.IndexFunc(all, func(r importRule) bool { return matches(r.pkg, name) })
-		if i < 0 {
-			t.Errorf("%s is in no row of the table of imports", name)
-			continue
-		}
-		seen++
-		for _, imp := range fields[1:] {
-			all[i].check(t, name, imp, all)
+	imports := map[string][]string{}
+	for line := range strings.Lines(strings.ReplaceAll(string(out), module, "")) {
+		if fields := strings.Fields(line); !isTestHelper(fields[0]) {
+			imports[fields[0]] = fields[1:]
 		}
 	}
-	if seen < 10 {
-		t.Errorf("only %d packages were looked at", seen)
+	if len(imports) < 10 {
+		t.Fatalf("go list found only %d packages", len(imports))
 	}
+	return imports
 }
 
-// allows reports whether the packages of the row may import a package of ours.
-func (r importRule) allows(pkg string) bool {
-	switch {
-	case r.mayImportAll, strings.HasPrefix(pkg, "internal/"):
-		return true
-	case strings.Contains(pkg, "/internal/"):
-		return len(r.may) > 0 // the compiler keeps other top-level folders out
-	}
-	return slices.ContainsFunc(r.may, func(p string) bool { return matches(p, pkg) })
-}
-
-func (r importRule) check(t *testing.T, name, imp string, all []importRule) {
-	t.Helper()
-	if ours, ok := strings.CutPrefix(imp, module); ok {
-		if !r.allows(ours) {
-			t.Errorf("%s may not import %s", name, ours)
-		}
-		return
-	}
-	for _, other := range all {
-		for _, lib := range other.libraries {
-			if imp != lib && !strings.HasPrefix(imp, lib+"/") {
+func TestLayers(t *testing.T) {
+	testkind.Slow(t)
+	t.Parallel()
+	importer := map[string]string{}
+	for pkg, imports := range productImports(t) {
+		for _, imp := range imports {
+			if rule := brokenRule(pkg, imp); rule != "" {
+				t.Errorf("%s imports %s, but %s", pkg, imp, rule)
+			}
+			if !strings.Contains(topFolder(imp), ".") || within(imp, sharedLibraries...) {
 				continue
 			}
-			if other.pkg != r.pkg && !slices.Contains(r.libraries, lib) && !r.mayImportAll {
-				t.Errorf("%s may not import %s: only %s does", name, imp, other.pkg)
+			if other, taken := importer[imp]; taken {
+				t.Errorf("%s and %s import %s, but a library has one importer", pkg, other, imp)
 			}
+			importer[imp] = pkg
+		}
+	}
+}
+
+func TestLayerRulesRefuseWrongImports(t *testing.T) {
+	t.Parallel()
+	for _, c := range [][2]string{
+		{"internal/backoff", "ops"},
+		{"ops", "recipes"},
+		{"recipes/queue", "localcluster"},
+		{"shell", "ops"},
+		{"cmd/coord", "cmd/work"},
+		{"cmd/internal/gate", "cmd/cli"},
+		{"cmd/internal/gate", "github.com/spf13/cobra"},
+		{"localcluster/server", "ops"},
+	} {
+		if brokenRule(c[0], c[1]) == "" {
+			t.Errorf("no rule keeps %s from importing %s", c[0], c[1])
 		}
 	}
 }
