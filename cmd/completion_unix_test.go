@@ -132,7 +132,7 @@ func TestCompletionKeepsNamesAsText(t *testing.T) {
 					}
 					closing := ""
 					// zsh leaves the quote open, fish only behind characters that a name goes on after.
-					if name == "zsh" || name == "fish" && strings.ContainsAny(znode[len(znode)-1:], "=@:.,-") {
+					if name == "zsh" || (name == "fish" && strings.ContainsAny(znode[len(znode)-1:], "=@:.,-")) {
 						closing = strings.TrimPrefix(opening, "$")
 					}
 					w.shows(t, "zooctl get "+opening+"/one/"+begun+"\t"+closing+atStart+"show ", "zooctl", "get", "/one/"+znode)

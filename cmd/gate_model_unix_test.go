@@ -192,7 +192,7 @@ func (m *model) undo(mustWork bool) {
 	case status == 0:
 		m.undone++
 		m.holds(m.want, "undo")
-	case mustWork || status != 65 && status != 66:
+	case mustWork || (status != 65 && status != 66):
 		m.t.Fatalf("undo: status %d: %s", status, &d.output)
 	default:
 		m.refused++

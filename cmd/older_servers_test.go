@@ -25,7 +25,7 @@ func TestOlderServers(t *testing.T) {
 				scripts = append(scripts, "testdata/zookeeper34.txtar")
 			}
 			for _, name := range names {
-				if version != "3.4" || name != "create" && name != "txn" { // these create containers
+				if version != "3.4" || (name != "create" && name != "txn") { // these create containers
 					scripts = append(scripts, "../testdata/script/"+name+".txtar")
 				}
 			}

@@ -109,7 +109,7 @@ func TestEachRequestOfEachCommandMayFail(t *testing.T) {
 				op := wire.Op(hit.Load())
 				write = op.IsWrite() && op != wire.OpSync && op != wire.OpCloseSession
 				unknown := (write || withWrite.Load()) && fate.Code == wire.CodeOK && got.status == 74
-				if got != want && !unknown || p.Connections.Load() > plain.Connections.Load()+2 {
+				if (got != want && !unknown) || p.Connections.Load() > plain.Connections.Load()+2 {
 					t.Errorf("request %d (%v) with %+v, %d connections: %s\ngot  %+v\nwant %+v", n, op, fate, p.Connections.Load(), stderr, got, want)
 				}
 				return write
@@ -155,7 +155,7 @@ func TestServerThatClosesEveryConnectionGetsFew(t *testing.T) {
 		}
 		p.Store(faultproxy.New(t, lab.conn.Server(), rules))
 		got, stderr := lab.run(ctx, t, p.Load(), line)
-		if cuts.Load() > most || ctx.Err() == nil && !slices.Contains([]int{69, 74, 79}, got.status) {
+		if cuts.Load() > most || (ctx.Err() == nil && !slices.Contains([]int{69, 74, 79}, got.status)) {
 			t.Errorf("%s: status %d after %d connections: %s", line, got.status, cuts.Load(), stderr)
 		}
 	}

@@ -122,7 +122,7 @@ func (u tourist) checkDocuments(format string, decoder func(io.Reader) func(any)
 				break
 			}
 			_, text := document.(string)
-			if err != nil || text || n > 0 && !slices.Contains(streams, name) {
+			if err != nil || text || (n > 0 && !slices.Contains(streams, name)) {
 				u.t.Errorf("%s prints neither one document nor documented lines (%v):\n%s", s.name, err, out)
 				break
 			}

@@ -34,7 +34,7 @@ func TestTree(t *testing.T) {
 				t.Error("Annotations must be reads, writes or local")
 			}
 			c.LocalFlags().VisitAll(func(f *pflag.Flag) {
-				if name, _ := pflag.UnquoteUsage(f); !f.Hidden && (strings.ContainsFunc(name, func(r rune) bool { return r > unicode.MaxASCII }) || name != "" && name == f.Value.Type()) {
+				if name, _ := pflag.UnquoteUsage(f); !f.Hidden && (strings.ContainsFunc(name, func(r rune) bool { return r > unicode.MaxASCII }) || (name != "" && name == f.Value.Type())) {
 					t.Errorf("--%s: the usage must name its value in backquotes, in ASCII: %q", f.Name, name)
 				}
 			})

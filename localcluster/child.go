@@ -40,7 +40,7 @@ func inheritable(env []string) []string {
 	return slices.DeleteFunc(slices.Clone(env), func(entry string) bool {
 		name, _, _ := strings.Cut(entry, "=")
 		return !slices.ContainsFunc(inherited, func(known string) bool {
-			return name == known || strings.HasSuffix(known, "_") && strings.HasPrefix(name, known)
+			return name == known || (strings.HasSuffix(known, "_") && strings.HasPrefix(name, known))
 		})
 	})
 }

@@ -151,7 +151,7 @@ func killAllUnderWrites(t *testing.T, engine string, writes int, padding string)
 	}
 	enough() // a write that was not sent yet would wait for a server
 	wg.Wait()
-	if snaps, err := filepath.Glob(st.Dir + "/nodes/*/data/snap/*.snap"); err != nil || engine == "embedded" && padding != "" && len(snaps) == 0 {
+	if snaps, err := filepath.Glob(st.Dir + "/nodes/*/data/snap/*.snap"); err != nil || (engine == "embedded" && padding != "" && len(snaps) == 0) {
 		t.Errorf("no snapshot was taken: %v", err)
 	}
 	st, err := c.Start(ctx, []string{"all"})

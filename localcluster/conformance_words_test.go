@@ -193,7 +193,7 @@ func conformWordMonitor(t *testing.T, s *subject) {
 		got := map[string]string{}
 		for line := range strings.Lines(say(t, addr, "mntr")) {
 			key, value, ok := strings.Cut(strings.TrimSuffix(line, "\n"), "\t")
-			if _, twice := got[key]; !ok || twice || key != "zk_version" && key != "zk_peer_state" && !regexp.MustCompile(`^(-?\d+|-?\d+\.\d{1,4}|leader|follower)$`).MatchString(value) {
+			if _, twice := got[key]; !ok || twice || (key != "zk_version" && key != "zk_peer_state" && !regexp.MustCompile(`^(-?\d+|-?\d+\.\d{1,4}|leader|follower)$`).MatchString(value)) {
 				t.Errorf("mntr: line %q", line)
 			}
 			if got[key] = value; s.engine == "embedded" && key != "zk_followers" && !slices.Contains(known, key) && !strings.HasSuffix(key, "_per_namespace") {

@@ -39,7 +39,7 @@ func (s *supervisor) answerAll(ctx context.Context) {
 
 // answer serves one request.
 func (s *supervisor) answer(ctx context.Context, c *net.UnixConn) {
-	if uid, err := peerUID(c); err != nil || uid != os.Getuid() && uid != 0 {
+	if uid, err := peerUID(c); err != nil || (uid != os.Getuid() && uid != 0) {
 		s.logf("refused a request of user %d: %v", uid, err)
 		_ = c.Close() // other users get no answer
 		return

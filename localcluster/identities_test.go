@@ -64,7 +64,7 @@ func TestClientsUseTLS(t *testing.T) {
 						}
 						_ = c.Close()
 					}
-					if !errors.Is(err, k.want) || err != nil && !strings.Contains(err.Error(), k.text) {
+					if !errors.Is(err, k.want) || (err != nil && !strings.Contains(err.Error(), k.text)) {
 						t.Errorf("%v; want %v, %q", err, k.want, k.text)
 					}
 				})

@@ -59,7 +59,7 @@ func holdData(dir string, wait time.Duration) (*flock.Flock, error) {
 	defer cancel()
 	l := flock.New(filepath.Join(dir, "lock"), flock.SetPermissions(0o600))
 	ok, err := l.TryLockContext(ctx, 10*time.Millisecond)
-	if errors.Is(err, context.DeadlineExceeded) || err == nil && !ok {
+	if errors.Is(err, context.DeadlineExceeded) || (err == nil && !ok) {
 		return nil, fmt.Errorf("%s is %w", dir, ErrInUse)
 	}
 	return l, err

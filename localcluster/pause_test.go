@@ -52,7 +52,7 @@ func TestPausedLeader(t *testing.T) {
 			}
 			conn := dial(t, ctx, others...)
 			setSurely(t, ctx, conn, "/a", "new")
-			if st, err = c.Resume(ctx, []string{"all"}); err != nil || st.Nodes[old].State != "follower" && engine == "embedded" {
+			if st, err = c.Resume(ctx, []string{"all"}); err != nil || (st.Nodes[old].State != "follower" && engine == "embedded") {
 				t.Fatalf("%v %v", states(st), err)
 			}
 			for {

@@ -31,7 +31,7 @@ func limitTLS(c *tls.Config, z zoocfg.TLS) error {
 	c.MaxVersion = slices.Max(versions)
 	// Go enables all versions between these two, and all suites of TLS 1.3.
 	c.VerifyConnection = func(s tls.ConnectionState) error {
-		if !slices.Contains(versions, s.Version) || len(suites) > 0 && !slices.Contains(suites, s.CipherSuite) {
+		if !slices.Contains(versions, s.Version) || (len(suites) > 0 && !slices.Contains(suites, s.CipherSuite)) {
 			return fmt.Errorf("%s with %s is not enabled", tls.VersionName(s.Version), tls.CipherSuiteName(s.CipherSuite))
 		}
 		return nil

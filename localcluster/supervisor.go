@@ -261,7 +261,7 @@ func (s *supervisor) end(remove bool) error {
 func (s *supervisor) event(what string, n *node, more string) {
 	pid := 0
 	s.mu.Lock()
-	if n.proc != nil && !n.proc.gone() || what == "exit" {
+	if (n.proc != nil && !n.proc.gone()) || what == "exit" {
 		pid = n.proc.pid
 	}
 	s.mu.Unlock()

@@ -17,7 +17,7 @@ var ErrUntrusted = errors.New("not trusted")
 // sudo, the user who called sudo.
 func trusted(uid int) bool {
 	me := os.Getuid()
-	return uid == me || uid == 0 || me == 0 && strconv.Itoa(uid) == os.Getenv("SUDO_UID")
+	return uid == me || uid == 0 || (me == 0 && strconv.Itoa(uid) == os.Getenv("SUDO_UID"))
 }
 
 // checkOwner returns an error if a file or folder belongs to another user or is writable for others. A missing

@@ -95,7 +95,7 @@ func (p *pass) isOneOfMany() bool {
 
 // knowsSize reports whether the size of the replies about v is known beforehand.
 func (p *pass) knowsSize(v *Visit) bool {
-	return p.reads[0] == wire.OpExists || p.reads[0] != wire.OpGetACL && v.hasStat()
+	return p.reads[0] == wire.OpExists || (p.reads[0] != wire.OpGetACL && v.hasStat())
 }
 
 // scattered returns znodes in an order in which any part is an even sample of all. Large ones tend to be

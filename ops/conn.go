@@ -153,7 +153,7 @@ func (c *Conn) connectError(err error) error {
 		if r != nil && !silent && len(c.cfg.Servers) > 1 {
 			r = fmt.Errorf("%s: %w", s, r)
 		}
-		if why == nil || r != nil && !silent {
+		if why == nil || (r != nil && !silent) {
 			why = r
 		}
 	}

@@ -95,7 +95,7 @@ func (c *Conn) Create(ctx context.Context, path string, data []byte, opts Create
 		if err == nil {
 			return outside(c.cfg.Chroot, made), nil
 		}
-		if !opts.Parents || try == createTries || !errors.Is(err, ErrNoNode) || Parent(path) == "/" && c.cfg.Chroot == "" {
+		if !opts.Parents || try == createTries || !errors.Is(err, ErrNoNode) || (Parent(path) == "/" && c.cfg.Chroot == "") {
 			return "", err
 		}
 		if err := c.ensure(ctx, under(c.cfg.Chroot, Parent(path)), opts.ACL); err != nil {

@@ -79,5 +79,5 @@ func speaksTLS(ctx context.Context, addr string) bool {
 	defer conn.Close()
 	err = tls.Client(conn, &tls.Config{InsecureSkipVerify: true}).HandshakeContext(ctx) //nolint:gosec // nothing is sent
 	refused, ok := errors.AsType[*net.OpError](err)
-	return err == nil || errors.Is(err, context.DeadlineExceeded) || ok && refused.Op == "remote error"
+	return err == nil || errors.Is(err, context.DeadlineExceeded) || (ok && refused.Op == "remote error")
 }

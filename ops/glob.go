@@ -15,7 +15,7 @@ func (c *Conn) Glob(ctx context.Context, text string) ([]string, error) {
 	if !pattern.HasMeta(text) || text[0] != '/' {
 		return []string{text}, nil
 	}
-	if _, ok, err := c.Exists(ctx, text); ok || err != nil && !errors.Is(err, ErrBadPath) {
+	if _, ok, err := c.Exists(ctx, text); ok || (err != nil && !errors.Is(err, ErrBadPath)) {
 		return []string{text}, err
 	}
 	parsed, err := pattern.ParsePath(text)

@@ -111,7 +111,7 @@ func TestErrors(t *testing.T) {
 		{just(c.Remove(ctx, "/none", ops.RemoveOptions{Recursive: true})), ops.ErrNoNode, "rm /none: no such znode"},
 		{just(c.List(ctx, []string{"/none"}, ops.ListOptions{Recursive: true})), ops.ErrNoNode, "ls /none: no such znode"},
 	} {
-		if k.err == nil || k.want != nil && !errors.Is(k.err, k.want) || !strings.Contains(k.err.Error(), k.text) {
+		if k.err == nil || (k.want != nil && !errors.Is(k.err, k.want)) || !strings.Contains(k.err.Error(), k.text) {
 			t.Errorf("got %v; want %v, %q", k.err, k.want, k.text)
 		}
 	}

@@ -72,7 +72,7 @@ func (c *Conn) DeleteSurely(ctx context.Context, paths ...string) error {
 	defer cancel()
 	defer context.AfterFunc(c.ctx, cancel)()
 	err := Retry(ctx, Unanswered, func() error { return c.deleteAll(ctx, paths) })
-	if errors.Is(err, ErrSessionExpired) || err != nil && c.Err() != nil {
+	if errors.Is(err, ErrSessionExpired) || (err != nil && c.Err() != nil) {
 		return nil
 	}
 	return err

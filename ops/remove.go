@@ -29,7 +29,7 @@ const removeTries = 5
 // [Failures]. It deletes while it reads, so it needs little memory for any subtree, and continues after the
 // loss of a connection.
 func (c *Conn) Remove(ctx context.Context, path string, opts RemoveOptions) (int, error) {
-	if full := under(c.cfg.Chroot, path); !opts.NoPreserveRoot && (full == "/" || Parent(full) == "/" && c.IsReserved(path)) {
+	if full := under(c.cfg.Chroot, path); !opts.NoPreserveRoot && (full == "/" || (Parent(full) == "/" && c.IsReserved(path))) {
 		return 0, fail("rm", path, ErrPreserved)
 	}
 	if !opts.Recursive {
@@ -156,7 +156,7 @@ func isReplaced(seen *Stat, now Stat) bool {
 		return false
 	}
 	complete := seen.Mzxid != 0
-	return now.Czxid != seen.Czxid || complete && now.Aversion != seen.Aversion
+	return now.Czxid != seen.Czxid || (complete && now.Aversion != seen.Aversion)
 }
 
 // IsInternal reports whether a znode belongs to the servers: the root, and /zookeeper with all below it.

@@ -43,7 +43,7 @@ func TestScanVisitsParentsFirst(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if v.Depth != strings.Count(v.Path, "/")-1 || v.Err != nil || (opts.Stat || opts.Data) && v.Stat.Czxid == 0 || opts.Data && len(v.Data) != int(v.Stat.DataLength) {
+			if v.Depth != strings.Count(v.Path, "/")-1 || v.Err != nil || ((opts.Stat || opts.Data) && v.Stat.Czxid == 0) || (opts.Data && len(v.Data) != int(v.Stat.DataLength)) {
 				t.Errorf("%+v: %+v", opts, v)
 			}
 			got = append(got, v.Path)

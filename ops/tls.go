@@ -125,7 +125,7 @@ func (t *TLS) verify(chain []*x509.Certificate, name string) error {
 		return fmt.Errorf("%w: that of the server: %w", ErrCertificate, err)
 	}
 	hasNames := len(leaf.DNSNames)+len(leaf.IPAddresses)+len(leaf.URIs)+len(leaf.EmailAddresses) > 0
-	if name == "*" || !hasNames && strings.EqualFold(leaf.Subject.CommonName, name) {
+	if name == "*" || (!hasNames && strings.EqualFold(leaf.Subject.CommonName, name)) {
 		return nil
 	}
 	if err := leaf.VerifyHostname(name); err != nil {

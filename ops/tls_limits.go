@@ -52,5 +52,5 @@ func (t *TLS) checkCipher(id uint16) error {
 // The type of alerts is not exported.
 func (t *TLS) refusesLimits(alert error) bool {
 	const handshakeFailure, protocolVersion = tls.AlertError(40), tls.AlertError(70)
-	return alert.Error() == protocolVersion.Error() || len(t.Ciphers) > 0 && alert.Error() == handshakeFailure.Error()
+	return alert.Error() == protocolVersion.Error() || (len(t.Ciphers) > 0 && alert.Error() == handshakeFailure.Error())
 }

@@ -42,7 +42,7 @@ func TestWaitsForKnownNamesOnly(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			ahead := create(t, other, "/l/"+name, queued)
 			h, err := recipes.Acquire(t.Context(), c, "/l", recipes.LockOptions{Try: true})
-			if blocks != errors.Is(err, recipes.ErrBusy) || !blocks && err != nil {
+			if blocks != errors.Is(err, recipes.ErrBusy) || (!blocks && err != nil) {
 				t.Errorf("%v", err)
 			}
 			if blocks {

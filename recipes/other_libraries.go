@@ -27,9 +27,9 @@ func (c contender) waitsFor(marks []string, shared bool) bool {
 	case "__lock__":
 		return has("__lock__")
 	case "__rlock__":
-		return has("__lock__") || shared && has("__rlock__")
+		return has("__lock__") || (shared && has("__rlock__"))
 	case "__READ__", "__WRIT__":
-		return has("__WRIT__") || shared && has("__READ__")
+		return has("__WRIT__") || (shared && has("__READ__"))
 	case "-latch-":
 		return has("-latch-")
 	case "-lock-", "lock-":

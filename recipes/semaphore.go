@@ -168,7 +168,7 @@ func (s *semaphore) state(ctx context.Context, newcomer bool) error {
 			if bad != nil {
 				return bad
 			}
-			if n == s.n || s.stated && n > 0 {
+			if n == s.n || (s.stated && n > 0) {
 				s.n, s.stated = n, true
 				return nil
 			}

@@ -122,7 +122,7 @@ func (c *completer) suggest(doc prompt.Document) []prompt.Suggest {
 		return nil
 	}
 	words, raw := unfinished(line)
-	if c.ask == nil || words == nil || strings.TrimSpace(line) == "" && doc.LastKeyStroke() != prompt.Tab {
+	if c.ask == nil || words == nil || (strings.TrimSpace(line) == "" && doc.LastKeyStroke() != prompt.Tab) {
 		c.drop()
 		return nil
 	}

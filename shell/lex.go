@@ -161,7 +161,7 @@ func redirection(text string) string {
 // jsonEnd returns the end of the JSON object or array at offset from, or 0 if there is none. A value without
 // quotes needs no special treatment.
 func (l *lexer) jsonEnd(from int) int {
-	if l.rules != typed || from < l.noJSON || l.line[from] != '{' && l.line[from] != '[' {
+	if l.rules != typed || from < l.noJSON || (l.line[from] != '{' && l.line[from] != '[') {
 		return 0
 	}
 	var value json.RawMessage
@@ -251,7 +251,7 @@ var flagBefore = lazyregexp.New(`^(--?[A-Za-z][\w.-]*=|-[A-Za-z])$`)
 // mayQuote reports whether a quote at this offset can only be syntax: at the start of the word, after another
 // quote, at the start of a name in a path, or at the start of a flag's value.
 func (w *wordReader) mayQuote() bool {
-	return !w.bare || w.closed || w.isPath() && w.line[w.at-1] == '/' || flagBefore().MatchString(w.line[w.from:w.at]) || w.definesAlias()
+	return !w.bare || w.closed || (w.isPath() && w.line[w.at-1] == '/') || flagBefore().MatchString(w.line[w.from:w.at]) || w.definesAlias()
 }
 
 // definesAlias reports whether the command so far is "alias NAME=".
@@ -295,7 +295,7 @@ const shellSpecial = "$`()*?[]{}~!^;&|<>#"
 func (w *wordReader) backslash() {
 	at := w.at
 	w.at++
-	if w.at == len(w.line) || w.line[w.at] == '\n' && w.rules == typed {
+	if w.at == len(w.line) || (w.line[w.at] == '\n' && w.rules == typed) {
 		w.dangling = true
 		return
 	}

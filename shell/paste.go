@@ -21,7 +21,7 @@ func toEditor(text string) string {
 	var b strings.Builder
 	for text != "" {
 		r, size := utf8.DecodeRuneInString(text)
-		if needsStandIn(r) || r == utf8.RuneError && size == 1 {
+		if needsStandIn(r) || (r == utf8.RuneError && size == 1) {
 			for i := range size {
 				b.WriteRune(firstStandIn + rune(text[i]))
 			}

@@ -34,7 +34,7 @@ func (s *Shell) ownReader(c command) (stages []string, rest string) {
 			start = t.to
 		}
 		unquoted := t.text == c.system[t.from:t.to]
-		compound = compound || unquoted && strings.ContainsAny(t.text, ";(`\n")
+		compound = compound || (unquoted && strings.ContainsAny(t.text, ";(`\n"))
 	}
 	return nil, ""
 }

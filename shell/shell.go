@@ -124,7 +124,7 @@ func (s *Shell) commands(line string) ([]command, int) {
 // runAll runs commands as their conditions say, and returns the status of the last one that ran.
 func (s *Shell) runAll(ctx context.Context, commands []command) (status int) {
 	for _, c := range commands {
-		if c.after == "&&" && status != 0 || c.after == "||" && status == 0 {
+		if (c.after == "&&" && status != 0) || (c.after == "||" && status == 0) {
 			continue
 		}
 		status = s.run(ctx, c)

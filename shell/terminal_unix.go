@@ -173,7 +173,7 @@ func (t *terminal) read() []byte {
 		var err error
 		n, err = unix.Read(t.fd, b)
 		n = max(n, 0)
-		if n == 0 && (err != nil && err != unix.EAGAIN && err != unix.EINTR || fds[0].Revents&(unix.POLLHUP|unix.POLLERR|unix.POLLNVAL) != 0) {
+		if n == 0 && ((err != nil && err != unix.EAGAIN && err != unix.EINTR) || fds[0].Revents&(unix.POLLHUP|unix.POLLERR|unix.POLLNVAL) != 0) {
 			t.hangUp()
 		}
 	}
@@ -195,7 +195,7 @@ const (
 // small parts would be slow.
 func (t *terminal) readPaste(n int) {
 	b := make([]byte, 4096)
-	for n > pasteSize || n > 0 && t.inPaste() {
+	for n > pasteSize || (n > 0 && t.inPaste()) {
 		fds := []unix.PollFd{{Fd: int32(t.fd), Events: unix.POLLIN}}
 		if ready, err := unix.Poll(fds, pastePause); err != nil || ready == 0 {
 			return
@@ -244,7 +244,7 @@ func (t *terminal) ready(late bool) ([]byte, bool) {
 		t.injected = append([]string{"\r"}, t.injected...)
 		key = []byte(foundKey)
 	}
-	t.choosing = key[0] == '\t' || t.choosing && chooses[string(key)]
+	t.choosing = key[0] == '\t' || (t.choosing && chooses[string(key)])
 	t.held = key[0] == '\t' || string(key) == tabKey || key[0] == keySearch || string(key) == foundKey || string(key) == pasteBegin
 	t.resting = key[0] == '\r' || key[0] == keyStop || string(key) == leaveKey
 	return key, true

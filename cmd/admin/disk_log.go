@@ -79,7 +79,7 @@ func (f *diskLogFlags) parse(a *cli.App, cmd *cobra.Command, args []string) (dir
 		return "", filter, &cli.Failure{Op: cli.CommandName(cmd), Path: filter.Path, Err: err}
 	}
 	reversedZxids := f.until.Zxid != 0 && f.since.Zxid > f.until.Zxid
-	if reversedZxids || !f.until.Time.IsZero() && f.since.Time.After(f.until.Time) {
+	if reversedZxids || (!f.until.Time.IsZero() && f.since.Time.After(f.until.Time)) {
 		return "", filter, cli.Misused(cmd, "--since %v is after --until %v", f.since.Point, f.until.Point)
 	}
 	if cmd.Flags().Changed("session") {
@@ -110,7 +110,7 @@ func (d *damageList) takeFrom(changes iter.Seq2[*datadir.Change, error]) iter.Se
 				yield(nil, err)
 				return
 			}
-			if len(d.places) < maxDamageShown || bad.MayHide() && !d.hides {
+			if len(d.places) < maxDamageShown || (bad.MayHide() && !d.hides) {
 				d.places = append(d.places, bad)
 			}
 			d.hides = d.hides || bad.MayHide()

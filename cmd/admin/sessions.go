@@ -144,7 +144,7 @@ func markUnknownWatches(p *health.Picture, all map[int64]*session) {
 	silent := lacking(p, "wchc")
 	partial := len(silent) > 0 || p.Unasked() > 0 || slices.ContainsFunc(p.Servers, func(x health.Server) bool { return x.Err != nil })
 	for _, x := range all {
-		if len(x.Watches) == 0 && (x.Server == "" && partial || slices.Contains(silent, x.Server)) {
+		if len(x.Watches) == 0 && ((x.Server == "" && partial) || slices.Contains(silent, x.Server)) {
 			x.Watches = nil
 		}
 	}

@@ -122,7 +122,7 @@ func writes(t *testing.T, e *processes, expected bool) bool {
 	}
 	for range 3 { // a write is cut if the election begins after it
 		code, _ := zooctl(t, e.servers(), "set / x --connect-timeout "+limit+" --timeout "+limit)
-		if code == 0 || !expected && code != 74 {
+		if code == 0 || (!expected && code != 74) {
 			return code == 0
 		}
 	}

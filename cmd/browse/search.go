@@ -58,7 +58,7 @@ func (p *page) look(text string) {
 			if matches(path, text) || matchesDecoded(path, text) {
 				found = append(found, path)
 			}
-			if time.Since(told) > searchReportInterval || len(found) == 1 && visited < maxFound {
+			if time.Since(told) > searchReportInterval || (len(found) == 1 && visited < maxFound) {
 				tell()
 			}
 			return visited%1000 != 0 || ctx.Err() == nil

@@ -195,7 +195,7 @@ func (a App) Suggest(ctx context.Context, words []string) (list []shell.Suggesti
 		a.GlobalFlags(global)
 		rank := func(s shell.Suggestion) int {
 			name := strings.TrimLeft(s.Text, "-")
-			if global.Lookup(name) != nil || len(name) == 1 && global.ShorthandLookup(name) != nil {
+			if global.Lookup(name) != nil || (len(name) == 1 && global.ShorthandLookup(name) != nil) {
 				return 1
 			}
 			return 0

@@ -34,7 +34,7 @@ func parseDefaultACL(text string) ([]wire.ACL, error) {
 func parseDefaultEntry(text string) (wire.ACL, error) {
 	e, err := ops.ParseACL(text)
 	// Servers ignore the id of auth, so mistyped permissions would grant everything.
-	mistyped := e.Scheme == "world" && e.ID != "anyone" || e.Scheme == "auth" && e.ID != ""
+	mistyped := (e.Scheme == "world" && e.ID != "anyone") || (e.Scheme == "auth" && e.ID != "")
 	if err != nil || mistyped {
 		return e, errors.New("want parent, or entries SCHEME:ID:PERMISSIONS such as auth::cdrwa,world:anyone:r")
 	}

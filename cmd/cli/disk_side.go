@@ -19,10 +19,10 @@ const diskPrefix = "disk:"
 // local file has that name.
 func (a *App) DiskSide(arg string) (dir, path string, ok bool) {
 	rest, ok := strings.CutPrefix(arg, diskPrefix)
-	if m := otherEnsemble().FindStringSubmatch(arg); !ok || m != nil && !strings.HasSuffix(m[1], ":") {
+	if m := otherEnsemble().FindStringSubmatch(arg); !ok || (m != nil && !strings.HasSuffix(m[1], ":")) {
 		return "", "", false
 	}
-	if _, err := os.Lstat(arg); err == nil || strings.HasPrefix(rest, "/") && a.mayBeContext("disk") {
+	if _, err := os.Lstat(arg); err == nil || (strings.HasPrefix(rest, "/") && a.mayBeContext("disk")) {
 		return "", "", false
 	}
 	volume := filepath.VolumeName(rest)
@@ -54,7 +54,7 @@ func (a *App) mayBeContext(name string) bool {
 
 // completesDisk reports whether word is the start of a data directory, for a command that reads one.
 func (a *App) completesDisk(cmd *cobra.Command, kind argumentKind, word string) bool {
-	if kind != sideArgument && kind != fileArgument || cmd.Flags().Lookup("at") == nil {
+	if (kind != sideArgument && kind != fileArgument) || cmd.Flags().Lookup("at") == nil {
 		return false
 	}
 	_, _, ok := a.DiskSide(word)

@@ -24,7 +24,7 @@ func (a *App) KeepEnsemble() (restore func()) {
 	ensemble, kept := a.Shell.Ensemble, a.Shell.kept
 	restore = func() { a.Shell.Ensemble, a.Shell.kept = ensemble, kept }
 	chosen, err := a.ChosenEnsemble()
-	if err != nil || kept != nil && chosen == ensemble {
+	if err != nil || (kept != nil && chosen == ensemble) {
 		return restore // the next command reports an error
 	}
 	named := chosen.Count() > 0

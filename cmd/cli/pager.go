@@ -42,13 +42,13 @@ func (a *App) mayPage(v render.View) bool {
 // pagerCommand returns the line for sh that pages, or "". A script never waits for a key, even if
 // it prints to a terminal.
 func (a *App) pagerCommand() string {
-	typed := a.atPrompt() || !a.Shell.InShell && isForegroundJob(a.Out)
+	typed := a.atPrompt() || (!a.Shell.InShell && isForegroundJob(a.Out))
 	if !hasJobControl || !typed || !a.Answerable || a.NoPager || a.Shell.Getenv("TERM") == "dumb" {
 		return ""
 	}
 	line := strings.TrimSpace(cmp.Or(a.Shell.Getenv("ZOOCTL_PAGER"), a.Shell.Getenv("PAGER"), "less"))
 	program, _, _ := strings.Cut(line, " ")
-	if _, err := exec.LookPath(program); line == "cat" || err != nil && !strings.ContainsAny(program, `='"$~`) {
+	if _, err := exec.LookPath(program); line == "cat" || (err != nil && !strings.ContainsAny(program, `='"$~`)) {
 		return ""
 	}
 	return "LESS=${LESS--FX}' -RK'; export LESS; " + line

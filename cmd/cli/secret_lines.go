@@ -20,7 +20,7 @@ var unquoted = strings.NewReplacer("'", "", `"`, "", `\`, "")
 func HoldsSecret(line string) bool {
 	for _, m := range secretFlag().FindAllStringSubmatch(line, -1) {
 		value := unquoted.Replace(m[2])
-		if m[1] == "auth" && checkAuth(value) != nil || m[1] != "auth" && !isReference(value) {
+		if (m[1] == "auth" && checkAuth(value) != nil) || (m[1] != "auth" && !isReference(value)) {
 			return true
 		}
 	}

@@ -24,7 +24,7 @@ func TestHintsNameCommands(t *testing.T) {
 			c.InheritedFlags()
 			for _, w := range words {
 				name, long := strings.CutPrefix(w, "--")
-				if long && c.Flags().Lookup(name) == nil || !long && len(w) == 2 && w[0] == '-' && c.Flags().ShorthandLookup(w[1:]) == nil {
+				if (long && c.Flags().Lookup(name) == nil) || (!long && len(w) == 2 && w[0] == '-' && c.Flags().ShorthandLookup(w[1:]) == nil) {
 					t.Errorf("the hint for %q names %q, which has no flag %s", word, m[1], w)
 				}
 			}

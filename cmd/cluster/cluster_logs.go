@@ -64,13 +64,13 @@ func numbered(cmd *cobra.Command, c *localcluster.Cluster, words []string) ([]in
 			state = status.Nodes[id-1].State
 		}
 		if len(words) == 0 || slices.ContainsFunc(words, func(w string) bool {
-			return w == strconv.Itoa(id) || w == "all" || w == "leader" && (state == "leader" || state == "standalone") || w == "followers" && state == "follower"
+			return w == strconv.Itoa(id) || w == "all" || (w == "leader" && (state == "leader" || state == "standalone")) || (w == "followers" && state == "follower")
 		}) {
 			ids = append(ids, id)
 		}
 	}
 	for _, w := range words {
-		if n, err := strconv.Atoi(w); err == nil && n >= 1 && n <= size || slices.Contains([]string{"all", "leader", "followers"}, w) {
+		if n, err := strconv.Atoi(w); (err == nil && n >= 1 && n <= size) || slices.Contains([]string{"all", "leader", "followers"}, w) {
 			continue
 		}
 		return nil, cli.Misused(cmd, "%s is not a server: want 1 to %d, leader, followers or all", w, size)

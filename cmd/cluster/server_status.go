@@ -36,7 +36,7 @@ the server cannot be reached or serves no clients.`,
 			ctx, cancel := a.WithTimeout(cmd.Context())
 			defer cancel()
 			r, err := localcluster.ServerStatus(ctx, o)
-			if errors.Is(err, localcluster.ErrNotRunning) || err == nil && r.Mode == "" {
+			if errors.Is(err, localcluster.ErrNotRunning) || (err == nil && r.Mode == "") {
 				fmt.Fprintf(a.Err, "the server at %s cannot be reached, or serves no clients\n", render.Escape(r.Address))
 				return cli.Exit(1)
 			}

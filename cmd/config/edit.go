@@ -116,7 +116,7 @@ func (d Dirs) edit(change func(all map[string]Context, contexts *yaml.Node) erro
 	if err := enc.Encode(&doc); err != nil {
 		return err
 	}
-	if got, err := parseContexts(b.Bytes()); err != nil || len(got) != len(all) || len(all) > 0 && !reflect.DeepEqual(map[string]Context(got), all) {
+	if got, err := parseContexts(b.Bytes()); err != nil || len(got) != len(all) || (len(all) > 0 && !reflect.DeepEqual(map[string]Context(got), all)) {
 		return &FileError{filepath.Join(d.Config, contextFile), errors.New("this change cannot be written into it: edit it by hand")}
 	}
 	return write(d.Config, contextFile, b.Bytes())

@@ -112,7 +112,7 @@ func runCandidate(a *cli.App, cmd *cobra.Command, path string, s *candidate, arg
 		}
 		asked := a.Shell.LastSignal.Load() != 0 || o.Signal == syscall.SIGINT || o.Signal == syscall.SIGQUIT
 		away := led && errors.Is(err, ops.ErrNoServer) // after leadership was lost, for example
-		if !s.rejoin || err != nil && !away || asked || ctx.Err() != nil {
+		if !s.rejoin || (err != nil && !away) || asked || ctx.Err() != nil {
 			return holdResult(a, cmd, path, &s.lockRequest, o, err)
 		}
 		if o.Lost {

@@ -121,7 +121,7 @@ func runWhileHeld(a *cli.App, cmd *cobra.Command, path string, h *lockRequest, a
 	late := errtext.New(recipes.ErrWaited, "%s did not become free in time", h.what)
 	opts := h.LockOptions
 	h.wasHeld = false
-	opts.Try = h.Try || waits && h.Wait == 0
+	opts.Try = h.Try || (waits && h.Wait == 0)
 	opts.Wait = 0
 	opts.Tell = a.Notice
 	opts.Guard = h.keep == nil && !run.NoGuard

@@ -23,7 +23,7 @@ const (
 // showQueuePosition shows the place of this session in the queue at path until quiet is called: on a
 // terminal in one line that changes, or else, with --verbose, in a line for each change.
 func showQueuePosition(a *cli.App, conn *ops.Conn, path string, h *lockRequest) (quiet func()) {
-	if a.Quiet || !a.Answerable && !h.verbose {
+	if a.Quiet || (!a.Answerable && !h.verbose) {
 		return func() {}
 	}
 	ctx, cancel := context.WithCancel(context.Background())
@@ -42,7 +42,7 @@ func showQueuePosition(a *cli.App, conn *ops.Conn, path string, h *lockRequest) 
 			wait = lookInterval
 			place, since := h.place(ctx, conn, append([]string{path}, h.others...))
 			switch {
-			case place == "" || place == said && !a.Answerable:
+			case place == "" || (place == said && !a.Answerable):
 			case a.Answerable:
 				line := []rune(fmt.Sprintf("%s, there for %v", place, time.Since(since).Round(time.Second)))
 				fmt.Fprint(a.Err, "\r\x1b[K"+render.Escape(string(line[:min(len(line), maxLine)])))

@@ -49,7 +49,7 @@ func (b *Bar) Show(what string, done int) {
 	if what != "" {
 		b.what.Store(&what)
 	}
-	if b.out == nil || b.all == nil && time.Since(b.began) < showDelay {
+	if b.out == nil || (b.all == nil && time.Since(b.began) < showDelay) {
 		return
 	}
 	if b.all == nil {

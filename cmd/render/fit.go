@@ -90,7 +90,7 @@ func (f *fitting) lines(c cell, width int) []string {
 	switch total := Width(c.text); {
 	case total <= width:
 		return []string{c.text}
-	case f.wrapAll || c.number || strings.Contains(c.text, " ") && total <= maxLines*width:
+	case f.wrapAll || c.number || (strings.Contains(c.text, " ") && total <= maxLines*width):
 		return Wrap(c.text, width)
 	default:
 		f.shortened = true

@@ -208,7 +208,7 @@ func FuzzEscape(f *testing.F) {
 	f.Add("\x1b]0;title\x07\u009b31m\xc3\u2028")
 	f.Fuzz(func(t *testing.T, s string) {
 		for _, r := range Escape(s) {
-			if isControl(r) || r == '\uFFFD' && !strings.ContainsRune(s, '\uFFFD') {
+			if isControl(r) || (r == '\uFFFD' && !strings.ContainsRune(s, '\uFFFD')) {
 				t.Errorf("Escape(%q) = %q holds %q", s, Escape(s), r)
 			}
 		}
@@ -236,7 +236,7 @@ func FuzzYAML(f *testing.F) {
 		if err := yaml.Unmarshal([]byte(text), &out); err != nil {
 			t.Fatalf("%q: %v", text, err)
 		}
-		if out.Path != path || out.Size != 7 || (in.Data == nil) != (out.Data == nil) || in.Data != nil && *in.Data != *out.Data {
+		if out.Path != path || out.Size != 7 || (in.Data == nil) != (out.Data == nil) || (in.Data != nil && *in.Data != *out.Data) {
 			t.Errorf("%+v became %+v by %q", in, out, text)
 		}
 	})

@@ -54,7 +54,7 @@ func (v value) note() string { return "(" + strings.Join(v.notes, "; ") + ")" }
 // Preview returns the beginning of [Readable] on one line of at most width columns.
 func Preview(data []byte, width int) string {
 	v := interpret(data)
-	if v.hex || v.text == "" && len(v.notes) > 0 {
+	if v.hex || (v.text == "" && len(v.notes) > 0) {
 		return cutEnd("("+v.notes[0]+")", width)
 	}
 	var line strings.Builder
@@ -104,7 +104,7 @@ func (v *value) format(data []byte) (note string) {
 			return "looks like protobuf, by field number"
 		}
 	}
-	if !utf8.Valid(data) && !isDamagedText(data) || bytes.IndexByte(data, 0) >= 0 {
+	if (!utf8.Valid(data) && !isDamagedText(data)) || bytes.IndexByte(data, 0) >= 0 {
 		v.text, v.hex = hex.Dump(data[:min(maxHex, len(data))]), true
 		note = formatSize(int64(len(data))) + " of binary data"
 		if len(data) > maxHex {
@@ -164,7 +164,7 @@ func isDeep(text []byte) bool {
 }
 
 func isBinaryRune(r rune) bool {
-	return r < ' ' && r != '\n' && r != '\t' && r != '\r' || r >= 0x7f && r < 0xa0
+	return (r < ' ' && r != '\n' && r != '\t' && r != '\r') || (r >= 0x7f && r < 0xa0)
 }
 
 func isText(data []byte) bool { return utf8.Valid(data) && !bytes.ContainsFunc(data, isBinaryRune) }

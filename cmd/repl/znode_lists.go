@@ -89,7 +89,7 @@ func (z *znodeLists) list(a *cli.App, path string) (*znodeList, error) {
 	}
 	z.mu.Lock()
 	defer z.mu.Unlock()
-	if chosen != z.chosen || z.lists[path] == nil && len(z.lists) >= maxLists {
+	if chosen != z.chosen || (z.lists[path] == nil && len(z.lists) >= maxLists) {
 		z.drop()
 		z.chosen = chosen
 	}

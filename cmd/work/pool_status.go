@@ -98,7 +98,7 @@ func followPool(ctx context.Context, a *cli.App, path string) error {
 			if !last.Time.IsZero() {
 				next.Rate = float64(next.Ends-last.Ends) / next.Time.Sub(last.Time).Seconds()
 			}
-			if !ops.Transient(err) && !yield(next, err) || ctx.Err() != nil {
+			if (!ops.Transient(err) && !yield(next, err)) || ctx.Err() != nil {
 				return
 			}
 			last = next
@@ -110,7 +110,7 @@ func followPool(ctx context.Context, a *cli.App, path string) error {
 			}
 		}
 	}
-	if !a.Terminal || a.Output != "text" && a.Output != "wide" {
+	if !a.Terminal || (a.Output != "text" && a.Output != "wide") {
 		return a.Print(render.Stream[sample]{Events: samples, Columns: []render.Column[sample]{
 			{Name: "time", Cell: func(s sample) any { return s.Time }},
 			{Name: "workers", Cell: func(s sample) any { return len(s.Workers) }},

@@ -108,7 +108,7 @@ func (s *submission) submit(ctx context.Context, a *cli.App, cmd *cobra.Command,
 		return nil, cli.Misused(cmd, "--lines, -0, --json, --again and --file exclude each other")
 	case s.revive:
 		return named(pool.Revive(ctx, conn, path, args)), nil
-	case len(args) > 1 || (s.many.many() || s.json) && len(args) > 0 && args[0] != "-":
+	case len(args) > 1 || ((s.many.many() || s.json) && len(args) > 0 && args[0] != "-"):
 		return nil, cli.Misused(cmd, "too many arguments: want one task, or tasks from stdin")
 	case s.json:
 		list, err := s.fromJSON(a.In)

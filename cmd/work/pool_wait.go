@@ -162,7 +162,7 @@ func (w *poolWait) showEach(ctx context.Context, s *waitingSession) ([]pool.Resu
 // warnOfCut reports printed output that lacks its beginning.
 func (w *poolWait) warnOfCut(a *cli.App, printed ...pool.Result) {
 	cut := slices.DeleteFunc(slices.Clone(printed), func(r pool.Result) bool { return r.Cut == 0 })
-	if len(cut) == 0 || !w.text && a.Output != "json" && a.Output != "yaml" {
+	if len(cut) == 0 || (!w.text && a.Output != "json" && a.Output != "yaml") {
 		return
 	}
 	line := fmt.Sprintf("the output of task %s was cut: its first %d bytes are missing", cut[0].Task, cut[0].Cut)

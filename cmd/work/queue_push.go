@@ -60,7 +60,7 @@ doubled. A queue is made for thousands of small items: more than 10000 items, or
 				return cli.Misused(cmd, "--id is for one item, --lines and -0 are for many")
 			}
 			if many.many() {
-				if v.File != "" || len(args) == 2 && args[1] != "-" {
+				if v.File != "" || (len(args) == 2 && args[1] != "-") {
 					return cli.Misused(cmd, "--lines and -0 take the items from stdin")
 				}
 				return pushMany(a, cmd, path, flags, opts, many)

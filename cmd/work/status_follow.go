@@ -28,7 +28,7 @@ func followStatus(cmd *cobra.Command, a *cli.App, root string, flags statusFlags
 	defer stop()
 	cmd.SetContext(ctx)
 	reports := statusReports(cmd, a, root, flags)
-	if !a.Terminal || a.Output != "text" && a.Output != "wide" {
+	if !a.Terminal || (a.Output != "text" && a.Output != "wide") {
 		return a.Print(changeStream(a, reports))
 	}
 	for r, err := range reports {

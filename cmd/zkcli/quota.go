@@ -38,7 +38,7 @@ func setQuota(ctx context.Context, c *client, line call) error {
 	}
 	for flag := range line.flags {
 		n, err := line.number(flag, 64)
-		if znodes := flag == 'n' || flag == 'N'; err != nil || n < 0 || znodes && n == 0 {
+		if znodes := flag == 'n' || flag == 'N'; err != nil || n < 0 || (znodes && n == 0) {
 			c.say("a quota is a number above zero")
 			return nil
 		}
@@ -51,7 +51,7 @@ func setQuota(ctx context.Context, c *client, line call) error {
 	if err != nil {
 		return err
 	}
-	exceeds := func(used, soft, hard int64) bool { return soft > -1 && soft < used || hard > -1 && hard < used }
+	exceeds := func(used, soft, hard int64) bool { return (soft > -1 && soft < used) || (hard > -1 && hard < used) }
 	if exceeds(q.Znodes, q.SoftZnodes, q.HardZnodes) {
 		c.printf("[Warning]: the count quota you create is less than the existing count:%d\n", q.Znodes)
 	}

@@ -103,7 +103,7 @@ var removed = map[byte]string{'c': "ChildWatchRemoved", 'd': "DataWatchRemoved",
 func removeWatches(_ context.Context, c *client, line call) error {
 	path := line.args[0]
 	asked := func(w watch) bool {
-		return !w.isOver() && (line.has(w.kind) || line.has('a') || !line.has('c') && !line.has('d') && !line.has('p') && !line.has('r'))
+		return !w.isOver() && (line.has(w.kind) || line.has('a') || (!line.has('c') && !line.has('d') && !line.has('p') && !line.has('r')))
 	}
 	if !slices.ContainsFunc(c.watches[path], asked) {
 		return failed("there is no such watch of %s", path)

@@ -27,7 +27,7 @@ func parseSource(a *cli.App, args []string) side.Side {
 	_, err := os.Lstat(args[0])
 	// Without a PATH, a subtree of this ensemble would be applied to itself.
 	mayBeZnode := errors.Is(err, fs.ErrNotExist) && len(args) == 2 && ops.CheckPath(args[0]) == nil
-	if err == nil || strings.HasPrefix(args[0], "/") && !mayBeZnode {
+	if err == nil || (strings.HasPrefix(args[0], "/") && !mayBeZnode) {
 		return side.Side{App: a, Path: args[0]}
 	}
 	return side.Parse(a, args[0])
@@ -75,5 +75,5 @@ func refuseOverlap(ctx context.Context, cmd *cobra.Command, from, to side.Side) 
 // isPipe reports whether a source can be read only once.
 func isPipe(name string) bool {
 	info, err := os.Stat(name)
-	return name == "-" || err == nil && info.Mode()&fs.ModeNamedPipe != 0
+	return name == "-" || (err == nil && info.Mode()&fs.ModeNamedPipe != 0)
 }

@@ -159,7 +159,7 @@ func writeLocal(ctx context.Context, cmd *cobra.Command, s side.Side, tree backu
 	defer bar.Stop()
 	info, err := os.Stat(s.Path)
 	exists := err == nil
-	if !s.Marked || strings.HasSuffix(s.Path, "/") || exists && info.IsDir() {
+	if !s.Marked || strings.HasSuffix(s.Path, "/") || (exists && info.IsDir()) {
 		written, err = backup.WriteFolder(ctx, linkTarget(s.Path), tree, bar.Show)
 		return written, localfile.NotWritten(s.Path, err)
 	}

@@ -72,7 +72,7 @@ is kept in a file, which the message names.`,
 			if err == nil {
 				return os.RemoveAll(filepath.Dir(file))
 			}
-			if now, readErr := os.ReadFile(file); errors.Is(readErr, os.ErrNotExist) || readErr == nil && bytes.Equal(now, d.text) {
+			if now, readErr := os.ReadFile(file); errors.Is(readErr, os.ErrNotExist) || (readErr == nil && bytes.Equal(now, d.text)) {
 				return errors.Join(err, os.RemoveAll(filepath.Dir(file))) // there is nothing to keep
 			}
 			a.Notice("edit " + path + ": your text is in " + file)

@@ -50,7 +50,7 @@ func writeDevice(name string, write func(*os.File) error) error {
 func syncFiles(name string) error {
 	name = filepath.Clean(linkTarget(name))
 	err := filepath.WalkDir(name, func(name string, e fs.DirEntry, err error) error {
-		if err != nil || !e.IsDir() && !e.Type().IsRegular() {
+		if err != nil || (!e.IsDir() && !e.Type().IsRegular()) {
 			return err
 		}
 		return syncFile(name, e.IsDir())

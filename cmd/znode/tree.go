@@ -50,7 +50,7 @@ same shape. --values adds the beginning of each value, and in JSON the whole val
 					return err
 				}
 				root, err := readBranches(ctx, a, conn, a.Paths(args)[0], opts)
-				if root == nil || len(root.Children) == 0 && err != nil {
+				if root == nil || (len(root.Children) == 0 && err != nil) {
 					return err
 				}
 				if forPeople(a) {

@@ -108,7 +108,7 @@ func (w *watchFlags) check(cmd *cobra.Command, args []string) (paths, argv []str
 		}
 		w.limits.Until = &c
 	}
-	w.opts.Values = w.values || w.diff || argv != nil || w.limits.Until != nil && w.limits.Until.Valued()
+	w.opts.Values = w.values || w.diff || argv != nil || (w.limits.Until != nil && w.limits.Until.Valued())
 	return paths, argv, nil
 }
 

@@ -184,7 +184,7 @@ func (p *Proxy) requests(k *link, r *bufio.Reader) {
 		d := wire.NewDecoder(frame)
 		h.Decode(&d)
 		fate := p.decide(k, h, &d)
-		k.withWrite = (k.withWrite || h.Op.IsWrite() && h.Op != wire.OpSync) && r.Buffered() > 0
+		k.withWrite = (k.withWrite || (h.Op.IsWrite() && h.Op != wire.OpSync)) && r.Buffered() > 0
 		switch {
 		case fate.Cut:
 			return

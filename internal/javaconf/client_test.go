@@ -256,7 +256,7 @@ func TestExpansionsAreBounded(t *testing.T) {
 		{"from": "JVMFLAGS=-Da" + strings.Repeat(" -Da", 200_000)},
 		{"from": client(digest + `username="` + strings.Repeat("${a}", 100_000) + `"`), "$JVMFLAGS": "-Da=" + strings.Repeat("a", 100_000)},
 	} {
-		if _, err := w.load(); err == nil || !strings.Contains(err.Error(), "too large") && !strings.Contains(err.Error(), "more than") {
+		if _, err := w.load(); err == nil || (!strings.Contains(err.Error(), "too large") && !strings.Contains(err.Error(), "more than")) {
 			t.Errorf("%.40q: %v", w["from"], err)
 		}
 	}

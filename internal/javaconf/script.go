@@ -150,7 +150,7 @@ func (s *script) word() (variable, error) {
 	var b strings.Builder
 	var unknown error
 	var quote byte
-	for s.text != "" && (quote != 0 || s.text[0] > ' ' && s.text[0] != ';') {
+	for s.text != "" && (quote != 0 || (s.text[0] > ' ' && s.text[0] != ';')) {
 		switch c := s.take(1)[0]; {
 		case quote != 0 && c == quote:
 			quote = 0
@@ -221,7 +221,7 @@ func isName(text string) bool { return text != "" && nameLength(text) == len(tex
 
 func nameLength(text string) int {
 	rest := strings.TrimLeftFunc(text, func(r rune) bool {
-		return r == '_' || r >= '0' && r <= '9' || r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z'
+		return r == '_' || (r >= '0' && r <= '9') || (r >= 'a' && r <= 'z') || (r >= 'A' && r <= 'Z')
 	})
 	return len(text) - len(rest)
 }

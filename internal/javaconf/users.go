@@ -54,7 +54,7 @@ func JAASFile(value string) (string, error) {
 		return value, nil
 	}
 	u, err := url.Parse(value)
-	if err != nil || u.Scheme != "file" || u.Host != "" && u.Host != "localhost" {
+	if err != nil || u.Scheme != "file" || (u.Host != "" && u.Host != "localhost") {
 		return "", errors.New("only a file on this machine is supported")
 	}
 	return u.Opaque + u.Path, nil

@@ -141,7 +141,7 @@ func (c *Client) source(ctx context.Context, p profile) (source, error) {
 	s := c.settings
 	if s.Keytab == "" || s.CacheFirst {
 		from, err := fromCache(cmp.Or(s.Cache, p.defaultCache()), self)
-		if s.Keytab == "" || err == nil && from.noTGT == nil {
+		if s.Keytab == "" || (err == nil && from.noTGT == nil) {
 			return from, err
 		}
 	}

@@ -205,7 +205,7 @@ func (r *kdcReply) credential(g grant, client principal, request requestBody) (c
 	// Active Directory does not keep the case of names.
 	sameClient := strings.EqualFold(c.Client.String(), client.String())
 	sameService := strings.EqualFold(c.Service.Name, request.Service.PrincipalNameString())
-	if g.Nonce != request.Nonce || !sameClient || !sameService && !c.Service.isTGS() {
+	if g.Nonce != request.Nonce || !sameClient || (!sameService && !c.Service.isTGS()) {
 		return credential{}, garbled(request.Realm)
 	}
 	return c, nil

@@ -52,7 +52,7 @@ func (p profile) routes(ctx context.Context, realm string) ([]route, error) {
 		if only != "udp" {
 			tcp = append(tcp, route{"tcp", addr})
 		}
-		if only == "udp" || only == "" && p.setting("udp_preference_limit") != "1" {
+		if only == "udp" || (only == "" && p.setting("udp_preference_limit") != "1") {
 			udp = append(udp, route{"udp", addr})
 		}
 	}

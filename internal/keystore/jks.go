@@ -47,7 +47,7 @@ func (s *Store) jks() ([]jksEntry, error) {
 	magic := r.number()
 	version := r.number()
 	count := r.number()
-	if magic != jksMagic || version != 1 && version != 2 {
+	if magic != jksMagic || (version != 1 && version != 2) {
 		return nil, errNotJKS
 	}
 	if subtle.ConstantTimeCompare(hash(s.password(), []byte(jksSalt), body), sum) == 0 {

@@ -43,7 +43,7 @@ func (s *Store) kind() (string, error) {
 	case "BCFKS":
 		return "", s.errorf("BCFKS is not supported: convert it with 'keytool -importkeystore -deststoretype PKCS12'")
 	case "", "PEM", "JKS", "PKCS12":
-		if found == "" || kind != "" && (kind == "PEM") != (found == "PEM") {
+		if found == "" || (kind != "" && (kind == "PEM") != (found == "PEM")) {
 			return "", s.errorf("it is no %s file", cmp.Or(kind, "PEM, PKCS12 or JKS"))
 		}
 		return found, nil

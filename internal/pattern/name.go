@@ -54,7 +54,7 @@ func (n Name) AnyLevels() bool { return n.text == "**" }
 // MatchesAll reports whether every name matches: the pattern is stars, and at most one "?".
 func (n Name) MatchesAll() bool {
 	rest := strings.Trim(n.text, "*")
-	return rest == "" || rest == "?" && n.text != rest
+	return rest == "" || (rest == "?" && n.text != rest)
 }
 
 func parseName(text string) (Name, error) {

@@ -39,7 +39,7 @@ func Recognize(children []string) []Kind {
 	for _, name := range children {
 		switch name {
 		case Permits:
-			add(Semaphore, len(children) == 1 || len(children) == 2 && has(PermitWaiters))
+			add(Semaphore, len(children) == 1 || (len(children) == 2 && has(PermitWaiters)))
 		case QueueEntries:
 			add(Queue, has(QueueTaken) || has(QueuePushing) || has(QueueIdle) || has(QueueWorkers))
 		case QueueIdle:
@@ -112,7 +112,7 @@ func Folders(kind Kind) []string {
 func Owner(kind Kind, path string) string {
 	slash := strings.LastIndexByte(path, '/')
 	name := path[slash+1:]
-	if kind == Semaphore && name == Permits || kind == Queue && name == QueueEntries {
+	if (kind == Semaphore && name == Permits) || (kind == Queue && name == QueueEntries) {
 		return path[:max(slash, 1)]
 	}
 	return path
@@ -132,5 +132,5 @@ func IsHex(id string) bool { return len(id) == hexLength && strings.Trim(id, "01
 
 // IsRandom reports whether name is a UUID, with or without hyphens.
 func IsRandom(name string) bool {
-	return IsHex(name) || len(name) == GUIDLength && IsHex(strings.ReplaceAll(name, "-", ""))
+	return IsHex(name) || (len(name) == GUIDLength && IsHex(strings.ReplaceAll(name, "-", "")))
 }

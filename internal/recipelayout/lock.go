@@ -32,7 +32,7 @@ func markOf(stem string) string {
 		}
 	}
 	session, isWriteLock := strings.CutPrefix(stem, "x-")
-	if stem == "lock-" || isWriteLock && session != "-" && strings.TrimLeft(session, digits) == "-" {
+	if stem == "lock-" || (isWriteLock && session != "-" && strings.TrimLeft(session, digits) == "-") {
 		return stem
 	}
 	return ""

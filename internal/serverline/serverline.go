@@ -73,7 +73,7 @@ func Parse(value string) (Server, error) {
 func parsePeer(text string) (Peer, error) {
 	text, observer, hasRole := cutRole(text)
 	parts := splitHost(text)
-	if len(parts) < 3 || len(parts) > 4 || len(parts) == 4 && hasRole {
+	if len(parts) < 3 || len(parts) > 4 || (len(parts) == 4 && hasRole) {
 		return Peer{}, ErrForm
 	}
 	if parts[1] == parts[2] {
@@ -97,7 +97,7 @@ func parsePeer(text string) (Peer, error) {
 func cutRole(text string) (rest string, observer, found bool) {
 	colon := strings.LastIndexByte(text, ':')
 	role := strings.ToLower(strings.TrimSpace(text[colon+1:]))
-	if colon < 0 || role != "observer" && role != "participant" {
+	if colon < 0 || (role != "observer" && role != "participant") {
 		return text, false, false
 	}
 	return text[:colon], role == "observer", true

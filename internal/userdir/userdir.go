@@ -39,5 +39,5 @@ func find(getenv func(string) string, xdgVariable, belowHome, windowsVariable st
 // keeps other users out of a user's folders.
 func Owns(info fs.FileInfo) bool {
 	uid, known := Owner(info)
-	return runtime.GOOS == "windows" || known && uid == os.Geteuid()
+	return runtime.GOOS == "windows" || (known && uid == os.Geteuid())
 }

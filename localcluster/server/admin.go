@@ -118,7 +118,7 @@ type response struct {
 // answer's field error.
 func (a *admin) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	name, ok := strings.CutPrefix(r.URL.Path, a.s.cfg.AdminPath)
-	if !ok || name != "" && name[0] != '/' {
+	if !ok || (name != "" && name[0] != '/') {
 		http.NotFound(w, r)
 		return
 	}

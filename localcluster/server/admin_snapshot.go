@@ -63,7 +63,7 @@ func (a *admin) takeSnapshot(r *http.Request) response {
 		return response{status: http.StatusInternalServerError}
 	}
 	res := response{header: map[string]string{"last_zxid": fmt.Sprintf("0x%x", uint64(zxid)), "snapshot_size": strconv.FormatInt(size, 10)}}
-	if q := r.URL.Query(); r.Method == http.MethodHead || q.Has("streaming") && !strings.EqualFold(q.Get("streaming"), "true") {
+	if q := r.URL.Query(); r.Method == http.MethodHead || (q.Has("streaming") && !strings.EqualFold(q.Get("streaming"), "true")) {
 		if err := drop(f); err != nil {
 			a.s.cfg.Logf("admin: snapshot: %v", err)
 		}

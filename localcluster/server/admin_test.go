@@ -307,7 +307,7 @@ func TestMetrics(t *testing.T) {
 			names = append(names, "learners", "leader_uptime", "last_proposal_size", "max_proposal_size", "min_proposal_size")
 		}
 		for _, n := range names {
-			if _, ok := have[n]; !ok && (n != "process_open_fds" || os.PathSeparator == '/' && isDir("/proc/self")) {
+			if _, ok := have[n]; !ok && (n != "process_open_fds" || (os.PathSeparator == '/' && isDir("/proc/self"))) {
 				t.Errorf("server %d: no %s in\n%s", i+1, n, body)
 			}
 		}
@@ -319,7 +319,7 @@ func TestMetrics(t *testing.T) {
 		if have["znode_count"] != "6" || have["quorum_size"] != "3" || have["election_time_count"] == "0" {
 			t.Errorf("server %d: %s znodes, %s servers, %s elections", i+1, have["znode_count"], have["quorum_size"], have["election_time_count"])
 		}
-		if want := map[bool]string{true: "1", false: "0"}[i == 0]; have["watch_count"] != want || i == 0 && have["updatelatency_count"] != "2" {
+		if want := map[bool]string{true: "1", false: "0"}[i == 0]; have["watch_count"] != want || (i == 0 && have["updatelatency_count"] != "2") {
 			t.Errorf("server %d: %s watches, %s writes", i+1, have["watch_count"], have["updatelatency_count"])
 		}
 		if res, _ := ask(t, "GET", url+"/other", "", nil); res.StatusCode != http.StatusNotFound {

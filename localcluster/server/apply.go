@@ -171,7 +171,7 @@ func (c *conn) complete(txn *tree.Txn, res *tree.Result, now time.Time) {
 		return
 	}
 	r := c.pop()
-	if res.Code == wire.CodeSessionMoved || res.Code == wire.CodeSessionExpired && txn.Op != wire.OpCloseSession {
+	if res.Code == wire.CodeSessionMoved || (res.Code == wire.CodeSessionExpired && txn.Op != wire.OpCloseSession) {
 		// The client gets no reply to either on this connection: "writes on the old one -> SESSIONMOVED (-118)
 		// = close".
 		c.reply(wire.ReplyHeader{Xid: r.xid, Zxid: res.Zxid, Err: res.Code}, nil)

@@ -53,7 +53,7 @@ func TestOutstanding(t *testing.T) {
 			}
 			most := 0
 			// Without the limit, many pending requests show up sooner or later.
-			for round, end := 0, time.Now().Add(patience); round < 20 || bound == 0 && most <= limit+clients && time.Now().Before(end); round++ {
+			for round, end := 0, time.Now().Add(patience); round < 20 || (bound == 0 && most <= limit+clients && time.Now().Before(end)); round++ {
 				for i, c := range all {
 					for n := range each {
 						c.Send(wire.OpCreate, wiretest.Create("/"+strconv.Itoa(((round*clients)+i)*each+n), strings.Repeat("x", 100), 0))

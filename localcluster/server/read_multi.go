@@ -19,7 +19,7 @@ func (s *Server) multiRead(a readRequest, d *wire.Decoder) wire.Code {
 		op := wire.Op(d.Int32())
 		done := d.Bool()
 		d.Int32() // the error code, which a request does not use
-		if _, ok := kinds[op]; d.Err() != nil || !done && !ok {
+		if _, ok := kinds[op]; d.Err() != nil || (!done && !ok) {
 			return wire.CodeMarshallingError
 		}
 		if done {

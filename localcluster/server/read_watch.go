@@ -68,7 +68,7 @@ func (s *Server) addPersistentWatch(path string, mode wire.AddWatchMode, c *conn
 func (s *Server) addWatch(a readRequest, d *wire.Decoder) wire.Code {
 	var r wire.AddWatchRequest
 	r.Decode(d)
-	if d.Err() != nil || r.Mode != wire.WatchPersistent && r.Mode != wire.WatchRecursive {
+	if d.Err() != nil || (r.Mode != wire.WatchPersistent && r.Mode != wire.WatchRecursive) {
 		return wire.CodeMarshallingError // as Apache ZooKeeper answers an unknown mode
 	}
 	s.addPersistentWatch(r.Path, r.Mode, a.c)

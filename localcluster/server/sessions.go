@@ -126,7 +126,7 @@ func (m *machine) Changed(st consensus.Status) {
 	}
 	s.clockMu.Unlock()
 	for _, c := range s.clients() {
-		if st.NoLeader && c.greeted() || lost && c.pending() && !c.mayHear(st.Term) {
+		if (st.NoLeader && c.greeted()) || (lost && c.pending() && !c.mayHear(st.Term)) {
 			c.cut()
 		}
 	}

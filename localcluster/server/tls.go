@@ -59,7 +59,7 @@ func attribute(a pkix.AttributeTypeAndValue) string {
 	}
 	var b strings.Builder
 	for i, r := range text {
-		edge := r == ' ' && (i == 0 || i == len(text)-1) || r == '#' && i == 0
+		edge := (r == ' ' && (i == 0 || i == len(text)-1)) || (r == '#' && i == 0)
 		if edge || strings.ContainsRune(`,+"\<>;`, r) {
 			b.WriteByte('\\')
 		}

@@ -72,7 +72,7 @@ func fourLetterWord(head []byte) (string, bool) {
 // ZooKeeper need it. So is isro if read-only mode is enabled, since clients use it to find a server that accepts
 // writes.
 func (cfg *Config) enabled(w string) bool {
-	return cfg.Words == nil || w == "srvr" || w == "isro" && cfg.ReadOnly || slices.ContainsFunc(cfg.Words, func(x string) bool {
+	return cfg.Words == nil || w == "srvr" || (w == "isro" && cfg.ReadOnly) || slices.ContainsFunc(cfg.Words, func(x string) bool {
 		x = strings.TrimSpace(x)
 		return x == "*" || x == w
 	})

@@ -73,7 +73,7 @@ func TestWordsWithoutLeader(t *testing.T) {
 			want = "Environment:\n"
 		}
 		got, err := wiretest.Word(e.clients[0], w)
-		if err != nil || got != want && (w != "envi" || !strings.HasPrefix(got, want)) {
+		if err != nil || (got != want && (w != "envi" || !strings.HasPrefix(got, want))) {
 			t.Errorf("%s: %q, %v; want %q", w, got, err, want)
 		}
 	}

@@ -58,5 +58,5 @@ var permissions = regexp.MustCompile(`:[cdrwa]+$`)
 // isEntryOf reports whether an entry is that of SCHEME:ID. The hash of a digest identity may be left out.
 func isEntryOf(e wire.ACL, identity string) bool {
 	have := e.Scheme + ":" + e.ID
-	return have == identity || e.Scheme == "digest" && strings.HasPrefix(have, identity+":")
+	return have == identity || (e.Scheme == "digest" && strings.HasPrefix(have, identity+":"))
 }

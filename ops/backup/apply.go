@@ -101,7 +101,7 @@ func verify(ctx context.Context, c *ops.Conn, entries []ops.Entry, same func(was
 		return err
 	}
 	for k, f := range found {
-		if errors.Is(f.Err, ops.ErrNoNode) || f.Err == nil && !same(*entries[k].Stat, f.Stat) {
+		if errors.Is(f.Err, ops.ErrNoNode) || (f.Err == nil && !same(*entries[k].Stat, f.Stat)) {
 			return &ops.Error{Op: "import", Path: paths[k], Err: ErrMeanwhile}
 		}
 	}

@@ -27,7 +27,7 @@ func CountersOf(path string, f ops.Found) Counters {
 	}
 	// Package counter writes null data to count. Other clients write empty data, like a user who clears
 	// the value of a parent.
-	counter := f.Data == nil || len(f.Data) == 0 && childless
+	counter := f.Data == nil || (len(f.Data) == 0 && childless)
 	// An item of a queue has had a child for each claim, and a write for each claim that was not a try.
 	claimed := childless && c.Sequence > 0 && sequence.InName(path)
 	if counter || claimed {

@@ -29,11 +29,11 @@ func (d Difference) denied() *Node {
 }
 
 // omitted reports whether a side has left the znode out.
-func (d Difference) omitted() bool { return d.A != nil && d.A.Omitted || d.B != nil && d.B.Omitted }
+func (d Difference) omitted() bool { return (d.A != nil && d.A.Omitted) || (d.B != nil && d.B.Omitted) }
 
 // is reports whether anything differs that is not ignored.
 func (d Difference) is(ignore Ignore) bool {
-	return d.A == nil || d.B == nil || !ignore.sameData(d.A.Data, d.B.Data) || !ignore.ACL && d.ACL()
+	return d.A == nil || d.B == nil || !ignore.sameData(d.A.Data, d.B.Data) || (!ignore.ACL && d.ACL())
 }
 
 // Diff yields the differences between two trees, in the order of names. It keeps neither in memory, and

@@ -187,7 +187,7 @@ func makeParents(ctx context.Context, c *ops.Conn, path string) error {
 				return err
 			}
 		}
-		if _, exists, err := c.Exists(ctx, parent); exists || err != nil && !errors.Is(err, ops.ErrNoAuth) {
+		if _, exists, err := c.Exists(ctx, parent); exists || (err != nil && !errors.Is(err, ops.ErrNoAuth)) {
 			return err
 		}
 		sent = true

@@ -213,7 +213,7 @@ func (i *importer) place(ctx context.Context, known positions, n entry, t *task)
 	if err := checkSize(len(n.Data), i.c.MaxBuffer()); err != nil && (t.action == Create || t.data) {
 		return &ops.Error{Op: "import", Path: n.Path, Err: err}
 	}
-	if t.action == Create && !n.defaultACL || t.acl {
+	if (t.action == Create && !n.defaultACL) || t.acl {
 		t.lacks = i.lacking(ctx, i.temporary(n.ACL))
 	}
 	if t.data && t.lacks&wire.PermWrite != 0 && i.Overwrite {

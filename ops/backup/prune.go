@@ -57,7 +57,7 @@ func (i *importer) findExtra(ctx context.Context, known positions, denied []stri
 	i.extra = nil
 	for _, e := range all {
 		if !kept[e.Path] {
-			if len(i.todo) == 0 || len(i.todo) == 1 && i.RefuseEmpty {
+			if len(i.todo) == 0 || (len(i.todo) == 1 && i.RefuseEmpty) {
 				return errtext.New(ErrEmpty, "the source is empty, and everything below %s would be deleted", i.root)
 			}
 			parent := ops.Parent(e.Path)

@@ -162,7 +162,7 @@ func (f *Reader) checkEnd(r record) error {
 	for err == nil && r.Path == "" && r.Format == "" {
 		err = f.read(&r)
 	}
-	if err == nil || errors.Is(err, errCutOff) && f.limit.err == nil {
+	if err == nil || (errors.Is(err, errCutOff) && f.limit.err == nil) {
 		return f.bad(errors.New("the record 'end' must be the last one: move it to the end of the file"))
 	}
 	return err

@@ -89,7 +89,7 @@ func resolved(n *yaml.Node) *yaml.Node { return cmp.Or(n.Alias, n) }
 func checkScalar(field string, n *yaml.Node) error {
 	tag := n.ShortTag()
 	tagged := n.Style&yaml.TaggedStyle != 0 && !slices.Contains([]string{"!!str", "!!binary", "!!int", "!!bool"}, tag)
-	dropped := tag == "!!null" && (n.Anchor != "" || n.Value != "" && field == "data")
+	dropped := tag == "!!null" && (n.Anchor != "" || (n.Value != "" && field == "data"))
 	if n.Kind != yaml.ScalarNode || tagged || dropped {
 		return fmt.Errorf("line %d: %w", n.Line, errUnquoted(field))
 	}

@@ -126,7 +126,7 @@ func (r *record) node(maxValue int) (Node, error) {
 		if err != nil {
 			return n, err
 		}
-		if e.Scheme == "world" && e.ID != "anyone" || e.Scheme == "digest" && !strings.Contains(e.ID, ":") {
+		if (e.Scheme == "world" && e.ID != "anyone") || (e.Scheme == "digest" && !strings.Contains(e.ID, ":")) {
 			return n, fmt.Errorf("%w: %q: want world:anyone:PERMISSIONS or digest:USER:HASH:PERMISSIONS", ops.ErrInvalidACL, s)
 		}
 		n.ACL = append(n.ACL, e)

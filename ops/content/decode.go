@@ -37,7 +37,7 @@ func Decode(data []byte, encoding string) ([]byte, error) {
 	var r io.Reader
 	var err error
 	switch is := func(name string, magic []byte) bool {
-		return encoding == name || encoding == "auto" && bytes.HasPrefix(data, magic)
+		return encoding == name || (encoding == "auto" && bytes.HasPrefix(data, magic))
 	}; {
 	case is("gzip", gzipMagic):
 		r, err = gzip.NewReader(bytes.NewReader(data))

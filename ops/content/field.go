@@ -54,7 +54,7 @@ func ParseField(name string) (FieldPath, error) {
 			return bad()
 		}
 		part = gjson.Escape(part)
-		if part[0] == ':' || isKey && strings.Trim(part, "-0123456789") == "" {
+		if part[0] == ':' || (isKey && strings.Trim(part, "-0123456789") == "") {
 			part = `\` + part // see forceKeys
 		}
 		parts = append(parts, part)

@@ -93,7 +93,7 @@ func openBelowClosed(znodes recipeZnodes, acls map[string]ops.FoundACL) string {
 	const use = wire.PermAll &^ wire.PermAdmin
 	isOpen := func(path string) bool { return ops.WorldPerms(acls[path].ACL)&use == use }
 	isClosed := func(path string) bool {
-		return len(acls[path].ACL) > 0 && !isOpen(path) || errors.Is(acls[path].Err, ops.ErrNoAuth)
+		return (len(acls[path].ACL) > 0 && !isOpen(path)) || errors.Is(acls[path].Err, ops.ErrNoAuth)
 	}
 	for _, path := range znodes {
 		for above := path; above != "/" && isOpen(path); {

@@ -60,7 +60,7 @@ func (s *examination) unasked() []Unchecked {
 		return nil
 	}
 	for _, r := range s.rules {
-		if r.ID == "server-trouble" || r.ensemble != nil && len(r.needs) > 0 && s.dependsOnAll(&r) {
+		if r.ID == "server-trouble" || (r.ensemble != nil && len(r.needs) > 0 && s.dependsOnAll(&r)) {
 			u.Rules = append(u.Rules, r.ID)
 		}
 	}

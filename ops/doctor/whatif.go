@@ -171,7 +171,7 @@ func (l *Loss) countClients(p *health.Picture, v *victims) {
 	keepsLeader := !l.Elects && !slices.Contains(l.Unknown, "elects")
 	l.unknownIf(lacksLost, "moving")
 	l.unknownIf(lacksOthers, "stay")
-	l.unknownIf(lacksLost || lacksOthers && !keepsLeader || longest == 0 && l.Voters > 1, "expiring")
+	l.unknownIf(lacksLost || (lacksOthers && !keepsLeader) || (longest == 0 && l.Voters > 1), "expiring")
 }
 
 // victims are the servers that a user has named.
@@ -212,7 +212,7 @@ func (v *victims) add(name string) {
 func (v *victims) addAsked(p *health.Picture, name string) (found bool) {
 	for _, x := range p.Servers {
 		id, isMember := x.Member()
-		if len(x.Behind) > 0 || !isMember && x.Err != nil || !named(&x, name) {
+		if len(x.Behind) > 0 || (!isMember && x.Err != nil) || !named(&x, name) {
 			continue
 		}
 		found = true
@@ -233,7 +233,7 @@ func (v *victims) addMissing(p *health.Picture, name string) (found bool) {
 	for _, m := range p.Members.Servers {
 		peer, _ := quorum.Split(m.Peer)
 		client := quorum.ClientAddress(m.Peer, m.Client, false)
-		if name == "" || name != strconv.FormatInt(m.ID, 10) && !sameHost(name, peer) && !sameAddress(name, client) {
+		if name == "" || (name != strconv.FormatInt(m.ID, 10) && !sameHost(name, peer) && !sameAddress(name, client)) {
 			continue
 		}
 		found = true
@@ -256,13 +256,13 @@ func named(x *health.Server, name string) bool {
 		return x.Err == nil && (x.Role == health.Leader || x.Role == health.Standalone)
 	}
 	isAddress := slices.ContainsFunc(append([]string{x.Address}, x.Aliases...), func(a string) bool { return sameAddress(name, a) || sameHost(name, host(a)) })
-	return isAddress || x.Err == nil && len(x.Behind) == 0 && name == strconv.FormatInt(x.ID, 10)
+	return isAddress || (x.Err == nil && len(x.Behind) == 0 && name == strconv.FormatInt(x.ID, 10))
 }
 
 func sameAddress(name, address string) bool {
 	nameHost, namePort, err := net.SplitHostPort(name)
 	ownHost, ownPort := quorum.Split(address)
-	return name == address || err == nil && namePort == ownPort && sameHost(nameHost, ownHost)
+	return name == address || (err == nil && namePort == ownPort && sameHost(nameHost, ownHost))
 }
 
 // sameHost compares hosts by meaning, without a look-up. A number is the id of a server, and the start of an IP
@@ -272,5 +272,5 @@ func sameHost(name, host string) bool {
 	_, err := strconv.Atoi(name)
 	isID := err == nil
 	alike := (len(hosts.Machines(name)) > 0) == (len(hosts.Machines(host)) > 0)
-	return name == host || !isID && alike && hosts.Same(name, host)
+	return name == host || (!isID && alike && hosts.Same(name, host))
 }

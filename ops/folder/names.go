@@ -67,7 +67,7 @@ func shortName(below string) string {
 
 // isLeftover reports whether editors and merge tools give such a name to their copies.
 func isLeftover(file string) bool {
-	if strings.HasSuffix(file, "~") || strings.HasPrefix(file, "#") && strings.HasSuffix(file, "#") {
+	if strings.HasSuffix(file, "~") || (strings.HasPrefix(file, "#") && strings.HasSuffix(file, "#")) {
 		return true
 	}
 	return slices.Contains([]string{".bak", ".orig", ".rej", ".save", ".swp"}, filepath.Ext(file))

@@ -127,7 +127,7 @@ func (m *Members) related(other *Members, hosts quorum.Hosts) bool {
 			matches[hosts.ComparePeers(a.Peer, b.Peer)] = true
 		}
 	}
-	return matches[quorum.Equal] || matches[quorum.Possible] && !matches[quorum.Different]
+	return matches[quorum.Equal] || (matches[quorum.Possible] && !matches[quorum.Different])
 }
 
 // ownHost returns the host of a member, or "" if it is unknown or another member has it, too.

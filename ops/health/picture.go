@@ -82,7 +82,7 @@ func count(yes bool) int64 {
 
 // foreign reports whether a server that serves belongs to another ensemble than the members.
 func (p *Picture) foreign(x *Server) bool {
-	return p.Members != nil && (x.Role == Standalone || x.Members != nil && !x.Members.related(p.Members, p.reach.hosts))
+	return p.Members != nil && (x.Role == Standalone || (x.Members != nil && !x.Members.related(p.Members, p.reach.hosts)))
 }
 
 // mergeAliases leaves one entry for each server.

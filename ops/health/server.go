@@ -72,7 +72,7 @@ func (s *Server) Word(ctx context.Context, word string) (string, error) {
 // ids returns the ids of the servers that have opened a session at the address.
 func (s *Server) ids() []int64 {
 	switch {
-	case s.Err != nil || s.Session == 0 && s.ID == 0:
+	case s.Err != nil || (s.Session == 0 && s.ID == 0):
 		return nil
 	case len(s.Behind) > 0:
 		return s.Behind

@@ -63,7 +63,7 @@ func (p *Picture) blindness() []Trouble {
 	}
 	refused := slices.ContainsFunc(p.Servers, func(x Server) bool { return x.Unknown() })
 	resolved := slices.ContainsFunc(p.Servers, func(x Server) bool { return !misnamed(x) })
-	if len(p.serving()) > 0 || p.lacksQuorum() || resolved && !refused || len(p.Servers) == 0 {
+	if len(p.serving()) > 0 || p.lacksQuorum() || (resolved && !refused) || len(p.Servers) == 0 {
 		return nil
 	}
 	all := []Trouble{{Unknown, "", "no server could be asked with these settings"}}

@@ -42,7 +42,7 @@ func TestVerdict(t *testing.T) {
 		for _, x := range v.Troubles {
 			text += x.What + "\n"
 		}
-		if v.Level != c.level || !strings.Contains(text, c.says) || c.level == health.Healthy && text != "" {
+		if v.Level != c.level || !strings.Contains(text, c.says) || (c.level == health.Healthy && text != "") {
 			t.Errorf("%s: %v, %q", name, v.Level, text)
 		}
 	}

@@ -87,7 +87,7 @@ func TestUndoWhileServersAreKilled(t *testing.T) {
 		go func() {
 			for { // as a user repeats it
 				_, err := j.Undo(ctx, c, entry.ID, false)
-				if err == nil || !errors.Is(err, ops.ErrOutcomeUnknown) && !ops.Transient(err) {
+				if err == nil || (!errors.Is(err, ops.ErrOutcomeUnknown) && !ops.Transient(err)) {
 					undone <- err
 					return
 				}

@@ -51,7 +51,7 @@ type Entry struct {
 
 // IsOn reports whether the command has changed an ensemble, given as --servers takes it.
 func (e Entry) IsOn(ensemble string) bool {
-	return canonical(e.Ensemble) == canonical(ensemble) || e.Source != "" && canonical(e.Source) == canonical(ensemble)
+	return canonical(e.Ensemble) == canonical(ensemble) || (e.Source != "" && canonical(e.Source) == canonical(ensemble))
 }
 
 // canonical sorts the servers of an ensemble.
@@ -189,7 +189,7 @@ func (j Journal) read(id int, changes bool) (Entry, []Change, error) {
 	damaged := func(err error) error { return fmt.Errorf("%s is damaged: %w", f.Name(), err) }
 	dec := json.NewDecoder(bufio.NewReader(f))
 	var h header
-	if err := dec.Decode(&h); err != nil || h.Format != formatName && h.Format != moveFormatName {
+	if err := dec.Decode(&h); err != nil || (h.Format != formatName && h.Format != moveFormatName) {
 		return Entry{}, nil, damaged(errors.Join(err, fmt.Errorf("it does not begin with %s", formatName)))
 	}
 	h.ID = id

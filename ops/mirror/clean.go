@@ -40,7 +40,7 @@ func (c *cleaner) clean(name string, unknown bool) error {
 
 func (c *cleaner) entry(name string, isDir, unknown bool) error {
 	unknown = unknown || c.denied[name]
-	wanted := c.wanted[name] || unknown && (c.adopt || c.written.has(name))
+	wanted := c.wanted[name] || (unknown && (c.adopt || c.written.has(name)))
 	switch {
 	case name == folder.Owner, name == folder.ACLs, name == folder.Metadata, name == folder.Missing, name == listFile:
 		return nil

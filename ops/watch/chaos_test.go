@@ -37,7 +37,7 @@ type version struct {
 }
 
 func (v version) before(w version) bool {
-	return v.czxid < w.czxid || v.czxid == w.czxid && v.n < w.n
+	return v.czxid < w.czxid || (v.czxid == w.czxid && v.n < w.n)
 }
 
 // made is a version and the transaction that made it.
@@ -256,7 +256,7 @@ func TestTailUnderChaos(t *testing.T) {
 			t.Fatalf("%v: %v", err, context.Cause(ctx))
 		}
 		for _, e := range events {
-			ended = ended || e.Kind == watch.Created && e.Path == "/t/end"
+			ended = ended || (e.Kind == watch.Created && e.Path == "/t/end")
 		}
 		log = append(log, events...)
 		if rng.IntN(100) == 0 {
@@ -326,7 +326,7 @@ func (r *recorder) examine(log []watch.Event, faults, moves int) {
 			if e.Coalesced {
 				skips++
 			}
-			if e.Stat.Czxid == 0 || e.Kind != watch.Created && e.Kind != watch.Changed {
+			if e.Stat.Czxid == 0 || (e.Kind != watch.Created && e.Kind != watch.Changed) {
 				continue
 			}
 			now := version{e.Stat.Czxid, e.Stat.Version}

@@ -41,7 +41,7 @@ func FuzzParseCondition(f *testing.F) {
 			}
 			for _, e := range events {
 				holds, otherHolds := c.Of(e), other.Of(e)
-				if holds && otherHolds || !holds && !otherHolds && !strings.ContainsAny(o.op, "<>") {
+				if (holds && otherHolds) || (!holds && !otherHolds && !strings.ContainsAny(o.op, "<>")) {
 					t.Errorf("%q and %q: both are %v of %q", c, other, holds, data)
 				}
 			}

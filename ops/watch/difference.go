@@ -37,7 +37,7 @@ func (d *difference) take(reads []readResult) (early []readResult) {
 		return wait
 	})
 	for _, s := range reads {
-		if old := d.nodes[s.path]; old != nil && (errors.Is(s.Err, ops.ErrNoNode) || s.Err == nil && !old.is(s.Stat)) {
+		if old := d.nodes[s.path]; old != nil && (errors.Is(s.Err, ops.ErrNoNode) || (s.Err == nil && !old.is(s.Stat))) {
 			d.remove(s.path, s.Stat)
 		}
 	}
@@ -51,7 +51,7 @@ func (d *difference) take(reads []readResult) (early []readResult) {
 // isEarly reports whether a znode is new, and one of its parents was deleted or created after that one was
 // read. The notices of the parent are already there, because they came before the answer with the new znode.
 func (d *difference) isEarly(s readResult) bool {
-	if old := d.nodes[s.path]; s.Err != nil || old != nil && old.is(s.Stat) {
+	if old := d.nodes[s.path]; s.Err != nil || (old != nil && old.is(s.Stat)) {
 		return false
 	}
 	return s.path != "/" && !slices.Contains(d.opts.Paths, s.path) && d.isPending(ops.Parent(s.path))
@@ -65,7 +65,7 @@ func (d *difference) isPending(path string) bool {
 		return is
 	}
 	n := d.tail.Pending(path)
-	is = n.Created+n.Deleted > 0 || path != "/" && !slices.Contains(d.opts.Paths, path) && d.isPending(ops.Parent(path))
+	is = n.Created+n.Deleted > 0 || (path != "/" && !slices.Contains(d.opts.Paths, path) && d.isPending(ops.Parent(path)))
 	d.pending[path] = is
 	return is
 }

@@ -54,7 +54,7 @@ func (l Limits) cut(events []Event, told *int) (n int, enough bool) {
 			continue
 		}
 		*told++
-		if *told == l.Count || l.Until != nil && l.Until.Of(e) {
+		if *told == l.Count || (l.Until != nil && l.Until.Of(e)) {
 			return i + 1, true
 		}
 	}

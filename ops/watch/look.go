@@ -119,5 +119,5 @@ func (w *Watcher) differs(path string, f ops.Found) bool {
 	case f.Err != nil:
 		return n == nil || !n.denied
 	}
-	return n == nil || n.denied || !n.is(f.Stat) || n.stat.Mzxid != f.Stat.Mzxid || !w.opts.Recursive && n.stat.Cversion != f.Stat.Cversion
+	return n == nil || n.denied || !n.is(f.Stat) || n.stat.Mzxid != f.Stat.Mzxid || (!w.opts.Recursive && n.stat.Cversion != f.Stat.Cversion)
 }

@@ -65,7 +65,7 @@ func (m *Member) awaitEnd(ctx context.Context) error {
 			return err == nil, nil, err
 		}
 		names, _, change, err := m.c.ChildrenW(ctx, m.path)
-		if errors.Is(err, ops.ErrNoNode) || err == nil && !slices.Contains(names, recipelayout.BarrierReady) {
+		if errors.Is(err, ops.ErrNoNode) || (err == nil && !slices.Contains(names, recipelayout.BarrierReady)) {
 			return true, nil, nil // the round has just ended; these members wait for the next
 		}
 		if err != nil || len(members(names)) > 0 {

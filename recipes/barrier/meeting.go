@@ -236,7 +236,7 @@ func (m *Meeting) withdraw(c *ops.Conn) (through bool) {
 		return false
 	}
 	data, stat, err := c.Get(ctx, m.path)
-	if err != nil || m.created != 0 && stat.Czxid != m.created {
+	if err != nil || (m.created != 0 && stat.Czxid != m.created) {
 		return false
 	}
 	_, last, err := parseState(m.path, data)

@@ -73,4 +73,4 @@ func leader(w *watch.Watcher, path string) (*Leader, error) {
 	return &Leader{idOf(z.Data), z.Stat.Czxid, z.Path}, nil
 }
 
-func same(a, b *Leader) bool { return a == b || a != nil && b != nil && *a == *b }
+func same(a, b *Leader) bool { return a == b || (a != nil && b != nil && *a == *b) }

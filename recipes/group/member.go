@@ -120,7 +120,7 @@ func (m *Member) join(ctx context.Context, c *ops.Conn, node string) error {
 func (m *Member) watch(ctx context.Context, c *ops.Conn, node string) error {
 	for {
 		_, stat, change, err := c.GetW(ctx, node)
-		if errors.Is(err, ops.ErrNoNode) || err == nil && stat.EphemeralOwner != c.SessionID() {
+		if errors.Is(err, ops.ErrNoNode) || (err == nil && stat.EphemeralOwner != c.SessionID()) {
 			m.tell("another client has deleted the znode of %s; joining again", m.ID)
 			return nil
 		}

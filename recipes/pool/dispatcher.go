@@ -192,7 +192,7 @@ func (d *dispatcher) reassign(ctx context.Context, m *member) error {
 	}
 	folder := d.at(given, m.name)
 	err = d.commit(ctx, append(all, txn.Delete(folder)))
-	if err == nil || errors.Is(err, ops.ErrNoNode) && failedPath(err) == folder {
+	if err == nil || (errors.Is(err, ops.ErrNoNode) && failedPath(err) == folder) {
 		delete(d.members, m.name) // the worker itself has deleted the parent
 		return nil
 	}

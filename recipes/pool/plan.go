@@ -46,7 +46,7 @@ func (v *view) chooseBy(e *entry, room func(*member) int) {
 // less compares the loads of two workers, and their names if the loads are equal.
 func (m *member) less(o *member) bool {
 	a, b := len(m.has)*o.profile.Slots, len(o.has)*m.profile.Slots
-	return a < b || a == b && m.name < o.name
+	return a < b || (a == b && m.name < o.name)
 }
 
 // plan chooses workers for the next tasks, up to most, as far as workers have room.

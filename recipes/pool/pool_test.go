@@ -87,7 +87,7 @@ func TestInvalidTasksAreRefused(t *testing.T) {
 		{[]pool.Task{{Payload: make([]byte, pool.MaxPayload+1)}}, ops.ErrTooLarge, ""},
 	} {
 		ids, err := pool.Submit(t.Context(), c, "/pool", test.list)
-		if !errors.Is(err, test.want) || test.text != "" && err.Error() != test.text || len(ids) > 0 {
+		if !errors.Is(err, test.want) || (test.text != "" && err.Error() != test.text) || len(ids) > 0 {
 			t.Errorf("%v: %v, %v", test.list, ids, err)
 		}
 	}

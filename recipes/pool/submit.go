@@ -76,7 +76,7 @@ func Submit(ctx context.Context, c *ops.Conn, path string, list []Task) ([]strin
 		return err
 	}
 	for i, t := range list {
-		if n := len(t.Payload); len(batch) == batchTasks || size+n > batchBytes && len(batch) > 0 {
+		if n := len(t.Payload); len(batch) == batchTasks || (size+n > batchBytes && len(batch) > 0) {
 			if err := flush(); err != nil {
 				return ids, err
 			}

@@ -52,7 +52,7 @@ func (w *Waiter) Wait(ctx context.Context, c *ops.Conn, limit time.Duration) ([]
 			return nil, err
 		}
 		failed := w.Halt && slices.ContainsFunc(list, func(r Result) bool { return r.State == dead })
-		if failed || !halted && len(list) >= len(w.Tasks) {
+		if failed || (!halted && len(list) >= len(w.Tasks)) {
 			return list, w.report(p, list)
 		}
 		// A dead task was revived before its result was read.
@@ -71,7 +71,7 @@ func (w *Waiter) await(ctx context.Context, p pool) (halted bool, err error) {
 		}
 		open := set(names)
 		closed := slices.DeleteFunc(slices.Clone(w.Tasks), func(id string) bool { return open[id] })
-		if len(open) == 0 || len(w.Tasks) > 0 && len(closed) == len(w.Tasks) {
+		if len(open) == 0 || (len(w.Tasks) > 0 && len(closed) == len(w.Tasks)) {
 			return true, nil, nil
 		}
 		nodes, err := w.earlyResults(ctx, p, closed)

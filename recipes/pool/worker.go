@@ -232,7 +232,7 @@ func (w *worker) giveBack(ctx context.Context, which func(*entry) bool, more ...
 			}
 			_, err = w.c.Multi(ctx, all)
 		}
-		if err == nil || errors.Is(err, ops.ErrNoNode) && failedPath(err) == w.at(given, w.name) {
+		if err == nil || (errors.Is(err, ops.ErrNoNode) && failedPath(err) == w.at(given, w.name)) {
 			return
 		}
 		ops.Pause(ctx, pause.Next())

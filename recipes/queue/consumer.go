@@ -58,7 +58,7 @@ func (k *Consumer) try(ctx context.Context, sync bool) (*Item, error) {
 	for {
 		e, ok := k.pick()
 		for tries := 0; !ok; tries++ {
-			if tries > 0 && !sync || tries > 1 {
+			if (tries > 0 && !sync) || tries > 1 {
 				return nil, cmp.Or(k.checkLayout(ctx), ErrEmpty)
 			}
 			if tries == 1 {

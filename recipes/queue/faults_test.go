@@ -132,7 +132,7 @@ func TestItemKeepsItsNameWhenItIsTriedAgain(t *testing.T) {
 	n := clustertest.EnvInt(t, "QUEUE_RETRIES", 100)
 	for try := 1; try <= n; try++ {
 		i := next(t, k)
-		if name != "" && i.Name != name || i.Try != try {
+		if (name != "" && i.Name != name) || i.Try != try {
 			t.Fatalf("%s, try %d; want %s, try %d", i.Name, i.Try, name, try)
 		}
 		name = i.Name

@@ -92,7 +92,7 @@ type lineMarks struct {
 
 func (m *lineMarks) cover(i *Item) bool {
 	n, ok := sequenceOf(i.Name)
-	return slices.Contains(m.pushes, i.created) || ok && slices.ContainsFunc(m.spans, func(s lineSpan) bool { return s.covers(n) })
+	return slices.Contains(m.pushes, i.created) || (ok && slices.ContainsFunc(m.spans, func(s lineSpan) bool { return s.covers(n) }))
 }
 
 // lineCache has the marks that were read last.

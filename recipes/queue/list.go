@@ -146,7 +146,7 @@ func (q *Queue) checkLayout(ctx context.Context, entries int) error {
 	}
 	for _, name := range names {
 		for _, l := range []Layout{KazooQueue, Curator, Plain} {
-			if _, ok := l.parse(name); ok && l.prefix() != q.layout.prefix() || ok && l == KazooQueue && q.layout.nested() {
+			if _, ok := l.parse(name); (ok && l.prefix() != q.layout.prefix()) || (ok && l == KazooQueue && q.layout.nested()) {
 				return refuse(ErrLayout, "%s has items of another layout, such as %s", q.path, name)
 			}
 		}

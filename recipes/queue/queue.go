@@ -155,7 +155,7 @@ func (q *Queue) missing(all []wire.MultiOp, err error) (folder string, ok bool) 
 			continue
 		}
 		folder := ops.Parent(bad.Path)
-		return folder, folder == q.entries || folder == q.taken || strings.HasPrefix(folder, q.side) && ops.Parent(folder) != q.entries
+		return folder, folder == q.entries || folder == q.taken || (strings.HasPrefix(folder, q.side) && ops.Parent(folder) != q.entries)
 	}
 	return "", false
 }

@@ -169,7 +169,7 @@ func (r *run) interrupt(s syscall.Signal) {
 // changed handles the stop or the end of the first process.
 func (r *run) changed(status syscall.WaitStatus) {
 	if !status.Stopped() {
-		if time.Since(r.hungUp) < reloadTime || status.Signaled() && status.Signal() == syscall.SIGHUP {
+		if time.Since(r.hungUp) < reloadTime || (status.Signaled() && status.Signal() == syscall.SIGHUP) {
 			r.interrupt(syscall.SIGHUP)
 		}
 		r.status = &status

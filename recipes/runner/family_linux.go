@@ -77,7 +77,7 @@ func (f *family) among(pids []int) []relative {
 			continue // the guard must outlive the command
 		}
 		marked, theirs := isMarked(environ, f.mark)
-		if r.theirs = theirs; marked || f.group > 0 && r.group == f.group {
+		if r.theirs = theirs; marked || (f.group > 0 && r.group == f.group) {
 			in = append(in, r)
 		} else {
 			r.undecided = undecided

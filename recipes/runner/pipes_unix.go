@@ -45,7 +45,7 @@ func (p *pipes) files(stdin io.Reader, stdout, stderr io.Writer) ([]*os.File, er
 
 // same reports whether two writers are equal. Some cannot be compared.
 func same(a, b io.Writer) bool {
-	return a == nil && b == nil || a != nil && b != nil && reflect.TypeOf(a).Comparable() && reflect.TypeOf(b).Comparable() && a == b
+	return (a == nil && b == nil) || (a != nil && b != nil && reflect.TypeOf(a).Comparable() && reflect.TypeOf(b).Comparable() && a == b)
 }
 
 // null opens /dev/null for the command.

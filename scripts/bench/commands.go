@@ -145,7 +145,7 @@ func (c *command) run(ctx context.Context, dir string, env []string) (time.Durat
 	if err != nil {
 		return 0, fmt.Errorf("%s: %w: %s", line, err, bytes.TrimSpace(talk.Bytes()))
 	}
-	if got := out.String(); c.exact && got != c.want || !strings.Contains(got, c.want) {
+	if got := out.String(); (c.exact && got != c.want) || !strings.Contains(got, c.want) {
 		return 0, fmt.Errorf("%s printed %q", line, got)
 	}
 	return took, nil

@@ -118,5 +118,5 @@ func killAndWait(ctx context.Context, leader localcluster.NodeStatus, marks <-ch
 // exists reports whether a process of this user's has not been reaped.
 func exists(p *os.Process) bool {
 	err := p.Signal(syscall.Signal(0))
-	return err == nil || !errors.Is(err, os.ErrProcessDone) && !errors.Is(err, syscall.ESRCH)
+	return err == nil || (!errors.Is(err, os.ErrProcessDone) && !errors.Is(err, syscall.ESRCH))
 }

@@ -146,7 +146,7 @@ func parse(args []string) (options, error) {
 
 // wants reports whether a part is to be measured.
 func (o *options) wants(part string) bool {
-	return o.only == nil && !slices.Contains(apart(), part) || slices.Contains(o.only, part)
+	return (o.only == nil && !slices.Contains(apart(), part)) || slices.Contains(o.only, part)
 }
 
 // wantsAny reports whether one of several parts is to be measured.

@@ -86,7 +86,7 @@ func (r *run) step(s step) error {
 
 func (r *run) do(s step) error {
 	c := r.clients[s.client]
-	if s.op == opMove || c == nil && !r.closed[s.client] {
+	if s.op == opMove || (c == nil && !r.closed[s.client]) {
 		return r.move(s, c)
 	}
 	if c == nil {
@@ -157,7 +157,7 @@ func (r *run) ask(s step, c *client) error {
 		c.close()
 		r.clients[s.client], r.closed[s.client] = nil, true
 	}
-	if got.Err == wire.CodeUnimplemented && !write || op == wire.OpAuth && got.Err != wire.CodeOK {
+	if (got.Err == wire.CodeUnimplemented && !write) || (op == wire.OpAuth && got.Err != wire.CodeOK) {
 		if ends, err := c.ends(); err != nil {
 			return err
 		} else if ends {

@@ -50,7 +50,7 @@ func (z znode) steps(r *record) []any {
 	code := z.refusal(r)
 	switch {
 	case r.Kind == read:
-		if r.Code != code || code == wire.CodeOK && (r.Version != z.version || r.Value != z.value) {
+		if r.Code != code || (code == wire.CodeOK && (r.Version != z.version || r.Value != z.value)) {
 			return nil
 		}
 		return []any{z}

@@ -35,7 +35,7 @@ func floors(writes, rs []*record, f func(r, floor *record)) {
 func checkOrder(h []record) []string {
 	var bad []string
 	ordered := byCall(h, func(r *record) bool {
-		return acknowledged(r) || (r.Kind == read || r.Kind == list) && r.Outcome != unknown || r.Kind == connect
+		return acknowledged(r) || ((r.Kind == read || r.Kind == list) && r.Outcome != unknown) || r.Kind == connect
 	})
 	asked := map[*record]*record{} // connections, and what had been acknowledged
 	floors(byCall(h, acknowledged), ordered, func(r, floor *record) {
@@ -135,7 +135,7 @@ func checkSnapshots(h []record) []string {
 	known, bad := effects(h)
 	doubt := map[string]bool{} // znodes with deletes of unknown outcome, which leave no trace
 	for i := range h {
-		doubt[h[i].Path] = doubt[h[i].Path] || h[i].Kind == remove && h[i].Outcome == unknown
+		doubt[h[i].Path] = doubt[h[i].Path] || (h[i].Kind == remove && h[i].Outcome == unknown)
 	}
 	for i := range h {
 		r := &h[i]

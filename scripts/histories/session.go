@@ -121,7 +121,7 @@ func lives(h []record) map[int64]life {
 			l.gone = never
 		}
 		switch {
-		case r.Kind == expired || r.Kind == closed && r.Outcome == done:
+		case r.Kind == expired || (r.Kind == closed && r.Outcome == done):
 			l.gone = min(l.gone, r.Return)
 		case r.Kind == connect || acknowledged(r):
 			l.seen = max(l.seen, r.Call)

@@ -255,7 +255,7 @@ func (w *work) multi(m *wire.MultiRequest, rs []record) {
 	for i, r := range rs {
 		res := results.Results[i]
 		failed := res.Op == wire.OpError
-		if failed && (res.Err == wire.CodeRuntimeInconsistency || res.Err == wire.CodeOK && r.Kind != check) {
+		if failed && (res.Err == wire.CodeRuntimeInconsistency || (res.Err == wire.CodeOK && r.Kind != check)) {
 			continue // the other operations of a refused multi have no outcome
 		}
 		got.Err = res.Err

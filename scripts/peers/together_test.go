@@ -131,7 +131,7 @@ func count(t *testing.T, c *ops.Conn, path string, n int) {
 	t.Helper()
 	for end := time.Now().Add(patience); ; time.Sleep(5 * time.Millisecond) {
 		names, _, err := c.Children(t.Context(), path)
-		if err != nil && !errors.Is(err, ops.ErrNoNode) || time.Now().After(end) {
+		if (err != nil && !errors.Is(err, ops.ErrNoNode)) || time.Now().After(end) {
 			t.Fatalf("%d children of %s, want %d: %v", len(names), path, n, err)
 		}
 		if len(names) == n {

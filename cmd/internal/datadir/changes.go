@@ -92,7 +92,7 @@ func (l *lister) list(ctx context.Context, d *Dir) {
 			l.followEphemerals(t)
 		}
 		if l.Since.IsZero() || !t.before(l.Since) {
-			if !report() || !l.Until.IsZero() && t.after(l.Until) || !l.show(t) {
+			if !report() || (!l.Until.IsZero() && t.after(l.Until)) || !l.show(t) {
 				return
 			}
 		}

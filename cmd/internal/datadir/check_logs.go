@@ -62,7 +62,7 @@ func (l *logCheck) record(t *txn) {
 
 func (l *logCheck) checkGap(t *txn) {
 	base := l.replay.base
-	if l.doubt != nil && l.doubt.harm != cut || l.prev == 0 && base.Path == "" { // it is reported, or nothing comes before
+	if (l.doubt != nil && l.doubt.harm != cut) || (l.prev == 0 && base.Path == "") { // it is reported, or nothing comes before
 		return
 	}
 	if t.zxid > base.Zxid {
@@ -92,7 +92,7 @@ func (l *logCheck) damage(bad *Damage) {
 	base := l.replay.base
 	opened := l.logsAfter(base.Zxid)
 	i := slices.IndexFunc(opened, func(f File) bool { return f.Path == bad.File })
-	replaced := i < 0 || i+1 < len(opened) && opened[i+1].Zxid <= base.Zxid+1 // the snapshot has all of this log
+	replaced := i < 0 || (i+1 < len(opened) && opened[i+1].Zxid <= base.Zxid+1) // the snapshot has all of this log
 	switch {
 	case bad.harm == torn:
 		l.addDamage(Info, bad, "; a crash leaves this, before any client has the answer", "none")

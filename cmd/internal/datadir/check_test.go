@@ -120,7 +120,7 @@ func TestCheckNamesEachDamage(t *testing.T) {
 			}
 			stopped, refused := errors.AsType[*Incomplete](err)
 			switch {
-			case refused != in.refused || err != nil && !refused:
+			case refused != in.refused || (err != nil && !refused):
 				t.Errorf("load: %v", err)
 			case refused: // the hint must work
 				tree, err = d.Load(t.Context(), "/", Point{Zxid: stopped.Last})

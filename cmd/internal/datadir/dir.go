@@ -177,7 +177,7 @@ func parseName(name string) (Kind, int64) {
 	kind := Kind(prefix)
 	number, _, _ = strings.Cut(number, ".")
 	zxid, err := strconv.ParseUint(number, 16, 63)
-	if err != nil || kind != Snapshot && kind != Log {
+	if err != nil || (kind != Snapshot && kind != Log) {
 		return "", -1
 	}
 	return kind, int64(zxid)
@@ -186,7 +186,7 @@ func parseName(name string) (Kind, int64) {
 // renamed reports whether a file has a suffix that no server writes, such as .bak.
 func (f File) renamed() bool {
 	parts := strings.SplitN(filepath.Base(f.Path), ".", 3)
-	return len(parts) == 3 && (Kind(parts[0]) == Log || parts[2] != "gz" && parts[2] != "snappy")
+	return len(parts) == 3 && (Kind(parts[0]) == Log || (parts[2] != "gz" && parts[2] != "snappy"))
 }
 
 func sorted(files []File) []File {

@@ -21,7 +21,7 @@ var errNoNumber = errors.New("the file has no number")
 
 func (d *Dir) readEpoch(name string) (int64, error) {
 	path := filepath.Join(d.dataDir, name)
-	if info, err := os.Stat(path); d.single() || err == nil && !info.Mode().IsRegular() {
+	if info, err := os.Stat(path); d.single() || (err == nil && !info.Mode().IsRegular()) {
 		return 0, fs.ErrNotExist
 	}
 	f, err := os.Open(path)

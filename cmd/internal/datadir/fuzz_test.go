@@ -94,7 +94,7 @@ func TestNoCutOfASnapshotPassesForAnother(t *testing.T) {
 		for size := f.Size - 1; size >= 0; size -= 7 {
 			must(t, os.Truncate(f.Path, size))
 			r, err := startReplay(t.Context(), snapshot{File: f}, below("/"))
-			if err == nil && r.digests != whole.digests || err != nil && !errors.Is(err, ErrData) { // trailers are optional
+			if (err == nil && r.digests != whole.digests) || (err != nil && !errors.Is(err, ErrData)) { // trailers are optional
 				t.Fatalf("%s cut to %d bytes: %v", f.Path, size, err)
 			}
 		}

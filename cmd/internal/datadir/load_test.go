@@ -104,7 +104,7 @@ func checkDigests(t *testing.T, d *Dir, hasDigests bool) {
 			must(t, err)
 			matched := r.matched
 			r.take(x)
-			if r.wrong != nil || hasDigests && x.op != wire.OpError && x.zxid >= base.end && r.matched == matched {
+			if r.wrong != nil || (hasDigests && x.op != wire.OpError && x.zxid >= base.end && r.matched == matched) {
 				t.Fatalf("from %s: %#x does not match: %v", f.Path, x.zxid, r.wrong)
 			}
 		}

@@ -69,7 +69,7 @@ func (r *logReader) readFile(ctx context.Context, f File, yield func(*txn, error
 	r.txn.zxid = f.Zxid - 1
 	r.seek(0)
 	bad, err := r.readHeader(ctx)
-	if err != nil || bad != nil && !yield(nil, bad) {
+	if err != nil || (bad != nil && !yield(nil, bad)) {
 		return false, err
 	}
 	for n := 0; r.offset >= 0; n++ {
@@ -77,7 +77,7 @@ func (r *logReader) readFile(ctx context.Context, f File, yield func(*txn, error
 			return false, context.Cause(ctx)
 		}
 		intact, bad, err := r.next(ctx)
-		if err != nil || bad != nil && !yield(nil, bad) || intact && !yield(&r.txn, nil) {
+		if err != nil || (bad != nil && !yield(nil, bad)) || (intact && !yield(&r.txn, nil)) {
 			return false, err
 		}
 	}
@@ -163,7 +163,7 @@ func (r *logReader) readRecord() (intact bool, bad *Damage, err error) {
 		return false, nil, nil
 	case length == 0:
 		return false, r.damage(torn, "the last record is incomplete"), nil
-	case length < 0 || length > apacheMaxRecord && !r.verify(r.offset, sum, length):
+	case length < 0 || (length > apacheMaxRecord && !r.verify(r.offset, sum, length)):
 		return false, r.damage(corrupt, "a record has the impossible length %d", length), nil
 	}
 	record, err := r.take(recordHeadBytes + length + 1)

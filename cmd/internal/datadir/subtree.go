@@ -72,7 +72,7 @@ func (s *Subtree) Nodes(ctx context.Context) iter.Seq2[backup.Node, error] {
 }
 
 func (s *Subtree) walk(ctx context.Context, path string, n *znode, yield func(backup.Node, error) bool) bool {
-	if n.ephemeral() || path == "/zookeeper" && s.root == "/" {
+	if n.ephemeral() || (path == "/zookeeper" && s.root == "/") {
 		return true
 	}
 	node, err := s.node(path, n)
@@ -91,7 +91,7 @@ func (s *Subtree) walk(ctx context.Context, path string, n *znode, yield func(ba
 }
 
 func (s *Subtree) node(path string, n *znode) (backup.Node, error) {
-	if err := ops.CheckPath(path); err != nil || path == "/" && n != s.top {
+	if err := ops.CheckPath(path); err != nil || (path == "/" && n != s.top) {
 		return backup.Node{}, errtext.New(ErrData, "the files have a znode with the impossible path %q", path)
 	}
 	if n.acl == nil || len(*n.acl) == 0 {

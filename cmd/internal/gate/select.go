@@ -64,7 +64,7 @@ func childrenFirst(paths []string) {
 func refuseEverything(patterns, matches []string) error {
 	for _, text := range patterns {
 		p, err := pattern.ParsePath(text)
-		if text == "/" || err == nil && p.MatchesAll() && !slices.Contains(matches, text) {
+		if text == "/" || (err == nil && p.MatchesAll() && !slices.Contains(matches, text)) {
 			return &ops.Error{Op: "rm", Path: text, Err: ErrEverything}
 		}
 	}

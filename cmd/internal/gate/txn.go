@@ -35,7 +35,7 @@ func (g *Gate) Multi(writes []wire.MultiOp) (results []wire.MultiResult, err err
 		results, err = conn.Multi(ctx, writes)
 		return err
 	})
-	if !slices.ContainsFunc(writes, isSequential) || err != nil && !errors.Is(err, ops.ErrOutcomeUnknown) {
+	if !slices.ContainsFunc(writes, isSequential) || (err != nil && !errors.Is(err, ops.ErrOutcomeUnknown)) {
 		return results, err
 	}
 	// Only the answer has the names of sequential znodes.

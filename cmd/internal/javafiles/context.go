@@ -106,7 +106,7 @@ func isSASL(identity string) bool {
 // absolute resolves a file name as Java does, from the working directory. A ticket cache such as KEYRING:1000 stays.
 func (im *Import) absolute(name string) string {
 	kind, _, hasKind := strings.Cut(name, ":")
-	if name == "" || hasKind && slices.Contains([]string{"DIR", "KEYRING", "KCM", "API", "MEMORY"}, kind) {
+	if name == "" || (hasKind && slices.Contains([]string{"DIR", "KEYRING", "KCM", "API", "MEMORY"}, kind)) {
 		return name
 	}
 	name, err := filepath.Abs(name)

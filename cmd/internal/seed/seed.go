@@ -55,7 +55,7 @@ func Open(ctx context.Context, a *cli.App, cmd *cobra.Command, spec *localcluste
 		return nil, cli.Misused(cmd, "--seed is empty: want a file, a folder, CONTEXT:/PATH or disk:DIR")
 	}
 	s := &Seed{app: a, name: name, super: spec.Super}
-	s.acls.x509 = spec.TLS || spec.Engine == "apache" || spec.Engine == "" && spec.Dist != ""
+	s.acls.x509 = spec.TLS || spec.Engine == "apache" || (spec.Engine == "" && spec.Dist != "")
 	var err error
 	s.tree, s.closeTree, err = side.Read(ctx, a, cmd, wholeEnsemble(a, name))
 	if unread, partial := errors.AsType[ops.Failures](err); partial && len(unread) > 0 {

@@ -22,7 +22,7 @@ func (r *reader) barrier(path string) *Job {
 	}
 	members, read := r.all(below(path, names), wantValue)
 	ok = ok && read
-	if ok && len(members) == 0 || slices.ContainsFunc(members, isPersistent) {
+	if (ok && len(members) == 0) || slices.ContainsFunc(members, isPersistent) {
 		return nil
 	}
 	job.Members = seenIf(clients(members, barrierMember), ok)

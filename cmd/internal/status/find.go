@@ -137,7 +137,7 @@ func (f *finder) siblings(ctx context.Context, root string) ([]string, error) {
 	var paths []string
 	for _, name := range names {
 		stem, kind := recipelayout.Beside(name)
-		if kind != "" && stem == ops.Base(root) || kind == recipelayout.Once && recipelayout.FirstLock(stem) == ops.Base(root) {
+		if (kind != "" && stem == ops.Base(root)) || (kind == recipelayout.Once && recipelayout.FirstLock(stem) == ops.Base(root)) {
 			paths = append(paths, ops.Join(parent, name))
 		}
 	}

@@ -13,7 +13,7 @@ import (
 // be kazoo's Semaphore, or a double barrier that has not opened.
 func (r *reader) group(path string) *Job {
 	members, ok := r.children(path, wantStat)
-	if ok && len(members) == 0 || slices.ContainsFunc(members, isPersistent) {
+	if (ok && len(members) == 0) || slices.ContainsFunc(members, isPersistent) {
 		return nil
 	}
 	var names []string

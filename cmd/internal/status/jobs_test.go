@@ -133,7 +133,7 @@ func TestRecipesAreToldFromOtherZnodes(t *testing.T) {
 			for _, e := range report.Unread {
 				unread = append(unread, strings.TrimPrefix(e.Path, root+"/"))
 			}
-			if !slices.Equal(unread, strings.Fields(ids.Replace(test.unread))) || unread != nil && report.Verdict() == status.AllWell {
+			if !slices.Equal(unread, strings.Fields(ids.Replace(test.unread))) || (unread != nil && report.Verdict() == status.AllWell) {
 				t.Errorf("unread: %q, verdict %s", unread, report.Verdict())
 			}
 		})

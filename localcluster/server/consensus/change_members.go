@@ -90,7 +90,7 @@ func (n *Node) hasStopped(m member) bool { return m.left && !n.isReachable(m.ID)
 // isReachable reports whether a server is connected, or was heard from within absentTicks.
 func (n *Node) isReachable(id uint64) bool {
 	l := n.link(id)
-	return id == n.cfg.ID || l != nil && !l.refused.Load() && (l.up.Load() || n.ticks.Load()-l.heard.Load() <= absentTicks)
+	return id == n.cfg.ID || (l != nil && !l.refused.Load() && (l.up.Load() || n.ticks.Load()-l.heard.Load() <= absentTicks))
 }
 
 // votes reports whether a server is one of the voters.
@@ -177,7 +177,7 @@ func (n *Node) caughtUp(m *membership, want []Peer) votersState {
 		voters++
 		pr := st.Progress[p.ID]
 		l := n.link(p.ID)
-		if p.ID == n.cfg.ID || l != nil && l.up.Load() && pr.State == tracker.StateReplicate && pr.RecentActive && pr.Match+maxLag >= st.GetCommit() {
+		if p.ID == n.cfg.ID || (l != nil && l.up.Load() && pr.State == tracker.StateReplicate && pr.RecentActive && pr.Match+maxLag >= st.GetCommit()) {
 			good++
 			continue
 		}
@@ -189,7 +189,7 @@ func (n *Node) caughtUp(m *membership, want []Peer) votersState {
 		}
 	}
 	switch {
-	case good == voters || good > voters/2 && !waitNew:
+	case good == voters || (good > voters/2 && !waitNew):
 		return votersUpToDate
 	case waitNew || waitOld:
 		return votersLag
@@ -230,7 +230,7 @@ func (n *Node) successor(want []Peer) uint64 {
 		if !votes(want, id) {
 			continue
 		}
-		if best == 0 || pr.Match > match || pr.Match == match && id < best {
+		if best == 0 || pr.Match > match || (pr.Match == match && id < best) {
 			best, match = id, pr.Match
 		}
 	}

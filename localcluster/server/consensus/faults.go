@@ -124,7 +124,7 @@ type delayedFrames struct {
 func (l *link) takeQueue(mine bool) (p delayedFrames, ok bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if len(l.queue) == 0 || l.busy && !mine {
+	if len(l.queue) == 0 || (l.busy && !mine) {
 		return p, false
 	}
 	p = delayedFrames{b: l.queue, snaps: l.snaps}

@@ -247,7 +247,7 @@ func (g *group) leader() int {
 				continue
 			}
 			st := n.Status()
-			if st.Leader == 0 || id != 0 && st.Leader != id || g.nodes[st.Leader-1] == nil {
+			if st.Leader == 0 || (id != 0 && st.Leader != id) || g.nodes[st.Leader-1] == nil {
 				return false
 			}
 			id = st.Leader

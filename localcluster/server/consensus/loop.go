@@ -263,7 +263,7 @@ func (n *Node) apply(m *pb.Message) {
 // last snapshot, so that snapshots cost a constant share of the writes, and a restart reads at most twice the
 // state.
 func (n *Node) snapshotDue() bool {
-	return n.sinceSnap > max(n.cfg.SnapshotBytes, n.snapSize) || n.cfg.SnapshotCount > 0 && n.countSnap > n.cfg.SnapshotCount
+	return n.sinceSnap > max(n.cfg.SnapshotBytes, n.snapSize) || (n.cfg.SnapshotCount > 0 && n.countSnap > n.cfg.SnapshotCount)
 }
 
 // restore replaces the machine's state by a snapshot from the leader. The snapshot is committed, so it does not

@@ -32,7 +32,7 @@ func (n *Node) relink() {
 	}
 	n.links.Store(&links)
 	for in := range n.inbounds {
-		if member := m.member(in.id); links[in.id] == nil || member != nil && in.nonMember {
+		if member := m.member(in.id); links[in.id] == nil || (member != nil && in.nonMember) {
 			_ = in.nc.Close() // it connects again and gets a verdict
 		}
 	}

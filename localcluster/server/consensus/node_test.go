@@ -212,7 +212,7 @@ func TestDamagedSnapshot(t *testing.T) {
 	for _, name := range names {
 		spoil(name)
 	}
-	if err := g.start(0, g.listen(0), "secret"); err == nil || !strings.Contains(err.Error(), names[0]+" is damaged") && !strings.Contains(err.Error(), names[1]+" is damaged") {
+	if err := g.start(0, g.listen(0), "secret"); err == nil || (!strings.Contains(err.Error(), names[0]+" is damaged") && !strings.Contains(err.Error(), names[1]+" is damaged")) {
 		t.Errorf("without a snapshot: %v", err)
 	}
 }

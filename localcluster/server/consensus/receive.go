@@ -100,7 +100,7 @@ func (n *Node) frame(from uint64, frame []byte) error {
 			return err
 		}
 		// The leader forwards a transfer request with the future leader as the sender.
-		if m.GetFrom() != from && m.GetType() != pb.MsgTransferLeader || m.GetTo() != n.cfg.ID {
+		if (m.GetFrom() != from && m.GetType() != pb.MsgTransferLeader) || m.GetTo() != n.cfg.ID {
 			return fmt.Errorf("a message from %d to %d on its connection", m.GetFrom(), m.GetTo())
 		}
 		if l != nil && ofLeader(m) {

@@ -127,7 +127,7 @@ func (n *Node) hearsQuorum() bool {
 			continue
 		}
 		voters++
-		if l := n.link(p.ID); p.ID == n.cfg.ID || l != nil && l.up.Load() && n.ticks.Load()-l.heard.Load() <= noLeaderTicks {
+		if l := n.link(p.ID); p.ID == n.cfg.ID || (l != nil && l.up.Load() && n.ticks.Load()-l.heard.Load() <= noLeaderTicks) {
 			heard++
 		}
 	}

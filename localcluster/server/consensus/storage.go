@@ -58,7 +58,7 @@ func (s *storage) offer(snap *pb.Snapshot) {
 func (s *storage) trim(applied uint64, size int64) {
 	s.held += size
 	first, err := s.FirstIndex()
-	if err != nil || applied < first+keepEntries || s.held < s.keep && applied-first < maxEntries {
+	if err != nil || applied < first+keepEntries || (s.held < s.keep && applied-first < maxEntries) {
 		return
 	}
 	s.held = 0

@@ -71,7 +71,7 @@ func valid(a wire.ACL, rules Rules) bool {
 // without @, or user[/host]@realm.
 func saslName(id string) bool {
 	user, realm, full := strings.Cut(id, "@")
-	return !full || strings.Count(user, "/") <= 1 && !strings.ContainsAny(realm, "@/")
+	return !full || (strings.Count(user, "/") <= 1 && !strings.ContainsAny(realm, "@/"))
 }
 
 // matches reports whether an entry applies to an identity.

@@ -79,7 +79,7 @@ func (t *Tree) Collectable(now, unused int64) iter.Seq[*Node] {
 			idle := now - n.mtime
 			due := idle > n.owner&maxTTL
 			if n.owner == container {
-				due = n.creates > 0 || unused > 0 && idle > unused
+				due = n.creates > 0 || (unused > 0 && idle > unused)
 			}
 			if due && len(n.children) == 0 && !yield(n) {
 				return

@@ -39,7 +39,7 @@ func TestCreateMakesTheKindThatItIsAskedFor(t *testing.T) {
 		if r.Code != c.want {
 			t.Errorf("%d: %v", i, r.Code)
 		}
-		if r.Code == 0 && (d.tree.Node("/a").Stat().EphemeralOwner != 0 || c.op != wire.OpCreate && r.Stat != d.tree.Node("/a").Stat()) {
+		if r.Code == 0 && (d.tree.Node("/a").Stat().EphemeralOwner != 0 || (c.op != wire.OpCreate && r.Stat != d.tree.Node("/a").Stat())) {
 			t.Errorf("%d: %+v", i, r.Stat)
 		}
 		sound(t, d)
@@ -77,7 +77,7 @@ func TestKindsInLists(t *testing.T) {
 	} {
 		d := drive(t, 1)
 		r := d.do(wire.OpMulti, &wire.MultiRequest{Ops: []wire.MultiOp{{Op: c.op, Path: "/a", TTL: c.ttl, Create: *create("/a", c.flags)}}})
-		if r.Code != c.code || c.code == 0 && (len(r.Multi) != 1 || r.Multi[0].Op != c.as) {
+		if r.Code != c.code || (c.code == 0 && (len(r.Multi) != 1 || r.Multi[0].Op != c.as)) {
 			t.Errorf("%d: %v %v", i, r.Code, r.Multi)
 		}
 		sound(t, d)

@@ -104,7 +104,7 @@ func (l *loader) node(d *wire.Decoder) bool {
 	for _, v := range [...]*int32{&n.version, &n.aversion, &n.creates} {
 		*v = d.Int32()
 	}
-	if d.Err() != nil || !validPath(n.path) || !known || isSession(n.owner) && t.sessions[n.owner] == nil {
+	if d.Err() != nil || !validPath(n.path) || !known || (isSession(n.owner) && t.sessions[n.owner] == nil) {
 		return false
 	}
 	if n.path != "/" && t.Node(parent(n.path)) == nil {

@@ -29,7 +29,7 @@ func validPath(path string) bool {
 		}
 	}
 	for _, r := range path { // invalid UTF-8 is read as U+FFFD, which is refused
-		if r <= 0x1f || r >= 0x7f && r <= 0x9f || r >= 0xd800 && r <= 0xf8ff || r >= 0xfff0 {
+		if r <= 0x1f || (r >= 0x7f && r <= 0x9f) || (r >= 0xd800 && r <= 0xf8ff) || r >= 0xfff0 {
 			return false
 		}
 	}

@@ -65,7 +65,7 @@ func (t *Tree) dateMembers(time int64) {
 
 // isVersion reports whether a request names the present version of the members.
 func (t *Tree) isVersion(v int64) bool {
-	return v == t.configVersion || t.configVersion == 0 && v == firstVersion
+	return v == t.configVersion || (t.configVersion == 0 && v == firstVersion)
 }
 
 // Members returns the members as of the last reconfig.
@@ -110,7 +110,7 @@ func (t *Tree) reconfig(txn *Txn, d *wire.Decoder, res *Result) wire.Code {
 	switch {
 	case errors.Is(err, errParse):
 		return wire.CodeMarshallingError
-	case err != nil || voters(want) < least || r.NewMembers == "" && clash(want):
+	case err != nil || voters(want) < least || (r.NewMembers == "" && clash(want)):
 		return wire.CodeBadArguments
 	case !t.may(txn, n, wire.PermWrite):
 		return wire.CodeNoAuth

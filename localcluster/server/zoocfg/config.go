@@ -309,7 +309,7 @@ func (p *parser) flag(prop Property) error {
 	switch {
 	case !ok && ours:
 		return p.unknown(name, prop)
-	case !ok || !ours && k.from == fileOnly: // Java's own, or of a library there
+	case !ok || (!ours && k.from == fileOnly): // Java's own, or of a library there
 	case k.from == fileOnly:
 		p.warn(0, "-D%s is ignored, as Apache ZooKeeper ignores it: %s must be in the file", prop.Key, name)
 	case ours && k.from == bareFlag:

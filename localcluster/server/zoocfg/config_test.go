@@ -335,7 +335,7 @@ func FuzzParse(f *testing.F) {
 			}
 			return
 		}
-		if cfg.DataDir == "" || cfg.TickTime <= 0 || cfg.MinTimeout > cfg.MaxTimeout || cfg.Client == nil && cfg.Secure == nil {
+		if cfg.DataDir == "" || cfg.TickTime <= 0 || cfg.MinTimeout > cfg.MaxTimeout || (cfg.Client == nil && cfg.Secure == nil) {
 			t.Fatalf("%+v", cfg)
 		}
 		for _, m := range cfg.Members {

@@ -31,7 +31,7 @@ type key struct {
 func lookUp(name string) (key, bool) {
 	for _, table := range [][]key{serverKeys, securityKeys, ignoredKeys} {
 		for _, k := range table {
-			if head, ok := strings.CutSuffix(k.name, "*"); k.name == name || ok && strings.HasPrefix(name, head) {
+			if head, ok := strings.CutSuffix(k.name, "*"); k.name == name || (ok && strings.HasPrefix(name, head)) {
 				return k, true
 			}
 		}

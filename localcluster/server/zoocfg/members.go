@@ -152,7 +152,7 @@ func (p *parser) self() error {
 	case me.Client == nil: // other servers do not need to know the clientPort of this one
 	case c.Client == nil:
 		c.Client = me.Client
-	case c.Client.Port != me.Client.Port || c.Client.Host != "" && !isAny(c.Client.Host) && c.Client.Host != me.Client.Host:
+	case c.Client.Port != me.Client.Port || (c.Client.Host != "" && !isAny(c.Client.Host) && c.Client.Host != me.Client.Host):
 		return p.because("clientPort", fmt.Errorf("the address for clients differs from that of server.%d", c.ID))
 	default:
 		c.Client = me.Client

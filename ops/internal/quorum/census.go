@@ -87,7 +87,7 @@ func (c Census) fitting() []Set {
 		up := with(func(i int) bool { return bits>>i&1 == 1 })
 		down := len(unknown) - (len(up) - len(c.Up))
 		voters := c.Count(up)
-		counted := c.Synced == nil || c.Synced.Min <= voters && voters <= c.Synced.Max
+		counted := c.Synced == nil || (c.Synced.Min <= voters && voters <= c.Synced.Max)
 		if counted && down >= min(c.Unplaced, len(unknown)) && c.Holds(up) {
 			all = append(all, up)
 		}

@@ -120,7 +120,7 @@ func Split(address string) (host, ports string) {
 // IsWildcard reports whether a host stands for all interfaces of a server.
 func IsWildcard(host string) bool {
 	ip, err := netip.ParseAddr(host)
-	return host == "" || err == nil && ip.IsUnspecified()
+	return host == "" || (err == nil && ip.IsUnspecified())
 }
 
 // ClientAddress returns where clients reach a member, from the two parts of its line; "" if the line does not

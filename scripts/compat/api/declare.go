@@ -16,7 +16,7 @@ func declare(pkg *types.Package) ([]byte, error) {
 		more = false
 		for _, name := range pkg.Scope().Names() {
 			o := pkg.Scope().Lookup(name)
-			if done[name] || !o.Exported() && !s.names(o) {
+			if done[name] || (!o.Exported() && !s.names(o)) {
 				continue
 			}
 			s.declare(o)

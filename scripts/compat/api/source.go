@@ -32,7 +32,7 @@ func (s *source) pkg(p *types.Package) string {
 		return name
 	}
 	taken := func(name string) bool {
-		return slices.Contains(slices.Collect(maps.Values(s.imports)), name) || s.self != nil && s.self.Scope().Lookup(name) != nil
+		return slices.Contains(slices.Collect(maps.Values(s.imports)), name) || (s.self != nil && s.self.Scope().Lookup(name) != nil)
 	}
 	name := p.Name()
 	for n := 2; taken(name); n++ {
