@@ -55,10 +55,10 @@ type abilities struct {
 
 // ability is what is known about one operation.
 type ability struct {
-	lacking  error // why it is not sent
-	answered bool
-	cuts     int // connections that were lost at it
-	lastCut  *zkTransport
+	unsupportedErr  error // why it is not sent
+	answered        bool
+	lostConnections int // connections that were lost at it
+	lastCut         *zkTransport
 }
 
 // cutsOfUnknownOp is the number of lost connections after which an operation without any answer counts as
@@ -117,7 +117,7 @@ func (c *Conn) require(ctx context.Context, op wire.Op) error {
 	}
 	c.can.mu.Lock()
 	defer c.can.mu.Unlock()
-	return c.can.ops[op].lacking
+	return c.can.ops[op].unsupportedErr
 }
 
 // serverKind returns the kind of the servers. The first call costs a round trip.
@@ -158,7 +158,7 @@ func (a *abilities) probe(ctx context.Context, s *zkTransport) error {
 	}
 	var flags wire.GetDataResponse
 	if noKeeper == nil {
-		body, err := s.once(ctx, read(wire.OpGetData, keeperFlags))
+		body, err := s.roundTrip(ctx, read(wire.OpGetData, keeperFlags))
 		if err == nil {
 			err = decode(body, &flags)
 		}
@@ -194,7 +194,7 @@ func (a *abilities) limitToKeeper(flags []byte) {
 	multiRead := len(flags) > 0 && flags[0]&keeperMultiRead != 0
 	for op, known := range a.ops {
 		if op != wire.OpReconfig && (op != wire.OpMultiRead || !multiRead) {
-			known.lacking = errtext.New(ErrUnsupported, "%v is not supported on ClickHouse Keeper", op)
+			known.unsupportedErr = errtext.New(ErrUnsupported, "%v is not supported on ClickHouse Keeper", op)
 		}
 	}
 }
@@ -203,13 +203,13 @@ func (a *abilities) limitToKeeper(flags []byte) {
 func (a *abilities) limitToBefore(minor int) {
 	for op, known := range a.ops {
 		if addedIn[op] >= minor && !known.answered {
-			known.lacking = fmt.Errorf("%w: %v needs ZooKeeper 3.%d or later", ErrUnsupported, op, addedIn[op])
+			known.unsupportedErr = fmt.Errorf("%w: %v needs ZooKeeper 3.%d or later", ErrUnsupported, op, addedIn[op])
 		}
 	}
 }
 
-// learn records what the outcome of a call shows about the server.
-func (k *call) learn(out outcome) {
+// recordAbility records what the outcome of a call shows about the server.
+func (k *call) recordAbility(out outcome) {
 	op := k.newestOp()
 	if addedIn[op] == 0 {
 		return
@@ -218,7 +218,7 @@ func (k *call) learn(out outcome) {
 	refused := out.code == wire.CodeUnimplemented && addedIn[op] > 5
 	if refused {
 		k.s.refusedOp.Store(true)
-		defer k.s.broken() // the server closes the connection next, so a write on it would have no known outcome
+		defer k.s.closeWithError() // the server closes the connection next, so a write on it would have no known outcome
 	}
 	a := k.s.c.can
 	a.mu.Lock()
@@ -231,9 +231,9 @@ func (k *call) learn(out outcome) {
 		known.answered = true
 	case errors.Is(out.err, errCut) && !known.answered && known.lastCut != k.s:
 		known.lastCut = k.s
-		known.cuts++
-		if known.cuts == cutsOfUnknownOp {
-			known.lacking = fmt.Errorf("%w: it closes the connection at %v", ErrUnsupported, op)
+		known.lostConnections++
+		if known.lostConnections == cutsOfUnknownOp {
+			known.unsupportedErr = fmt.Errorf("%w: it closes the connection at %v", ErrUnsupported, op)
 		}
 	}
 }
@@ -244,9 +244,9 @@ func (c *Conn) EnsembleConfig(ctx context.Context) ([]byte, Stat, error) {
 	path := ensembleConfig
 	switch kind, err := c.serverKind(ctx); {
 	case err != nil:
-		return nil, Stat{}, fail("config", "", err)
+		return nil, Stat{}, wrapError("config", "", err)
 	case kind == kindZooKeeper34:
-		return nil, Stat{}, fail("config", "", errtext.New(ErrUnsupported, "the list of members needs ZooKeeper 3.5 or later"))
+		return nil, Stat{}, wrapError("config", "", errtext.New(ErrUnsupported, "the list of members needs ZooKeeper 3.5 or later"))
 	case kind == kindKeeper:
 		path = keeperConfig
 	}

@@ -11,20 +11,20 @@ import (
 // with ":x".
 func (c *Conn) ACL(ctx context.Context, path string) ([]wire.ACL, Stat, error) {
 	if err := CheckPath(path); err != nil {
-		return nil, Stat{}, fail("acl get", path, err)
+		return nil, Stat{}, wrapError("acl get", path, err)
 	}
 	var r wire.GetACLResponse
-	err := c.ask(ctx, "acl get", wire.OpGetACL, path, &wire.PathRequest{Path: under(c.cfg.Chroot, path)}, &r)
+	err := c.ask(ctx, "acl get", wire.OpGetACL, path, &wire.PathRequest{Path: addChroot(c.cfg.Chroot, path)}, &r)
 	return r.ACL, statOf(&r.Stat), err
 }
 
 // SetACL replaces the access control list of a znode whose [Stat.Aversion] is version, or [Any].
 func (c *Conn) SetACL(ctx context.Context, path string, acl []wire.ACL, version int32) (Stat, error) {
 	if err := CheckPath(path); err != nil {
-		return Stat{}, fail("acl set", path, err)
+		return Stat{}, wrapError("acl set", path, err)
 	}
 	var s wire.Stat
-	err := c.ask(ctx, "acl set", wire.OpSetACL, path, &wire.SetACLRequest{Path: under(c.cfg.Chroot, path), ACL: acl, Version: version}, &s)
+	err := c.ask(ctx, "acl set", wire.OpSetACL, path, &wire.SetACLRequest{Path: addChroot(c.cfg.Chroot, path), ACL: acl, Version: version}, &s)
 	return statOf(&s), err
 }
 
@@ -41,7 +41,7 @@ func (c *Conn) ACLs(ctx context.Context, paths []string) ([]FoundACL, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := (reader{c: c}).each(ctx, all, wire.OpGetACL); err != nil {
+	if err := (reader{c: c}).readEach(ctx, all, wire.OpGetACL); err != nil {
 		return nil, err
 	}
 	found := make([]FoundACL, len(all))

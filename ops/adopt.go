@@ -32,9 +32,9 @@ func (s *zkTransport) adopt(a *attempt) error {
 		if errors.Is(err, errReplaced) {
 			lastReplaced.Store(c)
 		}
-		c.lose(err)
+		c.markEnded(err)
 		a.opened = a.resp.SessionID != 0
-		a.leave()
+		a.abandon()
 		return err
 	}
 	timeout := time.Duration(a.resp.Timeout) * time.Millisecond
@@ -51,7 +51,7 @@ func (s *zkTransport) adopt(a *attempt) error {
 		_ = a.conn.Close()
 		return c.err
 	}
-	c.confirmed.Connect(a.asked, timeout)
+	c.confirmed.Connect(a.requestSentAt, timeout)
 	s.head = append(binary.BigEndian.AppendUint32(nil, uint32(len(a.frame))), a.frame...)
 	s.mu.Lock()
 	s.inner = a.conn
@@ -59,13 +59,13 @@ func (s *zkTransport) adopt(a *attempt) error {
 	s.mu.Unlock()
 	c.session, c.live = a.resp, s
 	c.server = a.server
-	if took := Awake() - a.asked; c.handshake == 0 || took < c.handshake {
+	if took := Awake() - a.requestSentAt; c.handshake == 0 || took < c.handshake {
 		c.handshake = took
 	}
 	c.next = slices.Index(c.cfg.Servers, a.server) + 1
-	c.hopeless = nil
+	c.fatalErr = nil
 	s.pingLater()
-	clear(c.reasons)
+	clear(c.serverErrs)
 	close(c.changed)
 	c.changed = make(chan struct{})
 	return nil
@@ -79,7 +79,7 @@ func (s *zkTransport) firstRequests() []byte {
 			frames = append(frames, authFrame(id)...)
 		}
 	}
-	for _, r := range s.c.watches.requests(s.c.heard.Load(), s.c.batchBytes()/2) {
+	for _, r := range s.c.watches.requests(s.c.eventsReadZxid.Load(), s.c.batchBytes()/2) {
 		frames = append(frames, wire.Frame(&wire.RequestHeader{Xid: wire.XidSetWatches, Op: wire.OpSetWatches}, r)...)
 		s.restoring++
 	}

@@ -21,27 +21,27 @@ const closeTimeout = 3 * time.Second
 // attempt is one attempt to open the session at one address.
 type attempt struct {
 	server, addr string        // as configured; with an IP address
-	before       error         // result of the previous attempt at this address
+	previousErr  error         // result of the previous attempt at this address
 	connected    chan struct{} // closed when the connection is established
 
-	login  *kerberos.Login // nil without Kerberos
-	conn   net.Conn
-	br     *bufio.Reader
-	asked  time.Duration // time of the connect request, by Awake
-	number int32         // of the connect request, within the search
-	opened bool          // the server may have created a session that only this attempt knows
-	resp   wire.ConnectResponse
-	frame  []byte // the response, still encoded
-	err    error
+	login         *kerberos.Login // nil without Kerberos
+	conn          net.Conn
+	br            *bufio.Reader
+	requestSentAt time.Duration // time of the connect request, by Awake
+	number        int32         // of the connect request, within the search
+	opened        bool          // the server may have created a session that only this attempt knows
+	resp          wire.ConnectResponse
+	frame         []byte // the response, still encoded
+	err           error
 }
 
-// ask connects to an address and sends the connect request.
-func (f *search) ask(a *attempt) error {
+// requestSession connects to an address and sends the connect request.
+func (f *serverSearch) requestSession(a *attempt) error {
 	// A silent KDC must fail before Dial does, or the server gets the blame.
-	if err := a.prepare(f.ctx, f.s.c.kerberos, f.limit()*3/4); err != nil {
+	if err := a.fetchTicket(f.ctx, f.s.c.kerberos, f.stepTimeout()*3/4); err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(f.ctx, f.limit())
+	ctx, cancel := context.WithTimeout(f.ctx, f.stepTimeout())
 	defer cancel()
 	conn, err := open(ctx, a.addr)
 	switch {
@@ -63,10 +63,10 @@ func (f *search) ask(a *attempt) error {
 	if f.ctx.Err() != nil {
 		return f.ctx.Err() // a late request would move the session
 	}
-	_ = a.conn.SetDeadline(time.Now().Add(f.limit()))
+	_ = a.conn.SetDeadline(time.Now().Add(f.stepTimeout()))
 	stop := context.AfterFunc(f.ctx, func() { _ = a.conn.SetDeadline(time.Now()) })
-	a.asked, a.opened = Awake(), !f.existing
-	err = f.s.greet(a)
+	a.requestSentAt, a.opened = Awake(), !f.existing
+	err = f.s.exchangeConnect(a)
 	if !stop() {
 		return f.ctx.Err()
 	}
@@ -102,9 +102,9 @@ func open(ctx context.Context, addr string) (net.Conn, error) {
 	return nil, err
 }
 
-// leave ends an attempt that is not needed, and the session that its server may have created. It sends the
+// abandon ends an attempt that is not needed, and the session that its server may have created. It sends the
 // request without waiting for an answer: the server handles it once the session exists.
-func (a *attempt) leave() {
+func (a *attempt) abandon() {
 	if a.conn == nil {
 		return
 	}
@@ -118,12 +118,12 @@ func (a *attempt) leave() {
 	}
 }
 
-// greet sends the connect request and reads the answer. The request contains the highest zxid that this
+// exchangeConnect sends the connect request and reads the answer. The request contains the highest zxid that this
 // session has seen, so that a server that lags behind refuses it. go-zookeeper would only send the highest one
 // of its own replies.
-func (s *zkTransport) greet(a *attempt) error {
+func (s *zkTransport) exchangeConnect(a *attempt) error {
 	var req wire.ConnectRequest
-	if err := decode(s.hello[min(4, len(s.hello)):], &req); err != nil {
+	if err := decode(s.connectRequest[min(4, len(s.connectRequest)):], &req); err != nil {
 		return err
 	}
 	req.LastZxidSeen = max(req.LastZxidSeen, s.c.zxid.Load())

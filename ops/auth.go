@@ -11,14 +11,14 @@ import (
 // session.
 func (c *Conn) AddAuth(ctx context.Context, id Auth) error {
 	if err := ctx.Err(); err != nil {
-		return fail("auth", "", err)
+		return wrapError("auth", "", err)
 	}
 	c.mu.Lock()
 	c.cfg.Auth = append(slices.Clone(c.cfg.Auth), id) // later connections send it at their start
 	c.mu.Unlock()
-	s, err := c.await(ctx)
+	s, err := c.awaitTransport(ctx)
 	if err != nil {
-		return fail("auth", "", err)
+		return wrapError("auth", "", err)
 	}
 	_, _ = s.Write(authFrame(id)) // after a failure the next connection sends it
 	return nil

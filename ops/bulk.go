@@ -38,7 +38,7 @@ func readPaced(ctx context.Context, paths []string, read func([]*Visit) error) (
 	pace := pacerOf(ctx)
 	for some := range slices.Chunk(all, pace.step()) {
 		if err := pace.wait(ctx, len(some)); err != nil {
-			return nil, fail("read", some[0].Path, err)
+			return nil, wrapError("read", some[0].Path, err)
 		}
 		if err := read(some); err != nil {
 			return nil, err
@@ -57,7 +57,7 @@ func visitsOf(name string, paths []string) ([]*Visit, error) {
 	all := make([]*Visit, len(paths))
 	for i, p := range paths {
 		if err := CheckPath(p); err != nil {
-			return nil, fail(name, p, err)
+			return nil, wrapError(name, p, err)
 		}
 		visits[i].Path = p
 		all[i] = &visits[i]
@@ -88,7 +88,7 @@ func (r reader) read(ctx context.Context, all []*Visit, want Want) error {
 	var reads []wire.Op
 	switch {
 	case want.Data:
-		if err := r.measure(ctx, all); err != nil {
+		if err := r.readSizes(ctx, all); err != nil {
 			return err
 		}
 		reads = append(reads, wire.OpGetData)
@@ -96,14 +96,14 @@ func (r reader) read(ctx context.Context, all []*Visit, want Want) error {
 		defer dropData(all)
 		reads = append(reads, wire.OpGetData)
 	case want.Stat && want.Children:
-		return r.each(ctx, all, wire.OpGetChildren2)
+		return r.readEach(ctx, all, wire.OpGetChildren2)
 	case !want.Children:
-		return r.each(ctx, all, wire.OpExists)
+		return r.readEach(ctx, all, wire.OpExists)
 	}
 	if want.Children {
 		reads = append(reads, wire.OpGetChildren)
 	}
-	return r.each(ctx, all, reads...)
+	return r.readEach(ctx, all, reads...)
 }
 
 func dropData(all []*Visit) {
@@ -112,9 +112,9 @@ func dropData(all []*Visit) {
 	}
 }
 
-// each sends the same reads for each znode that has no error yet.
-func (r reader) each(ctx context.Context, all []*Visit, reads ...wire.Op) error {
-	p := pass{reader: r, reads: reads, unread: all}
+// readEach sends the same reads for each znode that has no error yet.
+func (r reader) readEach(ctx context.Context, all []*Visit, reads ...wire.Op) error {
+	p := readPass{reader: r, reads: reads, unread: all}
 	return p.run(ctx)
 }
 
@@ -125,12 +125,12 @@ const (
 	fewValues        = 32
 )
 
-// measure reads the Stat of znodes before their values, if that saves time.
-func (r reader) measure(ctx context.Context, all []*Visit) error {
+// readSizes reads the Stat of znodes before their values, if that saves time.
+func (r reader) readSizes(ctx context.Context, all []*Visit) error {
 	if len(all) <= fewValues || pacerOf(ctx).SmallValues || r.c.roundTrip() < distantRoundTrip {
 		return nil
 	}
-	return r.each(ctx, filter(all, func(v *Visit) bool { return !v.hasStat() }), wire.OpExists)
+	return r.readEach(ctx, filter(all, func(v *Visit) bool { return !v.hasStat() }), wire.OpExists)
 }
 
 func (f *Found) hasStat() bool { return f.Stat != Stat{} }

@@ -29,46 +29,46 @@ const (
 	statBytes  = 100             // a Stat with its headers
 )
 
-// pass sends the same reads for many znodes, within the budget of the session.
-type pass struct {
+// readPass sends the same reads for many znodes, within the budget of the session.
+type readPass struct {
 	reader
-	reads  []wire.Op
-	enough int  // bytes after which the remaining znodes stay unread; 0 is no limit
-	small  bool // Pace.SmallValues
+	reads     []wire.Op
+	byteLimit int  // bytes after which the remaining znodes stay unread; 0 is no limit
+	small     bool // Pace.SmallValues
 
 	mu                    sync.Mutex
 	unread                []*Visit
 	multi                 bool // use multiRead
-	guess                 int  // bytes to reserve for a result without a maximum size
-	typical               int  // likely bytes of a result of unknown size
+	reservedBytes         int  // bytes to reserve for a result without a maximum size
+	typicalBytes          int  // likely bytes of a result of unknown size
 	received              int  // bytes
 	sampled, sampledBytes int  // the results of unknown size so far
 }
 
 // run reads the znodes.
-func (p *pass) run(ctx context.Context) error {
-	p.guess = firstGuess
-	p.typical = likelyBytes / 2
+func (p *readPass) run(ctx context.Context) error {
+	p.reservedBytes = firstGuess
+	p.typicalBytes = likelyBytes / 2
 	p.small = pacerOf(ctx).SmallValues
 	single := func(op wire.Op) bool { return op != wire.OpGetData && op != wire.OpGetChildren }
 	if p.isOneOfMany() && !p.watch && !slices.ContainsFunc(p.reads, single) {
 		err := p.c.require(ctx, wire.OpMultiRead)
 		if err != nil && !errors.Is(err, ErrUnsupported) {
-			return fail("read", p.unread[0].Path, err)
+			return wrapError("read", p.unread[0].Path, err)
 		}
 		p.multi = err == nil
 	}
 	if len(p.unread) > replyBudget/firstGuess && !p.knowsSize(p.unread[0]) {
-		p.unread = scattered(p.unread)
+		p.unread = evenlyShuffled(p.unread)
 	}
-	first := p.take()
+	first := p.nextBatch()
 	if len(p.unread) == 0 {
 		return p.readBatch(ctx, first)
 	}
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	work := func(batch []*Visit) {
-		for ; len(batch) > 0; batch = p.take() {
+		for ; len(batch) > 0; batch = p.nextBatch() {
 			if err := p.readBatch(ctx, batch); err != nil {
 				cancel(err) // the first one stays
 				return
@@ -77,7 +77,7 @@ func (p *pass) run(ctx context.Context) error {
 	}
 	var wg sync.WaitGroup
 	for range batchesInFlight - 1 {
-		wg.Go(func() { work(p.take()) })
+		wg.Go(func() { work(p.nextBatch()) })
 	}
 	work(first)
 	wg.Wait()
@@ -86,7 +86,7 @@ func (p *pass) run(ctx context.Context) error {
 
 // isOneOfMany reports whether the session reads many znodes, at once or in turn. A server keeps the replies to the
 // last 400 getData requests in its heap, but none of a multiRead.
-func (p *pass) isOneOfMany() bool {
+func (p *readPass) isOneOfMany() bool {
 	if len(p.unread) != 1 {
 		return len(p.unread) > 1
 	}
@@ -94,13 +94,13 @@ func (p *pass) isOneOfMany() bool {
 }
 
 // knowsSize reports whether the size of the replies about v is known beforehand.
-func (p *pass) knowsSize(v *Visit) bool {
+func (p *readPass) knowsSize(v *Visit) bool {
 	return p.reads[0] == wire.OpExists || (p.reads[0] != wire.OpGetACL && v.hasStat())
 }
 
-// scattered returns znodes in an order in which any part is an even sample of all. Large ones tend to be
+// evenlyShuffled returns znodes in an order in which any part is an even sample of all. Large ones tend to be
 // neighbours, and would otherwise fill a batch after thousands of small ones.
-func scattered(all []*Visit) []*Visit {
+func evenlyShuffled(all []*Visit) []*Visit {
 	mixed := make([]*Visit, 0, len(all))
 	width := bits.Len(uint(len(all) - 1))
 	for i := range uint(1) << width {
@@ -111,41 +111,41 @@ func scattered(all []*Visit) []*Visit {
 	return mixed
 }
 
-// take returns the next batch, or none at the end.
-func (p *pass) take() []*Visit {
+// nextBatch returns the next batch, or none at the end.
+func (p *readPass) nextBatch() []*Visit {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	var batch []*Visit
-	for len(batch) == 0 && len(p.unread) > 0 && (p.enough == 0 || p.received < p.enough) {
-		n, _ := p.fit(p.unread)
+	for len(batch) == 0 && len(p.unread) > 0 && (p.byteLimit == 0 || p.received < p.byteLimit) {
+		n, _ := p.batchSize(p.unread)
 		batch = slices.DeleteFunc(slices.Clone(p.unread[:n]), func(v *Visit) bool { return v.Err != nil })
 		p.unread = p.unread[n:]
 	}
 	return batch
 }
 
-// fit returns how many of the znodes make a batch, at least one, and the expected size of their replies. The
+// batchSize returns how many of the znodes make a batch, at least one, and the expected size of their replies. The
 // caller holds mu.
-func (p *pass) fit(some []*Visit) (n, size int) {
+func (p *readPass) batchSize(some []*Visit) (n, size int) {
 	most := maxInWrite / len(p.reads)
 	if p.multi {
 		most = maxInFrame
 	}
 	value := p.c.budget.valueBytes()
 	if p.small {
-		value = p.guess
+		value = p.reservedBytes
 	}
-	caution := p.c.budget.caution()
+	caution := p.c.budget.batchDivisor()
 	room := p.c.batchBytes() // in the request
 	likely := 0
 	for _, v := range some {
 		const overhead = 14 // bytes of a read, besides the path
 		room -= len(p.reads) * (overhead + len(p.c.cfg.Chroot) + len(v.Path))
-		next := p.expect(v, value)
+		next := p.expectedBytes(v, value)
 		if p.knowsSize(v) {
 			likely += next
 		} else {
-			likely += p.typical
+			likely += p.typicalBytes
 		}
 		if n > 0 && (likely > likelyBytes || n >= most/caution || next > batchReplyBytes/caution-size || room < 0) {
 			break
@@ -156,8 +156,8 @@ func (p *pass) fit(some []*Visit) (n, size int) {
 	return n, size
 }
 
-// expect returns the size to reserve for the replies about one znode. value is that of an unknown value.
-func (p *pass) expect(v *Visit, value int) int {
+// expectedBytes returns the size to reserve for the replies about one znode. value is that of an unknown value.
+func (p *readPass) expectedBytes(v *Visit, value int) int {
 	size := 0
 	known := v.hasStat()
 	for _, op := range p.reads {
@@ -171,7 +171,7 @@ func (p *pass) expect(v *Visit, value int) int {
 		case op != wire.OpGetACL && known:
 			size += statBytes + listBytes(v.Stat)
 		default:
-			size += p.guess
+			size += p.reservedBytes
 		}
 	}
 	return size
@@ -181,13 +181,13 @@ func (p *pass) expect(v *Visit, value int) int {
 func listBytes(s Stat) int { return min(int(max(s.NumChildren, 0)), replyBudget/nameBytes) * nameBytes }
 
 // readBatch reads znodes. It asks again for those that get no answer, in smaller parts.
-func (p *pass) readBatch(ctx context.Context, batch []*Visit) error {
-	var tries attempts
+func (p *readPass) readBatch(ctx context.Context, batch []*Visit) error {
+	var tries retryBudget
 	most := len(batch)
 	failed := false
 	for len(batch) > 0 {
 		p.mu.Lock()
-		n, size := p.fit(batch[:min(most, len(batch))])
+		n, size := p.batchSize(batch[:min(most, len(batch))])
 		multi := p.multi && (n > 1 || !failed) // servers cache the replies to single reads, which doubles large values
 		p.mu.Unlock()
 		first := batch[0].Path
@@ -196,7 +196,7 @@ func (p *pass) readBatch(ctx context.Context, batch []*Visit) error {
 		copy(batch, left)
 		failed = failed || err != nil
 		if len(left) < n {
-			tries = attempts{}
+			tries = retryBudget{}
 		}
 		switch {
 		case err == nil:
@@ -210,7 +210,7 @@ func (p *pass) readBatch(ctx context.Context, batch []*Visit) error {
 			most = max(1, n/cutDivisor)
 		default:
 			if err := tries.wait(ctx, p.c, err); err != nil {
-				return fail("read", first, err)
+				return wrapError("read", first, err)
 			}
 			most = max(1, n/2)
 		}
@@ -219,8 +219,8 @@ func (p *pass) readBatch(ctx context.Context, batch []*Visit) error {
 }
 
 // exchange asks for znodes once. It returns those without an answer, and the reason.
-func (p *pass) exchange(ctx context.Context, batch []*Visit, size int, multi bool) (left []*Visit, err error) {
-	caution := p.c.budget.caution()
+func (p *readPass) exchange(ctx context.Context, batch []*Visit, size int, multi bool) (left []*Visit, err error) {
+	caution := p.c.budget.batchDivisor()
 	release, err := p.c.budget.reserve(ctx, size)
 	if err != nil {
 		return batch, err
@@ -228,11 +228,11 @@ func (p *pass) exchange(ctx context.Context, batch []*Visit, size int, multi boo
 	defer release()
 	s := p.pinned
 	if s == nil {
-		if s, err = p.c.await(ctx); err != nil {
+		if s, err = p.c.awaitTransport(ctx); err != nil {
 			return batch, err
 		}
 	}
-	if p.c.budget.caution() > caution {
+	if p.c.budget.batchDivisor() > caution {
 		return batch, nil // a connection was lost meanwhile, so the batch is too large now
 	}
 	if multi {
@@ -244,13 +244,13 @@ func (p *pass) exchange(ctx context.Context, batch []*Visit, size int, multi boo
 		p.c.budget.noteCut(s)
 	}
 	if len(left) < len(batch) {
-		p.learn(batch)
+		p.updateEstimates(batch)
 	}
 	return left, err
 }
 
-// learn adjusts the expected sizes to the results of a batch.
-func (p *pass) learn(batch []*Visit) {
+// updateEstimates adjusts the expected sizes to the results of a batch.
+func (p *readPass) updateEstimates(batch []*Visit) {
 	var lists, values, largest int
 	for _, v := range batch {
 		for _, name := range v.Children {
@@ -272,6 +272,6 @@ func (p *pass) learn(batch []*Visit) {
 	p.received += lists + values
 	p.sampled += len(batch)
 	p.sampledBytes += guessed
-	p.typical = max(p.received/p.sampled, (lists+values)/len(batch))
-	p.guess = max((doubtBytes+2*p.sampledBytes)/p.sampled, guessed/len(batch), leastGuess)
+	p.typicalBytes = max(p.received/p.sampled, (lists+values)/len(batch))
+	p.reservedBytes = max((doubtBytes+2*p.sampledBytes)/p.sampled, guessed/len(batch), leastGuess)
 }

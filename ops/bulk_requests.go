@@ -10,7 +10,7 @@ import (
 
 // readRequest returns a request that reads one znode.
 func (c *Conn) readRequest(op wire.Op, path string, watch bool) request {
-	full := under(c.cfg.Chroot, path)
+	full := addChroot(c.cfg.Chroot, path)
 	if op == wire.OpGetACL {
 		return request{op: op, path: path, body: &wire.PathRequest{Path: full}}
 	}
@@ -27,7 +27,7 @@ type multiRead struct {
 // Append encodes the record.
 func (r *multiRead) Append(b []byte) []byte {
 	for _, v := range r.znodes {
-		full := under(r.chroot, v.Path)
+		full := addChroot(r.chroot, v.Path)
 		for _, op := range r.reads {
 			b = wire.AppendMultiRead(b, op, full)
 		}
@@ -57,8 +57,8 @@ func (u *unanswered) add(v *Visit, err error) {
 }
 
 // askTogether reads znodes with one multiRead.
-func (p *pass) askTogether(ctx context.Context, s *zkTransport, batch []*Visit) ([]*Visit, error) {
-	body, err := s.once(ctx, request{op: wire.OpMultiRead, path: batch[0].Path, body: &multiRead{p.c.cfg.Chroot, batch, p.reads}})
+func (p *readPass) askTogether(ctx context.Context, s *zkTransport, batch []*Visit) ([]*Visit, error) {
+	body, err := s.roundTrip(ctx, request{op: wire.OpMultiRead, path: batch[0].Path, body: &multiRead{p.c.cfg.Chroot, batch, p.reads}})
 	if err != nil {
 		return batch, err
 	}
@@ -72,7 +72,7 @@ func (p *pass) askTogether(ctx context.Context, s *zkTransport, batch []*Visit) 
 			case !m.Next(&d), d.Err() != nil, m.Err == wire.CodeOK && m.Op != op:
 				return batch, cmp.Or(d.Err(), wire.ErrLength)
 			case m.Err != wire.CodeOK:
-				failed = cmp.Or(failed, s.judge(m.Err, false))
+				failed = cmp.Or(failed, s.applyReplyCode(m.Err, false))
 			case op == wire.OpGetChildren:
 				v.Children = m.Children
 			default:
@@ -85,7 +85,7 @@ func (p *pass) askTogether(ctx context.Context, s *zkTransport, batch []*Visit) 
 }
 
 // askSingly reads znodes with a request for each read, all in one write.
-func (p *pass) askSingly(ctx context.Context, s *zkTransport, batch []*Visit) ([]*Visit, error) {
+func (p *readPass) askSingly(ctx context.Context, s *zkTransport, batch []*Visit) ([]*Visit, error) {
 	requests := make([]request, 0, len(batch)*len(p.reads))
 	for _, v := range batch {
 		for _, op := range p.reads {

@@ -47,20 +47,22 @@ type outcome struct {
 	err  error
 }
 
-// changes reports whether op changes znodes. Sync does not, although it goes through the log.
-func changes(op wire.Op) bool { return op.IsWrite() && op != wire.OpSync && op != wire.OpCloseSession }
+// isWriteOp reports whether op changes znodes. Sync does not, although it goes through the log.
+func isWriteOp(op wire.Op) bool {
+	return op.IsWrite() && op != wire.OpSync && op != wire.OpCloseSession
+}
 
 // do sends a request, repeats it while that is safe, and returns the body of its reply.
 func (c *Conn) do(ctx context.Context, r request) (body []byte, err error) {
 	err = c.repeat(ctx, func(s *zkTransport) (err error) {
-		body, err = s.once(ctx, r)
+		body, err = s.roundTrip(ctx, r)
 		return err
 	})
 	return body, err
 }
 
-// once sends a request on this connection and waits for its reply.
-func (s *zkTransport) once(ctx context.Context, r request) ([]byte, error) {
+// roundTrip sends a request on this connection and waits for its reply.
+func (s *zkTransport) roundTrip(ctx context.Context, r request) ([]byte, error) {
 	return s.send(ctx, r)[0].receive(ctx)
 }
 
@@ -92,7 +94,7 @@ func (s *zkTransport) send(ctx context.Context, requests ...request) []call {
 func (c *Conn) encode(ctx context.Context, calls []call) (frames []byte, err error) {
 	for i := range calls {
 		k := &calls[i]
-		if changes(k.op) && c.cfg.ReadOnly {
+		if isWriteOp(k.op) && c.cfg.ReadOnly {
 			return nil, ErrReadOnly
 		}
 		if k.write, err = c.fence(ctx, k.op, k.body); err != nil {
@@ -113,7 +115,7 @@ func (c *Conn) encode(ctx context.Context, calls []call) (frames []byte, err err
 		if n := k.end - start - 4; n > c.cfg.MaxBuffer {
 			return nil, fmt.Errorf("%w: the request has %d bytes, the server takes %d", ErrTooLarge, n, c.cfg.MaxBuffer)
 		}
-		if changes(k.op) {
+		if isWriteOp(k.op) {
 			k.encoded = frames[start+8:]
 			if err := c.harmful.admit(k); err != nil {
 				return nil, err
@@ -138,7 +140,7 @@ func (s *zkTransport) transmit(calls []call, frames []byte) (written int, err er
 	}
 	c.mu.Unlock()
 	if written, err = s.Write(frames); err != nil {
-		s.broken()
+		s.closeWithError()
 		return written, errUnsent
 	}
 	return written, nil
@@ -159,17 +161,17 @@ func (k *call) wait(ctx context.Context) outcome {
 	case out := <-k.done:
 		return out
 	case <-ctx.Done():
-		k.s.c.settle(k.xid, outcome{err: ctx.Err()}) // unless the reply has come
+		k.s.c.completeCall(k.xid, outcome{err: ctx.Err()}) // unless the reply has come
 		return <-k.done
 	}
 }
 
 // interpret turns an outcome into the result for the caller.
 func (k *call) interpret(out outcome) ([]byte, error) {
-	k.learn(out)
-	write := changes(k.op)
+	k.recordAbility(out)
+	write := isWriteOp(k.op)
 	if write {
-		k.s.c.harmful.note(k, out)
+		k.s.c.harmful.recordOutcome(k, out)
 	}
 	switch {
 	case out.err != nil && write:
@@ -184,7 +186,7 @@ func (k *call) interpret(out outcome) ([]byte, error) {
 	if write && replies[code].effect == logged {
 		k.s.c.confirmed.Agree(k.sent)
 	}
-	err := k.s.judge(code, write)
+	err := k.s.applyReplyCode(code, write)
 	class := replies[code].class
 	if out.code != wire.CodeOK || class == temporary || class == unknown || code == wire.CodeRuntimeInconsistency {
 		return nil, err
@@ -192,8 +194,8 @@ func (k *call) interpret(out outcome) ([]byte, error) {
 	return k.write.answer(out.body) // the caller finds the entry that has failed
 }
 
-// settle passes an outcome to the call that waits for it, if there is one.
-func (c *Conn) settle(xid int32, out outcome) {
+// completeCall passes an outcome to the call that waits for it, if there is one.
+func (c *Conn) completeCall(xid int32, out outcome) {
 	c.mu.Lock()
 	k := c.calls[xid]
 	delete(c.calls, xid)

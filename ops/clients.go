@@ -65,7 +65,7 @@ func (c *Conn) Clients(ctx context.Context, adminPort int) (map[int64]string, er
 	wg.Wait()
 	delete(all, 0)
 	if !listed {
-		return nil, fail("stat", "", fmt.Errorf("%w: %w", ErrClientsUnavailable, reason))
+		return nil, wrapError("stat", "", fmt.Errorf("%w: %w", ErrClientsUnavailable, reason))
 	}
 	return all, nil
 }

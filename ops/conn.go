@@ -63,33 +63,33 @@ type Conn struct {
 	cancel context.CancelFunc
 	wg     sync.WaitGroup
 
-	zxid        atomic.Int64 // the highest one in any reply
-	heard       atomic.Int64 // all events up to this zxid have been read
-	confirmed   confirmations
-	can         *abilities
-	kerberos    *kerberos.Client // nil without Kerberos
-	budget      *readBudget
-	watches     watchTable
-	reconnects  reconnects
-	tracing     sync.Mutex // for writing whole lines
-	harmful     harmfulWrites
-	connections atomic.Int32
-	lastXid     atomic.Int32
-	leaving     atomic.Bool // the session is being closed, so do not reconnect
+	zxid           atomic.Int64 // the highest one in any reply
+	eventsReadZxid atomic.Int64 // all events up to this zxid have been read
+	confirmed      confirmations
+	can            *abilities
+	kerberos       *kerberos.Client // nil without Kerberos
+	budget         *readBudget
+	watches        watchTable
+	reconnects     reconnects
+	tracing        sync.Mutex // for writing whole lines
+	harmful        harmfulWrites
+	connections    atomic.Int32
+	lastXid        atomic.Int32
+	closing        atomic.Bool // the session is being closed, so do not reconnect
 
-	mu        sync.Mutex
-	live      *zkTransport  // nil while disconnected
-	changed   chan struct{} // closed when live changes, and at the end
-	calls     map[int32]*call
-	next      int // index of the next server to try
-	session   wire.ConnectResponse
-	server    string
-	handshake time.Duration    // the shortest one so far
-	reasons   map[string]error // by server: why it could not be used since the last connection
-	hopeless  error            // set before the first connection only: waiting does not help
-	err       error            // why the session has ended
-	lost      chan struct{}    // closed when the session has ended
-	atEnd     []func()         // called when the session has ended
+	mu         sync.Mutex
+	live       *zkTransport  // nil while disconnected
+	changed    chan struct{} // closed when live changes, and at the end
+	calls      map[int32]*call
+	next       int // index of the next server to try
+	session    wire.ConnectResponse
+	server     string
+	handshake  time.Duration    // the shortest one so far
+	serverErrs map[string]error // by server: why it could not be used since the last connection
+	fatalErr   error            // set before the first connection only: waiting does not help
+	err        error            // why the session has ended
+	lost       chan struct{}    // closed when the session has ended
+	atEnd      []func()         // called when the session has ended
 }
 
 // Dial opens a session. It fails with [ErrNoServer] if no server opens one within the
@@ -113,16 +113,16 @@ func Dial(ctx context.Context, cfg Config) (*Conn, error) {
 	}
 	c := &Conn{
 		cfg: cfg, changed: make(chan struct{}), lost: make(chan struct{}), calls: make(map[int32]*call),
-		next: rand.IntN(len(cfg.Servers)), reasons: make(map[string]error),
+		next: rand.IntN(len(cfg.Servers)), serverErrs: make(map[string]error),
 		can: newAbilities(), budget: newReadBudget(cfg.MaxBuffer), kerberos: cfg.Kerberos.client(),
 	}
-	if !Pause(ctx, c.reconnects.start(cfg.Servers)) {
-		return nil, fail("connect", strings.Join(cfg.Servers, ","), ctx.Err())
+	if !Pause(ctx, c.reconnects.firstDelay(cfg.Servers)) {
+		return nil, wrapError("connect", strings.Join(cfg.Servers, ","), ctx.Err())
 	}
 	c.zxid.Store(cfg.Seen)
 	c.ctx, c.cancel = context.WithCancel(context.Background())
 	lib, _, err := zk.Connect([]string{"ensemble"}, cfg.SessionTimeout,
-		zk.WithDialer(c.newTransport), zk.WithHostProvider(oneHost{c.ctx}), zk.WithLogger(silent{}), zk.WithLogInfo(false))
+		zk.WithDialer(c.newTransport), zk.WithHostProvider(oneHost{c.ctx}), zk.WithLogger(discardLogger{}), zk.WithLogInfo(false))
 	if err != nil {
 		c.cancel()
 		return nil, &Error{"connect", strings.Join(cfg.Servers, ","), err}
@@ -145,7 +145,7 @@ func (c *Conn) connectError(err error) error {
 	where := strings.Join(c.cfg.Servers, ",")
 	foreign, why := 0, error(nil)
 	for _, s := range c.cfg.Servers {
-		r := c.reasons[s]
+		r := c.serverErrs[s]
 		if errors.Is(r, ErrNotZooKeeper) {
 			foreign++
 		}
@@ -159,39 +159,39 @@ func (c *Conn) connectError(err error) error {
 	}
 	switch {
 	case c.err != nil && !errors.Is(c.err, ErrClosed):
-		return fail("connect", where, c.err)
+		return wrapError("connect", where, c.err)
 	case foreign == len(c.cfg.Servers):
-		return fail("connect", where, ErrNotZooKeeper)
+		return wrapError("connect", where, ErrNotZooKeeper)
 	case isKerberos(why) && !errors.Is(err, context.Canceled):
-		return fail("connect", where, why)
+		return wrapError("connect", where, why)
 	case why != nil && !errors.Is(err, context.Canceled):
-		return fail("connect", where, fmt.Errorf("%w: %w", ErrNoServer, why))
+		return wrapError("connect", where, fmt.Errorf("%w: %w", ErrNoServer, why))
 	case errors.Is(err, ErrConnLost):
 		err = ErrNoServer
 	}
-	return fail("connect", where, err)
+	return wrapError("connect", where, err)
 }
 
 // Close closes the session, which deletes its ephemeral znodes. If no server is connected, they exist until
 // the session expires.
 func (c *Conn) Close() error {
-	c.leaving.Store(true)
+	c.closing.Store(true)
 	c.mu.Lock()
 	s, over := c.live, c.err != nil
 	c.mu.Unlock()
 	var err error
 	if s != nil && !over {
 		ctx, cancel := context.WithTimeout(context.Background(), time.Second+3*c.handshakeTime())
-		_, err = s.once(ctx, request{op: wire.OpCloseSession})
+		_, err = s.roundTrip(ctx, request{op: wire.OpCloseSession})
 		cancel()
 	}
-	c.lose(ErrClosed)
+	c.markEnded(ErrClosed)
 	c.wg.Go(c.lib.Close) // takes up to a second if the library waits for a server
-	return fail("close", "", err)
+	return wrapError("close", "", err)
 }
 
-// lose marks the session as ended. The first reason stays.
-func (c *Conn) lose(err error) {
+// markEnded marks the session as ended. The first reason stays.
+func (c *Conn) markEnded(err error) {
 	c.mu.Lock()
 	if c.err != nil {
 		c.mu.Unlock()
@@ -256,7 +256,7 @@ func (c *Conn) Cut() {
 	s := c.live
 	c.mu.Unlock()
 	if s != nil {
-		s.broken()
+		s.closeWithError()
 	}
 }
 
@@ -312,8 +312,8 @@ func (c *Conn) handshakeTime() time.Duration {
 	return c.handshake
 }
 
-// await returns the connection to a server. It waits for one up to ConnectTimeout.
-func (c *Conn) await(ctx context.Context) (*zkTransport, error) {
+// awaitTransport returns the connection to a server. It waits for one up to ConnectTimeout.
+func (c *Conn) awaitTransport(ctx context.Context) (*zkTransport, error) {
 	return c.awaitFor(ctx, c.cfg.ConnectTimeout)
 }
 
@@ -324,7 +324,7 @@ func (c *Conn) awaitFor(ctx context.Context, limit time.Duration) (*zkTransport,
 		s := c.live
 		err := c.err
 		changed := c.changed
-		hopeless := c.hopeless
+		hopeless := c.fatalErr
 		c.mu.Unlock()
 		switch {
 		case err != nil:
@@ -359,6 +359,6 @@ func (oneHost) Len() int               { return 1 }
 func (h oneHost) Next() (string, bool) { return "ensemble", h.ctx.Err() != nil }
 func (oneHost) Connected()             {}
 
-type silent struct{}
+type discardLogger struct{}
 
-func (silent) Printf(string, ...any) {}
+func (discardLogger) Printf(string, ...any) {}

@@ -12,7 +12,7 @@ import (
 func TestConnectError(t *testing.T) {
 	t.Parallel()
 	closed := errors.New("it closed the connection")
-	c := &Conn{cfg: Config{Servers: []string{"a:1", "b:2", "c:3"}}, reasons: map[string]error{"a:1": syscall.ECONNREFUSED, "b:2": closed, "c:3": syscall.ECONNREFUSED}}
+	c := &Conn{cfg: Config{Servers: []string{"a:1", "b:2", "c:3"}}, serverErrs: map[string]error{"a:1": syscall.ECONNREFUSED, "b:2": closed, "c:3": syscall.ECONNREFUSED}}
 	err := c.connectError(context.DeadlineExceeded)
 	if want := "connect a:1,b:2,c:3: no server can be reached: b:2: it closed the connection"; !errors.Is(err, ErrNoServer) || err.Error() != want {
 		t.Errorf("%v, want %s", err, want)
@@ -20,7 +20,7 @@ func TestConnectError(t *testing.T) {
 	if err := c.connectError(context.Canceled); !errors.Is(err, context.Canceled) {
 		t.Error(err)
 	}
-	clear(c.reasons)
+	clear(c.serverErrs)
 	if err := c.connectError(context.DeadlineExceeded); !errors.Is(err, context.DeadlineExceeded) {
 		t.Error(err)
 	}
@@ -29,9 +29,9 @@ func TestConnectError(t *testing.T) {
 // The search continues while Dial reads the reasons.
 func TestUnfinishedAttemptDoesNotHideAFinalReason(t *testing.T) {
 	for _, unfinished := range []error{errMute, errNoAnswer} {
-		c := &Conn{cfg: Config{Servers: []string{"a:1"}}, reasons: make(map[string]error)}
-		c.note("a:1", ErrCertificate)
-		c.note("a:1", unfinished)
+		c := &Conn{cfg: Config{Servers: []string{"a:1"}}, serverErrs: make(map[string]error)}
+		c.recordServerErr("a:1", ErrCertificate)
+		c.recordServerErr("a:1", unfinished)
 		if err := c.connectError(ErrNoServer); !errors.Is(err, ErrCertificate) {
 			t.Error(err)
 		}

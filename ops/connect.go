@@ -22,16 +22,16 @@ const (
 	minSessionLead = 500 * time.Millisecond
 )
 
-// search finds a server for the session.
+// serverSearch finds a server for the session.
 //
 // It tries one address after the other, and lets slow attempts continue: the first server that answers wins,
 // and the others close the sessions that they have created. Each request for an existing session moves it, so
 // the winner is asked again if another server was asked after it.
-type search struct {
+type serverSearch struct {
 	s           *zkTransport
 	ctx         context.Context
 	existing    bool
-	lead        time.Duration // time for a server to open a session before the next one is asked
+	headStart   time.Duration // time for a server to open a session before the next one is asked
 	answers     chan *attempt
 	pending     map[string]*attempt // by address
 	failures    map[string]failures // by address
@@ -40,8 +40,10 @@ type search struct {
 	requests    atomic.Int32 // connect requests so far
 }
 
-// limit returns the time limit for each step of an attempt.
-func (f *search) limit() time.Duration { return max(f.s.c.cfg.ConnectTimeout, minSessionLead) }
+// stepTimeout returns the time limit for each step of an attempt.
+func (f *serverSearch) stepTimeout() time.Duration {
+	return max(f.s.c.cfg.ConnectTimeout, minSessionLead)
+}
 
 // failures summarizes the failed attempts at one address.
 type failures struct {
@@ -53,7 +55,7 @@ type failures struct {
 // connect finds a server and makes it that of the session.
 func (s *zkTransport) connect() error {
 	c := s.c
-	if timeout := c.SessionTimeout(); timeout > 0 && !Pause(c.ctx, c.reconnects.again(timeout)) {
+	if timeout := c.SessionTimeout(); timeout > 0 && !Pause(c.ctx, c.reconnects.nextDelay(timeout)) {
 		return ErrClosed
 	}
 	f := s.newSearch()
@@ -64,7 +66,7 @@ func (s *zkTransport) connect() error {
 		c.next = slices.Index(c.cfg.Servers, won.server)
 		c.mu.Unlock()
 		f = s.newSearch()
-		f.lead, f.tcpLead = f.limit(), f.limit() // this time, no other server is asked meanwhile
+		f.headStart, f.tcpLead = f.stepTimeout(), f.stepTimeout() // this time, no other server is asked meanwhile
 		won = f.run()
 	}
 	if won == nil {
@@ -73,35 +75,35 @@ func (s *zkTransport) connect() error {
 	return s.adopt(won)
 }
 
-func (s *zkTransport) newSearch() *search {
+func (s *zkTransport) newSearch() *serverSearch {
 	cfg := &s.c.cfg
 	share := max(cfg.ConnectTimeout/time.Duration(2*len(cfg.Servers)), minSessionLead)
-	f := &search{
-		s: s, existing: s.c.SessionID() != 0, lead: share, tcpLead: tcpLead, lookUpLimit: share,
+	f := &serverSearch{
+		s: s, existing: s.c.SessionID() != 0, headStart: share, tcpLead: tcpLead, lookUpLimit: share,
 		answers: make(chan *attempt), pending: make(map[string]*attempt), failures: make(map[string]failures),
 	}
 	if f.existing {
-		f.hurry()
+		f.shortenTimeouts()
 	}
 	return f
 }
 
-// hurry gives each server little more than its usual time, because the session's timeout is running.
-func (f *search) hurry() {
-	usual := min(f.s.c.handshakeTime()*3/2, f.limit()/2)
-	f.lead = max(minSessionLead, usual)
+// shortenTimeouts gives each server little more than its usual time, because the session's timeout is running.
+func (f *serverSearch) shortenTimeouts() {
+	usual := min(f.s.c.handshakeTime()*3/2, f.stepTimeout()/2)
+	f.headStart = max(minSessionLead, usual)
 	f.tcpLead = max(tcpLead, usual)
 }
 
 // run tries all servers repeatedly until one opens the session. It returns nil if the Conn has ended.
-func (f *search) run() *attempt {
+func (f *serverSearch) run() *attempt {
 	c := f.s.c
 	ctx, stop := context.WithCancel(c.ctx)
 	defer stop() // ends the other attempts
 	f.ctx = ctx
 	var pause backoff.Pauses
 	for ctx.Err() == nil {
-		won, outlook := f.round()
+		won, outlook := f.tryEachAddress()
 		switch outlook {
 		case hopeless:
 			c.giveUp()
@@ -114,9 +116,9 @@ func (f *search) run() *attempt {
 		if won != nil {
 			return won
 		}
-		f.lookUpLimit = min(2*f.lookUpLimit, f.limit())
+		f.lookUpLimit = min(2*f.lookUpLimit, f.stepTimeout())
 		if f.existing {
-			f.hurry()
+			f.shortenTimeouts()
 		}
 	}
 	return nil
@@ -126,8 +128,8 @@ func (f *search) run() *attempt {
 func (c *Conn) giveUp() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.session.SessionID == 0 && c.hopeless == nil {
-		c.hopeless = ErrNoServer
+	if c.session.SessionID == 0 && c.fatalErr == nil {
+		c.fatalErr = ErrNoServer
 		close(c.changed)
 		c.changed = make(chan struct{})
 	}
@@ -144,17 +146,17 @@ func (c *Conn) tellStarting() {
 	}
 }
 
-// outlook says whether it makes sense to try the servers again.
-type outlook int
+// retryAdvice says whether it makes sense to try the servers again.
+type retryAdvice int
 
 const (
-	unclear  outlook = iota
-	starting         // all refuse connections, or are unusable for another reason that may be temporary
+	unclear  retryAdvice = iota
+	starting             // all refuse connections, or are unusable for another reason that may be temporary
 	hopeless
 )
 
-// round tries every address once. It returns the attempt that opened the session, or the outlook.
-func (f *search) round() (won *attempt, all outlook) {
+// tryEachAddress tries every address once. It returns the attempt that opened the session, or the outlook.
+func (f *serverSearch) tryEachAddress() (won *attempt, all retryAdvice) {
 	c := f.s.c
 	all = hopeless
 	for range c.cfg.Servers {
@@ -164,25 +166,25 @@ func (f *search) round() (won *attempt, all outlook) {
 		c.mu.Unlock()
 		addrs, err := f.lookUp(server)
 		if err != nil {
-			c.note(server, err)
-			all = min(all, f.unresolved(server, err))
+			c.recordServerErr(server, err)
+			all = min(all, f.adviceForUnresolved(server, err))
 		}
 		for _, addr := range addrs {
 			if f.pending[addr] != nil {
 				all = unclear
 				continue
 			}
-			if won := f.wait(f.begin(server, addr), f.tcpLead); won != nil || f.ctx.Err() != nil {
+			if won := f.wait(f.startAttempt(server, addr), f.tcpLead); won != nil || f.ctx.Err() != nil {
 				return won, unclear
 			}
-			all = min(all, f.outlook(addr))
+			all = min(all, f.adviceForAddress(addr))
 		}
 	}
 	return nil, all
 }
 
-// outlook judges an address by its failed attempts.
-func (f *search) outlook(addr string) outlook {
+// adviceForAddress judges an address by its failed attempts.
+func (f *serverSearch) adviceForAddress(addr string) retryAdvice {
 	switch past := f.failures[addr]; {
 	case f.pending[addr] != nil:
 		return unclear
@@ -193,19 +195,19 @@ func (f *search) outlook(addr string) outlook {
 	case past.refused == 1:
 		return unclear
 	}
-	return f.passing()
+	return f.adviceForTemporary()
 }
 
-// unresolved judges a server whose name has no address. A name that does not exist counts like a refused
+// adviceForUnresolved judges a server whose name has no address. A name that does not exist counts like a refused
 // connection, since the names of starting servers may be registered late.
-func (f *search) unresolved(server string, err error) outlook {
+func (f *serverSearch) adviceForUnresolved(server string, err error) retryAdvice {
 	past := f.failures[server]
 	past.refused++
 	if !isUnknownName(err) {
 		past.refused = 0
 	}
 	f.failures[server] = past
-	return f.outlook(server)
+	return f.adviceForAddress(server)
 }
 
 func isUnknownName(err error) bool {
@@ -213,8 +215,8 @@ func isUnknownName(err error) bool {
 	return ok && dns.IsNotFound
 }
 
-// passing returns the outlook for a temporary failure.
-func (f *search) passing() outlook {
+// adviceForTemporary returns the outlook for a temporary failure.
+func (f *serverSearch) adviceForTemporary() retryAdvice {
 	if f.s.c.cfg.StartTimeout > 0 {
 		return starting
 	}
@@ -223,7 +225,7 @@ func (f *search) passing() outlook {
 
 // lookUp returns the addresses of a server name in an order that spreads clients over the addresses of one
 // family.
-func (f *search) lookUp(server string) ([]string, error) {
+func (f *serverSearch) lookUp(server string) ([]string, error) {
 	host, port, err := net.SplitHostPort(server)
 	if err != nil {
 		return nil, err
@@ -255,13 +257,13 @@ func (f *search) lookUp(server string) ([]string, error) {
 	return addrs, nil
 }
 
-// begin starts an attempt, which sends its result to answers. It ends with the search, or when the server has
+// startAttempt starts an attempt, which sends its result to answers. It ends with the search, or when the server has
 // closed a session that is not needed.
-func (f *search) begin(server, addr string) *attempt {
-	a := &attempt{server: server, addr: addr, before: f.failures[addr].last, connected: make(chan struct{})}
+func (f *serverSearch) startAttempt(server, addr string) *attempt {
+	a := &attempt{server: server, addr: addr, previousErr: f.failures[addr].last, connected: make(chan struct{})}
 	f.pending[addr] = a
 	f.s.c.wg.Go(func() {
-		a.err = f.ask(a)
+		a.err = f.requestSession(a)
 		select {
 		case f.answers <- a:
 			if a.err == nil {
@@ -269,14 +271,14 @@ func (f *search) begin(server, addr string) *attempt {
 			}
 		case <-f.ctx.Done():
 		}
-		a.leave()
+		a.abandon()
 	})
 	return a
 }
 
 // wait returns the attempt that opened the session. It returns nil when a has failed or its time is over, so
 // that the next address is tried.
-func (f *search) wait(a *attempt, lead time.Duration) *attempt {
+func (f *serverSearch) wait(a *attempt, lead time.Duration) *attempt {
 	t := time.NewTimer(lead)
 	defer t.Stop()
 	var connected chan struct{}
@@ -290,19 +292,19 @@ func (f *search) wait(a *attempt, lead time.Duration) *attempt {
 			if got.err == nil {
 				return got
 			}
-			f.note(got)
+			f.recordFailure(got)
 			if got == a {
 				return nil
 			}
 		case <-connected:
 			connected = nil
 			if a.knownClose() == nil {
-				f.s.c.note(a.server, errMute) // replaced if it answers
+				f.s.c.recordServerErr(a.server, errMute) // replaced if it answers
 			}
-			t.Reset(f.lead)
+			t.Reset(f.headStart)
 		case <-t.C:
 			if connected != nil && a.knownClose() == nil {
-				f.s.c.note(a.server, errNoAnswer)
+				f.s.c.recordServerErr(a.server, errNoAnswer)
 			}
 			return nil
 		case <-f.ctx.Done():
@@ -311,8 +313,8 @@ func (f *search) wait(a *attempt, lead time.Duration) *attempt {
 	}
 }
 
-// note records the reason why an attempt has failed.
-func (f *search) note(a *attempt) {
+// recordFailure records the reason why an attempt has failed.
+func (f *serverSearch) recordFailure(a *attempt) {
 	past := f.failures[a.addr]
 	past.last, past.final = a.err, isFinal(a.err)
 	past.refused++
@@ -320,7 +322,7 @@ func (f *search) note(a *attempt) {
 		past.refused = 0
 	}
 	f.failures[a.addr] = past
-	f.s.c.note(a.server, a.err)
+	f.s.c.recordServerErr(a.server, a.err)
 }
 
 // isFinal reports whether waiting does not help.
@@ -333,18 +335,18 @@ func isFinal(err error) bool {
 	return false
 }
 
-// note records why a server cannot be used. If one address of a name refuses connections, an answer from
+// recordServerErr records why a server cannot be used. If one address of a name refuses connections, an answer from
 // another address is the better reason.
-func (c *Conn) note(server string, err error) {
+func (c *Conn) recordServerErr(server string, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if isKerberos(c.reasons[server]) && errors.Is(err, errNoAnswer) {
+	if isKerberos(c.serverErrs[server]) && errors.Is(err, errNoAnswer) {
 		return // the attempt waits for the KDC again
 	}
-	if isFinal(c.reasons[server]) && (errors.Is(err, errMute) || errors.Is(err, errNoAnswer)) {
+	if isFinal(c.serverErrs[server]) && (errors.Is(err, errMute) || errors.Is(err, errNoAnswer)) {
 		return // the next attempt has only begun
 	}
-	if c.reasons[server] == nil || isKerberos(err) || !errors.Is(err, syscall.ECONNREFUSED) {
-		c.reasons[server] = err
+	if c.serverErrs[server] == nil || isKerberos(err) || !errors.Is(err, syscall.ECONNREFUSED) {
+		c.serverErrs[server] = err
 	}
 }

@@ -10,10 +10,10 @@ import (
 // Count returns the number of znodes below path. It takes one request, or a walk on servers before 3.6.
 func (c *Conn) Count(ctx context.Context, path string) (int, error) {
 	if err := CheckPath(path); err != nil {
-		return 0, fail("count", path, err)
+		return 0, wrapError("count", path, err)
 	}
 	var r wire.CountResponse
-	err := c.ask(ctx, "count", wire.OpGetAllChildrenNumber, path, &wire.PathRequest{Path: under(c.cfg.Chroot, path)}, &r)
+	err := c.ask(ctx, "count", wire.OpGetAllChildrenNumber, path, &wire.PathRequest{Path: addChroot(c.cfg.Chroot, path)}, &r)
 	if !errors.Is(err, ErrUnsupported) {
 		return int(r.Total), err
 	}

@@ -87,28 +87,28 @@ func (c *Conn) Create(ctx context.Context, path string, data []byte, opts Create
 		check += "0"
 	}
 	if err := cmp.Or(CheckPath(check), opts.Check()); err != nil {
-		return "", fail("create", path, err)
+		return "", wrapError("create", path, err)
 	}
-	op := CreateOp(under(c.cfg.Chroot, path), data, opts)
+	op := CreateOp(addChroot(c.cfg.Chroot, path), data, opts)
 	for try := 1; ; try++ {
 		made, err := c.createOne(ctx, path, op)
 		if err == nil {
-			return outside(c.cfg.Chroot, made), nil
+			return stripChroot(c.cfg.Chroot, made), nil
 		}
 		if !opts.Parents || try == createTries || !errors.Is(err, ErrNoNode) || (Parent(path) == "/" && c.cfg.Chroot == "") {
 			return "", err
 		}
-		if err := c.ensure(ctx, under(c.cfg.Chroot, Parent(path)), opts.ACL); err != nil {
-			return "", fail("create", path, err)
+		if err := c.ensure(ctx, addChroot(c.cfg.Chroot, Parent(path)), opts.ACL); err != nil {
+			return "", wrapError("create", path, err)
 		}
 	}
 }
 
 // createOne sends a create as a plain request. The path of op and the result include the chroot.
 func (c *Conn) createOne(ctx context.Context, shown string, op wire.MultiOp) (string, error) {
-	s := submission{txn: []wire.MultiOp{op}, alone: shown}
+	s := submission{txn: []wire.MultiOp{op}, plainCreateOp: shown}
 	if err := c.submit(ctx, &s); err != nil {
-		return "", fail("create", shown, err)
+		return "", wrapError("create", shown, err)
 	}
 	return s.results[0].Path, nil
 }

@@ -12,8 +12,8 @@ import (
 // DefaultACL returns the ACL that a znode at path gets if it is created without one, and its missing parents
 // too. It sends requests only if the session [Conn.CopiesParentACL].
 func (c *Conn) DefaultACL(ctx context.Context, path string) ([]wire.ACL, error) {
-	acl, err := c.newACLChoice(ctx).bySetting(ctx, under(c.cfg.Chroot, path))
-	return acl, fail("create", path, err)
+	acl, err := c.newACLChoice(ctx).bySetting(ctx, addChroot(c.cfg.Chroot, path))
+	return acl, wrapError("create", path, err)
 }
 
 // CopiesParentACL returns ParentACL of the session's [Config].
@@ -86,7 +86,7 @@ func isSequential(op wire.MultiOp) bool {
 func (a *aclChoice) fillOne(ctx context.Context, op *wire.MultiOp) (err error) {
 	path := op.Create.Path
 	if home := a.recipe.home(path); home != "" {
-		op.Create.ACL, err = a.inside(ctx, home, path)
+		op.Create.ACL, err = a.recipeACL(ctx, home, path)
 		return err
 	}
 	if op.Create.ACL, err = a.bySetting(ctx, path); err != nil || a.recipe == nil {
@@ -109,8 +109,8 @@ func (a *aclChoice) fillOne(ctx context.Context, op *wire.MultiOp) (err error) {
 	return err
 }
 
-// inside returns the ACL for a znode of the recipe at home.
-func (a *aclChoice) inside(ctx context.Context, home, path string) ([]wire.ACL, error) {
+// recipeACL returns the ACL for a znode of the recipe at home.
+func (a *aclChoice) recipeACL(ctx context.Context, home, path string) ([]wire.ACL, error) {
 	found, err := a.lookUp(ctx, home)
 	switch {
 	case err != nil:
@@ -158,7 +158,7 @@ func (a *aclChoice) bySetting(ctx context.Context, path string) ([]wire.ACL, err
 }
 
 func (a *aclChoice) cannotCopy(path string) error {
-	return errtext.New(ErrNoAuth, "the ACL of %s cannot be copied, because "+hiddenACL+"; grant it the permission a there, or list the entries in --default-acl", a.shown(path))
+	return errtext.New(ErrNoAuth, "the ACL of %s cannot be copied, because "+hiddenACL+"; grant it the permission a there, or list the entries in --default-acl", a.displayPath(path))
 }
 
 // lookUp returns the ACL of a znode. If that is not certain, it also notes the path for verification.
@@ -166,7 +166,7 @@ func (a *aclChoice) lookUp(ctx context.Context, path string) (pathACL, error) {
 	if found, ok := a.known[path]; ok {
 		return found, nil
 	}
-	found, recent := a.recipe.recall(path)
+	found, recent := a.recipe.cachedACL(path)
 	switch {
 	case recent:
 	case a.guesses:
@@ -176,7 +176,7 @@ func (a *aclChoice) lookUp(ctx context.Context, path string) (pathACL, error) {
 		if found, err = a.c.pathACLOf(a.c.do(ctx, aclRequest(path))); err != nil {
 			return found, err
 		}
-		a.recipe.remember(path, found)
+		a.recipe.cacheACL(path, found)
 	}
 	if recent || a.guesses || found.missing {
 		a.verify = appendNew(a.verify, path)
@@ -200,13 +200,13 @@ func (a *aclChoice) report() {
 }
 
 func (a *aclChoice) warn(format, path string) {
-	a.warnings = appendNew(a.warnings, fmt.Sprintf(format, a.shown(path)))
+	a.warnings = appendNew(a.warnings, fmt.Sprintf(format, a.displayPath(path)))
 }
 
-// shown returns a path for a message. A parent of the chroot has no other name than its own.
-func (a *aclChoice) shown(path string) string {
+// displayPath returns a path for a message. A parent of the chroot has no other name than its own.
+func (a *aclChoice) displayPath(path string) string {
 	if chroot := a.c.cfg.Chroot; chroot != "" && covers(chroot, path, true) {
-		return outside(chroot, path)
+		return stripChroot(chroot, path)
 	}
 	return path
 }

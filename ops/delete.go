@@ -20,12 +20,12 @@ const (
 // lastReply limits the wait for pending deletions after ctx has ended.
 const lastReply = time.Second
 
-// victim is a znode to delete.
-type victim struct {
+// deleteTarget is a znode to delete.
+type deleteTarget struct {
 	path    string
 	version int32
 	czxid   int64 // delete only the znode that this transaction created; 0 is any
-	unread  error // why its children could not be read
+	listErr error // why its children could not be read
 }
 
 // deletion deletes many znodes with several pending transactions. Servers apply the requests of a connection
@@ -37,25 +37,25 @@ type deletion struct {
 	cancel  context.CancelFunc
 	began   time.Time
 
-	removed int
-	kept    Failures // znodes that still exist, with the reasons
-	next    []victim
-	bytes   int // size of next
-	most    int // maximum size of a request
-	sent    []transaction
-	cuts    int // lost connections since a znode was last deleted
+	removed         int
+	undeleted       Failures // znodes that still exist, with the reasons
+	next            []deleteTarget
+	bytes           int // size of next
+	maxRequestBytes int // maximum size of a request
+	sent            []transaction
+	lostConnections int // lost connections since a znode was last deleted
 }
 
 // transaction is a pending request.
 type transaction struct {
-	victims []victim
+	victims []deleteTarget
 	ops     []wire.MultiOp
 	call    *call
 }
 
 func (c *Conn) newDeletion(ctx context.Context, opts RemoveOptions) *deletion {
-	d := &deletion{c: c, opts: opts, began: time.Now(), most: c.batchBytes()}
-	d.request, d.cancel = linger(ctx, lastReply)
+	d := &deletion{c: c, opts: opts, began: time.Now(), maxRequestBytes: c.batchBytes()}
+	d.request, d.cancel = withGracePeriod(ctx, lastReply)
 	return d
 }
 
@@ -63,11 +63,11 @@ func (d *deletion) close() { d.cancel() }
 
 // deleteAll deletes znodes in their order. removed and kept have the results. It checks ctx between
 // transactions.
-func (d *deletion) deleteAll(ctx context.Context, victims iter.Seq2[victim, error]) error {
+func (d *deletion) deleteAll(ctx context.Context, victims iter.Seq2[deleteTarget, error]) error {
 	if d.c.cfg.ReadOnly {
-		return fail("rm", "", ErrReadOnly)
+		return wrapError("rm", "", ErrReadOnly)
 	}
-	d.kept = nil
+	d.undeleted = nil
 	err := d.sendAll(ctx, victims)
 	for err == nil && len(d.sent) > 0 {
 		err = d.receive(ctx)
@@ -85,14 +85,14 @@ func (d *deletion) deleteAll(ctx context.Context, victims iter.Seq2[victim, erro
 	return err
 }
 
-func (d *deletion) sendAll(ctx context.Context, victims iter.Seq2[victim, error]) error {
+func (d *deletion) sendAll(ctx context.Context, victims iter.Seq2[deleteTarget, error]) error {
 	d.next, d.bytes = nil, 0
 	for v, err := range victims {
 		if err != nil {
 			return err
 		}
 		const overhead = 20 // bytes of a deletion, besides the path
-		if size := len(v.path) + overhead; len(d.next) == d.batch() || d.bytes+size > d.most {
+		if size := len(v.path) + overhead; len(d.next) == d.batchSize() || d.bytes+size > d.maxRequestBytes {
 			if err := d.send(ctx); err != nil {
 				return err
 			}
@@ -102,8 +102,8 @@ func (d *deletion) sendAll(ctx context.Context, victims iter.Seq2[victim, error]
 	return d.send(ctx)
 }
 
-// batch returns how many znodes to delete in a transaction.
-func (d *deletion) batch() int {
+// batchSize returns how many znodes to delete in a transaction.
+func (d *deletion) batchSize() int {
 	if d.opts.Rate > 0 {
 		return min(deleteZnodes, max(1, d.opts.Rate/10)) // ten transactions per second are smooth enough
 	}
@@ -117,7 +117,7 @@ func (d *deletion) send(ctx context.Context) error {
 	if len(victims) == 0 {
 		return nil
 	}
-	if err := d.wait(ctx, len(victims)); err != nil {
+	if err := d.waitForRate(ctx, len(victims)); err != nil {
 		return err
 	}
 	for len(d.sent) >= deleteFrames {
@@ -129,9 +129,9 @@ func (d *deletion) send(ctx context.Context) error {
 	for i, v := range victims {
 		t.ops[i] = DeleteOp(v.path, v.version)
 	}
-	s, err := d.c.await(d.request)
+	s, err := d.c.awaitTransport(d.request)
 	if err != nil {
-		return fail("rm", victims[0].path, err)
+		return wrapError("rm", victims[0].path, err)
 	}
 	for len(d.sent) > 0 && d.sent[0].call.s != s { // after a reconnect, children must still go before their parents
 		if err := d.receive(ctx); err != nil {
@@ -143,8 +143,8 @@ func (d *deletion) send(ctx context.Context) error {
 	return nil
 }
 
-// wait pauses to keep the rate in the options.
-func (d *deletion) wait(ctx context.Context, n int) error {
+// waitForRate pauses to keep the rate in the options.
+func (d *deletion) waitForRate(ctx context.Context, n int) error {
 	if d.opts.Rate > 0 {
 		due := time.Duration(float64(d.removed+d.underWay()+n) / float64(d.opts.Rate) * float64(time.Second))
 		Pause(ctx, due-time.Since(d.began))
@@ -168,13 +168,13 @@ func (d *deletion) receive(ctx context.Context) error {
 	reply, err := t.call.receive(d.request)
 	switch {
 	case err == nil:
-		err = d.c.refusal(t.ops, reply)
+		err = d.c.multiError(t.ops, reply)
 	case mayRepeat(err) && Pause(ctx, backoff.Jitter(RetryPause)):
 		_, err = d.c.Multi(d.request, t.ops)
 	}
 	switch {
 	case err == nil:
-		d.count(len(t.victims))
+		d.countRemoved(len(t.victims))
 		return nil
 	case errors.Is(err, ErrOutcomeUnknown):
 		left, err := d.lookAgain(t.victims)
@@ -183,13 +183,13 @@ func (d *deletion) receive(ctx context.Context) error {
 		}
 		return d.deleteSingly(ctx, left)
 	case d.c.Err() != nil, errors.Is(err, ErrFenced), Transient(err):
-		return fail("rm", t.victims[0].path, err)
+		return wrapError("rm", t.victims[0].path, err)
 	}
 	return d.deleteSingly(ctx, t.victims) // one znode has caused the refusal
 }
 
-func (d *deletion) count(n int) {
-	d.cuts = 0
+func (d *deletion) countRemoved(n int) {
+	d.lostConnections = 0
 	d.removed += n
 	if d.opts.Progress != nil {
 		d.opts.Progress.Set(d.removed)
@@ -197,12 +197,12 @@ func (d *deletion) count(n int) {
 }
 
 // lookAgain returns the znodes that still exist after the connection was lost during their deletion.
-func (d *deletion) lookAgain(victims []victim) ([]victim, error) {
-	d.cuts++
-	if d.cuts > removeTries {
-		return nil, fail("rm", victims[0].path, ErrOutcomeUnknown)
+func (d *deletion) lookAgain(victims []deleteTarget) ([]deleteTarget, error) {
+	d.lostConnections++
+	if d.lostConnections > removeTries {
+		return nil, wrapError("rm", victims[0].path, ErrOutcomeUnknown)
 	}
-	d.most = max(d.most/2, 1<<10) // the servers may have a lower jute.maxbuffer, and close the connection for that
+	d.maxRequestBytes = max(d.maxRequestBytes/2, 1<<10) // the servers may have a lower jute.maxbuffer, and close the connection for that
 	paths := make([]string, len(victims))
 	for i, v := range victims {
 		paths[i] = v.path
@@ -213,42 +213,42 @@ func (d *deletion) lookAgain(victims []victim) ([]victim, error) {
 		found, err = d.c.ReadAll(d.request, paths, Want{Stat: true})
 	}
 	if err != nil {
-		return nil, fail("rm", paths[0], ErrOutcomeUnknown)
+		return nil, wrapError("rm", paths[0], ErrOutcomeUnknown)
 	}
-	var left []victim
+	var left []deleteTarget
 	gone := 0
 	for i, f := range found {
 		switch v := victims[i]; {
 		case errors.Is(f.Err, ErrNoNode):
 			gone++
 		case v.czxid != 0 && f.Err == nil && f.Stat.Czxid != v.czxid:
-			d.keep(v, ErrBadVersion) // another client has created a new one
+			d.recordFailure(v, ErrBadVersion) // another client has created a new one
 		default:
 			left = append(left, v)
 		}
 	}
 	if gone > 0 {
-		d.count(gone)
+		d.countRemoved(gone)
 	}
 	return left, nil
 }
 
 // deleteSingly deletes znodes with one request each, many pending at once.
-func (d *deletion) deleteSingly(ctx context.Context, victims []victim) error {
-	var tries attempts
+func (d *deletion) deleteSingly(ctx context.Context, victims []deleteTarget) error {
+	var tries retryBudget
 	for len(victims) > 0 {
 		if ctx.Err() != nil {
 			return context.Cause(ctx)
 		}
 		left, err := d.tryEach(victims)
 		if len(left) < len(victims) {
-			tries = attempts{}
+			tries = retryBudget{}
 		}
 		if errors.Is(err, ErrOutcomeUnknown) {
 			left, err = d.lookAgain(left)
 		}
 		if err := tries.wait(ctx, d.c, err); err != nil {
-			return fail("rm", victims[0].path, err)
+			return wrapError("rm", victims[0].path, err)
 		}
 		victims = left
 	}
@@ -256,14 +256,14 @@ func (d *deletion) deleteSingly(ctx context.Context, victims []victim) error {
 }
 
 // tryEach sends one request for each znode. It returns the znodes that need another one, and the reason.
-func (d *deletion) tryEach(victims []victim) (left []victim, reason error) {
-	s, err := d.c.await(d.request)
+func (d *deletion) tryEach(victims []deleteTarget) (left []deleteTarget, reason error) {
+	s, err := d.c.awaitTransport(d.request)
 	if err != nil {
 		return victims, err
 	}
 	requests := make([]request, len(victims))
 	for i, v := range victims {
-		body := &wire.DeleteRequest{Path: under(d.c.cfg.Chroot, v.path), Version: v.version}
+		body := &wire.DeleteRequest{Path: addChroot(d.c.cfg.Chroot, v.path), Version: v.version}
 		requests[i] = request{op: wire.OpDelete, path: v.path, body: body}
 	}
 	var failed error
@@ -275,27 +275,29 @@ func (d *deletion) tryEach(victims []victim) (left []victim, reason error) {
 		case mayRepeat(err), len(left) > 0 && errors.Is(err, ErrNotEmpty): // a child may be among those left
 			left, reason = append(left, v), cmp.Or(reason, err)
 		default:
-			failed = cmp.Or(failed, d.settle(v, err))
+			failed = cmp.Or(failed, d.recordOutcome(v, err))
 		}
 	}
 	return left, cmp.Or(failed, reason)
 }
 
-// settle records the outcome of one deletion. It returns errors that do not concern this znode only.
-func (d *deletion) settle(v victim, err error) error {
+// recordOutcome records the outcome of one deletion. It returns errors that do not concern this znode only.
+func (d *deletion) recordOutcome(v deleteTarget, err error) error {
 	switch {
 	case err == nil:
-		d.count(1)
+		d.countRemoved(1)
 	case errors.Is(err, ErrNoNode):
 	case errors.Is(err, ErrBadArguments): // a znode that the servers protect
-	case errors.Is(err, ErrNotEmpty) && v.unread != nil:
-		d.keep(v, v.unread)
+	case errors.Is(err, ErrNotEmpty) && v.listErr != nil:
+		d.recordFailure(v, v.listErr)
 	case errors.Is(err, ErrNotEmpty), errors.Is(err, ErrNoAuth), errors.Is(err, ErrBadVersion):
-		d.keep(v, err)
+		d.recordFailure(v, err)
 	default:
-		return fail("rm", v.path, err)
+		return wrapError("rm", v.path, err)
 	}
 	return nil
 }
 
-func (d *deletion) keep(v victim, err error) { d.kept = append(d.kept, &Error{"rm", v.path, err}) }
+func (d *deletion) recordFailure(v deleteTarget, err error) {
+	d.undeleted = append(d.undeleted, &Error{"rm", v.path, err})
+}

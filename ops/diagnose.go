@@ -30,7 +30,7 @@ const (
 
 // whyClosed finds the reason why a server has closed the connection instead of opening a session. Apache
 // ZooKeeper does that in several cases without a message.
-func (f *search) whyClosed(a *attempt) error {
+func (f *serverSearch) whyClosed(a *attempt) error {
 	if known := a.knownClose(); known != nil {
 		return known // each request needs another connection
 	}
@@ -52,7 +52,7 @@ func (f *search) whyClosed(a *attempt) error {
 // knownClose returns the reason why the server closed the connection of the previous attempt, or nil.
 func (a *attempt) knownClose() error {
 	for _, known := range []error{ErrNoQuorum, ErrNeedsTLS, errClosed, errLimit} {
-		if errors.Is(a.before, known) {
+		if errors.Is(a.previousErr, known) {
 			return known
 		}
 	}

@@ -55,8 +55,8 @@ func (e *Error) Error() string {
 // Unwrap returns the reason.
 func (e *Error) Unwrap() error { return e.Err }
 
-// fail wraps err in an Error, unless it is nil or already one.
-func fail(op, path string, err error) error {
+// wrapError wraps err in an Error, unless it is nil or already one.
+func wrapError(op, path string, err error) error {
 	if err == nil {
 		return nil
 	}

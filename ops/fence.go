@@ -43,11 +43,11 @@ func fences(ctx context.Context) []fenceLock {
 	return locks
 }
 
-// locate returns the path of a lock on this ensemble, with the chroot. It returns "" for a lock that is held
+// fencePath returns the path of a lock on this ensemble, with the chroot. It returns "" for a lock that is held
 // on another ensemble.
-func (c *Conn) locate(ctx context.Context, l fenceLock) (string, error) {
+func (c *Conn) fencePath(ctx context.Context, l fenceLock) (string, error) {
 	if l.held == nil {
-		return under(c.cfg.Chroot, l.node), nil
+		return addChroot(c.cfg.Chroot, l.node), nil
 	}
 	if slices.ContainsFunc(l.servers, func(s string) bool { return slices.Contains(c.cfg.Servers, s) }) {
 		return l.node, nil
@@ -74,7 +74,7 @@ type write struct {
 // fence builds the request for a write with ctx.
 func (c *Conn) fence(ctx context.Context, op wire.Op, body wire.Record) (write, error) {
 	w := write{op: op, body: body}
-	if len(fences(ctx)) == 0 || !changes(op) {
+	if len(fences(ctx)) == 0 || !isWriteOp(op) {
 		return w, nil
 	}
 	switch op {
@@ -84,13 +84,13 @@ func (c *Conn) fence(ctx context.Context, op wire.Op, body wire.Record) (write, 
 	}
 	f := &fenced{op: op, body: body}
 	for _, l := range fences(ctx) {
-		node, err := c.locate(ctx, l)
+		node, err := c.fencePath(ctx, l)
 		if err != nil {
 			return w, err
 		}
 		if node != "" {
 			f.checks = append(f.checks, wire.CheckRequest{Path: node, Version: Any})
-			w.locks = append(w.locks, outside(c.cfg.Chroot, node))
+			w.locks = append(w.locks, stripChroot(c.cfg.Chroot, node))
 		}
 	}
 	if len(w.locks) == 0 {

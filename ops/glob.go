@@ -20,7 +20,7 @@ func (c *Conn) Glob(ctx context.Context, text string) ([]string, error) {
 	}
 	parsed, err := pattern.ParsePath(text)
 	if err != nil {
-		return nil, fail("ls", text, fmt.Errorf("%w: it is not a pattern either: %w", ErrBadPath, errors.Unwrap(err)))
+		return nil, wrapError("ls", text, fmt.Errorf("%w: it is not a pattern either: %w", ErrBadPath, errors.Unwrap(err)))
 	}
 	g := glob{c: c}
 	found := []string{"/"}

@@ -44,8 +44,8 @@ func (h *harmfulWrites) admit(k *call) error {
 	return errHarmfulWrite
 }
 
-// note records the outcome of a write.
-func (h *harmfulWrites) note(k *call, out outcome) {
+// recordOutcome records the outcome of a write.
+func (h *harmfulWrites) recordOutcome(k *call, out outcome) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	switch {

@@ -38,9 +38,9 @@ func (k *Kerberos) client() *kerberos.Client {
 
 var errTwoSASL = errors.New("a session has one SASL identity: give Kerberos or a SASL password")
 
-// prepare gets the ticket for the server of an attempt, within limit. That precedes the connect request, so that
+// fetchTicket gets the ticket for the server of an attempt, within limit. That precedes the connect request, so that
 // a slow KDC does not keep a session at a server that cannot use it.
-func (a *attempt) prepare(ctx context.Context, client *kerberos.Client, limit time.Duration) (err error) {
+func (a *attempt) fetchTicket(ctx context.Context, client *kerberos.Client, limit time.Duration) (err error) {
 	if client == nil {
 		return nil
 	}

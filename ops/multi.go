@@ -87,9 +87,9 @@ func (c *Conn) Multi(ctx context.Context, ops []wire.MultiOp) ([]wire.MultiResul
 	}
 	s := submission{txn: c.withChroot(ops)}
 	if err := c.submit(ctx, &s); err != nil {
-		return nil, fail("multi", "", err)
+		return nil, wrapError("multi", "", err)
 	}
-	return c.results(ops, s.results)
+	return c.multiResults(ops, s.results)
 }
 
 // withChroot adds the chroot to the paths of the operations.
@@ -98,26 +98,26 @@ func (c *Conn) withChroot(ops []wire.MultiOp) []wire.MultiOp {
 	for i, op := range ops {
 		op = normalized(op)
 		if isCreate(op.Op) {
-			op.Create.Path = under(c.cfg.Chroot, op.Create.Path)
+			op.Create.Path = addChroot(c.cfg.Chroot, op.Create.Path)
 		} else {
-			op.Path = under(c.cfg.Chroot, op.Path)
+			op.Path = addChroot(c.cfg.Chroot, op.Path)
 		}
 		txn[i] = op
 	}
 	return txn
 }
 
-// refusal returns the error in the reply to a multi.
-func (c *Conn) refusal(ops []wire.MultiOp, reply []byte) error {
+// multiError returns the error in the reply to a multi.
+func (c *Conn) multiError(ops []wire.MultiOp, reply []byte) error {
 	results, err := decodeResults(wire.OpMulti, reply)
 	if err == nil {
-		_, err = c.results(ops, results)
+		_, err = c.multiResults(ops, results)
 	}
-	return fail("multi", "", err)
+	return wrapError("multi", "", err)
 }
 
-// results removes the chroot from the paths, or returns the reason of the refusal.
-func (c *Conn) results(ops []wire.MultiOp, results []wire.MultiResult) ([]wire.MultiResult, error) {
+// multiResults removes the chroot from the paths, or returns the reason of the refusal.
+func (c *Conn) multiResults(ops []wire.MultiOp, results []wire.MultiResult) ([]wire.MultiResult, error) {
 	for i, res := range results {
 		if res.Op == wire.OpError && res.Err != wire.CodeOK && res.Err != wire.CodeRuntimeInconsistency && i < len(ops) {
 			path := ops[i].Path
@@ -127,7 +127,7 @@ func (c *Conn) results(ops []wire.MultiOp, results []wire.MultiResult) ([]wire.M
 			return nil, &Error{ops[i].Op.String(), path, &RefusedError{i, codeError(res.Err)}}
 		}
 		if res.Path != "" {
-			results[i].Path = outside(c.cfg.Chroot, res.Path)
+			results[i].Path = stripChroot(c.cfg.Chroot, res.Path)
 		}
 	}
 	return results, nil

@@ -69,10 +69,10 @@ func Base(path string) string {
 }
 
 // Absolute returns a path as the servers name it: with the chroot of the connection.
-func (c *Conn) Absolute(path string) string { return under(c.cfg.Chroot, path) }
+func (c *Conn) Absolute(path string) string { return addChroot(c.cfg.Chroot, path) }
 
-// under adds chroot, which is "" or a path, to path.
-func under(chroot, path string) string {
+// addChroot adds chroot, which is "" or a path, to path.
+func addChroot(chroot, path string) string {
 	switch {
 	case chroot == "":
 		return path
@@ -82,8 +82,8 @@ func under(chroot, path string) string {
 	return chroot + path
 }
 
-// outside removes chroot from path.
-func outside(chroot, path string) string {
+// stripChroot removes chroot from path.
+func stripChroot(chroot, path string) string {
 	if path = strings.TrimPrefix(path, chroot); path == "" {
 		return "/"
 	}

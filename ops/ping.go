@@ -17,8 +17,8 @@ func (s *zkTransport) pingLater() {
 		return
 	}
 	s.pinger = time.AfterFunc(interval, func() {
-		if s.silent() {
-			s.broken()
+		if s.isSilentTooLong() {
+			s.closeWithError()
 			return
 		}
 		_, _ = s.Write(wire.Frame(&wire.RequestHeader{Xid: wire.XidPing, Op: wire.OpPing})) // the reader notices a failure
@@ -29,9 +29,9 @@ func (s *zkTransport) pingLater() {
 // minSilence keeps sessions with a short timeout from leaving a server that is merely busy.
 const minSilence = 5 * time.Second
 
-// silent reports whether a session that only waits should change the server, which may be withholding its
+// isSilentTooLong reports whether a session that only waits should change the server, which may be withholding its
 // events. A pending request gets more time: the pings may be queued after it.
-func (s *zkTransport) silent() bool {
+func (s *zkTransport) isSilentTooLong() bool {
 	s.c.mu.Lock()
 	idle := len(s.c.calls) == 0
 	s.c.mu.Unlock()

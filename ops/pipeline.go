@@ -10,9 +10,9 @@ import (
 // FreshChildren is Sync followed by Children in one round trip: a server answers in order.
 func (c *Conn) FreshChildren(ctx context.Context, path string) ([]string, error) {
 	if err := CheckPath(path); err != nil {
-		return nil, fail("ls", path, err)
+		return nil, wrapError("ls", path, err)
 	}
-	sync := request{op: wire.OpSync, path: path, body: &wire.PathRequest{Path: under(c.cfg.Chroot, path)}}
+	sync := request{op: wire.OpSync, path: path, body: &wire.PathRequest{Path: addChroot(c.cfg.Chroot, path)}}
 	var list childrenAndStat
 	err := c.repeat(ctx, func(s *zkTransport) error {
 		calls := s.send(ctx, sync, c.readRequest(wire.OpGetChildren2, path, false))
@@ -23,7 +23,7 @@ func (c *Conn) FreshChildren(ctx context.Context, path string) ([]string, error)
 		}
 		return decode(body, &list)
 	})
-	return list.names, fail("ls", path, err)
+	return list.names, wrapError("ls", path, err)
 }
 
 // MultiThenChildren is Multi followed by the children of some znodes, in one round trip. A transaction with a
@@ -49,7 +49,7 @@ func (c *Conn) MultiThenGet(ctx context.Context, ops []wire.MultiOp, path string
 	}
 	var r wire.GetDataResponse
 	if err := decode(bodies[0], &r); err != nil {
-		return results, nil, Stat{}, fail("get", path, err)
+		return results, nil, Stat{}, wrapError("get", path, err)
 	}
 	return results, r.Data, statOf(&r.Stat), nil
 }
@@ -64,18 +64,18 @@ func (c *Conn) multiThen(ctx context.Context, ops []wire.MultiOp, read wire.Op, 
 	name := wire.OpMulti
 	if len(ops) == 1 && ops[0].Op == wire.OpCreate2 {
 		name = wire.OpCreate2
-		s.alone = normalized(ops[0]).Create.Path
+		s.plainCreateOp = normalized(ops[0]).Create.Path
 	}
 	for _, p := range paths {
 		s.reads = append(s.reads, c.readRequest(read, p, false))
 	}
 	if err := c.submit(ctx, &s); err != nil {
-		return nil, nil, fail(name.String(), s.alone, err)
+		return nil, nil, wrapError(name.String(), s.plainCreateOp, err)
 	}
 	found := make([][]byte, len(paths))
 	for i := range found {
 		found[i] = s.replies[i].body
 	}
-	results, err := c.results(ops, s.results)
+	results, err := c.multiResults(ops, s.results)
 	return results, found, err
 }

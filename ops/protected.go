@@ -21,15 +21,15 @@ func (c *Conn) CreateProtected(ctx context.Context, prefix, guid string, data []
 		if !errors.Is(err, ErrOutcomeUnknown) {
 			return p, err
 		}
-		p, err = c.adopt(ctx, prefix, guid)
+		p, err = c.findProtected(ctx, prefix, guid)
 		if p != "" || err != nil {
 			return p, err
 		}
 	}
-	return "", fail("create", prefix, ErrOutcomeUnknown)
+	return "", wrapError("create", prefix, ErrOutcomeUnknown)
 }
 
-func (c *Conn) adopt(ctx context.Context, prefix, guid string) (string, error) {
+func (c *Conn) findProtected(ctx context.Context, prefix, guid string) (string, error) {
 	parent := Parent(prefix)
 	names, err := c.FreshChildren(ctx, parent) // with a sync, because the new server may lag behind
 	if err != nil {

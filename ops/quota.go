@@ -36,9 +36,9 @@ const (
 // Quotas returns the quotas of znodes at and below path.
 func (c *Conn) Quotas(ctx context.Context, path string) ([]Quota, error) {
 	if err := CheckPath(path); err != nil {
-		return nil, fail("quota get", path, err)
+		return nil, wrapError("quota get", path, err)
 	}
-	return c.quotas(ctx, strings.TrimSuffix(under(c.cfg.Chroot, path), "/"))
+	return c.quotas(ctx, strings.TrimSuffix(addChroot(c.cfg.Chroot, path), "/"))
 }
 
 func (c *Conn) quotas(ctx context.Context, full string) ([]Quota, error) {
@@ -73,7 +73,7 @@ func (c *Conn) quotas(ctx context.Context, full string) ([]Quota, error) {
 
 // quota reads the quota of one znode.
 func (c *Conn) quota(ctx context.Context, full string) (Quota, error) {
-	q := Quota{Path: outside(c.cfg.Chroot, full)}
+	q := Quota{Path: stripChroot(c.cfg.Chroot, full)}
 	var limits, stats wire.GetDataResponse
 	err := c.ask(ctx, "quota get", wire.OpGetData, q.Path, &wire.PathWatchRequest{Path: quotaRoot + full + limitsName}, &limits)
 	if err == nil {
@@ -94,9 +94,9 @@ func (c *Conn) SetQuota(ctx context.Context, q Quota) error {
 	if _, err := c.Stat(ctx, q.Path); err != nil {
 		return err
 	}
-	full := strings.TrimSuffix(under(c.cfg.Chroot, q.Path), "/")
+	full := strings.TrimSuffix(addChroot(c.cfg.Chroot, q.Path), "/")
 	if full == "" {
-		return fail("quota set", q.Path, fmt.Errorf("%w: they keep no quota of the root", ErrBadArguments))
+		return wrapError("quota set", q.Path, fmt.Errorf("%w: they keep no quota of the root", ErrBadArguments))
 	}
 	others, err := c.quotas(ctx, full)
 	if err != nil {
@@ -105,7 +105,7 @@ func (c *Conn) SetQuota(ctx context.Context, q Quota) error {
 	exists := false
 	for _, o := range others {
 		if o.Path != q.Path {
-			return fail("quota set", q.Path, fmt.Errorf("%w: %s has one", ErrNested, o.Path))
+			return wrapError("quota set", q.Path, fmt.Errorf("%w: %s has one", ErrNested, o.Path))
 		}
 		exists = true
 	}
@@ -113,7 +113,7 @@ func (c *Conn) SetQuota(ctx context.Context, q Quota) error {
 		up = up[:strings.LastIndexByte(up, '/')]
 		err := c.ask(ctx, "quota set", wire.OpExists, q.Path, &wire.PathWatchRequest{Path: quotaRoot + up + limitsName}, nil)
 		if err == nil {
-			return fail("quota set", q.Path, fmt.Errorf("%w: %s has one", ErrNested, max(up, "/")))
+			return wrapError("quota set", q.Path, fmt.Errorf("%w: %s has one", ErrNested, max(up, "/")))
 		}
 		if !errors.Is(err, ErrNoNode) {
 			return err
@@ -124,7 +124,7 @@ func (c *Conn) SetQuota(ctx context.Context, q Quota) error {
 		return c.ask(ctx, "quota set", wire.OpSetData, q.Path, &wire.SetDataRequest{Path: quotaRoot + full + limitsName, Data: limits, Version: Any}, nil)
 	}
 	if err := c.ensure(ctx, quotaRoot+full, nil); err != nil {
-		return fail("quota set", q.Path, err)
+		return wrapError("quota set", q.Path, err)
 	}
 	// The servers start to count when the second of these znodes is created.
 	for _, part := range []struct {
@@ -132,9 +132,9 @@ func (c *Conn) SetQuota(ctx context.Context, q Quota) error {
 		data []byte
 	}{{limitsName, limits}, {statsName, []byte("count=0,bytes=0")}} {
 		op := CreateOp(quotaRoot+full+part.name, part.data, CreateOptions{})
-		err := c.submit(ctx, &submission{txn: []wire.MultiOp{op}, alone: q.Path})
+		err := c.submit(ctx, &submission{txn: []wire.MultiOp{op}, plainCreateOp: q.Path})
 		if err != nil && !errors.Is(err, ErrNodeExists) {
-			return fail("quota set", q.Path, err)
+			return wrapError("quota set", q.Path, err)
 		}
 	}
 	return nil
@@ -143,9 +143,9 @@ func (c *Conn) SetQuota(ctx context.Context, q Quota) error {
 // RemoveQuota removes the quota of the subtree at path.
 func (c *Conn) RemoveQuota(ctx context.Context, path string) error {
 	if err := CheckPath(path); err != nil {
-		return fail("quota rm", path, err)
+		return wrapError("quota rm", path, err)
 	}
-	full := strings.TrimSuffix(under(c.cfg.Chroot, path), "/")
+	full := strings.TrimSuffix(addChroot(c.cfg.Chroot, path), "/")
 	for _, name := range []string{limitsName, statsName} {
 		err := c.ask(ctx, "quota rm", wire.OpDelete, path, &wire.DeleteRequest{Path: quotaRoot + full + name, Version: Any}, nil)
 		if err != nil && (name == limitsName || !errors.Is(err, ErrNoNode)) {
@@ -164,11 +164,11 @@ func (c *Conn) RemoveQuota(ctx context.Context, path string) error {
 	return nil
 }
 
-// track is the data of a quota's znodes: "count=4,bytes=5=;byteHardLimit=10;countHardLimit=10".
-type track map[string]int64
+// quotaData is the data of a quota's znodes: "count=4,bytes=5=;byteHardLimit=10;countHardLimit=10".
+type quotaData map[string]int64
 
-func parseTrack(data []byte) track {
-	t := make(track)
+func parseTrack(data []byte) quotaData {
+	t := make(quotaData)
 	for _, pair := range strings.FieldsFunc(string(data), func(r rune) bool { return r == ',' || r == ';' }) {
 		key, value, _ := strings.Cut(pair, "=")
 		if n, err := strconv.ParseInt(strings.TrimSuffix(value, "="), 10, 64); err == nil {
@@ -178,7 +178,7 @@ func parseTrack(data []byte) track {
 	return t
 }
 
-func (t track) get(key string) int64 {
+func (t quotaData) get(key string) int64 {
 	if n, ok := t[key]; ok {
 		return n
 	}

@@ -38,7 +38,7 @@ func newReadBudget(maxBuffer int) *readBudget {
 
 // reserve waits until replies of this size fit into the budget.
 func (b *readBudget) reserve(ctx context.Context, size int) (release func(), err error) {
-	if size > replyBudget || b.caution() > 1 {
+	if size > replyBudget || b.batchDivisor() > 1 {
 		size = replyBudget
 	}
 	if err := b.bytes.Acquire(ctx, int64(size)); err != nil {
@@ -47,8 +47,8 @@ func (b *readBudget) reserve(ctx context.Context, size int) (release func(), err
 	return func() { b.bytes.Release(int64(size)) }, nil
 }
 
-// caution returns the number by which the size of batches is divided.
-func (b *readBudget) caution() int {
+// batchDivisor returns the number by which the size of batches is divided.
+func (b *readBudget) batchDivisor() int {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if time.Now().After(b.until) {
@@ -59,7 +59,7 @@ func (b *readBudget) caution() int {
 
 // noteCut records that a batch has lost the connection s.
 func (b *readBudget) noteCut(s *zkTransport) {
-	divisor := min(b.caution()*cutDivisor, maxInFrame)
+	divisor := min(b.batchDivisor()*cutDivisor, maxInFrame)
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.lastCut != s {

@@ -20,7 +20,7 @@ type Recipe struct {
 func (c *Conn) Recipe(paths ...string) *Recipe {
 	scope := &recipeScope{}
 	for _, path := range paths {
-		scope.paths = append(scope.paths, under(c.cfg.Chroot, path))
+		scope.paths = append(scope.paths, addChroot(c.cfg.Chroot, path))
 	}
 	return &Recipe{c, scope}
 }
@@ -29,7 +29,7 @@ func (c *Conn) Recipe(paths ...string) *Recipe {
 func (r *Recipe) Beside(roots ...string) *Recipe {
 	scope := &recipeScope{paths: r.scope.paths}
 	for _, root := range roots {
-		scope.beside = append(scope.beside, under(r.cfg.Chroot, root))
+		scope.beside = append(scope.beside, addChroot(r.cfg.Chroot, root))
 	}
 	return &Recipe{r.Conn, scope}
 }
@@ -37,7 +37,7 @@ func (r *Recipe) Beside(roots ...string) *Recipe {
 // Prepare reads the ACL of the recipe's paths unless it is known. A caller that runs it beside another request
 // saves the next write a round trip.
 func (r *Recipe) Prepare(ctx context.Context) {
-	choice := r.newACLChoice(r.in(ctx))
+	choice := r.newACLChoice(r.withScope(ctx))
 	for _, path := range r.scope.paths {
 		_, _ = choice.lookUp(ctx, path) // after a failure the write reads it
 	}
@@ -45,37 +45,37 @@ func (r *Recipe) Prepare(ctx context.Context) {
 
 // Create is [Conn.Create].
 func (r *Recipe) Create(ctx context.Context, path string, data []byte, opts CreateOptions) (string, error) {
-	return r.Conn.Create(r.in(ctx), path, data, opts)
+	return r.Conn.Create(r.withScope(ctx), path, data, opts)
 }
 
 // CreateProtected is [Conn.CreateProtected].
 func (r *Recipe) CreateProtected(ctx context.Context, prefix, guid string, data []byte) (string, error) {
-	return r.Conn.CreateProtected(r.in(ctx), prefix, guid, data)
+	return r.Conn.CreateProtected(r.withScope(ctx), prefix, guid, data)
 }
 
 // Commit is [Conn.Commit].
 func (r *Recipe) Commit(ctx context.Context, batch []wire.MultiOp) error {
-	return r.Conn.Commit(r.in(ctx), batch)
+	return r.Conn.Commit(r.withScope(ctx), batch)
 }
 
 // Multi is [Conn.Multi].
 func (r *Recipe) Multi(ctx context.Context, ops []wire.MultiOp) ([]wire.MultiResult, error) {
-	return r.Conn.Multi(r.in(ctx), ops)
+	return r.Conn.Multi(r.withScope(ctx), ops)
 }
 
 // MultiThenChildren is [Conn.MultiThenChildren].
 func (r *Recipe) MultiThenChildren(ctx context.Context, ops []wire.MultiOp, paths ...string) ([]wire.MultiResult, [][]string, error) {
-	return r.Conn.MultiThenChildren(r.in(ctx), ops, paths...)
+	return r.Conn.MultiThenChildren(r.withScope(ctx), ops, paths...)
 }
 
 // MultiThenGet is [Conn.MultiThenGet].
 func (r *Recipe) MultiThenGet(ctx context.Context, ops []wire.MultiOp, path string) ([]wire.MultiResult, []byte, Stat, error) {
-	return r.Conn.MultiThenGet(r.in(ctx), ops, path)
+	return r.Conn.MultiThenGet(r.withScope(ctx), ops, path)
 }
 
 type recipeKey struct{}
 
-func (r *Recipe) in(ctx context.Context) context.Context {
+func (r *Recipe) withScope(ctx context.Context) context.Context {
 	return context.WithValue(ctx, recipeKey{}, r.scope)
 }
 
@@ -115,7 +115,7 @@ func (s *recipeScope) home(path string) (home string) {
 	return home
 }
 
-func (s *recipeScope) recall(path string) (pathACL, bool) {
+func (s *recipeScope) cachedACL(path string) (pathACL, bool) {
 	if s == nil {
 		return pathACL{}, false
 	}
@@ -125,8 +125,8 @@ func (s *recipeScope) recall(path string) (pathACL, bool) {
 	return r.pathACL, ok && Awake()-r.at < aclMaxAge
 }
 
-// remember keeps no missing znode, because another client may create it with any ACL.
-func (s *recipeScope) remember(path string, found pathACL) {
+// cacheACL keeps no missing znode, because another client may create it with any ACL.
+func (s *recipeScope) cacheACL(path string, found pathACL) {
 	if s == nil {
 		return
 	}

@@ -31,7 +31,7 @@ func (c *Conn) Reconfig(ctx context.Context, joining, leaving string, version in
 		}
 	}
 	if err != nil {
-		return "", fail("reconfig", "", err)
+		return "", wrapError("reconfig", "", err)
 	}
 	d := wire.NewDecoder(body)
 	return string(d.Bytes()), d.Err()

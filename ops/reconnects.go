@@ -23,27 +23,27 @@ type reconnects struct {
 // with these servers continues it, so a program that replaces lost sessions gets no new burst each time.
 var lastFailed reconnects
 
-// start returns the time to wait before the first connection.
-func (r *reconnects) start(servers []string) time.Duration {
+// firstDelay returns the time to wait before the first connection.
+func (r *reconnects) firstDelay(servers []string) time.Duration {
 	r.servers = strings.Join(servers, ",")
 	lastFailed.mu.Lock()
 	defer lastFailed.mu.Unlock()
 	if lastFailed.servers == r.servers {
 		r.due = lastFailed.due
 	}
-	return r.take()
+	return r.reserveDelay()
 }
 
-// again returns the time to wait before another connection: after a burst, about backoff.Last. A short session waits
+// nextDelay returns the time to wait before another connection: after a burst, about backoff.Last. A short session waits
 // less, so that it does not expire.
-func (r *reconnects) again(timeout time.Duration) time.Duration {
+func (r *reconnects) nextDelay(timeout time.Duration) time.Duration {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.failed = true
-	return min(r.take(), timeout/4)
+	return min(r.reserveDelay(), timeout/4)
 }
 
-func (r *reconnects) take() time.Duration {
+func (r *reconnects) reserveDelay() time.Duration {
 	now := time.Now()
 	debt := min(max(r.due.Sub(now), 0), (reconnectBurst+1)*backoff.Last) + backoff.Jitter(backoff.Last)
 	r.due = now.Add(debt)
@@ -55,7 +55,7 @@ func (r *reconnects) end(lost bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if lost {
-		r.take() // for the connection with which a guard tries to close the session
+		r.reserveDelay() // for the connection with which a guard tries to close the session
 	}
 	if lost || r.failed {
 		lastFailed.mu.Lock()

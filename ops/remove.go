@@ -29,8 +29,8 @@ const removeTries = 5
 // [Failures]. It deletes while it reads, so it needs little memory for any subtree, and continues after the
 // loss of a connection.
 func (c *Conn) Remove(ctx context.Context, path string, opts RemoveOptions) (int, error) {
-	if full := under(c.cfg.Chroot, path); !opts.NoPreserveRoot && (full == "/" || (Parent(full) == "/" && c.IsReserved(path))) {
-		return 0, fail("rm", path, ErrPreserved)
+	if full := addChroot(c.cfg.Chroot, path); !opts.NoPreserveRoot && (full == "/" || (Parent(full) == "/" && c.IsReserved(path))) {
+		return 0, wrapError("rm", path, ErrPreserved)
 	}
 	if !opts.Recursive {
 		if err := c.Delete(ctx, path, opts.Version); err != nil {
@@ -48,26 +48,26 @@ func (c *Conn) Remove(ctx context.Context, path string, opts RemoveOptions) (int
 		if bad, ok := errors.AsType[*Error](err); ok {
 			bad.Op, err = "rm", bad
 		}
-		if err != nil || len(d.kept) == 0 {
+		if err != nil || len(d.undeleted) == 0 {
 			return d.removed, err
 		}
 		// The parents of a znode that remains also remain.
-		if denied := d.kept.without(ErrNotEmpty); len(denied) > 0 {
+		if denied := d.undeleted.without(ErrNotEmpty); len(denied) > 0 {
 			return d.removed, denied
 		}
 		if try == removeTries {
-			return d.removed, c.whyNotEmpty(ctx, path, d.kept[0])
+			return d.removed, c.whyNotEmpty(ctx, path, d.undeleted[0])
 		}
 	}
 }
 
 // childrenFirst yields the znodes of a scan, parents after their children, without the root of the ensemble.
-func childrenFirst(visits iter.Seq2[Visit, error]) iter.Seq2[victim, error] {
-	return func(yield func(victim, error) bool) {
-		var above []victim // parents of the current znode
+func childrenFirst(visits iter.Seq2[Visit, error]) iter.Seq2[deleteTarget, error] {
+	return func(yield func(deleteTarget, error) bool) {
+		var above []deleteTarget // parents of the current znode
 		for v, err := range visits {
 			if err != nil {
-				yield(victim{}, err)
+				yield(deleteTarget{}, err)
 				return
 			}
 			for len(above) > v.Depth {
@@ -76,7 +76,7 @@ func childrenFirst(visits iter.Seq2[Visit, error]) iter.Seq2[victim, error] {
 					return
 				}
 			}
-			above = append(above, victim{path: v.Path, version: Any, unread: v.Err})
+			above = append(above, deleteTarget{path: v.Path, version: Any, listErr: v.Err})
 		}
 		for _, v := range slices.Backward(above) {
 			if v.path != "/" && !yield(v, nil) {
@@ -115,32 +115,32 @@ func (c *Conn) DeleteUnchanged(ctx context.Context, entries []Entry, opts Remove
 	if err := d.deleteAll(ctx, d.unchanged(ctx, entries)); err != nil {
 		return d.removed, err
 	}
-	return d.removed, d.kept.OrNil()
+	return d.removed, d.undeleted.OrNil()
 }
 
 // unchanged yields the entries, the last first, without those that are gone or replaced.
-func (d *deletion) unchanged(ctx context.Context, entries []Entry) iter.Seq2[victim, error] {
-	return func(yield func(victim, error) bool) {
-		for end := len(entries); end > 0; end -= d.batch() {
-			batch := entries[max(0, end-d.batch()):end]
+func (d *deletion) unchanged(ctx context.Context, entries []Entry) iter.Seq2[deleteTarget, error] {
+	return func(yield func(deleteTarget, error) bool) {
+		for end := len(entries); end > 0; end -= d.batchSize() {
+			batch := entries[max(0, end-d.batchSize()):end]
 			paths := make([]string, len(batch))
 			for i, e := range batch {
 				paths[i] = e.Path
 			}
 			found, err := d.c.ReadAll(ctx, paths, Want{Stat: true})
 			if err != nil {
-				yield(victim{}, err)
+				yield(deleteTarget{}, err)
 				return
 			}
 			for i, e := range slices.Backward(batch) {
-				v := victim{path: e.Path, version: Any}
+				v := deleteTarget{path: e.Path, version: Any}
 				if e.Stat != nil {
 					v.version, v.czxid = e.Stat.Version, e.Stat.Czxid
 				}
 				switch {
 				case errors.Is(found[i].Err, ErrNoNode):
 				case found[i].Err == nil && isReplaced(e.Stat, found[i].Stat):
-					d.keep(v, ErrBadVersion)
+					d.recordFailure(v, ErrBadVersion)
 				case !yield(v, nil):
 					return
 				}
@@ -161,5 +161,5 @@ func isReplaced(seen *Stat, now Stat) bool {
 
 // IsInternal reports whether a znode belongs to the servers: the root, and /zookeeper with all below it.
 func (c *Conn) IsInternal(path string) bool {
-	return under(c.cfg.Chroot, path) == "/" || c.IsReserved(path)
+	return addChroot(c.cfg.Chroot, path) == "/" || c.IsReserved(path)
 }

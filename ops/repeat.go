@@ -15,8 +15,8 @@ const maxCuts = 5
 
 var errCutOften = errtext.New(ErrConnLost, "the connection was lost %d times at this request; nothing was written", maxCuts)
 
-// attempts limits the repetitions of one request.
-type attempts struct {
+// retryBudget limits the repetitions of one request.
+type retryBudget struct {
 	pause backoff.Pauses
 	cuts  int
 	busy  time.Time // of the first busyError
@@ -32,7 +32,7 @@ func lostConnection(err error) bool { return errors.Is(err, errCut) || errors.Is
 
 // wait returns nil when a request that has failed with err may be sent again. Otherwise it returns the error
 // for the caller.
-func (a *attempts) wait(ctx context.Context, c *Conn, err error) error {
+func (a *retryBudget) wait(ctx context.Context, c *Conn, err error) error {
 	if !mayRepeat(err) {
 		return err
 	}
@@ -58,9 +58,9 @@ func (a *attempts) wait(ctx context.Context, c *Conn, err error) error {
 
 // repeat calls try with the present connection, and again while its error and the limits allow that.
 func (c *Conn) repeat(ctx context.Context, try func(*zkTransport) error) error {
-	var tries attempts
+	var tries retryBudget
 	for {
-		s, err := c.await(ctx)
+		s, err := c.awaitTransport(ctx)
 		if err != nil {
 			return err
 		}

@@ -7,30 +7,30 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// class says what a reply code proves, and so what may happen next.
-type class int
+// replyClass says what a reply code proves, and so what may happen next.
+type replyClass int
 
 const (
-	final     class = iota // the request was refused, and would be refused again; it says nothing about a znode
-	answer                 // success, or a fact about a znode
-	temporary              // the request was not executed, and may be repeated
-	unknown                // a write may have been applied; only a read may be repeated
+	final     replyClass = iota // the request was refused, and would be refused again; it says nothing about a znode
+	answer                      // success, or a fact about a znode
+	temporary                   // the request was not executed, and may be repeated
+	unknown                     // a write may have been applied; only a read may be repeated
 )
 
-// effect is what a reply code means for the session.
-type effect int
+// sessionEffect is what a reply code means for the session.
+type sessionEffect int
 
 const (
-	none      effect = iota
-	logged           // a write with this code has gone through the log of a quorum
-	reconnect        // the connection no longer owns the session
-	expired          // the session has ended
+	none      sessionEffect = iota
+	logged                  // a write with this code has gone through the log of a quorum
+	reconnect               // the connection no longer owns the session
+	expired                 // the session has ended
 )
 
 // replies classifies the codes of replies, and of the entries of a multi. A code that is missing is final.
 var replies = map[wire.Code]struct {
-	class  class
-	effect effect
+	class  replyClass
+	effect sessionEffect
 	err    error // nil: the code itself is the error
 }{
 	wire.CodeOK:                      {answer, logged, nil},
@@ -86,17 +86,17 @@ type busyError struct{ code wire.Code }
 
 func (e busyError) Error() string { return e.code.Error() }
 
-// judge applies a reply code to the session, and returns the error of the request or entry that has got it.
-func (s *zkTransport) judge(code wire.Code, write bool) error {
+// applyReplyCode applies a reply code to the session, and returns the error of the request or entry that has got it.
+func (s *zkTransport) applyReplyCode(code wire.Code, write bool) error {
 	if code == wire.CodeOK {
 		return nil
 	}
 	reply := replies[code]
 	switch reply.effect {
 	case reconnect:
-		s.broken()
+		s.closeWithError()
 	case expired:
-		s.c.lose(ErrSessionExpired)
+		s.c.markEnded(ErrSessionExpired)
 	}
 	switch {
 	case reply.class == answer, reply.class == final:

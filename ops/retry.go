@@ -47,9 +47,9 @@ func Pause(ctx context.Context, d time.Duration) bool {
 	}
 }
 
-// linger returns a context that ends d after ctx. It lets a pending write finish, so that its outcome is known
+// withGracePeriod returns a context that ends d after ctx. It lets a pending write finish, so that its outcome is known
 // when the user interrupts the program.
-func linger(ctx context.Context, d time.Duration) (context.Context, context.CancelFunc) {
+func withGracePeriod(ctx context.Context, d time.Duration) (context.Context, context.CancelFunc) {
 	later, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	stop := context.AfterFunc(ctx, func() { time.AfterFunc(d, cancel) })
 	return later, func() {

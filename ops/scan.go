@@ -41,7 +41,7 @@ func (c *Conn) Scan(ctx context.Context, root string, opts ScanOptions) iter.Seq
 func (c *Conn) ScanSome(ctx context.Context, root string, opts ScanOptions, choose func(path string, children []string) []string) iter.Seq2[Visit, error] {
 	return func(yield func(Visit, error) bool) {
 		if err := CheckPath(root); err != nil {
-			yield(Visit{}, fail("read", root, err))
+			yield(Visit{}, wrapError("read", root, err))
 			return
 		}
 		ctx, cancel := context.WithCancel(ctx)
@@ -107,7 +107,7 @@ func (s *scan) run(ctx context.Context, batches chan<- []*Visit) error {
 		if err := s.advance(ctx); err != nil {
 			return err
 		}
-		batch, err := s.ready()
+		batch, err := s.popReady()
 		if err != nil {
 			return err
 		}
@@ -120,8 +120,8 @@ func (s *scan) run(ctx context.Context, batches chan<- []*Visit) error {
 	return nil
 }
 
-// ready takes the znodes that can be visited, up to the next one that has not been read.
-func (s *scan) ready() ([]*Visit, error) {
+// popReady takes the znodes that can be visited, up to the next one that has not been read.
+func (s *scan) popReady() ([]*Visit, error) {
 	first := len(s.waiting)
 	for first > 0 && s.waiting[first-1].visit != nil {
 		first--
@@ -132,7 +132,7 @@ func (s *scan) ready() ([]*Visit, error) {
 		case !errors.Is(p.visit.Err, ErrNoNode):
 			batch = append(batch, p.visit)
 		case p.depth == 0:
-			return nil, fail("ls", p.path, ErrNoNode)
+			return nil, wrapError("ls", p.path, ErrNoNode)
 		}
 	}
 	clear(s.waiting[first:])
@@ -148,8 +148,8 @@ func (s *scan) cost(depth int) int {
 	return firstCost
 }
 
-// learn updates the cost of a level. It falls slowly, because a few small znodes may precede large ones.
-func (s *scan) learn(depth, bytes int) {
+// updateCost updates the cost of a level. It falls slowly, because a few small znodes may precede large ones.
+func (s *scan) updateCost(depth, bytes int) {
 	for len(s.costs) <= depth {
 		s.costs = append(s.costs, 0)
 	}
@@ -194,15 +194,15 @@ func (s *scan) advance(ctx context.Context) error {
 		if last := len(filled) - 1; last >= 0 && filled[last].Path == p.path {
 			p.visit = filled[last]
 			filled = filled[:last]
-			s.await(p)
+			s.pushChildren(p)
 		}
 		s.waiting = append(s.waiting, p)
 	}
 	return nil
 }
 
-// await puts the children of a znode that was read in front of those that wait.
-func (s *scan) await(p pending) {
+// pushChildren puts the children of a znode that was read in front of those that wait.
+func (s *scan) pushChildren(p pending) {
 	bytes := len(p.visit.Data)
 	names := p.visit.Children
 	if s.choose != nil && len(names) > 0 {
@@ -217,7 +217,7 @@ func (s *scan) await(p pending) {
 		bytes += len(below.path) + pendingBytes
 		s.waiting = append(s.waiting, below)
 	}
-	s.learn(p.depth, bytes)
+	s.updateCost(p.depth, bytes)
 }
 
 // pathBlock makes paths of which several share their memory: one kept path keeps a block.

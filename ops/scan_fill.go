@@ -12,7 +12,7 @@ import (
 func (s *scan) fill(ctx context.Context, all []*Visit) (filled []*Visit, err error) {
 	r := reader{c: s.c}
 	if s.opts.ACL { // first, because its Stat gives the size of the value
-		if err := r.each(ctx, all, wire.OpGetACL); err != nil {
+		if err := r.readEach(ctx, all, wire.OpGetACL); err != nil {
 			return nil, err
 		}
 	}
@@ -28,7 +28,7 @@ func (s *scan) fill(ctx context.Context, all []*Visit) (filled []*Visit, err err
 		return nil, err
 	}
 	parents := filter(all, func(v *Visit) bool { return !s.atLastLevel(v) && (!readable || v.Stat.NumChildren > 0) })
-	if err := r.each(ctx, parents, wire.OpGetChildren); err != nil {
+	if err := r.readEach(ctx, parents, wire.OpGetChildren); err != nil {
 		return nil, err
 	}
 	switch {
@@ -48,7 +48,7 @@ func (s *scan) atLastLevel(v *Visit) bool { return s.opts.Depth > 0 && v.Depth >
 // readValues reads values until there are enough, and returns their znodes.
 func (s *scan) readValues(ctx context.Context, all []*Visit) ([]*Visit, error) {
 	r := reader{c: s.c}
-	if err := r.measure(ctx, all); err != nil {
+	if err := r.readSizes(ctx, all); err != nil {
 		return nil, err
 	}
 	var atACL []Stat
@@ -58,7 +58,7 @@ func (s *scan) readValues(ctx context.Context, all []*Visit) ([]*Visit, error) {
 			atACL[i] = v.Stat
 		}
 	}
-	p := pass{reader: r, reads: []wire.Op{wire.OpGetData}, unread: all, enough: 2 * aheadBytes}
+	p := readPass{reader: r, reads: []wire.Op{wire.OpGetData}, unread: all, byteLimit: 2 * aheadBytes}
 	if err := p.run(ctx); err != nil {
 		return nil, err
 	}
@@ -76,7 +76,7 @@ func (s *scan) readValues(ctx context.Context, all []*Visit) ([]*Visit, error) {
 		}
 		all = slices.DeleteFunc(all, func(v *Visit) bool { return unread[v] })
 	}
-	return all, r.each(ctx, stale, wire.OpGetACL)
+	return all, r.readEach(ctx, stale, wire.OpGetACL)
 }
 
 // checkReadable marks the znodes that may not be read: many servers give the Stat to every client. It asks for
@@ -93,7 +93,7 @@ func (r reader) checkReadable(ctx context.Context, all []*Visit) error {
 		byRead[op] = append(byRead[op], &copies[i])
 	}
 	for op, some := range byRead {
-		if err := r.each(ctx, some, op); err != nil {
+		if err := r.readEach(ctx, some, op); err != nil {
 			return err
 		}
 	}

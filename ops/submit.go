@@ -12,9 +12,9 @@ import (
 // submission is a transaction with the reads that follow it in the same round trip. Every create is sent as one,
 // so that none escapes the choice of its ACL. Its paths include the chroot.
 type submission struct {
-	txn   []wire.MultiOp
-	alone string // if set, the only operation is a create that is sent as a plain request, with this path in the trace
-	reads []request
+	txn           []wire.MultiOp
+	plainCreateOp string // if set, the only operation is a create that is sent as a plain request, with this path in the trace
+	reads         []request
 
 	results []wire.MultiResult
 	replies []outcome // to the reads
@@ -39,7 +39,7 @@ func (c *Conn) submit(ctx context.Context, s *submission) error {
 	if err := c.exchange(ctx, s, sent, reads); err != nil {
 		return err
 	}
-	changed := choice.learn(s.replies[len(s.reads):])
+	changed := choice.recordReplies(s.replies[len(s.reads):])
 	if len(s.results) != len(sent) || s.results[0].Op == wire.OpError {
 		return nil // refused
 	}
@@ -54,8 +54,8 @@ func (c *Conn) submit(ctx context.Context, s *submission) error {
 // transaction.
 func (c *Conn) exchange(ctx context.Context, s *submission, txn []wire.MultiOp, reads []request) error {
 	first := request{op: wire.OpMulti, body: &wire.MultiRequest{Ops: txn}}
-	if s.alone != "" {
-		first = request{op: txn[0].Op, path: s.alone, body: createBody(txn[0])}
+	if s.plainCreateOp != "" {
+		first = request{op: txn[0].Op, path: s.plainCreateOp, body: createBody(txn[0])}
 	}
 	requests := append([]request{first}, reads...)
 	var reply []byte
@@ -98,8 +98,8 @@ func decodeResults(op wire.Op, reply []byte) ([]wire.MultiResult, error) {
 	return []wire.MultiResult{{Op: op, Path: made.Path, Stat: stat}}, err
 }
 
-// learn takes the replies for the paths in a.verify. It reports whether the choice rests on a wrong ACL.
-func (a *aclChoice) learn(replies []outcome) (changed bool) {
+// recordReplies takes the replies for the paths in a.verify. It reports whether the choice rests on a wrong ACL.
+func (a *aclChoice) recordReplies(replies []outcome) (changed bool) {
 	for i, path := range a.verify {
 		found, err := a.c.pathACLOf(replies[i].body, replies[i].err)
 		if err != nil {
@@ -109,7 +109,7 @@ func (a *aclChoice) learn(replies []outcome) (changed bool) {
 			changed = true
 		}
 		a.known[path] = found
-		a.recipe.remember(path, found)
+		a.recipe.cacheACL(path, found)
 	}
 	return changed
 }
@@ -134,6 +134,6 @@ func (a *aclChoice) correct(ctx context.Context, s *submission, sent []wire.Mult
 	}
 	if err != nil {
 		a.warnings = append(a.warnings, fmt.Sprintf(
-			"the ACL of %s has just changed, and a new znode keeps the old one: %v; run 'zooctl acl set -r' again", a.shown(a.verify[0]), err))
+			"the ACL of %s has just changed, and a new znode keeps the old one: %v; run 'zooctl acl set -r' again", a.displayPath(a.verify[0]), err))
 	}
 }

@@ -29,13 +29,13 @@ const maxNotices = 1 << 17
 // where one watch covers a whole subtree. On older servers a watch ends with its first event, so [Tail.Read]
 // sets it again, and only znodes that were read are watched.
 type Tail struct {
-	c         *Conn
-	s         *zkTransport
-	paths     []string
-	recursive bool
-	stays     bool
-	over      chan struct{} // closed with the connection
-	news      chan struct{} // holds a token when there are notices
+	c            *Conn
+	s            *zkTransport
+	paths        []string
+	recursive    bool
+	stays        bool
+	disconnected chan struct{} // closed with the connection
+	hasNotices   chan struct{} // holds a token when there are notices
 
 	mu      sync.Mutex
 	notices []Notice
@@ -49,39 +49,39 @@ type Tail struct {
 func (c *Conn) Tail(ctx context.Context, paths []string, recursive bool) (*Tail, error) {
 	for _, p := range paths {
 		if err := CheckPath(p); err != nil {
-			return nil, fail("watch", p, err)
+			return nil, wrapError("watch", p, err)
 		}
 	}
 	var t *Tail
 	err := c.repeat(ctx, func(s *zkTransport) error {
 		t = &Tail{
 			c: c, s: s, paths: paths, recursive: recursive,
-			over: make(chan struct{}), news: make(chan struct{}, 1), index: make(map[string]int),
+			disconnected: make(chan struct{}), hasNotices: make(chan struct{}, 1), index: make(map[string]int),
 		}
-		if err := s.add(t); err != nil {
+		if err := s.addTail(t); err != nil {
 			return err
 		}
-		err := t.arm(ctx)
+		err := t.setPersistentWatches(ctx)
 		if err != nil {
-			s.remove(t)
+			s.removeTail(t)
 		}
 		return err
 	})
 	if err != nil {
-		return nil, fail("watch", paths[0], err)
+		return nil, wrapError("watch", paths[0], err)
 	}
 	return t, nil
 }
 
-// arm sets watches that stay, if the servers have them.
-func (t *Tail) arm(ctx context.Context) error {
+// setPersistentWatches sets watches that stay, if the servers have them.
+func (t *Tail) setPersistentWatches(ctx context.Context) error {
 	mode := wire.WatchPersistent
 	if t.recursive {
 		mode = wire.WatchRecursive
 	}
 	for _, p := range t.paths {
-		body := &wire.AddWatchRequest{Path: under(t.c.cfg.Chroot, p), Mode: mode}
-		_, err := t.s.once(ctx, request{op: wire.OpAddWatch, path: p, body: body})
+		body := &wire.AddWatchRequest{Path: addChroot(t.c.cfg.Chroot, p), Mode: mode}
+		_, err := t.s.roundTrip(ctx, request{op: wire.OpAddWatch, path: p, body: body})
 		switch {
 		case t.s.refusedOp.Load():
 			return errCut
@@ -108,10 +108,10 @@ type Mark struct {
 // Wait returns when there are notices, or when the Tail has ended. It fails if ctx ends.
 func (t *Tail) Wait(ctx context.Context) error {
 	select {
-	case <-t.over:
+	case <-t.disconnected:
 		return nil
-	case <-t.news:
-		t.ring()
+	case <-t.hasNotices:
+		t.wakeReader()
 		return nil
 	case <-ctx.Done():
 		return ctx.Err()
@@ -125,20 +125,20 @@ func (t *Tail) Wait(ctx context.Context) error {
 // unless no notices are left.
 func (t *Tail) Take(ctx context.Context, pause time.Duration) ([]Notice, Mark, error) {
 	select {
-	case <-t.over:
+	case <-t.disconnected:
 		return t.last()
 	case <-ctx.Done():
 		return nil, Mark{}, ctx.Err()
-	case <-t.news:
+	case <-t.hasNotices:
 	}
 	if pause > 0 {
 		timer := time.NewTimer(pause)
 		defer timer.Stop()
 		select {
 		case <-timer.C:
-		case <-t.over:
+		case <-t.disconnected:
 		case <-ctx.Done():
-			t.ring()
+			t.wakeReader()
 			return nil, Mark{}, ctx.Err()
 		}
 	}
@@ -178,16 +178,16 @@ func (t *Tail) Pending(path string) Notice {
 	return Notice{Path: path}
 }
 
-// ring wakes the reader of the notices.
-func (t *Tail) ring() {
+// wakeReader wakes the reader of the notices.
+func (t *Tail) wakeReader() {
 	select {
-	case t.news <- struct{}{}:
+	case t.hasNotices <- struct{}{}:
 	default: // it is already awake
 	}
 }
 
-// note adds an event. It returns false if the Tail has ended.
-func (t *Tail) note(typ wire.EventType, path string, zxid int64) bool {
+// addEvent adds an event. It returns false if the Tail has ended.
+func (t *Tail) addEvent(typ wire.EventType, path string, zxid int64) bool {
 	if !slices.ContainsFunc(t.paths, func(root string) bool { return covers(root, path, t.recursive) }) {
 		return true
 	}
@@ -208,7 +208,7 @@ func (t *Tail) note(typ wire.EventType, path string, zxid int64) bool {
 	if !t.flooded {
 		t.notices[i].add(typ, zxid)
 	}
-	t.ring()
+	t.wakeReader()
 	return !t.flooded
 }
 
@@ -242,9 +242,9 @@ func (t *Tail) Read(ctx context.Context, paths []string, want Want) ([]Found, er
 		case t.recursive || !want.Children:
 			return r.read(ctx, some, want)
 		case want.Data: // names and Stat must be consistent
-			return r.each(ctx, some, wire.OpGetData, wire.OpGetChildren2)
+			return r.readEach(ctx, some, wire.OpGetData, wire.OpGetChildren2)
 		}
-		return r.each(ctx, some, wire.OpGetChildren2)
+		return r.readEach(ctx, some, wire.OpGetChildren2)
 	})
 }
 
@@ -253,20 +253,20 @@ func (t *Tail) Read(ctx context.Context, paths []string, want Want) ([]Found, er
 func (t *Tail) readAndWatch(ctx context.Context, all []*Visit, want Want) error {
 	r := reader{c: t.c, pinned: t.s, watch: true}
 	own := func(v *Visit) bool { return slices.Contains(t.paths, v.Path) }
-	if err := r.each(ctx, filter(all, own), wire.OpExists); err != nil {
+	if err := r.readEach(ctx, filter(all, own), wire.OpExists); err != nil {
 		return err
 	}
-	if err := r.each(ctx, filter(all, func(v *Visit) bool { return want.Data || !own(v) }), wire.OpGetData); err != nil {
+	if err := r.readEach(ctx, filter(all, func(v *Visit) bool { return want.Data || !own(v) }), wire.OpGetData); err != nil {
 		return err
 	}
 	if !want.Data {
 		dropData(all)
 	}
-	return r.each(ctx, all, wire.OpGetChildren2)
+	return r.readEach(ctx, all, wire.OpGetChildren2)
 }
 
-// add registers t to receive events.
-func (s *zkTransport) add(t *Tail) error {
+// addTail registers t to receive events.
+func (s *zkTransport) addTail(t *Tail) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.over {
@@ -276,7 +276,7 @@ func (s *zkTransport) add(t *Tail) error {
 	return nil
 }
 
-func (s *zkTransport) remove(t *Tail) {
+func (s *zkTransport) removeTail(t *Tail) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.tails = slices.DeleteFunc(s.tails, func(other *Tail) bool { return other == t })
@@ -290,9 +290,9 @@ func (s *zkTransport) notify(h wire.ReplyHeader, d wire.Decoder) error {
 		return d.Err()
 	}
 	s.c.watches.fire(e)
-	path := outside(s.c.cfg.Chroot, e.Path)
+	path := stripChroot(s.c.cfg.Chroot, e.Path)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.tails = slices.DeleteFunc(s.tails, func(t *Tail) bool { return !t.note(e.Type, path, h.Zxid) })
+	s.tails = slices.DeleteFunc(s.tails, func(t *Tail) bool { return !t.addEvent(e.Type, path, h.Zxid) })
 	return nil
 }

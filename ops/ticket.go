@@ -58,7 +58,7 @@ func (t Ticket) End(ctx context.Context) error {
 	if err != nil {
 		err = errors.Join(ctx.Err(), err)
 	}
-	return fail("close", "", err)
+	return wrapError("close", "", err)
 }
 
 var errNotResumed = errtext.New(ErrUnsupported, "the servers cannot resume a session, so it ends after its timeout")
@@ -84,14 +84,14 @@ func (t Ticket) endAt(ctx context.Context, server string, login *kerberos.Client
 	}
 	hello := wire.ConnectRequest{Timeout: int32(t.Timeout.Milliseconds()), SessionID: t.Session, Password: t.Password}
 	a := &attempt{server: server, addr: tcp.RemoteAddr().String(), conn: nc, br: bufio.NewReader(nc)}
-	_ = a.prepare(ctx, login, endTimeout/2) // most servers close a session without a login, too
+	_ = a.fetchTicket(ctx, login, endTimeout/2) // most servers close a session without a login, too
 	if err := a.handshake(&hello, t.SASL); err != nil {
 		return err
 	}
 	switch err := checkSession(a.resp, t.Session); {
 	case errors.Is(err, errReplaced):
 		a.opened = true
-		a.leave()
+		a.abandon()
 		return errNotResumed
 	case err != nil:
 		return nil // the session has already ended

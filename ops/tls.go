@@ -92,7 +92,7 @@ func (t *TLS) encrypt(ctx context.Context, conn net.Conn, server string) (net.Co
 			return cmp.Or(t.verify(s.PeerCertificates, name), t.checkCipher(s.CipherSuite))
 		},
 	}
-	if err := t.limit(cfg); err != nil {
+	if err := t.restrict(cfg); err != nil {
 		return nil, err
 	}
 	if t.Certificate != nil {

@@ -9,8 +9,8 @@ import (
 
 var errTLSLimits = errors.New("client and server do not agree on a TLS version and cipher suite")
 
-// limit restricts a handshake to the allowed versions and cipher suites.
-func (t *TLS) limit(cfg *tls.Config) error {
+// restrict restricts a handshake to the allowed versions and cipher suites.
+func (t *TLS) restrict(cfg *tls.Config) error {
 	versions := slices.DeleteFunc([]uint16{tls.VersionTLS12, tls.VersionTLS13}, func(v uint16) bool { return !t.allows(v) })
 	if len(versions) == 0 {
 		return fmt.Errorf("%w: no allowed suite belongs to an allowed version", errTLSLimits)

@@ -29,16 +29,16 @@ const (
 // session costs milliseconds instead of a pause of the library, which is a second. It reads whole frames, and
 // passes each reply to its call, and each event to its watches.
 type zkTransport struct {
-	number    int32 // 1 for the first connection of the session
-	c         *Conn
-	hello     []byte // the library's connect request
-	head      []byte // data that the library has not read yet
-	br        *bufio.Reader
-	restoring int // unanswered requests that set the watches of earlier connections
+	number         int32 // 1 for the first connection of the session
+	c              *Conn
+	connectRequest []byte // the library's connect request
+	head           []byte // data that the library has not read yet
+	br             *bufio.Reader
+	restoring      int // unanswered requests that set the watches of earlier connections
 
-	seen      atomic.Pointer[Mark] // all events up to here have been read
-	fastest   atomic.Int64         // the shortest round trip; 0 before the first reply
-	refusedOp atomic.Bool          // the connection has ended at an operation that the server lacks
+	seen         atomic.Pointer[Mark] // all events up to here have been read
+	minRoundTrip atomic.Int64         // the shortest round trip; 0 before the first reply
+	refusedOp    atomic.Bool          // the connection has ended at an operation that the server lacks
 
 	mu     sync.Mutex
 	inner  net.Conn // nil before the handshake
@@ -51,7 +51,7 @@ type zkTransport struct {
 }
 
 func (c *Conn) newTransport(string, string, time.Duration) (net.Conn, error) {
-	if c.ctx.Err() != nil || c.leaving.Load() {
+	if c.ctx.Err() != nil || c.closing.Load() {
 		// The library retries at once until it is told to quit.
 		time.Sleep(time.Millisecond)
 		return nil, ErrClosed
@@ -70,7 +70,7 @@ func (s *zkTransport) Write(b []byte) (int, error) {
 	case over:
 		return 0, net.ErrClosed
 	case inner == nil:
-		s.hello = append([]byte(nil), b...)
+		s.connectRequest = append([]byte(nil), b...)
 		return len(b), nil
 	}
 	if len(b) >= 8 && int32(binary.BigEndian.Uint32(b[4:])) == wire.XidPing {
@@ -89,8 +89,8 @@ func (s *zkTransport) Read(b []byte) (int, error) {
 		}
 	}
 	for len(s.head) == 0 {
-		if err := s.next(); err != nil {
-			s.broken()
+		if err := s.readFrame(); err != nil {
+			s.closeWithError()
 			return 0, err
 		}
 	}
@@ -119,11 +119,11 @@ func (r deadlineReader) Read(b []byte) (int, error) {
 	return r.r.Read(b)
 }
 
-// next reads one frame. An error ends the connection.
-func (s *zkTransport) next() error {
+// readFrame reads one frame. An error ends the connection.
+func (s *zkTransport) readFrame() error {
 	frame, err := wire.ReadFrame(s.br, maxReply, nil)
 	if long, ok := errors.AsType[*wire.FrameTooLongError](err); ok && long.Length > 0 {
-		return s.skip(long)
+		return s.skipOversized(long)
 	}
 	if err != nil {
 		return err
@@ -141,19 +141,19 @@ func (s *zkTransport) next() error {
 	s.noteZxid(h.Zxid)
 	switch {
 	case h.Xid >= ownXids:
-		s.c.settle(h.Xid, outcome{code: h.Err, body: d.Rest()})
+		s.c.completeCall(h.Xid, outcome{code: h.Err, body: d.Rest()})
 	case h.Xid == wire.XidAuth:
-		err := s.judge(h.Err, false)
+		err := s.applyReplyCode(h.Err, false)
 		if err != nil && !mayRepeat(err) {
-			s.c.lose(fmt.Errorf("%w: the server refused the identity", ErrNoAuth))
+			s.c.markEnded(fmt.Errorf("%w: the server refused the identity", ErrNoAuth))
 		}
 		return err
 	case h.Xid == wire.XidSetWatches:
 		s.restoring--
-		return s.judge(h.Err, false) // after a failure, the next connection sets them
+		return s.applyReplyCode(h.Err, false) // after a failure, the next connection sets them
 	case h.Xid == wire.XidPing:
 		if replies[h.Err].effect == reconnect || replies[h.Err].effect == expired {
-			return s.judge(h.Err, false)
+			return s.applyReplyCode(h.Err, false)
 		}
 		s.pingAnswered()
 	default:
@@ -168,13 +168,13 @@ func (s *zkTransport) noteZxid(zxid int64) {
 	seen := max(zxid, s.seen.Load().Zxid)
 	s.seen.Store(&Mark{seen, time.Now()})
 	if s.restoring == 0 {
-		s.c.heard.Store(max(seen, s.c.heard.Load()))
+		s.c.eventsReadZxid.Store(max(seen, s.c.eventsReadZxid.Load()))
 	}
 }
 
 func (s *zkTransport) noteRoundTrip(d time.Duration) {
-	if fastest := s.fastest.Load(); fastest == 0 || int64(d) < fastest {
-		s.fastest.Store(int64(d))
+	if fastest := s.minRoundTrip.Load(); fastest == 0 || int64(d) < fastest {
+		s.minRoundTrip.Store(int64(d))
 	}
 }
 
@@ -185,11 +185,11 @@ func (c *Conn) roundTrip() time.Duration {
 	if c.live == nil {
 		return 0
 	}
-	return time.Duration(c.live.fastest.Load())
+	return time.Duration(c.live.minRoundTrip.Load())
 }
 
-// skip skips a reply that is too long, and fails its call.
-func (s *zkTransport) skip(long *wire.FrameTooLongError) error {
+// skipOversized skips a reply that is too long, and fails its call.
+func (s *zkTransport) skipOversized(long *wire.FrameTooLongError) error {
 	var head [4]byte
 	if _, err := io.ReadFull(s.br, head[:]); err != nil {
 		return err
@@ -201,12 +201,12 @@ func (s *zkTransport) skip(long *wire.FrameTooLongError) error {
 	if _, err := io.CopyN(io.Discard, s.br, long.Length-int64(len(head))); err != nil {
 		return err
 	}
-	s.c.settle(xid, outcome{err: fmt.Errorf("%w: the reply has %d bytes", ErrTooLarge, long.Length)})
+	s.c.completeCall(xid, outcome{err: fmt.Errorf("%w: the reply has %d bytes", ErrTooLarge, long.Length)})
 	return nil
 }
 
-// broken closes this connection. Its pending requests fail.
-func (s *zkTransport) broken() {
+// closeWithError closes this connection. Its pending requests fail.
+func (s *zkTransport) closeWithError() {
 	c := s.c
 	c.mu.Lock()
 	var calls map[int32]*call
@@ -228,7 +228,7 @@ func (s *zkTransport) shut() {
 	defer s.mu.Unlock()
 	if !s.over {
 		for _, t := range s.tails {
-			close(t.over)
+			close(t.disconnected)
 		}
 	}
 	s.over = true
@@ -242,7 +242,7 @@ func (s *zkTransport) shut() {
 
 // Close closes the connection for the library.
 func (s *zkTransport) Close() error {
-	s.broken()
+	s.closeWithError()
 	return nil
 }
 

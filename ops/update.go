@@ -19,7 +19,7 @@ func (c *Conn) Update(ctx context.Context, path string, edit func(data []byte, s
 		}
 		data, err = edit(data, stat)
 		if err != nil {
-			return stat, fail("set", path, err)
+			return stat, wrapError("set", path, err)
 		}
 		stat, err = c.SetUnchanged(ctx, path, data, stat)
 		if !errors.Is(err, ErrBadVersion) || try == updateTries {
@@ -36,7 +36,7 @@ func (c *Conn) SetUnchanged(ctx context.Context, path string, data []byte, seen 
 		return now, err
 	}
 	if now.Czxid != seen.Czxid {
-		return now, fail("set", path, ErrBadVersion)
+		return now, wrapError("set", path, ErrBadVersion)
 	}
 	return c.Set(ctx, path, data, seen.Version)
 }

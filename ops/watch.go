@@ -20,7 +20,7 @@ func (c *Conn) GetW(ctx context.Context, path string) ([]byte, Stat, <-chan Even
 	var r wire.GetDataResponse
 	events, err := c.watch(ctx, wire.OpGetData, path, &r)
 	if err != nil {
-		return nil, Stat{}, nil, fail("get", path, err)
+		return nil, Stat{}, nil, wrapError("get", path, err)
 	}
 	return r.Data, statOf(&r.Stat), events, nil
 }
@@ -31,7 +31,7 @@ func (c *Conn) ExistsW(ctx context.Context, path string) (Stat, bool, <-chan Eve
 	var s wire.Stat
 	events, err := c.watch(ctx, wire.OpExists, path, &s)
 	if err != nil && !errors.Is(err, ErrNoNode) {
-		return Stat{}, false, nil, fail("exists", path, err)
+		return Stat{}, false, nil, wrapError("exists", path, err)
 	}
 	return statOf(&s), err == nil, events, nil
 }
@@ -42,7 +42,7 @@ func (c *Conn) ChildrenW(ctx context.Context, path string) ([]string, Stat, <-ch
 	var r childrenAndStat
 	events, err := c.watch(ctx, wire.OpGetChildren2, path, &r)
 	if err != nil {
-		return nil, Stat{}, nil, fail("ls", path, err)
+		return nil, Stat{}, nil, wrapError("ls", path, err)
 	}
 	return r.names, statOf(&r.stat), events, nil
 }
@@ -52,7 +52,7 @@ func (c *Conn) watch(ctx context.Context, op wire.Op, path string, r decoder) (<
 	if err := CheckPath(path); err != nil {
 		return nil, err
 	}
-	w := &watcher{ctx: ctx, path: path, full: under(c.cfg.Chroot, path), events: make(chan Event, 1)}
+	w := &watcher{ctx: ctx, path: path, full: addChroot(c.cfg.Chroot, path), events: make(chan Event, 1)}
 	body, err := c.do(ctx, request{op: op, path: path, body: &wire.PathWatchRequest{Path: w.full, Watch: true}, watch: w})
 	if err != nil {
 		return w.events, err

@@ -18,9 +18,9 @@ func (c *Conn) WhoAmI(ctx context.Context) ([]wire.Identity, error) {
 // [ErrUnsupported].
 func (c *Conn) Ephemerals(ctx context.Context) ([]string, error) {
 	var r wire.GetChildrenResponse
-	err := c.ask(ctx, "ephemerals", wire.OpGetEphemerals, "", &wire.PathRequest{Path: under(c.cfg.Chroot, "/")}, &r)
+	err := c.ask(ctx, "ephemerals", wire.OpGetEphemerals, "", &wire.PathRequest{Path: addChroot(c.cfg.Chroot, "/")}, &r)
 	for i, path := range r.Children {
-		r.Children[i] = outside(c.cfg.Chroot, path)
+		r.Children[i] = stripChroot(c.cfg.Chroot, path)
 	}
 	return r.Children, err
 }

@@ -19,7 +19,7 @@ func (c *Conn) ask(ctx context.Context, name string, op wire.Op, path string, re
 	if err == nil && r != nil {
 		err = decode(body, r)
 	}
-	return fail(name, path, err)
+	return wrapError(name, path, err)
 }
 
 func decode(body []byte, r decoder) error {
@@ -31,38 +31,38 @@ func decode(body []byte, r decoder) error {
 // Get returns the data of a znode. It is nil for null data, but not for empty data.
 func (c *Conn) Get(ctx context.Context, path string) ([]byte, Stat, error) {
 	if err := CheckPath(path); err != nil {
-		return nil, Stat{}, fail("get", path, err)
+		return nil, Stat{}, wrapError("get", path, err)
 	}
 	var r wire.GetDataResponse
-	err := c.ask(ctx, "get", wire.OpGetData, path, &wire.PathWatchRequest{Path: under(c.cfg.Chroot, path)}, &r)
+	err := c.ask(ctx, "get", wire.OpGetData, path, &wire.PathWatchRequest{Path: addChroot(c.cfg.Chroot, path)}, &r)
 	return r.Data, statOf(&r.Stat), err
 }
 
 // Set replaces the data of a znode if its version is version, or [Any].
 func (c *Conn) Set(ctx context.Context, path string, data []byte, version int32) (Stat, error) {
 	if err := CheckPath(path); err != nil {
-		return Stat{}, fail("set", path, err)
+		return Stat{}, wrapError("set", path, err)
 	}
 	var s wire.Stat
-	err := c.ask(ctx, "set", wire.OpSetData, path, &wire.SetDataRequest{Path: under(c.cfg.Chroot, path), Data: data, Version: version}, &s)
+	err := c.ask(ctx, "set", wire.OpSetData, path, &wire.SetDataRequest{Path: addChroot(c.cfg.Chroot, path), Data: data, Version: version}, &s)
 	return statOf(&s), err
 }
 
 // Delete deletes a znode without children if its version is version, or [Any].
 func (c *Conn) Delete(ctx context.Context, path string, version int32) error {
 	if err := CheckPath(path); err != nil {
-		return fail("rm", path, err)
+		return wrapError("rm", path, err)
 	}
-	return c.ask(ctx, "rm", wire.OpDelete, path, &wire.DeleteRequest{Path: under(c.cfg.Chroot, path), Version: version}, nil)
+	return c.ask(ctx, "rm", wire.OpDelete, path, &wire.DeleteRequest{Path: addChroot(c.cfg.Chroot, path), Version: version}, nil)
 }
 
 // Stat returns the Stat of a znode.
 func (c *Conn) Stat(ctx context.Context, path string) (Stat, error) {
 	if err := CheckPath(path); err != nil {
-		return Stat{}, fail("stat", path, err)
+		return Stat{}, wrapError("stat", path, err)
 	}
 	var s wire.Stat
-	err := c.ask(ctx, "stat", wire.OpExists, path, &wire.PathWatchRequest{Path: under(c.cfg.Chroot, path)}, &s)
+	err := c.ask(ctx, "stat", wire.OpExists, path, &wire.PathWatchRequest{Path: addChroot(c.cfg.Chroot, path)}, &s)
 	return statOf(&s), err
 }
 
@@ -81,10 +81,10 @@ func (c *Conn) Exists(ctx context.Context, path string) (Stat, bool, error) {
 // Children returns the names of the children of a znode, in no order.
 func (c *Conn) Children(ctx context.Context, path string) ([]string, Stat, error) {
 	if err := CheckPath(path); err != nil {
-		return nil, Stat{}, fail("ls", path, err)
+		return nil, Stat{}, wrapError("ls", path, err)
 	}
 	var r childrenAndStat
-	err := c.ask(ctx, "ls", wire.OpGetChildren2, path, &wire.PathWatchRequest{Path: under(c.cfg.Chroot, path)}, &r)
+	err := c.ask(ctx, "ls", wire.OpGetChildren2, path, &wire.PathWatchRequest{Path: addChroot(c.cfg.Chroot, path)}, &r)
 	return r.names, statOf(&r.stat), err
 }
 
@@ -101,5 +101,5 @@ func (r *childrenAndStat) Decode(d *wire.Decoder) {
 
 // Sync waits until the server has applied all transactions that were committed before.
 func (c *Conn) Sync(ctx context.Context, path string) error {
-	return c.ask(ctx, "sync", wire.OpSync, path, &wire.PathRequest{Path: under(c.cfg.Chroot, path)}, nil)
+	return c.ask(ctx, "sync", wire.OpSync, path, &wire.PathRequest{Path: addChroot(c.cfg.Chroot, path)}, nil)
 }

@@ -38,8 +38,8 @@ func TestConfirmations(t *testing.T) {
 				t.Errorf("%s, %s: from %v, want %v", step.what, account, got, want)
 			}
 		}
-		if len(k.heard) > 200 {
-			t.Errorf("%s: %d instants are kept", step.what, len(k.heard))
+		if len(k.answeredRequests) > 200 {
+			t.Errorf("%s: %d instants are kept", step.what, len(k.answeredRequests))
 		}
 	}
 	if got := k.Since(); got != k.observer {

@@ -17,13 +17,13 @@ import (
 // All times are those at which requests were sent, by a clock that includes the time when the
 // machine sleeps. Several goroutines may use a Ledger.
 type Ledger struct {
-	mu        sync.Mutex
-	timeout   time.Duration
-	observers bool
-	known     bool            // SetObservers was called
-	follower  time.Duration   // earliest start of the timeout if a follower reports the session
-	observer  time.Duration   // the same for an observer
-	heard     []time.Duration // recent requests with an answer, in order
+	mu               sync.Mutex
+	timeout          time.Duration
+	observers        bool
+	observersKnown   bool            // SetObservers was called
+	follower         time.Duration   // earliest start of the timeout if a follower reports the session
+	observer         time.Duration   // the same for an observer
+	answeredRequests []time.Duration // recent requests with an answer, in order
 }
 
 // spacing returns the minimum time between two remembered requests.
@@ -44,7 +44,7 @@ func (k *Ledger) Connect(sent, timeout time.Duration) {
 func (k *Ledger) SetObservers(some bool) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	k.observers, k.known = some, true
+	k.observers, k.observersKnown = some, true
 }
 
 // Budget returns the session's budget.
@@ -60,14 +60,14 @@ func (k *Ledger) budget() Budget { return Budget{Timeout: k.timeout, Observers: 
 func (k *Ledger) Hear(sent time.Duration) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	k.note(sent)
+	k.rememberRequest(sent)
 }
 
 // Agree records that a quorum has acknowledged a write.
 func (k *Ledger) Agree(sent time.Duration) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	for _, at := range k.heard {
+	for _, at := range k.answeredRequests {
 		if at+k.report(false) > sent {
 			break
 		}
@@ -76,20 +76,20 @@ func (k *Ledger) Agree(sent time.Duration) {
 			k.observer = max(k.observer, at)
 		}
 	}
-	k.note(sent)
+	k.rememberRequest(sent)
 }
 
 func (k *Ledger) report(observers bool) time.Duration {
 	return Budget{Timeout: k.timeout, Observers: observers}.Report()
 }
 
-// note remembers sent, and forgets times that no later write needs.
-func (k *Ledger) note(sent time.Duration) {
-	if n := len(k.heard); n == 0 || sent >= k.heard[n-1]+k.spacing() {
-		k.heard = append(k.heard, sent)
+// rememberRequest remembers sent, and forgets times that no later write needs.
+func (k *Ledger) rememberRequest(sent time.Duration) {
+	if n := len(k.answeredRequests); n == 0 || sent >= k.answeredRequests[n-1]+k.spacing() {
+		k.answeredRequests = append(k.answeredRequests, sent)
 	}
-	for len(k.heard) > 1 && k.heard[1]+k.report(true) <= sent {
-		k.heard = k.heard[1:]
+	for len(k.answeredRequests) > 1 && k.answeredRequests[1]+k.report(true) <= sent {
+		k.answeredRequests = k.answeredRequests[1:]
 	}
 }
 
@@ -97,11 +97,11 @@ func (k *Ledger) note(sent time.Duration) {
 func (k *Ledger) Since() time.Duration {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	return k.since()
+	return k.timeoutStart()
 }
 
-func (k *Ledger) since() time.Duration {
-	if k.known && !k.observers {
+func (k *Ledger) timeoutStart() time.Duration {
+	if k.observersKnown && !k.observers {
 		return k.follower
 	}
 	return k.observer
@@ -114,13 +114,13 @@ func (k *Ledger) Steady(now time.Duration) bool {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	b := k.budget()
-	last := k.since()
+	last := k.timeoutStart()
 	// The floor is for short timeouts, where a round trip or a busy machine outlasts a heartbeat.
 	gap := max(b.LateHeartbeat(), min(b.Timeout/8, time.Second))
 	if now-last > b.Report()+gap {
 		return false
 	}
-	for _, at := range k.heard {
+	for _, at := range k.answeredRequests {
 		if at-last > gap {
 			return false
 		}
@@ -135,9 +135,9 @@ func (k *Ledger) Due(now time.Duration) time.Duration {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	b := k.budget()
-	since := k.since()
+	since := k.timeoutStart()
 	next := since
-	for _, at := range k.heard {
+	for _, at := range k.answeredRequests {
 		if next > since && at > since+b.LateHeartbeat() {
 			break
 		}

@@ -60,7 +60,7 @@ func (c *Client) checkSecurityProperties() error {
 	if err != nil {
 		return s.errorf("%v", err)
 	}
-	text, err := c.loader.text(file, s)
+	text, err := c.loader.readFile(file, s)
 	if err != nil {
 		return err
 	}
@@ -80,8 +80,8 @@ func (c *Client) warn(s Setting, format string, args ...any) {
 	}
 }
 
-// first returns the first of these settings that has a value.
-func (c *Client) first(names ...string) Setting {
+// firstSet returns the first of these settings that has a value.
+func (c *Client) firstSet(names ...string) Setting {
 	for _, name := range names {
 		if s := c.byName[name]; s.Value != "" {
 			return s

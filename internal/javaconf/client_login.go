@@ -26,7 +26,7 @@ func (l Login) IsKerberos() bool { return l.UseCache || l.Keytab != "" }
 // Login returns the login that the client's section of the JAAS file describes.
 func (c *Client) Login() (Login, error) {
 	login := Login{
-		Service: c.first("server.principal", "sasl.client.username").Value, ServerRealm: c.byName["server.realm"].Value,
+		Service: c.firstSet("server.principal", "sasl.client.username").Value, ServerRealm: c.byName["server.realm"].Value,
 		Krb5Conf: c.byName["java.security.krb5.conf"].Value,
 	}
 	if s, found := c.byName["sasl.client.canonicalize.hostname"]; found {
@@ -59,7 +59,7 @@ func (c *Client) section() (string, *section, error) {
 	if err != nil {
 		return "", nil, err
 	}
-	chosen := c.first("sasl.clientconfig")
+	chosen := c.firstSet("sasl.clientconfig")
 	name := cmp.Or(chosen.Value, "Client")
 	for _, f := range slices.Backward(files) {
 		if found, err := findSection(f.sections, name); found != nil || err != nil {
@@ -83,7 +83,7 @@ func (c *Client) section() (string, *section, error) {
 }
 
 func (c *Client) jaasFiles() ([]jaasFile, error) {
-	s := c.first(keyJAAS)
+	s := c.firstSet(keyJAAS)
 	if len(c.loader.jaas) > 0 || s.Value == "" {
 		return c.loader.jaas, nil
 	}
@@ -91,7 +91,7 @@ func (c *Client) jaasFiles() ([]jaasFile, error) {
 	if err != nil {
 		return nil, s.errorf("%v", err)
 	}
-	text, err := c.loader.text(file, s)
+	text, err := c.loader.readFile(file, s)
 	if err != nil {
 		return nil, err
 	}
@@ -118,7 +118,7 @@ func (c *Client) module(file string, m module, login *Login) error {
 	default:
 		return errorAt(m.line, "%.100s is not supported: want DigestLoginModule, PlainLoginModule or Sun's Krb5LoginModule", m.class)
 	}
-	expanded, err := m.expand(c.loader.system())
+	expanded, err := m.expand(c.loader.systemProperties())
 	if err != nil {
 		return err
 	}
@@ -166,7 +166,7 @@ func (c *Client) kerberosModule(line int, o options, login *Login) error {
 		return err
 	}
 	keytab := o["keyTab"]
-	switch realm := c.first("java.security.krb5.realm", "java.security.krb5.kdc"); {
+	switch realm := c.firstSet("java.security.krb5.realm", "java.security.krb5.kdc"); {
 	case realm.Value != "":
 		return realm.errorf("not supported: put the realm and its KDC into a krb5.conf, and name that with java.security.krb5.conf")
 	case !initiates:
@@ -184,7 +184,7 @@ func (c *Client) kerberosModule(line int, o options, login *Login) error {
 	}
 	login.UseCache = useCache
 	login.Cache = withoutFileScheme(o["ticketCache"].Value)
-	login.Principal = cmp.Or(c.first("sun.security.krb5.principal").Value, o["principal"].Value)
+	login.Principal = cmp.Or(c.firstSet("sun.security.krb5.principal").Value, o["principal"].Value)
 	return nil
 }
 

@@ -46,7 +46,7 @@ func (c *Client) TLS() (t TLS, err error) {
 	if t.Key, err = c.store("ssl.keyStore."); err != nil {
 		return t, err
 	}
-	if s := c.first("javax.net.ssl.keyStore"); s.Value != "" && t.Key.File == "" {
+	if s := c.firstSet("javax.net.ssl.keyStore"); s.Value != "" && t.Key.File == "" {
 		c.warn(s, "no effect, as in Java: %sssl.keyStore.location names the client's key", prefix)
 	}
 	if t.Trust, err = c.store("ssl.trustStore."); err != nil {
@@ -61,13 +61,13 @@ func (c *Client) TLS() (t TLS, err error) {
 	if t.AnyName, err = c.anyName(); err != nil {
 		return t, err
 	}
-	if s := c.first("ssl.enabledProtocols", "jdk.tls.client.protocols", "ssl.protocol"); s.Value != "TLS" {
+	if s := c.firstSet("ssl.enabledProtocols", "jdk.tls.client.protocols", "ssl.protocol"); s.Value != "TLS" {
 		t.Versions = s.Value
 		if _, err := tlsnames.ClientVersions(s.Value); err != nil {
 			return t, s.errorf("%v", err)
 		}
 	}
-	s := c.first("ssl.ciphersuites", "jdk.tls.client.cipherSuites")
+	s := c.firstSet("ssl.ciphersuites", "jdk.tls.client.cipherSuites")
 	t.Ciphers = s.Value
 	if _, err := tlsnames.ClientCiphers(s.Value); err != nil {
 		return t, s.errorf("%v", err)
@@ -85,7 +85,7 @@ func (c *Client) refuseUnsupportedTLS() error {
 			return c.byName[name].errorf("checking for revoked certificates is not supported: set it to false to connect without")
 		}
 	}
-	if s := c.first("ssl.context.supplier.class"); s.Value != "" {
+	if s := c.firstSet("ssl.context.supplier.class"); s.Value != "" {
 		return s.errorf("Java classes are not supported: name a key store and a trust store")
 	}
 	return nil

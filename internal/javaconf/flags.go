@@ -47,7 +47,7 @@ func (l *Loader) addVariable(name, value string, origin Setting) error {
 			continue
 		}
 		origin.Key = "file of flags"
-		text, err := l.text(file, origin)
+		text, err := l.readFile(file, origin)
 		if err != nil {
 			return err
 		}
@@ -124,7 +124,7 @@ func quotedWords(text string, isFile bool) ([]string, error) {
 			quote = 0
 		case quote != 0 && isFile && c == '\\' && i+1 < len(text):
 			i++
-			b.WriteString(meaning(text[i : i+1]))
+			b.WriteString(unescapeChar(text[i : i+1]))
 		case quote != 0:
 			b.WriteByte(c)
 		case c == '"' || c == '\'':

@@ -32,13 +32,13 @@ func parseJAAS(text string) ([]section, error) {
 			return nil, errorAt(s.line, "the name of a section is missing before %q", name.text)
 		}
 		found := section{name: name.text, line: s.line}
-		if err := s.want("{"); err != nil {
+		if err := s.expect("{"); err != nil {
 			return nil, err
 		}
 		if found.modules, err = s.modules(); err != nil {
 			return nil, err
 		}
-		if err := s.want(";"); err != nil {
+		if err := s.expect(";"); err != nil {
 			return nil, err
 		}
 		all = append(all, found)
@@ -89,7 +89,7 @@ func (s *jaasScanner) options() ([]Property, error) {
 			return nil, errorAt(s.line, "a module does not end with a semicolon")
 		}
 		line := s.line
-		if err := s.want("="); err != nil {
+		if err := s.expect("="); err != nil {
 			return nil, err
 		}
 		value, err := s.next()
@@ -122,5 +122,5 @@ func findSection(all []section, name string) (*section, error) {
 func isJAAS(text string) bool {
 	s := jaasScanner{text: text}
 	name, err := s.next()
-	return err == nil && name.kind == word && !strings.ContainsAny(name.text, "$:(") && s.want("{") == nil
+	return err == nil && name.kind == word && !strings.ContainsAny(name.text, "$:(") && s.expect("{") == nil
 }

@@ -23,7 +23,7 @@ type jaasScanner struct {
 	line int
 }
 
-func (s *jaasScanner) want(text string) error {
+func (s *jaasScanner) expect(text string) error {
 	got, err := s.next()
 	if err == nil && !got.is(text) {
 		return errorAt(s.line, "%q is missing", text)

@@ -40,8 +40,8 @@ type jaasFile struct {
 	sections []section
 }
 
-// text reads a file, with the line ends of Unix. by is the setting that names it, if any.
-func (l *Loader) text(file string, by Setting) (string, error) {
+// readFile reads a file, with the line ends of Unix. by is the setting that names it, if any.
+func (l *Loader) readFile(file string, by Setting) (string, error) {
 	text, err := l.Read(file)
 	if err != nil {
 		bad := &Error{File: file, Reason: err.Error()}
@@ -60,7 +60,7 @@ func (l *Loader) text(file string, by Setting) (string, error) {
 
 // AddProperties adds a properties file.
 func (l *Loader) AddProperties(file string) error {
-	text, err := l.text(file, Setting{})
+	text, err := l.readFile(file, Setting{})
 	if err != nil {
 		return err
 	}
@@ -83,7 +83,7 @@ func (l *Loader) addProperties(file, text string) error {
 // AddFile adds a client's file of any kind: properties, JAAS, JVM flags, or a script such as java.env that sets
 // them. The content decides. It refuses a file without a setting for ZooKeeper's client.
 func (l *Loader) AddFile(file string) error {
-	text, err := l.text(file, Setting{})
+	text, err := l.readFile(file, Setting{})
 	if err != nil {
 		return err
 	}
@@ -112,8 +112,8 @@ func (l *Loader) AddFile(file string) error {
 	return nil
 }
 
-// system returns the values of the settings by their exact keys.
-func (l *Loader) system() map[string]string {
+// systemProperties returns the values of the settings by their exact keys.
+func (l *Loader) systemProperties() map[string]string {
 	values := make(map[string]string)
 	for _, s := range l.Settings {
 		values[s.Key] = s.Value

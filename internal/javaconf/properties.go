@@ -53,7 +53,7 @@ func (s *scanner) next() bool {
 	var b strings.Builder
 	joined := false
 	for s.rest != "" {
-		natural := s.natural()
+		natural := s.physicalLine()
 		natural = strings.TrimLeft(natural, blanks)
 		if !joined {
 			if natural == "" || natural[0] == '#' || natural[0] == '!' {
@@ -61,7 +61,7 @@ func (s *scanner) next() bool {
 			}
 			s.start = s.line
 		}
-		if body, ok := continued(natural); ok {
+		if body, ok := cutContinuation(natural); ok {
 			b.WriteString(body)
 			joined = true
 			continue
@@ -77,8 +77,8 @@ func (s *scanner) next() bool {
 	return s.logical != ""
 }
 
-// natural takes one physical line. Lines end in \n, \r or \r\n.
-func (s *scanner) natural() string {
+// physicalLine takes one physical line. Lines end in \n, \r or \r\n.
+func (s *scanner) physicalLine() string {
 	s.line++
 	i := strings.IndexAny(s.rest, "\r\n")
 	if i < 0 {
@@ -94,9 +94,9 @@ func (s *scanner) natural() string {
 	return line
 }
 
-// continued reports whether the next line continues this one, and returns the line without the final
+// cutContinuation reports whether the next line continues this one, and returns the line without the final
 // backslash.
-func continued(line string) (string, bool) {
+func cutContinuation(line string) (string, bool) {
 	n := len(line) - len(strings.TrimRight(line, `\`))
 	if n%2 == 0 {
 		return line, false
@@ -160,14 +160,14 @@ func unescape(s string) (string, error) {
 		}
 		flush()
 		_, size := utf8.DecodeRuneInString(s[i:])
-		b.WriteString(meaning(s[i : i+size]))
+		b.WriteString(unescapeChar(s[i : i+size]))
 		i += size - 1
 	}
 	flush()
 	return b.String(), nil
 }
 
-func meaning(escaped string) string {
+func unescapeChar(escaped string) string {
 	switch escaped {
 	case "t":
 		return "\t"

@@ -37,16 +37,16 @@ type variable struct {
 
 // script reads the assignments of a shell script. It runs nothing: a file of settings must be safe to import.
 type script struct {
-	text      string
-	line      int
-	room      int // bytes that expansions may still add
-	getenv    func(string) string
-	variables map[string]variable
+	text            string
+	line            int
+	expansionBudget int // bytes that expansions may still add
+	getenv          func(string) string
+	variables       map[string]variable
 }
 
 // addScript adds the flags that a script gives to clients.
 func (l *Loader) addScript(file, text string) error {
-	s := script{text: text, line: 1, room: MaxFile, getenv: l.Getenv, variables: map[string]variable{
+	s := script{text: text, line: 1, expansionBudget: MaxFile, getenv: l.Getenv, variables: map[string]variable{
 		"ZOOCFGDIR": {value: filepath.Dir(file)}, // Apache's scripts read java.env from this folder
 	}}
 	for s.text != "" {
@@ -100,7 +100,7 @@ func (s *script) statement() error {
 		default:
 			return errors.New("this is no assignment")
 		}
-		if s.room -= len(s.variables[last].value) / 16; s.room < 0 { // bounds the copying of a growing value
+		if s.expansionBudget -= len(s.variables[last].value) / 16; s.expansionBudget < 0 { // bounds the copying of a growing value
 			return errTooLarge
 		}
 	}
@@ -122,15 +122,15 @@ func (s *script) skipBlanks() bool {
 	for s.text != "" {
 		switch c := s.text[0]; {
 		case c == '\n' || c == ';':
-			s.take(1)
+			s.consume(1)
 			return false
 		case c <= ' ':
-			s.take(1)
+			s.consume(1)
 		case strings.HasPrefix(s.text, "\\\n"):
-			s.take(2)
+			s.consume(2)
 		case c == '#':
 			comment, _, _ := strings.Cut(s.text, "\n")
-			s.take(len(comment))
+			s.consume(len(comment))
 		default:
 			return true
 		}
@@ -138,7 +138,7 @@ func (s *script) skipBlanks() bool {
 	return false
 }
 
-func (s *script) take(n int) string {
+func (s *script) consume(n int) string {
 	taken := s.text[:n]
 	s.text = s.text[n:]
 	s.line += strings.Count(taken, "\n")
@@ -151,7 +151,7 @@ func (s *script) word() (variable, error) {
 	var unknown error
 	var quote byte
 	for s.text != "" && (quote != 0 || (s.text[0] > ' ' && s.text[0] != ';')) {
-		switch c := s.take(1)[0]; {
+		switch c := s.consume(1)[0]; {
 		case quote != 0 && c == quote:
 			quote = 0
 		case quote == '\'':
@@ -159,7 +159,7 @@ func (s *script) word() (variable, error) {
 		case quote == 0 && (c == '"' || c == '\''):
 			quote = c
 		case c == '\\' && s.text != "" && (quote == 0 || strings.IndexByte("$`\"\\\n", s.text[0]) >= 0):
-			b.WriteString(strings.TrimSuffix(s.take(1), "\n"))
+			b.WriteString(strings.TrimSuffix(s.consume(1), "\n"))
 		case c == '`', c == '$' && strings.HasPrefix(s.text, "("), quote == 0 && strings.IndexByte("&|<>()", c) >= 0:
 			return variable{}, errors.New("this runs a command")
 		case c == '$':
@@ -167,7 +167,7 @@ func (s *script) word() (variable, error) {
 			if v.unknown != nil {
 				unknown = v.unknown
 			}
-			if s.room -= len(v.value); s.room < 0 {
+			if s.expansionBudget -= len(v.value); s.expansionBudget < 0 {
 				return variable{}, errTooLarge
 			}
 			b.WriteString(v.value)
@@ -184,14 +184,14 @@ func (s *script) word() (variable, error) {
 // expansion reads what follows a dollar sign: NAME, {NAME} or {NAME:-DEFAULT}.
 func (s *script) expansion() variable {
 	if !strings.HasPrefix(s.text, "{") {
-		name := s.take(nameLength(s.text))
+		name := s.consume(nameLength(s.text))
 		if name == "" {
 			return variable{value: "$"}
 		}
 		return s.lookUp(name)
 	}
 	inner, _, _ := strings.Cut(s.text[1:], "}")
-	s.take(min(len(inner)+2, len(s.text)))
+	s.consume(min(len(inner)+2, len(s.text)))
 	name, fallback, hasFallback := strings.Cut(inner, ":-")
 	if !isName(name) || strings.ContainsAny(fallback, "$`\"'\\") {
 		return variable{unknown: errors.New("this form of ${…} is not supported")}

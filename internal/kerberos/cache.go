@@ -54,7 +54,7 @@ func loadCache(name string, client principal) (*cache, error) {
 		return nil, failure("ticket caches of type %s are not supported; export KRB5CCNAME=FILE:/tmp/krb5cc_%d and run kinit again, or use a keytab", kind, os.Getuid())
 	}
 	c, err := readCache(file)
-	if err == nil && !client.admits(c.client) {
+	if err == nil && !client.matches(c.client) {
 		return nil, failure("the ticket cache %s belongs to %s; run kinit %s", file, c.client, client)
 	}
 	return c, err
@@ -72,7 +72,7 @@ func inCollection(dir string, client principal) string {
 		}
 	}
 	for _, file := range files {
-		if c, err := readCache(file); err == nil && client.admits(c.client) {
+		if c, err := readCache(file); err == nil && client.matches(c.client) {
 			return file
 		}
 	}
@@ -125,7 +125,7 @@ func parseCache(data []byte) (*cache, bool) {
 	switch r.version = r.uint16(); r.version {
 	case 0x503:
 	case 0x504:
-		r.take(uint32(r.uint16())) // header
+		r.readBytes(uint32(r.uint16())) // header
 	default:
 		return nil, false
 	}
@@ -143,7 +143,7 @@ type cacheReader struct {
 	cut     bool
 }
 
-func (r *cacheReader) take(n uint32) []byte {
+func (r *cacheReader) readBytes(n uint32) []byte {
 	if uint64(n) > uint64(len(r.rest)) {
 		r.rest, r.cut = nil, true
 		return make([]byte, 4)
@@ -153,17 +153,17 @@ func (r *cacheReader) take(n uint32) []byte {
 	return field
 }
 
-func (r *cacheReader) uint16() uint16  { return binary.BigEndian.Uint16(r.take(2)) }
-func (r *cacheReader) uint32() uint32  { return binary.BigEndian.Uint32(r.take(4)) }
-func (r *cacheReader) counted() []byte { return r.take(r.uint32()) }
+func (r *cacheReader) uint16() uint16           { return binary.BigEndian.Uint16(r.readBytes(2)) }
+func (r *cacheReader) uint32() uint32           { return binary.BigEndian.Uint32(r.readBytes(4)) }
+func (r *cacheReader) readCountedBytes() []byte { return r.readBytes(r.uint32()) }
 
 func (r *cacheReader) principal() principal {
 	r.uint32() // type of the name
 	count := r.uint32()
-	realm := string(r.counted())
+	realm := string(r.readCountedBytes())
 	var components []string
 	for ; count > 0 && !r.cut; count-- {
-		components = append(components, string(r.counted()))
+		components = append(components, string(r.readCountedBytes()))
 	}
 	return principal{strings.Join(components, "/"), realm}
 }
@@ -175,20 +175,20 @@ func (r *cacheReader) credential() (c credential) {
 	if r.version == 0x503 {
 		r.uint16() // the type again
 	}
-	c.Key.KeyValue = r.counted()
-	r.take(4 + 4) // times of the login and of the start
+	c.Key.KeyValue = r.readCountedBytes()
+	r.readBytes(4 + 4) // times of the login and of the start
 	c.End = time.Unix(int64(r.uint32()), 0)
-	r.take(4 + 1 + 4) // limit of renewals, user-to-user, flags
-	r.skipList()      // addresses
-	r.skipList()      // authorization data
-	c.Ticket = r.counted()
-	r.counted() // second ticket
+	r.readBytes(4 + 1 + 4) // limit of renewals, user-to-user, flags
+	r.skipList()           // addresses
+	r.skipList()           // authorization data
+	c.Ticket = r.readCountedBytes()
+	r.readCountedBytes() // second ticket
 	return c
 }
 
 func (r *cacheReader) skipList() {
 	for count := r.uint32(); count > 0 && !r.cut; count-- {
 		r.uint16()
-		r.counted()
+		r.readCountedBytes()
 	}
 }

@@ -54,7 +54,7 @@ const renewLimit = 500 * time.Millisecond
 // Prepare returns the login to a server. It asks the KDC only if it has no valid ticket. If that fails, it uses
 // the old ticket: servers accept one for some minutes after its end, since clocks may differ.
 func (c *Client) Prepare(ctx context.Context, server Server) (*Login, error) {
-	old, found := c.held(server)
+	old, found := c.cachedTicket(server)
 	if found && !old.Refused && time.Now().Before(old.End) {
 		return &Login{client: c, server: server, credential: old.credential}, nil
 	}
@@ -73,7 +73,7 @@ func (c *Client) Prepare(ctx context.Context, server Server) (*Login, error) {
 	return nil, err
 }
 
-func (c *Client) held(server Server) (ticket, bool) {
+func (c *Client) cachedTicket(server Server) (ticket, bool) {
 	var copied ticket
 	found := c.withTicket(server, func(t *ticket) { copied = *t })
 	return copied, found
@@ -108,14 +108,14 @@ func (c *Client) fetch(ctx context.Context, server Server) (credential, error) {
 			continue
 		}
 		if err == nil {
-			c.keep(server, byAddress, from.client, got)
+			c.storeTicket(server, byAddress, from.client, got)
 		}
 		return got, err
 	}
 	return credential{}, unknownService(strings.Join(unknown, " or "))
 }
 
-func (c *Client) keep(server Server, byAddress bool, self principal, got credential) {
+func (c *Client) storeTicket(server Server, byAddress bool, self principal, got credential) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.self = self

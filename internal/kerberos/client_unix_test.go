@@ -250,7 +250,7 @@ func TestTicketsOfAllServersOutlastTheKDC(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	var wg sync.WaitGroup
 	wg.Go(func() { c.Renew(ctx, []string{local.Host, second.Host}, func(err error) { t.Error(err) }) })
-	for _, found := c.held(second); !found && ctx.Err() == nil; _, found = c.held(second) {
+	for _, found := c.cachedTicket(second); !found && ctx.Err() == nil; _, found = c.cachedTicket(second) {
 		time.Sleep(5 * time.Millisecond)
 	}
 	cancel()
@@ -260,8 +260,8 @@ func TestTicketsOfAllServersOutlastTheKDC(t *testing.T) {
 	if got := outcome(t, guard, second); got != "alice@ZOO.TEST for zookeeper/127.0.0.2@ZOO.TEST" {
 		t.Error(got)
 	}
-	saved, _ := c.held(second)
-	if restored, _ := guard.held(second); !reflect.DeepEqual(restored.Key, saved.Key) {
+	saved, _ := c.cachedTicket(second)
+	if restored, _ := guard.cachedTicket(second); !reflect.DeepEqual(restored.Key, saved.Key) {
 		t.Error("the session key is lost")
 	}
 

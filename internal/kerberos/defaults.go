@@ -11,7 +11,7 @@ import (
 )
 
 // setting returns a value of [libdefaults], or "".
-func (p profile) setting(name string) string { return p.word("libdefaults", name) }
+func (p profile) setting(name string) string { return p.firstWord("libdefaults", name) }
 
 // flag returns a boolean of [libdefaults], and whether it is set to one.
 func (p profile) flag(name string) (value, set bool) {
@@ -43,7 +43,7 @@ func (p profile) clockSkew() time.Duration {
 // realmOf returns the realm of a host by [domain_realm], or "".
 func (p profile) realmOf(host string) string {
 	for name := host; name != ""; {
-		if realm := p.word("domain_realm", name); realm != "" {
+		if realm := p.firstWord("domain_realm", name); realm != "" {
 			return realm
 		}
 		if name[0] == '.' {

@@ -22,8 +22,8 @@ func (e *Error) Unwrap() error { return e.cause }
 
 func failure(format string, args ...any) *Error { return &Error{text: fmt.Sprintf(format, args...)} }
 
-// because adds a cause for errors.Is. The message stays as it is.
-func (e *Error) because(cause error) *Error {
+// withCause adds a cause for errors.Is. The message stays as it is.
+func (e *Error) withCause(cause error) *Error {
 	e.cause = cause
 	return e
 }
@@ -33,9 +33,9 @@ var (
 	errMalformed      = errors.New("malformed")
 )
 
-// guarded runs a function of the library on bytes from outside. The library panics on some, and quotes keys in
+// recoverPanic runs a function of the library on bytes from outside. The library panics on some, and quotes keys in
 // its errors.
-func guarded(parse func() error) (err error) {
+func recoverPanic(parse func() error) (err error) {
 	defer func() {
 		if recover() != nil {
 			err = errMalformed
@@ -47,8 +47,8 @@ func guarded(parse func() error) (err error) {
 	return nil
 }
 
-// explain turns the KDC's refusal of a client's request for a service into an Error.
-func explain(r *refusal, client, service principal) *Error {
+// refusalError turns the KDC's refusal of a client's request for a service into an Error.
+func refusalError(r *refusal, client, service principal) *Error {
 	switch r.Code {
 	case errorcode.KDC_ERR_C_PRINCIPAL_UNKNOWN:
 		return failure("the KDC does not know %s; name another principal with --kerberos-principal, or use a newer keytab", client)
@@ -64,19 +64,19 @@ func explain(r *refusal, client, service principal) *Error {
 	case errorcode.KRB_AP_ERR_TKT_EXPIRED:
 		return failure("the ticket of %s has expired by the KDC's clock; run kinit", client)
 	case errorcode.KRB_AP_ERR_SKEW, errorcode.KRB_AP_ERR_TKT_NYV:
-		return skewed(r.Time)
+		return clockSkewError(r.Time)
 	case errorcode.KDC_ERR_ETYPE_NOSUPP:
 		return failure("%s and %s share no allowed encryption type; give both AES keys, since RC4 and DES session keys are not supported", client, service)
 	case errorcode.KDC_ERR_NEVER_VALID:
 		if time.Since(r.Time).Abs() > usualSkew {
-			return skewed(r.Time)
+			return clockSkewError(r.Time)
 		}
 	}
 	return failure("the KDC refuses %s a ticket for %s with error %d (%.200q); its log says more", client, service, r.Code, cmp.Or(r.Text, errorcode.Lookup(r.Code)))
 }
 
 func unknownService(names string) *Error {
-	return failure("the KDC does not know the service %s; name the servers' principal with --kerberos-service NAME or NAME/HOST@REALM", names).because(errUnknownService)
+	return failure("the KDC does not know the service %s; name the servers' principal with --kerberos-service NAME or NAME/HOST@REALM", names).withCause(errUnknownService)
 }
 
 func staleKeytab(client principal) *Error {
@@ -86,7 +86,7 @@ func staleKeytab(client principal) *Error {
 // usualSkew is the difference between clocks that Kerberos tolerates by default.
 const usualSkew = 5 * time.Minute
 
-func skewed(kdcTime time.Time) *Error {
+func clockSkewError(kdcTime time.Time) *Error {
 	ahead := time.Since(kdcTime).Round(time.Second)
 	direction := "ahead of"
 	if ahead < 0 {

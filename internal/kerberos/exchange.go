@@ -35,7 +35,7 @@ func (p profile) login(ctx context.Context, k *keys) (credential, error) {
 	got, err := p.send(ctx, request)
 	if err == nil && got.refusal != nil && got.refusal.Code == errorcode.KDC_ERR_PREAUTH_REQUIRED {
 		key, ok := k.askedFor(got.refusal)
-		if !ok || guarded(func() error { return addTimestamp(&request, key) }) != nil {
+		if !ok || recoverPanic(func() error { return addTimestamp(&request, key) }) != nil {
 			return credential{}, staleKeytab(k.client)
 		}
 		got, err = p.send(ctx, request)
@@ -44,11 +44,11 @@ func (p profile) login(ctx context.Context, k *keys) (credential, error) {
 		return credential{}, err
 	}
 	if got.refusal != nil {
-		return credential{}, explain(got.refusal, k.client, service)
+		return credential{}, refusalError(got.refusal, k.client, service)
 	}
 	var reply kdcReply
 	if kindASReply.decode(got.reply, &reply) != nil {
-		return credential{}, garbled(realm)
+		return credential{}, mismatchedReplyError(realm)
 	}
 	for _, e := range k.entries {
 		if e.Key.KeyType != reply.Grant.EType {
@@ -59,7 +59,7 @@ func (p profile) login(ctx context.Context, k *keys) (credential, error) {
 			continue
 		}
 		if time.Since(g.LoggedIn).Abs() > p.clockSkew()+time.Second { // the KDC omits fractions
-			return credential{}, skewed(g.LoggedIn)
+			return credential{}, clockSkewError(g.LoggedIn)
 		}
 		return reply.credential(g, k.client, request.Body)
 	}
@@ -70,10 +70,10 @@ func (p profile) login(ctx context.Context, k *keys) (credential, error) {
 func (k *keys) askedFor(r *refusal) (key keytab.Entry, ok bool) {
 	var hints types.PADataSequence
 	var wanted types.ETypeInfo2
-	_ = guarded(func() error { return hints.Unmarshal(r.Hints) }) // without hints, any key is tried
+	_ = recoverPanic(func() error { return hints.Unmarshal(r.Hints) }) // without hints, any key is tried
 	for _, hint := range hints {
 		if hint.PADataType == patype.PA_ETYPE_INFO2 {
-			_ = guarded(func() error { return wanted.Unmarshal(hint.PADataValue) })
+			_ = recoverPanic(func() error { return wanted.Unmarshal(hint.PADataValue) })
 		}
 	}
 	for _, w := range wanted {
@@ -132,23 +132,23 @@ func (p profile) ticketFor(ctx context.Context, tgt credential, service principa
 		return credential{}, failure("krb5.conf allows no AES session key, and RC4 and DES are not supported; add aes to default_tgs_enctypes or permitted_enctypes")
 	}
 	request := newRequest(kindTGSRequest, service, enctypes)
-	if guarded(func() error { return addTicket(&request, tgt) }) != nil {
-		return credential{}, unusable(tgt.Client)
+	if recoverPanic(func() error { return addTicket(&request, tgt) }) != nil {
+		return credential{}, unusableTicketError(tgt.Client)
 	}
 	got, err := p.send(ctx, request)
 	if err != nil {
 		return credential{}, err
 	}
 	if got.refusal != nil {
-		return credential{}, explain(got.refusal, tgt.Client, service)
+		return credential{}, refusalError(got.refusal, tgt.Client, service)
 	}
 	var reply kdcReply
 	if kindTGSReply.decode(got.reply, &reply) != nil {
-		return credential{}, garbled(service.Realm)
+		return credential{}, mismatchedReplyError(service.Realm)
 	}
 	g, err := reply.open(tgt.Key, keyusage.TGS_REP_ENCPART_SESSION_KEY)
 	if err != nil {
-		return credential{}, garbled(service.Realm)
+		return credential{}, mismatchedReplyError(service.Realm)
 	}
 	return reply.credential(g, tgt.Client, request.Body)
 }
@@ -172,7 +172,7 @@ func addTicket(request *kdcRequest, tgt credential) error {
 	if err != nil {
 		return err
 	}
-	shown, err := tgt.show(a, keyusage.TGS_REQ_PA_TGS_REQ_AP_REQ_AUTHENTICATOR, types.NewKrbFlags())
+	shown, err := tgt.apRequest(a, keyusage.TGS_REQ_PA_TGS_REQ_AP_REQ_AUTHENTICATOR, types.NewKrbFlags())
 	request.Proofs = append(request.Proofs, types.PAData{PADataType: patype.PA_TGS_REQ, PADataValue: shown})
 	return err
 }
@@ -206,15 +206,15 @@ func (r *kdcReply) credential(g grant, client principal, request requestBody) (c
 	sameClient := strings.EqualFold(c.Client.String(), client.String())
 	sameService := strings.EqualFold(c.Service.Name, request.Service.PrincipalNameString())
 	if g.Nonce != request.Nonce || !sameClient || (!sameService && !c.Service.isTGS()) {
-		return credential{}, garbled(request.Realm)
+		return credential{}, mismatchedReplyError(request.Realm)
 	}
 	return c, nil
 }
 
-func garbled(realm string) *Error {
+func mismatchedReplyError(realm string) *Error {
 	return failure("the reply from the KDC of %s does not answer the request; check its address in krb5.conf", realm)
 }
 
-func unusable(client principal) *Error {
+func unusableTicketError(client principal) *Error {
 	return failure("the ticket of %s is damaged, or its key is neither AES nor RC4; run kinit", client)
 }

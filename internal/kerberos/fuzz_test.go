@@ -20,7 +20,7 @@ func FuzzProfile(f *testing.F) {
 		p.enctypes("default_tkt_enctypes")
 		p.realmOf("a.b")
 		p.defaultCache()
-		splitKDC(p.word("realms", "A", "kdc"))
+		splitKDC(p.firstWord("realms", "A", "kdc"))
 		if p.clockSkew() <= 0 {
 			t.Error("no clock would do")
 		}

@@ -121,7 +121,7 @@ func (p profile) ask(ctx context.Context, realm string, request []byte) (answer,
 	}
 	silent := failure("no KDC of the realm %s answers (%s: %v); check the KDC and its address in krb5.conf", realm, first.addr, first.err)
 	silent.NoKDC = true
-	return answer{}, silent.because(first.err)
+	return answer{}, silent.withCause(first.err)
 }
 
 // ask sends a request to one KDC. Its errors do not repeat the address.

@@ -19,7 +19,7 @@ type keys struct {
 func loadKeys(file string, client principal, usualRealm string) (*keys, error) {
 	data, err := readFile(file)
 	if err != nil {
-		return nil, failure("cannot read the keytab %s: %v", file, err).because(err)
+		return nil, failure("cannot read the keytab %s: %v", file, err).withCause(err)
 	}
 	entries, ok := parseKeytab(data)
 	if !ok {
@@ -30,7 +30,7 @@ func loadKeys(file string, client principal, usualRealm string) (*keys, error) {
 		at = slices.IndexFunc(entries, func(e keytab.Entry) bool { return owner(e) == principal{client.Name, usualRealm} })
 	}
 	if at < 0 {
-		at = slices.IndexFunc(entries, func(e keytab.Entry) bool { return client.admits(owner(e)) })
+		at = slices.IndexFunc(entries, func(e keytab.Entry) bool { return client.matches(owner(e)) })
 	}
 	if at < 0 {
 		return nil, failure("the keytab %s has no key of %s, but of %s; name one of its principals with --kerberos-principal", file, client, owner(entries[0]))
@@ -43,7 +43,7 @@ func loadKeys(file string, client principal, usualRealm string) (*keys, error) {
 
 func parseKeytab(data []byte) ([]keytab.Entry, bool) {
 	var table keytab.Keytab
-	err := guarded(func() error { return table.Unmarshal(data) })
+	err := recoverPanic(func() error { return table.Unmarshal(data) })
 	return table.Entries, err == nil && len(table.Entries) > 0
 }
 

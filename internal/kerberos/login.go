@@ -58,8 +58,8 @@ func (l *Login) run(send func([]byte) ([]byte, error)) error {
 	}
 	h := handshake{credential: l.credential}
 	var token []byte
-	if guarded(func() (err error) { token, err = h.request(); return err }) != nil {
-		return unusable(l.Client)
+	if recoverPanic(func() (err error) { token, err = h.request(); return err }) != nil {
+		return unusableTicketError(l.Client)
 	}
 	for _, step := range []func([]byte) ([]byte, error){h.verify, h.chooseLayer} {
 		reply, err := send(token)
@@ -69,7 +69,7 @@ func (l *Login) run(send func([]byte) ([]byte, error)) error {
 		if len(reply) == 0 { // with allowSaslFailedClients, a failure has no error code
 			return ErrRefused
 		}
-		if err := guarded(func() (err error) { token, err = step(reply); return err }); err != nil {
+		if err := recoverPanic(func() (err error) { token, err = step(reply); return err }); err != nil {
 			return err
 		}
 	}
@@ -96,7 +96,7 @@ func (h *handshake) request() (_ []byte, err error) {
 	h.authenticator.Cksum = types.Checksum{CksumType: chksumtype.GSSAPI, Checksum: options}
 	mutual := types.NewKrbFlags()
 	types.SetFlag(&mutual, flags.APOptionMutualRequired)
-	body, err := h.show(h.authenticator, keyusage.AP_REQ_AUTHENTICATOR, mutual)
+	body, err := h.apRequest(h.authenticator, keyusage.AP_REQ_AUTHENTICATOR, mutual)
 	return asn1tools.AddASNAppTag(slices.Concat([]byte(requestToken), body), 0), err
 }
 

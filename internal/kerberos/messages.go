@@ -120,14 +120,14 @@ func (k kind) encode(message any) ([]byte, error) {
 }
 
 func (k kind) decode(data []byte, message any) error {
-	return guarded(func() error {
+	return recoverPanic(func() error {
 		_, err := asn1.UnmarshalWithParams(data, message, "application,explicit,tag:"+strconv.Itoa(int(k)))
 		return err
 	})
 }
 
 func decrypt(sealed types.EncryptedData, key types.EncryptionKey, usage uint32) (plain []byte, err error) {
-	err = guarded(func() (err error) {
+	err = recoverPanic(func() (err error) {
 		plain, err = crypto.DecryptEncPart(sealed, key, usage)
 		return err
 	})
@@ -145,8 +145,8 @@ func newRequest(k kind, service principal, enctypes []int32) kdcRequest {
 	}}
 }
 
-// show returns the message with which the client shows a ticket.
-func (c credential) show(a types.Authenticator, usage uint32, options asn1.BitString) ([]byte, error) {
+// apRequest returns the message with which the client shows a ticket.
+func (c credential) apRequest(a types.Authenticator, usage uint32, options asn1.BitString) ([]byte, error) {
 	plain, err := kindAuthenticator.encode(a)
 	if err != nil {
 		return nil, err

@@ -29,8 +29,8 @@ func (p principal) isTGS() bool { return strings.HasPrefix(p.Name, "krbtgt/") }
 
 func (p principal) String() string { return strings.TrimSuffix(p.Name+"@"+p.Realm, "@") }
 
-// admits reports whether other has the parts that p names.
-func (p principal) admits(other principal) bool {
+// matches reports whether other has the parts that p names.
+func (p principal) matches(other principal) bool {
 	return (p.Name == "" || p.Name == other.Name) && (p.Realm == "" || p.Realm == other.Realm)
 }
 

@@ -23,8 +23,8 @@ type profile map[string][]string
 
 func (p profile) values(path ...string) []string { return p[strings.Join(path, "\n")] }
 
-// word returns the first word of the first value, or "". What follows it is a comment.
-func (p profile) word(path ...string) string {
+// firstWord returns the first word of the first value, or "". What follows it is a comment.
+func (p profile) firstWord(path ...string) string {
 	for _, value := range p.values(path...) {
 		return firstWord(value)
 	}
@@ -64,7 +64,7 @@ func loadProfile(list string) (profile, error) {
 	switch {
 	case list == "", list == os.DevNull:
 	case !found:
-		return nil, failure("%s: no such file; name a krb5.conf with --kerberos-config or KRB5_CONFIG", list).because(fs.ErrNotExist)
+		return nil, failure("%s: no such file; name a krb5.conf with --kerberos-config or KRB5_CONFIG", list).withCause(fs.ErrNotExist)
 	case len(r.profile) == 0:
 		return nil, failure("%s has no settings; name a krb5.conf with --kerberos-config or KRB5_CONFIG", list)
 	}

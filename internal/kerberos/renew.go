@@ -43,7 +43,7 @@ func (c *Client) Renew(ctx context.Context, hosts []string, expired func(error))
 // renew gets a ticket for a server if one is due, and returns the time until the next look. It fails only if the
 // old ticket has ended.
 func (c *Client) renew(ctx context.Context, server Server) (time.Duration, error) {
-	old, found := c.held(server)
+	old, found := c.cachedTicket(server)
 	if found && time.Now().Before(old.RenewAt) {
 		return time.Until(old.RenewAt), nil
 	}

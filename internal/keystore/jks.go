@@ -57,7 +57,7 @@ func (s *Store) jks() ([]jksEntry, error) {
 	for ; count > 0 && r.err == nil; count-- {
 		e := jksEntry{tag: r.number()}
 		r.text() // the alias
-		r.take(8)
+		r.readBytes(8)
 		certs := uint32(1)
 		if e.tag == jksKey {
 			e.key = r.bytes()
@@ -97,7 +97,7 @@ func (s *Store) jksKey() (tls.Certificate, error) {
 		if e.tag != jksKey {
 			continue
 		}
-		der, err := s.reveal(e.key)
+		der, err := s.decryptKey(e.key)
 		if err != nil {
 			return tls.Certificate{}, err
 		}
@@ -107,10 +107,10 @@ func (s *Store) jksKey() (tls.Certificate, error) {
 	return tls.Certificate{}, errors.New("it contains no key")
 }
 
-// reveal decrypts a key from keytool. The key is XORed with a stream of SHA-1 hashes. Each hash is over the
+// decryptKey decrypts a key from keytool. The key is XORed with a stream of SHA-1 hashes. Each hash is over the
 // password and the previous one; the first is over the password and a salt. A last hash over password and key
 // shows whether the password is right.
-func (s *Store) reveal(hidden []byte) ([]byte, error) {
+func (s *Store) decryptKey(hidden []byte) ([]byte, error) {
 	var info struct {
 		Algorithm struct {
 			ID     asn1.ObjectIdentifier
@@ -164,7 +164,7 @@ type reader struct {
 	err error
 }
 
-func (r *reader) take(n uint32) []byte {
+func (r *reader) readBytes(n uint32) []byte {
 	if r.err != nil || uint64(n) > uint64(len(r.b)) {
 		r.err = errShort
 		return nil
@@ -175,19 +175,19 @@ func (r *reader) take(n uint32) []byte {
 }
 
 func (r *reader) number() uint32 {
-	if b := r.take(4); b != nil {
+	if b := r.readBytes(4); b != nil {
 		return binary.BigEndian.Uint32(b)
 	}
 	return 0
 }
 
 // bytes reads a length of four bytes, and that many bytes.
-func (r *reader) bytes() []byte { return r.take(r.number()) }
+func (r *reader) bytes() []byte { return r.readBytes(r.number()) }
 
 // text reads a length of two bytes, and that many bytes.
 func (r *reader) text() []byte {
-	if b := r.take(2); b != nil {
-		return r.take(uint32(binary.BigEndian.Uint16(b)))
+	if b := r.readBytes(2); b != nil {
+		return r.readBytes(uint32(binary.BigEndian.Uint16(b)))
 	}
 	return nil
 }

@@ -75,7 +75,7 @@ func Key(s Store) (tls.Certificate, error) {
 	}
 	c, err := map[string]func() (tls.Certificate, error){"PEM": s.pemKey, "JKS": s.jksKey, "PKCS12": s.pkcs12Key}[kind]()
 	if err == nil {
-		err = fits(&c)
+		err = checkKeyMatchesCert(&c)
 	}
 	if err != nil {
 		return tls.Certificate{}, s.errorf("%w", err)
@@ -83,8 +83,8 @@ func Key(s Store) (tls.Certificate, error) {
 	return c, nil
 }
 
-// fits checks that a key and its certificate belong together.
-func fits(c *tls.Certificate) error {
+// checkKeyMatchesCert checks that a key and its certificate belong together.
+func checkKeyMatchesCert(c *tls.Certificate) error {
 	if len(c.Certificate) == 0 {
 		return errors.New("it contains no certificate")
 	}

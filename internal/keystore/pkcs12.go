@@ -21,7 +21,7 @@ func (s *Store) pkcs12Key() (tls.Certificate, error) {
 	all := append([]*x509.Certificate{first}, others...)
 	leaf := first
 	for _, c := range all {
-		if fits(&tls.Certificate{PrivateKey: key, Certificate: [][]byte{c.Raw}}) == nil {
+		if checkKeyMatchesCert(&tls.Certificate{PrivateKey: key, Certificate: [][]byte{c.Raw}}) == nil {
 			leaf = c
 			break
 		}

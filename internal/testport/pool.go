@@ -23,7 +23,7 @@ type portPool struct {
 	free   []int          // the longest unused first
 }
 
-func (p *portPool) take() (port int, err error) {
+func (p *portPool) reserve() (port int, err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if len(p.free) == 0 {
@@ -38,7 +38,7 @@ func (p *portPool) take() (port int, err error) {
 // listen takes a port and listens on it. Ports that other programs occupy leave the pool.
 func (p *portPool) listen() (l net.Listener, port int, err error) {
 	for {
-		if port, err = p.take(); err != nil {
+		if port, err = p.reserve(); err != nil {
 			return nil, 0, err
 		}
 		if l, err = listen(port); err == nil {

@@ -4,5 +4,5 @@ package testport
 
 import "syscall"
 
-// share does nothing where there are no local clusters.
-func share(_, _ string, _ syscall.RawConn) error { return nil }
+// setReusePort does nothing where there are no local clusters.
+func setReusePort(_, _ string, _ syscall.RawConn) error { return nil }

@@ -11,7 +11,7 @@ import (
 // the first did, it would become free in the middle of the others' tests.
 func HoldUsual(t testing.TB) {
 	t.Helper()
-	config := net.ListenConfig{Control: share}
+	config := net.ListenConfig{Control: setReusePort}
 	l, err := config.Listen(t.Context(), "tcp", "127.0.0.1:2181")
 	if err != nil {
 		return // a server of the developer occupies it

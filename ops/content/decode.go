@@ -65,7 +65,7 @@ func Decode(data []byte, encoding string) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrEncoding, err)
 	}
-	return checked(len(plain), plain)
+	return checkDecodedSize(len(plain), plain)
 }
 
 // decodeIfZlib returns data unchanged unless it inflates: text may begin with the two bytes of a header.
@@ -103,10 +103,10 @@ func decodeBlock(data []byte) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrEncoding, err)
 	}
-	return checked(n, data)
+	return checkDecodedSize(n, data)
 }
 
-func checked(n int, plain []byte) ([]byte, error) {
+func checkDecodedSize(n int, plain []byte) ([]byte, error) {
 	if n > MaxDecoded {
 		return nil, errTooLong
 	}

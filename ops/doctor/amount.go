@@ -8,7 +8,7 @@ import (
 
 // These functions format limits and evidence.
 
-func number(n int64) string {
+func formatNumber(n int64) string {
 	digits := strconv.FormatInt(n, 10)
 	for i := len(digits) - 3; i > 0 && digits[i-1] != '-'; i -= 3 {
 		digits = digits[:i] + " " + digits[i:]
@@ -16,9 +16,9 @@ func number(n int64) string {
 	return digits
 }
 
-func percent(n int64) string { return fmt.Sprintf("%d %%", n) }
+func formatPercent(n int64) string { return fmt.Sprintf("%d %%", n) }
 
-func bytes(n int64) string {
+func formatBytes(n int64) string {
 	switch {
 	case n >= 1_000_000_000:
 		return fmt.Sprintf("%.1f GB", float64(n)/1e9)
@@ -30,10 +30,10 @@ func bytes(n int64) string {
 	return fmt.Sprintf("%d bytes", n)
 }
 
-func millis(n int64) string { return (time.Duration(n) * time.Millisecond).String() }
+func formatMillis(n int64) string { return (time.Duration(n) * time.Millisecond).String() }
 
-// age writes a number of seconds in its largest unit.
-func age(seconds int64) string {
+// formatAge writes a number of seconds in its largest unit.
+func formatAge(seconds int64) string {
 	d := time.Duration(seconds) * time.Second
 	switch {
 	case d >= 48*time.Hour:

@@ -70,7 +70,7 @@ type examination struct {
 	allKnown map[string]bool      // rules with more findings than were kept
 
 	znodes   int
-	sessions map[int64]*holdings
+	sessions map[int64]*sessionEphemerals
 }
 
 func newScene(servers *Servers, o Options) *examination {
@@ -82,7 +82,7 @@ func newScene(servers *Servers, o Options) *examination {
 	}
 	s := &examination{
 		Options: o, servers: servers, rules: Rules(), found: make(map[string][]Finding),
-		known: make(map[[2]string]bool), allKnown: make(map[string]bool), sessions: make(map[int64]*holdings),
+		known: make(map[[2]string]bool), allKnown: make(map[string]bool), sessions: make(map[int64]*sessionEphemerals),
 	}
 	for _, f := range o.Known {
 		s.known[[2]string{f.Rule, f.Where}] = true
@@ -92,7 +92,9 @@ func newScene(servers *Servers, o Options) *examination {
 }
 
 // ExamineServers applies the rules that need no znodes, for an ensemble that opens no session.
-func ExamineServers(servers *Servers, o Options) *Report { return newScene(servers, o).conclude() }
+func ExamineServers(servers *Servers, o Options) *Report {
+	return newScene(servers, o).applyFinalRules()
+}
 
 // Examine applies all rules to an ensemble. If some znodes cannot be read, the error is of the type
 // [ops.Failures], and the report has what the others show.
@@ -102,11 +104,11 @@ func Examine(ctx context.Context, conn *ops.Conn, servers *Servers, o Options) (
 	if _, partial := err.(ops.Failures); err != nil && !partial { //nolint:errorlint // walk returns it bare
 		return nil, err
 	}
-	return s.conclude(), err
+	return s.applyFinalRules(), err
 }
 
-// conclude applies the rules for the servers and sessions, once the tree has been seen.
-func (s *examination) conclude() *Report {
+// applyFinalRules applies the rules for the servers and sessions, once the tree has been seen.
+func (s *examination) applyFinalRules() *Report {
 	for i := range s.rules {
 		if r := &s.rules[i]; r.ensemble != nil {
 			for _, e := range r.ensemble(s, r.limit) {
@@ -114,7 +116,7 @@ func (s *examination) conclude() *Report {
 			}
 		}
 	}
-	return &Report{Findings: s.findings(), Znodes: s.znodes, Unchecked: s.unchecked()}
+	return &Report{Findings: s.findings(), Znodes: s.znodes, Unchecked: s.uncheckedRules()}
 }
 
 // report adds a finding, unless there is no evidence or it is known.

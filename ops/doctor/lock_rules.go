@@ -18,10 +18,10 @@ var lockRules = []Rule{
 		when: "it belongs to no session, and clients wait behind it", Source: recipeGuide + ": a client holds the lock by an ephemeral znode",
 		Advice: "delete the znode if no client needs it: the servers never do; 'zooctl lock doctor PATH' tells more",
 		folder: func(_ *examination, f *folder, _ int64) string {
-			if q := &f.queue; q.permits || q.first == "" || q.owner != 0 || len(q.owners) == 0 {
+			if q := &f.queue; q.allowsSeveral || q.first == "" || q.owner != 0 || len(q.owners) == 0 {
 				return ""
 			}
-			return fmt.Sprintf("%s clients wait for %s, which no session owns", number(int64(len(f.queue.owners))), f.queue.first)
+			return fmt.Sprintf("%s clients wait for %s, which no session owns", formatNumber(int64(len(f.queue.owners))), f.queue.first)
 		},
 	},
 	{
@@ -32,37 +32,37 @@ var lockRules = []Rule{
 	},
 	{
 		ID: "long-queue", Severity: Warning, Looks: "the clients in the queue of each lock",
-		when: "more than %s", limit: 50, show: number, Source: "a lock serves one client after the other: the last one waits for all",
+		when: "more than %s", limit: 50, show: formatNumber, Source: "a lock serves one client after the other: the last one waits for all",
 		Advice: "hold the lock for less time, or give each part of the work a lock of its own",
 		folder: func(_ *examination, f *folder, limit int64) string {
-			if f.queue.permits || int64(len(f.queue.owners)) <= limit {
+			if f.queue.allowsSeveral || int64(len(f.queue.owners)) <= limit {
 				return ""
 			}
-			return number(int64(len(f.queue.owners))) + " clients"
+			return formatNumber(int64(len(f.queue.owners))) + " clients"
 		},
 	},
 	{
 		ID: "long-held-lock", Severity: Info, Looks: "the age of the first znode in the queue of each lock, when clients wait",
-		when: "more than %s", limit: 3600, show: age, Source: "few jobs take so long; leaders of elections do",
+		when: "more than %s", limit: 3600, show: formatAge, Source: "few jobs take so long; leaders of elections do",
 		Advice: "see whether the holder still works: 'zooctl lock ls PATH' names it",
 		folder: func(s *examination, f *folder, limit int64) string {
 			held := int64(s.Now.Sub(f.queue.since.Created()).Seconds())
-			if f.queue.permits || f.queue.owner == 0 || len(f.queue.owners) < 2 || held <= limit {
+			if f.queue.allowsSeveral || f.queue.owner == 0 || len(f.queue.owners) < 2 || held <= limit {
 				return ""
 			}
-			return fmt.Sprintf("%s is held for %s, and %s clients wait", f.queue.first, age(held), number(int64(len(f.queue.owners)-1)))
+			return fmt.Sprintf("%s is held for %s, and %s clients wait", f.queue.first, formatAge(held), formatNumber(int64(len(f.queue.owners)-1)))
 		},
 	},
 }
 
 // queue is the queue of a lock or an election.
 type queue struct {
-	first   string // the name of its first znode, or ""
-	owner   int64  // the session that owns the first znode, or 0
-	since   ops.Stat
-	owners  map[int64]bool // the sessions in the queue
-	permits bool           // several may be first: a semaphore, or readers
-	elects  bool           // it is an election for certain
+	first         string // the name of its first znode, or ""
+	owner         int64  // the session that owns the first znode, or 0
+	since         ops.Stat
+	owners        map[int64]bool // the sessions in the queue
+	allowsSeveral bool           // several may be first: a semaphore, or readers
+	isElection    bool           // it is an election for certain
 }
 
 // add notes a sequential child, if clients queue with such names.
@@ -74,8 +74,8 @@ func (q *queue) add(s *examination, path, name string, stat *ops.Stat) {
 		return
 	}
 	mark, _, _ := recipelayout.Split(name)
-	q.permits = q.permits || recipelayout.IsPermit(mark) || recipelayout.IsReader(mark)
-	q.elects = q.elects || recipelayout.IsCandidate(mark)
+	q.allowsSeveral = q.allowsSeveral || recipelayout.IsPermit(mark) || recipelayout.IsReader(mark)
+	q.isElection = q.isElection || recipelayout.IsCandidate(mark)
 	if q.first == "" || ops.BySequence(name, q.first) < 0 {
 		q.first = name
 		q.owner = stat.EphemeralOwner
@@ -89,21 +89,21 @@ func (q *queue) add(s *examination, path, name string, stat *ops.Stat) {
 	}
 }
 
-// wait is one session waiting for another at the path of a lock.
-type wait struct {
+// lockWait is one session waiting for another at the path of a lock.
+type lockWait struct {
 	holder int64
 	path   string
 }
 
-// note keeps which sessions wait for the holder.
-func (q *queue) note(s *examination, path string) {
-	if q.permits || q.elects || q.owner == 0 || len(q.owners) < 2 {
+// recordWaits keeps which sessions wait for the holder.
+func (q *queue) recordWaits(s *examination, path string) {
+	if q.allowsSeveral || q.isElection || q.owner == 0 || len(q.owners) < 2 {
 		return
 	}
 	for waiter := range q.owners {
 		if waiter != q.owner {
-			h := s.holdings(waiter)
-			h.waits = append(h.waits, wait{q.owner, path})
+			h := s.ephemeralsOf(waiter)
+			h.waits = append(h.waits, lockWait{q.owner, path})
 		}
 	}
 }
@@ -113,7 +113,7 @@ func (s *examination) cycles() []evidence {
 	var all []evidence
 	done := make(map[int64]bool)
 	var trail []int64
-	var taken []wait // from each session of the trail to the next
+	var taken []lockWait // from each session of the trail to the next
 	var follow func(session int64)
 	follow = func(session int64) {
 		if i := slices.Index(trail, session); i >= 0 {
@@ -139,7 +139,7 @@ func (s *examination) cycles() []evidence {
 	return all
 }
 
-func describeCycle(sessions []int64, waits []wait) evidence {
+func describeCycle(sessions []int64, waits []lockWait) evidence {
 	parts := make([]string, len(sessions))
 	paths := make([]string, len(sessions))
 	for i, session := range sessions {
@@ -151,7 +151,7 @@ func describeCycle(sessions []int64, waits []wait) evidence {
 }
 
 // eachSession looks at the ephemeral znodes of each session.
-func (s *examination) eachSession(look func(*holdings) string) []evidence {
+func (s *examination) eachSession(look func(*sessionEphemerals) string) []evidence {
 	var all []evidence
 	for _, session := range slices.Sorted(maps.Keys(s.sessions)) {
 		if what := look(s.sessions[session]); what != "" {

@@ -45,7 +45,7 @@ func TestRulesFireOnRecordedAnswers(t *testing.T) {
 	s.visit(&znode{path: "/jobs", stat: ops.Stat{Cversion: -600_000_000, NumChildren: 100}})
 	s.visit(&znode{path: "/status", stat: ops.Stat{Version: 2_000_000_000}})
 	s.visit(&znode{path: "/busy", stat: ops.Stat{Cversion: 1_000_000_000, Version: 1_000_000_000}})
-	r := s.conclude()
+	r := s.applyFinalRules()
 	for rule, where := range map[string]string{
 		"slow-fsync": "zk1:2181", "slow-requests": "zk1:2181", "zxid-rollover": "", "mixed-versions": "version", "clock-skew": "zk2:2181",
 		"replicas-differ": "zk2:2181", "many-connections": "10.0.0.7", "counter-overflow": "/jobs",

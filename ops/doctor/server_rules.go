@@ -76,43 +76,43 @@ var serverRules = []Rule{
 		ID: "config-drift", Severity: Warning, Looks: "the timeouts, the limits and the members that each server is configured with",
 		when: "servers differ", Source: admins + ", Things to Avoid: Inconsistent lists of servers",
 		Advice: "give all servers the same zoo.cfg, and restart those that differ, one after the other", needs: []string{"conf", "tickTime", membersZnode},
-		ensemble: func(s *examination, _ int64) []evidence { return s.servers.drift() },
+		ensemble: func(s *examination, _ int64) []evidence { return s.servers.configDrift() },
 	},
 	{
 		ID: "mixed-versions", Severity: Warning, Looks: "the version of each server",
 		when: "servers differ", Source: admins + ": an upgrade replaces one server after the other, and then is done",
 		Advice: "finish the upgrade", needs: []string{"srvr"},
 		ensemble: func(s *examination, _ int64) []evidence {
-			return differing("version", s.servers.each(func(x *health.Server) string { return x.Version }))
+			return differing("version", s.servers.collectValues(func(x *health.Server) string { return x.Version }))
 		},
 	},
 	{
 		ID: "replicas-differ", Severity: Critical, Looks: "the checksums of the servers' trees after the same transaction",
 		when: "they differ", Source: "Apache ZooKeeper 3.6 and later, digest.enabled: the trees must be equal",
 		Advice: "compare the servers with 'zooctl diff', stop the one that is wrong, delete its data and let it copy that of the leader", needs: []string{"hash"},
-		ensemble: func(s *examination, _ int64) []evidence { return s.servers.divergence() },
+		ensemble: func(s *examination, _ int64) []evidence { return s.servers.digestMismatches() },
 	},
 	{
 		ID: "slow-fsync", Severity: Warning, Looks: "how long each server takes to write its log to the disk, on average since its start",
-		when: "more than %s", limit: 100, show: millis, Source: "ZooKeeper Monitor Guide: every write waits for it",
+		when: "more than %s", limit: 100, show: formatMillis, Source: "ZooKeeper Monitor Guide: every write waits for it",
 		Advice: "give the log (dataLogDir) a disk of its own, and a fast one", needs: []string{"mntr", health.AvgFsync},
 		ensemble: overMetric(health.AvgFsync, "cnt_fsynctime"),
 	},
 	{
 		ID: "slow-requests", Severity: Warning, Looks: "how long the requests of each server take, on average since its start",
-		when: "more than %s", limit: 300, show: millis, Source: "ZooKeeper Monitor Guide", needs: []string{"srvr"},
+		when: "more than %s", limit: 300, show: formatMillis, Source: "ZooKeeper Monitor Guide", needs: []string{"srvr"},
 		Advice:   "'zooctl top' shows which server and client are busy; look at the disks and at pauses of Java",
 		ensemble: overMetric(health.AvgLatency, health.Received),
 	},
 	{
 		ID: "clock-skew", Severity: Warning, Looks: "the clocks of the servers",
-		when: "two differ by more than %s", limit: 1000, show: millis, Source: "times of znodes, TTLs and logs come from these clocks",
+		when: "two differ by more than %s", limit: 1000, show: formatMillis, Source: "times of znodes, TTLs and logs come from these clocks",
 		Advice: "let all servers set their clocks by NTP", needs: []string{"cons"},
-		ensemble: func(s *examination, limit int64) []evidence { return s.servers.skew(limit) },
+		ensemble: func(s *examination, limit int64) []evidence { return s.servers.clockSkews(limit) },
 	},
 	{
 		ID: "zxid-rollover", Severity: Warning, Looks: "the transactions of this leader, which the lower half of the zxid counts",
-		when: "%s of 2^32", limit: 80, show: percent, Source: "ZOOKEEPER-1277: at the end of the counter the leader resigns",
+		when: "%s of 2^32", limit: 80, show: formatPercent, Source: "ZOOKEEPER-1277: at the end of the counter the leader resigns",
 		Advice: "restart the leader when a short election hurts least", needs: []string{"srvr"},
 		ensemble: func(s *examination, limit int64) []evidence {
 			most := int64(0)
@@ -122,7 +122,7 @@ var serverRules = []Rule{
 			if most*100 < limit<<32 {
 				return nil
 			}
-			return []evidence{{"", number(most) + " transactions"}}
+			return []evidence{{"", formatNumber(most) + " transactions"}}
 		},
 	},
 }
@@ -136,7 +136,7 @@ func overMetric(name, count string) func(*examination, int64) []evidence {
 		var all []evidence
 		for _, x := range s.servers.picture().Servers {
 			if v := x.Metrics[name]; v > float64(limit) && x.Metrics[count] >= fewEvents {
-				all = append(all, evidence{x.Address, millis(int64(v))})
+				all = append(all, evidence{x.Address, formatMillis(int64(v))})
 			}
 		}
 		return all
@@ -174,8 +174,8 @@ func setOf(ids []int64) quorum.Set {
 // value is what one server says.
 type value struct{ server, text string }
 
-// each returns the non-empty results of a function for each serving server.
-func (s *Servers) each(say func(*health.Server) string) []value {
+// collectValues returns the non-empty results of a function for each serving server.
+func (s *Servers) collectValues(say func(*health.Server) string) []value {
 	var all []value
 	for _, x := range s.picture().Servers {
 		if x.Err == nil {
@@ -202,15 +202,15 @@ func differing(name string, all []value) []evidence {
 // shared are the keys of conf that must be the same on all servers.
 var shared = []string{"tickTime", "initLimit", "syncLimit", "minSessionTimeout", "maxSessionTimeout", "maxClientCnxns"}
 
-func (s *Servers) drift() []evidence {
+func (s *Servers) configDrift() []evidence {
 	var all []evidence
 	for _, key := range shared {
-		all = append(all, differing(key, s.each(func(x *health.Server) string { return x.Conf[key] }))...)
+		all = append(all, differing(key, s.collectValues(func(x *health.Server) string { return x.Conf[key] }))...)
 	}
 	if !s.picture().Drifts() {
 		return all
 	}
-	return append(all, differing("members", s.each(func(x *health.Server) string {
+	return append(all, differing("members", s.collectValues(func(x *health.Server) string {
 		if x.Members == nil {
 			return ""
 		}
@@ -218,8 +218,8 @@ func (s *Servers) drift() []evidence {
 	}))...)
 }
 
-// divergence compares the checksums of each server with those of the first one that has any.
-func (s *Servers) divergence() []evidence {
+// digestMismatches compares the checksums of each server with those of the first one that has any.
+func (s *Servers) digestMismatches() []evidence {
 	var all []evidence
 	var first string
 	for _, server := range slices.Sorted(maps.Keys(s.digests)) {
@@ -237,9 +237,9 @@ func (s *Servers) divergence() []evidence {
 	return all
 }
 
-// skew estimates clock offsets: it compares the connection times that servers report for this program's
+// clockSkews estimates clock offsets: it compares the connection times that servers report for this program's
 // sessions with the local ones.
-func (s *Servers) skew(limit int64) []evidence {
+func (s *Servers) clockSkews(limit int64) []evidence {
 	type clock struct {
 		server string
 		ahead  int64 // server clock minus local clock, in milliseconds
@@ -259,7 +259,7 @@ func (s *Servers) skew(limit int64) []evidence {
 	slices.SortFunc(clocks, func(a, b clock) int { return cmp.Compare(a.ahead, b.ahead) })
 	low, high := clocks[0], clocks[len(clocks)-1]
 	if apart := high.ahead - high.within - low.ahead; apart > limit {
-		return []evidence{{high.server, fmt.Sprintf("it is %s ahead of %s", millis(apart), low.server)}}
+		return []evidence{{high.server, fmt.Sprintf("it is %s ahead of %s", formatMillis(apart), low.server)}}
 	}
 	return nil
 }

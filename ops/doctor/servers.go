@@ -79,8 +79,8 @@ func (s *Servers) picture() *health.Picture {
 	return s.seen
 }
 
-// omitted returns the figures that a server has left out of its answers, as ZooKeeper 3.4 and ClickHouse Keeper do.
-func (s *Servers) omitted(x *health.Server) []health.Unseen {
+// omittedMetrics returns the figures that a server has left out of its answers, as ZooKeeper 3.4 and ClickHouse Keeper do.
+func (s *Servers) omittedMetrics(x *health.Server) []health.Unseen {
 	var all []health.Unseen
 	_, hasMntr := x.Metrics[health.Watches]
 	if _, ok := x.Metrics[health.AvgFsync]; hasMntr && !ok {
@@ -97,23 +97,23 @@ func (s *Servers) omitted(x *health.Server) []health.Unseen {
 	return all
 }
 
-// question is a four-letter word, and the command of the AdminServer that tells the same as JSON.
-type question struct {
+// serverQuery is a four-letter word, and the command of the AdminServer that tells the same as JSON.
+type serverQuery struct {
 	word, command string
 	read          func(s *Servers, server, text string) error
 }
 
-var questions = []question{{"wchp", "watches_by_path", (*Servers).readWatches}, {"hash", "hash", (*Servers).readDigests}}
+var questions = []serverQuery{{"wchp", "watches_by_path", (*Servers).readWatches}, {"hash", "hash", (*Servers).readDigests}}
 
 // maxWatches is the maximum number of watches that a server is asked to list, except in a deep examination.
 const maxWatches = 200_000
 
-func (q *question) ask(ctx context.Context, cfg *health.Config, x *health.Server, deep bool) (string, error) {
+func (q *serverQuery) ask(ctx context.Context, cfg *health.Config, x *health.Server, deep bool) (string, error) {
 	if len(x.Behind) > 0 {
 		return "", errors.New("the address leads to several servers; --discover asks each of them")
 	}
 	if n := x.Metrics[health.Watches]; q.word == "wchp" && n > maxWatches && !deep {
-		return "", fmt.Errorf("it has %s watches, and lists them only for --deep", number(int64(n)))
+		return "", fmt.Errorf("it has %s watches, and lists them only for --deep", formatNumber(int64(n)))
 	}
 	ctx, cancel := context.WithTimeout(ctx, cmp.Or(cfg.Ensemble.ConnectTimeout, ops.DefaultConnectTimeout))
 	defer cancel()
@@ -127,7 +127,7 @@ func (q *question) ask(ctx context.Context, cfg *health.Config, x *health.Server
 
 var errForeign = errors.New("the answer is not ZooKeeper's")
 
-func (s *Servers) watch(server, path string, session int64) {
+func (s *Servers) recordWatch(server, path string, session int64) {
 	s.listed[server]++
 	if s.watches[path] == nil {
 		s.watches[path] = make(map[int64]bool)
@@ -146,7 +146,7 @@ func (s *Servers) readWatches(server, text string) error {
 		err := json.Unmarshal([]byte(text), &answer)
 		for path, sessions := range answer.Sessions {
 			for _, session := range sessions {
-				s.watch(server, path, session)
+				s.recordWatch(server, path, session)
 			}
 		}
 		return err
@@ -163,7 +163,7 @@ func (s *Servers) readWatches(server, text string) error {
 		case path == "" || !watcher || err != nil:
 			return errForeign
 		default:
-			s.watch(server, path, int64(session))
+			s.recordWatch(server, path, int64(session))
 		}
 	}
 	return nil

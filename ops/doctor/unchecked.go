@@ -9,14 +9,14 @@ import (
 	"github.com/zooctl/zooctl/ops/internal/quorum"
 )
 
-// unchecked says which rules lack data, and why.
-func (s *examination) unchecked() []Unchecked {
-	return slices.Concat(s.unanswered(), s.unasked(), s.servers.unlistedWatches())
+// uncheckedRules says which rules lack data, and why.
+func (s *examination) uncheckedRules() []Unchecked {
+	return slices.Concat(s.unansweredRules(), s.unaskedServers(), s.servers.unlistedWatches())
 }
 
-// unanswered says which rules lack an answer of a server, once for all answers that are missing for the
+// unansweredRules says which rules lack an answer of a server, once for all answers that are missing for the
 // same reason.
-func (s *examination) unanswered() []Unchecked {
+func (s *examination) unansweredRules() []Unchecked {
 	var all []Unchecked
 	add := func(to []string, what string) []string {
 		if slices.Contains(to, what) {
@@ -25,7 +25,7 @@ func (s *examination) unanswered() []Unchecked {
 		return append(to, what)
 	}
 	for _, x := range s.servers.picture().Servers {
-		for _, u := range slices.Concat(x.Unseen, s.servers.unseen[x.Address], s.servers.omitted(&x)) {
+		for _, u := range slices.Concat(x.Unseen, s.servers.unseen[x.Address], s.servers.omittedMetrics(&x)) {
 			for _, r := range s.rules {
 				if !slices.Contains(r.needs, u.What) {
 					continue
@@ -42,8 +42,8 @@ func (s *examination) unanswered() []Unchecked {
 	return all
 }
 
-// unasked names the servers on which no rule was checked.
-func (s *examination) unasked() []Unchecked {
+// unaskedServers names the servers on which no rule was checked.
+func (s *examination) unaskedServers() []Unchecked {
 	p := s.servers.picture()
 	u := Unchecked{Words: []string{}, Why: strings.Join(p.Gaps(), "; ")}
 	if p.Unasked() > 0 {
@@ -98,7 +98,7 @@ func (s *Servers) unlistedWatches() []Unchecked {
 	case !counted:
 		u.Why = "servers do not list watches on children, and only mntr counts them"
 	case hidden > maxWatchers:
-		u.Why = fmt.Sprintf("%s watches are on children, which servers count but do not list; a herd can hide among them", number(int64(hidden)))
+		u.Why = fmt.Sprintf("%s watches are on children, which servers count but do not list; a herd can hide among them", formatNumber(int64(hidden)))
 	default:
 		return nil
 	}

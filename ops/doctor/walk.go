@@ -25,12 +25,12 @@ type folder struct {
 	queue queue
 }
 
-// holdings are the ephemeral znodes of a session.
-type holdings struct {
+// sessionEphemerals are the ephemeral znodes of a session.
+type sessionEphemerals struct {
 	znodes  int
 	bytes   int    // of their paths
 	example string // one of them
-	waits   []wait
+	waits   []lockWait
 }
 
 // walk applies the rules to each znode, and to each folder when its children have been seen.
@@ -39,7 +39,7 @@ func (s *examination) walk(ctx context.Context, conn *ops.Conn) error {
 	var open []*folder // the one being visited and those above it
 	leave := func(depth int) {
 		for len(open) > 0 && open[len(open)-1].depth >= depth {
-			s.leave(open[len(open)-1])
+			s.leaveFolder(open[len(open)-1])
 			open = open[:len(open)-1]
 		}
 	}
@@ -87,7 +87,7 @@ func (s *examination) walk(ctx context.Context, conn *ops.Conn) error {
 
 func (s *examination) visit(z *znode) {
 	if owner := z.stat.EphemeralOwner; owner != 0 {
-		h := s.holdings(owner)
+		h := s.ephemeralsOf(owner)
 		h.znodes++
 		h.bytes += len(z.path) + recordBytes
 		h.example = z.path
@@ -102,17 +102,17 @@ func (s *examination) visit(z *znode) {
 // recordBytes is the size of the length prefix of a string in a list.
 const recordBytes = 4
 
-func (s *examination) holdings(session int64) *holdings {
+func (s *examination) ephemeralsOf(session int64) *sessionEphemerals {
 	h := s.sessions[session]
 	if h == nil {
-		h = &holdings{}
+		h = &sessionEphemerals{}
 		s.sessions[session] = h
 	}
 	return h
 }
 
-func (s *examination) leave(f *folder) {
-	f.queue.note(s, f.path)
+func (s *examination) leaveFolder(f *folder) {
+	f.queue.recordWaits(s, f.path)
 	for i := range s.rules {
 		if r := &s.rules[i]; r.folder != nil {
 			s.report(r, f.path, r.folder(s, f, r.limit))

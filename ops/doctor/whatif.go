@@ -92,7 +92,7 @@ func (s *Servers) Lost(names string) (*Loss, error) {
 	}
 	l.Lost = v.names
 	l.count(p.Census, p.Census.Lose(v.members, v.leader))
-	if doubt := s.doubt(p); doubt != "" {
+	if doubt := s.voteCountCaveat(p); doubt != "" {
 		l.Answer, l.Why, l.Serves = CannotTell, doubt, false
 	}
 	l.countClients(p, v)
@@ -104,11 +104,11 @@ func (s *Servers) withoutCensus(p *health.Picture) (answer, why string) {
 	if s.Verdict.Level == health.Down && len(p.Serving()) == 0 && len(p.Servers) > 1 {
 		return Stops, "they have stopped already: " + s.Verdict.Troubles[0].What
 	}
-	return CannotTell, s.doubt(p)
+	return CannotTell, s.voteCountCaveat(p)
 }
 
-// doubt says why a count of votes means nothing, or "".
-func (s *Servers) doubt(p *health.Picture) string {
+// voteCountCaveat says why a count of votes means nothing, or "".
+func (s *Servers) voteCountCaveat(p *health.Picture) string {
 	var what []string
 	for _, t := range s.Verdict.Troubles {
 		if t.Level == health.Down || len(p.Serving()) == 0 {
@@ -143,7 +143,7 @@ func (l *Loss) count(c *quorum.Census, o quorum.Outcome) {
 }
 
 // countClients counts the clients that move, stay and may expire.
-func (l *Loss) countClients(p *health.Picture, v *victims) {
+func (l *Loss) countClients(p *health.Picture, v *lostServers) {
 	var longest time.Duration
 	for _, x := range p.Servers {
 		longest = max(longest, syncTime(&x))
@@ -174,8 +174,8 @@ func (l *Loss) countClients(p *health.Picture, v *victims) {
 	l.unknownIf(lacksLost || (lacksOthers && !keepsLeader) || (longest == 0 && l.Voters > 1), "expiring")
 }
 
-// victims are the servers that a user has named.
-type victims struct {
+// lostServers are the servers that a user has named.
+type lostServers struct {
 	members   quorum.Set
 	leader    bool            // the leader, too, whichever member it is
 	addresses map[string]bool // of those that were asked
@@ -183,8 +183,8 @@ type victims struct {
 	names     []string
 }
 
-func findVictims(p *health.Picture, names string) (*victims, error) {
-	v := &victims{members: make(quorum.Set), addresses: make(map[string]bool)}
+func findVictims(p *health.Picture, names string) (*lostServers, error) {
+	v := &lostServers{members: make(quorum.Set), addresses: make(map[string]bool)}
 	for name := range strings.SplitSeq(names, ",") {
 		asked := v.addAsked(p, name)
 		missing := v.addMissing(p, name)
@@ -193,7 +193,7 @@ func findVictims(p *health.Picture, names string) (*victims, error) {
 		case name == "leader":
 			v.leader, v.unasked = true, true
 			v.add("the leader")
-		case slices.ContainsFunc(p.Servers, func(x health.Server) bool { return len(x.Behind) > 0 && named(&x, name) }):
+		case slices.ContainsFunc(p.Servers, func(x health.Server) bool { return len(x.Behind) > 0 && matchesName(&x, name) }):
 			return nil, fmt.Errorf("%w: %q leads to several servers; name one by its id", ErrNoSuchServer, name)
 		default:
 			return nil, fmt.Errorf("%w: %q; name a server by its id, or as 'zooctl health' shows it", ErrNoSuchServer, name)
@@ -202,17 +202,17 @@ func findVictims(p *health.Picture, names string) (*victims, error) {
 	return v, nil
 }
 
-func (v *victims) add(name string) {
+func (v *lostServers) add(name string) {
 	if !slices.Contains(v.names, name) {
 		v.names = append(v.names, name)
 	}
 }
 
 // addAsked adds the servers with a name that have an address of their own.
-func (v *victims) addAsked(p *health.Picture, name string) (found bool) {
+func (v *lostServers) addAsked(p *health.Picture, name string) (found bool) {
 	for _, x := range p.Servers {
 		id, isMember := x.Member()
-		if len(x.Behind) > 0 || (!isMember && x.Err != nil) || !named(&x, name) {
+		if len(x.Behind) > 0 || (!isMember && x.Err != nil) || !matchesName(&x, name) {
 			continue
 		}
 		found = true
@@ -226,7 +226,7 @@ func (v *victims) addAsked(p *health.Picture, name string) (found bool) {
 }
 
 // addMissing adds the members with a name that have no address of their own.
-func (v *victims) addMissing(p *health.Picture, name string) (found bool) {
+func (v *lostServers) addMissing(p *health.Picture, name string) (found bool) {
 	if p.Members == nil {
 		return false
 	}
@@ -250,8 +250,8 @@ func (v *victims) addMissing(p *health.Picture, name string) (found bool) {
 	return found
 }
 
-// named reports whether a user means a server by a name.
-func named(x *health.Server, name string) bool {
+// matchesName reports whether a user means a server by a name.
+func matchesName(x *health.Server, name string) bool {
 	if name == "leader" {
 		return x.Err == nil && (x.Role == health.Leader || x.Role == health.Standalone)
 	}

@@ -21,46 +21,46 @@ const oldAge = 7 * 24 * time.Hour
 var znodeRules = []Rule{
 	{
 		ID: "large-znode", Severity: Warning, Looks: "the data of each znode",
-		when: "more than %s", limit: 100_000, show: bytes, Source: programmers + ", Data Access: znodes are for kilobytes",
+		when: "more than %s", limit: 100_000, show: formatBytes, Source: programmers + ", Data Access: znodes are for kilobytes",
 		Advice: "keep the data elsewhere, and its address in the znode",
 		znode: func(_ *examination, z *znode, limit int64) string {
 			if int64(z.stat.DataLength) <= limit {
 				return ""
 			}
-			return bytes(int64(z.stat.DataLength)) + " of data"
+			return formatBytes(int64(z.stat.DataLength)) + " of data"
 		},
 	},
 	{
 		ID: "near-maxbuffer", Severity: Critical, Looks: "the replies that hold a znode's data or the names of its children",
-		when: "%s of jute.maxbuffer", limit: 80, show: percent, Source: admins + ", jute.maxbuffer: clients and servers refuse longer messages",
+		when: "%s of jute.maxbuffer", limit: 80, show: formatPercent, Source: admins + ", jute.maxbuffer: clients and servers refuse longer messages",
 		Advice: "delete or divide the znode before it cannot be read any more; a higher jute.maxbuffer must be the same on all servers and clients",
 		znode:  nearMaxBuffer,
 	},
 	{
 		ID: "many-children", Severity: Warning, Looks: "the number of children of each znode",
-		when: "more than %s", limit: 10_000, show: number, Source: admins + ", jute.maxbuffer: the list of children is one message",
+		when: "more than %s", limit: 10_000, show: formatNumber, Source: admins + ", jute.maxbuffer: the list of children is one message",
 		Advice: "spread them over several parents",
 		znode: func(_ *examination, z *znode, limit int64) string {
 			if int64(z.stat.NumChildren) <= limit {
 				return ""
 			}
-			return number(int64(z.stat.NumChildren)) + " children"
+			return formatNumber(int64(z.stat.NumChildren)) + " children"
 		},
 	},
 	{
 		ID: "leaked-sequentials", Severity: Warning, Looks: "persistent sequential znodes that are older than 7 days",
-		when: "more than %s below one parent", limit: 100, show: number, Source: programmers + ", Sequence Nodes: no server deletes persistent ones",
+		when: "more than %s below one parent", limit: 100, show: formatNumber, Source: programmers + ", Sequence Nodes: no server deletes persistent ones",
 		Advice: "find out which client forgot them; 'zooctl find PATH --sequential --older 7d --delete' deletes them",
 		folder: func(_ *examination, f *folder, limit int64) string {
 			if int64(f.old) <= limit {
 				return ""
 			}
-			return number(int64(f.old)) + " old sequential znodes"
+			return formatNumber(int64(f.old)) + " old sequential znodes"
 		},
 	},
 	{
 		ID: "counter-overflow", Severity: Warning, Looks: "the number of children ever created, which sequence numbers count, and the version of the data",
-		when: "%s of 2^31", limit: 80, show: percent, Source: programmers + ", Sequence Nodes: the counter is a signed int of 4 bytes",
+		when: "%s of 2^31", limit: 80, show: formatPercent, Source: programmers + ", Sequence Nodes: the counter is a signed int of 4 bytes",
 		Advice: "delete the znode and create it again when it is not in use: its counters start again at 0",
 		znode:  nearOverflow,
 	},
@@ -72,14 +72,14 @@ var znodeRules = []Rule{
 	},
 	{
 		ID: "heavy-session", Severity: Critical, Looks: "the paths of the ephemeral znodes of each session",
-		when: "%s of jute.maxbuffer", limit: 80, show: percent, Source: "Apache ZooKeeper 3.6 and later: the end of a session is one transaction that names them all",
+		when: "%s of jute.maxbuffer", limit: 80, show: formatPercent, Source: "Apache ZooKeeper 3.6 and later: the end of a session is one transaction that names them all",
 		Advice: "spread the ephemeral znodes over several sessions, or give them shorter paths",
 		ensemble: func(s *examination, limit int64) []evidence {
-			return s.eachSession(func(h *holdings) string {
+			return s.eachSession(func(h *sessionEphemerals) string {
 				if !s.nearBuffer(h.bytes, limit) {
 					return ""
 				}
-				return fmt.Sprintf("%s of paths of %s ephemeral znodes, such as %s", bytes(int64(h.bytes)), number(int64(h.znodes)), h.example)
+				return fmt.Sprintf("%s of paths of %s ephemeral znodes, such as %s", formatBytes(int64(h.bytes)), formatNumber(int64(h.znodes)), h.example)
 			})
 		},
 	},
@@ -110,7 +110,7 @@ func nearMaxBuffer(s *examination, z *znode, limit int64) string {
 		names += len(name) + recordBytes
 	}
 	of := func(size int, what string) string {
-		return fmt.Sprintf("%s of %s, %d %% of %s", bytes(int64(size)), what, size*100/s.MaxBuffer, bytes(int64(s.MaxBuffer)))
+		return fmt.Sprintf("%s of %s, %d %% of %s", formatBytes(int64(size)), what, size*100/s.MaxBuffer, formatBytes(int64(s.MaxBuffer)))
 	}
 	switch {
 	case s.nearBuffer(int(z.stat.DataLength), limit):
@@ -126,9 +126,9 @@ func nearOverflow(_ *examination, z *znode, limit int64) string {
 	created := sequence.Next(z.stat)
 	switch {
 	case near(created):
-		return number(created) + " children were created"
+		return formatNumber(created) + " children were created"
 	case near(int64(z.stat.Version)):
-		return "version " + number(int64(z.stat.Version))
+		return "version " + formatNumber(int64(z.stat.Version))
 	}
 	return ""
 }

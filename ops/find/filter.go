@@ -96,7 +96,7 @@ func (f *Filter) Find(ctx context.Context, conn *ops.Conn, roots []string, opts 
 		var stat ops.Stat // a pointer into v would allocate for each znode
 		for v, err := range Subtrees(ctx, conn, roots, opts, failures) {
 			stat = v.Stat
-			if err == nil && !f.holds(v.Path, &stat, v.Err) {
+			if err == nil && !f.matchesWithoutACL(v.Path, &stat, v.Err) {
 				continue
 			}
 			if !yield(v, err) {
@@ -110,8 +110,8 @@ func (f *Filter) Find(ctx context.Context, conn *ops.Conn, roots []string, opts 
 	return f.byACL(ctx, conn, found, failures)
 }
 
-// holds checks all conditions but the ACL. An unreadable znode has no Stat to check.
-func (f *Filter) holds(path string, stat *ops.Stat, unread error) bool {
+// matchesWithoutACL checks all conditions but the ACL. An unreadable znode has no Stat to check.
+func (f *Filter) matchesWithoutACL(path string, stat *ops.Stat, unread error) bool {
 	for _, holds := range f.byPath {
 		if !holds(path) {
 			return false

@@ -39,9 +39,9 @@ func (m *Monitor) resolve(ctx context.Context, names []string) {
 	}
 }
 
-// aim makes a target of each configured address, or of each IP address of a name that has several. It keeps
+// buildTargets makes a target of each configured address, or of each IP address of a name that has several. It keeps
 // the targets that exist.
-func (m *Monitor) aim(ctx context.Context) {
+func (m *Monitor) buildTargets(ctx context.Context) {
 	var names []string
 	for _, address := range m.cfg.Ensemble.Servers {
 		host, _ := quorum.Split(address)
@@ -82,14 +82,14 @@ func (m *Monitor) aim(ctx context.Context) {
 func (m *Monitor) distinctAddresses() int {
 	n := 0
 	for i, t := range m.targets {
-		if !m.asks(m.targets[:i], t.address) {
+		if !m.hasTarget(m.targets[:i], t.address) {
 			n++
 		}
 	}
 	return n
 }
 
-func (m *Monitor) asks(targets []*target, address string) bool {
+func (m *Monitor) hasTarget(targets []*target, address string) bool {
 	return slices.ContainsFunc(targets, func(t *target) bool { return m.next.hosts.SameAddress(t.address, address) })
 }
 
@@ -140,7 +140,7 @@ func (m *Monitor) discover(s *Sample) []*target {
 		if host := p.Members.ownHost(member, s.reach.hosts); address == "" && host != "" {
 			address, from.guessed = net.JoinHostPort(host, p.usualPort()), true
 		}
-		if address != "" && !m.asks(m.targets, address) {
+		if address != "" && !m.hasTarget(m.targets, address) {
 			found = append(found, m.newTarget(address, from))
 		}
 	}
@@ -154,7 +154,7 @@ func (p *Picture) usualPort() string {
 	if p.reach.secure {
 		key = "secureClientPort"
 	}
-	x := p.Servers[slices.IndexFunc(p.Servers, func(x Server) bool { return x.Err == nil && !p.foreign(&x) })]
+	x := p.Servers[slices.IndexFunc(p.Servers, func(x Server) bool { return x.Err == nil && !p.isOfOtherEnsemble(&x) })]
 	_, port := quorum.Split(x.Address)
 	if own := x.Conf[key]; own != "" && own != "-1" {
 		return own

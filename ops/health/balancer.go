@@ -18,9 +18,9 @@ const (
 
 var errShared = errors.New("the address leads to several servers; --discover asks each of them")
 
-// probe finds out whether the address is that of a load balancer, by the server ids of further sessions. It
+// detectBalancer finds out whether the address is that of a load balancer, by the server ids of further sessions. It
 // does so only if members are missing or the servers contradict each other.
-func (t *target) probe(ctx context.Context, s *Server, r *round) {
+func (t *target) detectBalancer(ctx context.Context, s *Server, r *round) {
 	if s.Members == nil || t.origin.discovered || s.Conf[keeperID] != "" || s.Members.isAt(s.ID, t.address, &r.reach) {
 		return
 	}
@@ -38,7 +38,7 @@ func (t *target) probe(ctx context.Context, s *Server, r *round) {
 	s.Role, s.Zxid, s.Version, s.Metrics = "", 0, "", make(Metrics)
 	for _, word := range []string{"srvr", "mntr", "conf", "cons", "wchc"} {
 		if !slices.ContainsFunc(s.Unseen, func(u Unseen) bool { return u.What == word }) {
-			s.Unseen = missed(s.Unseen, word, errShared)
+			s.Unseen = appendUnseen(s.Unseen, word, errShared)
 		}
 	}
 }
@@ -50,7 +50,7 @@ func (t *target) findBehind(ctx context.Context, s *Server) []int64 {
 	ids := []int64{s.ID}
 	for tries, left := 0, 2*members; tries < maxProbes && left > 0 && len(ids) < members; tries++ {
 		left--
-		session, err := t.visit(ctx)
+		session, err := t.openAndClose(ctx)
 		if err != nil {
 			break
 		}
@@ -65,8 +65,8 @@ func (t *target) findBehind(ctx context.Context, s *Server) []int64 {
 	return ids
 }
 
-// visit opens a session and closes it. A server that hangs behind the address gets only a part of the time.
-func (t *target) visit(ctx context.Context) (session int64, err error) {
+// openAndClose opens a session and closes it. A server that hangs behind the address gets only a part of the time.
+func (t *target) openAndClose(ctx context.Context) (session int64, err error) {
 	ctx, cancel := context.WithTimeout(ctx, t.cfg.Ensemble.ConnectTimeout/4)
 	defer cancel()
 	conn, err := t.dial(ctx)

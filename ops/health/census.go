@@ -42,7 +42,7 @@ func (p *Picture) countMembers() {
 	asked := make(quorum.Set)
 	for i := range p.Servers {
 		x := &p.Servers[i]
-		x.member = p.place(x, seen)
+		x.member = p.memberOf(x, seen)
 		id, placed := x.Member()
 		switch {
 		case !placed && isDown(x) && !p.allListed():
@@ -64,10 +64,10 @@ func (p *Picture) countMembers() {
 	p.Census = c
 }
 
-// place returns which member a server is, or nil.
-func (p *Picture) place(x *Server, seen quorum.Set) *int64 {
+// memberOf returns which member a server is, or nil.
+func (p *Picture) memberOf(x *Server, seen quorum.Set) *int64 {
 	for _, m := range p.Members.Servers {
-		answered := slices.Equal(x.ids(), []int64{m.ID}) && !p.foreign(x)
+		answered := slices.Equal(x.ids(), []int64{m.ID}) && !p.isOfOtherEnsemble(x)
 		failed := x.Err != nil && !seen[m.ID] && p.isAt(m.ID, x.Address)
 		if answered || failed {
 			return &m.ID
@@ -92,7 +92,7 @@ func isDown(x *Server) bool {
 
 // askLeader adds the leader, and its count of voters.
 func (p *Picture) askLeader(c *quorum.Census) {
-	leaders := slices.DeleteFunc(p.serving(), func(x Server) bool { return x.Role != Leader || p.foreign(&x) })
+	leaders := slices.DeleteFunc(p.serving(), func(x Server) bool { return x.Role != Leader || p.isOfOtherEnsemble(&x) })
 	if len(leaders) == 1 {
 		if id, known := leaders[0].Member(); known {
 			c.Leaders = quorum.Set{id: true}
@@ -105,7 +105,7 @@ func (p *Picture) askLeader(c *quorum.Census) {
 	followers := leaders[i].Metrics[SyncedFollowers]
 	guests, told := leaders[i].Metrics[nonVotingFollowers]
 	if !told {
-		guests = float64(len(p.guests()))
+		guests = float64(len(p.nonMemberFollowers()))
 	}
 	synced := int(followers-guests) + 1
 	hung := 0 // the leader counts these for syncLimit ticks
@@ -117,11 +117,11 @@ func (p *Picture) askLeader(c *quorum.Census) {
 	c.Synced = &quorum.Range{Min: synced - hung, Max: synced}
 }
 
-// guests returns the followers that are no members: not yet, or not any more.
-func (p *Picture) guests() []Server {
+// nonMemberFollowers returns the followers that are no members: not yet, or not any more.
+func (p *Picture) nonMemberFollowers() []Server {
 	return slices.DeleteFunc(p.serving(), func(x Server) bool {
 		_, isMember := x.Member()
-		return p.Members == nil || isMember || x.Role != Follower || len(x.ids()) == 0 || p.foreign(&x)
+		return p.Members == nil || isMember || x.Role != Follower || len(x.ids()) == 0 || p.isOfOtherEnsemble(&x)
 	})
 }
 

@@ -25,11 +25,11 @@ var holdings = []struct {
 	{"wchc", "watches", "session_id_to_watched_paths", func(h *Holding) *[]string { return &h.Watches }},
 }
 
-// holds asks what each session holds.
-func (t *target) holds(ctx context.Context, a *answers) {
+// readSessionHoldings asks what each session holds.
+func (t *target) readSessionHoldings(ctx context.Context, a *answers) {
 	all := make(map[int64]*Holding)
 	for _, h := range holdings {
-		text, err := t.word(ctx, h.word)
+		text, err := t.fourLetterWord(ctx, h.word)
 		paths := parsePaths(text)
 		if err != nil && t.cfg.AdminPort != 0 {
 			var answer json.RawMessage
@@ -37,7 +37,7 @@ func (t *target) holds(ctx context.Context, a *answers) {
 				paths, err = parseAdminPaths(answer, h.field)
 			}
 		}
-		a.miss(missed(nil, h.word, err)...)
+		a.addUnseen(appendUnseen(nil, h.word, err)...)
 		for session, some := range paths {
 			if all[session] == nil {
 				all[session] = &Holding{}

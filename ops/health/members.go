@@ -119,8 +119,8 @@ func (m *Members) same(other *Members, hosts quorum.Hosts) bool {
 	})
 }
 
-// related reports whether two lists can be those of one ensemble: they have a member in common.
-func (m *Members) related(other *Members, hosts quorum.Hosts) bool {
+// sharesMember reports whether two lists can be those of one ensemble: they have a member in common.
+func (m *Members) sharesMember(other *Members, hosts quorum.Hosts) bool {
 	matches := make(map[quorum.Match]bool)
 	for _, a := range m.Servers {
 		if b, ok := other.find(a.ID); ok {

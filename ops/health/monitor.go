@@ -89,7 +89,7 @@ func (m *Monitor) Sample(ctx context.Context, detail Detail) *Sample {
 // hangs. Such a server has ErrSilent until a later Glance returns its answer.
 func (m *Monitor) Glance(ctx context.Context, detail Detail, patience time.Duration) *Sample {
 	if len(m.targets) == 0 || m.next.trouble { // a server that failed may have a new address
-		m.aim(ctx)
+		m.buildTargets(ctx)
 	}
 	s := &Sample{Time: time.Now(), discovered: m.cfg.Discover}
 	s.Servers = m.collect(ctx, m.targets, detail, patience)
@@ -115,7 +115,7 @@ func (m *Monitor) collect(ctx context.Context, targets []*target, detail Detail,
 	defer cancel()
 	all := make([]Server, len(targets))
 	for i, t := range targets {
-		all[i] = t.told(over.Done(), patience)
+		all[i] = t.awaitAnswer(over.Done(), patience)
 	}
 	return all
 }
@@ -142,8 +142,8 @@ func closeAll(targets []*target) {
 	var wg sync.WaitGroup
 	for _, t := range targets {
 		wg.Go(func() {
-			t.drop()
-			t.leave()
+			t.cancelPending()
+			t.closeSession()
 		})
 	}
 	wg.Wait()

@@ -33,9 +33,9 @@ func (s *Sample) Picture() *Picture {
 			p.own[session] = true
 		}
 	}
-	p.Members = p.reference()
+	p.Members = p.authoritativeMembers()
 	p.lists = slices.DeleteFunc(p.serving(), func(x Server) bool {
-		return p.Members == nil || x.Members == nil || x.Members.Version != p.Members.Version || p.foreign(&x)
+		return p.Members == nil || x.Members == nil || x.Members.Version != p.Members.Version || p.isOfOtherEnsemble(&x)
 	})
 	p.mergeAliases()
 	p.dropDetours()
@@ -53,19 +53,19 @@ func (p *Picture) Drifts() bool {
 	})
 }
 
-// reference returns the list of members that counts. Of the ensemble with the most servers, that is the
+// authoritativeMembers returns the list of members that counts. Of the ensemble with the most servers, that is the
 // leader's; or else the newest, or the most common.
-func (p *Picture) reference() *Members {
+func (p *Picture) authoritativeMembers() *Members {
 	listing := slices.DeleteFunc(p.serving(), func(x Server) bool { return x.Members == nil || x.Role == Standalone })
 	var best *Members
 	var bestRank []int64
 	for _, x := range listing {
 		var related, same int64
 		for _, other := range listing {
-			related += count(x.Members.related(other.Members, p.reach.hosts))
-			same += count(x.Members.same(other.Members, p.reach.hosts))
+			related += boolToInt(x.Members.sharesMember(other.Members, p.reach.hosts))
+			same += boolToInt(x.Members.same(other.Members, p.reach.hosts))
 		}
-		leads := count(x.Role == Leader)
+		leads := boolToInt(x.Role == Leader)
 		if rank := []int64{related, leads, x.Members.Version, same}; slices.Compare(rank, bestRank) > 0 {
 			best, bestRank = x.Members, rank
 		}
@@ -73,16 +73,16 @@ func (p *Picture) reference() *Members {
 	return best
 }
 
-func count(yes bool) int64 {
+func boolToInt(yes bool) int64 {
 	if yes {
 		return 1
 	}
 	return 0
 }
 
-// foreign reports whether a server that serves belongs to another ensemble than the members.
-func (p *Picture) foreign(x *Server) bool {
-	return p.Members != nil && (x.Role == Standalone || (x.Members != nil && !x.Members.related(p.Members, p.reach.hosts)))
+// isOfOtherEnsemble reports whether a server that serves belongs to another ensemble than the members.
+func (p *Picture) isOfOtherEnsemble(x *Server) bool {
+	return p.Members != nil && (x.Role == Standalone || (x.Members != nil && !x.Members.sharesMember(p.Members, p.reach.hosts)))
 }
 
 // mergeAliases leaves one entry for each server.
@@ -111,7 +111,7 @@ func (p *Picture) mergeAliases() {
 
 // isDirect reports whether a server serves at the address that the list of members has for it.
 func (p *Picture) isDirect(x *Server) bool {
-	return p.Members != nil && len(x.ids()) == 1 && !p.foreign(x) && p.isAt(x.ID, x.Address)
+	return p.Members != nil && len(x.ids()) == 1 && !p.isOfOtherEnsemble(x) && p.isAt(x.ID, x.Address)
 }
 
 // isAt reports whether the servers list an address as that of a member. Followers go before the leader: after a
@@ -138,16 +138,16 @@ func (p *Picture) sameServer(x, y *Server) bool {
 		return p.reach.hosts.SameAddress(x.Address, y.Address)
 	case x.Err == nil && y.Err == nil && x.Address == y.Address:
 		return true
-	case len(x.ids()) != 1 || !slices.Equal(x.ids(), y.ids()) || p.foreign(x) != p.foreign(y):
+	case len(x.ids()) != 1 || !slices.Equal(x.ids(), y.ids()) || p.isOfOtherEnsemble(x) != p.isOfOtherEnsemble(y):
 		return false
 	case x.Members == nil || x.Role == Standalone: // every standalone server has the same id
 		return sameProcess(x, y) == quorum.Yes
 	}
-	return !twins(x, y)
+	return !haveDuplicateID(x, y)
 }
 
-// twins reports whether two servers have the same id and are not the same.
-func twins(x, y *Server) bool {
+// haveDuplicateID reports whether two servers have the same id and are not the same.
+func haveDuplicateID(x, y *Server) bool {
 	return len(x.ids()) == 1 && slices.Equal(x.ids(), y.ids()) && x.fresh && y.fresh && sameProcess(x, y) == quorum.No
 }
 
@@ -169,7 +169,7 @@ func sameProcess(x, y *Server) quorum.Answer {
 func (p *Picture) dropDetours() {
 	seen, single := p.seen(), make(quorum.Set)
 	for _, x := range p.Servers {
-		if len(x.ids()) == 1 && !p.foreign(&x) {
+		if len(x.ids()) == 1 && !p.isOfOtherEnsemble(&x) {
 			single[x.ID] = true
 		}
 	}
@@ -187,7 +187,7 @@ func (p *Picture) dropDetours() {
 		case !x.origin.discovered || p.Members == nil:
 			kept = append(kept, x)
 		case seen[x.origin.member] || !p.isAt(x.origin.member, x.Address):
-		case p.trusts(&x):
+		case p.trustsFailure(&x):
 			kept = append(kept, x)
 		default:
 			p.unreached = append(p.unreached, x)
@@ -200,9 +200,9 @@ func (p *Picture) servesAs(name string) bool {
 	return slices.ContainsFunc(p.serving(), func(x Server) bool { return slices.Contains(x.Aliases, name) })
 }
 
-// trusts reports whether the failure of a discovered address tells about its server. It does if another member
+// trustsFailure reports whether the failure of a discovered address tells about its server. It does if another member
 // serves at such an address. Otherwise the members may be in another network, or use another port.
-func (p *Picture) trusts(failed *Server) bool {
+func (p *Picture) trustsFailure(failed *Server) bool {
 	_, port := quorum.Split(failed.Address)
 	return slices.ContainsFunc(p.Servers, func(x Server) bool {
 		_, own := quorum.Split(x.Address)
@@ -214,7 +214,7 @@ func (p *Picture) trusts(failed *Server) bool {
 func (p *Picture) seen() quorum.Set {
 	all := make(quorum.Set)
 	for _, x := range p.Servers {
-		if p.foreign(&x) {
+		if p.isOfOtherEnsemble(&x) {
 			continue
 		}
 		for _, id := range x.ids() {
@@ -247,7 +247,7 @@ func (p *Picture) leaders() []string {
 func (p *Picture) epochs() map[int64][]string {
 	all := make(map[int64][]string)
 	for _, x := range p.serving() {
-		if x.epoch() != 0 && x.Role != Standalone && x.Conf[keeperID] == "" && !p.foreign(&x) {
+		if x.epoch() != 0 && x.Role != Standalone && x.Conf[keeperID] == "" && !p.isOfOtherEnsemble(&x) {
 			all[x.epoch()] = append(all[x.epoch()], x.Address)
 		}
 	}

@@ -9,17 +9,17 @@ import (
 // ErrSilent is the Err of a server that has not answered in time.
 var ErrSilent = errors.New("it does not answer")
 
-// silence is the error with which a slow server finally failed, or ErrSilent.
-type silence struct{ error }
+// silenceError is the error with which a slow server finally failed, or ErrSilent.
+type silenceError struct{ error }
 
 // Is makes every silence match ErrSilent.
-func (silence) Is(target error) bool { return target == ErrSilent }
+func (silenceError) Is(target error) bool { return target == ErrSilent }
 
 // Unwrap returns the reason.
-func (s silence) Unwrap() error { return s.error }
+func (s silenceError) Unwrap() error { return s.error }
 
-// question is a pending request to a server.
-type question struct {
+// pendingRequest is a pending request to a server.
+type pendingRequest struct {
 	cancel context.CancelFunc
 	answer chan answer // buffered, so that the sender never blocks
 }
@@ -36,7 +36,7 @@ func (t *target) ask(ctx context.Context, detail Detail, r *round) {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, t.cfg.Ensemble.ConnectTimeout)
-	q := &question{cancel, make(chan answer, 1)}
+	q := &pendingRequest{cancel, make(chan answer, 1)}
 	t.pending = q
 	go func() { // told or drop waits for it
 		began := time.Now()
@@ -45,43 +45,43 @@ func (t *target) ask(ctx context.Context, detail Detail, r *round) {
 	}()
 }
 
-// told returns the answer. It waits for it until over is closed, unless the last one took longer than patience.
-func (t *target) told(over <-chan struct{}, patience time.Duration) Server {
-	if t.silent == nil {
+// awaitAnswer returns the answer. It waits for it until over is closed, unless the last one took longer than patience.
+func (t *target) awaitAnswer(over <-chan struct{}, patience time.Duration) Server {
+	if t.timeoutErr == nil {
 		select {
 		case a := <-t.pending.answer:
-			return t.take(a, patience)
+			return t.acceptAnswer(a, patience)
 		case <-over:
 		}
 	}
 	select {
 	case a := <-t.pending.answer:
-		return t.take(a, patience)
+		return t.acceptAnswer(a, patience)
 	default:
 	}
-	if t.silent == nil {
-		t.silent = silence{ErrSilent}
+	if t.timeoutErr == nil {
+		t.timeoutErr = silenceError{ErrSilent}
 	}
-	s := t.blank()
-	s.Err = t.silent
+	s := t.emptyServer()
+	s.Err = t.timeoutErr
 	return s
 }
 
-func (t *target) take(a answer, patience time.Duration) Server {
+func (t *target) acceptAnswer(a answer, patience time.Duration) Server {
 	t.pending.cancel()
-	t.pending, t.silent = nil, nil
+	t.pending, t.timeoutErr = nil, nil
 	if a.Err != nil && a.took > patience {
-		t.silent = silence{a.Err}
-		a.Err = t.silent
+		t.timeoutErr = silenceError{a.Err}
+		a.Err = t.timeoutErr
 	}
 	return a.Server
 }
 
-// drop ends the question.
-func (t *target) drop() {
+// cancelPending ends the question.
+func (t *target) cancelPending() {
 	if t.pending != nil {
 		t.pending.cancel()
 		<-t.pending.answer
 	}
-	t.pending, t.silent = nil, nil
+	t.pending, t.timeoutErr = nil, nil
 }

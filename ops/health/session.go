@@ -16,28 +16,28 @@ var (
 	errNoCommit = errtext.New(ops.ErrNoQuorum, "it opens sessions, but no quorum commits a write")
 )
 
-// test asks the server for a session, or uses the one that it has granted before. It returns why the server
+// testSession asks the server for a session, or uses the one that it has granted before. It returns why the server
 // does not serve.
-func (t *target) test(ctx context.Context, a *answers, r *round) error {
+func (t *target) testSession(ctx context.Context, a *answers, r *round) error {
 	if t.conn != nil && (t.broken || !t.conn.Connected()) {
-		t.leave()
+		t.closeSession()
 	}
 	fresh := t.conn == nil
 	if fresh {
 		if err := t.open(ctx); err != nil {
-			return reason(err)
+			return serverReason(err)
 		}
 	}
 	t.broken = true
 	began := time.Now()
 	if err := t.conn.Sync(ctx, "/"); t.failed(err) {
-		return reason(err)
+		return serverReason(err)
 	}
 	synced := time.Since(began)
 	members, unread := t.members(ctx)
 	standalone := members == nil && unread == nil
 	if !standalone && (fresh || r.trouble) {
-		if err := t.commit(ctx); err != nil {
+		if err := t.commitNoop(ctx); err != nil {
 			return err
 		}
 	}
@@ -46,7 +46,7 @@ func (t *target) test(ctx context.Context, a *answers, r *round) error {
 	defer a.mu.Unlock()
 	a.fresh, a.Synced, a.Members = fresh, synced, members
 	a.membersHidden = unread != nil && !errors.Is(unread, ops.ErrUnsupported)
-	a.Unseen = missed(a.Unseen, configPath, reason(unread))
+	a.Unseen = appendUnseen(a.Unseen, configPath, serverReason(unread))
 	return nil
 }
 
@@ -56,9 +56,9 @@ func (t *target) failed(err error) bool {
 	return err != nil && (!refused || t.conn.Err() != nil)
 }
 
-// commit has a quorum commit a transaction that changes nothing. With local sessions, neither a new session nor
+// commitNoop has a quorum commit a transaction that changes nothing. With local sessions, neither a new session nor
 // a sync needs a quorum.
-func (t *target) commit(ctx context.Context) error {
+func (t *target) commitNoop(ctx context.Context) error {
 	err := t.conn.Confirm(ctx, "/")
 	switch {
 	case !t.failed(err):
@@ -66,7 +66,7 @@ func (t *target) commit(ctx context.Context) error {
 	case errors.Is(ctx.Err(), context.DeadlineExceeded):
 		return errNoCommit
 	}
-	return reason(err)
+	return serverReason(err)
 }
 
 // members reads the list of members, which a reconfiguration can change at any time.
@@ -93,8 +93,8 @@ func (t *target) open(ctx context.Context) error {
 	}
 	t.conn = conn
 	t.settled = sessionData{opened: time.Since(began)}
-	err = t.configuration(ctx)
-	t.settled.unseen = missed(nil, "conf", err)
+	err = t.readConf(ctx)
+	t.settled.unseen = appendUnseen(nil, "conf", err)
 	return nil
 }
 
@@ -113,16 +113,16 @@ func (t *target) identify(s *Server) {
 // keeperID is the key of conf with the id of a ClickHouse Keeper. Its session ids lack it.
 const keeperID = "server_id"
 
-// leave ends the session.
-func (t *target) leave() {
+// closeSession ends the session.
+func (t *target) closeSession() {
 	if t.conn != nil {
 		_ = t.conn.Close() // the session expires anyway
 		t.conn = nil
 	}
 }
 
-// reason returns what an error of ops says of a server, without what was tried and where.
-func reason(err error) error {
+// serverReason returns what an error of ops says of a server, without what was tried and where.
+func serverReason(err error) error {
 	if bad, ok := errors.AsType[*ops.Error](err); ok {
 		err = bad.Err
 	}

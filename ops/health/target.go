@@ -14,15 +14,15 @@ import (
 
 // target is one server that a Monitor asks, with what is kept from one sample to the next.
 type target struct {
-	cfg     *Config
-	address string
-	origin  origin
-	tls     *ops.TLS
-	conn    *ops.Conn // nil without a session
-	broken  bool      // conn has failed. Closing it can take a second, which the sample does not have
-	settled sessionData
-	pending *question // nil if the server has answered
-	silent  error     // why, if it has not answered in time
+	cfg        *Config
+	address    string
+	origin     origin
+	tls        *ops.TLS
+	conn       *ops.Conn // nil without a session
+	broken     bool      // conn has failed. Closing it can take a second, which the sample does not have
+	settled    sessionData
+	pending    *pendingRequest // nil if the server has answered
+	timeoutErr error           // why, if it has not answered in time
 }
 
 // sessionData is the data that is read once per session, because it seldom changes.
@@ -36,7 +36,7 @@ type sessionData struct {
 	behind []int64
 }
 
-func (t *target) blank() Server {
+func (t *target) emptyServer() Server {
 	return Server{Address: t.address, Time: time.Now(), Metrics: make(Metrics), origin: t.origin, tls: t.tls}
 }
 
@@ -47,7 +47,7 @@ type answers struct {
 }
 
 func (t *target) sample(ctx context.Context, detail Detail, r *round) Server {
-	a := &answers{Server: t.blank()}
+	a := &answers{Server: t.emptyServer()}
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	trying, giveUp := context.WithCancel(ctx)
@@ -55,27 +55,27 @@ func (t *target) sample(ctx context.Context, detail Detail, r *round) Server {
 	var wg sync.WaitGroup
 	var noSession, noQuorum error
 	wg.Go(func() {
-		if noSession = t.test(trying, a, r); errors.Is(noSession, ops.ErrNeedsTLS) || errors.Is(noSession, ops.ErrNotZooKeeper) {
+		if noSession = t.testSession(trying, a, r); errors.Is(noSession, ops.ErrNeedsTLS) || errors.Is(noSession, ops.ErrNotZooKeeper) {
 			stop() // the four-letter words would get no answer
 		}
 	})
 	wg.Go(func() {
-		if err := t.state(ctx, a); errors.Is(err, ops.ErrNoQuorum) {
+		if err := t.readSrvr(ctx, a); errors.Is(err, ops.ErrNoQuorum) {
 			noQuorum = err
 			giveUp() // the server would grant no session
 		}
 	})
-	wg.Go(func() { t.figures(ctx, a) })
+	wg.Go(func() { t.readMetrics(ctx, a) })
 	if detail.Clients {
-		wg.Go(func() { t.clients(ctx, a) })
+		wg.Go(func() { t.readClients(ctx, a) })
 	}
 	if detail.Holdings {
-		wg.Go(func() { t.holds(ctx, a) })
+		wg.Go(func() { t.readSessionHoldings(ctx, a) })
 	}
 	wg.Wait()
 	if a.Err = cmp.Or(noQuorum, noSession); a.Err == nil {
 		t.identify(&a.Server)
-		t.probe(ctx, &a.Server, r)
+		t.detectBalancer(ctx, &a.Server, r)
 	} else if len(a.Metrics) == 0 {
 		a.Unseen = nil // nothing was seen, and Err says why
 	}
@@ -83,8 +83,8 @@ func (t *target) sample(ctx context.Context, detail Detail, r *round) Server {
 	return a.Server
 }
 
-// missed adds something that could not be seen, and why. A server without a quorum says so in its Err.
-func missed(all []Unseen, what string, err error) []Unseen {
+// appendUnseen adds something that could not be seen, and why. A server without a quorum says so in its Err.
+func appendUnseen(all []Unseen, what string, err error) []Unseen {
 	if err == nil || errors.Is(err, ops.ErrNoQuorum) {
 		return all
 	}
@@ -103,21 +103,21 @@ func (a *answers) read(text string, err error, read func(*Server, string) error)
 	return cmp.Or(err, bad)
 }
 
-func (a *answers) miss(unseen ...Unseen) {
+func (a *answers) addUnseen(unseen ...Unseen) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.Unseen = append(a.Unseen, unseen...)
 }
 
-func (t *target) word(ctx context.Context, word string) (string, error) {
+func (t *target) fourLetterWord(ctx context.Context, word string) (string, error) {
 	return ops.Word(ctx, t.address, t.tls, word)
 }
 
-// state reads srvr, which servers always allow.
-func (t *target) state(ctx context.Context, a *answers) error {
-	text, err := t.word(ctx, "srvr")
+// readSrvr reads srvr, which servers always allow.
+func (t *target) readSrvr(ctx context.Context, a *answers) error {
+	text, err := t.fourLetterWord(ctx, "srvr")
 	err = a.read(text, err, readSrvr)
-	a.miss(missed(nil, "srvr", err)...)
+	a.addUnseen(appendUnseen(nil, "srvr", err)...)
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.Role == ReadOnly {
@@ -126,31 +126,31 @@ func (t *target) state(ctx context.Context, a *answers) error {
 	return err
 }
 
-// figures reads the metrics from mntr, or else from the AdminServer or the Prometheus port.
-func (t *target) figures(ctx context.Context, a *answers) {
-	text, err := t.word(ctx, "mntr")
+// readMetrics reads the metrics from mntr, or else from the AdminServer or the Prometheus port.
+func (t *target) readMetrics(ctx context.Context, a *answers) {
+	text, err := t.fourLetterWord(ctx, "mntr")
 	err = a.read(text, err, readMntr)
-	unseen := missed(nil, "mntr", err)
+	unseen := appendUnseen(nil, "mntr", err)
 	if port := t.cfg.AdminPort; err != nil && port != 0 {
 		var answer []byte
 		answer, err = ops.AdminCommand(ctx, t.address, port, "monitor")
 		err = a.read(string(answer), err, readMonitor)
-		unseen = missed(unseen, "AdminServer", err)
+		unseen = appendUnseen(unseen, "AdminServer", err)
 	}
 	if port := t.cfg.MetricsPort; err != nil && port != 0 {
 		var page []byte
 		page, err = ops.Page(ctx, t.address, port, "/metrics")
 		err = a.read(string(page), err, readMetrics)
-		unseen = missed(unseen, "metrics", err)
+		unseen = appendUnseen(unseen, "metrics", err)
 	}
 	if err != nil {
-		a.miss(unseen...)
+		a.addUnseen(unseen...)
 	}
 }
 
-// configuration reads conf into t.settled.
-func (t *target) configuration(ctx context.Context) error {
-	text, err := t.word(ctx, "conf")
+// readConf reads conf into t.settled.
+func (t *target) readConf(ctx context.Context) error {
+	text, err := t.fourLetterWord(ctx, "conf")
 	if err == nil {
 		if strings.Contains(text, "\nversion=") { // the last line: the list is whole
 			t.settled.members = ParseMembers(text)
@@ -169,10 +169,10 @@ func (t *target) configuration(ctx context.Context) error {
 	return err
 }
 
-// clients asks for the connections of the server.
-func (t *target) clients(ctx context.Context, a *answers) {
+// readClients asks for the connections of the server.
+func (t *target) readClients(ctx context.Context, a *answers) {
 	all, err := ops.AskClients(ctx, t.address, t.tls, t.cfg.AdminPort)
-	a.miss(missed(nil, "cons", err)...)
+	a.addUnseen(appendUnseen(nil, "cons", err)...)
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.Clients = all

@@ -42,12 +42,12 @@ type Verdict struct {
 // off. They are a problem only if both could commit, and the earlier sample shows the same. earlier may be nil.
 func Judge(s, earlier *Sample) Verdict {
 	p := s.Picture()
-	all := p.blindness()
+	all := p.monitorFailures()
 	if all == nil {
-		all = slices.Concat(p.outage(), p.splits(earlier), p.serverTroubles(), p.margin())
+		all = slices.Concat(p.outageTroubles(), p.splitTroubles(earlier), p.serverTroubles(), p.outOfSyncTroubles())
 	}
 	if all == nil {
-		all = p.uncertainty()
+		all = p.unknownSyncTroubles()
 	}
 	if all == nil {
 		return Verdict{}
@@ -55,8 +55,8 @@ func Judge(s, earlier *Sample) Verdict {
 	return Verdict{Level: all[0].Level, Troubles: all}
 }
 
-// blindness returns the failures of a Monitor that could not look at any server, because of its own settings.
-func (p *Picture) blindness() []Trouble {
+// monitorFailures returns the failures of a Monitor that could not look at any server, because of its own settings.
+func (p *Picture) monitorFailures() []Trouble {
 	misnamed := func(x Server) bool {
 		dns, ok := errors.AsType[*net.DNSError](x.Err)
 		return ok && (dns.IsNotFound || dns.IsTimeout || dns.IsTemporary)
@@ -77,7 +77,7 @@ func (p *Picture) lacksQuorum() bool {
 	return slices.ContainsFunc(p.Servers, func(x Server) bool { return errors.Is(x.Err, ops.ErrNoQuorum) })
 }
 
-func (p *Picture) outage() []Trouble {
+func (p *Picture) outageTroubles() []Trouble {
 	switch {
 	case len(p.serving()) > 0:
 		return nil
@@ -87,18 +87,20 @@ func (p *Picture) outage() []Trouble {
 	return []Trouble{{Down, "", "no server serves"}}
 }
 
-// splits returns the signs that the servers are not one ensemble.
-func (p *Picture) splits(earlier *Sample) []Trouble {
+// splitTroubles returns the signs that the servers are not one ensemble.
+func (p *Picture) splitTroubles(earlier *Sample) []Trouble {
 	var all []Trouble
 	add := func(format string, args ...any) { all = append(all, Trouble{Down, "", fmt.Sprintf(format, args...)}) }
 	serving := p.serving()
 	var alone []string
 	for i, x := range serving {
-		twin := slices.IndexFunc(serving[:i], func(y Server) bool { return twins(&x, &y) && !p.foreign(&y) && y.Role != Standalone })
+		twin := slices.IndexFunc(serving[:i], func(y Server) bool {
+			return haveDuplicateID(&x, &y) && !p.isOfOtherEnsemble(&y) && y.Role != Standalone
+		})
 		switch {
 		case x.Role == Standalone:
 			alone = append(alone, x.Address)
-		case p.foreign(&x):
+		case p.isOfOtherEnsemble(&x):
 			add("%s has other members than the rest: the servers are not one ensemble", x.Address)
 		case twin >= 0:
 			add("%s and %s are two servers with the id %d: the servers are not one ensemble", serving[twin].Address, x.Address, x.ID)
@@ -134,14 +136,14 @@ func (p *Picture) serverTroubles() []Trouble {
 			all = append(all, Trouble{Degraded, x.Address, "it runs as an observer, but the list of members gives it a vote"})
 		}
 	}
-	for _, x := range p.guests() {
+	for _, x := range p.nonMemberFollowers() {
 		all = append(all, Trouble{Degraded, x.Address, fmt.Sprintf("server %d follows the leader, but is no member and has no vote", x.ID)})
 	}
 	return all
 }
 
-// margin returns a trouble if a voter is certain to be out of sync.
-func (p *Picture) margin() []Trouble {
+// outOfSyncTroubles returns a trouble if a voter is certain to be out of sync.
+func (p *Picture) outOfSyncTroubles() []Trouble {
 	if p.Census == nil || p.Assumed {
 		return nil
 	}
@@ -160,8 +162,8 @@ func (p *Picture) margin() []Trouble {
 	return []Trouble{{Degraded, "", text}}
 }
 
-// uncertainty returns a trouble unless all voters are certain to be in sync.
-func (p *Picture) uncertainty() []Trouble {
+// unknownSyncTroubles returns a trouble unless all voters are certain to be in sync.
+func (p *Picture) unknownSyncTroubles() []Trouble {
 	if p.Census == nil {
 		return []Trouble{{Unknown, "", "the servers that were asked serve, but there may be others"}}
 	}

@@ -51,11 +51,11 @@ type Entry struct {
 
 // IsOn reports whether the command has changed an ensemble, given as --servers takes it.
 func (e Entry) IsOn(ensemble string) bool {
-	return canonical(e.Ensemble) == canonical(ensemble) || (e.Source != "" && canonical(e.Source) == canonical(ensemble))
+	return canonicalEnsemble(e.Ensemble) == canonicalEnsemble(ensemble) || (e.Source != "" && canonicalEnsemble(e.Source) == canonicalEnsemble(ensemble))
 }
 
-// canonical sorts the servers of an ensemble.
-func canonical(ensemble string) string {
+// canonicalEnsemble sorts the servers of an ensemble.
+func canonicalEnsemble(ensemble string) string {
 	list, chroot, _ := strings.Cut(ensemble, "/")
 	return strings.Join(slices.Sorted(strings.SplitSeq(list, ",")), ",") + "/" + chroot
 }
@@ -198,7 +198,7 @@ func (j Journal) read(id int, changes bool) (Entry, []Change, error) {
 	}
 	var all []Change
 	for range h.Znodes {
-		var l line
+		var l changeRecord
 		if err := dec.Decode(&l); err != nil {
 			return h.Entry, nil, damaged(err)
 		}

@@ -10,9 +10,9 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// line is a change in a file. Of the new data it has only the hash, which is enough to tell whether the
+// changeRecord is a change in a file. Of the new data it has only the hash, which is enough to tell whether the
 // znode has changed since.
-type line struct {
+type changeRecord struct {
 	Path string     `json:"path"`
 	Old  *lineState `json:"old"`
 	New  *lineState `json:"new"`
@@ -31,13 +31,13 @@ type lineState struct {
 }
 
 // lines returns the changes of a draft as a file holds them.
-func (d *Draft) lines() []line {
+func (d *Draft) lines() []changeRecord {
 	paths := slices.Sorted(maps.Keys(d.changes))
 	children := make(map[string][]string) // complete for a deleted znode
 	for _, path := range paths {
 		children[ops.Parent(path)] = append(children[ops.Parent(path)], ops.Base(path))
 	}
-	all := make([]line, len(paths))
+	all := make([]changeRecord, len(paths))
 	for i, path := range paths {
 		c := d.changes[path]
 		all[i] = lineOf(c)
@@ -54,8 +54,8 @@ func (d *Draft) lines() []line {
 	return all
 }
 
-func lineOf(c Change) line {
-	l := line{Path: c.Path, OnlyACL: c.OnlyACL, Parent: c.Parent}
+func lineOf(c Change) changeRecord {
+	l := changeRecord{Path: c.Path, OnlyACL: c.OnlyACL, Parent: c.Parent}
 	if c.Old != nil {
 		l.Old = &lineState{Data: c.Old.Data, ACL: c.Old.ACL, Null: c.Old.Data == nil}
 	}
@@ -65,7 +65,7 @@ func lineOf(c Change) line {
 	return l
 }
 
-func (l line) change() (Change, error) {
+func (l changeRecord) change() (Change, error) {
 	c := Change{Path: l.Path, OnlyACL: l.OnlyACL, Parent: l.Parent, atSource: l.AtSource}
 	if l.Old != nil {
 		c.Old = &State{Data: l.Old.Data, ACL: l.Old.ACL, counters: l.Old.Counters}

@@ -34,7 +34,7 @@ func (e *UnsavedError) Unwrap() error { return ops.ErrBadVersion }
 const markInfix = ".then-"
 
 func markSuffix(ensemble string) string {
-	sum := sha256.Sum256([]byte(canonical(ensemble)))
+	sum := sha256.Sum256([]byte(canonicalEnsemble(ensemble)))
 	return fmt.Sprintf("%s%x", markInfix, sum[:8])
 }
 
@@ -91,7 +91,7 @@ func (j Journal) Last(ensemble string) (Entry, error) {
 	if i < 0 {
 		return Entry{}, ErrNoEntry
 	}
-	marks, err := j.unsaved()
+	marks, err := j.unsavedMarks()
 	latest := 0
 	for name, after := range marks {
 		if strings.HasSuffix(name, markSuffix(ensemble)) {
@@ -106,8 +106,8 @@ func (j Journal) Last(ensemble string) (Entry, error) {
 	return Entry{}, &UnsavedError{cmp.Or(command, "the last command"), all[i]}
 }
 
-// unsaved returns the files of all marks, each with the entry before it.
-func (j Journal) unsaved() (map[string]int, error) {
+// unsavedMarks returns the files of all marks, each with the entry before it.
+func (j Journal) unsavedMarks() (map[string]int, error) {
 	files, err := os.ReadDir(j.dir)
 	marks := make(map[string]int)
 	for _, f := range files {
@@ -121,7 +121,7 @@ func (j Journal) unsaved() (map[string]int, error) {
 
 // pruneUnsaved deletes the marks after entries up to id, which are gone.
 func (j Journal) pruneUnsaved(id int) {
-	marks, _ := j.unsaved() // a mark that stays does no harm
+	marks, _ := j.unsavedMarks() // a mark that stays does no harm
 	for name, after := range marks {
 		if after <= id {
 			_ = os.Remove(name)

@@ -95,8 +95,8 @@ func (f *fixture) create(ctx context.Context, conn *ops.Conn, from, to int) erro
 	return nil
 }
 
-// any returns one of the znodes.
-func (f *fixture) any(r *rand.Rand) string { return f.znodes[r.IntN(len(f.znodes))] }
+// randomPath returns one of the znodes.
+func (f *fixture) randomPath(r *rand.Rand) string { return f.znodes[r.IntN(len(f.znodes))] }
 
 // value returns one of the values.
 func (f *fixture) value(r *rand.Rand) []byte { return f.values[r.IntN(len(f.values))] }

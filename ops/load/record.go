@@ -11,16 +11,16 @@ import (
 // record collects the latencies of a run.
 type record struct {
 	mu    sync.Mutex
-	kinds map[Op]*kind
+	kinds map[Op]*opStats
 }
 
-// kind holds the measurements for one kind of request. Latencies are in microseconds.
-type kind struct {
-	latencies *hdrhistogram.Histogram
-	answered  int64
-	failed    int64
-	unsent    int64
-	why       string // the first failure
+// opStats holds the measurements for one kind of request. Latencies are in microseconds.
+type opStats struct {
+	latencies    *hdrhistogram.Histogram
+	answered     int64
+	failed       int64
+	unsent       int64
+	firstFailure string // the first failure
 }
 
 const (
@@ -28,13 +28,13 @@ const (
 	significantDigits = 3         // significant digits of a latency
 )
 
-func newRecord() *record { return &record{kinds: make(map[Op]*kind)} }
+func newRecord() *record { return &record{kinds: make(map[Op]*opStats)} }
 
-func newKind() *kind {
-	return &kind{latencies: hdrhistogram.New(1, maxLatency.Microseconds(), significantDigits)}
+func newKind() *opStats {
+	return &opStats{latencies: hdrhistogram.New(1, maxLatency.Microseconds(), significantDigits)}
 }
 
-func (r *record) note(op Op, took time.Duration, count func(*kind)) {
+func (r *record) recordRequest(op Op, took time.Duration, count func(*opStats)) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	k := r.kinds[op]
@@ -48,14 +48,14 @@ func (r *record) note(op Op, took time.Duration, count func(*kind)) {
 
 // answered notes a request that was sent. A failure counts with its time, too: a client has waited.
 func (r *record) answered(op Op, took time.Duration, err error) {
-	r.note(op, took, func(k *kind) {
+	r.recordRequest(op, took, func(k *opStats) {
 		if err == nil {
 			k.answered++
 			return
 		}
 		k.failed++
-		if k.why == "" {
-			k.why = err.Error()
+		if k.firstFailure == "" {
+			k.firstFailure = err.Error()
 		}
 	})
 }
@@ -63,7 +63,7 @@ func (r *record) answered(op Op, took time.Duration, err error) {
 // unsent notes a planned request that was never sent because the servers were too slow. It has waited
 // at least that long.
 func (r *record) unsent(op Op, waited time.Duration) {
-	r.note(op, waited, func(k *kind) { k.unsent++ })
+	r.recordRequest(op, waited, func(k *opStats) { k.unsent++ })
 }
 
 // Result is what a run has measured.
@@ -114,29 +114,29 @@ func (r *record) result(plan *Plan, took time.Duration) *Result {
 		all.answered += k.answered
 		all.failed += k.failed
 		all.unsent += k.unsent
-		if all.why == "" {
-			all.why = k.why
+		if all.firstFailure == "" {
+			all.firstFailure = k.firstFailure
 		}
 	}
 	result.Requests = append(result.Requests, all.requests(All, took))
 	return result
 }
 
-func (k *kind) requests(op Op, took time.Duration) Requests {
+func (k *opStats) requests(op Op, took time.Duration) Requests {
 	at := func(percentile float64) float64 { return millis(k.latencies.ValueAtPercentile(percentile)) }
 	return Requests{
-		Op: op, Answered: k.answered, Failed: k.failed, Unsent: k.unsent, Why: k.why,
+		Op: op, Answered: k.answered, Failed: k.failed, Unsent: k.unsent, Why: k.firstFailure,
 		Rate: float64(k.answered) / took.Seconds(), Mean: k.latencies.Mean() / 1000,
 		P50: at(50), P90: at(90), P99: at(99), P999: at(99.9), Max: millis(k.latencies.Max()),
-		Spread: k.spread(),
+		Spread: k.histogram(),
 	}
 }
 
 func millis(micros int64) float64 { return float64(micros) / 1000 }
 
-// spread counts the latencies up to 1, 2, 5, 10, 20, 50 µs and so on. It leaves out empty buckets at
+// histogram counts the latencies up to 1, 2, 5, 10, 20, 50 µs and so on. It leaves out empty buckets at
 // both ends.
-func (k *kind) spread() []Bucket {
+func (k *opStats) histogram() []Bucket {
 	var buckets []Bucket
 	limit := func(i int) int64 { return []int64{1, 2, 5}[i%3] * int64(math.Pow10(i/3)) }
 	i := 0

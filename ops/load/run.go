@@ -37,8 +37,8 @@ type run struct {
 	fixture *fixture
 	record  *record
 
-	began, end time.Time
-	taken      atomic.Int64 // planned requests that workers have taken
+	began, end      time.Time
+	claimedRequests atomic.Int64 // planned requests that workers have taken
 }
 
 func (r *run) measure(ctx context.Context) (*Result, error) {
@@ -74,7 +74,7 @@ func (r *run) next(ctx context.Context, a *alarm) (from time.Time, ok bool) {
 	if r.plan.Rate == 0 {
 		return now, now.Before(r.end) && ctx.Err() == nil
 	}
-	n := r.taken.Add(1) - 1
+	n := r.claimedRequests.Add(1) - 1
 	planned := r.began.Add(time.Duration(float64(n) / r.plan.Rate * float64(time.Second)))
 	if !planned.Before(r.end) || ctx.Err() != nil {
 		return now, false

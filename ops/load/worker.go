@@ -46,13 +46,13 @@ func (w *worker) send(ctx context.Context, op Op) error {
 	f := w.run.fixture
 	switch op {
 	case Get:
-		_, _, err := w.conn.Get(ctx, f.any(w.random))
+		_, _, err := w.conn.Get(ctx, f.randomPath(w.random))
 		return err
 	case Set:
-		_, err := w.conn.Set(ctx, f.any(w.random), f.value(w.random), ops.Any)
+		_, err := w.conn.Set(ctx, f.randomPath(w.random), f.value(w.random), ops.Any)
 		return err
 	case Exists:
-		_, _, err := w.conn.Exists(ctx, f.any(w.random))
+		_, _, err := w.conn.Exists(ctx, f.randomPath(w.random))
 		return err
 	case List:
 		_, _, err := w.conn.Children(ctx, f.dir)

@@ -106,7 +106,7 @@ func (r *Reader) next() (line []byte, ended bool, err error) {
 	if ended {
 		line = bytes.TrimSuffix(line, []byte("\r"))
 	}
-	return line, ended, r.check(line)
+	return line, ended, r.checkEncoding(line)
 }
 
 // skipMark detects the encoding by the byte-order mark. It reads no more bytes than must follow: the first
@@ -137,8 +137,8 @@ func (r *Reader) skipMark() error {
 	return nil
 }
 
-// check refuses a line with an ambiguous encoding.
-func (r *Reader) check(line []byte) error {
+// checkEncoding refuses a line with an ambiguous encoding.
+func (r *Reader) checkEncoding(line []byte) error {
 	switch {
 	case bytes.IndexByte(line, 0) >= 0:
 		return r.refuse(ErrText, `contains a NUL, so this is no text, or UTF-16 without a byte-order mark: convert it with "iconv -f UTF-16LE -t UTF-8"`)

@@ -68,13 +68,13 @@ func ParseCondition(text string) (Condition, error) {
 		}
 		c.holds = func(z Znode, k Kind) bool {
 			have, err := strconv.Atoi(field(z, k))
-			return err == nil && compares(have, op, want)
+			return err == nil && compareNumbers(have, op, want)
 		}
 	}
 	return c, nil
 }
 
-func compares(a int, op string, b int) bool {
+func compareNumbers(a int, op string, b int) bool {
 	switch op {
 	case "<":
 		return a < b

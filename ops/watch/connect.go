@@ -11,27 +11,27 @@ import (
 // retryPause is the pause between two attempts to open a session.
 const retryPause = 100 * time.Millisecond
 
-// passing reports whether err means that a connection or session has ended and must be replaced.
-func (w *Watcher) passing(err error) bool {
+// needsReconnect reports whether err means that a connection or session has ended and must be replaced.
+func (w *Watcher) needsReconnect(err error) bool {
 	w.tail = nil
 	w.batch = nil
-	w.left = nil
+	w.deferred = nil
 	switch {
 	case errors.Is(err, ops.ErrMissed), errors.Is(err, ops.ErrSessionExpired), errors.Is(err, ops.ErrSessionMoved):
 		return true
 	case ops.Transient(err), errors.Is(err, ops.ErrNoServer):
-		w.tell(true, "no server can be reached; waiting for one")
+		w.reportReachability(true, "no server can be reached; waiting for one")
 		w.Close() // the session is not needed, and restored servers would never accept it
 		return true
 	}
 	return false
 }
 
-func (w *Watcher) tell(alone bool, line string) {
-	if w.alone != alone && w.opts.Tell != nil {
+func (w *Watcher) reportReachability(alone bool, line string) {
+	if w.reportedUnreachable != alone && w.opts.Tell != nil {
 		w.opts.Tell(line)
 	}
-	w.alone = alone
+	w.reportedUnreachable = alone
 }
 
 // resume sets the watch, reads all watched znodes and returns the differences from the mirror.
@@ -56,10 +56,10 @@ func (w *Watcher) resume(ctx context.Context) ([]Event, error) {
 			}
 		}
 	}
-	w.tell(false, "a server is there again")
+	w.reportReachability(false, "a server is there again")
 	events := w.compare(reads, tail.Seen())
-	w.looks = schedule{}
-	w.looks.looked(w.nodes)
+	w.looks = pollSchedule{}
+	w.looks.recordPoll(w.nodes)
 	return events, nil
 }
 
@@ -70,21 +70,21 @@ func (w *Watcher) connect(ctx context.Context) error {
 	}
 	w.Close()
 	for refused := 0; ; {
-		conn, err := w.dial(ctx, w.sure.Zxid)
+		conn, err := w.dial(ctx, w.reportedUpTo.Zxid)
 		if err == nil {
 			w.conn = conn
 			return nil
 		}
-		if ctx.Err() != nil || w.sure.Zxid == 0 || !w.passing(err) {
+		if ctx.Err() != nil || w.reportedUpTo.Zxid == 0 || !w.needsReconnect(err) {
 			return err
 		}
 		// Servers that refuse a client because it has seen later transactions either lag behind and will catch
 		// up, or have lost data.
 		if conn, err = w.dial(ctx, 0); err == nil {
 			refused++
-			if refused > 1 && conn.Sync(ctx, "/") == nil && conn.Seen() < w.sure.Zxid {
-				w.tell(false, "the servers have lost their data, or are others; comparing with what they have")
-				w.conn, w.sure.Zxid = conn, 1
+			if refused > 1 && conn.Sync(ctx, "/") == nil && conn.Seen() < w.reportedUpTo.Zxid {
+				w.reportReachability(false, "the servers have lost their data, or are others; comparing with what they have")
+				w.conn, w.reportedUpTo.Zxid = conn, 1
 				return nil
 			}
 			_ = conn.Close() // it was only a test

@@ -35,12 +35,12 @@ func byLine(before, after []byte) []string {
 	var all, removed, added []string
 	flush := func() {
 		for _, d := range lcs.DiffLines(removed, added) {
-			all = append(all, marked("-", removed[d.Start:d.End])...)
-			all = append(all, marked("+", added[d.ReplStart:d.ReplEnd])...)
+			all = append(all, prefixLines("-", removed[d.Start:d.End])...)
+			all = append(all, prefixLines("+", added[d.ReplStart:d.ReplEnd])...)
 		}
 		removed, added = nil, nil
 	}
-	unified := diff.Diff("", terminated(before), "", terminated(after))
+	unified := diff.Diff("", withFinalNewline(before), "", withFinalNewline(after))
 	_, hunks, _ := strings.Cut(string(unified), "@@\n")
 	for line := range strings.SplitSeq(hunks, "\n") { // the last one is empty, and ends the last change
 		switch {
@@ -55,15 +55,15 @@ func byLine(before, after []byte) []string {
 	return all
 }
 
-// terminated returns text with a newline after its last line.
-func terminated(text []byte) []byte {
+// withFinalNewline returns text with a newline after its last line.
+func withFinalNewline(text []byte) []byte {
 	if len(text) == 0 || text[len(text)-1] == '\n' {
 		return text
 	}
 	return append(slices.Clip(text), '\n')
 }
 
-func marked(mark string, all []string) []string {
+func prefixLines(mark string, all []string) []string {
 	out := make([]string, len(all))
 	for i, l := range all {
 		out[i] = mark + l

@@ -15,20 +15,20 @@ import (
 type difference struct {
 	*Watcher
 
-	heard     map[string]ops.Notice // notices from the servers, by path
+	notices   map[string]ops.Notice // notices from the servers, by path
 	gone      map[string]bool       // reported as deleted
 	pending   map[string]bool       // whether there are pending notices for a path or its parents: see isEarly
 	synthetic bool
 	events    []Event
 }
 
-// take compares the znodes that were read with the mirror. It reports deleted znodes first, children before
+// compareAll compares the znodes that were read with the mirror. It reports deleted znodes first, children before
 // parents, and then new and changed ones, oldest first. So a znode that was deleted and created again is
 // reported in a possible order.
 //
 // It returns the znodes that must wait for the next notices, since their parent is about to be reported as
 // deleted or created.
-func (d *difference) take(reads []readResult) (early []readResult) {
+func (d *difference) compareAll(reads []readResult) (early []readResult) {
 	reads = slices.DeleteFunc(reads, func(s readResult) bool {
 		wait := d.isEarly(s)
 		if wait {
@@ -37,13 +37,13 @@ func (d *difference) take(reads []readResult) (early []readResult) {
 		return wait
 	})
 	for _, s := range reads {
-		if old := d.nodes[s.path]; old != nil && (errors.Is(s.Err, ops.ErrNoNode) || (s.Err == nil && !old.is(s.Stat))) {
+		if old := d.nodes[s.path]; old != nil && (errors.Is(s.Err, ops.ErrNoNode) || (s.Err == nil && !old.isSameZnode(s.Stat))) {
 			d.remove(s.path, s.Stat)
 		}
 	}
-	slices.SortStableFunc(reads, func(a, b readResult) int { return cmp.Compare(d.turn(a), d.turn(b)) })
+	slices.SortStableFunc(reads, func(a, b readResult) int { return cmp.Compare(d.eventOrder(a), d.eventOrder(b)) })
 	for _, s := range reads {
-		d.settle(s)
+		d.compareOne(s)
 	}
 	return early
 }
@@ -51,7 +51,7 @@ func (d *difference) take(reads []readResult) (early []readResult) {
 // isEarly reports whether a znode is new, and one of its parents was deleted or created after that one was
 // read. The notices of the parent are already there, because they came before the answer with the new znode.
 func (d *difference) isEarly(s readResult) bool {
-	if old := d.nodes[s.path]; s.Err != nil || (old != nil && old.is(s.Stat)) {
+	if old := d.nodes[s.path]; s.Err != nil || (old != nil && old.isSameZnode(s.Stat)) {
 		return false
 	}
 	return s.path != "/" && !slices.Contains(d.opts.Paths, s.path) && d.isPending(ops.Parent(s.path))
@@ -72,7 +72,7 @@ func (d *difference) isPending(path string) bool {
 
 // notice returns the notice of a znode, without events after it was read.
 func (d *difference) notice(path string) ops.Notice {
-	n := d.heard[path]
+	n := d.notices[path]
 	if d.synthetic {
 		return n // the gap covers the rest
 	}
@@ -83,23 +83,23 @@ func (d *difference) notice(path string) ops.Notice {
 	}
 }
 
-func (d *difference) tell(e Event) {
+func (d *difference) emit(e Event) {
 	e.Time, e.Synthetic = time.Now(), d.synthetic
-	if n, ok := d.heard[e.Path]; ok && n == (ops.Notice{Path: e.Path}) { // see look
+	if n, ok := d.notices[e.Path]; ok && n == (ops.Notice{Path: e.Path}) { // see pollChanges
 		e.Synthetic, e.Coalesced = true, e.Kind != Denied
 	}
 	d.events = append(d.events, e)
 }
 
-// settle compares one znode that was read with the mirror. Deleted znodes have been removed from the mirror
+// compareOne compares one znode that was read with the mirror. Deleted znodes have been removed from the mirror
 // before.
-func (d *difference) settle(s readResult) {
+func (d *difference) compareOne(s readResult) {
 	old := d.nodes[s.path]
 	switch {
 	case errors.Is(s.Err, ops.ErrNoNode):
-		if n := d.heard[s.path]; n.Created > 0 && !d.gone[s.path] { // deleted before it could be read
-			d.tell(Event{Kind: Created, Path: s.path, Coalesced: true})
-			d.tell(Event{Kind: Deleted, Path: s.path, Coalesced: true, Zxid: max(n.Zxid, 0)})
+		if n := d.notices[s.path]; n.Created > 0 && !d.gone[s.path] { // deleted before it could be read
+			d.emit(Event{Kind: Created, Path: s.path, Coalesced: true})
+			d.emit(Event{Kind: Deleted, Path: s.path, Coalesced: true, Zxid: max(n.Zxid, 0)})
 		}
 	case s.Err != nil:
 		if old == nil {
@@ -108,7 +108,7 @@ func (d *difference) settle(s readResult) {
 		}
 		if !old.denied {
 			old.denied = true
-			d.tell(Event{Kind: Denied, Path: s.path, Stat: old.stat, Zxid: max(d.heard[s.path].Zxid, 0)})
+			d.emit(Event{Kind: Denied, Path: s.path, Stat: old.stat, Zxid: max(d.notices[s.path].Zxid, 0)})
 		}
 	case old == nil:
 		d.create(s, d.notice(s.path).Created > 1)
@@ -120,11 +120,11 @@ func (d *difference) settle(s readResult) {
 func (d *difference) create(s readResult, again bool) {
 	n := &node{read: true, stat: s.Stat, data: bytes.Clone(s.Data)}
 	d.add(s.path, n)
-	if d.lists() {
+	if d.usesChildLists() {
 		n.listed = set(s.Children)
 	}
 	missed := s.Stat.Version != 0 || again
-	d.tell(Event{Kind: Created, Path: s.path, Zxid: s.Stat.Czxid, Stat: s.Stat, Data: n.data, Coalesced: missed && !d.synthetic})
+	d.emit(Event{Kind: Created, Path: s.path, Zxid: s.Stat.Czxid, Stat: s.Stat, Data: n.data, Coalesced: missed && !d.synthetic})
 }
 
 // change reports changed data and changed names of children.
@@ -133,11 +133,11 @@ func (d *difference) change(s readResult, old *node) {
 	old.stat, old.denied = s.Stat, false
 	if was.Mzxid != s.Stat.Mzxid {
 		old.data = bytes.Clone(s.Data)
-		d.tell(Event{
+		d.emit(Event{
 			Kind: Changed, Path: s.path, Zxid: s.Stat.Mzxid, Stat: s.Stat, Data: old.data, Before: before, Coalesced: s.Stat.Version != was.Version+1,
 		})
 	}
-	if !d.lists() {
+	if !d.usesChildLists() {
 		return
 	}
 	listed := set(s.Children)
@@ -150,7 +150,7 @@ func (d *difference) change(s readResult, old *node) {
 	if d.opts.Recursive && (!missed || d.synthetic) {
 		return // the children have events of their own
 	}
-	d.tell(Event{
+	d.emit(Event{
 		Kind: Children, Path: s.path, Zxid: s.Stat.Pzxid, Stat: s.Stat, Data: old.data, Added: added, Removed: removed, Coalesced: missed,
 	})
 }
@@ -171,7 +171,7 @@ func (d *difference) remove(path string, again ops.Stat) {
 	d.gone[path] = true
 	if !old.read { // it was reported as denied
 		if again == (ops.Stat{}) {
-			d.tell(Event{Kind: Deleted, Path: path})
+			d.emit(Event{Kind: Deleted, Path: path})
 		}
 		return
 	}
@@ -180,7 +180,7 @@ func (d *difference) remove(path string, again ops.Stat) {
 	if again.Czxid != 0 {
 		creations = 1
 	}
-	d.tell(Event{
+	d.emit(Event{
 		Kind: Deleted, Path: path, Zxid: max(n.Zxid, 0), Stat: old.stat, Before: old.data,
 		Coalesced: !d.synthetic && (n.Created > creations || n.Changed > changes),
 	})

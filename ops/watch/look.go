@@ -18,29 +18,29 @@ const (
 	statBytes = 200      // of a reply, without the value
 )
 
-// schedule determines the time of the next look.
-type schedule struct {
-	next  time.Time
-	rest  time.Time     // no look before this time, because of lookRate
-	pause time.Duration // between two looks without changes
+// pollSchedule determines the time of the next look.
+type pollSchedule struct {
+	next      time.Time
+	notBefore time.Time     // no look before this time, because of lookRate
+	pause     time.Duration // between two looks without changes
 }
 
-// looked records a look at nodes.
-func (s *schedule) looked(nodes map[string]*node) {
+// recordPoll records a look at nodes.
+func (s *pollSchedule) recordPoll(nodes map[string]*node) {
 	bytes := 0
 	for _, n := range nodes {
 		bytes += statBytes + int(n.stat.DataLength)
 	}
 	now := time.Now()
 	s.pause = min(max(2*s.pause, firstLook), lastLook)
-	s.rest = now.Add(time.Duration(bytes) * time.Second / lookRate)
-	s.next = later(now.Add(s.pause), s.rest)
+	s.notBefore = now.Add(time.Duration(bytes) * time.Second / lookRate)
+	s.next = later(now.Add(s.pause), s.notBefore)
 }
 
-// changed records a change: more may follow, some of them without an event.
-func (s *schedule) changed() {
+// recordChange records a change: more may follow, some of them without an event.
+func (s *pollSchedule) recordChange() {
 	s.pause = 0
-	if soon := later(time.Now().Add(firstLook), s.rest); soon.Before(s.next) {
+	if soon := later(time.Now().Add(firstLook), s.notBefore); soon.Before(s.next) {
 		s.next = soon
 	}
 }
@@ -52,30 +52,30 @@ func later(a, b time.Time) time.Time {
 	return b
 }
 
-// take waits for notices. If none come before the next look, it looks, and returns an empty notice for each
+// awaitNotices waits for notices. If none come before the next look, it looks, and returns an empty notice for each
 // znode that has changed without an event.
-func (w *Watcher) take(ctx context.Context) ([]ops.Notice, ops.Mark, error) {
+func (w *Watcher) awaitNotices(ctx context.Context) ([]ops.Notice, ops.Mark, error) {
 	if w.tail.Stays() { // servers without addWatch send all events
 		timed, cancel := context.WithDeadline(ctx, w.looks.next)
 		err := w.tail.Wait(timed)
 		cancel()
 		if errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
-			silent, err := w.look(ctx)
-			w.looks.looked(w.nodes)
+			silent, err := w.pollChanges(ctx)
+			w.looks.recordPoll(w.nodes)
 			if len(silent) > 0 {
-				w.looks.changed()
+				w.looks.recordChange()
 			}
-			return silent, w.sure, err
+			return silent, w.reportedUpTo, err
 		}
 	}
 	notices, seen, err := w.tail.Take(ctx, w.opts.Pause)
-	w.looks.changed()
+	w.looks.recordChange()
 	return notices, seen, err
 }
 
-// look reads every watched znode without its value, and returns those that have changed without a pending
+// pollChanges reads every watched znode without its value, and returns those that have changed without a pending
 // notice.
-func (w *Watcher) look(ctx context.Context) (silent []ops.Notice, err error) {
+func (w *Watcher) pollChanges(ctx context.Context) (silent []ops.Notice, err error) {
 	paths := make([]string, 0, len(w.nodes)+len(w.opts.Paths))
 	for p := range w.nodes {
 		paths = append(paths, p)
@@ -119,5 +119,5 @@ func (w *Watcher) differs(path string, f ops.Found) bool {
 	case f.Err != nil:
 		return n == nil || !n.denied
 	}
-	return n == nil || n.denied || !n.is(f.Stat) || n.stat.Mzxid != f.Stat.Mzxid || (!w.opts.Recursive && n.stat.Cversion != f.Stat.Cversion)
+	return n == nil || n.denied || !n.isSameZnode(f.Stat) || n.stat.Mzxid != f.Stat.Mzxid || (!w.opts.Recursive && n.stat.Cversion != f.Stat.Cversion)
 }

@@ -93,7 +93,7 @@ func (w *Watcher) read(ctx context.Context, paths []string, whole bool) ([]readR
 				continue
 			}
 			old := w.nodes[paths[i]]
-			anew := whole || old == nil || !old.is(f.Stat)
+			anew := whole || old == nil || !old.isSameZnode(f.Stat)
 			names := f.Children
 			if whole && old != nil && f.Err != nil && !errors.Is(f.Err, ops.ErrNoNode) {
 				// The list may not be read. Known children may still exist and be readable.
@@ -121,12 +121,12 @@ func (w *Watcher) apply(ctx context.Context) ([]Event, error) {
 	if err != nil {
 		return nil, err
 	}
-	d := &difference{Watcher: w, heard: heard, gone: make(map[string]bool), pending: make(map[string]bool)}
-	w.left = nil
-	for _, s := range d.take(reads) {
+	d := &difference{Watcher: w, notices: heard, gone: make(map[string]bool), pending: make(map[string]bool)}
+	w.deferred = nil
+	for _, s := range d.compareAll(reads) {
 		n := heard[s.path]
 		n.Path = s.path
-		w.left = append(w.left, n)
+		w.deferred = append(w.deferred, n)
 	}
 	return d.events, nil
 }
@@ -134,8 +134,8 @@ func (w *Watcher) apply(ctx context.Context) ([]Event, error) {
 // compare updates the mirror and returns the differences, after the gap in which they have happened.
 func (w *Watcher) compare(reads []readResult, seen ops.Mark) []Event {
 	d := &difference{Watcher: w, synthetic: true, gone: make(map[string]bool), pending: make(map[string]bool)}
-	if w.known && seen.Zxid > w.sure.Zxid {
-		d.events = append(d.events, Event{Time: time.Now(), Kind: Gap, Zxid: seen.Zxid, After: w.sure})
+	if w.known && seen.Zxid > w.reportedUpTo.Zxid {
+		d.events = append(d.events, Event{Time: time.Now(), Kind: Gap, Zxid: seen.Zxid, After: w.reportedUpTo})
 	}
 	there := make(map[string]bool, len(reads))
 	for _, s := range reads {
@@ -146,31 +146,31 @@ func (w *Watcher) compare(reads []readResult, seen ops.Mark) []Event {
 			d.remove(p, ops.Stat{})
 		}
 	}
-	d.take(reads)
+	d.compareAll(reads)
 	first := !w.known
-	w.known, w.sure = true, seen
+	w.known, w.reportedUpTo = true, seen
 	if first && !w.opts.Initial {
 		return slices.DeleteFunc(d.events, func(e Event) bool { return e.Kind != Denied })
 	}
 	return d.events
 }
 
-// turn returns the order of a new or changed znode: a parent is always older than its children.
-func (w *Watcher) turn(s readResult) int64 {
+// eventOrder returns the order of a new or changed znode: a parent is always older than its children.
+func (w *Watcher) eventOrder(s readResult) int64 {
 	if old := w.nodes[s.path]; old != nil && old.stat.Czxid == s.Stat.Czxid {
 		return s.Stat.Mzxid
 	}
 	return s.Stat.Czxid
 }
 
-// is reports whether a Stat belongs to the same znode, and not to one that was created later. Servers that
+// isSameZnode reports whether a Stat belongs to the same znode, and not to one that was created later. Servers that
 // start without data count transactions from the beginning.
-func (n *node) is(s ops.Stat) bool {
+func (n *node) isSameZnode(s ops.Stat) bool {
 	return n.read && n.stat.Czxid == s.Czxid && n.stat.Ctime == s.Ctime
 }
 
-// lists reports whether new znodes are found only by the names of children.
-func (w *Watcher) lists() bool { return !w.opts.Recursive || !w.tail.Stays() }
+// usesChildLists reports whether new znodes are found only by the names of children.
+func (w *Watcher) usesChildLists() bool { return !w.opts.Recursive || !w.tail.Stays() }
 
 // add adds a znode to the mirror.
 func (w *Watcher) add(path string, n *node) {

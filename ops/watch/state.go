@@ -34,7 +34,7 @@ type Memory struct {
 
 // State returns the present state. It includes all events that Next has returned.
 func (w *Watcher) State() *State {
-	s := &State{Paths: w.opts.Paths, Recursive: w.opts.Recursive, Values: w.opts.Values, Zxid: w.sure.Zxid, Time: w.sure.Time, Rest: w.first}
+	s := &State{Paths: w.opts.Paths, Recursive: w.opts.Recursive, Values: w.opts.Values, Zxid: w.reportedUpTo.Zxid, Time: w.reportedUpTo.Time, Rest: w.first}
 	for _, p := range slices.Sorted(maps.Keys(w.nodes)) {
 		n := w.nodes[p]
 		if !n.read {
@@ -57,7 +57,7 @@ func (w *Watcher) restore(s *State) error {
 		w.add(m.Path, &node{read: true, stat: m.Stat, data: m.Data, listed: set(m.Names)})
 	}
 	w.known = true
-	w.sure = ops.Mark{Zxid: s.Zxid, Time: s.Time}
+	w.reportedUpTo = ops.Mark{Zxid: s.Zxid, Time: s.Time}
 	w.first = s.Rest
 	return nil
 }

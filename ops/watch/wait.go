@@ -33,7 +33,7 @@ func Wait(ctx context.Context, dial Dial, opts WaitOptions) error {
 	}
 	w, err := Open(ctx, dial, Options{Paths: opts.Paths, Values: values, Tell: opts.Tell})
 	if err != nil {
-		return opts.late(ctx, err, "")
+		return opts.timeoutError(ctx, err, "")
 	}
 	defer w.Close()
 	now := make(map[string]*Znode, len(opts.Paths))
@@ -44,7 +44,7 @@ func Wait(ctx context.Context, dial Dial, opts WaitOptions) error {
 	}
 	var since time.Time // start of the time in which the conditions are fulfilled; otherwise zero
 	judge := func(broken bool) string {
-		missing := opts.missing(now)
+		missing := opts.unmetConditions(now)
 		switch {
 		case missing != "":
 			since = time.Time{}
@@ -62,10 +62,10 @@ func Wait(ctx context.Context, dial Dial, opts WaitOptions) error {
 		}
 		events, err := opts.next(ctx, w, since)
 		if err != nil {
-			return opts.late(ctx, err, missing)
+			return opts.timeoutError(ctx, err, missing)
 		}
 		for _, e := range events { // check every event, because a condition may be fulfilled only briefly
-			if err := note(now, e); err != nil {
+			if err := applyEvent(now, e); err != nil {
 				return err
 			}
 			if missing = judge(e.Coalesced || e.Kind == Gap); missing == "" && opts.Stable == 0 {
@@ -89,8 +89,8 @@ func (o WaitOptions) next(ctx context.Context, w *Watcher, since time.Time) ([]E
 	return events, err
 }
 
-// note updates the known state of the znodes with an event.
-func note(now map[string]*Znode, e Event) error {
+// applyEvent updates the known state of the znodes with an event.
+func applyEvent(now map[string]*Znode, e Event) error {
 	switch e.Kind {
 	case Gap:
 	case Denied:
@@ -103,8 +103,8 @@ func note(now map[string]*Znode, e Event) error {
 	return nil
 }
 
-// missing describes the conditions that are not fulfilled; "" for none.
-func (o WaitOptions) missing(now map[string]*Znode) string {
+// unmetConditions describes the conditions that are not fulfilled; "" for none.
+func (o WaitOptions) unmetConditions(now map[string]*Znode) string {
 	for _, p := range o.Paths {
 		z := now[p]
 		switch {
@@ -124,7 +124,7 @@ func (o WaitOptions) missing(now map[string]*Znode) string {
 	return ""
 }
 
-func (o WaitOptions) late(ctx context.Context, err error, missing string) error {
+func (o WaitOptions) timeoutError(ctx context.Context, err error, missing string) error {
 	if !errors.Is(ctx.Err(), context.DeadlineExceeded) || errors.Is(err, ops.ErrNoServer) {
 		return err
 	}

@@ -30,20 +30,20 @@ type Options struct {
 
 // Watcher follows znodes. Only one goroutine may use it. It works only during calls of Next.
 type Watcher struct {
-	dial   Dial
-	opts   Options
-	conn   *ops.Conn
-	tail   *ops.Tail // nil if the watch must be set again
-	nodes  map[string]*node
-	sure   ops.Mark     // every change up to here has been reported, or is in a gap
-	known  bool         // nodes is the state at sure
-	batch  []ops.Notice // taken, but not processed yet
-	next   ops.Mark     // the new value of sure after they are processed
-	left   []ops.Notice // those that must wait for later ones
-	first  []Event      // for the first call of Next
-	looks  schedule
-	opened bool
-	alone  bool // the user was told that no server is reachable
+	dial                Dial
+	opts                Options
+	conn                *ops.Conn
+	tail                *ops.Tail // nil if the watch must be set again
+	nodes               map[string]*node
+	reportedUpTo        ops.Mark     // every change up to here has been reported, or is in a gap
+	known               bool         // nodes is the state at sure
+	batch               []ops.Notice // taken, but not processed yet
+	next                ops.Mark     // the new value of sure after they are processed
+	deferred            []ops.Notice // those that must wait for later ones
+	first               []Event      // for the first call of Next
+	looks               pollSchedule
+	opened              bool
+	reportedUnreachable bool // the user was told that no server is reachable
 }
 
 // Open opens a session, sets the watch and reads the znodes. It fails if no server is reachable, or if a path
@@ -51,7 +51,7 @@ type Watcher struct {
 func Open(ctx context.Context, dial Dial, opts Options) (*Watcher, error) {
 	w := &Watcher{dial: dial, opts: opts, nodes: make(map[string]*node)}
 	if opts.Recursive {
-		w.opts.Paths = apart(opts.Paths)
+		w.opts.Paths = outermost(opts.Paths)
 	}
 	if opts.State != nil {
 		if err := w.restore(opts.State); err != nil {
@@ -71,8 +71,8 @@ func Open(ctx context.Context, dial Dial, opts Options) (*Watcher, error) {
 	}
 }
 
-// apart removes the paths that are below another one.
-func apart(paths []string) []string {
+// outermost removes the paths that are below another one.
+func outermost(paths []string) []string {
 	var tops []string
 	for _, p := range slices.Compact(slices.Sorted(slices.Values(paths))) {
 		if !slices.ContainsFunc(tops, func(top string) bool { return top == "/" || strings.HasPrefix(p, top+"/") }) {
@@ -106,7 +106,7 @@ func (w *Watcher) Next(ctx context.Context) ([]Event, error) {
 		case err == nil:
 		case ctx.Err() != nil:
 			return nil, ctx.Err()
-		case !w.passing(err):
+		case !w.needsReconnect(err):
 			return nil, err
 		}
 	}
@@ -118,22 +118,22 @@ func (w *Watcher) step(ctx context.Context) ([]Event, error) {
 		return w.resume(ctx)
 	}
 	if w.batch == nil {
-		notices, seen, err := w.take(ctx)
-		if seen.Zxid > 0 && w.left == nil && errors.Is(err, ops.ErrMissed) {
-			w.sure = seen
+		notices, seen, err := w.awaitNotices(ctx)
+		if seen.Zxid > 0 && w.deferred == nil && errors.Is(err, ops.ErrMissed) {
+			w.reportedUpTo = seen
 		}
 		if err != nil {
 			return nil, err
 		}
-		w.batch, w.next = merged(w.left, notices), seen
+		w.batch, w.next = merged(w.deferred, notices), seen
 	}
 	events, err := w.apply(ctx)
 	if err != nil {
 		return nil, err
 	}
 	w.batch = nil
-	if w.left == nil {
-		w.sure = w.next
+	if w.deferred == nil {
+		w.reportedUpTo = w.next
 	}
 	return events, nil
 }

@@ -42,7 +42,7 @@ func (d *Decoder) fail(err error) {
 	d.b = nil
 }
 
-func (d *Decoder) take(n int) []byte {
+func (d *Decoder) readBytes(n int) []byte {
 	if n > len(d.b) {
 		d.fail(ErrShort)
 		return nil
@@ -54,13 +54,13 @@ func (d *Decoder) take(n int) []byte {
 
 // Bool reads a byte; anything but zero is true.
 func (d *Decoder) Bool() bool {
-	b := d.take(1)
+	b := d.readBytes(1)
 	return b != nil && b[0] != 0
 }
 
 // Int32 reads a 32-bit integer.
 func (d *Decoder) Int32() int32 {
-	if b := d.take(4); b != nil {
+	if b := d.readBytes(4); b != nil {
 		return int32(binary.BigEndian.Uint32(b))
 	}
 	return 0
@@ -68,7 +68,7 @@ func (d *Decoder) Int32() int32 {
 
 // Int64 reads a 64-bit integer.
 func (d *Decoder) Int64() int64 {
-	if b := d.take(8); b != nil {
+	if b := d.readBytes(8); b != nil {
 		return int64(binary.BigEndian.Uint64(b))
 	}
 	return 0
@@ -87,7 +87,7 @@ func (d *Decoder) Bytes() []byte {
 	case n == 0:
 		return []byte{}
 	}
-	return d.take(int(n))
+	return d.readBytes(int(n))
 }
 
 // String reads a string. Null becomes "".

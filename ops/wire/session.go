@@ -112,7 +112,7 @@ type SessionRecord struct {
 // Decode reads the record.
 func (r *SessionRecord) Decode(d *Decoder) {
 	r.ID, r.Timeout = d.Int64(), d.Int32()
-	copy(r.Password[:], d.take(PasswordLen))
+	copy(r.Password[:], d.readBytes(PasswordLen))
 }
 
 // Append encodes the record.

@@ -60,14 +60,14 @@ func (c Census) states() []Set {
 		{},
 	} {
 		facts.Quorum, facts.Members, facts.Up = c.Quorum, c.Members, c.Up
-		if all = facts.fitting(); len(all) > 0 {
+		if all = facts.consistentStates(); len(all) > 0 {
 			return all
 		}
 	}
 	return []Set{c.Up}
 }
 
-func (c Census) fitting() []Set {
+func (c Census) consistentStates() []Set {
 	unknown := slices.DeleteFunc(slices.Clone(c.Members), func(id int64) bool { return c.Up[id] || c.Down[id] })
 	with := func(isUp func(i int) bool) Set {
 		up := make(Set)

@@ -15,7 +15,7 @@ func Distant(t testing.TB, addr string, delay time.Duration) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	d := &distance{delay: delay, conns: make(map[net.Conn]bool)}
+	d := &delayProxy{delay: delay, conns: make(map[net.Conn]bool)}
 	d.wg.Go(func() {
 		for {
 			client, err := l.Accept()
@@ -27,8 +27,8 @@ func Distant(t testing.TB, addr string, delay time.Duration) string {
 				_ = client.Close()
 				continue
 			}
-			d.wg.Go(func() { d.carry(server, client) })
-			d.wg.Go(func() { d.carry(client, server) })
+			d.wg.Go(func() { d.forward(server, client) })
+			d.wg.Go(func() { d.forward(client, server) })
 		}
 	})
 	t.Cleanup(func() {
@@ -39,7 +39,7 @@ func Distant(t testing.TB, addr string, delay time.Duration) string {
 	return l.Addr().String()
 }
 
-type distance struct {
+type delayProxy struct {
 	delay time.Duration
 	wg    sync.WaitGroup
 
@@ -47,19 +47,19 @@ type distance struct {
 	conns map[net.Conn]bool // open; nil after the end
 }
 
-// parcel is what was read at once. Without bytes it is the end.
-type parcel struct {
+// delayedChunk is what was read at once. Without bytes it is the end.
+type delayedChunk struct {
 	bytes []byte
 	due   time.Time
 }
 
-// carry forwards the data and the end of one direction.
-func (d *distance) carry(to, from net.Conn) {
+// forward forwards the data and the end of one direction.
+func (d *delayProxy) forward(to, from net.Conn) {
 	if !d.add(from) {
 		_ = to.Close()
 		return
 	}
-	way := make(chan parcel, 1<<10)
+	way := make(chan delayedChunk, 1<<10)
 	d.wg.Go(func() {
 		for p := range way {
 			time.Sleep(time.Until(p.due)) // the distance
@@ -72,7 +72,7 @@ func (d *distance) carry(to, from net.Conn) {
 	for {
 		b := make([]byte, 64<<10)
 		n, err := from.Read(b)
-		way <- parcel{b[:n], time.Now().Add(d.delay)}
+		way <- delayedChunk{b[:n], time.Now().Add(d.delay)}
 		if err != nil {
 			close(way)
 			return
@@ -80,7 +80,7 @@ func (d *distance) carry(to, from net.Conn) {
 	}
 }
 
-func (d *distance) add(c net.Conn) bool {
+func (d *delayProxy) add(c net.Conn) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.conns == nil {
@@ -91,7 +91,7 @@ func (d *distance) add(c net.Conn) bool {
 	return true
 }
 
-func (d *distance) close() {
+func (d *delayProxy) close() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	for c := range d.conns {

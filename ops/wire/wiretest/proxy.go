@@ -250,7 +250,7 @@ func (p *Proxy) replies(k *link) {
 		d := wire.NewDecoder(frame)
 		h.Decode(&d)
 		_, probe := k.probes.LoadAndDelete(h.Xid)
-		if !first && !probe && d.Err() == nil && p.lost(k, h.Xid) {
+		if !first && !probe && d.Err() == nil && p.shouldDropReply(k, h.Xid) {
 			return
 		}
 		k.mu.Lock()
@@ -265,8 +265,8 @@ func (p *Proxy) replies(k *link) {
 	}
 }
 
-// lost waits while replies are held back, and tells whether this one is to be cut.
-func (p *Proxy) lost(k *link, xid int32) bool {
+// shouldDropReply waits while replies are held back, and tells whether this one is to be cut.
+func (p *Proxy) shouldDropReply(k *link, xid int32) bool {
 	k.mu.Lock()
 	op, known := k.ops[xid]
 	delete(k.ops, xid)
