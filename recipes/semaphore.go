@@ -56,8 +56,8 @@ type semaphore struct {
 }
 
 func (s *semaphore) acquire(ctx context.Context) (*Held, error) {
-	again := func(err error) bool { return !s.opts.Try && patient(ctx, err) }
-	if err := ops.Retry(ctx, again, func() error { return s.check(ctx) }); err != nil {
+	retryable := func(err error) bool { return !s.opts.Try && patient(ctx, err) }
+	if err := ops.Retry(ctx, retryable, func() error { return s.check(ctx) }); err != nil {
 		return nil, err
 	}
 	for {

@@ -53,14 +53,14 @@ func enter(ctx context.Context, m *Member) (*Member, error) {
 	}
 }
 
-func (m *Member) ready() string { return ops.Join(m.path, recipelayout.BarrierReady) }
+func (m *Member) readyPath() string { return ops.Join(m.path, recipelayout.BarrierReady) }
 
 // awaitEnd returns when no round has started. It deletes the ready znode of a round whose members
 // have crashed: with it, Curator and kazoo would let in the next process at once.
 func (m *Member) awaitEnd(ctx context.Context) error {
 	running := false
 	err := recipes.Await(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
-		_, started, err := m.c.Exists(ctx, m.ready())
+		_, started, err := m.c.Exists(ctx, m.readyPath())
 		if err != nil || !started {
 			return err == nil, nil, err
 		}
@@ -72,7 +72,7 @@ func (m *Member) awaitEnd(ctx context.Context) error {
 			running = err == nil
 			return false, change, err
 		}
-		err = m.c.Delete(ctx, m.ready(), ops.Any)
+		err = m.c.Delete(ctx, m.readyPath(), ops.Any)
 		return err == nil || errors.Is(err, ops.ErrNoNode), nil, err
 	})
 	if running && errors.Is(err, recipes.ErrWaited) {
@@ -106,7 +106,7 @@ func (m *Member) awaitOpening(ctx context.Context) (in bool, err error) {
 			in = true // after the watch was set, and so after the member's znode was created
 			return true, nil, nil
 		}
-		open, there, change, err := m.c.ExistsW(ctx, m.ready())
+		open, there, change, err := m.c.ExistsW(ctx, m.readyPath())
 		if err != nil {
 			return false, nil, err
 		}
@@ -139,7 +139,7 @@ func (m *Member) open(ctx context.Context, change <-chan ops.Event) (<-chan ops.
 	if len(all) < m.n {
 		return change, nil
 	}
-	_, err = m.c.Recipe(m.path).Multi(ctx, ifPresent(m.path, all[:m.n], ops.CreateOp(m.ready(), nil, ops.CreateOptions{})))
+	_, err = m.c.Recipe(m.path).Multi(ctx, ifPresent(m.path, all[:m.n], ops.CreateOp(m.readyPath(), nil, ops.CreateOptions{})))
 	if isConflict(err) {
 		return nil, nil // a member has left; there may still be n without it
 	}
@@ -185,7 +185,7 @@ func (m *Member) leave(ctx context.Context) error {
 	opened := int64(-1)
 	return recipes.Await(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
 		if opened < 0 {
-			stat, _, err := m.c.Exists(ctx, m.ready())
+			stat, _, err := m.c.Exists(ctx, m.readyPath())
 			if err != nil {
 				return false, nil, err
 			}
@@ -200,19 +200,19 @@ func (m *Member) leave(ctx context.Context) error {
 			round = rest
 		}
 		rest = slices.DeleteFunc(rest, func(name string) bool { return !slices.Contains(round, name) })
-		return m.step(ctx, rest, opened)
+		return m.leaveStep(ctx, rest, opened)
 	})
 }
 
-// step does the next step of leaving. The member with the lowest name waits for all others and then
+// leaveStep does the next step of leaving. The member with the lowest name waits for all others and then
 // deletes its znode together with ready; the others delete theirs and wait for it.
-func (m *Member) step(ctx context.Context, rest []string, opened int64) (left bool, change <-chan ops.Event, err error) {
+func (m *Member) leaveStep(ctx context.Context, rest []string, opened int64) (left bool, change <-chan ops.Event, err error) {
 	own := slices.Index(rest, ops.Base(m.node))
 	switch {
 	case len(rest) == 0:
 		return m.removeReady(ctx, opened)
 	case len(rest) == 1 && own == 0:
-		_, err := m.c.Multi(ctx, []wire.MultiOp{ops.DeleteOp(m.node, ops.Any), ops.DeleteOp(m.ready(), ops.Any)})
+		_, err := m.c.Multi(ctx, []wire.MultiOp{ops.DeleteOp(m.node, ops.Any), ops.DeleteOp(m.readyPath(), ops.Any)})
 		if errors.Is(err, ops.ErrNoNode) { // a kazoo member has deleted ready
 			return false, nil, m.c.DeleteSurely(ctx, m.node)
 		}
@@ -238,11 +238,11 @@ func (m *Member) awaitDeletion(ctx context.Context, name string) (bool, <-chan o
 
 // removeReady deletes the ready znode of a round whose last member has crashed.
 func (m *Member) removeReady(ctx context.Context, opened int64) (bool, <-chan ops.Event, error) {
-	stat, there, err := m.c.Exists(ctx, m.ready())
+	stat, there, err := m.c.Exists(ctx, m.readyPath())
 	if err != nil || !there || stat.Czxid != opened {
 		return err == nil, nil, err
 	}
-	err = m.c.Delete(ctx, m.ready(), ops.Any)
+	err = m.c.Delete(ctx, m.readyPath(), ops.Any)
 	if errors.Is(err, ops.ErrNoNode) {
 		err = nil
 	}

@@ -48,15 +48,15 @@ func (m *Member) watchVerdict(ctx context.Context) (_ context.Context, stop func
 		return ctx, func() { end(nil) }
 	}
 	// A member that dies before this read goes unnoticed, so the read comes before the command.
-	err := persevere(ctx, func() (err error) {
-		m.peers.names, _, err = m.halting(ctx)
+	err := retryWhileUnreachable(ctx, func() (err error) {
+		m.peers.names, _, err = m.haltingMembers(ctx)
 		return err
 	})
 	done := make(chan struct{})
 	go func() { // ends with ctx
 		defer close(done)
 		if err == nil {
-			err = persevere(ctx, func() error { return m.awaitVerdict(ctx) })
+			err = retryWhileUnreachable(ctx, func() error { return m.awaitVerdict(ctx) })
 		}
 		end(err)
 	}()
@@ -68,17 +68,19 @@ func (m *Member) watchVerdict(ctx context.Context) (_ context.Context, stop func
 
 var errSucceeded = errors.New(succeeded)
 
-// persevere repeats f while the servers do not answer.
-func persevere(ctx context.Context, f func() error) error { return ops.Retry(ctx, ops.Unanswered, f) }
+// retryWhileUnreachable repeats f while the servers do not answer.
+func retryWhileUnreachable(ctx context.Context, f func() error) error {
+	return ops.Retry(ctx, ops.Unanswered, f)
+}
 
-// halting returns the members of the round that halt, as their names by znode, and how many of them have
+// haltingMembers returns the members of the round that halt, as their names by znode, and how many of them have
 // succeeded.
-func (m *Member) halting(ctx context.Context) (round map[string]string, done int, err error) {
+func (m *Member) haltingMembers(ctx context.Context) (round map[string]string, done int, err error) {
 	names, _, err := m.c.Children(ctx, m.path)
 	if err != nil {
 		return nil, 0, err
 	}
-	nodes := []string{m.ready()}
+	nodes := []string{m.readyPath()}
 	for _, name := range members(names) {
 		nodes = append(nodes, ops.Join(m.path, name))
 	}
@@ -100,7 +102,7 @@ func (m *Member) awaitVerdict(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		verdict, stat, decided, err := m.c.GetW(ctx, m.ready())
+		verdict, stat, decided, err := m.c.GetW(ctx, m.readyPath())
 		switch {
 		case err != nil:
 			return err
@@ -114,7 +116,7 @@ func (m *Member) awaitVerdict(ctx context.Context) error {
 			delete(gone, name)
 		}
 		for _, who := range gone {
-			if err := m.decide(ctx, who+" has left before the end of the round"); err != nil {
+			if err := m.writeVerdict(ctx, who+" has left before the end of the round"); err != nil {
 				return err
 			}
 		}
@@ -127,9 +129,9 @@ func (m *Member) awaitVerdict(ctx context.Context) error {
 	return context.Cause(ctx)
 }
 
-// decide gives the verdict, unless there is one.
-func (m *Member) decide(ctx context.Context, verdict string) error {
-	_, err := m.c.Set(ctx, m.ready(), []byte(verdict), 0)
+// writeVerdict gives the verdict, unless there is one.
+func (m *Member) writeVerdict(ctx context.Context, verdict string) error {
+	_, err := m.c.Set(ctx, m.readyPath(), []byte(verdict), 0)
 	if isConflict(err) {
 		return nil
 	}
@@ -139,7 +141,7 @@ func (m *Member) decide(ctx context.Context, verdict string) error {
 // report tells the members that halt how the command has ended. Each of its writes can be repeated.
 func (m *Member) report(ctx context.Context, o runner.Outcome) error {
 	if o.Code != 0 {
-		return m.decide(ctx, fmt.Sprintf("the command of %s has failed with exit code %d", recipes.Who(), o.Code))
+		return m.writeVerdict(ctx, fmt.Sprintf("the command of %s has failed with exit code %d", recipes.Who(), o.Code))
 	}
 	if !m.halts() {
 		return nil
@@ -147,15 +149,15 @@ func (m *Member) report(ctx context.Context, o runner.Outcome) error {
 	if _, err := m.c.Set(ctx, m.node, m.data(), ops.Any); err != nil {
 		return err
 	}
-	if _, done, err := m.halting(ctx); err != nil || done < len(m.peers.names) {
+	if _, done, err := m.haltingMembers(ctx); err != nil || done < len(m.peers.names) {
 		return err
 	}
-	return m.decide(ctx, succeeded)
+	return m.writeVerdict(ctx, succeeded)
 }
 
-// conclude reports the end of the command. A member that halts then waits for the verdict, which ends round.
-func (m *Member) conclude(ctx, round context.Context, o runner.Outcome) error {
-	err := persevere(ctx, func() error { return m.report(ctx, o) })
+// reportEnd reports the end of the command. A member that halts then waits for the verdict, which ends round.
+func (m *Member) reportEnd(ctx, round context.Context, o runner.Outcome) error {
+	err := retryWhileUnreachable(ctx, func() error { return m.report(ctx, o) })
 	if !m.halts() {
 		return nil // the report is a favour to the others
 	}

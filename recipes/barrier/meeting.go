@@ -60,7 +60,7 @@ func (m *Meeting) join(ctx context.Context, c *ops.Conn) error {
 		if err == nil {
 			var through bool
 			var change <-chan ops.Event
-			through, change, err = m.check(ctx, c, deleted != nil)
+			through, change, err = m.readState(ctx, c, deleted != nil)
 			if through {
 				return nil
 			}
@@ -107,10 +107,10 @@ func waitForEither(ctx context.Context, deleted *<-chan ops.Event, change <-chan
 	}
 }
 
-// check reads the state of the meeting. It reports whether this process was let through, opens the
+// readState reads the state of the meeting. It reports whether this process was let through, opens the
 // round if n processes wait, and otherwise returns the event to wait for. exists tells whether the
 // znode of this process is known to exist.
-func (m *Meeting) check(ctx context.Context, c *ops.Conn, exists bool) (through bool, change <-chan ops.Event, err error) {
+func (m *Meeting) readState(ctx context.Context, c *ops.Conn, exists bool) (through bool, change <-chan ops.Event, err error) {
 	data, stat, change, err := c.GetW(ctx, m.path)
 	if errors.Is(err, ops.ErrNoNode) {
 		return false, nil, m.createNode(ctx, c)
@@ -143,7 +143,7 @@ func (m *Meeting) createNode(ctx context.Context, c *ops.Conn) error {
 		m.node = ""
 		m.number = -1
 		m.created = 0
-	} else if err := m.find(ctx, c); err != nil || m.node != "" {
+	} else if err := m.findUnacknowledged(ctx, c); err != nil || m.node != "" {
 		return err // an earlier request was applied, but its answer was lost
 	}
 	meeting := c.Recipe(m.path)
@@ -161,8 +161,8 @@ func (m *Meeting) createNode(ctx context.Context, c *ops.Conn) error {
 	return m.setNode(node)
 }
 
-// find looks for the znode of a create request whose answer was lost.
-func (m *Meeting) find(ctx context.Context, c *ops.Conn) error {
+// findUnacknowledged looks for the znode of a create request whose answer was lost.
+func (m *Meeting) findUnacknowledged(ctx context.Context, c *ops.Conn) error {
 	names, err := c.FreshChildren(ctx, m.path)
 	if err != nil && !errors.Is(err, ops.ErrNoNode) {
 		return err
@@ -223,7 +223,7 @@ func (m *Meeting) withdraw(c *ops.Conn) (through bool) {
 	ctx, cancel := context.WithTimeout(context.Background(), c.SessionTimeout())
 	defer cancel()
 	for m.node == "" {
-		err := m.find(ctx, c)
+		err := m.findUnacknowledged(ctx, c)
 		if err == nil && m.node == "" {
 			return false
 		}

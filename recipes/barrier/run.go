@@ -34,7 +34,7 @@ func (m *Member) Run(ctx context.Context, cmd runner.Command, patience time.Dura
 	}
 	ctx, cancel := ops.Within(ctx, patience, recipes.WithText(recipes.ErrWaited, "the other members have not finished in time"))
 	defer cancel()
-	if err = m.conclude(ctx, round, o); err == nil {
+	if err = m.reportEnd(ctx, round, o); err == nil {
 		err = m.Leave(ctx)
 	} else {
 		m.withdraw()

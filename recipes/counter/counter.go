@@ -40,7 +40,7 @@ func (k *Counter) read(ctx context.Context) (v int64, version int32, err error) 
 		if err == nil {
 			v, err = k.format.decode(data)
 		}
-		return v, stat.Version, at(k.path, err)
+		return v, stat.Version, wrapError(k.path, err)
 	}
 }
 
@@ -48,7 +48,7 @@ func (k *Counter) read(ctx context.Context) (v int64, version int32, err error) 
 func (k *Counter) Set(ctx context.Context, v int64) error {
 	data, err := k.format.encode(v)
 	if err != nil {
-		return at(k.path, err)
+		return wrapError(k.path, err)
 	}
 	for {
 		_, err := k.c.Set(ctx, k.path, data, ops.Any)
@@ -82,7 +82,7 @@ func (k *Counter) Add(ctx context.Context, delta int64) (int64, error) {
 		}
 		sum := v + delta
 		if delta != 0 && (sum > v) != (delta > 0) {
-			return 0, at(k.path, recipes.WithText(ErrRange, "the sum of %d and %d is outside the range of every format", v, delta))
+			return 0, wrapError(k.path, recipes.WithText(ErrRange, "the sum of %d and %d is outside the range of every format", v, delta))
 		}
 		if done, err := k.setAt(ctx, sum, version); done || err != nil {
 			return sum, err
@@ -122,7 +122,7 @@ func (k *Counter) create(ctx context.Context) error {
 func (k *Counter) setAt(ctx context.Context, v int64, version int32) (done bool, err error) {
 	data, err := k.format.encode(v)
 	if err != nil {
-		return false, at(k.path, err)
+		return false, wrapError(k.path, err)
 	}
 	// At most one write to a version is applied, so a write without an answer can be repeated. If
 	// the repetition is refused, either the first attempt or another client has changed the znode.
@@ -151,7 +151,7 @@ func (k *Counter) write(ctx context.Context, data []byte, version int32) error {
 	set := ops.SetOp(k.path, data, version)
 	switch version {
 	case ops.Any:
-		return at(k.path, recipes.WithText(ErrRange, "the version of the znode has reached -1, where ZooKeeper cannot detect changes by other clients; "+
+		return wrapError(k.path, recipes.WithText(ErrRange, "the version of the znode has reached -1, where ZooKeeper cannot detect changes by other clients; "+
 			"set the counter once while no other client uses it"))
 	case ops.Any - 1:
 		past := set
@@ -163,8 +163,8 @@ func (k *Counter) write(ctx context.Context, data []byte, version int32) error {
 	return err
 }
 
-// at adds the path of the counter to an error.
-func at(path string, err error) error {
+// wrapError adds the path of the counter to an error.
+func wrapError(path string, err error) error {
 	if _, ok := errors.AsType[*ops.Error](err); ok || err == nil {
 		return err
 	}

@@ -20,7 +20,7 @@ func Next(ctx context.Context, c *ops.Conn, path string) (uint32, error) {
 		if err == nil && stat.Version == 0 { // the version has wrapped around
 			err = recipes.WithText(ErrRange, "all numbers are used up; delete the znode to start again from 1")
 		}
-		return uint32(stat.Version), at(path, err)
+		return uint32(stat.Version), wrapError(path, err)
 	}
 }
 

@@ -32,7 +32,7 @@ func (m *Member) Stay(ctx context.Context, c *ops.Conn, path string) error {
 	node := ops.Join(path, m.ID)
 	defer m.leave(c, node)
 	for starting := true; ; {
-		err := m.recover(ctx, starting)
+		err := m.awaitHealthy(ctx, starting)
 		if err == nil {
 			err = m.join(ctx, c, node)
 		}
@@ -52,7 +52,7 @@ func (m *Member) Stay(ctx context.Context, c *ops.Conn, path string) error {
 	}
 }
 
-func (m *Member) tell(format string, args ...any) {
+func (m *Member) notify(format string, args ...any) {
 	if m.Tell != nil {
 		m.Tell(fmt.Sprintf(format, args...))
 	}
@@ -61,9 +61,9 @@ func (m *Member) tell(format string, args ...any) {
 // startCheck is the time between the first two checks of a member that has not joined yet.
 const startCheck = 100 * time.Millisecond
 
-// recover returns when the member is healthy. A member that has not joined yet is starting: it is checked more
+// awaitHealthy returns when the member is healthy. A member that has not joined yet is starting: it is checked more
 // often at first, and failed checks are not reported.
-func (m *Member) recover(ctx context.Context, starting bool) error {
+func (m *Member) awaitHealthy(ctx context.Context, starting bool) error {
 	pause, told := m.Every, false
 	if starting {
 		pause = min(startCheck, m.Every)
@@ -74,7 +74,7 @@ func (m *Member) recover(ctx context.Context, starting bool) error {
 			break
 		}
 		if pause == m.Every && !told && ctx.Err() == nil {
-			m.tell("%s is not healthy, and not in the group: %v", m.ID, err)
+			m.notify("%s is not healthy, and not in the group: %v", m.ID, err)
 			told = true
 		}
 		if !ops.Pause(ctx, pause) {
@@ -105,7 +105,7 @@ func (m *Member) join(ctx context.Context, c *ops.Conn, node string) error {
 			return false, nil, &ops.Error{Op: "join", Path: node, Err: errOther}
 		}
 		if !told && !m.Unique {
-			m.tell("there is a member %s already; this one joins when it has gone", m.ID)
+			m.notify("there is a member %s already; this one joins when it has gone", m.ID)
 			told = true
 		}
 		return false, gone, nil
@@ -121,13 +121,13 @@ func (m *Member) watch(ctx context.Context, c *ops.Conn, node string) error {
 	for {
 		_, stat, change, err := c.GetW(ctx, node)
 		if errors.Is(err, ops.ErrNoNode) || (err == nil && stat.EphemeralOwner != c.SessionID()) {
-			m.tell("another client has deleted the znode of %s; joining again", m.ID)
+			m.notify("another client has deleted the znode of %s; joining again", m.ID)
 			return nil
 		}
 		if err != nil {
 			return err
 		}
-		if healthy, err := m.healthy(ctx, change); err != nil {
+		if healthy, err := m.watchWhileHealthy(ctx, change); err != nil {
 			return err
 		} else if !healthy {
 			return c.DeleteSurely(ctx, node)
@@ -135,8 +135,8 @@ func (m *Member) watch(ctx context.Context, c *ops.Conn, node string) error {
 	}
 }
 
-// healthy returns when the znode has changed, or the member is not healthy.
-func (m *Member) healthy(ctx context.Context, change <-chan ops.Event) (healthy bool, err error) {
+// watchWhileHealthy returns when the znode has changed, or the member is not healthy.
+func (m *Member) watchWhileHealthy(ctx context.Context, change <-chan ops.Event) (healthy bool, err error) {
 	var ask <-chan time.Time
 	if m.Health != nil {
 		t := time.NewTicker(m.Every)

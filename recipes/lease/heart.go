@@ -11,8 +11,8 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// heart sends the heartbeat of one session while that has leases.
-type heart struct {
+// heartbeat sends the heartbeat of one session while that has leases.
+type heartbeat struct {
 	c    session
 	stop context.CancelFunc
 	done chan struct{} // closed when run has returned
@@ -24,17 +24,17 @@ type heart struct {
 
 var hearts = struct {
 	mu  sync.Mutex
-	all map[session]*heart
-}{all: make(map[session]*heart)}
+	all map[session]*heartbeat
+}{all: make(map[session]*heartbeat)}
 
 // join adds a lease to the heartbeat of its session. The first lease starts it.
-func join(l *Lease) *heart {
+func join(l *Lease) *heartbeat {
 	hearts.mu.Lock()
 	defer hearts.mu.Unlock()
 	h := hearts.all[l.c]
 	if h == nil {
 		ctx, stop := context.WithCancel(context.Background())
-		h = &heart{c: l.c, stop: stop, done: make(chan struct{}), leases: make(map[*Lease]bool), beat: make(chan struct{})}
+		h = &heartbeat{c: l.c, stop: stop, done: make(chan struct{}), leases: make(map[*Lease]bool), beat: make(chan struct{})}
 		hearts.all[l.c] = h
 		go h.run(ctx) // the last leave waits for it
 	}
@@ -43,7 +43,7 @@ func join(l *Lease) *heart {
 }
 
 // leave removes a lease. The last lease ends the heartbeat.
-func (h *heart) leave(l *Lease) {
+func (h *heartbeat) leave(l *Lease) {
 	hearts.mu.Lock()
 	delete(h.leases, l)
 	last := len(h.leases) == 0
@@ -58,13 +58,13 @@ func (h *heart) leave(l *Lease) {
 }
 
 // nextBeat returns a channel that is closed after the next acknowledged heartbeat.
-func (h *heart) nextBeat() <-chan struct{} {
+func (h *heartbeat) nextBeat() <-chan struct{} {
 	hearts.mu.Lock()
 	defer hearts.mu.Unlock()
 	return h.beat
 }
 
-func (h *heart) announceBeat() {
+func (h *heartbeat) announceBeat() {
 	hearts.mu.Lock()
 	defer hearts.mu.Unlock()
 	close(h.beat)
@@ -72,14 +72,14 @@ func (h *heart) announceBeat() {
 }
 
 // current returns the leases.
-func (h *heart) current() []*Lease {
+func (h *heartbeat) current() []*Lease {
 	hearts.mu.Lock()
 	defer hearts.mu.Unlock()
 	return slices.Collect(maps.Keys(h.leases))
 }
 
 // run sends heartbeats until ctx ends.
-func (h *heart) run(ctx context.Context) {
+func (h *heartbeat) run(ctx context.Context) {
 	defer close(h.done)
 	usual := budget.Budget{Timeout: h.c.SessionTimeout()}.ReplyTimeout()
 	limit := usual
@@ -102,13 +102,13 @@ func (h *heart) run(ctx context.Context) {
 			h.c.Cut()
 			limit = 2 * usual // or all servers are slow
 		case !ops.Unanswered(err):
-			refused(leases, err)
+			endRefusedLeases(leases, err)
 		}
 	}
 }
 
 // connected waits for a server, so that a new connection gets the whole time for its first reply.
-func (h *heart) connected(ctx context.Context) bool {
+func (h *heartbeat) connected(ctx context.Context) bool {
 	for changed := h.c.Changed(); !h.c.Connected(); changed = h.c.Changed() {
 		select {
 		case <-changed:
@@ -123,7 +123,7 @@ func (h *heart) connected(ctx context.Context) bool {
 const maxChecks = 500
 
 // confirm checks the znodes of the leases.
-func (h *heart) confirm(ctx context.Context, leases []*Lease) error {
+func (h *heartbeat) confirm(ctx context.Context, leases []*Lease) error {
 	var nodes []string
 	for _, l := range leases {
 		nodes = append(nodes, l.nodes...)
@@ -137,8 +137,8 @@ func (h *heart) confirm(ctx context.Context, leases []*Lease) error {
 	return nil
 }
 
-// refused ends the leases on the znode that a heartbeat has failed at, or all if the error names none of them.
-func refused(leases []*Lease, err error) {
+// endRefusedLeases ends the leases on the znode that a heartbeat has failed at, or all if the error names none of them.
+func endRefusedLeases(leases []*Lease, err error) {
 	if bad, ok := errors.AsType[*ops.Error](err); ok {
 		named := slices.DeleteFunc(slices.Clone(leases), func(l *Lease) bool { return !slices.Contains(l.nodes, bad.Path) })
 		if len(named) > 0 {

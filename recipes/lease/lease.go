@@ -42,11 +42,11 @@ type session interface {
 
 // Lease watches ephemeral znodes of a session. Several goroutines may use it.
 type Lease struct {
-	c     session
-	heart *heart
-	nodes []string
-	end   time.Duration // the part of the session timeout that may be used
-	grace atomic.Int64  // the requested time between the loss of the lease and end, in nanoseconds
+	c             session
+	heart         *heartbeat
+	nodes         []string
+	usableTimeout time.Duration // the part of the session timeout that may be used
+	grace         atomic.Int64  // the requested time between the loss of the lease and end, in nanoseconds
 
 	stop  context.CancelFunc
 	ended <-chan struct{} // closed by Stop, and after the loss
@@ -72,12 +72,12 @@ func Keep(c *ops.Conn, node string, grace time.Duration, more ...string) *Lease 
 
 func keep(c session, grace time.Duration, nodes []string) *Lease {
 	ctx, stop := context.WithCancel(context.Background())
-	l := &Lease{c: c, nodes: nodes, end: budget.Budget{Timeout: c.SessionTimeout()}.End(), stop: stop, ended: ctx.Done(), lost: make(chan struct{})}
+	l := &Lease{c: c, nodes: nodes, usableTimeout: budget.Budget{Timeout: c.SessionTimeout()}.End(), stop: stop, ended: ctx.Done(), lost: make(chan struct{})}
 	l.SetGrace(grace)
 	l.heart = join(l)
 	l.wg.Go(func() { // ends with Stop, or when the lease is lost
 		defer l.heart.leave(l)
-		l.clock(ctx)
+		l.watchDeadline(ctx)
 	})
 	return l
 }
@@ -104,11 +104,11 @@ func (l *Lease) SetGrace(grace time.Duration) {
 
 // Grace returns how long before Deadline the lease counts as lost.
 func (l *Lease) Grace() time.Duration {
-	return max(min(time.Duration(l.grace.Load()), l.end-l.c.DoubtAfter()), 0)
+	return max(min(time.Duration(l.grace.Load()), l.usableTimeout-l.c.DoubtAfter()), 0)
 }
 
-// warn returns the part of the session timeout after which the lease counts as lost.
-func (l *Lease) warn() time.Duration { return l.end - l.Grace() }
+// lossThreshold returns the part of the session timeout after which the lease counts as lost.
+func (l *Lease) lossThreshold() time.Duration { return l.usableTimeout - l.Grace() }
 
 // Lost is closed when the lease is lost: the session has ended, the znode is deleted, or the session
 // may expire soon. It stays open after Stop. A lost lease stays lost, even if the znode still exists.
@@ -124,7 +124,7 @@ func (l *Lease) Err() error {
 // Deadline returns the time until which the znode certainly exists if the servers receive nothing
 // more from the session. It moves with every acknowledged write. Another client may delete the znode
 // earlier.
-func (l *Lease) Deadline() time.Time { return time.Now().Add(l.end - l.c.Elapsed()) }
+func (l *Lease) Deadline() time.Time { return time.Now().Add(l.usableTimeout - l.c.Elapsed()) }
 
 // Ready waits until the lease has the margin of a steady holder, so that a command that starts now survives
 // what a running one does. On healthy servers that takes at most one write, however long the session was
@@ -158,7 +158,7 @@ func (l *Lease) tryReady() (done bool, err error) {
 	return steady || l.err != nil, l.err
 }
 
-func (l *Lease) steady() bool { return l.c.Steady() && l.c.Elapsed() < l.warn() }
+func (l *Lease) steady() bool { return l.c.Steady() && l.c.Elapsed() < l.lossThreshold() }
 
 // Stop ends the lease. It leaves the znode and the session alone.
 func (l *Lease) Stop() {
@@ -192,11 +192,11 @@ func (l *Lease) timeLeft() time.Duration {
 	if !l.certain {
 		return maxPoll
 	}
-	return l.warn() - l.c.Elapsed()
+	return l.lossThreshold() - l.c.Elapsed()
 }
 
-// clock ends the lease when the session has ended, or may expire soon.
-func (l *Lease) clock(ctx context.Context) {
+// watchDeadline ends the lease when the session has ended, or may expire soon.
+func (l *Lease) watchDeadline(ctx context.Context) {
 	for {
 		left := l.timeLeft()
 		if left <= 0 {

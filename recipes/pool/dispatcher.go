@@ -19,7 +19,7 @@ import (
 func lead(ctx context.Context, p pool, name string, tell func(string, ...any)) {
 	var pause backoff.Pauses
 	for ctx.Err() == nil && p.c.Err() == nil {
-		err := term(ctx, p, name, tell)
+		err := serveTerm(ctx, p, name, tell)
 		if err != nil && ctx.Err() == nil && p.c.Err() == nil && !ops.Transient(err) && !errors.Is(err, lease.ErrDeleted) {
 			tell("not distributing tasks: %v", err)
 		}
@@ -27,10 +27,10 @@ func lead(ctx context.Context, p pool, name string, tell func(string, ...any)) {
 	}
 }
 
-// term waits until this session is elected, and then distributes tasks. It needs no lease, and so
+// serveTerm waits until this session is elected, and then distributes tasks. It needs no lease, and so
 // no heartbeat: every transaction of the dispatcher checks its znode.
-func term(ctx context.Context, p pool, name string, tell func(string, ...any)) error {
-	place, err := recipes.Enter(ctx, p.c.Conn, []string{p.at(leader)}, recipes.LockOptions{Data: []byte(name), Within: p.path})
+func serveTerm(ctx context.Context, p pool, name string, tell func(string, ...any)) error {
+	place, err := recipes.Enter(ctx, p.c.Conn, []string{p.subpath(leader)}, recipes.LockOptions{Data: []byte(name), Within: p.path})
 	if err != nil {
 		return err
 	}
@@ -55,11 +55,11 @@ type dispatcher struct {
 	*view
 
 	election string // the znode of this dispatcher in the election
-	tell     func(string, ...any)
+	notify   func(string, ...any)
 }
 
 func newDispatcher(p pool, election string, tell func(string, ...any)) *dispatcher {
-	return &dispatcher{view: newView(p), election: election, tell: tell}
+	return &dispatcher{view: newView(p), election: election, notify: tell}
 }
 
 // serve distributes tasks until ctx ends or another dispatcher is elected.
@@ -87,7 +87,7 @@ func (d *dispatcher) serve(ctx context.Context) error {
 			return err
 		default: // the view was out of date, or there is no server
 			if ctx.Err() == nil && !ops.Transient(err) && !isConflict(err) {
-				d.tell("cannot distribute tasks: %v", err)
+				d.notify("cannot distribute tasks: %v", err)
 				ops.Pause(ctx, pause.Next())
 			}
 			_ = d.c.Sync(ctx, d.path) // the next read must see the changes that this view lacks
@@ -109,7 +109,7 @@ func (d *dispatcher) round(ctx context.Context) error {
 		if err := d.refresh(ctx); err != nil {
 			return err
 		}
-		if lost := d.lost(); len(lost) > 0 {
+		if lost := d.deadWorkers(); len(lost) > 0 {
 			for _, m := range lost {
 				if err := d.reassign(ctx, m); err != nil {
 					return err
@@ -117,14 +117,14 @@ func (d *dispatcher) round(ctx context.Context) error {
 			}
 			continue
 		}
-		if err := d.resolve(ctx); err != nil {
+		if err := d.resolveDependencies(ctx); err != nil {
 			return err
 		}
 		batch := d.plan(batchOrders)
 		if len(batch) == 0 {
 			return d.balance(ctx)
 		}
-		if err := d.give(ctx, batch); err != nil {
+		if err := d.assign(ctx, batch); err != nil {
 			return err
 		}
 	}
@@ -142,8 +142,8 @@ func (d *dispatcher) commit(ctx context.Context, all []wire.MultiOp) error {
 	return err
 }
 
-// give gives tasks to the workers that were chosen for them.
-func (d *dispatcher) give(ctx context.Context, batch []*entry) error {
+// assign gives tasks to the workers that were chosen for them.
+func (d *dispatcher) assign(ctx context.Context, batch []*entry) error {
 	all := make([]wire.MultiOp, 0, 2*len(batch))
 	for _, e := range batch {
 		all = append(all, d.move(e)...)
@@ -160,7 +160,7 @@ func (d *dispatcher) move(e *entry) []wire.MultiOp {
 	if e.to != nil {
 		to.worker = e.to.name
 	}
-	return []wire.MultiOp{from, txn.Create(d.node(&to), text(e.order))}
+	return []wire.MultiOp{from, txn.Create(d.node(&to), marshalJSON(e.order))}
 }
 
 // reassign gives the tasks of a dead worker to others, and deletes the parent of the tasks. The
@@ -177,7 +177,7 @@ func (d *dispatcher) reassign(ctx context.Context, m *member) error {
 			e.order.Why = "its worker " + recipelayout.WorkerName(m.name) + " was lost"
 		}
 		if e.order.Failed >= e.order.Tries {
-			if err := d.kill(ctx, e); err != nil {
+			if err := d.markDead(ctx, e); err != nil {
 				return err
 			}
 			continue
@@ -190,7 +190,7 @@ func (d *dispatcher) reassign(ctx context.Context, m *member) error {
 			all = nil
 		}
 	}
-	folder := d.at(given, m.name)
+	folder := d.subpath(given, m.name)
 	err = d.commit(ctx, append(all, txn.Delete(folder)))
 	if err == nil || (errors.Is(err, ops.ErrNoNode) && failedPath(err) == folder) {
 		delete(d.members, m.name) // the worker itself has deleted the parent
@@ -199,28 +199,28 @@ func (d *dispatcher) reassign(ctx context.Context, m *member) error {
 	return err
 }
 
-// kill marks a task as dead that waits or belongs to a dead worker.
-func (d *dispatcher) kill(ctx context.Context, e *entry) error {
-	payload, _, err := d.c.Get(ctx, d.at(tasks, e.id))
+// markDead marks a task as dead that waits or belongs to a dead worker.
+func (d *dispatcher) markDead(ctx context.Context, e *entry) error {
+	payload, _, err := d.c.Get(ctx, d.subpath(tasks, e.id))
 	if err != nil {
 		return err
 	}
-	if err := d.commit(ctx, append([]wire.MultiOp{txn.Delete(d.node(e))}, d.pool.kill(e, resultHeader{}, payload, nil)...)); err != nil {
+	if err := d.commit(ctx, append([]wire.MultiOp{txn.Delete(d.node(e))}, d.pool.markDeadOps(e, resultHeader{}, payload, nil)...)); err != nil {
 		return err
 	}
-	d.tell("task %s is dead after %d tries: %s", e.id, e.order.Failed, e.order.Why)
+	d.notify("task %s is dead after %d tries: %s", e.id, e.order.Failed, e.order.Why)
 	return nil
 }
 
-// resolve finds the tasks whose needed tasks are done. It marks tasks as dead that need a dead task.
-func (d *dispatcher) resolve(ctx context.Context) error {
-	hopeless, err := d.needs(ctx)
+// resolveDependencies finds the tasks whose needed tasks are done. It marks tasks as dead that need a dead task.
+func (d *dispatcher) resolveDependencies(ctx context.Context) error {
+	hopeless, err := d.dropFinishedNeeds(ctx)
 	if err != nil {
 		return err
 	}
 	for _, e := range hopeless {
 		delete(d.orders, e.id)
-		if err := d.kill(ctx, e); err != nil {
+		if err := d.markDead(ctx, e); err != nil {
 			return err
 		}
 	}
@@ -251,7 +251,7 @@ func (d *dispatcher) balance(ctx context.Context) error {
 
 // wait waits until the pool changes or the pause of a task ends.
 func (d *dispatcher) wait(ctx context.Context) {
-	t := time.NewTimer(d.next())
+	t := time.NewTimer(d.nextWakeup())
 	defer t.Stop()
 	select {
 	case <-d.wake:

@@ -25,15 +25,15 @@ func TestDispatcherThatLostTheElectionGivesNoMoreTasks(t *testing.T) {
 	}
 	p := newPool(c, "/pool")
 	for _, name := range []string{"a.1", "b.1"} {
-		me := text(profile{Slots: 20})
-		for _, node := range []string{p.at(workers, name), p.at(given, name)} {
+		me := marshalJSON(profile{Slots: 20})
+		for _, node := range []string{p.subpath(workers, name), p.subpath(given, name)} {
 			if _, err := c.Create(ctx, node, me, ops.CreateOptions{}); err != nil {
 				t.Fatal(err)
 			}
 		}
 	}
 	elect := func() *dispatcher {
-		election, err := c.Create(ctx, p.at(leader, "election-"), nil, ops.CreateOptions{Sequential: true})
+		election, err := c.Create(ctx, p.subpath(leader, "election-"), nil, ops.CreateOptions{Sequential: true})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -45,7 +45,7 @@ func TestDispatcherThatLostTheElectionGivesNoMoreTasks(t *testing.T) {
 		return d
 	}
 	count := func() (open, assigned int) {
-		list, err := p.open(ctx)
+		list, err := p.unfinishedTasks(ctx)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -58,14 +58,14 @@ func TestDispatcherThatLostTheElectionGivesNoMoreTasks(t *testing.T) {
 	}
 
 	old := elect()
-	if err := old.give(ctx, old.plan(5)); err != nil {
+	if err := old.assign(ctx, old.plan(5)); err != nil {
 		t.Fatal(err)
 	}
 	batch := old.plan(15)
 	if err := c.Delete(ctx, old.election, ops.Any); err != nil {
 		t.Fatal(err)
 	}
-	if err := old.give(ctx, batch); len(batch) != 15 || !errors.Is(err, errDeposed) {
+	if err := old.assign(ctx, batch); len(batch) != 15 || !errors.Is(err, errDeposed) {
 		t.Errorf("a dispatcher that lost the election has given out %d tasks: %v", len(batch), err)
 	}
 	if open, assigned := count(); open != 20 || assigned != 5 {

@@ -42,7 +42,7 @@ func (p pool) cancel(ctx context.Context, id string) (moved bool, err error) {
 	if err := p.c.Sync(ctx, p.path); err != nil {
 		return false, err
 	}
-	payload, _, err := p.c.Get(ctx, p.at(tasks, id))
+	payload, _, err := p.c.Get(ctx, p.subpath(tasks, id))
 	if errors.Is(err, ops.ErrNoNode) {
 		return false, recipes.WithText(ops.ErrNoNode, "no task %s waits or runs", id)
 	}
@@ -62,7 +62,7 @@ func (p pool) cancel(ctx context.Context, id string) (moved bool, err error) {
 	}
 	e := list[0]
 	e.order.Why = "cancelled"
-	_, err = p.c.Multi(ctx, append([]wire.MultiOp{txn.Delete(p.node(e))}, p.kill(e, resultHeader{}, payload, nil)...))
+	_, err = p.c.Multi(ctx, append([]wire.MultiOp{txn.Delete(p.node(e))}, p.markDeadOps(e, resultHeader{}, payload, nil)...))
 	return errors.Is(err, ops.ErrNoNode), err
 }
 
@@ -101,7 +101,7 @@ func (d *Drainer) Drain(ctx context.Context, c *ops.Conn, wait time.Duration) er
 	defer cancel()
 	for _, name := range d.chosen {
 		err := recipes.Await(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
-			_, _, change, err := c.GetW(ctx, p.at(workers, name)) // unlike exists, getData leaves no watch on a missing znode
+			_, _, change, err := c.GetW(ctx, p.subpath(workers, name)) // unlike exists, getData leaves no watch on a missing znode
 			if errors.Is(err, ops.ErrNoNode) {
 				return true, nil, nil
 			}
@@ -132,13 +132,13 @@ func (p pool) workersNamed(ctx context.Context, names []string) ([]string, error
 }
 
 func (p pool) drain(ctx context.Context, name string) error {
-	node := p.at(workers, name)
+	node := p.subpath(workers, name)
 	data, _, err := p.c.Get(ctx, node)
 	if err == nil {
 		var current profile
 		if err = json.Unmarshal(data, &current); err == nil {
 			current.Drain = true
-			_, err = p.c.Set(ctx, node, text(current), ops.Any)
+			_, err = p.c.Set(ctx, node, marshalJSON(current), ops.Any)
 		}
 	}
 	if errors.Is(err, ops.ErrNoNode) {

@@ -45,13 +45,13 @@ func (e *entry) started() bool { return e.worker != "" && recipelayout.TaskStart
 // node returns the path of a task's order.
 func (p pool) node(e *entry) string {
 	if e.worker == "" {
-		return p.at(waiting, e.id)
+		return p.subpath(waiting, e.id)
 	}
-	return p.at(given, e.worker, e.id)
+	return p.subpath(given, e.worker, e.id)
 }
 
-// before compares tasks by priority, and then by the time of their submission.
-func before(a, b *entry) int {
+// runsBefore compares tasks by priority, and then by the time of their submission.
+func runsBefore(a, b *entry) int {
 	return cmp.Or(cmp.Compare(a.order.Priority, b.order.Priority), cmp.Compare(a.order.Since, b.order.Since), strings.Compare(a.id, b.id))
 }
 
@@ -110,7 +110,7 @@ func (p pool) assigned(ctx context.Context) ([]*entry, error) {
 	}
 	folders := make([]string, len(names))
 	for i, name := range names {
-		folders[i] = p.at(given, name)
+		folders[i] = p.subpath(given, name)
 	}
 	found, err := p.c.ReadAll(ctx, folders, ops.Want{Children: true})
 	var list []*entry
@@ -120,8 +120,8 @@ func (p pool) assigned(ctx context.Context) ([]*entry, error) {
 	return list, err
 }
 
-// open returns all tasks that have not ended, in the order in which they are given to workers.
-func (p pool) open(ctx context.Context) ([]*entry, error) {
+// unfinishedTasks returns all tasks that have not ended, in the order in which they are given to workers.
+func (p pool) unfinishedTasks(ctx context.Context) ([]*entry, error) {
 	// The workers' tasks first: a task that fails meanwhile moves to the waiting ones, so that it
 	// is found twice and not missed.
 	list, err := p.assigned(ctx)
@@ -133,7 +133,7 @@ func (p pool) open(ctx context.Context) ([]*entry, error) {
 		return nil, err
 	}
 	list, err = p.read(ctx, append(list, newEntries("", names)...))
-	slices.SortFunc(list, before)
+	slices.SortFunc(list, runsBefore)
 	return slices.CompactFunc(list, func(a, b *entry) bool { return a.id == b.id }), err
 }
 
@@ -146,7 +146,7 @@ func (p pool) states(ctx context.Context, ids []string) (map[string]string, erro
 		var open, nodes []string
 		for _, id := range ids {
 			if in[id] == "" {
-				open, nodes = append(open, id), append(nodes, p.at(folder, id))
+				open, nodes = append(open, id), append(nodes, p.subpath(folder, id))
 			}
 		}
 		if len(open) == 0 {

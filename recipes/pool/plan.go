@@ -6,19 +6,19 @@ import (
 	"time"
 )
 
-// room returns how many more tasks a worker gets. It gets one task to run and one more for each
+// freeCapacity returns how many more tasks a worker gets. It gets one task to run and one more for each
 // slot, so that the next task is there when one ends. All others wait until a worker has room.
-func (m *member) room() int {
+func (m *member) freeCapacity() int {
 	if m.gone || m.profile.Drain || m.profile.Slots <= 0 {
 		return 0
 	}
 	return 2*m.profile.Slots + 1 - len(m.has)
 }
 
-// free returns how many more tasks the worker could start now.
-func (m *member) free() int { return min(m.room(), m.profile.Slots-len(m.has)) }
+// freeSlots returns how many more tasks the worker could start now.
+func (m *member) freeSlots() int { return min(m.freeCapacity(), m.profile.Slots-len(m.has)) }
 
-func (m *member) fits(o order) bool {
+func (m *member) hasTags(o order) bool {
 	for _, tag := range o.Tags {
 		if !slices.Contains(m.profile.Tags, tag) {
 			return false
@@ -29,12 +29,12 @@ func (m *member) fits(o order) bool {
 
 // choose chooses the worker for a task: among those with its tags and with room, the one with the
 // fewest tasks per slot. The view then counts the task as the worker's.
-func (v *view) choose(e *entry) { v.chooseBy(e, (*member).room) }
+func (v *view) choose(e *entry) { v.chooseBy(e, (*member).freeCapacity) }
 
 func (v *view) chooseBy(e *entry, room func(*member) int) {
 	e.to = nil
 	for _, m := range v.members {
-		if room(m) > 0 && m.fits(e.order) && (e.to == nil || m.less(e.to)) {
+		if room(m) > 0 && m.hasTags(e.order) && (e.to == nil || m.less(e.to)) {
 			e.to = m
 		}
 	}
@@ -54,7 +54,7 @@ func (v *view) plan(most int) []*entry {
 	var batch []*entry
 	now, room := time.Now(), 0
 	for _, m := range v.members {
-		room += max(m.room(), 0)
+		room += max(m.freeCapacity(), 0)
 	}
 	for _, e := range v.line {
 		if len(batch) == min(most, room) {
@@ -71,9 +71,9 @@ func (v *view) plan(most int) []*entry {
 	return batch
 }
 
-// needs removes tasks that are done from the needs of others. It returns the tasks that need a
+// dropFinishedNeeds removes tasks that are done from the needs of others. It returns the tasks that need a
 // dead one.
-func (v *view) needs(ctx context.Context) (hopeless []*entry, err error) {
+func (v *view) dropFinishedNeeds(ctx context.Context) (hopeless []*entry, err error) {
 	var blocked []*entry
 	unknown := make(map[string]bool)
 	for _, e := range v.line {
@@ -128,7 +128,7 @@ func (v *view) overloaded() []*member {
 	var full []*member
 	idle := false
 	for _, m := range v.members {
-		idle = idle || m.free() > 0
+		idle = idle || m.freeSlots() > 0
 		if !m.gone && len(m.has) > m.profile.Slots {
 			full = append(full, m)
 		}
@@ -148,13 +148,13 @@ func (v *view) overloaded() []*member {
 // movable returns the tasks of a worker that others can start at once, with the worker chosen for
 // each.
 func (v *view) movable(from *member, had []*entry) []*entry {
-	slices.SortFunc(had, func(a, b *entry) int { return before(b, a) }) // the last one first
+	slices.SortFunc(had, func(a, b *entry) int { return runsBefore(b, a) }) // the last one first
 	var moved []*entry
 	for _, e := range had {
 		if e.started() || len(from.has) <= from.profile.Slots {
 			continue
 		}
-		v.chooseBy(e, (*member).free)
+		v.chooseBy(e, (*member).freeSlots)
 		if e.to != nil { // another worker: from has no free slot
 			delete(from.has, e.id)
 			moved = append(moved, e)

@@ -32,7 +32,7 @@ type Settings struct {
 	Output int `json:"output,omitempty"` // bytes that are kept of the output of a task; 0 is DefaultOutput
 }
 
-func (s Settings) complete() Settings {
+func (s Settings) withDefaults() Settings {
 	if s.Tries <= 0 {
 		s.Tries = DefaultTries
 	}
@@ -62,8 +62,8 @@ const (
 	dead    = recipelayout.PoolDead
 )
 
-// at returns a path under that of the pool.
-func (p pool) at(names ...string) string {
+// subpath returns a path under that of the pool.
+func (p pool) subpath(names ...string) string {
 	if p.path == "/" {
 		return "/" + strings.Join(names, "/")
 	}
@@ -76,7 +76,7 @@ func Init(ctx context.Context, c *ops.Conn, path string, s Settings) error {
 	if err := ops.CheckPath(path); err != nil {
 		return fmt.Errorf("pool %s: %w", path, err)
 	}
-	data, err := json.Marshal(s.complete())
+	data, err := json.Marshal(s.withDefaults())
 	if err != nil {
 		return err
 	}
@@ -98,13 +98,13 @@ func Init(ctx context.Context, c *ops.Conn, path string, s Settings) error {
 func (p pool) createChildren(ctx context.Context) error {
 	var all []wire.MultiOp
 	for _, name := range recipelayout.Folders(recipelayout.Pool) {
-		all = append(all, txn.Create(p.at(name), nil))
+		all = append(all, txn.Create(p.subpath(name), nil))
 	}
 	_, err := p.c.Multi(ctx, all)
 	if !errors.Is(err, ops.ErrNodeExists) {
 		return err
 	}
-	_, ok, err := p.c.Exists(ctx, p.at(dead)) // one transaction has created all of them
+	_, ok, err := p.c.Exists(ctx, p.subpath(dead)) // one transaction has created all of them
 	if err == nil && !ok {
 		err = recipes.WithText(recipes.ErrBadData, "%s is no pool: there is something else below it", p.path)
 	}
@@ -116,7 +116,7 @@ func openPool(ctx context.Context, c *ops.Conn, path string, create bool) (pool,
 	p := newPool(c, path)
 	data, _, err := c.Get(ctx, path)
 	if errors.Is(err, ops.ErrNoNode) && create {
-		return p, Settings{}.complete(), Init(ctx, c, path, Settings{})
+		return p, Settings{}.withDefaults(), Init(ctx, c, path, Settings{})
 	}
 	if err != nil {
 		return p, Settings{}, err
@@ -127,17 +127,17 @@ func openPool(ctx context.Context, c *ops.Conn, path string, create bool) (pool,
 	if err := known.Decode(&s); err != nil && len(data) > 0 {
 		return p, s, recipes.WithText(recipes.ErrBadData, "%s is no pool: its data is something else", path)
 	}
-	if _, ok, err := c.Exists(ctx, p.at(dead)); ok || err != nil {
-		return p, s.complete(), err
+	if _, ok, err := c.Exists(ctx, p.subpath(dead)); ok || err != nil {
+		return p, s.withDefaults(), err
 	}
 	if !create {
 		return p, s, recipes.WithText(ops.ErrNoNode, "%s is no pool", path)
 	}
-	return p, s.complete(), p.createChildren(ctx)
+	return p, s.withDefaults(), p.createChildren(ctx)
 }
 
-// text returns v as JSON. It is called only with types that cannot fail.
-func text(v any) []byte {
+// marshalJSON returns v as JSON. It is called only with types that cannot fail.
+func marshalJSON(v any) []byte {
 	b, err := json.Marshal(v)
 	if err != nil {
 		panic(err)
@@ -155,7 +155,7 @@ func failedPath(err error) string {
 
 // children returns the sorted children of a znode, and none if it does not exist.
 func (p pool) children(ctx context.Context, names ...string) ([]string, error) {
-	list, _, err := p.c.Children(ctx, p.at(names...))
+	list, _, err := p.c.Children(ctx, p.subpath(names...))
 	if errors.Is(err, ops.ErrNoNode) {
 		err = nil
 	}

@@ -40,9 +40,9 @@ func (s *jobs) close() {
 	s.changed.Broadcast()
 }
 
-// take returns the next task to start, or nil if there is none. With wait, it waits for a task
+// next returns the next task to start, or nil if there is none. With wait, it waits for a task
 // until close is called.
-func (s *jobs) take(wait bool) *job {
+func (s *jobs) next(wait bool) *job {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for wait && !s.closed && len(s.ready) == 0 {
@@ -61,7 +61,7 @@ func (s *jobs) add(j *job) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.all[j.Task] = j
-	at, _ := slices.BinarySearchFunc(s.ready, j, func(a, b *job) int { return before(a.entry, b.entry) })
+	at, _ := slices.BinarySearchFunc(s.ready, j, func(a, b *job) int { return runsBefore(a.entry, b.entry) })
 	s.ready = slices.Insert(s.ready, at, j)
 	s.changed.Signal()
 }
@@ -114,7 +114,7 @@ func (s *jobs) update(names []string) (fresh []string) {
 func (w *worker) receive(ctx context.Context, stop context.CancelCauseFunc) {
 	var pause backoff.Pauses
 	for ctx.Err() == nil {
-		names, _, events, err := w.c.ChildrenW(ctx, w.at(given, w.name))
+		names, _, events, err := w.c.ChildrenW(ctx, w.subpath(given, w.name))
 		if errors.Is(err, ops.ErrNoNode) {
 			stop(errRemoved)
 			return
@@ -141,7 +141,7 @@ func (w *worker) fetch(ctx context.Context, fresh []string) error {
 	}
 	nodes := make([]string, len(fresh))
 	for i, id := range fresh {
-		nodes[i] = w.at(tasks, id)
+		nodes[i] = w.subpath(tasks, id)
 	}
 	var payloads []ops.Found
 	var unread error
@@ -152,7 +152,7 @@ func (w *worker) fetch(ctx context.Context, fresh []string) error {
 	if err = errors.Join(err, unread); err != nil {
 		return err
 	}
-	slices.SortFunc(list, before) // an idle slot starts the first task before the others are added
+	slices.SortFunc(list, runsBefore) // an idle slot starts the first task before the others are added
 	for _, e := range list {
 		payload := payloads[slices.Index(fresh, e.id)]
 		if e.started() || payload.Err != nil {

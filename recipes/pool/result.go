@@ -48,7 +48,7 @@ type resultHeader struct {
 
 func (e resultHeader) write(payload, output []byte) []byte {
 	e.Payload = len(payload)
-	return bytes.Join([][]byte{text(e), []byte("\n"), payload, output}, nil)
+	return bytes.Join([][]byte{marshalJSON(e), []byte("\n"), payload, output}, nil)
 }
 
 // readResult reads the znode of a result.
@@ -108,14 +108,14 @@ func (p pool) resultPaths(ctx context.Context, folders ...string) ([]string, err
 			return nil, err
 		}
 		for _, id := range names {
-			nodes = append(nodes, p.at(folder, id))
+			nodes = append(nodes, p.subpath(folder, id))
 		}
 	}
 	return nodes, nil
 }
 
-// ended returns the results in done, dead or both, in the order in which the tasks were submitted.
-func (p pool) ended(ctx context.Context, folders ...string) ([]Result, error) {
+// endedResults returns the results in done, dead or both, in the order in which the tasks were submitted.
+func (p pool) endedResults(ctx context.Context, folders ...string) ([]Result, error) {
 	nodes, err := p.resultPaths(ctx, folders...)
 	if err != nil {
 		return nil, err
@@ -133,7 +133,7 @@ func Forget(ctx context.Context, c *ops.Conn, path string, list []Result) error 
 	for batch := range slices.Chunk(list, 2*batchOrders) {
 		var all []wire.MultiOp
 		for _, r := range batch {
-			all = append(all, txn.Delete(p.at(r.State, r.Task)))
+			all = append(all, txn.Delete(p.subpath(r.State, r.Task)))
 		}
 		_, err := c.Multi(ctx, all)
 		if errors.Is(err, ops.ErrNoNode) {

@@ -23,7 +23,7 @@ func Revive(ctx context.Context, c *ops.Conn, path string, ids []string) ([]stri
 	}
 	nodes := make([]string, len(ids))
 	for i, id := range ids {
-		nodes[i] = p.at(dead, id)
+		nodes[i] = p.subpath(dead, id)
 	}
 	named, err := p.results(ctx, nodes)
 	if err != nil {
@@ -37,7 +37,7 @@ func Revive(ctx context.Context, c *ops.Conn, path string, ids []string) ([]stri
 	// The dispatcher may still be marking dependents as dead, so look again until there are none.
 	revived := []string{}
 	for {
-		list, err := p.ended(ctx, dead)
+		list, err := p.endedResults(ctx, dead)
 		if err == nil {
 			list, err = toRevive(list, set(ids), set(revived))
 		}
@@ -94,9 +94,9 @@ func (p pool) revive(ctx context.Context, r Result) error {
 	old := r.order
 	fresh := order{Priority: old.Priority, Tags: old.Tags, After: old.After, Tries: old.Tries, Line: old.Line}
 	_, err := p.c.Multi(ctx, []wire.MultiOp{
-		txn.Delete(p.at(dead, r.Task)),
-		txn.Create(p.at(tasks, r.Task), r.Payload),
-		txn.Create(p.at(waiting, r.Task), text(fresh)),
+		txn.Delete(p.subpath(dead, r.Task)),
+		txn.Create(p.subpath(tasks, r.Task), r.Payload),
+		txn.Create(p.subpath(waiting, r.Task), marshalJSON(fresh)),
 	})
 	return err
 }

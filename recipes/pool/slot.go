@@ -15,17 +15,17 @@ import (
 	"github.com/zooctl/zooctl/recipes/lease"
 )
 
-// ended is a try that has ended and is not recorded yet.
-type ended struct {
+// finishedTry is a try that has ended and is not recorded yet.
+type finishedTry struct {
 	node string // the order of the task, which the operations delete
 	ops  []wire.MultiOp
 }
 
-// slot runs one task after the other until the worker takes no more.
-func (w *worker) slot(ctx context.Context, stop context.CancelCauseFunc) {
-	var last *ended
+// runSlot runs one task after the other until the worker takes no more.
+func (w *worker) runSlot(ctx context.Context, stop context.CancelCauseFunc) {
+	var last *finishedTry
 	for {
-		next := w.jobs.take(last == nil)
+		next := w.jobs.next(last == nil)
 		if last == nil && next == nil {
 			return
 		}
@@ -46,14 +46,14 @@ func (w *worker) slot(ctx context.Context, stop context.CancelCauseFunc) {
 //
 // The transaction deletes the order of the last task, and changes that of the next one, which must
 // never have been changed before. So it cannot be applied twice.
-func (w *worker) record(ctx context.Context, last *ended, next *job) (started bool, err error) {
+func (w *worker) record(ctx context.Context, last *finishedTry, next *job) (started bool, err error) {
 	for last != nil || next != nil {
-		all := []wire.MultiOp{txn.Exists(w.at(workers, w.name))}
+		all := []wire.MultiOp{txn.Exists(w.subpath(workers, w.name))}
 		if last != nil {
 			all = append(all, last.ops...)
 		}
 		if next != nil {
-			all = append(all, ops.SetOp(next.Node, text(next.entry.order), 0))
+			all = append(all, ops.SetOp(next.Node, marshalJSON(next.entry.order), 0))
 		}
 		// The worker needs the outcome even if it is being stopped.
 		results, err := w.c.Multi(context.WithoutCancel(ctx), all)
@@ -76,10 +76,10 @@ func (w *worker) record(ctx context.Context, last *ended, next *job) (started bo
 			next = nil
 		case last != nil && at == last.node:
 			last = nil // the task was cancelled, so its result does not count
-		case at == w.at(workers, w.name):
+		case at == w.subpath(workers, w.name):
 			return false, errRemoved
 		case last != nil && len(last.ops) > 1 && isConflict(err):
-			w.tell("the result of a task is not recorded, because the pool was changed by hand: %v", err)
+			w.notify("the result of a task is not recorded, because the pool was changed by hand: %v", err)
 			last.ops = last.ops[:1]
 		default:
 			return false, err
@@ -90,7 +90,7 @@ func (w *worker) record(ctx context.Context, last *ended, next *job) (started bo
 
 // applied reports whether a transaction of record was applied whose answer was lost. The server
 // first applies all earlier writes.
-func (w *worker) applied(ctx context.Context, last *ended, next *job) (bool, error) {
+func (w *worker) applied(ctx context.Context, last *finishedTry, next *job) (bool, error) {
 	for {
 		err := w.c.Sync(ctx, w.path)
 		if err == nil && next != nil {
@@ -113,8 +113,8 @@ func (w *worker) applied(ctx context.Context, last *ended, next *job) (bool, err
 
 // doLeased is do under a lease of its own, so that a worker without tasks sends no heartbeat. The
 // loss of the lease stops the worker.
-func (w *worker) doLeased(ctx context.Context, stop context.CancelCauseFunc, j *job) *ended {
-	held := lease.Keep(w.c.Conn, w.at(workers, w.name), w.Grace)
+func (w *worker) doLeased(ctx context.Context, stop context.CancelCauseFunc, j *job) *finishedTry {
+	held := lease.Keep(w.c.Conn, w.subpath(workers, w.name), w.Grace)
 	j.Lease = held
 	over := make(chan struct{})
 	var watch sync.WaitGroup
@@ -127,9 +127,9 @@ func (w *worker) doLeased(ctx context.Context, stop context.CancelCauseFunc, j *
 			stop(sessionLost(err))
 		}
 	})
-	var last *ended
+	var last *finishedTry
 	if held.Ready(ctx) == nil {
-		last = w.do(ctx, j)
+		last = w.runTask(ctx, j)
 	}
 	held.Stop()
 	close(over)
@@ -137,9 +137,9 @@ func (w *worker) doLeased(ctx context.Context, stop context.CancelCauseFunc, j *
 	return last
 }
 
-// do runs a task and returns its end for record; nil if the task was cancelled or given to another
+// runTask runs a task and returns its end for record; nil if the task was cancelled or given to another
 // worker.
-func (w *worker) do(ctx context.Context, j *job) *ended {
+func (w *worker) runTask(ctx context.Context, j *job) *finishedTry {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	w.jobs.start(j, cancel)
@@ -149,7 +149,7 @@ func (w *worker) do(ctx context.Context, j *job) *ended {
 	if ctx.Err() != nil || j.Lease.Err() != nil {
 		return nil
 	}
-	last := &ended{node: j.Node, ops: []wire.MultiOp{txn.Delete(j.Node)}}
+	last := &finishedTry{node: j.Node, ops: []wire.MultiOp{txn.Delete(j.Node)}}
 	end := resultHeader{Order: j.entry.order, Code: e.Code, Worker: w.name, Took: time.Since(began), Cut: e.Cut}
 	if extra := len(e.Output) - w.set.Output; extra > 0 {
 		e.Output, end.Cut = e.Output[extra:], end.Cut+int64(extra)
@@ -157,7 +157,7 @@ func (w *worker) do(ctx context.Context, j *job) *ended {
 	o := &end.Order
 	switch e.Code {
 	case 0:
-		last.ops = append(last.ops, txn.Delete(w.at(tasks, j.Task)), txn.Create(w.at(done, j.Task), end.write(nil, e.Output)))
+		last.ops = append(last.ops, txn.Delete(w.subpath(tasks, j.Task)), txn.Create(w.subpath(done, j.Task), end.write(nil, e.Output)))
 		return last
 	case codeLater:
 		o.Later++
@@ -166,21 +166,21 @@ func (w *worker) do(ctx context.Context, j *job) *ended {
 		o.Why = cmp.Or(e.Why, fmt.Sprintf("exit code %d", e.Code))
 	}
 	if e.Code == codeBad || o.Failed >= o.Tries {
-		last.ops = append(last.ops, w.kill(&entry{id: j.Task, worker: w.name, order: *o}, end, j.Payload, e.Output)...)
-		w.tell("task %s is dead after %d tries: %s", j.Task, o.Failed, o.Why)
+		last.ops = append(last.ops, w.markDeadOps(&entry{id: j.Task, worker: w.name, order: *o}, end, j.Payload, e.Output)...)
+		w.notify("task %s is dead after %d tries: %s", j.Task, o.Failed, o.Why)
 	} else {
-		last.ops = append(last.ops, txn.Create(w.at(waiting, j.Task), text(o)))
+		last.ops = append(last.ops, txn.Create(w.subpath(waiting, j.Task), marshalJSON(o)))
 	}
 	return last
 }
 
-// kill returns the operations that mark a task as dead, without the one that deletes its order.
+// markDeadOps returns the operations that mark a task as dead, without the one that deletes its order.
 // The result contains all that Revive needs.
-func (p pool) kill(e *entry, end resultHeader, payload, output []byte) []wire.MultiOp {
+func (p pool) markDeadOps(e *entry, end resultHeader, payload, output []byte) []wire.MultiOp {
 	end.Order, end.Worker = e.order, e.worker
-	all := []wire.MultiOp{txn.Delete(p.at(tasks, e.id)), txn.Create(p.at(dead, e.id), end.write(payload, output))}
+	all := []wire.MultiOp{txn.Delete(p.subpath(tasks, e.id)), txn.Create(p.subpath(dead, e.id), end.write(payload, output))}
 	if e.deadNeed != "" {
-		all = append(all, txn.Exists(p.at(dead, e.deadNeed))) // it may have been revived meanwhile
+		all = append(all, txn.Exists(p.subpath(dead, e.deadNeed))) // it may have been revived meanwhile
 	}
 	return all
 }

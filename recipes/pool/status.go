@@ -46,7 +46,7 @@ func Look(ctx context.Context, c *ops.Conn, path string) (Status, error) {
 	}
 	var s Status
 	for folder, n := range map[string]*int{waiting: &s.Waiting, done: &s.Done, dead: &s.Dead} {
-		stat, err := c.Stat(ctx, p.at(folder))
+		stat, err := c.Stat(ctx, p.subpath(folder))
 		if err != nil {
 			return Status{}, err
 		}
@@ -80,7 +80,7 @@ func Look(ctx context.Context, c *ops.Conn, path string) (Status, error) {
 	}
 	nodes := make([]string, len(names))
 	for i, name := range names {
-		nodes[i] = p.at(workers, name)
+		nodes[i] = p.subpath(workers, name)
 	}
 	found, err := c.ReadAll(ctx, nodes, ops.Want{Data: true})
 	s.Workers = []WorkerStatus{}
@@ -104,7 +104,7 @@ func (p pool) dispatcherName(ctx context.Context) (string, error) {
 		return "", err
 	}
 	first := slices.MinFunc(names, ops.BySequence)
-	data, _, err := p.c.Get(ctx, p.at(leader, first))
+	data, _, err := p.c.Get(ctx, p.subpath(leader, first))
 	if errors.Is(err, ops.ErrNoNode) {
 		err = nil
 	}
@@ -139,7 +139,7 @@ func List(ctx context.Context, c *ops.Conn, path string, states []string) ([]Lin
 	if err != nil {
 		return nil, err
 	}
-	list, err := p.open(ctx)
+	list, err := p.unfinishedTasks(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -157,7 +157,7 @@ func List(ctx context.Context, c *ops.Conn, path string, states []string) ([]Lin
 		if !slices.Contains(states, folder) {
 			continue
 		}
-		ended, err := p.ended(ctx, folder)
+		ended, err := p.endedResults(ctx, folder)
 		if err != nil {
 			return nil, err
 		}

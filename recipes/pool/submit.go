@@ -227,10 +227,10 @@ func (p pool) put(ctx context.Context, batch []Task, stamp string, set Settings)
 	for _, t := range batch {
 		o := order{Priority: t.Priority, Tags: t.Tags, After: t.After, Tries: cmp.Or(t.Tries, set.Tries), Line: t.Line}
 		if !strings.HasPrefix(t.ID, stamp) { // the caller's ID: it must not belong to a task that has ended
-			all = append(all, txn.Absent(p.at(done, t.ID))...)
-			all = append(all, txn.Absent(p.at(dead, t.ID))...)
+			all = append(all, txn.Absent(p.subpath(done, t.ID))...)
+			all = append(all, txn.Absent(p.subpath(dead, t.ID))...)
 		}
-		all = append(all, txn.Create(p.at(tasks, t.ID), t.Payload), txn.Create(p.at(waiting, t.ID), text(o)))
+		all = append(all, txn.Create(p.subpath(tasks, t.ID), t.Payload), txn.Create(p.subpath(waiting, t.ID), marshalJSON(o)))
 	}
 	for {
 		_, err := p.c.Multi(ctx, all)

@@ -115,15 +115,15 @@ func (v *view) refresh(ctx context.Context) error {
 		if len(reads) == 0 {
 			return nil
 		}
-		if err := together(ctx, reads); err != nil {
+		if err := runConcurrently(ctx, reads); err != nil {
 			return err
 		}
 		v.updateMembers()
 	}
 }
 
-// together calls functions at the same time, and returns the first error in their order.
-func together(ctx context.Context, calls []func(context.Context) error) error {
+// runConcurrently calls functions at the same time, and returns the first error in their order.
+func runConcurrently(ctx context.Context, calls []func(context.Context) error) error {
 	errs := make([]error, len(calls))
 	var all sync.WaitGroup
 	for i, call := range calls {
@@ -154,15 +154,15 @@ func set(names []string) map[string]bool {
 	return s
 }
 
-// lost returns the dead workers whose tasks have not been given to others.
-func (v *view) lost() []*member {
+// deadWorkers returns the dead workers whose tasks have not been given to others.
+func (v *view) deadWorkers() []*member {
 	return slices.DeleteFunc(slices.Collect(maps.Values(v.members)), func(m *member) bool { return !m.gone })
 }
 
 // list returns the children of a znode, and marks s as stale at their next change.
 func (v *view) list(ctx context.Context, s *source, names ...string) ([]string, error) {
 	s.stale.Store(false)
-	list, _, events, err := v.c.ChildrenW(ctx, v.at(names...))
+	list, _, events, err := v.c.ChildrenW(ctx, v.subpath(names...))
 	return list, v.markAtEvent(s, events, err)
 }
 
@@ -192,7 +192,7 @@ func (v *view) markAtEvent(s *source, events <-chan ops.Event, err error) error 
 
 func (v *view) readProfile(ctx context.Context, m *member) error {
 	m.profileSource.stale.Store(false)
-	data, _, events, err := v.c.GetW(ctx, v.at(workers, m.name))
+	data, _, events, err := v.c.GetW(ctx, v.subpath(workers, m.name))
 	if err == nil && json.Unmarshal(data, &m.profile) != nil {
 		m.profile = profile{} // without slots it gets no tasks
 	}
@@ -233,7 +233,7 @@ func (v *view) readQueue(ctx context.Context) error {
 	v.line = append(v.line, list...)
 	v.line = slices.DeleteFunc(v.line, func(e *entry) bool { return v.orders[e.id] != e })
 	if len(fresh) > 0 {
-		slices.SortFunc(v.line, before)
+		slices.SortFunc(v.line, runsBefore)
 	}
 	if len(names) > longList {
 		v.queue.due = time.Now().Add(longListPause * time.Since(began))
@@ -248,8 +248,8 @@ const (
 	maxDelay = time.Minute
 )
 
-// next returns the time until a pause ends or a list must be read again.
-func (v *view) next() time.Duration {
+// nextWakeup returns the time until a pause ends or a list must be read again.
+func (v *view) nextWakeup() time.Duration {
 	wait := time.Minute
 	if v.queue.stale.Load() {
 		wait = min(wait, time.Until(v.queue.due))

@@ -65,7 +65,7 @@ func (w *Waiter) await(ctx context.Context, p pool) (halted bool, err error) {
 	err = recipes.Await(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
 		ops.Pause(ctx, pause)
 		began := time.Now()
-		names, _, change, err := p.c.ChildrenW(ctx, p.at(tasks))
+		names, _, change, err := p.c.ChildrenW(ctx, p.subpath(tasks))
 		if err != nil {
 			return false, nil, err
 		}
@@ -82,7 +82,7 @@ func (w *Waiter) await(ctx context.Context, p pool) (halted bool, err error) {
 		if len(names)+len(nodes) > longList {
 			pause = longListPause * time.Since(began)
 		}
-		halted = w.Halt && slices.ContainsFunc(nodes, func(node string) bool { return ops.Parent(node) == p.at(dead) })
+		halted = w.Halt && slices.ContainsFunc(nodes, func(node string) bool { return ops.Parent(node) == p.subpath(dead) })
 		if halted {
 			return true, nil, nil
 		}
@@ -117,7 +117,7 @@ func (p pool) resultPathsOf(ctx context.Context, ids []string) ([]string, error)
 		case "":
 			return nil, recipes.WithText(ops.ErrNoNode, "there is no task %s", id)
 		case done, dead:
-			nodes = append(nodes, p.at(state, id))
+			nodes = append(nodes, p.subpath(state, id))
 		}
 	}
 	return nodes, nil
@@ -126,7 +126,7 @@ func (p pool) resultPathsOf(ctx context.Context, ids []string) ([]string, error)
 // results returns the results of the tasks that have ended.
 func (w *Waiter) results(ctx context.Context, p pool) ([]Result, error) {
 	if len(w.Tasks) == 0 {
-		return p.ended(ctx, done, dead)
+		return p.endedResults(ctx, done, dead)
 	}
 	nodes, err := p.resultPathsOf(ctx, w.Tasks)
 	if err != nil {
@@ -161,7 +161,7 @@ func (w *Waiter) report(p pool, list []Result) error {
 	}
 	byEnd := func(a, b Result) int { return cmp.Compare(a.zxid, b.zxid) }
 	for _, r := range slices.SortedFunc(slices.Values(list), byEnd) {
-		node := p.at(r.State, r.Task)
+		node := p.subpath(r.State, r.Task)
 		if w.reported[node] == r.zxid {
 			continue
 		}

@@ -117,10 +117,10 @@ func Work(ctx context.Context, c *ops.Conn, path string, opts WorkerOptions) err
 	helpers.Go(func() { w.awaitDrain(work, stop) })
 	helpers.Go(func() { w.receive(work, stop) })
 	if opts.MayLead {
-		helpers.Go(func() { lead(work, w.pool, w.name, w.tell) })
+		helpers.Go(func() { lead(work, w.pool, w.name, w.notify) })
 	}
 	for range w.me.Slots {
-		slots.Go(func() { w.slot(work, stop) })
+		slots.Go(func() { w.runSlot(work, stop) })
 	}
 	slots.Wait()
 	broken := context.Cause(work)
@@ -140,7 +140,7 @@ func sessionLost(why error) error { return recipes.WithText(ops.ErrSessionExpire
 // tasks to others.
 var errRemoved = recipes.WithText(ops.ErrSessionExpired, "the dispatcher considers this worker dead")
 
-func (w *worker) tell(format string, args ...any) {
+func (w *worker) notify(format string, args ...any) {
 	if w.Tell != nil {
 		w.Tell(fmt.Sprintf(format, args...))
 	}
@@ -165,9 +165,9 @@ func (w *worker) join(ctx context.Context) (err error) {
 		return err
 	}
 	w.name = name + "." + strings.ToLower(rand.Text()[:8])
-	node := txn.Ephemeral(w.at(workers, w.name), text(w.me))
+	node := txn.Ephemeral(w.subpath(workers, w.name), marshalJSON(w.me))
 	for {
-		_, err := w.c.Multi(ctx, []wire.MultiOp{node, txn.Create(w.at(given, w.name), nil)})
+		_, err := w.c.Multi(ctx, []wire.MultiOp{node, txn.Create(w.subpath(given, w.name), nil)})
 		if err == nil || errors.Is(err, ops.ErrNodeExists) { // an earlier attempt was applied: the name is unique
 			return nil
 		}
@@ -188,7 +188,7 @@ func (w *worker) checkName(ctx context.Context, name string) error {
 		if recipelayout.WorkerName(other) != name {
 			continue
 		}
-		data, _, err := w.c.Get(ctx, w.at(workers, other))
+		data, _, err := w.c.Get(ctx, w.subpath(workers, other))
 		if err != nil && !errors.Is(err, ops.ErrNoNode) {
 			return err
 		}
@@ -209,7 +209,7 @@ func (w *worker) leave(ctx context.Context) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, w.c.SessionTimeout())
 	defer cancel()
-	w.giveBack(ctx, func(*entry) bool { return true }, txn.Delete(w.at(given, w.name)), txn.Delete(w.at(workers, w.name)))
+	w.giveBack(ctx, func(*entry) bool { return true }, txn.Delete(w.subpath(given, w.name)), txn.Delete(w.subpath(workers, w.name)))
 }
 
 // giveBack moves some of this worker's tasks to the waiting ones, in one transaction with more. It
@@ -224,7 +224,7 @@ func (w *worker) giveBack(ctx context.Context, which func(*entry) bool, more ...
 				if which(e) {
 					from := txn.Delete(w.node(e))
 					from.Version = e.stat.Version
-					all = append(all, from, txn.Create(w.at(waiting, e.id), text(e.order)))
+					all = append(all, from, txn.Create(w.subpath(waiting, e.id), marshalJSON(e.order)))
 				}
 			}
 			if all = append(all, more...); len(all) == 0 {
@@ -232,7 +232,7 @@ func (w *worker) giveBack(ctx context.Context, which func(*entry) bool, more ...
 			}
 			_, err = w.c.Multi(ctx, all)
 		}
-		if err == nil || (errors.Is(err, ops.ErrNoNode) && failedPath(err) == w.at(given, w.name)) {
+		if err == nil || (errors.Is(err, ops.ErrNoNode) && failedPath(err) == w.subpath(given, w.name)) {
 			return
 		}
 		ops.Pause(ctx, pause.Next())
@@ -244,7 +244,7 @@ func (w *worker) giveBack(ctx context.Context, which func(*entry) bool, more ...
 func (w *worker) awaitDrain(ctx context.Context, stop context.CancelCauseFunc) {
 	var pause backoff.Pauses
 	for ctx.Err() == nil {
-		data, _, events, err := w.c.GetW(ctx, w.at(workers, w.name))
+		data, _, events, err := w.c.GetW(ctx, w.subpath(workers, w.name))
 		if errors.Is(err, ops.ErrNoNode) {
 			stop(errRemoved)
 		}
@@ -277,5 +277,5 @@ func (w *worker) drain(ctx context.Context) {
 	current.Drain = true
 	// If this fails, the dispatcher goes on giving tasks to the worker, which gives them back when
 	// it leaves.
-	_, _ = w.c.Set(ctx, w.at(workers, w.name), text(current), ops.Any)
+	_, _ = w.c.Set(ctx, w.subpath(workers, w.name), marshalJSON(current), ops.Any)
 }
