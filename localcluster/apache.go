@@ -17,9 +17,9 @@ import (
 // apache is Apache ZooKeeper, run by the Java of this machine.
 type apache struct{}
 
-func (apache) listens() bool { return false }
+func (apache) inheritsSockets() bool { return false }
 
-func (apache) links() error {
+func (apache) checkLinkFaults() error {
 	return fmt.Errorf("%w: only the engine embedded can cut or delay links; 'pause' and 'kill' also work with Apache ZooKeeper", ErrNotForEngine)
 }
 

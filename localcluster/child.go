@@ -23,8 +23,8 @@ var (
 // the same program. It is [reexec.Child].
 func Child() (code int, ok bool) { return reexec.Child() }
 
-// again returns a command that starts this program in another role. Process lists show title.
-func again(role, title string) (*exec.Cmd, error) {
+// reexecAs returns a command that starts this program in another role. Process lists show title.
+func reexecAs(role, title string) (*exec.Cmd, error) {
 	return reexec.Command(role, "zooctl "+title, inheritable(os.Environ()))
 }
 

@@ -36,7 +36,7 @@ func Up(ctx context.Context, spec Spec) (status Status, already bool, err error)
 	}
 	began := time.Now()
 	var st *Status
-	err = until(ctx, func() (bool, error) {
+	err = pollUntil(ctx, func() (bool, error) {
 		st, already, err = up(ctx, dir, spec)
 		if errors.Is(err, errHeld) { // another process starts or stops it
 			return false, nil
@@ -69,14 +69,14 @@ func up(ctx context.Context, dir string, spec Spec) (st *Status, already bool, e
 	} else if !errors.Is(err, ErrNoCluster) {
 		return nil, false, err
 	}
-	o := order{Dir: dir}
+	o := supervisorInput{Dir: dir}
 	if known != nil {
 		o.State = *known
 		if spec.Dist != "" {
 			o.State.Dist = absolute(spec.Dist)
 		}
 	} else {
-		if err := spec.complete(); err != nil {
+		if err := spec.withDefaults(); err != nil {
 			return nil, false, err
 		}
 		o.State, o.Fresh = spec.state(), true
@@ -116,11 +116,11 @@ func Temporary(ctx context.Context, spec Spec) (*Cluster, Status, error) {
 	if spec.Name == "" {
 		spec.Name = "temporary"
 	}
-	if err := spec.complete(); err != nil {
+	if err := spec.withDefaults(); err != nil {
 		return nil, Status{}, err
 	}
 	began := time.Now()
-	own, st, err := launch(ctx, order{State: spec.state(), Fresh: true, Temporary: true})
+	own, st, err := launch(ctx, supervisorInput{State: spec.state(), Fresh: true, Temporary: true})
 	if err != nil {
 		return nil, Status{}, err
 	}
@@ -140,7 +140,7 @@ func Attached(ctx context.Context, spec Spec) (*Cluster, Status, error) {
 	if spec.Name == "" {
 		spec.Name = UniqueName()
 	}
-	if err := spec.complete(); err != nil {
+	if err := spec.withDefaults(); err != nil {
 		return nil, Status{}, err
 	}
 	if err := removeDetached(); err != nil {
@@ -154,7 +154,7 @@ func Attached(ctx context.Context, spec Spec) (*Cluster, Status, error) {
 		return nil, Status{}, cmp.Or(err, fmt.Errorf("%w: cluster %s exists", ErrBadSpec, spec.Name))
 	}
 	began := time.Now()
-	o := order{Dir: dir, State: spec.state(), Fresh: true, Temporary: true}
+	o := supervisorInput{Dir: dir, State: spec.state(), Fresh: true, Temporary: true}
 	o.State.Attached = true
 	own, st, err := launch(ctx, o)
 	if err != nil {
@@ -178,7 +178,7 @@ func removeDetached() error {
 		if s, err := readState(dir); err != nil || !s.Attached {
 			continue
 		}
-		if l, err := hold(dir); err == nil { // otherwise it is running
+		if l, err := lockDir(dir); err == nil { // otherwise it is running
 			_ = errors.Join(removeDir(dir), l.Close()) // after a failure the next call tries again
 		}
 	}
@@ -254,7 +254,7 @@ func (c *Cluster) Status(ctx context.Context) (Status, error) {
 		return Status{}, err
 	}
 	down := Status{Name: s.Name, Engine: s.Engine, Dir: c.dir, Listen: s.Listen}
-	host := s.announced()
+	host := s.announcedHost()
 	for i, port := range s.Ports {
 		addr := address(host, port)
 		down.Servers = append(down.Servers, addr)
@@ -266,20 +266,20 @@ func (c *Cluster) Status(ctx context.Context) (Status, error) {
 // Start starts stopped servers. It returns when they serve, or, without a quorum, when they run. [Selectors]
 // name the servers.
 func (c *Cluster) Start(ctx context.Context, nodes []string) (Status, error) {
-	return c.act(ctx, request{Op: "start", Nodes: nodes})
+	return c.callSupervisor(ctx, request{Op: "start", Nodes: nodes})
 }
 
 // Stop stops servers with SIGTERM and returns when they have ended.
 func (c *Cluster) Stop(ctx context.Context, nodes []string) (Status, error) {
-	return c.act(ctx, request{Op: "stop", Nodes: nodes})
+	return c.callSupervisor(ctx, request{Op: "stop", Nodes: nodes})
 }
 
 // Kill kills servers with SIGKILL and returns when they have ended.
 func (c *Cluster) Kill(ctx context.Context, nodes []string) (Status, error) {
-	return c.act(ctx, request{Op: "kill", Nodes: nodes})
+	return c.callSupervisor(ctx, request{Op: "kill", Nodes: nodes})
 }
 
-func (c *Cluster) act(ctx context.Context, r request) (Status, error) {
+func (c *Cluster) callSupervisor(ctx context.Context, r request) (Status, error) {
 	if _, err := readState(c.dir); err != nil {
 		return Status{}, err
 	}
@@ -300,7 +300,7 @@ func (c *Cluster) Down(ctx context.Context, keepData bool) error {
 	if keepData {
 		op = "keep"
 	}
-	return until(ctx, func() (bool, error) {
+	return pollUntil(ctx, func() (bool, error) {
 		_, err := call(ctx, c.dir, request{Op: op})
 		if !errors.Is(err, ErrNotRunning) || keepData {
 			if errors.Is(err, ErrNotRunning) {
@@ -309,7 +309,7 @@ func (c *Cluster) Down(ctx context.Context, keepData bool) error {
 			return true, err
 		}
 		// A supervisor that is starting or stopping still holds the lock.
-		l, err := hold(c.dir)
+		l, err := lockDir(c.dir)
 		if errors.Is(err, errHeld) {
 			return false, nil
 		}

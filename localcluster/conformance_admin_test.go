@@ -72,7 +72,7 @@ func TestAdmin(t *testing.T) {
 				for _, base := range admins {
 					for _, name := range strings.Fields(askable) {
 						c.Must(wire.OpExists, wiretest.Read("/e")) // this client sends no pings, and the answers must show its session
-						shape(kind+" "+strings.Split(name, "?")[0]+" ", answer(t, base+"/commands/"+name), got)
+						shape(kind+" "+strings.Split(name, "?")[0]+" ", srvrAnswer(t, base+"/commands/"+name), got)
 					}
 				}
 			}
@@ -167,8 +167,8 @@ func authorized(t *testing.T, method, url, auth string) int {
 	return res.StatusCode
 }
 
-// answer returns what a command says, as it is in JSON.
-func answer(t *testing.T, url string) any {
+// srvrAnswer returns what a command says, as it is in JSON.
+func srvrAnswer(t *testing.T, url string) any {
 	t.Helper()
 	res, err := http.Get(url) //nolint:noctx // the server is this test's
 	if err != nil {

@@ -13,8 +13,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// say sends a word and returns the answer.
-func say(t *testing.T, addr, w string) string {
+// sendFourLetterWord sends a word and returns the answer.
+func sendFourLetterWord(t *testing.T, addr, w string) string {
 	t.Helper()
 	got, err := wiretest.Word(addr, w)
 	if err != nil {
@@ -56,24 +56,24 @@ func conformWordTexts(t *testing.T, s *subject) {
 		"srst": "Server stats reset.\n", "crst": "Connection stats reset.\n", "gtmk": "306", "stmk\x00\x00\x00\x00\x00\x00\x01\x33": "307",
 		"stmk": "", "orst": "", "lsnp": "", "\xff\xf4\xff\xfd": "", "isro\r\n": "rw",
 	} {
-		equal(t, w, say(t, s.servers[0], w), want)
-		say(t, s.servers[0], "stmk\x00\x00\x00\x00\x00\x00\x01\x32")
+		equal(t, w, sendFourLetterWord(t, s.servers[0], w), want)
+		sendFourLetterWord(t, s.servers[0], "stmk\x00\x00\x00\x00\x00\x00\x01\x32")
 	}
-	equal(t, "gtmk", say(t, s.servers[0], "gtmk"), "306")
-	matches(t, "hash", say(t, s.servers[0], "hash"), `([0-9a-f]+: \d+\n)*`)
-	matches(t, "dirs", say(t, s.servers[0], "dirs"), `datadir_size: \d+\nlogdir_size: \d+\n`)
+	equal(t, "gtmk", sendFourLetterWord(t, s.servers[0], "gtmk"), "306")
+	matches(t, "hash", sendFourLetterWord(t, s.servers[0], "hash"), `([0-9a-f]+: \d+\n)*`)
+	matches(t, "dirs", sendFourLetterWord(t, s.servers[0], "dirs"), `datadir_size: \d+\nlogdir_size: \d+\n`)
 	const figures = `Latency min/avg/max: \d+/\d+\.\d{1,4}/\d+\nReceived: \d+\nSent: \d+\nConnections: [1-9]\d*\nOutstanding: \d+\n` +
 		`Zxid: 0x[0-9a-f]+\nMode: (follower|leader)\nNode count: \d+\n(Proposal sizes last/min/max: -?\d+/-?\d+/-?\d+\n)?`
 	const version = `Zookeeper version: 3\.\d+\.\d+\S+, built on [^\n]+\n`
 	for _, addr := range s.servers {
-		matches(t, "srvr", say(t, addr, "srvr"), version+figures)
-		matches(t, "stat", say(t, addr, "stat"), version+`Clients:\n( /[^ ]+:\d+\[[0-9a-f]\]\(queued=\d+,recved=\d+,sent=\d+\)\n)+\n`+figures)
+		matches(t, "srvr", sendFourLetterWord(t, addr, "srvr"), version+figures)
+		matches(t, "stat", sendFourLetterWord(t, addr, "stat"), version+`Clients:\n( /[^ ]+:\d+\[[0-9a-f]\]\(queued=\d+,recved=\d+,sent=\d+\)\n)+\n`+figures)
 	}
-	equal(t, "envi", keysOf(say(t, s.servers[0], "envi"), "="), []string{
+	equal(t, "envi", keysOf(sendFourLetterWord(t, s.servers[0], "envi"), "="), []string{
 		"zookeeper.version", "host.name", "java.version", "java.vendor", "java.home", "java.class.path", "java.library.path", "java.io.tmpdir", "java.compiler",
 		"os.name", "os.arch", "os.version", "user.name", "user.home", "user.dir", "os.memory.free", "os.memory.max", "os.memory.total",
 	})
-	conf := say(t, s.servers[0], "conf")
+	conf := sendFourLetterWord(t, s.servers[0], "conf")
 	want := []string{
 		"clientPort", "secureClientPort", "dataDir", "dataDirSize", "dataLogDir", "dataLogSize", "tickTime", "maxClientCnxns", "minSessionTimeout",
 		"maxSessionTimeout", "clientPortListenBacklog", "serverId", "initLimit", "syncLimit", "electionAlg", "electionPort", "quorumPort", "peerType",
@@ -93,7 +93,7 @@ func conformWordCons(t *testing.T, s *subject) {
 	c := s.connect(t, 0)
 	sid := fmt.Sprintf("0x%x", uint64(c.Resp.SessionID))
 	line := func() string {
-		for l := range strings.Lines(say(t, s.servers[0], "cons")) {
+		for l := range strings.Lines(sendFourLetterWord(t, s.servers[0], "cons")) {
 			if strings.Contains(l, "sid="+sid+",") {
 				return strings.TrimSpace(l)
 			}
@@ -116,10 +116,10 @@ func conformWordCons(t *testing.T, s *subject) {
 		r := c.Must(x.op, x.body)
 		matches(t, "cons", line(), fmt.Sprintf(`.*,lop=%s,est=\d+,to=20000,lcxid=0x%x,lzxid=0x%x,lresp=.*`, x.lop, r.Xid, r.Zxid))
 	}
-	equal(t, "crst", say(t, s.servers[0], "crst"), "Connection stats reset.\n")
+	equal(t, "crst", sendFourLetterWord(t, s.servers[0], "crst"), "Connection stats reset.\n")
 	matches(t, "cons after crst", line(), addr+`\[1\]\(queued=0,recved=0,sent=0,sid=`+sid+
 		`,lop=NA,est=\d{13},to=20000,lzxid=0xf{16},lresp=0,llat=0,minlat=0,avglat=0,maxlat=0\)`)
-	matches(t, "the one that asks", say(t, s.servers[0], "cons"), `(?s).* /127\.0\.0\.1:\d+\[0\]\(queued=0,recved=1,sent=0\)\n.*\n`)
+	matches(t, "the one that asks", sendFourLetterWord(t, s.servers[0], "cons"), `(?s).* /127\.0\.0\.1:\d+\[0\]\(queued=0,recved=1,sent=0\)\n.*\n`)
 }
 
 // conformWordDump: sessions, ephemeral znodes, connections, and watches of data.
@@ -134,7 +134,7 @@ func conformWordDump(t *testing.T, s *subject) {
 	synced(t, s)
 	sessions := map[string]int{}
 	for i, addr := range s.servers {
-		got := say(t, addr, "dump")
+		got := sendFourLetterWord(t, addr, "dump")
 		const date = `\w{3} \w{3} \d\d \d\d:\d\d:\d\d \w+ \d{4}`
 		const leads, follows = `Session Sets \(\d+\)/\(\d+\):\n(\d+ expire at ` + date + `:\n(\t0x[0-9a-f]+\n)*)+`, `Global Sessions\(\d+\):\n(0x[0-9a-f]+\t\d+ms\n)+`
 		matches(t, "dump", got, `SessionTracker dump:\n(`+leads+`|`+follows+`)ephemeral nodes dump:\nSessions with Ephemerals \(\d+\):\n(0x[0-9a-f]+:\n(\t/.*\n)+)+`+
@@ -150,7 +150,7 @@ func conformWordDump(t *testing.T, s *subject) {
 		equal(t, "connections of the session", strings.Count(got, "sessionId: "+sid+"\n"), map[bool]int{true: 1, false: 0}[i == 1])
 	}
 	equal(t, "the session, as told", sessions, map[string]int{"leader": 1, "follower": 2})
-	byPath, bySession := say(t, s.servers[1], "wchp"), say(t, s.servers[1], "wchc")
+	byPath, bySession := sendFourLetterWord(t, s.servers[1], "wchp"), sendFourLetterWord(t, s.servers[1], "wchc")
 	matches(t, "wchp", byPath, `(/\S*\n(\t0x[0-9a-f]+\n)+)+\n`)
 	matches(t, "wchc", bySession, `(0x[0-9a-f]+\n(\t/\S*\n)+)+\n`)
 	for _, path := range []string{root, root + "/none"} {
@@ -158,7 +158,7 @@ func conformWordDump(t *testing.T, s *subject) {
 			t.Errorf("the watch on %s is not in %q and %q", path, byPath, bySession)
 		}
 	}
-	matches(t, "wchs", say(t, s.servers[1], "wchs"), fmt.Sprintf("%d connections watching %d paths\nTotal watches:%d\n",
+	matches(t, "wchs", sendFourLetterWord(t, s.servers[1], "wchs"), fmt.Sprintf("%d connections watching %d paths\nTotal watches:%d\n",
 		strings.Count(bySession, "0x"), strings.Count(byPath, "/c")-strings.Count(byPath, "\t/"), strings.Count(byPath, "0x")))
 }
 
@@ -191,7 +191,7 @@ func conformWordMonitor(t *testing.T, s *subject) {
 	modes := map[string]int{}
 	for i, addr := range s.servers {
 		got := map[string]string{}
-		for line := range strings.Lines(say(t, addr, "mntr")) {
+		for line := range strings.Lines(sendFourLetterWord(t, addr, "mntr")) {
 			key, value, ok := strings.Cut(strings.TrimSuffix(line, "\n"), "\t")
 			if _, twice := got[key]; !ok || twice || (key != "zk_version" && key != "zk_peer_state" && !regexp.MustCompile(`^(-?\d+|-?\d+\.\d{1,4}|leader|follower)$`).MatchString(value)) {
 				t.Errorf("mntr: line %q", line)
@@ -225,7 +225,7 @@ func conformWordMonitor(t *testing.T, s *subject) {
 			d := wire.NewDecoder(c.Must(wire.OpGetAllChildrenNumber, &wire.PathRequest{Path: "/"}).Body)
 			below.Decode(&d)
 			n := fmt.Sprint(below.Total + 2)
-			return strings.Contains(say(t, addr, "mntr"), "\nzk_znode_count\t"+n+"\n") && strings.Contains(say(t, addr, "srvr"), "\nNode count: "+n+"\n")
+			return strings.Contains(sendFourLetterWord(t, addr, "mntr"), "\nzk_znode_count\t"+n+"\n") && strings.Contains(sendFourLetterWord(t, addr, "srvr"), "\nNode count: "+n+"\n")
 		})
 		for _, key := range []string{"zk_cnt_fsynctime", "zk_uptime"} {
 			if got[key] == "0" {
@@ -234,6 +234,6 @@ func conformWordMonitor(t *testing.T, s *subject) {
 		}
 	}
 	equal(t, "roles", modes, map[string]int{"leader, leading - broadcast": 1, "follower, following - broadcast": 2})
-	equal(t, "srst", say(t, s.servers[2], "srst"), "Server stats reset.\n")
-	matches(t, "mntr after srst", say(t, s.servers[2], "mntr"), `(?s).*\nzk_cnt_updatelatency\t0\n.*`)
+	equal(t, "srst", sendFourLetterWord(t, s.servers[2], "srst"), "Server stats reset.\n")
+	matches(t, "mntr after srst", sendFourLetterWord(t, s.servers[2], "mntr"), `(?s).*\nzk_cnt_updatelatency\t0\n.*`)
 }

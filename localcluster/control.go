@@ -33,12 +33,12 @@ func (s *supervisor) answerAll(ctx context.Context) {
 		if err != nil {
 			return
 		}
-		go s.answer(ctx, c) // ends with the request, or with the supervisor
+		go s.serveRequest(ctx, c) // ends with the request, or with the supervisor
 	}
 }
 
-// answer serves one request.
-func (s *supervisor) answer(ctx context.Context, c *net.UnixConn) {
+// serveRequest serves one request.
+func (s *supervisor) serveRequest(ctx context.Context, c *net.UnixConn) {
 	if uid, err := peerUID(c); err != nil || (uid != os.Getuid() && uid != 0) {
 		s.logf("refused a request of user %d: %v", uid, err)
 		_ = c.Close() // other users get no answer
@@ -51,7 +51,7 @@ func (s *supervisor) answer(ctx context.Context, c *net.UnixConn) {
 		return
 	}
 	err := s.handle(ctx, r)
-	rep := report{Fault: faultOf(err)}
+	rep := supervisorReport{Fault: faultOf(err)}
 	if down := r.Op == "down" || r.Op == "keep"; err == nil && !down {
 		rep.Status = s.status(ctx)
 	} else if down {
@@ -73,8 +73,8 @@ func (s *supervisor) handle(ctx context.Context, r request) error {
 		return s.end(false)
 	}
 	select {
-	case s.turn <- struct{}{}:
-		defer func() { <-s.turn }()
+	case s.operationToken <- struct{}{}:
+		defer func() { <-s.operationToken }()
 	case <-ctx.Done():
 		return ErrNotRunning
 	}
@@ -86,7 +86,7 @@ func (s *supervisor) handle(ctx context.Context, r request) error {
 	case "kill":
 		return s.haltAll(ctx, r.Nodes, "killed")
 	case "restart":
-		return s.rolling(ctx, r.Nodes)
+		return s.rollingRestart(ctx, r.Nodes)
 	case "expire":
 		return s.expire(ctx, r.Session)
 	case "disconnect":
@@ -104,7 +104,7 @@ func (s *supervisor) handle(ctx context.Context, r request) error {
 	case "heal":
 		return s.heal(ctx)
 	case "seeded":
-		return s.seeded(ctx)
+		return s.finishSeeding(ctx)
 	}
 	return fmt.Errorf("%w: request %q", ErrBadSpec, r.Op)
 }
@@ -123,18 +123,18 @@ func (s *supervisor) start(ctx context.Context, selectors []string) error {
 			return err
 		}
 	}
-	return s.recovered(ctx, nodes)
+	return s.awaitRecovery(ctx, nodes)
 }
 
 // restart starts one server on its previous ports.
 func (s *supervisor) restart(n *node) (err error) {
-	s.unpark(n)
+	s.releasePorts(n)
 	defer func() {
 		if err != nil {
-			s.park(n)
+			s.reservePorts(n)
 		}
 	}()
-	if !s.engine.listens() {
+	if !s.engine.inheritsSockets() {
 		return s.launch(n, nil)
 	}
 	addrs := []string{address(n.host, n.port), n.peers[n.id-1].Addr}
@@ -163,7 +163,7 @@ func (s *supervisor) haltAll(ctx context.Context, selectors []string, state stri
 	if err != nil {
 		return err
 	}
-	return s.each(nodes, func(n *node) error {
+	return s.forEachNode(nodes, func(n *node) error {
 		s.halt(n, state)
 		return nil
 	})
@@ -182,7 +182,7 @@ func call(ctx context.Context, dir string, r request) (*Status, error) {
 	if err := json.NewEncoder(c).Encode(r); err != nil {
 		return nil, errors.Join(ctx.Err(), fmt.Errorf("%w: its supervisor has ended: %w", ErrNotRunning, err))
 	}
-	var rep report
+	var rep supervisorReport
 	if err := json.NewDecoder(c).Decode(&rep); err != nil {
 		return nil, errors.Join(ctx.Err(), fmt.Errorf("%w: its supervisor has ended: %w", ErrNotRunning, err))
 	}

@@ -18,10 +18,10 @@ import (
 // embedded is the engine of embedded servers.
 type embedded struct{}
 
-func (embedded) check(string) error   { return nil }
-func (embedded) listens() bool        { return true }
-func (embedded) links() error         { return nil }
-func (embedded) prepare(member) error { return nil }
+func (embedded) check(string) error     { return nil }
+func (embedded) inheritsSockets() bool  { return true }
+func (embedded) checkLinkFaults() error { return nil }
+func (embedded) prepare(member) error   { return nil }
 
 // serverInput is the first value on a server's standard input, so that the secret is not in its arguments or
 // environment. When that input ends, the supervisor has ended.
@@ -40,7 +40,7 @@ type serverInput struct {
 }
 
 func (embedded) command(m member, files []*os.File) (*exec.Cmd, []byte, error) {
-	cmd, err := again(roleServer, fmt.Sprint("server ", m.id))
+	cmd, err := reexecAs(roleServer, fmt.Sprint("server ", m.id))
 	if err != nil {
 		return nil, nil, err
 	}
@@ -66,7 +66,7 @@ const (
 // serverMain runs a server process. It ends on SIGTERM, when the server fails, or when the supervisor has
 // ended.
 func serverMain() int {
-	defer frugal()()
+	defer reduceMemory()()
 	logf := func(format string, args ...any) {
 		fmt.Fprintf(os.Stderr, "%s "+format+"\n", append([]any{time.Now().Format("15:04:05.000")}, args...)...)
 	}

@@ -43,10 +43,10 @@ type engine interface {
 	// check returns nil if this machine can run the engine. Otherwise the error says what is missing and how
 	// to install it. dist is the folder of a distribution, or "".
 	check(dist string) error
-	// listens reports whether the servers inherit their sockets from the supervisor.
-	listens() bool
-	// links returns nil if the links between the servers can have faults, or the reason why not.
-	links() error
+	// inheritsSockets reports whether the servers inherit their sockets from the supervisor.
+	inheritsSockets() bool
+	// checkLinkFaults returns nil if the links between the servers can have faults, or the reason why not.
+	checkLinkFaults() error
 	// prepare writes a server's configuration.
 	prepare(m member) error
 	// command returns the process for server m and the input to write to it. files are the inherited sockets

@@ -5,9 +5,9 @@ import (
 	"strings"
 )
 
-// fault is an error in a form that can be sent between processes. errors.Is works on the received error, as if
+// wireError is an error in a form that can be sent between processes. errors.Is works on the received error, as if
 // the supervisor were a function.
-type fault struct {
+type wireError struct {
 	Kind string   `json:"kind"`
 	Text string   `json:"text"`
 	Node int      `json:"node,omitempty"`
@@ -21,26 +21,26 @@ var kinds = map[string]error{
 	"trust": ErrUntrusted, "folder": ErrNoFolder, "session": ErrNoSession,
 }
 
-func faultOf(err error) *fault {
+func faultOf(err error) *wireError {
 	if err == nil {
 		return nil
 	}
 	if e, ok := errors.AsType[*StartError](err); ok {
-		return &fault{Kind: "start", Text: e.Reason, Node: e.Node, Log: e.Log}
+		return &wireError{Kind: "start", Text: e.Reason, Node: e.Node, Log: e.Log}
 	}
 	if e, ok := errors.AsType[*StateError](err); ok {
-		return &fault{Kind: "state", Text: e.Err.Error(), File: e.File}
+		return &wireError{Kind: "state", Text: e.Err.Error(), File: e.File}
 	}
 	for kind, sentinel := range kinds {
 		if errors.Is(err, sentinel) {
-			return &fault{Kind: kind, Text: err.Error()}
+			return &wireError{Kind: kind, Text: err.Error()}
 		}
 	}
-	return &fault{Text: err.Error()}
+	return &wireError{Text: err.Error()}
 }
 
 // err returns the error.
-func (f *fault) err() error {
+func (f *wireError) err() error {
 	if f == nil {
 		return nil
 	}
@@ -51,16 +51,16 @@ func (f *fault) err() error {
 		return &StateError{f.File, errors.New(f.Text)}
 	}
 	if sentinel, ok := kinds[f.Kind]; ok {
-		return &worded{f.Text, sentinel}
+		return &wordedError{f.Text, sentinel}
 	}
 	return errors.New(f.Text)
 }
 
-// worded is an error with its own text around a sentinel error.
-type worded struct {
+// wordedError is an error with its own text around a sentinel error.
+type wordedError struct {
 	text string
 	err  error
 }
 
-func (w *worded) Error() string { return strings.TrimSpace(w.text) }
-func (w *worded) Unwrap() error { return w.err }
+func (w *wordedError) Error() string { return strings.TrimSpace(w.text) }
+func (w *wordedError) Unwrap() error { return w.err }

@@ -18,8 +18,8 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// span is the time that a system call took.
-type span struct{ begin, end time.Time }
+// portRange is the time that a system call took.
+type portRange struct{ begin, end time.Time }
 
 // TestFsyncBeforeAck traces the system calls of the servers while single writes go
 // through each of them. Between the request and its acknowledgement a quorum must have
@@ -35,7 +35,7 @@ func TestFsyncBeforeAck(t *testing.T) {
 	for _, n := range st.Nodes {
 		tracers = append(tracers, trace(t, strace, n.PID, filepath.Join(dir, strconv.Itoa(n.ID))))
 	}
-	var writes []span
+	var writes []portRange
 	for _, server := range st.Servers {
 		conn := dial(t, ctx, server)
 		if _, err := conn.Create(ctx, "/f"+server[strings.LastIndex(server, ":")+1:], nil, ops.CreateOptions{}); err != nil {
@@ -46,10 +46,10 @@ func TestFsyncBeforeAck(t *testing.T) {
 			if _, err := conn.Set(ctx, "/f"+server[strings.LastIndex(server, ":")+1:], fmt.Append(nil, i), ops.Any); err != nil {
 				t.Fatal(err)
 			}
-			writes = append(writes, span{begin, time.Now()})
+			writes = append(writes, portRange{begin, time.Now()})
 		}
 	}
-	var synced [][]span
+	var synced [][]portRange
 	for i, c := range tracers {
 		_ = c.Process.Signal(os.Interrupt) // it detaches and ends
 		_ = c.Wait()                       // by a signal, as it was told
@@ -102,13 +102,13 @@ var syncCall = regexp.MustCompile(`^(\d+) +(\d+)\.(\d{6}) (?:(?:fsync|fdatasync)
 
 // syncs reads the calls that succeeded. A call that was interrupted in the log by
 // another thread's is told when it resumes, with how long it took in all.
-func syncs(t *testing.T, file string) []span {
+func syncs(t *testing.T, file string) []portRange {
 	t.Helper()
 	b, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
 	}
-	var all []span
+	var all []portRange
 	begun := map[string]time.Time{}
 	for line := range strings.Lines(string(b)) {
 		line = strings.TrimSuffix(line, "\n")
@@ -138,7 +138,7 @@ func syncs(t *testing.T, file string) []span {
 			begin = b
 			delete(begun, fields[0])
 		}
-		all = append(all, span{begin, begin.Add(took)})
+		all = append(all, portRange{begin, begin.Add(took)})
 	}
 	return all
 }

@@ -99,7 +99,7 @@ func serveInstructions(in *json.Decoder, out io.Writer, s *server.Server) {
 // newController returns a controller for a server that is about to start, and the pipe end for its answers. It
 // returns nil for an engine without such requests.
 func (s *supervisor) newController() (*controller, *os.File, error) {
-	if s.engine.links() != nil {
+	if s.engine.checkLinkFaults() != nil {
 		return nil, nil, nil
 	}
 	answers, theirs, err := os.Pipe()

@@ -13,11 +13,11 @@ const maxDelay = 10 * time.Second
 // Latency delays all traffic between the given servers and the others, in both directions. It returns when the
 // delay is in effect. Heal or a delay of 0 ends it.
 func (c *Cluster) Latency(ctx context.Context, nodes []string, delay time.Duration) (Status, error) {
-	return c.act(ctx, request{Op: "latency", Nodes: nodes, Delay: delay})
+	return c.callSupervisor(ctx, request{Op: "latency", Nodes: nodes, Delay: delay})
 }
 
 func (s *supervisor) latency(ctx context.Context, selectors []string, delay time.Duration) error {
-	if err := s.engine.links(); err != nil {
+	if err := s.engine.checkLinkFaults(); err != nil {
 		return err
 	}
 	switch {
@@ -30,10 +30,10 @@ func (s *supervisor) latency(ctx context.Context, selectors []string, delay time
 	if err != nil {
 		return err
 	}
-	return s.relink(ctx, func(f linkFaults) {
+	return s.updateLinks(ctx, func(f linkFaults) {
 		for _, n := range nodes {
 			for _, other := range s.nodes {
-				for _, w := range []way{{n.id, other.id}, {other.id, n.id}} {
+				for _, w := range []direction{{n.id, other.id}, {other.id, n.id}} {
 					if delay == 0 || other == n {
 						delete(f.delays, w)
 					} else {

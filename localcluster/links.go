@@ -23,37 +23,37 @@ type CutOptions struct {
 //
 // Cuts add up. They also apply to servers that are restarted, until Heal.
 func (c *Cluster) Isolate(ctx context.Context, nodes []string, opts CutOptions) (Status, error) {
-	return c.act(ctx, request{Op: "isolate", Nodes: nodes, OneWay: opts.OneWay})
+	return c.callSupervisor(ctx, request{Op: "isolate", Nodes: nodes, OneWay: opts.OneWay})
 }
 
 // Partition cuts the links between groups of servers. Selectors give each group; servers in no group form one
 // more. With OneWay, only messages from a group to the following ones are lost. It returns when the cut is in
 // effect.
 func (c *Cluster) Partition(ctx context.Context, groups [][]string, opts CutOptions) (Status, error) {
-	return c.act(ctx, request{Op: "partition", Groups: groups, OneWay: opts.OneWay})
+	return c.callSupervisor(ctx, request{Op: "partition", Groups: groups, OneWay: opts.OneWay})
 }
 
 // Heal ends every fault: it restores links and resumes paused servers. Stopped servers stay stopped. It
 // returns when the running servers serve, or, without a quorum, when they answer.
 func (c *Cluster) Heal(ctx context.Context) (Status, error) {
-	return c.act(ctx, request{Op: "heal"})
+	return c.callSupervisor(ctx, request{Op: "heal"})
 }
 
-// way is the direction from one server to another, by number.
-type way struct{ from, to int }
+// direction is the direction from one server to another, by number.
+type direction struct{ from, to int }
 
 func (s *supervisor) isolate(ctx context.Context, selectors []string, oneWay bool) error {
 	nodes, err := s.choose(ctx, selectors, anyNode)
 	if err != nil {
 		return err
 	}
-	var ways []way
+	var ways []direction
 	for _, n := range nodes {
 		for _, other := range s.nodes {
 			if other != n {
-				ways = append(ways, way{n.id, other.id})
+				ways = append(ways, direction{n.id, other.id})
 				if !oneWay {
-					ways = append(ways, way{other.id, n.id})
+					ways = append(ways, direction{other.id, n.id})
 				}
 			}
 		}
@@ -69,14 +69,14 @@ func (s *supervisor) partition(ctx context.Context, selectors [][]string, oneWay
 	if err != nil {
 		return err
 	}
-	var ways []way
+	var ways []direction
 	for i, group := range groups {
 		for _, later := range groups[i+1:] {
 			for _, a := range group {
 				for _, b := range later {
-					ways = append(ways, way{a.id, b.id})
+					ways = append(ways, direction{a.id, b.id})
 					if !oneWay {
-						ways = append(ways, way{b.id, a.id})
+						ways = append(ways, direction{b.id, a.id})
 					}
 				}
 			}
@@ -113,14 +113,14 @@ func (s *supervisor) groups(ctx context.Context, selectors [][]string) ([][]*nod
 }
 
 // cut cuts directions and returns when the active servers have applied it.
-func (s *supervisor) cut(ctx context.Context, ways []way) error {
-	if err := s.engine.links(); err != nil {
+func (s *supervisor) cut(ctx context.Context, ways []direction) error {
+	if err := s.engine.checkLinkFaults(); err != nil {
 		return err
 	}
 	if len(s.nodes) == 1 {
 		return fmt.Errorf("%w: a single server has no links", ErrBadSpec)
 	}
-	return s.relink(ctx, func(f linkFaults) {
+	return s.updateLinks(ctx, func(f linkFaults) {
 		for _, w := range ways {
 			f.cuts[w] = true
 		}
@@ -129,41 +129,41 @@ func (s *supervisor) cut(ctx context.Context, ways []way) error {
 
 // linkFaults are the faults of all links.
 type linkFaults struct {
-	cuts   map[way]bool
-	delays map[way]time.Duration
+	cuts   map[direction]bool
+	delays map[direction]time.Duration
 }
 
 func (f linkFaults) clone() linkFaults {
 	next := linkFaults{maps.Clone(f.cuts), maps.Clone(f.delays)}
 	if next.cuts == nil {
-		next = linkFaults{map[way]bool{}, map[way]time.Duration{}}
+		next = linkFaults{map[direction]bool{}, map[direction]time.Duration{}}
 	}
 	return next
 }
 
-// relink changes the faults of links and returns when the active servers have applied them. Other servers get
+// updateLinks changes the faults of links and returns when the active servers have applied them. Other servers get
 // them when they resume or start.
-func (s *supervisor) relink(ctx context.Context, change func(linkFaults)) error {
+func (s *supervisor) updateLinks(ctx context.Context, change func(linkFaults)) error {
 	s.mu.Lock()
-	old := s.links
-	s.links = old.clone()
-	change(s.links)
-	now := s.links
+	old := s.checkLinkFaults
+	s.checkLinkFaults = old.clone()
+	change(s.checkLinkFaults)
+	now := s.checkLinkFaults
 	s.mu.Unlock()
 	ctx, cancel := context.WithTimeout(ctx, operationTimeout)
 	defer cancel()
-	return s.each(s.nodes, func(n *node) error {
+	return s.forEachNode(s.nodes, func(n *node) error {
 		had, have := old.of(n.id), now.of(n.id)
 		if had.String() == have.String() {
 			return nil
 		}
 		what := "links"
-		if have.none() {
+		if have.isHealthy() {
 			what = "heal"
 		} else if len(have.to)+len(have.from) > 0 {
 			what = "cut"
 		}
-		s.event(what, n, have.String())
+		s.logEvent(what, n, have.String())
 		if !s.active(n) {
 			return nil
 		}
@@ -184,17 +184,17 @@ func (s *supervisor) applyFaults(ctx context.Context, n *node) error {
 // has applied them.
 func (s *supervisor) sendFaults(n *node) (wait func(context.Context) error, err error) {
 	s.mu.Lock()
-	p, table := n.proc, s.links.of(n.id).table()
+	p, table := n.proc, s.checkLinkFaults.of(n.id).table()
 	s.mu.Unlock()
 	if p.control == nil {
 		return func(context.Context) error { return nil }, nil
 	}
 	seq, err := p.control.send(instruction{Links: table})
-	if err != nil && !p.gone() {
+	if err != nil && !p.hasExited() {
 		return nil, fmt.Errorf("cannot send the supervisor's request to server %d: %w", n.id, err)
 	}
 	return func(ctx context.Context) error {
-		err := until(ctx, func() (bool, error) { return p.gone() || p.control.result(seq) != nil, nil })
+		err := pollUntil(ctx, func() (bool, error) { return p.hasExited() || p.control.result(seq) != nil, nil })
 		if err != nil {
 			return fmt.Errorf("server %d did not confirm: %w", n.id, err)
 		}
@@ -203,10 +203,10 @@ func (s *supervisor) sendFaults(n *node) (wait func(context.Context) error, err 
 }
 
 func (s *supervisor) heal(ctx context.Context) error {
-	if err := s.relink(ctx, func(f linkFaults) { clear(f.cuts); clear(f.delays) }); err != nil {
+	if err := s.updateLinks(ctx, func(f linkFaults) { clear(f.cuts); clear(f.delays) }); err != nil {
 		return err
 	}
-	if err := s.proceed(ctx, s.nodes); err != nil {
+	if err := s.resumeNodes(ctx, s.nodes); err != nil {
 		return err
 	}
 	var up []*node
@@ -215,7 +215,7 @@ func (s *supervisor) heal(ctx context.Context) error {
 			up = append(up, n)
 		}
 	}
-	return s.recovered(ctx, up)
+	return s.awaitRecovery(ctx, up)
 }
 
 // canServe returns the servers that must be able to serve: active ones that are a quorum, reach each other in both
@@ -223,11 +223,11 @@ func (s *supervisor) heal(ctx context.Context) error {
 // follow. If there are no such servers, the present leader decides which ones serve.
 func (s *supervisor) canServe() []*node {
 	s.mu.Lock()
-	cuts := s.links.cuts
+	cuts := s.checkLinkFaults.cuts
 	s.mu.Unlock()
 	circle := func(n *node) (all []*node) {
 		for _, m := range s.nodes {
-			if s.active(m) && !cuts[way{n.id, m.id}] && !cuts[way{m.id, n.id}] {
+			if s.active(m) && !cuts[direction{n.id, m.id}] && !cuts[direction{m.id, n.id}] {
 				all = append(all, m)
 			}
 		}
@@ -246,11 +246,11 @@ func (s *supervisor) canServe() []*node {
 // nodeLinks are the faults of one server's links.
 type nodeLinks struct {
 	to, from []int                 // servers that get no messages from it, and servers from which it gets none
-	late     map[int]time.Duration // delay of its messages, by receiving server
+	delays   map[int]time.Duration // delay of its messages, by receiving server
 }
 
 func (f linkFaults) of(id int) nodeLinks {
-	l := nodeLinks{late: map[int]time.Duration{}}
+	l := nodeLinks{delays: map[int]time.Duration{}}
 	for w := range f.cuts {
 		switch id {
 		case w.from:
@@ -261,7 +261,7 @@ func (f linkFaults) of(id int) nodeLinks {
 	}
 	for w, delay := range f.delays {
 		if w.from == id {
-			l.late[w.to] = delay
+			l.delays[w.to] = delay
 		}
 	}
 	slices.Sort(l.to)
@@ -269,15 +269,15 @@ func (f linkFaults) of(id int) nodeLinks {
 	return l
 }
 
-func (l nodeLinks) none() bool { return len(l.to)+len(l.from)+len(l.late) == 0 }
+func (l nodeLinks) isHealthy() bool { return len(l.to)+len(l.from)+len(l.delays) == 0 }
 
 // lateTo returns the servers to which messages are delayed.
-func (l nodeLinks) lateTo() []int { return slices.Sorted(maps.Keys(l.late)) }
+func (l nodeLinks) lateTo() []int { return slices.Sorted(maps.Keys(l.delays)) }
 
-// latest returns the longest delay.
-func (l nodeLinks) latest() time.Duration {
+// longestDelay returns the longest delay.
+func (l nodeLinks) longestDelay() time.Duration {
 	longest := time.Duration(0)
-	for _, d := range l.late {
+	for _, d := range l.delays {
 		longest = max(longest, d)
 	}
 	return longest
@@ -298,8 +298,8 @@ func (l nodeLinks) String() string {
 	default:
 		parts = append(parts, "cut to "+list(l.to)+", from "+list(l.from))
 	}
-	if len(l.late) > 0 {
-		parts = append(parts, fmt.Sprintf("%v late to %s", l.latest(), list(l.lateTo())))
+	if len(l.delays) > 0 {
+		parts = append(parts, fmt.Sprintf("%v late to %s", l.longestDelay(), list(l.lateTo())))
 	}
 	return strings.Join(parts, ", ")
 }
@@ -308,10 +308,10 @@ func (l nodeLinks) String() string {
 // works even before one of them has its table.
 func (l nodeLinks) table() []server.Link {
 	table := []server.Link{}
-	peers := slices.AppendSeq(slices.Concat(l.to, l.from), maps.Keys(l.late))
+	peers := slices.AppendSeq(slices.Concat(l.to, l.from), maps.Keys(l.delays))
 	slices.Sort(peers)
 	for _, id := range slices.Compact(peers) {
-		table = append(table, server.Link{Peer: uint64(id), Mute: slices.Contains(l.to, id), Deaf: slices.Contains(l.from, id), Delay: l.late[id]})
+		table = append(table, server.Link{Peer: uint64(id), Mute: slices.Contains(l.to, id), Deaf: slices.Contains(l.from, id), Delay: l.delays[id]})
 	}
 	return table
 }

@@ -41,32 +41,32 @@ func (s *state) checkListen() error {
 	return l.Close()
 }
 
-// bound returns the host to which the client ports are bound.
-func (s *state) bound() string { return cmp.Or(s.Listen, loopback) }
+// bindHost returns the host to which the client ports are bound.
+func (s *state) bindHost() string { return cmp.Or(s.Listen, loopback) }
 
 // onAll reports whether the client ports are bound to all addresses.
 func (s *state) onAll() bool { return net.ParseIP(s.Listen).IsUnspecified() }
 
-// nearby returns the host at which the supervisor reaches the client ports.
-func (s *state) nearby() string {
+// localHost returns the host at which the supervisor reaches the client ports.
+func (s *state) localHost() string {
 	if s.onAll() {
 		return loopback
 	}
-	return s.bound()
+	return s.bindHost()
 }
 
-// announced returns the host of connection strings. It works on this machine and in its containers.
-func (s *state) announced() string {
+// announcedHost returns the host of connection strings. It works on this machine and in its containers.
+func (s *state) announcedHost() string {
 	if s.onAll() {
 		return s.hosts()[0]
 	}
-	return s.bound()
+	return s.bindHost()
 }
 
 // hosts returns the addresses at which clients reach the cluster now, with the best one for containers first.
 func (s *state) hosts() []string {
 	if !s.onAll() {
-		return []string{s.bound()}
+		return []string{s.bindHost()}
 	}
 	var first, others []string
 	interfaces, _ := net.Interfaces() // the loopback address remains

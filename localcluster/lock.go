@@ -14,9 +14,9 @@ import (
 // errHeld means that another supervisor holds the lock of the cluster.
 var errHeld = errors.New("another supervisor holds the lock of this cluster")
 
-// hold creates the directory of a cluster if necessary, and takes its lock. The kernel releases the lock when
+// lockDir creates the directory of a cluster if necessary, and takes its lock. The kernel releases the lock when
 // the process ends, so unlike a process id it is never outdated.
-func hold(dir string) (*flock.Flock, error) {
+func lockDir(dir string) (*flock.Flock, error) {
 	for {
 		if err := os.MkdirAll(dir, 0o700); err != nil {
 			return nil, fmt.Errorf("%w: %w", ErrNoFolder, err)
@@ -31,16 +31,16 @@ func hold(dir string) (*flock.Flock, error) {
 		case !ok:
 			return nil, errHeld
 		}
-		if holds(l, dir) {
+		if isCurrentLock(l, dir) {
 			return l, nil
 		}
 		_ = l.Close() // the locked file was removed
 	}
 }
 
-// holds reports whether the locked file is still the one in the directory. The previous owner may have removed
+// isCurrentLock reports whether the locked file is still the one in the directory. The previous owner may have removed
 // it, and so may rm -r.
-func holds(l *flock.Flock, dir string) bool {
+func isCurrentLock(l *flock.Flock, dir string) bool {
 	mine, err1 := l.Stat()
 	there, err2 := os.Stat(lockFile(dir))
 	return err1 == nil && err2 == nil && os.SameFile(mine, there)

@@ -51,11 +51,11 @@ func (c *Cluster) Logs(ctx context.Context, servers []int, follow bool) iter.Seq
 
 // logReader reads a log as it grows.
 type logReader struct {
-	server int
-	file   string
-	f      *os.File
-	r      *bufio.Reader
-	begun  string // an incomplete last line
+	server      int
+	file        string
+	f           *os.File
+	r           *bufio.Reader
+	partialLine string // an incomplete last line
 }
 
 func (l *logReader) close() {
@@ -78,15 +78,15 @@ func (l *logReader) read(yield func(LogLine, error) bool) (more bool, err error)
 	}
 	for {
 		text, err := l.r.ReadString('\n')
-		l.begun += text
+		l.partialLine += text
 		if errors.Is(err, io.EOF) {
 			return true, nil
 		}
 		if err != nil {
 			return true, err
 		}
-		line := strings.TrimSuffix(l.begun, "\n")
-		l.begun = ""
+		line := strings.TrimSuffix(l.partialLine, "\n")
+		l.partialLine = ""
 		if !yield(LogLine{l.server, line}, nil) {
 			return false, nil
 		}

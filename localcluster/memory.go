@@ -23,8 +23,8 @@ const (
 	busyBytes  = 16 << 20 // bytes, since memory was last returned
 )
 
-// frugal reduces the memory use of this process until the returned function is called.
-func frugal() (end func()) {
+// reduceMemory reduces the memory use of this process until the returned function is called.
+func reduceMemory() (end func()) {
 	old := debug.SetGCPercent(serverGC)
 	ctx, cancel := context.WithCancel(context.Background())
 	var wg sync.WaitGroup

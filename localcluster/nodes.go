@@ -24,7 +24,7 @@ func (s *supervisor) startAll(ctx context.Context) error {
 		}
 		for _, n := range s.nodes {
 			s.halt(n, "killed")
-			s.unpark(n)
+			s.releasePorts(n)
 		}
 		s.State.Ports = nil
 	}
@@ -53,9 +53,9 @@ func (s *supervisor) startOnce(ctx context.Context) error {
 	defer closeAll(secure)
 	s.State.Ports = portsOf(clients)
 	s.mu.Lock()
-	s.nodes = s.members(inner)
+	s.nodes = s.configureMembers(inner)
 	s.mu.Unlock()
-	if !s.engine.listens() {
+	if !s.engine.inheritsSockets() {
 		closeAll(clients)
 		closeAll(inner)
 		clients, inner = nil, nil
@@ -81,11 +81,11 @@ func (s *supervisor) startOnce(ctx context.Context) error {
 	closeAll(clients) // the servers have duplicates; connections to these would hang
 	closeAll(inner)
 	closeAll(secure)
-	return s.ready(ctx, s.nodes)
+	return s.awaitReady(ctx, s.nodes)
 }
 
 // bindSecure binds the TLS ports, if the cluster has TLS.
-func (s *supervisor) bindSecure(ports *block) (all []net.Listener, err error) {
+func (s *supervisor) bindSecure(ports *portBlock) (all []net.Listener, err error) {
 	if !s.State.TLS {
 		return nil, nil
 	}
@@ -93,23 +93,23 @@ func (s *supervisor) bindSecure(ports *block) (all []net.Listener, err error) {
 		return nil, err
 	}
 	if s.State.SecurePorts != nil {
-		return rebind(s.State.bound(), s.State.SecurePorts)
+		return rebind(s.State.bindHost(), s.State.SecurePorts)
 	}
-	if all, err = ports.sockets(s.State.bound(), s.State.Size); err == nil {
+	if all, err = ports.sockets(s.State.bindHost(), s.State.Size); err == nil {
 		s.State.SecurePorts = portsOf(all)
 	}
 	return all, err
 }
 
-// members configures the servers. The ports between servers are new at every start, since no file on disk
+// configureMembers configures the servers. The ports between servers are new at every start, since no file on disk
 // contains them.
-func (s *supervisor) members(inner []net.Listener) []*node {
+func (s *supervisor) configureMembers(inner []net.Listener) []*node {
 	var peers []peer
 	for i := range s.State.Size {
 		p := peer{ID: i + 1, Addr: inner[i].Addr().String(), Election: inner[s.State.Size+i].Addr().String()}
 		// Curator follows /zookeeper/config. For 0.0.0.0 it takes the quorum address, which is the container's own.
 		if !s.State.onAll() {
-			p.Client = address(s.State.bound(), s.State.Ports[i])
+			p.Client = address(s.State.bindHost(), s.State.Ports[i])
 		}
 		peers = append(peers, p)
 	}
@@ -121,7 +121,7 @@ func (s *supervisor) members(inner []net.Listener) []*node {
 		}
 		all = append(all, &node{state: "stopped", member: member{
 			id: i + 1, dir: nodeDir(s.Dir, i+1), peers: peers, secret: s.secret, dist: s.State.Dist,
-			host: s.State.bound(), port: port, client: address(s.State.nearby(), port), seeded: s.State.Seeded, skipACL: s.State.SkipACL,
+			host: s.State.bindHost(), port: port, client: address(s.State.localHost(), port), seeded: s.State.Seeded, skipACL: s.State.SkipACL,
 			tick: s.State.Tick, super: s.State.SuperDigest, secure: secure, tlsDir: tlsDir(s.Dir),
 		}})
 	}
@@ -149,13 +149,13 @@ func (s *supervisor) launch(n *node, pair []net.Listener) error {
 	}
 	s.mu.Lock()
 	m := n.member
-	m.faults = s.links.of(n.id).table()
+	m.faults = s.checkLinkFaults.of(n.id).table()
 	s.mu.Unlock()
 	cmd, input, err := s.engine.command(m, files)
 	if err != nil {
 		return err
 	}
-	p, err := s.starter.start(cmd, input, logFile(s.Dir, n.id), func() { s.park(n) })
+	p, err := s.starter.start(cmd, input, logFile(s.Dir, n.id), func() { s.reservePorts(n) })
 	if err != nil {
 		return &StartError{Node: n.id, Reason: err.Error()}
 	}
@@ -165,7 +165,7 @@ func (s *supervisor) launch(n *node, pair []net.Listener) error {
 	s.mu.Lock()
 	n.proc, n.state = p, "running"
 	s.mu.Unlock()
-	s.event("start", n, "")
+	s.logEvent("start", n, "")
 	s.wg.Go(func() { // ends with the process
 		<-p.done
 		s.mu.Lock()
@@ -174,7 +174,7 @@ func (s *supervisor) launch(n *node, pair []net.Listener) error {
 			n.state = "dead"
 		}
 		s.mu.Unlock()
-		s.event("exit", n, p.cmd.ProcessState.String())
+		s.logEvent("exit", n, p.cmd.ProcessState.String())
 		if unexpected {
 			s.logf("server %d ended by itself: %v", n.id, p.cmd.ProcessState)
 		}
@@ -182,11 +182,11 @@ func (s *supervisor) launch(n *node, pair []net.Listener) error {
 	return nil
 }
 
-// park reserves the ports of a stopped server.
-func (s *supervisor) park(n *node) {
+// reservePorts reserves the ports of a stopped server.
+func (s *supervisor) reservePorts(n *node) {
 	var seats []io.Closer
 	for _, addr := range n.addresses() {
-		seat, err := park(addr)
+		seat, err := reservePort(addr)
 		if err != nil {
 			s.logf("server %d: cannot reserve the port of %s while it is down: %v", n.id, addr, err)
 			continue
@@ -194,15 +194,15 @@ func (s *supervisor) park(n *node) {
 		seats = append(seats, seat)
 	}
 	s.mu.Lock()
-	n.seats = append(n.seats, seats...)
+	n.reservedPorts = append(n.reservedPorts, seats...)
 	s.mu.Unlock()
 }
 
-// unpark releases the reserved ports.
-func (s *supervisor) unpark(n *node) {
+// releasePorts releases the reserved ports.
+func (s *supervisor) releasePorts(n *node) {
 	s.mu.Lock()
-	seats := n.seats
-	n.seats = nil
+	seats := n.reservedPorts
+	n.reservedPorts = nil
 	s.mu.Unlock()
 	for _, seat := range seats {
 		_ = seat.Close() // it only reserved the port
@@ -223,7 +223,7 @@ func (n *node) addresses() []string {
 func (s *supervisor) halt(n *node, state string) {
 	s.mu.Lock()
 	p := n.proc
-	if p == nil || p.gone() {
+	if p == nil || p.hasExited() {
 		s.mu.Unlock()
 		return
 	}
@@ -240,5 +240,5 @@ func (s *supervisor) halt(n *node, state string) {
 func (s *supervisor) running(n *node) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return n.proc != nil && !n.proc.gone()
+	return n.proc != nil && !n.proc.hasExited()
 }

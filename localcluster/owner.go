@@ -18,8 +18,8 @@ type owner struct {
 
 // launch starts a supervisor and returns when its cluster is ready. If ctx ends before that, it ends the
 // supervisor.
-func launch(ctx context.Context, o order) (*owner, *Status, error) {
-	cmd, err := again(roleSupervisor, "supervisor "+o.State.Name)
+func launch(ctx context.Context, o supervisorInput) (*owner, *Status, error) {
+	cmd, err := reexecAs(roleSupervisor, "supervisor "+o.State.Name)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -36,7 +36,7 @@ func launch(ctx context.Context, o order) (*owner, *Status, error) {
 	own := &owner{cmd: cmd, stdin: stdin, done: make(chan struct{})}
 	stop := context.AfterFunc(ctx, func() { _ = stdin.Close() })
 	defer stop()
-	var rep report
+	var rep supervisorReport
 	err = json.NewEncoder(stdin).Encode(o)
 	if e := json.NewDecoder(stdout).Decode(&rep); e != nil {
 		err = fmt.Errorf("the supervisor ended without an answer: %w", errors.Join(err, e))

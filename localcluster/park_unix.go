@@ -10,13 +10,13 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// parked is a socket that is bound but does not listen: connections to its port are refused, and no other
+// reservedPort is a socket that is bound but does not listen: connections to its port are refused, and no other
 // process can listen on it.
-type parked int
+type reservedPort int
 
-// park reserves the port of a stopped server. Otherwise another program, or another cluster of this user,
+// reservePort reserves the port of a stopped server. Otherwise another program, or another cluster of this user,
 // could listen on it, and get this cluster's clients.
-func park(addr string) (io.Closer, error) {
+func reservePort(addr string) (io.Closer, error) {
 	a, err := net.ResolveTCPAddr("tcp", addr)
 	if err != nil {
 		return nil, err
@@ -31,7 +31,7 @@ func park(addr string) (io.Closer, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := parked(fd)
+	p := reservedPort(fd)
 	// Connections of the stopped server occupy the port for another minute. SO_REUSEADDR allows this bind
 	// nevertheless. It is cleared afterwards, because it would allow others to listen on the port.
 	err = unix.SetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_REUSEADDR, 1)
@@ -56,4 +56,4 @@ func socketAddress(a *net.TCPAddr) (family int, at unix.Sockaddr) {
 }
 
 // Close releases the port.
-func (p parked) Close() error { return unix.Close(int(p)) }
+func (p reservedPort) Close() error { return unix.Close(int(p)) }

@@ -8,12 +8,12 @@ import (
 // Pause suspends servers with SIGSTOP. Their connections stay open but get no answers, as if the machine hung.
 // It returns when the processes have stopped.
 func (c *Cluster) Pause(ctx context.Context, nodes []string) (Status, error) {
-	return c.act(ctx, request{Op: "pause", Nodes: nodes})
+	return c.callSupervisor(ctx, request{Op: "pause", Nodes: nodes})
 }
 
 // Resume resumes paused servers. It returns when they serve, or, without a quorum, when they run.
 func (c *Cluster) Resume(ctx context.Context, nodes []string) (Status, error) {
-	return c.act(ctx, request{Op: "resume", Nodes: nodes})
+	return c.callSupervisor(ctx, request{Op: "resume", Nodes: nodes})
 }
 
 func (s *supervisor) pause(ctx context.Context, selectors []string) error {
@@ -21,19 +21,19 @@ func (s *supervisor) pause(ctx context.Context, selectors []string) error {
 	if err != nil {
 		return err
 	}
-	return s.each(nodes, func(n *node) error {
+	return s.forEachNode(nodes, func(n *node) error {
 		s.mu.Lock()
 		p := n.proc
-		if n.state != "running" || p.gone() {
+		if n.state != "running" || p.hasExited() {
 			s.mu.Unlock()
 			return nil // it does not answer anyway
 		}
 		n.state = "paused"
 		s.mu.Unlock()
-		if err := p.pause(ctx); err != nil && !p.gone() {
+		if err := p.pause(ctx); err != nil && !p.hasExited() {
 			return err
 		}
-		s.event("pause", n, "")
+		s.logEvent("pause", n, "")
 		return nil
 	})
 }
@@ -43,11 +43,11 @@ func (s *supervisor) resume(ctx context.Context, selectors []string) error {
 	if err != nil {
 		return err
 	}
-	return s.proceed(ctx, nodes)
+	return s.resumeNodes(ctx, nodes)
 }
 
-// proceed resumes the paused ones of the nodes and returns when they have recovered.
-func (s *supervisor) proceed(ctx context.Context, nodes []*node) error {
+// resumeNodes resumes the paused ones of the nodes and returns when they have recovered.
+func (s *supervisor) resumeNodes(ctx context.Context, nodes []*node) error {
 	var woken []*node
 	for _, n := range nodes {
 		if !s.paused(n) {
@@ -62,43 +62,43 @@ func (s *supervisor) proceed(ctx context.Context, nodes []*node) error {
 		p := n.proc
 		n.state = "running"
 		s.mu.Unlock()
-		if err := proceed(p.cmd.Process); err != nil && !p.gone() {
+		if err := resumeProcess(p.cmd.Process); err != nil && !p.hasExited() {
 			return err
 		}
-		s.event("resume", n, "")
+		s.logEvent("resume", n, "")
 		if err := wait(ctx); err != nil {
 			return err
 		}
 		woken = append(woken, n)
 	}
-	return s.recovered(ctx, woken)
+	return s.awaitRecovery(ctx, woken)
 }
 
 // paused reports whether the server is suspended.
 func (s *supervisor) paused(n *node) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return n.state == "paused" && !n.proc.gone()
+	return n.state == "paused" && !n.proc.hasExited()
 }
 
 // active reports whether the server runs and is not suspended.
 func (s *supervisor) active(n *node) bool { return s.running(n) && !s.paused(n) }
 
-// recovered waits until all servers that can serve do so. Given servers that cannot, because they have no
+// awaitRecovery waits until all servers that can serve do so. Given servers that cannot, because they have no
 // quorum, only have to run.
-func (s *supervisor) recovered(ctx context.Context, nodes []*node) error {
+func (s *supervisor) awaitRecovery(ctx context.Context, nodes []*node) error {
 	serving := s.canServe()
 	if len(serving) > 0 {
-		if err := s.ready(ctx, serving); err != nil {
+		if err := s.awaitReady(ctx, serving); err != nil {
 			return err
 		}
 	}
 	ctx, cancel := context.WithTimeout(ctx, operationTimeout)
 	defer cancel()
-	return s.each(nodes, func(n *node) error {
+	return s.forEachNode(nodes, func(n *node) error {
 		if slices.Contains(serving, n) || s.paused(n) {
 			return nil
 		}
-		return s.await(ctx, n, func(answer) bool { return true })
+		return s.await(ctx, n, func(srvrAnswer) bool { return true })
 	})
 }

@@ -26,22 +26,22 @@ const blockSize = 4*maxSize + 1
 // blockTries limits the search for a free block.
 const blockTries = 200
 
-// block is a range of ports that no other cluster uses as long as keeper is open. This is for servers that
+// portBlock is a range of ports that no other cluster uses as long as keeper is open. This is for servers that
 // bind their ports themselves: they do so after the ports were found free, and Apache ZooKeeper binds one of
 // them only while the server leads.
-type block struct {
+type portBlock struct {
 	keeper net.Listener // on the first port; it accepts no connections
 	next   int
 }
 
 // keepBlock reserves a free block.
-func keepBlock() (*block, error) {
+func keepBlock() (*portBlock, error) {
 	var last error
 	for range blockTries {
 		first := lowPort + rand.IntN((highPort-lowPort)/blockSize)*blockSize
 		keeper, err := listenAt(loopback, first)
 		if err == nil {
-			return &block{keeper, first + 1}, nil
+			return &portBlock{keeper, first + 1}, nil
 		}
 		last = err
 	}
@@ -49,7 +49,7 @@ func keepBlock() (*block, error) {
 }
 
 // sockets binds n sockets to the next ports of the block, and skips ports that other programs use.
-func (b *block) sockets(host string, n int) ([]net.Listener, error) {
+func (b *portBlock) sockets(host string, n int) ([]net.Listener, error) {
 	var all []net.Listener
 	var last error
 	for end := portOf(b.keeper) + blockSize; len(all) < n && b.next < end; b.next++ {
@@ -81,7 +81,7 @@ func sockets(host string, ports []int) ([]net.Listener, error) {
 	return all, nil
 }
 
-func span(first, n int) []int {
+func portRange(first, n int) []int {
 	ports := make([]int, n)
 	for i := range ports {
 		ports[i] = first + i

@@ -12,8 +12,8 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// answer is a server's answer to srvr.
-type answer struct {
+// srvrAnswer is a server's answer to srvr.
+type srvrAnswer struct {
 	version string
 	zxid    string
 	mode    string // "" if it does not serve
@@ -29,18 +29,18 @@ const (
 // wordTimeout is the timeout of a four-letter word.
 const wordTimeout = time.Second
 
-// ask sends srvr to a server.
-func ask(ctx context.Context, addr string) (answer, error) {
-	text, err := say(ctx, addr, "srvr")
+// askSrvr sends srvr to a server.
+func askSrvr(ctx context.Context, addr string) (srvrAnswer, error) {
+	text, err := sendFourLetterWord(ctx, addr, "srvr")
 	if err != nil {
-		return answer{}, err
+		return srvrAnswer{}, err
 	}
 	a := srvr.Parse(text)
-	return answer{version: a.Version, zxid: a.Zxid, mode: a.Mode}, nil
+	return srvrAnswer{version: a.Version, zxid: a.Zxid, mode: a.Mode}, nil
 }
 
-// say sends a four-letter word to a server and returns the answer: "" while the server does not serve.
-func say(ctx context.Context, addr, word string) (string, error) {
+// sendFourLetterWord sends a four-letter word to a server and returns the answer: "" while the server does not serve.
+func sendFourLetterWord(ctx context.Context, addr, word string) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, wordTimeout)
 	defer cancel()
 	text, err := ops.Word(ctx, addr, nil, word)
@@ -50,8 +50,8 @@ func say(ctx context.Context, addr, word string) (string, error) {
 	return text, err
 }
 
-// until calls f with growing pauses until it returns true or an error.
-func until(ctx context.Context, f func() (bool, error)) error {
+// pollUntil calls f with growing pauses until it returns true or an error.
+func pollUntil(ctx context.Context, f func() (bool, error)) error {
 	for pause := firstPause; ; pause = min(2*pause, lastPause) {
 		ok, err := f()
 		if ok || err != nil {
@@ -66,9 +66,9 @@ func until(ctx context.Context, f func() (bool, error)) error {
 // errNotReady is the error after a timeout if there is no other one.
 var errNotReady = errors.New("it is not ready")
 
-// commits checks that the servers at addrs work together: it writes through the first one and reads that on
+// checkReplication checks that the servers at addrs work together: it writes through the first one and reads that on
 // each of the others.
-func commits(ctx context.Context, addrs []string) error {
+func checkReplication(ctx context.Context, addrs []string) error {
 	conns := make([]*ops.Conn, len(addrs))
 	errs := make([]error, len(addrs))
 	var wg sync.WaitGroup
@@ -96,7 +96,7 @@ func commits(ctx context.Context, addrs []string) error {
 		wg.Go(func() {
 			// A follower of Apache ZooKeeper that has just joined may answer a sync before it has applied all
 			// committed writes.
-			errs[i] = until(ctx, func() (there bool, err error) {
+			errs[i] = pollUntil(ctx, func() (there bool, err error) {
 				if err = c.Sync(ctx, path); err == nil {
 					_, there, err = c.Exists(ctx, path)
 				}

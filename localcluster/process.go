@@ -48,7 +48,7 @@ func (s *starter) start(cmd *exec.Cmd, input []byte, log string, ended func()) (
 	if err != nil {
 		return nil, err
 	}
-	tether(cmd)
+	killWithParent(cmd)
 	started := make(chan error)
 	s.jobs <- func() { started <- cmd.Start() }
 	if err := <-started; err != nil {
@@ -67,8 +67,8 @@ func (s *starter) start(cmd *exec.Cmd, input []byte, log string, ended func()) (
 	return p, nil
 }
 
-// gone reports whether the process has ended.
-func (p *process) gone() bool {
+// hasExited reports whether the process has ended.
+func (p *process) hasExited() bool {
 	select {
 	case <-p.done:
 		return true
@@ -82,7 +82,7 @@ func (p *process) pause(ctx context.Context) error {
 	if err := suspend(p.cmd.Process); err != nil {
 		return err
 	}
-	return until(ctx, func() (bool, error) { return p.gone() || isSuspended(p.pid), nil })
+	return pollUntil(ctx, func() (bool, error) { return p.hasExited() || isSuspended(p.pid), nil })
 }
 
 // kill kills the process and reaps it.
@@ -92,10 +92,10 @@ func (p *process) kill() {
 }
 
 // stop sends SIGTERM, and SIGKILL after the time patience.
-func (p *process) stop(patience time.Duration) {
-	_ = terminate(p.cmd.Process) // fails if the process has ended
-	_ = proceed(p.cmd.Process)   // a suspended process handles the signal only after that
-	t := time.NewTimer(patience)
+func (p *process) stop(timeout time.Duration) {
+	_ = terminate(p.cmd.Process)     // fails if the process has ended
+	_ = resumeProcess(p.cmd.Process) // a suspended process handles the signal only after that
+	t := time.NewTimer(timeout)
 	defer t.Stop()
 	select {
 	case <-p.done:

@@ -12,12 +12,12 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// ready waits until the given servers serve, and a write was committed and read through each of them.
-func (s *supervisor) ready(ctx context.Context, nodes []*node) error {
+// awaitReady waits until the given servers serve, and a write was committed and read through each of them.
+func (s *supervisor) awaitReady(ctx context.Context, nodes []*node) error {
 	ctx, cancel := context.WithTimeout(ctx, operationTimeout)
 	defer cancel()
-	err := s.each(nodes, func(n *node) error {
-		return s.await(ctx, n, func(a answer) bool { return a.mode != "" && s.isOurs(ctx, n) })
+	err := s.forEachNode(nodes, func(n *node) error {
+		return s.await(ctx, n, func(a srvrAnswer) bool { return a.mode != "" && s.isOurs(ctx, n) })
 	})
 	if err != nil {
 		return err
@@ -28,12 +28,12 @@ func (s *supervisor) ready(ctx context.Context, nodes []*node) error {
 	}
 	allRun := func() bool { return !slices.ContainsFunc(nodes, func(n *node) bool { return !s.running(n) }) }
 	if err := awaitCommit(ctx, addrs, allRun); err != nil {
-		return s.failed(nodes, err)
+		return s.startupError(nodes, err)
 	}
 	return nil
 }
 
-// awaitCommit repeats [commits] while the servers run, because an election can interrupt it. Each
+// awaitCommit repeats [checkReplication] while the servers run, because an election can interrupt it. Each
 // attempt writes another znode.
 func awaitCommit(ctx context.Context, addrs []string, allRun func() bool) error {
 	again := func(err error) bool {
@@ -41,22 +41,22 @@ func awaitCommit(ctx context.Context, addrs []string, allRun func() bool) error 
 			errors.Is(err, ops.ErrNoServer) || errors.Is(err, ops.ErrNoQuorum)
 		return interrupted && allRun()
 	}
-	return ops.Retry(ctx, again, func() error { return commits(ctx, addrs) })
+	return ops.Retry(ctx, again, func() error { return checkReplication(ctx, addrs) })
 }
 
 // isOurs reports whether the server that answers at the address of n is the process started for n. A server
 // that binds its own port may find it in use by another process with the same answers, and ends a second
 // later.
 func (s *supervisor) isOurs(ctx context.Context, n *node) bool {
-	if s.engine.listens() {
+	if s.engine.inheritsSockets() {
 		return true
 	}
-	conf, err := say(ctx, n.client, "conf")
+	conf, err := sendFourLetterWord(ctx, n.client, "conf")
 	return err == nil && strings.Contains(conf, "dataDir="+filepath.Join(n.dir, "data"))
 }
 
-// failed returns the error of the first server that has ended, or of the first server if none has.
-func (s *supervisor) failed(nodes []*node, err error) error {
+// startupError returns the error of the first server that has ended, or of the first server if none has.
+func (s *supervisor) startupError(nodes []*node, err error) error {
 	for _, n := range nodes {
 		if !s.running(n) {
 			return &StartError{n.id, fmt.Sprintf("it ended (%v)", n.proc.cmd.ProcessState), tail(logFile(s.Dir, n.id), 10)}
@@ -66,12 +66,12 @@ func (s *supervisor) failed(nodes []*node, err error) error {
 }
 
 // await waits until wanted accepts the server's answer to srvr. It fails if the process ends.
-func (s *supervisor) await(ctx context.Context, n *node, wanted func(answer) bool) error {
-	err := until(ctx, func() (bool, error) {
+func (s *supervisor) await(ctx context.Context, n *node, wanted func(srvrAnswer) bool) error {
+	err := pollUntil(ctx, func() (bool, error) {
 		if !s.running(n) {
-			return false, s.failed([]*node{n}, errNotReady)
+			return false, s.startupError([]*node{n}, errNotReady)
 		}
-		a, err := ask(ctx, n.client)
+		a, err := askSrvr(ctx, n.client)
 		return err == nil && wanted(a), nil
 	})
 	if errors.Is(err, context.DeadlineExceeded) {
@@ -80,8 +80,8 @@ func (s *supervisor) await(ctx context.Context, n *node, wanted func(answer) boo
 	return err
 }
 
-// each calls f concurrently for all nodes and returns the error of the first failed node.
-func (s *supervisor) each(nodes []*node, f func(*node) error) error {
+// forEachNode calls f concurrently for all nodes and returns the error of the first failed node.
+func (s *supervisor) forEachNode(nodes []*node, f func(*node) error) error {
 	errs := make([]error, len(nodes))
 	var wg sync.WaitGroup
 	for i, n := range nodes {
@@ -99,7 +99,7 @@ func (s *supervisor) each(nodes []*node, f func(*node) error) error {
 // status returns the state of the cluster, and asks every running server.
 func (s *supervisor) status(ctx context.Context) *Status {
 	st := &Status{Name: s.State.Name, Engine: s.State.Engine, Up: true, Dir: s.Dir, Listen: s.State.Listen}
-	host := s.State.announced()
+	host := s.State.announcedHost()
 	if s.State.TLS {
 		st.TLSDir = tlsDir(s.Dir)
 	}
@@ -115,9 +115,9 @@ func (s *supervisor) status(ctx context.Context) *Status {
 		if n.proc != nil && (n.state == "running" || n.state == "paused") {
 			st.Nodes[i].PID = n.proc.pid
 		}
-		links := s.links.of(n.id)
+		links := s.checkLinkFaults.of(n.id)
 		st.Nodes[i].CutTo, st.Nodes[i].CutFrom = links.to, links.from
-		st.Nodes[i].DelayTo, st.Nodes[i].Delay = links.lateTo(), links.latest()
+		st.Nodes[i].DelayTo, st.Nodes[i].Delay = links.lateTo(), links.longestDelay()
 	}
 	s.mu.Unlock()
 	var wg sync.WaitGroup
@@ -127,7 +127,7 @@ func (s *supervisor) status(ctx context.Context) *Status {
 			continue
 		}
 		wg.Go(func() {
-			a, err := ask(ctx, nodes[i].client)
+			a, err := askSrvr(ctx, nodes[i].client)
 			switch {
 			case err != nil:
 				n.State = "unreachable"

@@ -5,10 +5,10 @@ import "context"
 // Restart restarts servers one after the other, and waits after each until it serves. So the ensemble keeps
 // its quorum.
 func (c *Cluster) Restart(ctx context.Context, nodes []string) (Status, error) {
-	return c.act(ctx, request{Op: "restart", Nodes: nodes})
+	return c.callSupervisor(ctx, request{Op: "restart", Nodes: nodes})
 }
 
-func (s *supervisor) rolling(ctx context.Context, selectors []string) error {
+func (s *supervisor) rollingRestart(ctx context.Context, selectors []string) error {
 	nodes, err := s.choose(ctx, selectors, s.running)
 	if err != nil {
 		return err
@@ -18,7 +18,7 @@ func (s *supervisor) rolling(ctx context.Context, selectors []string) error {
 		if err := s.restart(n); err != nil {
 			return err
 		}
-		if err := s.recovered(ctx, []*node{n}); err != nil {
+		if err := s.awaitRecovery(ctx, []*node{n}); err != nil {
 			return err
 		}
 	}

@@ -29,15 +29,15 @@ func fill(ctx context.Context, spec Spec, st *Status) (*Status, error) {
 	return call(context.WithoutCancel(ctx), st.Dir, request{Op: "seeded"})
 }
 
-// seeded completes a cluster that has got its seed. A server that shows a later write has all of the seed.
-func (s *supervisor) seeded(ctx context.Context) error {
-	if err := s.ready(ctx, s.nodes); err != nil {
+// finishSeeding completes a cluster that has got its seed. A server that shows a later write has all of the seed.
+func (s *supervisor) finishSeeding(ctx context.Context) error {
+	if err := s.awaitReady(ctx, s.nodes); err != nil {
 		return err
 	}
 	if err := s.State.write(s.Dir); err != nil {
 		return err
 	}
-	s.draft.Store(false)
+	s.awaitingSeed.Store(false)
 	return nil
 }
 

@@ -74,7 +74,7 @@ const electionWait = 30 * time.Second
 func (s *supervisor) withRole(ctx context.Context, modes []string) (found []*node) {
 	ctx, cancel := context.WithTimeout(ctx, electionWait)
 	defer cancel()
-	_ = until(ctx, func() (bool, error) { // after a timeout none is found
+	_ = pollUntil(ctx, func() (bool, error) { // after a timeout none is found
 		led := false
 		for i, st := range s.status(ctx).Nodes {
 			led = led || st.State == "leader" || st.State == "standalone"

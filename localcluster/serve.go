@@ -67,7 +67,7 @@ func Serve(ctx context.Context, o ServeOptions) error {
 	if err := s.holdData(); err != nil {
 		return err
 	}
-	defer frugal()()
+	defer reduceMemory()()
 	err := s.serve(ctx, o.Started)
 	if errors.Is(err, server.ErrNotFirst) {
 		s.logf("waiting to be added to the ensemble, as by 'zooctl reconfig add'")
@@ -179,7 +179,7 @@ func (s *serving) configure(o ServeOptions) error {
 			return err
 		}
 		if zoo.TLS.Reload {
-			s.tls = reloading(zoo.TLS, s.tls, s.logf)
+			s.tls = reloadingTLSConfig(zoo.TLS, s.tls, s.logf)
 		}
 	}
 	return nil
@@ -257,9 +257,9 @@ func (s *serving) listenAside(ctx context.Context) error {
 // peerOf returns a member in the form that servers show to clients. A client port without an address means all
 // addresses, as in Apache ZooKeeper.
 func peerOf(m zoocfg.Member) server.Peer {
-	p := server.Peer{ID: uint64(m.ID), Addr: joined(m.Host, m.Port), Election: joined(m.Host, m.Election), Observer: m.Observer}
+	p := server.Peer{ID: uint64(m.ID), Addr: joinHostPort(m.Host, m.Port), Election: joinHostPort(m.Host, m.Election), Observer: m.Observer}
 	if m.Client != nil {
-		p.Client = joined(cmp.Or(m.Client.Host, "0.0.0.0"), m.Client.Port)
+		p.Client = joinHostPort(cmp.Or(m.Client.Host, "0.0.0.0"), m.Client.Port)
 	}
 	return p
 }
@@ -271,9 +271,9 @@ func (s *serving) listenAt(ctx context.Context, whom string, a zoocfg.Address) (
 		s.logf("no address is named for %s: listening on %s alone", whom, a.Host)
 	}
 	var lc net.ListenConfig
-	l, err := lc.Listen(ctx, "tcp", joined(a.Host, a.Port))
+	l, err := lc.Listen(ctx, "tcp", joinHostPort(a.Host, a.Port))
 	if err != nil {
-		return nil, listenError(joined(a.Host, a.Port), err)
+		return nil, listenError(joinHostPort(a.Host, a.Port), err)
 	}
 	s.open = append(s.open, l)
 	return l, nil

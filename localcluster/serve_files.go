@@ -44,7 +44,7 @@ func fileError(err error) error {
 	return fmt.Errorf("%w: %w", ErrConfig, err)
 }
 
-func joined(host string, port int) string { return net.JoinHostPort(host, strconv.Itoa(port)) }
+func joinHostPort(host string, port int) string { return net.JoinHostPort(host, strconv.Itoa(port)) }
 
 // listenError shortens the system's error for an address.
 func listenError(addr string, err error) error {

@@ -58,7 +58,7 @@ func ServerStatus(ctx context.Context, o ServeOptions) (Running, error) {
 	case "", "0.0.0.0", "::":
 		r.Host = "localhost"
 	}
-	r.Address = joined(r.Host, r.Port)
+	r.Address = joinHostPort(r.Host, r.Port)
 	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
 	defer cancel()
 	text, err = ops.Word(ctx, r.Address, secure, "srvr")

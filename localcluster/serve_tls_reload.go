@@ -13,9 +13,9 @@ type loadedTLS struct {
 	stores [2]string
 }
 
-// reloading returns a configuration that follows changes of the stores. Each handshake compares their content,
+// reloadingTLSConfig returns a configuration that follows changes of the stores. Each handshake compares their content,
 // which costs less than its signature. Stores that cannot be used leave the last good configuration in place.
-func reloading(z zoocfg.TLS, first *tls.Config, logf func(string, ...any)) *tls.Config {
+func reloadingTLSConfig(z zoocfg.TLS, first *tls.Config, logf func(string, ...any)) *tls.Config {
 	var current atomic.Pointer[loadedTLS]
 	current.Store(&loadedTLS{config: first})
 	forClient := func(*tls.ClientHelloInfo) (*tls.Config, error) {

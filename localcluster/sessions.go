@@ -15,13 +15,13 @@ var ErrNoSession = errors.New("no such session")
 // deleted, and the client learns that the session has expired. It returns when all running servers have
 // applied that.
 func (c *Cluster) Expire(ctx context.Context, session int64) (Status, error) {
-	return c.act(ctx, request{Op: "expire", Session: session})
+	return c.callSupervisor(ctx, request{Op: "expire", Session: session})
 }
 
 // Disconnect closes the connections of a session, or of all sessions if it is 0. The sessions continue, and
 // their clients reconnect.
 func (c *Cluster) Disconnect(ctx context.Context, session int64) (Status, error) {
-	return c.act(ctx, request{Op: "disconnect", Session: session})
+	return c.callSupervisor(ctx, request{Op: "disconnect", Session: session})
 }
 
 // OwnerOf returns the session that owns an ephemeral znode.
@@ -84,8 +84,8 @@ func (s *supervisor) onSessions(ctx context.Context, op string, session int64) (
 		if p.control == nil {
 			return 0, fmt.Errorf("%w: %s, or use a cluster with the engine embedded", ErrNotForEngine, insteadOnApache[op])
 		}
-		did, err := p.order(ctx, instruction{Op: op, Session: session})
-		if err != nil && !p.gone() {
+		did, err := p.request(ctx, instruction{Op: op, Session: session})
+		if err != nil && !p.hasExited() {
 			return done, fmt.Errorf("server %d: %w", n.id, err)
 		}
 		done += did
@@ -94,17 +94,17 @@ func (s *supervisor) onSessions(ctx context.Context, op string, session int64) (
 	return done, nil
 }
 
-// order sends a request to the server and returns its result.
-func (p *process) order(ctx context.Context, o instruction) (done int, err error) {
+// request sends a request to the server and returns its result.
+func (p *process) request(ctx context.Context, o instruction) (done int, err error) {
 	seq, err := p.control.send(o)
 	if err != nil {
 		return 0, err
 	}
-	err = until(ctx, func() (bool, error) {
+	err = pollUntil(ctx, func() (bool, error) {
 		answer := p.control.result(seq)
 		switch {
 		case answer == nil:
-			return p.gone(), nil
+			return p.hasExited(), nil
 		case answer.Fail != "":
 			return false, errors.New(answer.Fail)
 		}

@@ -80,9 +80,9 @@ type NodeStatus struct {
 
 // Faults lists the cut and delayed links of the server; "" for none.
 func (n NodeStatus) Faults() string {
-	links := nodeLinks{to: n.CutTo, from: n.CutFrom, late: make(map[int]time.Duration)}
+	links := nodeLinks{to: n.CutTo, from: n.CutFrom, delays: make(map[int]time.Duration)}
 	for _, id := range n.DelayTo {
-		links.late[id] = n.Delay
+		links.delays[id] = n.Delay
 	}
 	return links.String()
 }
@@ -140,8 +140,8 @@ func checkName(name string) error {
 	return nil
 }
 
-// complete sets the defaults of a Spec and checks it.
-func (s *Spec) complete() error {
+// withDefaults sets the defaults of a Spec and checks it.
+func (s *Spec) withDefaults() error {
 	if s.Name == "" {
 		s.Name = DefaultName
 	}

@@ -90,7 +90,7 @@ func readState(dir string) (*state, error) {
 	switch {
 	case s.Format != stateFormat:
 		return nil, &StateError{file, fmt.Errorf("its format is %d, this program reads %d", s.Format, stateFormat)}
-	case s.Size < 1 || s.Size > maxSize || len(s.Ports) != s.Size || checkName(s.Name) != nil || net.ParseIP(s.bound()) == nil:
+	case s.Size < 1 || s.Size > maxSize || len(s.Ports) != s.Size || checkName(s.Name) != nil || net.ParseIP(s.bindHost()) == nil:
 		return nil, &StateError{file, errors.New("it is corrupt: its values are invalid")}
 	}
 	if _, err := engineOf(s.Engine); err != nil {
@@ -126,7 +126,7 @@ func (s *state) match(spec Spec) error {
 	case spec.Seed != nil:
 		return fmt.Errorf("%w: cluster %s exists, and a seed is for a new one; give another name, or remove it with 'zooctl cluster down %s'", ErrBadSpec, s.Name, s.Name)
 	case spec.Listen != "" && listen != s.Listen:
-		return fmt.Errorf("%w: cluster %s exists on %s, not on %s; 'zooctl cluster down %s' removes it", ErrBadSpec, s.Name, s.bound(), spec.Listen, s.Name)
+		return fmt.Errorf("%w: cluster %s exists on %s, not on %s; 'zooctl cluster down %s' removes it", ErrBadSpec, s.Name, s.bindHost(), spec.Listen, s.Name)
 	case spec.SkipACL && !s.SkipACL:
 		return fmt.Errorf("%w: cluster %s exists, and enforces ACLs; 'zooctl cluster down %s' removes it", ErrBadSpec, s.Name, s.Name)
 	case spec.Size != 0 && spec.Size != s.Size:

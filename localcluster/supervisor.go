@@ -34,48 +34,48 @@ const stopTimeout = 10 * time.Second
 // lookEvery is the interval at which a supervisor checks that its directory exists.
 const lookEvery = time.Second
 
-// order is the first value on a supervisor's standard input. When that input ends, a temporary cluster ends;
+// supervisorInput is the first value on a supervisor's standard input. When that input ends, a temporary cluster ends;
 // any other cluster ends only if its servers are not ready yet, or its seed is not complete.
-type order struct {
+type supervisorInput struct {
 	Dir       string `json:"dir"` // "" for a temporary cluster, which gets its own directory
 	State     state  `json:"state"`
 	Fresh     bool   `json:"fresh"` // the cluster does not exist yet
 	Temporary bool   `json:"temporary"`
 }
 
-// report is the supervisor's single value on standard output.
-type report struct {
-	Status *Status `json:"status,omitempty"`
-	Fault  *fault  `json:"fault,omitempty"`
+// supervisorReport is the supervisor's single value on standard output.
+type supervisorReport struct {
+	Status *Status    `json:"status,omitempty"`
+	Fault  *wireError `json:"fault,omitempty"`
 }
 
 // supervisor runs the servers of one cluster.
 type supervisor struct {
-	order
-	engine  engine
-	secret  []byte
-	lock    *flock.Flock
-	log     *os.File
-	events  *os.File
-	control *net.UnixListener
-	starter *starter
-	ports   []net.Listener // keepers of reserved blocks
-	wg      sync.WaitGroup // the goroutines that wait for processes
-	turn    chan struct{}  // holds one token: operations run one at a time
-	ended   chan struct{}  // closed by the operation that ends the cluster
-	draft   atomic.Bool    // the cluster waits for its seed, and has no state on disk yet
+	supervisorInput
+	engine         engine
+	secret         []byte
+	lock           *flock.Flock
+	log            *os.File
+	events         *os.File
+	control        *net.UnixListener
+	starter        *starter
+	ports          []net.Listener // keepers of reserved blocks
+	wg             sync.WaitGroup // the goroutines that wait for processes
+	operationToken chan struct{}  // holds one token: operations run one at a time
+	ended          chan struct{}  // closed by the operation that ends the cluster
+	awaitingSeed   atomic.Bool    // the cluster waits for its seed, and has no state on disk yet
 
-	mu    sync.Mutex
-	nodes []*node
-	links linkFaults // in force; replaced, never changed
+	mu              sync.Mutex
+	nodes           []*node
+	checkLinkFaults linkFaults // in force; replaced, never changed
 }
 
 // node is one server and its state.
 type node struct {
 	member
-	state string // "running", or the reason why it is not
-	proc  *process
-	seats []io.Closer // reserve its ports while it is stopped
+	state         string // "running", or the reason why it is not
+	proc          *process
+	reservedPorts []io.Closer // reserve its ports while it is stopped
 }
 
 // supervisorMain runs a supervisor process until its cluster ends.
@@ -85,10 +85,10 @@ func supervisorMain() int {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	tell := json.NewEncoder(os.Stdout)
-	var o order
+	var o supervisorInput
 	dec := json.NewDecoder(os.Stdin)
 	if err := dec.Decode(&o); err != nil {
-		_ = tell.Encode(report{Fault: faultOf(err)}) // fails if the owner has ended
+		_ = tell.Encode(supervisorReport{Fault: faultOf(err)}) // fails if the owner has ended
 		return 1
 	}
 	ctx, abort := context.WithCancelCause(ctx)
@@ -96,35 +96,35 @@ func supervisorMain() int {
 	var told atomic.Pointer[supervisor]
 	go func() { // ends with the owner, or with this process
 		_, _ = io.Copy(io.Discard, io.MultiReader(dec.Buffered(), os.Stdin))
-		if s := told.Load(); s == nil || o.Temporary || s.draft.Load() { // otherwise the cluster outlives the owner
+		if s := told.Load(); s == nil || o.Temporary || s.awaitingSeed.Load() { // otherwise the cluster outlives the owner
 			abort(errors.New("the owner is gone"))
 		}
 	}()
 	s, status, err := boot(ctx, o)
 	if err != nil {
-		_ = tell.Encode(report{Fault: faultOf(err)}) // fails if the owner has ended
+		_ = tell.Encode(supervisorReport{Fault: faultOf(err)}) // fails if the owner has ended
 		return 1
 	}
 	return s.serve(ctx, func() error {
 		defer os.Stdout.Close() // the reader waits for the end
 		told.Store(s)
-		return tell.Encode(report{Status: status})
+		return tell.Encode(supervisorReport{Status: status})
 	})
 }
 
 // boot starts the servers and returns when they are ready. After a failure nothing runs, and a new cluster
 // leaves no files.
-func boot(ctx context.Context, o order) (_ *supervisor, _ *Status, err error) {
+func boot(ctx context.Context, o supervisorInput) (_ *supervisor, _ *Status, err error) {
 	var lock *flock.Flock
 	if o.Dir == "" {
 		o.Dir, lock, err = newTemp("")
 	} else {
-		lock, err = hold(o.Dir)
+		lock, err = lockDir(o.Dir)
 	}
 	if err != nil {
 		return nil, nil, err
 	}
-	s := &supervisor{order: o, lock: lock, turn: make(chan struct{}, 1), ended: make(chan struct{}), starter: newStarter()}
+	s := &supervisor{supervisorInput: o, lock: lock, operationToken: make(chan struct{}, 1), ended: make(chan struct{}), starter: newStarter()}
 	if err := checkOwner(o.Dir); err != nil { // another user may have created it
 		return nil, nil, errors.Join(err, s.lock.Close())
 	}
@@ -143,7 +143,7 @@ func boot(ctx context.Context, o order) (_ *supervisor, _ *Status, err error) {
 		return nil, nil, err
 	}
 	if o.Fresh && o.State.Seeded && !o.Temporary {
-		s.draft.Store(true)
+		s.awaitingSeed.Store(true)
 	} else if err := s.State.write(s.Dir); err != nil {
 		return nil, nil, err
 	}
@@ -203,9 +203,9 @@ func (s *supervisor) serve(ctx context.Context, ready func() error) int {
 			return 0
 		case <-ctx.Done():
 			s.logf("ends: %v", context.Cause(ctx))
-			return s.finish(s.Temporary || s.draft.Load())
+			return s.finish(s.Temporary || s.awaitingSeed.Load())
 		case <-look.C:
-			if !holds(s.lock, s.Dir) {
+			if !isCurrentLock(s.lock, s.Dir) {
 				// The directory has been removed, so no client can reach this cluster.
 				return s.finish(false)
 			}
@@ -223,7 +223,7 @@ func (s *supervisor) finish(remove bool) int {
 // end stops the servers and releases the lock. With remove, it also deletes the files.
 func (s *supervisor) end(remove bool) error {
 	select {
-	case s.turn <- struct{}{}: // after the running operation
+	case s.operationToken <- struct{}{}: // after the running operation
 	case <-s.ended: // that operation has ended the cluster
 		return nil
 	}
@@ -241,13 +241,13 @@ func (s *supervisor) end(remove bool) error {
 	wg.Wait()
 	s.wg.Wait()
 	for _, n := range all {
-		s.unpark(n)
+		s.releasePorts(n)
 	}
 	closeAll(s.ports)
 	var err error
 	if s.control != nil {
-		_ = s.control.Close()     // it may be closed
-		if holds(s.lock, s.Dir) { // otherwise the folder is removed, or belongs to a new cluster
+		_ = s.control.Close()             // it may be closed
+		if isCurrentLock(s.lock, s.Dir) { // otherwise the folder is removed, or belongs to a new cluster
 			err = removeControl(s.Dir)
 		}
 	}
@@ -257,11 +257,11 @@ func (s *supervisor) end(remove bool) error {
 	return errors.Join(err, s.lock.Close())
 }
 
-// event logs an event of a server.
-func (s *supervisor) event(what string, n *node, more string) {
+// logEvent logs an event of a server.
+func (s *supervisor) logEvent(what string, n *node, more string) {
 	pid := 0
 	s.mu.Lock()
-	if (n.proc != nil && !n.proc.gone()) || what == "exit" {
+	if (n.proc != nil && !n.proc.hasExited()) || what == "exit" {
 		pid = n.proc.pid
 	}
 	s.mu.Unlock()
@@ -280,8 +280,8 @@ func (s *supervisor) logf(format string, args ...any) {
 }
 
 // bind binds the client ports: the given ones, the default ones if free, or others from a block.
-func (s *supervisor) bind(ports *block) ([]net.Listener, error) {
-	host := s.State.bound()
+func (s *supervisor) bind(ports *portBlock) ([]net.Listener, error) {
+	host := s.State.bindHost()
 	if s.State.Ports != nil && s.Fresh {
 		return sockets(host, s.State.Ports)
 	}
@@ -289,7 +289,7 @@ func (s *supervisor) bind(ports *block) ([]net.Listener, error) {
 		return rebind(host, s.State.Ports)
 	}
 	if !s.Temporary {
-		if all, err := sockets(host, span(firstPort, s.State.Size)); err == nil {
+		if all, err := sockets(host, portRange(firstPort, s.State.Size)); err == nil {
 			return all, nil
 		}
 	}

@@ -10,16 +10,16 @@ import (
 // a turn that was never given back.
 func TestEndWhileEnding(t *testing.T) {
 	dir := t.TempDir()
-	lock, err := hold(dir)
+	lock, err := lockDir(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := &supervisor{turn: make(chan struct{}, 1), ended: make(chan struct{}), lock: lock}
+	s := &supervisor{operationToken: make(chan struct{}, 1), ended: make(chan struct{}), lock: lock}
 	s.Dir = dir
 	if err := s.end(true); err != nil { // what 'down' does
 		t.Fatal(err)
 	}
-	if holds(s.lock, s.Dir) {
+	if isCurrentLock(s.lock, s.Dir) {
 		t.Fatal("the lock is still there")
 	}
 	done := make(chan error, 1)

@@ -6,9 +6,9 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// tether has no effect on this system. An embedded server ends when its input ends. A Java server stays if its
+// killWithParent has no effect on this system. An embedded server ends when its input ends. A Java server stays if its
 // supervisor is killed with SIGKILL.
-func tether(*exec.Cmd) {}
+func killWithParent(*exec.Cmd) {}
 
 // isSuspended returns true: this system reports a stopped child only by reaping any child.
 func isSuspended(int) bool { return true }

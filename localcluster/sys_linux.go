@@ -7,9 +7,11 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// tether makes the kernel kill a server when its supervisor ends, even a suspended server. The signal comes
+// killWithParent makes the kernel kill a server when its supervisor ends, even a suspended server. The signal comes
 // when the thread that started the server ends, see [starter].
-func tether(cmd *exec.Cmd) { cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL} }
+func killWithParent(cmd *exec.Cmd) {
+	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+}
 
 // isSuspended reports whether a child has stopped after suspend. It does not reap the child, since another
 // goroutine waits for that.

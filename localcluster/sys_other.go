@@ -17,12 +17,12 @@ func supported() error {
 
 // Local clusters are not supported on this system, so these functions are never called.
 
-func detach(*exec.Cmd)                   {}
-func tether(*exec.Cmd)                   {}
-func terminate(p *os.Process) error      { return p.Kill() }
-func suspend(*os.Process) error          { return supported() }
-func proceed(*os.Process) error          { return supported() }
-func isSuspended(int) bool               { return false }
-func peerUID(*net.UnixConn) (int, error) { return 0, supported() }
-func closeInherited()                    {}
-func park(string) (io.Closer, error)     { return nil, supported() }
+func detach(*exec.Cmd)                      {}
+func killWithParent(*exec.Cmd)              {}
+func terminate(p *os.Process) error         { return p.Kill() }
+func suspend(*os.Process) error             { return supported() }
+func resumeProcess(*os.Process) error       { return supported() }
+func isSuspended(int) bool                  { return false }
+func peerUID(*net.UnixConn) (int, error)    { return 0, supported() }
+func closeInherited()                       {}
+func reservePort(string) (io.Closer, error) { return nil, supported() }

@@ -24,8 +24,8 @@ func terminate(p *os.Process) error { return p.Signal(syscall.SIGTERM) }
 // suspend sends SIGSTOP, which a process cannot ignore.
 func suspend(p *os.Process) error { return p.Signal(syscall.SIGSTOP) }
 
-// proceed sends SIGCONT.
-func proceed(p *os.Process) error { return p.Signal(syscall.SIGCONT) }
+// resumeProcess sends SIGCONT.
+func resumeProcess(p *os.Process) error { return p.Signal(syscall.SIGCONT) }
 
 // peerUID returns the user id of the process at the other end of a Unix socket.
 func peerUID(c *net.UnixConn) (uid int, err error) {

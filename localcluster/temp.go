@@ -32,7 +32,7 @@ func newTemp(name string) (string, *flock.Flock, error) {
 		if err != nil {
 			return "", nil, err
 		}
-		lock, err := hold(dir)
+		lock, err := lockDir(dir)
 		if errors.Is(err, errHeld) { // another process has locked it to remove it
 			continue
 		}
@@ -55,7 +55,7 @@ func removeAbandoned() {
 		if _, err := os.Lstat(lockFile(dir)); err != nil {
 			continue // it is being created, or is no folder of this package
 		}
-		if lock, err := hold(dir); err == nil {
+		if lock, err := lockDir(dir); err == nil {
 			_ = removeDir(dir)
 			_ = lock.Close()
 		}

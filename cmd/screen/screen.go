@@ -65,7 +65,7 @@ func Run(ctx context.Context, t Terminal, start func(*Window) Page) error {
 	w := &Window{ctx: ctx}
 	w.program = tea.NewProgram(model{w}, tea.WithContext(ctx), tea.WithInput(t.In), tea.WithOutput(t.Out),
 		tea.WithEnvironment(t.Environ), tea.WithoutSignalHandler()) // the caller turns signals into the end of ctx
-	w.guard(func() { w.page = start(w) })
+	w.callRecovering(func() { w.page = start(w) })
 	var err error
 	if w.failure == nil {
 		_, err = w.program.Run()
@@ -86,7 +86,7 @@ func Run(ctx context.Context, t Terminal, start func(*Window) Page) error {
 // change the page, and may be nil.
 func (w *Window) Do(f func(ctx context.Context) func()) {
 	w.tasks.Go(func() { // ends with f, which obeys the context
-		w.guard(func() {
+		w.callRecovering(func() {
 			if then := f(w.ctx); then != nil {
 				w.program.Send(result(then))
 			}
@@ -117,7 +117,7 @@ func (w *Window) Update(f func()) bool {
 
 // Lend restores the terminal, runs f, shows the page again and calls then.
 func (w *Window) Lend(f func(ctx context.Context), then func()) {
-	run := lent(func() { w.guard(func() { f(w.ctx) }) })
+	run := terminalTask(func() { w.callRecovering(func() { f(w.ctx) }) })
 	w.commands = append(w.commands, tea.Exec(run, func(error) tea.Msg { return result(then) }))
 }
 
@@ -127,8 +127,8 @@ func (w *Window) Copy(text string) { w.commands = append(w.commands, tea.SetClip
 // Close ends [Run] after the present method of the page.
 func (w *Window) Close() { w.commands = append(w.commands, tea.Quit) }
 
-// guard calls f. A panic ends the page, with the terminal restored.
-func (w *Window) guard(f func()) {
+// callRecovering calls f. A panic ends the page, with the terminal restored.
+func (w *Window) callRecovering(f func()) {
 	defer func() {
 		value := recover()
 		if value == nil {
@@ -147,17 +147,17 @@ func (w *Window) guard(f func()) {
 // result is what a task brings back to the page.
 type result func()
 
-// lent is a function that has the terminal for itself.
-type lent func()
+// terminalTask is a function that has the terminal for itself.
+type terminalTask func()
 
-func (f lent) Run() error {
+func (f terminalTask) Run() error {
 	f()
 	return nil
 }
 
-func (lent) SetStdin(io.Reader)  {}
-func (lent) SetStdout(io.Writer) {}
-func (lent) SetStderr(io.Writer) {}
+func (terminalTask) SetStdin(io.Reader)  {}
+func (terminalTask) SetStdout(io.Writer) {}
+func (terminalTask) SetStderr(io.Writer) {}
 
 // model adapts a Page to bubbletea.
 type model struct{ *Window }
@@ -165,7 +165,7 @@ type model struct{ *Window }
 func (model) Init() tea.Cmd { return nil }
 
 func (m model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
-	m.guard(func() {
+	m.callRecovering(func() {
 		switch msg := msg.(type) {
 		case tea.WindowSizeMsg:
 			m.width, m.height = msg.Width, msg.Height
@@ -190,7 +190,7 @@ func (m model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 
 func (m model) View() tea.View {
 	var lines []string
-	m.guard(func() {
+	m.callRecovering(func() {
 		for _, row := range m.page.Rows(m.width, m.height) {
 			if len(lines) < m.height {
 				lines = append(lines, row.line(m.width))

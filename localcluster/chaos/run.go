@@ -67,7 +67,7 @@ func Start(ctx context.Context, c *localcluster.Cluster, status localcluster.Sta
 	})
 	r.wg.Go(func() { // ends with ctx
 		for ops.Pause(ctx, lookEvery) {
-			r.look(ctx)
+			r.recordLeaders(ctx)
 		}
 	})
 	<-first
@@ -80,7 +80,7 @@ func (r *Run) Stop() Report {
 	r.wg.Wait()
 	ctx, cancel := context.WithTimeout(context.Background(), lastLook)
 	defer cancel()
-	r.look(ctx) // the last election may be the one that matters
+	r.recordLeaders(ctx) // the last election may be the one that matters
 	return r.report
 }
 
@@ -96,7 +96,7 @@ func (r *Run) play(ctx context.Context, round Round, inForce func()) error {
 		for _, role := range f.Servers {
 			aimed.Servers = append(aimed.Servers, roles[role])
 		}
-		r.note(fmt.Sprintf("%v for %v (server %s)", f, f.Lasts, strings.Join(aimed.Servers, ", ")), &r.report.Faults)
+		r.recordEvent(fmt.Sprintf("%v for %v (server %s)", f, f.Lasts, strings.Join(aimed.Servers, ", ")), &r.report.Faults)
 		if _, err := Inject(ctx, r.cluster, aimed); err != nil {
 			return fmt.Errorf("%v: %w", f, err)
 		}
@@ -105,11 +105,11 @@ func (r *Run) play(ctx context.Context, round Round, inForce func()) error {
 			return ctx.Err()
 		}
 	}
-	r.note("the fault ends", nil)
+	r.recordEvent("the fault ends", nil)
 	if err := Mend(ctx, r.cluster, round); err != nil {
 		return err
 	}
-	r.note("all servers serve", nil)
+	r.recordEvent("all servers serve", nil)
 	ops.Pause(ctx, round.Rest)
 	return ctx.Err()
 }
@@ -152,8 +152,8 @@ func rolesOf(status localcluster.Status) map[string]string {
 	return roles
 }
 
-// look records the servers that have become leader since the last look.
-func (r *Run) look(ctx context.Context) {
+// recordLeaders records the servers that have become leader since the last look.
+func (r *Run) recordLeaders(ctx context.Context) {
 	status, err := r.cluster.Status(ctx)
 	if err != nil {
 		return // play reports it
@@ -164,14 +164,14 @@ func (r *Run) look(ctx context.Context) {
 		}
 		leads := n.State == "leader"
 		if leads && !r.leaders[n.ID] {
-			r.note(fmt.Sprintf("server %d is elected leader", n.ID), &r.report.Elections)
+			r.recordEvent(fmt.Sprintf("server %d is elected leader", n.ID), &r.report.Elections)
 		}
 		r.leaders[n.ID] = leads
 	}
 }
 
-// note records an event, and counts it unless count is nil.
-func (r *Run) note(text string, count *int) {
+// recordEvent records an event, and counts it unless count is nil.
+func (r *Run) recordEvent(text string, count *int) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.report.Events = append(r.report.Events, Event{time.Now(), text})

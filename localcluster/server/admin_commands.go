@@ -85,7 +85,7 @@ func (s *Server) adminConnections(brief bool) object {
 			{"remote_socket_address", c.nc.RemoteAddr().String()}, {"interest_ops", c.interest(nil)}, {"outstanding_requests", c.waiting()},
 			{"packets_received", c.received.Load()}, {"packets_sent", c.sent.Load()},
 		}
-		if x := c.seen(); !brief {
+		if x := c.currentStats(); !brief {
 			o = append(o, object{
 				{"session_id", c.sid.Load()}, {"last_operation", x.lastOp()}, {"established", c.since.UnixMilli()}, {"session_timeout", c.timeout.Load()},
 				{"last_cxid", x.cxid - 1}, {"last_zxid", x.lastZxid()}, {"last_response_time", x.at.Milliseconds()}, {"last_latency", x.latency.Milliseconds()},

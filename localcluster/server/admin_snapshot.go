@@ -81,7 +81,7 @@ func (a *admin) takeSnapshot(r *http.Request) response {
 func keepSnapshot(dir string, write func(io.Writer) error) (*os.File, int64, error) {
 	f, err := os.CreateTemp(dir, snapshotPattern)
 	if err != nil {
-		_ = write(failing{err}) // releases the snapshot
+		_ = write(failingWriter{err}) // releases the snapshot
 		return nil, 0, err
 	}
 	// Without a name, the file cannot outlast the response or a crash. Windows refuses, and drop removes it.
@@ -100,10 +100,10 @@ func keepSnapshot(dir string, write func(io.Writer) error) (*os.File, int64, err
 	return f, size, nil
 }
 
-// failing is a writer that always returns err.
-type failing struct{ err error }
+// failingWriter is a writer that always returns err.
+type failingWriter struct{ err error }
 
-func (f failing) Write([]byte) (int, error) { return 0, f.err }
+func (f failingWriter) Write([]byte) (int, error) { return 0, f.err }
 
 func drop(f *os.File) error { return errors.Join(f.Close(), os.RemoveAll(f.Name())) }
 

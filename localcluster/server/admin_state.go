@@ -64,7 +64,7 @@ func (s *Server) adminLeader() object {
 // has it.
 func (s *Server) adminVoters() object {
 	voters := object{}
-	if !s.alone() {
+	if !s.isStandalone() {
 		for _, p := range s.node.Members() {
 			if p.Observer {
 				continue
@@ -102,7 +102,7 @@ func (s *Server) adminObservers() object {
 func (s *Server) adminZab() object {
 	st := s.status.Load()
 	p, ok := s.member(s.cfg.ID)
-	if s.alone() || !s.serving() || !ok {
+	if s.isStandalone() || !s.serving() || !ok {
 		return object{{"voting", false}, {"zabstate", ""}}
 	}
 	s.mu.RLock()

@@ -127,7 +127,7 @@ func (s *Server) publish(txn *tree.Txn, res *tree.Result, now time.Time) {
 	}
 	if res.Moved != 0 {
 		if c := s.conn(res.Moved); c != nil {
-			c.cut()
+			c.closeNow()
 		}
 	}
 	s.keepTime(txn, res, now)
@@ -138,7 +138,7 @@ func (s *Server) publish(txn *tree.Txn, res *tree.Result, now time.Time) {
 	}
 	if res.Closed != 0 && txn.Conn == 0 { // expired: the client must notice
 		if c := s.conn(binary.BigEndian.Uint64(txn.Body)); c != nil {
-			c.cut()
+			c.closeNow()
 		}
 	}
 }
@@ -160,14 +160,14 @@ func (c *conn) complete(txn *tree.Txn, res *tree.Result, now time.Time) {
 		return
 	}
 	if txn.Op == wire.OpCreateSession || txn.Op == wire.OpAttach {
-		c.welcome(txn, res, now)
+		c.answerConnect(txn, res, now)
 		return
 	}
 	if len(c.queue) == 0 {
 		return
 	}
 	if res.Pending {
-		c.queue[0].taken = true
+		c.queue[0].reconfigApplied = true
 		return
 	}
 	r := c.pop()
@@ -247,7 +247,7 @@ func (s *Server) snapshot(passwords bool) (write func(io.Writer) error, zxid int
 	zxid = s.tree.LastZxid()
 	s.mu.Unlock()
 	return func(w io.Writer) error {
-		p := &pieces{to: w}
+		p := &chunkWriter{to: w}
 		s.mu.RLock()
 		defer s.mu.RUnlock()
 		err := snap.WriteTo(p, func() {
@@ -264,14 +264,14 @@ func (s *Server) snapshot(passwords bool) (write func(io.Writer) error, zxid int
 	}, zxid
 }
 
-// pieces collects bytes under the lock and writes them after the lock is released.
-type pieces struct {
+// chunkWriter collects bytes under the lock and writes them after the lock is released.
+type chunkWriter struct {
 	to  io.Writer
 	buf []byte
 	err error
 }
 
-func (p *pieces) Write(b []byte) (int, error) {
+func (p *chunkWriter) Write(b []byte) (int, error) {
 	if p.err != nil {
 		return 0, p.err
 	}
@@ -279,7 +279,7 @@ func (p *pieces) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-func (p *pieces) send() {
+func (p *chunkWriter) send() {
 	if p.err == nil && len(p.buf) > 0 {
 		_, p.err = p.to.Write(p.buf)
 	}
@@ -296,7 +296,7 @@ func (m *machine) Restore(r io.Reader) error {
 	}
 	s.mu.Lock()
 	s.tree = t
-	s.aim()
+	s.storeTargetMembers()
 	s.mu.Unlock()
 	s.loseRestores()
 	s.cutAll()

@@ -54,14 +54,14 @@ func (c *conn) identities() wire.Identities {
 	return ids
 }
 
-// identify replaces the identities. Only the reader goroutine calls it.
-func (c *conn) identify(ids wire.Identities) {
+// setIdentities replaces the identities. Only the reader goroutine calls it.
+func (c *conn) setIdentities(ids wire.Identities) {
 	encodedIDs := ids.Append(nil)
 	c.encodedIDs.Store(&encodedIDs)
 }
 
-// prove adds identities, and reports whether they fit into the limit.
-func (c *conn) prove(more ...wire.Identity) bool {
+// addIdentities adds identities, and reports whether they fit into the limit.
+func (c *conn) addIdentities(more ...wire.Identity) bool {
 	ids := c.identities()
 	for _, id := range more {
 		if !slices.Contains(ids, id) {
@@ -71,7 +71,7 @@ func (c *conn) prove(more ...wire.Identity) bool {
 	if len(ids.Append(nil)) > maxWho {
 		return false
 	}
-	c.identify(ids)
+	c.setIdentities(ids)
 	return true
 }
 
@@ -86,9 +86,9 @@ func (c *conn) auth(h wire.RequestHeader, d *wire.Decoder) bool {
 	ok := false
 	switch r.Scheme {
 	case schemeIP:
-		ok = c.prove(addressIdentity(c.nc)...)
+		ok = c.addIdentities(addressIdentity(c.nc)...)
 	case schemeDigest:
-		ok = c.prove(c.s.digest(string(r.Auth))...)
+		ok = c.addIdentities(c.s.digest(string(r.Auth))...)
 	}
 	if !ok {
 		c.s.stats.authFailed.Add(1)

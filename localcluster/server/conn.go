@@ -32,15 +32,15 @@ type conn struct {
 	out   *outbox
 
 	active         atomic.Bool   // the client was heard since the last touch was sent; see sweep
-	waits          atomic.Uint64 // while a reconfig of this connection is under way: the term in which it was proposed; otherwise 0
-	reads          atomic.Bool   // a read-only session; see readsOnly
+	reconfigTerm   atomic.Uint64 // while a reconfig of this connection is under way: the term in which it was proposed; otherwise 0
+	readOnly       atomic.Bool   // a read-only session; see readsOnly
 	sid            atomic.Int64
 	received, sent atomic.Int64
 	timeout        atomic.Int32 // of the session, in milliseconds
 	since          time.Time
 
-	replied reply // last reply. Owned by the reader, or by the applying goroutine while there is a queue
-	direct  seen  // requests answered by the reader; under the outbox's lock
+	replied reply     // last reply. Owned by the reader, or by the applying goroutine while there is a queue
+	direct  connStats // requests answered by the reader; under the outbox's lock
 
 	encodedIDs atomic.Pointer[[]byte] // identities, encoded; the reader goroutine alone changes them
 	sasl       saslExchange           // the reader goroutine's
@@ -50,25 +50,25 @@ type conn struct {
 
 	ready chan struct{} // closed once the session is attached, or the connection is over
 
-	mu      sync.Mutex
-	room    sync.Cond // signalled when the queue shortens, or at the end
-	queue   []request // unanswered, in order; the first is always a write
-	queued  int       // bytes of queue
-	seq     uint32    // writes sent to the log
-	hello   *wire.ConnectRequest
-	helloAt time.Time
-	over    bool
-	isReady bool
+	mu          sync.Mutex
+	queueShrunk sync.Cond // signalled when the queue shortens, or at the end
+	queue       []request // unanswered, in order; the first is always a write
+	queued      int       // bytes of queue
+	seq         uint32    // writes sent to the log
+	hello       *wire.ConnectRequest
+	helloAt     time.Time
+	over        bool
+	isReady     bool
 
-	queuedSeen seen // answered from the queue
+	queuedSeen connStats // answered from the queue
 
 	dirty bool // has replies to flush; of the applying goroutine alone
 }
 
 func (s *Server) newConn(nc net.Conn) *conn {
 	c := &conn{s: s, nonce: s.nextNonce(), nc: nc, out: newOutbox(nc), ready: make(chan struct{}), since: time.Now()}
-	c.room.L = &c.mu
-	c.identify(addressIdentity(nc))
+	c.queueShrunk.L = &c.mu
+	c.setIdentities(addressIdentity(nc))
 	return c
 }
 
@@ -166,7 +166,7 @@ func (c *conn) request(frame []byte) bool {
 		return c.auth(h, &d)
 	case h.Op == wire.OpSASL:
 		return c.saslStep(h, &d)
-	case knownWrite(h.Op) && c.reads.Load():
+	case knownWrite(h.Op) && c.readOnly.Load():
 		return c.refuseWrite(h, now)
 	case knownWrite(h.Op):
 		return c.submit(h, d.Rest(), now)
@@ -222,19 +222,19 @@ func (c *conn) isOpen() bool {
 	return c.isReady
 }
 
-// greeted reports whether the client has sent its connect request.
-func (c *conn) greeted() bool {
+// sentConnect reports whether the client has sent its connect request.
+func (c *conn) sentConnect() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.hello != nil
 }
 
-// cut closes the connection at once. The reader goroutine notices and cleans up.
-func (c *conn) cut() {
+// closeNow closes the connection at once. The reader goroutine notices and cleans up.
+func (c *conn) closeNow() {
 	c.mu.Lock()
 	if !c.over {
 		c.over = true
-		c.room.Broadcast()
+		c.queueShrunk.Broadcast()
 		c.open(false)
 	}
 	c.mu.Unlock()
@@ -256,9 +256,9 @@ func (c *conn) end() {
 	if c.out.ending() {
 		c.out.finish()
 	}
-	c.cut()
+	c.closeNow()
 	c.drop()
-	c.s.forget(c)
+	c.s.removeConn(c)
 	c.out.wait()
 }
 

@@ -30,8 +30,8 @@ func addrOf(nc net.Conn) netip.Addr {
 	return netip.Addr{}
 }
 
-// refused returns the reason why another connection from addr is refused, or "". The caller holds connsMu.
-func (s *Server) refused(addr netip.Addr) string {
+// refusalReason returns the reason why another connection from addr is refused, or "". The caller holds connsMu.
+func (s *Server) refusalReason(addr netip.Addr) string {
 	switch {
 	case s.cfg.MaxTotal > 0 && len(s.conns) >= s.cfg.MaxTotal:
 		return "too many connections"
@@ -54,5 +54,7 @@ func (s *Server) reject(nc net.Conn, why string) {
 	_ = nc.Close() // the client is told nothing
 }
 
-// crowded reports whether a connection with pending requests must wait before it adds another.
-func (s *Server) crowded() bool { return s.limits.waiting.Load() >= int64(s.cfg.MaxOutstanding) }
+// overRequestLimit reports whether a connection with pending requests must wait before it adds another.
+func (s *Server) overRequestLimit() bool {
+	return s.limits.waiting.Load() >= int64(s.cfg.MaxOutstanding)
+}

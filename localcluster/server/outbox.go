@@ -13,22 +13,22 @@ const keepOutbox = 64 << 10
 // outbox is the send buffer of one connection. Adding to it never blocks. What the socket does not take at once is
 // sent by a goroutine that exists only while it is needed.
 type outbox struct {
-	nc  net.Conn
-	try func([]byte) (int, error) // writes without blocking; nil if the platform has no such call
+	nc       net.Conn
+	tryWrite func([]byte) (int, error) // writes without blocking; nil if the platform has no such call
 
-	mu      sync.Mutex
-	drained sync.Cond // signalled when pending falls, or at the end
-	buf     []byte    // to be sent after what is being sent
-	sending int       // bytes that flush or drain is sending
-	busy    bool      // flush or drain is running
-	spare   []byte
-	closed  bool
-	last    bool           // close once everything is sent
-	wg      sync.WaitGroup // the drain goroutine
+	mu            sync.Mutex
+	drained       sync.Cond // signalled when pending falls, or at the end
+	buf           []byte    // to be sent after what is being sent
+	sending       int       // bytes that flush or drain is sending
+	busy          bool      // flush or drain is running
+	spare         []byte
+	closed        bool
+	closeWhenSent bool           // close once everything is sent
+	wg            sync.WaitGroup // the drain goroutine
 }
 
 func newOutbox(nc net.Conn) *outbox {
-	o := &outbox{nc: nc, try: socket.TryWriter(nc)}
+	o := &outbox{nc: nc, tryWrite: socket.TryWriter(nc)}
 	o.drained.L = &o.mu
 	return o
 }
@@ -52,18 +52,18 @@ func (o *outbox) flush(direct bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if o.busy || o.closed || len(o.buf) == 0 {
-		o.settle()
+		o.closeIfDrained()
 		return
 	}
 	o.busy = true
-	if !direct || o.try == nil {
+	if !direct || o.tryWrite == nil {
 		o.drain(nil)
 		return
 	}
 	for len(o.buf) > 0 && !o.closed {
 		b := o.swap()
 		o.mu.Unlock()
-		n, err := o.try(b)
+		n, err := o.tryWrite(b)
 		o.mu.Lock()
 		if err != nil {
 			o.shut()
@@ -77,7 +77,7 @@ func (o *outbox) flush(direct bool) {
 		o.done(b)
 	}
 	o.busy = false
-	o.settle()
+	o.closeIfDrained()
 }
 
 // drain starts the goroutine that sends rest and then the buffer, blocking. The
@@ -97,7 +97,7 @@ func (o *outbox) drain(rest []byte) {
 			}
 			if o.closed || len(o.buf) == 0 {
 				o.busy = false
-				o.settle()
+				o.closeIfDrained()
 				o.mu.Unlock()
 				return
 			}
@@ -124,9 +124,9 @@ func (o *outbox) done(b []byte) {
 	o.drained.Broadcast()
 }
 
-// settle closes the connection if it is to end and everything is sent. The caller holds the lock.
-func (o *outbox) settle() {
-	if o.last && !o.busy && len(o.buf) == 0 {
+// closeIfDrained closes the connection if it is to end and everything is sent. The caller holds the lock.
+func (o *outbox) closeIfDrained() {
+	if o.closeWhenSent && !o.busy && len(o.buf) == 0 {
 		o.shut()
 	}
 }
@@ -151,7 +151,7 @@ func (o *outbox) close() {
 // closeAfterLast closes the connection once what is in the outbox is sent.
 func (o *outbox) closeAfterLast() {
 	o.mu.Lock()
-	o.last = true
+	o.closeWhenSent = true
 	o.mu.Unlock()
 }
 
@@ -169,7 +169,7 @@ func (o *outbox) finish() {
 func (o *outbox) ending() bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	return o.last
+	return o.closeWhenSent
 }
 
 // waitBelow waits until fewer than n bytes are unsent, and reports whether the connection is still open.

@@ -24,7 +24,7 @@ func TestLastReplyOfAnotherIsSent(t *testing.T) {
 		o := newOutbox(nc)
 		release := make(chan struct{})
 		var sent bytes.Buffer
-		o.try = func(b []byte) (int, error) {
+		o.tryWrite = func(b []byte) (int, error) {
 			<-release
 			select {
 			case <-nc.shut:

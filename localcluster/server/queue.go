@@ -21,7 +21,7 @@ type request struct {
 	size       int    // bytes that it counts towards the limits
 	at         time.Time
 
-	taken bool // a reconfig that has been applied, and so survives a new leader
+	reconfigApplied bool // a reconfig that has been applied, and so survives a new leader
 }
 
 // push adds a write to the queue. It waits for room, and returns false if the connection ends.
@@ -74,14 +74,14 @@ func (c *conn) hasRoom(size int) bool {
 			c.mu.Lock()
 			continue
 		}
-		c.room.Wait()
+		c.queueShrunk.Wait()
 	}
 	return !c.over
 }
 
 // full reports whether a request of that size has to wait. The caller holds c.mu.
 func (c *conn) full(size int) bool {
-	return len(c.queue) >= maxQueued || c.queued+size > maxQueuedBytes || c.s.crowded()
+	return len(c.queue) >= maxQueued || c.queued+size > maxQueuedBytes || c.s.overRequestLimit()
 }
 
 // pop removes the oldest request from the queue. The caller holds c.mu.
@@ -94,7 +94,7 @@ func (c *conn) pop() request {
 	}
 	c.queued -= r.size
 	c.s.limits.waiting.Add(-1)
-	c.room.Signal()
+	c.queueShrunk.Signal()
 	return r
 }
 
@@ -102,7 +102,7 @@ func (c *conn) pop() request {
 func (c *conn) pending() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return len(c.queue) > 0 && !c.queue[0].taken
+	return len(c.queue) > 0 && !c.queue[0].reconfigApplied
 }
 
 // drop removes the pending requests of a closed connection.

@@ -27,7 +27,7 @@ func (s *Server) quotaCounters() []metrics.Sample {
 	defer s.mu.RUnlock()
 	var all []metrics.Sample
 	for _, namespace := range slices.Sorted(maps.Keys(s.quotaRefusals)) {
-		sample := whole("quota_exceeded_error_per_namespace", metrics.Counter, s.quotaRefusals[namespace])
+		sample := integerSample("quota_exceeded_error_per_namespace", metrics.Counter, s.quotaRefusals[namespace])
 		sample.Key = namespace
 		all = append(all, sample)
 	}

@@ -87,8 +87,8 @@ func (s *Server) allowed(a readRequest, n *tree.Node, perm wire.Perm) bool {
 	return s.cfg.SkipACL || s.tree.Allowed(n, perm, a.encodedIDs)
 }
 
-// named returns the znode of a request that has no watch.
-func (s *Server) named(a readRequest, d *wire.Decoder, perm wire.Perm) (*tree.Node, wire.Code) {
+// findRequested returns the znode of a request that has no watch.
+func (s *Server) findRequested(a readRequest, d *wire.Decoder, perm wire.Perm) (*tree.Node, wire.Code) {
 	var r wire.PathRequest
 	r.Decode(d)
 	if d.Err() != nil {
@@ -104,11 +104,11 @@ func (s *Server) watchedZnode(a readRequest, d *wire.Decoder, kind watch.Kind) (
 	if d.Err() != nil {
 		return nil, wire.CodeMarshallingError
 	}
-	return s.watched(a, &r, kind)
+	return s.findAndWatch(a, &r, kind)
 }
 
-// watched returns the znode of a request and sets the requested watch, unless the znode is missing.
-func (s *Server) watched(a readRequest, r *wire.PathWatchRequest, kind watch.Kind) (*tree.Node, wire.Code) {
+// findAndWatch returns the znode of a request and sets the requested watch, unless the znode is missing.
+func (s *Server) findAndWatch(a readRequest, r *wire.PathWatchRequest, kind watch.Kind) (*tree.Node, wire.Code) {
 	n, code := s.find(a, r.Path, wire.PermRead)
 	if code == wire.CodeOK && r.Watch {
 		s.watches.Add(kind, watch.Once, r.Path, a.c)

@@ -34,7 +34,7 @@ func (s *Server) multiRead(a readRequest, d *wire.Decoder) wire.Code {
 		for i, op := range ops {
 			n, code := (*tree.Node)(nil), wire.CodeThrottled
 			if len(b)-start <= maxRead {
-				n, code = s.watched(a, &reads[i], kinds[op])
+				n, code = s.findAndWatch(a, &reads[i], kinds[op])
 			}
 			switch {
 			case code != wire.CodeOK:

@@ -21,7 +21,7 @@ func (s *Server) exists(a readRequest, d *wire.Decoder) wire.Code {
 	if strings.Contains(r.Path, "\x00") {
 		return wire.CodeBadArguments
 	}
-	n, code := s.watched(a, &r, watch.Data)
+	n, code := s.findAndWatch(a, &r, watch.Data)
 	if code == wire.CodeNoNode && r.Watch {
 		s.watches.Add(watch.Data, watch.Once, r.Path, a.c)
 	}
@@ -67,7 +67,7 @@ func appendChildren(b []byte, n *tree.Node) []byte {
 
 // getACL returns the ACL to clients with permission to read or to set it. Only the latter see password hashes.
 func (s *Server) getACL(a readRequest, d *wire.Decoder) wire.Code {
-	n, code := s.named(a, d, wire.PermRead|wire.PermAdmin)
+	n, code := s.findRequested(a, d, wire.PermRead|wire.PermAdmin)
 	if code != wire.CodeOK {
 		return code
 	}
@@ -80,7 +80,7 @@ func (s *Server) getACL(a readRequest, d *wire.Decoder) wire.Code {
 
 // getAllChildrenNumber "counts all descendants".
 func (s *Server) getAllChildrenNumber(a readRequest, d *wire.Decoder) wire.Code {
-	n, code := s.named(a, d, wire.PermRead)
+	n, code := s.findRequested(a, d, wire.PermRead)
 	if code != wire.CodeOK {
 		return code
 	}

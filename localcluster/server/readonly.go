@@ -31,16 +31,16 @@ func (s *Server) readsOnly() bool {
 	return s.cfg.ReadOnly && since != 0 && time.Since(time.Unix(0, since)) >= max(readOnlyDelay, s.cfg.TickTime)
 }
 
-// answers reports whether the server answers questions about its data.
-func (s *Server) answers() bool { return s.serving() || s.readsOnly() }
+// servesData reports whether the server answers questions about its data.
+func (s *Server) servesData() bool { return s.serving() || s.readsOnly() }
 
 // dismissReaders closes the connections of read-only sessions when there is a leader again, so that their clients
 // connect to a server that accepts writes. The new status is already stored, so no such connection is added
 // meanwhile.
 func (s *Server) dismissReaders() {
 	for _, c := range s.clients() {
-		if c.reads.Load() {
-			c.cut()
+		if c.readOnly.Load() {
+			c.closeNow()
 		}
 	}
 }
@@ -73,7 +73,7 @@ func (c *conn) greetReader(frame []byte) bool {
 		c.out.closeAfterLast() // of another read-only server, or expired
 	}
 	// dismissReaders either sees this connection as read-only, or its new status is seen here.
-	c.reads.Store(true)
+	c.readOnly.Store(true)
 	if !c.s.readsOnly() {
 		return false
 	}
@@ -86,7 +86,7 @@ func (c *conn) greetReader(frame []byte) bool {
 
 // awaitReader waits for a request on a read-only session, at most its timeout.
 func (c *conn) awaitReader() {
-	if c.reads.Load() {
+	if c.readOnly.Load() {
 		_ = c.nc.SetReadDeadline(time.Now().Add(time.Duration(c.timeout.Load()) * time.Millisecond))
 	}
 }

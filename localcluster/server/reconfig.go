@@ -20,8 +20,8 @@ import (
 func (c *conn) submitReconfig(t *tree.Txn) bool {
 	rules := tree.ReconfigRules{Enabled: c.s.cfg.Reconfig, Alone: c.s.cfg.Alone}
 	t.Body = append(rules.Append(nil), t.Body...)
-	c.waits.Store(c.s.status.Load().Term)
-	defer c.waits.Store(0)
+	c.reconfigTerm.Store(c.s.status.Load().Term)
+	defer c.reconfigTerm.Store(0)
 	c.s.wakeSweep()
 	if c.s.propose(t) != nil {
 		return false
@@ -29,7 +29,7 @@ func (c *conn) submitReconfig(t *tree.Txn) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for !c.over && len(c.queue) > 0 {
-		c.room.Wait()
+		c.queueShrunk.Wait()
 	}
 	return !c.over
 }
@@ -37,7 +37,7 @@ func (c *conn) submitReconfig(t *tree.Txn) bool {
 // mayHear reports whether a reconfig of this connection may still be in the log after the term has changed. The
 // first entry of the new term decides that.
 func (c *conn) mayHear(term uint64) bool {
-	asked := c.waits.Load()
+	asked := c.reconfigTerm.Load()
 	return asked != 0 && asked < term
 }
 
@@ -45,7 +45,7 @@ func (c *conn) mayHear(term uint64) bool {
 func (s *Server) tellLost(term uint64) {
 	for _, c := range s.clients() {
 		if c.mayHear(term) && c.pending() {
-			c.cut()
+			c.closeNow()
 		}
 	}
 }
@@ -62,13 +62,13 @@ func (m *machine) Members(e consensus.Entry, members []Peer) {
 		if len(all) > 1 || s.cfg.Alone {
 			s.tree.Found(all, s.cfg.Reconfig)
 		}
-		s.aim()
+		s.storeTargetMembers()
 		s.mu.Unlock()
 		return
 	}
 	var res tree.Result
 	res.Asker = s.tree.MembersAre(e.Term, all, &res)
-	s.aim()
+	s.storeTargetMembers()
 	changed := len(res.Changes) > 0
 	s.publish(&tree.Txn{Op: wire.OpReconfig}, &res, time.Now())
 	s.mu.Unlock()
@@ -78,8 +78,8 @@ func (m *machine) Members(e consensus.Entry, members []Peer) {
 	s.flush()
 }
 
-// aim stores the target membership of the tree for Target. The caller holds the lock of the tree.
-func (s *Server) aim() {
+// storeTargetMembers stores the target membership of the tree for Target. The caller holds the lock of the tree.
+func (s *Server) storeTargetMembers() {
 	want, _ := s.tree.Target()
 	s.target = make([]Peer, len(want))
 	for i, m := range want {
@@ -107,14 +107,14 @@ func (s *Server) answerReconfig(txn *tree.Txn, res *tree.Result, now time.Time) 
 	if txn.Op != wire.OpReconfig {
 		return
 	}
-	s.aim()
+	s.storeTargetMembers()
 	c := s.conn(res.Asker)
 	if c == nil {
 		return
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.over || len(c.queue) == 0 || !c.queue[0].taken {
+	if c.over || len(c.queue) == 0 || !c.queue[0].reconfigApplied {
 		return
 	}
 	r := c.pop()
@@ -124,5 +124,7 @@ func (s *Server) answerReconfig(txn *tree.Txn, res *tree.Result, now time.Time) 
 	s.touch(c)
 }
 
-// alone reports whether this is a standalone server.
-func (s *Server) alone() bool { return !s.cfg.Join && !s.cfg.Alone && len(s.node.Members()) <= 1 }
+// isStandalone reports whether this is a standalone server.
+func (s *Server) isStandalone() bool {
+	return !s.cfg.Join && !s.cfg.Alone && len(s.node.Members()) <= 1
+}

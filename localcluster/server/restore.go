@@ -107,7 +107,7 @@ func (s *Server) restored(txn *tree.Txn, now time.Time) bool {
 	s.clockMu.Lock()
 	if s.leading {
 		s.clock.Reset()
-		s.grace(now)
+		s.restartSessionTimeouts(now)
 	}
 	s.clockMu.Unlock()
 	s.wakeSweep()

@@ -15,8 +15,8 @@ import (
 func (s *Server) samples() []metrics.Sample {
 	st := s.status.Load()
 	all := s.gauges()
-	if !s.alone() {
-		all = append(all, whole("quorum_size", metrics.Gauge, int64(s.node.Status().Voters)))
+	if !s.isStandalone() {
+		all = append(all, integerSample("quorum_size", metrics.Gauge, int64(s.node.Status().Voters)))
 	}
 	if s.mode(st) == "leader" {
 		all = append(all, s.leaderGauges()...)
@@ -26,7 +26,7 @@ func (s *Server) samples() []metrics.Sample {
 	return append(append(all, s.counters()...), s.summaries()...)
 }
 
-func whole(name string, kind metrics.Kind, v int64) metrics.Sample {
+func integerSample(name string, kind metrics.Kind, v int64) metrics.Sample {
 	return metrics.Sample{Name: name, Kind: kind, Value: float64(v), Whole: true}
 }
 
@@ -40,7 +40,7 @@ func (s *Server) gauges() []metrics.Sample {
 	_, _, watches := s.watches.Counts()
 	lat := s.stats.latency()
 	last, lo, hi := s.replySizes().shown()
-	g := func(name string, v int64) metrics.Sample { return whole(name, metrics.Gauge, v) }
+	g := func(name string, v int64) metrics.Sample { return integerSample(name, metrics.Gauge, v) }
 	all := []metrics.Sample{
 		{Name: "avg_latency", Value: metrics.Millis(lat.Average())}, g("min_latency", lat.Min.Milliseconds()), g("max_latency", lat.Max.Milliseconds()),
 		g("packets_received", s.stats.received.Load()), g("packets_sent", s.stats.sent.Load()),
@@ -59,7 +59,7 @@ func (s *Server) gauges() []metrics.Sample {
 // leaderGauges returns the metrics that only the leader has. followers is the name of learners before 3.6; old
 // tools still use it.
 func (s *Server) leaderGauges() []metrics.Sample {
-	g := func(name string, v int64) metrics.Sample { return whole(name, metrics.Gauge, v) }
+	g := func(name string, v int64) metrics.Sample { return integerSample(name, metrics.Gauge, v) }
 	learners, left := s.node.Learners()
 	observers := int64(0)
 	for _, p := range learners {
@@ -95,7 +95,7 @@ func (s *Server) quotaGauges() []metrics.Sample {
 		{"count_usage", func(u tree.QuotaUse) int64 { return u.Count }}, {"bytes_usage", func(u tree.QuotaUse) int64 { return u.Bytes }},
 	} {
 		for _, u := range uses {
-			sample := whole("quota_"+g.name+"_per_namespace", metrics.Gauge, g.value(u))
+			sample := integerSample("quota_"+g.name+"_per_namespace", metrics.Gauge, g.value(u))
 			sample.Key = u.Namespace
 			all = append(all, sample)
 		}
@@ -105,7 +105,7 @@ func (s *Server) quotaGauges() []metrics.Sample {
 
 func (s *Server) counters() []metrics.Sample {
 	x := &s.stats
-	c := func(name string, v int64) metrics.Sample { return whole(name, metrics.Counter, v) }
+	c := func(name string, v int64) metrics.Sample { return integerSample(name, metrics.Counter, v) }
 	return []metrics.Sample{
 		c("bytes_received_count", x.bytesReceived.Load()), c("connection_request_count", x.connects.Load()), c("connection_rejected", x.rejected.Load()),
 		c("connection_drop_count", x.dropped.Load()), c("cnxn_closed_without_zk_server_running", x.notServing.Load()),
@@ -149,7 +149,7 @@ func (s *Server) monitor() []figure {
 		}
 		switch {
 		case m.Digest != nil:
-			all = append(all, spread(m)...)
+			all = append(all, summaryLines(m)...)
 		case m.Whole:
 			all = append(all, figure{m.Name, int64(m.Value)})
 		default:
@@ -170,8 +170,8 @@ func peerState(mode string) string {
 	return "following - broadcast"
 }
 
-// spread returns the lines of a summary.
-func spread(m metrics.Sample) []figure {
+// summaryLines returns the lines of a summary.
+func summaryLines(m metrics.Sample) []figure {
 	d := m.Digest
 	all := []figure{
 		{"avg_" + m.Name, metrics.Millis(d.Average())}, {"min_" + m.Name, d.Min.Milliseconds()}, {"max_" + m.Name, d.Max.Milliseconds()},

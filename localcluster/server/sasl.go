@@ -42,7 +42,7 @@ func (c *conn) saslStep(h wire.RequestHeader, d *wire.Decoder) bool {
 		return true
 	}
 	token, user, err := c.sasl.step(r.Token, c.s.cfg.SASLUsers)
-	if err == nil && user != "" && !c.prove(c.s.cfg.saslIdentities(user)...) {
+	if err == nil && user != "" && !c.addIdentities(c.s.cfg.saslIdentities(user)...) {
 		err = errSASL
 	}
 	if err != nil {

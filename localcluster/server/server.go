@@ -102,12 +102,12 @@ type Server struct {
 
 	quotaRefusals map[string]int64 // writes that hard quotas refused while this server led, by namespace; under mu
 
-	connsMu sync.Mutex
-	conns   map[uint64]*conn
-	client  net.Listener // a reconfig may replace it
-	stopped bool
-	turn    chan struct{} // closed when the status changes
-	limits  limits
+	connsMu       sync.Mutex
+	conns         map[uint64]*conn
+	client        net.Listener // a reconfig may replace it
+	stopped       bool
+	statusChanged chan struct{} // closed when the status changes
+	limits        limits
 
 	restoring map[uint64]*pendingRestore // requests that wait for a restore, by its nonce
 
@@ -154,7 +154,7 @@ func Start(cfg Config) (*Server, error) {
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	s := &Server{
-		cfg: cfg, rules: cfg.rules(), started: time.Now(), ctx: ctx, cancel: cancel, turn: make(chan struct{}), sweepSoon: make(chan struct{}, 1),
+		cfg: cfg, rules: cfg.rules(), started: time.Now(), ctx: ctx, cancel: cancel, statusChanged: make(chan struct{}), sweepSoon: make(chan struct{}, 1),
 		client: cfg.Client, tree: tree.New(), watches: watch.New[*conn](), clock: session.NewClock(),
 		refusals: socket.Refusals{Logf: cfg.Logf}, conns: make(map[uint64]*conn), restoring: make(map[uint64]*pendingRestore), limits: limits{perAddr: make(map[netip.Addr]int)},
 	}
@@ -295,9 +295,9 @@ func (s *Server) accept(l net.Listener) {
 		}
 		pause = 0
 		c := s.newConn(nc)
-		over, why := s.remember(c)
+		over, why := s.addConn(c)
 		if over {
-			c.cut()
+			c.closeNow()
 			return
 		}
 		if why != "" {
@@ -308,28 +308,28 @@ func (s *Server) accept(l net.Listener) {
 	}
 }
 
-// remember adds a connection to the table. It returns false if the server is stopped or, with the reason in why,
+// addConn adds a connection to the table. It returns false if the server is stopped or, with the reason in why,
 // if there are too many connections.
-func (s *Server) remember(c *conn) (over bool, why string) {
+func (s *Server) addConn(c *conn) (over bool, why string) {
 	s.connsMu.Lock()
 	defer s.connsMu.Unlock()
 	if s.stopped {
 		return true, ""
 	}
 	addr := addrOf(c.nc)
-	if why = s.refused(addr); why == "" {
+	if why = s.refusalReason(addr); why == "" {
 		s.conns[c.nonce] = c
 		s.limits.perAddr[addr]++
 	}
 	return false, why
 }
 
-// forget removes a connection and its watches. It holds the lock of the tree, because an entry that is being
+// removeConn removes a connection and its watches. It holds the lock of the tree, because an entry that is being
 // applied could add another watch.
-func (s *Server) forget(c *conn) {
+func (s *Server) removeConn(c *conn) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
-	last := c.seen()
+	last := c.currentStats()
 	s.connsMu.Lock()
 	delete(s.conns, c.nonce)
 	s.stats.ended.merge(last)
@@ -361,7 +361,7 @@ func (s *Server) clients() []*conn {
 
 func (s *Server) cutAll() {
 	for _, c := range s.clients() {
-		c.cut()
+		c.closeNow()
 	}
 }
 

@@ -41,7 +41,7 @@ func (s *Server) Disconnect(id int64) int {
 	n := 0
 	for _, c := range s.clients() {
 		if sid := c.sid.Load(); sid != 0 && (id == 0 || id == sid) {
-			c.cut()
+			c.closeNow()
 			n++
 		}
 	}

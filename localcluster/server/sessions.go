@@ -57,10 +57,10 @@ func (s *Server) negotiate(ms int32) int32 {
 	return int32(min(max(int64(ms), s.cfg.MinTimeout.Milliseconds()), s.cfg.MaxTimeout.Milliseconds(), math.MaxInt32))
 }
 
-// welcome answers the connect request, once. "Unknown/expired session or bad password
+// answerConnect answers the connect request, once. "Unknown/expired session or bad password
 // -> reply timeout 0, sid 0, 16 zero bytes, then close; never a new session".
 // The caller holds c.mu and the tree's lock.
-func (c *conn) welcome(txn *tree.Txn, res *tree.Result, now time.Time) {
+func (c *conn) answerConnect(txn *tree.Txn, res *tree.Result, now time.Time) {
 	if c.isReady || c.out.ending() {
 		return
 	}
@@ -122,12 +122,12 @@ func (m *machine) Changed(st consensus.Status) {
 	s.leading = leads
 	s.clock.Reset()
 	if leads {
-		s.grace(time.Now())
+		s.restartSessionTimeouts(time.Now())
 	}
 	s.clockMu.Unlock()
 	for _, c := range s.clients() {
-		if (st.NoLeader && c.greeted()) || (lost && c.pending() && !c.mayHear(st.Term)) {
-			c.cut()
+		if (st.NoLeader && c.sentConnect()) || (lost && c.pending() && !c.mayHear(st.Term)) {
+			c.closeNow()
 		}
 	}
 	// A proposal from here on belongs to the new status.
@@ -137,8 +137,8 @@ func (m *machine) Changed(st consensus.Status) {
 		s.dismissReaders()
 	}
 	s.connsMu.Lock()
-	close(s.turn)
-	s.turn = make(chan struct{})
+	close(s.statusChanged)
+	s.statusChanged = make(chan struct{})
 	s.connsMu.Unlock()
 }
 
@@ -146,7 +146,7 @@ func (m *machine) Changed(st consensus.Status) {
 func (s *Server) nextTurn() <-chan struct{} {
 	s.connsMu.Lock()
 	defer s.connsMu.Unlock()
-	return s.turn
+	return s.statusChanged
 }
 
 // awaitLeader waits for the end of an election and reports whether there is a leader.
@@ -170,9 +170,9 @@ func (s *Server) awaitLeader() bool {
 	}
 }
 
-// grace restarts the timeout of every session, for a new leader that has heard of no client yet. The caller holds
+// restartSessionTimeouts restarts the timeout of every session, for a new leader that has heard of no client yet. The caller holds
 // clockMu; no entry is being applied.
-func (s *Server) grace(now time.Time) {
+func (s *Server) restartSessionTimeouts(now time.Time) {
 	for sess := range s.tree.Sessions() {
 		s.clock.Add(sess.ID, timeout(sess), now)
 	}
@@ -235,11 +235,11 @@ func (c *conn) touch() {
 
 // untilExpiry returns the time until the next session can expire, plus late. It returns false on a server that
 // expires none, because it does not lead or has no sessions.
-func (s *Server) untilExpiry(now time.Time, late time.Duration) (time.Duration, bool) {
+func (s *Server) untilExpiry(now time.Time, cutoff time.Duration) (time.Duration, bool) {
 	s.clockMu.Lock()
 	defer s.clockMu.Unlock()
 	next, _ := s.clock.Next()
-	return next.Add(late).Sub(now), s.clock.Len() > 0 && s.leading
+	return next.Add(cutoff).Sub(now), s.clock.Len() > 0 && s.leading
 }
 
 // sendTouches reports to the leader which clients were heard from. It returns true if a client waits for a
@@ -248,7 +248,7 @@ func (s *Server) sendTouches(now time.Time) (again bool) {
 	var msg []byte
 	st := s.status.Load()
 	for _, c := range s.clients() {
-		waits := c.waits.Load() != 0
+		waits := c.reconfigTerm.Load() != 0
 		again = again || waits
 		if id := c.sid.Load(); id != 0 && (c.active.Swap(false) || waits) {
 			msg = binary.BigEndian.AppendUint64(msg, uint64(id))
@@ -281,7 +281,7 @@ func (s *Server) touchAll(msg []byte, now time.Time) {
 
 // expire proposes to close the sessions that timed out before the time late. The proposal names the
 // connection of the session, so that it has no effect if the client has resumed the session on another connection.
-func (s *Server) expire(now time.Time, late time.Duration, slept bool) {
+func (s *Server) expire(now time.Time, cutoff time.Duration, slept bool) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	s.clockMu.Lock()
@@ -290,9 +290,9 @@ func (s *Server) expire(now time.Time, late time.Duration, slept bool) {
 	case !s.leading:
 	case slept:
 		s.clock.Reset()
-		s.grace(now)
+		s.restartSessionTimeouts(now)
 	default:
-		ids = s.clock.Expired(now.Add(-late))
+		ids = s.clock.Expired(now.Add(-cutoff))
 	}
 	s.clockMu.Unlock()
 	for _, id := range ids {

@@ -44,7 +44,7 @@ type stats struct {
 
 	ledSince  atomic.Int64 // start of the leadership, in Unix nanoseconds; 0 if this server does not lead
 	lostSince atomic.Int64 // start of the time without a leader, in Unix nanoseconds; 0 if there is one
-	ended     seen         // totals of closed connections; under the lock of the connection table
+	ended     connStats    // totals of closed connections; under the lock of the connection table
 	lastSnap  atomic.Pointer[snapMark]
 	snapZxid  atomic.Int64 // zxid of the snapshot that is being written
 }
@@ -78,12 +78,12 @@ func (s *Server) resetStats() {
 		n.Store(0)
 	}
 	st.proposals.reset()
-	s.eachSeen(func(x *seen) { x.replies = bounds{} })
+	s.eachSeen(func(x *connStats) { x.replies = bounds{} })
 }
 
 // resetConnections does what crst asks for.
 func (s *Server) resetConnections() {
-	s.eachSeen(func(x *seen) { *x = seen{replies: x.replies} })
+	s.eachSeen(func(x *connStats) { *x = connStats{replies: x.replies} })
 	for _, c := range s.clients() {
 		c.received.Store(0)
 		c.sent.Store(0)
@@ -173,8 +173,8 @@ func (b bounds) String() string {
 	return fmt.Sprintf("%d/%d/%d", last, lo, hi)
 }
 
-// seen holds the statistics of one connection. The lock of its owner protects it.
-type seen struct {
+// connStats holds the statistics of one connection. The lock of its owner protects it.
+type connStats struct {
 	count           int64
 	total, min, max time.Duration
 	at              time.Duration // of the last reply, since the server's start
@@ -192,7 +192,7 @@ type reply struct {
 }
 
 // add records a reply.
-func (x *seen) add(op wire.Op, xid int32, r reply, at, took time.Duration) {
+func (x *connStats) add(op wire.Op, xid int32, r reply, at, took time.Duration) {
 	if x.count == 0 || took < x.min {
 		x.min = took
 	}
@@ -210,7 +210,7 @@ func (x *seen) add(op wire.Op, xid int32, r reply, at, took time.Duration) {
 }
 
 // merge adds the statistics of another connection. The data of the last reply comes from the later of the two.
-func (x *seen) merge(o seen) {
+func (x *connStats) merge(o connStats) {
 	if o.replies.last != 0 {
 		if x.replies.last == 0 || o.at >= x.at {
 			x.replies.last = o.replies.last
@@ -239,7 +239,7 @@ func (x *seen) merge(o seen) {
 }
 
 // average returns the mean latency.
-func (x *seen) average() time.Duration { return x.total / time.Duration(max(x.count, 1)) }
+func (x *connStats) average() time.Duration { return x.total / time.Duration(max(x.count, 1)) }
 
 // noteDirect records a reply that the reader goroutine has just appended, and returns the unsent bytes of the
 // outbox. Both need the outbox's lock, which is taken once this way.
@@ -263,8 +263,8 @@ func (c *conn) noteQueued(r *request, now time.Time) {
 	c.queuedSeen.add(r.op, r.xid, c.replied, now.Sub(c.s.started), took)
 }
 
-// seen returns the statistics since the connection's start or the last crst.
-func (c *conn) seen() seen {
+// currentStats returns the statistics since the connection's start or the last crst.
+func (c *conn) currentStats() connStats {
 	c.mu.Lock()
 	x := c.queuedSeen
 	c.mu.Unlock()
@@ -276,7 +276,7 @@ func (c *conn) seen() seen {
 }
 
 // eachSeen calls f with the statistics of each connection.
-func (s *Server) eachSeen(f func(*seen)) {
+func (s *Server) eachSeen(f func(*connStats)) {
 	for _, c := range s.clients() {
 		c.mu.Lock()
 		f(&c.queuedSeen)
@@ -296,7 +296,7 @@ func (s *Server) replySizes() bounds {
 	all := s.stats.ended
 	s.connsMu.Unlock()
 	for _, c := range s.clients() {
-		all.merge(c.seen())
+		all.merge(c.currentStats())
 	}
 	return all.replies
 }

@@ -23,7 +23,7 @@ func (c *conn) secure() bool {
 		return false
 	}
 	if chain := t.ConnectionState().VerifiedChains; len(chain) > 0 && len(chain[0]) > 0 {
-		return c.prove(wire.Identity{Scheme: schemeX509, ID: distinguishedName(chain[0][0].RawSubject)})
+		return c.addIdentities(wire.Identity{Scheme: schemeX509, ID: distinguishedName(chain[0][0].RawSubject)})
 	}
 	return true
 }

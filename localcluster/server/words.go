@@ -88,7 +88,7 @@ func (s *Server) answerWord(c *conn, w string, br *bufio.Reader) {
 	case w == wordTelnet:
 	case w == wordSetTrace:
 		s.setTrace(c, &b, br)
-	case !f.always && !s.answers():
+	case !f.always && !s.servesData():
 		b.WriteString(notServing)
 		if w != "hash" { // no newline, as in Apache ZooKeeper
 			b.WriteByte('\n')

@@ -100,7 +100,7 @@ func (s *Server) dumpConnections(b *strings.Builder) {
 	for _, c := range cs {
 		end := c.since.Add(handshakeTime)
 		if c.sid.Load() != 0 {
-			x := c.seen()
+			x := c.currentStats()
 			end = s.started.Add(max(x.at, c.since.Sub(s.started)) + time.Duration(c.timeout.Load())*time.Millisecond)
 		}
 		ms := roundUp(end, connectionTick).UnixMilli()

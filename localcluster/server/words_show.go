@@ -32,12 +32,12 @@ func (s *Server) version() string {
 		layout = "01/02/2006 15:04 UTC"
 	}
 	name := strings.ReplaceAll(cmp.Or(s.cfg.Version, "dev"), "+", "-")
-	return fmt.Sprintf("%s-zooctl-%s, built on %s", protocolVersion, name, built().UTC().Format(layout))
+	return fmt.Sprintf("%s-zooctl-%s, built on %s", protocolVersion, name, buildTime().UTC().Format(layout))
 }
 
-// built returns the time of the source that this program was built from. If the build has not recorded it, it is
+// buildTime returns the time of the source that this program was built from. If the build has not recorded it, it is
 // the time of the program's file.
-func built() time.Time {
+func buildTime() time.Time {
 	if info, ok := debug.ReadBuildInfo(); ok {
 		for _, kv := range info.Settings {
 			if t, err := time.Parse(time.RFC3339, kv.Value); kv.Key == "vcs.time" && err == nil {
@@ -56,7 +56,7 @@ func built() time.Time {
 // mode returns the role in the words of srvr.
 func (s *Server) mode(st *consensus.Status) string {
 	switch {
-	case s.alone():
+	case s.isStandalone():
 		return "standalone"
 	case st.Leader == 0 && s.readsOnly():
 		return modeReadOnly
@@ -70,7 +70,7 @@ func (s *Server) mode(st *consensus.Status) string {
 
 func (s *Server) srvr(b *strings.Builder, _ *conn) {
 	fmt.Fprintf(b, "Zookeeper version: %s\n", s.version())
-	s.figures(b)
+	s.writeSrvrFigures(b)
 }
 
 func (s *Server) stat(b *strings.Builder, asker *conn) {
@@ -80,25 +80,25 @@ func (s *Server) stat(b *strings.Builder, asker *conn) {
 		b.WriteString(")\n")
 	}
 	b.WriteString("\n")
-	s.figures(b)
+	s.writeSrvrFigures(b)
 }
 
-func (s *Server) figures(b *strings.Builder) {
+func (s *Server) writeSrvrFigures(b *strings.Builder) {
 	s.mu.RLock()
 	zxid, nodes := s.tree.LastZxid(), s.tree.NodeCount()
 	s.mu.RUnlock()
 	mode, lat := s.mode(s.status.Load()), s.stats.latency()
 	fmt.Fprintf(b, "Latency min/avg/max: %d/%s/%d\nReceived: %d\nSent: %d\nConnections: %d\nOutstanding: %d\nZxid: 0x%x\nMode: %s\nNode count: %d\n",
-		lat.Min.Milliseconds(), fraction(lat.Average()), lat.Max.Milliseconds(), s.stats.received.Load(), s.stats.sent.Load(),
+		lat.Min.Milliseconds(), formatAverage(lat.Average()), lat.Max.Milliseconds(), s.stats.received.Load(), s.stats.sent.Load(),
 		len(s.clients()), s.outstanding(), zxid, mode, nodes)
 	if mode == "leader" {
 		fmt.Fprintf(b, "Proposal sizes last/min/max: %s\n", s.stats.proposals.bounds())
 	}
 }
 
-// fraction is d in milliseconds as Apache ZooKeeper writes an average: at most four
+// formatAverage is d in milliseconds as Apache ZooKeeper writes an average: at most four
 // digits after the point, and at least one.
-func fraction(d time.Duration) string { return double(float64(d) / float64(time.Millisecond)) }
+func formatAverage(d time.Duration) string { return double(float64(d) / float64(time.Millisecond)) }
 
 func double(v float64) string {
 	text := strconv.FormatFloat(math.Round(v*10_000)/10_000, 'f', -1, 64)
@@ -142,7 +142,7 @@ func (s *Server) cons(b *strings.Builder, asker *conn) {
 	for _, c := range s.oldestFirst() {
 		c.line(b, asker)
 		if id := c.sid.Load(); id != 0 {
-			x := c.seen()
+			x := c.currentStats()
 			fmt.Fprintf(b, ",sid=0x%x,lop=%s,est=%d,to=%d", uint64(id), x.lastOp(), c.since.UnixMilli(), c.timeout.Load())
 			if x.cxid > 0 {
 				fmt.Fprintf(b, ",lcxid=0x%x", x.cxid-1)
@@ -156,7 +156,7 @@ func (s *Server) cons(b *strings.Builder, asker *conn) {
 }
 
 // lastZxid returns the zxid in the last reply, or -1.
-func (x *seen) lastZxid() int64 {
+func (x *connStats) lastZxid() int64 {
 	if x.count == 0 {
 		return -1
 	}
@@ -164,7 +164,7 @@ func (x *seen) lastZxid() int64 {
 }
 
 // lastOp returns the abbreviation of Apache ZooKeeper for the last operation.
-func (x *seen) lastOp() string {
+func (x *connStats) lastOp() string {
 	if x.count == 0 {
 		return "NA"
 	}
@@ -247,7 +247,7 @@ func (s *Server) conf(b *strings.Builder, _ *conn) {
 	row("maxSessionTimeout", s.cfg.MaxTimeout.Milliseconds())
 	row("clientPortListenBacklog", -1)
 	row("serverId", s.cfg.ID)
-	if s.alone() {
+	if s.isStandalone() {
 		return
 	}
 	me, _ := s.member(s.cfg.ID)

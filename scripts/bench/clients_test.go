@@ -9,11 +9,11 @@ import (
 func TestWarmUpLastsWhileTheCostFalls(t *testing.T) {
 	costs := []float64{9, 9, 9, 9, 9, 9, 9, 9, 8, 7, 6, 5, 4, 9, 4, 4, 4, 4, 4, 4}
 	for n := range 18 {
-		if flat(costs[:n]) {
+		if hasLevelledOff(costs[:n]) {
 			t.Errorf("flat after %v", costs[:n])
 		}
 	}
-	if !flat(costs) {
+	if !hasLevelledOff(costs) {
 		t.Errorf("not flat after %v", costs)
 	}
 }

@@ -30,8 +30,8 @@ type command struct {
 // zkCliRuns limits the runs of zkCli.sh, each of which starts a JVM.
 const zkCliRuns = 9
 
-// bed is an embedded ensemble for commands.
-type bed struct {
+// testbed is an embedded ensemble for commands.
+type testbed struct {
 	dir     string // for their files
 	zooctl  string // the program
 	servers string
@@ -39,7 +39,7 @@ type bed struct {
 }
 
 // onBed calls measure with a bed, which is gone afterwards.
-func onBed(ctx context.Context, measure func(b *bed) ([]command, error)) (_ []command, err error) {
+func onBed(ctx context.Context, measure func(b *testbed) ([]command, error)) (_ []command, err error) {
 	dir, err := os.MkdirTemp("", "zooctl-bench-")
 	if err != nil {
 		return nil, err
@@ -59,11 +59,11 @@ func onBed(ctx context.Context, measure func(b *bed) ([]command, error)) (_ []co
 		return nil, err
 	}
 	defer c.Close()
-	return measure(&bed{dir, zooctl, strings.Join(e.Servers, ","), c})
+	return measure(&testbed{dir, zooctl, strings.Join(e.Servers, ","), c})
 }
 
 // measureCommands runs commands in turn.
-func measureCommands(ctx context.Context, o *options, talk io.Writer, b *bed) ([]command, error) {
+func measureCommands(ctx context.Context, o *options, talk io.Writer, b *testbed) ([]command, error) {
 	small, err := build(ctx, b.dir, "github.com/zooctl/zooctl/scripts/bench/small")
 	if err != nil {
 		return nil, err

@@ -39,7 +39,7 @@ func startEtcds(ctx context.Context, dir string, n int) ([]string, error) {
 	}
 	for i, peer := range peers {
 		name := fmt.Sprint("etcd", i)
-		_, err := held(ctx, "etcd", "--name", name, "--data-dir", filepath.Join(dir, name), "--log-level", "error",
+		_, err := startTethered(ctx, "etcd", "--name", name, "--data-dir", filepath.Join(dir, name), "--log-level", "error",
 			"--listen-client-urls", clients[i], "--advertise-client-urls", clients[i],
 			"--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer, "--initial-cluster", strings.Join(members, ","))
 		if err != nil {

@@ -164,7 +164,7 @@ func (s *stand) keepCosted(ctx context.Context, op func(i int) error) (rate floa
 }
 
 func (s *stand) costSoFar() (cost, error) {
-	servers, err := s.worked()
+	servers, err := s.cpuTime()
 	if err != nil {
 		return cost{}, err
 	}

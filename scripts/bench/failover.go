@@ -20,7 +20,7 @@ func (e *ensemble) failovers(ctx context.Context) ([]float64, error) {
 	var all []float64
 	for i := range kills {
 		if i > 0 {
-			if err := e.whole(ctx); err != nil {
+			if err := e.restartStopped(ctx); err != nil {
 				return nil, err
 			}
 		}
@@ -33,8 +33,8 @@ func (e *ensemble) failovers(ctx context.Context) ([]float64, error) {
 	return all, nil
 }
 
-// whole restarts the servers that are down, and records the leader.
-func (e *ensemble) whole(ctx context.Context) error {
+// restartStopped restarts the servers that are down, and records the leader.
+func (e *ensemble) restartStopped(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, ensembleTimeout)
 	defer cancel()
 	st, err := e.Cluster.Start(ctx, []string{"all"})

@@ -125,15 +125,15 @@ func measureHostile(ctx context.Context, o *options, e *ensemble, f *figures) er
 		return err
 	}
 	for _, a := range attacks(o.seed) {
-		if err := e.under(ctx, o, f, a); err != nil {
+		if err := e.latencyUnderAttack(ctx, o, f, a); err != nil {
 			return fmt.Errorf("%s: %w", a.what, err)
 		}
 	}
 	return nil
 }
 
-// under attacks all servers, and measures the latency of a normal client.
-func (e *ensemble) under(ctx context.Context, o *options, f *figures, a attack) error {
+// latencyUnderAttack attacks all servers, and measures the latency of a normal client.
+func (e *ensemble) latencyUnderAttack(ctx context.Context, o *options, f *figures, a attack) error {
 	calm, err := connect(ctx, e.Servers[0])
 	if err != nil {
 		return err

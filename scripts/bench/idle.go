@@ -15,14 +15,14 @@ func measureIdle(ctx context.Context, o *options, e *ensemble, f *figures) error
 	if err := pause(ctx, idleTime); err != nil { // let the servers finish starting
 		return err
 	}
-	before, err := e.worked()
+	before, err := e.cpuTime()
 	if err != nil {
 		return err
 	}
 	if err := pause(ctx, o.idle); err != nil {
 		return err
 	}
-	after, err := e.worked()
+	after, err := e.cpuTime()
 	if err != nil {
 		return err
 	}

@@ -15,7 +15,7 @@ import (
 
 // measureJobs counts whole commands that run 'true' under one lock, beside etcdctl.
 func measureJobs(ctx context.Context, o *options, talk io.Writer) (table string, err error) {
-	_, err = onBed(ctx, func(b *bed) ([]command, error) {
+	_, err = onBed(ctx, func(b *testbed) ([]command, error) {
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
 		etcd, err := startEtcds(ctx, b.dir, size)

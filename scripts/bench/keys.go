@@ -29,7 +29,7 @@ const (
 
 // measureKeys takes the time from a key to its echo in the shell, beside many suggestions, and
 // while all servers are paused.
-func measureKeys(ctx context.Context, o *options, talk io.Writer, b *bed) ([]command, error) {
+func measureKeys(ctx context.Context, o *options, talk io.Writer, b *testbed) ([]command, error) {
 	if err := createMany(b.conn, "/keys", keyChildren); err != nil {
 		return nil, err
 	}
@@ -71,7 +71,7 @@ func createMany(c *zk.Conn, dir string, n int) error {
 
 // typeKeys types lines in a shell on some servers, after before was called, as fast as people do, and
 // returns the seconds that each key took.
-func typeKeys(ctx context.Context, o *options, b *bed, servers string, before func() error) ([]float64, error) {
+func typeKeys(ctx context.Context, o *options, b *testbed, servers string, before func() error) ([]float64, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel() // ends the shell
 	cmd := exec.CommandContext(ctx, b.zooctl, "-z", servers, "shell")

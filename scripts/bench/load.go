@@ -101,7 +101,7 @@ func newGenerator(ctx context.Context, servers []string, sh shape) (_ *generator
 
 func (g *generator) close() {
 	for _, s := range g.streams {
-		s.goodbye()
+		s.closeSession()
 		s.hangUp()
 	}
 }
@@ -135,19 +135,19 @@ func (g *generator) next(w *worker, op operation) *task {
 	}
 }
 
-// taken holds the times of a load.
-type taken struct {
+// timings holds the times of a load.
+type timings struct {
 	elapsed time.Duration
 	times   []time.Duration // of each operation, sorted
 }
 
-func (t *taken) rate() float64      { return float64(len(t.times)) / t.elapsed.Seconds() }
-func (t *taken) p50() time.Duration { return quantile(t.times, 0.50) }
-func (t *taken) p99() time.Duration { return quantile(t.times, 0.99) }
+func (t *timings) rate() float64      { return float64(len(t.times)) / t.elapsed.Seconds() }
+func (t *timings) p50() time.Duration { return quantile(t.times, 0.50) }
+func (t *timings) p99() time.Duration { return quantile(t.times, 0.99) }
 
 // run makes every worker repeat op until the time is up or one worker runs out of work: fewer workers would be
 // a different load. The clock stops at the last reply.
-func (g *generator) run(ctx context.Context, op operation, length time.Duration) (*taken, error) {
+func (g *generator) run(ctx context.Context, op operation, length time.Duration) (*timings, error) {
 	var over atomic.Bool
 	timer := time.AfterFunc(length, func() { over.Store(true) })
 	defer timer.Stop()
@@ -191,7 +191,7 @@ func (g *generator) clear(ctx context.Context) error {
 
 // each makes all workers run the tasks from next until there are none. It returns the times, the errors, or
 // the cause of ctx.
-func (g *generator) each(ctx context.Context, next func(*worker) *task) (*taken, error) {
+func (g *generator) each(ctx context.Context, next func(*worker) *task) (*timings, error) {
 	var ncs []net.Conn
 	for _, s := range g.streams {
 		ncs = append(ncs, s.nc)
@@ -220,7 +220,7 @@ func (g *generator) each(ctx context.Context, next func(*worker) *task) (*taken,
 		})
 	}
 	wg.Wait()
-	t := &taken{elapsed: time.Since(began)}
+	t := &timings{elapsed: time.Since(began)}
 	if ctx.Err() != nil {
 		return nil, context.Cause(ctx)
 	}

@@ -199,7 +199,7 @@ type holder struct {
 // hold starts a holder. Its command ends by itself after a minute, whatever becomes of others.
 func hold(ctx context.Context, argv []string) (*holder, error) {
 	ctx, stop := context.WithTimeout(ctx, ensembleTimeout) // if it fails it prints nothing
-	out, err := held(ctx, append(append([]string{"sh", "-c", `echo $$; exec "$@"`, "sh"}, argv...), "sh", "-c", "echo $$; exec sleep 60")...)
+	out, err := startTethered(ctx, append(append([]string{"sh", "-c", `echo $$; exec "$@"`, "sh"}, argv...), "sh", "-c", "echo $$; exec sleep 60")...)
 	h := &holder{out: bufio.NewReader(out), stop: stop}
 	if err == nil {
 		_, err = fmt.Fscanln(h.out, &h.pid)

@@ -167,7 +167,7 @@ func (e *ensemble) underLoad(ctx context.Context, o *options, f *figures) error 
 	}
 	defer g.close()
 	for _, op := range []operation{opCreate, opSet, opGet, opDelete} {
-		before, err := e.worked()
+		before, err := e.cpuTime()
 		if err != nil {
 			return err
 		}
@@ -175,7 +175,7 @@ func (e *ensemble) underLoad(ctx context.Context, o *options, f *figures) error 
 		if err != nil {
 			return err
 		}
-		after, err := e.worked()
+		after, err := e.cpuTime()
 		if err != nil {
 			return err
 		}

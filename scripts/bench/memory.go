@@ -64,8 +64,8 @@ func (e *ensemble) footprint() (int64, error) {
 	return total, nil
 }
 
-// worked returns the processor time that the servers have used.
-func (e *ensemble) worked() (time.Duration, error) {
+// cpuTime returns the processor time that the servers have used.
+func (e *ensemble) cpuTime() (time.Duration, error) {
 	total := time.Duration(0)
 	for _, n := range e.Nodes {
 		own, err := workedBy(n.PID)

@@ -13,8 +13,8 @@ import (
 // rawSession is a session that speaks the protocol itself: it sends what it is told to, and
 // does nothing else.
 type rawSession struct {
-	addr     string
-	patience time.Duration // bounds the wait for one answer; 0 is answerTime
+	addr          string
+	answerTimeout time.Duration // bounds the wait for one answer; 0 is answerTime
 
 	nc      *raw.Conn
 	session wire.ConnectResponse
@@ -52,10 +52,10 @@ func (r *rawSession) call(op wire.Op, request wire.Record) (wire.Code, error) {
 	return reply.Err, err
 }
 
-func (r *rawSession) waits() time.Duration { return cmp.Or(r.patience, answerTime) }
+func (r *rawSession) waits() time.Duration { return cmp.Or(r.answerTimeout, answerTime) }
 
-// goodbye ends the session, and its znode with it, if the connection is there.
-func (r *rawSession) goodbye() {
+// closeSession ends the session, and its znode with it, if the connection is there.
+func (r *rawSession) closeSession() {
 	if r.nc != nil {
 		_, _ = r.call(wire.OpCloseSession, nil) // else it ends with the ensemble
 	}

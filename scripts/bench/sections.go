@@ -79,9 +79,9 @@ func untimed(measure measurement) measurement {
 }
 
 // timed measures whole commands on the embedded ensemble.
-func timed(measure func(context.Context, *options, io.Writer, *bed) ([]command, error), table func([]command) string) measurement {
+func timed(measure func(context.Context, *options, io.Writer, *testbed) ([]command, error), table func([]command) string) measurement {
 	return func(ctx context.Context, o *options, talk io.Writer) (string, error) {
-		cmds, err := onBed(ctx, func(b *bed) ([]command, error) { return measure(ctx, o, talk, b) })
+		cmds, err := onBed(ctx, func(b *testbed) ([]command, error) { return measure(ctx, o, talk, b) })
 		return machine() + ".\n\n" + strings.TrimLeft(table(cmds), "\n"), err
 	}
 }

@@ -31,7 +31,7 @@ type stream struct {
 }
 
 func newStream(ctx context.Context, server string) (*stream, error) {
-	s := &stream{rawSession: rawSession{addr: server, patience: sessionTimeout}}
+	s := &stream{rawSession: rawSession{addr: server, answerTimeout: sessionTimeout}}
 	if err := s.connect(ctx); err != nil {
 		s.hangUp()
 		return nil, fmt.Errorf("no session with %s: %w", server, err)

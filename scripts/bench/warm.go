@@ -39,7 +39,7 @@ func (e *ensemble) warmUp(ctx context.Context, o *options) ([]float64, error) {
 	}
 	defer g.close()
 	var costs []float64
-	for !flat(costs) {
+	for !hasLevelledOff(costs) {
 		if len(costs) == warmMaxBatches {
 			return nil, fmt.Errorf("warm-up: the cost of a request still falls after %d requests", len(costs)*warmBatch)
 		}
@@ -54,7 +54,7 @@ func (e *ensemble) warmUp(ctx context.Context, o *options) ([]float64, error) {
 
 // runBatch returns the processor time that the servers take for one batch.
 func (e *ensemble) runBatch(ctx context.Context, g *generator) (time.Duration, error) {
-	before, err := e.worked()
+	before, err := e.cpuTime()
 	if err != nil {
 		return 0, err
 	}
@@ -69,12 +69,12 @@ func (e *ensemble) runBatch(ctx context.Context, g *generator) (time.Duration, e
 			return 0, err
 		}
 	}
-	after, err := e.worked()
+	after, err := e.cpuTime()
 	return after - before, err
 }
 
-// flat reports whether the last batches cost about as much as those before them.
-func flat(costs []float64) bool {
+// hasLevelledOff reports whether the last batches cost about as much as those before them.
+func hasLevelledOff(costs []float64) bool {
 	n := len(costs)
 	if n < warmMinBatches {
 		return false

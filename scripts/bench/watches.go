@@ -31,7 +31,7 @@ type watcher struct {
 // measureWatches takes the time from before a write is sent until a program that watches has
 // printed it: zooctl and kazoo on the embedded ensemble, etcdctl on a server of etcd. All of
 // them run at the same time and are told something in turn.
-func measureWatches(ctx context.Context, o *options, talk io.Writer, b *bed) ([]command, error) {
+func measureWatches(ctx context.Context, o *options, talk io.Writer, b *testbed) ([]command, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	all := []*watcher{
@@ -53,7 +53,7 @@ func measureWatches(ctx context.Context, o *options, talk io.Writer, b *bed) ([]
 		})
 	}
 	for _, w := range all {
-		out, err := held(ctx, w.argv...)
+		out, err := startTethered(ctx, w.argv...)
 		if err != nil {
 			return nil, err
 		}
@@ -65,7 +65,7 @@ func measureWatches(ctx context.Context, o *options, talk io.Writer, b *bed) ([]
 	var cmds []command
 	for i := range o.rounds * watchWrites {
 		for _, w := range all {
-			took, err := w.told(ctx, fmt.Sprintf("change-%07d.", i))
+			took, err := w.timeUntilPrinted(ctx, fmt.Sprintf("change-%07d.", i))
 			if err != nil {
 				return nil, fmt.Errorf("%s: %w", w.title, err)
 			}
@@ -85,9 +85,9 @@ func setter(c *zk.Conn, path string) func(context.Context, string) error {
 	}
 }
 
-// held starts a program that ends with this one, however that ends: its input is a pipe of
+// startTethered starts a program that ends with this one, however that ends: its input is a pipe of
 // ours.
-func held(ctx context.Context, argv ...string) (io.Reader, error) {
+func startTethered(ctx context.Context, argv ...string) (io.Reader, error) {
 	cmd := exec.CommandContext(ctx, "sh", append([]string{"-c", `"$@" & read _; kill $!`, "sh"}, argv...)...)
 	in, err := cmd.StdinPipe()
 	if err != nil {
@@ -119,7 +119,7 @@ func (w *watcher) ready(ctx context.Context) error {
 				return err
 			}
 			// What else was written comes before this.
-			_, err = w.told(ctx, "steady.")
+			_, err = w.timeUntilPrinted(ctx, "steady.")
 			return err
 		case <-time.After(100 * time.Millisecond):
 		}
@@ -127,8 +127,8 @@ func (w *watcher) ready(ctx context.Context) error {
 	return errors.New("it prints nothing")
 }
 
-// told writes a value and returns how long it took to be printed.
-func (w *watcher) told(ctx context.Context, value string) (time.Duration, error) {
+// timeUntilPrinted writes a value and returns how long it took to be printed.
+func (w *watcher) timeUntilPrinted(ctx context.Context, value string) (time.Duration, error) {
 	began := time.Now()
 	if err := w.write(ctx, value); err != nil {
 		return 0, err

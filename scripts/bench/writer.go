@@ -48,7 +48,7 @@ func (w *writer) run(ctx context.Context) {
 		case <-ctx.Done():
 		}
 	}
-	w.goodbye()
+	w.closeSession()
 }
 
 // write makes or sets the znode, connecting first if need be.

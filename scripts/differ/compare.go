@@ -45,8 +45,8 @@ func (p pair) difference(s sequence, one, other []string) string {
 // minRepeats is how often a difference must repeat.
 const minRepeats = 2
 
-// lasting reports whether a sequence has a reproducible difference.
-func (p pair) lasting(s sequence) (string, error) {
+// differsReproducibly reports whether a sequence has a reproducible difference.
+func (p pair) differsReproducibly(s sequence) (string, error) {
 	var found string
 	for range minRepeats {
 		var err error
@@ -66,7 +66,7 @@ func (p pair) shortest(s sequence) (sequence, string) {
 		for at := 0; at < len(s.steps); {
 			less := s
 			less.steps = append(append([]step(nil), s.steps[:at]...), s.steps[min(at+size, len(s.steps)):]...)
-			if text, err := p.lasting(less); err == nil && text != "" {
+			if text, err := p.differsReproducibly(less); err == nil && text != "" {
 				s = less
 				found = text
 				smaller = true

@@ -151,7 +151,7 @@ func (c *campaign) one(t *testing.T, number uint64) {
 	if found == "" {
 		return
 	}
-	if text, err := c.lasting(s); text == "" {
+	if text, err := c.differsReproducibly(s); text == "" {
 		c.fleeting.Add(1)
 		t.Logf("DIFFER_SEED=%d DIFFER_ONLY=%d: a difference that did not come again: %s (%v)", c.seed, number, found, err)
 		return

@@ -22,11 +22,11 @@ func TestDifferencesAreFoundAndCutDown(t *testing.T) {
 			t.Fatal("no difference in 100 sequences")
 		}
 		s = newSequence(1, number, false)
-		if text, err := (pair{strict, like}).lasting(s); text != "" || err != nil {
+		if text, err := (pair{strict, like}).differsReproducibly(s); text != "" || err != nil {
 			t.Errorf("sequence %d, on two of a kind: %s, %v", number, text, err)
 		}
 		var err error
-		if found, err = (pair{strict, lax}).lasting(s); err != nil {
+		if found, err = (pair{strict, lax}).differsReproducibly(s); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -37,7 +37,7 @@ func TestDifferencesAreFoundAndCutDown(t *testing.T) {
 	for i := range short.steps {
 		less := short
 		less.steps = slices.Delete(slices.Clone(short.steps), i, i+1)
-		if text, err := (pair{strict, lax}).lasting(less); text != "" || err != nil {
+		if text, err := (pair{strict, lax}).differsReproducibly(less); text != "" || err != nil {
 			t.Errorf("step %d can be left out: %s, %v", i, text, err)
 		}
 	}
@@ -52,7 +52,7 @@ func TestZxidsAreToldByTheirOrder(t *testing.T) {
 			tp.begin()
 			tp.reply(wire.OpCreate, reply{ReplyHeader: wire.ReplyHeader{Xid: 1, Zxid: z}, Body: wire.AppendString(nil, name+"/a")}, true, 0)
 		}
-		return strings.Join(tp.told(), "\n")
+		return strings.Join(tp.normalizedLines(), "\n")
 	}
 	one := text("/d-00000001", 5, 9, 5)
 	if one != text("/d-000000ab", 1<<33, 2<<33, 1<<33) || one == text("/d-00000001", 5, 9, 9) {

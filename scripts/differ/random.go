@@ -180,7 +180,7 @@ func (m maker) step() step {
 	watch := m.once && m.IntN(2) == 0
 	switch n := m.IntN(100); {
 	case n < 40:
-		s.op, s.record = alone(m.change())
+		s.op, s.record = asSingleRequest(m.change())
 	case n < 50:
 		s.op, s.record = wire.OpMulti, m.multi()
 	case n < 70:
@@ -216,8 +216,8 @@ func (m maker) step() step {
 	return s
 }
 
-// alone converts an operation of a multi to a request of its own.
-func alone(c wire.MultiOp) (wire.Op, wire.Record) {
+// asSingleRequest converts an operation of a multi to a request of its own.
+func asSingleRequest(c wire.MultiOp) (wire.Op, wire.Record) {
 	switch c.Op {
 	case wire.OpSetData:
 		return c.Op, &wire.SetDataRequest{Path: c.Path, Data: c.Data, Version: c.Version}

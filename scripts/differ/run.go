@@ -56,7 +56,7 @@ func (e *ensemble) play(seq sequence) ([]string, error) {
 	if err = errors.Join(err, r.clear()); err != nil {
 		return nil, err
 	}
-	return r.told(), nil
+	return r.normalizedLines(), nil
 }
 
 // step runs one step and records its outcome and events.
@@ -77,7 +77,7 @@ func (r *run) step(s step) error {
 			slices.Sort(events) // znodes of a session end in no order
 		}
 		for _, e := range events {
-			r.say("; client %d is told %s", i, e)
+			r.printf("; client %d is told %s", i, e)
 		}
 		c.events = nil
 	}
@@ -90,7 +90,7 @@ func (r *run) do(s step) error {
 		return r.move(s, c)
 	}
 	if c == nil {
-		r.say("no session")
+		r.printf("no session")
 		return nil
 	}
 	return r.ask(s, c)
@@ -122,7 +122,7 @@ func (r *run) move(s step, c *client) error {
 		return err
 	}
 	if s.op == opMove {
-		r.say("moved")
+		r.printf("moved")
 		return nil
 	}
 	return r.ask(s, c)
@@ -144,15 +144,15 @@ func (r *run) ask(s step, c *client) error {
 	}
 	got, err := c.call(op, b)
 	if errors.Is(err, raw.ErrEnded) {
-		r.say("the connection ends")
-		return r.again(s, c)
+		r.printf("the connection ends")
+		return r.reconnect(s, c)
 	}
 	if err != nil {
 		return err
 	}
 	write := op.IsWrite() && op != wire.OpSync
 	r.reply(op, got, write || r.seq.alone, r.last())
-	r.note(op, got)
+	r.recordCreated(op, got)
 	if op == wire.OpCloseSession {
 		c.close()
 		r.clients[s.client], r.closed[s.client] = nil, true
@@ -161,8 +161,8 @@ func (r *run) ask(s step, c *client) error {
 		if ends, err := c.ends(); err != nil {
 			return err
 		} else if ends {
-			r.say("; the connection ends")
-			return r.again(s, c)
+			r.printf("; the connection ends")
+			return r.reconnect(s, c)
 		}
 	}
 	if !write {
@@ -193,8 +193,8 @@ func (r *run) fence(zxid int64) error {
 	return nil
 }
 
-// again reconnects the client to its first server after a disconnection.
-func (r *run) again(s step, c *client) error {
+// reconnect reconnects the client to its first server after a disconnection.
+func (r *run) reconnect(s step, c *client) error {
 	c.close()
 	back, err := dial(r.e.addrs[r.seq.homes[s.client]], c.id, c.password)
 	if err != nil {
@@ -205,8 +205,8 @@ func (r *run) again(s step, c *client) error {
 	return nil
 }
 
-// note remembers what was made, to delete it at the end.
-func (r *run) note(op wire.Op, got reply) {
+// recordCreated remembers what was made, to delete it at the end.
+func (r *run) recordCreated(op wire.Op, got reply) {
 	if got.Err != wire.CodeOK {
 		return
 	}

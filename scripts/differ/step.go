@@ -57,7 +57,7 @@ func describe(op wire.Op, r wire.Record) string {
 	case *wire.MultiRequest:
 		parts := make([]string, len(r.Ops))
 		for i, one := range r.Ops {
-			parts[i] = describe(alone(one))
+			parts[i] = describe(asSingleRequest(one))
 		}
 		return fmt.Sprintf("%v [%s]", op, strings.Join(parts, "; "))
 	}

@@ -25,14 +25,14 @@ func newTape(root string, older bool) *tape {
 
 func (t *tape) begin() { t.lines = append(t.lines, "") }
 
-func (t *tape) say(format string, args ...any) {
+func (t *tape) printf(format string, args ...any) {
 	t.lines[len(t.lines)-1] += fmt.Sprintf(format, args...)
 }
 
 var marked = regexp.MustCompile(`<z\d+>`)
 
-// told returns the text of all steps, with each zxid replaced by its rank.
-func (t *tape) told() []string {
+// normalizedLines returns the text of all steps, with each zxid replaced by its rank.
+func (t *tape) normalizedLines() []string {
 	text := strings.ReplaceAll(strings.Join(t.lines, "\n"), t.root, root)
 	number := func(s string) int64 {
 		n, _ := strconv.ParseInt(s[2:len(s)-1], 10, 64) // they are written by zxid
@@ -67,47 +67,47 @@ func (t *tape) reply(op wire.Op, r reply, exact bool, last int64) {
 	default:
 		at = "any"
 	}
-	t.say("%d at %s", int32(r.Err), at)
+	t.printf("%d at %s", int32(r.Err), at)
 	d := wire.NewDecoder(r.Body)
 	if r.Err == wire.CodeOK {
 		t.body(op, &d)
 	}
 	if d.Err() != nil || d.Len() > 0 {
-		t.say(" and %d bytes %v", d.Len(), d.Err())
+		t.printf(" and %d bytes %v", d.Len(), d.Err())
 	}
 }
 
 func (t *tape) body(op wire.Op, d *wire.Decoder) {
 	switch op {
 	case wire.OpCreate, wire.OpSync:
-		t.say(" %q", d.String())
+		t.printf(" %q", d.String())
 	case wire.OpCreate2, wire.OpCreateContainer, wire.OpCreateTTL:
-		t.say(" %q %s", d.String(), t.stat(d))
+		t.printf(" %q %s", d.String(), t.stat(d))
 	case wire.OpExists, wire.OpSetData, wire.OpSetACL:
-		t.say(" %s", t.stat(d))
+		t.printf(" %s", t.stat(d))
 	case wire.OpGetData, wire.OpReconfig:
-		t.say(" %s %s", data(d.Bytes()), t.stat(d))
+		t.printf(" %s %s", data(d.Bytes()), t.stat(d))
 	case wire.OpGetACL:
 		n := d.Count(12)
 		for range n {
 			var a wire.ACL
 			a.Decode(d)
-			t.say(" %d:%s:%s", a.Perms, a.Scheme, a.ID)
+			t.printf(" %d:%s:%s", a.Perms, a.Scheme, a.ID)
 		}
-		t.say(" %s", t.stat(d))
+		t.printf(" %s", t.stat(d))
 	case wire.OpGetChildren:
-		t.say(" %q", d.Strings())
+		t.printf(" %q", d.Strings())
 	case wire.OpGetChildren2:
-		t.say(" %q %s", d.Strings(), t.stat(d))
+		t.printf(" %q %s", d.Strings(), t.stat(d))
 	case wire.OpGetEphemerals:
-		t.say(" %q", names(d))
+		t.printf(" %q", names(d))
 	case wire.OpGetAllChildrenNumber, wire.OpAddWatch:
-		t.say(" %d", d.Int32())
+		t.printf(" %d", d.Int32())
 	case wire.OpWhoAmI:
 		var ids wire.Identities
 		ids.Decode(d)
 		slices.SortFunc(ids, func(a, b wire.Identity) int { return strings.Compare(a.Scheme+a.ID, b.Scheme+b.ID) })
-		t.say(" %v", ids)
+		t.printf(" %v", ids)
 	case wire.OpMulti, wire.OpMultiRead:
 		t.results(d)
 	}
@@ -123,11 +123,11 @@ func (t *tape) results(d *wire.Decoder) {
 		if plain { // in a list it was taken for a create before 3.8.2, and answered without a Stat
 			op = wire.OpCreate
 		}
-		t.say(" [%v %t %d", op, done, code)
+		t.printf(" [%v %t %d", op, done, code)
 		switch op {
 		case wire.OpError:
 			if !done {
-				t.say(" %d", d.Int32())
+				t.printf(" %d", d.Int32())
 			}
 		default:
 			t.body(op, d)
@@ -135,7 +135,7 @@ func (t *tape) results(d *wire.Decoder) {
 		if plain {
 			t.stat(d)
 		}
-		t.say("]")
+		t.printf("]")
 		if done {
 			return
 		}

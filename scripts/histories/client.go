@@ -25,11 +25,11 @@ const askedTimeout = 4 * time.Second
 // client is one client with one session at a time, which it takes from server to
 // server. It asks for one thing after another and repeats nothing.
 type client struct {
-	id      int
-	servers []string
-	rng     *rand.Rand
-	log     *ledger
-	patient bool // waits as long as it takes
+	id           int
+	servers      []string
+	rng          *rand.Rand
+	log          *ledger
+	waitsForever bool // waits as long as it takes
 
 	session  int64
 	password []byte
@@ -44,8 +44,8 @@ func newClient(id int, servers []string, seed uint64, log *ledger) *client {
 	return &client{id: id, servers: servers, rng: rand.New(rand.NewPCG(seed, uint64(id))), log: log, watched: map[string]bool{}}
 }
 
-// note adds a record with the current time.
-func (c *client) note(r record) {
+// addRecord adds a record with the current time.
+func (c *client) addRecord(r record) {
 	r.Client = c.id
 	r.Session = c.session
 	r.Server = c.server
@@ -59,7 +59,7 @@ func (c *client) ready(ctx context.Context) error {
 			return err
 		}
 		c.server = c.servers[c.rng.IntN(len(c.servers))]
-		if c.greet(ctx) != nil {
+		if c.openSession(ctx) != nil {
 			c.drop()
 			ops.Pause(ctx, time.Duration(c.rng.IntN(20))*time.Millisecond) // servers that are down refuse at once
 		}
@@ -67,20 +67,20 @@ func (c *client) ready(ctx context.Context) error {
 	return nil
 }
 
-// greet opens or takes up the session on the server, and its watches.
-func (c *client) greet(ctx context.Context) error {
+// openSession opens or takes up the session on the server, and its watches.
+func (c *client) openSession(ctx context.Context) error {
 	nc, err := raw.Dial(ctx, c.server, maxClientTimeout)
 	if err != nil {
 		return err
 	}
 	c.nc = nc
 	call := c.log.now()
-	c.hurry()
+	c.setDeadline()
 	resp, err := nc.Hello(wire.ConnectRequest{
 		LastZxidSeen: c.zxid, Timeout: int32(askedTimeout.Milliseconds()), SessionID: c.session, Password: c.password,
 	})
 	if errors.Is(err, raw.ErrExpired) {
-		c.note(record{Kind: expired, Call: call, Return: c.log.now(), Timeout: c.timeout})
+		c.addRecord(record{Kind: expired, Call: call, Return: c.log.now(), Timeout: c.timeout})
 		c.forget()
 	}
 	if err != nil {
@@ -88,14 +88,14 @@ func (c *client) greet(ctx context.Context) error {
 	}
 	c.session, c.password = resp.SessionID, resp.Password
 	c.timeout = time.Duration(resp.Timeout) * time.Millisecond
-	c.note(record{Kind: connect, Call: call, Return: c.log.now(), Timeout: c.timeout})
+	c.addRecord(record{Kind: connect, Call: call, Return: c.log.now(), Timeout: c.timeout})
 	return c.rearm()
 }
 
-// hurry sets the deadline of the connection.
-func (c *client) hurry() {
+// setDeadline sets the deadline of the connection.
+func (c *client) setDeadline() {
 	wait := minClientTimeout + time.Duration(c.rng.Int64N(int64(maxClientTimeout-minClientTimeout)))
-	if c.patient {
+	if c.waitsForever {
 		wait = time.Minute
 	}
 	_ = c.nc.SetDeadline(time.Now().Add(wait))
@@ -134,7 +134,7 @@ type reply = raw.Reply
 
 // call sends one request and waits for its answer. Without one the connection is over.
 func (c *client) call(op wire.Op, body wire.Record) (reply, error) {
-	c.hurry()
+	c.setDeadline()
 	r, err := c.nc.Call(op, body, c.fired)
 	if err == nil && (r.Err == wire.CodeSessionMoved || r.Err == wire.CodeSessionExpired) {
 		err = r.Err
@@ -157,6 +157,6 @@ func (c *client) fired(r reply) error {
 	}
 	delete(c.watched, e.Path)
 	now := c.log.now()
-	c.note(record{Kind: event, Path: e.Path, Call: now, Return: now})
+	c.addRecord(record{Kind: event, Path: e.Path, Call: now, Return: now})
 	return nil
 }

@@ -58,7 +58,7 @@ func none(string, porcupine.Model, porcupine.LinearizationInfo) {}
 // TestSoundHistoryHasNoFault has nothing to find.
 func TestSoundHistoryHasNoFault(t *testing.T) {
 	_, h := sound()
-	settle(h)
+	boundUnknownOutcomes(h)
 	if bad := verdict(h, nil, none); len(bad) > 0 {
 		t.Errorf("a sound history is found to be bad:\n%s", strings.Join(bad, "\n"))
 	}
@@ -115,7 +115,7 @@ func TestDoctoredHistoriesAreFound(t *testing.T) {
 				}
 				f(&h[i])
 			}
-			settle(h)
+			boundUnknownOutcomes(h)
 			bad := verdict(h, nil, none)
 			if !slices.ContainsFunc(bad, func(line string) bool { return strings.HasPrefix(line, c.finder+":") }) {
 				t.Errorf("%s has found nothing; all that was found:\n%s", c.finder, strings.Join(bad, "\n"))
@@ -141,7 +141,7 @@ func TestUnknownWriteEndsWithItsSession(t *testing.T) {
 			h = append(h, record{Client: 2, Session: 2, Kind: read, Path: "/h/k0", Value: value, Version: int32(1 + at), Zxid: int64(6 + at), Mzxid: int64(2 + 5*at),
 				Outcome: done, Call: time.Duration(30+2*at) * time.Millisecond, Return: time.Duration(31+2*at) * time.Millisecond})
 		}
-		settle(h)
+		boundUnknownOutcomes(h)
 		if bad := verdict(h, nil, none); again != (len(bad) > 0) {
 			t.Errorf("session taken up again %v, found: %q", again, bad)
 		}

@@ -8,11 +8,11 @@ import (
 	"github.com/zooctl/zooctl/localcluster/chaos"
 )
 
-// harm draws one kind of fault for an ensemble of a size.
-type harm func(rng *rand.Rand, size int) chaos.Fault
+// faultGenerator draws one kind of fault for an ensemble of a size.
+type faultGenerator func(rng *rand.Rand, size int) chaos.Fault
 
 // on returns a harm for one of the selectors. "any" is a server by its number.
-func on(f chaos.Fault, selectors ...string) harm {
+func on(f chaos.Fault, selectors ...string) faultGenerator {
 	return func(rng *rand.Rand, size int) chaos.Fault {
 		selector := chaos.Pick(rng, selectors)
 		if selector == "any" {
@@ -23,9 +23,9 @@ func on(f chaos.Fault, selectors ...string) harm {
 }
 
 // kills returns every way to kill: one server, a leader, two, most, all.
-func kills() []harm {
+func kills() []faultGenerator {
 	kill := chaos.Fault{Kind: chaos.Kill}
-	return []harm{on(kill, "any"), on(kill, "leader"), on(kill, "minority"), on(kill, "majority"), on(kill, "all")}
+	return []faultGenerator{on(kill, "any"), on(kill, "leader"), on(kill, "minority"), on(kill, "majority"), on(kill, "all")}
 }
 
 // killing is the mix that only kills.
@@ -53,21 +53,21 @@ func partition(rng *rand.Rand, size int) chaos.Fault {
 }
 
 // mixOf draws rounds of one or two faults.
-func mixOf(size int, harms []harm) chaos.Mix {
+func mixOf(size int, harms []faultGenerator) chaos.Mix {
 	return func(rng *rand.Rand, _ int) chaos.Round {
-		round := chaos.Round{HealFirst: rng.IntN(2) == 0, Rest: dwell(rng)}
+		round := chaos.Round{HealFirst: rng.IntN(2) == 0, Rest: faultDuration(rng)}
 		for range 1 + rng.IntN(2) {
 			f := chaos.Pick(rng, harms)(rng, size)
-			f.Lasts = dwell(rng)
+			f.Lasts = faultDuration(rng)
 			round.Faults = append(round.Faults, f)
 		}
 		return round
 	}
 }
 
-// dwell draws how long a fault lasts: mostly briefly, sometimes beyond a client's timeout, rarely beyond a
+// faultDuration draws how long a fault lasts: mostly briefly, sometimes beyond a client's timeout, rarely beyond a
 // session timeout.
-func dwell(rng *rand.Rand) time.Duration {
+func faultDuration(rng *rand.Rand) time.Duration {
 	switch n := rng.IntN(40); {
 	case n == 0:
 		return askedTimeout + time.Second

@@ -121,7 +121,7 @@ func (s *stage) prepare(t *testing.T, root string, log *ledger, seed uint64) {
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
 	w := &work{client: newClient(0, s.servers, seed, log), root: root}
-	w.patient = true
+	w.waitsForever = true
 	if err := w.ready(ctx); err != nil {
 		t.Fatal(err)
 	}
@@ -157,7 +157,7 @@ func (s *stage) finish(t *testing.T, root string, log *ledger) error {
 // last reads all that a round has left behind.
 func (w *work) last(ctx context.Context) error {
 	defer w.drop()
-	w.patient = true
+	w.waitsForever = true
 	if err := w.ready(ctx); err != nil {
 		return err
 	}

@@ -94,13 +94,13 @@ func (l *ledger) history() []record {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	h := slices.Clone(l.all)
-	settle(h)
+	boundUnknownOutcomes(h)
 	return h
 }
 
-// settle bounds operations of unknown outcome: they have had their effect when their
+// boundUnknownOutcomes bounds operations of unknown outcome: they have had their effect when their
 // session is taken up again, or is known to have ended.
-func settle(h []record) {
+func boundUnknownOutcomes(h []record) {
 	for _, mine := range byClient(h) {
 		until := map[int64]time.Duration{}
 		for _, r := range slices.Backward(mine) {

@@ -34,13 +34,13 @@ type work struct {
 func (w *work) run(ctx context.Context) {
 	defer w.drop()
 	for w.ready(ctx) == nil {
-		w.something(ctx)
+		w.randomOperation(ctx)
 		ops.Pause(ctx, time.Duration(w.rng.IntN(6000))*time.Microsecond)
 	}
 }
 
-// something runs one operation, chosen by percentage.
-func (w *work) something(ctx context.Context) {
+// randomOperation runs one operation, chosen by percentage.
+func (w *work) randomOperation(ctx context.Context) {
 	path := key(w.root, w.rng.IntN(keys))
 	switch p := w.rng.Float64() * 100; {
 	case p < 18:
@@ -90,8 +90,8 @@ func (w *work) alive(f func()) {
 	}
 }
 
-// fresh returns a unique value.
-func (w *work) fresh() string {
+// uniqueValue returns a unique value.
+func (w *work) uniqueValue() string {
 	w.n++
 	return fmt.Sprintf("%d.%d", w.id, w.n)
 }
@@ -132,12 +132,12 @@ func (w *work) end(r record, got reply, err error) bool {
 	default:
 		r.Outcome = done
 	}
-	w.note(r)
+	w.addRecord(r)
 	return r.Outcome == done
 }
 
 func (w *work) create(k kind, path string, flags int32) {
-	r := record{Kind: k, Path: path, Value: w.fresh(), Call: w.log.now()}
+	r := record{Kind: k, Path: path, Value: w.uniqueValue(), Call: w.log.now()}
 	got, err := w.call(wire.OpCreate, &wire.CreateRequest{Path: path, Data: padded(r.Value), ACL: wire.WorldACL(), Flags: flags})
 	if k == next && err == nil && got.Err == wire.CodeOK {
 		var made wire.CreateResponse
@@ -149,7 +149,7 @@ func (w *work) create(k kind, path string, flags int32) {
 }
 
 func (w *work) set(path string, version int32) {
-	r := record{Kind: set, Path: path, Value: w.fresh(), Version: version, Call: w.log.now()}
+	r := record{Kind: set, Path: path, Value: w.uniqueValue(), Version: version, Call: w.log.now()}
 	got, err := w.call(wire.OpSetData, &wire.SetDataRequest{Path: path, Data: padded(r.Value), Version: version})
 	if err == nil && got.Err == wire.CodeOK {
 		var stat wire.Stat
@@ -168,7 +168,7 @@ func (w *work) remove(path string, version int32) {
 
 // get reads a znode as the server has it.
 func (w *work) get(path string, watch bool) (record, bool) {
-	return w.look(record{Kind: get, Path: path, Watch: watch, Call: w.log.now()})
+	return w.getAndRecord(record{Kind: get, Path: path, Watch: watch, Call: w.log.now()})
 }
 
 // read reads a znode after a sync.
@@ -177,10 +177,10 @@ func (w *work) read(path string) (record, bool) {
 	if got, err := w.call(wire.OpSync, &wire.PathRequest{Path: path}); err != nil || got.Err != wire.CodeOK {
 		return r, false
 	}
-	return w.look(r)
+	return w.getAndRecord(r)
 }
 
-func (w *work) look(r record) (record, bool) {
+func (w *work) getAndRecord(r record) (record, bool) {
 	got, err := w.call(wire.OpGetData, &wire.PathWatchRequest{Path: r.Path, Watch: r.Watch})
 	if err == nil && got.Err == wire.CodeOK {
 		var data wire.GetDataResponse
@@ -214,7 +214,7 @@ func (w *work) list(path string) (record, bool) {
 
 // both writes the twins.
 func (w *work) both() {
-	value, call := w.fresh(), w.log.now()
+	value, call := w.uniqueValue(), w.log.now()
 	var m wire.MultiRequest
 	var rs []record
 	for i := range 2 {
@@ -230,7 +230,7 @@ func (w *work) checked(a, b string) {
 	if !ok || a == b {
 		return
 	}
-	r := record{Kind: set, Path: b, Value: w.fresh(), Version: -1, Call: w.log.now()}
+	r := record{Kind: set, Path: b, Value: w.uniqueValue(), Version: -1, Call: w.log.now()}
 	w.multi(&wire.MultiRequest{Ops: []wire.MultiOp{
 		{Op: wire.OpCheck, Path: a, Version: seen.Version},
 		{Op: wire.OpSetData, Path: b, Data: padded(r.Value), Version: -1},

@@ -111,7 +111,7 @@ func (d *Dir) Check(ctx context.Context) (*Report, error) {
 	order := []Severity{Fatal, Loss, Warning, Info}
 	slices.SortStableFunc(c.Findings, func(a, b Finding) int { return slices.Index(order, a.Severity) - slices.Index(order, b.Severity) })
 	if c.Sound() {
-		c.Spare = c.spare()
+		c.Spare = c.unneededFiles()
 	}
 	return &c.Report, nil
 }
@@ -151,12 +151,12 @@ func (c *checker) checkTree() {
 	if c.Has(Fatal, Loss) { // the cause is known
 		return
 	}
-	if r.wrong != nil {
-		c.addDamage(Loss, r.wrong, "", "'zooctl diff' with another server's directory shows the znodes; "+resync)
+	if r.firstMismatch != nil {
+		c.addDamage(Loss, r.firstMismatch, "", "'zooctl diff' with another server's directory shows the znodes; "+resync)
 	}
 	err := r.stopAtEnd(c.Dir, 0)
 	if err == nil {
-		err = c.reaches(r.at.Zxid)
+		err = c.checkLogsReach(r.at.Zxid)
 	}
 	if err != nil {
 		problem := fmt.Sprintf("the logs end at %#x, and the name or content of a file shows that there were later transactions", r.at.Zxid)
@@ -188,8 +188,8 @@ func (c *checker) checkNames() {
 	}
 }
 
-// spare returns the files that the newest intact snapshots do not need.
-func (c *checker) spare() []File {
+// unneededFiles returns the files that the newest intact snapshots do not need.
+func (c *checker) unneededFiles() []File {
 	if len(c.intact) < keptSnapshots {
 		return nil
 	}

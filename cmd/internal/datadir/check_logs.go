@@ -14,9 +14,9 @@ const maxFindingsPerLog = 3
 type logCheck struct {
 	*checker
 
-	prev    int64          // the last zxid that was read
-	doubt   *Damage        // since prev
-	damaged map[string]int // the number of damaged places, by file
+	prev        int64          // the last zxid that was read
+	possibleGap *Damage        // since prev
+	damaged     map[string]int // the number of damaged places, by file
 
 	hidden *Damage // where the server stops reading the current log
 	lost   int     // the intact records after it that the snapshot lacks
@@ -51,10 +51,10 @@ func (l *logCheck) record(t *txn) {
 		l.checkGap(t)
 	}
 	l.prev = t.zxid
-	l.doubt = nil
+	l.possibleGap = nil
 	switch {
 	case l.hidden == nil:
-		l.replay.take(t)
+		l.replay.applyTxn(t)
 	case t.zxid > l.replay.base.Zxid:
 		l.lost++
 	}
@@ -62,7 +62,7 @@ func (l *logCheck) record(t *txn) {
 
 func (l *logCheck) checkGap(t *txn) {
 	base := l.replay.base
-	if (l.doubt != nil && l.doubt.harm != cut) || (l.prev == 0 && base.Path == "") { // it is reported, or nothing comes before
+	if (l.possibleGap != nil && l.possibleGap.harm != cut) || (l.prev == 0 && base.Path == "") { // it is reported, or nothing comes before
 		return
 	}
 	if t.zxid > base.Zxid {
@@ -81,7 +81,7 @@ func (l *logCheck) checkGap(t *txn) {
 }
 
 func (l *logCheck) damage(bad *Damage) {
-	l.doubt = firstDoubt(l.doubt, bad)
+	l.possibleGap = firstDoubt(l.possibleGap, bad)
 	if l.hidden != nil && l.hidden.File != bad.File {
 		l.reportHidden()
 	}

@@ -31,12 +31,12 @@ func openConfig(name string) (*Dir, error) {
 		return nil, errtext.New(ErrData, "it is no snapshot or log of Apache ZooKeeper, and no zoo.cfg with a dataDir")
 	}
 	logDir := cmp.Or(values["dataLogDir"], dataDir)
-	return openPair(beside(name, dataDir), beside(name, logDir))
+	return openPair(findRelativeDir(name, dataDir), findRelativeDir(name, logDir))
 }
 
-// beside finds a relative folder of a zoo.cfg. It starts at the server's working directory, which is
+// findRelativeDir finds a relative folder of a zoo.cfg. It starts at the server's working directory, which is
 // unknown: usually that of the file, or the one above conf.
-func beside(config, folder string) string {
+func findRelativeDir(config, folder string) string {
 	if filepath.IsAbs(folder) {
 		return folder
 	}

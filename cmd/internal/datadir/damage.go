@@ -5,16 +5,16 @@ import (
 	"slices"
 )
 
-// harm classifies damage by what a server does when it meets it.
-type harm int
+// damageSeverity classifies damage by what a server does when it meets it.
+type damageSeverity int
 
 const (
-	torn     harm = iota // a write was interrupted, or is under way; no intact record follows
-	cut                  // the file ends too early; the server takes that for the end
-	hiding               // the server silently skips the rest of the log
-	corrupt              // the server does not start from this log, and skips this snapshot
-	overlong             // an intact record exceeds the default jute.maxbuffer
-	gap                  // transactions are missing; the server does not notice
+	torn     damageSeverity = iota // a write was interrupted, or is under way; no intact record follows
+	cut                            // the file ends too early; the server takes that for the end
+	hiding                         // the server silently skips the rest of the log
+	corrupt                        // the server does not start from this log, and skips this snapshot
+	overlong                       // an intact record exceeds the default jute.maxbuffer
+	gap                            // transactions are missing; the server does not notice
 )
 
 // Damage is a place where a file is not as a server writes it. It is an [ErrData].
@@ -23,7 +23,7 @@ type Damage struct {
 	Offset int64 // in a compressed file, of the content
 	Text   string
 
-	harm  harm
+	harm  damageSeverity
 	last  bool // the file is the newest log
 	atEOF bool // the file ends within its header or a record
 }

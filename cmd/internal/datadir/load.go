@@ -23,7 +23,7 @@ func (d *Dir) Load(ctx context.Context, root string, at Point) (*Subtree, error)
 			return nil, err
 		}
 		if l.target == 0 {
-			l.note("the logs have no transaction after %v", at)
+			l.addNote("the logs have no transaction after %v", at)
 		}
 	}
 	r, err := l.load(ctx)
@@ -61,7 +61,7 @@ type loader struct {
 	notes  []string
 }
 
-func (l *loader) note(format string, args ...any) {
+func (l *loader) addNote(format string, args ...any) {
 	l.notes = append(l.notes, fmt.Sprintf(format, args...))
 }
 
@@ -71,7 +71,7 @@ func (l *loader) load(ctx context.Context) (*replay, error) {
 		return nil, err
 	}
 	if l.single() && base.end > base.Zxid {
-		l.note("clients were writing during the snapshot: it has only some of the changes from %#x to %#x", base.Zxid+1, base.end)
+		l.addNote("clients were writing during the snapshot: it has only some of the changes from %#x to %#x", base.Zxid+1, base.end)
 	}
 	if l.target == 0 || base.endKnown || base.Zxid == 0 || l.single() {
 		return l.replayFrom(ctx, base)
@@ -79,11 +79,11 @@ func (l *loader) load(ctx context.Context) (*replay, error) {
 	// An old server's snapshot does not say when it was finished, but that was before the next one began.
 	older, err := l.newest(ctx, l.snapshots[:slices.Index(l.snapshots, base.File)])
 	if err == nil {
-		if r, err := l.replayFrom(ctx, older); err == nil && r.wrong == nil {
+		if r, err := l.replayFrom(ctx, older); err == nil && r.firstMismatch == nil {
 			return r, nil
 		}
 	}
-	l.note("%s does not say when it was finished: znodes that were deleted soon after %#x may be missing", base.Path, l.target)
+	l.addNote("%s does not say when it was finished: znodes that were deleted soon after %#x may be missing", base.Path, l.target)
 	return l.replayFrom(ctx, base)
 }
 
@@ -105,7 +105,7 @@ func (l *loader) newest(ctx context.Context, files []File) (snapshot, error) {
 		case l.target != 0 && s.end > l.target:
 			tooNew = s.end
 		default:
-			l.skipped(damaged)
+			l.noteSkipped(damaged)
 			if s.Zxid < 0 { // the file was renamed
 				s.Zxid = s.end
 			}
@@ -114,7 +114,7 @@ func (l *loader) newest(ctx context.Context, files []File) (snapshot, error) {
 	}
 	switch {
 	case l.fromTheStart():
-		l.skipped(damaged)
+		l.noteSkipped(damaged)
 		return snapshot{endKnown: true}, nil
 	case len(damaged) > 0:
 		return snapshot{}, damaged[0]
@@ -124,9 +124,9 @@ func (l *loader) newest(ctx context.Context, files []File) (snapshot, error) {
 	return snapshot{}, errtext.New(ErrData, "it has logs, but no snapshot: %s", nameBothFolders)
 }
 
-func (l *loader) skipped(damaged []error) {
+func (l *loader) noteSkipped(damaged []error) {
 	for _, err := range damaged {
-		l.note("%v; the logs replace it", err)
+		l.addNote("%v; the logs replace it", err)
 	}
 }
 
@@ -142,19 +142,19 @@ func (l *loader) replayFrom(ctx context.Context, base snapshot) (*replay, error)
 	}
 	passed, err := r.run(ctx, l.Dir, l.target)
 	if err == nil && l.target == 0 {
-		err = l.reaches(r.at.Zxid)
+		err = l.checkLogsReach(r.at.Zxid)
 	}
 	if err != nil {
 		return nil, err
 	}
 	for _, bad := range passed {
-		l.note("%v", bad)
+		l.addNote("%v", bad)
 	}
 	return r, nil
 }
 
-// reaches returns an error if the name of a damaged file shows that the logs end too early.
-func (d *Dir) reaches(end int64) error {
+// checkLogsReach returns an error if the name of a damaged file shows that the logs end too early.
+func (d *Dir) checkLogsReach(end int64) error {
 	for _, f := range slices.Backward(d.snapshots) {
 		if f.Zxid > end && counterOf(f.Zxid) != 0 {
 			text := fmt.Sprintf("the snapshot is damaged, and the logs end before it, at %#x", end)

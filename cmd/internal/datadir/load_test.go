@@ -103,9 +103,9 @@ func checkDigests(t *testing.T, d *Dir, hasDigests bool) {
 		for x, err := range d.transactions(t.Context(), d.logsAfter(f.Zxid)) {
 			must(t, err)
 			matched := r.matched
-			r.take(x)
-			if r.wrong != nil || (hasDigests && x.op != wire.OpError && x.zxid >= base.end && r.matched == matched) {
-				t.Fatalf("from %s: %#x does not match: %v", f.Path, x.zxid, r.wrong)
+			r.applyTxn(x)
+			if r.firstMismatch != nil || (hasDigests && x.op != wire.OpError && x.zxid >= base.end && r.matched == matched) {
+				t.Fatalf("from %s: %#x does not match: %v", f.Path, x.zxid, r.firstMismatch)
 			}
 		}
 	}

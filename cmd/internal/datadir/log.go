@@ -93,7 +93,7 @@ func (r *logReader) from(offset int64) io.Reader {
 	return io.NewSectionReader(r.file, offset, math.MaxInt64-offset)
 }
 
-func (r *logReader) damage(h harm, format string, args ...any) *Damage {
+func (r *logReader) damage(h damageSeverity, format string, args ...any) *Damage {
 	return &Damage{File: r.txn.file, Offset: r.offset, Text: fmt.Sprintf(format, args...), harm: h, last: r.last, atEOF: h == cut}
 }
 
@@ -166,7 +166,7 @@ func (r *logReader) readRecord() (intact bool, bad *Damage, err error) {
 	case length < 0 || (length > apacheMaxRecord && !r.verify(r.offset, sum, length)):
 		return false, r.damage(corrupt, "a record has the impossible length %d", length), nil
 	}
-	record, err := r.take(recordHeadBytes + length + 1)
+	record, err := r.readBytes(recordHeadBytes + length + 1)
 	if err != nil {
 		return r.endOfFile(err, true)
 	}
@@ -188,8 +188,8 @@ func (r *logReader) readRecord() (intact bool, bad *Damage, err error) {
 	return true, bad, nil
 }
 
-// take returns the next n bytes, which are valid until the next read.
-func (r *logReader) take(n int) ([]byte, error) {
+// readBytes returns the next n bytes, which are valid until the next read.
+func (r *logReader) readBytes(n int) ([]byte, error) {
 	if n > readBytes {
 		r.large = resized(r.large, n)
 		_, err := io.ReadFull(r.in, r.large)

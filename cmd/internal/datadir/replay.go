@@ -14,26 +14,26 @@ import (
 type replay struct {
 	*tree
 
-	base    snapshot // without a path for the empty tree of a new server
-	at      Point
-	applied int
-	matched int     // digests
-	wrong   *Damage // the first of the transactions that do not fit the tree, unless a later digest does
-	right   int64   // the last zxid before wrong
+	base          snapshot // without a path for the empty tree of a new server
+	at            Point
+	applied       int
+	matched       int     // digests
+	firstMismatch *Damage // the first of the transactions that do not fit the tree, unless a later digest does
+	lastGoodZxid  int64   // the last zxid before wrong
 }
 
 func startReplay(ctx context.Context, base snapshot, keeps func([]byte) bool) (*replay, error) {
 	r := &replay{tree: newTree(keeps), base: base, at: Point{Zxid: base.Zxid}}
 	if base.Path == "" {
-		r.plant()
+		r.createSystemNodes()
 		return r, nil
 	}
 	_, err := readSnapshot(ctx, base.File, r.tree)
 	return r, err
 }
 
-// take applies a transaction, unless the snapshot began after it, and compares the tree with the leader's.
-func (r *replay) take(t *txn) {
+// applyTxn applies a transaction, unless the snapshot began after it, and compares the tree with the leader's.
+func (r *replay) applyTxn(t *txn) {
 	if t.zxid < r.at.Zxid {
 		return
 	}
@@ -50,9 +50,9 @@ func (r *replay) take(t *txn) {
 		return
 	case t.hasDigest && slices.Contains(r.digests[:], t.digest):
 		r.matched++
-		r.wrong = nil // it was a snapshot that had more changes than it said
+		r.firstMismatch = nil // it was a snapshot that had more changes than it said
 		return
-	case r.wrong != nil:
+	case r.firstMismatch != nil:
 		return
 	case t.hasDigest:
 		text = "from %#x on, the tree differs from the leader's digest"
@@ -62,8 +62,8 @@ func (r *replay) take(t *txn) {
 		return
 	}
 	text = fmt.Sprintf(text, t.zxid) + ": a log is missing, or this server has diverged"
-	r.wrong = &Damage{File: t.file, Offset: t.offset, Text: text, harm: gap}
-	r.right = prev
+	r.firstMismatch = &Damage{File: t.file, Offset: t.offset, Text: text, harm: gap}
+	r.lastGoodZxid = prev
 }
 
 // pastBase reports whether the snapshot cannot have a transaction, even if it does not say where it ends.
@@ -128,7 +128,7 @@ func (r *replay) run(ctx context.Context, d *Dir, target int64) (passed []*Damag
 			passed = append(passed, doubt)
 			doubt = nil
 		}
-		r.take(t)
+		r.applyTxn(t)
 	}
 	switch {
 	case target != 0 && r.at.Zxid == target:

@@ -73,7 +73,7 @@ func (r *snapshotReader) read(ctx context.Context) {
 	if start, _ := r.in.Peek(len(snapshotMagic)); string(start) != snapshotMagic[:len(start)] {
 		r.fail("the file does not begin with the header of a snapshot")
 	}
-	r.take(headerBytes)
+	r.readNext(headerBytes)
 	r.skip(int64(r.count()) * sessionBytes)
 	r.readACLs()
 	for n := 0; r.err == nil && r.readNode(); n++ {
@@ -111,12 +111,12 @@ func (r *snapshotReader) readACLs() {
 func (r *snapshotReader) readNode() bool {
 	const listEnd = "\x00\x00\x00\x01/"
 	if next, _ := r.in.Peek(len(listEnd)); string(next) == listEnd {
-		r.take(len(listEnd))
+		r.readNext(len(listEnd))
 		return false
 	}
 	path := r.buffer(&r.path)
 	data := r.buffer(&r.data)
-	d := wire.NewDecoder(r.take(nodeBytes))
+	d := wire.NewDecoder(r.readNext(nodeBytes))
 	key := d.Int64()
 	s := stat{czxid: d.Int64(), mzxid: d.Int64(), ctime: d.Int64(), mtime: d.Int64()}
 	s.version = d.Int32()
@@ -145,7 +145,7 @@ func (r *snapshotReader) readTrailers() {
 		}
 		zxid := r.int64()
 		if len(rest) != zxidTrailer+sealBytes {
-			r.take(digestTrailer - zxidTrailer)
+			r.readNext(digestTrailer - zxidTrailer)
 		}
 		r.readSeal()
 		r.found.end = max(r.found.end, zxid)
@@ -156,7 +156,7 @@ func (r *snapshotReader) readTrailers() {
 func (r *snapshotReader) readSeal() {
 	want := wire.AppendInt64(nil, int64(r.sum.Sum32()))
 	want = wire.AppendString(want, "/")
-	got := r.take(sealBytes)
+	got := r.readNext(sealBytes)
 	if r.err == nil && string(got) != string(want) {
 		r.offset -= sealBytes
 		r.fail("the snapshot has a wrong checksum")
@@ -169,8 +169,8 @@ func (r *snapshotReader) fail(format string, args ...any) {
 	}
 }
 
-// take returns the next n bytes, at most readBytes, which are valid until the next read.
-func (r *snapshotReader) take(n int) []byte {
+// readNext returns the next n bytes, at most readBytes, which are valid until the next read.
+func (r *snapshotReader) readNext(n int) []byte {
 	if r.err != nil {
 		return nil
 	}
@@ -188,19 +188,19 @@ func (r *snapshotReader) take(n int) []byte {
 
 func (r *snapshotReader) skip(n int64) {
 	for ; n > 0 && r.err == nil; n -= readBytes {
-		r.take(int(min(n, readBytes)))
+		r.readNext(int(min(n, readBytes)))
 	}
 }
 
 func (r *snapshotReader) int32() int32 {
-	if b := r.take(4); b != nil {
+	if b := r.readNext(4); b != nil {
 		return int32(binary.BigEndian.Uint32(b))
 	}
 	return 0
 }
 
 func (r *snapshotReader) int64() int64 {
-	if b := r.take(8); b != nil {
+	if b := r.readNext(8); b != nil {
 		return int64(binary.BigEndian.Uint64(b))
 	}
 	return 0
@@ -226,7 +226,7 @@ func (r *snapshotReader) buffer(memory *[]byte) []byte {
 	}
 	b := (*memory)[:0]
 	for ; n > 0 && r.err == nil; n -= readBytes {
-		b = append(b, r.take(min(n, readBytes))...)
+		b = append(b, r.readNext(min(n, readBytes))...)
 	}
 	*memory = b
 	if b == nil {

@@ -33,8 +33,8 @@ type child struct {
 func newSubtree(r *replay, root string) *Subtree {
 	prefix := strings.TrimSuffix(root, "/")
 	s := &Subtree{At: r.at, root: root, top: r.znodes[prefix], children: make(map[*znode][]child)}
-	if r.wrong != nil {
-		s.Wrong = incomplete(r.wrong, r.right)
+	if r.firstMismatch != nil {
+		s.Wrong = incomplete(r.firstMismatch, r.lastGoodZxid)
 	}
 	prefix += "/"
 	for path, n := range r.znodes {

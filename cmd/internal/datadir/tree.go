@@ -45,7 +45,7 @@ type tree struct {
 	ephemerals map[int64]map[string]bool // by session
 	acls       map[string]*[]wire.ACL    // by encoding
 	digests    digests
-	keeps      func(path []byte) bool // whether the value of a znode is needed
+	needsValue func(path []byte) bool // whether the value of a znode is needed
 	scratch    []byte
 }
 
@@ -54,12 +54,12 @@ func newTree(keeps func(path []byte) bool) *tree {
 		znodes:     make(map[string]*znode),
 		ephemerals: make(map[int64]map[string]bool),
 		acls:       make(map[string]*[]wire.ACL),
-		keeps:      keeps,
+		needsValue: keeps,
 	}
 }
 
-// plant creates the znodes of a new server.
-func (t *tree) plant() {
+// createSystemNodes creates the znodes of a new server.
+func (t *tree) createSystemNodes() {
 	open := t.acl(wire.AppendACLs(nil, wire.WorldACL()))
 	for _, path := range []string{"", "/zookeeper", "/zookeeper/quota"} {
 		t.insert([]byte(path), []byte{}, open, stat{})
@@ -80,7 +80,7 @@ func (t *tree) insert(path, data []byte, acl *[]wire.ACL, s stat) {
 	n := &znode{stat: s, acl: acl}
 	t.setData(path, n, data)
 	t.znodes[name] = n
-	t.count(path, n, 1)
+	t.updateDigests(path, n, 1)
 	if !s.ephemeral() {
 		return
 	}
@@ -91,7 +91,7 @@ func (t *tree) insert(path, data []byte, acl *[]wire.ACL, s stat) {
 }
 
 func (t *tree) setData(path []byte, n *znode, data []byte) {
-	if t.keeps(path) {
+	if t.needsValue(path) {
 		n.data = bytes.Clone(data)
 	}
 	n.content[0] = crc32.Update(crc32.ChecksumIEEE(path), crc32.IEEETable, data)
@@ -110,8 +110,8 @@ func inASCII(path []byte) []byte {
 	}, path)
 }
 
-// count adds a znode to the digests, or with the sign -1 takes it out.
-func (t *tree) count(path []byte, n *znode, sign int64) {
+// updateDigests adds a znode to the digests, or with the sign -1 takes it out.
+func (t *tree) updateDigests(path []byte, n *znode, sign int64) {
 	if bytes.HasPrefix(path, []byte("/zookeeper/")) {
 		return
 	}
@@ -160,8 +160,8 @@ func (t *tree) applyStep(x *txn, s *step) (fits bool) {
 	if n == nil {
 		return s.op == wire.OpReconfig // servers create its znode by themselves
 	}
-	t.count(path, n, -1)
-	defer t.count(path, n, 1)
+	t.updateDigests(path, n, -1)
+	defer t.updateDigests(path, n, 1)
 	if s.op == wire.OpSetACL {
 		fits = s.version == n.aversion+1
 		n.acl = t.acl(s.acl)
@@ -184,10 +184,10 @@ func (t *tree) create(path []byte, x *txn, s *step) (fits bool) {
 	}
 	fits = s.version == parent.cversion+1
 	if s.version > parent.cversion {
-		t.count(above, parent, -1)
+		t.updateDigests(above, parent, -1)
 		parent.cversion = s.version
 		parent.pzxid = x.zxid
-		t.count(above, parent, 1)
+		t.updateDigests(above, parent, 1)
 	}
 	if n := t.znodes[string(path)]; n != nil {
 		n.acl = t.acl(s.acl) // the snapshot has written its lists before this one existed
@@ -209,15 +209,15 @@ func (t *tree) create(path []byte, x *txn, s *step) (fits bool) {
 func (t *tree) remove(path []byte, zxid int64) (existed bool) {
 	above := parentOf(path)
 	if parent := t.znodes[string(above)]; parent != nil && zxid > parent.pzxid {
-		t.count(above, parent, -1)
+		t.updateDigests(above, parent, -1)
 		parent.pzxid = zxid
-		t.count(above, parent, 1)
+		t.updateDigests(above, parent, 1)
 	}
 	n := t.znodes[string(path)]
 	if n == nil {
 		return false
 	}
-	t.count(path, n, -1)
+	t.updateDigests(path, n, -1)
 	delete(t.znodes, string(path))
 	delete(t.ephemerals[n.owner], string(path))
 	return true

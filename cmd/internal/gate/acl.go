@@ -51,7 +51,7 @@ func (g *Gate) ChangeACLs(paths []string, recursive bool, version int32, edit ac
 		g.warnOfGaps(ctx, conn, roots, recursive, changed)
 		return failures.OrNil()
 	}
-	err = g.pass(c)
+	err = g.admitAndRun(c)
 	return changed, err
 }
 

@@ -52,7 +52,7 @@ func (g *Gate) DeleteFound(patterns []string, filter *find.Filter, noPreserveRoo
 		g.forgetKept(c, c.draft, err)
 		return failures.AddAll(err)
 	}
-	err = g.pass(c)
+	err = g.admitAndRun(c)
 	return deleted, cmp.Or(err, failures.OrNil())
 }
 

@@ -107,8 +107,8 @@ func (m *Mark) Done(err error) {
 
 func (g *Gate) onTerminal() bool { return g.Ask != nil }
 
-// asks reports whether a change needs an answer.
-func (g *Gate) asks(risky bool) bool {
+// needsConfirmation reports whether a change needs an answer.
+func (g *Gate) needsConfirmation(risky bool) bool {
 	return g.onTerminal() && !g.Confirmed && (risky || g.Ensemble.Protected)
 }
 
@@ -137,7 +137,7 @@ func (g *Gate) gates(c *change) []*Gate {
 	return []*Gate{g, c.source}
 }
 
-func (g *Gate) pass(c *change) error {
+func (g *Gate) admitAndRun(c *change) error {
 	asked, err := g.admit(c)
 	if err != nil {
 		return err
@@ -158,7 +158,7 @@ func (g *Gate) admit(c *change) (asked bool, err error) {
 		if err := side.Check(); err != nil {
 			return false, err
 		}
-		asked = asked || side.asks(c.risky)
+		asked = asked || side.needsConfirmation(c.risky)
 	}
 	if !asked {
 		return false, nil

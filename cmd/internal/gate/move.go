@@ -43,7 +43,7 @@ func (g *Gate) Move(source *backup.Move, to *Plan) error {
 		to.g.forgetKept(&to.change, removal, err)
 		return err
 	}
-	return to.g.pass(&to.change)
+	return to.g.admitAndRun(&to.change)
 }
 
 // MoveOut deletes a subtree after store has put a lasting copy into the file or folder with this name.
@@ -64,7 +64,7 @@ func (g *Gate) MoveOut(source *backup.Move, name string, store func(context.Cont
 		g.forgetKept(c, c.draft, err)
 		return err
 	}
-	return g.pass(c)
+	return g.admitAndRun(c)
 }
 
 func (g *Gate) deleteSource(ctx context.Context, source *backup.Move) error {

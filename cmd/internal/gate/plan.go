@@ -138,7 +138,7 @@ func (p *Plan) Run(ask bool) error {
 	p.risky = ask && p.Changes() > 0
 	p.effect = fmt.Sprintf("creates %d, changes %d and deletes %d znodes in %s", n[backup.Create], n[backup.Change], n[backup.Delete], p.g.Ensemble)
 	p.write = p.run
-	return p.g.pass(&p.change)
+	return p.g.admitAndRun(&p.change)
 }
 
 func (p *Plan) run(ctx context.Context, conn *ops.Conn) error {

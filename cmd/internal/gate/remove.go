@@ -21,15 +21,15 @@ type Removed struct {
 type removal struct {
 	change
 
-	g        *Gate
-	opts     ops.RemoveOptions
-	roots    []string
-	victims  map[string][]ops.Entry // by root: the znodes as the draft has them
-	total    int                    // counted only on a terminal
-	deleted  int
-	bar      Bar
-	results  []Removed
-	failures ops.Failures
+	g           *Gate
+	opts        ops.RemoveOptions
+	roots       []string
+	nodesByRoot map[string][]ops.Entry // by root: the znodes as the draft has them
+	total       int                    // counted only on a terminal
+	deleted     int
+	bar         Bar
+	results     []Removed
+	failures    ops.Failures
 }
 
 // Remove deletes the znodes that patterns select. If some remain, the error is of the type [ops.Failures].
@@ -48,7 +48,7 @@ func (g *Gate) Remove(patterns []string, opts ops.RemoveOptions) ([]Removed, err
 		return r.readAll(ctx, conn)
 	})
 	if err == nil {
-		err = g.pass(&r.change)
+		err = g.admitAndRun(&r.change)
 	}
 	return r.results, err
 }
@@ -104,7 +104,7 @@ func (r *removal) describe(ctx context.Context, conn *ops.Conn) error {
 }
 
 func (r *removal) readAll(ctx context.Context, conn *ops.Conn) error {
-	r.victims = make(map[string][]ops.Entry)
+	r.nodesByRoot = make(map[string][]ops.Entry)
 	r.draft = r.g.scriptDraft()
 	if r.risky || len(r.roots) > 1 {
 		r.draft = &journal.Draft{}
@@ -123,7 +123,7 @@ func (r *removal) read(ctx context.Context, conn *ops.Conn, roots ...string) err
 	if !r.opts.Recursive {
 		found, err := r.draft.AddDeletions(ctx, conn, roots)
 		for _, e := range found {
-			r.victims[e.Path] = []ops.Entry{e}
+			r.nodesByRoot[e.Path] = []ops.Entry{e}
 		}
 		return err
 	}
@@ -131,7 +131,7 @@ func (r *removal) read(ctx context.Context, conn *ops.Conn, roots ...string) err
 		found, err := r.draft.AddSubtree(ctx, conn, root)
 		switch {
 		case err == nil:
-			r.victims[root] = found
+			r.nodesByRoot[root] = found
 		case !errors.Is(err, ops.ErrNoNode):
 			return err
 		}
@@ -180,7 +180,7 @@ func (r *removal) deleteRoot(ctx context.Context, conn *ops.Conn, root string) e
 		if try == saveTries {
 			r.draft.Fail(errBusy)
 		}
-		delete(r.victims, root)
+		delete(r.nodesByRoot, root)
 		if err := r.read(ctx, conn, root); err != nil {
 			return err
 		}
@@ -192,7 +192,7 @@ func (r *removal) deleteRoot(ctx context.Context, conn *ops.Conn, root string) e
 }
 
 func (r *removal) deleteSaved(ctx context.Context, conn *ops.Conn, root string) (again bool, err error) {
-	victims, exists := r.victims[root]
+	victims, exists := r.nodesByRoot[root]
 	switch {
 	case !exists:
 		return false, &ops.Error{Op: "rm", Path: root, Err: ops.ErrNoNode}

@@ -78,7 +78,7 @@ func (g *Gate) commit(t *transaction, send sender) error {
 	t.write = func(ctx context.Context, conn *ops.Conn) error {
 		return g.discardIfFailed(&t.change, g.saveAndSend(ctx, conn, t, send))
 	}
-	return g.pass(&t.change)
+	return g.admitAndRun(&t.change)
 }
 
 // saveAndSend makes the writes depend on the versions that it saves, and starts over if another client is faster.

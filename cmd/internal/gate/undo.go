@@ -32,7 +32,7 @@ func (g *Gate) Undo(e journal.Entry, source *Gate, opts journal.UndoOptions) (st
 	if source != nil {
 		c.effect += " and " + source.Ensemble.String()
 	}
-	err = g.pass(c)
+	err = g.admitAndRun(c)
 	if err == nil && len(steps) == 0 && !e.Undone { // so that the next undo reaches the command before
 		_, err = g.Journal.Save(journal.Entry{Command: fmt.Sprintf("undo %d", e.ID), Ensemble: e.Ensemble, Undoes: e.ID}, c.draft)
 	}

@@ -16,7 +16,7 @@ import (
 func (g *Gate) Set(path string, data []byte, version int32, create bool) (stat ops.Stat, err error) {
 	t := &transaction{writes: []wire.MultiOp{ops.SetOp(path, data, version)}, createParents: create}
 	t.change = change{subject: path, valueOf: path, draft: g.scriptDraft()}
-	if g.asks(false) {
+	if g.needsConfirmation(false) {
 		err := g.Do(func(ctx context.Context, conn *ops.Conn) error {
 			old, _, err := conn.Get(ctx, path)
 			t.effect = fmt.Sprintf("replaces %s by %s at %s in %s", excerpt(old), excerpt(data), path, g.Ensemble)
@@ -88,6 +88,6 @@ func (g *Gate) update(path string, draft *journal.Draft, edit func([]byte, ops.S
 		})
 		return g.discardIfFailed(c, err)
 	}
-	err = g.pass(c)
+	err = g.admitAndRun(c)
 	return stat, err
 }

@@ -82,7 +82,7 @@ func (im *Import) fillLogin(c *config.Context) error {
 	}
 	if login.User != "" {
 		secret := login.User + ":" + login.Password
-		c.Auth = append(c.Auth, ops.SchemeSASL+":"+im.keep("sasl", "the SASL password of "+login.User, secret))
+		c.Auth = append(c.Auth, ops.SchemeSASL+":"+im.storeSecret("sasl", "the SASL password of "+login.User, secret))
 		return nil
 	}
 	k.Canonicalize = cmp.Or(k.Canonicalize, new(true)) // Java's default, whatever krb5.conf says
@@ -114,8 +114,8 @@ func (im *Import) absolute(name string) string {
 	return name
 }
 
-// keep stores a secret, and returns the reference to it.
-func (im *Import) keep(kind, what, secret string) string {
+// storeSecret stores a secret, and returns the reference to it.
+func (im *Import) storeSecret(kind, what, secret string) string {
 	file, err := im.secrets.write(kind, what, secret)
 	im.err = cmp.Or(im.err, err)
 	im.notes = append(im.notes, "copied "+what+" to "+file+" (mode 0600); 'context rm' removes it")

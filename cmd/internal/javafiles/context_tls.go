@@ -54,7 +54,7 @@ func (im *Import) fillStores(c *config.TLS, key, trust javaconf.Store) {
 		if c.Password == "" && keyHasPassword {
 			c.Password = im.password("key-store", "the key store", key)
 		}
-		im.try("the key store", key, func(s keystore.Store) error {
+		im.checkStore("the key store", key, func(s keystore.Store) error {
 			_, err := keystore.Key(s)
 			return err
 		})
@@ -64,7 +64,7 @@ func (im *Import) fillStores(c *config.TLS, key, trust javaconf.Store) {
 	}
 	c.CA = im.absolute(trust.File)
 	isPEM := false
-	im.try("the trust store", trust, func(s keystore.Store) error {
+	im.checkStore("the trust store", trust, func(s keystore.Store) error {
 		_, err := keystore.Certificates(s)
 		s.Type = "PEM"
 		_, notPEM := keystore.Certificates(s)
@@ -83,11 +83,11 @@ func (im *Import) password(kind, what string, store javaconf.Store) string {
 	if store.PasswordFile != "" {
 		return "@" + im.absolute(store.PasswordFile)
 	}
-	return im.keep(kind, "the password of "+what, store.Password)
+	return im.storeSecret(kind, "the password of "+what, store.Password)
 }
 
-// try opens a store, and notes why it cannot be used.
-func (im *Import) try(what string, store javaconf.Store, open func(keystore.Store) error) {
+// checkStore opens a store, and notes why it cannot be used.
+func (im *Import) checkStore(what string, store javaconf.Store, open func(keystore.Store) error) {
 	data, found := im.check(what, store.File)
 	if !found {
 		return

@@ -82,7 +82,7 @@ func (s *Screen) Golden(name, text string, masks ...func(string) string) {
 	s.t.Helper()
 	s.Shows(text)
 	masked := func() string {
-		shown := timeless(s.Text())
+		shown := maskVolatile(s.Text())
 		for _, mask := range masks {
 			shown = mask(shown)
 		}
@@ -111,8 +111,8 @@ func (s *Screen) Golden(name, text string, masks ...func(string) string) {
 
 var moments = regexp.MustCompile(`\d{4}-\d\d-\d\d \d\d:\d\d:\d\d|0x[0-9a-f]+|127\.0\.0\.1:\d+`)
 
-// timeless replaces times, transactions and ports.
-func timeless(text string) string {
+// maskVolatile replaces times, transactions and ports.
+func maskVolatile(text string) string {
 	return moments.ReplaceAllStringFunc(text, func(m string) string {
 		if strings.HasPrefix(m, "0x") {
 			return "0x9"

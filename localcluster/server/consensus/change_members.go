@@ -63,7 +63,7 @@ func (n *Node) moveMembers() {
 		n.cfg.Machine.Unreachable(want)
 		n.retryChangeIn = changeTicks
 	case votersUpToDate:
-		if !votes(want, n.cfg.ID) {
+		if !isVoter(want, n.cfg.ID) {
 			if to := n.successor(want); to != 0 {
 				n.rn.TransferLeader(to)
 				n.retryChangeIn = electionTicks
@@ -90,11 +90,11 @@ func (n *Node) hasStopped(m member) bool { return m.left && !n.isReachable(m.ID)
 // isReachable reports whether a server is connected, or was heard from within absentTicks.
 func (n *Node) isReachable(id uint64) bool {
 	l := n.link(id)
-	return id == n.cfg.ID || (l != nil && !l.refused.Load() && (l.up.Load() || n.ticks.Load()-l.heard.Load() <= absentTicks))
+	return id == n.cfg.ID || (l != nil && !l.refused.Load() && (l.up.Load() || n.ticks.Load()-l.lastFrameTick.Load() <= absentTicks))
 }
 
-// votes reports whether a server is one of the voters.
-func votes(all []Peer, id uint64) bool {
+// isVoter reports whether a server is one of the voters.
+func isVoter(all []Peer, id uint64) bool {
 	return slices.ContainsFunc(all, func(p Peer) bool { return p.ID == id && !p.Observer })
 }
 
@@ -127,7 +127,7 @@ func (n *Node) change(m *membership, want []Peer) {
 			add(pb.ConfChangeRemoveNode, p.ID)
 		}
 	}
-	cc.Context = appendMembers(nil, since(sorted(next), m.now, 0))
+	cc.Context = appendMembers(nil, setAddedIndex(sorted(next), m.now, 0))
 	for _, p := range next {
 		old := find(m.now, p.ID)
 		switch {
@@ -227,7 +227,7 @@ func (n *Node) successor(want []Peer) uint64 {
 		if id == n.cfg.ID || pr.IsLearner || !pr.RecentActive || l == nil || !l.up.Load() {
 			continue
 		}
-		if !votes(want, id) {
+		if !isVoter(want, id) {
 			continue
 		}
 		if best == 0 || pr.Match > match || (pr.Match == match && id < best) {

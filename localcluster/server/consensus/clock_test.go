@@ -8,12 +8,12 @@ import (
 func TestStallsOfABusyMachineDoNotAddUpToAnElection(t *testing.T) {
 	const tick = 20 * time.Millisecond
 	c := clock{last: time.Now(), sleep: heartbeatTicks}
-	if ticks, stalled := c.passed(c.last.Add(heartbeatTicks*tick), tick); ticks != heartbeatTicks || stalled {
+	if ticks, stalled := c.ticksElapsed(c.last.Add(heartbeatTicks*tick), tick); ticks != heartbeatTicks || stalled {
 		t.Errorf("on time: %d ticks, stalled %v", ticks, stalled)
 	}
 	sum := 0
 	for range 5 {
-		ticks, stalled := c.passed(c.last.Add(400*time.Millisecond), tick)
+		ticks, stalled := c.ticksElapsed(c.last.Add(400*time.Millisecond), tick)
 		if ticks == 0 || !stalled {
 			t.Errorf("late: %d ticks, stalled %v", ticks, stalled)
 		}

@@ -103,7 +103,7 @@ func (d *disk) setInitialState(cfg *Config) error {
 		d.marks = []mark{{conf: &pb.ConfState{}, members: &membership{}}}
 		return nil
 	}
-	m := &membership{version: 1, now: since(members(cfg.Peers), nil, 1)}
+	m := &membership{version: 1, now: setAddedIndex(members(cfg.Peers), nil, 1)}
 	d.hard = &pb.HardState{Term: &one, Commit: &one}
 	d.marks = []mark{{index: 1, term: 1, conf: m.confState(), members: m}}
 	return nil

@@ -92,7 +92,7 @@ func (l *link) setFault(f Link) {
 	if l.lost && !f.Mute && l.conn != nil {
 		_ = l.conn.Close() // the sending goroutine notices
 	}
-	wake(l.more)
+	wake(l.wakeSender)
 }
 
 // waitUntilHealed waits until the link can be dialled, or until it is stopped.
@@ -107,7 +107,7 @@ func (l *link) waitUntilHealed() {
 		select {
 		case <-l.ctx.Done():
 			return
-		case <-l.more:
+		case <-l.wakeSender:
 		}
 	}
 }

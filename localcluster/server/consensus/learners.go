@@ -9,7 +9,7 @@ func (n *Node) Learners() (all []Peer, left int) {
 	links := *n.links.Load()
 	for _, m := range n.members.Load().now {
 		switch l := links[m.ID]; {
-		case l == nil || !l.up.Load() || n.ticks.Load()-l.heard.Load() > electionTicks:
+		case l == nil || !l.up.Load() || n.ticks.Load()-l.lastFrameTick.Load() > electionTicks:
 		case m.left:
 			left++
 		default:

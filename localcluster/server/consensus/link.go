@@ -54,25 +54,25 @@ type link struct {
 
 	connections atomic.Int64 // how many it has had
 
-	heard atomic.Int64 // tick of the last frame from the peer
-	leads atomic.Bool  // the peer has sent messages of a leader on its present connection
+	lastFrameTick atomic.Int64 // tick of the last frame from the peer
+	leads         atomic.Bool  // the peer has sent messages of a leader on its present connection
 
-	mu        sync.Mutex
-	addrs     []string                  // addresses to try
-	nonMember uint64                    // 0 for a member; otherwise the version of the membership that the peer knows
-	conn      net.Conn                  // nil while disconnected
-	try       func([]byte) (int, error) // writes without blocking; nil if the platform has no such call
-	busy      bool                      // a goroutine is writing, or holds frames that come before queue
-	queue     []byte
-	spare     []byte
-	snaps     int           // number of snapshots in queue
-	fault     Link          // simulated fault
-	lost      bool          // the fault has dropped frames on conn
-	more      chan struct{} // wakes sendLoop
+	mu         sync.Mutex
+	addrs      []string                  // addresses to try
+	nonMember  uint64                    // 0 for a member; otherwise the version of the membership that the peer knows
+	conn       net.Conn                  // nil while disconnected
+	tryWrite   func([]byte) (int, error) // writes without blocking; nil if the platform has no such call
+	busy       bool                      // a goroutine is writing, or holds frames that come before queue
+	queue      []byte
+	spare      []byte
+	snaps      int           // number of snapshots in queue
+	fault      Link          // simulated fault
+	lost       bool          // the fault has dropped frames on conn
+	wakeSender chan struct{} // wakes sendLoop
 }
 
 func newLink(n *Node, peer uint64, addrs []string) *link {
-	l := &link{n: n, peer: peer, addrs: addrs, more: make(chan struct{}, 1)}
+	l := &link{n: n, peer: peer, addrs: addrs, wakeSender: make(chan struct{}, 1)}
 	l.ctx, l.stop = context.WithCancel(n.ctx)
 	return l
 }
@@ -170,7 +170,7 @@ func (l *link) handshake(nc net.Conn) error {
 func (l *link) serve(nc net.Conn) {
 	l.mu.Lock()
 	l.conn = nc
-	l.try = socket.TryWriter(nc)
+	l.tryWrite = socket.TryWriter(nc)
 	l.busy = false
 	l.queue = nil
 	l.snaps = 0
@@ -211,7 +211,7 @@ func (l *link) sendLoop(nc net.Conn, gone <-chan struct{}) {
 			return
 		case <-gone:
 			return
-		case <-l.more:
+		case <-l.wakeSender:
 		case <-due.C:
 		}
 		if p, ok := l.takeQueue(len(late) > 0); ok {
@@ -242,13 +242,13 @@ func (l *link) flush() {
 	if len(l.queue) == 0 || l.conn == nil {
 		return
 	}
-	if l.try == nil || l.busy || l.snaps > 0 || l.fault != (Link{}) {
-		wake(l.more)
+	if l.tryWrite == nil || l.busy || l.snaps > 0 || l.fault != (Link{}) {
+		wake(l.wakeSender)
 		return
 	}
 	b := l.queue
 	nc := l.conn
-	try := l.try
+	try := l.tryWrite
 	l.busy = true
 	l.queue = l.spare[:0]
 	l.spare = nil
@@ -275,7 +275,7 @@ func (l *link) finishWrite(b []byte) {
 		l.spare = b[:0]
 	}
 	if len(l.queue) > 0 {
-		wake(l.more)
+		wake(l.wakeSender)
 	}
 }
 

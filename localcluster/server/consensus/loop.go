@@ -32,7 +32,7 @@ func (n *Node) loop() {
 			n.campaignEarly()
 		case <-n.wakeLoop:
 		}
-		ticks, stalled := clock.passed(n.cfg.now(), n.cfg.Tick)
+		ticks, stalled := clock.ticksElapsed(n.cfg.now(), n.cfg.Tick)
 		if stalled && n.status.Load().Leader == n.cfg.ID {
 			for peer := range *n.links.Load() { // the few ticks may not bring a heartbeat
 				n.announceTo(peer)
@@ -71,9 +71,9 @@ type clock struct {
 // stalledTicks is what a stall counts for. A node wakes up eight times before stalls add up to a timeout.
 const stalledTicks = 3
 
-// passed returns the number of ticks since the last call. If the process was stopped or got no processor time, only
+// ticksElapsed returns the number of ticks since the last call. If the process was stopped or got no processor time, only
 // a few count: the messages of its peers may be waiting to be read, or the peers have stalled, too.
-func (c *clock) passed(now time.Time, tick time.Duration) (ticks int, stalled bool) {
+func (c *clock) ticksElapsed(now time.Time, tick time.Duration) (ticks int, stalled bool) {
 	ticks = int(now.Sub(c.last) / tick)
 	if ticks > max(c.sleep, heartbeatTicks)+1 {
 		c.last = now

@@ -2,9 +2,9 @@ package consensus
 
 import "fmt"
 
-// relink adjusts the links to the membership. It dials new members, and closes the connections to and from servers
+// updateLinks adjusts the links to the membership. It dials new members, and closes the connections to and from servers
 // that are not members any more. Start and the loop call it.
-func (n *Node) relink() {
+func (n *Node) updateLinks() {
 	m := n.members.Load()
 	n.peersMu.Lock()
 	defer n.peersMu.Unlock()

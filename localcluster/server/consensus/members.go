@@ -97,8 +97,8 @@ func sorted(ms []member) []member {
 	return ms
 }
 
-// since sets the entry that added each member: the same as in old, or index for a new one.
-func since(ms, old []member, index uint64) []member {
+// setAddedIndex sets the entry that added each member: the same as in old, or index for a new one.
+func setAddedIndex(ms, old []member, index uint64) []member {
 	for i := range ms {
 		ms[i].since = index
 		if o := find(old, ms[i].ID); o != nil {
@@ -146,7 +146,7 @@ func (r *reader) membership() *membership {
 }
 
 func (r *reader) members() []member {
-	b := r.take(4)
+	b := r.readBytes(4)
 	if b == nil {
 		return nil
 	}
@@ -204,7 +204,7 @@ func (n *Node) setMembers(m *membership) {
 	votes := was != nil && !was.Observer // a joint consensus keeps the vote until its last entry
 	n.leftBeforeStart = me != nil && me.left && !votes && (n.leftBeforeStart || m.version <= n.lastAtStart)
 	n.members.Store(m)
-	n.relink()
+	n.updateLinks()
 }
 
 // applyMembers applies an entry that changes the membership. The loop calls it.
@@ -219,7 +219,7 @@ func (n *Node) applyMembers(x *pb.Entry) error {
 		m.now = old.next
 	}
 	r := reader{b: cc.Context}
-	want := since(r.members(), old.now, x.GetIndex())
+	want := setAddedIndex(r.members(), old.now, x.GetIndex())
 	if r.short {
 		if len(cc.Changes) > 0 {
 			return fmt.Errorf("entry %d: cannot read the members", x.GetIndex())

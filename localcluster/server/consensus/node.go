@@ -207,7 +207,7 @@ func (n *Node) Status() Status {
 		}
 	}
 	for _, l := range *n.links.Load() {
-		if st.Role == "leader" && l.up.Load() && n.ticks.Load()-l.heard.Load() <= electionTicks {
+		if st.Role == "leader" && l.up.Load() && n.ticks.Load()-l.lastFrameTick.Load() <= electionTicks {
 			st.Followers++
 		}
 	}

@@ -91,7 +91,7 @@ func (n *Node) frame(from uint64, frame []byte) error {
 	}
 	l := n.link(from)
 	if l != nil {
-		l.heard.Store(n.ticks.Load())
+		l.lastFrameTick.Store(n.ticks.Load())
 	}
 	switch body := frame[1:]; frame[0] {
 	case frameRaft:

@@ -193,7 +193,7 @@ type reader struct {
 	short bool
 }
 
-func (r *reader) take(n int) []byte {
+func (r *reader) readBytes(n int) []byte {
 	if n > len(r.b) {
 		r.short, r.b = true, nil
 		return nil
@@ -204,14 +204,14 @@ func (r *reader) take(n int) []byte {
 }
 
 func (r *reader) byte() byte {
-	if b := r.take(1); b != nil {
+	if b := r.readBytes(1); b != nil {
 		return b[0]
 	}
 	return 0
 }
 
 func (r *reader) uint() uint64 {
-	if b := r.take(8); b != nil {
+	if b := r.readBytes(8); b != nil {
 		return binary.LittleEndian.Uint64(b)
 	}
 	return 0
@@ -219,11 +219,11 @@ func (r *reader) uint() uint64 {
 
 // bytes returns a copy.
 func (r *reader) bytes() []byte {
-	b := r.take(4)
+	b := r.readBytes(4)
 	if b == nil {
 		return nil
 	}
-	if b = r.take(int(binary.LittleEndian.Uint32(b))); len(b) == 0 {
+	if b = r.readBytes(int(binary.LittleEndian.Uint32(b))); len(b) == 0 {
 		return nil
 	}
 	return append([]byte(nil), b...)

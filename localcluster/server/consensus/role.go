@@ -127,7 +127,7 @@ func (n *Node) hearsQuorum() bool {
 			continue
 		}
 		voters++
-		if l := n.link(p.ID); p.ID == n.cfg.ID || (l != nil && l.up.Load() && n.ticks.Load()-l.heard.Load() <= noLeaderTicks) {
+		if l := n.link(p.ID); p.ID == n.cfg.ID || (l != nil && l.up.Load() && n.ticks.Load()-l.lastFrameTick.Load() <= noLeaderTicks) {
 			heard++
 		}
 	}
@@ -142,7 +142,7 @@ func (n *Node) leaderReachable(leader uint64) bool {
 		return true
 	}
 	l := n.link(leader)
-	return l != nil && l.up.Load() && l.leads.Load() && n.ticks.Load()-l.heard.Load() <= 2*electionTicks
+	return l != nil && l.up.Load() && l.leads.Load() && n.ticks.Load()-l.lastFrameTick.Load() <= 2*electionTicks
 }
 
 func (n *Node) publish(st Status) {

@@ -25,11 +25,11 @@ type storage struct {
 	request func()               // asks for a snapshot; offer delivers it
 	keep    int64
 
-	held        int64  // bytes applied since the last trim; owned by the loop
-	lastApplied uint64 // index of the last applied entry at the last tick; owned by the loop
-	ticksAtRest int    // ticks without a new applied entry; owned by the loop
-	mu          sync.Mutex
-	ready       *pb.Snapshot
+	bytesSinceTrim int64  // bytes applied since the last trim; owned by the loop
+	lastApplied    uint64 // index of the last applied entry at the last tick; owned by the loop
+	ticksAtRest    int    // ticks without a new applied entry; owned by the loop
+	mu             sync.Mutex
+	ready          *pb.Snapshot
 }
 
 // Snapshot returns a recent snapshot for a follower, or asks for one.
@@ -56,12 +56,12 @@ func (s *storage) offer(snap *pb.Snapshot) {
 
 // trim drops applied entries when they take too much memory.
 func (s *storage) trim(applied uint64, size int64) {
-	s.held += size
+	s.bytesSinceTrim += size
 	first, err := s.FirstIndex()
-	if err != nil || applied < first+keepEntries || (s.held < s.keep && applied-first < maxEntries) {
+	if err != nil || applied < first+keepEntries || (s.bytesSinceTrim < s.keep && applied-first < maxEntries) {
 		return
 	}
-	s.held = 0
+	s.bytesSinceTrim = 0
 	s.mu.Lock()
 	s.ready = nil // it will soon be too old
 	s.mu.Unlock()
@@ -81,7 +81,7 @@ func (s *storage) trimAtRest(applied uint64) {
 		return
 	}
 	s.ticksAtRest++
-	if s.ticksAtRest != restTicks || s.held < 2*restBytes {
+	if s.ticksAtRest != restTicks || s.bytesSinceTrim < 2*restBytes {
 		return
 	}
 	first, err := s.FirstIndex()
@@ -97,7 +97,7 @@ func (s *storage) trimAtRest(applied uint64) {
 		size += len(entries[keep].Data)
 	}
 	if keep > 0 && s.Compact(entries[keep].GetIndex()) == nil {
-		s.held = int64(size)
+		s.bytesSinceTrim = int64(size)
 	}
 }
 

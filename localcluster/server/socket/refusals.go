@@ -16,8 +16,8 @@ const maxReasons = 100
 type Refusals struct {
 	Logf func(format string, args ...any)
 
-	mu   sync.Mutex
-	told map[string]time.Time // by host and reason
+	mu       sync.Mutex
+	loggedAt map[string]time.Time // by host and reason
 }
 
 // Log logs that a connection from addr was refused because of err.
@@ -31,17 +31,17 @@ func (r *Refusals) Log(addr net.Addr, err error) {
 func (r *Refusals) isNew(reason string, now time.Time) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for old, at := range r.told {
+	for old, at := range r.loggedAt {
 		if now.Sub(at) >= RefusalEvery {
-			delete(r.told, old)
+			delete(r.loggedAt, old)
 		}
 	}
-	if _, ok := r.told[reason]; ok || len(r.told) >= maxReasons {
+	if _, ok := r.loggedAt[reason]; ok || len(r.loggedAt) >= maxReasons {
 		return false
 	}
-	if r.told == nil {
-		r.told = make(map[string]time.Time)
+	if r.loggedAt == nil {
+		r.loggedAt = make(map[string]time.Time)
 	}
-	r.told[reason] = now
+	r.loggedAt[reason] = now
 	return true
 }

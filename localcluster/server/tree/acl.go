@@ -35,11 +35,11 @@ type Guard struct {
 	users  int       // references: znodes with this ACL, and callers of hold
 }
 
-// hold returns the index of an encoded ACL, and whether a znode may have this ACL. Each call adds a reference,
+// acquire returns the index of an encoded ACL, and whether a znode may have this ACL. Each call adds a reference,
 // which drop removes.
 //
 // An entry of the scheme auth is replaced by the encoded identities who of the client.
-func (a *acls) hold(raw, who []byte, rules Rules) (int32, bool) {
+func (a *acls) acquire(raw, who []byte, rules Rules) (int32, bool) {
 	if id, ok := a.ids[string(raw)]; ok {
 		a.all[id].users++
 		return id, true
@@ -52,7 +52,7 @@ func (a *acls) hold(raw, who []byte, rules Rules) (int32, bool) {
 	if d.Err() != nil {
 		return 0, false
 	}
-	list, ok := settle(list, who, rules)
+	list, ok := normalizeACL(list, who, rules)
 	if !ok {
 		return 0, false
 	}
@@ -90,14 +90,14 @@ func (a *acls) set(id int32, key string, list []wire.ACL) {
 	a.ids[key], a.all[id] = id, e
 }
 
-// again adds a reference.
-func (a *acls) again(id int32) { a.all[id].users++ }
+// addRef adds a reference.
+func (a *acls) addRef(id int32) { a.all[id].users++ }
 
 // String returns the list for messages.
 func (e *Guard) String() string { return fmt.Sprint(e.list) }
 
-// drop removes a reference.
-func (a *acls) drop(id int32) {
+// release removes a reference.
+func (a *acls) release(id int32) {
 	e := a.all[id]
 	e.users--
 	if e.users > 0 {
@@ -138,8 +138,8 @@ func (e *Guard) Permits(perm wire.Perm, who []byte) bool {
 	})
 }
 
-// may is Allowed for a transaction.
-func (t *Tree) may(txn *Txn, n *Node, perm wire.Perm) bool {
+// txnAllowed is Allowed for a transaction.
+func (t *Tree) txnAllowed(txn *Txn, n *Node, perm wire.Perm) bool {
 	return txn.Rules&RuleSkipACL != 0 || t.Allowed(n, perm, txn.Who)
 }
 

@@ -91,7 +91,7 @@ func (t *Tree) Apply(txn *Txn, res *Result) {
 		}
 		return
 	}
-	res.Zxid = t.next(txn.Term)
+	res.Zxid = t.nextZxid(txn.Term)
 	switch txn.Op {
 	case wire.OpCloseSession:
 		t.closeSession(txn, res)
@@ -106,9 +106,9 @@ func (t *Tree) Apply(txn *Txn, res *Result) {
 	}
 }
 
-// next returns the next zxid. The counter restarts with each term, but a zxid is never lower than an older one:
+// nextZxid returns the next zxid. The counter restarts with each term, but a zxid is never lower than an older one:
 // after a restore, the snapshot may be ahead of the term.
-func (t *Tree) next(term uint64) int64 {
+func (t *Tree) nextZxid(term uint64) int64 {
 	if uint64(t.zxid)>>32 < term&0xffffffff {
 		t.zxid = int64(term<<32 | 1)
 	} else {
@@ -173,7 +173,7 @@ func (t *Tree) applyMulti(txn *Txn, d *wire.Decoder, res *Result) {
 		res.Multi = append(res.Multi, out)
 	}
 	if failed == wire.CodeOK {
-		for _, f := range t.books {
+		for _, f := range t.quotaUpdates {
 			f()
 		}
 		return
@@ -197,7 +197,7 @@ func skip(op wire.Op, d *wire.Decoder) bool {
 	case wire.OpCreate, wire.OpCreate2, wire.OpCreateContainer:
 		var r wire.CreateRequest
 		r.Decode(d)
-		if _, ok := listed(op, r.Flags); !ok {
+		if _, ok := multiCreateKind(op, r.Flags); !ok {
 			return false
 		}
 	case wire.OpCreateTTL:
@@ -227,13 +227,13 @@ func (t *Tree) rollBack(res *Result) {
 // endMulti drops what rollBack needs.
 func (t *Tree) endMulti() {
 	for _, acl := range t.dropped {
-		t.acls.drop(acl)
+		t.acls.release(acl)
 	}
 	clear(t.undo)
-	clear(t.books)
+	clear(t.quotaUpdates)
 	t.multi = false
 	t.undo = t.undo[:0]
-	t.books = t.books[:0]
+	t.quotaUpdates = t.quotaUpdates[:0]
 	t.dropped = t.dropped[:0]
 }
 
@@ -243,7 +243,7 @@ func (t *Tree) createSession(txn *Txn, res *Result) {
 	if s := t.sessions[txn.Session]; s != nil && s.Conn == txn.Conn {
 		return
 	}
-	res.Zxid = t.next(txn.Term)
+	res.Zxid = t.nextZxid(txn.Term)
 	var r wire.SessionRecord
 	d := wire.NewDecoder(txn.Body)
 	r.Decode(&d)
@@ -284,7 +284,7 @@ func (t *Tree) expire(txn *Txn, res *Result) {
 	case s.Conn != binary.BigEndian.Uint64(txn.Body):
 		res.Code = wire.CodeSessionMoved
 	default:
-		res.Zxid = t.next(txn.Term)
+		res.Zxid = t.nextZxid(txn.Term)
 		t.closeSession(txn, res)
 	}
 }

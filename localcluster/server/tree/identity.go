@@ -15,9 +15,9 @@ const (
 	digestScheme = "digest"
 )
 
-// settle returns an ACL in the form in which a znode stores it, without duplicates, and whether it is valid: "-114
+// normalizeACL returns an ACL in the form in which a znode stores it, without duplicates, and whether it is valid: "-114
 // empty, unknown-scheme or unauthenticated auth ACL".
-func settle(list []wire.ACL, who []byte, rules Rules) ([]wire.ACL, bool) {
+func normalizeACL(list []wire.ACL, who []byte, rules Rules) ([]wire.ACL, bool) {
 	var kept []wire.ACL
 	add := func(a wire.ACL) {
 		if !slices.Contains(kept, a) {

@@ -20,9 +20,9 @@ func isCollected(owner int64) bool { return owner == container || owner>>56 == -
 // isSession reports whether an owner is a session.
 func isSession(owner int64) bool { return owner != 0 && !isCollected(owner) }
 
-// kind checks the flags of a create request in the order of Apache ZooKeeper, and returns the owner of the znode.
-func kind(txn *Txn, op wire.Op, flags int32, ttl int64) (owner int64, code wire.Code) {
-	lives, known := living(flags)
+// ownerForFlags checks the flags of a create request in the order of Apache ZooKeeper, and returns the owner of the znode.
+func ownerForFlags(txn *Txn, op wire.Op, flags int32, ttl int64) (owner int64, code wire.Code) {
+	lives, known := parseTTLFlags(flags)
 	switch {
 	case !known:
 		return 0, wire.CodeBadArguments
@@ -43,15 +43,15 @@ func kind(txn *Txn, op wire.Op, flags int32, ttl int64) (owner int64, code wire.
 	return 0, wire.CodeOK
 }
 
-// living reports whether flags are those of a TTL znode, and whether they are valid.
-func living(flags int32) (lives, known bool) {
+// parseTTLFlags reports whether flags are those of a TTL znode, and whether they are valid.
+func parseTTLFlags(flags int32) (lives, known bool) {
 	return flags == wire.FlagTTL || flags == wire.FlagTTLSeq, flags >= 0 && flags <= wire.FlagTTLSeq
 }
 
-// listed returns the kind of a create operation in a multi, where the flags matter too. If one is invalid, the
+// multiCreateKind returns the kind of a create operation in a multi, where the flags matter too. If one is invalid, the
 // rest of the multi cannot be decoded.
-func listed(op wire.Op, flags int32) (as wire.Op, ok bool) {
-	lives, known := living(flags)
+func multiCreateKind(op wire.Op, flags int32) (as wire.Op, ok bool) {
+	lives, known := parseTTLFlags(flags)
 	switch {
 	case op != wire.OpCreateTTL && (lives || !known):
 		return op, false
@@ -109,7 +109,7 @@ func (t *Tree) collect(txn *Txn, res *Result) {
 	case len(n.children) > 0:
 		res.Code = wire.CodeNotEmpty
 	default:
-		res.Zxid = t.next(txn.Term)
+		res.Zxid = t.nextZxid(txn.Term)
 		t.drop(n, res)
 	}
 }

@@ -18,7 +18,7 @@ func (t *Tree) SessionCount() int { return len(t.sessions) }
 // members of the ensemble those of old, and the next zxid is above those of both. A session that is in both keeps
 // the password of old, which t may lack.
 func (t *Tree) Succeed(old *Tree, term uint64) {
-	t.zxid = max(t.zxid, old.next(term))
+	t.zxid = max(t.zxid, old.nextZxid(term))
 	t.members = old.members
 	t.configVersion = old.configVersion
 	t.pending = old.pending

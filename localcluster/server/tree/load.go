@@ -118,7 +118,7 @@ func (l *loader) node(d *wire.Decoder) bool {
 // insert adds a znode below a known parent. A znode that comes twice is the same both times.
 func (l *loader) insert(n *Node) {
 	if l.t.Node(n.path) == nil {
-		l.t.acls.again(n.acl)
+		l.t.acls.addRef(n.acl)
 		l.t.insert(n)
 	}
 }
@@ -136,7 +136,7 @@ func (l *loader) end() error {
 		return fmt.Errorf("%w: no root", ErrSnapshot)
 	}
 	for _, acl := range l.acls {
-		l.t.acls.drop(acl) // reading it held it once
+		l.t.acls.release(acl) // reading it held it once
 	}
 	l.t.findQuotas()
 	return nil

@@ -127,8 +127,8 @@ func split(s, sep string) []string {
 	return slices.DeleteFunc(all, func(s string) bool { return s == "" })
 }
 
-// incremental returns the membership after some servers have left and others have joined.
-func incremental(now []Member, joining, leaving string) ([]Member, error) {
+// applyIncremental returns the membership after some servers have left and others have joined.
+func applyIncremental(now []Member, joining, leaving string) ([]Member, error) {
 	next := slices.Clone(now)
 	without := func(id uint64) {
 		next = slices.DeleteFunc(next, func(m Member) bool { return m.ID == id })
@@ -162,9 +162,9 @@ func incremental(now []Member, joining, leaving string) ([]Member, error) {
 	return sorted(next), nil
 }
 
-// whole parses a complete membership, with properties separated by commas or newlines. Observers without a voter,
+// parseFullMembership parses a complete membership, with properties separated by commas or newlines. Observers without a voter,
 // or with a standalone server, are an error like a text that cannot be parsed.
-func whole(s string, least int) ([]Member, error) {
+func parseFullMembership(s string, least int) ([]Member, error) {
 	var next []Member
 	for _, prop := range split(strings.ReplaceAll(s, ",", "\n"), "\n") {
 		key, value, _ := strings.Cut(prop, "=")
@@ -208,9 +208,9 @@ func voters(ms []Member) int {
 	return n
 }
 
-// clash reports whether two servers have the same address. As in Apache ZooKeeper, addresses that exist on every
+// sharesAddress reports whether two servers have the same address. As in Apache ZooKeeper, addresses that exist on every
 // machine do not count.
-func clash(ms []Member) bool {
+func sharesAddress(ms []Member) bool {
 	seen := make(map[string]uint64)
 	for _, m := range ms {
 		for _, a := range append([]string{m.Addr, m.Election}, strings.Split(m.Client, ";")...) {

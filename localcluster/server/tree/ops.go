@@ -28,30 +28,30 @@ func (t *Tree) create(txn *Txn, op wire.Op, d *wire.Decoder, res *Result, out *w
 	}
 	if t.multi {
 		var ok bool
-		if op, ok = listed(op, flags); !ok {
+		if op, ok = multiCreateKind(op, flags); !ok {
 			return wire.CodeMarshallingError
 		}
 		if op != wire.OpCreateTTL {
 			ttl = -1
 		}
 	}
-	owner, code := kind(txn, op, flags, ttl)
+	owner, code := ownerForFlags(txn, op, flags, ttl)
 	switch {
 	case code != wire.CodeOK:
 		return code
 	case !strings.Contains(path, "/") || strings.Contains(path, "\x00"):
 		return wire.CodeBadArguments
 	}
-	acl, ok := t.acls.hold(raw, txn.Who, txn.Rules)
+	acl, ok := t.acls.acquire(raw, txn.Who, txn.Rules)
 	if !ok {
 		return wire.CodeInvalidACL
 	}
 	n := &Node{data: data, acl: acl, gen: t.gen, image: image{czxid: t.zxid, mzxid: t.zxid, pzxid: t.zxid, ctime: txn.Time, mtime: txn.Time, owner: owner}}
-	if code := t.place(txn, n, path, sequential(flags), res); code != wire.CodeOK {
-		t.acls.drop(acl)
+	if code := t.createChecked(txn, n, path, sequential(flags), res); code != wire.CodeOK {
+		t.acls.release(acl)
 		return code
 	}
-	t.grow(n, res)
+	t.afterCreate(n, res)
 	out.Op, out.Path = wire.OpCreate, n.path
 	if op != wire.OpCreate {
 		out.Op, out.Stat = wire.OpCreate2, n.Stat()
@@ -59,13 +59,13 @@ func (t *Tree) create(txn *Txn, op wire.Op, d *wire.Decoder, res *Result, out *w
 	return wire.CodeOK
 }
 
-// place checks whether a znode may be created at path, and creates it.
-func (t *Tree) place(txn *Txn, n *Node, path string, numbered bool, res *Result) wire.Code {
+// createChecked checks whether a znode may be created at path, and creates it.
+func (t *Tree) createChecked(txn *Txn, n *Node, path string, numbered bool, res *Result) wire.Code {
 	p := t.Node(parent(path))
 	if p == nil || path[0] != '/' {
 		return wire.CodeNoNode
 	}
-	if !t.may(txn, p, wire.PermCreate) {
+	if !t.txnAllowed(txn, p, wire.PermCreate) {
 		return wire.CodeNoAuth
 	}
 	if numbered {
@@ -78,7 +78,7 @@ func (t *Tree) place(txn *Txn, n *Node, path string, numbered bool, res *Result)
 		return wire.CodeNodeExists
 	case isSession(p.owner):
 		return wire.CodeNoChildrenForEphemerals
-	case t.exceeds(txn, path, int64(len(n.data)), 1, res):
+	case t.exceedsHardLimit(txn, path, int64(len(n.data)), 1, res):
 		return wire.CodeQuotaExceeded
 	}
 	n.path, n.data = path, clone(n.data)
@@ -90,15 +90,15 @@ func (t *Tree) place(txn *Txn, n *Node, path string, numbered bool, res *Result)
 	if t.multi {
 		t.undo = append(t.undo, func() {
 			t.remove(n)
-			t.acls.drop(n.acl)
+			t.acls.release(n.acl)
 			p.creates, p.pzxid = creates, pzxid
 		})
 	}
 	return wire.CodeOK
 }
 
-// grow updates quotas and reports the change after a znode was created.
-func (t *Tree) grow(n *Node, res *Result) {
+// afterCreate updates quotas and reports the change after a znode was created.
+func (t *Tree) afterCreate(n *Node, res *Result) {
 	t.tookQuota(n)
 	t.charge(n.path, int64(len(n.data)), 1)
 	res.Changes = append(res.Changes, Change{wire.EventNodeCreated, n.path, t.guard(n), t.guard(n.parent)})
@@ -125,14 +125,14 @@ func (t *Tree) delete(txn *Txn, d *wire.Decoder, res *Result) wire.Code {
 	switch {
 	case d.Err() != nil:
 		return wire.CodeMarshallingError
-	case !strings.Contains(r.Path, "/") || strings.Contains(r.Path, "\x00") || special(r.Path):
+	case !strings.Contains(r.Path, "/") || strings.Contains(r.Path, "\x00") || isUndeletable(r.Path):
 		return wire.CodeBadArguments
 	}
 	p := t.Node(parent(r.Path))
 	if p == nil {
 		return wire.CodeNoNode
 	}
-	if !t.may(txn, p, wire.PermDelete) {
+	if !t.txnAllowed(txn, p, wire.PermDelete) {
 		return wire.CodeNoAuth
 	}
 	n := p.children[base(r.Path)]
@@ -163,7 +163,7 @@ func (t *Tree) drop(n *Node, res *Result) {
 		})
 		t.dropped = append(t.dropped, n.acl)
 	} else {
-		t.acls.drop(n.acl)
+		t.acls.release(n.acl)
 	}
 	t.lostQuota(n)
 	t.charge(n.path, -int64(len(n.data)), -1)
@@ -184,9 +184,9 @@ func (t *Tree) setData(txn *Txn, d *wire.Decoder, res *Result, out *wire.MultiRe
 	switch {
 	case n == nil:
 		return wire.CodeNoNode
-	case !t.may(txn, n, wire.PermWrite):
+	case !t.txnAllowed(txn, n, wire.PermWrite):
 		return wire.CodeNoAuth
-	case t.exceeds(txn, r.Path, more-int64(len(n.data)), 0, res):
+	case t.exceedsHardLimit(txn, r.Path, more-int64(len(n.data)), 0, res):
 		return wire.CodeQuotaExceeded
 	case r.Version != -1 && r.Version != n.version:
 		return wire.CodeBadVersion
@@ -230,7 +230,7 @@ func (t *Tree) setACL(txn *Txn, d *wire.Decoder, out *wire.MultiResult) wire.Cod
 	case !validPath(path):
 		return wire.CodeBadArguments
 	}
-	acl, ok := t.acls.hold(raw, txn.Who, txn.Rules)
+	acl, ok := t.acls.acquire(raw, txn.Who, txn.Rules)
 	if !ok {
 		return wire.CodeInvalidACL
 	}
@@ -238,17 +238,17 @@ func (t *Tree) setACL(txn *Txn, d *wire.Decoder, out *wire.MultiResult) wire.Cod
 	switch {
 	case n == nil:
 		code = wire.CodeNoNode
-	case !t.may(txn, n, wire.PermAdmin):
+	case !t.txnAllowed(txn, n, wire.PermAdmin):
 		code = wire.CodeNoAuth
 	case version != -1 && version != n.aversion:
 		code = wire.CodeBadVersion
 	}
 	if code != wire.CodeOK {
-		t.acls.drop(acl)
+		t.acls.release(acl)
 		return code
 	}
 	t.save(n)
-	t.acls.drop(n.acl)
+	t.acls.release(n.acl)
 	n.acl = acl
 	n.aversion++
 	out.Stat = n.Stat()
@@ -268,7 +268,7 @@ func (t *Tree) check(txn *Txn, d *wire.Decoder) wire.Code {
 	switch n := t.Node(r.Path); {
 	case n == nil:
 		return wire.CodeNoNode
-	case !t.may(txn, n, wire.PermRead):
+	case !t.txnAllowed(txn, n, wire.PermRead):
 		return wire.CodeNoAuth
 	case r.Version != -1 && r.Version != n.version:
 		return wire.CodeBadVersion

@@ -14,9 +14,9 @@ import (
 // firstRoom is the initial number of buckets of such a set.
 const firstRoom = 8
 
-// room returns the number of buckets of a set that has held up to most names. At most three quarters of the
+// bucketCount returns the number of buckets of a set that has held up to most names. At most three quarters of the
 // buckets are used.
-func room(most int32) uint32 {
+func bucketCount(most int32) uint32 {
 	n := uint32(firstRoom)
 	for uint32(most) > n/4*3 {
 		n *= 2
@@ -44,7 +44,7 @@ func (n *Node) Children() iter.Seq[string] {
 		if len(n.children) > len(few) {
 			all = make([]place, 0, len(n.children))
 		}
-		buckets := room(n.most)
+		buckets := bucketCount(n.peakChildren)
 		for name := range n.children {
 			all = append(all, place{name, javaHash(name) & (buckets - 1)})
 		}

@@ -36,9 +36,9 @@ func validPath(path string) bool {
 	return true
 }
 
-// special reports whether a znode cannot be deleted: "delete "/" , "/zookeeper", "/zookeeper/quota" -> -8",
+// isUndeletable reports whether a znode cannot be deleted: "delete "/" , "/zookeeper", "/zookeeper/quota" -> -8",
 // and /zookeeper/config.
-func special(path string) bool {
+func isUndeletable(path string) bool {
 	switch path {
 	case "/", "/zookeeper", "/zookeeper/quota", "/zookeeper/config":
 		return true

@@ -15,12 +15,12 @@ const (
 	statsName  = "zookeeper_stats"
 )
 
-// track is the content of those znodes: "count=4,bytes=5=;byteHardLimit=10;countHardLimit=10". A missing number is
+// quotaData is the content of those znodes: "count=4,bytes=5=;byteHardLimit=10;countHardLimit=10". A missing number is
 // -1.
-type track map[string]int64
+type quotaData map[string]int64
 
-func parseTrack(data []byte) track {
-	t := make(track)
+func parseTrack(data []byte) quotaData {
+	t := make(quotaData)
 	for _, pair := range strings.FieldsFunc(string(data), func(r rune) bool { return r == ',' || r == ';' }) {
 		key, value, _ := strings.Cut(pair, "=")
 		value, _, _ = strings.Cut(value, "=") // "bytes=5=" ends in = for old readers
@@ -31,14 +31,14 @@ func parseTrack(data []byte) track {
 	return t
 }
 
-func (t track) get(key string) int64 {
+func (t quotaData) get(key string) int64 {
 	if n, ok := t[key]; ok {
 		return n
 	}
 	return -1
 }
 
-func (t track) text() []byte {
+func (t quotaData) text() []byte {
 	b := fmt.Appendf(nil, "count=%d,bytes=%d", t.get("count"), t.get("bytes"))
 	var more []string
 	for key := range t {
@@ -69,8 +69,8 @@ func (t *Tree) quotaOf(path string) string {
 	return ""
 }
 
-// limited returns the path to which a zookeeper_limits znode applies, or "".
-func limited(path, name string) string {
+// quotaTarget returns the path to which a zookeeper_limits znode applies, or "".
+func quotaTarget(path, name string) string {
 	if p, ok := strings.CutPrefix(path, quotaRoot); ok && base(path) == name {
 		return strings.TrimSuffix(p, "/"+name)
 	}
@@ -79,40 +79,40 @@ func limited(path, name string) string {
 
 // tookQuota checks whether a new znode completes a quota.
 func (t *Tree) tookQuota(n *Node) {
-	if p := limited(n.path, limitsName); p != "" {
-		t.book(func() { t.quotas[p] = struct{}{} })
+	if p := quotaTarget(n.path, limitsName); p != "" {
+		t.updateQuotaUsage(func() { t.quotas[p] = struct{}{} })
 	}
-	if p := limited(n.path, statsName); p != "" {
-		count, bytes := t.Node(p).extent()
-		t.book(func() { t.account(n, track{"count": count, "bytes": bytes}) })
+	if p := quotaTarget(n.path, statsName); p != "" {
+		count, bytes := t.Node(p).subtreeSize()
+		t.updateQuotaUsage(func() { t.storeUsage(n, quotaData{"count": count, "bytes": bytes}) })
 	}
 }
 
 // lostQuota checks whether a deleted znode ends a quota.
 func (t *Tree) lostQuota(n *Node) {
-	if p := limited(n.path, limitsName); p != "" {
-		t.book(func() { delete(t.quotas, p) })
+	if p := quotaTarget(n.path, limitsName); p != "" {
+		t.updateQuotaUsage(func() { delete(t.quotas, p) })
 	}
 }
 
-// book updates the usage of quotas. In a multi that happens at the end, because every operation is checked against
+// updateQuotaUsage updates the usage of quotas. In a multi that happens at the end, because every operation is checked against
 // the usage before the multi.
-func (t *Tree) book(f func()) {
+func (t *Tree) updateQuotaUsage(f func()) {
 	if t.multi {
-		t.books = append(t.books, f)
+		t.quotaUpdates = append(t.quotaUpdates, f)
 		return
 	}
 	f()
 }
 
-// extent returns the number of znodes in a subtree and the bytes of their data.
-func (n *Node) extent() (count, bytes int64) {
+// subtreeSize returns the number of znodes in a subtree and the bytes of their data.
+func (n *Node) subtreeSize() (count, bytes int64) {
 	if n == nil {
 		return 0, 0
 	}
 	count, bytes = 1, int64(len(n.data))
 	for _, c := range n.children {
-		k, b := c.extent()
+		k, b := c.subtreeSize()
 		count, bytes = count+k, bytes+b
 	}
 	return count, bytes
@@ -120,10 +120,10 @@ func (n *Node) extent() (count, bytes int64) {
 
 // charge adds to the usage of the quota that applies to path.
 func (t *Tree) charge(path string, bytes, count int64) {
-	if len(t.quotas)+len(t.books) == 0 {
+	if len(t.quotas)+len(t.quotaUpdates) == 0 {
 		return
 	}
-	t.book(func() {
+	t.updateQuotaUsage(func() {
 		p := t.quotaOf(path)
 		if p == "" {
 			return
@@ -131,13 +131,13 @@ func (t *Tree) charge(path string, bytes, count int64) {
 		if n := t.Node(quotaRoot + p + "/" + statsName); n != nil {
 			now := parseTrack(n.data)
 			now["count"], now["bytes"] = now.get("count")+count, now.get("bytes")+bytes
-			t.account(n, now)
+			t.storeUsage(n, now)
 		}
 	})
 }
 
-// account stores a new usage. The Stat of the znode does not change.
-func (t *Tree) account(n *Node, now track) {
+// storeUsage stores a new usage. The Stat of the znode does not change.
+func (t *Tree) storeUsage(n *Node, now quotaData) {
 	if t.Node(n.path) != n { // deleted by the same multi
 		return
 	}
@@ -147,9 +147,9 @@ func (t *Tree) account(n *Node, now track) {
 	t.dataSize += int64(len(n.data) - old)
 }
 
-// exceeds reports whether a change is refused because it exceeds a hard limit. A soft limit only adds a warning to
+// exceedsHardLimit reports whether a change is refused because it exceeds a hard limit. A soft limit only adds a warning to
 // res.
-func (t *Tree) exceeds(txn *Txn, path string, bytes, count int64, res *Result) bool {
+func (t *Tree) exceedsHardLimit(txn *Txn, path string, bytes, count int64, res *Result) bool {
 	p := t.quotaOf(path)
 	if p == "" {
 		return false
@@ -186,7 +186,7 @@ func (t *Tree) exceeds(txn *Txn, path string, bytes, count int64, res *Result) b
 func (t *Tree) findQuotas() {
 	var look func(n *Node)
 	look = func(n *Node) {
-		if p := limited(n.path, limitsName); p != "" {
+		if p := quotaTarget(n.path, limitsName); p != "" {
 			t.quotas[p] = struct{}{}
 		}
 		for _, c := range n.children {

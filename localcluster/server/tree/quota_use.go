@@ -36,7 +36,7 @@ func (t *Tree) QuotaUses() []QuotaUse {
 }
 
 // limit returns the hard limit, or the other one if there is none.
-func (t track) limit(soft, hard string) int64 {
+func (t quotaData) limit(soft, hard string) int64 {
 	if n := t.get(hard); n >= 0 {
 		return n
 	}

@@ -22,8 +22,8 @@ func (r ReconfigRules) Append(b []byte) []byte {
 	return wire.AppendBool(wire.AppendBool(b, r.Enabled), r.Alone)
 }
 
-// pending is a reconfig that is under way.
-type pending struct {
+// pendingReconfig is a reconfig that is under way.
+type pendingReconfig struct {
 	want    []Member
 	zxid    int64 // of the transaction that asked for it
 	time    int64
@@ -103,25 +103,25 @@ func (t *Tree) reconfig(txn *Txn, d *wire.Decoder, res *Result) wire.Code {
 	if rules.Alone {
 		least = 1
 	}
-	want, err := incremental(t.members, r.Joining, r.Leaving)
+	want, err := applyIncremental(t.members, r.Joining, r.Leaving)
 	if r.NewMembers != "" {
-		want, err = whole(r.NewMembers, least)
+		want, err = parseFullMembership(r.NewMembers, least)
 	}
 	switch {
 	case errors.Is(err, errParse):
 		return wire.CodeMarshallingError
-	case err != nil || voters(want) < least || (r.NewMembers == "" && clash(want)):
+	case err != nil || voters(want) < least || (r.NewMembers == "" && sharesAddress(want)):
 		return wire.CodeBadArguments
-	case !t.may(txn, n, wire.PermWrite):
+	case !t.txnAllowed(txn, n, wire.PermWrite):
 		return wire.CodeNoAuth
 	case !isSupported(want): // after all that Apache ZooKeeper checks, which knows no such limit
 		return wire.CodeBadArguments
 	}
 	if slices.Equal(want, t.members) { // no member has to change for it
-		t.settle(want, txn.Time, res)
+		t.updateConfigNode(want, txn.Time, res)
 		return wire.CodeOK
 	}
-	t.pending = &pending{want: want, zxid: t.zxid, time: txn.Time, session: txn.Session, conn: txn.Conn}
+	t.pending = &pendingReconfig{want: want, zxid: t.zxid, time: txn.Time, session: txn.Session, conn: txn.Conn}
 	res.Pending = true
 	return wire.CodeOK
 }
@@ -134,13 +134,13 @@ func (t *Tree) MembersAre(term uint64, now []Member, res *Result) (conn uint64) 
 	if p == nil || t.Node(ConfigPath) == nil || !slices.Equal(p.want, sorted(slices.Clone(now))) {
 		return 0
 	}
-	res.Zxid, t.pending = t.next(term), nil
-	t.settle(p.want, p.time, res)
+	res.Zxid, t.pending = t.nextZxid(term), nil
+	t.updateConfigNode(p.want, p.time, res)
 	return p.conn
 }
 
-// settle updates /zookeeper/config to the members as of the present transaction.
-func (t *Tree) settle(members []Member, time int64, res *Result) {
+// updateConfigNode updates /zookeeper/config to the members as of the present transaction.
+func (t *Tree) updateConfigNode(members []Member, time int64, res *Result) {
 	n := t.Node(ConfigPath)
 	t.save(n)
 	t.members, t.configVersion = members, t.zxid
@@ -160,7 +160,7 @@ func (t *Tree) giveUp(txn *Txn, res *Result) {
 		res.Code = wire.CodeBadVersion
 		return
 	}
-	res.Zxid = t.next(txn.Term)
+	res.Zxid = t.nextZxid(txn.Term)
 	res.Code, res.Asker = wire.CodeNewConfigNoQuorum, t.pending.conn
 	t.pending = nil
 }
@@ -198,7 +198,7 @@ func (t *Tree) appendConfig(b []byte) []byte {
 func (t *Tree) loadConfig(d *wire.Decoder) bool {
 	t.configVersion, t.members = d.Int64(), decodeMembers(d)
 	if d.Bool() {
-		t.pending = &pending{want: decodeMembers(d), zxid: d.Int64(), time: d.Int64(), session: d.Int64(), conn: uint64(d.Int64())}
+		t.pending = &pendingReconfig{want: decodeMembers(d), zxid: d.Int64(), time: d.Int64(), session: d.Int64(), conn: uint64(d.Int64())}
 	}
 	return d.Err() == nil
 }

@@ -128,7 +128,7 @@ func (s *Snapshot) WriteTo(w io.Writer, yield func()) error {
 	s.write(out, s.t.root, yield)
 	for i := 0; i < len(s.saved); i++ { //nolint:intrange // yield lets it grow
 		out.node(s.saved[i])
-		out.rest(yield)
+		out.yieldPeriodically(yield)
 	}
 	out.begin(recEnd)
 	out.b = binary.BigEndian.AppendUint32(out.b, out.crc)
@@ -141,7 +141,7 @@ func (s *Snapshot) WriteTo(w io.Writer, yield func()) error {
 func (s *Snapshot) write(out *recordWriter, n *Node, yield func()) {
 	if n.gen < s.gen {
 		out.node(saved{n.path, n.data, n.acl, n.image})
-		out.rest(yield)
+		out.yieldPeriodically(yield)
 	}
 	for name := range n.Children() { // read again, they are listed in this order
 		if child := n.children[name]; child != nil {
@@ -160,9 +160,9 @@ type recordWriter struct {
 	nodes, bytes int // written since the last rest
 }
 
-// rest calls yield after so many znodes or bytes, because a goroutine that needs the tree, and with it the
+// yieldPeriodically calls yield after so many znodes or bytes, because a goroutine that needs the tree, and with it the
 // heartbeats of the leader, must not wait for long.
-func (o *recordWriter) rest(yield func()) {
+func (o *recordWriter) yieldPeriodically(yield func()) {
 	if o.nodes >= chunkSize || o.bytes >= chunkBytes {
 		o.nodes, o.bytes = 0, 0
 		yield()

@@ -19,17 +19,17 @@ type Tree struct {
 	dataSize  int64
 	ephCount  int
 
-	members       []Member // of the ensemble; none on a standalone server
-	configVersion int64    // zxid of the last change of members, or 0
-	pending       *pending // the reconfig that is under way, or nil
+	members       []Member         // of the ensemble; none on a standalone server
+	configVersion int64            // zxid of the last change of members, or 0
+	pending       *pendingReconfig // the reconfig that is under way, or nil
 
 	gen   uint64 // counts the snapshots taken
 	snaps []*Snapshot
 
-	multi   bool     // a multi is being applied
-	undo    []func() // undo the operations of the multi so far
-	books   []func() // quota updates of the multi
-	dropped []int32  // ACLs of znodes that the multi has deleted
+	multi        bool     // a multi is being applied
+	undo         []func() // undo the operations of the multi so far
+	quotaUpdates []func() // quota updates of the multi
+	dropped      []int32  // ACLs of znodes that the multi has deleted
 }
 
 // Node is one znode. It is valid until the next Apply.
@@ -41,11 +41,11 @@ type Node struct {
 	parent   *Node            // nil for the root
 	children map[string]*Node // by name; nil until there is one
 	image
-	gen    uint64 // the last snapshot that does not need this znode's old image
-	acl    int32  // index in the table of ACLs
-	most   int32  // maximum number of children so far
-	births int32  // children that were ever added
-	born   int32  // position of this znode among the parent's births, from 1
+	gen          uint64 // the last snapshot that does not need this znode's old image
+	acl          int32  // index in the table of ACLs
+	peakChildren int32  // maximum number of children so far
+	births       int32  // children that were ever added
+	born         int32  // position of this znode among the parent's births, from 1
 }
 
 // image holds the properties of a znode in a snapshot, other than path, data and ACL.
@@ -60,13 +60,13 @@ type image struct {
 // New returns the tree of a new ensemble: the root and the znodes below /zookeeper.
 func New() *Tree {
 	t := empty()
-	world, _ := t.acls.hold(wire.AppendACLs(nil, wire.WorldACL()), nil, 0)
-	readOnly, _ := t.acls.hold(wire.AppendACLs(nil, []wire.ACL{{Perms: wire.PermRead, Scheme: "world", ID: "anyone"}}), nil, 0)
+	world, _ := t.acls.acquire(wire.AppendACLs(nil, wire.WorldACL()), nil, 0)
+	readOnly, _ := t.acls.acquire(wire.AppendACLs(nil, []wire.ACL{{Perms: wire.PermRead, Scheme: "world", ID: "anyone"}}), nil, 0)
 	for _, path := range []string{"/", "/zookeeper", "/zookeeper/quota"} {
 		t.insert(&Node{path: path, data: []byte{}, acl: world})
-		t.acls.again(world)
+		t.acls.addRef(world)
 	}
-	t.acls.drop(world) // one reference too many
+	t.acls.release(world) // one reference too many
 	t.insert(&Node{path: ConfigPath, data: []byte{}, acl: readOnly, image: image{aversion: -1}})
 	return t
 }
@@ -111,7 +111,7 @@ func (n *Node) adopt(child *Node) {
 		child.born = n.births
 	}
 	n.children[base(child.path)] = child
-	n.most = max(n.most, int32(len(n.children)))
+	n.peakChildren = max(n.peakChildren, int32(len(n.children)))
 }
 
 // manyChildren is the length from which on a shrinking list of children releases memory.
@@ -133,8 +133,8 @@ func (t *Tree) remove(n *Node) {
 	switch left := len(p.children); {
 	case left == 0:
 		p.children = nil
-	case p.most > manyChildren && left < int(p.most)/4: // a Go map never shrinks by itself
-		p.children, p.most = maps.Clone(p.children), int32(left)
+	case p.peakChildren > manyChildren && left < int(p.peakChildren)/4: // a Go map never shrinks by itself
+		p.children, p.peakChildren = maps.Clone(p.children), int32(left)
 	}
 }
 

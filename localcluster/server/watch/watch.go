@@ -133,7 +133,7 @@ func (t *Table[W]) trigger(k Kind, path string) []W {
 	for w, m := range ws {
 		all = append(all, w)
 		if m&Once != 0 {
-			t.take(key{k, path}, w, Once)
+			t.removeModes(key{k, path}, w, Once)
 		}
 	}
 	if k == Data && t.recursive > 0 {
@@ -167,8 +167,8 @@ func (t *Table[W]) fromAbove(all []W, path string) []W {
 	return all
 }
 
-// take removes modes of one watcher from one path, and reports whether any was set. The caller holds the lock.
-func (t *Table[W]) take(at key, w W, m Mode) bool {
+// removeModes removes modes of one watcher from one path, and reports whether any was set. The caller holds the lock.
+func (t *Table[W]) removeModes(at key, w W, m Mode) bool {
 	ws := t.byPath[at.kind][at.path]
 	had := ws[w]
 	if had&m == 0 {
@@ -214,8 +214,8 @@ func (t *Table[W]) Unwatch(typ wire.WatcherType, path string, w W) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	data, child := modes(typ)
-	had := t.take(key{Data, path}, w, data)
-	return t.take(key{Child, path}, w, child) || had
+	had := t.removeModes(key{Data, path}, w, data)
+	return t.removeModes(key{Child, path}, w, child) || had
 }
 
 // Watches reports whether w has watches of one type on a path.
@@ -231,7 +231,7 @@ func (t *Table[W]) Remove(w W) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for k := range t.byW[w] {
-		t.take(k, w, anyMode)
+		t.removeModes(k, w, anyMode)
 	}
 }
 

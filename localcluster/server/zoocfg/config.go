@@ -151,7 +151,7 @@ func Parse(in Input) (*Config, []Warning, error) {
 	p.defaults()
 	props, err := Properties(in.Text)
 	if err != nil {
-		return nil, nil, p.at(err, 0)
+		return nil, nil, p.withLocation(err, 0)
 	}
 	if err := p.file(last(props)); err != nil {
 		return nil, p.warnings, err
@@ -161,7 +161,7 @@ func Parse(in Input) (*Config, []Warning, error) {
 	}
 	for _, step := range []func() error{p.check, p.readOthers, p.members, p.timeouts} {
 		if err := step(); err != nil {
-			return nil, p.warnings, p.at(err, 0)
+			return nil, p.warnings, p.withLocation(err, 0)
 		}
 	}
 	return &p.cfg, p.warnings, nil
@@ -183,7 +183,7 @@ func (p *parser) defaults() {
 func last(props []Property) []Property {
 	at := map[string]int{}
 	for i := range props {
-		props[i].Key, props[i].Value = spelling(strings.TrimSpace(props[i].Key)), strings.TrimSpace(props[i].Value)
+		props[i].Key, props[i].Value = canonicalKey(strings.TrimSpace(props[i].Key)), strings.TrimSpace(props[i].Value)
 		at[props[i].Key] = i
 	}
 	var kept []Property
@@ -195,8 +195,8 @@ func last(props []Property) []Property {
 	return kept
 }
 
-// spelling turns Kafka's spelling of a key about TLS into ZooKeeper's.
-func spelling(key string) string {
+// canonicalKey turns Kafka's spelling of a key about TLS into ZooKeeper's.
+func canonicalKey(key string) string {
 	name, _ := strings.CutPrefix(key, "zookeeper.")
 	if !javaconf.IsSecurityKey(name) {
 		return key
@@ -237,7 +237,7 @@ func (p *parser) file(props []Property) error {
 			p.warn(prop.Line, "%s=%s is relative: a start from another working directory finds no data; write an absolute path", prop.Key, prop.Value)
 		}
 		if err := p.property(prop); err != nil {
-			return p.at(err, prop.Line)
+			return p.withLocation(err, prop.Line)
 		}
 	}
 	return nil
@@ -261,7 +261,7 @@ func (p *parser) property(prop Property) error {
 	case !ok:
 		return p.unknown(prop.Key, prop)
 	case k.from == bareFlag:
-		p.warn(prop.Line, "%s is ignored, as Apache ZooKeeper ignores it in a file: -D%s=%s sets it", k.name, k.name, shown(prop))
+		p.warn(prop.Line, "%s is ignored, as Apache ZooKeeper ignores it in a file: -D%s=%s sets it", k.name, k.name, redactedValue(prop))
 	default:
 		return p.use(k, prop)
 	}
@@ -279,13 +279,13 @@ func (p *parser) use(k key, prop Property) error {
 		return nil
 	}
 	if err := k.set(p, prop.Value); err != nil {
-		return fmt.Errorf("%s=%s: %w", prop.Key, shown(prop), err)
+		return fmt.Errorf("%s=%s: %w", prop.Key, redactedValue(prop), err)
 	}
 	return nil
 }
 
-// shown returns the value of a property for a message, without secrets.
-func shown(prop Property) string {
+// redactedValue returns the value of a property for a message, without secrets.
+func redactedValue(prop Property) string {
 	if lower := strings.ToLower(prop.Key); strings.Contains(lower, "password") || strings.Contains(lower, "digest") {
 		return "…"
 	}
@@ -332,8 +332,8 @@ func (p *parser) warn(line int, format string, args ...any) {
 	p.warnings = append(p.warnings, Warning{File: file, Line: line, Text: fmt.Sprintf(format, args...)})
 }
 
-// at adds the file and line to an error that lacks them.
-func (p *parser) at(err error, line int) error {
+// withLocation adds the file and line to an error that lacks them.
+func (p *parser) withLocation(err error, line int) error {
 	if bad, ok := errors.AsType[*Error](err); ok {
 		if bad.File == "" {
 			bad.File = p.in.Name

@@ -47,8 +47,8 @@ func isMembership(name string) bool {
 // serverKeys configure how the server works.
 var serverKeys = []key{
 	{name: "tickTime", set: func(p *parser, v string) error { return millis(&p.cfg.TickTime, v) }},
-	{name: "initLimit", set: func(p *parser, v string) error { return whole(&p.cfg.InitLimit, v) }},
-	{name: "syncLimit", set: func(p *parser, v string) error { return whole(&p.cfg.SyncLimit, v) }},
+	{name: "initLimit", set: func(p *parser, v string) error { return parseInt(&p.cfg.InitLimit, v) }},
+	{name: "syncLimit", set: func(p *parser, v string) error { return parseInt(&p.cfg.SyncLimit, v) }},
 	{name: "dataDir", set: func(p *parser, v string) error { return file(&p.cfg.DataDir, v) }},
 	{name: "dataLogDir", set: func(p *parser, v string) error { return file(&p.cfg.LogDir, v) }},
 	{name: "clientPort", set: func(p *parser, v string) error { return port(&p.ports.client, v) }},
@@ -57,40 +57,40 @@ var serverKeys = []key{
 	{name: "secureClientPortAddress", set: func(p *parser, v string) error { return host(&p.clientAt.secureHost, v) }},
 	{name: "maxClientCnxns", set: func(p *parser, v string) error { return atLeast0(&p.cfg.MaxConns, v) }},
 	{name: "maxCnxns", from: property, set: func(p *parser, v string) error { return atLeast0(&p.cfg.MaxTotal, v) }},
-	{name: "minSessionTimeout", set: func(p *parser, v string) error { return whole(&p.sessions.min, v) }},
-	{name: "maxSessionTimeout", set: func(p *parser, v string) error { return whole(&p.sessions.max, v) }},
+	{name: "minSessionTimeout", set: func(p *parser, v string) error { return parseInt(&p.sessions.min, v) }},
+	{name: "maxSessionTimeout", set: func(p *parser, v string) error { return parseInt(&p.sessions.max, v) }},
 	{name: "peerType", set: setPeerType},
 	{name: "dynamicConfigFile", set: func(p *parser, v string) error { return file(&p.cfg.DynamicFile, v) }},
-	{name: "standaloneEnabled", set: func(p *parser, v string) error { return choice(&p.cfg.Standalone, v) }},
-	{name: "reconfigEnabled", set: func(p *parser, v string) error { return choice(&p.cfg.Reconfig, v) }},
-	{name: "quorumListenOnAllIPs", set: func(p *parser, v string) error { return choice(&p.cfg.ListenAll, v) }},
-	{name: "zooctl.join", set: func(p *parser, v string) error { return choice(&p.cfg.Join, v) }},
+	{name: "standaloneEnabled", set: func(p *parser, v string) error { return parseStrictBool(&p.cfg.Standalone, v) }},
+	{name: "reconfigEnabled", set: func(p *parser, v string) error { return parseStrictBool(&p.cfg.Reconfig, v) }},
+	{name: "quorumListenOnAllIPs", set: func(p *parser, v string) error { return parseStrictBool(&p.cfg.ListenAll, v) }},
+	{name: "zooctl.join", set: func(p *parser, v string) error { return parseStrictBool(&p.cfg.Join, v) }},
 	{name: "zooctl.secretFile", set: func(p *parser, v string) error { return file(&p.cfg.SecretFile, v) }},
 	{name: "snapCount", from: property, set: setSnapCount},
-	{name: "globalOutstandingLimit", from: property, set: func(p *parser, v string) error { return whole(&p.cfg.MaxOutstanding, v) }},
+	{name: "globalOutstandingLimit", from: property, set: func(p *parser, v string) error { return parseInt(&p.cfg.MaxOutstanding, v) }},
 	{name: "4lw.commands.whitelist", from: property, set: setWords},
-	{name: "admin.enableServer", from: property, set: func(p *parser, v string) error { return truth(&p.cfg.Admin.Enabled, v) }},
+	{name: "admin.enableServer", from: property, set: func(p *parser, v string) error { return parseJavaBool(&p.cfg.Admin.Enabled, v) }},
 	{name: "admin.serverPort", from: property, set: func(p *parser, v string) error {
 		p.cfg.Admin.Given = true
 		return port(&p.cfg.Admin.Address.Port, v)
 	}},
 	{name: "admin.serverAddress", from: property, set: func(p *parser, v string) error { return host(&p.cfg.Admin.Address.Host, v) }},
 	{name: "admin.commandURL", from: property, set: setAdminPath},
-	{name: "admin.snapshot.enabled", from: property, set: func(p *parser, v string) error { return untruth(&p.cfg.Admin.NoSnapshot, v) }},
-	{name: "admin.restore.enabled", from: property, set: func(p *parser, v string) error { return untruth(&p.cfg.Admin.NoRestore, v) }},
+	{name: "admin.snapshot.enabled", from: property, set: func(p *parser, v string) error { return parseNegatedJavaBool(&p.cfg.Admin.NoSnapshot, v) }},
+	{name: "admin.restore.enabled", from: property, set: func(p *parser, v string) error { return parseNegatedJavaBool(&p.cfg.Admin.NoRestore, v) }},
 	{name: "admin.rateLimiterIntervalInMS", from: property, set: setAdminInterval},
 	{name: "metricsProvider.className", set: setMetrics},
 	{name: "metricsProvider.httpPort", set: func(p *parser, v string) error { return port(&p.metrics.port, v) }},
 	{name: "metricsProvider.httpHost", set: func(p *parser, v string) error { return host(&p.metrics.host, v) }},
-	{name: "extendedTypesEnabled", from: property, set: func(p *parser, v string) error { return truth(&p.cfg.ExtendedTypes, v) }},
-	{name: "enforceQuota", from: property, set: func(p *parser, v string) error { return truth(&p.cfg.EnforceQuota, v) }},
+	{name: "extendedTypesEnabled", from: property, set: func(p *parser, v string) error { return parseJavaBool(&p.cfg.ExtendedTypes, v) }},
+	{name: "enforceQuota", from: property, set: func(p *parser, v string) error { return parseJavaBool(&p.cfg.EnforceQuota, v) }},
 	{name: "forceSync", from: property, set: func(p *parser, v string) error {
 		p.cfg.NoSync = v == "no" // any other value leaves it on
 		return nil
 	}},
 	{name: "jute.maxbuffer", from: bareFlag, set: setMaxFrame},
-	{name: "readonlymode.enabled", from: bareFlag, set: func(p *parser, v string) error { return truth(&p.cfg.ReadOnly, v) }},
-	{name: "zooctl.oldDates", from: bareFlag, set: func(p *parser, v string) error { return truth(&p.cfg.OldDates, v) }},
+	{name: "readonlymode.enabled", from: bareFlag, set: func(p *parser, v string) error { return parseJavaBool(&p.cfg.ReadOnly, v) }},
+	{name: "zooctl.oldDates", from: bareFlag, set: func(p *parser, v string) error { return parseJavaBool(&p.cfg.OldDates, v) }},
 	{name: "znode.container.checkIntervalMs", from: bareFlag, set: func(p *parser, v string) error { return millis(&p.cfg.ContainerInterval, v) }},
 	{name: "electionAlg", set: func(_ *parser, v string) error {
 		return only(v, "3", "Apache ZooKeeper has no other election algorithm either")
@@ -113,9 +113,9 @@ var securityKeys = []key{
 	{name: "ssl.protocol", from: property, set: func(p *parser, v string) error { return unlessSet(&p.cfg.TLS.Protocols, v) }},
 	{name: "jdk.tls.server.protocols", from: bareFlag, set: func(p *parser, v string) error { return unlessSet(&p.cfg.TLS.Protocols, v) }},
 	{name: "jdk.tls.server.cipherSuites", from: bareFlag, set: func(p *parser, v string) error { return unlessSet(&p.cfg.TLS.Ciphers, v) }},
-	{name: "client.certReload", from: property, set: func(p *parser, v string) error { return truth(&p.cfg.TLS.Reload, v) }},
-	{name: "fips-mode", from: property, set: func(p *parser, v string) error { return truth(&p.fips, v) }},
-	{name: "allowSaslFailedClients", from: property, set: func(p *parser, v string) error { return truth(&p.cfg.SASLOptional, v) }},
+	{name: "client.certReload", from: property, set: func(p *parser, v string) error { return parseJavaBool(&p.cfg.TLS.Reload, v) }},
+	{name: "fips-mode", from: property, set: func(p *parser, v string) error { return parseJavaBool(&p.fips, v) }},
+	{name: "allowSaslFailedClients", from: property, set: func(p *parser, v string) error { return parseJavaBool(&p.cfg.SASLOptional, v) }},
 	{name: "ssl.enabledProtocols", from: property, set: func(p *parser, v string) error {
 		p.cfg.TLS.Protocols = list(v)
 		return nil
@@ -171,7 +171,7 @@ var securityKeys = []key{
 
 var errNumber = errors.New("it is not a number in the allowed range")
 
-func whole(n *int, v string) error {
+func parseInt(n *int, v string) error {
 	i, err := strconv.ParseInt(v, 10, 32)
 	if err != nil {
 		return errNumber
@@ -181,7 +181,7 @@ func whole(n *int, v string) error {
 }
 
 func atLeast0(n *int, v string) error {
-	if err := whole(n, v); err != nil {
+	if err := parseInt(n, v); err != nil {
 		return err
 	}
 	*n = max(*n, 0) // "0 … removes the limit", and so does a negative number
@@ -191,7 +191,7 @@ func atLeast0(n *int, v string) error {
 // millis takes milliseconds.
 func millis(d *time.Duration, v string) error {
 	var n int
-	if err := whole(&n, v); err != nil {
+	if err := parseInt(&n, v); err != nil {
 		return err
 	}
 	*d = time.Duration(n) * time.Millisecond
@@ -199,7 +199,7 @@ func millis(d *time.Duration, v string) error {
 }
 
 func port(n *int, v string) error {
-	if err := whole(n, v); err != nil || *n < 0 || *n > 65535 {
+	if err := parseInt(n, v); err != nil || *n < 0 || *n > 65535 {
 		return errors.New("it is not a port, 0 to 65535")
 	}
 	return nil
@@ -225,8 +225,8 @@ func file(s *string, v string) error {
 	return text(s, v)
 }
 
-// choice parses a boolean that Apache ZooKeeper validates.
-func choice(b *bool, v string) error {
+// parseStrictBool parses a boolean that Apache ZooKeeper validates.
+func parseStrictBool(b *bool, v string) error {
 	switch strings.ToLower(v) {
 	case "true":
 		*b = true
@@ -238,14 +238,14 @@ func choice(b *bool, v string) error {
 	return nil
 }
 
-// truth parses a boolean that is a system property in Java: everything but true is false.
-func truth(b *bool, v string) error {
+// parseJavaBool parses a boolean that is a system property in Java: everything but true is false.
+func parseJavaBool(b *bool, v string) error {
 	*b = strings.EqualFold(v, "true")
 	return nil
 }
 
-// untruth is truth for a field with the opposite meaning.
-func untruth(b *bool, v string) error {
+// parseNegatedJavaBool is truth for a field with the opposite meaning.
+func parseNegatedJavaBool(b *bool, v string) error {
 	*b = !strings.EqualFold(v, "true")
 	return nil
 }
@@ -325,7 +325,7 @@ func setPeerType(p *parser, v string) error {
 
 func setSnapCount(p *parser, v string) error {
 	var n int
-	if err := whole(&n, v); err != nil {
+	if err := parseInt(&n, v); err != nil {
 		return err
 	}
 	p.cfg.SnapCount = uint64(max(n, 2)) // as Apache ZooKeeper resets it

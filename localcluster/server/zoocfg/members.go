@@ -30,11 +30,11 @@ func (p *parser) check() error {
 	case c.DataDir == "":
 		return errors.New("dataDir is not set")
 	case c.TickTime <= 0:
-		return p.because("tickTime", errors.New("tickTime is not above 0"))
+		return p.keyLocation("tickTime", errors.New("tickTime is not above 0"))
 	case p.ports.client < 0 && p.clientAt.host != "":
-		return p.because("clientPortAddress", errors.New("clientPortAddress is set but clientPort is not set"))
+		return p.keyLocation("clientPortAddress", errors.New("clientPortAddress is set but clientPort is not set"))
 	case p.ports.secure < 0 && p.clientAt.secureHost != "":
-		return p.because("secureClientPortAddress", errors.New("secureClientPortAddress is set but secureClientPort is not set"))
+		return p.keyLocation("secureClientPortAddress", errors.New("secureClientPortAddress is set but secureClientPort is not set"))
 	}
 	if p.ports.client >= 0 {
 		c.Client = &Address{p.clientAt.host, p.ports.client}
@@ -46,16 +46,16 @@ func (p *parser) check() error {
 		c.Metrics = &Address{p.metrics.host, p.metrics.port}
 	}
 	if c.Secure != nil && c.TLS.Key.Location == "" {
-		return p.because("secureClientPort", errors.New("secureClientPort is set but ssl.keyStore.location is not"))
+		return p.keyLocation("secureClientPort", errors.New("secureClientPort is set but ssl.keyStore.location is not"))
 	}
 	if c.Secure != nil && c.TLS.Trust.Location == "" && c.TLS.Auth != "none" {
-		return p.because("secureClientPort", fmt.Errorf("ssl.clientAuth is %s but ssl.trustStore.location is not set", c.TLS.Auth))
+		return p.keyLocation("secureClientPort", fmt.Errorf("ssl.clientAuth is %s but ssl.trustStore.location is not set", c.TLS.Auth))
 	}
 	return nil
 }
 
-// because names the line of a key.
-func (p *parser) because(key string, err error) error {
+// keyLocation names the line of a key.
+func (p *parser) keyLocation(key string, err error) error {
 	return &Error{File: p.in.Name, Line: p.lines[key], Reason: err.Error()}
 }
 
@@ -69,10 +69,10 @@ func (p *parser) timeouts() error {
 	}
 	p.cfg.MinTimeout, p.cfg.MaxTimeout = bound(p.sessions.min, 2), bound(p.sessions.max, 20)
 	if p.cfg.MinTimeout > p.cfg.MaxTimeout {
-		return p.because("minSessionTimeout", errors.New("minSessionTimeout must not be larger than maxSessionTimeout"))
+		return p.keyLocation("minSessionTimeout", errors.New("minSessionTimeout must not be larger than maxSessionTimeout"))
 	}
 	if p.cfg.MinTimeout < 0 {
-		return p.because("minSessionTimeout", errors.New("minSessionTimeout is below 0"))
+		return p.keyLocation("minSessionTimeout", errors.New("minSessionTimeout is below 0"))
 	}
 	return nil
 }
@@ -153,7 +153,7 @@ func (p *parser) self() error {
 	case c.Client == nil:
 		c.Client = me.Client
 	case c.Client.Port != me.Client.Port || (c.Client.Host != "" && !isAny(c.Client.Host) && c.Client.Host != me.Client.Host):
-		return p.because("clientPort", fmt.Errorf("the address for clients differs from that of server.%d", c.ID))
+		return p.keyLocation("clientPort", fmt.Errorf("the address for clients differs from that of server.%d", c.ID))
 	default:
 		c.Client = me.Client
 	}

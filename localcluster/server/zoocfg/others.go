@@ -29,7 +29,7 @@ func (p *parser) dynamicFile() error {
 	}
 	content, err := p.in.Read(name)
 	if err != nil {
-		return p.because("dynamicConfigFile", err)
+		return p.keyLocation("dynamicConfigFile", err)
 	}
 	props, err := Properties(content)
 	if err != nil {
@@ -101,7 +101,7 @@ func (p *parser) passwords() error {
 		}
 		content, err := p.in.Read(f.name)
 		if err != nil {
-			return p.because(f.key, err)
+			return p.keyLocation(f.key, err)
 		}
 		*f.to = strings.TrimRight(content, "\r\n")
 	}
@@ -131,7 +131,7 @@ func (p *parser) users() error {
 	missing := fmt.Sprintf("it has no section %s", p.sasl)
 	switch found := p.cfg.SASLUsers != nil; {
 	case found && p.fips:
-		return p.because("fips-mode", errors.New("fips-mode=true forbids DIGEST-MD5, which the JAAS file asks for: set it to false"))
+		return p.keyLocation("fips-mode", errors.New("fips-mode=true forbids DIGEST-MD5, which the JAAS file asks for: set it to false"))
 	case !found && p.sasl != serverSection:
 		return &Error{File: p.jaas, Reason: missing + ", which sasl.serverconfig names"}
 	case !found:

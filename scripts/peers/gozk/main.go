@@ -51,7 +51,7 @@ func run(out io.Writer, servers []string) error {
 		{"creating", p.creating}, {"reading", p.reading}, {"writing", p.writing}, {"deleting", p.deleting},
 		{"multi", p.multi}, {"watching", p.watching}, {"protected", p.protected}, {"locks", p.locks}, {"words", p.words},
 	} {
-		p.say("# " + part.name)
+		p.printf("# " + part.name)
 		if err := part.do(); err != nil {
 			return fmt.Errorf("%s: %w", part.name, err)
 		}
@@ -221,6 +221,6 @@ func (p *peer) multi() error {
 
 // words asks what go-zookeeper asks without a session.
 func (p *peer) words() error {
-	p.say("ruok: %v", zk.FLWRuok(p.servers, waitTimeout))
+	p.printf("ruok: %v", zk.FLWRuok(p.servers, waitTimeout))
 	return nil
 }

@@ -12,15 +12,15 @@ import (
 // transcript records the outcomes of operations.
 type transcript struct{ out io.Writer }
 
-func (t transcript) say(format string, args ...any) { fmt.Fprintf(t.out, format+"\n", args...) }
+func (t transcript) printf(format string, args ...any) { fmt.Fprintf(t.out, format+"\n", args...) }
 
 // result writes down an operation that gives nothing but an error.
 func (t transcript) result(label string, err error) {
 	if err != nil {
-		t.say("%s: failed: %v", label, err)
+		t.printf("%s: failed: %v", label, err)
 		return
 	}
-	t.say("%s: ok", label)
+	t.printf("%s: ok", label)
 }
 
 func showStat(s *zk.Stat) string {

@@ -41,21 +41,21 @@ func (p *peer) fired(label string, w watches) error {
 		}
 	}
 	slices.Sort(all)
-	p.say("%s: [%s]", label, strings.Join(all, ", "))
+	p.printf("%s: [%s]", label, strings.Join(all, ", "))
 	return p.Delete(fence, -1)
 }
 
 // watch sets one watch of each kind on path, as far as the server lets it.
 func (p *peer) watch(w watches, path string) {
 	_, _, c, err := p.GetW(path)
-	w.note("data of "+path, c, err)
+	w.add("data of "+path, c, err)
 	_, _, c, err = p.ExistsW(path)
-	w.note("existence of "+path, c, err)
+	w.add("existence of "+path, c, err)
 	_, _, c, err = p.ChildrenW(path)
-	w.note("children of "+path, c, err)
+	w.add("children of "+path, c, err)
 }
 
-func (w watches) note(name string, c <-chan zk.Event, err error) {
+func (w watches) add(name string, c <-chan zk.Event, err error) {
 	if err == nil {
 		w[name] = c
 	}
@@ -96,7 +96,7 @@ func (p *peer) watching() error {
 			return fmt.Errorf("%s: %w", s.label, err)
 		}
 	}
-	p.say("never fired: %d", len(w))
+	p.printf("never fired: %d", len(w))
 	return nil
 }
 
@@ -142,7 +142,7 @@ func (p *peer) locks() error {
 	case err := <-got:
 		p.result("second did not wait", err)
 	default:
-		p.say("second waits")
+		p.printf("second waits")
 	}
 	p.result("first unlocks", first.Unlock())
 	select {

@@ -13,7 +13,7 @@ func (l *Log) replay(names []string, give func([]byte) error) error {
 		if err != nil {
 			return err
 		}
-		if err := l.begin(name, seg); err != nil {
+		if err := l.checkSuccession(name, seg); err != nil {
 			return err
 		}
 		end, err := l.records(name, seg, give)
@@ -27,8 +27,8 @@ func (l *Log) replay(names []string, give func([]byte) error) error {
 	return nil
 }
 
-// begin checks that a segment follows the previous one.
-func (l *Log) begin(name string, seg []byte) error {
+// checkSuccession checks that a segment follows the previous one.
+func (l *Log) checkSuccession(name string, seg []byte) error {
 	salt, number, first, ok := header(seg)
 	if !ok {
 		return &DamagedError{name, 0, "the segment has no valid header"}

@@ -71,7 +71,7 @@ func Open(dir string, opt Options, replay func(data []byte) error) (*Log, error)
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
 	}
-	_ = os.Remove(l.unfinished()) // left by a crash; the log is complete without it
+	_ = os.Remove(l.unfinishedPath()) // left by a crash; the log is complete without it
 	names, err := filepath.Glob(filepath.Join(dir, "*"+suffix))
 	if err != nil {
 		return nil, err
@@ -151,7 +151,7 @@ func (l *Log) cut() error {
 	if n := len(l.segments); n > 0 {
 		number = l.segments[n-1].number + 1
 	}
-	f, err := os.OpenFile(l.unfinished(), os.O_RDWR|os.O_CREATE|os.O_TRUNC, 0o600)
+	f, err := os.OpenFile(l.unfinishedPath(), os.O_RDWR|os.O_CREATE|os.O_TRUNC, 0o600)
 	if err != nil {
 		return err
 	}
@@ -176,7 +176,7 @@ func (l *Log) cut() error {
 			return err
 		}
 	}
-	if err := os.Rename(l.unfinished(), l.name(number)); err != nil {
+	if err := os.Rename(l.unfinishedPath(), l.name(number)); err != nil {
 		return err
 	}
 	if l.opt.NoSync {
@@ -206,7 +206,7 @@ func (l *Log) Close() error {
 	return err
 }
 
-func (l *Log) unfinished() string { return filepath.Join(l.dir, "unfinished") }
+func (l *Log) unfinishedPath() string { return filepath.Join(l.dir, "unfinished") }
 
 func (l *Log) name(number uint64) string {
 	return filepath.Join(l.dir, fmt.Sprintf("%016x%s", number, suffix))
