@@ -238,12 +238,12 @@ func TestDumbTerminalReadsLines(t *testing.T) {
 // TestSignalledBeforeRun has a signal come between the end of a line and its run.
 func TestSignalledBeforeRun(t *testing.T) {
 	s, ran := record(nil)
-	e := &editor{Shell: s, completer: newCompleter(t.Context(), nil, nil), status: 143}
+	e := &editor{Shell: s, completer: newCompleter(t.Context(), nil, nil), foreground: foreground{status: 143}}
 	e.run(t.Context(), "say x")
 	if len(*ran) != 0 {
 		t.Errorf("%q ran", *ran)
 	}
-	e.status = 0
+	e.foreground.status = 0
 	e.run(context.Background(), "say x")
 	if len(*ran) != 1 {
 		t.Errorf("%q ran", *ran)

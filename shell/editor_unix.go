@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 	"unicode/utf8"
 
 	"github.com/c-bata/go-prompt"
@@ -46,13 +45,11 @@ type editor struct {
 	search   *search // the search of Ctrl-R, or nil
 	editing
 
-	mu     sync.Mutex
-	cancel context.CancelFunc // of the running command, or nil
-	status int                // if not 0, the shell ends with this status
+	foreground foreground
 }
 
 func newEditor(ctx context.Context, s *Shell, term *terminal) *editor {
-	e := &editor{Shell: s, term: term}
+	e := &editor{Shell: s, term: term, foreground: foreground{childHasSignals: s.Busy}}
 	e.completer = newCompleter(ctx, term.guard(s.Complete), func() { term.inject(wakeKey) })
 	options := []prompt.Option{
 		prompt.OptionParser(term),
@@ -144,7 +141,7 @@ func (e *editor) read(continuing bool) (line string, more bool) {
 		e.fit(e.text)
 		line := e.prompt.Input()
 		switch {
-		case e.end() != 0:
+		case e.exitStatus() != 0:
 			return "", false
 		case e.entered:
 			return strings.TrimSuffix(fromEditor(line), "\n"), true // Enter stands for a pasted final line break

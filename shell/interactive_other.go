@@ -7,5 +7,5 @@ import "context"
 // Interactive reads lines from a terminal and runs them. On this system there is no line editor.
 func (s *Shell) Interactive(ctx context.Context) int {
 	s.typed = openHistory(s.History, s.noHistory)
-	return s.plain(ctx)
+	return s.runWithoutEditor(ctx)
 }

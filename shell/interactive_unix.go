@@ -6,8 +6,6 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"os/signal"
-	"sync"
 	"syscall"
 )
 
@@ -19,19 +17,16 @@ func (s *Shell) Interactive(ctx context.Context) int {
 	s.typed = openHistory(s.History, s.noHistory)
 	term, ok := s.editable()
 	if !ok {
-		return s.plain(ctx)
+		return s.runWithoutEditor(ctx)
 	}
 	defer term.close()
-	if s.Muffle != nil {
-		defer s.Muffle()()
-	}
 	s.Beside()
 	s.beside.busy = s.Busy
 	e := newEditor(ctx, s, term)
 	defer e.completer.close()
 	s.shown.Store(e.completer)
 	defer s.shown.Store(nil)
-	defer e.listen(ctx)()
+	defer s.listen(ctx, e.handleSignal)()
 	return e.loop(ctx)
 }
 
@@ -67,14 +62,14 @@ func (e *editor) loop(ctx context.Context) int {
 	for {
 		line, more := e.readStatement()
 		if !more {
-			return e.end()
+			return e.exitStatus()
 		}
 		e.completer.forget()
 		e.run(ctx, line)
 		if status, ok := e.left(); ok {
 			return status
 		}
-		if status := e.end(); status != 0 {
+		if status := e.exitStatus(); status != 0 {
 			return status
 		}
 	}
@@ -86,7 +81,7 @@ func (e *editor) readStatement() (text string, more bool) {
 	for {
 		line, more := e.read(st.text.Len() > 0)
 		switch {
-		case !more && (st.text.Len() == 0 || e.end() != 0):
+		case !more && (st.text.Len() == 0 || e.exitStatus() != 0):
 			return "", false
 		case !more: // Ctrl-D: running the incomplete text reports the error
 			return st.text.String(), true
@@ -100,20 +95,11 @@ func (e *editor) readStatement() (text string, more bool) {
 
 // run runs a line, which an interrupt can end. Completion stops for that time.
 func (e *editor) run(ctx context.Context, line string) {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	e.mu.Lock()
-	e.cancel = cancel
-	if e.status != 0 { // a signal came after the line
-		cancel()
-	}
-	e.mu.Unlock()
-	if e.completer.rest(ctx) && e.evalEntered(ctx, line) == 128+int(syscall.SIGINT) {
+	ctx, leave := e.foreground.enter(ctx)
+	defer leave()
+	if e.completer.rest(ctx) && e.evalEntered(ctx, line) == interrupted {
 		fmt.Fprintln(e.Out) // the terminal has shown ^C
 	}
-	e.mu.Lock()
-	e.cancel = nil
-	e.mu.Unlock()
 }
 
 // evalEntered runs what Enter has ended. Of several pasted statements none runs if one is invalid, and
@@ -143,65 +129,24 @@ func (e *editor) evalEntered(ctx context.Context, text string) (status int) {
 	return status
 }
 
-// end returns the status with which the shell must end, or 0.
-func (e *editor) end() int {
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	if e.status == 0 && e.term.isGone() {
+// exitStatus returns the status with which the shell must end, or 0.
+func (e *editor) exitStatus() int {
+	status := e.foreground.exitStatus()
+	if status == 0 && e.term.isGone() {
 		return 128 + int(syscall.SIGHUP)
 	}
-	return e.status
+	return status
 }
 
-// listen handles signals until the returned function is called.
-func (e *editor) listen(ctx context.Context) (stop func()) {
-	signals := make(chan os.Signal, 8)
-	signal.Notify(signals, os.Interrupt, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGWINCH)
-	if !signal.Ignored(syscall.SIGTSTP) {
-		signal.Notify(signals, syscall.SIGTSTP) // see Stop
-	}
-	done := make(chan struct{})
-	var wg sync.WaitGroup
-	wg.Go(func() {
-		for {
-			select {
-			case sig := <-signals:
-				e.act(sig)
-			case <-ctx.Done():
-				e.act(syscall.SIGTERM)
-				<-done
-				return
-			case <-done:
-				return
-			}
-		}
-	})
-	return func() {
-		signal.Stop(signals)
-		close(done)
-		wg.Wait()
-	}
-}
-
-func (e *editor) act(sig os.Signal) {
-	number, _ := sig.(syscall.Signal) // they all are
-	e.mu.Lock()
-	cancel := e.cancel
-	busy := cancel != nil && e.Busy != nil && e.Busy()
-	if number == syscall.SIGTERM || number == syscall.SIGHUP {
-		e.status = 128 + int(number)
-	}
-	e.mu.Unlock()
+// handleSignal passes a signal to the line that runs, or as a key to the line that is being typed.
+func (e *editor) handleSignal(sig syscall.Signal) {
 	switch {
-	case number == syscall.SIGTSTP && cancel == nil:
+	case e.foreground.deliver(sig):
+	case sig == syscall.SIGTSTP:
 		e.term.inject(string(rune(keyStop)))
-	case number == syscall.SIGTSTP && !busy:
-		Stop()
-	case cancel != nil && number != syscall.SIGWINCH && !busy:
-		cancel()
-	case cancel == nil && number == syscall.SIGINT:
+	case sig == syscall.SIGINT:
 		e.term.inject(string(rune(keyInterrupt)))
-	case cancel == nil:
+	default:
 		e.term.inject(leaveKey)
 	}
 }

@@ -17,6 +17,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/zooctl/zooctl/internal/input"
 	"github.com/zooctl/zooctl/shell/ptytest"
 )
 
@@ -51,7 +52,7 @@ func child(dir string) int {
 			fmt.Println("woken")
 			return 130
 		case "tty":
-			t, err := unix.IoctlGetTermios(0, getTermios)
+			t, err := unix.IoctlGetTermios(0, input.GetTermios)
 			fmt.Println("cooked", err == nil && t.Lflag&unix.ISIG != 0 && t.Lflag&unix.ECHO != 0 && t.Lflag&unix.ICANON != 0)
 		case "files":
 			names, err := os.ReadDir("/dev/fd")

@@ -64,8 +64,7 @@ type Shell struct {
 	// Busy reports whether the running command handles signals.
 	Busy func() bool
 
-	last    int  // the status of the last command
-	typing  bool // the lines are typed, but without the editor
+	last    int // the status of the last command
 	typed   *history
 	forgets bool // the user knows that the history is not stored
 	once    sync.Once
@@ -241,7 +240,6 @@ func (s *Shell) statements(ctx context.Context) func(yield func(string, error) b
 				yield("", err)
 				return
 			case !st.add(line) && st.text.Len() <= maxLine:
-				s.showMore()
 				continue
 			case st.text.Len() > maxLine:
 				yield("", errTooLong)
@@ -309,43 +307,6 @@ func (s *Shell) scan(wanted <-chan struct{}, lines chan<- read) {
 			lines <- read{err: err}
 		}
 		return
-	}
-}
-
-// plain reads lines from a terminal without the editor. A line that fails does not end it.
-func (s *Shell) plain(ctx context.Context) int {
-	s.show()
-	s.typing = true
-	for text, err := range s.statements(ctx) {
-		if err != nil {
-			return s.fail(err)
-		}
-		s.remember(text)
-		s.Eval(ctx, text)
-		if status, ok := s.left(); ok {
-			return status
-		}
-		s.show()
-	}
-	if ctx.Err() != nil {
-		return s.fail(context.Cause(ctx))
-	}
-	fmt.Fprintln(s.Out)
-	return 0
-}
-
-func (s *Shell) show() {
-	if s.Prompt != nil {
-		fmt.Fprint(s.Out, s.Prompt())
-	}
-}
-
-// morePrompt is the prompt for the following lines of a statement.
-const morePrompt = "> "
-
-func (s *Shell) showMore() {
-	if s.typing {
-		fmt.Fprint(s.Out, morePrompt)
 	}
 }
 

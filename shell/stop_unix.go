@@ -3,6 +3,7 @@
 package shell
 
 import (
+	"os"
 	"os/signal"
 	"syscall"
 	"time"
@@ -25,3 +26,13 @@ func Stop() {
 	_ = syscall.Kill(0, syscall.SIGSTOP) // cannot fail for the own group
 	time.Sleep(stopTime)
 }
+
+// terminalSignals returns the signals for a resize and for Ctrl-Z.
+func terminalSignals() []os.Signal {
+	if signal.Ignored(syscall.SIGTSTP) {
+		return []os.Signal{syscall.SIGWINCH}
+	}
+	return []os.Signal{syscall.SIGWINCH, syscall.SIGTSTP}
+}
+
+func isStopSignal(sig syscall.Signal) bool { return sig == syscall.SIGTSTP }

@@ -13,6 +13,8 @@ import (
 
 	"github.com/c-bata/go-prompt"
 	"golang.org/x/sys/unix"
+
+	"github.com/zooctl/zooctl/internal/input"
 )
 
 // terminal is the ConsoleParser for go-prompt. The library's own one cannot restore the settings of the
@@ -40,13 +42,13 @@ type terminal struct {
 }
 
 func isTerminal(f *os.File) bool {
-	_, err := unix.IoctlGetTermios(int(f.Fd()), getTermios)
+	_, err := unix.IoctlGetTermios(int(f.Fd()), input.GetTermios)
 	return err == nil
 }
 
 func openTerminal(f *os.File) (*terminal, error) {
 	fd := int(f.Fd())
-	usual, err := unix.IoctlGetTermios(fd, getTermios)
+	usual, err := unix.IoctlGetTermios(fd, input.GetTermios)
 	if err != nil {
 		return nil, err
 	}
@@ -83,7 +85,7 @@ func (t *terminal) Setup() error {
 	raw.Iflag &^= unix.BRKINT | unix.ICRNL | unix.IXON | unix.INLCR | unix.IGNCR | unix.ISTRIP
 	raw.Lflag &^= unix.ECHO | unix.ICANON | unix.IEXTEN | unix.ISIG
 	raw.Cc[unix.VMIN], raw.Cc[unix.VTIME] = 0, 0
-	_ = unix.IoctlSetTermios(t.fd, setTermios, &raw) // fails if the terminal is closed, which Read notices
+	_ = unix.IoctlSetTermios(t.fd, input.SetTermios, &raw) // fails if the terminal is closed, which Read notices
 	_, _ = os.Stdout.WriteString(markPastes)
 	return nil
 }
@@ -92,7 +94,7 @@ func (t *terminal) Setup() error {
 func (t *terminal) TearDown() error {
 	_, _ = os.Stdout.WriteString(unmarkPastes) // commands read pasted text without marks
 	usual := t.usual
-	_ = unix.IoctlSetTermios(t.fd, setTermios, &usual) // fails if the terminal is closed
+	_ = unix.IoctlSetTermios(t.fd, input.SetTermios, &usual) // fails if the terminal is closed
 	return nil
 }
 

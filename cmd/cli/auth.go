@@ -7,12 +7,9 @@ import (
 	"fmt"
 	"maps"
 	"os"
-	"reflect"
 	"strings"
-	"time"
 
-	"golang.org/x/term"
-
+	"github.com/zooctl/zooctl/internal/input"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/plaintext"
 )
@@ -180,46 +177,7 @@ func (a *App) ask(ctx context.Context, flag, what string) ([]byte, error) {
 	if !ok || !a.Answerable {
 		return nil, &UsageError{Reason: flag + " " + what + ": there is no terminal to ask on", Hint: hint}
 	}
-	fd := int(in.Fd())
-	modes, err := term.GetState(fd)
-	if err != nil {
-		return nil, err
-	}
-	var data []byte
-	typed := make(chan struct{})
-	go func() { // ends with a line or with the program: a terminal read cannot be cancelled
-		defer close(typed)
-		data, err = term.ReadPassword(fd)
-	}()
-	awaitHidden(fd, modes, typed)
-	fmt.Fprintf(a.Err, "%s secret: ", what)
 	defer fmt.Fprintln(a.Err)
-	select {
-	case <-typed:
-		return data, err
-	case <-ctx.Done():
-	}
-	if a.Shell.InShell {
-		<-typed // the shell's next line must not be read here
-	} else {
-		_ = term.Restore(fd, modes) // the program ends
-	}
-	return nil, context.Cause(ctx)
-}
-
-// awaitHidden waits until the password prompt has turned off the terminal's echo. If the modes were restored
-// before that, echo would stay off after the program ends. A terminal that had no echo does not change.
-func awaitHidden(fd int, modes *term.State, typed <-chan struct{}) {
-	const tries = 200
-	for range tries {
-		now, err := term.GetState(fd)
-		if err != nil || !reflect.DeepEqual(now, modes) {
-			return
-		}
-		select {
-		case <-typed:
-			return
-		case <-time.After(time.Millisecond):
-		}
-	}
+	secret, err := input.Password(ctx, in, func() { fmt.Fprintf(a.Err, "%s secret: ", what) })
+	return []byte(secret), err
 }

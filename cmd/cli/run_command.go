@@ -57,7 +57,7 @@ func CutAtDash(cmd *cobra.Command, args []string) (before, argv []string, err er
 // lines its input is empty: the lines that follow are not the command's.
 func (a *App) ChildCommand(t *Target, argv []string) runner.Command {
 	run := runner.Command{
-		Argv: argv, Stdout: a.Out, Stderr: a.Err, Muffle: a.Mute,
+		Argv: argv, Stdout: a.Out, Stderr: a.Err, Muffle: a.Mute, Deaf: a.Shell.inJob,
 		Env:  enclosing.On(a.childEnvironment(t), t.lockEnsemble()),
 		Tell: a.Notice,
 	}

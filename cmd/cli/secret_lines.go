@@ -3,31 +3,48 @@ package cli
 import (
 	"strings"
 
+	"github.com/zooctl/zooctl/internal/acltext"
 	"github.com/zooctl/zooctl/internal/lazyregexp"
 )
 
-// secretFlag finds the values of flags about secrets in a line, also in one that cannot be split into
-// words.
-var secretFlag = lazyregexp.New(`--(auth|tls-password|tls-ca-password)(?:=|\s+)(\S+)`)
+var (
+	// authFlag finds the values of --auth, also in a line that cannot be split into words.
+	authFlag = lazyregexp.New(`--auth(?:=|\s+)(\S+)`)
+	// addauth precedes a secret in zkCli.sh and similar tools.
+	addauth = lazyregexp.New(`(?i)\badd_?auth\b`)
+	// identity finds what follows the scheme in SCHEME:USER:PASSWORD, alone or in an ACL entry. A password may
+	// contain blanks, so only its first word is sure to be there.
+	identity = lazyregexp.New(`(?i)\b(?:digest|sasl|super|auth):([^\s:,]+):(\S+)`)
+	// namedPassword finds the value of a flag, variable, Java property, JSON key or znode whose name ends with
+	// "password".
+	namedPassword = lazyregexp.New(`(?i)(?:passw(?:or)?d\s*[=:]\s*|--[\w-]*password\s+|\b(?:set|create)\s.*/[\w.-]*passw(?:or)?d\s+)(\S+)`)
+	// urlPassword matches SCHEME://USER:PASSWORD@HOST.
+	urlPassword = lazyregexp.New(`://[^\s/:@]*:[^\s/@]+@`)
+)
 
-// secretWords matches the words that precede a secret in zkCli.sh and similar tools, and SCHEME:USER:PASSWORD.
-var secretWords = lazyregexp.New(`(?i)\baddauth\b|\b(?:digest|sasl|super):[^\s:@]+:[^\s:]+(?:\s|['"]|$)`)
-
-var unquoted = strings.NewReplacer("'", "", `"`, "", `\`, "")
+var unquoted = strings.NewReplacer("\\\n", "", "$'", "", "'", "", `"`, "", `\`, "")
 
 // HoldsSecret reports whether a typed line has a secret in it, whether or not the line is
 // refused for it.
 func HoldsSecret(line string) bool {
-	for _, m := range secretFlag().FindAllStringSubmatch(line, -1) {
-		value := unquoted.Replace(m[2])
-		if (m[1] == "auth" && checkAuth(value) != nil) || (m[1] != "auth" && !isReference(value)) {
+	line = unquoted.Replace(line)
+	for _, m := range authFlag().FindAllStringSubmatch(line, -1) {
+		if checkAuth(m[1]) != nil {
 			return true
 		}
 	}
-	for _, found := range secretWords().FindAllString(line, -1) {
-		if checkAuth(strings.TrimSpace(unquoted.Replace(found))) != nil || !strings.Contains(found, ":") {
+	for _, m := range namedPassword().FindAllStringSubmatch(line, -1) {
+		if !isReference(m[1]) && !strings.HasPrefix(m[1], "/") { // as in: grep password= /app
 			return true
 		}
 	}
-	return false
+	for _, entry := range acltext.Split(line) {
+		for _, m := range identity().FindAllStringSubmatch(entry, -1) {
+			hash, _, _ := strings.Cut(m[2], ":")
+			if !isReference(m[1]+":") && !isReference(m[2]) && !acltext.IsHash(hash) {
+				return true
+			}
+		}
+	}
+	return addauth().MatchString(line) || urlPassword().MatchString(line)
 }

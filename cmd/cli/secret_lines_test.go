@@ -8,7 +8,12 @@ func TestLinesWithSecrets(t *testing.T) {
 		"addauth digest bob:PW": true, "ls /; addauth digest bob:PW": true, "ZOOCTL_AUTH=digest:bob:PW zooctl ls /": true, "!zkCli.sh addauth digest bob:PW": true,
 		"ls / --tls-password hunter2": true, "ls / --tls-password='hunter 2'": true, "ls / --tls-password @/store": false, "zkcli sasl:bob:PW": true,
 		"ls / --auth digest": false, "ls / --auth digest:@/home/bob/secret": false, "ls / --auth digest:env:SECRET": false, "get /digest": false, "": false,
-		"create /a x --acl digest:bob:aGFzaA==:cdrwa": false,
+		"create /a x --acl digest:bob:aGFzaGhhc2hoYXNoaGFzaGhhc2g=:cdrwa": false, "acl add /a digest:bob:@pw:r": false, "acl set /a auth::cdrwa": false,
+		"acl add /a digest:bob:env:PW:r": false, "grep password= /app": false, "get /db/password": false, "ls --auth sasl:env:SECRET": false,
+		"create /a x --acl digest:bob:PW:cdrwa": true, "setAcl /b auth:bob:PW:cdrwa": true, "acl set /a world:anyone:r,digest:bob:'P W':r": true,
+		"acl set /a digest:al:@pw:r,digest:bob:PW:r": true, "acl add /a digest:bob@example.org:PW:r": true, "ls --auth \\\n digest:PW": true,
+		"!ZOOCTL_TLS_PASSWORD=PW zooctl ls": true, "!java -Dzookeeper.ssl.keyStore.password=PW": true, `set /db {"password": "PW"}`: true,
+		"set /db/password PW": true, "set /db postgres://bob:PW@db/shop": true,
 	} {
 		if got := HoldsSecret(line); got != want {
 			t.Errorf("%s: %v", line, got)

@@ -70,9 +70,7 @@ func (a App) StartJob(ctx context.Context, out io.Writer, words []string) int {
 	if a.Terminal {
 		a.Err = out
 	}
-	deaf := make(chan struct{})
-	close(deaf) // nothing in a job listens to signals, so that Mute has nothing to wait for
-	a.Shell = &ShellState{listenerDone: deaf, Getenv: shared.Getenv, newRoot: shared.newRoot, Dir: shared.Dir, Ensemble: shared.Ensemble, Demo: shared.Demo, Secrets: shared.TypedSecrets(), InShell: true, Script: true}
+	a.Shell = &ShellState{inJob: true, Getenv: shared.Getenv, newRoot: shared.newRoot, Dir: shared.Dir, Ensemble: shared.Ensemble, Demo: shared.Demo, Secrets: shared.TypedSecrets(), InShell: true, Script: true}
 	a.Shell.kept, a.Shell.Interactive = shared.kept, typed
 	fmt.Fprintf(a.Err, "[%d] %s\n", this.Number, this.Line)
 	go func() { // ends with the line, or by end

@@ -37,6 +37,7 @@ type ShellState struct {
 	ExitStatus       int                       // the status that 'exit' was given
 	ChildInterrupted bool                      // Ctrl-C went to a child that had the terminal
 	Jobs             jobs                      // lines in the background
+	inJob            bool                      // the line runs in the background of a shell, and gets no signals
 	toldForms        map[string]bool           // the zooctl equivalents of zkCli.sh commands that were shown already
 	files            map[int]*os.File          // see inherited
 	Muted            atomic.Int32              // while above 0, a child or the line editor handles signals

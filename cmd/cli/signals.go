@@ -110,6 +110,9 @@ func hasTerminal() bool {
 // still counts: a command that is told to end at the moment when it gets a lock must not
 // start anything under it.
 func (a *App) Mute() (restore func()) {
+	if a.Shell.inJob {
+		return func() {}
+	}
 	deaf := make(chan struct{})
 	select {
 	case a.Shell.muteRequests <- deaf:
@@ -140,7 +143,9 @@ func (a *App) TwoStepSignals(parent context.Context) (ctx, begin context.Context
 	ctx, cancel := context.WithCancelCause(parent)
 	begin, enough := context.WithCancel(ctx)
 	received := make(chan os.Signal, 4)
-	signal.Notify(received, endSignals()...)
+	if !a.Shell.inJob {
+		signal.Notify(received, endSignals()...)
+	}
 	restore := a.Mute()
 	done := make(chan struct{})
 	go func() { // ends when stop closes received

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/input"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/plaintext"
 )
@@ -38,13 +39,13 @@ func (v *Value) Read(a *App, cmd *cobra.Command, path string, args []string) (da
 		f, err := os.Open(v.File)
 		if err == nil {
 			defer f.Close()
-			data, err = bounded(f, limit)
+			data, err = bounded(input.Reader(cmd.Context(), f), limit)
 		}
 		return data, true, v.wrap(cmd, path, FileError("file", v.File, err))
 	case len(args) == 0:
 		return nil, false, nil
 	case args[0] == "-":
-		data, err = bounded(a.In, limit)
+		data, err = bounded(input.Reader(cmd.Context(), a.In), limit)
 		return data, true, v.wrap(cmd, path, err)
 	}
 	return []byte(args[0]), true, nil

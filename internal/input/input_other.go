@@ -1,0 +1,49 @@
+//go:build !linux && !darwin
+
+package input
+
+import (
+	"context"
+	"os"
+
+	"golang.org/x/term"
+)
+
+func readFile(ctx context.Context, f *os.File, b []byte) (int, error) {
+	data, err := abandonable(ctx, func() ([]byte, error) {
+		own := make([]byte, len(b))
+		n, err := f.Read(own)
+		return own[:n], err
+	})
+	return copy(b, data), err
+}
+
+// Password reads a line from a terminal without showing it. It calls prompt before.
+func Password(ctx context.Context, terminal *os.File, prompt func()) (string, error) {
+	fd := int(terminal.Fd())
+	usual, err := term.GetState(fd)
+	if err != nil {
+		return "", err
+	}
+	defer func() { _ = term.Restore(fd, usual) }() // fails if the terminal is closed
+	prompt()
+	data, err := abandonable(ctx, func() ([]byte, error) { return term.ReadPassword(fd) })
+	return string(data), err
+}
+
+// abandonable returns the result of read, unless ctx ends before. This system cannot cancel the read itself.
+func abandonable(ctx context.Context, read func() ([]byte, error)) ([]byte, error) {
+	var data []byte
+	var err error
+	done := make(chan struct{})
+	go func() { // ends with the next input, or with the program
+		defer close(done)
+		data, err = read()
+	}()
+	select {
+	case <-done:
+		return data, err
+	case <-ctx.Done():
+		return nil, context.Cause(ctx)
+	}
+}

@@ -1,0 +1,70 @@
+//go:build linux || darwin
+
+package input
+
+import (
+	"context"
+	"errors"
+	"os"
+
+	"golang.org/x/sys/unix"
+)
+
+// readFile reads f only when it has input, so that no read is left behind when ctx ends.
+func readFile(ctx context.Context, f *os.File, b []byte) (int, error) {
+	raw, err := f.SyscallConn()
+	if err != nil {
+		return 0, err
+	}
+	var waitErr error
+	if err := raw.Control(func(fd uintptr) { waitErr = awaitInput(ctx, int32(fd)) }); err != nil {
+		return 0, err
+	}
+	if waitErr != nil {
+		return 0, waitErr
+	}
+	return f.Read(b)
+}
+
+// awaitInput waits until a read of fd would not block, or until ctx ends.
+func awaitInput(ctx context.Context, fd int32) error {
+	fds := []unix.PollFd{{Fd: fd, Events: unix.POLLIN}}
+	if n, err := unix.Poll(fds, 0); err == nil && n > 0 {
+		return nil
+	}
+	cancelled, cancel, err := os.Pipe()
+	if err != nil {
+		return err
+	}
+	defer cancelled.Close()
+	defer cancel.Close()
+	defer context.AfterFunc(ctx, func() { _ = cancel.Close() })()
+	fds = append(fds, unix.PollFd{Fd: int32(cancelled.Fd()), Events: unix.POLLIN})
+	for {
+		_, err := unix.Poll(fds, -1)
+		if ctx.Err() != nil {
+			return context.Cause(ctx)
+		}
+		if !errors.Is(err, unix.EINTR) {
+			return err
+		}
+	}
+}
+
+// Password reads a line from a terminal without showing it. It calls prompt as soon as typing is hidden.
+func Password(ctx context.Context, terminal *os.File, prompt func()) (string, error) {
+	fd := int(terminal.Fd())
+	usual, err := unix.IoctlGetTermios(fd, GetTermios)
+	if err != nil {
+		return "", err
+	}
+	hidden := *usual
+	hidden.Lflag = (hidden.Lflag &^ unix.ECHO) | unix.ICANON | unix.ISIG
+	hidden.Iflag |= unix.ICRNL
+	if err := unix.IoctlSetTermios(fd, SetTermios, &hidden); err != nil {
+		return "", err
+	}
+	defer func() { _ = unix.IoctlSetTermios(fd, SetTermios, usual) }() // fails if the terminal is closed
+	prompt()
+	return Line(ctx, terminal)
+}

@@ -1,0 +1,9 @@
+package input
+
+import "golang.org/x/sys/unix"
+
+// The requests of ioctl that read and change the settings of a terminal.
+const (
+	GetTermios = unix.TCGETS
+	SetTermios = unix.TCSETS
+)

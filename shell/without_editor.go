@@ -1,0 +1,70 @@
+package shell
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"syscall"
+
+	"github.com/zooctl/zooctl/internal/input"
+)
+
+// morePrompt is the prompt for the following lines of a statement.
+const morePrompt = "> "
+
+// interrupted is the status of a line that Ctrl-C has stopped.
+const interrupted = 128 + int(syscall.SIGINT)
+
+// runWithoutEditor runs the lines of a terminal that edits them itself.
+func (s *Shell) runWithoutEditor(ctx context.Context) int {
+	f := &foreground{childHasSignals: s.Busy}
+	defer s.listen(ctx, func(sig syscall.Signal) { f.deliver(sig) })()
+	for f.exitStatus() == 0 && ctx.Err() == nil {
+		lineCtx, leave := f.enter(ctx)
+		text, err := s.readTyped(lineCtx)
+		status := interrupted
+		if err == nil {
+			s.remember(text)
+			status = s.Eval(lineCtx, text)
+		}
+		cancelled := lineCtx.Err() != nil
+		leave()
+		if status, ok := s.left(); ok {
+			return status
+		}
+		if status == interrupted {
+			fmt.Fprintln(s.Out) // the terminal has shown ^C, or nothing for Ctrl-D
+		}
+		switch {
+		case errors.Is(err, io.EOF):
+			return f.exitStatus()
+		case err != nil && !cancelled:
+			return s.fail(err)
+		}
+	}
+	if ctx.Err() != nil {
+		return s.fail(context.Cause(ctx))
+	}
+	return f.exitStatus()
+}
+
+// readTyped prompts for lines until a statement is complete, or the input ends within one.
+func (s *Shell) readTyped(ctx context.Context) (string, error) {
+	if s.Prompt != nil {
+		fmt.Fprint(s.Out, s.Prompt())
+	}
+	for st := new(statement); ; fmt.Fprint(s.Out, morePrompt) {
+		line, err := input.Line(ctx, s.In)
+		switch {
+		case errors.Is(err, io.EOF) && st.text.Len() > 0: // running the incomplete text reports the error
+			return st.text.String(), nil
+		case err != nil:
+			return "", err
+		case st.add(line):
+			return st.text.String(), nil
+		case st.text.Len() > maxLine:
+			return "", errTooLong
+		}
+	}
+}
