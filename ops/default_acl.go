@@ -69,6 +69,9 @@ func (a *aclChoice) fill(ctx context.Context, txn []wire.MultiOp) ([]wire.MultiO
 			if err := a.fillOne(ctx, op); err != nil {
 				return nil, err
 			}
+			if op.OpenACL != nil && slices.Equal(op.Create.ACL, wire.WorldACL()) {
+				op.Create.ACL = op.OpenACL
+			}
 		}
 		if path := op.Create.Path; isCreate(op.Op) && !isSequential(*op) && a.recipe.home(path) == "" {
 			a.known[path] = pathACL{entries: op.Create.ACL}

@@ -169,6 +169,8 @@ type MultiOp struct {
 
 	// DefaultACL is not sent. It says that the open ACL of a create stands for none, so that the session chooses.
 	DefaultACL bool
+	// OpenACL is not sent. If the session chooses [WorldACL] for a recipe's znode, the znode gets this ACL instead.
+	OpenACL []ACL
 }
 
 // MultiRequest is a list of operations: all or none for a multi, each on its

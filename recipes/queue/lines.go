@@ -42,6 +42,11 @@ func (q *Queue) add(ctx context.Context, all []wire.MultiOp, lines bool, send fu
 		_, err := send(all)
 		return err
 	}
+	for i := range all {
+		if ops.Parent(all[i].Create.Path) == q.entries && all[i].Create.Flags == wire.FlagSequential {
+			all[i].OpenACL = lineACL()
+		}
+	}
 	provisional := q.lineMark(provisionalMark + rand.Text())
 	results, err := send(append(all, txn.Create(provisional, nil)))
 	var span lineSpan
@@ -190,13 +195,13 @@ func (i *Item) isLine(ctx context.Context) (bool, error) {
 	if errors.Is(err, ops.ErrNoNode) {
 		err = nil // whatever happens to the item next says that it is gone
 	}
-	return marks.cover(i) || isReleasedLineACL(acl), cmp.Or(unread, err)
+	return marks.cover(i) || slices.Equal(acl, lineACL()), cmp.Or(unread, err)
 }
 
-// isReleasedLineACL recognizes how the releases mark a line: by a redundant entry in an open ACL.
-func isReleasedLineACL(acl []wire.ACL) bool {
-	return len(acl) == 2 && acl[0] == wire.ACL{Perms: wire.PermAll, Scheme: "world", ID: "anyone"} &&
-		acl[1] == wire.ACL{Perms: wire.PermRead, Scheme: "world", ID: "anyone"}
+// lineACL is the only mark that the releases up to 5b216d0 write and read: a redundant entry in an open ACL.
+// Without it, their workers pass a line without its newline, and "while read" drops it.
+func lineACL() []wire.ACL {
+	return append(wire.WorldACL(), wire.ACL{Perms: wire.PermRead, Scheme: "world", ID: "anyone"})
 }
 
 // removeOldLineMarks deletes the marks of entries that no longer exist.

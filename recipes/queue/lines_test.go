@@ -1,6 +1,7 @@
 package queue_test
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -81,5 +82,43 @@ func TestMarksDoNotPileUpWithOtherConsumers(t *testing.T) {
 	}
 	if left := children(t, c, "/q/lines"); len(left) > pushes/2 {
 		t.Errorf("%d marks are left of %d", len(left), pushes)
+	}
+}
+
+func TestLinesOfOpenQueuesHaveTheMarkOfTheReleases(t *testing.T) {
+	t.Parallel()
+	c := dial(t, servers(t))
+	q := open(t, c, queue.Kazoo)
+	push(t, q, queue.PushOptions{Lines: true}, "revived")
+	if err := next(t, q.NewConsumer()).Bury(t.Context(), "test"); err != nil {
+		t.Fatal(err)
+	}
+	letters, err := q.Letters(t.Context(), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := q.Revive(t.Context(), letters[0]); err != nil {
+		t.Fatal(err)
+	}
+	push(t, q, queue.PushOptions{Lines: true}, "pushed")
+	push(t, q, queue.PushOptions{Lines: true, Delay: time.Hour}, "delayed")
+	push(t, q, queue.PushOptions{}, "no line")
+	closed := []wire.ACL{{Perms: wire.PermAll &^ wire.PermWrite, Scheme: "world", ID: "anyone"}}
+	if _, err := c.SetACL(t.Context(), "/q", closed, ops.Any); err != nil {
+		t.Fatal(err)
+	}
+	push(t, open(t, c, queue.Kazoo), queue.PushOptions{Lines: true}, "closed")
+
+	marked := append(wire.WorldACL(), wire.ACL{Perms: wire.PermRead, Scheme: "world", ID: "anyone"})
+	want := map[string][]wire.ACL{"revived": marked, "pushed": marked, "delayed": marked, "no line": wire.WorldACL(), "closed": closed}
+	names := children(t, c, "/q/entries")
+	if len(names) != len(want) {
+		t.Fatal(names)
+	}
+	for _, name := range names {
+		data, _, _ := c.Get(t.Context(), "/q/entries/"+name)
+		if acl, _, err := c.ACL(t.Context(), "/q/entries/"+name); !slices.Equal(acl, want[string(data)]) {
+			t.Errorf("%q has the ACL %v, want %v: %v", data, acl, want[string(data)], err)
+		}
 	}
 }

@@ -122,10 +122,14 @@ func (q *Queue) delayed(ctx context.Context, name string, item []byte, o PushOpt
 	}
 	created := (stat.Cversion + stat.NumChildren) / 2
 	name = fmt.Sprintf("%s%010d-%s", name, created, rand.Text()[:8])
+	var acl []wire.ACL
 	if o.Lines {
 		name += lineSuffix
+		acl = lineACL()
 	}
-	return append([]wire.MultiOp{txn.Create(q.entry(name), q.layout.pack(item))}, q.delay(name, o.Delay)...), nil
+	create := txn.Create(q.entry(name), q.layout.pack(item))
+	create.OpenACL = acl
+	return append([]wire.MultiOp{create}, q.delay(name, o.Delay)...), nil
 }
 
 // errKnown is an id that was used before.
