@@ -20,6 +20,7 @@ type recordNode struct {
 	recipelayout.Run
 	path    string
 	exists  bool
+	empty   bool // the znode has only the copy of another job's record
 	version int32
 }
 
@@ -37,7 +38,7 @@ const scheduleSlack = 10
 
 // covers reports whether a record is about the same run as a request at the time asked.
 func (t Terms) covers(n recordNode, asked time.Time) bool {
-	return n.exists && (t.Once || asked.Sub(n.Tick) < t.OncePer-t.OncePer/scheduleSlack)
+	return n.exists && !n.empty && (t.Once || asked.Sub(n.Tick) < t.OncePer-t.OncePer/scheduleSlack)
 }
 
 func (h *Held) recordPath(suffix string) string { return recipelayout.RecordStem(h.paths) + suffix }
@@ -58,6 +59,8 @@ func (h *Held) readRecord(ctx context.Context, path string) (recordNode, error) 
 	if err := json.Unmarshal(data, &n.Run); err != nil {
 		return n, fmt.Errorf("lock %s: %w", h.Path(), WithText(ErrBadData, "%s does not say when the command has succeeded", path))
 	}
+	n.empty = n.Copy && n.Covered == nil
+	n.Run = n.Own()
 	if n.Tick.IsZero() {
 		n.Tick = n.Began
 	}
@@ -69,7 +72,8 @@ func (h *Held) readRecord(ctx context.Context, path string) (recordNode, error) 
 type onceRun struct {
 	c    *ops.Recipe
 	done recordNode
-	data []byte // the next record
+	next recipelayout.Run
+	data []byte // next, as JSON
 }
 
 // beginOnce applies Terms.Once and Terms.OncePer; without them it returns nil. It fails with ErrDone if an
@@ -96,6 +100,7 @@ func (h *Held) beginOnce(ctx context.Context) (run *onceRun, err error) {
 	if h.terms.covers(tried, next.Tick) {
 		next.Tick = tried.Tick
 	}
+	run.next = next
 	if run.data, err = json.Marshal(next); err != nil {
 		return nil, err
 	}
@@ -156,6 +161,9 @@ func (h *Held) recordDone(ctx context.Context, run *onceRun) error {
 		}
 		switch {
 		case err == nil, errors.Is(err, ops.ErrBadVersion), errors.Is(err, ops.ErrNodeExists): // by an earlier attempt, or a later holder
+			if err := h.copyToFirstLock(ctx, run.next); err != nil && h.tell != nil {
+				h.tell(fmt.Sprintf("the success is recorded, but an older zooctl will run the command again: %v", err))
+			}
 			if !h.terms.Once {
 				_ = h.c.DeleteSurely(ctx, h.recordPath(recipelayout.TriedSuffix)) // the next tick ignores it
 			}
@@ -168,4 +176,24 @@ func (h *Held) recordDone(ctx context.Context, run *onceRun) error {
 		}
 		return fmt.Errorf("the command has succeeded, but will run again, because %s cannot be written: %w", run.done.path, err)
 	})
+}
+
+// copyToFirstLock repeats the record of a job with several locks where older releases look for it.
+func (h *Held) copyToFirstLock(ctx context.Context, run recipelayout.Run) error {
+	if len(h.paths) == 1 {
+		return nil
+	}
+	first, err := h.readRecord(ctx, h.Path()+recipelayout.DoneSuffix)
+	if err != nil {
+		return err
+	}
+	data, err := json.Marshal(run.CopyOver(first.Run))
+	if err != nil {
+		return err
+	}
+	_, err = retry(ctx, func() (any, error) { return h.beside(first.path).Multi(ctx, []wire.MultiOp{first.write(data)}) })
+	if errors.Is(err, ops.ErrBadVersion) || errors.Is(err, ops.ErrNodeExists) { // by an earlier attempt, or a later holder
+		return nil
+	}
+	return err
 }

@@ -1,6 +1,7 @@
 package recipelayout
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"fmt"
 	"strings"
@@ -22,6 +23,31 @@ type Run struct {
 	Tick  time.Time `json:"tick,omitzero"`
 	Paths []string  `json:"paths,omitempty"` // of the locks; if missing, the first lock and any others
 	Once  bool      `json:"once,omitempty"`  // no further run is due
+
+	// Copy marks a record FIRST.done that repeats the success of a job with several locks, for the releases up to
+	// 5b216d0, which read no other. Covered is the record that was there before, if any.
+	Copy    bool `json:"copy,omitempty"`
+	Covered *Run `json:"covered,omitempty"`
+}
+
+// Own returns the record without a copy that covers it. It is zero if there is only the copy.
+func (r Run) Own() Run {
+	switch {
+	case !r.Copy:
+		return r
+	case r.Covered != nil:
+		return *r.Covered
+	}
+	return Run{}
+}
+
+// CopyOver returns the copy of r that takes the place of own, which may be zero. Release 44c269e does not know
+// copies. It goes by tick and paths, so these stay those of own.
+func (r Run) CopyOver(own Run) Run {
+	if own.Began.IsZero() {
+		return Run{Began: r.Began, Who: r.Who, Tick: time.Time{}.AddDate(0, 0, 1), Paths: r.Paths, Copy: true}
+	}
+	return Run{Began: r.Began, Who: r.Who, Tick: cmp.Or(own.Tick, own.Began), Paths: own.Paths, Once: own.Once, Copy: true, Covered: &own}
 }
 
 const stemHashBytes = 6

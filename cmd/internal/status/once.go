@@ -31,7 +31,9 @@ func (r *reader) once(stem string) *Job {
 // applications have names with the same suffixes.
 func (r *reader) run(path string) (run recipelayout.Run, since time.Time, ok bool) {
 	z, ok := r.one(path, wantValue)
-	if json.Unmarshal(z.Data, &run) != nil || run.Began.IsZero() {
+	err := json.Unmarshal(z.Data, &run)
+	run = run.Own()
+	if err != nil || run.Began.IsZero() {
 		return recipelayout.Run{}, time.Time{}, ok
 	}
 	if year := run.Began.UTC().Year(); year < 1 || year > 9999 { // JSON cannot show it
