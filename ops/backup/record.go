@@ -114,6 +114,9 @@ func (r *record) node(maxValue int) (Node, error) {
 		}
 	}
 	n.Null = r.Null && len(n.Data) == 0
+	if r.ACL != nil && len(r.ACL) == 0 {
+		return n, fmt.Errorf("%w: acl is empty: name its entries, or remove it for a znode that is open to every client", ops.ErrInvalidACL)
+	}
 	aclBytes := 0 // aliases of YAML repeat an entry at no cost
 	for _, s := range r.ACL {
 		aclBytes += len(s)

@@ -1,6 +1,7 @@
 package backup
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -98,7 +99,7 @@ func OpenFolder(f *folder.Folder, root string) *Folder {
 	if f.Path() != "" {
 		root = f.Path()
 	}
-	return &Folder{f: f, root: root}
+	return &Folder{f: f, root: cmp.Or(root, f.Origin())}
 }
 
 // Root returns the path that the subtree had, or the one that the caller has given.
@@ -129,7 +130,7 @@ func (f *Folder) node(z folder.Znode) (Node, error) {
 		return n, &folder.Error{File: folder.ACLs, Err: err}
 	}
 	n.Data, n.Null = z.Data, z.Null
-	n.ignored = z.Ignored
+	n.ignored = rebasePatterns(z.Ignored, cmp.Or(f.f.Origin(), f.root), f.root)
 	n.AnyACL = z.ACL == nil
 	n.Counters = Counters{Sequence: z.Sequence, Version: z.Version}
 	if err := n.check(); err != nil {

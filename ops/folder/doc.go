@@ -10,5 +10,6 @@
 // ".zooctl-meta" has lines for [Meta] and for names that are too long for a file, and ".zooctl-missing" for
 // znodes that the folder lacks.
 //
-// The package neither reads nor writes outside a folder, and follows no symbolic link in it.
+// Outside a folder, the package reads only these files in the directories above it. It follows no symbolic link
+// in a folder.
 package folder

@@ -32,6 +32,9 @@ type Absence string
 const (
 	Denied  Absence = "denied"  // the writer could not read it
 	Omitted Absence = "omitted" // the writer has left it out, or could not store it
+
+	// Unfinished is for the top alone: the writer is at work, or has failed. [Open] refuses such a folder.
+	Unfinished Absence = "unfinished"
 )
 
 // aclLine is a line of the file [ACLs].
@@ -113,15 +116,19 @@ func (l *lists) addMissing(line missingLine) error {
 	if err != nil {
 		return err
 	}
-	if line.Reason != Denied && line.Reason != Omitted {
+	if line.Reason != Denied && line.Reason != Omitted && (line.Reason != Unfinished || znode != "") {
 		return fmt.Errorf("the reason must be %q or %q", Denied, Omitted)
 	}
+	l.markMissing(znode, line.Reason)
+	return nil
+}
+
+func (l *lists) markMissing(znode string, why Absence) {
 	if znode != "" && l.missing[znode] == "" {
 		parent := strings.TrimSuffix(ops.Parent(znode), "/")
 		l.absent[parent] = append(l.absent[parent], ops.Base(znode))
 	}
-	l.missing[znode] = line.Reason
-	return nil
+	l.missing[znode] = why
 }
 
 // relativePath checks the path in a line. The top is "" or "/".

@@ -45,27 +45,22 @@ type Folder struct {
 	// MaxValue is the size of the largest file in bytes; 0 is [ops.MaxRequest].
 	MaxValue int
 
-	dirs  *Dirs
-	path  string
-	lists *lists
+	dirs   *Dirs
+	path   string // from its own Owner
+	origin string
+	lists  *lists
 }
 
-// Open opens a folder.
+// Open opens a folder. A subfolder has the ACLs, counters and omissions that are recorded above it.
 func Open(dir string) (*Folder, error) {
 	top, err := os.OpenRoot(dir)
 	if err != nil {
 		return nil, err
 	}
 	f := &Folder{dirs: &Dirs{Top: top}}
-	owner, err := top.ReadFile(Owner)
-	if err == nil {
-		f.path = strings.TrimRight(string(plaintext.Normalize(owner)), "\r\n")
-		if err = ops.CheckPath(f.path); err != nil {
-			err = &Error{Owner, err}
-		}
-	}
-	if err == nil || errors.Is(err, fs.ErrNotExist) {
-		f.lists, err = readLists(top)
+	f.path, f.lists, err = readRecords(top)
+	if f.origin = f.path; err == nil {
+		err = f.inherit(dir)
 	}
 	if err != nil {
 		f.Close()
@@ -74,11 +69,40 @@ func Open(dir string) (*Folder, error) {
 	return f, nil
 }
 
+// readRecords reads the files that stand for no znode. owner is "" without the file [Owner].
+func readRecords(top *os.Root) (owner string, l *lists, err error) {
+	text, err := top.ReadFile(Owner)
+	switch {
+	case err == nil:
+		owner = ownerPath(text)
+		if err := ops.CheckPath(owner); err != nil {
+			return "", nil, &Error{Owner, err}
+		}
+	case !errors.Is(err, fs.ErrNotExist):
+		return "", nil, err
+	}
+	l, err = readLists(top)
+	if err == nil && l.missing[""] == Unfinished {
+		err = &Error{Missing, errUnfinished}
+	}
+	return owner, l, err
+}
+
+var errUnfinished = errors.New("the mirror or cp that writes this folder has not finished, so znodes may be missing: " +
+	"run it again, or delete this file to use the folder as it is")
+
+func ownerPath(text []byte) string {
+	return strings.TrimRight(string(plaintext.Normalize(text)), "\r\n")
+}
+
 // Close closes the folder.
 func (f *Folder) Close() { f.dirs.Close() }
 
 // Path returns the path of the znode that the folder was written from, or "".
 func (f *Folder) Path() string { return f.path }
+
+// Origin is [Folder.Path], also for a subfolder. The patterns of [Znode.Ignored] refer to this path.
+func (f *Folder) Origin() string { return f.origin }
 
 // Znodes yields the znodes of the folder, parents before children and in the order of names. An error,
 // which is of the type [Error], ends it.
@@ -177,7 +201,7 @@ func (f *Folder) list(name string) (list []entry, value string, err error) {
 	for _, file := range files {
 		e := entry{name: path.Join(name, file.Name()), file: file.Type().IsRegular()}
 		switch {
-		case file.Name() == Value, file.Name() == solrValue && e.file && f.path == "":
+		case file.Name() == Value, file.Name() == solrValue && e.file && f.origin == "":
 			if value != "" {
 				return nil, "", &Error{e.name, fmt.Errorf("%s holds the value of the same znode", value)}
 			}

@@ -16,11 +16,14 @@ import (
 var ErrExists = errors.New("the folder exists and is not empty")
 
 // Write makes a folder of znodes, which come parents before children. znode is the path of the first
-// one. The folder appears when it is complete; it must not exist, or be empty.
+// one. The folder appears when it is complete; it must not exist, or be empty except for the files of git.
 func Write(dir, znode string, znodes iter.Seq2[Znode, error]) (n int, err error) {
-	if entries, err := os.ReadDir(dir); err == nil && len(entries) > 0 {
+	switch entries, err := os.ReadDir(dir); {
+	case err == nil && hasContent(entries):
 		return 0, fmt.Errorf("%s: %w", dir, ErrExists)
-	} else if err != nil && !errors.Is(err, fs.ErrNotExist) {
+	case err == nil:
+		return writeInPlace(dir, znode, znodes)
+	case !errors.Is(err, fs.ErrNotExist):
 		return 0, err
 	}
 	dir = filepath.Clean(dir)
@@ -33,7 +36,15 @@ func Write(dir, znode string, znodes iter.Seq2[Znode, error]) (n int, err error)
 			err = errors.Join(err, os.RemoveAll(made))
 		}
 	}()
-	top, err := os.OpenRoot(made)
+	if n, err = fill(made, znode, znodes); err != nil {
+		return 0, err
+	}
+	return n, os.Rename(made, dir)
+}
+
+// fill writes znodes and their lists into an empty directory.
+func fill(dir, znode string, znodes iter.Seq2[Znode, error]) (int, error) {
+	top, err := os.OpenRoot(dir)
 	if err != nil {
 		return 0, err
 	}
@@ -52,11 +63,7 @@ func Write(dir, znode string, znodes iter.Seq2[Znode, error]) (n int, err error)
 		err = WriteMissing(top, w.missing)
 	}
 	w.dirs.Close()
-	if err != nil {
-		return 0, err
-	}
-	_ = os.Remove(dir) // an empty one: not every system replaces it
-	return w.n, os.Rename(made, dir)
+	return w.n, err
 }
 
 // writer is one Write.

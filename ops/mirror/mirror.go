@@ -71,6 +71,9 @@ func New(w *watch.Watcher, top, dir string, opts Options) (*Mirror, error) {
 	}
 	m := &Mirror{w: w, top: top, opts: opts, dirs: &folder.Dirs{Top: root}, problems: make(map[string]Problem), fresh: make(map[string]bool)}
 	if err = m.claim(dir); err == nil { // nothing is touched before
+		err = m.markUnfinished()
+	}
+	if err == nil {
 		err = m.renew()
 	}
 	if err != nil {
@@ -166,6 +169,7 @@ func (m *Mirror) Apply(events []watch.Event) error {
 		}
 		for _, znode := range steps {
 			if err := m.update(znode); err != nil {
+				_ = m.markUnfinished() // a full disk may refuse this, too
 				return err
 			}
 		}

@@ -59,6 +59,12 @@ func (m *Mirror) report() {
 	clear(m.fresh)
 }
 
+// markUnfinished keeps an apply from taking the directory for the whole subtree, until recordMissing has run.
+func (m *Mirror) markUnfinished() error {
+	m.missing = nil
+	return folder.WriteMissing(m.dirs.Top, map[string]folder.Absence{"": folder.Unfinished})
+}
+
 // recordMissing notes in the directory which znodes it lacks, so that an apply does not delete them.
 func (m *Mirror) recordMissing() error {
 	missing := make(map[string]folder.Absence)

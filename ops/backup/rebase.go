@@ -1,0 +1,51 @@
+package backup
+
+import (
+	"strings"
+
+	"github.com/zooctl/zooctl/internal/pattern"
+)
+
+// rebasePatterns returns patterns that cover below the path to what the given ones cover below from.
+func rebasePatterns(patterns []string, from, to string) []string {
+	if from == to {
+		return patterns
+	}
+	literal := strings.NewReplacer(`\`, `\\`, `*`, `\*`, `?`, `\?`, `[`, `\[`).Replace(to)
+	var rebased []string
+	for _, text := range patterns {
+		parts := pathNames(text)
+		for at, reached := range reachedParts(parts, pathNames(from)) {
+			if reached {
+				rebased = append(rebased, place(strings.TrimSuffix("/"+strings.Join(parts[at:], "/"), "/"), literal))
+			}
+		}
+	}
+	return rebased
+}
+
+// reachedParts says for each part of a pattern, and for its end, whether a match of names can continue there.
+func reachedParts(parts, names []string) []bool {
+	reached := make([]bool, len(parts)+1)
+	reached[0] = true
+	for _, name := range names {
+		next := make([]bool, len(reached))
+		for at, part := range parts {
+			p, err := pattern.ParseName(part)
+			switch {
+			case !reached[at] || err != nil:
+			case p.AnyLevels():
+				next[at], reached[at+1] = true, true
+			case p.Match(name):
+				next[at+1] = true
+			}
+		}
+		next[len(parts)] = next[len(parts)] || reached[len(parts)] // a pattern covers all below a match
+		reached = next
+	}
+	return reached
+}
+
+func pathNames(path string) []string {
+	return strings.FieldsFunc(path, func(r rune) bool { return r == '/' })
+}

@@ -1,0 +1,122 @@
+package folder
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+// inherit adds what the folders above dir record about it. Without that, a restore of one subfolder would make
+// its secrets public, and delete what the writer has left out. The nearest record of a znode wins.
+func (f *Folder) inherit(dir string) error {
+	dir, err := filepath.EvalSymlinks(dir)
+	if err == nil {
+		dir, err = workingDirJoined(dir)
+	}
+	if err != nil {
+		return err
+	}
+	var names []string // of the directories from dir to the folder that was opened
+	for f.origin == "" {
+		above, name := filepath.Dir(dir), filepath.Base(dir)
+		if above == dir || strings.HasPrefix(name, ".") || isShared(above) { // such a name stands for no znode
+			return nil
+		}
+		dir, names = above, slices.Insert(names, 0, name)
+		if !hasRecords(dir) {
+			continue
+		}
+		if err := f.inheritFrom(dir, names); err != nil {
+			if bad, ok := errors.AsType[*Error](err); ok {
+				bad.File = strings.Repeat("../", len(names)) + bad.File
+			}
+			return err
+		}
+	}
+	return nil
+}
+
+// workingDirJoined is filepath.Abs for a working directory that was entered through a symbolic link.
+func workingDirJoined(name string) (string, error) {
+	if filepath.IsAbs(name) {
+		return name, nil
+	}
+	wd, err := os.Getwd()
+	if err == nil {
+		wd, err = filepath.EvalSymlinks(wd)
+	}
+	return filepath.Join(wd, name), err
+}
+
+// isShared reports whether a directory is like /tmp, where any user could have put a list of ACLs.
+func isShared(dir string) bool {
+	info, err := os.Stat(dir)
+	return err != nil || info.Mode()&fs.ModeSticky != 0
+}
+
+func hasRecords(dir string) bool {
+	return slices.ContainsFunc([]string{Owner, ACLs, Metadata, Missing}, func(name string) bool {
+		_, err := os.Lstat(filepath.Join(dir, name))
+		return err == nil
+	})
+}
+
+func (f *Folder) inheritFrom(dir string, names []string) error {
+	top, err := os.OpenRoot(dir)
+	if err != nil {
+		return err
+	}
+	defer top.Close()
+	owner, outer, err := readRecords(top)
+	if err != nil {
+		return err
+	}
+	below := ""
+	for _, name := range names {
+		znode, err := outer.znodeOf(name)
+		if err != nil {
+			return nil //nolint:nilerr // the directory stands for no znode of that folder
+		}
+		below += "/" + znode
+	}
+	if owner != "" {
+		f.origin = strings.TrimSuffix(owner, "/") + below
+	}
+	f.lists.addPart(outer, below)
+	return nil
+}
+
+// addPart adds what outer says about the subtree at below, unless l says it already.
+func (l *lists) addPart(outer *lists, below string) {
+	copyPart(l.acls, outer.acls, below)
+	copyPart(l.meta, outer.meta, below)
+	for file, name := range outer.longNames {
+		l.longNames[file] = name
+	}
+	l.ignored = append(l.ignored, outer.ignored...)
+	for znode, why := range outer.missing {
+		if rest, ok := cutSubtree(znode, below); ok {
+			l.markMissing(rest, why)
+		} else if _, ok := cutSubtree(below, znode); ok {
+			l.markMissing("", why)
+		}
+	}
+}
+
+func copyPart[V any](to, from map[string]V, below string) {
+	for znode, v := range from {
+		rest, ok := cutSubtree(znode, below)
+		if _, own := to[rest]; ok && !own {
+			to[rest] = v
+		}
+	}
+}
+
+// cutSubtree returns the path of a znode relative to top, if it is top or below it.
+func cutSubtree(znode, top string) (string, bool) {
+	rest, ok := strings.CutPrefix(znode, top)
+	return rest, ok && (rest == "" || rest[0] == '/')
+}
