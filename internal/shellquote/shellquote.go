@@ -18,3 +18,11 @@ func Quote(text string) string { return "'" + Escape(text) + "'" }
 
 // Escape returns text for use between single quotes.
 func Escape(text string) string { return strings.ReplaceAll(text, "'", `'\''`) }
+
+// InHint returns text as one word of a command that a message shows between single quotes.
+func InHint(text string) string {
+	if word := Word(text); word == text || strings.ContainsAny(text, "\"$`\\!") {
+		return word
+	}
+	return `"` + text + `"`
+}

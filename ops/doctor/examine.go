@@ -73,7 +73,7 @@ type examination struct {
 	sessions map[int64]*sessionEphemerals
 }
 
-func newScene(servers *Servers, o Options) *examination {
+func newExamination(servers *Servers, o Options) *examination {
 	if o.Now.IsZero() {
 		o.Now = time.Now()
 	}
@@ -93,13 +93,13 @@ func newScene(servers *Servers, o Options) *examination {
 
 // ExamineServers applies the rules that need no znodes, for an ensemble that opens no session.
 func ExamineServers(servers *Servers, o Options) *Report {
-	return newScene(servers, o).applyFinalRules()
+	return newExamination(servers, o).applyFinalRules()
 }
 
 // Examine applies all rules to an ensemble. If some znodes cannot be read, the error is of the type
 // [ops.Failures], and the report has what the others show.
 func Examine(ctx context.Context, conn *ops.Conn, servers *Servers, o Options) (*Report, error) {
-	s := newScene(servers, o)
+	s := newExamination(servers, o)
 	err := s.walk(ctx, conn)
 	if _, partial := err.(ops.Failures); err != nil && !partial { //nolint:errorlint // walk returns it bare
 		return nil, err
@@ -130,7 +130,7 @@ func (s *examination) report(r *Rule, where, what string) {
 		return
 	}
 	s.found[r.ID] = append(found, Finding{
-		Rule: r.ID, Severity: r.Severity, Where: where, Evidence: what, Threshold: r.Threshold(), Source: r.Source, Advice: r.Advice,
+		Rule: r.ID, Severity: r.Severity, Where: where, Evidence: what, Threshold: r.Threshold(), Source: r.Source, Advice: r.adviceAt(where),
 	})
 }
 

@@ -16,7 +16,7 @@ var lockRules = []Rule{
 	{
 		ID: "blocked-lock", Severity: Critical, Looks: "the first znode in the queue of each lock and election",
 		when: "it belongs to no session, and clients wait behind it", Source: recipeGuide + ": a client holds the lock by an ephemeral znode",
-		Advice: "delete the znode if no client needs it: the servers never do; 'zooctl lock doctor PATH' tells more",
+		Advice: "'zooctl lock doctor PATH' tells more; the servers never delete the znode, so delete it if no client needs it",
 		folder: func(_ *examination, f *folder, _ int64) string {
 			if q := &f.queue; q.allowsSeveral || q.first == "" || q.owner != 0 || len(q.owners) == 0 {
 				return ""
@@ -35,7 +35,7 @@ var lockRules = []Rule{
 		when: "more than %s", limit: 50, show: formatNumber, Source: "a lock serves one client after the other: the last one waits for all",
 		Advice: "hold the lock for less time, or give each part of the work a lock of its own",
 		folder: func(_ *examination, f *folder, limit int64) string {
-			if f.queue.allowsSeveral || int64(len(f.queue.owners)) <= limit {
+			if f.queue.allowsSeveral || f.queue.isElection || int64(len(f.queue.owners)) <= limit {
 				return ""
 			}
 			return formatNumber(int64(len(f.queue.owners))) + " clients"
@@ -47,7 +47,7 @@ var lockRules = []Rule{
 		Advice: "see whether the holder still works: 'zooctl lock ls PATH' names it",
 		folder: func(s *examination, f *folder, limit int64) string {
 			held := int64(s.Now.Sub(f.queue.since.Created()).Seconds())
-			if f.queue.allowsSeveral || f.queue.owner == 0 || len(f.queue.owners) < 2 || held <= limit {
+			if f.queue.allowsSeveral || f.queue.isElection || f.queue.owner == 0 || len(f.queue.owners) < 2 || held <= limit {
 				return ""
 			}
 			return fmt.Sprintf("%s is held for %s, and %s clients wait", f.queue.first, formatAge(held), formatNumber(int64(len(f.queue.owners)-1)))

@@ -41,7 +41,7 @@ func TestRulesFireOnRecordedAnswers(t *testing.T) {
 	if err := servers.readWatches("zk1:2181", `{"path_to_session_ids":{"/":[72057902995668998]},"command":"watches_by_path","error":null}`); err != nil || !servers.watches["/"][72057902995668998] {
 		t.Errorf("%v, %v", servers.watches, err)
 	}
-	s := newScene(servers, Options{})
+	s := newExamination(servers, Options{})
 	s.visit(&znode{path: "/jobs", stat: ops.Stat{Cversion: -600_000_000, NumChildren: 100}})
 	s.visit(&znode{path: "/status", stat: ops.Stat{Version: 2_000_000_000}})
 	s.visit(&znode{path: "/busy", stat: ops.Stat{Cversion: 1_000_000_000, Version: 1_000_000_000}})

@@ -9,7 +9,9 @@ package doctor
 import (
 	"fmt"
 	"slices"
+	"strings"
 
+	"github.com/zooctl/zooctl/internal/shellquote"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
@@ -69,6 +71,14 @@ func (r *Rule) Threshold() string {
 		return r.when
 	}
 	return fmt.Sprintf(r.when, r.show(r.limit))
+}
+
+// adviceAt returns the advice with the path of a finding in it. Commands stand in single quotes there.
+func (r *Rule) adviceAt(where string) string {
+	if !strings.HasPrefix(where, "/") {
+		return r.Advice
+	}
+	return strings.ReplaceAll(r.Advice, " PATH", " "+shellquote.InHint(where))
 }
 
 // Rules returns all rules, by their groups.

@@ -23,6 +23,7 @@ type folder struct {
 	old   int   // sequential, persistent znodes that are older than oldAge
 	after int64 // the counter that the names of its persistent children need
 	queue queue
+	kept  bool // a known program looks after its children
 }
 
 // sessionEphemerals are the ephemeral znodes of a session.
@@ -63,11 +64,13 @@ func (s *examination) walk(ctx context.Context, conn *ops.Conn) error {
 		if err := recipes.add(ctx, &z); err != nil {
 			return err
 		}
+		var parent *folder
 		if len(open) > 0 {
-			open[len(open)-1].add(s, &z)
+			parent = open[len(open)-1]
+			parent.add(s, &z)
 		}
 		if len(v.Children) > 0 {
-			open = append(open, &folder{znode: z})
+			open = append(open, &folder{znode: z, kept: isKeptByApplication(&z, parent)})
 		}
 		if s.Deep {
 			if err := acls.add(ctx, v.Path); err != nil {
@@ -126,11 +129,13 @@ func (f *folder) add(s *examination, child *znode) {
 	if !sequence.InName(name) {
 		return
 	}
-	if child.stat.EphemeralOwner == 0 && s.Now.Sub(child.stat.Created()) > oldAge {
-		f.old++
-	}
-	if child.stat.EphemeralOwner == 0 {
-		f.after = max(f.after, sequence.After(name))
+	if after := sequence.After(name); after > 0 && child.stat.EphemeralOwner == 0 {
+		if !strings.Contains(f.path, "/overseer/") { // the users of Solr choose these names
+			f.after = max(f.after, after)
+		}
+		if !f.kept && s.Now.Sub(child.stat.Created()) > oldAge {
+			f.old++
+		}
 	}
 	f.queue.add(s, f.path, name, &child.stat)
 }

@@ -50,7 +50,7 @@ var znodeRules = []Rule{
 	{
 		ID: "leaked-sequentials", Severity: Warning, Looks: "persistent sequential znodes that are older than 7 days",
 		when: "more than %s below one parent", limit: 100, show: formatNumber, Source: programmers + ", Sequence Nodes: no server deletes persistent ones",
-		Advice: "find out which client forgot them; 'zooctl find PATH --sequential --older 7d --delete' deletes them",
+		Advice: "'zooctl find PATH --sequential --older 7d' lists them; ask the owner of the program that writes them whether it still needs them",
 		folder: func(_ *examination, f *folder, limit int64) string {
 			if int64(f.old) <= limit {
 				return ""

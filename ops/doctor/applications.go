@@ -1,0 +1,29 @@
+package doctor
+
+import (
+	"slices"
+	"strings"
+)
+
+// keptByApplications are the ends of the paths below which a program keeps sequential znodes on purpose, and
+// deletes them by itself.
+var keptByApplications = []string{
+	"/task_queue/ddl", // ClickHouse: the last 1000 statements ON CLUSTER
+	// Kafka deletes old notifications only when a new one comes.
+	"/config/changes", "/kafka-acl-changes", "/kafka-acl-extended-changes", "/delegation_token/token_changes",
+	// Solr keeps the results of the last asynchronous requests, whose ids its users choose.
+	"/overseer/async_ids", "/overseer/collection-map-completed", "/overseer/collection-map-failure",
+}
+
+// isKeptByApplication reports whether a program looks after the children of z. parent may be nil.
+func isKeptByApplication(z *znode, parent *folder) bool {
+	hasEnd := func(end string) bool { return strings.HasSuffix(z.path, end) }
+	return (parent != nil && parent.kept) || isClickHouseTable(z.children) || slices.ContainsFunc(keptByApplications, hasEnd)
+}
+
+// isClickHouseTable reports whether a znode with these children is a replicated table. Its replicas need the
+// last entries of "log" and "blocks", however old they are.
+func isClickHouseTable(children []string) bool {
+	lacks := func(name string) bool { return !slices.Contains(children, name) }
+	return !slices.ContainsFunc([]string{"block_numbers", "log", "metadata", "replicas"}, lacks)
+}
