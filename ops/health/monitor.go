@@ -22,6 +22,8 @@ type Config struct {
 	// Discover also asks the members that the servers name, with the identities of Ensemble. A sample can then
 	// take twice the ConnectTimeout.
 	Discover bool
+	// Alone makes [Monitor.Examine] ask only whether the named servers serve and commit, whatever the others do.
+	Alone bool
 }
 
 // Detail says what a sample has besides figures.
@@ -118,21 +120,6 @@ func (m *Monitor) collect(ctx context.Context, targets []*target, detail Detail,
 		all[i] = t.awaitAnswer(over.Done(), patience)
 	}
 	return all
-}
-
-// judgePause is the time between two samples that must both show two leaders. A change of leader takes less.
-const judgePause = 500 * time.Millisecond
-
-// Examine takes a sample and judges it. Where the servers seem to have two leaders, it opens new sessions and
-// looks again.
-func (m *Monitor) Examine(ctx context.Context) (*Sample, Verdict) {
-	s := m.Sample(ctx, Detail{})
-	if !m.next.suspect || !ops.Pause(ctx, judgePause) {
-		return s, Judge(s, nil)
-	}
-	m.Close()
-	again := m.Sample(ctx, Detail{})
-	return again, Judge(again, s)
 }
 
 // Close ends the sessions of the Monitor. A later sample opens new ones.

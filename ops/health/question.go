@@ -38,7 +38,7 @@ func (t *target) ask(ctx context.Context, detail Detail, r *round) {
 	ctx, cancel := context.WithTimeout(ctx, t.cfg.Ensemble.ConnectTimeout)
 	q := &pendingRequest{cancel, make(chan answer, 1)}
 	t.pending = q
-	go func() { // told or drop waits for it
+	go func() { // awaitAnswer or drop waits for it
 		began := time.Now()
 		s := t.sample(ctx, detail, r)
 		q.answer <- answer{s, time.Since(began)}

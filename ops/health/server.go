@@ -47,6 +47,7 @@ type Server struct {
 	origin        origin
 	tls           *ops.TLS
 	fresh         bool    // Session was opened for this sample
+	timedOut      bool    // it has not answered srvr within the time limit
 	membersHidden bool    // the server has a list of members, and does not show it
 	probes        []int64 // the sessions that have found Behind
 	member        *int64  // in a Picture: the member that this is, if known

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"syscall"
 	"time"
 
 	"github.com/zooctl/zooctl/ops"
@@ -73,6 +74,9 @@ func (t *target) sample(ctx context.Context, detail Detail, r *round) Server {
 		wg.Go(func() { t.readSessionHoldings(ctx, a) })
 	}
 	wg.Wait()
+	if noSession != nil && (a.Role == Follower || a.Role == Observer) && timedOut(ctx) && !ops.IsSettingsError(noSession) {
+		noSession = followerStalled{noSession}
+	}
 	if a.Err = cmp.Or(noQuorum, noSession); a.Err == nil {
 		t.identify(&a.Server)
 		t.detectBalancer(ctx, &a.Server, r)
@@ -82,6 +86,21 @@ func (t *target) sample(ctx context.Context, detail Detail, r *round) Server {
 	slices.SortFunc(a.Unseen, func(x, y Unseen) int { return strings.Compare(x.What, y.What) })
 	return a.Server
 }
+
+// timedOut does not depend on the timer of ctx, which may fire after another one for the same time.
+func timedOut(ctx context.Context) bool {
+	deadline, ok := ctx.Deadline()
+	return ok && !time.Now().Before(deadline)
+}
+
+// followerStalled is the error of a follower that answers srvr by itself, but nothing that needs its leader.
+type followerStalled struct{ cause error }
+
+func (followerStalled) Error() string {
+	return "it answers as a follower, but waits for the leader to confirm a session"
+}
+
+func (e followerStalled) Unwrap() error { return e.cause }
 
 // appendUnseen adds something that could not be seen, and why. A server without a quorum says so in its Err.
 func appendUnseen(all []Unseen, what string, err error) []Unseen {
@@ -120,6 +139,7 @@ func (t *target) readSrvr(ctx context.Context, a *answers) error {
 	a.addUnseen(appendUnseen(nil, "srvr", err)...)
 	a.mu.Lock()
 	defer a.mu.Unlock()
+	a.timedOut = text == "" && timedOut(ctx) && !errors.Is(err, syscall.ECONNREFUSED)
 	if a.Role == ReadOnly {
 		return errReadOnly
 	}

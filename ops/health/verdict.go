@@ -81,10 +81,32 @@ func (p *Picture) outageTroubles() []Trouble {
 	switch {
 	case len(p.serving()) > 0:
 		return nil
+	case p.frozenLeader() != "":
+		return []Trouble{{Down, "", "the followers wait for their leader, and " + p.frozenLeader() + " is silent: it is probably the leader, and frozen or cut off"}}
 	case p.lacksQuorum():
 		return []Trouble{{Down, "", "the servers that run have found no quorum"}}
 	}
 	return []Trouble{{Down, "", "no server serves"}}
+}
+
+// frozenLeader returns the address of the only server that says nothing, if followers wait for their leader.
+func (p *Picture) frozenLeader() string {
+	var silent []string
+	waiting := false
+	for _, x := range p.Servers {
+		_, stalled := errors.AsType[followerStalled](x.Err)
+		waiting = waiting || stalled
+		switch {
+		case x.Role == Leader:
+			return ""
+		case x.Role == "" && x.timedOut:
+			silent = append(silent, x.Address)
+		}
+	}
+	if !waiting || len(silent) != 1 {
+		return ""
+	}
+	return silent[0]
 }
 
 // splitTroubles returns the signs that the servers are not one ensemble.

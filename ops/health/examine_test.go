@@ -1,0 +1,64 @@
+package health_test
+
+import (
+	"io"
+	"net"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/health"
+)
+
+func hang(c net.Conn) { _, _ = io.Copy(io.Discard, c) }
+
+func TestFrozenLeaderIsToldFromItsFollowers(t *testing.T) {
+	follower := func(c net.Conn) {
+		if word(c) == "srvr" {
+			_, _ = io.WriteString(c, strings.Replace(srvr, "leader", "follower", 1))
+			return
+		}
+		hang(c)
+	}
+	servers := []string{mock(t, follower), mock(t, hang), mock(t, follower)}
+	m := health.NewMonitor(health.Config{Ensemble: ops.Config{Servers: servers, ConnectTimeout: 2 * time.Second}})
+	defer m.Close()
+	s, v := m.Examine(t.Context())
+	if v.Level != health.Down || !strings.Contains(v.Troubles[0].What, servers[1]+" is silent") {
+		t.Errorf("verdict %+v", v)
+	}
+	for i, x := range s.Servers {
+		if x.Err == nil || strings.Contains(x.Err.Error(), "waits for the leader") == (i == 1) {
+			t.Errorf("server %d: %v", i, x.Err)
+		}
+	}
+}
+
+func TestAloneAndAwaitJudgeOneServer(t *testing.T) {
+	address := clustertest.First(clustertest.Start(t, 3))
+	var open atomic.Bool
+	door := mock(t, func(c net.Conn) {
+		if !open.Load() {
+			return
+		}
+		if to, err := net.Dial("tcp", address); err == nil {
+			go func() { // ends with either side
+				_, _ = io.Copy(to, c)
+				_ = to.Close()
+			}()
+			_, _ = io.Copy(c, to)
+		}
+	})
+	m := health.NewMonitor(health.Config{Ensemble: ops.Config{Servers: []string{door}, ConnectTimeout: time.Second}, Alone: true})
+	defer m.Close()
+	if _, v := m.Await(t.Context(), time.Second); v.Level != health.Down || v.Troubles[0].Server != door {
+		t.Errorf("closed: %+v", v)
+	}
+	defer time.AfterFunc(1500*time.Millisecond, func() { open.Store(true) }).Stop() // after the first look
+	if _, v := m.Await(t.Context(), time.Minute); v.Level != health.Healthy {
+		t.Errorf("open: %+v", v)
+	}
+}
