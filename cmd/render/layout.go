@@ -8,6 +8,7 @@ import (
 	"math"
 	"strings"
 
+	"github.com/mattn/go-runewidth"
 	"github.com/olekukonko/ll"
 	"github.com/olekukonko/tablewriter"
 	"github.com/olekukonko/tablewriter/pkg/twwidth"
@@ -79,6 +80,7 @@ func (p *page) layout(head []string, rows iter.Seq2[[]any, error], together int,
 				return err
 			}
 			table.Reset()
+			twwidth.SetCondition(runewidth.NewCondition()) // it empties a cache that would keep every text
 		}
 	}
 	err := draw()
