@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"io"
 	"net"
+
+	"github.com/zooctl/zooctl/internal/session"
 )
 
 // The reasons why an operation fails. Test for them with errors.Is; the texts may change.
@@ -23,10 +25,10 @@ var (
 	ErrUnsupported             = errors.New("the server does not know this operation")
 	ErrNotZooKeeper            = errors.New("the peer does not speak ZooKeeper's protocol")
 	ErrNeedsTLS                = errors.New("the server expects TLS on this port")
-	ErrNoServer                = errors.New("no server can be reached")
+	ErrNoServer                = session.ErrNoServer
 	ErrConnLost                = errors.New("connection lost; nothing was written")
 	ErrOutcomeUnknown          = errors.New("connection lost with the write under way; it may have been applied")
-	ErrSessionExpired          = errors.New("session expired")
+	ErrSessionExpired          = session.ErrExpired
 	ErrSessionMoved            = errors.New("session moved to another connection")
 	ErrOverloaded              = errors.New("the server is overloaded; nothing was written")
 	ErrTimeout                 = errors.New("timed out")

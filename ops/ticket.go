@@ -61,6 +61,16 @@ func (t Ticket) End(ctx context.Context) error {
 	return wrapError("close", "", err)
 }
 
+// EndPrevious ends a session that c replaces, through the server of c. A session that was closed during an
+// outage would otherwise keep its ephemeral znodes for a whole timeout after the servers are back.
+func (c *Conn) EndPrevious(ctx context.Context, previous *Conn) error {
+	ctx, cancel := context.WithTimeout(ctx, DefaultConnectTimeout)
+	defer cancel()
+	t := previous.Ticket()
+	t.Servers = []string{c.Server()}
+	return t.End(ctx)
+}
+
 var errNotResumed = errtext.New(ErrUnsupported, "the servers cannot resume a session, so it ends after its timeout")
 
 // endTimeout limits the attempt at one server.

@@ -71,10 +71,10 @@ type line struct {
 	confirmed bool       // the user has agreed to its writes
 	unsaved   *gate.Mark // nil unless the command does its own writing
 
-	lastSession  *ops.Ticket // of WithSession; see DialAfter
-	service      bool        // waits for servers indefinitely
-	chosenBefore bool        // the ensemble is that of 'context use': nothing on the line or in the environment named it
-	Running      runFlags    // the flags of commands that run another under a lock
+	lastSession  *ops.Conn // of DialAfter
+	service      bool      // waits for servers indefinitely
+	chosenBefore bool      // the ensemble is that of 'context use': nothing on the line or in the environment named it
+	Running      runFlags  // the flags of commands that run another under a lock
 }
 
 // New returns an App with nothing set, for the line that starts a program. newRoot makes the

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/zooctl/zooctl/internal/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/watch"
 )
@@ -114,7 +115,7 @@ func (a *App) DialConfig(ctx context.Context, usual time.Duration) (ops.Config, 
 		c.SessionTimeout = usual
 	}
 	if c.StartTimeout = a.startTimeout(t); c.StartTimeout > shortWait {
-		c.Starting = func(err error) { a.Notice(err.Error() + "; waiting for a server") }
+		c.Starting = func(err error) { reportSession(a, session.Change{State: session.NoServer, Why: err, First: true}) }
 	}
 	if a.trace {
 		c.Trace = a.Err

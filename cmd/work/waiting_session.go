@@ -6,27 +6,32 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/internal/session"
 	"github.com/zooctl/zooctl/ops"
 )
 
 // waitingSession is the session of a command that holds nothing while it waits. It starts as the
 // session of the line, and is replaced when that is lost.
 type waitingSession struct {
-	app  *cli.App
-	conn *ops.Conn
-	own  bool // conn is a replacement
+	app      *cli.App
+	conn     *ops.Conn
+	sessions *session.Loop[*ops.Conn]
 }
 
 // outlast calls f, and again after each outage or lost session. If limit passes meanwhile, it fails
-// with late. A limit of 0 is none.
-func (s *waitingSession) outlast(ctx context.Context, limit time.Duration, late error, f func() error) error {
-	waiting, cancel := ops.Within(ctx, s.app.WaitLeft(limit), late)
+// with timeout. A limit of 0 is none.
+func (s *waitingSession) outlast(ctx context.Context, limit time.Duration, timeout error, f func() error) error {
+	if s.sessions == nil {
+		s.app.KeepTrying()
+		s.sessions = cli.Sessions(s.app)
+		s.sessions.IsLost = func(_ *ops.Conn, err error) bool { return s.isOutage(err) && s.conn.Err() != nil }
+		s.sessions.Borrow(s.conn)
+	}
+	waiting, cancel := ops.Within(ctx, s.app.WaitLeft(limit), timeout)
 	defer cancel()
-	err := ops.Retry(waiting, s.isOutage, func() error {
-		if err := s.renew(waiting); err != nil {
-			return cli.TimeoutCause(waiting, err)
-		}
-		return f()
+	err := s.sessions.Run(waiting, func(conn *ops.Conn) error {
+		s.conn = conn
+		return ops.Retry(waiting, func(err error) bool { return s.isOutage(err) && conn.Err() == nil }, f)
 	})
 	if s.isOutage(err) {
 		return cli.TimeoutCause(waiting, err)
@@ -43,25 +48,8 @@ func (s *waitingSession) isOutage(err error) bool {
 	return ops.Transient(err) || errors.Is(err, ops.ErrSessionExpired) || errors.Is(err, ops.ErrNoServer)
 }
 
-// renew opens a new session if the present one has ended.
-func (s *waitingSession) renew(ctx context.Context) error {
-	if s.conn.Err() == nil {
-		return nil
-	}
-	s.app.KeepTrying()
-	conn, err := s.app.Dial(ctx, 0)
-	if err != nil {
-		return err
-	}
-	s.app.Notice("the session was lost; continuing with a new one")
-	s.close()
-	s.conn = conn
-	s.own = true
-	return nil
-}
-
 func (s *waitingSession) close() {
-	if s.own {
-		_ = s.conn.Close() // if this fails, the session expires
+	if s.sessions != nil {
+		s.sessions.Close()
 	}
 }

@@ -5,10 +5,11 @@ import (
 	"errors"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/session"
 	"github.com/zooctl/zooctl/ops"
 )
 
-// retryPause is the pause between two attempts to open a session.
+// retryPause is the pause before servers that lag behind are asked again.
 const retryPause = 100 * time.Millisecond
 
 // needsReconnect reports whether err means that a connection or session has ended and must be replaced.
@@ -64,35 +65,38 @@ func (w *Watcher) resume(ctx context.Context) ([]Event, error) {
 }
 
 // connect opens a session if there is none.
-func (w *Watcher) connect(ctx context.Context) error {
-	if w.conn != nil && w.conn.Err() == nil {
-		return nil
-	}
-	w.Close()
-	for refused := 0; ; {
+func (w *Watcher) connect(ctx context.Context) (err error) {
+	w.conn, err = w.sessions.Conn(ctx)
+	return err
+}
+
+// dialCurrent opens a session with servers that have all that the watcher has seen, unless they have lost their data.
+func (w *Watcher) dialCurrent(ctx context.Context, _ func(error)) (*ops.Conn, error) {
+	for refused := 1; ; refused++ {
 		conn, err := w.dial(ctx, w.reportedUpTo.Zxid)
-		if err == nil {
-			w.conn = conn
-			return nil
-		}
-		if ctx.Err() != nil || w.reportedUpTo.Zxid == 0 || !w.needsReconnect(err) {
-			return err
+		if err == nil || ctx.Err() != nil || w.reportedUpTo.Zxid == 0 || !w.needsReconnect(err) {
+			return conn, err
 		}
 		// Servers that refuse a client because it has seen later transactions either lag behind and will catch
 		// up, or have lost data.
-		if conn, err = w.dial(ctx, 0); err == nil {
-			refused++
-			if refused > 1 && conn.Sync(ctx, "/") == nil && conn.Seen() < w.reportedUpTo.Zxid {
-				w.reportReachability(false, "the servers have lost their data, or are others; comparing with what they have")
-				w.conn, w.reportedUpTo.Zxid = conn, 1
-				return nil
-			}
-			_ = conn.Close() // it was only a test
-		} else if !w.opened {
-			return err
+		if conn, err = w.dial(ctx, 0); err != nil {
+			return nil, err
 		}
+		if refused > 1 && conn.Sync(ctx, "/") == nil && conn.Seen() < w.reportedUpTo.Zxid {
+			w.reportReachability(false, "the servers have lost their data, or are others; comparing with what they have")
+			w.reportedUpTo.Zxid = 1
+			return conn, nil
+		}
+		_ = conn.Close() // it was only a test
 		if !ops.Pause(ctx, retryPause) {
-			return ctx.Err()
+			return nil, ctx.Err()
 		}
+	}
+}
+
+// sessionChanged says that there is no server. The end of the outage is said when the watch is set again.
+func (w *Watcher) sessionChanged(c session.Change) {
+	if c.State == session.NoServer {
+		w.reportReachability(true, c.String())
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/session"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -32,7 +33,8 @@ type Options struct {
 type Watcher struct {
 	dial                Dial
 	opts                Options
-	conn                *ops.Conn
+	sessions            session.Loop[*ops.Conn]
+	conn                *ops.Conn // the current one of sessions
 	tail                *ops.Tail // nil if the watch must be set again
 	nodes               map[string]*node
 	reportedUpTo        ops.Mark     // every change up to here has been reported, or is in a gap
@@ -42,7 +44,6 @@ type Watcher struct {
 	deferred            []ops.Notice // those that must wait for later ones
 	first               []Event      // for the first call of Next
 	looks               pollSchedule
-	opened              bool
 	reportedUnreachable bool // the user was told that no server is reachable
 }
 
@@ -50,6 +51,7 @@ type Watcher struct {
 // may not be read.
 func Open(ctx context.Context, dial Dial, opts Options) (*Watcher, error) {
 	w := &Watcher{dial: dial, opts: opts, nodes: make(map[string]*node)}
+	w.sessions.Dial, w.sessions.OnChange, w.sessions.HoldsNothing = w.dialCurrent, w.sessionChanged, true
 	if opts.Recursive {
 		w.opts.Paths = outermost(opts.Paths)
 	}
@@ -61,7 +63,7 @@ func Open(ctx context.Context, dial Dial, opts Options) (*Watcher, error) {
 	for {
 		events, err := w.resume(ctx)
 		if err == nil {
-			w.first, w.opened = append(w.first, events...), true
+			w.first = append(w.first, events...)
 			return w, nil
 		}
 		if !errors.Is(err, ops.ErrMissed) {
@@ -84,9 +86,7 @@ func outermost(paths []string) []string {
 
 // Close ends the session.
 func (w *Watcher) Close() {
-	if w.conn != nil {
-		_ = w.conn.Close() // the session expires anyway
-	}
+	w.sessions.Close()
 	w.conn, w.tail = nil, nil
 }
 

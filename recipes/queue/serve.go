@@ -4,8 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"time"
 
+	"github.com/zooctl/zooctl/internal/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/lease"
 	"github.com/zooctl/zooctl/recipes/runner"
@@ -26,41 +26,57 @@ func Serve(ctx context.Context, dial func(context.Context) (*ops.Conn, error), a
 		}
 	}()
 	defer func() { stop(); <-done }()
-	for first := true; ; first = false {
-		c, err := dial(dialing)
-		switch {
-		case ctx.Err() != nil:
-			return context.Cause(ctx)
-		case err != nil && dialing.Err() != nil:
-			return nil
-		case err != nil && first:
-			return err
-		case err != nil:
-			ops.Pause(dialing, time.Second/4) // dial does not wait for servers that refuse connections
-			continue
-		}
-		q, err := Open(c, at)
-		exists := false
-		if err == nil {
-			exists, err = q.await(dialing, o)
-		}
-		if exists {
-			err = q.Work(ctx, cmd, o)
-		}
-		lost := c.Err() != nil || ops.Unanswered(err) || errors.Is(err, lease.ErrSilent)
-		_ = c.Close() // if this fails, the session expires
-		switch {
-		case ctx.Err() != nil:
-			return context.Cause(ctx)
-		case err == nil || !lost:
-			return err
-		case dialing.Err() != nil:
-			return nil
-		}
-		if o.Tell != nil {
-			o.Tell("the session was lost, so other workers get its items; continuing with a new session")
-		}
+	connected := false
+	sessions := session.Loop[*ops.Conn]{
+		Dial: func(ctx context.Context, _ func(error)) (*ops.Conn, error) {
+			c, err := dial(ctx)
+			if err != nil && connected && !errors.Is(err, ops.ErrNoServer) {
+				err = fmt.Errorf("%w: %w", ops.ErrNoServer, err) // so that dial is called again
+			}
+			connected = connected || err == nil
+			return c, err
+		},
+		IsLost: func(c *ops.Conn, err error) bool {
+			return c.Err() != nil || ops.Unanswered(err) || errors.Is(err, lease.ErrSilent)
+		},
+		OnChange: func(c session.Change) {
+			switch {
+			case o.Tell == nil:
+			case c.State == session.Lost:
+				o.Tell("the session was lost, so other workers get its items; continuing with a new session")
+			case c.State == session.NoServer:
+				o.Tell(c.String())
+			}
+		},
 	}
+	defer sessions.Close()
+	var failed error // of the work; a lost session is no failure of a worker that was told to stop
+	err := sessions.Run(dialing, func(c *ops.Conn) error {
+		err := workOn(ctx, dialing, c, at, cmd, o)
+		if !sessions.IsLost(c, err) {
+			failed = err
+		}
+		return err
+	})
+	switch {
+	case ctx.Err() != nil:
+		return context.Cause(ctx)
+	case dialing.Err() != nil:
+		return failed
+	}
+	return err
+}
+
+// workOn waits for the queue until waiting ends, and works on it with one session.
+func workOn(ctx, waiting context.Context, c *ops.Conn, at Place, cmd runner.Command, o WorkOptions) error {
+	q, err := Open(c, at)
+	if err != nil {
+		return err
+	}
+	if exists, err := q.await(waiting, o); !exists {
+		return err
+	}
+	return q.Work(ctx, cmd, o)
 }
 
 // await reports whether the queue exists. Unless the worker is to drain it, await waits for the

@@ -1,0 +1,86 @@
+package cli
+
+import (
+	"context"
+	"time"
+
+	"github.com/zooctl/zooctl/internal/session"
+	"github.com/zooctl/zooctl/ops"
+)
+
+// Sessions returns the loop for a command that has sessions of its own, and outlasts their loss. The
+// caller closes it.
+func Sessions(a *App) *session.Loop[*ops.Conn] {
+	var c *ops.Config
+	return &session.Loop[*ops.Conn]{
+		Dial: func(ctx context.Context, waiting func(error)) (*ops.Conn, error) {
+			if c == nil {
+				first, err := a.DialConfig(ctx, ops.DefaultSessionTimeout)
+				if err != nil {
+					return nil, err
+				}
+				c = &first
+			}
+			if c.StartTimeout > shortWait {
+				c.Starting = waiting
+			}
+			conn, err := ops.Dial(ctx, *c)
+			if err == nil {
+				c.StartTimeout = noTimeout // the settings are right, so the servers will come back
+			}
+			return conn, err
+		},
+		OnChange: func(c session.Change) { reportSession(a, c) },
+	}
+}
+
+// reportSession tells the user that a command has lost its session, or has no server.
+func reportSession(a *App, c session.Change) {
+	if c.State != session.Connected {
+		a.Notice(c.String())
+	}
+}
+
+// NameChosenEnsemble says in a script which ensemble a recipe works on, if only 'context use' has chosen it.
+func NameChosenEnsemble(a *App) {
+	if a.Line.chosenBefore && !a.Answerable {
+		a.Notice("this works on " + a.Line.Target.name + ", which 'context use' has chosen; --context names it in scripts")
+	}
+}
+
+// WithSession runs f on a session of its own, and again on a new one each time f fails because the
+// session expired. Once a server was reached, it waits for the servers to come back.
+func (a *App) WithSession(ctx context.Context, f func(conn *ops.Conn) error) error {
+	return a.WithSessionFor(ctx, 0, nil, func(_ context.Context, conn *ops.Conn) error { return f(conn) })
+}
+
+// WithSessionFor is WithSession with a time to wait, which ends the context of f with the reason
+// timeout. The time covers the connection, but a server that is up has --connect-timeout to open the
+// session, however short the wait. A wait of 0 has no end.
+func (a *App) WithSessionFor(ctx context.Context, wait time.Duration, timeout error, f func(waiting context.Context, conn *ops.Conn) error) error {
+	if _, err := a.Target(ctx); err != nil {
+		return err
+	}
+	NameChosenEnsemble(a)
+	sessions := Sessions(a)
+	defer sessions.Close()
+	if _, err := sessions.Conn(ctx); err != nil {
+		return err
+	}
+	waiting, cancel := ops.Within(ctx, a.WaitLeft(wait), timeout)
+	defer cancel()
+	return sessions.Run(waiting, func(conn *ops.Conn) error { return f(waiting, conn) })
+}
+
+// DialAfter opens the next session of a line that has finished all work on its last one, and ends that one.
+func (a *App) DialAfter(ctx context.Context, c ops.Config) (*ops.Conn, error) {
+	conn, err := ops.Dial(ctx, c)
+	if err != nil {
+		return nil, err
+	}
+	if last := a.Line.lastSession; last != nil {
+		_ = conn.EndPrevious(ctx, last) // otherwise it expires
+	}
+	a.Line.lastSession = conn
+	return conn, nil
+}
