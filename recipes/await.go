@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/internal/nowait"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -47,6 +48,8 @@ func Await(ctx context.Context, try bool, look func(context.Context, ops.Event) 
 			continue
 		case try:
 			return ErrBusy
+		case nowait.Reason(ctx) != nil && len(change) == 0:
+			return nowait.Reason(ctx)
 		}
 		select {
 		case last = <-change:

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/zooctl/zooctl/internal/nowait"
 	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
@@ -96,6 +97,9 @@ func (m *Meeting) watchNode(ctx context.Context, c *ops.Conn, deleted *<-chan op
 
 // waitForEither waits for one of two events, and sets the first channel to nil if it was that one.
 func waitForEither(ctx context.Context, deleted *<-chan ops.Event, change <-chan ops.Event) error {
+	if reason := nowait.Reason(ctx); reason != nil && len(*deleted)+len(change) == 0 {
+		return reason
+	}
 	select {
 	case ev := <-*deleted:
 		*deleted = nil
