@@ -10,6 +10,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/shell"
 )
@@ -55,8 +57,7 @@ clusters, and znodes on the ensemble in use. In bash it needs nothing else.`,
 		Example: `  source <(zooctl completion bash)
   zooctl completion fish > ~/.config/fish/completions/zooctl.fish`,
 		GroupID:     cli.GroupMore,
-		Annotations: cli.Local(),
-		Args:        cli.Exactly(1),
+		Annotations: spec.Local(spec.Word),
 		ValidArgs:   shells,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if args[0] == "bash" && cmd.Flags().Changed("line") {
@@ -65,7 +66,7 @@ clusters, and znodes on the ensemble in use. In bash it needs nothing else.`,
 			if ok, err := CompletionScript(cmd.Root(), args[0], a.Out); ok {
 				return err
 			}
-			return cli.Misused(cmd, "unknown shell %q: want bash, zsh, fish or powershell", args[0])
+			return cli.UsageErrorf(cmd, "unknown shell %q: want bash, zsh, fish or powershell", args[0])
 		},
 	}
 	cmd.Flags().StringVar(&begun.line, "line", "", "")
@@ -87,7 +88,7 @@ func completeBash(a *cli.App, cmd *cobra.Command, t bashLine) error {
 	words, raw := shell.Begun(t.line)
 	list, file := a.Suggest(cmd.Context(), words[min(1, len(words)-1):])
 	if file && len(list) == 0 {
-		return cli.Reported(1)
+		return cli.Reported(exit.No)
 	}
 	answer := strings.Join(t.answers(raw, list), "\n")
 	if answer != "" {

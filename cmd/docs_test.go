@@ -4,13 +4,12 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"slices"
 	"strings"
 	"testing"
 
 	"github.com/spf13/cobra"
 
-	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 )
 
 var update = flag.Bool("update", false, "rewrite generated text and the expected output of scripts")
@@ -48,11 +47,10 @@ func commandTable() string {
 		if c.Hidden {
 			return
 		}
-		access := c.Annotations["access"]
-		if access == "reads" && slices.Contains(cli.ExitCodesOf(c), 74) { // only a write has an unknown outcome
-			access = "can write"
-		}
-		if c.Annotations["shell"] == "only" {
+		access := map[spec.Access]string{
+			spec.AccessLocal: "local", spec.AccessRead: "reads", spec.AccessMayWrite: "can write", spec.AccessWrite: "writes",
+		}[spec.Of(c).Access]
+		if spec.Has(c, spec.ShellOnly) {
 			access += ", in a shell"
 		}
 		fmt.Fprintf(&b, "| `%s` | %s | %s |\n", strings.ReplaceAll(synopsis(c), "|", "\\|"), c.Short, access)

@@ -16,6 +16,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -62,8 +63,8 @@ func TestEveryChangePassesTheGate(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	each(Tree(), func(c *cobra.Command) {
-		name, gated := cli.CommandName(c), c.Annotations["gate"] != ""
-		byHand := c.GroupID == cli.GroupZnode && slices.Contains(cli.ExitCodesOf(c), 74)
+		name, gated := cli.CommandName(c), spec.Has(c, spec.Gated)
+		byHand := c.GroupID == cli.GroupZnode && spec.Of(c).Access >= spec.AccessMayWrite
 		if (gated || byHand) && changingLines[name] == nil {
 			t.Errorf("%s changes znodes: add it to changingLines", name)
 		}
@@ -112,7 +113,7 @@ func TestCommandsDoNotWriteByThemselves(t *testing.T) {
 	guarded := make(map[string]bool) // by App.Begin
 	each(Tree(), func(c *cobra.Command) {
 		file := "znode/" + strings.ReplaceAll(cli.CommandName(c), " ", "_") + ".go"
-		guarded[file] = c.Annotations["access"] == "writes" && c.Annotations["gate"] == ""
+		guarded[file] = spec.Of(c).Access == spec.AccessWrite && !spec.Has(c, spec.Gated)
 	})
 	calls := 0
 	for _, name := range append(files, more...) {

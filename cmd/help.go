@@ -11,6 +11,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 )
 
 // Help is as wide as the window, within these limits.
@@ -33,8 +35,7 @@ codes that it can give. Without a name it lists the commands and the topics.`,
 		Example: `  zooctl help create
   zooctl help exit-codes`,
 		GroupID:     cli.GroupMore,
-		Annotations: cli.Local(),
-		Args:        cobra.ArbitraryArgs,
+		Annotations: spec.Local(spec.Word.ZeroOrMore()),
 		ValidArgsFunction: func(cmd *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
 			at, _, err := cmd.Root().Find(args)
 			if err != nil {
@@ -110,7 +111,7 @@ func (p *helpPage) command(cmd *cobra.Command) {
 		p.heading("Flags")
 		p.flags(flags)
 	}
-	if codes := cli.ExitCodesOf(cmd); codes != nil {
+	if codes := spec.Of(cmd).ExitCodes; codes != nil {
 		p.heading("Exit codes")
 		p.codes(codes)
 	}
@@ -123,13 +124,13 @@ func synopsis(cmd *cobra.Command) string {
 		return "zooctl [FLAGS] COMMAND"
 	}
 	line := "zooctl " + cli.CommandName(cmd)
-	if cmd.Annotations["shell"] == "only" {
+	if spec.Has(cmd, spec.ShellOnly) {
 		line = cli.CommandName(cmd)
 	}
 	if _, args, ok := strings.Cut(cmd.Use, " "); ok {
 		line += " " + args
 	}
-	if cmd.Annotations["group"] != "" {
+	if spec.Has(cmd, spec.Group) {
 		line += " COMMAND"
 	}
 	return line
@@ -156,13 +157,13 @@ func (p *helpPage) commands(cmd *cobra.Command) {
 // codes adds the meaning of each of the codes, or of all there are.
 func (p *helpPage) codes(only []int) {
 	const column = 9
-	for _, c := range cli.ExitCodes {
+	for _, c := range exit.Meanings {
 		if only != nil && !slices.Contains(only, c.Code) {
 			continue
 		}
 		if c.Code == cli.SignalBase {
 			number, meaning, _ := strings.Cut(c.Meaning, ": ")
-			if only != nil && !slices.Contains(only, 126) {
+			if only != nil && !slices.Contains(only, exit.CannotRun) {
 				meaning, _, _ = strings.Cut(meaning, ";") // it runs no command
 			}
 			p.item(number, column, meaning)

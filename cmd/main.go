@@ -26,9 +26,11 @@ var _ = reexec.Register(cli.RoleHold, func() int { return mainLine(os.Args[1:], 
 // mainLine runs the command line of this process. background is set in the background process of a hold.
 func mainLine(args []string, background bool) int {
 	debug.SetGCPercent(200) // most commands end before there is anything to collect
-	app := cli.New(os.Stdin, os.Stdout, os.Stderr, os.Getenv, newRoot)
-	app.Terminal = isTerminal(os.Stdout)
-	app.Answerable = isTerminal(os.Stdin) && isTerminal(os.Stderr)
+	program := cli.New(nil, nil, nil, os.Getenv, newRoot)
+	app := program.Nested(cli.Streams{
+		In: os.Stdin, Out: os.Stdout, Err: os.Stderr,
+		Terminal: isTerminal(os.Stdout), CanPrompt: isTerminal(os.Stdin) && isTerminal(os.Stderr),
+	})
 	app.Shell.Background = background
 	defer func() { // last
 		switch {

@@ -10,6 +10,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/cluster"
 	"github.com/zooctl/zooctl/cmd/coord"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/internal/walkflags"
 	"github.com/zooctl/zooctl/cmd/repl"
 	"github.com/zooctl/zooctl/cmd/work"
@@ -95,7 +96,7 @@ func Synopsis(cmd *cobra.Command) string { return synopsis(cmd) }
 // ExitCodes returns a line for each exit code of a command of Tree; for the root command, all exit codes.
 func ExitCodes(cmd *cobra.Command) string {
 	b := helpPage{width: math.MaxInt}
-	if codes := cli.ExitCodesOf(cmd); codes != nil || !cmd.HasParent() {
+	if codes := spec.Of(cmd).ExitCodes; codes != nil || !cmd.HasParent() {
 		b.codes(codes)
 	}
 	return b.String()

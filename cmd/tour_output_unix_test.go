@@ -19,6 +19,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/testkind"
 	"github.com/zooctl/zooctl/shell"
@@ -72,7 +73,7 @@ func (u tourist) command(s stop, format string) *exec.Cmd {
 			words[i] = regexp.MustCompile(`127\.0\.0\.1:\d+`).FindString(string(out))
 		}
 	}
-	if s.command.Annotations["shell"] == "only" {
+	if spec.Has(s.command, spec.ShellOnly) {
 		words = []string{"shell", "-c", shell.Quote(words)}
 	}
 	return u.zooctl(words...)

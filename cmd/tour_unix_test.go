@@ -11,6 +11,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd"
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 )
 
 // tour runs every command, in an order in which each finds what it needs. A line that ends with …
@@ -186,7 +187,7 @@ func TestTourHasEveryCommand(t *testing.T) {
 		known = append(known, names...)
 	}
 	for all := slices.Clone(cmd.Tree().Commands()); len(all) > 0; all = append(all[1:], all[0].Commands()...) {
-		if c := all[0]; !c.Hidden && c.Annotations["group"] == "" && !slices.Contains(known, cli.CommandName(c)) {
+		if c := all[0]; !c.Hidden && !spec.Has(c, spec.Group) && !slices.Contains(known, cli.CommandName(c)) {
 			t.Errorf("the tour needs a line for %q", cli.CommandName(c))
 		}
 	}

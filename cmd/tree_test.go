@@ -10,6 +10,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 )
 
 // TestTree checks the help, the annotations and the script of every command.
@@ -22,23 +24,21 @@ func TestTree(t *testing.T) {
 			if r := []rune(c.Short); len(r) == 0 || !unicode.IsUpper(r[0]) || strings.HasSuffix(c.Short, ".") {
 				t.Errorf("Short = %q: want a capital first and no full stop last", c.Short)
 			}
-			if !strings.HasSuffix(c.Long, ".") || c.Args == nil {
-				t.Error("Long must be prose and Args must be set")
+			if !strings.HasSuffix(c.Long, ".") {
+				t.Error("Long must be prose")
 			}
 			if n := strings.Count(c.Example, "\n"); n < 1 {
 				t.Error("Example must have two lines")
 			}
-			switch c.Annotations["access"] {
-			case "reads", "writes", "local":
-			default:
-				t.Error("Annotations must be reads, writes or local")
+			if !spec.DeclaresArgs(c) {
+				t.Error("Annotations must come from spec.Reads, MayWrite, Writes or Local")
 			}
 			c.LocalFlags().VisitAll(func(f *pflag.Flag) {
 				if name, _ := pflag.UnquoteUsage(f); !f.Hidden && (strings.ContainsFunc(name, func(r rune) bool { return r > unicode.MaxASCII }) || (name != "" && name == f.Value.Type())) {
 					t.Errorf("--%s: the usage must name its value in backquotes, in ASCII: %q", f.Name, name)
 				}
 			})
-			for _, code := range cli.ExitCodesOf(c) {
+			for _, code := range spec.Of(c).ExitCodes {
 				if !known(code) {
 					t.Errorf("exit code %d is in no table", code)
 				}
@@ -55,7 +55,7 @@ func TestTree(t *testing.T) {
 }
 
 func known(code int) bool {
-	for _, c := range cli.ExitCodes {
+	for _, c := range exit.Meanings {
 		if c.Code == code {
 			return true
 		}
@@ -68,7 +68,7 @@ func each(c *cobra.Command, f func(*cobra.Command)) {
 	for _, sub := range c.Commands() {
 		each(sub, f)
 	}
-	if c.HasParent() && c.Runnable() && c.Annotations["group"] == "" {
+	if c.HasParent() && c.Runnable() && !spec.Has(c, spec.Group) {
 		f(c)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 )
 
@@ -27,8 +28,7 @@ built.`,
 		Example: `  zooctl version
   zooctl version -o json`,
 		GroupID:     cli.GroupMore,
-		Annotations: cli.Local(),
-		Args:        cli.Exactly(0),
+		Annotations: spec.Local(),
 		RunE: func(*cobra.Command, []string) error {
 			b := thisBuild()
 			return a.Print(render.Record{Value: b, Fields: []render.Field{

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -54,8 +55,7 @@ Apache ZooKeeper answers srvr, and the words that 4lw.commands.whitelist names.`
 		Example: `  zooctl admin srvr
   zooctl admin voting_view --admin-port 8080 -o json`,
 		GroupID:     cli.GroupHealth,
-		Annotations: cli.Reads(),
-		Args:        cli.Exactly(1),
+		Annotations: spec.Reads(spec.Word),
 		ValidArgsFunction: func(_ *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
 			if len(args) > 0 {
 				return nil, cobra.ShellCompDirectiveNoFileComp
@@ -67,9 +67,9 @@ Apache ZooKeeper answers srvr, and the words that 4lw.commands.whitelist names.`
 			isWord := slices.ContainsFunc(words, func(w string) bool { return strings.HasPrefix(w, word+"\t") })
 			switch {
 			case !isWord && !slices.Contains(commands, word):
-				return cli.Misused(cmd, "%s is neither a four-letter word nor a read-only command of the AdminServer", word)
+				return cli.UsageErrorf(cmd, "%s is neither a four-letter word nor a read-only command of the AdminServer", word)
 			case !isWord && p.admin == 0:
-				return cli.Misused(cmd, "%s is a command of the AdminServer: --admin-port names its port, usually 8080", word)
+				return cli.UsageErrorf(cmd, "%s is a command of the AdminServer: --admin-port names its port, usually 8080", word)
 			}
 			if slices.Contains(resets, word) {
 				if err := a.CheckWritable(cmd); err != nil {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/config"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/load"
 )
@@ -43,10 +44,8 @@ other. Requests still unsent at the end count with the time that they have waite
 --compare shows the change since an earlier run, whose output was saved with -o json.`,
 		Example: `  zooctl bench --mix get=90,set=10 --rate 2000 --duration 30s -o json > before.json
   zooctl bench --mix get=90,set=10 --rate 2000 --duration 30s --compare before.json`,
-		GroupID:           cli.GroupHealth,
-		Annotations:       cli.NeverProtected(cli.Writes()),
-		Args:              cli.Between(0, 1),
-		ValidArgsFunction: a.CompletePaths(1),
+		GroupID:     cli.GroupHealth,
+		Annotations: spec.Writes(spec.Znode.Optional(), spec.NeverProtected),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := flags.read(cmd); err != nil {
 				return err
@@ -62,7 +61,7 @@ other. Requests still unsent at the end count with the time that they have waite
 			dial := func(ctx context.Context) (*ops.Conn, error) { return a.Dial(ctx, ops.DefaultSessionTimeout) }
 			result, err := load.Run(cmd.Context(), dial, parent, flags.plan)
 			if errors.Is(err, load.ErrPlan) {
-				return cli.Misused(cmd, "%v", err)
+				return cli.UsageErrorf(cmd, "%v", err)
 			}
 			if result == nil {
 				return err
@@ -80,7 +79,7 @@ other. Requests still unsent at the end count with the time that they have waite
 	f.Float64Var(&flags.plan.Rate, "rate", 0, "plan `N` requests per second, in all; without it, as many as are answered")
 	flags.plan.Duration = 10 * time.Second
 	f.Var((*cli.Duration)(&flags.plan.Duration), "duration", "send requests for `TIME`")
-	f.StringVar(&flags.compare, "compare", "", "show the change since the run whose JSON is in `FILE`")
+	spec.FileVar(f, &flags.compare, "compare", "", "show the change since the run whose JSON is in `FILE`")
 	f.BoolVar(&flags.histogram, "histogram", false, "show how many requests took how long")
 	return cmd
 }
@@ -88,17 +87,17 @@ other. Requests still unsent at the end count with the time that they have waite
 // read parses the flags into the plan.
 func (f *benchFlags) read(cmd *cobra.Command) (err error) {
 	if f.plan.Mix, err = load.ParseMix(f.mix); err != nil {
-		return cli.Misused(cmd, "--mix: %v", err)
+		return cli.UsageErrorf(cmd, "--mix: %v", err)
 	}
 	for word := range strings.SplitSeq(f.sizes, ",") {
 		size, err := config.ParseSize(word)
 		if err != nil {
-			return cli.Misused(cmd, "--size: %q is %v", word, err)
+			return cli.UsageErrorf(cmd, "--size: %q is %v", word, err)
 		}
 		f.plan.Sizes = append(f.plan.Sizes, int(size))
 	}
 	if err := f.plan.Check(); err != nil {
-		return cli.Misused(cmd, "%v", err)
+		return cli.UsageErrorf(cmd, "%v", err)
 	}
 	return nil
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
@@ -44,10 +45,8 @@ votes, its address with the quorum and election ports, and its address for
 clients. The configuration of one server, such as its tickTime, is in 'admin conf'.`,
 		Example: `  zooctl config
   zooctl config -o json`,
-		GroupID:           cli.GroupHealth,
-		Annotations:       cli.Reads(),
-		Args:              cli.Exactly(0),
-		ValidArgsFunction: cobra.NoFileCompletions,
+		GroupID:     cli.GroupHealth,
+		Annotations: spec.Reads(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return onServers(a, cmd, func(ctx context.Context, conn *ops.Conn) error {
 				text, _, err := conn.EnsembleConfig(ctx)

@@ -10,7 +10,9 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/config"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
 	"github.com/zooctl/zooctl/cmd/internal/javafiles"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 )
 
 // contextAdd is one run of 'context add'.
@@ -35,7 +37,7 @@ and are removed with the context. A security setting is honoured or refused.`,
 		Example: `  zooctl context add dev -z localhost:2181
   zooctl context add prod -z zk1,zk2,zk3/app --tls-ca ca.pem --auth digest:@/etc/zk.secret --protected
   zooctl context add kafka --from server.properties jaas.conf`,
-		Annotations: cli.Local(65, 66, 73),
+		Annotations: spec.Local(spec.Word, spec.Exits(exit.BadData, exit.NotFound, exit.CannotCreate)),
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(o.from.files) > 0 {
 				return cli.AtLeast(1)(cmd, args)
@@ -50,7 +52,7 @@ and are removed with the context. A security setting is honoured or refused.`,
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := config.CheckContextName(args[0]); err != nil {
-				return cli.Misused(cmd, "%v", err)
+				return cli.UsageErrorf(cmd, "%v", err)
 			}
 			secrets := javafiles.SecretsOf(a.Dirs(), args[0])
 			err := o.run(a, cmd, args, secrets)

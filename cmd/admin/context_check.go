@@ -6,6 +6,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 )
 
@@ -25,8 +27,7 @@ settings and identities, it opens a session, reads the top of the chroot and clo
 session. It prints which server answered. The exit status is that of the worst failure.`,
 		Example: `  zooctl context check
   zooctl context check dev prod`,
-		Annotations:       cli.Reads(65),
-		Args:              cli.AtLeast(0),
+		Annotations:       spec.Reads(spec.Word.ZeroOrMore(), spec.Exits(exit.BadData)),
 		ValidArgsFunction: a.CompleteContexts,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 {
@@ -35,7 +36,7 @@ session. It prints which server answered. The exit status is that of the worst f
 					return err
 				}
 				if name == "" {
-					return cli.Misused(cmd, "no context is in use: want NAME")
+					return cli.UsageErrorf(cmd, "no context is in use: want NAME")
 				}
 				args = []string{name}
 			}

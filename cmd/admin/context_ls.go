@@ -7,6 +7,8 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/config"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 )
 
@@ -24,9 +26,7 @@ func newContextLs(a *cli.App) *cobra.Command {
 		Long:  `Ls lists the contexts in alphabetical order, with a star at the one in use.`,
 		Example: `  zooctl context ls
   zooctl context ls -o json`,
-		Annotations:       cli.Local(65),
-		Args:              cli.Exactly(0),
-		ValidArgsFunction: cobra.NoFileCompletions,
+		Annotations: spec.Local(spec.Exits(exit.BadData)),
 		RunE: func(*cobra.Command, []string) error {
 			names, all, err := a.Dirs().Contexts()
 			if err != nil {

@@ -7,7 +7,9 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/config"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
 	"github.com/zooctl/zooctl/cmd/internal/javafiles"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 )
 
 func newContextRm(a *cli.App) *cobra.Command {
@@ -18,8 +20,7 @@ func newContextRm(a *cli.App) *cobra.Command {
 'context add --from' has copied for it. The ensemble stays as it is.`,
 		Example: `  zooctl context rm staging
   zooctl context rm staging && zooctl context ls`,
-		Annotations:       cli.Local(65, 66, 73),
-		Args:              cli.Exactly(1),
+		Annotations:       spec.Local(spec.Word, spec.Exits(exit.BadData, exit.NotFound, exit.CannotCreate)),
 		ValidArgsFunction: a.CompleteContexts,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			secrets := javafiles.SecretsOf(a.Dirs(), args[0])

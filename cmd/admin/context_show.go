@@ -8,6 +8,8 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/config"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 )
 
@@ -46,8 +48,7 @@ func newContextShow(a *cli.App) *cobra.Command {
 		Long:  `Show prints the fields of a context, or of the one in use. It prints where secrets are, not what they are.`,
 		Example: `  zooctl context show
   zooctl context show prod -o json`,
-		Annotations:       cli.Local(65, 66),
-		Args:              cli.Between(0, 1),
+		Annotations:       spec.Local(spec.Word.Optional(), spec.Exits(exit.BadData, exit.NotFound)),
 		ValidArgsFunction: a.CompleteContexts,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			name, err := current(a)
@@ -58,7 +59,7 @@ func newContextShow(a *cli.App) *cobra.Command {
 			case err != nil:
 				return err
 			case name == "":
-				return cli.Misused(cmd, "no context is in use: want NAME")
+				return cli.UsageErrorf(cmd, "no context is in use: want NAME")
 			}
 			if named, _ := a.NamedEnsemble(name); named.Cluster != "" {
 				t, err := a.InContext(name).Target(cmd.Context())

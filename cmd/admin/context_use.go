@@ -7,6 +7,8 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/config"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 )
 
 var errNoPrevious = fmt.Errorf("%w: nothing was in use before", config.ErrNoContext)
@@ -20,8 +22,7 @@ func newContextUse(a *cli.App) *cobra.Command {
 Shells that are open elsewhere keep their ensembles.`,
 		Example: `  zooctl context use prod
   zooctl context use -`,
-		Annotations:       cli.Local(65, 66),
-		Args:              cli.Exactly(1),
+		Annotations:       spec.Local(spec.Word, spec.Exits(exit.BadData, exit.NotFound)),
 		ValidArgsFunction: a.CompleteEnsembles,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			choice := config.Choice{Context: args[0]}

@@ -28,7 +28,7 @@ without ephemeral znodes. --at ZXID|TIME reads it as it was then, if the logs ar
 // diskArguments reads DIR, which may also be written as a side. path is "/" unless that side has one.
 func diskArguments(a *cli.App, cmd *cobra.Command, arg string) (dir, path string, err error) {
 	if arg == "" {
-		return "", "", cli.Misused(cmd, "DIR is empty")
+		return "", "", cli.UsageErrorf(cmd, "DIR is empty")
 	}
 	if dir, path, ok := a.DiskSide(arg); ok {
 		return dir, path, nil

@@ -9,7 +9,9 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/datadir"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
 	"github.com/zooctl/zooctl/cmd/internal/side"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 )
 
@@ -46,15 +48,14 @@ The exit status is 0 if nothing is worse than info, and 1 otherwise. With 0, che
 the files that the three newest snapshots do not need. It repairs and deletes nothing.`,
 		Example: `  zooctl disk check /var/lib/zookeeper
   zooctl disk check /data,/datalog -o json`,
-		Annotations: cli.Local(1, 65, 66, 75),
-		Args:        cli.Exactly(1),
+		Annotations: spec.Local(spec.File, spec.Exits(exit.No, exit.BadData, exit.NotFound, exit.NotNow)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			name, path, err := diskArguments(a, cmd, args[0])
 			if err != nil {
 				return err
 			}
 			if path != "/" {
-				return cli.Misused(cmd, "check reads all of %s: leave out :%s", name, path)
+				return cli.UsageErrorf(cmd, "check reads all of %s: leave out :%s", name, path)
 			}
 			dir, err := side.OpenDir(a, cmd, name)
 			if err != nil {
@@ -69,7 +70,7 @@ the files that the three newest snapshots do not need. It repairs and deletes no
 			if err := a.Print(diskReportView(a, report)); err != nil || report.Sound() {
 				return err
 			}
-			return cli.Exit(1)
+			return cli.Exit(exit.No)
 		},
 	}
 }

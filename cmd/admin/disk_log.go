@@ -8,7 +8,9 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/datadir"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
 	"github.com/zooctl/zooctl/cmd/internal/side"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -36,8 +38,7 @@ Log names each place where transactions are damaged or missing, prints all other
 ` + side.PointHelp,
 		Example: `  zooctl disk log /var/lib/zookeeper /app/config
   zooctl disk log zoo.cfg --session 0x100000a2f3c0001 --since 11:55 --until 12:05`,
-		Annotations: cli.Local(65, 66, 75),
-		Args:        cli.Between(1, 2),
+		Annotations: spec.Local(spec.File, spec.Znode.Optional(), spec.Exits(exit.BadData, exit.NotFound, exit.NotNow)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			name, filter, err := flags.parse(a, cmd, args)
 			if err != nil {
@@ -80,7 +81,7 @@ func (f *diskLogFlags) parse(a *cli.App, cmd *cobra.Command, args []string) (dir
 	}
 	reversedZxids := f.until.Zxid != 0 && f.since.Zxid > f.until.Zxid
 	if reversedZxids || (!f.until.Time.IsZero() && f.since.Time.After(f.until.Time)) {
-		return "", filter, cli.Misused(cmd, "--since %v is after --until %v", f.since.Point, f.until.Point)
+		return "", filter, cli.UsageErrorf(cmd, "--since %v is after --until %v", f.since.Point, f.until.Point)
 	}
 	if cmd.Flags().Changed("session") {
 		filter.Session, err = parseSession(cmd, f.session)
@@ -130,7 +131,7 @@ func (d *damageList) report(a *cli.App, cmd *cobra.Command, name string) error {
 		a.Notice("there may be more damage: 'zooctl disk check' looks at every file")
 	}
 	if d.hides {
-		return cli.Reported(65)
+		return cli.Reported(exit.BadData)
 	}
 	return nil
 }

@@ -9,6 +9,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/doctor"
@@ -41,10 +43,8 @@ status 0; or "stops" or "cannot tell", with 1.
 ` + sourcesHelp + ` Doctor names the rules that it could not check.`,
 		Example: `  zooctl doctor --context prod -o json > known.json
   zooctl doctor --context prod --baseline known.json`,
-		GroupID:           cli.GroupHealth,
-		Annotations:       cli.Reads(1, 65),
-		Args:              cli.Between(0, 1),
-		ValidArgsFunction: a.CompletePaths(1),
+		GroupID:     cli.GroupHealth,
+		Annotations: spec.Reads(spec.Znode.Optional(), spec.Walks, spec.Exits(exit.No, exit.BadData)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if flags.explain != "" {
 				return explainRule(a, cmd, flags.explain)
@@ -55,7 +55,7 @@ status 0; or "stops" or "cannot tell", with 1.
 			}
 			lose, ok := strings.CutPrefix(flags.whatIf, "lose=")
 			if (!ok || lose == "") && flags.whatIf != "" {
-				return cli.Misused(cmd, "--whatif: %q is not lose=SERVER", flags.whatIf)
+				return cli.UsageErrorf(cmd, "--whatif: %q is not lose=SERVER", flags.whatIf)
 			}
 			ctx, cancel := a.WithTimeout(cmd.Context())
 			defer cancel()
@@ -80,7 +80,8 @@ status 0; or "stops" or "cannot tell", with 1.
 	f := cmd.Flags()
 	f.BoolVar(&flags.deep, "deep", false, "also apply the rules that read the ACL of every znode")
 	f.StringVar(&flags.explain, "explain", "", "explain `RULE`, and examine nothing")
-	f.StringVar(&flags.baseline, "baseline", "", "omit the findings of an earlier run, saved as JSON in `FILE`")
+	spec.Choices(f, "explain", ruleIDs()...)
+	spec.FileVar(f, &flags.baseline, "baseline", "", "omit the findings of an earlier run, saved as JSON in `FILE`")
 	f.StringVar(&flags.whatIf, "whatif", "", "say what would follow from a loss: `lose=SERVER`")
 	flags.sources.flags(f)
 	return cmd
@@ -123,4 +124,12 @@ func readBaseline(name string) ([]doctor.Finding, error) {
 		return nil, errtext.New(cli.ErrInput, "--baseline %s: it is not the output of 'zooctl doctor -o json'", name)
 	}
 	return r.Findings, nil
+}
+
+func ruleIDs() []string {
+	var ids []string
+	for _, rule := range doctor.Rules() {
+		ids = append(ids, rule.ID)
+	}
+	return ids
 }

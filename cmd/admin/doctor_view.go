@@ -123,7 +123,7 @@ func explainRule(a *cli.App, cmd *cobra.Command, id string) error {
 		for _, r := range doctor.Rules() {
 			ids = append(ids, r.ID)
 		}
-		return cli.Misused(cmd, "--explain: %q is none of %s", id, strings.Join(ids, ", "))
+		return cli.UsageErrorf(cmd, "--explain: %q is none of %s", id, strings.Join(ids, ", "))
 	}
 	type explained struct {
 		Rule      string `json:"rule"`

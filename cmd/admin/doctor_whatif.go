@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops/doctor"
 )
@@ -16,7 +17,7 @@ import (
 func whatIf(a *cli.App, cmd *cobra.Command, servers *doctor.Servers, lose string) error {
 	l, err := servers.Lost(lose)
 	if err != nil {
-		return cli.Misused(cmd, "--whatif: %v", err)
+		return cli.UsageErrorf(cmd, "--whatif: %v", err)
 	}
 	fields := []render.Field{
 		{Name: "lost", Value: strings.Join(l.Lost, ", ")},
@@ -41,7 +42,7 @@ func whatIf(a *cli.App, cmd *cobra.Command, servers *doctor.Servers, lose string
 	if err != nil || l.Serves {
 		return err
 	}
-	return cli.Exit(1)
+	return cli.Exit(exit.No)
 }
 
 // lossText is the answer as a sentence.

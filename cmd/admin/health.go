@@ -7,7 +7,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
 	"github.com/zooctl/zooctl/cmd/internal/monitoring"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/ops/health"
 )
 
@@ -29,10 +31,8 @@ do: 0 healthy, 1 degraded, 2 down, 3 unknown, also for a mistyped flag or wrong 
 		Example: `  zooctl health -z zk1,zk2,zk3
   zooctl health -z zk.example.com --discover
   zooctl health --context prod -o nagios`,
-		GroupID:           cli.GroupHealth,
-		Annotations:       cli.WithFormats(cli.Reads(1), monitoring.FormatPrometheus, monitoring.FormatNagios),
-		Args:              cli.Exactly(0),
-		ValidArgsFunction: cobra.NoFileCompletions,
+		GroupID:     cli.GroupHealth,
+		Annotations: spec.Reads(spec.Formats(monitoring.FormatPrometheus, monitoring.FormatNagios), spec.Exits(exit.No)),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			s, v, err := examine(cmd.Context(), a, p)
 			switch {

@@ -4,6 +4,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/ops/members"
 )
 
@@ -17,14 +18,12 @@ server.ID=HOST:PORT:ELECTION-PORT[:observer];CLIENT-PORT. One with the ID of a m
 the new server first: it joins when it is added. Quote the semicolon in a shell.`,
 		Example: `  zooctl reconfig add 'server.4=zk4:2888:3888;2181'
   zooctl reconfig add 'server.5=zk5:2888:3888:observer;2181'`,
-		Annotations:       cli.Writes(),
-		Args:              cli.AtLeast(1),
-		ValidArgsFunction: cobra.NoFileCompletions,
+		Annotations: spec.Writes(spec.Word.OneOrMore()),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			var change members.Change
 			for _, arg := range args {
 				if err := change.Add(arg); err != nil {
-					return cli.Misused(cmd, "%v", err)
+					return cli.UsageErrorf(cmd, "%v", err)
 				}
 			}
 			return reconfigure(a, cmd, &change, flags)

@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/ops/members"
 )
 
@@ -18,15 +19,13 @@ func newReconfigRm(a *cli.App) *cobra.Command {
 was removed keeps running without a vote until it is stopped.`,
 		Example: `  zooctl config
   zooctl reconfig rm 4`,
-		Annotations:       cli.Writes(),
-		Args:              cli.AtLeast(1),
-		ValidArgsFunction: cobra.NoFileCompletions,
+		Annotations: spec.Writes(spec.Word.OneOrMore()),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			var change members.Change
 			for _, arg := range args {
 				id, err := strconv.ParseInt(arg, 10, 64)
 				if err != nil || id < 0 {
-					return cli.Misused(cmd, "%s is not a server id", arg)
+					return cli.UsageErrorf(cmd, "%s is not a server id", arg)
 				}
 				change.Remove(id)
 			}

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/health"
@@ -46,10 +47,8 @@ It takes the four-letter words cons, dump and wchc, or the AdminServers with --a
 dump is not allowed, sessions finds the owners of ephemeral znodes by reading the tree.`,
 		Example: `  zooctl sessions
   zooctl sessions 0x100001f2b3c0001`,
-		GroupID:           cli.GroupHealth,
-		Annotations:       cli.Reads(),
-		Args:              cli.Between(0, 1),
-		ValidArgsFunction: cobra.NoFileCompletions,
+		GroupID:     cli.GroupHealth,
+		Annotations: spec.Reads(spec.Word.Optional(), spec.Walks),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			var hidden ops.Failures
 			all, err := findSessions(cmd.Context(), a, p, &hidden)
@@ -82,7 +81,7 @@ func sessionID(id int64) string { return fmt.Sprintf("0x%x", uint64(id)) }
 func parseSession(cmd *cobra.Command, s string) (int64, error) {
 	id, err := strconv.ParseUint(s, 0, 64)
 	if err != nil || id == 0 {
-		return 0, cli.Misused(cmd, "%s is not a session: want its id, such as 0x100001f2b3c0001", s)
+		return 0, cli.UsageErrorf(cmd, "%s is not a session: want its id, such as 0x100001f2b3c0001", s)
 	}
 	return int64(id), nil
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops"
@@ -25,9 +26,7 @@ and the clients are told that the session has expired. Apache ZooKeeper lets no 
 session of another; there, kill says which client to stop.`,
 		Example: `  zooctl sessions
   zooctl sessions kill 0x100001f2b3c0001`,
-		Annotations:       cli.Writes(),
-		Args:              cli.AtLeast(1),
-		ValidArgsFunction: cobra.NoFileCompletions,
+		Annotations: spec.Writes(spec.Word.OneOrMore()),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			ids := make([]int64, len(args))
 			for i, arg := range args {

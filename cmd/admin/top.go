@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/cmd/screen"
 	"github.com/zooctl/zooctl/ops"
@@ -34,13 +35,11 @@ delay the others. In a pipe top prints a line for each server and interval, with
 ` + sourcesHelp,
 		Example: `  zooctl top
   zooctl top -n 60 --interval 10s -o json > load.json`,
-		GroupID:           cli.GroupHealth,
-		Annotations:       cli.Reads(),
-		Args:              cli.Exactly(0),
-		ValidArgsFunction: cobra.NoFileCompletions,
+		GroupID:     cli.GroupHealth,
+		Annotations: spec.Reads(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if interval <= 0 || count < 0 {
-				return cli.Misused(cmd, "--interval and -n must be above 0")
+				return cli.UsageErrorf(cmd, "--interval and -n must be above 0")
 			}
 			m, err := monitor(cmd.Context(), a, p)
 			if err != nil {
@@ -52,11 +51,11 @@ delay the others. In a pipe top prints a line for each server and interval, with
 				return err
 			}
 			every := time.Duration(interval)
-			if !a.Terminal || !a.Answerable || a.Output != "text" || count > 0 || a.Shell.Getenv("TERM") == "dumb" {
+			if !a.Terminal || !a.CanPrompt() || a.Output != "text" || count > 0 || a.Shell.Getenv("TERM") == "dumb" {
 				return a.Print(render.Stream[usage]{Events: usages(cmd.Context(), a, m, every, patience, count), Columns: usageColumns})
 			}
 			if trace, _ := cmd.Flags().GetBool("trace"); trace {
-				return cli.Misused(cmd, "--trace writes where top draws; -n prints lines")
+				return cli.UsageErrorf(cmd, "--trace writes where top draws; -n prints lines")
 			}
 			terminal := screen.Terminal{In: a.In, Out: a.Out, Environ: os.Environ()}
 			return screen.Run(cmd.Context(), terminal, func(w *screen.Window) screen.Page {

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/screen"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -28,19 +29,17 @@ that owns it. All of it follows the changes of other clients. The keys are at th
 and questions.`,
 		Example: `  zooctl browse
   zooctl --context prod --read-only browse /app`,
-		GroupID:           cli.GroupShell,
-		Annotations:       cli.Reads(),
-		Args:              cli.Between(0, 1),
-		ValidArgsFunction: a.CompletePaths(1),
+		GroupID:     cli.GroupShell,
+		Annotations: spec.Reads(spec.Znode.Optional()),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if !a.Answerable || !a.Terminal {
-				return cli.Misused(cmd, "it needs a terminal; 'zooctl tree' prints the tree")
+			if !a.CanPrompt() || !a.Terminal {
+				return cli.UsageErrorf(cmd, "it needs a terminal; 'zooctl tree' prints the tree")
 			}
 			if trace, _ := cmd.Flags().GetBool("trace"); trace {
-				return cli.Misused(cmd, "--trace writes where browse draws")
+				return cli.UsageErrorf(cmd, "--trace writes where browse draws")
 			}
 			if a.Shell.Getenv("TERM") == "dumb" {
-				return cli.Misused(cmd, "this terminal cannot move the cursor (TERM=dumb); 'zooctl tree' prints the tree")
+				return cli.UsageErrorf(cmd, "this terminal cannot move the cursor (TERM=dumb); 'zooctl tree' prints the tree")
 			}
 			at := a.Paths(args)[0]
 			err := a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error { // fail before the screen is switched

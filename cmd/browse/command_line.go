@@ -4,6 +4,8 @@ import (
 	"context"
 	"io"
 	"strings"
+
+	"github.com/zooctl/zooctl/cmd/cli"
 )
 
 // run runs a zooctl command on this ensemble. Its messages and questions appear at the bottom of the window.
@@ -20,12 +22,8 @@ func (p *page) runIn(dir string, words ...string) {
 	p.window.Do(func(ctx context.Context) func() {
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
-		line, talk := p.app, &commandIO{page: p, ctx: ctx, answers: make(chan string, 1)}
-		line.In = talk
-		line.Out = talk
-		line.Err = talk
-		line.Answerable = true
-		line.Run(ctx, words)
+		talk := &commandIO{page: p, ctx: ctx, answers: make(chan string, 1)}
+		p.app.Nested(cli.Streams{In: talk, Out: talk, Err: talk, CanPrompt: true}).Run(ctx, words)
 		return func() {
 			p.running, p.prompt = "", nil
 			p.read()

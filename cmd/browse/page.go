@@ -11,8 +11,8 @@ import (
 
 // page is the tree on the screen, and what is known of the znodes in view.
 type page struct {
-	app      cli.App // for commands in the background
-	terminal cli.App // for commands that take over the terminal
+	app      *cli.App // for commands in the background
+	terminal *cli.App // for commands that take over the terminal
 	window   *screen.Window
 	state    cli.PromptState
 
@@ -44,13 +44,8 @@ const (
 )
 
 func newPage(a *cli.App, w *screen.Window, at string, late *bytes.Buffer) *page {
-	p := &page{app: *a, terminal: *a, window: w, state: a.PromptState(), root: newDir("/"), selected: at, late: late}
-	notices := &commandIO{page: p}
-	p.app.Out = io.Discard
-	p.app.Err = notices
-	p.app.In = cli.NoInput
-	p.app.Answerable = false
-	p.app.Terminal = false
+	p := &page{terminal: a.Nested(a.Streams()), window: w, state: a.PromptState(), root: newDir("/"), selected: at, late: late}
+	p.app = a.Nested(cli.Streams{In: cli.NoInput, Out: io.Discard, Err: &commandIO{page: p}})
 	p.follow(p.root)
 	p.reveal(at)
 	p.tick()

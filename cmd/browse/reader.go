@@ -46,8 +46,7 @@ type value struct {
 func (p *page) tick() {
 	p.window.Do(func(ctx context.Context) func() {
 		ops.Pause(ctx, refreshInterval)
-		app := p.app
-		state := app.PromptState() // it may read a file
+		state := p.app.Nested(p.app.Streams()).PromptState() // it may read a file
 		return func() {
 			p.state = state
 			p.read()

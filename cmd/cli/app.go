@@ -15,6 +15,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/config"
 	"github.com/zooctl/zooctl/cmd/internal/gate"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/progress"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
@@ -25,7 +26,7 @@ type App struct {
 	In         io.Reader
 	Out, Err   io.Writer
 	Terminal   bool // Out is a terminal
-	Answerable bool // In and Err are terminals: a question can be asked
+	Answerable bool // see [App.CanPrompt]
 	NoPager    bool // no answer waits for a key
 
 	settings
@@ -109,16 +110,10 @@ func (a App) Run(ctx context.Context, words []string) (status int) {
 			status = a.Report(ctx, &panicked{r, stack})
 		}
 	}()
-	if len(words) > 0 && words[0] == cobra.ShellCompRequestCmd {
-		if values, ok := a.flagValues(ctx, words[1:]); ok {
-			_, err := fmt.Fprintln(a.Out, strings.Join(append(values, fmt.Sprintf(":%d", cobra.ShellCompDirectiveNoFileComp)), "\n"))
-			return a.Report(ctx, err)
-		}
-	}
 	root := a.Shell.newRoot(&a)
 	if len(words) > 0 && strings.HasPrefix(words[0], cobra.ShellCompRequestCmd) {
 		a.completeByKind(root)
-		a.completePathFlag(root)
+		a.completeFlagValue(root)
 	}
 	a.Line.Words = a.fromZkCli(root, a.Line.Words)
 	root.SetArgs(NumbersLast(root, a.Line.Words))
@@ -127,7 +122,7 @@ func (a App) Run(ctx context.Context, words []string) (status int) {
 	a.findNearestPath(ctx, err)
 	a.settleUnsaved(err)
 	status = a.Report(ctx, err)
-	if status != 0 && cmd.Annotations["answer"] == "evaluated" && a.Output == "text" {
+	if status != 0 && spec.Has(cmd, spec.Evaluated) && a.Output == "text" {
 		fmt.Fprintf(a.Out, "(exit %d)\n", status)
 	}
 	return status
@@ -145,6 +140,9 @@ func cloned(set map[string]bool) map[string]bool {
 // --read-only, the context or a lost lock forbids.
 func (a *App) Begin(cmd *cobra.Command) error {
 	a.Line.cmd = cmd
+	if err := checkArgCount(cmd); err != nil {
+		return err
+	}
 	if err := a.completeSettings(cmd); err != nil {
 		return err
 	}
@@ -154,7 +152,7 @@ func (a *App) Begin(cmd *cobra.Command) error {
 	if err := a.checkRepeatedFlags(cmd); err != nil {
 		return err
 	}
-	if cmd.Annotations["access"] != "writes" || isGated(cmd) {
+	if spec.Of(cmd).Access != spec.AccessWrite || spec.Has(cmd, spec.Gated) {
 		return nil
 	}
 	return a.CheckWritable(cmd)
@@ -225,7 +223,7 @@ func (a *App) printTo(w io.Writer, v render.View) error {
 // Notice writes a message to stderr, unless --quiet is set.
 func (a *App) Notice(line string) {
 	if !a.Quiet {
-		a.printError(line)
+		a.Warn(line)
 	}
 }
 
@@ -238,7 +236,8 @@ func (a *App) Progress(what string, total int) *progress.Bar {
 	return progress.Start(a.Err, what, total)
 }
 
-func (a *App) printError(line string) { fmt.Fprintln(a.Err, "zooctl: "+render.Escape(line)) }
+// Warn writes a message to stderr that --quiet must not hide.
+func (a *App) Warn(line string) { fmt.Fprintln(a.Err, "zooctl: "+render.Escape(line)) }
 
 // newlineTracker records whether the last byte written was a newline.
 type newlineTracker struct {

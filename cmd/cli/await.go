@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
@@ -18,7 +19,7 @@ import (
 type WaitFlag struct{ Time Duration }
 
 func (w *WaitFlag) Flag(cmd *cobra.Command) {
-	cmd.Flags().VarP(&w.Time, "wait", "w", "wait no longer than `TIME`, then exit with 75")
+	spec.WaitVar(cmd, (*time.Duration)(&w.Time))
 }
 
 // minWait is the minimum time that remains of a long wait after connecting.

@@ -16,7 +16,6 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/shell"
 )
@@ -133,34 +132,6 @@ func (a *App) CompleteClusters(cmd *cobra.Command, args []string, word string) (
 		}
 	}
 	return names, cobra.ShellCompDirectiveNoFileComp
-}
-
-// flagValues offers the values of a global flag, if the last of the words is one. The library
-// would keep a function for each flag of each line, for as long as the program runs.
-func (a *App) flagValues(ctx context.Context, words []string) ([]string, bool) {
-	n := len(words)
-	if n == 0 || slices.Contains(words[:n-1], "--") {
-		return nil, false
-	}
-	flag, value, ok := strings.Cut(words[n-1], "=")
-	if n > 1 && (!ok || !strings.HasPrefix(flag, "--")) {
-		flag, value = words[n-2], words[n-1]
-	}
-	var values []string
-	switch flag {
-	case "--context":
-		values, _ = a.CompleteContexts(nil, nil, value) // completion shows no errors
-	case "--cluster":
-		all, _ := localcluster.List(ctx) // completion shows no errors
-		for _, s := range all {
-			values = append(values, s.Name)
-		}
-	case "--output", "-o":
-		values = render.Formats()
-	default:
-		return nil, false
-	}
-	return slices.DeleteFunc(slices.Clone(values), func(s string) bool { return !strings.HasPrefix(s, value) }), true
 }
 
 // Suggest completes the last word through cobra's completion command, which bash, zsh and fish use too. The

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/internal/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/watch"
@@ -150,10 +151,8 @@ func (a *App) startTimeout(t *Target) time.Duration {
 		return t.connect
 	}
 	if a.Line.cmd != nil {
-		if w := a.Line.cmd.Flags().Lookup("wait"); w != nil && w.Changed {
-			if d, ok := w.Value.(*Duration); ok {
-				return time.Duration(*d)
-			}
+		if wait := spec.WaitOf(a.Line.cmd); wait.Given {
+			return wait.Limit
 		}
 	}
 	if a.Line.service {

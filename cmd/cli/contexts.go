@@ -15,11 +15,11 @@ import (
 func (a *App) ContextOfFlags(cmd *cobra.Command) (config.Context, error) {
 	flags := cmd.Flags()
 	if !flags.Changed("servers") {
-		return config.Context{}, Misused(cmd, "--servers is missing: it names the ensemble")
+		return config.Context{}, UsageErrorf(cmd, "--servers is missing: it names the ensemble")
 	}
 	servers, chroot, err := ops.ParseServers(a.Line.Ensemble.Servers)
 	if err != nil {
-		return config.Context{}, Misused(cmd, "--servers %s: %v", a.Line.Ensemble.Servers, err)
+		return config.Context{}, UsageErrorf(cmd, "--servers %s: %v", a.Line.Ensemble.Servers, err)
 	}
 	c := config.Context{Servers: servers, Chroot: chroot, ReadOnly: flags.Changed("read-only") && a.readOnly}
 	if flags.Changed("session-timeout") {

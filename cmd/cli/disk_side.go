@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/config"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 )
 
 const diskPrefix = "disk:"
@@ -53,8 +54,8 @@ func (a *App) mayBeContext(name string) bool {
 }
 
 // completesDisk reports whether word is the start of a data directory, for a command that reads one.
-func (a *App) completesDisk(cmd *cobra.Command, kind argumentKind, word string) bool {
-	if (kind != sideArgument && kind != fileArgument) || cmd.Flags().Lookup("at") == nil {
+func (a *App) completesDisk(cmd *cobra.Command, kind spec.Kind, word string) bool {
+	if kind == spec.Word || kind.IsZnode() || cmd.Flags().Lookup("at") == nil {
 		return false
 	}
 	_, _, ok := a.DiskSide(word)

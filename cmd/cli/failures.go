@@ -4,12 +4,13 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/zooctl/zooctl/cmd/internal/exit"
 	"github.com/zooctl/zooctl/ops"
 )
 
 // severity orders the exit codes of a command that has failed for some znodes and succeeded for
 // others, the worst first. Codes that are not listed come last.
-var severity = []int{74, 79, 77, 69, 65, 66}
+var severity = []int{exit.OutcomeUnknown, exit.Lost, exit.NotAuthorized, exit.Unavailable, exit.BadData, exit.NotFound}
 
 // reportEach shows why a command has failed for some znodes, and returns the exit code of the worst
 // failure. A hint is shown once.

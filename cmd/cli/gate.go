@@ -4,28 +4,17 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"maps"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/internal/gate"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/journal"
 )
-
-// Gated marks a command that makes all its changes through [App.OpenGate]. [App.Begin] then leaves the guards to
-// the gate, which knows the ensembles that the command changes, and what to ask.
-func Gated(annotations map[string]string) map[string]string {
-	annotations = maps.Clone(annotations)
-	annotations["gate"] = "own"
-	return annotations
-}
-
-func isGated(cmd *cobra.Command) bool { return cmd.Annotations["gate"] != "" }
 
 // Journal returns the user's undo journal.
 func (a *App) Journal() journal.Journal {
@@ -46,7 +35,7 @@ func (a *App) OpenGate(cmd *cobra.Command) (*gate.Gate, error) {
 	if err != nil {
 		return nil, err
 	}
-	if g.Ensemble.Protected && cmd.Annotations["protected"] == "refused" {
+	if g.Ensemble.Protected && spec.Has(cmd, spec.NeverProtected) {
 		return nil, &Failure{Op: g.Command, Path: g.Ensemble.Name, Err: errProtected, Hint: "try it on a copy: 'zooctl cluster up' starts an ensemble here"}
 	}
 	return g, cmp.Or(g.Check(), a.fence(cmd))
@@ -74,7 +63,7 @@ func (a *App) Gate(cmd *cobra.Command) (*gate.Gate, error) {
 	if dir := a.recordsDir(); dir != "" {
 		g.Imports = journal.Marks{Dir: filepath.Join(dir, "imports"), Ensemble: t.String()}
 	}
-	if a.Answerable {
+	if a.CanPrompt() {
 		g.Ask = func(question string) error { return a.Confirm(cmd.Context(), question) }
 	}
 	return g, nil
@@ -94,10 +83,6 @@ func (a *App) sharingTimeout(cmd *cobra.Command) func(gate.Work) error {
 	}
 }
 
-// onlyHolding are the commands that change nothing beyond their own run. They leave no mark, so that
-// 'lock run -- zooctl undo' works.
-var onlyHolding = []string{"lock run", "lock hold", "semaphore run", "elect run", "group join"}
-
 // CheckWritable takes a command that does its own writing through the gate: it refuses where --read-only or the
 // context says so, asks on a protected context, and leaves a mark for undo. A command that writes only with
 // some flag calls it for that flag.
@@ -106,8 +91,8 @@ func (a *App) CheckWritable(cmd *cobra.Command) error {
 	if err != nil {
 		return err
 	}
-	g.Confirmed = g.Confirmed || cmd.Annotations["question"] == "own"
-	if slices.Contains(onlyHolding, g.Command) {
+	g.Confirmed = g.Confirmed || spec.Has(cmd, spec.AsksItself)
+	if spec.Has(cmd, spec.OnlyHolds) {
 		err = g.Admit()
 	} else {
 		a.Line.unsaved, err = g.Unsaved()

@@ -2,11 +2,13 @@ package cli
 
 import (
 	"errors"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 )
 
@@ -42,17 +44,17 @@ func (a *App) completeSettings(cmd *cobra.Command) error {
 		return err
 	}
 	if a.Line.Ensemble.Count() > 1 {
-		return Misused(cmd, "--servers, --cluster and --context name one ensemble each: give one of them")
+		return UsageErrorf(cmd, "--servers, --cluster and --context name one ensemble each: give one of them")
 	}
 	for _, s := range []struct{ flag, value string }{{"servers", a.Line.Ensemble.Servers}, {"cluster", a.Line.Ensemble.Cluster}, {"context", a.Line.Ensemble.Context}, {"default-acl", a.defaultACL}} {
 		if cmd.Flags().Changed(s.flag) && s.value == "" {
-			return Misused(cmd, "--%s is empty", s.flag)
+			return UsageErrorf(cmd, "--%s is empty", s.flag)
 		}
 	}
-	if err := render.CheckFormat(a.Output); err != nil && !hasFormat(cmd, a.Output) {
+	if err := render.CheckFormat(a.Output); err != nil && !slices.Contains(spec.Of(cmd).Formats, a.Output) {
 		format := a.Output
 		a.Output = "text"
-		return Misused(cmd, "-o %s: %v", format, err)
+		return UsageErrorf(cmd, "-o %s: %v", format, err)
 	}
 	if a.defaultACL, err = portableACL(a.defaultACL); err != nil {
 		return err
@@ -87,7 +89,7 @@ func (a *App) fromEnvironment(cmd *cobra.Command) error {
 		}
 		for _, v := range a.variableValues(f.Name, value) {
 			if err := f.Value.Set(v); err != nil {
-				errs = errors.Join(errs, Misused(cmd, "%s: %s", variable, invalidValue(f, v, err)))
+				errs = errors.Join(errs, UsageErrorf(cmd, "%s: %s", variable, invalidValue(f, v, err)))
 			}
 		}
 		a.IsSet[f.Name] = true

@@ -40,10 +40,10 @@ func (h *HoldFor) Flag(cmd *cobra.Command) {
 // what keep wrote to a.Out before it called held.
 func (a *App) InBackground(cmd *cobra.Command, h HoldFor, args []string, keep func(ctx context.Context, held func()) error) error {
 	if !hold.Lives(h.PID) {
-		return Misused(cmd, "--pid: there is no process %d; --pid $$ is the script itself", h.PID)
+		return UsageErrorf(cmd, "--pid: there is no process %d; --pid $$ is the script itself", h.PID)
 	}
 	if h.PID == os.Getpid() {
-		return Misused(cmd, "--pid: %d is this command itself, as $BASHPID is within $(…): set me=$BASHPID first, and give $me", h.PID)
+		return UsageErrorf(cmd, "--pid: %d is this command itself, as $BASHPID is within $(…): set me=$BASHPID first, and give $me", h.PID)
 	}
 	if !a.Shell.Background {
 		return a.detach(cmd, args)

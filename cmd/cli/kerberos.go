@@ -10,6 +10,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/zooctl/zooctl/cmd/config"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/internal/kerberos"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -28,8 +30,8 @@ func (f *kerberosFlags) flags(flags *pflag.FlagSet) {
 	flags.StringVar(&f.Service, "kerberos-service", f.Service, "the servers' service `NAME` instead of zookeeper, or their whole principal NAME/HOST@REALM")
 	flags.StringVar(&f.ServerRealm, "kerberos-server-realm", f.ServerRealm, "the servers' `REALM`, if it is not the client's")
 	flags.BoolVar(&f.canonicalize, "kerberos-canonicalize", f.canonicalize, "put the canonical name of a server's host into its principal; =false: the name as given")
-	flags.StringVar(&f.Krb5Conf, "kerberos-config", f.Krb5Conf, "read `FILE` instead of KRB5_CONFIG or /etc/krb5.conf")
-	flags.StringVar(&f.Cache, "kerberos-cache", f.Cache, "use the ticket cache `FILE` instead of KRB5CCNAME or the user's")
+	spec.FileVar(flags, &f.Krb5Conf, "kerberos-config", f.Krb5Conf, "read `FILE` instead of KRB5_CONFIG or /etc/krb5.conf")
+	spec.FileVar(flags, &f.Cache, "kerberos-cache", f.Cache, "use the ticket cache `FILE` instead of KRB5CCNAME or the user's")
 }
 
 // KerberosLogin returns the login that the identities and settings of a context describe, or nil if no identity
@@ -86,9 +88,9 @@ func checkKerberos(auth []string) error {
 func kerberosCode(err *kerberos.Error) int {
 	switch {
 	case err.NoKDC:
-		return 69
+		return exit.Unavailable
 	case errors.Is(err, fs.ErrNotExist):
-		return 66
+		return exit.NotFound
 	}
-	return 77
+	return exit.NotAuthorized
 }

@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/term"
 
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/lazyregexp"
 	"github.com/zooctl/zooctl/recipes/runner"
@@ -34,16 +35,16 @@ func (a *App) mayPage(v render.View) bool {
 		return false
 	}
 	if render.IsStream(v) {
-		return cmd.Name() == "diff" || cmd.Name() == "plan" // these streams end
+		return spec.Has(cmd, spec.FiniteStream)
 	}
-	return onlyReads(cmd) || cmd.Annotations["access"] == "local"
+	return spec.OnlyReads(cmd) || spec.Of(cmd).Access == spec.AccessLocal
 }
 
 // pagerCommand returns the line for sh that pages, or "". A script never waits for a key, even if
 // it prints to a terminal.
 func (a *App) pagerCommand() string {
 	typed := a.atPrompt() || (!a.Shell.InShell && isForegroundJob(a.Out))
-	if !hasJobControl || !typed || !a.Answerable || a.NoPager || a.Shell.Getenv("TERM") == "dumb" {
+	if !hasJobControl || !typed || !a.CanPrompt() || a.NoPager || a.Shell.Getenv("TERM") == "dumb" {
 		return ""
 	}
 	line := strings.TrimSpace(cmp.Or(a.Shell.Getenv("ZOOCTL_PAGER"), a.Shell.Getenv("PAGER"), "less"))

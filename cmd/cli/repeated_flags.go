@@ -7,6 +7,8 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 )
 
 // checkRepeatedFlags finds flags that take one value and were given different ones. It refuses those that select
@@ -14,10 +16,10 @@ import (
 func (a *App) checkRepeatedFlags(cmd *cobra.Command) error {
 	for _, name := range repeatedFlags(cmd, a.Line.Words) {
 		global := cmd.Root().PersistentFlags().Lookup(name) != nil
-		if isGated(cmd) && (!global || slices.Contains([]string{"servers", "cluster", "context", "read-only"}, name)) {
-			return Misused(cmd, "--%s is given twice, with different values: give it once", name)
+		if spec.Has(cmd, spec.Gated) && (!global || slices.Contains([]string{"servers", "cluster", "context", "read-only"}, name)) {
+			return UsageErrorf(cmd, "--%s is given twice, with different values: give it once", name)
 		}
-		a.printError(Label(CommandName(cmd), "") + "--" + name + " is given twice; only the last value counts")
+		a.Warn(Label(CommandName(cmd), "") + "--" + name + " is given twice; only the last value counts")
 	}
 	return nil
 }

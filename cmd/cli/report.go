@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/config"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/kerberos"
 	"github.com/zooctl/zooctl/localcluster"
@@ -74,7 +75,7 @@ func (a *App) Report(ctx context.Context, err error) int {
 	p := a.Explain(err)
 	if sig, ok := ended(ctx, err); ok {
 		a.Shell.Interrupted = sig == int(syscall.SIGINT) && !a.Shell.InShell
-		if p.Code != 74 {
+		if p.Code != exit.OutcomeUnknown {
 			return SignalBase + sig
 		}
 		p.Code = SignalBase + sig // the error is still shown
@@ -88,7 +89,7 @@ func (a *App) Report(ctx context.Context, err error) int {
 
 // Explain returns the message, exit code and hint for err.
 func (a *App) Explain(err error) Problem {
-	p := Problem{Code: exitInternal, Reason: err.Error(), Op: CommandName(a.Line.cmd)}
+	p := Problem{Code: exit.Internal, Reason: err.Error(), Op: CommandName(a.Line.cmd)}
 	if bad, ok := errors.AsType[*Failure](err); ok {
 		p.Op = bad.Op
 		p.Path = bad.Path
@@ -158,16 +159,16 @@ func (a *App) hintApplies(hint string) bool {
 // table of outcomes.
 func lookUp(err error) (code int, hint string, ok bool) {
 	if bad, ok := errors.AsType[*UsageError](err); ok {
-		return exitUsage, bad.Hint, true
+		return exit.Usage, bad.Hint, true
 	}
 	if _, ok := errors.AsType[*config.FileError](err); ok {
-		return 65, "", true
+		return exit.BadData, "", true
 	}
 	if _, ok := errors.AsType[*localcluster.StateError](err); ok {
-		return 65, "'zooctl cluster down NAME' removes the cluster, its data too", true
+		return exit.BadData, "'zooctl cluster down NAME' removes the cluster, its data too", true
 	}
 	if _, ok := errors.AsType[*localcluster.StartError](err); ok {
-		return 69, "", true
+		return exit.Unavailable, "", true
 	}
 	if bad, ok := errors.AsType[*kerberos.Error](err); ok { // its message has the remedy
 		return kerberosCode(bad), "", true
@@ -191,7 +192,7 @@ func (a *App) ShowProblem(p Problem) {
 		_ = enc.Encode(p) // stderr may be closed
 		return
 	}
-	a.printError(Label(p.Op, p.Path) + p.Reason)
+	a.Warn(Label(p.Op, p.Path) + p.Reason)
 	if len(p.Log) > 0 {
 		fmt.Fprintln(a.Err, "its log ends with:")
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/internal/enclosing"
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
@@ -17,7 +18,9 @@ import (
 
 // RunsCommand makes cmd take up to most paths, then "--" and a command to run.
 func (a *App) RunsCommand(cmd *cobra.Command, most int, run func(cmd *cobra.Command, paths, argv []string) error) *cobra.Command {
-	cmd.Annotations = Writes(126, 127)
+	if cmd.Annotations == nil {
+		cmd.Annotations = spec.Writes(spec.Znode.OneOrMore(), spec.Program)
+	}
 	cmd.Args = cobra.ArbitraryArgs
 	cmd.ValidArgsFunction = a.CompletePaths(most)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {

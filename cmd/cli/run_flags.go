@@ -61,6 +61,9 @@ type words[T ~int] struct {
 // choose returns a flag value that stores the index of a word in names.
 func choose[T ~int](value *T, names ...string) *words[T] { return &words[T]{value, names} }
 
+// Choices lists the words for completion.
+func (w *words[T]) Choices() []string { return w.names }
+
 // Set parses s.
 func (w *words[T]) Set(s string) error {
 	for i, name := range w.names {

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/zooctl/zooctl/cmd/config"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/internal/keystore"
 	"github.com/zooctl/zooctl/internal/tlsnames"
 	"github.com/zooctl/zooctl/ops"
@@ -28,9 +29,9 @@ type tlsFlags struct {
 
 func (f *tlsFlags) flags(flags *pflag.FlagSet) {
 	flags.BoolVar(&f.on, "tls", f.on, "use TLS; each of the following flags does so, too")
-	flags.StringVar(&f.CA, "tls-ca", f.CA, "trust the certificates in `FILE`, which is PEM, PKCS12 or JKS, instead of the system's")
-	flags.StringVar(&f.Cert, "tls-cert", f.Cert, "show servers the certificate in `FILE`, which also has its key")
-	flags.StringVar(&f.Key, "tls-key", f.Key, "the key of --tls-cert is in the PEM file `FILE`")
+	spec.FileVar(flags, &f.CA, "tls-ca", f.CA, "trust the certificates in `FILE`, which is PEM, PKCS12 or JKS, instead of the system's")
+	spec.FileVar(flags, &f.Cert, "tls-cert", f.Cert, "show servers the certificate in `FILE`, which also has its key")
+	spec.FileVar(flags, &f.Key, "tls-key", f.Key, "the key of --tls-cert is in the PEM file `FILE`")
 	flags.StringVar(&f.Password, "tls-password", f.Password, "password of these files as `@FILE` or env:VAR")
 	flags.StringVar(&f.CAPassword, "tls-ca-password", f.CAPassword, "password of --tls-ca, if it has another, as `@FILE` or env:VAR")
 	flags.StringVar(&f.Versions, "tls-versions", f.Versions, "allow only the TLS versions in `LIST`: TLSv1.2,TLSv1.3")

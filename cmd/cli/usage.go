@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -22,8 +23,8 @@ type UsageError struct {
 
 func (e *UsageError) Error() string { return e.Reason }
 
-// Misused returns a UsageError for cmd, with a hint at its help.
-func Misused(cmd *cobra.Command, format string, args ...any) error {
+// UsageErrorf returns a UsageError for cmd, with a hint at its help.
+func UsageErrorf(cmd *cobra.Command, format string, args ...any) error {
 	return &Failure{Op: CommandName(cmd), Err: misuse(cmd, format, args...)}
 }
 
@@ -53,6 +54,14 @@ func (a App) Command(words []string) *cobra.Command {
 	return cmd
 }
 
+// checkArgCount compares the number of arguments with the declaration, unless cmd checks that itself.
+func checkArgCount(cmd *cobra.Command) error {
+	if cmd.Args != nil || !spec.DeclaresArgs(cmd) || spec.Has(cmd, spec.Program) {
+		return nil
+	}
+	return Between(spec.Of(cmd).ArgRange())(cmd, cmd.Flags().Args())
+}
+
 // Exactly takes n arguments.
 func Exactly(n int) cobra.PositionalArgs { return Between(n, n) }
 
@@ -69,9 +78,9 @@ func Between(least, most int) cobra.PositionalArgs {
 		_, wanted, _ := strings.Cut(cmd.Use, " ")
 		switch {
 		case wanted == "":
-			return Misused(cmd, "takes no argument, got %q", args[0])
+			return UsageErrorf(cmd, "takes no argument, got %q", args[0])
 		case len(args) < least:
-			return Misused(cmd, "an argument is missing: want %s", wanted)
+			return UsageErrorf(cmd, "an argument is missing: want %s", wanted)
 		}
 		return withHabitHint(cmd, "…", misuse(cmd, "too many arguments: want %s, got %d", wanted, len(args)))
 	}
@@ -90,12 +99,12 @@ func (a *App) FlagError(cmd *cobra.Command, err error) error {
 		return unknownFlag(cmd, letter, bad.GetSpecifiedShortnames())
 	}
 	if bad, ok := errors.AsType[*pflag.ValueRequiredError](err); ok {
-		return Misused(cmd, "flag --%s needs a value", bad.GetFlag().Name)
+		return UsageErrorf(cmd, "flag --%s needs a value", bad.GetFlag().Name)
 	}
 	if bad, ok := errors.AsType[*pflag.InvalidValueError](err); ok {
-		return Misused(cmd, "flag --%s: %s", bad.GetFlag().Name, invalidValue(bad.GetFlag(), bad.GetValue(), bad.Unwrap()))
+		return UsageErrorf(cmd, "flag --%s: %s", bad.GetFlag().Name, invalidValue(bad.GetFlag(), bad.GetValue(), bad.Unwrap()))
 	}
-	return Misused(cmd, "%v", err)
+	return UsageErrorf(cmd, "%v", err)
 }
 
 // invalidValue explains why value is invalid for flag.
@@ -156,9 +165,9 @@ func CommandGroup(cmd *cobra.Command, subs ...*cobra.Command) *cobra.Command {
 				names = append(names, sub.Name())
 			}
 		}
-		return Misused(cmd, "a command is missing: want %s", strings.Join(names, ", "))
+		return UsageErrorf(cmd, "a command is missing: want %s", strings.Join(names, ", "))
 	}
-	cmd.Annotations = map[string]string{"group": "yes"}
+	cmd.Annotations = spec.Command{Traits: spec.Group}.Annotations()
 	return cmd
 }
 
@@ -167,7 +176,7 @@ func NumbersLast(root *cobra.Command, words []string) []string {
 	if !slices.ContainsFunc(words, func(w string) bool { return strings.HasPrefix(w, "-") && isNumber(w) }) || slices.Contains(words, "--") {
 		return words
 	}
-	if cmd, _, err := root.Find(words); err != nil || cmd.Annotations["numbers"] == "" {
+	if cmd, _, err := root.Find(words); err != nil || !spec.Has(cmd, spec.NegativeNumbers) {
 		return words
 	}
 	var numbers, rest []string
@@ -189,7 +198,7 @@ func isNumber(w string) bool {
 // CheckName calls use if the name is valid for a znode, and fails otherwise.
 func CheckName(cmd *cobra.Command, what, name string, use func(string)) error {
 	if name == "" || ops.Base("/"+name) != name || ops.CheckPath("/"+name) != nil {
-		return Misused(cmd, "%s %q cannot be the name of a znode", what, name)
+		return UsageErrorf(cmd, "%s %q cannot be the name of a znode", what, name)
 	}
 	use(name)
 	return nil

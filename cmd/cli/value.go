@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/input"
 	"github.com/zooctl/zooctl/ops"
@@ -21,7 +22,7 @@ import (
 type Value struct{ File string }
 
 func (v *Value) Flag(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&v.File, "file", "", "take the value from the file `F`")
+	spec.FileVar(cmd.Flags(), &v.File, "file", "", "take the value from the file `F`")
 }
 
 // Read returns the data from the argument or the file; given reports whether there was either. It refuses a

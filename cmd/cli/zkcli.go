@@ -24,7 +24,7 @@ func (a *App) fromZkCli(root *cobra.Command, words []string) []string {
 	if !known {
 		return words
 	}
-	if zk.form != "" && a.Answerable && !a.Shell.toldForms[zk.form] {
+	if zk.form != "" && a.CanPrompt() && !a.Shell.toldForms[zk.form] {
 		if a.Shell.toldForms == nil {
 			a.Shell.toldForms = make(map[string]bool)
 		}

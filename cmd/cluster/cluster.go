@@ -133,8 +133,6 @@ func use(a *cli.App, name string) error {
 
 // newNodeCommand is a command that does something to servers of a cluster.
 func newNodeCommand(a *cli.App, cmd *cobra.Command, act func(c *localcluster.Cluster, ctx context.Context, nodes []string) (localcluster.Status, error)) *cobra.Command {
-	cmd.Annotations = cli.LocalCluster()
-	cmd.Args = cli.AtLeast(1)
 	cmd.ValidArgsFunction = completeNodes(a)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		return onCluster(a, cmd, nil, func(ctx context.Context, c *localcluster.Cluster, _ string) error {

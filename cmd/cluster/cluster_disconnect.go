@@ -4,6 +4,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/localcluster"
 )
 
@@ -16,5 +17,6 @@ like a network failure: the client sees a connection loss, reconnects to a serve
 and keeps its session. It needs the engine embedded.`,
 		Example: `  zooctl cluster disconnect --all
   zooctl cluster disconnect --path /members/web-1`,
+		Annotations: spec.LocalCluster(spec.Word.Optional()),
 	}, (*localcluster.Cluster).Disconnect)
 }

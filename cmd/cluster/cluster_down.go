@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/localcluster"
 )
 
@@ -21,20 +22,19 @@ unless --keep-data is given. If the ensemble was the one in use, commands that n
 fail until another is chosen.`,
 		Example: `  zooctl cluster down
   zooctl cluster down --all`,
-		Annotations:       cli.LocalCluster(),
-		Args:              cli.Between(0, 1),
+		Annotations:       spec.LocalCluster(spec.Word.Optional()),
 		ValidArgsFunction: a.CompleteClusters,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if !all {
 				return onCluster(a, cmd, args, func(ctx context.Context, c *localcluster.Cluster, name string) error {
 					if c == a.Shell.Demo {
-						return cli.Misused(cmd, "the ensemble of the demo ends with its shell: 'exit'")
+						return cli.UsageErrorf(cmd, "the ensemble of the demo ends with its shell: 'exit'")
 					}
 					return down(ctx, a, c, name, keep)
 				})
 			}
 			if len(args) > 0 {
-				return cli.Misused(cmd, "--all and a name are both given")
+				return cli.UsageErrorf(cmd, "--all and a name are both given")
 			}
 			ctx, cancel := a.WithTimeout(cmd.Context())
 			defer cancel()

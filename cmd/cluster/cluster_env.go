@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/localcluster"
 )
@@ -28,8 +29,7 @@ func newClusterEnv(a *cli.App) *cobra.Command {
 ensemble. JSON has the servers as a list and as a connection string.`,
 		Example: `  eval "$(zooctl cluster env)"
   zooctl cluster env -o json`,
-		Annotations:       cli.WithEnv(cli.LocalCluster()),
-		Args:              cli.Between(0, 1),
+		Annotations:       spec.LocalCluster(spec.Word.Optional(), spec.Formats(render.FormatEnv)),
 		ValidArgsFunction: a.CompleteClusters,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return onCluster(a, cmd, args, func(ctx context.Context, c *localcluster.Cluster, _ string) error {

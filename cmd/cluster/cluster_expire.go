@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/localcluster"
 )
 
@@ -20,6 +21,7 @@ that the session has expired. 'stat' shows the session of an ephemeral znode as 
 ephemeralOwner. It needs the engine embedded.`,
 		Example: `  zooctl cluster expire 0x100001f2b3c0001
   zooctl cluster expire --path /locks/report/lock-0000000007`,
+		Annotations: spec.LocalCluster(spec.Word.Optional()),
 	}, (*localcluster.Cluster).Expire)
 }
 
@@ -27,9 +29,6 @@ ephemeralOwner. It needs the engine embedded.`,
 func newSessionCommand(a *cli.App, cmd *cobra.Command, act func(c *localcluster.Cluster, ctx context.Context, session int64) (localcluster.Status, error)) *cobra.Command {
 	var path string
 	var all bool
-	cmd.Annotations = cli.LocalCluster()
-	cmd.Args = cli.Between(0, 1)
-	cmd.ValidArgsFunction = cobra.NoFileCompletions
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		given := len(args)
 		for _, is := range []bool{path != "", all} {
@@ -38,7 +37,7 @@ func newSessionCommand(a *cli.App, cmd *cobra.Command, act func(c *localcluster.
 			}
 		}
 		if given != 1 {
-			return cli.Misused(cmd, "want either a SESSION or one flag that selects sessions")
+			return cli.UsageErrorf(cmd, "want either a SESSION or one flag that selects sessions")
 		}
 		return onCluster(a, cmd, nil, func(ctx context.Context, c *localcluster.Cluster, _ string) error {
 			var session int64
@@ -49,7 +48,7 @@ func newSessionCommand(a *cli.App, cmd *cobra.Command, act func(c *localcluster.
 			case !all:
 				var id uint64
 				if id, err = strconv.ParseUint(args[0], 0, 64); err != nil || id == 0 {
-					return cli.Misused(cmd, "%s is not a session: want its id, such as 0x100001f2b3c0001", args[0])
+					return cli.UsageErrorf(cmd, "%s is not a session: want its id, such as 0x100001f2b3c0001", args[0])
 				}
 				session = int64(id)
 			}
@@ -59,7 +58,7 @@ func newSessionCommand(a *cli.App, cmd *cobra.Command, act func(c *localcluster.
 			return err
 		})
 	}
-	cmd.Flags().StringVar(&path, "path", "", "the session that has made the ephemeral znode `PATH`")
+	spec.ZnodeVar(cmd.Flags(), &path, "path", "", "the session that has made the ephemeral znode `PATH`")
 	if cmd.Name() == "disconnect" {
 		cmd.Flags().BoolVar(&all, "all", false, "every client")
 	}

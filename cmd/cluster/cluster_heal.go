@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/localcluster"
 )
 
@@ -19,8 +20,7 @@ been committed and read on all running servers or, if they have no quorum, when
 they answer.`,
 		Example: `  zooctl cluster heal
   zooctl cluster heal dev -o json`,
-		Annotations:       cli.LocalCluster(),
-		Args:              cli.Between(0, 1),
+		Annotations:       spec.LocalCluster(spec.Word.Optional()),
 		ValidArgsFunction: a.CompleteClusters,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return onCluster(a, cmd, args, func(ctx context.Context, c *localcluster.Cluster, _ string) error {

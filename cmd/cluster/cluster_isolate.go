@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/localcluster"
 )
 
@@ -24,6 +25,7 @@ It returns when the cut holds. Cuts add up, and outlast a restart of a server,
 until 'cluster heal'. The servers of Apache ZooKeeper cannot be cut off yet.`,
 		Example: `  zooctl cluster isolate leader
   zooctl cluster isolate 3 --one-way`,
+		Annotations: spec.LocalCluster(spec.Word.OneOrMore()),
 	}, func(c *localcluster.Cluster, ctx context.Context, nodes []string) (localcluster.Status, error) {
 		return c.Isolate(ctx, nodes, opts)
 	})

@@ -4,6 +4,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/localcluster"
 )
 
@@ -15,5 +16,6 @@ func newClusterKill(a *cli.App) *cobra.Command {
 with SIGKILL, without a clean shutdown. Their data stays as it is on disk.`,
 		Example: `  zooctl cluster kill leader
   zooctl cluster kill majority`,
+		Annotations: spec.LocalCluster(spec.Word.OneOrMore()),
 	}, (*localcluster.Cluster).Kill)
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/config"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/localcluster"
 )
 
@@ -23,6 +24,7 @@ It lasts until 'cluster heal', or until the TIME is 0. The links of Apache ZooKe
 cannot be slowed down.`,
 		Example: `  zooctl cluster latency 30ms
   zooctl cluster latency 100ms 3`,
+		Annotations: spec.LocalCluster(spec.Word, spec.Word.ZeroOrMore()),
 	}, func(c *localcluster.Cluster, ctx context.Context, args []string) (localcluster.Status, error) {
 		delay, err := config.ParseDuration(args[0])
 		if err != nil {

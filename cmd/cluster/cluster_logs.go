@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/localcluster"
 )
@@ -21,8 +22,7 @@ func newClusterLogs(a *cli.App) *cobra.Command {
 or the given ones, after the number of each. The servers may be down.`,
 		Example: `  zooctl cluster logs 2
   zooctl cluster logs -f`,
-		Annotations:       cli.LocalCluster(),
-		Args:              cobra.ArbitraryArgs,
+		Annotations:       spec.LocalCluster(spec.Word.ZeroOrMore()),
 		ValidArgsFunction: completeNodes(a),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			c, name, err := cluster(a, nil)
@@ -73,7 +73,7 @@ func numbered(cmd *cobra.Command, c *localcluster.Cluster, words []string) ([]in
 		if n, err := strconv.Atoi(w); (err == nil && n >= 1 && n <= size) || slices.Contains([]string{"all", "leader", "followers"}, w) {
 			continue
 		}
-		return nil, cli.Misused(cmd, "%s is not a server: want 1 to %d, leader, followers or all", w, size)
+		return nil, cli.UsageErrorf(cmd, "%s is not a server: want 1 to %d, leader, followers or all", w, size)
 	}
 	return ids, nil
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/localcluster"
 )
@@ -19,8 +20,7 @@ func newClusterLs(a *cli.App) *cobra.Command {
 at the one in use.`,
 		Example: `  zooctl cluster ls
   zooctl cluster ls -o json`,
-		Annotations: cli.LocalCluster(),
-		Args:        cli.Exactly(0),
+		Annotations: spec.LocalCluster(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			type status = localcluster.Status
 			list, err := localcluster.List(cmd.Context())

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/localcluster"
 )
 
@@ -25,6 +26,7 @@ It returns when the cut holds. Cuts add up, and outlast a restart of a server,
 until 'cluster heal'. The servers of Apache ZooKeeper cannot be cut off yet.`,
 		Example: `  zooctl cluster partition 1,2 3,4,5
   zooctl cluster partition leader --one-way`,
+		Annotations: spec.LocalCluster(spec.Word.OneOrMore()),
 	}, func(c *localcluster.Cluster, ctx context.Context, args []string) (localcluster.Status, error) {
 		var groups [][]string
 		for _, arg := range args {

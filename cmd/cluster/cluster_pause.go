@@ -4,6 +4,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/localcluster"
 )
 
@@ -17,5 +18,6 @@ that hangs. It returns when they are stopped. 'cluster resume' and 'cluster
 heal' let them continue; a paused server can also be stopped and killed.`,
 		Example: `  zooctl cluster pause leader
   zooctl cluster pause 2 3`,
+		Annotations: spec.LocalCluster(spec.Word.OneOrMore()),
 	}, (*localcluster.Cluster).Pause)
 }

@@ -4,6 +4,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/localcluster"
 )
 
@@ -16,5 +17,6 @@ starts them again with their data, one after the other: each when the one before
 serves again. So an ensemble keeps its quorum.`,
 		Example: `  zooctl cluster restart leader
   zooctl cluster restart all`,
+		Annotations: spec.LocalCluster(spec.Word.OneOrMore()),
 	}, (*localcluster.Cluster).Restart)
 }

@@ -4,6 +4,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/localcluster"
 )
 
@@ -16,5 +17,6 @@ SIGCONT. It returns when a write has been committed and read on all reachable
 servers or, if they have no quorum, when they answer.`,
 		Example: `  zooctl cluster resume all
   zooctl cluster resume 2`,
+		Annotations: spec.LocalCluster(spec.Word.OneOrMore()),
 	}, (*localcluster.Cluster).Resume)
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/seed"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/chaos"
@@ -25,7 +26,7 @@ import (
 const downTime = 20 * time.Second
 
 func newClusterRun(a *cli.App) *cobra.Command {
-	spec := localcluster.Spec{Size: 1}
+	wanted := localcluster.Spec{Size: 1}
 	var faults chaosFlag
 	cmd := &cobra.Command{
 		Use:   "run [-n N] [--chaos[=SEED]] -- CMD [ARG…]",
@@ -49,38 +50,37 @@ that repeats the schedule. Apache's servers are only killed and paused.
 		Example: `  zooctl cluster run -- pytest
   zooctl cluster run -n 3 --tick 10ms -- go test ./...
   zooctl cluster run -n 3 --chaos --seed app.yaml -- ./job.sh`,
-		Annotations: cli.LocalCluster(126, 127),
-		Args:        cobra.ArbitraryArgs,
+		Annotations: spec.LocalCluster(spec.Program),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			before, argv, err := cli.CutAtDash(cmd, args)
 			switch {
 			case err != nil:
 				return err
 			case argv == nil:
-				return cli.Misused(cmd, "a command is missing: want -- CMD [ARG…]")
+				return cli.UsageErrorf(cmd, "a command is missing: want -- CMD [ARG…]")
 			case len(before) == 1 && faults.on:
-				return cli.Misused(cmd, "want nothing before --, got %q; a seed is written --chaos=SEED", before[0])
+				return cli.UsageErrorf(cmd, "want nothing before --, got %q; a seed is written --chaos=SEED", before[0])
 			case len(before) > 0:
-				return cli.Misused(cmd, "want nothing before --, got %d arguments", len(before))
+				return cli.UsageErrorf(cmd, "want nothing before --, got %d arguments", len(before))
 			case a.Line.Ensemble.Count() > 0:
-				return cli.Misused(cmd, "run makes an ensemble of its own: --servers, --cluster and --context do not go with it")
-			case spec.Size < 1:
-				return cli.Misused(cmd, "-n %d: an ensemble has at least 1 server", spec.Size)
-			case faults.on && spec.Size < chaos.MinSize:
-				return cli.Misused(cmd, "--chaos needs a minority of servers that can fail: give -n %d or more", chaos.MinSize)
-			case spec.Dist != "" && spec.Engine != "" && spec.Engine != "apache":
-				return cli.Misused(cmd, "--dist is for --engine apache")
+				return cli.UsageErrorf(cmd, "run makes an ensemble of its own: --servers, --cluster and --context do not go with it")
+			case wanted.Size < 1:
+				return cli.UsageErrorf(cmd, "-n %d: an ensemble has at least 1 server", wanted.Size)
+			case faults.on && wanted.Size < chaos.MinSize:
+				return cli.UsageErrorf(cmd, "--chaos needs a minority of servers that can fail: give -n %d or more", chaos.MinSize)
+			case wanted.Dist != "" && wanted.Engine != "" && wanted.Engine != "apache":
+				return cli.UsageErrorf(cmd, "--dist is for --engine apache")
 			}
-			return runOn(cmd, a, spec, &faults, argv)
+			return runOn(cmd, a, wanted, &faults, argv)
 		},
 	}
-	cmd.Flags().IntVarP(&spec.Size, "size", "n", spec.Size, "`N` servers")
-	specFlags(a, cmd, &spec)
+	cmd.Flags().IntVarP(&wanted.Size, "size", "n", wanted.Size, "`N` servers")
+	specFlags(a, cmd, &wanted)
 	faults.addTo(cmd)
 	return cmd
 }
 
-func runOn(cmd *cobra.Command, a *cli.App, spec localcluster.Spec, faults *chaosFlag, argv []string) error {
+func runOn(cmd *cobra.Command, a *cli.App, wanted localcluster.Spec, faults *chaosFlag, argv []string) error {
 	ctx := cmd.Context()
 	run := runner.Command{Argv: argv, Stdin: a.In, Stdout: a.Out, Stderr: a.Err, Muffle: a.Mute, Tell: a.Notice}
 	if a.Shell.Script {
@@ -89,7 +89,7 @@ func runOn(cmd *cobra.Command, a *cli.App, spec localcluster.Spec, faults *chaos
 	if err := run.Check(); err != nil {
 		return a.ChildResult(ctx, cmd, "", runner.Outcome{}, err)
 	}
-	c, conn, status, err := start(cmd, a, spec)
+	c, conn, status, err := start(cmd, a, wanted)
 	if err != nil {
 		return err
 	}
@@ -116,17 +116,17 @@ func runOn(cmd *cobra.Command, a *cli.App, spec localcluster.Spec, faults *chaos
 }
 
 // start starts an ensemble that ends with this program, and connects to it.
-func start(cmd *cobra.Command, a *cli.App, spec localcluster.Spec) (*localcluster.Cluster, *ops.Conn, localcluster.Status, error) {
+func start(cmd *cobra.Command, a *cli.App, wanted localcluster.Spec) (*localcluster.Cluster, *ops.Conn, localcluster.Status, error) {
 	ctx, cancel := a.WithTimeout(cmd.Context())
 	defer cancel()
-	source, err := seed.Open(ctx, a, cmd, &spec)
+	source, err := seed.Open(ctx, a, cmd, &wanted)
 	if err != nil {
 		return nil, nil, localcluster.Status{}, err
 	}
 	defer source.Close()
-	c, status, err := localcluster.Attached(ctx, spec)
+	c, status, err := localcluster.Attached(ctx, wanted)
 	if errors.Is(err, localcluster.ErrNoFolder) { // only 'zooctl cluster' in the command needs it
-		c, status, err = localcluster.Temporary(ctx, spec)
+		c, status, err = localcluster.Temporary(ctx, wanted)
 	}
 	if err != nil {
 		return nil, nil, status, a.ClusterError(ctx, cmd, "", err)

@@ -4,6 +4,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/localcluster"
 )
 
@@ -16,5 +17,6 @@ killed, with their data. It returns when a write has been committed and read on
 all running servers or, if they have no quorum, when they have started.`,
 		Example: `  zooctl cluster start 2
   zooctl cluster start all`,
+		Annotations: spec.LocalCluster(spec.Word.OneOrMore()),
 	}, (*localcluster.Cluster).Start)
 }

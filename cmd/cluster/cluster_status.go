@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/localcluster"
 )
 
@@ -18,8 +19,7 @@ waiting for a quorum, paused, stopped, killed, or dead if it ended by itself; an
 which of its links are cut.`,
 		Example: `  zooctl cluster status
   zooctl cluster status dev -o json`,
-		Annotations:       cli.LocalCluster(),
-		Args:              cli.Between(0, 1),
+		Annotations:       spec.LocalCluster(spec.Word.Optional()),
 		ValidArgsFunction: a.CompleteClusters,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return onCluster(a, cmd, args, func(ctx context.Context, c *localcluster.Cluster, _ string) error {

@@ -4,6 +4,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/localcluster"
 )
 
@@ -15,5 +16,6 @@ func newClusterStop(a *cli.App) *cobra.Command {
 returns when they have. Their data stays.`,
 		Example: `  zooctl cluster stop followers
   zooctl cluster stop all`,
+		Annotations: spec.LocalCluster(spec.Word.OneOrMore()),
 	}, (*localcluster.Cluster).Stop)
 }

@@ -11,12 +11,13 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/seed"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/localcluster"
 )
 
 func newClusterUp(a *cli.App) *cobra.Command {
-	var spec localcluster.Spec
+	var wanted localcluster.Spec
 	var ports []string
 	var unique bool
 	cmd := &cobra.Command{
@@ -40,61 +41,60 @@ side by side each take one with --unique.`,
   zooctl cluster up copy --seed prod:/ --listen 172.17.0.1
   eval "$(zooctl cluster up --unique -o env)"; make test; zooctl cluster down
   zooctl cluster up real --engine apache --dist /opt/apache-zookeeper-3.9.4-bin`,
-		Annotations:       cli.WithEnv(cli.LocalCluster()),
-		Args:              cli.Between(0, 1),
+		Annotations:       spec.LocalCluster(spec.Word.Optional(), spec.Formats(render.FormatEnv)),
 		ValidArgsFunction: a.CompleteClusters,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			var err error
 			switch {
 			case unique && len(args) > 0:
-				return cli.Misused(cmd, "--unique and a name are both given")
+				return cli.UsageErrorf(cmd, "--unique and a name are both given")
 			case unique:
-				spec.Name = localcluster.UniqueName()
+				wanted.Name = localcluster.UniqueName()
 			default:
-				if spec.Name, err = clusterName(a, args); err != nil {
+				if wanted.Name, err = clusterName(a, args); err != nil {
 					return err
 				}
 			}
-			if spec.Ports, err = portsOf(ports); err != nil {
-				return cli.Misused(cmd, "%v", err)
+			if wanted.Ports, err = portsOf(ports); err != nil {
+				return cli.UsageErrorf(cmd, "%v", err)
 			}
-			if cmd.Flags().Changed("size") && spec.Size < 1 {
-				return cli.Misused(cmd, "-n %d: an ensemble has at least 1 server", spec.Size)
+			if cmd.Flags().Changed("size") && wanted.Size < 1 {
+				return cli.UsageErrorf(cmd, "-n %d: an ensemble has at least 1 server", wanted.Size)
 			}
 			ctx, cancel := a.WithTimeout(cmd.Context())
 			defer cancel()
-			if seed.Given(cmd) && exists(spec.Name) { // Up would refuse it only after the source is read
-				return cli.Misused(cmd, "cluster %[1]s exists, and --seed is for a new one: give another name, or remove it with 'zooctl cluster down %[1]s'", spec.Name)
+			if seed.Given(cmd) && exists(wanted.Name) { // Up would refuse it only after the source is read
+				return cli.UsageErrorf(cmd, "cluster %[1]s exists, and --seed is for a new one: give another name, or remove it with 'zooctl cluster down %[1]s'", wanted.Name)
 			}
-			source, err := seed.Open(ctx, a, cmd, &spec)
+			source, err := seed.Open(ctx, a, cmd, &wanted)
 			if err != nil {
 				return err
 			}
 			defer source.Close()
-			status, already, err := localcluster.Up(ctx, spec)
+			status, already, err := localcluster.Up(ctx, wanted)
 			if err == nil && !unique { // parallel jobs must not change each other's current cluster
-				err = use(a, spec.Name)
+				err = use(a, wanted.Name)
 			}
 			if errors.Is(err, localcluster.ErrPortInUse) && ports == nil {
-				return &cli.Failure{Op: cli.CommandName(cmd), Path: spec.Name, Err: err, Hint: "a cluster keeps its ports: stop the program that uses this one, or delete the cluster with 'zooctl cluster down'"}
+				return &cli.Failure{Op: cli.CommandName(cmd), Path: wanted.Name, Err: err, Hint: "a cluster keeps its ports: stop the program that uses this one, or delete the cluster with 'zooctl cluster down'"}
 			}
 			if err != nil {
-				return a.ClusterError(ctx, cmd, spec.Name, err)
+				return a.ClusterError(ctx, cmd, wanted.Name, err)
 			}
 			announce(a, status, already, !unique)
-			if spec.Dist != "" && status.Engine != "apache" {
-				a.Notice(fmt.Sprintf("--dist is not used: the engine of cluster %s is %s", spec.Name, status.Engine))
+			if wanted.Dist != "" && status.Engine != "apache" {
+				a.Notice(fmt.Sprintf("--dist is not used: the engine of cluster %s is %s", wanted.Name, status.Engine))
 			}
 			view := nodes(status)
 			if unique {
-				view = render.Text{Text: spec.Name, Value: status}
+				view = render.Text{Text: wanted.Name, Value: status}
 			}
 			return a.Print(exported(view, status))
 		},
 	}
-	cmd.Flags().IntVarP(&spec.Size, "size", "n", 0, "`N` servers (3 for a new cluster)")
+	cmd.Flags().IntVarP(&wanted.Size, "size", "n", 0, "`N` servers (3 for a new cluster)")
 	cmd.Flags().BoolVar(&unique, "unique", false, "give the ensemble a name that no other has, print it, and leave the one in use as it is")
-	specFlags(a, cmd, &spec)
+	specFlags(a, cmd, &wanted)
 	cmd.Flags().StringSliceVar(&ports, "ports", nil, "client `PORTS`, one for each server: 2181,2182,2183")
 	return cmd
 }

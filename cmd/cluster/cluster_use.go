@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/localcluster"
 )
 
@@ -17,8 +18,7 @@ func newClusterUse(a *cli.App) *cobra.Command {
 ensemble, until another is chosen or it is brought down.`,
 		Example: `  zooctl cluster use dev
   zooctl cluster use test && zooctl ls /`,
-		Annotations:       cli.LocalCluster(),
-		Args:              cli.Exactly(1),
+		Annotations:       spec.LocalCluster(spec.Word),
 		ValidArgsFunction: a.CompleteClusters,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return onCluster(a, cmd, args, func(context.Context, *localcluster.Cluster, string) error { return use(a, args[0]) })

@@ -9,6 +9,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/javafiles"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/javaconf"
 	"github.com/zooctl/zooctl/internal/sdnotify"
@@ -36,14 +37,13 @@ all be on the loopback address and belong to one user.`,
 		Example: `  zooctl server --config zoo.cfg
   zooctl server --config zoo.cfg --myid 2 -D zookeeper.extendedTypesEnabled=true`,
 		GroupID:     cli.GroupCluster,
-		Annotations: cli.LocalCluster(),
-		Args:        cli.Exactly(0),
+		Annotations: spec.LocalCluster(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if o.Config == "" {
-				return cli.Misused(cmd, "--config is missing: want the path of a zoo.cfg")
+				return cli.UsageErrorf(cmd, "--config is missing: want the path of a zoo.cfg")
 			}
 			if cmd.Flags().Changed("myid") && o.ID < 1 {
-				return cli.Misused(cmd, "--myid %d: a server's number is above 0", o.ID)
+				return cli.UsageErrorf(cmd, "--myid %d: a server's number is above 0", o.ID)
 			}
 			flags, err := jvmFlags(a)
 			if err != nil {
@@ -66,7 +66,7 @@ all be on the loopback address and belong to one user.`,
 		},
 	}
 	cmd.AddCommand(newServerShim(a), newServerStatus(a))
-	cmd.Flags().StringVar(&o.Config, "config", "", "the configuration in `FILE`")
+	spec.FileVar(cmd.Flags(), &o.Config, "config", "", "the configuration in `FILE`")
 	cmd.Flags().IntVar(&o.ID, "myid", 0, "this is server `N`, whatever the file myid in dataDir says")
 	cmd.Flags().StringArrayVarP(&o.Properties, "define", "D", nil, "set the system property `KEY=VALUE`")
 	return cmd

@@ -9,6 +9,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/localcluster"
 )
@@ -27,8 +29,7 @@ the one that the variable ZOOCTL names.`,
 		Example: `  zooctl server shim ~/zookeeper
   PATH=$HOME/zookeeper/bin:$PATH ZOOKEEPER_PATH=$HOME/zookeeper pytest
   ~/zookeeper/bin/zkCli.sh -server zk1:2181 ls /`,
-		Annotations: cli.Local(65),
-		Args:        cli.Exactly(1),
+		Annotations: spec.Local(spec.File, spec.Exits(exit.BadData)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			dir, err := filepath.Abs(args[0])
 			if err != nil {

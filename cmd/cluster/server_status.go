@@ -7,6 +7,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops"
@@ -22,11 +24,10 @@ stands alone, and answers in the words of 'zkServer.sh status'. It exits with 1 
 the server cannot be reached or serves no clients.`,
 		Example: `  zooctl server status --config zoo.cfg
   zooctl server status --config zoo.cfg -o json`,
-		Annotations: cli.Local(1, 65, 66),
-		Args:        cli.Exactly(0),
+		Annotations: spec.Local(spec.Exits(exit.No, exit.BadData, exit.NotFound)),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if o.Config == "" {
-				return cli.Misused(cmd, "--config is missing: want the path of a zoo.cfg")
+				return cli.UsageErrorf(cmd, "--config is missing: want the path of a zoo.cfg")
 			}
 			var err error
 			if o.Properties, err = jvmFlags(a); err != nil {
@@ -38,7 +39,7 @@ the server cannot be reached or serves no clients.`,
 			r, err := localcluster.ServerStatus(ctx, o)
 			if errors.Is(err, localcluster.ErrNotRunning) || (err == nil && r.Mode == "") {
 				fmt.Fprintf(a.Err, "the server at %s cannot be reached, or serves no clients\n", render.Escape(r.Address))
-				return cli.Exit(1)
+				return cli.Exit(exit.No)
 			}
 			if errors.Is(err, ops.ErrCertificate) {
 				return &cli.Failure{Op: cli.CommandName(cmd), Err: err, Hint: "-D flags in CLIENT_JVMFLAGS turn TLS on and name a client's stores"}
@@ -49,7 +50,7 @@ the server cannot be reached or serves no clients.`,
 			return a.Print(render.Text{Value: r, Text: fmt.Sprintf("Client port found: %d. Client address: %s. Client SSL: %t.\nMode: %s", r.Port, r.Host, r.Secure, r.Mode)})
 		},
 	}
-	cmd.Flags().StringVar(&o.Config, "config", "", "the configuration in `FILE`")
+	spec.FileVar(cmd.Flags(), &o.Config, "config", "", "the configuration in `FILE`")
 	cmd.Flags().IntVar(&o.ID, "myid", 0, "it is server `N`, whatever the file myid in dataDir says")
 	return cmd
 }

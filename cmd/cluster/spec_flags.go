@@ -9,18 +9,20 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/seed"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops/plaintext"
 )
 
 // specFlags adds the flags that describe a new ensemble, except for its size.
-func specFlags(a *cli.App, cmd *cobra.Command, spec *localcluster.Spec) {
-	cmd.Flags().StringVar(&spec.Engine, "engine", "", "`ENGINE`: embedded, or apache, which --dist implies (embedded for a new cluster)")
-	cmd.Flags().StringVar(&spec.Dist, "dist", "", "apache: the distribution in the folder `DIR`; else ZOOKEEPER_HOME, or where packages put it")
-	cmd.Flags().Var((*cli.Duration)(&spec.Tick), "tick", "unit of timeouts: sessions may ask for 2 to 20 times this `TIME` (2s for a new cluster)")
-	cmd.Flags().BoolVar(&spec.TLS, "tls", false, "embedded: add ports for clients with TLS, and make certificates for both sides")
-	cmd.Flags().Var(&secret{value: &spec.Super, getenv: a.Shell.Getenv}, "super", "the superuser, as USER:PASSWORD in a file or variable: `@FILE|env:VAR`")
-	cmd.Flags().StringVar(&spec.Listen, "listen", "", "open the client ports on the IP `ADDRESS`, for containers; 0.0.0.0 is every address (127.0.0.1 for a new cluster)")
+func specFlags(a *cli.App, cmd *cobra.Command, wanted *localcluster.Spec) {
+	cmd.Flags().StringVar(&wanted.Engine, "engine", "", "`ENGINE`: embedded, or apache, which --dist implies (embedded for a new cluster)")
+	spec.Choices(cmd.Flags(), "engine", "embedded", "apache")
+	spec.FileVar(cmd.Flags(), &wanted.Dist, "dist", "", "apache: the distribution in the folder `DIR`; else ZOOKEEPER_HOME, or where packages put it")
+	cmd.Flags().Var((*cli.Duration)(&wanted.Tick), "tick", "unit of timeouts: sessions may ask for 2 to 20 times this `TIME` (2s for a new cluster)")
+	cmd.Flags().BoolVar(&wanted.TLS, "tls", false, "embedded: add ports for clients with TLS, and make certificates for both sides")
+	cmd.Flags().Var(&secret{value: &wanted.Super, getenv: a.Shell.Getenv}, "super", "the superuser, as USER:PASSWORD in a file or variable: `@FILE|env:VAR`")
+	cmd.Flags().StringVar(&wanted.Listen, "listen", "", "open the client ports on the IP `ADDRESS`, for containers; 0.0.0.0 is every address (127.0.0.1 for a new cluster)")
 	seed.AddFlags(cmd)
 }
 

@@ -4,6 +4,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/recipes/barrier"
 )
 
@@ -15,5 +16,6 @@ func newBarrierClear(a *cli.App) *cobra.Command {
 succeeds if the barrier is open already.`,
 		Example: `  zooctl barrier clear /maintenance
   zooctl barrier clear -o json /maintenance`,
+		Annotations: spec.Writes(spec.Znode),
 	}, false, barrier.Open)
 }

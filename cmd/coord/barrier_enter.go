@@ -6,7 +6,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/barrier"
 )
 
@@ -24,7 +26,7 @@ func (c *meetingFlags) flag(cmd *cobra.Command) {
 // place returns the path at which the members meet.
 func (c *meetingFlags) place(cmd *cobra.Command, path string) (string, error) {
 	if c.n < 1 {
-		return "", cli.Misused(cmd, "-n N is missing, the number of processes that meet")
+		return "", cli.UsageErrorf(cmd, "-n N is missing, the number of processes that meet")
 	}
 	if !cmd.Flags().Changed("round") {
 		return path, nil
@@ -50,9 +52,7 @@ To meet members of Curator's DistributedDoubleBarrier or kazoo's DoubleBarrier, 
 'barrier run'.`,
 		Example: `  zooctl barrier enter /job/phase -n 8
   for part in map sort reduce; do ./$part.sh && zooctl barrier enter /job/phase -n 8 -w 1h || exit; done`,
-		Annotations:       cli.Writes(),
-		Args:              cli.Exactly(1),
-		ValidArgsFunction: a.CompletePaths(1),
+		Annotations: spec.Writes(spec.Znode),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path, err := meet.place(cmd, a.Path(args[0]))
 			if err != nil {
@@ -61,7 +61,7 @@ To meet members of Curator's DistributedDoubleBarrier or kazoo's DoubleBarrier, 
 			m := barrier.NewMeeting(path, meet.n)
 			return a.Await(cmd, w, path, fewer(meet.n), func(ctx context.Context, conn *ops.Conn, _ bool) error {
 				a.StartGuard(conn)
-				return m.Join(ctx, conn)
+				return m.Join(spec.WaitOf(cmd).Context(ctx, recipes.ErrBusy), conn)
 			})
 		},
 	}

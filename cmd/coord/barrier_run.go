@@ -8,6 +8,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
@@ -37,6 +39,7 @@ leave, they also wait for processes that have arrived for the next round, which 
 them. With such members, give every round its own path with --round.`,
 		Example: `  zooctl barrier run /job/reduce -n 8 -- ./reduce.sh
   zooctl barrier run /job/nightly -n 3 --round "$(date +%F)" -w 10m -- ./nightly.sh`,
+		Annotations: spec.Writes(spec.Znode, spec.Program, spec.Exits(exit.No)),
 	}, 1, func(cmd *cobra.Command, paths, argv []string) error {
 		path, err := meet.place(cmd, paths[0])
 		if err != nil {
@@ -49,7 +52,6 @@ them. With such members, give every round its own path with --round.`,
 	meet.flag(cmd)
 	cmd.Flags().Var((*cli.Duration)(&leave), "leave-wait", "wait no longer than `TIME` for the other commands to end")
 	cmd.Flags().BoolVar(&halt, "halt", false, "stop CMD and exit with 1 when the command of any member fails")
-	cmd.Annotations = cli.Writes(1, 126, 127)
 	return cmd
 }
 
@@ -71,7 +73,7 @@ func inBarrier(a *cli.App, cmd *cobra.Command, path string, n int, w cli.WaitFla
 	a.NotifyStatus(runner.EventWaiting, path)
 	err = a.WithSessionFor(ctx, time.Duration(w.Time), late, func(entering context.Context, conn *ops.Conn) error {
 		a.StartGuard(conn)
-		m, err := enter(entering, conn, path, n)
+		m, err := enter(spec.WaitOf(cmd).Context(entering, late), conn, path, n)
 		if err != nil {
 			return cli.TimeoutCause(entering, err)
 		}

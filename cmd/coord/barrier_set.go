@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/barrier"
@@ -26,14 +27,12 @@ closed as long as its znode exists. Set succeeds if it is closed already. Curato
 DistributedBarrier and kazoo's Barrier use the same znode.`,
 		Example: `  zooctl barrier set /maintenance
   zooctl barrier set /maintenance && ./migrate.sh; zooctl barrier clear /maintenance`,
+		Annotations: spec.Writes(spec.Znode),
 	}, true, barrier.Close)
 }
 
 // gates returns a command that opens or closes a barrier with f.
 func gates(a *cli.App, cmd *cobra.Command, closed bool, f func(ctx context.Context, conn *ops.Conn, path string) error) *cobra.Command {
-	cmd.Annotations = cli.Writes()
-	cmd.Args = cli.Exactly(1)
-	cmd.ValidArgsFunction = a.CompletePaths(1)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		path := a.Path(args[0])
 		return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {

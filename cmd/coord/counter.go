@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/counter"
@@ -36,15 +37,14 @@ type count struct {
 // arguments, which are numbers, and returns the value to print.
 func counted(a *cli.App, cmd *cobra.Command, f func(ctx context.Context, k *counter.Counter, n []int64) (int64, error)) *cobra.Command {
 	format := formatValue(counter.Text)
-	cmd.ValidArgsFunction = a.CompletePaths(1)
-	cmd.Annotations["numbers"] = "yes"
+	spec.Add(cmd, spec.NegativeNumbers)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		path := a.Path(args[0])
 		numbers := make([]int64, len(args)-1)
 		for i, arg := range args[1:] {
 			var err error
 			if numbers[i], err = strconv.ParseInt(arg, 10, 64); err != nil {
-				return cli.Misused(cmd, "%q is not a number of 64 bits", arg)
+				return cli.UsageErrorf(cmd, "%q is not a number of 64 bits", arg)
 			}
 		}
 		return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
@@ -56,6 +56,7 @@ func counted(a *cli.App, cmd *cobra.Command, f func(ctx context.Context, k *coun
 		})
 	}
 	cmd.Flags().Var(&format, "format", "the encoding of the number: `FORMAT` is text (kazoo's Counter), int32 (Curator's SharedCount) or int64 (Curator's DistributedAtomicLong)")
+	spec.Choices(cmd.Flags(), "format", counter.Formats()...)
 	return cmd
 }
 

@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/recipes/counter"
 )
 
@@ -21,8 +22,7 @@ repeats it if not. If another client has changed the counter meanwhile, that is 
 exits with 74, and has added once or not at all.`,
 		Example: `  zooctl counter add /stats/done
   left=$(zooctl counter add /stock/apples -3)`,
-		Annotations: cli.Writes(),
-		Args:        cli.Between(1, 2),
+		Annotations: spec.Writes(spec.Znode, spec.Word.Optional()),
 	}, func(ctx context.Context, k *counter.Counter, n []int64) (int64, error) {
 		return k.Add(ctx, append(n, 1)[0])
 	})

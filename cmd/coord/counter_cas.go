@@ -7,6 +7,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/recipes/counter"
 )
 
@@ -19,13 +21,12 @@ changes nothing, prints the value on stderr, and exits with 1. It exits with 66 
 counter.`,
 		Example: `  zooctl counter cas /schema/version 4 5 && ./migrate-to-5.sh
   zooctl counter cas /schema/version 4 5 --format int64`,
-		Annotations: cli.Writes(1),
-		Args:        cli.Exactly(3),
+		Annotations: spec.Writes(spec.Znode, spec.Word, spec.Word, spec.Exits(exit.No)),
 	}, func(ctx context.Context, k *counter.Counter, n []int64) (int64, error) {
 		now, swapped, err := k.Swap(ctx, n[0], n[1])
 		if err == nil && !swapped {
-			a.ShowProblem(cli.Problem{Op: "counter cas", Path: k.Path(), Reason: fmt.Sprintf("the value is %d, not %d", now, n[0]), Code: 1})
-			err = cli.Reported(1)
+			a.ShowProblem(cli.Problem{Op: "counter cas", Path: k.Path(), Reason: fmt.Sprintf("the value is %d, not %d", now, n[0]), Code: exit.No})
+			err = cli.Reported(exit.No)
 		}
 		return now, err
 	})

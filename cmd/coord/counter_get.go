@@ -6,6 +6,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/recipes/counter"
 )
 
@@ -17,7 +19,6 @@ func newCounterGet(a *cli.App) *cobra.Command {
 if the znode contains no number in the given --format, and with 66 if there is no znode.`,
 		Example: `  zooctl counter get /stats/done
   zooctl counter get /stats/done --format int32`,
-		Annotations: cli.Reads(65),
-		Args:        cli.Exactly(1),
+		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.BadData)),
 	}, func(ctx context.Context, k *counter.Counter, _ []int64) (int64, error) { return k.Get(ctx) })
 }

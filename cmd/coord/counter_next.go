@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/counter"
@@ -21,9 +22,7 @@ Some numbers may be skipped. The number is the version of the znode at PATH, whi
 is missing and must have no data. There are 4294967295 numbers.`,
 		Example: `  id=$(zooctl counter next /ids/invoice)
   zooctl counter next /ids/build > BUILD`,
-		Annotations:       cli.Writes(),
-		Args:              cli.Exactly(1),
-		ValidArgsFunction: a.CompletePaths(1),
+		Annotations: spec.Writes(spec.Znode),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := a.Path(args[0])
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {

@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/recipes/counter"
 )
 
@@ -17,7 +18,6 @@ func newCounterSet(a *cli.App) *cobra.Command {
 value that you know, use 'counter cas'.`,
 		Example: `  zooctl counter set /stats/done 0
   zooctl counter set /stock/apples 120 --format int64`,
-		Annotations: cli.Writes(),
-		Args:        cli.Exactly(2),
+		Annotations: spec.Writes(spec.Znode, spec.Word),
 	}, func(ctx context.Context, k *counter.Counter, n []int64) (int64, error) { return n[0], k.Set(ctx, n[0]) })
 }

@@ -6,6 +6,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/election"
@@ -29,9 +31,7 @@ does not answer within 3 seconds is deleted. The leader learns that a little lat
 one leads already. With --now -w 0 the znode is deleted without asking.`,
 		Example: `  zooctl elect resign /leaders/billing
   zooctl elect resign /leaders/billing --id db2 -w 30s`,
-		Annotations:       cli.Writes(1),
-		Args:              cli.Exactly(1),
-		ValidArgsFunction: a.CompletePaths(1),
+		Annotations: spec.Writes(spec.Znode, spec.Exits(exit.No)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := a.Path(args[0])
 			var leader *election.Leader // the one that is asked, not its successor
@@ -56,7 +56,7 @@ one leads already. With --now -w 0 the znode is deleted without asking.`,
 			}
 			if no != "" {
 				a.Notice(cli.Label(cli.CommandName(cmd), path) + no)
-				return cli.Reported(1)
+				return cli.Reported(exit.No)
 			}
 			return a.Print(render.Silent{Value: leader})
 		},

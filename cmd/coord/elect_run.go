@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
@@ -54,9 +55,10 @@ warns when one of them joins.
 CMD is told what it holds, and ended, as 'zooctl help lock run' says.` + cli.LateWritesHelp,
 		Example: `  zooctl elect run /leaders/billing --id "$HOSTNAME" -- ./billing
   zooctl elect run /leaders/cron --rejoin --on-lost 'logger "lost: $ZOOCTL_LOST"' -- ./cron`,
+		Annotations: spec.Writes(spec.Znode, spec.Program, spec.OnlyHolds),
 	}, 1, func(cmd *cobra.Command, paths, argv []string) error {
 		if strings.ContainsRune(s.id, '\n') {
-			return cli.Misused(cmd, "--id has more than one line")
+			return cli.UsageErrorf(cmd, "--id has more than one line")
 		}
 		s.Kind = recipes.Latch
 		if s.selector {
@@ -72,6 +74,7 @@ CMD is told what it holds, and ended, as 'zooctl help lock run' says.` + cli.Lat
 	cmd.Flags().BoolVar(&s.rejoin, "rejoin", false, "join the election again when CMD has ended or leadership was lost")
 	cmd.Flags().StringVar(&s.onLost, "on-lost", "", "have sh run `CMD` after leadership was lost")
 	cmd.Flags().Var(&s.Layout, "layout", "which other clients wait for this leader: `LAYOUT` is curator or both")
+	spec.Choices(cmd.Flags(), "layout", recipes.Curator, recipes.Both)
 	cmd.Flags().BoolVar(&s.selector, "selector", false, "take part in elections of Curator's LeaderSelector instead of LeaderLatch")
 	return cmd
 }

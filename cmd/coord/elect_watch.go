@@ -8,6 +8,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/recipes/election"
 )
@@ -31,9 +33,7 @@ never prints a former leader, whichever server answers. If leaders change faster
 output is read, some may be left out, but never the last one.`,
 		Example: `  zooctl elect watch /leaders/billing
   zooctl elect watch /leaders/billing | while read -r id fence; do ./point-dns-to "$id"; done`,
-		Annotations:       cli.Reads(65),
-		Args:              cli.Exactly(1),
-		ValidArgsFunction: a.CompletePaths(1),
+		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.BadData)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			ctx, stop := cli.WhileRead(cmd.Context(), a.Out)
 			defer stop()

@@ -6,6 +6,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/election"
@@ -21,9 +23,7 @@ with 1 if there is no leader. It never prints a former leader, whichever server 
 Services that use Curator's LeaderLatch or LeaderSelector are seen, too.`,
 		Example: `  zooctl elect who /leaders/billing
   test "$(zooctl elect who /leaders/billing)" = "$HOSTNAME" && echo "I lead"`,
-		Annotations:       cli.Reads(1, 65),
-		Args:              cli.Exactly(1),
-		ValidArgsFunction: a.CompletePaths(1),
+		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.No, exit.BadData)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				l, err := election.Current(ctx, conn, a.Path(args[0]))
@@ -31,7 +31,7 @@ Services that use Curator's LeaderLatch or LeaderSelector are seen, too.`,
 					return err
 				}
 				if l == nil {
-					return cli.Reported(1)
+					return cli.Reported(exit.No)
 				}
 				return a.Print(render.Text{Text: l.ID, Value: l})
 			})

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/internal/sdnotify"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
@@ -39,9 +40,7 @@ joined.`,
 		Example: `  zooctl group join /services/web web1 --data 10.0.0.7:8080 -- ./server
   zooctl group join /workers "$HOSTNAME" --pid $$
   zooctl group join /services/web --health 'curl -fsS localhost:8080/health' -- ./server`,
-		Annotations:       cli.Writes(126, 127),
-		Args:              cobra.ArbitraryArgs,
-		ValidArgsFunction: a.CompletePaths(1),
+		Annotations: spec.Writes(spec.Znode, spec.Word.Optional(), spec.Program, spec.OnlyHolds),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			args, argv, err := cli.CutAtDash(cmd, args)
 			if err == nil {
@@ -61,7 +60,7 @@ joined.`,
 				return groupJoin(a, cmd, &j, argv)
 			}
 			if len(argv) > 0 {
-				return cli.Misused(cmd, "--pid and a command exclude each other")
+				return cli.UsageErrorf(cmd, "--pid and a command exclude each other")
 			}
 			return a.InBackground(cmd, j.script, []string{j.path, j.ID}, func(ctx context.Context, held func()) error {
 				return joinGroup(ctx, a, cmd, &j, nil, func(*ops.Conn) { held() })
@@ -92,7 +91,7 @@ type joinFlags struct {
 // session before the member joins with it, joined after that.
 func joinGroup(ctx context.Context, a *cli.App, cmd *cobra.Command, j *joinFlags, opened, joined func(*ops.Conn)) error {
 	if j.Every <= 0 {
-		return cli.Misused(cmd, "--every must be above 0")
+		return cli.UsageErrorf(cmd, "--every must be above 0")
 	}
 	if j.health != "" {
 		t, err := a.Target(ctx)

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 	members "github.com/zooctl/zooctl/recipes/group"
@@ -29,9 +30,7 @@ func newGroupLs(a *cli.App) *cobra.Command {
 its data. Without members it prints nothing, like 'lock ls' of an unused lock.`,
 		Example: `  zooctl group ls /services/web
   zooctl group ls -l -o json /services/web`,
-		Annotations:       cli.Reads(),
-		Args:              cli.Exactly(1),
-		ValidArgsFunction: a.CompletePaths(1),
+		Annotations: spec.Reads(spec.Znode),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				all, err := members.List(ctx, conn, a.Path(args[0]), long)

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 	members "github.com/zooctl/zooctl/recipes/group"
@@ -25,12 +26,10 @@ with 75; -w 0 does not wait. It keeps waiting while no server answers, and when 
 is lost.`,
 		Example: `  zooctl group wait /services/web -n 3 -w 5m && ./switch-traffic.sh
   zooctl group wait /workers -w 0 || echo nobody works`,
-		Annotations:       cli.Reads(),
-		Args:              cli.Exactly(1),
-		ValidArgsFunction: a.CompletePaths(1),
+		Annotations: spec.Reads(spec.Znode),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if n < 1 {
-				return cli.Misused(cmd, "-n %d: want 1 or more", n)
+				return cli.UsageErrorf(cmd, "-n %d: want 1 or more", n)
 			}
 			path := a.Path(args[0])
 			return a.Await(cmd, w, path, fmt.Sprintf("it has fewer members than %d", n), func(ctx context.Context, conn *ops.Conn, try bool) error {

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops/watch"
 	members "github.com/zooctl/zooctl/recipes/group"
@@ -37,9 +38,7 @@ It continues when a server or its session is lost, and then prints what has chan
 Members that have joined and left again in between may be left out.`,
 		Example: `  zooctl group watch /services/web
   zooctl group watch /services/web | while read -r change; do ./write-upstreams; done`,
-		Annotations:       cli.Reads(),
-		Args:              cli.Exactly(1),
-		ValidArgsFunction: a.CompletePaths(1),
+		Annotations: spec.Reads(spec.Znode),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			ctx, stop := cli.WhileRead(cmd.Context(), a.Out)
 			defer stop()

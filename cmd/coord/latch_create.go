@@ -8,6 +8,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/barrier"
@@ -21,13 +23,11 @@ func newLatchCreate(a *cli.App) *cobra.Command {
 already. 'rm -r' removes a latch that is no longer needed.`,
 		Example: `  zooctl latch create /loaded 4
   zooctl rm -r /loaded; zooctl latch create /loaded 4`,
-		Annotations:       cli.Writes(73),
-		Args:              cli.Exactly(2),
-		ValidArgsFunction: a.CompletePaths(1),
+		Annotations: spec.Writes(spec.Znode, spec.Word, spec.Exits(exit.CannotCreate)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			n, err := strconv.Atoi(args[1])
 			if err != nil || n < 1 {
-				return cli.Misused(cmd, "%q is not a number of hits", args[1])
+				return cli.UsageErrorf(cmd, "%q is not a number of hits", args[1])
 			}
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				l, err := barrier.MakeLatch(ctx, conn, a.Path(args[0]), n)

@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
@@ -22,9 +23,7 @@ hits have no effect. Hits with the same --id count once, so that a job that runs
 count twice.`,
 		Example: `  ./load.sh part1 && zooctl latch hit /loaded --id part1
   zooctl latch hit -o json /loaded`,
-		Annotations:       cli.Writes(),
-		Args:              cli.Exactly(1),
-		ValidArgsFunction: a.CompletePaths(1),
+		Annotations: spec.Writes(spec.Znode),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := cli.CheckName(cmd, "--id", id, func(string) {}); err != nil {
 				return err

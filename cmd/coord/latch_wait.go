@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/barrier"
 )
@@ -20,9 +21,7 @@ latch that does not exist yet. With -w it waits that long and then exits with 75
 once. It keeps waiting if the servers are down, or its session is lost.`,
 		Example: `  zooctl latch wait /loaded && ./serve.sh
   zooctl latch wait /loaded -w 10m`,
-		Annotations:       cli.Reads(65, 74),
-		Args:              cli.Exactly(1),
-		ValidArgsFunction: a.CompletePaths(1),
+		Annotations: spec.MayWrite(spec.Znode),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := a.Path(args[0])
 			return a.Await(cmd, w, path, "it has not opened", func(ctx context.Context, conn *ops.Conn, try bool) error {

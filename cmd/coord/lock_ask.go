@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 )
@@ -20,9 +21,7 @@ a good moment, and a service with Curator's Revocable lock gets it by its listen
 break' takes the lock away.`,
 		Example: `  zooctl lock ask /locks/reindex
   zooctl lock ask /locks/reindex && zooctl lock run /locks/reindex -w 10m -- ./urgent.sh`,
-		Annotations:       cli.Writes(),
-		Args:              cli.Exactly(1),
-		ValidArgsFunction: a.CompletePaths(1),
+		Annotations: spec.Writes(spec.Znode),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := a.Path(args[0])
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
@@ -29,9 +30,7 @@ of its session timeout, usually two seconds, and zooctl then ends its command; s
 commands may run for that long. 'lock ask' avoids that. On a terminal, break asks first.`,
 		Example: `  zooctl lock break /locks/nightly
   zooctl lock break /locks/nightly db2:4711 --yes`,
-		Annotations:       cli.Writes(),
-		Args:              cli.Between(1, 2),
-		ValidArgsFunction: a.CompletePaths(1),
+		Annotations: spec.Writes(spec.Znode, spec.Word.Optional()),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := a.Path(args[0])
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
@@ -48,7 +47,7 @@ commands may run for that long. 'lock ask' avoids that. On a terminal, break ask
 				if len(victims) == 0 {
 					return &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: errFree}
 				}
-				if a.Answerable && !a.Yes {
+				if a.CanPrompt() && !a.Yes {
 					if err := a.Confirm(ctx, "This takes "+path+" away from "+names(victims)+"."); err != nil {
 						return err
 					}

@@ -7,6 +7,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/hold"
@@ -26,8 +28,7 @@ A command under 'lock run' need not check: it is ended if the lock is lost. Ther
 names the lock, and asks the servers whether it is held.`,
 		Example: `  zooctl lock check || exit
   while zooctl lock check; do ./next-step || break; done`,
-		Annotations: cli.Reads(79),
-		Args:        cli.Exactly(0),
+		Annotations: spec.Reads(spec.Exits(exit.Lost)),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if a.Shell.Getenv(hold.EnvHold) == "" && len(a.EnclosingLocks()) > 0 {
 				return checkOuterLocks(a, cmd)

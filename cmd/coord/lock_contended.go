@@ -8,6 +8,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
@@ -29,12 +31,11 @@ has asked for it by 'lock ask', 1 if none does, and 79 if the lock is lost. It p
 number of waiters on a terminal and as JSON. ZOOCTL_LOCK_NODE names the znode of the lock.`,
 		Example: `  zooctl lock run /locks/reindex -- bash -c 'for f in *; do index "$f"; if zooctl lock contended; then exit 75; fi; done'
   zooctl lock contended -o json`,
-		Annotations: cli.Reads(1),
-		Args:        cli.Exactly(0),
+		Annotations: spec.Reads(spec.Exits(exit.No)),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			nodes := a.Shell.Getenv(recipes.EnvLockNode)
 			if nodes == "" {
-				return cli.Misused(cmd, "%s is not set: this process does not run under a lock", recipes.EnvLockNode)
+				return cli.UsageErrorf(cmd, "%s is not set: this process does not run under a lock", recipes.EnvLockNode)
 			}
 			first, _, _ := strings.Cut(nodes, "\n") // one command has taken them, on one ensemble
 			on, err := a.OnLock(cmd.Context(), first)
@@ -58,7 +59,7 @@ number of waiters on a terminal and as JSON. ZOOCTL_LOCK_NODE names the znode of
 					return err
 				}
 				if all.Waiting == 0 && !all.Asked {
-					return cli.Reported(1)
+					return cli.Reported(exit.No)
 				}
 				return nil
 			})

@@ -9,6 +9,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
@@ -33,9 +35,7 @@ used up; and a session timeout that is too short for the servers. It changes not
 exit status is 1 if anything is bad, and 0 if there are only notes, or nothing.`,
 		Example: `  zooctl lock doctor /locks/nightly
   zooctl lock doctor /locks/nightly --session-timeout 4s -o json`,
-		Annotations:       cli.Reads(1),
-		Args:              cli.Exactly(1),
-		ValidArgsFunction: a.CompletePaths(1),
+		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.No)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				found, err := recipes.Examine(ctx, conn, a.Path(args[0]))
@@ -57,7 +57,7 @@ exit status is 1 if anything is bad, and 0 if there are only notes, or nothing.`
 					return err
 				}
 				if slices.ContainsFunc(rows, func(f finding) bool { return f.Bad }) {
-					return cli.Reported(1)
+					return cli.Reported(exit.No)
 				}
 				return nil
 			})

@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/internal/sdnotify"
 	"github.com/zooctl/zooctl/ops"
@@ -45,7 +46,7 @@ type lockRequest struct {
 
 func (h *lockRequest) flags(cmd *cobra.Command) {
 	cmd.Flags().BoolVarP(&h.Try, "try", "n", false, "do not wait; exit with 75 if "+h.what+" is taken")
-	cmd.Flags().VarP((*cli.Duration)(&h.Wait), "wait", "w", "wait no longer than `TIME`, then exit with 75")
+	spec.WaitVar(cmd, &h.Wait)
 	cmd.Flags().VarP(&h.busy, "conflict-exit-code", "E", "exit with `N` instead of 75 without "+h.what)
 	cmd.Flags().BoolVarP(&h.verbose, "verbose", "v", false, "show the place in the queue, even if stderr is not a terminal")
 }
@@ -101,9 +102,9 @@ func holdResult(a *cli.App, cmd *cobra.Command, path string, h *lockRequest, o r
 // runWhileHeld acquires what h asks for at path, and runs argv while it is held. If the session is
 // lost before that, only the place in the queue is lost, and it queues again.
 func runWhileHeld(a *cli.App, cmd *cobra.Command, path string, h *lockRequest, argv []string) (o runner.Outcome, err error) {
-	waits := cmd.Flags().Changed("wait")
-	if h.Try && waits {
-		return o, cli.Misused(cmd, "--try and --wait exclude each other")
+	wait := spec.WaitOf(cmd)
+	if h.Try && wait.Given {
+		return o, cli.UsageErrorf(cmd, "--try and --wait exclude each other")
 	}
 	if !runner.Supported() {
 		return o, runner.ErrUnsupported
@@ -121,7 +122,7 @@ func runWhileHeld(a *cli.App, cmd *cobra.Command, path string, h *lockRequest, a
 	late := errtext.New(recipes.ErrWaited, "%s did not become free in time", h.what)
 	opts := h.LockOptions
 	h.wasHeld = false
-	opts.Try = h.Try || (waits && h.Wait == 0)
+	opts.Try = h.Try || wait.Once()
 	opts.Wait = 0
 	opts.Tell = a.Notice
 	opts.Guard = h.keep == nil && !run.NoGuard

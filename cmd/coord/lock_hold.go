@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/enclosing"
 	"github.com/zooctl/zooctl/recipes"
@@ -46,11 +47,9 @@ check before each step that needs the lock; or let --term end the script. Writes
 As with 'lock run' the exit status is 75, or what -E says, without the lock.`,
 		Example: `  lock=$(zooctl lock hold /locks/nightly --pid $$ -w 30s) || exit; eval "$lock"
   for f in *.csv; do zooctl lock check || exit; ./load "$f"; done`,
-		Annotations:       cli.Evaluated(cli.Writes()),
-		Args:              cli.Exactly(1),
-		ValidArgsFunction: a.CompletePaths(1),
+		Annotations: spec.Writes(spec.Znode, spec.Evaluated, spec.OnlyHolds),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if a.Answerable { // the process in the background has no terminal
+			if a.CanPrompt() { // the process in the background has no terminal
 				if err := cmd.Flags().Set("verbose", "true"); err != nil {
 					return err
 				}

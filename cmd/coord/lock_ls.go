@@ -6,6 +6,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
@@ -21,9 +23,7 @@ their names; zooctl uses HOST:PID. With -o wide it prints the znode and the sess
 JSON also tells which clients share the lock, and which were asked to release it.`,
 		Example: `  zooctl lock ls /locks/nightly
   zooctl lock ls -o json /locks/nightly | jq -r '.[0].who'`,
-		Annotations:       cli.Reads(65),
-		Args:              cli.Exactly(1),
-		ValidArgsFunction: a.CompletePaths(1),
+		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.BadData)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				queue, err := recipes.Queue(ctx, conn, a.Path(args[0]))

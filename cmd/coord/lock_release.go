@@ -9,6 +9,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
@@ -34,8 +36,7 @@ It prints what the script has to know, as a line for the shell. The exit status 
 lock was lost before: another client may have held it while the script was working.`,
 		Example: `  lock=$(zooctl lock hold /locks/nightly --pid $$) || exit; eval "$lock"
   ./load *.csv; eval "$(zooctl lock release)"; ./report`,
-		Annotations: cli.Evaluated(cli.Local(66, 69, 75, 79)),
-		Args:        cli.AtLeast(0),
+		Annotations: spec.Local(spec.Znode.ZeroOrMore(), spec.Evaluated, spec.Exits(exit.NotFound, exit.Unavailable, exit.NotNow, exit.Lost)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			files, err := scriptLocks(a, cmd)
 			if err != nil {

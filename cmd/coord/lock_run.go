@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 )
@@ -55,12 +56,13 @@ exists meanwhile.` + cli.LateWritesHelp,
 		Example: `  zooctl lock run /locks/nightly -w 30s -- ./nightly.sh
   zooctl lock run /locks/schema-42 --once -- ./migrate.sh 42
   zooctl lock run /locks/report --once-per 1d -- sh -c 'echo "my token is $ZOOCTL_FENCE"'`,
+		Annotations: spec.Writes(spec.Znode.OneOrMore(), spec.Program, spec.OnlyHolds),
 	}, cli.ManyPaths, func(cmd *cobra.Command, paths, argv []string) error {
 		if shared && (h.Terms.Once || h.Terms.OncePer > 0 || h.Terms.Delay > 0) {
-			return cli.Misused(cmd, "--shared excludes --once, --once-per and --lock-delay, which are for one holder at a time")
+			return cli.UsageErrorf(cmd, "--shared excludes --once, --once-per and --lock-delay, which are for one holder at a time")
 		}
 		if h.Terms.Once && cmd.Flags().Changed("once-per") {
-			return cli.Misused(cmd, "--once and --once-per exclude each other")
+			return cli.UsageErrorf(cmd, "--once and --once-per exclude each other")
 		}
 		if shared {
 			h.Kind = recipes.Reader
@@ -75,6 +77,7 @@ exists meanwhile.` + cli.LateWritesHelp,
 	flags := cmd.Flags()
 	flags.BoolVar(&shared, "shared", false, "run at the same time as other holders with --shared")
 	flags.Var(&h.Layout, "layout", "with --shared, `LAYOUT` kazoo shares the lock with kazoo's ReadLock; curator, kazoo or both")
+	spec.Choices(flags, "layout", recipes.Curator, recipes.Kazoo, recipes.Both)
 	flags.BoolVar(&h.Strict, "strict-layout", false, "fail if a client in the queue does not wait for this lock")
 	flags.BoolVar(&h.Terms.Once, "once", false, "run CMD only if none has ever succeeded")
 	flags.Var((*cli.Duration)(&h.Terms.OncePer), "once-per", "run CMD only if none has succeeded for that `TIME`")

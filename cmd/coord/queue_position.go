@@ -23,7 +23,7 @@ const (
 // showQueuePosition shows the place of this session in the queue at path until quiet is called: on a
 // terminal in one line that changes, or else, with --verbose, in a line for each change.
 func showQueuePosition(a *cli.App, conn *ops.Conn, path string, h *lockRequest) (quiet func()) {
-	if a.Quiet || (!a.Answerable && !h.verbose) {
+	if a.Quiet || (!a.CanPrompt() && !h.verbose) {
 		return func() {}
 	}
 	ctx, cancel := context.WithCancel(context.Background())
@@ -34,7 +34,7 @@ func showQueuePosition(a *cli.App, conn *ops.Conn, path string, h *lockRequest) 
 			select {
 			case <-time.After(wait):
 			case <-ctx.Done():
-				if a.Answerable && said != "" {
+				if a.CanPrompt() && said != "" {
 					fmt.Fprint(a.Err, "\r\x1b[K")
 				}
 				return
@@ -42,8 +42,8 @@ func showQueuePosition(a *cli.App, conn *ops.Conn, path string, h *lockRequest) 
 			wait = lookInterval
 			place, since := h.place(ctx, conn, append([]string{path}, h.others...))
 			switch {
-			case place == "" || (place == said && !a.Answerable):
-			case a.Answerable:
+			case place == "" || (place == said && !a.CanPrompt()):
+			case a.CanPrompt():
 				line := []rune(fmt.Sprintf("%s, there for %v", place, time.Since(since).Round(time.Second)))
 				fmt.Fprint(a.Err, "\r\x1b[K"+render.Escape(string(line[:min(len(line), maxLine)])))
 				said = place

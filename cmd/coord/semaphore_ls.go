@@ -7,6 +7,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
@@ -59,9 +61,7 @@ waiter, in the order in which they get one: the name, "holds" or "waits", and si
 JSON adds the number of permits, and how many are free.`,
 		Example: `  zooctl semaphore ls /limits/downloads
   zooctl semaphore ls -o json /limits/downloads | jq .free`,
-		Annotations:       cli.Reads(65),
-		Args:              cli.Exactly(1),
-		ValidArgsFunction: a.CompletePaths(1),
+		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.BadData)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				n, holders, waiters, err := recipes.Permits(ctx, conn, a.Path(args[0]))

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 )
@@ -33,9 +34,10 @@ limit of their own. kazoo's Semaphore needs another PATH; one in use is refused 
 of CMD has ended, and if it is lost, CMD is ended before another client can get it.` + cli.LateWritesHelp,
 		Example: `  zooctl semaphore run /limits/downloads --permits 3 -- ./download.sh
   zooctl semaphore run /limits/reindex --permits 1 -w 10m -- ./reindex.sh`,
+		Annotations: spec.Writes(spec.Znode, spec.Program, spec.OnlyHolds),
 	}, 1, func(cmd *cobra.Command, paths, argv []string) error {
 		if permits < 1 {
-			return cli.Misused(cmd, "--permits N is missing, or less than 1")
+			return cli.UsageErrorf(cmd, "--permits N is missing, or less than 1")
 		}
 		return runHolding(a, cmd, paths[0], h, argv)
 	})

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
@@ -25,7 +26,7 @@ func (p *namedPermit) flag(cmd *cobra.Command) {
 
 func (p *namedPermit) check(cmd *cobra.Command) error {
 	if p.ID == "" || strings.ContainsRune(p.ID, '\n') {
-		return cli.Misused(cmd, "--id ID is missing, or has more than one line")
+		return cli.UsageErrorf(cmd, "--id ID is missing, or has more than one line")
 	}
 	return nil
 }
@@ -49,17 +50,15 @@ with 75, at once with --try, or after the time of -w. Without --permits, the num
 stays as it is; a semaphore that is not in use has one.`,
 		Example: `  zooctl semaphore take /reboots --id "$HOSTNAME" --permits 2
   zooctl semaphore take /reboots --id web1 -w 1h`,
-		Annotations:       cli.Writes(),
-		Args:              cli.Exactly(1),
-		ValidArgsFunction: a.CompletePaths(1),
+		Annotations: spec.Writes(spec.Znode),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			switch err := p.check(cmd); {
 			case err != nil:
 				return err
 			case permits < 1 && cmd.Flags().Changed("permits"):
-				return cli.Misused(cmd, "--permits is less than 1")
-			case try && cmd.Flags().Changed("wait"):
-				return cli.Misused(cmd, "--try and --wait exclude each other")
+				return cli.UsageErrorf(cmd, "--permits is less than 1")
+			case try && spec.WaitOf(cmd).Given:
+				return cli.UsageErrorf(cmd, "--try and --wait exclude each other")
 			}
 			p.Path = a.Path(args[0])
 			err := a.Await(cmd, w, p.Path, "no permit is free; 'semaphore ls' names the holders", func(ctx context.Context, conn *ops.Conn, now bool) (err error) {

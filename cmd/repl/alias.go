@@ -10,6 +10,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/shell"
@@ -33,23 +35,22 @@ the file shellrc beside config.yaml, whose lines a shell on a terminal runs firs
   alias t='tree --values'
   alias --delete ll`,
 		GroupID:           cli.GroupShell,
-		Annotations:       cli.ShellOnly(cli.Local(66)),
-		Args:              cli.AtLeast(0),
+		Annotations:       spec.Local(spec.Word.ZeroOrMore(), spec.ShellOnly, spec.Exits(exit.NotFound)),
 		ValidArgsFunction: completeCommand(a, 1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			args, err := splitDefinition(args)
 			switch {
 			case err != nil:
-				return cli.Misused(cmd, "%v", err)
+				return cli.UsageErrorf(cmd, "%v", err)
 			case remove && len(args) != 1:
-				return cli.Misused(cmd, "want one NAME, got %d arguments", len(args))
+				return cli.UsageErrorf(cmd, "want one NAME, got %d arguments", len(args))
 			case remove && a.Shell.Aliases[args[0]] == nil:
 				return &cli.Failure{Op: "alias", Path: args[0], Err: errtext.New(cli.ErrNoJob, "no such alias")}
 			case remove:
 				delete(a.Shell.Aliases, args[0])
 				return nil
 			case len(args) == 1:
-				return cli.Misused(cmd, "a command is missing after %s", args[0])
+				return cli.UsageErrorf(cmd, "a command is missing after %s", args[0])
 			case len(args) > 1:
 				if a.Shell.Aliases == nil {
 					a.Shell.Aliases = make(map[string][]string)

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -18,15 +19,13 @@ func newCd(a *cli.App) *cobra.Command {
 a slash start there. Without a path that is the root; "-" is the one before.`,
 		Example: `  cd /app
   cd ..`,
-		GroupID:           cli.GroupShell,
-		Annotations:       cli.ShellOnly(cli.Reads()),
-		Args:              cli.Between(0, 1),
-		ValidArgsFunction: a.CompletePaths(1),
+		GroupID:     cli.GroupShell,
+		Annotations: spec.Reads(spec.Znode.Optional(), spec.ShellOnly),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			to := "/"
 			switch {
 			case len(args) == 1 && args[0] == "-" && a.Shell.PreviousDir == "":
-				return cli.Misused(cmd, "there is no directory before this one")
+				return cli.UsageErrorf(cmd, "there is no directory before this one")
 			case len(args) == 1 && args[0] == "-":
 				to = a.Shell.PreviousDir
 			case len(args) == 1:

@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 )
 
 func newClear(a *cli.App) *cobra.Command {
@@ -16,8 +17,7 @@ func newClear(a *cli.App) *cobra.Command {
 		Example: `  clear
   clear; health`,
 		GroupID:     cli.GroupShell,
-		Annotations: cli.ShellOnly(cli.Local()),
-		Args:        cli.Exactly(0),
+		Annotations: spec.Local(spec.ShellOnly),
 		RunE: func(*cobra.Command, []string) error {
 			if !a.Terminal || a.Shell.Getenv("TERM") == "dumb" {
 				return nil

@@ -33,18 +33,18 @@ type completion struct {
 type completionKey struct{}
 
 // complete returns the completions of the last word, or fuzzy matches if there are none.
-func complete(ctx context.Context, a cli.App, words []string) []shell.Suggestion {
+func complete(ctx context.Context, a *cli.App, words []string) []shell.Suggestion {
 	var c completion
 	ctx = context.WithValue(ctx, completionKey{}, &c)
 	if len(words) > 1 {
-		words = expand(&a, words)
+		words = expand(a, words)
 	}
 	list, file := a.Suggest(ctx, words)
 	last := len(words) - 1
 	if last == 0 {
-		list = append(list, suggestAliases(&a, words[0])...)
+		list = append(list, suggestAliases(a, words[0])...)
 	} else if file && !c.found && len(list) == 0 {
-		list = suggestFiles(&a, words[last])
+		list = suggestFiles(a, words[last])
 	}
 	if c.found || len(list) > 0 || words[last] == "" || ctx.Err() != nil {
 		return append(c.paths, list...)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/seed"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/localcluster"
 )
 
@@ -19,7 +20,7 @@ import (
 const cleanupTime = 20 * time.Second
 
 func newDemo(a *cli.App) *cobra.Command {
-	spec := localcluster.Spec{Name: "demo"}
+	wanted := localcluster.Spec{Name: "demo"}
 	empty := false
 	cmd := &cobra.Command{
 		Use:   "demo",
@@ -36,27 +37,26 @@ a held lock and a queue. Other terminals reach it as the local cluster "demo".
   zooctl demo --seed disk:/backups/zookeeper --at 12:00
   printf 'create /a hello\nget /a\n' | zooctl demo -n 1`,
 		GroupID:     cli.GroupCluster,
-		Annotations: cli.LocalCluster(),
-		Args:        cli.Exactly(0),
+		Annotations: spec.LocalCluster(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if a.Shell.InShell {
-				return cli.Misused(cmd, "this is a shell already")
+				return cli.UsageErrorf(cmd, "this is a shell already")
 			}
 			if a.Line.Ensemble.Count() > 0 {
-				return cli.Misused(cmd, "demo makes an ensemble of its own: --servers, --cluster and --context do not go with it")
+				return cli.UsageErrorf(cmd, "demo makes an ensemble of its own: --servers, --cluster and --context do not go with it")
 			}
-			if spec.Size < 1 {
-				return cli.Misused(cmd, "-n %d: an ensemble has at least 1 server", spec.Size)
+			if wanted.Size < 1 {
+				return cli.UsageErrorf(cmd, "-n %d: an ensemble has at least 1 server", wanted.Size)
 			}
 			if empty && seed.Given(cmd) {
-				return cli.Misused(cmd, "--empty and --seed are both given")
+				return cli.UsageErrorf(cmd, "--empty and --seed are both given")
 			}
-			typed := a.Answerable && a.Terminal
-			source, err := seed.Open(cmd.Context(), a, cmd, &spec)
+			typed := a.CanPrompt() && a.Terminal
+			source, err := seed.Open(cmd.Context(), a, cmd, &wanted)
 			if err != nil {
 				return err
 			}
-			cluster, status, reach, err := startDemo(cmd.Context(), spec, typed)
+			cluster, status, reach, err := startDemo(cmd.Context(), wanted, typed)
 			source.Close()
 			if err != nil {
 				return a.ClusterError(cmd.Context(), cmd, "", err)
@@ -74,9 +74,10 @@ a held lock and a queue. Other terminals reach it as the local cluster "demo".
 			return cli.Exit(code)
 		},
 	}
-	cmd.Flags().IntVarP(&spec.Size, "size", "n", 3, "`N` servers")
-	cmd.Flags().StringVar(&spec.Engine, "engine", "embedded", "`ENGINE`: embedded or apache")
-	cmd.Flags().StringVar(&spec.Dist, "dist", "", "apache: the distribution in the folder `DIR`")
+	cmd.Flags().IntVarP(&wanted.Size, "size", "n", 3, "`N` servers")
+	cmd.Flags().StringVar(&wanted.Engine, "engine", "embedded", "`ENGINE`: embedded or apache")
+	spec.Choices(cmd.Flags(), "engine", "embedded", "apache")
+	spec.FileVar(cmd.Flags(), &wanted.Dist, "dist", "", "apache: the distribution in the folder `DIR`")
 	cmd.Flags().BoolVar(&empty, "empty", false, "start without the application")
 	seed.AddFlags(cmd)
 	return cmd
@@ -84,15 +85,15 @@ a held lock and a queue. Other terminals reach it as the local cluster "demo".
 
 // startDemo starts the ensemble, and returns the flag by which other terminals reach it. A listed
 // one has a name, unless the user's state folder cannot hold it.
-func startDemo(ctx context.Context, spec localcluster.Spec, listed bool) (c *localcluster.Cluster, s localcluster.Status, reach string, err error) {
+func startDemo(ctx context.Context, wanted localcluster.Spec, listed bool) (c *localcluster.Cluster, s localcluster.Status, reach string, err error) {
 	if listed {
-		spec.Name = unusedName(spec.Name)
-		c, s, err = localcluster.Attached(ctx, spec)
+		wanted.Name = unusedName(wanted.Name)
+		c, s, err = localcluster.Attached(ctx, wanted)
 		if err == nil || ctx.Err() != nil {
-			return c, s, "--cluster " + spec.Name, err
+			return c, s, "--cluster " + wanted.Name, err
 		}
 	}
-	if c, s, err = localcluster.Temporary(ctx, spec); err != nil {
+	if c, s, err = localcluster.Temporary(ctx, wanted); err != nil {
 		return nil, s, "", err
 	}
 	return c, s, "-z " + s.Servers[0], nil
@@ -123,7 +124,7 @@ func runDemo(ctx context.Context, a *cli.App, s localcluster.Status, reach strin
 		defer leave()
 		suggestions = shopSuggestions
 	}
-	if a.Answerable {
+	if a.CanPrompt() {
 		servers := fmt.Sprintf("%d servers are", len(s.Servers))
 		if len(s.Servers) == 1 {
 			servers = "1 server is"

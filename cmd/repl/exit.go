@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 )
 
 func newExit(a *cli.App) *cobra.Command {
@@ -18,14 +19,13 @@ go. The status is 0 unless one is given.`,
 		Example: `  exit
   exit 1`,
 		GroupID:     cli.GroupShell,
-		Annotations: cli.ShellOnly(cli.Local()),
-		Args:        cli.Between(0, 1),
+		Annotations: spec.Local(spec.Word.Optional(), spec.ShellOnly),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			status := 0
 			if len(args) == 1 {
 				n, err := strconv.Atoi(args[0])
 				if err != nil || n < 0 || n > 255 {
-					return cli.Misused(cmd, "%q is not a status from 0 to 255", args[0])
+					return cli.UsageErrorf(cmd, "%q is not a status from 0 to 255", args[0])
 				}
 				status = n
 			}

@@ -4,6 +4,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 )
 
@@ -22,8 +23,7 @@ from one shell to the next. A line that begins with a space is not kept.`,
 		Example: `  history
   history -o json`,
 		GroupID:     cli.GroupShell,
-		Annotations: cli.ShellOnly(cli.Local()),
-		Args:        cli.Exactly(0),
+		Annotations: spec.Local(spec.ShellOnly),
 		RunE: func(*cobra.Command, []string) error {
 			var all []typed
 			if a.Shell.Typed != nil {

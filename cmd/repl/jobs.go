@@ -4,6 +4,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 )
 
@@ -17,8 +18,7 @@ that is being typed. It ends with the shell at the latest.`,
 		Example: `  watch -r /app &
   jobs`,
 		GroupID:     cli.GroupShell,
-		Annotations: cli.ShellOnly(cli.Local()),
-		Args:        cli.Exactly(0),
+		Annotations: spec.Local(spec.ShellOnly),
 		RunE: func(*cobra.Command, []string) error {
 			return a.Print(render.Table[*cli.Job]{Rows: render.Rows(a.Shell.Jobs.List()), Columns: []render.Column[*cli.Job]{
 				{Name: "number", Cell: func(j *cli.Job) any { return j.Number }},

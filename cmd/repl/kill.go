@@ -8,6 +8,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 )
 
 func newKill(a *cli.App) *cobra.Command {
@@ -19,15 +21,14 @@ shows, and returns when they have ended.`,
 		Example: `  kill %1
   kill %2 %3`,
 		GroupID:     cli.GroupShell,
-		Annotations: cli.ShellOnly(cli.Local(66)),
-		Args:        cli.AtLeast(1),
+		Annotations: spec.Local(spec.Word.OneOrMore(), spec.ShellOnly, spec.Exits(exit.NotFound)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			running := a.Shell.Jobs.List()
 			var chosen []*cli.Job
 			for _, arg := range args {
 				n, err := strconv.Atoi(strings.TrimPrefix(arg, "%"))
 				if err != nil {
-					return cli.Misused(cmd, "%q is not the number of a job: want %%1", arg)
+					return cli.UsageErrorf(cmd, "%q is not the number of a job: want %%1", arg)
 				}
 				i := slices.IndexFunc(running, func(j *cli.Job) bool { return j.Number == n })
 				if i < 0 {

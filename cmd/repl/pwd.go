@@ -4,6 +4,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 )
 
 func newPwd(a *cli.App) *cobra.Command {
@@ -14,8 +15,7 @@ func newPwd(a *cli.App) *cobra.Command {
 		Example: `  pwd
   pwd -o json`,
 		GroupID:     cli.GroupShell,
-		Annotations: cli.ShellOnly(cli.Local()),
-		Args:        cli.Exactly(0),
+		Annotations: spec.Local(spec.ShellOnly),
 		RunE: func(*cobra.Command, []string) error {
 			return a.PrintPath(a.Shell.Dir)
 		},

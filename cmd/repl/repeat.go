@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 )
 
 func newRepeat(a *cli.App) *cobra.Command {
@@ -20,17 +21,16 @@ run.`,
 		Example: `  repeat 5 1s stat /app
   repeat 60 1 ls -l /app`,
 		GroupID:           cli.GroupShell,
-		Annotations:       cli.ShellOnly(cli.Local(1, 65, 66, 69, 73, 74, 75, 77, 79)),
-		Args:              cli.AtLeast(3),
+		Annotations:       spec.Local(spec.Word, spec.Word, spec.Word, spec.Word.ZeroOrMore(), spec.ShellOnly, spec.ExitsLikeAnyCommand()),
 		ValidArgsFunction: completeCommand(a, 2),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			n, err := strconv.Atoi(args[0])
 			if err != nil || n < 1 {
-				return cli.Misused(cmd, "%q is not a number of runs", args[0])
+				return cli.UsageErrorf(cmd, "%q is not a number of runs", args[0])
 			}
 			var pause cli.Duration
 			if err := pause.Set(args[1]); err != nil {
-				return cli.Misused(cmd, "%q is not a time: %v", args[1], err)
+				return cli.UsageErrorf(cmd, "%q is not a time: %v", args[1], err)
 			}
 			a.NoPager = true
 			status := 0

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/ops/plaintext"
 	"github.com/zooctl/zooctl/recipes/runner"
 	"github.com/zooctl/zooctl/shell"
@@ -51,11 +52,10 @@ before it runs the next line.`,
   zooctl shell -c 'get /app/config | wc -c'
   zooctl shell < commands.txt`,
 		GroupID:     cli.GroupShell,
-		Annotations: cli.Local(1, 65, 66, 69, 73, 74, 75, 77, 79),
-		Args:        cli.Exactly(0),
+		Annotations: spec.Local(spec.ExitsLikeAnyCommand()),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if a.Shell.InShell {
-				return cli.Misused(cmd, "this is a shell already")
+				return cli.UsageErrorf(cmd, "this is a shell already")
 			}
 			a.KeepEnsemble()
 			a.Line.Ensemble = cli.Ensemble{} // 'use' may choose another
@@ -77,7 +77,7 @@ before it runs the next line.`,
 func lines(ctx context.Context, a *cli.App, history string) int {
 	s := lineShell(a)
 	ctx = asShell(ctx, a)
-	if a.Answerable && a.Terminal {
+	if a.CanPrompt() && a.Terminal {
 		return interactive(ctx, a, s, history)
 	}
 	a.Shell.Script = true
@@ -92,22 +92,22 @@ func asShell(ctx context.Context, a *cli.App) context.Context {
 
 // lineShell returns a shell whose lines start with the settings of this one.
 func lineShell(a *cli.App) *shell.Shell {
-	line := *a
+	line := a.Nested(a.Streams())
 	redirect := func(ctx context.Context, words []string, in io.Reader, out io.Writer) int {
-		this := line
+		this := line.Streams()
 		switch {
 		case in != nil:
-			this.In, this.Answerable = in, false
+			this.In, this.CanPrompt = in, false
 		case line.Shell.Script:
 			this.In = cli.NoInput // the lines that follow are not the command's
 		}
-		separate(&line)
+		separate(line)
 		if out == nil {
-			return run(ctx, &this, words)
+			return run(ctx, line.Nested(this), words)
 		}
-		this.Out, this.Terminal, this.Answerable = out, false, false // the reader of the pipe may use the terminal
-		defer func() { line.Shell.MidLine = false }()                // the answer went elsewhere
-		return run(ctx, &this, words)
+		this.Out, this.Terminal, this.CanPrompt = out, false, false // the reader of the pipe may use the terminal
+		defer func() { line.Shell.MidLine = false }()               // the answer went elsewhere
+		return run(ctx, line.Nested(this), words)
 	}
 	s := &shell.Shell{
 		In: a.In, Out: a.Out, Err: a.Err,
@@ -115,15 +115,15 @@ func lineShell(a *cli.App) *shell.Shell {
 		Warn:       func() bool { return a.PromptState().Protected },
 		Run:        func(ctx context.Context, words []string) int { return redirect(ctx, words, nil, nil) },
 		Redirect:   redirect,
-		ReadsInput: func(words []string) bool { return readsInput(line.Command(expand(&line, words))) },
+		ReadsInput: func(words []string) bool { return readsInput(line.Command(expand(line, words))) },
 		System: func(ctx context.Context, text string, in io.Reader) int {
 			if in == nil {
-				separate(&line)
+				separate(line)
 				if !line.Shell.Script {
 					in = line.In
 				}
 			}
-			return system(ctx, line, text, in)
+			return system(ctx, line.Nested(line.Streams()), text, in)
 		},
 		Complete: func(ctx context.Context, words []string) []shell.Suggestion { return complete(ctx, line, words) },
 		Fail: func(err error) int {
@@ -139,7 +139,7 @@ func lineShell(a *cli.App) *shell.Shell {
 		Busy:   func() bool { return a.Shell.Muted.Load() > 1 }, // the shell itself accounts for 1
 	}
 	s.Start = func(ctx context.Context, words []string) int {
-		return line.StartJob(ctx, s.Beside(), expand(&line, words))
+		return line.StartJob(ctx, s.Beside(), expand(line, words))
 	}
 	return s
 }
@@ -152,7 +152,7 @@ func readsInput(cmd *cobra.Command) bool {
 
 // system runs a line of the system's shell, on the ensemble of this one. The line has the
 // terminal while it runs, and nothing that it starts outlives it.
-func system(ctx context.Context, a cli.App, text string, in io.Reader) int {
+func system(ctx context.Context, a *cli.App, text string, in io.Reader) int {
 	run := runner.Command{Argv: []string{"sh", "-c", text}, Stdin: in, Stdout: a.Out, Stderr: a.Err, Muffle: a.Mute, Tell: a.Notice}
 	if t, err := a.Target(ctx); err == nil { // the line may need none
 		run.Env = a.ShellEnvironment(t)

@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/ops/plaintext"
 )
 
@@ -24,11 +25,10 @@ this shell. It stops at the first line that fails, with its status.`,
 		Example: `  source commands.txt
   source commands.txt > answers`,
 		GroupID:     cli.GroupShell,
-		Annotations: cli.ShellOnly(cli.Local(1, 65, 66, 69, 73, 74, 75, 77, 79)),
-		Args:        cli.Exactly(1),
+		Annotations: spec.Local(spec.File, spec.ShellOnly, spec.ExitsLikeAnyCommand()),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if a.Shell.Sources == maxSources {
-				return cli.Misused(cmd, "%s: %d files source each other", args[0], maxSources)
+				return cli.UsageErrorf(cmd, "%s: %d files source each other", args[0], maxSources)
 			}
 			f, err := os.Open(args[0])
 			if err != nil {

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 )
 
 func newTime(a *cli.App) *cobra.Command {
@@ -18,8 +19,7 @@ the first request to the last line of the answer. The status is that of the comm
 		Example: `  time get /app
   time ls -R /app > /dev/null`,
 		GroupID:           cli.GroupShell,
-		Annotations:       cli.ShellOnly(cli.Local(1, 65, 66, 69, 73, 74, 75, 77, 79)),
-		Args:              cli.AtLeast(1),
+		Annotations:       spec.Local(spec.Word, spec.Word.ZeroOrMore(), spec.ShellOnly, spec.ExitsLikeAnyCommand()),
 		ValidArgsFunction: completeCommand(a, 0),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			a.NoPager = true // the time to read is not the command's

@@ -4,6 +4,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 )
 
 func newUse(a *cli.App) *cobra.Command {
@@ -15,12 +17,11 @@ Other shells and commands stay where they are: 'context use' chooses for them.`,
 		Example: `  use prod
   use staging`,
 		GroupID:           cli.GroupShell,
-		Annotations:       cli.ShellOnly(cli.Local(65, 66)),
-		Args:              cli.Exactly(1),
+		Annotations:       spec.Local(spec.Word, spec.ShellOnly, spec.Exits(exit.BadData, exit.NotFound)),
 		ValidArgsFunction: a.CompleteEnsembles,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if a.Shell.Demo != nil {
-				return cli.Misused(cmd, "this shell ends with its ensemble: 'zooctl shell' opens another")
+				return cli.UsageErrorf(cmd, "this shell ends with its ensemble: 'zooctl shell' opens another")
 			}
 			named, err := a.NamedEnsemble(args[0])
 			if err != nil {

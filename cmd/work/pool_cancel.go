@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/pool"
@@ -20,9 +21,7 @@ need them. A worker that runs such a task ends its command, with SIGTERM first. 
 has ended already the exit status is 66.`,
 		Example: `  zooctl pool cancel /jobs backup
   zooctl pool ls /jobs --state waiting | cut -f1 | xargs zooctl pool cancel /jobs`,
-		Annotations:       cli.Writes(),
-		Args:              cli.AtLeast(2),
-		ValidArgsFunction: a.CompletePaths(1),
+		Annotations: spec.Writes(spec.Znode, spec.Word.OneOrMore()),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := a.Path(args[0])
 			return onPool(a, cmd, path, func(ctx context.Context, conn *ops.Conn) error {

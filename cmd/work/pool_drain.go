@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
@@ -25,9 +26,7 @@ that they have not started. Drain returns when the workers have ended. With -w i
 and then exits with 75; the workers still drain then.`,
 		Example: `  zooctl pool drain /jobs db1:4711
   zooctl pool drain /jobs -w 5m`,
-		Annotations:       cli.Writes(),
-		Args:              cli.AtLeast(1),
-		ValidArgsFunction: a.CompletePaths(1),
+		Annotations: spec.Writes(spec.Znode, spec.Word.ZeroOrMore()),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := a.Path(args[0])
 			return onPool(a, cmd, path, func(ctx context.Context, conn *ops.Conn) error {
@@ -35,7 +34,7 @@ and then exits with 75; the workers still drain then.`,
 				defer s.close()
 				drainer := pool.Drainer{Path: path, Workers: args[1:]}
 				late := errtext.New(recipes.ErrWaited, "the workers have not ended in time")
-				err := s.outlast(ctx, wait, late, func() error { return drainer.Drain(ctx, s.conn, a.WaitLeft(wait)) })
+				err := s.outlast(ctx, wait, late, func() error { return drainer.Drain(spec.WaitOf(cmd).Context(ctx, late), s.conn, a.WaitLeft(wait)) })
 				if err != nil {
 					return err
 				}
@@ -43,6 +42,6 @@ and then exits with 75; the workers still drain then.`,
 			})
 		},
 	}
-	cmd.Flags().VarP((*cli.Duration)(&wait), "wait", "w", "wait no longer than `TIME`, then exit with 75")
+	spec.WaitVar(cmd, &wait)
 	return cmd
 }

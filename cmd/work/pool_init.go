@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/pool"
@@ -20,12 +21,10 @@ func newPoolInit(a *cli.App) *cobra.Command {
 its settings; the tasks in it keep their number of tries.`,
 		Example: `  zooctl pool init /jobs --tries 3
   zooctl pool init /reports --keep 65536`,
-		Annotations:       cli.Writes(),
-		Args:              cli.Exactly(1),
-		ValidArgsFunction: a.CompletePaths(1),
+		Annotations: spec.Writes(spec.Znode),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if s.Tries < 1 || s.Output < 1 || s.Output > pool.MaxOutput {
-				return cli.Misused(cmd, "--tries must be above 0, and --keep from 1 to %d", pool.MaxOutput)
+				return cli.UsageErrorf(cmd, "--tries must be above 0, and --keep from 1 to %d", pool.MaxOutput)
 			}
 			path := a.Path(args[0])
 			return onPool(a, cmd, path, func(ctx context.Context, conn *ops.Conn) error {

@@ -7,6 +7,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/pool"
@@ -22,9 +24,7 @@ func newPoolLs(a *cli.App) *cobra.Command {
 that worker starts it, then running, and in the end done or dead.`,
 		Example: `  zooctl pool ls /jobs
   zooctl pool ls /jobs --state dead -o json`,
-		Annotations:       cli.Reads(65),
-		Args:              cli.Exactly(1),
-		ValidArgsFunction: a.CompletePaths(1),
+		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.BadData)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := a.Path(args[0])
 			return onPool(a, cmd, path, func(ctx context.Context, conn *ops.Conn) error {
@@ -47,5 +47,6 @@ that worker starts it, then running, and in the end done or dead.`,
 		},
 	}
 	cmd.Flags().StringSliceVar(&states, "state", []string{"waiting", "ready", "running", "dead"}, "list tasks in these `STATES`: "+strings.Join(pool.States(), ", "))
+	spec.Choices(cmd.Flags(), "state", pool.States()...)
 	return cmd
 }

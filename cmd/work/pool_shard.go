@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/internal/enclosing"
 	"github.com/zooctl/zooctl/internal/sdnotify"
 	"github.com/zooctl/zooctl/ops"
@@ -35,16 +36,14 @@ none is without keys while another has two. The division depends on the names of
 with --name, a process that is restarted gets the same keys again.`,
 		Example: `  zooctl pool shard /tenants acme globex initech -- ./sync-tenant.sh
   zooctl pool shard /parts $(seq 0 63) --name "$(hostname)" -- sh -c './consume "$ZOOCTL_KEY"'`,
-		Annotations:       cli.Writes(126, 127),
-		Args:              cobra.ArbitraryArgs,
-		ValidArgsFunction: a.CompletePaths(1),
+		Annotations: spec.Writes(spec.Znode, spec.Word.OneOrMore(), spec.Program),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			args, argv, err := cli.CutAtDash(cmd, args)
 			switch {
 			case err != nil:
 				return err
 			case argv == nil || len(args) < 2:
-				return cli.Misused(cmd, "want PATH KEY… -- CMD [ARG…]")
+				return cli.UsageErrorf(cmd, "want PATH KEY… -- CMD [ARG…]")
 			case cmd.Flags().Changed("name"):
 				if err := cli.CheckName(cmd, "--name", opts.Name, func(string) {}); err != nil {
 					return err

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/pool"
@@ -27,9 +28,7 @@ start. With -f it repeats this every second until a signal ends it, and adds how
 per second: in place on a terminal, and one line each time elsewhere.`,
 		Example: `  zooctl pool status /jobs
   zooctl pool status /jobs -f`,
-		Annotations:       cli.Reads(),
-		Args:              cli.Exactly(1),
-		ValidArgsFunction: a.CompletePaths(1),
+		Annotations: spec.Reads(spec.Znode),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := a.Path(args[0])
 			if follow {

@@ -13,6 +13,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
@@ -61,9 +63,8 @@ If a server fails, submit finds out whether the tasks are in the pool. It exits 
 the --id of a task was used in the pool before.`,
 		Example: `  zooctl pool submit /jobs report.csv --tags gpu --priority 10
   printf '%s\n' '{"id":"a","payload":"1"}' '{"payload":"2","after":["a"]}' | zooctl pool submit /jobs --json`,
-		Annotations:       cli.Writes(73),
-		Args:              cli.AtLeast(1),
-		ValidArgsFunction: a.CompletePaths(1),
+		Annotations: spec.Writes(spec.Znode, spec.Word.Optional(), spec.Exits(exit.CannotCreate)),
+		Args:        cli.AtLeast(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := a.Path(args[0])
 			return onPool(a, cmd, path, func(ctx context.Context, conn *ops.Conn) error {
@@ -100,16 +101,16 @@ func (s *submission) submit(ctx context.Context, a *cli.App, cmd *cobra.Command,
 		}
 	}
 	if err := s.Check(); err != nil { // validates the flags
-		return nil, cli.Misused(cmd, "%v", err)
+		return nil, cli.UsageErrorf(cmd, "%v", err)
 	}
 	add := func(list []pool.Task) ([]string, error) { return pool.Submit(ctx, conn, path, list) }
 	switch {
 	case ways > 1:
-		return nil, cli.Misused(cmd, "--lines, -0, --json, --again and --file exclude each other")
+		return nil, cli.UsageErrorf(cmd, "--lines, -0, --json, --again and --file exclude each other")
 	case s.revive:
 		return named(pool.Revive(ctx, conn, path, args)), nil
 	case len(args) > 1 || ((s.many.many() || s.json) && len(args) > 0 && args[0] != "-"):
-		return nil, cli.Misused(cmd, "too many arguments: want one task, or tasks from stdin")
+		return nil, cli.UsageErrorf(cmd, "too many arguments: want one task, or tasks from stdin")
 	case s.json:
 		list, err := s.fromJSON(a.In)
 		if err != nil {
@@ -117,7 +118,7 @@ func (s *submission) submit(ctx context.Context, a *cli.App, cmd *cobra.Command,
 		}
 		return named(add(list)), nil
 	case s.many.many() && s.ID != "":
-		return nil, cli.Misused(cmd, "--id names one task")
+		return nil, cli.UsageErrorf(cmd, "--id names one task")
 	case s.many.many():
 		return s.stream(a, add), nil
 	}
@@ -126,7 +127,7 @@ func (s *submission) submit(ctx context.Context, a *cli.App, cmd *cobra.Command,
 		return nil, err
 	}
 	if !given {
-		return nil, cli.Misused(cmd, "a task is missing: a VALUE, - for stdin, --file, --lines, -0 or --json")
+		return nil, cli.UsageErrorf(cmd, "a task is missing: a VALUE, - for stdin, --file, --lines, -0 or --json")
 	}
 	s.Payload = data
 	return named(add([]pool.Task{s.Task})), nil

@@ -5,11 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
@@ -27,7 +28,7 @@ type outcome struct {
 type poolWait struct {
 	pool.Waiter
 
-	limit                time.Duration
+	wait                 spec.Wait
 	text, follow, forget bool
 }
 
@@ -48,20 +49,19 @@ A pool keeps only the end of a long output; see 'pool init --keep'. Wait says on
 prints output that was cut. After the loss of its session it continues with a new one.`,
 		Example: `  zooctl pool wait /jobs -w 1h
   zooctl pool wait /counts --text --forget | awk '{ sum += $1 } END { print sum }'`,
-		Annotations:       cli.Writes(1),
-		Args:              cli.AtLeast(1),
-		ValidArgsFunction: a.CompletePaths(1),
+		Annotations: spec.Writes(spec.Znode, spec.Word.ZeroOrMore(), spec.Exits(exit.No)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if w.forget && len(args) > 1 {
-				return cli.Misused(cmd, "--forget works for all tasks only: another process may wait for a named one")
+				return cli.UsageErrorf(cmd, "--forget works for all tasks only: another process may wait for a named one")
 			}
 			w.Path = a.Path(args[0])
 			w.Tasks = args[1:]
+			w.wait = spec.WaitOf(cmd)
 			return onPool(a, cmd, w.Path, func(ctx context.Context, conn *ops.Conn) error { return w.run(ctx, a, conn) })
 		},
 	}
 	f := cmd.Flags()
-	f.VarP((*cli.Duration)(&w.limit), "wait", "w", "wait no longer than `TIME`, then exit with 75")
+	spec.WaitFlag(cmd)
 	f.BoolVar(&w.text, "text", false, "print only the output of the tasks")
 	f.BoolVar(&w.follow, "follow", false, "print each result as soon as its task has ended")
 	f.BoolVar(&w.Halt, "halt", false, "exit with 1 as soon as a task is dead")
@@ -87,7 +87,7 @@ func (w *poolWait) run(ctx context.Context, a *cli.App, conn *ops.Conn) error {
 		}
 		failed = true
 		if w.text { // the table has a column for the reason
-			warn(a, "task %s is dead: %s", r.Task, r.Why)
+			a.Warn(fmt.Sprintf("task %s is dead: %s", r.Task, r.Why))
 		}
 	}
 	halted := failed && w.Halt // open tasks may still need the results
@@ -97,15 +97,15 @@ func (w *poolWait) run(ctx context.Context, a *cli.App, conn *ops.Conn) error {
 		}
 	}
 	if failed {
-		return cli.Exit(1)
+		return cli.Exit(exit.No)
 	}
 	return nil
 }
 
 func (w *poolWait) await(ctx context.Context, s *waitingSession) (list []pool.Result, err error) {
 	late := errtext.New(recipes.ErrWaited, "not all tasks have ended in time")
-	err = s.outlast(ctx, w.limit, late, func() error {
-		list, err = w.Wait(ctx, s.conn, s.app.WaitLeft(w.limit))
+	err = s.outlast(ctx, w.wait.Limit, late, func() error {
+		list, err = w.Wait(w.wait.Context(ctx, late), s.conn, s.app.WaitLeft(w.wait.Limit))
 		return err
 	})
 	return list, err
@@ -169,14 +169,7 @@ func (w *poolWait) warnOfCut(a *cli.App, printed ...pool.Result) {
 	if len(cut) > 1 {
 		line += fmt.Sprintf(" (%d tasks have cut output)", len(cut))
 	}
-	warn(a, "%s; 'pool init --keep BYTES' keeps up to %d", line, pool.MaxOutput)
-}
-
-// warn says why an answer is incomplete, which --quiet must not hide.
-func warn(a *cli.App, format string, args ...any) {
-	loud := *a
-	loud.Quiet = false
-	loud.Notice(fmt.Sprintf(format, args...))
+	a.Warn(fmt.Sprintf("%s; 'pool init --keep BYTES' keeps up to %d", line, pool.MaxOutput))
 }
 
 // ends returns the results as a table, or only the output of the tasks.

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/internal/sdnotify"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/pool"
@@ -48,9 +49,10 @@ After the first SIGTERM or SIGINT, the worker takes no more tasks, waits for the
 and exits with 0. After the second it ends them.`,
 		Example: `  zooctl pool worker /jobs -j 4 -- ./job.sh
   zooctl pool worker /jobs --tags gpu -I {} -- ./render --input {}`,
+		Annotations: spec.Writes(spec.Znode, spec.Program),
 	}, 1, func(cmd *cobra.Command, paths, argv []string) error {
 		if opts.Slots < 1 {
-			return cli.Misused(cmd, "-j wants a number above 0")
+			return cli.UsageErrorf(cmd, "-j wants a number above 0")
 		}
 		if err := checkReplace(cmd, replace, argv); err != nil {
 			return err

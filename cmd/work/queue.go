@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/queue"
 )
@@ -31,7 +32,8 @@ type queueFlags struct{ layout, locks string }
 
 func (f *queueFlags) add(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&f.layout, "layout", string(queue.Kazoo), "the client that the znodes of the queue are for: `LAYOUT` is one of "+strings.Join(queue.Layouts(), ", "))
-	cmd.Flags().StringVar(&f.locks, "lock-path", "", "claims are below `PATH`; with Curator's layouts, the lockPath of its consumers")
+	spec.Choices(cmd.Flags(), "layout", queue.Layouts()...)
+	spec.ZnodeVar(cmd.Flags(), &f.locks, "lock-path", "", "claims are below `PATH`; with Curator's layouts, the lockPath of its consumers")
 }
 
 func (f *queueFlags) at(path string) queue.Place {
@@ -55,7 +57,7 @@ func queueFailure(cmd *cobra.Command, path string, err error) error {
 		return err
 	}
 	if errors.Is(err, queue.ErrOptions) {
-		return cli.Misused(cmd, "%v", err)
+		return cli.UsageErrorf(cmd, "%v", err)
 	}
 	bad := &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: cli.TrimPath(err, path)}
 	switch {

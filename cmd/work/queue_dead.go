@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/recipes/queue"
 )
@@ -34,12 +35,10 @@ With --retry it puts them back into the queue as new items; with --remove it del
 letter that cannot be read is listed with the problem, and can only be deleted.`,
 		Example: `  zooctl queue dead /todo
   zooctl queue dead /todo letter-0000000003 --retry`,
-		Annotations:       cli.Reads(65, 74), // --retry and --remove check that they may write
-		Args:              cli.AtLeast(1),
-		ValidArgsFunction: a.CompletePaths(1),
+		Annotations: spec.MayWrite(spec.Znode, spec.Word.ZeroOrMore(), spec.WritesWith("retry", "remove")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if retry && drop {
-				return cli.Misused(cmd, "--retry and --remove exclude each other")
+				return cli.UsageErrorf(cmd, "--retry and --remove exclude each other")
 			}
 			if retry || drop {
 				if err := a.CheckWritable(cmd); err != nil {

@@ -7,6 +7,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/recipes/queue"
 )
@@ -21,9 +23,7 @@ them separately, and the dead letters. Len is fast also for a long queue, becaus
 the items.`,
 		Example: `  zooctl queue len /todo
   zooctl queue len /todo -o json`,
-		Annotations:       cli.Reads(65),
-		Args:              cli.Exactly(1),
-		ValidArgsFunction: a.CompletePaths(1),
+		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.BadData)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return onQueue(a, cmd, a.Path(args[0]), flags, func(ctx context.Context, q *queue.Queue) error {
 				n, err := q.Count(ctx)

@@ -7,6 +7,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/recipes/queue"
 )
@@ -24,9 +26,7 @@ priority, and the state: waiting, taken by a consumer, or delayed. With -l it ad
 item was tried, its size, the time of its push, and the consumer that has taken it.`,
 		Example: `  zooctl queue ls /todo
   zooctl queue ls -l /todo`,
-		Annotations:       cli.Reads(65),
-		Args:              cli.Exactly(1),
-		ValidArgsFunction: a.CompletePaths(1),
+		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.BadData)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return onQueue(a, cmd, a.Path(args[0]), flags, func(ctx context.Context, q *queue.Queue) error {
 				all, err := q.List(ctx, long)

@@ -6,6 +6,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/recipes/queue"
 )
@@ -19,9 +21,7 @@ func newQueuePeek(a *cli.App) *cobra.Command {
 75 if there is none.`,
 		Example: `  zooctl queue peek /todo
   zooctl queue peek /todo -o json`,
-		Annotations:       cli.Reads(65),
-		Args:              cli.Exactly(1),
-		ValidArgsFunction: a.CompletePaths(1),
+		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.BadData)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return onQueue(a, cmd, a.Path(args[0]), flags, func(ctx context.Context, q *queue.Queue) error {
 				e, data, err := q.Peek(ctx)

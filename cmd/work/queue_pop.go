@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/queue"
@@ -49,17 +50,15 @@ item is lost. To process items, and to keep those whose processing fails, use 'q
 With a closed stdout it takes nothing. To discard items, redirect stdout to /dev/null.`,
 		Example: `  job=$(zooctl queue pop /todo -w 1m)
   zooctl queue pop /todo --all -0 | xargs -0 -n1 echo`,
-		Annotations:       cli.Writes(),
-		Args:              cli.Exactly(1),
-		ValidArgsFunction: a.CompletePaths(1),
+		Annotations: spec.Writes(spec.Znode),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			switch {
 			case opts.count < 1:
-				return cli.Misused(cmd, "-n wants a number above 0")
+				return cli.UsageErrorf(cmd, "-n wants a number above 0")
 			case opts.all && cmd.Flags().Changed("count"):
-				return cli.Misused(cmd, "-n and --all exclude each other")
+				return cli.UsageErrorf(cmd, "-n and --all exclude each other")
 			case isClosed(a.Out):
-				return cli.Misused(cmd, "stdout is closed, so no item was taken; to discard items, redirect stdout to /dev/null")
+				return cli.UsageErrorf(cmd, "stdout is closed, so no item was taken; to discard items, redirect stdout to /dev/null")
 			}
 			path := a.Path(args[0])
 			return queueFailure(cmd, path, a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
@@ -71,7 +70,7 @@ With a closed stdout it takes nothing. To discard items, redirect stdout to /dev
 	cmd.Flags().IntVarP(&opts.count, "count", "n", 1, "take up to `N` items")
 	cmd.Flags().BoolVar(&opts.all, "all", false, "take all items")
 	cmd.Flags().BoolVarP(&opts.null, "null", "0", false, "end each item with a NUL")
-	cmd.Flags().VarP((*cli.Duration)(&opts.wait), "wait", "w", "wait no longer than `TIME` for the first item")
+	spec.WaitVar(cmd, &opts.wait)
 	return cmd
 }
 

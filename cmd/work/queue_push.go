@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/queue"
@@ -47,21 +48,19 @@ doubled. A queue is made for thousands of small items: more than 10000 items, or
 256 kB in one, need --force.`,
 		Example: `  zooctl queue push /todo report.csv --id report-$(date +%F)
   find . -name '*.wav' -print0 | zooctl queue push /todo -0`,
-		Annotations:       cli.Writes(),
-		Args:              cli.Between(1, 2),
-		ValidArgsFunction: a.CompletePaths(1),
+		Annotations: spec.Writes(spec.Znode, spec.Word.Optional()),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := a.Path(args[0])
 			opts.Prioritized = cmd.Flags().Changed("priority")
 			if many.lines && many.null {
-				return cli.Misused(cmd, "--lines and -0 exclude each other")
+				return cli.UsageErrorf(cmd, "--lines and -0 exclude each other")
 			}
 			if many.many() && opts.ID != "" {
-				return cli.Misused(cmd, "--id is for one item, --lines and -0 are for many")
+				return cli.UsageErrorf(cmd, "--id is for one item, --lines and -0 are for many")
 			}
 			if many.many() {
 				if v.File != "" || (len(args) == 2 && args[1] != "-") {
-					return cli.Misused(cmd, "--lines and -0 take the items from stdin")
+					return cli.UsageErrorf(cmd, "--lines and -0 take the items from stdin")
 				}
 				return pushMany(a, cmd, path, flags, opts, many)
 			}
@@ -70,7 +69,7 @@ doubled. A queue is made for thousands of small items: more than 10000 items, or
 				return err
 			}
 			if !given {
-				return cli.Misused(cmd, "an item is missing: a VALUE, - for stdin, --file, --lines or -0")
+				return cli.UsageErrorf(cmd, "an item is missing: a VALUE, - for stdin, --file, --lines or -0")
 			}
 			return onQueue(a, cmd, path, flags, func(ctx context.Context, q *queue.Queue) error {
 				n, err := q.Push(ctx, [][]byte{data}, opts)

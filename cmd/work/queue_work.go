@@ -6,6 +6,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/internal/sdnotify"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/queue"
@@ -49,12 +51,13 @@ once the queue has a dead letter, of any worker or of an earlier run, waits for 
 commands, and exits with 1.`,
 		Example: `  zooctl queue work /todo -j 4 --until-empty -- ./convert.sh
   zooctl queue work /videos -I {} -- ffmpeg -i {} {}.webm`,
+		Annotations: spec.Writes(spec.Znode, spec.Program, spec.Exits(exit.No)),
 	}, 1, func(cmd *cobra.Command, paths, argv []string) error {
 		switch {
 		case opts.Jobs < 1:
-			return cli.Misused(cmd, "-j wants a number above 0")
+			return cli.UsageErrorf(cmd, "-j wants a number above 0")
 		case opts.Tries < 1:
-			return cli.Misused(cmd, "--tries wants a number above 0")
+			return cli.UsageErrorf(cmd, "--tries wants a number above 0")
 		}
 		if err := checkReplace(cmd, opts.Placeholder, argv); err != nil {
 			return err
@@ -65,7 +68,6 @@ commands, and exits with 1.`,
 	cmd.Flags().IntVarP(&opts.Jobs, "jobs", "j", 1, "run up to `N` commands at the same time")
 	cmd.Flags().BoolVar(&opts.Drain, "until-empty", false, "exit when the queue has no items left")
 	cmd.Flags().BoolVar(&opts.Halt, "halt", false, "exit with 1 when the queue has a dead letter")
-	cmd.Annotations = cli.Writes(1, 126, 127)
 	cmd.Flags().IntVar(&opts.Tries, "tries", queue.DefaultTries, "give an item up after `N` failures")
 	replaceFlag(cmd, &opts.Placeholder)
 	opts.Pause = queue.DefaultPause

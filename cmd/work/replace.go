@@ -18,10 +18,10 @@ func checkReplace(cmd *cobra.Command, placeholder string, argv []string) error {
 		return nil
 	}
 	if placeholder == "" {
-		return cli.Misused(cmd, "-I needs the text to replace, such as {}")
+		return cli.UsageErrorf(cmd, "-I needs the text to replace, such as {}")
 	}
 	if err := (runner.Command{Argv: argv}).CheckPlaceholder(placeholder); err != nil {
-		return cli.Misused(cmd, "%v", err)
+		return cli.UsageErrorf(cmd, "%v", err)
 	}
 	return nil
 }

@@ -9,7 +9,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
 	"github.com/zooctl/zooctl/cmd/internal/monitoring"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/internal/status"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -39,10 +41,8 @@ overdue, 3 not known, also for a mistyped flag.`,
 		Example: `  zooctl status
   zooctl status /jobs -f
   zooctl status /locks/nightly --older 26h -o nagios`,
-		GroupID:           cli.GroupRecipe,
-		Annotations:       cli.WithFormats(cli.Reads(1, 65), monitoring.FormatPrometheus, monitoring.FormatNagios),
-		Args:              cli.Between(0, 1),
-		ValidArgsFunction: a.CompletePaths(1),
+		GroupID:     cli.GroupRecipe,
+		Annotations: spec.Reads(spec.Znode.Optional(), spec.Walks, spec.Formats(monitoring.FormatPrometheus, monitoring.FormatNagios), spec.Exits(exit.No, exit.BadData)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			root := a.Paths(args)[0]
 			err := flags.check(cmd, a.Output)
@@ -74,13 +74,13 @@ overdue, 3 not known, also for a mistyped flag.`,
 func (f statusFlags) check(cmd *cobra.Command, format string) error {
 	switch {
 	case cmd.Flags().Changed("older") && f.older <= 0:
-		return cli.Misused(cmd, "--older: want a time above 0")
+		return cli.UsageErrorf(cmd, "--older: want a time above 0")
 	case f.interval <= 0:
-		return cli.Misused(cmd, "--interval: want a time above 0")
+		return cli.UsageErrorf(cmd, "--interval: want a time above 0")
 	case cmd.Flags().Changed("interval") && !f.follow:
-		return cli.Misused(cmd, "--interval needs -f")
+		return cli.UsageErrorf(cmd, "--interval needs -f")
 	case f.follow && (format == monitoring.FormatNagios || format == monitoring.FormatPrometheus):
-		return cli.Misused(cmd, "-o %s prints one answer: leave out -f", format)
+		return cli.UsageErrorf(cmd, "-o %s prints one answer: leave out -f", format)
 	}
 	return nil
 }
@@ -134,7 +134,7 @@ func printStatus(a *cli.App, root string, report *status.Report, flags statusFla
 	case len(report.Jobs) == 0 && a.Terminal:
 		a.Notice(noRecipes(root))
 	case flags.older > 0 && report.Verdict() == status.SomeStuck:
-		return cli.Exit(1)
+		return cli.Exit(exit.No)
 	}
 	return nil
 }

@@ -82,7 +82,7 @@ func (c *client) lines(ctx context.Context) int {
 		}
 	}()
 	for !c.exited {
-		if c.a.Answerable {
+		if c.a.CanPrompt() {
 			c.printf("[zk: %s(%s) %d] ", c.o.server, c.state(), len(c.history))
 			c.flush()
 		}

@@ -9,6 +9,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 )
 
 // Commands returns the command that the scripts of 'server shim' run.
@@ -23,12 +25,11 @@ zkCli.sh that runs it.`,
   zooctl zkcli -server zk1:2181 < commands.txt`,
 		Hidden:             true,
 		DisableFlagParsing: true, // they have one dash
-		Annotations:        cli.Reads(1, 127),
-		Args:               cobra.ArbitraryArgs,
+		Annotations:        spec.Reads(spec.Word.ZeroOrMore(), spec.Exits(exit.No, exit.NoProgram)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			o, err := parseOptions(args)
 			if err != nil {
-				return cli.Misused(cmd, "%v", err)
+				return cli.UsageErrorf(cmd, "%v", err)
 			}
 			status := run(cmd.Context(), a, o)
 			if cause := context.Cause(cmd.Context()); cause != nil {

@@ -25,7 +25,7 @@ func parseACL(ctx context.Context, a *cli.App, cmd *cobra.Command, lists []strin
 		for _, text := range acltext.Split(list) {
 			e, err := ops.ParseACL(text)
 			if err != nil {
-				return nil, cli.Misused(cmd, "%v", err)
+				return nil, cli.UsageErrorf(cmd, "%v", err)
 			}
 			if e.Scheme == "digest" {
 				if e.ID, err = digestID(ctx, a, cmd, e.ID); err != nil {
@@ -46,7 +46,7 @@ func digestID(ctx context.Context, a *cli.App, cmd *cobra.Command, id string) (s
 	case acltext.IsHash(secret):
 		return id, nil
 	case user == "":
-		return "", cli.Misused(cmd, "digest: the user is missing")
+		return "", cli.UsageErrorf(cmd, "digest: the user is missing")
 	case secret != "" && !strings.HasPrefix(secret, "@") && !strings.HasPrefix(secret, "env:"):
 		return "", &cli.Failure{Op: cli.CommandName(cmd), Err: &cli.UsageError{
 			Reason: "a password has no place on a command line", Hint: "give digest:" + user + ":@FILE, digest:" + user + ":env:VAR, or digest:" + user + " alone to be asked for it",

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/acl"
@@ -22,9 +23,7 @@ func newACLGet(a *cli.App) *cobra.Command {
 password hashes from a client without the permission "a".` + patternHelp,
 		Example: `  zooctl acl get /app
   zooctl acl get -r /app`,
-		Annotations:       cli.Reads(),
-		Args:              cli.AtLeast(1),
-		ValidArgsFunction: a.CompletePaths(cli.ManyPaths),
+		Annotations: spec.Reads(spec.Pattern.OneOrMore(), spec.Walks),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return read(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
 				var all []control

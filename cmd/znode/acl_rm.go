@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/ops/acl"
 )
 
@@ -19,13 +20,11 @@ a znode, and with -r from those of everything below it. The last entry stays: se
 refuse an empty ACL.`,
 		Example: `  zooctl acl rm /app world:anyone
   zooctl acl rm -r /app digest:bob`,
-		Annotations:       cli.Gated(cli.Writes()),
-		Args:              cli.AtLeast(2),
-		ValidArgsFunction: a.CompletePaths(1),
+		Annotations: spec.Writes(spec.Znode, spec.Word.OneOrMore(), spec.Gated, spec.Walks),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			for _, id := range args[1:] {
 				if !strings.Contains(id, ":") {
-					return cli.Misused(cmd, "%q is not SCHEME:ID", id)
+					return cli.UsageErrorf(cmd, "%q is not SCHEME:ID", id)
 				}
 			}
 			return changeACLs(a, cmd, a.Paths(args[:1]), which, acl.Remove(args[1:]))

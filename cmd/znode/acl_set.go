@@ -4,6 +4,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/ops/acl"
 	"github.com/zooctl/zooctl/ops/wire"
 )
@@ -15,15 +16,13 @@ func newACLSet(a *cli.App) *cobra.Command {
 		Long:  "Set replaces the whole ACL of a znode, and with -r those of everything below it.\n\n" + aclHelp,
 		Example: `  zooctl acl set /app world:anyone:r auth::cdrwa
   zooctl acl set -r /app digest:bob:@password`,
+		Annotations: spec.Writes(spec.Znode, spec.Word.OneOrMore(), spec.Gated, spec.Walks),
 	}, acl.Replace)
 }
 
 // aclChange completes a command that changes ACLs. edit gets the entries from the command line.
 func aclChange(a *cli.App, cmd *cobra.Command, edit func([]wire.ACL) acl.Edit) *cobra.Command {
 	var which aclFlags
-	cmd.Annotations = cli.Gated(cli.Writes())
-	cmd.Args = cli.AtLeast(2)
-	cmd.ValidArgsFunction = a.CompletePaths(1)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		entries, err := parseACL(cmd.Context(), a, cmd, args[1:])
 		if err != nil {

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/acl"
@@ -24,13 +25,11 @@ The permission to delete the znode is in the ACL of its parent.
 The super user may do everything, whatever an ACL says.`,
 		Example: `  zooctl acl why /app/config --as digest:bob
   zooctl acl why /app/config --as ip:10.1.2.3`,
-		Annotations:       cli.Reads(),
-		Args:              cli.Exactly(1),
-		ValidArgsFunction: a.CompletePaths(1),
+		Annotations: spec.Reads(spec.Znode),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			for _, id := range as {
 				if !strings.Contains(id, ":") {
-					return cli.Misused(cmd, "--as: %q is not SCHEME:ID", id)
+					return cli.UsageErrorf(cmd, "--as: %q is not SCHEME:ID", id)
 				}
 			}
 			path := a.Path(args[0])

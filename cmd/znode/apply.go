@@ -8,7 +8,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
 	"github.com/zooctl/zooctl/cmd/internal/gate"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
@@ -47,22 +49,20 @@ With --watch, apply continues until it is ended: it puts back what other clients
 what changes in the file or folder. It keeps trying if there is no server or the file is wrong.` + sourceHelp,
 		Example: `  zooctl apply conf/ /app --prune
   zooctl apply app.yaml --watch --yes`,
-		GroupID:           cli.GroupZnode,
-		Annotations:       cli.Gated(cli.Writes(1, 73)),
-		Args:              cli.Between(1, 2),
-		ValidArgsFunction: completeFileAndPath(a),
+		GroupID:     cli.GroupZnode,
+		Annotations: spec.Writes(spec.Source, spec.Znode.Optional(), spec.Gated, spec.Walks, spec.Exits(exit.No, exit.CannotCreate)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := w.parse(a, cmd, args); err != nil {
 				return err
 			}
 			if watch && isPipe(w.file) {
-				return cli.Misused(cmd, "--watch needs a file or folder, not stdin or a pipe")
+				return cli.UsageErrorf(cmd, "--watch needs a file or folder, not stdin or a pipe")
 			}
 			if watch && w.source.Disk != "" {
-				return cli.Misused(cmd, "--watch does not follow a data directory")
+				return cli.UsageErrorf(cmd, "--watch does not follow a data directory")
 			}
 			if watch && dryRun {
-				return cli.Misused(cmd, "--watch and --dry-run exclude each other")
+				return cli.UsageErrorf(cmd, "--watch and --dry-run exclude each other")
 			}
 			if dryRun {
 				return w.plan(a, cmd)
@@ -93,7 +93,7 @@ what changes in the file or folder. It keeps trying if there is no server or the
 
 // apply makes the ensemble like the tree, perhaps after a question.
 func (w *applyFlags) apply(a *cli.App, cmd *cobra.Command, g *gate.Gate) (applyCounts, error) {
-	ask := a.Answerable && !g.Confirmed
+	ask := a.CanPrompt() && !g.Confirmed
 	tree, closeTree, err := w.open(a, cmd)
 	if err != nil {
 		return applyCounts{}, err
@@ -105,10 +105,9 @@ func (w *applyFlags) apply(a *cli.App, cmd *cobra.Command, g *gate.Gate) (applyC
 			plan, err = g.NewPlan(ctx, conn, tree, w.opts, nil)
 			return err
 		}
-		shown := *a
-		shown.Out = a.Err // stdout is for the answer
+		shown := a.Nested(cli.Streams{In: a.In, Out: a.Err, Err: a.Err, Terminal: a.Terminal, CanPrompt: true}) // stdout is for the answer
 		shown.Output = "text"
-		plan, err = w.review(ctx, &shown, g, conn, tree)
+		plan, err = w.review(ctx, shown, g, conn, tree)
 		return err
 	})
 	if err == nil && !w.noPreserveRoot {

@@ -67,7 +67,7 @@ func refuseOverlap(ctx context.Context, cmd *cobra.Command, from, to side.Side) 
 	}
 	overlap, err := (&backup.Subtree{Conn: source, Path: from.Path}).Overlaps(ctx, target, to.Path)
 	if overlap {
-		return cli.Misused(cmd, "%s and %s overlap: copy the source to another path first", from.Path, to.Path)
+		return cli.UsageErrorf(cmd, "%s and %s overlap: copy the source to another path first", from.Path, to.Path)
 	}
 	return err
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -27,10 +28,8 @@ request, however many they are. Without a PATH it counts those below the working
 directory of the shell, or all.` + patternHelp,
 		Example: `  zooctl count /app
   zooctl count '/brokers/*'`,
-		GroupID:           cli.GroupZnode,
-		Annotations:       cli.Reads(),
-		Args:              cobra.ArbitraryArgs,
-		ValidArgsFunction: a.CompletePaths(cli.ManyPaths),
+		GroupID:     cli.GroupZnode,
+		Annotations: spec.Reads(spec.Pattern.ZeroOrMore(), spec.Walks),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return read(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
 				var all []znodeCount

@@ -12,9 +12,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
 	"github.com/zooctl/zooctl/cmd/internal/gate"
 	"github.com/zooctl/zooctl/cmd/internal/localfile"
 	"github.com/zooctl/zooctl/cmd/internal/side"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
@@ -45,8 +47,7 @@ entries of ACLs, as in 'import'.` + side.Help,
   zooctl cp prod:/app conf/
   zooctl cp disk:/var/lib/zookeeper:/app /app --at 12:00`,
 		GroupID:     cli.GroupZnode,
-		Annotations: cli.Gated(cli.Reads(65, 73, 74)),
-		Args:        cli.Between(2, 2),
+		Annotations: spec.MayWrite(spec.Location, spec.Location, spec.Gated, spec.Walks, spec.Exits(exit.CannotCreate)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := refuseEmpty(cmd, args); err != nil {
 				return err
@@ -59,7 +60,7 @@ entries of ACLs, as in 'import'.` + side.Help,
 				return err
 			}
 			if len(maps) > 0 && !to.Znode {
-				return cli.Misused(cmd, "--map-acl needs a subtree as TO")
+				return cli.UsageErrorf(cmd, "--map-acl needs a subtree as TO")
 			}
 			ignore, err := parseOmitted(cmd, omit)
 			if err != nil {
@@ -106,7 +107,7 @@ func (n copied) String() string {
 // checkWritable refuses a data directory, and a subtree of an ensemble that --read-only or its context protects.
 func checkWritable(cmd *cobra.Command, s side.Side) error {
 	if s.Disk != "" {
-		return cli.Misused(cmd, "a data directory is only read: 'cp disk:%s TO' copies from it", s.Disk)
+		return cli.UsageErrorf(cmd, "a data directory is only read: 'cp disk:%s TO' copies from it", s.Disk)
 	}
 	if !s.Znode {
 		return nil

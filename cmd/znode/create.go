@@ -8,6 +8,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -42,10 +44,8 @@ Without --acl every client has all permissions.
 ` + aclHelp,
 		Example: `  zooctl create -p /app/config '{"replicas":3}'
   zooctl create -s /app/jobs/job- - < job.json`,
-		GroupID:           cli.GroupZnode,
-		Annotations:       cli.Writes(73),
-		Args:              cli.Between(1, 2),
-		ValidArgsFunction: a.CompletePaths(1),
+		GroupID:     cli.GroupZnode,
+		Annotations: spec.Writes(spec.Znode, spec.Word.Optional(), spec.Exits(exit.CannotCreate)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := c.check(cmd, args); err != nil {
 				return err
@@ -118,15 +118,15 @@ func (c *createFlags) check(cmd *cobra.Command, args []string) error {
 	background := cmd.Flags().Changed("pid")
 	switch {
 	case c.Container && (c.Ephemeral || c.Sequential || c.TTL != 0):
-		return cli.Misused(cmd, "--container excludes -e, -s and --ttl")
+		return cli.UsageErrorf(cmd, "--container excludes -e, -s and --ttl")
 	case c.TTL != 0 && c.Ephemeral:
-		return cli.Misused(cmd, "--ttl and -e exclude each other")
+		return cli.UsageErrorf(cmd, "--ttl and -e exclude each other")
 	case cmd.Flags().Changed("ttl") && (c.TTL <= 0 || c.TTL > maxTTL):
-		return cli.Misused(cmd, "--ttl: want more than 0 and at most %v", maxTTL)
+		return cli.UsageErrorf(cmd, "--ttl: want more than 0 and at most %v", maxTTL)
 	case background && !c.Ephemeral:
-		return cli.Misused(cmd, "--pid is for ephemeral znodes: add -e")
+		return cli.UsageErrorf(cmd, "--pid is for ephemeral znodes: add -e")
 	case background && len(args) > 1 && args[1] == "-":
-		return cli.Misused(cmd, "--pid cannot take the value from stdin: give it as an argument or by --file")
+		return cli.UsageErrorf(cmd, "--pid cannot take the value from stdin: give it as an argument or by --file")
 	}
 	return nil
 }

@@ -6,7 +6,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
 	"github.com/zooctl/zooctl/cmd/internal/side"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops/backup"
 )
@@ -25,8 +27,7 @@ was exported, is named, and the exit status is 77.` + side.Help,
 		Example: `  zooctl diff prod:/app stage:/app --ignore .host --ignore '/app/*/lock'
   zooctl diff /app @yesterday.yaml`,
 		GroupID:     cli.GroupZnode,
-		Annotations: cli.Reads(1, 65),
-		Args:        cli.Between(2, 2),
+		Annotations: spec.Reads(spec.Location, spec.Location, spec.Walks, spec.FiniteStream, spec.Exits(exit.No, exit.BadData)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := refuseEmpty(cmd, args); err != nil {
 				return err
@@ -70,7 +71,7 @@ was exported, is named, and the exit status is 77.` + side.Help,
 			case err != nil:
 				return err
 			case found:
-				return cli.Exit(1)
+				return cli.Exit(exit.No)
 			case diverged != nil:
 				return &cli.Failure{Op: "diff", Err: errtext.New(cli.ErrInput, "the sides are equal, but one does not match its digest")}
 			}

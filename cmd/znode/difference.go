@@ -48,11 +48,11 @@ func parseIgnore(cmd *cobra.Command, values []string, fields bool) (ignored, err
 		case strings.HasPrefix(v, ".") && fields:
 			g.fields = append(g.fields, v)
 		default:
-			return g, cli.Misused(cmd, "--ignore %s: want acl, newline or /PATTERN", v)
+			return g, cli.UsageErrorf(cmd, "--ignore %s: want acl, newline or /PATTERN", v)
 		}
 	}
 	if err := g.Check(); err != nil {
-		return g, cli.Misused(cmd, "--ignore: %v", err)
+		return g, cli.UsageErrorf(cmd, "--ignore: %v", err)
 	}
 	return g, nil
 }
@@ -63,7 +63,7 @@ const omitHelp = "leave out `WHAT`: acl, or /PATTERN for a znode of the source a
 func parseOmitted(cmd *cobra.Command, values []string) (backup.Ignore, error) {
 	for _, v := range values {
 		if v != "acl" && !strings.HasPrefix(v, "/") {
-			return backup.Ignore{}, cli.Misused(cmd, "--ignore %s: want acl or /PATTERN", v)
+			return backup.Ignore{}, cli.UsageErrorf(cmd, "--ignore %s: want acl or /PATTERN", v)
 		}
 	}
 	g, err := parseIgnore(cmd, values, false)

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/find"
@@ -22,13 +23,11 @@ subtree below it, and prints the largest first. Without a PATH it measures the w
 directory of the shell, or everything.` + patternHelp,
 		Example: `  zooctl du /app
   zooctl du / --depth 3 --limit 20`,
-		GroupID:           cli.GroupZnode,
-		Annotations:       cli.Reads(),
-		Args:              cobra.ArbitraryArgs,
-		ValidArgsFunction: a.CompletePaths(cli.ManyPaths),
+		GroupID:     cli.GroupZnode,
+		Annotations: spec.Reads(spec.Pattern.ZeroOrMore(), spec.Walks),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if depth < 0 || limit < 0 {
-				return cli.Misused(cmd, "--depth and --limit must not be negative")
+				return cli.UsageErrorf(cmd, "--depth and --limit must not be negative")
 			}
 			return read(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
 				var failures ops.Failures

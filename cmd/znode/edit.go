@@ -15,7 +15,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
 	"github.com/zooctl/zooctl/cmd/internal/gate"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
@@ -35,10 +37,8 @@ and is no JSON any more is written only after a question. In each of these cases
 is kept in a file, which the message names.`,
 		Example: `  zooctl edit /app/config
   EDITOR='code --wait' zooctl edit /app/config`,
-		GroupID:           cli.GroupZnode,
-		Annotations:       cli.Gated(cli.Writes(126, 127)),
-		Args:              cli.Exactly(1),
-		ValidArgsFunction: a.CompletePaths(1),
+		GroupID:     cli.GroupZnode,
+		Annotations: spec.Writes(spec.Znode, spec.Gated, spec.Exits(exit.CannotRun, exit.NoProgram)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if !runner.Supported() {
 				return runner.ErrUnsupported
@@ -155,7 +155,7 @@ func edit(a *cli.App, cmd *cobra.Command, g *gate.Gate, path string, seen ops.St
 		a.Notice("edit " + path + ": nothing was changed")
 		return nil
 	case d.json && !json.Valid(data) && !a.Yes:
-		if !a.Answerable {
+		if !a.CanPrompt() {
 			return &cli.Failure{Op: "edit", Path: path, Err: errtext.New(content.ErrNotJSON, "the text is no longer valid JSON"), Hint: "--yes writes it all the same"}
 		}
 		if err := a.Confirm(cmd.Context(), "The text is no longer valid JSON."); err != nil {

@@ -6,6 +6,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -24,10 +26,8 @@ func newExists(a *cli.App) *cobra.Command {
 not. On a terminal it also prints the answer in words; JSON has it for each path.` + patternHelp,
 		Example: `  zooctl exists /app/ready && ./start.sh
   zooctl exists -o json /a /b`,
-		GroupID:           cli.GroupZnode,
-		Annotations:       cli.Reads(1),
-		Args:              cli.AtLeast(1),
-		ValidArgsFunction: a.CompletePaths(cli.ManyPaths),
+		GroupID:     cli.GroupZnode,
+		Annotations: spec.Reads(spec.Pattern.OneOrMore(), spec.Exits(exit.No)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return read(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
 				var all []presence
@@ -44,7 +44,7 @@ not. On a terminal it also prints the answer in words; JSON has it for each path
 					return err
 				}
 				if missing {
-					return cli.Reported(1)
+					return cli.Reported(exit.No)
 				}
 				return nil
 			})

@@ -14,8 +14,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
 	"github.com/zooctl/zooctl/cmd/internal/localfile"
 	"github.com/zooctl/zooctl/cmd/internal/side"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
@@ -52,10 +54,8 @@ export them. Clients cannot see whether a znode is a container or has a time to 
 creates persistent znodes. The file keeps sequence counters. Quotas are named, but not exported.`,
 		Example: `  zooctl export /app app.yaml --stable
   zooctl export / -o json | zstd > everything.jsonl.zst`,
-		GroupID:           cli.GroupZnode,
-		Annotations:       cli.Reads(1, 73),
-		Args:              cli.Between(1, 2),
-		ValidArgsFunction: a.CompletePaths(1),
+		GroupID:     cli.GroupZnode,
+		Annotations: spec.Reads(spec.Znode, spec.File.Optional(), spec.Walks, spec.Exits(exit.No, exit.CannotCreate)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := a.Path(args[0])
 			opts.Format.YAML = a.Output != "json"
@@ -165,8 +165,8 @@ func reportExport(a *cli.App, path string, stable bool, s backup.Summary, err er
 	if err != nil || !stable || s.Stable {
 		return err
 	}
-	a.ShowProblem(cli.Problem{Op: "export", Path: path, Reason: "the subtree has changed during the export, so the file may mix two states", Code: 1})
-	return cli.Reported(1)
+	a.ShowProblem(cli.Problem{Op: "export", Path: path, Reason: "the subtree has changed during the export, so the file may mix two states", Code: exit.No})
+	return cli.Reported(exit.No)
 }
 
 func warnOfHiddenHashes(a *cli.App, s backup.Summary) {

@@ -58,7 +58,7 @@ func (f *filterFlags) parse(cmd *cobra.Command) (*find.Filter, error) {
 	for _, c := range conditions {
 		for _, text := range *f.values[c.flag] {
 			if err := c.add(filter, text); err != nil {
-				return nil, cli.Misused(cmd, "--%s: %v", c.flag, err)
+				return nil, cli.UsageErrorf(cmd, "--%s: %v", c.flag, err)
 			}
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/find"
@@ -50,10 +51,8 @@ the path in ZOOCTL_PATH, and in place of {} in its arguments. Find continues aft
 fails, and exits with the status of the last that did.` + patternHelp,
 		Example: `  zooctl find /app --name '*.json' --newer 1h
   zooctl find / --size '>100k' -- sh -c 'echo "$ZOOCTL_PATH"; head -c 80'`,
-		GroupID:           cli.GroupZnode,
-		Annotations:       cli.Gated(cli.Reads(65, 74, 126, 127)),
-		Args:              cobra.ArbitraryArgs,
-		ValidArgsFunction: a.CompletePaths(cli.ManyPaths),
+		GroupID:     cli.GroupZnode,
+		Annotations: spec.MayWrite(spec.Pattern.ZeroOrMore(), spec.Program, spec.Gated, spec.Walks, spec.WritesWith("delete")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			roots, argv, err := cli.CutAtDash(cmd, args)
 			if err != nil {
@@ -64,7 +63,7 @@ fails, and exits with the status of the last that did.` + patternHelp,
 			case err != nil:
 				return err
 			case w.delete && argv != nil:
-				return cli.Misused(cmd, "--delete and a command exclude each other")
+				return cli.UsageErrorf(cmd, "--delete and a command exclude each other")
 			case w.delete:
 				return deleteFound(a, cmd, roots, filter, w.noPreserveRoot)
 			case argv != nil:
@@ -98,7 +97,7 @@ fails, and exits with the status of the last that did.` + patternHelp,
 
 func deleteFound(a *cli.App, cmd *cobra.Command, roots []string, filter *find.Filter, noPreserveRoot bool) error {
 	if len(roots) == 0 && filter.SelectsAll() && !noPreserveRoot {
-		return cli.Misused(cmd, "--delete needs a PATH or a condition")
+		return cli.UsageErrorf(cmd, "--delete needs a PATH or a condition")
 	}
 	g, err := a.OpenGate(cmd)
 	if err != nil {
@@ -129,7 +128,7 @@ func checkForEach(cmd *cobra.Command, run runner.Command) error {
 		return nil
 	}
 	if err := run.CheckPlaceholder(placeholder); err != nil {
-		return cli.Misused(cmd, "%v", err)
+		return cli.UsageErrorf(cmd, "%v", err)
 	}
 	return nil
 }

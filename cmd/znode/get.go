@@ -11,6 +11,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
@@ -38,19 +40,17 @@ where it is UTF-8 and in data_b64 where it is not, and the Stat.
 --decode decompresses the data first; "auto" recognizes how it is compressed, if it is.` + patternHelp,
 		Example: `  zooctl get /app/config > config.json
   zooctl get --field .port '/brokers/ids/*'`,
-		GroupID:           cli.GroupZnode,
-		Annotations:       cli.Reads(65),
-		Args:              cli.AtLeast(1),
-		ValidArgsFunction: a.CompletePaths(cli.ManyPaths),
+		GroupID:     cli.GroupZnode,
+		Annotations: spec.Reads(spec.Pattern.OneOrMore(), spec.Walks, spec.Exits(exit.BadData)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			v := valueView{encoding: encoding, raw: !a.Terminal && cmp.Or(a.Output, "text") == "text"}
 			if cmd.Flags().Changed("decode") && !slices.Contains(content.Encodings(), encoding) {
-				return cli.Misused(cmd, "--decode %s: want one of %s", encoding, strings.Join(content.Encodings(), ", "))
+				return cli.UsageErrorf(cmd, "--decode %s: want one of %s", encoding, strings.Join(content.Encodings(), ", "))
 			}
 			if cmd.Flags().Changed("field") {
 				var err error
 				if v.field, err = content.ParseField(field); err != nil {
-					return cli.Misused(cmd, "--field: %v", err)
+					return cli.UsageErrorf(cmd, "--field: %v", err)
 				}
 			}
 			return read(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
@@ -71,6 +71,7 @@ where it is UTF-8 and in data_b64 where it is not, and the Stat.
 	}
 	cmd.Flags().StringVar(&field, "field", "", "print the field `NAME` of a JSON value")
 	cmd.Flags().StringVar(&encoding, "decode", "", "decompress the data: `"+strings.Join(content.Encodings(), "|")+"`")
+	spec.Choices(cmd.Flags(), "decode", content.Encodings()...)
 	addStat(cmd)
 	addSync(cmd)
 	return cmd

@@ -12,6 +12,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/find"
@@ -40,14 +42,7 @@ RE has the syntax of Go, which is that of grep -E for most purposes.` + patternH
 		Example: `  zooctl grep 'host(name)?=db1' /app
   zooctl grep -l -F 10.0.0.7 /`,
 		GroupID:     cli.GroupZnode,
-		Annotations: cli.Reads(1),
-		Args:        cli.AtLeast(1),
-		ValidArgsFunction: func(cmd *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
-			if len(args) == 0 {
-				return nil, cobra.ShellCompDirectiveNoFileComp
-			}
-			return a.CompletePaths(cli.ManyPaths)(cmd, args, word)
-		},
+		Annotations: spec.Reads(spec.Word, spec.Pattern.ZeroOrMore(), spec.Walks, spec.Exits(exit.No)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			text := args[0]
 			if fixed {
@@ -58,7 +53,7 @@ RE has the syntax of Go, which is that of grep -E for most purposes.` + patternH
 			}
 			re, err := regexp.Compile(text)
 			if err != nil {
-				return cli.Misused(cmd, "%v", err)
+				return cli.UsageErrorf(cmd, "%v", err)
 			}
 			return read(a, cmd, args[1:], func(ctx context.Context, conn *ops.Conn, paths []string) error {
 				var failures ops.Failures
@@ -73,7 +68,7 @@ RE has the syntax of Go, which is that of grep -E for most purposes.` + patternH
 				}
 				err := a.Print(matchList(orFailures(found, &failures), pathsOnly, a.Terminal))
 				if !some && err == nil {
-					err = cli.Reported(1)
+					err = cli.Reported(exit.No)
 				}
 				return cmp.Or(failures.OrNil(), err)
 			})

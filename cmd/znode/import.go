@@ -10,8 +10,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
 	"github.com/zooctl/zooctl/cmd/internal/gate"
 	"github.com/zooctl/zooctl/cmd/internal/side"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/lazyregexp"
 	"github.com/zooctl/zooctl/ops"
@@ -60,10 +62,8 @@ it refuses a subtree whose ACLs would keep it from writing data or children.
 hidden from the exporting client. OLD and NEW are SCHEME:ID; 'auth:' stands for the identity of --auth.` + side.DiskHelp,
 		Example: `  zooctl import app.yaml --dry-run
   zooctl export /app -o json | zooctl -z backup:2181 import - /copies/app`,
-		GroupID:           cli.GroupZnode,
-		Annotations:       cli.Gated(cli.Writes(73)),
-		Args:              cli.Between(1, 2),
-		ValidArgsFunction: completeFileAndPath(a),
+		GroupID:     cli.GroupZnode,
+		Annotations: spec.Writes(spec.File, spec.Znode.Optional(), spec.Gated, spec.Walks, spec.Exits(exit.CannotCreate)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := refuseEmpty(cmd, args); err != nil {
 				return err
@@ -84,7 +84,7 @@ hidden from the exporting client. OLD and NEW are SCHEME:ID; 'auth:' stands for 
 			}
 			defer closeTree()
 			if tree.Root() == "" { // neither the folder nor the arguments name a path
-				return cli.Misused(cmd, "%s does not say where its znodes belong: want DIR PATH", args[0])
+				return cli.UsageErrorf(cmd, "%s does not say where its znodes belong: want DIR PATH", args[0])
 			}
 			var plan *gate.Plan
 			err = g.Do(func(ctx context.Context, conn *ops.Conn) error {
@@ -183,11 +183,11 @@ func aclMap(cmd *cobra.Command, maps []string) (func([]wire.ACL) []wire.ACL, err
 	for _, m := range maps {
 		parts := mapping().FindStringSubmatch(m)
 		if parts == nil {
-			return nil, cli.Misused(cmd, "--map-acl %q: want OLD=NEW, each SCHEME:ID", m)
+			return nil, cli.UsageErrorf(cmd, "--map-acl %q: want OLD=NEW, each SCHEME:ID", m)
 		}
 		entry, err := ops.ParseACL(parts[2])
 		if err != nil || entry.Perms != wire.PermAll {
-			return nil, cli.Misused(cmd, "--map-acl %q: NEW is SCHEME:ID, and the permissions stay the same", m)
+			return nil, cli.UsageErrorf(cmd, "--map-acl %q: NEW is SCHEME:ID, and the permissions stay the same", m)
 		}
 		replace[parts[1]] = entry
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/find"
@@ -35,17 +36,15 @@ and an ephemeral znode with "*". Encoded URLs are decoded; -o wide shows names a
 whole Stat. With -s it is one object of children and stats.` + patternHelp,
 		Example: `  zooctl ls /app
   zooctl ls -R -l /app --sort size --limit 10`,
-		GroupID:           cli.GroupZnode,
-		Annotations:       cli.Reads(),
-		Args:              cobra.ArbitraryArgs,
-		ValidArgsFunction: a.CompletePaths(cli.ManyPaths),
+		GroupID:     cli.GroupZnode,
+		Annotations: spec.Reads(spec.Pattern.ZeroOrMore(), spec.Walks),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			compare, known := orders[order]
 			switch {
 			case !known:
-				return cli.Misused(cmd, "--sort %s: want one of %s", order, orderNames())
+				return cli.UsageErrorf(cmd, "--sort %s: want one of %s", order, orderNames())
 			case limit < 0:
-				return cli.Misused(cmd, "--limit: a number is negative")
+				return cli.UsageErrorf(cmd, "--limit: a number is negative")
 			}
 			return read(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
 				opts := ops.ScanOptions{Stat: long || compare != nil, Depth: 1}
@@ -79,6 +78,7 @@ whole Stat. With -s it is one object of children and stats.` + patternHelp,
 	cmd.Flags().BoolVarP(&recursive, "recursive", "R", false, "list the whole subtree; -r is the same")
 	cmd.Flags().BoolVarP(&long, "long", "l", false, "with size, number of children, version, time of change and owner")
 	cmd.Flags().StringVar(&order, "sort", "name", "in the order of `WHAT`: "+orderNames())
+	spec.Choices(cmd.Flags(), "sort", slices.Sorted(maps.Keys(orders))...)
 	cmd.Flags().IntVar(&limit, "limit", 0, "list the first `N` only")
 	alsoLetter(cmd.Flags(), "recursive", "r")
 	addStat(cmd)

@@ -12,6 +12,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/internal/sdnotify"
 	"github.com/zooctl/zooctl/ops"
@@ -50,10 +52,8 @@ With -- CMD it runs the command after each change, and at the beginning if there
 anything; CMD gets the changes as it does from watch.`,
 		Example: `  zooctl mirror /app/config conf.d --once
   zooctl mirror /app/config conf.d --debounce 1s -- nginx -s reload`,
-		GroupID:           cli.GroupZnode,
-		Annotations:       cli.Reads(65, 73, 126, 127),
-		Args:              cobra.ArbitraryArgs,
-		ValidArgsFunction: a.CompletePaths(1),
+		GroupID:     cli.GroupZnode,
+		Annotations: spec.Reads(spec.Znode, spec.File, spec.Program, spec.Walks, spec.ChangesFiles, spec.Exits(exit.BadData, exit.CannotCreate)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			args, argv, err := cli.CutAtDash(cmd, args)
 			if err == nil {
@@ -63,9 +63,9 @@ anything; CMD gets the changes as it does from watch.`,
 			case err != nil:
 				return err
 			case len(args) != 2:
-				return cli.Misused(cmd, "want PATH DIR, got %d arguments", len(args))
+				return cli.UsageErrorf(cmd, "want PATH DIR, got %d arguments", len(args))
 			case argv != nil && m.once:
-				return cli.Misused(cmd, "--once and a command exclude each other")
+				return cli.UsageErrorf(cmd, "--once and a command exclude each other")
 			}
 			m.dir, m.argv = args[1], argv
 			m.watch.Paths = []string{a.Path(args[0])}

@@ -7,6 +7,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -20,8 +22,7 @@ func newMkdir(a *cli.App) *cobra.Command {
 		Example: `  zooctl mkdir /app /locks
   zooctl mkdir -p /app/jobs/done`,
 		GroupID:     cli.GroupZnode,
-		Annotations: cli.Writes(73),
-		Args:        cli.AtLeast(1),
+		Annotations: spec.Writes(spec.Znode.OneOrMore(), spec.Exits(exit.CannotCreate)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				for _, path := range a.Paths(args) {

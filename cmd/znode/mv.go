@@ -8,9 +8,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
 	"github.com/zooctl/zooctl/cmd/internal/gate"
 	"github.com/zooctl/zooctl/cmd/internal/localfile"
 	"github.com/zooctl/zooctl/cmd/internal/side"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops/backup"
 )
@@ -33,8 +35,7 @@ ephemeral znodes, unreadable ones, or password hashes that the servers hide from
 		Example: `  zooctl mv /app/old /app/new
   zooctl mv /app/retired @retired.yaml`,
 		GroupID:     cli.GroupZnode,
-		Annotations: cli.Gated(cli.Writes(73)),
-		Args:        cli.Between(2, 2),
+		Annotations: spec.Writes(spec.Location, spec.Location, spec.Gated, spec.Walks, spec.Exits(exit.CannotCreate)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := refuseEmpty(cmd, args); err != nil {
 				return err
@@ -42,9 +43,9 @@ ephemeral znodes, unreadable ones, or password hashes that the servers hide from
 			from, to := side.Parse(a, args[0]), side.Parse(a, args[1])
 			switch {
 			case from.Local():
-				return cli.Misused(cmd, "%s is not a subtree of an ensemble: 'cp' copies files and folders", args[0])
+				return cli.UsageErrorf(cmd, "%s is not a subtree of an ensemble: 'cp' copies files and folders", args[0])
 			case to.Znode && from.App == to.App && strings.HasPrefix(to.Path+"/", strings.TrimSuffix(from.Path, "/")+"/"):
-				return cli.Misused(cmd, "%s cannot move into itself", from.Path)
+				return cli.UsageErrorf(cmd, "%s cannot move into itself", from.Path)
 			}
 			for _, s := range []side.Side{from, to} {
 				if err := checkWritable(cmd, s); err != nil {
@@ -107,7 +108,7 @@ func moveToSubtree(ctx context.Context, cmd *cobra.Command, from, to side.Side, 
 		return err
 	}
 	if overlap, err := source.Overlaps(ctx, target, to.Path); overlap {
-		return cli.Misused(cmd, "%s and %s overlap: move the subtree to a third path first", from.Path, to.Path)
+		return cli.UsageErrorf(cmd, "%s and %s overlap: move the subtree to a third path first", from.Path, to.Path)
 	} else if err != nil {
 		return err
 	}

@@ -9,8 +9,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
 	"github.com/zooctl/zooctl/cmd/internal/gate"
 	"github.com/zooctl/zooctl/cmd/internal/side"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
 )
@@ -62,7 +64,7 @@ func (w *applyFlags) parse(a *cli.App, cmd *cobra.Command, args []string) error 
 // refuseEmpty refuses an empty argument. An empty PATH would mean the path in the file, and so the original.
 func refuseEmpty(cmd *cobra.Command, args []string) error {
 	if slices.Contains(args, "") {
-		return cli.Misused(cmd, "an argument is empty")
+		return cli.UsageErrorf(cmd, "an argument is empty")
 	}
 	return nil
 }
@@ -78,7 +80,7 @@ func (w *applyFlags) open(a *cli.App, cmd *cobra.Command) (backup.Tree, func(), 
 	}
 	if w.opts.Path == "" {
 		closeTree()
-		return nil, nil, cli.Misused(cmd, "%s does not say where its znodes belong: want DIR PATH", w.file)
+		return nil, nil, cli.UsageErrorf(cmd, "%s does not say where its znodes belong: want DIR PATH", w.file)
 	}
 	return tree, closeTree, nil
 }
@@ -128,7 +130,7 @@ func (w *applyFlags) plan(a *cli.App, cmd *cobra.Command) error {
 			a.Notice(fmt.Sprintf("apply would advance the counters of %d znodes", plan.Advances()))
 		}
 		if err == nil && plan.Changes() > 0 {
-			return cli.Exit(1)
+			return cli.Exit(exit.No)
 		}
 		return err
 	})
@@ -149,10 +151,8 @@ ensemble has stay, unless --prune is given. Znodes keep their ACLs where a folde
 --ignore newline is for files whose last newline is the editor's, and not part of the value.` + sourceHelp,
 		Example: `  zooctl plan conf/ /app
   zooctl plan app.yaml --prune --ignore /app/locks`,
-		GroupID:           cli.GroupZnode,
-		Annotations:       cli.Reads(1, 65, 73),
-		Args:              cli.Between(1, 2),
-		ValidArgsFunction: completeFileAndPath(a),
+		GroupID:     cli.GroupZnode,
+		Annotations: spec.Reads(spec.Source, spec.Znode.Optional(), spec.Walks, spec.FiniteStream, spec.Exits(exit.No, exit.BadData, exit.CannotCreate)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := w.parse(a, cmd, args); err != nil {
 				return err
@@ -162,14 +162,4 @@ ensemble has stay, unless --prune is given. Znodes keep their ACLs where a folde
 	}
 	w.add(cmd)
 	return cmd
-}
-
-// completeFileAndPath completes the name of a file, and then the path of a znode.
-func completeFileAndPath(a *cli.App) cobra.CompletionFunc {
-	return func(cmd *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
-		if len(args) == 0 {
-			return nil, cobra.ShellCompDirectiveDefault // files
-		}
-		return a.CompletePaths(1)(cmd, args[1:], word)
-	}
 }

@@ -7,6 +7,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -20,9 +22,7 @@ the hard limit, for znodes and for bytes of data. Without a PATH it shows all. I
 1 if there is none.`,
 		Example: `  zooctl quota get /app
   zooctl quota get -o json`,
-		Annotations:       cli.Reads(1),
-		Args:              cli.Between(0, 1),
-		ValidArgsFunction: a.CompletePaths(1),
+		Annotations: spec.Reads(spec.Znode.Optional(), spec.Exits(exit.No)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				if err := syncIfAsked(ctx, cmd, conn); err != nil {
@@ -39,7 +39,7 @@ the hard limit, for znodes and for bytes of data. Without a PATH it shows all. I
 				if err := a.Print(quotaTable(all)); err != nil || len(all) > 0 {
 					return err
 				}
-				return cli.Reported(1)
+				return cli.Reported(exit.No)
 			})
 		},
 	}

@@ -7,6 +7,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -34,9 +36,7 @@ func newQuotaSet(a *cli.App) *cobra.Command {
 they are; -1 is none. Quotas cannot be nested.`,
 		Example: `  zooctl quota set /app --znodes 10000 --hard-znodes 20000
   zooctl quota set /app --hard-bytes 50000000`,
-		Annotations:       cli.Writes(73),
-		Args:              cli.Exactly(1),
-		ValidArgsFunction: a.CompletePaths(1),
+		Annotations: spec.Writes(spec.Znode, spec.Exits(exit.CannotCreate)),
 	}
 	for _, f := range quotaLimits {
 		cmd.Flags().Int64VarP(f.of(&limits), f.name, f.letter, -1, f.usage)
@@ -46,11 +46,11 @@ they are; -1 is none. Quotas cannot be nested.`,
 		for _, f := range quotaLimits {
 			some = some || cmd.Flags().Changed(f.name)
 			if *f.of(&limits) < -1 {
-				return cli.Misused(cmd, "--%s: a number is negative", f.name)
+				return cli.UsageErrorf(cmd, "--%s: a number is negative", f.name)
 			}
 		}
 		if !some {
-			return cli.Misused(cmd, "a limit is missing: want --znodes, --hard-znodes, --bytes or --hard-bytes")
+			return cli.UsageErrorf(cmd, "a limit is missing: want --znodes, --hard-znodes, --bytes or --hard-bytes")
 		}
 		return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 			q := ops.Quota{SoftZnodes: -1, HardZnodes: -1, SoftBytes: -1, HardBytes: -1}

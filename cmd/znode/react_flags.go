@@ -33,11 +33,11 @@ func (r *reactFlags) check(cmd *cobra.Command, argv []string) error {
 	}
 	switch {
 	case chosen > 1:
-		return cli.Misused(cmd, "--skip, --restart and --queue exclude each other")
+		return cli.UsageErrorf(cmd, "--skip, --restart and --queue exclude each other")
 	case argv == nil && (chosen > 0 || f.Changed("retry")):
-		return cli.Misused(cmd, "--skip, --restart, --queue and --retry are for a command after --")
+		return cli.UsageErrorf(cmd, "--skip, --restart, --queue and --retry are for a command after --")
 	case r.Retry < 0:
-		return cli.Misused(cmd, "--retry: a number is negative")
+		return cli.UsageErrorf(cmd, "--retry: a number is negative")
 	case r.skip:
 		r.Busy = react.Skip
 	case r.restart:

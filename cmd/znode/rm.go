@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/journal"
@@ -29,16 +30,14 @@ are deleted. 'undo' restores up to ` + fmt.Sprint(journal.MaxZnodes) + ` znodes.
 After an interruption, the same command continues with what is left.` + patternHelp,
 		Example: `  zooctl rm /app/old
   zooctl rm -r /app --rate 1000`,
-		GroupID:           cli.GroupZnode,
-		Annotations:       cli.Gated(cli.Writes()),
-		Args:              cli.AtLeast(1),
-		ValidArgsFunction: a.CompletePaths(cli.ManyPaths),
+		GroupID:     cli.GroupZnode,
+		Annotations: spec.Writes(spec.Pattern.OneOrMore(), spec.Gated),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			switch {
 			case opts.Recursive && opts.Version != ops.Any:
-				return cli.Misused(cmd, "-v says the version of one znode, -r removes many")
+				return cli.UsageErrorf(cmd, "-v says the version of one znode, -r removes many")
 			case cmd.Flags().Changed("rate") && (opts.Rate <= 0 || !opts.Recursive):
-				return cli.Misused(cmd, "--rate is a number of znodes, at least 1, and goes with -r")
+				return cli.UsageErrorf(cmd, "--rate is a number of znodes, at least 1, and goes with -r")
 			}
 			g, err := a.OpenGate(cmd)
 			if err != nil {

@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -24,10 +25,8 @@ if it has changed since. With --create it creates the znode, and missing parents
 is none.`,
 		Example: `  zooctl set /app/config '{"replicas":5}'
   zooctl set -v 3 /app/config - < config.json`,
-		GroupID:           cli.GroupZnode,
-		Annotations:       cli.Gated(cli.Writes()),
-		Args:              cli.Between(1, 2),
-		ValidArgsFunction: a.CompletePaths(1),
+		GroupID:     cli.GroupZnode,
+		Annotations: spec.Writes(spec.Znode, spec.Word.Optional(), spec.Gated),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := a.Path(args[0])
 			data, given, err := v.Read(a, cmd, path, args[1:])
@@ -35,9 +34,9 @@ is none.`,
 			case err != nil:
 				return err
 			case !given:
-				return cli.Misused(cmd, "a value is missing: want VALUE, - or --file F")
+				return cli.UsageErrorf(cmd, "a value is missing: want VALUE, - or --file F")
 			case create && version != ops.Any:
-				return cli.Misused(cmd, "-v and --create exclude each other")
+				return cli.UsageErrorf(cmd, "-v and --create exclude each other")
 			}
 			g, err := a.OpenGate(cmd)
 			if err != nil {

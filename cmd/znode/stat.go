@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -32,10 +33,8 @@ of a znode. Of several znodes it makes a table.
 ` + adminHelp + patternHelp,
 		Example: `  zooctl stat /app/config
   zooctl stat -o json /app/config`,
-		GroupID:           cli.GroupZnode,
-		Annotations:       cli.Reads(),
-		Args:              cli.AtLeast(1),
-		ValidArgsFunction: a.CompletePaths(cli.ManyPaths),
+		GroupID:     cli.GroupZnode,
+		Annotations: spec.Reads(spec.Pattern.OneOrMore()),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return read(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
 				var all []status

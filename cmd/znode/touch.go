@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -23,10 +24,8 @@ of the others back unchanged: watches fire, and the version and the time of chan
 new. It never overwrites what another client has written meanwhile.` + patternHelp,
 		Example: `  zooctl touch /app/flags/maintenance
   zooctl touch --no-create /app/config`,
-		GroupID:           cli.GroupZnode,
-		Annotations:       cli.Writes(),
-		Args:              cli.AtLeast(1),
-		ValidArgsFunction: a.CompletePaths(cli.ManyPaths),
+		GroupID:     cli.GroupZnode,
+		Annotations: spec.Writes(spec.Pattern.OneOrMore()),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return read(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
 				var all []status

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/find"
@@ -37,13 +38,11 @@ and at the last level of --depth the number of children that are not drawn. JSON
 same shape. --values adds the beginning of each value, and in JSON the whole value.`,
 		Example: `  zooctl tree --values /app
   zooctl tree --depth 2 -l /`,
-		GroupID:           cli.GroupZnode,
-		Annotations:       cli.Reads(),
-		Args:              cli.Between(0, 1),
-		ValidArgsFunction: a.CompletePaths(1),
+		GroupID:     cli.GroupZnode,
+		Annotations: spec.Reads(spec.Znode.Optional(), spec.Walks),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if opts.Depth < 0 {
-				return cli.Misused(cmd, "--depth: a number is negative")
+				return cli.UsageErrorf(cmd, "--depth: a number is negative")
 			}
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				if err := syncIfAsked(ctx, cmd, conn); err != nil {

@@ -11,6 +11,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
@@ -44,10 +46,8 @@ Words are quoted as in the shell of zooctl, also $'a\nb'. JSON needs no quotes,
 and # begins a comment.`,
 		Example: `  zooctl txn changes.txt
   printf 'check -v 3 /app/config\nset /app/state ready\n' | zooctl txn`,
-		GroupID:           cli.GroupZnode,
-		Annotations:       cli.Gated(cli.Writes(73)),
-		Args:              cli.Between(0, 1),
-		ValidArgsFunction: cobra.FixedCompletions(nil, cobra.ShellCompDirectiveDefault),
+		GroupID:     cli.GroupZnode,
+		Annotations: spec.Writes(spec.File.Optional(), spec.Gated, spec.Exits(exit.CannotCreate)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			in, name := a.In, "stdin"
 			if len(args) == 1 && args[0] != "-" {
@@ -63,7 +63,7 @@ and # begins a comment.`,
 				return &cli.Failure{Op: "txn", Path: name, Err: err}
 			}
 			if len(txn) == 0 {
-				return cli.Misused(cmd, "%s has no operation", name)
+				return cli.UsageErrorf(cmd, "%s has no operation", name)
 			}
 			g, err := a.OpenGate(cmd)
 			if err != nil {

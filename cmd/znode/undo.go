@@ -10,7 +10,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
 	"github.com/zooctl/zooctl/cmd/internal/gate"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops/journal"
 )
@@ -44,8 +46,7 @@ Ephemeral znodes cannot be restored.`, journal.MaxZnodes, journal.MaxBytes>>20),
 		Example: `  zooctl undo --dry-run
   zooctl undo 12`,
 		GroupID:     cli.GroupZnode,
-		Annotations: cli.Gated(cli.Writes(73)),
-		Args:        cli.Between(0, 1),
+		Annotations: spec.Writes(spec.Word.Optional(), spec.Gated, spec.Exits(exit.CannotCreate)),
 		ValidArgsFunction: func(_ *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
 			if len(args) > 0 {
 				return nil, cobra.ShellCompDirectiveNoFileComp
@@ -122,7 +123,7 @@ func entryToUndo(g *gate.Gate, cmd *cobra.Command, args []string) (journal.Entry
 	}
 	n, err := strconv.Atoi(args[0])
 	if err != nil || n <= 0 {
-		return journal.Entry{}, cli.Misused(cmd, "%q is not a number from 'undo ls'", args[0])
+		return journal.Entry{}, cli.UsageErrorf(cmd, "%q is not a number from 'undo ls'", args[0])
 	}
 	all, err := g.Journal.List()
 	i := slices.IndexFunc(all, func(e journal.Entry) bool { return e.ID == n })

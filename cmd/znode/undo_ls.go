@@ -4,6 +4,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops/journal"
 )
@@ -16,9 +17,7 @@ func newUndoLs(a *cli.App) *cobra.Command {
 the number of znodes, and the ensemble. A star marks those that are undone.`,
 		Example: `  zooctl undo ls
   zooctl undo ls -o json`,
-		Annotations:       cli.Local(),
-		Args:              cli.Exactly(0),
-		ValidArgsFunction: cobra.NoFileCompletions,
+		Annotations: spec.Local(),
 		RunE: func(*cobra.Command, []string) error {
 			all, err := a.Journal().List()
 			if err != nil {

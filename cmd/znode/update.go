@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/lazyregexp"
 	"github.com/zooctl/zooctl/ops/content"
@@ -31,19 +32,17 @@ what it prints becomes the data. It may run more than once. If it fails, nothing
 written, and update exits with its status.`,
 		Example: `  zooctl update /app/config --field .replicas=5
   zooctl update /app/config -- sed 's/debug/info/'`,
-		GroupID:           cli.GroupZnode,
-		Annotations:       cli.Gated(cli.Writes(126, 127)),
-		Args:              cobra.ArbitraryArgs,
-		ValidArgsFunction: a.CompletePaths(1),
+		GroupID:     cli.GroupZnode,
+		Annotations: spec.Writes(spec.Znode, spec.Program, spec.Gated),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			args, argv, err := cli.CutAtDash(cmd, args)
 			switch {
 			case err != nil:
 				return err
 			case len(args) != 1:
-				return cli.Misused(cmd, "want one PATH, got %d arguments", len(args))
+				return cli.UsageErrorf(cmd, "want one PATH, got %d arguments", len(args))
 			case (argv == nil) == (len(fields) == 0):
-				return cli.Misused(cmd, "want either --field or a command after --")
+				return cli.UsageErrorf(cmd, "want either --field or a command after --")
 			}
 			path := a.Path(args[0])
 			code := 0
@@ -83,11 +82,11 @@ func setFields(cmd *cobra.Command, assignments []string) (func([]byte) ([]byte, 
 	for _, text := range assignments {
 		name, value, ok := cutAssignment(text)
 		if !ok {
-			return nil, cli.Misused(cmd, "--field %s: want NAME=VALUE", text)
+			return nil, cli.UsageErrorf(cmd, "--field %s: want NAME=VALUE", text)
 		}
 		field, err := content.ParseField(name)
 		if err != nil {
-			return nil, cli.Misused(cmd, "--field: %v", err)
+			return nil, cli.UsageErrorf(cmd, "--field: %v", err)
 		}
 		all = append(all, assignment{field, value})
 	}

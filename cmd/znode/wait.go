@@ -4,11 +4,11 @@ import (
 	"context"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/watch"
 )
@@ -18,7 +18,6 @@ func newWait(a *cli.App) *cobra.Command {
 		opts          watch.WaitOptions
 		value, re, kn string
 		above         int
-		limit         cli.Duration
 	)
 	cmd := &cobra.Command{
 		Use:   "wait PATH… [-w TIME]",
@@ -30,14 +29,12 @@ while. With -w it gives up after that time, and exits with 75.
 --children takes a comparison: '>=3', '=0', '<10'.`,
 		Example: `  zooctl wait /app/ready /app/config -w 60s
   zooctl wait /app/workers --children '>=3' --stable 5s`,
-		GroupID:           cli.GroupZnode,
-		Annotations:       cli.Reads(),
-		Args:              cli.AtLeast(1),
-		ValidArgsFunction: a.CompletePaths(cli.ManyPaths),
+		GroupID:     cli.GroupZnode,
+		Annotations: spec.Reads(spec.Znode.OneOrMore()),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			f := cmd.Flags()
 			if f.Changed("children") && strings.IndexAny(kn, "=!<>") != 0 {
-				return cli.Misused(cmd, "--children: %q is not a comparison such as '>=3', '=0' or '<10'", kn)
+				return cli.UsageErrorf(cmd, "--children: %q is not a comparison such as '>=3', '=0' or '<10'", kn)
 			}
 			for _, c := range []struct{ flag, text string }{
 				{"value", "value=" + value}, {"value-re", "value~" + re}, {"children", "children" + kn}, {"version-gt", "version>" + strconv.Itoa(above)},
@@ -47,15 +44,15 @@ while. With -w it gives up after that time, and exits with 75.
 				}
 				condition, err := watch.ParseCondition(c.text)
 				if err != nil {
-					return cli.Misused(cmd, "--%s: %v", c.flag, err)
+					return cli.UsageErrorf(cmd, "--%s: %v", c.flag, err)
 				}
 				opts.All = append(opts.All, condition)
 			}
 			if opts.Gone && (len(opts.All) > 0 || f.Changed("exists")) {
-				return cli.Misused(cmd, "--gone excludes the other conditions")
+				return cli.UsageErrorf(cmd, "--gone excludes the other conditions")
 			}
 			opts.Paths, opts.Tell = a.Paths(args), a.Notice
-			return runWait(a, cmd, opts, time.Duration(limit), f.Changed("wait"))
+			return runWait(a, cmd, opts)
 		},
 	}
 	f := cmd.Flags()
@@ -66,11 +63,11 @@ while. With -w it gives up after that time, and exits with 75.
 	f.StringVar(&kn, "children", "", "its number of children compares as `EXPR` says")
 	f.IntVar(&above, "version-gt", 0, "its version is greater than `N`")
 	f.Var((*cli.Duration)(&opts.Stable), "stable", "the conditions hold for `TIME` without a break")
-	f.VarP(&limit, "wait", "w", "wait no longer than `TIME`, then exit with 75")
+	spec.WaitFlag(cmd)
 	return cmd
 }
 
-func runWait(a *cli.App, cmd *cobra.Command, opts watch.WaitOptions, limit time.Duration, limited bool) error {
+func runWait(a *cli.App, cmd *cobra.Command, opts watch.WaitOptions) error {
 	ctx := cmd.Context()
 	dial, err := a.Redialer(ctx)
 	if err != nil {
@@ -80,8 +77,9 @@ func runWait(a *cli.App, cmd *cobra.Command, opts watch.WaitOptions, limit time.
 	if err != nil {
 		return err
 	}
-	opts.Once = limited && limit == 0
-	ctx, cancel := ops.Within(ctx, a.WaitLeft(limit), context.DeadlineExceeded)
+	wait := spec.WaitOf(cmd)
+	opts.Once = wait.Once()
+	ctx, cancel := ops.Within(ctx, a.WaitLeft(wait.Limit), context.DeadlineExceeded)
 	defer cancel()
 	return watch.Wait(ctx, func(ctx context.Context, seen int64) (*ops.Conn, error) {
 		if conn := opened; conn != nil {

@@ -11,6 +11,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/internal/sdnotify"
 	"github.com/zooctl/zooctl/ops/watch"
 	"github.com/zooctl/zooctl/recipes/react"
@@ -56,10 +58,8 @@ compares event, path, value, version, size or children: 'value=ready',
 reached, the status is 75.`,
 		Example: `  zooctl watch -r --diff /app/config
   zooctl watch /app/config --initial --debounce 1s -- ./reload.sh`,
-		GroupID:           cli.GroupZnode,
-		Annotations:       cli.Reads(65, 126, 127),
-		Args:              cobra.ArbitraryArgs,
-		ValidArgsFunction: a.CompletePaths(cli.ManyPaths),
+		GroupID:     cli.GroupZnode,
+		Annotations: spec.Reads(spec.Znode.OneOrMore(), spec.Program, spec.Walks, spec.Exits(exit.BadData)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			paths, argv, err := w.check(cmd, args)
 			if err != nil {
@@ -75,7 +75,7 @@ reached, the status is 75.`,
 	f.BoolVar(&w.values, "values", false, "with the new value")
 	f.BoolVar(&w.diff, "diff", false, "with the difference to the value before: by field if it is JSON, else by line")
 	f.BoolVar(&w.opts.Initial, "initial", false, "first report the existing znodes")
-	f.StringVar(&w.state, "state", "", "save the position in `FILE`, and continue from there")
+	spec.FileVar(f, &w.state, "state", "", "save the position in `FILE`, and continue from there")
 	f.IntVar(&w.limits.Count, "count", 0, "end after `N` changes")
 	f.StringVar(&w.until, "until", "", "end after the first change that fulfils `EXPR`")
 	f.Var((*cli.Duration)(&w.limits.For), "for", "end after `TIME`")
@@ -92,11 +92,11 @@ func (w *watchFlags) check(cmd *cobra.Command, args []string) (paths, argv []str
 	}
 	switch {
 	case len(paths) == 0:
-		return nil, nil, cli.Misused(cmd, "an argument is missing: want PATH…")
+		return nil, nil, cli.UsageErrorf(cmd, "an argument is missing: want PATH…")
 	case f.Changed("state") && w.state == "":
-		return nil, nil, cli.Misused(cmd, "--state names no file")
+		return nil, nil, cli.UsageErrorf(cmd, "--state names no file")
 	case w.limits.Count < 0:
-		return nil, nil, cli.Misused(cmd, "--count: a number is negative")
+		return nil, nil, cli.UsageErrorf(cmd, "--count: a number is negative")
 	}
 	if err := w.react.check(cmd, argv); err != nil {
 		return nil, nil, err
@@ -104,7 +104,7 @@ func (w *watchFlags) check(cmd *cobra.Command, args []string) (paths, argv []str
 	if w.until != "" {
 		c, err := watch.ParseCondition(w.until)
 		if err != nil {
-			return nil, nil, cli.Misused(cmd, "--until: %v", err)
+			return nil, nil, cli.UsageErrorf(cmd, "--until: %v", err)
 		}
 		w.limits.Until = &c
 	}

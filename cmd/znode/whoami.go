@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -24,10 +25,8 @@ func newWhoAmI(a *cli.App) *cobra.Command {
 that the servers see, and what --auth or the context adds. It needs ZooKeeper 3.7 or later.`,
 		Example: `  zooctl whoami
   zooctl whoami --auth digest:@secret`,
-		GroupID:           cli.GroupZnode,
-		Annotations:       cli.Reads(),
-		Args:              cli.Exactly(0),
-		ValidArgsFunction: cobra.NoFileCompletions,
+		GroupID:     cli.GroupZnode,
+		Annotations: spec.Reads(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				found, err := conn.WhoAmI(ctx)

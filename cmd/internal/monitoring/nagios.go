@@ -62,8 +62,6 @@ func FailAsPlugin(a *cli.App, cmd *cobra.Command) {
 		}
 		return Unknown(a, err)
 	}
-	args := cmd.Args
-	cmd.Args = func(cmd *cobra.Command, words []string) error { return explain(args(cmd, words)) }
 	cmd.PersistentPreRunE = func(cmd *cobra.Command, words []string) error {
 		return explain(cmd.Root().PersistentPreRunE(cmd, words))
 	}

@@ -48,11 +48,11 @@ func Open(ctx context.Context, a *cli.App, cmd *cobra.Command, spec *localcluste
 	name, _ := cmd.Flags().GetString("seed") // AddFlags has defined it
 	switch {
 	case !Given(cmd) && cmd.Flags().Changed("at"):
-		return nil, cli.Misused(cmd, "--at is for --seed disk:DIR")
+		return nil, cli.UsageErrorf(cmd, "--at is for --seed disk:DIR")
 	case !Given(cmd):
 		return &Seed{}, nil
 	case name == "":
-		return nil, cli.Misused(cmd, "--seed is empty: want a file, a folder, CONTEXT:/PATH or disk:DIR")
+		return nil, cli.UsageErrorf(cmd, "--seed is empty: want a file, a folder, CONTEXT:/PATH or disk:DIR")
 	}
 	s := &Seed{app: a, name: name, super: spec.Super}
 	s.acls.x509 = spec.TLS || spec.Engine == "apache" || (spec.Engine == "" && spec.Dist != "")

@@ -100,7 +100,7 @@ func CheckAt(cmd *cobra.Command, sides ...Side) error {
 		}
 	}
 	if cmd.Flags().Changed("at") {
-		return cli.Misused(cmd, "--at needs a data directory to read, as disk:DIR")
+		return cli.UsageErrorf(cmd, "--at needs a data directory to read, as disk:DIR")
 	}
 	return nil
 }

@@ -2,38 +2,23 @@
 package walkflags
 
 import (
-	"slices"
-
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/ops"
 )
-
-// walkers are the commands that can read a whole subtree. A group stands for its commands. rm has a --rate of its
-// own, for deletions.
-var walkers = []string{
-	"acl", "apply", "count", "cp", "diff", "doctor", "du", "export", "find", "get", "grep", "import", "ls", "mirror", "mv",
-	"plan", "sessions", "status", "tree", "watch",
-}
 
 // Flags are the flags that set the pace of walks.
 type Flags struct{ ops.Pace }
 
-// Add gives the flags to the walkers below root.
-func (w *Flags) Add(root *cobra.Command) {
-	for _, cmd := range root.Commands() {
-		switch {
-		case !slices.Contains(walkers, cmd.Name()):
-		case cmd.Annotations["access"] != "":
+// Add gives the flags to the commands below parent that are declared with [spec.Walks].
+func (w *Flags) Add(parent *cobra.Command) {
+	for _, cmd := range parent.Commands() {
+		if spec.Has(cmd, spec.Walks) {
 			w.addTo(cmd)
-		default:
-			for _, sub := range cmd.Commands() {
-				if sub.Flags().Lookup("recursive") != nil {
-					w.addTo(sub)
-				}
-			}
 		}
+		w.Add(cmd)
 	}
 }
 
@@ -48,7 +33,7 @@ func (w *Flags) Apply(cmd *cobra.Command) error {
 		return nil
 	}
 	if cmd.Flags().Changed("rate") && w.Rate <= 0 {
-		return cli.Misused(cmd, "--rate: want a number above 0")
+		return cli.UsageErrorf(cmd, "--rate: want a number above 0")
 	}
 	cmd.SetContext(ops.WithPace(cmd.Context(), w.Pace))
 	return nil

@@ -1,0 +1,141 @@
+package cli
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/zooctl/zooctl/cmd/internal/spec"
+	"github.com/zooctl/zooctl/cmd/render"
+)
+
+// completeByKind makes cmd and the commands below it complete their arguments as they are declared.
+func (a *App) completeByKind(cmd *cobra.Command) {
+	for _, sub := range cmd.Commands() {
+		a.completeByKind(sub)
+	}
+	if !spec.DeclaresArgs(cmd) {
+		return
+	}
+	own := cmd.ValidArgsFunction
+	cmd.ValidArgsFunction = func(cmd *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
+		kind := spec.Of(cmd).KindAt(len(args))
+		switch words := a.Line.Words; {
+		case spec.Has(cmd, spec.Program) && slices.Contains(words[:len(words)-1], "--"):
+			return nil, cobra.ShellCompDirectiveDefault // the child command and its arguments
+		case a.completesDisk(cmd, kind, word):
+			return a.completeDisk(word)
+		case kind == spec.Location:
+			return a.completeSide(cmd, word)
+		case kind.IsZnode():
+			return a.completePath(cmd, word)
+		case kind == spec.File, kind == spec.Source:
+			return nil, cobra.ShellCompDirectiveDefault
+		case own == nil:
+			return nil, cobra.ShellCompDirectiveNoFileComp
+		}
+		return own(cmd, args, word)
+	}
+}
+
+// completeFlagValue makes the last word complete like an argument if it is the value of a flag that zooctl has
+// suggestions for. Cobra would keep a function for each flag of each line, for as long as the program runs.
+func (a *App) completeFlagValue(root *cobra.Command) {
+	words := a.Line.Words
+	at := len(words) - 1
+	if at < 1 || slices.Contains(words[:at], "--") {
+		return
+	}
+	name, value, joined := strings.Cut(words[at], "=")
+	if !joined || !strings.HasPrefix(name, "--") {
+		name, value, at = words[at-1], words[at], at-1
+	}
+	if at < 1 || !strings.HasPrefix(name, "-") {
+		return
+	}
+	cmd, _, _ := root.Find(words[1:at]) // the root takes any arguments
+	flag := flagNamed(cmd, name)
+	if flag == nil || flag.NoOptDefVal != "" {
+		return
+	}
+	complete := a.valueCompletion(cmd, flag)
+	if complete == nil {
+		return
+	}
+	// A command of its own keeps subcommands and fixed arguments out of the suggestions.
+	values := &cobra.Command{Use: "__value", Hidden: true}
+	values.Flags().AddFlagSet(cmd.LocalFlags())
+	values.ValidArgsFunction = func(values *cobra.Command, _ []string, _ string) ([]string, cobra.ShellCompDirective) {
+		return complete(values, nil, value)
+	}
+	root.AddCommand(values)
+	a.Line.Words = slices.Concat(words[:1], []string{values.Use}, words[1:at], []string{"--", ""})
+}
+
+// flagNamed returns the flag that a word such as --output or -o stands for.
+func flagNamed(cmd *cobra.Command, word string) *pflag.Flag {
+	if len(word) != 2 {
+		return cmd.Flag(strings.TrimPrefix(word, "--"))
+	}
+	return cmp.Or(cmd.Flags().ShorthandLookup(word[1:]), cmd.Root().PersistentFlags().ShorthandLookup(word[1:]))
+}
+
+// valueCompletion returns the completion of a flag of cmd, or nil if it is that of local files.
+func (a *App) valueCompletion(cmd *cobra.Command, flag *pflag.Flag) cobra.CompletionFunc {
+	choices := spec.ChoicesOf(flag)
+	switch global := cmd.Root().PersistentFlags(); {
+	case flag == global.Lookup("context"):
+		return a.CompleteContexts
+	case flag == global.Lookup("cluster"):
+		return a.CompleteClusters
+	case flag == global.Lookup("output"):
+		choices = slices.Concat(render.Formats(), spec.Of(cmd).Formats)
+	case spec.KindOf(flag).IsZnode():
+		return func(cmd *cobra.Command, _ []string, word string) ([]string, cobra.ShellCompDirective) {
+			return a.completePath(cmd, word)
+		}
+	case choices == nil:
+		return nil
+	}
+	_, isList := flag.Value.(pflag.SliceValue)
+	return func(_ *cobra.Command, _ []string, word string) ([]string, cobra.ShellCompDirective) {
+		earlier := ""
+		if isList {
+			earlier = word[:strings.LastIndexByte(word, ',')+1]
+		}
+		var matches []string
+		for _, choice := range choices {
+			if strings.HasPrefix(earlier+choice, word) {
+				matches = append(matches, earlier+choice)
+			}
+		}
+		return matches, cobra.ShellCompDirectiveNoFileComp
+	}
+}
+
+// completeSide offers what resolveSide takes the word for. It asks the ensemble of a context, but
+// no server that is only half typed.
+func (a *App) completeSide(cmd *cobra.Command, word string) ([]string, cobra.ShellCompDirective) {
+	if m := otherEnsemble().FindStringSubmatch(word); m != nil {
+		name, ok := strings.CutSuffix(m[1], ":")
+		if !ok || name == "" {
+			return nil, cobra.ShellCompDirectiveNoFileComp
+		}
+		paths, directive := a.InContext(name).completePath(cmd, m[2])
+		for i := range paths {
+			paths[i] = m[1] + paths[i]
+		}
+		return paths, directive
+	}
+	local := strings.HasPrefix(word, "@") || strings.HasPrefix(word, "~")
+	switch {
+	case strings.HasPrefix(word, "/"), a.atPrompt() && !local:
+		return a.completePath(cmd, word)
+	case word == "":
+		return a.completePath(cmd, "/")
+	}
+	return nil, cobra.ShellCompDirectiveDefault
+}

@@ -1,0 +1,114 @@
+package cli
+
+import (
+	"maps"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
+	"github.com/zooctl/zooctl/cmd/render"
+)
+
+// This file has the names that were released, and that zooctl itself no longer uses.
+
+// Reads returns the annotations of a command that writes no znode, unless codes has 74.
+//
+// Deprecated: zooctl's commands have a declaration that is not exported.
+func Reads(codes ...int) map[string]string {
+	return spec.WithoutArgs(spec.Reads(spec.Exits(codes...)))
+}
+
+// Writes returns the annotations of a command that writes znodes.
+//
+// Deprecated: see [Reads].
+func Writes(codes ...int) map[string]string {
+	return spec.WithoutArgs(spec.Writes(spec.Exits(codes...)))
+}
+
+// Local returns the annotations of a command that opens no ZooKeeper session.
+//
+// Deprecated: see [Reads].
+func Local(codes ...int) map[string]string {
+	return spec.WithoutArgs(spec.Local(spec.Exits(codes...)))
+}
+
+// LocalCluster returns the annotations of a command about local clusters.
+//
+// Deprecated: see [Reads].
+func LocalCluster(more ...int) map[string]string {
+	return spec.WithoutArgs(spec.LocalCluster(spec.Exits(more...)))
+}
+
+// WithEnv makes a command accept '-o env'.
+//
+// Deprecated: see [Reads].
+func WithEnv(annotations map[string]string) map[string]string {
+	return WithFormats(annotations, render.FormatEnv)
+}
+
+// WithFormats makes a command accept additional output formats.
+//
+// Deprecated: see [Reads].
+func WithFormats(annotations map[string]string, formats ...string) map[string]string {
+	maps.Copy(annotations, spec.Command{Formats: formats}.Annotations())
+	return annotations
+}
+
+// Gated marks a command that makes all its changes through [App.OpenGate].
+//
+// Deprecated: see [Reads].
+func Gated(annotations map[string]string) map[string]string {
+	return withTrait(annotations, spec.Gated)
+}
+
+// ShellOnly marks a command that exists only in a shell.
+//
+// Deprecated: see [Reads].
+func ShellOnly(annotations map[string]string) map[string]string {
+	return withTrait(annotations, spec.ShellOnly)
+}
+
+// AsksItself marks a command that asks before it writes to a protected context.
+//
+// Deprecated: see [Reads].
+func AsksItself(annotations map[string]string) map[string]string {
+	return withTrait(annotations, spec.AsksItself)
+}
+
+// NeverProtected marks a command that may not run on a protected context.
+//
+// Deprecated: see [Reads].
+func NeverProtected(annotations map[string]string) map[string]string {
+	return withTrait(annotations, spec.NeverProtected)
+}
+
+// Evaluated marks a command that prints an answer that scripts evaluate.
+//
+// Deprecated: see [Reads].
+func Evaluated(annotations map[string]string) map[string]string {
+	return withTrait(annotations, spec.Evaluated)
+}
+
+func withTrait(annotations map[string]string, trait spec.Trait) map[string]string {
+	all := spec.Command{Traits: trait}.Annotations()
+	maps.Copy(all, annotations)
+	return all
+}
+
+// ExitCodesOf returns the exit codes that cmd can give, in order.
+//
+// Deprecated: see [Reads].
+func ExitCodesOf(cmd *cobra.Command) []int { return spec.Of(cmd).ExitCodes }
+
+// ExitCodes says what each exit code means.
+//
+// Deprecated: 'zooctl help exit-codes' has the list.
+var ExitCodes = exit.Meanings
+
+// Misused is [UsageErrorf].
+//
+// Deprecated: use [UsageErrorf].
+func Misused(cmd *cobra.Command, format string, args ...any) error {
+	return UsageErrorf(cmd, format, args...)
+}

@@ -1,0 +1,27 @@
+package cli
+
+import "io"
+
+// Streams are the input and output of a line.
+type Streams struct {
+	In        io.Reader
+	Out, Err  io.Writer
+	Terminal  bool // Out is a terminal
+	CanPrompt bool // In and Err are terminals, so a question can be asked
+}
+
+// Streams returns the input and output of the line.
+func (a *App) Streams() Streams {
+	return Streams{In: a.In, Out: a.Out, Err: a.Err, Terminal: a.Terminal, CanPrompt: a.Answerable}
+}
+
+// CanPrompt reports whether a question can be asked.
+func (a *App) CanPrompt() bool { return a.Answerable }
+
+// Nested returns the App for lines that run within this one, such as those of a shell. They start with its settings.
+func (a *App) Nested(s Streams) *App {
+	return &App{
+		In: s.In, Out: s.Out, Err: s.Err, Terminal: s.Terminal, Answerable: s.CanPrompt, NoPager: a.NoPager,
+		settings: a.settings, Line: a.Line, Shell: a.Shell,
+	}
+}

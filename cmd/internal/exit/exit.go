@@ -1,0 +1,43 @@
+// Package exit names the exit codes of zooctl. Those from 64 to 77 are the codes of sysexits.h.
+package exit
+
+// [Meanings] explains these codes.
+const (
+	OK             = 0
+	No             = 1
+	Usage          = 64
+	BadData        = 65
+	NotFound       = 66
+	Unavailable    = 69
+	Internal       = 70
+	CannotCreate   = 73
+	OutcomeUnknown = 74
+	NotNow         = 75
+	NotAuthorized  = 77
+	Lost           = 79
+	CannotRun      = 126
+	NoProgram      = 127
+	Signal         = 128 // plus the number of the signal
+)
+
+// Meanings says what each exit code means, for the whole program.
+var Meanings = []struct {
+	Code    int
+	Meaning string
+}{
+	{OK, "done"},
+	{No, "the answer is no"},
+	{Usage, "wrong usage, or it would deadlock"},
+	{BadData, "bad data, wrong version, or not empty"},
+	{NotFound, "no such znode, cluster, session, context or file"},
+	{Unavailable, "no server reachable, or the connection was lost with nothing written"},
+	{Internal, "internal error"},
+	{CannotCreate, "exists already, cannot create"},
+	{OutcomeUnknown, "connection lost with a write in flight: it may have been applied"},
+	{NotNow, "not now: busy, empty or timed out"},
+	{NotAuthorized, "not authorized"},
+	{Lost, "lost while running: session, lease, or the znode was deleted"},
+	{CannotRun, "the command to run cannot be run"},
+	{NoProgram, "the command to run was not found"},
+	{Signal, "128+n: ended by signal n; else, from commands that run one, its own code"},
+}

@@ -1,0 +1,135 @@
+package spec
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/cobra"
+)
+
+// Cobra has room only for strings in a command, and this file alone knows how a declaration is stored there. Other
+// programs see the annotations through cmd.Tree and cli.Reads, so keys and values must stay.
+
+const (
+	accessKey     = "access"
+	argsKey       = "args"
+	exitsKey      = "exits"
+	formatsKey    = "formats"
+	writeFlagsKey = "writes-with" // present for AccessMayWrite
+)
+
+var accessNames = [...]string{AccessLocal: "local", AccessRead: "reads", AccessMayWrite: "reads", AccessWrite: "writes"}
+
+var traitAnnotations = [...]struct {
+	trait      Trait
+	key, value string
+}{
+	{Program, "program", "yes"},
+	{Gated, "gate", "own"},
+	{AsksItself, "question", "own"},
+	{NeverProtected, "protected", "refused"},
+	{OnlyHolds, "holds", "only"},
+	{ChangesFiles, "files", "changed"},
+	{Walks, "walks", "yes"},
+	{FiniteStream, "stream", "finite"},
+	{Evaluated, "answer", "evaluated"},
+	{NegativeNumbers, "numbers", "yes"},
+	{ShellOnly, "shell", "only"},
+	{Group, "group", "yes"},
+}
+
+// Annotations returns c as the annotations of a cobra command.
+func (c Command) Annotations() map[string]string {
+	annotations := map[string]string{}
+	for _, t := range traitAnnotations {
+		if c.Traits&t.trait != 0 {
+			annotations[t.key] = t.value
+		}
+	}
+	if len(c.Formats) > 0 {
+		annotations[formatsKey] = strings.Join(c.Formats, " ")
+	}
+	if c.Access == AccessNone {
+		return annotations
+	}
+	annotations[accessKey] = accessNames[c.Access]
+	annotations[argsKey] = encodeArgs(c.Args)
+	annotations[exitsKey] = encodeCodes(c.ExitCodes)
+	if c.Access == AccessMayWrite {
+		annotations[writeFlagsKey] = strings.Join(c.WriteFlags, " ")
+	}
+	return annotations
+}
+
+// Of returns the declaration of cmd.
+func Of(cmd *cobra.Command) Command {
+	c := Command{
+		Access:  Access(slices.Index(accessNames[1:], cmd.Annotations[accessKey]) + 1),
+		Formats: strings.Fields(cmd.Annotations[formatsKey]),
+	}
+	if flags, ok := cmd.Annotations[writeFlagsKey]; ok {
+		c.Access, c.WriteFlags = AccessMayWrite, strings.Fields(flags)
+	}
+	for _, t := range traitAnnotations {
+		if cmd.Annotations[t.key] == t.value {
+			c.Traits |= t.trait
+		}
+	}
+	for word := range strings.FieldsSeq(cmd.Annotations[argsKey]) {
+		c.Args = append(c.Args, Arg{Kind: Kind(word[0]), Optional: strings.Contains(word, "?"), Repeats: strings.Contains(word, "+")})
+	}
+	for word := range strings.FieldsSeq(cmd.Annotations[exitsKey]) {
+		if code, err := strconv.Atoi(word); err == nil {
+			c.ExitCodes = append(c.ExitCodes, code)
+		}
+	}
+	return c
+}
+
+// Has reports whether cmd has one of the traits. It is faster than [Of].
+func Has(cmd *cobra.Command, traits Trait) bool {
+	for _, t := range traitAnnotations {
+		if traits&t.trait != 0 && cmd.Annotations[t.key] == t.value {
+			return true
+		}
+	}
+	return false
+}
+
+// DeclaresArgs reports whether the declaration of cmd lists its arguments.
+func DeclaresArgs(cmd *cobra.Command) bool {
+	_, ok := cmd.Annotations[argsKey]
+	return ok
+}
+
+// WithoutArgs returns annotations that say nothing of arguments, for commands of other programs.
+func WithoutArgs(annotations map[string]string) map[string]string {
+	delete(annotations, argsKey)
+	return annotations
+}
+
+func encodeArgs(args []Arg) string {
+	var text []byte
+	for _, arg := range args {
+		text = append(text, byte(arg.Kind))
+		if arg.Repeats {
+			text = append(text, '+')
+		}
+		if arg.Optional {
+			text = append(text, '?')
+		}
+		text = append(text, ' ')
+	}
+	return strings.TrimSpace(string(text))
+}
+
+func encodeCodes(codes []int) string {
+	codes = slices.Clone(codes)
+	slices.Sort(codes)
+	text := make([]byte, 0, 64)
+	for _, code := range slices.Compact(codes) {
+		text = append(strconv.AppendInt(text, int64(code), 10), ' ')
+	}
+	return strings.TrimSpace(string(text))
+}

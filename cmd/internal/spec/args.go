@@ -1,0 +1,62 @@
+package spec
+
+import "math"
+
+// Kind is what an argument or the value of a flag names. All commands read and complete a kind in the same way.
+type Kind byte
+
+// The values are the letters that stand for the kinds in annotations.
+const (
+	Word     Kind = 'w' // anything else; ValidArgsFunction may complete it
+	Znode    Kind = 'z'
+	Pattern  Kind = 'p' // a znode, or a pattern with "*"
+	File     Kind = 'f' // a local file or folder
+	Location Kind = 'l' // a subtree, also of another ensemble or a data directory, or a local file or folder
+	Source   Kind = 's' // a Location where a plain or absolute name is a local file or folder
+)
+
+// IsZnode reports whether k always names znodes.
+func (k Kind) IsZnode() bool { return k == Znode || k == Pattern }
+
+// Arg is an argument of a command. A [Kind] alone declares one that is given exactly once.
+type Arg struct {
+	Kind              Kind
+	Optional, Repeats bool
+}
+
+// Optional declares [ARG].
+func (k Kind) Optional() Arg { return Arg{Kind: k, Optional: true} }
+
+// OneOrMore declares ARG….
+func (k Kind) OneOrMore() Arg { return Arg{Kind: k, Repeats: true} }
+
+// ZeroOrMore declares [ARG…].
+func (k Kind) ZeroOrMore() Arg { return Arg{Kind: k, Optional: true, Repeats: true} }
+
+func (k Kind) addTo(c *Command) { Arg{Kind: k}.addTo(c) }
+
+func (a Arg) addTo(c *Command) { c.Args = append(c.Args, a) }
+
+// KindAt returns the kind of the argument with index n.
+func (c Command) KindAt(n int) Kind {
+	for i, arg := range c.Args {
+		if i == n || arg.Repeats {
+			return arg.Kind
+		}
+	}
+	return Word
+}
+
+// ArgRange returns how many arguments the command takes, without those after "--" of a [Program].
+func (c Command) ArgRange() (least, most int) {
+	most = len(c.Args)
+	for _, arg := range c.Args {
+		if !arg.Optional {
+			least++
+		}
+		if arg.Repeats {
+			most = math.MaxInt
+		}
+	}
+	return least, most
+}

@@ -1,0 +1,75 @@
+package spec
+
+import (
+	"context"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zooctl/zooctl/cmd/config"
+	"github.com/zooctl/zooctl/internal/nowait"
+)
+
+// Wait is the value of -w. Its zero value means that the flag is not given.
+type Wait struct {
+	Limit time.Duration // 0 is no limit, unless Once is true
+	Given bool
+}
+
+// Once reports whether the line has -w 0: the command checks once, and exits with 75 instead of waiting.
+func (w Wait) Once() bool { return w.Given && w.Limit == 0 }
+
+// Context returns ctx, under which the waits of recipes fail with reason if the line has -w 0.
+func (w Wait) Context(ctx context.Context, reason error) context.Context {
+	if w.Once() {
+		return nowait.With(ctx, reason)
+	}
+	return ctx
+}
+
+// WaitFlag gives cmd the flag -w. [WaitOf] returns its value.
+func WaitFlag(cmd *cobra.Command) { WaitVar(cmd, new(time.Duration)) }
+
+// WaitVar is [WaitFlag], and also stores the limit.
+func WaitVar(cmd *cobra.Command, limit *time.Duration) {
+	cmd.Flags().VarP((*waitValue)(limit), "wait", "w", "wait no longer than `TIME`, then exit with 75; 0 checks once")
+}
+
+// WaitOf returns the -w of a parsed line.
+func WaitOf(cmd *cobra.Command) Wait {
+	if flag := cmd.Flags().Lookup("wait"); flag != nil {
+		if limit, ok := flag.Value.(*waitValue); ok {
+			return Wait{Limit: time.Duration(*limit), Given: flag.Changed}
+		}
+	}
+	return Wait{}
+}
+
+// Waits reports whether cmd has the flag of [WaitFlag].
+func Waits(cmd *cobra.Command) bool {
+	flag := cmd.Flags().Lookup("wait")
+	if flag == nil {
+		return false
+	}
+	_, ok := flag.Value.(*waitValue)
+	return ok
+}
+
+type waitValue time.Duration
+
+func (w *waitValue) Set(text string) error {
+	limit, err := config.ParseDuration(text)
+	if err == nil {
+		*w = waitValue(limit)
+	}
+	return err
+}
+
+func (w *waitValue) String() string {
+	if *w == 0 {
+		return "0"
+	}
+	return time.Duration(*w).String()
+}
+
+func (*waitValue) Type() string { return "duration" }
