@@ -2,24 +2,19 @@ package pool
 
 import (
 	"bytes"
-	"cmp"
 	"context"
-	"errors"
-	"fmt"
 	"io"
-	"strconv"
 	"sync"
 
-	"github.com/zooctl/zooctl/internal/enclosing"
-	"github.com/zooctl/zooctl/recipes"
+	"github.com/zooctl/zooctl/recipes/internal/job"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
 // The environment of a command that does a task, beside that of a command under a lock:
-// [recipes.EnvLockNode] is [Job.Node], and [recipes.EnvFence] is [Job.Fence].
+// ZOOCTL_LOCK_NODE is [Job.Node], and ZOOCTL_FENCE is [Job.Fence].
 const (
 	EnvTask = "ZOOCTL_TASK" // Job.Task
-	EnvTry  = "ZOOCTL_TRY"  // Job.Try
+	EnvTry  = job.EnvTry    // Job.Try
 )
 
 // Command returns a function for [WorkerOptions.Do] that runs a command for each task, with the
@@ -30,33 +25,23 @@ func Command(c runner.Command) func(context.Context, Job) Ending { return Comman
 // CommandWith is [Command] with the payload in place of placeholder in the arguments.
 func CommandWith(c runner.Command, placeholder string) func(context.Context, Job) Ending {
 	return func(ctx context.Context, j Job) Ending {
-		run, err := c.WithItem(runner.Item{Data: j.Payload, Line: j.Line}, placeholder)
-		if err != nil {
-			return Ending{Code: codeBad, Why: err.Error()}
+		try := job.Try{
+			Command: c, Number: j.Try, Item: &runner.Item{Data: j.Payload, Line: j.Line}, Placeholder: placeholder,
+			Lock: job.Lock{Node: j.Node, Fence: j.Fence}, Env: []string{EnvTask + "=" + j.Task},
+		}
+		if j.Lease != nil {
+			try.Lease, try.FenceNodes = j.Lease, []string{j.Lease.Node(), j.Node}
 		}
 		out, messages := &tail{limit: j.Output}, &tail{limit: 1 << 10}
-		run.Stdout, run.Stderr = out, io.Writer(messages)
+		try.Command.Stdout, try.Command.Stderr = out, messages
 		if c.Stderr != nil {
-			run.Stderr = io.MultiWriter(c.Stderr, messages)
+			try.Command.Stderr = io.MultiWriter(c.Stderr, messages)
 		}
-		run.Env = append(run.Env, EnvTask+"="+j.Task, EnvTry+"="+strconv.Itoa(j.Try),
-			recipes.EnvLockNode+"="+j.Node, recipes.EnvFence+"="+strconv.FormatInt(j.Fence, 10))
-		if j.Lease != nil {
-			run.Env = enclosing.Add(run.Env, j.Lease.Node(), j.Node)
-		}
-		o, err := runner.Run(ctx, run, j.Lease)
-		e := Ending{Code: o.Code}
+		r := try.Run(ctx)
+		e := Ending{Code: r.Code, Why: r.Why}
 		e.Output, e.Cut = out.bytes()
-		switch {
-		case errors.Is(err, runner.ErrNotFound):
-			e.Code, e.Why = 127, err.Error()
-		case err != nil:
-			e.Code, e.Why = cmp.Or(e.Code, 126), err.Error()
-		case o.Code != 0:
-			e.Why = fmt.Sprintf("exit code %d", o.Code)
-			if line := messages.lastLine(); line != "" {
-				e.Why += ": " + line
-			}
+		if line := messages.lastLine(); r.Ran && r.Code != 0 && line != "" {
+			e.Why += ": " + line
 		}
 		return e
 	}

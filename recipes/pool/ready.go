@@ -10,8 +10,8 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// job is a task that the dispatcher has given to this worker.
-type job struct {
+// assignment is a task that the dispatcher has given to this worker.
+type assignment struct {
 	Job
 
 	entry  *entry
@@ -22,14 +22,14 @@ type job struct {
 type jobs struct {
 	mu      sync.Mutex
 	changed *sync.Cond
-	ready   []*job          // tasks to start, the next one first
-	all     map[string]*job // by ID, with the running ones
-	closed  bool            // the worker starts no more tasks
+	ready   []*assignment          // tasks to start, the next one first
+	all     map[string]*assignment // by ID, with the running ones
+	closed  bool                   // the worker starts no more tasks
 }
 
 func (s *jobs) init() {
 	s.changed = sync.NewCond(&s.mu)
-	s.all = make(map[string]*job)
+	s.all = make(map[string]*assignment)
 }
 
 // close lets take return nil from now on.
@@ -42,7 +42,7 @@ func (s *jobs) close() {
 
 // next returns the next task to start, or nil if there is none. With wait, it waits for a task
 // until close is called.
-func (s *jobs) next(wait bool) *job {
+func (s *jobs) next(wait bool) *assignment {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for wait && !s.closed && len(s.ready) == 0 {
@@ -57,17 +57,17 @@ func (s *jobs) next(wait bool) *job {
 }
 
 // add adds a task that the worker may start.
-func (s *jobs) add(j *job) {
+func (s *jobs) add(j *assignment) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.all[j.Task] = j
-	at, _ := slices.BinarySearchFunc(s.ready, j, func(a, b *job) int { return runsBefore(a.entry, b.entry) })
+	at, _ := slices.BinarySearchFunc(s.ready, j, func(a, b *assignment) int { return runsBefore(a.entry, b.entry) })
 	s.ready = slices.Insert(s.ready, at, j)
 	s.changed.Signal()
 }
 
 // start notes how to end a task that starts. If the task was cancelled meanwhile, start ends it.
-func (s *jobs) start(j *job, cancel context.CancelFunc) {
+func (s *jobs) start(j *assignment, cancel context.CancelFunc) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	j.cancel = cancel
@@ -77,7 +77,7 @@ func (s *jobs) start(j *job, cancel context.CancelFunc) {
 }
 
 // remove removes a task that has ended or that another worker has.
-func (s *jobs) remove(j *job) {
+func (s *jobs) remove(j *assignment) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.all[j.Task] == j {
@@ -106,7 +106,7 @@ func (s *jobs) update(names []string) (fresh []string) {
 			j.cancel()
 		}
 	}
-	s.ready = slices.DeleteFunc(s.ready, func(j *job) bool { return s.all[j.Task] != j })
+	s.ready = slices.DeleteFunc(s.ready, func(j *assignment) bool { return s.all[j.Task] != j })
 	return fresh
 }
 
@@ -158,7 +158,7 @@ func (w *worker) fetch(ctx context.Context, fresh []string) error {
 		if e.started() || payload.Err != nil {
 			continue
 		}
-		w.jobs.add(&job{entry: e, Job: Job{
+		w.jobs.add(&assignment{entry: e, Job: Job{
 			Task: e.id, Payload: payload.Data, Line: e.order.Line, Try: e.order.Failed + e.order.Later + 1, Node: w.node(e), Fence: e.stat.Czxid, Output: w.set.Output,
 		}})
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/recipes/internal/job"
 	"github.com/zooctl/zooctl/recipes/internal/txn"
 	"github.com/zooctl/zooctl/recipes/lease"
 )
@@ -46,7 +47,7 @@ func (w *worker) runSlot(ctx context.Context, stop context.CancelCauseFunc) {
 //
 // The transaction deletes the order of the last task, and changes that of the next one, which must
 // never have been changed before. So it cannot be applied twice.
-func (w *worker) record(ctx context.Context, last *finishedTry, next *job) (started bool, err error) {
+func (w *worker) record(ctx context.Context, last *finishedTry, next *assignment) (started bool, err error) {
 	for last != nil || next != nil {
 		all := []wire.MultiOp{txn.Exists(w.subpath(workers, w.name))}
 		if last != nil {
@@ -90,7 +91,7 @@ func (w *worker) record(ctx context.Context, last *finishedTry, next *job) (star
 
 // applied reports whether a transaction of record was applied whose answer was lost. The server
 // first applies all earlier writes.
-func (w *worker) applied(ctx context.Context, last *finishedTry, next *job) (bool, error) {
+func (w *worker) applied(ctx context.Context, last *finishedTry, next *assignment) (bool, error) {
 	for {
 		err := w.c.Sync(ctx, w.path)
 		if err == nil && next != nil {
@@ -113,7 +114,7 @@ func (w *worker) applied(ctx context.Context, last *finishedTry, next *job) (boo
 
 // doLeased is do under a lease of its own, so that a worker without tasks sends no heartbeat. The
 // loss of the lease stops the worker.
-func (w *worker) doLeased(ctx context.Context, stop context.CancelCauseFunc, j *job) *finishedTry {
+func (w *worker) doLeased(ctx context.Context, stop context.CancelCauseFunc, j *assignment) *finishedTry {
 	held := lease.Keep(w.c.Conn, w.subpath(workers, w.name), w.Grace)
 	j.Lease = held
 	over := make(chan struct{})
@@ -139,7 +140,7 @@ func (w *worker) doLeased(ctx context.Context, stop context.CancelCauseFunc, j *
 
 // runTask runs a task and returns its end for record; nil if the task was cancelled or given to another
 // worker.
-func (w *worker) runTask(ctx context.Context, j *job) *finishedTry {
+func (w *worker) runTask(ctx context.Context, j *assignment) *finishedTry {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	w.jobs.start(j, cancel)
@@ -155,17 +156,18 @@ func (w *worker) runTask(ctx context.Context, j *job) *finishedTry {
 		e.Output, end.Cut = e.Output[extra:], end.Cut+int64(extra)
 	}
 	o := &end.Order
-	switch e.Code {
-	case 0:
+	verdict := job.VerdictOf(e.Code)
+	switch verdict {
+	case job.Done:
 		last.ops = append(last.ops, txn.Delete(w.subpath(tasks, j.Task)), txn.Create(w.subpath(done, j.Task), end.write(nil, e.Output)))
 		return last
-	case codeLater:
+	case job.Later:
 		o.Later++
 	default:
 		o.Failed++
 		o.Why = cmp.Or(e.Why, fmt.Sprintf("exit code %d", e.Code))
 	}
-	if e.Code == codeBad || o.Failed >= o.Tries {
+	if verdict == job.Bad || o.Failed >= o.Tries {
 		last.ops = append(last.ops, w.markDeadOps(&entry{id: j.Task, worker: w.name, order: *o}, end, j.Payload, e.Output)...)
 		w.notify("task %s is dead after %d tries: %s", j.Task, o.Failed, o.Why)
 	} else {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/recipes/internal/job"
 )
 
 // view is the dispatcher's copy of the pool's state. Only the goroutine of the dispatcher uses it;
@@ -226,7 +227,7 @@ func (v *view) readQueue(ctx context.Context) error {
 	}
 	for _, e := range list {
 		if n := e.order.Failed + e.order.Later; n > 0 {
-			e.ready = time.Now().Add(min(minDelay<<min(n-1, 20), maxDelay))
+			e.ready = time.Now().Add(retryPauses.After(n))
 		}
 		v.orders[e.id] = e
 	}
@@ -241,12 +242,8 @@ func (v *view) readQueue(ctx context.Context) error {
 	return nil
 }
 
-// The pause after the first failure of a task is minDelay. Each further failure doubles it, up to
-// maxDelay.
-const (
-	minDelay = 200 * time.Millisecond
-	maxDelay = time.Minute
-)
+// retryPauses are the pauses after a task has failed or was postponed.
+var retryPauses = job.Pauses{First: 200 * time.Millisecond, Longest: time.Minute}
 
 // nextWakeup returns the time until a pause ends or a list must be read again.
 func (v *view) nextWakeup() time.Duration {

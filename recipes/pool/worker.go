@@ -62,12 +62,6 @@ type Ending struct {
 	Cut    int64  // bytes of the output before Output
 }
 
-// Exit codes that are neither success nor an ordinary failure.
-const (
-	codeBad   = 65
-	codeLater = 75
-)
-
 // profile is the data of a worker's znode, as JSON.
 type profile struct {
 	Host  string   `json:"host"`

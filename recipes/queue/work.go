@@ -4,17 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math/rand/v2"
 	"os"
-	"strconv"
 	"strings"
 	"sync"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/enclosing"
 	"github.com/zooctl/zooctl/internal/recipelayout"
-	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/internal/idle"
+	"github.com/zooctl/zooctl/recipes/internal/job"
 	"github.com/zooctl/zooctl/recipes/lease"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
@@ -24,13 +21,7 @@ const (
 	EnvPath = "ZOOCTL_QUEUE_PATH" // the path of the queue
 	EnvNode = "ZOOCTL_QUEUE_NODE" // the path of the item's znode, the same for every try
 	EnvItem = runner.EnvItem      // the item, unless it contains a NUL or is too long for a variable
-	EnvTry  = "ZOOCTL_TRY"        // Item.Runs: 1, 2 …
-)
-
-// The exit codes of a command that are neither success nor an ordinary failure.
-const (
-	exitBad   = 65 // the item is bad: do not try it again
-	exitLater = 75 // try the item again later, without counting this try
+	EnvTry  = job.EnvTry          // Item.Runs: 1, 2 …
 )
 
 // The defaults of WorkOptions.
@@ -181,9 +172,6 @@ func (w *worker) work(ctx context.Context) error {
 // errStopped is the cause when WorkOptions.Stop was closed.
 var errStopped = errors.New("told to stop")
 
-// errLimit is the cause when a command has reached its time limit.
-var errLimit = errors.New("the command took too long")
-
 // runLeased is run under a lease of its own, so that a worker without commands sends no heartbeat. The item is
 // given back if taking ends before the lease is ready.
 func (w *worker) runLeased(ctx, taking context.Context, i *Item) error {
@@ -193,7 +181,7 @@ func (w *worker) runLeased(ctx, taking context.Context, i *Item) error {
 	if err == nil {
 		err = w.run(ctx, held, i)
 	} else if w.q.c.Connected() {
-		w.settle(i, "given back", i.Release)
+		w.finishItem(i, "given back", i.Release)
 	}
 	if lost := held.Err(); lost != nil {
 		w.lose(lost)
@@ -207,88 +195,74 @@ func (w *worker) runLeased(ctx, taking context.Context, i *Item) error {
 func (w *worker) run(ctx context.Context, held *lease.Lease, i *Item) error {
 	if i.Try > w.Tries {
 		i.Try-- // this claim is no try
-		w.bury(i, "its last worker died, or lost its session")
+		w.giveUp(i, "its last worker died, or lost its session")
 		return nil
 	}
 	line, err := i.IsLine(ctx)
 	if err != nil {
-		w.settle(i, "given back", i.Release)
+		w.finishItem(i, "given back", i.Release)
 		return nil // the lease says whether the session is lost
 	}
-	cmd, err := w.cmd.WithItem(runner.Item{Data: i.Data, Line: line}, w.Placeholder)
-	if err != nil {
-		w.bury(i, err.Error())
-		return nil
-	}
-	// The claim alone would not do as a fence: the next worker creates it again.
-	cmd.Env = append(enclosing.Add(cmd.Env, w.node, w.q.claim(i.Name)), EnvPath+"="+w.q.path, EnvNode+"="+i.Path(), EnvTry+"="+strconv.Itoa(i.Runs))
-	limited, cancel := ops.Within(ctx, w.Limit, errLimit)
-	defer cancel()
-	out, err := runner.Run(limited, cmd, held)
-	switch {
-	case out.Lost, errors.Is(err, runner.ErrNoLease):
-		w.tell("%s: the session was lost while the command ran, so the item is in the queue again", i.Name)
-	case errors.Is(err, errLimit):
-		w.failed(i, fmt.Sprintf("the command took longer than %v", w.Limit))
-	case err != nil:
-		w.settle(i, "given back", i.Release)
-		if ctx.Err() == nil {
-			return err
+	r := job.Try{
+		Command: w.cmd, Lease: held, Limit: w.Limit, Number: i.Runs,
+		Item: &runner.Item{Data: i.Data, Line: line}, Placeholder: w.Placeholder,
+		FenceNodes: []string{w.node, w.q.claim(i.Name)}, // the claim alone would not do: the next worker creates it again
+		Env:        []string{EnvPath + "=" + w.q.path, EnvNode + "=" + i.Path()},
+	}.Run(ctx)
+	switch r.Verdict {
+	case job.Done:
+		w.finishItem(i, "done", i.Done)
+	case job.Later:
+		w.finishItem(i, "put off", func(ctx context.Context) error { return i.Postpone(ctx, w.retryDelay(i.excused+1)) })
+	case job.Bad:
+		if r.Ran {
+			r.Why = "the command says that it is bad data (" + r.Why + ")"
 		}
-	case out.Code == 0:
-		w.settle(i, "done", i.Done)
-	case out.Code == exitLater:
-		w.settle(i, "put off", func(ctx context.Context) error { return i.Postpone(ctx, w.pause(i.excused+1)) })
-	case out.Code == exitBad:
-		w.bury(i, "the command says that it is bad data (exit code 65)")
-	case out.Signal != 0:
-		w.failed(i, "the command was ended by signal: "+out.Signal.String())
-	default:
-		w.failed(i, fmt.Sprintf("exit code %d", out.Code))
+		w.giveUp(i, r.Why)
+	case job.Failed:
+		w.handleFailure(i, r.Why)
+	case job.LeaseLost:
+		w.notify("%s: %s, so the item is in the queue again", i.Name, r.Why)
+	case job.Cancelled, job.WorkerFault:
+		w.finishItem(i, "given back", i.Release)
 	}
-	return nil
+	return r.Err
 }
 
-// failed puts an item back after a failed try, or gives it up after the last one.
-func (w *worker) failed(i *Item, why string) {
+// handleFailure puts an item back after a failed try, or gives it up after the last one.
+func (w *worker) handleFailure(i *Item, why string) {
 	if i.Try >= w.Tries {
-		w.bury(i, why)
+		w.giveUp(i, why)
 		return
 	}
-	w.settle(i, "given back", func(ctx context.Context) error { return i.Retry(ctx, w.pause(i.Try)) })
+	w.finishItem(i, "given back", func(ctx context.Context) error { return i.Retry(ctx, w.retryDelay(i.Try)) })
 }
 
-func (w *worker) bury(i *Item, why string) {
-	w.tell("%s is given up after %d of %d tries: %s; 'queue dead' lists it", i.Name, i.Try, w.Tries, why)
-	w.settle(i, "given up", func(ctx context.Context) error { return i.Bury(ctx, why) })
+func (w *worker) giveUp(i *Item, why string) {
+	w.notify("%s is given up after %d of %d tries: %s; 'queue dead' lists it", i.Name, i.Try, w.Tries, why)
+	w.finishItem(i, "given up", func(ctx context.Context) error { return i.Bury(ctx, why) })
 }
 
-// settle calls f, which deletes the item or puts it back. It does so even if the worker is being
+// finishItem calls f, which deletes the item or puts it back. It does so even if the worker is being
 // stopped.
-func (w *worker) settle(i *Item, what string, f func(context.Context) error) {
+func (w *worker) finishItem(i *Item, what string, f func(context.Context) error) {
 	ctx, cancel := context.WithTimeout(context.Background(), w.q.c.SessionTimeout())
 	defer cancel()
 	switch err := f(ctx); {
 	case err == nil:
 	case errors.Is(err, ErrNotClaimed), errors.Is(err, ErrBad):
-		w.tell("%v", err)
+		w.notify("%v", err)
 	default:
-		w.tell("%s may be tried again, because it could not be marked as %s: %v", i.Name, what, err)
+		w.notify("%s may be tried again, because it could not be marked as %s: %v", i.Name, what, err)
 	}
 }
 
-// pause returns the pause before an item that was put back n times is tried again. It is random in
-// part, so that items that fail together are not tried again together.
-func (w *worker) pause(n int) time.Duration {
-	d := w.Pause
-	for ; n > 1 && d < maxPause; n-- {
-		d *= 2
-	}
-	d = min(d, max(maxPause, w.Pause))
-	return d - time.Duration(rand.Int64N(int64(d)/4+1))
+// retryDelay returns the pause before an item that was put back n times is tried again.
+func (w *worker) retryDelay(n int) time.Duration {
+	return job.Pauses{First: w.Pause, Longest: maxPause}.After(n)
 }
 
-func (w *worker) tell(format string, args ...any) {
+func (w *worker) notify(format string, args ...any) {
 	if w.Tell != nil {
 		w.Tell(strings.TrimPrefix(fmt.Sprintf(format, args...), "queue "))
 	}

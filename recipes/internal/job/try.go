@@ -1,0 +1,106 @@
+// Package job runs one try of a command for a queue, a pool or a shard: it sets the environment, and
+// turns the end of the command into a verdict. It also has the pauses between tries.
+package job
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/zooctl/zooctl/internal/enclosing"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/recipes"
+	"github.com/zooctl/zooctl/recipes/runner"
+)
+
+// EnvTry is the variable with Try.Number.
+const EnvTry = "ZOOCTL_TRY"
+
+// Try is one run of a command.
+type Try struct {
+	Command runner.Command
+	Lease   runner.Lease  // the command never runs past it
+	Limit   time.Duration // for the time of the command; 0 is none
+
+	Item        *runner.Item // the input, if there is one
+	Placeholder string       // stands for the item in the arguments, unless it is ""
+
+	Number     int      // 1 for the first run; 0 if runs are not counted
+	Lock       Lock     // zero if the try has no fencing number
+	FenceNodes []string // a write with --fenced succeeds only while these znodes exist
+	Env        []string // the variables of the recipe, NAME=VALUE
+}
+
+// Lock is what a command learns of the znode that gives it the work, in the variables of a lock.
+type Lock struct {
+	Path, Node string
+	Fence      int64
+}
+
+// Result is the end of a try.
+type Result struct {
+	Verdict Verdict
+	Code    int    // the exit code; that of a shell if the command has none
+	Why     string // the reason in a few words; "" for Done
+	Ran     bool   // the command has ended by itself
+	Err     error  // for WorkerFault
+}
+
+var errLimit = errors.New("the command took too long")
+
+// Run runs the command. When ctx ends, it ends the command.
+func (t Try) Run(ctx context.Context) Result {
+	cmd := t.Command
+	if t.Item != nil {
+		var err error
+		if cmd, err = cmd.WithItem(*t.Item, t.Placeholder); err != nil {
+			return Result{Verdict: Bad, Code: CodeBad, Why: err.Error()}
+		}
+	}
+	cmd.Env = t.environment(cmd.Env)
+	limited, cancel := ops.Within(ctx, t.Limit, errLimit)
+	defer cancel()
+	out, err := runner.Run(limited, cmd, t.Lease)
+	switch {
+	case out.Lost, errors.Is(err, runner.ErrNoLease):
+		return Result{Verdict: LeaseLost, Code: max(out.Code, 1), Why: "the session was lost while the command ran"}
+	case errors.Is(err, errLimit):
+		return Result{Verdict: Failed, Code: codeTimeout, Why: fmt.Sprintf("the command took longer than %v", t.Limit)}
+	case err != nil && ctx.Err() != nil:
+		return Result{Verdict: Cancelled, Code: max(out.Code, 1), Why: err.Error()}
+	case errors.Is(err, runner.ErrNotFound):
+		return Result{Verdict: WorkerFault, Code: codeNotFound, Why: err.Error(), Err: err}
+	case err != nil:
+		return Result{Verdict: WorkerFault, Code: codeCannotRun, Why: err.Error(), Err: err}
+	case out.Code == 0:
+		return Result{Verdict: Done, Ran: true}
+	case out.Signal != 0:
+		return Result{Verdict: Failed, Ran: true, Code: out.Code, Why: "the command was ended by signal: " + out.Signal.String()}
+	}
+	return Result{Verdict: VerdictOf(out.Code), Ran: true, Code: out.Code, Why: fmt.Sprintf("exit code %d", out.Code)}
+}
+
+// environment returns env with the variables of the try. Tries run at the same time, so env is not changed.
+func (t Try) environment(env []string) []string {
+	if env == nil {
+		env = os.Environ()
+	}
+	if len(t.FenceNodes) > 0 {
+		env = enclosing.Add(env, t.FenceNodes...)
+	}
+	env = slices.Concat(env, t.Env)
+	if t.Number > 0 {
+		env = append(env, EnvTry+"="+strconv.Itoa(t.Number))
+	}
+	if t.Lock.Path != "" {
+		env = append(env, recipes.EnvLockPath+"="+t.Lock.Path)
+	}
+	if t.Lock.Node != "" {
+		env = append(env, recipes.EnvLockNode+"="+t.Lock.Node, recipes.EnvFence+"="+strconv.FormatInt(t.Lock.Fence, 10))
+	}
+	return env
+}

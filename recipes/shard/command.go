@@ -1,0 +1,28 @@
+package shard
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+
+	"github.com/zooctl/zooctl/recipes"
+	"github.com/zooctl/zooctl/recipes/internal/job"
+	"github.com/zooctl/zooctl/recipes/runner"
+)
+
+// envKey is the variable with the key of a command.
+const envKey = "ZOOCTL_KEY"
+
+// Command returns a function for [Options.Do] that runs a command for each key, with the key in ZOOCTL_KEY and
+// the variables of its lock. The command's Tell gets a message when it ends by itself.
+func Command(c runner.Command) func(ctx context.Context, key string, lock *recipes.Held) {
+	return func(ctx context.Context, key string, lock *recipes.Held) {
+		r := job.Try{
+			Command: c, Lease: lock, Env: []string{envKey + "=" + key},
+			Lock: job.Lock{Path: lock.Path(), Node: lock.Node(), Fence: lock.Fence()}, FenceNodes: []string{lock.Node()},
+		}.Run(ctx)
+		if ctx.Err() == nil && lock.Err() == nil && c.Tell != nil {
+			c.Tell(fmt.Sprintf("the command for %s has ended; starting it again: %s", key, cmp.Or(r.Why, "exit code 0")))
+		}
+	}
+}
