@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/atomicfile"
+	"github.com/zooctl/zooctl/internal/dirfiles"
 	"github.com/zooctl/zooctl/localcluster/server"
 )
 
@@ -79,8 +80,8 @@ func (apache) prepare(m member) error {
 
 // isRelease34 reports whether a distribution is ZooKeeper 3.4, which takes no client address in a server's line.
 func isRelease34(dist string) bool {
-	cp, _ := classpath(dist)                                                          // check has reported a failure
-	found, _ := filepath.Glob(filepath.Join(filepath.Dir(cp), "zookeeper-3.4.*.jar")) // fails for a bad pattern only
+	cp, _ := classpath(dist)                                            // check has reported a failure
+	found, _ := dirfiles.Match(filepath.Dir(cp), "zookeeper-3.4.*.jar") // likewise
 	return len(found) > 0
 }
 
@@ -165,7 +166,7 @@ func classpath(dist string) (string, error) {
 // with its jars in lib, or nothing but a folder of jars.
 func jars(dir string) (string, bool) {
 	for _, d := range []string{filepath.Join(dir, "lib"), dir} {
-		found, _ := filepath.Glob(filepath.Join(d, "zookeeper-[0-9]*.jar")) // fails for a bad pattern only
+		found, _ := dirfiles.Match(d, "zookeeper-[0-9]*.jar") // what cannot be read is no distribution
 		if len(found) > 0 {
 			return filepath.Join(d, "*"), true // java expands the *
 		}

@@ -96,7 +96,7 @@ func serve(logf func(string, ...any)) error {
 	if err != nil {
 		return err
 	}
-	cfg := server.Config{ID: uint64(in.ID), DataDir: in.Data, Client: client, Peer: peers, Secret: in.Secret, Version: in.Version, Links: in.Links, Logf: logf, TickTime: in.Tick, SuperDigest: in.Super, SkipACL: in.SkipACL}
+	cfg := server.Config{ID: uint64(in.ID), DataDir: in.Data, Client: client, Peer: peers, Secret: in.Secret, Version: in.Version, Links: in.Links, OnMessage: func(line string) { logf("%s", line) }, TickTime: in.Tick, SuperDigest: in.Super, SkipACL: in.SkipACL}
 	if in.Seeded {
 		cfg.SASLUsers = map[string]string{} // makes the scheme sasl valid in ACLs
 	}

@@ -145,10 +145,10 @@ func (f linkFaults) clone() linkFaults {
 // them when they resume or start.
 func (s *supervisor) updateLinks(ctx context.Context, change func(linkFaults)) error {
 	s.mu.Lock()
-	old := s.checkLinkFaults
-	s.checkLinkFaults = old.clone()
-	change(s.checkLinkFaults)
-	now := s.checkLinkFaults
+	old := s.faults
+	s.faults = old.clone()
+	change(s.faults)
+	now := s.faults
 	s.mu.Unlock()
 	ctx, cancel := context.WithTimeout(ctx, operationTimeout)
 	defer cancel()
@@ -184,7 +184,7 @@ func (s *supervisor) applyFaults(ctx context.Context, n *node) error {
 // has applied them.
 func (s *supervisor) sendFaults(n *node) (wait func(context.Context) error, err error) {
 	s.mu.Lock()
-	p, table := n.proc, s.checkLinkFaults.of(n.id).table()
+	p, table := n.proc, s.faults.of(n.id).table()
 	s.mu.Unlock()
 	if p.control == nil {
 		return func(context.Context) error { return nil }, nil
@@ -223,7 +223,7 @@ func (s *supervisor) heal(ctx context.Context) error {
 // follow. If there are no such servers, the present leader decides which ones serve.
 func (s *supervisor) canServe() []*node {
 	s.mu.Lock()
-	cuts := s.checkLinkFaults.cuts
+	cuts := s.faults.cuts
 	s.mu.Unlock()
 	circle := func(n *node) (all []*node) {
 		for _, m := range s.nodes {
@@ -271,8 +271,8 @@ func (f linkFaults) of(id int) nodeLinks {
 
 func (l nodeLinks) isHealthy() bool { return len(l.to)+len(l.from)+len(l.delays) == 0 }
 
-// lateTo returns the servers to which messages are delayed.
-func (l nodeLinks) lateTo() []int { return slices.Sorted(maps.Keys(l.delays)) }
+// delayedPeers returns the servers to which messages are delayed.
+func (l nodeLinks) delayedPeers() []int { return slices.Sorted(maps.Keys(l.delays)) }
 
 // longestDelay returns the longest delay.
 func (l nodeLinks) longestDelay() time.Duration {
@@ -299,7 +299,7 @@ func (l nodeLinks) String() string {
 		parts = append(parts, "cut to "+list(l.to)+", from "+list(l.from))
 	}
 	if len(l.delays) > 0 {
-		parts = append(parts, fmt.Sprintf("%v late to %s", l.longestDelay(), list(l.lateTo())))
+		parts = append(parts, fmt.Sprintf("%v late to %s", l.longestDelay(), list(l.delayedPeers())))
 	}
 	return strings.Join(parts, ", ")
 }

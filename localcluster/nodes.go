@@ -149,7 +149,7 @@ func (s *supervisor) launch(n *node, pair []net.Listener) error {
 	}
 	s.mu.Lock()
 	m := n.member
-	m.faults = s.checkLinkFaults.of(n.id).table()
+	m.faults = s.faults.of(n.id).table()
 	s.mu.Unlock()
 	cmd, input, err := s.engine.command(m, files)
 	if err != nil {
@@ -184,28 +184,28 @@ func (s *supervisor) launch(n *node, pair []net.Listener) error {
 
 // reservePorts reserves the ports of a stopped server.
 func (s *supervisor) reservePorts(n *node) {
-	var seats []io.Closer
+	var reserved []io.Closer
 	for _, addr := range n.addresses() {
-		seat, err := reservePort(addr)
+		port, err := reservePort(addr)
 		if err != nil {
 			s.logf("server %d: cannot reserve the port of %s while it is down: %v", n.id, addr, err)
 			continue
 		}
-		seats = append(seats, seat)
+		reserved = append(reserved, port)
 	}
 	s.mu.Lock()
-	n.reservedPorts = append(n.reservedPorts, seats...)
+	n.reservedPorts = append(n.reservedPorts, reserved...)
 	s.mu.Unlock()
 }
 
 // releasePorts releases the reserved ports.
 func (s *supervisor) releasePorts(n *node) {
 	s.mu.Lock()
-	seats := n.reservedPorts
+	reserved := n.reservedPorts
 	n.reservedPorts = nil
 	s.mu.Unlock()
-	for _, seat := range seats {
-		_ = seat.Close() // it only reserved the port
+	for _, port := range reserved {
+		_ = port.Close() // it only reserved the port
 	}
 }
 

@@ -115,9 +115,9 @@ func (s *supervisor) status(ctx context.Context) *Status {
 		if n.proc != nil && (n.state == "running" || n.state == "paused") {
 			st.Nodes[i].PID = n.proc.pid
 		}
-		links := s.checkLinkFaults.of(n.id)
+		links := s.faults.of(n.id)
 		st.Nodes[i].CutTo, st.Nodes[i].CutFrom = links.to, links.from
-		st.Nodes[i].DelayTo, st.Nodes[i].Delay = links.lateTo(), links.longestDelay()
+		st.Nodes[i].DelayTo, st.Nodes[i].Delay = links.delayedPeers(), links.longestDelay()
 	}
 	s.mu.Unlock()
 	var wg sync.WaitGroup

@@ -90,6 +90,7 @@ func (s *serving) serve(ctx context.Context, started func(Served)) error {
 		return fmt.Errorf("%w: %w", ErrData, err)
 	}
 	s.handOver()
+	s.logf("binding to port /%s", s.served().Address) // the words for which test fixtures wait
 	s.logf("server %d serves clients on %s; its data is in %s", s.cfg.ID, s.served().Address, s.cfg.DataDir)
 	if started != nil {
 		started(s.served())
@@ -162,7 +163,7 @@ func (s *serving) configure(o ServeOptions) error {
 	s.zoo = zoo
 	s.cfg = server.Config{
 		ID: uint64(max(zoo.ID, 1)), DataDir: filepath.Join(zoo.DataDir, dataName), TickTime: zoo.TickTime,
-		MaxFrame: zoo.MaxFrame, NoSync: zoo.NoSync, Version: version(), Logf: s.logf,
+		MaxFrame: zoo.MaxFrame, NoSync: zoo.NoSync, Version: version(), OnMessage: func(line string) { s.logf("%s", line) },
 		MinTimeout: zoo.MinTimeout, MaxTimeout: zoo.MaxTimeout, MaxConns: zoo.MaxConns, MaxTotal: zoo.MaxTotal,
 		MaxOutstanding: zoo.MaxOutstanding, SnapCount: zoo.SnapCount,
 		Words: zoo.Words, Reconfig: zoo.Reconfig, Alone: !zoo.Standalone, Join: zoo.Join && len(zoo.Members) > 0, SkipACL: zoo.SkipACL, ReadOnly: zoo.ReadOnly,

@@ -31,8 +31,8 @@ const operationTimeout = 90 * time.Second
 // stopTimeout is the time that a server gets to end before it is killed.
 const stopTimeout = 10 * time.Second
 
-// lookEvery is the interval at which a supervisor checks that its directory exists.
-const lookEvery = time.Second
+// dirCheckInterval is the interval at which a supervisor checks that its directory exists.
+const dirCheckInterval = time.Second
 
 // supervisorInput is the first value on a supervisor's standard input. When that input ends, a temporary cluster ends;
 // any other cluster ends only if its servers are not ready yet, or its seed is not complete.
@@ -65,9 +65,9 @@ type supervisor struct {
 	ended          chan struct{}  // closed by the operation that ends the cluster
 	awaitingSeed   atomic.Bool    // the cluster waits for its seed, and has no state on disk yet
 
-	mu              sync.Mutex
-	nodes           []*node
-	checkLinkFaults linkFaults // in force; replaced, never changed
+	mu     sync.Mutex
+	nodes  []*node
+	faults linkFaults // in force; replaced, never changed
 }
 
 // node is one server and its state.
@@ -84,31 +84,31 @@ func supervisorMain() int {
 	signal.Ignore(syscall.SIGHUP, syscall.SIGPIPE)
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
-	tell := json.NewEncoder(os.Stdout)
+	reporter := json.NewEncoder(os.Stdout)
 	var o supervisorInput
 	dec := json.NewDecoder(os.Stdin)
 	if err := dec.Decode(&o); err != nil {
-		_ = tell.Encode(supervisorReport{Fault: faultOf(err)}) // fails if the owner has ended
+		_ = reporter.Encode(supervisorReport{Fault: faultOf(err)}) // fails if the owner has ended
 		return 1
 	}
 	ctx, abort := context.WithCancelCause(ctx)
 	defer abort(nil)
-	var told atomic.Pointer[supervisor]
+	var booted atomic.Pointer[supervisor]
 	go func() { // ends with the owner, or with this process
 		_, _ = io.Copy(io.Discard, io.MultiReader(dec.Buffered(), os.Stdin))
-		if s := told.Load(); s == nil || o.Temporary || s.awaitingSeed.Load() { // otherwise the cluster outlives the owner
+		if s := booted.Load(); s == nil || o.Temporary || s.awaitingSeed.Load() { // otherwise the cluster outlives the owner
 			abort(errors.New("the owner is gone"))
 		}
 	}()
 	s, status, err := boot(ctx, o)
 	if err != nil {
-		_ = tell.Encode(supervisorReport{Fault: faultOf(err)}) // fails if the owner has ended
+		_ = reporter.Encode(supervisorReport{Fault: faultOf(err)}) // fails if the owner has ended
 		return 1
 	}
 	return s.serve(ctx, func() error {
 		defer os.Stdout.Close() // the reader waits for the end
-		told.Store(s)
-		return tell.Encode(supervisorReport{Status: status})
+		booted.Store(s)
+		return reporter.Encode(supervisorReport{Status: status})
 	})
 }
 
@@ -195,8 +195,8 @@ func (s *supervisor) serve(ctx context.Context, ready func() error) int {
 		s.logf("the caller has ended: %v", err)
 		return s.finish(s.Fresh)
 	}
-	look := time.NewTicker(lookEvery)
-	defer look.Stop()
+	ticker := time.NewTicker(dirCheckInterval)
+	defer ticker.Stop()
 	for {
 		select {
 		case <-s.ended:
@@ -204,7 +204,7 @@ func (s *supervisor) serve(ctx context.Context, ready func() error) int {
 		case <-ctx.Done():
 			s.logf("ends: %v", context.Cause(ctx))
 			return s.finish(s.Temporary || s.awaitingSeed.Load())
-		case <-look.C:
+		case <-ticker.C:
 			if !isCurrentLock(s.lock, s.Dir) {
 				// The directory has been removed, so no client can reach this cluster.
 				return s.finish(false)

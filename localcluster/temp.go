@@ -3,11 +3,11 @@ package localcluster
 import (
 	"errors"
 	"os"
-	"path/filepath"
 	"strings"
 
 	"github.com/gofrs/flock"
 
+	"github.com/zooctl/zooctl/internal/dirfiles"
 	"github.com/zooctl/zooctl/internal/userdir"
 )
 
@@ -42,7 +42,7 @@ func newTemp(name string) (string, *flock.Flock, error) {
 
 // removeAbandoned removes the temporary folders of killed processes, as far as possible.
 func removeAbandoned() {
-	found, _ := filepath.Glob(filepath.Join(os.TempDir(), tempName+"*")) // fails for a bad pattern only
+	found, _ := dirfiles.Match(os.TempDir(), tempName+"*") // newTemp reports a folder that is unusable
 	for _, dir := range found {
 		suffix := dir[strings.LastIndexByte(dir, '-')+1:]
 		info, err := os.Lstat(dir)

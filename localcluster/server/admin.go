@@ -10,11 +10,11 @@ import (
 	"net"
 	"net/http"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/dirfiles"
 	"github.com/zooctl/zooctl/localcluster/server/metrics"
 )
 
@@ -42,11 +42,11 @@ type admin struct {
 func (s *Server) webServer(h http.Handler) *http.Server {
 	return &http.Server{
 		Handler: h, ReadHeaderTimeout: adminHeader, ReadTimeout: adminIdle, WriteTimeout: adminIdle, IdleTimeout: adminIdle, MaxHeaderBytes: adminHeaders,
-		ErrorLog: log.New(logWriter(s.cfg.Logf), "", 0),
+		ErrorLog: log.New(logWriter(s.cfg.logf), "", 0),
 	}
 }
 
-// logWriter is an io.Writer that passes each line to Logf.
+// logWriter is an io.Writer that passes each line to the log.
 type logWriter func(string, ...any)
 
 func (f logWriter) Write(b []byte) (int, error) {
@@ -64,12 +64,12 @@ func (s *Server) serveWeb() {
 		s.web = append(s.web, srv)
 		s.wg.Go(func() { // ends with stopWeb, which closes the listener
 			if err := srv.Serve(l); !errors.Is(err, http.ErrServerClosed) {
-				s.cfg.Logf("admin: %v", err)
+				s.cfg.logf("admin: %v", err)
 			}
 		})
 	}
 	if s.cfg.Admin != nil {
-		left, _ := filepath.Glob(filepath.Join(s.cfg.DataDir, snapshotPattern)) // fails for a bad pattern only
+		left, _ := dirfiles.Match(s.cfg.DataDir, snapshotPattern) // the next start tries again
 		for _, name := range left {
 			_ = os.Remove(name) // left by a server that was killed
 		}
@@ -219,7 +219,7 @@ func (a *admin) write(w http.ResponseWriter, r *http.Request, res response) {
 		return
 	}
 	if err := res.stream(deadlineWriter{w, http.NewResponseController(w)}); err != nil {
-		a.s.cfg.Logf("admin: snapshot to %s: %v", r.RemoteAddr, err)
+		a.s.cfg.logf("admin: snapshot to %s: %v", r.RemoteAddr, err)
 	}
 }
 

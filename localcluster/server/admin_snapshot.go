@@ -59,13 +59,13 @@ func (a *admin) takeSnapshot(r *http.Request) response {
 	f, size, err := keepSnapshot(a.s.cfg.DataDir, write)
 	if err != nil {
 		a.s.stats.snapshotErrors.Add(1)
-		a.s.cfg.Logf("admin: snapshot: %v", err)
+		a.s.cfg.logf("admin: snapshot: %v", err)
 		return response{status: http.StatusInternalServerError}
 	}
 	res := response{header: map[string]string{"last_zxid": fmt.Sprintf("0x%x", uint64(zxid)), "snapshot_size": strconv.FormatInt(size, 10)}}
 	if q := r.URL.Query(); r.Method == http.MethodHead || (q.Has("streaming") && !strings.EqualFold(q.Get("streaming"), "true")) {
 		if err := drop(f); err != nil {
-			a.s.cfg.Logf("admin: snapshot: %v", err)
+			a.s.cfg.logf("admin: snapshot: %v", err)
 		}
 		return res
 	}
@@ -122,7 +122,7 @@ func (a *admin) restore(w http.ResponseWriter, r *http.Request) response {
 	zxid, err := a.putBack(w, r)
 	if err != nil {
 		a.s.stats.restoreErrors.Add(1)
-		a.s.cfg.Logf("admin: restore: %v", err)
+		a.s.cfg.logf("admin: restore: %v", err)
 		status, tooLong := http.StatusInternalServerError, (*http.MaxBytesError)(nil)
 		if errors.As(err, &tooLong) || errors.Is(err, consensus.ErrTooLong) {
 			status = http.StatusRequestEntityTooLarge

@@ -101,10 +101,10 @@ func TestRestoreOutlastsAnElection(t *testing.T) {
 	t.Parallel()
 	var restores atomic.Int32
 	e := startAdmin(t, 3, func(cfg *server.Config) {
-		logf := cfg.Logf
-		cfg.Logf = func(format string, args ...any) {
-			logf(format, args...)
-			if strings.HasPrefix(format, "restored a snapshot") {
+		log := cfg.OnMessage
+		cfg.OnMessage = func(line string) {
+			log(line)
+			if strings.HasPrefix(line, "restored a snapshot") {
 				restores.Add(1)
 			}
 		}

@@ -172,8 +172,7 @@ func (c *conn) complete(txn *tree.Txn, res *tree.Result, now time.Time) {
 	}
 	r := c.pop()
 	if res.Code == wire.CodeSessionMoved || (res.Code == wire.CodeSessionExpired && txn.Op != wire.OpCloseSession) {
-		// The client gets no reply to either on this connection: "writes on the old one -> SESSIONMOVED (-118)
-		// = close".
+		// The session no longer belongs to this connection, so this error is its last reply.
 		c.reply(wire.ReplyHeader{Xid: r.xid, Zxid: res.Zxid, Err: res.Code}, nil)
 		c.out.closeAfterLast()
 		return
@@ -190,6 +189,11 @@ func (c *conn) complete(txn *tree.Txn, res *tree.Result, now time.Time) {
 // readsBehind answers the reads at the head of the queue.
 func (c *conn) readsBehind(now time.Time) {
 	for len(c.queue) > 0 && !knownWrite(c.queue[0].op) {
+		if c.out.unsent() > max(maxBacklog, 4*c.s.cfg.MaxFrame) {
+			c.markOver()
+			c.out.close()
+			return
+		}
 		r := c.pop()
 		ok := c.s.read(readRequest{c, wire.RequestHeader{Xid: r.xid, Op: r.op}, r.encodedIDs}, r.body)
 		c.noteQueued(&r, now)

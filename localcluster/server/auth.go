@@ -37,7 +37,7 @@ func (cfg *Config) rules() tree.Rules {
 	return r
 }
 
-// addressIdentity is the identity that every connection has: "ip:addr always present".
+// addressIdentity is the identity that every connection has: its IP address.
 func addressIdentity(nc net.Conn) wire.Identities {
 	a, ok := nc.RemoteAddr().(*net.TCPAddr)
 	if !ok {
@@ -75,8 +75,8 @@ func (c *conn) addIdentities(more ...wire.Identity) bool {
 	return true
 }
 
-// auth adds an identity to the connection: "err 0, or -115 then close". The reply overtakes those to earlier
-// requests. Later requests have the identity.
+// auth adds an identity to the connection, or answers AuthFailed and closes it. The reply overtakes those to
+// earlier requests. Later requests have the identity.
 func (c *conn) auth(h wire.RequestHeader, d *wire.Decoder) bool {
 	var r wire.AuthRequest
 	r.Decode(d)
@@ -127,7 +127,7 @@ func (c *conn) replyAhead(h wire.ReplyHeader, body wire.Record) {
 	c.countSent()
 }
 
-// whoAmI lists the identities: "ip + auth identities; digest shows user only".
+// whoAmI lists the identities of the connection: its address, and each login without its password hash.
 func (s *Server) whoAmI(a readRequest, _ *wire.Decoder) wire.Code {
 	var ids wire.Identities
 	d := wire.NewDecoder(a.encodedIDs)

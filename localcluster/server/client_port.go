@@ -56,7 +56,7 @@ func (s *Server) listenAt(addr string) {
 	}
 	l, err := net.Listen("tcp", addr)
 	if err != nil {
-		s.cfg.Logf("clients continue at %s, not at %s as the reconfig says: %v", was, addr, err)
+		s.cfg.logf("clients continue at %s, not at %s as the reconfig says: %v", was, addr, err)
 		return
 	}
 	s.connsMu.Lock()
@@ -68,5 +68,5 @@ func (s *Server) listenAt(addr string) {
 	s.client = l
 	s.wg.Go(func() { s.accept(l) }) // ends with the listener
 	_ = old.Close()                 // accept ends
-	s.cfg.Logf("listening for clients on %s", l.Addr())
+	s.cfg.logf("listening for clients on %s", l.Addr())
 }

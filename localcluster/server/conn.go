@@ -45,6 +45,8 @@ type conn struct {
 	encodedIDs atomic.Pointer[[]byte] // identities, encoded; the reader goroutine alone changes them
 	sasl       saslExchange           // the reader goroutine's
 
+	largestWrite int // bytes, among those since the queue was empty; owned by the reader goroutine
+
 	proposed bool   // proposals wait for flush; owned by the reader goroutine
 	txn      []byte // buffer of the last proposal; owned by the reader goroutine
 
@@ -140,7 +142,7 @@ func (c *conn) handshake(frame []byte) bool {
 	c.s.mu.RLock()
 	last := c.s.tree.LastZxid()
 	c.s.mu.RUnlock()
-	// "lastZxidSeen > our last applied -> close with no reply (client tries next)".
+	// A client that has seen more than this server has applied gets no reply, and tries the next server.
 	if req.LastZxidSeen > last {
 		return false
 	}
@@ -232,13 +234,18 @@ func (c *conn) sentConnect() bool {
 // closeNow closes the connection at once. The reader goroutine notices and cleans up.
 func (c *conn) closeNow() {
 	c.mu.Lock()
+	c.markOver()
+	c.mu.Unlock()
+	c.out.close()
+}
+
+// markOver makes the connection take and answer no more requests. The caller holds c.mu.
+func (c *conn) markOver() {
 	if !c.over {
 		c.over = true
 		c.queueShrunk.Broadcast()
 		c.open(false)
 	}
-	c.mu.Unlock()
-	c.out.close()
 }
 
 // open ends the wait of the handshake. The caller holds c.mu.

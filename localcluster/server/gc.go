@@ -2,14 +2,18 @@ package server
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/zooctl/zooctl/localcluster/server/tree"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// collectAtOnce limits the number of deletions in one round, so that other writes do not wait for them.
-const collectAtOnce = 1000
+// A round deletes all that it finds, in batches with pauses, so that other writes do not wait for all of them.
+const (
+	collectBatch = 1000
+	collectPause = 100 * time.Millisecond
+)
 
 // quotaWarning is the pause between two warnings of quotas.
 const quotaWarning = time.Second
@@ -36,23 +40,35 @@ func (s *Server) collect(ctx context.Context) {
 			return
 		case <-t.C:
 		}
-		for _, body := range s.collectable(time.Now()) {
+		s.collectRound(ctx)
+	}
+}
+
+// collectRound proposes to delete all znodes that are due now.
+func (s *Server) collectRound(ctx context.Context) {
+	for batch := range slices.Chunk(s.collectable(time.Now()), collectBatch) {
+		for _, body := range batch {
 			if s.propose(&tree.Txn{Op: wire.OpDeleteContainer, Body: body}) != nil {
-				break // lost the leadership
+				return // lost the leadership
+			}
+		}
+		if len(batch) == collectBatch {
+			select {
+			case <-ctx.Done():
+				return
+			case <-time.After(collectPause):
 			}
 		}
 	}
 }
 
-// collectable returns the transactions that delete them.
+// collectable returns the transactions that delete the empty containers and the expired znodes.
 func (s *Server) collectable(now time.Time) [][]byte {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	var bodies [][]byte
 	for n := range s.tree.Collectable(now.UnixMilli(), 0) {
-		if bodies = append(bodies, n.Collect()); len(bodies) == collectAtOnce {
-			break
-		}
+		bodies = append(bodies, n.Collect())
 	}
 	return bodies
 }
@@ -61,6 +77,6 @@ func (s *Server) collectable(now time.Time) [][]byte {
 func (s *Server) warnQuota(what string, now time.Time) {
 	if now.Sub(s.warned) >= quotaWarning {
 		s.warned = now
-		s.cfg.Logf("%s", what)
+		s.cfg.logf("%s", what)
 	}
 }

@@ -1,7 +1,6 @@
 package server_test
 
 import (
-	"fmt"
 	"net"
 	"sync"
 	"testing"
@@ -76,8 +75,8 @@ func (e *ensemble) start(i int, c, p net.Listener) {
 		ID: uint64(i + 1), Peers: e.peers, DataDir: e.dirs[i], Client: c, Peer: p,
 		// Tests reuse ports. With one secret, a server could join the ensemble of another test.
 		Secret: []byte("the secret of " + e.t.Name() + " alone"), TickTime: e.tick, MaxTimeout: lives * time.Millisecond, Version: "test",
-		PeerTick: peerTick,
-		Logf:     func(f string, a ...any) { e.log(i, fmt.Sprintf(f, a...)) },
+		PeerTick:  peerTick,
+		OnMessage: func(line string) { e.log(i, line) },
 	}
 	e.more(i, &cfg)
 	s, err := server.Start(cfg)

@@ -46,7 +46,7 @@ func (s *Server) reject(nc net.Conn, why string) {
 	s.stats.rejected.Add(1)
 	if now := time.Now(); now.Sub(s.limits.warned) >= warnEvery {
 		s.limits.warned = now
-		s.cfg.Logf("refused a connection: %s", why)
+		s.cfg.logf("refused a connection: %s", why)
 	}
 	if t, ok := nc.(*net.TCPConn); ok {
 		_ = t.SetLinger(0) // on failure Close sends a FIN instead

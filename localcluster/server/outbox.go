@@ -172,6 +172,13 @@ func (o *outbox) ending() bool {
 	return o.closeWhenSent
 }
 
+// unsent returns the number of bytes that the socket has not taken yet.
+func (o *outbox) unsent() int {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return len(o.buf) + o.sending
+}
+
 // waitBelow waits until fewer than n bytes are unsent, and reports whether the connection is still open.
 func (o *outbox) waitBelow(n int) bool {
 	o.mu.Lock()

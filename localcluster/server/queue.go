@@ -9,7 +9,10 @@ import (
 // Limits for the pending requests of one connection.
 const (
 	maxQueued      = 2000    // requests after the oldest unanswered write
-	maxQueuedBytes = 4 << 20 // and their bytes
+	maxQueuedBytes = 4 << 20 // and their bytes, with the expected replies to the reads
+	// maxBacklog limits the unread replies if they are larger than expected: another client may enlarge a znode
+	// while reads of it wait. These cannot wait any longer then, or they would see later writes of their own client.
+	maxBacklog = 64 << 20
 )
 
 // request is a pending request: a write that was proposed, or a read that follows one.
@@ -26,13 +29,29 @@ type request struct {
 
 // push adds a write to the queue. It waits for room, and returns false if the connection ends.
 func (c *conn) push(r request) bool {
+	if !c.awaitClient() {
+		return false
+	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if !c.hasRoom(r.size) {
 		return false
 	}
+	if len(c.queue) == 0 {
+		c.largestWrite = 0
+	}
+	c.largestWrite = max(c.largestWrite, r.size)
 	c.put(r)
 	return true
+}
+
+// awaitClient waits while the client leaves too many replies unread, and reports whether the connection is open.
+func (c *conn) awaitClient() bool {
+	if c.out.unsent() < maxUnsent {
+		return true
+	}
+	c.flush()
+	return c.out.waitBelow(maxUnsent)
 }
 
 // put appends a request to the queue. The caller holds c.mu.
@@ -48,9 +67,15 @@ func (c *conn) put(r request) {
 func (c *conn) waitBehind(h wire.RequestHeader, body []byte, now time.Time) (waits, over bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	size := len(body) + 64
 	if len(c.queue) == 0 {
 		return false, c.over
+	}
+	c.mu.Unlock() // the lock of the tree comes first
+	open := c.awaitClient()
+	size := len(body) + 64 + c.expectedReply(h.Op, body)
+	c.mu.Lock()
+	if !open {
+		return false, true
 	}
 	if !c.hasRoom(size) {
 		return false, true
@@ -60,6 +85,29 @@ func (c *conn) waitBehind(h wire.RequestHeader, body []byte, now time.Time) (wai
 	}
 	c.put(request{xid: h.Xid, op: h.Op, body: append([]byte(nil), body...), encodedIDs: *c.encodedIDs.Load(), size: size, at: now})
 	return true, false
+}
+
+// expectedReply estimates the bytes of the reply to a read that waits for the pending writes.
+func (c *conn) expectedReply(op wire.Op, body []byte) int {
+	const bytesPerChild = 64
+	switch op {
+	case wire.OpMultiRead, wire.OpGetEphemerals:
+		return c.s.cfg.MaxFrame
+	case wire.OpGetData, wire.OpGetChildren, wire.OpGetChildren2:
+		d := wire.NewDecoder(body)
+		path := d.String()
+		c.s.mu.RLock()
+		defer c.s.mu.RUnlock()
+		var stat wire.Stat
+		if n := c.s.tree.Node(path); n != nil {
+			stat = n.Stat()
+		}
+		if op == wire.OpGetData {
+			return max(int(stat.DataLength), c.largestWrite)
+		}
+		return int(stat.NumChildren)*bytesPerChild + c.largestWrite
+	}
+	return 0
 }
 
 // hasRoom waits until a request fits into the limits of this connection and of all connections. A connection

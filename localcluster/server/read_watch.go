@@ -76,7 +76,7 @@ func (s *Server) addWatch(a readRequest, d *wire.Decoder) wire.Code {
 	return s.answer(a, reply.Append)
 }
 
-// checkWatches answers checkWatches and removeWatches: "-121 if none".
+// checkWatches answers checkWatches and removeWatches, with NoWatcher if there is no such watch.
 func (s *Server) checkWatches(a readRequest, d *wire.Decoder) wire.Code {
 	var r wire.WatchesRequest
 	r.Decode(d)

@@ -10,8 +10,7 @@ import (
 
 func (s *Server) ping(a readRequest, _ *wire.Decoder) wire.Code { return s.answer(a, nil) }
 
-// exists also sets its watch on a missing znode: "exists watch on missing node arms; getData/getChildren watch on
-// missing node does not".
+// exists also sets its watch on a missing znode, unlike getData and getChildren.
 func (s *Server) exists(a readRequest, d *wire.Decoder) wire.Code {
 	var r wire.PathWatchRequest
 	r.Decode(d)

@@ -99,7 +99,7 @@ func (s *Server) loseRestores() {
 func (s *Server) restored(txn *tree.Txn, now time.Time) bool {
 	t, err := loadWhole(txn.Body)
 	if err != nil {
-		s.cfg.Logf("restore: %v", err)
+		s.cfg.logf("restore: %v", err)
 		return false
 	}
 	t.Succeed(s.tree, txn.Term)
@@ -116,6 +116,6 @@ func (s *Server) restored(txn *tree.Txn, now time.Time) bool {
 		r.end(t.LastZxid(), nil)
 	}
 	s.connsMu.Unlock()
-	s.cfg.Logf("restored a snapshot: %d znodes, zxid 0x%x", t.NodeCount(), uint64(t.LastZxid()))
+	s.cfg.logf("restored a snapshot: %d znodes, zxid 0x%x", t.NodeCount(), uint64(t.LastZxid()))
 	return true
 }

@@ -15,6 +15,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/callback"
 	"github.com/zooctl/zooctl/localcluster/server/consensus"
 	"github.com/zooctl/zooctl/localcluster/server/session"
 	"github.com/zooctl/zooctl/localcluster/server/socket"
@@ -55,7 +56,11 @@ type Config struct {
 	NoSync   bool          // no fsync: acknowledged writes may be lost if the machine fails
 	Version  string        // shown after the protocol version in srvr and envi
 	OldDates bool          // srvr and envi show the build date in the format before 3.7, which some clients require
-	Logf     func(format string, args ...any)
+
+	// OnMessage, if set, gets the lines of the log, from any goroutine.
+	OnMessage func(line string)
+	// Deprecated: use OnMessage.
+	Logf func(format string, args ...any)
 
 	Secure       net.Listener      // for TLS clients; nil for none
 	TLS          *tls.Config       // with Secure
@@ -156,7 +161,7 @@ func Start(cfg Config) (*Server, error) {
 	s := &Server{
 		cfg: cfg, rules: cfg.rules(), started: time.Now(), ctx: ctx, cancel: cancel, statusChanged: make(chan struct{}), sweepSoon: make(chan struct{}, 1),
 		client: cfg.Client, tree: tree.New(), watches: watch.New[*conn](), clock: session.NewClock(),
-		refusals: socket.Refusals{Logf: cfg.Logf}, conns: make(map[uint64]*conn), restoring: make(map[uint64]*pendingRestore), limits: limits{perAddr: make(map[netip.Addr]int)},
+		refusals: socket.Refusals{OnMessage: cfg.OnMessage}, conns: make(map[uint64]*conn), restoring: make(map[uint64]*pendingRestore), limits: limits{perAddr: make(map[netip.Addr]int)},
 	}
 	s.nonces.Store(binary.BigEndian.Uint64(seed[:]))
 	s.status.Store(&consensus.Status{ID: cfg.ID})
@@ -167,7 +172,7 @@ func Start(cfg Config) (*Server, error) {
 	s.sessions.Store(int64(cfg.ID)<<56 | time.Now().UnixMilli()<<24>>8&(1<<56-1))
 	node, err := consensus.Start(consensus.Config{
 		ID: cfg.ID, Peers: cfg.Peers, Join: cfg.Join, Dir: cfg.DataDir, LogDir: cfg.LogDir, Listener: cfg.Peer, Secret: cfg.Secret,
-		Tick: cfg.PeerTick, NoSync: cfg.NoSync, SnapshotCount: cfg.SnapCount, Links: cfg.Links, Machine: (*machine)(s), Meter: s.meter(), Logf: cfg.Logf,
+		Tick: cfg.PeerTick, NoSync: cfg.NoSync, SnapshotCount: cfg.SnapCount, Links: cfg.Links, Machine: (*machine)(s), Meter: s.meter(), OnMessage: cfg.OnMessage,
 	})
 	if err != nil {
 		cancel()
@@ -222,11 +227,11 @@ func (cfg *Config) check() error {
 	if cfg.AdminInterval == 0 {
 		cfg.AdminInterval = DefaultAdminInterval
 	}
-	if cfg.Logf == nil {
-		cfg.Logf = func(string, ...any) {}
-	}
+	cfg.OnMessage = callback.OrLogf(cfg.OnMessage, cfg.Logf)
 	return nil
 }
+
+func (cfg *Config) logf(format string, args ...any) { cfg.OnMessage(fmt.Sprintf(format, args...)) }
 
 // listeners returns the listeners for clients.
 func (cfg *Config) listeners() []net.Listener {
@@ -289,7 +294,7 @@ func (s *Server) accept(l net.Listener) {
 		}
 		if err != nil { // the process may be out of file descriptors
 			pause = min(max(2*pause, 5*time.Millisecond), time.Second)
-			s.cfg.Logf("accept: %v", err)
+			s.cfg.logf("accept: %v", err)
 			time.Sleep(pause)
 			continue
 		}

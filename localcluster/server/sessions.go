@@ -51,8 +51,7 @@ func (s *Server) sessionTxn(c *conn, req *wire.ConnectRequest) (*tree.Txn, error
 	return &tree.Txn{Session: rec.ID, Conn: c.nonce, Op: wire.OpCreateSession, Body: rec.Append(nil)}, nil
 }
 
-// negotiate limits a timeout in milliseconds to the configured range, which by default is "clamped to [2,20] x
-// tickTime".
+// negotiate limits a timeout in milliseconds to the configured range, by default 2 to 20 ticks.
 func (s *Server) negotiate(ms int32) int32 {
 	return int32(min(max(int64(ms), s.cfg.MinTimeout.Milliseconds()), s.cfg.MaxTimeout.Milliseconds(), math.MaxInt32))
 }
@@ -300,7 +299,7 @@ func (s *Server) expire(now time.Time, cutoff time.Duration, slept bool) {
 		if !ok {
 			continue
 		}
-		s.cfg.Logf("session 0x%x expired after %v", uint64(id), timeout(sess))
+		s.cfg.logf("session 0x%x expired after %v", uint64(id), timeout(sess))
 		owner := binary.BigEndian.AppendUint64(nil, sess.Conn)
 		if s.propose(&tree.Txn{Session: id, Op: wire.OpCloseSession, Body: owner}) != nil {
 			return // lost the leadership; the next leader restarts all timeouts

@@ -57,7 +57,7 @@ const (
 // traceTime limits the wait for the eight bytes after stmk.
 const traceTime = time.Second
 
-// fourLetterWord returns the word with which a connection starts, if any. "Unknown 4 bytes -> close": they are the
+// fourLetterWord returns the word with which a connection starts, if any. Any other four bytes are the
 // length of a frame.
 func fourLetterWord(head []byte) (string, bool) {
 	w := string(head)

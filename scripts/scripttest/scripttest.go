@@ -130,7 +130,7 @@ func shortHome(env *testscript.Env) error {
 	env.Setenv("TMPDIR", home)
 	env.Defer(func() {
 		defer func() { _ = os.RemoveAll(home) }()
-		if clusters, _ := filepath.Glob(home + "/.local/state/zooctl/clusters/*"); clusters == nil {
+		if clusters, _ := os.ReadDir(home + "/.local/state/zooctl/clusters"); len(clusters) == 0 {
 			return
 		}
 		// A script that failed has left its clusters.

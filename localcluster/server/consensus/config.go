@@ -8,6 +8,8 @@ import (
 	"os"
 	"slices"
 	"time"
+
+	"github.com/zooctl/zooctl/internal/callback"
 )
 
 // Peer is one member of the ensemble.
@@ -38,7 +40,11 @@ type Config struct {
 	SnapshotCount uint64        // maximum number of proposals between two snapshots; 0 is no limit
 	KeepBytes     int64         // size of the applied entries kept in memory for slow followers; 0 is 8 MiB
 	Meter         Meter
-	Logf          func(format string, args ...any)
+
+	// OnMessage, if set, gets the lines of the log, from any goroutine.
+	OnMessage func(line string)
+	// Deprecated: use OnMessage.
+	Logf func(format string, args ...any)
 
 	sync func(*os.File) error // replaces fsync in tests
 	now  func() time.Time     // replaces the clock of the ticks in tests
@@ -151,11 +157,11 @@ func (cfg *Config) check() error {
 	if cfg.now == nil {
 		cfg.now = time.Now
 	}
-	if cfg.Logf == nil {
-		cfg.Logf = func(string, ...any) {}
-	}
+	cfg.OnMessage = callback.OrLogf(cfg.OnMessage, cfg.Logf)
 	return nil
 }
+
+func (cfg *Config) logf(format string, args ...any) { cfg.OnMessage(fmt.Sprintf(format, args...)) }
 
 func setDefault[T comparable](v *T, d T) {
 	var zero T

@@ -16,6 +16,7 @@ import (
 	pb "go.etcd.io/raft/v3/raftpb"
 
 	"github.com/zooctl/zooctl/internal/atomicfile"
+	"github.com/zooctl/zooctl/internal/dirfiles"
 	"github.com/zooctl/zooctl/localcluster/server/consensus/wal"
 )
 
@@ -53,7 +54,11 @@ func openDisk(cfg *Config) (*disk, *storage, error) {
 	if err := d.prepare(); err != nil {
 		return nil, nil, err
 	}
-	if snaps, _ := filepath.Glob(filepath.Join(d.snapDir(), "*"+snapSuffix)); isNew && len(snaps) > 0 {
+	snaps, err := dirfiles.Match(d.snapDir(), "*"+snapSuffix)
+	if err != nil {
+		return nil, nil, err
+	}
+	if isNew && len(snaps) > 0 {
 		return nil, nil, fmt.Errorf("%s has snapshots, but %s has no log", d.snapDir(), d.walDir())
 	}
 	if err := d.setInitialState(cfg); err != nil {

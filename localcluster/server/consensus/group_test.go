@@ -190,7 +190,7 @@ func (g *group) start(i int, l net.Listener, secret string) error {
 	g.lists[i] = &list{history: &g.history}
 	cfg := consensus.Config{ID: uint64(i + 1), Peers: g.peers, Dir: g.dirs[i], Listener: l, Secret: []byte(secret), Machine: g.lists[i], Join: g.joins[i],
 		Tick: 20 * time.Millisecond}
-	cfg.Logf = g.logf(i)
+	cfg.OnMessage = g.logger(i)
 	if g.tune != nil {
 		g.tune(&cfg)
 	}
@@ -297,12 +297,12 @@ func (g *group) same(n int) {
 	})
 }
 
-// logf shows a node's log where ZOOCTL_TEST_LOG is set.
-func (g *group) logf(i int) func(string, ...any) {
+// logger shows a node's log where ZOOCTL_TEST_LOG is set.
+func (g *group) logger(i int) func(string) {
 	if os.Getenv("ZOOCTL_TEST_LOG") == "" {
 		return nil
 	}
-	return func(f string, a ...any) {
-		fmt.Fprintf(os.Stderr, "%s node %d: %s\n", time.Now().Format("05.000"), i+1, fmt.Sprintf(f, a...))
+	return func(line string) {
+		fmt.Fprintf(os.Stderr, "%s node %d: %s\n", time.Now().Format("05.000"), i+1, line)
 	}
 }

@@ -35,10 +35,10 @@ func TestPeerWithAnotherSecret(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer l.Close()
-	refusals := socket.Refusals{Logf: func(format string, _ ...any) {
+	refusals := socket.Refusals{OnMessage: func(line string) {
 		mu.Lock()
 		defer mu.Unlock()
-		log = append(log, format)
+		log = append(log, line)
 	}}
 	for range 3 {
 		dialled := make(chan error)

@@ -134,7 +134,7 @@ func (l *link) dial(try int) (net.Conn, error) {
 	}
 	expected := errors.Is(err, syscall.ECONNREFUSED) || l.ctx.Err() != nil // the peer has not started yet, or this link has ended
 	if !expected && !l.logged.Swap(true) {
-		l.n.cfg.Logf("peer %d at %s: %v", l.peer, addr, err)
+		l.n.cfg.logf("peer %d at %s: %v", l.peer, addr, err)
 	}
 	return nil, err
 }

@@ -273,7 +273,7 @@ func (n *Node) restore(m *pb.Message) bool {
 		return true
 	}
 	meta := m.Snapshot.GetMetadata()
-	n.cfg.Logf("taking over a snapshot of %d bytes at index %d", len(m.Snapshot.GetData()), meta.GetIndex())
+	n.cfg.logf("taking over a snapshot of %d bytes at index %d", len(m.Snapshot.GetData()), meta.GetIndex())
 	ms, state, err := splitState(m.Snapshot.GetData())
 	if err == nil {
 		err = n.cfg.Machine.Restore(bytes.NewReader(state))

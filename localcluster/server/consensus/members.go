@@ -239,7 +239,7 @@ func (n *Node) applyMembers(x *pb.Entry) error {
 	}
 	n.setMembers(m)
 	if m.next == nil { // before a removed node is told that it has no leader
-		n.cfg.Logf("members as of entry %d: %v", m.version, ids(m.now))
+		n.cfg.logf("members as of entry %d: %v", m.version, ids(m.now))
 		n.cfg.Machine.Members(Entry{Index: x.GetIndex(), Term: x.GetTerm()}, peers(m.now))
 	}
 	n.updateStatus()

@@ -97,7 +97,7 @@ func Start(cfg Config) (n *Node, err error) {
 	}
 	n = &Node{
 		cfg: cfg, inbounds: make(map[*inbound]struct{}), wakeLoop: make(chan struct{}, 1), wakeAppender: make(chan struct{}, 1),
-		failed: make(chan struct{}), leaderLostAt: -1, statusChanged: make(chan struct{}), refusals: socket.Refusals{Logf: cfg.Logf},
+		failed: make(chan struct{}), leaderLostAt: -1, statusChanged: make(chan struct{}), refusals: socket.Refusals{OnMessage: cfg.OnMessage},
 	}
 	d, st, err := openDisk(&cfg)
 	if err != nil {
@@ -112,7 +112,7 @@ func Start(cfg Config) (n *Node, err error) {
 	n.rn, err = raft.NewRawNode(&raft.Config{
 		ID: cfg.ID, ElectionTick: electionTicks, HeartbeatTick: heartbeatTicks, Storage: st, Applied: n.applied, AsyncStorageWrites: true,
 		MaxSizePerMsg: maxBatch, MaxInflightMsgs: 256, CheckQuorum: true, PreVote: true, DisableProposalForwarding: true,
-		StepDownOnRemoval: true, Logger: raftLogger{cfg.Logf},
+		StepDownOnRemoval: true, Logger: raftLogger{cfg.logf},
 	})
 	if err != nil {
 		return nil, errors.Join(err, d.close())
@@ -230,7 +230,7 @@ func (n *Node) Err() error {
 // fail stops the node because of an error.
 func (n *Node) fail(err error) {
 	n.once.Do(func() {
-		n.cfg.Logf("stopping: %v", err)
+		n.cfg.logf("stopping: %v", err)
 		n.failErr = err
 		n.cancel() // first, so that no proposal is accepted once Failed is closed
 		close(n.failed)

@@ -23,7 +23,7 @@ func (n *Node) accept() {
 			return
 		}
 		if err != nil {
-			n.cfg.Logf("accept: %v", err)
+			n.cfg.logf("accept: %v", err)
 			t := time.NewTimer(maxRedialPause) // the process may be out of file descriptors
 			select {
 			case <-n.ctx.Done():
@@ -65,6 +65,9 @@ func (n *Node) receive(nc net.Conn) {
 	var buf []byte
 	for {
 		frame, err := readFrame(br, buf[:0])
+		if errors.Is(err, errFrameTooLarge) {
+			n.cfg.logf("peer %d: %v", in.id, err)
+		}
 		if err != nil {
 			return
 		}
@@ -79,7 +82,7 @@ func (n *Node) receive(nc net.Conn) {
 			continue
 		}
 		if err := n.frame(in.id, frame); err != nil {
-			n.cfg.Logf("peer %d: %v", in.id, err)
+			n.cfg.logf("peer %d: %v", in.id, err)
 			return
 		}
 	}
@@ -137,6 +140,8 @@ func ofLeader(m *pb.Message) bool {
 	return false
 }
 
+var errFrameTooLarge = errors.New("the limit is 1 GiB; if this is a snapshot, the server cannot catch up until the tree is smaller")
+
 // readFrame reads one frame into buf. The buffer grows with the bytes that arrive, not with the announced length.
 func readFrame(r io.Reader, buf []byte) ([]byte, error) {
 	buf = append(buf[:0], 0, 0, 0, 0) // read the length into buf, since a separate array would be allocated each time
@@ -146,7 +151,7 @@ func readFrame(r io.Reader, buf []byte) ([]byte, error) {
 	n := int(binary.BigEndian.Uint32(buf))
 	buf = buf[:0]
 	if n > maxFrame {
-		return nil, fmt.Errorf("frame of %d bytes", n)
+		return nil, fmt.Errorf("a frame of %d bytes: %w", n, errFrameTooLarge)
 	}
 	for len(buf) < n {
 		have := len(buf)

@@ -157,7 +157,7 @@ func (n *Node) publish(st Status) {
 		if st.Leader != 0 {
 			leader = fmt.Sprint("leader ", st.Leader)
 		}
-		n.cfg.Logf("%s, term %d, role here: %s", leader, st.Term, st.Role)
+		n.cfg.logf("%s, term %d, role here: %s", leader, st.Term, st.Role)
 	}
 	n.cfg.Machine.Changed(st)
 	n.wakeAll()

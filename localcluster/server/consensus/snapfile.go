@@ -13,6 +13,7 @@ import (
 	"slices"
 
 	"github.com/zooctl/zooctl/internal/atomicfile"
+	"github.com/zooctl/zooctl/internal/dirfiles"
 )
 
 // The file of a snapshot holds a magic string, the CRC-32C of the rest, index, term, members and the machine's
@@ -89,7 +90,7 @@ func (d *disk) restore(cfg *Config, marks []mark) (mark, error) {
 			}
 			err = fmt.Errorf("%s: %w", d.snapFile(m.index), err)
 		}
-		cfg.Logf("the snapshot at %d cannot be used: %v", m.index, err)
+		cfg.logf("the snapshot at %d cannot be used: %v", m.index, err)
 		bad = errors.Join(bad, err)
 	}
 	return mark{}, fmt.Errorf("no snapshot can be used: %w", bad)
@@ -97,7 +98,7 @@ func (d *disk) restore(cfg *Config, marks []mark) (mark, error) {
 
 // dropSnapshots deletes the files of snapshots that are older than the marks.
 func (d *disk) dropSnapshots() error {
-	names, err := filepath.Glob(filepath.Join(d.snapDir(), "*"+snapSuffix))
+	names, err := dirfiles.Match(d.snapDir(), "*"+snapSuffix)
 	if err != nil {
 		return err
 	}

@@ -1,9 +1,12 @@
 package socket
 
 import (
+	"fmt"
 	"net"
 	"sync"
 	"time"
+
+	"github.com/zooctl/zooctl/internal/callback"
 )
 
 // RefusalEvery is the minimum interval between two log lines with the same reason for the same host.
@@ -14,6 +17,9 @@ const maxReasons = 100
 
 // Refusals logs the reasons of refused connections.
 type Refusals struct {
+	// OnMessage, if set, gets the lines of the log, from any goroutine.
+	OnMessage func(line string)
+	// Deprecated: use OnMessage.
 	Logf func(format string, args ...any)
 
 	mu       sync.Mutex
@@ -24,7 +30,7 @@ type Refusals struct {
 func (r *Refusals) Log(addr net.Addr, err error) {
 	host, _, _ := net.SplitHostPort(addr.String()) // "" for an address without a port
 	if r.isNew(host+" "+err.Error(), time.Now()) {
-		r.Logf("connection from %v refused: %v", addr, err)
+		callback.OrLogf(r.OnMessage, r.Logf)(fmt.Sprintf("connection from %v refused: %v", addr, err))
 	}
 }
 

@@ -29,7 +29,7 @@ func withACL(path string, flags int32, list ...wire.ACL) *wire.CreateRequest {
 
 func list(r *tree.Tree, path string) string { return fmt.Sprint(r.ACL(r.Node(path))) }
 
-// TestACLForms: "-114 empty, unknown-scheme or unauthenticated auth ACL".
+// An ACL is invalid if it is empty, has an unknown scheme, or has the scheme auth without a login.
 func TestACLForms(t *testing.T) {
 	me := who("ip", "10.0.0.7", "digest", "u:h", "digest", "v:k")
 	for i, c := range []struct {

@@ -15,8 +15,8 @@ const (
 	digestScheme = "digest"
 )
 
-// normalizeACL returns an ACL in the form in which a znode stores it, without duplicates, and whether it is valid: "-114
-// empty, unknown-scheme or unauthenticated auth ACL".
+// normalizeACL returns an ACL in the form in which a znode stores it, without duplicates, and whether it is valid.
+// It is invalid if it is empty, has an unknown scheme, or has the scheme auth without a login.
 func normalizeACL(list []wire.ACL, who []byte, rules Rules) ([]wire.ACL, bool) {
 	var kept []wire.ACL
 	add := func(a wire.ACL) {

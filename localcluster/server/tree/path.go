@@ -36,8 +36,8 @@ func validPath(path string) bool {
 	return true
 }
 
-// isUndeletable reports whether a znode cannot be deleted: "delete "/" , "/zookeeper", "/zookeeper/quota" -> -8",
-// and /zookeeper/config.
+// isUndeletable reports whether a znode cannot be deleted: /, /zookeeper, /zookeeper/quota and
+// /zookeeper/config.
 func isUndeletable(path string) bool {
 	switch path {
 	case "/", "/zookeeper", "/zookeeper/quota", "/zookeeper/config":

@@ -158,8 +158,8 @@ func TestNullDataIsKept(t *testing.T) {
 	}
 }
 
-// TestMulti: "failure: header err 0; 0 for ops before, the code at the failing
-// op, -2 after".
+// A failed multi has no error in its header. The operations before the failed one report 0, and those after it
+// RuntimeInconsistency.
 func TestMulti(t *testing.T) {
 	d := drive(t, 1)
 	d.do(wire.OpCreate, create("/a", 0))

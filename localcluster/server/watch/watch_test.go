@@ -105,8 +105,7 @@ func TestPersistentWatchFiresAgain(t *testing.T) {
 	}
 }
 
-// TestRecursiveWatchTellsOfZnodesBelow: "recursive watch on /a: create /a/deep -> NodeCreated(1) on that path,
-// no ChildrenChanged".
+// A recursive watch on /a reports a new /a/deep as NodeCreated on that path, and no NodeChildrenChanged.
 func TestRecursiveWatchTellsOfZnodesBelow(t *testing.T) {
 	tb := watch.New[string]()
 	tb.Add(watch.Data, watch.Recursive, "/a", "r")

@@ -7,8 +7,9 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"time"
+
+	"github.com/zooctl/zooctl/internal/dirfiles"
 )
 
 // Options configure a log.
@@ -72,11 +73,10 @@ func Open(dir string, opt Options, replay func(data []byte) error) (*Log, error)
 		return nil, err
 	}
 	_ = os.Remove(l.unfinishedPath()) // left by a crash; the log is complete without it
-	names, err := filepath.Glob(filepath.Join(dir, "*"+suffix))
+	names, err := dirfiles.Match(dir, "*"+suffix)
 	if err != nil {
 		return nil, err
 	}
-	slices.Sort(names)
 	if len(names) == 0 {
 		err = l.create()
 	} else {
@@ -90,7 +90,7 @@ func Open(dir string, opt Options, replay func(data []byte) error) (*Log, error)
 
 // Exists reports whether there is a log in dir.
 func Exists(dir string) bool {
-	names, err := filepath.Glob(filepath.Join(dir, "*"+suffix))
+	names, err := dirfiles.Match(dir, "*"+suffix)
 	return err == nil && len(names) > 0
 }
 
