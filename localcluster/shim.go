@@ -18,11 +18,14 @@ import (
 var shim embed.FS
 
 // shimFiles are the files of a distribution, with their places there.
-var shimFiles = []string{"bin/zkServer.sh", "bin/zkCli.sh", "bin/zookeeper-shell.sh", "bin/java", "conf/zoo_sample.cfg"}
+var shimFiles = []string{
+	"bin/zkServer.sh", "bin/zkCli.sh", "bin/java", "conf/zoo_sample.cfg",
+	"bin/zookeeper-server-start.sh", "bin/zookeeper-server-stop.sh", "bin/zookeeper-shell.sh",
+}
 
 // WriteShim makes dir look like a distribution of Apache ZooKeeper, for test harnesses that start one. It
 // contains bin/zkServer.sh, a bin/java that runs an embedded server if called with the server's class and the
-// real java otherwise, and the clients bin/zkCli.sh and, as in Apache Kafka, bin/zookeeper-shell.sh. All of
+// real java otherwise, the client bin/zkCli.sh, and the scripts bin/zookeeper-*.sh of Apache Kafka. All of
 // them run program, the path of a zooctl. It returns ErrBadSpec if dir exists and is neither empty nor written
 // by WriteShim.
 func WriteShim(dir, program string) error {

@@ -133,7 +133,12 @@ restart)
 	stop
 	start
 	;;
-status) exec "$zooctl" server status --config "$cfg" ;;
+status)
+	"$zooctl" server status --config "$cfg" && exit
+	code=$?
+	echo "Error contacting service. It is probably not running." # probes search stdout for these words
+	exit $code
+	;;
 version) echo "Apache ZooKeeper, version 3.9.0, as zooctl $("$zooctl" version | sed -n 's/^version[[:space:]]*//p') speaks it" ;;
 print-cmd) echo "\"$zooctl\" server --config \"$cfg\"" ;;
 *)
