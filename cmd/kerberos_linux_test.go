@@ -118,12 +118,40 @@ func TestKerberos(t *testing.T) {
 		runs(t, 77, server, with("kerberos:@"+realm.Keytab("bob"), "get", "/secret")...)
 	})
 
+	t.Run("get by a KEYRING cache", func(t *testing.T) {
+		cache := kdctest.Keyring(t)
+		realm.Kinit(cache, "alice")
+		if got := runs(t, 0, server, with("kerberos", "--kerberos-cache", cache, "get", "/secret")...); got != "hello" {
+			t.Error(got)
+		}
+	})
+
+	t.Run("get by a KCM cache", func(t *testing.T) {
+		realm.StartKCM(t)
+		realm.Kinit("KCM:", "alice")
+		if got := runs(t, 0, server, with("kerberos", "--kerberos-cache", "KCM:", "get", "/secret")...); got != "hello" {
+			t.Error(got)
+		}
+	})
+
+	t.Run("an old keytab fails once", func(t *testing.T) {
+		old := realm.Keytab("carol")
+		realm.Admin("cpw", "-randkey", "carol")
+		servers := strings.Join([]string{server, named(wiretest.NewProxy(t, addr).Addr), named(wiretest.NewProxy(t, addr).Addr)}, ",")
+		for i, command := range [][]string{{"ls", "/"}, {"health"}, {"doctor"}, {"lock", "run", "/l", "--", "true"}} {
+			_ = zooctl(t, servers, with("kerberos:@"+old, command...)...).Wait()
+			if failed := strings.Count(realm.Log(), "PREAUTH_FAILED: carol"); failed != i+1 {
+				t.Fatalf("%d failed logins after %d commands, the last of which is %s", failed, i+1, command[0])
+			}
+		}
+	})
+
 	t.Run("a failure is one line", func(t *testing.T) {
 		realm.Keytab("other/localhost")
 		for want, flags := range map[string][]string{
 			"does not know the service zk/localhost@ZOO.TEST; name":    with(alice, "--kerberos-service", "zk"),
 			"refused the ticket of alice@ZOO.TEST for other/localhost": with(alice, "--kerberos-service", "other"),
-			"caches of type KEYRING are not supported":                 with("kerberos", "--kerberos-cache", "KEYRING:persistent:0"),
+			"caches of type API are not supported":                     with("kerberos", "--kerberos-cache", "API:"),
 		} {
 			if got := runs(t, 77, server, append(flags, "get", "/secret")...); !strings.Contains(got, want) || strings.Count(got, "\n") != 1 {
 				t.Errorf("%q; want one line with %q", got, want)

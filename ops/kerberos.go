@@ -61,14 +61,14 @@ func (a *attempt) logIn() error {
 	}))
 }
 
-// kerberosError makes a failed login match ErrNoServer if no KDC answers, and else ErrNoAuth.
+// kerberosError makes a failed login match ErrNoServer if another attempt may succeed, and else ErrNoAuth.
 func kerberosError(err error) error {
 	failed, ok := errors.AsType[*kerberos.Error](err)
 	if !ok {
 		return err
 	}
 	kind := ErrNoAuth
-	if failed.NoKDC {
+	if failed.NoKDC || failed.Retry {
 		kind = ErrNoServer
 	}
 	return errtext.New(errors.Join(kind, failed), "%v", failed)

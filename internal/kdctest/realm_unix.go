@@ -23,10 +23,11 @@ type Realm struct {
 	Config string // the path of its krb5.conf
 	Addr   string // of the KDC, for TCP and UDP
 
-	t     testing.TB
-	dir   string
-	kdc   *exec.Cmd
-	ended chan struct{}
+	t        testing.TB
+	dir      string
+	sections string // more of kdc.conf
+	kdc      *exec.Cmd
+	ended    chan struct{}
 }
 
 // Start starts the realm ZOO.TEST. Without MIT's programs the test is skipped, but fails in CI.
@@ -42,16 +43,21 @@ func StartNamed(t testing.TB, name string) *Realm {
 	r := &Realm{Name: name, Config: filepath.Join(dir, "krb5.conf"), t: t, dir: dir}
 	r.configure()
 	r.run("kdb5_util", "create", "-s", "-r", name, "-P", "master-test")
+	r.start()
+	return r
+}
+
+func (r *Realm) start() {
+	r.t.Helper()
 	starting.Lock()
 	defer starting.Unlock()
 	for range 5 { // another program may take the port first
 		r.configure()
 		if r.listen() {
-			return r
+			return
 		}
 	}
-	t.Fatalf("the KDC does not start:\n%s", r.Log())
-	return nil
+	r.t.Fatalf("the KDC does not start:\n%s", r.Log())
 }
 
 // starting keeps two KDCs from choosing one free port, which they would share without an error.
@@ -70,6 +76,7 @@ func (r *Realm) configure() {
   dns_lookup_realm = false
   dns_canonicalize_hostname = false
   rdns = false
+  qualify_shortname = ""
   udp_preference_limit = 1
   default_realm = %[1]s
 [realms]
@@ -88,7 +95,7 @@ func (r *Realm) configure() {
   }
 [logging]
   default = FILE:%[3]s/kdc.log
-`, r.Name, r.Addr, r.dir))
+%[4]s`, r.Name, r.Addr, r.dir, r.sections))
 }
 
 // listen starts the KDC, and reports whether it serves.
@@ -157,6 +164,31 @@ func (r *Realm) Cache(principal string, options ...string) string {
 	file := r.path(principal, ".ccache")
 	r.run("kinit", append(append([]string{"-k", "-t", r.Keytab(principal), "-c", file}, options...), principal)...)
 	return file
+}
+
+// Client runs one of MIT's client programs, such as kinit or kvno, on a ticket cache, and reports whether it succeeds.
+func (r *Realm) Client(cache, program string, args ...string) bool {
+	r.t.Helper()
+	cmd := r.command(program, args...)
+	cmd.Env = append(cmd.Env, "KRB5CCNAME="+cache)
+	return cmd.Run() == nil
+}
+
+// Kinit puts a principal's ticket into a cache or a collection of any type.
+func (r *Realm) Kinit(cache, principal string) {
+	r.t.Helper()
+	if !r.Client(cache, "kinit", "-k", "-t", r.Keytab(principal), principal) {
+		r.t.Fatalf("kinit of %s into %s fails:\n%s", principal, cache, r.Log())
+	}
+}
+
+// Configure adds sections to the configuration of the KDC, and starts it again.
+func (r *Realm) Configure(sections string) {
+	r.t.Helper()
+	r.Stop()
+	r.sections += sections + "\n"
+	_ = os.Remove(filepath.Join(r.dir, "kdc.log")) // listen waits for a line in it
+	r.start()
 }
 
 // ServerFlags returns the flags with which the JVM of a ZooKeeper server accepts the realm's clients as

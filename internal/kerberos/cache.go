@@ -2,11 +2,10 @@ package kerberos
 
 import (
 	"cmp"
-	"encoding/binary"
-	"errors"
-	"io/fs"
+	"context"
 	"os"
-	"path/filepath"
+	"runtime"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -24,77 +23,97 @@ type credential struct {
 
 // cache is the content of a ticket cache.
 type cache struct {
-	file        string
+	name        string // for messages
 	client      principal
 	credentials []credential
 }
 
+// collection holds a user's caches, one for each principal.
+type collection interface {
+	// primary returns the name of the cache that kinit or kswitch has chosen.
+	primary() (string, error)
+	names() []string
+	read(name string) (*cache, error)
+}
+
 // defaultCache returns the name of the user's cache where KRB5CCNAME is not set.
-func (p profile) defaultCache() string {
+func (p profile) defaultCache() string { return p.path("default_ccache_name", "/tmp/krb5cc_%{uid}") }
+
+// path returns a setting of [libdefaults], or else usual, with MIT's parameters replaced.
+func (p profile) path(setting, usual string) string {
 	uid := strconv.Itoa(os.Getuid())
-	name := "/tmp/krb5cc_%{uid}"
-	if values := p.values("libdefaults", "default_ccache_name"); len(values) > 0 {
-		name = values[0]
-	}
 	return strings.NewReplacer(
 		"%{uid}", uid, "%{USERID}", uid, "%{euid}", strconv.Itoa(os.Geteuid()), "%{TEMP}", os.TempDir(),
 		"%{username}", cmp.Or(os.Getenv("USER"), os.Getenv("LOGNAME")), "%{null}", "",
-	).Replace(name)
+	).Replace(slices.Concat(p.values("libdefaults", setting), []string{usual})[0])
 }
 
 // loadCache reads the cache of a client, which may be unnamed. name is as in KRB5CCNAME.
-func loadCache(name string, client principal) (*cache, error) {
-	kind, file := splitType(name)
-	switch {
-	case kind == "DIR" && strings.HasPrefix(file, ":"):
-		file = file[1:]
+func (p profile) loadCache(ctx context.Context, name string, client principal) (c *cache, err error) {
+	switch kind, rest := splitType(name); {
+	case kind == "FILE":
+		c, err = readCache(rest)
+	case kind == "DIR" && strings.HasPrefix(rest, ":"):
+		c, err = readCache(rest[1:])
 	case kind == "DIR":
-		file = inCollection(file, client)
-	case kind != "FILE":
-		return nil, failure("ticket caches of type %s are not supported; export KRB5CCNAME=FILE:/tmp/krb5cc_%d and run kinit again, or use a keytab", kind, os.Getuid())
+		c, err = chooseCache(cacheFolder(rest), "", client)
+	case kind == "KEYRING":
+		c, err = loadKeyring(rest, client)
+	case kind == "KCM":
+		c, err = loadKCM(ctx, p.path("kcm_socket", kcmSocket), rest, client)
+	default:
+		err = unsupportedCache(kind)
 	}
-	c, err := readCache(file)
 	if err == nil && !client.matches(c.client) {
-		return nil, failure("the ticket cache %s belongs to %s; run kinit %s", file, c.client, client)
+		return nil, failure("the ticket cache %s belongs to %s; run %s %s", c.name, c.client, kinit(runtime.GOOS, c.name), client)
 	}
 	return c, err
 }
 
-// inCollection returns the client's cache in a folder of caches, or else the primary one.
-func inCollection(dir string, client principal) string {
-	name, _ := readFile(filepath.Join(dir, "primary")) // without it, the cache has the usual name
-	primary := filepath.Join(dir, filepath.Base(cmp.Or(strings.TrimSpace(string(name)), "tkt")))
-	files := []string{primary}
-	entries, _ := os.ReadDir(dir) // reading the primary cache reports the problem
-	for _, e := range entries {
-		if client.Name != "" && strings.HasPrefix(e.Name(), "tkt") {
-			files = append(files, filepath.Join(dir, e.Name()))
-		}
-	}
-	for _, file := range files {
-		if c, err := readCache(file); err == nil && client.matches(c.client) {
-			return file
-		}
-	}
-	return primary
+func unsupportedCache(kind string) *Error {
+	return failure("ticket caches of type %s are not supported here; export KRB5CCNAME=FILE:/tmp/krb5cc_%d and run kinit again, or use a keytab", kind, os.Getuid())
 }
 
-func readCache(file string) (*cache, error) {
-	data, err := readFile(file)
-	switch {
-	case errors.Is(err, fs.ErrNotExist):
-		return nil, failure("there is no ticket cache %s; run kinit, or use a keytab with --auth kerberos:@KEYTAB", file)
-	case err != nil:
-		return nil, failure("cannot read the ticket cache %s: %v; name another with --kerberos-cache", file, err)
-	case len(data) == 0:
-		return nil, failure("the ticket cache %s is empty; run kinit", file)
+// chooseCache reads the cache with a name. Without a name it reads the client's, or else the primary one.
+func chooseCache(all collection, name string, client principal) (*cache, error) {
+	if name != "" {
+		return all.read(name)
 	}
-	c, ok := parseCache(data)
-	if !ok {
-		return nil, failure("%s is cut off or is no ticket cache; run kinit", file)
+	name, err := all.primary()
+	if err != nil {
+		return nil, err
 	}
-	c.file = file
-	return c, nil
+	primary, err := all.read(name)
+	if client.Name == "" || (err == nil && client.matches(primary.client)) {
+		return primary, err
+	}
+	for _, name := range all.names() {
+		if c, err := all.read(name); err == nil && client.matches(c.client) {
+			return c, nil
+		}
+	}
+	return primary, err
+}
+
+// kinit returns the command that fills a cache. By itself, that of macOS writes to a cache of type API, which only
+// the system's libraries can read.
+func kinit(system, cache string) string {
+	if system == "darwin" {
+		return "kinit -c " + cache
+	}
+	return "kinit"
+}
+
+func missingCache(name string) *Error {
+	return failure("there is no ticket cache %s; run %s, or use a keytab with --auth kerberos:@KEYTAB", name, kinit(runtime.GOOS, name))
+}
+
+func damagedCache(name string) *Error {
+	return failure("%s is cut off or is no ticket cache; run %s", name, kinit(runtime.GOOS, name))
+}
+
+func unreadableCache(name string, err error) *Error {
+	return failure("cannot read the ticket cache %s: %v; name another with --kerberos-cache", name, err)
 }
 
 // find returns the client's ticket for a service that lasts longest.
@@ -107,88 +126,33 @@ func (c *cache) find(service principal) (best credential, found bool) {
 	return best, found
 }
 
+// serviceTicket returns a valid ticket that another program has left for a service.
+func (c *cache) serviceTicket(service principal) (credential, bool) {
+	for _, name := range []principal{service, {Name: service.Name}} { // MIT stores a ticket by the name asked for
+		if saved, found := c.find(name); found && time.Now().Before(saved.End) && isAES(saved.Key.KeyType) {
+			return saved, true
+		}
+	}
+	return credential{}, false
+}
+
+// hasService reports whether there is a ticket for a service on any host.
+func (c *cache) hasService(name string) bool {
+	name, _, _ = strings.Cut(name, "/")
+	return slices.ContainsFunc(c.credentials, func(cred credential) bool {
+		other, _, _ := strings.Cut(cred.Service.Name, "/")
+		return other == name
+	})
+}
+
 // tgt returns the ticket with which the client gets others.
 func (c *cache) tgt() (credential, error) {
 	tgt, found := c.find(tgs(c.client.Realm, c.client.Realm))
-	switch {
+	switch remedy := kinit(runtime.GOOS, c.name); {
 	case !found:
-		return tgt, failure("the ticket cache %s has no ticket-granting ticket of %s; run kinit", c.file, c.client)
+		return tgt, failure("the ticket cache %s has no ticket-granting ticket of %s; run %s", c.name, c.client, remedy)
 	case time.Now().After(tgt.End):
-		return tgt, failure("the ticket of %s in %s expired at %s; run kinit", c.client, c.file, tgt.End.Format(time.RFC3339))
+		return tgt, failure("the ticket of %s in %s expired at %s; run %s", c.client, c.name, tgt.End.Format(time.RFC3339), remedy)
 	}
 	return tgt, nil
-}
-
-// parseCache reads MIT's file format in its versions 3 and 4.
-func parseCache(data []byte) (*cache, bool) {
-	r := cacheReader{rest: data}
-	switch r.version = r.uint16(); r.version {
-	case 0x503:
-	case 0x504:
-		r.readBytes(uint32(r.uint16())) // header
-	default:
-		return nil, false
-	}
-	c := &cache{client: r.principal()}
-	for len(r.rest) > 0 {
-		c.credentials = append(c.credentials, r.credential())
-	}
-	return c, !r.cut
-}
-
-// cacheReader reads the fields of a cache. After the end of the data, all fields are zero.
-type cacheReader struct {
-	rest    []byte
-	version uint16
-	cut     bool
-}
-
-func (r *cacheReader) readBytes(n uint32) []byte {
-	if uint64(n) > uint64(len(r.rest)) {
-		r.rest, r.cut = nil, true
-		return make([]byte, 4)
-	}
-	field := r.rest[:n]
-	r.rest = r.rest[n:]
-	return field
-}
-
-func (r *cacheReader) uint16() uint16           { return binary.BigEndian.Uint16(r.readBytes(2)) }
-func (r *cacheReader) uint32() uint32           { return binary.BigEndian.Uint32(r.readBytes(4)) }
-func (r *cacheReader) readCountedBytes() []byte { return r.readBytes(r.uint32()) }
-
-func (r *cacheReader) principal() principal {
-	r.uint32() // type of the name
-	count := r.uint32()
-	realm := string(r.readCountedBytes())
-	var components []string
-	for ; count > 0 && !r.cut; count-- {
-		components = append(components, string(r.readCountedBytes()))
-	}
-	return principal{strings.Join(components, "/"), realm}
-}
-
-func (r *cacheReader) credential() (c credential) {
-	c.Client = r.principal()
-	c.Service = r.principal()
-	c.Key.KeyType = int32(r.uint16())
-	if r.version == 0x503 {
-		r.uint16() // the type again
-	}
-	c.Key.KeyValue = r.readCountedBytes()
-	r.readBytes(4 + 4) // times of the login and of the start
-	c.End = time.Unix(int64(r.uint32()), 0)
-	r.readBytes(4 + 1 + 4) // limit of renewals, user-to-user, flags
-	r.skipList()           // addresses
-	r.skipList()           // authorization data
-	c.Ticket = r.readCountedBytes()
-	r.readCountedBytes() // second ticket
-	return c
-}
-
-func (r *cacheReader) skipList() {
-	for count := r.uint32(); count > 0 && !r.cut; count-- {
-		r.uint16()
-		r.readCountedBytes()
-	}
 }

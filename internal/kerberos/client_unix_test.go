@@ -136,7 +136,7 @@ func TestKeytabs(t *testing.T) {
 	expect(t, "second principal", with(s.Keytab, "app/host"), "app/host@ZOO.TEST for")
 	expect(t, "other principal", with(s.Keytab, "bob@ZOO.TEST"), "has no key of bob@ZOO.TEST, but of alice@ZOO.TEST")
 	r.Admin("delprinc", "app/host")
-	expect(t, "deleted principal", with(s.Keytab, "app/host"), "does not know app/host@ZOO.TEST")
+	expect(t, "deleted principal", with(write(t, t.TempDir()+"/copy", read(t, s.Keytab)), "app/host"), "does not know app/host@ZOO.TEST")
 
 	whole := read(t, stale)
 	for n := range len(whole) {
@@ -158,7 +158,7 @@ func TestCaches(t *testing.T) {
 	}
 	expect(t, "collection", Settings{Config: r.Config, Cache: "DIR:" + dir + "/all", Principal: "bob"}, "bob@ZOO.TEST for")
 	expect(t, "other owner", Settings{Config: r.Config, Cache: file, Principal: "bob"}, "belongs to alice@ZOO.TEST; run kinit bob")
-	expect(t, "KCM", with("KCM:"), "type KCM are not supported; export KRB5CCNAME=FILE:")
+	expect(t, "API", with("API:"), "type API are not supported here; export KRB5CCNAME=FILE:")
 	expect(t, "missing", with(dir+"/none"), "there is no ticket cache")
 	for n := range len(whole) {
 		if got := outcome(t, New(with(write(t, dir+"/cut", whole[:n]))), local); !strings.HasSuffix(got, "run kinit") && got != aliceIsIn {
@@ -250,7 +250,7 @@ func TestTicketsOfAllServersOutlastTheKDC(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	var wg sync.WaitGroup
 	wg.Go(func() { c.Renew(ctx, []string{local.Host, second.Host}, func(err error) { t.Error(err) }) })
-	for _, found := c.cachedTicket(second); !found && ctx.Err() == nil; _, found = c.cachedTicket(second) {
+	for _, found := c.heldTicket(second); !found && ctx.Err() == nil; _, found = c.heldTicket(second) {
 		time.Sleep(5 * time.Millisecond)
 	}
 	cancel()
@@ -260,8 +260,8 @@ func TestTicketsOfAllServersOutlastTheKDC(t *testing.T) {
 	if got := outcome(t, guard, second); got != "alice@ZOO.TEST for zookeeper/127.0.0.2@ZOO.TEST" {
 		t.Error(got)
 	}
-	saved, _ := c.cachedTicket(second)
-	if restored, _ := guard.cachedTicket(second); !reflect.DeepEqual(restored.Key, saved.Key) {
+	saved, _ := c.heldTicket(second)
+	if restored, _ := guard.heldTicket(second); !reflect.DeepEqual(restored.Key, saved.Key) {
 		t.Error("the session key is lost")
 	}
 

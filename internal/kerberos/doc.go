@@ -2,6 +2,7 @@
 // ticket cache.
 //
 // The library has the ciphers, the tokens and the keytab format. This package reads krb5.conf and ticket
-// caches, and talks to the KDC: the library refuses or misreads files that kinit accepts, allocates
-// whatever a length asks for, and turns the KDC's error codes into text.
+// caches, and talks to the KDC. The library's client cannot read common krb5.conf files, nor caches of type
+// KEYRING and KCM. It asks no primary KDC, gets no referral from MIT's KDC, and turns the KDC's error codes
+// into text.
 package kerberos

@@ -12,6 +12,7 @@ import (
 // Error is a failed login. Its message is one line with the remedy, and holds no secret.
 type Error struct {
 	NoKDC bool // no KDC has answered, so a later attempt may succeed
+	Retry bool // the next attempt uses another ticket
 
 	text  string
 	cause error
@@ -22,6 +23,10 @@ func (e *Error) Unwrap() error { return e.cause }
 
 func failure(format string, args ...any) *Error { return &Error{text: fmt.Sprintf(format, args...)} }
 
+func noKDC(format string, args ...any) *Error {
+	return &Error{NoKDC: true, text: fmt.Sprintf(format, args...)}
+}
+
 // withCause adds a cause for errors.Is. The message stays as it is.
 func (e *Error) withCause(cause error) *Error {
 	e.cause = cause
@@ -30,6 +35,8 @@ func (e *Error) withCause(cause error) *Error {
 
 var (
 	errUnknownService = errors.New("unknown service")
+	errKeyRefused     = errors.New("the KDC refuses the key")
+	errTGTRefused     = errors.New("the KDC refuses the ticket-granting ticket")
 	errMalformed      = errors.New("malformed")
 )
 
@@ -75,12 +82,18 @@ func refusalError(r *refusal, client, service principal) *Error {
 	return failure("the KDC refuses %s a ticket for %s with error %d (%.200q); its log says more", client, service, r.Code, cmp.Or(r.Text, errorcode.Lookup(r.Code)))
 }
 
+// concernsTicket reports whether the KDC has refused the ticket in a request, and not what was asked for.
+func (r *refusal) concernsTicket() bool {
+	return r.Code == errorcode.KDC_ERR_TGT_REVOKED || (r.Code >= errorcode.KRB_AP_ERR_BAD_INTEGRITY && r.Code <= errorcode.KRB_AP_ERR_NOKEY) ||
+		r.Code == errorcode.KRB_ERR_GENERIC
+}
+
 func unknownService(names string) *Error {
 	return failure("the KDC does not know the service %s; name the servers' principal with --kerberos-service NAME or NAME/HOST@REALM", names).withCause(errUnknownService)
 }
 
 func staleKeytab(client principal) *Error {
-	return failure("the KDC does not accept the key of %s; the keytab is out of date, so export a new one", client)
+	return failure("the KDC does not accept the key of %s; the keytab is out of date, so export a new one", client).withCause(errKeyRefused)
 }
 
 // usualSkew is the difference between clocks that Kerberos tolerates by default.

@@ -9,46 +9,74 @@ import (
 	"github.com/jcmturner/gofork/encoding/asn1"
 	"github.com/oiweiwei/gokrb5.fork/v9/crypto"
 	"github.com/oiweiwei/gokrb5.fork/v9/iana/errorcode"
+	"github.com/oiweiwei/gokrb5.fork/v9/iana/flags"
 	"github.com/oiweiwei/gokrb5.fork/v9/iana/keyusage"
 	"github.com/oiweiwei/gokrb5.fork/v9/iana/patype"
 	"github.com/oiweiwei/gokrb5.fork/v9/keytab"
 	"github.com/oiweiwei/gokrb5.fork/v9/types"
 )
 
-// login gets a ticket-granting ticket with the keys of a keytab.
-func (p profile) login(ctx context.Context, k *keys) (credential, error) {
-	realm := k.client.Realm
-	service := tgs(realm, realm)
+// login gets a ticket-granting ticket with the keys of a keytab. If a replica refuses, it asks the primary KDC, which
+// knows of a new key first.
+func (k kdcs) login(ctx context.Context, keys *keys) (credential, error) {
+	realm := keys.client.Realm
+	routes, err := k.routes(ctx, realm)
+	if err != nil {
+		return credential{}, err
+	}
+	tgt, asked, err := k.loginAt(ctx, routes, keys)
+	if err == nil || asked == (route{}) {
+		return tgt, err
+	}
+	primary := k.primaryRoutes(ctx, realm)
+	if len(primary) == 0 || slices.ContainsFunc(primary, asked.sameKDC) {
+		return tgt, err
+	}
+	if tgt, asked, second := k.loginAt(ctx, primary, keys); asked != (route{}) {
+		return tgt, second
+	}
+	return tgt, err
+}
+
+// loginAt logs in at one of some KDCs, and returns the one that has answered, if any.
+func (k kdcs) loginAt(ctx context.Context, routes []route, keys *keys) (credential, route, error) {
+	service := tgs(keys.client.Realm, keys.client.Realm)
 	var held, others []int32 // the KDC encrypts its reply with the first type for which the client has a key
-	for _, enctype := range p.enctypes("default_tkt_enctypes") {
-		if _, ok := k.newest(enctype); ok {
+	for _, enctype := range k.enctypes("default_tkt_enctypes") {
+		if _, ok := keys.newest(enctype); ok {
 			held = append(held, enctype)
 		} else {
 			others = append(others, enctype)
 		}
 	}
 	if len(held) == 0 {
-		return credential{}, failure("the keytab has no key of %s that zooctl supports and krb5.conf allows; export AES keys", k.client)
+		return credential{}, route{}, failure("the keytab has no key of %s that zooctl supports and krb5.conf allows; export AES keys", keys.client)
 	}
 	request := newRequest(kindASRequest, service, append(held, others...))
-	request.Body.Client = k.client.wire()
-	got, err := p.send(ctx, request)
+	request.Body.Client = keys.client.wire()
+	got, err := send(ctx, routes, request, kdcLead)
 	if err == nil && got.refusal != nil && got.refusal.Code == errorcode.KDC_ERR_PREAUTH_REQUIRED {
-		key, ok := k.askedFor(got.refusal)
+		key, ok := keys.askedFor(got.refusal, held)
 		if !ok || recoverPanic(func() error { return addTimestamp(&request, key) }) != nil {
-			return credential{}, staleKeytab(k.client)
+			return credential{}, got.from, staleKeytab(keys.client)
 		}
-		got, err = p.send(ctx, request)
+		got, err = send(ctx, startingWith(got.from, routes), request, proofLead)
 	}
 	if err != nil {
-		return credential{}, err
+		return credential{}, route{}, err
 	}
 	if got.refusal != nil {
-		return credential{}, refusalError(got.refusal, k.client, service)
+		return credential{}, got.from, refusalError(got.refusal, keys.client, service)
 	}
+	tgt, err := keys.open(got.reply, request.Body, k.clockSkew())
+	return tgt, got.from, err
+}
+
+// open returns the ticket in the reply to a login.
+func (k *keys) open(data []byte, request requestBody, skew time.Duration) (credential, error) {
 	var reply kdcReply
-	if kindASReply.decode(got.reply, &reply) != nil {
-		return credential{}, mismatchedReplyError(realm)
+	if kindASReply.decode(data, &reply) != nil {
+		return credential{}, mismatchedReplyError(request.Realm)
 	}
 	for _, e := range k.entries {
 		if e.Key.KeyType != reply.Grant.EType {
@@ -58,16 +86,16 @@ func (p profile) login(ctx context.Context, k *keys) (credential, error) {
 		if err != nil {
 			continue
 		}
-		if time.Since(g.LoggedIn).Abs() > p.clockSkew()+time.Second { // the KDC omits fractions
+		if time.Since(g.LoggedIn).Abs() > skew+time.Second { // the KDC omits fractions
 			return credential{}, clockSkewError(g.LoggedIn)
 		}
-		return reply.credential(g, k.client, request.Body)
+		return reply.credential(g, k.client, request)
 	}
 	return credential{}, staleKeytab(k.client)
 }
 
 // askedFor returns the key with which the KDC wants the client to prove itself.
-func (k *keys) askedFor(r *refusal) (key keytab.Entry, ok bool) {
+func (k *keys) askedFor(r *refusal, allowed []int32) (key keytab.Entry, ok bool) {
 	var hints types.PADataSequence
 	var wanted types.ETypeInfo2
 	_ = recoverPanic(func() error { return hints.Unmarshal(r.Hints) }) // without hints, any key is tried
@@ -77,11 +105,12 @@ func (k *keys) askedFor(r *refusal) (key keytab.Entry, ok bool) {
 		}
 	}
 	for _, w := range wanted {
-		if key, ok := k.newest(w.EType); ok {
+		if key, ok := k.newest(w.EType); ok && slices.Contains(allowed, w.EType) {
 			return key, true
 		}
 	}
-	return k.entries[0], len(wanted) == 0
+	key, _ = k.newest(allowed[0])
+	return key, len(wanted) == 0
 }
 
 // addTimestamp adds the proof that the client has the key.
@@ -99,32 +128,34 @@ func addTimestamp(request *kdcRequest, key keytab.Entry) error {
 	return err
 }
 
-// serviceTicket gets a ticket for a service in the client's realm, or in one that trusts it directly.
-func (p profile) serviceTicket(ctx context.Context, tgt credential, service principal) (credential, error) {
-	home := tgt.Client.Realm
-	if service.Realm != home {
-		var err error
-		if tgt, err = p.ticketFor(ctx, tgt, tgs(service.Realm, home)); err != nil {
-			return credential{}, err
+// maxRealms limits the realms on the way to a service.
+const maxRealms = 10
+
+// serviceTicket gets a ticket for a service. It follows the KDCs' referrals (RFC 6806), to the realm that was asked for
+// or to the one that has the service.
+func (k kdcs) serviceTicket(ctx context.Context, tgt credential, service principal) (credential, error) {
+	asked := service
+	for range maxRealms {
+		realm := strings.TrimPrefix(tgt.Service.Name, "krbtgt/")
+		next := service
+		if !strings.EqualFold(service.Realm, realm) {
+			next = tgs(service.Realm, realm)
 		}
-		if tgt.Service != tgs(service.Realm, home) {
-			return credential{}, failure("the realm %s trusts %s only through other realms, which is not supported; use a principal of %s", service.Realm, home, service.Realm)
+		got, err := k.ticketFor(ctx, tgt, next)
+		if err != nil || !got.Service.isTGS() {
+			return got, err
 		}
+		if next == service {
+			service.Realm = strings.TrimPrefix(got.Service.Name, "krbtgt/")
+		}
+		tgt = got
 	}
-	got, err := p.ticketFor(ctx, tgt, service)
-	if realm, referred := strings.CutPrefix(got.Service.Name, "krbtgt/"); err == nil && referred && service.Realm == home {
-		service.Realm = realm
-		got, err = p.ticketFor(ctx, got, service)
-	}
-	if err == nil && got.Service.isTGS() {
-		return credential{}, unknownService(service.String())
-	}
-	return got, err
+	return credential{}, unknownService(asked.String())
 }
 
 // ticketFor asks the KDC of a service's realm for a ticket.
-func (p profile) ticketFor(ctx context.Context, tgt credential, service principal) (credential, error) {
-	enctypes := p.enctypes("default_tgs_enctypes")
+func (k kdcs) ticketFor(ctx context.Context, tgt credential, service principal) (credential, error) {
+	enctypes := k.enctypes("default_tgs_enctypes")
 	if !service.isTGS() {
 		enctypes = slices.DeleteFunc(enctypes, func(t int32) bool { return !isAES(t) })
 	}
@@ -132,15 +163,27 @@ func (p profile) ticketFor(ctx context.Context, tgt credential, service principa
 		return credential{}, failure("krb5.conf allows no AES session key, and RC4 and DES are not supported; add aes to default_tgs_enctypes or permitted_enctypes")
 	}
 	request := newRequest(kindTGSRequest, service, enctypes)
+	if !service.isTGS() {
+		request.Body.Service = service.wireAsService()
+		types.SetFlag(&request.Body.Options, flags.Canonicalize)
+	}
 	if recoverPanic(func() error { return addTicket(&request, tgt) }) != nil {
 		return credential{}, unusableTicketError(tgt.Client)
 	}
-	got, err := p.send(ctx, request)
+	routes, err := k.routes(ctx, service.Realm)
+	if err != nil {
+		return credential{}, err
+	}
+	got, err := send(ctx, routes, request, kdcLead)
 	if err != nil {
 		return credential{}, err
 	}
 	if got.refusal != nil {
-		return credential{}, refusalError(got.refusal, tgt.Client, service)
+		refused := refusalError(got.refusal, tgt.Client, service)
+		if got.refusal.concernsTicket() {
+			refused = refused.withCause(errTGTRefused)
+		}
+		return credential{}, refused
 	}
 	var reply kdcReply
 	if kindTGSReply.decode(got.reply, &reply) != nil {
@@ -177,12 +220,12 @@ func addTicket(request *kdcRequest, tgt credential) error {
 	return err
 }
 
-func (p profile) send(ctx context.Context, request kdcRequest) (answer, error) {
+func send(ctx context.Context, routes []route, request kdcRequest, lead time.Duration) (answer, error) {
 	data, err := kind(request.Kind).encode(request)
 	if err != nil {
 		return answer{}, failure("cannot encode a request to the realm %s; check the names of the principals", request.Body.Realm)
 	}
-	return p.ask(ctx, request.Body.Realm, data)
+	return ask(ctx, request.Body.Realm, routes, data, lead)
 }
 
 // open decrypts a reply. Some KDCs give the grants of both exchanges the same tag.
@@ -205,7 +248,9 @@ func (r *kdcReply) credential(g grant, client principal, request requestBody) (c
 	// Active Directory does not keep the case of names.
 	sameClient := strings.EqualFold(c.Client.String(), client.String())
 	sameService := strings.EqualFold(c.Service.Name, request.Service.PrincipalNameString())
-	if g.Nonce != request.Nonce || !sameClient || (!sameService && !c.Service.isTGS()) {
+	// A login is not signed. Other requests are, and the KDC may answer them with a referral or a canonical name.
+	mayDiffer := len(request.Client.NameString) == 0 && (c.Service.isTGS() || types.IsFlagSet(&request.Options, flags.Canonicalize))
+	if g.Nonce != request.Nonce || !sameClient || !strings.EqualFold(g.Realm, request.Realm) || (!sameService && !mayDiffer) {
 		return credential{}, mismatchedReplyError(request.Realm)
 	}
 	return c, nil

@@ -1,6 +1,9 @@
 package kerberos
 
 import (
+	"bytes"
+	"encoding/binary"
+	"io"
 	"strings"
 	"testing"
 	"time"
@@ -70,5 +73,33 @@ func FuzzReplies(f *testing.F) {
 			t.Error("accepted")
 		}
 		kindRefusal.decode(data, new(refusal))
+	})
+}
+
+func FuzzKCM(f *testing.F) {
+	const client = "\x00\x00\x00\x01\x00\x00\x00\x01\x00\x00\x00\x01R\x00\x00\x00\x01a"
+	reply := func(text string) string {
+		return string(binary.BigEndian.AppendUint32(nil, uint32(4+len(text)))) + strings.Repeat("\x00", 8) + text
+	}
+	f.Add([]byte(reply("0\x00") + reply(client) + reply(strings.Repeat("i", kcmIDBytes)) + reply(client+client+"\x00\x12"+strings.Repeat("\x00", 41))))
+	f.Add([]byte("\xff\xff\xff\xff\x00\x00\x00\x00"))
+	f.Fuzz(func(t *testing.T, replies []byte) {
+		daemon := struct {
+			io.Reader
+			io.Writer
+		}{bytes.NewReader(replies), io.Discard}
+		if c, err := chooseCache(&kcm{daemon, 1 << 16}, "", principal{Name: "b"}); err == nil {
+			c.tgt()
+		}
+	})
+}
+
+func FuzzRecords(f *testing.F) {
+	const client = "\x00\x00\x00\x01\x00\x00\x00\x01\x00\x00\x00\x01R\x00\x00\x00\x01a"
+	f.Add([]byte(client), []byte(client+client+"\x00\x12"+strings.Repeat("\x00", 41)))
+	f.Fuzz(func(t *testing.T, client, ticket []byte) {
+		if c, ok := parseRecords(client, [][]byte{ticket}); ok && len(c.credentials) != 1 {
+			t.Error("the ticket is lost")
+		}
 	})
 }

@@ -6,8 +6,7 @@ import (
 	"errors"
 	"io"
 	"net"
-	"strconv"
-	"strings"
+	"os"
 	"sync"
 	"syscall"
 	"time"
@@ -18,95 +17,44 @@ import (
 const (
 	// kdcLead is the time for one KDC to answer before the next one is asked in parallel.
 	kdcLead = 300 * time.Millisecond
+	// proofLead is that time for a request that proves a key. Each KDC that gets a wrong one counts a failed login.
+	proofLead = 2 * time.Second
+	// udpRepeat is the time after which a datagram is first sent again.
+	udpRepeat = time.Second
 	// maxAnswer is the maximum length of a KDC's answer, in bytes.
 	maxAnswer = 1 << 20
 )
-
-// route is a way to reach a KDC.
-type route struct{ network, addr string }
-
-// routes returns the ways to the KDCs of a realm. TCP goes first: it loses nothing, and has room for large
-// tickets.
-func (p profile) routes(ctx context.Context, realm string) ([]route, error) {
-	kdcs := p.values("realms", realm, "kdc")
-	if len(kdcs) == 0 && !p.isOff("dns_lookup_kdc") && !p.isOff("dns_fallback") {
-		_, records, err := net.DefaultResolver.LookupSRV(ctx, "kerberos", "tcp", realm+".")
-		if dns, ok := errors.AsType[*net.DNSError](err); ok && !dns.IsNotFound && len(records) == 0 {
-			failed := failure("krb5.conf names no KDC of the realm %s, and DNS does not answer; add one under [realms]", realm)
-			failed.NoKDC = true
-			return nil, failed
-		}
-		for _, r := range records {
-			kdcs = append(kdcs, net.JoinHostPort(r.Target, strconv.Itoa(int(r.Port))))
-		}
-	}
-	if len(kdcs) == 0 {
-		return nil, failure("no KDC of the realm %s is known; add one under [realms] in krb5.conf, or name another file with --kerberos-config", realm)
-	}
-	var tcp, udp []route
-	for _, kdc := range kdcs {
-		if strings.Contains(kdc, "://") {
-			continue
-		}
-		only, addr := splitKDC(firstWord(kdc))
-		if only != "udp" {
-			tcp = append(tcp, route{"tcp", addr})
-		}
-		if only == "udp" || (only == "" && p.setting("udp_preference_limit") != "1") {
-			udp = append(udp, route{"udp", addr})
-		}
-	}
-	if len(tcp)+len(udp) == 0 {
-		return nil, failure("the realm %s has only KDC proxies (https), which are not supported; add kdc = HOST to krb5.conf", realm)
-	}
-	return append(tcp, udp...), nil
-}
-
-// splitKDC reads [tcp/|udp/]HOST[:PORT].
-func splitKDC(text string) (network, addr string) {
-	network, addr, ok := strings.Cut(text, "/")
-	if !ok {
-		network, addr = "", text
-	}
-	if _, _, err := net.SplitHostPort(addr); err != nil {
-		addr = net.JoinHostPort(strings.Trim(addr, "[]"), "88")
-	}
-	return network, addr
-}
 
 // answer is a KDC's reply or refusal.
 type answer struct {
 	reply   []byte
 	refusal *refusal
+	from    route
 }
 
 // ask sends a request to the KDCs of a realm, and returns the first answer.
-func (p profile) ask(ctx context.Context, realm string, request []byte) (answer, error) {
-	routes, err := p.routes(ctx, realm)
-	if err != nil {
-		return answer{}, err
-	}
+func ask(ctx context.Context, realm string, routes []route, request []byte, lead time.Duration) (answer, error) {
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	type outcome struct {
 		answer
-		route
 		err error
 	}
 	outcomes := make(chan outcome, len(routes))
 	var first *outcome
 	for started, failed := 0, 0; failed < len(routes); {
-		var late <-chan time.Time
+		var leadOver <-chan time.Time
 		if started < len(routes) {
 			r := routes[started]
 			started++
 			wg.Go(func() {
 				got, err := r.ask(ctx, request)
-				outcomes <- outcome{got, r, err}
+				got.from = r
+				outcomes <- outcome{got, err}
 			})
-			late = time.After(kdcLead)
+			leadOver = time.After(lead)
 		}
 		select {
 		case o := <-outcomes:
@@ -116,12 +64,10 @@ func (p profile) ask(ctx context.Context, realm string, request []byte) (answer,
 			if failed++; first == nil {
 				first = &o
 			}
-		case <-late:
+		case <-leadOver:
 		}
 	}
-	silent := failure("no KDC of the realm %s answers (%s: %v); check the KDC and its address in krb5.conf", realm, first.addr, first.err)
-	silent.NoKDC = true
-	return answer{}, silent.withCause(first.err)
+	return answer{}, noKDC("no KDC of the realm %s answers (%s: %v); check the KDC and its address in krb5.conf", realm, first.from.addr, first.err).withCause(first.err)
 }
 
 // ask sends a request to one KDC. Its errors do not repeat the address.
@@ -158,12 +104,7 @@ func (r route) roundTrip(ctx context.Context, request []byte) ([]byte, error) {
 	stop := context.AfterFunc(ctx, func() { _ = conn.Close() })
 	defer stop()
 	if r.network == "udp" {
-		if _, err := conn.Write(request); err != nil {
-			return nil, err
-		}
-		reply := make([]byte, 64<<10)
-		n, err := conn.Read(reply)
-		return reply[:n], err
+		return exchangeDatagrams(conn, request)
 	}
 	head := binary.BigEndian.AppendUint32(nil, uint32(len(request)))
 	if _, err := conn.Write(append(head, request...)); err != nil {
@@ -179,4 +120,19 @@ func (r route) roundTrip(ctx context.Context, request []byte) ([]byte, error) {
 	reply := make([]byte, length)
 	_, err = io.ReadFull(conn, reply)
 	return reply, err
+}
+
+// exchangeDatagrams repeats a request, at growing intervals, until a reply comes or conn is closed. KDCs recognize
+// a repeated request.
+func exchangeDatagrams(conn net.Conn, request []byte) ([]byte, error) {
+	reply := make([]byte, 64<<10)
+	for wait := udpRepeat; ; wait *= 2 {
+		if _, err := conn.Write(request); err != nil {
+			return nil, err
+		}
+		_ = conn.SetReadDeadline(time.Now().Add(wait)) // after a failure, so does the read
+		if n, err := conn.Read(reply); !errors.Is(err, os.ErrDeadlineExceeded) {
+			return reply[:n], err
+		}
+	}
 }

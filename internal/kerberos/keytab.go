@@ -2,6 +2,8 @@ package kerberos
 
 import (
 	"cmp"
+	"crypto/sha256"
+	"os"
 	"slices"
 	"strings"
 
@@ -12,6 +14,18 @@ import (
 type keys struct {
 	client  principal
 	entries []keytab.Entry
+	version keytabVersion
+}
+
+// keytabVersion changes with the file. touch changes it too, for a key that a KDC has refused by mistake.
+type keytabVersion struct {
+	content  [sha256.Size]byte
+	modified int64
+}
+
+// keytabFile returns the absolute path in the name of a keytab.
+func keytabFile(name string) string {
+	return absolute(strings.TrimPrefix(strings.TrimPrefix(name, "WRFILE:"), "FILE:"))
 }
 
 // loadKeys reads the keys of a client. If its name or realm is open, the first entry that fits decides; for
@@ -35,7 +49,10 @@ func loadKeys(file string, client principal, usualRealm string) (*keys, error) {
 	if at < 0 {
 		return nil, failure("the keytab %s has no key of %s, but of %s; name one of its principals with --kerberos-principal", file, client, owner(entries[0]))
 	}
-	k := &keys{client: owner(entries[at])}
+	k := &keys{client: owner(entries[at]), version: keytabVersion{content: sha256.Sum256(data)}}
+	if info, err := os.Stat(file); err == nil {
+		k.version.modified = info.ModTime().UnixNano()
+	}
 	k.entries = slices.DeleteFunc(entries, func(e keytab.Entry) bool { return owner(e) != k.client })
 	slices.SortStableFunc(k.entries, func(a, b keytab.Entry) int { return cmp.Compare(b.KVNO, a.KVNO) })
 	return k, nil

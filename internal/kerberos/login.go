@@ -19,7 +19,7 @@ import (
 type Login struct {
 	client *Client
 	server Server
-	credential
+	ticket
 	notRenewed error // why the ticket is an old one
 }
 
@@ -46,6 +46,10 @@ func (l *Login) Run(send func(token []byte) ([]byte, error)) error {
 	switch {
 	case l.notRenewed != nil:
 		return l.notRenewed
+	case l.Cached:
+		stale := failure("the server refused the ticket for %s in the ticket cache; run kinit", l.Service)
+		stale.Retry = true
+		return stale
 	case errors.Is(err, errMalformed):
 		return failure("the server has not proved that it is %s; check that it uses Kerberos, and name its principal with --kerberos-service", l.Service)
 	}

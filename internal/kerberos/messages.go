@@ -13,7 +13,6 @@ import (
 )
 
 // The messages of RFC 4120, section 5. Those that the client only reads end with the last field that it needs.
-// The library's package of messages would add encoding/gob to the start of every command, which costs 0.3 ms.
 
 const protocolVersion = 5
 

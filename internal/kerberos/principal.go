@@ -1,6 +1,7 @@
 package kerberos
 
 import (
+	"os"
 	"strings"
 
 	"github.com/oiweiwei/gokrb5.fork/v9/iana/nametype"
@@ -31,7 +32,7 @@ func (p principal) String() string { return strings.TrimSuffix(p.Name+"@"+p.Real
 
 // matches reports whether other has the parts that p names.
 func (p principal) matches(other principal) bool {
-	return (p.Name == "" || p.Name == other.Name) && (p.Realm == "" || p.Realm == other.Realm)
+	return (p.Name == "" || p.Name == other.Name || p.namesThisHostAs(other.Name)) && (p.Realm == "" || p.Realm == other.Realm)
 }
 
 func (p principal) wire() types.PrincipalName {
@@ -39,4 +40,23 @@ func (p principal) wire() types.PrincipalName {
 		return types.NewPrincipalName(nametype.KRB_NT_SRV_INST, p.Name)
 	}
 	return types.NewPrincipalName(nametype.KRB_NT_PRINCIPAL, p.Name)
+}
+
+// wireAsService is wire for a service. A KDC gives a referral only for a name whose type says that it has a host.
+func (p principal) wireAsService() types.PrincipalName {
+	if strings.Count(p.Name, "/") == 1 {
+		return types.NewPrincipalName(nametype.KRB_NT_SRV_HST, p.Name)
+	}
+	return p.wire()
+}
+
+// namesThisHostAs reports whether p is NAME/_HOST, and name has this machine's name in that place, with or without
+// a domain.
+func (p principal) namesThisHostAs(name string) bool {
+	service, isPattern := strings.CutSuffix(p.Name, "/_HOST")
+	if !isPattern {
+		return false
+	}
+	host, _ := os.Hostname() // "" matches no host
+	return strings.HasPrefix(name+".", service+"/"+normalHost(host)+".")
 }

@@ -17,7 +17,7 @@ const (
 // Renew keeps a valid ticket for every host until ctx ends, so that a session can move to any server while the
 // KDC is down. It calls expired when a ticket has ended and there is no new one, once until that changes.
 func (c *Client) Renew(ctx context.Context, hosts []string, expired func(error)) {
-	told := false
+	reported := false
 	for pause := firstRenewal; ; {
 		select {
 		case <-ctx.Done():
@@ -33,17 +33,17 @@ func (c *Client) Renew(ctx context.Context, hosts []string, expired func(error))
 				problem = err
 			}
 		}
-		if problem != nil && !told && ctx.Err() == nil {
+		if problem != nil && !reported && ctx.Err() == nil {
 			expired(problem)
 		}
-		told = problem != nil
+		reported = problem != nil
 	}
 }
 
 // renew gets a ticket for a server if one is due, and returns the time until the next look. It fails only if the
 // old ticket has ended.
 func (c *Client) renew(ctx context.Context, server Server) (time.Duration, error) {
-	old, found := c.cachedTicket(server)
+	old, found := c.heldTicket(server)
 	if found && time.Now().Before(old.RenewAt) {
 		return time.Until(old.RenewAt), nil
 	}

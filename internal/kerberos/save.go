@@ -4,9 +4,10 @@ import "encoding/json"
 
 // savedClient is a Client in a form for another process.
 type savedClient struct {
-	Settings Settings
-	Self     principal
-	Tickets  []savedTicket
+	Settings     Settings
+	ClientKeytab string
+	Self         principal
+	Tickets      []savedTicket
 }
 
 type savedTicket struct {
@@ -19,7 +20,7 @@ type savedTicket struct {
 func (c *Client) Save() []byte {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	s := savedClient{Settings: c.settings, Self: c.self}
+	s := savedClient{Settings: c.settings, ClientKeytab: c.clientKeytab, Self: c.self}
 	for server, t := range c.tickets {
 		s.Tickets = append(s.Tickets, savedTicket{server, *t, t.Key.KeyValue})
 	}
@@ -33,7 +34,7 @@ func Restore(data []byte) *Client {
 	if json.Unmarshal(data, &s) != nil {
 		return nil
 	}
-	c := &Client{settings: s.Settings, self: s.Self, tickets: map[Server]*ticket{}}
+	c := &Client{settings: s.Settings, clientKeytab: s.ClientKeytab, self: s.Self, tickets: map[Server]*ticket{}}
 	for _, saved := range s.Tickets {
 		saved.Ticket.Key.KeyValue = saved.Key
 		c.tickets[saved.Server] = &saved.Ticket

@@ -5,6 +5,8 @@ import (
 	"context"
 	"iter"
 	"net"
+	"os"
+	"slices"
 	"strings"
 )
 
@@ -31,18 +33,47 @@ func (s Settings) principals(ctx context.Context, p profile, server Server, clie
 			yield(at(""), false)
 			return
 		}
-		last := ""
+		var tried []string
 		for _, canonical := range s.spellings(p) {
-			host := normalHost(server.Host)
+			hosts := p.withDomain(normalHost(server.Host))
 			if canonical {
-				host = cmp.Or(canonicalHost(ctx, server, s.Canonicalize != nil || !p.isOff("rdns")), host)
+				hosts = []string{cmp.Or(canonicalHost(ctx, server, s.Canonicalize != nil || !p.isOff("rdns")), hosts[0])}
 			}
-			if host != last && !yield(at(host), canonical) {
-				return
+			for _, host := range hosts {
+				if !slices.Contains(tried, host) && !yield(at(host), canonical) {
+					return
+				}
+				tried = append(tried, host)
 			}
-			last = host
 		}
 	}
+}
+
+// withDomain returns a host, and after a short name also that name in the domain of qualify_shortname, or else in
+// the resolver's first search domain.
+func (p profile) withDomain(host string) []string {
+	if strings.ContainsAny(host, ".:") {
+		return []string{host}
+	}
+	domain := p.setting("qualify_shortname")
+	if len(p.values("libdefaults", "qualify_shortname")) == 0 {
+		resolver, _ := readFile("/etc/resolv.conf") // without it there is no search domain
+		domain = cmp.Or(firstWord(os.Getenv("LOCALDOMAIN")), searchDomain(string(resolver)))
+	}
+	if domain = normalHost(domain); domain == "" {
+		return []string{host}
+	}
+	return []string{host, host + "." + domain}
+}
+
+// searchDomain returns the first search domain in the text of resolv.conf.
+func searchDomain(text string) (domain string) {
+	for line := range strings.Lines(text) {
+		if words := strings.Fields(line); len(words) > 1 && (words[0] == "search" || words[0] == "domain") {
+			domain = words[1]
+		}
+	}
+	return domain
 }
 
 // spellings returns the forms of a host name to try: true is the canonical one, false the given one.

@@ -1,0 +1,84 @@
+package kerberos
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"sync"
+	"time"
+)
+
+// account is the login of this process with a keytab. All sessions share it: KDCs count failed logins, and lock
+// the principal for everybody after a few.
+type account struct {
+	turn chan struct{} // full while a login is under way
+
+	mu    sync.Mutex
+	state accountState
+}
+
+type accountState struct {
+	version keytabVersion // to which the other fields belong
+	tgt     credential
+	renewAt time.Time
+	refusal error // of the key
+}
+
+type accountName struct {
+	Config, Keytab string
+	Client         principal
+}
+
+// accounts has an *account for each accountName.
+var accounts sync.Map
+
+func accountOf(name accountName) *account {
+	a, _ := accounts.LoadOrStore(name, &account{turn: make(chan struct{}, 1)})
+	return a.(*account) //nolint:errcheck // nothing else is stored
+}
+
+// tgt returns a ticket-granting ticket. It logs in if it has none, if half of its life is over, or if the keytab has
+// changed; but never with a keytab that the KDC has refused.
+func (a *account) tgt(ctx context.Context, k kdcs, keys *keys) (credential, error) {
+	select {
+	case a.turn <- struct{}{}:
+		defer func() { <-a.turn }()
+	case <-ctx.Done():
+		return credential{}, noKDC("no KDC of the realm %s answers in time; check the KDC and its address in krb5.conf", keys.client.Realm)
+	}
+	s := a.load()
+	if s.version != keys.version {
+		s = accountState{version: keys.version}
+	}
+	if time.Now().Before(s.renewAt) {
+		return s.tgt, nil
+	}
+	if s.refusal != nil {
+		return credential{}, s.refusal
+	}
+	tgt, err := k.login(ctx, keys)
+	if err == nil {
+		s.tgt, s.renewAt = tgt, halfway(tgt.End)
+	} else if errors.Is(err, errKeyRefused) {
+		s.refusal = err
+	}
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.state = s
+	return tgt, err
+}
+
+func (a *account) load() accountState {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.state
+}
+
+// discard makes the next request log in again, because the KDC no longer accepts a ticket.
+func (a *account) discard(tgt credential) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if bytes.Equal(a.state.tgt.Ticket, tgt.Ticket) {
+		a.state.renewAt = time.Time{}
+	}
+}

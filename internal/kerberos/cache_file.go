@@ -1,0 +1,51 @@
+package kerberos
+
+import (
+	"cmp"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"runtime"
+	"strings"
+)
+
+func readCache(file string) (*cache, error) {
+	data, err := readFile(file)
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		return nil, missingCache(file)
+	case err != nil:
+		return nil, unreadableCache(file, err)
+	case len(data) == 0:
+		return nil, failure("the ticket cache %s is empty; run %s", file, kinit(runtime.GOOS, file))
+	}
+	c, ok := parseCache(data)
+	if !ok {
+		return nil, damagedCache(file)
+	}
+	c.name = file
+	return c, nil
+}
+
+// cacheFolder is a collection of type DIR.
+type cacheFolder string
+
+func (dir cacheFolder) primary() (string, error) {
+	name, _ := readFile(filepath.Join(string(dir), "primary")) // without it, the cache has the usual name
+	return filepath.Base(cmp.Or(strings.TrimSpace(string(name)), "tkt")), nil
+}
+
+func (dir cacheFolder) names() (names []string) {
+	entries, _ := os.ReadDir(string(dir)) // reading the primary cache reports the problem
+	for _, e := range entries {
+		if strings.HasPrefix(e.Name(), "tkt") {
+			names = append(names, e.Name())
+		}
+	}
+	return names
+}
+
+func (dir cacheFolder) read(name string) (*cache, error) {
+	return readCache(filepath.Join(string(dir), name))
+}

@@ -1,0 +1,91 @@
+package kerberos
+
+import (
+	"encoding/binary"
+	"strings"
+	"time"
+)
+
+// parseCache reads MIT's file format in its versions 3 and 4.
+func parseCache(data []byte) (*cache, bool) {
+	r := cacheReader{rest: data}
+	switch r.version = r.uint16(); r.version {
+	case 0x503:
+	case 0x504:
+		r.readBytes(uint32(r.uint16())) // header
+	default:
+		return nil, false
+	}
+	c := &cache{client: r.principal()}
+	for len(r.rest) > 0 {
+		c.credentials = append(c.credentials, r.credential())
+	}
+	return c, !r.cut
+}
+
+// cacheReader reads the fields of a cache. After the end of the data, all fields are zero.
+type cacheReader struct {
+	rest    []byte
+	version uint16
+	cut     bool
+}
+
+func (r *cacheReader) readBytes(n uint32) []byte {
+	if uint64(n) > uint64(len(r.rest)) {
+		r.rest, r.cut = nil, true
+		return make([]byte, 4)
+	}
+	field := r.rest[:n]
+	r.rest = r.rest[n:]
+	return field
+}
+
+func (r *cacheReader) uint16() uint16           { return binary.BigEndian.Uint16(r.readBytes(2)) }
+func (r *cacheReader) uint32() uint32           { return binary.BigEndian.Uint32(r.readBytes(4)) }
+func (r *cacheReader) readCountedBytes() []byte { return r.readBytes(r.uint32()) }
+
+func (r *cacheReader) principal() principal {
+	r.uint32() // type of the name
+	count := r.uint32()
+	realm := string(r.readCountedBytes())
+	var components []string
+	for ; count > 0 && !r.cut; count-- {
+		components = append(components, string(r.readCountedBytes()))
+	}
+	return principal{strings.Join(components, "/"), realm}
+}
+
+func (r *cacheReader) credential() (c credential) {
+	c.Client = r.principal()
+	c.Service = r.principal()
+	c.Key.KeyType = int32(r.uint16())
+	if r.version == 0x503 {
+		r.uint16() // the type again
+	}
+	c.Key.KeyValue = r.readCountedBytes()
+	r.readBytes(4 + 4) // times of the login and of the start
+	c.End = time.Unix(int64(r.uint32()), 0)
+	r.readBytes(4 + 1 + 4) // limit of renewals, user-to-user, flags
+	r.skipList()           // addresses
+	r.skipList()           // authorization data
+	c.Ticket = r.readCountedBytes()
+	r.readCountedBytes() // second ticket
+	return c
+}
+
+func (r *cacheReader) skipList() {
+	for count := r.uint32(); count > 0 && !r.cut; count-- {
+		r.uint16()
+		r.readCountedBytes()
+	}
+}
+
+// parseRecords reads a cache that is stored in pieces, each in version 4 of the file format.
+func parseRecords(client []byte, credentials [][]byte) (*cache, bool) {
+	r := cacheReader{rest: client, version: 0x504}
+	c := &cache{client: r.principal()}
+	for _, r.rest = range credentials {
+		c.credentials = append(c.credentials, r.credential())
+	}
+	return c, !r.cut
+}

@@ -1,0 +1,155 @@
+package kerberos
+
+import (
+	"bytes"
+	"context"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"slices"
+	"syscall"
+)
+
+// kcmSocket is where SSSD and Heimdal listen.
+const kcmSocket = "/var/run/.heim_org.h5l.kcm-socket"
+
+// kcmOperation is a request to a KCM daemon.
+type kcmOperation uint16
+
+const (
+	kcmGetPrincipal    kcmOperation = 8
+	kcmListCredentials kcmOperation = 9
+	kcmGetCredential   kcmOperation = 10
+	kcmListCaches      kcmOperation = 18
+	kcmGetCacheName    kcmOperation = 19
+	kcmGetDefaultCache kcmOperation = 20
+)
+
+// kcmIDBytes is the length of the ids in lists.
+const kcmIDBytes = 16
+
+// kcmRefusal is an error code of the daemon. Daemons disagree on the one for a missing cache.
+type kcmRefusal int32
+
+func (code kcmRefusal) Error() string {
+	return fmt.Sprint("the daemon answers with error ", int32(code))
+}
+
+// kcm is a connection to a KCM daemon, which keeps a collection for each user.
+type kcm struct {
+	conn io.ReadWriter
+	left int64 // bytes that the daemon may still send
+}
+
+func loadKCM(ctx context.Context, socket, name string, client principal) (*cache, error) {
+	var d net.Dialer
+	conn, err := d.DialContext(ctx, "unix", socket)
+	if sys, ok := errors.AsType[syscall.Errno](err); ok {
+		err = sys
+	}
+	if err != nil {
+		return nil, failure("no KCM daemon answers at %s: %v; start sssd-kcm, or name another ticket cache with --kerberos-cache", socket, err)
+	}
+	defer conn.Close()
+	stop := context.AfterFunc(ctx, func() { _ = conn.Close() })
+	defer stop()
+	c, err := chooseCache(&kcm{conn, maxFile}, name, client)
+	if err != nil && ctx.Err() != nil {
+		err = failure("the KCM daemon at %s does not answer; restart it, or name another ticket cache with --kerberos-cache", socket)
+	}
+	return c, err
+}
+
+func (k *kcm) call(op kcmOperation, arguments string) ([]byte, error) {
+	const version = 2 << 8
+	request := binary.BigEndian.AppendUint32(nil, uint32(4+len(arguments)))
+	request = binary.BigEndian.AppendUint16(request, version)
+	request = binary.BigEndian.AppendUint16(request, uint16(op))
+	if _, err := k.conn.Write(append(request, arguments...)); err != nil {
+		return nil, err
+	}
+	var head struct {
+		Length uint32
+		Status kcmRefusal // of the transport; the operation's own is at the start of the reply
+	}
+	if err := binary.Read(k.conn, binary.BigEndian, &head); err != nil {
+		return nil, err
+	}
+	if head.Status != 0 {
+		return nil, head.Status
+	}
+	if k.left -= int64(head.Length); k.left < 0 || head.Length < 4 {
+		return nil, errors.New("the socket is not that of a KCM daemon")
+	}
+	reply := make([]byte, head.Length)
+	if _, err := io.ReadFull(k.conn, reply); err != nil {
+		return nil, err
+	}
+	if code := kcmRefusal(binary.BigEndian.Uint32(reply)); code != 0 {
+		return nil, code
+	}
+	return reply[4:], nil
+}
+
+// list returns the items of a list of ids, without those that were removed meanwhile.
+func (k *kcm) list(ids, item kcmOperation, cache string) (items [][]byte, err error) {
+	all, err := k.call(ids, cache)
+	for id := range slices.Chunk(all, kcmIDBytes) {
+		data, err := k.call(item, cache+string(id))
+		if err == nil {
+			items = append(items, data)
+		} else if !isKCMRefusal(err) {
+			return nil, err
+		}
+	}
+	return items, err
+}
+
+func isKCMRefusal(err error) bool {
+	_, refused := errors.AsType[kcmRefusal](err)
+	return refused
+}
+
+func (k *kcm) primary() (string, error) {
+	name, err := k.call(kcmGetDefaultCache, "")
+	if err != nil {
+		return "", unreadableCache("KCM:", err)
+	}
+	return untilNUL(name), nil
+}
+
+func (k *kcm) names() (names []string) {
+	items, _ := k.list(kcmListCaches, kcmGetCacheName, "") // reading the primary cache reports the problem
+	for _, name := range items {
+		names = append(names, untilNUL(name))
+	}
+	return names
+}
+
+func (k *kcm) read(name string) (*cache, error) {
+	full := "KCM:" + name
+	client, err := k.call(kcmGetPrincipal, name+"\x00")
+	if isKCMRefusal(err) || (err == nil && len(client) == 0) {
+		return nil, missingCache(full)
+	}
+	if err != nil {
+		return nil, unreadableCache(full, err)
+	}
+	credentials, err := k.list(kcmListCredentials, kcmGetCredential, name+"\x00")
+	if err != nil {
+		return nil, unreadableCache(full, err)
+	}
+	c, ok := parseRecords(client, credentials)
+	if !ok {
+		return nil, damagedCache(full)
+	}
+	c.name = full
+	return c, nil
+}
+
+func untilNUL(data []byte) string {
+	text, _, _ := bytes.Cut(data, []byte{0})
+	return string(text)
+}

@@ -1,0 +1,175 @@
+package kerberos
+
+import (
+	"cmp"
+	"encoding/binary"
+	"errors"
+	"os"
+	"runtime"
+	"slices"
+	"strconv"
+	"strings"
+
+	"golang.org/x/sys/unix"
+)
+
+// The names that MIT gives to keys in the kernel.
+const (
+	primaryKey   = "krb_ccache:primary"
+	principalKey = "__krb5_princ__"
+	clockKey     = "__krb5_time_offsets__"
+)
+
+// keyring is a collection of type KEYRING: a keyring of the kernel that has a keyring for each cache, and in that
+// a key for each ticket.
+type keyring struct {
+	name  string // KEYRING:ANCHOR:COLLECTION
+	usual string // the primary cache, if no key names one
+	keys  []kernelKey
+}
+
+type kernelKey struct {
+	id         int
+	kind, name string
+}
+
+// loadKeyring reads ANCHOR:COLLECTION[:CACHE], or COLLECTION.
+func loadKeyring(name string, client principal) (*cache, error) {
+	// Only the thread that has asked for the persistent keyring may read the keys in it.
+	runtime.LockOSThread()
+	defer runtime.UnlockOSThread()
+	anchor, rest, anchored := strings.Cut(name, ":")
+	if !anchored {
+		anchor, rest = "legacy", name
+	}
+	group, one, _ := strings.Cut(rest, ":")
+	all := keyring{name: "KEYRING:" + anchor + ":" + group, usual: cmp.Or(group, "tkt")}
+	root, inRoot, err := keyringAnchor(anchor, group)
+	if err != nil {
+		return nil, unreadableCache(all.name, err)
+	}
+	keys, err := listKeys(root)
+	if id, found := findKey(keys, inRoot); found {
+		all.keys, err = listKeys(id)
+	}
+	if err != nil && !errors.Is(err, unix.ENOKEY) {
+		return nil, unreadableCache(all.name, err)
+	}
+	return chooseCache(all, one, client)
+}
+
+// keyringAnchor returns the keyring that has a collection, and the collection's name in it.
+func keyringAnchor(anchor, group string) (id int, name string, err error) {
+	switch anchor {
+	case "session", "legacy":
+		return unix.KEY_SPEC_SESSION_KEYRING, "_krb_" + group, nil
+	case "user":
+		return unix.KEY_SPEC_USER_KEYRING, "_krb_" + group, nil
+	case "persistent":
+		uid, err := strconv.Atoi(cmp.Or(group, strconv.Itoa(os.Geteuid())))
+		if err != nil {
+			return 0, "", errors.New("want KEYRING:persistent:UID")
+		}
+		id, err = unix.KeyctlInt(unix.KEYCTL_GET_PERSISTENT, uid, unix.KEY_SPEC_PROCESS_KEYRING, 0, 0)
+		if errors.Is(err, unix.EOPNOTSUPP) && uid == os.Getuid() { // on such a kernel, kinit uses the user's keyring
+			id, err = unix.KEY_SPEC_USER_KEYRING, nil
+		}
+		return id, "_krb", err
+	}
+	return 0, "", errors.New("only the keyrings persistent, user and session pass from kinit to other programs")
+}
+
+func (k keyring) primary() (string, error) {
+	id, found := findKey(k.keys, primaryKey)
+	if !found {
+		return k.usual, nil
+	}
+	data, err := readKey(id)
+	if err != nil {
+		return "", unreadableCache(k.name, err)
+	}
+	r := cacheReader{rest: data}
+	version := r.uint32()
+	name := r.readCountedBytes()
+	if version != 1 || r.cut {
+		return "", damagedCache(k.name)
+	}
+	return string(name), nil
+}
+
+func (k keyring) names() (names []string) {
+	for _, key := range k.keys {
+		if key.kind == "keyring" {
+			names = append(names, key.name)
+		}
+	}
+	return names
+}
+
+func (k keyring) read(name string) (*cache, error) {
+	full := k.name + ":" + name
+	id, found := findKey(k.keys, name)
+	if !found {
+		return nil, missingCache(full)
+	}
+	keys, err := listKeys(id)
+	if err != nil {
+		return nil, unreadableCache(full, err)
+	}
+	var client []byte
+	var credentials [][]byte
+	for _, key := range keys {
+		switch data, err := readKey(key.id); {
+		case err != nil, key.name == clockKey: // the kernel withdraws the key of a ticket at its end
+		case key.name == principalKey:
+			client = data
+		default:
+			credentials = append(credentials, data)
+		}
+	}
+	if client == nil {
+		return nil, missingCache(full)
+	}
+	c, ok := parseRecords(client, credentials)
+	if !ok {
+		return nil, damagedCache(full)
+	}
+	c.name = full
+	return c, nil
+}
+
+// listKeys returns the keys in a keyring, without those that have expired.
+func listKeys(ring int) (keys []kernelKey, err error) {
+	ids, err := readKey(ring)
+	for ; len(ids) >= 4; ids = ids[4:] {
+		id := int(int32(binary.NativeEndian.Uint32(ids)))
+		text, err := unix.KeyctlString(unix.KEYCTL_DESCRIBE, id)
+		if fields := strings.SplitN(text, ";", 5); err == nil && len(fields) == 5 { // type;uid;gid;permissions;name
+			keys = append(keys, kernelKey{id, fields[0], fields[4]})
+		}
+	}
+	return keys, err
+}
+
+func findKey(keys []kernelKey, name string) (id int, found bool) {
+	at := slices.IndexFunc(keys, func(k kernelKey) bool { return k.name == name })
+	if at < 0 {
+		return 0, false
+	}
+	return keys[at].id, true
+}
+
+// readKey returns the content of a key, which the kernel limits to 1 MiB.
+func readKey(id int) ([]byte, error) {
+	for size := 4 << 10; ; {
+		data := make([]byte, size)
+		n, err := unix.KeyctlBuffer(unix.KEYCTL_READ, id, data, 0)
+		if err != nil {
+			return nil, err
+		}
+		if n <= size {
+			return data[:n], nil
+		}
+		size = n
+	}
+}

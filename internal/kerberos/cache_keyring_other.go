@@ -1,0 +1,5 @@
+//go:build !linux
+
+package kerberos
+
+func loadKeyring(string, principal) (*cache, error) { return nil, unsupportedCache("KEYRING") }

@@ -1,0 +1,118 @@
+package kerberos
+
+import (
+	"context"
+	"errors"
+	"net"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// kdcs finds and asks the KDCs of all realms.
+type kdcs struct {
+	profile
+	lookupSRV func(ctx context.Context, service, network, name string) (string, []*net.SRV, error)
+}
+
+func newKDCs(p profile) kdcs { return kdcs{p, net.DefaultResolver.LookupSRV} }
+
+// route is a way to reach a KDC.
+type route struct{ network, addr string }
+
+func (r route) sameKDC(other route) bool {
+	return strings.EqualFold(strings.Replace(r.addr, ".:", ":", 1), strings.Replace(other.addr, ".:", ":", 1))
+}
+
+// startingWith returns routes with one of them first.
+func startingWith(first route, routes []route) []route {
+	return append([]route{first}, slices.DeleteFunc(slices.Clone(routes), func(r route) bool { return r == first })...)
+}
+
+// routes returns the ways to the KDCs of a realm.
+func (k kdcs) routes(ctx context.Context, realm string) ([]route, error) {
+	listed := k.values("realms", realm, "kdc")
+	if len(listed) == 0 {
+		var err error
+		if listed, err = k.fromDNS(ctx, "kerberos", realm); err != nil {
+			return nil, noKDC("krb5.conf names no KDC of the realm %s, and DNS does not answer; add one under [realms]", realm)
+		}
+	}
+	if len(listed) == 0 {
+		return nil, failure("no KDC of the realm %s is known; add one under [realms] in krb5.conf, or name another file with --kerberos-config", realm)
+	}
+	routes := k.routesTo(listed)
+	if len(routes) == 0 {
+		return nil, failure("the realm %s has only KDC proxies (https), which are not supported; add kdc = HOST to krb5.conf", realm)
+	}
+	return routes, nil
+}
+
+// primaryRoutes returns the ways to the KDC at which keys are changed, if that is known.
+func (k kdcs) primaryRoutes(ctx context.Context, realm string) []route {
+	for _, setting := range []string{"primary_kdc", "master_kdc"} {
+		if listed := k.values("realms", realm, setting); len(listed) > 0 {
+			return k.routesTo(listed)
+		}
+	}
+	if len(k.values("realms", realm, "kdc")) > 0 {
+		return nil // a wrong key is reported without a wait for DNS
+	}
+	listed, _ := k.fromDNS(ctx, "kerberos-master", realm) // the replica's answer stands
+	return k.routesTo(listed)
+}
+
+// fromDNS returns the KDCs in a realm's SRV records, as krb5.conf would list them. It fails if DNS does not answer.
+func (k kdcs) fromDNS(ctx context.Context, service, realm string) (listed []string, err error) {
+	if k.isOff("dns_lookup_kdc") || k.isOff("dns_fallback") {
+		return nil, nil
+	}
+	for _, network := range []string{"tcp", "udp"} {
+		_, records, failed := k.lookupSRV(ctx, service, network, realm+".")
+		if dns, ok := errors.AsType[*net.DNSError](failed); ok && !dns.IsNotFound {
+			err = failed
+		}
+		for _, r := range records {
+			if r.Target != "." { // "there is no such service"
+				listed = append(listed, net.JoinHostPort(r.Target, strconv.Itoa(int(r.Port))))
+			}
+			if r.Target != "." && network == "udp" { // udp_preference_limit must not remove the only way
+				listed = append(listed, "udp/"+listed[len(listed)-1])
+			}
+		}
+		if len(listed) > 0 {
+			return listed, nil
+		}
+	}
+	return nil, err
+}
+
+// routesTo returns the ways to some KDCs. TCP goes first: it loses nothing, and has room for large tickets.
+func (p profile) routesTo(listed []string) []route {
+	var tcp, udp []route
+	for _, kdc := range listed {
+		if strings.Contains(kdc, "://") {
+			continue
+		}
+		only, addr := splitKDC(firstWord(kdc))
+		if only != "udp" {
+			tcp = append(tcp, route{"tcp", addr})
+		}
+		if only == "udp" || (only == "" && p.setting("udp_preference_limit") != "1") {
+			udp = append(udp, route{"udp", addr})
+		}
+	}
+	return slices.Compact(append(tcp, udp...))
+}
+
+// splitKDC reads [tcp/|udp/]HOST[:PORT].
+func splitKDC(text string) (network, addr string) {
+	network, addr, ok := strings.Cut(text, "/")
+	if !ok {
+		network, addr = "", text
+	}
+	if _, _, err := net.SplitHostPort(addr); err != nil {
+		addr = net.JoinHostPort(strings.Trim(addr, "[]"), "88")
+	}
+	return network, addr
+}

@@ -1,0 +1,125 @@
+package kerberos
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"iter"
+	"os"
+	"strings"
+)
+
+// source is where tickets for services come from.
+type source struct {
+	kdcs    kdcs
+	client  principal
+	tgt     credential
+	noTGT   error    // why there is none
+	cache   *cache   // nil for a keytab
+	account *account // nil for a cache
+}
+
+// source chooses between the ticket cache and a keytab.
+func (c *Client) source(ctx context.Context, k kdcs) (source, error) {
+	c.mu.Lock()
+	self := c.self
+	c.mu.Unlock()
+	s := c.settings
+	if s.Keytab != "" && !s.CacheFirst {
+		return k.fromKeytab(ctx, s.Config, s.Keytab, self)
+	}
+	from, err := k.fromCache(ctx, cmp.Or(s.Cache, k.defaultCache()), self)
+	switch {
+	case err == nil && from.noTGT == nil:
+		return from, nil
+	case s.Keytab != "":
+		return k.fromKeytab(ctx, s.Config, s.Keytab, self)
+	}
+	keytab := cmp.Or(c.clientKeytab, k.defaultClientKeytab())
+	if keytab == "" {
+		return from, err
+	}
+	if err != nil {
+		return k.fromKeytab(ctx, s.Config, keytab, self)
+	}
+	// As with MIT's client, the owner of an expired cache does not become somebody else.
+	if _, err := loadKeys(keytab, from.client, ""); err != nil {
+		return from, nil //nolint:nilerr // noTGT has the reason
+	}
+	return k.fromKeytab(ctx, s.Config, keytab, from.client)
+}
+
+// defaultClientKeytab returns the keytab that MIT's client uses without KRB5_CLIENT_KTNAME, if that exists.
+func (p profile) defaultClientKeytab() string {
+	for _, usual := range []string{"/etc/krb5/user/%{euid}/client.keytab", "/var/kerberos/krb5/user/%{euid}/client.keytab"} {
+		file := keytabFile(p.path("default_client_keytab_name", usual))
+		if _, err := os.Stat(file); err == nil {
+			return file
+		}
+	}
+	return ""
+}
+
+func (k kdcs) fromCache(ctx context.Context, name string, self principal) (source, error) {
+	found, err := k.loadCache(ctx, name, self)
+	if err != nil {
+		return source{}, err
+	}
+	from := source{kdcs: k, client: found.client, cache: found}
+	from.tgt, from.noTGT = found.tgt()
+	return from, nil
+}
+
+func (k kdcs) fromKeytab(ctx context.Context, config, file string, self principal) (source, error) {
+	keys, err := loadKeys(file, self, k.setting("default_realm"))
+	if err != nil {
+		return source{}, err
+	}
+	a := accountOf(accountName{config, file, keys.client})
+	tgt, err := a.tgt(ctx, k, keys)
+	return source{kdcs: k, client: keys.client, tgt: tgt, account: a}, err
+}
+
+// ticket returns a ticket for the first of the names that the cache or the KDC knows, and whether that name depends
+// on the server's address. The cache goes first, unless it has nothing better than the old ticket.
+func (s source) ticket(ctx context.Context, names iter.Seq2[principal, bool], old ticket) (_ ticket, byAddress bool, err error) {
+	saved, savedByAddress := s.cached(names)
+	if saved.Cached && !old.Refused && saved.End.After(old.End) {
+		return saved, savedByAddress, nil
+	}
+	got, byAddress, err := s.fromKDC(ctx, names)
+	if err != nil && saved.Cached && saved.End.After(old.End) {
+		return saved, savedByAddress, nil
+	}
+	return ticket{credential: got}, byAddress, err
+}
+
+func (s source) cached(names iter.Seq2[principal, bool]) (_ ticket, byAddress bool) {
+	for service, byAddress := range names {
+		if s.cache == nil || !s.cache.hasService(service.Name) {
+			break // further names need the resolver
+		}
+		if saved, found := s.cache.serviceTicket(service); found {
+			return ticket{credential: saved, Cached: true}, byAddress
+		}
+	}
+	return ticket{}, false
+}
+
+func (s source) fromKDC(ctx context.Context, names iter.Seq2[principal, bool]) (_ credential, byAddress bool, err error) {
+	if s.noTGT != nil {
+		return credential{}, false, s.noTGT
+	}
+	var unknown []string
+	for service, byAddress := range names {
+		got, err := s.kdcs.serviceTicket(ctx, s.tgt, service)
+		if errors.Is(err, errTGTRefused) && s.account != nil {
+			s.account.discard(s.tgt)
+		}
+		if !errors.Is(err, errUnknownService) {
+			return got, byAddress, err
+		}
+		unknown = append(unknown, service.String())
+	}
+	return credential{}, false, unknownService(strings.Join(unknown, " or "))
+}
