@@ -6,10 +6,13 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
+// ACL is one entry of a znode's access control list. [ParseACL] reads one from text.
+type ACL = wire.ACL
+
 // ACL returns the access control list of a znode. Its version is [Stat.Aversion]. Servers hide
 // the password hashes of digest entries from clients without ADMIN permission: such an id ends
 // with ":x".
-func (c *Conn) ACL(ctx context.Context, path string) ([]wire.ACL, Stat, error) {
+func (c *Conn) ACL(ctx context.Context, path string) ([]ACL, Stat, error) {
 	if err := CheckPath(path); err != nil {
 		return nil, Stat{}, wrapError("acl get", path, err)
 	}
@@ -19,7 +22,7 @@ func (c *Conn) ACL(ctx context.Context, path string) ([]wire.ACL, Stat, error) {
 }
 
 // SetACL replaces the access control list of a znode whose [Stat.Aversion] is version, or [Any].
-func (c *Conn) SetACL(ctx context.Context, path string, acl []wire.ACL, version int32) (Stat, error) {
+func (c *Conn) SetACL(ctx context.Context, path string, acl []ACL, version int32) (Stat, error) {
 	if err := CheckPath(path); err != nil {
 		return Stat{}, wrapError("acl set", path, err)
 	}
@@ -30,7 +33,7 @@ func (c *Conn) SetACL(ctx context.Context, path string, acl []wire.ACL, version 
 
 // FoundACL is the access control list of one znode, or the reason why it cannot be read.
 type FoundACL struct {
-	ACL  []wire.ACL
+	ACL  []ACL
 	Stat Stat
 	Err  error // ErrNoNode or ErrNoAuth
 }

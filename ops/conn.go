@@ -1,6 +1,7 @@
 package ops
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -37,7 +38,7 @@ func (id Auth) isSASL() bool { return id.Scheme == SchemeSASL }
 // Config describes the ensemble and the session.
 type Config struct {
 	Servers        []string // host:port
-	Chroot         string   // "" or a path
+	Chroot         string   // a path; "" and "/" are none
 	Auth           []Auth
 	Kerberos       *Kerberos     // nil: no login with Kerberos
 	TLS            *TLS          // nil: connections are not encrypted
@@ -55,7 +56,12 @@ type Config struct {
 	Warn           func(string)  // gets warnings about the ACLs of new znodes and about Kerberos tickets, from any goroutine; the same one may come again
 }
 
-// Conn is one session. Several goroutines may use it.
+// Conn is one session. Several goroutines may use it. Most programs need only these methods:
+//
+//   - read: [Conn.Get], [Conn.Exists], [Conn.Children]; for subtrees, [Conn.Scan]
+//   - write: [Conn.Create], [Conn.Set], [Conn.Update], [Conn.Delete], [Conn.Multi]; for subtrees, [Conn.Remove]
+//   - ACLs: [Conn.ACL], [Conn.SetACL]
+//   - the session: [Conn.Lost], [Conn.Err], [Conn.Close]
 type Conn struct {
 	cfg    Config
 	lib    *zk.Conn
@@ -102,6 +108,10 @@ func Dial(ctx context.Context, cfg Config) (*Conn, error) {
 	if cfg.Kerberos != nil && slices.ContainsFunc(cfg.Auth, Auth.isSASL) {
 		return nil, &Error{"connect", "", errTwoSASL}
 	}
+	if err := CheckPath(cmp.Or(cfg.Chroot, "/")); err != nil {
+		return nil, &Error{"connect", "", fmt.Errorf("the chroot %q: %w", cfg.Chroot, err)}
+	}
+	cfg.Chroot = strings.TrimSuffix(cfg.Chroot, "/")
 	if cfg.ConnectTimeout <= 0 {
 		cfg.ConnectTimeout = DefaultConnectTimeout
 	}
@@ -222,6 +232,8 @@ func (c *Conn) markEnded(err error) {
 
 // AtEnd registers f to be called when the session ends: before Close returns, when the loss is noticed, or at
 // once if the session has already ended. f must not block.
+//
+// Deprecated: plumbing of zooctl. Use [Conn.Lost].
 func (c *Conn) AtEnd(f func()) {
 	c.mu.Lock()
 	over := c.err != nil
@@ -251,6 +263,8 @@ func (c *Conn) Err() error {
 }
 
 // Cut closes the connection, so that the session moves to another server. Callers use it after a timeout.
+//
+// Deprecated: plumbing of zooctl. Package recipes/lease says how long a session is certain to last.
 func (c *Conn) Cut() {
 	c.mu.Lock()
 	s := c.live
@@ -292,6 +306,8 @@ func (c *Conn) SessionTimeout() time.Duration {
 func (c *Conn) Seen() int64 { return c.zxid.Load() }
 
 // Password returns the password with which another client can resume the session.
+//
+// Deprecated: plumbing of zooctl. It keeps working.
 func (c *Conn) Password() []byte {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -89,7 +89,7 @@ func (c *Conn) Create(ctx context.Context, path string, data []byte, opts Create
 	if err := cmp.Or(CheckPath(check), opts.Check()); err != nil {
 		return "", wrapError("create", path, err)
 	}
-	op := CreateOp(addChroot(c.cfg.Chroot, path), data, opts)
+	op := c.withChroot([]Op{CreateOp(path, data, opts)})[0]
 	for try := 1; ; try++ {
 		made, err := c.createOne(ctx, path, op)
 		if err == nil {

@@ -12,11 +12,16 @@ import (
 // DefaultACL returns the ACL that a znode at path gets if it is created without one, and its missing parents
 // too. It sends requests only if the session [Conn.CopiesParentACL].
 func (c *Conn) DefaultACL(ctx context.Context, path string) ([]wire.ACL, error) {
+	if err := CheckPath(path + "0"); err != nil { // it may be the prefix of a sequential znode
+		return nil, wrapError("create", path, err)
+	}
 	acl, err := c.newACLChoice(ctx).bySetting(ctx, addChroot(c.cfg.Chroot, path))
 	return acl, wrapError("create", path, err)
 }
 
 // CopiesParentACL returns ParentACL of the session's [Config].
+//
+// Deprecated: plumbing of zooctl. The caller has the [Config].
 func (c *Conn) CopiesParentACL() bool { return c.cfg.ParentACL }
 
 // lacksACL reports whether op creates a znode and leaves its ACL to the session.

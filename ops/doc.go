@@ -1,5 +1,13 @@
 // Package ops reads, writes and watches znodes, without flags or output.
 //
+//	conn, err := ops.Dial(ctx, ops.Config{Servers: []string{"zk1:2181"}})
+//	…
+//	defer conn.Close()
+//	data, stat, err := conn.Get(ctx, "/app/config")
+//
+// [Conn] lists the calls that most programs need. Package ops/watch follows changes, and package recipes has
+// locks. Names that are deprecated as plumbing serve zooctl's own packages; they keep working.
+//
 // A [Conn] is one ZooKeeper session. go-zookeeper/zk opens the session and resumes it after the loss of a
 // connection. Its Dialer returns a connection of this package, which finds a server and carries all requests. So
 // this package can send requests that the library lacks, end every wait with a context, and tell exactly whether

@@ -47,7 +47,7 @@ func fences(ctx context.Context) []fenceLock {
 // on another ensemble.
 func (c *Conn) fencePath(ctx context.Context, l fenceLock) (string, error) {
 	if l.held == nil {
-		return addChroot(c.cfg.Chroot, l.node), nil
+		return addChroot(c.cfg.Chroot, l.node), CheckPath(l.node)
 	}
 	if slices.ContainsFunc(l.servers, func(s string) bool { return slices.Contains(c.cfg.Servers, s) }) {
 		return l.node, nil

@@ -6,9 +6,12 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
+// Op is one operation of [Conn.Multi].
+type Op = wire.MultiOp
+
 // CreateOp returns an operation that creates a znode. A transaction cannot create missing parents, so
 // opts.Parents has no effect. [Conn.Multi] refuses the operation if opts fail [CreateOptions.Check].
-func CreateOp(path string, data []byte, opts CreateOptions) wire.MultiOp {
+func CreateOp(path string, data []byte, opts CreateOptions) Op {
 	if data == nil && !opts.NullData {
 		data = []byte{}
 	}
@@ -25,17 +28,17 @@ func CreateOp(path string, data []byte, opts CreateOptions) wire.MultiOp {
 }
 
 // SetOp returns an operation that replaces the data of a znode if its version is version, or [Any].
-func SetOp(path string, data []byte, version int32) wire.MultiOp {
+func SetOp(path string, data []byte, version int32) Op {
 	return wire.MultiOp{Op: wire.OpSetData, Path: path, Data: data, Version: version}
 }
 
 // DeleteOp returns an operation that deletes a znode if its version is version, or [Any].
-func DeleteOp(path string, version int32) wire.MultiOp {
+func DeleteOp(path string, version int32) Op {
 	return wire.MultiOp{Op: wire.OpDelete, Path: path, Version: version}
 }
 
 // CheckOp returns an operation that fails unless a znode exists and its version is version, or [Any].
-func CheckOp(path string, version int32) wire.MultiOp {
+func CheckOp(path string, version int32) Op {
 	return wire.MultiOp{Op: wire.OpCheck, Path: path, Version: version}
 }
 
@@ -57,11 +60,22 @@ func normalized(op wire.MultiOp) wire.MultiOp {
 	return op
 }
 
-// checkOps refuses a transaction that creates an impossible kind of znode.
-func checkOps(ops []wire.MultiOp) error {
+// checkOps refuses a transaction with an invalid path, which could leave the chroot, or one that creates an
+// impossible kind of znode.
+func checkOps(ops []Op) error {
 	for i, op := range ops {
-		if isCreate(op.Op) && op.Create.Flags == badFlags {
-			return &Error{"create", op.Create.Path, &RefusedError{i, kindError("the options describe no kind of znode")}}
+		name, path, number := op.Op.String(), op.Path, ""
+		if isCreate(op.Op) {
+			name, path = "create", normalized(op).Create.Path
+			if op.Create.Flags == badFlags {
+				return &Error{name, path, &RefusedError{i, kindError("the options describe no kind of znode")}}
+			}
+			if isSequential(op) {
+				number = "0" // the name may consist of the number only
+			}
+		}
+		if err := CheckPath(path + number); err != nil {
+			return &Error{name, path, &RefusedError{i, err}}
 		}
 	}
 	return nil
@@ -81,7 +95,7 @@ func (e *RefusedError) Unwrap() error { return e.Err }
 
 // Multi applies all operations or none. [CreateOp], [SetOp], [DeleteOp] and [CheckOp] build them. If the
 // transaction is refused, the error contains a [RefusedError].
-func (c *Conn) Multi(ctx context.Context, ops []wire.MultiOp) ([]wire.MultiResult, error) {
+func (c *Conn) Multi(ctx context.Context, ops []Op) ([]wire.MultiResult, error) {
 	if err := checkOps(ops); err != nil {
 		return nil, err
 	}
@@ -97,9 +111,12 @@ func (c *Conn) withChroot(ops []wire.MultiOp) []wire.MultiOp {
 	txn := make([]wire.MultiOp, len(ops))
 	for i, op := range ops {
 		op = normalized(op)
-		if isCreate(op.Op) {
+		switch {
+		case isCreate(op.Op) && isSequential(op): // "/" is a prefix here: the number must not extend the chroot's name
+			op.Create.Path = c.cfg.Chroot + op.Create.Path
+		case isCreate(op.Op):
 			op.Create.Path = addChroot(c.cfg.Chroot, op.Create.Path)
-		} else {
+		default:
 			op.Path = addChroot(c.cfg.Chroot, op.Path)
 		}
 		txn[i] = op

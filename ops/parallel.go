@@ -10,6 +10,8 @@ import (
 const parallelCalls = 64
 
 // Parallel calls f for 0 to n-1 concurrently, and returns the first error.
+//
+// Deprecated: plumbing of zooctl. Use errgroup.
 func Parallel(ctx context.Context, n int, f func(ctx context.Context, i int) error) error {
 	g, running := errgroup.WithContext(ctx)
 	g.SetLimit(parallelCalls)

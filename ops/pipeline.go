@@ -8,6 +8,8 @@ import (
 )
 
 // FreshChildren is Sync followed by Children in one round trip: a server answers in order.
+//
+// Deprecated: plumbing of zooctl. Use [Conn.Sync] and [Conn.Children].
 func (c *Conn) FreshChildren(ctx context.Context, path string) ([]string, error) {
 	if err := CheckPath(path); err != nil {
 		return nil, wrapError("ls", path, err)
@@ -28,6 +30,8 @@ func (c *Conn) FreshChildren(ctx context.Context, path string) ([]string, error)
 
 // MultiThenChildren is Multi followed by the children of some znodes, in one round trip. A transaction with a
 // single create2 is sent as that. Children that could not be read are nil.
+//
+// Deprecated: plumbing of zooctl. Use [Conn.Multi].
 func (c *Conn) MultiThenChildren(ctx context.Context, ops []wire.MultiOp, paths ...string) ([]wire.MultiResult, [][]string, error) {
 	results, lists, err := c.multiThen(ctx, ops, wire.OpGetChildren2, paths)
 	children := make([][]string, len(paths))
@@ -42,6 +46,8 @@ func (c *Conn) MultiThenChildren(ctx context.Context, ops []wire.MultiOp, paths 
 
 // MultiThenGet is Multi followed by the data of a znode, in one round trip. The Stat is zero if the znode
 // could not be read.
+//
+// Deprecated: plumbing of zooctl. Use [Conn.Multi].
 func (c *Conn) MultiThenGet(ctx context.Context, ops []wire.MultiOp, path string) ([]wire.MultiResult, []byte, Stat, error) {
 	results, bodies, err := c.multiThen(ctx, ops, wire.OpGetData, []string{path})
 	if err != nil || bodies[0] == nil {
@@ -67,6 +73,9 @@ func (c *Conn) multiThen(ctx context.Context, ops []wire.MultiOp, read wire.Op, 
 		s.plainCreateOp = normalized(ops[0]).Create.Path
 	}
 	for _, p := range paths {
+		if err := CheckPath(p); err != nil {
+			return nil, nil, wrapError(read.String(), p, err)
+		}
 		s.reads = append(s.reads, c.readRequest(read, p, false))
 	}
 	if err := c.submit(ctx, &s); err != nil {

@@ -8,11 +8,15 @@ import (
 	"slices"
 )
 
-// RemoveOptions modify Remove.
+// RemoveOptions modify Remove. The zero value deletes one znode of any version.
 type RemoveOptions struct {
 	Recursive      bool
 	NoPreserveRoot bool // also delete / and /zookeeper, as far as the servers allow it
-	Version        int32
+
+	// Version is the version that the znode must have, without Recursive. [Any] is any version, and so is 0
+	// unless ExactVersion is set.
+	Version      int32
+	ExactVersion bool
 
 	Rate     int      // maximum number of znodes per second, with Recursive; 0 is no limit
 	Progress Progress // gets the number of deleted znodes from time to time; may be nil
@@ -33,6 +37,9 @@ func (c *Conn) Remove(ctx context.Context, path string, opts RemoveOptions) (int
 		return 0, wrapError("rm", path, ErrPreserved)
 	}
 	if !opts.Recursive {
+		if opts.Version == 0 && !opts.ExactVersion {
+			opts.Version = Any
+		}
 		if err := c.Delete(ctx, path, opts.Version); err != nil {
 			return 0, err
 		}
@@ -160,6 +167,8 @@ func isReplaced(seen *Stat, now Stat) bool {
 }
 
 // IsInternal reports whether a znode belongs to the servers: the root, and /zookeeper with all below it.
+//
+// Deprecated: plumbing of zooctl. It keeps working.
 func (c *Conn) IsInternal(path string) bool {
 	return addChroot(c.cfg.Chroot, path) == "/" || c.IsReserved(path)
 }

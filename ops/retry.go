@@ -36,6 +36,8 @@ func Retry(ctx context.Context, again func(error) bool, f func() error) error {
 }
 
 // Pause waits for d, or until ctx ends. It returns false if ctx has ended.
+//
+// Deprecated: plumbing of zooctl. It keeps working.
 func Pause(ctx context.Context, d time.Duration) bool {
 	t := time.NewTimer(d)
 	defer t.Stop()
@@ -59,6 +61,8 @@ func withGracePeriod(ctx context.Context, d time.Duration) (context.Context, con
 }
 
 // Within returns ctx with a time limit, after which its cause is why. A limit of 0 is none.
+//
+// Deprecated: plumbing of zooctl. Use [context.WithTimeoutCause].
 func Within(ctx context.Context, limit time.Duration, why error) (context.Context, context.CancelFunc) {
 	if limit <= 0 {
 		return context.WithCancel(ctx)

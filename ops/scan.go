@@ -38,6 +38,8 @@ func (c *Conn) Scan(ctx context.Context, root string, opts ScanOptions) iter.Seq
 // ScanSome is [Conn.Scan] for a part of the subtree. choose gets the children of a znode, in no order, and returns
 // those to visit; it must not change the list. It runs ahead of the visits, on another goroutine. A nil choose
 // takes all.
+//
+// Deprecated: plumbing of zooctl. Use [Conn.Scan].
 func (c *Conn) ScanSome(ctx context.Context, root string, opts ScanOptions, choose func(path string, children []string) []string) iter.Seq2[Visit, error] {
 	return func(yield func(Visit, error) bool) {
 		if err := CheckPath(root); err != nil {

@@ -1,8 +1,10 @@
 package ops
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"sync"
@@ -25,28 +27,36 @@ type Notice struct {
 // maxNotices limits the number of pending notices.
 const maxNotices = 1 << 17
 
-// Tail reports every change of some znodes until the connection is lost. Servers since 3.6 support addWatch,
-// where one watch covers a whole subtree. On older servers a watch ends with its first event, so [Tail.Read]
-// sets it again, and only znodes that were read are watched.
+// Tail reports every change of some znodes until it is closed or the connection is lost. Servers since 3.6
+// support addWatch, where one watch covers a whole subtree. On older servers a watch ends with its first event,
+// so [Tail.Read] sets it again, and only znodes that were read are watched.
 type Tail struct {
-	c            *Conn
-	s            *zkTransport
-	paths        []string
-	recursive    bool
-	stays        bool
-	disconnected chan struct{} // closed with the connection
-	hasNotices   chan struct{} // holds a token when there are notices
+	c          *Conn
+	s          *zkTransport
+	paths      []string
+	recursive  bool
+	stays      bool
+	ended      chan struct{} // closed by Close, and with the connection
+	hasNotices chan struct{} // holds a token when there are notices
 
 	mu      sync.Mutex
 	notices []Notice
 	index   map[string]int // of notices, by path
 	flooded bool
+	closed  *Mark       // what Seen was at Close
+	detach  func() bool // from the context
 }
 
 // Tail watches the znodes at paths, which may not exist yet, and the names of their children, or with
 // recursive their whole subtrees. It returns when the watches are set: it reports every change after that. The
-// watches last as long as the connection, so a Tail needs its own session.
+// Tail ends with ctx or [Tail.Close]. The servers keep its watches as long as the connection lasts, so a Tail
+// is best given its own session.
+//
+// Deprecated: plumbing of zooctl. Use Changes of package ops/watch.
 func (c *Conn) Tail(ctx context.Context, paths []string, recursive bool) (*Tail, error) {
+	if len(paths) == 0 {
+		return nil, wrapError("watch", "", fmt.Errorf("%w: none is given", ErrBadPath))
+	}
 	for _, p := range paths {
 		if err := CheckPath(p); err != nil {
 			return nil, wrapError("watch", p, err)
@@ -56,7 +66,7 @@ func (c *Conn) Tail(ctx context.Context, paths []string, recursive bool) (*Tail,
 	err := c.repeat(ctx, func(s *zkTransport) error {
 		t = &Tail{
 			c: c, s: s, paths: paths, recursive: recursive,
-			disconnected: make(chan struct{}), hasNotices: make(chan struct{}, 1), index: make(map[string]int),
+			ended: make(chan struct{}), hasNotices: make(chan struct{}, 1), index: make(map[string]int),
 		}
 		if err := s.addTail(t); err != nil {
 			return err
@@ -70,7 +80,29 @@ func (c *Conn) Tail(ctx context.Context, paths []string, recursive bool) (*Tail,
 	if err != nil {
 		return nil, wrapError("watch", paths[0], err)
 	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.detach = context.AfterFunc(ctx, t.Close)
 	return t, nil
+}
+
+// Close ends the Tail: it collects no more notices, and [Tail.Take] fails with [ErrMissed].
+func (t *Tail) Close() {
+	t.s.mu.Lock()
+	defer t.s.mu.Unlock()
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.closed != nil {
+		return
+	}
+	t.closed = t.s.seen.Load()
+	t.detach()
+	t.s.tails = slices.DeleteFunc(t.s.tails, func(other *Tail) bool { return other == t })
+	select {
+	case <-t.ended: // with the connection
+	default:
+		close(t.ended)
+	}
 }
 
 // setPersistentWatches sets watches that stay, if the servers have them.
@@ -108,7 +140,7 @@ type Mark struct {
 // Wait returns when there are notices, or when the Tail has ended. It fails if ctx ends.
 func (t *Tail) Wait(ctx context.Context) error {
 	select {
-	case <-t.disconnected:
+	case <-t.ended:
 		return nil
 	case <-t.hasNotices:
 		t.wakeReader()
@@ -125,7 +157,7 @@ func (t *Tail) Wait(ctx context.Context) error {
 // unless no notices are left.
 func (t *Tail) Take(ctx context.Context, pause time.Duration) ([]Notice, Mark, error) {
 	select {
-	case <-t.disconnected:
+	case <-t.ended:
 		return t.last()
 	case <-ctx.Done():
 		return nil, Mark{}, ctx.Err()
@@ -136,7 +168,7 @@ func (t *Tail) Take(ctx context.Context, pause time.Duration) ([]Notice, Mark, e
 		defer timer.Stop()
 		select {
 		case <-timer.C:
-		case <-t.disconnected:
+		case <-t.ended:
 		case <-ctx.Done():
 			t.wakeReader()
 			return nil, Mark{}, ctx.Err()
@@ -165,7 +197,11 @@ func (t *Tail) last() ([]Notice, Mark, error) {
 }
 
 // Seen returns the point up to which every change has been reported.
-func (t *Tail) Seen() Mark { return *t.s.seen.Load() }
+func (t *Tail) Seen() Mark {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return *cmp.Or(t.closed, t.s.seen.Load())
+}
 
 // Pending returns the pending notice of a znode, if there is one. After a read it covers every change that the
 // read has shown.

@@ -14,7 +14,7 @@ func TestTailReportsWhatItDropped(t *testing.T) {
 	t.Parallel()
 	s := &zkTransport{c: &Conn{}}
 	s.seen.Store(&Mark{Zxid: 7})
-	w := &Tail{s: s, paths: []string{"/a"}, recursive: true, disconnected: make(chan struct{}), hasNotices: make(chan struct{}, 1), index: make(map[string]int)}
+	w := &Tail{s: s, paths: []string{"/a"}, recursive: true, ended: make(chan struct{}), hasNotices: make(chan struct{}, 1), index: make(map[string]int)}
 	if err := s.addTail(w); err != nil {
 		t.Fatal(err)
 	}

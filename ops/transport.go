@@ -228,7 +228,7 @@ func (s *zkTransport) shut() {
 	defer s.mu.Unlock()
 	if !s.over {
 		for _, t := range s.tails {
-			close(t.disconnected)
+			close(t.ended)
 		}
 	}
 	s.over = true

@@ -101,5 +101,8 @@ func (r *childrenAndStat) Decode(d *wire.Decoder) {
 
 // Sync waits until the server has applied all transactions that were committed before.
 func (c *Conn) Sync(ctx context.Context, path string) error {
+	if err := CheckPath(path); err != nil {
+		return wrapError("sync", path, err)
+	}
 	return c.ask(ctx, "sync", wire.OpSync, path, &wire.PathRequest{Path: addChroot(c.cfg.Chroot, path)}, nil)
 }

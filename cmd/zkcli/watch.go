@@ -63,7 +63,7 @@ func addWatch(ctx context.Context, c *client, line call) error {
 	if err != nil {
 		return err
 	}
-	tail, err := conn.Tail(ctx, []string{path}, kind == 'r')
+	tail, err := conn.Tail(context.WithoutCancel(ctx), []string{path}, kind == 'r') // it ends with the session
 	if err != nil {
 		_ = conn.Close() // the session is unused
 		return err

@@ -3,6 +3,7 @@ package watch
 import (
 	"context"
 	"errors"
+	"strings"
 	"time"
 
 	"github.com/zooctl/zooctl/internal/session"
@@ -40,7 +41,7 @@ func (w *Watcher) resume(ctx context.Context) ([]Event, error) {
 	if err := w.connect(ctx); err != nil {
 		return nil, err
 	}
-	tail, err := w.conn.Tail(ctx, w.opts.Paths, w.opts.Recursive)
+	tail, err := w.openTail(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -62,6 +63,21 @@ func (w *Watcher) resume(ctx context.Context) ([]Event, error) {
 	w.looks = pollSchedule{}
 	w.looks.recordPoll(w.nodes)
 	return events, nil
+}
+
+// openTail returns a Tail that outlasts ctx, which is that of one call of Next.
+func (w *Watcher) openTail(ctx context.Context) (*ops.Tail, error) {
+	if w.closeTail != nil {
+		w.closeTail()
+	}
+	var lasting context.Context
+	lasting, w.closeTail = context.WithCancel(context.WithoutCancel(ctx))
+	detach := context.AfterFunc(ctx, w.closeTail)
+	tail, err := w.conn.Tail(lasting, w.opts.Paths, w.opts.Recursive)
+	if !detach() {
+		return nil, &ops.Error{Op: "watch", Path: strings.Join(w.opts.Paths, " "), Err: ctx.Err()}
+	}
+	return tail, err
 }
 
 // connect opens a session if there is none.

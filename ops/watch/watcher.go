@@ -45,6 +45,8 @@ type Watcher struct {
 	first               []Event      // for the first call of Next
 	looks               pollSchedule
 	reportedUnreachable bool // the user was told that no server is reachable
+
+	closeTail context.CancelFunc
 }
 
 // Open opens a session, sets the watch and reads the znodes. It fails if no server is reachable, or if a path

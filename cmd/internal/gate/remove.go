@@ -36,6 +36,7 @@ type removal struct {
 func (g *Gate) Remove(patterns []string, opts ops.RemoveOptions) ([]Removed, error) {
 	r := &removal{g: g, opts: opts}
 	r.opts.Progress = r
+	r.opts.ExactVersion = true // as in rm -v 0
 	r.refresh = r.readAll
 	r.write = r.deleteAll
 	err := g.Do(func(ctx context.Context, conn *ops.Conn) error {
