@@ -67,6 +67,8 @@ func Break(ctx context.Context, c *ops.Conn, q Queued) error {
 
 // Contended returns how many clients wait for the lock that is held by znode node, and whether [Ask] was
 // called for it. It fails with [lease.ErrDeleted] if the znode does not exist.
+//
+// Deprecated: plumbing of zooctl. It keeps working.
 func Contended(ctx context.Context, c *ops.Conn, node string) (waiting int, wanted bool, err error) {
 	queue, err := Queue(ctx, c, ops.Parent(node))
 	if err != nil {

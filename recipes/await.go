@@ -10,6 +10,8 @@ import (
 
 // WithText returns an error that matches kind with errors.Is and has another text. The texts of [ErrBusy] and
 // [ErrWaited] are about locks; other recipes need their own.
+//
+// Deprecated: plumbing of zooctl. It keeps working.
 func WithText(kind error, format string, args ...any) error {
 	return errtext.New(kind, format, args...)
 }
@@ -21,6 +23,8 @@ func Because(kind error, format string, args ...any) error { return WithText(kin
 
 // Again reports whether a loop that reads the state before it writes should continue after err: there is time
 // left, and either no server can be reached or the connection was lost during a write.
+//
+// Deprecated: plumbing of zooctl. It keeps working.
 func Again(ctx context.Context, err error) bool {
 	return ctx.Err() == nil && ops.Unanswered(err)
 }
@@ -29,6 +33,8 @@ func Again(ctx context.Context, err error) bool {
 // to the next call; if there is none, it calls look again at once. It waits for a server that cannot be
 // reached. With try, it fails with [ErrBusy] instead of waiting for a change. Other errors are those of look,
 // or the cause of ctx.
+//
+// Deprecated: plumbing of zooctl. It keeps working.
 func Await(ctx context.Context, try bool, look func(context.Context, ops.Event) (there bool, change <-chan ops.Event, err error)) error {
 	var last ops.Event
 	for {

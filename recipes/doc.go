@@ -11,7 +11,7 @@
 //		return err // errors.Is(err, recipes.ErrWaited): another client holds it
 //	}
 //	defer h.Release(ctx)
-//	// Work, and stop when h.Lost() is closed. h.Fence() grows with every holder.
+//	return work(h.Context(ctx), h.Fence()) // the context ends when the lock is lost
 //
 // [Acquire] asks for one lock, [AcquireAll] for several, and [AcquirePermit] for one of N permits.
 // [Held.Run] runs a command under them, in a program whose main begins as package runner says.
@@ -22,8 +22,8 @@
 // The package promises:
 //
 //   - Of all clients that ask for the lock of a path, one at a time holds it, in the order in which
-//     they asked. That includes every lock of Curator and go-zookeeper, and with the layouts
-//     [Both] and [All] those of kazoo.
+//     they asked. That includes every lock of Curator and go-zookeeper, and with the layout
+//     [Both] those of kazoo.
 //   - A waiter watches the znode before its own and no other, so that a release wakes one waiter.
 //     It then reads the queue again: others may have come in front of it.
 //   - An attempt that fails leaves nothing: its znodes are deleted before it returns, or the

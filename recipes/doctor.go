@@ -121,6 +121,8 @@ func mixedLibraries(path string, queue []contender) []Finding {
 
 // Short tells why a session is too short for a lock, or returns "". wanted is the timeout that the
 // client has asked for, or 0, and granted that of the servers.
+//
+// Deprecated: plumbing of zooctl. It keeps working.
 func Short(wanted, granted time.Duration) string {
 	switch {
 	case wanted > 0 && granted > wanted:

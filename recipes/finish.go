@@ -66,15 +66,8 @@ func (h *Held) finish(ctx context.Context, limit time.Duration, what string, f f
 
 // whileHeld returns a context that ends when the lock is lost, with the cause [runner.ErrNoLease].
 func (h *Held) whileHeld(ctx context.Context) (context.Context, func()) {
-	ctx, cancel := context.WithCancelCause(ctx)
-	go func() { // ends with ctx
-		select {
-		case <-h.Lost():
-			cancel(fmt.Errorf("%w: %w", runner.ErrNoLease, h.Err()))
-		case <-ctx.Done():
-		}
-	}()
-	return ctx, func() { cancel(nil) }
+	ctx, cancel := context.WithCancel(ctx)
+	return h.Context(ctx), cancel
 }
 
 // causeOr returns the cause of ctx if it has ended, otherwise err.

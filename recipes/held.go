@@ -4,12 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 	"time"
 
 	"github.com/zooctl/zooctl/internal/budget"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes/lease"
+	"github.com/zooctl/zooctl/recipes/runner"
 )
 
 // Held is one or more locks that are held together. It may be used by several goroutines. It is a
@@ -28,6 +30,10 @@ type Held struct {
 	terms  Terms
 	tell   func(line string)
 	mark   string // another znode that Release deletes, unless the lock was lost; may be ""
+
+	mu       sync.Mutex
+	released bool
+	contexts map[context.Context]context.CancelCauseFunc // those of Context that have not ended
 }
 
 // now returns the time of the servers' clock.
@@ -44,15 +50,82 @@ func (h *Held) Paths() []string { return h.paths }
 // number that is smaller than one it has seen.
 func (h *Held) Fence() int64 { return h.fence }
 
-// Release deletes the znodes in one transaction. After a failure it may be called again. The lease ends with
-// the first call, so Lost is not closed after that.
+// Context returns a context for the work under the lock. It ends with ctx, when the lock is lost, and before
+// Release frees the lock. After a loss, its cause matches both [runner.ErrNoLease] and the result of Err.
+func (h *Held) Context(ctx context.Context) context.Context {
+	ctx, cancel := context.WithCancelCause(ctx)
+	cancelAsLost := func() { cancel(fmt.Errorf("%w: %w", runner.ErrNoLease, h.Err())) }
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	switch {
+	case h.Err() != nil:
+		cancelAsLost()
+	case h.released:
+		cancel(nil)
+	case h.contexts == nil:
+		h.contexts = make(map[context.Context]context.CancelCauseFunc)
+	}
+	if ctx.Err() != nil {
+		return ctx
+	}
+	h.contexts[ctx] = cancel
+	go func() { // ends with ctx
+		select {
+		case <-h.Lost():
+			cancelAsLost()
+		case <-ctx.Done():
+		}
+		h.mu.Lock()
+		defer h.mu.Unlock()
+		delete(h.contexts, ctx)
+	}()
+	return ctx
+}
+
+// endContexts ends the results of Context, also future ones.
+func (h *Held) endContexts() {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.released = true
+	if h.Err() != nil {
+		return // each ends with the reason of the loss
+	}
+	for _, cancel := range h.contexts {
+		cancel(nil)
+	}
+}
+
+// Release deletes the znodes in one transaction. The lease ends with the first call, so Lost is not closed after
+// that.
+//
+// The end of ctx does not keep the lock, so "defer held.Release(ctx)" is safe. If ctx has ended before the call,
+// Release waits for the servers as long as a change of the leader may take; otherwise until ctx ends. If it gives
+// up waiting, it returns an error, and the session frees the lock as soon as it reaches a server.
 func (h *Held) Release(ctx context.Context) error {
-	_, err := h.release(ctx)
-	return err
+	h.endContexts()
+	h.Stop()
+	lasting := context.WithoutCancel(ctx)
+	if ctx.Err() != nil {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(lasting, min(releaseTime, h.c.SessionTimeout()))
+		defer cancel()
+	}
+	done := make(chan error, 1)
+	go func() { // ends with the session at the latest
+		_, err := h.release(lasting)
+		done <- err
+	}()
+	select {
+	case err := <-done:
+		return err
+	case <-ctx.Done():
+		return fmt.Errorf("release %s: %w", h.Path(), ctx.Err())
+	}
 }
 
 // release is Release. lost is the reason if it finds that the lock was lost before.
 func (h *Held) release(ctx context.Context) (lost, err error) {
+	h.endContexts()
 	h.Stop()
 	// There is no heartbeat any more that would leave a silent server.
 	late := time.AfterFunc(budget.Budget{Timeout: h.c.SessionTimeout()}.ReplyTimeout(), h.c.Cut)

@@ -59,10 +59,8 @@ func Acquire(ctx context.Context, c *ops.Conn, path string, opts LockOptions) (*
 // AcquireAll is Acquire for several paths: it returns with all locks or none. Clients that ask for the same
 // locks in different orders do not deadlock.
 func AcquireAll(ctx context.Context, c *ops.Conn, paths []string, opts LockOptions) (*Held, error) {
-	for _, path := range paths {
-		if err := ops.CheckPath(path); err != nil {
-			return nil, fmt.Errorf("lock %s: %w", path, err)
-		}
+	if err := checkPaths(paths); err != nil {
+		return nil, err
 	}
 	ctx, cancel := ops.Within(ctx, opts.Wait, ErrWaited)
 	defer cancel()
@@ -71,6 +69,18 @@ func AcquireAll(ctx context.Context, c *ops.Conn, paths []string, opts LockOptio
 		return nil, reason(ctx, paths[0], err)
 	}
 	return h, nil
+}
+
+func checkPaths(paths []string) error {
+	if len(paths) == 0 {
+		return fmt.Errorf("lock: %w: none is given", ops.ErrBadPath)
+	}
+	for _, path := range paths {
+		if err := ops.CheckPath(path); err != nil {
+			return fmt.Errorf("lock %s: %w", path, err)
+		}
+	}
+	return nil
 }
 
 // acquire enters the queue and waits. If another client deletes its znodes, it enters again, at the end.
@@ -151,6 +161,8 @@ func Who() string {
 }
 
 // NewID returns a random UUID, version 4 of RFC 9562.
+//
+// Deprecated: plumbing of zooctl. It keeps working.
 func NewID() string {
 	var b [16]byte
 	_, _ = rand.Read(b[:]) // it cannot fail

@@ -44,6 +44,9 @@ type spot struct {
 // The error is the cause of ctx or one of package ops. Enter waits for a server that cannot be reached. After
 // a failure no znode is left, as after [Place.Leave].
 func Enter(ctx context.Context, c *ops.Conn, paths []string, opts LockOptions) (*Place, error) {
+	if err := checkPaths(paths); err != nil {
+		return nil, err
+	}
 	if opts.Data == nil {
 		opts.Data = []byte(Who())
 	}

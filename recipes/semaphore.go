@@ -28,7 +28,7 @@ var (
 //
 // The number of permits is the data of path. It may change while permits are in use: each client sets it, and
 // the last one wins. If it falls below the number of holders, they keep their permits, and the next client
-// waits until enough are released.
+// waits until enough are released. An n of 0 leaves the number as it is; a new semaphore then has one permit.
 //
 // It fails with [ErrBadLock] if a lock or kazoo's Semaphore is in use at path: they count other znodes.
 func AcquirePermit(ctx context.Context, c *ops.Conn, path string, n int, opts LockOptions) (*Held, error) {
@@ -37,7 +37,7 @@ func AcquirePermit(ctx context.Context, c *ops.Conn, path string, n int, opts Lo
 	}
 	ctx, cancel := ops.Within(ctx, opts.Wait, errLate)
 	defer cancel()
-	s := &semaphore{c: c, path: path, n: n, opts: opts}
+	s := &semaphore{c: c, path: path, n: max(n, 1), stated: n <= 0, opts: opts}
 	h, err := s.acquire(ctx)
 	if err != nil {
 		return nil, reason(ctx, path, err)

@@ -1,5 +1,9 @@
 // Package watch follows znodes and reports their changes. It also reports where it may have missed some.
 //
+//	for e, err := range watch.Changes(ctx, cfg, watch.Options{Paths: []string{"/cfg"}, Recursive: true}) {
+//
+// [Changes] is all that most programs need, and [Wait] waits for a condition. Both use a Watcher.
+//
 // A [Watcher] keeps a mirror of the watched znodes. When a server reports a change, it reads the znodes,
 // compares them with the mirror, and returns an [Event] for each difference. Guarantees:
 //

@@ -17,9 +17,9 @@ type Counter struct {
 	format Format
 }
 
-// New returns the counter at path. It sends no request.
+// New returns the counter at path; the format "" is Text. It sends no request.
 func New(c *ops.Conn, path string, format Format) *Counter {
-	return &Counter{c: c, path: path, format: format}
+	return &Counter{c: c, path: path, format: cmp.Or(format, Text)}
 }
 
 // Path returns the path of the counter.

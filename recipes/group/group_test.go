@@ -213,3 +213,17 @@ func TestChangesAreReportedAcrossSessions(t *testing.T) {
 		t.Errorf("%q, want %q", got, want)
 	}
 }
+
+func TestMemberNeedsNoIDAndNoInterval(t *testing.T) {
+	t.Parallel()
+	c := clustertest.Dial(t, clustertest.Start(t, 1))
+	s := begin(t, c, &group.Member{Health: func(context.Context) error { return nil }})
+	s.in(t)
+	if got := owner(t, c, recipes.Who()); got != c.SessionID() {
+		t.Errorf("the member belongs to the session %x", got)
+	}
+	s.leave()
+	if err := <-s.done; !errors.Is(err, context.Canceled) {
+		t.Error(err)
+	}
+}

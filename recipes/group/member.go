@@ -1,6 +1,7 @@
 package group
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,15 +13,24 @@ import (
 
 // Member is a member of a group.
 type Member struct {
-	ID     string
+	ID     string // "" is the host and the process id
 	Data   []byte
 	Unique bool // fail with [recipes.ErrBusy] if another member has this ID, instead of waiting until it has left
 
 	Health func(context.Context) error // the member is in the group only while it returns nil; nil is no check
-	Every  time.Duration               // interval between two calls of Health
+	Every  time.Duration               // interval between two calls of Health; 0 is 10 seconds
 
 	Joined func(*ops.Conn)   // called whenever the member has joined; may be nil
 	Tell   func(line string) // gets warnings for the user; may be nil
+}
+
+func (m *Member) id() string { return cmp.Or(m.ID, recipes.Who()) }
+
+func (m *Member) interval() time.Duration {
+	if m.Every <= 0 {
+		return 10 * time.Second
+	}
+	return m.Every
 }
 
 // errOther means that a znode with the name of the member is not ephemeral, so it is no member.
@@ -29,7 +39,10 @@ var errOther = recipes.WithText(recipes.ErrBadData, "a znode of that name is the
 // Stay keeps m in the group at path until ctx ends, and then removes it. It returns the cause of ctx, or the
 // reason why m cannot be in the group. After the loss of the session it can be called again with a new one.
 func (m *Member) Stay(ctx context.Context, c *ops.Conn, path string) error {
-	node := ops.Join(path, m.ID)
+	node := ops.Join(path, m.id())
+	if err := ops.CheckPath(node); err != nil {
+		return &ops.Error{Op: "join", Path: node, Err: err}
+	}
 	defer m.leave(c, node)
 	for starting := true; ; {
 		err := m.awaitHealthy(ctx, starting)
@@ -64,23 +77,23 @@ const startCheck = 100 * time.Millisecond
 // awaitHealthy returns when the member is healthy. A member that has not joined yet is starting: it is checked more
 // often at first, and failed checks are not reported.
 func (m *Member) awaitHealthy(ctx context.Context, starting bool) error {
-	pause, told := m.Every, false
+	pause, told := m.interval(), false
 	if starting {
-		pause = min(startCheck, m.Every)
+		pause = min(startCheck, m.interval())
 	}
 	for m.Health != nil {
 		err := m.Health(ctx)
 		if err == nil {
 			break
 		}
-		if pause == m.Every && !told && ctx.Err() == nil {
-			m.notify("%s is not healthy, and not in the group: %v", m.ID, err)
+		if pause == m.interval() && !told && ctx.Err() == nil {
+			m.notify("%s is not healthy, and not in the group: %v", m.id(), err)
 			told = true
 		}
 		if !ops.Pause(ctx, pause) {
 			return context.Cause(ctx)
 		}
-		pause = min(2*pause, m.Every)
+		pause = min(2*pause, m.interval())
 	}
 	return nil
 }
@@ -105,13 +118,13 @@ func (m *Member) join(ctx context.Context, c *ops.Conn, node string) error {
 			return false, nil, &ops.Error{Op: "join", Path: node, Err: errOther}
 		}
 		if !told && !m.Unique {
-			m.notify("there is a member %s already; this one joins when it has gone", m.ID)
+			m.notify("there is a member %s already; this one joins when it has gone", m.id())
 			told = true
 		}
 		return false, gone, nil
 	})
 	if errors.Is(err, recipes.ErrBusy) {
-		err = recipes.WithText(recipes.ErrBusy, "there is a member %s already", m.ID)
+		err = recipes.WithText(recipes.ErrBusy, "there is a member %s already", m.id())
 	}
 	return err
 }
@@ -121,7 +134,7 @@ func (m *Member) watch(ctx context.Context, c *ops.Conn, node string) error {
 	for {
 		_, stat, change, err := c.GetW(ctx, node)
 		if errors.Is(err, ops.ErrNoNode) || (err == nil && stat.EphemeralOwner != c.SessionID()) {
-			m.notify("another client has deleted the znode of %s; joining again", m.ID)
+			m.notify("another client has deleted the znode of %s; joining again", m.id())
 			return nil
 		}
 		if err != nil {
@@ -139,7 +152,7 @@ func (m *Member) watch(ctx context.Context, c *ops.Conn, node string) error {
 func (m *Member) watchWhileHealthy(ctx context.Context, change <-chan ops.Event) (healthy bool, err error) {
 	var ask <-chan time.Time
 	if m.Health != nil {
-		t := time.NewTicker(m.Every)
+		t := time.NewTicker(m.interval())
 		defer t.Stop()
 		ask = t.C
 	}

@@ -48,6 +48,9 @@ func Run(ctx context.Context, batches iter.Seq2[[]watch.Event, error], opts Opti
 	if !runner.Supported() {
 		return 0, runner.ErrUnsupported
 	}
+	if opts.Command == nil {
+		return 0, fmt.Errorf("react: Options.Command is not set: %w", runner.ErrNotFound)
+	}
 	if err := opts.Command(nil).Check(); err != nil {
 		return 0, err
 	}

@@ -61,6 +61,9 @@ func Join(ctx context.Context, c *ops.Conn, path string, keys []string, opts Opt
 	if len(keys) == 0 {
 		return recipes.WithText(recipes.ErrBadData, "there are no keys to divide")
 	}
+	if opts.Do == nil {
+		return fmt.Errorf("shard %s: Options.Do is not set", path)
+	}
 	m := &member{Options: opts, c: c, path: path, keys: slices.Compact(slices.Sorted(slices.Values(keys))), stop: make(map[string]context.CancelFunc)}
 	sum := sha256.Sum256([]byte(strings.Join(m.keys, "\x00")))
 	m.about.Keys = hex.EncodeToString(sum[:8])

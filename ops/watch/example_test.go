@@ -1,0 +1,58 @@
+package watch_test
+
+import (
+	"context"
+	"fmt"
+	"log"
+
+	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/watch"
+	"github.com/zooctl/zooctl/recipes"
+)
+
+// followWhileLocked holds a lock, and passes the changes below /cfg to apply until the lock is lost.
+func followWhileLocked(ctx context.Context, cfg ops.Config, apply func(watch.Event)) error {
+	conn, err := ops.Dial(ctx, cfg)
+	if err != nil {
+		return err
+	}
+	defer conn.Close()
+	held, err := recipes.Acquire(ctx, conn, "/lock", recipes.LockOptions{})
+	if err != nil {
+		return err
+	}
+	defer held.Release(ctx)
+	opts := watch.Options{Paths: []string{"/cfg"}, Recursive: true, Values: true, Initial: true}
+	for e, err := range watch.Changes(held.Context(ctx), cfg, opts) {
+		if err != nil {
+			return err // why the lock was lost, or why ctx has ended
+		}
+		apply(e)
+	}
+	return nil
+}
+
+func ExampleChanges() {
+	ctx, cancel := context.WithCancel(context.Background())
+	defer cancel()
+	other, stop := clustertest.Sandbox()
+	defer stop()
+	if _, err := other.Create(ctx, "/cfg", []byte("port=80"), ops.CreateOptions{}); err != nil {
+		log.Fatal(err)
+	}
+
+	err := followWhileLocked(ctx, ops.Config{Servers: []string{other.Server()}}, func(e watch.Event) {
+		fmt.Println(e.Kind, e.Path, string(e.Data))
+		if e.Kind == watch.Changed {
+			cancel()
+		} else if _, err := other.Set(ctx, "/cfg", []byte("port=81"), ops.Any); err != nil {
+			log.Fatal(err)
+		}
+	})
+	fmt.Println(err)
+	// Output:
+	// created /cfg port=80
+	// changed /cfg port=81
+	// context canceled
+}
