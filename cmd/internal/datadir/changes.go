@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/internal/pattern"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
@@ -26,6 +27,7 @@ type Change struct {
 	TTL       int64     // in milliseconds
 	Timeout   int32     // of a new session, in milliseconds
 	Failure   wire.Code // why the transaction has changed nothing
+	Subtree   *Deletion // set by [Fold]: the change stands for all these deletes
 
 	acl []byte
 }
@@ -35,9 +37,18 @@ func (c *Change) ACL() []wire.ACL { return decodeACL(c.acl) }
 
 // Filter selects changes. Zero fields select all.
 type Filter struct {
-	Path         string // with all below it
+	Path         string        // with all below it
+	Pattern      *pattern.Path // more subtrees; may be nil
 	Session      int64
 	Since, Until Point // both included
+}
+
+func (f Filter) pathTest() func(path []byte) bool {
+	literal := below(f.Path)
+	if f.Pattern == nil {
+		return literal
+	}
+	return func(path []byte) bool { return len(path) > 0 && (literal(path) || f.Pattern.Covers(string(path))) }
 }
 
 // Changes yields what the logs have. It continues after a [*Damage], which it yields if that is within the
@@ -50,7 +61,7 @@ func (d *Dir) Changes(ctx context.Context, f Filter) iter.Seq2[*Change, error] {
 		case d.logsElsewhere():
 			yield(nil, errtext.New(ErrData, "it has no logs: %s", nameBothFolders))
 		default:
-			l := &lister{Filter: f, inPath: below(f.Path), yield: yield, owners: make(map[string]int64), owned: make(map[int64]map[string]bool)}
+			l := &lister{Filter: f, inPath: f.pathTest(), yield: yield, owners: make(map[string]int64), owned: make(map[int64]map[string]bool)}
 			l.list(ctx, d)
 		}
 	}
@@ -101,6 +112,9 @@ func (l *lister) list(ctx context.Context, d *Dir) {
 		}
 		prev = t.zxid
 		damage = damage[:0]
+	}
+	if bad := d.gapAtEnd(prev); prev != 0 && bad != nil && !slices.ContainsFunc(damage, (*Damage).MayHide) {
+		damage = append(damage, bad)
 	}
 	report()
 }

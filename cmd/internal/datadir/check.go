@@ -28,12 +28,14 @@ type Finding struct {
 	Offset   int64    `json:"offset"`
 	Problem  string   `json:"problem"`
 	Remedy   string   `json:"remedy"`
+	Command  string   `json:"command,omitempty"` // carries the remedy out in sh, if that loses nothing
 }
 
 // Report says what Apache ZooKeeper 3.9 would make of the files.
 type Report struct {
 	At       Point  // of the tree that the server would have
 	Snapshot string // from which it would start
+	DataDir  string // that the server needs, if the user has named a folder above it
 	Znodes   int
 	Replayed int // transactions after the snapshot
 	Digests  int // of those that match the tree
@@ -56,10 +58,6 @@ func (r *Report) Sound() bool { return !r.Has(Fatal, Loss, Warning) }
 // keptSnapshots is the least autopurge.snapRetainCount.
 const keptSnapshots = 3
 
-const moveOut = "move the file out of " + versionDir
-
-const resync = "in an ensemble with a healthy quorum, move this server's version-2 away, and it copies the leader's tree"
-
 type checker struct {
 	*Dir
 	Report
@@ -68,10 +66,19 @@ type checker struct {
 	replay *replay
 }
 
-func (c *checker) add(f Finding) { c.Findings = append(c.Findings, f) }
+func (c *checker) add(f Finding) {
+	if c.spool != nil { // no command reaches into an archive
+		f.Command = ""
+	}
+	c.Findings = append(c.Findings, f)
+}
 
-func (c *checker) addDamage(s Severity, bad *Damage, effect, remedy string) {
-	c.add(Finding{Severity: s, File: bad.File, Offset: bad.Offset, Problem: bad.Text + effect, Remedy: remedy})
+func (c *checker) addAt(s Severity, file, problem string, r remedy) {
+	c.add(Finding{Severity: s, File: file, Problem: problem, Remedy: r.text, Command: r.command})
+}
+
+func (c *checker) addDamage(s Severity, bad *Damage, effect string, r remedy) {
+	c.add(Finding{Severity: s, File: bad.File, Offset: bad.Offset, Problem: bad.Text + effect, Remedy: r.text, Command: r.command})
 }
 
 // Check reads all files.
@@ -86,6 +93,10 @@ func (d *Dir) Check(ctx context.Context) (*Report, error) {
 	base := snapshot{endKnown: true}
 	if len(c.intact) > 0 {
 		base = c.intact[len(c.intact)-1]
+	}
+	if base.longest > d.settings.longestRecord() {
+		bad := &Damage{File: base.Path, Offset: base.longestAt, Text: fmt.Sprintf("a value has %d bytes, more than jute.maxbuffer allows", base.longest)}
+		c.addDamage(Fatal, bad, "", remedy{text: raiseMaxBuffer(base.longest)})
 	}
 	var err error
 	c.replay, err = startReplay(ctx, base, func([]byte) bool { return false })
@@ -105,29 +116,41 @@ func (d *Dir) Check(ctx context.Context) (*Report, error) {
 	c.checkTree()
 	c.checkFolders()
 	c.checkNames()
+	c.checkID()
+	if d.spool == nil {
+		c.checkIgnored()
+		c.checkOwners()
+	}
+	if d.inSubfolder {
+		c.DataDir = serverFolder(d.dataDir)
+	}
 	if err := c.checkEpochs(c.At.Zxid); err != nil {
 		return nil, err
 	}
 	order := []Severity{Fatal, Loss, Warning, Info}
 	slices.SortStableFunc(c.Findings, func(a, b Finding) int { return slices.Index(order, a.Severity) - slices.Index(order, b.Severity) })
-	if c.Sound() {
+	if c.Sound() && d.spool == nil {
 		c.Spare = c.unneededFiles()
 	}
 	return &c.Report, nil
 }
 
 func (c *checker) checkSnapshots(ctx context.Context) error {
-	running := c.Writer() != 0
+	running, misnamed := c.Writer() != 0, false
 	for i, f := range c.snapshots {
 		s, err := readSnapshot(ctx, f, nil)
 		bad, damaged := errors.AsType[*Damage](err)
 		switch {
 		case damaged && bad.harm == cut && running && i == len(c.snapshots)-1:
-			c.addDamage(Info, bad, "; the server may be writing it", "none")
+			c.addDamage(Info, bad, "; the server may be writing it", advise("none"))
 		case damaged:
-			c.addDamage(Warning, bad, "; the server skips it", moveOut+", since autopurge may count it as a good one")
+			c.addDamage(Warning, bad, "; the server skips it", moveAside(f.Path, ", since autopurge may count it as a good one"))
 		case err != nil:
 			return err
+		case nameForContent(f.Path, s.compression) != f.Path && !c.single():
+			misnamed = true
+			name := nameForContent(f.Path, s.compression)
+			c.addAt(Warning, f.Path, "the name does not fit the compression; the server skips it", rename(f.Path, name, "rename the file to "+filepath.Base(name)))
 		default:
 			c.intact = append(c.intact, s)
 		}
@@ -135,11 +158,24 @@ func (c *checker) checkSnapshots(ctx context.Context) error {
 	if len(c.intact) > 0 || c.single() {
 		return nil
 	}
-	remedy := nameBothFolders + "; otherwise restore a snapshot, or " + resync
-	if c.fromTheStart() {
-		remedy = nameBothFolders + "; otherwise, since the logs begin with the first transaction, start once with -Dzookeeper.snapshot.trust.empty=true and without damaged snapshots; 3.4 needs no flag"
+	problem, otherwise := "there is no intact snapshot", "restore a snapshot, or "+resync
+	trusted := c.settings.trustEmpty && len(c.snapshots) == 0
+	switch {
+	case trusted && c.fromTheStart():
+		return nil
+	case trusted:
+		c.addAt(Loss, c.dataDir, problem+", and with snapshot.trust.empty the server starts from the rest of its logs", remedy{text: otherwise})
+		return nil
+	case misnamed:
+		c.addAt(Fatal, c.dataDir, problem+" under its right name", advise("rename the snapshots, as the other findings say"))
+		return nil
+	case c.fromTheStart():
+		otherwise = "since the logs begin with the first transaction, start once with -Dzookeeper.snapshot.trust.empty=true and without damaged snapshots; 3.4 needs no flag"
 	}
-	c.add(Finding{Severity: Fatal, File: c.dataDir, Problem: "there is no intact snapshot", Remedy: remedy})
+	if c.settings.file == "" {
+		otherwise = nameBothFolders + "; otherwise " + otherwise
+	}
+	c.addAt(Fatal, c.dataDir, problem, remedy{text: otherwise})
 	return nil
 }
 
@@ -152,7 +188,7 @@ func (c *checker) checkTree() {
 		return
 	}
 	if r.firstMismatch != nil {
-		c.addDamage(Loss, r.firstMismatch, "", "'zooctl diff' with another server's directory shows the znodes; "+resync)
+		c.addDamage(Loss, r.firstMismatch, "", advise("'zooctl diff' with another server's directory shows the znodes; %s", resync))
 	}
 	err := r.stopAtEnd(c.Dir, 0)
 	if err == nil {
@@ -161,30 +197,6 @@ func (c *checker) checkTree() {
 	if err != nil {
 		problem := fmt.Sprintf("the logs end at %#x, and the name or content of a file shows that there were later transactions", r.at.Zxid)
 		c.add(Finding{Severity: Loss, File: c.logDir, Problem: problem, Remedy: "restore the missing log; or " + resync})
-	}
-}
-
-// checkFolders finds files in the wrong one of two folders.
-func (c *checker) checkFolders() {
-	for _, kind := range []struct {
-		files  []File
-		folder string
-	}{{c.snapshots, c.dataDir}, {c.logs, c.logDir}} {
-		misplaced := slices.IndexFunc(kind.files, func(f File) bool { return filepath.Dir(f.Path) != kind.folder })
-		if misplaced >= 0 {
-			problem := "with a dataLogDir, the server refuses logs among its snapshots, and snapshots among its logs"
-			c.add(Finding{Severity: Fatal, File: kind.files[misplaced].Path, Problem: problem, Remedy: "move all such files to " + kind.folder})
-		}
-	}
-}
-
-// checkNames finds files that an operator has probably meant to put aside.
-func (c *checker) checkNames() {
-	for _, f := range slices.Concat(c.snapshots, c.logs) {
-		if f.renamed() {
-			problem := "a suffix hides no file: the server takes it for one of its own"
-			c.add(Finding{Severity: Warning, File: f.Path, Problem: problem, Remedy: "if it is a copy, " + moveOut + "; otherwise remove the suffix"})
-		}
 	}
 }
 

@@ -17,6 +17,7 @@ type logCheck struct {
 	prev        int64          // the last zxid that was read
 	possibleGap *Damage        // since prev
 	damaged     map[string]int // the number of damaged places, by file
+	fatalAt     []int          // the findings about the current log that advise to cut it
 
 	hidden *Damage // where the server stops reading the current log
 	lost   int     // the intact records after it that the snapshot lacks
@@ -50,6 +51,9 @@ func (l *logCheck) record(t *txn) {
 	} else {
 		l.checkGap(t)
 	}
+	if l.possibleGap != nil {
+		l.softenRemedies(t)
+	}
 	l.prev = t.zxid
 	l.possibleGap = nil
 	switch {
@@ -68,7 +72,7 @@ func (l *logCheck) checkGap(t *txn) {
 	if t.zxid > base.Zxid {
 		if bad := l.gapBefore(max(l.prev, base.Zxid), t); bad != nil {
 			l.addDamage(Loss, bad, "; the server starts without them, so changes are undone and deleted znodes come back",
-				"restore the missing log; or "+resync)
+				advise("restore the missing log; or %s", resync))
 			return
 		}
 	}
@@ -76,11 +80,17 @@ func (l *logCheck) checkGap(t *txn) {
 		return
 	}
 	if bad := l.gapBefore(l.prev, t); bad != nil {
-		l.addDamage(Info, bad, "; a later snapshot has their changes, as after a copy from the leader", "none, but --at cannot reach them")
+		l.addDamage(Info, bad, "; a later snapshot has their changes, as after a copy from the leader", advise("none, but --at cannot reach them"))
 	}
 }
 
 func (l *logCheck) damage(bad *Damage) {
+	if bad.harm == overlong && bad.length <= l.settings.longestRecord() {
+		return
+	}
+	if len(l.fatalAt) > 0 && l.Findings[l.fatalAt[0]].File != bad.File {
+		l.fatalAt = nil
+	}
 	l.possibleGap = firstDoubt(l.possibleGap, bad)
 	if l.hidden != nil && l.hidden.File != bad.File {
 		l.reportHidden()
@@ -94,26 +104,52 @@ func (l *logCheck) damage(bad *Damage) {
 	i := slices.IndexFunc(opened, func(f File) bool { return f.Path == bad.File })
 	replaced := i < 0 || (i+1 < len(opened) && opened[i+1].Zxid <= base.Zxid+1) // the snapshot has all of this log
 	switch {
+	case bad.harm == torn && bad.Offset == 0:
+		l.addDamage(Info, bad, "; a crash leaves this, and 3.9 deletes it, but 3.8.0 ends with an EOFException", moveAside(bad.File, "; it has no transaction"))
 	case bad.harm == torn:
-		l.addDamage(Info, bad, "; a crash leaves this, before any client has the answer", "none")
+		l.addDamage(Info, bad, "; a crash leaves this, before any client has the answer", advise("none"))
 	case bad.harm == gap:
-		l.addDamage(Warning, bad, "", "'zooctl diff' with another server's directory shows whether the tree is right")
+		l.addDamage(Warning, bad, "", advise("'zooctl diff' with another server's directory shows whether the tree is right"))
 	case i < 0:
-		l.addDamage(Warning, bad, "; only older snapshots need this log", "none for the server, but --at cannot pass this place")
+		l.addDamage(Warning, bad, "; only older snapshots need this log", advise("none for the server, but --at cannot pass this place"))
 	case bad.harm == cut:
-		l.addDamage(Warning, bad, "; the server starts without whatever followed", "if the file is a copy, copy it again")
+		l.addDamage(Warning, bad, "; the server starts without whatever followed", advise("if the file is a copy, copy it again"))
 	case bad.harm == hiding:
 		l.hidden = bad
 		l.kept = l.replay.at.Zxid
 	case bad.harm == overlong:
-		l.addDamage(Fatal, bad, "", "start with a -Djute.maxbuffer of at least that length, if the server has none; nothing is lost")
+		l.addDamage(Fatal, bad, "", remedy{text: raiseMaxBuffer(bad.length)})
+	case bad.zipped:
+		l.addDamage(Fatal, bad, "", unzip(bad.File))
 	case replaced:
-		l.addDamage(Fatal, bad, "", moveOut+"; nothing is lost, since "+base.Path+" has its changes")
+		l.addDamage(Fatal, bad, "", moveAside(bad.File, "; nothing is lost, since "+base.Path+" has its changes"))
 	case bad.endsLogs():
-		l.addDamage(Fatal, bad, "", moveOut+"; it has no transaction")
+		l.addDamage(Fatal, bad, "", moveAside(bad.File, "; it has no transaction"))
 	default:
-		l.addDamage(Fatal, bad, "", fmt.Sprintf("%s; otherwise, in a copy, %s, which loses all after %#x",
-			resync, cutAt(bad.Offset), max(l.prev, base.Zxid)))
+		l.addDamage(Fatal, bad, "", advise("%s; otherwise, in a copy, %s, which loses all after %#x", resync, cutAt(bad.Offset), max(l.prev, base.Zxid)))
+		if bad.Offset > 0 {
+			l.fatalAt = append(l.fatalAt, len(l.Findings)-1)
+		}
+	}
+}
+
+// softenRemedies replaces the advice to cut a log, if the snapshot has all that the damage before t may hide.
+func (l *logCheck) softenRemedies(t *txn) {
+	if len(l.fatalAt) == 0 {
+		return
+	}
+	first := &l.Findings[l.fatalAt[0]]
+	if first.File != t.file || t.zxid > l.replay.base.Zxid+1 {
+		l.fatalAt = nil
+		return
+	}
+	for _, i := range l.fatalAt {
+		l.Findings[i].Remedy = "the same as for the first damage in this log"
+	}
+	r := dropStart(t)
+	first.Remedy = r.text
+	if l.spool == nil {
+		first.Command = r.command
 	}
 }
 
@@ -129,10 +165,10 @@ func (l *logCheck) reportHidden() {
 	switch {
 	case l.hidden == nil:
 	case l.lost == 0:
-		l.addDamage(Warning, l.hidden, "; the snapshot has their changes", "none for the server, but --at cannot pass this place")
+		l.addDamage(Warning, l.hidden, "; the snapshot has their changes", advise("none for the server, but --at cannot pass this place"))
 	default:
 		effect := fmt.Sprintf("; the server silently skips it and the %d transactions up to %#x", l.lost, l.prev)
-		l.addDamage(Loss, l.hidden, effect, fmt.Sprintf("%s; otherwise --at %#x reads the tree before the damage", resync, l.kept))
+		l.addDamage(Loss, l.hidden, effect, advise("%s; otherwise --at %#x reads the tree before the damage", resync, l.kept))
 	}
 	l.hidden = nil
 	l.lost = 0

@@ -17,23 +17,29 @@ const (
 	maxSnappyBlock    = 4 << 20 // servers write 32 KiB
 )
 
+const (
+	gzipMagic    = "\x1f\x8b"
+	gzipSuffix   = ".gz"
+	snappySuffix = ".snappy"
+)
+
 var errSnappy = errors.New("a block of snappy is damaged")
 
-// decompress returns the content of a plain, gz or snappy file.
-func decompress(file io.Reader) (content io.Reader, compressed bool) {
+// decompress returns the content of a plain, gz or snappy file, and the suffix that stands for its compression.
+func decompress(file io.Reader) (content io.Reader, suffix string) {
 	in := bufio.NewReader(file)
 	start, _ := in.Peek(snappyHeaderBytes) // the next read reports an error
 	switch {
-	case bytes.HasPrefix(start, []byte("\x1f\x8b")):
+	case bytes.HasPrefix(start, []byte(gzipMagic)):
 		unzipped, err := gzip.NewReader(in)
 		if err == nil {
-			return unzipped, true
+			return unzipped, gzipSuffix
 		}
 	case bytes.HasPrefix(start, []byte("\x82SNAPPY\x00")):
 		_, _ = in.Discard(len(start)) // they are buffered
-		return &snappyReader{in: in}, true
+		return &snappyReader{in: in}, snappySuffix
 	}
-	return in, false
+	return in, ""
 }
 
 // snappyReader reads the framing of Java's snappy library, which is not the standard one: each raw block

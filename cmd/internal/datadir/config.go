@@ -31,7 +31,12 @@ func openConfig(name string) (*Dir, error) {
 		return nil, errtext.New(ErrData, "it is no snapshot or log of Apache ZooKeeper, and no zoo.cfg with a dataDir")
 	}
 	logDir := cmp.Or(values["dataLogDir"], dataDir)
-	return openPair(findRelativeDir(name, dataDir), findRelativeDir(name, logDir))
+	d, err := openPair(findRelativeDir(name, dataDir), findRelativeDir(name, logDir), join)
+	if err != nil {
+		return nil, err
+	}
+	d.settings = readSettings(name, values)
+	return d, nil
 }
 
 // findRelativeDir finds a relative folder of a zoo.cfg. It starts at the server's working directory, which is

@@ -1,7 +1,9 @@
 package datadir
 
 import (
+	"context"
 	"fmt"
+	"math"
 	"slices"
 )
 
@@ -23,9 +25,11 @@ type Damage struct {
 	Offset int64 // in a compressed file, of the content
 	Text   string
 
-	harm  damageSeverity
-	last  bool // the file is the newest log
-	atEOF bool // the file ends within its header or a record
+	harm   damageSeverity
+	last   bool // the file is the newest log
+	atEOF  bool // the file ends within its header or a record
+	zipped bool // the whole log is compressed
+	length int  // of an overlong record
 }
 
 func (d *Damage) Error() string { return fmt.Sprintf("%s, offset %d: %s", d.File, d.Offset, d.Text) }
@@ -39,18 +43,49 @@ func epochOf(zxid int64) int64 { return zxid >> 32 }
 func counterOf(zxid int64) int64 { return zxid & (1<<32 - 1) }
 
 // gapBefore returns the damage if transactions are missing between the zxid prev and t, or else nil. The
-// logs do not say where an epoch ends, but the name of a file may show that it went on.
+// logs do not say where an epoch ends, but a file may show that it went on.
 func (d *Dir) gapBefore(prev int64, t *txn) *Damage {
 	if t.zxid == prev+1 {
 		return nil
 	}
 	between := func(f File) bool { return prev < f.Zxid && f.Zxid < t.zxid && counterOf(f.Zxid) != 0 }
 	newEpoch := epochOf(t.zxid) > epochOf(prev) && counterOf(t.zxid) == 1
-	if newEpoch && !slices.ContainsFunc(d.snapshots, between) && !slices.ContainsFunc(d.logs, between) {
+	if _, ahead := d.snapshotAhead(prev, t.zxid); newEpoch && !ahead && !slices.ContainsFunc(d.logs, between) {
 		return nil
 	}
 	text := fmt.Sprintf("the transactions between %#x and %#x are missing", prev, t.zxid)
 	return &Damage{File: t.file, Offset: t.offset, Text: text, harm: gap}
+}
+
+// gapAtEnd returns the damage if a snapshot has transactions after the last logged one, or else nil.
+func (d *Dir) gapAtEnd(last int64) *Damage {
+	f, ahead := d.snapshotAhead(last, math.MaxInt64)
+	if !ahead {
+		return nil
+	}
+	return &Damage{File: f.Path, Text: fmt.Sprintf("the transactions between %#x and %#x are missing in the logs", last, f.Zxid), harm: gap}
+}
+
+// snapshotAhead returns a snapshot that shows a transaction between two zxids. One that a leader has sent right
+// after its election is named like the new epoch, so only its znodes tell how far the old epoch went.
+func (d *Dir) snapshotAhead(prev, next int64) (File, bool) {
+	for _, f := range d.snapshots {
+		if prev < f.Zxid && f.Zxid < next && (counterOf(f.Zxid) != 0 || d.lastChangeBefore(f) > prev) {
+			return f, true
+		}
+	}
+	return File{}, false
+}
+
+func (d *Dir) lastChangeBefore(f File) int64 {
+	if d.lastBeforeEpoch == nil {
+		d.lastBeforeEpoch = make(map[File]int64)
+	}
+	if _, known := d.lastBeforeEpoch[f]; !known {
+		s, _ := readSnapshot(context.Background(), f, nil) // it is one quick pass, and a damaged file shows nothing
+		d.lastBeforeEpoch[f] = s.lastBefore
+	}
+	return d.lastBeforeEpoch[f]
 }
 
 // endsLogs reports whether the newest log just ends here. A crash or a full disk can leave it so.

@@ -20,8 +20,18 @@ const (
 var errNoNumber = errors.New("the file has no number")
 
 func (d *Dir) readEpoch(name string) (int64, error) {
-	path := filepath.Join(d.dataDir, name)
-	if info, err := os.Stat(path); d.single() || (err == nil && !info.Mode().IsRegular()) {
+	if f, ok := d.archived[name]; ok {
+		return parseNumber(io.NewSectionReader(f.section, 0, f.Size))
+	}
+	if d.single() || d.archived != nil {
+		return 0, fs.ErrNotExist
+	}
+	return readNumber(filepath.Join(d.dataDir, name))
+}
+
+// readNumber reads a file with a decimal number in its first line.
+func readNumber(path string) (int64, error) {
+	if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() {
 		return 0, fs.ErrNotExist
 	}
 	f, err := os.Open(path)
@@ -29,6 +39,10 @@ func (d *Dir) readEpoch(name string) (int64, error) {
 		return 0, err
 	}
 	defer f.Close()
+	return parseNumber(f)
+}
+
+func parseNumber(f io.Reader) (int64, error) {
 	text, err := io.ReadAll(io.LimitReader(f, 64))
 	if err != nil {
 		return 0, err
@@ -58,6 +72,7 @@ func (c *checker) checkEpochs(lastZxid int64) error {
 			}
 		}
 		f := Finding{Severity: Fatal, File: filepath.Join(c.dataDir, name), Remedy: fmt.Sprintf("write %d into the file; nothing is lost", least)}
+		f.Command = fmt.Sprintf("echo %d > %s", least, shellPath(f.File))
 		switch {
 		case errors.Is(err, errNoNumber):
 			f.Problem = err.Error()

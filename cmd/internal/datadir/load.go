@@ -7,16 +7,20 @@ import (
 	"slices"
 
 	"github.com/zooctl/zooctl/internal/errtext"
-	"github.com/zooctl/zooctl/ops"
 )
 
 // Load returns the subtree at root as it was at a point, or with the zero Point at the end of the logs. If
-// there is no such znode, the error is [ops.ErrNoNode]. If transactions are missing, it is an [*Incomplete].
+// there is no such znode, the error is an [*Absent]. If transactions are missing, it is an [*Incomplete].
 func (d *Dir) Load(ctx context.Context, root string, at Point) (*Subtree, error) {
 	if err := d.loadable(); err != nil {
 		return nil, err
 	}
 	l := &loader{Dir: d, target: at.Zxid, keeps: below(root)}
+	if at.BeforeDelete {
+		if err := l.beforeDeletion(ctx, root); err != nil {
+			return nil, err
+		}
+	}
 	if !at.Time.IsZero() {
 		var err error
 		if l.target, err = d.zxidAt(ctx, at); err != nil {
@@ -33,7 +37,7 @@ func (d *Dir) Load(ctx context.Context, root string, at Point) (*Subtree, error)
 	s := newSubtree(r, root)
 	s.Notes = l.notes
 	if s.top == nil && s.Wrong == nil {
-		return nil, errtext.New(ops.ErrNoNode, "there is no znode %s at %v", root, r.at)
+		return nil, d.absent(ctx, root, r.at)
 	}
 	if s.top == nil {
 		return nil, s.Wrong

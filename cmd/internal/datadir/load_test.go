@@ -16,8 +16,9 @@ import (
 
 func open(t testing.TB, name string) *Dir {
 	t.Helper()
-	d, err := Open(name)
+	d, err := Open(t.Context(), name)
 	must(t, err)
+	t.Cleanup(d.Close)
 	return d
 }
 

@@ -11,7 +11,6 @@ import (
 	"io"
 	"iter"
 	"math"
-	"os"
 
 	"github.com/zooctl/zooctl/ops/wire"
 )
@@ -49,7 +48,7 @@ func (d *Dir) transactions(ctx context.Context, logs []File) iter.Seq2[*txn, err
 }
 
 type logReader struct {
-	file      *os.File
+	file      io.ReaderAt
 	in        *bufio.Reader
 	offset    int64  // of the next record
 	last      bool   // the file is the newest log
@@ -60,11 +59,12 @@ type logReader struct {
 
 // readFile yields the records of one log, and reports whether yield wants more.
 func (r *logReader) readFile(ctx context.Context, f File, yield func(*txn, error) bool) (more bool, err error) {
-	r.file, err = os.Open(f.Path)
+	file, closeFile, err := f.open()
 	if err != nil {
 		return false, err
 	}
-	defer r.file.Close()
+	defer closeFile()
+	r.file = file
 	r.txn.file = f.Path
 	r.txn.zxid = f.Zxid - 1
 	r.seek(0)
@@ -109,6 +109,9 @@ func (r *logReader) readHeader(ctx context.Context) (bad *Damage, err error) {
 	case len(header) < headerBytes:
 		bad = r.damage(corrupt, "the log ends within its header")
 		bad.atEOF = true
+	case bytes.HasPrefix(header, []byte(gzipMagic)):
+		bad = r.damage(corrupt, "the log is compressed with gzip, which no server reads")
+		bad.zipped = true
 	case string(header[:len(logMagic)]) != logMagic:
 		bad = r.damage(corrupt, "the file does not begin with the header of a log")
 	}
@@ -182,6 +185,7 @@ func (r *logReader) readRecord() (intact bool, bad *Damage, err error) {
 	}
 	if length > apacheMaxRecord {
 		bad = r.damage(overlong, "a record has %d bytes, more than the default jute.maxbuffer allows", length)
+		bad.length = length
 	}
 	r.txn.offset = r.offset
 	r.offset += int64(len(record))

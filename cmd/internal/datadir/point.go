@@ -13,14 +13,18 @@ import (
 type Point struct {
 	Zxid int64
 	Time time.Time
+
+	BeforeDelete bool // only for [Dir.Load]: just before the subtree was deleted
 }
 
 // IsZero reports whether p is none.
-func (p Point) IsZero() bool { return p.Zxid == 0 && p.Time.IsZero() }
+func (p Point) IsZero() bool { return p.Zxid == 0 && p.Time.IsZero() && !p.BeforeDelete }
 
 // String returns what p has of zxid and time.
 func (p Point) String() string {
 	switch {
+	case p.BeforeDelete:
+		return "before-delete"
 	case p.Time.IsZero():
 		return fmt.Sprintf("%#x", p.Zxid)
 	case p.Zxid == 0:
@@ -31,7 +35,7 @@ func (p Point) String() string {
 
 const timeLayout = "2006-01-02 15:04:05.000 MST"
 
-func (t *txn) point() Point { return Point{t.zxid, time.UnixMilli(t.millis)} }
+func (t *txn) point() Point { return Point{Zxid: t.zxid, Time: time.UnixMilli(t.millis)} }
 
 // after reports whether t is later than a point that is not zero.
 func (t *txn) after(p Point) bool {
@@ -91,6 +95,9 @@ func (d *Dir) zxidAt(ctx context.Context, p Point) (int64, error) {
 	}
 	if last == 0 {
 		return 0, errtext.New(ErrData, "there is no logged transaction to tell the tree at a time")
+	}
+	if bad := d.gapAtEnd(last); bad != nil {
+		return 0, fmt.Errorf("the tree at %v is unknown: %w", p, incomplete(bad, last))
 	}
 	return 0, nil
 }

@@ -151,8 +151,11 @@ func (r *replay) stopBefore(next *txn, target int64) error {
 
 func (r *replay) stopAtEnd(d *Dir, target int64) error {
 	if r.at.Zxid < r.base.end && counterOf(r.base.end) != 0 && !d.single() {
-		return errtext.New(ErrData, "the logs end at %#x, but %s has changes up to %#x: a log is missing; name the snapshot to read it alone",
-			r.at.Zxid, r.base.Path, r.base.end)
+		advice := "name the snapshot to read it alone"
+		if !r.at.Time.IsZero() && d.snapshots[0].Zxid < r.base.Zxid {
+			advice = fmt.Sprintf("--at %#x reads a consistent tree, or %s", r.at.Zxid, advice)
+		}
+		return errtext.New(ErrData, "the logs end at %#x, but %s has changes up to %#x: a log is missing; %s", r.at.Zxid, r.base.Path, r.base.end, advice)
 	}
 	if target == 0 {
 		return nil

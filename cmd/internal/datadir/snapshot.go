@@ -10,7 +10,7 @@ import (
 	"hash/adler32"
 	"io"
 	"io/fs"
-	"os"
+	"math"
 
 	"github.com/zooctl/zooctl/ops/wire"
 )
@@ -29,18 +29,23 @@ type snapshot struct {
 
 	end      int64
 	endKnown bool // before 3.6, end is only a lower bound
+
+	lastBefore  int64  // the last change before Zxid that a znode shows
+	compression string // as a suffix
+	longest     int    // the length of the longest value
+	longestAt   int64
 }
 
 // readSnapshot reads a snapshot into a tree. Without a tree it only verifies the file, in constant memory.
 func readSnapshot(ctx context.Context, f File, into *tree) (snapshot, error) {
-	file, err := os.Open(f.Path)
+	file, closeFile, err := f.open()
 	if err != nil {
 		return snapshot{}, err
 	}
-	defer file.Close()
-	content, _ := decompress(file)
+	defer closeFile()
+	content, compression := decompress(io.NewSectionReader(file, 0, math.MaxInt64))
 	r := &snapshotReader{in: bufio.NewReaderSize(content, readBytes), sum: adler32.New(), tree: into}
-	r.found = snapshot{File: f, end: max(f.Zxid, 0)}
+	r.found = snapshot{File: f, end: max(f.Zxid, 0), compression: compression}
 	r.read(ctx)
 	if _, unreadable := errors.AsType[*fs.PathError](r.err); unreadable || r.err == nil {
 		return r.found, r.err
@@ -125,6 +130,11 @@ func (r *snapshotReader) readNode() bool {
 	s.owner = d.Int64()
 	s.pzxid = d.Int64()
 	r.found.end = max(r.found.end, s.mzxid, s.pzxid)
+	for _, zxid := range [...]int64{s.czxid, s.mzxid, s.pzxid} {
+		if zxid < r.found.Zxid {
+			r.found.lastBefore = max(r.found.lastBefore, zxid)
+		}
+	}
 	if r.tree != nil && r.err == nil {
 		r.tree.insert(path, data, r.acls[key], s)
 	}
@@ -220,6 +230,9 @@ func (r *snapshotReader) count() int {
 // buffer reads bytes after their length into memory. It returns nil for null, and without a tree.
 func (r *snapshotReader) buffer(memory *[]byte) []byte {
 	n := r.count()
+	if n > r.found.longest {
+		r.found.longest, r.found.longestAt = n, r.offset
+	}
 	if n < 0 || r.tree == nil {
 		r.skip(int64(n))
 		return nil

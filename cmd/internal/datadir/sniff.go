@@ -26,12 +26,12 @@ const (
 // Sniff returns the kind of a file by its first bytes, or "".
 func Sniff(file io.ReaderAt) Kind {
 	var magic [len(snapshotMagic)]byte
-	in, compressed := decompress(io.NewSectionReader(file, 0, math.MaxInt64))
+	in, compression := decompress(io.NewSectionReader(file, 0, math.MaxInt64))
 	_, _ = io.ReadFull(in, magic[:]) // a shorter file has no magic
 	switch {
 	case string(magic[:]) == snapshotMagic:
 		return Snapshot
-	case string(magic[:]) == logMagic && !compressed:
+	case string(magic[:]) == logMagic && compression == "":
 		return Log
 	}
 	return ""

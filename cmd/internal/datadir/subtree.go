@@ -17,6 +17,10 @@ type Subtree struct {
 	At     Point
 	Notes  []string // what the user should know about the files
 	Quotas []string // the paths in the subtree that have one
+	// Expiring counts the containers and the znodes with a TTL.
+	Expiring int
+	// ListsEphemerals makes Nodes yield ephemeral znodes like all others, for a comparison of two servers.
+	ListsEphemerals bool
 	// Wrong is an [*Incomplete] if the tree is this server's, but not the leader's.
 	Wrong error
 
@@ -40,6 +44,9 @@ func newSubtree(r *replay, root string) *Subtree {
 	for path, n := range r.znodes {
 		if limited, ok := quotaOf(path); ok && strings.HasPrefix(limited+"/", prefix) {
 			s.Quotas = append(s.Quotas, limited)
+		}
+		if n.owner != 0 && !n.ephemeral() && (n == s.top || strings.HasPrefix(path, prefix)) {
+			s.Expiring++
 		}
 		if strings.HasPrefix(path, prefix) {
 			slash := strings.LastIndexByte(path, '/')
@@ -72,7 +79,7 @@ func (s *Subtree) Nodes(ctx context.Context) iter.Seq2[backup.Node, error] {
 }
 
 func (s *Subtree) walk(ctx context.Context, path string, n *znode, yield func(backup.Node, error) bool) bool {
-	if n.ephemeral() || (path == "/zookeeper" && s.root == "/") {
+	if (n.ephemeral() && !s.ListsEphemerals) || (path == "/zookeeper" && s.root == "/") {
 		return true
 	}
 	node, err := s.node(path, n)

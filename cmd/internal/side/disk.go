@@ -51,7 +51,7 @@ func (s Side) openDisk(ctx context.Context, cmd *cobra.Command) (backup.Tree, fu
 
 // OpenDir finds the files of a data directory.
 func OpenDir(a *cli.App, cmd *cobra.Command, name string) (*datadir.Dir, error) {
-	dir, err := datadir.Open(name)
+	dir, err := datadir.Open(cmd.Context(), name)
 	if err != nil {
 		return nil, DiskFailure(cmd, name, err)
 	}

@@ -1,0 +1,209 @@
+package datadir
+
+import (
+	"archive/tar"
+	"bytes"
+	"context"
+	"errors"
+	"io"
+	"io/fs"
+	"maps"
+	"math"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/zooctl/zooctl/internal/errtext"
+)
+
+// The limits of an archive. Servers pad each log with up to 64 MiB of zeros, which take no room here.
+const (
+	maxEntries      = 100_000
+	maxGrowth       = 100 // of what is not padding, by unpacking
+	minUnpacked     = 256 << 20
+	maxPadding      = 1 << 30 // of one file
+	maxTotalPadding = 32 << 30
+)
+
+// isArchive reports whether a file is a tar, plain or compressed.
+func isArchive(file io.ReaderAt) bool {
+	const magic, magicAt = "ustar", 257
+	var start [magicAt + len(magic)]byte
+	in, _ := decompress(io.NewSectionReader(file, 0, math.MaxInt64))
+	_, _ = io.ReadFull(in, start[:]) // a shorter file has no magic
+	return string(start[magicAt:]) == magic
+}
+
+// unpacker copies the files of servers into one temporary file, so that no name in an archive reaches the disk.
+type unpacker struct {
+	name    string
+	spool   *os.File
+	end     int64 // of the spool
+	room    int64
+	padding int64
+	buffer  []byte
+	folders map[string]*Dir
+}
+
+func openArchive(ctx context.Context, name string, file *os.File, size int64) (*Dir, error) {
+	spool, err := os.CreateTemp("", "zooctl.*")
+	if err != nil {
+		return nil, err
+	}
+	_ = os.Remove(spool.Name()) // on Windows it stays until the system cleans up
+	u := &unpacker{name: name, spool: spool, room: minUnpacked + maxGrowth*size, buffer: make([]byte, readBytes), folders: make(map[string]*Dir)}
+	in, _ := decompress(file)
+	var d *Dir
+	if err = u.unpack(ctx, in); err == nil {
+		d, err = u.dir()
+	}
+	if err != nil {
+		_ = spool.Close() // nothing of it is needed
+		return nil, archiveError(ctx, err)
+	}
+	d.spool = spool
+	return d, nil
+}
+
+func archiveError(ctx context.Context, err error) error {
+	_, unreadable := errors.AsType[*fs.PathError](err)
+	switch {
+	case unreadable || errors.Is(err, ErrData) || ctx.Err() != nil:
+		return err
+	case errors.Is(err, io.ErrUnexpectedEOF):
+		return errtext.New(ErrData, "the archive is cut off: copy it again")
+	}
+	return errtext.New(ErrData, "the archive is damaged: %v", err)
+}
+
+func (u *unpacker) unpack(ctx context.Context, in io.Reader) error {
+	counted := &countingReader{Reader: in}
+	archive := tar.NewReader(counted)
+	for range maxEntries {
+		const blockBytes = 512
+		before := counted.n
+		h, err := archive.Next()
+		switch {
+		case errors.Is(err, io.EOF) && counted.n-before < 2*blockBytes: // the library takes a cut between files for the end
+			return io.ErrUnexpectedEOF
+		case errors.Is(err, io.EOF):
+			_, err = io.Copy(io.Discard, io.LimitReader(in, minUnpacked)) // gzip has its checksum at the end
+			return err
+		case err != nil && !errors.Is(err, tar.ErrInsecurePath):
+			return err
+		case slices.Contains(strings.Split(h.Name, "/"), ".."):
+			return errtext.New(ErrData, "the archive has the path %.200q, which leads out of its folder", h.Name)
+		}
+		u.room -= counted.n - before // long names can be large, too
+		if err := u.add(ctx, h, archive); err != nil {
+			return err
+		}
+	}
+	return errtext.New(ErrData, "the archive has more than %d files: unpack it, and name the data directory", maxEntries)
+}
+
+type countingReader struct {
+	io.Reader
+
+	n int64
+}
+
+func (r *countingReader) Read(p []byte) (int, error) {
+	n, err := r.Reader.Read(p)
+	r.n += int64(n)
+	return n, err
+}
+
+var errHuge = errtext.New(ErrData, "the archive grows too much when it is unpacked: unpack it yourself, and name the data directory")
+
+func (u *unpacker) add(ctx context.Context, h *tar.Header, content io.Reader) error {
+	const maxPath = 4096
+	folder, base := path.Split(path.Clean(h.Name))
+	kind, zxid := parseName(base)
+	wanted := (kind != "" || strings.HasPrefix(base, currentEpoch) || base == acceptedEpoch) && len(h.Name) <= maxPath
+	switch {
+	case u.room < 0 || h.Size > u.room+maxPadding:
+		return errHuge
+	case wanted && (h.Typeflag == tar.TypeSymlink || h.Typeflag == tar.TypeLink):
+		return errtext.New(ErrData, "%.200q in the archive is only a link: pack the files themselves, with tar -h --hard-dereference", h.Name)
+	case !wanted || !h.FileInfo().Mode().IsRegular():
+		return u.copy(ctx, content, false)
+	}
+	start := u.end
+	if err := u.copy(ctx, content, true); err != nil {
+		return err
+	}
+	folder = filepath.Join(u.name, folder)
+	if u.folders[folder] == nil {
+		u.folders[folder] = &Dir{dataDir: folder, logDir: folder, archived: make(map[string]File)}
+	}
+	u.folders[folder].archived[base] = File{Path: filepath.Join(folder, base), Zxid: zxid, Size: h.Size, section: io.NewSectionReader(u.spool, start, h.Size)}
+	return nil
+}
+
+// copy reads a file of the archive. If it is stored, its zeros become holes of the spool.
+func (u *unpacker) copy(ctx context.Context, content io.Reader, store bool) error {
+	for zeros := int64(0); ctx.Err() == nil; {
+		n, err := readChunk(content, u.buffer)
+		isPadding := bytes.Count(u.buffer[:n], []byte{0}) == n
+		if isPadding {
+			zeros, u.padding = zeros+int64(n), u.padding+int64(n)
+		} else {
+			u.room -= int64(n)
+		}
+		if u.room < 0 || zeros > maxPadding || u.padding > maxTotalPadding {
+			return errHuge
+		}
+		if store && !isPadding {
+			if _, err := u.spool.WriteAt(u.buffer[:n], u.end); err != nil {
+				return err
+			}
+		}
+		if store {
+			u.end += int64(n)
+		}
+		if errors.Is(err, io.EOF) {
+			return u.spool.Truncate(u.end)
+		} else if err != nil {
+			return err
+		}
+	}
+	return context.Cause(ctx)
+}
+
+// readChunk is io.ReadFull that tells the end of r from a cut in it.
+func readChunk(r io.Reader, b []byte) (n int, err error) {
+	for n < len(b) && err == nil {
+		var more int
+		more, err = r.Read(b[n:])
+		n += more
+	}
+	return n, err
+}
+
+// dir returns the data of the one server in the archive.
+func (u *unpacker) dir() (*Dir, error) {
+	var parts, regular []*Dir
+	for _, folder := range slices.Sorted(maps.Keys(u.folders)) {
+		d := u.folders[folder]
+		for _, base := range slices.Sorted(maps.Keys(d.archived)) {
+			kind, _ := parseName(base)
+			d.addFile(kind, d.archived[base])
+		}
+		sorted(d.snapshots)
+		sorted(d.logs)
+		if d.empty() {
+			continue
+		}
+		parts = append(parts, d)
+		if filepath.Base(folder) == versionDir {
+			regular = append(regular, d)
+		}
+	}
+	if len(regular) > 0 { // the others are copies, such as version-2.bak
+		parts = regular
+	}
+	return oneServer(parts, "unpack it, and name one")
+}

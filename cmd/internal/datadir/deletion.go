@@ -1,0 +1,215 @@
+package datadir
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// maxDeletePause is the longest time between two deletes of one recursive delete, in milliseconds.
+const maxDeletePause = 60_000
+
+// Deletion is a series of deletes by one session at a path and below it. No client deletes a subtree at once:
+// each deletes the children first, one by one or in batches.
+type Deletion struct {
+	Path        string
+	Session     int64
+	First, Last Point
+	Znodes      int
+}
+
+// Before returns the last point at which all znodes of the deletion existed.
+func (d Deletion) Before() Point { return Point{Zxid: d.First.Zxid - 1} }
+
+func (d Deletion) String() string {
+	what := d.Path
+	if d.Znodes > 1 {
+		what = fmt.Sprintf("%d znodes of %s", d.Znodes, d.Path)
+	}
+	return fmt.Sprintf("session 0x%x deleted %s at %v", uint64(d.Session), what, d.First)
+}
+
+func (d *Deletion) add(part Deletion) {
+	if d.Znodes == 0 || part.First.Zxid < d.First.Zxid {
+		d.First = part.First
+	}
+	d.Session, d.Last = part.Session, part.Last
+	d.Znodes += part.Znodes
+}
+
+func (c *Change) point() Point { return Point{Zxid: c.Zxid, Time: time.UnixMilli(c.Millis)} }
+
+// isClientDelete is false for what servers delete: containers, and the ephemeral znodes of an ended session.
+func (c *Change) isClientDelete() bool { return c.Op == wire.OpDelete && c.Part != wire.OpCloseSession }
+
+func (c *Change) deletion() Deletion {
+	return Deletion{Path: string(c.Path), Session: c.Session, First: c.point(), Last: c.point(), Znodes: 1}
+}
+
+// deleteRuns divides changes into runs: the deletes of one session, up to a pause or another write of that session.
+// T is what is kept of a run.
+type deleteRuns[T any] struct {
+	end func(*T)
+
+	open    map[int64]*deleteRun[T] // by session
+	sweptAt int64
+}
+
+type deleteRun[T any] struct {
+	state  T
+	millis int64
+}
+
+// runOf returns the run that a change belongs to, or nil.
+func (r *deleteRuns[T]) runOf(c *Change) *T {
+	if c.Millis-r.sweptAt > maxDeletePause { // most sessions never write again
+		r.sweptAt = c.Millis
+		r.endWhere(func(run *deleteRun[T]) bool { return c.Millis-run.millis > maxDeletePause })
+	}
+	if c.Path == nil { // a failed write, after which clients list the children again
+		return nil
+	}
+	run := r.open[c.Session]
+	if run != nil && (!c.isClientDelete() || c.Millis-run.millis > maxDeletePause) {
+		r.end(&run.state)
+		delete(r.open, c.Session)
+		run = nil
+	}
+	if !c.isClientDelete() {
+		return nil
+	}
+	if run == nil {
+		if r.open == nil {
+			r.open = make(map[int64]*deleteRun[T])
+		}
+		run = &deleteRun[T]{}
+		r.open[c.Session] = run
+	}
+	run.millis = c.Millis
+	return &run.state
+}
+
+func (r *deleteRuns[T]) endWhere(over func(*deleteRun[T]) bool) {
+	for session, run := range r.open {
+		if over(run) {
+			r.end(&run.state)
+			delete(r.open, session)
+		}
+	}
+}
+
+func (r *deleteRuns[T]) endAll() { r.endWhere(func(*deleteRun[T]) bool { return true }) }
+
+// deletionSearch is what the logs tell about the deletes in one subtree.
+type deletionSearch struct {
+	ofRoot  Deletion   // the last one that has deleted the root
+	largest Deletion   // of those after it, which have left the root
+	recent  []Deletion // that ended shortly before the last one did
+
+	beforeRoot, beforeLargest Deletion // the sums of the recent ones when those two were found
+}
+
+// findDeletion returns the last deletion of the znode at root, or a later and larger one below it: a recursive
+// delete may have been interrupted. notes say why the subtree may have lost znodes before.
+func (d *Dir) findDeletion(ctx context.Context, root string, until Point) (found Deletion, notes []string, err error) {
+	var s deletionSearch
+	var firstChange int64
+	runs := deleteRuns[Deletion]{end: s.addPartial}
+	for c, err := range d.Changes(ctx, Filter{Path: root, Until: until}) {
+		if _, damaged := errors.AsType[*Damage](err); damaged { // the replay refuses what matters of it
+			continue
+		} else if err != nil {
+			return found, nil, err
+		}
+		firstChange = cmp.Or(firstChange, c.Zxid)
+		run := runs.runOf(c)
+		if run == nil {
+			continue
+		}
+		run.Path = root
+		run.add(c.deletion())
+		if string(c.Path) == root {
+			whole := *run
+			*run = Deletion{}
+			runs.endAll()
+			s.ofRoot, s.largest, s.beforeRoot, s.recent = whole, Deletion{}, s.sumBefore(whole), nil
+		}
+	}
+	runs.endAll()
+	found, earlier := s.ofRoot, s.beforeRoot
+	if s.largest.Znodes > found.Znodes {
+		found, earlier = s.largest, s.beforeLargest
+	}
+	if earlier.Znodes > 0 {
+		notes = append(notes, fmt.Sprintf("%d more znodes of %s were deleted shortly before; --at %v has those, too", earlier.Znodes, root, earlier.Before()))
+	}
+	if span, err := d.Span(ctx); err == nil && !span.FromTheStart && firstChange == found.First.Zxid &&
+		found.First.Time.Sub(span.First.Time).Milliseconds() <= maxDeletePause {
+		notes = append(notes, fmt.Sprintf("the deletion may have begun before the oldest log, which begins at %v", span.First))
+	}
+	return found, notes, nil
+}
+
+// recentWindow is how long before a deletion an earlier attempt at it is looked for.
+const recentWindow = 10 * time.Minute
+
+// maxRecent bounds the work for a queue, whose consumers delete all the time.
+const maxRecent = 256
+
+func (s *deletionSearch) addPartial(run *Deletion) {
+	if run.Znodes == 0 {
+		return
+	}
+	if run.Znodes > s.largest.Znodes || (run.Znodes == s.largest.Znodes && run.Last.Zxid > s.largest.Last.Zxid) {
+		s.largest, s.beforeLargest = *run, s.sumBefore(*run)
+	}
+	s.recent = append(s.recent[max(len(s.recent)-maxRecent, 0):], *run)
+}
+
+func (s *deletionSearch) sumBefore(d Deletion) (sum Deletion) {
+	for _, run := range s.recent {
+		if run.First.Zxid < d.First.Zxid && d.First.Time.Sub(run.Last.Time) < recentWindow {
+			sum.add(run)
+		}
+	}
+	return sum
+}
+
+// Absent is an [ops.ErrNoNode] of a replayed tree.
+type Absent struct {
+	Path     string
+	At       Point
+	Deletion *Deletion // nil if the logs have none
+}
+
+func (e *Absent) Error() string { return fmt.Sprintf("there is no znode %s at %v", e.Path, e.At) }
+func (e *Absent) Unwrap() error { return ops.ErrNoNode }
+
+func (d *Dir) absent(ctx context.Context, root string, at Point) error {
+	e := &Absent{Path: root, At: at}
+	if found, _, err := d.findDeletion(ctx, root, Point{Zxid: at.Zxid}); err == nil && found.Znodes > 0 {
+		e.Deletion = &found
+	}
+	return e
+}
+
+// beforeDeletion sets the target of a load.
+func (l *loader) beforeDeletion(ctx context.Context, root string) error {
+	found, notes, err := l.findDeletion(ctx, root, Point{})
+	if err != nil {
+		return err
+	}
+	if found.Znodes == 0 {
+		return errtext.New(ErrData, "no client has deleted %s or a znode below it in these logs", root)
+	}
+	l.target = found.Before().Zxid
+	l.notes = slices.Concat(l.notes, []string{found.String()}, notes)
+	return nil
+}

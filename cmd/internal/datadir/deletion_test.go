@@ -1,0 +1,94 @@
+package datadir
+
+import (
+	"errors"
+	"fmt"
+	"hash/adler32"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// history writes a log, without a snapshot. Each step is a session's letter, "+" or "-", and a path; or "pause".
+func history(t *testing.T, steps string) *Dir {
+	log, zxid, millis := append([]byte(logMagic), make([]byte, 8)...), int64(0), int64(1_700_000_000_000)
+	created := make(map[string]int32)
+	for step := range strings.FieldsSeq(steps) {
+		if step == "pause" {
+			millis += 3_600_000
+			continue
+		}
+		zxid++
+		b := wire.AppendInt64(wire.AppendInt64(wire.AppendInt32(wire.AppendInt64(nil, int64(step[0])), 0), zxid), millis+zxid)
+		if step[1] == '-' {
+			b = wire.AppendString(wire.AppendInt32(b, int32(wire.OpDelete)), step[2:])
+		} else {
+			parent := string(parentOf([]byte(step[2:])))
+			created[parent]++
+			delete(created, step[2:])
+			b = wire.AppendString(wire.AppendString(wire.AppendInt32(b, int32(wire.OpCreate)), step[2:]), "v")
+			b = wire.AppendInt32(append(wire.AppendACLs(b, wire.WorldACL()), 0), created[parent])
+		}
+		log = append(wire.AppendString(wire.AppendInt64(log, int64(adler32.Checksum(b))), string(b)), endMark)
+	}
+	dir := t.TempDir()
+	must(t, os.WriteFile(filepath.Join(dir, "log.1"), log, 0o600))
+	return open(t, dir)
+}
+
+const smallTree = "a+/app a+/app/x a+/app/x/1 a+/app/y a+/app/y/1 "
+
+func TestBeforeDeleteIsBeforeTheFirstDeleteOfTheRun(t *testing.T) {
+	const depthFirst, breadthFirst = "b-/app/x/1 b-/app/x b-/app/y/1 b-/app/y b-/app ", "b-/app/x/1 b-/app/y/1 b-/app/x b-/app/y b-/app "
+	for name, c := range map[string]struct {
+		steps, root string
+		znodes      int
+		note        string
+	}{
+		"depth first":            {depthFirst, "/app", 5, "deleted 5 znodes of /app"},
+		"breadth first":          {breadthFirst, "/app", 5, ""},
+		"a part of it":           {breadthFirst, "/app/y", 2, ""},
+		"created again":          {depthFirst + "c+/app c+/app/lock c-/app/lock", "/app", 5, ""},
+		"others write meanwhile": {"b-/app/x/1 c+/other b-/app/x c+/app/z b-/app/y/1 b-/app/y b-/app/z b-/app", "/app", 5, ""},
+		"an old delete":          {"b-/app/x/1 pause b-/app/x b-/app/y/1 b-/app/y b-/app", "/app", 4, ""},
+		"a write in between":     {"b-/app/x/1 b+/app/z b-/app/z b-/app/x b-/app/y/1 b-/app/y b-/app", "/app", 5, "1 more znodes"},
+		"interrupted":            {"b-/app/x/1 b-/app/x c-/app/y/1", "/app", 5, "deleted 2 znodes"},
+		"a second attempt":       {"b-/app/x/1 b-/app/x c-/app/y/1 c-/app/y c-/app", "/app", 3, "2 more znodes of /app were deleted shortly before; --at 0x5 "},
+	} {
+		tree, err := history(t, smallTree+c.steps).Load(t.Context(), c.root, Point{BeforeDelete: true})
+		must(t, err)
+		if n := strings.Count(exported(t, tree), "path: "); n != c.znodes || !strings.Contains(strings.Join(tree.Notes, "\n"), c.note) {
+			t.Errorf("%s: %d znodes, %q", name, n, tree.Notes)
+		}
+	}
+	_, err := history(t, smallTree+depthFirst).Load(t.Context(), "/app", Point{})
+	if absent, ok := errors.AsType[*Absent](err); !ok || absent.Deletion.Before().Zxid != 5 {
+		t.Error(err)
+	}
+	wantRefusal(t, history(t, smallTree), Point{BeforeDelete: true}, "no client has deleted")
+}
+
+func TestRecursiveDeletesAreFolded(t *testing.T) {
+	d := history(t, smallTree+"a+/q a+/q/1 b-/app/x/1 c-/q/1 b-/app/y/1 b-/app/x b-/app/y b-/app b+/app b-/app")
+	var finder RecursiveDeletes
+	for c, err := range d.Changes(t.Context(), Filter{}) {
+		must(t, err)
+		finder.Add(c)
+	}
+	var got []string
+	for c, err := range Fold(d.Changes(t.Context(), Filter{Since: Point{Zxid: 8}}), finder.All()) {
+		must(t, err)
+		line := fmt.Sprintf("%d %v %s", c.Zxid, c.Op, c.Path)
+		if c.Subtree != nil {
+			line += fmt.Sprint(" ", c.Subtree.Znodes)
+		}
+		got = append(got, line)
+	}
+	if want := []string{"8 delete /app 5", "9 delete /q/1", "14 create /app", "15 delete /app"}; !slices.Equal(got, want) {
+		t.Errorf("%q", got)
+	}
+}

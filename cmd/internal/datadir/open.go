@@ -1,0 +1,235 @@
+package datadir
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/zooctl/zooctl/internal/errtext"
+)
+
+// Open finds the files of a server. name is one of:
+//
+//   - a dataDir, or its version-2
+//   - DATADIR,DATALOGDIR, or a folder that has both
+//   - a zoo.cfg
+//   - a tar archive of one server's files, perhaps compressed with gzip
+//   - a single snapshot or log
+func Open(ctx context.Context, name string) (*Dir, error) {
+	info, err := os.Stat(name)
+	if data, logs, two := strings.Cut(name, ","); two && errors.Is(err, fs.ErrNotExist) {
+		return openPair(data, logs, joinInAnyOrder)
+	}
+	switch {
+	case err != nil:
+		return nil, err
+	case info.IsDir():
+		return openFolder(name)
+	case !info.Mode().IsRegular():
+		return nil, errtext.New(ErrData, "it is no regular file: save it to one first")
+	}
+	return openFile(ctx, name, info.Size())
+}
+
+func openFile(ctx context.Context, name string, size int64) (*Dir, error) {
+	f, err := os.Open(name)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	content := Sniff(f)
+	if content == "" && isArchive(f) {
+		return openArchive(ctx, name, f, size)
+	}
+	kind, zxid := parseName(filepath.Base(name))
+	files := []File{{Path: name, Zxid: zxid, Size: size}}
+	switch cmp.Or(content, kind) {
+	case Snapshot:
+		return &Dir{snapshots: files}, nil
+	case Log:
+		return &Dir{logs: files}, nil
+	}
+	return openConfig(name)
+}
+
+func openFolder(name string) (*Dir, error) {
+	d, err := list(name)
+	if err != nil || !d.empty() {
+		return d, err
+	}
+	var parts []*Dir
+	var denied error
+	for _, folder := range entryPaths(name, d.dataDir) {
+		switch part, err := list(folder); {
+		case errors.Is(err, fs.ErrPermission) && filepath.Base(folder) != "lost+found":
+			denied = err
+		case err == nil && !part.empty() && !slices.ContainsFunc(parts, func(p *Dir) bool { return p.dataDir == part.dataDir }):
+			parts = append(parts, part)
+		}
+	}
+	found, err := oneServer(parts, "name one")
+	if denied != nil && (len(parts) == 0 || (err == nil && (len(found.logs) == 0 || len(found.snapshots) == 0))) {
+		return nil, denied
+	}
+	if err != nil {
+		return nil, err
+	}
+	found.inSubfolder = true
+	if isServerFolder(name, found.dataDir) {
+		found.expected = d.dataDir
+	}
+	return found, nil
+}
+
+// isServerFolder reports whether a folder without data looks like a dataDir, and not like the folder above one.
+func isServerFolder(folder, data string) bool {
+	_, err := os.Stat(filepath.Join(folder, versionDir))
+	renamed := filepath.Dir(data) == filepath.Clean(folder) && strings.HasPrefix(filepath.Base(data), versionDir)
+	return err == nil || renamed || filepath.Base(folder) == versionDir
+}
+
+// entryPaths returns the paths of what some folders have, except for the files that remedies have moved.
+func entryPaths(folders ...string) (paths []string) {
+	for _, folder := range folders {
+		entries, _ := os.ReadDir(folder) // a version-2 may not exist
+		for _, e := range entries {
+			if e.Name() != asideDir {
+				paths = append(paths, filepath.Join(folder, e.Name()))
+			}
+		}
+	}
+	return paths
+}
+
+// oneServer returns the data in the folders that were found, unless they belong to several servers.
+func oneServer(parts []*Dir, otherwise string) (*Dir, error) {
+	switch {
+	case len(parts) == 0:
+		return nil, errNoFiles()
+	case len(parts) == 1:
+		return parts[0], nil
+	case len(parts) == 2 && parts[0].complements(parts[1]):
+		return joinInAnyOrder(parts[0], parts[1]), nil
+	}
+	return nil, errtext.New(ErrData, "it has several data directories: %s, such as %s", otherwise, parts[0].dataDir)
+}
+
+func errNoFiles() error {
+	return errtext.New(ErrData, "it has no snapshot or log of Apache ZooKeeper, such as version-2/snapshot.0")
+}
+
+func openPair(dataDir, logDir string, join func(data, logs *Dir) *Dir) (*Dir, error) {
+	data, err := list(dataDir)
+	if err != nil {
+		return nil, err
+	}
+	logs, err := list(logDir)
+	if err != nil {
+		return nil, err
+	}
+	d := data
+	if !sameFile(data.dataDir, logs.dataDir) && !sameFile(dataDir, logDir) {
+		d = join(data, logs)
+	}
+	if d.empty() {
+		if d, err = openFolder(dataDir); err != nil {
+			return nil, err
+		}
+		d.expected = data.dataDir
+		return d, nil
+	}
+	d.logDirKnown = true
+	return d, nil
+}
+
+// joinInAnyOrder is join for a user who may have named the folder of the logs first.
+func joinInAnyOrder(data, logs *Dir) *Dir {
+	if len(data.snapshots) == 0 && len(logs.snapshots) > 0 && len(logs.logs) == 0 {
+		return join(logs, data)
+	}
+	return join(data, logs)
+}
+
+// join makes one server's data of two folders.
+func join(data, logs *Dir) *Dir {
+	return &Dir{
+		snapshots: sorted(slices.Concat(data.snapshots, logs.snapshots)),
+		logs:      sorted(slices.Concat(data.logs, logs.logs)),
+		dataDir:   data.dataDir,
+		logDir:    logs.dataDir,
+		archived:  data.archived,
+	}
+}
+
+// list returns the files in a folder's version-2, or else in the folder. Without any, the Dir has the
+// folder that a server would read.
+func list(folder string) (*Dir, error) {
+	inner := filepath.Join(folder, versionDir)
+	outside, err := listFiles(folder)
+	if err != nil {
+		return nil, err
+	}
+	inside, err := listFiles(inner)
+	isVersionDir, hasInner := filepath.Base(folder) == versionDir, err == nil
+	switch {
+	case err != nil && !errors.Is(err, fs.ErrNotExist):
+		return nil, err
+	case isVersionDir && hasInner && outside.empty() && !inside.empty():
+		inside.expected = outside.dataDir
+		return inside, nil
+	case isVersionDir:
+		return outside, nil
+	case hasInner && inside.empty() && !outside.empty():
+		outside.expected = inner
+		return outside, nil
+	case hasInner:
+		return inside, nil
+	case outside.empty():
+		return &Dir{dataDir: inner, logDir: inner}, nil
+	}
+	return outside, nil
+}
+
+func listFiles(folder string) (*Dir, error) {
+	if info, err := os.Stat(folder); err == nil && !info.IsDir() { // a named pipe would block
+		return nil, errtext.New(ErrData, "%s is no folder", folder)
+	}
+	entries, err := os.ReadDir(folder)
+	if err != nil {
+		return nil, err
+	}
+	folder = filepath.Clean(folder)
+	d := &Dir{dataDir: folder, logDir: folder}
+	for _, e := range entries {
+		kind, zxid := parseName(e.Name())
+		if kind == "" {
+			continue
+		}
+		path := filepath.Join(folder, e.Name())
+		info, err := os.Stat(path)
+		switch {
+		case errors.Is(err, fs.ErrNotExist): // a running server has purged it
+		case err != nil:
+			return nil, err
+		case info.Mode().IsRegular():
+			d.addFile(kind, File{Path: path, Zxid: zxid, Size: info.Size()})
+		}
+	}
+	sorted(d.snapshots)
+	sorted(d.logs)
+	return d, nil
+}
+
+func (d *Dir) addFile(kind Kind, f File) {
+	switch kind {
+	case Snapshot:
+		d.snapshots = append(d.snapshots, f)
+	case Log:
+		d.logs = append(d.logs, f)
+	}
+}

@@ -1,0 +1,107 @@
+package datadir
+
+import (
+	"cmp"
+	"iter"
+	"slices"
+	"sort"
+
+	"github.com/zooctl/zooctl/ops"
+)
+
+// RecursiveDeletes finds the deletions of znodes that had children. It needs memory for those, not for each znode.
+type RecursiveDeletes struct {
+	runs  deleteRuns[orphans]
+	found []Deletion
+}
+
+// orphans has what a run has deleted, by the parent that it has not deleted yet.
+type orphans map[string]*deletedChildren
+
+type deletedChildren struct {
+	sum      Deletion
+	subtrees []Deletion
+}
+
+// Add takes the next change of the logs.
+func (r *RecursiveDeletes) Add(c *Change) {
+	r.runs.end = r.endRun
+	run := r.runs.runOf(c)
+	if run == nil {
+		return
+	}
+	if *run == nil {
+		*run = make(orphans)
+	}
+	d := c.deletion()
+	if children := (*run)[d.Path]; children != nil {
+		d.First, d.Znodes = children.sum.First, children.sum.Znodes+1
+		delete(*run, d.Path)
+	}
+	parent := ops.Parent(d.Path)
+	if (*run)[parent] == nil {
+		(*run)[parent] = &deletedChildren{}
+	}
+	siblings := (*run)[parent]
+	siblings.sum.add(d)
+	if d.Znodes > 1 {
+		siblings.subtrees = append(siblings.subtrees, d)
+	}
+}
+
+func (r *RecursiveDeletes) endRun(run *orphans) {
+	for _, children := range *run {
+		r.found = append(r.found, children.subtrees...)
+	}
+}
+
+// All returns the outermost recursive deletes in the order of their start.
+func (r *RecursiveDeletes) All() []Deletion {
+	r.runs.endAll()
+	slices.SortFunc(r.found, func(a, b Deletion) int {
+		return cmp.Or(cmp.Compare(a.First.Zxid, b.First.Zxid), cmp.Compare(a.Path, b.Path))
+	})
+	return r.found
+}
+
+// Fold replaces the deletes of each of the deletions by one change, whose Subtree is set.
+func Fold(changes iter.Seq2[*Change, error], deletions []Deletion) iter.Seq2[*Change, error] {
+	type key struct {
+		session int64
+		path    string
+	}
+	byTop := make(map[key][]*Deletion) // in order
+	for i := range deletions {
+		k := key{deletions[i].Session, deletions[i].Path}
+		byTop[k] = append(byTop[k], &deletions[i])
+	}
+	deletionOf := func(c *Change) *Deletion {
+		for path := c.Path; len(path) > 0 && c.isClientDelete(); path = parentOf(path) {
+			list := byTop[key{c.Session, string(path)}]
+			i := sort.Search(len(list), func(i int) bool { return list[i].Last.Zxid >= c.Zxid })
+			if i < len(list) && list[i].First.Zxid <= c.Zxid {
+				return list[i]
+			}
+		}
+		return nil
+	}
+	return func(yield func(*Change, error) bool) {
+		shown := make(map[*Deletion]bool)
+		for c, err := range changes {
+			var d *Deletion
+			if err == nil {
+				d = deletionOf(c)
+			}
+			if shown[d] {
+				continue
+			}
+			if d != nil {
+				shown[d] = true
+				c = &Change{Zxid: c.Zxid, Session: c.Session, Millis: c.Millis, Op: c.Op, Path: []byte(d.Path), Subtree: d}
+			}
+			if !yield(c, err) {
+				return
+			}
+		}
+	}
+}

@@ -1,0 +1,100 @@
+package datadir
+
+import (
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/zooctl/zooctl/internal/lazyregexp"
+	"github.com/zooctl/zooctl/internal/shellquote"
+	"github.com/zooctl/zooctl/ops/plaintext"
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// settings are those of a server that decide whether it starts. They are known only from a zoo.cfg.
+type settings struct {
+	file       string
+	maxBuffer  int // jute.maxbuffer; 0 is the default
+	extraSize  int // what a record may have beyond it; 0 is maxBuffer again
+	trustEmpty bool
+	needsID    bool
+	ids        []string // of the members; nil if another file lists them
+}
+
+// flagFiles are beside a zoo.cfg, and set the flags of the JVM. The last is Debian's.
+var flagFiles = []string{"zookeeper-env.sh", "java.env", "environment"}
+
+var jvmProperty = lazyregexp.New(`-D([\w.]+)=(\w+)`)
+
+func readSettings(file string, config map[string]string) settings {
+	s := settings{file: file}
+	properties := make(map[string]string)
+	for _, name := range flagFiles {
+		text, _ := plaintext.ReadFile(filepath.Join(filepath.Dir(file), name), maxConfigBytes) // most do not exist
+		for line := range strings.Lines(string(text)) {
+			code, _, _ := strings.Cut(line, "#")
+			for _, m := range jvmProperty().FindAllStringSubmatch(code, -1) {
+				properties[m[1]] = m[2]
+			}
+		}
+	}
+	for key, value := range config {
+		properties["zookeeper."+key] = value // so a zoo.cfg cannot set jute.maxbuffer
+		if id, ok := strings.CutPrefix(key, "server."); ok {
+			s.ids = append(s.ids, id)
+		}
+	}
+	slices.Sort(s.ids)
+	size := func(key string) int {
+		n, _ := strconv.ParseInt(properties[key], 0, 32) // like Java, take the default for anything else
+		return int(max(n, 0))
+	}
+	s.maxBuffer, s.extraSize = size("jute.maxbuffer"), size("zookeeper.jute.maxbuffer.extrasize")
+	s.trustEmpty = strings.EqualFold(properties["zookeeper.snapshot.trust.empty"], "true")
+	s.needsID = len(s.ids) > 1 || (strings.EqualFold(config["standaloneEnabled"], "false") && (len(s.ids) > 0 || config["dynamicConfigFile"] != ""))
+	return s
+}
+
+// AssumeMaxBuffer makes Check judge a server with this jute.maxbuffer.
+func (d *Dir) AssumeMaxBuffer(bytes int) { d.settings.maxBuffer = bytes }
+
+// longestRecord returns the length of the longest record or value that the server reads.
+func (s *settings) longestRecord() int {
+	limit := s.maxBuffer
+	if limit == 0 {
+		limit = wire.DefaultMaxFrame
+	}
+	if s.extraSize == 0 {
+		return 2 * limit
+	}
+	return limit + s.extraSize
+}
+
+func raiseMaxBuffer(length int) string {
+	return fmt.Sprintf("start the server with the JVM flag -Djute.maxbuffer=%d, which a zoo.cfg cannot set; nothing is lost. "+
+		"If it has such a flag, give check the same --maxbuffer", (length>>20+1)<<20)
+}
+
+// checkID applies the rules for the file myid.
+func (c *checker) checkID() {
+	if !c.settings.needsID {
+		return
+	}
+	f := Finding{Severity: Fatal, File: filepath.Join(serverFolder(c.dataDir), "myid")}
+	f.Remedy = fmt.Sprintf("write the number of this host's server.N line of %s into the file", c.settings.file)
+	if len(c.settings.ids) == 1 {
+		f.Command = fmt.Sprintf("echo %s > %s", shellquote.Word(c.settings.ids[0]), shellPath(f.File))
+	}
+	id, err := readNumber(f.File)
+	switch {
+	case err != nil:
+		f.Problem = "a member of an ensemble needs its id: " + reasonOf(err)
+	case c.settings.ids != nil && !slices.Contains(c.settings.ids, strconv.FormatInt(id, 10)):
+		f.Problem = fmt.Sprintf("the id %d is none of the members %s", id, strings.Join(c.settings.ids, ", "))
+	default:
+		return
+	}
+	c.add(f)
+}
