@@ -67,7 +67,7 @@ func (p *page) cell(v any) cell {
 	case Hex:
 		return cell{text: string(v.appendTo(nil))}
 	case Span:
-		return cell{text: p.span(time.Duration(v)), number: true}
+		return cell{text: p.formatDuration(time.Duration(v)), number: true}
 	case time.Time:
 		return cell{text: p.time(v)}
 	case bool:
@@ -166,7 +166,7 @@ func (p *page) time(t time.Time) string {
 	return roughDuration(d) + " ago"
 }
 
-func (p *page) span(d time.Duration) string {
+func (p *page) formatDuration(d time.Duration) string {
 	if !p.terminal {
 		return d.String()
 	}

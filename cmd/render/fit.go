@@ -12,19 +12,19 @@ import (
 // with its port, a session id and every number fit into it.
 const minColumn = 24
 
-// fitting makes the rows of a table fit the window.
-type fitting struct {
-	room, gap int   // columns of the window, and between two cells; no room means no limit
-	wrapAll   bool  // no cell may lose text
-	natural   []int // the widest cell of each column so far
-	kept      []int // the columns that are shown; the first rows decide
-	widths    []int // of the kept columns
-	shortened bool
-	stacked   bool // a column of sentences has no room, so each row becomes a record
+// tableFit makes the rows of a table fit the window.
+type tableFit struct {
+	windowWidth, gap int   // columns of the window, and between two cells; no room means no limit
+	wrapAll          bool  // no cell may lose text
+	natural          []int // the widest cell of each column so far
+	kept             []int // the columns that are shown; the first rows decide
+	widths           []int // of the kept columns
+	shortened        bool
+	stacked          bool // a column of sentences has no room, so each row becomes a record
 }
 
 // measure sets the columns and their widths for the next rows.
-func (f *fitting) measure(head []string, rows [][]cell) {
+func (f *tableFit) measure(head []string, rows [][]cell) {
 	first := f.natural == nil
 	if first {
 		n := len(head)
@@ -49,7 +49,7 @@ func (f *fitting) measure(head []string, rows [][]cell) {
 		f.stacked = f.stacked || slices.ContainsFunc(rows, func(row []cell) bool { return isSentence(row[f.kept[i]].text) })
 		f.kept = slices.Delete(f.kept, i, i+1)
 	}
-	most := f.room
+	most := f.windowWidth
 	for !f.limit(most) && most > 2 {
 		most--
 	}
@@ -58,22 +58,22 @@ func (f *fitting) measure(head []string, rows [][]cell) {
 func isSentence(text string) bool { return len(text) > minColumn && strings.Count(text, " ") > 2 }
 
 // limit gives no column more than a width, and reports whether the table fits then.
-func (f *fitting) limit(most int) bool {
+func (f *tableFit) limit(most int) bool {
 	f.widths = nil
 	total := -f.gap
 	for _, i := range f.kept {
 		width := f.natural[i]
-		if f.room > 0 {
+		if f.windowWidth > 0 {
 			width = min(width, most)
 		}
 		f.widths = append(f.widths, width)
 		total += f.gap + width
 	}
-	return f.room <= 0 || total <= f.room
+	return f.windowWidth <= 0 || total <= f.windowWidth
 }
 
 // leastUseful returns the index in kept of the last empty column, or else of the last column.
-func (f *fitting) leastUseful(rows [][]cell) int {
+func (f *tableFit) leastUseful(rows [][]cell) int {
 	for at := len(f.kept) - 1; at > 0; at-- {
 		i := f.kept[at]
 		if !slices.ContainsFunc(rows, func(row []cell) bool { return row[i].text != "" && row[i].text != "-" }) {
@@ -85,7 +85,7 @@ func (f *fitting) leastUseful(rows [][]cell) int {
 
 // lines returns the lines of a cell. Sentences wrap; a name loses its middle, since the names in a
 // list often differ only at their ends.
-func (f *fitting) lines(c cell, width int) []string {
+func (f *tableFit) lines(c cell, width int) []string {
 	const maxLines = 12
 	switch total := Width(c.text); {
 	case total <= width:
@@ -98,8 +98,8 @@ func (f *fitting) lines(c cell, width int) []string {
 	}
 }
 
-// note says what the table leaves out, or is empty.
-func (f *fitting) note(head []string) string {
+// omissionNote says what the table leaves out, or is empty.
+func (f *tableFit) omissionNote(head []string) string {
 	var missing []string
 	for i, name := range head {
 		if !slices.Contains(f.kept, i) {

@@ -21,7 +21,7 @@ import (
 func (p *page) grid(head []string, rows iter.Seq2[[]any, error]) error {
 	p.terminal, p.colour = true, false
 	const borders = 4
-	return p.layout(head, rows, math.MaxInt, &fitting{room: p.width - borders, gap: 3}, func(name string) string { return name })
+	return p.layout(head, rows, math.MaxInt, &tableFit{windowWidth: p.width - borders, gap: 3}, func(name string) string { return name })
 }
 
 // batchRows is how many rows of a table without lines are laid out together: the
@@ -31,14 +31,14 @@ const batchRows = 500
 // columns lays out a table for a terminal, without lines. An empty table has
 // no heading.
 func (p *page) columns(head []string, rows iter.Seq2[[]any, error]) error {
-	fit := &fitting{room: p.width, gap: 2, wrapAll: head == nil}
+	fit := &tableFit{windowWidth: p.width, gap: 2, wrapAll: head == nil}
 	return p.layout(head, rows, batchRows, fit, strings.ToUpper,
-		tablewriter.WithRenderer(&plain{out: p.Writer, fit: fit}), tablewriter.WithPadding(tw.PaddingNone))
+		tablewriter.WithRenderer(&borderlessRenderer{out: p.Writer, fit: fit}), tablewriter.WithPadding(tw.PaddingNone))
 }
 
 // layout lays out a table with tablewriter, in batches of rows. It turns off the library's formatting of
 // headings ("data_version" becomes "DATA VERSION") and its wrapping of long cells.
-func (p *page) layout(head []string, rows iter.Seq2[[]any, error], together int, fit *fitting, title func(string) string, style ...tablewriter.Option) error {
+func (p *page) layout(head []string, rows iter.Seq2[[]any, error], together int, fit *tableFit, title func(string) string, style ...tablewriter.Option) error {
 	table := tablewriter.NewTable(p, append(style,
 		tablewriter.WithHeaderAutoFormat(tw.Off),
 		tablewriter.WithHeaderAutoWrap(tw.WrapNone),
@@ -52,7 +52,7 @@ func (p *page) layout(head []string, rows iter.Seq2[[]any, error], together int,
 		fit.measure(head, batch)
 		defer func() { batch = batch[:0] }()
 		if fit.stacked {
-			return p.stack(head, batch)
+			return p.writeAsRecords(head, batch)
 		}
 		if first {
 			p.begin(table, fit, head, title, batch)
@@ -84,7 +84,7 @@ func (p *page) layout(head []string, rows iter.Seq2[[]any, error], together int,
 		}
 	}
 	err := draw()
-	if note := fit.note(head); note != "" && !empty {
+	if note := fit.omissionNote(head); note != "" && !empty {
 		for _, line := range Wrap(note, p.width) {
 			p.WriteString(p.paint(faint, line) + "\n")
 		}
@@ -92,8 +92,8 @@ func (p *page) layout(head []string, rows iter.Seq2[[]any, error], together int,
 	return err
 }
 
-// stack shows each row as a record.
-func (p *page) stack(head []string, rows [][]cell) error {
+// writeAsRecords shows each row as a record.
+func (p *page) writeAsRecords(head []string, rows [][]cell) error {
 	for _, row := range rows {
 		var r Record
 		for i, c := range row {
@@ -108,7 +108,7 @@ func (p *page) stack(head []string, rows [][]cell) error {
 }
 
 // begin sets the heading of a table. The first row tells which columns are numbers.
-func (p *page) begin(table *tablewriter.Table, fit *fitting, head []string, title func(string) string, rows [][]cell) {
+func (p *page) begin(table *tablewriter.Table, fit *tableFit, head []string, title func(string) string, rows [][]cell) {
 	var titles []string
 	align := make([]tw.Align, len(fit.kept))
 	for at, i := range fit.kept {
@@ -125,7 +125,7 @@ func (p *page) begin(table *tablewriter.Table, fit *fitting, head []string, titl
 }
 
 // fitted returns the texts of the cells that are shown.
-func (p *page) fitted(fit *fitting, row []cell) []string {
+func (p *page) fitted(fit *tableFit, row []cell) []string {
 	texts := make([]string, len(fit.kept))
 	for at, i := range fit.kept {
 		lines := fit.lines(row[i], fit.widths[at])
@@ -137,18 +137,18 @@ func (p *page) fitted(fit *fitting, row []cell) []string {
 	return texts
 }
 
-// plain draws the tables of tablewriter without lines and without blanks at
+// borderlessRenderer draws the tables of tablewriter without lines and without blanks at
 // the end of a line, which would wrap in a narrow window. Columns keep their
 // place from one batch of rows to the next, unless a cell needs more room.
-type plain struct {
+type borderlessRenderer struct {
 	out  *bufio.Writer
 	head map[int]tw.CellContext // waits for the first row
-	fit  *fitting
+	fit  *tableFit
 }
 
-func (t *plain) Header(_ [][]string, head tw.Formatting) { t.head = head.Row.Current }
+func (t *borderlessRenderer) Header(_ [][]string, head tw.Formatting) { t.head = head.Row.Current }
 
-func (t *plain) Row(_ []string, row tw.Formatting) {
+func (t *borderlessRenderer) Row(_ []string, row tw.Formatting) {
 	cells := row.Row.Current
 	if t.head != nil {
 		t.line(t.head, cells)
@@ -158,7 +158,7 @@ func (t *plain) Row(_ []string, row tw.Formatting) {
 }
 
 // line writes texts with the alignment of cells.
-func (t *plain) line(texts, cells map[int]tw.CellContext) {
+func (t *borderlessRenderer) line(texts, cells map[int]tw.CellContext) {
 	for i, width := range t.fit.widths {
 		text := texts[i].Data
 		blanks := strings.Repeat(" ", max(0, width-twwidth.Width(text)))
@@ -176,12 +176,12 @@ func (t *plain) line(texts, cells map[int]tw.CellContext) {
 	t.out.WriteByte('\n')
 }
 
-func (t *plain) Config() tw.Rendition {
+func (t *borderlessRenderer) Config() tw.Rendition {
 	return tw.Rendition{Borders: tw.BorderNone, Settings: tw.Settings{Separators: tw.SeparatorsNone, Lines: tw.LinesNone}}
 }
 
-func (t *plain) Start(io.Writer) error            { return nil }
-func (t *plain) Footer([][]string, tw.Formatting) {}
-func (t *plain) Line(tw.Formatting)               {}
-func (t *plain) Close() error                     { return nil }
-func (t *plain) Logger(*ll.Logger)                {}
+func (t *borderlessRenderer) Start(io.Writer) error            { return nil }
+func (t *borderlessRenderer) Footer([][]string, tw.Formatting) {}
+func (t *borderlessRenderer) Line(tw.Formatting)               {}
+func (t *borderlessRenderer) Close() error                     { return nil }
+func (t *borderlessRenderer) Logger(*ll.Logger)                {}

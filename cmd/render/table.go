@@ -61,7 +61,7 @@ func (s Stream[T]) text(p *page) error {
 		for i, c := range columns {
 			row[i] = c.Cell(v)
 		}
-		err := p.bare(row)
+		err := p.writeTabbed(row)
 		if s.Below != nil {
 			for _, line := range s.Below(v) {
 				colour := map[byte]string{'-': red, '+': green}[line[0]]
@@ -122,15 +122,15 @@ func (p *page) table(head []string, rows iter.Seq2[[]any, error]) error {
 		if err != nil {
 			return err
 		}
-		if err := p.bare(row); err != nil {
+		if err := p.writeTabbed(row); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// bare writes a row with a tab between its cells.
-func (p *page) bare(row []any) error {
+// writeTabbed writes a row with a tab between its cells.
+func (p *page) writeTabbed(row []any) error {
 	line := p.AvailableBuffer()
 	for i, v := range row {
 		if i > 0 {

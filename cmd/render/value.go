@@ -46,10 +46,10 @@ func (p *page) value(data []byte) string {
 	if len(v.notes) == 0 {
 		return v.text
 	}
-	return p.paint(faint, v.note()) + "\n" + v.text
+	return p.paint(faint, v.notesText()) + "\n" + v.text
 }
 
-func (v value) note() string { return "(" + strings.Join(v.notes, "; ") + ")" }
+func (v value) notesText() string { return "(" + strings.Join(v.notes, "; ") + ")" }
 
 // Preview returns the beginning of [Readable] on one line of at most width columns.
 func Preview(data []byte, width int) string {

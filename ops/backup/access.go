@@ -8,8 +8,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// granted returns the permissions that an ACL gives to a session with these identities.
-func granted(own, acl []wire.ACL) wire.Perm {
+// grantedPerms returns the permissions that an ACL gives to a session with these identities.
+func grantedPerms(own, acl []wire.ACL) wire.Perm {
 	var has wire.Perm
 	for _, e := range acl {
 		if e.Scheme == "world" || e.Scheme == "auth" || slices.ContainsFunc(own, func(o wire.ACL) bool { return o.Scheme == e.Scheme && o.ID == e.ID }) {
@@ -19,44 +19,44 @@ func granted(own, acl []wire.ACL) wire.Perm {
 	return has
 }
 
-// lacking returns the permissions that an ACL does not give to the session, which may have logged in with SASL,
+// missingPerms returns the permissions that an ACL does not give to the session, which may have logged in with SASL,
 // Kerberos or a certificate.
-func (i *importer) lacking(ctx context.Context, acl []wire.ACL) wire.Perm {
-	lacks := wire.PermAll &^ granted(i.own, acl)
-	if lacks != 0 && i.proven == nil {
-		i.proven = []wire.ACL{}
+func (i *importer) missingPerms(ctx context.Context, acl []wire.ACL) wire.Perm {
+	lacks := wire.PermAll &^ grantedPerms(i.sessionIDs, acl)
+	if lacks != 0 && i.serverKnownIDs == nil {
+		i.serverKnownIDs = []wire.ACL{}
 		ids, _ := i.c.WhoAmI(ctx) // servers before 3.7 do not tell
 		for _, id := range ids {
-			i.proven = append(i.proven, wire.ACL{Scheme: id.Scheme, ID: id.ID})
+			i.serverKnownIDs = append(i.serverKnownIDs, wire.ACL{Scheme: id.Scheme, ID: id.ID})
 		}
 	}
-	return lacks &^ granted(i.proven, acl)
+	return lacks &^ grantedPerms(i.serverKnownIDs, acl)
 }
 
 // Temporary returns the ACL that a znode has during an import: the final one, and the identities of the
 // importing session if that lacks a permission. The session may still have to write the data, create and delete
 // children, read the znode after an interruption, and set the final ACL.
 func Temporary(own, acl []wire.ACL) []wire.ACL {
-	if granted(own, acl) == wire.PermAll {
+	if grantedPerms(own, acl) == wire.PermAll {
 		return acl
 	}
 	return append(slices.Clip(acl), own...)
 }
 
-func (i *importer) temporary(acl []wire.ACL) []wire.ACL { return Temporary(i.own, acl) }
+func (i *importer) temporaryACL(acl []wire.ACL) []wire.ACL { return Temporary(i.sessionIDs, acl) }
 
-// expand replaces the scheme auth by the identities of the session, as servers do.
-func (i *importer) expand(acl []wire.ACL) []wire.ACL {
+// expandAuthScheme replaces the scheme auth by the identities of the session, as servers do.
+func (i *importer) expandAuthScheme(acl []wire.ACL) []wire.ACL {
 	if !slices.ContainsFunc(acl, func(e wire.ACL) bool { return e.Scheme == "auth" }) {
 		return acl
 	}
 	var all []wire.ACL
 	for _, e := range acl {
-		if e.Scheme != "auth" || len(i.own) == 0 {
+		if e.Scheme != "auth" || len(i.sessionIDs) == 0 {
 			all = append(all, e)
 			continue
 		}
-		for _, o := range i.own {
+		for _, o := range i.sessionIDs {
 			all = append(all, wire.ACL{Perms: e.Perms, Scheme: o.Scheme, ID: o.ID})
 		}
 	}

@@ -45,12 +45,12 @@ func (i *importer) setACL(ctx context.Context, n Node, t task) error {
 	return ops.Retry(ctx, again, func() error {
 		acl, stat, err := i.c.ACL(ctx, n.Path)
 		switch {
-		case err != nil || SameACL(acl, i.temporary(n.ACL)) || SameACL(acl, n.ACL): // perhaps by another import
+		case err != nil || SameACL(acl, i.temporaryACL(n.ACL)) || SameACL(acl, n.ACL): // perhaps by another import
 			return err
 		case stat.Aversion != t.aversion, stat.Czxid != t.czxid:
 			return &ops.Error{Op: "import", Path: n.Path, Err: ErrMeanwhile}
 		}
-		_, err = i.c.SetACL(ctx, n.Path, i.temporary(n.ACL), t.aversion)
+		_, err = i.c.SetACL(ctx, n.Path, i.temporaryACL(n.ACL), t.aversion)
 		return err
 	})
 }
@@ -64,7 +64,7 @@ func (i *importer) commit(ctx context.Context, txn []entry) error {
 	first := true
 	return ops.Retry(ctx, again, func() (err error) {
 		if !first {
-			if txn, err = i.left(ctx, txn); err != nil {
+			if txn, err = i.remaining(ctx, txn); err != nil {
 				return err
 			}
 		}
@@ -115,14 +115,14 @@ func (i *importer) writes(txn []entry) []wire.MultiOp {
 		if t := i.todo[n.at]; t.action == Change {
 			writes[k] = ops.SetOp(n.Path, n.stored(), t.version)
 		} else {
-			writes[k] = ops.CreateOp(n.Path, n.stored(), ops.CreateOptions{ACL: i.temporary(n.ACL), NullData: true})
+			writes[k] = ops.CreateOp(n.Path, n.stored(), ops.CreateOptions{ACL: i.temporaryACL(n.ACL), NullData: true})
 		}
 	}
 	return writes
 }
 
-// left returns the znodes that are not as wanted yet. It fails if another client has written one.
-func (i *importer) left(ctx context.Context, txn []entry) ([]entry, error) {
+// remaining returns the znodes that are not as wanted yet. It fails if another client has written one.
+func (i *importer) remaining(ctx context.Context, txn []entry) ([]entry, error) {
 	if err := i.c.Sync(ctx, i.root); err != nil { // a write whose answer was lost may come late
 		return txn, err
 	}
@@ -146,11 +146,11 @@ func (i *importer) left(ctx context.Context, txn []entry) ([]entry, error) {
 
 // isTemporary reports whether a znode gets an ACL that is not the final one.
 func (i *importer) isTemporary(n Node, t task) bool {
-	return (t.action == Create || t.unfinished) && len(i.temporary(n.ACL)) > len(n.ACL)
+	return (t.action == Create || t.unfinished) && len(i.temporaryACL(n.ACL)) > len(n.ACL)
 }
 
-// finish takes the identities of the session out of the ACLs.
-func (i *importer) finish(ctx context.Context, batch []entry) error {
+// finalizeACLs takes the identities of the session out of the ACLs.
+func (i *importer) finalizeACLs(ctx context.Context, batch []entry) error {
 	return ops.Parallel(ctx, len(batch), func(ctx context.Context, k int) error {
 		n := batch[k]
 		if !i.isTemporary(n.Node, i.todo[n.at]) {
@@ -163,7 +163,7 @@ func (i *importer) finish(ctx context.Context, batch []entry) error {
 				return nil // an attempt without an answer has succeeded
 			case err != nil:
 				return err
-			case !SameACL(acl, i.temporary(n.ACL)):
+			case !SameACL(acl, i.temporaryACL(n.ACL)):
 				return nil // it is final, or another client has changed it
 			}
 			_, err = i.c.SetACL(ctx, n.Path, n.ACL, stat.Aversion)

@@ -10,8 +10,8 @@ import (
 	"github.com/zooctl/zooctl/ops/internal/sequence"
 )
 
-// compared is what to do with a znode, and what it is now if that is changed.
-type compared struct {
+// comparison is what to do with a znode, and what it is now if that is changed.
+type comparison struct {
 	task
 
 	old     *Node
@@ -19,7 +19,7 @@ type compared struct {
 }
 
 // compare returns what to do with each znode.
-func (i *importer) compare(ctx context.Context, batch []entry) ([]compared, error) {
+func (i *importer) compare(ctx context.Context, batch []entry) ([]comparison, error) {
 	paths := make([]string, len(batch))
 	for k, n := range batch {
 		paths[k] = n.Path
@@ -32,7 +32,7 @@ func (i *importer) compare(ctx context.Context, batch []entry) ([]compared, erro
 	if err != nil {
 		return nil, err
 	}
-	all := make([]compared, len(batch))
+	all := make([]comparison, len(batch))
 	err = ops.Parallel(ctx, len(batch), func(ctx context.Context, k int) (err error) {
 		all[k], err = i.action(ctx, batch[k].Node, found[k], acls[k])
 		return err
@@ -60,9 +60,9 @@ func (i *importer) readACLs(ctx context.Context, batch []entry, found []ops.Foun
 // anyACL reports whether a znode may keep the ACL that it has.
 func (i *importer) anyACL(n Node) bool { return n.AnyACL || i.Ignore.ACL }
 
-func (i *importer) action(ctx context.Context, n Node, f ops.Found, acl ops.FoundACL) (compared, error) {
+func (i *importer) action(ctx context.Context, n Node, f ops.Found, acl ops.FoundACL) (comparison, error) {
 	f.Err = cmp.Or(f.Err, acl.Err)
-	simply := func(a Action) (compared, error) { return compared{task: task{action: a}}, nil }
+	simply := func(a Action) (comparison, error) { return comparison{task: task{action: a}}, nil }
 	switch {
 	case n.Omitted, i.ignored.cover(n.Path):
 		return simply(Keep)
@@ -71,13 +71,13 @@ func (i *importer) action(ctx context.Context, n Node, f ops.Found, acl ops.Foun
 	case n.Denied:
 		return simply(Denied)
 	case errors.Is(f.Err, ops.ErrNoNode):
-		return compared{task: task{action: Create, held: true, trim: i.Ignore.Newline}}, nil
+		return comparison{task: task{action: Create, held: true, trim: i.Ignore.Newline}}, nil
 	case errors.Is(f.Err, ops.ErrNoAuth):
-		return i.unreadable(ctx, n)
+		return i.unreadableMzxid(ctx, n)
 	case f.Err != nil:
-		return compared{}, &ops.Error{Op: "import", Path: n.Path, Err: f.Err}
+		return comparison{}, &ops.Error{Op: "import", Path: n.Path, Err: f.Err}
 	case f.Stat.EphemeralOwner != 0 && i.Overwrite:
-		return compared{}, &ops.Error{Op: "import", Path: n.Path, Err: fmt.Errorf("%w: it is ephemeral, and cannot become persistent", ops.ErrNodeExists)}
+		return comparison{}, &ops.Error{Op: "import", Path: n.Path, Err: fmt.Errorf("%w: it is ephemeral, and cannot become persistent", ops.ErrNodeExists)}
 	}
 	anyACL := i.anyACL(n)
 	old := Node{Path: n.Path, Data: f.Data, AnyACL: anyACL, Ephemeral: f.Stat.EphemeralOwner != 0, Null: f.Data == nil}
@@ -89,7 +89,7 @@ func (i *importer) action(ctx context.Context, n Node, f ops.Found, acl ops.Foun
 	if acl.ACL != nil {
 		old.ACL, t.aversion = acl.ACL, acl.Stat.Aversion
 		t.unfinished = !anyACL && !SameACL(acl.ACL, n.ACL)
-		t.acl = t.unfinished && !SameACL(acl.ACL, i.temporary(n.ACL))
+		t.acl = t.unfinished && !SameACL(acl.ACL, i.temporaryACL(n.ACL))
 	}
 	switch {
 	case t.data, t.acl, old.Ephemeral:
@@ -97,14 +97,14 @@ func (i *importer) action(ctx context.Context, n Node, f ops.Found, acl ops.Foun
 	case t.unfinished:
 		t.action = Finish
 	}
-	return compared{task: t, old: &old}, nil
+	return comparison{task: t, old: &old}, nil
 }
 
-// unreadable returns when a znode was written that exists and may not be read, if the servers tell.
-func (i *importer) unreadable(ctx context.Context, n Node) (compared, error) {
+// unreadableMzxid returns when a znode was written that exists and may not be read, if the servers tell.
+func (i *importer) unreadableMzxid(ctx context.Context, n Node) (comparison, error) {
 	stat, _, err := i.c.Exists(ctx, n.Path)
 	if errors.Is(err, ops.ErrNoAuth) { // only some servers permit it without READ
 		err = nil
 	}
-	return compared{task: task{action: Unread}, written: stat.Mzxid}, err
+	return comparison{task: task{action: Unread}, written: stat.Mzxid}, err
 }

@@ -68,9 +68,9 @@ func (c Counters) writes(path string, data []byte, version int32) []wire.MultiOp
 // advanceBytes limits a transaction of steps. Servers keep their last 500 transactions in memory.
 const advanceBytes = 32 << 10
 
-// advance raises the counters of a znode to at least want. It reads them before each transaction, so a
+// raiseCounters raises the counters of a znode to at least want. It reads them before each transaction, so a
 // lost answer or another writer repeats nothing.
-func advance(ctx context.Context, c *ops.Conn, path string, want Counters, report func(steps int64)) error {
+func raiseCounters(ctx context.Context, c *ops.Conn, path string, want Counters, report func(steps int64)) error {
 	again := func(err error) bool { return ops.Unanswered(err) || errors.Is(err, ops.ErrBadVersion) }
 	for done := false; !done; {
 		repeated := false

@@ -12,8 +12,8 @@ import (
 // parents exist, and every pass over the tree gets the same answer.
 func (i *importer) withACL(ctx context.Context, n Node) (_ Node, err error) {
 	if n.ACL != nil || !i.anyACL(n) {
-		n.ACL = i.expand(n.acl())
-		i.bequeath(n.Path, inheritance{acl: n.ACL})
+		n.ACL = i.expandAuthScheme(n.acl())
+		i.recordInheritance(n.Path, inheritance{acl: n.ACL})
 		return n, nil
 	}
 	n.defaultACL = true
@@ -21,7 +21,7 @@ func (i *importer) withACL(ctx context.Context, n Node) (_ Node, err error) {
 		n.ACL, err = i.c.DefaultACL(ctx, n.Path)
 		return n, err
 	}
-	from := i.inherit(ctx, n.Path)
+	from := i.inheritedACL(ctx, n.Path)
 	n.ACL = from.acl
 	return n, from.err
 }
@@ -33,25 +33,25 @@ type inheritance struct {
 	missing bool // the znode does not exist, so no znode below it does
 }
 
-func (i *importer) bequeath(parent string, what inheritance) {
+func (i *importer) recordInheritance(parent string, what inheritance) {
 	if !i.c.CopiesParentACL() {
 		return
 	}
-	if i.heirs == nil {
-		i.heirs = make(map[string]inheritance)
+	if i.inheritances == nil {
+		i.inheritances = make(map[string]inheritance)
 	}
-	i.heirs[parent] = what
+	i.inheritances[parent] = what
 }
 
-// inherit returns the ACL that the parent of path has after the import.
-func (i *importer) inherit(ctx context.Context, path string) inheritance {
+// inheritedACL returns the ACL that the parent of path has after the import.
+func (i *importer) inheritedACL(ctx context.Context, path string) inheritance {
 	parent := ops.Parent(path)
-	what, known := i.heirs[parent]
+	what, known := i.inheritances[parent]
 	if known {
 		return what
 	}
 	if path != i.root && parent != path {
-		what = i.inherit(ctx, parent)
+		what = i.inheritedACL(ctx, parent)
 		if !what.missing {
 			_, exists, err := i.c.Exists(ctx, parent)
 			if err != nil && !errors.Is(err, ops.ErrNoAuth) {
@@ -63,7 +63,7 @@ func (i *importer) inherit(ctx context.Context, path string) inheritance {
 	if !what.missing {
 		what.acl, what.err = i.c.DefaultACL(ctx, path)
 	}
-	i.bequeath(parent, what)
+	i.recordInheritance(parent, what)
 	return what
 }
 
@@ -72,15 +72,15 @@ func (i *importer) checkNewACL(ctx context.Context, n entry, t task) error {
 	if t.action != Create {
 		return nil
 	}
-	if n.defaultACL || i.opens != "" || !isWorld(n.ACL) {
+	if n.defaultACL || i.firstOpen != "" || !isWorld(n.ACL) {
 		return n.noACL
 	}
 	if !i.c.CopiesParentACL() {
 		if acl, _ := i.c.DefaultACL(ctx, n.Path); !isWorld(acl) { // without a request it cannot fail
-			i.opens = n.Path
+			i.firstOpen = n.Path
 		}
-	} else if from := i.inherit(ctx, n.Path); from.err != nil || !isWorld(from.acl) {
-		i.opens = n.Path
+	} else if from := i.inheritedACL(ctx, n.Path); from.err != nil || !isWorld(from.acl) {
+		i.firstOpen = n.Path
 	}
 	return nil
 }

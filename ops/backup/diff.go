@@ -31,8 +31,8 @@ func (d Difference) denied() *Node {
 // omitted reports whether a side has left the znode out.
 func (d Difference) omitted() bool { return (d.A != nil && d.A.Omitted) || (d.B != nil && d.B.Omitted) }
 
-// is reports whether anything differs that is not ignored.
-func (d Difference) is(ignore Ignore) bool {
+// isSignificant reports whether anything differs that is not ignored.
+func (d Difference) isSignificant(ignore Ignore) bool {
 	return d.A == nil || d.B == nil || !ignore.sameData(d.A.Data, d.B.Data) || (!ignore.ACL && d.ACL())
 }
 
@@ -49,13 +49,13 @@ func Diff(ctx context.Context, a, b Tree, ignore Ignore, p Progress) iter.Seq2[D
 		}
 		var denied ops.Failures
 		unknown := "" // the last znode that could not be read
-		for d, err := range counted(pairs(ctx, a, b, p), p, "compared") {
+		for d, err := range withProgress(pairs(ctx, a, b, p), p, "compared") {
 			switch {
 			case err != nil:
 				yield(d, err)
 				return
 			case unknown != "" && isBelow(d.Path, unknown), ignored.cover(d.Path):
-			case ignored.cover(place(below(d.Path, a.Root()), b.Root())):
+			case ignored.cover(absolutePath(relativePath(d.Path, a.Root()), b.Root())):
 			case d.denied() != nil:
 				unknown = d.Path
 				denied = append(denied, &ops.Error{Op: "get", Path: d.denied().Path, Err: ops.ErrNoAuth})
@@ -65,7 +65,7 @@ func Diff(ctx context.Context, a, b Tree, ignore Ignore, p Progress) iter.Seq2[D
 					return
 				}
 			case d.A != nil && d.A.Ephemeral, d.B != nil && d.B.Ephemeral:
-			case d.is(ignore) && !yield(d, nil):
+			case d.isSignificant(ignore) && !yield(d, nil):
 				return
 			}
 		}
@@ -78,8 +78,8 @@ func Diff(ctx context.Context, a, b Tree, ignore Ignore, p Progress) iter.Seq2[D
 // pairs yields the znodes of two trees, those at the same place together.
 func pairs(ctx context.Context, a, b Tree, p Progress) iter.Seq2[Difference, error] {
 	return func(yield func(Difference, error) bool) {
-		x, errX := pull(ctx, a, p)
-		y, errY := pull(ctx, b, p)
+		x, errX := newSide(ctx, a, p)
+		y, errY := newSide(ctx, b, p)
 		defer x.stop()
 		defer y.stop()
 		for {
@@ -105,7 +105,7 @@ func pairs(ctx context.Context, a, b Tree, p Progress) iter.Seq2[Difference, err
 				errX = x.advance()
 			}
 			if d.B != nil {
-				d.Path = place(below(y.head.Path, b.Root()), a.Root())
+				d.Path = absolutePath(relativePath(y.head.Path, b.Root()), a.Root())
 				errY = y.advance()
 			}
 			if !yield(d, nil) {
@@ -123,7 +123,7 @@ type side struct {
 	head *Node // nil at the end
 }
 
-func pull(ctx context.Context, t Tree, p Progress) (*side, error) {
+func newSide(ctx context.Context, t Tree, p Progress) (*side, error) {
 	nodes, err := inOrder(ctx, t, p)
 	if err != nil {
 		return &side{stop: func() {}}, err
@@ -150,5 +150,5 @@ func (s *side) order(other *side) int {
 	case other.head == nil:
 		return -1
 	}
-	return comparePaths(below(s.head.Path, s.root), below(other.head.Path, other.root))
+	return comparePaths(relativePath(s.head.Path, s.root), relativePath(other.head.Path, other.root))
 }

@@ -83,7 +83,7 @@ func (e *export) file(ctx context.Context, t Tree, w io.Writer, f Format, check 
 	}
 	err = out.encode(record{Format: formatName + "1", Root: t.Root(), NoACL: omitsACLs(t)})
 	if err == nil {
-		err = e.write(out, counted(t.Nodes(ctx), e.progress, "exported"))
+		err = e.write(out, withProgress(t.Nodes(ctx), e.progress, "exported"))
 	}
 	if err == nil {
 		err = check()
@@ -126,7 +126,7 @@ func (e *export) compare(ctx context.Context, patterns []string) error {
 		return err
 	}
 	second := newFingerprint()
-	for v, err := range counted(e.c.Scan(ctx, e.root, ops.ScanOptions{Stat: true}), e.progress, "verified") {
+	for v, err := range withProgress(e.c.Scan(ctx, e.root, ops.ScanOptions{Stat: true}), e.progress, "verified") {
 		if errors.Is(err, ops.ErrNoNode) {
 			return nil // the root was deleted
 		}

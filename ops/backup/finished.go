@@ -16,35 +16,35 @@ type Memory interface {
 	Store(tree string, zxid int64)
 }
 
-// finished recognizes the znodes of an import that was killed at its very end. When the last ACL is final, it may
+// finishedImport recognizes the znodes of an import that was killed at its very end. When the last ACL is final, it may
 // hide all znodes from the importing identity, and nothing on the servers shows who has created them. So the
 // import notes before that which transaction was the last one to write data. A znode that cannot be read, but was
 // not written after that, is as in the tree. Some servers do not tell when it was written; it stays unread then.
-type finished struct {
+type finishedImport struct {
 	tree    hash.Hash // nil without a memory or an identity
 	written []int64   // the transactions that have written the unread znodes; 0 is unknown
 }
 
-// remark adds a znode of the tree to the hash.
-func (i *importer) remark(n Node, now compared) {
+// hashNode adds a znode of the tree to the hash.
+func (i *importer) hashNode(n Node, now comparison) {
 	if now.action == Unread {
 		i.finished.written = append(i.finished.written, now.written)
 	}
-	if i.Memory == nil || len(i.own) == 0 {
+	if i.Memory == nil || len(i.sessionIDs) == 0 {
 		return
 	}
 	if i.finished.tree == nil {
 		i.finished.tree = sha256.New()
-		_, _ = fmt.Fprintf(i.finished.tree, "%q", i.own) // it cannot fail, nor can the next one
+		_, _ = fmt.Fprintf(i.finished.tree, "%q", i.sessionIDs) // it cannot fail, nor can the next one
 	}
 	_, _ = fmt.Fprintf(i.finished.tree, "%q %q %q\n", n.Path, n.Data, n.ACL)
 }
 
 func (i *importer) treeName() string { return hex.EncodeToString(i.finished.tree.Sum(nil)) }
 
-// recognize counts an unread znode as equal to the tree if it was not written since an earlier import.
+// matchEarlierImport counts an unread znode as equal to the tree if it was not written since an earlier import.
 // Without that proof it stays unread. That is no failure for a repeated import that only creates znodes.
-func (i *importer) recognize() {
+func (i *importer) matchEarlierImport() {
 	if len(i.finished.written) == 0 {
 		return
 	}
@@ -74,8 +74,8 @@ func (i *importer) recognize() {
 	}
 }
 
-// remember notes that all data is written, and that the ACLs become final.
-func (i *importer) remember() {
+// saveFinishedMark notes that all data is written, and that the ACLs become final.
+func (i *importer) saveFinishedMark() {
 	if i.finished.tree != nil && i.counts[Create]+i.counts[Change] > 0 {
 		i.Memory.Store(i.treeName(), i.c.Seen())
 	}

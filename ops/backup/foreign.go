@@ -43,9 +43,9 @@ func (d *foreignData) UnmarshalJSON(text []byte) error {
 // maxUnpacked limits the memory for a compressed file, which may be a thousand times smaller.
 const maxUnpacked = 128 << 20
 
-// foreign returns a function that decodes such a file as records. The file is kept in memory, because
+// foreignDecoder returns a function that decodes such a file as records. The file is kept in memory, because
 // its znodes have no order.
-func foreign(in io.Reader, limit *limited, compressed bool) func(*record) error {
+func foreignDecoder(in io.Reader, limit *limitedReader, compressed bool) func(*record) error {
 	var all []record
 	read := false
 	return func(r *record) (err error) {
@@ -63,7 +63,7 @@ func foreign(in io.Reader, limit *limited, compressed bool) func(*record) error 
 	}
 }
 
-func readForeign(dec *json.Decoder, limit *limited, compressed bool) ([]record, error) {
+func readForeign(dec *json.Decoder, limit *limitedReader, compressed bool) ([]record, error) {
 	const recordBytes = 200
 	dec.DisallowUnknownFields()
 	var all []record

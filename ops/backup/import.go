@@ -118,12 +118,12 @@ type Plan struct{ i *importer }
 
 // NewPlan compares a tree with the znodes that exist. It fails where [Apply] does.
 func NewPlan(ctx context.Context, c *ops.Conn, tree Tree, o ImportOptions) (*Plan, error) {
-	i := &importer{ImportOptions: o, c: c, tree: remember(tree), own: c.Identities(), root: o.Path, seed: maphash.MakeSeed()}
+	i := &importer{ImportOptions: o, c: c, tree: cacheTree(tree), sessionIDs: c.Identities(), root: o.Path, seed: maphash.MakeSeed()}
 	if i.root == "" {
 		i.root = tree.Root()
 	}
 	p := &Plan{i}
-	i.lags = make(map[int]*lag)
+	i.lags = make(map[int]*counterLag)
 	var err error
 	if i.ignored, err = parseSubtrees(o.Ignore.Paths); err != nil {
 		return p, err
@@ -132,9 +132,9 @@ func NewPlan(ctx context.Context, c *ops.Conn, tree Tree, o ImportOptions) (*Pla
 		return p, err
 	}
 	if i.counts[Change] > 0 && !o.Overwrite {
-		return p, &DiffersError{i.differs, i.counts[Change]}
+		return p, &DiffersError{i.firstDifferent, i.counts[Change]}
 	}
-	i.recognize()
+	i.matchEarlierImport()
 	return p, nil
 }
 
@@ -164,7 +164,7 @@ func (i *importer) write(ctx context.Context) error {
 		}
 	}
 	if i.counts[Create]+i.counts[Change] > 0 {
-		if err := i.each(ctx, "written", i.apply); err != nil {
+		if err := i.forEachBatch(ctx, "written", i.apply); err != nil {
 			return err
 		}
 	}
@@ -174,8 +174,8 @@ func (i *importer) write(ctx context.Context) error {
 	if err := i.prune(ctx); err != nil || !i.unfinished { // the final ACLs may forbid the deletions
 		return err
 	}
-	i.remember()
-	return i.each(ctx, "checked", i.finish)
+	i.saveFinishedMark()
+	return i.forEachBatch(ctx, "checked", i.finalizeACLs)
 }
 
 // makeParents creates the znodes above a path that do not exist.

@@ -115,7 +115,7 @@ func (m *Move) copyWrites(ctx context.Context, to string) ([]wire.MultiOp, error
 		if cost > batchNodes {
 			return nil, nil
 		}
-		path := place(below(z.Path, m.Root()), to)
+		path := absolutePath(relativePath(z.Path, m.Root()), to)
 		txn = append(txn, ops.CreateOp(path, z.stored(), ops.CreateOptions{ACL: z.acl(), NullData: true}))
 		txn = append(txn, steps.writes(path, z.stored(), ops.Any)...)
 	}

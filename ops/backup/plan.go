@@ -22,27 +22,27 @@ const (
 type importer struct {
 	ImportOptions
 
-	c       *ops.Conn
-	tree    Tree
-	own     []wire.ACL // the identities of the session
-	proven  []wire.ACL // those that only the servers know; nil until they are needed
-	root    string     // where the subtree is created
-	seed    maphash.Seed
-	todo    []task // by the position of the znode in the tree
-	planned bool   // todo is complete
+	c              *ops.Conn
+	tree           Tree
+	sessionIDs     []wire.ACL // the identities of the session
+	serverKnownIDs []wire.ACL // those that only the servers know; nil until they are needed
+	root           string     // where the subtree is created
+	seed           maphash.Seed
+	todo           []task // by the position of the znode in the tree
+	planned        bool   // todo is complete
 
-	unfinished bool // some ACLs will have the identities of the session until all is written
-	extra      []ops.Entry
-	counts     Counts
-	differs    string // the first znode that differs
-	unread     ops.Failures
-	finished   finished
-	ignored    subtrees
-	leftOut    []string     // the patterns that the writer of the tree has ignored
-	lags       map[int]*lag // by the position of the znode in the tree
-	advances   []*lag
-	heirs      map[string]inheritance // by parent, if new znodes get the ACL of their parent
-	opens      string                 // the first new znode that the tree leaves open, against the default ACL
+	unfinished     bool // some ACLs will have the identities of the session until all is written
+	extra          []ops.Entry
+	counts         Counts
+	firstDifferent string // the first znode that differs
+	unread         ops.Failures
+	finished       finishedImport
+	ignored        subtrees
+	leftOut        []string            // the patterns that the writer of the tree has ignored
+	lags           map[int]*counterLag // by the position of the znode in the tree
+	advances       []*counterLag
+	inheritances   map[string]inheritance // by parent, if new znodes get the ACL of their parent
+	firstOpen      string                 // the first new znode that the tree leaves open, against the default ACL
 }
 
 // task is what to do with a znode.
@@ -67,15 +67,15 @@ type entry struct {
 	noACL error // why the session has no ACL to create it with
 }
 
-// each calls f with all znodes of the tree, in batches. phase names the work for [Progress].
-func (i *importer) each(ctx context.Context, phase string, f func(context.Context, []entry) error) error {
+// forEachBatch calls f with all znodes of the tree, in batches. phase names the work for [Progress].
+func (i *importer) forEachBatch(ctx context.Context, phase string, f func(context.Context, []entry) error) error {
 	var batch []entry
 	bytes, at := 0, 0
 	for n, err := range i.tree.Nodes(ctx) {
 		if err != nil {
 			return err
 		}
-		n.Path = place(below(n.Path, i.tree.Root()), i.root)
+		n.Path = absolutePath(relativePath(n.Path, i.tree.Root()), i.root)
 		if i.MapACL != nil && n.ACL != nil {
 			n.ACL = i.MapACL(n.ACL)
 		}
@@ -124,7 +124,7 @@ func (i *importer) plan(ctx context.Context) error {
 	known := positions{i.seed, make(map[uint64]int)}
 	var unknown []string // what is below them is unknown, too
 	var lacking []string
-	err := i.each(ctx, "compared", func(ctx context.Context, batch []entry) error {
+	err := i.forEachBatch(ctx, "compared", func(ctx context.Context, batch []entry) error {
 		found, err := i.compare(ctx, batch)
 		if err != nil {
 			return err
@@ -132,8 +132,8 @@ func (i *importer) plan(ctx context.Context) error {
 		for k, n := range batch {
 			t := found[k].task
 			t.sum = i.sum(n.Node)
-			i.remark(n.Node, found[k])
-			if err := i.place(ctx, known, n, &t); err != nil {
+			i.hashNode(n.Node, found[k])
+			if err := i.checkPlacement(ctx, known, n, &t); err != nil {
 				return err
 			}
 			if err := i.checkNewACL(ctx, n, t); err != nil {
@@ -152,7 +152,7 @@ func (i *importer) plan(ctx context.Context) error {
 			if t.trim {
 				n.Data = withoutNewline(n.Data)
 			}
-			i.note(t.action, n.Node, found[k].old)
+			i.reportAction(t.action, n.Node, found[k].old)
 			if (t.action == Create || t.acl) && slices.ContainsFunc(n.ACL, IsHidden) {
 				return &ops.Error{Op: "import", Path: n.Path, Err: ErrHidden}
 			}
@@ -163,8 +163,8 @@ func (i *importer) plan(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if i.opens != "" {
-		i.warn("%s is open to every client in the source, and so is its copy; with --ignore acl, new znodes get the ACL of --default-acl", i.opens)
+	if i.firstOpen != "" {
+		i.warn("%s is open to every client in the source, and so is its copy; with --ignore acl, new znodes get the ACL of --default-acl", i.firstOpen)
 	}
 	if len(lacking) > 0 {
 		i.warn("the source lacks %s, which its writer could not read or has left out: nothing is compared or changed there", someOf(lacking))
@@ -204,8 +204,8 @@ func (p positions) find(path string) (at int, ok bool) {
 	return at, ok
 }
 
-// place checks that a znode comes once and after its parent, and that the new ACLs let this session write it.
-func (i *importer) place(ctx context.Context, known positions, n entry, t *task) error {
+// checkPlacement checks that a znode comes once and after its parent, and that the new ACLs let this session write it.
+func (i *importer) checkPlacement(ctx context.Context, known positions, n entry, t *task) error {
 	if _, twice := known.find(n.Path); twice {
 		return fmt.Errorf("%w: %s is in it twice", ErrFormat, n.Path)
 	}
@@ -214,7 +214,7 @@ func (i *importer) place(ctx context.Context, known positions, n entry, t *task)
 		return &ops.Error{Op: "import", Path: n.Path, Err: err}
 	}
 	if (t.action == Create && !n.defaultACL) || t.acl {
-		t.lacks = i.lacking(ctx, i.temporary(n.ACL))
+		t.lacks = i.missingPerms(ctx, i.temporaryACL(n.ACL))
 	}
 	if t.data && t.lacks&wire.PermWrite != 0 && i.Overwrite {
 		return &ops.Error{Op: "import", Path: n.Path, Err: fmt.Errorf("%w to write its data", ErrLockedOut)}
@@ -232,15 +232,15 @@ func (i *importer) place(ctx context.Context, known positions, n entry, t *task)
 	return nil
 }
 
-// note counts and reports an action.
-func (i *importer) note(a Action, n Node, old *Node) {
+// reportAction counts and reports an action.
+func (i *importer) reportAction(a Action, n Node, old *Node) {
 	if n.Omitted {
 		return
 	}
 	i.counts[a]++
 	switch {
-	case a == Change && i.differs == "":
-		i.differs = n.Path
+	case a == Change && i.firstDifferent == "":
+		i.firstDifferent = n.Path
 	case a == Unread:
 		i.unread = append(i.unread, &ops.Error{Op: "import", Path: n.Path, Err: ops.ErrNoAuth})
 	}

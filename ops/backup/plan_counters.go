@@ -20,8 +20,8 @@ const DefaultMaxAdvance = 1_000_000
 // ErrCounters means that a copy needs more steps for its [Counters] than it may take.
 var ErrCounters = errors.New("the copy would repeat sequence numbers")
 
-// lag is a znode with counters that may be behind those in the tree.
-type lag struct {
+// counterLag is a znode with counters that may be behind those in the tree.
+type counterLag struct {
 	path      string
 	want      Counters
 	dataBytes int
@@ -33,7 +33,7 @@ type lag struct {
 // noteCounters collects what a znode says about its own counters and that of its parent.
 func (i *importer) noteCounters(known positions, n entry, t task) {
 	if n.Counters != (Counters{}) && t.held {
-		i.lags[n.at] = &lag{path: n.Path, want: n.Counters, dataBytes: len(n.Data), recorded: n.Sequence > 0, needed: n.Version > 0}
+		i.lags[n.at] = &counterLag{path: n.Path, want: n.Counters, dataBytes: len(n.Data), recorded: n.Sequence > 0, needed: n.Version > 0}
 	}
 	if n.Path == i.root {
 		return
@@ -46,7 +46,7 @@ func (i *importer) noteCounters(known positions, n entry, t task) {
 		return
 	}
 	if i.lags[at] == nil {
-		i.lags[at] = &lag{path: ops.Parent(n.Path)}
+		i.lags[at] = &counterLag{path: ops.Parent(n.Path)}
 	}
 	if parent := i.lags[at]; parent.recorded {
 		parent.needed = true
@@ -58,7 +58,7 @@ func (i *importer) noteCounters(known positions, n entry, t task) {
 // planCounters chooses the counters to advance: all that are needed, and then the cheapest. An idle lock
 // with a long history must not prevent a restore.
 func (i *importer) planCounters() error {
-	var needed, optional []*lag
+	var needed, optional []*counterLag
 	var cost int64
 	for _, at := range slices.Sorted(maps.Keys(i.lags)) {
 		l, t := i.lags[at], i.todo[at]
@@ -73,7 +73,7 @@ func (i *importer) planCounters() error {
 			optional = append(optional, l)
 		}
 	}
-	byCost := func(a, b *lag) int { return cmp.Compare(a.cost, b.cost) }
+	byCost := func(a, b *counterLag) int { return cmp.Compare(a.cost, b.cost) }
 	limit := max(cmp.Or(i.MaxAdvance, DefaultMaxAdvance), 0)
 	if cost > limit {
 		err := fmt.Errorf("%w: advancing its counters takes %d steps, and the limit is %d", ErrCounters, cost, limit)
@@ -108,7 +108,7 @@ func (i *importer) advanceCounters(ctx context.Context) error {
 	}
 	refusals := make([]error, len(i.advances))
 	err := ops.Parallel(ctx, len(i.advances), func(ctx context.Context, k int) error {
-		err := advance(ctx, i.c, i.advances[k].path, i.advances[k].want, report)
+		err := raiseCounters(ctx, i.c, i.advances[k].path, i.advances[k].want, report)
 		for _, reason := range []error{ops.ErrNoAuth, ops.ErrNoNode, wire.CodeQuotaExceeded} {
 			if errors.Is(err, reason) {
 				refusals[k] = reason

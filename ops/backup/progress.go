@@ -12,8 +12,8 @@ func (p Progress) report(phase string, done int) {
 	}
 }
 
-// counted passes on a sequence, and reports its progress.
-func counted[T any](seq iter.Seq2[T, error], p Progress, phase string) iter.Seq2[T, error] {
+// withProgress passes on a sequence, and reports its progress.
+func withProgress[T any](seq iter.Seq2[T, error], p Progress, phase string) iter.Seq2[T, error] {
 	return func(yield func(T, error) bool) {
 		done := 0
 		for v, err := range seq {
@@ -28,7 +28,7 @@ func counted[T any](seq iter.Seq2[T, error], p Progress, phase string) iter.Seq2
 	}
 }
 
-// deletions is a Progress as an [ops.Progress].
-type deletions Progress
+// deleteProgress is a Progress as an [ops.Progress].
+type deleteProgress Progress
 
-func (d deletions) Set(done int) { Progress(d).report("deleted", done) }
+func (d deleteProgress) Set(done int) { Progress(d).report("deleted", done) }

@@ -25,7 +25,7 @@ func (i *importer) findExtra(ctx context.Context, known positions, denied []stri
 		unknown[p] = true
 	}
 	// Some servers show the Stat of an unreadable znode, so only reading the data finds them all.
-	for n, err := range counted(i.c.Scan(ctx, i.root, ops.ScanOptions{Data: true}), i.Progress, "read") {
+	for n, err := range withProgress(i.c.Scan(ctx, i.root, ops.ScanOptions{Data: true}), i.Progress, "read") {
 		if errors.Is(err, ops.ErrNoNode) {
 			break
 		} else if err != nil {
@@ -40,7 +40,7 @@ func (i *importer) findExtra(ctx context.Context, known positions, denied []stri
 		if _, ok := known.find(n.Path); ok {
 			continue
 		}
-		original := place(below(n.Path, i.root), i.tree.Root())
+		original := absolutePath(relativePath(n.Path, i.root), i.tree.Root())
 		spared := unknown[n.Path] || i.ignored.cover(n.Path) || leftOut.cover(original)
 		if n.Err != nil && !spared {
 			i.unread = append(i.unread, &ops.Error{Op: "get", Path: n.Path, Err: n.Err})
@@ -90,7 +90,7 @@ func (i *importer) prune(ctx context.Context) error {
 // deleteUnchanged deletes znodes in the versions of entries. One that has changed stays, with [ErrMeanwhile].
 func deleteUnchanged(ctx context.Context, c *ops.Conn, entries []ops.Entry, p Progress) error {
 	err := ops.Retry(ctx, ops.Transient, func() error {
-		_, err := c.DeleteUnchanged(ctx, entries, ops.RemoveOptions{Progress: deletions(p)})
+		_, err := c.DeleteUnchanged(ctx, entries, ops.RemoveOptions{Progress: deleteProgress(p)})
 		return err
 	})
 	kept, ok := errors.AsType[ops.Failures](err)

@@ -35,7 +35,7 @@ type Reader struct {
 	noACL    bool
 	maxValue int
 	decode   func(*record) error
-	limit    *limited
+	limit    *limitedReader
 	zstd     *zstd.Decoder // nil if the file is not compressed
 	n        int           // records so far
 	last     string        // the path of the last one
@@ -60,18 +60,18 @@ func newReader(r io.Reader, maxValue int) (*Reader, error) {
 	case bytes.HasPrefix(magic, []byte("\x1f\x8b")):
 		unzipped, err := gzip.NewReader(in)
 		if err != nil {
-			return nil, f.bad(err)
+			return nil, f.errorAtPosition(err)
 		}
 		in = bufio.NewReader(unzipped)
 	}
 	lines := plaintext.NewReader(in)
 	lines.UTF8 = true
 	lines.MaxLine = recordFactor * min(maxValue+1, math.MaxInt32/recordFactor)
-	f.limit = &limited{r: lines, max: lines.MaxLine}
+	f.limit = &limitedReader{r: lines, max: lines.MaxLine}
 	start := bufio.NewReader(f.limit)
 	switch first, _ := start.Peek(256); {
 	case isForeign().Match(first):
-		f.decode = foreign(start, f.limit, in != raw)
+		f.decode = foreignDecoder(start, f.limit, in != raw)
 	case bytes.HasPrefix(first, []byte("{")), bytes.HasPrefix(bytes.TrimSpace(first), []byte(`{"`)):
 		f.decode = jsonRecords(start)
 	default:
@@ -133,23 +133,23 @@ func (f *Reader) Next() (Node, error) {
 	}
 	switch {
 	case errors.Is(err, io.EOF) && !f.ended:
-		return Node{}, f.bad(io.ErrUnexpectedEOF)
+		return Node{}, f.errorAtPosition(io.ErrUnexpectedEOF)
 	case err != nil:
 		return Node{}, err
 	case r.End != nil:
 		f.ended, f.stable = true, r.Stable != nil && *r.Stable
 		return Node{}, f.checkEnd(r)
 	case r.Format != "":
-		return Node{}, f.bad(errors.New("a second header follows: the first export was cut off here"))
+		return Node{}, f.errorAtPosition(errors.New("a second header follows: the first export was cut off here"))
 	case r.Path == "":
-		return Node{}, f.bad(errors.New("the path is missing, or the file was cut off here"))
+		return Node{}, f.errorAtPosition(errors.New("the path is missing, or the file was cut off here"))
 	}
 	n, err := r.node(f.maxValue)
 	if err == nil && !isBelow(n.Path, f.root) {
 		err = fmt.Errorf("%s is not below %s, the root of the file", n.Path, f.root)
 	}
 	if err != nil {
-		return Node{}, f.bad(err)
+		return Node{}, f.errorAtPosition(err)
 	}
 	f.last, n.AnyACL = n.Path, f.noACL && n.ACL == nil
 	return n, nil
@@ -163,7 +163,7 @@ func (f *Reader) checkEnd(r record) error {
 		err = f.read(&r)
 	}
 	if err == nil || (errors.Is(err, errCutOff) && f.limit.err == nil) {
-		return f.bad(errors.New("the record 'end' must be the last one: move it to the end of the file"))
+		return f.errorAtPosition(errors.New("the record 'end' must be the last one: move it to the end of the file"))
 	}
 	return err
 }
@@ -177,11 +177,11 @@ func (f *Reader) read(r *record) error {
 	if err == nil || errors.Is(err, io.EOF) {
 		return err
 	}
-	return f.bad(err)
+	return f.errorAtPosition(err)
 }
 
-// bad adds the place in the file to an error.
-func (f *Reader) bad(err error) error {
+// errorAtPosition adds the place in the file to an error.
+func (f *Reader) errorAtPosition(err error) error {
 	if unclear, ok := errors.AsType[*plaintext.Error](err); ok {
 		return &Error{fmt.Sprintf("line %d", unclear.Line), unclear.Text, err}
 	}
@@ -211,15 +211,15 @@ type Error struct {
 func (e *Error) Error() string   { return e.Where + ": " + e.Text }
 func (e *Error) Unwrap() []error { return []error{ErrFormat, e.Err} }
 
-// limited refuses more than max bytes since n was set to 0.
-type limited struct {
+// limitedReader refuses more than max bytes since n was set to 0.
+type limitedReader struct {
 	r   io.Reader
 	max int
 	n   int
 	err error // why reading has ended before the end of the file
 }
 
-func (l *limited) Read(p []byte) (int, error) {
+func (l *limitedReader) Read(p []byte) (int, error) {
 	if l.n > l.max {
 		l.err = fmt.Errorf("%w: a record has more than %d bytes", ops.ErrTooLarge, l.max)
 	}

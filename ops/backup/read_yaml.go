@@ -14,7 +14,7 @@ import (
 )
 
 // yamlRecords returns a function that decodes the next document of YAML.
-func yamlRecords(in *bufio.Reader, limit *limited, maxValue int) func(*record) error {
+func yamlRecords(in *bufio.Reader, limit *limitedReader, maxValue int) func(*record) error {
 	lines := &yamlLines{in: in, maxItems: maxValue + 1000}
 	dec := yaml.NewDecoder(lines)
 	return func(r *record) error {

@@ -17,7 +17,7 @@ func rebasePatterns(patterns []string, from, to string) []string {
 		parts := pathNames(text)
 		for at, reached := range reachedParts(parts, pathNames(from)) {
 			if reached {
-				rebased = append(rebased, place(strings.TrimSuffix("/"+strings.Join(parts[at:], "/"), "/"), literal))
+				rebased = append(rebased, absolutePath(strings.TrimSuffix("/"+strings.Join(parts[at:], "/"), "/"), literal))
 			}
 		}
 	}

@@ -11,7 +11,7 @@ func TestRebasedPatternsCoverTheSameZnodes(t *testing.T) {
 				t.Fatal(err)
 			}
 			for _, below := range []string{"/locks", "/locks/a", "/a/locks", "/x", "/a/x", "/password"} {
-				if before.cover("/app/db"+below) != after.cover(place(below, to)) {
+				if before.cover("/app/db"+below) != after.cover(absolutePath(below, to)) {
 					t.Errorf("%s at %s: %s differs", text, to, below)
 				}
 			}

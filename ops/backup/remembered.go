@@ -9,16 +9,16 @@ import (
 // rememberedBytes is how much of a tree is kept in memory.
 const rememberedBytes = 64 << 20
 
-// remember returns a tree that parses a file only once if it is small: parsing YAML takes longer than writing
+// cacheTree returns a tree that parses a file only once if it is small: parsing YAML takes longer than writing
 // the znodes.
-func remember(t Tree) Tree {
+func cacheTree(t Tree) Tree {
 	if file, ok := t.(*File); ok {
-		return &remembered{File: file}
+		return &cachedTree{File: file}
 	}
 	return t
 }
 
-type remembered struct {
+type cachedTree struct {
 	*File
 
 	nodes []Node
@@ -27,7 +27,7 @@ type remembered struct {
 }
 
 // Nodes yields the znodes of the tree.
-func (r *remembered) Nodes(ctx context.Context) iter.Seq2[Node, error] {
+func (r *cachedTree) Nodes(ctx context.Context) iter.Seq2[Node, error] {
 	return func(yield func(Node, error) bool) {
 		if r.whole {
 			for _, n := range r.nodes {
@@ -59,7 +59,7 @@ func (n *Node) memory() int {
 	return size
 }
 
-func (r *remembered) keep(n Node) {
+func (r *cachedTree) keep(n Node) {
 	r.bytes += n.memory()
 	if r.bytes > rememberedBytes {
 		r.nodes = nil

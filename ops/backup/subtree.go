@@ -101,9 +101,9 @@ func (s *Subtree) Overlaps(ctx context.Context, other *ops.Conn, path string) (b
 	ours, theirs := s.Path, path
 	switch from, to := s.Conn.Absolute(ours), other.Absolute(theirs); {
 	case isBelow(from, to):
-		theirs = place(below(from, to), theirs)
+		theirs = absolutePath(relativePath(from, to), theirs)
 	case isBelow(to, from):
-		ours = place(below(to, from), ours)
+		ours = absolutePath(relativePath(to, from), ours)
 	default:
 		return false, nil
 	}

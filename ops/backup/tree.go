@@ -124,7 +124,7 @@ func (f *Folder) Nodes(context.Context) iter.Seq2[Node, error] {
 }
 
 func (f *Folder) node(z folder.Znode) (Node, error) {
-	r := record{Path: place(z.Path, f.root), ACL: z.ACL, Denied: z.Absence == folder.Denied, Omitted: z.Absence == folder.Omitted}
+	r := record{Path: absolutePath(z.Path, f.root), ACL: z.ACL, Denied: z.Absence == folder.Denied, Omitted: z.Absence == folder.Omitted}
 	n, err := r.node(ops.MaxRequest)
 	if err != nil {
 		return n, &folder.Error{File: folder.ACLs, Err: err}
@@ -141,7 +141,7 @@ func (f *Folder) node(z folder.Znode) (Node, error) {
 
 // inFolder is the inverse of [Folder.node].
 func inFolder(n Node, root string) folder.Znode {
-	z := folder.Znode{Path: below(n.Path, root), Data: n.Data, ACL: recordOf(Node{ACL: n.ACL}).ACL}
+	z := folder.Znode{Path: relativePath(n.Path, root), Data: n.Data, ACL: recordOf(Node{ACL: n.ACL}).ACL}
 	z.Ignored = n.ignored
 	z.Meta = folder.Meta{Null: n.Null, Sequence: n.Sequence, Version: n.Version}
 	switch {
@@ -168,16 +168,16 @@ func omitsACLs(t Tree) bool {
 	return false
 }
 
-// below returns the path of a znode from the root of its tree: "/a/b", or "" for the root.
-func below(path, root string) string {
+// relativePath returns the path of a znode from the root of its tree: "/a/b", or "" for the root.
+func relativePath(path, root string) string {
 	if root == "/" {
 		return strings.TrimSuffix(path, "/")
 	}
 	return path[len(root):]
 }
 
-// place is the inverse of below.
-func place(below, root string) string {
+// absolutePath is the inverse of below.
+func absolutePath(below, root string) string {
 	if below == "" {
 		return root
 	}
@@ -217,7 +217,7 @@ func inOrder(ctx context.Context, t Tree, p Progress) (iter.Seq2[Node, error], e
 		return t.Nodes(ctx), nil
 	}
 	last, ordered := "", true
-	for n, err := range counted(f.Nodes(ctx), p, "read") {
+	for n, err := range withProgress(f.Nodes(ctx), p, "read") {
 		if err != nil {
 			return nil, err
 		}
@@ -256,7 +256,7 @@ func WriteFolder(ctx context.Context, dir string, t Tree, p Progress) (s Summary
 		return s, err
 	}
 	_, err = folder.Write(dir, t.Root(), func(yield func(folder.Znode, error) bool) {
-		for n, err := range counted(nodes, p, "written") {
+		for n, err := range withProgress(nodes, p, "written") {
 			if err != nil {
 				yield(folder.Znode{}, err)
 				return

@@ -156,7 +156,7 @@ func readLines[T any](top *os.Root, name, example string, add func(T) error) err
 		return nil
 	}
 	if err != nil {
-		return &Error{name, reason(err)}
+		return &Error{name, errorWithoutPath(err)}
 	}
 	defer file.Close()
 	text := plaintext.NewReader(file)

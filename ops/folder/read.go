@@ -161,12 +161,12 @@ func (f *Folder) load(e entry, znode string) (z Znode, children []entry, err err
 		if _, named := errors.AsType[*Error](err); named {
 			return Znode{}, nil, err
 		} else if err != nil {
-			return Znode{}, nil, &Error{e.name, reason(err)}
+			return Znode{}, nil, &Error{e.name, errorWithoutPath(err)}
 		}
 	}
 	if value != "" {
 		if z.Data, err = f.read(value); err != nil {
-			return Znode{}, nil, &Error{value, reason(err)}
+			return Znode{}, nil, &Error{value, errorWithoutPath(err)}
 		}
 	}
 	z.Null = z.Null && len(z.Data) == 0
@@ -259,8 +259,8 @@ func (f *Folder) read(name string) ([]byte, error) {
 	return dir.ReadFile(base)
 }
 
-// reason returns the system's reason for a failure without the name of the file.
-func reason(err error) error {
+// errorWithoutPath returns the system's reason for a failure without the name of the file.
+func errorWithoutPath(err error) error {
 	if bad, ok := errors.AsType[*fs.PathError](err); ok {
 		return bad.Err
 	}

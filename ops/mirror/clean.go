@@ -51,7 +51,7 @@ func (c *cleaner) entry(name string, isDir, unknown bool) error {
 		}
 		return dir.Remove(base)
 	case !wanted && !c.opts.DeleteExtra && !c.written.has(name):
-		c.note(Problem{File: name, Err: ErrExtra})
+		c.setProblem(Problem{File: name, Err: ErrExtra})
 		return nil
 	case unknown && wanted:
 		if err := c.written.add(name); err != nil {

@@ -45,15 +45,15 @@ type Options struct {
 
 // Mirror is a directory that is kept like a subtree.
 type Mirror struct {
-	w        *watch.Watcher
-	top      string // the znode
-	opts     Options
-	dirs     *folder.Dirs
-	written  *written
-	adopt    bool                      // files of znodes count as the mirror's own: the directory has no list
-	problems map[string]Problem        // by file
-	fresh    map[string]bool           // those that are not reported yet
-	missing  map[string]folder.Absence // as the directory records them; nil at first
+	w          *watch.Watcher
+	top        string // the znode
+	opts       Options
+	dirs       *folder.Dirs
+	written    *writtenFiles
+	adopt      bool                      // files of znodes count as the mirror's own: the directory has no list
+	problems   map[string]Problem        // by file
+	unreported map[string]bool           // those that are not reported yet
+	missing    map[string]folder.Absence // as the directory records them; nil at first
 }
 
 // Open is [New] without options.
@@ -69,12 +69,12 @@ func New(w *watch.Watcher, top, dir string, opts Options) (*Mirror, error) {
 	if err != nil {
 		return nil, err
 	}
-	m := &Mirror{w: w, top: top, opts: opts, dirs: &folder.Dirs{Top: root}, problems: make(map[string]Problem), fresh: make(map[string]bool)}
+	m := &Mirror{w: w, top: top, opts: opts, dirs: &folder.Dirs{Top: root}, problems: make(map[string]Problem), unreported: make(map[string]bool)}
 	if err = m.claim(dir); err == nil { // nothing is touched before
 		err = m.markUnfinished()
 	}
 	if err == nil {
-		err = m.renew()
+		err = m.syncAll()
 	}
 	if err != nil {
 		m.Close()
@@ -113,8 +113,8 @@ func (m *Mirror) claim(dir string) error {
 	return m.written.compact()
 }
 
-// renew makes the whole directory like the subtree.
-func (m *Mirror) renew() error {
+// syncAll makes the whole directory like the subtree.
+func (m *Mirror) syncAll() error {
 	c := cleaner{Mirror: m, wanted: map[string]bool{".": true, folder.Value: true}, denied: make(map[string]bool)}
 	for z := range m.w.All() {
 		name := m.name(z.Path)
@@ -142,7 +142,7 @@ func (m *Mirror) renew() error {
 			return err
 		}
 	}
-	m.report()
+	m.reportNewProblems()
 	if err := m.recordMissing(); err != nil || !m.adopt {
 		return err
 	}
@@ -174,7 +174,7 @@ func (m *Mirror) Apply(events []watch.Event) error {
 			}
 		}
 	}
-	m.report()
+	m.reportNewProblems()
 	return m.recordMissing()
 }
 
@@ -183,13 +183,13 @@ func (m *Mirror) Apply(events []watch.Event) error {
 func (m *Mirror) update(znode string) error {
 	name := m.name(znode)
 	err := m.put(znode, name)
-	if bad, ok := errors.AsType[*fs.PathError](err); ok && (Problem{Err: bad.Err}).local() {
+	if bad, ok := errors.AsType[*fs.PathError](err); ok && (Problem{Err: bad.Err}).isLocal() {
 		err = bad.Err // the Problem names the file
 	}
-	if p := (Problem{Znode: znode, File: name, Err: err}); err != nil && !p.local() {
+	if p := (Problem{Znode: znode, File: name, Err: err}); err != nil && !p.isLocal() {
 		return err
 	}
-	m.note(Problem{Znode: znode, File: name, Err: err})
+	m.setProblem(Problem{Znode: znode, File: name, Err: err})
 	return nil
 }
 
@@ -223,8 +223,8 @@ func (m *Mirror) put(znode, name string) error {
 	return m.removeFile(value)
 }
 
-// mine reports whether a file or directory may be replaced or deleted.
-func (m *Mirror) mine(name string) bool {
+// owns reports whether a file or directory may be replaced or deleted.
+func (m *Mirror) owns(name string) bool {
 	return m.opts.DeleteExtra || m.adopt || m.written.has(name)
 }
 
@@ -249,7 +249,7 @@ func (m *Mirror) makeDir(name string) error {
 			return m.written.add(name)
 		}
 		return nil
-	case err == nil && !m.mine(name):
+	case err == nil && !m.owns(name):
 		return ErrInTheWay
 	case err == nil:
 		if err := dir.Remove(base); err != nil {
@@ -269,10 +269,10 @@ func (m *Mirror) makeDir(name string) error {
 func (m *Mirror) removeDir(name string) error {
 	dir, base, err := m.dirs.Parent(name)
 	if err != nil {
-		return gone(err)
+		return ignoreNotExist(err)
 	}
 	if info, err := dir.Lstat(base); err != nil || !info.IsDir() {
-		return gone(err)
+		return ignoreNotExist(err)
 	}
 	if !m.opts.DeleteExtra {
 		if err := m.removeFile(path.Join(name, folder.Value)); err != nil {
@@ -282,7 +282,7 @@ func (m *Mirror) removeDir(name string) error {
 		if err != nil {
 			return err
 		}
-		if !empty || !m.mine(name) {
+		if !empty || !m.owns(name) {
 			return ErrInTheWay
 		}
 	}
@@ -314,21 +314,21 @@ func (m *Mirror) empty(name string) (bool, error) {
 
 // removeFile deletes a file that the mirror has written, if it is there.
 func (m *Mirror) removeFile(name string) error {
-	if !m.mine(name) {
+	if !m.owns(name) {
 		return nil
 	}
 	dir, base, err := m.dirs.Parent(name)
 	if err == nil {
 		err = dir.Remove(base)
 	}
-	if err := gone(err); err != nil {
+	if err := ignoreNotExist(err); err != nil {
 		return err
 	}
 	return m.written.remove(name)
 }
 
-// gone is err, unless err says that there is no such file.
-func gone(err error) error {
+// ignoreNotExist is err, unless err says that there is no such file.
+func ignoreNotExist(err error) error {
 	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR) {
 		return nil
 	}
@@ -355,7 +355,7 @@ func (m *Mirror) write(name string, data []byte) error {
 	case err != nil && !errors.Is(err, fs.ErrNotExist):
 		return err
 	}
-	if err == nil && !m.mine(name) {
+	if err == nil && !m.owns(name) {
 		return ErrInTheWay
 	}
 	if err := m.written.add(name); err != nil {

@@ -29,13 +29,13 @@ type Problem struct {
 // nameless are the errors of names that a file system does not take.
 var nameless = []error{syscall.ENAMETOOLONG, syscall.EILSEQ, syscall.EINVAL}
 
-// local reports whether the problem leaves all other znodes alone.
-func (p Problem) local() bool {
+// isLocal reports whether the problem leaves all other znodes alone.
+func (p Problem) isLocal() bool {
 	return slices.ContainsFunc(append([]error{ops.ErrNoAuth, ErrInTheWay, syscall.ENOTDIR}, nameless...), func(err error) bool { return errors.Is(p.Err, err) })
 }
 
-// note records or clears the problem of a file.
-func (m *Mirror) note(p Problem) {
+// setProblem records or clears the problem of a file.
+func (m *Mirror) setProblem(p Problem) {
 	old, known := m.problems[p.File]
 	if p.Err == nil {
 		delete(m.problems, p.File)
@@ -43,20 +43,20 @@ func (m *Mirror) note(p Problem) {
 	}
 	m.problems[p.File] = p
 	if !known || !errors.Is(p.Err, old.Err) {
-		m.fresh[p.File] = true
+		m.unreported[p.File] = true
 	}
 }
 
-// report reports the problems that are new. One may have been solved by the next step.
-func (m *Mirror) report() {
+// reportNewProblems reports the problems that are new. One may have been solved by the next step.
+func (m *Mirror) reportNewProblems() {
 	if m.opts.Report != nil {
-		for _, name := range slices.Sorted(maps.Keys(m.fresh)) {
-			if p, ok := m.problems[name]; ok && !m.follows(p) {
+		for _, name := range slices.Sorted(maps.Keys(m.unreported)) {
+			if p, ok := m.problems[name]; ok && !m.failsWithParent(p) {
 				m.opts.Report(p)
 			}
 		}
 	}
-	clear(m.fresh)
+	clear(m.unreported)
 }
 
 // markUnfinished keeps an apply from taking the directory for the whole subtree, until recordMissing has run.
@@ -87,8 +87,8 @@ func (m *Mirror) recordMissing() error {
 	return nil
 }
 
-// follows reports whether a znode has no file only because the one above it has no directory.
-func (m *Mirror) follows(p Problem) bool {
+// failsWithParent reports whether a znode has no file only because the one above it has no directory.
+func (m *Mirror) failsWithParent(p Problem) bool {
 	above, ok := m.problems[path.Dir(p.File)]
 	return ok && p.File != "." && p.Znode != "" && above.Znode != "" && !errors.Is(p.Err, ops.ErrNoAuth) && !errors.Is(above.Err, ops.ErrNoAuth)
 }
@@ -97,7 +97,7 @@ func (m *Mirror) follows(p Problem) bool {
 func (m *Mirror) Problems() []Problem {
 	var all []Problem
 	for _, name := range slices.Sorted(maps.Keys(m.problems)) {
-		if p := m.problems[name]; !m.follows(p) {
+		if p := m.problems[name]; !m.failsWithParent(p) {
 			all = append(all, p)
 		}
 	}

@@ -14,8 +14,8 @@ import (
 // "-NAME" when it is deleted. No name of a znode has a line break.
 const listFile = ".zooctl-files"
 
-// written lists the files that the mirror has written. A name is on disk before its file is.
-type written struct {
+// writtenFiles lists the files that the mirror has written. A name is on disk before its file is.
+type writtenFiles struct {
 	root  *os.Root
 	names map[string]bool
 	file  *os.File
@@ -24,8 +24,8 @@ type written struct {
 
 // openWritten reads the list of a directory. listed is false if there is none. Nothing is written
 // before compact is called.
-func openWritten(root *os.Root) (l *written, listed bool, err error) {
-	l = &written{root: root, names: make(map[string]bool)}
+func openWritten(root *os.Root) (l *writtenFiles, listed bool, err error) {
+	l = &writtenFiles{root: root, names: make(map[string]bool)}
 	f, err := root.Open(listFile)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
@@ -51,9 +51,9 @@ func openWritten(root *os.Root) (l *written, listed bool, err error) {
 	return l, listed, nil
 }
 
-func (l *written) has(name string) bool { return l.names[name] }
+func (l *writtenFiles) has(name string) bool { return l.names[name] }
 
-func (l *written) add(name string) error {
+func (l *writtenFiles) add(name string) error {
 	if l.names[name] {
 		return nil
 	}
@@ -61,7 +61,7 @@ func (l *written) add(name string) error {
 	return l.append("+" + name)
 }
 
-func (l *written) remove(name string) error {
+func (l *writtenFiles) remove(name string) error {
 	if !l.names[name] {
 		return nil
 	}
@@ -69,7 +69,7 @@ func (l *written) remove(name string) error {
 	return l.append("-" + name)
 }
 
-func (l *written) append(line string) error {
+func (l *writtenFiles) append(line string) error {
 	if l.file == nil {
 		return nil
 	}
@@ -82,7 +82,7 @@ func (l *written) append(line string) error {
 }
 
 // compact replaces the file by one with a line for each name.
-func (l *written) compact() error {
+func (l *writtenFiles) compact() error {
 	var text []byte
 	for name := range l.names {
 		text = append(text, "+"+name+"\n"...)
@@ -99,7 +99,7 @@ func (l *written) compact() error {
 	return nil
 }
 
-func (l *written) close() {
+func (l *writtenFiles) close() {
 	if l != nil && l.file != nil {
 		_ = l.file.Close() // every line was written when it was added
 	}

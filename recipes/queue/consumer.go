@@ -35,7 +35,7 @@ type Consumer struct {
 	collisions int       // in a row
 
 	known bool // the queue is known to have this layout
-	line  line
+	line  waitingLine
 }
 
 const (
@@ -47,7 +47,7 @@ const (
 )
 
 // NewConsumer returns a consumer of the queue. It sends no request.
-func (q *Queue) NewConsumer() *Consumer { return &Consumer{q: q, shares: 1, line: line{q: q}} }
+func (q *Queue) NewConsumer() *Consumer { return &Consumer{q: q, shares: 1, line: waitingLine{q: q}} }
 
 // TryNext claims the next item. It fails with ErrEmpty if there is none.
 func (k *Consumer) TryNext(ctx context.Context) (*Item, error) { return k.try(ctx, true) }
@@ -71,10 +71,10 @@ func (k *Consumer) try(ctx context.Context, sync bool) (*Item, error) {
 			}
 			e, ok = k.pick()
 		}
-		item, err := k.q.take(ctx, e.name)
+		item, err := k.q.claimEntry(ctx, e.name)
 		switch {
 		case errors.Is(err, errTaken):
-			k.collide()
+			k.recordCollision()
 			continue
 		case err != nil:
 			return nil, err
@@ -129,8 +129,8 @@ func (k *Consumer) pickShare() (entry, bool) {
 	return entry{}, false
 }
 
-// collide notes that another consumer has claimed the entry, and changes the share.
-func (k *Consumer) collide() {
+// recordCollision notes that another consumer has claimed the entry, and changes the share.
+func (k *Consumer) recordCollision() {
 	k.collisions++
 	k.collided = time.Now()
 	k.shares = min(4*k.shares, maxShares)
@@ -151,9 +151,9 @@ func (i *Item) open(ctx context.Context) (bool, error) {
 	default:
 		parts := []wire.MultiOp{txn.Delete(i.Path())}
 		for _, item := range items {
-			parts = append(parts, txn.Sequential(i.q.entry(i.q.layout.sibling(i.Name)), i.q.layout.pack(item)))
+			parts = append(parts, txn.Sequential(i.q.entryPath(i.q.layout.sibling(i.Name)), i.q.layout.pack(item)))
 		}
-		err = i.leave(ctx, parts...)
+		err = i.releaseClaim(ctx, parts...)
 	}
 	if errors.Is(err, ErrNotClaimed) || errors.Is(err, ErrBad) {
 		err = nil // another consumer has the item now

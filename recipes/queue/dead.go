@@ -63,7 +63,7 @@ func (q *Queue) Letters(ctx context.Context, names []string) ([]Letter, error) {
 	all := len(names) == 0
 	if all {
 		var err error
-		if names, err = q.list(ctx, q.at(recipelayout.QueueDead)); err != nil {
+		if names, err = q.list(ctx, q.sidePath(recipelayout.QueueDead)); err != nil {
 			return nil, err
 		}
 		if err := q.checkLayout(ctx, len(names)); err != nil {
@@ -72,10 +72,10 @@ func (q *Queue) Letters(ctx context.Context, names []string) ([]Letter, error) {
 		slices.Sort(names)
 	}
 	letters := make([]Letter, len(names))
-	err := each(names, func(i int, name *string) error {
+	err := forEachConcurrently(names, func(i int, name *string) error {
 		var data []byte
 		err := q.retryRead(ctx, func() (err error) {
-			data, _, err = q.c.Get(ctx, q.at(recipelayout.QueueDead, *name))
+			data, _, err = q.c.Get(ctx, q.sidePath(recipelayout.QueueDead, *name))
 			return err
 		})
 		if err == nil {
@@ -94,8 +94,8 @@ func (q *Queue) Revive(ctx context.Context, l Letter) error {
 	if l.err != nil {
 		return fmt.Errorf("queue %s: %w", q.path, l.err)
 	}
-	path := q.at(recipelayout.QueueDead, l.Name)
-	move := []wire.MultiOp{txn.Delete(path), txn.Sequential(q.entry(q.layout.sibling(l.Entry)), l.raw)}
+	path := q.sidePath(recipelayout.QueueDead, l.Name)
+	move := []wire.MultiOp{txn.Delete(path), txn.Sequential(q.entryPath(q.layout.sibling(l.Entry)), l.raw)}
 	return q.add(ctx, move, l.Line, func(all []wire.MultiOp) ([]wire.MultiResult, error) {
 		return q.writeWithResults(ctx, all, q.isDeleted(ctx, path))
 	})
@@ -103,7 +103,7 @@ func (q *Queue) Revive(ctx context.Context, l Letter) error {
 
 // Forget deletes a dead letter.
 func (q *Queue) Forget(ctx context.Context, l Letter) error {
-	path := q.at(recipelayout.QueueDead, l.Name)
+	path := q.sidePath(recipelayout.QueueDead, l.Name)
 	return q.write(ctx, []wire.MultiOp{txn.Delete(path)}, q.isDeleted(ctx, path))
 }
 

@@ -39,7 +39,7 @@ func (k *Consumer) Deliver(ctx context.Context, item *Item, most int, f func(*It
 		}
 		// What was delivered must not come again, even if ctx has ended.
 		last, cancel := context.WithTimeout(context.WithoutCancel(ctx), k.q.c.SessionTimeout())
-		err = errors.Join(err, k.q.finish(last, batch[:n]), each(batch[n:], func(_ int, i **Item) error { return (*i).Release(last) }))
+		err = errors.Join(err, k.q.finish(last, batch[:n]), forEachConcurrently(batch[n:], func(_ int, i **Item) error { return (*i).Release(last) }))
 		cancel()
 		if n < len(batch) {
 			k.read = time.Time{} // the released items come first again
@@ -81,7 +81,7 @@ func (k *Consumer) tryBatch(ctx context.Context, size int) ([]*Item, error) {
 	if err != nil {
 		// Another consumer has claimed one of them. They are still in the queue, so this consumer
 		// must find them again, in their order; a lasting failure shows at the next claim.
-		k.collide()
+		k.recordCollision()
 		k.read = time.Time{}
 	}
 	batch := []*Item{first}
@@ -102,26 +102,26 @@ func (q *Queue) takeAll(ctx context.Context, names []string) ([]*Item, error) {
 	var claims []wire.MultiOp
 	paths := make([]string, len(names))
 	for i, name := range names {
-		paths[i] = q.entry(name)
+		paths[i] = q.entryPath(name)
 		mark := ops.Join(paths[i], "try")
-		claims = append(claims, txn.Ephemeral(q.claim(name), who), txn.Create(mark, nil), txn.Delete(mark))
+		claims = append(claims, txn.Ephemeral(q.claimPath(name), who), txn.Create(mark, nil), txn.Delete(mark))
 	}
-	err := q.write(ctx, claims, func() (bool, error) { return q.has(ctx, names[0]) })
-	if unknown(err) {
-		q.drop(names...)
+	err := q.write(ctx, claims, func() (bool, error) { return q.holdsClaim(ctx, names[0]) })
+	if isOutcomeUnknown(err) {
+		q.dropUnknownClaims(names...)
 	}
 	if err != nil {
 		return nil, err
 	}
 	found, err := q.c.ReadAll(ctx, paths, ops.Want{Data: true})
 	if err != nil {
-		q.drop(names...)
+		q.dropUnknownClaims(names...)
 		return nil, err
 	}
 	var items []*Item
 	for i, f := range found {
 		if f.Err != nil { // deleted by a client that ignores claims
-			q.drop(names[i])
+			q.dropUnknownClaims(names[i])
 			continue
 		}
 		items = append(items, q.claimed(names[i], f.Data, f.Stat))
@@ -140,14 +140,14 @@ func (q *Queue) finish(ctx context.Context, items []*Item) error {
 	}
 	var all []wire.MultiOp
 	for _, i := range items {
-		all = append(all, txn.Delete(q.claim(i.Name)), txn.Delete(i.Path()))
+		all = append(all, txn.Delete(q.claimPath(i.Name)), txn.Delete(i.Path()))
 	}
 	err := q.write(ctx, all, func() (bool, error) {
-		mine, err := q.has(ctx, items[0].Name)
+		mine, err := q.holdsClaim(ctx, items[0].Name)
 		return !mine, err
 	})
 	if !errors.Is(err, ops.ErrNoNode) {
 		return err
 	}
-	return each(items, func(_ int, i **Item) error { return (*i).Done(ctx) })
+	return forEachConcurrently(items, func(_ int, i **Item) error { return (*i).Done(ctx) })
 }

@@ -17,7 +17,7 @@ func (w *worker) checkHalt(ctx context.Context) error {
 		return nil
 	}
 	return w.q.retryRead(ctx, func() error {
-		stat, _, err := w.q.c.Exists(ctx, w.q.at(recipelayout.QueueDead))
+		stat, _, err := w.q.c.Exists(ctx, w.q.sidePath(recipelayout.QueueDead))
 		if stat.NumChildren > 0 {
 			return errHalted
 		}
@@ -27,7 +27,7 @@ func (w *worker) checkHalt(ctx context.Context) error {
 
 // awaitHalt returns errHalted when any worker has made a dead letter.
 func (w *worker) awaitHalt(ctx context.Context) error {
-	folder := w.q.at(recipelayout.QueueDead)
+	folder := w.q.sidePath(recipelayout.QueueDead)
 	return recipes.Await(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
 		names, _, change, err := w.q.c.ChildrenW(ctx, folder)
 		if errors.Is(err, ops.ErrNoNode) {

@@ -21,50 +21,50 @@ type Item struct {
 	Try  int // how often it was tried, with this try
 	Runs int // how often it was claimed, with this time: also when it was postponed or released
 
-	q       *Queue
-	raw     []byte // the data of its znode
-	created int64  // the transaction that created its znode
-	excused int    // how many claims do not count as tries
+	q               *Queue
+	raw             []byte // the data of its znode
+	created         int64  // the transaction that created its znode
+	uncountedClaims int    // how many claims do not count as tries
 }
 
 // Path returns the path of the item's znode, which is the same for every try.
-func (i *Item) Path() string { return i.q.entry(i.Name) }
+func (i *Item) Path() string { return i.q.entryPath(i.Name) }
 
 // errTaken is an entry that another consumer has claimed or finished.
 var errTaken = errors.New("another consumer has the item")
 
-// take claims an entry, or fails with errTaken.
+// claimEntry claims an entry, or fails with errTaken.
 //
 // The transaction also creates and deletes a child of the entry. This fails if the item is done
 // already, so that no claim remains without an entry. And the servers count the children that an
 // entry has had, which counts the claims without another write.
-func (q *Queue) take(ctx context.Context, name string) (*Item, error) {
+func (q *Queue) claimEntry(ctx context.Context, name string) (*Item, error) {
 	var (
 		data []byte
 		stat ops.Stat
 	)
-	mark := ops.Join(q.entry(name), "try")
-	claim := []wire.MultiOp{txn.Ephemeral(q.claim(name), []byte(recipes.Who())), txn.Create(mark, nil), txn.Delete(mark)}
-	err := q.writeBy(ctx, claim, func() (bool, error) { return q.has(ctx, name) }, func() (err error) {
-		_, data, stat, err = q.c.MultiThenGet(ctx, claim, q.entry(name))
+	mark := ops.Join(q.entryPath(name), "try")
+	claim := []wire.MultiOp{txn.Ephemeral(q.claimPath(name), []byte(recipes.Who())), txn.Create(mark, nil), txn.Delete(mark)}
+	err := q.writeBy(ctx, claim, func() (bool, error) { return q.holdsClaim(ctx, name) }, func() (err error) {
+		_, data, stat, err = q.c.MultiThenGet(ctx, claim, q.entryPath(name))
 		return err
 	})
 	switch {
 	case errors.Is(err, ops.ErrNodeExists), errors.Is(err, ops.ErrNoNode):
 		return nil, errTaken
-	case unknown(err):
-		q.drop(name)
+	case isOutcomeUnknown(err):
+		q.dropUnknownClaims(name)
 		return nil, err
 	case err != nil:
 		return nil, err
 	}
 	if stat.Czxid == 0 { // the connection was lost before the read
 		err = q.retryRead(ctx, func() (err error) {
-			data, stat, err = q.c.Get(ctx, q.entry(name))
+			data, stat, err = q.c.Get(ctx, q.entryPath(name))
 			return err
 		})
 		if err != nil {
-			q.drop(name)
+			q.dropUnknownClaims(name)
 			return nil, err
 		}
 	}
@@ -74,37 +74,37 @@ func (q *Queue) take(ctx context.Context, name string) (*Item, error) {
 // claimed returns the item of an entry that this session has claimed.
 func (q *Queue) claimed(name string, data []byte, stat ops.Stat) *Item {
 	// A user may have changed the data of the entry, which looks like an excused claim.
-	return &Item{Name: name, Data: data, Try: max(tries(stat), 1), Runs: max(runs(stat), 1), q: q, raw: data, created: stat.Czxid, excused: int(stat.Version)}
+	return &Item{Name: name, Data: data, Try: max(tries(stat), 1), Runs: max(claimCount(stat), 1), q: q, raw: data, created: stat.Czxid, uncountedClaims: int(stat.Version)}
 }
 
 // tries is how often an entry was tried: how often it was claimed, without the excused claims.
-func tries(stat ops.Stat) int { return runs(stat) - int(stat.Version) }
+func tries(stat ops.Stat) int { return claimCount(stat) - int(stat.Version) }
 
-// runs is how often an entry was claimed: how many children it has had.
-func runs(stat ops.Stat) int { return int(stat.Cversion+stat.NumChildren) / 2 }
+// claimCount is how often an entry was claimed: how many children it has had.
+func claimCount(stat ops.Stat) int { return int(stat.Cversion+stat.NumChildren) / 2 }
 
-// has reports whether this session has the claim on an entry.
-func (q *Queue) has(ctx context.Context, name string) (bool, error) {
-	stat, ok, err := q.c.Exists(ctx, q.claim(name))
+// holdsClaim reports whether this session has the claim on an entry.
+func (q *Queue) holdsClaim(ctx context.Context, name string) (bool, error) {
+	stat, ok, err := q.c.Exists(ctx, q.claimPath(name))
 	return ok && stat.EphemeralOwner == q.c.SessionID(), err
 }
 
-// drop deletes the claims of a transaction of unknown outcome, if it was applied. If drop cannot do
+// dropUnknownClaims deletes the claims of a transaction of unknown outcome, if it was applied. If drop cannot do
 // that within the session timeout, it closes the session, which deletes them.
-func (q *Queue) drop(names ...string) {
+func (q *Queue) dropUnknownClaims(names ...string) {
 	ctx, cancel := context.WithTimeout(context.Background(), q.c.SessionTimeout())
 	defer cancel()
 	mine := false
 	err := q.retryRead(ctx, func() (err error) {
 		if err = q.c.Sync(ctx, q.path); err == nil {
-			mine, err = q.has(ctx, names[0])
+			mine, err = q.holdsClaim(ctx, names[0])
 		}
 		return err
 	})
 	if err == nil && mine {
 		claims := make([]string, len(names))
 		for i, name := range names {
-			claims[i] = q.claim(name)
+			claims[i] = q.claimPath(name)
 		}
 		err = q.c.DeleteSurely(ctx, claims...)
 	}
@@ -116,22 +116,22 @@ func (q *Queue) drop(names ...string) {
 // Done deletes the item. It fails with ErrNotClaimed if the claim was lost, so that another consumer
 // has the item or will get it. It fails with ErrBad if a client that ignores claims has taken the
 // item.
-func (i *Item) Done(ctx context.Context) error { return i.leave(ctx, txn.Delete(i.Path())) }
+func (i *Item) Done(ctx context.Context) error { return i.releaseClaim(ctx, txn.Delete(i.Path())) }
 
 // Release puts the item back as if it had not been tried.
-func (i *Item) Release(ctx context.Context) error { return i.leave(ctx, i.keepTries()) }
+func (i *Item) Release(ctx context.Context) error { return i.releaseClaim(ctx, i.keepTries()) }
 
 // Retry puts the item back after a failure. Any consumer gets it after a pause.
 func (i *Item) Retry(ctx context.Context, after time.Duration) error {
 	if after <= 0 {
-		return i.leave(ctx)
+		return i.releaseClaim(ctx)
 	}
-	return i.leave(ctx, i.q.delay(i.Name, after)...)
+	return i.releaseClaim(ctx, i.q.delay(i.Name, after)...)
 }
 
 // Postpone puts the item back for a pause. This does not count as a try.
 func (i *Item) Postpone(ctx context.Context, after time.Duration) error {
-	return i.leave(ctx, append(i.q.delay(i.Name, after), i.keepTries())...)
+	return i.releaseClaim(ctx, append(i.q.delay(i.Name, after), i.keepTries())...)
 }
 
 // Bury gives the item up: it becomes a dead letter, with the reason.
@@ -144,7 +144,7 @@ func (i *Item) Bury(ctx context.Context, reason string) error {
 	if err != nil {
 		return err
 	}
-	return i.leave(ctx, txn.Delete(i.Path()), txn.Sequential(i.q.at(recipelayout.QueueDead, "letter-"), letter))
+	return i.releaseClaim(ctx, txn.Delete(i.Path()), txn.Sequential(i.q.sidePath(recipelayout.QueueDead, "letter-"), letter))
 }
 
 // keepTries takes the current claim out of the number of tries: see tries. It writes the same data again, which
@@ -153,18 +153,18 @@ func (i *Item) keepTries() wire.MultiOp {
 	return ops.SetOp(i.Path(), i.raw, ops.Any)
 }
 
-// leave deletes the claim in one transaction with ops.
-func (i *Item) leave(ctx context.Context, ops ...wire.MultiOp) error {
-	claim := i.q.claim(i.Name)
+// releaseClaim deletes the claim in one transaction with ops.
+func (i *Item) releaseClaim(ctx context.Context, ops ...wire.MultiOp) error {
+	claim := i.q.claimPath(i.Name)
 	err := i.q.write(ctx, append([]wire.MultiOp{txn.Delete(claim)}, ops...), func() (bool, error) {
-		mine, err := i.q.has(ctx, i.Name)
+		mine, err := i.q.holdsClaim(ctx, i.Name)
 		return !mine, err
 	})
-	return i.explain(claim, err)
+	return i.missingNodeError(claim, err)
 }
 
-// explain returns the meaning of a missing znode in a transaction about the item.
-func (i *Item) explain(claim string, err error) error {
+// missingNodeError returns the meaning of a missing znode in a transaction about the item.
+func (i *Item) missingNodeError(claim string, err error) error {
 	bad, ok := errors.AsType[*ops.Error](err)
 	switch {
 	case !ok || !errors.Is(err, ops.ErrNoNode):
@@ -172,7 +172,7 @@ func (i *Item) explain(claim string, err error) error {
 	case bad.Path == claim:
 		return fmt.Errorf("queue %s: %w", i.q.path, refuse(ErrNotClaimed, "the claim on %s is gone: another consumer may have the item", i.Name))
 	}
-	i.q.drop(i.Name)
+	i.q.dropUnknownClaims(i.Name)
 	return fmt.Errorf("queue %s: %w", i.q.path, refuse(ErrBad, "%s was deleted while it was claimed", i.Name))
 }
 
@@ -181,7 +181,7 @@ func (i *Item) explain(claim string, err error) error {
 func (q *Queue) delay(name string, d time.Duration) []wire.MultiOp {
 	until := time.Now().Add(d)
 	return []wire.MultiOp{
-		txn.Create(q.claim(name), fmt.Appendf(nil, "delayed until %s", until.UTC().Format(time.RFC3339))),
-		txn.Create(q.at(recipelayout.QueueDelayed, fmt.Sprintf("%013d-%s", until.UnixMilli(), name)), nil),
+		txn.Create(q.claimPath(name), fmt.Appendf(nil, "delayed until %s", until.UTC().Format(time.RFC3339))),
+		txn.Create(q.sidePath(recipelayout.QueueDelayed, fmt.Sprintf("%013d-%s", until.UnixMilli(), name)), nil),
 	}
 }

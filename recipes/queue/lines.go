@@ -32,9 +32,9 @@ const (
 // pushesPerSweep: a pusher deletes old marks that often, for consumers that do not know them.
 const pushesPerSweep = 64
 
-func (q *Queue) linesFolder() string { return q.at(recipelayout.QueueLines) }
+func (q *Queue) linesFolder() string { return q.sidePath(recipelayout.QueueLines) }
 
-func (q *Queue) lineMark(name string) string { return q.at(recipelayout.QueueLines, name) }
+func (q *Queue) lineMark(name string) string { return q.sidePath(recipelayout.QueueLines, name) }
 
 // add sends a transaction that creates sequential entries. With lines, it marks them.
 func (q *Queue) add(ctx context.Context, all []wire.MultiOp, lines bool, send func([]wire.MultiOp) ([]wire.MultiResult, error)) error {
@@ -238,7 +238,7 @@ func (q *Queue) removeLineMarks(ctx context.Context, marks []string, entries []e
 		return next < len(numbers) && span.covers(numbers[next])
 	})
 	q.lines.forget(old)
-	_ = each(old, func(_ int, mark *string) error {
+	_ = forEachConcurrently(old, func(_ int, mark *string) error {
 		_ = q.c.Delete(ctx, q.lineMark(*mark), ops.Any)
 		return nil
 	})

@@ -43,7 +43,7 @@ func (q *Queue) List(ctx context.Context, long bool) ([]Entry, error) {
 	}
 	all := make([]Entry, len(n.entries))
 	for i, e := range n.entries {
-		all[i] = Entry{Name: e.name, Path: q.entry(e.name), State: Waiting}
+		all[i] = Entry{Name: e.name, Path: q.entryPath(e.name), State: Waiting}
 		if p, ok := q.layout.priority(e.name); ok {
 			all[i].Priority = &p
 		}
@@ -56,7 +56,7 @@ func (q *Queue) List(ctx context.Context, long bool) ([]Entry, error) {
 	if !long {
 		return all, nil
 	}
-	return all, each(all, func(_ int, e *Entry) error { return q.describe(ctx, e) })
+	return all, forEachConcurrently(all, func(_ int, e *Entry) error { return q.describe(ctx, e) })
 }
 
 // describe reads the fields of a long list. It leaves an entry that was deleted meanwhile as it is.
@@ -72,7 +72,7 @@ func (q *Queue) describe(ctx context.Context, e *Entry) error {
 	if e.State != Taken {
 		return nil
 	}
-	by, _, err := q.c.Get(ctx, q.claim(e.Name))
+	by, _, err := q.c.Get(ctx, q.claimPath(e.Name))
 	if errors.Is(err, ops.ErrNoNode) {
 		return nil
 	}
@@ -90,9 +90,9 @@ type Counts struct {
 
 // Count counts the items without reading their names.
 func (q *Queue) Count(ctx context.Context) (Counts, error) {
-	folders := []string{q.entries, q.taken, q.at(recipelayout.QueueDelayed), q.at(recipelayout.QueueDead)}
+	folders := []string{q.entries, q.taken, q.sidePath(recipelayout.QueueDelayed), q.sidePath(recipelayout.QueueDead)}
 	n := make([]int, len(folders))
-	err := each(folders, func(i int, folder *string) error {
+	err := forEachConcurrently(folders, func(i int, folder *string) error {
 		stat, _, err := q.c.Exists(ctx, *folder)
 		n[i] = int(stat.NumChildren)
 		return err

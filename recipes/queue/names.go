@@ -15,8 +15,8 @@ import (
 	"github.com/zooctl/zooctl/recipes/internal/txn"
 )
 
-// names is what the names of the znodes tell about a queue.
-type names struct {
+// listing is what the names of the znodes tell about a queue.
+type listing struct {
 	entries []entry           // in order
 	taken   map[string]bool   // entries with a claim, also the delayed ones
 	delayed map[string]string // by entry: the name of the znode with the end of its delay
@@ -30,17 +30,17 @@ func hash(name string) uint32 {
 }
 
 // readNames reads the names of all znodes of the queue, with requests at the same time.
-func (q *Queue) readNames(ctx context.Context) (names, error) {
+func (q *Queue) readNames(ctx context.Context) (listing, error) {
 	var (
 		wg   sync.WaitGroup
 		all  [3][]string
 		errs [3]error
 	)
-	for i, folder := range []string{q.entries, q.taken, q.at(recipelayout.QueueDelayed)} {
+	for i, folder := range []string{q.entries, q.taken, q.sidePath(recipelayout.QueueDelayed)} {
 		wg.Go(func() { all[i], errs[i] = q.list(ctx, folder) })
 	}
 	wg.Wait()
-	n := names{taken: make(map[string]bool, len(all[1])), delayed: make(map[string]string, len(all[2]))}
+	n := listing{taken: make(map[string]bool, len(all[1])), delayed: make(map[string]string, len(all[2]))}
 	for _, err := range errs {
 		if err != nil {
 			return n, err
@@ -65,7 +65,7 @@ func (q *Queue) readNames(ctx context.Context) (names, error) {
 }
 
 // dueAt returns the end of an entry's delay; zero if it has none.
-func (n *names) dueAt(e entry) time.Time {
+func (n *listing) dueAt(e entry) time.Time {
 	if _, due := recipelayout.ParseDelay(n.delayed[e.name]); !due.IsZero() {
 		return due
 	}
@@ -106,13 +106,13 @@ func (k *Consumer) refresh(ctx context.Context) error {
 		}
 		k.list = append(k.list, e)
 	}
-	return each(over, func(_ int, e *entry) error { return k.q.endDelay(ctx, e.name, n.delayed[e.name]) })
+	return forEachConcurrently(over, func(_ int, e *entry) error { return k.q.endDelay(ctx, e.name, n.delayed[e.name]) })
 }
 
 // endDelay ends the delay of an entry, unless another consumer has done so.
 func (q *Queue) endDelay(ctx context.Context, name, note string) error {
-	path := q.at(recipelayout.QueueDelayed, note)
-	err := q.write(ctx, []wire.MultiOp{txn.Delete(path), txn.Delete(q.claim(name))}, q.isDeleted(ctx, path))
+	path := q.sidePath(recipelayout.QueueDelayed, note)
+	err := q.write(ctx, []wire.MultiOp{txn.Delete(path), txn.Delete(q.claimPath(name))}, q.isDeleted(ctx, path))
 	if errors.Is(err, ops.ErrNoNode) {
 		return nil
 	}

@@ -7,9 +7,9 @@ import (
 // maxInFlight is how many requests wait for their answers at the same time.
 const maxInFlight = 64
 
-// each calls f for every element, maxInFlight at a time, and returns the first error. Unlike
+// forEachConcurrently calls f for every element, maxInFlight at a time, and returns the first error. Unlike
 // ops.Parallel it continues after an error: one item that is gone must not keep the others claimed.
-func each[T any](all []T, f func(i int, one *T) error) error {
+func forEachConcurrently[T any](all []T, f func(i int, one *T) error) error {
 	var g errgroup.Group
 	g.SetLimit(maxInFlight)
 	for i := range all {

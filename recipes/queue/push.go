@@ -61,16 +61,16 @@ func (q *Queue) Push(ctx context.Context, items [][]byte, o PushOptions) (int, e
 	named := o.Delay > 0 && q.layout == Kazoo
 	for _, item := range items {
 		if named {
-			ops, err := q.delayed(ctx, name, item, o)
+			ops, err := q.delayedPushOps(ctx, name, item, o)
 			if err != nil {
 				return 0, err
 			}
 			all = append(all, ops...)
 			continue
 		}
-		all = append(all, txn.Sequential(q.entry(name), q.layout.pack(item)))
+		all = append(all, txn.Sequential(q.entryPath(name), q.layout.pack(item)))
 	}
-	send := func(all []wire.MultiOp) ([]wire.MultiResult, error) { return q.once(ctx, all, o.ID) }
+	send := func(all []wire.MultiOp) ([]wire.MultiResult, error) { return q.pushOnce(ctx, all, o.ID) }
 	err = q.add(ctx, all, o.Lines && !named, send)
 	if errors.Is(err, errKnown) {
 		return 0, nil
@@ -108,10 +108,10 @@ func (q *Queue) checkLimits(ctx context.Context, items [][]byte, force bool) err
 	return err
 }
 
-// delayed returns the operations that push a delayed item. The server cannot choose the name of its
+// delayedPushOps returns the operations that push a delayed item. The server cannot choose the name of its
 // entry, because the claim that hides the entry needs the same name. The name has the next sequence
 // number, so that the entry has its place in the order.
-func (q *Queue) delayed(ctx context.Context, name string, item []byte, o PushOptions) ([]wire.MultiOp, error) {
+func (q *Queue) delayedPushOps(ctx context.Context, name string, item []byte, o PushOptions) ([]wire.MultiOp, error) {
 	var stat ops.Stat
 	err := q.retryRead(ctx, func() (err error) {
 		stat, err = q.c.Stat(ctx, q.entries)
@@ -127,7 +127,7 @@ func (q *Queue) delayed(ctx context.Context, name string, item []byte, o PushOpt
 		name += lineSuffix
 		acl = lineACL()
 	}
-	create := txn.Create(q.entry(name), q.layout.pack(item))
+	create := txn.Create(q.entryPath(name), q.layout.pack(item))
 	create.OpenACL = acl
 	return append([]wire.MultiOp{create}, q.delay(name, o.Delay)...), nil
 }
@@ -135,11 +135,11 @@ func (q *Queue) delayed(ctx context.Context, name string, item []byte, o PushOpt
 // errKnown is an id that was used before.
 var errKnown = errors.New("an item with this id was pushed before")
 
-// once applies a push exactly once. mark writes the name of the push into a znode of this session.
-func (q *Queue) once(ctx context.Context, push []wire.MultiOp, id string) ([]wire.MultiResult, error) {
+// pushOnce applies a push exactly once. mark writes the name of the push into a znode of this session.
+func (q *Queue) pushOnce(ctx context.Context, push []wire.MultiOp, id string) ([]wire.MultiResult, error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	path := q.at(recipelayout.QueuePushing, fmt.Sprintf("%x", uint64(q.c.SessionID())))
+	path := q.sidePath(recipelayout.QueuePushing, fmt.Sprintf("%x", uint64(q.c.SessionID())))
 	this := rand.Text()
 	mark := txn.Ephemeral(path, []byte(this))
 	if q.last != "" {
@@ -148,7 +148,7 @@ func (q *Queue) once(ctx context.Context, push []wire.MultiOp, id string) ([]wir
 	for {
 		all := append([]wire.MultiOp{mark}, push...)
 		if id != "" {
-			all = append(all, useID(q.at(recipelayout.QueueIDs, ""), id, time.Now())...)
+			all = append(all, useID(q.sidePath(recipelayout.QueueIDs, ""), id, time.Now())...)
 		}
 		results, err := q.writeWithResults(ctx, all, func() (bool, error) {
 			data, _, err := q.c.Get(ctx, path)
@@ -194,10 +194,10 @@ func day(now time.Time, later int) string {
 // removeOldIDs deletes the ids of days that no push checks any more. The first push of a day calls
 // it. If it fails, the next day's call deletes them.
 func (q *Queue) removeOldIDs(ctx context.Context, now time.Time) {
-	days, err := q.list(ctx, q.at(recipelayout.QueueIDs))
+	days, err := q.list(ctx, q.sidePath(recipelayout.QueueIDs))
 	for _, d := range days {
 		if err == nil && d < day(now, -2) {
-			_, err = q.c.Remove(ctx, q.at(recipelayout.QueueIDs, d), ops.RemoveOptions{Recursive: true, Version: ops.Any})
+			_, err = q.c.Remove(ctx, q.sidePath(recipelayout.QueueIDs, d), ops.RemoveOptions{Recursive: true, Version: ops.Any})
 		}
 	}
 }

@@ -50,7 +50,7 @@ func Open(c *ops.Conn, at Place) (*Queue, error) {
 	if l.nested() {
 		q.entries, q.side = ops.Join(at.Path, recipelayout.QueueEntries), strings.TrimSuffix(at.Path, "/")+"/"
 	}
-	q.taken = q.at(recipelayout.QueueTaken)
+	q.taken = q.sidePath(recipelayout.QueueTaken)
 	switch {
 	case at.Locks == "":
 	case l.nested():
@@ -64,11 +64,11 @@ func Open(c *ops.Conn, at Place) (*Queue, error) {
 	return q, nil
 }
 
-// at returns a path among those that only zooctl uses.
-func (q *Queue) at(names ...string) string { return q.side + strings.Join(names, "/") }
+// sidePath returns a path among those that only zooctl uses.
+func (q *Queue) sidePath(names ...string) string { return q.side + strings.Join(names, "/") }
 
-func (q *Queue) entry(name string) string { return ops.Join(q.entries, name) }
-func (q *Queue) claim(name string) string { return ops.Join(q.taken, name) }
+func (q *Queue) entryPath(name string) string { return ops.Join(q.entries, name) }
+func (q *Queue) claimPath(name string) string { return ops.Join(q.taken, name) }
 
 // retryRead repeats a read while there is no server, until ctx ends or the session must have expired.
 func (q *Queue) retryRead(ctx context.Context, f func() error) error {
@@ -106,13 +106,13 @@ func (q *Queue) writeBy(ctx context.Context, all []wire.MultiOp, applied func() 
 		if err == nil {
 			return nil
 		}
-		if folder, ok := q.missing(all, err); ok {
+		if folder, ok := q.missingParent(all, err); ok {
 			if err := q.makeFolder(ctx, folder); err != nil {
 				return err
 			}
 			continue
 		}
-		if unknown(err) && ctx.Err() == nil {
+		if isOutcomeUnknown(err) && ctx.Err() == nil {
 			var done bool
 			bad := q.retryRead(ctx, func() (err error) {
 				if err = q.c.Sync(ctx, q.path); err == nil {
@@ -121,7 +121,7 @@ func (q *Queue) writeBy(ctx context.Context, all []wire.MultiOp, applied func() 
 				return err
 			})
 			if bad != nil {
-				return q.named(err) // the outcome stays unknown
+				return q.wrapError(err) // the outcome stays unknown
 			}
 			if done {
 				return nil
@@ -129,23 +129,23 @@ func (q *Queue) writeBy(ctx context.Context, all []wire.MultiOp, applied func() 
 			continue
 		}
 		if !q.mayPass(err, began) || !ops.Pause(ctx, ops.RetryPause) {
-			return q.named(err)
+			return q.wrapError(err)
 		}
 	}
 }
 
-// named adds the path of the queue to an error of a whole transaction.
-func (q *Queue) named(err error) error {
+// wrapError adds the path of the queue to an error of a whole transaction.
+func (q *Queue) wrapError(err error) error {
 	if bad, ok := errors.AsType[*ops.Error](err); ok && bad.Path == "" {
 		return &ops.Error{Op: "queue", Path: q.path, Err: bad.Err}
 	}
 	return err
 }
 
-func unknown(err error) bool { return errors.Is(err, ops.ErrOutcomeUnknown) }
+func isOutcomeUnknown(err error) bool { return errors.Is(err, ops.ErrOutcomeUnknown) }
 
-// missing returns the parent whose absence made a transaction fail, if the queue may create it.
-func (q *Queue) missing(all []wire.MultiOp, err error) (folder string, ok bool) {
+// missingParent returns the parent whose absence made a transaction fail, if the queue may create it.
+func (q *Queue) missingParent(all []wire.MultiOp, err error) (folder string, ok bool) {
 	bad, ok := errors.AsType[*ops.Error](err)
 	if !ok || !errors.Is(err, ops.ErrNoNode) {
 		return "", false
@@ -161,14 +161,14 @@ func (q *Queue) missing(all []wire.MultiOp, err error) (folder string, ok bool) 
 }
 
 func (q *Queue) makeFolder(ctx context.Context, folder string) error {
-	if strings.HasPrefix(folder, q.at(recipelayout.QueueIDs, "")) {
+	if strings.HasPrefix(folder, q.sidePath(recipelayout.QueueIDs, "")) {
 		q.removeOldIDs(ctx, time.Now())
 	}
 	if folder == q.entries { // the sequence numbers start again
 		q.removeOldLineMarks(ctx)
 	}
 	_, err := q.c.Create(ctx, folder, nil, ops.CreateOptions{Parents: true})
-	if errors.Is(err, ops.ErrNodeExists) || unknown(err) || ops.Transient(err) {
+	if errors.Is(err, ops.ErrNodeExists) || isOutcomeUnknown(err) || ops.Transient(err) {
 		return nil // if it is still missing, the next attempt creates it
 	}
 	return err

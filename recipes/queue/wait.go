@@ -15,9 +15,9 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// line is the place of a consumer among the waiting ones. The first of them watches the queue, and
+// waitingLine is the place of a consumer among the waiting ones. The first of them watches the queue, and
 // each other one the consumer before it, so that a push wakes one consumer.
-type line struct {
+type waitingLine struct {
 	q       *Queue
 	node    string                      // the znode of the waiting consumer; "" if it does not wait
 	events  map[string]<-chan ops.Event // by path: the watches without an event yet
@@ -34,7 +34,7 @@ const (
 // wait returns when there may be an item to take: after a change of the queue, or after the time
 // after, unless that is 0. When it has set a watch, it returns at once, because the caller has to
 // read the queue again. claimed says that the queue has entries whose consumers may put them back.
-func (l *line) wait(ctx context.Context, claimed bool, after time.Duration) error {
+func (l *waitingLine) wait(ctx context.Context, claimed bool, after time.Duration) error {
 	if err := l.awaitTurn(ctx); err != nil {
 		return err
 	}
@@ -84,7 +84,7 @@ func (l *line) wait(ctx context.Context, claimed bool, after time.Duration) erro
 	return nil
 }
 
-func (l *line) watch(ctx context.Context, folder string) error {
+func (l *waitingLine) watch(ctx context.Context, folder string) error {
 	for {
 		var events <-chan ops.Event
 		err := l.q.retryRead(ctx, func() (err error) {
@@ -109,7 +109,7 @@ func (l *line) watch(ctx context.Context, folder string) error {
 
 // awaitTurn creates the znode of the waiting consumer if it has none, and returns when it is the
 // first.
-func (l *line) awaitTurn(ctx context.Context) error {
+func (l *waitingLine) awaitTurn(ctx context.Context) error {
 	for {
 		if l.node == "" {
 			if !l.noGuard {
@@ -144,7 +144,7 @@ func (l *line) awaitTurn(ctx context.Context) error {
 
 // removeOthers deletes other znodes of this consumer. A create request may be applied after its
 // connection was lost and after a second request, and the consumer would wait behind its own znode.
-func (l *line) removeOthers(ctx context.Context, names []string) ([]string, error) {
+func (l *waitingLine) removeOthers(ctx context.Context, names []string) ([]string, error) {
 	own := ops.Base(l.node)
 	guid := own[:len(own)-recipelayout.SequenceDigits]
 	var rest []string
@@ -159,7 +159,7 @@ func (l *line) removeOthers(ctx context.Context, names []string) ([]string, erro
 }
 
 // awaitDeletion returns when a znode may be deleted.
-func (l *line) awaitDeletion(ctx context.Context, before string) error {
+func (l *waitingLine) awaitDeletion(ctx context.Context, before string) error {
 	var events <-chan ops.Event
 	err := l.q.retryRead(ctx, func() (err error) {
 		_, _, events, err = l.q.c.GetW(ctx, before)
@@ -180,7 +180,7 @@ func (l *line) awaitDeletion(ctx context.Context, before string) error {
 }
 
 // leave deletes the consumer's znode, so that the next waiting consumer watches the queue.
-func (l *line) leave(ctx context.Context) error {
+func (l *waitingLine) leave(ctx context.Context) error {
 	l.wakeups = 0
 	if l.node == "" {
 		return nil
@@ -197,13 +197,13 @@ func (q *Queue) register(ctx context.Context, folder string) (node string, err e
 	guid := strings.ToLower(rand.Text())
 	for {
 		err := q.retryRead(ctx, func() (err error) {
-			node, err = q.c.CreateProtected(ctx, q.at(folder, guid+"-"), guid, []byte(recipes.Who()))
+			node, err = q.c.CreateProtected(ctx, q.sidePath(folder, guid+"-"), guid, []byte(recipes.Who()))
 			return err
 		})
 		if !errors.Is(err, ops.ErrNoNode) {
 			return node, err
 		}
-		if err := q.makeFolder(ctx, q.at(folder)); err != nil {
+		if err := q.makeFolder(ctx, q.sidePath(folder)); err != nil {
 			return "", err
 		}
 	}

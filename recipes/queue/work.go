@@ -206,14 +206,14 @@ func (w *worker) run(ctx context.Context, held *lease.Lease, i *Item) error {
 	r := job.Try{
 		Command: w.cmd, Lease: held, Limit: w.Limit, Number: i.Runs,
 		Item: &runner.Item{Data: i.Data, Line: line}, Placeholder: w.Placeholder,
-		FenceNodes: []string{w.node, w.q.claim(i.Name)}, // the claim alone would not do: the next worker creates it again
+		FenceNodes: []string{w.node, w.q.claimPath(i.Name)}, // the claim alone would not do: the next worker creates it again
 		Env:        []string{EnvPath + "=" + w.q.path, EnvNode + "=" + i.Path()},
 	}.Run(ctx)
 	switch r.Verdict {
 	case job.Done:
 		w.finishItem(i, "done", i.Done)
 	case job.Later:
-		w.finishItem(i, "put off", func(ctx context.Context) error { return i.Postpone(ctx, w.retryDelay(i.excused+1)) })
+		w.finishItem(i, "put off", func(ctx context.Context) error { return i.Postpone(ctx, w.retryDelay(i.uncountedClaims+1)) })
 	case job.Bad:
 		if r.Ran {
 			r.Why = "the command says that it is bad data (" + r.Why + ")"

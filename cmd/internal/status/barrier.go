@@ -20,7 +20,7 @@ func (r *reader) barrier(path string) *Job {
 			return ok && number > last // the others have passed
 		})
 	}
-	members, read := r.all(below(path, names), wantValue)
+	members, read := r.all(childPaths(path, names), wantValue)
 	ok = ok && read
 	if (ok && len(members) == 0) || slices.ContainsFunc(members, isPersistent) {
 		return nil

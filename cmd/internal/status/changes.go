@@ -9,7 +9,7 @@ import (
 )
 
 // Changes remembers the jobs of the last report.
-type Changes struct{ last map[place]Job }
+type Changes struct{ last map[candidate]Job }
 
 // Next returns the jobs that differ from the last report, by path. One that is missing is gone, or unknown if it
 // could be hidden by a znode that cannot be read.
@@ -18,7 +18,7 @@ func (c *Changes) Next(r *Report) []Job {
 	for _, e := range r.Unread {
 		unread[e.Path] = true
 	}
-	next := make(map[place]Job)
+	next := make(map[candidate]Job)
 	for _, j := range r.Jobs {
 		next[j.place()] = j
 	}

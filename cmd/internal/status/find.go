@@ -10,8 +10,8 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// place is where names suggest a recipe. Its values and metadata decide.
-type place struct {
+// candidate is where names suggest a recipe. Its values and metadata decide.
+type candidate struct {
 	path string
 	kind recipelayout.Kind
 }
@@ -19,7 +19,7 @@ type place struct {
 // finder collects the places of recipes. It reads names, as 'ls -R' does.
 type finder struct {
 	conn   *ops.Conn
-	places map[place]bool
+	places map[candidate]bool
 	unread ops.Failures
 }
 
@@ -40,15 +40,15 @@ func (f *finder) walk(ctx context.Context, root string) error {
 	}
 	paths, err := groups.finish(ctx)
 	for _, path := range paths {
-		f.places[place{path, recipelayout.Group}] = true
+		f.places[candidate{path, recipelayout.Group}] = true
 	}
 	return err
 }
 
 // recognize notes the places that a znode suggests, and reports whether its children are accounted for.
 func (f *finder) recognize(path string, children []string) (named bool) {
-	add := func(path string, kind recipelayout.Kind) { f.places[place{strings.Clone(path), kind}] = true }
-	if stem, kind := beside(path, children); kind != "" {
+	add := func(path string, kind recipelayout.Kind) { f.places[candidate{strings.Clone(path), kind}] = true }
+	if stem, kind := owningRecipe(path, children); kind != "" {
 		add(stem, kind)
 		if kind != recipelayout.Once {
 			return true
@@ -61,8 +61,8 @@ func (f *finder) recognize(path string, children []string) (named bool) {
 	return named
 }
 
-// beside returns the recipe for which the znode at path is a sibling with records or folders, or no kind.
-func beside(path string, children []string) (stem string, kind recipelayout.Kind) {
+// owningRecipe returns the recipe for which the znode at path is a sibling with records or folders, or no kind.
+func owningRecipe(path string, children []string) (stem string, kind recipelayout.Kind) {
 	stem, kind = recipelayout.Beside(path)
 	if kind == "" || ops.CheckPath(stem) != nil || stem == "/" {
 		return "", ""
@@ -77,7 +77,7 @@ func beside(path string, children []string) (stem string, kind recipelayout.Kind
 // choose returns the children that the walk visits. It leaves out the clients, items and folders of recipes, so
 // that a long queue costs one list of names.
 func (f *finder) choose(path string, children []string) []string {
-	if _, kind := beside(path, children); kind == recipelayout.Queue || f.conn.IsReserved(path) {
+	if _, kind := owningRecipe(path, children); kind == recipelayout.Queue || f.conn.IsReserved(path) {
 		return nil
 	}
 	kinds := recipelayout.Recognize(children)
@@ -114,8 +114,8 @@ func (f *finder) lookBeside(ctx context.Context, root string) error {
 		if sibling.Err != nil {
 			f.unread = append(f.unread, &ops.Error{Op: "status", Path: paths[i], Err: sibling.Err})
 		}
-		if stem, kind := beside(paths[i], sibling.Children); kind != "" {
-			f.places[place{stem, kind}] = true
+		if stem, kind := owningRecipe(paths[i], sibling.Children); kind != "" {
+			f.places[candidate{stem, kind}] = true
 		}
 	}
 	return err

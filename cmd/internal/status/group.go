@@ -27,7 +27,7 @@ func (r *reader) group(path string) *Job {
 	}
 	if slices.ContainsFunc(names, recipelayout.IsPartyMember) {
 		var read bool
-		members, read = r.all(below(path, names), wantValue)
+		members, read = r.all(childPaths(path, names), wantValue)
 		ok = ok && read
 	}
 	return &Job{State: Active, Members: seenIf(clients(members, memberID), ok)}

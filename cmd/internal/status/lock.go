@@ -29,15 +29,15 @@ var errOrderLost = errtext.New(ops.ErrBadArguments, "the sequence numbers are us
 // maxLists limits how often a list is read again because all its znodes were deleted before they could be read.
 const maxLists = 3
 
-// line returns the clients in the queue at path, the first one first.
-func (r *reader) line(path string) (line []contender, ok bool) {
+// contenders returns the clients in the queue at path, the first one first.
+func (r *reader) contenders(path string) (line []contender, ok bool) {
 	for range maxLists {
 		names, listed := r.names(path)
 		names, ordered := firstZnodes(names)
 		if !ordered {
 			r.fail(path, errOrderLost)
 		}
-		all, read := r.all(below(path, names), wantValue)
+		all, read := r.all(childPaths(path, names), wantValue)
 		for _, z := range all {
 			mark, _, _ := recipelayout.Split(z.name)
 			line = append(line, contender{z, recipelayout.IsReader(mark)})
@@ -76,7 +76,7 @@ func firstZnodes(names []string) (first []string, ordered bool) {
 
 // lock reads a lock or an election.
 func (r *reader) lock(path string, kind recipelayout.Kind) *Job {
-	line, ok := r.line(path)
+	line, ok := r.contenders(path)
 	if ok && len(line) == 0 {
 		return nil
 	}

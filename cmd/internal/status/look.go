@@ -31,7 +31,7 @@ func Look(ctx context.Context, conn *ops.Conn, root string, limit time.Duration)
 	if err := conn.Sync(ctx, root); err != nil { // a server that has lost its quorum shows holders that are gone
 		return nil, err
 	}
-	f := finder{conn: conn, places: make(map[place]bool)}
+	f := finder{conn: conn, places: make(map[candidate]bool)}
 	if err := f.lookBeside(ctx, root); err != nil {
 		return nil, err
 	}
@@ -47,15 +47,15 @@ func Look(ctx context.Context, conn *ops.Conn, root string, limit time.Duration)
 		return nil, missing
 	}
 	report.Time = time.Now()
-	report.tidy()
+	report.sortAndDeduplicate()
 	for i := range report.Jobs {
-		report.Jobs[i].judge(report.Time, limit)
+		report.Jobs[i].markIfStuck(report.Time, limit)
 	}
 	return report, nil
 }
 
 // read adds the recipes that really are at the places.
-func (r *Report) read(ctx context.Context, conn *ops.Conn, places []place) error {
+func (r *Report) read(ctx context.Context, conn *ops.Conn, places []candidate) error {
 	var results, bulk sync.Mutex
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(parallelJobs)
@@ -76,7 +76,7 @@ func (r *Report) read(ctx context.Context, conn *ops.Conn, places []place) error
 }
 
 // job returns the recipe at a place, or nil if the names only look like one, or its last client has left.
-func (r *reader) job(p place) *Job {
+func (r *reader) job(p candidate) *Job {
 	var job *Job
 	switch p.kind {
 	case recipelayout.Lock, recipelayout.Election:
@@ -109,16 +109,16 @@ func (r *reader) job(p place) *Job {
 	return job
 }
 
-func (j *Job) place() place { return place{j.Path, j.Kind} }
+func (j *Job) place() candidate { return candidate{j.Path, j.Kind} }
 
 func byPlace(a, b Job) int { return cmp.Or(cmp.Compare(a.Path, b.Path), cmp.Compare(a.Kind, b.Kind)) }
 
-// tidy sorts the report, and removes what was found twice.
-func (r *Report) tidy() {
-	waiters := make(map[place]bool) // the waiters of a semaphore form a lock
+// sortAndDeduplicate sorts the report, and removes what was found twice.
+func (r *Report) sortAndDeduplicate() {
+	waiters := make(map[candidate]bool) // the waiters of a semaphore form a lock
 	for _, j := range r.Jobs {
 		if j.Kind == recipelayout.Semaphore {
-			waiters[place{ops.Join(j.Path, recipelayout.PermitWaiters), recipelayout.Lock}] = true
+			waiters[candidate{ops.Join(j.Path, recipelayout.PermitWaiters), recipelayout.Lock}] = true
 		}
 	}
 	r.Jobs = slices.DeleteFunc(r.Jobs, func(j Job) bool { return waiters[j.place()] })

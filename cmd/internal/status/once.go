@@ -9,8 +9,8 @@ import (
 
 // once reads the records of --once and --once-per. stem is their path without a suffix.
 func (r *reader) once(stem string) *Job {
-	done, _, doneRead := r.run(stem + recipelayout.DoneSuffix)
-	tried, firstTry, triedRead := r.run(stem + recipelayout.TriedSuffix)
+	done, _, doneRead := r.readRunRecord(stem + recipelayout.DoneSuffix)
+	tried, firstTry, triedRead := r.readRunRecord(stem + recipelayout.TriedSuffix)
 	if doneRead && triedRead && done.Began.IsZero() && tried.Began.IsZero() {
 		return nil
 	}
@@ -27,9 +27,9 @@ func (r *reader) once(stem string) *Job {
 	return job
 }
 
-// run returns a record, and when its znode was created. It is zero if the znode is missing or no record:
+// readRunRecord returns a record, and when its znode was created. It is zero if the znode is missing or no record:
 // applications have names with the same suffixes.
-func (r *reader) run(path string) (run recipelayout.Run, since time.Time, ok bool) {
+func (r *reader) readRunRecord(path string) (run recipelayout.Run, since time.Time, ok bool) {
 	z, ok := r.one(path, wantValue)
 	err := json.Unmarshal(z.Data, &run)
 	run = run.Own()

@@ -15,7 +15,7 @@ func (r *reader) pool(path string) *Job {
 		Done:    r.count(ops.Join(path, recipelayout.PoolDone)),
 		Dead:    r.count(ops.Join(path, recipelayout.PoolDead)),
 	}
-	candidates, ok := r.line(ops.Join(path, recipelayout.PoolLeader))
+	candidates, ok := r.contenders(ops.Join(path, recipelayout.PoolLeader))
 	leader := []Client{}
 	if len(candidates) > 0 {
 		leader = append(leader, newClient(recipelayout.WorkerName(string(candidates[0].Data)), candidates[0].Stat))
@@ -23,7 +23,7 @@ func (r *reader) pool(path string) *Job {
 	job.Holders = seenIf(leader, ok)
 
 	waiting, waitingRead := r.children(ops.Join(path, recipelayout.PoolWaiting), wantStat)
-	given, givenRead := r.given(ops.Join(path, recipelayout.PoolGiven))
+	given, givenRead := r.assignedTasks(ops.Join(path, recipelayout.PoolGiven))
 	running := 0
 	var firstStart time.Time
 	for _, task := range given {
@@ -46,16 +46,16 @@ func (r *reader) pool(path string) *Job {
 func (r *reader) children(path string, want ops.Want) ([]znode, bool) {
 	names, listed := r.names(path)
 	slices.Sort(names)
-	all, read := r.all(below(path, names), want)
+	all, read := r.all(childPaths(path, names), want)
 	return all, listed && read
 }
 
-// given returns the tasks that workers have.
-func (r *reader) given(path string) ([]znode, bool) {
+// assignedTasks returns the tasks that workers have.
+func (r *reader) assignedTasks(path string) ([]znode, bool) {
 	workers, listed := r.children(path, wantNames)
 	var paths []string
 	for _, w := range workers {
-		paths = append(paths, below(ops.Join(path, w.name), w.Children)...)
+		paths = append(paths, childPaths(ops.Join(path, w.name), w.Children)...)
 	}
 	tasks, read := r.all(paths, wantStat)
 	return tasks, listed && read
@@ -68,7 +68,7 @@ func (r *reader) shards(path string) *Job {
 		return nil
 	}
 	names, listed := r.names(path)
-	keys, keysRead := r.all(below(path, matching(names, recipelayout.IsShardKey)), wantNames)
+	keys, keysRead := r.all(childPaths(path, matching(names, recipelayout.IsShardKey)), wantNames)
 	held := 0
 	for _, key := range keys {
 		if slices.ContainsFunc(key.Children, recipelayout.IsEntry) {

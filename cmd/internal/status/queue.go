@@ -37,7 +37,7 @@ func (r *reader) queue(path string) *Job {
 	if ok {
 		pushed, read := r.firstPush(folder, b.ready)
 		job.Oldest = timeIf(earlier(pushed, b.firstDue), read)
-		claims, read := r.all(below(ops.Join(side, recipelayout.QueueTaken), b.claimed), wantStat)
+		claims, read := r.all(childPaths(ops.Join(side, recipelayout.QueueTaken), b.claimed), wantStat)
 		job.Since = timeIf(oldest(claims), read)
 	}
 	switch {

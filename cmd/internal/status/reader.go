@@ -92,8 +92,8 @@ func (r *reader) count(path string) Figure[int] {
 	return seenIf(int(z.Stat.NumChildren), ok)
 }
 
-// below returns the paths of children.
-func below(parent string, names []string) []string {
+// childPaths returns the paths of children.
+func childPaths(parent string, names []string) []string {
 	paths := make([]string, len(names))
 	for i, name := range names {
 		paths[i] = ops.Join(parent, name)

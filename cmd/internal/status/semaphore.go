@@ -18,8 +18,8 @@ func (r *reader) semaphore(path string) *Job {
 	var holders, waiters []contender
 	var held, queued bool
 	if slices.Contains(top.Children, recipelayout.Permits) {
-		holders, held = r.line(ops.Join(path, recipelayout.Permits))
-		waiters, queued = r.line(ops.Join(path, recipelayout.PermitWaiters))
+		holders, held = r.contenders(ops.Join(path, recipelayout.Permits))
+		waiters, queued = r.contenders(ops.Join(path, recipelayout.PermitWaiters))
 		if !counted && held && len(holders) == 0 {
 			return nil // these are common names of folders
 		}
@@ -29,7 +29,7 @@ func (r *reader) semaphore(path string) *Job {
 			return nil
 		}
 		holders, held = r.kazooHolders(path, top.Children)
-		waiters, queued = r.line(path + recipelayout.KazooWaitersSuffix)
+		waiters, queued = r.contenders(path + recipelayout.KazooWaitersSuffix)
 	}
 	job.setHolders(holders, read && held)
 	job.setWaiters(waiters, read && queued)
@@ -58,7 +58,7 @@ func withoutFirstWaiter(holders, waiters []contender, permits int) []contender {
 
 // kazooHolders returns the holders of kazoo's Semaphore, the oldest first.
 func (r *reader) kazooHolders(path string, children []string) (holders []contender, ok bool) {
-	all, ok := r.all(below(path, matching(children, recipelayout.IsHex)), wantValue)
+	all, ok := r.all(childPaths(path, matching(children, recipelayout.IsHex)), wantValue)
 	slices.SortFunc(all, byCreation)
 	for _, z := range all {
 		holders = append(holders, contender{znode: z})

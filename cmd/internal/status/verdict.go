@@ -7,8 +7,8 @@ import (
 	"github.com/zooctl/zooctl/internal/recipelayout"
 )
 
-// judge marks a job that has something older than limit. A limit of 0 is none.
-func (j *Job) judge(now time.Time, limit time.Duration) {
+// markIfStuck marks a job that has something older than limit. A limit of 0 is none.
+func (j *Job) markIfStuck(now time.Time, limit time.Duration) {
 	if limit <= 0 || j.State == Blocked {
 		return
 	}
