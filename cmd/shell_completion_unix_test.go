@@ -61,6 +61,8 @@ func TestSuggestionsFollowOtherClients(t *testing.T) {
 	w.Shows("/app/other/child")
 	w.Send("/chi\t")
 	w.Shows("> get /app/other/child\n")
+	w.Send("x") // after the blank that follows a leaf
+	w.Shows("> get /app/other/child x\n")
 	w.Send("\x03exit\r")
 	w.Ends()
 }

@@ -32,7 +32,7 @@ func TestShellScreens(t *testing.T) {
 	for name, size := range map[string][2]int{"80x24": {80, 24}, "200x50": {200, 50}, "40x10": {40, 10}} {
 		t.Run(name, func(t *testing.T) {
 			cmd := exec.Command(os.Args[0], "--context", "prod", "shell")
-			cmd.Env = shellEnv(home)
+			cmd.Env = append(shellEnv(home), "XDG_STATE_HOME="+t.TempDir()) // without the history of another size
 			w := screentest.Start(t, cmd, size[0], size[1])
 			w.Shows("prod />")
 			w.Send("get /app/config\r")

@@ -13,13 +13,20 @@ import (
 
 // editing is the state of the keys that the library lacks.
 type editing struct {
-	cut        string // for Ctrl-Y
-	afterCut   string // the line after the last cut; the next cut from this line adds to it
-	argument   string // what Alt-. has inserted
-	afterAlt   string // the line after that
-	argumentAt int    // the index of its line in the history
-	menuClosed bool   // by Esc, until the line changes
-	seen       string // the line at the last key
+	cut         string // for Ctrl-Y
+	afterCut    string // the line after the last cut; the next cut from this line adds to it
+	argument    string // what Alt-. has inserted
+	afterAlt    string // the line after that
+	argumentAt  int    // the index of its line in the history
+	menuClosed  bool   // by Esc, until the line changes
+	seen        string // the line at the last key
+	draft       string // the line at the last key that was not Up or Down
+	recalled    bool   // the line is from the history
+	menuOpen    bool   // there are suggestions on the screen
+	wantsEditor bool   // the user has asked for $EDITOR
+	edited      string // the line as $EDITOR has saved it
+	hint        hint
+	changes     undoStack
 }
 
 // editingKeys returns the actions of these keys.
@@ -32,6 +39,14 @@ func (e *editor) editingKeys() []prompt.ASCIICodeBind {
 		cutNextKey:  func(b *prompt.Buffer) { e.cutAround(b, "", firstName(b.Document().TextAfterCursor())) },
 		argumentKey: e.insertLastArgument,
 		pasteBegin:  e.paste,
+		downKey:     e.moveDown,
+		editorKey: func(b *prompt.Buffer) {
+			e.editMatch(b)
+			e.wantsEditor = true
+			e.term.inject(leaveKey)
+			e.term.release(false)
+		},
+		editedKey: func(b *prompt.Buffer) { replace(b, e.edited) },
 	} {
 		binds = append(binds, prompt.ASCIICodeBind{ASCIICode: []byte(key), Fn: func(b *prompt.Buffer) {
 			do(b)
@@ -62,11 +77,49 @@ func (e *editor) cutName(b *prompt.Buffer) {
 	e.cutAround(b, text[kept:], "")
 }
 
+func isNameRune(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) }
+
+func isNoNameRune(r rune) bool { return !isNameRune(r) }
+
 // firstName returns text up to the end of its first letters and digits.
 func firstName(text string) string {
-	inName := func(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) }
-	rest := strings.TrimLeftFunc(text, func(r rune) bool { return !inName(r) })
-	return strings.TrimSuffix(text, strings.TrimLeftFunc(rest, inName))
+	return strings.TrimSuffix(text, strings.TrimLeftFunc(strings.TrimLeftFunc(text, isNoNameRune), isNameRune))
+}
+
+// moveWordLeft moves to the start of the previous letters and digits, so it stops within paths and JSON.
+func moveWordLeft(b *prompt.Buffer) {
+	text := b.Document().TextBeforeCursor()
+	kept := strings.TrimRightFunc(strings.TrimRightFunc(text, isNoNameRune), isNameRune)
+	b.CursorLeft(utf8.RuneCountInString(text[len(kept):]))
+}
+
+// moveWordRight moves past the next letters and digits. At the end of the line it takes them from the hint.
+func (e *editor) moveWordRight(b *prompt.Buffer) {
+	b.InsertText(firstName(e.hintAfter(b)), false, true)
+	b.CursorRight(utf8.RuneCountInString(firstName(b.Document().TextAfterCursor())))
+}
+
+// transpose swaps the characters around the cursor, or the last two of the line.
+func transpose(b *prompt.Buffer) {
+	if b.Document().TextBeforeCursor() == "" || utf8.RuneCountInString(b.Text()) < 2 {
+		return
+	}
+	b.CursorRight(1)
+	pair := []rune(b.DeleteBeforeCursor(2))
+	b.InsertText(string([]rune{pair[1], pair[0]}), false, true)
+}
+
+// moveDown enters the menu, unless the user is going through the history.
+func (e *editor) moveDown(b *prompt.Buffer) {
+	switch {
+	case e.search != nil:
+		e.editMatch(b)
+	case e.menuOpen && !e.recalled:
+		e.term.inject("\t")
+	default:
+		e.term.inject(keyDown)
+	}
+	e.term.release(false)
 }
 
 // insertLastArgument inserts the last word of the previous line. Each repetition goes one line back.
@@ -109,16 +162,18 @@ func (e *editor) paste(b *prompt.Buffer) {
 	b.InsertText(toEditor(text), false, true)
 }
 
-// noteChange opens the menu again when the line changes, and limits Up to lines that begin like it.
-func (e *editor) noteChange(doc prompt.Document) {
+// trackChange opens the menu again when the line changes, and limits Up to lines that begin like it.
+func (e *editor) trackChange(doc prompt.Document) {
 	if doc.Text == e.seen {
 		return
 	}
 	e.seen = doc.Text
 	e.menuClosed = false
 	if doc.LastKeyStroke() != 0 && e.search == nil { // a line from the history has no key
+		e.draft = doc.Text
 		e.offerHistory(doc.Text)
 	}
+	e.recalled = doc.Text != e.draft
 }
 
 // offerHistory makes Up and Down go through the earlier lines that begin with a text.

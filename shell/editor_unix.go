@@ -28,6 +28,7 @@ type editor struct {
 	term      *terminal
 	completer *completer
 	prompt    *prompt.Prompt
+	writer    *writer
 	prefix    string // the prompt
 	usual     string // the prompt while there is no search
 
@@ -51,16 +52,17 @@ type editor struct {
 func newEditor(ctx context.Context, s *Shell, term *terminal) *editor {
 	e := &editor{Shell: s, term: term, foreground: foreground{childHasSignals: s.Busy}}
 	e.completer = newCompleter(ctx, term.guard(s.Complete), func() { term.inject(wakeKey) })
+	e.writer = &writer{ConsoleWriter: prompt.NewStdoutWriter(), term: term}
 	options := []prompt.Option{
 		prompt.OptionParser(term),
-		prompt.OptionWriter(&writer{ConsoleWriter: prompt.NewStdoutWriter(), term: term}),
+		prompt.OptionWriter(e.writer),
 		prompt.OptionLivePrefix(func() (string, bool) { return e.prefix, true }),
 		prompt.OptionPrefixTextColor(prompt.DefaultColor),
 		prompt.OptionAddKeyBind(
 			prompt.KeyBind{Key: prompt.ControlM, Fn: func(*prompt.Buffer) { e.entered = true }},
-			prompt.KeyBind{Key: prompt.F23, Fn: func(*prompt.Buffer) { e.leaving = true }},
-			prompt.KeyBind{Key: prompt.ControlLeft, Fn: prompt.GoLeftWord},
-			prompt.KeyBind{Key: prompt.ControlRight, Fn: prompt.GoRightWord},
+			prompt.KeyBind{Key: prompt.F23, Fn: e.leaveLine},
+			prompt.KeyBind{Key: prompt.ControlLeft, Fn: moveWordLeft},
+			prompt.KeyBind{Key: prompt.ControlRight, Fn: e.moveWordRight},
 			prompt.KeyBind{Key: prompt.F21, Fn: e.firstTab},
 			prompt.KeyBind{Key: prompt.Tab, Fn: e.tab},
 			prompt.KeyBind{Key: prompt.F24, Fn: e.accept},
@@ -68,64 +70,25 @@ func newEditor(ctx context.Context, s *Shell, term *terminal) *editor {
 			prompt.KeyBind{Key: prompt.ControlZ, Fn: func(*prompt.Buffer) { e.stopping, e.leaving = true, true }},
 			prompt.KeyBind{Key: prompt.F20, Fn: e.cutName},
 			prompt.KeyBind{Key: prompt.ControlY, Fn: func(b *prompt.Buffer) { b.InsertText(e.cut, false, true) }},
+			prompt.KeyBind{Key: prompt.ControlT, Fn: transpose},
+			prompt.KeyBind{Key: prompt.ControlUnderscore, Fn: func(b *prompt.Buffer) { e.changes.undo(b) }},
 			prompt.KeyBind{Key: prompt.Escape, Fn: e.closeMenu},
 		),
 		prompt.OptionAddASCIICodeBind(e.editingKeys()...),
+		prompt.OptionAddKeyBind(e.hintKeys()...),
 		prompt.OptionAddKeyBind(e.searchKeys()...),
 		prompt.OptionSetExitCheckerOnInput(func(text string, _ bool) bool {
 			e.text = text
 			return e.leaving
 		}),
 	}
-	if os.Getenv("NO_COLOR") != "" {
-		options = append(options, colourless()...)
-	}
+	options = append(options, menuStyle()...)
 	e.prompt = prompt.New(func(string) {}, e.suggest, options...)
 	return e
 }
 
-// writer is the library's writer without changes to the window's title, which the library would clear after
-// each line.
-type writer struct {
-	prompt.ConsoleWriter
-	term  *terminal
-	drawn bool // the whole line has been drawn
-}
-
-// ClearTitle does nothing.
-func (*writer) ClearTitle() {}
-
-// WriteStr writes text, except the library's warning about a line with more rows than the window: such a line
-// works.
-func (w *writer) WriteStr(text string) {
-	if text == "Your console window is too small..." {
-		text = "The line is longer than the window. Enter runs it, Ctrl-C drops it.\r\n"
-		w.drawn = true
-	}
-	w.ConsoleWriter.WriteStr(strings.Map(symbol, text))
-}
-
-// ShowCursor is the library's last call when it draws a line.
-func (w *writer) ShowCursor() {
-	w.drawn = true
-	w.ConsoleWriter.ShowCursor()
-}
-
-// Flush writes the buffered output. After the typed line it waits for the next key. Otherwise the library may
-// be about to wait for the end of a read.
-func (w *writer) Flush() error {
-	err := w.ConsoleWriter.Flush()
-	if w.drawn {
-		w.drawn = false
-		w.term.awaitKey()
-	} else {
-		w.term.wake()
-	}
-	return err
-}
-
 // read lets the user edit a line. It returns none at the end of the input, and when the shell is to end.
-func (e *editor) read(continuing bool) (line string, more bool) {
+func (e *editor) read(ctx context.Context, continuing bool) (line string, more bool) {
 	e.text = ""
 	e.more = continuing
 	e.dropped = false
@@ -138,8 +101,10 @@ func (e *editor) read(continuing bool) (line string, more bool) {
 		e.entered, e.leaving = false, false
 		e.renewPrompt()
 		e.size = *e.term.GetWinSize()
-		e.fit(e.text)
+		e.fitMenu(e.text)
+		e.writer.hint = ""
 		line := e.prompt.Input()
+		e.writer.resume()
 		switch {
 		case e.exitStatus() != 0:
 			return "", false
@@ -153,9 +118,10 @@ func (e *editor) read(continuing bool) (line string, more bool) {
 		case e.stopping:
 			e.stopping = false
 			Stop()
-			continue
+		case e.wantsEditor:
+			e.wantsEditor = false
+			e.editExternally(ctx)
 		}
-		e.again()
 	}
 }
 
@@ -178,13 +144,12 @@ func (e *editor) renewPrompt() {
 	e.set(prompt.OptionPrefixTextColor(colour))
 }
 
-// again clears the line on the screen and returns from the library's editor, which keeps the text. This is
-// necessary if the size of the window has changed, which the library reads only at its start, or if something
-// must be shown above the line.
-func (e *editor) again() {
-	columns := int(e.term.GetWinSize().Col)
-	rows := max(1, (width(e.prefix)+width(e.text)+columns-1)/columns)
-	fmt.Fprintf(e.Out, "\x1b[%dA\r\x1b[J", rows)
+// leaveLine erases the line and returns from the library's editor, which keeps the text. This is necessary if
+// the size of the window has changed, which the library reads only at its start, or if something must be shown
+// above the line. Terminals wrap the line anew after a resize.
+func (e *editor) leaveLine(b *prompt.Buffer) {
+	e.leaving = true
+	e.writer.eraseLine((width(e.prefix) + b.DisplayCursorPosition()) / int(e.term.GetWinSize().Col))
 }
 
 // suggest is the library's completer.
@@ -192,14 +157,17 @@ func (e *editor) suggest(doc prompt.Document) []prompt.Suggest {
 	if doc.Text == "" && doc.LastKeyStroke() == 0 {
 		return nil // with an empty line, the library resets its list
 	}
-	e.noteChange(doc)
+	e.trackChange(doc)
+	e.updateHint(doc)
+	e.menuOpen = false
 	if e.search != nil {
-		e.prefix = e.search.prompt(doc.Text, int(e.size.Col))
-		e.fit(doc.Text)
+		e.prefix = e.search.prompt(doc.Text, e.size)
+		e.fitMenu(doc.Text)
 		return nil
 	}
+	e.changes.record(doc)
 	if e.more { // the text is part of a value
-		e.fit(doc.Text)
+		e.fitMenu(doc.Text)
 		return nil
 	}
 	list := e.completer.suggest(doc)
@@ -208,15 +176,16 @@ func (e *editor) suggest(doc prompt.Document) []prompt.Suggest {
 			e.term.inject(tabKey)
 		}
 		e.tabbed = ""
-		e.term.goOn()
+		e.term.releaseDelayed()
 	}
-	n := e.fit(doc.Text)
+	n := e.fitMenu(doc.Text)
 	if n == 0 || e.menuClosed || restOfName(&doc) != "" {
 		return nil
 	}
 	const margins = 3 // a blank on each side, and the library's scrollbar
 	list, separators := shorten(list, doc.TextBeforeCursor(), int(e.size.Col)-width(e.prefix)-margins)
 	e.set(prompt.OptionCompletionWordSeparator(separators))
+	e.menuOpen = len(list) > 0
 	if len(list) > 0 && e.completer.meant[0].Total > n {
 		list = slices.Clone(list)
 		count := fmt.Sprintf("%d of %s", min(n, len(list)), grouped(e.completer.meant[0].Total))
@@ -234,10 +203,10 @@ func grouped(n int) string {
 	return text
 }
 
-// fit limits the number of suggestions to the rows below the line: with too few rows, the library would clear
+// fitMenu limits the number of suggestions to the rows below the line: with too few rows, the library would clear
 // the screen. It uses the size of the window at the start, like the library: if the list became shorter while
 // a suggestion is selected, the library would panic.
-func (e *editor) fit(line string) int {
+func (e *editor) fitMenu(line string) int {
 	used := (width(e.prefix)+width(line))/int(e.size.Col) + 2
 	n := max(0, min(maxSuggestions, int(e.size.Row)-used))
 	e.set(prompt.OptionMaxSuggestion(uint16(n)))
@@ -273,7 +242,7 @@ func (e *editor) firstTab(b *prompt.Buffer) {
 	line := b.Document().TextBeforeCursor()
 	if e.search == nil && e.completer.isAsked(line) {
 		e.tabbed = line
-		e.term.await()
+		e.term.delayKeys()
 		return
 	}
 	if shown := e.completer.shown; e.completer.shownFor == line && len(shown) > 1 && e.search == nil {
@@ -317,7 +286,7 @@ func (e *editor) tab(b *prompt.Buffer) {
 
 // drop makes Ctrl-C drop the previous lines of the statement too.
 func (e *editor) drop(*prompt.Buffer) {
-	e.editing = editing{cut: e.cut}
+	e.editing, e.writer.hint = editing{cut: e.cut}, ""
 	e.offerHistory("")
 	if e.more {
 		e.dropped, e.leaving = true, true
@@ -334,17 +303,4 @@ func (e *editor) accept(b *prompt.Buffer) {
 		b.Delete(1)
 	}
 	e.accepted = ""
-}
-
-// colourless returns the options for users who want no colours.
-func colourless() []prompt.Option {
-	var all []prompt.Option
-	for _, set := range []func(prompt.Color) prompt.Option{
-		prompt.OptionSuggestionTextColor, prompt.OptionSuggestionBGColor, prompt.OptionDescriptionTextColor, prompt.OptionDescriptionBGColor,
-		prompt.OptionSelectedDescriptionTextColor, prompt.OptionSelectedDescriptionBGColor, prompt.OptionSelectedSuggestionTextColor,
-		prompt.OptionSelectedSuggestionBGColor, prompt.OptionPreviewSuggestionTextColor, prompt.OptionScrollbarBGColor, prompt.OptionScrollbarThumbColor,
-	} {
-		all = append(all, set(prompt.DefaultColor))
-	}
-	return all
 }

@@ -16,6 +16,9 @@ import (
 // historySize is the maximum number of lines in the history.
 const historySize = 10000
 
+// maxStored is the length of the longest command that the file keeps, in bytes. Every shell reads the file.
+const maxStored = 64 << 10
+
 // maxLinks is the maximum number of symbolic links to follow.
 const maxLinks = 10
 
@@ -51,7 +54,7 @@ func openHistory(file string, fail func(error)) *history {
 	sc := bufio.NewScanner(f)
 	sc.Buffer(nil, maxLine)
 	for sc.Scan() {
-		h.lines = append(h.lines, sc.Text())
+		h.lines = append(h.lines, fromEditor(sc.Text()))
 		if len(h.lines) > 2*historySize { // limits the memory for a long file
 			h.lines = slices.Delete(h.lines, 0, historySize)
 			cut = true
@@ -119,14 +122,14 @@ func openOurs(file string, flag int) (*os.File, error) {
 // add adds a line, unless it is empty, begins with a blank (which users do to keep it out) or repeats the last
 // one.
 func (h *history) add(line string) {
-	if h == nil || strings.TrimSpace(line) == "" || line[0] == ' ' || strings.ContainsRune(line, '\n') {
+	if h == nil || strings.TrimSpace(line) == "" || line[0] == ' ' {
 		return
 	}
 	if n := len(h.lines); n > 0 && h.lines[n-1] == line {
 		return
 	}
 	h.lines = append(h.lines, line)
-	if h.file == "" {
+	if h.file == "" || len(line) > maxStored {
 		return
 	}
 	_ = os.MkdirAll(filepath.Dir(h.file), 0o700) // if it fails, opening the file fails too
@@ -138,7 +141,7 @@ func (h *history) add(line string) {
 	if info, err := f.Stat(); err == nil && info.Mode().Perm()&0o077 != 0 {
 		_ = f.Chmod(0o600) // the file may be older and readable for others
 	}
-	_, err = f.WriteString(line + "\n")
+	_, err = f.WriteString(storedForm(line))
 	if err := errors.Join(err, f.Close()); err != nil {
 		h.giveUp(err)
 	}
@@ -146,6 +149,12 @@ func (h *history) add(line string) {
 
 // rewrite replaces the file by one with the last historySize lines.
 func (h *history) rewrite() {
-	text := strings.Join(h.lines, "\n") + "\n"
-	_ = atomicfile.WriteNoFollow(h.file, []byte(text)) // after a failure the longer file stays, which does no harm
+	var text []byte
+	for _, line := range h.lines {
+		text = append(text, storedForm(line)...)
+	}
+	_ = atomicfile.WriteNoFollow(h.file, text) // after a failure the longer file stays, which does no harm
 }
+
+// storedForm returns a command as one line of the file.
+func storedForm(command string) string { return toEditor(command) + "\n" }

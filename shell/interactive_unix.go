@@ -60,7 +60,7 @@ func (s *Shell) editable() (*terminal, bool) {
 // loop runs one line after the other.
 func (e *editor) loop(ctx context.Context) int {
 	for {
-		line, more := e.readStatement()
+		line, more := e.readStatement(ctx)
 		if !more {
 			return e.exitStatus()
 		}
@@ -76,10 +76,10 @@ func (e *editor) loop(ctx context.Context) int {
 }
 
 // readStatement lets the user edit lines until the statement is complete. Ctrl-C drops all of them.
-func (e *editor) readStatement() (text string, more bool) {
+func (e *editor) readStatement(ctx context.Context) (text string, more bool) {
 	var st statement
 	for {
-		line, more := e.read(st.text.Len() > 0)
+		line, more := e.read(ctx, st.text.Len() > 0)
 		switch {
 		case !more && (st.text.Len() == 0 || e.exitStatus() != 0):
 			return "", false

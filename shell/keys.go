@@ -33,6 +33,9 @@ const (
 	cutWordKey  = "\x1b[cut-word"
 	cutNextKey  = "\x1b[cut-next"
 	argumentKey = "\x1b[argument"
+	downKey     = "\x1b[down"   // Down while no suggestion is selected
+	editorKey   = "\x1b[editor" // opens the line in $EDITOR
+	editedKey   = "\x1b[edited" // takes the line from there
 )
 
 // These sequences turn bracketed paste mode on and off.
@@ -54,17 +57,29 @@ var chords = map[string]string{
 	"\x1b\x7f": nameKey, "\x1b\b": nameKey,
 	"\x1bd": cutNextKey, "\x1b.": argumentKey, "\x1b_": argumentKey,
 	"\x15": cutStartKey, "\x0b": cutEndKey, "\x17": cutWordKey, // Ctrl-U, Ctrl-K, Ctrl-W
+	"\x1be": editorKey, "\x1bv": editorKey,
+	"\x1bOd": keyWordLeft, "\x1bOc": keyWordRight, // rxvt
+	"\x1bOA": keyUp, "\x10": keyUp, "\x1bOB": keyDown, "\x0e": keyDown, // Ctrl-P, Ctrl-N
+	"\x1bOH": keyHome, "\x1b[1;2H": keyHome, "\x1b[1;5H": keyHome,
+	"\x1bOF": keyEnd, "\x1b[1;2F": keyEnd, "\x1b[1;5F": keyEnd,
 }
 
 // The sequences that terminals send for keys.
 const (
 	keyWordLeft  = "\x1b[1;5D" // Ctrl and an arrow
 	keyWordRight = "\x1b[1;5C"
+	keyUp        = "\x1b[A"
+	keyDown      = "\x1b[B"
+	keyHome      = "\x1b[H"
+	keyEnd       = "\x1b[F"
 )
 
 // keys splits the input of a terminal into keys. go-prompt takes the bytes of one read as one key, even
 // several pasted lines.
-type keys struct{ pending []byte }
+type keys struct {
+	pending    []byte
+	afterCtrlX bool
+}
 
 // add appends input.
 func (k *keys) add(b []byte) {
@@ -112,9 +127,13 @@ func (k *keys) next(late bool) []byte {
 		}
 		key := k.pending[:n:n]
 		k.pending = k.pending[n:]
+		afterCtrlX := k.afterCtrlX
+		k.afterCtrlX = string(key) == "\x18"
 		switch {
 		case string(key) == pasteEnd:
 			continue
+		case afterCtrlX && string(key) == "\x05": // Ctrl-X Ctrl-E, as in bash
+			return []byte(editorKey)
 		case key[0] == '\n':
 			return []byte{'\r'}
 		case chords[string(key)] != "":

@@ -130,7 +130,7 @@ func (l *lexer) word(from int, first bool) token {
 	raw := l.line[from:w.at]
 	if l.rules == typed {
 		t.operator = operators[raw]
-		t.text, t.err = w.settle(t.text)
+		t.text, t.err = w.meaning(t.text)
 		return t
 	}
 	if w.quote != "" {
@@ -314,30 +314,32 @@ func (w *wordReader) backslash() {
 	}
 }
 
-// settle returns the meaning of the word in a line of this shell, or an error if it is ambiguous.
-func (w *wordReader) settle(text string) (string, *SyntaxError) {
+// meaning returns the meaning of the word in a line of this shell, or an error if it is ambiguous.
+func (w *wordReader) meaning(text string) (string, *SyntaxError) {
 	raw := w.line[w.from:w.at]
 	switch {
 	case w.quote != "" && w.misplaced < 0:
 		return text, &SyntaxError{Column: w.opened + 1, Reason: fmt.Sprintf("the quote %s is not closed", w.quote), more: strings.TrimPrefix(w.quote, "$")}
+	case w.dangling && raw == `\` && w.at == len(w.line):
+		return text, &SyntaxError{Column: w.at, Reason: "nothing follows the backslash", form: quote(raw), more: "\n"}
 	case w.dangling:
 		return text, &SyntaxError{Column: w.at, Reason: "nothing follows the backslash", form: quote(raw)}
 	case raw[0] == '#':
-		return text, w.doubt("a comment has a blank after its #", raw, "")
+		return text, w.ambiguous("a comment has a blank after its #", raw, "")
 	case w.misplaced >= 0, w.idle && (w.quoted || w.needed):
-		return text, w.doubt("quotes and backslashes inside a word have two meanings", raw, text)
+		return text, w.ambiguous("quotes and backslashes inside a word have two meanings", raw, text)
 	case !w.idle && w.doubled && !w.quoted && !w.needed && strings.HasPrefix(raw, `\\`) && !strings.HasPrefix(raw, `\\\`):
-		return text, w.doubt("two backslashes before a name have two meanings", raw, text)
+		return text, w.ambiguous("two backslashes before a name have two meanings", raw, text)
 	case !w.first && !w.quoted && raw != ";" && strings.HasPrefix(w.line[w.at:], ";") && strings.TrimSpace(w.line[w.at+1:]) == "":
-		return text, w.doubt("a ; at the end of a line has two meanings", raw+";", raw)
+		return text, w.ambiguous("a ; at the end of a line has two meanings", raw+";", raw)
 	case w.idle: // as in C:\temp
 		return raw, nil
 	}
 	return text, nil
 }
 
-// doubt returns the error for an ambiguous word.
-func (w *wordReader) doubt(reason, raw, text string) *SyntaxError {
+// ambiguous returns the error for an ambiguous word.
+func (w *wordReader) ambiguous(reason, raw, text string) *SyntaxError {
 	form := quote(raw)
 	if w.quote == "" && text != "" && text != raw {
 		form += " or " + quote(text)

@@ -75,6 +75,12 @@ func child(dir string) int {
 		fmt.Printf("read [%s] %v\n", b, err)
 		return 0
 	}
+	s.System = func(ctx context.Context, line string, _ io.Reader) int {
+		cmd := exec.CommandContext(ctx, "sh", "-c", line)
+		cmd.Env = append(os.Environ(), "VISUAL=sed -i.old s/typed/saved/")
+		_ = cmd.Run() // the status tells
+		return cmd.ProcessState.ExitCode()
+	}
 	s.Start = func(_ context.Context, words []string) int { // for each of the files that are named, a line as soon as it is there
 		go func() {
 			for _, name := range words[1:] {
@@ -124,7 +130,7 @@ type session struct {
 func start(t *testing.T, dir string) session {
 	t.Helper()
 	cmd := exec.Command(os.Args[0])
-	cmd.Env = append(os.Environ(), "SHELL_TEST_DIR="+dir, "TERM=xterm", "GORACE=atexit_sleep_ms=0")
+	cmd.Env = append(os.Environ(), "SHELL_TEST_DIR="+dir, "TMPDIR="+dir, "TERM=xterm", "GORACE=atexit_sleep_ms=0")
 	s := session{ptytest.Start(t, cmd), t, dir}
 	s.Expect("test> ")
 	return s

@@ -10,16 +10,19 @@ import (
 
 // search is a search in the history while its text is being typed.
 type search struct {
-	lines []string
-	text  string // must be in the line
-	at    int    // the line's index, or len(lines) if there is none
+	lines  []string
+	before string // the typed line when the search began
+	text   string // must be in the line
+	at     int    // the line's index, or len(lines) if there is none
+	whole  bool   // the prompt shows all of the line
 }
 
-// look finds the last line before index end that contains the text. It keeps the present line if there is no
-// other.
-func (s *search) look(text string, end int) {
+// findBefore finds the last line before index end that contains the text. It keeps the present line if there
+// is no other.
+func (s *search) findBefore(text string, end int) {
+	present, _ := s.match()
 	for i := end - 1; i >= 0 && text != ""; i-- {
-		if strings.Contains(s.lines[i], text) && (text != s.text || s.lines[i] != s.found()) {
+		if strings.Contains(s.lines[i], text) && (text != s.text || s.lines[i] != present) {
 			s.text, s.at = text, i
 			return
 		}
@@ -29,69 +32,82 @@ func (s *search) look(text string, end int) {
 	}
 }
 
-// found returns the line that was found, or the typed line if there is none.
-func (s *search) found() string {
+// match returns the line that was found.
+func (s *search) match() (line string, ok bool) {
 	if s.text == "" || s.at == len(s.lines) {
-		return s.text
+		return "", false
 	}
-	return s.lines[s.at]
+	return s.lines[s.at], true
 }
 
-// prompt searches for text, if it has changed, and returns the prompt.
-func (s *search) prompt(text string, columns int) string {
+// prompt searches for text, if it has changed, and returns a prompt that leaves room for it in the window.
+func (s *search) prompt(text string, window prompt.WinSize) string {
 	if text != s.text {
-		s.look(text, len(s.lines))
-	}
-	line := "no line"
-	if s.text == "" {
-		line = ""
-	} else if s.at < len(s.lines) {
-		line = printable(s.lines[s.at])
+		s.findBefore(text, len(s.lines))
 	}
 	const label = "  <- search: "
-	for width(line+label) > columns/2 && line != "" {
-		line = string([]rune(line)[:len([]rune(line))-1])
+	line, ok := s.match()
+	if !ok && text != "" {
+		return "no line" + label
 	}
-	return line + label
+	line = toEditor(line)
+	shown := truncate(line, int(window.Col)*(int(window.Row)-2)-width(label+text))
+	s.whole = shown == line
+	return shown + label
 }
 
-// searchKeys returns the action of Ctrl-R, and the keys that end the search and edit the line that was found.
+// searchKeys returns the action of Ctrl-R, and the keys that end the search.
 func (e *editor) searchKeys() []prompt.KeyBind {
 	keys := []prompt.KeyBind{
 		{Key: prompt.ControlR, Fn: func(b *prompt.Buffer) {
 			if e.search == nil {
-				e.search = &search{lines: e.typed.lines, at: len(e.typed.lines)}
-				e.search.look(b.Text(), len(e.search.lines))
-			} else {
-				e.search.look(b.Text(), e.search.at)
+				e.search = &search{lines: e.typed.lines, before: b.Text(), at: len(e.typed.lines)}
 			}
+			e.search.findBefore(b.Text(), e.search.at)
 			e.term.release(true)
 		}},
-		{Key: prompt.F22, Fn: func(b *prompt.Buffer) {
-			e.take(b)
-			e.term.release(false)
-		}},
+		{Key: prompt.F22, Fn: e.runMatch},
 		{Key: prompt.ControlC, Fn: func(*prompt.Buffer) { e.endSearch() }},
-		{Key: prompt.Up, Fn: func(*prompt.Buffer) { e.endSearch() }},
 		{Key: prompt.ControlG, Fn: func(b *prompt.Buffer) {
 			if e.search != nil {
-				replace(b, "")
+				replace(b, e.search.before)
 				e.endSearch()
 			}
 		}},
 	}
 	for _, key := range []prompt.Key{prompt.Escape, prompt.Left, prompt.Right, prompt.Home, prompt.End, prompt.ControlA, prompt.ControlE, prompt.Tab} {
-		keys = append(keys, prompt.KeyBind{Key: key, Fn: e.take})
+		keys = append(keys, prompt.KeyBind{Key: key, Fn: e.editMatch})
 	}
 	return keys
 }
 
-// take ends the search and puts the line that was found into the editor.
-func (e *editor) take(b *prompt.Buffer) {
-	if e.search != nil {
-		replace(b, toEditor(fromEditor(e.search.found())))
-		e.endSearch()
+// runMatch is Enter in a search. It runs only a line that the user has seen whole, and never the text that
+// was searched for.
+func (e *editor) runMatch(b *prompt.Buffer) {
+	if e.search == nil { // the key before has ended it
+		e.term.inject("\r")
+		e.term.release(false)
+		return
 	}
+	if _, ok := e.search.match(); !ok && b.Text() != "" {
+		e.term.release(true)
+		return
+	}
+	if e.search.whole {
+		e.term.inject("\r")
+	}
+	e.editMatch(b)
+}
+
+// editMatch ends the search and puts the line that was found into the editor.
+func (e *editor) editMatch(b *prompt.Buffer) {
+	if e.search == nil {
+		return
+	}
+	if line, ok := e.search.match(); ok {
+		replace(b, toEditor(line))
+	}
+	e.endSearch()
 }
 
 // endSearch restores the normal prompt.

@@ -28,17 +28,17 @@ type terminal struct {
 	reads atomic.Bool   // the library has read a key
 	next  chan struct{} // a token for each further key
 
-	mu       sync.Mutex
-	keys     keys
-	injected []string    // keys that the shell generates
-	pasted   []string    // texts that the editor has yet to insert
-	gone     bool        // the terminal was closed
-	held     bool        // Tab, Ctrl-R or a paste is not processed yet, and may generate a key or change later ones
-	sought   bool        // Enter accepts the line that Ctrl-R has found
-	choosing bool        // a suggestion may be selected, so the next Tab selects the next one
-	slashed  bool        // Tab has added a / to a word, so ignore a typed one
-	waiting  *time.Timer // the end of the wait for suggestions after Tab
-	resting  bool        // read no key until the library starts again
+	mu        sync.Mutex
+	keys      keys
+	injected  []string    // keys that the shell generates
+	pasted    []string    // texts that the editor has yet to insert
+	gone      bool        // the terminal was closed
+	held      bool        // one of holds is not processed yet
+	searching bool        // Enter accepts the line that Ctrl-R has found
+	choosing  bool        // a suggestion may be selected, so the next Tab selects the next one
+	slashed   bool        // Tab has added a / to a word, so ignore a typed one
+	waiting   *time.Timer // the end of the wait for suggestions after Tab
+	resting   bool        // read no key until the library starts again
 }
 
 func isTerminal(f *os.File) bool {
@@ -79,7 +79,7 @@ func (t *terminal) Setup() error {
 	for len(t.next) > 0 { // tokens that the last line has not used
 		<-t.next
 	}
-	t.goOn()
+	t.releaseDelayed()
 	t.inject(wakeKey) // see awaitKey
 	raw := t.usual
 	raw.Iflag &^= unix.BRKINT | unix.ICRNL | unix.IXON | unix.INLCR | unix.IGNCR | unix.ISTRIP
@@ -213,15 +213,15 @@ func (t *terminal) readPaste(n int) {
 }
 
 // ready returns the next available key. After a key that ends the library's reading, it returns none, without
-// waiting, until the library starts again: otherwise the library would lose keys that it has read ahead. late
+// waiting, until the library starts again: otherwise the library would lose keys that it has read ahead. timedOut
 // reports whether the rest of a partial key would have come by now.
-func (t *terminal) ready(late bool) ([]byte, bool) {
+func (t *terminal) ready(timedOut bool) ([]byte, bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.resting || t.held {
 		return []byte{0}, true
 	}
-	if !late && !t.gone && t.keys.inPaste() { // leaving raw mode now would damage the rest of the text
+	if !timedOut && !t.gone && t.keys.inPaste() { // leaving raw mode now would damage the rest of the text
 		return []byte{0}, false
 	}
 	if t.choosing { // a redraw would accept the selected suggestion
@@ -233,31 +233,44 @@ func (t *terminal) ready(late bool) ([]byte, bool) {
 		key = []byte(t.injected[0])
 		t.injected = t.injected[1:]
 	} else if t.waiting == nil {
-		key = t.typed(late)
+		key = t.typed(timedOut)
 	}
-	if string(key) == "\t" && !t.choosing && !pressed {
-		key = []byte(tabKey)
+	if !pressed {
+		key = t.translate(key)
 	}
 	if len(key) == 0 {
 		return []byte{0}, false
 	}
-	if t.sought && key[0] == '\r' {
-		t.sought = false
-		t.injected = append([]string{"\r"}, t.injected...)
-		key = []byte(foundKey)
-	}
 	t.choosing = key[0] == '\t' || (t.choosing && chooses[string(key)])
-	t.held = key[0] == '\t' || string(key) == tabKey || key[0] == keySearch || string(key) == foundKey || string(key) == pasteBegin
+	t.held = holds[string(key)]
 	t.resting = key[0] == '\r' || key[0] == keyStop || string(key) == leaveKey
 	return key, true
 }
 
+// translate replaces a typed key whose meaning depends on the search or the menu.
+func (t *terminal) translate(key []byte) []byte {
+	switch k := string(key); {
+	case k == "\t" && !t.choosing:
+		return []byte(tabKey)
+	case k == keyDown && !t.choosing:
+		return []byte(downKey)
+	case k == keyUp && t.searching:
+		return []byte{keySearch}
+	case k == "\r" && t.searching:
+		return []byte(foundKey)
+	}
+	return key
+}
+
 // chooses are the keys besides Tab that select another suggestion: the arrows up and down, and Shift-Tab.
-var chooses = map[string]bool{"\x1b[A": true, "\x1b[B": true, "\x1bOA": true, "\x1bOB": true, "\x1b[Z": true}
+var chooses = map[string]bool{keyUp: true, keyDown: true, "\x1b[Z": true}
+
+// holds are the keys whose action may generate a key or change later ones, and ends with a call of release.
+var holds = map[string]bool{"\t": true, tabKey: true, string(rune(keySearch)): true, foundKey: true, pasteBegin: true, downKey: true, editorKey: true}
 
 // typed returns the next typed key. It skips a slash if Tab has already added one.
-func (t *terminal) typed(late bool) []byte {
-	key := t.keys.next(late)
+func (t *terminal) typed(timedOut bool) []byte {
+	key := t.keys.next(timedOut)
 	if t.slashed && len(key) > 0 {
 		t.slashed = false
 		key = bytes.TrimPrefix(key, []byte("/"))
@@ -288,16 +301,16 @@ func (t *terminal) inPaste() bool {
 // text.
 const tabTimeout = 500 * time.Millisecond
 
-// await delays the following keys until goOn is called, or for tabTimeout.
-func (t *terminal) await() {
-	t.goOn()
+// delayKeys delays the following keys until releaseDelayed is called, or for tabTimeout.
+func (t *terminal) delayKeys() {
+	t.releaseDelayed()
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.waiting = time.AfterFunc(tabTimeout, t.goOn)
+	t.waiting = time.AfterFunc(tabTimeout, t.releaseDelayed)
 }
 
-// goOn releases the delayed keys, and discards repeated Tabs.
-func (t *terminal) goOn() {
+// releaseDelayed releases the delayed keys, and discards repeated Tabs.
+func (t *terminal) releaseDelayed() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.waiting != nil {
@@ -328,12 +341,12 @@ func (t *terminal) inject(key string) {
 // wake ends the wait for a key. It ignores errors, since a full pipe also wakes the reader.
 func (t *terminal) wake() { _, _ = t.wakeW.Write([]byte{1}) }
 
-// release allows reading the keys after Tab or Ctrl-R. sought means that Enter accepts the line that was
+// release allows reading the keys after one of holds. searching means that Enter accepts the line that was
 // found.
-func (t *terminal) release(sought bool) {
+func (t *terminal) release(searching bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.held, t.sought = false, sought
+	t.held, t.searching = false, searching
 }
 
 func (t *terminal) hangUp() {

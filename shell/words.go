@@ -93,7 +93,7 @@ func (r rules) complete(raw, word string) (text, quote string, ok bool) {
 	}
 	begun := w.text.String()
 	if r == typed {
-		begun, _ = w.settle(begun)
+		begun, _ = w.meaning(begun)
 	}
 	rest, ok := strings.CutPrefix(word, begun)
 	switch {

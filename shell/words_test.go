@@ -89,8 +89,8 @@ func TestKeys(t *testing.T) {
 		{[]string{"one\ntwo"}, []string{"one", "\r", "two"}},
 		{[]string{"l\t\t"}, []string{"l", "\t", "\t"}},
 		{[]string{"\x1b[A\x1b[1;5Dx"}, []string{"\x1b[A", "\x1b[1;5D", "x"}},
-		{[]string{"\x1bOA\x1bba\x1bf"}, []string{"\x1bOA", "\x1b[1;5D", "a", "\x1b[1;5C"}}, // Alt-b, Alt-f
-		{[]string{"a\x1bxb\x1b[1;9Hc"}, []string{"a", "b", "c"}},                           // an unknown escape is no text
+		{[]string{"\x1bOA\x1bba\x1bf"}, []string{keyUp, "\x1b[1;5D", "a", "\x1b[1;5C"}}, // Alt-b, Alt-f
+		{[]string{"a\x1bxb\x1b[1;9Hc"}, []string{"a", "b", "c"}},                        // an unknown escape is no text
 		{[]string{"\x1b"}, []string{"\x1b"}},
 		{[]string{"\x1b", "[", "A"}, []string{"\x1b[A"}},
 		{[]string{"a\x1b[20", "0~b\x1b[201", "~"}, []string{"a", pasteBegin + "b"}},

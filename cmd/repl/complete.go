@@ -14,15 +14,21 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/naturalorder"
 	"github.com/zooctl/zooctl/shell"
 )
 
 const (
 	// maxSuggested is the largest number of znodes that one key suggests.
 	maxSuggested = 500
+	// maxSorted is the largest number of names that one key sorts as ls does.
+	maxSorted = 2000
 	// maxFuzzy is the maximum number of fuzzy matches.
 	maxFuzzy = 20
 )
+
+// namesNewZnodes are the commands in which the path of a leaf often goes on with the name of a child.
+var namesNewZnodes = map[string]bool{"create": true, "mkdir": true, "touch": true}
 
 // completion holds the suggestions for one line. The line's command may ask it to complete a path.
 type completion struct {
@@ -36,6 +42,9 @@ type completionKey struct{}
 func complete(ctx context.Context, a *cli.App, words []string) []shell.Suggestion {
 	var c completion
 	ctx = context.WithValue(ctx, completionKey{}, &c)
+	if len(words) > 1 && words[0] == "zooctl" {
+		words = words[1:]
+	}
 	if len(words) > 1 {
 		words = expand(a, words)
 	}
@@ -120,7 +129,13 @@ func (z *znodeLists) completePath(cmd *cobra.Command, a *cli.App, dir, typed, st
 	total := len(names)
 	if total > maxSuggested { // the first one represents the omitted ones: Tab inserts the common prefix
 		c.paths = append(c.paths, shell.Suggestion{Text: typed + cli.CommonPrefix(names[0], names[total-1]), Open: true})
-		names = names[:maxSuggested]
+	}
+	if total > 0 && strings.HasPrefix(names[0], stem) { // fuzzy matches come best first
+		names = slices.SortedFunc(slices.Values(names[:min(total, maxSorted)]), naturalorder.Compare)
+	}
+	names = names[:min(len(names), maxSuggested)]
+	if total == 1 {
+		z.awaitDescription(cmd.Context(), dir, names[0])
 	}
 	about := z.describe(dir, names[:min(maxDescribed, len(names))])
 	for i, name := range names {
@@ -130,6 +145,7 @@ func (z *znodeLists) completePath(cmd *cobra.Command, a *cli.App, dir, typed, st
 		s := shell.Suggestion{Text: typed + name, Open: true}
 		if i < len(about) {
 			s.Description, s.Parent = about[i].text, about[i].parent
+			s.Open = !about[i].isLeaf() || namesNewZnodes[cmd.Name()]
 		}
 		if strings.HasSuffix(name, " ") {
 			s.Description = "ends with a blank"

@@ -8,6 +8,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/shell"
 )
 
 const (
@@ -15,14 +16,17 @@ const (
 	maxDescribed = 50
 	// descriptionAge is the age after which a description is asked for again, at the next key.
 	descriptionAge = 2 * time.Second
+	// descriptionWait is the longest time that the only suggestion waits for its description.
+	descriptionWait = 300 * time.Millisecond
 	// maxDescriptions limits the cached descriptions.
 	maxDescriptions = 10000
 )
 
 // descriptions say how large znodes are. A watch on each would cost more than it is worth.
 type descriptions struct {
-	known  map[string]description // by path
-	asking bool
+	known    map[string]description // by path
+	asking   bool
+	answered chan struct{} // closed when the last question has its answer
 }
 
 type description struct {
@@ -30,6 +34,8 @@ type description struct {
 	parent bool // the znode has children
 	at     time.Time
 }
+
+func (d description) isLeaf() bool { return d.text != "" && !d.parent }
 
 // describe returns what is known about the children of a znode. If some of that is missing or old,
 // it is asked for, and shown when it comes.
@@ -48,13 +54,38 @@ func (z *znodeLists) describe(dir string, names []string) []description {
 	}
 	if s := z.session; len(old) > 0 && !z.about.asking && s != nil {
 		z.about.asking = true
-		z.wg.Go(func() { z.learn(s, old) }) // ends with the answer, after listTimeout, or with the session
+		answered := make(chan struct{})
+		z.about.answered = answered
+		z.wg.Go(func() { // ends with the answer, after listTimeout, or with the session
+			defer close(answered)
+			z.fetchDescriptions(s, old)
+		})
 	}
 	return all
 }
 
-// learn reads descriptions and redraws the suggestions.
-func (z *znodeLists) learn(s *listSession, paths []string) {
+// awaitDescription waits a moment for the description of the only suggestion, which decides whether Tab adds
+// a blank or a slash.
+func (z *znodeLists) awaitDescription(ctx context.Context, dir, name string) {
+	ctx, cancel := context.WithTimeout(ctx, descriptionWait)
+	defer cancel()
+	for range 2 { // the pending question may be about other znodes
+		if !z.describe(dir, []string{name})[0].at.IsZero() {
+			return
+		}
+		z.mu.Lock()
+		answered := z.about.answered
+		z.mu.Unlock()
+		shell.Later(ctx)
+		select {
+		case <-answered:
+		case <-ctx.Done():
+		}
+	}
+}
+
+// fetchDescriptions reads descriptions and redraws the suggestions.
+func (z *znodeLists) fetchDescriptions(s *listSession, paths []string) {
 	var found []ops.Found
 	<-s.open // does not block: the session has returned a list
 	if s.err == nil {
@@ -62,13 +93,13 @@ func (z *znodeLists) learn(s *listSession, paths []string) {
 		defer cancel()
 		found, _ = s.conn.ReadAll(ctx, paths, ops.Want{Stat: true}) // the names are enough
 	}
-	if z.keep(s, paths, found) {
+	if z.cacheDescriptions(s, paths, found) {
 		z.screen.Renew()
 	}
 }
 
-// keep caches descriptions. It returns false if none has changed.
-func (z *znodeLists) keep(s *listSession, paths []string, found []ops.Found) bool {
+// cacheDescriptions stores descriptions. It returns false if none has changed.
+func (z *znodeLists) cacheDescriptions(s *listSession, paths []string, found []ops.Found) bool {
 	z.mu.Lock()
 	defer z.mu.Unlock()
 	if z.session != s {

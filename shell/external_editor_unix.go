@@ -1,0 +1,51 @@
+//go:build linux || darwin
+
+package shell
+
+import (
+	"context"
+	"errors"
+	"os"
+	"strings"
+
+	"github.com/zooctl/zooctl/internal/shellquote"
+)
+
+// editExternally lets the user change the typed line in $VISUAL or $EDITOR. The result replaces the line, and
+// runs only after Enter.
+func (e *editor) editExternally(ctx context.Context) {
+	e.beside.edit(nil)
+	e.completer.forget()
+	ctx, leave := e.foreground.enter(ctx)
+	defer leave()
+	if e.System == nil || !e.completer.rest(ctx) {
+		return
+	}
+	text, err := e.runEditor(ctx, fromEditor(e.text))
+	if err != nil {
+		e.notice("the line is unchanged: " + err.Error())
+		return
+	}
+	e.edited = toEditor(text)
+	e.term.inject(editedKey)
+}
+
+func (e *editor) runEditor(ctx context.Context, text string) (string, error) {
+	f, err := os.CreateTemp("", "zooctl-line-*.txt")
+	if err != nil {
+		return "", err
+	}
+	defer os.Remove(f.Name())
+	_, err = f.WriteString(text + "\n")
+	if err := errors.Join(err, f.Close()); err != nil {
+		return "", err
+	}
+	if e.System(ctx, "${VISUAL:-${EDITOR:-vi}} "+shellquote.Word(f.Name()), nil) != 0 {
+		return "", errors.New("the editor has failed")
+	}
+	if info, err := os.Stat(f.Name()); err == nil && info.Size() > maxLine {
+		return "", errTooLong
+	}
+	edited, err := os.ReadFile(f.Name())
+	return strings.TrimRight(string(edited), "\r\n"), err
+}

@@ -1,0 +1,47 @@
+//go:build linux || darwin
+
+package shell
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/c-bata/go-prompt"
+)
+
+// hint is the newest line of the history that begins with the typed text. Its rest is shown faintly.
+type hint struct{ typed, rest string }
+
+// updateHint finds the hint for the line that is about to be drawn.
+func (e *editor) updateHint(doc prompt.Document) {
+	e.hint, e.writer.hint = hint{}, ""
+	if doc.Text == "" || doc.TextAfterCursor() != "" || e.search != nil || e.more || e.recalled || selects(doc.LastKeyStroke()) {
+		return
+	}
+	typed := fromEditor(doc.Text)
+	for _, line := range slices.Backward(e.typed.lines) {
+		if rest, ok := strings.CutPrefix(line, typed); ok {
+			columns := int(e.size.Col)
+			e.hint = hint{doc.Text, toEditor(rest)}
+			e.writer.hint = truncate(e.hint.rest, columns-1-(width(e.prefix)+width(doc.Text))%columns)
+			return
+		}
+	}
+}
+
+// hintKeys returns the keys that accept the hint. They would only move the cursor past the end of the line.
+func (e *editor) hintKeys() []prompt.KeyBind {
+	var keys []prompt.KeyBind
+	for _, key := range []prompt.Key{prompt.Right, prompt.End, prompt.ControlE, prompt.ControlF} {
+		keys = append(keys, prompt.KeyBind{Key: key, Fn: func(b *prompt.Buffer) { b.InsertText(e.hintAfter(b), false, true) }})
+	}
+	return keys
+}
+
+// hintAfter returns the rest of the hint, unless the key has changed the line by accepting a suggestion.
+func (e *editor) hintAfter(b *prompt.Buffer) string {
+	if b.Text() != e.hint.typed {
+		return ""
+	}
+	return e.hint.rest
+}

@@ -1,0 +1,48 @@
+//go:build linux || darwin
+
+package shell
+
+import (
+	"strings"
+	"unicode/utf8"
+
+	"github.com/c-bata/go-prompt"
+)
+
+// maxUndo is the number of changes of a line that can be undone.
+const maxUndo = 200
+
+// lineState is the text of the line, split at the cursor.
+type lineState struct{ before, after string }
+
+// undoStack has the earlier states of the line. The letters of a word that are typed in a row are one change.
+type undoStack struct {
+	earlier []lineState
+	now     lineState
+	typing  bool // the last change has added one character
+}
+
+// record notes the state of the line after a key.
+func (u *undoStack) record(doc prompt.Document) {
+	last := u.now
+	u.now = lineState{doc.TextBeforeCursor(), doc.TextAfterCursor()}
+	if doc.Text == last.before+last.after {
+		u.typing = u.typing && u.now == last
+		return
+	}
+	added, grown := strings.CutPrefix(u.now.before, last.before)
+	typed := grown && u.now.after == last.after && utf8.RuneCountInString(added) == 1
+	if !typed || !u.typing || added == " " || added == "/" {
+		u.earlier = append(u.earlier[max(0, len(u.earlier)+1-maxUndo):], last)
+	}
+	u.typing = typed
+}
+
+// undo restores the line before its last change.
+func (u *undoStack) undo(b *prompt.Buffer) {
+	if n := len(u.earlier); n > 0 {
+		u.now, u.earlier, u.typing = u.earlier[n-1], u.earlier[:n-1], false
+		replace(b, u.now.before)
+		b.InsertText(u.now.after, false, false)
+	}
+}

@@ -1,0 +1,139 @@
+//go:build linux || darwin
+
+package shell
+
+import (
+	"strings"
+
+	"github.com/c-bata/go-prompt"
+)
+
+// The library knows only colours, of which no pair is readable on every theme. These two stand for attributes.
+const (
+	faint   = prompt.DarkGray
+	reverse = prompt.White
+)
+
+// menuStyle returns the options that draw the menu in the terminal's own colours.
+func menuStyle() []prompt.Option {
+	return []prompt.Option{
+		prompt.OptionSuggestionTextColor(prompt.DefaultColor), prompt.OptionSuggestionBGColor(prompt.DefaultColor),
+		prompt.OptionDescriptionTextColor(faint), prompt.OptionDescriptionBGColor(prompt.DefaultColor),
+		prompt.OptionSelectedSuggestionTextColor(prompt.DefaultColor), prompt.OptionSelectedSuggestionBGColor(reverse),
+		prompt.OptionSelectedDescriptionTextColor(prompt.DefaultColor), prompt.OptionSelectedDescriptionBGColor(reverse),
+		prompt.OptionPreviewSuggestionTextColor(prompt.DefaultColor),
+		prompt.OptionScrollbarBGColor(prompt.DefaultColor), prompt.OptionScrollbarThumbColor(prompt.DefaultColor),
+	}
+}
+
+const (
+	faintText   = "\x1b[0;2m"
+	reverseText = "\x1b[0;7m"
+	normalText  = "\x1b[0m"
+)
+
+// writer adjusts what the library draws.
+type writer struct {
+	prompt.ConsoleWriter
+	term    *terminal
+	hint    string // shown faintly after the line; it fits the row
+	drawing bool   // the library draws the line that is being typed
+	drawn   bool   // the whole line has been drawn
+}
+
+// ClearTitle does nothing: the library would clear the window's title after each line.
+func (*writer) ClearTitle() {}
+
+// SetColor sets a colour, or the attribute that it stands for.
+func (w *writer) SetColor(text, background prompt.Color, bold bool) {
+	switch {
+	case background == reverse:
+		w.WriteRawStr(reverseText)
+	case text == faint:
+		w.WriteRawStr(faintText)
+	case background == prompt.DefaultColor:
+		w.ConsoleWriter.SetColor(text, background, bold)
+	}
+}
+
+// WriteStr writes text, except the library's warning about a line with more rows than the window: such a line
+// works.
+func (w *writer) WriteStr(text string) {
+	if text == "Your console window is too small..." {
+		text = normalText + "The line is longer than the window. Enter runs it, Ctrl-C drops it.\r\n"
+		w.WriteRawStr(text)
+		w.drawn = true
+		return
+	}
+	w.ConsoleWriter.WriteStr(strings.Map(symbol, text))
+}
+
+// HideCursor is the library's first call when it draws a line.
+func (w *writer) HideCursor() {
+	w.drawing = true
+	w.ConsoleWriter.HideCursor()
+}
+
+// EraseDown is what the library calls at the end of the line, so it adds the hint.
+func (w *writer) EraseDown() {
+	w.ConsoleWriter.EraseDown()
+	if w.drawing && w.hint != "" {
+		w.WriteRawStr(faintText)
+		w.WriteStr(w.hint)
+		w.WriteRawStr(normalText)
+		w.CursorBackward(width(w.hint))
+	}
+}
+
+// ShowCursor is the library's last call when it draws a line.
+func (w *writer) ShowCursor() {
+	w.drawing, w.drawn = false, true
+	w.ConsoleWriter.ShowCursor()
+}
+
+// Flush writes the buffered output. After the typed line it waits for the next key. Otherwise the library may
+// be about to wait for the end of a read.
+func (w *writer) Flush() error {
+	err := w.ConsoleWriter.Flush()
+	if w.drawn {
+		w.drawn = false
+		w.term.awaitKey()
+	} else {
+		w.term.wake()
+	}
+	return err
+}
+
+// eraseLine erases the typed line, in which the cursor is in a row, and discards the library's output until
+// resume is called. The library would erase by the width that the window had before a resize.
+func (w *writer) eraseLine(row int) {
+	w.CursorUp(row)
+	w.WriteRawStr("\r")
+	w.ConsoleWriter.EraseDown()
+	_ = w.ConsoleWriter.Flush() // a closed terminal ends the next read
+	w.ConsoleWriter = &discard{}
+}
+
+func (w *writer) resume() { w.ConsoleWriter = prompt.NewStdoutWriter() }
+
+// discard is a writer that shows nothing.
+type discard struct{ prompt.VT100Writer }
+
+func (*discard) Flush() error { return nil }
+
+// truncate returns the beginning of text that fits into columns, with an ellipsis if that is not all.
+func truncate(text string, columns int) string {
+	used, fits := 0, 0
+	for i, r := range text {
+		if used < columns {
+			fits = i
+		}
+		if used += width(string(r)); used > columns {
+			if columns < 1 {
+				return ""
+			}
+			return text[:fits] + "…"
+		}
+	}
+	return text
+}
