@@ -18,6 +18,7 @@ func newPoolWorker(a *cli.App) *cobra.Command {
 	var (
 		opts    pool.WorkerOptions
 		replace string
+		mayLead bool
 	)
 	cmd := a.RunsCommand(&cobra.Command{
 		Use:   "worker PATH [-j N] [--tags TAG,…] -- CMD [ARG…]",
@@ -57,6 +58,7 @@ and exits with 0. After the second it ends them.`,
 		if err := checkReplace(cmd, replace, argv); err != nil {
 			return err
 		}
+		opts.NeverLead = !mayLead
 		return poolFailure(cmd, paths[0], poolWorker(a, cmd, paths[0], opts, replace, argv))
 	})
 	replaceFlag(cmd, &replace)
@@ -64,7 +66,7 @@ and exits with 0. After the second it ends them.`,
 	f.IntVarP(&opts.Slots, "jobs", "j", 1, "do `N` tasks at the same time")
 	f.StringSliceVar(&opts.Tags, "tags", nil, "also do tasks that need some of these `TAGS`")
 	f.StringVar(&opts.Name, "name", "", "`NAME` of the worker in lists; the default is the host and the process")
-	f.BoolVar(&opts.MayLead, "may-lead", true, "take part in the election of the dispatcher")
+	f.BoolVar(&mayLead, "may-lead", true, "take part in the election of the dispatcher")
 	return cmd
 }
 

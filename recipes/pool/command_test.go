@@ -22,7 +22,7 @@ func TestCommandGetsItsTask(t *testing.T) {
 	script := runner.Command{Argv: []string{
 		"sh", "-c", `while read -r f; do printf '%s' "read $f,"; done; printf '%s' "$f,$ZOOCTL_ITEM,$1,$ZOOCTL_TRY"; test "$ZOOCTL_TRY" -gt 2 || exit 75`, "sh", "<{}>",
 	}}
-	work(t, servers, pool.WorkerOptions{MayLead: true, Do: pool.CommandWith(script, "{}")})
+	work(t, servers, pool.WorkerOptions{Do: pool.CommandWith(script, "{}")})
 	ended := finish(t, c)
 	for id, want := range map[string]string{"line": "read a line,,a line,<a line>,3", "exact": "exact,exact,<exact>,3"} {
 		if r := ended[id]; r.State != "done" || string(r.Output) != want {

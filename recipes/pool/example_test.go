@@ -33,7 +33,7 @@ func Example() {
 		shout := func(_ context.Context, job pool.Job) pool.Ending {
 			return pool.Ending{Output: bytes.ToUpper(job.Payload)}
 		}
-		if err := pool.Work(ctx, conn, "/jobs", pool.WorkerOptions{MayLead: true, Do: shout, Drain: drain}); err != nil {
+		if err := pool.Work(ctx, conn, "/jobs", pool.WorkerOptions{Do: shout, Drain: drain}); err != nil {
 			log.Fatal(err)
 		}
 	})

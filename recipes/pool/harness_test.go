@@ -157,7 +157,7 @@ func beWorker() int {
 	for {
 		c, err := connect(ctx, p.Servers, p.Session)
 		if err == nil {
-			err = pool.Work(ctx, c, "/pool", pool.WorkerOptions{Name: p.Name, MayLead: p.Lead, Do: do})
+			err = pool.Work(ctx, c, "/pool", pool.WorkerOptions{Name: p.Name, NeverLead: !p.Lead, Do: do})
 			_ = c.Close()
 		}
 		if err != nil && !errors.Is(err, ops.ErrNoServer) && !errors.Is(err, ops.ErrSessionExpired) {

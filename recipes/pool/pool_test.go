@@ -27,7 +27,7 @@ func TestEveryTaskIsDoneOnce(t *testing.T) {
 		t.Fatalf("%d names for %d tasks", len(ids), len(list))
 	}
 	for i := range 3 {
-		work(t, servers, pool.WorkerOptions{Name: fmt.Sprint("w", i), Slots: 2, MayLead: i > 0, Do: echo})
+		work(t, servers, pool.WorkerOptions{Name: fmt.Sprint("w", i), Slots: 2, NeverLead: i == 0, Do: echo})
 	}
 	ended := finish(t, c)
 	for i, id := range ids {
@@ -61,7 +61,7 @@ func TestTasksStartByPriorityAfterThoseTheyNeed(t *testing.T) {
 	submit(t, c, pool.Task{ID: "first", Priority: 1})
 	submit(t, c, pool.Task{ID: "d", Priority: 9, After: []string{"last"}})
 	var j journal
-	work(t, servers, pool.WorkerOptions{MayLead: true, Do: j.do})
+	work(t, servers, pool.WorkerOptions{Do: j.do})
 	finish(t, c)
 	if want := []string{"first", "b", "c", "last", "d"}; !slices.Equal(j.ids, want) {
 		t.Errorf("in the order %v, want %v", j.ids, want)
@@ -101,7 +101,7 @@ func TestExitCodeDecidesAboutTheNextTry(t *testing.T) {
 	submit(t, c, pool.Task{ID: "bad", Tries: 2, Payload: []byte("x")}, pool.Task{ID: "hopeless"}, pool.Task{ID: "later"}, pool.Task{ID: "after", After: []string{"bad"}})
 	var mu sync.Mutex
 	tries, mended := make(map[string]int), false
-	work(t, servers, pool.WorkerOptions{MayLead: true, Do: func(_ context.Context, j pool.Job) pool.Ending {
+	work(t, servers, pool.WorkerOptions{Do: func(_ context.Context, j pool.Job) pool.Ending {
 		mu.Lock()
 		defer mu.Unlock()
 		tries[j.Task]++
@@ -149,7 +149,7 @@ func TestTaskThatKillsItsWorkersIsDeadInTheEnd(t *testing.T) {
 	for range 4 {
 		var h *localWorker
 		ready := make(chan struct{})
-		h = work(t, servers, pool.WorkerOptions{MayLead: true, Do: func(ctx context.Context, j pool.Job) pool.Ending {
+		h = work(t, servers, pool.WorkerOptions{Do: func(ctx context.Context, j pool.Job) pool.Ending {
 			<-ready
 			if j.Task == "killer" {
 				_ = h.conn.Close() // the dispatcher considers the worker dead
@@ -174,7 +174,7 @@ func TestCancelledTaskEnds(t *testing.T) {
 	c := dial(t, servers)
 	submit(t, c, pool.Task{ID: "runs"}, pool.Task{ID: "waits", Tags: []string{"nobody"}})
 	begun, broken := make(chan struct{}), make(chan struct{})
-	work(t, servers, pool.WorkerOptions{MayLead: true, Do: func(ctx context.Context, _ pool.Job) pool.Ending {
+	work(t, servers, pool.WorkerOptions{Do: func(ctx context.Context, _ pool.Job) pool.Ending {
 		close(begun)
 		<-ctx.Done()
 		close(broken)

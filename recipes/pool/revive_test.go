@@ -36,7 +36,7 @@ func TestReviveBringsBackDependents(t *testing.T) {
 	if err := pool.Cancel(t.Context(), c, "/pool", []string{"cancelled"}); err != nil {
 		t.Fatal(err)
 	}
-	work(t, e.Servers(), pool.WorkerOptions{Name: "w", Slots: 1, MayLead: true, Do: failFirstRun()})
+	work(t, e.Servers(), pool.WorkerOptions{Name: "w", Slots: 1, Do: failFirstRun()})
 	for _, want := range [][]string{{"a", "child", "grandchild"}, {"b", "both"}} {
 		finish(t, c)
 		if got, err := pool.Revive(t.Context(), c, "/pool", want[:1]); err != nil || !slices.Equal(got, want) {
@@ -56,7 +56,7 @@ func TestReviveWhileDependentsAreDying(t *testing.T) {
 	c := e.Connect()
 	submit(t, c, pool.Task{ID: "a", Payload: []byte("fail")})
 	submit(t, c, slices.Repeat([]pool.Task{{After: []string{"a"}}}, 100)...)
-	work(t, e.Servers(), pool.WorkerOptions{Name: "w", Slots: 1, MayLead: true, Do: failFirstRun()})
+	work(t, e.Servers(), pool.WorkerOptions{Name: "w", Slots: 1, Do: failFirstRun()})
 	halting := pool.Waiter{Path: "/pool", Halt: true}
 	if _, err := halting.Wait(t.Context(), c, patience); err != nil {
 		t.Fatal(err)

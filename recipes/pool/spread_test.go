@@ -21,7 +21,7 @@ func newGate() *gate { return &gate{begun: make(chan string), ends: make(chan st
 
 func (g *gate) work(t testing.TB, servers, name string, slots int) *localWorker {
 	t.Helper()
-	return work(t, servers, pool.WorkerOptions{Name: name, Slots: slots, MayLead: true, Do: func(ctx context.Context, _ pool.Job) pool.Ending {
+	return work(t, servers, pool.WorkerOptions{Name: name, Slots: slots, Do: func(ctx context.Context, _ pool.Job) pool.Ending {
 		for _, step := range []func() bool{
 			func() bool {
 				select {

@@ -24,11 +24,11 @@ import (
 
 // WorkerOptions are the options of Work.
 type WorkerOptions struct {
-	Name    string        // for users; "" is the host and the process id
-	Slots   int           // how many tasks it runs at the same time; 0 is 1
-	Tags    []string      // tasks can require them
-	MayLead bool          // it can be elected as the dispatcher
-	Grace   time.Duration // see lease.Keep
+	Name      string        // for users; "" is the host and the process id
+	Slots     int           // how many tasks it runs at the same time; 0 is 1
+	Tags      []string      // tasks can require them
+	NeverLead bool          // it takes no part in the election of the dispatcher; a pool needs one worker that does
+	Grace     time.Duration // see lease.Keep
 
 	// Do runs a task. It is called from Slots goroutines. ctx ends when the task is cancelled or
 	// the worker must stop at once. Work then waits for Do and ignores its result.
@@ -38,6 +38,9 @@ type WorkerOptions struct {
 	Drain <-chan struct{}
 	// Tell, if set, is called with messages for the user.
 	Tell func(line string)
+
+	// Deprecated: a worker may lead unless NeverLead is set.
+	MayLead bool
 }
 
 // Job is a task that a worker runs.
@@ -89,6 +92,9 @@ type worker struct {
 // ops.ErrSessionExpired if the session is lost: all calls of Do have returned then, and the caller
 // may call Work again with a new session.
 func Work(ctx context.Context, c *ops.Conn, path string, opts WorkerOptions) error {
+	if opts.Do == nil {
+		return fmt.Errorf("pool %s: WorkerOptions.Do is not set", path)
+	}
 	w := &worker{pool: newPool(c, path), WorkerOptions: opts}
 	w.jobs.init()
 	err := w.join(ctx)
@@ -110,7 +116,7 @@ func Work(ctx context.Context, c *ops.Conn, path string, opts WorkerOptions) err
 	helpers.Go(func() { w.drain(work) })
 	helpers.Go(func() { w.awaitDrain(work, stop) })
 	helpers.Go(func() { w.receive(work, stop) })
-	if opts.MayLead {
+	if !opts.NeverLead {
 		helpers.Go(func() { lead(work, w.pool, w.name, w.notify) })
 	}
 	for range w.me.Slots {

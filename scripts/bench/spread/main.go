@@ -109,7 +109,7 @@ func spread(ctx context.Context, servers []string, path string, long []time.Dura
 		}
 		fleet.Go(func() { // ends with ctx
 			defer func() { _ = conn.Close() }()
-			err := pool.Work(ctx, conn, path, pool.WorkerOptions{Name: strconv.Itoa(i), MayLead: true, Do: func(_ context.Context, j pool.Job) pool.Ending {
+			err := pool.Work(ctx, conn, path, pool.WorkerOptions{Name: strconv.Itoa(i), Do: func(_ context.Context, j pool.Job) pool.Ending {
 				d, _ := time.ParseDuration(string(j.Payload)) // written below
 				time.Sleep(d)
 				mu.Lock()
