@@ -3,20 +3,15 @@ package coord
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
-	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/holding"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
-	"github.com/zooctl/zooctl/internal/errtext"
-	"github.com/zooctl/zooctl/internal/sdnotify"
-	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
@@ -25,30 +20,72 @@ import (
 // is for finding a command that would wait for itself.
 const envLocks = "ZOOCTL_LOCKS"
 
-// lockRequest is a request for a lock, a permit or leadership, to run a command while it is held.
-type lockRequest struct {
-	recipes.LockOptions
+// lockFlags are the flags of a command that waits for a lock, a permit or leadership.
+type lockFlags struct {
+	holding.Request
 
-	what    string   // "the lock"
-	others  []string // further paths that acquire takes
-	verbose bool     // show the queue position also without a terminal
-	busy    exitCode // the exit code that replaces 75
-	acquire func(ctx context.Context, conn *ops.Conn, path string, opts recipes.LockOptions) (*recipes.Held, error)
-	// queue, if set, returns the holders and the waiters, if recipes.Queue does not.
-	queue func(ctx context.Context, conn *ops.Conn, path string) ([]recipes.Queued, error)
-	// keep, if set, is called instead of running a command, with the environment of that command.
-	keep func(held *recipes.Held, env []string) error
-	// during, if set, returns the context of the command.
-	during func(ctx context.Context, conn *ops.Conn, held *recipes.Held) (context.Context, func())
-
-	wasHeld bool
+	conflictCode exitCode // replaces 75
 }
 
-func (h *lockRequest) flags(cmd *cobra.Command) {
-	cmd.Flags().BoolVarP(&h.Try, "try", "n", false, "do not wait; exit with 75 if "+h.what+" is taken")
-	spec.WaitVar(cmd, &h.Wait)
-	cmd.Flags().VarP(&h.busy, "conflict-exit-code", "E", "exit with `N` instead of 75 without "+h.what)
-	cmd.Flags().BoolVarP(&h.verbose, "verbose", "v", false, "show the place in the queue, even if stderr is not a terminal")
+func (f *lockFlags) add(cmd *cobra.Command, resource holding.Resource) {
+	f.Resource = resource
+	cmd.Flags().BoolVarP(&f.Try, "try", "n", false, "do not wait; exit with 75 if "+resource.Name+" is taken")
+	spec.WaitVar(cmd, &f.Wait)
+	cmd.Flags().VarP(&f.conflictCode, "conflict-exit-code", "E", "exit with `N` instead of 75 without "+resource.Name)
+	cmd.Flags().BoolVarP(&f.Verbose, "verbose", "v", false, "show the place in the queue, even if stderr is not a terminal")
+}
+
+// holder is the life cycle of a request: [holding.Request.Run], or one that is built on it.
+type holder func(context.Context, holding.Client, runner.Command) (holding.Result, error)
+
+// run completes the request from the line, calls hold, and returns the result of the line.
+func (f *lockFlags) run(a *cli.App, cmd *cobra.Command, paths, argv []string, hold holder) error {
+	wait := spec.WaitOf(cmd)
+	if f.Try && wait.Given {
+		return cli.UsageErrorf(cmd, "--try and --wait exclude each other")
+	}
+	if !runner.Supported() {
+		return f.result(a, cmd, paths[0], holding.Result{}, runner.ErrUnsupported)
+	}
+	child, err := childUnder(a, cmd, argv, paths...)
+	if err != nil {
+		return f.result(a, cmd, paths[0], holding.Result{}, err)
+	}
+	f.Paths, f.Try, f.Verbose = paths, f.Try || wait.Once(), f.Verbose && !a.Quiet
+	if cmd.Flags().Changed("grace") {
+		f.Grace = child.Grace
+	}
+	cli.NameChosenEnsemble(a)
+	res, err := hold(cmd.Context(), holdingClient(a), child)
+	return f.result(a, cmd, paths[0], res, err)
+}
+
+func holdingClient(a *cli.App) holding.Client {
+	c := holding.Client{
+		Sessions: cli.Sessions(a), AskedTimeout: a.Line.Target.SessionTimeout, WaitLeft: a.WaitLeft,
+		Notice: a.Notice, OnEvent: a.NotifyStatus,
+	}
+	if a.CanPrompt() && !a.Quiet {
+		c.Terminal = a.Err
+	}
+	return c
+}
+
+// result turns the end of a request into the result of the line.
+func (f *lockFlags) result(a *cli.App, cmd *cobra.Command, path string, res holding.Result, err error) error {
+	if errors.Is(err, recipes.ErrDone) {
+		a.Notice(path + ": " + err.Error())
+		return nil
+	}
+	conflict := res.IsConflict(err)
+	err = a.ChildResult(cmd.Context(), cmd, path, res.Outcome, err)
+	if conflict && f.conflictCode.code != nil {
+		p := a.Explain(err)
+		p.Code = *f.conflictCode.code
+		a.ShowProblem(p)
+		return cli.Reported(p.Code)
+	}
+	return err
 }
 
 // exitCode is the value of a flag that is an exit status; nil is none.
@@ -74,113 +111,6 @@ func (e *exitCode) String() string {
 
 // Type names the value in help.
 func (*exitCode) Type() string { return "status" }
-
-// runHolding acquires what h asks for at path, runs argv while it is held, and returns the result of
-// the command line.
-func runHolding(a *cli.App, cmd *cobra.Command, path string, h *lockRequest, argv []string) error {
-	o, err := runWhileHeld(a, cmd, path, h, argv)
-	return holdResult(a, cmd, path, h, o, err)
-}
-
-// holdResult turns the results of runWhileHeld into that of the command line.
-func holdResult(a *cli.App, cmd *cobra.Command, path string, h *lockRequest, o runner.Outcome, err error) error {
-	if errors.Is(err, recipes.ErrDone) {
-		a.Notice(path + ": " + err.Error())
-		return nil
-	}
-	conflict := !h.wasHeld && (errors.Is(err, recipes.ErrBusy) || errors.Is(err, recipes.ErrWaited))
-	err = a.ChildResult(cmd.Context(), cmd, path, o, err)
-	if conflict && h.busy.code != nil {
-		p := a.Explain(err)
-		p.Code = *h.busy.code
-		a.ShowProblem(p)
-		return cli.Reported(p.Code)
-	}
-	return err
-}
-
-// runWhileHeld acquires what h asks for at path, and runs argv while it is held. If the session is
-// lost before that, only the place in the queue is lost, and it queues again.
-func runWhileHeld(a *cli.App, cmd *cobra.Command, path string, h *lockRequest, argv []string) (o runner.Outcome, err error) {
-	wait := spec.WaitOf(cmd)
-	if h.Try && wait.Given {
-		return o, cli.UsageErrorf(cmd, "--try and --wait exclude each other")
-	}
-	if !runner.Supported() {
-		return o, runner.ErrUnsupported
-	}
-	run, err := childUnder(a, cmd, argv, append([]string{path}, h.others...)...)
-	if err != nil {
-		return o, err
-	}
-	if h.keep == nil {
-		if err := run.Check(); err != nil {
-			return o, err
-		}
-	}
-	ctx := cmd.Context()
-	late := errtext.New(recipes.ErrWaited, "%s did not become free in time", h.what)
-	opts := h.LockOptions
-	h.wasHeld = false
-	opts.Try = h.Try || wait.Once()
-	opts.Wait = 0
-	opts.Tell = a.Notice
-	opts.Guard = h.keep == nil && !run.NoGuard
-	if cmd.Flags().Changed("grace") {
-		opts.Grace = run.Grace
-	}
-	opts.Terms.Asked = time.Now()
-	var first sync.Once
-	a.NotifyStatus(runner.EventWaiting, path)
-	err = a.WithSessionFor(ctx, h.Wait, late, func(waiting context.Context, conn *ops.Conn) error {
-		first.Do(func() { warnOfShortSession(a, conn) })
-		h.ready("waiting for", path)
-		quiet := showQueuePosition(a, conn, path, h)
-		held, err := h.acquire(waiting, conn, path, opts)
-		quiet()
-		if err != nil {
-			return cli.TimeoutCause(waiting, err)
-		}
-		h.wasHeld = true
-		h.ready("holding", path)
-		if h.keep != nil {
-			return h.started(h.keep(held, run.Env))
-		}
-		during := ctx
-		if h.during != nil {
-			var stop func()
-			during, stop = h.during(ctx, conn, held)
-			defer stop()
-		}
-		o, err = held.Run(during, run)
-		if o.Lost {
-			h.ready("lost", path)
-		}
-		if err = h.started(err); h.wasHeld && !o.Lost {
-			a.NotifyStatus(runner.EventReleased, path)
-		}
-		return err
-	})
-	return o, err
-}
-
-// ready tells systemd the state. A standby is ready too: it may wait for days. With keep, the script is the
-// service.
-func (h *lockRequest) ready(state, path string) {
-	if h.keep == nil {
-		sdnotify.Ready(state + " " + h.what + " at " + path)
-	}
-}
-
-// started returns the error of the work. If the lock was lost before the work started, it returns
-// that of a lost session, so that the client queues again.
-func (h *lockRequest) started(err error) error {
-	if errors.Is(err, runner.ErrNoLease) {
-		h.wasHeld = false
-		return fmt.Errorf("%w: %w", ops.ErrSessionExpired, err)
-	}
-	return err
-}
 
 // childUnder returns the command that will run under the locks at paths. It fails if this process
 // runs under one of them already: it would wait for itself.

@@ -10,11 +10,13 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/holding"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/enclosing"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/hold"
+	"github.com/zooctl/zooctl/recipes/runner"
 )
 
 // heldLock is the JSON of lock hold.
@@ -26,10 +28,15 @@ type heldLock struct {
 }
 
 func newLockHold(a *cli.App) *cobra.Command {
-	h := &lockRequest{what: "the lock", acquire: recipes.Acquire}
+	var h lockFlags
 	h.Layout = recipes.Curator
 	var script cli.HoldFor
 	term := false
+	onLost := func() {
+		if p, err := os.FindProcess(script.PID); term && err == nil {
+			_ = p.Signal(syscall.SIGTERM) // it may have ended
+		}
+	}
 	cmd := &cobra.Command{
 		Use:   "hold PATH --pid PID [-n|--try] [-w TIME]",
 		Short: "Hold a lock for the rest of a script",
@@ -56,26 +63,20 @@ As with 'lock run' the exit status is 75, or what -E says, without the lock.`,
 			}
 			path := a.Path(args[0])
 			h.Data = []byte(strings.TrimSuffix(recipes.Who(), strconv.Itoa(os.Getpid())) + strconv.Itoa(script.PID))
-			return a.InBackground(cmd, script, []string{path}, func(ctx context.Context, told func()) error {
+			return a.InBackground(cmd, script, []string{path}, func(ctx context.Context, detach func()) error {
 				cmd.SetContext(ctx)
-				h.keep = func(held *recipes.Held, env []string) error {
-					if err := held.Settle(ctx); err != nil {
-						return err
-					}
-					return hold.Keep(ctx, held, func(file string) error {
-						defer told()
-						return tellScript(a, held, file, env)
-					}, func() {
-						if p, err := os.FindProcess(script.PID); term && err == nil {
-							_ = p.Signal(syscall.SIGTERM) // it may have ended
-						}
+				return h.run(a, cmd, []string{path}, nil, func(ctx context.Context, c holding.Client, child runner.Command) (holding.Result, error) {
+					return h.Keep(ctx, c, func(held *recipes.Held) error {
+						return hold.Keep(ctx, held, func(file string) error {
+							defer detach()
+							return printLockVariables(a, held, file, child.Env)
+						}, onLost)
 					})
-				}
-				return runHolding(a, cmd, path, h, nil)
+				})
 			})
 		},
 	}
-	h.flags(cmd)
+	h.add(cmd, holding.Lock())
 	script.Flag(cmd)
 	cmd.Flags().Var((*cli.Duration)(&h.Terms.Delay), "lock-delay", "after a holder that was lost, wait for that `TIME` first; see 'zooctl help lock run'")
 	cmd.Flags().BoolVar(&term, "term", false, "send SIGTERM to that process when the lock is lost")
@@ -83,8 +84,8 @@ As with 'lock run' the exit status is 75, or what -E says, without the lock.`,
 	return cmd
 }
 
-// tellScript prints the variables that describe the lock to a script.
-func tellScript(a *cli.App, held *recipes.Held, file string, env []string) error {
+// printLockVariables prints the variables that describe the lock to a script.
+func printLockVariables(a *cli.App, held *recipes.Held, file string, env []string) error {
 	env = enclosing.Add(env, held.Node())
 	lock := variables{recipes.EnvLockPath: held.Path(), recipes.EnvLockNode: held.Node(), recipes.EnvFence: fenceText(held.Fence())}
 	for _, name := range []string{envLocks, enclosing.Variable} { // all that the script runs under now

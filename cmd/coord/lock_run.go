@@ -1,19 +1,17 @@
 package coord
 
 import (
-	"context"
-
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/holding"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
-	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 )
 
 func newLockRun(a *cli.App) *cobra.Command {
-	h := &lockRequest{what: "the lock"}
-	h.Layout = recipes.Curator
+	var lock lockFlags
+	lock.Layout = recipes.Curator
 	shared := false
 	cmd := a.RunsCommand(&cobra.Command{
 		Use:   "run PATH… [-n|--try] [-w TIME] [--shared] -- CMD [ARG…]",
@@ -58,31 +56,27 @@ exists meanwhile.` + cli.LateWritesHelp,
   zooctl lock run /locks/report --once-per 1d -- sh -c 'echo "my token is $ZOOCTL_FENCE"'`,
 		Annotations: spec.Writes(spec.Znode.OneOrMore(), spec.Program, spec.OnlyHolds),
 	}, cli.ManyPaths, func(cmd *cobra.Command, paths, argv []string) error {
-		if shared && (h.Terms.Once || h.Terms.OncePer > 0 || h.Terms.Delay > 0) {
+		if shared && (lock.Terms.Once || lock.Terms.OncePer > 0 || lock.Terms.Delay > 0) {
 			return cli.UsageErrorf(cmd, "--shared excludes --once, --once-per and --lock-delay, which are for one holder at a time")
 		}
-		if h.Terms.Once && cmd.Flags().Changed("once-per") {
+		if lock.Terms.Once && cmd.Flags().Changed("once-per") {
 			return cli.UsageErrorf(cmd, "--once and --once-per exclude each other")
 		}
 		if shared {
-			h.Kind = recipes.Reader
+			lock.Kind = recipes.Reader
 		}
-		h.others = paths[1:]
-		h.acquire = func(ctx context.Context, conn *ops.Conn, _ string, opts recipes.LockOptions) (*recipes.Held, error) {
-			return recipes.AcquireAll(ctx, conn, paths, opts)
-		}
-		return runHolding(a, cmd, paths[0], h, argv)
+		return lock.run(a, cmd, paths, argv, lock.Run)
 	})
-	h.flags(cmd)
+	lock.add(cmd, holding.Lock())
 	flags := cmd.Flags()
 	flags.BoolVar(&shared, "shared", false, "run at the same time as other holders with --shared")
-	flags.Var(&h.Layout, "layout", "with --shared, `LAYOUT` kazoo shares the lock with kazoo's ReadLock; curator, kazoo or both")
+	flags.Var(&lock.Layout, "layout", "with --shared, `LAYOUT` kazoo shares the lock with kazoo's ReadLock; curator, kazoo or both")
 	spec.Choices(flags, "layout", recipes.Curator, recipes.Kazoo, recipes.Both)
-	flags.BoolVar(&h.Strict, "strict-layout", false, "fail if a client in the queue does not wait for this lock")
-	flags.BoolVar(&h.Terms.Once, "once", false, "run CMD only if none has ever succeeded")
-	flags.Var((*cli.Duration)(&h.Terms.OncePer), "once-per", "run CMD only if none has succeeded for that `TIME`")
-	flags.Var((*cli.Duration)(&h.Terms.Delay), "lock-delay", "after a holder that was lost, wait for that `TIME` first")
-	flags.Var((*cli.Duration)(&h.Terms.MinHold), "min-hold", "keep the lock for at least that `TIME`, even if CMD ends sooner")
-	flags.Var((*cli.Duration)(&h.Terms.MaxHold), "max-hold", "end CMD after that `TIME`, and exit with 75")
+	flags.BoolVar(&lock.Strict, "strict-layout", false, "fail if a client in the queue does not wait for this lock")
+	flags.BoolVar(&lock.Terms.Once, "once", false, "run CMD only if none has ever succeeded")
+	flags.Var((*cli.Duration)(&lock.Terms.OncePer), "once-per", "run CMD only if none has succeeded for that `TIME`")
+	flags.Var((*cli.Duration)(&lock.Terms.Delay), "lock-delay", "after a holder that was lost, wait for that `TIME` first")
+	flags.Var((*cli.Duration)(&lock.Terms.MinHold), "min-hold", "keep the lock for at least that `TIME`, even if CMD ends sooner")
+	flags.Var((*cli.Duration)(&lock.Terms.MaxHold), "max-hold", "end CMD after that `TIME`, and exit with 75")
 	return cmd
 }

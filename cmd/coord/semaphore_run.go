@@ -1,22 +1,16 @@
 package coord
 
 import (
-	"context"
-	"slices"
-
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/holding"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
-	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/recipes"
 )
 
 func newSemaphoreRun(a *cli.App) *cobra.Command {
 	permits := 0
-	h := &lockRequest{what: "a permit", queue: forPermits, acquire: func(ctx context.Context, conn *ops.Conn, path string, opts recipes.LockOptions) (*recipes.Held, error) {
-		return recipes.AcquirePermit(ctx, conn, path, permits, opts)
-	}}
+	var permit lockFlags
 	cmd := a.RunsCommand(&cobra.Command{
 		Use:   "run PATH --permits N [-n|--try] [-w TIME] -- CMD [ARG…]",
 		Short: "Run a command while holding one of N permits",
@@ -39,18 +33,10 @@ of CMD has ended, and if it is lost, CMD is ended before another client can get 
 		if permits < 1 {
 			return cli.UsageErrorf(cmd, "--permits N is missing, or less than 1")
 		}
-		return runHolding(a, cmd, paths[0], h, argv)
+		permit.Resource = holding.Permit(permits)
+		return permit.run(a, cmd, paths, argv, permit.Run)
 	})
-	h.flags(cmd)
+	permit.add(cmd, holding.Permit(permits))
 	cmd.Flags().IntVar(&permits, "permits", 0, "how many commands may run at once: `N`")
 	return cmd
-}
-
-// forPermits returns the waiters for a permit, after the oldest holder.
-func forPermits(ctx context.Context, conn *ops.Conn, path string) ([]recipes.Queued, error) {
-	_, holders, waiters, err := recipes.Permits(ctx, conn, path)
-	for i := range waiters {
-		waiters[i].First = false // first in the queue, but not a holder
-	}
-	return slices.Concat(holders[:min(len(holders), 1)], waiters), err
 }

@@ -1,0 +1,70 @@
+package holding
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"syscall"
+	"time"
+
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/recipes"
+	"github.com/zooctl/zooctl/recipes/election"
+	"github.com/zooctl/zooctl/recipes/runner"
+)
+
+// minRestartInterval is the least time between two starts of a leader's command: one that fails at once must
+// not keep the servers busy.
+const minRestartInterval = time.Second
+
+// Candidate takes part in an election.
+type Candidate struct {
+	Rejoin bool            // join the election again after each term
+	OnLost *runner.Command // if set, it runs after leadership was lost
+	// WasSignalled reports whether this program was asked to end, while a command had the signals, since the last call.
+	WasSignalled func() bool
+}
+
+// Run runs a command whenever the request for leadership is granted.
+func (k Candidate) Run(ctx context.Context, c Client, r *Request, cmd runner.Command) (Result, error) {
+	for {
+		began := time.Now()
+		k.WasSignalled()
+		res, err := r.Run(ctx, c, cmd)
+		signalled := k.WasSignalled()
+		if sig, ok := errors.AsType[*runner.SignalError](err); ok && sig.Signal == syscall.SIGHUP && !signalled {
+			continue // a reload just before the start of the command
+		}
+		if errors.Is(err, election.ErrResign) {
+			err = nil
+			c.Notice("resigned, as requested")
+		}
+		if res.Lost && k.OnLost != nil {
+			if err := k.runOnLost(ctx, r.Paths[0], res.LostErr); err != nil {
+				c.Notice(fmt.Sprintf("--on-lost: %v", err))
+			}
+			signalled = k.WasSignalled() || signalled
+		}
+		interrupted := res.Signal == syscall.SIGINT || res.Signal == syscall.SIGQUIT
+		if !k.Rejoin || err != nil || signalled || interrupted || ctx.Err() != nil {
+			return res, err
+		}
+		if res.Lost {
+			c.Notice(fmt.Sprintf("leadership lost: %v; rejoining the election", res.LostErr))
+		}
+		if !ops.Pause(ctx, time.Until(began.Add(minRestartInterval))) {
+			return Result{}, context.Cause(ctx)
+		}
+	}
+}
+
+func (k Candidate) runOnLost(ctx context.Context, path string, why error) error {
+	cmd := *k.OnLost
+	cmd.Env = append(slices.Clip(cmd.Env), recipes.EnvLockPath+"="+path, fmt.Sprintf("ZOOCTL_LOST=%v", why))
+	out, err := runner.Run(ctx, cmd, nil)
+	if err == nil && out.Code != 0 {
+		err = fmt.Errorf("exit status %d", out.Code)
+	}
+	return err
+}

@@ -1,0 +1,10 @@
+package holding
+
+import (
+	"os"
+	"testing"
+
+	"github.com/zooctl/zooctl/localcluster/clustertest"
+)
+
+func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }

@@ -1,0 +1,104 @@
+package holding
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/recipes"
+)
+
+const (
+	positionDelay    = 300 * time.Millisecond // a lock that is acquired at once has no queue to show
+	positionInterval = 2 * time.Second
+	maxLine          = 79 // a longer line would not be overwritten
+)
+
+// showPosition shows the place of this session in the queue until hide is called: on a terminal in one line
+// that changes, or else, with Verbose, in a line for each change.
+func (r *Request) showPosition(c Client, conn *ops.Conn) (hide func()) {
+	onTerminal := c.Terminal != nil
+	if !onTerminal && !r.Verbose {
+		return func() {}
+	}
+	ctx, cancel := context.WithCancel(context.Background())
+	var wg sync.WaitGroup
+	wg.Go(func() {
+		shown, wait := "", positionDelay
+		for {
+			select {
+			case <-time.After(wait):
+			case <-ctx.Done():
+				if onTerminal && shown != "" {
+					fmt.Fprint(c.Terminal, "\r\x1b[K")
+				}
+				return
+			}
+			wait = positionInterval
+			place, since := r.place(ctx, conn)
+			switch {
+			case place == "" || (place == shown && !onTerminal):
+			case onTerminal:
+				line := []rune(fmt.Sprintf("%s, there for %v", place, time.Since(since).Round(time.Second)))
+				fmt.Fprint(c.Terminal, "\r\x1b[K"+render.Escape(string(line[:min(len(line), maxLine)])))
+				shown = place
+			default:
+				c.Notice(place)
+				shown = place
+			}
+		}
+	})
+	return func() {
+		cancel()
+		wg.Wait()
+	}
+}
+
+// place describes the place of the session in the first of the queues in which it waits. It
+// ignores errors: the request for the lock reports them.
+func (r *Request) place(ctx context.Context, conn *ops.Conn) (place string, since time.Time) {
+	for _, path := range r.Paths {
+		queue, err := r.Resource.queue(ctx, conn, path)
+		if err != nil {
+			break
+		}
+		if place, since := placeIn(queue, conn.SessionID()); place != "" {
+			return path + ": " + place, since
+		}
+	}
+	return "", since
+}
+
+// placeIn describes the place of a session in a queue, and returns since when the first client is
+// there. If the session does not wait, place is "".
+func placeIn(queue []recipes.Queued, session int64) (place string, since time.Time) {
+	i := slices.IndexFunc(queue, func(q recipes.Queued) bool { return q.Stat.EphemeralOwner == session })
+	if i < 1 || queue[i].First {
+		return "", since
+	}
+	who := strings.TrimSpace(queue[0].Who)
+	if who == "" {
+		who = fmt.Sprintf("session 0x%x", uint64(queue[0].Stat.EphemeralOwner))
+	}
+	return ordinal(i) + " in line behind " + who, queue[0].Stat.Created()
+}
+
+func ordinal(n int) string {
+	suffix := "th"
+	if n%100 < 11 || n%100 > 13 {
+		switch n % 10 {
+		case 1:
+			suffix = "st"
+		case 2:
+			suffix = "nd"
+		case 3:
+			suffix = "rd"
+		}
+	}
+	return fmt.Sprint(n) + suffix
+}

@@ -1,0 +1,122 @@
+// Package holding has the life cycle of a client that waits for a lock, a permit or leadership, and works
+// while it holds that.
+package holding
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"time"
+
+	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/internal/sdnotify"
+	"github.com/zooctl/zooctl/internal/session"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/recipes"
+	"github.com/zooctl/zooctl/recipes/runner"
+)
+
+// Client is how a request reaches the servers and the user.
+type Client struct {
+	Sessions     *session.Loop[*ops.Conn]
+	AskedTimeout time.Duration                     // the session timeout that the user has set, or 0
+	WaitLeft     func(time.Duration) time.Duration // what remains of a wait after connecting
+	Notice       func(string)
+	OnEvent      func(event, path string) // gets runner.EventWaiting and runner.EventReleased
+	Terminal     io.Writer                // if set, it shows the place in the queue in a line that changes
+}
+
+// Request asks for a resource.
+type Request struct {
+	recipes.LockOptions
+
+	Resource Resource
+	Paths    []string // only a lock can have several
+	Verbose  bool     // show the place in the queue also without a terminal
+}
+
+// Result is the end of a request.
+type Result struct {
+	runner.Outcome
+
+	WasHeld bool // the work has started
+}
+
+// Run acquires the resource, and runs a command while it is held.
+func (r *Request) Run(ctx context.Context, c Client, cmd runner.Command) (Result, error) {
+	if err := cmd.Check(); err != nil {
+		return Result{}, err
+	}
+	var out runner.Outcome
+	path := r.Paths[0]
+	r.Guard = !cmd.NoGuard
+	// A standby is ready too: it may wait for days.
+	ready := func(state string) { sdnotify.Ready(state + " " + r.Resource.Name + " at " + path) }
+	wasHeld, err := r.whileHeld(ctx, c, func() { ready("waiting for") }, func(conn *ops.Conn, held *recipes.Held) (err error) {
+		ready("holding")
+		running, stop := r.Resource.term(ctx, conn, held)
+		defer stop()
+		out, err = held.Run(running, cmd)
+		switch {
+		case out.Lost:
+			ready("lost")
+		case !errors.Is(err, runner.ErrNoLease):
+			c.OnEvent(runner.EventReleased, path)
+		}
+		return err
+	})
+	return Result{out, wasHeld}, err
+}
+
+// Keep acquires the resource and calls keep, which releases it.
+func (r *Request) Keep(ctx context.Context, c Client, keep func(*recipes.Held) error) (Result, error) {
+	wasHeld, err := r.whileHeld(ctx, c, func() {}, func(_ *ops.Conn, held *recipes.Held) error {
+		if err := held.Settle(ctx); err != nil {
+			return err
+		}
+		return keep(held)
+	})
+	return Result{WasHeld: wasHeld}, err
+}
+
+// whileHeld acquires the resource and calls work. If the session is lost before the work has started, only
+// the place in the queue is lost, and it queues again.
+func (r *Request) whileHeld(ctx context.Context, c Client, onWait func(), work func(*ops.Conn, *recipes.Held) error) (wasHeld bool, err error) {
+	opts := r.LockOptions
+	opts.Wait, opts.Tell, opts.Terms.Asked = 0, c.Notice, time.Now()
+	c.OnEvent(runner.EventWaiting, r.Paths[0])
+	defer c.Sessions.Close()
+	first, err := c.Sessions.Conn(ctx)
+	if err != nil {
+		return false, err
+	}
+	if why := recipes.Short(c.AskedTimeout, first.SessionTimeout()); why != "" {
+		c.Notice(why)
+	}
+	waiting, cancel := ops.Within(ctx, c.WaitLeft(r.Wait), errtext.New(recipes.ErrWaited, "%s did not become free in time", r.Resource.Name))
+	defer cancel()
+	err = c.Sessions.Run(waiting, func(conn *ops.Conn) error {
+		onWait()
+		hide := r.showPosition(c, conn)
+		held, err := r.Resource.acquire(waiting, conn, r.Paths, opts)
+		hide()
+		if err != nil && waiting.Err() != nil {
+			return context.Cause(waiting)
+		}
+		if err != nil {
+			return err
+		}
+		err = work(conn, held)
+		if wasHeld = !errors.Is(err, runner.ErrNoLease); !wasHeld {
+			return fmt.Errorf("%w: %w", ops.ErrSessionExpired, err)
+		}
+		return err
+	})
+	return wasHeld, err
+}
+
+// IsConflict reports whether a request has failed with err because other clients held the resource.
+func (r Result) IsConflict(err error) bool {
+	return !r.WasHeld && (errors.Is(err, recipes.ErrBusy) || errors.Is(err, recipes.ErrWaited))
+}

@@ -1,0 +1,65 @@
+package holding
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/recipes"
+	"github.com/zooctl/zooctl/recipes/election"
+)
+
+// Resource is a kind of thing that clients queue for.
+type Resource struct {
+	Name string // in messages: "the lock"
+
+	acquire func(ctx context.Context, conn *ops.Conn, paths []string, opts recipes.LockOptions) (*recipes.Held, error)
+	// queue returns a holder, and then the waiters.
+	queue func(ctx context.Context, conn *ops.Conn, path string) ([]recipes.Queued, error)
+	// term returns the context of the holder's command.
+	term func(ctx context.Context, conn *ops.Conn, held *recipes.Held) (context.Context, func())
+}
+
+// Lock is the locks of all paths of a request.
+func Lock() Resource {
+	return Resource{Name: "the lock", acquire: recipes.AcquireAll, queue: recipes.Queue, term: unlimited}
+}
+
+// Permit is one of the permits of a semaphore.
+func Permit(permits int) Resource {
+	acquire := func(ctx context.Context, conn *ops.Conn, paths []string, opts recipes.LockOptions) (*recipes.Held, error) {
+		return recipes.AcquirePermit(ctx, conn, paths[0], permits, opts)
+	}
+	return Resource{Name: "a permit", acquire: acquire, queue: permitQueue, term: unlimited}
+}
+
+// Leadership is the lead in an election. It ends when the leader is asked to resign.
+func Leadership() Resource {
+	term := func(ctx context.Context, conn *ops.Conn, held *recipes.Held) (context.Context, func()) {
+		return election.Term(ctx, conn, held.Node())
+	}
+	return Resource{Name: "leadership", acquire: acquireLeadership, queue: recipes.Queue, term: term}
+}
+
+func unlimited(ctx context.Context, _ *ops.Conn, _ *recipes.Held) (context.Context, func()) {
+	return ctx, func() {}
+}
+
+func acquireLeadership(ctx context.Context, conn *ops.Conn, paths []string, opts recipes.LockOptions) (*recipes.Held, error) {
+	held, err := recipes.Acquire(ctx, conn, paths[0], opts)
+	if errors.Is(err, recipes.ErrBusy) {
+		err = errtext.New(recipes.ErrBusy, "somebody else leads")
+	}
+	return held, err
+}
+
+// permitQueue returns the waiters for a permit, after the oldest holder.
+func permitQueue(ctx context.Context, conn *ops.Conn, path string) ([]recipes.Queued, error) {
+	_, holders, waiters, err := recipes.Permits(ctx, conn, path)
+	for i := range waiters {
+		waiters[i].First = false // first in the queue, but not a holder
+	}
+	return slices.Concat(holders[:min(len(holders), 1)], waiters), err
+}
