@@ -2,14 +2,12 @@ package coord
 
 import (
 	"context"
-	"errors"
-	"fmt"
-	"sync/atomic"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/membership"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/internal/sdnotify"
 	"github.com/zooctl/zooctl/ops"
@@ -31,7 +29,7 @@ ended: --pid $$ is for the rest of a script.
 If there is a member with that ID already, as there is for a while after a crash, join
 waits until it has gone; with --unique it exits with 75. A member whose znode is deleted, or
 whose session is lost, joins again by itself, and CMD continues meanwhile: a group is a list and
-no lock.
+no lock. If it cannot join again while CMD runs, it says why and keeps trying.
 
 With --health, a shell runs that line every --every. The member is in the group only while the
 line succeeds, and does not take longer than that time, or ten seconds. CMD starts at once then,
@@ -56,14 +54,17 @@ joined.`,
 			if err := cli.CheckName(cmd, "ID", j.ID, func(string) {}); err != nil {
 				return err
 			}
+			if j.Every <= 0 {
+				return cli.UsageErrorf(cmd, "--every must be above 0")
+			}
 			if !cmd.Flags().Changed("pid") {
-				return groupJoin(a, cmd, &j, argv)
+				return j.join(cmd.Context(), a, cmd, argv, func() { sdnotify.Ready("member of " + j.path) })
 			}
 			if len(argv) > 0 {
 				return cli.UsageErrorf(cmd, "--pid and a command exclude each other")
 			}
 			return a.InBackground(cmd, j.script, []string{j.path, j.ID}, func(ctx context.Context, held func()) error {
-				return joinGroup(ctx, a, cmd, &j, nil, func(*ops.Conn) { held() })
+				return j.join(ctx, a, cmd, nil, held)
 			})
 		},
 	}
@@ -87,111 +88,31 @@ type joinFlags struct {
 	script             cli.HoldFor
 }
 
-// joinGroup keeps the member in the group until ctx ends. opened, which may be nil, gets each
-// session before the member joins with it, joined after that.
-func joinGroup(ctx context.Context, a *cli.App, cmd *cobra.Command, j *joinFlags, opened, joined func(*ops.Conn)) error {
-	if j.Every <= 0 {
-		return cli.UsageErrorf(cmd, "--every must be above 0")
+// membership returns what the line asks for. joined is called whenever the member has joined.
+func (j *joinFlags) membership(ctx context.Context, a *cli.App, argv []string, joined func()) (membership.Membership, runner.Command, error) {
+	t, err := a.Target(ctx)
+	if err != nil {
+		return membership.Membership{}, runner.Command{}, err
 	}
+	child := a.ChildCommand(t, argv)
+	j.Data, j.Tell, j.Joined = []byte(j.data), a.Notice, func(*ops.Conn) { joined() }
 	if j.health != "" {
-		t, err := a.Target(ctx)
-		if err != nil {
-			return err
-		}
-		j.Health = healthy(a, t, j.health, max(j.Every, defaultHealthInterval))
-	}
-	j.Data, j.Tell = []byte(j.data), a.Notice
-	j.Joined = func(conn *ops.Conn) {
-		if !a.Shell.Background { // there the script is the service
-			sdnotify.Ready("member of " + j.path)
-		}
-		if joined != nil {
-			joined(conn)
-		}
+		j.Health = membership.HealthCheck(j.health, child.Env, child.NoGuard, max(j.Every, defaultHealthInterval))
 	}
 	a.KeepTrying()
-	err := a.WithSession(ctx, func(conn *ops.Conn) error {
-		a.StartGuard(conn)
-		if opened != nil {
-			opened(conn)
-		}
-		return j.Stay(ctx, conn, j.path)
-	})
-	return a.ChildResult(ctx, cmd, j.path, runner.Outcome{}, err)
+	cli.NameChosenEnsemble(a)
+	return membership.Membership{Member: j.Member, Path: j.path, Sessions: cli.Sessions(a), OnSession: a.StartGuard}, child, nil
 }
 
-// errNotJoined ends a command whose member cannot join.
-var errNotJoined = errors.New("the member cannot join")
-
-func groupJoin(a *cli.App, cmd *cobra.Command, j *joinFlags, argv []string) error {
-	ctx := cmd.Context()
-	t, err := a.Target(ctx)
+// join keeps the member in the group until its command, or else ctx, has ended.
+func (j *joinFlags) join(ctx context.Context, a *cli.App, cmd *cobra.Command, argv []string, joined func()) error {
+	m, child, err := j.membership(ctx, a, argv, joined)
 	if err != nil {
 		return err
 	}
-	run := a.ChildCommand(t, argv)
 	if len(argv) == 0 {
-		return joinGroup(ctx, a, cmd, j, nil, nil)
+		return a.ChildResult(ctx, cmd, j.path, runner.Outcome{}, m.Stay(ctx))
 	}
-	if err := run.Check(); err != nil {
-		return a.ChildResult(ctx, cmd, j.path, runner.Outcome{}, err)
-	}
-	sessions := make(chan *ops.Conn, 1)
-	start := func(c *ops.Conn) {
-		select {
-		case sessions <- c:
-		default: // the command runs already
-		}
-	}
-	var member atomic.Bool // it has joined once
-	opened, joined := start, func(*ops.Conn) { member.Store(true) }
-	if j.health == "" {
-		opened, joined = nil, func(c *ops.Conn) { member.Store(true); start(c) }
-	}
-	staying, leave := context.WithCancel(ctx)
-	defer leave()
-	running, end := context.WithCancelCause(ctx)
-	defer end(nil)
-	stayed := make(chan error, 1)
-	go func() { // ends when the member leaves; waited for below
-		err := joinGroup(staying, a, cmd, j, opened, joined)
-		if !member.Load() {
-			end(errNotJoined)
-		}
-		stayed <- err
-	}()
-	var session *ops.Conn
-	select {
-	case err := <-stayed:
-		return err
-	case session = <-sessions:
-	}
-	o, err := runner.Run(running, run, members.Presence{Session: session})
-	leave()
-	why := <-stayed // the error matters only if the member never joined
-	if errors.Is(err, errNotJoined) {
-		return why
-	}
-	return a.ChildResult(ctx, cmd, j.path, o, err)
-}
-
-// healthy returns a health check that runs a line of the shell.
-func healthy(a *cli.App, t *cli.Target, line string, patience time.Duration) func(context.Context) error {
-	run := a.ChildCommand(t, []string{"sh", "-c", line})
-	run.Stdin = nil
-	run.Stdout = nil
-	run.Stderr = nil
-	run.Tell = nil
-	run.Muffle = nil
-	run.Notify = nil
-	run.Grace = time.Second
-	return func(ctx context.Context) error {
-		ctx, cancel := context.WithTimeoutCause(ctx, patience, fmt.Errorf("%q took longer than %v", line, patience))
-		defer cancel()
-		o, err := runner.Run(ctx, run, nil)
-		if err == nil && o.Code != 0 {
-			err = fmt.Errorf("%q exited with %d", line, o.Code)
-		}
-		return err
-	}
+	out, err := m.Run(ctx, child)
+	return a.ChildResult(ctx, cmd, j.path, out, err)
 }

@@ -1,0 +1,122 @@
+// Package membership keeps a member in a group, across sessions, while its command runs.
+package membership
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/zooctl/zooctl/internal/session"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/recipes/group"
+	"github.com/zooctl/zooctl/recipes/runner"
+)
+
+// rejoinPause is the time between two attempts of a member that the servers have refused.
+const rejoinPause = time.Second
+
+// Membership is a member of the group at Path. Member.Tell and Member.Joined must be set.
+type Membership struct {
+	Member    group.Member
+	Path      string
+	Sessions  *session.Loop[*ops.Conn]
+	OnSession func(*ops.Conn) // gets each session before the member joins with it
+}
+
+// Stay keeps the member in the group until ctx ends, or the member cannot join.
+func (m Membership) Stay(ctx context.Context) error {
+	defer m.Sessions.Close()
+	return m.stay(ctx)
+}
+
+func (m Membership) stay(ctx context.Context) error {
+	return m.Sessions.Run(ctx, func(conn *ops.Conn) error {
+		m.OnSession(conn)
+		return m.Member.Stay(ctx, conn, m.Path)
+	})
+}
+
+// errNotJoined ends a command whose member has never joined.
+var errNotJoined = errors.New("the member cannot join")
+
+// Run runs a command, and keeps the member in the group meanwhile. The command starts when the member has
+// joined, or at once if it has a health check.
+func (m Membership) Run(ctx context.Context, cmd runner.Command) (runner.Outcome, error) {
+	if err := cmd.Check(); err != nil {
+		return runner.Outcome{}, err
+	}
+	staying, leave := context.WithCancel(ctx)
+	defer leave()
+	running, end := context.WithCancelCause(ctx)
+	defer end(nil)
+	first, failed := make(chan *ops.Conn, 1), make(chan error, 1)
+	go func() { // ends when the member leaves; waited for below
+		err := m.stayBesideCommand(staying, func(conn *ops.Conn) {
+			select {
+			case first <- conn:
+			default: // the command runs already
+			}
+		})
+		end(errNotJoined)
+		failed <- err
+	}()
+	select {
+	case err := <-failed:
+		return runner.Outcome{}, err
+	case conn := <-first:
+		out, err := runner.Run(running, cmd, group.Presence{Session: conn})
+		leave()
+		if why := <-failed; errors.Is(err, errNotJoined) {
+			return runner.Outcome{}, why
+		}
+		return out, err
+	}
+}
+
+// stayBesideCommand is Stay for a member that calls start when its command may start. Once the member has
+// joined it does not give up, because the command goes on.
+func (m Membership) stayBesideCommand(ctx context.Context, start func(*ops.Conn)) error {
+	defer m.Sessions.Close()
+	onSession, onJoined := m.OnSession, m.Member.Joined
+	hasJoined, refusal := false, ""
+	m.OnSession = func(conn *ops.Conn) {
+		onSession(conn)
+		if m.Member.Health != nil {
+			start(conn)
+		}
+	}
+	m.Member.Joined = func(conn *ops.Conn) {
+		if refusal != "" {
+			m.Member.Tell(m.Member.ID + " is in the group again")
+		}
+		hasJoined, refusal = true, ""
+		onJoined(conn)
+		start(conn)
+	}
+	for {
+		err := m.stay(ctx)
+		if !hasJoined || ctx.Err() != nil {
+			return err
+		}
+		if err.Error() != refusal {
+			refusal = err.Error()
+			m.Member.Tell(fmt.Sprintf("%s is not in the group, and keeps trying to join: %v", m.Member.ID, err))
+		}
+		ops.Pause(ctx, rejoinPause)
+	}
+}
+
+// HealthCheck returns a check for [group.Member] that runs a line of sh, silently and for no longer than limit.
+func HealthCheck(line string, env []string, noGuard bool, limit time.Duration) func(context.Context) error {
+	cmd := runner.Command{Argv: []string{"sh", "-c", line}, Env: env, NoGuard: noGuard, Grace: time.Second}
+	return func(ctx context.Context) error {
+		ctx, cancel := context.WithTimeoutCause(ctx, limit, fmt.Errorf("%q took longer than %v", line, limit))
+		defer cancel()
+		out, err := runner.Run(ctx, cmd, nil)
+		if err == nil && out.Code != 0 {
+			err = fmt.Errorf("%q exited with %d", line, out.Code)
+		}
+		return err
+	}
+}
