@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"iter"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -186,7 +187,7 @@ func (s *submission) fromJSON(in io.Reader) ([]pool.Task, error) {
 			Tags     []string `json:"tags"`
 			After    []string `json:"after"`
 			Tries    int      `json:"tries"`
-		}{Priority: s.Priority, Tags: s.Tags, After: s.After, Tries: s.Tries}
+		}{Priority: s.Priority, Tags: slices.Clone(s.Tags), After: slices.Clone(s.After), Tries: s.Tries} // Decode overwrites the elements
 		if err := lines.Decode(&t); errors.Is(err, io.EOF) {
 			return list, nil
 		} else if err != nil {
