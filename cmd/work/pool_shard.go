@@ -2,23 +2,15 @@ package work
 
 import (
 	"context"
-	"fmt"
-	"strconv"
 
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
-	"github.com/zooctl/zooctl/internal/enclosing"
 	"github.com/zooctl/zooctl/internal/sdnotify"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/recipes"
-	"github.com/zooctl/zooctl/recipes/runner"
 	"github.com/zooctl/zooctl/recipes/shard"
 )
-
-// envKey is the variable with the key of a command.
-const envKey = "ZOOCTL_KEY"
 
 func newPoolShard(a *cli.App) *cobra.Command {
 	var opts shard.Options
@@ -65,19 +57,7 @@ func poolShard(a *cli.App, cmd *cobra.Command, path string, keys []string, opts 
 		return err
 	}
 	opts.Tell = a.Notice
-	opts.Do = func(ctx context.Context, key string, lock *recipes.Held) {
-		run := run
-		run.Env = append(enclosing.Add(run.Env, lock.Node()), envKey+"="+key, recipes.EnvLockPath+"="+lock.Path(), recipes.EnvLockNode+"="+lock.Node(),
-			recipes.EnvFence+"="+strconv.FormatInt(lock.Fence(), 10))
-		o, err := runner.Run(ctx, run, lock)
-		if ctx.Err() != nil || lock.Err() != nil {
-			return
-		}
-		if err == nil {
-			err = fmt.Errorf("exit code %d", o.Code)
-		}
-		a.Notice(fmt.Sprintf("the command for %s has ended; starting it again: %v", key, err))
-	}
+	opts.Do = shard.Command(run)
 	a.KeepTrying()
 	err = a.WithSession(cmd.Context(), func(conn *ops.Conn) error {
 		sdnotify.Ready("sharing the keys of " + path)

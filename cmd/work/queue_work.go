@@ -89,11 +89,7 @@ func queueWork(a *cli.App, cmd *cobra.Command, path string, flags queueFlags, op
 		a.KeepTrying()
 	}
 	dial := func(ctx context.Context) (*ops.Conn, error) {
-		c, err := a.DialConfig(ctx, ops.DefaultSessionTimeout)
-		if err != nil {
-			return nil, err
-		}
-		conn, err := a.DialAfter(ctx, c)
+		conn, err := a.Dial(ctx, ops.DefaultSessionTimeout)
 		if err == nil {
 			sdnotify.Ready("working on the queue " + path)
 		}
