@@ -10,6 +10,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/sessions"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
@@ -89,7 +90,7 @@ status 0; or "stops" or "cannot tell", with 1.
 
 // runDoctor examines the tree and the servers. If no session can be opened, it examines only the servers.
 func runDoctor(a *cli.App, cmd *cobra.Command, servers *doctor.Servers, o doctor.Options) error {
-	if err := noneServes(servers.Sample); err != nil { // no session can be opened
+	if err := sessions.NoneServes(servers.Sample); err != nil { // no session can be opened
 		return cmp.Or(showReport(a, doctor.ExamineServers(servers, o), false), err)
 	}
 	connected := false

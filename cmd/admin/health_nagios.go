@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/zooctl/zooctl/cmd/internal/monitoring"
+	"github.com/zooctl/zooctl/cmd/internal/sessions"
 	"github.com/zooctl/zooctl/ops/health"
 )
 
@@ -21,7 +22,7 @@ func summary(p *health.Picture, v health.Verdict) string {
 	parts = append(parts, p.Gaps()...)
 	var words []string
 	for _, word := range []string{"srvr", "mntr"} {
-		if len(lacking(p, word)) > 0 {
+		if len(sessions.NotAnswering(p, word)) > 0 {
 			words = append(words, word)
 		}
 	}

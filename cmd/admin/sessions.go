@@ -3,7 +3,6 @@ package admin
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -12,10 +11,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/sessions"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
-	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/health"
 )
 
 // session is a session with its connection in JSON and YAML.
@@ -50,13 +48,12 @@ dump is not allowed, sessions finds the owners of ephemeral znodes by reading th
 		GroupID:     cli.GroupHealth,
 		Annotations: spec.Reads(spec.Word.Optional(), spec.Walks),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			var hidden ops.Failures
-			all, err := findSessions(cmd.Context(), a, p, &hidden)
+			all, unread, err := findSessions(cmd.Context(), a, p)
 			if err != nil {
 				return err
 			}
 			if len(args) == 0 {
-				return cmp.Or(a.Print(render.Table[session]{Rows: render.Rows(all), Columns: sessionColumns}), hidden.OrNil())
+				return cmp.Or(a.Print(render.Table[session]{Rows: render.Rows(all), Columns: sessionColumns}), unread)
 			}
 			id, err := parseSession(cmd, args[0])
 			if err != nil {
@@ -66,7 +63,7 @@ dump is not allowed, sessions finds the owners of ephemeral znodes by reading th
 			if i < 0 {
 				return noSession(cmd, id)
 			}
-			return cmp.Or(a.Print(held(all[i])), hidden.OrNil())
+			return cmp.Or(a.Print(held(all[i])), unread)
 		},
 	}
 	p.adminFlag(cmd.PersistentFlags())
@@ -86,118 +83,32 @@ func parseSession(cmd *cobra.Command, s string) (int64, error) {
 	return int64(id), nil
 }
 
-// findSessions asks all servers for their clients, watches and ephemeral znodes. If it has to read the tree,
-// it adds unreadable znodes to hidden.
-func findSessions(ctx context.Context, a *cli.App, p sources, hidden *ops.Failures) ([]session, error) {
-	m, err := monitor(ctx, a, p)
-	if err != nil {
-		return nil, err
-	}
-	defer m.Close()
-	s := m.Sample(ctx, health.Detail{Clients: true, Holdings: true}).Picture()
-	if err := noneServes(&s.Sample); err != nil {
-		return nil, err
-	}
-	all := make(map[int64]*session)
-	of := func(id int64) *session {
-		if all[id] == nil {
-			all[id] = &session{Session: sessionID(id), Ephemerals: []string{}, Watches: []string{}, Requests: unreported, Outstanding: unreported, Latency: unreported}
-		}
-		return all[id]
-	}
-	for _, server := range s.Servers {
-		for _, c := range server.Clients {
-			of(c.Session).connect(c, server.Address)
-		}
-		for id, h := range server.Holdings {
-			x := of(id)
-			x.Watches = append(x.Watches, h.Watches...)
-			if len(x.Ephemerals) == 0 { // each server lists those of the whole ensemble
-				x.Ephemerals = append(x.Ephemerals, h.Ephemerals...)
-			}
-		}
-	}
-	if missing(s, "dump") {
-		if err := findEphemerals(ctx, a, hidden, func(id int64, path string) { of(id).Ephemerals = append(of(id).Ephemerals, path) }); err != nil {
-			return nil, err
-		}
-	}
-	markUnknownWatches(s, all)
-	for _, note := range clientNotes(s, s) {
-		a.Notice(note)
-	}
-	var found []session
-	for id, x := range all {
-		if s.IsClient(id) {
-			found = append(found, *x)
-		}
-	}
-	slices.SortFunc(found, func(x, y session) int {
-		return cmp.Or(cmp.Compare(x.Server, y.Server), cmp.Compare(x.Session, y.Session))
-	})
-	return found, nil
-}
-
-// markUnknownWatches marks the sessions that may be on a server that has not listed its watches.
-func markUnknownWatches(p *health.Picture, all map[int64]*session) {
-	silent := lacking(p, "wchc")
-	partial := len(silent) > 0 || p.Unasked() > 0 || slices.ContainsFunc(p.Servers, func(x health.Server) bool { return x.Err != nil })
-	for _, x := range all {
-		if len(x.Watches) == 0 && ((x.Server == "" && partial) || slices.Contains(silent, x.Server)) {
-			x.Watches = nil
-		}
-	}
-}
-
-func (s *session) connect(c ops.Client, server string) {
-	s.Client = c.Address
-	s.Server = server
-	s.Timeout = c.Timeout.Milliseconds()
-	s.Requests = number(c.Received)
-	s.Outstanding = number(c.Outstanding)
-	s.LastOp = c.LastOp
-	s.Latency = number(millis(c.AvgLatency))
-	since := c.Since.UTC()
-	s.Since = &since
-}
-
-// noneServes returns an error if no server serves clients. It prefers "no quorum" to "down", which explains
-// less.
-func noneServes(s *health.Sample) error {
-	if slices.ContainsFunc(s.Servers, func(x health.Server) bool { return x.Err == nil }) {
-		return nil
-	}
-	x := s.Servers[max(0, slices.IndexFunc(s.Servers, func(x health.Server) bool { return errors.Is(x.Err, ops.ErrNoQuorum) }))]
-	return &ops.Error{Op: "connect", Path: x.Address, Err: fmt.Errorf("%w: %w", ops.ErrNoServer, x.Err)}
-}
-
-// findEphemerals reads the tree, and names the owner of each ephemeral znode.
-func findEphemerals(ctx context.Context, a *cli.App, hidden *ops.Failures, found func(id int64, path string)) error {
+// findSessions asks the servers of the line, and tells the user what they have not told.
+func findSessions(ctx context.Context, a *cli.App, p sources) (all []session, unread, err error) {
 	cfg, err := a.DialConfig(ctx, 0)
 	if err != nil {
-		return err
+		return nil, nil, err
 	}
-	cfg.Chroot = "" // servers list absolute paths, and sessions hold znodes outside the chroot, too
-	conn, err := ops.Dial(ctx, cfg)
-	if err != nil {
-		return err
+	list, err := sessions.Find(ctx, p.config(cfg))
+	for _, note := range list.Notes {
+		a.Notice(note)
 	}
-	defer func() { _ = conn.Close() }() // it holds nothing
-	for v, err := range conn.Scan(ctx, "/", ops.ScanOptions{Stat: true}) {
-		if err != nil {
-			return err
-		}
-		if v.Err != nil {
-			if err := hidden.Add(&ops.Error{Op: "sessions", Path: v.Path, Err: v.Err}); err != nil {
-				return err
-			}
-			continue
-		}
-		if v.Stat.EphemeralOwner != 0 {
-			found(v.Stat.EphemeralOwner, v.Path)
-		}
+	for _, s := range list.Sessions {
+		all = append(all, sessionOf(s))
 	}
-	return nil
+	return all, list.Unread.OrNil(), err
+}
+
+func sessionOf(s sessions.Session) session {
+	shown := session{
+		Session: sessionID(s.ID), Server: s.Server, Ephemerals: s.Ephemerals, Watches: s.Watches,
+		Requests: unreported, Outstanding: unreported, Latency: unreported,
+	}
+	if c := s.Client; c != nil {
+		shown.Client, shown.Since, shown.Timeout, shown.LastOp = c.Address, new(c.Since.UTC()), c.Timeout.Milliseconds(), c.LastOp
+		shown.Requests, shown.Outstanding, shown.Latency = number(c.Received), number(c.Outstanding), number(millis(c.AvgLatency))
+	}
+	return shown
 }
 
 var sessionColumns = []render.Column[session]{

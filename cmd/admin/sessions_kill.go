@@ -11,7 +11,6 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/localcluster"
-	"github.com/zooctl/zooctl/ops"
 )
 
 // errForeignSession means that the servers do not let one client close the session of another.
@@ -43,7 +42,7 @@ session of another; there, kill says which client to stop.`,
 			}
 			for _, id := range ids {
 				if c == nil {
-					return tellClient(ctx, cmd, a, *p, id)
+					return explainForeignSession(ctx, cmd, a, *p, id)
 				}
 				if _, err := c.Expire(ctx, id); err != nil {
 					return a.ClusterError(ctx, cmd, sessionID(id), err)
@@ -77,9 +76,9 @@ func embedded(ctx context.Context, a *cli.App) (*localcluster.Cluster, error) {
 	return c, nil
 }
 
-// tellClient explains how to end a session that only its own client can close.
-func tellClient(ctx context.Context, cmd *cobra.Command, a *cli.App, p sources, id int64) error {
-	all, err := findSessions(ctx, a, p, new(ops.Failures))
+// explainForeignSession explains how to end a session that only its own client can close.
+func explainForeignSession(ctx context.Context, cmd *cobra.Command, a *cli.App, p sources, id int64) error {
+	all, _, err := findSessions(ctx, a, p)
 	if err != nil {
 		return err
 	}

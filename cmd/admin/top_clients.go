@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zooctl/zooctl/cmd/internal/sessions"
 	"github.com/zooctl/zooctl/cmd/screen"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/health"
@@ -23,8 +24,8 @@ type client struct {
 
 // clientsOf compares two samples.
 func clientsOf(s, earlier, holders *health.Picture) []client {
-	held, unlisted := heldBySession(holders), lacking(holders, "wchc")
-	noEphemerals := missing(holders, "dump")
+	held, unlisted := heldBySession(holders), sessions.NotAnswering(holders, "wchc")
+	noEphemerals := sessions.NoneAnswers(holders, "dump")
 	before := make(map[string]ops.Client)
 	for _, x := range earlier.Servers {
 		for _, c := range x.Clients {

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zooctl/zooctl/cmd/internal/sessions"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/cmd/screen"
 	"github.com/zooctl/zooctl/ops"
@@ -175,8 +176,8 @@ func (p *topPage) clientRows(width, height int) []screen.Row {
 	if p.clientSample == nil {
 		return []screen.Row{screen.Text("asking the servers for their clients")}
 	}
-	notes := clientNotes(p.clientSample, p.holders)
-	if missing(p.holders, "dump") {
+	notes := sessions.ClientNotes(p.clientSample, p.holders)
+	if sessions.NoneAnswers(p.holders, "dump") {
 		notes = append(notes, "not seen: ephemeral znodes, which need dump in 4lw.commands.whitelist")
 	}
 	rows := noteRows(notes, height/2)

@@ -1,4 +1,4 @@
-package admin
+package sessions
 
 import (
 	"fmt"
@@ -17,8 +17,8 @@ func unanswered(x *health.Server, word string) string {
 	return x.Unseen[i].Why
 }
 
-// lacking returns the addresses of the servers that serve and have not answered a word.
-func lacking(p *health.Picture, word string) []string {
+// NotAnswering returns the addresses of the servers that serve and have not answered a word.
+func NotAnswering(p *health.Picture, word string) []string {
 	var all []string
 	for _, x := range p.Servers {
 		if x.Err == nil && unanswered(&x, word) != "" {
@@ -28,14 +28,14 @@ func lacking(p *health.Picture, word string) []string {
 	return all
 }
 
-// missing reports whether no server has answered a word.
-func missing(p *health.Picture, word string) bool {
+// NoneAnswers reports whether no server has answered a word.
+func NoneAnswers(p *health.Picture, word string) bool {
 	return !slices.ContainsFunc(p.Servers, func(x health.Server) bool { return x.Err == nil && unanswered(&x, word) == "" })
 }
 
-// clientNotes says what a list of clients lacks. clients is a picture with their connections, and holders one
+// ClientNotes says what a list of clients lacks. clients is a picture with their connections, and holders one
 // with their watches.
-func clientNotes(clients, holders *health.Picture) []string {
+func ClientNotes(clients, holders *health.Picture) []string {
 	notes := clients.Gaps()
 	for _, x := range clients.Servers {
 		if x.Err != nil {
@@ -46,7 +46,7 @@ func clientNotes(clients, holders *health.Picture) []string {
 		picture    *health.Picture
 		word, what string
 	}{{clients, "cons", "clients"}, {holders, "wchc", "watches"}} {
-		servers := lacking(part.picture, part.word)
+		servers := NotAnswering(part.picture, part.word)
 		if len(servers) == 0 {
 			continue
 		}

@@ -1,0 +1,131 @@
+// Package sessions joins what the servers of an ensemble tell about connections, watches and ephemeral znodes.
+package sessions
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/health"
+)
+
+// Session is the session of a client.
+type Session struct {
+	ID         int64
+	Client     *ops.Client // nil if it is disconnected, or on a server that has not listed its clients
+	Server     string      // "" without a Client
+	Ephemerals []string
+	Watches    []string // nil if its server does not list them
+}
+
+// List is the sessions of an ensemble, by server and id.
+type List struct {
+	Sessions []Session
+	Notes    []string     // what the servers have not told
+	Unread   ops.Failures // znodes that may be ephemeral
+}
+
+// Find asks all servers. If none lists the ephemeral znodes, it reads the tree.
+func Find(ctx context.Context, cfg health.Config) (List, error) {
+	m := health.NewMonitor(cfg)
+	defer m.Close()
+	p := m.Sample(ctx, health.Detail{Clients: true, Holdings: true}).Picture()
+	if err := NoneServes(&p.Sample); err != nil {
+		return List{}, err
+	}
+	list := List{Notes: ClientNotes(p, p)}
+	var owned map[int64][]string
+	if NoneAnswers(p, "dump") {
+		var err error
+		if owned, err = readEphemerals(ctx, cfg.Ensemble, &list.Unread); err != nil {
+			return List{}, err
+		}
+	}
+	list.Sessions = join(p, owned)
+	return list, nil
+}
+
+// join returns the sessions in a picture, and the owners of further ephemeral znodes.
+func join(p *health.Picture, owned map[int64][]string) []Session {
+	all := make(map[int64]*Session)
+	sessionOf := func(id int64) *Session {
+		if all[id] == nil {
+			all[id] = &Session{ID: id, Ephemerals: []string{}, Watches: []string{}}
+		}
+		return all[id]
+	}
+	for _, server := range p.Servers {
+		for _, c := range server.Clients {
+			s := sessionOf(c.Session)
+			s.Client, s.Server = &c, server.Address
+		}
+		for id, h := range server.Holdings {
+			s := sessionOf(id)
+			s.Watches = append(s.Watches, h.Watches...)
+			if len(s.Ephemerals) == 0 { // each server lists those of the whole ensemble
+				s.Ephemerals = append(s.Ephemerals, h.Ephemerals...)
+			}
+		}
+	}
+	for id, paths := range owned {
+		sessionOf(id).Ephemerals = append(sessionOf(id).Ephemerals, paths...)
+	}
+	markUnknownWatches(p, all)
+	var found []Session
+	for id, s := range all {
+		if p.IsClient(id) {
+			found = append(found, *s)
+		}
+	}
+	slices.SortFunc(found, func(x, y Session) int {
+		return cmp.Or(cmp.Compare(x.Server, y.Server), cmp.Compare(uint64(x.ID), uint64(y.ID)))
+	})
+	return found
+}
+
+// markUnknownWatches marks the sessions that may be on a server that has not listed its watches.
+func markUnknownWatches(p *health.Picture, all map[int64]*Session) {
+	silent := NotAnswering(p, "wchc")
+	partial := len(silent) > 0 || p.Unasked() > 0 || slices.ContainsFunc(p.Servers, func(x health.Server) bool { return x.Err != nil })
+	for _, s := range all {
+		if len(s.Watches) == 0 && ((s.Server == "" && partial) || slices.Contains(silent, s.Server)) {
+			s.Watches = nil
+		}
+	}
+}
+
+// NoneServes returns an error if no server serves clients. It prefers "no quorum" to "down", which explains
+// less.
+func NoneServes(s *health.Sample) error {
+	if slices.ContainsFunc(s.Servers, func(x health.Server) bool { return x.Err == nil }) {
+		return nil
+	}
+	x := s.Servers[max(0, slices.IndexFunc(s.Servers, func(x health.Server) bool { return errors.Is(x.Err, ops.ErrNoQuorum) }))]
+	return &ops.Error{Op: "connect", Path: x.Address, Err: fmt.Errorf("%w: %w", ops.ErrNoServer, x.Err)}
+}
+
+// readEphemerals reads the tree, and returns its ephemeral znodes by their owners.
+func readEphemerals(ctx context.Context, cfg ops.Config, unread *ops.Failures) (map[int64][]string, error) {
+	cfg.Chroot = "" // servers list absolute paths, and sessions hold znodes outside the chroot, too
+	conn, err := ops.Dial(ctx, cfg)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = conn.Close() }() // it holds nothing
+	owned := make(map[int64][]string)
+	for v, err := range conn.Scan(ctx, "/", ops.ScanOptions{Stat: true}) {
+		if err == nil && v.Err != nil {
+			err = unread.Add(&ops.Error{Op: "sessions", Path: v.Path, Err: v.Err})
+		}
+		if err != nil {
+			return nil, err
+		}
+		if owner := v.Stat.EphemeralOwner; owner != 0 && v.Err == nil {
+			owned[owner] = append(owned[owner], v.Path)
+		}
+	}
+	return owned, nil
+}

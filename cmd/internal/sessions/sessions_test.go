@@ -1,0 +1,45 @@
+package sessions
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/health"
+)
+
+func TestJoinTellsUnknownWatchesFromNone(t *testing.T) {
+	const monitor = 9
+	ephemerals := []string{"/e"}
+	sample := health.Sample{Servers: []health.Server{
+		{
+			Address: "a:1", ID: 1, Session: monitor, Clients: []ops.Client{{Session: 2}, {Session: 1}, {Session: monitor}},
+			Holdings: map[int64]*health.Holding{1: {Ephemerals: ephemerals, Watches: []string{"/w"}}},
+		},
+		{
+			Address: "b:1", ID: 2, Clients: []ops.Client{{Session: 3}}, Unseen: []health.Unseen{{What: "wchc", Why: "not allowed"}},
+			Holdings: map[int64]*health.Holding{1: {Ephemerals: ephemerals}},
+		},
+	}}
+	var got []string
+	for _, s := range join(sample.Picture(), map[int64][]string{4: {"/orphan"}}) {
+		got = append(got, fmt.Sprintf("%d@%s %v %v known=%v", s.ID, s.Server, s.Ephemerals, s.Watches, s.Watches != nil))
+	}
+	want := []string{"4@ [/orphan] [] known=false", "1@a:1 [/e] [/w] known=true", "2@a:1 [] [] known=true", "3@b:1 [] [] known=false"}
+	if !slices.Equal(got, want) {
+		t.Errorf("got %q\nwant %q", got, want)
+	}
+}
+
+func TestNoneServesPrefersTheServerWithoutAQuorum(t *testing.T) {
+	s := &health.Sample{Servers: []health.Server{{Address: "a:1", Err: errors.New("refused")}, {Address: "b:1", Err: ops.ErrNoQuorum}}}
+	if err := NoneServes(s); !errors.Is(err, ops.ErrNoQuorum) || !errors.Is(err, ops.ErrNoServer) {
+		t.Error(err)
+	}
+	s.Servers[0].Err = nil
+	if err := NoneServes(s); err != nil {
+		t.Error(err)
+	}
+}
