@@ -2,6 +2,7 @@ package journal
 
 import (
 	"bufio"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -99,6 +100,24 @@ func (j Journal) Save(e Entry, d *Draft) (Entry, error) {
 	return e, j.prune(append(ids, e.ID))
 }
 
+// CheckRoom returns the error that Save would meet now. It adds no entry, and so pushes none out.
+func (j Journal) CheckRoom(d *Draft) error {
+	if err := j.makeFolder(); err != nil {
+		return err
+	}
+	f, err := os.CreateTemp(j.dir, "trial")
+	if err != nil {
+		return err
+	}
+	_ = os.Remove(f.Name()) // at once, in case this process is killed
+	err = cmp.Or(write(f, Entry{}, d), f.Close())
+	_ = os.Remove(f.Name()) // Windows removes no open file
+	if bad, ok := errors.AsType[*fs.PathError](err); ok {
+		return &fs.PathError{Op: "write", Path: j.dir, Err: bad.Err}
+	}
+	return err
+}
+
 // Amend replaces the changes of an entry that Save has returned.
 func (j Journal) Amend(e Entry, d *Draft) error {
 	if err := d.Err(); err != nil {
@@ -131,9 +150,9 @@ func write(f *os.File, e Entry, d *Draft) error {
 	}
 	err := enc.Encode(h)
 	for _, l := range d.lines() {
-		err = errors.Join(err, enc.Encode(l))
+		err = cmp.Or(err, enc.Encode(l))
 	}
-	return errors.Join(err, w.Flush())
+	return cmp.Or(err, w.Flush())
 }
 
 // List returns the entries, the newest first.

@@ -1,6 +1,6 @@
 // Package gate is the one way by which commands change znodes.
 //
-// Each method of [Gate] selects znodes and merges overlaps. Then it hands a change to pass, which checks the
+// Each method of [Gate] selects znodes and merges overlaps. Then it hands a change to admitAndRun, which checks the
 // guards, asks once, saves the old state for undo, and writes. A change that is not saved leaves a mark in the
 // journal instead.
 package gate
@@ -44,6 +44,15 @@ type Bar interface {
 	Show(phase string, done int)
 	Stop()
 }
+
+// NoProgress is a [Gate.Progress] that shows nothing.
+func NoProgress(string, int) Bar { return hiddenBar{} }
+
+type hiddenBar struct{}
+
+func (hiddenBar) Set(int)          {}
+func (hiddenBar) Show(string, int) {}
+func (hiddenBar) Stop()            {}
 
 // Work is a step that needs the servers.
 type Work = func(context.Context, *ops.Conn) error
@@ -164,8 +173,8 @@ func (g *Gate) admit(c *change) (asked bool, err error) {
 		return false, nil
 	}
 	question := g.Command + " " + cmp.Or(c.effect, "writes to "+g.Ensemble.String()) + "."
-	if c.draft != nil && c.draft.Err() != nil {
-		question += " This cannot be undone: " + c.draft.Err().Error() + "."
+	if err := g.checkUndoable(c); err != nil {
+		question += " This cannot be undone: " + err.Error() + "."
 		c.warned = true
 	}
 	err = g.Ask(question)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"strings"
+	"syscall"
 
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/journal"
@@ -15,6 +16,28 @@ const saveTries = 8
 
 var errBusy = errors.New("other clients change the znodes faster than they can be saved")
 
+var errOnlyEphemerals = errors.New("ephemeral znodes cannot be restored")
+
+// checkUndoable returns why save is going to fail, while the user can still say no.
+func (g *Gate) checkUndoable(c *change) error {
+	switch {
+	case c.draft == nil:
+		return nil
+	case c.draft.Err() != nil:
+		return c.draft.Err()
+	case c.draft.Len() > 0:
+		return g.Journal.CheckRoom(c.draft)
+	case c.draft.HasEphemerals():
+		return errOnlyEphemerals
+	}
+	return nil
+}
+
+// isDiskFull tells a journal that has stopped working from that of a service, which never had a folder.
+func isDiskFull(err error) bool {
+	return errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) || errors.Is(err, syscall.EFBIG)
+}
+
 // save brings the journal up to date with the draft of c. If that fails, the command continues with a mark.
 func (g *Gate) save(c *change) {
 	if c.draft != nil {
@@ -22,7 +45,7 @@ func (g *Gate) save(c *change) {
 		if err == nil {
 			return
 		}
-		if !c.warned && (g.onTerminal() || errors.Is(err, errBusy)) {
+		if !c.warned && (g.onTerminal() || errors.Is(err, errBusy) || isDiskFull(err)) {
 			g.Notice(g.entry(c).Command + ": this cannot be undone: " + err.Error())
 			c.warned = true
 		}
@@ -40,7 +63,7 @@ func (g *Gate) store(c *change) error {
 	case c.draft.Err() != nil:
 		return c.draft.Err()
 	case c.draft.Len() == 0 && c.draft.HasEphemerals():
-		return errors.New("ephemeral znodes cannot be restored")
+		return errOnlyEphemerals
 	case c.draft.Len() == 0:
 		g.discard(c)
 		return nil
