@@ -29,12 +29,14 @@ type restored struct {
 func newUndo(a *cli.App) *cobra.Command {
 	var opts journal.UndoOptions
 	cmd := &cobra.Command{
-		Use:   "undo [N]",
+		Use:   "undo [N [PATH]]",
 		Short: "Restore znodes as they were before a command",
 		Long: fmt.Sprintf(`Undo restores the data and ACLs that znodes had before a command of yours: the last one
 on this ensemble that is not undone yet, or number N of 'undo ls'. If another client has changed one
 of the znodes since, undo changes nothing and exits with 65. --dry-run prints what it would do. An undo
 can be undone, too, by its number.
+
+With PATH, which may be a pattern, undo restores only that subtree, and its parents if they are missing.
 
 Zooctl saves the old state before rm, find --delete, txn, import, apply, cp, mv, edit and changes
 of ACLs. It saves set, update and rm of one znode only on a terminal. It saves no other command,
@@ -44,9 +46,10 @@ without N changes nothing and exits with 65.
 The journal keeps the last 100 commands for 30 days, in a folder that only you can read.
 Ephemeral znodes cannot be restored.`, journal.MaxZnodes, journal.MaxBytes>>20),
 		Example: `  zooctl undo --dry-run
-  zooctl undo 12`,
+  zooctl undo 12
+  zooctl undo 12 /app/config`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Writes(spec.Word.Optional(), spec.Gated, spec.Exits(exit.CannotCreate)),
+		Annotations: spec.Writes(spec.Word.Optional(), spec.Pattern.Optional(), spec.Gated, spec.Exits(exit.CannotCreate)),
 		ValidArgsFunction: func(_ *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
 			if len(args) > 0 {
 				return nil, cobra.ShellCompDirectiveNoFileComp
@@ -57,11 +60,14 @@ Ephemeral znodes cannot be restored.`, journal.MaxZnodes, journal.MaxBytes>>20),
 	}
 	cmd.Flags().BoolVar(&opts.DryRun, "dry-run", false, "change nothing, and print what would change")
 	addMaxAdvance(cmd, &opts.MaxAdvance)
-	cmd.AddCommand(newUndoLs(a))
+	cmd.AddCommand(newUndoLs(a), newUndoShow(a))
 	return cmd
 }
 
 func undo(a *cli.App, cmd *cobra.Command, args []string, opts journal.UndoOptions) error {
+	if err := refuseEmpty(cmd, args); err != nil {
+		return err
+	}
 	g, err := gateFor(a, cmd, opts.DryRun)
 	if err != nil {
 		return err
@@ -69,6 +75,9 @@ func undo(a *cli.App, cmd *cobra.Command, args []string, opts journal.UndoOption
 	e, err := entryToUndo(g, cmd, args)
 	if err != nil {
 		return err
+	}
+	if len(args) == 2 {
+		opts.Part = a.Path(args[1])
 	}
 	var source *gate.Gate
 	if e.Source != "" {
@@ -83,6 +92,10 @@ func undo(a *cli.App, cmd *cobra.Command, args []string, opts journal.UndoOption
 	if _, named := errors.AsType[*cli.Failure](err); named {
 		return err
 	}
+	if _, changed := errors.AsType[*journal.ChangedError](err); changed && e.Znodes > 1 {
+		hint := fmt.Sprintf("'zooctl undo show %d' lists its znodes, and 'zooctl undo %[1]d PATH' restores a part", e.ID)
+		return &cli.Failure{Op: "undo", Path: strconv.Itoa(e.ID), Err: err, Hint: hint}
+	}
 	if err != nil {
 		return &cli.Failure{Op: "undo", Path: strconv.Itoa(e.ID), Err: err}
 	}
@@ -96,9 +109,13 @@ func undo(a *cli.App, cmd *cobra.Command, args []string, opts journal.UndoOption
 	for _, s := range steps {
 		n[s.Action]++
 	}
+	what := e.Command
+	if opts.Part != "" {
+		what += ", at " + opts.Part
+	}
 	r := restored{e.ID, e.Command, n["create"], n["change"], n["delete"]}
 	return a.Print(render.Text{
-		Text:  fmt.Sprintf("undone: %s; created %d, changed %d, deleted %d", e.Command, r.Created, r.Changed, r.Deleted),
+		Text:  fmt.Sprintf("undone: %s; created %d, changed %d, deleted %d", what, r.Created, r.Changed, r.Deleted),
 		Value: r,
 	})
 }
@@ -121,9 +138,9 @@ func entryToUndo(g *gate.Gate, cmd *cobra.Command, args []string) (journal.Entry
 		}
 		return e, err
 	}
-	n, err := strconv.Atoi(args[0])
-	if err != nil || n <= 0 {
-		return journal.Entry{}, cli.UsageErrorf(cmd, "%q is not a number from 'undo ls'", args[0])
+	n, err := parseEntryNumber(cmd, args[0])
+	if err != nil {
+		return journal.Entry{}, err
 	}
 	all, err := g.Journal.List()
 	i := slices.IndexFunc(all, func(e journal.Entry) bool { return e.ID == n })
@@ -136,6 +153,14 @@ func entryToUndo(g *gate.Gate, cmd *cobra.Command, args []string) (journal.Entry
 		return e, &cli.Failure{Op: "undo", Path: args[0], Err: elsewhere}
 	}
 	return e, nil
+}
+
+func parseEntryNumber(cmd *cobra.Command, text string) (int, error) {
+	n, err := strconv.Atoi(text)
+	if err != nil || n <= 0 {
+		return 0, cli.UsageErrorf(cmd, "%q is not a number from 'undo ls'", text)
+	}
+	return n, nil
 }
 
 // undoable returns the numbers of the commands that can be undone, for completion.

@@ -23,6 +23,8 @@ func (j Journal) Undo(ctx context.Context, c *ops.Conn, id int, dryRun bool) ([]
 type UndoOptions struct {
 	Source *ops.Conn // a session on [Entry.Source], if the entry has one
 	DryRun bool
+	// Part limits the undo to the subtrees of a path or pattern. The entry does not count as undone then.
+	Part string
 
 	// As in [backup.ImportOptions], for each subtree that is created.
 	MaxAdvance int64
@@ -47,6 +49,11 @@ func (j Journal) UndoWith(ctx context.Context, target *ops.Conn, id int, o UndoO
 			s = sides[1]
 		}
 		s.changes = append(s.changes, c)
+	}
+	if o.Part != "" {
+		if err := selectPart(ctx, sides, o.Part); err != nil {
+			return nil, err
+		}
 	}
 	if slices.ContainsFunc(sides[1].changes, func(c Change) bool { return c.New == nil }) {
 		slices.Reverse(sides)
@@ -78,6 +85,9 @@ func (j Journal) UndoWith(ctx context.Context, target *ops.Conn, id int, o UndoO
 		redo = &Draft{}
 	}
 	entry.Command, entry.Undoes = fmt.Sprintf("undo %d", id), id
+	if o.Part != "" {
+		entry.Command, entry.Undoes = entry.Command+" "+o.Part, 0
+	}
 	_, _ = j.Save(entry, redo) // the znodes are restored in any case
 	return steps, nil
 }

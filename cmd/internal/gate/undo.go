@@ -29,11 +29,14 @@ func (g *Gate) Undo(e journal.Entry, source *Gate, opts journal.UndoOptions) (st
 	}
 	c := &change{source: source, write: undo, draft: &journal.Draft{}} // the journal saves an undo by itself
 	c.effect = fmt.Sprintf("takes back '%s' (%d znodes) in %s", e.Command, e.Znodes, g.Ensemble)
+	if opts.Part != "" {
+		c.effect = fmt.Sprintf("takes back what '%s' has done at %s in %s", e.Command, opts.Part, g.Ensemble)
+	}
 	if source != nil {
 		c.effect += " and " + source.Ensemble.String()
 	}
 	err = g.admitAndRun(c)
-	if err == nil && len(steps) == 0 && !e.Undone { // so that the next undo reaches the command before
+	if err == nil && len(steps) == 0 && !e.Undone && opts.Part == "" { // so that the next undo reaches the command before
 		_, err = g.Journal.Save(journal.Entry{Command: fmt.Sprintf("undo %d", e.ID), Ensemble: e.Ensemble, Undoes: e.ID}, c.draft)
 	}
 	return steps, err

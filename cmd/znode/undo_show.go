@@ -1,0 +1,75 @@
+package znode
+
+import (
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
+	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/journal"
+)
+
+// savedChange is a line of undo show.
+type savedChange struct {
+	Action string `json:"action"` // of the command: "created", "changed" or "deleted"
+	Path   string `json:"path"`
+	render.Payload
+	ACL []string `json:"acl,omitempty"`
+
+	old []byte
+}
+
+func newUndoShow(a *cli.App) *cobra.Command {
+	return &cobra.Command{
+		Use:   "show N",
+		Short: "List the znodes that a saved command has changed",
+		Long: `Show lists what command N of 'undo ls' has created, changed and deleted. It reads only the journal.
+-o wide and -o json add the data and the ACL that each znode had before.`,
+		Example: `  zooctl undo show 12
+  zooctl undo show 12 -o json`,
+		Annotations: spec.Local(spec.Word, spec.Exits(exit.NotFound)),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			n, err := parseEntryNumber(cmd, args[0])
+			if err != nil {
+				return err
+			}
+			changes, err := a.Journal().Changes(n)
+			if err != nil {
+				return &cli.Failure{Op: "undo show", Path: args[0], Err: err}
+			}
+			rows := make([]savedChange, len(changes))
+			for i, c := range changes {
+				rows[i] = savedChangeOf(c)
+			}
+			return a.Print(render.Table[savedChange]{Rows: render.Rows(rows), Columns: []render.Column[savedChange]{
+				{Name: "action", Cell: func(c savedChange) any { return c.Action }},
+				{Name: "path", Cell: func(c savedChange) any { return c.Path }},
+				{Name: "acl", Wide: true, Cell: func(c savedChange) any { return strings.Join(c.ACL, ",") }},
+				{Name: "value", Wide: true, Cell: func(c savedChange) any { return render.Preview(c.old, oldValueColumns) }},
+			}})
+		},
+	}
+}
+
+const oldValueColumns = 60
+
+func savedChangeOf(c journal.Change) savedChange {
+	if c.Old == nil {
+		return savedChange{Action: "created", Path: c.Path}
+	}
+	row := savedChange{Action: "changed", Path: c.Path, old: c.Old.Data}
+	if c.New == nil {
+		row.Action = "deleted"
+	}
+	if c.Old.Data != nil {
+		row.Payload = render.Bytes(c.Old.Data)
+	}
+	for _, e := range c.Old.ACL {
+		row.ACL = append(row.ACL, ops.FormatACL(e))
+	}
+	return row
+}

@@ -1,0 +1,65 @@
+package journal
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/internal/pattern"
+	"github.com/zooctl/zooctl/ops"
+)
+
+// Changes returns what the command of an entry has done, parents before their children.
+func (j Journal) Changes(id int) ([]Change, error) {
+	_, changes, err := j.read(id, true)
+	slices.SortStableFunc(changes, func(a, b Change) int { return strings.Compare(inOrder(a.Path), inOrder(b.Path)) })
+	return changes, err
+}
+
+// selectPart keeps the changes in the subtrees that a path or pattern names, and the deletions of the parents
+// that those need.
+func selectPart(ctx context.Context, sides []*side, part string) error {
+	covers := func(path string) bool { return strings.HasPrefix(path+"/", strings.TrimSuffix(part, "/")+"/") }
+	p, notAPattern := pattern.Subtrees(part)
+	selected := 0
+	for _, s := range sides {
+		wanted := make(map[string]bool)
+		deleted := make(map[string]bool)
+		for _, c := range s.changes {
+			deleted[c.Path] = c.New == nil
+			if covers(c.Path) || (notAPattern == nil && p.Covers(c.Path)) {
+				wanted[c.Path] = true
+			}
+		}
+		if err := addMissingParents(ctx, s.conn, wanted, deleted); err != nil {
+			return err
+		}
+		s.changes = slices.DeleteFunc(s.changes, func(c Change) bool { return !wanted[c.Path] })
+		selected += len(s.changes)
+	}
+	if selected == 0 {
+		return errtext.New(ops.ErrNoNode, "the command has changed nothing at %s", part)
+	}
+	return nil
+}
+
+// addMissingParents spares a parent that an application has created again.
+func addMissingParents(ctx context.Context, c *ops.Conn, wanted, deleted map[string]bool) error {
+	var parents []string
+	seen := make(map[string]bool)
+	for path := range wanted {
+		for path = ops.Parent(path); deleted[path] && !wanted[path] && !seen[path]; path = ops.Parent(path) {
+			seen[path] = true
+			parents = append(parents, path)
+		}
+	}
+	for _, path := range parents {
+		_, exists, err := c.Exists(ctx, path)
+		if err != nil {
+			return err
+		}
+		wanted[path] = !exists
+	}
+	return nil
+}
