@@ -6,10 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/zpath"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
@@ -264,7 +264,7 @@ func (n *Notice) add(typ wire.EventType, zxid int64) {
 
 // covers reports whether a watch on root covers path.
 func covers(root, path string, recursive bool) bool {
-	return path == root || (recursive && (root == "/" || (strings.HasPrefix(path, root) && path[len(root)] == '/')))
+	return path == root || (recursive && zpath.Below(path, root))
 }
 
 // Read reads znodes on the connection of the watch, and fails with [ErrMissed] if that is lost. On servers

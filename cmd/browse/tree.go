@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/zooctl/zooctl/internal/zpath"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -99,7 +100,7 @@ func (d *dir) find(path string) *dir {
 		return d
 	}
 	for _, sub := range d.open {
-		if path == sub.path || strings.HasPrefix(path, sub.path+"/") {
+		if zpath.Within(path, sub.path) {
 			return sub.find(path)
 		}
 	}

@@ -3,7 +3,6 @@ package znode
 import (
 	"context"
 	"fmt"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -14,6 +13,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/side"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/zpath"
 	"github.com/zooctl/zooctl/ops/backup"
 )
 
@@ -44,7 +44,7 @@ ephemeral znodes, unreadable ones, or password hashes that the servers hide from
 			switch {
 			case from.Local():
 				return cli.UsageErrorf(cmd, "%s is not a subtree of an ensemble: 'cp' copies files and folders", args[0])
-			case to.Znode && from.App == to.App && strings.HasPrefix(to.Path+"/", strings.TrimSuffix(from.Path, "/")+"/"):
+			case to.Znode && from.App == to.App && zpath.Within(to.Path, from.Path):
 				return cli.UsageErrorf(cmd, "%s cannot move into itself", from.Path)
 			}
 			for _, s := range []side.Side{from, to} {

@@ -1,10 +1,10 @@
-// Package callback keeps the deprecated names of the field OnMessage working.
+// Package callback keeps the deprecated names of callbacks working, such as those of OnMessage.
 package callback
 
-// Or returns onMessage, or the deprecated callback if onMessage is nil.
-func Or(onMessage, deprecated func(line string)) func(line string) {
-	if onMessage != nil {
-		return onMessage
+// Or returns the current callback, or the deprecated one if that is nil.
+func Or[F func(string) | func() func()](current, deprecated F) F {
+	if current != nil {
+		return current
 	}
 	return deprecated
 }

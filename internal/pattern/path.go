@@ -4,6 +4,8 @@ import (
 	"errors"
 	"slices"
 	"strings"
+
+	"github.com/zooctl/zooctl/internal/zpath"
 )
 
 // Path is a pattern for absolute paths. A part "**" matches any number of levels, and at the end at least one.
@@ -48,7 +50,7 @@ func (p *Path) MatchesAll() bool {
 
 // Covers reports whether a znode or one above it matches, or has the pattern as its path.
 func (p *Path) Covers(path string) bool {
-	if rest, ok := strings.CutPrefix(path, p.text); ok && (rest == "" || rest[0] == '/') {
+	if zpath.Within(path, p.text) {
 		return true
 	}
 	rest := strings.TrimPrefix(path, "/")

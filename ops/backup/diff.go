@@ -4,6 +4,7 @@ import (
 	"context"
 	"iter"
 
+	"github.com/zooctl/zooctl/internal/zpath"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -54,7 +55,7 @@ func Diff(ctx context.Context, a, b Tree, ignore Ignore, p Progress) iter.Seq2[D
 			case err != nil:
 				yield(d, err)
 				return
-			case unknown != "" && isBelow(d.Path, unknown), ignored.cover(d.Path):
+			case unknown != "" && zpath.Within(d.Path, unknown), ignored.cover(d.Path):
 			case ignored.cover(absolutePath(relativePath(d.Path, a.Root()), b.Root())):
 			case d.denied() != nil:
 				unknown = d.Path

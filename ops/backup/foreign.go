@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/zooctl/zooctl/internal/lazyregexp"
+	"github.com/zooctl/zooctl/internal/zpath"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 )
@@ -96,7 +97,7 @@ func readForeign(dec *json.Decoder, limit *limitedReader, compressed bool) ([]re
 	}
 	slices.SortFunc(all, func(a, b record) int { return comparePaths(a.Path, b.Path) })
 	if all[0].Path == "/" { // those znodes describe the other ensemble, and servers refuse to change them
-		all = slices.DeleteFunc(all, func(r record) bool { return isBelow(r.Path, "/zookeeper") })
+		all = slices.DeleteFunc(all, func(r record) bool { return zpath.Within(r.Path, "/zookeeper") })
 	}
 	count, stable := len(all), false
 	return append(append([]record{{Format: formatName + "1", Root: all[0].Path, NoACL: noACL}}, all...), record{End: &count, Stable: &stable}), nil

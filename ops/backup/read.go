@@ -13,6 +13,7 @@ import (
 
 	"github.com/klauspost/compress/zstd"
 
+	"github.com/zooctl/zooctl/internal/zpath"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/plaintext"
 )
@@ -145,7 +146,7 @@ func (f *Reader) Next() (Node, error) {
 		return Node{}, f.errorAtPosition(errors.New("the path is missing, or the file was cut off here"))
 	}
 	n, err := r.node(f.maxValue)
-	if err == nil && !isBelow(n.Path, f.root) {
+	if err == nil && !zpath.Within(n.Path, f.root) {
 		err = fmt.Errorf("%s is not below %s, the root of the file", n.Path, f.root)
 	}
 	if err != nil {
@@ -231,9 +232,4 @@ func (l *limitedReader) Read(p []byte) (int, error) {
 		l.err = err
 	}
 	return n, err
-}
-
-// isBelow reports whether path is root, or below it.
-func isBelow(path, root string) bool {
-	return path == root || root == "/" || strings.HasPrefix(path, root+"/")
 }

@@ -8,6 +8,7 @@ import (
 	"iter"
 	"math"
 
+	"github.com/zooctl/zooctl/internal/zpath"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -100,9 +101,9 @@ func (s *Subtree) Overlaps(ctx context.Context, other *ops.Conn, path string) (b
 	// The root of the inner subtree, as each connection names it.
 	ours, theirs := s.Path, path
 	switch from, to := s.Conn.Absolute(ours), other.Absolute(theirs); {
-	case isBelow(from, to):
+	case zpath.Within(from, to):
 		theirs = absolutePath(relativePath(from, to), theirs)
-	case isBelow(to, from):
+	case zpath.Within(to, from):
 		ours = absolutePath(relativePath(to, from), ours)
 	default:
 		return false, nil

@@ -4,9 +4,9 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strings"
 
 	"github.com/zooctl/zooctl/internal/recipelayout"
+	"github.com/zooctl/zooctl/internal/zpath"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 )
@@ -57,7 +57,7 @@ func (r *recipeACLs) flush(ctx context.Context) error {
 		return err
 	}
 	for _, znodes := range r.recipes {
-		if r.reported != "" && strings.HasPrefix(znodes[0], r.reported+"/") {
+		if r.reported != "" && zpath.Below(znodes[0], r.reported) {
 			continue
 		}
 		if what := openBelowClosed(znodes, acls); what != "" {

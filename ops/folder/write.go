@@ -9,7 +9,8 @@ import (
 	"os"
 	"path"
 	"path/filepath"
-	"strings"
+
+	"github.com/zooctl/zooctl/internal/zpath"
 )
 
 // ErrExists is a folder that has content already.
@@ -86,7 +87,7 @@ func (w *writer) all(znodes iter.Seq2[Znode, error]) error {
 			continue
 		}
 		if last != nil {
-			if err := w.put(*last, strings.HasPrefix(z.Path, last.Path+"/")); err != nil {
+			if err := w.put(*last, zpath.Below(z.Path, last.Path)); err != nil {
 				return err
 			}
 		}

@@ -4,10 +4,10 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/zooctl/zooctl/internal/session"
+	"github.com/zooctl/zooctl/internal/zpath"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -79,7 +79,7 @@ func Open(ctx context.Context, dial Dial, opts Options) (*Watcher, error) {
 func outermost(paths []string) []string {
 	var tops []string
 	for _, p := range slices.Compact(slices.Sorted(slices.Values(paths))) {
-		if !slices.ContainsFunc(tops, func(top string) bool { return top == "/" || strings.HasPrefix(p, top+"/") }) {
+		if !slices.ContainsFunc(tops, func(top string) bool { return zpath.Within(p, top) }) {
 			tops = append(tops, p)
 		}
 	}

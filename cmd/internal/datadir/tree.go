@@ -5,9 +5,9 @@ import (
 	"encoding/binary"
 	"hash/crc32"
 	"math"
-	"strings"
 	"unicode/utf8"
 
+	"github.com/zooctl/zooctl/internal/zpath"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
@@ -227,11 +227,5 @@ func parentOf(path []byte) []byte { return path[:max(bytes.LastIndexByte(path, '
 
 // below returns a function that reports whether a path is root, or below it.
 func below(root string) func(path []byte) bool {
-	root = strings.TrimSuffix(root, "/")
-	return func(path []byte) bool {
-		if len(path) < len(root) || string(path[:len(root)]) != root {
-			return false
-		}
-		return len(path) == len(root) || path[len(root)] == '/'
-	}
+	return func(path []byte) bool { return zpath.Within(path, root) }
 }
