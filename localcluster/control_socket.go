@@ -10,6 +10,8 @@ import (
 	"os"
 	"path/filepath"
 	"syscall"
+
+	"github.com/zooctl/zooctl/internal/neterr"
 )
 
 // socketLimit is the longest path of a Unix socket that all systems support, in bytes: macOS has 104 with the
@@ -96,7 +98,7 @@ func dialControl(ctx context.Context, dir string) (*net.UnixConn, error) {
 
 // isAbsent reports whether connecting failed because there is no supervisor.
 func isAbsent(err error) bool {
-	return errors.Is(err, os.ErrNotExist) || errors.Is(err, syscall.ECONNREFUSED) || errors.Is(err, syscall.ENOTDIR)
+	return errors.Is(err, os.ErrNotExist) || neterr.IsRefused(err) || errors.Is(err, syscall.ENOTDIR)
 }
 
 // dialReleased connects to a supervisor of an earlier release. If the path of the cluster's directory is long,

@@ -12,9 +12,9 @@ import (
 	"runtime"
 	"strconv"
 	"strings"
-	"syscall"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/neterr"
 	"github.com/zooctl/zooctl/ops/plaintext"
 )
 
@@ -48,7 +48,7 @@ func joinHostPort(host string, port int) string { return net.JoinHostPort(host, 
 
 // listenError shortens the system's error for an address.
 func listenError(addr string, err error) error {
-	if errors.Is(err, syscall.EADDRINUSE) {
+	if neterr.IsAddrInUse(err) {
 		return fmt.Errorf("%w: %s", ErrPortInUse, addr)
 	}
 	if bad, ok := errors.AsType[*net.OpError](err); ok {

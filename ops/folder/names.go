@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/url"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 
@@ -33,7 +34,10 @@ const shortMark = "%~"
 
 // Name returns the file or directory of a znode, relative to the folder. below is the znode's path relative to
 // the top; the top itself has the path "" and the name ".".
-func Name(below string) string {
+func Name(below string) string { return nameOn(runtime.GOOS, below) }
+
+// nameOn is [Name] on the system goos. Every system reads the names of the others.
+func nameOn(goos, below string) string {
 	below = strings.TrimPrefix(below, "/")
 	if below == "" {
 		return "."
@@ -43,8 +47,34 @@ func Name(below string) string {
 		if rest, ok := strings.CutPrefix(p, "."); ok {
 			parts[i] = "%2E" + rest
 		}
+		if goos == "windows" {
+			parts[i] = escapeForWindows(parts[i])
+		}
 	}
 	return strings.Join(parts, "/")
+}
+
+// escapeForWindows escapes what Windows does not allow in a name: some characters, a dot or blank at the end, and
+// the name of a device, also before a dot.
+func escapeForWindows(name string) string {
+	stem, _, _ := strings.Cut(name, ".")
+	device := isWindowsDevice(strings.ToUpper(strings.TrimRight(stem, " ")))
+	var b strings.Builder
+	for i, c := range []byte(name) {
+		if strings.IndexByte(`<>:"\|?*`, c) >= 0 || (i == 0 && device) || (i == len(name)-1 && (c == '.' || c == ' ')) {
+			fmt.Fprintf(&b, "%%%02X", c)
+		} else {
+			b.WriteByte(c)
+		}
+	}
+	return b.String()
+}
+
+func isWindowsDevice(name string) bool {
+	if strings.HasPrefix(name, "COM") || strings.HasPrefix(name, "LPT") {
+		return slices.Contains(strings.Split("0123456789¹²³", ""), name[3:])
+	}
+	return slices.Contains([]string{"CON", "PRN", "AUX", "NUL", "CONIN$", "CONOUT$"}, name)
 }
 
 // isLong reports whether the last name of a path is too long for a file.

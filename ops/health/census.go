@@ -3,8 +3,8 @@ package health
 import (
 	"errors"
 	"slices"
-	"syscall"
 
+	"github.com/zooctl/zooctl/internal/neterr"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/internal/quorum"
 )
@@ -110,7 +110,7 @@ func (p *Picture) askLeader(c *quorum.Census) {
 	synced := int(followers-guests) + 1
 	hung := 0 // the leader counts these for syncLimit ticks
 	for _, x := range p.Servers {
-		if isDown(&x) && !errors.Is(x.Err, syscall.ECONNREFUSED) && !errors.Is(x.Err, ops.ErrNoQuorum) {
+		if isDown(&x) && !neterr.IsRefused(x.Err) && !errors.Is(x.Err, ops.ErrNoQuorum) {
 			hung++
 		}
 	}

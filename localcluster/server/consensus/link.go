@@ -9,12 +9,12 @@ import (
 	"net"
 	"sync"
 	"sync/atomic"
-	"syscall"
 	"time"
 
 	pb "go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/zooctl/zooctl/internal/neterr"
 	"github.com/zooctl/zooctl/localcluster/server/socket"
 )
 
@@ -104,7 +104,7 @@ func (l *link) run() {
 
 // noteRefused notes whether the peer's process has ended. The loop checks whether it was the leader.
 func (l *link) noteRefused(err error) {
-	if dead := errors.Is(err, syscall.ECONNREFUSED); dead != l.refused.Swap(dead) {
+	if dead := neterr.IsRefused(err); dead != l.refused.Swap(dead) {
 		wake(l.n.wakeLoop)
 	}
 }
@@ -132,7 +132,7 @@ func (l *link) dial(try int) (net.Conn, error) {
 		}
 		_ = nc.Close()
 	}
-	expected := errors.Is(err, syscall.ECONNREFUSED) || l.ctx.Err() != nil // the peer has not started yet, or this link has ended
+	expected := neterr.IsRefused(err) || l.ctx.Err() != nil // the peer has not started yet, or this link has ended
 	if !expected && !l.logged.Swap(true) {
 		l.n.cfg.logf("peer %d at %s: %v", l.peer, addr, err)
 	}

@@ -1,0 +1,31 @@
+// Package neterr classifies the errors of sockets on every system. Windows has its own numbers for them, which
+// match none of the constants in package syscall.
+package neterr
+
+import (
+	"errors"
+	"syscall"
+)
+
+// The numbers of Windows Sockets. No other system uses them.
+const (
+	wsaAddrInUse   syscall.Errno = 10048
+	wsaConnAborted syscall.Errno = 10053
+	wsaConnReset   syscall.Errno = 10054
+	wsaConnRefused syscall.Errno = 10061
+)
+
+// IsRefused reports whether err says that nothing listens at the address.
+func IsRefused(err error) bool {
+	return errors.Is(err, syscall.ECONNREFUSED) || errors.Is(err, wsaConnRefused)
+}
+
+// IsReset reports whether err says that the peer has closed the connection abruptly.
+func IsReset(err error) bool {
+	return errors.Is(err, syscall.ECONNRESET) || errors.Is(err, syscall.EPIPE) || errors.Is(err, wsaConnReset) || errors.Is(err, wsaConnAborted)
+}
+
+// IsAddrInUse reports whether err says that another socket has the port.
+func IsAddrInUse(err error) bool {
+	return errors.Is(err, syscall.EADDRINUSE) || errors.Is(err, wsaAddrInUse)
+}
