@@ -103,7 +103,7 @@ func release(t *testing.T, h *recipes.Held) {
 func queue(t *testing.T, c *ops.Conn, path string, n int) {
 	t.Helper()
 	clustertest.Until(t, fmt.Sprintf("%d queue for %s", n, path), func() bool {
-		all, err := recipes.Queue(t.Context(), c, path)
+		all, err := recipes.Contenders(t.Context(), c, path)
 		return err == nil && len(all) == n
 	})
 }

@@ -2,8 +2,9 @@ package localcluster
 
 import (
 	"context"
-	"fmt"
 	"time"
+
+	"github.com/zooctl/zooctl/internal/errtext"
 )
 
 // maxDelay is the largest delay for [Cluster.Latency]. Servers consider a leader dead after half a second
@@ -22,9 +23,9 @@ func (s *supervisor) latency(ctx context.Context, selectors []string, delay time
 	}
 	switch {
 	case delay < 0 || delay > maxDelay:
-		return fmt.Errorf("%w: a delay of %v: want 0 to %v", ErrBadSpec, delay, maxDelay)
+		return errtext.New(ErrBadSpec, "a delay of %v: want 0 to %v", delay, maxDelay)
 	case len(s.nodes) == 1:
-		return fmt.Errorf("%w: a single server has no links", ErrBadSpec)
+		return errtext.New(ErrBadSpec, "a single server has no links")
 	}
 	nodes, err := s.choose(ctx, selectors, anyNode)
 	if err != nil {

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/localcluster/server"
 )
 
@@ -97,7 +98,7 @@ func (s *supervisor) groups(ctx context.Context, selectors [][]string) ([][]*nod
 		for _, n := range group {
 			i := slices.Index(rest, n)
 			if i < 0 {
-				return nil, fmt.Errorf("%w: server %d is in two groups", ErrBadSpec, n.id)
+				return nil, errtext.New(ErrBadSpec, "server %d is in two groups", n.id)
 			}
 			rest = slices.Delete(rest, i, i+1)
 		}
@@ -107,7 +108,7 @@ func (s *supervisor) groups(ctx context.Context, selectors [][]string) ([][]*nod
 		groups = append(groups, rest)
 	}
 	if len(groups) < 2 {
-		return nil, fmt.Errorf("%w: all servers are in one group, so there are no links between groups", ErrBadSpec)
+		return nil, errtext.New(ErrBadSpec, "all servers are in one group, so there are no links between groups")
 	}
 	return groups, nil
 }
@@ -118,7 +119,7 @@ func (s *supervisor) cut(ctx context.Context, ways []direction) error {
 		return err
 	}
 	if len(s.nodes) == 1 {
-		return fmt.Errorf("%w: a single server has no links", ErrBadSpec)
+		return errtext.New(ErrBadSpec, "a single server has no links")
 	}
 	return s.updateLinks(ctx, func(f linkFaults) {
 		for _, w := range ways {

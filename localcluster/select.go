@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/zooctl/zooctl/internal/errtext"
 )
 
 // Selectors name servers: by number, by role, or by how many. leader and followers depend on the present
@@ -19,7 +21,7 @@ const Selectors = "1 2 … leader followers one minority majority all"
 // act on a server.
 func (s *supervisor) choose(ctx context.Context, selectors []string, fits func(*node) bool) ([]*node, error) {
 	if len(selectors) == 0 {
-		return nil, fmt.Errorf("%w: no server given: want %s", ErrBadSpec, Selectors)
+		return nil, errtext.New(ErrBadSpec, "no server given: want %s", Selectors)
 	}
 	var chosen []*node
 	for _, sel := range selectors {
@@ -57,7 +59,7 @@ func (s *supervisor) find(ctx context.Context, sel string, fits func(*node) bool
 	}
 	modes := map[string][]string{"leader": {"leader", "standalone"}, "followers": {"follower"}}[sel]
 	if modes == nil {
-		return nil, fmt.Errorf("%w: %q names no server: want %s", ErrBadSpec, sel, Selectors)
+		return nil, errtext.New(ErrBadSpec, "%q names no server: want %s", sel, Selectors)
 	}
 	found = s.withRole(ctx, modes)
 	if len(found) == 0 {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/gofrs/flock"
 
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/localcluster/server/zoocfg"
 	"github.com/zooctl/zooctl/ops"
@@ -192,7 +193,7 @@ func properties(words []string) ([]zoocfg.Property, error) {
 	for _, w := range words {
 		key, value, _ := strings.Cut(w, "=")
 		if key == "" {
-			return nil, fmt.Errorf("%w: a property is KEY=VALUE, and this one has no key", ErrBadSpec)
+			return nil, errtext.New(ErrBadSpec, "a property is KEY=VALUE, and this one has no key")
 		}
 		all = append(all, zoocfg.Property{Key: key, Value: value})
 	}

@@ -4,13 +4,13 @@ import (
 	"bytes"
 	"embed"
 	"errors"
-	"fmt"
 	"io/fs"
 	"os"
 	"path"
 	"path/filepath"
 	"strings"
 
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/internal/shellquote"
 )
 
@@ -30,14 +30,14 @@ var shimFiles = []string{
 // by WriteShim.
 func WriteShim(dir, program string) error {
 	if strings.ContainsAny(program, "\n\x00") {
-		return fmt.Errorf("%w: %q cannot be used in a script", ErrBadSpec, program)
+		return errtext.New(ErrBadSpec, "%q cannot be used in a script", program)
 	}
 	entries, err := os.ReadDir(dir)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
 	if len(entries) > 0 && !isShim(dir) {
-		return fmt.Errorf("%w: %s exists and is not empty", ErrBadSpec, dir)
+		return errtext.New(ErrBadSpec, "%s exists and is not empty", dir)
 	}
 	for _, sub := range []string{"bin", "conf", "lib", "logs"} {
 		if err := os.MkdirAll(filepath.Join(dir, sub), 0o700); err != nil {

@@ -91,7 +91,7 @@ func (n NodeStatus) Faults() string {
 var (
 	ErrNoCluster    = errors.New("no such cluster")
 	ErrNotRunning   = errors.New("cluster is not running")
-	ErrBadSpec      = errors.New("not possible")
+	ErrBadSpec      = errors.New("invalid cluster spec")
 	ErrNotHere      = errors.New("not available on this machine")
 	ErrNoNode       = errors.New("no such server")
 	ErrPortInUse    = errors.New("port is in use")

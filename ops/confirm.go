@@ -24,12 +24,12 @@ type confirmations struct {
 // Deprecated: plumbing of zooctl. Package recipes/lease says how long a session is certain to last.
 func (c *Conn) Elapsed() time.Duration { return Awake() - c.confirmed.Since() }
 
-// DoubtAfter returns the value of [Conn.Elapsed] from which on the servers may not be hearing from the
+// SuspectAfter returns the value of [Conn.Elapsed] from which on the servers may not be hearing from the
 // session: half of its timeout, or three quarters if the ensemble has observers. A session that is confirmed
 // every eighth of its timeout stays below.
 //
 // Deprecated: plumbing of zooctl. Package recipes/lease says how long a session is certain to last.
-func (c *Conn) DoubtAfter() time.Duration { return c.confirmed.Budget().Doubt() }
+func (c *Conn) SuspectAfter() time.Duration { return c.confirmed.Budget().Doubt() }
 
 // Steady reports whether [Conn.Elapsed] is as low as that of a holder on healthy servers, and stays so if
 // [Conn.Confirm] is called when it is due.

@@ -34,10 +34,10 @@ var (
 	ErrTimeout                 = errors.New("timed out")
 	ErrReadOnly                = errors.New("writing is not allowed here")
 	ErrPreserved               = errors.New("refused: znode is reserved")
-	ErrAlive                   = errors.New("its client creates it again and again")
+	ErrRecreated               = errors.New("its client creates it again and again")
 	ErrClosed                  = errors.New("session is closed")
 	ErrFenced                  = errors.New("refused, because the lock is lost")
-	ErrNoFence                 = errors.New("it cannot depend on a lock")
+	ErrNoFence                 = errors.New("operation cannot be fenced")
 )
 
 // Error is a failed operation. Every error of this package is one, so callers do not have to add the path.

@@ -102,7 +102,7 @@ func (c *Conn) whyNotEmpty(ctx context.Context, path string, err error) error {
 			return err
 		}
 		if v.Stat.EphemeralOwner != 0 {
-			alive = append(alive, &Error{"rm", v.Path, fmt.Errorf("%w: session 0x%x", ErrAlive, v.Stat.EphemeralOwner)})
+			alive = append(alive, &Error{"rm", v.Path, fmt.Errorf("%w: session 0x%x", ErrRecreated, v.Stat.EphemeralOwner)})
 		}
 	}
 	if len(alive) > 0 {

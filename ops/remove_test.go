@@ -181,7 +181,7 @@ func TestRemoveNamesEphemeralZnodesThatComeBack(t *testing.T) {
 	}
 	defer c.Close()
 	_, err = c.Remove(ctx, "/svc", ops.RemoveOptions{Recursive: true})
-	if !errors.Is(err, ops.ErrAlive) || !strings.Contains(err.Error(), "rm /svc/alive-") {
+	if !errors.Is(err, ops.ErrRecreated) || !strings.Contains(err.Error(), "rm /svc/alive-") {
 		t.Error(err)
 	}
 }

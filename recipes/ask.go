@@ -15,7 +15,7 @@ import (
 // Ask asks the holders of a lock to release it as soon as possible, and returns the holders. A command finds
 // out with [Contended], a client of Curator with its RevocationListener. Holders may ignore the request.
 func Ask(ctx context.Context, c *ops.Conn, path string) ([]Queued, error) {
-	queue, err := Queue(ctx, c, path)
+	queue, err := Contenders(ctx, c, path)
 	if err != nil {
 		return nil, err
 	}
@@ -24,7 +24,7 @@ func Ask(ctx context.Context, c *ops.Conn, path string) ([]Queued, error) {
 		if !q.First {
 			continue
 		}
-		if err := ask(ctx, c, q.Node); err != nil {
+		if err := requestResignation(ctx, c, q.Node); err != nil {
 			return told, err
 		}
 		told = append(told, q)
@@ -32,7 +32,7 @@ func Ask(ctx context.Context, c *ops.Conn, path string) ([]Queued, error) {
 	return told, nil
 }
 
-func ask(ctx context.Context, c *ops.Conn, node string) error {
+func requestResignation(ctx context.Context, c *ops.Conn, node string) error {
 	for {
 		data, stat, err := c.Get(ctx, node)
 		if err == nil {
@@ -49,7 +49,7 @@ func ask(ctx context.Context, c *ops.Conn, node string) error {
 		switch {
 		case err == nil, errors.Is(err, ops.ErrNoNode): // the holder has released the lock
 			return nil
-		case !Again(ctx, err) && !errors.Is(err, ops.ErrBadVersion):
+		case !ShouldRetry(ctx, err) && !errors.Is(err, ops.ErrBadVersion):
 			return err
 		}
 	}
@@ -70,7 +70,7 @@ func Break(ctx context.Context, c *ops.Conn, q Queued) error {
 //
 // Deprecated: plumbing of zooctl. It keeps working.
 func Contended(ctx context.Context, c *ops.Conn, node string) (waiting int, wanted bool, err error) {
-	queue, err := Queue(ctx, c, ops.Parent(node))
+	queue, err := Contenders(ctx, c, ops.Parent(node))
 	if err != nil {
 		return 0, false, err
 	}

@@ -21,11 +21,11 @@ func WithText(kind error, format string, args ...any) error {
 // Deprecated: use WithText.
 func Because(kind error, format string, args ...any) error { return WithText(kind, format, args...) }
 
-// Again reports whether a loop that reads the state before it writes should continue after err: there is time
+// ShouldRetry reports whether a loop that reads the state before it writes should continue after err: there is time
 // left, and either no server can be reached or the connection was lost during a write.
 //
 // Deprecated: plumbing of zooctl. It keeps working.
-func Again(ctx context.Context, err error) bool {
+func ShouldRetry(ctx context.Context, err error) bool {
 	return ctx.Err() == nil && ops.Unanswered(err)
 }
 
@@ -44,7 +44,7 @@ func Await(ctx context.Context, try bool, look func(context.Context, ops.Event) 
 			return nil
 		case ctx.Err() != nil:
 			return context.Cause(ctx)
-		case Again(ctx, err):
+		case ShouldRetry(ctx, err):
 			last = ops.Event{}
 			continue
 		case err != nil:

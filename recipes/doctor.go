@@ -35,7 +35,7 @@ func Examine(ctx context.Context, c *ops.Conn, path string) ([]Finding, error) {
 	if err != nil {
 		return nil, err
 	}
-	found := worn(path, stat)
+	found := warnIfSequenceLow(path, stat)
 	switch there, err := isSemaphore(ctx, c, path, names); {
 	case err != nil:
 		return nil, err
@@ -68,8 +68,8 @@ func Examine(ctx context.Context, c *ops.Conn, path string) ([]Finding, error) {
 	return append(found, mixedLibraries(path, queue)...), nil
 }
 
-// worn warns if few sequence numbers are left. They count the znodes ever created under the path.
-func worn(path string, stat ops.Stat) []Finding {
+// warnIfSequenceLow warns if few sequence numbers are left. They count the znodes ever created under the path.
+func warnIfSequenceLow(path string, stat ops.Stat) []Finding {
 	used := (int64(stat.Cversion) + int64(stat.NumChildren)) / 2 // the deleted ones are counted twice
 	left := math.MaxInt32 - used
 	if used >= 0 && left > lowSequence {
@@ -111,7 +111,7 @@ func mixedLibraries(path string, queue []contender) []Finding {
 	}
 	for _, a := range kinds {
 		for _, b := range kinds {
-			if (!a[0].shared() || !b[0].shared()) && overlooked(a, b) {
+			if (!a[0].shared() || !b[0].shared()) && isIgnoredBy(a, b) {
 				return []Finding{{true, path, "clients of several libraries queue there and do not see each other: two may hold the lock at once", "use one library on a path, or zooctl's locks, which all others see; extra_lock_patterns=['-lock-'] makes kazoo see Curator's mutex"}}
 			}
 		}

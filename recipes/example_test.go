@@ -20,7 +20,7 @@ func ExampleAcquire() {
 	defer stop()
 
 	held, err := recipes.Acquire(ctx, conn, "/locks/report", recipes.LockOptions{Wait: time.Minute})
-	if errors.Is(err, recipes.ErrWaited) {
+	if errors.Is(err, recipes.ErrWaitTimeout) {
 		fmt.Println("another client holds the lock")
 		return
 	}
@@ -77,7 +77,7 @@ func ExamplePlace() {
 	}
 	n, err := second.Before(ctx)
 	fmt.Println(n, err)
-	queue, err := recipes.Queue(ctx, conn, "/line")
+	queue, err := recipes.Contenders(ctx, conn, "/line")
 	for _, q := range queue {
 		fmt.Println(q.Who, q.First)
 	}

@@ -25,7 +25,7 @@ func (h *Held) giveBack(ctx context.Context, o runner.Outcome) (lost error) {
 	if o.Lost && !errors.Is(o.LostErr, lease.ErrDeleted) {
 		limit = lostReleaseTime
 	}
-	err := h.finish(ctx, min(limit, h.c.SessionTimeout()), "release "+h.Path(), func(ctx context.Context) (err error) {
+	err := h.withCleanupTimeout(ctx, min(limit, h.c.SessionTimeout()), "release "+h.Path(), func(ctx context.Context) (err error) {
 		lost, err = h.release(ctx)
 		return err
 	})
@@ -35,8 +35,8 @@ func (h *Held) giveBack(ctx context.Context, o runner.Outcome) (lost error) {
 	return lost
 }
 
-// finish calls f with a time limit, even if ctx has ended. It tells the user if that takes long.
-func (h *Held) finish(ctx context.Context, limit time.Duration, what string, f func(context.Context) error) error {
+// withCleanupTimeout calls f with a time limit, even if ctx has ended. It tells the user if that takes long.
+func (h *Held) withCleanupTimeout(ctx context.Context, limit time.Duration, what string, f func(context.Context) error) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), limit)
 	defer cancel()
 	done := make(chan error, 1)
@@ -48,13 +48,13 @@ func (h *Held) finish(ctx context.Context, limit time.Duration, what string, f f
 		return err
 	case <-quiet.C:
 	}
-	if h.tell == nil || limit <= quietTime {
+	if h.onMessage == nil || limit <= quietTime {
 		return <-done
 	}
 	told := make(chan struct{})
 	go func() { // ends when tell returns, which may block on a full pipe
 		defer close(told)
-		h.tell(fmt.Sprintf("no server answers; waiting up to %v to %s", limit, what))
+		h.onMessage(fmt.Sprintf("no server answers; waiting up to %v to %s", limit, what))
 	}()
 	err := <-done
 	select {

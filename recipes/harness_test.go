@@ -45,7 +45,7 @@ func create(t *testing.T, c *ops.Conn, path string, opts ops.CreateOptions) stri
 // queue returns the first znode of each client in the queue at path.
 func queue(t *testing.T, c *ops.Conn, path string) []string {
 	t.Helper()
-	clients, err := recipes.Queue(t.Context(), c, path)
+	clients, err := recipes.Contenders(t.Context(), c, path)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -20,24 +20,24 @@ import (
 // [runner.Lease]: https://pkg.go.dev/github.com/zooctl/zooctl/recipes/runner#Lease
 type Held struct {
 	*lease.Lease
-	c      *ops.Conn
-	paths  []string
-	names  []string // a znode for each path
-	kind   Kind
-	layout Layout
-	fence  int64
-	clock  time.Duration // server clock minus local clock
-	terms  Terms
-	tell   func(line string)
-	mark   string // another znode that Release deletes, unless the lock was lost; may be ""
+	c           *ops.Conn
+	paths       []string
+	names       []string // a znode for each path
+	kind        Kind
+	layout      Layout
+	fence       int64
+	clockOffset time.Duration // server clock minus local clock
+	terms       Terms
+	onMessage   func(line string)
+	markerNode  string // another znode that Release deletes, unless the lock was lost; may be ""
 
 	mu       sync.Mutex
 	released bool
 	contexts map[context.Context]context.CancelCauseFunc // those of Context that have not ended
 }
 
-// now returns the time of the servers' clock.
-func (h *Held) now() time.Time { return time.Now().Add(h.clock) }
+// serverNow returns the time of the servers' clock.
+func (h *Held) serverNow() time.Time { return time.Now().Add(h.clockOffset) }
 
 // Path returns the path of the lock, the first in order if there are several.
 func (h *Held) Path() string { return h.paths[0] }
@@ -131,14 +131,14 @@ func (h *Held) release(ctx context.Context) (lost, err error) {
 	late := time.AfterFunc(budget.Budget{Timeout: h.c.SessionTimeout()}.ReplyTimeout(), h.c.Cut)
 	defer late.Stop()
 	nodes := h.Nodes()
-	if h.mark != "" && h.Err() == nil {
-		nodes = append(nodes, h.mark)
+	if h.markerNode != "" && h.Err() == nil {
+		nodes = append(nodes, h.markerNode)
 	}
 	err = h.deleteOnce(ctx, nodes)
 	if err == nil {
 		return nil, nil
 	}
-	if bad, ok := errors.AsType[*ops.Error](err); ok && errors.Is(err, ops.ErrNoNode) && bad.Path != h.mark {
+	if bad, ok := errors.AsType[*ops.Error](err); ok && errors.Is(err, ops.ErrNoNode) && bad.Path != h.markerNode {
 		lost, nodes = lease.ErrDeleted, h.Nodes()
 	}
 	if err := h.c.DeleteSurely(ctx, nodes...); err != nil && h.c.Err() == nil {

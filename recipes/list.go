@@ -19,9 +19,9 @@ type Queued struct {
 	Stat   ops.Stat // of its first znode
 }
 
-// Queue returns the clients in the queue at path, the first one first, without those that leave during the
+// Contenders returns the clients in the queue at path, the first one first, without those that leave during the
 // call. It returns none if the path does not exist.
-func Queue(ctx context.Context, c *ops.Conn, path string) ([]Queued, error) {
+func Contenders(ctx context.Context, c *ops.Conn, path string) ([]Queued, error) {
 	names, err := c.FreshChildren(ctx, path)
 	if errors.Is(err, ops.ErrNoNode) {
 		return nil, nil

@@ -18,8 +18,8 @@ import (
 var (
 	// ErrBusy means that another client holds the lock or waits for it, and the caller did not want to wait.
 	ErrBusy = errors.New("another client holds the lock")
-	// ErrWaited means that the time to wait is over.
-	ErrWaited = errors.New("the lock did not become free in time")
+	// ErrWaitTimeout means that the time to wait is over.
+	ErrWaitTimeout = errors.New("the lock did not become free in time")
 	// ErrHalted means that a client was asked to halt at the first final failure, and a command has failed.
 	ErrHalted = errors.New("halted after a failure")
 	// ErrBadLock means that there is unexpected data under the path of a lock.
@@ -31,24 +31,28 @@ var (
 
 // LockOptions configure a lock or another recipe with a queue.
 type LockOptions struct {
-	Try    bool              // do not wait, and write nothing if another client is in the queue
-	Wait   time.Duration     // how long to wait; 0 is for ever
-	Data   []byte            // data of the znode: the name of the client; nil is "host:pid"
-	Kind   Kind              // kind of lock
-	Layout Layout            // libraries whose clients wait for it
-	Strict bool              // fail with ErrBadLock if a client in the queue does not wait for this one
-	Grace  time.Duration     // how long before its lease ends the lock counts as lost; 0 is [lease.DefaultGrace]
-	Terms  Terms             // for [Held.Run]
-	Guard  bool              // run a guard while waiting for another client: see [runner.Guard]
-	Within string            // the path of a larger recipe that the lock is part of, and gets its ACL from
-	Tell   func(line string) // gets warnings for the user, from any goroutine, until Acquire or [Held.Run] returns
+	Try    bool          // do not wait, and write nothing if another client is in the queue
+	Wait   time.Duration // how long to wait; 0 is for ever
+	Data   []byte        // data of the znode: the name of the client; nil is "host:pid"
+	Kind   Kind          // kind of lock
+	Layout Layout        // libraries whose clients wait for it
+	Strict bool          // fail with ErrBadLock if a client in the queue does not wait for this one
+	Grace  time.Duration // how long before its lease ends the lock counts as lost; 0 is [lease.DefaultGrace]
+	Terms  Terms         // for [Held.Run]
+	Guard  bool          // run a guard while waiting for another client: see [runner.Guard]
+	Within string        // the path of a larger recipe that the lock is part of, and gets its ACL from
+
+	// OnMessage, if set, gets warnings for the user, from any goroutine, until Acquire or [Held.Run] returns.
+	OnMessage func(line string)
+	// Deprecated: use OnMessage.
+	Tell func(line string)
 }
 
 // Acquire asks for the lock of a path and returns when it is held. It creates missing parents, and the path
 // itself, as containers, which the servers delete some time after the last lock. A closed one stays if
 // every client could take its place. The znodes get the ACL of the path: see [ops.Recipe].
 //
-// The error is ErrBusy, ErrWaited, ErrBadLock, the cause of ctx, or one of package ops. If the session has
+// The error is ErrBusy, ErrWaitTimeout, ErrBadLock, the cause of ctx, or one of package ops. If the session has
 // ended, it matches ops.ErrSessionExpired, and the place in the queue is lost. Acquire waits for a server that
 // cannot be reached. After a failure it deletes its znodes or closes the session: otherwise an orphaned znode
 // would block every client after it.
@@ -62,7 +66,7 @@ func AcquireAll(ctx context.Context, c *ops.Conn, paths []string, opts LockOptio
 	if err := checkPaths(paths); err != nil {
 		return nil, err
 	}
-	ctx, cancel := ops.Within(ctx, opts.Wait, ErrWaited)
+	ctx, cancel := ops.Within(ctx, opts.Wait, ErrWaitTimeout)
 	defer cancel()
 	h, err := acquire(ctx, c, paths, opts)
 	if err != nil {
@@ -88,7 +92,7 @@ func acquire(ctx context.Context, c *ops.Conn, paths []string, opts LockOptions)
 	opts.Terms.Asked = cmp.Or(opts.Terms.Asked, time.Now())
 	if opts.Try {
 		for _, path := range paths {
-			if err := free(ctx, c, path, opts.Kind); err != nil {
+			if err := checkFree(ctx, c, path, opts.Kind); err != nil {
 				return nil, err
 			}
 		}
@@ -127,9 +131,9 @@ func reason(ctx context.Context, path string, err error) error {
 	return fmt.Errorf("lock %s: %w", path, err)
 }
 
-// free fails with ErrBusy if a client that asks for a lock of kind k would have to wait. It syncs first, so
+// checkFree fails with ErrBusy if a client that asks for a lock of kind k would have to wait. It syncs first, so
 // that a process sees every lock that was released before its start.
-func free(ctx context.Context, c *ops.Conn, path string, k Kind) error {
+func checkFree(ctx context.Context, c *ops.Conn, path string, k Kind) error {
 	names, err := c.FreshChildren(ctx, path)
 	if errors.Is(err, ops.ErrNoNode) {
 		return nil
@@ -146,8 +150,8 @@ func free(ctx context.Context, c *ops.Conn, path string, k Kind) error {
 	return err
 }
 
-// patient reports whether err means that no server can be reached, and there is time left to wait.
-func patient(ctx context.Context, err error) bool {
+// shouldWaitForServer reports whether err means that no server can be reached, and there is time left to wait.
+func shouldWaitForServer(ctx context.Context, err error) bool {
 	return ctx.Err() == nil && ops.Transient(err)
 }
 

@@ -38,7 +38,7 @@ func TestHolderHearsOfNewcomers(t *testing.T) {
 		t.Run(test.path[1:], func(t *testing.T) {
 			c, other := dial(t, s), dial(t, s)
 			told := make(chan string, 10)
-			test.opts.Tell = func(line string) { told <- line }
+			test.opts.OnMessage = func(line string) { told <- line }
 			acquire := recipes.Acquire
 			if test.opts.Kind == recipes.Permit {
 				acquire = func(ctx context.Context, c *ops.Conn, path string, opts recipes.LockOptions) (*recipes.Held, error) {

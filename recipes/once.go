@@ -86,8 +86,8 @@ func (h *Held) beginOnce(ctx context.Context) (run *onceRun, err error) {
 	defer stop()
 	defer func() { err = causeOr(ctx, err) }()
 	// Round drops the monotonic time, which stands still while the machine sleeps.
-	next := recipelayout.Run{Began: h.now(), Who: Who(), Tick: h.terms.Asked.Round(0).Add(h.clock), Paths: h.paths, Once: h.terms.Once}
-	run = &onceRun{c: h.beside(h.recordPath(recipelayout.DoneSuffix))}
+	next := recipelayout.Run{Began: h.serverNow(), Who: Who(), Tick: h.terms.Asked.Round(0).Add(h.clockOffset), Paths: h.paths, Once: h.terms.Once}
+	run = &onceRun{c: h.siblingConn(h.recordPath(recipelayout.DoneSuffix))}
 	if run.done, err = h.checkDone(ctx, next.Tick); err != nil {
 		return nil, err
 	}
@@ -104,11 +104,11 @@ func (h *Held) beginOnce(ctx context.Context) (run *onceRun, err error) {
 	if run.data, err = json.Marshal(next); err != nil {
 		return nil, err
 	}
-	if err := h.rehearse(ctx, run.c, run.done.write(run.data)); err != nil {
+	if err := h.dryRun(ctx, run.c, run.done.write(run.data)); err != nil {
 		return nil, &ops.Error{Op: "lock", Path: run.done.path, Err: fmt.Errorf("the command was not run, because its success cannot be recorded: %w", err)}
 	}
 	if !h.terms.Once {
-		_ = h.put(ctx, tried.path, run.data) // without it, a retry counts from its own request
+		_ = h.putIfHeld(ctx, tried.path, run.data) // without it, a retry counts from its own request
 	}
 	return run, nil
 }
@@ -136,9 +136,9 @@ func (h *Held) checkDone(ctx context.Context, asked time.Time) (recordNode, erro
 	return done, nil
 }
 
-// rehearse returns the reason why the servers refuse op, without applying it: the transaction ends with a
+// dryRun returns the reason why the servers refuse op, without applying it: the transaction ends with a
 // check that fails.
-func (h *Held) rehearse(ctx context.Context, c *ops.Recipe, op wire.MultiOp) error {
+func (h *Held) dryRun(ctx context.Context, c *ops.Recipe, op wire.MultiOp) error {
 	never := ops.Join(h.Node(), "never") // an ephemeral znode has no children
 	_, err := retry(ctx, func() (any, error) { return c.Multi(ctx, []wire.MultiOp{op, ops.CheckOp(never, ops.Any)}) })
 	bad, ok := errors.AsType[*ops.Error](err)
@@ -154,15 +154,15 @@ func (h *Held) rehearse(ctx context.Context, c *ops.Recipe, op wire.MultiOp) err
 // recordDone records that the command has succeeded. That is true even if the lock was lost since, so the write
 // is not fenced. Its error never matches a lost session, after which callers would run the command again.
 func (h *Held) recordDone(ctx context.Context, run *onceRun) error {
-	return h.finish(ctx, h.c.SessionTimeout(), "record that the command has succeeded", func(ctx context.Context) error {
+	return h.withCleanupTimeout(ctx, h.c.SessionTimeout(), "record that the command has succeeded", func(ctx context.Context) error {
 		_, err := retry(ctx, func() (any, error) { return run.c.Multi(ctx, []wire.MultiOp{run.done.write(run.data)}) })
 		if errors.Is(err, ops.ErrNoNode) { // a user has deleted the last record
-			err = h.put(ctx, run.done.path, run.data)
+			err = h.putIfHeld(ctx, run.done.path, run.data)
 		}
 		switch {
 		case err == nil, errors.Is(err, ops.ErrBadVersion), errors.Is(err, ops.ErrNodeExists): // by an earlier attempt, or a later holder
-			if err := h.copyToFirstLock(ctx, run.next); err != nil && h.tell != nil {
-				h.tell(fmt.Sprintf("the success is recorded, but an older zooctl will run the command again: %v", err))
+			if err := h.copyToFirstLock(ctx, run.next); err != nil && h.onMessage != nil {
+				h.onMessage(fmt.Sprintf("the success is recorded, but an older zooctl will run the command again: %v", err))
 			}
 			if !h.terms.Once {
 				_ = h.c.DeleteSurely(ctx, h.recordPath(recipelayout.TriedSuffix)) // the next tick ignores it
@@ -191,7 +191,7 @@ func (h *Held) copyToFirstLock(ctx context.Context, run recipelayout.Run) error 
 	if err != nil {
 		return err
 	}
-	_, err = retry(ctx, func() (any, error) { return h.beside(first.path).Multi(ctx, []wire.MultiOp{first.write(data)}) })
+	_, err = retry(ctx, func() (any, error) { return h.siblingConn(first.path).Multi(ctx, []wire.MultiOp{first.write(data)}) })
 	if errors.Is(err, ops.ErrBadVersion) || errors.Is(err, ops.ErrNodeExists) { // by an earlier attempt, or a later holder
 		return nil
 	}

@@ -38,9 +38,9 @@ func (c contender) waitsFor(marks []string, shared bool) bool {
 	return true // one of ours, or a client that compares only the sequence numbers
 }
 
-// overlooked reports whether the client with the znodes b does not wait for the client with the znodes a. A
+// isIgnoredBy reports whether the client with the znodes b does not wait for the client with the znodes a. A
 // client with several znodes uses this package, which waits for every client.
-func overlooked(a, b []contender) bool {
+func isIgnoredBy(a, b []contender) bool {
 	var marks []string
 	for _, c := range a {
 		marks = append(marks, c.mark)
@@ -51,9 +51,9 @@ func overlooked(a, b []contender) bool {
 // kazooHolds is the warning about a Semaphore of kazoo.
 const kazooHolds = "kazoo's Semaphore is in use there and counts other permits: give each a path of its own"
 
-// overlooks returns a warning if a client among the children of a lock or semaphore does not wait for a holder
+// incompatibleClientWarning returns a warning if a client among the children of a lock or semaphore does not wait for a holder
 // of this kind and layout, or "".
-func overlooks(path string, children []string, k Kind, l Layout) string {
+func incompatibleClientWarning(path string, children []string, k Kind, l Layout) string {
 	if k == Permit {
 		if slices.ContainsFunc(children, recipelayout.IsHex) {
 			return kazooHolds
@@ -95,7 +95,7 @@ func canBeOverlooked(k Kind, l Layout) bool {
 
 // watchNewcomers warns the user about new clients that do not wait for h, until stop is called.
 func (h *Held) watchNewcomers(ctx context.Context) (stop func()) {
-	if h.tell == nil || !canBeOverlooked(h.kind, h.layout) {
+	if h.onMessage == nil || !canBeOverlooked(h.kind, h.layout) {
 		return func() {}
 	}
 	watching, cancel := context.WithCancel(ctx)
@@ -104,9 +104,9 @@ func (h *Held) watchNewcomers(ctx context.Context) (stop func()) {
 		all.Go(func() {
 			warned := false
 			look := func(names []string) {
-				if warning := overlooks(path, names, h.kind, h.layout); warning != "" {
+				if warning := incompatibleClientWarning(path, names, h.kind, h.layout); warning != "" {
 					warned = true
-					h.tell(path + ": " + warning)
+					h.onMessage(path + ": " + warning)
 				}
 			}
 			_ = Await(watching, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {

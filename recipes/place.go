@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/callback"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes/lease"
@@ -19,19 +20,19 @@ import (
 // A Place watches only the znode before its own, so that a release wakes one client. It belongs to one
 // goroutine.
 type Place struct {
-	c     *ops.Recipe
-	opts  LockOptions
-	guid  string // in the names of its znodes only
-	hex   string // the same without hyphens
-	spots []*spot
-	fence int64
-	clock time.Duration // server clock minus local clock
-	sent  bool          // a create request may have reached the servers
-	told  []string      // warnings that the user has got
+	c           *ops.Recipe
+	opts        LockOptions
+	guid        string // in the names of its znodes only
+	hex         string // the same without hyphens
+	entries     []*queueEntry
+	fence       int64
+	clockOffset time.Duration // server clock minus local clock
+	sent        bool          // a create request may have reached the servers
+	warned      []string      // warnings that the user has got
 }
 
-// spot is the place in one queue.
-type spot struct {
+// queueEntry is the place in one queue.
+type queueEntry struct {
 	path  string
 	nodes []string // the paths of the client's znodes; nil while they are not known to exist
 	names []string // all children of path, if they were just read
@@ -57,10 +58,11 @@ func Enter(ctx context.Context, c *ops.Conn, paths []string, opts LockOptions) (
 	}
 	// If a name lacks Curator's mark, Curator compares the whole name with its sequence numbers. A name that
 	// begins with a letter is greater than any number, so Curator never waits for it.
+	opts.OnMessage = callback.Or(opts.OnMessage, opts.Tell)
 	p := &Place{c: c.Recipe(homes...), opts: opts, guid: "f" + NewID()[1:]}
 	p.hex = strings.ReplaceAll(p.guid, "-", "")
 	for _, path := range slices.Compact(slices.Sorted(slices.Values(paths))) {
-		p.spots = append(p.spots, &spot{path: path})
+		p.entries = append(p.entries, &queueEntry{path: path})
 	}
 	if err := p.enter(ctx); err != nil {
 		p.Leave()
@@ -78,22 +80,22 @@ func (p *Place) enter(ctx context.Context) error {
 	var missing []string // in order, so that each comes before those below it
 	for {
 		p.sent = true
-		results, lists, err := p.c.MultiThenChildren(ctx, p.creation(parent, node, missing), p.paths()...)
+		results, lists, err := p.c.MultiThenChildren(ctx, p.createOps(parent, node, missing), p.paths()...)
 		at := ""
 		if bad, ok := errors.AsType[*ops.Error](err); ok {
 			at = bad.Path
 		}
 		switch {
 		case err == nil:
-			p.take(results, lists)
-			return p.stamp(ctx)
+			p.recordCreated(results, lists)
+			return p.readCzxid(ctx)
 		case errors.Is(err, ops.ErrOutcomeUnknown):
-			if found, err := p.adopt(ctx); found || err != nil {
+			if found, err := p.findUnacknowledged(ctx); found || err != nil {
 				return err
 			}
 		case errors.Is(err, ops.ErrNoNode) && ops.Parent(at) == "/": // the chroot does not exist
 			_, err := p.c.Create(ctx, "/", nil, ops.CreateOptions{Parents: true})
-			if err != nil && !errors.Is(err, ops.ErrNodeExists) && !errors.Is(err, ops.ErrOutcomeUnknown) && !patient(ctx, err) {
+			if err != nil && !errors.Is(err, ops.ErrNodeExists) && !errors.Is(err, ops.ErrOutcomeUnknown) && !shouldWaitForServer(ctx, err) {
 				return err
 			}
 		case errors.Is(err, ops.ErrNoNode):
@@ -103,18 +105,18 @@ func (p *Place) enter(ctx context.Context) error {
 			missing = slices.DeleteFunc(missing, func(m string) bool { return m == at })
 		case node != wire.OpCreate && (errors.Is(err, ops.ErrUnsupported) || errors.Is(err, wire.CodeMarshallingError)):
 			parent, node = wire.OpCreate, wire.OpCreate // servers before 3.5 support no other create in a transaction
-		case !patient(ctx, err):
+		case !shouldWaitForServer(ctx, err):
 			return err
 		}
 	}
 }
 
-// creation returns the transaction that creates the znodes.
-func (p *Place) creation(parent, node wire.Op, missing []string) (txn []wire.MultiOp) {
+// createOps returns the transaction that creates the znodes.
+func (p *Place) createOps(parent, node wire.Op, missing []string) (txn []wire.MultiOp) {
 	for _, m := range missing {
 		txn = append(txn, ops.CreateOp(m, nil, ops.CreateOptions{Container: parent == wire.OpCreateContainer}))
 	}
-	for _, s := range p.spots {
+	for _, s := range p.entries {
 		for _, prefix := range prefixes(s.path, p.opts.Kind, p.opts.Layout, p.guid, p.hex) {
 			op := ops.CreateOp(prefix, p.opts.Data, ops.CreateOptions{Ephemeral: true, Sequential: true})
 			op.Op = node
@@ -124,11 +126,11 @@ func (p *Place) creation(parent, node wire.Op, missing []string) (txn []wire.Mul
 	return txn
 }
 
-// take records what was created: first parents, then as many znodes for each queue.
-func (p *Place) take(created []wire.MultiResult, lists [][]string) {
-	each := p.each()
-	own := created[len(created)-each*len(p.spots):]
-	for i, s := range p.spots {
+// recordCreated records what was created: first parents, then as many znodes for each queue.
+func (p *Place) recordCreated(created []wire.MultiResult, lists [][]string) {
+	each := p.nodesPerQueue()
+	own := created[len(created)-each*len(p.entries):]
+	for i, s := range p.entries {
 		s.names, s.nodes = lists[i], nil
 		for _, m := range own[i*each : (i+1)*each] {
 			s.nodes = append(s.nodes, m.Path)
@@ -142,21 +144,21 @@ func (p *Place) take(created []wire.MultiResult, lists [][]string) {
 }
 
 func (p *Place) setFence(czxid, ctime int64) {
-	p.fence, p.clock = czxid, time.Until(time.UnixMilli(ctime))
+	p.fence, p.clockOffset = czxid, time.Until(time.UnixMilli(ctime))
 }
 
-// each returns the number of znodes for a place in one queue.
-func (p *Place) each() int { return len(prefixes("", p.opts.Kind, p.opts.Layout, "", "")) }
+// nodesPerQueue returns the number of znodes for a place in one queue.
+func (p *Place) nodesPerQueue() int { return len(prefixes("", p.opts.Kind, p.opts.Layout, "", "")) }
 
-// stamp reads the id of the transaction that created the znodes, if the reply did not contain it: in Apache
+// readCzxid reads the id of the transaction that created the znodes, if the reply did not contain it: in Apache
 // ZooKeeper 3.8 it does not for several znodes.
-func (p *Place) stamp(ctx context.Context) error {
+func (p *Place) readCzxid(ctx context.Context) error {
 	for p.fence == 0 {
-		stat, err := p.c.Stat(ctx, p.spots[0].nodes[0])
+		stat, err := p.c.Stat(ctx, p.entries[0].nodes[0])
 		switch {
 		case errors.Is(err, ops.ErrNoNode):
 			return nil // deleted: First and Hold detect that
-		case err != nil && !patient(ctx, err):
+		case err != nil && !shouldWaitForServer(ctx, err):
 			return err
 		}
 		if err == nil {
@@ -166,34 +168,34 @@ func (p *Place) stamp(ctx context.Context) error {
 	return nil
 }
 
-// adopt syncs, and then looks for znodes whose create request got no answer. It reports whether all exist. It
+// findUnacknowledged syncs, and then looks for znodes whose create request got no answer. It reports whether all exist. It
 // waits for a server that cannot be reached.
-func (p *Place) adopt(ctx context.Context) (all bool, err error) {
+func (p *Place) findUnacknowledged(ctx context.Context) (all bool, err error) {
 	all = true
-	for _, s := range p.spots {
+	for _, s := range p.entries {
 		names, err := p.c.FreshChildren(ctx, s.path)
-		for patient(ctx, err) {
+		for shouldWaitForServer(ctx, err) {
 			names, err = p.c.FreshChildren(ctx, s.path)
 		}
 		if err != nil && !errors.Is(err, ops.ErrNoNode) {
 			return false, err
 		}
-		own, err := p.own(ctx, s, names)
+		own, err := p.ownNodes(ctx, s, names)
 		if err != nil {
 			return false, err
 		}
 		// If several create requests were applied, the first one counts; before deletes the other znodes.
-		s.nodes = own[:min(len(own), p.each())]
-		all = all && len(own) >= p.each()
+		s.nodes = own[:min(len(own), p.nodesPerQueue())]
+		all = all && len(own) >= p.nodesPerQueue()
 	}
 	if !all {
 		return false, nil
 	}
-	return true, p.stamp(ctx)
+	return true, p.readCzxid(ctx)
 }
 
-// own returns the paths of the znodes among names that this Place has created, the first one first.
-func (p *Place) own(ctx context.Context, s *spot, names []string) (own []string, err error) {
+// ownNodes returns the paths of the znodes among names that this Place has created, the first one first.
+func (p *Place) ownNodes(ctx context.Context, s *queueEntry, names []string) (own []string, err error) {
 	for _, name := range names {
 		if !strings.Contains(name, p.guid) && !strings.Contains(name, p.hex) {
 			continue
@@ -204,7 +206,7 @@ func (p *Place) own(ctx context.Context, s *spot, names []string) (own []string,
 			continue
 		}
 		stat, ok, err := p.c.Exists(ctx, path)
-		for patient(ctx, err) {
+		for shouldWaitForServer(ctx, err) {
 			stat, ok, err = p.c.Exists(ctx, path)
 		}
 		if err != nil {
@@ -219,7 +221,7 @@ func (p *Place) own(ctx context.Context, s *spot, names []string) (own []string,
 }
 
 func (p *Place) paths() (paths []string) {
-	for _, s := range p.spots {
+	for _, s := range p.entries {
 		paths = append(paths, s.path)
 	}
 	return paths
@@ -227,7 +229,7 @@ func (p *Place) paths() (paths []string) {
 
 // Nodes returns the paths of the client's znodes.
 func (p *Place) Nodes() (nodes []string) {
-	for _, s := range p.spots {
+	for _, s := range p.entries {
 		nodes = append(nodes, s.nodes...)
 	}
 	return nodes
@@ -235,7 +237,7 @@ func (p *Place) Nodes() (nodes []string) {
 
 // names returns the first znode in each queue, which messages show.
 func (p *Place) names() (names []string) {
-	for _, s := range p.spots {
+	for _, s := range p.entries {
 		names = append(names, s.nodes[0])
 	}
 	return names
@@ -253,7 +255,7 @@ func (p *Place) Hold(ctx context.Context) (*Held, error) {
 		return nil, err
 	}
 	return &Held{Lease: l, c: p.c.Conn, paths: p.paths(), names: p.names(), kind: p.opts.Kind, layout: p.opts.Layout,
-		fence: p.fence, clock: p.clock, terms: p.opts.Terms, tell: p.opts.Tell}, nil
+		fence: p.fence, clockOffset: p.clockOffset, terms: p.opts.Terms, onMessage: p.opts.OnMessage}, nil
 }
 
 // Leave deletes the znodes, even if their create request got no answer. It takes at most the session timeout.
@@ -265,16 +267,16 @@ func (p *Place) Leave() {
 	ctx, cancel := context.WithTimeout(context.Background(), p.c.SessionTimeout())
 	defer cancel()
 	if len(p.Nodes()) == 0 {
-		if _, err := p.adopt(ctx); err == nil && len(p.Nodes()) == 0 {
+		if _, err := p.findUnacknowledged(ctx); err == nil && len(p.Nodes()) == 0 {
 			return
 		}
 	}
-	drop(ctx, p.c.Conn, p.Nodes())
+	deleteOrClose(ctx, p.c.Conn, p.Nodes())
 }
 
-// drop deletes znodes or closes their session. If nodes is empty, the znodes could not be found, so
+// deleteOrClose deletes znodes or closes their session. If nodes is empty, the znodes could not be found, so
 // the session is closed.
-func drop(ctx context.Context, c *ops.Conn, nodes []string) {
+func deleteOrClose(ctx context.Context, c *ops.Conn, nodes []string) {
 	if len(nodes) == 0 || c.DeleteSurely(ctx, nodes...) != nil {
 		_ = c.Close() // the session expires even if this fails
 	}

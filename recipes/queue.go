@@ -19,17 +19,17 @@ import (
 //
 // Other errors are the cause of ctx, [lease.ErrDeleted], [ErrBadLock] and those of package ops.
 func (p *Place) First(ctx context.Context) error {
-	for _, s := range p.spots {
-		if err := p.first(ctx, s); err != nil {
+	for _, s := range p.entries {
+		if err := p.awaitFirst(ctx, s); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (p *Place) first(ctx context.Context, s *spot) error {
+func (p *Place) awaitFirst(ctx context.Context, s *queueEntry) error {
 	for {
-		before, err := p.before(ctx, s)
+		before, err := p.blockers(ctx, s)
 		switch {
 		case err != nil:
 			return err
@@ -40,7 +40,7 @@ func (p *Place) first(ctx context.Context, s *spot) error {
 		}
 		// Read the queue again afterwards, even if only this client was before the place: a writer of Curator
 		// that becomes a reader creates a znode with its old number.
-		if err := p.gone(ctx, ops.Join(s.path, before[len(before)-1].name), len(before) <= maxCheckedAhead); err != nil {
+		if err := p.awaitDeletion(ctx, ops.Join(s.path, before[len(before)-1].name), len(before) <= maxCheckedAhead); err != nil {
 			return err
 		}
 	}
@@ -52,8 +52,8 @@ const maxCheckedAhead = 10
 
 // await returns the next event of a watch, and sets that watch to nil. With check, it fails with
 // [lease.ErrDeleted] if a znode of the place is deleted meanwhile. It writes nothing.
-func (p *Place) await(ctx context.Context, on *changes, check bool) (ops.Event, error) {
-	p.guard()
+func (p *Place) await(ctx context.Context, on *semaphoreWatches, check bool) (ops.Event, error) {
+	p.startGuard()
 	times := budget.Budget{Timeout: p.c.SessionTimeout()}
 	var tick <-chan time.Time
 	if check {
@@ -101,41 +101,41 @@ func (p *Place) deleted(ctx context.Context, limit time.Duration) bool {
 	return false
 }
 
-// gone waits until a znode is deleted. It watches the data: if the znode were deleted already, a
+// awaitDeletion waits until a znode is deleted. It watches the data: if the znode were deleted already, a
 // watch for its existence would stay at the server until the session ends.
-func (p *Place) gone(ctx context.Context, path string, check bool) error {
+func (p *Place) awaitDeletion(ctx context.Context, path string, check bool) error {
 	for {
 		_, _, events, err := p.c.GetW(ctx, path)
 		switch {
 		case errors.Is(err, ops.ErrNoNode):
 			return nil
-		case patient(ctx, err):
+		case shouldWaitForServer(ctx, err):
 			continue
 		case err != nil:
 			return err
 		}
-		if ev, err := p.await(ctx, &changes{taken: events}, check); err != nil || ev.Type == "deleted" {
+		if ev, err := p.await(ctx, &semaphoreWatches{taken: events}, check); err != nil || ev.Type == "deleted" {
 			return err
 		}
 	}
 }
 
-// guard starts a guard process that closes the session if this program is killed, so that clients
+// startGuard starts a guard process that closes the session if this program is killed, so that clients
 // after it continue at once. A free lock is acquired without one.
-func (p *Place) guard() {
+func (p *Place) startGuard() {
 	if !p.opts.Guard {
 		return
 	}
 	if err := runner.Guard(p.c.Conn); err != nil && !errors.Is(err, runner.ErrUnsupported) {
-		p.tell(fmt.Sprintf("no guard process: if this program is killed, clients after it wait until its session times out: %v", err))
+		p.warnOnce(fmt.Sprintf("no guard process: if this program is killed, clients after it wait until its session times out: %v", err))
 	}
 }
 
 // Before returns the number of clients for which the place would wait, in all its queues. Right
 // after Enter that costs no request.
 func (p *Place) Before(ctx context.Context) (n int, err error) {
-	for _, s := range p.spots {
-		before, err := p.before(ctx, s)
+	for _, s := range p.entries {
+		before, err := p.blockers(ctx, s)
 		if err != nil {
 			return 0, err
 		}
@@ -148,8 +148,8 @@ func (p *Place) Before(ctx context.Context) (n int, err error) {
 	return n, nil
 }
 
-// before returns the znodes for which the place has to wait, the first one first.
-func (p *Place) before(ctx context.Context, s *spot) ([]contender, error) {
+// blockers returns the znodes for which the place has to wait, the first one first.
+func (p *Place) blockers(ctx context.Context, s *queueEntry) ([]contender, error) {
 	names, err := p.list(ctx, s)
 	if err != nil {
 		return nil, err
@@ -163,7 +163,7 @@ func (p *Place) before(ctx context.Context, s *spot) ([]contender, error) {
 	if here < 0 || partly {
 		return nil, lease.ErrDeleted
 	}
-	if err := p.judge(ctx, s.path, names, queue); err != nil {
+	if err := p.checkLockPath(ctx, s.path, names, queue); err != nil {
 		return nil, err
 	}
 	return slices.DeleteFunc(queue[:here], func(c contender) bool { return p.opts.Kind == Reader && c.shared() }), nil
@@ -172,7 +172,7 @@ func (p *Place) before(ctx context.Context, s *spot) ([]contender, error) {
 // list returns the children of a queue's path. It deletes duplicate znodes of this place: a create request
 // whose reply was lost may be applied after adopt has looked for it, and the place would wait for its own
 // znode.
-func (p *Place) list(ctx context.Context, s *spot) ([]string, error) {
+func (p *Place) list(ctx context.Context, s *queueEntry) ([]string, error) {
 	names, known := s.names, s.names != nil
 	s.names = nil
 	for !known {
@@ -181,12 +181,12 @@ func (p *Place) list(ctx context.Context, s *spot) ([]string, error) {
 		switch {
 		case errors.Is(err, ops.ErrNoNode):
 			return nil, lease.ErrDeleted
-		case err != nil && !patient(ctx, err):
+		case err != nil && !shouldWaitForServer(ctx, err):
 			return nil, err
 		}
 		known = err == nil
 	}
-	own, err := p.own(ctx, s, names)
+	own, err := p.ownNodes(ctx, s, names)
 	if err != nil {
 		return nil, err
 	}
@@ -203,25 +203,25 @@ func (p *Place) list(ctx context.Context, s *spot) ([]string, error) {
 // lowSequence is the number of remaining sequence numbers below which users get a warning.
 const lowSequence = 1 << 27
 
-// judge fails if the path cannot be used for this lock, and warns of possible problems.
-func (p *Place) judge(ctx context.Context, path string, names []string, queue []contender) error {
+// checkLockPath fails if the path cannot be used for this lock, and warns of possible problems.
+func (p *Place) checkLockPath(ctx context.Context, path string, names []string, queue []contender) error {
 	switch there, err := isSemaphore(ctx, p.c.Conn, path, names); {
 	case err != nil:
 		return err
 	case there:
 		return fmt.Errorf("lock %s: %w: a semaphore is there", path, ErrBadLock)
 	}
-	if p.opts.Tell == nil && !p.opts.Strict {
+	if p.opts.OnMessage == nil && !p.opts.Strict {
 		return nil
 	}
-	if warning := overlooks(path, names, p.opts.Kind, p.opts.Layout); warning != "" {
+	if warning := incompatibleClientWarning(path, names, p.opts.Kind, p.opts.Layout); warning != "" {
 		if p.opts.Strict {
 			return fmt.Errorf("lock %s: %w: %s", path, ErrBadLock, warning)
 		}
-		p.tell(path + ": " + warning)
+		p.warnOnce(path + ": " + warning)
 	}
 	if last := queue[len(queue)-1].number; last > 1<<31-lowSequence {
-		p.tell(fmt.Sprintf("%s: %d sequence numbers are left for the clients that queue there; delete the path when it is not in use, and they start again at 0", path, 1<<31-1-last))
+		p.warnOnce(fmt.Sprintf("%s: %d sequence numbers are left for the clients that queue there; delete the path when it is not in use, and they start again at 0", path, 1<<31-1-last))
 	}
 	return nil
 }
@@ -250,11 +250,11 @@ func contendersAt(ctx context.Context, c *ops.Conn, path string) ([]contender, e
 	return contenders(path, names)
 }
 
-// tell passes a warning to the user, once.
-func (p *Place) tell(line string) {
-	if p.opts.Tell == nil || slices.Contains(p.told, line) {
+// warnOnce passes a warning to the user, once.
+func (p *Place) warnOnce(line string) {
+	if p.opts.OnMessage == nil || slices.Contains(p.warned, line) {
 		return
 	}
-	p.told = append(p.told, line)
-	p.opts.Tell(line)
+	p.warned = append(p.warned, line)
+	p.opts.OnMessage(line)
 }

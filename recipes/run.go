@@ -61,8 +61,8 @@ func (h *Held) Run(ctx context.Context, cmd runner.Command) (runner.Outcome, err
 	ran := err == nil
 	if rest := h.terms.MinHold - time.Since(began); rest > 0 && ran && !o.Lost {
 		ran = false // a loss from now on is none of the command
-		if errors.Is(h.keep(ctx, rest), runner.ErrNoLease) && h.tell != nil {
-			h.tell(fmt.Sprintf("%s was lost after the command had ended: %v", h.Path(), h.Err()))
+		if errors.Is(h.holdFor(ctx, rest), runner.ErrNoLease) && h.onMessage != nil {
+			h.onMessage(fmt.Sprintf("%s was lost after the command had ended: %v", h.Path(), h.Err()))
 		}
 	}
 	if lost := h.giveBack(ctx, o); lost != nil && ran && !o.Lost { // since the last heartbeat
@@ -93,8 +93,8 @@ func (h *Held) run(ctx context.Context, cmd runner.Command, once *onceRun) (runn
 	case err != nil, o.Lost, o.Code != 0, once == nil:
 	case !interrupted:
 		err = h.recordDone(ctx, once)
-	case h.tell != nil:
-		h.tell("the command was interrupted, so it is not recorded as done")
+	case h.onMessage != nil:
+		h.onMessage("the command was interrupted, so it is not recorded as done")
 	}
 	return o, err
 }

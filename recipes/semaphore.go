@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/zooctl/zooctl/internal/callback"
 	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/lease"
@@ -16,7 +17,7 @@ import (
 var (
 	errFull      = WithText(ErrBusy, "every permit is taken")
 	errLockThere = WithText(ErrBadLock, "a lock or an election is there, which a semaphore does not exclude; use another path")
-	errLate      = WithText(ErrWaited, "no permit became free in time")
+	errLate      = WithText(ErrWaitTimeout, "no permit became free in time")
 )
 
 // AcquirePermit asks for one of n permits and returns when it is held. Apart from that it behaves like
@@ -37,7 +38,7 @@ func AcquirePermit(ctx context.Context, c *ops.Conn, path string, n int, opts Lo
 	}
 	ctx, cancel := ops.Within(ctx, opts.Wait, errLate)
 	defer cancel()
-	s := &semaphore{c: c, path: path, n: max(n, 1), stated: n <= 0, opts: opts}
+	s := &semaphore{c: c, path: path, n: max(n, 1), wroteLimit: n <= 0, opts: opts}
 	h, err := s.acquire(ctx)
 	if err != nil {
 		return nil, reason(ctx, path, err)
@@ -47,23 +48,24 @@ func AcquirePermit(ctx context.Context, c *ops.Conn, path string, n int, opts Lo
 
 // semaphore is one request for a permit.
 type semaphore struct {
-	c      *ops.Conn
-	path   string
-	n      int  // number of permits, as far as known
-	stated bool // this client has written n, so a different number is newer
-	opts   LockOptions
-	taken  string // with TakePermit, the start of the name of the permit
+	c          *ops.Conn
+	path       string
+	n          int  // number of permits, as far as known
+	wroteLimit bool // this client has written n, so a different number is newer
+	opts       LockOptions
+	taken      string // with TakePermit, the start of the name of the permit
 }
 
 func (s *semaphore) acquire(ctx context.Context) (*Held, error) {
-	retryable := func(err error) bool { return !s.opts.Try && patient(ctx, err) }
+	s.opts.OnMessage, s.opts.Tell = callback.Or(s.opts.OnMessage, s.opts.Tell), nil
+	retryable := func(err error) bool { return !s.opts.Try && shouldWaitForServer(ctx, err) }
 	if err := ops.Retry(ctx, retryable, func() error { return s.check(ctx) }); err != nil {
 		return nil, err
 	}
 	for {
-		h, err := s.take(ctx, false)
+		h, err := s.createPermit(ctx, false)
 		if errors.Is(err, errFull) && !s.opts.Try {
-			h, err = s.queue(ctx)
+			h, err = s.waitInQueue(ctx)
 		}
 		if !errors.Is(err, lease.ErrDeleted) {
 			return h, err
@@ -81,13 +83,13 @@ func (s *semaphore) check(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if warning := overlooks(s.path, names, Permit, Curator); warning != "" {
+	if warning := incompatibleClientWarning(s.path, names, Permit, Curator); warning != "" {
 		return fmt.Errorf("semaphore %s: %w", s.path, WithText(ErrBadLock, "%s", warning))
 	}
 	if queue, _ := contenders(s.path, names); len(queue) > 0 {
 		return fmt.Errorf("semaphore %s: %w", s.path, errLockThere)
 	}
-	if !s.opts.Try || s.stated { // then the number of permits is not known yet
+	if !s.opts.Try || s.wroteLimit { // then the number of permits is not known yet
 		return nil
 	}
 	names, err = s.c.FreshChildren(ctx, ops.Join(s.path, recipelayout.Permits))
@@ -104,11 +106,11 @@ func (s *semaphore) check(ctx context.Context) error {
 	return err
 }
 
-// queue waits until it is the first waiter, and then for a permit.
-func (s *semaphore) queue(ctx context.Context) (*Held, error) {
+// waitInQueue waits until it is the first waiter, and then for a permit.
+func (s *semaphore) waitInQueue(ctx context.Context) (*Held, error) {
 	opts := s.opts
 	opts.Kind, opts.Layout = Selector, Curator // the queue of Curator's mutex; no other library uses it here
-	opts.Tell, opts.Strict = nil, false
+	opts.OnMessage, opts.Strict = nil, false
 	opts.Within = cmp.Or(opts.Within, s.path)
 	p, err := Enter(ctx, s.c, []string{ops.Join(s.path, recipelayout.PermitWaiters)}, opts)
 	if err != nil {
@@ -118,12 +120,12 @@ func (s *semaphore) queue(ctx context.Context) (*Held, error) {
 	if err := p.First(ctx); err != nil {
 		return nil, err
 	}
-	return s.take(ctx, true)
+	return s.createPermit(ctx, true)
 }
 
-// take creates a znode among the permits. The client holds a permit when fewer than n znodes are before it.
+// createPermit creates a znode among the permits. The client holds a permit when fewer than n znodes are before it.
 // With wait, take waits for that.
-func (s *semaphore) take(ctx context.Context, wait bool) (*Held, error) {
+func (s *semaphore) createPermit(ctx context.Context, wait bool) (*Held, error) {
 	opts := s.opts
 	opts.Kind, opts.Layout = Permit, Curator
 	opts.Within = cmp.Or(opts.Within, s.path)
@@ -131,9 +133,9 @@ func (s *semaphore) take(ctx context.Context, wait bool) (*Held, error) {
 	if err != nil {
 		return nil, err
 	}
-	err = s.state(ctx, !wait)
+	err = s.writeLimit(ctx, !wait)
 	if err == nil {
-		err = s.among(ctx, p, wait)
+		err = s.awaitPermit(ctx, p, wait)
 	}
 	if err == nil {
 		var h *Held
@@ -155,39 +157,39 @@ func (s *semaphore) checkAlone(ctx context.Context) error {
 	return err
 }
 
-// state writes s.n as the number of permits at the first call. Later calls read the number. For a newcomer it
+// writeLimit writes s.n as the number of permits at the first call. Later calls read the number. For a newcomer it
 // also calls checkAlone, if the path has other children than the permits.
-func (s *semaphore) state(ctx context.Context, newcomer bool) error {
+func (s *semaphore) writeLimit(ctx context.Context, newcomer bool) error {
 	for {
 		data, stat, err := s.c.Get(ctx, s.path)
 		if err == nil && newcomer && stat.NumChildren > 1 {
 			err = s.checkAlone(ctx)
 		}
 		if err == nil {
-			n, bad := s.count(data)
+			n, bad := s.parseLimit(data)
 			if bad != nil {
 				return bad
 			}
-			if n == s.n || (s.stated && n > 0) {
-				s.n, s.stated = n, true
+			if n == s.n || (s.wroteLimit && n > 0) {
+				s.n, s.wroteLimit = n, true
 				return nil
 			}
 			if _, err = s.c.Set(ctx, s.path, []byte(strconv.Itoa(s.n)), stat.Version); err == nil {
-				s.stated = true
-				if n > 0 && s.opts.Tell != nil {
-					s.opts.Tell(fmt.Sprintf("%s: the number of permits was %d and is %d now, for all clients", s.path, n, s.n))
+				s.wroteLimit = true
+				if n > 0 && s.opts.OnMessage != nil {
+					s.opts.OnMessage(fmt.Sprintf("%s: the number of permits was %d and is %d now, for all clients", s.path, n, s.n))
 				}
 				return nil
 			}
 		}
-		if !Again(ctx, err) && !errors.Is(err, ops.ErrBadVersion) {
+		if !ShouldRetry(ctx, err) && !errors.Is(err, ops.ErrBadVersion) {
 			return err
 		}
 	}
 }
 
-// count parses the number of permits; 0 is not set.
-func (s *semaphore) count(data []byte) (int, error) {
+// parseLimit parses the number of permits; 0 is not set.
+func (s *semaphore) parseLimit(data []byte) (int, error) {
 	if len(data) == 0 {
 		return 0, nil
 	}
@@ -198,21 +200,21 @@ func (s *semaphore) count(data []byte) (int, error) {
 	return n, nil
 }
 
-// among waits until fewer than s.n znodes are before the place p. Without wait it fails with errFull instead.
-func (s *semaphore) among(ctx context.Context, p *Place, wait bool) error {
-	spot := p.spots[0]
-	var changes changes
+// awaitPermit waits until fewer than s.n znodes are before the place p. Without wait it fails with errFull instead.
+func (s *semaphore) awaitPermit(ctx context.Context, p *Place, wait bool) error {
+	spot := p.entries[0]
+	var changes semaphoreWatches
 	for watching := false; ; watching = true {
 		if watching {
 			err := s.watch(ctx, spot, &changes)
-			if patient(ctx, err) {
+			if shouldWaitForServer(ctx, err) {
 				continue
 			}
 			if err != nil {
 				return err
 			}
 		}
-		before, err := p.before(ctx, spot)
+		before, err := p.blockers(ctx, spot)
 		switch {
 		case err != nil:
 			return err
@@ -232,16 +234,16 @@ func (s *semaphore) among(ctx context.Context, p *Place, wait bool) error {
 	}
 }
 
-// changes are watches on the lock or the permits in use, and on the number of permits. A nil channel is a missing watch.
-type changes struct{ taken, number <-chan ops.Event }
+// semaphoreWatches are watches on the lock or the permits in use, and on the number of permits. A nil channel is a missing watch.
+type semaphoreWatches struct{ taken, number <-chan ops.Event }
 
 // watch sets the missing watches, and reads what they cover.
-func (s *semaphore) watch(ctx context.Context, spot *spot, on *changes) (err error) {
+func (s *semaphore) watch(ctx context.Context, spot *queueEntry, on *semaphoreWatches) (err error) {
 	if on.number == nil {
 		var data []byte
 		if data, _, on.number, err = s.c.GetW(ctx, s.path); err == nil {
 			var n int
-			if n, err = s.count(data); n > 0 {
+			if n, err = s.parseLimit(data); n > 0 {
 				s.n = n
 			}
 		}
@@ -258,9 +260,9 @@ func (s *semaphore) watch(ctx context.Context, spot *spot, on *changes) (err err
 // Permits returns the number of permits at path (0 if no client has set it), the holders, and the waiters, the
 // first one first.
 func Permits(ctx context.Context, c *ops.Conn, path string) (n int, holders, waiters []Queued, err error) {
-	holders, err = Queue(ctx, c, ops.Join(path, recipelayout.Permits))
+	holders, err = Contenders(ctx, c, ops.Join(path, recipelayout.Permits))
 	if err == nil {
-		waiters, err = Queue(ctx, c, ops.Join(path, recipelayout.PermitWaiters))
+		waiters, err = Contenders(ctx, c, ops.Join(path, recipelayout.PermitWaiters))
 	}
 	if err != nil {
 		return 0, nil, nil, err

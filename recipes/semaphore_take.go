@@ -34,7 +34,7 @@ func TakePermit(ctx context.Context, c *ops.Conn, path, id string, n int, opts L
 	ctx, cancel := ops.Within(ctx, opts.Wait, errLate)
 	defer cancel()
 	opts.Data = []byte(id)
-	s := &semaphore{c: c, path: path, n: max(n, 1), stated: n == 0, opts: opts, taken: takenPrefix(id)}
+	s := &semaphore{c: c, path: path, n: max(n, 1), wroteLimit: n == 0, opts: opts, taken: takenPrefix(id)}
 	for {
 		err := s.takeOnce(ctx)
 		switch {
@@ -79,7 +79,7 @@ func (s *semaphore) persist(ctx context.Context, h *Held) error {
 	case errors.Is(err, ops.ErrNoNode):
 		return lease.ErrDeleted
 	}
-	drop(ctx, s.c, h.Nodes())
+	deleteOrClose(ctx, s.c, h.Nodes())
 	return err
 }
 

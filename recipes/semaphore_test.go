@@ -149,7 +149,7 @@ func TestNumberOfPermitsChanges(t *testing.T) {
 	first, second := permit(t, dial(t, s), 2), permit(t, dial(t, s), 2)
 	third := waitPermit(t, dial(t, s), looker, 2, 1)
 	var told []string
-	fourth, err := recipes.AcquirePermit(t.Context(), dial(t, s), "/s", 4, recipes.LockOptions{Tell: func(line string) { told = append(told, line) }})
+	fourth, err := recipes.AcquirePermit(t.Context(), dial(t, s), "/s", 4, recipes.LockOptions{OnMessage: func(line string) { told = append(told, line) }})
 	if err != nil {
 		t.Fatal(err)
 	}

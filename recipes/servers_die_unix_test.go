@@ -35,7 +35,7 @@ func runUnderLock(t *testing.T, servers, path string, timeout time.Duration, ter
 	ctx := t.Context() // canceled before Cleanup
 	go func() {
 		defer close(u.done)
-		u.outcome, u.err = recipes.RunLocked(ctx, c, path, recipes.LockOptions{Terms: terms, Tell: func(line string) { t.Log(line) }},
+		u.outcome, u.err = recipes.RunLocked(ctx, c, path, recipes.LockOptions{Terms: terms, OnMessage: func(line string) { t.Log(line) }},
 			runner.Command{Argv: []string{"sh", "-c", "echo runs; cat"}, Stdin: in, Stdout: w})
 		_ = w.Close()
 	}()

@@ -22,7 +22,7 @@ type Terms struct {
 }
 
 // ErrHeldLong means that Terms.MaxHold has ended the command. It matches ErrWaited.
-var ErrHeldLong = WithText(ErrWaited, "the command took longer than the lock may be held")
+var ErrHeldLong = WithText(ErrWaitTimeout, "the command took longer than the lock may be held")
 
 // heldSuffix names the znode beside a lock that exists while there is a holder, and after a holder has lost the
 // lock.
@@ -42,22 +42,22 @@ func (h *Held) Settle(ctx context.Context) error {
 		return causeOr(ctx, err)
 	}
 	if found {
-		if h.tell != nil {
-			h.tell(fmt.Sprintf("the last holder of %s was lost: waiting %v for work it may have left under way", h.Path(), h.terms.Delay))
+		if h.onMessage != nil {
+			h.onMessage(fmt.Sprintf("the last holder of %s was lost: waiting %v for work it may have left under way", h.Path(), h.terms.Delay))
 		}
-		if err := h.keep(ctx, h.terms.Delay); err != nil {
+		if err := h.holdFor(ctx, h.terms.Delay); err != nil {
 			return err
 		}
 	}
-	if err := h.put(ctx, path, []byte(Who())); err != nil {
+	if err := h.putIfHeld(ctx, path, []byte(Who())); err != nil {
 		return causeOr(ctx, err)
 	}
-	h.mark = path
+	h.markerNode = path
 	return nil
 }
 
-// keep holds the lock for some time.
-func (h *Held) keep(ctx context.Context, d time.Duration) error {
+// holdFor holds the lock for some time.
+func (h *Held) holdFor(ctx context.Context, d time.Duration) error {
 	t := time.NewTimer(d)
 	defer t.Stop()
 	select {
@@ -70,16 +70,16 @@ func (h *Held) keep(ctx context.Context, d time.Duration) error {
 	}
 }
 
-// beside returns the session for a znode beside the lock, which gets the ACL of the lock's path.
-func (h *Held) beside(path string) *ops.Recipe { return h.c.Recipe(h.Path()).Beside(path) }
+// siblingConn returns the session for a znode beside the lock, which gets the ACL of the lock's path.
+func (h *Held) siblingConn(path string) *ops.Recipe { return h.c.Recipe(h.Path()).Beside(path) }
 
-// put sets or creates a znode if the lock is still held at that moment.
-func (h *Held) put(ctx context.Context, path string, data []byte) error {
+// putIfHeld sets or creates a znode if the lock is still held at that moment.
+func (h *Held) putIfHeld(ctx context.Context, path string, data []byte) error {
 	ctx = ops.Fence(ctx, h.Nodes()...)
 	_, err := retry(ctx, func() (any, error) {
 		_, err := h.c.Set(ctx, path, data, ops.Any)
 		if errors.Is(err, ops.ErrNoNode) {
-			_, err = h.beside(path).Create(ctx, path, data, ops.CreateOptions{})
+			_, err = h.siblingConn(path).Create(ctx, path, data, ops.CreateOptions{})
 		}
 		return nil, err
 	})
@@ -88,7 +88,7 @@ func (h *Held) put(ctx context.Context, path string, data []byte) error {
 
 // retry calls f, which must be idempotent, until a server has answered.
 func retry[T any](ctx context.Context, f func() (T, error)) (v T, err error) {
-	err = ops.Retry(ctx, func(err error) bool { return Again(ctx, err) }, func() (err error) {
+	err = ops.Retry(ctx, func(err error) bool { return ShouldRetry(ctx, err) }, func() (err error) {
 		v, err = f()
 		return err
 	})

@@ -24,7 +24,7 @@ func sh(t *testing.T, c *ops.Conn, terms recipes.Terms, script string) (said str
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
 	var lines strings.Builder
-	o, err = recipes.RunLocked(ctx, c, "/j", recipes.LockOptions{Terms: terms, Tell: func(line string) { lines.WriteString(line) }},
+	o, err = recipes.RunLocked(ctx, c, "/j", recipes.LockOptions{Terms: terms, OnMessage: func(line string) { lines.WriteString(line) }},
 		runner.Command{Argv: []string{"sh", "-c", script}})
 	return lines.String(), o, err
 }
@@ -140,10 +140,10 @@ func TestLongCommandIsEnded(t *testing.T) {
 	s := servers(t)
 	for hold := 50 * time.Millisecond; ; hold *= 4 {
 		_, o, err := sh(t, dial(t, s), recipes.Terms{MaxHold: hold}, "exec sleep 1000")
-		if o == (runner.Outcome{}) && errors.Is(err, recipes.ErrWaited) && hold < patience {
+		if o == (runner.Outcome{}) && errors.Is(err, recipes.ErrWaitTimeout) && hold < patience {
 			continue // the time was over before the command could begin
 		}
-		if !errors.Is(err, recipes.ErrWaited) || o.Signal != syscall.SIGTERM {
+		if !errors.Is(err, recipes.ErrWaitTimeout) || o.Signal != syscall.SIGTERM {
 			t.Errorf("%+v %v", o, err)
 		}
 		break

@@ -93,7 +93,7 @@ func TestEndedWaitLeavesNoZnode(t *testing.T) {
 	h := acquire(t, dial(t, s), "/l")
 	c := dial(t, s)
 	_, err := recipes.Acquire(t.Context(), c, "/l", recipes.LockOptions{Wait: 100 * time.Millisecond})
-	if !errors.Is(err, recipes.ErrWaited) || err.Error() != "lock /l: "+recipes.ErrWaited.Error() {
+	if !errors.Is(err, recipes.ErrWaitTimeout) || err.Error() != "lock /l: "+recipes.ErrWaitTimeout.Error() {
 		t.Errorf("%v", err)
 	}
 	if names := queue(t, c, "/l"); len(names) != 1 {
@@ -128,7 +128,7 @@ func TestUnansweredCreate(t *testing.T) {
 		done <- err
 	}()
 	until(t, "the znode is there", func() bool { return len(queue(t, other, "/l")) == 1 })
-	if err := <-done; !errors.Is(err, recipes.ErrWaited) {
+	if err := <-done; !errors.Is(err, recipes.ErrWaitTimeout) {
 		t.Errorf("%v", err)
 	}
 	if names := children(t, other, "/l"); len(names) != 0 || c.Err() != nil {
@@ -143,7 +143,7 @@ func TestDeletedWhileWaiting(t *testing.T) {
 	c := dial(t, s)
 	h := acquire(t, dial(t, s), "/l")
 	w := wait(t, dial(t, s), "/l", 2)
-	clients, err := recipes.Queue(t.Context(), c, "/l")
+	clients, err := recipes.Contenders(t.Context(), c, "/l")
 	if err == nil {
 		err = recipes.Break(t.Context(), c, clients[1])
 	}

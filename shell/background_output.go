@@ -10,37 +10,37 @@ import (
 // more has to wait.
 const maxPending = 64 << 10
 
-// beside shows the output of background commands in whole lines: at once, or above the typed line, which the
+// backgroundOutput shows the output of background commands in whole lines: at once, or above the typed line, which the
 // editor then draws again.
-type beside struct {
+type backgroundOutput struct {
 	out  io.Writer
 	busy func() bool // a command uses the terminal
 
-	mu      sync.Mutex
-	pending []byte
-	typing  func()        // interrupts the editor, which then calls edit; nil while no line is typed
-	taken   chan struct{} // closed at the next flush
+	mu              sync.Mutex
+	pending         []byte
+	interruptEditor func()        // interrupts the editor, which then calls edit; nil while no line is typed
+	flushed         chan struct{} // closed at the next flush
 }
 
 // Beside returns the writer for the output of background commands. Several goroutines may use it until the
 // shell ends.
 func (s *Shell) Beside() io.Writer {
-	s.once.Do(func() { s.beside = &beside{out: s.Out, taken: make(chan struct{})} })
+	s.once.Do(func() { s.beside = &backgroundOutput{out: s.Out, flushed: make(chan struct{})} })
 	return s.beside
 }
 
 // Write shows b, or keeps it until the editor asks for it.
-func (w *beside) Write(b []byte) (int, error) {
+func (w *backgroundOutput) Write(b []byte) (int, error) {
 	w.mu.Lock()
 	w.pending = append(w.pending, b...)
 	switch {
-	case w.typing != nil:
-		w.typing()
+	case w.interruptEditor != nil:
+		w.interruptEditor()
 	case w.busy == nil || !w.busy():
 		defer w.mu.Unlock()
 		return len(b), w.show()
 	}
-	full, taken := len(w.pending) > maxPending, w.taken
+	full, taken := len(w.pending) > maxPending, w.flushed
 	w.mu.Unlock()
 	if full {
 		<-taken
@@ -49,9 +49,9 @@ func (w *beside) Write(b []byte) (int, error) {
 }
 
 // show writes the complete lines.
-func (w *beside) show() error {
-	close(w.taken)
-	w.taken = make(chan struct{})
+func (w *backgroundOutput) show() error {
+	close(w.flushed)
+	w.flushed = make(chan struct{})
 	n := bytes.LastIndexByte(w.pending, '\n') + 1
 	if n == 0 {
 		return nil
@@ -61,11 +61,11 @@ func (w *beside) show() error {
 	return err
 }
 
-// edit sets the function that interrupts the editor, or nil if no line is being typed, and shows the pending
+// setInterrupt sets the function that interrupts the editor, or nil if no line is being typed, and shows the pending
 // output.
-func (w *beside) edit(typing func()) {
+func (w *backgroundOutput) setInterrupt(typing func()) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.typing = typing
+	w.interruptEditor = typing
 	_ = w.show() // the next Write reports the error
 }

@@ -28,24 +28,24 @@ func Later(ctx context.Context) {
 // completer finds suggestions for the line editor, in the background if they take time. Only the editor's
 // goroutine calls suggest. There is one pending question at a time; a new one cancels it.
 type completer struct {
-	ctx  context.Context
-	ask  func(ctx context.Context, words []string) []Suggestion
-	wake func()        // makes the editor redraw
-	turn chan struct{} // holds a token during a call of Complete
-	wg   sync.WaitGroup
+	ctx       context.Context
+	ask       func(ctx context.Context, words []string) []Suggestion
+	wake      func()        // makes the editor redraw
+	callToken chan struct{} // holds a token during a call of Complete
+	wg        sync.WaitGroup
 
-	mu       sync.Mutex
-	asked    string // the line of the pending question, or ""
-	cancel   context.CancelFunc
-	late     *answer // came after its key was shown
-	outdated bool    // the shown suggestions must be computed again
-	hidden   bool    // show nothing until the next key
+	mu          sync.Mutex
+	pendingLine string // the line of the pending question, or ""
+	cancel      context.CancelFunc
+	lateAnswer  *answer // came after its key was shown
+	outdated    bool    // the shown suggestions must be computed again
+	hidden      bool    // show nothing until the next key
 
 	// The suggestions on the screen. The editor keeps the index of the selected one, so the list must not
 	// change while one is selected.
-	shownFor string
-	shown    []prompt.Suggest
-	meant    []Suggestion // the suggestions from which shown was made
+	shownFor          string
+	shown             []prompt.Suggest
+	sourceSuggestions []Suggestion // the suggestions from which shown was made
 }
 
 // answer contains the suggestions for a line.
@@ -55,17 +55,17 @@ type answer struct {
 }
 
 func newCompleter(ctx context.Context, ask func(context.Context, []string) []Suggestion, wake func()) *completer {
-	return &completer{ctx: ctx, ask: ask, wake: wake, turn: make(chan struct{}, 1), cancel: func() {}}
+	return &completer{ctx: ctx, ask: ask, wake: wake, callToken: make(chan struct{}, 1), cancel: func() {}}
 }
 
 // forget drops the suggestions and the pending question, because a command may change the answers.
 func (c *completer) forget() {
-	c.drop()
-	c.shownFor, c.shown, c.meant = "", nil, nil
+	c.cancelPending()
+	c.shownFor, c.shown, c.sourceSuggestions = "", nil, nil
 }
 
-// renew makes the completer compute the shown suggestions again. They stay until the answer comes.
-func (c *completer) renew() {
+// invalidate makes the completer compute the shown suggestions again. They stay until the answer comes.
+func (c *completer) invalidate() {
 	c.mu.Lock()
 	c.outdated = true
 	c.mu.Unlock()
@@ -80,19 +80,19 @@ func (c *completer) hide() {
 	c.wake()
 }
 
-// drop cancels the pending question. Its answer must not make the editor redraw.
-func (c *completer) drop() {
+// cancelPending cancels the pending question. Its answer must not make the editor redraw.
+func (c *completer) cancelPending() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.cancel()
-	c.asked, c.late, c.outdated, c.hidden = "", nil, false, false
+	c.pendingLine, c.lateAnswer, c.outdated, c.hidden = "", nil, false, false
 }
 
-// rest waits until there is no pending question. It returns false if ctx ends before.
-func (c *completer) rest(ctx context.Context) bool {
+// awaitIdle waits until there is no pending question. It returns false if ctx ends before.
+func (c *completer) awaitIdle(ctx context.Context) bool {
 	select {
-	case c.turn <- struct{}{}:
-		<-c.turn
+	case c.callToken <- struct{}{}:
+		<-c.callToken
 	case <-ctx.Done():
 	}
 	return ctx.Err() == nil
@@ -113,21 +113,21 @@ func selects(key prompt.Key) bool {
 func (c *completer) suggest(doc prompt.Document) []prompt.Suggest {
 	line := doc.TextBeforeCursor()
 	if line != c.shownFor {
-		c.shownFor, c.shown, c.meant = line, nil, nil
+		c.shownFor, c.shown, c.sourceSuggestions = line, nil, nil
 	} else if c.shown != nil && (selects(doc.LastKeyStroke()) || !c.isOutdated()) {
 		return c.shown
 	}
 	if doc.LastKeyStroke() == prompt.Ignore && c.isHidden() {
-		c.shown, c.meant = nil, nil
+		c.shown, c.sourceSuggestions = nil, nil
 		return nil
 	}
 	words, raw := unfinished(line)
 	if c.ask == nil || words == nil || (strings.TrimSpace(line) == "" && doc.LastKeyStroke() != prompt.Tab) {
-		c.drop()
+		c.cancelPending()
 		return nil
 	}
 	if list, ok := c.find(line, words); ok {
-		c.shown, c.meant = suggests(list, raw)
+		c.shown, c.sourceSuggestions = suggests(list, raw)
 	}
 	return c.shown
 }
@@ -136,7 +136,7 @@ func (c *completer) suggest(doc prompt.Document) []prompt.Suggest {
 func (c *completer) isOutdated() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.outdated || c.late != nil
+	return c.outdated || c.lateAnswer != nil
 }
 
 // isHidden reports whether the suggestions are hidden until the next key.
@@ -150,18 +150,18 @@ func (c *completer) isHidden() bool {
 func (c *completer) isAsked(line string) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.asked != "" && c.asked == line
+	return c.pendingLine != "" && c.pendingLine == line
 }
 
 // find returns the suggestions for a line if they are known or come within keyTimeout.
 func (c *completer) find(line string, words []string) ([]Suggestion, bool) {
 	c.mu.Lock()
-	late, pending := c.late, c.asked == line && line != "" && !c.outdated
+	late, pending := c.lateAnswer, c.pendingLine == line && line != "" && !c.outdated
 	c.mu.Unlock()
 	switch {
 	case late != nil && late.line == line:
 		c.mu.Lock()
-		c.late = nil
+		c.lateAnswer = nil
 		outdated := c.outdated
 		c.mu.Unlock()
 		if outdated { // one wake-up may stand for the answer and a later change
@@ -171,7 +171,7 @@ func (c *completer) find(line string, words []string) ([]Suggestion, bool) {
 	case pending:
 		return nil, false
 	}
-	q := c.question(line, words)
+	q := c.startRequest(line, words)
 	t := time.NewTimer(keyTimeout)
 	defer t.Stop()
 	select {
@@ -181,69 +181,69 @@ func (c *completer) find(line string, words []string) ([]Suggestion, bool) {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	q.late = !q.answered
+	q.abandoned = !q.answered
 	return q.list, q.answered
 }
 
-// question is a call of Complete. The completer's mu protects it.
-type question struct {
-	done     chan struct{}
-	later    chan struct{} // closed when Complete calls Later
-	list     []Suggestion
-	answered bool
-	late     bool // the editor no longer waits for it
+// completionRequest is a call of Complete. The completer's mu protects it.
+type completionRequest struct {
+	done      chan struct{}
+	later     chan struct{} // closed when Complete calls Later
+	list      []Suggestion
+	answered  bool
+	abandoned bool // the editor no longer waits for it
 }
 
-// question cancels the pending question and starts another one.
-func (c *completer) question(line string, words []string) *question {
-	c.drop()
-	q := &question{done: make(chan struct{}), later: make(chan struct{})}
+// startRequest cancels the pending question and starts another one.
+func (c *completer) startRequest(line string, words []string) *completionRequest {
+	c.cancelPending()
+	q := &completionRequest{done: make(chan struct{}), later: make(chan struct{})}
 	ctx, cancel := context.WithCancel(context.WithValue(c.ctx, laterKey{}, sync.OnceFunc(func() { close(q.later) })))
 	c.mu.Lock()
-	c.asked, c.cancel = line, cancel
+	c.pendingLine, c.cancel = line, cancel
 	c.mu.Unlock()
 	c.wg.Go(func() { // ends when Complete returns, which cancel ends early
 		defer close(q.done)
-		if !c.enter(ctx) {
+		if !c.acquireToken(ctx) {
 			return
 		}
 		list := c.ask(ctx, words)
-		<-c.turn
-		if c.learn(ctx, q, line, list) {
+		<-c.callToken
+		if c.storeAnswer(ctx, q, line, list) {
 			c.wake()
 		}
 	})
 	return q
 }
 
-// enter waits for the token of turn. It returns false if ctx ends before.
-func (c *completer) enter(ctx context.Context) bool {
+// acquireToken waits for the token of turn. It returns false if ctx ends before.
+func (c *completer) acquireToken(ctx context.Context) bool {
 	select {
-	case c.turn <- struct{}{}:
+	case c.callToken <- struct{}{}:
 	case <-ctx.Done():
 		return false
 	}
 	if ctx.Err() != nil {
-		<-c.turn
+		<-c.callToken
 		return false
 	}
 	return true
 }
 
-// learn stores an answer if the question was not cancelled. It reports whether the editor must redraw.
-func (c *completer) learn(ctx context.Context, q *question, line string, list []Suggestion) (wake bool) {
+// storeAnswer stores an answer if the question was not cancelled. It reports whether the editor must redraw.
+func (c *completer) storeAnswer(ctx context.Context, q *completionRequest, line string, list []Suggestion) (wake bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if ctx.Err() != nil {
 		return false
 	}
 	q.list, q.answered = list, true
-	c.asked = ""
+	c.pendingLine = ""
 	c.cancel() // releases the context
-	if q.late {
-		c.late = &answer{line, list}
+	if q.abandoned {
+		c.lateAnswer = &answer{line, list}
 	}
-	return q.late
+	return q.abandoned
 }
 
 // suggests returns the texts that replace the end of the raw word: go-prompt replaces the text after the last

@@ -43,7 +43,7 @@ func TestOneQuestion(t *testing.T) {
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if c.rest(ctx) {
+	if c.awaitIdle(ctx) {
 		t.Error("at rest while a question is asked, and the context has ended")
 	}
 	end <- struct{}{} // the first
@@ -55,7 +55,7 @@ func TestOneQuestion(t *testing.T) {
 	if got := c.suggest(document("abc")); len(got) != 1 || got[0].Text != "abc!" {
 		t.Errorf("%v", got)
 	}
-	if !c.rest(t.Context()) || asking.Load() != 0 || most.Load() != 1 {
+	if !c.awaitIdle(t.Context()) || asking.Load() != 0 || most.Load() != 1 {
 		t.Errorf("%d are asked, %d at most", asking.Load(), most.Load())
 	}
 }
@@ -102,7 +102,7 @@ func TestRenewed(t *testing.T) {
 	answers <- "1"
 	<-woken
 	shows(document("a"), "a1")
-	c.renew()
+	c.invalidate()
 	<-woken
 	shows(document("a"), "a1")
 	answers <- "2"
@@ -129,7 +129,7 @@ func TestChangeBeforeTheAnswerIsShown(t *testing.T) {
 	for !c.isOutdated() { // until the answer has come
 		runtime.Gosched()
 	}
-	c.renew()
+	c.invalidate()
 	for got := ""; got != "a2"; {
 		select {
 		case <-woken:

@@ -156,7 +156,7 @@ func (e *editor) paste(b *prompt.Buffer) {
 		return
 	}
 	text = strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(text) // terminals send a line break as Enter
-	if !e.more && e.search == nil {
+	if !e.continuation && e.search == nil {
 		text = pastedAfter(fromEditor(b.Document().TextBeforeCursor()), text)
 	}
 	b.InsertText(toEditor(text), false, true)

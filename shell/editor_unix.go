@@ -25,25 +25,25 @@ const maxSuggestions = 8
 // closes it.
 type editor struct {
 	*Shell
-	term      *terminal
-	completer *completer
-	prompt    *prompt.Prompt
-	writer    *writer
-	prefix    string // the prompt
-	usual     string // the prompt while there is no search
+	term         *terminal
+	completer    *completer
+	prompt       *prompt.Prompt
+	writer       *writer
+	prefix       string // the prompt
+	normalPrompt string // the prompt while there is no search
 
 	// Only the library's loop and its callbacks use the fields below.
-	text     string // of the typed line
-	entered  bool   // Enter has ended the line
-	leaving  bool   // the library's editor returns without a line
-	more     bool   // the line continues a statement
-	dropped  bool   // Ctrl-C has dropped the statement
-	stopping bool   // Ctrl-Z was pressed
-	accepted string // the line after a single suggestion is accepted
-	follow   string // text to insert after it
-	tabbed   string // the line at a Tab that came before the suggestions
-	size     prompt.WinSize
-	search   *search // the search of Ctrl-R, or nil
+	text         string // of the typed line
+	entered      bool   // Enter has ended the line
+	leaving      bool   // the library's editor returns without a line
+	continuation bool   // the line continues a statement
+	dropped      bool   // Ctrl-C has dropped the statement
+	stopping     bool   // Ctrl-Z was pressed
+	accepted     string // the line after a single suggestion is accepted
+	follow       string // text to insert after it
+	tabbed       string // the line at a Tab that came before the suggestions
+	size         prompt.WinSize
+	search       *search // the search of Ctrl-R, or nil
 	editing
 
 	foreground foreground
@@ -51,7 +51,7 @@ type editor struct {
 
 func newEditor(ctx context.Context, s *Shell, term *terminal) *editor {
 	e := &editor{Shell: s, term: term, foreground: foreground{childHasSignals: s.Busy}}
-	e.completer = newCompleter(ctx, term.guard(s.Complete), func() { term.inject(wakeKey) })
+	e.completer = newCompleter(ctx, term.restoreOnPanic(s.Complete), func() { term.inject(wakeKey) })
 	e.writer = &writer{ConsoleWriter: prompt.NewStdoutWriter(), term: term}
 	options := []prompt.Option{
 		prompt.OptionParser(term),
@@ -66,7 +66,7 @@ func newEditor(ctx context.Context, s *Shell, term *terminal) *editor {
 			prompt.KeyBind{Key: prompt.F21, Fn: e.firstTab},
 			prompt.KeyBind{Key: prompt.Tab, Fn: e.tab},
 			prompt.KeyBind{Key: prompt.F24, Fn: e.accept},
-			prompt.KeyBind{Key: prompt.ControlC, Fn: e.drop},
+			prompt.KeyBind{Key: prompt.ControlC, Fn: e.dropStatement},
 			prompt.KeyBind{Key: prompt.ControlZ, Fn: func(*prompt.Buffer) { e.stopping, e.leaving = true, true }},
 			prompt.KeyBind{Key: prompt.F20, Fn: e.cutName},
 			prompt.KeyBind{Key: prompt.ControlY, Fn: func(b *prompt.Buffer) { b.InsertText(e.cut, false, true) }},
@@ -90,14 +90,14 @@ func newEditor(ctx context.Context, s *Shell, term *terminal) *editor {
 // read lets the user edit a line. It returns none at the end of the input, and when the shell is to end.
 func (e *editor) read(ctx context.Context, continuing bool) (line string, more bool) {
 	e.text = ""
-	e.more = continuing
+	e.continuation = continuing
 	e.dropped = false
 	e.search = nil
 	e.editing = editing{cut: e.cut}
 	e.offerHistory("")
-	defer e.beside.edit(nil)
+	defer e.beside.setInterrupt(nil)
 	for {
-		e.beside.edit(func() { e.term.inject(leaveKey) })
+		e.beside.setInterrupt(func() { e.term.inject(leaveKey) })
 		e.entered, e.leaving = false, false
 		e.renewPrompt()
 		e.size = *e.term.GetWinSize()
@@ -127,15 +127,15 @@ func (e *editor) read(ctx context.Context, continuing bool) (line string, more b
 
 // renewPrompt updates the prompt.
 func (e *editor) renewPrompt() {
-	e.usual = ""
+	e.normalPrompt = ""
 	if e.Prompt != nil {
-		e.usual = e.Prompt()
+		e.normalPrompt = e.Prompt()
 	}
-	if e.more {
-		e.usual = morePrompt
+	if e.continuation {
+		e.normalPrompt = morePrompt
 	}
 	if e.search == nil {
-		e.prefix = e.usual
+		e.prefix = e.normalPrompt
 	}
 	colour := prompt.DefaultColor
 	if e.Warn != nil && e.Warn() && os.Getenv("NO_COLOR") == "" {
@@ -166,7 +166,7 @@ func (e *editor) suggest(doc prompt.Document) []prompt.Suggest {
 		return nil
 	}
 	e.changes.record(doc)
-	if e.more { // the text is part of a value
+	if e.continuation { // the text is part of a value
 		e.fitMenu(doc.Text)
 		return nil
 	}
@@ -186,16 +186,16 @@ func (e *editor) suggest(doc prompt.Document) []prompt.Suggest {
 	list, separators := shorten(list, doc.TextBeforeCursor(), int(e.size.Col)-width(e.prefix)-margins)
 	e.set(prompt.OptionCompletionWordSeparator(separators))
 	e.menuOpen = len(list) > 0
-	if len(list) > 0 && e.completer.meant[0].Total > n {
+	if len(list) > 0 && e.completer.sourceSuggestions[0].Total > n {
 		list = slices.Clone(list)
-		count := fmt.Sprintf("%d of %s", min(n, len(list)), grouped(e.completer.meant[0].Total))
+		count := fmt.Sprintf("%d of %s", min(n, len(list)), groupDigits(e.completer.sourceSuggestions[0].Total))
 		list[0].Description = strings.TrimPrefix(list[0].Description+", "+count, ", ")
 	}
 	return list
 }
 
-// grouped formats a number with its digits in groups of three.
-func grouped(n int) string {
+// groupDigits formats a number with its digits in groups of three.
+func groupDigits(n int) string {
 	text := strconv.Itoa(n)
 	for i := len(text) - 3; i > 0; i -= 3 {
 		text = text[:i] + "," + text[i:]
@@ -230,7 +230,7 @@ func width(text string) int {
 func (e *editor) firstTab(b *prompt.Buffer) {
 	defer e.term.release(false)
 	e.menuClosed = false
-	if e.more && e.search == nil { // the text is part of a value
+	if e.continuation && e.search == nil { // the text is part of a value
 		b.InsertText(toEditor("\t"), false, true)
 		return
 	}
@@ -270,7 +270,7 @@ func (e *editor) tab(b *prompt.Buffer) {
 	}
 	text := e.completer.shown[0].Text
 	e.accepted = line[:strings.LastIndexByte(line, ' ')+1] + text
-	switch s := e.completer.meant[0]; {
+	switch s := e.completer.sourceSuggestions[0]; {
 	case strings.HasSuffix(strings.TrimRight(text, `'"`), "/"):
 		e.follow = ""
 	case s.Parent:
@@ -284,11 +284,11 @@ func (e *editor) tab(b *prompt.Buffer) {
 	e.term.inject(acceptKey)
 }
 
-// drop makes Ctrl-C drop the previous lines of the statement too.
-func (e *editor) drop(*prompt.Buffer) {
+// dropStatement makes Ctrl-C drop the previous lines of the statement too.
+func (e *editor) dropStatement(*prompt.Buffer) {
 	e.editing, e.writer.hint = editing{cut: e.cut}, ""
 	e.offerHistory("")
-	if e.more {
+	if e.continuation {
 		e.dropped, e.leaving = true, true
 	}
 }

@@ -14,11 +14,11 @@ import (
 // editExternally lets the user change the typed line in $VISUAL or $EDITOR. The result replaces the line, and
 // runs only after Enter.
 func (e *editor) editExternally(ctx context.Context) {
-	e.beside.edit(nil)
+	e.beside.setInterrupt(nil)
 	e.completer.forget()
 	ctx, leave := e.foreground.enter(ctx)
 	defer leave()
-	if e.System == nil || !e.completer.rest(ctx) {
+	if e.System == nil || !e.completer.awaitIdle(ctx) {
 		return
 	}
 	text, err := e.runEditor(ctx, fromEditor(e.text))

@@ -6,6 +6,8 @@ import (
 	"os/signal"
 	"sync"
 	"syscall"
+
+	"github.com/zooctl/zooctl/internal/callback"
 )
 
 // foreground passes the signals of an interactive shell to what has the terminal: the line that runs, or the
@@ -67,8 +69,8 @@ func (s *Shell) listen(ctx context.Context, handle func(syscall.Signal)) (stop f
 	signals := make(chan os.Signal, 8)
 	signal.Notify(signals, append(terminalSignals(), os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)...)
 	restore := func() {}
-	if s.Muffle != nil {
-		restore = s.Muffle()
+	if suspend := callback.Or(s.SuspendSignals, s.Muffle); suspend != nil {
+		restore = suspend()
 	}
 	done := make(chan struct{})
 	var wg sync.WaitGroup

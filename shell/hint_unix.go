@@ -15,7 +15,7 @@ type hint struct{ typed, rest string }
 // updateHint finds the hint for the line that is about to be drawn.
 func (e *editor) updateHint(doc prompt.Document) {
 	e.hint, e.writer.hint = hint{}, ""
-	if doc.Text == "" || doc.TextAfterCursor() != "" || e.search != nil || e.more || e.recalled || selects(doc.LastKeyStroke()) {
+	if doc.Text == "" || doc.TextAfterCursor() != "" || e.search != nil || e.continuation || e.recalled || selects(doc.LastKeyStroke()) {
 		return
 	}
 	typed := fromEditor(doc.Text)

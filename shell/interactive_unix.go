@@ -66,7 +66,7 @@ func (e *editor) loop(ctx context.Context) int {
 		}
 		e.completer.forget()
 		e.run(ctx, line)
-		if status, ok := e.left(); ok {
+		if status, ok := e.wantsToLeave(); ok {
 			return status
 		}
 		if status := e.exitStatus(); status != 0 {
@@ -97,7 +97,7 @@ func (e *editor) readStatement(ctx context.Context) (text string, more bool) {
 func (e *editor) run(ctx context.Context, line string) {
 	ctx, leave := e.foreground.enter(ctx)
 	defer leave()
-	if e.completer.rest(ctx) && e.evalEntered(ctx, line) == interrupted {
+	if e.completer.awaitIdle(ctx) && e.evalEntered(ctx, line) == interrupted {
 		fmt.Fprintln(e.Out) // the terminal has shown ^C
 	}
 }
@@ -118,7 +118,7 @@ func (e *editor) evalEntered(ctx context.Context, text string) (status int) {
 	for i, line := range all {
 		e.remember(line)
 		status = e.Eval(ctx, line)
-		if _, left := e.left(); left || ctx.Err() != nil {
+		if _, left := e.wantsToLeave(); left || ctx.Err() != nil {
 			break
 		}
 		if status != 0 && i+1 < len(all) {

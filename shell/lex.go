@@ -42,12 +42,12 @@ const maxMark = 80
 
 // lexer splits one line.
 type lexer struct {
-	line   string
-	rules  rules
-	noJSON int  // there is no JSON value before this offset
-	noted  bool // the line ends with a comment
-	all    []token
-	here   []int // the tokens <<EOF whose lines have not been read
+	line          string
+	rules         rules
+	noJSON        int  // there is no JSON value before this offset
+	endsInComment bool // the line ends with a comment
+	all           []token
+	here          []int // the tokens <<EOF whose lines have not been read
 }
 
 func isBlank(c byte) bool { return c == ' ' || c == '\t' || c == '\n' || c == '\r' }
@@ -67,7 +67,7 @@ func (l *lexer) tokens() []token {
 		case c == '#' && l.comment(i, first):
 			end := strings.IndexByte(l.line[i:], '\n')
 			if end < 0 || l.rules == posix {
-				l.noted = true
+				l.endsInComment = true
 				return l.all
 			}
 			i += end
@@ -198,14 +198,14 @@ type wordReader struct {
 	quote    string // the open quote
 	opened   int    // offset of the open quote
 
-	bare      bool // there are characters without a quote or backslash
-	quoted    bool // a part is in quotes
-	closed    bool // a quote has just been closed
-	needed    bool // there is a backslash before a character that needs one
-	idle      bool // there is a backslash before a character that needs none in any shell
-	doubled   bool // there are two backslashes in a row
-	misplaced int  // offset of the first quote or backslash that may be literal, or -1
-	dangling  bool // the last character is a backslash
+	bare              bool // there are characters without a quote or backslash
+	quoted            bool // a part is in quotes
+	closed            bool // a quote has just been closed
+	usefulBackslash   bool // there is a backslash before a character that needs one
+	needlessBackslash bool // there is a backslash before a character that needs none in any shell
+	doubled           bool // there are two backslashes in a row
+	misplaced         int  // offset of the first quote or backslash that may be literal, or -1
+	dangling          bool // the last character is a backslash
 }
 
 func (w *wordReader) read() {
@@ -306,11 +306,11 @@ func (w *wordReader) backslash() {
 	case c == '\\':
 		w.doubled = true
 	case isBlank(c), c == '\'', c == '"', at == w.from && c == '#', last && c == ';', last && at == w.from && strings.IndexByte("<>|&", c) >= 0:
-		w.needed = true
+		w.usefulBackslash = true
 	case strings.IndexByte(shellSpecial, c) >= 0:
 		w.misplace(at)
 	default:
-		w.idle = true
+		w.needlessBackslash = true
 	}
 }
 
@@ -326,13 +326,13 @@ func (w *wordReader) meaning(text string) (string, *SyntaxError) {
 		return text, &SyntaxError{Column: w.at, Reason: "nothing follows the backslash", form: quote(raw)}
 	case raw[0] == '#':
 		return text, w.ambiguous("a comment has a blank after its #", raw, "")
-	case w.misplaced >= 0, w.idle && (w.quoted || w.needed):
+	case w.misplaced >= 0, w.needlessBackslash && (w.quoted || w.usefulBackslash):
 		return text, w.ambiguous("quotes and backslashes inside a word have two meanings", raw, text)
-	case !w.idle && w.doubled && !w.quoted && !w.needed && strings.HasPrefix(raw, `\\`) && !strings.HasPrefix(raw, `\\\`):
+	case !w.needlessBackslash && w.doubled && !w.quoted && !w.usefulBackslash && strings.HasPrefix(raw, `\\`) && !strings.HasPrefix(raw, `\\\`):
 		return text, w.ambiguous("two backslashes before a name have two meanings", raw, text)
 	case !w.first && !w.quoted && raw != ";" && strings.HasPrefix(w.line[w.at:], ";") && strings.TrimSpace(w.line[w.at+1:]) == "":
 		return text, w.ambiguous("a ; at the end of a line has two meanings", raw+";", raw)
-	case w.idle: // as in C:\temp
+	case w.needlessBackslash: // as in C:\temp
 		return raw, nil
 	}
 	return text, nil

@@ -108,7 +108,7 @@ func forSystem(line string, tokens []token, at int) (text string, last int, err 
 func unfinished(line string) (words []string, raw string) {
 	l := lexer{line: line, rules: typed}
 	tokens := l.tokens()
-	if l.noted {
+	if l.endsInComment {
 		return nil, ""
 	}
 	first := 0
@@ -127,7 +127,7 @@ func unfinished(line string) (words []string, raw string) {
 	if system {
 		return nil, ""
 	}
-	return begun(line, tokens[first:])
+	return typedWords(line, tokens[first:])
 }
 
 // statement is the text of a command that has one or more lines.

@@ -79,7 +79,7 @@ func pastedAfter(line, text string) string {
 		return text
 	case slices.ContainsFunc(tokens[:min(2, len(tokens))], func(t token) bool { return t.here }): // - <<END
 		return text
-	case l.noted, slices.ContainsFunc(tokens, func(t token) bool { return t.operator }):
+	case l.endsInComment, slices.ContainsFunc(tokens, func(t token) bool { return t.operator }):
 		return quote(text)
 	case strings.Contains(text, "\t") && (len(tokens) != 1 || tokens[0].to-tokens[0].from < len(l.line)):
 		return quote(text)

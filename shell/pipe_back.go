@@ -68,7 +68,7 @@ func (s *Shell) pipeBack(ctx context.Context, c command, in io.Reader, stages []
 		return s.fail(err)
 	}
 	defer output.Close()
-	if status := s.collect(ctx, c, in, stages, output); status != 0 {
+	if status := s.redirectToFile(ctx, c, in, stages, output); status != 0 {
 		return status
 	}
 	if _, err := output.Seek(0, io.SeekStart); err != nil {
@@ -78,8 +78,8 @@ func (s *Shell) pipeBack(ctx context.Context, c command, in io.Reader, stages []
 	return s.runAll(ctx, readers)
 }
 
-// collect writes the output of c and the stages to a file. It returns the status of a failed one.
-func (s *Shell) collect(ctx context.Context, c command, in io.Reader, stages []string, output *os.File) int {
+// redirectToFile writes the output of c and the stages to a file. It returns the status of a failed one.
+func (s *Shell) redirectToFile(ctx context.Context, c command, in io.Reader, stages []string, output *os.File) int {
 	if len(stages) == 0 {
 		return s.Redirect(ctx, c.words, in, output)
 	}

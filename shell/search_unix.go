@@ -113,7 +113,7 @@ func (e *editor) editMatch(b *prompt.Buffer) {
 // endSearch restores the normal prompt.
 func (e *editor) endSearch() {
 	if e.search != nil {
-		e.search, e.prefix = nil, e.usual
+		e.search, e.prefix = nil, e.normalPrompt
 		e.term.release(false)
 	}
 }

@@ -12,6 +12,8 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+
+	"github.com/zooctl/zooctl/internal/callback"
 )
 
 // Suggestion is a possible completion of the word that is being typed.
@@ -49,8 +51,12 @@ type Shell struct {
 	// and calls [Later] before it does. It is called while a line is typed, never concurrently, and not while
 	// Run runs. It must return when its context ends.
 	Complete func(ctx context.Context, words []string) []Suggestion
-	// Notice shows a message to the user that is not an error; nil writes it to Err.
+
+	// OnMessage shows a message to the user that is not an error; nil writes it to Err.
+	OnMessage func(text string)
+	// Deprecated: use OnMessage.
 	Notice func(text string)
+
 	// Fail reports a line that cannot be read, or the end of the context, and returns the status.
 	Fail func(err error) int
 	// Leave reports whether the last line has ended the shell, and with which status.
@@ -58,25 +64,27 @@ type Shell struct {
 	// Secret reports whether a line may contain a secret. Such a line is not stored in the history, and no
 	// message repeats it.
 	Secret func(line string) bool
-	// Muffle makes the rest of the program ignore signals, which Interactive handles, until the returned
+	// SuspendSignals makes the rest of the program ignore signals, which Interactive handles, until the returned
 	// function is called.
+	SuspendSignals func() (restore func())
+	// Deprecated: use SuspendSignals.
 	Muffle func() (restore func())
 	// Busy reports whether the running command handles signals.
 	Busy func() bool
 
-	last    int // the status of the last command
-	typed   *history
-	forgets bool // the user knows that the history is not stored
-	once    sync.Once
-	beside  *beside
-	shown   atomic.Pointer[completer] // while lines are edited
+	last            int // the status of the last command
+	typed           *history
+	warnedNoHistory bool // the user knows that the history is not stored
+	once            sync.Once
+	beside          *backgroundOutput
+	shown           atomic.Pointer[completer] // while lines are edited
 }
 
 // Renew updates the visible suggestions, because the results of Complete have changed. Any goroutine may call
 // it.
 func (s *Shell) Renew() {
 	if c := s.shown.Load(); c != nil {
-		c.renew()
+		c.invalidate()
 	}
 }
 
@@ -128,7 +136,7 @@ func (s *Shell) runAll(ctx context.Context, commands []command) (status int) {
 		}
 		status = s.run(ctx, c)
 		s.last = status
-		if _, left := s.left(); left || ctx.Err() != nil {
+		if _, left := s.wantsToLeave(); left || ctx.Err() != nil {
 			break
 		}
 	}
@@ -216,7 +224,7 @@ func (s *Shell) Lines(ctx context.Context) int {
 			return s.fail(err)
 		}
 		status := s.Eval(ctx, text)
-		if left, ok := s.left(); ok {
+		if left, ok := s.wantsToLeave(); ok {
 			return left
 		}
 		if status != 0 || ctx.Err() != nil {
@@ -258,8 +266,8 @@ func (s *Shell) statements(ctx context.Context) func(yield func(string, error) b
 // errTooLong is the error of a line that exceeds maxLine.
 var errTooLong = fmt.Errorf("a line has more than %d bytes", maxLine)
 
-// read is the result of reading a line.
-type read struct {
+// readResult is the result of reading a line.
+type readResult struct {
 	line string
 	err  error
 }
@@ -269,7 +277,7 @@ type read struct {
 // the input or the program ends.
 func (s *Shell) lines(ctx context.Context) func(yield func(string, error) bool) {
 	return func(yield func(string, error) bool) {
-		wanted, lines := make(chan struct{}), make(chan read, 1)
+		wanted, lines := make(chan struct{}), make(chan readResult, 1)
 		defer close(wanted)
 		go s.scan(wanted, lines)
 		for ctx.Err() == nil {
@@ -291,20 +299,20 @@ func (s *Shell) lines(ctx context.Context) func(yield func(string, error) bool) 
 }
 
 // scan reads a line at each request until there are no more.
-func (s *Shell) scan(wanted <-chan struct{}, lines chan<- read) {
+func (s *Shell) scan(wanted <-chan struct{}, lines chan<- readResult) {
 	defer close(lines)
 	sc := bufio.NewScanner(s.In)
 	sc.Buffer(nil, maxLine+2) // plus the end of the line
 	for range wanted {
 		if sc.Scan() && len(sc.Bytes()) <= maxLine {
-			lines <- read{line: sc.Text()} // the channel has a buffer for it
+			lines <- readResult{line: sc.Text()} // the channel has a buffer for it
 			continue
 		}
 		switch err := sc.Err(); {
 		case errors.Is(err, bufio.ErrTooLong), len(sc.Bytes()) > maxLine:
-			lines <- read{err: errTooLong}
+			lines <- readResult{err: errTooLong}
 		case err != nil:
-			lines <- read{err: err}
+			lines <- readResult{err: err}
 		}
 		return
 	}
@@ -318,7 +326,7 @@ func (s *Shell) fail(err error) int {
 	return s.Fail(err)
 }
 
-func (s *Shell) left() (int, bool) {
+func (s *Shell) wantsToLeave() (int, bool) {
 	if s.Leave == nil {
 		return 0, false
 	}
@@ -341,19 +349,20 @@ func (s *Shell) KeepIn(file string) {
 
 // noHistory reports once why lines are not stored.
 func (s *Shell) noHistory(err error) {
-	if s.forgets {
+	if s.warnedNoHistory {
 		return
 	}
-	s.forgets = true
+	s.warnedNoHistory = true
 	s.notice("the history ends with this shell: " + err.Error())
 }
 
 func (s *Shell) notice(text string) {
-	if s.Notice == nil {
+	onMessage := callback.Or(s.OnMessage, s.Notice)
+	if onMessage == nil {
 		fmt.Fprintln(s.Err, text)
 		return
 	}
-	s.Notice(text)
+	onMessage(text)
 }
 
 // Typed returns the lines of the history, oldest first.

@@ -20,25 +20,25 @@ import (
 // terminal is the ConsoleParser for go-prompt. The library's own one cannot restore the settings of the
 // terminal, because it changes the copy that it has saved.
 type terminal struct {
-	fd    int
-	usual unix.Termios // the original settings
-	wakeR *os.File     // a byte ends the wait for a key
-	wakeW *os.File
+	fd           int
+	originalMode unix.Termios // the original settings
+	wakeR        *os.File     // a byte ends the wait for a key
+	wakeW        *os.File
 
 	reads atomic.Bool   // the library has read a key
 	next  chan struct{} // a token for each further key
 
-	mu        sync.Mutex
-	keys      keys
-	injected  []string    // keys that the shell generates
-	pasted    []string    // texts that the editor has yet to insert
-	gone      bool        // the terminal was closed
-	held      bool        // one of holds is not processed yet
-	searching bool        // Enter accepts the line that Ctrl-R has found
-	choosing  bool        // a suggestion may be selected, so the next Tab selects the next one
-	slashed   bool        // Tab has added a / to a word, so ignore a typed one
-	waiting   *time.Timer // the end of the wait for suggestions after Tab
-	resting   bool        // read no key until the library starts again
+	mu         sync.Mutex
+	keys       keys
+	injected   []string    // keys that the shell generates
+	pasted     []string    // texts that the editor has yet to insert
+	gone       bool        // the terminal was closed
+	held       bool        // one of holds is not processed yet
+	searching  bool        // Enter accepts the line that Ctrl-R has found
+	choosing   bool        // a suggestion may be selected, so the next Tab selects the next one
+	addedSlash bool        // Tab has added a / to a word, so ignore a typed one
+	waiting    *time.Timer // the end of the wait for suggestions after Tab
+	paused     bool        // read no key until the library starts again
 }
 
 func isTerminal(f *os.File) bool {
@@ -59,7 +59,7 @@ func openTerminal(f *os.File) (*terminal, error) {
 	for _, f := range []*os.File{r, w} {
 		_ = unix.SetNonblock(int(f.Fd()), true) // Fd has made it blocking; a full pipe also wakes the reader
 	}
-	return &terminal{fd: fd, usual: *usual, wakeR: r, wakeW: w, next: make(chan struct{}, maxAhead)}, nil
+	return &terminal{fd: fd, originalMode: *usual, wakeR: r, wakeW: w, next: make(chan struct{}, maxAhead)}, nil
 }
 
 // close restores the terminal.
@@ -72,7 +72,7 @@ func (t *terminal) close() {
 // Setup sets the terminal to raw mode.
 func (t *terminal) Setup() error {
 	t.mu.Lock()
-	t.resting, t.held = false, false
+	t.paused, t.held = false, false
 	t.pasted = nil // the library has dropped the keys that it had read ahead
 	t.mu.Unlock()
 	t.reads.Store(false)
@@ -81,7 +81,7 @@ func (t *terminal) Setup() error {
 	}
 	t.releaseDelayed()
 	t.inject(wakeKey) // see awaitKey
-	raw := t.usual
+	raw := t.originalMode
 	raw.Iflag &^= unix.BRKINT | unix.ICRNL | unix.IXON | unix.INLCR | unix.IGNCR | unix.ISTRIP
 	raw.Lflag &^= unix.ECHO | unix.ICANON | unix.IEXTEN | unix.ISIG
 	raw.Cc[unix.VMIN], raw.Cc[unix.VTIME] = 0, 0
@@ -93,13 +93,13 @@ func (t *terminal) Setup() error {
 // TearDown restores the original settings. Text that was typed ahead stays.
 func (t *terminal) TearDown() error {
 	_, _ = os.Stdout.WriteString(unmarkPastes) // commands read pasted text without marks
-	usual := t.usual
+	usual := t.originalMode
 	_ = unix.IoctlSetTermios(t.fd, input.SetTermios, &usual) // fails if the terminal is closed
 	return nil
 }
 
-// guard restores the terminal if ask panics: it runs in the background, so a panic ends the program.
-func (t *terminal) guard(ask func(context.Context, []string) []Suggestion) func(context.Context, []string) []Suggestion {
+// restoreOnPanic restores the terminal if ask panics: it runs in the background, so a panic ends the program.
+func (t *terminal) restoreOnPanic(ask func(context.Context, []string) []Suggestion) func(context.Context, []string) []Suggestion {
 	if ask == nil {
 		return nil
 	}
@@ -218,7 +218,7 @@ func (t *terminal) readPaste(n int) {
 func (t *terminal) ready(timedOut bool) ([]byte, bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.resting || t.held {
+	if t.paused || t.held {
 		return []byte{0}, true
 	}
 	if !timedOut && !t.gone && t.keys.inPaste() { // leaving raw mode now would damage the rest of the text
@@ -243,7 +243,7 @@ func (t *terminal) ready(timedOut bool) ([]byte, bool) {
 	}
 	t.choosing = key[0] == '\t' || (t.choosing && chooses[string(key)])
 	t.held = holds[string(key)]
-	t.resting = key[0] == '\r' || key[0] == keyStop || string(key) == leaveKey
+	t.paused = key[0] == '\r' || key[0] == keyStop || string(key) == leaveKey
 	return key, true
 }
 
@@ -271,8 +271,8 @@ var holds = map[string]bool{"\t": true, tabKey: true, string(rune(keySearch)): t
 // typed returns the next typed key. It skips a slash if Tab has already added one.
 func (t *terminal) typed(timedOut bool) []byte {
 	key := t.keys.next(timedOut)
-	if t.slashed && len(key) > 0 {
-		t.slashed = false
+	if t.addedSlash && len(key) > 0 {
+		t.addedSlash = false
 		key = bytes.TrimPrefix(key, []byte("/"))
 	}
 	if text, ok := bytes.CutPrefix(key, []byte(pasteBegin)); ok {
@@ -325,7 +325,7 @@ func (t *terminal) releaseDelayed() {
 func (t *terminal) swallowSlash() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.slashed = true
+	t.addedSlash = true
 }
 
 // inject generates a key, unless the same one is pending.

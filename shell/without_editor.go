@@ -30,7 +30,7 @@ func (s *Shell) runWithoutEditor(ctx context.Context) int {
 		}
 		cancelled := lineCtx.Err() != nil
 		leave()
-		if status, ok := s.left(); ok {
+		if status, ok := s.wantsToLeave(); ok {
 			return status
 		}
 		if status == interrupted {

@@ -46,10 +46,10 @@ func Split(line string) ([]string, error) {
 // raw is its original text.
 func Begun(line string) (words []string, raw string) {
 	l := lexer{line: line}
-	return begun(line, l.tokens())
+	return typedWords(line, l.tokens())
 }
 
-func begun(line string, tokens []token) (words []string, raw string) {
+func typedWords(line string, tokens []token) (words []string, raw string) {
 	for _, t := range tokens {
 		words = append(words, t.text)
 	}

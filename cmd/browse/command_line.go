@@ -14,7 +14,7 @@ func (p *page) run(words ...string) { p.runIn("/", words...) }
 // runIn is run with relative paths that start at dir.
 func (p *page) runIn(dir string, words ...string) {
 	if p.running != "" {
-		p.say("one command at a time")
+		p.addMessage("one command at a time")
 		return
 	}
 	p.running, p.warned = strings.Join(words, " "), false
@@ -44,13 +44,13 @@ func (t *commandIO) Write(b []byte) (int, error) {
 	text := string(b)
 	show := func() {
 		if strings.HasSuffix(text, "\n") {
-			t.page.say(text)
+			t.page.addMessage(text)
 			return
 		}
 		t.page.prompt = &prompt{question: text, done: func(typed string) { t.answers <- typed + "\n" }}
 	}
 	if !t.page.window.Update(show) {
-		t.page.late.WriteString(text)
+		t.page.outputAfterClose.WriteString(text)
 	}
 	return len(b), nil
 }
@@ -102,8 +102,8 @@ func (p *page) typeInto(key string) {
 	}
 }
 
-// say adds a message. Messages stay until the next key.
-func (p *page) say(message string) {
+// addMessage adds a message. Messages stay until the next key.
+func (p *page) addMessage(message string) {
 	for line := range strings.Lines(message) {
 		if line = strings.TrimSpace(line); line != "" {
 			p.messages = append(p.messages, line)

@@ -67,7 +67,7 @@ func (p *page) metadata(width int) []screen.Row {
 	found, known := p.reader.stats[p.selected]
 	if p.value.path == p.selected {
 		if p.value.err != nil && found.Err == nil {
-			rows = append(rows, screen.Row{{Text: reason(p.value.err), Style: screen.Red}})
+			rows = append(rows, screen.Row{{Text: shortError(p.value.err), Style: screen.Red}})
 		}
 		for _, entry := range p.value.acl {
 			field("ACL", "%s", entry)
@@ -77,7 +77,7 @@ func (p *page) metadata(width int) []screen.Row {
 		return rows
 	}
 	if found.Err != nil {
-		return append(rows, screen.Row{{Text: reason(found.Err), Style: screen.Red}})
+		return append(rows, screen.Row{{Text: shortError(found.Err), Style: screen.Red}})
 	}
 	s := found.Stat
 	if s.EphemeralOwner != 0 {

@@ -36,9 +36,9 @@ func (p *page) Rows(width, height int) []screen.Row {
 	case tree:
 		rows = append(rows, p.panes(width)...)
 	case wholeValue:
-		rows = append(rows, p.scrolled(p.details(width))...)
+		rows = append(rows, p.visibleRows(p.details(width))...)
 	case help:
-		rows = append(rows, p.scrolled(helpRows())...)
+		rows = append(rows, p.visibleRows(helpRows())...)
 	}
 	for len(rows) < height-len(foot) {
 		rows = append(rows, nil)
@@ -63,7 +63,7 @@ func (p *page) heading(width int) screen.Row {
 	case p.state.Disconnected:
 		left += " (not connected)"
 	case p.reader.err != nil:
-		left += " (" + reason(p.reader.err) + ")"
+		left += " (" + shortError(p.reader.err) + ")"
 	case !since.IsZero() && time.Since(since) > slowReplyDelay:
 		left += fmt.Sprintf(" (no answer for %d s)", int(time.Since(since).Seconds()))
 	}
@@ -121,7 +121,7 @@ func (p *page) rowsOf(lines []line, width int) []screen.Row {
 		}
 		row := screen.Row{{Text: strings.Repeat("  ", l.depth) + mark, Style: screen.Faint}, {Text: render.ReadableName(name), Style: style}}
 		if l.open != nil && l.open.err != nil {
-			row = append(row, screen.Span{Text: " " + reason(l.open.err), Style: screen.Red})
+			row = append(row, screen.Span{Text: " " + shortError(l.open.err), Style: screen.Red})
 		}
 		row = row.Beside(width-render.Width(size), screen.Row{{Text: size, Style: screen.Faint}})
 		if l.path == p.selected {
@@ -150,8 +150,8 @@ func at(rows []screen.Row, n int) (screen.Row, bool) {
 	return rows[n], true
 }
 
-// scrolled returns the rows in view of those that row yields.
-func (p *page) scrolled(row func(n int) (screen.Row, bool)) []screen.Row {
+// visibleRows returns the rows in view of those that row yields.
+func (p *page) visibleRows(row func(n int) (screen.Row, bool)) []screen.Row {
 	if _, full := row(p.scroll + p.height - 1); !full {
 		last := 0
 		for _, ok := row(0); ok; _, ok = row(last) {
@@ -170,8 +170,8 @@ func (p *page) scrolled(row func(n int) (screen.Row, bool)) []screen.Row {
 	return rows
 }
 
-// reason is a failure without the operation and the path, which are on the screen.
-func reason(err error) string {
+// shortError is a failure without the operation and the path, which are on the screen.
+func shortError(err error) string {
 	if bad, ok := errors.AsType[*ops.Error](err); ok {
 		err = bad.Err
 	}

@@ -24,8 +24,8 @@ func bindings() []binding {
 	return []binding{
 		{[]string{"q", "ctrl+c"}, "q", "quit", "leave", (*page).quit},
 		{[]string{"?"}, "?", "help", "explain the keys", func(p *page) { p.mode, p.scroll = help, 0 }},
-		{[]string{"right", "l"}, "→←", "open", "→ shows the children of the znode", (*page).open},
-		{[]string{"left", "h"}, "", "", "← hides them, or goes to the parent", (*page).shut},
+		{[]string{"right", "l"}, "→←", "open", "→ shows the children of the znode", (*page).expand},
+		{[]string{"left", "h"}, "", "", "← hides them, or goes to the parent", (*page).collapse},
 		{[]string{"enter", "v"}, "⏎", "value", "show the whole name and value", func(p *page) { p.mode, p.scroll = wholeValue, 0 }},
 		{[]string{"/"}, "/", "find", "search the whole tree for names", (*page).askSearch},
 		{[]string{"a", "insert"}, "a", "add", "create a znode below this one, as 'zooctl create -p' does", (*page).add},
@@ -33,15 +33,15 @@ func bindings() []binding {
 		{[]string{"c"}, "c", "copy", "copy the znode and all below it, as 'zooctl cp' does", (*page).copy},
 		{[]string{"d", "delete"}, "d", "delete", "delete the znode and all below it, as 'zooctl rm -r' does", func(p *page) { p.run("rm", "-r", p.selected) }},
 		{[]string{"y"}, "y", "clipboard", "copy the value to the clipboard, if the terminal permits it", (*page).yank},
-		{[]string{"Y"}, "Y", "", "copy the path to the clipboard", func(p *page) { p.clip(p.selected, "the path") }},
+		{[]string{"Y"}, "Y", "", "copy the path to the clipboard", func(p *page) { p.copyToClipboard(p.selected, "the path") }},
 		{[]string{"up", "k"}, "↑", "", "go up", func(p *page) { p.move(-1) }},
 		{[]string{"down", "j"}, "↓", "", "go down", func(p *page) { p.move(1) }},
 		{[]string{"pgup", "ctrl+b"}, "PgUp", "", "go up a page", func(p *page) { p.move(-p.height) }},
 		{[]string{"pgdown", "ctrl+f"}, "PgDn", "", "go down a page", func(p *page) { p.move(p.height) }},
 		{[]string{"home", "g"}, "Home", "", "go to the root", func(p *page) { p.choose(0) }},
 		{[]string{"end", "G"}, "End", "", "go to the last znode", func(p *page) { p.choose(p.root.below()) }},
-		{[]string{"n"}, "n", "", "go to the next match of the search", func(p *page) { p.next(1) }},
-		{[]string{"N"}, "N", "", "go to the match before", func(p *page) { p.next(-1) }},
+		{[]string{"n"}, "n", "", "go to the next match of the search", func(p *page) { p.selectNextMatch(1) }},
+		{[]string{"N"}, "N", "", "go to the match before", func(p *page) { p.selectNextMatch(-1) }},
 		{[]string{"esc"}, "Esc", "", "end the search", (*page).endSearch},
 	}
 }
@@ -101,7 +101,7 @@ func (p *page) scrollBy(key string) {
 func (p *page) quit() {
 	if p.running != "" && !p.warned {
 		p.warned = true
-		p.say("q again stops what is under way")
+		p.addMessage("q again stops what is under way")
 		return
 	}
 	p.window.Close()
@@ -126,7 +126,7 @@ func (p *page) add() {
 		}
 		p.prompt = &prompt{question: "Value of " + name + ": ", mayBeEmpty: true, done: func(value string) {
 			if value == "-" {
-				p.say(`"-" stands for stdin: create the znode without a value, then edit it`)
+				p.addMessage(`"-" stands for stdin: create the znode without a value, then edit it`)
 				return
 			}
 			p.runIn(parent, "create", "-p", "--", name, value)
@@ -143,17 +143,17 @@ const maxClipboardBytes = 70_000
 func (p *page) yank() {
 	switch {
 	case p.value.path != p.selected || p.value.err != nil:
-		p.say("the value is not read")
+		p.addMessage("the value is not read")
 	case len(p.value.data) > maxClipboardBytes:
-		p.say("the value is too long for the clipboard: " + render.Size(len(p.value.data)).Text(true))
+		p.addMessage("the value is too long for the clipboard: " + render.Size(len(p.value.data)).Text(true))
 	default:
-		p.clip(string(p.value.data), "the value")
+		p.copyToClipboard(string(p.value.data), "the value")
 	}
 }
 
-func (p *page) clip(text, what string) {
+func (p *page) copyToClipboard(text, what string) {
 	p.window.Copy(text)
-	p.say(fmt.Sprintf("%s of %s is on the clipboard", what, p.selected))
+	p.addMessage(fmt.Sprintf("%s of %s is on the clipboard", what, p.selected))
 }
 
 // edit gives the terminal to an editor, if the context permits a change.

@@ -22,16 +22,16 @@ type page struct {
 	top      int    // the first row in view
 	height   int    // rows of the tree in view
 
-	reader   reader
-	value    value
-	search   *search
-	prompt   *prompt       // a question, or a line that is typed
-	messages []string      // until the next key
-	running  string        // the command in the background
-	warned   bool          // the user knows that leaving cancels the command
-	late     *bytes.Buffer // the command's messages after the window closed
-	mode     mode
-	scroll   int // the first line in view of a value or of the help
+	reader           reader
+	value            value
+	search           *search
+	prompt           *prompt       // a question, or a line that is typed
+	messages         []string      // until the next key
+	running          string        // the command in the background
+	warned           bool          // the user knows that leaving cancels the command
+	outputAfterClose *bytes.Buffer // the command's messages after the window closed
+	mode             mode
+	scroll           int // the first line in view of a value or of the help
 }
 
 // mode is what fills the window.
@@ -44,7 +44,7 @@ const (
 )
 
 func newPage(a *cli.App, w *screen.Window, at string, late *bytes.Buffer) *page {
-	p := &page{terminal: a.Nested(a.Streams()), window: w, state: a.PromptState(), root: newDir("/"), selected: at, late: late}
+	p := &page{terminal: a.Nested(a.Streams()), window: w, state: a.PromptState(), root: newDir("/"), selected: at, outputAfterClose: late}
 	p.app = a.Nested(cli.Streams{In: cli.NoInput, Out: io.Discard, Err: &commandIO{page: p}})
 	p.follow(p.root)
 	p.reveal(at)
@@ -120,21 +120,21 @@ func (p *page) view() []line {
 	return all
 }
 
-// open shows the children of the selected znode, and moves to the first if they are shown.
-func (p *page) open() {
+// expand shows the children of the selected znode, and moves to the first if they are shown.
+func (p *page) expand() {
 	found, known := p.reader.stats[p.selected]
 	switch {
 	case p.selected == "/", p.root.find(p.selected) != nil:
 		p.move(1)
 	case known && found.Err == nil && found.Stat.NumChildren == 0:
-		p.say(p.selected + " has no children")
+		p.addMessage(p.selected + " has no children")
 	default:
 		p.follow(p.root.find(ops.Parent(p.selected)).expand(p.selected))
 	}
 }
 
-// shut hides the children of the selected znode, or else moves to its parent.
-func (p *page) shut() {
+// collapse hides the children of the selected znode, or else moves to its parent.
+func (p *page) collapse() {
 	parent := p.root.find(ops.Parent(p.selected))
 	if d := p.root.find(p.selected); d != nil && d != p.root {
 		parent.collapse(d)

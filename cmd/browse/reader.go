@@ -131,7 +131,7 @@ func (p *page) readAll(ctx context.Context, paths []string, selected string, old
 func readACL(ctx context.Context, conn *ops.Conn, path string) ([]string, error) {
 	acl, _, err := conn.ACL(ctx, path)
 	if isRefusal(err) {
-		return []string{"unknown: " + reason(err)}, nil
+		return []string{"unknown: " + shortError(err)}, nil
 	}
 	var entries []string
 	for _, entry := range acl {
@@ -174,13 +174,13 @@ func (p *page) follow(d *dir) {
 			default:
 				p.reader.err = err
 			}
-			p.await(d, list)
+			p.rereadOnChange(d, list)
 		}
 	})
 }
 
-// await reads the children of d again after the next change, or a while after a failed read.
-func (p *page) await(d *dir, list children.List) {
+// rereadOnChange reads the children of d again after the next change, or a while after a failed read.
+func (p *page) rereadOnChange(d *dir, list children.List) {
 	p.window.Do(func(ctx context.Context) func() {
 		pause := refreshInterval
 		if list.Stale() != nil {

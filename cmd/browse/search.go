@@ -31,13 +31,13 @@ type search struct {
 func (p *page) askSearch() {
 	p.prompt = &prompt{question: "Search for names with: ", done: func(text string) {
 		if text != "" {
-			p.look(text)
+			p.startSearch(text)
 		}
 	}}
 }
 
-// look searches the whole tree and selects the first match.
-func (p *page) look(text string) {
+// startSearch searches the whole tree and selects the first match.
+func (p *page) startSearch(text string) {
 	p.endSearch()
 	ctx, cancel := context.WithCancel(context.Background())
 	s := &search{text: text, cancel: cancel}
@@ -51,7 +51,7 @@ func (p *page) look(text string) {
 		tell := func() {
 			n, more := visited, found
 			found, told = nil, time.Now()
-			p.window.Update(func() { p.matched(s, n, more) })
+			p.window.Update(func() { p.addMatches(s, n, more) })
 		}
 		err := p.scan(ctx, func(path string) bool {
 			visited++
@@ -100,8 +100,8 @@ func matchesDecoded(path, text string) bool {
 	return shown != name && strings.Contains(strings.ToLower(shown), strings.ToLower(text))
 }
 
-// matched adds the new matches of a search.
-func (p *page) matched(s *search, visited int, found []string) {
+// addMatches adds the new matches of a search.
+func (p *page) addMatches(s *search, visited int, found []string) {
 	if p.search != s {
 		return // a newer search has started
 	}
@@ -115,11 +115,11 @@ func (p *page) matched(s *search, visited int, found []string) {
 	}
 }
 
-// next selects another match.
-func (p *page) next(n int) {
+// selectNextMatch selects another match.
+func (p *page) selectNextMatch(n int) {
 	s := p.search
 	if s == nil || len(s.found) == 0 {
-		p.say("there is no match to go to: / searches")
+		p.addMessage("there is no match to go to: / searches")
 		return
 	}
 	s.at = (s.at + n + len(s.found)) % len(s.found)

@@ -35,7 +35,7 @@ func (a *App) WaitLeft(wait time.Duration) time.Duration {
 // path until its context ends, or tries once and fails with recipes.ErrBusy. late is the message
 // of a timeout.
 func (a *App) Await(cmd *cobra.Command, w WaitFlag, path, late string, f func(ctx context.Context, conn *ops.Conn, try bool) error) error {
-	reason := errtext.New(recipes.ErrWaited, "%s", late)
+	reason := errtext.New(recipes.ErrWaitTimeout, "%s", late)
 	try := w.Time == 0 && cmd.Flags().Changed("wait")
 	err := a.WithSessionFor(cmd.Context(), time.Duration(w.Time), reason, func(ctx context.Context, conn *ops.Conn) error {
 		return TimeoutCause(ctx, f(ctx, conn, try))

@@ -69,7 +69,7 @@ func inBarrier(a *cli.App, cmd *cobra.Command, path string, n int, w cli.WaitFla
 		enter = barrier.EnterHalting
 	}
 	ctx := cmd.Context()
-	late := errtext.New(recipes.ErrWaited, "%s", fewer(n))
+	late := errtext.New(recipes.ErrWaitTimeout, "%s", fewer(n))
 	a.NotifyStatus(runner.EventWaiting, path)
 	err = a.WithSessionFor(ctx, time.Duration(w.Time), late, func(entering context.Context, conn *ops.Conn) error {
 		a.StartGuard(conn)

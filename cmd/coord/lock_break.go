@@ -34,7 +34,7 @@ commands may run for that long. 'lock ask' avoids that. On a terminal, break ask
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := a.Path(args[0])
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
-				queue, err := recipes.Queue(ctx, conn, path)
+				queue, err := recipes.Contenders(ctx, conn, path)
 				if err != nil {
 					return err
 				}

@@ -26,7 +26,7 @@ JSON also tells which clients share the lock, and which were asked to release it
 		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.BadData)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
-				queue, err := recipes.Queue(ctx, conn, a.Path(args[0]))
+				queue, err := recipes.Contenders(ctx, conn, a.Path(args[0]))
 				if err != nil {
 					return err
 				}

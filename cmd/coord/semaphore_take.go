@@ -62,7 +62,7 @@ stays as it is; a semaphore that is not in use has one.`,
 			}
 			p.Path = a.Path(args[0])
 			err := a.Await(cmd, w, p.Path, "no permit is free; 'semaphore ls' names the holders", func(ctx context.Context, conn *ops.Conn, now bool) (err error) {
-				p.Changed, err = recipes.TakePermit(ctx, conn, p.Path, p.ID, permits, recipes.LockOptions{Try: try || now, Guard: true, Tell: a.Notice})
+				p.Changed, err = recipes.TakePermit(ctx, conn, p.Path, p.ID, permits, recipes.LockOptions{Try: try || now, Guard: true, OnMessage: a.Notice})
 				return err
 			})
 			if err != nil {

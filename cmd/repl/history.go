@@ -8,8 +8,8 @@ import (
 	"github.com/zooctl/zooctl/cmd/render"
 )
 
-// typed is a line of the history in JSON and YAML.
-type typed struct {
+// historyEntry is a line of the history in JSON and YAML.
+type historyEntry struct {
 	Number int    `json:"number"`
 	Line   string `json:"line"`
 }
@@ -25,15 +25,15 @@ from one shell to the next. A line that begins with a space is not kept.`,
 		GroupID:     cli.GroupShell,
 		Annotations: spec.Local(spec.ShellOnly),
 		RunE: func(*cobra.Command, []string) error {
-			var all []typed
+			var all []historyEntry
 			if a.Shell.Typed != nil {
 				for i, line := range a.Shell.Typed() {
-					all = append(all, typed{i + 1, line})
+					all = append(all, historyEntry{i + 1, line})
 				}
 			}
-			return a.Print(render.Table[typed]{Rows: render.Rows(all), Columns: []render.Column[typed]{
-				{Name: "number", Cell: func(t typed) any { return t.Number }},
-				{Name: "line", Cell: func(t typed) any { return t.Line }},
+			return a.Print(render.Table[historyEntry]{Rows: render.Rows(all), Columns: []render.Column[historyEntry]{
+				{Name: "number", Cell: func(t historyEntry) any { return t.Number }},
+				{Name: "line", Cell: func(t historyEntry) any { return t.Line }},
 			}})
 		},
 	}

@@ -23,8 +23,8 @@ const (
 	maxNamed = 10
 )
 
-// sessionNews reports session events of a shell, above the input line.
-type sessionNews struct {
+// sessionReporter reports session events of a shell, above the input line.
+type sessionReporter struct {
 	out    io.Writer
 	ctx    context.Context
 	cancel context.CancelFunc
@@ -34,34 +34,34 @@ type sessionNews struct {
 	wg  sync.WaitGroup
 }
 
-func newSessionNews(out io.Writer) *sessionNews {
-	n := &sessionNews{out: out, ran: make(chan struct{})}
+func newSessionNews(out io.Writer) *sessionReporter {
+	n := &sessionReporter{out: out, ran: make(chan struct{})}
 	n.ctx, n.cancel = context.WithCancel(context.Background())
 	return n
 }
 
 // lineRan triggers a new lookup of the sessions' ephemeral znodes.
-func (n *sessionNews) lineRan() {
+func (n *sessionReporter) lineRan() {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	close(n.ran)
 	n.ran = make(chan struct{})
 }
 
-func (n *sessionNews) nextRun() <-chan struct{} {
+func (n *sessionReporter) nextRun() <-chan struct{} {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return n.ran
 }
 
 // close stops the reports.
-func (n *sessionNews) close() {
+func (n *sessionReporter) close() {
 	n.cancel()
 	n.wg.Wait()
 }
 
 // opened follows a new session.
-func (n *sessionNews) opened(a *cli.App, conn *ops.Conn) {
+func (n *sessionReporter) opened(a *cli.App, conn *ops.Conn) {
 	c, err := a.DialConfig(n.ctx, 0)
 	if err != nil {
 		return // unlikely: the session was just opened with these settings
@@ -70,7 +70,7 @@ func (n *sessionNews) opened(a *cli.App, conn *ops.Conn) {
 }
 
 // follow reports a lost quorum, a reconnection, and the ephemeral znodes of an expired session.
-func (n *sessionNews) follow(c ops.Config, conn *ops.Conn) {
+func (n *sessionReporter) follow(c ops.Config, conn *ops.Conn) {
 	var ephemerals []string
 	told := "" // why no server is connected
 	for {
@@ -79,18 +79,18 @@ func (n *sessionNews) follow(c ops.Config, conn *ops.Conn) {
 		switch {
 		case conn.Err() != nil:
 			if errors.Is(conn.Err(), ops.ErrSessionExpired) {
-				n.tell("the session was lost" + lostWith(ephemerals) + "; the next command starts a new one")
+				n.print("the session was lost" + lostWith(ephemerals) + "; the next command starts a new one")
 			}
 			return
 		case conn.Connected():
 			if told != "" {
-				n.tell("connected to " + conn.Server())
+				n.print("connected to " + conn.Server())
 				told = ""
 			}
 			ephemerals = n.ephemerals(conn, ephemerals)
 		default:
 			if why := n.whyNoQuorum(c); why != "" && why != told && !conn.Connected() {
-				n.tell(why)
+				n.print(why)
 				told = why
 			}
 			again = time.After(askPause)
@@ -105,12 +105,12 @@ func (n *sessionNews) follow(c ops.Config, conn *ops.Conn) {
 	}
 }
 
-func (n *sessionNews) tell(text string) {
+func (n *sessionReporter) print(text string) {
 	fmt.Fprintln(n.out, "zooctl: "+render.Escape(text)) // the terminal may be gone
 }
 
 // ephemerals returns the ephemeral znodes of a session, or the last known ones if no server answers.
-func (n *sessionNews) ephemerals(conn *ops.Conn, known []string) []string {
+func (n *sessionReporter) ephemerals(conn *ops.Conn, known []string) []string {
 	ctx, cancel := context.WithTimeout(n.ctx, askTime)
 	defer cancel()
 	all, err := conn.Ephemerals(ctx)
@@ -134,7 +134,7 @@ func lostWith(ephemerals []string) string {
 }
 
 // whyNoQuorum asks all servers, and says so if they have no quorum.
-func (n *sessionNews) whyNoQuorum(c ops.Config) string {
+func (n *sessionReporter) whyNoQuorum(c ops.Config) string {
 	ctx, cancel := context.WithTimeout(n.ctx, askTime)
 	defer cancel()
 	failures := make([]error, len(c.Servers))

@@ -101,7 +101,7 @@ func lineShell(a *cli.App) *shell.Shell {
 		case line.Shell.Script:
 			this.In = cli.NoInput // the lines that follow are not the command's
 		}
-		separate(line)
+		ensureNewline(line)
 		if out == nil {
 			return run(ctx, line.Nested(this), words)
 		}
@@ -118,7 +118,7 @@ func lineShell(a *cli.App) *shell.Shell {
 		ReadsInput: func(words []string) bool { return readsInput(line.Command(expand(line, words))) },
 		System: func(ctx context.Context, text string, in io.Reader) int {
 			if in == nil {
-				separate(line)
+				ensureNewline(line)
 				if !line.Shell.Script {
 					in = line.In
 				}
@@ -132,11 +132,11 @@ func lineShell(a *cli.App) *shell.Shell {
 			}
 			return line.Report(context.Background(), err)
 		},
-		Notice: line.Notice,
-		Leave:  func() (int, bool) { return a.Shell.ExitStatus, a.Shell.Exited },
-		Secret: cli.HoldsSecret,
-		Muffle: a.Mute,
-		Busy:   func() bool { return a.Shell.Muted.Load() > 1 }, // the shell itself accounts for 1
+		OnMessage:      line.Notice,
+		Leave:          func() (int, bool) { return a.Shell.ExitStatus, a.Shell.Exited },
+		Secret:         cli.HoldsSecret,
+		SuspendSignals: a.Mute,
+		Busy:           func() bool { return a.Shell.Muted.Load() > 1 }, // the shell itself accounts for 1
 	}
 	s.Start = func(ctx context.Context, words []string) int {
 		return line.StartJob(ctx, s.Beside(), expand(line, words))
@@ -163,9 +163,9 @@ func system(ctx context.Context, a *cli.App, text string, in io.Reader) int {
 	return a.Report(ctx, a.ChildResult(ctx, nil, "", o, err))
 }
 
-// separate adds a newline if the last answer of a script had none. Znode data is printed exactly, and the next
+// ensureNewline adds a newline if the last answer of a script had none. Znode data is printed exactly, and the next
 // answer must not look like part of it.
-func separate(a *cli.App) {
+func ensureNewline(a *cli.App) {
 	if a.Shell.Script && a.Shell.MidLine {
 		_, _ = io.WriteString(a.Out, "\n") // the next write reports the error
 		a.Shell.MidLine = false

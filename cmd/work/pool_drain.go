@@ -33,8 +33,10 @@ and then exits with 75; the workers still drain then.`,
 				s := waitingSession{app: a, conn: conn}
 				defer s.close()
 				drainer := pool.Drainer{Path: path, Workers: args[1:]}
-				late := errtext.New(recipes.ErrWaited, "the workers have not ended in time")
-				err := s.outlast(ctx, wait, late, func() error { return drainer.Drain(spec.WaitOf(cmd).Context(ctx, late), s.conn, a.WaitLeft(wait)) })
+				errTimeout := errtext.New(recipes.ErrWaitTimeout, "the workers have not ended in time")
+				err := s.outlast(ctx, wait, errTimeout, func() error {
+					return drainer.Drain(spec.WaitOf(cmd).Context(ctx, errTimeout), s.conn, a.WaitLeft(wait))
+				})
 				if err != nil {
 					return err
 				}

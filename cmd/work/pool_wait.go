@@ -103,9 +103,9 @@ func (w *poolWait) run(ctx context.Context, a *cli.App, conn *ops.Conn) error {
 }
 
 func (w *poolWait) await(ctx context.Context, s *waitingSession) (list []pool.Result, err error) {
-	late := errtext.New(recipes.ErrWaited, "not all tasks have ended in time")
-	err = s.outlast(ctx, w.wait.Limit, late, func() error {
-		list, err = w.Wait(w.wait.Context(ctx, late), s.conn, s.app.WaitLeft(w.wait.Limit))
+	errTimeout := errtext.New(recipes.ErrWaitTimeout, "not all tasks have ended in time")
+	err = s.outlast(ctx, w.wait.Limit, errTimeout, func() error {
+		list, err = w.Wait(w.wait.Context(ctx, errTimeout), s.conn, s.app.WaitLeft(w.wait.Limit))
 		return err
 	})
 	return list, err

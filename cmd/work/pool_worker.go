@@ -79,7 +79,7 @@ func poolWorker(a *cli.App, cmd *cobra.Command, path string, opts pool.WorkerOpt
 	ctx, begin, stop := a.TwoStepSignals(cmd.Context())
 	defer stop()
 	opts.Do, opts.Drain = pool.CommandWith(run, replace), begin.Done()
-	opts.Tell = a.Notice
+	opts.OnMessage = a.Notice
 	a.KeepTrying()
 	err = a.WithSession(begin, func(conn *ops.Conn) error {
 		sdnotify.Ready("working in the pool " + path)

@@ -122,11 +122,11 @@ func firstWithin(ctx context.Context, k *queue.Consumer, wait time.Duration) (*q
 	if wait == 0 {
 		return k.TryNext(ctx)
 	}
-	late, cancel := context.WithTimeoutCause(ctx, wait, queue.ErrEmpty)
+	errTimeout, cancel := context.WithTimeoutCause(ctx, wait, queue.ErrEmpty)
 	defer cancel()
-	item, err := k.Next(late, false)
-	if err != nil && ctx.Err() == nil && late.Err() != nil && !errors.Is(err, queue.ErrEmpty) && !errors.Is(err, ops.ErrOutcomeUnknown) {
-		err = context.Cause(late)
+	item, err := k.Next(errTimeout, false)
+	if err != nil && ctx.Err() == nil && errTimeout.Err() != nil && !errors.Is(err, queue.ErrEmpty) && !errors.Is(err, ops.ErrOutcomeUnknown) {
+		err = context.Cause(errTimeout)
 	}
 	return item, err
 }

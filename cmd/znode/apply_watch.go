@@ -133,7 +133,7 @@ func (w *applyFlags) settle(ctx context.Context) bool {
 
 // isRace reports whether another apply may succeed at once: another client, or an editor, has been faster.
 func isRace(err error) bool {
-	return errors.Is(err, backup.ErrMeanwhile) || errors.Is(err, backup.ErrEdited)
+	return errors.Is(err, backup.ErrConflict) || errors.Is(err, backup.ErrEdited)
 }
 
 // watchSide watches the znodes.
@@ -143,7 +143,7 @@ func watchSide(ctx context.Context, s side.Side) (*watch.Watcher, error) {
 	if err != nil {
 		return nil, err
 	}
-	return watch.Open(ctx, dial, watch.Options{Paths: []string{s.Path}, Recursive: true, Tell: a.Notice})
+	return watch.Open(ctx, dial, watch.Options{Paths: []string{s.Path}, Recursive: true, OnMessage: a.Notice})
 }
 
 func signal(c chan<- struct{}) {

@@ -91,7 +91,7 @@ func (m *mirrorFlags) run(a *cli.App, cmd *cobra.Command) error {
 	if err != nil {
 		return err
 	}
-	m.watch.Tell = a.Notice
+	m.watch.OnMessage = a.Notice
 	w, err := watch.Open(ctx, dial, m.watch)
 	if err != nil {
 		return err
@@ -130,7 +130,7 @@ func (m *mirrorFlags) run(a *cli.App, cmd *cobra.Command) error {
 	if err != nil {
 		return err
 	}
-	m.react.Command, m.react.Tell = reaction(a, t, m.argv, false), a.Notice
+	m.react.Command, m.react.OnMessage = reaction(a, t, m.argv, false), a.Notice
 	code, err := react.Run(ctx, batches, m.react.Options)
 	if err != nil {
 		return err

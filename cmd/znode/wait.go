@@ -51,7 +51,7 @@ while. With -w it gives up after that time, and exits with 75.
 			if opts.Gone && (len(opts.All) > 0 || f.Changed("exists")) {
 				return cli.UsageErrorf(cmd, "--gone excludes the other conditions")
 			}
-			opts.Paths, opts.Tell = a.Paths(args), a.Notice
+			opts.Paths, opts.OnMessage = a.Paths(args), a.Notice
 			return runWait(a, cmd, opts)
 		},
 	}

@@ -123,7 +123,7 @@ func runWatch(a *cli.App, cmd *cobra.Command, w watchFlags, argv []string) error
 	if err != nil {
 		return err
 	}
-	w.opts.Tell = a.Notice
+	w.opts.OnMessage = a.Notice
 	var file *watch.File
 	if w.state != "" {
 		if file, w.opts.State, err = watch.OpenFile(w.state); err != nil {
@@ -148,7 +148,7 @@ func runWatch(a *cli.App, cmd *cobra.Command, w watchFlags, argv []string) error
 	if err != nil {
 		return err
 	}
-	w.react.Tell = a.Notice
+	w.react.OnMessage = a.Notice
 	w.react.Command = reaction(a, t, argv, w.diff)
 	code, err := react.Run(ctx, batches, w.react.Options)
 	if err != nil {

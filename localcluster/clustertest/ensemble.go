@@ -53,7 +53,7 @@ func New(t testing.TB, opts ...Option) *Ensemble {
 	ctx, cancel := context.WithTimeout(context.Background(), Patience)
 	defer cancel()
 	cluster, status, err := localcluster.Temporary(ctx, s)
-	if errors.Is(err, reexec.ErrNoDoor) {
+	if errors.Is(err, reexec.ErrChildNotCalled) {
 		t.Fatal("the servers run this program: add func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }")
 	}
 	if err != nil {

@@ -48,7 +48,7 @@ func (i *importer) setACL(ctx context.Context, n Node, t task) error {
 		case err != nil || SameACL(acl, i.temporaryACL(n.ACL)) || SameACL(acl, n.ACL): // perhaps by another import
 			return err
 		case stat.Aversion != t.aversion, stat.Czxid != t.czxid:
-			return &ops.Error{Op: "import", Path: n.Path, Err: ErrMeanwhile}
+			return &ops.Error{Op: "import", Path: n.Path, Err: ErrConflict}
 		}
 		_, err = i.c.SetACL(ctx, n.Path, i.temporaryACL(n.ACL), t.aversion)
 		return err
@@ -59,7 +59,7 @@ func (i *importer) setACL(ctx context.Context, n Node, t task) error {
 // to the last attempt was lost, it writes those that are not as wanted yet.
 func (i *importer) commit(ctx context.Context, txn []entry) error {
 	again := func(err error) bool {
-		return !errors.Is(err, ErrMeanwhile) && (ops.Unanswered(err) || errors.Is(err, ops.ErrNodeExists) || errors.Is(err, ops.ErrBadVersion))
+		return !errors.Is(err, ErrConflict) && (ops.Unanswered(err) || errors.Is(err, ops.ErrNodeExists) || errors.Is(err, ops.ErrBadVersion))
 	}
 	first := true
 	return ops.Retry(ctx, again, func() (err error) {
@@ -102,7 +102,7 @@ func verify(ctx context.Context, c *ops.Conn, entries []ops.Entry, same func(was
 	}
 	for k, f := range found {
 		if errors.Is(f.Err, ops.ErrNoNode) || (f.Err == nil && !same(*entries[k].Stat, f.Stat)) {
-			return &ops.Error{Op: "import", Path: paths[k], Err: ErrMeanwhile}
+			return &ops.Error{Op: "import", Path: paths[k], Err: ErrConflict}
 		}
 	}
 	return nil
@@ -138,7 +138,7 @@ func (i *importer) remaining(ctx context.Context, txn []entry) ([]entry, error) 
 		case now.action == planned.action && now.version == planned.version:
 			left = append(left, n)
 		default:
-			return txn, &ops.Error{Op: "import", Path: n.Path, Err: ErrMeanwhile}
+			return txn, &ops.Error{Op: "import", Path: n.Path, Err: ErrConflict}
 		}
 	}
 	return left, nil

@@ -198,7 +198,7 @@ func TestApplyKeepsWhatAnotherClientWritesMeanwhile(t *testing.T) {
 	if _, err := c.Set(ctx, "/r/b", []byte("theirs"), ops.Any); err != nil {
 		t.Fatal(err)
 	}
-	if err := plan.Run(ctx); !errors.Is(err, backup.ErrMeanwhile) || !strings.Contains(err.Error(), "/r/b") {
+	if err := plan.Run(ctx); !errors.Is(err, backup.ErrConflict) || !strings.Contains(err.Error(), "/r/b") {
 		t.Error(err)
 	}
 	for path, want := range map[string]string{"/r/b": "theirs", "/r/extra": "old"} {
@@ -213,7 +213,7 @@ func TestApplyKeepsWhatAnotherClientWritesMeanwhile(t *testing.T) {
 	if _, err := c.Set(ctx, "/r/extra", []byte("theirs"), ops.Any); err != nil {
 		t.Fatal(err)
 	}
-	if err := plan.Run(ctx); !errors.Is(err, backup.ErrMeanwhile) || !strings.Contains(err.Error(), "/r/extra") {
+	if err := plan.Run(ctx); !errors.Is(err, backup.ErrConflict) || !strings.Contains(err.Error(), "/r/extra") {
 		t.Error(err)
 	}
 	if _, err := backup.Apply(ctx, c, file, exact); err != nil {

@@ -96,10 +96,10 @@ func TestRecreatedZnodeIsNeitherOverwrittenNorMoved(t *testing.T) {
 		t.Fatal(err)
 	}
 	create(t, c, "/r", "theirs")
-	if _, err := move.AtOnce(ctx, "/moved"); !errors.Is(err, backup.ErrMeanwhile) {
+	if _, err := move.AtOnce(ctx, "/moved"); !errors.Is(err, backup.ErrConflict) {
 		t.Errorf("move: %v", err)
 	}
-	if err := plan.Run(ctx); !errors.Is(err, backup.ErrMeanwhile) {
+	if err := plan.Run(ctx); !errors.Is(err, backup.ErrConflict) {
 		t.Errorf("plan: %v", err)
 	}
 }

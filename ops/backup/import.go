@@ -18,8 +18,8 @@ var (
 	ErrHidden = errors.New("the password hash is hidden")
 	// ErrLockedOut is a new ACL that would keep the importing session from finishing.
 	ErrLockedOut = errors.New("its ACL does not permit this session")
-	// ErrMeanwhile is a znode that another client has changed since it was compared with the tree.
-	ErrMeanwhile = errors.New("another client has changed it meanwhile")
+	// ErrConflict is a znode that another client has changed since it was compared with the tree.
+	ErrConflict = errors.New("another client has changed it meanwhile")
 	// ErrEmpty is a tree with nothing below its root, by which everything would be deleted: it may be the wrong one.
 	ErrEmpty = errors.New("the folder is empty, and everything below the path would be deleted")
 	// ErrEdited is a tree that has changed between the comparison and the writing.
@@ -148,7 +148,7 @@ func (p *Plan) Advances() int { return len(p.i.advances) }
 func (p *Plan) Unread() error { return p.i.unread.OrNil() }
 
 // Run carries the plan out. It changes and deletes a znode only in the version that was compared, and
-// writes only what was in the tree then: else it fails with [ErrMeanwhile]. At the end it returns what
+// writes only what was in the tree then: else it fails with [ErrConflict]. At the end it returns what
 // Unread does.
 func (p *Plan) Run(ctx context.Context) error {
 	if err := p.i.write(ctx); err != nil {

@@ -95,7 +95,7 @@ func (m *Move) AtOnce(ctx context.Context, to string) (moved bool, err error) {
 	case errors.Is(err, ops.ErrNoAuth), errors.Is(err, ops.ErrNodeExists), errors.Is(err, ops.ErrTooLarge):
 		return false, nil
 	case errors.Is(err, ops.ErrBadVersion), errors.Is(err, ops.ErrNotEmpty), errors.Is(err, ops.ErrNoNode):
-		return false, &ops.Error{Op: "mv", Path: m.Root(), Err: ErrMeanwhile}
+		return false, &ops.Error{Op: "mv", Path: m.Root(), Err: ErrConflict}
 	}
 	return err == nil, err
 }

@@ -103,7 +103,7 @@ func deleteUnchanged(ctx context.Context, c *ops.Conn, entries []ops.Entry, p Pr
 	}
 	for _, e := range kept {
 		if errors.Is(e.Err, ops.ErrNotEmpty) || errors.Is(e.Err, ops.ErrBadVersion) {
-			e.Err = ErrMeanwhile
+			e.Err = ErrConflict
 		}
 	}
 	return kept

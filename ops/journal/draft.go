@@ -242,7 +242,7 @@ func (d *Draft) Verify(ctx context.Context, c *ops.Conn) error {
 	for i, now := range states {
 		old := d.changes[paths[i]].Old
 		if !now.equals(old) || (old != nil && old.stat.Czxid != 0 && old.stat.Czxid != now.stat.Czxid) {
-			return &ops.Error{Op: "verify", Path: paths[i], Err: backup.ErrMeanwhile}
+			return &ops.Error{Op: "verify", Path: paths[i], Err: backup.ErrConflict}
 		}
 	}
 	return err

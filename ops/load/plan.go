@@ -99,7 +99,7 @@ type Plan struct {
 }
 
 // ErrPlan means that a load is invalid or would harm the servers.
-var ErrPlan = errors.New("no such load")
+var ErrPlan = errors.New("invalid load plan")
 
 // The servers close a session in one transaction that names all of its ephemeral znodes, and no
 // transaction may be longer than jute.maxbuffer, usually 1 MB.

@@ -17,7 +17,7 @@ import (
 )
 
 // ErrText means that the encoding of text is ambiguous.
-var ErrText = errors.New("unclear text")
+var ErrText = errors.New("invalid text encoding")
 
 // ErrTooLong means that a line is longer than MaxLine.
 var ErrTooLong = errors.New("the line is too long")

@@ -15,8 +15,8 @@ import (
 // variable contains the role of a helper process.
 const variable = "ZOOCTL_CHILD"
 
-// ErrNoDoor means that the program does not call Child.
-var ErrNoDoor = errors.New("this program does not call reexec.Child first, so it cannot run itself as a helper")
+// ErrChildNotCalled means that the program does not call Child.
+var ErrChildNotCalled = errors.New("this program does not call reexec.Child first, so it cannot run itself as a helper")
 
 var (
 	roles  = make(map[string]func() int) // written during the initialisation of packages only
@@ -47,7 +47,7 @@ func Child() (code int, ok bool) {
 // title.
 func Command(role, title string, env []string) (*exec.Cmd, error) {
 	if !called.Load() {
-		return nil, ErrNoDoor
+		return nil, ErrChildNotCalled
 	}
 	exe, err := executable()
 	if err != nil {

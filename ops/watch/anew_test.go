@@ -38,7 +38,7 @@ func TestWatchOfAReplacedEnsemble(t *testing.T) {
 	there := servers[old]
 	w, err := watch.Open(ctx, func(ctx context.Context, seen int64) (*ops.Conn, error) {
 		return ops.Dial(ctx, ops.Config{Servers: strings.Split(there, ","), SessionTimeout: 30 * time.Second, ConnectTimeout: time.Second, Seen: seen})
-	}, watch.Options{Paths: []string{"/app"}, Values: true, Tell: func(s string) { t.Log(s) }})
+	}, watch.Options{Paths: []string{"/app"}, Values: true, OnMessage: func(s string) { t.Log(s) }})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -30,8 +30,8 @@ func (w *Watcher) needsReconnect(err error) bool {
 }
 
 func (w *Watcher) reportReachability(alone bool, line string) {
-	if w.reportedUnreachable != alone && w.opts.Tell != nil {
-		w.opts.Tell(line)
+	if w.reportedUnreachable != alone && w.opts.OnMessage != nil {
+		w.opts.OnMessage(line)
 	}
 	w.reportedUnreachable = alone
 }

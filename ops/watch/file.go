@@ -29,7 +29,7 @@ type File struct {
 // [ErrInUse] if another process uses it.
 func OpenFile(name string) (*File, *State, error) {
 	f := &File{name: name}
-	if err := f.hold(); err != nil {
+	if err := f.acquireLock(); err != nil {
 		return nil, nil, err
 	}
 	text, err := os.ReadFile(name)
@@ -49,8 +49,8 @@ func OpenFile(name string) (*File, *State, error) {
 	return f, &s, nil
 }
 
-// hold takes the lock. That is a second file, because the first one is replaced by each Save.
-func (f *File) hold() error {
+// acquireLock takes the lock. That is a second file, because the first one is replaced by each Save.
+func (f *File) acquireLock() error {
 	for {
 		f.lock = flock.New(f.name+".lock", flock.SetPermissions(0o600))
 		ok, err := f.lock.TryLock()

@@ -6,11 +6,12 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/callback"
 	"github.com/zooctl/zooctl/ops"
 )
 
 // ErrNotYet means that a wait has ended before its conditions were fulfilled.
-var ErrNotYet = errors.New("not yet")
+var ErrNotYet = errors.New("condition not met")
 
 // WaitOptions are the conditions of a wait. Every path must fulfil all of them at the same time.
 type WaitOptions struct {
@@ -20,8 +21,12 @@ type WaitOptions struct {
 	// Stable is the time for which the conditions must be fulfilled without interruption. A gap, in which they
 	// may not have been, is an interruption.
 	Stable time.Duration
-	Once   bool              // check once, without waiting
-	Tell   func(line string) // as in Options
+	Once   bool // check once, without waiting
+
+	// OnMessage is as in [Options].
+	OnMessage func(line string)
+	// Deprecated: use OnMessage.
+	Tell func(line string)
 }
 
 // Wait returns when the conditions in opts are fulfilled. If ctx ends, it fails with [ErrNotYet] and names the
@@ -31,7 +36,7 @@ func Wait(ctx context.Context, dial Dial, opts WaitOptions) error {
 	for _, c := range opts.All {
 		values = values || c.Valued()
 	}
-	w, err := Open(ctx, dial, Options{Paths: opts.Paths, Values: values, Tell: opts.Tell})
+	w, err := Open(ctx, dial, Options{Paths: opts.Paths, Values: values, OnMessage: callback.Or(opts.OnMessage, opts.Tell)})
 	if err != nil {
 		return opts.timeoutError(ctx, err, "")
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/callback"
 	"github.com/zooctl/zooctl/internal/session"
 	"github.com/zooctl/zooctl/internal/zpath"
 	"github.com/zooctl/zooctl/ops"
@@ -24,8 +25,11 @@ type Options struct {
 	State     *State   // of an earlier Watcher: the first events are the changes since then
 	// Pause is the time for which changes are collected before they are reported.
 	Pause time.Duration
-	// Tell, if set, gets a line for the user when no server is reachable, and when one is again. The goroutine
+
+	// OnMessage, if set, gets a line for the user when no server is reachable, and when one is again. The goroutine
 	// that calls Next calls it.
+	OnMessage func(line string)
+	// Deprecated: use OnMessage.
 	Tell func(line string)
 }
 
@@ -52,6 +56,7 @@ type Watcher struct {
 // Open opens a session, sets the watch and reads the znodes. It fails if no server is reachable, or if a path
 // may not be read.
 func Open(ctx context.Context, dial Dial, opts Options) (*Watcher, error) {
+	opts.OnMessage = callback.Or(opts.OnMessage, opts.Tell)
 	w := &Watcher{dial: dial, opts: opts, nodes: make(map[string]*node)}
 	w.sessions.Dial, w.sessions.OnChange, w.sessions.HoldsNothing = w.dialCurrent, w.sessionChanged, true
 	if opts.Recursive {

@@ -34,7 +34,7 @@ func (k *Counter) Get(ctx context.Context) (int64, error) {
 func (k *Counter) read(ctx context.Context) (v int64, version int32, err error) {
 	for {
 		data, stat, err := k.c.Get(ctx, k.path)
-		if recipes.Again(ctx, err) {
+		if recipes.ShouldRetry(ctx, err) {
 			continue
 		}
 		if err == nil {
@@ -112,7 +112,7 @@ func (k *Counter) create(ctx context.Context) error {
 		return err
 	}
 	_, err = k.c.Recipe(k.path).Create(ctx, k.path, zero, ops.CreateOptions{Parents: true})
-	if errors.Is(err, ops.ErrNodeExists) || recipes.Again(ctx, err) {
+	if errors.Is(err, ops.ErrNodeExists) || recipes.ShouldRetry(ctx, err) {
 		return nil
 	}
 	return err
@@ -137,7 +137,7 @@ func (k *Counter) setAt(ctx context.Context, v int64, version int32) (done bool,
 		case errors.Is(err, ops.ErrBadVersion):
 			return false, unsure
 		}
-		if !recipes.Again(ctx, err) {
+		if !recipes.ShouldRetry(ctx, err) {
 			return false, cmp.Or(unsure, err)
 		}
 	}

@@ -14,7 +14,7 @@ import (
 func Next(ctx context.Context, c *ops.Conn, path string) (uint32, error) {
 	for {
 		stat, err := touch(ctx, c, path)
-		if recipes.Again(ctx, err) {
+		if recipes.ShouldRetry(ctx, err) {
 			continue // if the write was applied, its number is skipped
 		}
 		if err == nil && stat.Version == 0 { // the version has wrapped around

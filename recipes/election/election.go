@@ -109,7 +109,7 @@ func (l *Leader) resign(ctx context.Context, c *ops.Conn, try, answer bool) erro
 
 // removeLeader deletes all znodes of a leader.
 func removeLeader(ctx context.Context, c *ops.Conn, l *Leader) error {
-	queue, err := recipes.Queue(ctx, c, ops.Parent(l.Node))
+	queue, err := recipes.Contenders(ctx, c, ops.Parent(l.Node))
 	if err != nil {
 		return err
 	}

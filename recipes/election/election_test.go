@@ -80,7 +80,7 @@ func (k *candidate) waits() bool { return len(k.held) == 0 }
 
 func standing(t *testing.T, c *ops.Conn) []recipes.Queued {
 	t.Helper()
-	queue, err := recipes.Queue(t.Context(), c, "/e")
+	queue, err := recipes.Contenders(t.Context(), c, "/e")
 	if err != nil {
 		t.Fatal(err)
 	}

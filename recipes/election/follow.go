@@ -15,7 +15,7 @@ import (
 // answers, and when one answers again. Follow ends with an error or with ctx.
 func Follow(ctx context.Context, dial watch.Dial, path string, tell func(line string)) iter.Seq2[*Leader, error] {
 	return func(yield func(*Leader, error) bool) {
-		w, err := watch.Open(ctx, caughtUp(dial, path), watch.Options{Paths: []string{path}, Recursive: true, Values: true, Tell: tell})
+		w, err := watch.Open(ctx, caughtUp(dial, path), watch.Options{Paths: []string{path}, Recursive: true, Values: true, OnMessage: tell})
 		if err != nil {
 			yield(nil, err)
 			return

@@ -22,7 +22,7 @@ type Change struct {
 // the user when no server answers, and when one does again.
 func Follow(ctx context.Context, dial watch.Dial, path string, tell func(string)) iter.Seq2[Change, error] {
 	return func(yield func(Change, error) bool) {
-		w, err := watch.Open(ctx, dial, watch.Options{Paths: []string{path}, Recursive: true, Values: true, Initial: true, Tell: tell})
+		w, err := watch.Open(ctx, dial, watch.Options{Paths: []string{path}, Recursive: true, Values: true, Initial: true, OnMessage: tell})
 		if err != nil {
 			yield(Change{}, err)
 			return

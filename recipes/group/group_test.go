@@ -74,7 +74,7 @@ func TestRestartWithTheSameID(t *testing.T) {
 		t.Errorf("there is another: %v", err)
 	}
 	told := make(chan string, 10)
-	again := begin(t, c, &group.Member{ID: "a", Tell: func(line string) { told <- line }})
+	again := begin(t, c, &group.Member{ID: "a", OnMessage: func(line string) { told <- line }})
 	if line := <-told; !strings.Contains(line, "already") {
 		t.Errorf("%q", line)
 	}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/callback"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 )
@@ -20,8 +21,12 @@ type Member struct {
 	Health func(context.Context) error // the member is in the group only while it returns nil; nil is no check
 	Every  time.Duration               // interval between two calls of Health; 0 is 10 seconds
 
-	Joined func(*ops.Conn)   // called whenever the member has joined; may be nil
-	Tell   func(line string) // gets warnings for the user; may be nil
+	Joined func(*ops.Conn) // called whenever the member has joined; may be nil
+
+	// OnMessage, if set, gets messages for the user.
+	OnMessage func(line string)
+	// Deprecated: use OnMessage.
+	Tell func(line string)
 }
 
 func (m *Member) id() string { return cmp.Or(m.ID, recipes.Who()) }
@@ -59,15 +64,15 @@ func (m *Member) Stay(ctx context.Context, c *ops.Conn, path string) error {
 		switch {
 		case ctx.Err() != nil:
 			return context.Cause(ctx)
-		case err != nil && !recipes.Again(ctx, err):
+		case err != nil && !recipes.ShouldRetry(ctx, err):
 			return err
 		}
 	}
 }
 
 func (m *Member) notify(format string, args ...any) {
-	if m.Tell != nil {
-		m.Tell(fmt.Sprintf(format, args...))
+	if onMessage := callback.Or(m.OnMessage, m.Tell); onMessage != nil {
+		onMessage(fmt.Sprintf(format, args...))
 	}
 }
 
@@ -182,7 +187,7 @@ func (m *Member) leave(c *ops.Conn, node string) {
 		if err == nil {
 			return
 		}
-		if !recipes.Again(ctx, err) {
+		if !recipes.ShouldRetry(ctx, err) {
 			_ = c.Close()
 		}
 	}

@@ -29,7 +29,7 @@ const DefaultGrace = budget.Grace
 type session interface {
 	SessionTimeout() time.Duration
 	Elapsed() time.Duration
-	DoubtAfter() time.Duration
+	SuspectAfter() time.Duration
 	Steady() bool
 	ConfirmIn() time.Duration
 	Confirm(ctx context.Context, nodes ...string) error
@@ -104,7 +104,7 @@ func (l *Lease) SetGrace(grace time.Duration) {
 
 // Grace returns how long before Deadline the lease counts as lost.
 func (l *Lease) Grace() time.Duration {
-	return max(min(time.Duration(l.grace.Load()), l.usableTimeout-l.c.DoubtAfter()), 0)
+	return max(min(time.Duration(l.grace.Load()), l.usableTimeout-l.c.SuspectAfter()), 0)
 }
 
 // lossThreshold returns the part of the session timeout after which the lease counts as lost.

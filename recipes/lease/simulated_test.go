@@ -102,7 +102,7 @@ func (s *simulated) Confirm(ctx context.Context, _ ...string) error {
 }
 
 func (s *simulated) SessionTimeout() time.Duration { return s.ledger.Budget().Timeout }
-func (s *simulated) DoubtAfter() time.Duration     { return s.ledger.Budget().Doubt() }
+func (s *simulated) SuspectAfter() time.Duration   { return s.ledger.Budget().Doubt() }
 func (s *simulated) Elapsed() time.Duration        { return s.now() - s.ledger.Since() }
 func (s *simulated) Steady() bool                  { return s.ledger.Steady(s.now()) }
 func (s *simulated) ConfirmIn() time.Duration      { return s.ledger.Due(s.now()) - s.now() }

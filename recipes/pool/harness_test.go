@@ -78,7 +78,7 @@ func work(t testing.TB, servers string, opts pool.WorkerOptions) *localWorker {
 	}
 	h := &localWorker{conn: c, drain: make(chan struct{}), done: make(chan struct{})}
 	opts.Drain = h.drain
-	opts.Tell = func(line string) { t.Log(opts.Name + ": " + line) }
+	opts.OnMessage = func(line string) { t.Log(opts.Name + ": " + line) }
 	ctx, stop := context.WithCancel(context.WithoutCancel(t.Context()))
 	go func() {
 		defer close(h.done)

@@ -97,7 +97,7 @@ func (d *Drainer) Drain(ctx context.Context, c *ops.Conn, wait time.Duration) er
 			return err
 		}
 	}
-	ctx, cancel := ops.Within(ctx, wait, recipes.WithText(recipes.ErrWaited, "the workers have not ended in time"))
+	ctx, cancel := ops.Within(ctx, wait, recipes.WithText(recipes.ErrWaitTimeout, "the workers have not ended in time"))
 	defer cancel()
 	for _, name := range d.chosen {
 		err := recipes.Await(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {

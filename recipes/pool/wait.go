@@ -40,7 +40,7 @@ func (w *Waiter) Wait(ctx context.Context, c *ops.Conn, limit time.Duration) ([]
 	if err != nil {
 		return nil, err
 	}
-	waiting, cancel := ops.Within(ctx, limit, recipes.WithText(recipes.ErrWaited, "not all tasks have ended in time"))
+	waiting, cancel := ops.Within(ctx, limit, recipes.WithText(recipes.ErrWaitTimeout, "not all tasks have ended in time"))
 	defer cancel()
 	for {
 		halted, err := w.await(waiting, p)

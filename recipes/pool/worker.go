@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/backoff"
+	"github.com/zooctl/zooctl/internal/callback"
 	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -36,7 +37,10 @@ type WorkerOptions struct {
 	// Drain, if set, is closed to let the worker take no more tasks and return when the running
 	// ones have ended.
 	Drain <-chan struct{}
-	// Tell, if set, is called with messages for the user.
+
+	// OnMessage, if set, gets messages for the user.
+	OnMessage func(line string)
+	// Deprecated: use OnMessage.
 	Tell func(line string)
 
 	// Deprecated: a worker may lead unless NeverLead is set.
@@ -92,13 +96,14 @@ type worker struct {
 // ops.ErrSessionExpired if the session is lost: all calls of Do have returned then, and the caller
 // may call Work again with a new session.
 func Work(ctx context.Context, c *ops.Conn, path string, opts WorkerOptions) error {
+	opts.OnMessage = callback.Or(opts.OnMessage, opts.Tell)
 	if opts.Do == nil {
 		return fmt.Errorf("pool %s: WorkerOptions.Do is not set", path)
 	}
 	w := &worker{pool: newPool(c, path), WorkerOptions: opts}
 	w.jobs.init()
 	err := w.join(ctx)
-	for recipes.Again(ctx, err) { // until the session ends
+	for recipes.ShouldRetry(ctx, err) { // until the session ends
 		err = w.join(ctx)
 	}
 	if err != nil {
@@ -141,8 +146,8 @@ func sessionLost(why error) error { return recipes.WithText(ops.ErrSessionExpire
 var errRemoved = recipes.WithText(ops.ErrSessionExpired, "the dispatcher considers this worker dead")
 
 func (w *worker) notify(format string, args ...any) {
-	if w.Tell != nil {
-		w.Tell(fmt.Sprintf(format, args...))
+	if w.OnMessage != nil {
+		w.OnMessage(fmt.Sprintf(format, args...))
 	}
 }
 

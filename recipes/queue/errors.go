@@ -15,7 +15,7 @@ var (
 	// ErrOptions means that the layout does not support an option.
 	ErrOptions = errors.New("not with this layout")
 	// ErrEmpty means that there is no item to take. It matches [recipes.ErrWaited].
-	ErrEmpty = refuse(recipes.ErrWaited, "there is nothing to take")
+	ErrEmpty = refuse(recipes.ErrWaitTimeout, "there is nothing to take")
 	// ErrNone means that the queue does not exist, because nothing was pushed yet. It matches ErrEmpty.
 	ErrNone = refuse(ErrEmpty, "there is no queue yet")
 	// ErrFull means that the queue has too many items. It matches [recipes.ErrBusy].

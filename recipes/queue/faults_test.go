@@ -88,7 +88,7 @@ func TestWorkersContinueAfterAnOutageThatEndsTheirSession(t *testing.T) {
 	go func() {
 		ended <- queue.Serve(ctx, dialing, queue.Place{Path: "/q"}, runner.Command{
 			Argv: []string{"sh", "-c", `echo "begun $ZOOCTL_ITEM" >> ` + log + `; test -e ` + log + `.go || exec sleep 1000`},
-		}, queue.WorkOptions{Jobs: 2, Drain: true, Tries: 100, Tell: func(s string) {
+		}, queue.WorkOptions{Jobs: 2, Drain: true, Tries: 100, OnMessage: func(s string) {
 			t.Log(s)
 			if strings.HasPrefix(s, "the session was lost") {
 				once()

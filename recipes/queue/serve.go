@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/zooctl/zooctl/internal/callback"
 	"github.com/zooctl/zooctl/internal/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/lease"
@@ -14,6 +15,7 @@ import (
 // Serve is [Queue.Work] with a new session whenever one is lost. dial opens a session; Serve calls
 // it until it succeeds, but returns the error of the first call.
 func Serve(ctx context.Context, dial func(context.Context) (*ops.Conn, error), at Place, cmd runner.Command, o WorkOptions) error {
+	o.OnMessage = callback.Or(o.OnMessage, o.Tell)
 	dialing, stop := context.WithCancel(ctx)
 	defer stop()
 	done := make(chan struct{})
@@ -41,11 +43,11 @@ func Serve(ctx context.Context, dial func(context.Context) (*ops.Conn, error), a
 		},
 		OnChange: func(c session.Change) {
 			switch {
-			case o.Tell == nil:
+			case o.OnMessage == nil:
 			case c.State == session.Lost:
-				o.Tell("the session was lost, so other workers get its items; continuing with a new session")
+				o.OnMessage("the session was lost, so other workers get its items; continuing with a new session")
 			case c.State == session.NoServer:
-				o.Tell(c.String())
+				o.OnMessage(c.String())
 			}
 		},
 	}
@@ -91,8 +93,8 @@ func (q *Queue) await(ctx context.Context, o WorkOptions) (exists bool, err erro
 	if exists || err != nil {
 		return exists, err
 	}
-	if o.Tell != nil {
-		o.Tell(fmt.Sprintf("there is no queue %s yet", q.path))
+	if o.OnMessage != nil {
+		o.OnMessage(fmt.Sprintf("there is no queue %s yet", q.path))
 	}
 	if o.Drain {
 		return false, nil

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/callback"
 	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/recipes/internal/idle"
 	"github.com/zooctl/zooctl/recipes/internal/job"
@@ -40,7 +41,11 @@ type WorkOptions struct {
 	Drain bool            // return when the queue has no items left
 	Halt  bool            // take no more items once the queue has a dead letter, and fail with recipes.ErrHalted
 	Stop  <-chan struct{} // when it is closed, Work takes no more items and returns when the running commands have ended
-	Tell  func(string)    // gets messages for the user
+
+	// OnMessage, if set, gets messages for the user.
+	OnMessage func(string)
+	// Deprecated: use OnMessage.
+	Tell func(string)
 
 	// Placeholder, if set, stands for the item in the arguments of the command.
 	Placeholder string
@@ -55,6 +60,7 @@ type WorkOptions struct {
 // If the session is lost, Work ends the commands and returns the reason. Other workers get the
 // items then.
 func (q *Queue) Work(ctx context.Context, cmd runner.Command, o WorkOptions) error {
+	o.OnMessage = callback.Or(o.OnMessage, o.Tell)
 	if !runner.Supported() {
 		return runner.ErrUnsupported
 	}
@@ -263,7 +269,7 @@ func (w *worker) retryDelay(n int) time.Duration {
 }
 
 func (w *worker) notify(format string, args ...any) {
-	if w.Tell != nil {
-		w.Tell(strings.TrimPrefix(fmt.Sprintf(format, args...), "queue "))
+	if w.OnMessage != nil {
+		w.OnMessage(strings.TrimPrefix(fmt.Sprintf(format, args...), "queue "))
 	}
 }

@@ -18,7 +18,7 @@ func work(t *testing.T, q *queue.Queue, o queue.WorkOptions, argv ...string) str
 		t.Skip("no commands here")
 	}
 	log := newLog(t)
-	o.Drain, o.Tell = true, func(s string) { t.Log(s) }
+	o.Drain, o.OnMessage = true, func(s string) { t.Log(s) }
 	if err := q.Work(t.Context(), runner.Command{Argv: argv, Env: append(os.Environ(), "OUT="+log)}, o); err != nil {
 		t.Fatal(err)
 	}

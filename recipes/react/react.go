@@ -14,6 +14,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/callback"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/watch"
 	"github.com/zooctl/zooctl/recipes/runner"
@@ -35,7 +36,11 @@ type Options struct {
 	Command func(events []watch.Event) runner.Command
 	Busy    Busy
 	Retry   int // how often a failed command runs again
-	Tell    func(line string)
+
+	// OnMessage, if set, gets messages for the user.
+	OnMessage func(line string)
+	// Deprecated: use OnMessage.
+	Tell func(line string)
 }
 
 // The pauses before a failed command runs again. Each is twice as long as the previous one.
@@ -45,6 +50,7 @@ const firstPause, lastPause = time.Second, time.Minute
 // that failed, or 0. It fails with the error of batches, the error of a command that cannot start, or the
 // cause of ctx. A gap without a change runs and restarts nothing.
 func Run(ctx context.Context, batches iter.Seq2[[]watch.Event, error], opts Options) (int, error) {
+	opts.OnMessage = callback.Or(opts.OnMessage, opts.Tell)
 	if !runner.Supported() {
 		return 0, runner.ErrUnsupported
 	}
@@ -147,10 +153,10 @@ func (r *reaction) try(ctx context.Context, events []watch.Event) (int, error) {
 			return 0, err
 		}
 		if left <= 0 {
-			r.Tell(fmt.Sprintf("the command ended with %d", o.Code))
+			r.OnMessage(fmt.Sprintf("the command ended with %d", o.Code))
 			return o.Code, nil
 		}
-		r.Tell(fmt.Sprintf("the command ended with %d; running it again in %v", o.Code, pause))
+		r.OnMessage(fmt.Sprintf("the command ended with %d; running it again in %v", o.Code, pause))
 		if !ops.Pause(ctx, pause) {
 			return o.Code, context.Cause(ctx)
 		}

@@ -93,7 +93,7 @@ func TestChangesWhileTheCommandRuns(t *testing.T) {
 					}
 				}
 			}
-			code, err := react.Run(t.Context(), release, react.Options{Command: script(dir, text), Busy: c.busy, Tell: func(s string) { t.Log(s) }})
+			code, err := react.Run(t.Context(), release, react.Options{Command: script(dir, text), Busy: c.busy, OnMessage: func(s string) { t.Log(s) }})
 			if code != 0 || err != nil {
 				t.Error(code, err)
 			}
@@ -109,7 +109,7 @@ func TestFailedCommandIsTriedAgain(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	text := `echo "$1" >> log; test "$1" = /good || { test "$1" = /again && test -e tried; } || { touch tried; exit 7; }`
-	code, err := react.Run(t.Context(), batches(t, dir, "/again", "/bad", "/good"), react.Options{Command: script(dir, text), Retry: 1, Tell: func(s string) { t.Log(s) }})
+	code, err := react.Run(t.Context(), batches(t, dir, "/again", "/bad", "/good"), react.Options{Command: script(dir, text), Retry: 1, OnMessage: func(s string) { t.Log(s) }})
 	if code != 7 || err != nil {
 		t.Error(code, err)
 	}
@@ -133,7 +133,7 @@ func TestContextEndsTheCommand(t *testing.T) {
 		cancel(why)
 	}()
 	text := `touch started; while :; do sleep 0.02; done`
-	_, err := react.Run(ctx, batches(t, dir, "/a", "/b"), react.Options{Command: script(dir, text), Tell: func(s string) { t.Log(s) }})
+	_, err := react.Run(ctx, batches(t, dir, "/a", "/b"), react.Options{Command: script(dir, text), OnMessage: func(s string) { t.Log(s) }})
 	if !errors.Is(err, why) {
 		t.Error(err)
 	}

@@ -14,6 +14,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/callback"
 	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
@@ -28,7 +29,10 @@ type Options struct {
 	// lost. The lock is released after Do has returned. If Do returns while the key still belongs to this
 	// member, it is called again after restartPause.
 	Do func(ctx context.Context, key string, lock *recipes.Held)
-	// Tell, if set, is called with messages for the user.
+
+	// OnMessage, if set, gets messages for the user.
+	OnMessage func(line string)
+	// Deprecated: use OnMessage.
 	Tell func(line string)
 }
 
@@ -64,6 +68,7 @@ func Join(ctx context.Context, c *ops.Conn, path string, keys []string, opts Opt
 	if opts.Do == nil {
 		return fmt.Errorf("shard %s: Options.Do is not set", path)
 	}
+	opts.OnMessage = callback.Or(opts.OnMessage, opts.Tell)
 	m := &member{Options: opts, c: c, path: path, keys: slices.Compact(slices.Sorted(slices.Values(keys))), stop: make(map[string]context.CancelFunc)}
 	sum := sha256.Sum256([]byte(strings.Join(m.keys, "\x00")))
 	m.about.Keys = hex.EncodeToString(sum[:8])
@@ -188,8 +193,8 @@ func (m *member) lookAfter(ctx context.Context, key string) {
 	for ctx.Err() == nil && m.c.Err() == nil {
 		lock, err := recipes.Acquire(ctx, m.c, Lock(m.path, key), recipes.LockOptions{Data: []byte(m.name), Within: m.path})
 		if err != nil {
-			if ctx.Err() == nil && !ops.Transient(err) && m.Tell != nil {
-				m.Tell(err.Error())
+			if ctx.Err() == nil && !ops.Transient(err) && m.OnMessage != nil {
+				m.OnMessage(err.Error())
 			}
 			ops.Pause(ctx, restartPause)
 			continue
@@ -200,8 +205,8 @@ func (m *member) lookAfter(ctx context.Context, key string) {
 				ops.Pause(ctx, restartPause)
 			}
 		}
-		if lock.Err() != nil && m.Tell != nil {
-			m.Tell(fmt.Sprintf("the lock of %s is lost: %v", key, lock.Err()))
+		if lock.Err() != nil && m.OnMessage != nil {
+			m.OnMessage(fmt.Sprintf("the lock of %s is lost: %v", key, lock.Err()))
 		}
 		over, cancel := context.WithTimeout(context.WithoutCancel(ctx), m.c.SessionTimeout())
 		_ = lock.Release(over) // the session releases it when it expires

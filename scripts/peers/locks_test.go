@@ -302,7 +302,7 @@ func downgrade(t *testing.T, e ensemble, c *ops.Conn, curator *partner) {
 			t.Fatalf("the lock is held while Curator reads: %v", err)
 		default:
 		}
-		queue, err := recipes.Queue(t.Context(), c, "/downgraded")
+		queue, err := recipes.Contenders(t.Context(), c, "/downgraded")
 		return err == nil && len(queue) == 2 && queue[0].Shared && watches(t, e.servers, queue[0].Node)
 	})
 	curator.answers(t, "release /downgraded read", "released")

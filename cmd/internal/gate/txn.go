@@ -100,7 +100,7 @@ func (g *Gate) saveAndSend(ctx context.Context, conn *ops.Conn, t *transaction, 
 		}
 		g.save(&t.change)
 		err = t.draft.Verify(ctx, conn)
-		if errors.Is(err, backup.ErrMeanwhile) {
+		if errors.Is(err, backup.ErrConflict) {
 			continue
 		}
 		if err == nil {

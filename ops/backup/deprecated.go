@@ -1,0 +1,6 @@
+package backup
+
+// ErrMeanwhile is the old name of [ErrConflict].
+//
+// Deprecated: use ErrConflict.
+var ErrMeanwhile = ErrConflict
