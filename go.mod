@@ -2,6 +2,9 @@ module github.com/zooctl/zooctl
 
 go 1.26.0
 
+// Java accepts certificates with a negative serial number, and old trust stores have some.
+godebug x509negativeserial=1
+
 require (
 	charm.land/bubbletea/v2 v2.3.0
 	github.com/HdrHistogram/hdrhistogram-go v1.4.0

@@ -38,6 +38,10 @@ func (s *zkTransport) adopt(a *attempt) error {
 		return err
 	}
 	timeout := time.Duration(a.resp.Timeout) * time.Millisecond
+	c.renewal.accept(a.credentials)
+	c.mu.Lock()
+	c.credentials = a.credentials
+	c.mu.Unlock()
 	if first := s.firstRequests(); len(first) > 0 {
 		_ = a.conn.SetDeadline(time.Now().Add(silenceLimit(timeout)))
 		if _, err := a.conn.Write(first); err != nil {

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"net"
 	"slices"
@@ -23,7 +24,11 @@ type attempt struct {
 	server, addr string        // as configured; with an IP address
 	previousErr  error         // result of the previous attempt at this address
 	connected    chan struct{} // closed when the connection is established
+	startedAt    time.Time
+	mayDiagnose  bool // further connections may find out why the server closes this one
+	readOnly     bool // a server in read-only mode will do
 
+	credentials   credentials
 	login         *kerberos.Login // nil without Kerberos
 	conn          net.Conn
 	br            *bufio.Reader
@@ -41,6 +46,35 @@ func (f *serverSearch) requestSession(a *attempt) error {
 	if err := a.fetchTicket(f.ctx, f.s.c.kerberos, f.stepTimeout()*3/4); err != nil {
 		return err
 	}
+	c := f.s.c
+	a.credentials = c.renewal.read(c.cfg.Warn)
+	refusal := a.credentials.blame(f.connectOnce(a))
+	old, found := c.renewal.fallback(a.credentials, refusal)
+	if !found {
+		return refusal
+	}
+	a.abandon()
+	a.credentials, a.conn, a.frame, a.opened = old, nil, nil, false
+	if f.connectOnce(a) != nil {
+		return refusal
+	}
+	if c.cfg.Warn != nil {
+		c.cfg.Warn(fmt.Sprintf("%s refuses the renewed credentials (%v); continuing with the previous ones", a.server, refusal))
+	}
+	return nil
+}
+
+func (a *attempt) isConnected() bool {
+	select {
+	case <-a.connected:
+		return true
+	default:
+		return false
+	}
+}
+
+// connectOnce opens one connection, with the attempt's credentials.
+func (f *serverSearch) connectOnce(a *attempt) error {
 	ctx, cancel := context.WithTimeout(f.ctx, f.stepTimeout())
 	defer cancel()
 	conn, err := open(ctx, a.addr)
@@ -51,8 +85,10 @@ func (f *serverSearch) requestSession(a *attempt) error {
 		return err
 	}
 	a.conn = conn
-	close(a.connected)
-	if secure := f.s.c.cfg.TLS; secure != nil {
+	if !a.isConnected() {
+		close(a.connected)
+	}
+	if secure := a.credentials.tls; secure != nil {
 		if a.conn, err = secure.encrypt(ctx, conn, a.server); err != nil {
 			a.conn = conn
 			return cmp.Or(secure.tlsError(f.ctx, a.addr, err), err)
@@ -80,7 +116,7 @@ func (f *serverSearch) requestSession(a *attempt) error {
 	if isClosed(err) {
 		return f.whyClosed(a)
 	}
-	return cmp.Or(f.s.c.cfg.TLS.tlsError(f.ctx, a.addr, err), err)
+	return cmp.Or(a.credentials.tls.tlsError(f.ctx, a.addr, err), err)
 }
 
 // open connects to an address. Its errors do not repeat the address.
@@ -127,7 +163,8 @@ func (s *zkTransport) exchangeConnect(a *attempt) error {
 		return err
 	}
 	req.LastZxidSeen = max(req.LastZxidSeen, s.c.zxid.Load())
-	return a.handshake(&req, s.c.auth())
+	req.ReadOnly, req.HasReadOnly = a.readOnly, a.readOnly
+	return a.handshake(&req, a.credentials.identities(s.c.auth()))
 }
 
 // keeperNotReady is the protocol version with which ClickHouse Keeper refuses a session while it has no leader.

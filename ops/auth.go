@@ -31,5 +31,5 @@ func authFrame(id Auth) []byte {
 func (c *Conn) auth() []Auth {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.cfg.Auth
+	return c.credentials.identities(c.cfg.Auth)
 }

@@ -31,6 +31,7 @@ const (
 type Auth struct {
 	Scheme string // "digest", or SchemeSASL
 	Data   []byte // in the format of the scheme, such as "user:password"; never logged
+	File   string `json:",omitempty"` // if set, where Data has come from; each connection reads it again
 }
 
 func (id Auth) isSASL() bool { return id.Scheme == SchemeSASL }
@@ -46,14 +47,15 @@ type Config struct {
 	ConnectTimeout time.Duration // limit for the search for a server, at the start and after each loss of the connection, and for repeating a throttled request
 	StartTimeout   time.Duration // if longer, the limit for Dial, which then also waits for servers that refuse connections because they are starting
 	Starting       func(error)   // called once if Dial waits for servers that are starting, with the reason why none can be used
-	ReadOnly       bool          // refuse writes without sending them
+	NoServer       func(error)   // called again and again, with the reason, once no server could be used for two seconds; then with nil when one can
+	ReadOnly       bool          // refuse writes without sending them; if no other server is left, Dial takes one in read-only mode
 	Name           string        // of the ensemble, for messages
 	Trace          io.Writer     // gets a line for each request, with operation, path, time and outcome, but without values
 	Seen           int64         // use only servers that have applied this transaction; 0 is any
 	MaxBuffer      int           // the servers' jute.maxbuffer, in bytes; 0 is [MaxRequest]
 	DefaultACL     []wire.ACL    // of znodes that are created without an ACL; nil gives every client all permissions
 	ParentACL      bool          // such znodes get the ACL of their parent instead
-	Warn           func(string)  // gets warnings about the ACLs of new znodes and about Kerberos tickets, from any goroutine; the same one may come again
+	Warn           func(string)  // gets warnings about the ACLs of new znodes, credentials and read-only servers, from any goroutine; the same one may come again
 }
 
 // Conn is one session. Several goroutines may use it. Most programs need only these methods:
@@ -74,6 +76,7 @@ type Conn struct {
 	confirmed      confirmations
 	can            *abilities
 	kerberos       *kerberos.Client // nil without Kerberos
+	renewal        *renewal
 	budget         *readBudget
 	watches        watchTable
 	reconnects     reconnects
@@ -83,19 +86,20 @@ type Conn struct {
 	lastXid        atomic.Int32
 	closing        atomic.Bool // the session is being closed, so do not reconnect
 
-	mu         sync.Mutex
-	live       *zkTransport  // nil while disconnected
-	changed    chan struct{} // closed when live changes, and at the end
-	calls      map[int32]*call
-	next       int // index of the next server to try
-	session    wire.ConnectResponse
-	server     string
-	handshake  time.Duration    // the shortest one so far
-	serverErrs map[string]error // by server: why it could not be used since the last connection
-	fatalErr   error            // set before the first connection only: waiting does not help
-	err        error            // why the session has ended
-	lost       chan struct{}    // closed when the session has ended
-	atEnd      []func()         // called when the session has ended
+	mu          sync.Mutex
+	live        *zkTransport  // nil while disconnected
+	changed     chan struct{} // closed when live changes, and at the end
+	calls       map[int32]*call
+	next        int // index of the next server to try
+	session     wire.ConnectResponse
+	credentials credentials // of the last connection
+	server      string
+	handshake   time.Duration    // the shortest one so far
+	serverErrs  map[string]error // by server: why it could not be used since the last connection
+	fatalErr    error            // set before the first connection only: waiting does not help
+	err         error            // why the session has ended
+	lost        chan struct{}    // closed when the session has ended
+	atEnd       []func()         // called when the session has ended
 }
 
 // Dial opens a session. It fails with [ErrNoServer] if no server opens one within the
@@ -124,7 +128,8 @@ func Dial(ctx context.Context, cfg Config) (*Conn, error) {
 	c := &Conn{
 		cfg: cfg, changed: make(chan struct{}), lost: make(chan struct{}), calls: make(map[int32]*call),
 		next: rand.IntN(len(cfg.Servers)), serverErrs: make(map[string]error),
-		can: newAbilities(), budget: newReadBudget(cfg.MaxBuffer), kerberos: cfg.Kerberos.client(),
+		can: newAbilities(), budget: newReadBudget(cfg.MaxBuffer), kerberos: cfg.Kerberos.client(cfg.Warn),
+		renewal: renewalOf(cfg.TLS, cfg.Auth),
 	}
 	if !Pause(ctx, c.reconnects.firstDelay(cfg.Servers)) {
 		return nil, wrapError("connect", strings.Join(cfg.Servers, ","), ctx.Err())
@@ -141,6 +146,9 @@ func Dial(ctx context.Context, cfg Config) (*Conn, error) {
 	if _, err := c.awaitFor(ctx, max(cfg.ConnectTimeout, cfg.StartTimeout)); err != nil {
 		_ = c.Close() // there is no session yet
 		return nil, c.connectError(err)
+	}
+	if c.onReadOnlyServer() && cfg.Warn != nil {
+		cfg.Warn(c.Server() + " is read-only, because it has no quorum: its data may be old")
 	}
 	if c.kerberos != nil {
 		c.wg.Go(c.renewTickets)

@@ -20,6 +20,14 @@ const (
 	// minSessionLead is the minimum time for a server to open a session before the next one is asked in
 	// parallel.
 	minSessionLead = 500 * time.Millisecond
+	// firstSilence is the time after which an address that accepts and stays silent gets another connection, and the
+	// next address its first. Apache ZooKeeper forgets a connection that arrives while it loads its database. The
+	// time doubles with each connection, since the server may only be slow.
+	firstSilence = 3 * time.Second
+	// outageDelay is the time without a server after which Config.NoServer is called. Most elections are shorter.
+	outageDelay = 2 * time.Second
+	// diagnosisInterval is the time after which a server that closes connections is asked for the reason again.
+	diagnosisInterval = 5 * time.Second
 )
 
 // serverSearch finds a server for the session.
@@ -33,11 +41,13 @@ type serverSearch struct {
 	existing    bool
 	headStart   time.Duration // time for a server to open a session before the next one is asked
 	answers     chan *attempt
-	pending     map[string]*attempt // by address
+	pending     map[string]*attempt // the newest one at each address
 	failures    map[string]failures // by address
 	tcpLead     time.Duration
 	lookUpLimit time.Duration
 	requests    atomic.Int32 // connect requests so far
+	startedAt   time.Time
+	readOnly    bool // servers in read-only mode will do
 }
 
 // stepTimeout returns the time limit for each step of an attempt.
@@ -47,14 +57,20 @@ func (f *serverSearch) stepTimeout() time.Duration {
 
 // failures summarizes the failed attempts at one address.
 type failures struct {
-	last    error
-	final   bool // waiting does not help
-	refused int  // in a row
+	last        error
+	final       bool // waiting does not help
+	refused     int  // in a row
+	silent      int  // connections that were not answered in time
+	diagnosedAt time.Time
 }
 
 // connect finds a server and makes it that of the session.
 func (s *zkTransport) connect() error {
 	c := s.c
+	if c.onReadOnlyServer() {
+		c.markEnded(errReadOnlySession)
+		return errReadOnlySession
+	}
 	if timeout := c.SessionTimeout(); timeout > 0 && !Pause(c.ctx, c.reconnects.nextDelay(timeout)) {
 		return ErrClosed
 	}
@@ -72,15 +88,22 @@ func (s *zkTransport) connect() error {
 	if won == nil {
 		return ErrClosed
 	}
-	return s.adopt(won)
+	if err := s.adopt(won); err != nil {
+		return err
+	}
+	if won.resp.ReadOnly {
+		c.wg.Go(c.awaitQuorum)
+	}
+	return nil
 }
 
 func (s *zkTransport) newSearch() *serverSearch {
 	cfg := &s.c.cfg
 	share := max(cfg.ConnectTimeout/time.Duration(2*len(cfg.Servers)), minSessionLead)
 	f := &serverSearch{
-		s: s, existing: s.c.SessionID() != 0, headStart: share, tcpLead: tcpLead, lookUpLimit: share,
-		answers: make(chan *attempt), pending: make(map[string]*attempt), failures: make(map[string]failures),
+		s: s, existing: s.c.SessionID() != 0, headStart: min(share, firstSilence), tcpLead: tcpLead, lookUpLimit: share,
+		startedAt: time.Now(),
+		answers:   make(chan *attempt), pending: make(map[string]*attempt), failures: make(map[string]failures),
 	}
 	if f.existing {
 		f.shortenTimeouts()
@@ -102,7 +125,7 @@ func (f *serverSearch) run() *attempt {
 	defer stop() // ends the other attempts
 	f.ctx = ctx
 	var pause backoff.Pauses
-	for ctx.Err() == nil {
+	for reported := false; ctx.Err() == nil; {
 		won, outlook := f.tryEachAddress()
 		switch outlook {
 		case hopeless:
@@ -114,8 +137,16 @@ func (f *serverSearch) run() *attempt {
 			won = f.wait(nil, pause.Next())
 		}
 		if won != nil {
+			if reported {
+				c.cfg.NoServer(nil)
+			}
 			return won
 		}
+		if c.cfg.NoServer != nil && time.Since(f.startedAt) >= outageDelay && ctx.Err() == nil {
+			reported = true
+			c.cfg.NoServer(c.connectError(ErrNoServer))
+		}
+		f.readOnly = c.cfg.ReadOnly && !f.existing
 		f.lookUpLimit = min(2*f.lookUpLimit, f.stepTimeout())
 		if f.existing {
 			f.shortenTimeouts()
@@ -170,7 +201,7 @@ func (f *serverSearch) tryEachAddress() (won *attempt, all retryAdvice) {
 			all = min(all, f.adviceForUnresolved(server, err))
 		}
 		for _, addr := range addrs {
-			if f.pending[addr] != nil {
+			if f.pending[addr] != nil && !f.replacesSilent(addr) {
 				all = unclear
 				continue
 			}
@@ -181,6 +212,21 @@ func (f *serverSearch) tryEachAddress() (won *attempt, all retryAdvice) {
 		}
 	}
 	return nil, all
+}
+
+// replacesSilent reports whether an address is due for another connection beside the pending one, and counts that.
+func (f *serverSearch) replacesSilent(addr string) bool {
+	a, past := f.pending[addr], f.failures[addr]
+	patience := firstSilence << min(past.silent, 10)
+	if f.existing { // each request moves the session, and undoes the work of a slow server
+		patience = max(patience, DefaultConnectTimeout, f.headStart)
+	}
+	if !a.isConnected() || time.Since(a.startedAt) < patience {
+		return false
+	}
+	past.silent++
+	f.failures[addr] = past
+	return true
 }
 
 // adviceForAddress judges an address by its failed attempts.
@@ -260,7 +306,12 @@ func (f *serverSearch) lookUp(server string) ([]string, error) {
 // startAttempt starts an attempt, which sends its result to answers. It ends with the search, or when the server has
 // closed a session that is not needed.
 func (f *serverSearch) startAttempt(server, addr string) *attempt {
-	a := &attempt{server: server, addr: addr, previousErr: f.failures[addr].last, connected: make(chan struct{})}
+	past := f.failures[addr]
+	a := &attempt{
+		server: server, addr: addr, previousErr: past.last, connected: make(chan struct{}), startedAt: time.Now(),
+		mayDiagnose: time.Since(f.startedAt) >= outageDelay/2 && time.Since(past.diagnosedAt) >= diagnosisInterval,
+		readOnly:    f.readOnly && errors.Is(past.last, errReadOnlyServer),
+	}
 	f.pending[addr] = a
 	f.s.c.wg.Go(func() {
 		a.err = f.requestSession(a)
@@ -288,7 +339,9 @@ func (f *serverSearch) wait(a *attempt, lead time.Duration) *attempt {
 	for {
 		select {
 		case got := <-f.answers:
-			delete(f.pending, got.addr)
+			if f.pending[got.addr] == got {
+				delete(f.pending, got.addr)
+			}
 			if got.err == nil {
 				return got
 			}
@@ -316,6 +369,12 @@ func (f *serverSearch) wait(a *attempt, lead time.Duration) *attempt {
 // recordFailure records the reason why an attempt has failed.
 func (f *serverSearch) recordFailure(a *attempt) {
 	past := f.failures[a.addr]
+	if errors.Is(a.err, syscall.ECONNREFUSED) {
+		f.s.c.forgetServerErr(a.server, past.last)
+	}
+	if a.mayDiagnose || (!f.existing && a.knownClose() == nil) {
+		past.diagnosedAt = time.Now()
+	}
 	past.last, past.final = a.err, isFinal(a.err)
 	past.refused++
 	if !errors.Is(a.err, syscall.ECONNREFUSED) {
@@ -348,5 +407,14 @@ func (c *Conn) recordServerErr(server string, err error) {
 	}
 	if c.serverErrs[server] == nil || isKerberos(err) || !errors.Is(err, syscall.ECONNREFUSED) {
 		c.serverErrs[server] = err
+	}
+}
+
+// forgetServerErr forgets a reason that the same address has replaced.
+func (c *Conn) forgetServerErr(server string, err error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if err != nil && errors.Is(c.serverErrs[server], err) {
+		delete(c.serverErrs, server)
 	}
 }

@@ -1,6 +1,7 @@
 package ops
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -31,17 +32,18 @@ const (
 // whyClosed finds the reason why a server has closed the connection instead of opening a session. Apache
 // ZooKeeper does that in several cases without a message.
 func (f *serverSearch) whyClosed(a *attempt) error {
-	if known := a.knownClose(); known != nil {
-		return known // each request needs another connection
+	if known := a.knownClose(); !a.mayDiagnose && (known != nil || f.existing) {
+		return cmp.Or(known, errClosed) // each request needs another connection
 	}
-	if f.existing {
-		return errClosed
-	}
-	secure := f.s.c.cfg.TLS
+	secure := a.credentials.tls
 	switch text := srvr(f.ctx, a.server, a.addr, secure); {
 	case strings.Contains(text, notServing):
 		return ErrNoQuorum
+	case strings.Contains(text, readOnlyMode):
+		return errReadOnlyServer
 	case text != "":
+		return errClosed
+	case f.existing: // the session has used this port
 		return errClosed
 	case secure == nil && speaksTLS(f.ctx, a.addr):
 		return ErrNeedsTLS
@@ -51,7 +53,7 @@ func (f *serverSearch) whyClosed(a *attempt) error {
 
 // knownClose returns the reason why the server closed the connection of the previous attempt, or nil.
 func (a *attempt) knownClose() error {
-	for _, known := range []error{ErrNoQuorum, ErrNeedsTLS, errClosed, errLimit} {
+	for _, known := range []error{errReadOnlyServer, ErrNoQuorum, ErrNeedsTLS, errClosed, errLimit} {
 		if errors.Is(a.previousErr, known) {
 			return known
 		}

@@ -4,7 +4,10 @@ import (
 	"context"
 	"errors"
 	"net"
+	"runtime"
+	"sync"
 	"time"
+	"weak"
 
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/internal/kerberos"
@@ -29,11 +32,22 @@ type Kerberos struct {
 	Canonicalize *bool `json:",omitempty"`
 }
 
-func (k *Kerberos) client() *kerberos.Client {
+// keytabs has a *kerberos.LastKeytab for each weak pointer to settings, while these exist.
+var keytabs sync.Map
+
+// client returns the client for a new session. The sessions with one k share the last good content of the keytab.
+func (k *Kerberos) client(warn func(string)) *kerberos.Client {
 	if k == nil {
 		return nil
 	}
-	return kerberos.New(kerberos.Settings(*k))
+	key := weak.Make(k)
+	last, found := keytabs.LoadOrStore(key, new(kerberos.LastKeytab))
+	if !found {
+		runtime.AddCleanup(k, keytabs.Delete, any(key))
+	}
+	c := kerberos.New(kerberos.Settings(*k))
+	c.LastKeytab, c.Warn = last.(*kerberos.LastKeytab), warn //nolint:errcheck // nothing else is stored
+	return c
 }
 
 var errTwoSASL = errors.New("a session has one SASL identity: give Kerberos or a SASL password")

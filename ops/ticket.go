@@ -2,9 +2,11 @@ package ops
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/zooctl/zooctl/internal/errtext"
@@ -28,7 +30,7 @@ type Ticket struct {
 
 // Ticket returns the session's ticket.
 func (c *Conn) Ticket() Ticket {
-	t := Ticket{Servers: c.cfg.Servers, Session: c.SessionID(), Password: c.Password(), Timeout: c.SessionTimeout(), TLS: c.cfg.TLS}
+	t := Ticket{Servers: c.cfg.Servers, Session: c.SessionID(), Password: c.Password(), Timeout: c.SessionTimeout(), TLS: c.renewal.lastAccepted().tls}
 	for _, id := range c.auth() {
 		if id.isSASL() {
 			t.SASL = append(t.SASL, id)
@@ -46,10 +48,16 @@ func (c *Conn) Ticket() Ticket {
 // ctx ends. It moves the session away from its owner, which must have ended.
 func (t Ticket) End(ctx context.Context) error {
 	login := kerberos.Restore(t.Kerberos)
+	files := renewalOf(t.TLS, slices.Concat(t.SASL, t.Auth))
 	err := Retry(ctx, func(err error) bool { return !errors.Is(err, errNotResumed) }, func() error {
 		err := errors.New("no servers are given")
 		for _, server := range t.Servers {
-			if err = t.endAt(ctx, server, login); err == nil || errors.Is(err, errNotResumed) {
+			present := files.read(nil)
+			err = t.with(present).endAt(ctx, server, login)
+			if old, found := files.fallback(present, err); found {
+				err = t.with(old).endAt(ctx, server, login)
+			}
+			if err == nil || errors.Is(err, errNotResumed) {
 				return err
 			}
 		}
@@ -59,6 +67,11 @@ func (t Ticket) End(ctx context.Context) error {
 		err = errors.Join(ctx.Err(), err)
 	}
 	return wrapError("close", "", err)
+}
+
+func (t Ticket) with(c credentials) Ticket {
+	t.TLS, t.SASL, t.Auth = c.tls, c.identities(t.SASL), c.identities(t.Auth)
+	return t
 }
 
 // EndPrevious ends a session that c replaces, through the server of c. A session that was closed during an
@@ -89,14 +102,16 @@ func (t Ticket) endAt(ctx context.Context, server string, login *kerberos.Client
 	nc := tcp
 	if t.TLS != nil {
 		if nc, err = t.TLS.encrypt(ctx, tcp, server); err != nil {
-			return err
+			return cmp.Or(t.TLS.tlsError(ctx, server, err), err)
 		}
 	}
 	hello := wire.ConnectRequest{Timeout: int32(t.Timeout.Milliseconds()), SessionID: t.Session, Password: t.Password}
 	a := &attempt{server: server, addr: tcp.RemoteAddr().String(), conn: nc, br: bufio.NewReader(nc)}
 	_ = a.fetchTicket(ctx, login, endTimeout/2) // most servers close a session without a login, too
-	if err := a.handshake(&hello, t.SASL); err != nil {
-		return err
+	if err := a.handshake(&hello, t.SASL); isClosed(err) {
+		return errClosed
+	} else if err != nil {
+		return cmp.Or(t.TLS.tlsError(ctx, a.addr, err), err)
 	}
 	switch err := checkSession(a.resp, t.Session); {
 	case errors.Is(err, errReplaced):

@@ -21,19 +21,24 @@ type TLS struct {
 	ServerName  string              // expected name in the servers' certificates; "" is the host of the connection, "*" is any name
 	Versions    []uint16            // allowed versions, of TLS 1.2 and 1.3; empty is both
 	Ciphers     []uint16            // allowed cipher suites; empty is the defaults of crypto/tls
+
+	// RootsFrom and CertificateFrom, if set, are where Roots and Certificate have come from. Each connection reads
+	// them again. While a file cannot be used, its last good content stays.
+	RootsFrom, CertificateFrom *KeyStore
 }
 
 // storedTLS is TLS in a form for another process. It contains the client's key.
 type storedTLS struct {
-	Roots, Chain      [][]byte
-	Key               []byte
-	ServerName        string
-	Versions, Ciphers []uint16
+	Roots, Chain               [][]byte
+	Key                        []byte
+	ServerName                 string
+	Versions, Ciphers          []uint16
+	RootsFrom, CertificateFrom *KeyStore `json:",omitempty"`
 }
 
 // MarshalJSON encodes t with the client's key, for another process.
 func (t *TLS) MarshalJSON() ([]byte, error) {
-	s := storedTLS{ServerName: t.ServerName, Versions: t.Versions, Ciphers: t.Ciphers}
+	s := storedTLS{ServerName: t.ServerName, Versions: t.Versions, Ciphers: t.Ciphers, RootsFrom: t.RootsFrom, CertificateFrom: t.CertificateFrom}
 	for _, c := range t.Roots {
 		s.Roots = append(s.Roots, c.Raw)
 	}
@@ -53,7 +58,7 @@ func (t *TLS) UnmarshalJSON(text []byte) error {
 	if err := json.Unmarshal(text, &s); err != nil {
 		return err
 	}
-	*t = TLS{ServerName: s.ServerName, Versions: s.Versions, Ciphers: s.Ciphers}
+	*t = TLS{ServerName: s.ServerName, Versions: s.Versions, Ciphers: s.Ciphers, RootsFrom: s.RootsFrom, CertificateFrom: s.CertificateFrom}
 	for _, der := range s.Roots {
 		c, err := x509.ParseCertificate(der)
 		if err != nil {
@@ -74,8 +79,9 @@ var (
 	// ErrNoTLS means that the client uses TLS and the server does not.
 	ErrNoTLS = errors.New("the server does not use TLS on this port")
 	// ErrCertificate means that one side does not accept the certificate of the other.
-	ErrCertificate = errors.New("certificate refused")
-	errHandshake   = errors.New("it closed the connection during the TLS handshake")
+	ErrCertificate       = errors.New("certificate refused")
+	errClientCertificate = fmt.Errorf("%w: that of the client", ErrCertificate)
+	errHandshake         = errors.New("it closed the connection during the TLS handshake")
 )
 
 // encrypt runs the TLS handshake on a connection to server.
@@ -125,7 +131,7 @@ func (t *TLS) verify(chain []*x509.Certificate, name string) error {
 		return fmt.Errorf("%w: that of the server: %w", ErrCertificate, err)
 	}
 	hasNames := len(leaf.DNSNames)+len(leaf.IPAddresses)+len(leaf.URIs)+len(leaf.EmailAddresses) > 0
-	if name == "*" || (!hasNames && strings.EqualFold(leaf.Subject.CommonName, name)) {
+	if name == "*" || (!hasNames && matchesCommonName(leaf.Subject.CommonName, name)) {
 		return nil
 	}
 	if err := leaf.VerifyHostname(name); err != nil {
@@ -135,6 +141,20 @@ func (t *TLS) verify(chain []*x509.Certificate, name string) error {
 		return fmt.Errorf("%w: that of the server: %w", ErrCertificate, err)
 	}
 	return nil
+}
+
+// matchesCommonName reports whether a common name is a host's. One "*" in its first label stands for the rest of that
+// label.
+func matchesCommonName(commonName, host string) bool {
+	commonName, host = strings.ToLower(commonName), strings.ToLower(host)
+	pattern, domain, _ := strings.Cut(commonName, ".")
+	prefix, suffix, isWildcard := strings.Cut(pattern, "*")
+	if !isWildcard || domain == "" || net.ParseIP(host) != nil {
+		return commonName == host
+	}
+	label, hostDomain, _ := strings.Cut(host, ".")
+	rest, hasPrefix := strings.CutPrefix(label, prefix)
+	return hostDomain == domain && label != "" && hasPrefix && strings.HasSuffix(rest, suffix)
 }
 
 // tlsError returns the meaning of an error on a TLS connection, or nil if it has none. A server may refuse a
@@ -154,7 +174,7 @@ func (t *TLS) tlsError(ctx context.Context, addr string, err error) error {
 	case isNet && refused.Op == "remote error" && t.Certificate == nil:
 		return fmt.Errorf("%w: the server asks for one of the client (%w)", ErrCertificate, refused.Err)
 	case isNet && refused.Op == "remote error":
-		return fmt.Errorf("%w: that of the client: %w", ErrCertificate, refused.Err)
+		return fmt.Errorf("%w: %w", errClientCertificate, refused.Err)
 	case !isClosed(err):
 		return nil
 	case srvr(ctx, "", addr, nil) != "":

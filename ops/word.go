@@ -30,6 +30,7 @@ const (
 // [ErrNoQuorum] if the server answers that. After other errors, it also returns the part of the answer that
 // was read.
 func Word(ctx context.Context, server string, secure *TLS, word string) (string, error) {
+	secure = renewalOf(secure, nil).read(nil).tls
 	text, err := askWord(ctx, server, server, secure, word, maxWords)
 	switch {
 	case strings.Contains(text, notServing):

@@ -24,6 +24,10 @@ type Settings struct {
 // Client gets and keeps the tickets of one principal for the servers of an ensemble. Several goroutines may use
 // it.
 type Client struct {
+	// Both may be set before the first use.
+	LastKeytab *LastKeytab
+	Warn       func(string)
+
 	settings     Settings
 	clientKeytab string // KRB5_CLIENT_KTNAME
 

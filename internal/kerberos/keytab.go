@@ -6,6 +6,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/oiweiwei/gokrb5.fork/v9/keytab"
 )
@@ -76,4 +77,31 @@ func (k *keys) newest(enctype int32) (keytab.Entry, bool) {
 		}
 	}
 	return keytab.Entry{}, false
+}
+
+// LastKeytab keeps the last good content of a keytab, for the time in which the file is replaced.
+type LastKeytab struct {
+	mu      sync.Mutex
+	file    string
+	keys    *keys
+	problem string // the last one that was reported
+}
+
+// orPrevious returns the result of loadKeys, or after a failure the previous keys, with one warning.
+func (l *LastKeytab) orPrevious(file string, read *keys, err error, warn func(string)) (*keys, error) {
+	l.mu.Lock()
+	if err == nil {
+		l.file, l.keys, l.problem = file, read, ""
+	}
+	if err == nil || l.file != file {
+		l.mu.Unlock()
+		return read, err
+	}
+	previous, isNew := l.keys, l.problem != err.Error()
+	l.problem = err.Error()
+	l.mu.Unlock()
+	if isNew && warn != nil {
+		warn(err.Error() + "; continuing with the previous keys")
+	}
+	return previous, nil
 }

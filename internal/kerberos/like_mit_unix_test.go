@@ -212,3 +212,20 @@ func TestAdviceOnMacOSFillsTheCacheThatIsRead(t *testing.T) {
 	}
 	expect(t, "after the advice", Settings{Config: r.Config, Cache: file}, aliceIsIn)
 }
+
+func TestCutKeytabFallsBackToTheLastGoodOne(t *testing.T) {
+	_, s := startRealm(t)
+	var last LastKeytab
+	var warnings []string
+	for _, text := range []string{read(t, s.Keytab), "\x05\x02\x00", "\x05\x02\x00"} {
+		write(t, s.Keytab, text)
+		c := New(s)
+		c.LastKeytab, c.Warn = &last, func(line string) { warnings = append(warnings, line) }
+		if got := outcome(t, c, local); got != aliceIsIn {
+			t.Error(got)
+		}
+	}
+	if len(warnings) != 1 || !strings.Contains(warnings[0], s.Keytab+" is empty, cut off or no keytab") {
+		t.Errorf("%q", warnings)
+	}
+}

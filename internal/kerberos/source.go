@@ -26,27 +26,27 @@ func (c *Client) source(ctx context.Context, k kdcs) (source, error) {
 	c.mu.Unlock()
 	s := c.settings
 	if s.Keytab != "" && !s.CacheFirst {
-		return k.fromKeytab(ctx, s.Config, s.Keytab, self)
+		return c.fromKeytab(ctx, k, s.Keytab, self)
 	}
 	from, err := k.fromCache(ctx, cmp.Or(s.Cache, k.defaultCache()), self)
 	switch {
 	case err == nil && from.noTGT == nil:
 		return from, nil
 	case s.Keytab != "":
-		return k.fromKeytab(ctx, s.Config, s.Keytab, self)
+		return c.fromKeytab(ctx, k, s.Keytab, self)
 	}
 	keytab := cmp.Or(c.clientKeytab, k.defaultClientKeytab())
 	if keytab == "" {
 		return from, err
 	}
 	if err != nil {
-		return k.fromKeytab(ctx, s.Config, keytab, self)
+		return c.fromKeytab(ctx, k, keytab, self)
 	}
 	// As with MIT's client, the owner of an expired cache does not become somebody else.
 	if _, err := loadKeys(keytab, from.client, ""); err != nil {
 		return from, nil //nolint:nilerr // noTGT has the reason
 	}
-	return k.fromKeytab(ctx, s.Config, keytab, from.client)
+	return c.fromKeytab(ctx, k, keytab, from.client)
 }
 
 // defaultClientKeytab returns the keytab that MIT's client uses without KRB5_CLIENT_KTNAME, if that exists.
@@ -70,12 +70,15 @@ func (k kdcs) fromCache(ctx context.Context, name string, self principal) (sourc
 	return from, nil
 }
 
-func (k kdcs) fromKeytab(ctx context.Context, config, file string, self principal) (source, error) {
+func (c *Client) fromKeytab(ctx context.Context, k kdcs, file string, self principal) (source, error) {
 	keys, err := loadKeys(file, self, k.setting("default_realm"))
+	if c.LastKeytab != nil {
+		keys, err = c.LastKeytab.orPrevious(file, keys, err, c.Warn)
+	}
 	if err != nil {
 		return source{}, err
 	}
-	a := accountOf(accountName{config, file, keys.client})
+	a := accountOf(accountName{c.settings.Config, file, keys.client})
 	tgt, err := a.tgt(ctx, k, keys)
 	return source{kdcs: k, client: keys.client, tgt: tgt, account: a}, err
 }

@@ -12,6 +12,7 @@ import (
 	"crypto"
 	"crypto/tls"
 	"crypto/x509"
+	"crypto/x509/pkix"
 	"encoding/pem"
 	"errors"
 	"fmt"
@@ -22,6 +23,7 @@ import (
 // Store is the content of a key store.
 type Store struct {
 	Name     string // of the file, for messages
+	KeyName  string // of a second file, whose PEM key is at the end of Data
 	Type     string // PEM, JKS, PKCS12, BCFKS, or "" to detect it
 	Password string
 	Data     []byte
@@ -64,11 +66,13 @@ func (s *Store) passwordText() string {
 }
 
 func (s *Store) errorf(format string, args ...any) error {
-	return fmt.Errorf(s.Name+": "+format, args...)
+	return fmt.Errorf("%s: "+format, append([]any{s.Name}, args...)...)
 }
 
 // Key returns the key in a store with its certificate chain.
-func Key(s Store) (tls.Certificate, error) {
+func Key(s Store) (tls.Certificate, error) { return lastKey.of(s, readKey) }
+
+func readKey(s Store) (tls.Certificate, error) {
 	kind, err := s.kind()
 	if err != nil {
 		return tls.Certificate{}, err
@@ -76,6 +80,9 @@ func Key(s Store) (tls.Certificate, error) {
 	c, err := map[string]func() (tls.Certificate, error){"PEM": s.pemKey, "JKS": s.jksKey, "PKCS12": s.pkcs12Key}[kind]()
 	if err == nil {
 		err = checkKeyMatchesCert(&c)
+	}
+	if err != nil && s.KeyName != "" {
+		s.Name += " with " + s.KeyName
 	}
 	if err != nil {
 		return tls.Certificate{}, s.errorf("%w", err)
@@ -124,6 +131,10 @@ func Trusted(s Store) (*x509.CertPool, error) {
 // file, and otherwise those that keytool has marked as trusted. openssl sets no mark: of its PKCS12 files, the
 // certificates beside that of the key count.
 func Certificates(s Store) ([]*x509.Certificate, error) {
+	return lastCertificates.of(s, readCertificates)
+}
+
+func readCertificates(s Store) ([]*x509.Certificate, error) {
 	kind, err := s.kind()
 	if err != nil {
 		return nil, err
@@ -145,6 +156,18 @@ func Certificates(s Store) ([]*x509.Certificate, error) {
 		return nil, s.errorf("%w", err)
 	}
 	return certs, nil
+}
+
+// IsCutOff reports whether a store is a PEM file that ends inside a block. The other formats cannot be read if they
+// are cut off.
+func (s *Store) IsCutOff() bool {
+	kind, _ := s.kind() // "" for what is no store
+	at := bytes.LastIndex(s.Data, []byte("-----BEGIN "))
+	if kind != "PEM" || at < 0 {
+		return false
+	}
+	last, _ := pem.Decode(s.Data[at:])
+	return last == nil
 }
 
 // pemBlocks returns the certificates of a PEM file, and its key if it has one.
@@ -173,11 +196,35 @@ func (s *Store) pemKey() (tls.Certificate, error) {
 	if key == nil {
 		return tls.Certificate{}, errors.New("it contains no key")
 	}
-	if key.Type == "ENCRYPTED PRIVATE KEY" || key.Headers["Proc-Type"] != "" {
-		return tls.Certificate{}, fmt.Errorf("its key is encrypted, which is not supported: 'openssl pkey -in %s' writes it unencrypted", s.Name)
+	der, err := s.decryptPEM(key)
+	if err != nil {
+		return tls.Certificate{}, err
 	}
-	private, err := parseKey(key.Bytes)
+	private, err := parseKey(der)
+	if err != nil && key.Type == encryptedKey { // nothing else shows that the password is right
+		err = ErrPassword
+	}
 	return tls.Certificate{Certificate: certs, PrivateKey: private}, err
+}
+
+const encryptedKey = "ENCRYPTED PRIVATE KEY"
+
+// decryptPEM returns the content of a key, which may be encrypted as openssl does by default.
+func (s *Store) decryptPEM(key *pem.Block) ([]byte, error) {
+	if key.Type != encryptedKey && key.Headers["Proc-Type"] == "" {
+		return key.Bytes, nil
+	}
+	var encrypted struct {
+		Algorithm pkix.AlgorithmIdentifier
+		Data      []byte
+	}
+	var d decoder
+	d.decode(key.Bytes, &encrypted)
+	plain := d.decryptPBES2(encrypted.Algorithm, encrypted.Data, s.passwordText())
+	if d.err != nil {
+		return nil, fmt.Errorf("its key is encrypted, and not with AES in PKCS #8: 'openssl pkey -aes256 -in %s' writes it in that form", cmp.Or(s.KeyName, s.Name))
+	}
+	return plain, nil
 }
 
 // parseKey parses a key in PKCS #8, PKCS #1 or SEC 1.

@@ -111,11 +111,18 @@ func (d *decoder) decrypt(part typed, password string) []byte {
 		}
 	}
 	d.decode(part.Content.Bytes, &encrypted)
-	if d.err == nil && encrypted.Info.Algorithm.Algorithm.String() != oidPBES2 {
+	return d.decryptPBES2(encrypted.Info.Algorithm, encrypted.Info.Data, password)
+}
+
+// maxIterations is Java's limit for the derivation of a key.
+const maxIterations = 5_000_000
+
+func (d *decoder) decryptPBES2(algorithm pkix.AlgorithmIdentifier, data []byte, password string) []byte {
+	if d.err == nil && algorithm.Algorithm.String() != oidPBES2 {
 		d.err = errOldEncryption
 	}
 	var scheme struct{ Derivation, Cipher pkix.AlgorithmIdentifier }
-	d.decode(encrypted.Info.Algorithm.Parameters.FullBytes, &scheme)
+	d.decode(algorithm.Parameters.FullBytes, &scheme)
 	var derivation struct {
 		Salt       []byte
 		Iterations int
@@ -129,8 +136,7 @@ func (d *decoder) decrypt(part typed, password string) []byte {
 		return nil
 	}
 	keyLength := map[string]int{"2.16.840.1.101.3.4.1.2": 16, "2.16.840.1.101.3.4.1.22": 24, "2.16.840.1.101.3.4.1.42": 32}[scheme.Cipher.Algorithm.String()]
-	data := encrypted.Info.Data
-	if keyLength == 0 || derivation.Hash.Algorithm.String() != oidHMACSHA256 || len(iv) != aes.BlockSize || len(data)%aes.BlockSize != 0 {
+	if keyLength == 0 || derivation.Iterations > maxIterations || derivation.Hash.Algorithm.String() != oidHMACSHA256 || len(iv) != aes.BlockSize || len(data)%aes.BlockSize != 0 {
 		d.err = errOldEncryption
 		return nil
 	}

@@ -22,12 +22,16 @@ type Store struct {
 }
 
 // Key returns the key in a store with its certificate chain.
-func Key(s Store) (tls.Certificate, error) { return keystore.Key(keystore.Store(s)) }
+func Key(s Store) (tls.Certificate, error) { return keystore.Key(s.internal()) }
 
 // Trusted returns the certificates in a store as a pool.
-func Trusted(s Store) (*x509.CertPool, error) { return keystore.Trusted(keystore.Store(s)) }
+func Trusted(s Store) (*x509.CertPool, error) { return keystore.Trusted(s.internal()) }
 
 // Certificates returns the trusted certificates in a store.
 func Certificates(s Store) ([]*x509.Certificate, error) {
-	return keystore.Certificates(keystore.Store(s))
+	return keystore.Certificates(s.internal())
+}
+
+func (s Store) internal() keystore.Store {
+	return keystore.Store{Name: s.Name, Type: s.Type, Password: s.Password, Data: s.Data}
 }

@@ -1,0 +1,114 @@
+package ops
+
+import (
+	"bytes"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+
+	"github.com/zooctl/zooctl/internal/keystore"
+	"github.com/zooctl/zooctl/ops/plaintext"
+)
+
+// KeyStore names the files of a key store or a trust store: PEM, PKCS12 or JKS.
+type KeyStore struct {
+	File         string
+	KeyFile      string `json:",omitempty"` // the key in PEM, if it is not in File
+	Type         string `json:",omitempty"` // "" detects it
+	Password     string `json:",omitempty"`
+	PasswordFile string `json:",omitempty"` // if set, it is read instead of Password
+}
+
+// maxCredentialFile is the maximum size of a store or a secret, in bytes.
+const maxCredentialFile = 1 << 20
+
+// readCredentialFile refuses a pipe, which would make the connection wait.
+func readCredentialFile(name string) ([]byte, error) {
+	info, err := os.Stat(name)
+	if err == nil && !info.Mode().IsRegular() {
+		err = errors.New("it is not a regular file")
+	}
+	var data []byte
+	if err == nil {
+		data, err = plaintext.ReadFile(name, maxCredentialFile)
+	}
+	if bad, ok := errors.AsType[*fs.PathError](err); ok {
+		err = bad.Err
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", name, err)
+	}
+	return data, nil
+}
+
+func (k *KeyStore) read() (s keystore.Store, err error) {
+	s = keystore.Store{Name: k.File, KeyName: k.KeyFile, Type: k.Type, Password: k.Password}
+	if s.Data, err = readCredentialFile(k.File); err != nil {
+		return s, err
+	}
+	if k.KeyFile != "" {
+		key, err := readCredentialFile(k.KeyFile)
+		if err != nil {
+			return s, err
+		}
+		s.Data = append(append(s.Data, '\n'), key...)
+	}
+	if k.PasswordFile != "" {
+		password, err := readCredentialFile(k.PasswordFile)
+		if err != nil {
+			return s, err
+		}
+		s.Password = string(plaintext.Secret(password))
+	}
+	return s, nil
+}
+
+// readRoots returns the certificates in a trust store, unless it has lost some of the previous ones by being cut off.
+func (k *KeyStore) readRoots(previous []*x509.Certificate) ([]*x509.Certificate, error) {
+	s, err := k.read()
+	if err != nil {
+		return nil, err
+	}
+	roots, err := keystore.Certificates(s)
+	if err == nil && s.IsCutOff() && len(roots) < len(previous) {
+		return nil, fmt.Errorf("%s: it is cut off", k.File)
+	}
+	return roots, err
+}
+
+func (k *KeyStore) readCertificate() (*tls.Certificate, error) {
+	s, err := k.read()
+	if err != nil {
+		return nil, err
+	}
+	cert, err := keystore.Key(s)
+	return &cert, err
+}
+
+// readSecret returns the secret in a file, unless it does not look like a successor of the previous one. Servers
+// accept every digest, so a wrong one would silently be another identity.
+func readSecret(file string, previous []byte) ([]byte, error) {
+	data, err := readCredentialFile(file)
+	if err != nil {
+		return nil, err
+	}
+	secret := plaintext.Secret(data)
+	switch {
+	case bytes.Equal(secret, previous):
+	case len(secret) == 0:
+		return nil, fmt.Errorf("%s: it holds no secret", file)
+	case isPassword(previous) && !isPassword(secret):
+		return nil, fmt.Errorf("%s: it does not hold USER:PASSWORD", file)
+	case bytes.HasPrefix(previous, data):
+		return nil, fmt.Errorf("%s: it is cut off", file)
+	}
+	return secret, nil
+}
+
+func isPassword(secret []byte) bool {
+	user, password, _ := bytes.Cut(secret, []byte(":"))
+	return len(user) > 0 && len(password) > 0 && !bytes.ContainsAny(secret, "\x00\n")
+}

@@ -1,0 +1,174 @@
+package ops
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+)
+
+// credentials are what one connection shows and trusts.
+type credentials struct {
+	tls     *TLS
+	secrets map[string][]byte // by Auth.File
+}
+
+// identities returns ids with these secrets.
+func (c credentials) identities(ids []Auth) []Auth {
+	ids = slices.Clone(ids)
+	for i, id := range ids {
+		if secret, found := c.secrets[id.File]; found {
+			ids[i].Data = secret
+		}
+	}
+	return ids
+}
+
+func (c credentials) certificate() []byte {
+	if c.tls == nil || c.tls.Certificate == nil {
+		return nil
+	}
+	return bytes.Join(c.tls.Certificate.Certificate, nil)
+}
+
+// renewal follows the files of some credentials. It outlasts a session, since a file may be half-written just when
+// the next one is opened.
+type renewal struct {
+	mu       sync.Mutex
+	readable credentials       // the last good content of each file
+	accepted credentials       // those of the last connection
+	problems map[string]string // by file: the last one that was reported
+}
+
+// renewals has a *renewal for each hash of the names and the first content of files.
+var renewals sync.Map
+
+func renewalOf(secure *TLS, ids []Auth) *renewal {
+	first := credentials{tls: secure, secrets: make(map[string][]byte)}
+	for _, id := range ids {
+		if id.File != "" {
+			first.secrets[id.File] = id.Data
+		}
+	}
+	r := &renewal{readable: first, accepted: first, problems: make(map[string]string)}
+	if len(first.secrets) == 0 && !secure.hasFiles() {
+		return r
+	}
+	key := sha256.New()
+	fmt.Fprintf(key, "%q", first.secrets)
+	if secure != nil {
+		fmt.Fprintln(key, secure.RootsFrom, secure.CertificateFrom, secure.ServerName, secure.Versions, secure.Ciphers)
+		key.Write(first.certificate())
+		for _, root := range secure.Roots {
+			key.Write(root.Raw)
+		}
+	}
+	shared, _ := renewals.LoadOrStore(string(key.Sum(nil)), r)
+	return shared.(*renewal) //nolint:errcheck // nothing else is stored
+}
+
+func (t *TLS) hasFiles() bool { return t != nil && (t.RootsFrom != nil || t.CertificateFrom != nil) }
+
+// read returns the present content of the files, or the last good one of a file that cannot be used. It calls warn,
+// which may be nil, once for each problem.
+func (r *renewal) read(warn func(string)) credentials {
+	r.mu.Lock()
+	c := credentials{r.readable.tls, maps.Clone(r.readable.secrets)}
+	r.mu.Unlock()
+	for file, previous := range c.secrets {
+		if secret, err := readSecret(file, previous); r.isUsable(file, err, "secret", warn) {
+			c.secrets[file] = secret
+		}
+	}
+	if c.tls.hasFiles() {
+		c.tls = new(*c.tls)
+		if store := c.tls.RootsFrom; store != nil {
+			if roots, err := store.readRoots(c.tls.Roots); r.isUsable("trust "+store.File, err, "trusted certificates", warn) {
+				c.tls.Roots = roots
+			}
+		}
+		if store := c.tls.CertificateFrom; store != nil {
+			if cert, err := store.readCertificate(); r.isUsable(store.File, err, "certificate", warn) {
+				c.tls.Certificate = cert
+			}
+		}
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.readable = c
+	return c
+}
+
+// isUsable reports whether err is nil, and else warns unless that was done for the same error.
+func (r *renewal) isUsable(file string, err error, what string, warn func(string)) bool {
+	if warn == nil {
+		return err == nil
+	}
+	problem := ""
+	if err != nil {
+		problem = fmt.Sprintf("%v; continuing with the previous %s", err, what)
+	}
+	r.mu.Lock()
+	isNew := problem != r.problems[file]
+	r.problems[file] = problem
+	r.mu.Unlock()
+	if isNew && err != nil {
+		warn(problem)
+	}
+	return err == nil
+}
+
+// accept records that a server has opened a session with c.
+func (r *renewal) accept(c credentials) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.accepted = c
+}
+
+func (r *renewal) lastAccepted() credentials {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.accepted
+}
+
+// fallback returns the credentials that have worked last, if a server has refused newer ones with err. The trusted
+// certificates stay those of refused: an issuer that was removed from them must not come back.
+func (r *renewal) fallback(refused credentials, err error) (old credentials, found bool) {
+	old = r.lastAccepted()
+	switch {
+	case errors.Is(err, errSASL) && !maps.EqualFunc(old.secrets, refused.secrets, bytes.Equal):
+		return credentials{refused.tls, old.secrets}, true
+	case refusesCertificate(err) && !bytes.Equal(old.certificate(), refused.certificate()) && !hasEnded(old.tls.Certificate):
+		secure := *refused.tls
+		secure.Certificate = old.tls.Certificate
+		return credentials{&secure, refused.secrets}, true
+	}
+	return old, false
+}
+
+// refusesCertificate reports whether err may be the refusal of the client's certificate. Some servers send no alert.
+func refusesCertificate(err error) bool {
+	return errors.Is(err, errClientCertificate) || errors.Is(err, errHandshake)
+}
+
+func hasEnded(cert *tls.Certificate) bool {
+	return cert != nil && cert.Leaf != nil && time.Now().After(cert.Leaf.NotAfter)
+}
+
+// blame replaces err if the client's certificate is its likely cause, because that has ended.
+func (c credentials) blame(err error) error {
+	refused := refusesCertificate(err) || errors.Is(err, errClosed) || errors.Is(err, errLimit)
+	if c.tls == nil || !refused || !hasEnded(c.tls.Certificate) {
+		return err
+	}
+	where := ""
+	if c.tls.CertificateFrom != nil {
+		where = " in " + c.tls.CertificateFrom.File
+	}
+	return fmt.Errorf("%w%s expired at %s", errClientCertificate, where, c.tls.Certificate.Leaf.NotAfter.Format(time.RFC3339))
+}

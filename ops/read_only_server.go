@@ -1,0 +1,38 @@
+package ops
+
+import (
+	"strings"
+
+	"github.com/zooctl/zooctl/internal/errtext"
+)
+
+// With readonlymode.enabled, a server without a quorum still answers reads, to clients that ask for that. Only
+// that server knows such a session, and only until the connection ends.
+
+// readOnlyMode is in the answer of such a server to srvr.
+const readOnlyMode = "Mode: read-only"
+
+var (
+	errReadOnlyServer  = errtext.New(ErrNoQuorum, "it is read-only, because it has no quorum; --read-only reads what it has")
+	errReadOnlySession = errtext.New(ErrSessionExpired, "the session with a read-only server has ended")
+)
+
+func (c *Conn) onReadOnlyServer() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.session.ReadOnly
+}
+
+// awaitQuorum ends a session with a read-only server once another server has a quorum, so that a watch does not
+// stay with old data.
+func (c *Conn) awaitQuorum() {
+	for Pause(c.ctx, diagnosisInterval) {
+		secure := c.renewal.read(nil).tls
+		for _, server := range c.cfg.Servers {
+			if text := srvr(c.ctx, server, server, secure); strings.Contains(text, "Mode: ") && !strings.Contains(text, readOnlyMode) {
+				c.markEnded(errReadOnlySession)
+				return
+			}
+		}
+	}
+}
