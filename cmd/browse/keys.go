@@ -3,10 +3,10 @@ package browse
 import (
 	"context"
 	"fmt"
-	"io"
 	"strings"
 
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/input"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -167,24 +167,7 @@ func (p *page) edit() {
 		app := p.terminal
 		if app.Run(ctx, []string{"edit", path}) != 0 {
 			fmt.Fprint(app.Err, "Press Enter to go back to the tree. ")
-			waitForLine(ctx, app.In)
+			_, _ = input.Line(ctx, app.In) // any end of the line will do
 		}
 	}, func() { p.read() })
-}
-
-// waitForLine waits until a line is typed.
-func waitForLine(ctx context.Context, in io.Reader) {
-	typed := make(chan struct{})
-	go func() { // ends with a line or with the program: a terminal read cannot be cancelled
-		defer close(typed)
-		for b := make([]byte, 1); b[0] != '\n'; {
-			if _, err := in.Read(b); err != nil {
-				return
-			}
-		}
-	}()
-	select {
-	case <-typed:
-	case <-ctx.Done():
-	}
 }

@@ -22,7 +22,7 @@ func (a *App) fromZkCli(root *cobra.Command, words []string) []string {
 	at := args[0]
 	zk, known := zkCliWords[words[at]]
 	if !known {
-		return words
+		return fromNamesake(root, words, at)
 	}
 	if zk.form != "" && a.CanPrompt() && !a.Shell.toldForms[zk.form] {
 		if a.Shell.toldForms == nil {

@@ -55,7 +55,8 @@ func (v value) notesText() string { return "(" + strings.Join(v.notes, "; ") + "
 func Preview(data []byte, width int) string {
 	v := interpret(data)
 	if v.hex || (v.text == "" && len(v.notes) > 0) {
-		return cutEnd("("+v.notes[0]+")", width)
+		note, _, _ := strings.Cut(v.notes[0], hexLimitNote) // a preview has no dump
+		return cutEnd("("+note+")", width)
 	}
 	var line strings.Builder
 	for word := range strings.FieldsSeq(v.text) {
@@ -66,6 +67,9 @@ func Preview(data []byte, width int) string {
 	}
 	return strings.Clone(cutEnd(strings.TrimSpace(line.String()), width))
 }
+
+// hexLimitNote begins the part of a note that says how much of binary data is shown.
+const hexLimitNote = ", the first"
 
 func interpret(data []byte) value {
 	var v value
@@ -108,7 +112,7 @@ func (v *value) format(data []byte) (note string) {
 		v.text, v.hex = hex.Dump(data[:min(maxHex, len(data))]), true
 		note = formatSize(int64(len(data))) + " of binary data"
 		if len(data) > maxHex {
-			note += fmt.Sprintf(", the first %d bytes; a pipe gets all", maxHex)
+			note += fmt.Sprintf("%s %d bytes; a pipe gets all", hexLimitNote, maxHex)
 		}
 		return note
 	}

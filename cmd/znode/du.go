@@ -15,6 +15,7 @@ import (
 
 func newDu(a *cli.App) *cobra.Command {
 	var depth, limit int
+	var summarize, withUnits bool
 	cmd := &cobra.Command{
 		Use:   "du [PATH…]",
 		Short: "Show which subtrees hold the most data",
@@ -29,6 +30,12 @@ directory of the shell, or everything.` + patternHelp,
 			if depth < 0 || limit < 0 {
 				return cli.UsageErrorf(cmd, "--depth and --limit must not be negative")
 			}
+			if summarize && cmd.Flags().Changed("depth") && depth != 0 {
+				return cli.UsageErrorf(cmd, "-s and --depth exclude each other")
+			}
+			if summarize {
+				depth = 0
+			}
 			return read(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
 				var failures ops.Failures
 				all, err := find.Usages(ctx, conn, paths, depth, &failures)
@@ -36,14 +43,21 @@ directory of the shell, or everything.` + patternHelp,
 					return err
 				}
 				return cmp.Or(a.Print(render.Table[find.Usage]{Rows: orFailures(first(limit, render.Rows(all)), &failures), Columns: []render.Column[find.Usage]{
-					{Name: "size", Cell: func(u find.Usage) any { return render.Size(u.Size) }},
+					{Name: "size", Cell: func(u find.Usage) any {
+						if withUnits && !a.Terminal {
+							return render.Size(u.Size).Text(true)
+						}
+						return render.Size(u.Size)
+					}},
 					{Name: "znodes", Cell: func(u find.Usage) any { return u.Znodes }},
 					{Name: "path", Cell: func(u find.Usage) any { return u.Path }},
 				}}), failures.OrNil())
 			})
 		},
 	}
-	cmd.Flags().IntVar(&depth, "depth", 1, "show subtrees down to `N` levels below PATH")
+	cmd.Flags().IntVar(&depth, "depth", 1, "show subtrees down to `N` levels below PATH; -d is the same")
+	cmd.Flags().BoolVarP(&summarize, "summarize", "s", false, "show only the total of each PATH")
+	addHumanReadable(cmd, &withUnits)
 	cmd.Flags().IntVar(&limit, "limit", 0, "show the `N` largest only")
 	addSync(cmd)
 	return cmd

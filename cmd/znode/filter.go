@@ -2,27 +2,43 @@ package znode
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/namesake"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/ops/find"
 )
 
-// conditions are the flags of find that take a value. Each may be repeated.
-var conditions = []struct {
-	flag, usage string
+// condition is a flag of find that selects znodes. One with a value may be repeated.
+type condition struct {
+	flag, usage string // without a usage, help leaves it out
 	add         func(*find.Filter, string) error
-}{
-	{"name", "its name matches `PATTERN`: *, ?, [a-z] and [!a-z]", (*find.Filter).Name},
-	{"regex", "the regular expression `RE` matches in its path", (*find.Filter).Regex},
-	{"older", "its data was last changed more than `TIME` ago", byAge((*find.Filter).ModifiedBefore)},
-	{"newer", "its data was changed within the last `TIME`", byAge((*find.Filter).ModifiedAfter)},
-	{"size", "its size compares as `EXPR` says: '>=10k'", (*find.Filter).Size},
-	{"children", "its number of children compares as `EXPR` says: '>1000', '=0'", (*find.Filter).Children},
-	{"owner", "it is ephemeral and belongs to `SESSION`, or to a client with that address", (*find.Filter).Owner},
-	{"acl", "its ACL has `ENTRY`: world:anyone:w", (*find.Filter).ACL},
+	set         func(*find.Filter) // in place of add, for a flag without a value
+}
+
+var conditions = []condition{
+	{flag: "name", usage: "its name matches `PATTERN`: *, ?, [a-z] and [!a-z]", add: (*find.Filter).Name},
+	{flag: "iname", usage: "its name matches `PATTERN` in upper or lower case", add: (*find.Filter).NameInAnyCase},
+	{flag: "path", usage: "its whole path matches `PATTERN`, in which * also matches /", add: (*find.Filter).Path},
+	{flag: "regex", usage: "the regular expression `RE` matches in its path", add: (*find.Filter).Regex},
+	{flag: "older", usage: "its data was last changed more than `TIME` ago", add: byAge((*find.Filter).ModifiedBefore)},
+	{flag: "newer", usage: "its data was changed within the last `TIME`", add: byAge((*find.Filter).ModifiedAfter)},
+	{flag: "size", usage: "its size compares as `EXPR` says: '>=10k'", add: (*find.Filter).Size},
+	{flag: "children", usage: "its number of children compares as `EXPR` says: '>1000', '=0'", add: (*find.Filter).Children},
+	{flag: "owner", usage: "it is ephemeral and belongs to `SESSION`, or to a client with that address", add: (*find.Filter).Owner},
+	{flag: "acl", usage: "its ACL has `ENTRY`: world:anyone:w", add: (*find.Filter).ACL},
+	{flag: "type", usage: "it has children if `TYPE` is d, and none if it is f", add: namesake.Type},
+	{flag: "mtime", add: namesake.Mtime},
+	{flag: "mmin", add: namesake.Mmin},
+	{flag: "rounded-size", add: namesake.Size},
+	{flag: "empty", usage: "it has neither data nor children", set: namesake.Empty},
+	{flag: "ephemeral", usage: "it is ephemeral", set: (*find.Filter).Ephemeral},
+	{flag: "sequential", usage: "its name ends with a sequence number", set: (*find.Filter).Sequential},
 }
 
 func byAge(add func(*find.Filter, time.Time)) func(*find.Filter, string) error {
@@ -36,37 +52,79 @@ func byAge(add func(*find.Filter, time.Time)) func(*find.Filter, string) error {
 	}
 }
 
+// addTo adds the condition, with the value of its flag, to a filter.
+func (c condition) addTo(filter *find.Filter, value string) error {
+	switch {
+	case c.add != nil:
+		return c.add(filter, value)
+	case value != "":
+		return fmt.Errorf("after ! it takes no value, got %q", value)
+	}
+	c.set(filter)
+	return nil
+}
+
 // filterFlags are the conditions of find as they were typed.
 type filterFlags struct {
-	values                map[string]*[]string // by flag
-	ephemeral, sequential bool
-	admin                 adminPort
+	values          map[string]*[]string // by flag
+	switches        map[string]*bool
+	negated         []string // FLAG=VALUE of each condition after a "!"
+	minDepth, depth int
+	admin           adminPort
 }
 
 func (f *filterFlags) add(cmd *cobra.Command) {
-	f.values = make(map[string]*[]string)
+	flags := cmd.Flags()
+	f.values, f.switches = make(map[string]*[]string), make(map[string]*bool)
 	for _, c := range conditions {
-		f.values[c.flag] = cmd.Flags().StringArray(c.flag, nil, c.usage)
+		if c.add == nil {
+			f.switches[c.flag] = flags.Bool(c.flag, false, c.usage)
+		} else {
+			f.values[c.flag] = flags.StringArray(c.flag, nil, c.usage)
+		}
+		flags.Lookup(c.flag).Hidden = c.usage == ""
 	}
-	cmd.Flags().BoolVar(&f.ephemeral, "ephemeral", false, "it is ephemeral")
-	cmd.Flags().BoolVar(&f.sequential, "sequential", false, "its name ends with a sequence number")
+	spec.Choices(flags, "type", "d", "f")
+	flags.StringArrayVar(&f.negated, "not", nil, "")
+	flags.Lookup("not").Hidden = true
+	flags.IntVar(&f.depth, "depth", 0, "it is at most `N` levels below PATH")
+	flags.IntVar(&f.minDepth, "min-depth", 0, "it is at least `N` levels below PATH")
 	f.admin.flag(cmd)
 }
 
 func (f *filterFlags) parse(cmd *cobra.Command) (*find.Filter, error) {
 	filter := &find.Filter{AdminPort: int(f.admin)}
+	if f.depth < 0 || f.minDepth < 0 {
+		return nil, cli.UsageErrorf(cmd, "a depth must not be negative")
+	}
+	filter.MinDepth(f.minDepth)
+	if cmd.Flags().Changed("depth") {
+		filter.MaxDepth(f.depth)
+	}
 	for _, c := range conditions {
+		if c.add == nil {
+			if *f.switches[c.flag] {
+				c.set(filter)
+			}
+			continue
+		}
 		for _, text := range *f.values[c.flag] {
 			if err := c.add(filter, text); err != nil {
-				return nil, cli.UsageErrorf(cmd, "--%s: %v", c.flag, err)
+				return nil, cli.UsageErrorf(cmd, "--%s: %v", strings.TrimPrefix(c.flag, "rounded-"), err)
 			}
 		}
 	}
-	if f.ephemeral {
-		filter.Ephemeral()
-	}
-	if f.sequential {
-		filter.Sequential()
+	for _, text := range f.negated {
+		flag, value, _ := strings.Cut(text, "=")
+		i := slices.IndexFunc(conditions, func(c condition) bool { return c.flag == flag })
+		if i < 0 {
+			return nil, cli.UsageErrorf(cmd, "to negate a condition, put ! before it: ! --name keep")
+		}
+		var excluded find.Filter
+		if err := conditions[i].addTo(&excluded, value); err != nil {
+			return nil, cli.UsageErrorf(cmd, "! --%s: %v", flag, err)
+		}
+		filter.Not(&excluded)
 	}
 	return filter, nil
 }

@@ -1,10 +1,12 @@
 package znode
 
 import (
+	"bufio"
 	"bytes"
 	"cmp"
 	"context"
 	"errors"
+	"io"
 	"iter"
 	"slices"
 	"strings"
@@ -25,6 +27,8 @@ type findFlags struct {
 	long           bool
 	delete         bool
 	noPreserveRoot bool
+	dryRun, print0 bool
+	limit          int
 }
 
 func newFind(a *cli.App) *cobra.Command {
@@ -34,7 +38,10 @@ func newFind(a *cli.App) *cobra.Command {
 		Short: "Find znodes by name, age, size, owner or ACL",
 		Long: `Find prints the path of each znode in the subtrees at PATH that fulfils all
 conditions; each may be repeated. Without a PATH it searches the working directory of
-the shell, or everything.
+the shell, or everything. A ! before a condition negates it.
+
+These work as in find(1): -name, -iname, -path, -type, -empty, -size, -mtime, -mmin,
+-maxdepth, -mindepth, -not, and at the end -print, -print0, -ls, -delete or -exec CMD {} ';'.
 
 A number is compared as in --children '>=1000'; a size may end with k, M or G. --acl
 takes an entry such as world:anyone:w, and finds the znodes whose ACL gives that identity
@@ -64,8 +71,14 @@ fails, and exits with the status of the last that did.` + patternHelp,
 				return err
 			case w.delete && argv != nil:
 				return cli.UsageErrorf(cmd, "--delete and a command exclude each other")
+			case w.dryRun && !w.delete:
+				return cli.UsageErrorf(cmd, "--dry-run goes with --delete")
+			case w.limit < 0 || (w.limit > 0 && w.delete):
+				return cli.UsageErrorf(cmd, "--limit is a number of znodes, and does not go with --delete")
+			case w.print0 && (w.delete || w.long || argv != nil || a.Output == "json" || a.Output == "yaml"):
+				return cli.UsageErrorf(cmd, "--print0 prints only paths: it excludes -l, -o, --delete and a command")
 			case w.delete:
-				return deleteFound(a, cmd, roots, filter, w.noPreserveRoot)
+				return w.deleteFound(a, cmd, roots, filter)
 			case argv != nil:
 				err = checkForEach(cmd, runner.Command{Argv: argv})
 			}
@@ -74,11 +87,15 @@ fails, and exits with the status of the last that did.` + patternHelp,
 			}
 			return read(a, cmd, roots, func(ctx context.Context, conn *ops.Conn, roots []string) error {
 				var failures ops.Failures
-				found := filter.Find(ctx, conn, roots, ops.ScanOptions{Stat: w.long}, &failures)
-				if argv != nil {
+				found := first(w.limit, filter.Find(ctx, conn, roots, ops.ScanOptions{Stat: w.long}, &failures))
+				switch {
+				case argv != nil:
 					err = runForEach(a, cmd, conn, argv, found, &failures)
-				} else {
-					err = a.Print(listing(orFailures(entries(found), &failures), true, w.long))
+				case w.print0:
+					err = printWithNULs(a.Out, found)
+				default:
+					rows := orNotice(a, "find: no znode fulfils the conditions", orFailures(entries(found), &failures))
+					err = a.Print(listing(rows, listStyle{full: true, long: w.long}))
 				}
 				if status, ran := errors.AsType[cli.Reported](err); ran || err == nil {
 					return cmp.Or(failures.OrNil(), cli.Exit(int(status)))
@@ -91,15 +108,31 @@ fails, and exits with the status of the last that did.` + patternHelp,
 	cmd.Flags().BoolVarP(&w.long, "long", "l", false, "with size, number of children, version, time of change and owner")
 	cmd.Flags().BoolVar(&w.delete, "delete", false, "delete the znodes that are found")
 	cmd.Flags().BoolVar(&w.noPreserveRoot, "no-preserve-root", false, "let --delete delete every znode")
+	cmd.Flags().BoolVar(&w.dryRun, "dry-run", false, "list what --delete would try to delete")
+	cmd.Flags().BoolVar(&w.print0, "print0", false, "end each path with NUL, for xargs -0")
+	cmd.Flags().IntVar(&w.limit, "limit", 0, "stop after `N` znodes")
 	addSync(cmd)
 	return cmd
 }
 
-func deleteFound(a *cli.App, cmd *cobra.Command, roots []string, filter *find.Filter, noPreserveRoot bool) error {
-	if len(roots) == 0 && filter.SelectsAll() && !noPreserveRoot {
+func printWithNULs(w io.Writer, found iter.Seq2[ops.Visit, error]) error {
+	out := bufio.NewWriter(w)
+	for v, err := range found {
+		if err == nil {
+			_, err = out.WriteString(v.Path + "\x00")
+		}
+		if err != nil {
+			return cmp.Or(out.Flush(), err)
+		}
+	}
+	return out.Flush()
+}
+
+func (w *findFlags) deleteFound(a *cli.App, cmd *cobra.Command, roots []string, filter *find.Filter) error {
+	if len(roots) == 0 && filter.SelectsAll() && !w.noPreserveRoot {
 		return cli.UsageErrorf(cmd, "--delete needs a PATH or a condition")
 	}
-	g, err := a.OpenGate(cmd)
+	g, err := gateFor(a, cmd, w.dryRun)
 	if err != nil {
 		return err
 	}
@@ -107,7 +140,11 @@ func deleteFound(a *cli.App, cmd *cobra.Command, roots []string, filter *find.Fi
 	if err != nil {
 		return err
 	}
-	n, err := g.DeleteFound(a.Paths(roots), filter, noPreserveRoot)
+	if w.dryRun {
+		victims, err := g.PreviewDeleteFound(a.Paths(roots), filter, w.noPreserveRoot)
+		return printVictims(a, victims, err)
+	}
+	n, err := g.DeleteFound(a.Paths(roots), filter, w.noPreserveRoot)
 	if !hasAnswer(err) {
 		return err
 	}

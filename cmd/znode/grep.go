@@ -1,163 +1,154 @@
 package znode
 
 import (
-	"bytes"
 	"cmp"
 	"context"
-	"fmt"
 	"iter"
-	"regexp"
-	"unicode/utf8"
 
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/grep"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/find"
 )
 
-// match is a line of a value in which the expression of grep matches.
-type match struct {
-	Path string `json:"path"`
-	Line int    `json:"line"`
-	Text string `json:"text"`
-
-	at []int // where it matches in Text
+// grepFlags are the flags of grep.
+type grepFlags struct {
+	grep.Options
+	fixed, extended, basic                    bool
+	pathsOnly, without, count, silent, noPath bool
 }
 
 func newGrep(a *cli.App) *cobra.Command {
-	var ignoreCase, fixed, pathsOnly bool
+	var g grepFlags
 	cmd := &cobra.Command{
 		Use:   "grep RE [PATH…]",
 		Short: "Search the data of znodes for a regular expression",
 		Long: `Grep searches the data of the znodes at PATH and of all below them. For each line
 in which RE matches it prints the path, the number of the line and the line; a terminal
 shows only a part of a long one. Without a PATH it searches the working directory of the
-shell, or everything. It exits with 1 if nothing matches.
+shell, or everything. It exits with 1 if it selects no line. -r and -n change nothing.
 
-RE has the syntax of Go, which is that of grep -E for most purposes.` + patternHelp,
+RE has the syntax of Go, which is that of grep -E for most purposes. Each line of RE is an
+alternative. A match spans lines only if RE has \n or (?s).` + patternHelp,
 		Example: `  zooctl grep 'host(name)?=db1' /app
   zooctl grep -l -F 10.0.0.7 /`,
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.Reads(spec.Word, spec.Pattern.ZeroOrMore(), spec.Walks, spec.Exits(exit.No)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			text := args[0]
-			if fixed {
-				text = regexp.QuoteMeta(text)
-			}
-			if ignoreCase {
-				text = "(?i)" + text
-			}
-			re, err := regexp.Compile(text)
+			m, err := g.compile(cmd, args[0])
 			if err != nil {
-				return cli.UsageErrorf(cmd, "%v", err)
+				return err
 			}
 			return read(a, cmd, args[1:], func(ctx context.Context, conn *ops.Conn, paths []string) error {
+				s := grep.Search{Matcher: m}
 				var failures ops.Failures
-				some := false
-				found := func(yield func(match, error) bool) {
-					for m, err := range grep(find.Subtrees(ctx, conn, paths, ops.ScanOptions{Data: true}, &failures), re, pathsOnly) {
-						some = some || err == nil
-						if !yield(m, err) {
-							return
-						}
-					}
+				err := g.print(a, &s, find.Subtrees(ctx, conn, paths, ops.ScanOptions{Data: true}, &failures), &failures)
+				if hint := m.SyntaxHint(); hint != "" && err == nil {
+					a.Notice("grep: " + hint)
 				}
-				err := a.Print(matchList(orFailures(found, &failures), pathsOnly, a.Terminal))
-				if !some && err == nil {
+				switch {
+				case s.Selected && g.silent:
+					return nil
+				case !s.Selected && err == nil:
 					err = cli.Reported(exit.No)
 				}
 				return cmp.Or(failures.OrNil(), err)
 			})
 		},
 	}
-	cmd.Flags().BoolVarP(&ignoreCase, "ignore-case", "i", false, "ignore case")
-	cmd.Flags().BoolVarP(&fixed, "fixed-strings", "F", false, "take RE as literal text")
-	cmd.Flags().BoolVarP(&pathsOnly, "paths-only", "l", false, "print nothing but the paths")
+	f := cmd.Flags()
+	f.BoolVarP(&g.IgnoreCase, "ignore-case", "i", false, "ignore case")
+	f.BoolVarP(&g.fixed, "fixed-strings", "F", false, "take RE as literal text")
+	f.BoolVarP(&g.extended, "extended-regexp", "E", false, `read RE as grep -E does, with \< and \>`)
+	f.BoolVarP(&g.basic, "basic-regexp", "G", false, `read RE as plain grep does, with \| and \+`)
+	f.StringArrayP("regexp", "e", nil, "search for `RE`, in place of the first argument; may be repeated") // package namesake makes it that argument
+	f.BoolVarP(&g.Invert, "invert-match", "v", false, "select the lines that do not match")
+	f.BoolVarP(&g.Word, "word-regexp", "w", false, "match whole words only")
+	f.BoolVarP(&g.Line, "line-regexp", "x", false, "match whole lines only")
+	f.IntVarP(&g.MaxCount, "max-count", "m", 0, "select no more than `N` lines of a znode")
+	f.BoolVar(&g.OnlyMatching, "only-matching", false, "print each match instead of its line")
+	f.BoolVar(&g.noPath, "no-path", false, "print only the text of the lines; -h before RE is the same")
+	f.BoolVarP(&g.pathsOnly, "paths-only", "l", false, "print nothing but the paths")
+	f.BoolVarP(&g.without, "files-without-match", "L", false, "print the paths of the znodes without a selected line")
+	f.BoolVarP(&g.count, "count", "c", false, "print the number of selected lines of each znode")
+	f.BoolVarP(&g.silent, "silent", "q", false, "print nothing, and stop at the first selected line")
 	addSync(cmd)
 	return cmd
 }
 
-// grep finds the lines in which re matches, or the first of each znode.
-func grep(visits iter.Seq2[ops.Visit, error], re *regexp.Regexp, once bool) iter.Seq2[match, error] {
-	return func(yield func(match, error) bool) {
-		for v, err := range visits {
-			if err != nil {
-				yield(match{}, err)
-				return
-			}
-			if !re.Match(v.Data) {
-				continue
-			}
-			if !utf8.Valid(v.Data) {
-				if !yield(match{Path: v.Path, Line: 1, Text: fmt.Sprintf("(%d bytes that are no text)", len(v.Data))}, nil) {
-					return
-				}
-				continue
-			}
-			number, found := 0, false
-			for line := range bytes.Lines(v.Data) {
-				number++
-				line = bytes.TrimRight(line, "\r\n")
-				at := re.FindIndex(line)
-				if at == nil {
-					continue
-				}
-				found = true
-				if !yield(match{v.Path, number, string(line), at}, nil) {
-					return
-				}
-				if once {
-					break
-				}
-			}
-			if !found && !yield(match{Path: v.Path, Line: 1, Text: "(the match spans lines)"}, nil) {
-				return
-			}
+func (g *grepFlags) compile(cmd *cobra.Command, text string) (*grep.Matcher, error) {
+	switch {
+	case btoi(g.fixed)+btoi(g.extended)+btoi(g.basic) > 1:
+		return nil, cli.UsageErrorf(cmd, "-E, -F and -G exclude each other")
+	case g.pathsOnly && g.without:
+		return nil, cli.UsageErrorf(cmd, "-l and -L exclude each other")
+	case cmd.Flags().Changed("max-count") && g.MaxCount < 1:
+		return nil, cli.UsageErrorf(cmd, "-m is a number of lines, at least 1")
+	case g.fixed:
+		g.Syntax = grep.Fixed
+	case g.extended:
+		g.Syntax = grep.Extended
+	case g.basic:
+		g.Syntax = grep.Basic
+	}
+	if g.pathsOnly || g.without || g.silent {
+		g.MaxCount, g.OnlyMatching = 1, false
+	}
+	m, err := grep.Compile(text, g.Options)
+	if err != nil {
+		return nil, cli.UsageErrorf(cmd, "%v", err)
+	}
+	return m, nil
+}
+
+func (g *grepFlags) print(a *cli.App, s *grep.Search, visits iter.Seq2[ops.Visit, error], failures *ops.Failures) error {
+	switch {
+	case g.silent:
+		for _, err := range s.Lines(visits) {
+			return err
 		}
+		return nil
+	case g.without:
+		return a.Print(g.countTable(orFailures(s.Misses(visits), failures)))
+	case g.count && !g.pathsOnly:
+		return a.Print(g.countTable(orFailures(s.Counts(visits), failures)))
 	}
+	return a.Print(g.matchTable(orFailures(s.Lines(visits), failures), a.Terminal))
 }
 
-func matchList(found iter.Seq2[match, error], pathsOnly, terminal bool) render.View {
-	columns := []render.Column[match]{{Name: "path", Cell: func(m match) any { return m.Path }}}
-	if !pathsOnly {
-		columns = append(columns,
-			render.Column[match]{Name: "line", Cell: func(m match) any { return m.Line }},
-			render.Column[match]{Name: "text", Cell: func(m match) any {
-				if terminal {
-					return m.excerpt()
-				}
-				return m.Text
-			}},
-		)
+func (g *grepFlags) countTable(counts iter.Seq2[grep.Count, error]) render.View {
+	columns := []render.Column[grep.Count]{
+		{Name: "path", Cell: func(c grep.Count) any { return c.Path }},
+		{Name: "lines", Cell: func(c grep.Count) any { return c.Lines }},
 	}
-	return render.Table[match]{Rows: found, Columns: columns}
+	if g.without {
+		columns = columns[:1]
+	} else if g.noPath {
+		columns = columns[1:]
+	}
+	return render.Table[grep.Count]{Rows: counts, Columns: columns}
 }
 
-// excerptSide is how many bytes of a long line are shown before and after a match.
-const excerptSide = 60
-
-// excerpt is the part of a long line around the match.
-func (m match) excerpt() string {
-	if len(m.Text) <= 3*excerptSide || m.at == nil {
-		return m.Text
+func (g *grepFlags) matchTable(found iter.Seq2[grep.Match, error], terminal bool) render.View {
+	columns := []render.Column[grep.Match]{
+		{Name: "path", Cell: func(m grep.Match) any { return m.Path }},
+		{Name: "line", Cell: func(m grep.Match) any { return m.Line }},
+		{Name: "text", Cell: func(m grep.Match) any {
+			if terminal {
+				return m.Excerpt()
+			}
+			return m.Text
+		}},
 	}
-	from, to := max(0, m.at[0]-excerptSide), min(len(m.Text), min(m.at[1], m.at[0]+excerptSide)+excerptSide)
-	for from > 0 && !utf8.RuneStart(m.Text[from]) {
-		from--
+	if g.pathsOnly {
+		columns = columns[:1]
+	} else if g.noPath {
+		columns = columns[2:]
 	}
-	for to < len(m.Text) && !utf8.RuneStart(m.Text[to]) {
-		to++
-	}
-	text := m.Text[from:to]
-	if from > 0 {
-		text = "…" + text
-	}
-	if to < len(m.Text) {
-		text += "…"
-	}
-	return text
+	return render.Table[grep.Match]{Rows: found, Columns: columns}
 }

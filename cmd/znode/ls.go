@@ -18,10 +18,22 @@ import (
 	"github.com/zooctl/zooctl/ops/find"
 )
 
+// lsFlags are the flags of ls.
+type lsFlags struct {
+	listStyle
+	recursive, itself, reverse, oneColumn bool
+	order                                 string
+	limit, depth                          int
+}
+
+// listStyle is how a list of znodes is shown.
+type listStyle struct {
+	full            bool // paths instead of names
+	long, withUnits bool
+}
+
 func newLs(a *cli.App) *cobra.Command {
-	var recursive, long bool
-	var order string
-	var limit int
+	var l lsFlags
 	cmd := &cobra.Command{
 		Use:   "ls [PATH…]",
 		Short: "List the children of znodes",
@@ -31,59 +43,100 @@ paths. Without a path it lists the working directory of the shell, or the root.
 
 On a terminal the names are in columns, with node-2 before node-10. A parent ends with "/"
 and an ephemeral znode with "*". Encoded URLs are decoded; -o wide shows names as stored.
+There, with -l or a pattern, a znode without children is listed itself.
 
---sort puts the largest or newest first. JSON has both path and name, and with -l the
-whole Stat. With -s it is one object of children and stats.` + patternHelp,
+--sort puts the largest or newest first; -S and -t are short for it. JSON has both path and
+name, and with -l the whole Stat. With -s it is one object of children and stats.` + patternHelp,
 		Example: `  zooctl ls /app
   zooctl ls -R -l /app --sort size --limit 10`,
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.Reads(spec.Pattern.ZeroOrMore(), spec.Walks),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			compare, known := orders[order]
-			switch {
+			switch _, known := orders[l.order]; {
 			case !known:
-				return cli.UsageErrorf(cmd, "--sort %s: want one of %s", order, orderNames())
-			case limit < 0:
+				return cli.UsageErrorf(cmd, "--sort %s: want one of %s", l.order, orderNames())
+			case l.limit < 0:
 				return cli.UsageErrorf(cmd, "--limit: a number is negative")
+			case cmd.Flags().Changed("depth") && (l.depth < 1 || !l.recursive):
+				return cli.UsageErrorf(cmd, "--depth is a number of levels, at least 1, and goes with -R")
 			}
 			return read(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
-				opts := ops.ScanOptions{Stat: long || compare != nil, Depth: 1}
-				if recursive {
-					opts.Depth = 0
-				}
 				var failures ops.Failures
-				found := entries(below(find.Subtrees(ctx, conn, paths, opts, &failures)))
-				if forPeople(a) && !recursive {
-					found = inNaturalOrder(found)
-				}
-				if compare != nil {
-					found = sorted(found, compare)
-				}
-				found = orFailures(first(limit, found), &failures)
-				full := recursive || isList(a, args, paths)
-				view := listing(found, full, long)
-				switch {
-				case asksForStat(cmd) && (a.Output == "json" || a.Output == "yaml"):
+				l.full = l.recursive || l.itself || isList(a, args, paths)
+				found := orFailures(l.rows(ctx, a, conn, paths, &failures), &failures)
+				if asksForStat(cmd) && (a.Output == "json" || a.Output == "yaml") {
 					return cmp.Or(printWithStats(ctx, a, conn, found, paths), failures.OrNil())
-				case forPeople(a) && (long || recursive):
-					view = listing(withReadableNames(found), full, long)
-				case forPeople(a):
-					view = marked(withReadableNames(withMarks(ctx, a, conn, found)), full)
 				}
-				err := a.Print(view)
+				err := a.Print(l.view(ctx, a, conn, orNotice(a, "ls "+paths[0]+": no children", found)))
 				return cmp.Or(err, readStatIfAsked(ctx, a, cmd, conn, paths), failures.OrNil())
 			})
 		},
 	}
-	cmd.Flags().BoolVarP(&recursive, "recursive", "R", false, "list the whole subtree; -r is the same")
-	cmd.Flags().BoolVarP(&long, "long", "l", false, "with size, number of children, version, time of change and owner")
-	cmd.Flags().StringVar(&order, "sort", "name", "in the order of `WHAT`: "+orderNames())
+	cmd.Flags().BoolVarP(&l.recursive, "recursive", "R", false, "list the whole subtree; -r is the same")
+	cmd.Flags().IntVar(&l.depth, "depth", 0, "with -R, list `N` levels")
+	cmd.Flags().BoolVarP(&l.long, "long", "l", false, "with size, number of children, version, time of change and owner")
+	cmd.Flags().BoolVarP(&l.itself, "directory", "d", false, "list each PATH itself, and not its children")
+	cmd.Flags().BoolVarP(&l.oneColumn, "one-column", "1", false, "one name to a line, also on a terminal")
+	cmd.Flags().BoolVar(&l.reverse, "reverse", false, "reverse the order")
+	cmd.Flags().StringVar(&l.order, "sort", "name", "in the order of `WHAT`: "+orderNames())
 	spec.Choices(cmd.Flags(), "sort", slices.Sorted(maps.Keys(orders))...)
-	cmd.Flags().IntVar(&limit, "limit", 0, "list the first `N` only")
+	cmd.Flags().IntVar(&l.limit, "limit", 0, "list the first `N` only")
 	alsoLetter(cmd.Flags(), "recursive", "r")
+	addHumanReadable(cmd, &l.withUnits)
 	addStat(cmd)
 	addSync(cmd)
 	return cmd
+}
+
+// rows returns the znodes to list, in order.
+func (l *lsFlags) rows(ctx context.Context, a *cli.App, conn *ops.Conn, paths []string, failures *ops.Failures) iter.Seq2[ops.Entry, error] {
+	found := l.walk(ctx, a, conn, paths, failures)
+	if forPeople(a) && !l.recursive {
+		found = inNaturalOrder(found)
+	}
+	if compare := orders[l.order]; compare != nil {
+		found = sorted(found, compare)
+	}
+	if l.reverse {
+		found = asAWhole(found, func(all []ops.Entry) error { slices.Reverse(all); return nil })
+	}
+	return first(l.limit, found)
+}
+
+func (l *lsFlags) walk(ctx context.Context, a *cli.App, conn *ops.Conn, paths []string, failures *ops.Failures) iter.Seq2[ops.Entry, error] {
+	opts := ops.ScanOptions{Stat: l.long || orders[l.order] != nil, Depth: 1}
+	if l.itself {
+		var roots find.Filter
+		roots.MaxDepth(0)
+		return entries(roots.Find(ctx, conn, paths, opts, failures))
+	}
+	if l.recursive {
+		opts.Depth = l.depth
+	}
+	visits := find.Subtrees(ctx, conn, paths, opts, failures)
+	if !forPeople(a) || l.recursive || (!l.long && !l.full) {
+		return entries(below(visits))
+	}
+	return func(yield func(ops.Entry, error) bool) {
+		for e, err := range entries(childrenOrLeaf(visits)) {
+			if e.Path == paths[0] { // its name would look like that of a child
+				e.Name = e.Path
+			}
+			if !yield(e, err) {
+				return
+			}
+		}
+	}
+}
+
+func (l *lsFlags) view(ctx context.Context, a *cli.App, conn *ops.Conn, found iter.Seq2[ops.Entry, error]) render.View {
+	switch {
+	case !forPeople(a):
+		return listing(found, l.listStyle)
+	case l.long || l.recursive || l.oneColumn:
+		return listing(withReadableNames(found), listStyle{full: l.full, long: l.long})
+	}
+	return marked(withReadableNames(withMarks(ctx, a, conn, found)), l.full)
 }
 
 // printWithStats prints a list and the Stat of its parents as one document.
@@ -138,20 +191,24 @@ func btoi(b bool) int {
 }
 
 // listing returns the table for a list of znodes.
-func listing(entries iter.Seq2[ops.Entry, error], full, long bool) render.View {
+func listing(entries iter.Seq2[ops.Entry, error], style listStyle) render.View {
 	columns := []render.Column[ops.Entry]{{Name: "path", Cell: func(e ops.Entry) any {
-		if full {
+		if style.full {
 			return e.Path
 		}
 		return e.Name
 	}}}
-	if long {
+	if style.long {
 		for _, c := range statColumns {
 			columns = append(columns, render.Column[ops.Entry]{Name: c.name, Cell: func(e ops.Entry) any {
 				if e.Stat == nil {
 					return "-" // it may not be read
 				}
-				return c.cell(e.Stat)
+				cell := c.cell(e.Stat)
+				if size, ok := cell.(render.Size); ok && style.withUnits {
+					return size.Text(true)
+				}
+				return cell
 			}})
 		}
 	}

@@ -1,13 +1,12 @@
 package znode
 
 import (
-	"cmp"
 	"context"
 	"iter"
 	"slices"
-	"strings"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/naturalorder"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -58,7 +57,7 @@ func withMarks(ctx context.Context, a *cli.App, conn *ops.Conn, found iter.Seq2[
 // inNaturalOrder sorts znodes so that node-2 comes before node-10.
 func inNaturalOrder(found iter.Seq2[ops.Entry, error]) iter.Seq2[ops.Entry, error] {
 	return asAWhole(found, func(all []ops.Entry) error {
-		slices.SortFunc(all, func(x, y ops.Entry) int { return compareNaturally(x.Path, y.Path) })
+		slices.SortFunc(all, func(x, y ops.Entry) int { return naturalorder.Compare(x.Path, y.Path) })
 		return nil
 	})
 }
@@ -99,30 +98,4 @@ func collect(found iter.Seq2[ops.Entry, error]) ([]ops.Entry, error) {
 		all = append(all, e)
 	}
 	return all, nil
-}
-
-// compareNaturally compares runs of digits as numbers of any length, and all else as bytes.
-func compareNaturally(x, y string) int {
-	tie := strings.Compare(x, y)
-	for x != "" && y != "" {
-		i, j := leadingDigits(x), leadingDigits(y)
-		order := cmp.Compare(x[0], y[0])
-		if i > 0 && j > 0 {
-			m, n := strings.TrimLeft(x[:i], "0"), strings.TrimLeft(y[:j], "0")
-			order = cmp.Or(len(m)-len(n), strings.Compare(m, n))
-		}
-		if order != 0 {
-			return order
-		}
-		x, y = x[max(i, 1):], y[max(j, 1):]
-	}
-	return cmp.Or(len(x)-len(y), tie)
-}
-
-func leadingDigits(s string) int {
-	n := 0
-	for n < len(s) && s[n] >= '0' && s[n] <= '9' {
-		n++
-	}
-	return n
 }

@@ -74,6 +74,54 @@ func below(visits iter.Seq2[ops.Visit, error]) iter.Seq2[ops.Visit, error] {
 	}
 }
 
+// childrenOrLeaf is [below], except that a root without children stands for itself, as a file does for ls(1).
+func childrenOrLeaf(visits iter.Seq2[ops.Visit, error]) iter.Seq2[ops.Visit, error] {
+	return func(yield func(ops.Visit, error) bool) {
+		var root *ops.Visit // until a child of it comes
+		for v, err := range visits {
+			if root != nil && err == nil && v.Depth == 0 && !yield(*root, nil) {
+				return
+			}
+			root = nil
+			switch {
+			case err != nil || v.Depth > 0:
+				if !yield(v, err) {
+					return
+				}
+			case v.Err == nil:
+				root = new(v)
+			}
+		}
+		if root != nil {
+			yield(*root, nil)
+		}
+	}
+}
+
+// orNotice tells a user at a terminal that there was no row.
+func orNotice[T any](a *cli.App, notice string, rows iter.Seq2[T, error]) iter.Seq2[T, error] {
+	if !forPeople(a) {
+		return rows
+	}
+	return func(yield func(T, error) bool) {
+		empty := true
+		for v, err := range rows {
+			empty = false
+			if !yield(v, err) {
+				return
+			}
+		}
+		if empty {
+			a.Notice(notice)
+		}
+	}
+}
+
+// addHumanReadable adds the flag for which -h stands, unless it is the last word of the line.
+func addHumanReadable(cmd *cobra.Command, p *bool) {
+	cmd.Flags().BoolVar(p, "human-readable", false, "sizes with units, also in a pipe; -h before PATH is the same")
+}
+
 // entries are visits as the rows of a listing.
 func entries(visits iter.Seq2[ops.Visit, error]) iter.Seq2[ops.Entry, error] {
 	return func(yield func(ops.Entry, error) bool) {

@@ -17,7 +17,7 @@ import (
 
 func newRm(a *cli.App) *cobra.Command {
 	opts := ops.RemoveOptions{Version: ops.Any}
-	force := false
+	var force, dryRun bool
 	cmd := &cobra.Command{
 		Use:   "rm PATH…",
 		Short: "Delete znodes",
@@ -39,24 +39,45 @@ After an interruption, the same command continues with what is left.` + patternH
 			case cmd.Flags().Changed("rate") && (opts.Rate <= 0 || !opts.Recursive):
 				return cli.UsageErrorf(cmd, "--rate is a number of znodes, at least 1, and goes with -r")
 			}
-			g, err := a.OpenGate(cmd)
+			g, err := gateFor(a, cmd, dryRun)
 			if err != nil {
 				return err
+			}
+			if dryRun {
+				victims, err := g.PreviewRemove(a.Paths(args), opts)
+				return printVictims(a, victims, ignoreMissing(force, err))
 			}
 			all, err := g.Remove(a.Paths(args), opts)
 			if !hasAnswer(err) {
 				return err
 			}
-			if failures, partial := errors.AsType[ops.Failures](err); partial && force {
-				err = slices.DeleteFunc(failures, func(e *ops.Error) bool { return errors.Is(e, ops.ErrNoNode) }).OrNil()
-			}
-			return cmp.Or(a.Print(render.Silent{Value: all}), err)
+			return cmp.Or(a.Print(render.Silent{Value: all}), ignoreMissing(force, err))
 		},
 	}
-	cmd.Flags().BoolVarP(&opts.Recursive, "recursive", "r", false, "with everything below")
+	cmd.Flags().BoolVarP(&opts.Recursive, "recursive", "r", false, "with everything below; -R is the same")
+	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "list what rm would try to delete")
 	cmd.Flags().BoolVarP(&force, "force", "f", false, "a missing znode is no error")
 	cmd.Flags().Int32VarP(&opts.Version, "version", "v", ops.Any, "only if the version is `N`; -1 is any")
 	cmd.Flags().BoolVar(&opts.NoPreserveRoot, "no-preserve-root", false, "also /, /* and /zookeeper")
 	cmd.Flags().IntVar(&opts.Rate, "rate", 0, "with -r, delete `N` znodes in a second at most")
 	return cmd
+}
+
+// ignoreMissing removes the znodes that do not exist from the failures in err, if force is set.
+func ignoreMissing(force bool, err error) error {
+	if failures, partial := errors.AsType[ops.Failures](err); partial && force {
+		return slices.DeleteFunc(failures, func(e *ops.Error) bool { return errors.Is(e, ops.ErrNoNode) }).OrNil()
+	}
+	return err
+}
+
+// printVictims prints the answer of a dry run.
+func printVictims(a *cli.App, victims []ops.Entry, err error) error {
+	if !hasAnswer(err) || (err != nil && len(victims) == 0) {
+		return err
+	}
+	for i, v := range victims {
+		victims[i] = ops.Entry{Path: v.Path, Name: ops.Base(v.Path)}
+	}
+	return cmp.Or(a.Print(listing(orNotice(a, "there is nothing to delete", render.Rows(victims)), listStyle{full: true})), err)
 }

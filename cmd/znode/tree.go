@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/naturalorder"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
@@ -27,8 +28,14 @@ type branch struct {
 	label string
 }
 
+// treeOptions are the flags of tree.
+type treeOptions struct {
+	ops.ScanOptions
+	withUnits bool
+}
+
 func newTree(a *cli.App) *cobra.Command {
-	var opts ops.ScanOptions
+	var opts treeOptions
 	cmd := &cobra.Command{
 		Use:   "tree [PATH]",
 		Short: "Draw a znode with all below it",
@@ -44,6 +51,7 @@ same shape. --values adds the beginning of each value, and in JSON the whole val
 			if opts.Depth < 0 {
 				return cli.UsageErrorf(cmd, "--depth: a number is negative")
 			}
+			opts.Stat = opts.Stat || opts.withUnits
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				if err := syncIfAsked(ctx, cmd, conn); err != nil {
 					return err
@@ -61,20 +69,21 @@ same shape. --values adds the beginning of each value, and in JSON the whole val
 			})
 		},
 	}
-	cmd.Flags().IntVar(&opts.Depth, "depth", 0, "draw `N` levels; 0 is all")
+	cmd.Flags().IntVar(&opts.Depth, "depth", 0, "draw `N` levels; 0 is all; -L is the same")
 	cmd.Flags().BoolVarP(&opts.Stat, "long", "l", false, "with the size of each value")
 	cmd.Flags().BoolVar(&opts.Data, "values", false, "with each value, shortened to one line")
+	addHumanReadable(cmd, &opts.withUnits)
 	addSync(cmd)
 	return cmd
 }
 
 // readBranches reads a subtree. If some znodes may not be read, it returns all others and [ops.Failures].
-func readBranches(ctx context.Context, a *cli.App, conn *ops.Conn, root string, opts ops.ScanOptions) (*branch, error) {
+func readBranches(ctx context.Context, a *cli.App, conn *ops.Conn, root string, opts treeOptions) (*branch, error) {
 	const indent, pipeWidth, minPreview = 4, 120, 12
 	columns, _ := a.Window()
 	var failures ops.Failures
 	var above []*branch // the last znode and its parents
-	for v, err := range find.Subtrees(ctx, conn, []string{root}, opts, &failures) {
+	for v, err := range find.Subtrees(ctx, conn, []string{root}, opts.ScanOptions, &failures) {
 		if err != nil {
 			return nil, err
 		}
@@ -99,7 +108,7 @@ func readBranches(ctx context.Context, a *cli.App, conn *ops.Conn, root string, 
 	return above[0], failures.OrNil()
 }
 
-func newBranch(a *cli.App, v ops.Visit, opts ops.ScanOptions) *branch {
+func newBranch(a *cli.App, v ops.Visit, opts treeOptions) *branch {
 	b := &branch{Path: v.Path, Name: ops.Base(v.Path)}
 	if v.Depth == 0 {
 		b.Name = v.Path // the others are below it
@@ -112,7 +121,7 @@ func newBranch(a *cli.App, v ops.Visit, opts ops.ScanOptions) *branch {
 		return b
 	}
 	b.Size = new(v.Stat.DataLength)
-	b.label += "  " + render.Size(*b.Size).Text(a.Terminal)
+	b.label += "  " + render.Size(*b.Size).Text(a.Terminal || opts.withUnits)
 	if opts.Depth > 0 && v.Depth == opts.Depth && v.Stat.NumChildren > 0 {
 		b.Hidden = v.Stat.NumChildren
 		b.label += fmt.Sprintf("  +%d", b.Hidden)
@@ -121,7 +130,7 @@ func newBranch(a *cli.App, v ops.Visit, opts ops.ScanOptions) *branch {
 }
 
 func (b *branch) sortNaturally() {
-	slices.SortFunc(b.Children, func(x, y *branch) int { return compareNaturally(x.Name, y.Name) })
+	slices.SortFunc(b.Children, func(x, y *branch) int { return naturalorder.Compare(x.Name, y.Name) })
 	for _, c := range b.Children {
 		c.sortNaturally()
 	}

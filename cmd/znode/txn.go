@@ -15,6 +15,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/internal/input"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/plaintext"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -58,7 +59,7 @@ and # begins a comment.`,
 				defer f.Close()
 				in, name = f, args[0]
 			}
-			txn, steps, err := readTxn(a, in, a.MaxValue(cmd.Context()))
+			txn, steps, err := readTxn(a, input.Reader(cmd.Context(), in), a.MaxValue(cmd.Context()))
 			if err != nil {
 				return &cli.Failure{Op: "txn", Path: name, Err: err}
 			}

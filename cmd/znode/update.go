@@ -11,6 +11,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/lazyregexp"
+	"github.com/zooctl/zooctl/internal/shellquote"
 	"github.com/zooctl/zooctl/ops/content"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
@@ -84,6 +85,12 @@ func setFields(cmd *cobra.Command, assignments []string) (func([]byte) ([]byte, 
 		if !ok {
 			return nil, cli.UsageErrorf(cmd, "--field %s: want NAME=VALUE", text)
 		}
+		if operator := operatorAtEnd().FindString(name); operator != "" {
+			return nil, operatorError(cmd, text, strings.TrimSuffix(name, operator), operator, value)
+		}
+		if strings.HasPrefix(value, "=") {
+			return nil, cli.UsageErrorf(cmd, `--field %s: one = sets a field; a string that begins with = takes quotes: '%s="%s"'`, text, name, value)
+		}
 		field, err := content.ParseField(name)
 		if err != nil {
 			return nil, cli.UsageErrorf(cmd, "--field: %v", err)
@@ -99,6 +106,17 @@ func setFields(cmd *cobra.Command, assignments []string) (func([]byte) ([]byte, 
 		}
 		return data, nil
 	}, nil
+}
+
+// operatorAtEnd matches what jq would read as a part of the operator before "=", and the blanks around it.
+var operatorAtEnd = lazyregexp.New(`\s*(?:[-+*/%|]|//)\s*$|\s+$`)
+
+// operatorError refuses an assignment in the style of jq, whose operator would become a part of the name.
+func operatorError(cmd *cobra.Command, text, name, operator, value string) error {
+	if strings.TrimSpace(operator) == "" {
+		return cli.UsageErrorf(cmd, "--field %s: leave out the blanks around =: --field %s", text, shellquote.Word(name+"="+strings.TrimSpace(value)))
+	}
+	return cli.UsageErrorf(cmd, `--field %s: only = sets a field; to compute, use: update PATH -- jq %s; a name with such an end takes quotes: ."a+"`, text, shellquote.Quote(text))
 }
 
 // fieldName ends at the first "=" outside quotes.

@@ -40,8 +40,7 @@ func (f *Filter) byACL(ctx context.Context, conn *ops.Conn, visits iter.Seq2[ops
 				if a.Err != nil && !errors.Is(a.Err, ops.ErrNoNode) {
 					*failures = append(*failures, &ops.Error{Op: "acl get", Path: paths[i], Err: a.Err})
 				}
-				lacks := func(e wire.ACL) bool { return !grants(a.ACL, e) }
-				if !slices.ContainsFunc(f.wanted, lacks) && !yield(batch[i], nil) {
+				if f.matchesACL(batch[i], a.ACL, a.Err) && !yield(batch[i], nil) {
 					return false
 				}
 			}
@@ -59,6 +58,16 @@ func (f *Filter) byACL(ctx context.Context, conn *ops.Conn, visits iter.Seq2[ops
 		}
 		flush()
 	}
+}
+
+// matchesACL checks the conditions on the ACL of a znode. One that could not be read fulfils none.
+func (f *Filter) matchesACL(v ops.Visit, acl []wire.ACL, unread error) bool {
+	grantsWanted := func(f *Filter) bool {
+		return !slices.ContainsFunc(f.wanted, func(e wire.ACL) bool { return !grants(acl, e) })
+	}
+	return unread == nil && grantsWanted(f) && !slices.ContainsFunc(f.excluded, func(other *Filter) bool {
+		return grantsWanted(other) && other.matchesWithoutACL(v.Path, &v.Stat, v.Err)
+	})
 }
 
 // grants reports whether an ACL gives an identity all the permissions of wanted.

@@ -2,13 +2,18 @@ package find
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"iter"
 	"regexp"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/zooctl/zooctl/internal/lazyregexp"
 	"github.com/zooctl/zooctl/internal/pattern"
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/internal/sequence"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
@@ -21,9 +26,12 @@ type Filter struct {
 	byStat    []func(*ops.Stat) bool
 	wanted    []wire.ACL
 	addresses []owner
+	excluded  []*Filter
+	minDepth  int
+	maxDepth  *int // nil is any
 }
 
-// SelectsAll reports whether f has no condition. The name "*" is none.
+// SelectsAll reports whether f has no condition. The name "*" is none, nor is a depth or a negation.
 func (f *Filter) SelectsAll() bool { return len(f.byPath)+len(f.byStat)+len(f.wanted) == 0 }
 
 // Name requires a name that matches a pattern of sh.
@@ -34,6 +42,45 @@ func (f *Filter) Name(text string) error {
 	}
 	return err
 }
+
+// NameInAnyCase is [Filter.Name] without regard to upper and lower case.
+func (f *Filter) NameInAnyCase(text string) error {
+	name, err := pattern.ParseName(strings.ToLower(text))
+	if err == nil && !name.MatchesAll() {
+		f.byPath = append(f.byPath, func(path string) bool { return name.Match(strings.ToLower(ops.Base(path))) })
+	}
+	return err
+}
+
+// Path requires a path that matches a pattern of sh as a whole. Its wildcards also match "/".
+func (f *Filter) Path(text string) error {
+	const slash = "\x01" // no path has it, and the pattern of a name may
+	whole, err := pattern.ParseName(strings.ReplaceAll(text, "/", slash))
+	switch {
+	case strings.IndexAny(text, "/*?[") != 0:
+		return fmt.Errorf("%q matches no path: begin it with / or *", text)
+	case err != nil:
+		return fmt.Errorf("%q is no pattern: %w", text, errors.Unwrap(err))
+	case strings.Trim(text, "/*") != "" || text == "/":
+		f.byPath = append(f.byPath, func(path string) bool { return whole.Match(strings.ReplaceAll(path, "/", slash)) })
+	default: // a depth, which protects nothing from a deletion
+		f.Not(&Filter{byPath: []func(string) bool{func(path string) bool { return !whole.Match(strings.ReplaceAll(path, "/", slash)) }}})
+	}
+	return nil
+}
+
+// Not requires that a znode fails at least one condition of other, apart from its depths. Where
+// that cannot be read, the znode is not selected.
+func (f *Filter) Not(other *Filter) {
+	f.excluded = append(f.excluded, other)
+	f.addresses = append(f.addresses, other.addresses...)
+}
+
+// MinDepth requires a znode at least n levels below its root.
+func (f *Filter) MinDepth(n int) { f.minDepth = n }
+
+// MaxDepth requires a znode at most n levels below its root.
+func (f *Filter) MaxDepth(n int) { f.maxDepth = &n }
 
 // Regex requires that a regular expression matches in the path.
 func (f *Filter) Regex(text string) error {
@@ -47,10 +94,13 @@ func (f *Filter) Regex(text string) error {
 // matchesEveryPath recognizes what an empty variable leaves of expressions such as "^/$APP.*".
 var matchesEveryPath = lazyregexp.New(`^(\$|\^?/?((\.\*)+\$?)?)$`)
 
-var sequenceNumber = lazyregexp.New(`\d{10}$`)
+// Sequential requires a name that ends with a sequence number, and not with a time or a hash.
+func (f *Filter) Sequential() {
+	f.byPath = append(f.byPath, func(path string) bool { return sequence.After(path) > 0 || afterDigit().MatchString(path) })
+}
 
-// Sequential requires a name that ends with a sequence number.
-func (f *Filter) Sequential() { f.byPath = append(f.byPath, sequenceNumber().MatchString) }
+// afterDigit matches a small sequence number after a prefix that ends with a digit, such as worker1.
+var afterDigit = lazyregexp.New(`0000\d{6}$`)
 
 // Ephemeral requires an ephemeral znode.
 func (f *Filter) Ephemeral() {
@@ -87,7 +137,10 @@ func (f *Filter) compare(comparison string, number func(*ops.Stat) int64) error 
 
 // Find visits the znodes at roots and below that fulfil all conditions. It reads what they need besides opts.
 func (f *Filter) Find(ctx context.Context, conn *ops.Conn, roots []string, opts ops.ScanOptions, failures *ops.Failures) iter.Seq2[ops.Visit, error] {
-	opts.Stat = opts.Stat || len(f.byStat) > 0
+	opts.Stat = opts.Stat || f.anyPart(func(f *Filter) bool { return len(f.byStat) > 0 })
+	if f.maxDepth != nil {
+		opts.Depth = max(1, *f.maxDepth) // 0 would be all
+	}
 	found := func(yield func(ops.Visit, error) bool) {
 		if err := f.findOwners(ctx, conn); err != nil {
 			yield(ops.Visit{}, err)
@@ -96,7 +149,7 @@ func (f *Filter) Find(ctx context.Context, conn *ops.Conn, roots []string, opts 
 		var stat ops.Stat // a pointer into v would allocate for each znode
 		for v, err := range Subtrees(ctx, conn, roots, opts, failures) {
 			stat = v.Stat
-			if err == nil && !f.matchesWithoutACL(v.Path, &stat, v.Err) {
+			if err == nil && (!f.isAtDepth(v.Depth) || !f.matchesWithoutACL(v.Path, &stat, v.Err)) {
 				continue
 			}
 			if !yield(v, err) {
@@ -104,10 +157,19 @@ func (f *Filter) Find(ctx context.Context, conn *ops.Conn, roots []string, opts 
 			}
 		}
 	}
-	if len(f.wanted) == 0 {
+	if !f.anyPart(func(f *Filter) bool { return len(f.wanted) > 0 }) {
 		return found
 	}
 	return f.byACL(ctx, conn, found, failures)
+}
+
+// anyPart reports whether f or a filter that it excludes has a property.
+func (f *Filter) anyPart(has func(*Filter) bool) bool {
+	return has(f) || slices.ContainsFunc(f.excluded, has)
+}
+
+func (f *Filter) isAtDepth(depth int) bool {
+	return depth >= f.minDepth && (f.maxDepth == nil || depth <= *f.maxDepth)
 }
 
 // matchesWithoutACL checks all conditions but the ACL. An unreadable znode has no Stat to check.
@@ -119,6 +181,11 @@ func (f *Filter) matchesWithoutACL(path string, stat *ops.Stat, unread error) bo
 	}
 	for _, holds := range f.byStat {
 		if unread != nil || !holds(stat) {
+			return false
+		}
+	}
+	for _, other := range f.excluded {
+		if (unread != nil && len(other.byStat) > 0) || (len(other.wanted) == 0 && other.matchesWithoutACL(path, stat, unread)) {
 			return false
 		}
 	}

@@ -18,18 +18,7 @@ func (g *Gate) DeleteFound(patterns []string, filter *find.Filter, noPreserveRoo
 	var failures ops.Failures
 	c := &change{subject: severalOf(patterns) + " --delete", draft: &journal.Draft{}}
 	err = g.Do(func(ctx context.Context, conn *ops.Conn) (err error) {
-		var roots []string
-		roots, failures, err = find.Matches(ctx, conn, patterns)
-		if err == nil && filter.SelectsAll() && !noPreserveRoot {
-			err = refuseEverything(patterns, roots)
-		}
-		if err == nil {
-			roots, err = merge(roots, true)
-		}
-		if err != nil {
-			return err
-		}
-		victims, err = deletable(conn, filter.Find(ctx, conn, roots, ops.ScanOptions{Stat: true}, &failures))
+		victims, failures, err = selectFound(ctx, conn, patterns, filter, noPreserveRoot)
 		if err != nil {
 			return err
 		}
@@ -54,6 +43,22 @@ func (g *Gate) DeleteFound(patterns []string, filter *find.Filter, noPreserveRoo
 	}
 	err = g.admitAndRun(c)
 	return deleted, cmp.Or(err, failures.OrNil())
+}
+
+// selectFound returns the znodes below patterns that a filter selects and that may be deleted.
+func selectFound(ctx context.Context, conn *ops.Conn, patterns []string, filter *find.Filter, noPreserveRoot bool) ([]ops.Entry, ops.Failures, error) {
+	roots, failures, err := find.Matches(ctx, conn, patterns)
+	if err == nil && filter.SelectsAll() && !noPreserveRoot {
+		err = refuseEverything(patterns, roots)
+	}
+	if err == nil {
+		roots, err = merge(roots, true)
+	}
+	if err != nil {
+		return nil, nil, err
+	}
+	victims, err := deletable(conn, filter.Find(ctx, conn, roots, ops.ScanOptions{Stat: true}, &failures))
+	return victims, failures, err
 }
 
 // deletable collects the znodes that do not belong to the servers.

@@ -1,0 +1,202 @@
+// Package grep selects the lines of values as grep(1) does.
+package grep
+
+import (
+	"bytes"
+	"fmt"
+	"iter"
+	"regexp"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+)
+
+// Syntax is how an expression is read.
+type Syntax int
+
+// Go's syntax is that of grep -E, except that \< and \> are plain characters.
+const (
+	Go       Syntax = iota
+	Extended        // grep -E
+	Basic           // grep -G
+	Fixed           // grep -F
+)
+
+// Options select lines.
+type Options struct {
+	Syntax       Syntax
+	IgnoreCase   bool
+	Invert       bool // select the lines that do not match
+	Word, Line   bool // a match must be whole words, or the whole line
+	OnlyMatching bool // yield each match instead of its line
+	MaxCount     int  // of lines in a value; 0 is all
+}
+
+// Match is a selected line of a value.
+type Match struct {
+	Path string `json:"path"`
+	Line int    `json:"line"`
+	Text string `json:"text"`
+
+	at []int // where it matches in Text
+}
+
+// Matcher searches values for an expression.
+type Matcher struct {
+	opts       Options
+	text       string
+	re         *regexp.Regexp // the expression itself
+	bounded    *regexp.Regexp // with the conditions of Word and Line
+	spansLines bool           // the expression names a line break
+	matched    bool           // it has matched somewhere
+}
+
+const nonWord = `[^\pL\pN_]`
+
+// Compile parses an expression. Each of its lines is an alternative.
+func Compile(text string, opts Options) (*Matcher, error) {
+	var alternatives []string
+	for part := range strings.SplitSeq(text, "\n") {
+		part, err := toGo(part, opts.Syntax)
+		if err == nil {
+			_, err = regexp.Compile(part) // alone, so that an error quotes what was typed
+		}
+		if err != nil {
+			return nil, err
+		}
+		alternatives = append(alternatives, "(?:"+part+")")
+	}
+	source := "(?:" + strings.Join(alternatives, "|") + ")"
+	if opts.IgnoreCase {
+		source = "(?i)" + source
+	}
+	re, err := regexp.Compile(source)
+	if err != nil {
+		return nil, err
+	}
+	m := &Matcher{opts: opts, text: text, re: re, bounded: re}
+	switch {
+	case opts.Line:
+		m.bounded, err = regexp.Compile("^" + source + "$")
+	case opts.Word:
+		m.bounded, err = regexp.Compile("(?:^|" + nonWord + ")" + source + "(?:$|" + nonWord + ")")
+	case !opts.Invert && opts.Syntax == Go:
+		m.spansLines = strings.Contains(text, `\n`) || strings.Contains(text, "(?s")
+	}
+	if opts.OnlyMatching && !strings.Contains(source, "*?") && !strings.Contains(source, "+?") {
+		re.Longest()
+	}
+	return m, err
+}
+
+// lines yields the selected lines of data.
+func (m *Matcher) lines(path string, data []byte) iter.Seq[Match] {
+	return func(yield func(Match) bool) {
+		if prefix, _ := m.re.LiteralPrefix(); !m.opts.Invert && !bytes.Contains(data, []byte(prefix)) {
+			return
+		}
+		number, selected := 0, 0
+		for line := range bytes.Lines(data) {
+			number++
+			line = bytes.TrimRight(line, "\r\n")
+			matches := m.bounded.Match(line)
+			m.matched = m.matched || matches
+			if matches == m.opts.Invert {
+				continue
+			}
+			selected++
+			if !yield(Match{path, number, string(line), m.bounded.FindIndex(line)}) || selected == m.opts.MaxCount {
+				return
+			}
+		}
+		if selected == 0 && m.spansLines && m.re.Match(data) {
+			m.matched = true
+			yield(Match{Path: path, Line: 1, Text: "(the match spans lines)"})
+		}
+	}
+}
+
+// Count returns the number of selected lines.
+func (m *Matcher) Count(data []byte) int {
+	n := 0
+	for range m.lines("", data) {
+		n++
+	}
+	return n
+}
+
+// Matches yields the selected lines of a value. One Match stands for all of a value that is no text.
+func (m *Matcher) Matches(path string, data []byte) iter.Seq[Match] {
+	return func(yield func(Match) bool) {
+		checked := false
+		for line := range m.lines(path, data) {
+			if !checked && !utf8.Valid(data) {
+				yield(Match{Path: path, Line: 1, Text: fmt.Sprintf("(%d bytes that are no text)", len(data))})
+				return
+			}
+			checked = true
+			for _, part := range m.parts(line) {
+				if !yield(part) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// parts returns the line or, with OnlyMatching, its matches.
+func (m *Matcher) parts(line Match) []Match {
+	if !m.opts.OnlyMatching || (m.opts.Line && line.Text != "" && !m.opts.Invert) {
+		return []Match{line}
+	}
+	var all []Match
+	for _, at := range m.re.FindAllStringIndex(line.Text, -1) {
+		before, _ := utf8.DecodeLastRuneInString(line.Text[:at[0]])
+		after, _ := utf8.DecodeRuneInString(line.Text[at[1]:])
+		inWord := isWordRune(before) || isWordRune(after)
+		if at[0] < at[1] && !m.opts.Invert && (!m.opts.Word || !inWord) {
+			all = append(all, Match{Path: line.Path, Line: line.Line, Text: line.Text[at[0]:at[1]]})
+		}
+	}
+	return all
+}
+
+func isWordRune(r rune) bool { return r == '_' || unicode.IsLetter(r) || unicode.IsNumber(r) }
+
+// SyntaxHint explains an expression that has matched nowhere, if plain grep would read it differently.
+func (m *Matcher) SyntaxHint() string {
+	if m.matched || m.opts.Syntax != Go {
+		return ""
+	}
+	for _, escape := range escapes().FindAllString(m.text, -1) {
+		if strings.Contains(basicOperators+"<>", escape[1:]) {
+			return escape + " stands for a plain " + escape[1:] + " here: -G reads the expression as grep does without -E"
+		}
+	}
+	return ""
+}
+
+// excerptSide is how many bytes of a long line are shown before and after a match.
+const excerptSide = 60
+
+// Excerpt is the part of a long line around the match.
+func (m Match) Excerpt() string {
+	if len(m.Text) <= 3*excerptSide || m.at == nil {
+		return m.Text
+	}
+	from, to := max(0, m.at[0]-excerptSide), min(len(m.Text), min(m.at[1], m.at[0]+excerptSide)+excerptSide)
+	for from > 0 && !utf8.RuneStart(m.Text[from]) {
+		from--
+	}
+	for to < len(m.Text) && !utf8.RuneStart(m.Text[to]) {
+		to++
+	}
+	text := m.Text[from:to]
+	if from > 0 {
+		text = "…" + text
+	}
+	if to < len(m.Text) {
+		text += "…"
+	}
+	return text
+}

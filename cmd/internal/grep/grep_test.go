@@ -1,0 +1,91 @@
+package grep
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+func TestSelectedLines(t *testing.T) {
+	const value = "host=db1\r\nport=5432\n\ndb10 a|b\n"
+	for _, c := range []struct {
+		text string
+		opts Options
+		want string
+	}{
+		{"^port=", Options{}, "2:port=5432"},
+		{"db1$", Options{}, "1:host=db1"},
+		{"^$", Options{}, "3:"},
+		{`1\s+port`, Options{}, ""},
+		{`5432\n`, Options{}, "1:(the match spans lines)"},
+		{"PORT\nHOST", Options{IgnoreCase: true}, "1:host=db1 2:port=5432"},
+		{"=", Options{Invert: true}, "3: 4:db10 a|b"},
+		{"db1", Options{Word: true}, "1:host=db1"},
+		{"port|port=5432", Options{Line: true}, "2:port=5432"},
+		{"db", Options{MaxCount: 1}, "1:host=db1"},
+		{"db|db[0-9]+", Options{OnlyMatching: true}, "1:db1 4:db10"},
+		{"t.", Options{Syntax: Fixed}, ""},
+		{`a\|b`, Options{}, "4:db10 a|b"},
+		{`^host\|5[0-9]\+`, Options{Syntax: Basic}, "1:host=db1 2:port=5432"},
+		{`a|b`, Options{Syntax: Basic}, "4:db10 a|b"},
+		{`\<db1\>`, Options{Syntax: Extended}, "1:host=db1"},
+	} {
+		m, err := Compile(c.text, c.opts)
+		if err != nil {
+			t.Fatalf("%q: %v", c.text, err)
+		}
+		var got []string
+		for line := range m.Matches("/a", []byte(value)) {
+			got = append(got, fmt.Sprint(line.Line, ":", line.Text))
+		}
+		if strings.Join(got, " ") != c.want {
+			t.Errorf("%q with %+v selects %q, want %q", c.text, c.opts, got, c.want)
+		}
+	}
+}
+
+func TestMissOfABasicExpressionIsExplained(t *testing.T) {
+	for text, explained := range map[string]bool{`db1\|db2`: true, `[0-9]\+`: true, `\<db1\>`: true, `db1\\|x`: false, `db\.`: false, `db1|\(`: false} {
+		m, err := Compile(text, Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		m.Count([]byte("host=db1"))
+		if hint := m.SyntaxHint(); (hint != "") != explained {
+			t.Errorf("%s: the hint is %q", text, hint)
+		}
+	}
+}
+
+func TestExcerptKeepsTheMatchAndWholeCharacters(t *testing.T) {
+	m, err := Compile("needle", Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	side := strings.Repeat("日", 100)
+	var got string
+	for line := range m.Matches("/a", []byte(side+"xneedlex"+side)) {
+		got = line.Excerpt()
+	}
+	if kept := strings.Repeat("日", 20); got != "…"+kept+"xneedlex"+kept+"…" {
+		t.Errorf("the excerpt is %q", got)
+	}
+}
+
+func FuzzCountAndItsInverseAddUp(f *testing.F) {
+	f.Add(`^a\|[b\]\{2\}$`, "a\nbb\n\nc")
+	f.Fuzz(func(t *testing.T, text, value string) {
+		m, err := Compile(text, Options{Syntax: Basic})
+		if err != nil {
+			return
+		}
+		inverse, _ := Compile(text, Options{Syntax: Basic, Invert: true})
+		lines := 0
+		for range strings.Lines(value) {
+			lines++
+		}
+		if n := m.Count([]byte(value)) + inverse.Count([]byte(value)); n != lines {
+			t.Errorf("%d of %d lines are counted", n, lines)
+		}
+	})
+}

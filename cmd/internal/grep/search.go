@@ -1,0 +1,62 @@
+package grep
+
+import (
+	"iter"
+
+	"github.com/zooctl/zooctl/ops"
+)
+
+// Search applies a Matcher to the znodes of a walk. It leaves out those that could not be read.
+type Search struct {
+	*Matcher
+	Selected bool // a line has been selected so far
+}
+
+// Count is the number of selected lines of a znode.
+type Count struct {
+	Path  string `json:"path"`
+	Lines int    `json:"lines"`
+}
+
+// Lines yields the selected lines.
+func (s *Search) Lines(visits iter.Seq2[ops.Visit, error]) iter.Seq2[Match, error] {
+	return func(yield func(Match, error) bool) {
+		for v, err := range visits {
+			if err != nil {
+				yield(Match{}, err)
+				return
+			}
+			for m := range s.Matches(v.Path, v.Data) {
+				s.Selected = true
+				if !yield(m, nil) {
+					return
+				}
+			}
+			s.Selected = s.Selected || (s.opts.OnlyMatching && s.Count(v.Data) > 0) // a line may have no match to show
+		}
+	}
+}
+
+// Counts yields the count of every znode.
+func (s *Search) Counts(visits iter.Seq2[ops.Visit, error]) iter.Seq2[Count, error] {
+	return func(yield func(Count, error) bool) {
+		for v, err := range visits {
+			c := Count{v.Path, s.Count(v.Data)}
+			s.Selected = s.Selected || c.Lines > 0
+			if (v.Err == nil || err != nil) && !yield(c, err) {
+				return
+			}
+		}
+	}
+}
+
+// Misses yields the znodes without a selected line.
+func (s *Search) Misses(visits iter.Seq2[ops.Visit, error]) iter.Seq2[Count, error] {
+	return func(yield func(Count, error) bool) {
+		for c, err := range s.Counts(visits) {
+			if c.Lines == 0 && !yield(c, err) {
+				return
+			}
+		}
+	}
+}

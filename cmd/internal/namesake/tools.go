@@ -1,0 +1,139 @@
+package namesake
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+
+	"github.com/zooctl/zooctl/cmd/render"
+)
+
+const asFiles = "'cp PATH @DIR/' makes files of a subtree, for the system's own "
+
+var tools = sync.OnceValue(func() map[string]*tool {
+	return map[string]*tool{
+		"grep": {
+			ours: map[string]string{
+				"-r -R --recursive -n --line-number -H --with-filename --color --colour": "",
+				"-h": "--no-path", "--no-filename": "--no-path", "--files-with-matches": "-l",
+			},
+			hints: map[string]string{
+				"-A -B -C --after-context --before-context": "for the lines around a match: 'get PATH | grep -C N RE'",
+				"--include --exclude --exclude-dir":         "a PATH may be a pattern: grep RE '/app/**/*.json'",
+				"-P --perl-regexp":                          `\d, \w, \b and *? work without it`,
+				"-f --file":                                 `each line of RE is an alternative: grep "$(cat FILE)" PATH`,
+				"-s --no-messages":                          "'2>/dev/null' hides the znodes that may not be read",
+				"-a --text":                                 "for the lines of binary data: 'get PATH | grep -a RE'",
+			},
+			others: "bdDITuUVZ0123456789", hint: asFiles + "grep",
+			finish: finishGrep,
+		},
+		"ls": {
+			ours: map[string]string{
+				"-a -A --all --almost-all -F --classify -p -C --color": "",
+				"-h": "--human-readable", "-S": "--sort=size", "-t": "--sort=modified",
+			},
+			hints: map[string]string{
+				"-c -u -U -X -v --time": "--sort takes name, size, children, version, modified or created",
+				"-i --inode":            "'stat PATH' shows the czxid, which identifies a znode",
+				"-g -n -Z":              "'acl get PATH' shows who may do what",
+			},
+			others: "bBDfGHIkLmNqQTx", hint: "'ls -l -o json' has all that is known about each child, and 'find' selects",
+			finish: finishLs,
+		},
+		"du": {
+			ours: map[string]string{
+				"-a --all -b --bytes --apparent-size -x": "",
+				"-h":                                     "--human-readable", "-d --max-depth": "--depth=",
+			},
+			hints: map[string]string{
+				"-c --total":     "the row of PATH is the total",
+				"-t --threshold": "--limit N shows the largest subtrees",
+			},
+			others: "0BDHkLlmPSX", hint: "a pipe gets sizes in bytes, or with -h in units",
+		},
+		"tree": {
+			ours: map[string]string{"-a -C -n --noreport": "", "-L": "--depth=", "-s": "--long", "-h": "--human-readable"},
+			hints: map[string]string{
+				"-d":    "'find PATH -type d' lists the znodes that have children",
+				"-f -i": "'find PATH' prints whole paths",
+				"-P -I": "'find PATH -name PATTERN' selects by name, '! -name PATTERN' leaves out",
+				"-J":    "-o json prints the tree as JSON",
+				"--du":  "'du PATH' adds up the sizes",
+			},
+			others: "AcDFgHNpqQrRStTuUvxX", hint: "'ls -R -l PATH' has times and owners, and --sort",
+		},
+		"rm": {
+			ours:   map[string]string{"-R": "-r", "-d --dir --preserve-root": ""},
+			hints:  map[string]string{"-i -I --interactive --verbose": "--dry-run lists what would be deleted; on a terminal, -r and patterns ask first"},
+			finish: finishRm,
+		},
+		"cp": {
+			ours: map[string]string{"-v --verbose -T --no-target-directory": ""},
+			hints: map[string]string{
+				"-f --force -u --update": "--overwrite changes the znodes that differ",
+				"-i -n --no-clobber":     "without --overwrite, cp changes no znode that exists; 'diff FROM TO' shows those that differ",
+				"-a -p --archive":        "cp always takes the whole subtree; the servers set times and versions",
+			},
+			others: "bdHlLPsStxZ", hint: "'cp FROM TO' copies one subtree, and TO is the path of the copy",
+		},
+		"mv": {
+			ours:   map[string]string{"-v --verbose -n --no-clobber -T --no-target-directory": ""},
+			hints:  map[string]string{"-f --force -i -u": "mv replaces nothing: 'rm -r TO' first, or 'cp --overwrite FROM TO'"},
+			others: "bStZ", hint: "'mv FROM TO' moves one subtree, and TO is its new path",
+		},
+		"diff": {
+			ours: map[string]string{"-u --unified -N --new-file --color": ""},
+			hints: map[string]string{
+				"-q --brief -s":   "the exit status tells: 'diff A B >/dev/null' exits with 1 if they differ",
+				"-x -X --exclude": "--ignore PATTERN leaves out znodes, --ignore .FIELD a field of JSON",
+			},
+			others: "abBcCdDeEFiIlnpStTUwWZ", hint: asFiles + "diff",
+		},
+	}
+})
+
+// finishGrep makes the values of -e the first argument, so that all others are paths.
+func finishGrep(words []word) ([]word, error) {
+	var expressions []string
+	var flags, paths []word
+	for _, w := range words {
+		switch {
+		case w.flag == "-o" && !slices.Contains(render.Formats(), w.value):
+			return nil, &Refusal{"-o names the format of the output", "--only-matching prints only the parts that match"}
+		case (w.flag == "-e" || w.flag == "--regexp") && w.hasValue:
+			expressions = append(expressions, w.value)
+		case w.flag == "":
+			paths = append(paths, w)
+		case w.flag != "--":
+			flags = append(flags, w)
+		}
+	}
+	if expressions == nil {
+		return words, nil
+	}
+	args := append([]word{{value: strings.Join(expressions, "\n")}}, paths...)
+	if slices.ContainsFunc(args, func(w word) bool { return strings.HasPrefix(w.value, "-") }) {
+		flags = append(flags, word{flag: "--"})
+	}
+	return append(flags, args...), nil
+}
+
+// finishLs refuses the habit "ls -ltr", which would list a whole subtree.
+func finishLs(words []word) ([]word, error) {
+	sorts := slices.Contains(words, word{flag: "--sort=modified"}) || slices.Contains(words, word{flag: "--sort=size"})
+	if sorts && slices.Contains(words, word{flag: "-r"}) {
+		return nil, &Refusal{"-r lists the whole subtree here", "--reverse reverses the order, and -R lists the subtree"}
+	}
+	return words, nil
+}
+
+func finishRm(words []word) ([]word, error) {
+	for _, w := range words {
+		if _, err := strconv.ParseInt(w.value, 0, 64); w.flag == "-v" && err != nil {
+			return nil, &Refusal{"-v takes the version of the znode, which is a number", "--dry-run lists what would be deleted"}
+		}
+	}
+	return words, nil
+}
