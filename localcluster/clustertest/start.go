@@ -31,6 +31,9 @@ import (
 )
 
 // Start runs n embedded servers for the duration of the test and returns their connection string.
+//
+// They share the Go scheduler with the test, so they wait five times as long as usual before they replace a silent
+// leader. To test with the usual timing, use [New], whose servers are processes, or set PeerTick to 0 in [Embedded].
 func Start(t testing.TB, n int) string {
 	t.Helper()
 	if Engine() != "embedded" {

@@ -51,11 +51,10 @@ func TestFullDiskStopsTheServerAndLosesNothing(t *testing.T) {
 	})
 	own := &syscall.SysProcAttr{Cloneflags: unix.CLONE_NEWNS | unix.CLONE_NEWUSER,
 		UidMappings: []syscall.SysProcIDMap{{HostID: os.Getuid(), Size: 1}}, GidMappings: []syscall.SysProcIDMap{{HostID: os.Getgid(), Size: 1}}}
-	if out, err := run(t, "probe", own); err != nil {
-		t.Logf("this system gives no file system to this user: %v %s", err, out)
-		return
-	}
 	t.Run("a small file system", func(t *testing.T) {
+		if out, err := run(t, "probe", own); err != nil {
+			t.Skipf("needs a file system in a user namespace: %v %s", err, out)
+		}
 		if out, err := run(t, "tmpfs", own); err != nil {
 			t.Errorf("%v\n%s", err, out)
 		}

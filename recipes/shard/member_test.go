@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"maps"
-	"slices"
 	"sync"
 	"testing"
 	"time"
@@ -40,22 +39,27 @@ func (l *ledger) do(name string) func(context.Context, string, *recipes.Held) {
 	}
 }
 
-// settled waits until every key has an owner and every member in names has a key. It returns
-// the owners.
-func (l *ledger) settled(keys int, names ...string) map[string]string {
+// awaitDivision waits until each key has the owner that Divide chooses, and returns the owners.
+func (l *ledger) awaitDivision(keys []string, members ...string) map[string]string {
 	l.t.Helper()
+	want := shard.Divide(keys, members)
 	for end := time.Now().Add(clustertest.Patience); ; time.Sleep(5 * time.Millisecond) {
 		l.mu.Lock()
 		now := maps.Clone(l.owner)
 		l.mu.Unlock()
-		who := slices.Compact(slices.Sorted(maps.Values(now)))
-		if len(now) == keys && slices.Equal(who, names) {
+		if maps.Equal(now, want) {
 			return now
 		}
 		if time.Now().After(end) {
-			l.t.Fatalf("%d of %d keys are looked after, by %v; want %v", len(now), keys, who, names)
+			l.t.Fatalf("the owners are %v, want %v", now, want)
 		}
 	}
+}
+
+func (l *ledger) fences() map[string]int64 {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return maps.Clone(l.fence)
 }
 
 // While keys move, no key is looked after by two members.
@@ -79,20 +83,29 @@ func TestKeysMoveWhenMembersJoinAndLeave(t *testing.T) {
 		return leave
 	}
 	join("a")
-	l.settled(len(keys), "a")
+	l.awaitDivision(keys, "a")
 	join("b")
-	two := l.settled(len(keys), "a", "b")
+	two := l.awaitDivision(keys, "a", "b")
+	before := l.fences()
 	leave := join("c")
-	three := l.settled(len(keys), "a", "b", "c")
+	three := l.awaitDivision(keys, "a", "b", "c")
+	after := l.fences()
+	var amongOld []string
 	for key, was := range two {
-		if is := three[key]; is != was && is != "c" {
-			t.Logf("%s went from %s to %s", key, was, is)
+		switch is := three[key]; {
+		case is == was && after[key] != before[key]:
+			t.Errorf("%s stays with %s, but was taken again", key, was)
+		case is != was && is != "c":
+			amongOld = append(amongOld, key)
 		}
 	}
+	if len(amongOld) > len(keys)/10 { // the limit on a member's keys may move a few
+		t.Errorf("%q have moved between the old members", amongOld)
+	}
 	leave()
-	l.settled(len(keys), "a", "b")
+	l.awaitDivision(keys, "a", "b")
 
-	if err := shard.Join(t.Context(), clustertest.Dial(t, servers), "/shards", []string{"other"}, shard.Options{}); !errors.Is(err, recipes.ErrBadData) {
+	if err := shard.Join(t.Context(), clustertest.Dial(t, servers), "/shards", []string{"other"}, shard.Options{Do: l.do("other")}); !errors.Is(err, recipes.ErrBadData) {
 		t.Errorf("other keys: %v", err)
 	}
 }
