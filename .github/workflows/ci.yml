@@ -3,17 +3,20 @@ on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: "17 5 * * 1" # vulnerabilities become known without a commit
 permissions:
   contents: read
 concurrency:
-  group: ${{ github.workflow }}-${{ github.ref }}
+  group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: true
 jobs:
   ci:
+    if: github.event_name != 'schedule'
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 90
     container:
-      # Debian 12 packages Apache ZooKeeper 3.8.
+      # The tag names no patch, so it is the newest one of Go 1.26. Debian 12 packages Apache ZooKeeper 3.8.
       image: golang:1.26-bookworm
       # Tests trace servers and create namespaces. The init process reaps the orphans of killed commands.
       options: --init --privileged
@@ -21,5 +24,18 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+          fetch-depth: 0 # 'make compat' builds the releases
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: .ci/run
+  vulnerabilities:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@v6
+        with:
+          go-version: "1.26" # go.mod names the oldest patch
+          check-latest: true
+      - run: go run golang.org/x/vuln/cmd/govulncheck@latest ./...
