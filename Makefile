@@ -31,7 +31,8 @@ race: ## run the tests with the race detector; needs a C compiler
 	ZOOCTL_TEST_VIA=cli CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(gotest) -race -short \
 		./cmd/... ./internal/... ./localcluster/... ./ops/... ./recipes/... ./shell/... ./scripts/histories
 
-compat: ## check that what worked with the releases works: programs, scripts, stored data
+compat: ## check that what worked with the releases works: programs, scripts, stored data, mixed fleets
+	@test "$$(git rev-parse --is-shallow-repository)" = false || echo "NOT CHECKED: scripts and mixed fleets need 'git fetch --unshallow'"
 	scripts/ci/install.sh apidiff
 	ZOOCTL_TEST_COMPAT=required $(gotest) -count=1 ./scripts/compat
 
@@ -106,7 +107,7 @@ update: ## rewrite the expected output of the scripts; look at what changed
 	go test ./cmd -run TestScript -update
 
 exports: ## rewrite the list of exported names that no release has yet; look at what changed
-	ZOOCTL_TEST_COMPAT=required go test -count=1 ./scripts/compat -run TestNewExportsAreListed -rewrite
+	ZOOCTL_TEST_COMPAT=required go test -count=1 ./scripts/compat -run 'TestAPI/new_names' -rewrite
 
 bench: ## measure beside Apache ZooKeeper and rewrite docs/benchmarks.md, or only=clients of it; needs 'make tools'
 	go run ./scripts/bench -readme docs/benchmarks.md -only "$(only)" $(flags)

@@ -1,89 +1,84 @@
 package compat
 
 import (
-	"os"
-	"os/exec"
+	"flag"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
 	"golang.org/x/tools/txtar"
+
+	"github.com/zooctl/zooctl/internal/testkind"
 )
 
-// TestProgram compiles a program that uses every name that the release exports.
-func TestProgram(t *testing.T) { eachRelease(t, checkProgram) }
+var rewrite = flag.Bool("rewrite", false, "rewrite the list of new exported names")
 
-func checkProgram(t *testing.T, r release) {
-	if out, err := exec.Command("go", "build", "-o", os.DevNull, r.file("program")).CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
+// TestAPI compares what the packages export with what those of the newest release did.
+func TestAPI(t *testing.T) {
+	testkind.Target(t, "compat")
+	t.Parallel()
+	old := releasedModule(t)
+	api := filepath.Join(t.TempDir(), "api")
+	output(t, root, "go", "build", "-o", api, "./scripts/compat/api")
+
+	t.Run("every released name compiles", func(t *testing.T) {
+		output(t, root, "go", "build", writeFile(t, filepath.Join(t.TempDir(), "uses.go"), output(t, old, api, "uses")))
+	})
+	t.Run("apidiff finds no break", func(t *testing.T) { checkTypes(t, old) })
+	t.Run("new names are listed", func(t *testing.T) {
+		checkNewNames(t, without(strings.Fields(output(t, root, api, "names")), strings.Fields(output(t, old, api, "names"))))
+	})
 }
 
-// TestAPI has apidiff compare what the packages export with what those of the release did.
-// api-allowed.txt has the lines of its report that break no program, and says why.
-func TestAPI(t *testing.T) { eachRelease(t, checkAPI) }
-
-func checkAPI(t *testing.T, r release) {
-	old := t.TempDir()
-	archive, err := txtar.ParseFile(r.file("api.txtar"))
-	if err != nil {
-		t.Fatal(err)
+// releasedModule returns a folder with the recorded declarations as a module.
+func releasedModule(t *testing.T) string {
+	t.Helper()
+	dir := t.TempDir()
+	for _, file := range txtar.Parse([]byte(readFile(t, records+"/api.txtar"))).Files {
+		writeFile(t, filepath.Join(dir, file.Name), string(file.Data))
 	}
 	for _, name := range []string{"go.mod", "go.sum"} {
-		text, err := os.ReadFile(filepath.Join("../..", name))
-		if err != nil {
-			t.Fatal(err)
-		}
-		archive.Files = append(archive.Files, txtar.File{Name: name, Data: text})
+		writeFile(t, filepath.Join(dir, name), readFile(t, filepath.Join(root, name)))
 	}
-	for _, file := range archive.Files {
-		name := filepath.Join(old, file.Name)
-		if err := os.MkdirAll(filepath.Dir(name), 0o755); err != nil {
-			t.Fatal(err)
-		}
-		if err := os.WriteFile(name, file.Data, 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
+	return dir
+}
+
+// checkTypes runs apidiff. api-allowed.txt has the lines of its report that break no program, and says why.
+func checkTypes(t *testing.T, old string) {
 	const module = "github.com/zooctl/zooctl"
-	exports := filepath.Join(old, "exports")
-	apidiff(t, old, "-m", "-w", exports, module)
-	report := lines(apidiff(t, "../..", "-m", "-incompatible", exports, module))
-	text, err := os.ReadFile(r.file("api-allowed.txt"))
-	if err != nil {
-		t.Fatal(err)
+	apidiff, exports := absolute(t, root+"/.cache/bin/apidiff"), filepath.Join(t.TempDir(), "exports")
+	output(t, old, apidiff, "-m", "-w", exports, module)
+	report := changes(output(t, root, apidiff, "-m", "-incompatible", exports, module))
+	allowed := changes(readFile(t, records+"/api-allowed.txt"))
+	for _, line := range without(report, allowed) {
+		t.Errorf("a program that worked with the release may not compile: %s", line)
 	}
-	allowed := lines(string(text))
-	for _, line := range report {
-		if !slices.Contains(allowed, line) {
-			t.Errorf("a program that worked with the release may not compile: %s", line)
-		}
-	}
-	for _, line := range allowed {
-		if !slices.Contains(report, line) {
-			t.Errorf("api-allowed.txt allows what apidiff does not report: %s", line)
-		}
+	for _, line := range without(allowed, report) {
+		t.Errorf("api-allowed.txt allows what apidiff does not report: %s", line)
 	}
 }
 
-// lines returns those of text that are changes, not headings or remarks.
-func lines(text string) []string {
-	return slices.DeleteFunc(strings.Split(text, "\n"), func(line string) bool { return !strings.HasPrefix(line, "- ") })
+// changes returns the lines of a report without its headings and remarks.
+func changes(report string) []string {
+	return slices.DeleteFunc(strings.Split(report, "\n"), func(line string) bool { return !strings.HasPrefix(line, "- ") })
 }
 
-func apidiff(t *testing.T, dir string, args ...string) string {
-	t.Helper()
-	program, err := filepath.Abs("../../.cache/bin/apidiff")
-	if err != nil {
-		t.Fatal(err)
+// checkNewNames makes each new exported name a decision: after the next release it must work for ever.
+func checkNewNames(t *testing.T, added []string) {
+	const list = root + "/testdata/new-exports.txt"
+	if *rewrite {
+		writeFile(t, list, strings.Join(append(added, ""), "\n"))
 	}
-	c := exec.Command(program, args...)
-	var failure strings.Builder
-	c.Dir, c.Stderr = dir, &failure
-	out, err := c.Output()
-	if err != nil {
-		t.Fatalf("apidiff %s: %v\n%s", strings.Join(args, " "), err, failure.String())
+	listed := strings.Fields(readFile(t, list))
+	for _, name := range without(added, listed) {
+		t.Errorf("%s is a new exported name: unexport it, move it to an internal package, or run 'make exports'", name)
 	}
-	return string(out)
+	for _, name := range without(listed, added) {
+		t.Errorf("%s is listed, but is not a new exported name: run 'make exports'", name)
+	}
+}
+
+func without(all, some []string) []string {
+	return slices.DeleteFunc(slices.Clone(all), func(name string) bool { return slices.Contains(some, name) })
 }

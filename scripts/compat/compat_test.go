@@ -2,7 +2,10 @@ package compat
 
 import (
 	"os"
+	"os/exec"
 	"path/filepath"
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/zooctl/zooctl/internal/testkind"
@@ -11,31 +14,69 @@ import (
 
 func TestMain(m *testing.M) { scripttest.Main(m) }
 
-// release is the folder with the record of a release.
+const (
+	root    = "../.."
+	records = root + "/testdata/released"
+)
+
+// release is the commit of a release.
 type release string
 
-func (r release) file(name string) string { return filepath.Join(string(r), name) }
+func (r release) file(name string) string { return filepath.Join(records, string(r), name) }
 
-// releases returns all recorded releases. It skips the test unless 'make compat' runs it.
+// releases returns all releases, the oldest first. It skips the test unless 'make compat' runs it.
 func releases(t *testing.T) []release {
 	t.Helper()
 	testkind.Target(t, "compat")
-	folders, err := filepath.Glob("../../testdata/released/*")
-	if err != nil || len(folders) == 0 {
-		t.Fatal("no release is recorded", err)
-	}
 	var all []release
-	for _, folder := range folders {
-		all = append(all, release(folder))
+	for commit := range strings.FieldsSeq(readFile(t, records+"/order.txt")) {
+		all = append(all, release(commit))
+	}
+	if all == nil {
+		t.Fatal("no release is recorded")
 	}
 	return all
 }
 
-func eachRelease(t *testing.T, test func(*testing.T, release)) {
+// upTo returns the value of $RELEASES, by which shell scripts know what r can do: r and all earlier releases.
+func upTo(t *testing.T, r release) string {
 	t.Helper()
-	for _, r := range releases(t) {
-		t.Run(filepath.Base(string(r)), func(t *testing.T) { test(t, r) })
+	all := releases(t)
+	var commits []string
+	for _, earlier := range all[:slices.Index(all, r)+1] {
+		commits = append(commits, string(earlier))
 	}
+	return strings.Join(commits, ",")
+}
+
+// needHistory skips the test in a shallow clone.
+func needHistory(t *testing.T) {
+	t.Helper()
+	if output(t, root, "git", "rev-parse", "--is-shallow-repository") == "true\n" {
+		t.Skip("needs the commits of the releases: run 'git fetch --unshallow'")
+	}
+}
+
+// output runs a program in dir and returns its stdout.
+func output(t *testing.T, dir, program string, args ...string) string {
+	t.Helper()
+	c := exec.CommandContext(t.Context(), program, args...)
+	var failure strings.Builder
+	c.Dir, c.Stderr = dir, &failure
+	out, err := c.Output()
+	if err != nil {
+		t.Fatalf("%s %s: %v\n%s", program, strings.Join(args, " "), err, failure.String())
+	}
+	return string(out)
+}
+
+func absolute(t *testing.T, name string) string {
+	t.Helper()
+	name, err := filepath.Abs(name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return name
 }
 
 func readFile(t *testing.T, name string) string {
@@ -45,4 +86,16 @@ func readFile(t *testing.T, name string) string {
 		t.Fatal(err)
 	}
 	return string(text)
+}
+
+// writeFile also creates the folder. It returns name.
+func writeFile(t *testing.T, name, text string) string {
+	t.Helper()
+	if err := os.MkdirAll(filepath.Dir(name), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(name, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return name
 }

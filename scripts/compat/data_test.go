@@ -14,7 +14,12 @@ import (
 
 // TestData has today's program read all that the release has stored, and go on with it. Its
 // answers must be those of the release. JSON may have gained fields.
-func TestData(t *testing.T) { eachRelease(t, checkData) }
+// It runs beside no other test, since the recorded cluster has fixed ports.
+func TestData(t *testing.T) {
+	for _, r := range releases(t) {
+		t.Run(string(r), func(t *testing.T) { checkData(t, r) })
+	}
+}
 
 func checkData(t *testing.T, r release) {
 	home, err := os.MkdirTemp("", "zh-") // short enough for a socket
@@ -28,8 +33,8 @@ func checkData(t *testing.T, r release) {
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
 	defer cancel()
-	read := exec.CommandContext(ctx, r.file("read.sh"))
-	read.Env = append(os.Environ(), "HOME="+home, "XDG_STATE_HOME=", "XDG_CONFIG_HOME=", "GORACE=atexit_sleep_ms=0")
+	read := exec.CommandContext(ctx, "./read.sh")
+	read.Env = append(os.Environ(), "RELEASES="+upTo(t, r), "HOME="+home, "XDG_STATE_HOME=", "XDG_CONFIG_HOME=", "GORACE=atexit_sleep_ms=0")
 	var said strings.Builder
 	read.Stderr = &said
 	out, err := read.Output()

@@ -1,4 +1,7 @@
-// Package compat shows that what worked with a release works today: Go programs that use
-// its packages, scripts that use its commands, and all that it has stored. What each release
-// did and wrote is in testdata/released/COMMIT, from record.sh. 'make compat' runs the tests.
+// Package compat shows that what worked with a release works today: Go programs that use its
+// packages, scripts that use its commands, all that it has stored, and its program beside today's
+// on one ensemble. 'make compat' runs the tests.
+//
+// The scripts and the program of a release come from the repository's history. testdata/released
+// has the rest, from record.sh: the data of each release, and the API of the newest.
 package compat

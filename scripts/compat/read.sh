@@ -1,9 +1,12 @@
 #!/usr/bin/env bash
-# Prints what write.sh has left in $HOME, and then goes on with it.
+# Prints what write.sh has left in $HOME, and then goes on with it. $RELEASES names the
+# release that has written it, and all earlier ones.
 set -uo pipefail
 cd "$HOME" || exit
 unset "${!ZOOCTL_@}" # no command may reach another ensemble than those of this script
 export TZ=UTC
+
+since() { [[ $RELEASES == *$1* ]]; }
 
 # run prints a command, its output and its status.
 run() {
@@ -39,10 +42,23 @@ recipes() {
   run zooctl barrier wait /barrier -w 0
   run zooctl barrier clear /barrier
   run zooctl lock run /lock --try -- echo locked
-  run zooctl lock run /once --once -- echo again
-  run zooctl lock run /once-per --once-per 36500d -- echo again
-  run zooctl lock run /once-failed --once -- echo again
-  run zooctl queue work /queues/lines --until-empty -- sh -c 'cat; echo "|"'
+  if since 5b216d0; then
+    run zooctl lock run /once --once -- echo again
+    run zooctl lock run /once-per --once-per 36500d -- echo again
+    run zooctl lock run /once-failed --once -- echo again
+    run zooctl queue work /queues/lines --until-empty -- sh -c 'cat; echo "|"'
+  fi
+  if since 44c269e; then
+    run zooctl lock run /once-a /once-b --once -- echo again
+    run zooctl lock run /once-a --once -- echo another job
+    run zooctl lock run /once-tried --once-per 36500d -- echo again
+    run zooctl lock run /once-tried --once-per 36500d -- echo a third time
+    run zooctl queue dead /queues/marks --retry
+    run zooctl queue work /queues/marks --until-empty -- sh -c 'cat; echo "|"'
+    run zooctl semaphore run /taken --permits 1 --try -- echo permitted
+    run zooctl semaphore give /taken --id web1
+    run zooctl semaphore run /taken --permits 1 --try -- echo permitted
+  fi
   run zooctl semaphore run /semaphore --permits 2 --try -- echo permitted
 }
 
@@ -83,7 +99,12 @@ zooctl cluster up kept >/dev/null || exit
 run zooctl cluster env kept
 eval "$(zooctl cluster env kept)"
 run znodes
-trees
+if since 5b216d0; then trees; fi
+if since 44c269e; then
+  run zooctl import queue.jsonl.gz /from-queue -o json
+  run zooctl queue push /from-queue last
+  run zooctl queue work /from-queue --until-empty -- sh -c 'cat; echo "|"'
+fi
 run zooctl create -s /znodes/sequence-
 run sh -c 'zooctl watch -r /znodes --values --state watched --count 1 | cut -f 2-'
 run zooctl mirror /znodes mirrored --once

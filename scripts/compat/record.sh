@@ -1,28 +1,27 @@
 #!/usr/bin/env bash
-# Records what the program of a commit does, exports and stores, for the tests of this
-# package: record.sh COMMIT. Run it when a release is made, after adding its new formats to
-# write.sh and read.sh. Then run 'make exports'.
+# Records what the program of a commit exports and stores, for the tests of this package:
+# record.sh COMMIT. Run it when a release is made, after adding its new formats to write.sh, and
+# to read.sh behind 'since COMMIT'. Then run 'make exports'.
 # It needs root, to store another host name than this machine's.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 here=$PWD/scripts/compat
-there=$PWD/testdata/released/$1
+records=$PWD/testdata/released
 tmp=$(mktemp -d)
 trap 'rm -rf "$tmp"' EXIT
-mkdir -p "$tmp/source" "$tmp/bin" "$tmp/home" "$there/script" "$there/program"
+mkdir -p "$tmp/source" "$tmp/home" "$records/$1"
+grep -qx "$1" "$records/order.txt" || echo "$1" >>"$records/order.txt"
+touch "$records/$1/exceptions.txt"
 
+# The API of the newest release contains that of all others.
 git archive "$1" | tar -x -C "$tmp/source"
-go build -o "$tmp/bin/api" ./scripts/compat/api
-(cd "$tmp/source" && go build -trimpath -o "$tmp/bin/zooctl" ./cmd/zooctl)
-(cd "$tmp/source" && "$tmp/bin/api" "$there/api.txtar" "$there/program/main.go" >"$there/names.txt")
+go build -o "$tmp/api" ./scripts/compat/api
+(cd "$tmp/source" && "$tmp/api" declarations >"$records/api.txtar")
 
-rm -f "$there"/script/*
-cp "$tmp"/source/testdata/script/*.txtar "$there/script"
-cp "$here/read.sh" "$there"
-touch "$there/exceptions.txt" "$there/api-allowed.txt"
-
-export HOME=$tmp/home PATH=$tmp/bin:$PATH
+program=$("$here/build.sh" "$1")
+RELEASES=$(cat "$records/order.txt")
+export RELEASES HOME=$tmp/home PATH=${program%/*}:$PATH
 unset XDG_STATE_HOME XDG_CONFIG_HOME ZOOCTL_SERVERS
 unshare --uts sh -c 'hostname released && exec "$0"' "$here/write.sh" >/dev/null
-tar -czf "$there/data.tar.gz" --sort=name --owner=0 --group=0 --numeric-owner -C "$HOME" .
-"$here/read.sh" >"$there/data.txt"
+tar -czf "$records/$1/data.tar.gz" --sort=name --owner=0 --group=0 --numeric-owner -C "$HOME" .
+"$here/read.sh" >"$records/$1/data.txt"

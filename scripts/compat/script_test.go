@@ -1,8 +1,11 @@
 package compat
 
 import (
+	"archive/tar"
+	"errors"
 	"fmt"
-	"os"
+	"io"
+	"maps"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -13,88 +16,107 @@ import (
 	"github.com/zooctl/zooctl/scripts/scripttest"
 )
 
-// TestScripts runs the scripts that tested the release on today's program. Every status and
+// TestScripts runs the scripts that tested each release on today's program. Every status and
 // all that they check of stdout must be the same. What is said on stderr is for people, and
-// may change. exceptions.txt names each further difference.
-func TestScripts(t *testing.T) { eachRelease(t, checkScripts) }
-
-func checkScripts(t *testing.T, r release) {
-	text, err := os.ReadFile(r.file("exceptions.txt"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	exceptions, err := parse(string(text))
-	if err != nil {
-		t.Fatal(err)
-	}
-	files, err := filepath.Glob(r.file("script/*.txtar"))
-	if err != nil || len(files) == 0 {
-		t.Fatal(files, err)
-	}
-	dir := t.TempDir()
-	var changed, unchanged []string
-	for i, file := range files {
-		script, err := os.ReadFile(file)
+// may change. exceptions.txt names each further difference. A script that makes the same checks
+// as another runs once.
+func TestScripts(t *testing.T) {
+	all := releases(t)
+	needHistory(t)
+	t.Parallel()
+	covered := make(map[string]bool)
+	if testkind.SkipsRepeated() { // 'make test' runs today's scripts
+		files, err := filepath.Glob(root + "/testdata/script/*.txtar")
 		if err != nil {
 			t.Fatal(err)
 		}
-		name := filepath.Base(file)
-		text := string(script)
-		for _, e := range exceptions {
-			if e.script != name {
-				continue
-			}
-			if !strings.Contains(text, e.old) {
-				t.Errorf("exceptions.txt: %s has no lines\n%s", name, e.old)
-			}
-			text = strings.ReplaceAll(text, e.old, e.now)
-		}
-		files[i] = filepath.Join(dir, name)
-		if today, _ := os.ReadFile("../../testdata/script/" + name); sameChecks(string(today), text) {
-			unchanged = append(unchanged, files[i])
-		} else {
-			changed = append(changed, files[i])
-		}
-		if err := os.WriteFile(files[i], []byte(withoutStderr(text)), 0o600); err != nil {
-			t.Fatal(err)
-		}
-	}
-	for _, e := range exceptions {
-		if !slices.Contains(files, filepath.Join(dir, e.script)) {
-			t.Errorf("exceptions.txt: there is no %s", e.script)
+		for _, file := range files {
+			covered[checksOf(readFile(t, file))] = true
 		}
 	}
 	ensemble := scripttest.Start(t)
-	if changed != nil {
-		ensemble.Run(t, "cli", false, changed)
-	}
-	if unchanged != nil && !testkind.SkipsRepeated() { // 'make test' runs them, too
-		ensemble.Run(t, "cli", false, unchanged)
+	for _, r := range slices.Backward(all) {
+		t.Run(string(r), func(t *testing.T) {
+			dir := t.TempDir()
+			var files []string
+			scripts := releasedScripts(t, r)
+			for _, name := range slices.Sorted(maps.Keys(scripts)) {
+				if checks := checksOf(scripts[name]); !covered[checks] {
+					covered[checks] = true
+					files = append(files, writeFile(t, filepath.Join(dir, name), withoutStderr(scripts[name])))
+				}
+			}
+			t.Logf("%d of %d scripts make checks of their own", len(files), len(scripts))
+			if files != nil {
+				ensemble.Run(t, "cli", false, files)
+			}
+		})
 	}
 }
 
-// sameChecks reports whether two scripts differ only in checks of stderr and in the engines that they skip.
-func sameChecks(a, b string) bool {
-	skip := regexp.MustCompile(`^\[apache\] skip .*\n+`)
-	return withoutStderr(skip.ReplaceAllString(a, "")) == withoutStderr(skip.ReplaceAllString(b, ""))
+// releasedScripts returns the scripts of a release by name, with its exceptions applied.
+func releasedScripts(t *testing.T, r release) map[string]string {
+	t.Helper()
+	scripts := make(map[string]string)
+	archive := tar.NewReader(strings.NewReader(output(t, root, "git", "archive", string(r)+":testdata/script")))
+	for {
+		file, err := archive.Next()
+		if errors.Is(err, io.EOF) {
+			break
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		text, err := io.ReadAll(archive)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if strings.HasSuffix(file.Name, ".txtar") {
+			scripts[file.Name] = string(text)
+		}
+	}
+	exceptions, err := parseExceptions(readFile(t, r.file("exceptions.txt")))
+	if err != nil || len(scripts) == 0 {
+		t.Fatal(len(scripts), "scripts;", err)
+	}
+	for _, e := range exceptions {
+		if !strings.Contains(scripts[e.script], e.old) {
+			t.Fatalf("exceptions.txt: %s has no lines\n%s", e.script, e.old)
+		}
+		scripts[e.script] = strings.ReplaceAll(scripts[e.script], e.old, e.now)
+	}
+	return scripts
 }
 
-// withoutStderr takes the checks of stderr out of a script, and leaves its files alone.
-func withoutStderr(script string) string {
-	commands, files := script, ""
-	if at := regexp.MustCompile(`(?m)^-- .+ --$`).FindStringIndex(script); at != nil {
-		commands, files = script[:at[0]], script[at[0]:]
+var (
+	firstFile   = regexp.MustCompile(`(?m)^-- .+ --$`)
+	stderrCheck = regexp.MustCompile(`(?m)^(! )?stderr .*\n`)
+	noCheck     = regexp.MustCompile(`(?m)^(#.*|\[apache\] skip .*)?\n`)
+)
+
+// checksOf returns a script without what makes no difference here: checks of stderr, comments, and whether it
+// skips Apache ZooKeeper.
+func checksOf(script string) string { return withoutCommands(withoutStderr(script), noCheck) }
+
+// withoutStderr takes the checks of stderr out of a script.
+func withoutStderr(script string) string { return withoutCommands(script, stderrCheck) }
+
+// withoutCommands takes lines out of a script, and leaves its files alone.
+func withoutCommands(script string, lines *regexp.Regexp) string {
+	end := len(script)
+	if at := firstFile.FindStringIndex(script); at != nil {
+		end = at[0]
 	}
-	return regexp.MustCompile(`(?m)^(! )?stderr .*\n`).ReplaceAllString(commands, "") + files
+	return lines.ReplaceAllString(script[:end], "") + script[end:]
 }
 
 // exception is a difference between the release and today: lines of a script, and what
 // holds in their place.
 type exception struct{ script, old, now string }
 
-// parse reads exceptions: a line "SCRIPT: REASON", then "- " before each old line and "+ "
+// parseExceptions reads exceptions: a line "SCRIPT: REASON", then "- " before each old line and "+ "
 // before each new one. Remarks begin with "#".
-func parse(text string) ([]exception, error) {
+func parseExceptions(text string) ([]exception, error) {
 	var all []exception
 	for i, line := range strings.Split(strings.TrimSuffix(text, "\n"), "\n") {
 		script, reason, heading := strings.Cut(line, ": ")

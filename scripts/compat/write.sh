@@ -40,6 +40,12 @@ recipes() {
   zooctl lock run /once-failed --once -- false || true
   printf 'one line\n$(another)\n' | zooctl queue push /queues/lines --lines
   zooctl queue push /queues/lines 'no line'
+  zooctl lock run /once-a /once-b --once -- true
+  zooctl lock run /once-tried --once-per 36500d -- false || true
+  echo dead | zooctl queue push /queues/marks --lines
+  zooctl queue work /queues/marks --tries 1 --until-empty -- false || true
+  echo delayed | zooctl queue push /queues/marks --lines --delay 1ms
+  zooctl semaphore take /taken --id web1 --permits 1
   zooctl semaphore run /semaphore --permits 2 -- true
   zooctl create -p /znodes/text 'größer'
   printf '\0\377' | zooctl create /znodes/bytes -
@@ -59,8 +65,14 @@ trees() {
   for file in tree.yaml tree.jsonl tree.yaml.zst tree.jsonl.zst; do zooctl export /tree "$file" --stable; done
   zooctl export /tree no-acl.yaml --no-acl
   zooctl cp /tree folder
+  zooctl export /queues/lines queue.jsonl.gz
 
-  # Each command leaves an entry in the undo journal.
+  zooctl create /faults
+  zooctl create /faults/open secret
+  head -c 110000 /dev/zero | zooctl create /faults/large -
+  zooctl doctor /faults -o json >baseline.json || test $? = 1
+
+  # Each command leaves an entry in the undo journal. No write may follow them: undo would stop at it.
   for name in removed changed moved undone; do zooctl cp /tree "/$name"; done
   zooctl rm -r /undone
   zooctl undo
@@ -69,11 +81,6 @@ trees() {
   VISUAL='sed -i s/two/three/' zooctl edit /changed/lines
   zooctl mv /moved /moved-away
   zooctl import tree.yaml /imported
-
-  zooctl create /faults
-  zooctl create /faults/open secret
-  head -c 110000 /dev/zero | zooctl create /faults/large -
-  zooctl doctor /faults -o json >baseline.json || test $? = 1
 
   zooctl context add added -z 127.0.0.1:24181/tree --session-timeout 10 --auth digest:env:IDENTITY --maxbuffer 2m --read-only
 }

@@ -80,7 +80,7 @@ func Start(t *testing.T) *Ensemble {
 // zooctl line sent through the shell ("shell").
 func (e *Ensemble) Run(t *testing.T, mode string, update bool, files []string) {
 	t.Helper()
-	samples, err := filepath.Abs("../testdata/datadir") // files of Apache ZooKeeper, for the tests of cmd
+	samples, err := sampleFolder()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -103,6 +103,17 @@ func (e *Ensemble) Run(t *testing.T, mode string, update bool, files []string) {
 			return shortHome(env)
 		},
 	})
+}
+
+// sampleFolder finds the files of Apache ZooKeeper from the folder of any package.
+func sampleFolder() (string, error) {
+	dir, err := os.Getwd()
+	for ; err == nil && dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
+		if _, missing := os.Stat(filepath.Join(dir, "go.mod")); missing == nil {
+			break
+		}
+	}
+	return filepath.Join(dir, "testdata", "datadir"), err
 }
 
 // condition lets a script declare its engine: [apache] skip 'REASON', or [embedded] skip 'REASON'.

@@ -2,13 +2,15 @@ package main
 
 import (
 	"go/types"
+	"maps"
 	"regexp"
+	"slices"
 	"strings"
 )
 
 // declare returns what a package exports as declarations without bodies. Types that are
-// not exported are there if an exported declaration names them.
-func declare(pkg *types.Package) ([]byte, error) {
+// not exported are there if an exported declaration names them. It also returns the paths that they import.
+func declare(pkg *types.Package) ([]byte, []string, error) {
 	s := newSource(pkg.Name())
 	s.self = pkg
 	done := map[string]bool{}
@@ -23,7 +25,8 @@ func declare(pkg *types.Package) ([]byte, error) {
 			done[name], more = true, true
 		}
 	}
-	return s.format("")
+	text, err := s.format()
+	return text, slices.Sorted(maps.Keys(s.imports)), err
 }
 
 // names reports whether the text so far has the name of a type.

@@ -7,7 +7,7 @@ import (
 )
 
 // names returns a sorted line for each exported name, field and method.
-func names(packages []loaded) string {
+func names(packages []loaded) ([]byte, error) {
 	var all []string
 	for _, pkg := range packages {
 		for _, o := range exported(pkg.Package) {
@@ -22,7 +22,7 @@ func names(packages []loaded) string {
 		}
 	}
 	slices.Sort(all)
-	return strings.Join(all, "\n") + "\n"
+	return []byte(strings.Join(all, "\n") + "\n"), nil
 }
 
 func fields(t types.Type) (names []string) {

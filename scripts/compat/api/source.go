@@ -49,9 +49,9 @@ func (s *source) typ(t types.Type) string {
 
 var unnamed = regexp.MustCompile(`#rv\d+`)
 
-func (s *source) format(head string) ([]byte, error) {
+func (s *source) format() ([]byte, error) {
 	var b bytes.Buffer
-	fmt.Fprintf(&b, "%spackage %s\n\n", head, s.name)
+	fmt.Fprintf(&b, "package %s\n\n", s.name)
 	if len(s.imports) > 0 {
 		b.WriteString("import (\n")
 		for _, from := range slices.Sorted(maps.Keys(s.imports)) {
