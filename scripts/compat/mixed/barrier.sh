@@ -1,0 +1,24 @@
+# A barrier and a latch of one program hold the other back until it is time.
+"$A" barrier set /gate
+exits 75 "$B" barrier wait /gate -w 0
+"$B" barrier clear /gate
+"$A" barrier wait /gate -w 0
+
+"$A" latch create /latch 2
+"$A" latch hit /latch --id first
+"$B" latch hit /latch --id first
+exits 75 "$B" latch wait /latch -w 0
+"$B" latch hit /latch --id second
+"$A" latch wait /latch -w 0
+
+# The two meet, round after round, and leave together.
+for round in 1 2; do
+  "$A" barrier enter /meet -n 2 -w 90s & other=$!
+  "$B" barrier enter /meet -n 2 -w 90s
+  wait "$other"
+done
+"$A" barrier run /both -n 2 -w 90s -- touch a.done & other=$!
+"$B" barrier run /both -n 2 -w 90s -- touch b.done
+[ -e a.done ]
+wait "$other"
+[ -e b.done ]

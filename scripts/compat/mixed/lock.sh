@@ -1,0 +1,28 @@
+# A holder keeps the other program out, is seen and asked by it, and hands over with a smaller fence.
+"$A" lock run /l -- "${busy[@]}" a &
+await '[ -s a.began ]'
+exits 75 "$B" lock run /l --try -- true
+exits 75 "$B" lock run /l --shared --try -- true
+exits 75 "$B" lock run /other /l --try -- true
+"$B" lock run /l -- sh -c 'test -e a.go && test "$ZOOCTL_FENCE" -gt "$(cat a.began)"' & waiter=$!
+await '[ "$("$A" lock ls /l | wc -l)" = 2 ]'
+prints $'holds\nwaits' eval '"$B" lock ls /l | grep -oE "holds|waits"'
+touch a.go
+wait "$waiter"
+
+"$A" lock run /asked -- sh -c 'echo >asked; until "$0" lock contended || [ -e ended ]; do sleep 0.05; done' "$A" & holder=$!
+await '[ -e asked ]'
+"$B" lock ask /asked
+wait "$holder"
+
+# Readers share, and keep a writer out.
+"$A" lock run /r --shared -- "${busy[@]}" reader &
+await '[ -s reader.began ]'
+if since 5b216d0 || [ "$B" = zooctl ]; then # the first release takes the znode for kazoo for a writer's, and waits
+  "$B" lock run /r --shared --try -- true
+fi
+exits 75 "$B" lock run /r --try -- true
+
+# A job's own zooctl may be of the other version.
+if since 5b216d0; then "$A" lock run /fenced -- "$B" lock check; fi
+"$A" lock run /fenced -- "$B" create --fenced /written

@@ -1,0 +1,24 @@
+# The dispatcher of one program gives tasks to a worker of the other, which gets what was submitted.
+line='$'
+since 5b216d0 || line='' # the first release has no lines
+
+"$A" pool init /p --tries 2
+"$A" pool submit /p second --id second --tags b --priority 1 --after "$("$B" pool submit /p first --tags b)"
+echo third | "$A" pool submit /p --lines --tags b --after second
+"$A" pool worker /p --name a -- sh -c 'echo "$ZOOCTL_TRY" >>tries; exit 3' & a=$!
+"$B" pool worker /p --name b --tags b --may-lead=false -- "${record[@]}" & b=$!
+"$A" pool wait /p -w 90s
+prints $'first|\nsecond|\n'"third$line|" cat got
+"$A" pool drain /p b
+wait "$b"
+
+# The settings, results and requests of one are understood by the other.
+"$B" pool submit /p bad --id bad
+exits 1 "$B" pool wait /p bad -w 90s
+prints $'1\n2' cat tries
+prints $'bad\tdead\t3\t2' eval '{ "$B" pool wait /p bad || true; } | cut -f 1-4'
+"$A" pool submit /p never --id never --tags none
+"$B" pool cancel /p never
+exits 1 "$A" pool wait /p never -w 90s
+"$B" pool drain /p a
+wait "$a"

@@ -1,0 +1,34 @@
+# A worker gets the bytes that the other program has pushed, in order, and a line with its newline.
+line='$'
+since 5b216d0 || line='' # the first release has no lines
+
+for layout in kazoo kazoo-queue curator qn; do
+  printf 'one\ntwo\n' | "$A" queue push "/$layout" --layout "$layout" --lines
+  "$A" queue push "/$layout" --layout "$layout" bytes
+  prints 3 "$B" queue len "/$layout" --layout "$layout"
+  "$B" queue work "/$layout" --layout "$layout" --until-empty -- "${record[@]}"
+  prints "one$line|"$'\n'"two$line|"$'\n'"bytes|" cat got
+  rm got
+done
+
+# Ids, priorities and delays.
+"$A" queue push /q once --id job
+"$B" queue push /q twice --id job
+"$A" queue push /q urgent --priority 1
+"$A" queue push /later hidden --delay 1h
+exits 75 "$B" queue pop /later -w 200ms
+echo delayed | "$A" queue push /q --lines --delay 100ms
+"$B" queue work /q --until-empty -- "${record[@]}"
+prints $'urgent|\nonce|\n'"delayed$line|" cat got
+rm got
+
+# A claim holds, and a dead letter comes back as what it was.
+"$A" queue push /claimed item
+"$A" queue work /claimed --until-empty -- "${busy[@]}" a &
+await '[ -s a.began ]'
+exits 75 "$B" queue pop /claimed -w 200ms
+echo dead | "$A" queue push /d --lines
+"$B" queue work /d --tries 1 --until-empty -- false || true
+"$A" queue dead /d --retry
+"$B" queue work /d --until-empty -- "${record[@]}"
+prints "dead$line|" cat got

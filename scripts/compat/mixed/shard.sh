@@ -1,0 +1,16 @@
+# Both programs divide the keys in the same way: each key gets an owner, and never has two.
+mkdir owners
+own='trap "rm -r owners/$ZOOCTL_KEY; exit" TERM
+mkdir "owners/$ZOOCTL_KEY" || { touch overlap; exit 1; }
+touch "owners/$ZOOCTL_KEY/$0"
+until [ -e ended ]; do sleep 0.05; done'
+owned() { find owners -name "$1" -type f 2>/dev/null | wc -l; }
+
+"$A" pool shard /s k1 k2 k3 k4 --name one -- sh -c "$own" one & one=$!
+await '[ "$(owned one)" = 4 ]'
+"$B" pool shard /s k4 k3 k2 k1 --name two -- sh -c "$own" two &
+await '[ "$(owned two)" -gt 0 ] && [ "$(owned one)" -gt 0 ] && [ "$(owned "*")" = 4 ]'
+exits 65 "$B" pool shard /s k1 -- true
+kill "$one"
+await '[ "$(owned two)" = 4 ]'
+[ ! -e overlap ]
