@@ -6,11 +6,16 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/zooctl/zooctl/internal/simhook"
 )
 
 // Awake returns the time since a fixed moment that is the same for all processes of this machine. On Linux and
 // macOS it includes the time when the machine sleeps.
 func Awake() time.Duration {
+	if simhook.Awake != nil {
+		return simhook.Awake()
+	}
 	var t unix.Timespec
 	if err := unix.ClockGettime(clock, &t); err != nil {
 		return time.Since(started)

@@ -193,7 +193,7 @@ func (c *Conn) connectError(err error) error {
 // Close closes the session, which deletes its ephemeral znodes. If no server is connected, they exist until
 // the session expires.
 func (c *Conn) Close() error {
-	c.closing.Store(true)
+	first := !c.closing.Swap(true)
 	c.mu.Lock()
 	s, over := c.live, c.err != nil
 	c.mu.Unlock()
@@ -204,7 +204,9 @@ func (c *Conn) Close() error {
 		cancel()
 	}
 	c.markEnded(ErrClosed)
-	c.wg.Go(c.lib.Close) // takes up to a second if the library waits for a server
+	if first {
+		c.wg.Go(c.lib.Close) // takes up to a second if the library waits for a server
+	}
 	return wrapError("close", "", err)
 }
 

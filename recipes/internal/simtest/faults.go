@@ -1,0 +1,133 @@
+package simtest
+
+import (
+	"context"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// FaultTime is the time from the start of a run in which faults begin.
+const FaultTime = 15 * time.Second
+
+// fault is what happens to a request.
+type fault string
+
+const (
+	noFault     fault = ""
+	lostRequest fault = "lost request"
+	lostReply   fault = "lost reply"
+	stall       fault = "stall"
+)
+
+// maxFaultsAtRequests limits the faults of one process, so that it gets some work done.
+const maxFaultsAtRequests = 3
+
+// faultDuration returns a time that a client hardly notices, that exceeds its patience with one request, or that
+// exceeds its session.
+func faultDuration(r *rand.Rand) time.Duration {
+	limits := []time.Duration{50 * time.Millisecond, time.Second, 4 * time.Second, SessionTimeout, 2 * SessionTimeout}
+	limit := limits[r.IntN(len(limits))]
+	return (limit/2 + time.Duration(r.Int64N(int64(limit/2)))).Round(time.Millisecond)
+}
+
+// chooseFault decides about a request. Writes get more faults than reads, since their outcome matters.
+func (l *link) chooseFault(write bool) (fault, time.Duration) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	chance := l.world.faultChance
+	if !write {
+		chance /= 5
+	}
+	if l.faults.Float64() >= chance || l.faultsLeft == 0 || l.world.Now() > FaultTime {
+		return noFault, 0
+	}
+	l.faultsLeft--
+	kinds := []fault{lostRequest, lostReply, lostReply, stall}
+	return kinds[l.faults.IntN(len(kinds))], faultDuration(l.faults)
+}
+
+// scheduleFaults starts the faults that need no request, and so also hit clients that only wait.
+func (w *World) scheduleFaults() {
+	for range w.Rand.IntN(4) {
+		at, d, kind, victim := w.Duration(FaultTime), faultDuration(w.Rand), w.Rand.IntN(6), w.Rand.Int()
+		w.Operate(at, func(ctx context.Context) {
+			all := w.allProcesses()
+			if len(all) == 0 {
+				return
+			}
+			switch p := all[victim%len(all)]; kind {
+			case 0:
+				w.Logf("FAULT outage for %v", d)
+				for _, p := range all {
+					p.link.cut(d)
+				}
+			case 1, 2:
+				p.Expire(ctx)
+			case 3:
+				p.Disconnect(d)
+			default:
+				p.Stall(d)
+			}
+		})
+	}
+}
+
+// Stall holds all that the process sends and receives for a time.
+func (p *Process) Stall(d time.Duration) {
+	p.Logf("FAULT stalls for %v", d)
+	p.link.stall(d)
+}
+
+// Disconnect keeps the process from the server for a time.
+func (p *Process) Disconnect(d time.Duration) {
+	p.Logf("FAULT is cut off for %v", d)
+	p.link.cut(d)
+}
+
+// Expire ends the session of the process before its time, as an operator can. No lease protects against that.
+func (p *Process) Expire(ctx context.Context) {
+	if c := p.conn.Load(); c != nil {
+		p.Logf("FAULT its session is expired")
+		p.world.expired.Store(c, true)
+		_, _ = p.world.server.ExpireSession(ctx, c.SessionID()) // fails only at the end of the run
+	}
+}
+
+// Expired reports whether [Process.Expire] has ended a session.
+func (w *World) Expired(c *ops.Conn) bool {
+	_, found := w.expired.Load(c)
+	return found
+}
+
+// MayDeny takes some permissions on one of the znodes away for a while, in a quarter of the runs.
+func (w *World) MayDeny(paths ...string) {
+	if !w.Chance(0.25) {
+		return
+	}
+	path, d := paths[w.Rand.IntN(len(paths))], 5*time.Second+w.Duration(5*time.Second)
+	denied := []wire.Perm{wire.PermRead, wire.PermCreate, wire.PermDelete, wire.PermWrite}[w.Rand.IntN(4)]
+	w.Operate(w.Duration(FaultTime/2), func(ctx context.Context) {
+		if _, err := w.Operator.SetACL(ctx, path, []wire.ACL{{Perms: wire.PermAll &^ denied, Scheme: "world", ID: "anyone"}}, ops.Any); err != nil {
+			return // the znode does not exist now
+		}
+		w.Logf("FAULT permission %d on %s is denied for %v", denied, path, d)
+		ops.Pause(ctx, d)
+		_, _ = w.Operator.SetACL(ctx, path, wire.WorldACL(), ops.Any) // it may be gone
+	})
+}
+
+// AwaitQuiet returns at a moment when no client is between a read and the write that rests on it. A transaction
+// cannot compare a czxid, so no client can notice that a znode is deleted and created again within that round trip.
+func (w *World) AwaitQuiet(ctx context.Context) {
+	busy := func(p *Process) bool {
+		return slices.ContainsFunc(p.link.allConnections(), func(c *connection) bool {
+			return c.requests.carriesUrgent() || c.replies.carriesUrgent()
+		})
+	}
+	for slices.ContainsFunc(w.allProcesses(), busy) && ops.Pause(ctx, 7*time.Millisecond) {
+	}
+}

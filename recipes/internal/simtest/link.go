@@ -1,0 +1,188 @@
+package simtest
+
+import (
+	"context"
+	"encoding/binary"
+	"fmt"
+	"math/rand/v2"
+	"net"
+	"slices"
+	"strings"
+	"sync"
+	"syscall"
+	"time"
+
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// The time that a packet takes.
+const (
+	minLatency = 200 * time.Microsecond
+	maxLatency = 2 * time.Millisecond
+)
+
+// A client that sends more than spinRequests within spinTime has a loop without a pause.
+const (
+	spinRequests = 1000
+	spinTime     = 4 * time.Second
+)
+
+// link is the network between one process and the server.
+type link struct {
+	world   *World
+	name    string
+	perfect bool // no latency and no faults
+
+	mu           sync.Mutex
+	delays       *rand.Rand
+	faults       *rand.Rand // apart from delays, so that a ping more or less does not change the faults
+	faultsLeft   int
+	connections  []*connection
+	stalledUntil time.Time
+	downUntil    time.Time
+	dialled      time.Time
+	requestTimes []time.Time // within spinTime
+}
+
+// connection is a connection on a link.
+type connection struct {
+	link               *link
+	requests, replies  *pipe
+	greeted, confirmed bool // the first frame in each direction has no header
+}
+
+func (l *link) latency() time.Duration {
+	if l.perfect {
+		return 0
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return minLatency + time.Duration(l.delays.Int64N(int64(maxLatency-minLatency)))
+}
+
+func (l *link) stallEnd() time.Time {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.stalledUntil
+}
+
+func (l *link) dial(ctx context.Context) (net.Conn, error) {
+	c := &connection{link: l, requests: newPipe(l), replies: newPipe(l)}
+	l.mu.Lock()
+	down := time.Now().Before(l.downUntil)
+	if !down {
+		l.connections = append(l.connections, c)
+		l.dialled = time.Now()
+	}
+	l.mu.Unlock()
+	if down {
+		return nil, syscall.ECONNREFUSED
+	}
+	select {
+	case l.world.listener.sockets <- &socket{in: c.requests, out: c.replies, onFrame: c.sendReply}:
+		return &socket{in: c.replies, out: c.requests, onFrame: c.sendRequest}, nil
+	case <-l.world.listener.closed:
+		return nil, syscall.ECONNREFUSED
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+}
+
+func (l *link) allConnections() []*connection {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return slices.Clone(l.connections)
+}
+
+// stall holds all packets for a time.
+func (l *link) stall(d time.Duration) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if until := time.Now().Add(d); until.After(l.stalledUntil) {
+		l.stalledUntil = until
+	}
+}
+
+// cut ends all connections after the packets that are on their way, and refuses new ones for a time.
+func (l *link) cut(d time.Duration) {
+	l.mu.Lock()
+	if until := time.Now().Add(d); until.After(l.downUntil) {
+		l.downUntil = until
+	}
+	l.mu.Unlock()
+	for _, c := range l.allConnections() {
+		c.requests.end()
+		c.replies.end()
+	}
+}
+
+func (c *connection) sendReply(frame []byte) {
+	c.replies.send(frame, c.confirmed && int32At(frame, 4) > 0)
+	c.confirmed = true
+}
+
+func (c *connection) sendRequest(frame []byte) {
+	if !c.greeted || int32At(frame, 4) < 0 { // the handshake, pings, identities and watches
+		c.greeted = true
+		c.requests.send(frame, false)
+		return
+	}
+	l, op := c.link, wire.Op(int32At(frame, 8))
+	if l.perfect {
+		c.requests.send(frame, false)
+		return
+	}
+	what, changes := describe(op, frame[12:])
+	l.countRequest(what)
+	if changes || l.world.verbose {
+		l.world.Logf("%s sends %s", l.name, what)
+	}
+	fault, d := l.chooseFault(changes)
+	if fault != noFault {
+		l.world.Logf("FAULT %s: %s at %s, for %v", l.name, fault, what, d)
+	}
+	if fault != lostRequest {
+		c.requests.send(frame, changes)
+	}
+	switch fault {
+	case lostRequest, lostReply:
+		l.cut(d)
+	case stall:
+		l.stall(d)
+	}
+}
+
+// countRequest fails the run if the process has a loop without a pause.
+func (l *link) countRequest(what string) {
+	l.mu.Lock()
+	l.requestTimes = append(l.requestTimes, time.Now())
+	for time.Since(l.requestTimes[0]) > spinTime {
+		l.requestTimes = l.requestTimes[1:]
+	}
+	n := len(l.requestTimes)
+	l.mu.Unlock()
+	if n > spinRequests {
+		l.world.Failf("%s loops without a pause: %d requests in %v, the last is %s", l.name, n, spinTime, what)
+	}
+}
+
+// describe returns a request as text, and whether it changes znodes. A heartbeat does not.
+func describe(op wire.Op, body []byte) (what string, changes bool) {
+	d := wire.NewDecoder(body)
+	switch op {
+	case wire.OpCloseSession, wire.OpMultiRead:
+		return op.String(), false
+	case wire.OpMulti:
+		var multi wire.MultiRequest
+		multi.Decode(&d)
+		var parts []string
+		for _, o := range multi.Ops {
+			parts = append(parts, fmt.Sprintf("%v %s%s", o.Op, o.Path, o.Create.Path))
+			changes = changes || o.Op != wire.OpCheck
+		}
+		return "[" + strings.Join(parts, ", ") + "]", changes
+	}
+	return fmt.Sprintf("%v %s", op, d.String()), op.IsWrite() && op != wire.OpSync
+}
+
+func int32At(b []byte, offset int) int32 { return int32(binary.BigEndian.Uint32(b[offset:])) }

@@ -1,0 +1,98 @@
+package simtest
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"sync/atomic"
+	"time"
+
+	"github.com/zooctl/zooctl/ops"
+)
+
+// SessionTimeout is that of all processes.
+const SessionTimeout = 10 * time.Second
+
+// Dice makes the choices of a run. One goroutine may use it.
+type Dice struct{ Rand *rand.Rand }
+
+// Chance returns true with the probability p.
+func (d Dice) Chance(p float64) bool { return d.Rand.Float64() < p }
+
+// Duration returns a time below limit.
+func (d Dice) Duration(limit time.Duration) time.Duration {
+	return time.Duration(d.Rand.Int64N(int64(limit)))
+}
+
+// Between returns a number from least to most.
+func (d Dice) Between(least, most int) int { return least + d.Rand.IntN(most-least+1) }
+
+// Process is a simulated program with a link of its own to the server.
+type Process struct {
+	Dice
+	Name string
+
+	world *World
+	link  *link
+	addr  string
+	conn  atomic.Pointer[ops.Conn] // the latest session
+	done  atomic.Bool
+}
+
+// Logf adds a line about the process to the history.
+func (p *Process) Logf(format string, args ...any) {
+	p.world.Logf("%s %s", p.Name, fmt.Sprintf(format, args...))
+}
+
+// Done reports whether the process has ended.
+func (p *Process) Done() bool { return p.done.Load() }
+
+// Dial opens a session, however long that takes.
+func (p *Process) Dial(ctx context.Context) (*ops.Conn, error) {
+	c, err := ops.Dial(ctx, ops.Config{Servers: []string{p.addr}, SessionTimeout: SessionTimeout, StartTimeout: time.Hour})
+	if err == nil {
+		p.conn.Store(c)
+	}
+	return c, err
+}
+
+// Once calls f with a new session, as a command does that does not wait.
+func (p *Process) Once(ctx context.Context, f func(*ops.Conn) error) error {
+	c, err := p.Dial(ctx)
+	if err != nil {
+		return err
+	}
+	defer c.Close()
+	if err = f(c); err != nil {
+		p.Logf("gets the error: %v", err)
+	}
+	return err
+}
+
+// Persist calls f with a new session, and again whenever the session has expired, as a command does that waits.
+func (p *Process) Persist(ctx context.Context, f func(*ops.Conn) error) error {
+	for {
+		if err := p.Once(ctx, f); !errors.Is(err, ops.ErrSessionExpired) || ctx.Err() != nil {
+			return err
+		}
+	}
+}
+
+// Restart calls f with a new session until it succeeds or ctx ends, as a service manager would.
+func (p *Process) Restart(ctx context.Context, f func(*ops.Conn) error) {
+	for p.Once(ctx, f) != nil && ops.Pause(ctx, time.Second) {
+	}
+}
+
+// Waits reports whether the process is connected, has had replies to all its requests, and has sent none for a while.
+func (p *Process) Waits() bool {
+	c := p.conn.Load()
+	if c == nil || !c.Connected() || time.Since(p.link.stallEnd()) < time.Second {
+		return false
+	}
+	p.link.mu.Lock()
+	defer p.link.mu.Unlock()
+	times := p.link.requestTimes
+	return len(times) > 0 && time.Since(times[len(times)-1]) > 50*maxLatency && time.Since(p.link.dialled) > 50*maxLatency
+}

@@ -1,0 +1,114 @@
+package simtest
+
+import (
+	"context"
+	"fmt"
+	"hash/fnv"
+	"math/rand/v2"
+	"os"
+	"strconv"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/zooctl/zooctl/internal/simhook"
+	"github.com/zooctl/zooctl/internal/testkind"
+)
+
+// The number of seeds for each scenario, unless SIM_SEEDS says otherwise.
+const (
+	defaultSeeds = 40
+	shortSeeds   = 4
+)
+
+// maxFailures is the number of failed seeds after which a scenario stops.
+const maxFailures = 3
+
+// realTimeLimit ends a run in which a loop neither pauses nor sends a request: simulated time stands still then.
+const realTimeLimit = 5 * time.Minute
+
+var install = sync.OnceFunc(func() {
+	epoch := time.Date(1999, time.December, 31, 0, 0, 0, 0, time.UTC) // a day before simulated time starts
+	simhook.Dial = dial
+	simhook.Awake = func() time.Duration { return time.Since(epoch) }
+})
+
+// Scenario starts the processes of a run, and checks promises. The run ends when it has returned and all clients
+// have finished.
+type Scenario func(ctx context.Context, w *World)
+
+// Run runs a scenario with SIM_SEEDS seeds, beginning with SIM_SEED. With SIM_SEED alone it runs that seed, and a
+// failure prints all requests.
+func Run(t *testing.T, scenario Scenario) {
+	t.Helper()
+	testkind.Embedded(t, "the simulator has a server of its own")
+	t.Parallel()
+	install()
+	count := uint64(defaultSeeds)
+	switch {
+	case os.Getenv("SIM_SEED") != "":
+		count = 1
+	case testing.Short():
+		count = shortSeeds
+	}
+	first, count := numberFromEnv(t, "SIM_SEED", 1), numberFromEnv(t, "SIM_SEEDS", count)
+	began, failures, seed := time.Now(), 0, first
+	for ; seed < first+count && failures < maxFailures; seed++ {
+		if report := runSeed(t, seed, count == 1, scenario); report != "" {
+			failures++
+			t.Errorf("seed %d: %s\nrepeat it: SIM_SEED=%d go test -count=20 -failfast -run '^%s$' ./recipes/internal/simtest", seed, report, seed, t.Name())
+		}
+	}
+	t.Logf("%d seeds from %d, %.0f a second", seed-first, first, float64(seed-first)/time.Since(began).Seconds())
+}
+
+func numberFromEnv(t *testing.T, name string, otherwise uint64) uint64 {
+	t.Helper()
+	text := os.Getenv(name)
+	if text == "" {
+		return otherwise
+	}
+	n, err := strconv.ParseUint(text, 10, 63)
+	if err != nil {
+		t.Fatalf("%s: %v", name, err)
+	}
+	return n
+}
+
+// runSeed returns the failure of a run with its history, or "".
+func runSeed(t *testing.T, seed uint64, verbose bool, scenario Scenario) (report string) {
+	t.Helper()
+	dir, err := os.MkdirTemp("", "zooctl-sim") // t.TempDir would keep those of all seeds until the end
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer os.RemoveAll(dir)
+	stuck := time.AfterFunc(realTimeLimit, func() { panic(fmt.Sprintf("%s, seed %d: simulated time stands still", t.Name(), seed)) })
+	defer stuck.Stop()
+	defer func() {
+		if p := recover(); p != nil { // synctest has found goroutines that never end
+			panic(fmt.Sprintf("%s, seed %d: %v", t.Name(), seed, p))
+		}
+	}()
+	stream := fnv.New64()
+	_, _ = stream.Write([]byte(t.Name())) // it cannot fail
+	synctest.Test(t, func(t *testing.T) {
+		w := &World{Dice: Dice{rand.New(rand.NewPCG(seed, stream.Sum64()))}, verbose: verbose}
+		w.ctx, w.stop = context.WithCancel(t.Context())
+		w.faultChance = []float64{0, 0.05, 0.15, 0.3}[w.Rand.IntN(4)]
+		if err := w.start(dir); err != nil {
+			t.Fatal(err)
+		}
+		w.scheduleFaults()
+		scenario(w.ctx, w)
+		w.Wait()
+		if err := w.end(); err != nil {
+			t.Error(err)
+		}
+		if w.failure != "" {
+			report = w.report()
+		}
+	})
+	return report
+}
