@@ -7,11 +7,12 @@ import (
 	"strings"
 )
 
-// The children of double barriers and latches.
+// The children of barriers and latches.
 const (
-	BarrierReady = "ready" // its creation opens a double barrier
-	LatchOpen    = "open"
-	LatchHit     = "h-" // the prefix of a hit
+	BarrierReady  = "ready"  // its creation opens a double barrier
+	MeetingMissed = "missed" // the sequence numbers that the rounds of a meeting have skipped
+	LatchOpen     = "open"
+	LatchHit      = "h-" // the prefix of a hit
 )
 
 // HaltMark ends the value of a member of a double barrier that halts at the first failure.

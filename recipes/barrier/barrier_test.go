@@ -25,7 +25,7 @@ var kinds = []struct {
 	{"meeting", 2, func(ctx context.Context, c *ops.Conn, n int) (func(context.Context) error, error) {
 		return func(context.Context) error { return nil }, barrier.NewMeeting("/b/meeting", n).Join(ctx, c)
 	}},
-	{"member", 1, func(ctx context.Context, c *ops.Conn, n int) (func(context.Context) error, error) {
+	{"member", 2, func(ctx context.Context, c *ops.Conn, n int) (func(context.Context) error, error) {
 		m, err := barrier.Enter(ctx, c, "/b/member", n)
 		if err != nil {
 			return nil, err

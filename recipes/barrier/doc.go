@@ -7,13 +7,14 @@
 //     finished: [Enter], [Member.Leave], and [Run] for a command in between.
 //   - A latch opens for good after n hits: [MakeLatch], [Hit] and [PassLatch].
 //
-// What it promises: no process passes a meeting or a double barrier with fewer than n. The process
+// What it promises: meetings and double barriers let n processes through at a time. The process
 // that opens one does so in a transaction that fails if a counted process has left, and an opening
-// lets in only processes that joined before it. So a lost connection, a process that gave up and
+// lets in only the n that it has counted. So a lost connection, a process that gave up and
 // the remains of a crashed round are never counted.
 //
 // Its gates are Curator's DistributedBarrier and kazoo's Barrier. Its double barriers are
-// Curator's DistributedDoubleBarrier and kazoo's DoubleBarrier, whose members can take part. When
+// Curator's DistributedDoubleBarrier and kazoo's DoubleBarrier, whose members can take part. Those
+// enter an open barrier without being counted. When
 // those leave, they also wait for members of the next round, which wait for them. So use a new
 // path for every round with them.
 //

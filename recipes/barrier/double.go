@@ -16,21 +16,37 @@ type Member struct {
 	c    *ops.Conn
 	path string
 	n    int
+	id   string
 	node string
+
+	opened   int64 // the transaction that opened its round
+	admitted int64 // the last transaction whose member is in that round
 
 	peers *peers // nil unless the member halts: see EnterHalting
 }
 
-// Enter returns when n processes have entered the double barrier at path. If a round has started
-// already, Enter waits until its last member has left, and this process counts for the next round.
-//
-// If ctx ends before, this process is not counted, and the error is the cause of ctx. If the session
-// is lost, Enter can be called again with another one.
-func Enter(ctx context.Context, c *ops.Conn, path string, n int) (*Member, error) {
-	return enter(ctx, &Member{c: c, path: path, n: n})
+// Options configure a member of a double barrier.
+type Options struct {
+	ID   string // processes with the same ID count once, so that a restarted one takes the place of the dead one
+	Halt bool   // see [EnterHalting]
 }
 
-func enter(ctx context.Context, m *Member) (*Member, error) {
+// Enter returns when n processes have entered the double barrier at path. The first n form a round.
+// Further ones wait until its last member has left, and count for the next round.
+//
+// If ctx ends before, this process is not counted, and the error is the cause of ctx. If the session
+// is lost, Enter can be called again with another one. The error is [ErrOther] if processes at the path
+// wait for another number.
+func Enter(ctx context.Context, c *ops.Conn, path string, n int) (*Member, error) {
+	return EnterWith(ctx, c, path, n, Options{})
+}
+
+// EnterWith is [Enter] with options.
+func EnterWith(ctx context.Context, c *ops.Conn, path string, n int, opts Options) (*Member, error) {
+	m := &Member{c: c, path: path, n: n, id: opts.ID}
+	if opts.Halt {
+		m.peers = &peers{}
+	}
 	if err := checkSize(m.path, m.n); err != nil {
 		return nil, err
 	}
@@ -64,7 +80,7 @@ func (m *Member) awaitEnd(ctx context.Context) error {
 		if err != nil || !started {
 			return err == nil, nil, err
 		}
-		names, _, change, err := m.c.ChildrenW(ctx, m.path)
+		names, parent, change, err := m.c.ChildrenW(ctx, m.path)
 		if errors.Is(err, ops.ErrNoNode) || (err == nil && !slices.Contains(names, recipelayout.BarrierReady)) {
 			return true, nil, nil // the round has just ended; these members wait for the next
 		}
@@ -72,8 +88,7 @@ func (m *Member) awaitEnd(ctx context.Context) error {
 			running = err == nil
 			return false, change, err
 		}
-		err = m.c.Delete(ctx, m.readyPath(), ops.Any)
-		return err == nil || errors.Is(err, ops.ErrNoNode), nil, err
+		return false, nil, m.deleteReady(ctx, parent)
 	})
 	if running && errors.Is(err, recipes.ErrWaited) {
 		return recipes.WithText(recipes.ErrWaited, "a round of others is under way")
@@ -84,7 +99,7 @@ func (m *Member) awaitEnd(ctx context.Context) error {
 // create creates the znode of the member. No other process uses its name, so a request of unknown
 // outcome can be repeated.
 func (m *Member) create(ctx context.Context) error {
-	m.node = ops.Join(m.path, recipes.NewID())
+	m.node = ops.Join(m.path, newGUID(m.n, m.id))
 	for {
 		_, err := m.c.Recipe(m.path).Create(ctx, m.node, m.data(), ops.CreateOptions{Ephemeral: true, Parents: true})
 		switch {
@@ -98,57 +113,11 @@ func (m *Member) create(ctx context.Context) error {
 	}
 }
 
-// awaitOpening returns when the barrier opens. in is false if it had opened before the member's znode
-// was created, or if that znode was deleted.
-func (m *Member) awaitOpening(ctx context.Context) (in bool, err error) {
-	err = recipes.Await(ctx, false, func(ctx context.Context, last ops.Event) (bool, <-chan ops.Event, error) {
-		if last.Type == "created" {
-			in = true // after the watch was set, and so after the member's znode was created
-			return true, nil, nil
-		}
-		open, there, change, err := m.c.ExistsW(ctx, m.readyPath())
-		if err != nil {
-			return false, nil, err
-		}
-		if there {
-			own, ok, err := m.c.Exists(ctx, m.node)
-			in = ok && own.Czxid < open.Czxid
-			return err == nil, nil, err
-		}
-		stat, err := m.c.Stat(ctx, m.path)
-		if errors.Is(err, ops.ErrNoNode) {
-			return true, nil, nil // the whole barrier was deleted
-		}
-		if err == nil && int(stat.NumChildren) >= m.n {
-			change, err = m.open(ctx, change)
-		}
-		return false, change, err
-	})
-	return in, err
-}
-
-// open opens the barrier if it has n members at that moment. It returns change if the member has to
-// wait for it, and nil if the state has to be read again. The member that opens the barrier learns
-// of the opening from change, as the others do.
-func (m *Member) open(ctx context.Context, change <-chan ops.Event) (<-chan ops.Event, error) {
-	names, _, err := m.c.Children(ctx, m.path)
-	if err != nil {
-		return nil, err
-	}
-	all := members(names)
-	if len(all) < m.n {
-		return change, nil
-	}
-	_, err = m.c.Recipe(m.path).Multi(ctx, ifPresent(m.path, all[:m.n], ops.CreateOp(m.readyPath(), nil, ops.CreateOptions{})))
-	if isConflict(err) {
-		return nil, nil // a member has left; there may still be n without it
-	}
-	return change, err
-}
-
 // members returns the names of the members, in the order in which they leave.
 func members(names []string) []string {
-	all := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name == recipelayout.BarrierReady })
+	all := slices.DeleteFunc(slices.Clone(names), func(name string) bool {
+		return name == recipelayout.BarrierReady || name == recipelayout.MeetingMissed
+	})
 	slices.Sort(all)
 	return all
 }
@@ -182,69 +151,58 @@ func (m *Member) Leave(ctx context.Context) error {
 
 func (m *Member) leave(ctx context.Context) error {
 	var round []string
-	opened := int64(-1)
 	return recipes.Await(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
-		if opened < 0 {
-			stat, _, err := m.c.Exists(ctx, m.readyPath())
-			if err != nil {
-				return false, nil, err
-			}
-			opened = stat.Czxid
-		}
-		names, _, err := m.c.Children(ctx, m.path)
+		names, parent, err := m.c.Children(ctx, m.path)
 		if err != nil && !errors.Is(err, ops.ErrNoNode) {
 			return false, nil, err
 		}
 		rest := members(names)
 		if round == nil {
-			round = rest
+			round = slices.Clone(rest)
 		}
 		rest = slices.DeleteFunc(rest, func(name string) bool { return !slices.Contains(round, name) })
-		return m.leaveStep(ctx, rest, opened)
+		if len(rest) == 0 {
+			err := m.removeReady(ctx, parent)
+			return err == nil, nil, err
+		}
+		next, err := m.leaveStep(ctx, rest)
+		if next == "" || err != nil {
+			return err == nil, nil, err
+		}
+		_, stat, change, err := m.c.GetW(ctx, ops.Join(m.path, next))
+		if errors.Is(err, ops.ErrNoNode) || (stat.Czxid > m.opened && arrival{name: next}.size() != 0) { // it waits for the next round
+			round = slices.DeleteFunc(round, func(name string) bool { return name == next })
+			return false, nil, nil
+		}
+		return false, change, err
 	})
 }
 
-// leaveStep does the next step of leaving. The member with the lowest name waits for all others and then
-// deletes its znode together with ready; the others delete theirs and wait for it.
-func (m *Member) leaveStep(ctx context.Context, rest []string, opened int64) (left bool, change <-chan ops.Event, err error) {
+// leaveStep does the next step of leaving, and returns the member to wait for, or "" if all have left. The member
+// with the lowest name waits for all others and then deletes its znode together with ready; the others delete theirs
+// and wait for it.
+func (m *Member) leaveStep(ctx context.Context, rest []string) (next string, err error) {
 	own := slices.Index(rest, ops.Base(m.node))
 	switch {
-	case len(rest) == 0:
-		return m.removeReady(ctx, opened)
 	case len(rest) == 1 && own == 0:
 		_, err := m.c.Multi(ctx, []wire.MultiOp{ops.DeleteOp(m.node, ops.Any), ops.DeleteOp(m.readyPath(), ops.Any)})
 		if errors.Is(err, ops.ErrNoNode) { // a kazoo member has deleted ready
-			return false, nil, m.c.DeleteSurely(ctx, m.node)
+			err = m.c.DeleteSurely(ctx, m.node)
 		}
-		return err == nil, nil, err
+		return "", err
 	case own == 0:
-		return m.awaitDeletion(ctx, rest[len(rest)-1])
+		return rest[len(rest)-1], nil
 	case own > 0:
-		if err := m.c.DeleteSurely(ctx, m.node); err != nil {
-			return false, nil, err
-		}
+		err = m.c.DeleteSurely(ctx, m.node)
 	}
-	return m.awaitDeletion(ctx, rest[0])
-}
-
-// awaitDeletion watches the znode of another member.
-func (m *Member) awaitDeletion(ctx context.Context, name string) (bool, <-chan ops.Event, error) {
-	_, _, change, err := m.c.GetW(ctx, ops.Join(m.path, name))
-	if errors.Is(err, ops.ErrNoNode) {
-		return false, nil, nil
-	}
-	return false, change, err
+	return rest[0], err
 }
 
 // removeReady deletes the ready znode of a round whose last member has crashed.
-func (m *Member) removeReady(ctx context.Context, opened int64) (bool, <-chan ops.Event, error) {
+func (m *Member) removeReady(ctx context.Context, parent ops.Stat) error {
 	stat, there, err := m.c.Exists(ctx, m.readyPath())
-	if err != nil || !there || stat.Czxid != opened {
-		return err == nil, nil, err
+	if err != nil || !there || stat.Czxid != m.opened {
+		return err
 	}
-	err = m.c.Delete(ctx, m.readyPath(), ops.Any)
-	if errors.Is(err, ops.ErrNoNode) {
-		err = nil
-	}
-	return err == nil, nil, err
+	return m.deleteReady(ctx, parent)
 }

@@ -41,24 +41,25 @@ func Open(ctx context.Context, c *ops.Conn, path string) error {
 // Pass returns when the gate at path is open. With try it fails with [recipes.ErrBusy]
 // instead of waiting.
 func Pass(ctx context.Context, c *ops.Conn, path string, try bool) error {
+	return (&Waiter{Path: path}).PassGate(ctx, c, try)
+}
+
+// PassGate is [Pass]. It also returns if the gate was open at some time since the first call.
+func (w *Waiter) PassGate(ctx context.Context, c *ops.Conn, try bool) error {
 	// This server may not know yet that the gate was closed through another one.
-	if err := catchUp(ctx, c, path); err != nil {
+	if err := catchUp(ctx, c, w.Path); err != nil {
 		return err
 	}
-	var first int64 // the transaction that created the znode
 	return recipes.Await(ctx, try, func(ctx context.Context, last ops.Event) (bool, <-chan ops.Event, error) {
 		if last.Type == "deleted" {
 			return true, nil, nil // the gate was open, even if it is closed again
 		}
 		// Unlike exists, getData leaves no watch on a missing znode.
-		_, stat, change, err := c.GetW(ctx, path)
+		_, stat, change, err := c.GetW(ctx, w.Path)
 		if errors.Is(err, ops.ErrNoNode) {
 			return true, nil, nil
 		}
-		if err == nil && first == 0 {
-			first = stat.Czxid
-		}
-		return err == nil && stat.Czxid != first, change, err // another znode: the gate was open in between
+		return err == nil && w.isAnother(stat), change, err // another znode: the gate was open in between
 	})
 }
 

@@ -22,7 +22,7 @@ const succeeded = "succeeded" // the verdict if all commands have; any other is 
 // EnterHalting is [Enter] for a member that halts at the first failure: if the command of a member fails, or a
 // member that halts dies, [Member.Run] ends its own command and fails with [recipes.ErrHalted].
 func EnterHalting(ctx context.Context, c *ops.Conn, path string, n int) (*Member, error) {
-	return enter(ctx, &Member{c: c, path: path, n: n, peers: &peers{}})
+	return EnterWith(ctx, c, path, n, Options{Halt: true})
 }
 
 // peers are the members of a round that halt.
@@ -80,14 +80,14 @@ func (m *Member) haltingMembers(ctx context.Context) (round map[string]string, d
 	if err != nil {
 		return nil, 0, err
 	}
-	nodes := []string{m.readyPath()}
+	var nodes []string
 	for _, name := range members(names) {
 		nodes = append(nodes, ops.Join(m.path, name))
 	}
 	found, err := m.c.ReadAll(ctx, nodes, ops.Want{Data: true})
 	round = make(map[string]string)
 	for i, f := range found {
-		if who, halts := strings.CutSuffix(string(f.Data), recipelayout.HaltMark); halts && f.Stat.Czxid < found[0].Stat.Czxid {
+		if who, halts := strings.CutSuffix(string(f.Data), recipelayout.HaltMark); halts && f.Stat.Czxid <= m.admitted {
 			round[ops.Base(nodes[i])] = who
 			done += int(min(f.Stat.Version, 1))
 		}
@@ -102,11 +102,12 @@ func (m *Member) awaitVerdict(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		verdict, stat, decided, err := m.c.GetW(ctx, m.readyPath())
+		data, stat, decided, err := m.c.GetW(ctx, m.readyPath())
+		verdict, _ := parseReady(data, stat)
 		switch {
 		case err != nil:
 			return err
-		case string(verdict) == succeeded:
+		case verdict == succeeded:
 			return errSucceeded
 		case stat.Version > 0:
 			return recipes.WithText(recipes.ErrHalted, "halted: %s", verdict)
@@ -131,17 +132,32 @@ func (m *Member) awaitVerdict(ctx context.Context) error {
 
 // writeVerdict gives the verdict, unless there is one.
 func (m *Member) writeVerdict(ctx context.Context, verdict string) error {
-	_, err := m.c.Set(ctx, m.readyPath(), []byte(verdict), 0)
+	data := readyData(verdict, m.admitted)
+	if verdict == succeeded {
+		data = []byte(succeeded) // the releases compare all of it
+	}
+	_, err := m.c.Set(ctx, m.readyPath(), data, 0)
 	if isConflict(err) {
 		return nil
 	}
 	return err
 }
 
+// failure returns the verdict that the end of a command calls for, or "" for a success.
+func failure(o runner.Outcome, interrupted bool) string {
+	switch {
+	case o.Code != 0:
+		return fmt.Sprintf("the command of %s has failed with exit code %d", recipes.Who(), o.Code)
+	case interrupted: // its exit code says only that it has ended in order
+		return fmt.Sprintf("the command of %s was interrupted", recipes.Who())
+	}
+	return ""
+}
+
 // report tells the members that halt how the command has ended. Each of its writes can be repeated.
-func (m *Member) report(ctx context.Context, o runner.Outcome) error {
-	if o.Code != 0 {
-		return m.writeVerdict(ctx, fmt.Sprintf("the command of %s has failed with exit code %d", recipes.Who(), o.Code))
+func (m *Member) report(ctx context.Context, failure string) error {
+	if failure != "" {
+		return m.writeVerdict(ctx, failure)
 	}
 	if !m.halts() {
 		return nil
@@ -156,8 +172,8 @@ func (m *Member) report(ctx context.Context, o runner.Outcome) error {
 }
 
 // reportEnd reports the end of the command. A member that halts then waits for the verdict, which ends round.
-func (m *Member) reportEnd(ctx, round context.Context, o runner.Outcome) error {
-	err := retryWhileUnreachable(ctx, func() error { return m.report(ctx, o) })
+func (m *Member) reportEnd(ctx, round context.Context, failure string) error {
+	err := retryWhileUnreachable(ctx, func() error { return m.report(ctx, failure) })
 	if !m.halts() {
 		return nil // the report is a favour to the others
 	}

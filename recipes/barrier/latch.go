@@ -48,7 +48,7 @@ func Hit(ctx context.Context, c *ops.Conn, path, id string) (Latch, error) {
 		if err != nil && !errors.Is(err, ops.ErrNodeExists) {
 			return false, nil, err
 		}
-		if err = l.count(ctx, c); err != nil || l.Open || l.Hits < l.N {
+		if _, err = l.count(ctx, c); err != nil || l.Open || l.Hits < l.N {
 			return err == nil, nil, err
 		}
 		_, err = latch.Create(ctx, ops.Join(path, recipelayout.LatchOpen), nil, ops.CreateOptions{})
@@ -63,23 +63,37 @@ func Hit(ctx context.Context, c *ops.Conn, path, id string) (Latch, error) {
 const recheckPeriod = 10 * time.Second
 
 // PassLatch returns when the latch at path is open. It also waits for a latch that does not exist
-// yet. With try it fails with [recipes.ErrBusy] instead of waiting.
+// yet. With try it fails with [recipes.ErrBusy] instead of waiting. It fails with [ops.ErrNoNode] if the
+// latch is deleted and it has not seen it open.
 func PassLatch(ctx context.Context, c *ops.Conn, path string, try bool) error {
-	if err := catchUp(ctx, c, path); err != nil {
+	return (&Waiter{Path: path}).PassLatch(ctx, c, try)
+}
+
+var errLatchDeleted = recipes.WithText(ops.ErrNoNode, "the latch was deleted during the wait; it may have opened before")
+
+// PassLatch is the function [PassLatch], for the latch that the first call has seen.
+func (w *Waiter) PassLatch(ctx context.Context, c *ops.Conn, try bool) error {
+	if err := catchUp(ctx, c, w.Path); err != nil {
 		return err
 	}
-	l := Latch{Path: path}
+	l := Latch{Path: w.Path}
 	look := func(ctx context.Context, last ops.Event) (bool, <-chan ops.Event, error) {
 		if last.Type == "created" {
 			return true, nil, nil
 		}
-		_, open, change, err := c.ExistsW(ctx, ops.Join(path, recipelayout.LatchOpen))
+		_, open, change, err := c.ExistsW(ctx, ops.Join(w.Path, recipelayout.LatchOpen))
 		if open || err != nil {
 			return open, change, err
 		}
-		err = l.count(ctx, c)
-		if errors.Is(err, ops.ErrNoNode) {
+		stat, err := l.count(ctx, c)
+		missing := errors.Is(err, ops.ErrNoNode)
+		switch {
+		case missing && w.created == 0:
 			return false, change, nil // the latch does not exist yet
+		case len(change) > 0:
+			return false, change, nil // it has opened meanwhile
+		case missing, err == nil && w.isAnother(stat):
+			return false, nil, errLatchDeleted
 		}
 		return err == nil && l.Hits >= l.N, change, err
 	}
@@ -109,17 +123,17 @@ func (l *Latch) read(ctx context.Context, c *ops.Conn) (ops.Stat, error) {
 
 // count counts the hits. It reads the names of the children only if there may be enough hits: the
 // number of children includes the mark that the latch is open.
-func (l *Latch) count(ctx context.Context, c *ops.Conn) error {
+func (l *Latch) count(ctx context.Context, c *ops.Conn) (ops.Stat, error) {
 	stat, err := l.read(ctx, c)
 	if err != nil {
-		return err
+		return stat, err
 	}
 	if l.Hits = int(stat.NumChildren); l.Hits < l.N {
-		return nil
+		return stat, nil
 	}
 	names, _, err := c.Children(ctx, l.Path)
 	if err != nil {
-		return err
+		return stat, err
 	}
 	l.Hits = 0
 	for _, name := range names {
@@ -128,5 +142,5 @@ func (l *Latch) count(ctx context.Context, c *ops.Conn) error {
 		}
 		l.Open = l.Open || name == recipelayout.LatchOpen
 	}
-	return nil
+	return stat, nil
 }

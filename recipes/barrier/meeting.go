@@ -1,9 +1,9 @@
 package barrier
 
 import (
-	"cmp"
 	"context"
 	"errors"
+	"math"
 	"slices"
 	"strings"
 
@@ -19,13 +19,19 @@ import (
 // Every process has an ephemeral sequential znode under the path. The data of the parent is n and
 // the sequence number of the last process that was let through.
 type Meeting struct {
+	// ID, if set, makes processes with the same ID count once, so that a restarted one takes the place of the
+	// dead one.
+	ID string
+
 	path string
 	n    int
 
 	guid    string // in the name of this process's znode only
 	node    string // the path of the znode; "" if it is not known to exist
 	number  int64  // the sequence number of the znode; -1 without one
-	created int64  // the transaction that created the parent, once the znode was seen in it
+	created int64  // the transaction that created the parent of the znode
+	before  int64  // the last number that was let through before the znode was created
+	unsure  int64  // the session whose create request has had no answer; 0 for none
 }
 
 // NewMeeting returns a meeting of n processes at path.
@@ -36,7 +42,8 @@ func NewMeeting(path string, n int) *Meeting { return &Meeting{path: path, n: n,
 // be called again with another one, and finds out whether this process was let through already.
 //
 // If ctx ends before n have joined, this process is not counted, and the error is the cause of ctx.
-// The error is [ErrOther] if processes at the path wait for another number.
+// The error is [ErrOther] if processes at the path wait for another number. It is [ops.ErrOutcomeUnknown]
+// if Join cannot find out whether this process was counted.
 func (m *Meeting) Join(ctx context.Context, c *ops.Conn) error {
 	if err := checkSize(m.path, m.n); err != nil {
 		return err
@@ -48,8 +55,11 @@ func (m *Meeting) Join(ctx context.Context, c *ops.Conn) error {
 	if ctx.Err() != nil {
 		err = context.Cause(ctx)
 	}
-	if m.withdraw(c) {
+	switch through, unknown := m.withdraw(c); {
+	case through:
 		return nil // the round opened before this process could give up
+	case unknown != nil:
+		return recipes.WithText(ops.ErrOutcomeUnknown, "%v; no server answers, so this process may still be counted", err)
 	}
 	return err
 }
@@ -61,29 +71,24 @@ func (m *Meeting) join(ctx context.Context, c *ops.Conn) error {
 		if err == nil {
 			var through bool
 			var change <-chan ops.Event
-			through, change, err = m.readState(ctx, c, deleted != nil)
+			through, change, err = m.readState(ctx, c, deleted)
 			if through {
 				return nil
 			}
 			if err == nil && change != nil {
-				err = waitForEither(ctx, &deleted, change)
+				_, err = waitForEither(ctx, &deleted, change)
 			}
 		}
-		if err != nil && !recipes.Again(ctx, err) {
+		if err != nil && (errors.Is(err, errMayBeCounted) || !recipes.Again(ctx, err)) {
 			return err
 		}
 	}
 }
 
-// watchNode creates the znode of this process at the first call, and watches it.
+// watchNode watches the znode of this process, if there is one.
 func (m *Meeting) watchNode(ctx context.Context, c *ops.Conn, deleted *<-chan ops.Event) error {
-	if m.guid == "" {
-		if err := m.createNode(ctx, c); err != nil {
-			return err
-		}
-	}
-	if *deleted != nil || m.node == "" {
-		return nil
+	if err := m.findUnacknowledged(ctx, c); err != nil || *deleted != nil || m.node == "" {
+		return err
 	}
 	_, stat, ch, err := c.GetW(ctx, m.node)
 	if err == nil && stat.EphemeralOwner == c.SessionID() {
@@ -96,28 +101,31 @@ func (m *Meeting) watchNode(ctx context.Context, c *ops.Conn, deleted *<-chan op
 }
 
 // waitForEither waits for one of two events, and sets the first channel to nil if it was that one.
-func waitForEither(ctx context.Context, deleted *<-chan ops.Event, change <-chan ops.Event) error {
+func waitForEither(ctx context.Context, deleted *<-chan ops.Event, change <-chan ops.Event) (ops.Event, error) {
 	if reason := nowait.Reason(ctx); reason != nil && len(*deleted)+len(change) == 0 {
-		return reason
+		return ops.Event{}, reason
 	}
 	select {
 	case ev := <-*deleted:
 		*deleted = nil
-		return ev.Err
+		return ev, ev.Err
 	case ev := <-change:
-		return ev.Err
+		return ev, ev.Err
 	case <-ctx.Done():
-		return context.Cause(ctx)
+		return ops.Event{}, context.Cause(ctx)
 	}
 }
 
 // readState reads the state of the meeting. It reports whether this process was let through, opens the
-// round if n processes wait, and otherwise returns the event to wait for. exists tells whether the
-// znode of this process is known to exist.
-func (m *Meeting) readState(ctx context.Context, c *ops.Conn, exists bool) (through bool, change <-chan ops.Event, err error) {
+// round if n processes wait, and otherwise returns the event to wait for, or nil to read again. deleted
+// is the watch on the znode of this process, or nil if that is not known to exist.
+func (m *Meeting) readState(ctx context.Context, c *ops.Conn, deleted <-chan ops.Event) (through bool, change <-chan ops.Event, err error) {
 	data, stat, change, err := c.GetW(ctx, m.path)
-	if errors.Is(err, ops.ErrNoNode) {
-		return false, nil, m.createNode(ctx, c)
+	if errors.Is(err, ops.ErrNoNode) && len(deleted) == 0 {
+		return false, nil, m.createParent(ctx, c)
+	}
+	if len(deleted) > 0 { // the event comes before a reply that shows a later state
+		return false, make(chan ops.Event), nil
 	}
 	if err != nil {
 		return false, nil, err
@@ -126,47 +134,69 @@ func (m *Meeting) readState(ctx context.Context, c *ops.Conn, exists bool) (thro
 	if err != nil {
 		return false, nil, err
 	}
-	if exists {
-		m.created = stat.Czxid
+	if deleted == nil {
+		through, err = m.arrive(ctx, c, n, last, stat)
+		return through, nil, err
 	}
-	switch {
-	case m.number >= 0 && stat.Czxid == m.created && m.number <= last:
-		return true, nil, nil
-	case !exists:
-		return false, nil, m.createNode(ctx, c)
-	case n != m.n || int(stat.NumChildren) >= m.n:
+	m.created = stat.Czxid
+	if m.number > last && (n != m.n || int(stat.NumChildren) >= m.n) {
 		change, err = m.open(ctx, c, n, last, stat.Version, change)
 	}
-	return false, change, err
+	return m.number <= last, change, err
 }
 
-// createNode creates the znode of this process, or its parent if that is missing.
-func (m *Meeting) createNode(ctx context.Context, c *ops.Conn) error {
-	if m.guid == "" || m.node != "" {
-		m.guid = recipes.NewID()
-		m.node = ""
-		m.number = -1
-		m.created = 0
-	} else if err := m.findUnacknowledged(ctx, c); err != nil || m.node != "" {
-		return err // an earlier request was applied, but its answer was lost
+func (m *Meeting) createParent(ctx context.Context, c *ops.Conn) error {
+	_, err := c.Recipe(m.path).Create(ctx, m.path, recipelayout.FormatMeeting(m.n, -1), ops.CreateOptions{Parents: true})
+	if errors.Is(err, ops.ErrNodeExists) {
+		return nil
 	}
-	meeting := c.Recipe(m.path)
-	node, err := meeting.CreateProtected(ctx, ops.Join(m.path, m.guid+"-"), m.guid, []byte(recipes.Who()))
-	if errors.Is(err, ops.ErrNoNode) {
-		_, err = meeting.Create(ctx, m.path, recipelayout.FormatMeeting(m.n, -1), ops.CreateOptions{Parents: true})
-		if errors.Is(err, ops.ErrNodeExists) {
-			err = nil
+	return err
+}
+
+var errMayBeCounted = recipes.WithText(ops.ErrOutcomeUnknown, "the session ended before the servers had confirmed the arrival, and the barrier has opened since: this process may have been counted")
+
+// arrive creates the znode of a process that has none, unless an earlier one was let through.
+func (m *Meeting) arrive(ctx context.Context, c *ops.Conn, n int, last int64, parent ops.Stat) (through bool, err error) {
+	switch {
+	case parent.Czxid != m.created:
+	case m.unsure != 0 && m.unsure != c.SessionID() && last > m.before:
+		m.unsure = 0
+		return false, errMayBeCounted
+	case m.number >= 0 && m.number <= last:
+		if through, err := m.wasCounted(ctx, c); through || err != nil {
+			return through, err
 		}
-		return err
 	}
-	if err != nil {
-		return err
+	if n != m.n && parent.NumChildren > 0 { // its znode could complete the round of others
+		waiting, err := m.waiters(ctx, c, last)
+		if err != nil {
+			return false, err
+		}
+		if len(countable(waiting, n)) > 0 {
+			return false, errOtherSize(m.path, n, m.n)
+		}
 	}
-	return m.setNode(node)
+	if m.unsure != c.SessionID() { // otherwise the first request may still be applied, and must count once
+		m.guid = newGUID(m.n, m.ID)
+	}
+	m.node, m.number, m.created, m.before, m.unsure = "", -1, parent.Czxid, last, 0
+	node, err := c.Recipe(m.path).Create(ctx, ops.Join(m.path, m.guid+"-"), []byte(recipes.Who()), ops.CreateOptions{Ephemeral: true, Sequential: true})
+	switch {
+	case err == nil:
+		return false, m.setNode(node)
+	case errors.Is(err, ops.ErrOutcomeUnknown):
+		m.unsure = c.SessionID()
+	case errors.Is(err, ops.ErrNoNode):
+		return false, nil
+	}
+	return false, err
 }
 
 // findUnacknowledged looks for the znode of a create request whose answer was lost.
 func (m *Meeting) findUnacknowledged(ctx context.Context, c *ops.Conn) error {
+	if m.unsure == 0 {
+		return nil
+	}
 	names, err := c.FreshChildren(ctx, m.path)
 	if err != nil && !errors.Is(err, ops.ErrNoNode) {
 		return err
@@ -181,9 +211,9 @@ func (m *Meeting) findUnacknowledged(ctx context.Context, c *ops.Conn) error {
 }
 
 func (m *Meeting) setNode(node string) error {
-	m.node = node
+	m.node, m.unsure = node, 0
 	number, ok := recipelayout.MeetingNumber(ops.Base(node))
-	if !ok {
+	if !ok || number == math.MaxInt32 { // Apache ZooKeeper gives the last number again and again
 		return errOther(m.path, "the sequence numbers under this path are used up; delete it while no process waits")
 	}
 	m.number = number
@@ -193,24 +223,20 @@ func (m *Meeting) setNode(node string) error {
 // open lets the first n processes through if there are n. It returns change if this process has to
 // wait for it, and nil if the state has to be read again.
 func (m *Meeting) open(ctx context.Context, c *ops.Conn, n int, last int64, version int32, change <-chan ops.Event) (<-chan ops.Event, error) {
-	names, _, err := c.Children(ctx, m.path)
+	waiting, err := m.waiters(ctx, c, last)
 	if err != nil {
 		return nil, err
 	}
-	waiting := waiters(names, last)
+	round := countable(waiting, n)
 	switch {
-	case n != m.n && len(waiting) > 1:
-		return nil, errOther(m.path, "others wait there until %d have come, not %d", n, m.n)
-	case n != m.n: // no other process waits, so n can change
+	case n != m.n && len(round) > 0:
+		return nil, errOtherSize(m.path, n, m.n)
+	case n != m.n: // no process waits for the old n, so it can change
 		_, err = c.Set(ctx, m.path, recipelayout.FormatMeeting(m.n, last), version)
-	case len(waiting) < n:
+	case len(round) < n:
 		return change, nil // some of the znodes are of an earlier round
 	default:
-		var all []string
-		for _, w := range waiting[:n] {
-			all = append(all, w.name)
-		}
-		_, err = c.Multi(ctx, ifPresent(m.path, all, ops.SetOp(m.path, recipelayout.FormatMeeting(n, waiting[n-1].number), version)))
+		err = m.letThrough(ctx, c, waiting, round[:n], last, version)
 	}
 	if isConflict(err) {
 		err = nil
@@ -218,33 +244,43 @@ func (m *Meeting) open(ctx context.Context, c *ops.Conn, n int, last int64, vers
 	return nil, err
 }
 
-// withdraw deletes the znode of this process, or closes the session if that fails. It reports
-// whether the process was let through before.
-func (m *Meeting) withdraw(c *ops.Conn) (through bool) {
-	if m.guid == "" {
-		return false
+// letThrough opens a round, unless the parent has changed or one of its processes has left.
+func (m *Meeting) letThrough(ctx context.Context, c *ops.Conn, waiting, round []arrival, last int64, version int32) error {
+	txn := append(admit(m.path, waiting, round), ops.SetOp(m.path, recipelayout.FormatMeeting(m.n, round[m.n-1].order), version))
+	if gaps := gapsBefore(round, last); len(gaps) > 0 {
+		record, err := m.recordGaps(ctx, c, gaps)
+		if err != nil {
+			return err
+		}
+		txn = append(txn, record)
 	}
+	_, err := c.Recipe(m.path).Multi(ctx, txn)
+	return err
+}
+
+// withdraw deletes the znode of this process, and reports whether the process was let through before. If
+// no server answers, it closes the session, so that other processes do not count this one for long.
+func (m *Meeting) withdraw(c *ops.Conn) (through bool, err error) {
 	ctx, cancel := context.WithTimeout(context.Background(), c.SessionTimeout())
 	defer cancel()
-	for m.node == "" {
-		err := m.findUnacknowledged(ctx, c)
-		if err == nil && m.node == "" {
-			return false
+	err = retryWhileUnreachable(ctx, func() (err error) {
+		if err := m.findUnacknowledged(ctx, c); err != nil || m.node == "" {
+			return err
 		}
-		if err != nil && !recipes.Again(ctx, err) {
-			break
+		if err := c.DeleteSurely(ctx, m.node); err != nil {
+			return err
 		}
+		data, stat, err := c.Get(ctx, m.path)
+		if _, last, ok := recipelayout.ParseMeeting(data); ok && stat.Czxid == m.created && m.number >= 0 && m.number <= last {
+			through, err = m.wasCounted(ctx, c)
+		}
+		return err
+	})
+	if err == nil || errors.Is(err, ops.ErrNoNode) {
+		return through, nil
 	}
-	if m.node == "" || c.DeleteSurely(ctx, m.node) != nil {
-		_ = c.Close() // other processes must not count this one
-		return false
-	}
-	data, stat, err := c.Get(ctx, m.path)
-	if err != nil || (m.created != 0 && stat.Czxid != m.created) {
-		return false
-	}
-	_, last, err := parseState(m.path, data)
-	return err == nil && m.number <= last
+	_ = c.Close() // the session expires even if this fails
+	return false, err
 }
 
 // parseState returns n, and the sequence number of the last process that was let through.
@@ -256,27 +292,17 @@ func parseState(path string, data []byte) (n int, last int64, err error) {
 	return n, last, nil
 }
 
-// waiter is the znode of a process in a meeting.
-type waiter struct {
-	name   string
-	number int64
-}
-
-// waiters returns the znodes with sequence numbers above last, in their order. If a process has two,
-// because a create request was applied after its connection was lost, the first one counts.
-func waiters(names []string, last int64) []waiter {
-	var all []waiter
+// waiters returns the znodes with sequence numbers above last, in their order.
+func (m *Meeting) waiters(ctx context.Context, c *ops.Conn, last int64) (all []arrival, err error) {
+	names, _, err := c.Children(ctx, m.path)
+	if errors.Is(err, ops.ErrNoNode) {
+		return nil, nil
+	}
 	for _, name := range names {
-		if number, ok := recipelayout.MeetingNumber(name); ok && number > last {
-			all = append(all, waiter{name, number})
+		if number, ok := recipelayout.MeetingNumber(name); ok && number > last && number < math.MaxInt32 {
+			all = append(all, arrival{name, number})
 		}
 	}
-	slices.SortFunc(all, func(a, b waiter) int { return cmp.Compare(a.number, b.number) })
-	seen := make(map[string]bool, len(all))
-	return slices.DeleteFunc(all, func(w waiter) bool {
-		id := w.name[:recipelayout.GUIDLength]
-		twice := seen[id]
-		seen[id] = true
-		return twice
-	})
+	slices.SortFunc(all, byOrder)
+	return all, err
 }

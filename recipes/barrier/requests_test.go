@@ -52,7 +52,7 @@ func TestWaitingTakesFewRequests(t *testing.T) {
 	}
 	sent("a process at a gate", wiretest.Counts{wire.OpSync: 1, wire.OpGetData: 1})
 
-	// A meeting: create the znode, read it and its parent, and read the parent again at the opening.
+	// A meeting: read the parent, create the znode, read both, and read the parent again at the opening.
 	create("/meeting", []byte("2 -1"))
 	met := begin(t, func(ctx context.Context) error { return barrier.NewMeeting("/meeting", 2).Join(ctx, c) })
 	armed(t, s, 2)
@@ -62,15 +62,15 @@ func TestWaitingTakesFewRequests(t *testing.T) {
 	if err := <-met; err != nil {
 		t.Fatal(err)
 	}
-	sent("a process at a meeting", wiretest.Counts{wire.OpGetACL: 1, wire.OpCreate: 1, wire.OpGetData: 3})
+	sent("a process at a meeting", wiretest.Counts{wire.OpGetACL: 1, wire.OpCreate: 1, wire.OpGetData: 4})
 
-	// A double barrier: create the znode and read the number of members, not their names.
+	// A double barrier: create and watch the znode, read the number of members, and at the opening who is in.
 	create("/double", nil)
 	in := begin(t, func(ctx context.Context) error {
 		_, err := barrier.Enter(ctx, c, "/double", 2)
 		return err
 	})
-	clustertest.Until(t, "it waits", func() bool { return p.Peek()[wire.OpExists] == 3 })
+	clustertest.Until(t, "it waits", func() bool { return p.Peek()[wire.OpGetData] == 2 })
 	if err := c.Sync(t.Context(), "/double"); err != nil { // answered after the last of them
 		t.Fatal(err)
 	}
@@ -80,5 +80,5 @@ func TestWaitingTakesFewRequests(t *testing.T) {
 	if err := <-in; err != nil {
 		t.Fatal(err)
 	}
-	sent("a process that enters a double barrier", wiretest.Counts{wire.OpGetACL: 1, wire.OpCreate: 1, wire.OpExists: 3, wire.OpSync: 1})
+	sent("a process that enters a double barrier", wiretest.Counts{wire.OpGetACL: 1, wire.OpCreate: 1, wire.OpExists: 2, wire.OpGetData: 3, wire.OpSync: 1})
 }

@@ -3,6 +3,7 @@ package barrier
 import (
 	"context"
 	"errors"
+	"syscall"
 	"time"
 
 	"github.com/zooctl/zooctl/ops"
@@ -21,6 +22,13 @@ import (
 func (m *Member) Run(ctx context.Context, cmd runner.Command, patience time.Duration) (runner.Outcome, error) {
 	round, stop := m.watchVerdict(ctx)
 	defer stop()
+	interrupted, callers := false, cmd.Interrupted
+	cmd.Interrupted = func(s syscall.Signal) {
+		interrupted = true
+		if callers != nil {
+			callers(s)
+		}
+	}
 	held := lease.Keep(m.c, m.node, 0)
 	o, err := runner.Run(round, cmd, held)
 	held.Stop()
@@ -34,7 +42,7 @@ func (m *Member) Run(ctx context.Context, cmd runner.Command, patience time.Dura
 	}
 	ctx, cancel := ops.Within(ctx, patience, recipes.WithText(recipes.ErrWaited, "the other members have not finished in time"))
 	defer cancel()
-	if err = m.reportEnd(ctx, round, o); err == nil {
+	if err = m.reportEnd(ctx, round, failure(o, interrupted)); err == nil {
 		err = m.Leave(ctx)
 	} else {
 		m.withdraw()

@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes"
 )
 
@@ -25,15 +24,6 @@ func checkSize(path string, n int) error {
 		return recipes.WithText(ops.ErrTooLarge, "%d members do not fit into one request; the limit is %d", n, most)
 	}
 	return nil
-}
-
-// ifPresent returns the transaction that applies op if all of names exist.
-func ifPresent(path string, names []string, op wire.MultiOp) []wire.MultiOp {
-	all := make([]wire.MultiOp, 0, len(names)+1)
-	for _, name := range names {
-		all = append(all, ops.CheckOp(ops.Join(path, name), ops.Any))
-	}
-	return append(all, op)
 }
 
 // isConflict reports whether a transaction was refused because another process was faster, so

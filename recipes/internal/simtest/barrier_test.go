@@ -1,0 +1,177 @@
+package simtest_test
+
+import (
+	"context"
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/recipes/barrier"
+	sim "github.com/zooctl/zooctl/recipes/internal/simtest"
+)
+
+func TestMeetingLetsExactlyNPass(t *testing.T) {
+	sim.Run(t, func(_ context.Context, w *sim.World) {
+		n, total := w.Between(2, 3), w.Between(3, 7)
+		arrived, passed, unsure := 0, 0, 0
+		for i := range total {
+			w.Service(fmt.Sprint("member", i), w.Duration(sim.FaultTime), func(ctx context.Context, p *sim.Process) {
+				w.Check(func() { arrived++ })
+				m := barrier.NewMeeting("/b", n)
+				if err := p.Persist(ctx, func(c *ops.Conn) error { return m.Join(ctx, c) }); err != nil {
+					expect(w, p, err, ops.ErrOutcomeUnknown)
+					w.Check(func() { unsure++ })
+					return
+				}
+				p.Logf("passes")
+				w.Check(func() {
+					if passed++; passed > arrived/n*n {
+						w.Failf("%d of %d processes have passed a barrier of %d", passed, arrived, n)
+					}
+				})
+			})
+		}
+		w.Outlast()
+		w.Eventually(func() (unmet string) {
+			w.Check(func() {
+				if total-passed-unsure >= n || (n-passed%n)%n > unsure {
+					unmet = fmt.Sprintf("%d of %d processes have passed a barrier of %d", passed, total, n)
+				}
+			})
+			return unmet
+		})
+	})
+}
+
+func TestDoubleBarrierAdmitsNAtATime(t *testing.T) {
+	sim.Run(t, func(ctx context.Context, w *sim.World) {
+		n, total := w.Between(2, 3), w.Between(3, 7)
+		spread := []time.Duration{time.Millisecond, time.Second, sim.FaultTime}[w.Rand.IntN(3)]
+		arrived, finished, inside := 0, 0, map[*ops.Conn]string{}
+		hasZnode := func(c *ops.Conn) bool {
+			names, _, _ := w.Operator.Children(ctx, "/b")
+			for _, name := range names {
+				if stat, _, _ := w.Operator.Exists(ctx, "/b/"+name); stat.EphemeralOwner == c.SessionID() {
+					return true
+				}
+			}
+			return false
+		}
+		for i := range total {
+			w.Service(fmt.Sprint("member", i), w.Duration(spread), func(ctx context.Context, p *sim.Process) {
+				w.Check(func() { arrived++ })
+				expect(w, p, p.Persist(ctx, func(c *ops.Conn) error {
+					m, err := barrier.Enter(ctx, c, "/b", n)
+					if err != nil {
+						return err
+					}
+					p.Logf("is inside")
+					var present []*ops.Conn
+					w.Check(func() {
+						if arrived < n {
+							w.Failf("%s is inside a barrier of %d, at which %d have arrived", p.Name, n, arrived)
+						}
+						inside[c] = p.Name
+						for other := range inside {
+							present = append(present, other)
+						}
+					})
+					members := 0 // a lease would have ended the work of the others
+					for _, other := range present {
+						if hasZnode(other) {
+							members++
+						}
+					}
+					if members > n {
+						w.Failf("%d processes are inside a barrier of %d", members, n)
+					}
+					ops.Pause(ctx, p.Duration(2*time.Second))
+					w.Check(func() { delete(inside, c) })
+					if err := m.Leave(ctx); err != nil {
+						p.Logf("has left with the error: %v", err)
+					}
+					return nil
+				}))
+				w.Check(func() { finished++ })
+			})
+		}
+		w.Eventually(func() (unmet string) {
+			w.Check(func() {
+				if total-finished >= n || len(inside) > 0 {
+					unmet = fmt.Sprintf("%d processes stay at a barrier of %d", total-finished, n)
+				}
+			})
+			return unmet
+		})
+	})
+}
+
+// awaitWatcher returns when the process has certainly read the state that it waits in.
+func awaitWatcher(ctx context.Context, p *sim.Process) {
+	for !p.Waits() && ops.Pause(ctx, 100*time.Millisecond) {
+	}
+}
+
+func TestGateWaiterLearnsOfEveryOpening(t *testing.T) {
+	sim.Run(t, func(ctx context.Context, w *sim.World) {
+		w.Must(barrier.Close(ctx, w.Operator, "/gate"))
+		opened := false
+		waiter := w.Client("waiter", 0, func(ctx context.Context, p *sim.Process) {
+			gate := barrier.Waiter{Path: "/gate"}
+			expect(w, p, p.Persist(ctx, func(c *ops.Conn) error { return gate.PassGate(ctx, c, false) }))
+			w.Check(func() {
+				if !opened {
+					w.Failf("the waiter has passed a closed gate")
+				}
+			})
+		})
+		awaitWatcher(ctx, waiter)
+		ops.Pause(ctx, w.Duration(sim.FaultTime))
+		w.Check(func() { opened = true })
+		w.Logf("the operator opens the gate, and closes it again")
+		w.Must(barrier.Open(ctx, w.Operator, "/gate"))
+		w.Must(barrier.Close(ctx, w.Operator, "/gate"))
+	})
+}
+
+func TestLatchOpensAfterNHitsAndLeavesNoWaiter(t *testing.T) {
+	sim.Run(t, func(ctx context.Context, w *sim.World) {
+		n, begun, removed := w.Between(1, 3), 0, false
+		_, err := barrier.MakeLatch(ctx, w.Operator, "/latch", n)
+		w.Must(err)
+		waiter := w.Client("waiter", 0, func(ctx context.Context, p *sim.Process) {
+			latch := barrier.Waiter{Path: "/latch"}
+			err := p.Persist(ctx, func(c *ops.Conn) error { return latch.PassLatch(ctx, c, false) })
+			w.Check(func() {
+				if (err == nil && begun < n) || (err != nil && !removed) {
+					w.Failf("after %d of %d hits the waiter returns: %v", begun, n, err)
+				}
+			})
+		})
+		awaitWatcher(ctx, waiter)
+		for i := range n {
+			w.Client(fmt.Sprint("hitter", i), w.Duration(5*time.Second), func(ctx context.Context, p *sim.Process) {
+				w.Check(func() { begun++ })
+				expect(w, p, p.Persist(ctx, func(c *ops.Conn) error {
+					_, err := barrier.Hit(ctx, c, "/latch", p.Name)
+					return err
+				}), ops.ErrNoNode)
+			})
+		}
+		w.Eventually(func() string {
+			if err := barrier.PassLatch(ctx, w.Operator, "/latch", true); err != nil {
+				return "the latch does not open: " + err.Error()
+			}
+			return ""
+		})
+		w.Check(func() { removed = true })
+		w.Logf("the operator removes the latch")
+		remove(ctx, w, "/latch")
+	})
+}
+
+func remove(ctx context.Context, w *sim.World, path string) {
+	_, err := w.Operator.Remove(ctx, path, ops.RemoveOptions{Recursive: true, Version: ops.Any})
+	w.Must(err)
+}
