@@ -1,7 +1,9 @@
 package work
 
 import (
+	"cmp"
 	"context"
+	"encoding/json"
 
 	"github.com/spf13/cobra"
 
@@ -18,7 +20,7 @@ func newPoolInit(a *cli.App) *cobra.Command {
 		Use:   "init PATH",
 		Short: "Create a pool, or change its settings",
 		Long: `Init creates a pool at PATH with settings other than the defaults. If there is a pool, init changes
-its settings; the tasks in it keep their number of tries.`,
+the settings that are given; the tasks in it keep their number of tries.`,
 		Example: `  zooctl pool init /jobs --tries 3
   zooctl pool init /reports --keep 65536`,
 		Annotations: spec.Writes(spec.Znode),
@@ -26,9 +28,19 @@ its settings; the tasks in it keep their number of tries.`,
 			if s.Tries < 1 || s.Output < 1 || s.Output > pool.MaxOutput {
 				return cli.UsageErrorf(cmd, "--tries must be above 0, and --keep from 1 to %d", pool.MaxOutput)
 			}
-			path := a.Path(args[0])
+			path, given := a.Path(args[0]), s
+			if !cmd.Flags().Changed("tries") {
+				given.Tries = 0
+			}
+			if !cmd.Flags().Changed("keep") {
+				given.Output = 0
+			}
 			return onPool(a, cmd, path, func(ctx context.Context, conn *ops.Conn) error {
-				if err := pool.Init(ctx, conn, path, s); err != nil {
+				if err := pool.Init(ctx, conn, path, given); err != nil {
+					return err
+				}
+				data, _, err := conn.Get(ctx, path)
+				if err := cmp.Or(err, json.Unmarshal(data, &s)); err != nil {
 					return err
 				}
 				return a.Print(render.Silent{Value: struct {

@@ -54,8 +54,9 @@ var errDeposed = errors.New("another worker has been elected")
 type dispatcher struct {
 	*view
 
-	election string // the znode of this dispatcher in the election
-	notify   func(string, ...any)
+	election  string // the znode of this dispatcher in the election
+	notify    func(string, ...any)
+	conflicts int // failed rounds since the last transaction that was applied
 }
 
 func newDispatcher(p pool, election string, tell func(string, ...any)) *dispatcher {
@@ -68,7 +69,7 @@ func (d *dispatcher) serve(ctx context.Context) error {
 	defer d.watches.Wait()
 	defer cancel()
 	d.done = ctx.Done()
-	started := false
+	started, reported := false, ""
 	var pause backoff.Pauses
 	for ctx.Err() == nil {
 		var err error
@@ -82,12 +83,17 @@ func (d *dispatcher) serve(ctx context.Context) error {
 		}
 		switch {
 		case err == nil:
+			d.conflicts, reported = 0, ""
 			d.wait(ctx)
 		case errors.Is(err, errDeposed), d.c.Err() != nil:
 			return err
 		default: // the view was out of date, or there is no server
-			if ctx.Err() == nil && !ops.Transient(err) && !isConflict(err) {
-				d.notify("cannot distribute tasks: %v", err)
+			d.conflicts++
+			if ctx.Err() == nil && !ops.Transient(err) && (!isConflict(err) || d.conflicts > maxConflicts) {
+				if err.Error() != reported {
+					reported = err.Error()
+					d.notify("cannot distribute tasks: %v", err)
+				}
 				ops.Pause(ctx, pause.Next())
 			}
 			_ = d.c.Sync(ctx, d.path) // the next read must see the changes that this view lacks
@@ -96,6 +102,9 @@ func (d *dispatcher) serve(ctx context.Context) error {
 	}
 	return nil
 }
+
+// maxConflicts is the number of conflicts without any progress after which the cause is no passing one.
+const maxConflicts = 10
 
 // isConflict reports whether a transaction has failed because another process has changed the pool.
 func isConflict(err error) bool {
@@ -139,6 +148,9 @@ func (d *dispatcher) commit(ctx context.Context, all []wire.MultiOp) error {
 	if errors.Is(err, ops.ErrNoNode) && failedPath(err) == d.election {
 		return errDeposed
 	}
+	if err == nil {
+		d.conflicts = 0
+	}
 	return err
 }
 
@@ -155,12 +167,15 @@ func (d *dispatcher) assign(ctx context.Context, batch []*entry) error {
 // move returns the operations that move a task to the worker chosen for it, or to the waiting
 // tasks if there is none. They fail if a worker has started the task since it was read.
 func (d *dispatcher) move(e *entry) []wire.MultiOp {
-	from, to := txn.Delete(d.node(e)), entry{id: e.id}
-	from.Version = e.stat.Version
+	to := entry{id: e.id}
 	if e.to != nil {
 		to.worker = e.to.name
 	}
-	return []wire.MultiOp{from, txn.Create(d.node(&to), marshalJSON(e.order))}
+	from := d.withdrawOps(e, e.stat.Version)
+	if m := d.members[e.worker]; m != nil && m.gone {
+		from = from[:1] // a dead worker needs no notice
+	}
+	return append(from, txn.Create(d.node(&to), marshalJSON(e.order)))
 }
 
 // reassign gives the tasks of a dead worker to others, and deletes the parent of the tasks. The
@@ -202,7 +217,9 @@ func (d *dispatcher) reassign(ctx context.Context, m *member) error {
 // markDead marks a task as dead that waits or belongs to a dead worker.
 func (d *dispatcher) markDead(ctx context.Context, e *entry) error {
 	payload, _, err := d.c.Get(ctx, d.subpath(tasks, e.id))
-	if err != nil {
+	if errors.Is(err, ops.ErrNoNode) {
+		e.order.Why = noPayload
+	} else if err != nil {
 		return err
 	}
 	if err := d.commit(ctx, append([]wire.MultiOp{txn.Delete(d.node(e))}, d.pool.markDeadOps(e, resultHeader{}, payload, nil)...)); err != nil {
@@ -251,11 +268,15 @@ func (d *dispatcher) balance(ctx context.Context) error {
 
 // wait waits until the pool changes or the pause of a task ends.
 func (d *dispatcher) wait(ctx context.Context) {
-	t := time.NewTimer(d.nextWakeup())
+	pause := d.nextWakeup()
+	t := time.NewTimer(pause)
 	defer t.Stop()
 	select {
 	case <-d.wake:
 	case <-t.C:
+		if pause == longestSleep {
+			d.findMissedEvents(ctx)
+		}
 	case <-ctx.Done():
 	}
 }

@@ -10,9 +10,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes"
-	"github.com/zooctl/zooctl/recipes/internal/txn"
 )
 
 // cancelAttempts is how often Cancel looks for a task that moves between workers.
@@ -62,7 +60,7 @@ func (p pool) cancel(ctx context.Context, id string) (moved bool, err error) {
 	}
 	e := list[0]
 	e.order.Why = "cancelled"
-	_, err = p.c.Multi(ctx, append([]wire.MultiOp{txn.Delete(p.node(e))}, p.markDeadOps(e, resultHeader{}, payload, nil)...))
+	_, err = p.c.Multi(ctx, append(p.withdrawOps(e, ops.Any), p.markDeadOps(e, resultHeader{}, payload, nil)...))
 	return errors.Is(err, ops.ErrNoNode), err
 }
 

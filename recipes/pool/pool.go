@@ -2,6 +2,7 @@ package pool
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -70,28 +71,44 @@ func (p pool) subpath(names ...string) string {
 	return p.path + "/" + strings.Join(names, "/")
 }
 
-// Init creates a pool, or changes the settings of an existing one. If the znode is something else,
-// Init fails with [recipes.ErrBadData] and changes nothing.
+// Init creates a pool, or changes those settings of an existing one that are not 0 in s. If the
+// znode is something else, Init fails with [recipes.ErrBadData] and changes nothing.
 func Init(ctx context.Context, c *ops.Conn, path string, s Settings) error {
 	if err := ops.CheckPath(path); err != nil {
 		return fmt.Errorf("pool %s: %w", path, err)
 	}
-	data, err := json.Marshal(s.withDefaults())
-	if err != nil {
+	if created, err := newPool(c, path).create(ctx, s); created || err != nil {
 		return err
 	}
-	p := newPool(c, path)
-	_, err = p.c.Create(ctx, path, data, ops.CreateOptions{Parents: true})
+	if _, _, err := openPool(ctx, c, path, true); err != nil {
+		return err
+	}
+	_, err := c.Update(ctx, path, func(data []byte, _ ops.Stat) ([]byte, error) {
+		old, err := parseSettings(path, data)
+		return marshalJSON(Settings{Tries: cmp.Or(s.Tries, old.Tries), Output: cmp.Or(s.Output, old.Output)}.withDefaults()), err
+	})
+	return err
+}
+
+// create creates the pool, unless its znode exists.
+func (p pool) create(ctx context.Context, s Settings) (created bool, err error) {
+	_, err = p.c.Create(ctx, p.path, marshalJSON(s.withDefaults()), ops.CreateOptions{Parents: true})
 	if errors.Is(err, ops.ErrNodeExists) {
-		if _, _, err = openPool(ctx, c, path, true); err == nil {
-			_, err = c.Set(ctx, path, data, ops.Any)
-		}
-		return err
+		return false, nil
 	}
 	if err != nil {
-		return err
+		return false, err
 	}
-	return p.createChildren(ctx)
+	return true, p.createChildren(ctx)
+}
+
+func parseSettings(path string, data []byte) (s Settings, err error) {
+	known := json.NewDecoder(bytes.NewReader(data))
+	known.DisallowUnknownFields()
+	if err := known.Decode(&s); err != nil && len(data) > 0 {
+		return s, recipes.WithText(recipes.ErrBadData, "%s is no pool: its data is something else", path)
+	}
+	return s, nil
 }
 
 // createChildren creates the children of the pool's znode, unless they exist.
@@ -116,16 +133,17 @@ func openPool(ctx context.Context, c *ops.Conn, path string, create bool) (pool,
 	p := newPool(c, path)
 	data, _, err := c.Get(ctx, path)
 	if errors.Is(err, ops.ErrNoNode) && create {
-		return p, Settings{}.withDefaults(), Init(ctx, c, path, Settings{})
+		if created, err := p.create(ctx, Settings{}); created || err != nil {
+			return p, Settings{}.withDefaults(), err
+		}
+		data, _, err = c.Get(ctx, path) // another client has created it, perhaps with other settings
 	}
 	if err != nil {
 		return p, Settings{}, err
 	}
-	var s Settings
-	known := json.NewDecoder(bytes.NewReader(data))
-	known.DisallowUnknownFields()
-	if err := known.Decode(&s); err != nil && len(data) > 0 {
-		return p, s, recipes.WithText(recipes.ErrBadData, "%s is no pool: its data is something else", path)
+	s, err := parseSettings(path, data)
+	if err != nil {
+		return p, s, err
 	}
 	if _, ok, err := c.Exists(ctx, p.subpath(dead)); ok || err != nil {
 		return p, s.withDefaults(), err

@@ -1,13 +1,17 @@
 package pool
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/zooctl/zooctl/internal/backoff"
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/recipes/internal/txn"
 )
 
 // assignment is a task that the dispatcher has given to this worker.
@@ -16,6 +20,9 @@ type assignment struct {
 
 	entry  *entry
 	cancel context.CancelFunc // while it runs
+
+	submitted  int64        // the transaction that created its payload
+	verifiedAt atomic.Int32 // a version of the worker's folder at which the worker had this very task
 }
 
 // jobs are the tasks of a worker: those that it may start, and the running ones.
@@ -85,6 +92,25 @@ func (s *jobs) remove(j *assignment) {
 	}
 }
 
+// drop removes a task that the worker no longer has, and ends it if it runs.
+func (s *jobs) drop(j *assignment) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.all[j.Task] == j {
+		delete(s.all, j.Task)
+	}
+	s.ready = slices.DeleteFunc(s.ready, func(other *assignment) bool { return other == j })
+	if j.cancel != nil {
+		j.cancel()
+	}
+}
+
+func (s *jobs) list() []*assignment {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return slices.Collect(maps.Values(s.all))
+}
+
 // update compares the jobs with the current list of the worker's tasks, and returns the new ones.
 // Tasks that are no longer in the list were cancelled or given to other workers: update ends those
 // that run.
@@ -113,16 +139,24 @@ func (s *jobs) update(names []string) (fresh []string) {
 // receive keeps the jobs equal to the list of tasks that the dispatcher has given to the worker.
 func (w *worker) receive(ctx context.Context, stop context.CancelCauseFunc) {
 	var pause backoff.Pauses
+	reported := ""
 	for ctx.Err() == nil {
-		names, _, events, err := w.c.ChildrenW(ctx, w.subpath(given, w.name))
+		names, folder, events, err := w.c.ChildrenW(ctx, w.subpath(given, w.name))
 		if errors.Is(err, ops.ErrNoNode) {
 			stop(errRemoved)
 			return
 		}
 		if err == nil {
-			err = w.fetch(ctx, w.jobs.update(names))
+			err = w.verifyAll(ctx, folder.Version)
+		}
+		if err == nil {
+			err = w.fetch(ctx, w.jobs.update(names), folder.Version)
 		}
 		if err != nil {
+			if errors.Is(err, ops.ErrNoAuth) && err.Error() != reported {
+				reported = err.Error()
+				w.notify("cannot take tasks: %v", err)
+			}
 			ops.Pause(ctx, pause.Next())
 			continue
 		}
@@ -135,7 +169,8 @@ func (w *worker) receive(ctx context.Context, stop context.CancelCauseFunc) {
 
 // fetch reads tasks and adds them to the jobs. It leaves out tasks that do not exist or have
 // started: this worker has just ended those, and the list changes again if it gets them back.
-func (w *worker) fetch(ctx context.Context, fresh []string) error {
+// version is that of the worker's folder before the read.
+func (w *worker) fetch(ctx context.Context, fresh []string, version int32) error {
 	if len(fresh) == 0 {
 		return nil
 	}
@@ -155,12 +190,34 @@ func (w *worker) fetch(ctx context.Context, fresh []string) error {
 	slices.SortFunc(list, runsBefore) // an idle slot starts the first task before the others are added
 	for _, e := range list {
 		payload := payloads[slices.Index(fresh, e.id)]
-		if e.started() || payload.Err != nil {
+		if e.started() {
 			continue
 		}
-		w.jobs.add(&assignment{entry: e, Job: Job{
+		if payload.Err != nil {
+			unread = cmp.Or(unread, w.refuse(ctx, e, payload.Err))
+			continue
+		}
+		j := &assignment{entry: e, submitted: payload.Stat.Czxid, Job: Job{
 			Task: e.id, Payload: payload.Data, Line: e.order.Line, Try: e.order.Failed + e.order.Later + 1, Node: w.node(e), Fence: e.stat.Czxid, Output: w.set.Output,
-		}})
+		}}
+		j.verifiedAt.Store(version)
+		w.jobs.add(j)
 	}
-	return nil
+	return unread
+}
+
+// refuse marks a task as dead whose payload was deleted. It returns any other reason why that cannot be read.
+func (w *worker) refuse(ctx context.Context, e *entry, unread error) error {
+	if !errors.Is(unread, ops.ErrNoNode) {
+		return &ops.Error{Op: "get", Path: w.subpath(tasks, e.id), Err: unread}
+	}
+	e.order.Why = noPayload
+	_, err := w.c.Multi(ctx, append(w.markDeadOps(e, resultHeader{}, nil, nil), txn.Delete(w.node(e))))
+	if err == nil {
+		w.notify("task %s is dead: %s", e.id, noPayload)
+	}
+	if failedPath(err) == w.node(e) || failedPath(err) == w.subpath(dead, e.id) { // it was cancelled
+		return nil
+	}
+	return err
 }

@@ -127,26 +127,42 @@ func (p pool) endedResults(ctx context.Context, folders ...string) ([]Result, er
 	return list, err
 }
 
-// Forget deletes results. It skips those that another client has deleted first.
+// Forget deletes results. It skips those that another client has deleted first, and leaves a later result of the
+// same name alone. It continues after the loss of a connection, for as long as the session may live.
 func Forget(ctx context.Context, c *ops.Conn, path string, list []Result) error {
 	p := newPool(c, path)
 	for batch := range slices.Chunk(list, 2*batchOrders) {
-		var all []wire.MultiOp
-		for _, r := range batch {
-			all = append(all, txn.Delete(p.subpath(r.State, r.Task)))
+		began := time.Now()
+		repeatable := func(err error) bool {
+			return errors.Is(err, ops.ErrNoNode) || (ops.Unanswered(err) && time.Since(began) < c.SessionTimeout())
 		}
-		_, err := c.Multi(ctx, all)
-		if errors.Is(err, ops.ErrNoNode) {
-			err = ops.Parallel(ctx, len(all), func(ctx context.Context, i int) error {
-				if err := c.Delete(ctx, all[i].Path, ops.Any); !errors.Is(err, ops.ErrNoNode) {
-					return err
-				}
-				return nil
-			})
-		}
-		if err != nil {
+		if err := ops.Retry(ctx, repeatable, func() error { return p.forget(ctx, batch) }); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// forget deletes those of the results that still exist, in one transaction.
+func (p pool) forget(ctx context.Context, batch []Result) error {
+	var nodes []string
+	for _, r := range batch {
+		nodes = append(nodes, p.subpath(r.State, r.Task))
+	}
+	found, err := p.c.ReadAll(ctx, nodes, ops.Want{Stat: true})
+	if err != nil {
+		return err
+	}
+	var all []wire.MultiOp
+	seen := make(map[string]bool)
+	for i, f := range found {
+		replaced := f.Err == nil && batch[i].zxid != 0 && batch[i].zxid != f.Stat.Czxid
+		if !errors.Is(f.Err, ops.ErrNoNode) && !replaced && !seen[nodes[i]] {
+			all, seen[nodes[i]] = append(all, txn.Delete(nodes[i])), true
+		}
+	}
+	if len(all) > 0 {
+		_, err = p.c.Multi(ctx, all)
+	}
+	return err
 }

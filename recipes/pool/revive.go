@@ -15,7 +15,8 @@ import (
 // If a named task needs one that would stay dead, it revives none and fails with recipes.ErrBadData.
 func Revive(ctx context.Context, c *ops.Conn, path string, ids []string) ([]string, error) {
 	p, _, err := openPool(ctx, c, path, false)
-	if err == nil && len(ids) == 0 {
+	all := len(ids) == 0
+	if err == nil && all {
 		ids, err = p.children(ctx, dead)
 	}
 	if err != nil {
@@ -32,6 +33,9 @@ func Revive(ctx context.Context, c *ops.Conn, path string, ids []string) ([]stri
 	for _, r := range named {
 		if r.State == "" {
 			return nil, recipes.WithText(ops.ErrNoNode, "no task %s is dead", r.Task)
+		}
+		if r.Why == noPayload && !all {
+			return nil, recipes.WithText(recipes.ErrBadData, "task %s cannot run, because %s: forget it and submit it again", r.Task, noPayload)
 		}
 	}
 	// The dispatcher may still be marking dependents as dead, so look again until there are none.
@@ -73,7 +77,7 @@ func toRevive(results []Result, named, revived map[string]bool) ([]Result, error
 		needsRevived := slices.ContainsFunc(t.After, func(need string) bool { return revived[need] })
 		blocker := slices.IndexFunc(t.After, func(need string) bool { return stillDead[need] != nil })
 		switch {
-		case revived[t.ID]:
+		case revived[t.ID], r.Why == noPayload:
 		case named[t.ID] && blocker >= 0:
 			need := t.After[blocker]
 			return nil, recipes.WithText(recipes.ErrBadData, "task %s needs %s, which is dead: try %s again, too", t.ID, need, need)
@@ -85,6 +89,9 @@ func toRevive(results []Result, named, revived map[string]bool) ([]Result, error
 	}
 	return chosen, nil
 }
+
+// noPayload is the reason of a task that must not be revived, since it would run with an empty payload.
+const noPayload = "its payload was deleted"
 
 // needsDead is the reason of a task that needs a dead one. Revive recognizes stored results by this
 // text, so it must not change.

@@ -19,6 +19,7 @@ import (
 // finishedTry is a try that has ended and is not recorded yet.
 type finishedTry struct {
 	node string // the order of the task, which the operations delete
+	job  *assignment
 	ops  []wire.MultiOp
 }
 
@@ -51,10 +52,10 @@ func (w *worker) record(ctx context.Context, last *finishedTry, next *assignment
 	for last != nil || next != nil {
 		all := []wire.MultiOp{txn.Exists(w.subpath(workers, w.name))}
 		if last != nil {
-			all = append(all, last.ops...)
+			all = append(append(all, w.stillOwnedOp(last.job)), last.ops...)
 		}
 		if next != nil {
-			all = append(all, ops.SetOp(next.Node, marshalJSON(next.entry.order), 0))
+			all = append(all, w.stillOwnedOp(next), ops.SetOp(next.Node, marshalJSON(next.entry.order), 0))
 		}
 		// The worker needs the outcome even if it is being stopped.
 		results, err := w.c.Multi(context.WithoutCancel(ctx), all)
@@ -77,7 +78,11 @@ func (w *worker) record(ctx context.Context, last *finishedTry, next *assignment
 			next = nil
 		case last != nil && at == last.node:
 			last = nil // the task was cancelled, so its result does not count
-		case at == w.subpath(workers, w.name):
+		case at == w.subpath(given, w.name) && errors.Is(err, ops.ErrBadVersion):
+			if last, next, err = w.verifyTries(ctx, last, next); err != nil && !ops.Transient(err) {
+				return false, err
+			}
+		case at == w.subpath(workers, w.name), at == w.subpath(given, w.name):
 			return false, errRemoved
 		case last != nil && len(last.ops) > 1 && isConflict(err):
 			w.notify("the result of a task is not recorded, because the pool was changed by hand: %v", err)
@@ -98,6 +103,7 @@ func (w *worker) applied(ctx context.Context, last *finishedTry, next *assignmen
 			var stat ops.Stat
 			stat, _, err = w.c.Exists(ctx, next.Node)
 			if err == nil {
+				next.Fence = cmp.Or(stat.Czxid, next.Fence)
 				return recipelayout.TaskStarted(stat.Version), nil
 			}
 		} else if err == nil {
@@ -150,7 +156,7 @@ func (w *worker) runTask(ctx context.Context, j *assignment) *finishedTry {
 	if ctx.Err() != nil || j.Lease.Err() != nil {
 		return nil
 	}
-	last := &finishedTry{node: j.Node, ops: []wire.MultiOp{txn.Delete(j.Node)}}
+	last := &finishedTry{node: j.Node, job: j, ops: []wire.MultiOp{txn.Delete(j.Node)}}
 	end := resultHeader{Order: j.entry.order, Code: e.Code, Worker: w.name, Took: time.Since(began), Cut: e.Cut}
 	if extra := len(e.Output) - w.set.Output; extra > 0 {
 		e.Output, end.Cut = e.Output[extra:], end.Cut+int64(extra)
@@ -181,6 +187,9 @@ func (w *worker) runTask(ctx context.Context, j *assignment) *finishedTry {
 func (p pool) markDeadOps(e *entry, end resultHeader, payload, output []byte) []wire.MultiOp {
 	end.Order, end.Worker = e.order, e.worker
 	all := []wire.MultiOp{txn.Delete(p.subpath(tasks, e.id)), txn.Create(p.subpath(dead, e.id), end.write(payload, output))}
+	if e.order.Why == noPayload {
+		all = append(txn.Absent(p.subpath(tasks, e.id)), all[1:]...)
+	}
 	if e.deadNeed != "" {
 		all = append(all, txn.Exists(p.subpath(dead, e.deadNeed))) // it may have been revived meanwhile
 	}

@@ -1,6 +1,7 @@
 package pool
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"crypto/rand"
@@ -233,17 +234,21 @@ func (p pool) put(ctx context.Context, batch []Task, stamp string, set Settings)
 		all = append(all, txn.Create(p.subpath(tasks, t.ID), t.Payload), txn.Create(p.subpath(waiting, t.ID), marshalJSON(o)))
 	}
 	for {
+		before := p.c.Seen()
 		_, err := p.c.Multi(ctx, all)
 		switch {
 		case errors.Is(err, ops.ErrOutcomeUnknown) && ctx.Err() == nil:
-			if p.c.Sync(ctx, p.path) != nil {
+			var applied bool
+			began := time.Now()
+			hasTime := func(err error) bool { return ops.Transient(err) && time.Since(began) < p.c.SessionTimeout() }
+			unread := ops.Retry(ctx, hasTime, func() (err error) {
+				applied, err = p.wasSubmitted(ctx, batch, before)
 				return err
-			}
-			there, unread := p.states(ctx, []string{batch[0].ID})
+			})
 			if unread != nil {
 				return err
 			}
-			if len(there) > 0 {
+			if applied {
 				return nil
 			}
 		case errors.Is(err, ops.ErrNodeExists):
@@ -252,4 +257,36 @@ func (p pool) put(ctx context.Context, batch []Task, stamp string, set Settings)
 			return err
 		}
 	}
+}
+
+// wasSubmitted reports whether one transaction after the zxid before has created all tasks of a batch. Tasks with
+// their names may be older, or those of another client.
+func (p pool) wasSubmitted(ctx context.Context, batch []Task, before int64) (bool, error) {
+	if err := p.c.Sync(ctx, p.path); err != nil {
+		return false, err
+	}
+	var first int64
+	for _, t := range batch {
+		zxid, err := p.submittedAt(ctx, t)
+		if first = cmp.Or(first, zxid); err != nil || zxid <= before || zxid != first {
+			return false, err
+		}
+	}
+	return true, nil
+}
+
+// submittedAt returns the transaction that submitted the task with the name and the payload of t, or 0.
+func (p pool) submittedAt(ctx context.Context, t Task) (int64, error) {
+	payload, stat, err := p.c.Get(ctx, p.subpath(tasks, t.ID))
+	if err == nil && !bytes.Equal(payload, t.Payload) {
+		return 0, nil
+	}
+	if !errors.Is(err, ops.ErrNoNode) {
+		return stat.Czxid, err
+	}
+	ended, err := p.existingResults(ctx, []string{p.subpath(done, t.ID), p.subpath(dead, t.ID)})
+	if err != nil || len(ended) == 0 {
+		return 0, err
+	}
+	return ended[0].order.Since, nil
 }

@@ -31,12 +31,15 @@ type view struct {
 	queue  source            // the list of waiting tasks
 	orders map[string]*entry // the waiting tasks by ID
 	line   []*entry          // the same in their order; it may contain tasks that no longer wait
+
+	everWaiting uint32 // how many tasks had ever been in the list when it was read
 }
 
 // source is data that is read again when it has changed.
 type source struct {
 	stale atomic.Bool
 	due   time.Time // it is not read again before
+	stat  ops.Stat  // of a list, when it was read
 }
 
 func (s *source) mustRead() bool { return s.stale.Load() && !time.Now().Before(s.due) }
@@ -163,8 +166,24 @@ func (v *view) deadWorkers() []*member {
 // list returns the children of a znode, and marks s as stale at their next change.
 func (v *view) list(ctx context.Context, s *source, names ...string) ([]string, error) {
 	s.stale.Store(false)
-	list, _, events, err := v.c.ChildrenW(ctx, v.subpath(names...))
+	list, stat, events, err := v.c.ChildrenW(ctx, v.subpath(names...))
+	s.stat = stat
 	return list, v.markAtEvent(s, events, err)
+}
+
+// findMissedEvents marks lists as stale that have changed without an event. A server sends none to a client that
+// may not read the znode at that moment.
+func (v *view) findMissedEvents(ctx context.Context) {
+	lists := map[string]*source{v.subpath(waiting): &v.queue, v.subpath(workers): &v.workerList}
+	for name, m := range v.members {
+		lists[v.subpath(given, name)] = &m.tasksSource
+	}
+	for path, s := range lists {
+		if stat, _, err := v.c.Exists(ctx, path); err != nil || stat.Pzxid != s.stat.Pzxid {
+			v.readAgain()
+			return
+		}
+	}
 }
 
 // markAtEvent marks s as stale when an event comes. A znode that does not exist has no event.
@@ -207,6 +226,39 @@ const (
 	longListPause = 9
 )
 
+// hasHiddenChanges reports whether more tasks have come to wait since the last list than the names show, so that a
+// known name may be that of another task.
+func (v *view) hasHiddenChanges(listed map[string]bool) bool {
+	visible := uint32(0)
+	for id := range listed {
+		if v.orders[id] == nil {
+			visible++
+		}
+	}
+	before := v.everWaiting
+	v.everWaiting = createdChildren(v.queue.stat)
+	return v.everWaiting-before > visible
+}
+
+// forgetReplaced removes the waiting tasks whose znode is no longer the one that was read.
+func (v *view) forgetReplaced(ctx context.Context) error {
+	ids := slices.Collect(maps.Keys(v.orders))
+	nodes := make([]string, len(ids))
+	for i, id := range ids {
+		nodes[i] = v.subpath(waiting, id)
+	}
+	found, err := v.c.ReadAll(ctx, nodes, ops.Want{Stat: true})
+	if err != nil {
+		return err
+	}
+	for i, f := range found {
+		if f.Stat.Czxid != v.orders[ids[i]].stat.Czxid {
+			delete(v.orders, ids[i])
+		}
+	}
+	return nil
+}
+
 func (v *view) readQueue(ctx context.Context) error {
 	began := time.Now()
 	names, err := v.list(ctx, &v.queue, waiting)
@@ -214,6 +266,13 @@ func (v *view) readQueue(ctx context.Context) error {
 		return err
 	}
 	listed, fresh := set(names), []string(nil)
+	if v.hasHiddenChanges(listed) {
+		if err := v.forgetReplaced(ctx); err != nil {
+			clear(v.orders)
+			v.queue.stale.Store(true)
+			return err
+		}
+	}
 	maps.DeleteFunc(v.orders, func(id string, _ *entry) bool { return !listed[id] })
 	for _, id := range names {
 		if v.orders[id] == nil {
@@ -245,9 +304,12 @@ func (v *view) readQueue(ctx context.Context) error {
 // retryPauses are the pauses after a task has failed or was postponed.
 var retryPauses = job.Pauses{First: 200 * time.Millisecond, Longest: time.Minute}
 
+// longestSleep is the time after which an idle dispatcher looks for changes that no event has reported.
+const longestSleep = time.Minute
+
 // nextWakeup returns the time until a pause ends or a list must be read again.
 func (v *view) nextWakeup() time.Duration {
-	wait := time.Minute
+	wait := longestSleep
 	if v.queue.stale.Load() {
 		wait = min(wait, time.Until(v.queue.due))
 	}

@@ -12,7 +12,7 @@ import (
 )
 
 // Wait waits until tasks have ended, those named or all of the pool, and returns their results. It
-// fails with ops.ErrNoNode if a task does not exist, and with recipes.ErrWaited if they have not
+// fails with ops.ErrNoNode if a task does not exist, and with recipes.ErrWaitTimeout if they have not
 // ended after limit, unless that is 0.
 func Wait(ctx context.Context, c *ops.Conn, path string, ids []string, limit time.Duration) ([]Result, error) {
 	w := Waiter{Path: path, Tasks: ids}
@@ -29,6 +29,9 @@ type Waiter struct {
 	OnResult func(Result) error
 
 	reported map[string]int64 // the zxid of each result that OnResult got, by path
+
+	unseen  map[string]bool // without Tasks: those that were open, and whose results OnResult has not got
+	removed uint32          // how many dead tasks had been forgotten or revived when the wait began
 }
 
 // Wait waits as the function [Wait] does. After the loss of a session, call it again with a new one.
@@ -39,6 +42,12 @@ func (w *Waiter) Wait(ctx context.Context, c *ops.Conn, limit time.Duration) ([]
 	p, _, err := openPool(ctx, c, w.Path, false)
 	if err != nil {
 		return nil, err
+	}
+	if w.unseen == nil && len(w.Tasks) == 0 {
+		if w.removed, err = p.removedDeadTasks(ctx); err != nil {
+			return nil, err
+		}
+		w.unseen = make(map[string]bool)
 	}
 	waiting, cancel := ops.Within(ctx, limit, recipes.WithText(recipes.ErrWaitTimeout, "not all tasks have ended in time"))
 	defer cancel()
@@ -53,10 +62,34 @@ func (w *Waiter) Wait(ctx context.Context, c *ops.Conn, limit time.Duration) ([]
 		}
 		failed := w.Halt && slices.ContainsFunc(list, func(r Result) bool { return r.State == dead })
 		if failed || (!halted && len(list) >= len(w.Tasks)) {
-			return list, w.report(p, list)
+			if err := w.report(p, list); err != nil || failed {
+				return list, err
+			}
+			return list, w.checkComplete(ctx, p, list)
 		}
 		// A dead task was revived before its result was read.
 	}
+}
+
+// removedDeadTasks returns how many dead tasks have ever been forgotten or revived.
+func (p pool) removedDeadTasks(ctx context.Context) (uint32, error) {
+	stat, err := p.c.Stat(ctx, p.subpath(dead))
+	return createdChildren(stat) - uint32(stat.NumChildren), err
+}
+
+// checkComplete fails if another client has forgotten a result that the waiter has not seen, and that may have
+// been that of a dead task.
+func (w *Waiter) checkComplete(ctx context.Context, p pool, list []Result) error {
+	for _, r := range list {
+		delete(w.unseen, r.Task)
+	}
+	if len(w.unseen) == 0 {
+		return nil
+	}
+	if removed, err := p.removedDeadTasks(ctx); err != nil || removed == w.removed {
+		return err
+	}
+	return recipes.WithText(ops.ErrNoNode, "task %s has ended and may be dead, but another client has forgotten its result", keys(w.unseen)[0])
 }
 
 // await returns when all the tasks have ended, or with halted when Halt ends the wait.
@@ -70,6 +103,9 @@ func (w *Waiter) await(ctx context.Context, p pool) (halted bool, err error) {
 			return false, nil, err
 		}
 		open := set(names)
+		if w.unseen != nil {
+			maps.Copy(w.unseen, open)
+		}
 		closed := slices.DeleteFunc(slices.Clone(w.Tasks), func(id string) bool { return open[id] })
 		if len(open) == 0 || (len(w.Tasks) > 0 && len(closed) == len(w.Tasks)) {
 			return true, nil, nil
@@ -169,6 +205,7 @@ func (w *Waiter) report(p pool, list []Result) error {
 			return err
 		}
 		w.reported[node] = r.zxid
+		delete(w.unseen, r.Task)
 	}
 	return nil
 }

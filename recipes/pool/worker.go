@@ -169,7 +169,9 @@ func (w *worker) join(ctx context.Context) (err error) {
 	if err := w.checkName(ctx, name); err != nil {
 		return err
 	}
-	w.name = name + "." + strings.ToLower(rand.Text()[:8])
+	if w.name == "" { // otherwise an earlier call may have created the znodes
+		w.name = name + "." + strings.ToLower(rand.Text()[:8])
+	}
 	node := txn.Ephemeral(w.subpath(workers, w.name), marshalJSON(w.me))
 	for {
 		_, err := w.c.Multi(ctx, []wire.MultiOp{node, txn.Create(w.subpath(given, w.name), nil)})

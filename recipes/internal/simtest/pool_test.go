@@ -1,0 +1,179 @@
+package simtest_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/zooctl/zooctl/ops"
+	sim "github.com/zooctl/zooctl/recipes/internal/simtest"
+	"github.com/zooctl/zooctl/recipes/pool"
+)
+
+const taskTime = time.Second
+
+// startWorker starts a worker whose result is the payload. The payload "bad" makes its task dead.
+func startWorker(w *sim.World, name string, opts pool.WorkerOptions) *sim.Process {
+	opts.Name = name
+	return w.Service(name, w.Duration(time.Second), func(ctx context.Context, p *sim.Process) {
+		opts.Tell = func(line string) { p.Logf("says: %s", line) }
+		opts.Do = func(ctx context.Context, j pool.Job) pool.Ending {
+			p.Logf("runs %s with %s", j.Task, j.Payload)
+			ops.Pause(ctx, taskTime)
+			if string(j.Payload) == "bad" {
+				return pool.Ending{Code: 65}
+			}
+			return pool.Ending{Output: j.Payload}
+		}
+		p.Restart(ctx, func(c *ops.Conn) error { return pool.Work(ctx, c, "/p", opts) })
+	})
+}
+
+// manyTries keeps tasks from dying with their workers.
+var manyTries = pool.Settings{Tries: 100}
+
+func submit(ctx context.Context, w *sim.World, tasks ...pool.Task) {
+	_, err := pool.Submit(ctx, w.Operator, "/p", tasks)
+	w.Must(err)
+}
+
+// awaitResult fails unless the task ends with this output.
+func awaitResult(ctx context.Context, w *sim.World, id, output string) {
+	results, err := pool.Wait(ctx, w.Operator, "/p", []string{id}, 3*time.Minute)
+	if err != nil || string(results[0].Output) != output {
+		w.Failf("the task %s has the payload %q, and ends with %+v (%v)", id, output, results, err)
+	}
+}
+
+func TestPoolRunsExactlyTheSubmittedTasks(t *testing.T) {
+	sim.Run(t, func(ctx context.Context, w *sim.World) {
+		w.Must(pool.Init(ctx, w.Operator, "/p", manyTries))
+		w.MayDeny("/p/waiting", "/p/tasks", "/p/done", "/p/given", "/p/leader")
+		for i := range w.Between(1, 3) {
+			startWorker(w, fmt.Sprint("worker", i), pool.WorkerOptions{Slots: w.Between(1, 2)})
+		}
+		submit(ctx, w, pool.Task{ID: "used", Payload: []byte("used")})
+		submitted, refused := []string{"used"}, []string{}
+		for i := range 2 {
+			w.Client(fmt.Sprint("submitter", i), w.Duration(10*time.Second), func(ctx context.Context, p *sim.Process) {
+				a, b := p.Name+"a", p.Name+"b"
+				batch := []pool.Task{{ID: a, Payload: []byte(a)}, {ID: b, Payload: []byte(b), After: []string{a}}}
+				if p.Chance(0.4) {
+					batch = slices.Insert(batch, 0, pool.Task{ID: "used", Payload: []byte("another")})
+				}
+				err := p.Once(ctx, func(c *ops.Conn) error {
+					_, err := pool.Submit(ctx, c, "/p", batch)
+					return err
+				})
+				w.Check(func() {
+					if err == nil {
+						submitted = append(submitted, a, b)
+					} else if !errors.Is(err, ops.ErrOutcomeUnknown) {
+						refused = append(refused, a, b)
+					}
+				})
+			})
+		}
+		w.Wait()
+		for _, id := range submitted {
+			awaitResult(ctx, w, id, id)
+		}
+		for _, id := range refused {
+			if _, err := pool.Wait(ctx, w.Operator, "/p", []string{id}, time.Second); !errors.Is(err, ops.ErrNoNode) {
+				w.Failf("the task %s was refused, and exists", id)
+			}
+		}
+	})
+}
+
+func TestPoolKeepsTheSettingsOfInit(t *testing.T) {
+	sim.Run(t, func(ctx context.Context, w *sim.World) {
+		var initErr error
+		w.Client("init", w.Duration(10*time.Millisecond), func(ctx context.Context, p *sim.Process) {
+			initErr = p.Once(ctx, func(c *ops.Conn) error { return pool.Init(ctx, c, "/p", pool.Settings{Tries: 1}) })
+		})
+		for i := range 2 {
+			w.Client(fmt.Sprint("submitter", i), w.Duration(10*time.Millisecond), func(ctx context.Context, p *sim.Process) {
+				_ = p.Once(ctx, func(c *ops.Conn) error { // only the settings matter
+					_, err := pool.Submit(ctx, c, "/p", []pool.Task{{}})
+					return err
+				})
+			})
+		}
+		w.Wait()
+		if data, _, _ := w.Operator.Get(ctx, "/p"); initErr == nil && !strings.Contains(string(data), `"tries":1,`) {
+			w.Failf("init has set 1 try, and the pool has %s", data)
+		}
+	})
+}
+
+func TestPoolTellsANewTaskFromAnOldOneOfItsName(t *testing.T) {
+	sim.Run(t, func(ctx context.Context, w *sim.World) {
+		w.Must(pool.Init(ctx, w.Operator, "/p", manyTries))
+		processes := []*sim.Process{
+			startWorker(w, "dispatcher", pool.WorkerOptions{}),
+			startWorker(w, "worker", pool.WorkerOptions{Tags: []string{"t"}, NeverLead: true}),
+		}
+		oldTag := []string{"t", "t", "nobody"}[w.Rand.IntN(3)]
+		submit(ctx, w, pool.Task{ID: "job", Payload: []byte("old"), Tags: []string{oldTag}})
+		ops.Pause(ctx, w.Duration(2*time.Second))
+		w.AwaitQuiet(ctx)
+		processes[w.Rand.IntN(2)].Stall(w.Duration(3 * time.Second))
+		w.Logf("the operator cancels the task, forgets it, and submits another of its name")
+		if err := pool.Cancel(ctx, w.Operator, "/p", []string{"job"}); !errors.Is(err, ops.ErrNoNode) {
+			w.Must(err)
+		}
+		results, err := pool.Wait(ctx, w.Operator, "/p", nil, 0)
+		w.Must(errors.Join(err, pool.Forget(ctx, w.Operator, "/p", results)))
+		submit(ctx, w, pool.Task{ID: "job", Payload: []byte("new"), Tags: []string{"t"}})
+		awaitResult(ctx, w, "job", "new")
+	})
+}
+
+func TestPoolOutlivesADeletedPayload(t *testing.T) {
+	sim.Run(t, func(ctx context.Context, w *sim.World) {
+		w.Must(pool.Init(ctx, w.Operator, "/p", manyTries))
+		first := pool.Task{ID: "first", Payload: []byte([]string{"bad", "good"}[w.Rand.IntN(2)])}
+		submit(ctx, w, first, pool.Task{ID: "second", After: []string{"first"}})
+		w.Must(w.Operator.Delete(ctx, "/p/tasks/second", ops.Any))
+		startWorker(w, "worker", pool.WorkerOptions{})
+		ops.Pause(ctx, w.Duration(10*time.Second))
+		submit(ctx, w, pool.Task{ID: "other", Payload: []byte("other")})
+		awaitResult(ctx, w, "other", "other")
+		w.Eventually(func() string {
+			if s, _ := pool.Look(ctx, w.Operator, "/p"); s.Waiting+s.Ready+s.Running > 0 {
+				return fmt.Sprintf("a task without a payload never ends: %+v", s)
+			}
+			return ""
+		})
+	})
+}
+
+func TestPoolWaiterNeverMissesADeadTask(t *testing.T) {
+	sim.Run(t, func(ctx context.Context, w *sim.World) {
+		submit(ctx, w, pool.Task{ID: "job"})
+		waiter := w.Client("waiter", 0, func(ctx context.Context, p *sim.Process) {
+			wait := pool.Waiter{Path: "/p"}
+			var results []pool.Result
+			p.Restart(ctx, func(c *ops.Conn) (err error) {
+				if results, err = wait.Wait(ctx, c, 0); err == nil && len(results) == 0 {
+					w.Failf("the only task is dead, and the waiter reports neither a result nor an error")
+				}
+				if errors.Is(err, ops.ErrNoNode) {
+					return nil
+				}
+				return err
+			})
+		})
+		awaitWatcher(ctx, waiter)
+		ops.Pause(ctx, w.Duration(sim.FaultTime))
+		w.Logf("the operator cancels the task, and soon forgets it")
+		w.Must(pool.Cancel(ctx, w.Operator, "/p", []string{"job"}))
+		ops.Pause(ctx, w.Duration(time.Second))
+		w.Must(pool.Forget(ctx, w.Operator, "/p", []pool.Result{{Task: "job", State: "dead"}}))
+	})
+}

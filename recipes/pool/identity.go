@@ -1,0 +1,76 @@
+package pool
+
+import (
+	"context"
+
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// A task can be cancelled and submitted again under its name while its worker is stalled. A transaction cannot
+// compare a czxid, so whoever takes a task from a worker also raises the version of the worker's folder. The worker
+// names that version in its transactions, and compares the czxids of its tasks when it has changed.
+
+// withdrawOps returns the operations with which another process deletes the order of a task, if that has the version.
+func (p pool) withdrawOps(e *entry, version int32) []wire.MultiOp {
+	all := []wire.MultiOp{ops.DeleteOp(p.node(e), version)}
+	if e.worker != "" {
+		all = append(all, ops.SetOp(p.subpath(given, e.worker), nil, ops.Any))
+	}
+	return all
+}
+
+// stillOwnedOp returns an operation that fails if a task may have been taken from the worker since j was verified.
+func (w *worker) stillOwnedOp(j *assignment) wire.MultiOp {
+	return ops.CheckOp(w.subpath(given, w.name), j.verifiedAt.Load())
+}
+
+// verify reports whether the worker still has the very task that it has read. If not, it ends the job.
+func (w *worker) verify(ctx context.Context, j *assignment) (owned bool, err error) {
+	folder, err := w.c.Stat(ctx, w.subpath(given, w.name))
+	if err != nil {
+		return false, err
+	}
+	found, err := w.c.ReadAll(ctx, []string{j.Node, w.subpath(tasks, j.Task)}, ops.Want{Stat: true})
+	if err != nil {
+		return false, err
+	}
+	order, payload := found[0], found[1]
+	if order.Stat.Czxid != j.entry.stat.Czxid || (payload.Err == nil && payload.Stat.Czxid != j.submitted) {
+		w.jobs.drop(j)
+		return false, nil
+	}
+	j.verifiedAt.Store(folder.Version)
+	return true, nil
+}
+
+// verifyAll verifies the jobs that were not verified at this version of the worker's folder.
+func (w *worker) verifyAll(ctx context.Context, version int32) error {
+	list := w.jobs.list()
+	return ops.Parallel(ctx, len(list), func(ctx context.Context, i int) (err error) {
+		if list[i].verifiedAt.Load() < version {
+			_, err = w.verify(ctx, list[i])
+		}
+		return err
+	})
+}
+
+// verifyTries returns those of the arguments of record that the worker still has.
+func (w *worker) verifyTries(ctx context.Context, last *finishedTry, next *assignment) (*finishedTry, *assignment, error) {
+	if last != nil {
+		if owned, err := w.verify(ctx, last.job); err != nil {
+			return last, next, err
+		} else if !owned {
+			last = nil
+		}
+	}
+	if next != nil {
+		if owned, err := w.verify(ctx, next); err != nil || owned {
+			return last, next, err
+		}
+	}
+	return last, nil, nil
+}
+
+// createdChildren returns how many children a znode has ever had.
+func createdChildren(stat ops.Stat) uint32 { return uint32(stat.Cversion+stat.NumChildren) / 2 }
