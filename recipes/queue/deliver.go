@@ -142,10 +142,7 @@ func (q *Queue) finish(ctx context.Context, items []*Item) error {
 	for _, i := range items {
 		all = append(all, txn.Delete(q.claimPath(i.Name)), txn.Delete(i.Path()))
 	}
-	err := q.write(ctx, all, func() (bool, error) {
-		mine, err := q.holdsClaim(ctx, items[0].Name)
-		return !mine, err
-	})
+	err := q.writeItems(ctx, items[0], all)
 	if !errors.Is(err, ops.ErrNoNode) {
 		return err
 	}

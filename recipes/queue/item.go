@@ -153,14 +153,33 @@ func (i *Item) keepTries() wire.MultiOp {
 	return ops.SetOp(i.Path(), i.raw, ops.Any)
 }
 
-// releaseClaim deletes the claim in one transaction with ops.
-func (i *Item) releaseClaim(ctx context.Context, ops ...wire.MultiOp) error {
+// releaseClaim deletes the claim in one transaction with more.
+func (i *Item) releaseClaim(ctx context.Context, more ...wire.MultiOp) error {
 	claim := i.q.claimPath(i.Name)
-	err := i.q.write(ctx, append([]wire.MultiOp{txn.Delete(claim)}, ops...), func() (bool, error) {
-		mine, err := i.q.holdsClaim(ctx, i.Name)
-		return !mine, err
-	})
+	err := i.q.writeItems(ctx, i, append([]wire.MultiOp{txn.Delete(claim)}, more...))
 	return i.missingNodeError(claim, err)
+}
+
+// writeItems applies a transaction that deletes the claim of the item i, and perhaps those of others.
+//
+// If the entries are deleted, the sequence numbers start again, and a new item can have the name of an old one. A
+// transaction cannot compare a czxid, so each attempt reads it first.
+func (q *Queue) writeItems(ctx context.Context, i *Item, all []wire.MultiOp) error {
+	applied := func() (bool, error) {
+		mine, err := q.holdsClaim(ctx, i.Name)
+		return !mine, err
+	}
+	return q.writeBy(ctx, all, applied, func() error {
+		stat, exists, err := q.c.Exists(ctx, i.Path())
+		switch {
+		case err != nil && !errors.Is(err, ops.ErrNoAuth):
+			return err
+		case exists && stat.Czxid != i.created:
+			return &ops.Error{Op: "stat", Path: i.Path(), Err: ops.ErrNoNode}
+		}
+		_, err = q.c.Multi(ctx, all)
+		return err
+	})
 }
 
 // missingNodeError returns the meaning of a missing znode in a transaction about the item.

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"hash/fnv"
+	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -72,6 +73,23 @@ func (n *listing) dueAt(e entry) time.Time {
 	return e.due
 }
 
+// orphanedDelays returns the deleted entries whose delay is over. Their claims would stay for ever.
+func (n *listing) orphanedDelays() (orphans []entry) {
+	if len(n.delayed) == 0 {
+		return nil
+	}
+	notes := maps.Clone(n.delayed)
+	for _, e := range n.entries {
+		delete(notes, e.name)
+	}
+	for name := range notes {
+		if e := (entry{name: name}); time.Now().After(n.dueAt(e)) {
+			orphans = append(orphans, e)
+		}
+	}
+	return orphans
+}
+
 // refresh reads the list of free entries. It also ends delays that are over, up to maxInFlight at
 // a time.
 func (k *Consumer) refresh(ctx context.Context) error {
@@ -106,6 +124,7 @@ func (k *Consumer) refresh(ctx context.Context) error {
 		}
 		k.list = append(k.list, e)
 	}
+	over = append(over, n.orphanedDelays()...)
 	return forEachConcurrently(over, func(_ int, e *entry) error { return k.q.endDelay(ctx, e.name, n.delayed[e.name]) })
 }
 

@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"math"
 	"net/url"
 	"sync"
 	"time"
@@ -59,13 +60,15 @@ func (q *Queue) Push(ctx context.Context, items [][]byte, o PushOptions) (int, e
 	}
 	var all []wire.MultiOp
 	named := o.Delay > 0 && q.layout == Kazoo
-	for _, item := range items {
+	var next int64
+	if named {
+		if next, _, err = q.readEntries(ctx); err != nil {
+			return 0, err
+		}
+	}
+	for n, item := range items {
 		if named {
-			ops, err := q.delayedPushOps(ctx, name, item, o)
-			if err != nil {
-				return 0, err
-			}
-			all = append(all, ops...)
+			all = append(all, q.delayedPushOps(name, next+int64(n), item, o)...)
 			continue
 		}
 		all = append(all, txn.Sequential(q.entryPath(name), q.layout.pack(item)))
@@ -94,34 +97,35 @@ func (q *Queue) checkLimits(ctx context.Context, items [][]byte, force bool) err
 	if force {
 		return nil
 	}
-	var stat ops.Stat
-	err := q.retryRead(ctx, func() (err error) {
-		stat, err = q.c.Stat(ctx, q.entries)
-		return err
-	})
-	if errors.Is(err, ops.ErrNoNode) {
-		err = nil
+	next, count, err := q.readEntries(ctx)
+	if next+int64(len(items)) >= math.MaxInt32 {
+		return q.errUsedUp()
 	}
-	if n := int(stat.NumChildren) + len(items); err == nil && n > MaxEntries {
+	if n := count + len(items); err == nil && n > MaxEntries {
 		return refuse(ErrFull, "the queue would have %d items: more than %d make ZooKeeper slow for all clients", n, MaxEntries)
 	}
 	return err
 }
 
-// delayedPushOps returns the operations that push a delayed item. The server cannot choose the name of its
-// entry, because the claim that hides the entry needs the same name. The name has the next sequence
-// number, so that the entry has its place in the order.
-func (q *Queue) delayedPushOps(ctx context.Context, name string, item []byte, o PushOptions) ([]wire.MultiOp, error) {
+// readEntries returns the next sequence number of the entries, and how many there are.
+func (q *Queue) readEntries(ctx context.Context) (next int64, count int, err error) {
 	var stat ops.Stat
-	err := q.retryRead(ctx, func() (err error) {
-		stat, err = q.c.Stat(ctx, q.entries)
+	err = q.retryRead(ctx, func() (err error) {
+		stat, _, err = q.c.Exists(ctx, q.entries)
 		return err
 	})
-	if err != nil && !errors.Is(err, ops.ErrNoNode) {
-		return nil, err
-	}
-	created := (stat.Cversion + stat.NumChildren) / 2
-	name = fmt.Sprintf("%s%010d-%s", name, created, rand.Text()[:8])
+	return int64(uint32(stat.Cversion+stat.NumChildren) / 2), int(stat.NumChildren), err
+}
+
+func (q *Queue) errUsedUp() error {
+	return refuse(ErrBad, "the sequence numbers of its items are used up; delete %s when the queue is empty, and they start again at 0", q.entries)
+}
+
+// delayedPushOps returns the operations that push a delayed item. The server cannot choose the name of its
+// entry, because the claim that hides the entry needs the same name. The name has the sequence number that the
+// server would give, so that the entry has its place in the order.
+func (q *Queue) delayedPushOps(name string, number int64, item []byte, o PushOptions) []wire.MultiOp {
+	name = fmt.Sprintf("%s%010d-%s", name, number, rand.Text()[:8])
 	var acl []wire.ACL
 	if o.Lines {
 		name += lineSuffix
@@ -129,7 +133,7 @@ func (q *Queue) delayedPushOps(ctx context.Context, name string, item []byte, o 
 	}
 	create := txn.Create(q.entryPath(name), q.layout.pack(item))
 	create.OpenACL = acl
-	return append([]wire.MultiOp{create}, q.delay(name, o.Delay)...), nil
+	return append([]wire.MultiOp{create}, q.delay(name, o.Delay)...)
 }
 
 // errKnown is an id that was used before.
@@ -166,6 +170,8 @@ func (q *Queue) pushOnce(ctx context.Context, push []wire.MultiOp, id string) ([
 			mark = ops.SetOp(path, []byte(this), ops.Any)
 		case errors.Is(err, ops.ErrNoNode) && bad.Path == path: // a user has deleted it
 			mark = txn.Ephemeral(path, []byte(this))
+		case errors.Is(err, ops.ErrNodeExists) && ops.Parent(bad.Path) == q.entries: // Apache ZooKeeper repeats the last number
+			return nil, q.errUsedUp()
 		case errors.Is(err, ops.ErrNodeExists) && id != "":
 			return nil, errKnown
 		default:

@@ -31,6 +31,10 @@ const (
 	maxWakeups  = 10
 )
 
+// longestWait is the time after which the first consumer reads the queue without an event. A server sends none to a
+// client that may not read the znode at that moment.
+const longestWait = time.Minute
+
 // wait returns when there may be an item to take: after a change of the queue, or after the time
 // after, unless that is 0. When it has set a watch, it returns at once, because the caller has to
 // read the queue again. claimed says that the queue has entries whose consumers may put them back.
@@ -55,19 +59,15 @@ func (l *waitingLine) wait(ctx context.Context, claimed bool, after time.Duratio
 	if armed {
 		return nil
 	}
-	var timer <-chan time.Time
-	if after > 0 {
-		t := time.NewTimer(after)
-		defer t.Stop()
-		timer = t.C
-	}
+	timer := time.NewTimer(min(cmp.Or(after, longestWait), longestWait))
+	defer timer.Stop()
 	var ev ops.Event
 	folder := l.q.entries
 	select {
 	case ev = <-l.events[l.q.entries]:
 	case ev = <-l.events[l.q.taken]:
 		folder = l.q.taken
-	case <-timer:
+	case <-timer.C:
 		return nil
 	case <-ctx.Done():
 		return context.Cause(ctx)
