@@ -111,7 +111,7 @@ func TestLockHasOneHolderAndGrowingFences(t *testing.T) {
 						_ = release(ctx, held) // the end of the session releases it, too
 						return nil
 					})
-					expect(w, p, err, recipes.ErrBusy, recipes.ErrWaited, ops.ErrNoAuth, ops.ErrConnLost)
+					expect(w, p, err, recipes.ErrBusy, recipes.ErrWaitTimeout, ops.ErrNoAuth, ops.ErrConnLost)
 				}
 			})
 		}

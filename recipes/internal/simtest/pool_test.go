@@ -20,7 +20,7 @@ const taskTime = time.Second
 func startWorker(w *sim.World, name string, opts pool.WorkerOptions) *sim.Process {
 	opts.Name = name
 	return w.Service(name, w.Duration(time.Second), func(ctx context.Context, p *sim.Process) {
-		opts.Tell = func(line string) { p.Logf("says: %s", line) }
+		opts.OnMessage = func(line string) { p.Logf("says: %s", line) }
 		opts.Do = func(ctx context.Context, j pool.Job) pool.Ending {
 			p.Logf("runs %s with %s", j.Task, j.Payload)
 			ops.Pause(ctx, taskTime)
