@@ -8,6 +8,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/config"
 	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/failure"
 	"github.com/zooctl/zooctl/cmd/internal/gate"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops"
@@ -34,11 +35,6 @@ var (
 	errProtected = gate.ErrProtected
 	errTimedOut  = errors.New("timed out")
 	errNotSure   = errors.New("not confirmed")
-
-	// ErrNotWritten means that a file could not be created or written, on a full disk for example.
-	ErrNotWritten = errors.New("cannot write the file")
-	// ErrInput is input, on stdin or in a file, that a command cannot use.
-	ErrInput = errors.New("bad input")
 )
 
 // outcomes maps errors to exit codes and hints. The first matching row applies; any other failure is an
@@ -111,7 +107,7 @@ var outcomes = []struct {
 	{ErrNotWritten, exit.CannotCreate, ""},
 	{watch.ErrState, exit.BadData, "each watch needs a file of its own: the paths, -r and whether values are kept must be the same"},
 	{ErrNoJob, exit.NotFound, ""},
-	{errNoFile, exit.NotFound, ""},
+	{failure.ErrNoFile, exit.NotFound, ""},
 	{ErrExpired, exit.Lost, "its ephemeral znodes are gone"},
 	{recipes.ErrHalted, exit.No, ""},
 	{recipes.ErrHeldLong, exit.NotNow, "--max-hold sets the limit"},

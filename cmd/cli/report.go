@@ -21,17 +21,6 @@ import (
 	"github.com/zooctl/zooctl/recipes"
 )
 
-// Failure is what a command reports when no package below has named the
-// operation and its path.
-type Failure struct {
-	Op, Path string
-	Err      error
-	Hint     string // replaces the hint from the table of outcomes
-}
-
-func (f *Failure) Error() string { return Label(f.Op, f.Path) + f.Err.Error() }
-func (f *Failure) Unwrap() error { return f.Err }
-
 // Reported is the exit status of a line that has reported its failure itself.
 type Reported int
 
@@ -202,15 +191,6 @@ func (a *App) ShowProblem(p Problem) {
 	if p.Hint != "" {
 		fmt.Fprintf(a.Err, "hint: %s\n", render.Escape(p.Hint))
 	}
-}
-
-// Label returns the beginning of a message: the operation and its path.
-func Label(op, path string) string {
-	label := strings.TrimSpace(op + " " + path)
-	if label == "" {
-		return ""
-	}
-	return label + ": "
 }
 
 // wants reports whether the command line asks for a format, also if it failed before its flags were parsed.

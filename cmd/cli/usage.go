@@ -15,14 +15,6 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// UsageError is a line that cannot be understood: exit code 64.
-type UsageError struct {
-	Reason string
-	Hint   string
-}
-
-func (e *UsageError) Error() string { return e.Reason }
-
 // UsageErrorf returns a UsageError for cmd, with a hint at its help.
 func UsageErrorf(cmd *cobra.Command, format string, args ...any) error {
 	return &Failure{Op: CommandName(cmd), Err: misuse(cmd, format, args...)}

@@ -1,4 +1,4 @@
-package cli
+package failure
 
 import (
 	"errors"
@@ -7,20 +7,20 @@ import (
 	"github.com/zooctl/zooctl/internal/errtext"
 )
 
-// errNoFile is the failure to read a file.
-var errNoFile = errors.New("no such file")
+// ErrNoFile is the failure to read a file.
+var ErrNoFile = errors.New("no such file")
 
 // FileError returns err as a failure to read the file that a flag names.
 func FileError(flag, name string, err error) error {
 	if _, ok := errors.AsType[*fs.PathError](err); !ok {
 		return err
 	}
-	return errtext.New(errNoFile, "--%s %s: %s", flag, name, reasonOf(err))
+	return errtext.New(ErrNoFile, "--%s %s: %s", flag, name, reasonOf(err))
 }
 
 // InputFileError returns err as a failure to read the file that an argument names.
 func InputFileError(name string, err error) error {
-	return errtext.New(errNoFile, "%s: %s", name, reasonOf(err))
+	return errtext.New(ErrNoFile, "%s: %s", name, reasonOf(err))
 }
 
 // WriteError returns err as a failure to write the file that a flag names.
@@ -36,7 +36,7 @@ func Unreadable(err error) error {
 	if _, ok := errors.AsType[*fs.PathError](err); !ok {
 		return err
 	}
-	return errtext.New(errNoFile, "%s", reasonOf(err))
+	return errtext.New(ErrNoFile, "%s", reasonOf(err))
 }
 
 // reasonOf returns the system's reason for a file error without the file's name, which the message

@@ -1,0 +1,32 @@
+package cli
+
+import "github.com/zooctl/zooctl/cmd/internal/failure"
+
+type (
+	// Failure is what a command reports when no package below has named the operation and its path.
+	Failure = failure.Failure
+	// UsageError is a line that cannot be understood: exit code 64.
+	UsageError = failure.UsageError
+)
+
+var (
+	// ErrNotWritten means that a file could not be created or written, on a full disk for example.
+	ErrNotWritten = failure.ErrNotWritten
+	// ErrInput is input, on stdin or in a file, that a command cannot use.
+	ErrInput = failure.ErrInput
+)
+
+// Label returns the beginning of a message: the operation and its path.
+func Label(op, path string) string { return failure.Label(op, path) }
+
+// FileError returns err as a failure to read the file that a flag names.
+func FileError(flag, name string, err error) error { return failure.FileError(flag, name, err) }
+
+// InputFileError returns err as a failure to read the file that an argument names.
+func InputFileError(name string, err error) error { return failure.InputFileError(name, err) }
+
+// WriteError returns err as a failure to write the file that a flag names.
+func WriteError(flag, name string, err error) error { return failure.WriteError(flag, name, err) }
+
+// Unreadable returns err as a failure to read a file that the message names already.
+func Unreadable(err error) error { return failure.Unreadable(err) }

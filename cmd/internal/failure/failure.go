@@ -1,0 +1,42 @@
+// Package failure has the errors that logic returns to the command line, which shows them with a hint and an exit
+// code.
+package failure
+
+import (
+	"errors"
+	"strings"
+)
+
+// Failure is what a command reports when no package below has named the operation and its path.
+type Failure struct {
+	Op, Path string
+	Err      error
+	Hint     string // replaces the hint from the table of outcomes
+}
+
+func (f *Failure) Error() string { return Label(f.Op, f.Path) + f.Err.Error() }
+func (f *Failure) Unwrap() error { return f.Err }
+
+// UsageError is a line that cannot be understood: exit code 64.
+type UsageError struct {
+	Reason string
+	Hint   string
+}
+
+func (e *UsageError) Error() string { return e.Reason }
+
+var (
+	// ErrNotWritten means that a file could not be created or written, on a full disk for example.
+	ErrNotWritten = errors.New("cannot write the file")
+	// ErrInput is input, on stdin or in a file, that a command cannot use.
+	ErrInput = errors.New("bad input")
+)
+
+// Label returns the beginning of a message: the operation and its path.
+func Label(op, path string) string {
+	label := strings.TrimSpace(op + " " + path)
+	if label == "" {
+		return ""
+	}
+	return label + ": "
+}
