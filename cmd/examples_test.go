@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/internal/testkind"
 )
 
@@ -74,7 +75,12 @@ func understood(words []string) error {
 	a := cli.New(strings.NewReader(""), nil, nil, func(string) string { return "" }, newRoot)
 	a.Line.Words, a.IsSet = words, map[string]bool{}
 	root := newRoot(&a)
-	root.PersistentPreRunE = func(*cobra.Command, []string) error { return nil }
+	root.PersistentPreRunE = func(c *cobra.Command, args []string) error {
+		if c.Args != nil || spec.Has(c, spec.Program) {
+			return nil
+		}
+		return cli.Between(spec.Of(c).ArgRange())(c, args)
+	}
 	each(root, func(c *cobra.Command) { c.RunE = func(*cobra.Command, []string) error { return nil } })
 	root.SetArgs(cli.NumbersLast(root, words))
 	return root.Execute()

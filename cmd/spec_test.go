@@ -15,6 +15,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/exit"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
+	"github.com/zooctl/zooctl/cmd/internal/target"
 )
 
 // runLine runs a line in this process, and returns its exit code and all that it printed.
@@ -68,6 +69,16 @@ func TestHelpAgreesWithTheDeclaration(t *testing.T) {
 			}
 		})
 	})
+}
+
+func TestEverySettingOfAnEnsembleHasAFlag(t *testing.T) {
+	t.Parallel()
+	flags := Tree().PersistentFlags()
+	for _, name := range target.SettingFlags() {
+		if flags.Lookup(name) == nil {
+			t.Errorf("there is no flag --%s", name)
+		}
+	}
 }
 
 func TestEveryCommandRefusesAWrongNumberOfArguments(t *testing.T) {

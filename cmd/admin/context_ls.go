@@ -9,6 +9,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/config"
 	"github.com/zooctl/zooctl/cmd/internal/exit"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
+	"github.com/zooctl/zooctl/cmd/internal/target"
 	"github.com/zooctl/zooctl/cmd/render"
 )
 
@@ -61,7 +62,7 @@ func options(c config.Context) string {
 	for _, o := range []struct {
 		word string
 		is   bool
-	}{{"tls", cli.UsesTLS(c.TLS)}, {"auth", len(c.Auth) > 0}, {"read-only", c.ReadOnly}, {"protected", c.Protected}} {
+	}{{"tls", target.UsesTLS(c.TLS)}, {"auth", len(c.Auth) > 0}, {"read-only", c.ReadOnly}, {"protected", c.Protected}} {
 		if o.is {
 			words = append(words, o.word)
 		}

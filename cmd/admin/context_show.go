@@ -10,6 +10,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/config"
 	"github.com/zooctl/zooctl/cmd/internal/exit"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
+	"github.com/zooctl/zooctl/cmd/internal/target"
 	"github.com/zooctl/zooctl/cmd/render"
 )
 
@@ -86,7 +87,7 @@ func show(c config.Context) shown {
 	}
 	return shown{
 		Servers: c.Servers, Chroot: c.Chroot, SessionTimeout: span(c.SessionTimeout), ConnectTimeout: span(c.ConnectTimeout), Auth: c.Auth,
-		TLS: cli.UsesTLS(c.TLS), TLSCA: c.CA, TLSCert: c.Cert, TLSKey: c.Key, TLSPassword: c.Password, TLSName: c.Name,
+		TLS: target.UsesTLS(c.TLS), TLSCA: c.CA, TLSCert: c.Cert, TLSKey: c.Key, TLSPassword: c.Password, TLSName: c.Name,
 		TLSCAPassword: c.CAPassword, TLSVersions: c.Versions, TLSCiphers: c.Ciphers,
 		KerberosPrincipal: c.Principal, KerberosService: c.Service, KerberosServerRealm: c.ServerRealm,
 		KerberosCanonicalize: c.Canonicalize, KerberosConfig: c.Krb5Conf, KerberosCache: c.Cache,

@@ -16,6 +16,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/config"
 	"github.com/zooctl/zooctl/cmd/internal/gate"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
+	"github.com/zooctl/zooctl/cmd/internal/target"
 	"github.com/zooctl/zooctl/cmd/progress"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
@@ -50,9 +51,9 @@ type settings struct {
 	readOnly       bool
 	trace          bool
 	fenced         bool
-	Quiet          bool            // print errors, but no notices
-	outerFlags     []boundFlags    // of the enclosing lines, the outermost first
-	IsSet          map[string]bool // the settings that a flag or the environment has set
+	Quiet          bool                // print errors, but no notices
+	outerFlags     []target.BoundFlags // of the enclosing lines, the outermost first
+	IsSet          map[string]bool     // the settings that a flag or the environment has set
 }
 
 // line is the state of the line that runs.

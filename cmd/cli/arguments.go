@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/zooctl/zooctl/cmd/internal/localpath"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/internal/lazyregexp"
 )
@@ -35,10 +36,10 @@ func (a *App) resolveArguments(cmd *cobra.Command) (err error) {
 		}
 	})
 	for i, identity := range a.auth {
-		a.auth[i] = a.homeInReference(identity)
+		a.auth[i] = localpath.ExpandReference(a.Shell.Getenv, identity)
 	}
-	a.tls.Password = a.homeInReference(a.tls.Password)
-	a.tls.CAPassword = a.homeInReference(a.tls.CAPassword)
+	a.tls.Password = localpath.ExpandReference(a.Shell.Getenv, a.tls.Password)
+	a.tls.CAPassword = localpath.ExpandReference(a.Shell.Getenv, a.tls.CAPassword)
 	return err
 }
 
@@ -87,7 +88,7 @@ func (a *App) resolveSide(cmd *cobra.Command, arg string) (string, error) {
 	case arg == "" || arg == "-":
 		return arg, nil
 	case arg[0] == '@':
-		return a.homeInReference(arg), nil
+		return localpath.ExpandReference(a.Shell.Getenv, arg), nil
 	case a.LocalPath(arg) != arg:
 		return "@" + a.LocalPath(arg), nil
 	case arg[0] == '/' || a.atPrompt():
@@ -101,17 +102,4 @@ func (a *App) resolveSide(cmd *cobra.Command, arg string) (string, error) {
 }
 
 // LocalPath replaces "~" at the start of a file's name by the home folder.
-func (a *App) LocalPath(name string) string {
-	if name != "~" && !strings.HasPrefix(name, "~/") {
-		return name
-	}
-	return cmp.Or(a.Shell.Getenv("HOME"), a.Shell.Getenv("USERPROFILE"), "~") + name[1:]
-}
-
-// homeInReference applies LocalPath to the file in @FILE or SCHEME:@FILE.
-func (a *App) homeInReference(text string) string {
-	if before, file, ok := strings.Cut(text, "@"); ok {
-		return before + "@" + a.LocalPath(file)
-	}
-	return text
-}
+func (a *App) LocalPath(name string) string { return localpath.Expand(a.Shell.Getenv, name) }

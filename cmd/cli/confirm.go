@@ -27,13 +27,5 @@ func (a *App) Confirm(ctx context.Context, what string) error {
 
 // IsProtected reports whether the line has to ask before it writes.
 func (a *App) IsProtected() bool {
-	return a.Answerable && !a.Yes && a.Line.Target != nil && a.Line.Target.protected
-}
-
-// Name is the target in a question: "the protected context prod".
-func (t *Target) Name() string {
-	if t.protected {
-		return "the protected " + t.name
-	}
-	return t.name
+	return a.Answerable && !a.Yes && a.Line.Target != nil && a.Line.Target.Protected
 }

@@ -4,7 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"math"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -27,7 +30,7 @@ func (a *App) Conn(ctx context.Context) (*ops.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	key := t.key()
+	key := t.Key()
 	if conn := a.Shell.conn(key); conn != nil {
 		if !isOver(conn) {
 			return conn, nil
@@ -46,11 +49,6 @@ func (a *App) Conn(ctx context.Context) (*ops.Conn, error) {
 		return nil, err
 	}
 	return a.Shell.keep(key, conn), nil
-}
-
-// key is the same for targets that can share a session.
-func (t *Target) key() string {
-	return fmt.Sprint(t.String(), t.SessionTimeout, t.readOnly, t.access.layer())
 }
 
 func (s *ShellState) conn(key string) *ops.Conn {
@@ -108,9 +106,9 @@ func (a *App) DialConfig(ctx context.Context, usual time.Duration) (ops.Config, 
 	if err != nil {
 		return ops.Config{}, err
 	}
-	c := ops.Config{
-		Servers: t.servers, Chroot: t.chroot, Name: t.name, ReadOnly: t.readOnly,
-		ConnectTimeout: t.connect, SessionTimeout: t.SessionTimeout,
+	c, err := credentialsOf(a).Config(ctx, t)
+	if err != nil {
+		return c, err
 	}
 	if c.SessionTimeout == 0 {
 		c.SessionTimeout = usual
@@ -121,18 +119,14 @@ func (a *App) DialConfig(ctx context.Context, usual time.Duration) (ops.Config, 
 	if a.trace {
 		c.Trace = a.Err
 	}
-	c.MaxBuffer = int(t.access.MaxBuffer)
-	if err := a.configureACL(ctx, t.access.DefaultACL, &c); err != nil {
-		return c, err
+	if c.Kerberos == nil && a.Line.flagsFor.Count() == 0 {
+		for _, flag := range slices.Sorted(maps.Keys(givenFlags(a.Line.flags))) {
+			if strings.HasPrefix(flag, "kerberos-") {
+				a.Notice("--" + flag + " has no effect without --auth kerberos or --auth kerberos:@KEYTAB")
+			}
+		}
 	}
-	if c.TLS, err = a.tlsConfig(ctx, t); err != nil {
-		return c, err
-	}
-	if c.Kerberos, err = a.kerberosConfig(t); err != nil {
-		return c, err
-	}
-	c.Auth, err = a.identities(ctx, t)
-	return c, err
+	return c, nil
 }
 
 // shortWait is the longest wait for servers without a notice: the final error gives the same reason.
@@ -147,8 +141,8 @@ func (a *App) KeepTrying() { a.Line.service = true }
 // startTimeout returns how long the line waits for servers that refuse connections because they are
 // starting: as long as --connect-timeout says, or else -w. Without either it does not wait.
 func (a *App) startTimeout(t *Target) time.Duration {
-	if t.waitsForStart {
-		return t.connect
+	if t.WaitsForStart {
+		return t.ConnectTimeout
 	}
 	if a.Line.cmd != nil {
 		if wait := spec.WaitOf(a.Line.cmd); wait.Given {
@@ -163,7 +157,11 @@ func (a *App) startTimeout(t *Target) time.Duration {
 
 // Do runs f on the ZooKeeper session of the line, within --timeout.
 func (a *App) Do(cmd *cobra.Command, f func(ctx context.Context, conn *ops.Conn) error) error {
-	ctx, cancel := a.WithTimeout(cmd.Context())
+	return doWithin(a, cmd, time.Duration(a.timeout), f)
+}
+
+func doWithin(a *App, cmd *cobra.Command, timeout time.Duration, f func(ctx context.Context, conn *ops.Conn) error) error {
+	ctx, cancel := ops.Within(cmd.Context(), timeout, errTimedOut)
 	defer cancel()
 	conn, err := a.Conn(ctx)
 	if err != nil {

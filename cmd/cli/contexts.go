@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"cmp"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -28,20 +27,8 @@ func (a *App) ContextOfFlags(cmd *cobra.Command) (config.Context, error) {
 	if flags.Changed("connect-timeout") {
 		c.ConnectTimeout = config.Duration(a.connectTimeout)
 	}
-	var given accessSettings
-	given.overrule(givenFlags(flags))
-	given, err = given.absolute()
-	given.putInto(&c)
+	err = givenFlags(flags).StoreIn(&c)
 	return c, err
-}
-
-// InContext returns the App with the ensemble of a context instead of that of the line. If the line names an
-// ensemble, its identities and TLS settings stay with that one.
-func (a *App) InContext(name string) *App {
-	other := *a
-	other.Line.flagsFor = cmp.Or(a.Line.flagsFor, a.Line.Ensemble)
-	other.Line.Ensemble, other.Line.Target = Ensemble{Context: name}, nil
-	return &other
 }
 
 // CheckContext connects to the ensemble of a context and returns the server that has answered.

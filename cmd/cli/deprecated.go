@@ -5,9 +5,12 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/zooctl/zooctl/cmd/config"
 	"github.com/zooctl/zooctl/cmd/internal/exit"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
+	"github.com/zooctl/zooctl/cmd/internal/target"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/ops"
 )
 
 // This file has the names that were released, and that zooctl itself no longer uses.
@@ -111,4 +114,35 @@ var ExitCodes = exit.Meanings
 // Deprecated: use [UsageErrorf].
 func Misused(cmd *cobra.Command, format string, args ...any) error {
 	return UsageErrorf(cmd, format, args...)
+}
+
+// GuardEnvironment returns the variables that make the guards of the line hold in a child that works on t.
+//
+// Deprecated: [App.ChildCommand] sets them.
+func (a *App) GuardEnvironment(t *Target) []string { return resolverOf(a).GuardEnvironment(t) }
+
+// UsesTLS reports whether connections are encrypted.
+//
+// Deprecated: [App.DialConfig] returns the settings of a connection.
+func UsesTLS(t config.TLS) bool { return target.UsesTLS(t) }
+
+// KerberosLogin returns the login that the identities and settings of a context describe, or nil.
+//
+// Deprecated: [App.DialConfig] returns the settings of a connection.
+func KerberosLogin(auth []string, k config.Kerberos) *ops.Kerberos {
+	return target.KerberosLogin(auth, k)
+}
+
+// ConfigureAsJava changes cfg by the settings of a Java client.
+//
+// Deprecated: 'zooctl context add --from' reads them into a context.
+func (a *App) ConfigureAsJava(cfg *ops.Config, files ...string) error {
+	return credentialsOf(a).ConfigureAsJava(cfg, files...)
+}
+
+// JavaTLS returns the TLS settings of a Java client, or usual if they do not turn TLS on.
+//
+// Deprecated: see [App.ConfigureAsJava].
+func (a *App) JavaTLS(file string, usual *ops.TLS) (*ops.TLS, error) {
+	return credentialsOf(a).JavaTLS(file, usual)
 }

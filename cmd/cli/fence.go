@@ -14,11 +14,6 @@ import (
 	"github.com/zooctl/zooctl/recipes"
 )
 
-// lockEnsemble returns what a child needs to find a lock that is taken on t.
-func (t *Target) lockEnsemble() enclosing.Ensemble {
-	return enclosing.Ensemble{Servers: t.String(), Context: t.context()}
-}
-
 // EnclosingLocks returns the znodes of all locks that this process runs under, the outermost first.
 func (a *App) EnclosingLocks() (nodes []string) {
 	for _, l := range enclosing.Parse(a.Shell.Getenv(enclosing.Variable)) {
@@ -36,40 +31,14 @@ func (a *App) EnclosingLocks() (nodes []string) {
 func (a *App) OnLock(ctx context.Context, node string) (*App, error) {
 	for _, l := range slices.Backward(enclosing.Parse(a.Shell.Getenv(enclosing.Variable))) {
 		if l.Node == node && l.Servers != "" {
-			on := *a
-			var err error
-			on.Line.Target, err = a.lockTarget(ctx, l.Ensemble)
-			return &on, err
+			own, _ := a.Target(ctx) // the line itself may need none
+			t, err := resolverOf(a).LockTarget(ctx, l.Ensemble, own)
+			on := onEnsemble(a, a.Line.Ensemble)
+			on.Line.Target = t
+			return on, err
 		}
 	}
 	return a, nil
-}
-
-// lockTarget returns the settings for the ensemble of a lock. Identities go only to the servers that they were
-// given for.
-func (a *App) lockTarget(ctx context.Context, e enclosing.Ensemble) (*Target, error) {
-	t, err := a.find(ctx, Ensemble{Servers: e.Servers})
-	if err != nil {
-		return nil, err
-	}
-	isLocks := func(server string) bool { return slices.Contains(t.servers, server) }
-	if own, err := a.Target(ctx); err == nil && slices.ContainsFunc(own.servers, isLocks) {
-		same := *own
-		same.servers, same.chroot = t.servers, t.chroot
-		return &same, nil
-	}
-	if e.Context != "" {
-		if named, err := a.find(ctx, Ensemble{Context: e.Context}); err == nil && named.String() == e.Servers {
-			t = named
-		}
-	}
-	h, _ := a.inherited() // completeSettings has reported it
-	if settings, ok := h.settingsFor(t); ok {
-		t.access.overrule(settings)
-	} else if t.context() == "" && a.Shell.Getenv("ZOOCTL_SERVERS") == e.Servers { // the parent is an older zooctl
-		t.access.overrule(a.environmentFor(t))
-	}
-	return t, nil
 }
 
 // fence makes every write of cmd depend on the locks that it runs under, if --fenced is set.
@@ -94,7 +63,7 @@ func (a *App) fence(cmd *cobra.Command) error {
 			continue
 		}
 		t := on.Line.Target
-		ctx = ops.FenceAt(ctx, t.servers, path.Join(t.chroot, node), func(ctx context.Context) (bool, error) {
+		ctx = ops.FenceAt(ctx, t.Servers, path.Join(t.Chroot, node), func(ctx context.Context) (bool, error) {
 			held, err := on.LockHeld(ctx, node)
 			if err != nil {
 				return false, fmt.Errorf("--fenced cannot check %s: %w", node, err)

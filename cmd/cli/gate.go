@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"path/filepath"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -49,16 +48,13 @@ func (a *App) Gate(cmd *cobra.Command) (*gate.Gate, error) {
 	}
 	g := &gate.Gate{
 		Command:   CommandName(cmd),
-		Ensemble:  gate.Ensemble{Servers: t.String(), Name: t.name, ReadOnly: t.readOnly, Protected: t.protected},
+		Ensemble:  gate.Ensemble{Servers: t.String(), Name: t.Label(), Context: t.Context, ReadOnly: t.ReadOnly, Protected: t.Protected},
 		Journal:   a.Journal(),
 		Confirmed: a.Yes,
 		Typed:     a.atPrompt(),
 		Notice:    a.Notice,
 		Progress:  func(phase string, total int) gate.Bar { return a.Progress(phase, total) },
 		Do:        a.sharingTimeout(cmd),
-	}
-	if name, ok := strings.CutPrefix(t.name, "context "); ok {
-		g.Ensemble.Context = name
 	}
 	if dir := a.recordsDir(); dir != "" {
 		g.Imports = journal.Marks{Dir: filepath.Join(dir, "imports"), Ensemble: t.String()}
@@ -71,15 +67,15 @@ func (a *App) Gate(cmd *cobra.Command) (*gate.Gate, error) {
 
 // sharingTimeout returns an [App.Do] for several steps that have one --timeout together.
 func (a *App) sharingTimeout(cmd *cobra.Command) func(gate.Work) error {
-	var spent Duration
+	var spent time.Duration
 	return func(work gate.Work) error {
-		step := *a
-		if a.timeout > 0 {
-			step.timeout = max(a.timeout-spent, 1)
+		left := time.Duration(a.timeout)
+		if left > 0 {
+			left = max(left-spent, 1)
 		}
 		began := time.Now()
-		defer func() { spent += Duration(time.Since(began)) }()
-		return step.Do(cmd, work)
+		defer func() { spent += time.Since(began) }()
+		return doWithin(a, cmd, left, work)
 	}
 }
 
@@ -140,7 +136,5 @@ func (a *App) OnEnsemble(ctx context.Context, servers, contextName string) *App 
 			return other
 		}
 	}
-	other := *a
-	other.Line.Ensemble, other.Line.Target = Ensemble{Servers: servers}, nil
-	return &other
+	return onEnsemble(a, Ensemble{Servers: servers})
 }

@@ -8,7 +8,9 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/zooctl/zooctl/cmd/config"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
+	"github.com/zooctl/zooctl/cmd/internal/target"
 	"github.com/zooctl/zooctl/cmd/render"
 )
 
@@ -56,15 +58,15 @@ func (a *App) completeSettings(cmd *cobra.Command) error {
 		a.Output = "text"
 		return UsageErrorf(cmd, "-o %s: %v", format, err)
 	}
-	if a.defaultACL, err = portableACL(a.defaultACL); err != nil {
+	if a.defaultACL, err = target.PortableACL(a.defaultACL); err != nil {
 		return err
 	}
 	for _, auth := range a.auth {
-		if err := checkAuth(auth); err != nil {
+		if err := target.CheckAuth(auth); err != nil {
 			return &Failure{Op: CommandName(cmd), Err: err}
 		}
 	}
-	if err := checkTLS(a.tls.TLS); err != nil {
+	if err := target.CheckTLS(a.tls.TLS); err != nil {
 		return &Failure{Op: CommandName(cmd), Err: err}
 	}
 	return nil
@@ -72,7 +74,8 @@ func (a *App) completeSettings(cmd *cobra.Command) error {
 
 func (a *App) fromEnvironment(cmd *cobra.Command) error {
 	a.Line.flags = cmd.Root().PersistentFlags()
-	h, errs := a.inherited()
+	r := resolverOf(a)
+	errs := r.CheckEnvironment()
 	a.Line.flags.VisitAll(func(f *pflag.Flag) {
 		if f.Changed {
 			a.IsSet[f.Name] = true
@@ -82,14 +85,13 @@ func (a *App) fromEnvironment(cmd *cobra.Command) error {
 		case "yes", "servers", "cluster", "context":
 			return
 		}
-		variable := variableOf(f.Name)
-		value := h.own(variable, a.Shell.Getenv(variable))
-		if value == "" || a.Shell.InShell {
+		values := r.UserValues(f.Name)
+		if values == nil || a.Shell.InShell {
 			return
 		}
-		for _, v := range a.variableValues(f.Name, value) {
+		for _, v := range values {
 			if err := f.Value.Set(v); err != nil {
-				errs = errors.Join(errs, UsageErrorf(cmd, "%s: %s", variable, invalidValue(f, v, err)))
+				errs = errors.Join(errs, UsageErrorf(cmd, "%s: %s", target.VariableOf(f.Name), invalidValue(f, v, err)))
 			}
 		}
 		a.IsSet[f.Name] = true
@@ -97,7 +99,57 @@ func (a *App) fromEnvironment(cmd *cobra.Command) error {
 	return errs
 }
 
-// variableOf is the environment variable of a global flag.
-func variableOf(flag string) string {
-	return "ZOOCTL_" + strings.ToUpper(strings.ReplaceAll(flag, "-", "_"))
+// tlsFlags are the flags about TLS.
+type tlsFlags struct {
+	config.TLS
+	on bool
+}
+
+func (f *tlsFlags) flags(flags *pflag.FlagSet) {
+	flags.BoolVar(&f.on, "tls", f.on, "use TLS; each of the following flags does so, too")
+	spec.FileVar(flags, &f.CA, "tls-ca", f.CA, "trust the certificates in `FILE`, which is PEM, PKCS12 or JKS, instead of the system's")
+	spec.FileVar(flags, &f.Cert, "tls-cert", f.Cert, "show servers the certificate in `FILE`, which also has its key")
+	spec.FileVar(flags, &f.Key, "tls-key", f.Key, "the key of --tls-cert is in the PEM file `FILE`")
+	flags.StringVar(&f.Password, "tls-password", f.Password, "password of these files as `@FILE` or env:VAR")
+	flags.StringVar(&f.CAPassword, "tls-ca-password", f.CAPassword, "password of --tls-ca, if it has another, as `@FILE` or env:VAR")
+	flags.StringVar(&f.Versions, "tls-versions", f.Versions, "allow only the TLS versions in `LIST`: TLSv1.2,TLSv1.3")
+	flags.StringVar(&f.Ciphers, "tls-ciphers", f.Ciphers, "allow only the cipher suites in `LIST`, by their IANA names")
+	flags.StringVar(&f.Name, "tls-name", f.Name, "expect `NAME` in the servers' certificates instead of the host name; '*' is any")
+}
+
+// kerberosFlags are the flags about Kerberos.
+type kerberosFlags struct {
+	config.Kerberos
+	canonicalize bool
+}
+
+func (f *kerberosFlags) flags(flags *pflag.FlagSet) {
+	flags.StringVar(&f.Principal, "kerberos-principal", f.Principal, "log in as `PRINCIPAL`, instead of that of the ticket cache or the first of the keytab")
+	flags.StringVar(&f.Service, "kerberos-service", f.Service, "the servers' service `NAME` instead of zookeeper, or their whole principal NAME/HOST@REALM")
+	flags.StringVar(&f.ServerRealm, "kerberos-server-realm", f.ServerRealm, "the servers' `REALM`, if it is not the client's")
+	flags.BoolVar(&f.canonicalize, "kerberos-canonicalize", f.canonicalize, "put the canonical name of a server's host into its principal; =false: the name as given")
+	spec.FileVar(flags, &f.Krb5Conf, "kerberos-config", f.Krb5Conf, "read `FILE` instead of KRB5_CONFIG or /etc/krb5.conf")
+	spec.FileVar(flags, &f.Cache, "kerberos-cache", f.Cache, "use the ticket cache `FILE` instead of KRB5CCNAME or the user's")
+}
+
+// givenFlags returns the settings that a command line has. flags may be nil.
+func givenFlags(flags *pflag.FlagSet) target.Layer {
+	l := target.Layer{}
+	if flags == nil {
+		return l
+	}
+	for _, name := range target.SettingFlags() {
+		if f := flags.Lookup(name); f != nil && f.Changed {
+			l[name] = flagValues(f)
+		}
+	}
+	return l
+}
+
+// flagValues returns the values that set a flag as it is.
+func flagValues(f *pflag.Flag) []string {
+	if many, ok := f.Value.(pflag.SliceValue); ok {
+		return many.GetSlice()
+	}
+	return []string{f.Value.String()}
 }

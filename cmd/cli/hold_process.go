@@ -18,6 +18,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/zooctl/zooctl/cmd/internal/target"
 	"github.com/zooctl/zooctl/ops/reexec"
 	"github.com/zooctl/zooctl/recipes/hold"
 )
@@ -93,13 +94,7 @@ func (a *App) detach(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
-	settings := t.access.layer() // as they are: the process has this directory, and gets the typed secrets
-	handed, _ := a.inherited()   // completeSettings has reported it
-	env := a.withInherited(os.Environ(), handed, t, settings, settings)
-	if c := a.Shell.Ensemble; c.Count() > 0 && a.Line.Ensemble.Count() == 0 {
-		env = append(env, "ZOOCTL_SERVERS="+c.Servers, "ZOOCTL_CLUSTER="+c.Cluster, "ZOOCTL_CONTEXT="+c.Context)
-	}
-	run, err := reexec.Command(RoleHold, "zooctl", env)
+	run, err := reexec.Command(RoleHold, "zooctl", resolverOf(a).BackgroundEnvironment(t))
 	if err != nil {
 		return err
 	}
@@ -172,7 +167,7 @@ func (a *App) retyped(cmd *cobra.Command, args []string) []string {
 	words := strings.Fields(CommandName(cmd))
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
 		// The environment passes on the shell's ensemble, and its settings.
-		if !f.Changed && (!a.IsSet[f.Name] || f.Value.String() == "" || slices.Contains(accessFlags(), f.Name)) {
+		if !f.Changed && (!a.IsSet[f.Name] || f.Value.String() == "" || slices.Contains(target.SettingFlags(), f.Name)) {
 			return
 		}
 		for _, v := range flagValues(f) {

@@ -110,7 +110,7 @@ func (a *App) findNearestPath(ctx context.Context, err error) {
 		return
 	}
 	path := a.Explain(err).Path
-	conn := a.Shell.conn(a.Line.Target.key())
+	conn := a.Shell.conn(a.Line.Target.Key())
 	typed := slices.Contains(a.Paths(a.Line.cmd.Flags().Args()), path) // and not in another ensemble
 	if conn == nil || !typed || ops.CheckPath(path) != nil || strings.Count(path, "/") > nearestDepth {
 		return

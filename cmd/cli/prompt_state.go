@@ -16,14 +16,14 @@ func (a *App) PromptState() PromptState {
 	s := PromptState{Name: "zooctl", ReadOnly: a.readOnly, Disconnected: a.Shell.disconnected()}
 	chosen, err := a.ChosenEnsemble()
 	switch {
-	case a.isDemo(chosen.Servers):
+	case a.Shell.isDemo(chosen.Servers):
 		s.Name = "demo"
 	case err != nil: // the next command reports it
 	case chosen.Cluster != "":
 		s.Name = chosen.Cluster
 	case chosen.Context != "":
 		s.Name, s.Context = chosen.Context, chosen.Context
-		if c, err := a.contextNamed(chosen.Context); err == nil {
+		if c, err := resolverOf(a).ContextNamed(chosen.Context); err == nil {
 			s.ReadOnly, s.Protected = s.ReadOnly || c.ReadOnly, c.Protected
 		}
 	case chosen.Servers != "":

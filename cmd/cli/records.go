@@ -29,10 +29,10 @@ func (a *App) localCluster() *localcluster.Cluster {
 	if err != nil {
 		return nil
 	}
-	if a.isDemo(t.String()) {
+	if a.Shell.isDemo(t.String()) {
 		return a.Shell.Demo
 	}
-	name, err := localcluster.WithServer(t.servers)
+	name, err := localcluster.WithServer(t.Servers)
 	if err != nil || name == "" {
 		return nil
 	}

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"strings"
 	"syscall"
 
@@ -101,7 +102,7 @@ func (a *App) Explain(err error) Problem {
 		}
 	}
 	if t := a.Line.Target; t != nil {
-		p.Hint = cmp.Or(t.hint(err, p.Path), p.Hint)
+		p.Hint = cmp.Or(t.Hint(err, p.Path), p.Hint)
 	}
 	if errors.Is(err, ops.ErrNoNode) {
 		p.Hint = cmp.Or(p.Hint, diskHint(p.Path))
@@ -222,4 +223,15 @@ func Exit(code int) error {
 		return nil
 	}
 	return Reported(code)
+}
+
+// kerberosCode returns the exit code of a failed login.
+func kerberosCode(err *kerberos.Error) int {
+	switch {
+	case err.NoKDC:
+		return exit.Unavailable
+	case errors.Is(err, fs.ErrNotExist):
+		return exit.NotFound
+	}
+	return exit.NotAuthorized
 }

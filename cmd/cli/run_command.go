@@ -9,7 +9,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/internal/spec"
-	"github.com/zooctl/zooctl/internal/enclosing"
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/lease"
@@ -61,7 +60,7 @@ func CutAtDash(cmd *cobra.Command, args []string) (before, argv []string, err er
 func (a *App) ChildCommand(t *Target, argv []string) runner.Command {
 	run := runner.Command{
 		Argv: argv, Stdout: a.Out, Stderr: a.Err, Muffle: a.Mute, Deaf: a.Shell.inJob,
-		Env:  enclosing.On(a.childEnvironment(t), t.lockEnsemble()),
+		Env:  resolverOf(a).ChildEnvironment(t),
 		Tell: a.Notice,
 	}
 	if a.In != NoInput {

@@ -3,6 +3,7 @@ package cli
 import (
 	"strings"
 
+	"github.com/zooctl/zooctl/cmd/internal/target"
 	"github.com/zooctl/zooctl/internal/acltext"
 	"github.com/zooctl/zooctl/internal/lazyregexp"
 )
@@ -29,19 +30,19 @@ var unquoted = strings.NewReplacer("\\\n", "", "$'", "", "'", "", `"`, "", `\`, 
 func HoldsSecret(line string) bool {
 	line = unquoted.Replace(line)
 	for _, m := range authFlag().FindAllStringSubmatch(line, -1) {
-		if checkAuth(m[1]) != nil {
+		if target.CheckAuth(m[1]) != nil {
 			return true
 		}
 	}
 	for _, m := range namedPassword().FindAllStringSubmatch(line, -1) {
-		if !isReference(m[1]) && !strings.HasPrefix(m[1], "/") { // as in: grep password= /app
+		if !target.IsReference(m[1]) && !strings.HasPrefix(m[1], "/") { // as in: grep password= /app
 			return true
 		}
 	}
 	for _, entry := range acltext.Split(line) {
 		for _, m := range identity().FindAllStringSubmatch(entry, -1) {
 			hash, _, _ := strings.Cut(m[2], ":")
-			if !isReference(m[1]+":") && !isReference(m[2]) && !acltext.IsHash(hash) {
+			if !target.IsReference(m[1]+":") && !target.IsReference(m[2]) && !acltext.IsHash(hash) {
 				return true
 			}
 		}

@@ -44,7 +44,7 @@ func reportSession(a *App, c session.Change) {
 // NameChosenEnsemble says in a script which ensemble a recipe works on, if only 'context use' has chosen it.
 func NameChosenEnsemble(a *App) {
 	if a.Line.chosenBefore && !a.Answerable {
-		a.Notice("this works on " + a.Line.Target.name + ", which 'context use' has chosen; --context names it in scripts")
+		a.Notice("this works on " + a.Line.Target.Label() + ", which 'context use' has chosen; --context names it in scripts")
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/zooctl/zooctl/cmd/internal/target"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops"
@@ -25,7 +26,7 @@ type ShellState struct {
 	PreviousDir      string                    // where 'cd -' goes
 	InShell          bool                      // a shell runs the lines
 	Ensemble         Ensemble                  // chosen for the shell's lines
-	kept             *keptEnsemble             // nil outside a shell and browse
+	kept             *target.Kept              // nil outside a shell and browse
 	Interactive      bool                      // a user types the lines, at a prompt or in browse
 	Background       bool                      // this is the background process of a hold
 	Sources          int                       // depth of nested source commands

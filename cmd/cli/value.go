@@ -65,7 +65,7 @@ func (a *App) maxRequest(ctx context.Context) (int, error) {
 	if err != nil {
 		return 0, err
 	}
-	return cmp.Or(int(t.access.MaxBuffer), ops.MaxRequest), nil
+	return cmp.Or(t.MaxBuffer(), ops.MaxRequest), nil
 }
 
 // MaxValue returns the size of the largest value in a file. It works without an ensemble, too.

@@ -9,6 +9,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/exit"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
+	"github.com/zooctl/zooctl/cmd/internal/target"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops"
@@ -33,7 +34,8 @@ the server cannot be reached or serves no clients.`,
 			if o.Properties, err = jvmFlags(a); err != nil {
 				return &cli.Failure{Op: cli.CommandName(cmd), Err: err}
 			}
-			o.ClientTLS = func() (*ops.TLS, error) { return a.JavaTLS("", nil) }
+			java := target.Credentials{Getenv: a.Shell.Getenv, Notice: a.Notice}
+			o.ClientTLS = func() (*ops.TLS, error) { return java.JavaTLS("", nil) }
 			ctx, cancel := a.WithTimeout(cmd.Context())
 			defer cancel()
 			r, err := localcluster.ServerStatus(ctx, o)

@@ -11,6 +11,7 @@ import (
 	"sync"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/target"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -170,7 +171,8 @@ func (c *client) connect(ctx context.Context, server string) error {
 	if c.o.wait {
 		cfg.StartTimeout = c.o.timeout
 	}
-	if err := c.a.ConfigureAsJava(&cfg, c.o.properties...); err != nil {
+	java := target.Credentials{Getenv: c.a.Shell.Getenv, Notice: c.a.Notice}
+	if err := java.ConfigureAsJava(&cfg, c.o.properties...); err != nil {
 		return err
 	}
 	if c.conn, err = ops.Dial(ctx, cfg); err != nil {

@@ -5,6 +5,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/config"
+	"github.com/zooctl/zooctl/cmd/internal/target"
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/internal/javaconf"
 	"github.com/zooctl/zooctl/internal/keystore"
@@ -19,7 +20,7 @@ func (im *Import) fillTLS(c *config.TLS) error {
 	if c.On == nil && on {
 		c.On = &on
 	}
-	if !cli.UsesTLS(*c) {
+	if !target.UsesTLS(*c) {
 		if unused := im.client.UnusedTLS(); unused != nil && c.On == nil {
 			return errtext.New(cli.ErrInput, "%s: add --tls, or --tls=false", unused)
 		}

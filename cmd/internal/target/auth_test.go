@@ -1,4 +1,4 @@
-package cli
+package target
 
 import (
 	"slices"
@@ -32,7 +32,7 @@ func FuzzSplitIdentities(f *testing.F) {
 		}
 		for _, p := range parts {
 			_, where, named := strings.Cut(p, ":")
-			if err := checkAuth(p); err == nil && named && !isReference(where) {
+			if err := CheckAuth(p); err == nil && named && !IsReference(where) {
 				t.Errorf("%q: %q is accepted", value, p)
 			}
 		}

@@ -1,4 +1,4 @@
-package cli
+package target
 
 import (
 	"context"
@@ -6,44 +6,45 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/zooctl/zooctl/cmd/internal/failure"
+	"github.com/zooctl/zooctl/cmd/internal/localpath"
 )
 
 // applyAccess overrules the settings of t's context. From the weakest to the strongest, the sources are the
 // environment, the flags of an enclosing shell, and those of the line.
-func (a *App) applyAccess(ctx context.Context, t *Target) {
-	t.access.overrule(a.environmentFor(t))
-	for _, flags := range append(slices.Clip(a.outerFlags), a.Line.boundFlags()) {
-		if len(flags.settings) > 0 && a.isEnsembleOf(ctx, flags, t) {
-			t.access.overrule(flags.settings)
+func (r *Resolver) applyAccess(ctx context.Context, t *Target) {
+	t.access.overrule(r.environmentFor(t))
+	for _, flags := range r.Flags {
+		if len(flags.Settings) > 0 && r.isEnsembleOf(ctx, flags, t) {
+			t.access.overrule(flags.Settings)
 		}
 	}
 }
 
-// boundFlags are settings from a command line, with the ensemble that they were given for.
-type boundFlags struct {
-	settings layer
-	ensemble Ensemble // the zero value is every ensemble
+// BoundFlags are settings from a command line, with the ensemble that they were given for.
+type BoundFlags struct {
+	Settings Layer
+	For      Ensemble // the zero value is every ensemble
 }
-
-func (l *line) boundFlags() boundFlags { return boundFlags{givenFlags(l.flags), l.flagsFor} }
 
 // isEnsembleOf reports whether flags were given for t. Two contexts may name the same servers with different
 // identities.
-func (a *App) isEnsembleOf(ctx context.Context, flags boundFlags, t *Target) bool {
-	e := flags.ensemble
+func (r *Resolver) isEnsembleOf(ctx context.Context, flags BoundFlags, t *Target) bool {
+	e := flags.For
 	switch {
-	case e.Count() == 0, t.name == "cluster "+e.Cluster:
+	case e.Count() == 0, e.Cluster != "" && e.Cluster == t.Cluster:
 		return true
-	case e.Context != "" && t.context() != "":
-		return e.Context == t.context()
+	case e.Context != "" && t.Context != "":
+		return e.Context == t.Context
 	}
-	owner, err := a.find(ctx, e)
-	return err == nil && t.isAmong(owner.servers)
+	owner, err := r.find(ctx, e)
+	return err == nil && t.isAmong(owner.Servers)
 }
 
 // isAmong reports whether all servers of t are in a list. One other server would get the secrets, too.
 func (t *Target) isAmong(servers []string) bool {
-	return !slices.ContainsFunc(t.servers, func(s string) bool { return !slices.Contains(servers, s) })
+	return !slices.ContainsFunc(t.Servers, func(s string) bool { return !slices.Contains(servers, s) })
 }
 
 // envInherited passes [inherited] to child processes, as JSON.
@@ -62,7 +63,7 @@ type inherited struct {
 type inheritedEnsemble struct {
 	Servers  []string `json:"servers"`
 	Context  string   `json:"context,omitempty"`
-	Settings layer    `json:"settings,omitempty"`
+	Settings Layer    `json:"settings,omitempty"`
 }
 
 // shownVariable is the variable of a setting.
@@ -71,19 +72,35 @@ type shownVariable struct {
 	Own   string `json:"own,omitempty"`   // the user's value, which the parent has replaced
 }
 
-func (a *App) inherited() (h inherited, err error) {
-	text := a.Shell.Getenv(envInherited)
+func (r *Resolver) inherited() (h inherited, err error) {
+	text := r.Getenv(envInherited)
 	if text != "" && json.Unmarshal([]byte(text), &h) != nil {
-		return inherited{}, &UsageError{Reason: envInherited + " is damaged", Hint: "zooctl sets it for the commands that it runs: pass it on unchanged, or unset it"}
+		return inherited{}, &failure.UsageError{Reason: envInherited + " is damaged", Hint: "zooctl sets it for the commands that it runs: pass it on unchanged, or unset it"}
 	}
 	return h, nil
 }
 
+// CheckEnvironment fails if what a parent has handed down cannot be read.
+func (r *Resolver) CheckEnvironment() error {
+	_, err := r.inherited()
+	return err
+}
+
+// UserValues returns the values that the user's own variable has for a global flag, and not a parent's.
+func (r *Resolver) UserValues(flag string) []string {
+	h, _ := r.inherited() // CheckEnvironment reports it
+	variable := VariableOf(flag)
+	if value := h.own(variable, r.Getenv(variable)); value != "" {
+		return r.variableValues(flag, value)
+	}
+	return nil
+}
+
 // namedByVariables returns what ZOOCTL_SERVERS, ZOOCTL_CLUSTER and ZOOCTL_CONTEXT name. A parent sets the first for
 // its children, which must not hide a cluster or a context that a script has named since.
-func (a *App) namedByVariables() Ensemble {
-	named := ensembleIn(a.Shell.Getenv)
-	h, _ := a.inherited() // completeSettings reports it
+func (r *Resolver) namedByVariables() Ensemble {
+	named := ensembleIn(r.Getenv)
+	h, _ := r.inherited() // CheckEnvironment reports it
 	if parent := h.Named; named.Servers != "" && named.Servers == parent.Servers {
 		switch {
 		case named.Cluster != "" && named.Cluster != parent.Cluster:
@@ -106,9 +123,9 @@ func ensembleIn(getenv func(string) string) Ensemble {
 }
 
 // settingsFor returns the settings that were handed down for t. A context gets only its own.
-func (h inherited) settingsFor(t *Target) (layer, bool) {
+func (h inherited) settingsFor(t *Target) (Layer, bool) {
 	for _, e := range slices.Backward(h.Ensembles) {
-		if t.isAmong(e.Servers) && (t.context() == "" || t.context() == e.Context) {
+		if t.isAmong(e.Servers) && (t.Context == "" || t.Context == e.Context) {
 			return e.Settings, true
 		}
 	}
@@ -125,34 +142,34 @@ func (h inherited) own(variable, value string) string {
 
 // environmentFor returns the settings that the environment has for t: those of a parent if t is its ensemble, and
 // else the user's variables. A variable that a script has changed or removed since overrules the parent.
-func (a *App) environmentFor(t *Target) layer {
-	h, _ := a.inherited() // completeSettings reports it
+func (r *Resolver) environmentFor(t *Target) Layer {
+	h, _ := r.inherited() // CheckEnvironment reports it
 	handed, same := h.settingsFor(t)
-	l := layer{}
+	l := Layer{}
 	maps.Copy(l, handed)
-	for _, name := range accessFlags() {
-		variable := variableOf(name)
-		value := a.Shell.Getenv(variable)
+	for _, name := range SettingFlags() {
+		variable := VariableOf(name)
+		value := r.Getenv(variable)
 		if same && value == h.Variables[variable].Shown {
 			continue
 		}
 		delete(l, name)
 		if value = h.own(variable, value); value != "" {
-			l[name] = a.variableValues(name, value)
+			l[name] = r.variableValues(name, value)
 		}
 	}
 	return l
 }
 
 // variableValues returns the values of a flag in its variable.
-func (a *App) variableValues(flag, value string) []string {
+func (r *Resolver) variableValues(flag, value string) []string {
 	values := []string{value}
 	if flag == "auth" {
 		values = splitIdentities(value)
 	}
 	if flag == "auth" || strings.HasSuffix(flag, "-password") {
 		for i := range values {
-			values[i] = a.homeInReference(values[i])
+			values[i] = localpath.ExpandReference(r.Getenv, values[i])
 		}
 	}
 	return values

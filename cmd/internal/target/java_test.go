@@ -1,4 +1,4 @@
-package cli
+package target
 
 import (
 	"crypto/tls"
@@ -32,7 +32,7 @@ func TestEverySpellingOfAPropertyTurnsTLSOn(t *testing.T) {
 		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		a := App{Shell: &ShellState{Getenv: func(string) string { return "" }}}
+		a := Credentials{Getenv: func(string) string { return "" }}
 		secure, err := a.JavaTLS(file, nil)
 		got := "plain"
 		if err != nil {
@@ -52,7 +52,7 @@ func TestJavasSettingsAddToThoseOfZooctl(t *testing.T) {
 		t.Fatal(err)
 	}
 	env := map[string]string{"JAVA_TOOL_OPTIONS": "-Dzookeeper.ssl.hostnameVerification=false -Djava.security.auth.login.config='" + jaas + "'"}
-	a := App{Shell: &ShellState{Getenv: func(name string) string { return env[name] }}}
+	a := Credentials{Getenv: func(name string) string { return env[name] }}
 	digest := ops.Auth{Scheme: "digest", Data: []byte("bob:pw")}
 	versions := []uint16{tls.VersionTLS13}
 	cfg := ops.Config{TLS: &ops.TLS{Versions: versions}, Auth: []ops.Auth{{Scheme: "sasl", Data: []byte("eve:pw")}, digest}}

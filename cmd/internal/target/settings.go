@@ -1,4 +1,4 @@
-package cli
+package target
 
 import (
 	"cmp"
@@ -9,15 +9,13 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/spf13/pflag"
-
 	"github.com/zooctl/zooctl/cmd/config"
 	"github.com/zooctl/zooctl/internal/kerberos"
 )
 
-// accessSettings has the settings that belong to one ensemble and must reach no other. It holds the places of secrets,
+// Settings has the settings that belong to one ensemble and must reach no other. It holds the places of secrets,
 // never secrets. Each field has a flag, a variable and a field of contexts, all named by its tag.
-type accessSettings struct {
+type Settings struct {
 	Auth       []string    `yaml:"auth"`
 	DefaultACL string      `yaml:"default_acl"`
 	MaxBuffer  config.Size `yaml:"maxbuffer"`
@@ -25,16 +23,16 @@ type accessSettings struct {
 	config.Kerberos
 }
 
-func accessOf(c config.Context) accessSettings {
-	return accessSettings{c.Auth, c.DefaultACL, c.MaxBuffer, c.TLS, c.Kerberos}
+func accessOf(c config.Context) Settings {
+	return Settings{c.Auth, c.DefaultACL, c.MaxBuffer, c.TLS, c.Kerberos}
 }
 
-func (s accessSettings) putInto(c *config.Context) {
+func (s Settings) putInto(c *config.Context) {
 	c.Auth, c.DefaultACL, c.MaxBuffer, c.TLS, c.Kerberos = s.Auth, s.DefaultACL, s.MaxBuffer, s.TLS, s.Kerberos
 }
 
 // fields yields the name of each setting's flag, and a pointer to its value.
-func (s *accessSettings) fields() iter.Seq2[string, any] {
+func (s *Settings) fields() iter.Seq2[string, any] {
 	return func(yield func(string, any) bool) {
 		v := reflect.ValueOf(s).Elem()
 		for _, f := range reflect.VisibleFields(v.Type()) {
@@ -46,21 +44,21 @@ func (s *accessSettings) fields() iter.Seq2[string, any] {
 	}
 }
 
-// accessFlags returns the names of the flags of all accessSettings.
-func accessFlags() (names []string) {
-	for name := range new(accessSettings).fields() {
+// SettingFlags returns the names of the flags of all Settings.
+func SettingFlags() (names []string) {
+	for name := range new(Settings).fields() {
 		names = append(names, name)
 	}
 	return names
 }
 
-// layer has some accessSettings, by the names of their flags and as those take them. Only auth has several
+// Layer has some Settings, by the names of their flags and as those take them. Only auth has several
 // values.
-type layer map[string][]string
+type Layer map[string][]string
 
 // layer returns the settings that are not empty.
-func (s accessSettings) layer() layer {
-	l := layer{}
+func (s Settings) layer() Layer {
+	l := Layer{}
 	for name, field := range s.fields() {
 		if reflect.ValueOf(field).Elem().IsZero() {
 			continue
@@ -80,7 +78,7 @@ func (s accessSettings) layer() layer {
 }
 
 // overrule replaces the settings that a layer has. Their flags have checked the values.
-func (s *accessSettings) overrule(l layer) {
+func (s *Settings) overrule(l Layer) {
 	if len(l) == 0 {
 		return
 	}
@@ -106,30 +104,18 @@ func (s *accessSettings) overrule(l layer) {
 	}
 }
 
-// givenFlags returns the settings that a command line has. flags may be nil.
-func givenFlags(flags *pflag.FlagSet) layer {
-	l := layer{}
-	if flags == nil {
-		return l
-	}
-	for _, name := range accessFlags() {
-		if f := flags.Lookup(name); f != nil && f.Changed {
-			l[name] = flagValues(f)
-		}
-	}
-	return l
-}
-
-// flagValues returns the values that set a flag as it is.
-func flagValues(f *pflag.Flag) []string {
-	if many, ok := f.Value.(pflag.SliceValue); ok {
-		return many.GetSlice()
-	}
-	return []string{f.Value.String()}
+// StoreIn puts the settings of l into a context. Names of files become absolute, since a context is used from other
+// directories, too.
+func (l Layer) StoreIn(c *config.Context) error {
+	var given Settings
+	given.overrule(l)
+	given, err := given.absolute()
+	given.putInto(c)
+	return err
 }
 
 // absolute returns the settings in a form that works in every directory.
-func (s accessSettings) absolute() (accessSettings, error) {
+func (s Settings) absolute() (Settings, error) {
 	var failed error
 	change := func(value *string, to func(string) (string, error)) {
 		if *value == "" {
@@ -144,7 +130,7 @@ func (s accessSettings) absolute() (accessSettings, error) {
 	for i := range s.Auth {
 		change(&s.Auth[i], absoluteIdentity)
 	}
-	change(&s.DefaultACL, portableACL)
+	change(&s.DefaultACL, PortableACL)
 	change(&s.CA, filepath.Abs)
 	change(&s.Cert, filepath.Abs)
 	change(&s.Key, filepath.Abs)
@@ -170,4 +156,9 @@ func absoluteReference(where string) (string, error) {
 	}
 	file, err := filepath.Abs(file)
 	return "@" + file, err
+}
+
+// VariableOf is the environment variable of a global flag.
+func VariableOf(flag string) string {
+	return "ZOOCTL_" + strings.ToUpper(strings.ReplaceAll(flag, "-", "_"))
 }

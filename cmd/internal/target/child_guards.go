@@ -1,4 +1,4 @@
-package cli
+package target
 
 import (
 	"slices"
@@ -13,20 +13,20 @@ const envGuards = "ZOOCTL_GUARDS"
 
 // GuardEnvironment returns the variables that make the guards of the line hold in a child that works on t. The
 // user's yes to the line covers its children: they cannot ask while a job runs.
-func (a *App) GuardEnvironment(t *Target) []string {
-	if a.readOnly {
-		return []string{variableOf("read-only") + "=true"}
+func (r *Resolver) GuardEnvironment(t *Target) []string {
+	if r.ReadOnly {
+		return []string{VariableOf("read-only") + "=true"}
 	}
 	var guard string
 	switch {
-	case t.readOnly:
+	case t.ReadOnly:
 		guard = "read-only " + t.String()
-	case t.protected && !a.Yes && !a.Line.confirmed:
+	case t.Protected && !r.Confirmed:
 		guard = "protected " + t.String()
-	case !t.protected:
+	case !t.Protected:
 		return nil
 	}
-	lines := slices.DeleteFunc(strings.Split(a.Shell.Getenv(envGuards), "\n"), func(line string) bool {
+	lines := slices.DeleteFunc(strings.Split(r.Getenv(envGuards), "\n"), func(line string) bool {
 		return line == "" || line == guard || line == "protected "+t.String()
 	})
 	return []string{envGuards + "=" + strings.Join(append(lines, guard), "\n")}
@@ -34,22 +34,22 @@ func (a *App) GuardEnvironment(t *Target) []string {
 
 // inheritGuards applies the guards of parent processes to a target that shares znodes with theirs. A context
 // has guards of its own.
-func (a *App) inheritGuards(t *Target) {
-	if strings.HasPrefix(t.name, "context ") {
+func (r *Resolver) inheritGuards(t *Target) {
+	if t.Context != "" {
 		return
 	}
-	for line := range strings.SplitSeq(a.Shell.Getenv(envGuards), "\n") {
+	for line := range strings.SplitSeq(r.Getenv(envGuards), "\n") {
 		guard, ensemble, _ := strings.Cut(line, " ")
 		if t.overlaps(ensemble) {
-			t.readOnly = t.readOnly || guard == "read-only"
-			t.protected = t.protected || guard == "protected"
+			t.ReadOnly = t.ReadOnly || guard == "read-only"
+			t.Protected = t.Protected || guard == "protected"
 		}
 	}
 }
 
 func (t *Target) overlaps(ensemble string) bool {
 	servers, chroot, err := ops.ParseServers(ensemble)
-	shared := slices.ContainsFunc(servers, func(s string) bool { return slices.Contains(t.servers, s) })
-	nested := strings.HasPrefix(t.chroot+"/", chroot+"/") || strings.HasPrefix(chroot+"/", t.chroot+"/")
+	shared := slices.ContainsFunc(servers, func(s string) bool { return slices.Contains(t.Servers, s) })
+	nested := strings.HasPrefix(t.Chroot+"/", chroot+"/") || strings.HasPrefix(chroot+"/", t.Chroot+"/")
 	return err == nil && shared && nested
 }

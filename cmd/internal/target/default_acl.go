@@ -1,4 +1,4 @@
-package cli
+package target
 
 import (
 	"context"
@@ -6,6 +6,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/zooctl/zooctl/cmd/internal/failure"
 	"github.com/zooctl/zooctl/internal/acltext"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -24,7 +25,7 @@ func parseDefaultACL(text string) ([]wire.ACL, error) {
 	for _, part := range acltext.Split(text) {
 		e, err := parseDefaultEntry(part)
 		if err != nil {
-			return nil, &Failure{Op: "--default-acl", Err: &UsageError{Reason: err.Error()}}
+			return nil, &failure.Failure{Op: "--default-acl", Err: &failure.UsageError{Reason: err.Error()}}
 		}
 		entries = append(entries, e)
 	}
@@ -42,7 +43,7 @@ func parseDefaultEntry(text string) (wire.ACL, error) {
 	if e.Scheme != "digest" || acltext.IsHash(secret) {
 		return e, nil
 	}
-	if user == "" || !isReference(secret) {
+	if user == "" || !IsReference(secret) {
 		return e, errors.New("want digest:USER:HASH, digest:USER:@FILE or digest:USER:env:VAR, never a password")
 	}
 	secret, err = absoluteReference(secret)
@@ -50,8 +51,8 @@ func parseDefaultEntry(text string) (wire.ACL, error) {
 	return e, err
 }
 
-// portableACL checks a value of --default-acl, and returns it in a form that works in every directory.
-func portableACL(text string) (string, error) {
+// PortableACL checks a value of --default-acl, and returns it in a form that works in every directory.
+func PortableACL(text string) (string, error) {
 	entries, err := parseDefaultACL(text)
 	if len(entries) == 0 {
 		return text, err
@@ -64,7 +65,7 @@ func portableACL(text string) (string, error) {
 }
 
 // configureACL puts a value of --default-acl into the configuration of a session.
-func (a *App) configureACL(ctx context.Context, text string, c *ops.Config) error {
+func (cr *Credentials) configureACL(ctx context.Context, text string, c *ops.Config) error {
 	entries, err := parseDefaultACL(text)
 	if err != nil {
 		return err
@@ -74,7 +75,7 @@ func (a *App) configureACL(ctx context.Context, text string, c *ops.Config) erro
 		if e.Scheme != "digest" || acltext.IsHash(secret) {
 			continue
 		}
-		password, err := a.Password(ctx, user, secret)
+		password, err := cr.Password(ctx, user, secret)
 		if err != nil {
 			return err
 		}
@@ -82,10 +83,10 @@ func (a *App) configureACL(ctx context.Context, text string, c *ops.Config) erro
 	}
 	c.DefaultACL = entries
 	c.ParentACL = text == parentACL
-	var told sync.Map // a service creates znodes again and again, also with later sessions
+	var warned sync.Map // a service creates znodes again and again, also with later sessions
 	c.Warn = func(line string) {
-		if _, again := told.LoadOrStore(line, true); !again {
-			a.Notice(line)
+		if _, repeated := warned.LoadOrStore(line, true); !repeated {
+			cr.Notice(line)
 		}
 	}
 	return nil

@@ -1,4 +1,4 @@
-package cli
+package target
 
 import (
 	"cmp"
@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/zooctl/zooctl/cmd/config"
+	"github.com/zooctl/zooctl/cmd/internal/failure"
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/internal/javaconf"
 	"github.com/zooctl/zooctl/internal/keystore"
@@ -15,8 +16,8 @@ import (
 // ConfigureAsJava changes cfg by the settings of a Java client: the -D flags in CLIENT_JVMFLAGS, KAFKA_OPTS and
 // their like, these properties files, and the JAAS file that they name. It refuses security settings that it cannot
 // honour.
-func (a *App) ConfigureAsJava(cfg *ops.Config, files ...string) error {
-	client, err := a.javaClient(files)
+func (cr *Credentials) ConfigureAsJava(cfg *ops.Config, files ...string) error {
+	client, err := cr.javaClient(files)
 	if err != nil {
 		return javaFailure(err)
 	}
@@ -39,19 +40,19 @@ func (a *App) ConfigureAsJava(cfg *ops.Config, files ...string) error {
 	}
 	applyLogin(cfg, login)
 	for _, warning := range client.Warnings {
-		a.Notice(warning)
+		cr.Notice(warning)
 	}
 	return nil
 }
 
 // JavaTLS returns the TLS settings of a Java client: those in a properties file, if one is named, and the -D flags
 // in the environment. If they do not turn TLS on, it returns usual.
-func (a *App) JavaTLS(file string, usual *ops.TLS) (*ops.TLS, error) {
+func (cr *Credentials) JavaTLS(file string, usual *ops.TLS) (*ops.TLS, error) {
 	var files []string
 	if file != "" {
 		files = append(files, file)
 	}
-	client, err := a.javaClient(files)
+	client, err := cr.javaClient(files)
 	if err != nil {
 		return nil, javaFailure(err)
 	}
@@ -59,9 +60,9 @@ func (a *App) JavaTLS(file string, usual *ops.TLS) (*ops.TLS, error) {
 	return secure, javaFailure(err)
 }
 
-func (a *App) javaClient(files []string) (*javaconf.Client, error) {
-	loader := javaconf.Loader{Getenv: a.Shell.Getenv, Read: func(name string) (string, error) {
-		data, err := smallFile(name)
+func (cr *Credentials) javaClient(files []string) (*javaconf.Client, error) {
+	loader := javaconf.Loader{Getenv: cr.Getenv, Read: func(name string) (string, error) {
+		data, err := readSmallFile(name)
 		return string(data), err
 	}}
 	if err := loader.AddEnvironment(javaconf.ClientFlags); err != nil {
@@ -78,7 +79,7 @@ func (a *App) javaClient(files []string) (*javaconf.Client, error) {
 // javaFailure gives a refused setting its exit code.
 func javaFailure(err error) error {
 	if bad, ok := errors.AsType[*javaconf.Error](err); ok && bad.Err == nil {
-		return errtext.New(ErrInput, "%s", bad)
+		return errtext.New(failure.ErrInput, "%s", bad)
 	}
 	return err
 }
@@ -136,9 +137,9 @@ func openJavaStore(what string, store javaconf.Store, read func(keystore.Store) 
 	if store.File == "" {
 		return nil
 	}
-	data, err := smallFile(store.File)
+	data, err := readSmallFile(store.File)
 	if err != nil {
-		return &Failure{Op: what, Path: store.File, Err: err}
+		return &failure.Failure{Op: what, Path: store.File, Err: err}
 	}
 	s := keystore.Store{Name: store.File, Type: store.Type, Password: store.Password, Data: data}
 	if store.PasswordFile != "" {
@@ -149,7 +150,7 @@ func openJavaStore(what string, store javaconf.Store, read func(keystore.Store) 
 		s.Password = string(password)
 	}
 	if err := read(s); err != nil {
-		return &Failure{Op: what, Err: errtext.New(ErrInput, "%s", err)}
+		return &failure.Failure{Op: what, Err: errtext.New(failure.ErrInput, "%s", err)}
 	}
 	return nil
 }

@@ -1,0 +1,59 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"os"
+
+	"github.com/zooctl/zooctl/cmd/internal/target"
+	"github.com/zooctl/zooctl/internal/input"
+)
+
+// credentialsOf returns the reader of secrets for the line. It asks on the line's terminal, if there is one.
+func credentialsOf(a *App) *target.Credentials {
+	c := &target.Credentials{Getenv: a.Shell.Getenv, Notice: a.Notice, Typed: typedSecrets{a.Shell}}
+	if in, ok := a.In.(*os.File); ok && a.CanPrompt() {
+		c.Ask = func(ctx context.Context, prompt string) ([]byte, error) {
+			defer fmt.Fprintln(a.Err)
+			secret, err := input.Password(ctx, in, func() { fmt.Fprint(a.Err, prompt) })
+			return []byte(secret), err
+		}
+	}
+	return c
+}
+
+// Password reads the password of a digest identity from where: @FILE, env:VAR, or "" to ask for it.
+func (a *App) Password(ctx context.Context, user, where string) (string, error) {
+	return credentialsOf(a).Password(ctx, user, where)
+}
+
+// TypedSecrets returns the secrets that were typed, by the identity they belong to.
+func (s *ShellState) TypedSecrets() map[string][]byte {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return maps.Clone(s.Secrets)
+}
+
+// typedSecrets keeps secrets for all lines of a shell.
+type typedSecrets struct{ shell *ShellState }
+
+func (s typedSecrets) Get(key string) ([]byte, bool) {
+	secret, ok := s.shell.TypedSecrets()[key]
+	return secret, ok
+}
+
+func (s typedSecrets) Keep(key string, secret []byte) {
+	s.shell.mu.Lock()
+	defer s.shell.mu.Unlock()
+	if s.shell.Secrets == nil {
+		s.shell.Secrets = make(map[string][]byte)
+	}
+	s.shell.Secrets[key] = secret
+}
+
+func (s typedSecrets) Forget(key string) {
+	s.shell.mu.Lock()
+	defer s.shell.mu.Unlock()
+	delete(s.shell.Secrets, key)
+}

@@ -1,0 +1,23 @@
+// Package localpath expands "~" in the names of local files, since no shell has done that after "@" or "=".
+package localpath
+
+import (
+	"cmp"
+	"strings"
+)
+
+// Expand replaces "~" at the start of a file's name by the home folder.
+func Expand(getenv func(string) string, name string) string {
+	if name != "~" && !strings.HasPrefix(name, "~/") {
+		return name
+	}
+	return cmp.Or(getenv("HOME"), getenv("USERPROFILE"), "~") + name[1:]
+}
+
+// ExpandReference applies [Expand] to the file in @FILE or SCHEME:@FILE.
+func ExpandReference(getenv func(string) string, text string) string {
+	if before, file, ok := strings.Cut(text, "@"); ok {
+		return before + "@" + Expand(getenv, file)
+	}
+	return text
+}

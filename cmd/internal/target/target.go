@@ -1,0 +1,81 @@
+package target
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/zooctl/zooctl/ops"
+)
+
+// Ensemble names an ensemble in one of three ways.
+type Ensemble struct{ Servers, Cluster, Context string }
+
+// Count returns in how many ways c names an ensemble.
+func (c Ensemble) Count() int {
+	n := 0
+	for _, s := range []string{c.Servers, c.Cluster, c.Context} {
+		if s != "" {
+			n++
+		}
+	}
+	return n
+}
+
+// Target is the ensemble of a command line, with its connection settings.
+type Target struct {
+	Servers             []string
+	Chroot              string
+	Cluster, Context    string // the name of one of them, if the ensemble was named so
+	ReadOnly, Protected bool
+	ConnectTimeout      time.Duration
+	SessionTimeout      time.Duration // 0 is the default
+	WaitsForStart       bool          // the user set the connect timeout, so it also covers refused connections
+
+	typed  string // the servers as they were given
+	access Settings
+}
+
+// Label is the target in a message: "cluster dev", "context prod", or else the servers.
+func (t *Target) Label() string {
+	switch {
+	case t.Cluster != "":
+		return "cluster " + t.Cluster
+	case t.Context != "":
+		return "context " + t.Context
+	}
+	return t.typed
+}
+
+// Name is the target in a question: "the protected context prod".
+func (t *Target) Name() string {
+	if t.Protected {
+		return "the protected " + t.Label()
+	}
+	return t.Label()
+}
+
+// MaxBuffer returns the servers' jute.maxbuffer, or 0 for the default.
+func (t *Target) MaxBuffer() int { return int(t.access.MaxBuffer) }
+
+// String is the target as --servers takes it.
+func (t *Target) String() string { return strings.Join(t.Servers, ",") + t.Chroot }
+
+// Hint says what to do about a failure, if that depends on the ensemble.
+func (t *Target) Hint(err error, path string) string {
+	switch {
+	case t.Cluster != "" && errors.Is(err, ops.ErrNoServer):
+		return "'zooctl cluster up " + t.Cluster + "' starts those of its servers that are down"
+	case t.Chroot != "" && path == "/" && errors.Is(err, ops.ErrNoNode):
+		return "the chroot " + t.Chroot + " is missing: 'create -p' of anything in it makes it, too"
+	case errors.Is(err, ops.ErrInvalidACL) && strings.Contains(t.access.DefaultACL, "auth:") && len(t.access.Auth) == 0:
+		return "the default ACL " + t.access.DefaultACL + " needs an identity: give one with --auth"
+	}
+	return ""
+}
+
+// Key is the same for targets that can share a session.
+func (t *Target) Key() string {
+	return fmt.Sprint(t.String(), t.SessionTimeout, t.ReadOnly, t.access.layer())
+}
