@@ -30,7 +30,7 @@ var commandGroups = []string{
 var declaringHelpers = []string{"cmd/internal/spec", "cmd/internal/walkflags"}
 
 // stillKnowTheCommandLine are packages of logic that import cmd/cli or cobra.
-var stillKnowTheCommandLine = []string{"cmd/internal/side", "cmd/internal/seed", "cmd/internal/javafiles", "cmd/internal/localfile", "cmd/internal/monitoring", "cmd/internal/children"}
+var stillKnowTheCommandLine = []string{"cmd/internal/side", "cmd/internal/seed"}
 
 // sharedLibraries may be imported by several packages.
 var sharedLibraries = []string{

@@ -10,6 +10,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/cluster"
 	"github.com/zooctl/zooctl/cmd/coord"
+	"github.com/zooctl/zooctl/cmd/internal/monitoring"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/internal/walkflags"
 	"github.com/zooctl/zooctl/cmd/repl"
@@ -61,6 +62,11 @@ else the context or local cluster chosen last, or else 127.0.0.1:2181.`,
 		root.AddCommand(commands(a)...)
 	}
 	walks.Add(root)
+	for _, cmd := range root.Commands() {
+		if spec.HasFormat(cmd, monitoring.FormatNagios) {
+			failAsPlugin(a, cmd)
+		}
+	}
 	root.AddCommand(newCompletion(a), newVersion(a))
 	if a.Shell.InShell {
 		root.AddCommand(repl.ShellCommands(a)...)

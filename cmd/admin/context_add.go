@@ -68,7 +68,7 @@ and are removed with the context. A security setting is honoured or refused.`,
 
 func (o *contextAdd) run(a *cli.App, cmd *cobra.Command, args []string, secrets *javafiles.Secrets) error {
 	name := args[0]
-	imported, err := javafiles.Open(a, o.from.with(args), secrets)
+	imported, err := javafiles.Open(a.Shell.Getenv, o.from.with(args), secrets)
 	if err != nil {
 		return contextError(cmd, name, err)
 	}

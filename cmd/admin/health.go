@@ -37,11 +37,11 @@ do: 0 healthy, 1 degraded, 2 down, 3 unknown, also for a mistyped flag or wrong 
 			s, v, err := examine(cmd.Context(), a, p)
 			switch {
 			case err != nil && a.Output == monitoring.FormatNagios:
-				return monitoring.Unknown(a, err)
+				return monitoring.Unknown(a.Out, a.Explain(err).Reason)
 			case err != nil:
 				return err
 			case a.Output == monitoring.FormatNagios:
-				return monitoring.Nagios(a, int(v.Level), summary(s, v), performance(s))
+				return monitoring.Nagios(a.Out, int(v.Level), summary(s, v), performance(s))
 			case a.Output == monitoring.FormatPrometheus:
 				if _, err := io.WriteString(a.Out, metricsOf(s, v)); err != nil {
 					return err
@@ -55,7 +55,6 @@ do: 0 healthy, 1 degraded, 2 down, 3 unknown, also for a mistyped flag or wrong 
 		},
 	}
 	p.flags(cmd.Flags())
-	monitoring.FailAsPlugin(a, cmd)
 	return cmd
 }
 

@@ -7,6 +7,8 @@ type (
 	Failure = failure.Failure
 	// UsageError is a line that cannot be understood: exit code 64.
 	UsageError = failure.UsageError
+	// Reported is the exit status of a line that has reported its failure itself.
+	Reported = failure.Reported
 )
 
 var (
@@ -30,3 +32,6 @@ func WriteError(flag, name string, err error) error { return failure.WriteError(
 
 // Unreadable returns err as a failure to read a file that the message names already.
 func Unreadable(err error) error { return failure.Unreadable(err) }
+
+// Exit returns the error of a command that has reported its failure itself.
+func Exit(code int) error { return failure.Exit(code) }

@@ -2,7 +2,6 @@ package cli
 
 import (
 	"errors"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -53,7 +52,7 @@ func (a *App) completeSettings(cmd *cobra.Command) error {
 			return UsageErrorf(cmd, "--%s is empty", s.flag)
 		}
 	}
-	if err := render.CheckFormat(a.Output); err != nil && !slices.Contains(spec.Of(cmd).Formats, a.Output) {
+	if err := render.CheckFormat(a.Output); err != nil && !spec.HasFormat(cmd, a.Output) {
 		format := a.Output
 		a.Output = "text"
 		return UsageErrorf(cmd, "-o %s: %v", format, err)

@@ -22,11 +22,6 @@ import (
 	"github.com/zooctl/zooctl/recipes"
 )
 
-// Reported is the exit status of a line that has reported its failure itself.
-type Reported int
-
-func (Reported) Error() string { return "reported" }
-
 // panicked is a panic: a bug in zooctl.
 type panicked struct {
 	value any
@@ -215,14 +210,6 @@ func (a *App) wants(format string) bool {
 		}
 	}
 	return a.Output == format
-}
-
-// Exit returns the error of a command that has reported its failure itself.
-func Exit(code int) error {
-	if code == 0 {
-		return nil
-	}
-	return Reported(code)
 }
 
 // kerberosCode returns the exit code of a failed login.

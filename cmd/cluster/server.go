@@ -74,7 +74,7 @@ all be on the loopback address and belong to one user.`,
 
 // jvmFlags returns the system properties that the environment sets for servers, each KEY=VALUE.
 func jvmFlags(a *cli.App) ([]string, error) {
-	loader := javafiles.NewLoader(a)
+	loader := javafiles.NewLoader(a.Shell.Getenv)
 	if err := loader.AddEnvironment(javaconf.ServerFlags); err != nil {
 		return nil, javafiles.Failure(err)
 	}

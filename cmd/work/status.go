@@ -67,7 +67,6 @@ overdue, 3 not known, also for a mistyped flag.`,
 	cmd.Flags().BoolVarP(&flags.follow, "follow", "f", false, "show changes until a signal ends it")
 	cmd.Flags().Var(&flags.interval, "interval", "with -f, the least `TIME` between two walks")
 	cmd.Flags().Var(&flags.older, "older", "exit with 1 if a recipe is stuck or overdue for more than `TIME`")
-	monitoring.FailAsPlugin(a, cmd)
 	return cmd
 }
 

@@ -113,7 +113,7 @@ func statusAsPlugin(a *cli.App, root string, r *status.Report) error {
 	if len(r.Jobs) <= pluginJobs {
 		figures += performanceData(r)
 	}
-	return monitoring.Nagios(a, pluginCode(r), text, figures)
+	return monitoring.Nagios(a.Out, pluginCode(r), text, figures)
 }
 
 // failureAsPlugin prints why there is no report.
@@ -123,7 +123,7 @@ func failureAsPlugin(a *cli.App, err error) error {
 	if errors.Is(err, ops.ErrNoNode) {
 		text += "; " + problem.Hint
 	}
-	return monitoring.Nagios(a, monitoring.CodeUnknown, text, "")
+	return monitoring.Nagios(a.Out, monitoring.CodeUnknown, text, "")
 }
 
 func firstFew(lines []string) []string {

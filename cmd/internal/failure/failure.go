@@ -40,3 +40,16 @@ func Label(op, path string) string {
 	}
 	return label + ": "
 }
+
+// Reported is the exit status of a line that has reported its failure itself.
+type Reported int
+
+func (Reported) Error() string { return "reported" }
+
+// Exit returns the error of a command that has reported its failure itself.
+func Exit(code int) error {
+	if code == 0 {
+		return nil
+	}
+	return Reported(code)
+}

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/config"
 	"github.com/zooctl/zooctl/internal/javaconf"
 	"github.com/zooctl/zooctl/ops"
@@ -26,8 +25,8 @@ type Import struct {
 }
 
 // Open reads the files. secrets takes the passwords in them.
-func Open(a *cli.App, files []string, secrets *Secrets) (*Import, error) {
-	loader := NewLoader(a)
+func Open(getenv func(string) string, files []string, secrets *Secrets) (*Import, error) {
+	loader := NewLoader(getenv)
 	for _, file := range files {
 		if err := loader.AddFile(file); err != nil {
 			return nil, Failure(err)

@@ -3,8 +3,8 @@ package javafiles
 import (
 	"cmp"
 
-	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/config"
+	"github.com/zooctl/zooctl/cmd/internal/failure"
 	"github.com/zooctl/zooctl/cmd/internal/target"
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/internal/javaconf"
@@ -22,7 +22,7 @@ func (im *Import) fillTLS(c *config.TLS) error {
 	}
 	if !target.UsesTLS(*c) {
 		if unused := im.client.UnusedTLS(); unused != nil && c.On == nil {
-			return errtext.New(cli.ErrInput, "%s: add --tls, or --tls=false", unused)
+			return errtext.New(failure.ErrInput, "%s: add --tls, or --tls=false", unused)
 		}
 		return nil
 	}

@@ -5,26 +5,26 @@ package javafiles
 import (
 	"errors"
 
-	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/failure"
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/internal/javaconf"
 	"github.com/zooctl/zooctl/ops/plaintext"
 )
 
 // NewLoader returns a loader of files on disk, with the environment of the line.
-func NewLoader(a *cli.App) *javaconf.Loader {
-	return &javaconf.Loader{Getenv: a.Shell.Getenv, Read: read}
+func NewLoader(getenv func(string) string) *javaconf.Loader {
+	return &javaconf.Loader{Getenv: getenv, Read: read}
 }
 
 func read(name string) (string, error) {
 	data, err := plaintext.ReadFile(name, javaconf.MaxFile)
-	return string(data), cli.Unreadable(err)
+	return string(data), failure.Unreadable(err)
 }
 
 // Failure gives a refused setting its exit code.
 func Failure(err error) error {
 	if bad, ok := errors.AsType[*javaconf.Error](err); ok && bad.Err == nil {
-		return errtext.New(cli.ErrInput, "%s", bad)
+		return errtext.New(failure.ErrInput, "%s", bad)
 	}
 	return err
 }

@@ -11,8 +11,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/config"
+	"github.com/zooctl/zooctl/cmd/internal/failure"
 	"github.com/zooctl/zooctl/internal/atomicfile"
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops/plaintext"
@@ -63,10 +63,10 @@ func secretFiles(c config.Context) []string {
 // write stores a secret under a new name, so that the former context works until it is replaced.
 func (s *Secrets) write(kind, what, secret string) (string, error) {
 	if string(plaintext.Secret([]byte(secret))) != secret || strings.Contains(secret, "\x00") {
-		return "", errtext.New(cli.ErrInput, "%s has a line end, a NUL or only blanks, which a file cannot keep", what)
+		return "", errtext.New(failure.ErrInput, "%s has a line end, a NUL or only blanks, which a file cannot keep", what)
 	}
 	if s.dirs.Config == "" {
-		return "", errtext.New(cli.ErrNotWritten, "no home directory is known: set HOME")
+		return "", errtext.New(failure.ErrNotWritten, "no home directory is known: set HOME")
 	}
 	file := filepath.Join(s.folder(), fmt.Sprintf("%.60s.%s.%.8s", url.QueryEscape(s.context), kind, rand.Text()))
 	err := os.MkdirAll(s.folder(), 0o700)
@@ -75,7 +75,7 @@ func (s *Secrets) write(kind, what, secret string) (string, error) {
 		err = atomicfile.WriteNoFollow(file, []byte(secret))
 	}
 	if err != nil {
-		return "", errtext.New(cli.ErrNotWritten, "cannot store %s: %v", what, err)
+		return "", errtext.New(failure.ErrNotWritten, "cannot store %s: %v", what, err)
 	}
 	return file, nil
 }
@@ -98,7 +98,7 @@ func (s *Secrets) Prune() error {
 			continue
 		}
 		if err := os.Remove(file); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return errtext.New(cli.ErrNotWritten, "a copied password is left: %v", err)
+			return errtext.New(failure.ErrNotWritten, "a copied password is left: %v", err)
 		}
 	}
 	return nil

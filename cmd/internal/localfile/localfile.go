@@ -7,7 +7,7 @@ import (
 	"os"
 	"syscall"
 
-	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/failure"
 	"github.com/zooctl/zooctl/internal/errtext"
 )
 
@@ -24,7 +24,7 @@ func NotWritten(name string, err error) error {
 	} else {
 		return err
 	}
-	return errtext.New(cli.ErrNotWritten, "%s was not written: %s", name, reason)
+	return errtext.New(failure.ErrNotWritten, "%s was not written: %s", name, reason)
 }
 
 // Temporary returns a file that is gone when it is closed.

@@ -97,6 +97,11 @@ func Has(cmd *cobra.Command, traits Trait) bool {
 	return false
 }
 
+// HasFormat reports whether cmd declares a value of --output.
+func HasFormat(cmd *cobra.Command, format string) bool {
+	return slices.Contains(strings.Fields(cmd.Annotations[formatsKey]), format)
+}
+
 // DeclaresArgs reports whether the declaration of cmd lists its arguments.
 func DeclaresArgs(cmd *cobra.Command) bool {
 	_, ok := cmd.Annotations[argsKey]

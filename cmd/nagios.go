@@ -1,0 +1,33 @@
+package cmd
+
+import (
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/monitoring"
+)
+
+// failAsPlugin makes usage errors with -o nagios exit as UNKNOWN. Nagios shows the first line of stdout, and
+// takes exit codes above 3 for a missing plugin.
+func failAsPlugin(a *cli.App, cmd *cobra.Command) {
+	explain := func(err error) error {
+		if err == nil || !asksForNagios(a.Line.Words) {
+			return err
+		}
+		return monitoring.Unknown(a.Out, a.Explain(err).Reason)
+	}
+	cmd.PersistentPreRunE = func(cmd *cobra.Command, words []string) error {
+		return explain(cmd.Root().PersistentPreRunE(cmd, words))
+	}
+	cmd.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error { return explain(a.FlagError(cmd, err)) })
+}
+
+// asksForNagios looks for -o nagios, also in a line with wrong flags.
+func asksForNagios(words []string) bool {
+	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
+	flags.ParseErrorsAllowlist.UnknownFlags = true
+	format := flags.StringP("output", "o", "", "")
+	_ = flags.Parse(words) // the error of the line is reported already
+	return *format == monitoring.FormatNagios
+}
