@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/zooctl/zooctl/cmd/internal/failure"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/input"
 )
@@ -22,7 +23,7 @@ func (a *App) Confirm(ctx context.Context, what string) error {
 	case "y", "yes":
 		return nil
 	}
-	return &Failure{Op: CommandName(a.Line.cmd), Err: errNotSure}
+	return &Failure{Op: CommandName(a.Line.cmd), Err: failure.ErrNotConfirmed}
 }
 
 // IsProtected reports whether the line has to ask before it writes.

@@ -12,14 +12,12 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/zooctl/zooctl/cmd/internal/failure"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/internal/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/watch"
 )
-
-// ErrExpired is the end of a session that held ephemeral znodes.
-var ErrExpired = errors.New("the session is lost")
 
 // Conn returns the ZooKeeper session of the line, opening it at the first
 // call: help, completion and the generated documents need no server. The
@@ -161,7 +159,7 @@ func (a *App) Do(cmd *cobra.Command, f func(ctx context.Context, conn *ops.Conn)
 }
 
 func doWithin(a *App, cmd *cobra.Command, timeout time.Duration, f func(ctx context.Context, conn *ops.Conn) error) error {
-	ctx, cancel := ops.Within(cmd.Context(), timeout, errTimedOut)
+	ctx, cancel := ops.Within(cmd.Context(), timeout, failure.ErrTimedOut)
 	defer cancel()
 	conn, err := a.Conn(ctx)
 	if err != nil {
@@ -186,19 +184,19 @@ func nameVersions(ctx context.Context, cmd *cobra.Command, conn *ops.Conn, err e
 
 // WithTimeout returns ctx, limited by --timeout.
 func (a *App) WithTimeout(ctx context.Context) (context.Context, context.CancelFunc) {
-	return ops.Within(ctx, time.Duration(a.timeout), errTimedOut)
+	return ops.Within(ctx, time.Duration(a.timeout), failure.ErrTimedOut)
 }
 
 // late returns a timeout error if --timeout has ended ctx. An unknown outcome of a write
 // takes precedence.
 func late(ctx context.Context, cmd *cobra.Command, err error) error {
-	if err == nil || !errors.Is(context.Cause(ctx), errTimedOut) || errors.Is(err, ops.ErrOutcomeUnknown) {
+	if err == nil || !errors.Is(context.Cause(ctx), failure.ErrTimedOut) || errors.Is(err, ops.ErrOutcomeUnknown) {
 		return err
 	}
 	if bad, ok := errors.AsType[*ops.Error](err); ok {
-		return &Failure{Op: asked(cmd, bad), Path: bad.Path, Err: errTimedOut}
+		return &Failure{Op: asked(cmd, bad), Path: bad.Path, Err: failure.ErrTimedOut}
 	}
-	return &Failure{Op: CommandName(cmd), Err: errTimedOut}
+	return &Failure{Op: CommandName(cmd), Err: failure.ErrTimedOut}
 }
 
 func isOver(conn *ops.Conn) bool {

@@ -1,6 +1,10 @@
 package cli
 
-import "github.com/zooctl/zooctl/cmd/internal/failure"
+import (
+	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/failure"
+	"github.com/zooctl/zooctl/cmd/internal/outcome"
+)
 
 type (
 	// Failure is what a command reports when no package below has named the operation and its path.
@@ -16,6 +20,10 @@ var (
 	ErrNotWritten = failure.ErrNotWritten
 	// ErrInput is input, on stdin or in a file, that a command cannot use.
 	ErrInput = failure.ErrInput
+	// ErrExpired is the end of a session that held ephemeral znodes.
+	ErrExpired = failure.ErrExpired
+	// ErrNoJob means that no job has the given number.
+	ErrNoJob = failure.ErrNoJob
 )
 
 // Label returns the beginning of a message: the operation and its path.
@@ -35,3 +43,9 @@ func Unreadable(err error) error { return failure.Unreadable(err) }
 
 // Exit returns the error of a command that has reported its failure itself.
 func Exit(code int) error { return failure.Exit(code) }
+
+// Worst returns the exit code of a command that has ended with all of codes, one for each part of its work.
+func Worst(codes []int) int { return outcome.Worst(codes) }
+
+// SignalBase plus the number of a signal is the exit code of a command that the signal has ended.
+const SignalBase = exit.Signal

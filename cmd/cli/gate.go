@@ -28,14 +28,14 @@ func (a *App) Journal() journal.Journal {
 // --fenced, what cmd writes then depends on the lock.
 func (a *App) OpenGate(cmd *cobra.Command) (*gate.Gate, error) {
 	if a.readOnly { // on any ensemble, so there is no need to find it
-		return nil, &Failure{Op: CommandName(cmd), Err: errReadOnly}
+		return nil, &Failure{Op: CommandName(cmd), Err: gate.ErrReadOnly}
 	}
 	g, err := a.Gate(cmd)
 	if err != nil {
 		return nil, err
 	}
 	if g.Ensemble.Protected && spec.Has(cmd, spec.NeverProtected) {
-		return nil, &Failure{Op: g.Command, Path: g.Ensemble.Name, Err: errProtected, Hint: "try it on a copy: 'zooctl cluster up' starts an ensemble here"}
+		return nil, &Failure{Op: g.Command, Path: g.Ensemble.Name, Err: gate.ErrProtected, Hint: "try it on a copy: 'zooctl cluster up' starts an ensemble here"}
 	}
 	return g, cmp.Or(g.Check(), a.fence(cmd))
 }

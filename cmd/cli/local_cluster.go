@@ -5,6 +5,8 @@ import (
 	"errors"
 
 	"github.com/spf13/cobra"
+
+	"github.com/zooctl/zooctl/cmd/internal/failure"
 )
 
 // ClusterError adds the command's name to an error of localcluster.
@@ -12,7 +14,7 @@ func (a *App) ClusterError(ctx context.Context, cmd *cobra.Command, name string,
 	if err == nil {
 		return nil
 	}
-	if err = late(ctx, cmd, err); errors.Is(err, errTimedOut) {
+	if err = late(ctx, cmd, err); errors.Is(err, failure.ErrTimedOut) {
 		return err
 	}
 	if _, ok := errors.AsType[*Failure](err); ok {

@@ -7,16 +7,14 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"strings"
 	"syscall"
 
 	"github.com/spf13/cobra"
 
-	"github.com/zooctl/zooctl/cmd/config"
 	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/outcome"
 	"github.com/zooctl/zooctl/cmd/render"
-	"github.com/zooctl/zooctl/internal/kerberos"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
@@ -52,7 +50,7 @@ func (a *App) Report(ctx context.Context, err error) int {
 		return int(status)
 	}
 	if errors.Is(err, syscall.EPIPE) || errors.Is(err, io.ErrClosedPipe) {
-		return exitBrokenPipe // the reader closed the pipe, as 'head' does
+		return exit.Signal + int(syscall.SIGPIPE) // the reader closed the pipe, as 'head' does
 	}
 	if failures, ok := errors.AsType[ops.Failures](err); ok && len(failures) > 0 {
 		return a.reportEach(failures)
@@ -74,12 +72,15 @@ func (a *App) Report(ctx context.Context, err error) int {
 
 // Explain returns the message, exit code and hint for err.
 func (a *App) Explain(err error) Problem {
-	p := Problem{Code: exit.Internal, Reason: err.Error(), Op: CommandName(a.Line.cmd)}
+	code, hint := outcome.Of(err)
+	p := Problem{Code: code, Reason: err.Error(), Op: CommandName(a.Line.cmd)}
 	if bad, ok := errors.AsType[*Failure](err); ok {
 		p.Op = bad.Op
 		p.Path = bad.Path
 		p.Reason = bad.Err.Error()
-		p.Hint = bad.Hint
+		if bad.Hint != "" {
+			hint = outcome.Hint{Text: bad.Hint, Flag: bad.HintFlag}
+		}
 	}
 	if bad, ok := errors.AsType[*ops.Error](err); ok {
 		p.Op = asked(a.Line.cmd, bad)
@@ -90,20 +91,14 @@ func (a *App) Explain(err error) Problem {
 	if bad, ok := errors.AsType[*localcluster.StartError](err); ok {
 		p.Reason, p.Log = bad.Summary(), bad.Log
 	}
-	if code, hint, ok := lookUp(err); ok {
-		p.Code = code
-		if p.Hint == "" {
-			p.Hint = hint
-		}
+	if hint.Flag == "" || canAddFlag(a.Line.cmd, hint.Flag) {
+		p.Hint = hint.Text
 	}
 	if t := a.Line.Target; t != nil {
 		p.Hint = cmp.Or(t.Hint(err, p.Path), p.Hint)
 	}
 	if errors.Is(err, ops.ErrNoNode) {
 		p.Hint = cmp.Or(p.Hint, diskHint(p.Path))
-	}
-	if !a.hintApplies(p.Hint) {
-		p.Hint = ""
 	}
 	if a.Line.nearest != "" && p.Path == a.Line.missing {
 		p.Hint = strings.TrimSpace("did you mean '" + a.Line.nearest + "'? " + p.Hint)
@@ -124,46 +119,13 @@ func asked(cmd *cobra.Command, bad *ops.Error) string {
 	return bad.Op
 }
 
-// hintApplies reports whether a hint is useful. A hint to use a flag is not if the flag is already given, or the
-// command lacks it.
-func (a *App) hintApplies(hint string) bool {
-	word, _, _ := strings.Cut(hint, " ")
-	word, _, _ = strings.Cut(word, "=")
-	if a.Line.cmd == nil || !strings.HasPrefix(word, "-") {
+// canAddFlag reports whether cmd has a flag, and was not given it.
+func canAddFlag(cmd *cobra.Command, name string) bool {
+	if cmd == nil {
 		return true
 	}
-	flags := a.Line.cmd.Flags()
-	flag := flags.Lookup(strings.TrimPrefix(word, "--"))
-	if len(word) == 2 {
-		flag = flags.ShorthandLookup(word[1:])
-	}
+	flag := cmd.Flags().Lookup(name)
 	return flag != nil && !flag.Changed
-}
-
-// lookUp finds the exit code and the hint of err: by its kind, or else in the
-// table of outcomes.
-func lookUp(err error) (code int, hint string, ok bool) {
-	if bad, ok := errors.AsType[*UsageError](err); ok {
-		return exit.Usage, bad.Hint, true
-	}
-	if _, ok := errors.AsType[*config.FileError](err); ok {
-		return exit.BadData, "", true
-	}
-	if _, ok := errors.AsType[*localcluster.StateError](err); ok {
-		return exit.BadData, "'zooctl cluster down NAME' removes the cluster, its data too", true
-	}
-	if _, ok := errors.AsType[*localcluster.StartError](err); ok {
-		return exit.Unavailable, "", true
-	}
-	if bad, ok := errors.AsType[*kerberos.Error](err); ok { // its message has the remedy
-		return kerberosCode(bad), "", true
-	}
-	for _, o := range outcomes {
-		if errors.Is(err, o.err) {
-			return o.code, o.hint, true
-		}
-	}
-	return 0, "", false
 }
 
 // ShowProblem prints a problem in the requested format. It escapes control characters in paths and messages.
@@ -212,13 +174,19 @@ func (a *App) wants(format string) bool {
 	return a.Output == format
 }
 
-// kerberosCode returns the exit code of a failed login.
-func kerberosCode(err *kerberos.Error) int {
-	switch {
-	case err.NoKDC:
-		return exit.Unavailable
-	case errors.Is(err, fs.ErrNotExist):
-		return exit.NotFound
+// reportEach shows why a command has failed for some znodes, and returns the exit code of the worst
+// failure. A hint is shown once.
+func (a *App) reportEach(failures ops.Failures) int {
+	var codes []int
+	shown := make(map[string]bool)
+	for _, f := range failures {
+		p := a.Explain(f)
+		if shown[p.Hint] {
+			p.Hint = ""
+		}
+		shown[p.Hint] = true
+		a.ShowProblem(p)
+		codes = append(codes, p.Code)
 	}
-	return exit.NotAuthorized
+	return Worst(codes)
 }

@@ -2,7 +2,6 @@ package cli
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -83,6 +82,3 @@ func (a App) StartJob(ctx context.Context, out io.Writer, words []string) int {
 	}()
 	return 0
 }
-
-// ErrNoJob means that no job has the given number.
-var ErrNoJob = errors.New("no such job")

@@ -62,11 +62,11 @@ func queueFailure(cmd *cobra.Command, path string, err error) error {
 	bad := &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: cli.TrimPath(err, path)}
 	switch {
 	case errors.Is(err, queue.ErrFull), errors.Is(err, queue.ErrTooLong):
-		bad.Hint = "--force pushes it, up to the limits of the servers"
+		bad.Hint, bad.HintFlag = "--force pushes it, up to the limits of the servers", "force"
 	case errors.Is(err, queue.ErrEmpty):
-		bad.Hint = "-w TIME waits for an item"
+		bad.Hint, bad.HintFlag = "-w TIME waits for an item", "wait"
 	case errors.Is(err, queue.ErrLayout):
-		bad.Hint = "--layout names the client that the queue is for"
+		bad.Hint, bad.HintFlag = "--layout names the client that the queue is for", "layout"
 	}
 	return bad
 }

@@ -99,7 +99,7 @@ func (c *createFlags) create(a *cli.App, cmd *cobra.Command, path string, value 
 		path, err = conn.Create(ctx, path, data, c.CreateOptions)
 		switch {
 		case errors.Is(err, ops.ErrNoNode):
-			return &cli.Failure{Err: err, Hint: "-p makes the parents that are missing"}
+			return &cli.Failure{Err: err, Hint: "-p makes the parents that are missing", HintFlag: "parents"}
 		case errors.Unwrap(err) == ops.ErrUnsupported && c.TTL > 0: //nolint:errorlint // a longer reason names a server without TTLs
 			return &cli.Failure{Err: err, Hint: "every server needs the property zookeeper.extendedTypesEnabled=true for a TTL"}
 		case err != nil:

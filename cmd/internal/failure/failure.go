@@ -12,6 +12,7 @@ type Failure struct {
 	Op, Path string
 	Err      error
 	Hint     string // replaces the hint from the table of outcomes
+	HintFlag string // the flag that Hint suggests; the hint is left out if the command lacks it, or has got it
 }
 
 func (f *Failure) Error() string { return Label(f.Op, f.Path) + f.Err.Error() }
@@ -30,6 +31,14 @@ var (
 	ErrNotWritten = errors.New("cannot write the file")
 	// ErrInput is input, on stdin or in a file, that a command cannot use.
 	ErrInput = errors.New("bad input")
+	// ErrTimedOut is the end of --timeout.
+	ErrTimedOut = errors.New("timed out")
+	// ErrNotConfirmed means that the user has not said yes.
+	ErrNotConfirmed = errors.New("not confirmed")
+	// ErrExpired is the end of a session that held ephemeral znodes.
+	ErrExpired = errors.New("the session is lost")
+	// ErrNoJob means that no job of the shell has the given number.
+	ErrNoJob = errors.New("no such job")
 )
 
 // Label returns the beginning of a message: the operation and its path.
