@@ -1,6 +1,6 @@
 //go:build linux || darwin
 
-package cli
+package pager
 
 import (
 	"io"
@@ -11,9 +11,9 @@ import (
 
 const hasJobControl = true
 
-// isForegroundJob reports whether this process leads the terminal's foreground group. A command that
+// IsForegroundJob reports whether this process leads the terminal's foreground group. A command that
 // was typed does, and one in a script does not.
-func isForegroundJob(terminal io.Writer) bool {
+func IsForegroundJob(terminal io.Writer) bool {
 	f, ok := terminal.(*os.File)
 	if !ok {
 		return false

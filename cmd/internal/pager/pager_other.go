@@ -1,9 +1,9 @@
 //go:build !linux && !darwin
 
-package cli
+package pager
 
 import "io"
 
 const hasJobControl = false
 
-func isForegroundJob(io.Writer) bool { return false }
+func IsForegroundJob(io.Writer) bool { return false }

@@ -1,0 +1,120 @@
+// Package pager passes output that does not fit the window to the user's pager.
+package pager
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"io"
+	"os"
+	"os/exec"
+	"strings"
+	"syscall"
+
+	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/lazyregexp"
+	"github.com/zooctl/zooctl/recipes/runner"
+)
+
+// Command returns the line for sh that pages, or "".
+func Command(getenv func(string) string) string {
+	if !hasJobControl || getenv("TERM") == "dumb" {
+		return ""
+	}
+	line := strings.TrimSpace(cmp.Or(getenv("ZOOCTL_PAGER"), getenv("PAGER"), "less"))
+	program, _, _ := strings.Cut(line, " ")
+	if _, err := exec.LookPath(program); line == "cat" || (err != nil && !strings.ContainsAny(program, `='"$~`)) {
+		return ""
+	}
+	return "LESS=${LESS--FX}' -RK'; export LESS; " + line
+}
+
+// Screen is where output goes.
+type Screen struct {
+	Out, Err       io.Writer
+	Columns, Rows  int
+	Command        string                 // from [Command]; "" pages nothing
+	SuspendSignals func() (resume func()) // leaves the signals to the pager
+}
+
+// Show calls write with s.Out, or with a writer that starts the pager once the window is full.
+func (s Screen) Show(ctx context.Context, write func(io.Writer) error) error {
+	if s.Command == "" || s.Columns <= 0 || s.Rows <= 0 {
+		return write(s.Out)
+	}
+	p := &pager{Screen: s, ctx: ctx}
+	err := write(p)
+	if p.quit { // the user has left the pager
+		err = nil
+	}
+	return cmp.Or(err, p.close())
+}
+
+// pager holds back one window of output, and passes longer output on to a program as it comes.
+type pager struct {
+	Screen
+
+	ctx context.Context
+
+	held  bytes.Buffer
+	pipe  *os.File // nil until the program runs
+	ended chan error
+	quit  bool // the program has ended before the output
+}
+
+func (p *pager) Write(b []byte) (int, error) {
+	if p.pipe != nil {
+		n, err := p.pipe.Write(b)
+		p.quit = errors.Is(err, syscall.EPIPE)
+		return n, err
+	}
+	p.held.Write(b)
+	if p.fits() {
+		return len(b), nil
+	}
+	if err := p.start(); err != nil {
+		return 0, err
+	}
+	_, err := p.Write(p.held.Bytes())
+	return len(b), err
+}
+
+var colourSequence = lazyregexp.New("\x1b\\[[0-9;]*m")
+
+// fits reports whether the window has room for the held output and the next prompt.
+func (p *pager) fits() bool {
+	rows := p.Rows
+	for line := range bytes.Lines(p.held.Bytes()) {
+		width := render.Width(string(colourSequence().ReplaceAll(line, nil)))
+		rows -= 1 + max(0, width-1)/p.Columns
+		if rows <= 0 {
+			return false
+		}
+	}
+	return true
+}
+
+func (p *pager) start() error {
+	r, w, err := os.Pipe()
+	if err != nil {
+		return err
+	}
+	p.pipe, p.ended = w, make(chan error, 1)
+	run := runner.Command{Argv: []string{"sh", "-c", p.Command}, Stdin: r, Stdout: p.Out, Stderr: p.Err, Muffle: p.SuspendSignals}
+	go func() { // ends with the program, for which close waits
+		_, err := runner.Run(p.ctx, run, nil) // its status says nothing about the answer
+		_ = r.Close()
+		p.ended <- err
+	}()
+	return nil
+}
+
+func (p *pager) close() error {
+	if p.pipe == nil {
+		_, err := p.held.WriteTo(p.Out)
+		return err
+	}
+	_ = p.pipe.Close() // nothing is buffered
+	return <-p.ended
+}
