@@ -5,63 +5,13 @@ import (
 	"errors"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/zooctl/zooctl/cmd/internal/nearest"
 	"github.com/zooctl/zooctl/ops"
 )
-
-// A hint is worth only a little of the user's and the server's time.
-const (
-	nearestTimeout  = time.Second
-	nearestChildren = 1000
-	nearestDepth    = 12
-	nearestLength   = 100
-)
-
-// nearest returns the name that a word is most likely a typing mistake of, or "".
-func nearest(word string, names []string) string {
-	typed := []rune(strings.ToLower(word))
-	best := ""
-	least := min(2, len(typed)/3) + 1
-	for _, name := range slices.Sorted(slices.Values(names)) {
-		if max(len(word), len(name)) > nearestLength {
-			continue
-		}
-		d := distance(typed, []rune(strings.ToLower(name)))
-		if len(typed) >= 3 && strings.HasPrefix(name, word) {
-			d = min(d, 1)
-		}
-		if d < least {
-			best, least = name, d
-		}
-	}
-	return best
-}
-
-// distance counts the insertions, deletions, replacements and swaps that turn x into y.
-func distance(x, y []rune) int {
-	var older, last []int
-	for i := range len(x) + 1 {
-		row := make([]int, len(y)+1)
-		for j := range row {
-			switch {
-			case i == 0 || j == 0:
-				row[j] = i + j
-			case x[i-1] == y[j-1]:
-				row[j] = last[j-1]
-			case i > 1 && j > 1 && x[i-1] == y[j-2] && x[i-2] == y[j-1]:
-				row[j] = 1 + min(older[j-2], last[j], row[j-1])
-			default:
-				row[j] = 1 + min(last[j-1], last[j], row[j-1])
-			}
-		}
-		older, last = last, row
-	}
-	return last[len(y)]
-}
 
 // unknownFlag is the error of a flag that cmd lacks. name is the typed word without its dashes.
 func unknownFlag(cmd *cobra.Command, flag, name string) error {
@@ -72,7 +22,7 @@ func unknownFlag(cmd *cobra.Command, flag, name string) error {
 			names = append(names, f.Name, f.Shorthand)
 		}
 	})
-	switch near := nearest(name, names); len(near) {
+	switch near := nearest.Name(name, names); len(near) {
 	case 0:
 	case 1:
 		err.Hint = "did you mean '-" + near + "'?"
@@ -112,40 +62,10 @@ func (a *App) findNearestPath(ctx context.Context, err error) {
 	path := a.Explain(err).Path
 	conn := a.Shell.conn(a.Line.Target.Key())
 	typed := slices.Contains(a.Paths(a.Line.cmd.Flags().Args()), path) // and not in another ensemble
-	if conn == nil || !typed || ops.CheckPath(path) != nil || strings.Count(path, "/") > nearestDepth {
+	if conn == nil || !typed {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, nearestTimeout)
-	defer cancel()
-	if near := nearestPath(ctx, conn, path); near != "" && near != path {
+	if near := nearest.Path(ctx, conn, path); near != "" && near != path {
 		a.Line.missing, a.Line.nearest = path, near
 	}
-}
-
-// nearestPath returns an existing path with names like those of path, or "".
-func nearestPath(ctx context.Context, conn *ops.Conn, path string) string {
-	at := "/"
-	for name := range strings.SplitSeq(path[1:], "/") {
-		_, found, err := conn.Exists(ctx, ops.Join(at, name))
-		if err != nil {
-			return ""
-		}
-		if !found {
-			name = nearestChild(ctx, conn, at, name)
-		}
-		if name == "" {
-			return ""
-		}
-		at = ops.Join(at, name)
-	}
-	return at
-}
-
-func nearestChild(ctx context.Context, conn *ops.Conn, parent, name string) string {
-	stat, err := conn.Stat(ctx, parent)
-	if err != nil || stat.NumChildren == 0 || stat.NumChildren > nearestChildren {
-		return ""
-	}
-	names, _, _ := conn.Children(ctx, parent) // without them there is no hint
-	return nearest(name, names)
 }
