@@ -21,7 +21,7 @@ func UsageErrorf(cmd *cobra.Command, format string, args ...any) error {
 }
 
 func misuse(cmd *cobra.Command, format string, args ...any) *UsageError {
-	return &UsageError{fmt.Sprintf(format, args...), "'zooctl help" + spaced(CommandName(cmd)) + "' explains it"}
+	return &UsageError{Reason: fmt.Sprintf(format, args...), Hint: "'zooctl help" + spaced(CommandName(cmd)) + "' explains it"}
 }
 
 // withHabitHint adds the zooctl equivalent if the unknown word is a zkCli.sh command or flag.
@@ -132,7 +132,7 @@ func (a *App) strayWord(cmd *cobra.Command) (string, bool) {
 
 // UnknownCommand is the error of a word that is no command below cmd.
 func UnknownCommand(cmd *cobra.Command, word string) error {
-	err := &UsageError{fmt.Sprintf("unknown command %q", word), "'zooctl help" + spaced(CommandName(cmd)) + "' lists the commands"}
+	err := &UsageError{Reason: fmt.Sprintf("unknown command %q", word), Hint: "'zooctl help" + spaced(CommandName(cmd)) + "' lists the commands"}
 	cmd.SuggestionsMinimumDistance = min(len(word)/2, 2) // any two words of two letters have a distance of 2
 	if near := cmd.SuggestionsFor(word); len(near) > 0 {
 		err.Hint = "did you mean '" + strings.Join(near, "' or '") + "'?"
