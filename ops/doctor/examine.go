@@ -10,7 +10,7 @@ import (
 
 // Options say what to examine, and how.
 type Options struct {
-	Root      string    // the subtree to examine
+	Root      string    // the subtree to examine; "" is "/"
 	Deep      bool      // also the rules that need a request for each znode
 	MaxBuffer int       // the servers' jute.maxbuffer; 0 is [ops.MaxRequest]
 	Now       time.Time // what ages count from; the zero time is now

@@ -1,6 +1,7 @@
 package doctor
 
 import (
+	"cmp"
 	"context"
 	"strings"
 
@@ -46,7 +47,7 @@ func (s *examination) walk(ctx context.Context, conn *ops.Conn) error {
 	}
 	acls := aclReader{scene: s, conn: conn, failures: &failures}
 	recipes := recipeACLs{scene: s, conn: conn}
-	for v, err := range conn.Scan(ctx, s.Root, ops.ScanOptions{Stat: true}) {
+	for v, err := range conn.Scan(ctx, cmp.Or(s.Root, "/"), ops.ScanOptions{Stat: true}) {
 		if err != nil {
 			return err
 		}

@@ -98,7 +98,7 @@ type worker struct {
 func Work(ctx context.Context, c *ops.Conn, path string, opts WorkerOptions) error {
 	opts.OnMessage = callback.Or(opts.OnMessage, opts.Tell)
 	if opts.Do == nil {
-		return fmt.Errorf("pool %s: WorkerOptions.Do is not set", path)
+		return recipes.WithText(recipes.ErrBadData, "WorkerOptions.Do is not set")
 	}
 	w := &worker{pool: newPool(c, path), WorkerOptions: opts}
 	w.jobs.init()

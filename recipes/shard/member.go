@@ -66,7 +66,7 @@ func Join(ctx context.Context, c *ops.Conn, path string, keys []string, opts Opt
 		return recipes.WithText(recipes.ErrBadData, "there are no keys to divide")
 	}
 	if opts.Do == nil {
-		return fmt.Errorf("shard %s: Options.Do is not set", path)
+		return recipes.WithText(recipes.ErrBadData, "Options.Do is not set")
 	}
 	opts.OnMessage = callback.Or(opts.OnMessage, opts.Tell)
 	m := &member{Options: opts, c: c, path: path, keys: slices.Compact(slices.Sorted(slices.Values(keys))), stop: make(map[string]context.CancelFunc)}
