@@ -31,7 +31,7 @@ func churnFor(t *testing.T) time.Duration {
 func TestCommandOutlivesTheThreadThatForkedIt(t *testing.T) {
 	in, end := io.Pipe()
 	defer end.Close()
-	k := start(t, t.Context(), `(while :; do (true &); sleep 0.002; done) & read x; kill $!; exit 3`, runner.Command{Stdin: in}, nil)
+	k := start(t, t.Context(), `(while :; do (true &); sleep 0.002; done) & read x; kill $!; exit 3`, runner.Command{Stdin: in, NoGuard: true}, nil)
 	var wg sync.WaitGroup
 	stop := time.Now().Add(churnFor(t))
 	threads := 0

@@ -1,22 +1,21 @@
 package runner
 
 import (
+	"cmp"
 	"errors"
-	"fmt"
 	"io"
-	"io/fs"
 	"os/exec"
-	"path/filepath"
-	"strings"
 	"syscall"
 	"time"
 )
 
-// The defaults of Command.
-const (
-	DefaultGrace     = 5 * time.Second
-	DefaultLeftovers = 2 * time.Second
-)
+// DefaultGrace is the default of [Command].Grace.
+const DefaultGrace = 5 * time.Second
+
+// DefaultLeftovers is a value for [Command].Leftovers.
+//
+// Deprecated: leftovers have the Grace of their command by default.
+const DefaultLeftovers = 2 * time.Second
 
 // Command describes the command to run and how to end it.
 type Command struct {
@@ -32,11 +31,11 @@ type Command struct {
 	// command. If both are the same writer, one goroutine writes to it.
 	Stdout, Stderr io.Writer
 
-	// Grace is the time between SIGTERM and SIGKILL when the lease is lost or the
-	// context ends; 0 is DefaultGrace. It is shorter if the lease ends earlier.
+	// Grace is the time between SIGTERM and SIGKILL, for whatever reason the job is ended; 0 is
+	// DefaultGrace. It is shorter if the lease ends earlier.
 	Grace time.Duration
-	// Leftovers is the time between SIGTERM and SIGKILL for processes of the
-	// group that outlive the first one; 0 is DefaultLeftovers.
+	// Leftovers takes the place of Grace after a command that has ended by itself: processes of
+	// its group have that long to finish, and as long again after SIGTERM. 0 is Grace.
 	Leftovers time.Duration
 	// Survivors selects what happens to processes that outlive a command that has ended by itself. After a
 	// signal, or the loss of the lease, Run ends all of them.
@@ -46,27 +45,60 @@ type Command struct {
 	OnSuspend OnSuspend
 	// NoGuard starts no guard: see the package comment.
 	NoGuard bool
+	// JobControl lets Ctrl-Z stop the job together with this program, as a shell expects. It has
+	// no effect while any job of this program runs under a lease.
+	JobControl bool
 
-	// Deaf means that Run handles no signals: the caller does, and ends ctx to end the
+	// IgnoreSignals means that Run handles no signals: the caller does, and ends ctx to end the
 	// command. It is for commands that run in parallel.
-	Deaf bool
-	// Muffle, if set, is called when Run starts to handle signals, before the command
+	IgnoreSignals bool
+	// SuspendSignals, if set, is called when Run starts to handle signals, before the command
 	// starts. Other parts of the program must ignore signals until Run calls the function
 	// that it returns.
-	Muffle func() (restore func())
+	SuspendSignals func() (restore func())
 
 	// Interrupted, if set, is called when Run forwards a signal that asks the command to end. The
 	// command may then exit with 0 although its work is not done.
 	Interrupted func(syscall.Signal)
+	// OnGuardKilled, if set, is called after Run has ended a job whose guard was killed, just
+	// before it returns ErrGuardKilled.
+	OnGuardKilled func()
 
-	// Tell, if set, gets messages for the user.
-	Tell func(line string)
+	// OnMessage, if set, gets messages for the user.
+	OnMessage func(line string)
+	// OnWarning, if set, gets those messages instead that even a quiet program should show: work
+	// is cut short, or a process cannot be ended.
+	OnWarning func(line string)
 	// Notify, if set, gets the events of the lease.
 	//
-	// Run makes one call of Tell or Notify at a time. It waits for each, but for no more than
+	// Run makes one call of these three at a time. It waits for each, but for no more than
 	// 100 ms: a full pipe must not delay the end of a command. Messages that have not been
 	// written when Run returns may be lost.
 	Notify func(Event)
+
+	// Deprecated: use IgnoreSignals.
+	Deaf bool
+	// Deprecated: use SuspendSignals.
+	Muffle func() (restore func())
+	// Deprecated: use OnMessage.
+	Tell func(line string)
+}
+
+// withDefaults fills in what is not set. A deprecated field counts where its successor is not set.
+func (c Command) withDefaults() Command {
+	c.Grace = cmp.Or(c.Grace, DefaultGrace)
+	c.Leftovers = cmp.Or(c.Leftovers, c.Grace)
+	c.IgnoreSignals = c.IgnoreSignals || c.Deaf
+	if c.SuspendSignals == nil {
+		c.SuspendSignals = c.Muffle
+	}
+	if c.OnMessage == nil {
+		c.OnMessage = c.Tell
+	}
+	if c.OnWarning == nil {
+		c.OnWarning = c.OnMessage
+	}
+	return c
 }
 
 // The events of a lease while a command runs.
@@ -88,15 +120,14 @@ type Event struct {
 	Reason string `json:"reason,omitempty"` // why it was lost
 }
 
-// Survivors selects what happens to processes that outlive their command. Run ends those that stay in its
-// process group for longer than a second, except with SurvivorsWait.
+// Survivors selects what happens to processes that outlive a command that has ended by itself.
 type Survivors int
 
 const (
-	SurvivorsWarn  Survivors = iota // daemons, which have left the group, continue; Tell gets their names
+	SurvivorsWarn  Survivors = iota // its group is ended after the grace; daemons, which have left it, are named and continue
 	SurvivorsWait                   // Run waits for all processes
 	SurvivorsKill                   // Run ends daemons too
-	SurvivorsLeave                  // daemons continue; Tell gets nothing
+	SurvivorsLeave                  // all continue, and Run says nothing
 )
 
 // OnSuspend selects what happens while no quorum of the servers confirms the session. In every case the
@@ -105,18 +136,18 @@ type OnSuspend int
 
 const (
 	SuspendWait OnSuspend = iota // the command continues
-	SuspendStop                  // stop the group (SIGSTOP) until a quorum confirms the session again
+	SuspendStop                  // stop the job (SIGSTOP) until a quorum confirms the session again
 	SuspendTerm                  // end the command, as if the lease was lost
 )
 
 // Lease limits how long a command may run: a lock, leadership, a permit. The goroutine of Run
 // calls its methods.
 type Lease interface {
-	// Deadline is the time by which the group must have ended, because another client may
+	// Deadline is the time by which the job must have ended, because another client may
 	// hold the lock afterwards. It moves forward whenever the lease is confirmed, never
 	// back. The zero time is no deadline.
 	Deadline() time.Time
-	// Lost is closed when the group must end: the lease is lost, or Deadline is so near that
+	// Lost is closed when the job must end: the lease is lost, or Deadline is so near that
 	// the command needs the remaining time to end by itself.
 	Lost() <-chan struct{}
 	// Err returns the reason, after Lost.
@@ -127,9 +158,12 @@ type Lease interface {
 type Outcome struct {
 	Code    int            // the exit code of the command; 128+n if signal n killed it
 	Signal  syscall.Signal // that n, or 0
-	Typed   bool           // the signal was an interrupt typed at the terminal, which only the command got
-	Lost    bool           // the lease was lost before the group had ended
+	Typed   bool           // that signal was typed at the terminal, and only the command got it
+	Lost    bool           // the lease was lost before the job had ended
 	LostErr error          // the reason, or nil
+
+	Forwarded   bool // the command died of a SIGINT or SIGQUIT that this program had passed on
+	Unsignalled bool // Run was not allowed to signal a process, which may have run past the lease
 }
 
 // Errors of Run and Check. The first two come with the name of the command.
@@ -145,6 +179,8 @@ var (
 	ErrNoLease = errors.New("the lease is over")
 	// ErrUnconfirmed is a lease that was not confirmed before its deadline.
 	ErrUnconfirmed = errors.New("not confirmed in time")
+	// ErrGuardKilled is a job that Run has ended because its parent, the guard, was killed.
+	ErrGuardKilled = errors.New("the guard of the command was killed")
 	// ErrUnsupported is a system without process groups.
 	ErrUnsupported = errors.New("running a command under a lock is not supported on Windows yet")
 )
@@ -154,52 +190,3 @@ type SignalError struct{ Signal syscall.Signal }
 
 // Error names the signal.
 func (e *SignalError) Error() string { return "ended by signal: " + e.Signal.String() }
-
-// Check finds the program of c, so that a caller learns of a mistake before it takes a lock. The
-// error is ErrNotFound or ErrCannotRun.
-func (c Command) Check() error {
-	_, err := c.find()
-	return err
-}
-
-// find returns the file to execute. A relative path is relative to Dir, as if the
-// caller had changed to that directory.
-func (c Command) find() (string, error) {
-	if len(c.Argv) == 0 || c.Argv[0] == "" {
-		return "", fmt.Errorf("the command is empty: %w", ErrNotFound)
-	}
-	name := c.Argv[0]
-	if c.Dir != "" && strings.ContainsRune(name, filepath.Separator) && !filepath.IsAbs(name) {
-		abs, err := filepath.Abs(filepath.Join(c.Dir, name)) // it is started from Dir, checked from here
-		if err != nil {
-			return "", startError(name, err)
-		}
-		name = abs
-	}
-	path, err := exec.LookPath(name)
-	if err != nil {
-		return "", startError(c.Argv[0], err)
-	}
-	return path, nil
-}
-
-// startError returns ErrNotFound or ErrCannotRun, as a shell distinguishes them.
-func startError(name string, err error) error {
-	if errors.Is(err, exec.ErrNotFound) || errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("%s: %w", name, notFound{})
-	}
-	reason := err
-	if bad, ok := errors.AsType[*fs.PathError](err); ok {
-		reason = bad.Err
-	} else if bad, ok := errors.AsType[*exec.Error](err); ok {
-		reason = bad.Err
-	}
-	return fmt.Errorf("%s: %w: %w", name, ErrCannotRun, reason)
-}
-
-// notFound is ErrNotFound with the text of a shell: that of os/exec mentions $PATH even if the
-// command was given as a path.
-type notFound struct{}
-
-func (notFound) Error() string { return "command not found" }
-func (notFound) Unwrap() error { return ErrNotFound }

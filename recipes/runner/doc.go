@@ -1,23 +1,25 @@
 // Package runner runs a command that may run only as long as this program holds a lock, leadership
 // or a permit.
 //
-// The command gets a process group of its own, and the terminal if there is one.
-// Signals that reach this program are forwarded to the group. When the lock is
-// lost, the group gets SIGTERM and, after a grace, SIGKILL, early enough to be gone
-// before another client can hold the lock. [Run] returns after the last process of
-// the group has ended, so that a caller that releases the lock afterwards never releases it
-// while the command still runs.
+// A job is the command and, on Linux, all its descendants, whatever their group, session, user or
+// environment. Elsewhere it is the command's process group. The command gets a group of its own, and
+// the terminal if there is one. Signals that reach this program go to the job. When the lease is
+// lost or the context ends, each process gets SIGTERM and, after a grace, SIGKILL, early enough to be
+// gone before another client can hold the lock. [Run] returns after the last process has ended, so a
+// caller that releases the lock afterwards never releases it while the job still runs.
 //
-// A daemon is a process that has left the group for one of its own. It continues after a command
-// that has ended by itself. On Linux, Run ends it with a command that gets a signal or loses its
-// lock. Processes that are still in the group when the command has ended have a second to leave it.
-// On Linux this program adopts the orphans of its commands, and reaps them when they end.
+// A daemon is a process that has left the command's group. It continues after a command that has ended
+// by itself: see [Survivors].
 //
-// The guard is a process that outlives this program for a short time. If this program is killed,
-// the guard ends the command and all processes that the command has started, and then closes the
-// session, so that the next waiter continues at once. If this program is stopped for so long that the
-// lock may be lost, the guard ends the command. The guard runs the same executable, one process for each session: main must
-// begin with [reexec.Child]; otherwise there is no guard, and [Command].Tell gets a message.
+// The command's parent is the guard, a small process that adopts the job's orphans. If this program is
+// killed, the guard ends the job and then closes the session, so that the next waiter continues at
+// once. If this program is stopped for so long that the lock may be lost, the guard ends the job. If the
+// guard is killed, this program ends the job. Other signals to the guard are passed on to this program.
+// A guard runs one job at a time, and is used again for the next one.
+//
+// The guard runs the same executable: main must begin with [reexec.Child]. Otherwise, and with
+// [Command].NoGuard, this program is the command's parent, and only the command itself dies with it.
+// On Linux this program reaps the orphans that it adopts.
 //
 // The guard never touches the session while this program lives. It cannot end processes
 // that it may not signal or that hang in the kernel, and it does not outlive its container

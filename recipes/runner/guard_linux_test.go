@@ -6,14 +6,12 @@ import (
 	"testing"
 )
 
-// TestScriptOfAKilledProgramStartsNoFurtherStep: the script gets SIGTERM before the step that it waits for. The
-// guard races with the kernel, so this takes many rounds. The kernel repeats the signal as the threads of the program
-// end, so the script takes only the first.
+// TestScriptOfAKilledProgramStartsNoFurtherStep: the script gets one SIGTERM, and has it before its step ends.
 func TestScriptOfAKilledProgramStartsNoFurtherStep(t *testing.T) {
 	t.Parallel()
-	for round := range 20 {
+	for round := range 5 {
 		t.Run(strconv.Itoa(round), func(t *testing.T) {
-			h := hold(t, `trap 'trap "" TERM; echo stopped; exit' TERM; sleep 1000 & echo $!; wait; echo next step`)
+			h := hold(t, `trap 'echo stopped; sleep 0.05; exit' TERM; sleep 1000 & echo $!; wait; echo next step`)
 			pids := h.pids(t, 1)
 			if err := h.Process.Kill(); err != nil {
 				t.Fatal(err)

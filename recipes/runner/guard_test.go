@@ -51,7 +51,7 @@ func holderMain(servers string) int {
 	defer l.Stop()
 	o, err := runner.Run(ctx, runner.Command{
 		Argv: os.Args[1:], Stdout: os.Stdout, Stderr: os.Stderr, Grace: 200 * time.Millisecond,
-		Tell: func(line string) { fmt.Fprintln(os.Stderr, line) },
+		OnMessage: func(line string) { fmt.Fprintln(os.Stderr, line) },
 	}, l)
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)

@@ -3,225 +3,148 @@
 package runner
 
 import (
+	"context"
 	"encoding/json"
-	"fmt"
+	"errors"
 	"os"
-	"os/exec"
-	"sync"
-	"sync/atomic"
+	"os/signal"
 	"syscall"
 	"time"
 
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/reexec"
-	"github.com/zooctl/zooctl/recipes/internal/dormant"
+	"github.com/zooctl/zooctl/recipes/runner/internal/guard"
 )
 
-// guard is the process that ends commands and their session if this program cannot. All commands of
-// a session share it.
-type guard struct {
-	start func() error // once
-	proc  *exec.Cmd
-	pipe  *os.File // for orders; closed when this program ends
+const guardRole = "guard"
 
-	alarm  *os.File // closing it wakes a dormant guard
-	orders atomic.Int64
+var _ = reexec.Register(guardRole, closeDeadOwnersSession)
 
-	users int // running commands, plus one for the session; protected by guards.mu
-}
-
-var guards struct {
-	mu  sync.Mutex
-	all map[*ops.Conn]*guard
-}
-
-// hire returns the guard of a session and adds a user.
-func hire(c *ops.Conn) (*guard, error) {
-	guards.mu.Lock()
-	g := guards.all[c]
-	if g == nil {
-		g = &guard{users: 1}
-		g.start = sync.OnceValue(func() error { return g.begin(c) })
-		if guards.all == nil {
-			guards.all = make(map[*ops.Conn]*guard)
-		}
-		guards.all[c] = g
+// closeDeadOwnersSession is all that is left for a guard to do when it reaches main.
+func closeDeadOwnersSession() int {
+	signal.Ignore(syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGQUIT)
+	var ticket ops.Ticket
+	if json.Unmarshal([]byte(guard.TicketToClose), &ticket) != nil {
+		return 1
 	}
-	g.users++
-	guards.mu.Unlock()
-	if err := g.start(); err != nil {
-		g.leave(c)
+	ctx, cancel := context.WithTimeout(context.Background(), max(ticket.Timeout, time.Second))
+	defer cancel()
+	if ticket.End(ctx) != nil {
+		return 1 // the session will expire
+	}
+	return 0
+}
+
+// guardProcess is a guard, seen from its owner.
+type guardProcess struct {
+	pid     int
+	folder  string // its working directory, which jobs inherit
+	link    *guard.Link
+	inbox   chan guard.Report // closed when the guard has ended
+	lastErr error             // of the link, once inbox is closed
+	idleEnd *time.Timer       // while it is idle and has no session
+}
+
+// startGuard starts a guard. files are its stdout and stderr.
+func startGuard(ticket string, files [2]*os.File) (*guardProcess, error) {
+	cmd, err := reexec.Command(guardRole, guard.Title(), guard.Environment())
+	if err != nil {
 		return nil, err
 	}
+	link, theirs, err := guard.NewLink(len(ticket))
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = syscall.Close(theirs) }() // the guard has inherited it
+	g := &guardProcess{link: link, folder: workingFolder(), inbox: make(chan guard.Report, maxPending)}
+	// The guard finds the ticket even if this program is killed right after the start.
+	if err = link.Send(&guard.Request{Kind: guard.KeepTicket, Ticket: ticket}); err == nil {
+		g.pid, err = startChild(func() (int, error) {
+			// A group of its own keeps it from signals to the group of this program. It stays in the
+			// session, for the job's terminal.
+			return syscall.ForkExec(cmd.Path, cmd.Args, &syscall.ProcAttr{
+				Env: cmd.Env, Files: []uintptr{uintptr(theirs), files[0].Fd(), files[1].Fd()}, Sys: &syscall.SysProcAttr{Setpgid: true},
+			})
+		})
+	}
+	if err != nil {
+		_ = link.Close()
+		return nil, err
+	}
+	go g.receive() // ends with the guard, or through stop
 	return g, nil
 }
 
-// Guard starts the guard of a session before there is a command: if this program is killed while it waits, the
-// guard closes the session at once. It ends with the session.
-func Guard(c *ops.Conn) error {
-	g, err := hire(c)
-	if err == nil {
-		g.leave(c)
-	}
-	return err
+func workingFolder() string {
+	folder, _ := syscall.Getwd() // it may be deleted
+	return folder
 }
 
-// begin starts the process. It runs until the session has ended and there is no command.
-func (g *guard) begin(c *ops.Conn) error {
-	defer c.AtEnd(func() { g.leave(c) })
-	cmd, err := reexec.Command(guardRole, fmt.Sprintf("guard of %d", os.Getpid()), []string{dormant.Setting, "GOMAXPROCS=1"})
-	if err != nil {
-		return err
-	}
-	bell, alarm, err := os.Pipe()
-	if err != nil {
-		return err
-	}
-	defer bell.Close() // the guard inherits it
-	cmd.ExtraFiles, g.alarm = []*os.File{bell}, alarm
-	theirs, ours, err := os.Pipe()
-	if err != nil {
-		_ = alarm.Close()
-		return err
-	}
-	cmd.Stdin = theirs
-	cmd.Dir = "/"
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
-	g.pipe = ours
-	ticket := c.Ticket()
-	if err = g.order(order{Ticket: &ticket, Owner: os.Getpid()}); err == nil { // the guard finds it in the pipe even if this program is killed now
-		err = cmd.Start()
-	}
-	_ = theirs.Close() // the guard has inherited it
-	if err != nil {
-		_ = ours.Close()
-		_ = alarm.Close()
-		return err
-	}
-	g.proc = cmd
-	return nil
-}
-
-// leave kills the guard when no command needs it any more.
-func (g *guard) leave(c *ops.Conn) {
-	guards.mu.Lock()
-	g.users--
-	last := g.users == 0
-	if last {
-		delete(guards.all, c)
-	}
-	guards.mu.Unlock()
-	if !last || g.proc == nil {
-		return
-	}
-	_ = g.proc.Process.Kill() // it may have ended by itself
-	_ = g.proc.Wait()
-	_ = g.pipe.Close()
-	_ = g.alarm.Close()
-}
-
-// order is a message to a guard, a line of JSON.
-type order struct {
-	Ticket *ops.Ticket `json:",omitempty"` // the session to close at the end; only in the first order
-	Owner  int         `json:",omitempty"` // the process that sends the orders; only in the first order
-
-	Mark  string        `json:",omitempty"` // of the command to which the other fields apply
-	Group int           `json:",omitempty"` // its process group, once it is known
-	Began time.Duration `json:",omitempty"` // just before its start, by ops.Awake
-	Grace time.Duration `json:",omitempty"` // between SIGTERM and SIGKILL
-	Term  time.Duration `json:",omitempty"` // time of SIGTERM unless another order comes, by ops.Awake
-	Kill  time.Duration `json:",omitempty"` // time of SIGKILL
-	Told  bool          `json:",omitempty"` // the command has got SIGTERM
-	Gone  bool          `json:",omitempty"` // the command has ended
-}
-
-// orderTimeout limits the wait for a guard that does not read. The pipe has room for hundreds of orders.
-const orderTimeout = 100 * time.Millisecond
-
-// dormantOrders is the number of orders that may wait for a dormant guard. They fit into the smallest pipe.
-const dormantOrders = 8
-
-func (g *guard) order(o order) error {
-	soon := o.Kill > 0 && min(o.Term, o.Kill)-ops.Awake() < 2*dormant.Seconds*time.Second
-	if g.orders.Add(1) == dormantOrders || soon {
-		_ = g.alarm.Close() // it may be closed already
-	}
-	line, err := json.Marshal(o)
-	if err != nil {
-		return err
-	}
-	_ = g.pipe.SetWriteDeadline(time.Now().Add(orderTimeout))
-	_, err = g.pipe.Write(append(line, '\n'))
-	return err
-}
-
-// session is a lease that belongs to a session, and so has a guard.
-type session interface {
-	Lease
-	// Conn is the session whose end ends the lease.
-	Conn() *ops.Conn
-	// Grace is how long before Deadline the channel of Lost is closed. SetGrace changes it; it
-	// is shorter for a short session timeout.
-	Grace() time.Duration
-	SetGrace(time.Duration)
-}
-
-var unguarded sync.Once // for the message about a missing guard
-
-// hire gets a guard for the command before that starts.
-func (r *run) hire() {
-	if r.session == nil || r.NoGuard {
-		return
-	}
-	var err error
-	if r.guard, err = hire(r.session.Conn()); err != nil {
-		unguarded.Do(func() {
-			r.tell("no guard: if this program is killed, waiters must wait until its session expires: %v", err)
-		})
-		return
-	}
-	r.inform()
-}
-
-// dismiss tells the guard that the command has ended.
-func (r *run) dismiss() {
-	if r.guard != nil {
-		_ = r.guard.order(order{Mark: r.mark, Gone: true}) // an error means that the guard has ended
-		r.guard.leave(r.session.Conn())
+func (g *guardProcess) receive() {
+	defer close(g.inbox)
+	for {
+		var r guard.Report
+		if g.lastErr = g.link.Receive(&r); g.lastErr != nil {
+			return
+		}
+		g.inbox <- r
 	}
 }
 
-// safetyMargin is the time by which this program acts before the guard.
-const safetyMargin = 250 * time.Millisecond
+func (g *guardProcess) send(r guard.Request) error {
+	g.wake()
+	return g.link.Send(&r)
+}
 
-// inform tells the guard when the command must end.
-func (r *run) inform() {
-	if r.guard == nil {
-		return
-	}
-	now := ops.Awake()
-	o := order{Mark: r.mark, Group: r.group, Began: r.began, Grace: r.Grace, Told: r.stage >= ending}
-	if last := r.last(); !last.IsZero() {
-		left := time.Until(last)
-		o.Kill = now + left
-		o.Term = min(o.Kill, o.Kill-r.session.Grace()+safetyMargin)
-		r.refresh = time.Now().Add(max((o.Term-now)/4, maxPoll))
-		if o.Told {
-			r.refresh = time.Now().Add(max(left/8, maxPoll))
+// wake continues a guard that somebody has stopped: it could end nothing.
+func (g *guardProcess) wake() { _ = syscall.Kill(g.pid, syscall.SIGCONT) }
+
+// awaitReport returns the next report, or false if the guard has ended.
+func (g *guardProcess) awaitReport() (guard.Report, bool) {
+	for ticks := time.Tick(slowPoll); ; g.wake() {
+		select {
+		case r, alive := <-g.inbox:
+			return r, alive
+		case <-ticks:
 		}
 	}
-	if at := now + time.Until(r.killAt); r.stage >= ending && (o.Kill == 0 || at < o.Kill) {
-		o.Kill = at
-	}
-	if err := r.guard.order(o); err != nil && !r.guardless {
-		r.guardless = true
-		r.tell("the guard has ended: if this program is killed, waiters must wait until its session expires: %v", err)
-	}
-	r.told = o
 }
 
-// guardActed reports whether the guard has ended the command because this program was stopped for
-// too long.
-func (r *run) guardActed() bool {
-	return r.guard != nil && r.told.Term > 0 && !r.told.Told && ops.Awake() >= r.told.Term
+func (g *guardProcess) reports() <-chan guard.Report { return g.inbox }
+
+// missedRequest reports whether a guard that has ended is known not to have read the last request.
+func (g *guardProcess) missedRequest() bool { return errors.Is(g.lastErr, syscall.ECONNRESET) }
+
+// stop kills the guard and waits for it. Its children then have another parent.
+func (g *guardProcess) stop() {
+	_ = syscall.Kill(g.pid, syscall.SIGKILL) // it may have ended
+	for {
+		if _, err := syscall.Wait4(g.pid, nil, 0, nil); !errors.Is(err, syscall.EINTR) {
+			break
+		}
+	}
+	forgetChild(g.pid)
+	_ = g.link.Close()
+	for range g.inbox { // until receive has ended
+	}
+}
+
+// canTakeJob reports whether an idle guard still lives, and works in the folder of this program.
+func (g *guardProcess) canTakeJob() bool {
+	select {
+	case <-g.inbox:
+		return false
+	default:
+		return g.folder == workingFolder()
+	}
+}
+
+// stopAll stops guards side by side.
+func stopAll(guards []*guardProcess) {
+	for _, g := range guards {
+		_ = syscall.Kill(g.pid, syscall.SIGKILL)
+	}
+	for _, g := range guards {
+		g.stop()
+	}
 }

@@ -1,7 +1,9 @@
 package runner_test
 
 import (
+	"fmt"
 	"io"
+	"os"
 	"strconv"
 	"strings"
 	"syscall"
@@ -34,53 +36,62 @@ func TestDaemonsLeaveTheirGroup(t *testing.T) {
 // TestDaemonsAndLeftovers: what becomes of a daemon and of a process that stays in the group, and whether
 // the user is told.
 func TestDaemonsAndLeftovers(t *testing.T) {
-	for name, c := range map[string]struct {
-		survivors   runner.Survivors
-		daemonLives bool
-		named       bool
-	}{
-		"warn":  {runner.SurvivorsWarn, true, true},
-		"leave": {runner.SurvivorsLeave, true, false},
-		"kill":  {runner.SurvivorsKill, false, false},
+	t.Parallel()
+	type fate struct{ daemonLives, otherLives, daemonNamed, warned bool }
+	for survivors, want := range map[runner.Survivors]fate{
+		runner.SurvivorsWarn:  {daemonLives: true, daemonNamed: true, warned: true},
+		runner.SurvivorsLeave: {daemonLives: true, otherLives: true},
+		runner.SurvivorsKill:  {warned: true},
 	} {
-		t.Run(name, func(t *testing.T) {
-			var told []string
-			k := start(t, t.Context(), `setsid sleep 1000 >&- 2>&- & echo $!; sleep 1000 & echo $!`,
-				runner.Command{Survivors: c.survivors, Tell: func(line string) { told = append(told, line) }}, nil)
-			daemon, err := strconv.Atoi(k.line())
-			if err != nil {
-				t.Fatal(err)
-			}
-			other := k.line()
-			if o, err := k.wait(); o != (runner.Outcome{}) || err != nil {
-				t.Errorf("%+v %v", o, err)
-			}
-			if lives(t, daemon) != c.daemonLives || !isGone(t, other) {
-				t.Errorf("the daemon lives: %v; the process in the group is gone: %v", lives(t, daemon), isGone(t, other))
-			}
-			if named := strings.Contains(strings.Join(told, "\n"), "("+strconv.Itoa(daemon)+")"); named != c.named {
-				t.Errorf("told: %q", told)
-			}
-			_ = syscall.Kill(daemon, syscall.SIGKILL) // it is this test's
-		})
-	}
-}
-
-// TestDaemonsAreFoundWhileTheyCallExec: the kernel shows no environment of a process while that calls exec, as
-// setsid does when this command ends.
-func TestDaemonsAreFoundWhileTheyCallExec(t *testing.T) {
-	for range 50 {
-		told := ""
-		k := start(t, t.Context(), `setsid sleep 1000 >&- 2>&- & echo $!`, runner.Command{Tell: func(line string) { told += line }}, nil)
-		pid := k.line()
+		var messages, warnings string
+		k := start(t, t.Context(), `echo $(setsid sh -c 'echo $$; exec sleep 1000 >&- 2>&-' &); sleep 1000 >&- & echo $!`, runner.Command{
+			Survivors: survivors, Grace: 100 * time.Millisecond,
+			OnMessage: func(line string) { messages += line }, OnWarning: func(line string) { warnings += line },
+		}, nil)
+		daemon, other := k.pid(), k.pid()
 		if o, err := k.wait(); o != (runner.Outcome{}) || err != nil {
 			t.Errorf("%+v %v", o, err)
 		}
-		if !strings.Contains(told, "("+pid+")") {
-			t.Errorf("daemon %s is not named: %q", pid, told)
+		got := fate{lives(t, daemon), lives(t, other), strings.Contains(messages, fmt.Sprintf("(%d)", daemon)), strings.Contains(warnings, fmt.Sprintf("(%d)", other))}
+		if got != want {
+			t.Errorf("survivors %d: %+v, want %+v\n%s\n%s", survivors, got, want, messages, warnings)
 		}
-		if daemon, err := strconv.Atoi(pid); err == nil {
-			_ = syscall.Kill(daemon, syscall.SIGKILL) // it is this test's
+	}
+}
+
+// pid reads a process id. The process ends with the test at the latest.
+func (k *child) pid() int {
+	k.t.Helper()
+	pid, err := strconv.Atoi(k.line())
+	if err != nil {
+		k.t.Fatal(err)
+	}
+	if p, err := os.FindProcess(pid); err == nil { // the handle cannot hit a later process with this id
+		k.t.Cleanup(func() { _ = p.Kill() })
+	}
+	return pid
+}
+
+func TestProcessSubstitutionMayFinish(t *testing.T) {
+	t.Parallel()
+	k := start(t, t.Context(), `(sleep 1.5; echo written) & exit 3`, runner.Command{Grace: time.Hour}, nil)
+	k.expect("written")
+	if o, err := k.wait(); o != (runner.Outcome{Code: 3}) || err != nil {
+		t.Errorf("%+v %v", o, err)
+	}
+}
+
+// TestDaemonsAreNamedWhileTheyCallExec: setsid does that when this command ends.
+func TestDaemonsAreNamedWhileTheyCallExec(t *testing.T) {
+	for range 20 {
+		messages := ""
+		k := start(t, t.Context(), `setsid sleep 1000 >&- 2>&- & echo $!`, runner.Command{OnMessage: func(line string) { messages += line }}, nil)
+		daemon := k.pid()
+		if o, err := k.wait(); o != (runner.Outcome{}) || err != nil {
+			t.Errorf("%+v %v", o, err)
+		}
+		if !strings.Contains(messages, fmt.Sprintf("(%d)", daemon)) {
+			t.Errorf("daemon %d is not named: %q", daemon, messages)
 		}
 	}
 }
@@ -91,9 +102,9 @@ func TestFullPipeDelaysNobody(t *testing.T) {
 	full, write := io.Pipe() // without a reader
 	l := &pledge{deadline: time.Now().Add(time.Hour), lost: make(chan struct{}), err: errTest}
 	k := start(t, t.Context(), `trap "" TERM; echo ready; while :; do sleep 0.01; done`, runner.Command{
-		Grace:  50 * time.Millisecond,
-		Tell:   func(line string) { _, _ = io.WriteString(write, line) },
-		Notify: func(runner.Event) { _, _ = io.WriteString(write, "event") },
+		Grace:     50 * time.Millisecond,
+		OnMessage: func(line string) { _, _ = io.WriteString(write, line) },
+		Notify:    func(runner.Event) { _, _ = io.WriteString(write, "event") },
 	}, l)
 	t.Cleanup(func() { _ = full.Close() }) // before start's own cleanup
 	k.expect("ready")

@@ -3,6 +3,7 @@ package runner
 import (
 	"os"
 	"os/signal"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -11,38 +12,99 @@ import (
 	"unsafe"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/zooctl/zooctl/recipes/runner/internal/guard"
 )
 
-// adopters counts the calls of Run that need this program to adopt orphans.
-var adopters struct {
-	mu sync.Mutex
-	n  int
+// adoptions are those of the running jobs. While there is one, this program is a subreaper.
+var adoptions struct {
+	mu      sync.Mutex
+	all     []*adoption
+	setByUs bool
 }
 
-// adoptOrphans makes this program the parent of its orphaned descendants, until every caller
-// has called release. So it can reap them: the first process of a container may not do that, and
-// the kernel counts a dead process as a member of its group until it is reaped.
-func adoptOrphans() (release func()) {
-	set := func(to uintptr) { _ = unix.Prctl(unix.PR_SET_CHILD_SUBREAPER, to, 0, 0, 0) } // known since Linux 3.4
-	adopters.mu.Lock()
-	defer adopters.mu.Unlock()
-	if adopters.n == 0 {
-		var was int32
-		if unix.Prctl(unix.PR_GET_CHILD_SUBREAPER, uintptr(unsafe.Pointer(&was)), 0, 0, 0) == nil && was != 0 {
-			return func() {} // the program has set it itself
+// adoption finds the processes of a job among the children of this program. They are there if the job
+// has no guard, or if the guard was killed.
+type adoption struct {
+	mark  string        // the job's variable EnvRun
+	began time.Duration // by guard.Now
+	// known has the start of each child that was found. A process shows no environment while it calls exec, or exits.
+	known map[int]time.Duration
+
+	// These are protected by adoptions.mu.
+	unguarded bool
+	group     int
+}
+
+// adoptOrphans makes this program the parent of its orphaned descendants, until the adoption ends. So
+// it can find them, and reap them: the first process of a container may not do that.
+func adoptOrphans(mark string) *adoption {
+	a := &adoption{mark: mark, began: guard.Now(), known: map[int]time.Duration{}}
+	adoptions.mu.Lock()
+	defer adoptions.mu.Unlock()
+	if len(adoptions.all) == 0 {
+		var was int32 // the program may have set it itself
+		_ = unix.Prctl(unix.PR_GET_CHILD_SUBREAPER, uintptr(unsafe.Pointer(&was)), 0, 0, 0)
+		if adoptions.setByUs = was == 0; adoptions.setByUs {
+			_ = unix.Prctl(unix.PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0) // known since Linux 3.4
+			startReaper()
 		}
-		set(1)
-		startReaper()
 	}
-	adopters.n++
-	return func() {
-		adopters.mu.Lock()
-		defer adopters.mu.Unlock()
-		adopters.n--
-		if adopters.n == 0 {
-			set(0)
+	adoptions.all = append(adoptions.all, a)
+	return a
+}
+
+func (a *adoption) end() {
+	adoptions.mu.Lock()
+	defer adoptions.mu.Unlock()
+	adoptions.all = slices.DeleteFunc(adoptions.all, func(other *adoption) bool { return other == a })
+	if len(adoptions.all) == 0 && adoptions.setByUs {
+		_ = unix.Prctl(unix.PR_SET_CHILD_SUBREAPER, 0, 0, 0, 0)
+	}
+}
+
+// begin says that the job has no guard, and in which group it has started, if that is known.
+func (a *adoption) begin(group int) {
+	adoptions.mu.Lock()
+	defer adoptions.mu.Unlock()
+	a.unguarded, a.group = true, group
+}
+
+// children returns the children of this program that belong to the job.
+func (a *adoption) children() []int {
+	commands.forking.Lock() // until every new child is known
+	children := guard.Children(os.Getpid())
+	commands.forking.Unlock()
+	adoptions.mu.Lock()
+	group := a.group
+	alone := !slices.ContainsFunc(adoptions.all, func(other *adoption) bool { return other != a && other.unguarded })
+	adoptions.mu.Unlock()
+	return slices.DeleteFunc(children, func(pid int) bool {
+		p, exists := guard.Inspect(pid)
+		if !exists || !a.owns(p, group, alone) {
+			delete(a.known, pid)
+			return true
+		}
+		a.known[pid] = p.Began
+		return false
+	})
+}
+
+// owns reports whether a child belongs to the job. An orphan without a mark does, unless other jobs could claim it too.
+func (a *adoption) owns(p guard.Process, group int, alone bool) bool {
+	switch began, known := a.known[p.PID]; {
+	case p.PID == group, p.Group == group, known && began == p.Began:
+		return true
+	case isCommand(p.PID), p.Group == syscall.Getpgrp(), p.Began > 0 && p.Began+guard.ClockTick < a.began:
+		return false
+	}
+	inherited := EnvRun + "=" + os.Getenv(EnvRun)
+	for _, v := range guard.Environ(p.PID) {
+		if strings.HasPrefix(v, EnvRun+"=") && v != inherited {
+			return strings.HasPrefix(v, a.mark)
 		}
 	}
+	return alone && !hasHandle(p.PID)
 }
 
 // reapDelay lets one round reap many orphans, after other goroutines have reaped their own children.
@@ -63,25 +125,26 @@ var startReaper = sync.OnceFunc(func() {
 	})
 })
 
-// commands has the first process of each running command. Run needs its exit status.
+// commands has the guards, and the first process of each job without one. The reaper leaves them alone.
 var commands struct {
 	forking sync.RWMutex // read-locked from a fork until its process is in pids
 	pids    sync.Map
 }
 
-// startProcess starts a process that the reaper leaves alone until done is called.
-func startProcess(path string, argv []string, attr *os.ProcAttr) (p *os.Process, done func(), err error) {
+// startChild calls start, and keeps the reaper from the new process until forgetChild.
+func startChild(start func() (pid int, err error)) (int, error) {
 	commands.forking.RLock()
 	defer commands.forking.RUnlock()
-	if p, err = os.StartProcess(path, argv, attr); err != nil {
-		return nil, nil, err
+	pid, err := start()
+	if err == nil {
+		commands.pids.Store(pid, true)
 	}
-	pid := p.Pid
-	commands.pids.Store(pid, true)
-	return p, func() { commands.pids.Delete(pid) }, nil
+	return pid, err
 }
 
-// isCommand reports whether a child is the first process of a running command.
+func forgetChild(pid int) { commands.pids.Delete(pid) }
+
+// isCommand reports whether a child was started by startChild.
 func isCommand(pid int) bool {
 	if _, ok := commands.pids.Load(pid); ok {
 		return true
@@ -90,11 +153,6 @@ func isCommand(pid int) bool {
 	defer commands.forking.Unlock()
 	_, ok := commands.pids.Load(pid)
 	return ok
-}
-
-// isChild reports whether a process, dead or alive, is a child of this program.
-func isChild(pid int) bool {
-	return unix.Waitid(unix.P_PID, pid, nil, unix.WEXITED|unix.WNOHANG|unix.WNOWAIT, nil) == nil
 }
 
 // reapOrphans reaps the dead children that this program has not started itself. It returns false if
@@ -112,7 +170,7 @@ func reapOrphans() bool {
 	if deadChild(unix.P_PID, pid) == 0 {
 		return false
 	}
-	for _, other := range allProcesses() {
+	for _, other := range guard.Children(os.Getpid()) {
 		if deadChild(unix.P_PID, other) > 0 {
 			reap(other)
 		}
@@ -134,7 +192,7 @@ func reap(pid int) bool {
 func hasHandle(pid int) bool {
 	files, _ := os.ReadDir("/proc/self/fdinfo") // on an error it returns the names so far
 	for _, f := range files {
-		info, _ := readAtOnce("/proc/self/fdinfo/" + f.Name()) // it may be closed by now
+		info, _ := os.ReadFile("/proc/self/fdinfo/" + f.Name()) // it may be closed by now
 		if strings.Contains(string(info), "\nPid:\t"+strconv.Itoa(pid)+"\n") {
 			return true
 		}

@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// drainTime is how long the pipes are read after the group has ended. A daemon may keep one open.
+// drainTime is how long the pipes are read after the job has ended. A daemon may keep one open.
 const drainTime = time.Second
 
 // pipes connect the command to readers and writers that are not files.

@@ -6,7 +6,6 @@ import (
 	"io"
 	"os"
 	"os/exec"
-	"strconv"
 	"strings"
 	"syscall"
 	"testing"
@@ -30,14 +29,10 @@ func again(t *testing.T, script string) *exec.Cmd {
 	return cmd
 }
 
-// TestDiesWithTheProgram: the command does not outlive a program that is killed.
-func TestDiesWithTheProgram(t *testing.T) {
-	// The orphan comes to this process, which can then see how it ended.
-	if err := unix.Prctl(unix.PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0); err != nil {
-		t.Fatal(err)
-	}
-	defer unix.Prctl(unix.PR_SET_CHILD_SUBREAPER, 0, 0, 0, 0)
-	cmd := again(t, `echo $$; exec sleep 1000`)
+// TestJobWithoutALeaseDiesWithTheProgram: such a job has a guard, too.
+func TestJobWithoutALeaseDiesWithTheProgram(t *testing.T) {
+	t.Parallel()
+	cmd := again(t, `(env -i setsid sh -c 'trap "echo got; exit" TERM; echo ready; while :; do sleep 0.01; done' &); exec sleep 1000`)
 	out, err := cmd.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)
@@ -45,24 +40,16 @@ func TestDiesWithTheProgram(t *testing.T) {
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
-	line, err := bufio.NewReader(out).ReadString('\n')
-	if err != nil {
-		t.Fatal(err)
-	}
-	pid, err := strconv.Atoi(strings.TrimSpace(line))
-	if err != nil {
-		t.Fatal(err)
-	}
-	orphan, err := os.FindProcess(pid) // with a handle, the reaper of other tests leaves it alone
-	if err != nil {
+	defer cmd.Wait()
+	lines := bufio.NewReader(out)
+	if _, err := lines.ReadString('\n'); err != nil {
 		t.Fatal(err)
 	}
 	if err := cmd.Process.Kill(); err != nil {
 		t.Fatal(err)
 	}
-	_ = cmd.Wait() // it says "killed"
-	if state, err := orphan.Wait(); err != nil || state.Sys().(syscall.WaitStatus).Signal() != syscall.SIGKILL {
-		t.Errorf("process %d: %v, %v", pid, state, err)
+	if said, err := io.ReadAll(lines); err != nil || string(said) != "got\n" { // the pipe ends with the last process
+		t.Errorf("the daemon says %q, %v", said, err)
 	}
 }
 

@@ -243,8 +243,8 @@ func TestSignalsAreForwarded(t *testing.T) {
 			continue // nohup has asked for that, and no shell can trap it then
 		}
 		t.Run(name, func(t *testing.T) {
-			muffled := 0
-			c := runner.Command{Muffle: func() func() { muffled++; return func() { muffled-- } }}
+			suspended := 0
+			c := runner.Command{SuspendSignals: func() func() { suspended++; return func() { suspended-- } }}
 			// WINCH is ignored by default, and then a shell's sleep is not interrupted.
 			k := start(t, t.Context(), `trap "echo got; exit 9" `+name+`; echo ready; while :; do sleep 0.01; done`, c, nil)
 			k.expect("ready")
@@ -255,27 +255,93 @@ func TestSignalsAreForwarded(t *testing.T) {
 			if o, err := k.wait(); o != (runner.Outcome{Code: 9}) || err != nil {
 				t.Errorf("%+v %v", o, err)
 			}
-			if muffled != 0 {
+			if suspended != 0 {
 				t.Error("others still do not listen to signals")
 			}
 		})
 	}
 }
 
-func TestSecondSignalKills(t *testing.T) {
+// TestRepeatedSignalKillsOnlyAfterASecond: timeout(1) signals its child and then its group.
+func TestRepeatedSignalKillsOnlyAfterASecond(t *testing.T) {
 	for name, s := range map[string]syscall.Signal{"TERM": syscall.SIGTERM, "INT": syscall.SIGINT} {
+		if signal.Ignored(s) {
+			continue
+		}
 		t.Run(name, func(t *testing.T) {
 			k := start(t, t.Context(), `trap "echo got" `+name+`; echo ready; while :; do sleep 0.01; done`, runner.Command{Grace: time.Hour}, nil)
-			for _, line := range []string{"ready", "got"} {
-				k.expect(line)
-				if err := syscall.Kill(os.Getpid(), s); err != nil {
-					t.Fatal(err)
+			k.expect("ready")
+			keep := make(chan os.Signal, 1) // for signals that come after Run has returned
+			signal.Notify(keep, s)
+			defer signal.Stop(keep)
+			began := time.Now()
+			repeat := func() { _ = syscall.Kill(os.Getpid(), s); <-keep }
+			repeat()
+			k.expect("got")
+			for pace, running := time.Tick(50*time.Millisecond), true; running; {
+				select {
+				case <-pace:
+					repeat()
+				case <-k.done:
+					running = false
 				}
 			}
-			if o, err := k.wait(); o != (runner.Outcome{Code: 137, Signal: syscall.SIGKILL}) || err != nil {
-				t.Errorf("%+v %v", o, err)
+			if o, err := k.wait(); o != (runner.Outcome{Code: 137, Signal: syscall.SIGKILL}) || err != nil || time.Since(began) < time.Second {
+				t.Errorf("%+v %v after %v", o, err, time.Since(began))
 			}
 		})
+	}
+}
+
+func TestOutcomeSaysThatTheCommandDiedOfAForwardedInterrupt(t *testing.T) {
+	k := start(t, t.Context(), `echo ready; exec sleep 1000`, runner.Command{}, nil)
+	k.expect("ready")
+	if err := syscall.Kill(os.Getpid(), syscall.SIGQUIT); err != nil {
+		t.Fatal(err)
+	}
+	if o, err := k.wait(); o != (runner.Outcome{Code: 131, Signal: syscall.SIGQUIT, Forwarded: true}) || err != nil {
+		t.Errorf("%+v %v", o, err)
+	}
+}
+
+func TestScriptWithoutFirstLineRunsInTheShell(t *testing.T) {
+	script := filepath.Join(t.TempDir(), "script")
+	if err := os.WriteFile(script, []byte(`echo "$0 $1"; exit 6`), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	for _, unguarded := range []bool{false, true} {
+		var out bytes.Buffer
+		o, err := runner.Run(t.Context(), runner.Command{Argv: []string{script, "a b"}, Stdout: &out, NoGuard: unguarded}, nil)
+		if o.Code != 6 || err != nil || out.String() != script+" a b\n" {
+			t.Errorf("%+v %v %q", o, err, &out)
+		}
+	}
+}
+
+func TestProgramsAreFoundAsByAShell(t *testing.T) {
+	t.Chdir(t.TempDir())
+	if err := os.WriteFile("here", []byte("#!/bin/sh\nexit 7\n"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("PATH", ".")
+	if o, err := runner.Run(t.Context(), runner.Command{Argv: []string{"here"}}, nil); o.Code != 7 || err != nil {
+		t.Errorf(`through "." in PATH: %+v %v`, o, err)
+	}
+	os.Unsetenv("PATH")
+	if o, err := runner.Run(t.Context(), runner.Command{Argv: []string{"sh", "-c", "exit 8"}}, nil); o.Code != 8 || err != nil {
+		t.Errorf("without PATH: %+v %v", o, err)
+	}
+}
+
+func TestLargeEnvironmentReachesTheCommand(t *testing.T) {
+	env := []string{"PATH=" + os.Getenv("PATH")}
+	for i := range 5 {
+		env = append(env, fmt.Sprintf("V%d=%s", i, strings.Repeat("x", 100_000)))
+	}
+	var out bytes.Buffer
+	o, err := runner.Run(t.Context(), runner.Command{Argv: []string{"sh", "-c", `echo ${#V0} ${#V4}`}, Env: env, Stdout: &out}, nil)
+	if o.Code != 0 || err != nil || out.String() != "100000 100000\n" {
+		t.Errorf("%+v %v %q", o, err, &out)
 	}
 }
 

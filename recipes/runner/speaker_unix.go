@@ -9,7 +9,7 @@ const (
 	maxUnheard  = 100                    // limits the pending calls; further ones are dropped
 )
 
-// speaker makes the calls of Tell and Notify, one at a time and in order, in its own goroutine: a
+// speaker makes the calls of OnMessage, OnWarning and Notify, one at a time and in order, in its own goroutine: a
 // call that writes to a full pipe returns only when the pipe is read.
 type speaker struct {
 	calls chan func()

@@ -3,116 +3,142 @@
 package runner
 
 import (
-	"bufio"
 	"errors"
-	"io"
-	"os"
-	"runtime"
+	"fmt"
+	"slices"
 	"strings"
+	"sync"
 	"syscall"
 
-	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/recipes/runner/internal/ending"
+	"github.com/zooctl/zooctl/recipes/runner/internal/guard"
 )
 
-// start starts the command in a group of its own. The goroutine that forks
-// stays on its thread until the command has ended, because Linux sends the
-// parent-death signal when the thread that forked ends, not the process
-// (golang.org/issue/27505). It ends with the command: Run reads its changes
-// to the last.
+// start starts the program at path.
 func (r *run) start(path string) error {
 	files, err := r.pipes.files(r.Stdin, r.Stdout, r.Stderr)
+	if err == nil && slices.ContainsFunc(slices.Concat(r.Argv, r.Env), func(s string) bool { return strings.ContainsRune(s, 0) }) {
+		err = syscall.EINVAL
+	}
 	if err != nil {
 		r.pipes.abandon()
 		return startError(r.Argv[0], err)
 	}
-	attr := &os.ProcAttr{Dir: r.Dir, Env: r.Env, Files: files, Sys: &syscall.SysProcAttr{Setpgid: true}}
-	if r.guard == nil {
-		dieWithParent(attr.Sys, syscall.SIGKILL)
-	} else {
-		dieWithParent(attr.Sys, syscall.SIGTERM) // the guard does the rest
+	job := guard.Job{Path: path, Dir: r.Dir, Argv: r.Argv, Env: r.Env, Terminal: r.tty != nil, Rules: r.rules()}
+	for _, f := range r.tty.addIfForeground(files, r.Stdin, r.Stdout) {
+		job.Files = append(job.Files, int(f.Fd())) // which also makes it block, as programs expect
 	}
-	r.tty.foreground(attr.Sys, r.Stdin, r.Stdout)
-
-	r.changes = make(chan syscall.WaitStatus)
-	type started struct {
-		pid int
-		err error
+	err = r.launch(job)
+	if errors.Is(err, syscall.ENOEXEC) && isPlainScript(path) {
+		job.Path, job.Argv = scriptShell, slices.Concat([]string{"sh", "--", path}, r.Argv[1:])
+		err = r.launch(job)
 	}
-	begun := make(chan started, 1)
-	go func() {
-		runtime.LockOSThread()
-		defer runtime.UnlockOSThread()
-		restore := r.tty.allowStops()
-		p, done, err := startProcess(path, r.Argv, attr)
-		restore()
-		if err != nil {
-			begun <- started{err: err}
-			return
-		}
-		defer done()
-		begun <- started{pid: p.Pid}
-		report(p.Pid, r.changes)
-		_ = p.Release() // it is reaped, so this releases the handle only
-	}()
-	s := <-begun
-	if s.err != nil {
+	if err != nil {
 		r.pipes.abandon()
-		return explainScript(path, startError(r.Argv[0], s.err))
+		return explainScript(path, startError(r.Argv[0], err))
 	}
-	r.group = s.pid
-	r.inform()
 	r.pipes.started()
 	return nil
 }
 
-// report sends each stop and the end of process pid. os.Process.Wait does not report a stop. It waits
-// for the whole group of pid, to reap adopted orphans while the command runs; Run reaps those that
-// are left afterwards.
-func report(pid int, changes chan<- syscall.WaitStatus) {
-	target := -pid // the group
-	for {
-		var status syscall.WaitStatus
-		got, err := syscall.Wait4(target, &status, syscall.WUNTRACED, nil)
-		switch {
-		case err == syscall.EINTR:
-			continue
-		case err != nil && target != pid:
-			target = pid // it has left its group
-			continue
-		case err != nil: // another part of the program has reaped it, so its status is unknown
-			status = syscall.WaitStatus(0xff << 8)
-		case got != pid:
-			continue
-		}
-		changes <- status
-		if !status.Stopped() {
-			return
-		}
-	}
+func (r *run) rules() ending.Rules {
+	return ending.Rules{Grace: r.Grace, LeftoverGrace: r.Leftovers, Leftovers: ending.Leftovers(r.Survivors)}
 }
 
-// explainScript says why the kernel reports a script as missing that exists.
-func explainScript(path string, err error) error {
-	if !errors.Is(err, ErrNotFound) {
+// errNoGuard is the failure of a guard, and not of the command.
+var errNoGuard = errors.New("no guard")
+
+var warnOfNoGuard sync.Once
+
+// launch starts a job in a guard, or without one if that fails.
+func (r *run) launch(job guard.Job) error {
+	if r.NoGuard {
+		return r.launchHere(job)
+	}
+	err := r.launchGuarded(job)
+	if errors.Is(err, errNoGuard) { // an idle guard may just have been killed
+		err = r.launchGuarded(job)
+	}
+	if !errors.Is(err, errNoGuard) {
 		return err
 	}
-	f, failed := os.Open(path)
-	if failed != nil {
-		return err
+	if r.session != nil {
+		warnOfNoGuard.Do(func() {
+			r.message("%v; if this program is killed, waiters must wait until its session expires", err)
+		})
 	}
-	defer f.Close()
-	const maxLine = 256                                                     // as much as Linux reads
-	line, _ := bufio.NewReader(io.LimitReader(f, maxLine)).ReadString('\n') // a cut line has the name, too
-	line, isScript := strings.CutPrefix(line, "#!")
-	words := strings.Fields(line)
+	return r.launchHere(job)
+}
+
+func (r *run) launchGuarded(job guard.Job) error {
+	var conn *ops.Conn
+	if r.session != nil {
+		conn = r.session.Conn()
+	}
+	pool, g, err := borrowGuard(conn)
+	if err != nil {
+		return fmt.Errorf("%w: %w", errNoGuard, err)
+	}
+	if err := g.send(guard.Request{Kind: guard.Start, Job: job, Lease: r.leaseTimes()}); err != nil {
+		pool.discard(g)
+		return fmt.Errorf("%w: %w", errNoGuard, err)
+	}
+	report, alive := g.awaitReport()
 	switch {
-	case !isScript || len(words) == 0:
-		return err
-	case len(words) == 1 && strings.HasSuffix(line, "\r\n"):
-		return errtext.New(ErrNotFound, "%s: its #! line ends with CRLF; save it with LF", path)
+	case !alive && g.missedRequest():
+		pool.discard(g)
+		return fmt.Errorf("%w: %w", errNoGuard, g.lastErr)
+	case alive && report.Kind == guard.Failed:
+		pool.giveBack(g)
+		if report.Errno == syscall.EMFILE {
+			return fmt.Errorf("%w: %w", errNoGuard, report.Errno)
+		}
+		return report.Errno
 	}
-	if _, failed := os.Stat(words[0]); failed == nil {
-		return err
+	r.supervisor, r.pool, r.guard = g, pool, g // if it was killed meanwhile, watch finds that out
+	r.first, r.group = report.First, report.Group
+	return nil
+}
+
+func (r *run) launchHere(job guard.Job) (err error) {
+	defer r.tty.allowStops()()
+	r.adoption.begin(0)
+	lease := r.leaseTimes()
+	r.first, err = startChild(func() (int, error) {
+		r.supervisor = superviseHere(r.adoption, func(s *guard.Supervisor) { s.Run(job, lease) })
+		report := <-r.supervisor.reports()
+		if report.Kind == guard.Failed {
+			return 0, report.Errno
+		}
+		r.adoption.begin(report.First)
+		return report.First, nil
+	})
+	r.group = r.first
+	return err
+}
+
+// endOrphans ends a job whose guard was killed. A job knows the guard only as its parent, so the
+// signal may have been meant for this program; and nothing would end the job if that followed.
+func (r *run) endOrphans() {
+	r.warn("%v: stopping the command", ErrGuardKilled)
+	r.guardKilled = true
+	r.pool.discard(r.guard)
+	r.guard = nil
+	r.adoption.begin(r.group)
+	group, rules, lease := r.group, r.rules(), r.leaseTimes()
+	r.supervisor = superviseHere(r.adoption, func(s *guard.Supervisor) { s.EndOrphans(group, rules, lease) })
+}
+
+// releaseGuard frees the guard for the next job. One with daemons as children is stopped instead: they
+// would count as part of that job.
+func (r *run) releaseGuard() {
+	switch {
+	case r.guard == nil:
+		forgetChild(r.first)
+	case r.childless:
+		r.pool.giveBack(r.guard)
+	default:
+		r.pool.discard(r.guard)
 	}
-	return errtext.New(ErrNotFound, "%s: its interpreter %q is missing", path, words[0])
 }

@@ -2,11 +2,15 @@ package runner
 
 import (
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/zooctl/zooctl/internal/selfsignal"
+	"github.com/zooctl/zooctl/recipes/runner/internal/guard"
 )
 
 // The requests that read and set the modes of a terminal; the second drains
@@ -29,4 +33,23 @@ func ignoredAmong(signals ...syscall.Signal) []os.Signal {
 		}
 	}
 	return ignored
+}
+
+// stopSelf stops this program as Ctrl-Z would, and returns when it continues. Without a shell that could
+// continue it, the kernel does not stop it.
+func stopSelf() { selfsignal.Raise(syscall.SIGTSTP) }
+
+func isStopped(pid int) bool {
+	p, _ := guard.Inspect(pid)
+	return p.State == 'T' || p.State == 0
+}
+
+// stuckInVfork reports whether a process waits for a child that was stopped between vfork and exec. The
+// process cannot stop meanwhile, so the kernel does not report that Ctrl-Z has stopped the command.
+func stuckInVfork(pid int) bool {
+	p, _ := guard.Inspect(pid)
+	return p.State == 'D' && slices.ContainsFunc(guard.Children(pid), func(child int) bool {
+		c, _ := guard.Inspect(child)
+		return c.State == 'T'
+	})
 }

@@ -5,6 +5,7 @@ package runner
 import (
 	"os"
 	"os/signal"
+	"slices"
 	"sync"
 	"syscall"
 
@@ -16,7 +17,7 @@ import (
 type terminal struct {
 	file  *os.File
 	modes *unix.Termios // at the start
-	given bool          // the group of the command has it, or had
+	given bool          // to the job, and not taken back
 }
 
 // openTerminal returns the controlling terminal, or nil.
@@ -33,17 +34,18 @@ func openTerminal() *terminal {
 	return &terminal{file: f, modes: modes}
 }
 
-// foreground makes the group of the command the foreground group from its start, if this program is
-// in the foreground and stdin and stdout of the command are the terminal. In a pipeline, the other
+// addIfForeground adds the terminal to the files of a command that is to start in its foreground: this
+// program is there, and stdin and stdout of the command are the terminal. In a pipeline, the other
 // programs may need the terminal, so the command gets it only when it reads from it.
-func (t *terminal) foreground(attr *syscall.SysProcAttr, stdin, stdout any) {
+func (t *terminal) addIfForeground(files []*os.File, stdin, stdout any) []*os.File {
 	if t == nil || !t.ours() || !atTerminal(stdin) || !atTerminal(stdout) {
-		return
+		return files
 	}
-	attr.Foreground = true
-	attr.Ctty = int(t.file.Fd())
 	t.given = true
+	return append(files, t.file)
 }
+
+func (t *terminal) isGiven() bool { return t != nil && t.given }
 
 // dispositions is held while this program changes how it treats the signals of the terminal.
 var dispositions sync.Mutex
@@ -108,12 +110,13 @@ func (t *terminal) give(group int) bool {
 
 // takeBack makes this program the foreground group again, and restores the modes of the terminal,
 // which a killed command cannot do. It does nothing if a shell has taken the terminal meanwhile.
-func (t *terminal) takeBack(group int) {
+func (t *terminal) takeBack(jobGroups ...int) {
 	if t == nil || !t.given {
 		return
 	}
+	t.given = false
 	owner := t.owner()
-	if owner != group && owner != 0 && syscall.Kill(-owner, 0) != syscall.ESRCH {
+	if !slices.Contains(jobGroups, owner) && owner != 0 && syscall.Kill(-owner, 0) != syscall.ESRCH {
 		return
 	}
 	// SIGTTOU stops a background program that changes the terminal, unless the program ignores it.

@@ -1,0 +1,31 @@
+package selfsignal
+
+import (
+	"runtime"
+	"syscall"
+	"unsafe"
+)
+
+// Raise has the kernel take its default action for s. It returns if that does not end the program, or when
+// the program continues. It leaves no core file, which would replace that of a child and hold secrets.
+func Raise(s syscall.Signal) {
+	if s == syscall.SIGQUIT {
+		_, _, _ = syscall.RawSyscall(syscall.SYS_PRCTL, syscall.PR_SET_DUMPABLE, 0, 0)
+	}
+	runtime.LockOSThread()
+	defer runtime.UnlockOSThread()
+	var byDefault, ofGo sigaction
+	if setAction(s, &byDefault, &ofGo) {
+		_ = syscall.Tgkill(syscall.Getpid(), syscall.Gettid(), s) // takes effect before it returns
+		setAction(s, &ofGo, nil)
+	}
+}
+
+// sigaction has room for the kernel's struct on every architecture. All zeros mean the default action.
+type sigaction [4]uint64
+
+func setAction(s syscall.Signal, action, old *sigaction) bool {
+	const maskBytes = 8
+	_, _, errno := syscall.RawSyscall6(syscall.SYS_RT_SIGACTION, uintptr(s), uintptr(unsafe.Pointer(action)), uintptr(unsafe.Pointer(old)), maskBytes, 0, 0)
+	return errno == 0
+}

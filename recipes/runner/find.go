@@ -1,0 +1,81 @@
+package runner
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os/exec"
+	"path/filepath"
+	"strings"
+)
+
+// Check finds the program of c, so that a caller learns of a mistake before it takes a lock. The
+// error is ErrNotFound or ErrCannotRun.
+func (c Command) Check() error {
+	_, err := c.find()
+	return err
+}
+
+// find returns the file to execute. A relative path is relative to Dir, as if the
+// caller had changed to that directory.
+func (c Command) find() (string, error) {
+	if len(c.Argv) == 0 || c.Argv[0] == "" {
+		return "", fmt.Errorf("the command is empty: %w", ErrNotFound)
+	}
+	name := c.Argv[0]
+	if c.Dir != "" && strings.ContainsRune(name, filepath.Separator) && !filepath.IsAbs(name) {
+		abs, err := filepath.Abs(filepath.Join(c.Dir, name)) // it is started from Dir, checked from here
+		if err != nil {
+			return "", startError(name, err)
+		}
+		name = abs
+	}
+	path, err := exec.LookPath(name)
+	if errors.Is(err, exec.ErrNotFound) {
+		path, err = c.searchOwnPath(name)
+	}
+	if err != nil && !errors.Is(err, exec.ErrDot) { // a shell, too, runs what it finds through "." in PATH
+		return "", startError(c.Argv[0], err)
+	}
+	return path, nil
+}
+
+// defaultPath is where the C library looks for a program if there is no PATH.
+const defaultPath = "/bin:/usr/bin"
+
+// searchOwnPath looks for a program in the PATH that the command gets.
+func (c Command) searchOwnPath(name string) (string, error) {
+	folders := defaultPath
+	for _, v := range (&exec.Cmd{Env: c.Env}).Environ() {
+		if value, ok := strings.CutPrefix(v, "PATH="); ok {
+			folders = value
+		}
+	}
+	for _, folder := range filepath.SplitList(folders) {
+		if path, err := exec.LookPath(filepath.Join(folder, name)); err == nil && filepath.IsAbs(path) {
+			return path, nil
+		}
+	}
+	return "", exec.ErrNotFound
+}
+
+// startError returns ErrNotFound or ErrCannotRun, as a shell distinguishes them.
+func startError(name string, err error) error {
+	if errors.Is(err, exec.ErrNotFound) || errors.Is(err, fs.ErrNotExist) {
+		return fmt.Errorf("%s: %w", name, notFound{})
+	}
+	reason := err
+	if bad, ok := errors.AsType[*fs.PathError](err); ok {
+		reason = bad.Err
+	} else if bad, ok := errors.AsType[*exec.Error](err); ok {
+		reason = bad.Err
+	}
+	return fmt.Errorf("%s: %w: %w", name, ErrCannotRun, reason)
+}
+
+// notFound is ErrNotFound with the text of a shell: that of os/exec mentions $PATH even if the
+// command was given as a path.
+type notFound struct{}
+
+func (notFound) Error() string { return "command not found" }
+func (notFound) Unwrap() error { return ErrNotFound }

@@ -1,0 +1,176 @@
+//go:build unix
+
+package runner
+
+import (
+	"encoding/json"
+	"os"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/zooctl/zooctl/ops"
+)
+
+// idleTime is how long a guard without a session waits for another job.
+const idleTime = time.Second
+
+// guardPool has the guards of one session, or those of jobs without a session. Each guard of a session
+// can close it, so idle ones stay until the session ends.
+type guardPool struct {
+	conn  *ops.Conn                   // or nil
+	files func() ([2]*os.File, error) // stdout and stderr of its guards
+
+	// These are protected by pools.mu.
+	idle  []*guardProcess
+	busy  int
+	ended bool // the session
+}
+
+var pools = struct {
+	mu  sync.Mutex
+	all map[*ops.Conn]*guardPool
+}{all: map[*ops.Conn]*guardPool{}}
+
+// Guard starts a guard for a session before there is a command: if this program is killed while it waits, the
+// guard closes the session at once. It ends with the session.
+func Guard(c *ops.Conn) error {
+	pools.mu.Lock()
+	p := pools.all[c]
+	guarded := p != nil && len(p.idle)+p.busy > 0
+	pools.mu.Unlock()
+	if guarded {
+		return nil
+	}
+	p, g, err := borrowGuard(c)
+	if err == nil {
+		p.giveBack(g)
+	}
+	return err
+}
+
+// borrowGuard returns a guard without a job. The caller passes it to giveBack or discard.
+func borrowGuard(c *ops.Conn) (p *guardPool, g *guardProcess, err error) {
+	pools.mu.Lock()
+	p, known := pools.all[c]
+	if !known {
+		p = &guardPool{conn: c}
+		p.files = sync.OnceValues(p.openFiles)
+		pools.all[c] = p
+	}
+	p.busy++
+	pools.mu.Unlock()
+	if !known && c != nil {
+		c.AtEnd(p.endWithSession)
+	}
+	for g = p.takeIdle(); g != nil; g = p.takeIdle() {
+		if g.canTakeJob() {
+			return p, g, nil
+		}
+		g.stop()
+	}
+	if g, err = p.start(); err != nil {
+		p.giveBack(nil)
+	}
+	return p, g, err
+}
+
+func (p *guardPool) takeIdle() *guardProcess {
+	pools.mu.Lock()
+	defer pools.mu.Unlock()
+	if len(p.idle) == 0 {
+		return nil
+	}
+	g := p.idle[len(p.idle)-1]
+	p.idle = p.idle[:len(p.idle)-1]
+	if g.idleEnd != nil {
+		g.idleEnd.Stop()
+	}
+	return g
+}
+
+func (p *guardPool) start() (*guardProcess, error) {
+	files, err := p.files()
+	if err != nil {
+		return nil, err
+	}
+	var ticket []byte
+	if p.conn != nil {
+		if ticket, err = json.Marshal(p.conn.Ticket()); err != nil { //nolint:gosec // only the guard reads it
+			return nil, err
+		}
+	}
+	return startGuard(string(ticket), files)
+}
+
+// openFiles returns the pipe by which the guards of a session agree which of them closes it, and when.
+func (p *guardPool) openFiles() ([2]*os.File, error) {
+	if p.conn == nil {
+		null, err := os.OpenFile(os.DevNull, os.O_RDWR, 0)
+		return [2]*os.File{null, null}, err
+	}
+	over, live, err := os.Pipe()
+	if err == nil {
+		_, err = live.Write([]byte{0})
+	}
+	return [2]*os.File{live, over}, err
+}
+
+// giveBack ends a loan. g, unless it is nil, waits for the next job.
+func (p *guardPool) giveBack(g *guardProcess) {
+	p.update(func() {
+		p.busy--
+		if g == nil {
+			return
+		}
+		p.idle = append(p.idle, g)
+		if p.conn == nil {
+			g.idleEnd = time.AfterFunc(idleTime, func() { p.stopIfIdle(g) })
+		}
+	})
+}
+
+// discard stops a guard that has ended or still has children. The session keeps a guard.
+func (p *guardPool) discard(g *guardProcess) {
+	g.stop()
+	p.giveBack(nil)
+	if p.conn != nil && p.conn.Err() == nil {
+		_ = Guard(p.conn) // the next job reports a failure
+	}
+}
+
+func (p *guardPool) stopIfIdle(g *guardProcess) {
+	pools.mu.Lock()
+	i := slices.Index(p.idle, g)
+	if i >= 0 {
+		p.idle = slices.Delete(p.idle, i, i+1)
+	}
+	pools.mu.Unlock()
+	if i >= 0 {
+		g.stop()
+	}
+}
+
+func (p *guardPool) endWithSession() { p.update(func() { p.ended = true }) }
+
+// update changes the pool, and then frees what an ended session no longer needs.
+func (p *guardPool) update(change func()) {
+	pools.mu.Lock()
+	change()
+	var needless []*guardProcess
+	if p.ended {
+		needless, p.idle = p.idle, nil
+	}
+	last := p.ended && p.busy == 0 && pools.all[p.conn] == p
+	if last {
+		delete(pools.all, p.conn)
+	}
+	pools.mu.Unlock()
+	stopAll(needless)
+	if last {
+		files, _ := p.files()
+		for _, f := range files {
+			_ = f.Close()
+		}
+	}
+}

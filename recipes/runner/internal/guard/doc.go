@@ -1,0 +1,12 @@
+// Package guard starts a job, finds its processes and ends them, as package ending decides.
+//
+// A [Supervisor] does that. It normally runs in a guard: a process of this program that is the
+// job's parent, and on Linux the subreaper of all its descendants. The guard's owner sends it a
+// [Request] for each event, and gets [Report]s back. If the owner dies or is stopped, the guard
+// ends the job alone.
+//
+// A guard runs while this package is initialised, because initialising the rest of the program
+// would double its cost. Go initialises packages in the order of their names as far as imports
+// allow, and nearly all of them wait for package unicode. So on Linux this package must not import
+// that, nor strings, bytes, fmt or reflect. A test checks it.
+package guard

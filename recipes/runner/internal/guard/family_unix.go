@@ -1,0 +1,207 @@
+//go:build unix
+
+package guard
+
+import (
+	"os"
+	"slices"
+	"strconv"
+	"syscall"
+	"time"
+
+	"github.com/zooctl/zooctl/recipes/runner/internal/ending"
+)
+
+// Process is what the system tells about a process.
+type Process struct {
+	PID, Parent, Group int
+	Name               string
+	State              byte          // as ps shows it; 0 if the process is hidden
+	Began              time.Duration // by Now, rounded down to a ClockTick
+
+	ignored uint64 // a bit for each signal
+	ended   bool   // a zombie without threads
+	isGuard bool   // of another zooctl that the job runs. It must live to close that one's session
+	nested  bool   // below such a guard
+}
+
+// identity stays unique when the system gives a process id out again.
+type identity struct {
+	pid   int
+	began time.Duration
+}
+
+func (p Process) identity() identity { return identity{p.PID, p.Began} }
+
+func (p Process) ignores(s syscall.Signal) bool { return p.ignored&(1<<(s-1)) != 0 }
+
+func (p Process) label() string { return p.Name + " (" + strconv.Itoa(max(p.PID, -p.PID)) + ")" }
+
+// family is the processes of a job.
+type family struct {
+	first, group int
+	roots        func() []int        // nil in a guard
+	status       *syscall.WaitStatus // of the first process, once it has ended
+	childless    bool                // this is a guard, and has no child left
+
+	terminated, refused map[identity]bool
+}
+
+// reap collects the children that have ended, and returns the changes of the first process.
+func (f *family) reap() (changes []syscall.WaitStatus) {
+	targets := []int{-1}
+	if f.roots != nil {
+		if targets = nil; f.status == nil {
+			targets = []int{f.first}
+		} else {
+			targets = f.roots()
+		}
+	}
+	for _, target := range targets {
+		for {
+			var status syscall.WaitStatus
+			pid, err := syscall.Wait4(target, &status, syscall.WNOHANG|syscall.WUNTRACED, nil)
+			if err == syscall.EINTR {
+				continue
+			}
+			if err != nil && f.status == nil { // another part of the program has reaped it
+				pid, status = f.first, syscall.WaitStatus(0xff<<8)
+			}
+			if pid == f.first && f.status == nil {
+				if changes = append(changes, status); !status.Stopped() {
+					f.status = &status
+				}
+			}
+			if pid <= 0 || err != nil {
+				f.childless = adoptsOrphans && target == -1 && err == syscall.ECHILD
+				break
+			}
+		}
+	}
+	return changes
+}
+
+// inGroup reports whether p is in the command's group. A command such as timeout or setsid makes one of its own.
+func (f *family) inGroup(p Process) bool { return p.Group == f.group || p.Group == f.first }
+
+// left says what still runs after the first process. A walk can miss a process that forks meanwhile,
+// so the kernel's own word counts wherever it has one.
+func (f *family) left() ending.Left {
+	if f.status == nil || f.childless {
+		return ending.Left{}
+	}
+	var left ending.Left
+	var zombies, guards bool
+	for _, p := range f.members() {
+		switch {
+		case p.isGuard:
+			guards = true
+		case p.ended && p.Parent != os.Getpid(): // a child counts until it is reaped
+			zombies = zombies || f.inGroup(p)
+		default:
+			left.Any = true
+			left.Group = left.Group || f.inGroup(p)
+		}
+	}
+	if !zombies && (groupExists(f.group) || groupExists(f.first)) {
+		left.Group = true
+	}
+	hasChild := adoptsOrphans && f.roots == nil
+	left.Any = left.Any || left.Group || (hasChild && !guards)
+	return left
+}
+
+func groupExists(id int) bool { return id > 1 && syscall.Kill(-id, 0) != syscall.ESRCH }
+
+// living returns the processes of a target, parents before their children.
+func (f *family) living(to ending.Target) []Process {
+	return slices.DeleteFunc(f.members(), func(p Process) bool { return p.ended || p.isGuard || !f.selects(to, p) })
+}
+
+func (f *family) selects(to ending.Target, p Process) bool {
+	switch to {
+	case ending.Group:
+		return f.inGroup(p)
+	case ending.Daemons:
+		return !f.inGroup(p)
+	case ending.Background:
+		return p.ignores(syscall.SIGINT) && p.ignores(syscall.SIGQUIT)
+	case ending.Nohup:
+		return p.ignores(syscall.SIGHUP)
+	}
+	return to == ending.Everyone
+}
+
+func (f *family) names(to ending.Target) (names []string) {
+	for _, p := range f.living(to) {
+		names = append(names, p.label())
+	}
+	return names
+}
+
+// signal sends a signal, and returns the processes that have refused one for the first time. Where it
+// can, it signals a whole group: that also reaches a child that is being forked, and no script sees its
+// step end before it has the signal itself.
+func (f *family) signal(send ending.Send) (refused []string) {
+	if f.terminated == nil {
+		f.terminated, f.refused = map[identity]bool{}, map[identity]bool{}
+	}
+	targets, wholeGroups := f.targets(send)
+	for _, p := range targets {
+		if syscall.Kill(p.PID, 0) == syscall.EPERM && isFatal(send.Signal) && !f.refused[p.identity()] {
+			f.refused[p.identity()] = true
+			refused = append(refused, p.label())
+		}
+	}
+	signalled := map[int]bool{}
+	for _, p := range targets {
+		pid := p.PID
+		if group, err := syscall.Getpgid(pid); wholeGroups[p.Group] && (err != nil || group == p.Group) {
+			pid = -p.Group
+		}
+		if !signalled[pid] {
+			signalled[pid] = true
+			deliver(pid, send.Signal)
+		}
+	}
+	return refused
+}
+
+func isFatal(s syscall.Signal) bool { return s == syscall.SIGKILL || ending.AsksToEnd(s) }
+
+// targets returns the processes that are to get a signal, and the groups that have no others.
+func (f *family) targets(send ending.Send) (targets []Process, wholeGroups map[int]bool) {
+	wholeGroups = map[int]bool{f.group: true, f.first: true}
+	var spared []int
+	passedOn := send.Signal != syscall.SIGKILL && send.Signal != syscall.SIGSTOP && send.Signal != syscall.SIGCONT
+	for _, p := range f.members() {
+		if p.PID == p.Group {
+			wholeGroups[p.Group] = true
+		}
+		switch {
+		case p.ended:
+		case p.isGuard, !f.selects(send.To, p), p.nested && passedOn, // by the zooctl that runs it
+			send.Signal == syscall.SIGTERM && f.terminated[p.identity()]:
+			spared = append(spared, p.Group)
+		default:
+			targets = append(targets, p)
+			f.terminated[p.identity()] = f.terminated[p.identity()] || send.Signal == syscall.SIGTERM
+		}
+	}
+	for _, group := range append(spared, 0) { // 0 is unknown
+		delete(wholeGroups, group)
+	}
+	return targets, wholeGroups
+}
+
+// deliver sends s, and SIGCONT after a request to end, which a stopped process would not handle. The
+// process may have ended.
+func deliver(pid int, s syscall.Signal) {
+	_ = syscall.Kill(pid, s)
+	if ending.AsksToEnd(s) {
+		_ = syscall.Kill(pid, syscall.SIGCONT)
+	}
+}
+
+// wholeGroup stands for the processes of a group where they cannot be listed.
+func wholeGroup(id int) Process { return Process{PID: -id, Group: id, Name: "process group"} }

@@ -1,0 +1,39 @@
+package guard
+
+import (
+	"os"
+	"os/exec"
+	"slices"
+	"strings"
+	"testing"
+)
+
+func TestBothWaysToListChildrenFindOne(t *testing.T) {
+	child := exec.Command("sleep", "1000")
+	if err := child.Start(); err != nil {
+		t.Fatal(err)
+	}
+	defer child.Wait()
+	defer child.Process.Kill()
+	want := []int{child.Process.Pid}
+	if got := scannedChildren()(os.Getpid()); !slices.Equal(got, want) {
+		t.Errorf("a scan finds %v, want %v", got, want)
+	}
+	if got := Children(os.Getpid()); !slices.Equal(got, want) {
+		t.Errorf("Children finds %v, want %v", got, want)
+	}
+}
+
+// FuzzProcessName: a process chooses its own name, which must not pass for its other fields.
+func FuzzProcessName(f *testing.F) {
+	for _, name := range []string{"sleep", "", "a) Z 1 1 (", "x\n)"} {
+		f.Add(name)
+	}
+	f.Fuzz(func(t *testing.T, name string) {
+		parseStat([]byte(name))
+		p, ok := parseStat([]byte("7 (" + name + ") S 5 6" + strings.Repeat(" 1", 45) + "\n"))
+		if !ok || p.PID != 7 || p.Name != name || p.Parent != 5 || p.Group != 6 || p.ended {
+			t.Errorf("%+v %v", p, ok)
+		}
+	})
+}

@@ -1,0 +1,37 @@
+//go:build unix && !linux
+
+package guard
+
+import (
+	"syscall"
+	"time"
+
+	"golang.org/x/sys/unix"
+)
+
+// Only on Linux can a process other than the first adopt orphans. Elsewhere a job is its process group.
+const (
+	adoptsOrphans = false
+	noSigpipe     = 0
+)
+
+// Now returns the time on a clock that all processes share.
+func Now() time.Duration {
+	var t unix.Timespec
+	_ = unix.ClockGettime(unix.CLOCK_MONOTONIC, &t) // every system has this clock
+	return time.Duration(t.Nano())
+}
+
+func becomeGuard() {}
+
+func dieWithParent(*syscall.SysProcAttr, syscall.Signal) {}
+
+// leaderlessGroup returns 0: the command leads its group, which keeps it from leaving that.
+func leaderlessGroup() (group int, joined func()) { return 0, func() {} }
+
+func (f *family) members() []Process {
+	if !groupExists(f.group) {
+		return nil
+	}
+	return []Process{wholeGroup(f.group)}
+}

@@ -1,0 +1,102 @@
+//go:build unix
+
+package runner
+
+import (
+	"sync/atomic"
+	"syscall"
+	"time"
+
+	"golang.org/x/sys/unix"
+)
+
+// leasedJobs counts the jobs of this program that have a lease. A stopped program would lose it.
+var leasedJobs atomic.Int32
+
+func (r *run) mayStop() bool { return r.JobControl && !r.IgnoreSignals && leasedJobs.Load() == 0 }
+
+// stopWithJob handles SIGTSTP for this program, and returns when it continues.
+func (r *run) stopWithJob() {
+	if !r.mayStop() {
+		r.message("not stopped: a stopped command would lose its lock")
+		return
+	}
+	r.signal(syscall.SIGTSTP)
+	r.takeTerminalBack()
+	stopSelf()
+	r.giveTerminal()
+	r.signal(syscall.SIGCONT)
+}
+
+// handleStop handles the stop of the first process. SIGSTOP comes from a user, or from [SuspendStop].
+func (r *run) handleStop(by syscall.Signal) {
+	switch {
+	case by == syscall.SIGTSTP:
+		if isStopped(r.first) { // otherwise it was stopped with this program, and both continue
+			r.handleCtrlZ()
+		}
+	case by != syscall.SIGTTIN && by != syscall.SIGTTOU:
+	case r.giveTerminal(): // it reads from or writes to the terminal in the background
+		r.signal(syscall.SIGCONT)
+	default:
+		r.needsTerminal = r.tty != nil
+		r.message("the command is stopped: it wants the terminal, and this program runs in the background")
+	}
+}
+
+// handleCtrlZ handles a SIGTSTP that only the command's group has got.
+func (r *run) handleCtrlZ() {
+	switch {
+	case !r.mayStop():
+		_ = syscall.Kill(-r.commandGroup(), syscall.SIGCONT) // at once: it would undo a later Ctrl-Z, too
+		r.message("continued: a stopped command would delay all waiters")
+	case r.tty.isGiven(): // the shell waits for all of this program's group to stop
+		r.takeTerminalBack()
+		_ = syscall.Kill(0, syscall.SIGTSTP)
+	}
+}
+
+// nextTerminalCheck returns the time until maintainTerminal must be called. A command that changes its
+// group does so at its start.
+func (r *run) nextTerminalCheck(age time.Duration) time.Duration {
+	if r.firstEnded || (!r.needsTerminal && !r.tty.isGiven()) {
+		return time.Hour
+	}
+	return min(max(age/2, time.Millisecond), slowPoll)
+}
+
+// maintainTerminal handles what causes no event.
+func (r *run) maintainTerminal() {
+	switch {
+	case r.firstEnded:
+	case r.needsTerminal: // a shell may have put this program in the foreground
+		if r.giveTerminal() {
+			r.needsTerminal = false
+			r.signal(syscall.SIGCONT)
+		}
+	case !r.tty.isGiven():
+	case r.commandGroup() != r.group && r.tty.owner() == r.group:
+		// The keys would reach nobody. timeout(1) leads a group of its own; after setsid(1), this
+		// program must pass them on.
+		r.takeTerminalBack()
+		if r.giveTerminal() {
+			r.signal(syscall.SIGCONT)
+		}
+	case !r.suspended && stuckInVfork(r.first):
+		r.handleCtrlZ()
+	}
+}
+
+// commandGroup returns the process group of the first process.
+func (r *run) commandGroup() int {
+	if group, err := unix.Getpgid(r.first); err == nil && r.first > 0 {
+		return group
+	}
+	return r.group
+}
+
+func (r *run) giveTerminal() bool {
+	return r.tty != nil && !r.firstEnded && r.tty.give(r.commandGroup())
+}
+
+func (r *run) takeTerminalBack() { r.tty.takeBack(r.group, r.first) }

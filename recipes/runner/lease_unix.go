@@ -1,0 +1,188 @@
+//go:build unix
+
+package runner
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"syscall"
+	"time"
+
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/recipes/runner/internal/ending"
+	"github.com/zooctl/zooctl/recipes/runner/internal/guard"
+)
+
+const (
+	// killMargin is how long before the deadline of a lease the job is killed:
+	// SIGKILL takes effect when the kernel next runs each process.
+	killMargin = 100 * time.Millisecond
+	// holderFirst is the time by which this program ends a job before its supervisor would, since it knows the reason.
+	holderFirst = 250 * time.Millisecond
+	minRenewal  = 20 * time.Millisecond
+	slowPoll    = 250 * time.Millisecond // for what has no event, and delays no waiter
+)
+
+// session is a lease that belongs to a session, which a guard can close.
+type session interface {
+	Lease
+	// Conn is the session whose end ends the lease.
+	Conn() *ops.Conn
+	// Grace is how long before Deadline the channel of Lost is closed. SetGrace changes it; it
+	// is shorter for a short session timeout.
+	Grace() time.Duration
+	SetGrace(time.Duration)
+}
+
+// awaitMargin waits until a lease that can tell has the margin of a steady holder.
+func awaitMargin(ctx context.Context, lease Lease) error {
+	l, ok := lease.(interface{ Ready(context.Context) error })
+	if !ok {
+		return nil
+	}
+	err := l.Ready(ctx)
+	if err == nil || ctx.Err() != nil {
+		return context.Cause(ctx)
+	}
+	return fmt.Errorf("%w: %w", ErrNoLease, err)
+}
+
+// checkLease returns an error if the lease may end before a command could be ended.
+func (r *run) checkLease() error {
+	if r.lease == nil {
+		return nil
+	}
+	select {
+	case <-r.lease.Lost():
+		return fmt.Errorf("%w: %w", ErrNoLease, r.lease.Err())
+	default:
+	}
+	if end := r.deadline(); !end.IsZero() && time.Until(end) <= killMargin {
+		return fmt.Errorf("%w: %w", ErrNoLease, ErrUnconfirmed)
+	}
+	return nil
+}
+
+func (r *run) deadline() time.Time {
+	if r.lease == nil {
+		return time.Time{}
+	}
+	return r.lease.Deadline()
+}
+
+// leaseTimes returns when the supervisor ends the job if it hears no more from this program, and
+// plans the next renewal well before that.
+func (r *run) leaseTimes() (times ending.Lease) {
+	now, end := guard.Now(), r.deadline()
+	if end.IsZero() {
+		return times
+	}
+	times.Kill = max(now+time.Until(end)-killMargin, 1)
+	times.Term = times.Kill
+	if r.session != nil {
+		times.Term = max(min(times.Kill, times.Kill-r.session.Grace()+holderFirst), 1)
+	}
+	next := times.Term
+	if r.outcome.Lost {
+		next = times.Kill
+	}
+	r.renewAt = time.Now().Add(max((next-now)/4, minRenewal))
+	return times
+}
+
+// nextLeaseCheck returns the time until maintainLease must be called.
+func (r *run) nextLeaseCheck() time.Duration {
+	if r.renewAt.IsZero() {
+		return time.Hour
+	}
+	wait := time.Until(r.renewAt)
+	if !r.maySuspend() {
+		return wait
+	}
+	c := r.session.Conn()
+	if left := c.DoubtAfter() - c.Elapsed(); !r.suspended {
+		return min(wait, left)
+	}
+	return min(wait, slowPoll)
+}
+
+func (r *run) maintainLease() {
+	if !r.renewAt.IsZero() && !time.Now().Before(r.renewAt) {
+		r.request(guard.Request{Kind: guard.Renew, Lease: r.leaseTimes()})
+	}
+	if r.maySuspend() {
+		c := r.session.Conn()
+		r.setSuspended(c.Elapsed() >= c.DoubtAfter())
+	}
+}
+
+// maySuspend reports whether the job depends on a confirmed session. A lease without a deadline sends no
+// heartbeat, so its session is never confirmed.
+func (r *run) maySuspend() bool { return r.session != nil && !r.outcome.Lost && !r.deadline().IsZero() }
+
+// errDoubt ends a command with [SuspendTerm].
+var errDoubt = errors.New("no quorum of the servers has confirmed the session for half of its timeout or more")
+
+// setSuspended applies OnSuspend when the session has not been confirmed for too long, and undoes it when
+// the session is confirmed again.
+func (r *run) setSuspended(suspended bool) {
+	if suspended == r.suspended {
+		return
+	}
+	if r.suspended = suspended; !suspended {
+		r.notify(EventResumed, nil)
+		if r.OnSuspend == SuspendStop {
+			r.signal(syscall.SIGCONT)
+		}
+		return
+	}
+	r.notify(EventSuspended, nil)
+	switch r.OnSuspend {
+	case SuspendStop:
+		r.signal(syscall.SIGSTOP)
+	case SuspendTerm:
+		r.lose(errDoubt)
+	}
+}
+
+var errNoReason = errors.New("lost")
+
+// lose ends the job because the lease is lost.
+func (r *run) lose(why error) {
+	r.request(guard.Request{Kind: guard.End})
+	if !r.outcome.Lost {
+		r.message("%v: stopping the command", cmp.Or(why, errNoReason))
+	}
+	r.recordLoss(why)
+}
+
+// recordLoss records the first reason for the loss of the lease.
+func (r *run) recordLoss(why error) {
+	if !r.outcome.Lost {
+		r.outcome.Lost, r.outcome.LostErr = true, cmp.Or(why, errNoReason)
+		r.notify(EventLost, r.outcome.LostErr)
+	}
+}
+
+// notify sends an event of the lease.
+func (r *run) notify(what string, why error) {
+	if r.Notify == nil || r.lease == nil {
+		return
+	}
+	e := Event{Event: what}
+	if l, ok := r.lease.(interface{ Path() string }); ok {
+		e.Path = l.Path()
+	}
+	if l, ok := r.lease.(interface{ Node() string }); ok {
+		e.Node = l.Node()
+	}
+	if l, ok := r.lease.(interface{ Fence() int64 }); ok {
+		e.Fence = l.Fence()
+	}
+	if why != nil {
+		e.Reason = why.Error()
+	}
+	r.speaker.say(func() { r.Notify(e) })
+}

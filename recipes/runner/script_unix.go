@@ -1,0 +1,54 @@
+//go:build unix
+
+package runner
+
+import (
+	"bufio"
+	"errors"
+	"io"
+	"os"
+	"strings"
+
+	"github.com/zooctl/zooctl/internal/errtext"
+)
+
+// scriptShell runs a script without a #! line, as it does for flock, env and cron.
+const scriptShell = "/bin/sh"
+
+// firstLine returns as much of a file's first line as Linux reads.
+func firstLine(path string) (line string, readable bool) {
+	f, err := os.Open(path)
+	if err != nil {
+		return "", false
+	}
+	defer f.Close()
+	const maxLine = 256
+	line, _ = bufio.NewReader(io.LimitReader(f, maxLine)).ReadString('\n') // a cut line will do
+	return line, true
+}
+
+// isPlainScript reports whether a file that the kernel cannot execute is text, and not a program for another machine.
+func isPlainScript(path string) bool {
+	line, readable := firstLine(path)
+	return readable && !strings.ContainsRune(line, 0)
+}
+
+// explainScript says why the kernel reports a script as missing that exists.
+func explainScript(path string, err error) error {
+	if !errors.Is(err, ErrNotFound) {
+		return err
+	}
+	line, _ := firstLine(path)
+	line, isScript := strings.CutPrefix(line, "#!")
+	words := strings.Fields(line)
+	switch {
+	case !isScript || len(words) == 0:
+		return err
+	case len(words) == 1 && strings.HasSuffix(line, "\r\n"):
+		return errtext.New(ErrNotFound, "%s: its #! line ends with CRLF; save it with LF", path)
+	}
+	if _, failed := os.Stat(words[0]); failed == nil {
+		return err
+	}
+	return errtext.New(ErrNotFound, "%s: its interpreter %q is missing", path, words[0])
+}

@@ -1,0 +1,62 @@
+//go:build unix
+
+package runner
+
+import (
+	"os"
+	"os/signal"
+	"syscall"
+
+	"github.com/zooctl/zooctl/recipes/runner/internal/ending"
+	"github.com/zooctl/zooctl/recipes/runner/internal/guard"
+)
+
+// listen starts to handle the signals that Run passes on. A signal that this program was started to
+// ignore (nohup) stays ignored, here and in the command.
+func (r *run) listen() (stop func()) {
+	if r.IgnoreSignals {
+		return func() {}
+	}
+	r.signals, r.forwarded = make(chan os.Signal, 16), map[syscall.Signal]bool{}
+	for _, s := range []os.Signal{
+		syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGQUIT, syscall.SIGUSR1,
+		syscall.SIGUSR2, syscall.SIGWINCH, syscall.SIGCONT, syscall.SIGTSTP,
+	} {
+		if !signal.Ignored(s) {
+			signal.Notify(r.signals, s)
+		}
+	}
+	restore := func() {}
+	if r.SuspendSignals != nil {
+		restore = r.SuspendSignals()
+	}
+	return func() {
+		restore()
+		signal.Stop(r.signals)
+	}
+}
+
+// forward passes on a signal that this program has received.
+func (r *run) forward(s syscall.Signal) {
+	switch s {
+	case syscall.SIGTSTP:
+		r.stopWithJob()
+		return
+	case syscall.SIGCONT:
+		r.needsTerminal = false
+		r.giveTerminal() // this program may be in the foreground again
+	}
+	r.signal(s)
+	r.forwarded[s] = true
+	if ending.AsksToEnd(s) && (s != syscall.SIGHUP || r.firstEnded) { // otherwise the supervisor finds out whether it was a reload
+		r.interrupt(s)
+	}
+}
+
+func (r *run) signal(s syscall.Signal) { r.request(guard.Request{Kind: guard.Forward, Signal: s}) }
+
+func (r *run) interrupt(s syscall.Signal) {
+	if r.Interrupted != nil {
+		r.Interrupted(s)
+	}
+}
