@@ -39,6 +39,9 @@ compat: ## check that what worked with the releases works: programs, scripts, st
 everyday: ## check that jobs finish, with default flags and many processes; sleeps for two minutes
 	ZOOCTL_TEST_EVERYDAY=required $(gotest) -count=1 -v ./scripts/everyday
 
+wrappers: ## run jobs among su, sudo, timeout, cron and the like, and end them in every way; needs 'make tools' and root
+	ZOOCTL_TEST_WRAPPERS=required $(gotest) -count=1 -parallel 24 ./scripts/wrappers
+
 suites: ## run the tests of kazoo and go-zookeeper on embedded servers; needs 'make tools'
 	ZOOCTL_TEST_SUITES=required $(gotest) -count=1 -v ./scripts/suites
 

@@ -8,6 +8,7 @@ import (
 	"golang.org/x/term"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/child"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops/reexec"
 )
@@ -21,7 +22,7 @@ func Main(args []string) int {
 }
 
 // A lock, a semaphore or a membership that is held for a script has a process of its own.
-var _ = reexec.Register(cli.RoleHold, func() int { return mainLine(os.Args[1:], true) })
+var _ = reexec.Register(child.HolderRole, func() int { return mainLine(os.Args[1:], true) })
 
 // mainLine runs the command line of this process. background is set in the background process of a hold.
 func mainLine(args []string, background bool) int {
@@ -32,14 +33,7 @@ func mainLine(args []string, background bool) int {
 		Terminal: isTerminal(os.Stdout), CanPrompt: isTerminal(os.Stdin) && isTerminal(os.Stderr),
 	})
 	app.Shell.Background = background
-	defer func() { // last
-		switch {
-		case app.Shell.ChildInterrupted:
-			cli.InterruptSelf(0) // its group
-		case app.Shell.Interrupted:
-			cli.InterruptSelf(os.Getpid())
-		}
-	}()
+	defer app.Shell.DieIfInterrupted() // last
 	ctx, stop := app.Shell.Listen(context.Background())
 	defer stop()
 	defer app.Shell.Close()

@@ -161,7 +161,7 @@ func TestLockOutlivesAShortCommand(t *testing.T) {
 	ended := make(chan struct{})
 	go func() {
 		o, err := recipes.RunLocked(ctx, dial(t, s), "/j", recipes.LockOptions{Terms: recipes.Terms{MinHold: time.Hour}},
-			runner.Command{Argv: []string{"sh", "-c", "exit 3"}, Muffle: func() func() { return func() { close(ended) } }})
+			runner.Command{Argv: []string{"sh", "-c", "exit 3"}, SuspendSignals: func() func() { return func() { close(ended) } }})
 		if err != nil {
 			t.Error(err)
 		}

@@ -153,6 +153,7 @@ func (a *App) Begin(cmd *cobra.Command) error {
 	if err := a.checkRepeatedFlags(cmd); err != nil {
 		return err
 	}
+	pointToWait(a, cmd)
 	if spec.Of(cmd).Access != spec.AccessWrite || spec.Has(cmd, spec.Gated) {
 		return nil
 	}

@@ -22,6 +22,13 @@ func (w *WaitFlag) Flag(cmd *cobra.Command) {
 	spec.WaitVar(cmd, (*time.Duration)(&w.Time))
 }
 
+// pointToWait tells a user of flock, whose --timeout limits the wait, that it has another meaning here.
+func pointToWait(a *App, cmd *cobra.Command) {
+	if cmd.Flags().Changed("timeout") && spec.Waits(cmd) && !spec.WaitOf(cmd).Given && !cmd.Flags().Changed("try") && a.timeout > 0 {
+		a.Notice(fmt.Sprintf("--timeout does not limit a wait; to give up after %v, use -w %[1]v", time.Duration(a.timeout)))
+	}
+}
+
 // minWait is the minimum time that remains of a long wait after connecting.
 const minWait = time.Second
 
@@ -60,7 +67,7 @@ func TimeoutCause(ctx context.Context, err error) error {
 // StartGuard starts a guard process that closes the session if zooctl is killed, so that waiters go
 // on at once and not after the session timeout.
 func (a *App) StartGuard(conn *ops.Conn) {
-	if a.Line.Running.unguarded {
+	if a.Line.Running.options.NoGuard {
 		return
 	}
 	if err := runner.Guard(conn); err != nil && !errors.Is(err, runner.ErrUnsupported) {

@@ -1,11 +1,14 @@
 package cli
 
 import (
+	"context"
 	"maps"
+	"syscall"
 
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/config"
+	"github.com/zooctl/zooctl/cmd/internal/child"
 	"github.com/zooctl/zooctl/cmd/internal/exit"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/internal/target"
@@ -14,6 +17,33 @@ import (
 )
 
 // This file has the names that were released, and that zooctl itself no longer uses.
+
+// RoleHold is the role of the background process that holds a lock or an ephemeral znode.
+//
+// Deprecated: only zooctl starts that process.
+const RoleHold = child.HolderRole
+
+// InterruptSelf ends this program by SIGINT. With the target 0, its process group gets the signal, too.
+//
+// Deprecated: use [ShellState.DieIfInterrupted].
+func InterruptSelf(target int) { child.Death{Signal: syscall.SIGINT, Group: target == 0}.Die() }
+
+// Mute leaves signals to the line editor or to a child until restore is called.
+//
+// Deprecated: use [Signals].
+func (a *App) Mute() (restore func()) { return Signals(a).Suspend() }
+
+// OutlastReloads keeps SIGHUP from ending the line until restore is called.
+//
+// Deprecated: use [Signals].
+func (a *App) OutlastReloads() (restore func()) { return Signals(a).OutlastReloads() }
+
+// TwoStepSignals ends begin at the first signal, and ctx at a later one.
+//
+// Deprecated: use [Signals].
+func (a *App) TwoStepSignals(parent context.Context) (ctx, begin context.Context, stop func()) {
+	return Signals(a).TwoSteps(parent, a.Notice)
+}
 
 // Reads returns the annotations of a command that writes no znode, unless codes has 74.
 //

@@ -1,31 +1,19 @@
 package cli
 
 import (
-	"bufio"
-	"bytes"
 	"context"
-	"encoding/json"
-	"errors"
-	"fmt"
 	"io"
 	"os"
-	"os/exec"
 	"slices"
 	"strings"
-	"sync"
-	"syscall"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/zooctl/zooctl/cmd/internal/child"
 	"github.com/zooctl/zooctl/cmd/internal/target"
-	"github.com/zooctl/zooctl/ops/reexec"
 	"github.com/zooctl/zooctl/recipes/hold"
 )
-
-// RoleHold is the role of the background process that holds a lock or an ephemeral znode. It writes its
-// messages to stderr and, once it is the holder, the command's answer between two NUL bytes.
-const RoleHold = "background"
 
 // HoldFor is the value of --pid. A background process of zooctl holds a lock or an ephemeral znode until that
 // process ends.
@@ -47,46 +35,18 @@ func (a *App) InBackground(cmd *cobra.Command, h HoldFor, args []string, keep fu
 		return UsageErrorf(cmd, "--pid: %d is this command itself, as $BASHPID is within $(…): set me=$BASHPID first, and give $me", h.PID)
 	}
 	if !a.Shell.Background {
-		return a.detach(cmd, args)
+		return startHolder(a, cmd, args)
 	}
-	if err := json.NewDecoder(a.In).Decode(&a.Shell.Secrets); err != nil {
-		return err
-	}
-	gone, err := hold.Ended(h.PID)
-	if err != nil {
-		return err
-	}
-	line := cmd.Context()
-	ctx, cancel := context.WithCancel(line)
-	defer cancel()
-	told := make(chan struct{})
-	go func() { // ends with this process at the latest
-		<-gone
-		cancel()
-	}()
-	go func() { // ends with the process that waits for the answer
-		_, _ = io.Copy(io.Discard, a.In)
-		select {
-		case <-told:
-		default:
-			cancel() // it was killed: no process knows of the lock
-		}
-	}()
-	var answer bytes.Buffer
-	a.Out = &answer
-	err = keep(ctx, sync.OnceFunc(func() {
-		close(told)
-		_, _ = a.Err.Write(append(append([]byte{0}, answer.Bytes()...), 0)) // without a reader there is no waiter
-	}))
-	if ctx.Err() != nil && line.Err() == nil {
-		return nil
-	}
-	return err
+	holding := child.Holding{PID: h.PID, In: a.In, Err: a.Err, Secrets: &a.Shell.Secrets}
+	return holding.Serve(cmd.Context(), func(ctx context.Context, answer io.Writer, held func()) error {
+		a.Out = answer
+		return keep(ctx, held)
+	})
 }
 
-// detach runs the command line again in the background. It returns when that process is the holder, or with
+// startHolder runs the command line again in the background. It returns when that process is the holder, or with
 // its exit status.
-func (a *App) detach(cmd *cobra.Command, args []string) error {
+func startHolder(a *App, cmd *cobra.Command, args []string) error {
 	if _, err := a.DialConfig(cmd.Context(), 0); err != nil { // it asks for secrets, which has to happen on the terminal
 		return err
 	}
@@ -94,76 +54,14 @@ func (a *App) detach(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
-	run, err := reexec.Command(RoleHold, "zooctl", resolverOf(a).BackgroundEnvironment(t))
-	if err != nil {
-		return err
-	}
-	run.Args = append(run.Args, a.retyped(cmd, args)...)
-	apart(run)
-	waits, err := run.StdinPipe()
-	if err != nil {
-		return err
-	}
-	defer waits.Close()
-	says, err := run.StderrPipe()
-	if err != nil {
-		return err
-	}
-	defer says.Close()
-	if err := run.Start(); err != nil {
-		return err
-	}
-	_ = json.NewEncoder(waits).Encode(a.Shell.TypedSecrets()) // if the process has died, its exit status explains why
-	stop := context.AfterFunc(cmd.Context(), func() { _ = run.Process.Signal(syscall.SIGTERM) })
-	defer stop()
-	r := bufio.NewReader(says)
-	err = copyUntil(0, a.Err, r)
-	if err == nil {
-		if err = copyUntil(0, a.Out, r); err == nil {
-			return run.Process.Release()
-		}
-	}
-	if !errors.Is(err, io.EOF) {
-		return err
-	}
-	err = run.Wait()
-	if ctx := cmd.Context(); ctx.Err() != nil {
-		return context.Cause(ctx)
-	}
-	if exit, ok := errors.AsType[*exec.ExitError](err); ok && exit.Exited() {
-		return Reported(exit.ExitCode())
-	}
-	if err == nil {
-		err = errors.New("it ended before it held anything")
-	}
-	return fmt.Errorf("the process in the background: %w", err)
+	return child.Holder{
+		Words: retypedLine(a, cmd, args), Env: resolverOf(a).BackgroundEnvironment(t), Secrets: a.Shell.TypedSecrets(), Out: a.Out, Err: a.Err,
+	}.Start(cmd.Context())
 }
 
-// copyUntil copies input up to a delimiter, without buffering it. It fails with io.EOF if the delimiter is
-// missing.
-func copyUntil(end byte, w io.Writer, r *bufio.Reader) error {
-	for {
-		if _, err := r.Peek(1); err != nil {
-			return err
-		}
-		text, _ := r.Peek(r.Buffered())
-		part, _, over := bytes.Cut(text, []byte{end})
-		if _, err := w.Write(part); err != nil {
-			return err
-		}
-		n := len(part)
-		if over {
-			n++
-		}
-		if _, err := r.Discard(n); err != nil || over {
-			return err
-		}
-	}
-}
-
-// retyped rebuilds the command line with its flags, those of the enclosing shell, and new arguments. The user
+// retypedLine rebuilds the command line with its flags, those of the enclosing shell, and new arguments. The user
 // has answered all questions by then.
-func (a *App) retyped(cmd *cobra.Command, args []string) []string {
+func retypedLine(a *App, cmd *cobra.Command, args []string) []string {
 	words := strings.Fields(CommandName(cmd))
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
 		// The environment passes on the shell's ensemble, and its settings.

@@ -35,7 +35,7 @@ func (a *App) mayPage(v render.View) bool {
 
 // Paged calls write with stdout, or with a writer that starts a pager once the window is full.
 func (a *App) Paged(ctx context.Context, write func(io.Writer) error) error {
-	s := pager.Screen{Out: a.Out, Err: a.Err, SuspendSignals: a.Mute}
+	s := pager.Screen{Out: a.Out, Err: a.Err, SuspendSignals: Signals(a).Suspend}
 	s.Columns, s.Rows = a.Window()
 	// A script never waits for a key, even if it prints to a terminal.
 	if s.Rows > 0 && a.CanPrompt() && !a.NoPager && (a.atPrompt() || (!a.Shell.InShell && pager.IsForegroundJob(a.Out))) {

@@ -11,6 +11,3 @@ import (
 func WhileRead(parent context.Context, _ io.Writer) (ctx context.Context, stop func()) {
 	return context.WithCancel(parent)
 }
-
-// wasOpen returns false: this system has no file descriptors.
-func wasOpen(int) bool { return false }

@@ -60,10 +60,3 @@ func isUnread(file *os.File) bool {
 	})
 	return err == nil && gone
 }
-
-// wasOpen reports whether file descriptor n was inherited. Descriptors that this program opens, such as
-// sockets, are close-on-exec.
-func wasOpen(n int) bool {
-	flags, err := unix.FcntlInt(uintptr(n), unix.F_GETFD, 0)
-	return err == nil && flags&unix.FD_CLOEXEC == 0
-}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/zooctl/zooctl/cmd/internal/child"
 	"github.com/zooctl/zooctl/cmd/internal/exit"
 	"github.com/zooctl/zooctl/cmd/internal/outcome"
 	"github.com/zooctl/zooctl/cmd/render"
@@ -56,12 +57,12 @@ func (a *App) Report(ctx context.Context, err error) int {
 		return a.reportEach(failures)
 	}
 	p := a.Explain(err)
-	if sig, ok := ended(ctx, err); ok {
-		a.Shell.Interrupted = sig == int(syscall.SIGINT) && !a.Shell.InShell
+	if sig, ok := child.SignalOf(ctx, err); ok {
+		a.Shell.planDeath(child.DeathBy(sig))
 		if p.Code != exit.OutcomeUnknown {
-			return SignalBase + sig
+			return SignalBase + int(sig)
 		}
-		p.Code = SignalBase + sig // the error is still shown
+		p.Code = SignalBase + int(sig) // the error is still shown
 	}
 	a.ShowProblem(p)
 	if bad, ok := errors.AsType[*panicked](err); ok && a.trace {

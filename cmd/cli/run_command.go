@@ -5,13 +5,14 @@ import (
 	"context"
 	"errors"
 	"strings"
+	"syscall"
+	"time"
 
 	"github.com/spf13/cobra"
 
+	"github.com/zooctl/zooctl/cmd/internal/child"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/internal/errtext"
-	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/recipes/lease"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
@@ -24,6 +25,12 @@ func (a *App) RunsCommand(cmd *cobra.Command, most int, run func(cmd *cobra.Comm
 	cmd.ValidArgsFunction = a.CompletePaths(most)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		paths, argv, err := CutAtDash(cmd, args)
+		if line := cmd.Flags().Lookup(shellLineFlag); line != nil && line.Changed {
+			if argv != nil {
+				return UsageErrorf(cmd, "-c and a command after -- exclude each other")
+			}
+			argv = []string{cmp.Or(a.Shell.Getenv("SHELL"), "/bin/sh"), "-c", line.Value.String()}
+		}
 		wanted := "PATH"
 		if most > 1 {
 			wanted = "PATH…"
@@ -32,14 +39,21 @@ func (a *App) RunsCommand(cmd *cobra.Command, most int, run func(cmd *cobra.Comm
 		case err != nil:
 			return err
 		case argv == nil:
-			return Misused(cmd, "a command is missing: want %s -- CMD [ARG…]", wanted)
+			return UsageErrorf(cmd, "a command is missing: want %s -- CMD [ARG…]", wanted)
 		case len(paths) == 0, len(paths) > most:
-			return Misused(cmd, "want %s before --, got %d arguments", wanted, len(paths))
+			return UsageErrorf(cmd, "want %s before --, got %d arguments", wanted, len(paths))
 		}
 		return run(cmd, a.Paths(paths), argv)
 	}
 	a.RunFlags(cmd)
 	return cmd
+}
+
+const shellLineFlag = "command"
+
+// ShellLineFlag lets a command of [App.RunsCommand] take a line for the user's shell, as flock does.
+func ShellLineFlag(cmd *cobra.Command) {
+	cmd.Flags().StringP(shellLineFlag, "c", "", "run `LINE` with $SHELL -c, in place of -- CMD")
 }
 
 // CutAtDash splits the arguments into those before "--" and the command after it, if any.
@@ -48,44 +62,62 @@ func CutAtDash(cmd *cobra.Command, args []string) (before, argv []string, err er
 	case -1:
 		return args, nil, nil
 	case len(args):
-		return nil, nil, Misused(cmd, "a command is missing after --")
+		return nil, nil, UsageErrorf(cmd, "a command is missing after --")
 	default:
 		return args[:dash], args[dash:], nil
 	}
 }
 
-// ChildCommand returns the command argv, set up to work on the ensemble of the line: with the line's
-// input, output and signals, and with the servers in its environment. In a script of
-// lines its input is empty: the lines that follow are not the command's.
-func (a *App) ChildCommand(t *Target, argv []string) runner.Command {
+// Child returns the command argv with the line's input, output and signals, and the environment env. In a script
+// of lines its input is empty: the lines that follow are not the command's.
+func Child(a *App, argv, env []string) runner.Command {
 	run := runner.Command{
-		Argv: argv, Stdout: a.Out, Stderr: a.Err, Muffle: a.Mute, Deaf: a.Shell.inJob,
-		Env:  resolverOf(a).ChildEnvironment(t),
-		Tell: a.Notice,
+		Argv: argv, Env: child.WithZooctlOnPath(env), Stdout: a.Out, Stderr: a.Err, Grace: time.Duration(a.Line.Running.Grace),
+		SuspendSignals: a.Shell.signals.Suspend, IgnoreSignals: a.Shell.inJob, JobControl: !a.Shell.InShell,
+		OnMessage: a.Notice, OnWarning: a.Warn,
+		OnGuardKilled: child.Kill, // 'kill -9 $PPID' means zooctl
 	}
 	if a.In != NoInput {
 		run.Stdin = a.In
 	}
-	a.Line.Running.apply(&run)
+	a.Line.Running.options.Apply(&run)
 	return run
+}
+
+// ChildCommand returns a [Child] that works on the ensemble t.
+func (a *App) ChildCommand(t *Target, argv []string) runner.Command {
+	return Child(a, argv, resolverOf(a).ChildEnvironment(t))
+}
+
+// RunStep runs a child that is one step of the line, and returns its exit code. A signal that interrupts the
+// child ends the line with an error, whatever that code is.
+func RunStep(ctx context.Context, a *App, run runner.Command) (code int, err error) {
+	var interrupted syscall.Signal
+	run.Interrupted = func(s syscall.Signal) { interrupted = s }
+	o, err := runner.Run(ctx, run, nil)
+	if sig, ok := errors.AsType[*runner.SignalError](err); ok {
+		interrupted = sig.Signal
+	} else if o.Typed {
+		interrupted = o.Signal
+		a.Shell.planDeath(child.DeathAfter(o))
+	}
+	if interrupted != 0 {
+		err = child.Signalled{Signal: interrupted}
+	}
+	return o.Code, err
 }
 
 // ChildResult converts the outcome of a child that ran under a lock, permit or leadership at path into the
 // command's error.
 func (a *App) ChildResult(ctx context.Context, cmd *cobra.Command, path string, o runner.Outcome, err error) error {
 	if sig, ok := errors.AsType[*runner.SignalError](err); ok {
-		return signalled{sig.Signal}
+		return child.Signalled{Signal: sig.Signal}
 	}
+	a.Shell.planDeath(child.DeathAfter(o))
 	if o.Lost {
-		err = cmp.Or(o.LostErr, ErrExpired)
-		hint := "its command ended before another client could take over"
-		if errors.Is(err, lease.ErrDeleted) || errors.Is(err, ops.ErrSessionExpired) { // the session ended before the command did
-			hint = "another client may have taken over before its command had ended"
-		}
-		return &Failure{Op: CommandName(cmd), Path: path, Err: &lost{err}, Hint: hint}
+		return child.Loss(CommandName(cmd), path, o)
 	}
 	if err == nil {
-		a.Shell.ChildInterrupted = o.Typed && !a.Shell.InShell
 		return Exit(o.Code)
 	}
 	if ctx.Err() != nil {
@@ -105,10 +137,3 @@ func TrimPath(err error, path string) error {
 	}
 	return errtext.New(err, "%s", text)
 }
-
-// lost is the loss of a lock, permit or leadership while a child ran. It hides its cause, so that the exit
-// code is always 79.
-type lost struct{ why error }
-
-func (l *lost) Error() string        { return "lost while running: " + l.why.Error() }
-func (l *lost) Is(target error) bool { return target == ErrExpired }

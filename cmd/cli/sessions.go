@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/sdnotify"
 	"github.com/zooctl/zooctl/internal/session"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -34,12 +35,21 @@ func Sessions(a *App) *session.Loop[*ops.Conn] {
 	}
 }
 
-// reportSession tells the user that a command has lost its session, or has no server.
+// reportSession tells the user and systemd that a command has lost its session, or has no server.
 func reportSession(a *App, c session.Change) {
-	if c.State != session.Connected {
-		a.Notice(c.String())
+	if c.State == session.Connected {
+		sdnotify.Connected()
+		return
+	}
+	a.Notice(c.String())
+	if SpeaksForUnit(a) {
+		sdnotify.Waiting(c.String())
 	}
 }
+
+// SpeaksForUnit reports whether the line reports its state to systemd. A service does that from a start script,
+// too. A 'lock run' there is only a step, and the unit is not ready because of it.
+func SpeaksForUnit(a *App) bool { return a.Line.service || sdnotify.IsMainProcess() }
 
 // NameChosenEnsemble says in a script which ensemble a recipe works on, if only 'context use' has chosen it.
 func NameChosenEnsemble(a *App) {

@@ -2,12 +2,12 @@ package cli
 
 import (
 	"context"
-	"os"
 	"sync"
 	"sync/atomic"
 
 	"github.com/spf13/cobra"
 
+	"github.com/zooctl/zooctl/cmd/internal/child"
 	"github.com/zooctl/zooctl/cmd/internal/target"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/localcluster"
@@ -17,38 +17,35 @@ import (
 // ShellState is what the lines of one shell share. Only the goroutine that runs
 // the lines touches it, except for Muted and, while a line is typed, conns and Secrets.
 type ShellState struct {
-	Getenv           func(string) string
-	newRoot          func(*App) *cobra.Command // the tree of commands for one line
-	mu               sync.Mutex                // guards conns and Secrets, which completion reads, too
-	conns            map[string]*ops.Conn      // by target
-	Secrets          map[string][]byte         // typed for --auth
-	Dir              string                    // where relative paths start
-	PreviousDir      string                    // where 'cd -' goes
-	InShell          bool                      // a shell runs the lines
-	Ensemble         Ensemble                  // chosen for the shell's lines
-	kept             *target.Kept              // nil outside a shell and browse
-	Interactive      bool                      // a user types the lines, at a prompt or in browse
-	Background       bool                      // this is the background process of a hold
-	Sources          int                       // depth of nested source commands
-	Script           bool                      // the lines are read from stdin
-	MidLine          bool                      // the last answer did not end with a newline
-	Demo             *localcluster.Cluster     // the throw-away ensemble of the shell, if it has one
-	Typed            func() []string           // the lines typed at the prompt, oldest first
-	Exited           bool                      // 'exit' has run
-	ExitStatus       int                       // the status that 'exit' was given
-	ChildInterrupted bool                      // Ctrl-C went to a child that had the terminal
-	Jobs             jobs                      // lines in the background
-	inJob            bool                      // the line runs in the background of a shell, and gets no signals
-	toldForms        map[string]bool           // the zooctl equivalents of zkCli.sh commands that were shown already
-	files            map[int]*os.File          // see inherited
-	Muted            atomic.Int32              // while above 0, a child or the line editor handles signals
-	muteRequests     chan chan struct{}        // asks the listener to stop, after the signals that came before
-	listenerDone     chan struct{}             // closed when the listener has ended
-	reloads          atomic.Int32              // while above 0, SIGHUP is a reload
-	hadTerminal      atomic.Bool               // there was a controlling terminal when reloads began
-	LastSignal       atomic.Int32              // the last signal
+	Getenv      func(string) string
+	newRoot     func(*App) *cobra.Command // the tree of commands for one line
+	mu          sync.Mutex                // guards conns and Secrets, which completion reads, too
+	conns       map[string]*ops.Conn      // by target
+	Secrets     map[string][]byte         // typed for --auth
+	Dir         string                    // where relative paths start
+	PreviousDir string                    // where 'cd -' goes
+	InShell     bool                      // a shell runs the lines
+	Ensemble    Ensemble                  // chosen for the shell's lines
+	kept        *target.Kept              // nil outside a shell and browse
+	Interactive bool                      // a user types the lines, at a prompt or in browse
+	Background  bool                      // this is the background process of a hold
+	Sources     int                       // depth of nested source commands
+	Script      bool                      // the lines are read from stdin
+	MidLine     bool                      // the last answer did not end with a newline
+	Demo        *localcluster.Cluster     // the throw-away ensemble of the shell, if it has one
+	Typed       func() []string           // the lines typed at the prompt, oldest first
+	Exited      bool                      // 'exit' has run
+	ExitStatus  int                       // the status that 'exit' was given
+	Jobs        child.Lines               // lines in the background
+	inJob       bool                      // the line runs in the background of a shell, and gets no signals
+	toldForms   map[string]bool           // the zooctl equivalents of zkCli.sh commands that were shown already
+	Muted       atomic.Int32              // while above 0, a child or the line editor handles signals
+	LastSignal  atomic.Int32              // the last signal
+	signals     *child.Signals            // nil until Listen
+	death       child.Death               // of the program, after its line
 
-	Interrupted bool // SIGINT ended the line, and so this program
+	Interrupted      bool // SIGINT ended the line, and so this program
+	ChildInterrupted bool // the same, but Ctrl-C went only to a child that had the terminal
 
 	Aliases map[string][]string // the words that a name stands for at the beginning of a line
 	// CompletePath suggests znodes at a prompt, unless it returns false; nil where there is no prompt.
@@ -69,16 +66,4 @@ func (s *ShellState) Close() {
 	for _, conn := range all {
 		_ = conn.Close() // the session ends either way
 	}
-}
-
-// inherited returns the open file descriptor n as a file. The file is kept, so that the garbage
-// collector does not close it.
-func (s *ShellState) inherited(n int) *os.File {
-	if s.files[n] == nil {
-		if s.files == nil {
-			s.files = make(map[int]*os.File)
-		}
-		s.files[n] = os.NewFile(uintptr(n), "status")
-	}
-	return s.files[n]
 }

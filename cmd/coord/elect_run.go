@@ -58,7 +58,7 @@ CMD is told what it holds, and ended, as 'zooctl help lock run' says.` + cli.Lat
 		if !lead.Try {
 			a.KeepTrying()
 		}
-		defer a.OutlastReloads()()
+		defer cli.Signals(a).OutlastReloads()()
 		return lead.run(a, cmd, paths, argv, func(ctx context.Context, c holding.Client, child runner.Command) (holding.Result, error) {
 			if onLost != "" {
 				candidate.OnLost = new(a.ChildCommand(a.Line.Target, []string{"sh", "-c", onLost}))

@@ -63,7 +63,7 @@ func (f *lockFlags) run(a *cli.App, cmd *cobra.Command, paths, argv []string, ho
 func holdingClient(a *cli.App) holding.Client {
 	c := holding.Client{
 		Sessions: cli.Sessions(a), AskedTimeout: a.Line.Target.SessionTimeout, WaitLeft: a.WaitLeft,
-		Notice: a.Notice, OnEvent: a.NotifyStatus,
+		Notice: a.Notice, OnEvent: a.NotifyStatus, SpeaksForUnit: cli.SpeaksForUnit(a),
 	}
 	if a.CanPrompt() && !a.Quiet {
 		c.Terminal = a.Err

@@ -135,7 +135,7 @@ func lineShell(a *cli.App) *shell.Shell {
 		OnMessage:      line.Notice,
 		Leave:          func() (int, bool) { return a.Shell.ExitStatus, a.Shell.Exited },
 		Secret:         cli.HoldsSecret,
-		SuspendSignals: a.Mute,
+		SuspendSignals: cli.Signals(a).Suspend,
 		Busy:           func() bool { return a.Shell.Muted.Load() > 1 }, // the shell itself accounts for 1
 	}
 	s.Start = func(ctx context.Context, words []string) int {
@@ -153,12 +153,14 @@ func readsInput(cmd *cobra.Command) bool {
 // system runs a line of the system's shell, on the ensemble of this one. The line has the
 // terminal while it runs, and nothing that it starts outlives it.
 func system(ctx context.Context, a *cli.App, text string, in io.Reader) int {
-	run := runner.Command{Argv: []string{"sh", "-c", text}, Stdin: in, Stdout: a.Out, Stderr: a.Err, Muffle: a.Mute, Tell: a.Notice}
+	var env []string
 	if t, err := a.Target(ctx); err == nil { // the line may need none
-		run.Env = a.ShellEnvironment(t)
+		env = a.ShellEnvironment(t)
 	} else if e := a.Shell.Ensemble; e.Count() > 0 { // zooctl must fail there too, and not use another ensemble
-		run.Env = append(os.Environ(), "ZOOCTL_SERVERS="+e.Servers, "ZOOCTL_CLUSTER="+e.Cluster, "ZOOCTL_CONTEXT="+e.Context)
+		env = append(os.Environ(), "ZOOCTL_SERVERS="+e.Servers, "ZOOCTL_CLUSTER="+e.Cluster, "ZOOCTL_CONTEXT="+e.Context)
 	}
+	run := cli.Child(a, []string{"sh", "-c", text}, env)
+	run.Stdin = in
 	o, err := runner.Run(ctx, run, nil)
 	return a.Report(ctx, a.ChildResult(ctx, nil, "", o, err))
 }

@@ -76,7 +76,7 @@ func poolWorker(a *cli.App, cmd *cobra.Command, path string, opts pool.WorkerOpt
 	if err != nil {
 		return err
 	}
-	ctx, begin, stop := a.TwoStepSignals(cmd.Context())
+	ctx, begin, stop := cli.Signals(a).TwoSteps(cmd.Context(), a.Notice)
 	defer stop()
 	opts.Do, opts.Drain = pool.CommandWith(run, replace), begin.Done()
 	opts.OnMessage = a.Notice
@@ -106,7 +106,6 @@ func parallelCommand(a *cli.App, cmd *cobra.Command, argv []string) (runner.Comm
 	}
 	run := a.ChildCommand(t, argv)
 	run.Stdin = nil
-	run.Muffle = nil
-	run.Deaf = true
+	run.IgnoreSignals = true
 	return run, run.Check()
 }

@@ -82,7 +82,7 @@ func queueWork(a *cli.App, cmd *cobra.Command, path string, flags queueFlags, op
 	if err != nil {
 		return err
 	}
-	ctx, begin, stop := a.TwoStepSignals(cmd.Context())
+	ctx, begin, stop := cli.Signals(a).TwoSteps(cmd.Context(), a.Notice)
 	defer stop()
 	opts.Stop, opts.Tell = begin.Done(), a.Notice
 	if !opts.Drain {

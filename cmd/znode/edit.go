@@ -137,13 +137,13 @@ func edit(a *cli.App, cmd *cobra.Command, g *gate.Gate, path string, seen ops.St
 	}
 	editor := cmp.Or(a.Shell.Getenv("VISUAL"), a.Shell.Getenv("EDITOR"), "vi")
 	run := a.ChildCommand(t, []string{"sh", "-c", editor + ` "$1"`, "sh", file}) // it may have arguments
-	o, err := runner.Run(cmd.Context(), run, nil)
+	code, err := cli.RunStep(cmd.Context(), a, run)
 	if err != nil {
 		return err
 	}
-	if o.Code != 0 {
-		a.Notice(fmt.Sprintf("edit %s: the editor ended with %d; the znode is unchanged", path, o.Code))
-		return cli.Exit(o.Code)
+	if code != 0 {
+		a.Notice(fmt.Sprintf("edit %s: the editor ended with %d; the znode is unchanged", path, code))
+		return cli.Exit(code)
 	}
 	text, err := os.ReadFile(file)
 	if err != nil {

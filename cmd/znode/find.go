@@ -193,12 +193,12 @@ func runForEach(a *cli.App, cmd *cobra.Command, conn *ops.Conn, argv []string, f
 		}
 		run.Env = append(run.Env, "ZOOCTL_PATH="+v.Path)
 		run.Stdin = bytes.NewReader(values[0].Data)
-		o, err := runner.Run(ctx, run, nil)
+		code, err := cli.RunStep(ctx, a, run)
 		if err != nil {
 			return err
 		}
-		if o.Code != 0 {
-			status = o.Code
+		if code != 0 {
+			status = code
 		}
 	}
 	return cli.Exit(status)

@@ -142,9 +142,9 @@ func filterThrough(a *cli.App, cmd *cobra.Command, argv []string, path string, c
 		run := a.ChildCommand(t, argv)
 		run.Env = append(run.Env, "ZOOCTL_PATH="+path)
 		run.Stdin, run.Stdout = bytes.NewReader(data), &out
-		o, err := runner.Run(cmd.Context(), run, nil)
-		if err == nil && o.Code != 0 {
-			*code, err = o.Code, errUnchanged
+		status, err := cli.RunStep(cmd.Context(), a, run)
+		if err == nil && status != 0 {
+			*code, err = status, errUnchanged
 		}
 		return out.Bytes(), err
 	}, err

@@ -193,7 +193,7 @@ func reaction(a *cli.App, t *cli.Target, argv []string, diff bool) func([]watch.
 			_ = enc.Encode(changeOf(e, true, diff)) // writing to a buffer cannot fail
 		}
 		run := a.ChildCommand(t, argv)
-		run.Muffle = nil // a signal that ends the child also ends the watch
+		run.SuspendSignals = nil // a signal that ends the child also ends the watch
 		run.Stdin = &lines
 		run.Env = append(run.Env, variables(events)...)
 		return run

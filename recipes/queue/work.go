@@ -77,7 +77,7 @@ func (q *Queue) Work(ctx context.Context, cmd runner.Command, o WorkOptions) err
 	if cmd.Env == nil {
 		cmd.Env = os.Environ()
 	}
-	cmd.Muffle, cmd.Deaf = nil, true
+	cmd.IgnoreSignals = true
 	w := &worker{q: q, cmd: cmd, WorkOptions: o}
 	node, err := q.register(ctx, recipelayout.QueueWorkers)
 	if err != nil {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/zooctl/zooctl/internal/callback"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/internal/job"
 	"github.com/zooctl/zooctl/recipes/runner"
@@ -14,15 +15,16 @@ import (
 const envKey = "ZOOCTL_KEY"
 
 // Command returns a function for [Options.Do] that runs a command for each key, with the key in ZOOCTL_KEY and
-// the variables of its lock. The command's Tell gets a message when it ends by itself.
+// the variables of its lock. The command's OnMessage gets a message when it ends by itself.
 func Command(c runner.Command) func(ctx context.Context, key string, lock *recipes.Held) {
+	onMessage := callback.Or(c.OnMessage, c.Tell) //nolint:staticcheck // callers may still set it
 	return func(ctx context.Context, key string, lock *recipes.Held) {
 		r := job.Try{
 			Command: c, Lease: lock, Env: []string{envKey + "=" + key},
 			Lock: job.Lock{Path: lock.Path(), Node: lock.Node(), Fence: lock.Fence()}, FenceNodes: []string{lock.Node()},
 		}.Run(ctx)
-		if ctx.Err() == nil && lock.Err() == nil && c.Tell != nil {
-			c.Tell(fmt.Sprintf("the command for %s has ended; starting it again: %s", key, cmp.Or(r.Why, "exit code 0")))
+		if ctx.Err() == nil && lock.Err() == nil && onMessage != nil {
+			onMessage(fmt.Sprintf("the command for %s has ended; starting it again: %s", key, cmp.Or(r.Why, "exit code 0")))
 		}
 	}
 }

@@ -22,6 +22,7 @@ part() {
 part tools || exit
 export ZOOCTL_TEST_PROGRAMS=required
 part test
+part wrappers
 # Alone: the recorded cluster has fixed ports, which another part's cluster could take.
 ZOOCTL_TEST_REPEATED=skip part compat
 

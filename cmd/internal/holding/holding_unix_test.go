@@ -65,7 +65,7 @@ func (u *user) endSession(t *testing.T) {
 }
 
 func shell(script string, args ...string) runner.Command {
-	return runner.Command{Argv: append([]string{"sh", "-c", script, "sh"}, args...), Deaf: true, NoGuard: true}
+	return runner.Command{Argv: append([]string{"sh", "-c", script, "sh"}, args...), IgnoreSignals: true, NoGuard: true}
 }
 
 func holdLock(t *testing.T, servers string) *recipes.Held {

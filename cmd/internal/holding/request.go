@@ -19,12 +19,13 @@ import (
 
 // Client is how a request reaches the servers and the user.
 type Client struct {
-	Sessions     *session.Loop[*ops.Conn]
-	AskedTimeout time.Duration                     // the session timeout that the user has set, or 0
-	WaitLeft     func(time.Duration) time.Duration // what remains of a wait after connecting
-	Notice       func(string)
-	OnEvent      func(event, path string) // gets runner.EventWaiting and runner.EventReleased
-	Terminal     io.Writer                // if set, it shows the place in the queue in a line that changes
+	Sessions      *session.Loop[*ops.Conn]
+	AskedTimeout  time.Duration                     // the session timeout that the user has set, or 0
+	WaitLeft      func(time.Duration) time.Duration // what remains of a wait after connecting
+	Notice        func(string)
+	OnEvent       func(event, path string) // gets runner.EventWaiting and runner.EventReleased
+	Terminal      io.Writer                // if set, it shows the place in the queue in a line that changes
+	SpeaksForUnit bool                     // systemd gets the state of the request
 }
 
 // Request asks for a resource.
@@ -52,7 +53,11 @@ func (r *Request) Run(ctx context.Context, c Client, cmd runner.Command) (Result
 	path := r.Paths[0]
 	r.Guard = !cmd.NoGuard
 	// A standby is ready too: it may wait for days.
-	ready := func(state string) { sdnotify.Ready(state + " " + r.Resource.Name + " at " + path) }
+	ready := func(state string) {
+		if c.SpeaksForUnit {
+			sdnotify.Ready(state + " " + r.Resource.Name + " at " + path)
+		}
+	}
 	wasHeld, err := r.whileHeld(ctx, c, func() { ready("waiting for") }, func(conn *ops.Conn, held *recipes.Held) (err error) {
 		ready("holding")
 		running, stop := r.Resource.term(ctx, conn, held)

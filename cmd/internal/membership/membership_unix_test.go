@@ -47,7 +47,7 @@ func awaitLine(t *testing.T, said <-chan string, text string) {
 
 // untilFile is a command that exits with 3 when a file exists.
 func untilFile(file string) runner.Command {
-	return runner.Command{Argv: []string{"sh", "-c", `until [ -e "$0" ]; do sleep 0.05; done; exit 3`, file}, Deaf: true, NoGuard: true}
+	return runner.Command{Argv: []string{"sh", "-c", `until [ -e "$0" ]; do sleep 0.05; done; exit 3`, file}, IgnoreSignals: true, NoGuard: true}
 }
 
 // occupy puts a znode that is no member in the member's place.

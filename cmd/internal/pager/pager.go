@@ -101,7 +101,7 @@ func (p *pager) start() error {
 		return err
 	}
 	p.pipe, p.ended = w, make(chan error, 1)
-	run := runner.Command{Argv: []string{"sh", "-c", p.Command}, Stdin: r, Stdout: p.Out, Stderr: p.Err, Muffle: p.SuspendSignals}
+	run := runner.Command{Argv: []string{"sh", "-c", p.Command}, Stdin: r, Stdout: p.Out, Stderr: p.Err, SuspendSignals: p.SuspendSignals}
 	go func() { // ends with the program, for which close waits
 		_, err := runner.Run(p.ctx, run, nil) // its status says nothing about the answer
 		_ = r.Close()

@@ -13,7 +13,7 @@ import (
 )
 
 func shell(script string) runner.Command {
-	return runner.Command{Argv: []string{"sh", "-c", script, "sh", "{}"}, Deaf: true, NoGuard: true}
+	return runner.Command{Argv: []string{"sh", "-c", script, "sh", "{}"}, IgnoreSignals: true, NoGuard: true}
 }
 
 type lostLease struct{ lost chan struct{} }

@@ -1,8 +1,0 @@
-//go:build !unix
-
-package cli
-
-import "os/exec"
-
-// apart does nothing here.
-func apart(*exec.Cmd) {}

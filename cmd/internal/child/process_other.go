@@ -1,0 +1,15 @@
+//go:build !unix
+
+package child
+
+import (
+	"os/exec"
+	"syscall"
+)
+
+func signalOwnGroup(syscall.Signal) {}
+
+func inNewSession(*exec.Cmd) {}
+
+// wasInherited returns false: this system has no file descriptors.
+func wasInherited(int) bool { return false }

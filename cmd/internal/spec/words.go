@@ -1,0 +1,40 @@
+package spec
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/spf13/pflag"
+)
+
+// OneOf returns the value of a flag that takes one of names, and stores its index.
+func OneOf[T ~int](value *T, names ...string) pflag.Value { return &oneOf[T]{value, names} }
+
+type oneOf[T ~int] struct {
+	value *T
+	names []string
+}
+
+// Choices lists the words for completion.
+func (w *oneOf[T]) Choices() []string { return w.names }
+
+// Set parses s.
+func (w *oneOf[T]) Set(s string) error {
+	i := slices.Index(w.names, s)
+	if i < 0 {
+		return fmt.Errorf("none of %s", strings.Join(w.names, ", "))
+	}
+	*w.value = T(i)
+	return nil
+}
+
+func (w *oneOf[T]) String() string {
+	if w.value == nil {
+		return ""
+	}
+	return w.names[*w.value]
+}
+
+// Type names the value in help.
+func (w *oneOf[T]) Type() string { return "word" }
