@@ -9,7 +9,7 @@ import (
 	"syscall"
 	"time"
 
-	"golang.org/x/sys/unix"
+	"github.com/zooctl/zooctl/internal/pipe"
 )
 
 // readerPause is the interval between checks for a closed pipe.
@@ -34,7 +34,7 @@ func WhileRead(parent context.Context, out io.Writer) (ctx context.Context, stop
 			case <-ctx.Done():
 				return
 			case <-ticker.C:
-				if isUnread(file) {
+				if pipe.ReaderIsGone(file) {
 					cancel(syscall.EPIPE)
 				}
 			}
@@ -44,19 +44,4 @@ func WhileRead(parent context.Context, out io.Writer) (ctx context.Context, stop
 		cancel(nil)
 		<-done
 	}
-}
-
-// isUnread reports whether file is a pipe that its reader has closed.
-func isUnread(file *os.File) bool {
-	raw, err := file.SyscallConn() // Fd would make the file block
-	if err != nil {
-		return false
-	}
-	gone := false
-	err = raw.Control(func(fd uintptr) {
-		fds := []unix.PollFd{{Fd: int32(fd)}}
-		n, err := unix.Poll(fds, 0)
-		gone = err == nil && n > 0 && fds[0].Revents&(unix.POLLERR|unix.POLLHUP) != 0
-	})
-	return err == nil && gone
 }

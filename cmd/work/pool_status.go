@@ -61,6 +61,9 @@ func poolView(s pool.Status, more ...render.Field) render.View {
 				if w.Drain {
 					return "drains"
 				}
+				if w.Failing {
+					return "failing"
+				}
 				return "works"
 			}},
 			{Name: "running", Cell: func(w worker) any { return w.Running }},

@@ -21,7 +21,7 @@ func newPoolWorker(a *cli.App) *cobra.Command {
 		mayLead bool
 	)
 	cmd := a.RunsCommand(&cobra.Command{
-		Use:   "worker PATH [-j N] [--tags TAG,…] -- CMD [ARG…]",
+		Use:   "worker PATH [-j N] [--tags TAG,…] [--until-empty] -- CMD [ARG…]",
 		Short: "Do tasks of a pool by running a command",
 		Long: `Worker joins the pool at PATH and runs CMD for each task that it gets, up to -j at the
 same time. CMD reads the task from its stdin, and the end of its output is kept as the result.
@@ -46,8 +46,13 @@ this worker does not take part in that election. When a worker dies, others get 
 that it had started count as tried, so a task that kills its workers is dead in the end. A worker
 that loses its session ends its commands before other workers can get the tasks, and joins again.
 
-After the first SIGTERM or SIGINT, the worker takes no more tasks, waits for the running commands,
-and exits with 0. After the second it ends them.`,
+A task that has failed goes to another worker, if there is one. A worker whose failures succeed
+elsewhere gets few tasks until it succeeds again, and 'zooctl status' names it. If CMD cannot be
+started, the worker gives its tasks back untried and exits with 126 or 127.
+
+With --until-empty it exits with 0 once all tasks of the pool have ended, also those of other
+workers. After the first SIGTERM or SIGINT, the worker takes no more tasks, waits for the running
+commands, and exits with 0. After the second it ends them.`,
 		Example: `  zooctl pool worker /jobs -j 4 -- ./job.sh
   zooctl pool worker /jobs --tags gpu -I {} -- ./render --input {}`,
 		Annotations: spec.Writes(spec.Znode, spec.Program),
@@ -64,6 +69,8 @@ and exits with 0. After the second it ends them.`,
 	replaceFlag(cmd, &replace)
 	f := cmd.Flags()
 	f.IntVarP(&opts.Slots, "jobs", "j", 1, "do `N` tasks at the same time")
+	f.BoolVar(&opts.UntilEmpty, "until-empty", false, "exit when all tasks of the pool have ended")
+	f.Var((*cli.Duration)(&opts.Limit), "limit", "end a command that runs longer than `TIME`; that is a failure")
 	f.StringSliceVar(&opts.Tags, "tags", nil, "also do tasks that need some of these `TAGS`")
 	f.StringVar(&opts.Name, "name", "", "`NAME` of the worker in lists; the default is the host and the process")
 	f.BoolVar(&mayLead, "may-lead", true, "take part in the election of the dispatcher")
@@ -80,7 +87,9 @@ func poolWorker(a *cli.App, cmd *cobra.Command, path string, opts pool.WorkerOpt
 	defer stop()
 	opts.Do, opts.Drain = pool.CommandWith(run, replace), begin.Done()
 	opts.OnMessage = a.Notice
-	a.KeepTrying()
+	if !opts.UntilEmpty {
+		a.KeepTrying()
+	}
 	err = a.WithSession(begin, func(conn *ops.Conn) error {
 		sdnotify.Ready("working in the pool " + path)
 		return pool.Work(ctx, conn, path, opts)

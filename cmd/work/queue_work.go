@@ -39,6 +39,11 @@ argument can hold becomes a dead letter. CMD finds in its environment:
   ZOOCTL_QUEUE_NODE  the path of the item, which no other item ever has
   ZOOCTL_SERVERS     the ensemble
 
+An item that has failed goes to another worker, if there is one. A worker whose failures succeed
+elsewhere backs off until it succeeds again, and 'zooctl status' names it. If CMD cannot be
+started, or fails when the reader of the output has gone, the worker gives the item back untried
+and exits: with 126, 127 or 141.
+
 After the first SIGTERM or SIGINT, the worker takes no more items, waits for the running
 commands, and exits with 0. After the second it ends them, and their items are in the queue as
 if they had not been tried. If a worker dies, or loses its session, other workers get its items,

@@ -69,6 +69,7 @@ func (w wording) details(j status.Job) string {
 		add("done", unlessZero(j.Done), "")
 		add("dead", unlessZero(j.Dead), "")
 		add("workers", figure(j.Workers), "")
+		add("failing", w.names(j.Failing), "")
 		if leader, known := j.Holders.Get(); !j.Holders.IsZero() && (!known || len(leader) > 0) {
 			add("leader", w.names(j.Holders), "")
 		}
@@ -78,6 +79,7 @@ func (w wording) details(j status.Job) string {
 		add("delayed", unlessZero(j.Delayed), "")
 		add("dead", unlessZero(j.Dead), "")
 		add("workers", figure(j.Workers), "")
+		add("failing", w.names(j.Failing), "")
 	case recipelayout.Lock, recipelayout.Election:
 		add(holderNoun(j), w.names(j.Holders), w.age(j.Since))
 		add("waiters", unlessZero(j.Waiters), w.age(j.Oldest))

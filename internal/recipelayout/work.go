@@ -76,6 +76,22 @@ func CuratorDue(name string) time.Time {
 	return time.UnixMilli(ms)
 }
 
+// failingMark follows the name of a queue's worker in its znode while it backs off.
+const failingMark = "\nfailing"
+
+// QueueWorker returns the data of a child of QueueWorkers.
+func QueueWorker(who string, failing bool) []byte {
+	if failing {
+		who += failingMark
+	}
+	return []byte(who)
+}
+
+// ParseQueueWorker parses the data of a child of QueueWorkers.
+func ParseQueueWorker(data []byte) (who string, failing bool) {
+	return strings.CutSuffix(string(data), failingMark)
+}
+
 // The folders of a pool.
 const (
 	PoolTasks   = "tasks"

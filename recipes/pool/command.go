@@ -26,7 +26,7 @@ func Command(c runner.Command) func(context.Context, Job) Ending { return Comman
 func CommandWith(c runner.Command, placeholder string) func(context.Context, Job) Ending {
 	return func(ctx context.Context, j Job) Ending {
 		try := job.Try{
-			Command: c, Number: j.Try, Item: &runner.Item{Data: j.Payload, Line: j.Line}, Placeholder: placeholder,
+			Command: c, Relay: c.Stderr, Number: j.Try, Item: &runner.Item{Data: j.Payload, Line: j.Line}, Placeholder: placeholder,
 			Lock: job.Lock{Node: j.Node, Fence: j.Fence}, Env: []string{EnvTask + "=" + j.Task},
 		}
 		if j.Lease != nil {
@@ -38,7 +38,7 @@ func CommandWith(c runner.Command, placeholder string) func(context.Context, Job
 			try.Command.Stderr = io.MultiWriter(c.Stderr, messages)
 		}
 		r := try.Run(ctx)
-		e := Ending{Code: r.Code, Why: r.Why}
+		e := Ending{Code: r.Code, Why: r.Why, Err: r.Err}
 		e.Output, e.Cut = out.bytes()
 		if line := messages.lastLine(); r.Ran && r.Code != 0 && line != "" {
 			e.Why += ": " + line

@@ -20,10 +20,11 @@ type order struct {
 	After    []string `json:"after,omitempty"` // tasks that must be done first
 	Tries    int      `json:"tries"`           // how often it may fail
 	Failed   int      `json:"failed,omitempty"`
-	Later    int      `json:"later,omitempty"` // how often its command has postponed it
-	Why      string   `json:"why,omitempty"`   // the last failure
-	Line     bool     `json:"line,omitempty"`  // the payload is a line of text
-	Since    int64    `json:"since,omitempty"` // the transaction that submitted it; 0 until a worker has it
+	Later    int      `json:"later,omitempty"`     // how often its command has postponed it
+	Why      string   `json:"why,omitempty"`       // the last failure
+	FailedOn []string `json:"failed_on,omitempty"` // the last workers on which it has failed, the latest last
+	Line     bool     `json:"line,omitempty"`      // the payload is a line of text
+	Since    int64    `json:"since,omitempty"`     // the transaction that submitted it; 0 until a worker has it
 }
 
 // entry is a task that has not ended, and its place.

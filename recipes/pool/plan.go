@@ -9,14 +9,19 @@ import (
 // freeCapacity returns how many more tasks a worker gets. It gets one task to run and one more for each
 // slot, so that the next task is there when one ends. All others wait until a worker has room.
 func (m *member) freeCapacity() int {
-	if m.gone || m.profile.Drain || m.profile.Slots <= 0 {
+	switch {
+	case !m.takesTasks(), m.profile.Failing && time.Now().Before(m.restsUntil):
 		return 0
+	case m.profile.Failing:
+		return 1 - len(m.has)
 	}
 	return 2*m.profile.Slots + 1 - len(m.has)
 }
 
 // freeSlots returns how many more tasks the worker could start now.
 func (m *member) freeSlots() int { return min(m.freeCapacity(), m.profile.Slots-len(m.has)) }
+
+func (m *member) takesTasks() bool { return !m.gone && !m.profile.Drain && m.profile.Slots > 0 }
 
 func (m *member) hasTags(o order) bool {
 	for _, tag := range o.Tags {
@@ -27,19 +32,21 @@ func (m *member) hasTags(o order) bool {
 	return true
 }
 
-// choose chooses the worker for a task: among those with its tags and with room, the one with the
+// choose chooses the worker for a task: among those that are suited and with room, the one with the
 // fewest tasks per slot. The view then counts the task as the worker's.
 func (v *view) choose(e *entry) { v.chooseBy(e, (*member).freeCapacity) }
 
 func (v *view) chooseBy(e *entry, room func(*member) int) {
 	e.to = nil
+	isSuited := v.suitedTo(e.order)
 	for _, m := range v.members {
-		if room(m) > 0 && m.hasTags(e.order) && (e.to == nil || m.less(e.to)) {
+		if room(m) > 0 && isSuited(m) && (e.to == nil || m.less(e.to)) {
 			e.to = m
 		}
 	}
 	if e.to != nil {
 		e.to.has[e.id] = true
+		e.to.startRest()
 	}
 }
 

@@ -151,7 +151,7 @@ func (w *worker) runTask(ctx context.Context, j *assignment) *finishedTry {
 	defer cancel()
 	w.jobs.start(j, cancel)
 	began := time.Now()
-	e := w.Do(ctx, j.Job)
+	e := w.callDo(ctx, j.Job)
 	w.jobs.remove(j) // before its end is recorded, because the worker may get it again at once
 	if ctx.Err() != nil || j.Lease.Err() != nil {
 		return nil
@@ -162,7 +162,15 @@ func (w *worker) runTask(ctx context.Context, j *assignment) *finishedTry {
 		e.Output, end.Cut = e.Output[extra:], end.Cut+int64(extra)
 	}
 	o := &end.Order
+	if e.Err != nil {
+		w.notify("task %s is given back, and this worker takes no more: %v", j.Task, e.Err)
+		w.jobs.close()
+		w.retire(e.Err)
+		last.ops = append(last.ops, txn.Create(w.subpath(waiting, j.Task), marshalJSON(o)))
+		return last
+	}
 	verdict := job.VerdictOf(e.Code)
+	w.health.Record(j.Task, verdict)
 	switch verdict {
 	case job.Done:
 		last.ops = append(last.ops, txn.Delete(w.subpath(tasks, j.Task)), txn.Create(w.subpath(done, j.Task), end.write(nil, e.Output)))
@@ -170,8 +178,7 @@ func (w *worker) runTask(ctx context.Context, j *assignment) *finishedTry {
 	case job.Later:
 		o.Later++
 	default:
-		o.Failed++
-		o.Why = cmp.Or(e.Why, fmt.Sprintf("exit code %d", e.Code))
+		o.recordFailure(w.name, cmp.Or(e.Why, fmt.Sprintf("exit code %d", e.Code)))
 	}
 	if verdict == job.Bad || o.Failed >= o.Tries {
 		last.ops = append(last.ops, w.markDeadOps(&entry{id: j.Task, worker: w.name, order: *o}, end, j.Payload, e.Output)...)
@@ -180,6 +187,18 @@ func (w *worker) runTask(ctx context.Context, j *assignment) *finishedTry {
 		last.ops = append(last.ops, txn.Create(w.subpath(waiting, j.Task), marshalJSON(o)))
 	}
 	return last
+}
+
+// callDo calls Do within the time limit.
+func (w *worker) callDo(ctx context.Context, j Job) Ending {
+	ctx, cancel := ops.Within(ctx, w.Limit, context.DeadlineExceeded)
+	defer cancel()
+	e := w.Do(ctx, j)
+	if ctx.Err() != nil && e.Code != 0 {
+		timedOut := job.TimedOut(w.Limit)
+		e.Code, e.Why = timedOut.Code, timedOut.Why
+	}
+	return e
 }
 
 // markDeadOps returns the operations that mark a task as dead, without the one that deletes its order.

@@ -32,7 +32,8 @@ type WorkerStatus struct {
 	Pid     int       `json:"pid" yaml:"pid"`
 	Slots   int       `json:"slots" yaml:"slots"`
 	Tags    []string  `json:"tags,omitempty" yaml:"tags,omitempty"`
-	Drain   bool      `json:"drain,omitempty" yaml:"drain,omitempty"` // it takes no more tasks
+	Drain   bool      `json:"drain,omitempty" yaml:"drain,omitempty"`     // it takes no more tasks
+	Failing bool      `json:"failing,omitempty" yaml:"failing,omitempty"` // its failures succeed elsewhere, so it backs off
 	Running int       `json:"running" yaml:"running"`
 	Ready   int       `json:"ready" yaml:"ready"` // tasks that it has and has not started
 	Since   time.Time `json:"since" yaml:"since"`
@@ -90,7 +91,7 @@ func Look(ctx context.Context, c *ops.Conn, path string) (Status, error) {
 			continue // the worker has just ended
 		}
 		s.Workers = append(s.Workers, WorkerStatus{
-			Name: recipelayout.WorkerName(names[i]), Host: me.Host, Pid: me.Pid, Slots: me.Slots, Tags: me.Tags, Drain: me.Drain,
+			Name: recipelayout.WorkerName(names[i]), Host: me.Host, Pid: me.Pid, Slots: me.Slots, Tags: me.Tags, Drain: me.Drain, Failing: me.Failing,
 			Running: running[names[i]], Ready: ready[names[i]], Since: f.Stat.Created(),
 		})
 	}

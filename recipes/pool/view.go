@@ -51,6 +51,9 @@ type member struct {
 	profile profile
 	has     map[string]bool // the IDs of its tasks
 
+	rests      int // how many tasks it has got while it is failing
+	restsUntil time.Time
+
 	profileSource, tasksSource source
 }
 
@@ -213,8 +216,11 @@ func (v *view) markAtEvent(s *source, events <-chan ops.Event, err error) error 
 func (v *view) readProfile(ctx context.Context, m *member) error {
 	m.profileSource.stale.Store(false)
 	data, _, events, err := v.c.GetW(ctx, v.subpath(workers, m.name))
-	if err == nil && json.Unmarshal(data, &m.profile) != nil {
-		m.profile = profile{} // without slots it gets no tasks
+	if err == nil {
+		m.profile = profile{} // the JSON leaves out what is false
+		if json.Unmarshal(data, &m.profile) != nil {
+			m.profile = profile{} // without slots it gets no tasks
+		}
 	}
 	return v.markAtEvent(&m.profileSource, events, err)
 }
@@ -318,6 +324,11 @@ func (v *view) nextWakeup() time.Duration {
 			if left := time.Until(e.ready); left > 0 {
 				wait = min(wait, left)
 			}
+		}
+	}
+	for _, m := range v.members {
+		if left := time.Until(m.restsUntil); left > 0 {
+			wait = min(wait, left)
 		}
 	}
 	return max(wait, 0)

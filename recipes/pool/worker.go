@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -19,17 +20,20 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/internal/idle"
+	"github.com/zooctl/zooctl/recipes/internal/job"
 	"github.com/zooctl/zooctl/recipes/internal/txn"
 	"github.com/zooctl/zooctl/recipes/lease"
 )
 
 // WorkerOptions are the options of Work.
 type WorkerOptions struct {
-	Name      string        // for users; "" is the host and the process id
-	Slots     int           // how many tasks it runs at the same time; 0 is 1
-	Tags      []string      // tasks can require them
-	NeverLead bool          // it takes no part in the election of the dispatcher; a pool needs one worker that does
-	Grace     time.Duration // see lease.Keep
+	Name       string        // for users; "" is the host and the process id
+	Slots      int           // how many tasks it runs at the same time; 0 is 1
+	Tags       []string      // tasks can require them
+	NeverLead  bool          // it takes no part in the election of the dispatcher; a pool needs one worker that does
+	Grace      time.Duration // see lease.Keep
+	Limit      time.Duration // for the time of a task, after which the context of Do ends; 0 is none
+	UntilEmpty bool          // return when all tasks of the pool have ended
 
 	// Do runs a task. It is called from Slots goroutines. ctx ends when the task is cancelled or
 	// the worker must stop at once. Work then waits for Do and ignores its result.
@@ -67,15 +71,19 @@ type Ending struct {
 	Why    string // the reason of a failure, in a few words
 	Output []byte // the end of the output, at most Job.Output bytes
 	Cut    int64  // bytes of the output before Output
+	// Err, if set, says that this worker cannot do tasks. The task goes to others and loses no try, and Work
+	// returns Err when the running tasks have ended.
+	Err error
 }
 
 // profile is the data of a worker's znode, as JSON.
 type profile struct {
-	Host  string   `json:"host"`
-	Pid   int      `json:"pid"`
-	Slots int      `json:"slots"`
-	Tags  []string `json:"tags,omitempty"`
-	Drain bool     `json:"drain,omitempty"` // it takes no more tasks
+	Host    string   `json:"host"`
+	Pid     int      `json:"pid"`
+	Slots   int      `json:"slots"`
+	Tags    []string `json:"tags,omitempty"`
+	Drain   bool     `json:"drain,omitempty"`   // it takes no more tasks
+	Failing bool     `json:"failing,omitempty"` // its failures succeed elsewhere, so it gets few tasks
 }
 
 // worker is one worker on one session.
@@ -87,6 +95,9 @@ type worker struct {
 	name string // of its znode, and of its folder
 	me   profile
 	jobs jobs
+
+	health *job.Health
+	retire context.CancelCauseFunc // drains the worker; the cause is the result of Work, and nil is none
 }
 
 // Work runs tasks of a pool until the worker is drained or ctx ends, and then returns nil. It
@@ -100,7 +111,7 @@ func Work(ctx context.Context, c *ops.Conn, path string, opts WorkerOptions) err
 	if opts.Do == nil {
 		return recipes.WithText(recipes.ErrBadData, "WorkerOptions.Do is not set")
 	}
-	w := &worker{pool: newPool(c, path), WorkerOptions: opts}
+	w := &worker{pool: newPool(c, path), WorkerOptions: opts, health: job.NewHealth()}
 	w.jobs.init()
 	err := w.join(ctx)
 	for recipes.ShouldRetry(ctx, err) { // until the session ends
@@ -111,6 +122,9 @@ func Work(ctx context.Context, c *ops.Conn, path string, opts WorkerOptions) err
 	}
 	work, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
+	active, retire := context.WithCancelCause(work)
+	defer retire(nil)
+	w.retire = retire
 	var helpers, slots sync.WaitGroup
 	helpers.Go(func() { // all end with work
 		if err := idle.Watch(work, c); err != nil {
@@ -118,7 +132,11 @@ func Work(ctx context.Context, c *ops.Conn, path string, opts WorkerOptions) err
 		}
 		w.jobs.close()
 	})
-	helpers.Go(func() { w.drain(work) })
+	helpers.Go(func() { w.drain(work, active.Done()) })
+	helpers.Go(func() { w.health.Follow(work, w.fates, w.publishHealth) })
+	if opts.UntilEmpty {
+		helpers.Go(func() { retire(w.awaitEmpty(work)) })
+	}
 	helpers.Go(func() { w.awaitDrain(work, stop) })
 	helpers.Go(func() { w.receive(work, stop) })
 	if !opts.NeverLead {
@@ -128,14 +146,17 @@ func Work(ctx context.Context, c *ops.Conn, path string, opts WorkerOptions) err
 		slots.Go(func() { w.runSlot(work, stop) })
 	}
 	slots.Wait()
-	broken := context.Cause(work)
+	broken, fault := context.Cause(work), context.Cause(active)
 	stop(nil)
 	helpers.Wait()
 	if ctx.Err() == nil && broken != nil {
 		return broken
 	}
 	w.leave(context.WithoutCancel(ctx))
-	return nil
+	if ctx.Err() != nil || errors.Is(fault, context.Canceled) {
+		return nil
+	}
+	return fault
 }
 
 // sessionLost returns the error with which a worker asks for a new session.
@@ -272,9 +293,13 @@ func (w *worker) awaitDrain(ctx context.Context, stop context.CancelCauseFunc) {
 	}
 }
 
-// drain stops taking tasks once WorkerOptions.Drain is closed, and tells the dispatcher.
-func (w *worker) drain(ctx context.Context) {
+// drain stops taking tasks once WorkerOptions.Drain or retired is closed, and tells the dispatcher.
+func (w *worker) drain(ctx context.Context, retired <-chan struct{}) {
 	select {
+	case <-retired:
+		if ctx.Err() != nil {
+			return
+		}
 	case <-w.Drain:
 	case <-ctx.Done():
 		return
@@ -285,4 +310,21 @@ func (w *worker) drain(ctx context.Context) {
 	// If this fails, the dispatcher goes on giving tasks to the worker, which gives them back when
 	// it leaves.
 	_, _ = w.c.Set(ctx, w.subpath(workers, w.name), marshalJSON(current), ops.Any)
+}
+
+// awaitEmpty returns when all tasks of the pool have ended. It watches one task at a time, so that a long
+// list is not read again after each.
+func (w *worker) awaitEmpty(ctx context.Context) error {
+	return recipes.Await(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
+		for {
+			open, err := w.children(ctx, tasks)
+			if err != nil || len(open) == 0 {
+				return err == nil, nil, err
+			}
+			_, _, change, err := w.c.GetW(ctx, w.subpath(tasks, slices.Max(open)))
+			if !errors.Is(err, ops.ErrNoNode) {
+				return false, change, err
+			}
+		}
+	})
 }

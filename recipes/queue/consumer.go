@@ -5,8 +5,10 @@ import (
 	"context"
 	"errors"
 	"math/rand/v2"
+	"slices"
 	"time"
 
+	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes/internal/txn"
 )
@@ -33,6 +35,10 @@ type Consumer struct {
 	share      uint32    // the share of this consumer
 	collided   time.Time // the last collision, or the last time that shares was halved
 	collisions int       // in a row
+
+	// leftToOthers, if set, returns the entries of a list that this consumer does not take now.
+	leftToOthers func(context.Context, []entry) (map[string]bool, error)
+	recheck      time.Duration // until it reads the list again; 0 if it has left no entry to others
 
 	known bool // the queue is known to have this layout
 	line  waitingLine
@@ -66,7 +72,7 @@ func (k *Consumer) try(ctx context.Context, sync bool) (*Item, error) {
 					return nil, err
 				}
 			}
-			if err := k.refresh(ctx); err != nil {
+			if err := k.refreshOwn(ctx); err != nil {
 				return nil, err
 			}
 			e, ok = k.pick()
@@ -85,6 +91,37 @@ func (k *Consumer) try(ctx context.Context, sync bool) (*Item, error) {
 		}
 		k.read = time.Time{} // the item was divided into new ones
 	}
+}
+
+// minRecheck is the least time between two reads of a list whose entries are left to others.
+const minRecheck = 250 * time.Millisecond
+
+// refreshOwn is refresh without the entries that are left to others.
+func (k *Consumer) refreshOwn(ctx context.Context) error {
+	began := time.Now()
+	k.recheck = 0
+	if err := k.refresh(ctx); err != nil || k.leftToOthers == nil {
+		return err
+	}
+	left, err := k.leftToOthers(ctx, k.list)
+	if len(left) > 0 {
+		k.list = slices.DeleteFunc(k.list, func(e entry) bool { return left[e.name] })
+		k.recheck = minRecheck + 9*time.Since(began)
+	}
+	return err
+}
+
+// waitForItems returns when there may be an item to take.
+func (k *Consumer) waitForItems(ctx context.Context) error {
+	if k.recheck == 0 {
+		return k.line.wait(ctx, k.left > 0, k.next)
+	}
+	// Only the first waiting consumer watches the queue, so this one must not stand before the others.
+	if err := k.line.leave(ctx); err != nil {
+		return err
+	}
+	ops.Pause(ctx, k.recheck)
+	return context.Cause(ctx)
 }
 
 // checkLayout fails if a queue that looks empty has another layout, and with ErrNone if there is no
@@ -183,7 +220,7 @@ func (k *Consumer) Next(ctx context.Context, drain bool) (*Item, error) {
 			}
 			continue
 		}
-		if err := k.line.wait(ctx, k.left > 0, k.next); err != nil {
+		if err := k.waitForItems(ctx); err != nil {
 			return nil, err
 		}
 	}

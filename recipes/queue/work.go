@@ -1,6 +1,7 @@
 package queue
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/callback"
 	"github.com/zooctl/zooctl/internal/recipelayout"
+	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/internal/idle"
 	"github.com/zooctl/zooctl/recipes/internal/job"
 	"github.com/zooctl/zooctl/recipes/lease"
@@ -56,6 +58,9 @@ type WorkOptions struct {
 // 75 postpones it, 65 makes it a dead letter, and any other code is a failed try. When ctx ends,
 // Work ends the commands and releases their items.
 //
+// A worker leaves the retries of its failures to other workers, if there are any, and backs off if they succeed
+// there. If its command cannot start, or fails when its output has no reader, it releases the item and returns why.
+//
 // All claims belong to one session, and no command runs longer than the session certainly lives.
 // If the session is lost, Work ends the commands and returns the reason. Other workers get the
 // items then.
@@ -78,7 +83,7 @@ func (q *Queue) Work(ctx context.Context, cmd runner.Command, o WorkOptions) err
 		cmd.Env = os.Environ()
 	}
 	cmd.IgnoreSignals = true
-	w := &worker{q: q, cmd: cmd, WorkOptions: o}
+	w := &worker{q: q, cmd: cmd, WorkOptions: o, health: job.NewHealth()}
 	node, err := q.register(ctx, recipelayout.QueueWorkers)
 	if err != nil {
 		return err
@@ -107,6 +112,10 @@ type worker struct {
 	session context.Context // ends when the worker must give up its session, with the reason
 	lose    context.CancelCauseFunc
 
+	health   *job.Health
+	failures failures
+	rests    int // how often it has rested while it is failing
+
 	wg sync.WaitGroup
 }
 
@@ -131,7 +140,9 @@ func (w *worker) work(ctx context.Context) error {
 	if w.Halt {
 		w.wg.Go(func() { stop(w.awaitHalt(taking)) }) // ends with taking
 	}
+	w.wg.Go(func() { w.health.Follow(taking, (&fateReader{q: w.q}).fates, w.publishHealth) }) // ends with taking
 	k := w.q.NewConsumer()
+	k.leftToOthers = w.leftToOthers
 	k.line.noGuard = w.cmd.NoGuard
 	running := make(chan struct{}, w.Jobs)
 	var err error
@@ -142,6 +153,7 @@ func (w *worker) work(ctx context.Context) error {
 			err = context.Cause(taking)
 			continue
 		}
+		w.rest(taking)
 		var item *Item
 		if err = w.checkHalt(taking); err == nil {
 			item, err = k.Next(taking, w.Drain)
@@ -197,17 +209,21 @@ func (w *worker) runLeased(ctx, taking context.Context, i *Item) error {
 }
 
 // run runs the command for an item, and then deletes the item or puts it back. An error means that
-// the command cannot be run.
+// this worker cannot go on.
 func (w *worker) run(ctx context.Context, held *lease.Lease, i *Item) error {
 	if i.Try > w.Tries {
 		i.Try-- // this claim is no try
-		w.giveUp(i, "its last worker died, or lost its session")
-		return nil
+		return w.giveUp(i, "its last worker died, or lost its session")
+	}
+	if w.sparesLastTry(ctx, i) {
+		return w.finishItem(i, "given back", i.Release)
 	}
 	line, err := i.IsLine(ctx)
 	if err != nil {
-		w.finishItem(i, "given back", i.Release)
-		return nil // the lease says whether the session is lost
+		if ctx.Err() != nil || w.isOutage(err) {
+			err = nil // the lease says whether the session is lost
+		}
+		return cmp.Or(w.finishItem(i, "given back", i.Release), err)
 	}
 	r := job.Try{
 		Command: w.cmd, Lease: held, Limit: w.Limit, Number: i.Runs,
@@ -215,43 +231,46 @@ func (w *worker) run(ctx context.Context, held *lease.Lease, i *Item) error {
 		FenceNodes: []string{w.node, w.q.claimPath(i.Name)}, // the claim alone would not do: the next worker creates it again
 		Env:        []string{EnvPath + "=" + w.q.path, EnvNode + "=" + i.Path()},
 	}.Run(ctx)
+	w.health.Record(i.Name, r.Verdict)
 	switch r.Verdict {
 	case job.Done:
-		w.finishItem(i, "done", i.Done)
+		return w.finishItem(i, "done", i.Done)
 	case job.Later:
-		w.finishItem(i, "put off", func(ctx context.Context) error { return i.Postpone(ctx, w.retryDelay(i.uncountedClaims+1)) })
+		return w.finishItem(i, "put off", func(ctx context.Context) error { return i.Postpone(ctx, w.retryDelay(i.uncountedClaims+1)) })
 	case job.Bad:
 		if r.Ran {
 			r.Why = "the command says that it is bad data (" + r.Why + ")"
 		}
-		w.giveUp(i, r.Why)
+		return w.giveUp(i, r.Why)
 	case job.Failed:
-		w.handleFailure(i, r.Why)
+		return w.handleFailure(i, r.Why)
 	case job.LeaseLost:
 		w.notify("%s: %s, so the item is in the queue again", i.Name, r.Why)
-	case job.Cancelled, job.WorkerFault:
-		w.finishItem(i, "given back", i.Release)
+		return nil
+	case job.WorkerFault:
+		w.notify("%s is given back, and this worker takes no more: %v", i.Name, r.Err)
 	}
-	return r.Err
+	released := w.finishItem(i, "given back", i.Release)
+	return cmp.Or(r.Err, released)
 }
 
 // handleFailure puts an item back after a failed try, or gives it up after the last one.
-func (w *worker) handleFailure(i *Item, why string) {
+func (w *worker) handleFailure(i *Item, why string) error {
 	if i.Try >= w.Tries {
-		w.giveUp(i, why)
-		return
+		return w.giveUp(i, why)
 	}
-	w.finishItem(i, "given back", func(ctx context.Context) error { return i.Retry(ctx, w.retryDelay(i.Try)) })
+	w.failures.add(i)
+	return w.finishItem(i, "given back", func(ctx context.Context) error { return i.Retry(ctx, w.retryDelay(i.Try)) })
 }
 
-func (w *worker) giveUp(i *Item, why string) {
+func (w *worker) giveUp(i *Item, why string) error {
 	w.notify("%s is given up after %d of %d tries: %s; 'queue dead' lists it", i.Name, i.Try, w.Tries, why)
-	w.finishItem(i, "given up", func(ctx context.Context) error { return i.Bury(ctx, why) })
+	return w.finishItem(i, "given up", func(ctx context.Context) error { return i.Bury(ctx, why) })
 }
 
 // finishItem calls f, which deletes the item or puts it back. It does so even if the worker is being
-// stopped.
-func (w *worker) finishItem(i *Item, what string, f func(context.Context) error) {
+// stopped. If the servers refuse that, the worker cannot go on: no other would get the item.
+func (w *worker) finishItem(i *Item, what string, f func(context.Context) error) error {
 	ctx, cancel := context.WithTimeout(context.Background(), w.q.c.SessionTimeout())
 	defer cancel()
 	switch err := f(ctx); {
@@ -260,8 +279,16 @@ func (w *worker) finishItem(i *Item, what string, f func(context.Context) error)
 		w.notify("%v", err)
 	default:
 		w.notify("%s may be tried again, because it could not be marked as %s: %v", i.Name, what, err)
+		outage := ctx.Err() != nil || w.isOutage(err)
+		w.q.dropUnknownClaims(i.Name)
+		if !outage {
+			return err
+		}
 	}
+	return nil
 }
+
+func (w *worker) isOutage(err error) bool { return ops.Unanswered(err) || w.q.c.Err() != nil }
 
 // retryDelay returns the pause before an item that was put back n times is tried again.
 func (w *worker) retryDelay(n int) time.Duration {

@@ -53,7 +53,8 @@ type Job struct {
 	Done    Figure[int]       `json:"done,omitzero"`
 	Dead    Figure[int]       `json:"dead,omitzero"`
 	Workers Figure[int]       `json:"workers,omitzero"`
-	Keys    Figure[int]       `json:"keys,omitzero"` // that a member holds
+	Failing Figure[[]Client]  `json:"failing,omitzero"` // the workers that back off, if there are any
+	Keys    Figure[int]       `json:"keys,omitzero"`    // that a member holds
 
 	Success Figure[time.Time] `json:"last_success,omitzero"` // when that run began
 	By      string            `json:"by,omitempty"`          // the client of that run

@@ -1,6 +1,7 @@
 package status
 
 import (
+	"encoding/json"
 	"slices"
 	"time"
 
@@ -15,6 +16,11 @@ func (r *reader) pool(path string) *Job {
 		Done:    r.count(ops.Join(path, recipelayout.PoolDone)),
 		Dead:    r.count(ops.Join(path, recipelayout.PoolDead)),
 	}
+	job.Failing = r.failingWorkers(ops.Join(path, recipelayout.PoolWorkers), job.Workers, func(z znode) (string, bool) {
+		var profile struct{ Failing bool }
+		_ = json.Unmarshal(z.Data, &profile) // a worker without a profile gets no tasks
+		return recipelayout.WorkerName(z.name), profile.Failing
+	})
 	candidates, ok := r.contenders(ops.Join(path, recipelayout.PoolLeader))
 	leader := []Client{}
 	if len(candidates) > 0 {

@@ -47,8 +47,29 @@ func (r *reader) queue(path string) *Job {
 	case slices.ContainsFunc(folders, isOwnFolder): // consumers of Curator and kazoo leave no znode to count
 		job.Dead = r.count(ops.Join(side, recipelayout.QueueDead))
 		job.Workers = r.count(ops.Join(side, recipelayout.QueueWorkers))
+		job.Failing = r.failingWorkers(ops.Join(side, recipelayout.QueueWorkers), job.Workers, func(z znode) (string, bool) {
+			return recipelayout.ParseQueueWorker(z.Data)
+		})
 	}
 	return job
+}
+
+// failingWorkers returns the workers in a folder that back off. parse returns the name of one, and whether it does.
+func (r *reader) failingWorkers(folder string, count Figure[int], parse func(znode) (who string, failing bool)) Figure[[]Client] {
+	if n, _ := count.Get(); n == 0 {
+		return Figure[[]Client]{}
+	}
+	workers, ok := r.children(folder, wantValue)
+	var failing []Client
+	for _, z := range workers {
+		if who, is := parse(z); is {
+			failing = append(failing, newClient(who, z.Stat))
+		}
+	}
+	if ok && failing == nil {
+		return Figure[[]Client]{}
+	}
+	return seenIf(failing, ok)
 }
 
 func isQueueFolder(name string) bool {

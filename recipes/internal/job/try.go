@@ -6,12 +6,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"slices"
 	"strconv"
+	"syscall"
 	"time"
 
 	"github.com/zooctl/zooctl/internal/enclosing"
+	"github.com/zooctl/zooctl/internal/pipe"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/runner"
@@ -28,6 +31,9 @@ type Try struct {
 
 	Item        *runner.Item // the input, if there is one
 	Placeholder string       // stands for the item in the arguments, unless it is ""
+
+	// Relay is an output of the worker that gets a copy of what the command writes, if there is one.
+	Relay io.Writer
 
 	Number     int      // 1 for the first run; 0 if runs are not counted
 	Lock       Lock     // zero if the try has no fencing number
@@ -50,7 +56,15 @@ type Result struct {
 	Err     error  // for WorkerFault
 }
 
-var errLimit = errors.New("the command took too long")
+var (
+	errLimit    = errors.New("the command took too long")
+	errNoReader = fmt.Errorf("the reader of this worker's output has gone: %w", syscall.EPIPE)
+)
+
+// TimedOut returns the result of a try that was ended at its time limit.
+func TimedOut(limit time.Duration) Result {
+	return Result{Verdict: Failed, Code: codeTimeout, Why: fmt.Sprintf("the command took longer than %v", limit)}
+}
 
 // Run runs the command. When ctx ends, it ends the command.
 func (t Try) Run(ctx context.Context) Result {
@@ -69,15 +83,19 @@ func (t Try) Run(ctx context.Context) Result {
 	case out.Lost, errors.Is(err, runner.ErrNoLease):
 		return Result{Verdict: LeaseLost, Code: max(out.Code, 1), Why: "the session was lost while the command ran"}
 	case errors.Is(err, errLimit):
-		return Result{Verdict: Failed, Code: codeTimeout, Why: fmt.Sprintf("the command took longer than %v", t.Limit)}
+		return TimedOut(t.Limit)
 	case err != nil && ctx.Err() != nil:
 		return Result{Verdict: Cancelled, Code: max(out.Code, 1), Why: err.Error()}
+	case errors.Is(err, syscall.E2BIG) && t.Item != nil: // it would stop one worker after the other
+		return Result{Verdict: Failed, Code: codeCannotRun, Why: err.Error()}
 	case errors.Is(err, runner.ErrNotFound):
 		return Result{Verdict: WorkerFault, Code: codeNotFound, Why: err.Error(), Err: err}
 	case err != nil:
 		return Result{Verdict: WorkerFault, Code: codeCannotRun, Why: err.Error(), Err: err}
 	case out.Code == 0:
 		return Result{Verdict: Done, Ran: true}
+	case VerdictOf(out.Code) == Failed && slices.ContainsFunc([]io.Writer{cmd.Stdout, cmd.Stderr, t.Relay}, pipe.ReaderIsGone):
+		return Result{Verdict: WorkerFault, Code: out.Code, Why: errNoReader.Error(), Err: errNoReader}
 	case out.Signal != 0:
 		return Result{Verdict: Failed, Ran: true, Code: out.Code, Why: "the command was ended by signal: " + out.Signal.String()}
 	}

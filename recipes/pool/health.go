@@ -1,0 +1,100 @@
+package pool
+
+import (
+	"context"
+	"encoding/json"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/zooctl/zooctl/internal/recipelayout"
+	"github.com/zooctl/zooctl/recipes/internal/job"
+)
+
+// maxFailedOn limits order.FailedOn.
+const maxFailedOn = 8
+
+// recordFailure counts a failed try of a worker.
+func (o *order) recordFailure(worker, why string) {
+	name := recipelayout.WorkerName(worker)
+	others := slices.DeleteFunc(slices.Clone(o.FailedOn), func(n string) bool { return n == name })
+	o.Failed, o.Why, o.FailedOn = o.Failed+1, why, append(others[max(len(others)+1-maxFailedOn, 0):], name)
+}
+
+// lastFailure ranks a worker for a task: -1 if the task has never failed on it, and else the later the higher.
+func (m *member) lastFailure(o order) int {
+	return slices.Index(o.FailedOn, recipelayout.WorkerName(m.name))
+}
+
+// suitedTo returns a test for the workers that may get a task, whether or not they have room now: those on
+// which it has not failed, or else longest ago. A task never waits for a failing worker, and does not spend its
+// last try on one, unless there are no others.
+func (v *view) suitedTo(o order) func(*member) bool {
+	const none = math.MaxInt
+	healthy, failing := none, none // the best ranks
+	for _, m := range v.members {
+		switch {
+		case !m.takesTasks() || !m.hasTags(o):
+		case m.profile.Failing:
+			failing = min(failing, m.lastFailure(o))
+		default:
+			healthy = min(healthy, m.lastFailure(o))
+		}
+	}
+	return func(m *member) bool {
+		switch {
+		case !m.hasTags(o):
+			return false
+		case healthy == none:
+			return m.lastFailure(o) <= failing
+		case m.profile.Failing && o.Failed+1 >= o.Tries:
+			return false
+		}
+		return m.lastFailure(o) <= healthy
+	}
+}
+
+// startRest lets a failing worker wait before its next task, longer each time.
+func (m *member) startRest() {
+	if !m.profile.Failing {
+		m.rests = 0
+		return
+	}
+	m.rests++
+	m.restsUntil = time.Now().Add(job.Rests.After(m.rests))
+}
+
+// fates returns what has become of tasks.
+func (w *worker) fates(ctx context.Context, ids []string) (map[string]job.Fate, error) {
+	states, err := w.states(ctx, ids)
+	fates := make(map[string]job.Fate, len(ids))
+	for _, id := range ids {
+		switch states[id] {
+		case tasks:
+		case done:
+			fates[id] = job.DoneElsewhere
+		default:
+			fates[id] = job.NoEvidence
+		}
+	}
+	return fates, err
+}
+
+// publishHealth tells the dispatcher and the user whether this worker is failing.
+func (w *worker) publishHealth(ctx context.Context, failing bool) error {
+	node := w.subpath(workers, w.name)
+	data, stat, err := w.c.Get(ctx, node) // [Drain] writes it too
+	if err != nil {
+		return err
+	}
+	var current profile
+	if err := json.Unmarshal(data, &current); err != nil {
+		return err
+	}
+	current.Failing = failing
+	if _, err := w.c.Set(ctx, node, marshalJSON(current), stat.Version); err != nil {
+		return err
+	}
+	w.notify("%s", job.HealthMessage(failing))
+	return nil
+}

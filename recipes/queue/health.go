@@ -1,0 +1,192 @@
+package queue
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"sync"
+
+	"github.com/zooctl/zooctl/internal/recipelayout"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/recipes"
+	"github.com/zooctl/zooctl/recipes/internal/job"
+)
+
+// maxFailures limits the memory for the failures of a worker. It is more than a queue holds without force.
+const maxFailures = 20_000
+
+// failures are the items that have failed on a worker, by name.
+type failures struct {
+	mu    sync.Mutex
+	items map[string]failure
+}
+
+type failure struct {
+	created int64 // the transaction that created the item
+	claim   int   // the number of the claim that has failed
+}
+
+func (f *failures) add(i *Item) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.items == nil || len(f.items) == maxFailures {
+		f.items = make(map[string]failure)
+	}
+	f.items[i.Name] = failure{i.created, i.Runs}
+}
+
+func (f *failures) get(name string) (failure, bool) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	last, ok := f.items[name]
+	return last, ok
+}
+
+// leftToOthers returns the entries that this worker does not take now. After a failure here, an item first has
+// as many claims as there are other healthy workers. So the worker that has tried it longest ago can take it.
+func (w *worker) leftToOthers(ctx context.Context, list []entry) (map[string]bool, error) {
+	var paths []string
+	for _, e := range list {
+		if _, failed := w.failures.get(e.name); failed {
+			paths = append(paths, w.q.entryPath(e.name))
+		}
+	}
+	if len(paths) == 0 {
+		return nil, nil
+	}
+	others, err := w.healthyOthers(ctx)
+	if err != nil || others == 0 {
+		return nil, err
+	}
+	found, err := w.q.readAll(ctx, paths, ops.Want{Stat: true})
+	left := make(map[string]bool)
+	for i, f := range found {
+		name := ops.Base(paths[i])
+		if last, _ := w.failures.get(name); f.Err == nil && f.Stat.Czxid == last.created && claimCount(f.Stat)-last.claim < others {
+			left[name] = true
+		}
+	}
+	return left, err
+}
+
+// healthyOthers counts the other workers of the queue that are not failing.
+func (w *worker) healthyOthers(ctx context.Context) (n int, err error) {
+	folder := ops.Parent(w.node)
+	names, err := w.q.list(ctx, folder)
+	if err != nil {
+		return 0, err
+	}
+	var paths []string
+	for _, name := range names {
+		if name != ops.Base(w.node) {
+			paths = append(paths, ops.Join(folder, name))
+		}
+	}
+	found, err := w.q.readAll(ctx, paths, ops.Want{Data: true})
+	for _, f := range found {
+		if _, failing := recipelayout.ParseQueueWorker(f.Data); f.Err == nil && f.Stat.EphemeralOwner != 0 && !failing {
+			n++
+		}
+	}
+	return n, err
+}
+
+func (q *Queue) readAll(ctx context.Context, paths []string, want ops.Want) (found []ops.Found, err error) {
+	if len(paths) == 0 {
+		return nil, nil
+	}
+	err = q.retryRead(ctx, func() (err error) {
+		found, err = q.c.ReadAll(ctx, paths, want)
+		return err
+	})
+	return found, err
+}
+
+// sparesLastTry reports whether a failing worker must leave the last try of an item to a healthy one.
+func (w *worker) sparesLastTry(ctx context.Context, i *Item) bool {
+	if i.Try != w.Tries || !w.health.IsFailing() {
+		return false
+	}
+	others, err := w.healthyOthers(ctx)
+	return err != nil || others > 0
+}
+
+// maxNewLetters is how many dead letters a worker reads to learn the fates of its failures.
+const maxNewLetters = 64
+
+// fateReader finds out what has become of items. One that is gone without a dead letter is done.
+type fateReader struct {
+	q      *Queue
+	newest string // the last letter that was read
+}
+
+func (r *fateReader) fates(ctx context.Context, names []string) (map[string]job.Fate, error) {
+	paths := make([]string, len(names))
+	for i, name := range names {
+		paths[i] = r.q.entryPath(name)
+	}
+	found, err := r.q.readAll(ctx, paths, ops.Want{Stat: true})
+	if err != nil {
+		return nil, err
+	}
+	fates := make(map[string]job.Fate)
+	for i, f := range found {
+		if errors.Is(f.Err, ops.ErrNoNode) {
+			fates[names[i]] = job.DoneElsewhere
+		}
+	}
+	if len(fates) == 0 {
+		return nil, nil
+	}
+	letters, complete, err := r.newLetters(ctx)
+	for _, name := range names {
+		if (!complete && fates[name] != job.Open) || slices.ContainsFunc(letters, func(l Letter) bool { return l.Entry == name }) {
+			fates[name] = job.NoEvidence
+		}
+	}
+	return fates, err
+}
+
+// newLetters returns the dead letters since the last call, unless they are too many.
+func (r *fateReader) newLetters(ctx context.Context) (letters []Letter, complete bool, err error) {
+	names, err := r.q.list(ctx, r.q.sidePath(recipelayout.QueueDead))
+	names = slices.DeleteFunc(names, func(name string) bool { return name <= r.newest })
+	if err != nil || len(names) == 0 {
+		return nil, true, err
+	}
+	if complete = len(names) <= maxNewLetters; complete {
+		letters, err = r.q.Letters(ctx, names)
+	}
+	if err == nil {
+		r.newest = slices.Max(names)
+	}
+	return letters, complete, err
+}
+
+// publishHealth tells other workers and the user whether this worker is failing.
+func (w *worker) publishHealth(ctx context.Context, failing bool) error {
+	if _, err := w.q.c.Set(ctx, w.node, recipelayout.QueueWorker(recipes.Who(), failing), ops.Any); err != nil {
+		return err
+	}
+	w.notify("%s", job.HealthMessage(failing))
+	return nil
+}
+
+// rest lets a failing worker wait before its next item, longer each time. A worker that drains the queue
+// does not outlast the items.
+func (w *worker) rest(ctx context.Context) {
+	if !w.health.IsFailing() {
+		w.rests = 0
+		return
+	}
+	w.rests++
+	ctx, cancel := context.WithTimeout(ctx, job.Rests.After(w.rests))
+	defer cancel()
+	for ops.Pause(ctx, job.Rests.First) && w.health.IsFailing() {
+		if w.Drain {
+			if names, err := w.q.list(ctx, w.q.entries); err == nil && len(names) == 0 {
+				return
+			}
+		}
+	}
+}
