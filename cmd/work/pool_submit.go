@@ -51,7 +51,8 @@ payloads with a NUL after each.
 With --lines each line of stdin is a payload. Submit skips empty lines and says how many. It
 reads text as editors and spreadsheets save it: UTF-8 or UTF-16, with line ends of Unix or
 Windows. A command gets such a payload with a newline at the end, for 'read' in a shell.
-Tasks from --lines and -0 are submitted as they arrive, many in one transaction.
+Tasks from --lines and -0 are submitted as they arrive, many in one transaction. If the
+session is lost between them, submit continues with a new one.
 
 With --after a task waits until others are done, and is dead if one of them is. With --json,
 stdin contains a JSON object for each task: "payload" (or "payload_b64", in base64) and, as
@@ -121,7 +122,7 @@ func (s *submission) submit(ctx context.Context, a *cli.App, cmd *cobra.Command,
 	case s.many.many() && s.ID != "":
 		return nil, cli.UsageErrorf(cmd, "--id names one task")
 	case s.many.many():
-		return s.stream(a, add), nil
+		return s.stream(ctx, a, conn, path), nil
 	}
 	data, given, err := s.value.Read(a, cmd, path, args)
 	if err != nil {
@@ -149,15 +150,22 @@ func named(ids []string, err error) iter.Seq2[submitted, error] {
 }
 
 // stream submits the tasks of stdin as they arrive.
-func (s *submission) stream(a *cli.App, add func([]pool.Task) ([]string, error)) iter.Seq2[submitted, error] {
+func (s *submission) stream(ctx context.Context, a *cli.App, first *ops.Conn, path string) iter.Seq2[submitted, error] {
 	return func(yield func(submitted, error) bool) {
+		sessions := newPushSession(a, first)
+		defer sessions.Close()
 		err := s.many.batches(a, func(batch [][]byte) error {
 			list := make([]pool.Task, len(batch))
 			for i, data := range batch {
 				list[i] = s.Task
 				list[i].Payload, list[i].Line = data, s.many.lines
 			}
-			ids, err := add(list)
+			var ids []string
+			err := sessions.write(ctx, func(conn *ops.Conn) error {
+				more, err := pool.Submit(ctx, conn, path, list[len(ids):])
+				ids = append(ids, more...)
+				return err
+			})
 			for _, id := range ids {
 				if !yield(submitted{id}, nil) {
 					return io.ErrClosedPipe

@@ -38,6 +38,7 @@ With --lines each line of stdin is an item. Push skips empty lines and says how 
 reads text as editors and spreadsheets save it: UTF-8 or UTF-16, with line ends of Unix or
 Windows. 'queue work' gives CMD such an item with a newline at the end, for 'read' in a
 shell. Items from --lines and -0 are pushed as they arrive, many in one transaction.
+If the session is lost between them, push continues with a new one.
 
 With --id it does nothing if an item with the same id was pushed today or yesterday, even if
 that item is done: if several machines push the same item, the queue gets one. With --delay no
@@ -93,12 +94,26 @@ doubled. A queue is made for thousands of small items: more than 10000 items, or
 // pushMany pushes what comes on stdin.
 func pushMany(a *cli.App, cmd *cobra.Command, path string, flags queueFlags, opts queue.PushOptions, many items) error {
 	opts.Lines = many.lines
-	return onQueue(a, cmd, path, flags, func(ctx context.Context, q *queue.Queue) error {
-		sum := 0
-		err := many.batches(a, func(batch [][]byte) error {
-			n, err := pushBatch(ctx, q, batch, opts)
-			sum += n
+	return queueFailure(cmd, path, a.Do(cmd, func(ctx context.Context, first *ops.Conn) error {
+		q, err := queue.Open(first, flags.at(path))
+		if err != nil {
 			return err
+		}
+		sessions := newPushSession(a, first)
+		defer sessions.Close()
+		sum, opened := 0, first
+		err = many.batches(a, func(batch [][]byte) error {
+			return sessions.write(ctx, func(conn *ops.Conn) (err error) {
+				if conn != opened {
+					if q, err = queue.Open(conn, flags.at(path)); err != nil {
+						return err
+					}
+					opened = conn
+				}
+				n, err := pushBatch(ctx, q, batch, opts)
+				sum, batch = sum+n, batch[n:]
+				return err
+			})
 		})
 		if err != nil && sum > 0 && !errors.Is(err, queue.ErrOptions) {
 			a.Notice(fmt.Sprintf("the first %d items were pushed", sum))
@@ -107,7 +122,7 @@ func pushMany(a *cli.App, cmd *cobra.Command, path string, flags queueFlags, opt
 			return err
 		}
 		return a.Print(render.Silent{Value: pushed{path, sum}})
-	})
+	}))
 }
 
 // pushBatch divides a batch that does not fit into a request: each item carries the ACL of the queue.
