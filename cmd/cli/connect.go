@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/failure"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
+	"github.com/zooctl/zooctl/internal/budget"
 	"github.com/zooctl/zooctl/internal/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/watch"
@@ -137,7 +139,8 @@ const noTimeout = time.Duration(math.MaxInt64)
 func (a *App) KeepTrying() { a.Line.service = true }
 
 // startTimeout returns how long the line waits for servers that refuse connections because they are
-// starting: as long as --connect-timeout says, or else -w. Without either it does not wait.
+// starting: as long as --connect-timeout says, or else -w. Without either, a service waits without end, and
+// a command that waits for other clients as long as a holder survives an outage. Other commands do not wait.
 func (a *App) startTimeout(t *Target) time.Duration {
 	if t.WaitsForStart {
 		return t.ConnectTimeout
@@ -149,6 +152,9 @@ func (a *App) startTimeout(t *Target) time.Duration {
 	}
 	if a.Line.service {
 		return noTimeout
+	}
+	if a.Line.cmd != nil && spec.WaitsForOthers(a.Line.cmd) {
+		return budget.Budget{Timeout: cmp.Or(t.SessionTimeout, ops.DefaultSessionTimeout)}.Outage()
 	}
 	return 0
 }

@@ -29,7 +29,7 @@ type lockFlags struct {
 
 func (f *lockFlags) add(cmd *cobra.Command, resource holding.Resource) {
 	f.Resource = resource
-	cmd.Flags().BoolVarP(&f.Try, "try", "n", false, "do not wait; exit with 75 if "+resource.Name+" is taken")
+	spec.TryVar(cmd, &f.Try, resource.Name+" is taken")
 	spec.WaitVar(cmd, &f.Wait)
 	cmd.Flags().VarP(&f.conflictCode, "conflict-exit-code", "E", "exit with `N` instead of 75 without "+resource.Name)
 	cmd.Flags().BoolVarP(&f.Verbose, "verbose", "v", false, "show the place in the queue, even if stderr is not a terminal")

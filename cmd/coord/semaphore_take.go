@@ -74,6 +74,6 @@ stays as it is; a semaphore that is not in use has one.`,
 	p.flag(cmd)
 	w.Flag(cmd)
 	cmd.Flags().IntVar(&permits, "permits", 0, "how many permits there are: `N`")
-	cmd.Flags().BoolVarP(&try, "try", "n", false, "do not wait; exit with 75 if every permit is taken")
+	spec.TryVar(cmd, &try, "every permit is taken")
 	return cmd
 }

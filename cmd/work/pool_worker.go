@@ -69,7 +69,7 @@ commands, and exits with 0. After the second it ends them.`,
 	replaceFlag(cmd, &replace)
 	f := cmd.Flags()
 	f.IntVarP(&opts.Slots, "jobs", "j", 1, "do `N` tasks at the same time")
-	f.BoolVar(&opts.UntilEmpty, "until-empty", false, "exit when all tasks of the pool have ended")
+	spec.UntilEmptyVar(cmd, &opts.UntilEmpty, "all tasks of the pool have ended")
 	f.Var((*cli.Duration)(&opts.Limit), "limit", "end a command that runs longer than `TIME`; that is a failure")
 	f.StringSliceVar(&opts.Tags, "tags", nil, "also do tasks that need some of these `TAGS`")
 	f.StringVar(&opts.Name, "name", "", "`NAME` of the worker in lists; the default is the host and the process")

@@ -70,7 +70,7 @@ With a closed stdout it takes nothing. To discard items, redirect stdout to /dev
 	cmd.Flags().IntVarP(&opts.count, "count", "n", 1, "take up to `N` items")
 	cmd.Flags().BoolVar(&opts.all, "all", false, "take all items")
 	cmd.Flags().BoolVarP(&opts.null, "null", "0", false, "end each item with a NUL")
-	spec.WaitVar(cmd, &opts.wait)
+	spec.OptionalWaitVar(cmd, &opts.wait)
 	return cmd
 }
 

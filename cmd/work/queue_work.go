@@ -71,7 +71,7 @@ commands, and exits with 1.`,
 	})
 	flags.add(cmd)
 	cmd.Flags().IntVarP(&opts.Jobs, "jobs", "j", 1, "run up to `N` commands at the same time")
-	cmd.Flags().BoolVar(&opts.Drain, "until-empty", false, "exit when the queue has no items left")
+	spec.UntilEmptyVar(cmd, &opts.Drain, "the queue has no items left")
 	cmd.Flags().BoolVar(&opts.Halt, "halt", false, "exit with 1 when the queue has a dead letter")
 	cmd.Flags().IntVar(&opts.Tries, "tries", queue.DefaultTries, "give an item up after `N` failures")
 	replaceFlag(cmd, &opts.Placeholder)

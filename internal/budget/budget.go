@@ -58,3 +58,6 @@ func (b Budget) Doubt() time.Duration { return b.Report() + b.Timeout/4 }
 // End returns the part of the timeout that a command may use. The rest is the reserve: clocks
 // differ, and killed processes need time to end.
 func (b Budget) End() time.Duration { return b.Timeout - max(b.Timeout/10, time.Second) }
+
+// Outage returns the longest time without servers that a holder can survive.
+func (b Budget) Outage() time.Duration { return max(b.End()-Grace, b.Timeout/2) }

@@ -35,6 +35,35 @@ func WaitVar(cmd *cobra.Command, limit *time.Duration) {
 	cmd.Flags().VarP((*waitValue)(limit), "wait", "w", "wait no longer than `TIME`, then exit with 75; 0 checks once")
 }
 
+// optionalWait marks the -w of a command that does not wait without it.
+const optionalWait = "optional"
+
+// OptionalWaitVar is [WaitVar] for a command that waits only with -w.
+func OptionalWaitVar(cmd *cobra.Command, limit *time.Duration) {
+	WaitVar(cmd, limit)
+	cmd.Flags().Lookup("wait").Annotations = map[string][]string{optionalWait: nil}
+}
+
+// TryVar gives a command with -w the flag --try. when says when the command does not wait.
+func TryVar(cmd *cobra.Command, try *bool, when string) {
+	cmd.Flags().BoolVarP(try, "try", "n", false, "do not wait; exit with 75 if "+when)
+}
+
+// UntilEmptyVar gives a worker the flag --until-empty. when says when it exits.
+func UntilEmptyVar(cmd *cobra.Command, untilEmpty *bool, when string) {
+	cmd.Flags().BoolVar(untilEmpty, "until-empty", false, "exit when "+when)
+}
+
+// WaitsForOthers reports whether a parsed line waits for other clients even without -w.
+func WaitsForOthers(cmd *cobra.Command) bool {
+	isOn := func(name string) bool { on, _ := cmd.Flags().GetBool(name); return on }
+	if !Waits(cmd) {
+		return isOn("until-empty")
+	}
+	_, optional := cmd.Flags().Lookup("wait").Annotations[optionalWait]
+	return !optional && !isOn("try")
+}
+
 // WaitOf returns the -w of a parsed line.
 func WaitOf(cmd *cobra.Command) Wait {
 	if flag := cmd.Flags().Lookup("wait"); flag != nil {
