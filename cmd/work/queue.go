@@ -24,7 +24,7 @@ kazoo's LockingQueue uses the same znodes; --layout names those of other clients
 		Example: `  zooctl queue push /todo --lines < todo.txt
   zooctl queue work /todo -j 4 -- ./job.sh`,
 		GroupID: cli.GroupRecipe,
-	}, newQueuePush(a), newQueuePop(a), newQueueWork(a), newQueuePeek(a), newQueueLs(a), newQueueLen(a), newQueueDead(a))
+	}, newQueuePush(a), newQueuePop(a), newQueueWork(a), newQueuePeek(a), newQueueLs(a), newQueueLen(a), newQueueDead(a), newQueueClear(a))
 }
 
 // queueFlags are the flags for the znodes of a queue.

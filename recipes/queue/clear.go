@@ -1,0 +1,53 @@
+package queue
+
+import (
+	"context"
+	"errors"
+	"sync/atomic"
+
+	"github.com/zooctl/zooctl/internal/recipelayout"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/recipes/internal/txn"
+)
+
+// Clear deletes the items that wait or are delayed. It keeps those that a consumer has, and the dead letters.
+// It returns how many items it has deleted and kept.
+func (q *Queue) Clear(ctx context.Context) (deleted, kept int, err error) {
+	if err := q.retryRead(ctx, func() error { return q.c.Sync(ctx, q.path) }); err != nil {
+		return 0, 0, err
+	}
+	n, err := q.readNames(ctx)
+	if err == nil {
+		err = q.checkLayout(ctx, len(n.entries))
+	}
+	if err != nil {
+		return 0, 0, err
+	}
+	var gone, claimed atomic.Int64
+	err = forEachConcurrently(n.entries, func(_ int, e *entry) error {
+		switch err := q.deleteUnclaimed(ctx, e.name, n.delayed[e.name]); {
+		case err == nil:
+			gone.Add(1)
+		case errors.Is(err, ops.ErrNodeExists):
+			claimed.Add(1)
+		case !errors.Is(err, ops.ErrNoNode):
+			return err
+		}
+		return nil
+	})
+	return int(gone.Load()), int(claimed.Load()), err
+}
+
+// deleteUnclaimed deletes an entry, with the znode of its delay unless that is "". It fails with
+// ops.ErrNodeExists if a consumer has the entry.
+func (q *Queue) deleteUnclaimed(ctx context.Context, name, delay string) error {
+	path, claim := q.entryPath(name), q.claimPath(name)
+	if delay != "" {
+		all := []ops.Op{txn.Delete(q.sidePath(recipelayout.QueueDelayed, delay)), txn.Delete(claim), txn.Delete(path)}
+		if err := q.write(ctx, all, q.isDeleted(ctx, path)); !errors.Is(err, ops.ErrNoNode) {
+			return err
+		}
+		// The delay has ended meanwhile.
+	}
+	return q.write(ctx, []ops.Op{txn.Create(claim, nil), txn.Delete(claim), txn.Delete(path)}, q.isDeleted(ctx, path))
+}
