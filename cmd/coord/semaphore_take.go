@@ -8,6 +8,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
+	"github.com/zooctl/zooctl/cmd/internal/waitreason"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
@@ -43,7 +44,7 @@ func newSemaphoreTake(a *cli.App) *cobra.Command {
 		Short: "Take a permit that stays until it is given back",
 		Long: `Take waits for a permit of the semaphore at PATH, assigns it to ID, and exits. The permit
 belongs to no process and never expires, so it outlasts a reboot. 'semaphore give' releases it,
-from any machine. 'semaphore ls' lists it.
+from any machine. 'semaphore ls' lists it. While take waits, it names the holders on stderr.
 
 Take can be repeated: if ID has a permit, it exits with 0 at once. Without a permit it exits
 with 75, at once with --try, or after the time of -w. Without --permits, the number of permits
@@ -62,6 +63,7 @@ stays as it is; a semaphore that is not in use has one.`,
 			}
 			p.Path = a.Path(args[0])
 			err := a.Await(cmd, w, p.Path, "no permit is free; 'semaphore ls' names the holders", func(ctx context.Context, conn *ops.Conn, now bool) (err error) {
+				defer waitreason.Report(waitreason.PermitHolders(conn, p.Path), a.Notice)()
 				p.Changed, err = recipes.TakePermit(ctx, conn, p.Path, p.ID, permits, recipes.LockOptions{Try: try || now, Guard: true, OnMessage: a.Notice})
 				return err
 			})

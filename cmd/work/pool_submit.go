@@ -32,10 +32,11 @@ type submitted struct {
 type submission struct {
 	pool.Task
 
-	value  cli.Value
-	many   items
-	json   bool
-	revive bool
+	value     cli.Value
+	many      items
+	json      bool
+	revive    bool
+	ifMissing bool
 }
 
 func newPoolSubmit(a *cli.App) *cobra.Command {
@@ -62,7 +63,8 @@ without names, all dead tasks are tried again. Tasks that are dead only because 
 these come back with them. A task that needs another dead one is refused with 65.
 
 If a server fails, submit finds out whether the tasks are in the pool. It exits with 73 if
-the --id of a task was used in the pool before.`,
+the --id of a task was used in the pool before. With --if-missing it skips such tasks, whatever
+their state and payload, and prints their names too: a script can be started again.`,
 		Example: `  zooctl pool submit /jobs report.csv --tags gpu --priority 10
   printf '%s\n' '{"id":"a","payload":"1"}' '{"payload":"2","after":["a"]}' | zooctl pool submit /jobs --json`,
 		Annotations: spec.Writes(spec.Znode, spec.Word.Optional(), spec.Exits(exit.CannotCreate)),
@@ -85,6 +87,7 @@ the --id of a task was used in the pool before.`,
 	f := cmd.Flags()
 	f.BoolVar(&s.json, "json", false, "take a task from each line of stdin, as a JSON object")
 	f.BoolVar(&s.revive, "again", false, "try dead tasks again: the named ones, or all")
+	f.BoolVar(&s.ifMissing, "if-missing", false, "skip tasks whose id is in the pool")
 	f.StringVar(&s.ID, "id", "", "`NAME` of the task")
 	f.IntVarP(&s.Priority, "priority", "p", pool.DefaultPriority, "`N` from 0, which comes first, to 999")
 	f.StringSliceVar(&s.Tags, "tags", nil, "only for workers with all of these `TAGS`, with commas between them")
@@ -106,7 +109,12 @@ func (s *submission) submit(ctx context.Context, a *cli.App, cmd *cobra.Command,
 		return nil, cli.UsageErrorf(cmd, "%v", err)
 	}
 	add := func(list []pool.Task) ([]string, error) { return pool.Submit(ctx, conn, path, list) }
+	if s.ifMissing {
+		add = func(list []pool.Task) ([]string, error) { return submitMissing(ctx, a, conn, path, list) }
+	}
 	switch {
+	case s.ifMissing && (s.revive || (s.ID == "" && !s.json)):
+		return nil, cli.UsageErrorf(cmd, "--if-missing finds tasks by their id: it needs --id or --json, and excludes --again")
 	case ways > 1:
 		return nil, cli.UsageErrorf(cmd, "--lines, -0, --json, --again and --file exclude each other")
 	case s.revive:
@@ -133,6 +141,20 @@ func (s *submission) submit(ctx context.Context, a *cli.App, cmd *cobra.Command,
 	}
 	s.Payload = data
 	return named(add([]pool.Task{s.Task})), nil
+}
+
+// submitMissing returns the names of all tasks, once they are in the pool.
+func submitMissing(ctx context.Context, a *cli.App, conn *ops.Conn, path string, list []pool.Task) ([]string, error) {
+	ids, err := pool.SubmitMissing(ctx, conn, path, list)
+	if err != nil || len(ids) == len(list) {
+		return ids, err
+	}
+	a.Notice(fmt.Sprintf("skipped tasks that are in the pool already: %d", len(list)-len(ids)))
+	ids = nil
+	for _, t := range list {
+		ids = append(ids, t.ID)
+	}
+	return ids, nil
 }
 
 // named yields the names, and then the error.

@@ -11,6 +11,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/exit"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
+	"github.com/zooctl/zooctl/cmd/internal/waitreason"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
@@ -46,7 +47,8 @@ With --follow it prints each result as soon as its task has ended. With --halt i
 soon as one task is dead, shows the results so far and removes none. The other tasks continue.
 
 A pool keeps only the end of a long output; see 'pool init --keep'. Wait says on stderr when it
-prints output that was cut. After the loss of its session it continues with a new one.`,
+prints output that was cut, and when the pool has no worker. After the loss of its session it
+continues with a new one.`,
 		Example: `  zooctl pool wait /jobs -w 1h
   zooctl pool wait /counts --text --forget | awk '{ sum += $1 } END { print sum }'`,
 		Annotations: spec.Writes(spec.Znode, spec.Word.ZeroOrMore(), spec.Exits(exit.No)),
@@ -105,6 +107,7 @@ func (w *poolWait) run(ctx context.Context, a *cli.App, conn *ops.Conn) error {
 func (w *poolWait) await(ctx context.Context, s *waitingSession) (list []pool.Result, err error) {
 	errTimeout := errtext.New(recipes.ErrWaitTimeout, "not all tasks have ended in time")
 	err = s.outlast(ctx, w.wait.Limit, errTimeout, func() error {
+		defer waitreason.Report(waitreason.NoWorker(s.conn, w.Path), s.app.Notice)()
 		list, err = w.Wait(w.wait.Context(ctx, errTimeout), s.conn, s.app.WaitLeft(w.wait.Limit))
 		return err
 	})

@@ -1,0 +1,77 @@
+// Package waitreason tells the user why a command is still waiting.
+package waitreason
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/zooctl/zooctl/internal/recipelayout"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/recipes"
+)
+
+const (
+	firstDelay = time.Second // a short wait needs no reason
+	interval   = 3 * time.Second
+)
+
+// Reason returns why a wait goes on, or "" if there is nothing to say.
+type Reason func(context.Context) (string, error)
+
+// Report passes the reason to notice whenever it changes, until stop is called. It ignores errors: the wait
+// itself reports them.
+func Report(reason Reason, notice func(string)) (stop func()) {
+	ctx, cancel := context.WithCancel(context.Background())
+	var wg sync.WaitGroup
+	wg.Go(func() {
+		last := ""
+		for pause := firstDelay; ops.Pause(ctx, pause); pause = interval {
+			text, err := reason(ctx)
+			if err != nil || text == last {
+				continue
+			}
+			if last = text; text != "" {
+				notice(text)
+			}
+		}
+	})
+	return func() {
+		cancel()
+		wg.Wait()
+	}
+}
+
+// NoWorker is the reason of a wait for the tasks of a pool without workers.
+func NoWorker(conn *ops.Conn, pool string) Reason {
+	return func(ctx context.Context) (string, error) {
+		stat, err := conn.Stat(ctx, ops.Join(pool, recipelayout.PoolWorkers))
+		if err != nil || stat.NumChildren > 0 {
+			return "", err
+		}
+		return "the pool " + pool + " has no worker; waiting until 'zooctl pool worker' starts one", nil
+	}
+}
+
+// holdersNamed limits the length of a message.
+const holdersNamed = 10
+
+// PermitHolders is the reason of a wait for a permit.
+func PermitHolders(conn *ops.Conn, semaphore string) Reason {
+	return func(ctx context.Context) (string, error) {
+		_, holders, _, err := recipes.Permits(ctx, conn, semaphore)
+		if err != nil || len(holders) == 0 {
+			return "", err
+		}
+		var names []string
+		for _, h := range holders[:min(len(holders), holdersNamed)] {
+			names = append(names, fmt.Sprintf("%.100q", strings.TrimSpace(h.Who)))
+		}
+		if more := len(holders) - len(names); more > 0 {
+			names = append(names, fmt.Sprint("and ", more, " more"))
+		}
+		return "waiting for a permit of " + semaphore + ", held by " + strings.Join(names, ", "), nil
+	}
+}

@@ -1,0 +1,56 @@
+package pool
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/recipes"
+)
+
+// SubmitMissing is [Submit] for the tasks whose IDs are not in the pool, as open, done or dead tasks. So a
+// submission can be repeated. Every task needs an ID.
+func SubmitMissing(ctx context.Context, c *ops.Conn, path string, list []Task) (submitted []string, err error) {
+	for _, t := range list {
+		if t.ID == "" {
+			return nil, recipes.WithText(recipes.ErrBadData, "a task has no id, so it cannot be found in the pool")
+		}
+		if err := t.Check(); err != nil {
+			return nil, err
+		}
+	}
+	if list, err = inOrder(list); err != nil {
+		return nil, err
+	}
+	p, _, err := openPool(ctx, c, path, true)
+	if err != nil {
+		return nil, err
+	}
+	for refusal := error(nil); ; {
+		missing, err := p.missingTasks(ctx, list)
+		if err != nil || len(missing) == 0 {
+			return submitted, err
+		}
+		if refusal != nil && len(missing) == len(list) {
+			return submitted, refusal
+		}
+		ids, err := Submit(ctx, c, path, missing)
+		if submitted = append(submitted, ids...); !errors.Is(err, ops.ErrNodeExists) {
+			return submitted, err
+		}
+		list, refusal = missing, err // another client has submitted one of them meanwhile
+	}
+}
+
+func (p pool) missingTasks(ctx context.Context, list []Task) ([]Task, error) {
+	if err := p.c.Sync(ctx, p.path); err != nil {
+		return nil, err
+	}
+	ids := make([]string, len(list))
+	for i, t := range list {
+		ids[i] = t.ID
+	}
+	states, err := p.states(ctx, ids)
+	return slices.DeleteFunc(slices.Clone(list), func(t Task) bool { return states[t.ID] != "" }), err
+}
