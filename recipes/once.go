@@ -74,6 +74,8 @@ type onceRun struct {
 	done recordNode
 	next recipelayout.Run
 	data []byte // next, as JSON
+
+	keepsTries bool // false if PATH.tried may be a znode of another program
 }
 
 // beginOnce applies Terms.Once and Terms.OncePer; without them it returns nil. It fails with ErrDone if an
@@ -91,13 +93,12 @@ func (h *Held) beginOnce(ctx context.Context) (run *onceRun, err error) {
 	if run.done, err = h.checkDone(ctx, next.Tick); err != nil {
 		return nil, err
 	}
-	tried := recordNode{path: h.recordPath(recipelayout.TriedSuffix)}
-	if !h.terms.Once {
-		if tried, err = h.readRecord(ctx, tried.path); err != nil && !errors.Is(err, ops.ErrNoAuth) {
-			return nil, err
-		}
+	tried, err := h.readRecord(ctx, h.recordPath(recipelayout.TriedSuffix))
+	if err != nil && !h.terms.Once && !errors.Is(err, ops.ErrNoAuth) {
+		return nil, err
 	}
-	if h.terms.covers(tried, next.Tick) {
+	run.keepsTries = !h.terms.Once || (err == nil && (!tried.exists || !tried.Began.IsZero()))
+	if !h.terms.Once && h.terms.covers(tried, next.Tick) {
 		next.Tick = tried.Tick
 	}
 	run.next = next
@@ -107,8 +108,11 @@ func (h *Held) beginOnce(ctx context.Context) (run *onceRun, err error) {
 	if err := h.dryRun(ctx, run.c, run.done.write(run.data)); err != nil {
 		return nil, &ops.Error{Op: "lock", Path: run.done.path, Err: fmt.Errorf("the command was not run, because its success cannot be recorded: %w", err)}
 	}
-	if !h.terms.Once {
-		_ = h.putIfHeld(ctx, tried.path, run.data) // without it, a retry counts from its own request
+	if tried.Began.After(run.done.Began) {
+		next.Failure = tried.Failure // it is the last one until this run ends
+	}
+	if data, err := json.Marshal(next); err == nil && run.keepsTries {
+		_ = h.putIfHeld(ctx, tried.path, data) // without it, a retry counts from its own request
 	}
 	return run, nil
 }
@@ -164,7 +168,7 @@ func (h *Held) recordDone(ctx context.Context, run *onceRun) error {
 			if err := h.copyToFirstLock(ctx, run.next); err != nil && h.onMessage != nil {
 				h.onMessage(fmt.Sprintf("the success is recorded, but an older zooctl will run the command again: %v", err))
 			}
-			if !h.terms.Once {
+			if run.keepsTries {
 				_ = h.c.DeleteSurely(ctx, h.recordPath(recipelayout.TriedSuffix)) // the next tick ignores it
 			}
 			return nil

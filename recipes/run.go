@@ -84,11 +84,16 @@ func (h *Held) run(ctx context.Context, cmd runner.Command, once *onceRun) (runn
 			callers(s)
 		}
 	}
+	began := h.serverNow()
+	h.recordInHistory(ctx, began, nil)
 	limited, cancel := ops.Within(ctx, h.terms.MaxHold, ErrHeldLong)
 	defer cancel()
 	stop := h.watchNewcomers(limited)
 	o, err := runner.Run(limited, cmd, h)
 	stop()
+	end := h.endOf(began, o, err, interrupted)
+	defer h.recordInHistory(ctx, began, &end) // after the success, which matters more
+	h.recordFailure(ctx, once, end)
 	switch {
 	case err != nil, o.Lost, o.Code != 0, once == nil:
 	case !interrupted:

@@ -18,6 +18,7 @@ type Terms struct {
 	OncePer time.Duration // if a command has succeeded within this time, run nothing: Run fails with ErrDone
 	Once    bool          // the same without a time limit
 	Delay   time.Duration // if the last holder has lost the lock, wait that long for its unfinished writes
+	History int           // keep that many runs, with their ends, in the znode PATH.history; at most 1000
 	Asked   time.Time     // when the command was due, which selects its period of OncePer; zero is the time of the request for the lock
 }
 

@@ -25,6 +25,7 @@ type lockFlags struct {
 	holding.Request
 
 	conflictCode exitCode // replaces 75
+	skipCode     exitCode // replaces 0 if the command has succeeded before
 }
 
 func (f *lockFlags) add(cmd *cobra.Command, resource holding.Resource) {
@@ -75,6 +76,9 @@ func holdingClient(a *cli.App) holding.Client {
 func (f *lockFlags) result(a *cli.App, cmd *cobra.Command, path string, res holding.Result, err error) error {
 	if errors.Is(err, recipes.ErrDone) {
 		a.Notice(path + ": " + err.Error())
+		if f.skipCode.code != nil {
+			return cli.Exit(*f.skipCode.code)
+		}
 		return nil
 	}
 	conflict := res.IsConflict(err)

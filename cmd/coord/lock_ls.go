@@ -2,30 +2,49 @@ package coord
 
 import (
 	"context"
+	"errors"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/exit"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
+	"github.com/zooctl/zooctl/cmd/internal/status"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 )
 
 func newLockLs(a *cli.App) *cobra.Command {
-	return &cobra.Command{
-		Use:   "ls PATH",
+	history := false
+	cmd := &cobra.Command{
+		Use:   "ls PATH [--history]",
 		Short: "List the holder of a lock, and the waiters",
 		Long: `Ls prints a line for each client in the queue of the lock at PATH, in the order in which
 they get it: its name, "holds" or "waits", and since when it has been there. Clients choose
 their names; zooctl uses HOST:PID. With -o wide it prints the znode and the session, too.
-JSON also tells which clients share the lock, and which were asked to release it.`,
+JSON also tells which clients share the lock, and which were asked to release it.
+
+With --history it lists the runs that 'lock run --history N' has recorded, the oldest first:
+start, client, duration, status and exit code. A run whose holder has died is "lost".`,
 		Example: `  zooctl lock ls /locks/nightly
   zooctl lock ls -o json /locks/nightly | jq -r '.[0].who'`,
 		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.BadData)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
+				if history {
+					runs, err := status.History(ctx, conn, a.Path(args[0]))
+					if errors.Is(err, ops.ErrNoNode) {
+						return &cli.Failure{Op: cli.CommandName(cmd), Path: a.Path(args[0]), Err: errNoHistory, Hint: "'lock run --history N' keeps the last N runs"}
+					}
+					if err != nil {
+						return err
+					}
+					return a.Print(historyView(runs))
+				}
 				queue, err := recipes.Contenders(ctx, conn, a.Path(args[0]))
 				if err != nil {
 					return err
@@ -34,6 +53,34 @@ JSON also tells which clients share the lock, and which were asked to release it
 			})
 		},
 	}
+	cmd.Flags().BoolVar(&history, "history", false, "list the last runs instead")
+	return cmd
+}
+
+var errNoHistory = errtext.New(ops.ErrNoNode, "the lock has no history")
+
+func historyView(runs []status.Run) render.View {
+	return render.Table[status.Run]{Rows: render.Rows(runs), Columns: []render.Column[status.Run]{
+		{Name: "began", Cell: func(r status.Run) any { return r.Began }},
+		{Name: "who", Cell: func(r status.Run) any { return r.Who }},
+		{Name: "took", Cell: func(r status.Run) any {
+			if r.Seconds == nil {
+				return "-"
+			}
+			return render.Span(*r.Seconds * float64(time.Second))
+		}},
+		{Name: "status", Cell: func(r status.Run) any {
+			good := r.Status == recipelayout.RunSucceeded
+			return render.State{Word: string(r.Status), Good: good, Bad: !good && r.Status != status.RunRunning}
+		}},
+		{Name: "code", Cell: func(r status.Run) any {
+			if r.Code == nil {
+				return "-"
+			}
+			return *r.Code
+		}},
+		{Name: "fence", Cell: func(r status.Run) any { return r.Fence }, Wide: true},
+	}}
 }
 
 // queueView shows the queue of a lock.

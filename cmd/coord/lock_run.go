@@ -6,6 +6,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/holding"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/recipes"
 )
 
@@ -43,10 +44,14 @@ Lock does not wait for it, of which zooctl warns, or refuses to start (65) with
 With --once CMD runs until it has succeeded once, on any machine: for migrations.
 With --once-per 1d it succeeds once for each tick of a daily schedule, so the same
 line can be in every crontab. The day counts from the first request for the lock, and
-a tenth of it is allowed for uneven schedules. Otherwise the exit status is 0, and
-stderr says which machine was first. A CMD that was interrupted has not succeeded.
+a tenth of it is allowed for uneven schedules. Otherwise the exit status is 0, or what
+--skip-exit-code says, and stderr says which machine was first. 'zooctl status' reports
+a failed try. A CMD that was interrupted has not succeeded.
 The znode PATH.done records the success; delete it to run CMD again. If that znode
 cannot be written, CMD is not run. Each set of several paths has its own record.
+
+With --history N, the znode PATH.history keeps the start, host, duration and status of
+the last N runs. 'zooctl lock ls PATH --history' shows them.
 
 With --lock-delay, the next holder after one that was lost first waits for work that
 it may have left under way. Every client of the lock needs the flag. The znode PATH.held
@@ -62,6 +67,12 @@ exists meanwhile.` + cli.LateWritesHelp,
 		if lock.Terms.Once && cmd.Flags().Changed("once-per") {
 			return cli.UsageErrorf(cmd, "--once and --once-per exclude each other")
 		}
+		if lock.skipCode.code != nil && !lock.Terms.Once && lock.Terms.OncePer == 0 {
+			return cli.UsageErrorf(cmd, "--skip-exit-code needs --once or --once-per")
+		}
+		if lock.Terms.History < 0 || lock.Terms.History > recipelayout.MaxHistory {
+			return cli.UsageErrorf(cmd, "--history wants a number from 0 to %d", recipelayout.MaxHistory)
+		}
 		if shared {
 			lock.Kind = recipes.Reader
 		}
@@ -75,6 +86,8 @@ exists meanwhile.` + cli.LateWritesHelp,
 	flags.BoolVar(&lock.Strict, "strict-layout", false, "fail if a client in the queue does not wait for this lock")
 	flags.BoolVar(&lock.Terms.Once, "once", false, "run CMD only if none has ever succeeded")
 	flags.Var((*cli.Duration)(&lock.Terms.OncePer), "once-per", "run CMD only if none has succeeded for that `TIME`")
+	flags.Var(&lock.skipCode, "skip-exit-code", "exit with `N` instead of 0 if --once or --once-per skips CMD")
+	flags.IntVar(&lock.Terms.History, "history", 0, "keep the last `N` runs for 'lock ls --history'")
 	flags.Var((*cli.Duration)(&lock.Terms.Delay), "lock-delay", "after a holder that was lost, wait for that `TIME` first")
 	flags.Var((*cli.Duration)(&lock.Terms.MinHold), "min-hold", "keep the lock for at least that `TIME`, even if CMD ends sooner")
 	flags.Var((*cli.Duration)(&lock.Terms.MaxHold), "max-hold", "end CMD after that `TIME`, and exit with 75")

@@ -33,11 +33,13 @@ and since when, waiters, the backlog and its age, dead items, workers, and the l
 --once-per. A figure that cannot be read is "-", and the exit status is then 77.
 
 With --older the exit status is 1 if a holder, a waiter, an item, a closed latch or the last
-success is older than TIME. Leaders and members of groups may have any age.
+success is older than TIME. Leaders and members of groups may have any age. It is 1, too, if the
+last try of a job with --once or --once-per has failed.
 
 -f redraws the table on a terminal, and elsewhere prints a line for each recipe that has changed.
--o prometheus prints metrics. -o nagios prints and exits as a plugin of Nagios: 0 OK, 1 stuck or
-overdue, 3 not known, also for a mistyped flag.`,
+-o prometheus prints metrics. -o nagios prints and exits as a plugin of Nagios: 0 OK, 1 stuck,
+failed or overdue, 2 overdue with a last try that has failed, 3 not known, also for a mistyped
+flag.`,
 		Example: `  zooctl status
   zooctl status /jobs -f
   zooctl status /locks/nightly --older 26h -o nagios`,

@@ -59,12 +59,17 @@ func gauges(now time.Time) []gauge {
 // pluginCodes are the exit codes of -o nagios, and the values of the metric zooctl_status.
 var pluginCodes = [...]status.Verdict{monitoring.CodeOK: status.AllWell, monitoring.CodeWarning: status.SomeStuck, monitoring.CodeUnknown: status.SomeUnknown}
 
-func pluginCode(r *status.Report) int { return slices.Index(pluginCodes[:], r.Verdict()) }
+func pluginCode(r *status.Report) int {
+	if r.IsCritical() {
+		return monitoring.CodeCritical
+	}
+	return slices.Index(pluginCodes[:], r.Verdict())
+}
 
 // statusMetrics writes a report as Prometheus reads it.
 func statusMetrics(root string, r *status.Report) string {
 	var m monitoring.Metrics
-	m.Head("status", "gauge", "0 if all is well, 1 if a recipe is stuck or overdue, else 3 if znodes cannot be read.")
+	m.Head("status", "gauge", "0 if all is well, 2 if a job is overdue and fails, 1 if a recipe is stuck, failed or overdue, else 3 if znodes cannot be read.")
 	m.Row("status", float64(pluginCode(r)), "path", root)
 	m.Head("status_unread_znodes", "gauge", "Znodes that cannot be read.")
 	m.Row("status_unread_znodes", float64(len(r.Unread)), "path", root)
@@ -94,7 +99,7 @@ const (
 func statusAsPlugin(a *cli.App, root string, r *status.Report) error {
 	var troubles, unread []string
 	for _, j := range r.Troubled() {
-		troubles = append(troubles, fmt.Sprintf("%s %s is %s: %s", j.Kind, j.Path, j.State, j.Trouble))
+		troubles = append(troubles, fmt.Sprintf("%s %s %s: %s", j.Kind, j.Path, stateVerb(j.State), j.Trouble))
 	}
 	for _, e := range r.Unread {
 		unread = append(unread, fmt.Sprintf("cannot read %s: %v", e.Path, e.Err))
@@ -115,6 +120,13 @@ func statusAsPlugin(a *cli.App, root string, r *status.Report) error {
 		figures += performanceData(r)
 	}
 	return monitoring.Nagios(a.Out, pluginCode(r), text, figures)
+}
+
+func stateVerb(s status.State) string {
+	if s == status.Failed {
+		return "has failed"
+	}
+	return "is " + string(s)
 }
 
 // failureAsPlugin prints why there is no report.

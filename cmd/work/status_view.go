@@ -99,6 +99,9 @@ func (w wording) details(j status.Job) string {
 	case recipelayout.Once:
 		add("last success", w.success(j), "")
 		add("first try", w.moment(j.Tried), "")
+		if f := j.Failure; f != nil {
+			add("last failure", w.moment(status.Seen(f.At))+" by "+w.name(f.Who), " ("+f.Reason+")")
+		}
 		add("locks", strings.Join(j.Locks, " "), "")
 	}
 	if j.State == status.Blocked {

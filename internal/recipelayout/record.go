@@ -11,7 +11,7 @@ import (
 // The suffixes of the records beside a lock.
 const (
 	DoneSuffix  = ".done"  // the last run that has succeeded
-	TriedSuffix = ".tried" // with --once-per, a run of the tick that has had no success yet
+	TriedSuffix = ".tried" // the last run since then
 )
 
 // Run is the value of a record, as JSON. Its times are by the clock of the servers.
@@ -23,6 +23,8 @@ type Run struct {
 	Tick  time.Time `json:"tick,omitzero"`
 	Paths []string  `json:"paths,omitempty"` // of the locks; if missing, the first lock and any others
 	Once  bool      `json:"once,omitempty"`  // no further run is due
+
+	Failure *End `json:"failure,omitempty"` // in PATH.tried: the last run that has ended
 
 	// Copy marks a record FIRST.done that repeats the success of a job with several locks, for the releases up to
 	// 5b216d0, which read no other. Covered is the record that was there before, if any.

@@ -24,7 +24,8 @@ const (
 	Open    State = "open"    // a latch
 	Active  State = "active"  // a group, or the members that share keys
 	Done    State = "done"    // the last run has succeeded
-	Tried   State = "tried"   // the last run is still running, or has failed
+	Tried   State = "tried"   // the last run is still running, or its machine has died
+	Failed  State = "failed"  // the last run that has ended has not succeeded
 	Blocked State = "blocked" // clients wait for a znode that no session owns
 	Stuck   State = "stuck"   // a client or an item is older than the limit
 	Overdue State = "overdue" // the last success is older than the limit
@@ -37,7 +38,7 @@ type Job struct {
 	Path    string            `json:"path"`
 	Kind    recipelayout.Kind `json:"kind"`
 	State   State             `json:"state"`
-	Trouble string            `json:"trouble,omitempty"` // why it is blocked, stuck or overdue
+	Trouble string            `json:"trouble,omitempty"` // why it is blocked, stuck, failed or overdue
 
 	Holders Figure[[]Client]  `json:"holders,omitzero"` // also the leader
 	Members Figure[[]Client]  `json:"members,omitzero"`
@@ -56,11 +57,19 @@ type Job struct {
 	Failing Figure[[]Client]  `json:"failing,omitzero"` // the workers that back off, if there are any
 	Keys    Figure[int]       `json:"keys,omitzero"`    // that a member holds
 
-	Success Figure[time.Time] `json:"last_success,omitzero"` // when that run began
-	By      string            `json:"by,omitempty"`          // the client of that run
-	Tried   Figure[time.Time] `json:"tried,omitzero"`        // the first run after it
-	Locks   []string          `json:"locks,omitempty"`       // of a run with several
-	Final   bool              `json:"final,omitempty"`       // no further run is due
+	Success Figure[time.Time] `json:"last_success,omitzero"`  // when that run began
+	By      string            `json:"by,omitempty"`           // the client of that run
+	Tried   Figure[time.Time] `json:"tried,omitzero"`         // the first run after it
+	Failure *Failure          `json:"last_failure,omitempty"` // of the last run since then that has ended
+	Locks   []string          `json:"locks,omitempty"`        // of a run with several
+	Final   bool              `json:"final,omitempty"`        // no further run is due
+}
+
+// Failure is the end of a run that has not succeeded.
+type Failure struct {
+	At     time.Time `json:"at"`
+	Who    string    `json:"who"`
+	Reason string    `json:"reason"`
 }
 
 // Client is a holder, a leader or a member.

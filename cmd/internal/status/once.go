@@ -20,6 +20,11 @@ func (r *reader) once(stem string) *Job {
 		last = tried
 		job.State = Tried
 		job.Tried = timeIf(earlier(firstTry, tried.Began), triedRead)
+		if end := tried.Failure; end != nil && isShowable(end.At) {
+			job.Failure = &Failure{At: end.At.UTC(), Who: clientName(end.Who), Reason: clientName(end.Reason())}
+			job.State = Failed
+			job.Trouble = "the last try, by " + job.Failure.Who + ", has failed: " + job.Failure.Reason
+		}
 	}
 	if len(last.Paths) > 1 {
 		job.Locks = last.Paths
@@ -36,8 +41,11 @@ func (r *reader) readRunRecord(path string) (run recipelayout.Run, since time.Ti
 	if err != nil || run.Began.IsZero() {
 		return recipelayout.Run{}, time.Time{}, ok
 	}
-	if year := run.Began.UTC().Year(); year < 1 || year > 9999 { // JSON cannot show it
+	if !isShowable(run.Began) {
 		return recipelayout.Run{}, time.Time{}, ok
 	}
 	return run, created(z.Stat), ok
 }
+
+// isShowable reports whether JSON can show a time.
+func isShowable(t time.Time) bool { return t.UTC().Year() >= 1 && t.UTC().Year() <= 9999 }

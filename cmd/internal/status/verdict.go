@@ -2,6 +2,8 @@ package status
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/zooctl/zooctl/internal/recipelayout"
@@ -13,9 +15,9 @@ func (j *Job) markIfStuck(now time.Time, limit time.Duration) {
 		return
 	}
 	check := func(f Figure[time.Time], state State, format string) {
-		if since, ok := f.Get(); ok && now.Sub(since) > limit && j.Trouble == "" {
+		if since, ok := f.Get(); ok && now.Sub(since) > limit && j.State != state {
 			j.State = state
-			j.Trouble = fmt.Sprintf(format, since.Format(time.RFC3339))
+			j.Trouble = strings.TrimSuffix(fmt.Sprintf(format, since.Format(time.RFC3339))+"; "+j.Trouble, "; ")
 		}
 	}
 	switch j.Kind {
@@ -44,7 +46,7 @@ type Verdict string
 // The verdicts.
 const (
 	AllWell     Verdict = "ok"
-	SomeStuck   Verdict = "stuck"   // also blocked or overdue
+	SomeStuck   Verdict = "stuck"   // also blocked, failed or overdue
 	SomeUnknown Verdict = "unknown" // nothing that was read is stuck
 )
 
@@ -59,7 +61,7 @@ func (r *Report) Verdict() Verdict {
 	return AllWell
 }
 
-// Troubled returns the jobs that are blocked, stuck or overdue.
+// Troubled returns the jobs that are blocked, stuck, failed or overdue.
 func (r *Report) Troubled() []Job {
 	var some []Job
 	for _, j := range r.Jobs {
@@ -68,4 +70,9 @@ func (r *Report) Troubled() []Job {
 		}
 	}
 	return some
+}
+
+// IsCritical reports whether a job is overdue because it fails.
+func (r *Report) IsCritical() bool {
+	return slices.ContainsFunc(r.Jobs, func(j Job) bool { return j.State == Overdue && j.Failure != nil })
 }

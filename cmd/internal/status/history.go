@@ -1,0 +1,60 @@
+package status
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/internal/recipelayout"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/recipes"
+)
+
+// Run is a run in the history of a lock.
+type Run struct {
+	Began   time.Time              `json:"began"`
+	Who     string                 `json:"who"`
+	Status  recipelayout.RunStatus `json:"status"`
+	Code    *int                   `json:"code,omitempty"` // nil if its end is not recorded
+	Seconds *float64               `json:"seconds,omitempty"`
+	Fence   int64                  `json:"fence"`
+}
+
+// RunRunning is the status of a run without an end whose holder is still there.
+const RunRunning recipelayout.RunStatus = "running"
+
+// History returns the runs that 'lock run --history' has recorded for a lock, the oldest first.
+func History(ctx context.Context, conn *ops.Conn, lock string) ([]Run, error) {
+	// The holders are read first: one that is gone by then has written all that it ever will.
+	if err := conn.Sync(ctx, "/"); err != nil {
+		return nil, err
+	}
+	names, _, err := conn.Children(ctx, lock)
+	if err != nil && !errors.Is(err, ops.ErrNoNode) {
+		return nil, err
+	}
+	listed, holders := conn.Seen(), make(map[string]bool, len(names))
+	for _, name := range names {
+		holders[ops.Join(lock, name)] = true
+	}
+	path := lock + recipelayout.HistorySuffix
+	data, _, err := conn.Get(ctx, path)
+	if err != nil {
+		return nil, err
+	}
+	history, err := recipelayout.ParseHistory(data)
+	if err != nil {
+		return nil, &ops.Error{Op: "get", Path: path, Err: errtext.New(recipes.ErrBadData, "%v", err)}
+	}
+	runs := make([]Run, len(history.Runs))
+	for i, past := range history.Runs {
+		runs[i] = Run{Began: past.Began.UTC(), Who: clientName(past.Who), Status: recipelayout.RunLost, Fence: past.Fence}
+		if end := past.End; end != nil {
+			runs[i].Status, runs[i].Code, runs[i].Seconds = end.Status, &end.Code, new(end.Took.Seconds())
+		} else if holders[past.Node] || past.Fence > listed {
+			runs[i].Status = RunRunning
+		}
+	}
+	return runs, nil
+}

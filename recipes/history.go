@@ -1,0 +1,94 @@
+package recipes
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/zooctl/zooctl/internal/recipelayout"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/recipes/runner"
+)
+
+// recordTime limits the writes of records that the command does not depend on.
+const recordTime = 5 * time.Second
+
+// endOf describes the end of a command, which has begun at a time of the servers.
+func (h *Held) endOf(began time.Time, o runner.Outcome, err error, interrupted bool) recipelayout.End {
+	end := recipelayout.End{Who: Who(), At: h.serverNow(), Took: h.serverNow().Sub(began), Code: o.Code}
+	switch {
+	case o.Lost:
+		end.Status = recipelayout.RunLost
+	case errors.Is(err, ErrHeldLong):
+		end.Status = recipelayout.RunTimedOut
+	case interrupted:
+		end.Status = recipelayout.RunInterrupted
+	case err != nil:
+		end.Status = recipelayout.RunAborted
+	case o.Code != 0:
+		end.Status = recipelayout.RunFailed
+	default:
+		end.Status = recipelayout.RunSucceeded
+	}
+	return end
+}
+
+// recordInHistory applies Terms.History. It is called before the command, with a nil end, so that a run is
+// there even if its machine dies.
+func (h *Held) recordInHistory(ctx context.Context, began time.Time, end *recipelayout.End) {
+	if h.terms.History <= 0 {
+		return
+	}
+	for i, path := range h.paths {
+		run := recipelayout.PastRun{Began: began, Who: Who(), Node: h.names[i], Fence: h.fence, End: end}
+		path += recipelayout.HistorySuffix
+		h.recordOrWarn(ctx, "record the run in "+path, func(ctx context.Context) error { return h.addToHistory(ctx, path, run) })
+	}
+}
+
+func (h *Held) recordOrWarn(ctx context.Context, what string, write func(context.Context) error) {
+	limit := recordTime
+	if h.Err() != nil {
+		limit = lostReleaseTime
+	}
+	if err := h.withCleanupTimeout(ctx, limit, what, write); err != nil && h.onMessage != nil {
+		h.onMessage(fmt.Sprintf("cannot %s: %v", what, err))
+	}
+}
+
+// addToHistory adds a run, or replaces its entry. Holders of a shared lock may write at the same time.
+func (h *Held) addToHistory(ctx context.Context, path string, run recipelayout.PastRun) error {
+	isConflict := func(err error) bool { return errors.Is(err, ops.ErrBadVersion) || errors.Is(err, ops.ErrNodeExists) }
+	return ops.Retry(ctx, func(err error) bool { return isConflict(err) || ShouldRetry(ctx, err) }, func() error {
+		data, stat, err := h.c.Get(ctx, path)
+		if err != nil && !errors.Is(err, ops.ErrNoNode) {
+			return err
+		}
+		node := recordNode{path: path, exists: err == nil, version: stat.Version}
+		history, err := recipelayout.ParseHistory(data)
+		if err != nil {
+			return err
+		}
+		if data, err = json.Marshal(history.With(run, h.terms.History)); err == nil {
+			_, err = h.siblingConn(path).Multi(ctx, []ops.Op{node.write(data)})
+		}
+		return err
+	})
+}
+
+// recordFailure adds the end of a command that has not succeeded to the record of the try, for status.
+func (h *Held) recordFailure(ctx context.Context, run *onceRun, end recipelayout.End) {
+	if run == nil || !run.keepsTries || end.Status == recipelayout.RunSucceeded || h.Err() != nil {
+		return
+	}
+	tried := run.next
+	tried.Failure = &end
+	data, err := json.Marshal(tried)
+	if err == nil {
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), recordTime)
+		defer cancel()
+		_ = h.putIfHeld(ctx, h.recordPath(recipelayout.TriedSuffix), data) // without it, status shows a try that has not ended
+	}
+}
