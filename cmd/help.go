@@ -31,7 +31,8 @@ func newHelp(a *cli.App) *cobra.Command {
 		Aliases: []string{"?"},
 		Short:   "Explain a command or a topic",
 		Long: `Help explains a command: what it does, its flags, two examples, and the exit
-codes that it can give. Without a name it lists the commands and the topics.`,
+codes that it can give. Without a name it lists the commands and the topics;
+at the prompt of the shell it explains the keys.`,
 		Example: `  zooctl help create
   zooctl help exit-codes`,
 		GroupID:     cli.GroupMore,
@@ -55,6 +56,9 @@ codes that it can give. Without a name it lists the commands and the topics.`,
 			return names, cobra.ShellCompDirectiveNoFileComp
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if len(args) == 0 && a.Shell.Typed != nil { // at the prompt
+				args = []string{"keys"}
+			}
 			for _, t := range topics {
 				if len(args) == 1 && args[0] == t.name {
 					return showPage(cmd.Context(), a, func(p *helpPage) { t.write(p, a, cmd.Root()) })

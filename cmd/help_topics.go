@@ -24,6 +24,7 @@ var topics = []struct {
 		p.heading("Flags of every command")
 		p.flags(root.PersistentFlags())
 	}},
+	{"keys", "The prompt of the shell, and its keys", (*helpPage).prompt},
 	{"output", "Terminals, pipes, JSON and YAML", func(p *helpPage, _ *cli.App, _ *cobra.Command) { p.prose(outputHelp) }},
 	{"exit-codes", "The exit codes of all commands", func(p *helpPage, _ *cli.App, _ *cobra.Command) { p.codes(nil) }},
 	{"contexts", "The file of contexts, with an example", (*helpPage).contexts},

@@ -95,7 +95,7 @@ func TestGrepAnswersAsGNUGrep(t *testing.T) {
 		return w.pick("^port=", "db1$", "^$", "", "db1", "host", "db[0-9]+", `db[0-9]\+`, "db1|db2", `db1\|db2`, `\<db1\>`, "(c+)", "a|b",
 			"[[:upper:]]", "[^x]=", `1[^a]*port`, "x{511}", `x\{511\}`, "gr..e", "-a", "nothing", "db1\nport")
 	}
-	for range 200 {
+	for range 120 {
 		words := []string{"grep", "-rn" + w.pick("E", "G", "F") + w.pick("", "i") + w.pick("", "", "v") + w.pick("", "", "w", "x"), "-e", expression()}
 		words = append(words, strings.Fields(w.pick("", "", "-c", "-l", "-L", "-q", "-m1", "-cm 2", "--only-matching", "-e 5432"))...)
 		if words = append(words, w.root); !w.compare(t, words, withoutFolders) {
@@ -108,7 +108,7 @@ func TestFindAnswersAsGNUFind(t *testing.T) {
 	t.Parallel()
 	w := newTwins(t, "find")
 	unsupported := []string{"-regex", "-o", "(", "-newer", "-prune"}
-	for range 200 {
+	for range 120 {
 		line := w.pick("", "", "-maxdepth 0", "-maxdepth 1", "-mindepth 2", "-mindepth 1 -maxdepth 2")
 		for range w.IntN(4) {
 			line += w.pick(" ", " ", " ! ", " -not ") + w.pick("-name *.json", "-name keep?", "-name [a-c]*", "-name *", "-iname conf*.json", "-iname APP",

@@ -5,6 +5,7 @@ package cmd_test
 import (
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/zooctl/zooctl/localcluster/clustertest"
@@ -45,4 +46,27 @@ func TestCtrlZWorksAfterAPipe(t *testing.T) {
 	w.Send("fg\r")
 	w.Expect("/> ")
 	w.Send("exit\r")
+}
+
+func TestPromptExplainsItselfAndSwitchesServers(t *testing.T) {
+	t.Parallel()
+	server := clustertest.First(clustertest.Start(t, 1))
+	create(t, clustertest.Dial(t, server), "/app/n10", "/app/n9")
+	w := shellOn(t, server)
+	w.Send("help\r")
+	w.Shows("/> help\nType commands")
+	w.Shows("quotes and pipes.\n" + server + " />") // no pager
+	w.Send("use " + server + "/app\r")
+	w.Shows(server + "/app />")
+	w.Send("clear; use -\r")
+	w.Hides("/app />")
+	w.Send("ls -l /app/n9; ls /app/n10; history 1\r")
+	w.Shows("\n/app/n9 ")
+	w.Shows("ls /app/n10: no children")
+	w.Shows("4  ls -l /app/n9")
+	w.Send("clear\rget /app/n")
+	w.Until("the names in the order of ls", func() bool {
+		_, below, ok := strings.Cut(w.Text(), " /app/n9 ")
+		return ok && strings.Contains(below, " /app/n10 ")
+	})
 }

@@ -17,32 +17,33 @@ import (
 // ShellState is what the lines of one shell share. Only the goroutine that runs
 // the lines touches it, except for Muted and, while a line is typed, conns and Secrets.
 type ShellState struct {
-	Getenv      func(string) string
-	newRoot     func(*App) *cobra.Command // the tree of commands for one line
-	mu          sync.Mutex                // guards conns and Secrets, which completion reads, too
-	conns       map[string]*ops.Conn      // by target
-	Secrets     map[string][]byte         // typed for --auth
-	Dir         string                    // where relative paths start
-	PreviousDir string                    // where 'cd -' goes
-	InShell     bool                      // a shell runs the lines
-	Ensemble    Ensemble                  // chosen for the shell's lines
-	kept        *target.Kept              // nil outside a shell and browse
-	Interactive bool                      // a user types the lines, at a prompt or in browse
-	Background  bool                      // this is the background process of a hold
-	Sources     int                       // depth of nested source commands
-	Script      bool                      // the lines are read from stdin
-	MidLine     bool                      // the last answer did not end with a newline
-	Demo        *localcluster.Cluster     // the throw-away ensemble of the shell, if it has one
-	Typed       func() []string           // the lines typed at the prompt, oldest first
-	Exited      bool                      // 'exit' has run
-	ExitStatus  int                       // the status that 'exit' was given
-	Jobs        child.Lines               // lines in the background
-	inJob       bool                      // the line runs in the background of a shell, and gets no signals
-	toldForms   map[string]bool           // the zooctl equivalents of zkCli.sh commands that were shown already
-	Muted       atomic.Int32              // while above 0, a child or the line editor handles signals
-	LastSignal  atomic.Int32              // the last signal
-	signals     *child.Signals            // nil until Listen
-	death       child.Death               // of the program, after its line
+	Getenv           func(string) string
+	newRoot          func(*App) *cobra.Command // the tree of commands for one line
+	mu               sync.Mutex                // guards conns and Secrets, which completion reads, too
+	conns            map[string]*ops.Conn      // by target
+	Secrets          map[string][]byte         // typed for --auth
+	Dir              string                    // where relative paths start
+	PreviousDir      string                    // where 'cd -' goes
+	InShell          bool                      // a shell runs the lines
+	Ensemble         Ensemble                  // chosen for the shell's lines
+	PreviousEnsemble Ensemble                  // where 'use -' goes
+	kept             *target.Kept              // nil outside a shell and browse
+	Interactive      bool                      // a user types the lines, at a prompt or in browse
+	Background       bool                      // this is the background process of a hold
+	Sources          int                       // depth of nested source commands
+	Script           bool                      // the lines are read from stdin
+	MidLine          bool                      // the last answer did not end with a newline
+	Demo             *localcluster.Cluster     // the throw-away ensemble of the shell, if it has one
+	Typed            func() []string           // the lines typed at the prompt, oldest first
+	Exited           bool                      // 'exit' has run
+	ExitStatus       int                       // the status that 'exit' was given
+	Jobs             child.Lines               // lines in the background
+	inJob            bool                      // the line runs in the background of a shell, and gets no signals
+	toldForms        map[string]bool           // the zooctl equivalents of zkCli.sh commands that were shown already
+	Muted            atomic.Int32              // while above 0, a child or the line editor handles signals
+	LastSignal       atomic.Int32              // the last signal
+	signals          *child.Signals            // nil until Listen
+	death            child.Death               // of the program, after its line
 
 	Interrupted      bool // SIGINT ended the line, and so this program
 	ChildInterrupted bool // the same, but Ctrl-C went only to a child that had the terminal

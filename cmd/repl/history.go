@@ -1,6 +1,8 @@
 package repl
 
 import (
+	"strconv"
+
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
@@ -16,20 +18,27 @@ type historyEntry struct {
 
 func newHistory(a *cli.App) *cobra.Command {
 	return &cobra.Command{
-		Use:   "history",
+		Use:   "history [N]",
 		Short: "List the lines that were typed",
-		Long: `History lists the lines that were typed at the prompt, oldest first. They are kept
-from one shell to the next. A line that begins with a space is not kept.`,
+		Long: `History lists the lines that were typed at the prompt, oldest first, or the last N.
+They are kept from one shell to the next. A line that begins with a space is not kept.`,
 		Example: `  history
-  history -o json`,
+  history 10 -o json`,
 		GroupID:     cli.GroupShell,
-		Annotations: spec.Local(spec.ShellOnly),
-		RunE: func(*cobra.Command, []string) error {
+		Annotations: spec.Local(spec.Word.Optional(), spec.ShellOnly),
+		RunE: func(cmd *cobra.Command, args []string) error {
 			var all []historyEntry
 			if a.Shell.Typed != nil {
 				for i, line := range a.Shell.Typed() {
 					all = append(all, historyEntry{i + 1, line})
 				}
+			}
+			if len(args) == 1 {
+				n, err := strconv.Atoi(args[0])
+				if err != nil || n < 0 {
+					return cli.UsageErrorf(cmd, "%q is not a number of lines", args[0])
+				}
+				all = all[max(0, len(all)-n):]
 			}
 			return a.Print(render.Table[historyEntry]{Rows: render.Rows(all), Columns: []render.Column[historyEntry]{
 				{Name: "number", Cell: func(t historyEntry) any { return t.Number }},

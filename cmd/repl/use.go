@@ -1,21 +1,26 @@
 package repl
 
 import (
+	"errors"
+	"strings"
+
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/exit"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
+	"github.com/zooctl/zooctl/ops"
 )
 
 func newUse(a *cli.App) *cobra.Command {
 	return &cobra.Command{
-		Use:   "use NAME",
-		Short: "Switch to another context or local cluster",
-		Long: `Use makes the following lines work on the ensemble of a context or local cluster, from its root.
+		Use:   "use NAME|HOST:PORT|-",
+		Short: "Switch to another context, local cluster or server",
+		Long: `Use makes the following lines work on the ensemble of a context or local cluster, or on
+servers as --servers takes them, from its root. "-" goes back to the ensemble before.
 Other shells and commands stay where they are: 'context use' chooses for them.`,
 		Example: `  use prod
-  use staging`,
+  use zk1:2181/app`,
 		GroupID:           cli.GroupShell,
 		Annotations:       spec.Local(spec.Word, spec.ShellOnly, spec.Exits(exit.BadData, exit.NotFound)),
 		ValidArgsFunction: a.CompleteEnsembles,
@@ -23,13 +28,34 @@ Other shells and commands stay where they are: 'context use' chooses for them.`,
 			if a.Shell.Demo != nil {
 				return cli.UsageErrorf(cmd, "this shell ends with its ensemble: 'zooctl shell' opens another")
 			}
-			named, err := a.NamedEnsemble(args[0])
+			named, err := ensembleToUse(a, args[0])
+			if bad, ok := errors.AsType[*cli.UsageError](err); ok { // without the argument, which may have a password
+				return cli.UsageErrorf(cmd, "%s", bad.Reason)
+			}
 			if err != nil {
 				return &cli.Failure{Op: "use", Path: args[0], Err: err, Hint: "'context ls' lists the contexts, 'cluster ls' the local clusters"}
 			}
+			a.Shell.PreviousEnsemble = a.Shell.Ensemble
 			a.UseEnsemble(named)
 			a.Shell.Dir, a.Shell.PreviousDir = "/", ""
 			return nil
 		},
 	}
+}
+
+func ensembleToUse(a *cli.App, name string) (cli.Ensemble, error) {
+	if name == "-" {
+		if a.Shell.PreviousEnsemble.Count() == 0 {
+			return cli.Ensemble{}, &cli.UsageError{Reason: "this shell has used no other ensemble"}
+		}
+		return a.Shell.PreviousEnsemble, nil
+	}
+	named, err := a.NamedEnsemble(name)
+	if err == nil || !strings.Contains(name, ":") {
+		return named, err
+	}
+	if _, _, err := ops.ParseServers(name); err != nil {
+		return cli.Ensemble{}, &cli.UsageError{Reason: err.Error()}
+	}
+	return cli.Ensemble{Servers: name}, nil
 }

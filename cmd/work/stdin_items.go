@@ -49,7 +49,7 @@ func (i *items) source(r io.Reader) source {
 // batches calls f with the items of stdin, in order. It waits for more input only if there is nothing to pass
 // to f. At the end it warns of empty lines and invalid UTF-8.
 func (i *items) batches(a *cli.App, f func([][]byte) error) error {
-	from := i.source(a.In)
+	from := i.source(a.Input())
 	if lines, ok := from.(*lineSource); ok {
 		defer func() {
 			if lines.empty > 0 {

@@ -1,6 +1,13 @@
 package cli
 
-import "io"
+import (
+	"io"
+
+	"github.com/zooctl/zooctl/internal/input"
+)
+
+// Input returns the stdin of the command that runs. A read ends when the command is interrupted.
+func (a *App) Input() io.Reader { return input.Reader(a.Line.cmd.Context(), a.In) }
 
 // NoInput is the stdin of a line if the shell reads its own lines from there. Reading it is an
 // error, so that no command takes it for an empty value.

@@ -1,0 +1,34 @@
+package cmd
+
+import (
+	"github.com/spf13/cobra"
+
+	"github.com/zooctl/zooctl/cmd/cli"
+)
+
+var promptKeys = [][2]string{
+	{"Tab, Down", "complete a command, flag or znode; choose in the menu"},
+	{"Up", "earlier lines that begin with what you typed"},
+	{"Right", "accept the grey text; Alt-F accepts a word of it"},
+	{"Ctrl-R", "search the earlier lines; Ctrl-G gives up"},
+	{"Alt-B, Alt-F", "move by a word or a name; Alt-Backspace and Alt-D cut one"},
+	{"Ctrl-U, Ctrl-K", "cut to the start, to the end; Ctrl-Y inserts what was cut"},
+	{"Alt-.", "insert the last word of the previous line"},
+	{"Ctrl-_", "undo the last change of the line"},
+	{"Alt-E", "open the line in $EDITOR"},
+	{"Ctrl-C", "drop the line, or stop the command that runs"},
+	{"Ctrl-D", "leave the shell"},
+}
+
+// prompt is what help shows at the shell's prompt. It fits a window of 24 rows.
+func (p *helpPage) prompt(*cli.App, *cobra.Command) {
+	const column = 18
+	p.prose(`Type commands without the word zooctl: ls, get, set, create, rm, watch, lock. cd changes the
+working znode, and use the ensemble. | and > work as in sh, & runs a line in the background, and !
+gives it to sh.`)
+	p.heading("Keys")
+	for _, key := range promptKeys {
+		p.item(key[0], column, key[1])
+	}
+	p.prose("\n'help commands' lists all commands, 'help COMMAND' explains one, and 'help shell' explains quotes and pipes.")
+}

@@ -1,0 +1,13 @@
+package ptytest
+
+import "golang.org/x/sys/unix"
+
+// Unread returns the number of typed bytes that the program could read, and has not read yet.
+func (k *Terminal) Unread() int {
+	k.t.Helper()
+	n, err := unix.IoctlGetInt(int(k.tty.Fd()), unix.TIOCINQ)
+	if err != nil {
+		k.t.Fatal(err)
+	}
+	return n
+}
