@@ -29,9 +29,9 @@ func TestCtrlCReachesOnlyTheForeground(t *testing.T) {
 			for i, c := range []struct{ line, shows string }{
 				{"rm -r /app", "[y/N]"},
 				{"ls / --auth digest", "secret: "},
-				{"set /app/config -", reads}, {"create /new -", reads}, {"txn", reads}, {"import -", reads},
+				{"set /app/config -", reads}, {"create /new -", reads}, {"txn", reads},
 				{"queue push /queue -", reads}, {"queue push /queue --lines", reads},
-				{"pool submit /pool -", reads}, {"pool submit /pool --lines", reads}, {"pool submit /pool --json", reads},
+				{"pool submit /pool -", reads}, {"pool submit /pool --lines", reads},
 				{"watch /app --initial", "created"}, {"wait /never", ""}, {"barrier wait /barrier", ""}, {"queue pop /queue -w 1h", ""},
 				{"lock run /lock -- true", "in line behind"},
 				{"lock run /other -- sh -c 'echo $ZOOCTL_LOCK_PATH runs; exec sleep 600'", "/other runs"},

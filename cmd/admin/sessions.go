@@ -52,7 +52,7 @@ dump is not allowed, sessions finds the owners of ephemeral znodes by reading th
 			if err != nil {
 				return err
 			}
-			if len(args) == 0 {
+			if len(args) == 0 || args[0] == "ls" || args[0] == "list" { // as in 'context ls'
 				return cmp.Or(a.Print(render.Table[session]{Rows: render.Rows(all), Columns: sessionColumns}), unread)
 			}
 			id, err := parseSession(cmd, args[0])

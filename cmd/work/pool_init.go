@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/sizeflag"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
@@ -51,6 +52,6 @@ the settings that are given; the tasks in it keep their number of tries.`,
 		},
 	}
 	cmd.Flags().IntVar(&s.Tries, "tries", pool.DefaultTries, "try a task `N` times before it is dead")
-	cmd.Flags().IntVar(&s.Output, "keep", pool.DefaultOutput, "keep the last `BYTES` of the output of a task")
+	cmd.Flags().Var(sizeflag.New(&s.Output, pool.DefaultOutput), "keep", "keep the last `BYTES` of the output of a task, such as 64k")
 	return cmd
 }

@@ -3,6 +3,7 @@ package znode
 import (
 	"cmp"
 	"context"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -47,20 +48,21 @@ func controlOf(l acl.List) control {
 
 // aclFlags say which ACLs a command changes.
 type aclFlags struct {
-	recursive bool
-	version   int32
+	recursive, dryRun bool
+	version           int32
 }
 
 func (f *aclFlags) add(cmd *cobra.Command, recursive string) {
 	cmd.Flags().BoolVarP(&f.recursive, "recursive", "r", false, recursive+"; -R is the same")
 	alsoLetter(cmd.Flags(), "recursive", "R")
 	cmd.Flags().Int32VarP(&f.version, "aversion", "v", ops.Any, "only if the aversion of the znode is `N`; -1 is any")
+	cmd.Flags().BoolVar(&f.dryRun, "dry-run", false, "change nothing, and print the ACLs that would be new")
 	addStat(cmd)
 }
 
 // changeACLs replaces the ACLs of znodes by what edit makes of them.
 func changeACLs(a *cli.App, cmd *cobra.Command, paths []string, which aclFlags, edit acl.Edit) error {
-	g, err := a.OpenGate(cmd)
+	g, err := gateFor(a, cmd, which.dryRun)
 	if err != nil {
 		return err
 	}
@@ -73,6 +75,13 @@ func changeACLs(a *cli.App, cmd *cobra.Command, paths []string, which aclFlags, 
 	if err != nil {
 		return err
 	}
+	if which.dryRun {
+		lists, err := g.PreviewACLs(matches, which.recursive, which.version, edit)
+		if err := failures.AddAll(err); err != nil {
+			return err
+		}
+		return cmp.Or(printNewACLs(a, lists), failures.OrNil())
+	}
 	changed, err := g.ChangeACLs(matches, which.recursive, which.version, edit)
 	if err := failures.AddAll(err); err != nil {
 		return err
@@ -84,4 +93,21 @@ func changeACLs(a *cli.App, cmd *cobra.Command, paths []string, which aclFlags, 
 	return g.Do(func(ctx context.Context, conn *ops.Conn) error {
 		return cmp.Or(a.Print(render.Silent{Value: all}), readStatIfAsked(ctx, a, cmd, conn, matches), failures.OrNil())
 	})
+}
+
+func printNewACLs(a *cli.App, lists []acl.List) error {
+	var all []control
+	for _, l := range lists {
+		all = append(all, controlOf(l))
+	}
+	return a.Print(render.Table[control]{Rows: orNotice(a, "no ACL would change", render.Rows(all)), Columns: []render.Column[control]{
+		{Name: "path", Cell: func(c control) any { return c.Path }},
+		{Name: "acl", Cell: func(c control) any {
+			var entries []string
+			for _, e := range c.ACL {
+				entries = append(entries, e.Scheme+":"+e.ID+":"+e.Perms)
+			}
+			return strings.Join(entries, ",")
+		}},
+	}})
 }

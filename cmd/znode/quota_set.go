@@ -3,11 +3,13 @@ package znode
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/sizeflag"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
@@ -35,11 +37,15 @@ func newQuotaSet(a *cli.App) *cobra.Command {
 		Long: `Set limits the znode at PATH with everything below it. Limits that are not given stay as
 they are; -1 is none. Quotas cannot be nested.`,
 		Example: `  zooctl quota set /app --znodes 10000 --hard-znodes 20000
-  zooctl quota set /app --hard-bytes 50000000`,
+  zooctl quota set /app --hard-bytes 50M`,
 		Annotations: spec.Writes(spec.Znode, spec.Exits(exit.CannotCreate)),
 	}
 	for _, f := range quotaLimits {
-		cmd.Flags().Int64VarP(f.of(&limits), f.name, f.letter, -1, f.usage)
+		if strings.HasSuffix(f.name, "bytes") {
+			cmd.Flags().VarP(sizeflag.New(f.of(&limits), -1), f.name, f.letter, f.usage)
+		} else {
+			cmd.Flags().Int64VarP(f.of(&limits), f.name, f.letter, -1, f.usage)
+		}
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		some := false

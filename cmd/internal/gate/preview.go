@@ -1,10 +1,13 @@
 package gate
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/acl"
 	"github.com/zooctl/zooctl/ops/find"
 )
 
@@ -66,4 +69,31 @@ func (g *Gate) PreviewDeleteFound(patterns []string, filter *find.Filter, noPres
 		return nil, err
 	}
 	return victims, failures.OrNil()
+}
+
+// PreviewACLs returns the new ACLs of the znodes that [Gate.ChangeACLs] would try to change.
+func (g *Gate) PreviewACLs(paths []string, recursive bool, version int32, edit acl.Edit) (changed []acl.List, err error) {
+	roots, err := merge(paths, recursive)
+	if err != nil {
+		return nil, err
+	}
+	var failures ops.Failures
+	var lists []acl.List
+	err = g.Do(func(ctx context.Context, conn *ops.Conn) (err error) {
+		lists, err = acl.Read(ctx, conn, roots, recursive, &failures)
+		return err
+	})
+	for _, l := range lists {
+		next, err := edit(l.Entries)
+		if version != ops.Any && version != l.Version {
+			err = ops.ErrBadVersion
+		}
+		if err != nil {
+			failures = append(failures, &ops.Error{Op: g.Command, Path: l.Path, Err: err})
+		} else if !slices.Equal(next, l.Entries) {
+			l.Entries = next
+			changed = append(changed, l)
+		}
+	}
+	return changed, cmp.Or(err, failures.OrNil())
 }
