@@ -27,7 +27,8 @@ func Command(getenv func(string) string) string {
 	if _, err := exec.LookPath(program); line == "cat" || (err != nil && !strings.ContainsAny(program, `='"$~`)) {
 		return ""
 	}
-	return "LESS=${LESS--FX}' -RK'; export LESS; " + line
+	// zooctl writes UTF-8 in every locale.
+	return "LESS=${LESS--FX}' -RK' LESSCHARSET=${LESSCHARSET-utf-8}; export LESS LESSCHARSET; " + line
 }
 
 // Screen is where output goes.
