@@ -54,42 +54,52 @@ func Up(ctx context.Context, spec Spec) (status Status, already bool, err error)
 
 func up(ctx context.Context, dir string, spec Spec) (st *Status, already bool, err error) {
 	known, err := readState(dir)
-	if err == nil {
-		if err := known.match(spec); err != nil {
-			return nil, false, err
-		}
-		st, err := call(ctx, dir, request{Op: "status"})
-		if err == nil && slices.ContainsFunc(st.Nodes, func(n NodeStatus) bool { return n.PID == 0 }) {
-			st, err = call(ctx, dir, request{Op: "start", Nodes: []string{"all"}})
-			return st, false, err
-		}
-		if !errors.Is(err, ErrNotRunning) {
-			return st, true, err
-		}
-	} else if !errors.Is(err, ErrNoCluster) {
-		return nil, false, err
-	}
-	o := supervisorInput{Dir: dir}
-	if known != nil {
-		o.State = *known
-		if spec.Dist != "" {
-			o.State.Dist = absolute(spec.Dist)
-		}
-	} else {
+	if errors.Is(err, ErrNoCluster) {
 		if err := spec.withDefaults(); err != nil {
 			return nil, false, err
 		}
-		o.State, o.Fresh = spec.state(), true
+		st, err = launchLasting(ctx, spec, supervisorInput{Dir: dir, State: spec.state(), Fresh: true})
+		return st, false, err
 	}
-	own, st, err := launch(ctx, o)
 	if err != nil {
 		return nil, false, err
 	}
-	if st, err = own.seed(ctx, spec, st); err != nil {
+	if err := known.match(spec); err != nil {
 		return nil, false, err
 	}
+	next, moved, err := known.movedTo(spec)
+	if err != nil {
+		return nil, false, err
+	}
+	st, err = call(ctx, dir, request{Op: "status"})
+	switch {
+	case errors.Is(err, ErrNotRunning):
+		next.Dist = cmp.Or(absolute(spec.Dist), next.Dist)
+		st, err = launchLasting(ctx, spec, supervisorInput{Dir: dir, State: next})
+		return st, false, err
+	case err != nil:
+		return nil, false, err
+	case moved:
+		return nil, false, fmt.Errorf("%w: cluster %[2]s is running on %[3]s; it can move after 'zooctl cluster down %[2]s --keep-data'",
+			ErrBadSpec, known.Name, strings.Join(st.Servers, ","))
+	case slices.ContainsFunc(st.Nodes, func(n NodeStatus) bool { return n.PID == 0 }):
+		st, err = call(ctx, dir, request{Op: "start", Nodes: []string{"all"}})
+		return st, false, err
+	}
+	return st, true, nil
+}
+
+// launchLasting starts and seeds a cluster that outlives this process.
+func launchLasting(ctx context.Context, spec Spec, o supervisorInput) (*Status, error) {
+	own, st, err := launch(ctx, o)
+	if err != nil {
+		return nil, withPortOwner(err, o.Dir, o.State.Ports)
+	}
+	if st, err = own.seed(ctx, spec, st); err != nil {
+		return nil, err
+	}
 	own.release()
-	return st, false, nil
+	return st, nil
 }
 
 // absolute returns an absolute path, because the supervisor has another working directory.
@@ -158,7 +168,7 @@ func Attached(ctx context.Context, spec Spec) (*Cluster, Status, error) {
 	o.State.Attached = true
 	own, st, err := launch(ctx, o)
 	if err != nil {
-		return nil, Status{}, err
+		return nil, Status{}, withPortOwner(err, dir, spec.Ports)
 	}
 	if st, err = own.seed(ctx, spec, st); err != nil {
 		return nil, Status{}, err
@@ -224,6 +234,7 @@ func List(ctx context.Context) ([]Status, error) {
 			if err != nil {
 				list[i] = Status{Name: name, Dir: dir, Problem: err.Error(), missing: errors.Is(err, ErrNoCluster)}
 			}
+			list[i].Created = createdAt(dir)
 		})
 	}
 	wg.Wait()

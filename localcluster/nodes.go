@@ -31,7 +31,7 @@ func (s *supervisor) startAll(ctx context.Context) error {
 }
 
 func (s *supervisor) startOnce(ctx context.Context) error {
-	ports, err := keepBlock()
+	ports, err := keepBlock(slices.Concat(s.Avoid, s.State.Ports, s.State.SecurePorts)...)
 	if err != nil {
 		return err
 	}

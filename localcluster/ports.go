@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"net"
 	"os"
+	"slices"
 	"time"
 )
 
@@ -34,18 +35,25 @@ type portBlock struct {
 	next   int
 }
 
-// keepBlock reserves a free block.
-func keepBlock() (*portBlock, error) {
-	var last error
+// keepBlock reserves a free block that has none of the ports to avoid.
+func keepBlock(avoid ...int) (*portBlock, error) {
+	last := errors.New("stopped clusters keep them")
 	for range blockTries {
 		first := lowPort + rand.IntN((highPort-lowPort)/blockSize)*blockSize
+		if overlap(portRange(first, blockSize), avoid) {
+			continue
+		}
 		keeper, err := listenAt(loopback, first)
 		if err == nil {
 			return &portBlock{keeper, first + 1}, nil
 		}
-		last = err
+		last = errors.Unwrap(err)
 	}
-	return nil, fmt.Errorf("%w: no block of free ports between 127.0.0.1:%d and %d: %w", ErrPortInUse, lowPort, highPort, errors.Unwrap(last))
+	return nil, fmt.Errorf("%w: no block of free ports between 127.0.0.1:%d and %d: %w", ErrPortInUse, lowPort, highPort, last)
+}
+
+func overlap(a, b []int) bool {
+	return slices.ContainsFunc(a, func(port int) bool { return slices.Contains(b, port) })
 }
 
 // sockets binds n sockets to the next ports of the block, and skips ports that other programs use.

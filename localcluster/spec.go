@@ -23,7 +23,7 @@ type Spec struct {
 	Size   int    // number of servers; 0 is that of the existing cluster, or 3
 	Engine string // "embedded" or "apache"; "" is that of the existing cluster; for a new one apache if Dist is set, otherwise embedded
 	Dist   string // apache: folder of the distribution; "" searches for one
-	Ports  []int  // client ports, one for each server; nil is 2181 and the following if free, otherwise any
+	Ports  []int  // client ports, one for each server; nil is those of the existing cluster, or 2181 and the following if free, or any. Others move a stopped cluster
 
 	// Tick is the unit of ZooKeeper's timeouts: session timeouts are 2 to 20 ticks. With a short tick,
 	// sessions expire within milliseconds. 0 is that of the existing cluster, or 2 s.
@@ -35,7 +35,7 @@ type Spec struct {
 	TLS bool
 	// Listen is the IP address of the client ports; "0.0.0.0" is every address of this machine. Every client
 	// that reaches it can connect. All other ports stay on 127.0.0.1. "" is that of the existing cluster, or
-	// 127.0.0.1.
+	// 127.0.0.1. Another one moves a stopped cluster.
 	Listen string
 	// Seed, if set, fills a new cluster with znodes, and an existing cluster is refused. The cluster is ready
 	// when every server has them. If Seed fails, or this process ends first, the cluster is removed.
@@ -60,6 +60,7 @@ type Status struct {
 	TLSDir  string        `json:"tls_dir,omitempty" yaml:"tls_dir,omitempty"` // contains ca.pem, and client.pem and server.pem, each with its key
 	Listen  string        `json:"listen,omitempty" yaml:"listen,omitempty"`   // address of the client ports, unless it is 127.0.0.1
 	Problem string        `json:"problem,omitempty" yaml:"problem,omitempty"` // why the state cannot be read; only from List
+	Created time.Time     `json:"created,omitzero" yaml:"created,omitempty"`  // only from List
 
 	missing bool // the directory contains no cluster
 }
@@ -169,13 +170,8 @@ func (s *Spec) withDefaults() error {
 	if user, password, _ := strings.Cut(s.Super, ":"); s.Super != "" && (user == "" || password == "") {
 		return fmt.Errorf("%w: the super user is not of the form USER:PASSWORD", ErrBadSpec) // the value may contain a password
 	}
-	if s.Ports != nil && len(s.Ports) != s.Size {
-		return fmt.Errorf("%w: the number of ports is %d, that of servers %d", ErrBadSpec, len(s.Ports), s.Size)
-	}
-	for i, port := range s.Ports {
-		if slices.Contains(s.Ports[:i], port) {
-			return fmt.Errorf("%w: port %d is given to two servers", ErrBadSpec, port)
-		}
+	if err := checkPorts(s.Ports, s.Size); err != nil {
+		return err
 	}
 	var err error
 	if s.Listen, err = parseListen(s.Listen); err != nil {
@@ -183,4 +179,16 @@ func (s *Spec) withDefaults() error {
 	}
 	_, err = engineOf(s.Engine)
 	return err
+}
+
+func checkPorts(ports []int, servers int) error {
+	if ports != nil && len(ports) != servers {
+		return fmt.Errorf("%w: the number of ports is %d, that of servers %d", ErrBadSpec, len(ports), servers)
+	}
+	for i, port := range ports {
+		if slices.Contains(ports[:i], port) {
+			return fmt.Errorf("%w: port %d is given to two servers", ErrBadSpec, port)
+		}
+	}
+	return nil
 }

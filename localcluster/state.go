@@ -65,12 +65,22 @@ func dirOf(name string) (string, error) {
 	return dir, checkOwner(dir)
 }
 
-func stateFile(dir string) string { return filepath.Join(dir, "cluster.json") }
-func lockFile(dir string) string  { return filepath.Join(dir, "lock") }
+func stateFile(dir string) string  { return filepath.Join(dir, "cluster.json") }
+func secretFile(dir string) string { return filepath.Join(dir, "secret") }
+func lockFile(dir string) string   { return filepath.Join(dir, "lock") }
 func nodeDir(dir string, id int) string {
 	return filepath.Join(dir, "nodes", fmt.Sprint(id))
 }
 func logFile(dir string, id int) string { return filepath.Join(nodeDir(dir, id), "log") }
+
+// createdAt returns when the cluster in dir was first started, which is when its secret was written.
+func createdAt(dir string) time.Time {
+	info, err := os.Stat(secretFile(dir))
+	if err != nil {
+		return time.Time{}
+	}
+	return info.ModTime()
+}
 
 // readState reads the state of the cluster in dir. The error is ErrNoCluster if there is none, and a
 // StateError if the state is invalid.
@@ -117,16 +127,11 @@ func superDigest(pair string) string {
 	return ops.DigestID(user, password)
 }
 
-// match returns an error if an existing cluster differs from spec.
+// match returns an error if an existing cluster differs from spec in what cannot be changed.
 func (s *state) match(spec Spec) error {
-	listen, err := parseListen(spec.Listen)
 	switch {
-	case err != nil:
-		return err
 	case spec.Seed != nil:
 		return fmt.Errorf("%w: cluster %s exists, and a seed is for a new one; give another name, or remove it with 'zooctl cluster down %s'", ErrBadSpec, s.Name, s.Name)
-	case spec.Listen != "" && listen != s.Listen:
-		return fmt.Errorf("%w: cluster %s exists on %s, not on %s; 'zooctl cluster down %s' removes it", ErrBadSpec, s.Name, s.bindHost(), spec.Listen, s.Name)
 	case spec.SkipACL && !s.SkipACL:
 		return fmt.Errorf("%w: cluster %s exists, and enforces ACLs; 'zooctl cluster down %s' removes it", ErrBadSpec, s.Name, s.Name)
 	case spec.Size != 0 && spec.Size != s.Size:
@@ -139,8 +144,6 @@ func (s *state) match(spec Spec) error {
 		return fmt.Errorf("%w: cluster %s exists without TLS; 'zooctl cluster down %s' removes it", ErrBadSpec, s.Name, s.Name)
 	case spec.Super != "" && superDigest(spec.Super) != s.SuperDigest:
 		return fmt.Errorf("%w: cluster %s exists with another super user; 'zooctl cluster down %s' removes it", ErrBadSpec, s.Name, s.Name)
-	case spec.Ports != nil && !slices.Equal(spec.Ports, s.Ports):
-		return fmt.Errorf("%w: cluster %s exists on ports %v, not %v; 'zooctl cluster down %s' removes it", ErrBadSpec, s.Name, s.Ports, spec.Ports, s.Name)
 	}
 	return nil
 }

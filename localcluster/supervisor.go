@@ -41,6 +41,7 @@ type supervisorInput struct {
 	State     state  `json:"state"`
 	Fresh     bool   `json:"fresh"` // the cluster does not exist yet
 	Temporary bool   `json:"temporary"`
+	Avoid     []int  `json:"avoid"` // ports of other clusters, which may be stopped
 }
 
 // supervisorReport is the supervisor's single value on standard output.
@@ -173,7 +174,7 @@ func (s *supervisor) open() (err error) {
 	if s.events, err = appendTo(filepath.Join(s.Dir, "events.jsonl")); err != nil {
 		return err
 	}
-	file := filepath.Join(s.Dir, "secret")
+	file := secretFile(s.Dir)
 	s.secret, err = os.ReadFile(file)
 	if errors.Is(err, os.ErrNotExist) {
 		s.secret = make([]byte, 32)
@@ -288,8 +289,8 @@ func (s *supervisor) bind(ports *portBlock) ([]net.Listener, error) {
 	if s.State.Ports != nil {
 		return rebind(host, s.State.Ports)
 	}
-	if !s.Temporary {
-		if all, err := sockets(host, portRange(firstPort, s.State.Size)); err == nil {
+	if usual := portRange(firstPort, s.State.Size); !s.Temporary && !overlap(usual, s.Avoid) {
+		if all, err := sockets(host, usual); err == nil {
 			return all, nil
 		}
 	}

@@ -33,10 +33,13 @@ const certificateTime = 10 * 365 * 24 * time.Hour
 // tlsDir returns the directory of the TLS files.
 func tlsDir(dir string) string { return filepath.Join(dir, "tls") }
 
-// makeTLS creates the files in dir unless they exist: a certificate authority, and certificates for the
-// servers at hosts and for a client.
+// makeTLS creates the files in dir unless they exist and fit: a certificate authority, and certificates for
+// the servers at hosts and for a client.
 func makeTLS(dir string, hosts []string) error {
-	if _, err := os.Stat(filepath.Join(dir, caFile)); !errors.Is(err, fs.ErrNotExist) {
+	if certifiesBest(dir, hosts) {
+		return nil
+	}
+	if err := os.Remove(filepath.Join(dir, caFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
@@ -75,6 +78,13 @@ func makeTLS(dir string, hosts []string) error {
 		}
 	}
 	return atomicfile.WriteNoFollow(filepath.Join(dir, caFile), ca) // last, because its existence means that all files exist
+}
+
+// certifiesBest reports whether the files exist, and the servers' certificate names the first of hosts, which
+// clients are told. It does not after the cluster has moved to another address.
+func certifiesBest(dir string, hosts []string) bool {
+	cfg, err := loadTLS(dir, serverFile)
+	return err == nil && cfg.Certificates[0].Leaf.VerifyHostname(hosts[0]) == nil
 }
 
 // sign creates a key and signs a certificate for it, with the parent's key or, without a parent, its own.

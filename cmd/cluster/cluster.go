@@ -11,7 +11,6 @@ import (
 	"github.com/zooctl/zooctl/cmd/config"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/localcluster"
-	"github.com/zooctl/zooctl/ops"
 )
 
 func newCluster(a *cli.App) *cobra.Command {
@@ -20,7 +19,8 @@ func newCluster(a *cli.App) *cobra.Command {
 		Short: "Run ensembles on this machine",
 		Long: `Cluster runs ensembles for development and tests on this machine: of zooctl's
 own servers, which need nothing else, or of Apache ZooKeeper where it is
-installed. A command without a name means the cluster in use, or "dev".
+installed. A command without a name means the cluster in use. If there is none,
+up, status, env and logs mean "dev"; down and the faults refuse.
 
 Commands on SERVER… take servers by number or as
 ` + localcluster.Selectors + `.`,
@@ -33,63 +33,6 @@ Commands on SERVER… take servers by number or as
 		newClusterRestart(a), newClusterIsolate(a), newClusterPartition(a), newClusterLatency(a), newClusterHeal(a),
 		newClusterExpire(a), newClusterDisconnect(a), newClusterLogs(a), newClusterRun(a),
 	)
-}
-
-// clusterName returns the target cluster. The first match wins: the named one, the one with the servers of
-// --servers or the environment, the one in use, the default.
-func clusterName(a *cli.App, args []string) (string, error) {
-	if len(args) > 0 {
-		return cmp.Or(args[0], localcluster.DefaultName), nil
-	}
-	c, err := a.ChosenEnsemble()
-	if err != nil || c.Cluster != "" {
-		return c.Cluster, err
-	}
-	if named, _ := a.NamedEnsemble(c.Context); named.Cluster != "" {
-		return named.Cluster, nil
-	}
-	if a.Line.Ensemble.Context != "" {
-		return "", &cli.Failure{Op: "--context", Path: c.Context, Err: &cli.UsageError{Reason: "the command needs a local cluster: name it, or give --cluster"}}
-	}
-	asked := a.Line.Ensemble.Servers != ""
-	name := ""
-	if c.Servers != "" {
-		addrs, _, err := ops.ParseServers(c.Servers)
-		if err == nil {
-			name, err = localcluster.WithServer(addrs)
-		}
-		if asked && err == nil && name == "" {
-			err = localcluster.ErrNoCluster
-		}
-		if asked && err != nil {
-			return "", &cli.Failure{Op: "--servers", Path: c.Servers, Err: err, Hint: "the command needs a cluster of this machine: 'zooctl cluster ls' shows them with their servers"}
-		}
-	}
-	return cmp.Or(name, localcluster.DefaultName), nil
-}
-
-// cluster opens the target cluster. In a demo that is the demo's ensemble, unless another is named.
-func cluster(a *cli.App, args []string) (*localcluster.Cluster, string, error) {
-	if demo := a.Shell.Demo; demo != nil && len(args) == 0 && a.Line.Ensemble.Count() == 0 {
-		return demo, "of the demo", nil
-	}
-	name, err := clusterName(a, args)
-	if err != nil {
-		return nil, "", err
-	}
-	c, err := localcluster.Open(name)
-	return c, name, err
-}
-
-// onCluster runs f on the target cluster, within --timeout.
-func onCluster(a *cli.App, cmd *cobra.Command, args []string, f func(ctx context.Context, c *localcluster.Cluster, name string) error) error {
-	ctx, cancel := a.WithTimeout(cmd.Context())
-	defer cancel()
-	c, name, err := cluster(a, args)
-	if err == nil {
-		err = f(ctx, c, name)
-	}
-	return a.ClusterError(ctx, cmd, name, err)
 }
 
 // nodes returns the table of a cluster's servers.
@@ -135,7 +78,7 @@ func use(a *cli.App, name string) error {
 func newNodeCommand(a *cli.App, cmd *cobra.Command, act func(c *localcluster.Cluster, ctx context.Context, nodes []string) (localcluster.Status, error)) *cobra.Command {
 	cmd.ValidArgsFunction = completeNodes(a)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		return onCluster(a, cmd, nil, func(ctx context.Context, c *localcluster.Cluster, _ string) error {
+		return onChosenCluster(a, cmd, nil, func(ctx context.Context, c *localcluster.Cluster, _ string) error {
 			status, err := act(c, ctx, args)
 			if err != nil {
 				return err

@@ -19,14 +19,17 @@ func newClusterDown(a *cli.App) *cobra.Command {
 		Short: "Stop an ensemble and delete its data",
 		Long: `Down stops every server of an ensemble and deletes its files, including its data
 unless --keep-data is given. If the ensemble was the one in use, commands that name none
-fail until another is chosen.`,
+fail until another is chosen.
+
+Without NAME it means the cluster in use, and fails if that is gone or is no local
+cluster. It never takes another one in its place.`,
 		Example: `  zooctl cluster down
   zooctl cluster down --all`,
 		Annotations:       spec.LocalCluster(spec.Word.Optional()),
 		ValidArgsFunction: a.CompleteClusters,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if !all {
-				return onCluster(a, cmd, args, func(ctx context.Context, c *localcluster.Cluster, name string) error {
+				return onChosenCluster(a, cmd, args, func(ctx context.Context, c *localcluster.Cluster, name string) error {
 					if c == a.Shell.Demo {
 						return cli.UsageErrorf(cmd, "the ensemble of the demo ends with its shell: 'exit'")
 					}

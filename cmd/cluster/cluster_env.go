@@ -26,7 +26,8 @@ func newClusterEnv(a *cli.App) *cobra.Command {
 		Use:   "env [NAME]",
 		Short: "Print what a script needs to use an ensemble",
 		Long: `Env prints a line for a POSIX shell that sets ZOOCTL_SERVERS to the servers of an
-ensemble. JSON has the servers as a list and as a connection string.`,
+ensemble. '-o env' prints all variables of 'cluster run'. JSON has the servers as a
+list and as a connection string.`,
 		Example: `  eval "$(zooctl cluster env)"
   zooctl cluster env -o json`,
 		Annotations:       spec.LocalCluster(spec.Word.Optional(), spec.Formats(render.FormatEnv)),
@@ -50,8 +51,23 @@ ensemble. JSON has the servers as a list and as a connection string.`,
 
 // exported adds the variables of an ensemble to a view, for '-o env'.
 func exported(view render.View, s localcluster.Status) render.View {
-	env := []render.Variable{{Name: "ZOOCTL_SERVERS", Value: strings.Join(s.Servers, ",")}, {Name: "ZOOCTL_CLUSTER", Value: s.Name}}
-	return render.Exported{View: view, Env: append(env, secureVariables(s)...)}
+	return render.Exported{View: view, Env: variables(s)}
+}
+
+// connectVariables are the variables in which other programs look for servers.
+var connectVariables = []string{"ZOOKEEPER_CONNECT", "ZOOKEEPER_SERVERS", "ZK_HOSTS", "ZK_HOST", "KAFKA_ZOOKEEPER_CONNECT"}
+
+// variables returns the variables by which zooctl and other programs find an ensemble.
+func variables(s localcluster.Status) []render.Variable {
+	servers := strings.Join(s.Servers, ",")
+	env := []render.Variable{{Name: "ZOOCTL_SERVERS", Value: servers}}
+	if exists(s.Name) { // without a state directory, the cluster of 'cluster run' cannot be found by name
+		env = append(env, render.Variable{Name: "ZOOCTL_CLUSTER", Value: s.Name})
+	}
+	for _, name := range connectVariables {
+		env = append(env, render.Variable{Name: name, Value: servers})
+	}
+	return append(env, secureVariables(s)...)
 }
 
 // secureVariables returns the variables with the TLS settings of an ensemble, if it has any.

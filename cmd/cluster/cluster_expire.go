@@ -39,7 +39,7 @@ func newSessionCommand(a *cli.App, cmd *cobra.Command, act func(c *localcluster.
 		if given != 1 {
 			return cli.UsageErrorf(cmd, "want either a SESSION or one flag that selects sessions")
 		}
-		return onCluster(a, cmd, nil, func(ctx context.Context, c *localcluster.Cluster, _ string) error {
+		return onChosenCluster(a, cmd, nil, func(ctx context.Context, c *localcluster.Cluster, _ string) error {
 			var session int64
 			var err error
 			switch {

@@ -23,7 +23,7 @@ they answer.`,
 		Annotations:       spec.LocalCluster(spec.Word.Optional()),
 		ValidArgsFunction: a.CompleteClusters,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return onCluster(a, cmd, args, func(ctx context.Context, c *localcluster.Cluster, _ string) error {
+			return onChosenCluster(a, cmd, args, func(ctx context.Context, c *localcluster.Cluster, _ string) error {
 				status, err := c.Heal(ctx)
 				if err != nil {
 					return err

@@ -25,13 +25,13 @@ or the given ones, after the number of each. The servers may be down.`,
 		Annotations:       spec.LocalCluster(spec.Word.ZeroOrMore()),
 		ValidArgsFunction: completeNodes(a),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			c, name, err := cluster(a, nil)
+			c, chosen, err := openCluster(a, nil)
 			if err != nil {
-				return a.ClusterError(cmd.Context(), cmd, name, err)
+				return a.ClusterError(cmd.Context(), cmd, chosen.name, err)
 			}
 			ids, err := numbered(cmd, c, args)
 			if err != nil {
-				return a.ClusterError(cmd.Context(), cmd, name, err)
+				return a.ClusterError(cmd.Context(), cmd, chosen.name, err)
 			}
 			type line = localcluster.LogLine
 			return a.Print(render.Stream[line]{Events: c.Logs(cmd.Context(), ids, follow), Columns: []render.Column[line]{

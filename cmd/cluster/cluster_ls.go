@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -17,7 +18,8 @@ func newClusterLs(a *cli.App) *cobra.Command {
 		Use:   "ls",
 		Short: "List your ensembles on this machine",
 		Long: `Ls lists the ensembles that 'cluster up' has made, running or not, with a star
-at the one in use.`,
+at the one in use. The state is up, down, broken, or no-quorum if it runs but no
+server serves. The time of its creation shows which ones cancelled jobs have left.`,
 		Example: `  zooctl cluster ls
   zooctl cluster ls -o json`,
 		Annotations: spec.LocalCluster(),
@@ -44,12 +46,20 @@ at the one in use.`,
 					switch {
 					case s.Problem != "":
 						return render.State{Word: "broken", Bad: true}
+					case s.Up && !slices.ContainsFunc(s.Nodes, func(n localcluster.NodeStatus) bool { return stateOf(n.State).Good }):
+						return render.State{Word: "no-quorum", Bad: true}
 					case s.Up:
 						return render.State{Word: "up", Good: true}
 					}
 					return render.State{Word: "down"}
 				}},
 				{Name: "servers", Cell: func(s status) any { return cmp.Or(strings.Join(s.Servers, ","), s.Problem) }},
+				{Name: "created", Cell: func(s status) any {
+					if s.Created.IsZero() {
+						return "-"
+					}
+					return s.Created
+				}},
 			}})
 		},
 	}

@@ -37,6 +37,7 @@ fails, the logs of the servers are kept in a folder that is named on stderr.
 
 CMD finds the servers as host:port,host:port in ZOOCTL_SERVERS, and in variables that
 other programs read: ` + strings.Join(connectVariables, ", ") + `.
+ZOOCTL_CLUSTER has its name. --ports is for a suite that has its addresses written in it.
 With --tls, ZOOCTL_TLS_SERVERS, ZOOCTL_TLS_CA and ZOOCTL_TLS_CERT are set, too; the last
 names a file with a certificate and its key. zooctl in CMD then needs
 -z $ZOOCTL_TLS_SERVERS, or --tls=false.
@@ -48,11 +49,15 @@ that repeats the schedule. Apache's servers are only killed and paused.
 
 ` + seed.Help,
 		Example: `  zooctl cluster run -- pytest
+  zooctl cluster run --ports 2181 -- mvn test
   zooctl cluster run -n 3 --tick 10ms -- go test ./...
   zooctl cluster run -n 3 --chaos --seed app.yaml -- ./job.sh`,
 		Annotations: spec.LocalCluster(spec.Program),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			before, argv, err := cli.CutAtDash(cmd, args)
+			if wanted.Ports != nil && !cmd.Flags().Changed("size") {
+				wanted.Size = len(wanted.Ports)
+			}
 			switch {
 			case err != nil:
 				return err
@@ -140,21 +145,14 @@ func start(cmd *cobra.Command, a *cli.App, wanted localcluster.Spec) (*localclus
 	return c, conn, status, nil
 }
 
-// connectVariables are the variables in which other programs look for servers.
-var connectVariables = []string{"ZOOKEEPER_CONNECT", "ZOOKEEPER_SERVERS", "ZK_HOSTS", "ZK_HOST", "KAFKA_ZOOKEEPER_CONNECT"}
-
 // withServers returns an environment in which programs find the servers, and no others.
 func withServers(env []string, status localcluster.Status) []string {
-	set := []string{"ZOOCTL_SERVERS"}
-	set = append(set, connectVariables...)
+	set := variables(status)
 	env = slices.DeleteFunc(slices.Clone(env), func(entry string) bool {
 		name, _, _ := strings.Cut(entry, "=")
-		return slices.Contains(set, name) || name == "ZOOCTL_CLUSTER" || name == "ZOOCTL_CONTEXT"
+		return name == "ZOOCTL_CLUSTER" || name == "ZOOCTL_CONTEXT" || slices.ContainsFunc(set, func(v render.Variable) bool { return v.Name == name })
 	})
-	for _, name := range set {
-		env = append(env, name+"="+strings.Join(status.Servers, ","))
-	}
-	for _, v := range secureVariables(status) {
+	for _, v := range set {
 		env = append(env, v.Name+"="+v.Value)
 	}
 	return env

@@ -3,7 +3,6 @@ package cluster
 import (
 	"errors"
 	"fmt"
-	"strconv"
 	"strings"
 	"time"
 
@@ -18,7 +17,6 @@ import (
 
 func newClusterUp(a *cli.App) *cobra.Command {
 	var wanted localcluster.Spec
-	var ports []string
 	var unique bool
 	cmd := &cobra.Command{
 		Use:   "up [NAME]",
@@ -30,13 +28,15 @@ that are down start again with their data.
 
 Clients find it on port 2181 and those that follow if they are free, or else on
 others; --ports asks for certain ones. --listen opens these ports, and no others, for
-containers and other machines.
+containers and other machines. A stopped cluster keeps its ports and its address:
+no new cluster takes them, and the two flags move it with its data.
 
 ` + seed.Help + `
 A cluster that exists takes no seed.
 
-With '-o env' the answer is what a shell evaluates to use the ensemble. Jobs that run
-side by side each take one with --unique.`,
+With '-o env' the answer is what a shell evaluates to use the ensemble: the variables
+of 'cluster run'. If up fails, the answer ends the script that evaluates it. Jobs that
+run side by side each take one with --unique.`,
 		Example: `  zooctl cluster up -n 3
   zooctl cluster up copy --seed prod:/ --listen 172.17.0.1
   eval "$(zooctl cluster up --unique -o env)"; make test; zooctl cluster down
@@ -44,19 +44,17 @@ side by side each take one with --unique.`,
 		Annotations:       spec.LocalCluster(spec.Word.Optional(), spec.Formats(render.FormatEnv)),
 		ValidArgsFunction: a.CompleteClusters,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			var err error
 			switch {
 			case unique && len(args) > 0:
 				return cli.UsageErrorf(cmd, "--unique and a name are both given")
 			case unique:
 				wanted.Name = localcluster.UniqueName()
 			default:
-				if wanted.Name, err = clusterName(a, args); err != nil {
+				chosen, err := choose(a, args)
+				if err != nil {
 					return err
 				}
-			}
-			if wanted.Ports, err = portsOf(ports); err != nil {
-				return cli.UsageErrorf(cmd, "%v", err)
+				wanted.Name = chosen.name
 			}
 			if cmd.Flags().Changed("size") && wanted.Size < 1 {
 				return cli.UsageErrorf(cmd, "-n %d: an ensemble has at least 1 server", wanted.Size)
@@ -75,8 +73,8 @@ side by side each take one with --unique.`,
 			if err == nil && !unique { // parallel jobs must not change each other's current cluster
 				err = use(a, wanted.Name)
 			}
-			if errors.Is(err, localcluster.ErrPortInUse) && ports == nil {
-				return &cli.Failure{Op: cli.CommandName(cmd), Path: wanted.Name, Err: err, Hint: "a cluster keeps its ports: stop the program that uses this one, or delete the cluster with 'zooctl cluster down'"}
+			if errors.Is(err, localcluster.ErrPortInUse) && wanted.Ports == nil {
+				return &cli.Failure{Op: cli.CommandName(cmd), Path: wanted.Name, Err: err, Hint: "a cluster keeps its ports: stop the program that uses this one, or move the cluster with 'zooctl cluster up " + wanted.Name + " --ports PORTS'"}
 			}
 			if err != nil {
 				return a.ClusterError(ctx, cmd, wanted.Name, err)
@@ -95,16 +93,7 @@ side by side each take one with --unique.`,
 	cmd.Flags().IntVarP(&wanted.Size, "size", "n", 0, "`N` servers (3 for a new cluster)")
 	cmd.Flags().BoolVar(&unique, "unique", false, "give the ensemble a name that no other has, print it, and leave the one in use as it is")
 	specFlags(a, cmd, &wanted)
-	cmd.Flags().StringSliceVar(&ports, "ports", nil, "client `PORTS`, one for each server: 2181,2182,2183")
 	return cmd
-}
-
-func exists(name string) bool {
-	c, err := localcluster.Open(name)
-	if err == nil {
-		_, err = c.Size()
-	}
-	return err == nil
 }
 
 // announce says that a cluster is ready, and whether later commands use it.
@@ -135,16 +124,4 @@ func overridden(a *cli.App, s localcluster.Status) string {
 		}
 	}
 	return ""
-}
-
-func portsOf(words []string) ([]int, error) {
-	var ports []int
-	for _, w := range words {
-		p, err := strconv.Atoi(strings.TrimSpace(w))
-		if err != nil || p < 1 || p > 65535 {
-			return nil, errors.New("--ports: " + strconv.Quote(w) + " is not a port from 1 to 65535")
-		}
-		ports = append(ports, p)
-	}
-	return ports, nil
 }

@@ -39,7 +39,7 @@ func completeNodes(a *cli.App) cobra.CompletionFunc {
 func servers(ctx context.Context, a *cli.App) []localcluster.NodeStatus {
 	ctx, cancel := context.WithTimeout(ctx, completionTimeout)
 	defer cancel()
-	c, _, err := cluster(a, nil)
+	c, _, err := openCluster(a, nil)
 	if err != nil {
 		return nil
 	}

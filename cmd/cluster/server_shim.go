@@ -23,7 +23,8 @@ func newServerShim(a *cli.App) *cobra.Command {
 distribution, test harnesses above all: bin/zkServer.sh, which knows start,
 start-foreground, stop, restart, status and version; and bin/java, which put first
 on PATH runs a server where ZooKeeper's classes are asked for, and the real java for
-everything else. bin/zkCli.sh, and bin/zookeeper-shell.sh as in Apache Kafka, take the
+everything else. bin/zookeeper-server-start.sh and -stop.sh start and stop a server
+as in Apache Kafka. bin/zkCli.sh, and bin/zookeeper-shell.sh as in Apache Kafka, take the
 flags and commands of those and print the same, without Java. All run this zooctl, or
 the one that the variable ZOOCTL names.`,
 		Example: `  zooctl server shim ~/zookeeper

@@ -3,6 +3,7 @@ package cluster
 import (
 	"errors"
 	"fmt"
+	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -23,8 +24,47 @@ func specFlags(a *cli.App, cmd *cobra.Command, wanted *localcluster.Spec) {
 	cmd.Flags().BoolVar(&wanted.TLS, "tls", false, "embedded: add ports for clients with TLS, and make certificates for both sides")
 	cmd.Flags().Var(&secret{value: &wanted.Super, getenv: a.Shell.Getenv}, "super", "the superuser, as USER:PASSWORD in a file or variable: `@FILE|env:VAR`")
 	cmd.Flags().StringVar(&wanted.Listen, "listen", "", "open the client ports on the IP `ADDRESS`, for containers; 0.0.0.0 is every address (127.0.0.1 for a new cluster)")
+	cmd.Flags().Var((*portList)(&wanted.Ports), "ports", "client `PORTS`, one for each server: 2181,2182,2183")
 	seed.AddFlags(cmd)
 }
+
+// portList is a flag with ports, separated by commas. It may be repeated.
+type portList []int
+
+// Set adds the ports in text.
+func (l *portList) Set(text string) error {
+	if text == "" {
+		return nil
+	}
+	for word := range strings.SplitSeq(text, ",") {
+		port, err := strconv.Atoi(strings.TrimSpace(word))
+		if err != nil || port < 1 || port > 65535 {
+			return fmt.Errorf("%q is not a port from 1 to 65535", word)
+		}
+		*l = append(*l, port)
+	}
+	return nil
+}
+
+// Append, Replace and GetSlice mark the flag as a list.
+func (l *portList) Append(text string) error { return l.Set(text) }
+
+func (l *portList) Replace(words []string) error {
+	*l = nil
+	return l.Set(strings.Join(words, ","))
+}
+
+func (l *portList) GetSlice() (words []string) {
+	for _, port := range *l {
+		words = append(words, strconv.Itoa(port))
+	}
+	return words
+}
+
+func (l *portList) String() string { return strings.Join(l.GetSlice(), ",") }
+
+// Type names the value in help.
+func (l *portList) Type() string { return "ports" }
 
 // secret is a flag that names where a secret is, so that it is not among the arguments.
 type secret struct {

@@ -298,6 +298,7 @@ func (m *machine) Restore(r io.Reader) error {
 	if err != nil {
 		return err
 	}
+	s.showConfiguredAddresses(t)
 	s.mu.Lock()
 	s.tree = t
 	s.storeTargetMembers()

@@ -61,6 +61,7 @@ func (m *machine) Members(e consensus.Entry, members []Peer) {
 	if e.Index <= 1 {
 		if len(all) > 1 || s.cfg.Alone {
 			s.tree.Found(all, s.cfg.Reconfig)
+			s.showConfiguredAddresses(s.tree)
 		}
 		s.storeTargetMembers()
 		s.mu.Unlock()
@@ -76,6 +77,19 @@ func (m *machine) Members(e consensus.Entry, members []Peer) {
 		s.moveClients(members, &res.Stat)
 	}
 	s.flush()
+}
+
+// showConfiguredAddresses puts the client addresses of this start into /zookeeper/config, where only the
+// configuration can change them. Curator follows that znode, and would leave servers that have moved.
+func (s *Server) showConfiguredAddresses(t *tree.Tree) {
+	if s.cfg.Reconfig {
+		return
+	}
+	addrs := make(map[uint64]string)
+	for _, p := range s.cfg.Peers {
+		addrs[p.ID] = p.Client
+	}
+	t.SetClientAddresses(addrs)
 }
 
 // storeTargetMembers stores the target membership of the tree for Target. The caller holds the lock of the tree.

@@ -55,6 +55,24 @@ func (t *Tree) Found(ms []Member, reconfigEnabled bool) {
 	n.data, n.version = data, -1
 }
 
+// SetClientAddresses shows other client addresses, by server id, in /zookeeper/config, unless a reconfig has set
+// the members. Call it before the tree serves clients or has a snapshot under way.
+func (t *Tree) SetClientAddresses(addrs map[uint64]string) {
+	n := t.Node(ConfigPath)
+	if n == nil || len(t.members) == 0 || t.configVersion != 0 {
+		return
+	}
+	shown := slices.Clone(t.members)
+	for i, m := range shown {
+		if addr, ok := addrs[m.ID]; ok {
+			shown[i].Client = addr
+		}
+	}
+	data := configData(shown, n.mzxid)
+	t.dataSize += int64(len(data) - len(n.data))
+	n.data = data
+}
+
 // dateMembers sets the mtime of /zookeeper/config to the time of the first transaction, which is the start of the
 // ensemble.
 func (t *Tree) dateMembers(time int64) {

@@ -1,0 +1,136 @@
+package cluster
+
+import (
+	"cmp"
+	"context"
+	"errors"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/localcluster"
+	"github.com/zooctl/zooctl/ops"
+)
+
+// choice is the cluster that a command line means.
+type choice struct {
+	name string
+	// guessed, if set, is why name is only a guess. That is enough to start or show a cluster, but not to delete
+	// or disturb one.
+	guessed string
+}
+
+// choose returns the cluster of a line: the named one, the one with the servers of --servers or the
+// environment, or the one in use.
+func choose(a *cli.App, args []string) (choice, error) {
+	if len(args) > 0 && args[0] == "" {
+		return choice{}, &cli.UsageError{Reason: "the name of the cluster is empty"}
+	}
+	if len(args) > 0 {
+		return choice{name: args[0]}, nil
+	}
+	c, err := a.ChosenEnsemble()
+	switch {
+	case err != nil || c.Cluster != "":
+		return choice{name: c.Cluster}, err
+	case c.Servers != "":
+		return chooseByServers(a, c.Servers)
+	case c.Context != "":
+		if named, _ := a.NamedEnsemble(c.Context); named.Cluster != "" {
+			return choice{name: named.Cluster}, nil
+		}
+		if a.Line.Ensemble.Context != "" {
+			return choice{}, &cli.Failure{Op: "--context", Path: c.Context, Err: &cli.UsageError{Reason: "the command needs a local cluster: name it, or give --cluster"}}
+		}
+		return choice{localcluster.DefaultName, "the context " + c.Context + " is in use, and is no local cluster"}, nil
+	}
+	former, err := a.Dirs().Former()
+	if former == localcluster.DefaultName && !a.Shell.InShell { // it was the last one in use, and may have kept its data
+		return choice{name: former}, err
+	}
+	return choice{localcluster.DefaultName, "no cluster is in use"}, err
+}
+
+func chooseByServers(a *cli.App, servers string) (choice, error) {
+	name := ""
+	addrs, _, err := ops.ParseServers(servers)
+	if err == nil {
+		name, err = localcluster.WithServer(addrs)
+	}
+	if a.Line.Ensemble.Servers != "" {
+		if err == nil && name == "" {
+			err = localcluster.ErrNoCluster
+		}
+		if err != nil {
+			return choice{}, &cli.Failure{Op: "--servers", Path: servers, Err: err, Hint: "the command needs a cluster of this machine: 'zooctl cluster ls' shows them with their servers"}
+		}
+		return choice{name: name}, nil
+	}
+	named := ""
+	if servers == a.Shell.Getenv("ZOOCTL_SERVERS") {
+		named = a.Shell.Getenv("ZOOCTL_CLUSTER")
+	}
+	switch {
+	case named != "" && !exists(named): // a newer cluster may have its ports now
+		return choice{name: named}, nil
+	case name != "":
+		return choice{name: name}, nil
+	}
+	return choice{cmp.Or(named, localcluster.DefaultName), "the servers in use, " + servers + ", are no local cluster"}, nil
+}
+
+func exists(name string) bool {
+	c, err := localcluster.Open(name)
+	if err == nil {
+		_, err = c.Size()
+	}
+	return err == nil
+}
+
+// openCluster opens the cluster of a line. In a demo that is the demo's ensemble, unless another is named.
+func openCluster(a *cli.App, args []string) (*localcluster.Cluster, choice, error) {
+	if demo := a.Shell.Demo; demo != nil && len(args) == 0 && a.Line.Ensemble.Count() == 0 {
+		return demo, choice{name: "of the demo"}, nil
+	}
+	chosen, err := choose(a, args)
+	if err != nil {
+		return nil, choice{}, err
+	}
+	c, err := localcluster.Open(chosen.name)
+	return c, chosen, err
+}
+
+// clusterFunc is the work of a command on one cluster.
+type clusterFunc func(ctx context.Context, c *localcluster.Cluster, name string) error
+
+// onCluster runs f on the cluster of a line, within --timeout.
+func onCluster(a *cli.App, cmd *cobra.Command, args []string, f clusterFunc) error {
+	c, chosen, err := openCluster(a, args)
+	return runOpened(a, cmd, c, chosen.name, err, f)
+}
+
+// onChosenCluster is onCluster for commands that delete or disturb a cluster: it refuses a guess.
+func onChosenCluster(a *cli.App, cmd *cobra.Command, args []string, f clusterFunc) error {
+	c, chosen, err := openCluster(a, args)
+	if chosen.guessed != "" {
+		return &cli.Failure{
+			Op: cli.CommandName(cmd), Err: errtext.New(localcluster.ErrNoCluster, "%s", chosen.guessed),
+			Hint: "name the cluster with --cluster NAME; 'zooctl cluster ls' lists them",
+		}
+	}
+	return runOpened(a, cmd, c, chosen.name, err, f)
+}
+
+func runOpened(a *cli.App, cmd *cobra.Command, c *localcluster.Cluster, name string, openErr error, f clusterFunc) error {
+	ctx, cancel := a.WithTimeout(cmd.Context())
+	defer cancel()
+	err := openErr
+	if err == nil {
+		err = f(ctx, c, name)
+	}
+	if errors.Is(err, localcluster.ErrNotRunning) {
+		return &cli.Failure{Op: cli.CommandName(cmd), Path: name, Err: err, Hint: "'zooctl cluster up " + name + "' starts it"}
+	}
+	return a.ClusterError(ctx, cmd, name, err)
+}

@@ -1,0 +1,61 @@
+package localcluster
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+)
+
+// keptPorts returns the client ports of this user's clusters, running or not, with the name of each one's cluster.
+// It leaves out the cluster in the directory except.
+func keptPorts(except string) map[int]string {
+	kept := map[int]string{}
+	all, _ := names() // without a state directory there are no clusters
+	for _, name := range all {
+		dir, err := dirOf(name)
+		if err != nil || dir == except {
+			continue
+		}
+		if s, err := readState(dir); err == nil {
+			for _, port := range slices.Concat(s.Ports, s.SecurePorts) {
+				kept[port] = name
+			}
+		}
+	}
+	return kept
+}
+
+// portsToAvoid returns the ports that the cluster in dir must not choose, so that the others can start again.
+func portsToAvoid(dir string) []int { return slices.Collect(maps.Keys(keptPorts(dir))) }
+
+// withPortOwner adds to an error about a port in use which other cluster has one of the wanted ports.
+func withPortOwner(err error, dir string, wanted []int) error {
+	if !errors.Is(err, ErrPortInUse) {
+		return err
+	}
+	kept := keptPorts(dir)
+	for _, port := range wanted {
+		if name, ok := kept[port]; ok {
+			return fmt.Errorf("%w; cluster %s has port %d too", err, name, port)
+		}
+	}
+	return err
+}
+
+// movedTo returns the state with the ports and the address that spec asks for, and whether they differ.
+func (s *state) movedTo(spec Spec) (next state, moved bool, err error) {
+	next = *s
+	if spec.Listen != "" {
+		if next.Listen, err = parseListen(spec.Listen); err != nil {
+			return next, false, err
+		}
+	}
+	if spec.Ports != nil {
+		if err := checkPorts(spec.Ports, s.Size); err != nil {
+			return next, false, err
+		}
+		next.Ports = spec.Ports
+	}
+	return next, next.Listen != s.Listen || !slices.Equal(next.Ports, s.Ports), nil
+}
