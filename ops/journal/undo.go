@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"iter"
 	"slices"
-	"strings"
 
+	"github.com/zooctl/zooctl/internal/zpath"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -166,7 +166,7 @@ func subtreesOf(steps []Step) []subtree {
 	for _, s := range steps {
 		switch last := len(trees) - 1; {
 		case s.now != nil:
-		case last >= 0 && strings.HasPrefix(s.Path, trees[last].Root()+"/"):
+		case last >= 0 && zpath.Below(s.Path, trees[last].Root()):
 			trees[last] = append(trees[last], s)
 		default:
 			trees = append(trees, subtree{s})
