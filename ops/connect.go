@@ -8,10 +8,10 @@ import (
 	"net/netip"
 	"slices"
 	"sync/atomic"
-	"syscall"
 	"time"
 
 	"github.com/zooctl/zooctl/internal/backoff"
+	"github.com/zooctl/zooctl/internal/neterr"
 )
 
 const (
@@ -369,7 +369,7 @@ func (f *serverSearch) wait(a *attempt, lead time.Duration) *attempt {
 // recordFailure records the reason why an attempt has failed.
 func (f *serverSearch) recordFailure(a *attempt) {
 	past := f.failures[a.addr]
-	if errors.Is(a.err, syscall.ECONNREFUSED) {
+	if neterr.IsRefused(a.err) {
 		f.s.c.forgetServerErr(a.server, past.last)
 	}
 	if a.mayDiagnose || (!f.existing && a.knownClose() == nil) {
@@ -377,7 +377,7 @@ func (f *serverSearch) recordFailure(a *attempt) {
 	}
 	past.last, past.final = a.err, isFinal(a.err)
 	past.refused++
-	if !errors.Is(a.err, syscall.ECONNREFUSED) {
+	if !neterr.IsRefused(a.err) {
 		past.refused = 0
 	}
 	f.failures[a.addr] = past
@@ -405,7 +405,7 @@ func (c *Conn) recordServerErr(server string, err error) {
 	if isFinal(c.serverErrs[server]) && (errors.Is(err, errMute) || errors.Is(err, errNoAnswer)) {
 		return // the next attempt has only begun
 	}
-	if c.serverErrs[server] == nil || isKerberos(err) || !errors.Is(err, syscall.ECONNREFUSED) {
+	if c.serverErrs[server] == nil || isKerberos(err) || !neterr.IsRefused(err) {
 		c.serverErrs[server] = err
 	}
 }

@@ -11,7 +11,8 @@ import (
 	"io"
 	"net"
 	"strings"
-	"syscall"
+
+	"github.com/zooctl/zooctl/internal/neterr"
 )
 
 // TLS configures encrypted connections.
@@ -185,5 +186,5 @@ func (t *TLS) tlsError(ctx context.Context, addr string, err error) error {
 
 // isClosed reports whether err means that the server has closed the connection.
 func isClosed(err error) bool {
-	return errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, syscall.ECONNRESET) || errors.Is(err, syscall.EPIPE)
+	return errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || neterr.IsReset(err)
 }
