@@ -63,7 +63,7 @@ func TestWalksSpareSmallHeaps(t *testing.T) {
 		}
 	}
 	for _, addr := range status.Servers {
-		if text, err := ops.Word(t.Context(), addr, nil, "envi"); err != nil || !smallHeap.MatchString(text) {
+		if text, err := ops.FourLetterWord(t.Context(), addr, nil, "envi"); err != nil || !smallHeap.MatchString(text) {
 			t.Errorf("%s has ended, or has another heap: %v\n%s", addr, err, text)
 		}
 	}

@@ -98,11 +98,11 @@ func TestAnotherProcessEndsSessions(t *testing.T) {
 			if _, err := owner.Create(t.Context(), "/e", nil, ops.CreateOptions{Ephemeral: true}); err != nil {
 				t.Fatal(err)
 			}
-			text, err := json.Marshal(owner.Ticket())
+			text, err := json.Marshal(owner.SessionHandle())
 			if err != nil {
 				t.Fatal(err)
 			}
-			var ticket ops.Ticket
+			var ticket ops.SessionHandle
 			if err := json.Unmarshal(text, &ticket); err != nil {
 				t.Fatal(err)
 			}

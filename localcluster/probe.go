@@ -43,7 +43,7 @@ func askSrvr(ctx context.Context, addr string) (srvrAnswer, error) {
 func sendFourLetterWord(ctx context.Context, addr, word string) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, wordTimeout)
 	defer cancel()
-	text, err := ops.Word(ctx, addr, nil, word)
+	text, err := ops.FourLetterWord(ctx, addr, nil, word)
 	if errors.Is(err, ops.ErrNoQuorum) {
 		return "", nil
 	}

@@ -36,12 +36,12 @@ func (s *supervisor) awaitReady(ctx context.Context, nodes []*node) error {
 // awaitCommit repeats [checkReplication] while the servers run, because an election can interrupt it. Each
 // attempt writes another znode.
 func awaitCommit(ctx context.Context, addrs []string, allRun func() bool) error {
-	again := func(err error) bool {
+	retryable := func(err error) bool {
 		interrupted := ops.Transient(err) || errors.Is(err, ops.ErrOutcomeUnknown) || errors.Is(err, ops.ErrSessionExpired) ||
 			errors.Is(err, ops.ErrNoServer) || errors.Is(err, ops.ErrNoQuorum)
 		return interrupted && allRun()
 	}
-	return ops.Retry(ctx, again, func() error { return checkReplication(ctx, addrs) })
+	return ops.Retry(ctx, retryable, func() error { return checkReplication(ctx, addrs) })
 }
 
 // isOurs reports whether the server that answers at the address of n is the process started for n. A server

@@ -61,7 +61,7 @@ func ServerStatus(ctx context.Context, o ServeOptions) (Running, error) {
 	r.Address = joinHostPort(r.Host, r.Port)
 	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
 	defer cancel()
-	text, err = ops.Word(ctx, r.Address, secure, "srvr")
+	text, err = ops.FourLetterWord(ctx, r.Address, secure, "srvr")
 	switch {
 	case errors.Is(err, ops.ErrNoQuorum):
 		return r, nil

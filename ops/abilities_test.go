@@ -64,7 +64,7 @@ func TestAnotherSessionIDLosesTheSession(t *testing.T) {
 	if _, err := c.Stat(t.Context(), "/"); !errors.Is(err, ops.ErrSessionExpired) || c.Err() == nil {
 		t.Errorf("%v, %v", err, c.Err())
 	}
-	if err := c.Ticket().End(t.Context()); !errors.Is(err, ops.ErrUnsupported) {
+	if err := c.SessionHandle().End(t.Context()); !errors.Is(err, ops.ErrUnsupported) {
 		t.Errorf("ending the session: %v", err)
 	}
 }

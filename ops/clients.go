@@ -73,7 +73,7 @@ func (c *Conn) Clients(ctx context.Context, adminPort int) (map[int64]string, er
 // AskClients returns the connections of one server. It sends the four-letter word cons. If that is not allowed
 // and adminPort is not 0, it asks the AdminServer.
 func AskClients(ctx context.Context, server string, secure *TLS, adminPort int) ([]Client, error) {
-	text, err := Word(ctx, server, secure, "cons")
+	text, err := FourLetterWord(ctx, server, secure, "cons")
 	if err == nil {
 		if all := parseCons(text); len(all) > 0 { // the list includes this connection
 			return all, nil

@@ -15,7 +15,7 @@ import (
 func TestCloseConnectsNoMore(t *testing.T) {
 	server := clustertest.Start(t, 1)
 	asked := func() int {
-		text, err := ops.Word(t.Context(), server, nil, "mntr")
+		text, err := ops.FourLetterWord(t.Context(), server, nil, "mntr")
 		m := regexp.MustCompile(`zk_connection_request_count\t(\d+)`).FindStringSubmatch(text)
 		if err != nil || m == nil {
 			t.Fatalf("%v: %s", err, text)

@@ -169,11 +169,11 @@ func (c *Conn) giveUp() {
 // tellStarting calls Config.Starting once.
 func (c *Conn) tellStarting() {
 	c.mu.Lock()
-	tell, first := c.cfg.Starting, c.session.SessionID == 0
+	onStarting, first := c.cfg.Starting, c.session.SessionID == 0
 	c.cfg.Starting = nil
 	c.mu.Unlock()
-	if tell != nil && first {
-		tell(c.connectError(ErrNoServer))
+	if onStarting != nil && first {
+		onStarting(c.connectError(ErrNoServer))
 	}
 }
 

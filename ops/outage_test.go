@@ -188,8 +188,8 @@ func TestEachConnectionReadsTheSecret(t *testing.T) {
 	if said.count("continuing with the previous secret") != 3 || said.count("app:") != 0 {
 		t.Errorf("%q", said.lines)
 	}
-	var guard ops.Ticket
-	if text, _ := json.Marshal(c.Ticket()); json.Unmarshal(text, &guard) != nil || guard.Auth[0].File != file || string(guard.Auth[0].Data) != "app:second" {
+	var guard ops.SessionHandle
+	if text, _ := json.Marshal(c.SessionHandle()); json.Unmarshal(text, &guard) != nil || guard.Auth[0].File != file || string(guard.Auth[0].Data) != "app:second" {
 		t.Errorf("the ticket has %q", guard.Auth)
 	}
 }

@@ -21,7 +21,7 @@ const maxFailedAtServer = 12
 // the server overloaded, because f may be the cause. Calls that reach no server do not count.
 //
 // f must be safe to repeat. A write is, if f first checks whether the previous attempt was applied.
-func Retry(ctx context.Context, again func(error) bool, f func() error) error {
+func Retry(ctx context.Context, retryable func(error) bool, f func() error) error {
 	var pause backoff.Pauses
 	failed := 0
 	for {
@@ -29,7 +29,7 @@ func Retry(ctx context.Context, again func(error) bool, f func() error) error {
 		if errors.Is(err, ErrOutcomeUnknown) || errors.Is(err, errCutOften) || errors.Is(err, ErrOverloaded) {
 			failed++
 		}
-		if err == nil || !again(err) || failed == maxFailedAtServer || !Pause(ctx, pause.Next()) {
+		if err == nil || !retryable(err) || failed == maxFailedAtServer || !Pause(ctx, pause.Next()) {
 			return err
 		}
 	}

@@ -14,8 +14,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// Ticket contains the data with which another process can close a session. It is as secret as a password.
-type Ticket struct {
+// SessionHandle contains the data with which another process can close a session. It is as secret as a password.
+type SessionHandle struct {
 	Servers  []string
 	Session  int64
 	Password []byte
@@ -28,9 +28,9 @@ type Ticket struct {
 	Kerberos []byte `json:",omitempty"` // the settings and the tickets, in a private format
 }
 
-// Ticket returns the session's ticket.
-func (c *Conn) Ticket() Ticket {
-	t := Ticket{Servers: c.cfg.Servers, Session: c.SessionID(), Password: c.Password(), Timeout: c.SessionTimeout(), TLS: c.renewal.lastAccepted().tls}
+// SessionHandle returns the handle of this session.
+func (c *Conn) SessionHandle() SessionHandle {
+	t := SessionHandle{Servers: c.cfg.Servers, Session: c.SessionID(), Password: c.Password(), Timeout: c.SessionTimeout(), TLS: c.renewal.lastAccepted().tls}
 	for _, id := range c.auth() {
 		if id.isSASL() {
 			t.SASL = append(t.SASL, id)
@@ -46,7 +46,7 @@ func (c *Conn) Ticket() Ticket {
 
 // End closes the session and returns when its ephemeral znodes are deleted. It tries the servers in turn until
 // ctx ends. It moves the session away from its owner, which must have ended.
-func (t Ticket) End(ctx context.Context) error {
+func (t SessionHandle) End(ctx context.Context) error {
 	login := kerberos.Restore(t.Kerberos)
 	files := renewalOf(t.TLS, slices.Concat(t.SASL, t.Auth))
 	err := Retry(ctx, func(err error) bool { return !errors.Is(err, errNotResumed) }, func() error {
@@ -69,7 +69,7 @@ func (t Ticket) End(ctx context.Context) error {
 	return wrapError("close", "", err)
 }
 
-func (t Ticket) with(c credentials) Ticket {
+func (t SessionHandle) with(c credentials) SessionHandle {
 	t.TLS, t.SASL, t.Auth = c.tls, c.identities(t.SASL), c.identities(t.Auth)
 	return t
 }
@@ -79,7 +79,7 @@ func (t Ticket) with(c credentials) Ticket {
 func (c *Conn) EndPrevious(ctx context.Context, previous *Conn) error {
 	ctx, cancel := context.WithTimeout(ctx, DefaultConnectTimeout)
 	defer cancel()
-	t := previous.Ticket()
+	t := previous.SessionHandle()
 	t.Servers = []string{c.Server()}
 	return t.End(ctx)
 }
@@ -89,7 +89,7 @@ var errNotResumed = errtext.New(ErrUnsupported, "the servers cannot resume a ses
 // endTimeout limits the attempt at one server.
 const endTimeout = 2 * time.Second
 
-func (t Ticket) endAt(ctx context.Context, server string, login *kerberos.Client) error {
+func (t SessionHandle) endAt(ctx context.Context, server string, login *kerberos.Client) error {
 	ctx, cancel := context.WithTimeout(ctx, endTimeout)
 	defer cancel()
 	tcp, err := open(ctx, server)

@@ -26,10 +26,10 @@ const (
 	notAllowed = "is not executed because it is not in the whitelist"
 )
 
-// Word sends a four-letter word to a server and returns the answer. The error is [ErrWordNotAllowed] or
+// FourLetterWord sends a four-letter word to a server and returns the answer. The error is [ErrWordNotAllowed] or
 // [ErrNoQuorum] if the server answers that. After other errors, it also returns the part of the answer that
 // was read.
-func Word(ctx context.Context, server string, secure *TLS, word string) (string, error) {
+func FourLetterWord(ctx context.Context, server string, secure *TLS, word string) (string, error) {
 	secure = renewalOf(secure, nil).read(nil).tls
 	text, err := askWord(ctx, server, server, secure, word, maxWords)
 	switch {

@@ -51,14 +51,14 @@ func (h *Held) withCleanupTimeout(ctx context.Context, limit time.Duration, what
 	if h.onMessage == nil || limit <= quietTime {
 		return <-done
 	}
-	told := make(chan struct{})
+	notified := make(chan struct{})
 	go func() { // ends when tell returns, which may block on a full pipe
-		defer close(told)
+		defer close(notified)
 		h.onMessage(fmt.Sprintf("no server answers; waiting up to %v to %s", limit, what))
 	}()
 	err := <-done
 	select {
-	case <-told:
+	case <-notified:
 	case <-ctx.Done():
 	}
 	return err

@@ -128,8 +128,8 @@ func (h *Held) release(ctx context.Context) (lost, err error) {
 	h.endContexts()
 	h.Stop()
 	// There is no heartbeat any more that would leave a silent server.
-	late := time.AfterFunc(budget.Budget{Timeout: h.c.SessionTimeout()}.ReplyTimeout(), h.c.Cut)
-	defer late.Stop()
+	timer := time.AfterFunc(budget.Budget{Timeout: h.c.SessionTimeout()}.ReplyTimeout(), h.c.Cut)
+	defer timer.Stop()
 	nodes := h.Nodes()
 	if h.markerNode != "" && h.Err() == nil {
 		nodes = append(nodes, h.markerNode)

@@ -103,7 +103,7 @@ func (h *Held) watchNewcomers(ctx context.Context) (stop func()) {
 	for _, path := range h.paths {
 		all.Go(func() {
 			warned := false
-			look := func(names []string) {
+			inspect := func(names []string) {
 				if warning := incompatibleClientWarning(path, names, h.kind, h.layout); warning != "" {
 					warned = true
 					h.onMessage(path + ": " + warning)
@@ -111,14 +111,14 @@ func (h *Held) watchNewcomers(ctx context.Context) (stop func()) {
 			}
 			_ = Await(watching, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
 				names, _, change, err := h.c.ChildrenW(ctx, path)
-				look(names)
+				inspect(names)
 				return warned, change, err
 			})
 			if !warned && h.Err() == nil { // the command may have ended in between
 				last, cancel := context.WithTimeout(context.WithoutCancel(ctx), quietTime)
 				defer cancel()
 				names, _, _ := h.c.Children(last, path) // none without a server
-				look(names)
+				inspect(names)
 			}
 		})
 	}

@@ -202,11 +202,11 @@ func (s *semaphore) parseLimit(data []byte) (int, error) {
 
 // awaitPermit waits until fewer than s.n znodes are before the place p. Without wait it fails with errFull instead.
 func (s *semaphore) awaitPermit(ctx context.Context, p *Place, wait bool) error {
-	spot := p.entries[0]
+	entry := p.entries[0]
 	var changes semaphoreWatches
 	for watching := false; ; watching = true {
 		if watching {
-			err := s.watch(ctx, spot, &changes)
+			err := s.watch(ctx, entry, &changes)
 			if shouldWaitForServer(ctx, err) {
 				continue
 			}
@@ -214,7 +214,7 @@ func (s *semaphore) awaitPermit(ctx context.Context, p *Place, wait bool) error 
 				return err
 			}
 		}
-		before, err := p.blockers(ctx, spot)
+		before, err := p.blockers(ctx, entry)
 		switch {
 		case err != nil:
 			return err
@@ -238,7 +238,7 @@ func (s *semaphore) awaitPermit(ctx context.Context, p *Place, wait bool) error 
 type semaphoreWatches struct{ taken, number <-chan ops.Event }
 
 // watch sets the missing watches, and reads what they cover.
-func (s *semaphore) watch(ctx context.Context, spot *queueEntry, on *semaphoreWatches) (err error) {
+func (s *semaphore) watch(ctx context.Context, entry *queueEntry, on *semaphoreWatches) (err error) {
 	if on.number == nil {
 		var data []byte
 		if data, _, on.number, err = s.c.GetW(ctx, s.path); err == nil {
@@ -249,7 +249,7 @@ func (s *semaphore) watch(ctx context.Context, spot *queueEntry, on *semaphoreWa
 		}
 	}
 	if on.taken == nil && err == nil {
-		spot.names, _, on.taken, err = s.c.ChildrenW(ctx, spot.path)
+		entry.names, _, on.taken, err = s.c.ChildrenW(ctx, entry.path)
 	}
 	if errors.Is(err, ops.ErrNoNode) {
 		return lease.ErrDeleted

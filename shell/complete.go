@@ -156,10 +156,10 @@ func (c *completer) isAsked(line string) bool {
 // find returns the suggestions for a line if they are known or come within keyTimeout.
 func (c *completer) find(line string, words []string) ([]Suggestion, bool) {
 	c.mu.Lock()
-	late, pending := c.lateAnswer, c.pendingLine == line && line != "" && !c.outdated
+	lateAnswer, pending := c.lateAnswer, c.pendingLine == line && line != "" && !c.outdated
 	c.mu.Unlock()
 	switch {
-	case late != nil && late.line == line:
+	case lateAnswer != nil && lateAnswer.line == line:
 		c.mu.Lock()
 		c.lateAnswer = nil
 		outdated := c.outdated
@@ -167,7 +167,7 @@ func (c *completer) find(line string, words []string) ([]Suggestion, bool) {
 		if outdated { // one wake-up may stand for the answer and a later change
 			c.wake()
 		}
-		return late.list, true
+		return lateAnswer.list, true
 	case pending:
 		return nil, false
 	}

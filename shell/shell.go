@@ -116,7 +116,7 @@ func (s *Shell) Eval(ctx context.Context, line string) (status int) {
 func (s *Shell) commands(line string) ([]command, int) {
 	commands, err := parse(line)
 	if err == nil {
-		err = s.check(commands)
+		err = s.checkSupported(commands)
 	}
 	if err != nil {
 		if bad, ok := errors.AsType[*SyntaxError](err); ok && s.Secret != nil && s.Secret(line) {
@@ -143,8 +143,8 @@ func (s *Shell) runAll(ctx context.Context, commands []command) (status int) {
 	return status
 }
 
-// check returns an error, before anything runs, if a command needs a function that is nil.
-func (s *Shell) check(commands []command) error {
+// checkSupported returns an error, before anything runs, if a command needs a function that is nil.
+func (s *Shell) checkSupported(commands []command) error {
 	for _, c := range commands {
 		switch {
 		case c.background && s.Start == nil:

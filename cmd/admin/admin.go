@@ -82,7 +82,7 @@ Apache ZooKeeper answers srvr, and the words that 4lw.commands.whitelist names.`
 			}
 			answers, failures := askAll(cmd.Context(), cfg, func(ctx context.Context, server string) (serverAnswer, error) {
 				if isWord {
-					text, err := ops.Word(ctx, server, cfg.TLS, word)
+					text, err := ops.FourLetterWord(ctx, server, cfg.TLS, word)
 					if err == nil && !isAnswer(text) {
 						err = ops.ErrNotZooKeeper
 					}

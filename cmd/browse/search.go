@@ -47,10 +47,10 @@ func (p *page) startSearch(text string) {
 		defer context.AfterFunc(all, cancel)()
 		visited := 0
 		found := []string(nil)
-		told := time.Now()
-		tell := func() {
+		lastReport := time.Now()
+		reportMatches := func() {
 			n, more := visited, found
-			found, told = nil, time.Now()
+			found, lastReport = nil, time.Now()
 			p.window.Update(func() { p.addMatches(s, n, more) })
 		}
 		err := p.scan(ctx, func(path string) bool {
@@ -58,12 +58,12 @@ func (p *page) startSearch(text string) {
 			if matches(path, text) || matchesDecoded(path, text) {
 				found = append(found, path)
 			}
-			if time.Since(told) > searchReportInterval || (len(found) == 1 && visited < maxFound) {
-				tell()
+			if time.Since(lastReport) > searchReportInterval || (len(found) == 1 && visited < maxFound) {
+				reportMatches()
 			}
 			return visited%1000 != 0 || ctx.Err() == nil
 		})
-		tell()
+		reportMatches()
 		return func() { s.over, s.err = true, err }
 	})
 }

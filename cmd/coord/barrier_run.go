@@ -69,11 +69,11 @@ func inBarrier(a *cli.App, cmd *cobra.Command, path string, n int, w cli.WaitFla
 		enter = barrier.EnterHalting
 	}
 	ctx := cmd.Context()
-	late := errtext.New(recipes.ErrWaitTimeout, "%s", fewer(n))
+	errTimeout := errtext.New(recipes.ErrWaitTimeout, "%s", fewer(n))
 	a.NotifyStatus(runner.EventWaiting, path)
-	err = a.WithSessionFor(ctx, time.Duration(w.Time), late, func(entering context.Context, conn *ops.Conn) error {
+	err = a.WithSessionFor(ctx, time.Duration(w.Time), errTimeout, func(entering context.Context, conn *ops.Conn) error {
 		a.StartGuard(conn)
-		m, err := enter(spec.WaitOf(cmd).Context(entering, late), conn, path, n)
+		m, err := enter(spec.WaitOf(cmd).Context(entering, errTimeout), conn, path, n)
 		if err != nil {
 			return cli.TimeoutCause(entering, err)
 		}

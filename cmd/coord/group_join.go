@@ -95,7 +95,7 @@ func (j *joinFlags) membership(ctx context.Context, a *cli.App, argv []string, j
 		return membership.Membership{}, runner.Command{}, err
 	}
 	child := a.ChildCommand(t, argv)
-	j.Data, j.Tell, j.Joined = []byte(j.data), a.Notice, func(*ops.Conn) { joined() }
+	j.Data, j.OnMessage, j.Joined = []byte(j.data), a.Notice, func(*ops.Conn) { joined() }
 	if j.health != "" {
 		j.Health = membership.HealthCheck(j.health, child.Env, child.NoGuard, max(j.Every, defaultHealthInterval))
 	}

@@ -25,14 +25,14 @@ break' takes the lock away.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := a.Path(args[0])
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
-				told, err := recipes.Ask(ctx, conn, path)
-				if err == nil && len(told) == 0 {
+				asked, err := recipes.Ask(ctx, conn, path)
+				if err == nil && len(asked) == 0 {
 					err = &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: errFree}
 				}
 				if err != nil {
 					return err
 				}
-				return a.Print(queueView(told))
+				return a.Print(queueView(asked))
 			})
 		},
 	}

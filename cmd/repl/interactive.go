@@ -21,12 +21,12 @@ func interactive(ctx context.Context, a *cli.App, s *shell.Shell, history string
 	lists := newZnodeLists(s)
 	defer lists.close()
 	a.Shell.CompletePath = lists.completePath
-	news := newSessionNews(s.Beside())
-	defer news.close()
-	a.Shell.Opened = news.opened
+	reporter := newSessionNews(s.Beside())
+	defer reporter.close()
+	a.Shell.Opened = reporter.opened
 	a.Shell.Interactive = true
 	s.Prompt = func() string {
-		news.lineRan()
+		reporter.lineRan()
 		return prompt(a)
 	}
 	system := s.System

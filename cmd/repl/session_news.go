@@ -72,7 +72,7 @@ func (n *sessionReporter) opened(a *cli.App, conn *ops.Conn) {
 // follow reports a lost quorum, a reconnection, and the ephemeral znodes of an expired session.
 func (n *sessionReporter) follow(c ops.Config, conn *ops.Conn) {
 	var ephemerals []string
-	told := "" // why no server is connected
+	reportedReason := "" // why no server is connected
 	for {
 		changed, ran := conn.Changed(), n.nextRun()
 		var again <-chan time.Time
@@ -83,15 +83,15 @@ func (n *sessionReporter) follow(c ops.Config, conn *ops.Conn) {
 			}
 			return
 		case conn.Connected():
-			if told != "" {
+			if reportedReason != "" {
 				n.print("connected to " + conn.Server())
-				told = ""
+				reportedReason = ""
 			}
 			ephemerals = n.ephemerals(conn, ephemerals)
 		default:
-			if why := n.whyNoQuorum(c); why != "" && why != told && !conn.Connected() {
+			if why := n.whyNoQuorum(c); why != "" && why != reportedReason && !conn.Connected() {
 				n.print(why)
-				told = why
+				reportedReason = why
 			}
 			again = time.After(askPause)
 		}
@@ -140,7 +140,7 @@ func (n *sessionReporter) whyNoQuorum(c ops.Config) string {
 	failures := make([]error, len(c.Servers))
 	var wg sync.WaitGroup
 	for i, server := range c.Servers {
-		wg.Go(func() { _, failures[i] = ops.Word(ctx, server, c.TLS, "srvr") })
+		wg.Go(func() { _, failures[i] = ops.FourLetterWord(ctx, server, c.TLS, "srvr") })
 	}
 	wg.Wait()
 	var alone, silent []string

@@ -56,7 +56,7 @@ func poolShard(a *cli.App, cmd *cobra.Command, path string, keys []string, opts 
 	if err != nil {
 		return err
 	}
-	opts.Tell = a.Notice
+	opts.OnMessage = a.Notice
 	opts.Do = shard.Command(run)
 	a.KeepTrying()
 	err = a.WithSession(cmd.Context(), func(conn *ops.Conn) error {

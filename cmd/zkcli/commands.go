@@ -96,12 +96,12 @@ func redo(ctx context.Context, c *client, line call) error {
 	if err != nil || n < 0 || n >= last {
 		return failed("there is no line %s", line.args[0])
 	}
-	again := words(c.history[n])
-	if len(again) > 0 && again[0] == "redo" {
+	earlier := words(c.history[n])
+	if len(earlier) > 0 && earlier[0] == "redo" {
 		return failed("line %d is a redo itself", n)
 	}
 	c.history[last] = c.history[n]
-	return cli.Exit(c.run(ctx, again))
+	return cli.Exit(c.run(ctx, earlier))
 }
 
 func printWatches(_ context.Context, c *client, line call) error {

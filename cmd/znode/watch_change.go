@@ -46,11 +46,11 @@ func changeOf(e watch.Event, values, diff bool) change {
 		c.Children = &e.Stat.NumChildren
 		c.Owner = e.Stat.EphemeralOwner
 	}
-	told := e.Kind == watch.Created || e.Kind == watch.Changed
-	if values && told {
+	isWrite := e.Kind == watch.Created || e.Kind == watch.Changed
+	if values && isWrite {
 		c.Payload = render.Bytes(e.Data)
 	}
-	if diff && (told || e.Kind == watch.Deleted) {
+	if diff && (isWrite || e.Kind == watch.Deleted) {
 		c.Diff = watch.Diff(e.Before, e.Data)
 	}
 	return c

@@ -20,7 +20,7 @@ type Client struct {
 // Client returns the settings that concern a client. It refuses unknown keys about TLS and SASL.
 func (l *Loader) Client() (*Client, error) {
 	c := &Client{loader: l, byName: make(map[string]Setting)}
-	told := make(map[string]bool) // a file of a Kafka broker has many keys for its own listeners
+	warned := make(map[string]bool) // a file of a Kafka broker has many keys for its own listeners
 	for _, s := range l.Settings {
 		key, ours := cutPrefix(s.Key)
 		lower := strings.ToLower(key)
@@ -30,8 +30,8 @@ func (l *Loader) Client() (*Client, error) {
 			c.byName[name] = s
 		case !ours && Spelling(key) == "client.secure", !ours && hidesSwitch(s):
 			return nil, s.errorf("it does not turn TLS on: want a line %sclient.secure=true", prefix)
-		case !ours && IsSecurityKey(key) && !told[s.File]:
-			told[s.File] = true
+		case !ours && IsSecurityKey(key) && !warned[s.File]:
+			warned[s.File] = true
 			c.warn(s, "no effect, as in Java: the keys of ZooKeeper's client begin with %q", prefix)
 		case !ours, slices.Contains(needlessKeys(), lower), strings.HasPrefix(lower, "ssl.quorum."):
 		case IsSecurityKey(key), strings.HasPrefix(lower, "client.sec"):

@@ -110,12 +110,12 @@ func (r *Realm) listen() bool {
 		close(ended)
 	}()
 	r.t.Cleanup(r.Stop)
-	late := time.After(time.Minute)
+	timeout := time.After(time.Minute)
 	for !strings.Contains(r.Log(), "commencing operation") {
 		select {
 		case <-ended:
 			return false
-		case <-late:
+		case <-timeout:
 			r.t.Fatalf("the KDC does not start:\n%s", r.Log())
 		case <-time.After(5 * time.Millisecond):
 		}

@@ -83,11 +83,11 @@ func (s *Server) checkWatches(a readRequest, d *wire.Decoder) wire.Code {
 	if d.Err() != nil || r.Type < wire.WatcherChildren || r.Type > wire.WatcherRecursive {
 		return wire.CodeMarshallingError
 	}
-	look := s.watches.Watches
+	findWatches := s.watches.Watches
 	if a.h.Op == wire.OpRemoveWatches {
-		look = s.watches.Unwatch
+		findWatches = s.watches.Unwatch
 	}
-	if !look(r.Type, r.Path, a.c) {
+	if !findWatches(r.Type, r.Path, a.c) {
 		return wire.CodeNoWatcher
 	}
 	return s.answer(a, nil)

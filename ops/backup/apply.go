@@ -41,8 +41,8 @@ func (i *importer) apply(ctx context.Context, batch []entry) error {
 
 // setACL gives a znode its temporary ACL, unless the ACL has another version than it was compared in.
 func (i *importer) setACL(ctx context.Context, n Node, t task) error {
-	again := func(err error) bool { return ops.Unanswered(err) || errors.Is(err, ops.ErrBadVersion) }
-	return ops.Retry(ctx, again, func() error {
+	retryable := func(err error) bool { return ops.Unanswered(err) || errors.Is(err, ops.ErrBadVersion) }
+	return ops.Retry(ctx, retryable, func() error {
 		acl, stat, err := i.c.ACL(ctx, n.Path)
 		switch {
 		case err != nil || SameACL(acl, i.temporaryACL(n.ACL)) || SameACL(acl, n.ACL): // perhaps by another import
@@ -58,11 +58,11 @@ func (i *importer) setACL(ctx context.Context, n Node, t task) error {
 // commit writes znodes in one transaction. If it is refused, because another import runs or the answer
 // to the last attempt was lost, it writes those that are not as wanted yet.
 func (i *importer) commit(ctx context.Context, txn []entry) error {
-	again := func(err error) bool {
+	retryable := func(err error) bool {
 		return !errors.Is(err, ErrConflict) && (ops.Unanswered(err) || errors.Is(err, ops.ErrNodeExists) || errors.Is(err, ops.ErrBadVersion))
 	}
 	first := true
-	return ops.Retry(ctx, again, func() (err error) {
+	return ops.Retry(ctx, retryable, func() (err error) {
 		if !first {
 			if txn, err = i.remaining(ctx, txn); err != nil {
 				return err

@@ -36,7 +36,7 @@ func CountersOf(path string, f ops.Found) Counters {
 	return c
 }
 
-func (c Counters) check() error {
+func (c Counters) validate() error {
 	if c.Sequence < 0 || c.Sequence > math.MaxInt32 || c.Version < 0 || c.Version > math.MaxUint32 {
 		return errors.New("sequence or version is outside the range that ZooKeeper counts")
 	}
@@ -71,10 +71,10 @@ const advanceBytes = 32 << 10
 // raiseCounters raises the counters of a znode to at least want. It reads them before each transaction, so a
 // lost answer or another writer repeats nothing.
 func raiseCounters(ctx context.Context, c *ops.Conn, path string, want Counters, report func(steps int64)) error {
-	again := func(err error) bool { return ops.Unanswered(err) || errors.Is(err, ops.ErrBadVersion) }
+	retryable := func(err error) bool { return ops.Unanswered(err) || errors.Is(err, ops.ErrBadVersion) }
 	for done := false; !done; {
 		repeated := false
-		err := ops.Retry(ctx, again, func() error {
+		err := ops.Retry(ctx, retryable, func() error {
 			if repeated { // a write without an answer may come late
 				if err := c.Sync(ctx, path); err != nil {
 					return err

@@ -129,7 +129,7 @@ func (y *yamlLines) Read(p []byte) (int, error) {
 		}
 		y.number++
 		y.pending = line
-		if err := y.check(line); err != nil {
+		if err := y.checkLine(line); err != nil {
 			y.refusal = fmt.Errorf("line %d: %w", y.number, err)
 		}
 	}
@@ -141,7 +141,7 @@ func (y *yamlLines) Read(p []byte) (int, error) {
 	return n, nil
 }
 
-func (y *yamlLines) check(line []byte) error {
+func (y *yamlLines) checkLine(line []byte) error {
 	switch {
 	case bytes.HasPrefix(line, []byte("---")):
 		y.hasPath, y.items = false, 0

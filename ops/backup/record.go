@@ -121,7 +121,7 @@ func (r *record) node(maxValue int) (Node, error) {
 	for _, s := range r.ACL {
 		aclBytes += len(s)
 	}
-	if err := cmp.Or(checkSize(max(len(n.Data), aclBytes), maxValue), r.check()); err != nil {
+	if err := cmp.Or(checkSize(max(len(n.Data), aclBytes), maxValue), r.validate()); err != nil {
 		return n, err
 	}
 	for _, s := range r.ACL {

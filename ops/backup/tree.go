@@ -133,7 +133,7 @@ func (f *Folder) node(z folder.Znode) (Node, error) {
 	n.ignored = rebasePatterns(z.Ignored, cmp.Or(f.f.Origin(), f.root), f.root)
 	n.AnyACL = z.ACL == nil
 	n.Counters = Counters{Sequence: z.Sequence, Version: z.Version}
-	if err := n.check(); err != nil {
+	if err := n.validate(); err != nil {
 		return n, &folder.Error{File: folder.Metadata, Err: err}
 	}
 	return n, nil

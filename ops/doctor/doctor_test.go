@@ -21,8 +21,8 @@ func examine(t *testing.T, servers string, o Options) *Report {
 	t.Helper()
 	cfg := ops.Config{Servers: strings.Split(servers, ","), ConnectTimeout: time.Minute}
 	o.Root, o.InLine = "/", recipes.InLine
-	told := Ask(t.Context(), health.Config{Ensemble: cfg}, o.Deep)
-	report, err := Examine(t.Context(), clustertest.Dial(t, servers), told, o)
+	reported := Ask(t.Context(), health.Config{Ensemble: cfg}, o.Deep)
+	report, err := Examine(t.Context(), clustertest.Dial(t, servers), reported, o)
 	if err != nil {
 		t.Fatal(err)
 	}

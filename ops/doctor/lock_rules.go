@@ -151,10 +151,10 @@ func describeCycle(sessions []int64, waits []lockWait) evidence {
 }
 
 // eachSession looks at the ephemeral znodes of each session.
-func (s *examination) eachSession(look func(*sessionEphemerals) string) []evidence {
+func (s *examination) eachSession(describe func(*sessionEphemerals) string) []evidence {
 	var all []evidence
 	for _, session := range slices.Sorted(maps.Keys(s.sessions)) {
-		if what := look(s.sessions[session]); what != "" {
+		if what := describe(s.sessions[session]); what != "" {
 			all = append(all, evidence{fmt.Sprintf("session 0x%x", uint64(session)), what})
 		}
 	}

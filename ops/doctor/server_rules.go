@@ -175,11 +175,11 @@ func setOf(ids []int64) quorum.Set {
 type value struct{ server, text string }
 
 // collectValues returns the non-empty results of a function for each serving server.
-func (s *Servers) collectValues(say func(*health.Server) string) []value {
+func (s *Servers) collectValues(valueOf func(*health.Server) string) []value {
 	var all []value
 	for _, x := range s.picture().Servers {
 		if x.Err == nil {
-			if text := say(&x); text != "" {
+			if text := valueOf(&x); text != "" {
 				all = append(all, value{x.Address, text})
 			}
 		}

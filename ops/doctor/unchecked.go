@@ -87,11 +87,11 @@ func (s *Servers) unlistedWatches() []Unchecked {
 	hidden, counted := 0, true
 	for _, x := range s.picture().Servers {
 		listed, answered := s.listed[x.Address]
-		total, told := x.Metrics[health.Watches]
-		if answered && (!told || int(total) > listed) {
+		total, reported := x.Metrics[health.Watches]
+		if answered && (!reported || int(total) > listed) {
 			u.Servers = append(u.Servers, x.Address)
 			hidden += max(0, int(total)-listed)
-			counted = counted && told
+			counted = counted && reported
 		}
 	}
 	switch {

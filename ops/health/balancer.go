@@ -25,8 +25,8 @@ func (t *target) detectBalancer(ctx context.Context, s *Server, r *round) {
 		return
 	}
 	first := t.settled.probed.IsZero() && (r.named < s.Members.Voters() || r.suspect)
-	again := len(t.settled.behind) > 1 && time.Since(t.settled.probed) > probePause
-	if first || again {
+	reprobe := len(t.settled.behind) > 1 && time.Since(t.settled.probed) > probePause
+	if first || reprobe {
 		t.settled.behind = t.findBehind(ctx, s)
 		t.settled.probed = time.Now()
 	}

@@ -98,13 +98,13 @@ func (p *Picture) askLeader(c *quorum.Census) {
 			c.Leaders = quorum.Set{id: true}
 		}
 	}
-	i := slices.IndexFunc(leaders, func(x Server) bool { _, told := x.Metrics[SyncedFollowers]; return told })
+	i := slices.IndexFunc(leaders, func(x Server) bool { _, reported := x.Metrics[SyncedFollowers]; return reported })
 	if i < 0 {
 		return
 	}
 	followers := leaders[i].Metrics[SyncedFollowers]
-	guests, told := leaders[i].Metrics[nonVotingFollowers]
-	if !told {
+	guests, reported := leaders[i].Metrics[nonVotingFollowers]
+	if !reported {
 		guests = float64(len(p.nonMemberFollowers()))
 	}
 	synced := int(followers-guests) + 1

@@ -73,10 +73,10 @@ func parsePaths(text string) map[int64][]string {
 
 // parseAdminPaths reads the same in an answer of an AdminServer, which writes sessions as decimal numbers.
 func parseAdminPaths(answer []byte, field string) (map[int64][]string, error) {
-	var told map[string]json.RawMessage
-	if err := json.Unmarshal(answer, &told); err != nil {
+	var reported map[string]json.RawMessage
+	if err := json.Unmarshal(answer, &reported); err != nil {
 		return nil, err
 	}
 	all := make(map[int64][]string)
-	return all, json.Unmarshal(told[field], &all)
+	return all, json.Unmarshal(reported[field], &all)
 }

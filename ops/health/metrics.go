@@ -11,11 +11,11 @@ import (
 
 // readMonitor reads the answer of an AdminServer to its command monitor into s.
 func readMonitor(s *Server, text string) error {
-	var told map[string]any
-	if err := json.Unmarshal([]byte(text), &told); err != nil {
+	var reported map[string]any
+	if err := json.Unmarshal([]byte(text), &reported); err != nil {
 		return errForeign
 	}
-	for name, value := range told {
+	for name, value := range reported {
 		s.put(name, fmt.Sprint(value))
 	}
 	s.Metrics.summarize()
@@ -75,14 +75,14 @@ func (m Metrics) summarize() {
 // parseConfiguration reads the answer of an AdminServer to its command configuration, by the names of conf:
 // tick_time is tickTime there.
 func parseConfiguration(answer []byte) (map[string]string, error) {
-	var told map[string]any
+	var reported map[string]any
 	d := json.NewDecoder(bytes.NewReader(answer))
 	d.UseNumber()
-	if err := d.Decode(&told); err != nil {
+	if err := d.Decode(&reported); err != nil {
 		return nil, errForeign
 	}
 	conf := make(map[string]string)
-	for name, value := range told {
+	for name, value := range reported {
 		first, rest, _ := strings.Cut(name, "_")
 		for part := range strings.SplitSeq(rest, "_") {
 			if part != "" {

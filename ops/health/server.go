@@ -67,7 +67,7 @@ func (s *Server) Unknown() bool { return ops.IsSettingsError(s.Err) }
 
 // Word sends a four-letter word to the server, with the TLS settings that the Monitor has used for it.
 func (s *Server) Word(ctx context.Context, word string) (string, error) {
-	return ops.Word(ctx, s.Address, s.tls, word)
+	return ops.FourLetterWord(ctx, s.Address, s.tls, word)
 }
 
 // ids returns the ids of the servers that have opened a session at the address.

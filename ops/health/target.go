@@ -129,7 +129,7 @@ func (a *answers) addUnseen(unseen ...Unseen) {
 }
 
 func (t *target) fourLetterWord(ctx context.Context, word string) (string, error) {
-	return ops.Word(ctx, t.address, t.tls, word)
+	return ops.FourLetterWord(ctx, t.address, t.tls, word)
 }
 
 // readSrvr reads srvr, which servers always allow.

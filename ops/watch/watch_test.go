@@ -287,7 +287,7 @@ func TestWatchMovesToAnotherServer(t *testing.T) {
 		t.Run(end, func(t *testing.T) {
 			s := open(t, servers, watch.Options{Paths: []string{"/app"}, Recursive: true})
 			if end == "session" {
-				if err := s.conn.Ticket().End(ctx); err != nil {
+				if err := s.conn.SessionHandle().End(ctx); err != nil {
 					t.Fatal(err)
 				}
 				<-s.conn.Lost()

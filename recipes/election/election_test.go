@@ -172,7 +172,7 @@ func TestLeaderSurvivesReconnects(t *testing.T) {
 	held = c.leads(t)
 	// A crash: what is left of the process is its session, until the test ends it.
 	d := stand(t, servers, "d", looker)
-	if err := c.c.Ticket().End(t.Context()); err != nil {
+	if err := c.c.SessionHandle().End(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	d.leads(t)
@@ -311,7 +311,7 @@ func TestFollowOutlivesSessions(t *testing.T) {
 		}
 	}
 	expect("- <nil>")
-	if err := session.Load().Ticket().End(t.Context()); err != nil {
+	if err := session.Load().SessionHandle().End(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	stand(t, servers, "a", c)

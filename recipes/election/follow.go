@@ -13,9 +13,9 @@ import (
 // leader whose successor is already known, but never the last one. It continues after the loss of a server or
 // a session, with a new session from dial. tell, which may be nil, gets a line for the user when no server
 // answers, and when one answers again. Follow ends with an error or with ctx.
-func Follow(ctx context.Context, dial watch.Dial, path string, tell func(line string)) iter.Seq2[*Leader, error] {
+func Follow(ctx context.Context, dial watch.Dial, path string, onMessage func(line string)) iter.Seq2[*Leader, error] {
 	return func(yield func(*Leader, error) bool) {
-		w, err := watch.Open(ctx, caughtUp(dial, path), watch.Options{Paths: []string{path}, Recursive: true, Values: true, OnMessage: tell})
+		w, err := watch.Open(ctx, caughtUp(dial, path), watch.Options{Paths: []string{path}, Recursive: true, Values: true, OnMessage: onMessage})
 		if err != nil {
 			yield(nil, err)
 			return

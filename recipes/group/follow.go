@@ -20,9 +20,9 @@ type Change struct {
 // cause is the last error. It continues after the loss of a server or a session, and then yields what
 // has changed meanwhile, except for members that have joined and left again. tell gets a line for
 // the user when no server answers, and when one does again.
-func Follow(ctx context.Context, dial watch.Dial, path string, tell func(string)) iter.Seq2[Change, error] {
+func Follow(ctx context.Context, dial watch.Dial, path string, onMessage func(string)) iter.Seq2[Change, error] {
 	return func(yield func(Change, error) bool) {
-		w, err := watch.Open(ctx, dial, watch.Options{Paths: []string{path}, Recursive: true, Values: true, Initial: true, OnMessage: tell})
+		w, err := watch.Open(ctx, dial, watch.Options{Paths: []string{path}, Recursive: true, Values: true, Initial: true, OnMessage: onMessage})
 		if err != nil {
 			yield(Change{}, err)
 			return

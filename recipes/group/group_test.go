@@ -124,7 +124,7 @@ func TestSessionLost(t *testing.T) {
 	m := begin(t, c, &group.Member{ID: "a"})
 	m.in(t)
 	clustertest.Until(t, "the client knows", func() bool {
-		if err := c.Ticket().End(t.Context()); err != nil {
+		if err := c.SessionHandle().End(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 		return c.Err() != nil
@@ -190,7 +190,7 @@ func TestChangesAreReportedAcrossSessions(t *testing.T) {
 			says += " " + string(c.Data)
 		}
 		got = append(got, says)
-		if err := last.Load().Ticket().End(ctx); err != nil { // each change comes after a lost session
+		if err := last.Load().SessionHandle().End(ctx); err != nil { // each change comes after a lost session
 			t.Fatal(err)
 		}
 		switch len(got) {

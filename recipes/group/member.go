@@ -82,7 +82,7 @@ const startCheck = 100 * time.Millisecond
 // awaitHealthy returns when the member is healthy. A member that has not joined yet is starting: it is checked more
 // often at first, and failed checks are not reported.
 func (m *Member) awaitHealthy(ctx context.Context, starting bool) error {
-	pause, told := m.interval(), false
+	pause, warned := m.interval(), false
 	if starting {
 		pause = min(startCheck, m.interval())
 	}
@@ -91,9 +91,9 @@ func (m *Member) awaitHealthy(ctx context.Context, starting bool) error {
 		if err == nil {
 			break
 		}
-		if pause == m.interval() && !told && ctx.Err() == nil {
+		if pause == m.interval() && !warned && ctx.Err() == nil {
 			m.notify("%s is not healthy, and not in the group: %v", m.id(), err)
-			told = true
+			warned = true
 		}
 		if !ops.Pause(ctx, pause) {
 			return context.Cause(ctx)
@@ -105,7 +105,7 @@ func (m *Member) awaitHealthy(ctx context.Context, starting bool) error {
 
 // join creates the znode. If another one has the same name, it first waits until that is deleted.
 func (m *Member) join(ctx context.Context, c *ops.Conn, node string) error {
-	told := false
+	warned := false
 	err := recipes.Await(ctx, m.Unique, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
 		_, err := c.Recipe(ops.Parent(node)).Create(ctx, node, m.Data, ops.CreateOptions{Ephemeral: true, Parents: true})
 		if !errors.Is(err, ops.ErrNodeExists) {
@@ -122,9 +122,9 @@ func (m *Member) join(ctx context.Context, c *ops.Conn, node string) error {
 		case stat.EphemeralOwner == 0:
 			return false, nil, &ops.Error{Op: "join", Path: node, Err: errOther}
 		}
-		if !told && !m.Unique {
+		if !warned && !m.Unique {
 			m.notify("there is a member %s already; this one joins when it has gone", m.id())
-			told = true
+			warned = true
 		}
 		return false, gone, nil
 	})

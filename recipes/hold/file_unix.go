@@ -75,7 +75,7 @@ func Check(file string) error {
 		return err
 	}
 	defer f.Close()
-	return check(f)
+	return checkHolder(f)
 }
 
 // readDeadline returns the deadline in the file, or the loss that the keeper has written instead.
@@ -90,7 +90,7 @@ func readDeadline(f *os.File) (int64, error) {
 	return deadline, nil
 }
 
-func check(f *os.File) error {
+func checkHolder(f *os.File) error {
 	deadline, err := readDeadline(f)
 	switch {
 	case err != nil:
@@ -119,7 +119,7 @@ func Release(ctx context.Context, file string) error {
 		_ = f.Close()
 		return err
 	}
-	lost := check(f)
+	lost := checkHolder(f)
 	if holderRuns(f) { // otherwise the PID may be that of another process
 		_ = unix.Kill(h.PID, unix.SIGTERM)
 	}

@@ -88,7 +88,7 @@ func (h *heartbeat) run(ctx context.Context) {
 		leases := h.current()
 		wait, cancel := context.WithTimeout(ctx, limit)
 		err := h.confirm(wait, leases)
-		late := wait.Err() != nil
+		timedOut := wait.Err() != nil
 		cancel()
 		pause = ops.RetryPause
 		switch {
@@ -98,7 +98,7 @@ func (h *heartbeat) run(ctx context.Context) {
 			pause = max(h.c.ConfirmIn(), ops.RetryPause)
 		case ctx.Err() != nil, h.c.Err() != nil:
 			return
-		case late: // the server is silent, or has lost the quorum
+		case timedOut: // the server is silent, or has lost the quorum
 			h.c.Cut()
 			limit = 2 * usual // or all servers are slow
 		case !ops.Unanswered(err):

@@ -56,7 +56,7 @@ func TestConsumerWithoutSessionCannotFinishItsItem(t *testing.T) {
 	first := next(t, open(t, c, queue.Kazoo).NewConsumer())
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
-	if err := c.Ticket().End(ctx); err != nil {
+	if err := c.SessionHandle().End(ctx); err != nil {
 		t.Fatal(err)
 	}
 	second := next(t, q.NewConsumer())

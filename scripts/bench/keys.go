@@ -133,7 +133,7 @@ func (t *typist) press(keys, text string) (time.Duration, error) {
 	for len(t.output) > 0 {
 		<-t.output
 	}
-	late := time.After(keyTimeout)
+	timeout := time.After(keyTimeout)
 	began := time.Now()
 	if _, err := t.master.WriteString(keys); err != nil {
 		return 0, err
@@ -146,7 +146,7 @@ func (t *typist) press(keys, text string) (time.Duration, error) {
 				return 0, fmt.Errorf("the shell has ended: %q", seen)
 			}
 			seen = append(seen, b...)
-		case <-late:
+		case <-timeout:
 			return 0, fmt.Errorf("no %q after %q: %q", text, keys, seen)
 		}
 	}

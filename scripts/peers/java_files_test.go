@@ -116,7 +116,7 @@ func (f javaFiles) startApache(t *testing.T, flags string) (port string) {
 		running := runUntilCleanup(t, cmd)
 		for running.Err() == nil && ops.Pause(ctx, 100*time.Millisecond) {
 			asking, stop := context.WithTimeout(running, 20*time.Second)
-			says, _ := ops.Word(asking, addr, &ops.TLS{Roots: roots, ServerName: "localhost"}, "srvr")
+			says, _ := ops.FourLetterWord(asking, addr, &ops.TLS{Roots: roots, ServerName: "localhost"}, "srvr")
 			stop()
 			if strings.Contains(says, "Mode: standalone") {
 				return port

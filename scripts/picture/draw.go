@@ -58,12 +58,12 @@ func run(b *bytes.Buffer, style uv.Style, text string, x, y, n int) {
 	if style.Attrs&uv.AttrReverse != 0 {
 		front, back = back, front
 	}
-	look := ""
+	attributes := ""
 	if style.Attrs&uv.AttrBold != 0 {
-		look += ` font-weight="bold"`
+		attributes += ` font-weight="bold"`
 	}
 	if style.Attrs&uv.AttrFaint != 0 {
-		look += ` opacity="0.6"`
+		attributes += ` opacity="0.6"`
 	}
 	left, top := 12+float64(x)*charWidth, 12+y*charHeight
 	if back != paper {
@@ -73,7 +73,7 @@ func run(b *bytes.Buffer, style uv.Style, text string, x, y, n int) {
 		return
 	}
 	fmt.Fprintf(b, `<text x="%.1f" y="%d" fill="%s"%s xml:space="preserve" textLength="%.1f">%s</text>`+"\n",
-		left, top+13, front, look, float64(n)*charWidth, html.EscapeString(text))
+		left, top+13, front, attributes, float64(n)*charWidth, html.EscapeString(text))
 }
 
 // basic are the colours 0 to 15 of a terminal.

@@ -103,8 +103,8 @@ func record(file string, script []step) (err error) {
 		}
 	}
 	_, _ = master.WriteString("\x03\x04") // clear the line and leave
-	late := time.AfterFunc(30*time.Second, func() { _ = cmd.Process.Kill() })
-	defer late.Stop()
+	timer := time.AfterFunc(30*time.Second, func() { _ = cmd.Process.Kill() })
+	defer timer.Stop()
 	if err := cmd.Wait(); err != nil {
 		return fmt.Errorf("%s: the demo did not end: %w", file, err)
 	}

@@ -167,8 +167,8 @@ func (k *Terminal) Note() {
 // terminal is open, it must have the settings that Note has saved.
 func (k *Terminal) Ends() int {
 	k.t.Helper()
-	late := time.AfterFunc(waitTimeout, func() { _ = k.Cmd.Process.Kill() })
-	defer late.Stop()
+	timer := time.AfterFunc(waitTimeout, func() { _ = k.Cmd.Process.Kill() })
+	defer timer.Stop()
 	_ = k.Cmd.Wait() // its status tells
 	if after, err := term.GetState(int(k.tty.Fd())); err == nil && !reflect.DeepEqual(after, k.before) {
 		k.t.Errorf("the terminal is not as it was:\n%+v\n%+v", k.before, after)

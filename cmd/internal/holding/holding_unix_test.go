@@ -57,7 +57,7 @@ func (u *user) client(servers string) Client {
 func (u *user) endSession(t *testing.T) {
 	t.Helper()
 	u.mu.Lock()
-	ticket := u.conn.Ticket()
+	ticket := u.conn.SessionHandle()
 	u.mu.Unlock()
 	if err := ticket.End(t.Context()); err != nil {
 		t.Fatal(err)
@@ -89,7 +89,7 @@ func TestOnlyAResourceThatOthersHoldIsAConflict(t *testing.T) {
 		conflict bool
 	}{
 		"try":      {"/l", recipes.LockOptions{Try: true}, recipes.ErrBusy, true},
-		"wait":     {"/l", recipes.LockOptions{Wait: 50 * time.Millisecond}, recipes.ErrWaited, true},
+		"wait":     {"/l", recipes.LockOptions{Wait: 50 * time.Millisecond}, recipes.ErrWaitTimeout, true},
 		"max hold": {"/free", recipes.LockOptions{Terms: recipes.Terms{MaxHold: 50 * time.Millisecond}}, recipes.ErrHeldLong, false},
 	} {
 		r := Request{LockOptions: c.opts, Resource: Lock(), Paths: []string{c.path}}

@@ -89,7 +89,7 @@ func (r *Request) Keep(ctx context.Context, c Client, keep func(*recipes.Held) e
 // the place in the queue is lost, and it queues again.
 func (r *Request) whileHeld(ctx context.Context, c Client, onWait func(), work func(*ops.Conn, *recipes.Held) error) (wasHeld bool, err error) {
 	opts := r.LockOptions
-	opts.Wait, opts.Tell, opts.Terms.Asked = 0, c.Notice, time.Now()
+	opts.Wait, opts.OnMessage, opts.Terms.Asked = 0, c.Notice, time.Now()
 	c.OnEvent(runner.EventWaiting, r.Paths[0])
 	defer c.Sessions.Close()
 	first, err := c.Sessions.Conn(ctx)
@@ -99,7 +99,7 @@ func (r *Request) whileHeld(ctx context.Context, c Client, onWait func(), work f
 	if why := recipes.Short(c.AskedTimeout, first.SessionTimeout()); why != "" {
 		c.Notice(why)
 	}
-	waiting, cancel := ops.Within(ctx, c.WaitLeft(r.Wait), errtext.New(recipes.ErrWaited, "%s did not become free in time", r.Resource.Name))
+	waiting, cancel := ops.Within(ctx, c.WaitLeft(r.Wait), errtext.New(recipes.ErrWaitTimeout, "%s did not become free in time", r.Resource.Name))
 	defer cancel()
 	err = c.Sessions.Run(waiting, func(conn *ops.Conn) error {
 		onWait()
@@ -123,5 +123,5 @@ func (r *Request) whileHeld(ctx context.Context, c Client, onWait func(), work f
 
 // IsConflict reports whether a request has failed with err because other clients held the resource.
 func (r Result) IsConflict(err error) bool {
-	return !r.WasHeld && (errors.Is(err, recipes.ErrBusy) || errors.Is(err, recipes.ErrWaited))
+	return !r.WasHeld && (errors.Is(err, recipes.ErrBusy) || errors.Is(err, recipes.ErrWaitTimeout))
 }

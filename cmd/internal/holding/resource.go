@@ -24,7 +24,7 @@ type Resource struct {
 
 // Lock is the locks of all paths of a request.
 func Lock() Resource {
-	return Resource{Name: "the lock", acquire: recipes.AcquireAll, queue: recipes.Queue, term: unlimited}
+	return Resource{Name: "the lock", acquire: recipes.AcquireAll, queue: recipes.Contenders, term: unlimited}
 }
 
 // Permit is one of the permits of a semaphore.
@@ -40,7 +40,7 @@ func Leadership() Resource {
 	term := func(ctx context.Context, conn *ops.Conn, held *recipes.Held) (context.Context, func()) {
 		return election.Term(ctx, conn, held.Node())
 	}
-	return Resource{Name: "leadership", acquire: acquireLeadership, queue: recipes.Queue, term: term}
+	return Resource{Name: "leadership", acquire: acquireLeadership, queue: recipes.Contenders, term: term}
 }
 
 func unlimited(ctx context.Context, _ *ops.Conn, _ *recipes.Held) (context.Context, func()) {

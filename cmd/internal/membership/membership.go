@@ -88,7 +88,7 @@ func (m Membership) stayBesideCommand(ctx context.Context, start func(*ops.Conn)
 	}
 	m.Member.Joined = func(conn *ops.Conn) {
 		if refusal != "" {
-			m.Member.Tell(m.Member.ID + " is in the group again")
+			m.Member.OnMessage(m.Member.ID + " is in the group again")
 		}
 		hasJoined, refusal = true, ""
 		onJoined(conn)
@@ -101,7 +101,7 @@ func (m Membership) stayBesideCommand(ctx context.Context, start func(*ops.Conn)
 		}
 		if err.Error() != refusal {
 			refusal = err.Error()
-			m.Member.Tell(fmt.Sprintf("%s is not in the group, and keeps trying to join: %v", m.Member.ID, err))
+			m.Member.OnMessage(fmt.Sprintf("%s is not in the group, and keeps trying to join: %v", m.Member.ID, err))
 		}
 		ops.Pause(ctx, rejoinPause)
 	}

@@ -23,7 +23,7 @@ import (
 func newMembership(servers string, said chan<- string) Membership {
 	return Membership{
 		Path:      "/g",
-		Member:    group.Member{ID: "m", Tell: func(line string) { said <- line }, Joined: func(*ops.Conn) { said <- "joined" }},
+		Member:    group.Member{ID: "m", OnMessage: func(line string) { said <- line }, Joined: func(*ops.Conn) { said <- "joined" }},
 		OnSession: func(*ops.Conn) {},
 		Sessions: &session.Loop[*ops.Conn]{Dial: func(ctx context.Context, _ func(error)) (*ops.Conn, error) {
 			return ops.Dial(ctx, ops.Config{Servers: strings.Split(servers, ",")})

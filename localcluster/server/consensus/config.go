@@ -137,7 +137,7 @@ const (
 	slowElectionTicks = 5 * noLeaderTicks
 )
 
-func (cfg *Config) check() error {
+func (cfg *Config) validateAndDefault() error {
 	cfg.Peers = slices.Clone(cfg.Peers)
 	slices.SortFunc(cfg.Peers, func(a, b Peer) int { return int(a.ID) - int(b.ID) })
 	if cfg.ID == 0 {

@@ -92,7 +92,7 @@ func Start(cfg Config) (n *Node, err error) {
 			_ = cfg.Listener.Close()
 		}
 	}()
-	if err := cfg.check(); err != nil {
+	if err := cfg.validateAndDefault(); err != nil {
 		return nil, err
 	}
 	n = &Node{

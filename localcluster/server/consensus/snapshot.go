@@ -31,8 +31,8 @@ func (n *Node) makeSnapshot() {
 			}
 			return write(w)
 		})
-		if told := n.cfg.Meter.Snapshots; m.err == nil && told != nil {
-			told(time.Since(began))
+		if onSnapshot := n.cfg.Meter.Snapshots; m.err == nil && onSnapshot != nil {
+			onSnapshot(time.Since(began))
 		}
 		n.leaveSnapshot(&m)
 	})

@@ -132,7 +132,7 @@ func (t *Tree) applyOne(txn *Txn, op wire.Op, d *wire.Decoder, res *Result, out 
 		}
 		return t.setACL(txn, d, out)
 	case wire.OpCheck:
-		return t.check(txn, d)
+		return t.checkVersion(txn, d)
 	}
 	return wire.CodeUnimplemented
 }

@@ -85,8 +85,8 @@ func (l *loader) acl(d *wire.Decoder) bool {
 	for i := range list {
 		list[i].Decode(d)
 	}
-	_, again := l.acls[id]
-	if _, twice := l.t.acls.ids[raw]; d.Err() != nil || len(list) == 0 || again || twice {
+	_, duplicate := l.acls[id]
+	if _, twice := l.t.acls.ids[raw]; d.Err() != nil || len(list) == 0 || duplicate || twice {
 		return false
 	}
 	l.acls[id] = l.t.acls.add(raw, list)

@@ -255,8 +255,8 @@ func (t *Tree) setACL(txn *Txn, d *wire.Decoder, out *wire.MultiResult) wire.Cod
 	return wire.CodeOK
 }
 
-// check is valid in a multi only.
-func (t *Tree) check(txn *Txn, d *wire.Decoder) wire.Code {
+// checkVersion is valid in a multi only.
+func (t *Tree) checkVersion(txn *Txn, d *wire.Decoder) wire.Code {
 	var r wire.CheckRequest
 	r.Decode(d)
 	switch {

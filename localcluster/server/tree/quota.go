@@ -184,16 +184,16 @@ func (t *Tree) exceedsHardLimit(txn *Txn, path string, bytes, count int64, res *
 
 // findQuotas builds the table of quotas from the tree.
 func (t *Tree) findQuotas() {
-	var look func(n *Node)
-	look = func(n *Node) {
+	var visit func(n *Node)
+	visit = func(n *Node) {
 		if p := quotaTarget(n.path, limitsName); p != "" {
 			t.quotas[p] = struct{}{}
 		}
 		for _, c := range n.children {
-			look(c)
+			visit(c)
 		}
 	}
 	if n := t.Node(quotaRoot); n != nil {
-		look(n)
+		visit(n)
 	}
 }

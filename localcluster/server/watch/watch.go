@@ -103,11 +103,11 @@ func (t *Table[W]) Fire(typ wire.EventType, path string, send func(w W, typ wire
 	if typ == wire.EventNodeDeleted {
 		others := t.trigger(Child, path)
 		if len(own) > 0 && len(others) > 0 {
-			told := make(map[W]struct{}, len(own))
+			notified := make(map[W]struct{}, len(own))
 			for _, w := range own {
-				told[w] = struct{}{}
+				notified[w] = struct{}{}
 			}
-			others = slices.DeleteFunc(others, func(w W) bool { _, ok := told[w]; return ok })
+			others = slices.DeleteFunc(others, func(w W) bool { _, ok := notified[w]; return ok })
 		}
 		for _, w := range others {
 			send(w, typ, path)

@@ -159,7 +159,7 @@ func Parse(in Input) (*Config, []Warning, error) {
 	if err := p.flags(last(in.Flags)); err != nil {
 		return nil, p.warnings, err
 	}
-	for _, step := range []func() error{p.check, p.readOthers, p.members, p.timeouts} {
+	for _, step := range []func() error{p.validateMainFile, p.readOthers, p.members, p.timeouts} {
 		if err := step(); err != nil {
 			return nil, p.warnings, p.withLocation(err, 0)
 		}

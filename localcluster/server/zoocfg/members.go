@@ -23,8 +23,8 @@ type Member struct {
 // MaxID is the largest id of a server, as in Apache ZooKeeper with extendedTypesEnabled.
 const MaxID = 254
 
-// check validates the main file before other files are read.
-func (p *parser) check() error {
+// validateMainFile validates the main file before other files are read.
+func (p *parser) validateMainFile() error {
 	c := &p.cfg
 	switch {
 	case c.DataDir == "":
