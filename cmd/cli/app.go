@@ -123,6 +123,7 @@ func (a App) Run(ctx context.Context, words []string) (status int) {
 	a.findNearestPath(ctx, err)
 	a.settleUnsaved(err)
 	status = a.Report(ctx, err)
+	a.stopEvaluatingShell(cmd, status)
 	if status != 0 && spec.Has(cmd, spec.Evaluated) && a.Output == "text" {
 		fmt.Fprintf(a.Out, "(exit %d)\n", status)
 	}
