@@ -63,7 +63,7 @@ func (s *zkTransport) adopt(a *attempt) error {
 	s.mu.Unlock()
 	c.session, c.live = a.resp, s
 	c.server = a.server
-	if took := Awake() - a.requestSentAt; c.handshake == 0 || took < c.handshake {
+	if took := MonotonicNow() - a.requestSentAt; c.handshake == 0 || took < c.handshake {
 		c.handshake = took
 	}
 	c.next = slices.Index(c.cfg.Servers, a.server) + 1

@@ -48,7 +48,7 @@ func (f *serverSearch) requestSession(a *attempt) error {
 		return err
 	}
 	c := f.s.c
-	a.credentials = c.renewal.read(c.cfg.Warn)
+	a.credentials = c.renewal.read(c.cfg.OnMessage)
 	refusal := a.credentials.blame(f.connectOnce(a))
 	old, found := c.renewal.fallback(a.credentials, refusal)
 	if !found {
@@ -59,8 +59,8 @@ func (f *serverSearch) requestSession(a *attempt) error {
 	if f.connectOnce(a) != nil {
 		return refusal
 	}
-	if c.cfg.Warn != nil {
-		c.cfg.Warn(fmt.Sprintf("%s refuses the renewed credentials (%v); continuing with the previous ones", a.server, refusal))
+	if c.cfg.OnMessage != nil {
+		c.cfg.OnMessage(fmt.Sprintf("%s refuses the renewed credentials (%v); continuing with the previous ones", a.server, refusal))
 	}
 	return nil
 }
@@ -102,7 +102,7 @@ func (f *serverSearch) connectOnce(a *attempt) error {
 	}
 	_ = a.conn.SetDeadline(time.Now().Add(f.stepTimeout()))
 	stop := context.AfterFunc(f.ctx, func() { _ = a.conn.SetDeadline(time.Now()) })
-	a.requestSentAt, a.opened = Awake(), !f.existing
+	a.requestSentAt, a.opened = MonotonicNow(), !f.existing
 	err = f.s.exchangeConnect(a)
 	if !stop() {
 		return f.ctx.Err()

@@ -10,9 +10,9 @@ import (
 	"github.com/zooctl/zooctl/internal/simhook"
 )
 
-// Awake returns the time since a fixed moment that is the same for all processes of this machine. On Linux and
+// MonotonicNow returns the time since a fixed moment that is the same for all processes of this machine. On Linux and
 // macOS it includes the time when the machine sleeps.
-func Awake() time.Duration {
+func MonotonicNow() time.Duration {
 	if simhook.Awake != nil {
 		return simhook.Awake()
 	}

@@ -2,7 +2,7 @@ package ops
 
 import "time"
 
-// Awake returns the time since this program was started.
-func Awake() time.Duration { return time.Since(started) }
+// MonotonicNow returns the time since this program was started.
+func MonotonicNow() time.Duration { return time.Since(started) }
 
 var started = time.Now()

@@ -22,7 +22,7 @@ type confirmations struct {
 // includes the time when the machine sleeps.
 //
 // Deprecated: plumbing of zooctl. Package recipes/lease says how long a session is certain to last.
-func (c *Conn) Elapsed() time.Duration { return Awake() - c.confirmed.Since() }
+func (c *Conn) Elapsed() time.Duration { return MonotonicNow() - c.confirmed.Since() }
 
 // SuspectAfter returns the value of [Conn.Elapsed] from which on the servers may not be hearing from the
 // session: half of its timeout, or three quarters if the ensemble has observers. A session that is confirmed
@@ -35,13 +35,13 @@ func (c *Conn) SuspectAfter() time.Duration { return c.confirmed.Budget().Doubt(
 // [Conn.Confirm] is called when it is due.
 //
 // Deprecated: plumbing of zooctl. Package recipes/lease says how long a session is certain to last.
-func (c *Conn) Steady() bool { return c.confirmed.Steady(Awake()) }
+func (c *Conn) Steady() bool { return c.confirmed.Steady(MonotonicNow()) }
 
 // ConfirmIn returns the time until [Conn.Confirm] is due. It is negative if that time has passed.
 //
 // Deprecated: plumbing of zooctl. Package recipes/lease says how long a session is certain to last.
 func (c *Conn) ConfirmIn() time.Duration {
-	now := Awake()
+	now := MonotonicNow()
 	return c.confirmed.Due(now) - now
 }
 

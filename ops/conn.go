@@ -11,13 +11,14 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
-	"syscall"
 	"time"
 
 	"github.com/go-zookeeper/zk"
 
 	"github.com/zooctl/zooctl/internal/budget"
+	"github.com/zooctl/zooctl/internal/callback"
 	"github.com/zooctl/zooctl/internal/kerberos"
+	"github.com/zooctl/zooctl/internal/neterr"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
@@ -55,7 +56,12 @@ type Config struct {
 	MaxBuffer      int           // the servers' jute.maxbuffer, in bytes; 0 is [MaxRequest]
 	DefaultACL     []wire.ACL    // of znodes that are created without an ACL; nil gives every client all permissions
 	ParentACL      bool          // such znodes get the ACL of their parent instead
-	Warn           func(string)  // gets warnings about the ACLs of new znodes, credentials and read-only servers, from any goroutine; the same one may come again
+
+	// OnMessage, if set, gets warnings about the ACLs of new znodes and about Kerberos tickets, from any
+	// goroutine. The same one may come again.
+	OnMessage func(string)
+	// Deprecated: use OnMessage.
+	Warn func(string)
 }
 
 // Conn is one session. Several goroutines may use it. Most programs need only these methods:
@@ -106,6 +112,7 @@ type Conn struct {
 // ConnectTimeout, and earlier if all servers refuse the connection twice. With a StartTimeout it
 // waits that long in both cases.
 func Dial(ctx context.Context, cfg Config) (*Conn, error) {
+	cfg.OnMessage = callback.Or(cfg.OnMessage, cfg.Warn)
 	if len(cfg.Servers) == 0 {
 		return nil, &Error{"connect", "", errors.New("no servers are given")}
 	}
@@ -128,7 +135,7 @@ func Dial(ctx context.Context, cfg Config) (*Conn, error) {
 	c := &Conn{
 		cfg: cfg, changed: make(chan struct{}), lost: make(chan struct{}), calls: make(map[int32]*call),
 		next: rand.IntN(len(cfg.Servers)), serverErrs: make(map[string]error),
-		can: newAbilities(), budget: newReadBudget(cfg.MaxBuffer), kerberos: cfg.Kerberos.client(cfg.Warn),
+		can: newAbilities(), budget: newReadBudget(cfg.MaxBuffer), kerberos: cfg.Kerberos.client(cfg.OnMessage),
 		renewal: renewalOf(cfg.TLS, cfg.Auth),
 	}
 	if !Pause(ctx, c.reconnects.firstDelay(cfg.Servers)) {
@@ -147,8 +154,8 @@ func Dial(ctx context.Context, cfg Config) (*Conn, error) {
 		_ = c.Close() // there is no session yet
 		return nil, c.connectError(err)
 	}
-	if c.onReadOnlyServer() && cfg.Warn != nil {
-		cfg.Warn(c.Server() + " is read-only, because it has no quorum: its data may be old")
+	if c.onReadOnlyServer() && cfg.OnMessage != nil {
+		cfg.OnMessage(c.Server() + " is read-only, because it has no quorum: its data may be old")
 	}
 	if c.kerberos != nil {
 		c.wg.Go(c.renewTickets)
@@ -167,7 +174,7 @@ func (c *Conn) connectError(err error) error {
 		if errors.Is(r, ErrNotZooKeeper) {
 			foreign++
 		}
-		silent := errors.Is(r, syscall.ECONNREFUSED) && !isKerberos(r) // other errors say more
+		silent := neterr.IsRefused(r) && !isKerberos(r) // other errors say more
 		if r != nil && !silent && len(c.cfg.Servers) > 1 {
 			r = fmt.Errorf("%s: %w", s, r)
 		}
@@ -350,14 +357,14 @@ func (c *Conn) awaitFor(ctx context.Context, limit time.Duration) (*zkTransport,
 		s := c.live
 		err := c.err
 		changed := c.changed
-		hopeless := c.fatalErr
+		fatalErr := c.fatalErr
 		c.mu.Unlock()
 		switch {
 		case err != nil:
 			return nil, err
 		case s != nil:
 			return s, nil
-		case hopeless != nil:
+		case fatalErr != nil:
 			return nil, ErrNoServer
 		}
 		if late == nil {

@@ -220,8 +220,8 @@ func (a *aclChoice) displayPath(path string) string {
 }
 
 func (c *Conn) warn(line string) {
-	if c.cfg.Warn != nil {
-		c.cfg.Warn(line)
+	if c.cfg.OnMessage != nil {
+		c.cfg.OnMessage(line)
 	}
 }
 

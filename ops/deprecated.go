@@ -31,3 +31,8 @@ type Ticket = SessionHandle
 //
 // Deprecated: use SessionHandle.
 func (c *Conn) Ticket() SessionHandle { return c.SessionHandle() }
+
+// Awake is the old name of [MonotonicNow].
+//
+// Deprecated: use MonotonicNow.
+func Awake() time.Duration { return MonotonicNow() }

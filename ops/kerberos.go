@@ -100,8 +100,8 @@ func (c *Conn) renewTickets() {
 		hosts = append(hosts, hostOf(server))
 	}
 	c.kerberos.Renew(c.ctx, hosts, func(err error) {
-		if c.cfg.Warn != nil {
-			c.cfg.Warn(err.Error() + "; the session stays, but needs a new ticket to reconnect")
+		if c.cfg.OnMessage != nil {
+			c.cfg.OnMessage(err.Error() + "; the session stays, but needs a new ticket to reconnect")
 		}
 	})
 }

@@ -425,7 +425,7 @@ func TestReadOnlyAndTrace(t *testing.T) {
 func TestReconnectConfirmsNothing(t *testing.T) {
 	t.Parallel()
 	c := dial(t, clustertest.Start(t, 3))
-	before, began := c.Elapsed(), ops.Awake()
+	before, began := c.Elapsed(), ops.MonotonicNow()
 	for range 3 {
 		changed := c.Changed()
 		c.Cut()
@@ -437,7 +437,7 @@ func TestReconnectConfirmsNothing(t *testing.T) {
 			}
 		}
 	}
-	took := ops.Awake() - began
+	took := ops.MonotonicNow() - began
 	if after := c.Elapsed(); after < before+took {
 		t.Errorf("%v of the session's time had passed, and %v were %v after reconnects that took %v", before, before+took, after, took)
 	}

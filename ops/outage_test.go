@@ -114,7 +114,7 @@ func TestReadOnlyServerIsTheLastResortOfReaders(t *testing.T) {
 	var hasQuorum atomic.Bool
 	other := frontOf(t, server, func(net.Conn, net.Conn) bool { return hasQuorum.Load() })
 	var said messages
-	cfg := ops.Config{Servers: []string{readOnly, other}, ReadOnly: true, Warn: said.add, ConnectTimeout: clustertest.Patience}
+	cfg := ops.Config{Servers: []string{readOnly, other}, ReadOnly: true, OnMessage: said.add, ConnectTimeout: clustertest.Patience}
 	c, err := ops.Dial(t.Context(), cfg)
 	if err != nil {
 		t.Fatal(err)
@@ -160,7 +160,7 @@ func TestEachConnectionReadsTheSecret(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "secret")
 	os.WriteFile(file, []byte("app:first\n"), 0o600)
 	var said messages
-	cfg := ops.Config{Servers: []string{server}, Auth: []ops.Auth{{Scheme: "digest", Data: []byte("app:first"), File: file}}, Warn: said.add, ConnectTimeout: clustertest.Patience}
+	cfg := ops.Config{Servers: []string{server}, Auth: []ops.Auth{{Scheme: "digest", Data: []byte("app:first"), File: file}}, OnMessage: said.add, ConnectTimeout: clustertest.Patience}
 	c, err := ops.Dial(t.Context(), cfg)
 	if err != nil {
 		t.Fatal(err)

@@ -38,14 +38,14 @@ func (s *zkTransport) isSilentTooLong() bool {
 	limit := max(s.c.confirmed.Budget().ReplyTimeout(), minSilence)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return idle && len(s.pings) > 1 && Awake()-s.pings[0] >= limit
+	return idle && len(s.pings) > 1 && MonotonicNow()-s.pings[0] >= limit
 }
 
 // pingSent records the time of a ping before it is written.
 func (s *zkTransport) pingSent() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.pings = append(s.pings, Awake())
+	s.pings = append(s.pings, MonotonicNow())
 }
 
 // pingAnswered records the answer to the oldest ping. All pings have the same xid.

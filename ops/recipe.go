@@ -126,7 +126,7 @@ func (s *recipeScope) cachedACL(path string) (pathACL, bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	r, ok := s.read[path]
-	return r.pathACL, ok && Awake()-r.at < aclMaxAge
+	return r.pathACL, ok && MonotonicNow()-r.at < aclMaxAge
 }
 
 // cacheACL keeps no missing znode, because another client may create it with any ACL.
@@ -143,5 +143,5 @@ func (s *recipeScope) cacheACL(path string, found pathACL) {
 	if s.read == nil {
 		s.read = make(map[string]recentACL)
 	}
-	s.read[path] = recentACL{found, Awake()}
+	s.read[path] = recentACL{found, MonotonicNow()}
 }

@@ -84,7 +84,7 @@ func TestRecipeWarnsOfAnACLThatItMayNotRead(t *testing.T) {
 	server := clustertest.First(clustertest.Start(t, 1))
 	var warnings []string
 	warn := func(line string) { warnings = append(warnings, line) }
-	c, err := ops.Dial(t.Context(), ops.Config{Servers: []string{server}, ConnectTimeout: clustertest.Patience, Warn: warn})
+	c, err := ops.Dial(t.Context(), ops.Config{Servers: []string{server}, ConnectTimeout: clustertest.Patience, OnMessage: warn})
 	if err != nil {
 		t.Fatal(err)
 	}

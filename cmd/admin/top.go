@@ -83,7 +83,7 @@ func samplePatience(cmd *cobra.Command, a *cli.App) (time.Duration, error) {
 func usages(ctx context.Context, a *cli.App, m *health.Monitor, every, patience time.Duration, count int) iter.Seq2[usage, error] {
 	return func(yield func(usage, error) bool) {
 		earlier := m.Glance(ctx, health.Detail{}, patience).Picture()
-		told := make(map[string]bool)
+		reported := make(map[string]bool)
 		for n := 0; count == 0 || n < count; n++ {
 			if !ops.Pause(ctx, every) {
 				yield(usage{}, context.Cause(ctx))
@@ -91,10 +91,10 @@ func usages(ctx context.Context, a *cli.App, m *health.Monitor, every, patience 
 			}
 			s := m.Glance(ctx, health.Detail{}, patience).Picture()
 			for _, note := range notesOf(s) {
-				if !told[note] {
+				if !reported[note] {
 					a.Notice(note)
 				}
-				told[note] = true
+				reported[note] = true
 			}
 			for _, l := range usagesOf(s, earlier) {
 				if !yield(l, nil) {

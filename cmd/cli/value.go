@@ -35,7 +35,7 @@ func (v *Value) Read(a *App, cmd *cobra.Command, path string, args []string) (da
 	}
 	switch {
 	case byFile && len(args) > 0:
-		return nil, false, Misused(cmd, "the value is given twice: as an argument and by --file")
+		return nil, false, UsageErrorf(cmd, "the value is given twice: as an argument and by --file")
 	case byFile:
 		f, err := os.Open(v.File)
 		if err == nil {

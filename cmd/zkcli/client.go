@@ -130,11 +130,11 @@ func (c *client) run(ctx context.Context, line []string) int {
 		// "get PATH watch" is an old form of "get PATH -w".
 		call, err = parse(known.flags, append([]string{line[1], "-w"}, line[3:]...))
 	}
-	if err == nil && len(call.args) < known.least {
+	if err == nil && len(call.args) < known.minArgs {
 		err = errors.New(line[0] + " " + known.usage)
 	}
 	if err == nil {
-		err = known.guarded(ctx, c, call)
+		err = known.runThroughGate(ctx, c, call)
 	}
 	if c.conn == nil && !known.session && !c.exited {
 		c.printf("Not connected\n")
@@ -234,7 +234,7 @@ func (c *client) event(state, kind, path string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.events {
-		fmt.Fprintf(c.out, "\nWATCHER::\n\nWatchedEvent state:%s type:%s path:%s\n", state, kind, c.shown(path))
+		fmt.Fprintf(c.out, "\nWATCHER::\n\nWatchedEvent state:%s type:%s path:%s\n", state, kind, c.escapeForTerminal(path))
 		_ = c.out.Flush() // the reader is gone
 	}
 }
@@ -251,8 +251,8 @@ func (c *client) flush() {
 	_ = c.out.Flush() // the reader is gone
 }
 
-// shown escapes text from the ensemble for a terminal.
-func (c *client) shown(text string) string {
+// escapeForTerminal escapes text from the ensemble for a terminal.
+func (c *client) escapeForTerminal(text string) string {
 	if c.a.Terminal {
 		return render.Escape(text)
 	}

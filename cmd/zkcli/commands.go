@@ -16,14 +16,14 @@ import (
 type command struct {
 	usage   string
 	flags   string // as parse takes them
-	least   int    // the minimum number of arguments
+	minArgs int    // the minimum number of arguments
 	session bool   // whether the command needs a session
 	writes  bool
 	run     func(ctx context.Context, c *client, line call) error
 }
 
-// guarded runs the command, and takes one that writes through the gate.
-func (known command) guarded(ctx context.Context, c *client, line call) error {
+// runThroughGate runs the command, and takes one that writes through the gate.
+func (known command) runThroughGate(ctx context.Context, c *client, line call) error {
 	if !known.writes {
 		return known.run(ctx, c, line)
 	}
@@ -33,30 +33,30 @@ func (known command) guarded(ctx context.Context, c *client, line call) error {
 // commands returns all commands. A variable would be an initialization cycle through redo.
 func commands() map[string]command {
 	return map[string]command{
-		"ls":                   {usage: "[-s] [-w] [-R] path", flags: "swR", least: 1, session: true, run: ls},
-		"get":                  {usage: "[-s] [-w] [-b] [-x] path", flags: "swbx", least: 1, session: true, run: get},
-		"stat":                 {usage: "[-w] path", flags: "w", least: 1, session: true, run: stat},
-		"getAcl":               {usage: "[-s] path", flags: "s", least: 1, session: true, run: getACL},
-		"getAllChildrenNumber": {usage: "path", least: 1, session: true, run: count},
+		"ls":                   {usage: "[-s] [-w] [-R] path", flags: "swR", minArgs: 1, session: true, run: ls},
+		"get":                  {usage: "[-s] [-w] [-b] [-x] path", flags: "swbx", minArgs: 1, session: true, run: get},
+		"stat":                 {usage: "[-w] path", flags: "w", minArgs: 1, session: true, run: stat},
+		"getAcl":               {usage: "[-s] path", flags: "s", minArgs: 1, session: true, run: getACL},
+		"getAllChildrenNumber": {usage: "path", minArgs: 1, session: true, run: count},
 		"getEphemerals":        {usage: "[path]", session: true, run: ephemerals},
 		"config":               {usage: "[-c] [-s]", flags: "cs", session: true, run: config},
 		"whoami":               {session: true, run: whoAmI},
 		"version":              {session: true, run: version},
-		"sync":                 {usage: "path", least: 1, session: true, run: syncWith},
+		"sync":                 {usage: "path", minArgs: 1, session: true, run: syncWith},
 
-		"create":    {usage: "[-s] [-e] [-c] [-t ttl] path [data] [acl]", flags: "sect:", least: 1, session: true, writes: true, run: create},
-		"set":       {usage: "[-s] [-v version] [-b] path data", flags: "sv:b", least: 2, session: true, writes: true, run: set},
-		"delete":    {usage: "[-v version] path", flags: "v:", least: 1, session: true, writes: true, run: remove},
-		"deleteall": {usage: "path [-b batch size]", flags: "b:", least: 1, session: true, writes: true, run: removeAll},
-		"setAcl":    {usage: "[-s] [-v version] [-R] path acl", flags: "sv:R", least: 2, session: true, writes: true, run: setACL},
-		"addauth":   {usage: "scheme auth", least: 1, session: true, run: addAuth},
+		"create":    {usage: "[-s] [-e] [-c] [-t ttl] path [data] [acl]", flags: "sect:", minArgs: 1, session: true, writes: true, run: create},
+		"set":       {usage: "[-s] [-v version] [-b] path data", flags: "sv:b", minArgs: 2, session: true, writes: true, run: set},
+		"delete":    {usage: "[-v version] path", flags: "v:", minArgs: 1, session: true, writes: true, run: remove},
+		"deleteall": {usage: "path [-b batch size]", flags: "b:", minArgs: 1, session: true, writes: true, run: removeAll},
+		"setAcl":    {usage: "[-s] [-v version] [-R] path acl", flags: "sv:R", minArgs: 2, session: true, writes: true, run: setACL},
+		"addauth":   {usage: "scheme auth", minArgs: 1, session: true, run: addAuth},
 
-		"setquota":  {usage: "-n|-b|-N|-B val path", flags: "n:b:N:B:", least: 1, session: true, writes: true, run: setQuota},
-		"listquota": {usage: "path", least: 1, session: true, run: listQuota},
-		"delquota":  {usage: "[-n|-b|-N|-B] path", flags: "nbNB", least: 1, session: true, writes: true, run: removeQuota},
+		"setquota":  {usage: "-n|-b|-N|-B val path", flags: "n:b:N:B:", minArgs: 1, session: true, writes: true, run: setQuota},
+		"listquota": {usage: "path", minArgs: 1, session: true, run: listQuota},
+		"delquota":  {usage: "[-n|-b|-N|-B] path", flags: "nbNB", minArgs: 1, session: true, writes: true, run: removeQuota},
 
-		"addWatch":      {usage: "[-m mode] path", flags: "m:", least: 1, session: true, run: addWatch},
-		"removewatches": {usage: "path [-c|-d|-p|-r|-a] [-l]", flags: "cdpral", least: 1, session: true, run: removeWatches},
+		"addWatch":      {usage: "[-m mode] path", flags: "m:", minArgs: 1, session: true, run: addWatch},
+		"removewatches": {usage: "path [-c|-d|-p|-r|-a] [-l]", flags: "cdpral", minArgs: 1, session: true, run: removeWatches},
 
 		"connect":      {usage: "[host:port]", run: connect},
 		"close":        {session: true, run: func(_ context.Context, c *client, _ call) error { c.disconnect(); return nil }},
@@ -129,7 +129,7 @@ func whoAmI(ctx context.Context, c *client, _ call) error {
 	}
 	c.printf("Auth scheme: User\n")
 	for _, id := range all {
-		c.printf("%s: %s\n", id.Scheme, c.shown(id.ID))
+		c.printf("%s: %s\n", id.Scheme, c.escapeForTerminal(id.ID))
 	}
 	return nil
 }

@@ -52,8 +52,8 @@ func checkPath(path string) error {
 	return nil
 }
 
-// say flushes stdout and prints a line on stderr.
-func (c *client) say(line string) {
+// printError flushes stdout and prints a line on stderr.
+func (c *client) printError(line string) {
 	c.flush()
 	fmt.Fprintln(c.a.Err, render.Escape(line))
 }

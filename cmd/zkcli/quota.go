@@ -39,7 +39,7 @@ func setQuota(ctx context.Context, c *client, line call) error {
 	for flag := range line.flags {
 		n, err := line.number(flag, 64)
 		if znodes := flag == 'n' || flag == 'N'; err != nil || n < 0 || (znodes && n == 0) {
-			c.say("a quota is a number above zero")
+			c.printError("a quota is a number above zero")
 			return nil
 		}
 		*limits[flag](&q) = n
@@ -67,10 +67,10 @@ func listQuota(ctx context.Context, c *client, line call) error {
 		return err
 	}
 	if !found {
-		c.say("quota for " + q.Path + " does not exist.")
+		c.printError("quota for " + q.Path + " does not exist.")
 		return nil
 	}
-	path := c.shown(q.Path)
+	path := c.escapeForTerminal(q.Path)
 	c.printf("Output quota for %s count=%d,bytes=%d=;byteHardLimit=%d;countHardLimit=%d\n", path, q.SoftZnodes, q.SoftBytes, q.HardBytes, q.HardZnodes)
 	c.printf("Output stat for %s count=%d,bytes=%d\n", path, q.Znodes, q.Bytes)
 	return nil
@@ -84,7 +84,7 @@ func removeQuota(ctx context.Context, c *client, line call) error {
 	case len(line.flags) > 1:
 		return failed("delquota: want one of -n, -b, -N and -B at most")
 	case !found:
-		c.printf("Quota does not exist for %s\n", c.shown(q.Path))
+		c.printf("Quota does not exist for %s\n", c.escapeForTerminal(q.Path))
 		return nil
 	case len(line.flags) == 0:
 		return c.conn.RemoveQuota(ctx, q.Path)

@@ -22,7 +22,7 @@ func ls(ctx context.Context, c *client, line call) error {
 	if line.has('R') {
 		top, err := c.conn.Walk(ctx, path, ops.WalkOptions{})
 		if top != nil {
-			c.printf("%s\n", c.shown(path))
+			c.printf("%s\n", c.escapeForTerminal(path))
 			c.printBelow(top)
 		}
 		return err
@@ -40,7 +40,7 @@ func ls(ctx context.Context, c *client, line call) error {
 		return err
 	}
 	slices.SortFunc(names, byUnit)
-	c.printf("[%s]\n", c.shown(strings.Join(names, ", ")))
+	c.printf("[%s]\n", c.escapeForTerminal(strings.Join(names, ", ")))
 	if line.has('s') {
 		c.printStat(stat)
 	}
@@ -52,7 +52,7 @@ func ls(ctx context.Context, c *client, line call) error {
 func (c *client) printBelow(e *ops.Entry) {
 	slices.SortFunc(e.Children, func(x, y *ops.Entry) int { return byUnit(x.Name, y.Name) })
 	for _, child := range e.Children {
-		c.printf("%s\n", c.shown(child.Path))
+		c.printf("%s\n", c.escapeForTerminal(child.Path))
 	}
 	for _, child := range e.Children {
 		c.printBelow(child)
@@ -90,7 +90,7 @@ func get(ctx context.Context, c *client, line call) error {
 	case line.has('b'):
 		text = base64.StdEncoding.EncodeToString(data)
 	default:
-		text = c.shown(text)
+		text = c.escapeForTerminal(text)
 	}
 	c.printf("%s\n", text)
 	if line.has('s') {
@@ -175,6 +175,6 @@ func ephemerals(ctx context.Context, c *client, line call) error {
 			own = append(own, v.Path)
 		}
 	}
-	c.printf("[%s]\n", c.shown(strings.Join(own, ", ")))
+	c.printf("[%s]\n", c.escapeForTerminal(strings.Join(own, ", ")))
 	return nil
 }

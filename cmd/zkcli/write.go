@@ -43,7 +43,7 @@ func create(ctx context.Context, c *client, line call) error {
 	}
 	path, err := c.conn.Create(ctx, path, data, o)
 	if err == nil {
-		c.say("Created " + path)
+		c.printError("Created " + path)
 	}
 	return err
 }
@@ -99,7 +99,7 @@ func getACL(ctx context.Context, c *client, line call) error {
 		return err
 	}
 	for _, e := range acl {
-		c.printf("'%s,'%s\n: %s\n", c.shown(e.Scheme), c.shown(e.ID), ops.FormatPerms(e.Perms))
+		c.printf("'%s,'%s\n: %s\n", c.escapeForTerminal(e.Scheme), c.escapeForTerminal(e.ID), ops.FormatPerms(e.Perms))
 	}
 	if line.has('s') {
 		c.printStat(stat)
@@ -128,7 +128,7 @@ func setACL(ctx context.Context, c *client, line call) error {
 			return err
 		}
 		if _, err := c.conn.SetACL(ctx, v.Path, acl, int32(version)); err != nil {
-			c.say(explain(err)) // continue with the other znodes
+			c.printError(explain(err)) // continue with the other znodes
 		}
 	}
 	return nil
@@ -140,7 +140,7 @@ func (c *client) parseACL(list string) []wire.ACL {
 	for text := range strings.SplitSeq(list, ",") {
 		e, err := ops.ParseACL(text)
 		if err != nil || strings.Count(text, ":") < 2 {
-			c.say(fmt.Sprintf("%q is not SCHEME:ID:PERMISSIONS", text))
+			c.printError(fmt.Sprintf("%q is not SCHEME:ID:PERMISSIONS", text))
 			continue
 		}
 		acl = append(acl, e)

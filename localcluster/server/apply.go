@@ -88,7 +88,7 @@ func (m *machine) Apply(e consensus.Entry) {
 	s.mu.Unlock()
 	s.flush()
 	if len(e.Payloads) == 0 {
-		s.tellLost(e.Term)
+		s.closeLostReconfigs(e.Term)
 		s.dropRestores(e.Term)
 	}
 	if cut {

@@ -34,17 +34,17 @@ func (c *conn) submitReconfig(t *tree.Txn) bool {
 	return !c.over
 }
 
-// mayHear reports whether a reconfig of this connection may still be in the log after the term has changed. The
+// reconfigPredatesTerm reports whether a reconfig of this connection may still be in the log after the term has changed. The
 // first entry of the new term decides that.
-func (c *conn) mayHear(term uint64) bool {
+func (c *conn) reconfigPredatesTerm(term uint64) bool {
 	asked := c.reconfigTerm.Load()
 	return asked != 0 && asked < term
 }
 
-// tellLost closes the connections that wait for a reconfig which is not in the log. It is called with the first entry of a term.
-func (s *Server) tellLost(term uint64) {
+// closeLostReconfigs closes the connections that wait for a reconfig which is not in the log. It is called with the first entry of a term.
+func (s *Server) closeLostReconfigs(term uint64) {
 	for _, c := range s.clients() {
-		if c.mayHear(term) && c.pending() {
+		if c.reconfigPredatesTerm(term) && c.pending() {
 			c.closeNow()
 		}
 	}

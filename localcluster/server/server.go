@@ -150,7 +150,7 @@ func Discard(cfg Config) error { return consensus.Discard(cfg.DataDir, cfg.LogDi
 // Start starts a server. It returns when the data is loaded and clients can connect. It does not wait for a
 // leader: srvr reports whether there is one.
 func Start(cfg Config) (*Server, error) {
-	if err := cfg.check(); err != nil {
+	if err := cfg.validateAndDefault(); err != nil {
 		return nil, err
 	}
 	var seed [8]byte
@@ -189,7 +189,7 @@ func Start(cfg Config) (*Server, error) {
 	return s, nil
 }
 
-func (cfg *Config) check() error {
+func (cfg *Config) validateAndDefault() error {
 	if cfg.ID < 1 || cfg.ID > MaxID {
 		return fmt.Errorf("server id %d: want 1 to %d", cfg.ID, MaxID)
 	}

@@ -125,7 +125,7 @@ func (m *machine) Changed(st consensus.Status) {
 	}
 	s.clockMu.Unlock()
 	for _, c := range s.clients() {
-		if (st.NoLeader && c.sentConnect()) || (lost && c.pending() && !c.mayHear(st.Term)) {
+		if (st.NoLeader && c.sentConnect()) || (lost && c.pending() && !c.reconfigPredatesTerm(st.Term)) {
 			c.closeNow()
 		}
 	}

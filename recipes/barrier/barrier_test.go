@@ -136,7 +136,7 @@ func TestProcessWithALostSessionIsNotCounted(t *testing.T) {
 		a := enter(lost, 2)
 		waiting(t, other, path, 1)
 		clustertest.Until(t, "the client knows", func() bool { // the client may reconnect in between
-			if err := lost.Ticket().End(t.Context()); err != nil {
+			if err := lost.SessionHandle().End(t.Context()); err != nil {
 				t.Fatal(err)
 			}
 			return lost.Err() != nil

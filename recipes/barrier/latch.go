@@ -77,7 +77,7 @@ func (w *Waiter) PassLatch(ctx context.Context, c *ops.Conn, try bool) error {
 		return err
 	}
 	l := Latch{Path: w.Path}
-	look := func(ctx context.Context, last ops.Event) (bool, <-chan ops.Event, error) {
+	readState := func(ctx context.Context, last ops.Event) (bool, <-chan ops.Event, error) {
 		if last.Type == "created" {
 			return true, nil, nil
 		}
@@ -99,7 +99,7 @@ func (w *Waiter) PassLatch(ctx context.Context, c *ops.Conn, try bool) error {
 	}
 	for {
 		soon, cancel := context.WithTimeout(ctx, recheckPeriod+rand.N(recheckPeriod/2))
-		err := recipes.Await(soon, try, look)
+		err := recipes.Await(soon, try, readState)
 		again := soon.Err() != nil && ctx.Err() == nil
 		cancel()
 		if err == nil || !again {

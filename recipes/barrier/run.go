@@ -40,7 +40,7 @@ func (m *Member) Run(ctx context.Context, cmd runner.Command, patience time.Dura
 		m.withdraw()
 		return o, err
 	}
-	ctx, cancel := ops.Within(ctx, patience, recipes.WithText(recipes.ErrWaited, "the other members have not finished in time"))
+	ctx, cancel := ops.Within(ctx, patience, recipes.WithText(recipes.ErrWaitTimeout, "the other members have not finished in time"))
 	defer cancel()
 	if err = m.reportEnd(ctx, round, failure(o, interrupted)); err == nil {
 		err = m.Leave(ctx)
@@ -51,7 +51,7 @@ func (m *Member) Run(ctx context.Context, cmd runner.Command, patience time.Dura
 	case errors.Is(err, ops.ErrSessionExpired):
 		o.Lost, o.LostErr = true, err
 		return o, nil
-	case errors.Is(err, recipes.ErrWaited) && o.Code != 0:
+	case errors.Is(err, recipes.ErrWaitTimeout) && o.Code != 0:
 		return o, nil
 	}
 	return o, err

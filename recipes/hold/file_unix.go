@@ -32,7 +32,7 @@ func writeStatus(f *os.File, status string) error {
 // writeDeadline writes the time until which the lock is certainly held if the keeper writes nothing more, for
 // example because its machine is paused.
 func writeDeadline(f *os.File, held *recipes.Held) error {
-	deadline := ops.Awake() + time.Until(held.Deadline()) - held.Grace()
+	deadline := ops.MonotonicNow() + time.Until(held.Deadline()) - held.Grace()
 	return writeStatus(f, strconv.FormatInt(int64(deadline), 10))
 }
 
@@ -97,7 +97,7 @@ func checkHolder(f *os.File) error {
 		return err
 	case !holderRuns(f):
 		return fmt.Errorf("%w: its holder was killed", ErrLost)
-	case int64(ops.Awake()) >= deadline:
+	case int64(ops.MonotonicNow()) >= deadline:
 		return fmt.Errorf("%w: its holder was stopped", ErrLost)
 	}
 	return nil

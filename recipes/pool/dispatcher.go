@@ -16,12 +16,12 @@ import (
 
 // lead takes part in the election, and distributes tasks whenever this session is elected, until
 // ctx or the session ends.
-func lead(ctx context.Context, p pool, name string, tell func(string, ...any)) {
+func lead(ctx context.Context, p pool, name string, onMessage func(string, ...any)) {
 	var pause backoff.Pauses
 	for ctx.Err() == nil && p.c.Err() == nil {
-		err := serveTerm(ctx, p, name, tell)
+		err := serveTerm(ctx, p, name, onMessage)
 		if err != nil && ctx.Err() == nil && p.c.Err() == nil && !ops.Transient(err) && !errors.Is(err, lease.ErrDeleted) {
-			tell("not distributing tasks: %v", err)
+			onMessage("not distributing tasks: %v", err)
 		}
 		ops.Pause(ctx, pause.Next())
 	}
@@ -29,7 +29,7 @@ func lead(ctx context.Context, p pool, name string, tell func(string, ...any)) {
 
 // serveTerm waits until this session is elected, and then distributes tasks. It needs no lease, and so
 // no heartbeat: every transaction of the dispatcher checks its znode.
-func serveTerm(ctx context.Context, p pool, name string, tell func(string, ...any)) error {
+func serveTerm(ctx context.Context, p pool, name string, onMessage func(string, ...any)) error {
 	place, err := recipes.Enter(ctx, p.c.Conn, []string{p.subpath(leader)}, recipes.LockOptions{Data: []byte(name), Within: p.path})
 	if err != nil {
 		return err
@@ -42,7 +42,7 @@ func serveTerm(ctx context.Context, p pool, name string, tell func(string, ...an
 	if err := place.First(ctx); err != nil {
 		return err
 	}
-	return newDispatcher(p, place.Nodes()[0], tell).serve(ctx)
+	return newDispatcher(p, place.Nodes()[0], onMessage).serve(ctx)
 }
 
 // errDeposed means that this dispatcher has lost the election.
@@ -59,8 +59,8 @@ type dispatcher struct {
 	conflicts int // failed rounds since the last transaction that was applied
 }
 
-func newDispatcher(p pool, election string, tell func(string, ...any)) *dispatcher {
-	return &dispatcher{view: newView(p), election: election, notify: tell}
+func newDispatcher(p pool, election string, onMessage func(string, ...any)) *dispatcher {
+	return &dispatcher{view: newView(p), election: election, notify: onMessage}
 }
 
 // serve distributes tasks until ctx ends or another dispatcher is elected.
@@ -231,11 +231,11 @@ func (d *dispatcher) markDead(ctx context.Context, e *entry) error {
 
 // resolveDependencies finds the tasks whose needed tasks are done. It marks tasks as dead that need a dead task.
 func (d *dispatcher) resolveDependencies(ctx context.Context) error {
-	hopeless, err := d.dropFinishedNeeds(ctx)
+	doomed, err := d.dropFinishedNeeds(ctx)
 	if err != nil {
 		return err
 	}
-	for _, e := range hopeless {
+	for _, e := range doomed {
 		delete(d.orders, e.id)
 		if err := d.markDead(ctx, e); err != nil {
 			return err

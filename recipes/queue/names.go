@@ -110,16 +110,16 @@ func (k *Consumer) refresh(ctx context.Context) error {
 	for _, e := range n.entries {
 		due := n.dueAt(e)
 		wait := time.Until(due)
-		late := n.delayed[e.name] != ""
+		delayed := n.delayed[e.name] != ""
 		switch {
 		case !due.IsZero() && wait > 0:
 			if k.next == 0 || wait < k.next {
 				k.next = wait
 			}
 			continue
-		case late && len(over) == maxInFlight, !late && n.taken[e.name]:
+		case delayed && len(over) == maxInFlight, !delayed && n.taken[e.name]:
 			continue
-		case late:
+		case delayed:
 			over = append(over, e)
 		}
 		k.list = append(k.list, e)

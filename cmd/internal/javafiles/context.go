@@ -92,7 +92,7 @@ func (im *Import) fillLogin(c *config.Context) error {
 	}
 	if login.Keytab != "" {
 		c.Auth = append(c.Auth, "kerberos:@"+im.absolute(login.Keytab))
-		im.check("the keytab", login.Keytab)
+		im.readNamedFile("the keytab", login.Keytab)
 	}
 	return nil
 }
@@ -121,9 +121,9 @@ func (im *Import) storeSecret(kind, what, secret string) string {
 	return "@" + file
 }
 
-// check returns the content of a file that the context names. A missing file gets only a note, since a context may
+// readNamedFile returns the content of a file that the context names. A missing file gets only a note, since a context may
 // be made before its files arrive.
-func (im *Import) check(what, file string) (content string, found bool) {
+func (im *Import) readNamedFile(what, file string) (content string, found bool) {
 	content, err := read(file)
 	if err != nil {
 		im.notes = append(im.notes, "cannot read "+what+" "+im.absolute(file)+": "+err.Error())

@@ -89,13 +89,13 @@ func (im *Import) password(kind, what string, store javaconf.Store) string {
 
 // checkStore opens a store, and notes why it cannot be used.
 func (im *Import) checkStore(what string, store javaconf.Store, open func(keystore.Store) error) {
-	data, found := im.check(what, store.File)
+	data, found := im.readNamedFile(what, store.File)
 	if !found {
 		return
 	}
 	s := keystore.Store{Name: store.File, Password: store.Password, Data: []byte(data)}
 	if store.PasswordFile != "" {
-		password, found := im.check("the password of "+what, store.PasswordFile)
+		password, found := im.readNamedFile("the password of "+what, store.PasswordFile)
 		if !found {
 			return
 		}

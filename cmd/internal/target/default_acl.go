@@ -84,7 +84,7 @@ func (cr *Credentials) configureACL(ctx context.Context, text string, c *ops.Con
 	c.DefaultACL = entries
 	c.ParentACL = text == parentACL
 	var warned sync.Map // a service creates znodes again and again, also with later sessions
-	c.Warn = func(line string) {
+	c.OnMessage = func(line string) {
 		if _, repeated := warned.LoadOrStore(line, true); !repeated {
 			cr.Notice(line)
 		}
