@@ -2,10 +2,13 @@ package main
 
 import (
 	"go/types"
+	"regexp"
+	"slices"
 	"strings"
 )
 
-// use adds a function that uses every name that a package exports.
+// use adds a function that uses every name that a package exports, with its type. apidiff does not compare
+// the members of a type that has moved and left an alias; the compiler does.
 func (s *source) use(pkg *types.Package) {
 	name := s.pkg(pkg)
 	s.printf("func _() {\n")
@@ -17,28 +20,54 @@ func (s *source) use(pkg *types.Package) {
 		case *types.Var:
 			s.printf("_ = &%s\n", full)
 		case *types.Func:
-			s.printf("_ = %s%s\n", full, arguments(o.Signature().TypeParams()))
+			if params := o.Signature().TypeParams(); params.Len() > 0 {
+				s.printf("_ = %s%s\n", full, arguments(params))
+			} else {
+				s.assign(full, o.Type())
+			}
 		case *types.TypeName:
 			var params *types.TypeParamList
 			if named, ok := o.Type().(*types.Named); ok {
 				params = named.TypeParams()
 			}
 			s.printf("{\nvar v %s%s\n_ = &v\n", full, arguments(params))
-			s.members(o.Type())
+			s.members(o, params.Len() > 0)
 			s.printf("}\n")
 		}
 	}
 	s.printf("}\n\n")
 }
 
-// members uses the fields and methods of v, a variable of type t.
-func (s *source) members(t types.Type) {
-	for _, name := range fields(t) {
-		s.printf("_ = &v.%s\n", name)
+// members uses the fields and methods of v, a variable of the type o.
+func (s *source) members(o *types.TypeName, generic bool) {
+	for _, name := range slices.Concat(fields(o.Type()), methods(o.Type())) {
+		member, _, _ := types.LookupFieldOrMethod(o.Type(), true, o.Pkg(), name)
+		if _, isField := member.(*types.Var); generic {
+			s.printf("_ = v.%s\n", name)
+		} else if isField {
+			s.assign("&v."+name, types.NewPointer(member.Type()))
+		} else {
+			s.assign("v."+name, member.Type())
+		}
 	}
-	for _, name := range methods(t) {
-		s.printf("_ = v.%s\n", name)
+}
+
+// unnameable finds the parts of a type that another module cannot write.
+var unnameable = regexp.MustCompile(`INTERNAL|PUBLIC\.[a-z_]|(struct|interface)\{[^}]`)
+
+// assign uses an expression as a value of type t, if another module can name that type.
+func (s *source) assign(expression string, t types.Type) {
+	text := types.TypeString(t, func(p *types.Package) string {
+		if strings.Contains(p.Path()+"/", "/internal/") {
+			return "INTERNAL"
+		}
+		return "PUBLIC"
+	})
+	if unnameable.MatchString(text) {
+		s.printf("_ = %s\n", expression)
+		return
 	}
+	s.printf("var _ %s = %s\n", s.typ(t), expression)
 }
 
 func exported(pkg *types.Package) []types.Object {
