@@ -121,7 +121,7 @@ func (a App) Run(ctx context.Context, words []string) (status int) {
 	cmd, err := root.ExecuteContextC(ctx)
 	a.Line.cmd = cmd
 	a.findNearestPath(ctx, err)
-	a.settleUnsaved(err)
+	a.finishUnsaved(err)
 	status = a.Report(ctx, err)
 	a.stopEvaluatingShell(cmd, status)
 	if status != 0 && spec.Has(cmd, spec.Evaluated) && a.Output == "text" {

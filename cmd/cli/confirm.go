@@ -25,8 +25,3 @@ func (a *App) Confirm(ctx context.Context, what string) error {
 	}
 	return &Failure{Op: CommandName(a.Line.cmd), Err: failure.ErrNotConfirmed}
 }
-
-// IsProtected reports whether the line has to ask before it writes.
-func (a *App) IsProtected() bool {
-	return a.Answerable && !a.Yes && a.Line.Target != nil && a.Line.Target.Protected
-}

@@ -10,6 +10,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/config"
 	"github.com/zooctl/zooctl/cmd/internal/child"
 	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/secretline"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/internal/target"
 	"github.com/zooctl/zooctl/cmd/render"
@@ -175,4 +176,16 @@ func (a *App) ConfigureAsJava(cfg *ops.Config, files ...string) error {
 // Deprecated: see [App.ConfigureAsJava].
 func (a *App) JavaTLS(file string, usual *ops.TLS) (*ops.TLS, error) {
 	return credentialsOf(a).JavaTLS(file, usual)
+}
+
+// HoldsSecret reports whether a typed line has a secret in it.
+//
+// Deprecated: it serves the history of zooctl's shell.
+func HoldsSecret(line string) bool { return secretline.HoldsSecret(line) }
+
+// IsProtected reports whether the line has to ask before it writes.
+//
+// Deprecated: [App.OpenGate] asks.
+func (a *App) IsProtected() bool {
+	return a.Answerable && !a.Yes && a.Line.Target != nil && a.Line.Target.Protected
 }

@@ -97,8 +97,8 @@ func (a *App) CheckWritable(cmd *cobra.Command) error {
 	return err
 }
 
-// settleUnsaved removes the mark of a command that has written nothing.
-func (a *App) settleUnsaved(err error) {
+// finishUnsaved removes the mark of a command that has written nothing.
+func (a *App) finishUnsaved(err error) {
 	if _, misused := errors.AsType[*UsageError](err); misused {
 		err = ops.ErrBadArguments
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/zooctl/zooctl/cmd/config"
+	"github.com/zooctl/zooctl/cmd/internal/flagwords"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/internal/target"
 	"github.com/zooctl/zooctl/cmd/render"
@@ -90,7 +91,7 @@ func (a *App) fromEnvironment(cmd *cobra.Command) error {
 		}
 		for _, v := range values {
 			if err := f.Value.Set(v); err != nil {
-				errs = errors.Join(errs, UsageErrorf(cmd, "%s: %s", target.VariableOf(f.Name), invalidValue(f, v, err)))
+				errs = errors.Join(errs, UsageErrorf(cmd, "%s: %s", target.VariableOf(f.Name), flagwords.InvalidValue(f, v, err)))
 			}
 		}
 		a.IsSet[f.Name] = true
@@ -139,16 +140,8 @@ func givenFlags(flags *pflag.FlagSet) target.Layer {
 	}
 	for _, name := range target.SettingFlags() {
 		if f := flags.Lookup(name); f != nil && f.Changed {
-			l[name] = flagValues(f)
+			l[name] = flagwords.Values(f)
 		}
 	}
 	return l
-}
-
-// flagValues returns the values that set a flag as it is.
-func flagValues(f *pflag.Flag) []string {
-	if many, ok := f.Value.(pflag.SliceValue); ok {
-		return many.GetSlice()
-	}
-	return []string{f.Value.String()}
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/zooctl/zooctl/cmd/internal/child"
+	"github.com/zooctl/zooctl/cmd/internal/flagwords"
 	"github.com/zooctl/zooctl/cmd/internal/target"
 	"github.com/zooctl/zooctl/recipes/hold"
 )
@@ -68,7 +69,7 @@ func retypedLine(a *App, cmd *cobra.Command, args []string) []string {
 		if !f.Changed && (!a.IsSet[f.Name] || f.Value.String() == "" || slices.Contains(target.SettingFlags(), f.Name)) {
 			return
 		}
-		for _, v := range flagValues(f) {
+		for _, v := range flagwords.Values(f) {
 			words = append(words, "--"+f.Name+"="+v)
 		}
 	})

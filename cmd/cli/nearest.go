@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/zooctl/zooctl/cmd/internal/flagwords"
 	"github.com/zooctl/zooctl/cmd/internal/nearest"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -29,7 +30,7 @@ func unknownFlag(cmd *cobra.Command, flag, name string) error {
 	default:
 		err.Hint = "did you mean '--" + near + "'?"
 	}
-	if isNumber(flag) {
+	if flagwords.IsNumber(flag) {
 		err.Hint = "a value that begins with - goes after '--'"
 	}
 	return withHabitHint(cmd, flag, err)

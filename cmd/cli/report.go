@@ -14,6 +14,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/child"
 	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/flagwords"
 	"github.com/zooctl/zooctl/cmd/internal/outcome"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/localcluster"
@@ -152,29 +153,6 @@ func (a *App) ShowProblem(p Problem) {
 	}
 }
 
-// wants reports whether the command line asks for a format, also if it failed before its flags were parsed.
-func (a *App) wants(format string) bool {
-	if a.IsSet["output"] {
-		return a.Output == format
-	}
-	words := a.Line.Words
-	for i, word := range words {
-		value, ok := strings.CutPrefix(word, "--output=")
-		if !ok {
-			value, ok = strings.CutPrefix(word, "-o")
-		}
-		switch {
-		case word == "--":
-			return a.Output == format
-		case (word == "-o" || word == "--output") && i+1 < len(words):
-			return words[i+1] == format
-		case ok:
-			return strings.TrimPrefix(value, "=") == format
-		}
-	}
-	return a.Output == format
-}
-
 // reportEach shows why a command has failed for some znodes, and returns the exit code of the worst
 // failure. A hint is shown once.
 func (a *App) reportEach(failures ops.Failures) int {
@@ -190,4 +168,12 @@ func (a *App) reportEach(failures ops.Failures) int {
 		codes = append(codes, p.Code)
 	}
 	return Worst(codes)
+}
+
+// wants reports whether the command line asks for a format, also if it failed before its flags were parsed.
+func (a *App) wants(format string) bool {
+	if a.IsSet["output"] {
+		return a.Output == format
+	}
+	return cmp.Or(flagwords.Output(a.Line.Words), a.Output) == format
 }

@@ -5,12 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/zooctl/zooctl/cmd/internal/flagwords"
+	"github.com/zooctl/zooctl/cmd/internal/habits"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -26,7 +27,7 @@ func misuse(cmd *cobra.Command, format string, args ...any) *UsageError {
 
 // withHabitHint adds the zooctl equivalent if the unknown word is a zkCli.sh command or flag.
 func withHabitHint(cmd *cobra.Command, word string, err *UsageError) error {
-	return &Failure{Op: CommandName(cmd), Err: err, Hint: habit(strings.TrimSpace(CommandName(cmd) + " " + word))}
+	return &Failure{Op: CommandName(cmd), Err: err, Hint: habits.Hint(strings.TrimSpace(CommandName(cmd) + " " + word))}
 }
 
 func spaced(op string) string { return strings.TrimSuffix(" "+op, " ") }
@@ -94,22 +95,9 @@ func (a *App) FlagError(cmd *cobra.Command, err error) error {
 		return UsageErrorf(cmd, "flag --%s needs a value", bad.GetFlag().Name)
 	}
 	if bad, ok := errors.AsType[*pflag.InvalidValueError](err); ok {
-		return UsageErrorf(cmd, "flag --%s: %s", bad.GetFlag().Name, invalidValue(bad.GetFlag(), bad.GetValue(), bad.Unwrap()))
+		return UsageErrorf(cmd, "flag --%s: %s", bad.GetFlag().Name, flagwords.InvalidValue(bad.GetFlag(), bad.GetValue(), bad.Unwrap()))
 	}
 	return UsageErrorf(cmd, "%v", err)
-}
-
-// invalidValue explains why value is invalid for flag.
-func invalidValue(flag *pflag.Flag, value string, why error) string {
-	switch kind := flag.Value.Type(); kind {
-	case "int", "int32", "int64", "uint", "uint64", "count":
-		return fmt.Sprintf("%q is not a number that fits", value)
-	case "bool":
-		return fmt.Sprintf("%q is neither true nor false", value)
-	case "secret": // the value may be the secret itself
-		return why.Error()
-	}
-	return fmt.Sprintf("%q is %v", value, why)
 }
 
 // strayWord returns the unknown subcommand of cmd whose flags were parsed as those of cmd.
@@ -165,7 +153,7 @@ func CommandGroup(cmd *cobra.Command, subs ...*cobra.Command) *cobra.Command {
 
 // NumbersLast moves numeric arguments after "--" if one is negative and would be parsed as a flag.
 func NumbersLast(root *cobra.Command, words []string) []string {
-	if !slices.ContainsFunc(words, func(w string) bool { return strings.HasPrefix(w, "-") && isNumber(w) }) || slices.Contains(words, "--") {
+	if !slices.ContainsFunc(words, func(w string) bool { return strings.HasPrefix(w, "-") && flagwords.IsNumber(w) }) || slices.Contains(words, "--") {
 		return words
 	}
 	if cmd, _, err := root.Find(words); err != nil || !spec.Has(cmd, spec.NegativeNumbers) {
@@ -173,18 +161,13 @@ func NumbersLast(root *cobra.Command, words []string) []string {
 	}
 	var numbers, rest []string
 	for _, w := range words {
-		if isNumber(w) {
+		if flagwords.IsNumber(w) {
 			numbers = append(numbers, w)
 		} else {
 			rest = append(rest, w)
 		}
 	}
 	return slices.Concat(rest, []string{"--"}, numbers)
-}
-
-func isNumber(w string) bool {
-	_, err := strconv.ParseInt(w, 10, 64)
-	return err == nil
 }
 
 // CheckName calls use if the name is valid for a znode, and fails otherwise.

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/secretline"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/ops/plaintext"
 	"github.com/zooctl/zooctl/recipes/runner"
@@ -134,8 +135,8 @@ func lineShell(a *cli.App) *shell.Shell {
 		},
 		OnMessage:      line.Notice,
 		Leave:          func() (int, bool) { return a.Shell.ExitStatus, a.Shell.Exited },
-		Secret:         cli.HoldsSecret,
 		SuspendSignals: cli.Signals(a).Suspend,
+		Secret:         secretline.HoldsSecret,
 		Busy:           func() bool { return a.Shell.Muted.Load() > 1 }, // the shell itself accounts for 1
 	}
 	s.Start = func(ctx context.Context, words []string) int {

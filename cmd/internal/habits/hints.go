@@ -1,8 +1,8 @@
-package cli
+package habits
 
-// habits maps words of other tools to hints: commands, flags, and under "…" surplus arguments. The zkCli.sh
+// hints maps words of other tools to hints: commands, flags, and under "…" surplus arguments. The zkCli.sh
 // commands that work here are in zkCliWords.
-var habits = map[string]string{
+var hints = map[string]string{
 	// sh
 	"echo":  "in a shell, '!echo $?' runs the system's echo",
 	"less":  "'get PATH' pages a long value",
@@ -62,10 +62,10 @@ var habits = map[string]string{
 	"rm --prefix":  "did you mean 'rm -r PATH'?",
 }
 
-// habit returns the hint for an unknown command or flag.
-func habit(word string) string {
+// Hint returns the hint for an unknown command or flag.
+func Hint(word string) string {
 	if form := zkCliWords[word].form; form != "" {
 		return "it is a command of zkCli.sh; here it stands for '" + form + "'"
 	}
-	return habits[word]
+	return hints[word]
 }

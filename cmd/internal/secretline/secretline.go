@@ -1,4 +1,5 @@
-package cli
+// Package secretline finds secrets in typed lines, so that the history does not keep them.
+package secretline
 
 import (
 	"strings"

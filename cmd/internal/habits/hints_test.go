@@ -1,4 +1,4 @@
-package cli_test
+package habits_test
 
 import (
 	"regexp"
@@ -6,13 +6,13 @@ import (
 	"testing"
 
 	"github.com/zooctl/zooctl/cmd"
-	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/habits"
 )
 
 // TestHintsNameCommands: every command and flag that a hint suggests exists.
 func TestHintsNameCommands(t *testing.T) {
 	quoted := regexp.MustCompile(`'([a-z][^']*)'`)
-	for word, hint := range cli.Hints() {
+	for word, hint := range habits.Hints() {
 		for _, m := range quoted.FindAllStringSubmatch(hint, -1) {
 			line, _, _ := strings.Cut(m[1], " |")
 			words := strings.Fields(line)
