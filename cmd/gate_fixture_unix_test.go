@@ -70,16 +70,22 @@ type dialog struct {
 	mu        sync.Mutex
 	output    strings.Builder
 	questions int
+	unread    string // the rest of the last answer
 }
 
 func (d *dialog) Read(b []byte) (int, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.questions++
-	if d.onQuestion != nil {
-		d.onQuestion()
+	if d.unread == "" {
+		d.questions++
+		if d.onQuestion != nil {
+			d.onQuestion()
+		}
+		d.unread = d.answer + "\n"
 	}
-	return copy(b, d.answer+"\n"), nil
+	n := copy(b, d.unread)
+	d.unread = d.unread[n:]
+	return n, nil
 }
 
 func (d *dialog) Write(b []byte) (int, error) {
