@@ -56,6 +56,9 @@ func (c *Conn) quotas(ctx context.Context, full string) ([]Quota, error) {
 		switch "/" + name {
 		case limitsName:
 			q, err := c.quota(ctx, full)
+			if errors.Is(err, ErrNoNode) { // another client is setting or removing it
+				continue
+			}
 			if err != nil {
 				return nil, err
 			}
