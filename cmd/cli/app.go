@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"path"
 	"runtime/debug"
 	"slices"
 	"strings"
@@ -14,6 +13,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/zooctl/zooctl/cmd/config"
+	"github.com/zooctl/zooctl/cmd/internal/argument"
 	"github.com/zooctl/zooctl/cmd/internal/gate"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/internal/target"
@@ -162,24 +162,8 @@ func (a *App) Begin(cmd *cobra.Command) error {
 }
 
 // Path returns the znode that arg names. A relative path starts at the shell's working directory, or at "/"
-// outside a shell, and may contain "." and "..". An absolute path is not cleaned: "rm -r /app/$NAME" with an
-// empty NAME must not become "rm -r /app". The operation validates the result.
-func (a *App) Path(arg string) string {
-	dir := a.Shell.Dir
-	if strings.HasPrefix(arg, "/") || arg == "" {
-		return arg
-	}
-	for part := range strings.SplitSeq(arg, "/") {
-		switch part {
-		case ".":
-		case "..":
-			dir = path.Dir(dir)
-		default:
-			dir = strings.TrimSuffix(dir, "/") + "/" + part
-		}
-	}
-	return dir
-}
+// outside a shell. The operation validates the result.
+func (a *App) Path(arg string) string { return argument.Absolute(a.Shell.Dir, arg) }
 
 // Paths is Path for each of args, and the working directory if there is none.
 func (a *App) Paths(args []string) []string {

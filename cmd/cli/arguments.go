@@ -2,37 +2,45 @@ package cli
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/zooctl/zooctl/cmd/internal/argument"
 	"github.com/zooctl/zooctl/cmd/internal/localpath"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
-	"github.com/zooctl/zooctl/internal/lazyregexp"
 )
 
 // atPrompt reports whether a user has typed the line, in a shell or in browse.
 func (a *App) atPrompt() bool { return a.Shell.Interactive && a.Shell.Sources == 0 }
 
+// lineArguments rewrites the arguments of one line by their kinds.
+type lineArguments struct {
+	argument.Reader
+
+	ensembles []Ensemble // of its znodes; the zero value is that of the line
+}
+
 // resolveArguments rewrites the paths among the arguments and flags of cmd, before cmd reads them.
 func (a *App) resolveArguments(cmd *cobra.Command) (err error) {
+	l := lineArguments{Reader: argument.Reader{
+		Getenv: a.Shell.Getenv, Dir: a.Shell.Dir, AfterCd: a.Shell.Dir != "/" || a.Shell.PreviousDir != "",
+		AtPrompt: a.atPrompt(), OnlyReads: spec.OnlyReads(cmd), KeepSlash: cmd.Flags().Changed("sequential"),
+	}}
 	args := cmd.Flags().Args() // cobra passes this slice to the command
 	if dash := cmd.ArgsLenAtDash(); dash >= 0 && spec.Has(cmd, spec.Program) {
 		args = args[:dash]
 	}
 	declared := spec.Of(cmd)
-	for i, arg := range args {
-		if args[i], err = a.resolve(cmd, declared.KindAt(i), arg); err != nil {
-			return err
-		}
+	for i := 0; i < len(args) && err == nil; i++ {
+		args[i], err = l.resolve(declared.KindAt(i), args[i])
 	}
 	cmd.Flags().Visit(func(f *pflag.Flag) {
 		if kind := spec.KindOf(f); kind != spec.Word {
-			value, _ := a.resolve(cmd, kind, f.Value.String()) // only sides fail
-			if value != f.Value.String() {
-				err = cmp.Or(err, f.Value.Set(value))
-			}
+			value, failed := l.resolve(kind, f.Value.String())
+			err = cmp.Or(err, failed, f.Value.Set(value))
 		}
 	})
 	for i, identity := range a.auth {
@@ -40,66 +48,60 @@ func (a *App) resolveArguments(cmd *cobra.Command) (err error) {
 	}
 	a.tls.Password = localpath.ExpandReference(a.Shell.Getenv, a.tls.Password)
 	a.tls.CAPassword = localpath.ExpandReference(a.Shell.Getenv, a.tls.CAPassword)
-	return err
+	if err != nil {
+		return err
+	}
+	return l.chooseEnsemble(cmd, a.Line.Ensemble)
 }
 
-func (a *App) resolve(cmd *cobra.Command, kind spec.Kind, arg string) (string, error) {
+func (l *lineArguments) resolve(kind spec.Kind, arg string) (string, error) {
 	switch kind {
 	case spec.Znode, spec.Pattern:
-		return a.withoutFinalSlash(cmd, arg), nil
-	case spec.File, spec.Source:
-		if a.atPrompt() {
-			arg = strings.TrimPrefix(arg, "@")
+		path, on, err := l.Znode(arg)
+		l.ensembles = append(l.ensembles, on)
+		return path, err
+	case spec.File:
+		return l.File(arg)
+	case spec.Source:
+		if strings.HasPrefix(arg, ":/") {
+			l.ensembles = append(l.ensembles, Ensemble{})
 		}
-		return a.LocalPath(arg), nil
+		return l.Source(arg), nil
 	case spec.Location:
-		return a.resolveSide(cmd, arg)
+		return l.Location(arg)
 	}
 	return arg, nil
 }
 
-// withoutFinalSlash removes the slash that Tab adds after a parent. A script that writes keeps it,
-// and is refused: "rm -r /app/$NAME" with an empty NAME must not delete /app.
-func (a *App) withoutFinalSlash(cmd *cobra.Command, path string) string {
-	trimmed := strings.TrimSuffix(path, "/")
-	switch {
-	case trimmed == "", strings.HasSuffix(trimmed, "/"):
-		return path
-	case cmd.Flags().Changed("sequential"): // the number is the whole name
-		return path
-	case a.atPrompt(), spec.OnlyReads(cmd):
-		return trimmed
+// chooseEnsemble turns the CONTEXT: or HOST:PORT before the znodes of a line into --context or --servers.
+func (l *lineArguments) chooseEnsemble(cmd *cobra.Command, byFlag Ensemble) error {
+	i := slices.IndexFunc(l.ensembles, func(e Ensemble) bool { return e.Count() > 0 })
+	if i < 0 {
+		return nil
 	}
-	return path
-}
-
-// otherEnsemble matches a side such as CONTEXT:/path or HOST:PORT/path.
-var otherEnsemble = lazyregexp.New(`^(:|[^/@][^/]*:(?:\d{3,5})?)(/.*)$`)
-
-// resolveSide decides whether a relative name is a znode or a local folder.
-func (a *App) resolveSide(cmd *cobra.Command, arg string) (string, error) {
-	if _, _, ok := a.DiskSide(arg); ok {
-		return arg, nil
+	on := l.ensembles[i]
+	switch name := on.Context + on.Servers; {
+	case spec.Of(cmd).Access == spec.AccessLocal, spec.Has(cmd, spec.ShellOnly):
+		return UsageErrorf(cmd, "this command takes a path without an ensemble: leave out %s", name)
+	case byFlag == on && !slices.ContainsFunc(l.ensembles, func(e Ensemble) bool { return e != on && e.Count() > 0 }):
+		return nil
+	case byFlag.Count() > 0, slices.ContainsFunc(l.ensembles, func(e Ensemble) bool { return e != on }):
+		return UsageErrorf(cmd, "this command works on one ensemble: put %s before every path, and name no other", name)
+	case on.Context != "":
+		return cmd.Flags().Set("context", on.Context)
 	}
-	if m := otherEnsemble().FindStringSubmatch(arg); m != nil {
-		return m[1] + a.withoutFinalSlash(cmd, m[2]), nil
-	}
-	switch {
-	case arg == "" || arg == "-":
-		return arg, nil
-	case arg[0] == '@':
-		return localpath.ExpandReference(a.Shell.Getenv, arg), nil
-	case a.LocalPath(arg) != arg:
-		return "@" + a.LocalPath(arg), nil
-	case arg[0] == '/' || a.atPrompt():
-		return a.Path(a.withoutFinalSlash(cmd, arg)), nil
-	case a.Shell.Dir != "/" || a.Shell.PreviousDir != "":
-		name := strings.TrimSuffix(arg, "/")
-		return "", UsageErrorf(cmd, "after cd, %s has two meanings: type %s for the znode, or @%s for a local file (@%s/ for a folder)",
-			arg, a.Path(name), name, name)
-	}
-	return arg, nil
+	return cmd.Flags().Set("servers", on.Servers)
 }
 
 // LocalPath replaces "~" at the start of a file's name by the home folder.
 func (a *App) LocalPath(name string) string { return localpath.Expand(a.Shell.Getenv, name) }
+
+// DiskSide splits disk:DIR[:/PATH]. It reports false for any other argument.
+func (a *App) DiskSide(arg string) (dir, path string, ok bool) {
+	return argument.Reader{Getenv: a.Shell.Getenv}.Disk(arg)
+}
+
+// DataDirectory applies LocalPath to DIR, or to both of DATADIR,DATALOGDIR.
+func (a *App) DataDirectory(name string) string {
+	return argument.Reader{Getenv: a.Shell.Getenv}.DataDirectory(name)
+}

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/zooctl/zooctl/cmd/internal/argument"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 )
@@ -23,12 +24,14 @@ func (a *App) completeByKind(cmd *cobra.Command) {
 	own := cmd.ValidArgsFunction
 	cmd.ValidArgsFunction = func(cmd *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
 		kind := spec.Of(cmd).KindAt(len(args))
+		_, _, onDisk := a.DiskSide(word)
+		_, _, elsewhere := argument.CutEnsemble(word)
 		switch words := a.Line.Words; {
 		case spec.Has(cmd, spec.Program) && slices.Contains(words[:len(words)-1], "--"):
 			return nil, cobra.ShellCompDirectiveDefault // the child command and its arguments
-		case a.completesDisk(cmd, kind, word):
-			return a.completeDisk(word)
-		case kind == spec.Location:
+		case onDisk && kind != spec.Word && !kind.IsZnode() && cmd.Flags().Lookup("at") != nil:
+			return argument.Reader{Getenv: a.Shell.Getenv}.CompleteDisk(word), cobra.ShellCompDirectiveNoSpace | cobra.ShellCompDirectiveNoFileComp
+		case kind == spec.Location, elsewhere && (kind == spec.Source || (kind.IsZnode() && strings.Contains(word, ":/"))):
 			return a.completeSide(cmd, word)
 		case kind.IsZnode():
 			return a.completePath(cmd, word)
@@ -116,17 +119,17 @@ func (a *App) valueCompletion(cmd *cobra.Command, flag *pflag.Flag) cobra.Comple
 	}
 }
 
-// completeSide offers what resolveSide takes the word for. It asks the ensemble of a context, but
+// completeSide offers what [argument.Reader.Location] takes the word for. It asks the ensemble of a context, but
 // no server that is only half typed.
 func (a *App) completeSide(cmd *cobra.Command, word string) ([]string, cobra.ShellCompDirective) {
-	if m := otherEnsemble().FindStringSubmatch(word); m != nil {
-		name, ok := strings.CutSuffix(m[1], ":")
+	if prefix, path, found := argument.CutEnsemble(word); found {
+		name, ok := strings.CutSuffix(prefix, ":")
 		if !ok || name == "" {
 			return nil, cobra.ShellCompDirectiveNoFileComp
 		}
-		paths, directive := a.InContext(name).completePath(cmd, m[2])
+		paths, directive := a.InContext(name).completePath(cmd, path)
 		for i := range paths {
-			paths[i] = m[1] + paths[i]
+			paths[i] = prefix + paths[i]
 		}
 		return paths, directive
 	}

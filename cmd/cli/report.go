@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/zooctl/zooctl/cmd/internal/argument"
 	"github.com/zooctl/zooctl/cmd/internal/child"
 	"github.com/zooctl/zooctl/cmd/internal/exit"
 	"github.com/zooctl/zooctl/cmd/internal/flagwords"
@@ -100,7 +101,7 @@ func (a *App) Explain(err error) Problem {
 		p.Hint = cmp.Or(t.Hint(err, p.Path), p.Hint)
 	}
 	if errors.Is(err, ops.ErrNoNode) {
-		p.Hint = cmp.Or(p.Hint, diskHint(p.Path))
+		p.Hint = cmp.Or(p.Hint, argument.DiskHint(p.Path))
 	}
 	if a.Line.nearest != "" && p.Path == a.Line.missing {
 		p.Hint = strings.TrimSpace("did you mean '" + a.Line.nearest + "'? " + p.Hint)
