@@ -22,7 +22,7 @@ import (
 // the process: those of a pipe write at the same time. It ends a line that calls it again and again.
 const reader = `
 zooctl() { printf '%s\0' "$@" $'\n' >> "$HOME/$number.$BASHPID"; [ $((++n)) -lt 5 ] || exit 0; }
-command_not_found_handle() { :; }
+command_not_found_handle() { [[ $1 != [0-9]* ]] || zooctl "cut off before $1"; }
 run() { :; }
 pytest() { :; }
 cd; mkdir -p .config/fish/completions

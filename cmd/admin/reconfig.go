@@ -20,7 +20,7 @@ func newReconfig(a *cli.App) *cobra.Command {
 		Long: `Reconfig changes the members of a running ensemble, after it has checked that more than half of
 the servers that would vote serve now. Apache ZooKeeper allows it with reconfigEnabled=true, to
 identities that may write /zookeeper/config: the superuser, unless its ACL names others.`,
-		Example: `  zooctl reconfig add server.4=zk4:2888:3888;2181
+		Example: `  zooctl reconfig add 'server.4=zk4:2888:3888;2181'
   zooctl reconfig rm 4`,
 		GroupID: cli.GroupHealth,
 	}, newReconfigAdd(a), newReconfigRm(a))
