@@ -26,7 +26,7 @@ const (
 )
 
 // RunLocked acquires the lock of a path, runs a command, and releases the lock when the last
-// process of the command's group has ended. If the command does not exist, it does not ask for
+// process of the job has ended. If the command does not exist, it does not ask for
 // the lock.
 //
 // The errors are those of [Acquire] and [runner.Run]. If the lock was lost, the Outcome says so.
@@ -45,7 +45,7 @@ func RunLocked(ctx context.Context, c *ops.Conn, path string, opts LockOptions, 
 	return h.Run(ctx, cmd)
 }
 
-// Run runs a command and releases the lock when the last process of the command's group has
+// Run runs a command and releases the lock when the last process of the job has
 // ended. The environment tells the command what is held. Run applies LockOptions.Terms. If the
 // znodes cannot be deleted, it closes the session, as [Acquire] does.
 func (h *Held) Run(ctx context.Context, cmd runner.Command) (runner.Outcome, error) {

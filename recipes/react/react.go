@@ -2,7 +2,7 @@
 //
 // It runs one command at a time. The caller chooses what happens to changes that come while the command runs:
 // they are queued, skipped, or restart the command. Queued changes of the same znode are merged, so that a
-// command that hangs costs no memory. The end of the context ends the command with its whole process group. A
+// command that hangs costs no memory. The end of the context ends the command with all its processes. A
 // command runs again for the same changes only if it has failed and the caller wants that.
 package react
 

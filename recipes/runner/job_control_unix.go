@@ -21,11 +21,27 @@ func (r *run) stopWithJob() {
 		r.message("not stopped: a stopped command would lose its lock")
 		return
 	}
-	r.signal(syscall.SIGTSTP)
+	r.signalGroup(syscall.SIGTSTP)
 	r.takeTerminalBack()
 	stopSelf()
-	r.giveTerminal()
-	r.signal(syscall.SIGCONT)
+	r.returnTerminal()
+	r.signalGroup(syscall.SIGCONT)
+}
+
+// signalGroup signals the command's group as a terminal does, and at once. Through the supervisor, a stop
+// and its end could overtake the user's next key.
+func (r *run) signalGroup(s syscall.Signal) {
+	if group := r.commandGroup(); group > 1 && !r.firstEnded {
+		_ = syscall.Kill(-group, s) // it may have ended
+	}
+}
+
+// returnTerminal gives the terminal to a command that has had it, or has asked for it.
+func (r *run) returnTerminal() {
+	if r.needsTerminal || (r.tty != nil && r.tty.wasGiven) {
+		r.giveTerminal()
+	}
+	r.needsTerminal = false
 }
 
 // handleStop handles the stop of the first process. SIGSTOP comes from a user, or from [SuspendStop].
@@ -48,7 +64,7 @@ func (r *run) handleStop(by syscall.Signal) {
 func (r *run) handleCtrlZ() {
 	switch {
 	case !r.mayStop():
-		_ = syscall.Kill(-r.commandGroup(), syscall.SIGCONT) // at once: it would undo a later Ctrl-Z, too
+		r.signalGroup(syscall.SIGCONT)
 		r.message("continued: a stopped command would delay all waiters")
 	case r.tty.isGiven(): // the shell waits for all of this program's group to stop
 		r.takeTerminalBack()

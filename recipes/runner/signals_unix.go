@@ -43,8 +43,7 @@ func (r *run) forward(s syscall.Signal) {
 		r.stopWithJob()
 		return
 	case syscall.SIGCONT:
-		r.needsTerminal = false
-		r.giveTerminal() // this program may be in the foreground again
+		r.returnTerminal() // this program may be in the foreground again
 	}
 	r.signal(s)
 	r.forwarded[s] = true

@@ -15,9 +15,10 @@ import (
 // terminal is the controlling terminal of this program. If there is none, it is nil, and its methods
 // do nothing.
 type terminal struct {
-	file  *os.File
-	modes *unix.Termios // at the start
-	given bool          // to the job, and not taken back
+	file     *os.File
+	modes    *unix.Termios // at the start
+	given    bool          // to the job, and not taken back
+	wasGiven bool
 }
 
 // openTerminal returns the controlling terminal, or nil.
@@ -41,7 +42,7 @@ func (t *terminal) addIfForeground(files []*os.File, stdin, stdout any) []*os.Fi
 	if t == nil || !t.ours() || !atTerminal(stdin) || !atTerminal(stdout) {
 		return files
 	}
-	t.given = true
+	t.given, t.wasGiven = true, true
 	return append(files, t.file)
 }
 
@@ -104,7 +105,7 @@ func (t *terminal) give(group int) bool {
 	if t == nil || !t.ours() || t.set(group) != nil {
 		return false
 	}
-	t.given = true
+	t.given, t.wasGiven = true, true
 	return true
 }
 

@@ -29,7 +29,7 @@ func TestCtrlCEndsTheCallingScript(t *testing.T) {
 				s.script("step", "echo $1 >> steps; exec sleep 1000")
 				// The signal must not be ignored, even if the test was started so.
 				s.terminal = ptytest.Start(t, s.bash("exec env --default-signal=INT bash -c 'for i in 1 2; do "+line+" "+form.before+" ./step $i "+form.after+"; done'"))
-				s.await("steps")
+				s.until("the first step", func() bool { return s.read("steps") == "1\n" })
 				s.until("the step to get the keys", func() bool { return s.keysReachTheJob(form.before) })
 				s.terminal.Send("\x03")
 				if holder.worker {
@@ -74,6 +74,7 @@ func TestCtrlZ(t *testing.T) {
 			s.terminal.Expect("begun")
 			s.terminal.Send("\x1a")
 			s.terminal.Expect("Stopped")
+			s.terminal.Expect("ready> ")
 			s.until("the job to stop", func() bool {
 				state, _ := s.bash("ps -o stat= -p $(cat pid)").Output()
 				return strings.ContainsAny(string(state), "TD") // D: it waits for a child that has stopped before exec

@@ -46,7 +46,7 @@ func TestAllPairs(t *testing.T) {
 // launch starts a holder under the parent, and waits until its job works.
 func (c *trial) launch(line string) {
 	c.script("job", job+c.child.line)
-	c.holder(line + " -- ./job")
+	c.holder(line + " ./job")
 	script := c.parent.line + "\necho status $?; exec sleep 1000"
 	if c.parent.name == onTerminal {
 		c.terminal = ptytest.Start(c.t, c.bash(script))
@@ -72,7 +72,7 @@ func (c trial) compareWithFlock(t *testing.T, servers string) {
 		}
 		return slices.Sorted(strings.Lines(c.output()))
 	}
-	if want, got := result("flock lockfile"), result("zooctl "+c.command.args); !slices.Equal(got, want) {
+	if want, got := result("flock lockfile"), result("zooctl "+c.command.args+" --"); !slices.Equal(got, want) {
 		t.Errorf("zooctl: %q\nflock:  %q", got, want)
 	}
 }
@@ -88,7 +88,7 @@ func (c *trial) checkEnding(t *testing.T, servers string) {
 	}
 	c.start(c.ending.before)
 	c.endsFrom = time.Now().Add(c.ending.limit)
-	c.launch(line)
+	c.launch(line + " --")
 	if c.ending.name == keyTaken {
 		c.await("slot-b/started")
 	} else if c.command.next && c.ending.then == "" {
@@ -153,7 +153,7 @@ func TestProcessThatMayNotBeSignalledIsNamed(t *testing.T) {
 	t.Parallel()
 	c := trial{scene: newScene(t, servers), parent: parents[1], child: child{line: `setpriv --reuid nobody ./work "$slot"`}}
 	c.proxy = wiretest.NewProxy(t, clustertest.First(servers))
-	c.launch("setpriv --bounding-set -kill zooctl -z " + c.proxy.Addr + " lock run $P --quiet --session-timeout 20s")
+	c.launch("setpriv --bounding-set -kill zooctl -z " + c.proxy.Addr + " lock run $P --quiet --session-timeout 20s --")
 	c.proxy.Close()
 	c.proxy.Sever()
 	c.until("the warning", func() bool { return strings.Contains(c.read("stderr"), "not permitted to signal work (") })
@@ -173,7 +173,7 @@ func TestStoppedHolderIsNoExcuse(t *testing.T) {
 	servers := ensemble(t)
 	t.Parallel()
 	c := trial{scene: newScene(t, servers), parent: parents[1], child: children[2]}
-	c.launch("zooctl lock run $P --session-timeout 20s")
+	c.launch("zooctl lock run $P --session-timeout 20s --")
 	c.signalHolder(syscall.SIGSTOP)
 	c.run("zooctl lock run $P -- ./job")
 	if c.exists("slot-a/overlap") || !c.exists("slot-a/terms") {

@@ -3,6 +3,7 @@ package spec
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/spf13/pflag"
@@ -38,3 +39,12 @@ func (w *oneOf[T]) String() string {
 
 // Type names the value in help.
 func (w *oneOf[T]) Type() string { return "word" }
+
+// Negation declares a flag that sets value to false, so that the later of it and its opposite counts.
+func Negation(flags *pflag.FlagSet, value *bool, name, letter, usage string) {
+	flags.BoolFuncP(name, letter, usage, func(text string) error {
+		on, err := strconv.ParseBool(text)
+		*value = *value && !on
+		return err
+	})
+}

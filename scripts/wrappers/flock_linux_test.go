@@ -1,0 +1,54 @@
+package wrappers
+
+import (
+	"strings"
+	"testing"
+)
+
+// TestSameAnswersAsFlock runs each line with "flock FILE" and with "zooctl lock run PATH" in place of HOLD.
+// OTHER is a second client of the same lock.
+func TestSameAnswersAsFlock(t *testing.T) {
+	servers := ensemble(t)
+	t.Parallel()
+	for _, line := range []string{
+		`HOLD -c 'echo $((1 + 2)) | tr 3 x; exit 4'`,
+		`SHELL=/bin/bash HOLD -c 'echo ${BASH_VERSION:+bash}'`,
+		`printf 'echo "$0 $1"' > plain; chmod +x plain; HOLD -- ./plain argument`,
+		`HOLD -- setsid sh -c 'sleep 0.2; echo waited; exit 5'`,
+		`HOLD -- sh -c 'kill -TERM $$'`,
+		`echo input | HOLD -- cat`,
+		`HOLD -- sh -c 'echo third >&3; cat <&7' 3>&1 7< work`,
+		`umask 027; ulimit -Sn 321; HOLD -- sh -c 'umask; ulimit -Sn; pwd | grep -c wrappers'`,
+		`nohup HOLD -- sh -c 'kill -HUP $$; echo survived'`,
+		`HOLD -- sh -c 'yes | head -n 1'`,
+		`HOLD -- sh -c 'ls /proc/$$/fd | grep -c "^[012]$"'`,
+		`FLAGS=-s HOLD -c 'FLAGS="-s -n -E 9" OTHER -c "echo shared"'`,
+		`FLAGS=-s HOLD -c 'FLAGS="-x -n -E 9" OTHER -c "echo shared"'`,
+		`FLAGS="-s -x" HOLD -c 'FLAGS="-s -w 0.1 -E 9" OTHER -c "echo shared"'`,
+		`FLAGS="-x -s" HOLD -c 'FLAGS="-s -n -E 9" OTHER -c "echo shared"'`,
+	} {
+		t.Run(line, func(t *testing.T) {
+			t.Parallel()
+			answer := func(holder string) string {
+				s := newScene(t, servers)
+				s.script("HOLD", holder)
+				s.script("OTHER", "unset ZOOCTL_LOCKS; "+holder)
+				out, _ := s.bash(line + "; echo status $?").Output()
+				return string(out)
+			}
+			want := answer(`[ "$1" != -- ] || shift; exec flock $FLAGS lockfile "$@"`)
+			if got := answer(`exec zooctl lock run $FLAGS $P "$@"`); got != want || strings.Contains(want, "status 127") {
+				t.Errorf("zooctl: %q\nflock:  %q", got, want)
+			}
+		})
+	}
+}
+
+func TestJobFindsZooctlWithoutPath(t *testing.T) {
+	s := newScene(t, ensemble(t))
+	t.Parallel()
+	s.run(`export PATH=/usr/bin:/bin
+		[ "$(./zooctl lock run $P -- sh -c 'zooctl ls /zookeeper' | head -n 1)" = config ]
+		[ "$(./zooctl cluster run -- zooctl ls /)" = zookeeper ]
+		[ "$(echo '! zooctl ls /zookeeper' | ./zooctl shell | head -n 1)" = config ]`)
+}
