@@ -17,8 +17,6 @@ import (
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/chaos"
-	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/recipes/group"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
@@ -87,22 +85,21 @@ that repeats the schedule. Apache's servers are only killed and paused.
 
 func runOn(cmd *cobra.Command, a *cli.App, wanted localcluster.Spec, faults *chaosFlag, argv []string) error {
 	ctx := cmd.Context()
-	run := runner.Command{Argv: argv, Stdin: a.In, Stdout: a.Out, Stderr: a.Err, Muffle: a.Mute, Tell: a.Notice}
+	run := cli.Child(a, argv, os.Environ())
 	if a.Shell.Script {
 		run.Stdin = nil // the lines that follow are not the command's
 	}
 	if err := run.Check(); err != nil {
 		return a.ChildResult(ctx, cmd, "", runner.Outcome{}, err)
 	}
-	c, conn, status, err := start(cmd, a, wanted)
+	c, status, err := start(cmd, a, wanted)
 	if err != nil {
 		return err
 	}
 	warnOfListen(a, status)
 	stopFaults := faults.start(ctx, a, c, status)
-	run.Env = withServers(os.Environ(), status)
-	// The session gives the command a guard, which ends it if this program is killed.
-	o, err := runner.Run(ctx, run, group.Presence{Session: conn})
+	run.Env = withServers(run.Env, status)
+	o, err := runner.Run(ctx, run, nil)
 	report := stopFaults()
 	if err != nil || o.Code != 0 {
 		logs := keepLogs(a, c)
@@ -113,20 +110,19 @@ func runOn(cmd *cobra.Command, a *cli.App, wanted localcluster.Spec, faults *cha
 	down, cancel := context.WithTimeout(context.WithoutCancel(ctx), downTime)
 	defer cancel()
 	failed := c.Down(down, false)
-	_ = conn.Close() // its servers are gone
 	if failed != nil {
 		a.Notice("the ensemble of the command did not shut down cleanly: " + failed.Error())
 	}
 	return a.ChildResult(ctx, cmd, "", o, err)
 }
 
-// start starts an ensemble that ends with this program, and connects to it.
-func start(cmd *cobra.Command, a *cli.App, wanted localcluster.Spec) (*localcluster.Cluster, *ops.Conn, localcluster.Status, error) {
+// start starts an ensemble that ends with this program.
+func start(cmd *cobra.Command, a *cli.App, wanted localcluster.Spec) (*localcluster.Cluster, localcluster.Status, error) {
 	ctx, cancel := a.WithTimeout(cmd.Context())
 	defer cancel()
 	source, err := seed.Open(ctx, a, cmd, &wanted)
 	if err != nil {
-		return nil, nil, localcluster.Status{}, err
+		return nil, localcluster.Status{}, err
 	}
 	defer source.Close()
 	c, status, err := localcluster.Attached(ctx, wanted)
@@ -134,15 +130,9 @@ func start(cmd *cobra.Command, a *cli.App, wanted localcluster.Spec) (*localclus
 		c, status, err = localcluster.Temporary(ctx, wanted)
 	}
 	if err != nil {
-		return nil, nil, status, a.ClusterError(ctx, cmd, "", err)
+		return nil, status, a.ClusterError(ctx, cmd, "", err)
 	}
-	conn, err := ops.Dial(ctx, ops.Config{Servers: status.Servers})
-	if err != nil {
-		down, cancel := context.WithTimeout(context.WithoutCancel(ctx), downTime)
-		defer cancel()
-		return nil, nil, status, a.ClusterError(ctx, cmd, "", errors.Join(err, c.Down(down, false)))
-	}
-	return c, conn, status, nil
+	return c, status, nil
 }
 
 // withServers returns an environment in which programs find the servers, and no others.

@@ -25,11 +25,12 @@ With --shared other holders with --shared may run at the same time, but no other
 Of several paths it takes all locks or none; two clients that take the same ones
 never wait for each other.
 
-CMD runs in a process group of its own. Signals are forwarded to the group; the
-lock is released after every process of the group has ended. If the session with
-the servers is lost, the group is ended before another client can get the lock, and
-the exit status is 79. If zooctl itself is killed, its guard process ends the group
-in the same way, and frees the lock at once.
+The job is CMD and, on Linux, all its descendants. Signals go to the job. If the
+session with the servers is lost, each process gets SIGTERM, and SIGKILL after --grace,
+before another client can get the lock; the exit status is 79. If zooctl itself is killed,
+its guard process ends the job in the same way, and frees the lock at once. When CMD
+ends by itself, the rest of its process group has --grace to finish and is then ended;
+daemons live on: see --leftovers. -s, -x, -c, -n, -w and -E are those of flock.
 
 CMD finds the path of the lock in ZOOCTL_LOCK_PATH, the holder's znode in
 ZOOCTL_LOCK_NODE, the ensemble in ZOOCTL_SERVERS, and in ZOOCTL_FENCE a number
@@ -80,7 +81,9 @@ exists meanwhile.` + cli.LateWritesHelp,
 	})
 	lock.add(cmd, holding.Lock())
 	flags := cmd.Flags()
-	flags.BoolVar(&shared, "shared", false, "run at the same time as other holders with --shared")
+	flags.BoolVarP(&shared, "shared", "s", false, "run at the same time as other holders with --shared")
+	spec.Negation(flags, &shared, "exclusive", "x", "run alone, which is the default; undoes an earlier --shared")
+	cli.ShellLineFlag(cmd)
 	flags.Var(&lock.Layout, "layout", "with --shared, `LAYOUT` kazoo shares the lock with kazoo's ReadLock; curator, kazoo or both")
 	spec.Choices(flags, "layout", recipes.Curator, recipes.Kazoo, recipes.Both)
 	flags.BoolVar(&lock.Strict, "strict-layout", false, "fail if a client in the queue does not wait for this lock")
