@@ -14,6 +14,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/gate"
+	"github.com/zooctl/zooctl/cmd/internal/localfile"
 	"github.com/zooctl/zooctl/cmd/internal/side"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/sdnotify"
@@ -159,7 +160,7 @@ func stateOf(name string) uint64 {
 		return 0
 	}
 	h := fnv.New64a()
-	_ = filepath.WalkDir(linkTarget(name), func(name string, e fs.DirEntry, err error) error { // what cannot be read is part of the state
+	_ = filepath.WalkDir(localfile.LinkTarget(name), func(name string, e fs.DirEntry, err error) error { // what cannot be read is part of the state
 		if err == nil {
 			info, failed := e.Info()
 			if err = failed; err == nil {

@@ -161,13 +161,13 @@ func writeLocal(ctx context.Context, cmd *cobra.Command, s side.Side, tree backu
 	info, err := os.Stat(s.Path)
 	exists := err == nil
 	if !s.Marked || strings.HasSuffix(s.Path, "/") || (exists && info.IsDir()) {
-		written, err = backup.WriteFolder(ctx, linkTarget(s.Path), tree, bar.Show)
+		written, err = backup.WriteFolder(ctx, localfile.LinkTarget(s.Path), tree, bar.Show)
 		return written, localfile.NotWritten(s.Path, err)
 	}
 	if exists && !overwrite {
 		return written, &cli.Failure{Op: cli.CommandName(cmd), Path: s.Path, Err: fmt.Errorf("%w: the file exists", cli.ErrNotWritten), Hint: "--overwrite replaces it"}
 	}
-	kept, err := replaceBackup(s.Path, func(f *os.File) (complete bool, err error) {
+	kept, err := localfile.ReplaceBackup(s.Path, func(f *os.File) (complete bool, err error) {
 		out := bufio.NewWriterSize(f, 64<<10)
 		written, err = backup.Write(ctx, tree, out, formatOf(s.Path, backup.Format{YAML: true}), bar.Show)
 		return written.Denied == 0, errors.Join(err, out.Flush())

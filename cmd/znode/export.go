@@ -104,7 +104,7 @@ func exportFile(ctx context.Context, a *cli.App, conn *ops.Conn, path, name stri
 	opts.Format = formatOf(name, opts.Format)
 	var s backup.Summary
 	var unread ops.Failures
-	kept, err := replaceBackup(name, func(f *os.File) (complete bool, err error) {
+	kept, err := localfile.ReplaceBackup(name, func(f *os.File) (complete bool, err error) {
 		s, err = exportUntilStable(ctx, conn, path, f, opts)
 		if failures, partial := errors.AsType[ops.Failures](err); partial {
 			unread = failures
@@ -129,7 +129,7 @@ func exportUntilStable(ctx context.Context, conn *ops.Conn, path string, f *os.F
 		out := bufio.NewWriterSize(f, 64<<10)
 		s, err := backup.Export(ctx, conn, path, out, opts)
 		err = cmp.Or(out.Flush(), err)
-		if !opts.Stable || s.Stable || err != nil || try == maxExports || !isRegularFile(f) { // a pipe takes one attempt
+		if !opts.Stable || s.Stable || err != nil || try == maxExports || !localfile.IsRegular(f) { // a pipe takes one attempt
 			return s, err
 		}
 		if _, err := f.Seek(0, io.SeekStart); err != nil {
@@ -143,7 +143,7 @@ func exportUntilStable(ctx context.Context, conn *ops.Conn, path string, f *os.F
 
 func exportToStdout(ctx context.Context, a *cli.App, conn *ops.Conn, path string, opts backup.ExportOptions) error {
 	bar := a.Progress("exported", 0)
-	if isRegularFile(a.Out) { // the reader of a pipe may write to the terminal, too
+	if localfile.IsRegular(a.Out) { // the reader of a pipe may write to the terminal, too
 		opts.Progress = bar.Show
 	}
 	out := bufio.NewWriterSize(a.Out, 64<<10)

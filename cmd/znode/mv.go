@@ -93,7 +93,7 @@ func move(ctx context.Context, cmd *cobra.Command, from, to side.Side, opts back
 		if _, err := writeLocal(ctx, cmd, to, source, false); err != nil {
 			return err
 		}
-		return localfile.NotWritten(to.Path, syncFiles(to.Path)) // they are about to be the only copy
+		return localfile.NotWritten(to.Path, localfile.Sync(to.Path)) // they are about to be the only copy
 	})
 	if err == nil { // also with --quiet: TO may be a znode with a forgotten "/"
 		fmt.Fprintf(from.App.Err, "zooctl: moved %d znodes out of the ensemble to the local file or folder %s\n", source.Len(), render.Escape(to.Path))

@@ -1,4 +1,4 @@
-package znode
+package localfile
 
 import (
 	"errors"
@@ -7,13 +7,12 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/zooctl/zooctl/cmd/internal/localfile"
 	"github.com/zooctl/zooctl/internal/atomicfile"
 )
 
-// replaceBackup replaces a file when write has written all of it. Incomplete content may become a new file,
+// ReplaceBackup replaces a file when write has written all of it. Incomplete content may become a new file,
 // but never replaces an earlier backup: kept is true then.
-func replaceBackup(name string, write func(*os.File) (complete bool, err error)) (kept bool, err error) {
+func ReplaceBackup(name string, write func(*os.File) (complete bool, err error)) (kept bool, err error) {
 	if info, err := os.Stat(name); err == nil && !info.Mode().IsRegular() { // /dev/stdout, or a pipe
 		return false, writeDevice(name, func(f *os.File) error {
 			_, err := write(f)
@@ -34,21 +33,21 @@ func replaceBackup(name string, write func(*os.File) (complete bool, err error))
 	if kept {
 		return true, nil
 	}
-	return false, localfile.NotWritten(name, err)
+	return false, NotWritten(name, err)
 }
 
 // writeDevice writes to a device or pipe, which cannot be replaced.
 func writeDevice(name string, write func(*os.File) error) error {
 	f, err := os.OpenFile(name, os.O_WRONLY, 0)
 	if err != nil {
-		return localfile.NotWritten(name, err)
+		return NotWritten(name, err)
 	}
-	return localfile.NotWritten(name, errors.Join(write(f), f.Close()))
+	return NotWritten(name, errors.Join(write(f), f.Close()))
 }
 
-// syncFiles writes a file, or a folder with its content, through to the disk.
-func syncFiles(name string) error {
-	name = filepath.Clean(linkTarget(name))
+// Sync writes a file, or a folder with its content, through to the disk.
+func Sync(name string) error {
+	name = filepath.Clean(LinkTarget(name))
 	err := filepath.WalkDir(name, func(name string, e fs.DirEntry, err error) error {
 		if err != nil || (!e.IsDir() && !e.Type().IsRegular()) {
 			return err
@@ -72,15 +71,16 @@ func syncFile(name string, isDir bool) error {
 	return errors.Join(f.Sync(), f.Close())
 }
 
-// linkTarget resolves the symbolic links in the name of a file, if the file exists.
-func linkTarget(name string) string {
+// LinkTarget resolves the symbolic links in the name of a file, if the file exists.
+func LinkTarget(name string) string {
 	if target, err := filepath.EvalSymlinks(name); err == nil {
 		return target
 	}
 	return name
 }
 
-func isRegularFile(w io.Writer) bool {
+// IsRegular reports whether w is a file, and no pipe or terminal.
+func IsRegular(w io.Writer) bool {
 	f, ok := w.(*os.File)
 	if !ok {
 		return false
