@@ -72,7 +72,7 @@ what changes in the file or folder. It keeps trying if there is no server or the
 				return err
 			}
 			if watch {
-				return w.keep(a, cmd, g)
+				return w.keepApplying(a, cmd, g)
 			}
 			n, err := w.apply(a, cmd, g)
 			if !hasAnswer(err) {
