@@ -27,10 +27,7 @@ var commandGroups = []string{
 }
 
 // declaringHelpers are the packages below cmd/internal that declare flags or commands.
-var declaringHelpers = []string{"cmd/internal/spec", "cmd/internal/walkflags"}
-
-// stillKnowTheCommandLine are packages of logic that import cmd/cli or cobra.
-var stillKnowTheCommandLine = []string{"cmd/internal/side", "cmd/internal/seed"}
+var declaringHelpers = []string{"cmd/internal/sideflags", "cmd/internal/spec", "cmd/internal/walkflags"}
 
 // sharedLibraries may be imported by several packages.
 var sharedLibraries = []string{
@@ -61,7 +58,7 @@ func brokenRule(pkg, imp string) string {
 		return "imports point down"
 	case within(imp, commandGroups...) && pkg != "cmd" && !within(imp, pkg) && !within(pkg, imp):
 		return "only cmd imports the groups of commands"
-	case declares && (from != "cmd" || (within(pkg, "cmd/internal") && !within(pkg, declaringHelpers...) && !within(pkg, stillKnowTheCommandLine...))):
+	case declares && (from != "cmd" || (within(pkg, "cmd/internal") && !within(pkg, declaringHelpers...))):
 		return "logic knows no command line"
 	case within(pkg, "localcluster/server") && ours && !within(imp, "localcluster/server", "ops/wire", "internal"):
 		return "the server shares only the protocol with the client"

@@ -10,7 +10,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/datadir"
 	"github.com/zooctl/zooctl/cmd/internal/exit"
-	"github.com/zooctl/zooctl/cmd/internal/side"
+	"github.com/zooctl/zooctl/cmd/internal/sideflags"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 )
@@ -57,15 +57,17 @@ the files that the three newest snapshots do not need. It repairs and deletes no
 			if path != "/" {
 				return cli.UsageErrorf(cmd, "check reads all of %s: leave out :%s", name, path)
 			}
-			dir, err := side.OpenDir(a, cmd, name)
+			ctx, cancel := a.WithTimeout(cmd.Context())
+			defer cancel()
+			env := sideflags.Env(a, cmd)
+			dir, err := env.OpenDir(ctx, name)
 			if err != nil {
 				return err
 			}
-			ctx, cancel := a.WithTimeout(cmd.Context())
-			defer cancel()
+			defer dir.Close()
 			report, err := dir.Check(ctx)
 			if err != nil {
-				return side.DiskFailure(cmd, name, err)
+				return env.DiskFailure(name, err)
 			}
 			if err := a.Print(diskReportView(a, report)); err != nil || report.Sound() {
 				return err

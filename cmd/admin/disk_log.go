@@ -10,6 +10,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/datadir"
 	"github.com/zooctl/zooctl/cmd/internal/exit"
 	"github.com/zooctl/zooctl/cmd/internal/side"
+	"github.com/zooctl/zooctl/cmd/internal/sideflags"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -44,21 +45,23 @@ Log names each place where transactions are damaged or missing, prints all other
 			if err != nil {
 				return err
 			}
-			dir, err := side.OpenDir(a, cmd, name)
+			ctx, cancel := a.WithTimeout(cmd.Context())
+			defer cancel()
+			env := sideflags.Env(a, cmd)
+			dir, err := env.OpenDir(ctx, name)
 			if err != nil {
 				return err
 			}
-			ctx, cancel := a.WithTimeout(cmd.Context())
-			defer cancel()
+			defer dir.Close()
 			var damage damageList
 			err = a.Print(changesView(a, damage.takeFrom(dir.Changes(ctx, filter))))
 			if damage.failure != nil {
-				return side.DiskFailure(cmd, name, damage.failure)
+				return env.DiskFailure(name, damage.failure)
 			}
 			if err != nil {
 				return err
 			}
-			return damage.report(a, cmd, name)
+			return damage.report(a, env, name)
 		},
 	}
 	cmd.Flags().StringVar(&flags.session, "session", "", "only the transactions of the session `ID`")
@@ -119,10 +122,10 @@ func (d *damageList) takeFrom(changes iter.Seq2[*datadir.Change, error]) iter.Se
 	}
 }
 
-func (d *damageList) report(a *cli.App, cmd *cobra.Command, name string) error {
+func (d *damageList) report(a *cli.App, env *side.Env, name string) error {
 	for _, bad := range d.places {
 		if bad.MayHide() {
-			a.ShowProblem(a.Explain(side.DiskFailure(cmd, name, bad)))
+			a.ShowProblem(a.Explain(env.DiskFailure(name, bad)))
 		} else {
 			a.Notice(bad.Error())
 		}

@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/seed"
+	"github.com/zooctl/zooctl/cmd/internal/sideflags"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/localcluster"
@@ -45,7 +45,7 @@ In CMD, 'zooctl cluster kill leader' and the like work on this ensemble.
 runs. If CMD fails, stderr shows the faults and elections with their times, and the line
 that repeats the schedule. Apache's servers are only killed and paused.
 
-` + seed.Help,
+` + sideflags.SeedHelp,
 		Example: `  zooctl cluster run -- pytest
   zooctl cluster run --ports 2181 -- mvn test
   zooctl cluster run -n 3 --tick 10ms -- go test ./...
@@ -120,7 +120,7 @@ func runOn(cmd *cobra.Command, a *cli.App, wanted localcluster.Spec, faults *cha
 func start(cmd *cobra.Command, a *cli.App, wanted localcluster.Spec) (*localcluster.Cluster, localcluster.Status, error) {
 	ctx, cancel := a.WithTimeout(cmd.Context())
 	defer cancel()
-	source, err := seed.Open(ctx, a, cmd, &wanted)
+	source, err := sideflags.OpenSeed(ctx, a, cmd, &wanted)
 	if err != nil {
 		return nil, localcluster.Status{}, err
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/seed"
+	"github.com/zooctl/zooctl/cmd/internal/sideflags"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/localcluster"
@@ -31,7 +31,7 @@ others; --ports asks for certain ones. --listen opens these ports, and no others
 containers and other machines. A stopped cluster keeps its ports and its address:
 no new cluster takes them, and the two flags move it with its data.
 
-` + seed.Help + `
+` + sideflags.SeedHelp + `
 A cluster that exists takes no seed.
 
 With '-o env' the answer is what a shell evaluates to use the ensemble: the variables
@@ -61,10 +61,10 @@ run side by side each take one with --unique.`,
 			}
 			ctx, cancel := a.WithTimeout(cmd.Context())
 			defer cancel()
-			if seed.Given(cmd) && exists(wanted.Name) { // Up would refuse it only after the source is read
+			if sideflags.HasSeed(cmd) && exists(wanted.Name) { // Up would refuse it only after the source is read
 				return cli.UsageErrorf(cmd, "cluster %[1]s exists, and --seed is for a new one: give another name, or remove it with 'zooctl cluster down %[1]s'", wanted.Name)
 			}
-			source, err := seed.Open(ctx, a, cmd, &wanted)
+			source, err := sideflags.OpenSeed(ctx, a, cmd, &wanted)
 			if err != nil {
 				return err
 			}

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/seed"
+	"github.com/zooctl/zooctl/cmd/internal/sideflags"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops/plaintext"
@@ -25,7 +25,7 @@ func specFlags(a *cli.App, cmd *cobra.Command, wanted *localcluster.Spec) {
 	cmd.Flags().Var(&secret{value: &wanted.Super, getenv: a.Shell.Getenv}, "super", "the superuser, as USER:PASSWORD in a file or variable: `@FILE|env:VAR`")
 	cmd.Flags().StringVar(&wanted.Listen, "listen", "", "open the client ports on the IP `ADDRESS`, for containers; 0.0.0.0 is every address (127.0.0.1 for a new cluster)")
 	cmd.Flags().Var((*portList)(&wanted.Ports), "ports", "client `PORTS`, one for each server: 2181,2182,2183")
-	seed.AddFlags(cmd)
+	sideflags.AddSeed(cmd)
 }
 
 // portList is a flag with ports, separated by commas. It may be repeated.

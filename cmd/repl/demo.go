@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/seed"
+	"github.com/zooctl/zooctl/cmd/internal/sideflags"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/localcluster"
 )
@@ -32,7 +32,7 @@ stdin one after the other, and exits with the status of the first that fails.
 On a terminal the ensemble starts with a small application below /shop: a configuration, a group,
 a held lock and a queue. Other terminals reach it as the local cluster "demo".
 
-` + seed.Help,
+` + sideflags.SeedHelp,
 		Example: `  zooctl demo
   zooctl demo --seed disk:/backups/zookeeper --at 12:00
   printf 'create /a hello\nget /a\n' | zooctl demo -n 1`,
@@ -48,11 +48,11 @@ a held lock and a queue. Other terminals reach it as the local cluster "demo".
 			if wanted.Size < 1 {
 				return cli.UsageErrorf(cmd, "-n %d: an ensemble has at least 1 server", wanted.Size)
 			}
-			if empty && seed.Given(cmd) {
+			if empty && sideflags.HasSeed(cmd) {
 				return cli.UsageErrorf(cmd, "--empty and --seed are both given")
 			}
 			typed := a.CanPrompt() && a.Terminal
-			source, err := seed.Open(cmd.Context(), a, cmd, &wanted)
+			source, err := sideflags.OpenSeed(cmd.Context(), a, cmd, &wanted)
 			if err != nil {
 				return err
 			}
@@ -63,7 +63,7 @@ a held lock and a queue. Other terminals reach it as the local cluster "demo".
 			}
 			a.Shell.Demo = cluster
 			a.UseEnsemble(cli.Ensemble{Servers: strings.Join(status.Servers, ",")})
-			code := runDemo(cmd.Context(), a, status, reach, typed && !empty && !seed.Given(cmd))
+			code := runDemo(cmd.Context(), a, status, reach, typed && !empty && !sideflags.HasSeed(cmd))
 			a.Shell.Close()
 			a.Shell.Demo = nil
 			ctx, cancel := context.WithTimeout(context.WithoutCancel(cmd.Context()), cleanupTime)
@@ -79,7 +79,7 @@ a held lock and a queue. Other terminals reach it as the local cluster "demo".
 	spec.Choices(cmd.Flags(), "engine", "embedded", "apache")
 	spec.FileVar(cmd.Flags(), &wanted.Dist, "dist", "", "apache: the distribution in the folder `DIR`")
 	cmd.Flags().BoolVar(&empty, "empty", false, "start without the application")
-	seed.AddFlags(cmd)
+	sideflags.AddSeed(cmd)
 	return cmd
 }
 

@@ -23,31 +23,32 @@ The source may also be a subtree: CONTEXT:/PATH, HOST:PORT/PATH, or :/PATH in th
 /PATH alone is a subtree if no local file or folder has that name.` + side.DiskHelp
 
 // parseSource reads the first argument of plan and apply.
-func parseSource(a *cli.App, args []string) side.Side {
+func parseSource(env *side.Env, args []string) side.Side {
 	_, err := os.Lstat(args[0])
 	// Without a PATH, a subtree of this ensemble would be applied to itself.
 	mayBeZnode := errors.Is(err, fs.ErrNotExist) && len(args) == 2 && ops.CheckPath(args[0]) == nil
 	if err == nil || (strings.HasPrefix(args[0], "/") && !mayBeZnode) {
-		return side.Side{App: a, Path: args[0]}
+		return env.File(args[0])
 	}
-	return side.Parse(a, args[0])
+	return env.Parse(args[0])
 }
 
 // openSource returns the source as it is now, and notes which of its znodes cannot be read.
 func (w *applyFlags) openSource(a *cli.App, cmd *cobra.Command) (backup.Tree, func(), error) {
+	env := w.source.Env
 	if w.source.Local() {
-		return side.OpenLocal(a, cmd, w.source.Path, w.opts.Path)
+		return env.OpenLocal(cmd.Context(), w.source.Path, w.opts.Path)
 	}
 	ctx, cancel := a.WithTimeout(cmd.Context())
 	defer cancel()
 	if w.source.Disk != "" {
-		return side.Trusted(w.source.Snapshot(ctx, cmd, side.Side{App: a}, backup.Ignore{}))
+		return side.Trusted(w.source.Snapshot(ctx, env.File(""), backup.Ignore{}))
 	}
-	target := side.Side{App: a, Znode: true, Path: cmp.Or(w.opts.Path, w.source.Path)}
+	target := env.Subtree(cmp.Or(w.opts.Path, w.source.Path))
 	if err := refuseOverlap(ctx, cmd, w.source, target); err != nil {
 		return nil, nil, err
 	}
-	tree, closeTree, err := w.source.Snapshot(ctx, cmd, target, backup.Ignore{Paths: w.opts.Ignore.Paths})
+	tree, closeTree, err := w.source.Snapshot(ctx, target, backup.Ignore{Paths: w.opts.Ignore.Paths})
 	if !hasAnswer(err) {
 		return nil, nil, err
 	}
@@ -57,11 +58,11 @@ func (w *applyFlags) openSource(a *cli.App, cmd *cobra.Command) (backup.Tree, fu
 
 // refuseOverlap keeps --prune from deleting its source, and --watch from copying its own copies.
 func refuseOverlap(ctx context.Context, cmd *cobra.Command, from, to side.Side) error {
-	source, err := from.App.Conn(ctx)
+	source, err := from.Ensemble.Conn(ctx)
 	if err != nil {
 		return err
 	}
-	target, err := to.App.Conn(ctx)
+	target, err := to.Ensemble.Conn(ctx)
 	if err != nil {
 		return err
 	}

@@ -16,7 +16,8 @@ import (
 // keepApplying applies the tree after each change, of the ensemble or of the files, until the command is ended.
 func (w *applyFlags) keepApplying(a *cli.App, cmd *cobra.Command, g *gate.Gate) error {
 	a.KeepTrying()
-	w.source.App.KeepTrying()
+	w.source.Ensemble.KeepTrying()
+	w.source.SkipQuotas = true // it would repeat them in each round
 	first, firstErr := w.apply(a, cmd, g)
 	if firstErr != nil && !reconcile.IsRace(firstErr) { // a mistake in the command line, perhaps
 		return firstErr
@@ -25,11 +26,11 @@ func (w *applyFlags) keepApplying(a *cli.App, cmd *cobra.Command, g *gate.Gate) 
 		return err
 	}
 	cfg := reconcile.Config{File: w.file, FilePause: time.Second, RetryAfter: 10 * time.Second, Notice: a.Notice}
-	for _, s := range []side.Side{{App: a, Znode: true, Path: w.opts.Path}, w.source} {
+	for _, s := range []side.Side{w.source.Subtree(w.opts.Path), w.source} {
 		if !s.Znode {
 			continue
 		}
-		dial, err := s.App.Redialer(cmd.Context())
+		dial, err := s.Ensemble.Redialer(cmd.Context())
 		if err != nil {
 			return err
 		}

@@ -6,8 +6,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/datadir"
 	"github.com/zooctl/zooctl/cmd/internal/exit"
 	"github.com/zooctl/zooctl/cmd/internal/side"
+	"github.com/zooctl/zooctl/cmd/internal/sideflags"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops/backup"
@@ -21,8 +23,8 @@ func newDiff(a *cli.App) *cobra.Command {
 		Long: `Diff compares the data and ACLs of all znodes of two sides, and prints what would make A
 like B: a line for each znode to create, change or delete, and below it what is different.
 JSON is compared by field, so that its form does not matter. The exit status is 1 if the
-sides differ. Ephemeral znodes are left out, and so are ACLs that a folder or an
-'export --no-acl' does not name. A znode that may not be read, or could not be when a file
+sides differ. Ephemeral znodes count only between two data directories. ACLs that a folder or an
+'export --no-acl' does not name are left out. A znode that may not be read, or could not be when a file
 was exported, is named, and the exit status is 77.` + side.Help,
 		Example: `  zooctl diff prod:/app stage:/app --ignore .host --ignore '/app/*/lock'
   zooctl diff /app @yesterday.yaml`,
@@ -38,14 +40,15 @@ was exported, is named, and the exit status is 77.` + side.Help,
 			}
 			ctx, cancel := a.WithTimeout(cmd.Context())
 			defer cancel()
-			sides := [2]side.Side{side.Parse(a, args[0]), side.Parse(a, args[1])}
-			if err := side.CheckAt(cmd, sides[:]...); err != nil {
+			env := sideflags.Env(a, cmd)
+			sides := [2]side.Side{env.Parse(args[0]), env.Parse(args[1])}
+			if err := env.CheckAt(sides[:]...); err != nil {
 				return err
 			}
 			var trees [2]backup.Tree
 			var diverged error
 			for i, s := range sides {
-				tree, closeTree, err := s.Open(ctx, cmd, sides[1-i])
+				tree, closeTree, err := s.Open(ctx, sides[1-i])
 				if side.Diverged(err) {
 					a.Notice(err.Error())
 					diverged = err
@@ -53,6 +56,9 @@ was exported, is named, and the exit status is 77.` + side.Help,
 					return err
 				}
 				defer closeTree()
+				if stored, ok := tree.(*datadir.Subtree); ok { // a replica may have kept one after the end of its session
+					stored.ListsEphemerals = sides[1-i].Disk != ""
+				}
 				trees[i] = tree
 			}
 			bar := a.Progress("compared", 0)
@@ -79,7 +85,7 @@ was exported, is named, and the exit status is 77.` + side.Help,
 		},
 	}
 	cmd.Flags().StringArrayVar(&ignore, "ignore", nil, ignoreHelp+", or .FIELD of JSON; repeatable")
-	side.AddAt(cmd)
+	sideflags.AddAt(cmd)
 	return cmd
 }
 

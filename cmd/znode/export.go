@@ -5,19 +5,17 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"os"
-	"path/filepath"
-	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/exit"
 	"github.com/zooctl/zooctl/cmd/internal/localfile"
-	"github.com/zooctl/zooctl/cmd/internal/side"
+	"github.com/zooctl/zooctl/cmd/internal/sideflags"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
+	"github.com/zooctl/zooctl/cmd/internal/transfer"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
@@ -66,7 +64,7 @@ creates persistent znodes. The file keeps sequence counters. Quotas are named, b
 			opts.Omit = ignore.Paths
 			opts.NoACL = opts.NoACL || ignore.ACL
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
-				side.WarnOfQuotas(ctx, a, conn, path)
+				sideflags.Env(a, cmd).WarnOfQuotas(ctx, conn, path)
 				if len(args) == 1 {
 					return exportToStdout(ctx, a, conn, path, opts)
 				}
@@ -81,19 +79,6 @@ creates persistent znodes. The file keeps sequence counters. Quotas are named, b
 	return cmd
 }
 
-// formatOf returns the format that the name of a file asks for, or else format.
-func formatOf(name string, format backup.Format) backup.Format {
-	name, format.Zstd = strings.CutSuffix(name, ".zst")
-	name, format.Gzip = strings.CutSuffix(name, ".gz")
-	switch filepath.Ext(name) {
-	case ".yaml", ".yml":
-		format.YAML = true
-	case ".json", ".jsonl", ".ndjson":
-		format.YAML = false
-	}
-	return format
-}
-
 // maxExports limits the attempts at a stable export.
 const maxExports = 3
 
@@ -101,7 +86,7 @@ const maxExports = 3
 func exportFile(ctx context.Context, a *cli.App, conn *ops.Conn, path, name string, opts backup.ExportOptions) error {
 	bar := a.Progress("exported", 0)
 	opts.Progress = bar.Show
-	opts.Format = formatOf(name, opts.Format)
+	opts.Format = transfer.FormatOf(name, opts.Format)
 	var s backup.Summary
 	var unread ops.Failures
 	kept, err := localfile.ReplaceBackup(name, func(f *os.File) (complete bool, err error) {
@@ -161,16 +146,10 @@ func exportToStdout(ctx context.Context, a *cli.App, conn *ops.Conn, path string
 
 // reportExport tells the user what the file lacks.
 func reportExport(a *cli.App, path string, stable bool, s backup.Summary, err error) error {
-	warnOfHiddenHashes(a, s)
+	transfer.WarnOfHiddenHashes(a.Notice, s)
 	if err != nil || !stable || s.Stable {
 		return err
 	}
 	a.ShowProblem(cli.Problem{Op: "export", Path: path, Reason: "the subtree has changed during the export, so the file may mix two states", Code: exit.No})
 	return cli.Reported(exit.No)
-}
-
-func warnOfHiddenHashes(a *cli.App, s backup.Summary) {
-	if s.Hidden > 0 {
-		a.Notice(fmt.Sprintf("%d ACL entries have no password hash, because this session has no ADMIN permission: 'import' needs --map-acl for them", s.Hidden))
-	}
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/exit"
 	"github.com/zooctl/zooctl/cmd/internal/gate"
 	"github.com/zooctl/zooctl/cmd/internal/side"
+	"github.com/zooctl/zooctl/cmd/internal/sideflags"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/lazyregexp"
@@ -107,22 +108,23 @@ hidden from the exporting client. OLD and NEW are SCHEME:ID; 'auth:' stands for 
 	cmd.Flags().BoolVar(&opts.DryRun, "dry-run", false, "change nothing, and print what would change")
 	addMapACL(cmd, &maps)
 	addMaxAdvance(cmd, &opts.MaxAdvance)
-	side.AddAt(cmd)
+	sideflags.AddAt(cmd)
 	return cmd
 }
 
 // openImported opens a file, a folder or a data directory.
 func openImported(a *cli.App, cmd *cobra.Command, name, root string) (backup.Tree, func(), error) {
-	source := side.Parse(a, name)
-	if err := side.CheckAt(cmd, source); err != nil {
+	env := sideflags.Env(a, cmd)
+	source := env.Parse(name)
+	if err := env.CheckAt(source); err != nil {
 		return nil, nil, err
 	}
 	if source.Disk == "" {
-		return side.OpenLocal(a, cmd, name, root)
+		return env.OpenLocal(cmd.Context(), name, root)
 	}
 	ctx, cancel := a.WithTimeout(cmd.Context())
 	defer cancel()
-	return side.Trusted(source.Snapshot(ctx, cmd, side.Side{App: a}, backup.Ignore{}))
+	return side.Trusted(source.Snapshot(ctx, env.File(""), backup.Ignore{}))
 }
 
 // runImport carries a plan out and prints its result.

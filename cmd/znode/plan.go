@@ -12,6 +12,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/exit"
 	"github.com/zooctl/zooctl/cmd/internal/gate"
 	"github.com/zooctl/zooctl/cmd/internal/side"
+	"github.com/zooctl/zooctl/cmd/internal/sideflags"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
@@ -34,17 +35,18 @@ func (w *applyFlags) add(cmd *cobra.Command) {
 	cmd.Flags().StringArrayVar(&w.ignore, "ignore", nil, ignoreHelp+"; repeatable")
 	addMapACL(cmd, &w.maps)
 	addMaxAdvance(cmd, &w.opts.MaxAdvance)
-	side.AddAt(cmd)
+	sideflags.AddAt(cmd)
 }
 
 // parse reads the arguments.
 func (w *applyFlags) parse(a *cli.App, cmd *cobra.Command, args []string) error {
 	w.opts.Overwrite = true
-	w.source = parseSource(a, args)
+	env := sideflags.Env(a, cmd)
+	w.source = parseSource(env, args)
 	if w.source.Local() {
 		w.file = w.source.Path
 	}
-	if err := side.CheckAt(cmd, w.source); err != nil {
+	if err := env.CheckAt(w.source); err != nil {
 		return err
 	}
 	if err := refuseEmpty(cmd, args); err != nil {

@@ -10,31 +10,15 @@ import (
 	"os"
 	"strings"
 
-	"github.com/spf13/cobra"
-
-	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/side"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
 )
 
-// Help is a paragraph for the help of commands with --seed.
-const Help = `--seed fills the new ensemble from an exported file, a folder, CONTEXT:/PATH, HOST:PORT/PATH
-or disk:DIR, which it only reads. ACLs are copied, but the servers do not enforce them.`
-
-// AddFlags gives cmd the flags --seed and --at.
-func AddFlags(cmd *cobra.Command) {
-	cmd.Flags().String("seed", "", "start with the znodes of `SIDE`: a file, a folder, CONTEXT:/PATH or disk:DIR")
-	side.AddAt(cmd)
-}
-
-// Given reports whether the line has --seed.
-func Given(cmd *cobra.Command) bool { return cmd.Flags().Changed("seed") }
-
 // Seed is an open source. The zero value stands for a line without --seed.
 type Seed struct {
-	app       *cli.App
+	env       *side.Env
 	name      string // as typed
 	tree      backup.Tree
 	closeTree func()
@@ -44,23 +28,14 @@ type Seed struct {
 
 // Open reads the whole source of --seed, so that a bad one fails before any server starts. It makes spec fill
 // the cluster from it. The caller closes the Seed when the cluster has started.
-func Open(ctx context.Context, a *cli.App, cmd *cobra.Command, spec *localcluster.Spec) (*Seed, error) {
-	name, _ := cmd.Flags().GetString("seed") // AddFlags has defined it
-	switch {
-	case !Given(cmd) && cmd.Flags().Changed("at"):
-		return nil, cli.UsageErrorf(cmd, "--at is for --seed disk:DIR")
-	case !Given(cmd):
-		return &Seed{}, nil
-	case name == "":
-		return nil, cli.UsageErrorf(cmd, "--seed is empty: want a file, a folder, CONTEXT:/PATH or disk:DIR")
-	}
-	s := &Seed{app: a, name: name, super: spec.Super}
+func Open(ctx context.Context, env *side.Env, name string, spec *localcluster.Spec) (*Seed, error) {
+	s := &Seed{env: env, name: name, super: spec.Super}
 	s.acls.x509 = spec.TLS || spec.Engine == "apache" || (spec.Engine == "" && spec.Dist != "")
 	var err error
-	s.tree, s.closeTree, err = side.Read(ctx, a, cmd, wholeEnsemble(a, name))
+	s.tree, s.closeTree, err = env.Read(ctx, wholeEnsemble(env, name))
 	if unread, partial := errors.AsType[ops.Failures](err); partial && len(unread) > 0 {
 		s.Close()
-		return nil, s.incomplete(cmd, unread)
+		return nil, s.incomplete(unread)
 	}
 	if err != nil {
 		return nil, err
@@ -76,14 +51,14 @@ func Open(ctx context.Context, a *cli.App, cmd *cobra.Command, spec *localcluste
 
 // wholeEnsemble returns the side for the bare name of a context or cluster, or for HOST:PORT, and any other
 // argument as it is.
-func wholeEnsemble(a *cli.App, arg string) string {
-	if _, err := os.Lstat(a.LocalPath(arg)); err == nil {
+func wholeEnsemble(env *side.Env, arg string) string {
+	if _, err := os.Lstat(env.LocalPath(arg)); err == nil {
 		return arg
 	}
-	if _, err := a.NamedEnsemble(arg); err == nil {
+	if env.IsEnsemble(arg) {
 		return arg + ":/"
 	}
-	if !strings.Contains(arg, "/") && side.Parse(a, arg+"/").Znode {
+	if !strings.Contains(arg, "/") && env.Parse(arg+"/").Znode {
 		return arg + "/"
 	}
 	return arg
@@ -97,15 +72,13 @@ func (s *Seed) Close() {
 }
 
 // incomplete refuses a live source with unreadable znodes: a command would take the rest for all of it.
-func (s *Seed) incomplete(cmd *cobra.Command, unread ops.Failures) error {
+func (s *Seed) incomplete(unread ops.Failures) error {
 	where := unread[0].Path
 	if len(unread) > 1 {
 		where += fmt.Sprintf(" and %d more", len(unread)-1)
 	}
-	return &cli.Failure{
-		Op: cli.CommandName(cmd), Err: fmt.Errorf("--seed %s: cannot read %s: %w", s.name, where, unread[0].Err),
-		Hint: "give the source an identity, or 'export' what is readable and seed from that file",
-	}
+	err := fmt.Errorf("--seed %s: cannot read %s: %w", s.name, where, unread[0].Err)
+	return s.env.Fail("", err, "give the source an identity, or 'export' what is readable and seed from that file")
 }
 
 // survey reads the tree to its end, and counts its ACLs.
@@ -134,15 +107,15 @@ func (s *Seed) fill(ctx context.Context, servers []string) error {
 	if err != nil {
 		return fmt.Errorf("--seed %s: %w", s.name, err)
 	}
-	s.app.Notice(s.summary(counts))
+	s.env.Notice(s.summary(counts))
 	for _, line := range append(s.acls.notices(s.super != ""), warnings...) {
-		s.app.Notice(line)
+		s.env.Notice(line)
 	}
 	return nil
 }
 
 func (s *Seed) write(ctx context.Context, conn *ops.Conn) (counts backup.Counts, warnings []string, err error) {
-	bar := s.app.Progress("seeded", 0)
+	bar := s.env.Progress("seeded", 0)
 	defer bar.Stop()
 	opts := backup.ImportOptions{Overwrite: true, MapACL: s.acls.storable, Progress: bar.Show} // only "/" exists
 	opts.OnMessage = func(line string) {

@@ -7,11 +7,10 @@ import (
 	"io/fs"
 	"runtime/debug"
 
-	"github.com/spf13/cobra"
-
-	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/datadir"
+	"github.com/zooctl/zooctl/cmd/internal/failure"
 	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/internal/shellquote"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
 )
@@ -24,62 +23,70 @@ disk:DIR or disk:DIR:/PATH reads a data directory of Apache ZooKeeper: see 'zooc
 // treeGCPercent applies while a replayed tree is in memory. By default, garbage could double that memory.
 const treeGCPercent = 25
 
-func (s Side) openDisk(ctx context.Context, cmd *cobra.Command) (backup.Tree, func(), error) {
+func (s Side) openDisk(ctx context.Context) (backup.Tree, func(), error) {
 	if err := ops.CheckPath(s.Path); err != nil {
-		return nil, nil, &cli.Failure{Op: cli.CommandName(cmd), Path: s.Path, Err: err}
+		return nil, nil, s.Fail(s.Path, err, "")
 	}
-	dir, err := OpenDir(s.App, cmd, s.Disk)
+	dir, err := s.OpenDir(ctx, s.Disk)
 	if err != nil {
 		return nil, nil, err
 	}
+	defer dir.Close()
 	before := debug.SetGCPercent(treeGCPercent)
 	closeTree := func() { debug.SetGCPercent(before) }
-	tree, err := dir.Load(ctx, s.Path, pointOf(cmd))
+	tree, err := dir.Load(ctx, s.Path, s.At)
 	if err != nil {
 		closeTree()
-		return nil, nil, DiskFailure(cmd, s.Disk, err)
+		return nil, nil, s.DiskFailure(s.Disk, err)
 	}
 	for _, note := range tree.Notes {
-		s.App.Notice(note)
+		s.Notice(note)
 	}
-	s.App.Notice(fmt.Sprintf("read %s up to %v", s.Disk, tree.At))
+	s.Notice(fmt.Sprintf("read %s up to %v", s.Disk, tree.At))
 	if tree.Wrong != nil {
-		return tree, closeTree, diverged{DiskFailure(cmd, s.Disk, tree.Wrong)}
+		return tree, closeTree, diverged{s.DiskFailure(s.Disk, tree.Wrong)}
 	}
 	return tree, closeTree, nil
 }
 
-// OpenDir finds the files of a data directory.
-func OpenDir(a *cli.App, cmd *cobra.Command, name string) (*datadir.Dir, error) {
-	dir, err := datadir.Open(cmd.Context(), name)
+// OpenDir finds the files of a data directory, which the caller closes.
+func (e *Env) OpenDir(ctx context.Context, name string) (*datadir.Dir, error) {
+	dir, err := datadir.Open(ctx, name)
 	if err != nil {
-		return nil, DiskFailure(cmd, name, err)
+		return nil, e.DiskFailure(name, err)
 	}
 	if pid := dir.Writer(); pid != 0 {
-		a.Notice(fmt.Sprintf("a server (process %d) is using %s: the last transactions may not be committed yet", pid, name))
+		e.Notice(fmt.Sprintf("a server (process %d) is using %s: the last transactions may not be committed yet", pid, name))
 	}
 	return dir, nil
 }
 
 // DiskFailure gives an error about a data directory its exit code and hint.
-func DiskFailure(cmd *cobra.Command, name string, err error) error {
-	failure := &cli.Failure{Op: cli.CommandName(cmd), Path: name, Err: err}
+func (e *Env) DiskFailure(name string, err error) error {
 	if bad, ok := errors.AsType[*fs.PathError](err); ok {
-		return &cli.Failure{Op: failure.Op, Err: cli.InputFileError(bad.Path, bad)}
+		return e.Fail("", failure.InputFileError(bad.Path, bad), "")
 	}
+	var hint string
 	if bad, ok := errors.AsType[*datadir.Incomplete](err); ok && bad.Last != 0 {
-		failure.Hint = fmt.Sprintf("the tree is known up to --at %#x; 'zooctl disk check' says more", bad.Last)
+		hint = fmt.Sprintf("the tree is known up to --at %#x; 'zooctl disk check %s' says more", bad.Last, shellquote.InHint(name))
+	}
+	if absent, ok := errors.AsType[*datadir.Absent](err); ok {
+		hint = absentHint(name, absent)
 	}
 	if _, ok := errors.AsType[*datadir.Damage](err); ok { // it names its file
-		failure.Path = ""
+		name = ""
 	}
-	switch {
-	case errors.Is(err, ops.ErrNoNode):
-		failure.Hint = "'zooctl disk log DIR PATH' shows the zxid of its delete; give --at that zxid minus 1"
-	case errors.Is(err, datadir.ErrData):
-		failure.Err = errtext.New(cli.ErrInput, "%v", err)
+	if errors.Is(err, datadir.ErrData) {
+		err = errtext.New(failure.ErrInput, "%v", err)
 	}
-	return failure
+	return e.Fail(name, err, hint)
+}
+
+func absentHint(dir string, e *datadir.Absent) string {
+	if e.Deletion == nil {
+		return fmt.Sprintf("'zooctl disk log %s %s' shows what the logs have about it", shellquote.InHint(dir), shellquote.InHint(e.Path))
+	}
+	return fmt.Sprintf("%v; --at before-delete reads it as it was before, like --at %v", e.Deletion, e.Deletion.Before())
 }
 
 // diverged comes with a tree that a server would have, and that differs from its leader's.
@@ -103,7 +110,7 @@ func Trusted(tree backup.Tree, closeTree func(), err error) (backup.Tree, func()
 }
 
 // forgotDisk refuses a file or folder of Apache ZooKeeper that is named like an export.
-func forgotDisk(cmd *cobra.Command, name string, kind datadir.Kind) error {
+func (e *Env) forgotDisk(name string, kind datadir.Kind) error {
 	hint := fmt.Sprintf("disk:%s reads it", name)
 	switch {
 	case name == "-":
@@ -112,5 +119,5 @@ func forgotDisk(cmd *cobra.Command, name string, kind datadir.Kind) error {
 		hint = fmt.Sprintf("'zooctl disk log %s' lists its transactions, and disk:DIR reads the tree of its data directory", name)
 	}
 	err := errtext.New(backup.ErrFormat, "it is a %s of Apache ZooKeeper, not an export", kind)
-	return &cli.Failure{Op: cli.CommandName(cmd), Path: name, Err: err, Hint: hint}
+	return e.Fail(name, err, hint)
 }

@@ -2,13 +2,11 @@ package side
 
 import (
 	"errors"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
 
-	"github.com/spf13/cobra"
-
-	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/config"
 	"github.com/zooctl/zooctl/cmd/internal/datadir"
 )
@@ -33,7 +31,7 @@ func (p *Point) String() string {
 	if p.IsZero() {
 		return ""
 	}
-	if p.Zxid == 0 {
+	if !p.Time.IsZero() {
 		return p.Time.Format(time.RFC3339Nano) // the same moment in every time zone
 	}
 	return p.Point.String()
@@ -87,27 +85,22 @@ func lastTimeOfDay(clock, now time.Time) time.Time {
 	return t
 }
 
-// AddAt gives cmd the flag --at, which applies to each of its sides that is a data directory.
-func AddAt(cmd *cobra.Command) {
-	cmd.Flags().Var(new(Point), "at", "read a disk: side as it was at `ZXID|TIME`")
+// At is the value of --at: a [Point], or "before-delete".
+type At struct{ Point }
+
+// Set parses s.
+func (a *At) Set(s string) error {
+	if before := (datadir.Point{BeforeDelete: true}); s == before.String() {
+		a.Point.Point = before
+		return nil
+	}
+	return a.Point.Set(s)
 }
 
 // CheckAt refuses --at if none of the sides is a data directory.
-func CheckAt(cmd *cobra.Command, sides ...Side) error {
-	for _, s := range sides {
-		if s.Disk != "" {
-			return nil
-		}
+func (e *Env) CheckAt(sides ...Side) error {
+	if e.At.IsZero() || slices.ContainsFunc(sides, func(s Side) bool { return s.Disk != "" }) {
+		return nil
 	}
-	if cmd.Flags().Changed("at") {
-		return cli.UsageErrorf(cmd, "--at needs a data directory to read, as disk:DIR")
-	}
-	return nil
-}
-
-func pointOf(cmd *cobra.Command) datadir.Point {
-	if flag := cmd.Flags().Lookup("at"); flag != nil {
-		return flag.Value.(*Point).Point
-	}
-	return datadir.Point{}
+	return e.UsageErrorf("--at needs a data directory to read, as disk:DIR")
 }

@@ -4,9 +4,6 @@ import (
 	"context"
 	"os"
 
-	"github.com/spf13/cobra"
-
-	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/ops/backup"
 )
 
@@ -14,16 +11,16 @@ import (
 // folder of that name wins over a subtree. The tree stays the same while it is open, and a folder without
 // a recorded path begins at "/". If some znodes cannot be read, the error is of the type ops.Failures,
 // and the tree has all others.
-func Read(ctx context.Context, a *cli.App, cmd *cobra.Command, arg string) (backup.Tree, func(), error) {
-	s := Parse(a, arg)
-	if _, err := os.Lstat(a.LocalPath(arg)); err == nil && arg != "/" {
-		s = Side{App: a, Path: arg}
+func (e *Env) Read(ctx context.Context, arg string) (backup.Tree, func(), error) {
+	s := e.Parse(arg)
+	if _, err := os.Lstat(e.LocalPath(arg)); err == nil && arg != "/" {
+		s = e.File(arg)
 	}
 	if s.Local() {
-		s.Path = a.LocalPath(s.Path)
+		s.Path = e.LocalPath(s.Path)
 	}
-	if err := CheckAt(cmd, s); err != nil {
+	if err := e.CheckAt(s); err != nil {
 		return nil, nil, err
 	}
-	return Trusted(s.Snapshot(ctx, cmd, Side{App: a}, backup.Ignore{}))
+	return Trusted(s.Snapshot(ctx, e.File(""), backup.Ignore{}))
 }

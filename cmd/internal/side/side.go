@@ -10,10 +10,8 @@ import (
 	"os"
 	"strings"
 
-	"github.com/spf13/cobra"
-
-	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/datadir"
+	"github.com/zooctl/zooctl/cmd/internal/failure"
 	"github.com/zooctl/zooctl/cmd/internal/localfile"
 	"github.com/zooctl/zooctl/internal/lazyregexp"
 	"github.com/zooctl/zooctl/ops"
@@ -31,37 +29,34 @@ folder has an "@", too, and a "/" at its end.` + DiskHelp
 // Side is an argument of diff, cp or mv: a subtree of an ensemble or of a data directory, or else a file
 // or folder.
 type Side struct {
-	App    *cli.App // of the ensemble, if it is a subtree
-	Znode  bool
-	Marked bool   // the argument begins with "@"
-	Disk   string // the data directory, if it is a subtree of one
-	Path   string // of the znode, or the name of the file or folder
+	*Env
+
+	Ensemble Ensemble // the home ensemble, unless it is a subtree of another
+	Arg      string   // as it was typed
+	Znode    bool
+	Marked   bool   // the argument begins with "@"
+	Disk     string // the data directory, if it is a subtree of one
+	Path     string // of the znode, or the name of the file or folder
 }
 
 // serversSide matches HOST:PORT/path. Two digits are the time in a folder's name, as in saved-10:30/.
 var serversSide = lazyregexp.New(`^([^/]+:\d{3,5})(/.*)$`)
 
 // Parse reads an argument.
-func Parse(a *cli.App, arg string) Side {
+func (e *Env) Parse(arg string) Side {
+	s := e.File(arg)
 	if name, ok := strings.CutPrefix(arg, "@"); ok {
-		return Side{App: a, Marked: true, Path: name}
+		s.Marked, s.Path = true, name
+	} else if strings.HasPrefix(arg, "/") || strings.HasPrefix(arg, ":/") {
+		s.Znode, s.Path = true, strings.TrimPrefix(arg, ":")
+	} else if m := serversSide().FindStringSubmatch(arg); m != nil && !isFolder(m[1]) {
+		s.Znode, s.Ensemble, s.Path = true, e.OnServers(m[1]), m[2]
+	} else if dir, path, ok := e.DiskSide(arg); ok {
+		s.Disk, s.Path = dir, path
+	} else if name, path, ok := strings.Cut(arg, ":/"); ok && name != "" {
+		s.Znode, s.Ensemble, s.Path = true, e.InContext(name), "/"+path
 	}
-	if strings.HasPrefix(arg, "/") || strings.HasPrefix(arg, ":/") {
-		return Side{App: a, Znode: true, Path: strings.TrimPrefix(arg, ":")}
-	}
-	if m := serversSide().FindStringSubmatch(arg); m != nil && !isFolder(m[1]) {
-		other := *a
-		other.Line.Ensemble = cli.Ensemble{Servers: m[1]}
-		other.Line.Target = nil
-		return Side{App: &other, Znode: true, Path: m[2]}
-	}
-	if dir, path, ok := a.DiskSide(arg); ok {
-		return Side{App: a, Disk: dir, Path: path}
-	}
-	if name, path, ok := strings.Cut(arg, ":/"); ok && name != "" {
-		return Side{App: a.InContext(name), Znode: true, Path: "/" + path}
-	}
-	return Side{App: a, Path: arg}
+	return s
 }
 
 // Local reports whether the side is an exported file or a folder.
@@ -74,27 +69,30 @@ func isFolder(name string) bool {
 
 // Open returns the tree of a side and a function that closes it. A folder without a recorded path takes that
 // of the other side. With an error for which [Diverged] is true, the tree is valid.
-func (s Side) Open(ctx context.Context, cmd *cobra.Command, other Side) (backup.Tree, func(), error) {
+func (s Side) Open(ctx context.Context, other Side) (backup.Tree, func(), error) {
 	if s.Disk != "" {
-		return s.openDisk(ctx, cmd)
+		return s.openDisk(ctx)
 	}
 	if !s.Znode {
 		root := "/"
 		if other.Znode {
 			root = other.Path
 		}
-		return OpenLocal(other.App, cmd, s.Path, root) // the other ensemble limits the values
+		return s.openLocal(s.Path, root, other.Ensemble.MaxValue(ctx)) // the other ensemble limits the values
 	}
-	conn, err := s.App.Conn(ctx)
+	conn, err := s.Ensemble.Conn(ctx)
 	return &backup.Subtree{Conn: conn, Path: s.Path}, func() {}, err
 }
 
 // OpenLocal opens an exported file, stdin for "-", or a folder.
-func OpenLocal(a *cli.App, cmd *cobra.Command, name, root string) (backup.Tree, func(), error) {
-	explain := func(err error) error { return treeFailure(cmd, name, err) }
-	maxValue := a.MaxValue(cmd.Context())
+func (e *Env) OpenLocal(ctx context.Context, name, root string) (backup.Tree, func(), error) {
+	return e.openLocal(name, root, e.Home.MaxValue(ctx))
+}
+
+func (e *Env) openLocal(name, root string, maxValue int) (backup.Tree, func(), error) {
+	explain := func(err error) error { return e.treeFailure(name, err) }
 	if isFolder(name) && datadir.IsDir(name) {
-		return nil, nil, forgotDisk(cmd, name, "data directory")
+		return nil, nil, e.forgotDisk(name, "data directory")
 	}
 	if isFolder(name) {
 		f, err := folder.Open(name)
@@ -102,19 +100,19 @@ func OpenLocal(a *cli.App, cmd *cobra.Command, name, root string) (backup.Tree, 
 			return nil, nil, explain(err)
 		}
 		f.MaxValue = maxValue
-		f.Ignored = noticeOnce(a, name, `is left out: a name that begins with a dot stands for no znode; with "%2E" instead of the dot it does`)
-		f.Leftover = noticeOnce(a, name, "looks like an editor's backup, and counts as a znode: delete the file if it is none")
+		f.Ignored = e.noticeOnce(name, `is left out: a name that begins with a dot stands for no znode; with "%2E" instead of the dot it does`)
+		f.Leftover = e.noticeOnce(name, "looks like an editor's backup, and counts as a znode: delete the file if it is none")
 		t := backup.OpenFolder(f, root)
 		t.Explain = explain
 		return t, f.Close, nil
 	}
-	file, err := importedFile(a, name)
+	file, err := e.importedFile(name)
 	if err != nil {
-		return nil, nil, &cli.Failure{Op: cli.CommandName(cmd), Err: err}
+		return nil, nil, e.Fail("", err, "")
 	}
 	if kind := datadir.Sniff(file); kind != "" {
 		_ = file.Close() // it was only read
-		return nil, nil, forgotDisk(cmd, name, kind)
+		return nil, nil, e.forgotDisk(name, kind)
 	}
 	t, err := backup.OpenFileLimit(file, maxValue)
 	if err != nil {
@@ -126,35 +124,35 @@ func OpenLocal(a *cli.App, cmd *cobra.Command, name, root string) (backup.Tree, 
 }
 
 // noticeOnce returns a function that points out files of a folder. A plan reads the folder several times.
-func noticeOnce(a *cli.App, dir, text string) func(file string) {
+func (e *Env) noticeOnce(dir, text string) func(file string) {
 	said := make(map[string]bool)
 	return func(file string) {
 		if !said[file] {
 			said[file] = true
-			a.Notice(strings.TrimSuffix(dir, "/") + "/" + file + " " + text)
+			e.Notice(strings.TrimSuffix(dir, "/") + "/" + file + " " + text)
 		}
 	}
 }
 
 // treeFailure adds the name of a file or folder to what is wrong in it.
-func treeFailure(cmd *cobra.Command, name string, err error) error {
+func (e *Env) treeFailure(name string, err error) error {
 	if bad, ok := errors.AsType[*folder.Error](err); ok && !errors.Is(err, backup.ErrFormat) {
 		err = &backup.Error{Where: bad.File, Text: bad.Err.Error(), Err: bad}
 	}
 	if !errors.Is(err, backup.ErrFormat) {
 		return err
 	}
-	return &cli.Failure{Op: cli.CommandName(cmd), Path: name, Err: err}
+	return e.Fail(name, err, "")
 }
 
 // importedFile opens a file. It copies stdin or a named pipe into one, because import reads it several times.
-func importedFile(a *cli.App, name string) (*os.File, error) {
+func (e *Env) importedFile(name string) (*os.File, error) {
 	if name == "-" {
-		return spool(a.In, "stdin")
+		return spool(e.In, "stdin")
 	}
 	f, err := os.Open(name)
 	if err != nil {
-		return nil, cli.InputFileError(name, err)
+		return nil, failure.InputFileError(name, err)
 	}
 	if _, err := f.Seek(0, io.SeekStart); err == nil {
 		return f, nil
@@ -177,14 +175,17 @@ func spool(r io.Reader, name string) (*os.File, error) {
 
 // Snapshot returns the tree of a side. It is a copy if the side is a subtree: other clients may change
 // that, and the other side may be in it.
-func (s Side) Snapshot(ctx context.Context, cmd *cobra.Command, other Side, ignore backup.Ignore) (backup.Tree, func(), error) {
-	tree, closeTree, err := s.Open(ctx, cmd, other)
+func (s Side) Snapshot(ctx context.Context, other Side, ignore backup.Ignore) (backup.Tree, func(), error) {
+	tree, closeTree, err := s.Open(ctx, other)
 	if err != nil && !Diverged(err) {
 		return nil, nil, err
 	}
 	if stored, ok := tree.(*datadir.Subtree); ok {
 		for _, path := range stored.Quotas {
-			s.App.Notice("the quota of " + path + " is not copied: 'quota set' gives it to the copy")
+			s.Notice("the quota of " + path + " is not copied: 'quota set' gives it to the copy")
+		}
+		if stored.Expiring > 0 {
+			s.Notice(fmt.Sprintf("%d containers or znodes with a TTL become ordinary znodes in the copy, which no server deletes", stored.Expiring))
 		}
 	}
 	live, ok := tree.(*backup.Subtree)
@@ -192,14 +193,14 @@ func (s Side) Snapshot(ctx context.Context, cmd *cobra.Command, other Side, igno
 		return backup.Without(tree, ignore), closeTree, err
 	}
 	live.Omit, live.NoACL = ignore.Paths, ignore.ACL
-	if !cmd.Flags().Changed("watch") { // it would repeat them in each round
-		WarnOfQuotas(ctx, s.App, live.Conn, s.Path)
+	if !s.SkipQuotas {
+		s.WarnOfQuotas(ctx, live.Conn, s.Path)
 	}
 	f, err := localfile.Temporary()
 	if err != nil {
 		return nil, nil, localfile.NotWritten("the copy of "+s.Path, err)
 	}
-	bar := s.App.Progress("exported", 0)
+	bar := s.Progress("exported", 0)
 	defer bar.Stop()
 	c, err := live.Snapshot(ctx, f, bar.Show)
 	if c == nil {
@@ -210,12 +211,12 @@ func (s Side) Snapshot(ctx context.Context, cmd *cobra.Command, other Side, igno
 }
 
 // WarnOfQuotas names the quotas in a subtree. Servers keep them outside it, so no copy has them.
-func WarnOfQuotas(ctx context.Context, a *cli.App, conn *ops.Conn, path string) {
+func (e *Env) WarnOfQuotas(ctx context.Context, conn *ops.Conn, path string) {
 	quotas, err := conn.Quotas(ctx, path)
 	if errors.Is(err, ops.ErrNoAuth) { // the copy itself meets and reports other failures
-		a.Notice("quotas are not copied, and this session may not read whether " + path + " has any")
+		e.Notice("quotas are not copied, and this session may not read whether " + path + " has any")
 	}
 	for _, q := range quotas {
-		a.Notice(fmt.Sprintf("the quota of %s is not copied: 'quota get' shows it, and 'quota set' gives it to the copy", q.Path))
+		e.Notice(fmt.Sprintf("the quota of %s is not copied: 'quota get' shows it, and 'quota set' gives it to the copy", q.Path))
 	}
 }

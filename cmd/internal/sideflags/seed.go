@@ -1,0 +1,38 @@
+package sideflags
+
+import (
+	"context"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/seed"
+	"github.com/zooctl/zooctl/localcluster"
+)
+
+// SeedHelp is a paragraph for the help of commands with --seed.
+const SeedHelp = `--seed fills the new ensemble from an exported file, a folder, CONTEXT:/PATH, HOST:PORT/PATH
+or disk:DIR, which it only reads. ACLs are copied, but the servers do not enforce them.`
+
+// AddSeed gives cmd the flags --seed and --at.
+func AddSeed(cmd *cobra.Command) {
+	cmd.Flags().String("seed", "", "start with the znodes of `SIDE`: a file, a folder, CONTEXT:/PATH or disk:DIR")
+	AddAt(cmd)
+}
+
+// HasSeed reports whether the line has --seed.
+func HasSeed(cmd *cobra.Command) bool { return cmd.Flags().Changed("seed") }
+
+// OpenSeed is [seed.Open] for the --seed of a line, which may have none.
+func OpenSeed(ctx context.Context, a *cli.App, cmd *cobra.Command, wanted *localcluster.Spec) (*seed.Seed, error) {
+	name, _ := cmd.Flags().GetString("seed") // AddSeed has defined it
+	switch {
+	case !HasSeed(cmd) && cmd.Flags().Changed("at"):
+		return nil, cli.UsageErrorf(cmd, "--at is for --seed disk:DIR")
+	case !HasSeed(cmd):
+		return &seed.Seed{}, nil
+	case name == "":
+		return nil, cli.UsageErrorf(cmd, "--seed is empty: want a file, a folder, CONTEXT:/PATH or disk:DIR")
+	}
+	return seed.Open(ctx, Env(a, cmd), name, wanted)
+}

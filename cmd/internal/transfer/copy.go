@@ -1,0 +1,105 @@
+// Package transfer copies, moves and exports subtrees.
+package transfer
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/zooctl/zooctl/cmd/internal/gate"
+	"github.com/zooctl/zooctl/cmd/internal/side"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/backup"
+)
+
+// Copied is the result of a copy: numbers of znodes.
+type Copied struct {
+	Created   int `json:"created"`
+	Changed   int `json:"changed"`
+	Unchanged int `json:"unchanged"`
+
+	// Flaw says that the copy lacks unreadable znodes, or that its source has diverged.
+	Flaw error `json:"-"`
+}
+
+func (n Copied) String() string {
+	return fmt.Sprintf("created %d, changed %d, unchanged %d", n.Created, n.Changed, n.Unchanged)
+}
+
+// Copy makes the side to like from, without what is ignored. It deletes no znode.
+func Copy(ctx context.Context, from, to side.Side, ignore backup.Ignore, opts backup.ImportOptions) (Copied, error) {
+	if err := cmp.Or(checkWritable(to), from.CheckAt(from)); err != nil {
+		return Copied{}, err
+	}
+	tree, closeTree, err := from.Snapshot(ctx, to, ignore)
+	var diverged error
+	if side.Diverged(err) && to.Local() { // a new file harms nothing, and may be all that is left
+		diverged, err = err, nil
+	}
+	tree, closeTree, err = side.Trusted(tree, closeTree, err)
+	unread, partial := errors.AsType[ops.Failures](err)
+	if err != nil && !partial {
+		return Copied{}, err
+	}
+	defer closeTree()
+	var n Copied
+	if to.Znode {
+		n, err = copyToSubtree(ctx, to, tree, opts)
+	} else {
+		n, err = copyToLocal(ctx, to, tree, opts.Overwrite)
+	}
+	err = unread.AddAll(err)
+	n.Flaw = cmp.Or(diverged, unread.OrNil())
+	return n, err
+}
+
+// checkWritable refuses a data directory, and a subtree of an ensemble that --read-only or its context protects.
+func checkWritable(s side.Side) error {
+	switch {
+	case s.Disk != "":
+		return s.UsageErrorf("a data directory is only read: 'cp disk:%s TO' copies from it", s.Disk)
+	case s.Znode:
+		return s.Ensemble.CheckGuards()
+	}
+	return nil
+}
+
+func copyToLocal(ctx context.Context, to side.Side, tree backup.Tree, overwrite bool) (Copied, error) {
+	written, err := writeLocal(ctx, to, tree, overwrite)
+	if err != nil {
+		return Copied{}, err
+	}
+	WarnOfHiddenHashes(to.Notice, written)
+	if written.Denied > 0 {
+		to.Notice(fmt.Sprintf("%s lacks %d znodes that could not be read, and those below them", to.Path, written.Denied))
+	}
+	return Copied{Created: written.Znodes - written.Denied}, nil
+}
+
+func copyToSubtree(ctx context.Context, to side.Side, tree backup.Tree, opts backup.ImportOptions) (Copied, error) {
+	plan, err := planSubtree(ctx, to, tree, opts)
+	if err != nil {
+		return Copied{}, err
+	}
+	n := plan.Counts()
+	return Copied{Created: n[backup.Create], Changed: n[backup.Change], Unchanged: n[backup.Keep] + n[backup.Finish]}, plan.Run(false)
+}
+
+// planSubtree compares a tree with a side that is a subtree.
+func planSubtree(ctx context.Context, s side.Side, tree backup.Tree, opts backup.ImportOptions) (*gate.Plan, error) {
+	g, err := s.Ensemble.Gate()
+	if err != nil {
+		return nil, err
+	}
+	conn, err := s.Ensemble.Conn(ctx)
+	if err != nil {
+		return nil, err
+	}
+	opts.Path = s.Path
+	plan, err := g.NewPlan(ctx, conn, tree, opts, nil)
+	if bad, differs := errors.AsType[*backup.DiffersError](err); differs {
+		err = s.Fail(s.Path, bad, "--overwrite changes them")
+	}
+	return plan, err
+}
