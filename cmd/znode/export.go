@@ -2,11 +2,8 @@ package znode
 
 import (
 	"bufio"
-	"cmp"
 	"context"
-	"errors"
 	"io"
-	"os"
 
 	"github.com/spf13/cobra"
 
@@ -79,51 +76,21 @@ creates persistent znodes. The file keeps sequence counters. Quotas are named, b
 	return cmd
 }
 
-// maxExports limits the attempts at a stable export.
-const maxExports = 3
-
 // exportFile writes a file, and prints the result.
 func exportFile(ctx context.Context, a *cli.App, conn *ops.Conn, path, name string, opts backup.ExportOptions) error {
 	bar := a.Progress("exported", 0)
 	opts.Progress = bar.Show
-	opts.Format = transfer.FormatOf(name, opts.Format)
-	var s backup.Summary
-	var unread ops.Failures
-	kept, err := localfile.ReplaceBackup(name, func(f *os.File) (complete bool, err error) {
-		s, err = exportUntilStable(ctx, conn, path, f, opts)
-		if failures, partial := errors.AsType[ops.Failures](err); partial {
-			unread = failures
-			return false, nil
-		}
-		return s.Stable || !opts.Stable, err
-	})
+	e, err := transfer.ExportFile(ctx, conn, path, name, opts)
 	bar.Stop()
 	if err != nil {
 		return err
 	}
-	if kept {
+	if e.Kept {
 		a.Notice(name + " is not replaced, because this export is incomplete: name a new file, or leave znodes out with --ignore")
-	} else if err := a.Print(render.Silent{Value: exported{path, name, s}}); err != nil {
+	} else if err := a.Print(render.Silent{Value: exported{path, name, e.Summary}}); err != nil {
 		return err
 	}
-	return reportExport(a, path, opts.Stable, s, unread.OrNil())
-}
-
-func exportUntilStable(ctx context.Context, conn *ops.Conn, path string, f *os.File, opts backup.ExportOptions) (backup.Summary, error) {
-	for try := 1; ; try++ {
-		out := bufio.NewWriterSize(f, 64<<10)
-		s, err := backup.Export(ctx, conn, path, out, opts)
-		err = cmp.Or(out.Flush(), err)
-		if !opts.Stable || s.Stable || err != nil || try == maxExports || !localfile.IsRegular(f) { // a pipe takes one attempt
-			return s, err
-		}
-		if _, err := f.Seek(0, io.SeekStart); err != nil {
-			return s, err
-		}
-		if err := f.Truncate(0); err != nil {
-			return s, err
-		}
-	}
+	return reportExport(a, path, opts.Stable, e.Summary, e.Unread.OrNil())
 }
 
 func exportToStdout(ctx context.Context, a *cli.App, conn *ops.Conn, path string, opts backup.ExportOptions) error {
