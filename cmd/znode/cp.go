@@ -18,19 +18,21 @@ import (
 func newCp(a *cli.App) *cobra.Command {
 	var opts backup.ImportOptions
 	var maps, omit []string
+	var noCounters bool
 	cmd := &cobra.Command{
 		Use:   "cp FROM TO",
 		Short: "Copy a subtree to another path, ensemble, file or folder",
 		Long: `Cp copies a znode with all below it, with data, ACLs and counters. TO is the copy itself, not the
 znode or folder to put it into. Znodes that exist and are equal are skipped; if some differ, cp
-changes nothing and exits with 73, unless --overwrite is given. It deletes nothing. A subtree of
+changes nothing and exits with 73, unless --overwrite is given. It deletes no znode. A subtree of
 less than 256 KiB and 1000 znodes appears in one transaction.
 
-Ephemeral znodes are left out. A folder as TO must be new or empty. --map-acl replaces
-entries of ACLs, as in 'import'.` + side.Help,
+Ephemeral znodes are left out. A folder as TO must be new or empty; with --overwrite it may be an earlier
+copy of the same znode, and its files become those of the source. An incomplete copy replaces no
+file or folder. --map-acl replaces entries of ACLs, as in 'import'.` + side.Help,
 		Example: `  zooctl cp /app /copies/app
   zooctl cp prod:/app conf/
-  zooctl cp disk:/var/lib/zookeeper:/app /app --at 12:00`,
+  zooctl cp disk:/var/lib/zookeeper:/app /app --at before-delete`,
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.MayWrite(spec.Location, spec.Location, spec.Gated, spec.Walks, spec.Exits(exit.CannotCreate)),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -46,6 +48,7 @@ entries of ACLs, as in 'import'.` + side.Help,
 			if err != nil {
 				return err
 			}
+			ignore.Counters = noCounters
 			if opts.MapACL, err = aclMap(cmd, maps); err != nil {
 				return err
 			}
@@ -58,7 +61,8 @@ entries of ACLs, as in 'import'.` + side.Help,
 			return cmp.Or(a.Print(render.Text{Text: n.String(), Value: n}), n.Flaw)
 		},
 	}
-	cmd.Flags().BoolVar(&opts.Overwrite, "overwrite", false, "change znodes that differ, or replace a file")
+	cmd.Flags().BoolVar(&opts.Overwrite, "overwrite", false, "change znodes that differ, or replace a file or folder")
+	cmd.Flags().BoolVar(&noCounters, "no-counters", false, noCountersHelp)
 	cmd.Flags().StringArrayVar(&omit, "ignore", nil, omitHelp)
 	addMapACL(cmd, &maps)
 	addMaxAdvance(cmd, &opts.MaxAdvance)

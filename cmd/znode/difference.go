@@ -57,6 +57,8 @@ func parseIgnore(cmd *cobra.Command, values []string, fields bool) (ignored, err
 	return g, nil
 }
 
+const noCountersHelp = "omit sequence counters and versions, so that the copy changes only with the data"
+
 const omitHelp = "leave out `WHAT`: acl, or /PATTERN for a znode of the source and all below it; repeatable"
 
 // parseOmitted reads --ignore of the commands that make a copy.

@@ -72,6 +72,7 @@ creates persistent znodes. The file keeps sequence counters. Quotas are named, b
 	cmd.Flags().BoolVar(&opts.Stable, "stable", false, "read twice, to find out whether anything has changed meanwhile")
 	cmd.Flags().BoolVar(&opts.Ephemerals, "ephemerals", false, "also write ephemeral znodes, which 'import' skips")
 	cmd.Flags().BoolVar(&opts.NoACL, "no-acl", false, "omit ACLs: in an import, existing znodes keep theirs, and new ones are open to every client")
+	cmd.Flags().BoolVar(&opts.NoCounters, "no-counters", false, noCountersHelp)
 	cmd.Flags().StringArrayVar(&ignore, "ignore", nil, omitHelp)
 	return cmd
 }

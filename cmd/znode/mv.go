@@ -22,7 +22,7 @@ func newMv(a *cli.App) *cobra.Command {
 		Use:   "mv FROM TO",
 		Short: "Move a subtree to another path, ensemble, file or folder",
 		Long: `Mv moves a znode with all below it, with data and ACLs. TO is its new path, and not the znode to
-put it into. If TO exists and differs, mv changes nothing and exits with 73.
+put it into. If TO exists and differs, or has other children, mv changes nothing and exits with 73.
 
 Within an ensemble, a subtree of less than 256 KiB and 1000 znodes moves in one transaction: no client
 sees a part of it. If it is larger, or its sequence counters need more than 1000 steps, mv copies it

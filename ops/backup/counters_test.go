@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
 	"github.com/zooctl/zooctl/ops/internal/sequence"
@@ -121,5 +122,23 @@ func TestOnlyCountersThatClientsUseAreKept(t *testing.T) {
 		if got := backup.CountersOf(path, test.found); got != test.want {
 			t.Errorf("%s: %+v, want %+v", path, got, test.want)
 		}
+	}
+}
+
+func TestCheapCountersAreAdvancedBesideACostlyOne(t *testing.T) {
+	c := clustertest.Dial(t, clustertest.Start(t, 1))
+	file := `{"format":"zooctl-export/1","root":"/app"}
+{"path":"/app"}
+{"path":"/app/idle","sequence":3}
+{"path":"/app/ids","no_data":true,"version":1500000}
+{"path":"/app/q","sequence":5}
+{"path":"/app/q/item-0000000003"}
+{"end":5}
+`
+	if _, err := backup.Import(t.Context(), c, strings.NewReader(file), backup.ImportOptions{MaxAdvance: 5, SkipCostlyCounters: true}); err != nil {
+		t.Fatal(err)
+	}
+	if made, err := c.Create(t.Context(), "/app/q/item-", nil, ops.CreateOptions{Sequential: true}); made != "/app/q/item-0000000005" {
+		t.Error(made, err)
 	}
 }

@@ -19,6 +19,7 @@ type ExportOptions struct {
 	Format     Format
 	Ephemerals bool     // also ephemeral znodes
 	NoACL      bool     // without ACLs: existing znodes keep theirs in an import, and new ones are open
+	NoCounters bool     // without [Counters]
 	Stable     bool     // read twice, to find out whether anything has changed meanwhile
 	Omit       []string // see [Subtree.Omit]
 
@@ -56,7 +57,7 @@ func Export(ctx context.Context, c *ops.Conn, root string, w io.Writer, o Export
 	if o.Stable {
 		tree.visit = e.first.add
 	}
-	err := e.file(ctx, tree, w, o.Format, func() error {
+	err := e.file(ctx, Without(tree, Ignore{Counters: o.NoCounters}), w, o.Format, func() error {
 		if e.denied = tree.Denied; !o.Stable {
 			return nil
 		}

@@ -13,6 +13,8 @@ import (
 // Ignore says which differences between znodes do not count.
 type Ignore struct {
 	ACL bool
+	// Counters makes [Without] leave out the [Counters], which change without the data.
+	Counters bool
 	// Newline is the newline that editors add at the end of a file. A value that has none does not get
 	// one.
 	Newline bool
@@ -51,7 +53,7 @@ func (s subtrees) beginAt(path, root string) bool { return path == root || !s.co
 // Without returns a tree without the ignored ACLs and subtrees. It marks those subtrees as omitted, so
 // that a plan neither writes nor deletes there.
 func Without(t Tree, ignore Ignore) Tree {
-	if len(ignore.Paths) == 0 && !ignore.ACL {
+	if len(ignore.Paths) == 0 && !ignore.ACL && !ignore.Counters {
 		return t
 	}
 	return &filtered{Tree: t, ignore: ignore}
@@ -84,6 +86,9 @@ func (f *filtered) filter(nodes iter.Seq2[Node, error]) iter.Seq2[Node, error] {
 			}
 			if n.Path == f.Root() {
 				n.ignored = slices.Concat(n.ignored, f.ignore.Paths)
+			}
+			if f.ignore.Counters {
+				n.Counters = Counters{}
 			}
 			if f.ignore.ACL {
 				n.ACL, n.AnyACL = nil, true

@@ -43,7 +43,9 @@ type ImportOptions struct {
 	RefuseEmpty bool
 	// MaxAdvance limits the steps for [Counters]: 0 is [DefaultMaxAdvance], and less than 0 advances none.
 	MaxAdvance int64
-	OnMessage  func(string) // gets warnings; may be nil
+	// SkipCostlyCounters advances as many counters as MaxAdvance allows, instead of failing with [ErrCounters].
+	SkipCostlyCounters bool
+	OnMessage          func(string) // gets warnings; may be nil
 }
 
 // Action is what Apply does with a znode.

@@ -66,7 +66,7 @@ func (i *importer) planCounters() error {
 		l.cost = l.want.minus(have).cost(l.dataBytes)
 		switch {
 		case l.cost == 0:
-		case l.needed && i.MaxAdvance >= 0:
+		case l.needed && i.MaxAdvance >= 0 && !i.SkipCostlyCounters:
 			needed = append(needed, l)
 			cost += l.cost
 		default:
@@ -82,12 +82,19 @@ func (i *importer) planCounters() error {
 	i.advances = needed
 	var skipped []string
 	slices.SortStableFunc(optional, byCost)
-	for _, l := range optional {
-		cost += l.cost
-		if cost <= limit {
-			i.advances = append(i.advances, l)
-		} else {
-			skipped = append(skipped, l.path)
+	spent := cost
+	for _, needed := range []bool{true, false} {
+		for _, l := range optional {
+			if l.needed != needed {
+				continue
+			}
+			cost += l.cost
+			if spent+l.cost <= limit {
+				spent += l.cost
+				i.advances = append(i.advances, l)
+			} else {
+				skipped = append(skipped, l.path)
+			}
 		}
 	}
 	if len(skipped) > 0 {

@@ -251,11 +251,22 @@ func inOrder(ctx context.Context, t Tree, p Progress) (iter.Seq2[Node, error], e
 
 // WriteFolder writes a tree to a folder that does not exist, or is empty.
 func WriteFolder(ctx context.Context, dir string, t Tree, p Progress) (s Summary, err error) {
+	return writeFolder(ctx, dir, t, p, folder.Write)
+}
+
+// RefreshFolder is [WriteFolder] for a folder that may have an earlier copy of the tree, as in [folder.Refresh].
+func RefreshFolder(ctx context.Context, dir string, t Tree, p Progress) (Summary, error) {
+	return writeFolder(ctx, dir, t, p, folder.Refresh)
+}
+
+type folderWriter func(dir, znode string, znodes iter.Seq2[folder.Znode, error]) (int, error)
+
+func writeFolder(ctx context.Context, dir string, t Tree, p Progress, write folderWriter) (s Summary, err error) {
 	nodes, err := inOrder(ctx, t, p)
 	if err != nil {
 		return s, err
 	}
-	_, err = folder.Write(dir, t.Root(), func(yield func(folder.Znode, error) bool) {
+	_, err = write(dir, t.Root(), func(yield func(folder.Znode, error) bool) {
 		for n, err := range withProgress(nodes, p, "written") {
 			if err != nil {
 				yield(folder.Znode{}, err)

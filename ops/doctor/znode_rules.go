@@ -67,7 +67,7 @@ var znodeRules = []Rule{
 	{
 		ID: "counter-behind", Severity: Warning, Looks: "the sequence counter of each znode, and the numbers of its persistent children",
 		when: "a new child would not get the highest number", Source: programmers + ", Sequence Nodes: the parent counts, and a new parent starts at 0",
-		Advice: "if clients create sequential znodes here, advance the counter: 'zooctl mirror PATH DIR --once', then 'zooctl import DIR' while they are stopped",
+		Advice: "if clients create sequential znodes here, advance the counter: stop them, and run 'zooctl export PATH counters.yaml --no-counters' and 'zooctl import counters.yaml'",
 		folder: counterBehind,
 	},
 	{

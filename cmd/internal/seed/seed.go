@@ -122,11 +122,8 @@ func (s *Seed) write(ctx context.Context, conn *ops.Conn) (counts backup.Counts,
 		line, _, _ = strings.Cut(line, ": --max-advance") // a flag of import
 		warnings = append(warnings, line)
 	}
+	opts.SkipCostlyCounters = true // a long history must not keep production from a laptop
 	counts, err = backup.Apply(ctx, conn, s.tree, opts)
-	if errors.Is(err, backup.ErrCounters) { // a long history must not keep production from a laptop
-		opts.MaxAdvance, warnings = -1, nil
-		counts, err = backup.Apply(ctx, conn, s.tree, opts)
-	}
 	return counts, warnings, err
 }
 

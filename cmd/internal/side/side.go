@@ -207,7 +207,7 @@ func (s Side) Snapshot(ctx context.Context, other Side, ignore backup.Ignore) (b
 		_ = f.Close()
 		return nil, nil, localfile.NotWritten("the copy of "+s.Path, err)
 	}
-	return c, func() { _ = f.Close() }, err
+	return backup.Without(c, backup.Ignore{Counters: ignore.Counters}), func() { _ = f.Close() }, err
 }
 
 // WarnOfQuotas names the quotas in a subtree. Servers keep them outside it, so no copy has them.

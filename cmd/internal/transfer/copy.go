@@ -6,6 +6,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 
 	"github.com/zooctl/zooctl/cmd/internal/gate"
 	"github.com/zooctl/zooctl/cmd/internal/side"
@@ -47,11 +49,31 @@ func Copy(ctx context.Context, from, to side.Side, ignore backup.Ignore, opts ba
 	if to.Znode {
 		n, err = copyToSubtree(ctx, to, tree, opts)
 	} else {
-		n, err = copyToLocal(ctx, to, tree, opts.Overwrite)
+		n, err = copyToLocal(ctx, to, tree, opts.Overwrite, diverged)
 	}
-	err = unread.AddAll(err)
+	if err = unread.AddAll(err); err == nil {
+		to.Notice("copied to " + describe(to))
+	}
 	n.Flaw = cmp.Or(diverged, unread.OrNil())
 	return n, err
+}
+
+// describe says what kind of place a side is. A shell turns ~/backup into a path, which is a znode here.
+func describe(s side.Side) string {
+	switch {
+	case s.Local() && isFolder(s):
+		return "the local folder " + s.Path
+	case s.Local():
+		return "the local file " + s.Path
+	}
+	text := "the znode " + s.Path
+	if g, err := s.Ensemble.Gate(); err == nil {
+		text += " in " + g.Ensemble.Name
+	}
+	if info, err := os.Stat(filepath.Dir(s.Arg)); err == nil && info.IsDir() && ops.Parent(s.Path) != "/" && s.Arg == s.Path {
+		text += fmt.Sprintf("; a local folder is written as @%s/", s.Arg)
+	}
+	return text
 }
 
 // checkWritable refuses a data directory, and a subtree of an ensemble that --read-only or its context protects.
@@ -65,7 +87,12 @@ func checkWritable(s side.Side) error {
 	return nil
 }
 
-func copyToLocal(ctx context.Context, to side.Side, tree backup.Tree, overwrite bool) (Copied, error) {
+func copyToLocal(ctx context.Context, to side.Side, tree backup.Tree, overwrite bool, diverged error) (Copied, error) {
+	if overwrite {
+		if err := checkReplacement(ctx, to, tree, diverged); err != nil {
+			return Copied{}, err
+		}
+	}
 	written, err := writeLocal(ctx, to, tree, overwrite)
 	if err != nil {
 		return Copied{}, err

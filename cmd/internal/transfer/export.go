@@ -34,6 +34,9 @@ func ExportFile(ctx context.Context, conn *ops.Conn, path, name string, opts bac
 			e.Unread = failures
 			return false, nil
 		}
+		if err == nil && e.Hidden > 0 && hasAllHashes(ctx, name) {
+			return false, hashesWouldBeLost("export", name)
+		}
 		return e.Stable || !opts.Stable, err
 	})
 	return e, err

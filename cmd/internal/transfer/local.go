@@ -12,33 +12,40 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/failure"
 	"github.com/zooctl/zooctl/cmd/internal/localfile"
 	"github.com/zooctl/zooctl/cmd/internal/side"
-	"github.com/zooctl/zooctl/internal/errtext"
-	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
+	"github.com/zooctl/zooctl/ops/folder"
 )
 
-// writeLocal writes a folder, or a file if its name has an "@" before it and no "/" at the end.
+// isFolder reports whether a local side is written as a folder. A file has an "@" before its name, and no "/" at
+// the end.
+func isFolder(s side.Side) bool {
+	info, err := os.Stat(s.Path)
+	return !s.Marked || strings.HasSuffix(s.Path, "/") || (err == nil && info.IsDir())
+}
+
+// writeLocal writes a file or folder. With overwrite it replaces an earlier copy.
 func writeLocal(ctx context.Context, s side.Side, tree backup.Tree, overwrite bool) (written backup.Summary, err error) {
 	bar := s.Progress("written", 0)
 	defer bar.Stop()
-	info, err := os.Stat(s.Path)
-	exists := err == nil
-	if !s.Marked || strings.HasSuffix(s.Path, "/") || (exists && info.IsDir()) {
-		written, err = backup.WriteFolder(ctx, localfile.LinkTarget(s.Path), tree, bar.Show)
+	if isFolder(s) {
+		write := backup.WriteFolder
+		if overwrite {
+			write = backup.RefreshFolder
+		}
+		written, err = write(ctx, localfile.LinkTarget(s.Path), tree, bar.Show)
+		if errors.Is(err, folder.ErrExists) && !overwrite && storedRoot(s.Path) == tree.Root() {
+			return written, s.Fail("", err, "--overwrite makes it like the source")
+		}
 		return written, localfile.NotWritten(s.Path, err)
 	}
-	if exists && !overwrite {
+	if _, err := os.Stat(s.Path); err == nil && !overwrite {
 		return written, s.Fail(s.Path, fmt.Errorf("%w: the file exists", failure.ErrNotWritten), "--overwrite replaces it")
 	}
-	kept, err := localfile.ReplaceBackup(s.Path, func(f *os.File) (complete bool, err error) {
+	_, err = localfile.ReplaceBackup(s.Path, func(f *os.File) (complete bool, err error) {
 		out := bufio.NewWriterSize(f, 64<<10)
 		written, err = backup.Write(ctx, tree, out, FormatOf(s.Path, backup.Format{YAML: true}), bar.Show)
-		return written.Denied == 0, errors.Join(err, out.Flush())
+		return true, errors.Join(err, out.Flush()) // Copy has checked what it replaces
 	})
-	if kept {
-		err = errtext.New(ops.ErrNoAuth, "the file is not replaced, because %d znodes of the source could not be read", written.Denied)
-		return written, s.Fail(s.Path, err, "name a new file, or leave them out with --ignore")
-	}
 	return written, err
 }
 

@@ -2,11 +2,18 @@ package transfer
 
 import (
 	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
 
 	"github.com/zooctl/zooctl/cmd/internal/gate"
 	"github.com/zooctl/zooctl/cmd/internal/localfile"
 	"github.com/zooctl/zooctl/cmd/internal/side"
+	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/internal/shellquote"
 	"github.com/zooctl/zooctl/internal/zpath"
+	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
 )
 
@@ -55,12 +62,21 @@ func checkMove(from, to side.Side) error {
 }
 
 func moveToLocal(to side.Side, g *gate.Gate, source *backup.Move) error {
-	return g.MoveOut(source, to.Path, func(ctx context.Context) error {
-		if _, err := writeLocal(ctx, to, source, false); err != nil {
-			return err
+	stored := false
+	err := g.MoveOut(source, to.Path, func(ctx context.Context) error {
+		if !holdsAll(ctx, to.Path, source) { // as after an interruption
+			if _, err := writeLocal(ctx, to, source, false); err != nil {
+				return err
+			}
 		}
-		return localfile.NotWritten(to.Path, localfile.Sync(to.Path)) // they are about to be the only copy
+		err := localfile.Sync(to.Path) // it is about to be the only copy
+		stored = err == nil
+		return localfile.NotWritten(to.Path, err)
 	})
+	if err != nil && stored {
+		to.Notice(fmt.Sprintf("keep %s: it is complete, and the only copy of what mv has deleted from %s so far", to.Path, source.Root()))
+	}
+	return err
 }
 
 // moveToSubtree moves a subtree within its ensemble or to another one.
@@ -74,9 +90,61 @@ func moveToSubtree(ctx context.Context, from, to side.Side, g *gate.Gate, source
 	} else if err != nil {
 		return err
 	}
-	plan, err := planSubtree(ctx, to, source, opts)
+	stranger, err := otherChild(ctx, target, to.Path, source)
 	if err != nil {
 		return err
 	}
-	return g.Move(source, plan)
+	plan, err := planSubtree(ctx, to, source, opts)
+	_, differs := errors.AsType[*backup.DiffersError](err)
+	if stranger != "" && (differs || (err == nil && !isInterrupted(ctx, from, source, plan))) {
+		return refuseMerge(from, to, stranger)
+	}
+	if err == nil {
+		err = g.Move(source, plan)
+	}
+	if err == nil {
+		to.Notice(fmt.Sprintf("moved %d znodes to %s", source.Len(), describe(to)))
+	}
+	return err
+}
+
+// otherChild returns the name of a child of the znode at path that the root of source lacks, or "".
+func otherChild(ctx context.Context, conn *ops.Conn, path string, source backup.Tree) (string, error) {
+	found, err := conn.ReadAll(ctx, []string{path}, ops.Want{Children: true})
+	if err != nil || len(found[0].Children) == 0 { // the plan reports a znode that cannot be read
+		return "", err
+	}
+	own := make(map[string]bool)
+	for n, err := range source.Nodes(ctx) {
+		if err != nil {
+			return "", err
+		}
+		if ops.Parent(n.Path) == source.Root() {
+			own[ops.Base(n.Path)] = true
+		}
+	}
+	if others := slices.DeleteFunc(found[0].Children, func(name string) bool { return own[name] }); len(others) > 0 {
+		return slices.Min(others), nil
+	}
+	return "", nil
+}
+
+// isInterrupted reports whether the source looks like what an earlier mv has copied and not deleted yet.
+func isInterrupted(ctx context.Context, from side.Side, source *backup.Move, plan *gate.Plan) bool {
+	if plan.Changes() > 0 || source.Len() > 1 {
+		return plan.Changes() == 0
+	}
+	conn, err := from.Ensemble.Conn(ctx)
+	if err != nil {
+		return false
+	}
+	stat, err := conn.Stat(ctx, from.Path)
+	return err == nil && stat.Cversion > 0 // it has had children
+}
+
+func refuseMerge(from, to side.Side, child string) error {
+	source, target := shellquote.InHint(from.Arg), shellquote.InHint(to.Arg)
+	below := shellquote.InHint(strings.TrimSuffix(to.Arg, "/") + "/" + ops.Base(from.Path))
+	err := errtext.New(ops.ErrNodeExists, "it has other children, such as %s, and TO is the new path of the znode itself", child)
+	return to.Fail(to.Path, err, fmt.Sprintf("'zooctl mv %s %s' moves the znode below it; 'zooctl cp %[1]s %[3]s' merges the two", source, below, target))
 }
