@@ -12,15 +12,17 @@ func newDisk(a *cli.App) *cobra.Command {
 		Use:   "disk",
 		Short: "Read the snapshots and logs of Apache ZooKeeper",
 		Long: `Disk reads the files of Apache ZooKeeper 3.4 to 3.9, without Java and without a server. It never
-writes to them, so a server may be running. DIR is a dataDir, its version-2, a zoo.cfg, or one
-snapshot or log. If the server has a dataLogDir, DIR is DATADIR,DATALOGDIR or the folder with both.
+writes to them, so a server may be running. DIR is a dataDir, its version-2, a zoo.cfg, a .tar or
+.tar.gz, or one snapshot or log. If the server has a dataLogDir, DIR is DATADIR,DATALOGDIR or the
+folder with both.
 
 In diff, cp, import, plan and apply, disk:DIR is the tree in these files and disk:DIR:/PATH a subtree,
 without ephemeral znodes. --at ZXID|TIME reads it as it was then, if the logs are complete.
+--at before-delete reads a subtree as it was before the first delete of its last recursive delete.
 
 ` + side.PointHelp,
 		Example: `  zooctl disk log /var/lib/zookeeper /app/config --since 1h
-  zooctl cp disk:/var/lib/zookeeper:/app /app --at 12:00`,
+  zooctl cp disk:/var/lib/zookeeper:/app /app --at before-delete`,
 		GroupID: cli.GroupHealth,
 	}, newDiskLog(a), newDiskCheck(a))
 }

@@ -23,6 +23,7 @@ type diskReport struct {
 	Zxid         int64             `json:"zxid"`
 	Time         time.Time         `json:"time,omitzero"`
 	Snapshot     string            `json:"snapshot,omitempty"`
+	DataDir      string            `json:"data_dir,omitempty"` // if DIR is a folder above it
 	Znodes       int               `json:"znodes"`
 	Replayed     int               `json:"replayed"`
 	Digests      int               `json:"digests"`
@@ -43,6 +44,10 @@ the logs as a starting server does, and compares the tree with the leader's dige
 files with the last zxid. Each finding has a file, an offset, a remedy, and one of these severities:
 fatal, the server does not start; loss, it starts with a wrong or older tree; warning, it starts,
 but a file is damaged; info, a crash or normal operation leaves this.
+A remedy that loses nothing comes with a command for sh; run it while the server is stopped.
+
+Given a zoo.cfg, check also judges by its folders, myid, snapshot.trust.empty, and the jute.maxbuffer
+of the java.env beside it. --maxbuffer stands for a jute.maxbuffer that is set elsewhere.
 
 The exit status is 0 if nothing is worse than info, and 1 otherwise. With 0, check lists as spare
 the files that the three newest snapshots do not need. It repairs and deletes nothing.`,
@@ -65,6 +70,9 @@ the files that the three newest snapshots do not need. It repairs and deletes no
 				return err
 			}
 			defer dir.Close()
+			if cmd.Flags().Changed("maxbuffer") {
+				dir.AssumeMaxBuffer(a.MaxValue(ctx))
+			}
 			report, err := dir.Check(ctx)
 			if err != nil {
 				return env.DiskFailure(name, err)
@@ -79,7 +87,7 @@ the files that the three newest snapshots do not need. It repairs and deletes no
 
 func diskReportOf(r *datadir.Report) diskReport {
 	v := diskReport{
-		Sound: r.Sound(), Zxid: r.At.Zxid, Time: r.At.Time.UTC(), Snapshot: r.Snapshot, Znodes: r.Znodes, Replayed: r.Replayed,
+		Sound: r.Sound(), Zxid: r.At.Zxid, Time: r.At.Time.UTC(), Snapshot: r.Snapshot, DataDir: r.DataDir, Znodes: r.Znodes, Replayed: r.Replayed,
 		Digests: r.Digests, Snapshots: r.Snapshots, Logs: r.Logs, Transactions: r.Transactions,
 		Findings: append([]datadir.Finding{}, r.Findings...), Spare: []string{},
 	}
@@ -94,13 +102,19 @@ func diskReportOf(r *datadir.Report) diskReport {
 	return v
 }
 
-// diskReportView is a page for people. In a pipe, each row has a severity, "spare" or "verdict" first.
+// diskReportView is a page for people. In a pipe, each row has a severity, "command", "spare" or "verdict" first.
 func diskReportView(a *cli.App, r *datadir.Report) render.View {
 	value := diskReportOf(r)
 	if forPeople(a) {
 		return render.Text{Text: diskPage(a, r, value)}
 	}
-	rows := append([]datadir.Finding{}, r.Findings...)
+	var rows []datadir.Finding
+	for _, f := range r.Findings {
+		rows = append(rows, f)
+		if f.Command != "" {
+			rows = append(rows, datadir.Finding{Severity: "command", File: f.File, Offset: f.Offset, Problem: "-", Remedy: f.Command})
+		}
+	}
 	for _, f := range r.Spare {
 		rows = append(rows, datadir.Finding{Severity: "spare", File: f.Path, Problem: fmt.Sprintf("%d bytes", f.Size), Remedy: "it can be deleted"})
 	}
@@ -120,6 +134,9 @@ func diskPage(a *cli.App, r *datadir.Report, value diskReport) string {
 	for _, f := range r.Findings {
 		lines = append(lines, "", render.Escape(fmt.Sprintf("%s: %s, offset %d", f.Severity, f.File, f.Offset)))
 		lines = append(lines, paragraph(a, "  ", f.Problem), paragraph(a, "  ", "remedy: "+f.Remedy))
+		if f.Command != "" { // in one line, so that it can be pasted
+			lines = append(lines, "    "+render.Escape(f.Command))
+		}
 	}
 	if len(r.Spare) > 0 {
 		size := render.Size(value.SpareBytes).Text(true)
@@ -145,6 +162,9 @@ func diskVerdict(r *datadir.Report) string {
 	digests := "no digest to compare"
 	if r.Digests > 0 {
 		digests = counted(r.Digests, "matching digest")
+	}
+	if r.DataDir != "" {
+		digests += "; its dataDir must be " + r.DataDir
 	}
 	return fmt.Sprintf("Apache ZooKeeper would start at %v with %s; read %s, and %s in %s, with %s", r.At, counted(r.Znodes, "znode"),
 		counted(r.Snapshots, "snapshot"), counted(r.Transactions, "transaction"), counted(r.Logs, "log"), digests)

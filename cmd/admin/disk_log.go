@@ -1,7 +1,9 @@
 package admin
 
 import (
+	"context"
 	"errors"
+	"fmt"
 	"iter"
 
 	"github.com/spf13/cobra"
@@ -12,6 +14,8 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/side"
 	"github.com/zooctl/zooctl/cmd/internal/sideflags"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
+	"github.com/zooctl/zooctl/internal/pattern"
+	"github.com/zooctl/zooctl/internal/shellquote"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -21,6 +25,7 @@ const maxDamageShown = 10
 type diskLogFlags struct {
 	session      string
 	since, until side.Point
+	fold         bool
 }
 
 func newDiskLog(a *cli.App) *cobra.Command {
@@ -31,7 +36,11 @@ func newDiskLog(a *cli.App) *cobra.Command {
 		Long: `Log prints a line for each change in the transaction logs of DIR: time, zxid, session, operation,
 path and details. With PATH it prints those of that znode and all below it. The changes of a multi
 share a zxid. A failed write or multi is one line without a path, since it has changed nothing.
--o wide and -o json add values and ACLs.
+-o wide and -o json add values and ACLs. PATH may be a pattern.
+
+On a terminal, and with --fold, a recursive delete is one line with the number of its znodes. With
+PATH, stderr names each one, and the command that brings it back. It also says which time the logs
+cover, on a terminal and if the answer may lack older changes.
 
 The logs have no user and no address; the top byte of a session is the id of its first server.
 Log names each place where transactions are damaged or missing, prints all others, and exits with 65.
@@ -53,13 +62,20 @@ Log names each place where transactions are damaged or missing, prints all other
 				return err
 			}
 			defer dir.Close()
+			if !cmd.Flags().Changed("fold") {
+				flags.fold = a.Terminal && a.Output == "text"
+			}
 			var damage damageList
-			err = a.Print(changesView(a, damage.takeFrom(dir.Changes(ctx, filter))))
+			listing := dir.List(ctx, filter, flags.fold)
+			err = a.Print(changesView(a, damage.collect(listing.Changes())))
 			if damage.failure != nil {
 				return env.DiskFailure(name, damage.failure)
 			}
 			if err != nil {
 				return err
+			}
+			if err := explainListing(ctx, a, listing, name); err != nil {
+				return env.DiskFailure(name, err)
 			}
 			return damage.report(a, env, name)
 		},
@@ -67,7 +83,27 @@ Log names each place where transactions are damaged or missing, prints all other
 	cmd.Flags().StringVar(&flags.session, "session", "", "only the transactions of the session `ID`")
 	cmd.Flags().Var(&flags.since, "since", "only the transactions from `ZXID|TIME` on")
 	cmd.Flags().Var(&flags.until, "until", "only the transactions up to `ZXID|TIME`")
+	cmd.Flags().BoolVar(&flags.fold, "fold", false, "show a recursive delete as one line; the default on a terminal")
 	return cmd
+}
+
+// maxDeletionsShown limits the notices for a path at which an application deletes subtrees all the time.
+const maxDeletionsShown = 3
+
+// explainListing says how to get deleted subtrees back, and which time the logs cover.
+func explainListing(ctx context.Context, a *cli.App, l *datadir.Listing, dir string) error {
+	if l.Path != "/" {
+		deletions := l.Deletions()
+		for _, d := range deletions[max(len(deletions)-maxDeletionsShown, 0):] {
+			a.Notice(fmt.Sprintf("%v; 'zooctl cp %s %s --at %v' brings them back",
+				d, shellquote.InHint("disk:"+dir+":"+d.Path), shellquote.InHint(d.Path), d.Before()))
+		}
+	}
+	span, lacking, err := l.Coverage(ctx)
+	if err == nil && (lacking || a.Terminal) {
+		a.Notice(span.String())
+	}
+	return err
 }
 
 func (f *diskLogFlags) parse(a *cli.App, cmd *cobra.Command, args []string) (dir string, filter datadir.Filter, err error) {
@@ -81,6 +117,9 @@ func (f *diskLogFlags) parse(a *cli.App, cmd *cobra.Command, args []string) (dir
 	}
 	if err := ops.CheckPath(filter.Path); err != nil {
 		return "", filter, &cli.Failure{Op: cli.CommandName(cmd), Path: filter.Path, Err: err}
+	}
+	if pattern.HasMeta(filter.Path) {
+		filter.Pattern, _ = pattern.Subtrees(filter.Path) // a malformed one is still the name of a znode
 	}
 	reversedZxids := f.until.Zxid != 0 && f.since.Zxid > f.until.Zxid
 	if reversedZxids || (!f.until.Time.IsZero() && f.since.Time.After(f.until.Time)) {
@@ -99,7 +138,7 @@ type damageList struct {
 	failure error // what has ended the reading
 }
 
-func (d *damageList) takeFrom(changes iter.Seq2[*datadir.Change, error]) iter.Seq2[*datadir.Change, error] {
+func (d *damageList) collect(changes iter.Seq2[*datadir.Change, error]) iter.Seq2[*datadir.Change, error] {
 	return func(yield func(*datadir.Change, error) bool) {
 		for c, err := range changes {
 			if err == nil {
@@ -131,7 +170,7 @@ func (d *damageList) report(a *cli.App, env *side.Env, name string) error {
 		}
 	}
 	if len(d.places) >= maxDamageShown {
-		a.Notice("there may be more damage: 'zooctl disk check' looks at every file")
+		a.Notice(fmt.Sprintf("there may be more damage: 'zooctl disk check %s' looks at every file", shellquote.InHint(name)))
 	}
 	if d.hides {
 		return cli.Reported(exit.BadData)

@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"fmt"
 	"iter"
 	"strconv"
 	"strings"
@@ -28,6 +29,7 @@ type loggedChange struct {
 	TTL       int64    `json:"ttl_ms,omitempty"`
 	Timeout   int32    `json:"timeout_ms,omitempty"`
 	Error     string   `json:"error,omitempty"`
+	Znodes    int      `json:"znodes,omitempty"` // of a folded delete
 }
 
 func changesView(a *cli.App, changes iter.Seq2[*datadir.Change, error]) render.View {
@@ -47,29 +49,45 @@ func changesView(a *cli.App, changes iter.Seq2[*datadir.Change, error]) render.V
 	type change = *datadir.Change
 	// A relative time is of no use for --at, so people get the local one.
 	formatTime := func(ms int64) any { return time.UnixMilli(ms).UTC().Format("2006-01-02T15:04:05.000Z") }
+	width, _ := a.Window()
+	narrow := width > 0 && width < allColumnsWidth && a.Output == "text"
 	if a.Terminal {
-		formatTime = func(ms int64) any { return time.UnixMilli(ms).Format("2006-01-02 15:04:05.000") }
+		layout := time.DateTime + ".000"
+		if narrow {
+			layout = time.DateTime
+		}
+		formatTime = func(ms int64) any { return time.UnixMilli(ms).Format(layout) }
 	}
 	when := remembered(formatTime)
 	session := remembered(func(id int64) any { return sessionID(id) })
 	op := remembered(func(op wire.Op) any { return op.String() })
 	details := remembered(changeDetails.text)
-	return render.Table[change]{Rows: changes, Columns: []render.Column[change]{
-		{Name: "time", Cell: func(c change) any { return when(c.Millis) }},
-		{Name: "zxid", Cell: func(c change) any { return render.Hex(c.Zxid) }},
-		{Name: "session", Cell: func(c change) any { return session(c.Session) }},
-		{Name: "op", Cell: func(c change) any { return op(c.Op) }},
-		{Name: "path", Cell: func(c change) any {
-			if c.Path == nil {
-				return "-"
+	type column = render.Column[change]
+	var (
+		timeColumn    = column{Name: "time", Cell: func(c change) any { return when(c.Millis) }}
+		zxidColumn    = column{Name: "zxid", Cell: func(c change) any { return render.Hex(c.Zxid) }}
+		sessionColumn = column{Name: "session", Cell: func(c change) any { return session(c.Session) }}
+		opColumn      = column{Name: "op", Cell: func(c change) any {
+			if c.Subtree != nil && narrow {
+				return fmt.Sprintf("%v ×%d", c.Op, c.Subtree.Znodes)
 			}
-			return string(c.Path)
-		}},
+			return op(c.Op)
+		}}
+		pathColumn = column{Name: "path", Cell: func(c change) any { return orDash(string(c.Path)) }}
+	)
+	if narrow { // a table drops its last columns
+		return render.Table[change]{Rows: changes, Columns: []column{timeColumn, opColumn, pathColumn, sessionColumn, zxidColumn}}
+	}
+	return render.Table[change]{Rows: changes, Columns: []column{
+		timeColumn, zxidColumn, sessionColumn, opColumn, pathColumn,
 		{Name: "details", Cell: func(c change) any { return details(detailsOf(c)) }},
 		{Name: "acl", Wide: true, Cell: func(c change) any { return strings.Join(aclOf(c), ",") }},
 		{Name: "value", Wide: true, Cell: func(c change) any { return render.Preview(c.Data, previewColumns) }},
 	}}
 }
+
+// allColumnsWidth is the narrowest window that has room for the details.
+const allColumnsWidth = 120
 
 const previewColumns = 60
 
@@ -92,6 +110,9 @@ func loggedChangeOf(c *datadir.Change) loggedChange {
 	}
 	if c.Data != nil {
 		line.Payload = render.Bytes(c.Data)
+	}
+	if c.Subtree != nil {
+		line.Znodes = c.Subtree.Znodes
 	}
 	if c.Part != 0 {
 		line.PartOf = c.Part.String()
@@ -118,6 +139,7 @@ type changeDetails struct {
 	bytes            int // -1 without data
 	version, timeout int32
 	ttl              int64
+	znodes           int
 	ephemeral        bool
 	part             wire.Op
 	failure          wire.Code
@@ -127,6 +149,9 @@ func detailsOf(c *datadir.Change) changeDetails {
 	d := changeDetails{bytes: -1, timeout: c.Timeout, ttl: c.TTL, ephemeral: c.Ephemeral, part: c.Part, failure: c.Failure}
 	if c.Data != nil {
 		d.bytes = len(c.Data)
+	}
+	if c.Subtree != nil {
+		d.znodes = c.Subtree.Znodes
 	}
 	if c.Op == wire.OpSetData || c.Op == wire.OpSetACL {
 		d.version = c.Version
@@ -138,6 +163,9 @@ func (d changeDetails) text() any {
 	parts := make([]string, 0, 4)
 	if d.bytes >= 0 {
 		parts = append(parts, strconv.Itoa(d.bytes)+" B")
+	}
+	if d.znodes != 0 {
+		parts = append(parts, strconv.Itoa(d.znodes)+" znodes")
 	}
 	if d.version != 0 {
 		parts = append(parts, "version "+strconv.Itoa(int(d.version)))

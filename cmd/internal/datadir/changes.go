@@ -27,7 +27,7 @@ type Change struct {
 	TTL       int64     // in milliseconds
 	Timeout   int32     // of a new session, in milliseconds
 	Failure   wire.Code // why the transaction has changed nothing
-	Subtree   *Deletion // set by [Fold]: the change stands for all these deletes
+	Subtree   *Deletion // in a folded [Listing]: the change stands for all these deletes
 
 	acl []byte
 }

@@ -74,13 +74,13 @@ func TestBeforeDeleteIsBeforeTheFirstDeleteOfTheRun(t *testing.T) {
 
 func TestRecursiveDeletesAreFolded(t *testing.T) {
 	d := history(t, smallTree+"a+/q a+/q/1 b-/app/x/1 c-/q/1 b-/app/y/1 b-/app/x b-/app/y b-/app b+/app b-/app")
-	var finder RecursiveDeletes
+	var finder recursiveDeletes
 	for c, err := range d.Changes(t.Context(), Filter{}) {
 		must(t, err)
 		finder.Add(c)
 	}
 	var got []string
-	for c, err := range Fold(d.Changes(t.Context(), Filter{Since: Point{Zxid: 8}}), finder.All()) {
+	for c, err := range foldDeletions(d.Changes(t.Context(), Filter{Since: Point{Zxid: 8}}), finder.All()) {
 		must(t, err)
 		line := fmt.Sprintf("%d %v %s", c.Zxid, c.Op, c.Path)
 		if c.Subtree != nil {

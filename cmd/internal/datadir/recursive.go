@@ -9,8 +9,8 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// RecursiveDeletes finds the deletions of znodes that had children. It needs memory for those, not for each znode.
-type RecursiveDeletes struct {
+// recursiveDeletes finds the deletions of znodes that had children. It needs memory for those, not for each znode.
+type recursiveDeletes struct {
 	runs  deleteRuns[orphans]
 	found []Deletion
 }
@@ -24,7 +24,7 @@ type deletedChildren struct {
 }
 
 // Add takes the next change of the logs.
-func (r *RecursiveDeletes) Add(c *Change) {
+func (r *recursiveDeletes) Add(c *Change) {
 	r.runs.end = r.endRun
 	run := r.runs.runOf(c)
 	if run == nil {
@@ -49,14 +49,14 @@ func (r *RecursiveDeletes) Add(c *Change) {
 	}
 }
 
-func (r *RecursiveDeletes) endRun(run *orphans) {
+func (r *recursiveDeletes) endRun(run *orphans) {
 	for _, children := range *run {
 		r.found = append(r.found, children.subtrees...)
 	}
 }
 
 // All returns the outermost recursive deletes in the order of their start.
-func (r *RecursiveDeletes) All() []Deletion {
+func (r *recursiveDeletes) All() []Deletion {
 	r.runs.endAll()
 	slices.SortFunc(r.found, func(a, b Deletion) int {
 		return cmp.Or(cmp.Compare(a.First.Zxid, b.First.Zxid), cmp.Compare(a.Path, b.Path))
@@ -64,8 +64,8 @@ func (r *RecursiveDeletes) All() []Deletion {
 	return r.found
 }
 
-// Fold replaces the deletes of each of the deletions by one change, whose Subtree is set.
-func Fold(changes iter.Seq2[*Change, error], deletions []Deletion) iter.Seq2[*Change, error] {
+// foldDeletions replaces the deletes of each of the deletions by one change, whose Subtree is set.
+func foldDeletions(changes iter.Seq2[*Change, error], deletions []Deletion) iter.Seq2[*Change, error] {
 	type key struct {
 		session int64
 		path    string
