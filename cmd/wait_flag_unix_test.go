@@ -24,6 +24,7 @@ var waitingLines = map[string]struct {
 	blocks, returns string
 }{
 	"wait":           {nil, "/p", "/"},
+	"health":         {nil, "-z 127.0.0.1:1", "--alone"},
 	"lock run":       {[]string{"create -p /p/lock-0000000000"}, "/p -- true", "/q -- true"},
 	"lock hold":      {[]string{"create -p /p/lock-0000000000"}, "/p --pid PID", ""},
 	"semaphore run":  {[]string{"semaphore take /p --id a --permits 1"}, "/p --permits 1 -- true", "/q --permits 1 -- true"},

@@ -1,7 +1,6 @@
 package admin
 
 import (
-	"context"
 	"io"
 
 	"github.com/spf13/cobra"
@@ -15,6 +14,7 @@ import (
 
 func newHealth(a *cli.App) *cobra.Command {
 	var p sources
+	var alone bool
 	cmd := &cobra.Command{
 		Use:   "health",
 		Short: "Judge an ensemble, with a line for each server",
@@ -24,17 +24,21 @@ wrong; down; or unknown, if it could not see all voting servers. The exit status
 healthy and 1 otherwise. The answer comes within --connect-timeout, or twice that with
 --discover.
 
+--alone asks only whether the one named server serves and commits, as a probe or the check of one
+host does. -w waits until the verdict is healthy.
+
 ` + sourcesHelp + `
 
 -o prometheus prints metrics. -o nagios prints what plugins of Nagios do, and exits as they
 do: 0 healthy, 1 degraded, 2 down, 3 unknown, also for a mistyped flag or wrong TLS settings.`,
 		Example: `  zooctl health -z zk1,zk2,zk3
   zooctl health -z zk.example.com --discover
+  zooctl health -z localhost --alone -w 2m
   zooctl health --context prod -o nagios`,
 		GroupID:     cli.GroupHealth,
 		Annotations: spec.Reads(spec.Formats(monitoring.FormatPrometheus, monitoring.FormatNagios), spec.Exits(exit.No)),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			s, v, err := examine(cmd.Context(), a, p)
+			s, v, err := examine(a, cmd, p, alone)
 			switch {
 			case err != nil && a.Output == monitoring.FormatNagios:
 				return monitoring.Unknown(a.Out, a.Explain(err).Reason)
@@ -51,19 +55,42 @@ do: 0 healthy, 1 degraded, 2 down, 3 unknown, also for a mistyped flag or wrong 
 					return err
 				}
 			}
+			if v.Level != health.Healthy && spec.WaitOf(cmd).Given {
+				return cli.Exit(exit.NotNow)
+			}
 			return cli.Exit(min(int(v.Level), 1))
 		},
 	}
 	p.flags(cmd.Flags())
+	cmd.Flags().BoolVar(&alone, "alone", false, "judge only the named server, whatever the other members do")
+	spec.WaitFlag(cmd)
 	return cmd
 }
 
-func examine(ctx context.Context, a *cli.App, p sources) (*health.Picture, health.Verdict, error) {
-	m, err := monitor(ctx, a, p)
+func examine(a *cli.App, cmd *cobra.Command, p sources, alone bool) (*health.Picture, health.Verdict, error) {
+	ctx := cmd.Context()
+	ensemble, err := a.DialConfig(ctx, 0)
 	if err != nil {
 		return nil, health.Verdict{}, err
 	}
+	if alone && (len(ensemble.Servers) > 1 || p.discover) {
+		return nil, health.Verdict{}, cli.UsageErrorf(cmd, "--alone judges one server: name it with -z, without --discover")
+	}
+	cfg := p.config(ensemble)
+	cfg.Alone = alone
+	m := health.NewMonitor(cfg)
 	defer m.Close()
-	s, v := m.Examine(ctx)
+	s, v := m.Await(ctx, spec.WaitOf(cmd).Limit)
 	return s.Picture(), v, ctx.Err()
+}
+
+// gapsOf says which members were not seen, unless the verdict is not about them.
+func gapsOf(p *health.Picture, v health.Verdict) []string {
+	switch {
+	case v.Alone:
+		return nil
+	case v.Level == health.Unknown && len(p.Servers) == 1 && p.Servers[0].Err == nil:
+		return append(p.Gaps(), "--alone judges this one server")
+	}
+	return p.Gaps()
 }

@@ -12,14 +12,14 @@ import (
 
 // summary describes the health of an ensemble in one line.
 func summary(p *health.Picture, v health.Verdict) string {
-	parts := []string{tally(p)}
+	parts := []string{tallyFor(p, v)}
 	for _, t := range v.Troubles {
 		parts = append(parts, describe(t))
 	}
-	if v.Level == health.Healthy && p.Unasked() > 0 {
+	if v.Level == health.Healthy && p.Unasked() > 0 && !v.Alone {
 		parts = append(parts, "all voting servers are in sync")
 	}
-	parts = append(parts, p.Gaps()...)
+	parts = append(parts, gapsOf(p, v)...)
 	var words []string
 	for _, word := range []string{"srvr", "mntr"} {
 		if len(sessions.NotAnswering(p, word)) > 0 {

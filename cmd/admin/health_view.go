@@ -63,16 +63,20 @@ func showHealth(a *cli.App, p *health.Picture, v health.Verdict) error {
 	if forPeople(a) {
 		views = []render.View{render.Text{Text: verdictText(a, p, v)}, servers}
 	}
-	return printWithNotes(a, render.Parts{Value: healthOf(p, v), Views: views}, notesOf(p))
+	return printWithNotes(a, render.Parts{Value: healthOf(p, v), Views: views}, append(gapsOf(p, v), unseenFigures(p)...))
 }
 
 // verdictText is the verdict as a sentence, with a line for each trouble.
 func verdictText(a *cli.App, p *health.Picture, v health.Verdict) string {
-	state := "the ensemble is " + v.Level.String()
-	if v.Level == health.Unknown {
-		state = "the health of the ensemble is unknown"
+	subject := "the ensemble"
+	if v.Alone {
+		subject = "the server"
 	}
-	text := sentence(a, state+": "+tally(p))
+	state := subject + " is " + v.Level.String()
+	if v.Level == health.Unknown {
+		state = "the health of " + subject + " is unknown"
+	}
+	text := sentence(a, state+": "+tallyFor(p, v))
 	for _, t := range v.Troubles {
 		text += "\n" + paragraph(a, "  ", describe(t))
 	}
@@ -84,6 +88,19 @@ func describe(t health.Trouble) string {
 		return t.What
 	}
 	return t.Server + ": " + t.What
+}
+
+// tallyFor counts only the servers that a verdict is about.
+func tallyFor(p *health.Picture, v health.Verdict) string {
+	switch {
+	case !v.Alone:
+		return tally(p)
+	case v.Level == health.Healthy:
+		return "it serves, and a quorum commits its writes"
+	case v.Level == health.Unknown:
+		return "it was not seen"
+	}
+	return "it does not serve"
 }
 
 // tally counts the servers that serve.
@@ -110,9 +127,11 @@ func tally(p *health.Picture) string {
 // shownBy lists the metrics that only one four-letter word provides.
 var shownBy = map[string]string{"srvr": "role, zxid and latency", "mntr": "watches, size and fsync times"}
 
-// notesOf names the servers that were not asked, and the metrics that servers did not report, once for each
-// reason.
-func notesOf(p *health.Picture) []string {
+// notesOf names the servers that were not asked, and the metrics that are missing.
+func notesOf(p *health.Picture) []string { return append(p.Gaps(), unseenFigures(p)...) }
+
+// unseenFigures names the metrics that servers did not report, once for each reason.
+func unseenFigures(p *health.Picture) []string {
 	servers := map[health.Unseen][]string{}
 	var all []health.Unseen
 	for _, x := range p.Servers {
@@ -126,7 +145,7 @@ func notesOf(p *health.Picture) []string {
 			servers[u] = append(servers[u], x.Address)
 		}
 	}
-	notes := p.Gaps()
+	var notes []string
 	for _, u := range all {
 		notes = append(notes, fmt.Sprintf("not seen on %s: %s (%s: %s)", strings.Join(servers[u], ", "), shownBy[u.What], u.What, u.Why))
 	}

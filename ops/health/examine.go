@@ -57,8 +57,11 @@ func (m *Monitor) resampleServing(ctx context.Context, last *Sample, limit time.
 }
 
 // Await examines the servers until they are healthy, for limit at most. It returns the last examination that was
-// not cut short, if there is one.
+// not cut short, if there is one. With the limit 0 it examines them once.
 func (m *Monitor) Await(ctx context.Context, limit time.Duration) (*Sample, Verdict) {
+	if limit == 0 {
+		return m.Examine(ctx)
+	}
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	s, v := m.Examine(ctx)
@@ -80,7 +83,7 @@ func judgeAlone(s *Sample) Verdict {
 		}
 	}
 	if troubles == nil {
-		return Verdict{}
+		return Verdict{Alone: true}
 	}
-	return Verdict{Level: troubles[0].Level, Troubles: troubles}
+	return Verdict{Level: troubles[0].Level, Troubles: troubles, Alone: true}
 }

@@ -36,6 +36,7 @@ type Trouble struct {
 type Verdict struct {
 	Level    Level     // that of the worst trouble
 	Troubles []Trouble // the worst first
+	Alone    bool      // it is about the named servers only: [Config.Alone]
 }
 
 // Judge judges a sample. Two leaders appear briefly at each change of leader, and longer if the old one is cut

@@ -1,0 +1,28 @@
+#!/usr/bin/env bash
+# Restarts the servers of ZooKeeper itself, one at a time, and the leader last:
+#
+#   ZOOCTL_SERVERS=zk1,zk2,zk3 restart-zookeeper.sh 'ssh "$host" systemctl restart zookeeper'
+#
+# The command sees $host and $server, which is HOST:PORT. It must not end before the old process has.
+# Each restart waits until the whole ensemble is healthy, so name all servers. The script stops if
+# that takes longer than WAIT. It needs no four-letter word that a stock zoo.cfg forbids.
+set -euo pipefail
+restart=$1
+
+await_health() {
+  zooctl health --quiet -w "${WAIT:-5m}" > "$state" || { cat "$state" >&2; exit 1; }
+}
+
+state=$(mktemp)
+trap 'rm -f "$state"' EXIT
+await_health
+servers=$(awk '$2 == "follower" || $2 == "observer" { print $1 }' "$state"; awk '$2 == "leader" { print $1 }' "$state")
+if [ "$(grep -cE $'\t(leader|follower)\t' "$state")" -lt 3 ]; then
+  echo "fewer than three voting servers are named: a restart may stop all clients" >&2
+  exit 1
+fi
+for server in $servers; do
+  echo "restarting $server"
+  server=$server host=${server%:*} bash -c "$restart"
+  await_health
+done
