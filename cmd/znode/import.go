@@ -166,7 +166,7 @@ func plannedSteps(ctx context.Context, g *gate.Gate, conn *ops.Conn, tree backup
 // importFailure adds the name of the file and a hint.
 func importFailure(file string, err error) error {
 	if _, differs := errors.AsType[*backup.DiffersError](err); differs {
-		return &cli.Failure{Op: "import", Path: file, Err: err, Hint: "--dry-run lists them, --overwrite changes them"}
+		return &cli.Failure{Op: "import", Path: file, Err: err, Hint: "--dry-run lists them, --overwrite changes them", HintFlag: "dry-run"}
 	}
 	return err
 }

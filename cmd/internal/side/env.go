@@ -54,6 +54,11 @@ func (e *Env) Fail(path string, err error, hint string) error {
 	return &failure.Failure{Op: e.Command, Path: path, Err: err, Hint: hint}
 }
 
+// FailWithoutFlag is Fail with the hint that a flag has an effect. A command that lacks the flag shows no hint.
+func (e *Env) FailWithoutFlag(path string, err error, flag, effect string) error {
+	return &failure.Failure{Op: e.Command, Path: path, Err: err, Hint: "--" + flag + " " + effect, HintFlag: flag}
+}
+
 // UsageErrorf returns a mistake in the arguments.
 func (e *Env) UsageErrorf(format string, args ...any) error {
 	return e.Fail("", &failure.UsageError{Reason: fmt.Sprintf(format, args...), Hint: "'zooctl help " + e.Command + "' explains it"}, "")

@@ -126,7 +126,7 @@ func planSubtree(ctx context.Context, s side.Side, tree backup.Tree, opts backup
 	opts.Path = s.Path
 	plan, err := g.NewPlan(ctx, conn, tree, opts, nil)
 	if bad, differs := errors.AsType[*backup.DiffersError](err); differs {
-		err = s.Fail(s.Path, bad, "--overwrite changes them")
+		err = s.FailWithoutFlag(s.Path, bad, "overwrite", "changes them")
 	}
 	return plan, err
 }

@@ -34,12 +34,12 @@ func writeLocal(ctx context.Context, s side.Side, tree backup.Tree, overwrite bo
 		}
 		written, err = write(ctx, localfile.LinkTarget(s.Path), tree, bar.Show)
 		if errors.Is(err, folder.ErrExists) && !overwrite && storedRoot(s.Path) == tree.Root() {
-			return written, s.Fail("", err, "--overwrite makes it like the source")
+			return written, s.FailWithoutFlag("", err, "overwrite", "makes it like the source")
 		}
 		return written, localfile.NotWritten(s.Path, err)
 	}
 	if _, err := os.Stat(s.Path); err == nil && !overwrite {
-		return written, s.Fail(s.Path, fmt.Errorf("%w: the file exists", failure.ErrNotWritten), "--overwrite replaces it")
+		return written, s.FailWithoutFlag(s.Path, fmt.Errorf("%w: the file exists", failure.ErrNotWritten), "overwrite", "replaces it")
 	}
 	_, err = localfile.ReplaceBackup(s.Path, func(f *os.File) (complete bool, err error) {
 		out := bufio.NewWriterSize(f, 64<<10)
