@@ -7,6 +7,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/gate"
 	"github.com/zooctl/zooctl/cmd/internal/side"
+	"github.com/zooctl/zooctl/internal/input"
 )
 
 // AddAt gives cmd the flag --at, which applies to each of its sides that is a data directory.
@@ -17,7 +18,7 @@ func AddAt(cmd *cobra.Command) {
 // Env returns the environment of the sides of a parsed line.
 func Env(a *cli.App, cmd *cobra.Command) *side.Env {
 	e := &side.Env{
-		Names: line{a, cmd}, Home: line{a, cmd}, Command: cli.CommandName(cmd), In: a.In, Notice: a.Notice,
+		Names: line{a, cmd}, Home: line{a, cmd}, Command: cli.CommandName(cmd), In: input.Reader(cmd.Context(), a.In), Notice: a.Notice,
 		Progress: func(phase string, total int) gate.Bar { return a.Progress(phase, total) },
 	}
 	if flag := cmd.Flags().Lookup("at"); flag != nil {
