@@ -182,6 +182,9 @@ func (k *call) interpret(out outcome) ([]byte, error) {
 	code := out.code
 	if code == wire.CodeOK && k.write.op == wire.OpMulti {
 		code = multiCode(out.body)
+		if replies[code].effect == expired && k.s.refusesEphemerals() {
+			return nil, errLocalSession
+		}
 	}
 	if write && replies[code].effect == logged {
 		k.s.c.confirmed.Agree(k.sent)
