@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -48,7 +49,7 @@ func Examine(ctx context.Context, c *ops.Conn, path string) ([]Finding, error) {
 		return append(found, Finding{true, path, strings.TrimPrefix(err.Error(), "lock "+path+": "), "delete the path when it is not in use"}), nil
 	}
 	for _, name := range names {
-		if !slices.ContainsFunc(queue, func(c contender) bool { return c.name == name }) {
+		if name != recipelayout.Keeper && !slices.ContainsFunc(queue, func(c contender) bool { return c.name == name }) {
 			found = append(found, foreignChild(path, name))
 		}
 	}

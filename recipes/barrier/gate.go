@@ -6,20 +6,27 @@ import (
 
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
+	"github.com/zooctl/zooctl/recipes/internal/container"
 )
 
 // Close closes the gate at path: it creates the znode and missing parents. If the gate is closed
-// already, it does nothing.
+// already, it does nothing. It fails with [ErrOther] if the znode holds locks.
 func Close(ctx context.Context, c *ops.Conn, path string) error {
 	for {
 		_, err := c.Recipe(path).Create(ctx, path, nil, ops.CreateOptions{Parents: true})
-		if recipes.Again(ctx, err) {
+		if recipes.ShouldRetry(ctx, err) {
 			continue // closing it twice changes nothing
 		}
-		if errors.Is(err, ops.ErrNodeExists) {
-			return nil
+		if !errors.Is(err, ops.ErrNodeExists) {
+			return err
 		}
-		return err
+		locks, err := container.InUse(ctx, c, path)
+		switch {
+		case locks:
+			return errOther(path, "locks are there, and the servers may delete their znode when they end, which would open the gate; use another path")
+		case !errors.Is(err, ops.ErrNoNode) && !recipes.ShouldRetry(ctx, err):
+			return err
+		}
 	}
 }
 
@@ -28,7 +35,7 @@ func Close(ctx context.Context, c *ops.Conn, path string) error {
 func Open(ctx context.Context, c *ops.Conn, path string) error {
 	for {
 		err := c.Delete(ctx, path, ops.Any)
-		if recipes.Again(ctx, err) {
+		if recipes.ShouldRetry(ctx, err) {
 			continue
 		}
 		if errors.Is(err, ops.ErrNoNode) {
@@ -67,7 +74,7 @@ func (w *Waiter) PassGate(ctx context.Context, c *ops.Conn, try bool) error {
 // connected.
 func catchUp(ctx context.Context, c *ops.Conn, path string) error {
 	err := c.Sync(ctx, path)
-	for recipes.Again(ctx, err) {
+	for recipes.ShouldRetry(ctx, err) {
 		err = c.Sync(ctx, path)
 	}
 	if ctx.Err() != nil {

@@ -8,6 +8,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes"
+	"github.com/zooctl/zooctl/recipes/internal/container"
 )
 
 // Counter is a value in a znode. It may be used by several goroutines.
@@ -31,7 +32,7 @@ func (k *Counter) Get(ctx context.Context) (int64, error) {
 	return v, err
 }
 
-func (k *Counter) read(ctx context.Context) (v int64, version int32, err error) {
+func (k *Counter) read(ctx context.Context) (v int64, _ ops.Stat, err error) {
 	for {
 		data, stat, err := k.c.Get(ctx, k.path)
 		if recipes.ShouldRetry(ctx, err) {
@@ -40,8 +41,16 @@ func (k *Counter) read(ctx context.Context) (v int64, version int32, err error) 
 		if err == nil {
 			v, err = k.format.decode(data)
 		}
-		return v, stat.Version, wrapError(k.path, err)
+		return v, stat, wrapError(k.path, err)
 	}
+}
+
+// keep comes before the first write to the znode, which a lock may have created as a container.
+func (k *Counter) keep(ctx context.Context, stat ops.Stat) error {
+	if stat.Version != 0 || stat.DataLength > 0 {
+		return nil
+	}
+	return container.Keep(ctx, k.c, k.path, stat)
 }
 
 // Set replaces the value, whatever the znode contains, and creates the znode if it is missing.
@@ -51,7 +60,13 @@ func (k *Counter) Set(ctx context.Context, v int64) error {
 		return wrapError(k.path, err)
 	}
 	for {
-		_, err := k.c.Set(ctx, k.path, data, ops.Any)
+		stat, err := k.c.Stat(ctx, k.path)
+		if err == nil {
+			err = k.keep(ctx, stat)
+		}
+		if err == nil {
+			_, err = k.c.Set(ctx, k.path, data, ops.Any)
+		}
 		if errors.Is(err, ops.ErrNoNode) {
 			_, err = k.c.Recipe(k.path).Create(ctx, k.path, data, ops.CreateOptions{Parents: true})
 			if errors.Is(err, ops.ErrNodeExists) {
@@ -71,7 +86,10 @@ func (k *Counter) Set(ctx context.Context, v int64) error {
 // not try again.
 func (k *Counter) Add(ctx context.Context, delta int64) (int64, error) {
 	for {
-		v, version, err := k.read(ctx)
+		v, stat, err := k.read(ctx)
+		if err == nil {
+			err = k.keep(ctx, stat)
+		}
 		if errors.Is(err, ops.ErrNoNode) {
 			if err = k.create(ctx); err == nil {
 				continue
@@ -84,7 +102,7 @@ func (k *Counter) Add(ctx context.Context, delta int64) (int64, error) {
 		if delta != 0 && (sum > v) != (delta > 0) {
 			return 0, wrapError(k.path, recipes.WithText(ErrRange, "the sum of %d and %d is outside the range of every format", v, delta))
 		}
-		if done, err := k.setAt(ctx, sum, version); done || err != nil {
+		if done, err := k.setAt(ctx, sum, stat.Version); done || err != nil {
 			return sum, err
 		}
 	}
@@ -94,11 +112,14 @@ func (k *Counter) Add(ctx context.Context, delta int64) (int64, error) {
 // unknown outcome as Add does.
 func (k *Counter) Swap(ctx context.Context, old, v int64) (now int64, swapped bool, err error) {
 	for {
-		now, version, err := k.read(ctx)
+		now, stat, err := k.read(ctx)
 		if err != nil || now != old {
 			return now, false, err
 		}
-		if done, err := k.setAt(ctx, v, version); done || err != nil {
+		if err := k.keep(ctx, stat); err != nil {
+			return now, false, err
+		}
+		if done, err := k.setAt(ctx, v, stat.Version); done || err != nil {
 			return v, done, err
 		}
 	}

@@ -27,11 +27,14 @@ func Next(ctx context.Context, c *ops.Conn, path string) (uint32, error) {
 // touch increases the version of the empty znode. It writes null data, by which a backup knows that the
 // version matters even if the znode has children.
 func touch(ctx context.Context, c *ops.Conn, path string) (ops.Stat, error) {
-	data, _, err := c.Get(ctx, path)
+	data, stat, err := c.Get(ctx, path)
+	if err == nil {
+		err = New(c, path, Text).keep(ctx, stat)
+	}
 	if errors.Is(err, ops.ErrNoNode) {
 		_, err = c.Recipe(path).Create(ctx, path, nil, ops.CreateOptions{Parents: true})
 		if errors.Is(err, ops.ErrNodeExists) {
-			err = nil
+			return touch(ctx, c, path) // a lock may have created it
 		}
 	}
 	if err != nil {

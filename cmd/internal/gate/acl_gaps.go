@@ -67,8 +67,9 @@ const (
 // containerSearch recognizes the containers of locks by their content. Servers do not tell a container from a
 // persistent znode.
 type containerSearch struct {
-	conn *ops.Conn
-	left int
+	conn  *ops.Conn
+	left  int
+	locks int // how many it has found in use
 }
 
 // mayVanish reports whether a znode has had children, and holds nothing but locks.
@@ -82,10 +83,11 @@ func (s *containerSearch) mayVanish(ctx context.Context, path string) bool {
 		return false
 	}
 	names, _, err := s.conn.Children(ctx, path)
-	if err != nil {
+	if err != nil || slices.Contains(names, recipelayout.Keeper) {
 		return false
 	}
 	if kinds := recipelayout.Recognize(names); len(kinds) > 0 {
+		s.locks++
 		return len(kinds) == 1 && slices.Contains([]recipelayout.Kind{recipelayout.Lock, recipelayout.Election, recipelayout.Semaphore}, kinds[0])
 	}
 	stays := func(name string) bool { return !s.mayVanish(ctx, ops.Join(path, name)) }

@@ -27,6 +27,7 @@ func (g *Gate) Set(path string, data []byte, version int32, create bool) (stat o
 		}
 	}
 	err = g.commit(t, func(ctx context.Context, conn *ops.Conn, writes []wire.MultiOp) (err error) {
+		defer func() { g.keepValue(ctx, conn, path, stat) }()
 		stat, err = conn.Set(ctx, path, data, writes[0].Version)
 		if !create || !errors.Is(err, ops.ErrNoNode) {
 			return err
@@ -86,6 +87,9 @@ func (g *Gate) update(path string, draft *journal.Draft, edit func([]byte, ops.S
 			}
 			return data, err
 		})
+		if err == nil {
+			g.keepValue(ctx, conn, path, stat)
+		}
 		return g.discardIfFailed(c, err)
 	}
 	err = g.admitAndRun(c)

@@ -1,0 +1,38 @@
+package gate
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/zooctl/zooctl/internal/recipelayout"
+	"github.com/zooctl/zooctl/internal/shellquote"
+	"github.com/zooctl/zooctl/ops"
+)
+
+// keepValue follows a write that has left a znode with this stat. The first value of a znode that a lock has created
+// would vanish with it, since that is a container.
+func (g *Gate) keepValue(ctx context.Context, conn *ops.Conn, path string, stat ops.Stat) {
+	if stat.Version != 1 || stat.Cversion == 0 || stat.DataLength == 0 || stat.NumChildren > maxListed || path == "/" {
+		return
+	}
+	names, _, err := conn.Children(ctx, path)
+	search := containerSearch{conn: conn, left: maxContainerReads}
+	stays := func(name string) bool {
+		_, _, isClient := recipelayout.Split(name)
+		return !isClient && !search.mayVanish(ctx, ops.Join(path, name))
+	}
+	isSemaphore := slices.Contains(names, recipelayout.Permits) // its value is meant to end with it
+	if err != nil || isSemaphore || slices.ContainsFunc(names, stays) {
+		return
+	}
+	if slices.ContainsFunc(names, recipelayout.IsEntry) || search.locks > 0 {
+		_, err := conn.Recipe(path).Create(ctx, ops.Join(path, recipelayout.Keeper), nil, ops.CreateOptions{})
+		if err == nil || errors.Is(err, ops.ErrNodeExists) {
+			return
+		}
+	}
+	g.Notice(fmt.Sprintf("if a lock has created %s, it is a container, which the servers delete with this value when it is empty: "+
+		"'zooctl create %s' keeps it", path, shellquote.InHint(ops.Join(path, recipelayout.Keeper))))
+}

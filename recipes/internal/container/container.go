@@ -1,0 +1,78 @@
+// Package container deals with znodes that a lock may have created. Those are containers, which the servers delete
+// with their data when they are empty. Servers do not tell a container from a persistent znode, so only the content can.
+package container
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/zooctl/zooctl/internal/recipelayout"
+	"github.com/zooctl/zooctl/ops"
+)
+
+// maxReads limits the search. If it has found nothing but locks by then, it assumes that there is nothing else.
+const maxReads = 100
+
+// search looks through a subtree.
+type search struct {
+	c     *ops.Conn
+	reads int
+	locks int // znodes of clients that it has found
+}
+
+// mayVanish reports whether a znode has had children, and has none that will stay.
+func (s *search) mayVanish(ctx context.Context, path string, top bool) (bool, error) {
+	if s.reads++; s.reads > maxReads {
+		return true, nil
+	}
+	names, stat, err := s.c.Children(ctx, path)
+	switch {
+	case errors.Is(err, ops.ErrNoNode) && !top:
+		return true, nil
+	case errors.Is(err, ops.ErrNoAuth), err == nil && stat.Cversion == 0:
+		return false, nil
+	case err != nil:
+		return false, err
+	}
+	for _, name := range names {
+		if _, _, isClient := recipelayout.Split(name); isClient {
+			s.locks++
+		} else if vanishes, err := s.mayVanish(ctx, ops.Join(path, name), false); !vanishes {
+			return false, err
+		}
+	}
+	return true, nil
+}
+
+// InUse reports whether a znode holds locks that have clients, and nothing else.
+func InUse(ctx context.Context, c *ops.Conn, path string) (bool, error) {
+	s := search{c: c}
+	vanishes, err := s.mayVanish(ctx, path, true)
+	return vanishes && s.locks > 0, err
+}
+
+// Keep makes sure that the servers do not delete the znode with this stat. It sends no request for one that has never
+// had children.
+func Keep(ctx context.Context, c *ops.Conn, path string, stat ops.Stat) error {
+	if stat.Cversion == 0 || path == "/" {
+		return nil
+	}
+	err := ops.Retry(ctx, ops.Unanswered, func() error {
+		s := search{c: c}
+		if vanishes, err := s.mayVanish(ctx, path, true); !vanishes {
+			return err
+		}
+		_, err := c.Recipe(path).Create(ctx, ops.Join(path, recipelayout.Keeper), nil, ops.CreateOptions{})
+		return err
+	})
+	switch {
+	case errors.Is(err, ops.ErrNodeExists):
+		return nil
+	case errors.Is(err, ops.ErrNoAuth):
+		return fmt.Errorf("%s may be the container of a lock, which the servers delete with its value, and only a child can keep it: %w", path, err)
+	case errors.Is(err, ops.ErrOutcomeUnknown): // that is not about the caller's write
+		return &ops.Error{Op: "create", Path: path, Err: ops.ErrConnLost}
+	}
+	return err
+}
