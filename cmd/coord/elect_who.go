@@ -20,7 +20,8 @@ func newElectWho(a *cli.App) *cobra.Command {
 		Long: `Who prints the ID of the leader at PATH and exits with 0, or prints nothing and exits
 with 1 if there is no leader. It never prints a former leader, whichever server answers.
 
-Services that use Curator's LeaderLatch or LeaderSelector are seen, too.`,
+Services that use Curator's LeaderLatch or LeaderSelector are seen, too. For a leader without
+an ID, such as Solr's overseer, it prints what the name of the znode tells.`,
 		Example: `  zooctl elect who /leaders/billing
   test "$(zooctl elect who /leaders/billing)" = "$HOSTNAME" && echo "I lead"`,
 		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.No, exit.BadData)),

@@ -2,6 +2,7 @@ package election
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -44,9 +45,22 @@ func Current(ctx context.Context, c *ops.Conn, path string) (*Leader, error) {
 		if err != nil {
 			return nil, err
 		}
-		return &Leader{idOf(data), stat.Czxid, node}, nil
+		return newLeader(node, data, stat), nil
 	}
 	return nil, nil
+}
+
+// newLeader describes the first candidate. Without a value its ID is what its name tells: Solr and ZooKeeper's own
+// recipe call their znodes SESSION-ID-n_SEQ.
+func newLeader(node string, data []byte, stat ops.Stat) *Leader {
+	name := ops.Base(node)
+	if stem, _, found := strings.Cut(name, "-n_"); found {
+		session, id, _ := strings.Cut(strings.TrimPrefix(stem, "-"), "-")
+		if id != "" && strings.Trim(session, "0123456789") == "" {
+			name = id
+		}
+	}
+	return &Leader{cmp.Or(idOf(data), name), stat.Czxid, node}
 }
 
 // idOf returns the name in the data of a znode: its first line. A second one may ask a holder
@@ -97,7 +111,7 @@ func (l *Leader) resign(ctx context.Context, c *ops.Conn, try, answer bool) erro
 	return recipes.Await(ctx, try, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
 		data, stat, change, err := c.GetW(ctx, l.Node)
 		if err == nil && stat.Version == 0 {
-			_, err = c.Set(ctx, l.Node, []byte(l.ID), 0)
+			_, err = c.Set(ctx, l.Node, []byte(idOf(data)), 0)
 		}
 		if errors.Is(err, ops.ErrBadVersion) {
 			err = nil // another client has already asked

@@ -70,7 +70,7 @@ func leader(w *watch.Watcher, path string) (*Leader, error) {
 		return nil, err
 	}
 	z, _ := w.Get(ops.Join(path, names[0])) // w has listed it
-	return &Leader{idOf(z.Data), z.Stat.Czxid, z.Path}, nil
+	return newLeader(z.Path, z.Data, z.Stat), nil
 }
 
 func same(a, b *Leader) bool { return a == b || (a != nil && b != nil && *a == *b) }

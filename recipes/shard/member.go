@@ -89,12 +89,15 @@ func Join(ctx context.Context, c *ops.Conn, path string, keys []string, opts Opt
 	err := m.follow(work)
 	stop(err)
 	m.wg.Wait()
-	if ctx.Err() == nil {
+	if ctx.Err() == nil && !errors.Is(err, recipes.ErrBadData) {
 		return context.Cause(work)
 	}
 	over, cancel := context.WithTimeout(context.WithoutCancel(ctx), c.SessionTimeout())
 	defer cancel()
 	_ = c.DeleteSurely(over, node) // the session deletes it when it expires
+	if ctx.Err() == nil {
+		return err
+	}
 	return nil
 }
 
@@ -108,8 +111,16 @@ func (m *member) register(ctx context.Context, node string) error {
 	if err != nil {
 		return err
 	}
+	warned := false
 	return recipes.Await(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
-		_, err := m.c.Recipe(m.path).Create(ctx, node, about, ops.CreateOptions{Ephemeral: true, Parents: true})
+		names, _, err := m.c.Children(ctx, membersPath(m.path))
+		if err == nil { // the members of older releases would count even a refused one
+			_, err = m.withSameKeys(ctx, slices.DeleteFunc(names, func(name string) bool { return name == m.name }))
+		}
+		if err != nil && !errors.Is(err, ops.ErrNoNode) {
+			return false, nil, err
+		}
+		_, err = m.c.Recipe(m.path).Create(ctx, node, about, ops.CreateOptions{Ephemeral: true, Parents: true})
 		if !errors.Is(err, ops.ErrNodeExists) {
 			return err == nil, nil, err
 		}
@@ -117,7 +128,12 @@ func (m *member) register(ctx context.Context, node string) error {
 		if errors.Is(err, ops.ErrNoNode) {
 			return false, deleted(), nil
 		}
-		return stat.EphemeralOwner == m.c.SessionID(), change, err
+		own := stat.EphemeralOwner == m.c.SessionID()
+		if err == nil && !own && !warned && m.OnMessage != nil {
+			warned = true
+			m.OnMessage(fmt.Sprintf("there is a member %s already; this one joins when it has gone", m.name))
+		}
+		return own, change, err
 	})
 }
 
@@ -135,7 +151,10 @@ func (m *member) follow(ctx context.Context) error {
 		if err != nil {
 			return false, nil, err
 		}
-		if err := m.checkKeys(ctx, names); err != nil {
+		if !slices.Contains(names, m.name) {
+			return false, nil, recipes.WithText(ops.ErrSessionExpired, "the znode of this member was deleted")
+		}
+		if names, err = m.withSameKeys(ctx, names); err != nil {
 			return false, nil, err
 		}
 		m.divide(ctx, names)
@@ -143,29 +162,36 @@ func (m *member) follow(ctx context.Context) error {
 	})
 }
 
-// checkKeys fails if a member that joined earlier divides other keys.
-func (m *member) checkKeys(ctx context.Context, names []string) error {
-	_, own, err := m.c.Get(ctx, ops.Join(membersPath(m.path), m.name))
-	if errors.Is(err, ops.ErrNoNode) {
-		return recipes.WithText(ops.ErrSessionExpired, "the znode of this member was deleted")
+// withSameKeys returns those of the members that divide the same keys as this one. It fails if the oldest does not.
+func (m *member) withSameKeys(ctx context.Context, names []string) (same []string, err error) {
+	nodes := make([]string, len(names))
+	for i, name := range names {
+		nodes[i] = ops.Join(membersPath(m.path), name)
 	}
+	found, err := m.c.ReadAll(ctx, nodes, ops.Want{Data: true})
 	if err != nil {
-		return err
+		return nil, err
 	}
-	for _, name := range names {
-		data, stat, err := m.c.Get(ctx, ops.Join(membersPath(m.path), name))
-		if errors.Is(err, ops.ErrNoNode) {
+	oldest := -1
+	for i, f := range found {
+		if errors.Is(f.Err, ops.ErrNoNode) {
 			continue
 		}
-		if err != nil {
-			return err
+		if f.Err != nil {
+			return nil, &ops.Error{Op: "get", Path: nodes[i], Err: f.Err}
 		}
 		var other profile
-		if err := json.Unmarshal(data, &other); (err != nil || other != m.about) && stat.Czxid < own.Czxid {
-			return recipes.WithText(recipes.ErrBadData, "%s divides other keys here: all members must name the same keys", name)
+		if json.Unmarshal(f.Data, &other) == nil && other == m.about {
+			same = append(same, names[i])
+		}
+		if oldest < 0 || f.Stat.Czxid < found[oldest].Stat.Czxid {
+			oldest = i
 		}
 	}
-	return nil
+	if oldest >= 0 && !slices.Contains(same, names[oldest]) {
+		return nil, recipes.WithText(recipes.ErrBadData, "%s divides other keys here: all members must name the same keys", names[oldest])
+	}
+	return same, nil
 }
 
 // divide starts to work on new keys of this member, and stops for keys that have moved to others.
