@@ -27,8 +27,8 @@ func (c contender) shared() bool {
 // determine the order. Other children are left out.
 //
 // The sequence number is a signed int32 that counts the znodes ever created under the parent. After 2147483647
-// comes -2147483648, so the last znode would be the first. That is refused, and so is a number that no server
-// assigns.
+// comes -2147483648, so the last znode would be the first; Apache ZooKeeper 3.9 gives 2147483647 again and again.
+// Both are refused, and so is a number that no server assigns.
 func contenders(path string, children []string) ([]contender, error) {
 	var queue []contender
 	for _, name := range children {
@@ -40,9 +40,13 @@ func contenders(path string, children []string) ([]contender, error) {
 		switch {
 		case err != nil || n > math.MaxInt32 || n < math.MinInt32:
 			return nil, fmt.Errorf("lock %s: %w: the znode %q has a sequence number that no server gives", path, ErrBadLock, name)
-		case n < 0:
-			return nil, fmt.Errorf("lock %s: %w: the znode %q has a negative sequence number: the numbers under this path are used up, and the order of the queue is lost; "+
-				"delete the path when it is not in use, and they start again at 0", path, ErrBadLock, name)
+		case n < 0, n == math.MaxInt32:
+			which := "a negative"
+			if n > 0 {
+				which = "the last"
+			}
+			return nil, fmt.Errorf("lock %s: %w: the znode %q has %s sequence number: the numbers under this path are used up, and the order of the queue is lost; "+
+				"delete the path when it is not in use, and they start again at 0", path, ErrBadLock, name, which)
 		}
 		queue = append(queue, contender{name: name, number: n, mark: mark, party: recipelayout.Party(name, mark, number)})
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
@@ -29,7 +30,7 @@ type Held struct {
 	clockOffset time.Duration // server clock minus local clock
 	terms       Terms
 	onMessage   func(line string)
-	markerNode  string // another znode that Release deletes, unless the lock was lost; may be ""
+	markerNodes []string // other znodes that Release deletes, unless the lock was lost
 
 	mu       sync.Mutex
 	released bool
@@ -130,24 +131,40 @@ func (h *Held) release(ctx context.Context) (lost, err error) {
 	// There is no heartbeat any more that would leave a silent server.
 	timer := time.AfterFunc(budget.Budget{Timeout: h.c.SessionTimeout()}.ReplyTimeout(), h.c.Cut)
 	defer timer.Stop()
-	nodes := h.Nodes()
-	if h.markerNode != "" && h.Err() == nil {
-		nodes = append(nodes, h.markerNode)
-	}
-	err = h.deleteOnce(ctx, nodes)
+	lost, err = h.deleteWithMarkers(ctx)
 	if err == nil {
 		return nil, nil
 	}
-	if bad, ok := errors.AsType[*ops.Error](err); ok && errors.Is(err, ops.ErrNoNode) && bad.Path != h.markerNode {
-		lost, nodes = lease.ErrDeleted, h.Nodes()
-	}
-	if err := h.c.DeleteSurely(ctx, nodes...); err != nil && h.c.Err() == nil {
+	if err := h.c.DeleteSurely(ctx, h.Nodes()...); err != nil && h.c.Err() == nil {
 		return lost, fmt.Errorf("release %s: %w", h.Path(), err)
 	}
 	if errors.Is(h.c.Err(), ops.ErrSessionExpired) && time.Now().Before(h.Deadline()) { // ended by a user, not by this wait
 		lost = h.c.Err()
 	}
 	return lost, nil
+}
+
+// deleteWithMarkers deletes the markers only in one transaction with the znodes of the lock: once those are gone,
+// the markers are the next holder's. lost is the reason if a znode of the lock was gone before the first attempt.
+func (h *Held) deleteWithMarkers(ctx context.Context) (lost, err error) {
+	var markers []string
+	if h.Err() == nil {
+		markers = slices.Clone(h.markerNodes)
+	}
+	unanswered := false
+	repeat := func(err error) bool {
+		unanswered = unanswered || errors.Is(err, ops.ErrOutcomeUnknown)
+		if bad, ok := errors.AsType[*ops.Error](err); ok && errors.Is(err, ops.ErrNoNode) && slices.Contains(markers, bad.Path) {
+			markers = slices.DeleteFunc(markers, func(marker string) bool { return marker == bad.Path })
+			return true
+		}
+		return len(markers) > 0 && ops.Unanswered(err)
+	}
+	err = ops.Retry(ctx, repeat, func() error { return h.deleteOnce(ctx, append(h.Nodes(), markers...)) })
+	if errors.Is(err, ops.ErrNoNode) && !unanswered {
+		lost = lease.ErrDeleted
+	}
+	return lost, err
 }
 
 // deleteOnce deletes znodes with one request, so that a missing one was not deleted by an earlier attempt.

@@ -113,6 +113,9 @@ func acquire(ctx context.Context, c *ops.Conn, paths []string, opts LockOptions)
 		if !errors.Is(err, lease.ErrDeleted) {
 			return nil, err
 		}
+		if errors.Is(c.Err(), ops.ErrClosed) {
+			return nil, errGivenUp
+		}
 	}
 }
 

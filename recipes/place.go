@@ -27,6 +27,7 @@ type Place struct {
 	entries     []*queueEntry
 	fence       int64
 	clockOffset time.Duration // server clock minus local clock
+	createdAt   time.Time     // when the create request ended; an outage may come before the read of its time
 	sent        bool          // a create request may have reached the servers
 	warned      []string      // warnings that the user has got
 }
@@ -81,6 +82,7 @@ func (p *Place) enter(ctx context.Context) error {
 	for {
 		p.sent = true
 		results, lists, err := p.c.MultiThenChildren(ctx, p.createOps(parent, node, missing), p.paths()...)
+		p.createdAt = time.Now()
 		at := ""
 		if bad, ok := errors.AsType[*ops.Error](err); ok {
 			at = bad.Path
@@ -144,7 +146,7 @@ func (p *Place) recordCreated(created []wire.MultiResult, lists [][]string) {
 }
 
 func (p *Place) setFence(czxid, ctime int64) {
-	p.fence, p.clockOffset = czxid, time.Until(time.UnixMilli(ctime))
+	p.fence, p.clockOffset = czxid, time.UnixMilli(ctime).Sub(p.createdAt)
 }
 
 // nodesPerQueue returns the number of znodes for a place in one queue.
@@ -281,3 +283,7 @@ func deleteOrClose(ctx context.Context, c *ops.Conn, nodes []string) {
 		_ = c.Close() // the session expires even if this fails
 	}
 }
+
+// errGivenUp is for a client that would enter again, but whose session [Place.Leave] had to close. Like after any
+// other loss of a session, the caller can continue with a new one.
+var errGivenUp = WithText(ops.ErrSessionExpired, "the session was given up, because no server answered")

@@ -33,12 +33,32 @@ var (
 //
 // It fails with [ErrBadLock] if a lock or kazoo's Semaphore is in use at path: they count other znodes.
 func AcquirePermit(ctx context.Context, c *ops.Conn, path string, n int, opts LockOptions) (*Held, error) {
+	return (&PermitRequest{Permits: n}).Acquire(ctx, c, path, opts)
+}
+
+// PermitRequest is a request for a permit that can continue with another session. It sets the number of permits
+// once, so that a waiter with a new session does not undo a later change.
+type PermitRequest struct {
+	Permits int // 0 leaves the number as it is
+
+	wroteLimit bool
+}
+
+// begin returns the request on one session. The caller must call end afterwards.
+func (r *PermitRequest) begin(c *ops.Conn, path string, opts LockOptions) (s *semaphore, end func()) {
+	s = &semaphore{c: c, path: path, n: max(r.Permits, 1), wroteLimit: r.wroteLimit || r.Permits <= 0, opts: opts}
+	return s, func() { r.wroteLimit = s.wroteLimit }
+}
+
+// Acquire is [AcquirePermit].
+func (r *PermitRequest) Acquire(ctx context.Context, c *ops.Conn, path string, opts LockOptions) (*Held, error) {
 	if err := ops.CheckPath(path); err != nil {
 		return nil, fmt.Errorf("semaphore %s: %w", path, err)
 	}
 	ctx, cancel := ops.Within(ctx, opts.Wait, errLate)
 	defer cancel()
-	s := &semaphore{c: c, path: path, n: max(n, 1), wroteLimit: n <= 0, opts: opts}
+	s, end := r.begin(c, path, opts)
+	defer end()
 	h, err := s.acquire(ctx)
 	if err != nil {
 		return nil, reason(ctx, path, err)
@@ -64,11 +84,16 @@ func (s *semaphore) acquire(ctx context.Context) (*Held, error) {
 	}
 	for {
 		h, err := s.createPermit(ctx, false)
-		if errors.Is(err, errFull) && !s.opts.Try {
+		mustWait := errors.Is(err, errFull) && !s.opts.Try
+		if mustWait && !errors.Is(s.c.Err(), ops.ErrClosed) {
 			h, err = s.waitInQueue(ctx)
+			mustWait = false
 		}
-		if !errors.Is(err, lease.ErrDeleted) {
+		if !mustWait && !errors.Is(err, lease.ErrDeleted) {
 			return h, err
+		}
+		if errors.Is(s.c.Err(), ops.ErrClosed) {
+			return nil, errGivenUp
 		}
 	}
 }
@@ -117,7 +142,10 @@ func (s *semaphore) waitInQueue(ctx context.Context) (*Held, error) {
 		return nil, err
 	}
 	defer p.Leave()
-	if err := p.First(ctx); err != nil {
+	waiting, stop := s.untilTaken(ctx)
+	err = causeOr(waiting, p.First(waiting))
+	stop()
+	if err != nil {
 		return nil, err
 	}
 	return s.createPermit(ctx, true)

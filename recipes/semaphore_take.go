@@ -8,6 +8,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
+	"time"
 
 	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
@@ -18,6 +20,8 @@ import (
 // errHasPermit means that the id has a permit already.
 var errHasPermit = errors.New("the id has a permit")
 
+var errMayHavePermit = WithText(ops.ErrOutcomeUnknown, "no server has confirmed the permit, so the id may have it; take it again, or give it back")
+
 // takenPrefix returns the name of the permit of an id, up to its sequence number.
 func takenPrefix(id string) string {
 	sum := sha256.Sum256([]byte(id))
@@ -26,20 +30,30 @@ func takenPrefix(id string) string {
 
 // TakePermit is [AcquirePermit] for a permit that belongs to an id instead of a session. It stays until
 // [GivePermit]. An id has one permit at most: TakePermit returns false if it had one already. If n is 0, the
-// number of permits stays as it is, or becomes 1.
+// number of permits stays as it is, or becomes 1. After [ops.ErrOutcomeUnknown] the id may have a permit; another call
+// finds out.
 func TakePermit(ctx context.Context, c *ops.Conn, path, id string, n int, opts LockOptions) (bool, error) {
+	return (&PermitRequest{Permits: n}).Take(ctx, c, path, id, opts)
+}
+
+// Take is [TakePermit].
+func (r *PermitRequest) Take(ctx context.Context, c *ops.Conn, path, id string, opts LockOptions) (bool, error) {
 	if err := ops.CheckPath(path); err != nil {
 		return false, fmt.Errorf("semaphore %s: %w", path, err)
 	}
 	ctx, cancel := ops.Within(ctx, opts.Wait, errLate)
 	defer cancel()
 	opts.Data = []byte(id)
-	s := &semaphore{c: c, path: path, n: max(n, 1), wroteLimit: n == 0, opts: opts, taken: takenPrefix(id)}
+	s, end := r.begin(c, path, opts)
+	defer end()
+	s.taken = takenPrefix(id)
 	for {
 		err := s.takeOnce(ctx)
 		switch {
 		case err == nil, errors.Is(err, errHasPermit):
 			return err == nil, nil
+		case errors.Is(err, errMayHavePermit):
+			return false, fmt.Errorf("semaphore %s: %w", path, err)
 		case !errors.Is(err, lease.ErrDeleted):
 			return false, reason(ctx, path, err)
 		}
@@ -69,7 +83,12 @@ func (s *semaphore) persist(ctx context.Context, h *Held) error {
 	node := h.Node()
 	taken := ops.Join(ops.Parent(node), s.taken+node[strings.LastIndexByte(node, '-')+1:])
 	swap := []wire.MultiOp{ops.CreateOp(taken, s.opts.Data, ops.CreateOptions{}), ops.DeleteOp(node, ops.Any)}
-	_, err := retry(ctx, func() (any, error) { return s.c.Recipe(cmp.Or(s.opts.Within, s.path)).Multi(ctx, swap) })
+	unanswered := false
+	_, err := retry(ctx, func() (any, error) {
+		_, err := s.c.Recipe(cmp.Or(s.opts.Within, s.path)).Multi(ctx, swap)
+		unanswered = unanswered || errors.Is(err, ops.ErrOutcomeUnknown)
+		return nil, err
+	})
 	switch {
 	case err == nil, errors.Is(err, ops.ErrNodeExists):
 		if own, _ := s.takenNodes(ctx); len(own) > 1 { // two processes with the id have found two free permits
@@ -80,7 +99,32 @@ func (s *semaphore) persist(ctx context.Context, h *Held) error {
 		return lease.ErrDeleted
 	}
 	deleteOrClose(ctx, s.c, h.Nodes())
+	if unanswered {
+		return errMayHavePermit
+	}
 	return err
+}
+
+// takenPoll is how often a waiter behind others looks whether its id has got a permit through another process. A
+// watch would wake all waiters at every release.
+const takenPoll = time.Second
+
+// untilTaken returns a context that ends with errHasPermit when the id of the request has a permit.
+func (s *semaphore) untilTaken(ctx context.Context) (_ context.Context, stop func()) {
+	ctx, cancel := context.WithCancelCause(ctx)
+	var polling sync.WaitGroup
+	polling.Go(func() { // ends with ctx
+		for s.taken != "" && ops.Pause(ctx, takenPoll) {
+			names, _, _ := s.c.Children(ctx, ops.Join(s.path, recipelayout.Permits)) // the wait itself reports a failure
+			if slices.ContainsFunc(names, s.isTaken) {
+				cancel(errHasPermit)
+			}
+		}
+	})
+	return ctx, func() {
+		cancel(nil)
+		polling.Wait()
+	}
 }
 
 // takenNodes returns the znodes of the id's permit, the oldest first.

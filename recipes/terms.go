@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/zooctl/zooctl/ops"
@@ -29,31 +30,38 @@ var ErrHeldLong = WithText(ErrWaitTimeout, "the command took longer than the loc
 // lock.
 const heldSuffix = ".held"
 
-// Settle applies Terms.Delay: it waits if the last holder has lost the lock, and creates the znode that tells
-// the next holder whether this one has. [Held.Run] calls it.
+// Settle applies Terms.Delay: it waits if the last holder of any of the locks has lost it, and creates the znodes that
+// tell the next holders whether this one has. [Held.Run] calls it.
 func (h *Held) Settle(ctx context.Context) error {
 	if h.terms.Delay == 0 {
 		return nil
 	}
 	ctx, stop := h.whileHeld(ctx)
 	defer stop()
-	path := h.Path() + heldSuffix
-	found, err := retry(ctx, func() (bool, error) { _, ok, err := h.c.Exists(ctx, path); return ok, err })
-	if err != nil {
-		return causeOr(ctx, err)
+	var lostAt []string
+	for _, path := range h.paths {
+		found, err := retry(ctx, func() (bool, error) { _, ok, err := h.c.Exists(ctx, path+heldSuffix); return ok, err })
+		if err != nil {
+			return causeOr(ctx, err)
+		}
+		if found {
+			lostAt = append(lostAt, path)
+		}
 	}
-	if found {
+	if len(lostAt) > 0 {
 		if h.onMessage != nil {
-			h.onMessage(fmt.Sprintf("the last holder of %s was lost: waiting %v for work it may have left under way", h.Path(), h.terms.Delay))
+			h.onMessage(fmt.Sprintf("the last holder of %s was lost: waiting %v for work it may have left under way", strings.Join(lostAt, " and "), h.terms.Delay))
 		}
 		if err := h.holdFor(ctx, h.terms.Delay); err != nil {
 			return err
 		}
 	}
-	if err := h.putIfHeld(ctx, path, []byte(Who())); err != nil {
-		return causeOr(ctx, err)
+	for _, path := range h.paths {
+		if err := h.putIfHeld(ctx, path+heldSuffix, []byte(Who())); err != nil {
+			return causeOr(ctx, err)
+		}
+		h.markerNodes = append(h.markerNodes, path+heldSuffix)
 	}
-	h.markerNode = path
 	return nil
 }
 

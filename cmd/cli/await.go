@@ -58,7 +58,7 @@ func (a *App) Await(cmd *cobra.Command, w WaitFlag, path, late string, f func(ct
 
 // TimeoutCause returns the timeout as the error if err is one and ctx has ended.
 func TimeoutCause(ctx context.Context, err error) error {
-	if err == nil || ctx.Err() == nil {
+	if err == nil || ctx.Err() == nil || errors.Is(err, ops.ErrOutcomeUnknown) { // a timeout says that nothing was done
 		return err
 	}
 	return context.Cause(ctx)

@@ -36,7 +36,7 @@ func newSemaphoreTake(a *cli.App) *cobra.Command {
 	var (
 		p       namedPermit
 		w       cli.WaitFlag
-		permits int
+		request recipes.PermitRequest
 		try     bool
 	)
 	cmd := &cobra.Command{
@@ -48,7 +48,8 @@ from any machine. 'semaphore ls' lists it. While take waits, it names the holder
 
 Take can be repeated: if ID has a permit, it exits with 0 at once. Without a permit it exits
 with 75, at once with --try, or after the time of -w. Without --permits, the number of permits
-stays as it is; a semaphore that is not in use has one.`,
+stays as it is; a semaphore that is not in use has one. After 74, ID may have a permit: take
+it again, or give it back.`,
 		Example: `  zooctl semaphore take /reboots --id "$HOSTNAME" --permits 2
   zooctl semaphore take /reboots --id web1 -w 1h`,
 		Annotations: spec.Writes(spec.Znode),
@@ -56,7 +57,7 @@ stays as it is; a semaphore that is not in use has one.`,
 			switch err := p.check(cmd); {
 			case err != nil:
 				return err
-			case permits < 1 && cmd.Flags().Changed("permits"):
+			case request.Permits < 1 && cmd.Flags().Changed("permits"):
 				return cli.UsageErrorf(cmd, "--permits is less than 1")
 			case try && spec.WaitOf(cmd).Given:
 				return cli.UsageErrorf(cmd, "--try and --wait exclude each other")
@@ -64,7 +65,7 @@ stays as it is; a semaphore that is not in use has one.`,
 			p.Path = a.Path(args[0])
 			err := a.Await(cmd, w, p.Path, "no permit is free; 'semaphore ls' names the holders", func(ctx context.Context, conn *ops.Conn, now bool) (err error) {
 				defer waitreason.Report(waitreason.PermitHolders(conn, p.Path), a.Notice)()
-				p.Changed, err = recipes.TakePermit(ctx, conn, p.Path, p.ID, permits, recipes.LockOptions{Try: try || now, Guard: true, OnMessage: a.Notice})
+				p.Changed, err = request.Take(ctx, conn, p.Path, p.ID, recipes.LockOptions{Try: try || now, Guard: true, OnMessage: a.Notice})
 				return err
 			})
 			if err != nil {
@@ -75,7 +76,7 @@ stays as it is; a semaphore that is not in use has one.`,
 	}
 	p.flag(cmd)
 	w.Flag(cmd)
-	cmd.Flags().IntVar(&permits, "permits", 0, "how many permits there are: `N`")
 	spec.TryVar(cmd, &try, "every permit is taken")
+	cmd.Flags().IntVar(&request.Permits, "permits", 0, "how many permits there are: `N`")
 	return cmd
 }

@@ -29,8 +29,9 @@ func Lock() Resource {
 
 // Permit is one of the permits of a semaphore.
 func Permit(permits int) Resource {
+	request := recipes.PermitRequest{Permits: permits}
 	acquire := func(ctx context.Context, conn *ops.Conn, paths []string, opts recipes.LockOptions) (*recipes.Held, error) {
-		return recipes.AcquirePermit(ctx, conn, paths[0], permits, opts)
+		return request.Acquire(ctx, conn, paths[0], opts)
 	}
 	return Resource{Name: "a permit", acquire: acquire, queue: permitQueue, term: unlimited}
 }

@@ -1,0 +1,57 @@
+package simtest_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/recipes"
+	sim "github.com/zooctl/zooctl/recipes/internal/simtest"
+)
+
+func TestLockDelayFollowsEveryLostHolder(t *testing.T) {
+	const delay = time.Second
+	sim.Run(t, func(_ context.Context, w *sim.World) {
+		unfinished := map[string]string{} // by path: the last holder, unless it has finished its work
+		for i := range w.Between(3, 5) {
+			w.Client(fmt.Sprint("client", i), w.Duration(3*time.Second), func(ctx context.Context, p *sim.Process) {
+				paths := somePaths(p)
+				_ = p.Persist(ctx, func(c *ops.Conn) error { // a failure breaks no promise here
+					held, err := recipes.AcquireAll(ctx, c, paths, recipes.LockOptions{Terms: recipes.Terms{Delay: delay}})
+					if err != nil {
+						return err
+					}
+					began := time.Now()
+					if err := held.Settle(ctx); err != nil {
+						return errors.Join(err, release(ctx, held))
+					}
+					p.Logf("works under %v", paths)
+					w.Check(func() {
+						for _, path := range paths {
+							if last := unfinished[path]; last != "" && time.Since(began) < delay && !w.Expired(c) {
+								w.Failf("%s works under %s without the delay, although %s was lost there", p.Name, path, last)
+							}
+							unfinished[path] = p.Name
+						}
+					})
+					finished := work(ctx, held, p.Duration(3*time.Second))
+					if p.Chance(0.3) {
+						p.Expire(ctx)
+						finished = work(ctx, held, time.Minute)
+					}
+					w.Check(func() {
+						for _, path := range paths {
+							if finished && unfinished[path] == p.Name {
+								delete(unfinished, path)
+							}
+						}
+					})
+					return release(ctx, held)
+				})
+			})
+		}
+	})
+}
