@@ -16,17 +16,22 @@ import (
 type meetingFlags struct {
 	n     int
 	round string
+	id    string
 }
 
 func (c *meetingFlags) flag(cmd *cobra.Command) {
 	cmd.Flags().IntVarP(&c.n, "members", "n", 0, "the number of processes that meet: `N`")
 	cmd.Flags().StringVar(&c.round, "round", "", "meet at `NAME` below PATH, for this round only")
+	cmd.Flags().StringVar(&c.id, "id", "", "count once with other processes that have this `ID`, as after a restart")
 }
 
 // place returns the path at which the members meet.
 func (c *meetingFlags) place(cmd *cobra.Command, path string) (string, error) {
 	if c.n < 1 {
 		return "", cli.UsageErrorf(cmd, "-n N is missing, the number of processes that meet")
+	}
+	if c.id == "" && cmd.Flags().Changed("id") {
+		return "", cli.UsageErrorf(cmd, "--id is empty")
 	}
 	if !cmd.Flags().Changed("round") {
 		return path, nil
@@ -48,6 +53,9 @@ With -w it waits that long and then exits with 75. A process that gives up, or d
 count. It exits with 65 if other processes there wait for another N. It keeps waiting if the
 servers are down, or its session is lost.
 
+A process that is killed together with its guard, as in a container, counts until its session
+expires. Give each member its own --id, so that a restarted one takes the place of the dead one.
+
 To meet members of Curator's DistributedDoubleBarrier or kazoo's DoubleBarrier, use
 'barrier run'.`,
 		Example: `  zooctl barrier enter /job/phase -n 8
@@ -59,6 +67,7 @@ To meet members of Curator's DistributedDoubleBarrier or kazoo's DoubleBarrier, 
 				return err
 			}
 			m := barrier.NewMeeting(path, meet.n)
+			m.ID = meet.id
 			return a.Await(cmd, w, path, fewer(meet.n), func(ctx context.Context, conn *ops.Conn, _ bool) error {
 				a.StartGuard(conn)
 				return m.Join(spec.WaitOf(cmd).Context(ctx, recipes.ErrBusy), conn)

@@ -28,11 +28,13 @@ func newBarrierRun(a *cli.App) *cobra.Command {
 		Long: `Run waits until N processes have arrived at PATH, runs CMD, and exits as CMD does once all N
 commands have ended. With -w it waits that long for the others to arrive, and then exits with
 75. With --leave-wait it waits that long for the other commands to end; if CMD has succeeded it
-then exits with 75, else as CMD did. A process that arrives during a round waits for the next.
+then exits with 75, else as CMD did. The first N form a round, and further processes wait for
+the next. It exits with 65 if others there wait for another N. Processes with the same --id
+count once.
 
 CMD runs, and is ended, as by 'zooctl lock run'. If a member dies, the others wait for it until
-its session has ended. With --halt, a failed command or a dead member ends the round: the other
-commands are stopped, and the exit status is 1. Give --halt to every member.
+its session has ended. With --halt, a failed or interrupted command or a dead member ends the
+round: the other commands are stopped, and the exit status is 1. Give --halt to every member.
 
 Members of Curator's DistributedDoubleBarrier and kazoo's DoubleBarrier can take part. When they
 leave, they also wait for processes that have arrived for the next round, which in turn wait for
@@ -45,7 +47,7 @@ them. With such members, give every round its own path with --round.`,
 		if err != nil {
 			return err
 		}
-		o, err := inBarrier(a, cmd, path, meet.n, w, leave, halt, argv)
+		o, err := inBarrier(a, cmd, path, meet.n, w, leave, barrier.Options{ID: meet.id, Halt: halt}, argv)
 		return a.ChildResult(cmd.Context(), cmd, path, o, err)
 	})
 	w.Flag(cmd)
@@ -56,7 +58,7 @@ them. With such members, give every round its own path with --round.`,
 }
 
 // inBarrier runs argv while n members are in the barrier at path.
-func inBarrier(a *cli.App, cmd *cobra.Command, path string, n int, w cli.WaitFlag, leave time.Duration, halt bool, argv []string) (o runner.Outcome, err error) {
+func inBarrier(a *cli.App, cmd *cobra.Command, path string, n int, w cli.WaitFlag, leave time.Duration, opts barrier.Options, argv []string) (o runner.Outcome, err error) {
 	run, err := childUnder(a, cmd, argv, path)
 	if err == nil {
 		err = run.Check()
@@ -64,16 +66,12 @@ func inBarrier(a *cli.App, cmd *cobra.Command, path string, n int, w cli.WaitFla
 	if err != nil {
 		return o, err
 	}
-	enter := barrier.Enter
-	if halt {
-		enter = barrier.EnterHalting
-	}
 	ctx := cmd.Context()
 	errTimeout := errtext.New(recipes.ErrWaitTimeout, "%s", fewer(n))
 	a.NotifyStatus(runner.EventWaiting, path)
 	err = a.WithSessionFor(ctx, time.Duration(w.Time), errTimeout, func(entering context.Context, conn *ops.Conn) error {
 		a.StartGuard(conn)
-		m, err := enter(spec.WaitOf(cmd).Context(entering, errTimeout), conn, path, n)
+		m, err := barrier.EnterWith(spec.WaitOf(cmd).Context(entering, errTimeout), conn, path, n, opts)
 		if err != nil {
 			return cli.TimeoutCause(entering, err)
 		}

@@ -18,14 +18,15 @@ func newBarrierWait(a *cli.App) *cobra.Command {
 		Short: "Wait until a barrier is open",
 		Long: `Wait returns when the barrier at PATH is open, at once if it is not closed. With -w it waits that
 long and then exits with 75; -w 0 checks once. It keeps waiting if the servers are down, or its
-session is lost.`,
+session is lost, and then also returns if the barrier was open in between.`,
 		Example: `  zooctl barrier wait /maintenance && ./start.sh
   zooctl barrier wait /maintenance -w 10m`,
 		Annotations: spec.Reads(spec.Znode),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := a.Path(args[0])
+			gate := barrier.Waiter{Path: path}
 			return a.Await(cmd, w, path, "it is still closed", func(ctx context.Context, conn *ops.Conn, try bool) error {
-				return barrier.Pass(ctx, conn, path, try)
+				return gate.PassGate(ctx, conn, try)
 			})
 		},
 	}

@@ -18,14 +18,16 @@ func newLatchWait(a *cli.App) *cobra.Command {
 		Short: "Wait until a latch is open",
 		Long: `Wait returns when the latch at PATH is open, at once if it is open already. It also waits for a
 latch that does not exist yet. With -w it waits that long and then exits with 75; -w 0 checks
-once. It keeps waiting if the servers are down, or its session is lost.`,
+once. It keeps waiting if the servers are down, or its session is lost. If the latch is deleted
+before wait has seen it open, it exits with 66.`,
 		Example: `  zooctl latch wait /loaded && ./serve.sh
   zooctl latch wait /loaded -w 10m`,
 		Annotations: spec.MayWrite(spec.Znode),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := a.Path(args[0])
+			latch := barrier.Waiter{Path: path}
 			return a.Await(cmd, w, path, "it has not opened", func(ctx context.Context, conn *ops.Conn, try bool) error {
-				return barrier.PassLatch(ctx, conn, path, try)
+				return latch.PassLatch(ctx, conn, try)
 			})
 		},
 	}

@@ -66,6 +66,9 @@ func EnterWith(ctx context.Context, c *ops.Conn, path string, n int, opts Option
 		if err != nil {
 			return nil, err
 		}
+		if errors.Is(c.Err(), ops.ErrClosed) { // by withdraw; the caller can continue with a new session
+			return nil, recipes.WithText(ops.ErrSessionExpired, "the session was given up, because no server answered")
+		}
 	}
 }
 
@@ -107,7 +110,7 @@ func (m *Member) create(ctx context.Context) error {
 			return nil
 		case ctx.Err() != nil:
 			return context.Cause(ctx)
-		case !recipes.Again(ctx, err):
+		case !recipes.ShouldRetry(ctx, err):
 			return err
 		}
 	}

@@ -79,7 +79,7 @@ func (m *Meeting) join(ctx context.Context, c *ops.Conn) error {
 				_, err = waitForEither(ctx, &deleted, change)
 			}
 		}
-		if err != nil && (errors.Is(err, errMayBeCounted) || !recipes.Again(ctx, err)) {
+		if err != nil && (errors.Is(err, errMayBeCounted) || !recipes.ShouldRetry(ctx, err)) {
 			return err
 		}
 	}

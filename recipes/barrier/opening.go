@@ -62,7 +62,7 @@ func (m *Member) awaitOpening(ctx context.Context) (in bool, err error) {
 			ev, err = waitForEither(ctx, &deleted, change)
 			created = created || ev.Type == "created"
 		}
-		if err != nil && !recipes.Again(ctx, err) {
+		if err != nil && !recipes.ShouldRetry(ctx, err) {
 			return false, cmp.Or(context.Cause(ctx), err)
 		}
 	}
