@@ -48,7 +48,10 @@ suites: ## run the tests of kazoo and go-zookeeper on embedded servers; needs 'm
 histories: ## record what clients see under faults, and check it, for a minute
 	HISTORY_SECONDS=$${HISTORY_SECONDS:-60} HISTORY_KILLS=$${HISTORY_KILLS:-30} $(gotest) -count=1 -v ./scripts/histories
 
-soak: ## the same for hours: HISTORY_SECONDS, HISTORY_SEED, HISTORY_KILLS, WATCH_CHANGES, SOAK (repetitions)
+soak-recipes: ## run the recipes in the simulator: SIM_SEEDS (5000) of each scenario, beginning with SIM_SEED
+	SIM_SEEDS=$${SIM_SEEDS:-5000} SIM_SEED=$${SIM_SEED:-$$(date +%s)} go test -count=1 -timeout 0 -v ./recipes/internal/simtest
+
+soak: soak-recipes ## both for hours: SIM_SEEDS, HISTORY_SECONDS, HISTORY_SEED, HISTORY_KILLS, WATCH_CHANGES, SOAK (repetitions)
 	HISTORY_SECONDS=$${HISTORY_SECONDS:-14400} HISTORY_SEED=$${HISTORY_SEED:-$$(date +%s)} HISTORY_KILLS=$${HISTORY_KILLS:-500} \
 		go test -count=1 -timeout 0 -v ./scripts/histories
 	WATCH_CHANGES=$${WATCH_CHANGES:-50000} go test -count=1 -timeout 0 -run TestTailUnderChaos ./ops/watch
