@@ -1,25 +1,25 @@
 package znode
 
 import (
-	"context"
 	"errors"
 	"io/fs"
-	"iter"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"syscall"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/feed"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/internal/sdnotify"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/mirror"
 	"github.com/zooctl/zooctl/ops/watch"
-	"github.com/zooctl/zooctl/recipes/react"
 )
 
 // mirrorFlags are the flags and arguments of mirror.
@@ -40,18 +40,19 @@ func newMirror(a *cli.App) *cobra.Command {
 		Long: `Mirror copies the subtree at PATH into the directory DIR and keeps the copy up to
 date until it is ended. A znode without children is a file with its value; one with
 children is a directory, with its value in the file .value. Each file is replaced whole
-or not at all, and only its owner can read it. DIR must be empty, or the mirror of the
-same PATH.
+or not at all. Only its owner can read a new file, unless --mode says otherwise; a file
+that is replaced keeps its mode. DIR must be empty, or the mirror of the same PATH.
 
 Mirror changes and deletes only files that it has written. It names every other file
 and keeps it, even if a znode gets the same name; --delete-extra makes an exact copy.
 A znode that may no longer be read keeps its file. With --once, the status is 77 if
-znodes may not be read, and 73 if files are in the way.
+znodes may not be read, 73 if files are in the way, and 66 if PATH does not exist, which
+leaves DIR as it is.
 
 With -- CMD it runs the command after each change, and at the beginning if there is
-anything; CMD gets the changes as it does from watch.`,
+anything, or if files were removed; CMD gets the changes as it does from watch.`,
 		Example: `  zooctl mirror /app/config conf.d --once
-  zooctl mirror /app/config conf.d --debounce 1s -- nginx -s reload`,
+  zooctl mirror /app/config conf.d --mode 644 --settle 1s -- nginx -s reload`,
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.Reads(spec.Znode, spec.File, spec.Program, spec.Walks, spec.ChangesFiles, spec.Exits(exit.BadData, exit.CannotCreate)),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -78,6 +79,8 @@ anything; CMD gets the changes as it does from watch.`,
 	cmd.Flags().BoolVar(&m.once, "once", false, "exit when the directory matches the subtree")
 	cmd.Flags().BoolVar(&m.copy.DeleteExtra, "delete-extra", false, "also replace and delete files that mirror has not written")
 	cmd.Flags().Var((*cli.Duration)(&m.watch.Pause), "debounce", "gather changes for `TIME` before they are written")
+	cmd.Flags().Var((*cli.Duration)(&m.watch.Settle), "settle", "gather changes until there has been none for `TIME`")
+	cmd.Flags().Var((*fileMode)(&m.copy.Mode), "mode", "give files the octal `MODE`, such as 644, and directories one that fits")
 	m.react.add(cmd)
 	return cmd
 }
@@ -97,6 +100,9 @@ func (m *mirrorFlags) run(a *cli.App, cmd *cobra.Command) error {
 		return err
 	}
 	defer w.Close()
+	top := m.watch.Paths[0]
+	_, exists := w.Get(top)
+	m.copy.MustExist = m.once
 	var failures ops.Failures
 	m.copy.Report = func(p mirror.Problem) {
 		switch {
@@ -108,7 +114,7 @@ func (m *mirrorFlags) run(a *cli.App, cmd *cobra.Command) error {
 			a.Notice(p.Znode + " is not copied: " + p.Err.Error())
 		}
 	}
-	copied, err := mirror.New(w, m.watch.Paths[0], m.dir, m.copy)
+	copied, err := mirror.New(w, top, m.dir, m.copy)
 	if err != nil {
 		return m.notWritten(cmd, err)
 	}
@@ -117,9 +123,9 @@ func (m *mirrorFlags) run(a *cli.App, cmd *cobra.Command) error {
 		return failures.OrNil()
 	}
 	sdnotify.Ready("mirroring " + m.watch.Paths[0])
-	batches := m.apply(ctx, cmd, w, copied)
+	changed := feed.Feed{Watcher: w, Apply: func(events []watch.Event) error { return m.notWritten(cmd, copied.Apply(events)) }}
 	if m.argv == nil {
-		for _, err := range batches {
+		for _, err := range changed.Batches(ctx) {
 			if err != nil {
 				return err
 			}
@@ -131,30 +137,42 @@ func (m *mirrorFlags) run(a *cli.App, cmd *cobra.Command) error {
 		return err
 	}
 	m.react.Command, m.react.OnMessage = reaction(a, t, m.argv, false), a.Notice
-	code, err := react.Run(ctx, batches, m.react.Options)
+	if !exists && copied.HasRemoved() {
+		changed.First = []watch.Event{{Time: time.Now(), Kind: watch.Deleted, Path: top, Synthetic: true}}
+	}
+	// If the subtree exists, the next mirror runs the command anyway.
+	changed.Save = func(unfinished []watch.Event) error {
+		if _, exists := w.Get(top); exists || len(unfinished) > 0 {
+			return nil
+		}
+		return m.notWritten(cmd, copied.ClearRemoved())
+	}
+	code, err := changed.Run(ctx, m.react.Options)
 	if err != nil {
 		return err
 	}
 	return cli.Exit(code)
 }
 
-// apply brings the directory up to date with each batch of changes before it passes them on.
-func (m *mirrorFlags) apply(ctx context.Context, cmd *cobra.Command, w *watch.Watcher, copied *mirror.Mirror) iter.Seq2[[]watch.Event, error] {
-	return func(yield func([]watch.Event, error) bool) {
-		for events, err := range w.Follow(ctx, watch.Limits{}) {
-			if err == nil {
-				err = m.notWritten(cmd, copied.Apply(events))
-			}
-			if !yield(events, err) || err != nil {
-				return
-			}
-		}
+// fileMode is the value of --mode.
+type fileMode fs.FileMode
+
+func (m *fileMode) Type() string { return "mode" }
+
+func (m *fileMode) String() string { return strconv.FormatUint(uint64(*m), 8) }
+
+func (m *fileMode) Set(text string) error {
+	mode, err := strconv.ParseUint(text, 8, 9)
+	if err != nil || mode&0o400 == 0 {
+		return errors.New("want three octal digits that let the owner read, such as 644 or 640")
 	}
+	*m = fileMode(mode)
+	return nil
 }
 
 // notWritten names the directory, and the file in it, that could not be written.
 func (m *mirrorFlags) notWritten(cmd *cobra.Command, err error) error {
-	if err == nil || errors.Is(err, mirror.ErrForeign) {
+	if err == nil || errors.Is(err, mirror.ErrForeign) || errors.Is(err, ops.ErrNoNode) {
 		return err
 	}
 	reason := err.Error()

@@ -1,22 +1,23 @@
 package znode
 
 import (
-	"bytes"
-	"encoding/json"
+	"context"
 	"errors"
+	"fmt"
 	"iter"
-	"strconv"
-	"time"
+	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/feed"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
+	"github.com/zooctl/zooctl/internal/pattern"
 	"github.com/zooctl/zooctl/internal/sdnotify"
+	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/watch"
-	"github.com/zooctl/zooctl/recipes/react"
-	"github.com/zooctl/zooctl/recipes/runner"
 )
 
 // watchFlags is the flags of watch.
@@ -24,6 +25,8 @@ type watchFlags struct {
 	opts         watch.Options
 	limits       watch.Limits
 	until        string
+	events       []string
+	paths        []string // and patterns
 	values, diff bool
 	state        string
 	react        reactFlags
@@ -32,11 +35,16 @@ type watchFlags struct {
 func newWatch(a *cli.App) *cobra.Command {
 	var w watchFlags
 	cmd := &cobra.Command{
-		Use:   "watch PATH… [-r] [-- CMD [ARG…]]",
-		Short: "Report changes of znodes, or run a command for them",
+		Use:     "watch PATH… [-r] [-- CMD [ARG…]]",
+		Aliases: []string{"tail"},
+		Short:   "Report changes of znodes, or run a command for them",
 		Long: `Watch prints a line for each change of the znodes at PATH, which need not exist:
 created, changed, deleted, and children when names come or go below them. With -r
-it reports the whole subtree, with an event for each znode.
+it reports the whole subtree, with an event for each znode. A pattern stands for all
+znodes that match it, now or later. 'zooctl tail' is watch --values.
+
+--event selects kinds of events. --ignore leaves out subtrees: a pattern with a slash
+is for paths, one without for names at any depth.
 
 After the loss of a server or of the session, watch reads the znodes again. It prints
 gap, then all differences, marked synthetic. Single changes in between may be missing,
@@ -45,27 +53,35 @@ were left out, because they came faster than they could be read or printed. With
 saves its position in a file, and the next watch with that file begins with what has
 changed since.
 
-With -- CMD it runs the command for each change, or with --debounce for each burst,
-one at a time. CMD finds the changes on its stdin as JSON, one to a line, and the
-last of them in ZOOCTL_EVENT, ZOOCTL_PATH, ZOOCTL_VERSION and ZOOCTL_ZXID. While it
-runs, changes wait; --skip leaves them out, --restart ends CMD and runs it anew. Watch
-continues after a CMD that fails, and exits with the status of the last that did.
-A gap with no difference after it runs and restarts nothing.
+With -- CMD it runs the command for the changes that have come since its last run, one
+run at a time. --settle waits for quiet first; with --debounce too, at most that long.
+CMD finds the changes on its stdin as JSON, one to a line; their paths in ZOOCTL_PATHS;
+and the last change in ZOOCTL_EVENT, ZOOCTL_PATH, ZOOCTL_VERSION and ZOOCTL_ZXID. While
+it runs, changes wait; --skip leaves them out, --restart ends CMD and runs it for the old
+and the new ones. Watch continues after a CMD that fails, and exits with the status of the
+last that did. With --state, the next watch repeats the changes for which CMD has not
+succeeded. A gap with no difference after it runs and restarts nothing.
 
 It ends after --count, --until or --for, once a CMD that runs has ended. An EXPR
 compares event, path, value, version, size or children: 'value=ready',
 'path~/job-[0-9]+$', 'children>=3'. If the time is up before --count or --until is
 reached, the status is 75.`,
 		Example: `  zooctl watch -r --diff /app/config
-  zooctl watch /app/config --initial --debounce 1s -- ./reload.sh`,
+  zooctl watch /app/config --initial --settle 1s -- ./reload.sh
+  zooctl watch '/services/*/config' --event created,deleted`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Reads(spec.Znode.OneOrMore(), spec.Program, spec.Walks, spec.Exits(exit.BadData)),
+		Annotations: spec.Reads(spec.Pattern.OneOrMore(), spec.Program, spec.Walks, spec.Exits(exit.BadData)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			paths, argv, err := w.check(cmd, args)
 			if err != nil {
 				return err
 			}
-			w.opts.Paths = a.Paths(paths)
+			w.paths = a.Paths(paths)
+			for i, text := range w.opts.Ignore {
+				if w.opts.Ignore[i], err = ignorePattern(a, text); err != nil {
+					return cli.UsageErrorf(cmd, "--ignore: %v", err)
+				}
+			}
 			return runWatch(a, cmd, w, argv)
 		},
 	}
@@ -80,6 +96,12 @@ reached, the status is 75.`,
 	f.StringVar(&w.until, "until", "", "end after the first change that fulfils `EXPR`")
 	f.Var((*cli.Duration)(&w.limits.For), "for", "end after `TIME`")
 	f.Var((*cli.Duration)(&w.opts.Pause), "debounce", "gather changes for `TIME` before they are reported")
+	f.Var((*cli.Duration)(&w.opts.Settle), "settle", "gather changes until there has been none for `TIME`")
+	f.StringSliceVar(&w.events, "event", nil, "report only these `KINDS`: created, changed, deleted, children, denied, gap")
+	spec.Choices(f, "event", watch.AllKinds()...)
+	f.StringArrayVar(&w.opts.Ignore, "ignore", nil, "leave out the subtrees that match `PATTERN`; may be repeated")
+	f.BoolP("follow", "f", false, "no effect, for the habit of tail -f")
+	f.Lookup("follow").Hidden = true
 	w.react.add(cmd)
 	return cmd
 }
@@ -108,8 +130,70 @@ func (w *watchFlags) check(cmd *cobra.Command, args []string) (paths, argv []str
 		}
 		w.limits.Until = &c
 	}
+	if f.Changed("event") {
+		if w.limits.Only, err = parseKinds(w.events); err != nil {
+			return nil, nil, cli.UsageErrorf(cmd, "--event: %v", err)
+		}
+	}
+	w.values = w.values || cmd.CalledAs() == "tail"
+	w.opts.Children = w.limits.NeedsChildren()
 	w.opts.Values = w.values || w.diff || argv != nil || (w.limits.Until != nil && w.limits.Until.Valued())
 	return paths, argv, nil
+}
+
+func parseKinds(names []string) (*watch.Kinds, error) {
+	const want = "want created, changed, deleted, children, denied or gap"
+	var kinds watch.Kinds
+	for _, name := range names {
+		if !slices.Contains(watch.AllKinds(), watch.Kind(name)) {
+			return nil, fmt.Errorf("there is no event %q: %s", name, want)
+		}
+		kinds = append(kinds, watch.Kind(name))
+	}
+	if kinds == nil {
+		return nil, errors.New(want)
+	}
+	return &kinds, nil
+}
+
+// ignorePattern returns the pattern for paths that a value of --ignore stands for.
+func ignorePattern(a *cli.App, text string) (string, error) {
+	if name := strings.TrimSuffix(text, "/"); name != "" && !strings.Contains(name, "/") {
+		text = "/**/" + name
+	} else if text != "" {
+		text = a.Path(text)
+	}
+	_, err := pattern.Subtrees(text)
+	return text, err
+}
+
+// sortPatterns puts each argument among the paths or the patterns. As everywhere, a znode that exists goes first.
+func (w *watchFlags) sortPatterns(ctx context.Context, dial watch.Dial) error {
+	var conn *ops.Conn
+	for _, path := range w.paths {
+		_, malformed := pattern.ParsePath(path)
+		isPath := !pattern.HasMeta(path) || malformed != nil
+		if state := w.opts.State; state != nil { // the first watch has decided
+			isPath = isPath || slices.Contains(state.Paths, path)
+		} else if !isPath {
+			var err error
+			if conn == nil {
+				if conn, err = dial(ctx, 0); err != nil {
+					return err
+				}
+				defer conn.Close() //nolint:errcheck // the session expires anyway
+			}
+			if _, isPath, err = conn.Exists(ctx, path); err != nil {
+				return err
+			}
+		}
+		if isPath {
+			w.opts.Paths = append(w.opts.Paths, path)
+		} else {
+			w.opts.Patterns = append(w.opts.Patterns, path)
+		}
+	}
+	return nil
 }
 
 // runWatch watches, and prints what it sees or runs argv for it.
@@ -131,18 +215,26 @@ func runWatch(a *cli.App, cmd *cobra.Command, w watchFlags, argv []string) error
 		}
 		defer file.Close()
 	}
+	if err := w.sortPatterns(ctx, dial); err != nil {
+		return err
+	}
+	if until := w.limits.Until; until != nil {
+		if err := until.Check(w.opts); err != nil {
+			return cli.UsageErrorf(cmd, "--until: %v", err)
+		}
+	}
 	watcher, err := watch.Open(ctx, dial, w.opts)
 	if err != nil {
 		return err
 	}
 	defer watcher.Close()
-	sdnotify.Ready("watching " + w.opts.Paths[0])
-	batches := watcher.Follow(ctx, w.limits)
+	sdnotify.Ready("watching " + w.paths[0])
+	changed := feed.Feed{Watcher: watcher, Limits: w.limits}
 	if file != nil {
-		batches = remembered(batches, func() error { return cli.WriteError("state", w.state, file.Save(watcher.State())) })
+		changed.Save = feed.SaveTo(watcher, func(s *watch.State) error { return cli.WriteError("state", w.state, file.Save(s)) })
 	}
 	if argv == nil {
-		return w.ended(cmd, a.Print(changes(a, w.each(batches), w.values)))
+		return w.ended(cmd, a.Print(changes(a, w.each(changed.Batches(ctx)), w.values)))
 	}
 	t, err := a.Target(ctx)
 	if err != nil {
@@ -150,7 +242,7 @@ func runWatch(a *cli.App, cmd *cobra.Command, w watchFlags, argv []string) error
 	}
 	w.react.OnMessage = a.Notice
 	w.react.Command = reaction(a, t, argv, w.diff)
-	code, err := react.Run(ctx, batches, w.react.Options)
+	code, err := changed.Run(ctx, w.react.Options)
 	if err != nil {
 		return w.ended(cmd, err)
 	}
@@ -160,7 +252,7 @@ func runWatch(a *cli.App, cmd *cobra.Command, w watchFlags, argv []string) error
 // ended returns the timeout as the error if that ended the watch.
 func (w *watchFlags) ended(cmd *cobra.Command, err error) error {
 	if errors.Is(err, watch.ErrNotYet) {
-		return &cli.Failure{Op: cli.CommandName(cmd), Path: w.opts.Paths[0], Err: err}
+		return &cli.Failure{Op: cli.CommandName(cmd), Path: w.paths[0], Err: err}
 	}
 	return err
 }
@@ -178,70 +270,6 @@ func (w *watchFlags) each(batches iter.Seq2[[]watch.Event, error]) iter.Seq2[cha
 					return
 				}
 			}
-		}
-	}
-}
-
-// reaction returns a function that prepares argv for a batch of events. The child gets them on stdin and in
-// its environment.
-func reaction(a *cli.App, t *cli.Target, argv []string, diff bool) func([]watch.Event) runner.Command {
-	return func(events []watch.Event) runner.Command {
-		var lines bytes.Buffer
-		enc := json.NewEncoder(&lines)
-		enc.SetEscapeHTML(false)
-		for _, e := range events {
-			_ = enc.Encode(changeOf(e, true, diff)) // writing to a buffer cannot fail
-		}
-		run := a.ChildCommand(t, argv)
-		run.SuspendSignals = nil // a signal that ends the child also ends the watch
-		run.Stdin = &lines
-		run.Env = append(run.Env, variables(events)...)
-		return run
-	}
-}
-
-// variables describe the last of the events that a command runs for.
-func variables(events []watch.Event) []string {
-	if len(events) == 0 {
-		return nil
-	}
-	e := events[len(events)-1]
-	return []string{
-		"ZOOCTL_EVENTS=" + strconv.Itoa(len(events)), "ZOOCTL_EVENT=" + string(e.Kind), "ZOOCTL_PATH=" + e.Path,
-		"ZOOCTL_VERSION=" + strconv.Itoa(int(e.Stat.Version)), "ZOOCTL_ZXID=" + strconv.FormatInt(e.Zxid, 10),
-	}
-}
-
-// remembered passes batches on, and calls write to save the position: at the end, and periodically in case
-// zooctl is killed.
-func remembered(batches iter.Seq2[[]watch.Event, error], write func() error) iter.Seq2[[]watch.Event, error] {
-	return func(yield func([]watch.Event, error) bool) {
-		var saved time.Time
-		var took time.Duration
-		save := func() error {
-			began := time.Now()
-			err := write()
-			saved, took = time.Now(), time.Since(began)
-			return err
-		}
-		for events, err := range batches {
-			if err != nil {
-				yield(nil, errors.Join(err, save()))
-				return
-			}
-			if !yield(events, nil) {
-				return // how much of the batch was reported is unknown
-			}
-			if time.Since(saved) < max(time.Second, 20*took) {
-				continue
-			}
-			if err := save(); err != nil {
-				yield(nil, err)
-				return
-			}
-		}
-		if err := save(); err != nil {
-			yield(nil, err)
 		}
 	}
 }

@@ -84,7 +84,15 @@ func commit(f *os.File, name string, write func(*os.File) error) error {
 // WriteUnsynced replaces a file below root by way of the file temp. It is for copies that are made
 // again after a crash, where a sync for each of many files would take too long.
 func WriteUnsynced(root *os.Root, name, temp string, data []byte) error {
+	return WriteUnsyncedAs(root, name, temp, data, 0o600)
+}
+
+// WriteUnsyncedAs is [WriteUnsynced] with other permissions, whatever the umask is.
+func WriteUnsyncedAs(root *os.Root, name, temp string, data []byte, mode fs.FileMode) error {
 	err := root.WriteFile(temp, data, 0o600)
+	if err == nil && mode != 0o600 {
+		err = root.Chmod(temp, mode)
+	}
 	if err == nil {
 		err = root.Rename(temp, name)
 	}

@@ -18,6 +18,7 @@ import (
 	"io/fs"
 	"os"
 	"path"
+	"path/filepath"
 	"slices"
 	"strings"
 	"syscall"
@@ -39,6 +40,11 @@ type Options struct {
 	// DeleteExtra deletes what the subtree does not have, also if the mirror has not written it, so that
 	// the directory is an exact copy.
 	DeleteExtra bool
+	// MustExist makes New fail with [ops.ErrNoNode], and touch nothing, if the subtree does not exist.
+	MustExist bool
+	// Mode, if not 0, is the permissions of the files. Directories can be entered by those who may read the files.
+	// With 0, only the owner has access to what is new, and what exists keeps its permissions.
+	Mode fs.FileMode
 	// Report, if set, is called for each Problem when it arises.
 	Report func(Problem)
 }
@@ -62,7 +68,14 @@ func Open(w *watch.Watcher, top, dir string) (*Mirror, error) { return New(w, to
 // New creates dir, unless it exists, and makes it like the subtree at top, which w watches
 // recursively and with values.
 func New(w *watch.Watcher, top, dir string, opts Options) (*Mirror, error) {
-	if err := os.MkdirAll(dir, 0o700); err != nil {
+	if _, exists := w.Get(top); !exists && opts.MustExist {
+		owner, _ := os.ReadFile(filepath.Join(dir, folder.Owner)) // a directory that cannot be read is not foreign
+		if entries, _ := os.ReadDir(dir); len(entries) > 0 && string(owner) != top+"\n" {
+			return nil, fmt.Errorf("%s: %w", dir, ErrForeign)
+		}
+		return nil, &ops.Error{Op: "mirror", Path: top, Err: ops.ErrNoNode}
+	}
+	if err := os.MkdirAll(dir, opts.dirMode()); err != nil {
 		return nil, err
 	}
 	root, err := os.OpenRoot(dir)
@@ -88,6 +101,16 @@ func (m *Mirror) Close() {
 	m.written.close()
 	m.dirs.Close()
 }
+
+// removalMark is in the list of written files from before a file is removed until ClearRemoved. No file has this name.
+const removalMark = "/removed"
+
+// HasRemoved reports whether this or an earlier mirror has removed files from the directory since ClearRemoved. If
+// the subtree is gone, nothing else shows that the directory has changed.
+func (m *Mirror) HasRemoved() bool { return m.written.has(removalMark) }
+
+// ClearRemoved records that the users of the directory have been told of its changes.
+func (m *Mirror) ClearRemoved() error { return m.written.remove(removalMark) }
 
 // claim marks the directory as the mirror of the znode, or fails if it is something else.
 func (m *Mirror) claim(dir string) error {
@@ -231,7 +254,7 @@ func (m *Mirror) owns(name string) bool {
 // makeDir makes a directory, and those above it, in place of a file.
 func (m *Mirror) makeDir(name string) error {
 	if name == "." {
-		return nil
+		return m.setDirMode(m.dirs.Top, name)
 	}
 	dir, base, err := m.dirs.Parent(name)
 	if errors.Is(err, fs.ErrNotExist) { // the znode above may not be read
@@ -246,9 +269,12 @@ func (m *Mirror) makeDir(name string) error {
 	switch {
 	case err == nil && info.IsDir():
 		if m.adopt {
-			return m.written.add(name)
+			err = m.written.add(name)
 		}
-		return nil
+		if err != nil || !m.owns(name) {
+			return err
+		}
+		return m.setDirMode(dir, base)
 	case err == nil && !m.owns(name):
 		return ErrInTheWay
 	case err == nil:
@@ -261,7 +287,10 @@ func (m *Mirror) makeDir(name string) error {
 	if err := m.written.add(name); err != nil {
 		return err
 	}
-	return dir.Mkdir(base, 0o700)
+	if err := dir.Mkdir(base, 0o700); err != nil {
+		return err
+	}
+	return m.setDirMode(dir, base)
 }
 
 // removeDir removes a directory, if name is one, with the value in it. It fails with ErrInTheWay if
@@ -287,6 +316,9 @@ func (m *Mirror) removeDir(name string) error {
 		}
 	}
 	if dir, base, err = m.dirs.Parent(name); err != nil { // this closes name itself
+		return err
+	}
+	if err := m.written.add(removalMark); err != nil {
 		return err
 	}
 	if err := dir.RemoveAll(base); err != nil {
@@ -319,6 +351,12 @@ func (m *Mirror) removeFile(name string) error {
 	}
 	dir, base, err := m.dirs.Parent(name)
 	if err == nil {
+		_, err = dir.Lstat(base)
+	}
+	if err == nil {
+		err = m.written.add(removalMark)
+	}
+	if err == nil {
 		err = dir.Remove(base)
 	}
 	if err := ignoreNotExist(err); err != nil {
@@ -350,7 +388,10 @@ func (m *Mirror) write(name string, data []byte) error {
 	switch {
 	case err == nil && info.Mode().IsRegular() && info.Size() == int64(len(data)):
 		if have, err := dir.ReadFile(base); err == nil && bytes.Equal(have, data) {
-			return m.written.add(name)
+			if err := m.written.add(name); err != nil || m.opts.fileMode(info) == info.Mode().Perm() {
+				return err
+			}
+			return dir.Chmod(base, m.opts.Mode)
 		}
 	case err != nil && !errors.Is(err, fs.ErrNotExist):
 		return err
@@ -361,7 +402,7 @@ func (m *Mirror) write(name string, data []byte) error {
 	if err := m.written.add(name); err != nil {
 		return err
 	}
-	return atomicfile.WriteUnsynced(dir, base, newFile, data)
+	return atomicfile.WriteUnsyncedAs(dir, base, newFile, data, m.opts.fileMode(info))
 }
 
 // name returns the file or directory of a znode, relative to the top.

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -13,9 +14,9 @@ var ErrCondition = errors.New("bad condition")
 
 // Condition is a condition on a znode or an event.
 type Condition struct {
-	text  string
-	field string
-	holds func(z Znode, event Kind) bool
+	text               string
+	field, op, operand string
+	holds              func(z Znode, event Kind) bool
 }
 
 var fields = map[string]func(z Znode, event Kind) string{
@@ -47,7 +48,10 @@ func ParseCondition(text string) (Condition, error) {
 		op = text[at : at+2]
 	}
 	operand := text[at+len(op):]
-	c := Condition{text: text, field: name}
+	if n, err := strconv.Atoi(strings.TrimSpace(operand)); err == nil && op != "~" && isNumeric(name) {
+		operand = strconv.Itoa(n)
+	}
+	c := Condition{text: text, field: name, op: op, operand: operand}
 	switch op {
 	case "=":
 		c.holds = func(z Znode, k Kind) bool { return field(z, k) == operand }
@@ -84,6 +88,40 @@ func compareNumbers(a int, op string, b int) bool {
 		return a > b
 	}
 	return a >= b
+}
+
+func isNumeric(field string) bool {
+	return field == "version" || field == "size" || field == "children"
+}
+
+// names reports whether the condition asks for a kind of event by its name.
+func (c Condition) names(k Kind) bool {
+	return c.field == "event" && (c.op == "=" || c.op == "~") && strings.Contains(c.operand, string(k))
+}
+
+// Check fails if no event of a watch with opts can fulfil the condition, or if its author has probably meant another.
+// The error has the form to type.
+func (c Condition) Check(opts Options) error {
+	bad := func(format string, args ...any) error {
+		return fmt.Errorf("%w %q: %s", ErrCondition, c.text, fmt.Sprintf(format, args...))
+	}
+	isEquality := c.op == "=" || c.op == "!="
+	meant := strings.TrimSpace(strings.TrimPrefix(c.operand, "="))
+	_, notNumber := strconv.Atoi(c.operand)
+	fulfils := func(k Kind) bool { return c.holds(Znode{}, k) }
+	switch {
+	case isEquality && meant != c.operand && (c.operand[0] == '=' || c.operand[0] == ' '):
+		return bad("write '%s%s%s'; for a %[1]s that begins with %[4]q, use ~ and a regular expression", c.field, c.op, meant, c.operand[:1])
+	case isEquality && isNumeric(c.field) && notNumber != nil:
+		return bad("%q is not a number", c.operand)
+	case c.field == "event" && (!slices.ContainsFunc(AllKinds(), fulfils) || (isEquality && !slices.Contains(AllKinds(), Kind(c.operand)))):
+		return bad("the events are created, changed, deleted, children, denied and gap")
+	case c.field == "path" && !isEquality && c.op != "~":
+		return bad("a path is no number: use =, != or ~")
+	case c.field == "path" && c.op == "=" && !opts.reports(c.operand):
+		return bad("the watch reports no znode with this path; give the whole path, and -r for one below PATH")
+	}
+	return nil
 }
 
 // Valued reports whether the condition needs values: see Options.Values.

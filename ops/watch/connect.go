@@ -22,7 +22,6 @@ func (w *Watcher) needsReconnect(err error) bool {
 	case errors.Is(err, ops.ErrMissed), errors.Is(err, ops.ErrSessionExpired), errors.Is(err, ops.ErrSessionMoved):
 		return true
 	case ops.Transient(err), errors.Is(err, ops.ErrNoServer):
-		w.reportReachability(true, "no server can be reached; waiting for one")
 		w.Close() // the session is not needed, and restored servers would never accept it
 		return true
 	}
@@ -87,11 +86,14 @@ func (w *Watcher) connect(ctx context.Context) (err error) {
 }
 
 // dialCurrent opens a session with servers that have all that the watcher has seen, unless they have lost their data.
-func (w *Watcher) dialCurrent(ctx context.Context, _ func(error)) (*ops.Conn, error) {
+func (w *Watcher) dialCurrent(ctx context.Context, waiting func(error)) (*ops.Conn, error) {
 	for refused := 1; ; refused++ {
 		conn, err := w.dial(ctx, w.reportedUpTo.Zxid)
 		if err == nil || ctx.Err() != nil || w.reportedUpTo.Zxid == 0 || !w.needsReconnect(err) {
 			return conn, err
+		}
+		if w.opened {
+			waiting(err)
 		}
 		// Servers that refuse a client because it has seen later transactions either lag behind and will catch
 		// up, or have lost data.
@@ -113,6 +115,7 @@ func (w *Watcher) dialCurrent(ctx context.Context, _ func(error)) (*ops.Conn, er
 // sessionChanged says that there is no server. The end of the outage is said when the watch is set again.
 func (w *Watcher) sessionChanged(c session.Change) {
 	if c.State == session.NoServer {
+		w.reportedUnreachable = false // the loop paces its reports
 		w.reportReachability(true, c.String())
 	}
 }

@@ -19,6 +19,9 @@ const (
 	Gap      Kind = "gap"      // changes may be missing
 )
 
+// AllKinds returns the kinds of events.
+func AllKinds() Kinds { return Kinds{Created, Changed, Deleted, Children, Denied, Gap} }
+
 // Event is a change of a znode, or a gap.
 type Event struct {
 	Time time.Time // when this client received it

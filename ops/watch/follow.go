@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"iter"
+	"slices"
+	"sync"
 	"time"
 
 	"github.com/zooctl/zooctl/ops"
@@ -14,7 +16,17 @@ type Limits struct {
 	Count int           // after this number of events; gaps do not count
 	Until *Condition    // after the first event that fulfils it
 	For   time.Duration // after this time; it is an error if there is another limit
+
+	// Only, if set, selects the events that are yielded and counted. Until sees all.
+	Only *Kinds
+	// Wake makes Follow yield an empty batch, so that its caller can do other work in the Watcher's goroutine.
+	Wake <-chan struct{}
 }
+
+// Kinds is a set of kinds of events.
+type Kinds []Kind
+
+func (l Limits) wants(e Event) bool { return l.Only == nil || slices.Contains(*l.Only, e.Kind) }
 
 // Follow yields the results of Next until the limits are reached or Next fails. Later events are left for the
 // next call, or for a Watcher that continues from State.
@@ -22,8 +34,10 @@ func (w *Watcher) Follow(ctx context.Context, limits Limits) iter.Seq2[[]Event, 
 	return func(yield func([]Event, error) bool) {
 		timed, cancel := ops.Within(ctx, limits.For, context.DeadlineExceeded)
 		defer cancel()
-		for told := 0; ; {
-			events, err := w.Next(timed)
+		w.limits = limits
+		w.opts.Children = w.opts.Children || limits.NeedsChildren()
+		for counted := 0; ; {
+			events, err := w.nextOrWake(timed, limits.Wake)
 			switch {
 			case err == nil:
 			case ctx.Err() != nil:
@@ -38,23 +52,53 @@ func (w *Watcher) Follow(ctx context.Context, limits Limits) iter.Seq2[[]Event, 
 			default:
 				return
 			}
-			n, enough := limits.cut(events, &told)
+			n, enough := limits.cut(events, &counted)
 			w.first = events[n:]
-			if !yield(events[:n], nil) || enough {
+			wanted := slices.DeleteFunc(events[:n:n], func(e Event) bool { return !limits.wants(e) })
+			if ((len(wanted) > 0 || n == 0) && !yield(wanted, nil)) || enough {
 				return
 			}
 		}
 	}
 }
 
-// cut returns the number of events within the limits, and whether the limits are reached.
-func (l Limits) cut(events []Event, told *int) (n int, enough bool) {
-	for i, e := range events {
-		if e.Kind == Gap {
-			continue
+// NeedsChildren reports whether the limits depend on events of the kind Children: see Options.Children.
+func (l Limits) NeedsChildren() bool {
+	return (l.Only != nil && slices.Contains(*l.Only, Children)) || (l.Until != nil && (l.Until.field == "children" || l.Until.names(Children)))
+}
+
+// nextOrWake is Next, but returns no events when wake has a value.
+func (w *Watcher) nextOrWake(ctx context.Context, wake <-chan struct{}) ([]Event, error) {
+	if wake == nil {
+		return w.Next(ctx)
+	}
+	awake, cancel := context.WithCancel(ctx)
+	var wg sync.WaitGroup
+	defer wg.Wait()
+	defer cancel()
+	wg.Go(func() {
+		select {
+		case <-wake:
+			cancel()
+		case <-awake.Done():
 		}
-		*told++
-		if *told == l.Count || (l.Until != nil && l.Until.Of(e)) {
+	})
+	events, err := w.Next(awake)
+	if err != nil && awake.Err() != nil && ctx.Err() == nil {
+		return nil, nil
+	}
+	return events, err
+}
+
+// cut returns the number of events within the limits, and whether the limits are reached.
+func (l Limits) cut(events []Event, counted *int) (n int, enough bool) {
+	for i, e := range events {
+		counts := e.Kind != Gap && l.wants(e)
+		if counts {
+			*counted++
+		}
+		fulfils := l.Until != nil && (e.Kind != Gap || l.Until.names(Gap)) && l.Until.Of(e)
+		if fulfils || (counts && *counted == l.Count) {
 			return i + 1, true
 		}
 	}

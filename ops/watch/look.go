@@ -68,7 +68,11 @@ func (w *Watcher) awaitNotices(ctx context.Context) ([]ops.Notice, ops.Mark, err
 			return silent, w.reportedUpTo, err
 		}
 	}
-	notices, seen, err := w.tail.Take(ctx, w.opts.Pause)
+	pause := w.opts.Pause
+	if w.opts.Settle > 0 {
+		pause = 0
+	}
+	notices, seen, err := w.tail.Take(ctx, pause)
 	w.looks.recordChange()
 	return notices, seen, err
 }
@@ -100,7 +104,7 @@ func (w *Watcher) pollChanges(ctx context.Context) (silent []ops.Notice, err err
 				continue
 			}
 			for _, name := range f.Children {
-				if child := ops.Join(p, name); w.nodes[child] == nil {
+				if child := ops.Join(p, name); w.nodes[child] == nil && w.selection.tracks(child) {
 					unknown = append(unknown, child)
 				}
 			}

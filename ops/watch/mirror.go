@@ -100,7 +100,7 @@ func (w *Watcher) read(ctx context.Context, paths []string, whole bool) ([]readR
 				names = slices.Collect(maps.Keys(old.names))
 			}
 			for _, name := range names {
-				if p := ops.Join(paths[i], name); anew || w.nodes[p] == nil {
+				if p := ops.Join(paths[i], name); (anew || w.nodes[p] == nil) && w.selection.tracks(p) {
 					below = append(below, p)
 				}
 			}

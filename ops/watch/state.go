@@ -16,6 +16,7 @@ var ErrState = errors.New("the state is that of another watch")
 // encoded as JSON.
 type State struct {
 	Paths     []string  `json:"paths"`
+	Patterns  []string  `json:"patterns,omitempty"` // what the watch selects below Paths
 	Recursive bool      `json:"recursive"`
 	Values    bool      `json:"values"`
 	Zxid      int64     `json:"zxid"`
@@ -34,7 +35,8 @@ type Memory struct {
 
 // State returns the present state. It includes all events that Next has returned.
 func (w *Watcher) State() *State {
-	s := &State{Paths: w.opts.Paths, Recursive: w.opts.Recursive, Values: w.opts.Values, Zxid: w.reportedUpTo.Zxid, Time: w.reportedUpTo.Time, Rest: w.first}
+	s := &State{Paths: w.opts.Paths, Recursive: w.opts.Recursive, Values: w.opts.Values, Zxid: w.reportedUpTo.Zxid, Time: w.reportedUpTo.Time}
+	s.Patterns, s.Rest = w.selection.names, slices.Concat(w.first, w.settling.events)
 	for _, p := range slices.Sorted(maps.Keys(w.nodes)) {
 		n := w.nodes[p]
 		if !n.read {
@@ -50,7 +52,7 @@ func (w *Watcher) State() *State {
 }
 
 func (w *Watcher) restore(s *State) error {
-	if !slices.Equal(s.Paths, w.opts.Paths) || s.Recursive != w.opts.Recursive || s.Values != w.opts.Values || s.Zxid <= 0 {
+	if !slices.Equal(s.Paths, w.opts.Paths) || !slices.Equal(s.Patterns, w.selection.names) || s.Recursive != w.opts.Recursive || s.Values != w.opts.Values || s.Zxid <= 0 {
 		return ErrState
 	}
 	for _, m := range s.Znodes {

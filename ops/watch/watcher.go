@@ -25,6 +25,15 @@ type Options struct {
 	State     *State   // of an earlier Watcher: the first events are the changes since then
 	// Pause is the time for which changes are collected before they are reported.
 	Pause time.Duration
+	// Settle collects changes until there has been none for this time. Pause, if set, is then the longest wait.
+	Settle time.Duration
+
+	// Patterns are watched like Paths, with all znodes that match them now or later. See [ops.Conn.Glob].
+	Patterns []string
+	// Ignore has patterns for subtrees whose events are left out.
+	Ignore []string
+	// Children adds events of that kind to a recursive watch.
+	Children bool
 
 	// OnMessage, if set, gets a line for the user when no server is reachable, and when one is again. The goroutine
 	// that calls Next calls it.
@@ -42,11 +51,15 @@ type Watcher struct {
 	tail                *ops.Tail // nil if the watch must be set again
 	nodes               map[string]*node
 	reportedUpTo        ops.Mark     // every change up to here has been reported, or is in a gap
-	known               bool         // nodes is the state at sure
+	known               bool         // nodes is the state at reportedUpTo
 	batch               []ops.Notice // taken, but not processed yet
-	next                ops.Mark     // the new value of sure after they are processed
+	next                ops.Mark     // the new value of reportedUpTo after they are processed
 	deferred            []ops.Notice // those that must wait for later ones
 	first               []Event      // for the first call of Next
+	opened              bool         // Open has returned
+	selection           selection
+	settling            settling
+	limits              Limits // of Follow
 	looks               pollSchedule
 	reportedUnreachable bool // the user was told that no server is reachable
 
@@ -57,7 +70,11 @@ type Watcher struct {
 // may not be read.
 func Open(ctx context.Context, dial Dial, opts Options) (*Watcher, error) {
 	opts.OnMessage = callback.Or(opts.OnMessage, opts.Tell)
-	w := &Watcher{dial: dial, opts: opts, nodes: make(map[string]*node)}
+	selection, err := newSelection(&opts)
+	if err != nil {
+		return nil, err
+	}
+	w := &Watcher{dial: dial, opts: opts, selection: selection, nodes: make(map[string]*node)}
 	w.sessions.Dial, w.sessions.OnChange, w.sessions.HoldsNothing = w.dialCurrent, w.sessionChanged, true
 	if opts.Recursive {
 		w.opts.Paths = outermost(opts.Paths)
@@ -70,7 +87,7 @@ func Open(ctx context.Context, dial Dial, opts Options) (*Watcher, error) {
 	for {
 		events, err := w.resume(ctx)
 		if err == nil {
-			w.first = append(w.first, events...)
+			w.first, w.opened = append(w.first, w.selected(events)...), true
 			return w, nil
 		}
 		if !errors.Is(err, ops.ErrMissed) {
@@ -106,8 +123,14 @@ func (w *Watcher) Next(ctx context.Context) ([]Event, error) {
 		return events, nil
 	}
 	for {
+		if held := w.settling.events; len(held) > 0 && w.awaitQuiet(ctx) {
+			w.settling.events = nil
+			return Merge(held), nil
+		}
 		events, err := w.step(ctx)
-		switch {
+		switch events = w.selected(events); {
+		case err == nil && len(events) > 0 && w.opts.Settle > 0:
+			w.hold(events)
 		case err == nil && len(events) > 0:
 			return events, nil
 		case err == nil:
@@ -132,6 +155,7 @@ func (w *Watcher) step(ctx context.Context) ([]Event, error) {
 		if err != nil {
 			return nil, err
 		}
+		notices = slices.DeleteFunc(notices, func(n ops.Notice) bool { return !w.selection.tracks(n.Path) })
 		w.batch, w.next = merged(w.deferred, notices), seen
 	}
 	events, err := w.apply(ctx)

@@ -35,6 +35,14 @@ type Options struct {
 	// Command returns the command for some changes. It is called again for each attempt.
 	Command func(events []watch.Event) runner.Command
 	Busy    Busy
+	// Carry gives a restarted command the changes of the run that it replaces, too.
+	Carry bool
+	// OnUnfinished, if set, gets the changes for which the command has not succeeded, each time they change: those of
+	// the present run, and of runs that failed or were ended. Any goroutine may call it, but one at a time.
+	OnUnfinished func([]watch.Event)
+	// OnError, if set, gets the error with which Run will fail after the next batch, such as that of a command that
+	// cannot start. It should end the batches.
+	OnError func(error)
 	Retry   int // how often a failed command runs again
 
 	// OnMessage, if set, gets messages for the user.
@@ -75,7 +83,10 @@ func Run(ctx context.Context, batches iter.Seq2[[]watch.Event, error], opts Opti
 			}
 			r.stop()
 		}
-		r.start(ctx, events)
+		if r.err != nil {
+			break
+		}
+		r.start(ctx, r.begin(events))
 		if opts.Busy == Queue {
 			<-r.done
 		}
@@ -98,10 +109,12 @@ func onlyGaps(events []watch.Event) bool {
 type reaction struct {
 	Options
 
-	cancel context.CancelFunc // of the last command
-	done   chan struct{}      // closed when that command has ended; nil before the first
-	code   int
-	err    error
+	cancel     context.CancelFunc // of the last command
+	done       chan struct{}      // closed when that command has ended; nil before the first
+	code       int
+	replaced   []watch.Event // the changes of the last run, if newer ones have ended it
+	unfinished []watch.Event
+	err        error
 }
 
 func (r *reaction) running() bool {
@@ -131,8 +144,16 @@ func (r *reaction) start(ctx context.Context, events []watch.Event) {
 		if code != 0 {
 			r.code = code
 		}
-		if !errors.Is(err, errReplaced) {
+		switch {
+		case errors.Is(err, errReplaced):
+			r.replaced = events
+		case err != nil:
 			r.err = err
+			if r.OnError != nil {
+				r.OnError(err)
+			}
+		case code == 0 && ctx.Err() == nil: // a command that is being ended may exit with 0
+			r.finish(events)
 		}
 	}()
 }

@@ -1,0 +1,158 @@
+// Package feed passes the changes of a watch on, to the output or to a command, and records how far that has got.
+package feed
+
+import (
+	"context"
+	"errors"
+	"iter"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/zooctl/zooctl/ops/watch"
+	"github.com/zooctl/zooctl/recipes/react"
+)
+
+// Feed is one run of a watch.
+type Feed struct {
+	Watcher *watch.Watcher
+	Limits  watch.Limits
+	// First, if set, comes before the watcher's changes.
+	First []watch.Event
+	// Apply, if set, gets each batch before it is passed on.
+	Apply func([]watch.Event) error
+	// Save, if set, records the position. unfinished has the changes for which the command has not succeeded. It is
+	// called in the watcher's goroutine: at the start, at the end, and soon after each step.
+	Save func(unfinished []watch.Event) error
+
+	minPause time.Duration // between two calls of Save
+	nextSave time.Time
+	wake     chan struct{}
+
+	mu         sync.Mutex
+	unfinished []watch.Event
+	isDirty    bool
+}
+
+// SaveTo returns a Save function that passes the watcher's state to write, with the unfinished changes in it.
+func SaveTo(w *watch.Watcher, write func(*watch.State) error) func([]watch.Event) error {
+	return func(unfinished []watch.Event) error {
+		s := w.State()
+		s.Rest = slices.Concat(unfinished, s.Rest)
+		return write(s)
+	}
+}
+
+// Batches yields the changes. A batch counts as done when yield returns true.
+func (f *Feed) Batches(ctx context.Context) iter.Seq2[[]watch.Event, error] {
+	f.minPause, f.wake = time.Second, make(chan struct{}, 1)
+	return func(yield func([]watch.Event, error) bool) {
+		isWhole, err := f.follow(ctx, yield)
+		if err = f.finish(isWhole, err); err != nil {
+			yield(nil, err)
+		}
+	}
+}
+
+// Run runs a command for the changes, and returns what [react.Run] does.
+func (f *Feed) Run(ctx context.Context, opts react.Options) (code int, err error) {
+	f.wake = make(chan struct{}, 1)
+	following, stop := context.WithCancelCause(ctx)
+	defer stop(nil)
+	opts.Carry, opts.OnError = true, stop
+	if f.Save != nil {
+		opts.OnUnfinished = f.setUnfinished
+	}
+	isWhole := false
+	code, err = react.Run(ctx, func(yield func([]watch.Event, error) bool) {
+		var err error
+		if isWhole, err = f.follow(following, yield); err != nil {
+			yield(nil, err)
+		}
+	}, opts)
+	return code, f.finish(isWhole, err) // the last command has ended only now
+}
+
+// finish saves the last position, unless it is unknown how much of a batch was passed on.
+func (f *Feed) finish(isWhole bool, err error) error {
+	if !isWhole {
+		return err
+	}
+	if failed := f.save(); failed != nil {
+		return errors.Join(err, failed)
+	}
+	return err
+}
+
+// follow yields batches, and reports whether all that the watcher has returned was passed on.
+func (f *Feed) follow(ctx context.Context, yield func([]watch.Event, error) bool) (isWhole bool, err error) {
+	if len(f.First) > 0 && !yield(f.First, nil) {
+		return false, nil
+	}
+	if err := f.save(); err != nil {
+		return false, err
+	}
+	timer := time.AfterFunc(time.Hour, f.wakeUp)
+	defer timer.Stop()
+	if f.Save != nil {
+		f.Limits.Wake = f.wake
+	}
+	for events, err := range f.Watcher.Follow(ctx, f.Limits) {
+		if err != nil {
+			return true, err
+		}
+		if len(events) > 0 {
+			if f.Apply != nil {
+				if err := f.Apply(events); err != nil {
+					return false, err
+				}
+			}
+			if !yield(events, nil) {
+				return false, nil
+			}
+		}
+		f.mu.Lock()
+		f.isDirty = f.isDirty || len(events) > 0
+		isDirty := f.isDirty
+		f.mu.Unlock()
+		switch rest := time.Until(f.nextSave); {
+		case !isDirty:
+		case rest > 0:
+			timer.Reset(rest)
+		default:
+			if err := f.save(); err != nil {
+				return false, err
+			}
+		}
+	}
+	return true, nil
+}
+
+func (f *Feed) setUnfinished(events []watch.Event) {
+	f.mu.Lock()
+	f.unfinished, f.isDirty = events, true
+	f.mu.Unlock()
+	f.wakeUp()
+}
+
+func (f *Feed) wakeUp() {
+	select {
+	case f.wake <- struct{}{}:
+	default:
+	}
+}
+
+// save calls Save, and plans the next call so that a large state takes at most a tenth of the time.
+func (f *Feed) save() error {
+	if f.Save == nil {
+		return nil
+	}
+	f.mu.Lock()
+	unfinished := f.unfinished
+	f.isDirty = false
+	f.mu.Unlock()
+	began := time.Now()
+	err := f.Save(unfinished)
+	f.nextSave = time.Now().Add(max(f.minPause, 9*time.Since(began)))
+	return err
+}

@@ -1,0 +1,62 @@
+package znode
+
+import (
+	"bytes"
+	"encoding/json"
+	"strconv"
+	"strings"
+
+	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/ops/watch"
+	"github.com/zooctl/zooctl/recipes/runner"
+)
+
+// reaction returns a function that prepares argv for a batch of events. The child gets them on stdin and in
+// its environment.
+func reaction(a *cli.App, t *cli.Target, argv []string, diff bool) func([]watch.Event) runner.Command {
+	return func(events []watch.Event) runner.Command {
+		var lines bytes.Buffer
+		enc := json.NewEncoder(&lines)
+		enc.SetEscapeHTML(false)
+		for _, e := range events {
+			_ = enc.Encode(changeOf(e, true, diff)) // writing to a buffer cannot fail
+		}
+		run := a.ChildCommand(t, argv)
+		run.SuspendSignals = nil // a signal that ends the child also ends the watch
+		run.Stdin = &lines
+		run.Env = append(run.Env, variables(events)...)
+		return run
+	}
+}
+
+// variables describe the events that a command runs for.
+func variables(events []watch.Event) []string {
+	if len(events) == 0 {
+		return nil
+	}
+	e := events[len(events)-1]
+	return []string{
+		"ZOOCTL_EVENTS=" + strconv.Itoa(len(events)), "ZOOCTL_EVENT=" + string(e.Kind), "ZOOCTL_PATH=" + e.Path,
+		"ZOOCTL_VERSION=" + strconv.Itoa(int(e.Stat.Version)), "ZOOCTL_ZXID=" + strconv.FormatInt(e.Zxid, 10),
+		"ZOOCTL_PATHS=" + pathLines(events),
+	}
+}
+
+// maxPathLines keeps a variable below the 128 KiB at which Linux refuses to start a command.
+const maxPathLines = 100 << 10
+
+// pathLines returns each path of the events once, one to a line, or "" if they are too many.
+func pathLines(events []watch.Event) string {
+	var paths []string
+	seen := map[string]bool{"": true} // a gap has no path
+	for _, e := range events {
+		if !seen[e.Path] {
+			seen[e.Path] = true
+			paths = append(paths, e.Path)
+		}
+	}
+	if lines := strings.Join(paths, "\n"); len(lines) <= maxPathLines {
+		return lines
+	}
+	return ""
+}
