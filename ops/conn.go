@@ -48,7 +48,7 @@ type Config struct {
 	ConnectTimeout time.Duration // limit for the search for a server, at the start and after each loss of the connection, and for repeating a throttled request
 	StartTimeout   time.Duration // if longer, the limit for Dial, which then also waits for servers that refuse connections because they are starting
 	Starting       func(error)   // called once if Dial waits for servers that are starting, with the reason why none can be used
-	NoServer       func(error)   // called again and again, with the reason, once no server could be used for two seconds; then with nil when one can
+	NoServer       func(error)   // called again and again, with the reason, once no server could be used for two seconds; then with nil when one can. During Dial, only if Starting is set
 	ReadOnly       bool          // refuse writes without sending them; if no other server is left, Dial takes one in read-only mode
 	Name           string        // of the ensemble, for messages
 	Trace          io.Writer     // gets a line for each request, with operation, path, time and outcome, but without values

@@ -36,18 +36,19 @@ const (
 // and the others close the sessions that they have created. Each request for an existing session moves it, so
 // the winner is asked again if another server was asked after it.
 type serverSearch struct {
-	s           *zkTransport
-	ctx         context.Context
-	existing    bool
-	headStart   time.Duration // time for a server to open a session before the next one is asked
-	answers     chan *attempt
-	pending     map[string]*attempt // the newest one at each address
-	failures    map[string]failures // by address
-	tcpLead     time.Duration
-	lookUpLimit time.Duration
-	requests    atomic.Int32 // connect requests so far
-	startedAt   time.Time
-	readOnly    bool // servers in read-only mode will do
+	s                *zkTransport
+	ctx              context.Context
+	existing         bool
+	headStart        time.Duration // time for a server to open a session before the next one is asked
+	answers          chan *attempt
+	pending          map[string]*attempt // the newest one at each address
+	failures         map[string]failures // by address
+	tcpLead          time.Duration
+	lookUpLimit      time.Duration
+	requests         atomic.Int32 // connect requests so far
+	reportedStarting bool
+	startedAt        time.Time
+	readOnly         bool // servers in read-only mode will do
 }
 
 // stepTimeout returns the time limit for each step of an attempt.
@@ -131,7 +132,7 @@ func (f *serverSearch) run() *attempt {
 		case hopeless:
 			c.giveUp()
 		case starting:
-			c.tellStarting()
+			f.reportStarting()
 		}
 		if won == nil {
 			won = f.wait(nil, pause.Next())
@@ -142,7 +143,7 @@ func (f *serverSearch) run() *attempt {
 			}
 			return won
 		}
-		if c.cfg.NoServer != nil && time.Since(f.startedAt) >= outageDelay && ctx.Err() == nil {
+		if c.cfg.NoServer != nil && (f.existing || c.cfg.Starting != nil) && time.Since(f.startedAt) >= outageDelay && ctx.Err() == nil {
 			reported = true
 			c.cfg.NoServer(c.connectError(ErrNoServer))
 		}
@@ -166,14 +167,11 @@ func (c *Conn) giveUp() {
 	}
 }
 
-// tellStarting calls Config.Starting once.
-func (c *Conn) tellStarting() {
-	c.mu.Lock()
-	onStarting, first := c.cfg.Starting, c.session.SessionID == 0
-	c.cfg.Starting = nil
-	c.mu.Unlock()
-	if onStarting != nil && first {
-		onStarting(c.connectError(ErrNoServer))
+// reportStarting calls Config.Starting once.
+func (f *serverSearch) reportStarting() {
+	if c := f.s.c; c.cfg.Starting != nil && !f.existing && !f.reportedStarting {
+		f.reportedStarting = true
+		c.cfg.Starting(c.connectError(ErrNoServer))
 	}
 }
 

@@ -114,6 +114,26 @@ func (t *TLS) encrypt(ctx context.Context, conn net.Conn, server string) (net.Co
 	return secure, nil
 }
 
+// ServerCertificates returns the chain that a server shows, with the trusted certificates that have issued its last one.
+func (t *TLS) ServerCertificates(ctx context.Context, server string) (chain, roots []*x509.Certificate, err error) {
+	conn, err := open(ctx, server)
+	if err != nil {
+		return nil, nil, err
+	}
+	defer conn.Close()
+	secure, err := t.encrypt(ctx, conn, server)
+	if err != nil {
+		return nil, nil, err
+	}
+	chain = secure.(*tls.Conn).ConnectionState().PeerCertificates //nolint:errcheck // encrypt returns nothing else
+	for _, root := range t.Roots {
+		if chain[len(chain)-1].CheckSignatureFrom(root) == nil {
+			roots = append(roots, root)
+		}
+	}
+	return chain, roots, nil
+}
+
 // verify checks the certificates of a server. Like Java, it accepts a common name if the certificate contains
 // no other name, which is the default of keytool.
 func (t *TLS) verify(chain []*x509.Certificate, name string) error {

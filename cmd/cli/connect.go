@@ -16,7 +16,6 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/failure"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/internal/budget"
-	"github.com/zooctl/zooctl/internal/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/watch"
 )
@@ -92,12 +91,7 @@ func (a *App) Dial(ctx context.Context, usual time.Duration) (*ops.Conn, error) 
 // Redialer returns a function that opens a new session each time the last one is lost.
 func (a *App) Redialer(ctx context.Context) (watch.Dial, error) {
 	c, err := a.DialConfig(ctx, ops.DefaultSessionTimeout)
-	return func(ctx context.Context, seen int64) (*ops.Conn, error) {
-		c.Seen = seen
-		conn, err := ops.Dial(ctx, c)
-		c.StartTimeout = 0 // the caller repeats what fails later
-		return conn, err
-	}, err
+	return redialer(c), err
 }
 
 // DialConfig returns the configuration that Dial connects with.
@@ -114,7 +108,8 @@ func (a *App) DialConfig(ctx context.Context, usual time.Duration) (ops.Config, 
 		c.SessionTimeout = usual
 	}
 	if c.StartTimeout = a.startTimeout(t); c.StartTimeout > shortWait {
-		c.Starting = func(err error) { reportSession(a, session.Change{State: session.NoServer, Why: err, First: true}) }
+		c.Starting = outageReporter(a)
+		c.NoServer = c.Starting
 	}
 	if a.trace {
 		c.Trace = a.Err

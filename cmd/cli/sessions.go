@@ -22,6 +22,7 @@ func Sessions(a *App) *session.Loop[*ops.Conn] {
 				}
 				c = &first
 			}
+			c.NoServer = waiting
 			if c.StartTimeout > shortWait {
 				c.Starting = waiting
 			}

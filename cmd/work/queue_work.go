@@ -93,8 +93,12 @@ func queueWork(a *cli.App, cmd *cobra.Command, path string, flags queueFlags, op
 	if !opts.Drain {
 		a.KeepTrying()
 	}
+	config, err := a.DialConfig(ctx, ops.DefaultSessionTimeout)
+	if err != nil {
+		return err
+	}
 	dial := func(ctx context.Context) (*ops.Conn, error) {
-		conn, err := a.Dial(ctx, ops.DefaultSessionTimeout)
+		conn, err := ops.Dial(ctx, config)
 		if err == nil {
 			sdnotify.Ready("working on the queue " + path)
 		}

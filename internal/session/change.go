@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"time"
 )
 
 // State says whether a loop has a session.
@@ -44,27 +45,37 @@ func (c Change) String() string {
 	return text
 }
 
-// maxReasons limits the reports of one outage: a reason may differ each time, for example in a port.
-const maxReasons = 5
+const (
+	// maxReasons limits the reports of new reasons in one outage: a reason may differ each time, for example in a port.
+	maxReasons = 5
+	// The intervals at which an outage is reported again double from the first to the last.
+	firstReminder, lastReminder = 15 * time.Second, time.Hour
+)
 
-// outage has the reasons that were reported since the last session.
-type outage struct {
-	mu      sync.Mutex
-	reasons []string
+// Outage paces the reports of a time without a server. The zero value is ready, for several goroutines.
+type Outage struct {
+	mu         sync.Mutex
+	reasons    []string // those that were reported
+	reportedAt time.Time
+	interval   time.Duration
 }
 
-func (o *outage) isNewReason(why error) bool {
+// IsDue reports whether to tell the user why there is no server: for a new reason, and at growing intervals. nil
+// ends the outage.
+func (o *Outage) IsDue(why error) bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if len(o.reasons) == maxReasons || slices.Contains(o.reasons, why.Error()) {
+	switch {
+	case why == nil:
+		o.reasons, o.interval = nil, 0
+		return false
+	case len(o.reasons) < maxReasons && !slices.Contains(o.reasons, why.Error()):
+		o.reasons, o.interval = append(o.reasons, why.Error()), max(o.interval, firstReminder)
+	case time.Since(o.reportedAt) >= o.interval:
+		o.interval = min(2*o.interval, lastReminder)
+	default:
 		return false
 	}
-	o.reasons = append(o.reasons, why.Error())
+	o.reportedAt = time.Now()
 	return true
-}
-
-func (o *outage) end() {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	o.reasons = nil
 }

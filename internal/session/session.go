@@ -26,14 +26,15 @@ type Conn[C any] interface {
 
 // Loop has one session at a time. Only one goroutine may use it.
 type Loop[C Conn[C]] struct {
-	// Dial opens a session. If it waits for servers by itself, it calls waiting with the reason.
+	// Dial opens a session. If it waits for servers by itself, it calls waiting with the reason. So may the
+	// session, while it has no connection, and then with nil.
 	// The loop returns the error of the first call, because the settings may be wrong. Once it has
 	// had a session, it calls Dial again after every ErrNoServer.
 	Dial func(ctx context.Context, waiting func(why error)) (C, error)
 	// IsLost reports whether work that has failed with err needs a new session. If it is nil, only
 	// ErrExpired does.
 	IsLost func(conn C, err error) bool
-	// OnChange, if set, is called when the state changes, and for a new reason of NoServer. It may be
+	// OnChange, if set, is called when the state changes, and as [Outage] says for NoServer. It may be
 	// called from another goroutine while Dial runs.
 	OnChange func(Change)
 	// HoldsNothing says that the sessions create no ephemeral znodes, so a lost one is left to expire.
@@ -42,7 +43,7 @@ type Loop[C Conn[C]] struct {
 	current  C
 	previous C    // the last session, after Close
 	borrowed bool // another owner closes current
-	outage   outage
+	outage   Outage
 }
 
 // Borrow makes conn the current session. The loop does not close it.
@@ -88,8 +89,10 @@ func (l *Loop[C]) Conn(ctx context.Context) (C, error) {
 	}
 	first := l.previous == none
 	waiting := func(why error) {
-		if l.outage.isNewReason(why) {
+		if l.outage.IsDue(why) {
 			l.report(Change{State: NoServer, Why: why, First: first})
+		} else if why == nil {
+			l.report(Change{State: Connected, First: first})
 		}
 	}
 	var pauses backoff.Pauses
@@ -99,8 +102,7 @@ func (l *Loop[C]) Conn(ctx context.Context) (C, error) {
 		case err == nil:
 			l.current = conn
 			l.endPrevious(ctx)
-			l.outage.end()
-			l.report(Change{State: Connected, First: first})
+			waiting(nil)
 			return conn, nil
 		case ctx.Err() != nil:
 			return none, context.Cause(ctx)

@@ -1,6 +1,7 @@
 package doctor
 
 import (
+	"crypto/x509"
 	"flag"
 	"fmt"
 	"os"
@@ -186,4 +187,17 @@ func FuzzReadAnswers(f *testing.F) {
 		_ = s.readWatches("zk1", text) // neither may panic
 		_ = s.readDigests("zk1", text)
 	})
+}
+
+func TestCertificateThatEndsSoonIsFound(t *testing.T) {
+	now := time.Now()
+	servers := &Servers{}
+	for where, days := range map[string]int{"ended": -1, "soon": 13, "later": 15} {
+		servers.certificates = append(servers.certificates, certificate{where, &x509.Certificate{NotAfter: now.AddDate(0, 0, days)}})
+	}
+	rule := Find("certificate-ends")
+	found := rule.ensemble(newExamination(servers, Options{Now: now}), rule.limit)
+	if len(found) != 2 || !strings.Contains(found[0].what, "has ended") || found[1].where != "soon" {
+		t.Error(found)
+	}
 }

@@ -82,7 +82,9 @@ func (r *Rule) adviceAt(where string) string {
 }
 
 // Rules returns all rules, by their groups.
-func Rules() []Rule { return slices.Concat(serverRules, clientRules, znodeRules, lockRules) }
+func Rules() []Rule {
+	return slices.Concat(serverRules, certificateRules, clientRules, znodeRules, lockRules)
+}
 
 // Find returns the rule with an ID, or nil.
 func Find(id string) *Rule {

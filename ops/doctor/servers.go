@@ -26,6 +26,8 @@ type Servers struct {
 	watches map[string]map[int64]bool   // the sessions that watch each path
 	digests map[string]map[int64]string // checksums of each server's tree, by the transaction before them
 	unseen  map[string][]health.Unseen
+
+	certificates []certificate
 }
 
 // Ask asks the servers how they are, and for what only doctor needs: their clients, the watches, and the
@@ -39,12 +41,20 @@ func Ask(ctx context.Context, cfg health.Config, deep bool) *Servers {
 		sample = m.Sample(ctx, health.Detail{Clients: true})
 	}
 	s := newServers(sample, verdict)
-	s.began = began
+	s.began, s.certificates = began, clientCertificates(cfg.Ensemble.TLS)
 	var wg sync.WaitGroup
 	var mu sync.Mutex
 	for _, x := range s.picture().Servers {
 		if x.Err != nil {
 			continue // the verdict says so
+		}
+		if cfg.Ensemble.TLS != nil {
+			wg.Go(func() {
+				shown := serverCertificates(ctx, &cfg.Ensemble, x.Address)
+				mu.Lock()
+				defer mu.Unlock()
+				s.certificates = append(s.certificates, shown...)
+			})
 		}
 		for _, q := range questions {
 			wg.Go(func() {

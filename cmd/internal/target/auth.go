@@ -71,7 +71,7 @@ func (cr *Credentials) identities(ctx context.Context, t *Target) ([]ops.Auth, e
 		if err != nil {
 			return nil, err
 		}
-		all = append(all, ops.Auth{Scheme: scheme, Data: data})
+		all = append(all, ops.Auth{Scheme: scheme, Data: data, File: renewable(fileOf(where))})
 	}
 	return all, nil
 }

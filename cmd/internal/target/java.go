@@ -118,6 +118,7 @@ func javaTLS(client *javaconf.Client, usual *ops.TLS) (*ops.TLS, error) {
 		c.ServerName = "*"
 	}
 	err = openJavaStore("trust store", t.Trust, func(s keystore.Store) (err error) {
+		c.RootsFrom = renewableStore(s, t.Trust.PasswordFile)
 		c.Roots, err = keystore.Certificates(s)
 		return err
 	})
@@ -126,7 +127,7 @@ func javaTLS(client *javaconf.Client, usual *ops.TLS) (*ops.TLS, error) {
 	}
 	err = openJavaStore("key store", t.Key, func(s keystore.Store) error {
 		cert, err := keystore.Key(s)
-		c.Certificate = &cert
+		c.Certificate, c.CertificateFrom = &cert, renewableStore(s, t.Key.PasswordFile)
 		return err
 	})
 	return c, err

@@ -63,7 +63,8 @@ func (cr *Credentials) tlsConfig(ctx context.Context, t *Target) (*ops.TLS, erro
 		return nil, err
 	}
 	if t.access.CA != "" {
-		err := cr.openStore(ctx, t, "--tls-ca", t.access.CA, func(s keystore.Store) (err error) {
+		err := cr.openStore(ctx, t, "--tls-ca", t.access.CA, func(s keystore.Store, passwordFile string) (err error) {
+			c.RootsFrom = renewableStore(s, passwordFile)
 			c.Roots, err = keystore.Certificates(s)
 			return err
 		})
@@ -80,7 +81,9 @@ func (cr *Credentials) tlsConfig(ctx context.Context, t *Target) (*ops.TLS, erro
 			return nil, &failure.Failure{Op: "--tls-key", Path: t.access.Key, Err: err}
 		}
 	}
-	return c, cr.openStore(ctx, t, "--tls-cert", t.access.Cert, func(s keystore.Store) error {
+	return c, cr.openStore(ctx, t, "--tls-cert", t.access.Cert, func(s keystore.Store, passwordFile string) error {
+		s.KeyName = t.access.Key
+		c.CertificateFrom = renewableStore(s, passwordFile)
 		s.Data = append(append(s.Data, '\n'), key...)
 		if key == nil {
 			s.Data = s.Data[:len(s.Data)-1]
@@ -92,7 +95,7 @@ func (cr *Credentials) tlsConfig(ctx context.Context, t *Target) (*ops.TLS, erro
 }
 
 // openStore reads a key store. It asks for the password if one is needed and none was named.
-func (cr *Credentials) openStore(ctx context.Context, t *Target, flag, file string, read func(keystore.Store) error) error {
+func (cr *Credentials) openStore(ctx context.Context, t *Target, flag, file string, read func(s keystore.Store, passwordFile string) error) error {
 	data, err := readSmallFile(file)
 	if err != nil {
 		return &failure.Failure{Op: flag, Path: file, Err: err}
@@ -109,7 +112,7 @@ func (cr *Credentials) openStore(ctx context.Context, t *Target, flag, file stri
 		}
 		s.Password = string(password)
 	}
-	err = read(s)
+	err = read(s, fileOf(where))
 	if errors.Is(err, keystore.ErrPassword) && where == "" {
 		typed := fmt.Sprint("tls ", file)
 		password, failed := cr.secret(ctx, "--tls-password", "", file, typed)
@@ -117,7 +120,7 @@ func (cr *Credentials) openStore(ctx context.Context, t *Target, flag, file stri
 			return failed
 		}
 		s.Password = string(password)
-		if err = read(s); err != nil {
+		if err = read(s, ""); err != nil {
 			cr.Typed.Forget(typed)
 		}
 	}

@@ -1,0 +1,68 @@
+package doctor
+
+import (
+	"context"
+	"crypto/x509"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/zooctl/zooctl/ops"
+)
+
+var certificateRules = []Rule{{
+	ID: "certificate-ends", Severity: Warning, Looks: "the TLS certificates of this client and of each server, with their issuers",
+	when: "it ends within %s days", limit: 14, show: formatNumber, Source: "after its end, no new connection is accepted; two weeks leave time to renew it",
+	Advice:   "renew it; running commands of zooctl read the new file for their next connection",
+	ensemble: (*examination).endingCertificates,
+}}
+
+// certificate is one that connections depend on.
+type certificate struct {
+	where string // a server, or the client's file
+	*x509.Certificate
+}
+
+func clientCertificates(secure *ops.TLS) (all []certificate) {
+	if secure == nil || secure.Certificate == nil {
+		return nil
+	}
+	where := "this client"
+	if secure.CertificateFrom != nil {
+		where = secure.CertificateFrom.File
+	}
+	for _, der := range secure.Certificate.Certificate {
+		if c, err := x509.ParseCertificate(der); err == nil {
+			all = append(all, certificate{where, c})
+		}
+	}
+	return all
+}
+
+func serverCertificates(ctx context.Context, cfg *ops.Config, server string) (all []certificate) {
+	ctx, cancel := context.WithTimeout(ctx, max(cfg.ConnectTimeout, ops.DefaultConnectTimeout))
+	defer cancel()
+	chain, roots, _ := cfg.TLS.ServerCertificates(ctx, server) // the verdict names a server that cannot be used
+	if len(roots) > 0 {                                        // a renewed issuer may stand beside the old one
+		chain = append(chain, slices.MaxFunc(roots, func(a, b *x509.Certificate) int { return a.NotAfter.Compare(b.NotAfter) }))
+	}
+	for _, c := range slices.CompactFunc(chain, (*x509.Certificate).Equal) {
+		all = append(all, certificate{server, c})
+	}
+	return all
+}
+
+func (s *examination) endingCertificates(days int64) (found []evidence) {
+	for _, c := range s.servers.certificates {
+		left, verb := c.NotAfter.Sub(s.Now), "ends"
+		if left < 0 {
+			verb = "has ended"
+		}
+		if left < time.Duration(days)*24*time.Hour {
+			found = append(found, evidence{c.where, fmt.Sprintf("the certificate of %q %s at %s", c.Subject.String(), verb, c.NotAfter.UTC().Format(time.RFC3339))})
+		}
+	}
+	slices.SortStableFunc(found, func(a, b evidence) int { return strings.Compare(a.where, b.where) })
+	return found
+}
