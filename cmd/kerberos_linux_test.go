@@ -23,18 +23,12 @@ import (
 // sessions may last ten minutes, so a lock that is free sooner was released.
 func securedApache(t *testing.T, flags ...string) string {
 	t.Helper()
-	return apacheWith(t, nil, flags...)
-}
-
-// apacheWith is securedApache with more lines in zoo.cfg.
-func apacheWith(t *testing.T, settings []string, flags ...string) string {
-	t.Helper()
 	dir := t.TempDir()
 	l := wiretest.Listen(t)
 	addr := l.Addr().String()
 	_, port, _ := net.SplitHostPort(addr)
 	cfg := filepath.Join(dir, "zoo.cfg")
-	write(t, cfg, fmt.Sprintf("dataDir=%s\nclientPortAddress=127.0.0.1\nclientPort=%s\nadmin.enableServer=false\nforceSync=no\nmaxSessionTimeout=600000\n", dir, port)+strings.Join(settings, "\n"))
+	write(t, cfg, fmt.Sprintf("dataDir=%s\nclientPortAddress=127.0.0.1\nclientPort=%s\nadmin.enableServer=false\nforceSync=no\nmaxSessionTimeout=600000\n", dir, port))
 	log, err := os.Create(filepath.Join(dir, "log"))
 	if err != nil {
 		t.Fatal(err)

@@ -108,19 +108,14 @@ func tlsServer(t *testing.T, dir string) (secure, plain string) {
 	port := func(addr string) string { return addr[strings.LastIndexByte(addr, ':')+1:] }
 	settings := []string{
 		"secureClientPort=" + port(secure), "secureClientPortAddress=127.0.0.1", "4lw.commands.whitelist=*", "ssl.keyStore.location=" + dir + "/server.pem",
-		"ssl.trustStore.location=" + dir + "/ca.pem", "serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory",
+		"ssl.trustStore.location=" + dir + "/ca.pem",
 	}
 	for _, l := range listeners {
 		l.Close()
 	}
-	if clustertest.Engine() == "apache" {
-		onApache39(t)
-		plain = apacheWith(t, settings)
-	} else {
-		settings = append(settings, "dataDir="+dir+"/data", "clientPort="+port(plain), "clientPortAddress=127.0.0.1", "admin.enableServer=false", "maxSessionTimeout=600000")
-		write(t, dir+"/zoo.cfg", strings.Join(settings, "\n"))
-		zooctl(t, "", "server", "--config", dir+"/zoo.cfg")
-	}
+	settings = append(settings, "dataDir="+dir+"/data", "clientPort="+port(plain), "clientPortAddress=127.0.0.1", "admin.enableServer=false", "maxSessionTimeout=600000")
+	write(t, dir+"/zoo.cfg", strings.Join(settings, "\n"))
+	zooctl(t, "", "server", "--config", dir+"/zoo.cfg")
 	runs(t, 0, strings.Replace(secure, "127.0.0.1", "localhost", 1), "--tls-ca", dir+"/ca.pem", "--tls-cert", dir+"/server.pem", "--connect-timeout", "60s", "create", "/k")
 	return secure, plain
 }
@@ -174,6 +169,7 @@ func sessionsAt(server string) int {
 }
 
 func TestServicesOutliveTheirCertificates(t *testing.T) {
+	testkind.Embedded(t, "it lists the sessions of the TLS port through the plain one")
 	t.Parallel()
 	const life = 6 * time.Second
 	dir := t.TempDir()
