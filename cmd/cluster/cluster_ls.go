@@ -54,7 +54,7 @@ server serves. The time of its creation shows which ones cancelled jobs have lef
 					return render.State{Word: "down"}
 				}},
 				{Name: "servers", Cell: func(s status) any { return cmp.Or(strings.Join(s.Servers, ","), s.Problem) }},
-				{Name: "created", Cell: func(s status) any {
+				{Name: "created", Wide: true, Cell: func(s status) any {
 					if s.Created.IsZero() {
 						return "-"
 					}
