@@ -72,6 +72,7 @@ mv /copy /moved -y
 diff /app /app/b
 rm /moved -r -y
 undo ls
+undo show 1
 undo -y
 txn changes.txt
 disk log apache /app/config
