@@ -229,3 +229,21 @@ func TestCutKeytabFallsBackToTheLastGoodOne(t *testing.T) {
 		t.Errorf("%q", warnings)
 	}
 }
+
+func TestRefusedCachedTicketIsFinalWithoutAKDC(t *testing.T) {
+	r, _ := startRealm(t)
+	file := r.Cache("alice")
+	r.Client(file, "kvno", "zookeeper/localhost")
+	r.Stop()
+	c := New(Settings{Config: r.Config, Cache: file})
+	for _, wantRetry := range []bool{true, false} {
+		login, err := c.Prepare(t.Context(), local)
+		if err != nil {
+			t.Fatal(err)
+		}
+		err = login.Run(func([]byte) ([]byte, error) { return nil, ErrRefused })
+		if failed, ok := errors.AsType[*Error](err); !ok || failed.NoKDC || failed.Retry != wantRetry {
+			t.Errorf("%#v", err)
+		}
+	}
+}

@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"slices"
+	"time"
 
 	"github.com/oiweiwei/gokrb5.fork/v9/asn1tools"
 	"github.com/oiweiwei/gokrb5.fork/v9/crypto"
@@ -44,6 +45,7 @@ func (l *Login) Run(send func(token []byte) ([]byte, error)) error {
 	}
 	l.client.withTicket(l.server, func(t *ticket) { t.Refused = true })
 	switch {
+	case l.notRenewed != nil && l.Cached && time.Now().Before(l.End): // a valid ticket was refused, whatever the KDC does
 	case l.notRenewed != nil:
 		return l.notRenewed
 	case l.Cached:
