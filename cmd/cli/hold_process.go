@@ -70,6 +70,9 @@ func retypedLine(a *App, cmd *cobra.Command, args []string) []string {
 			return
 		}
 		for _, v := range flagwords.Values(f) {
+			if _, isTime := f.Value.(*Duration); isTime && v == "" {
+				v = "0"
+			}
 			words = append(words, "--"+f.Name+"="+v)
 		}
 	})

@@ -9,7 +9,8 @@ import (
 )
 
 func newClusterDisconnect(a *cli.App) *cobra.Command {
-	return newSessionCommand(a, &cobra.Command{
+	all := false
+	cmd := newSessionCommand(a, &cobra.Command{
 		Use:   "disconnect SESSION|--path EPHEMERAL|--all",
 		Short: "End the connections of clients",
 		Long: `Disconnect ends the connection of a client with the ensemble in use, or of --cluster,
@@ -18,5 +19,7 @@ and keeps its session. It needs the engine embedded.`,
 		Example: `  zooctl cluster disconnect --all
   zooctl cluster disconnect --path /members/web-1`,
 		Annotations: spec.LocalCluster(spec.Word.Optional()),
-	}, (*localcluster.Cluster).Disconnect)
+	}, &all, (*localcluster.Cluster).Disconnect)
+	cmd.Flags().BoolVar(&all, "all", false, "every client")
+	return cmd
 }

@@ -22,16 +22,15 @@ ephemeralOwner. It needs the engine embedded.`,
 		Example: `  zooctl cluster expire 0x100001f2b3c0001
   zooctl cluster expire --path /locks/report/lock-0000000007`,
 		Annotations: spec.LocalCluster(spec.Word.Optional()),
-	}, (*localcluster.Cluster).Expire)
+	}, new(false), (*localcluster.Cluster).Expire)
 }
 
-// newSessionCommand is a command that does something to the session of a client.
-func newSessionCommand(a *cli.App, cmd *cobra.Command, act func(c *localcluster.Cluster, ctx context.Context, session int64) (localcluster.Status, error)) *cobra.Command {
+// newSessionCommand is a command that does something to the session of a client, or to all of them if *all is set.
+func newSessionCommand(a *cli.App, cmd *cobra.Command, all *bool, act func(c *localcluster.Cluster, ctx context.Context, session int64) (localcluster.Status, error)) *cobra.Command {
 	var path string
-	var all bool
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		given := len(args)
-		for _, is := range []bool{path != "", all} {
+		for _, is := range []bool{path != "", *all} {
 			if is {
 				given++
 			}
@@ -45,7 +44,7 @@ func newSessionCommand(a *cli.App, cmd *cobra.Command, act func(c *localcluster.
 			switch {
 			case path != "":
 				session, err = c.OwnerOf(ctx, a.Path(path))
-			case !all:
+			case !*all:
 				var id uint64
 				if id, err = strconv.ParseUint(args[0], 0, 64); err != nil || id == 0 {
 					return cli.UsageErrorf(cmd, "%s is not a session: want its id, such as 0x100001f2b3c0001", args[0])
@@ -59,8 +58,5 @@ func newSessionCommand(a *cli.App, cmd *cobra.Command, act func(c *localcluster.
 		})
 	}
 	spec.ZnodeVar(cmd.Flags(), &path, "path", "", "the session that has made the ephemeral znode `PATH`")
-	if cmd.Name() == "disconnect" {
-		cmd.Flags().BoolVar(&all, "all", false, "every client")
-	}
 	return cmd
 }

@@ -7,7 +7,6 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -145,10 +144,10 @@ func lineShell(a *cli.App) *shell.Shell {
 	return s
 }
 
-// readsInput reports whether a command takes "-" for stdin. After a |, any other name means the system's
-// program, such as grep or diff.
+// readsInput reports whether a command can use a pipe, itself or in its job. After a |, any other name means
+// the system's program, such as grep, diff or find.
 func readsInput(cmd *cobra.Command) bool {
-	return strings.Contains(cmd.Use, "|-") && cmd.GroupID != cli.GroupShell
+	return spec.Has(cmd, spec.ReadsInput) || (spec.Has(cmd, spec.Program) && cmd.Parent() != cmd.Root())
 }
 
 // system runs a line of the system's shell, on the ensemble of this one. The line has the

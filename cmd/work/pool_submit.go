@@ -67,7 +67,7 @@ the --id of a task was used in the pool before. With --if-missing it skips such 
 their state and payload, and prints their names too: a script can be started again.`,
 		Example: `  zooctl pool submit /jobs report.csv --tags gpu --priority 10
   printf '%s\n' '{"id":"a","payload":"1"}' '{"payload":"2","after":["a"]}' | zooctl pool submit /jobs --json`,
-		Annotations: spec.Writes(spec.Znode, spec.Word.Optional(), spec.Exits(exit.CannotCreate)),
+		Annotations: spec.Writes(spec.Znode, spec.Word.Optional(), spec.Exits(exit.CannotCreate), spec.ReadsInput),
 		Args:        cli.AtLeast(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := a.Path(args[0])

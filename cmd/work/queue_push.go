@@ -49,7 +49,7 @@ doubled. A queue is made for thousands of small items: more than 10000 items, or
 256 kB in one, need --force.`,
 		Example: `  zooctl queue push /todo report.csv --id report-$(date +%F)
   find . -name '*.wav' -print0 | zooctl queue push /todo -0`,
-		Annotations: spec.Writes(spec.Znode, spec.Word.Optional()),
+		Annotations: spec.Writes(spec.Znode, spec.Word.Optional(), spec.ReadsInput),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := a.Path(args[0])
 			opts.Prioritized = cmd.Flags().Changed("priority")

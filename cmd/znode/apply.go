@@ -50,7 +50,7 @@ what changes in the file or folder. It keeps trying if there is no server or the
 		Example: `  zooctl apply conf/ /app --prune
   zooctl apply app.yaml --watch --yes`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Writes(spec.Source, spec.Znode.Optional(), spec.Gated, spec.Walks, spec.Exits(exit.No, exit.CannotCreate)),
+		Annotations: spec.Writes(spec.Source, spec.Znode.Optional(), spec.Gated, spec.Walks, spec.Exits(exit.No, exit.CannotCreate), spec.ReadsInput),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := w.parse(a, cmd, args); err != nil {
 				return err

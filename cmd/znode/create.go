@@ -45,7 +45,7 @@ Without --acl every client has all permissions.
 		Example: `  zooctl create -p /app/config '{"replicas":3}'
   zooctl create -s /app/jobs/job- - < job.json`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Writes(spec.Znode, spec.Word.Optional(), spec.Exits(exit.CannotCreate)),
+		Annotations: spec.Writes(spec.Znode, spec.Word.Optional(), spec.Exits(exit.CannotCreate), spec.ReadsInput),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := c.check(cmd, args); err != nil {
 				return err

@@ -64,7 +64,7 @@ hidden from the exporting client. OLD and NEW are SCHEME:ID; 'auth:' stands for 
 		Example: `  zooctl import app.yaml --dry-run
   zooctl export /app -o json | zooctl -z backup:2181 import - /copies/app`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Writes(spec.File, spec.Znode.Optional(), spec.Gated, spec.Walks, spec.Exits(exit.CannotCreate)),
+		Annotations: spec.Writes(spec.File, spec.Znode.Optional(), spec.Gated, spec.Walks, spec.Exits(exit.CannotCreate), spec.ReadsInput),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := refuseEmpty(cmd, args); err != nil {
 				return err

@@ -26,7 +26,7 @@ is none.`,
 		Example: `  zooctl set /app/config '{"replicas":5}'
   zooctl set -v 3 /app/config - < config.json`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Writes(spec.Znode, spec.Word.Optional(), spec.Gated),
+		Annotations: spec.Writes(spec.Znode, spec.Word.Optional(), spec.Gated, spec.ReadsInput),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := a.Path(args[0])
 			data, given, err := v.Read(a, cmd, path, args[1:])

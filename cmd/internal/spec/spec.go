@@ -59,6 +59,8 @@ const (
 	Evaluated
 	// NegativeNumbers takes arguments such as -1, which are no flags.
 	NegativeNumbers
+	// ReadsInput takes "-" for stdin.
+	ReadsInput
 	// ShellOnly exists only in the shell, whose state it works on.
 	ShellOnly
 	// Group has only subcommands.
