@@ -51,7 +51,8 @@ list and as a connection string.`,
 
 // exported adds the variables of an ensemble to a view, for '-o env'.
 func exported(view render.View, s localcluster.Status) render.View {
-	return render.Exported{View: view, Env: variables(s)}
+	// 'cluster run' leaves the name out: a command that unsets ZOOCTL_SERVERS expects the cluster in use.
+	return render.Exported{View: view, Env: append(variables(s), render.Variable{Name: "ZOOCTL_CLUSTER", Value: s.Name})}
 }
 
 // connectVariables are the variables in which other programs look for servers.
@@ -61,9 +62,6 @@ var connectVariables = []string{"ZOOKEEPER_CONNECT", "ZOOKEEPER_SERVERS", "ZK_HO
 func variables(s localcluster.Status) []render.Variable {
 	servers := strings.Join(s.Servers, ",")
 	env := []render.Variable{{Name: "ZOOCTL_SERVERS", Value: servers}}
-	if exists(s.Name) { // without a state directory, the cluster of 'cluster run' cannot be found by name
-		env = append(env, render.Variable{Name: "ZOOCTL_CLUSTER", Value: s.Name})
-	}
 	for _, name := range connectVariables {
 		env = append(env, render.Variable{Name: name, Value: servers})
 	}

@@ -35,7 +35,7 @@ fails, the logs of the servers are kept in a folder that is named on stderr.
 
 CMD finds the servers as host:port,host:port in ZOOCTL_SERVERS, and in variables that
 other programs read: ` + strings.Join(connectVariables, ", ") + `.
-ZOOCTL_CLUSTER has its name. --ports is for a suite that has its addresses written in it.
+--ports is for a suite that has its addresses written in it.
 With --tls, ZOOCTL_TLS_SERVERS, ZOOCTL_TLS_CA and ZOOCTL_TLS_CERT are set, too; the last
 names a file with a certificate and its key. zooctl in CMD then needs
 -z $ZOOCTL_TLS_SERVERS, or --tls=false.
