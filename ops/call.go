@@ -128,7 +128,7 @@ func (c *Conn) encode(ctx context.Context, calls []call) (frames []byte, err err
 // transmit registers calls for their replies, and writes their frames.
 func (s *zkTransport) transmit(calls []call, frames []byte) (written int, err error) {
 	c := s.c
-	sent := Awake()
+	sent := MonotonicNow()
 	c.mu.Lock()
 	if c.live != s {
 		c.mu.Unlock()

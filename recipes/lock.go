@@ -70,7 +70,7 @@ func AcquireAll(ctx context.Context, c *ops.Conn, paths []string, opts LockOptio
 	defer cancel()
 	h, err := acquire(ctx, c, paths, opts)
 	if err != nil {
-		return nil, reason(ctx, paths[0], err)
+		return nil, causeOrErr(ctx, paths[0], err)
 	}
 	return h, nil
 }
@@ -119,9 +119,9 @@ func acquire(ctx context.Context, c *ops.Conn, paths []string, opts LockOptions)
 	}
 }
 
-// reason returns the error for the caller: the cause of ctx, if ctx has ended, instead of the error of an
+// causeOrErr returns the error for the caller: the cause of ctx, if ctx has ended, instead of the error of an
 // interrupted request.
-func reason(ctx context.Context, path string, err error) error {
+func causeOrErr(ctx context.Context, path string, err error) error {
 	if errors.Is(err, ErrBadLock) {
 		return err // it contains the path
 	}

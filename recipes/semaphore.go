@@ -15,9 +15,9 @@ import (
 )
 
 var (
-	errFull      = WithText(ErrBusy, "every permit is taken")
-	errLockThere = WithText(ErrBadLock, "a lock or an election is there, which a semaphore does not exclude; use another path")
-	errLate      = WithText(ErrWaitTimeout, "no permit became free in time")
+	errFull          = WithText(ErrBusy, "every permit is taken")
+	errLockThere     = WithText(ErrBadLock, "a lock or an election is there, which a semaphore does not exclude; use another path")
+	errPermitTimeout = WithText(ErrWaitTimeout, "no permit became free in time")
 )
 
 // AcquirePermit asks for one of n permits and returns when it is held. Apart from that it behaves like
@@ -55,13 +55,13 @@ func (r *PermitRequest) Acquire(ctx context.Context, c *ops.Conn, path string, o
 	if err := ops.CheckPath(path); err != nil {
 		return nil, fmt.Errorf("semaphore %s: %w", path, err)
 	}
-	ctx, cancel := ops.Within(ctx, opts.Wait, errLate)
+	ctx, cancel := ops.Within(ctx, opts.Wait, errPermitTimeout)
 	defer cancel()
 	s, end := r.begin(c, path, opts)
 	defer end()
 	h, err := s.acquire(ctx)
 	if err != nil {
-		return nil, reason(ctx, path, err)
+		return nil, causeOrErr(ctx, path, err)
 	}
 	return h, nil
 }
@@ -79,7 +79,7 @@ type semaphore struct {
 func (s *semaphore) acquire(ctx context.Context) (*Held, error) {
 	s.opts.OnMessage, s.opts.Tell = callback.Or(s.opts.OnMessage, s.opts.Tell), nil
 	retryable := func(err error) bool { return !s.opts.Try && shouldWaitForServer(ctx, err) }
-	if err := ops.Retry(ctx, retryable, func() error { return s.check(ctx) }); err != nil {
+	if err := ops.Retry(ctx, retryable, func() error { return s.checkAvailable(ctx) }); err != nil {
 		return nil, err
 	}
 	for {
@@ -98,9 +98,9 @@ func (s *semaphore) acquire(ctx context.Context) (*Held, error) {
 	}
 }
 
-// check fails if a lock or kazoo's Semaphore is in use at the path, and with Try if no permit is free. It writes
+// checkAvailable fails if a lock or kazoo's Semaphore is in use at the path, and with Try if no permit is free. It writes
 // nothing: kazoo counts every child of the path as a permit.
-func (s *semaphore) check(ctx context.Context) error {
+func (s *semaphore) checkAvailable(ctx context.Context) error {
 	names, err := s.c.FreshChildren(ctx, s.path)
 	if errors.Is(err, ops.ErrNoNode) {
 		return nil

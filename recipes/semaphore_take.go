@@ -41,7 +41,7 @@ func (r *PermitRequest) Take(ctx context.Context, c *ops.Conn, path, id string, 
 	if err := ops.CheckPath(path); err != nil {
 		return false, fmt.Errorf("semaphore %s: %w", path, err)
 	}
-	ctx, cancel := ops.Within(ctx, opts.Wait, errLate)
+	ctx, cancel := ops.Within(ctx, opts.Wait, errPermitTimeout)
 	defer cancel()
 	opts.Data = []byte(id)
 	s, end := r.begin(c, path, opts)
@@ -55,7 +55,7 @@ func (r *PermitRequest) Take(ctx context.Context, c *ops.Conn, path, id string, 
 		case errors.Is(err, errMayHavePermit):
 			return false, fmt.Errorf("semaphore %s: %w", path, err)
 		case !errors.Is(err, lease.ErrDeleted):
-			return false, reason(ctx, path, err)
+			return false, causeOrErr(ctx, path, err)
 		}
 	}
 }

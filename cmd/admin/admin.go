@@ -127,18 +127,18 @@ func askAll(ctx context.Context, cfg ops.Config, ask func(ctx context.Context, s
 			err = sys // without the addresses
 		}
 		if !errors.Is(err, ops.ErrWordNotAllowed) {
-			err = &unreachable{err}
+			err = &unreachableError{err}
 		}
 		failures = append(failures, &ops.Error{Op: "admin", Path: cfg.Servers[i], Err: err})
 	}
 	return good, failures
 }
 
-// unreachable is the error of a server that did not answer.
-type unreachable struct{ error }
+// unreachableError is the error of a server that did not answer.
+type unreachableError struct{ error }
 
 // Is gives the error the exit code of an unreachable server.
-func (*unreachable) Is(target error) bool { return target == ops.ErrNoServer }
+func (*unreachableError) Is(target error) bool { return target == ops.ErrNoServer }
 
 // showAnswers prints answers unchanged. With several servers, each answer has the address above it.
 func showAnswers(answers []serverAnswer, several bool) render.View {

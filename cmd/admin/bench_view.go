@@ -70,14 +70,14 @@ var (
 func (c benchColumn) column() render.Column[load.Requests] {
 	return render.Column[load.Requests]{Name: c.name, Cell: func(r load.Requests) any {
 		if c.millis {
-			return span(c.number(r))
+			return latencyCell(c.number(r))
 		}
 		return int64(c.number(r) + 0.5)
 	}}
 }
 
-// span converts a latency in microseconds to a table cell.
-func span(millis float64) render.Span {
+// latencyCell converts a latency in microseconds to a table cell.
+func latencyCell(millis float64) render.Span {
 	return render.Span(time.Duration(math.Round(millis*1000)) * time.Microsecond)
 }
 
@@ -103,13 +103,13 @@ func comparedColumns(before *load.Result) []render.Column[load.Requests] {
 	columns := []render.Column[load.Requests]{{Name: "request", Cell: func(r load.Requests) any { return string(r.Op) }}}
 	for _, c := range append([]benchColumn{rateColumn}, latencyColumns[0], latencyColumns[2], latencyColumns[3]) {
 		columns = append(columns, c.column(), render.Column[load.Requests]{Name: "change", Cell: func(r load.Requests) any {
-			return change(c.number(was[r.Op]), c.number(r))
+			return percentChange(c.number(was[r.Op]), c.number(r))
 		}})
 	}
 	return columns
 }
 
-func change(was, is float64) string {
+func percentChange(was, is float64) string {
 	if was == 0 {
 		return "-"
 	}
@@ -127,7 +127,7 @@ func spreadView(result *load.Result) render.View {
 		most = max(most, b.Count)
 	}
 	return render.Table[load.Bucket]{Rows: render.Rows(buckets), Columns: []render.Column[load.Bucket]{
-		{Name: "up to", Cell: func(b load.Bucket) any { return span(b.UpTo) }},
+		{Name: "up to", Cell: func(b load.Bucket) any { return latencyCell(b.UpTo) }},
 		{Name: "requests", Cell: func(b load.Bucket) any { return b.Count }},
 		{Name: "", Cell: func(b load.Bucket) any { return strings.Repeat("#", int((b.Count*barWidth+most-1)/most)) }},
 	}}

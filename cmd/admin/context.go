@@ -30,8 +30,8 @@ func contextError(cmd *cobra.Command, name string, err error) error {
 	return &cli.Failure{Op: cli.CommandName(cmd), Path: name, Err: err}
 }
 
-// current returns the name of the context in use, or "".
-func current(a *cli.App) (string, error) {
+// currentContextName returns the name of the context in use, or "".
+func currentContextName(a *cli.App) (string, error) {
 	// ZOOCTL_SERVERS does not hide the stored choice, inside a shell or outside.
 	inherited := cli.Ensemble{Servers: a.Shell.Getenv("ZOOCTL_SERVERS")}
 	if a.Shell.Ensemble.Count() > 0 && a.Shell.Ensemble != inherited {
@@ -41,5 +41,5 @@ func current(a *cli.App) (string, error) {
 	return chosen.Context, err
 }
 
-// ensemble writes the servers and the chroot of a context as --servers takes them.
-func ensemble(c config.Context) string { return strings.Join(c.Servers, ",") + c.Chroot }
+// formatServers writes the servers and the chroot of a context as --servers takes them.
+func formatServers(c config.Context) string { return strings.Join(c.Servers, ",") + c.Chroot }

@@ -11,8 +11,8 @@ import (
 	"github.com/zooctl/zooctl/cmd/render"
 )
 
-// checked is the result of context check.
-type checked struct {
+// contextCheck is the result of context check.
+type contextCheck struct {
 	Context string `json:"context"`
 	Server  string `json:"server"`
 	Took    string `json:"took"`
@@ -31,7 +31,7 @@ session. It prints which server answered. The exit status is that of the worst f
 		ValidArgsFunction: a.CompleteContexts,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 {
-				name, err := current(a)
+				name, err := currentContextName(a)
 				if err != nil {
 					return err
 				}
@@ -40,7 +40,7 @@ session. It prints which server answered. The exit status is that of the worst f
 				}
 				args = []string{name}
 			}
-			var rows []checked
+			var rows []contextCheck
 			var codes []int
 			for _, name := range args {
 				began := time.Now()
@@ -49,12 +49,12 @@ session. It prints which server answered. The exit status is that of the worst f
 					codes = append(codes, a.Report(cmd.Context(), err))
 					continue
 				}
-				rows = append(rows, checked{name, server, time.Since(began).Round(time.Millisecond).String()})
+				rows = append(rows, contextCheck{name, server, time.Since(began).Round(time.Millisecond).String()})
 			}
-			if err := a.Print(render.Table[checked]{Rows: render.Rows(rows), Columns: []render.Column[checked]{
-				{Name: "context", Cell: func(c checked) any { return c.Context }},
-				{Name: "server", Cell: func(c checked) any { return c.Server }},
-				{Name: "took", Cell: func(c checked) any { return c.Took }},
+			if err := a.Print(render.Table[contextCheck]{Rows: render.Rows(rows), Columns: []render.Column[contextCheck]{
+				{Name: "context", Cell: func(c contextCheck) any { return c.Context }},
+				{Name: "server", Cell: func(c contextCheck) any { return c.Server }},
+				{Name: "took", Cell: func(c contextCheck) any { return c.Took }},
 			}}); err != nil {
 				return err
 			}

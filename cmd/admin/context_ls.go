@@ -13,11 +13,11 @@ import (
 	"github.com/zooctl/zooctl/cmd/render"
 )
 
-// listed is a context in JSON and YAML.
-type listed struct {
+// listedContext is a context in JSON and YAML.
+type listedContext struct {
 	Name string `json:"name"`
 	Used bool   `json:"used"`
-	shown
+	shownContext
 }
 
 func newContextLs(a *cli.App) *cobra.Command {
@@ -33,24 +33,24 @@ func newContextLs(a *cli.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			used, err := current(a)
+			used, err := currentContextName(a)
 			if err != nil {
 				return err
 			}
-			rows := make([]listed, len(names))
+			rows := make([]listedContext, len(names))
 			for i, name := range names {
-				rows[i] = listed{name, name == used, show(all[name])}
+				rows[i] = listedContext{name, name == used, show(all[name])}
 			}
-			return a.Print(render.Table[listed]{Rows: render.Rows(rows), Columns: []render.Column[listed]{
-				{Name: "name", Cell: func(c listed) any { return c.Name }},
-				{Name: "used", Cell: func(c listed) any {
+			return a.Print(render.Table[listedContext]{Rows: render.Rows(rows), Columns: []render.Column[listedContext]{
+				{Name: "name", Cell: func(c listedContext) any { return c.Name }},
+				{Name: "used", Cell: func(c listedContext) any {
 					if c.Used {
 						return "*"
 					}
 					return "-"
 				}},
-				{Name: "servers", Cell: func(c listed) any { return ensemble(all[c.Name]) }},
-				{Name: "options", Cell: func(c listed) any { return options(all[c.Name]) }},
+				{Name: "servers", Cell: func(c listedContext) any { return formatServers(all[c.Name]) }},
+				{Name: "options", Cell: func(c listedContext) any { return options(all[c.Name]) }},
 			}})
 		},
 	}

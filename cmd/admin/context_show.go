@@ -14,8 +14,8 @@ import (
 	"github.com/zooctl/zooctl/cmd/render"
 )
 
-// shown is a context in JSON and YAML, with the names of the file.
-type shown struct {
+// shownContext is a context in JSON and YAML, with the names of the file.
+type shownContext struct {
 	Servers              []string `json:"servers"`
 	Chroot               string   `json:"chroot,omitempty"`
 	SessionTimeout       string   `json:"session_timeout,omitempty"`
@@ -52,7 +52,7 @@ func newContextShow(a *cli.App) *cobra.Command {
 		Annotations:       spec.Local(spec.Word.Optional(), spec.Exits(exit.BadData, exit.NotFound)),
 		ValidArgsFunction: a.CompleteContexts,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			name, err := current(a)
+			name, err := currentContextName(a)
 			if len(args) > 0 {
 				name, err = args[0], nil
 			}
@@ -78,14 +78,14 @@ func newContextShow(a *cli.App) *cobra.Command {
 	}
 }
 
-func show(c config.Context) shown {
+func show(c config.Context) shownContext {
 	span := func(d config.Duration) string {
 		if d == 0 {
 			return ""
 		}
 		return time.Duration(d).String()
 	}
-	return shown{
+	return shownContext{
 		Servers: c.Servers, Chroot: c.Chroot, SessionTimeout: span(c.SessionTimeout), ConnectTimeout: span(c.ConnectTimeout), Auth: c.Auth,
 		TLS: target.UsesTLS(c.TLS), TLSCA: c.CA, TLSCert: c.Cert, TLSKey: c.Key, TLSPassword: c.Password, TLSName: c.Name,
 		TLSCAPassword: c.CAPassword, TLSVersions: c.Versions, TLSCiphers: c.Ciphers,
@@ -96,7 +96,7 @@ func show(c config.Context) shown {
 }
 
 // record shows the fields that are set.
-func record(s shown) render.Record {
+func record(s shownContext) render.Record {
 	r := render.Record{Value: s}
 	for _, f := range []struct {
 		name, value string

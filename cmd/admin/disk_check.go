@@ -161,11 +161,11 @@ func diskVerdict(r *datadir.Report) string {
 	}
 	digests := "no digest to compare"
 	if r.Digests > 0 {
-		digests = counted(r.Digests, "matching digest")
+		digests = countWithNoun(r.Digests, "matching digest")
 	}
 	if r.DataDir != "" {
 		digests += "; its dataDir must be " + r.DataDir
 	}
-	return fmt.Sprintf("Apache ZooKeeper would start at %v with %s; read %s, and %s in %s, with %s", r.At, counted(r.Znodes, "znode"),
-		counted(r.Snapshots, "snapshot"), counted(r.Transactions, "transaction"), counted(r.Logs, "log"), digests)
+	return fmt.Sprintf("Apache ZooKeeper would start at %v with %s; read %s, and %s in %s, with %s", r.At, countWithNoun(r.Znodes, "znode"),
+		countWithNoun(r.Snapshots, "snapshot"), countWithNoun(r.Transactions, "transaction"), countWithNoun(r.Logs, "log"), digests)
 }

@@ -58,10 +58,10 @@ func changesView(a *cli.App, changes iter.Seq2[*datadir.Change, error]) render.V
 		}
 		formatTime = func(ms int64) any { return time.UnixMilli(ms).Format(layout) }
 	}
-	when := remembered(formatTime)
-	session := remembered(func(id int64) any { return sessionID(id) })
-	op := remembered(func(op wire.Op) any { return op.String() })
-	details := remembered(changeDetails.text)
+	when := memoize(formatTime)
+	session := memoize(func(id int64) any { return sessionID(id) })
+	op := memoize(func(op wire.Op) any { return op.String() })
+	details := memoize(changeDetails.text)
 	type column = render.Column[change]
 	var (
 		timeColumn    = column{Name: "time", Cell: func(c change) any { return when(c.Millis) }}
@@ -91,8 +91,8 @@ const allColumnsWidth = 120
 
 const previewColumns = 60
 
-// remembered keeps the last result of format. Most cells of a log repeat the one above them.
-func remembered[K comparable](format func(K) any) func(K) any {
+// memoize keeps the last result of format. Most cells of a log repeat the one above them.
+func memoize[K comparable](format func(K) any) func(K) any {
 	var last K
 	var cell any
 	return func(key K) any {

@@ -77,15 +77,15 @@ func conclusion(r *doctor.Report, whole bool) string {
 		noun     string
 	}{{doctor.Critical, "critical problem"}, {doctor.Warning, "warning"}} {
 		if n := counts[kind.severity]; n > 0 {
-			found = append(found, counted(n, kind.noun))
+			found = append(found, countWithNoun(n, kind.noun))
 		}
 	}
 	if len(found) == 0 {
 		found = []string{"no problems"}
 	}
-	text := fmt.Sprintf("doctor found %s in the servers and %s", strings.Join(found, " and "), counted(r.Znodes, "znode"))
+	text := fmt.Sprintf("doctor found %s in the servers and %s", strings.Join(found, " and "), countWithNoun(r.Znodes, "znode"))
 	if n := counts[doctor.Info]; n > 0 {
-		text += ", and has " + counted(n, "note")
+		text += ", and has " + countWithNoun(n, "note")
 	}
 	switch {
 	case !whole && r.Znodes == 0 && len(r.Findings) == 0:

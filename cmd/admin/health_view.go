@@ -48,8 +48,8 @@ func paragraph(a *cli.App, indent, text string) string {
 	return indent + strings.Join(lines, "\n"+indent)
 }
 
-// counted writes a number with its noun.
-func counted(n int, noun string) string {
+// countWithNoun writes a number with its noun.
+func countWithNoun(n int, noun string) string {
 	if n != 1 {
 		noun += "s"
 	}
@@ -94,7 +94,7 @@ func describe(t health.Trouble) string {
 func tallyFor(p *health.Picture, v health.Verdict) string {
 	switch {
 	case !v.Alone:
-		return tally(p)
+		return countServing(p)
 	case v.Level == health.Healthy:
 		return "it serves, and a quorum commits its writes"
 	case v.Level == health.Unknown:
@@ -103,8 +103,8 @@ func tallyFor(p *health.Picture, v health.Verdict) string {
 	return "it does not serve"
 }
 
-// tally counts the servers that serve.
-func tally(p *health.Picture) string {
+// countServing counts the servers that serve.
+func countServing(p *health.Picture) string {
 	serving, unknown, all := 0, p.Unasked(), p.Unasked()
 	for _, x := range p.Servers {
 		all += max(1, len(x.Behind))
@@ -119,7 +119,7 @@ func tally(p *health.Picture) string {
 	case 0:
 		return fmt.Sprintf("%d of %d servers serve", serving, all)
 	case all:
-		return counted(all, "server") + " not seen"
+		return countWithNoun(all, "server") + " not seen"
 	}
 	return fmt.Sprintf("%d of %d servers serve, %d not seen", serving, all, unknown)
 }
@@ -192,19 +192,19 @@ var serverColumns = []render.Column[health.Server]{
 		}
 		return render.Hex(s.Zxid)
 	}},
-	figure("latency", health.AvgLatency),
-	figure("outstanding", health.Outstanding),
-	figure("connections", health.Connections),
-	figure("watches", health.Watches),
-	figure("znodes", health.Znodes),
+	metricColumn("latency", health.AvgLatency),
+	metricColumn("outstanding", health.Outstanding),
+	metricColumn("connections", health.Connections),
+	metricColumn("watches", health.Watches),
+	metricColumn("znodes", health.Znodes),
 	{Name: "size", Cell: func(s health.Server) any {
 		if size, ok := s.Metrics[health.DataSize]; ok {
 			return render.Size(size)
 		}
 		return "-"
 	}},
-	figure("fsync", health.AvgFsync),
-	wide(figure("requests", health.Received)),
+	metricColumn("fsync", health.AvgFsync),
+	wide(metricColumn("requests", health.Received)),
 	{Name: "session", Wide: true, Cell: func(s health.Server) any {
 		if s.Err != nil {
 			return "-"
@@ -234,8 +234,8 @@ func wide(c render.Column[health.Server]) render.Column[health.Server] {
 	return c
 }
 
-// figure is a column for one of the metrics. Latencies are in milliseconds.
-func figure(name, metric string) render.Column[health.Server] {
+// metricColumn is a column for one of the metrics. Latencies are in milliseconds.
+func metricColumn(name, metric string) render.Column[health.Server] {
 	return render.Column[health.Server]{Name: name, Cell: func(s health.Server) any {
 		v, ok := s.Metrics[metric]
 		switch {

@@ -63,7 +63,7 @@ dump is not allowed, sessions finds the owners of ephemeral znodes by reading th
 			if i < 0 {
 				return noSession(cmd, id)
 			}
-			return cmp.Or(a.Print(held(all[i])), unread)
+			return cmp.Or(a.Print(heldPaths(all[i])), unread)
 		},
 	}
 	p.adminFlag(cmd.PersistentFlags())
@@ -149,8 +149,8 @@ var sessionColumns = []render.Column[session]{
 	}},
 }
 
-// held lists the paths that a session holds.
-func held(s session) render.View {
+// heldPaths lists the paths that a session holds.
+func heldPaths(s session) render.View {
 	type row struct{ kind, path string }
 	var rows []row
 	for _, path := range s.Ephemerals {

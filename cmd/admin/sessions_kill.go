@@ -36,7 +36,7 @@ session of another; there, kill says which client to stop.`,
 			}
 			ctx, cancel := a.WithTimeout(cmd.Context())
 			defer cancel()
-			c, err := embedded(ctx, a)
+			c, err := embeddedCluster(ctx, a)
 			if err != nil {
 				return a.ClusterError(ctx, cmd, "", err)
 			}
@@ -53,8 +53,8 @@ session of another; there, kill says which client to stop.`,
 	}
 }
 
-// embedded returns the target's local cluster, or nil if the target is not an embedded cluster.
-func embedded(ctx context.Context, a *cli.App) (*localcluster.Cluster, error) {
+// embeddedCluster returns the target's local cluster, or nil if the target is not an embedded cluster.
+func embeddedCluster(ctx context.Context, a *cli.App) (*localcluster.Cluster, error) {
 	c := a.Shell.Demo
 	if c == nil || a.Line.Ensemble.Count() > 0 {
 		cfg, err := a.DialConfig(ctx, 0)

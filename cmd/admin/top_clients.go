@@ -70,9 +70,9 @@ func clientTable() screen.Table[client] {
 	latency.Number, latency.Compare = true, func(a, b client) int { return cmp.Compare(b.AvgLatency, a.AvgLatency) }
 	holds := text("HOLDS", 20, func(c client) string {
 		if c.unlisted {
-			return cmp.Or(holdings(c.holds), "-")
+			return cmp.Or(describeHoldings(c.holds), "-")
 		}
-		return holdings(c.holds)
+		return describeHoldings(c.holds)
 	})
 	holds.Compare = func(a, b client) int {
 		return cmp.Compare(len(b.holds.Ephemerals)+len(b.holds.Watches), len(a.holds.Ephemerals)+len(a.holds.Watches))
@@ -88,8 +88,8 @@ func milliseconds(d time.Duration) string {
 	return number(float64(d)/float64(time.Millisecond)).String() + "ms"
 }
 
-// holdings says how many watches a session has, and names its ephemeral znodes as far as there is room.
-func holdings(h health.Holding) string {
+// describeHoldings says how many watches a session has, and names its ephemeral znodes as far as there is room.
+func describeHoldings(h health.Holding) string {
 	text := strings.Join(h.Ephemerals, " ")
 	if n := len(h.Ephemerals); n > 1 {
 		text = fmt.Sprintf("%d znodes: %s", n, text)

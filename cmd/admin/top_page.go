@@ -19,11 +19,11 @@ const maxSamples = 300
 
 // topPage is top in full screen.
 type topPage struct {
-	window   *screen.Window
-	monitor  *health.Monitor
-	name     string
-	every    time.Duration
-	patience time.Duration // with a server that does not answer
+	window        *screen.Window
+	monitor       *health.Monitor
+	name          string
+	every         time.Duration
+	answerTimeout time.Duration // with a server that does not answer
 
 	now, before *health.Picture
 	sample      *health.Sample // of now
@@ -40,10 +40,10 @@ type topPage struct {
 
 func newTopPage(w *screen.Window, m *health.Monitor, name string, every, patience time.Duration) *topPage {
 	p := &topPage{
-		window: w, monitor: m, name: name, every: every, patience: patience, history: make(map[string][]usage),
+		window: w, monitor: m, name: name, every: every, answerTimeout: patience, history: make(map[string][]usage),
 		serverTable: serverTable(), clientTable: clientTable(),
 	}
-	p.look(0)
+	p.scheduleSample(0)
 	return p
 }
 
@@ -51,31 +51,31 @@ func newTopPage(w *screen.Window, m *health.Monitor, name string, every, patienc
 // metrics do.
 const holdingsPause = 10 * time.Second
 
-// look takes a sample after a delay, and schedules the next one.
-func (p *topPage) look(pause time.Duration) {
+// scheduleSample takes a sample after a delay, and schedules the next one.
+func (p *topPage) scheduleSample(pause time.Duration) {
 	detail := health.Detail{Clients: p.clients}
 	detail.Holdings = p.clients && (p.holders == nil || time.Since(p.holders.Time) > holdingsPause)
 	p.window.Do(func(ctx context.Context) func() {
 		if pause > 0 && !ops.Pause(ctx, pause) {
 			return nil
 		}
-		sample := p.monitor.Glance(ctx, detail, p.patience)
+		sample := p.monitor.Glance(ctx, detail, p.answerTimeout)
 		s := sample.Picture()
 		return func() {
 			p.verdict, p.sample = health.Judge(sample, p.sample), sample
-			p.take(s)
+			p.addSample(s)
 			if detail.Clients {
 				p.previousClientSample, p.clientSample = cmp.Or(p.clientSample, s), s
 			}
 			if detail.Holdings {
 				p.holders = s
 			}
-			p.look(p.every)
+			p.scheduleSample(p.every)
 		}
 	})
 }
 
-func (p *topPage) take(s *health.Picture) {
+func (p *topPage) addSample(s *health.Picture) {
 	p.before, p.now = cmp.Or(p.now, s), s
 	for _, l := range usagesOf(s, p.before) {
 		all := append(p.history[l.Server], l)
@@ -157,14 +157,14 @@ func (p *topPage) serverRows(width, height int) []screen.Row {
 	}
 	rows = append(rows, nil, screen.Row{{Text: fmt.Sprintf("%-*s%-*s  %s", name, "", each, "REQUESTS", "LATENCY"), Style: screen.Bold}})
 	for _, l := range all {
-		requests, latency := p.course(l.Server, each)
+		requests, latency := p.historyCharts(l.Server, each)
 		row := screen.Text(l.Server).Beside(name, screen.Row{{Text: requests, Style: screen.Green}})
 		rows = append(rows, row.Beside(name+each+2, screen.Row{{Text: latency, Style: screen.Cyan}}))
 	}
 	return rows[:min(len(rows), height)]
 }
 
-func (p *topPage) course(server string, width int) (requests, latency string) {
+func (p *topPage) historyCharts(server string, width int) (requests, latency string) {
 	var r, l []float64
 	for _, x := range p.history[server] {
 		r, l = append(r, float64(x.Requests)), append(l, float64(x.Latency))

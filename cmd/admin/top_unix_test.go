@@ -38,14 +38,14 @@ func top(t *testing.T, servers string, columns, rows int) *screentest.Screen {
 }
 
 var (
-	figure = regexp.MustCompile(`  +(-|[0-9.]+)`)
-	blanks = regexp.MustCompile(`(?m) +$`)
-	course = regexp.MustCompile(`[▁▂▃▄▅▆▇█][▁▂▃▄▅▆▇█ ]*`)
+	metricColumn = regexp.MustCompile(`  +(-|[0-9.]+)`)
+	blanks       = regexp.MustCompile(`(?m) +$`)
+	course       = regexp.MustCompile(`[▁▂▃▄▅▆▇█][▁▂▃▄▅▆▇█ ]*`)
 )
 
 // withoutFigures replaces each figure by a 9 in its place, and leaves the sparklines out.
 func withoutFigures(screen string) string {
-	screen = figure.ReplaceAllStringFunc(screen, func(s string) string { return strings.Repeat(" ", len(s)-1) + "9" })
+	screen = metricColumn.ReplaceAllStringFunc(screen, func(s string) string { return strings.Repeat(" ", len(s)-1) + "9" })
 	return blanks.ReplaceAllString(course.ReplaceAllString(screen, ""), "")
 }
 

@@ -34,7 +34,7 @@ type number float64
 // unreported is a metric that the server did not report.
 var unreported = number(math.NaN())
 
-func known(value float64, ok bool) number {
+func numberIfKnown(value float64, ok bool) number {
 	if !ok {
 		return unreported
 	}
@@ -78,15 +78,15 @@ func usagesOf(s, earlier *health.Picture) []usage {
 		}
 		metric := func(name string) number {
 			v, ok := x.Metrics[name]
-			return known(v, ok)
+			return numberIfKnown(v, ok)
 		}
 		l := usage{
 			Time: s.Time, Server: x.Address, Role: string(x.Role), Outstanding: metric(health.Outstanding),
 			Connections: metric(health.Connections), Watches: metric(health.Watches), Behind: unreported, Unasked: unasked,
 		}
-		l.Requests = known(x.Rate(before, health.Received))
+		l.Requests = numberIfKnown(x.Rate(before, health.Received))
 		latency, ok := x.Latency(before)
-		l.Latency = known(float64(latency)/float64(time.Millisecond), ok && len(before.Metrics) > 0)
+		l.Latency = numberIfKnown(float64(latency)/float64(time.Millisecond), ok && len(before.Metrics) > 0)
 		if x.Zxid != 0 && x.Zxid>>32 == newest>>32 && (unasked == 0 || led) { // the counter of a zxid restarts in each epoch
 			l.Behind = number(newest - x.Zxid)
 		}

@@ -90,7 +90,7 @@ func (a *App) Explain(err error) Problem {
 		p.Path = cmp.Or(bad.Path, p.Path)
 		p.Reason = bad.Err.Error()
 	}
-	p.notNow = errors.Is(err, recipes.ErrBusy) || (errors.Is(err, recipes.ErrWaited) && !errors.Is(err, recipes.ErrHeldLong))
+	p.notNow = errors.Is(err, recipes.ErrBusy) || (errors.Is(err, recipes.ErrWaitTimeout) && !errors.Is(err, recipes.ErrHeldLong))
 	if bad, ok := errors.AsType[*localcluster.StartError](err); ok {
 		p.Reason, p.Log = bad.Summary(), bad.Log
 	}

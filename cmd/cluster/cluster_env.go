@@ -43,14 +43,14 @@ list and as a connection string.`,
 				}
 				connect := strings.Join(s.Servers, ",")
 				view := render.Text{Text: render.Export("ZOOCTL_SERVERS", connect), Value: environment{s.Name, s.Servers, connect, s.Engine}}
-				return a.Print(exported(view, s))
+				return a.Print(withEnvVariables(view, s))
 			})
 		},
 	}
 }
 
-// exported adds the variables of an ensemble to a view, for '-o env'.
-func exported(view render.View, s localcluster.Status) render.View {
+// withEnvVariables adds the variables of an ensemble to a view, for '-o env'.
+func withEnvVariables(view render.View, s localcluster.Status) render.View {
 	// 'cluster run' leaves the name out: a command that unsets ZOOCTL_SERVERS expects the cluster in use.
 	return render.Exported{View: view, Env: append(variables(s), render.Variable{Name: "ZOOCTL_CLUSTER", Value: s.Name})}
 }

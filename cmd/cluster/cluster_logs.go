@@ -29,7 +29,7 @@ or the given ones, after the number of each. The servers may be down.`,
 			if err != nil {
 				return a.ClusterError(cmd.Context(), cmd, chosen.name, err)
 			}
-			ids, err := numbered(cmd, c, args)
+			ids, err := selectedServerIDs(cmd, c, args)
 			if err != nil {
 				return a.ClusterError(cmd.Context(), cmd, chosen.name, err)
 			}
@@ -44,9 +44,9 @@ or the given ones, after the number of each. The servers may be down.`,
 	return cmd
 }
 
-// numbered returns the servers that the words select: by id, as leader or as followers. Without words it
+// selectedServerIDs returns the servers that the words select: by id, as leader or as followers. Without words it
 // returns all.
-func numbered(cmd *cobra.Command, c *localcluster.Cluster, words []string) ([]int, error) {
+func selectedServerIDs(cmd *cobra.Command, c *localcluster.Cluster, words []string) ([]int, error) {
 	size, err := c.Size()
 	if err != nil {
 		return nil, err

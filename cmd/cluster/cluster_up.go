@@ -87,7 +87,7 @@ run side by side each take one with --unique.`,
 			if unique {
 				view = render.Text{Text: wanted.Name, Value: status}
 			}
-			return a.Print(exported(view, status))
+			return a.Print(withEnvVariables(view, status))
 		},
 	}
 	cmd.Flags().IntVarP(&wanted.Size, "size", "n", 0, "`N` servers (3 for a new cluster)")
@@ -104,13 +104,13 @@ func announce(a *cli.App, s localcluster.Status, already, current bool) {
 		fmt.Fprintf(a.Err, "cluster %s is ready after %v\n", s.Name, s.ReadyIn.Round(time.Millisecond))
 	}
 	if current {
-		fmt.Fprintf(a.Err, "cluster %s is now the current ensemble%s\n", s.Name, overridden(a, s))
+		fmt.Fprintf(a.Err, "cluster %s is now the current ensemble%s\n", s.Name, overridingVariable(a, s))
 	}
 	warnOfListen(a, s)
 }
 
-// overridden names a variable that sends later commands to another ensemble, if there is one.
-func overridden(a *cli.App, s localcluster.Status) string {
+// overridingVariable names a variable that sends later commands to another ensemble, if there is one.
+func overridingVariable(a *cli.App, s localcluster.Status) string {
 	if a.Shell.InShell {
 		return ""
 	}

@@ -50,7 +50,7 @@ all be on the loopback address and belong to one user.`,
 				return &cli.Failure{Op: cli.CommandName(cmd), Err: err}
 			}
 			o.Properties = append(flags, o.Properties...)
-			o.Log = escaped{a.Err}
+			o.Log = escapingWriter{a.Err}
 			o.Started = func(s localcluster.Served) {
 				sdnotify.Ready("listening on " + s.Address)
 				_ = a.Print(render.Text{Value: s, Text: s.Address}) // the server also runs with a closed stdout
@@ -85,10 +85,10 @@ func jvmFlags(a *cli.App) ([]string, error) {
 	return all, nil
 }
 
-// escaped is a writer that escapes control characters in each line.
-type escaped struct{ w io.Writer }
+// escapingWriter is a writer that escapes control characters in each line.
+type escapingWriter struct{ w io.Writer }
 
-func (e escaped) Write(b []byte) (int, error) {
+func (e escapingWriter) Write(b []byte) (int, error) {
 	line := strings.TrimSuffix(string(b), "\n")
 	_, err := io.WriteString(e.w, render.Escape(line)+"\n")
 	return len(b), err

@@ -9,7 +9,7 @@ import (
 )
 
 func newBarrierClear(a *cli.App) *cobra.Command {
-	return gates(a, &cobra.Command{
+	return gateCommand(a, &cobra.Command{
 		Use:   "clear PATH",
 		Short: "Open a barrier for all waiters",
 		Long: `Clear opens the barrier at PATH by deleting its znode. All processes that wait there continue. It

@@ -68,7 +68,7 @@ To meet members of Curator's DistributedDoubleBarrier or kazoo's DoubleBarrier, 
 			}
 			m := barrier.NewMeeting(path, meet.n)
 			m.ID = meet.id
-			return a.Await(cmd, w, path, fewer(meet.n), func(ctx context.Context, conn *ops.Conn, _ bool) error {
+			return a.Await(cmd, w, path, notOpenedError(meet.n), func(ctx context.Context, conn *ops.Conn, _ bool) error {
 				a.StartGuard(conn)
 				return m.Join(spec.WaitOf(cmd).Context(ctx, recipes.ErrBusy), conn)
 			})

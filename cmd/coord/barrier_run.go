@@ -67,7 +67,7 @@ func inBarrier(a *cli.App, cmd *cobra.Command, path string, n int, w cli.WaitFla
 		return o, err
 	}
 	ctx := cmd.Context()
-	errTimeout := errtext.New(recipes.ErrWaitTimeout, "%s", fewer(n))
+	errTimeout := errtext.New(recipes.ErrWaitTimeout, "%s", notOpenedError(n))
 	a.NotifyStatus(runner.EventWaiting, path)
 	err = a.WithSessionFor(ctx, time.Duration(w.Time), errTimeout, func(entering context.Context, conn *ops.Conn) error {
 		a.StartGuard(conn)
@@ -83,5 +83,5 @@ func inBarrier(a *cli.App, cmd *cobra.Command, path string, n int, w cli.WaitFla
 	return o, err
 }
 
-// fewer returns the reason why a barrier has not opened.
-func fewer(n int) string { return fmt.Sprintf("fewer than %d processes have arrived", n) }
+// notOpenedError returns the reason why a barrier has not opened.
+func notOpenedError(n int) string { return fmt.Sprintf("fewer than %d processes have arrived", n) }

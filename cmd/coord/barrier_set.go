@@ -19,7 +19,7 @@ type gate struct {
 }
 
 func newBarrierSet(a *cli.App) *cobra.Command {
-	return gates(a, &cobra.Command{
+	return gateCommand(a, &cobra.Command{
 		Use:   "set PATH",
 		Short: "Close a barrier",
 		Long: `Set closes the barrier at PATH: 'barrier wait' waits there until 'barrier clear'. The barrier is
@@ -31,8 +31,8 @@ DistributedBarrier and kazoo's Barrier use the same znode.`,
 	}, true, barrier.Close)
 }
 
-// gates returns a command that opens or closes a barrier with f.
-func gates(a *cli.App, cmd *cobra.Command, closed bool, f func(ctx context.Context, conn *ops.Conn, path string) error) *cobra.Command {
+// gateCommand returns a command that opens or closes a barrier with f.
+func gateCommand(a *cli.App, cmd *cobra.Command, closed bool, f func(ctx context.Context, conn *ops.Conn, path string) error) *cobra.Command {
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		path := a.Path(args[0])
 		return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {

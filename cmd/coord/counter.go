@@ -33,9 +33,9 @@ type count struct {
 	Value int64  `json:"value"`
 }
 
-// counted returns a command with the path of a counter as its first argument. f gets the other
+// counterCommand returns a command with the path of a counter as its first argument. f gets the other
 // arguments, which are numbers, and returns the value to print.
-func counted(a *cli.App, cmd *cobra.Command, f func(ctx context.Context, k *counter.Counter, n []int64) (int64, error)) *cobra.Command {
+func counterCommand(a *cli.App, cmd *cobra.Command, f func(ctx context.Context, k *counter.Counter, n []int64) (int64, error)) *cobra.Command {
 	format := formatValue(counter.Text)
 	spec.Add(cmd, spec.NegativeNumbers)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {

@@ -11,7 +11,7 @@ import (
 )
 
 func newCounterAdd(a *cli.App) *cobra.Command {
-	return counted(a, &cobra.Command{
+	return counterCommand(a, &cobra.Command{
 		Use:   "add PATH [N]",
 		Short: "Add to a counter",
 		Long: `Add adds N, or 1, to the counter at PATH and prints the sum. N may be negative. A missing counter

@@ -13,7 +13,7 @@ import (
 )
 
 func newCounterCas(a *cli.App) *cobra.Command {
-	return counted(a, &cobra.Command{
+	return counterCommand(a, &cobra.Command{
 		Use:   "cas PATH OLD NEW",
 		Short: "Set a counter if it has a given value",
 		Long: `Cas sets the counter at PATH to NEW if its value is OLD, and prints NEW. If the value differs, cas

@@ -12,7 +12,7 @@ import (
 )
 
 func newCounterGet(a *cli.App) *cobra.Command {
-	return counted(a, &cobra.Command{
+	return counterCommand(a, &cobra.Command{
 		Use:   "get PATH",
 		Short: "Print the value of a counter",
 		Long: `Get prints the value of the counter at PATH, which is 0 for a znode without data. It exits with 65

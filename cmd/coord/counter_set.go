@@ -11,7 +11,7 @@ import (
 )
 
 func newCounterSet(a *cli.App) *cobra.Command {
-	return counted(a, &cobra.Command{
+	return counterCommand(a, &cobra.Command{
 		Use:   "set PATH VALUE",
 		Short: "Set a counter to a value",
 		Long: `Set sets the counter at PATH and prints the value. It creates a missing znode. To change only a

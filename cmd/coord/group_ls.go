@@ -51,8 +51,8 @@ func (m *member) describe(e members.Entry) {
 	m.Payload, m.Since = &data, &e.Since
 }
 
-// says returns the member's data as text.
-func (m member) says() string {
+// dataText returns the member's data as text.
+func (m member) dataText() string {
 	switch {
 	case m.Payload == nil:
 		return ""
@@ -74,7 +74,7 @@ func membersView(all []members.Entry, long bool) render.View {
 	if long {
 		columns = append(columns,
 			render.Column[member]{Name: "since", Cell: func(m member) any { return *m.Since }},
-			render.Column[member]{Name: "data", Cell: func(m member) any { return m.says() }})
+			render.Column[member]{Name: "data", Cell: func(m member) any { return m.dataText() }})
 	}
 	return render.Table[member]{Rows: render.Rows(rows), Columns: columns}
 }

@@ -50,7 +50,7 @@ Members that have joined and left again in between may be left out.`,
 			err = a.Print(render.Stream[memberChange]{Events: changes, Columns: []render.Column[memberChange]{
 				{Name: "member", Cell: func(m memberChange) any { return m.sign() + m.ID }},
 				{Name: "time", Cell: func(m memberChange) any { return m.Time }, Wide: true},
-				{Name: "data", Cell: func(m memberChange) any { return m.says() }, Wide: true},
+				{Name: "data", Cell: func(m memberChange) any { return m.dataText() }, Wide: true},
 			}})
 			if err == nil {
 				err = context.Cause(ctx) // nothing else ends it

@@ -23,7 +23,7 @@ so and exits with 0, so a machine can run it at every boot.`,
   zooctl semaphore give /reboots --id web1 -o json`,
 		Annotations: spec.Writes(spec.Znode),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := p.check(cmd); err != nil {
+			if err := p.validateID(cmd); err != nil {
 				return err
 			}
 			p.Path = a.Path(args[0])

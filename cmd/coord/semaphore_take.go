@@ -25,7 +25,7 @@ func (p *namedPermit) flag(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&p.ID, "id", "", "the owner of the permit, such as the host's name: `ID`")
 }
 
-func (p *namedPermit) check(cmd *cobra.Command) error {
+func (p *namedPermit) validateID(cmd *cobra.Command) error {
 	if p.ID == "" || strings.ContainsRune(p.ID, '\n') {
 		return cli.UsageErrorf(cmd, "--id ID is missing, or has more than one line")
 	}
@@ -54,7 +54,7 @@ it again, or give it back.`,
   zooctl semaphore take /reboots --id web1 -w 1h`,
 		Annotations: spec.Writes(spec.Znode),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			switch err := p.check(cmd); {
+			switch err := p.validateID(cmd); {
 			case err != nil:
 				return err
 			case request.Permits < 1 && cmd.Flags().Changed("permits"):

@@ -21,7 +21,7 @@ func interactive(ctx context.Context, a *cli.App, s *shell.Shell, history string
 	lists := newZnodeLists(s)
 	defer lists.close()
 	a.Shell.CompletePath = lists.completePath
-	reporter := newSessionNews(s.Beside())
+	reporter := newSessionReporter(s.Beside())
 	defer reporter.close()
 	a.Shell.Opened = reporter.opened
 	a.Shell.Interactive = true

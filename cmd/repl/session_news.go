@@ -34,7 +34,7 @@ type sessionReporter struct {
 	wg  sync.WaitGroup
 }
 
-func newSessionNews(out io.Writer) *sessionReporter {
+func newSessionReporter(out io.Writer) *sessionReporter {
 	n := &sessionReporter{out: out, ran: make(chan struct{})}
 	n.ctx, n.cancel = context.WithCancel(context.Background())
 	return n

@@ -12,9 +12,9 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// arrived returns when all bytes that were written to w have been read, if w is a pipe. If the reader
+// awaitPipeDrained returns when all bytes that were written to w have been read, if w is a pipe. If the reader
 // closes the pipe before, they are lost, although writing them succeeded.
-func arrived(ctx context.Context, w io.Writer) error {
+func awaitPipeDrained(ctx context.Context, w io.Writer) error {
 	f, ok := w.(*os.File)
 	if !ok {
 		return nil

@@ -7,5 +7,5 @@ import (
 	"io"
 )
 
-// arrived returns at once: this system cannot tell whether a pipe was read.
-func arrived(context.Context, io.Writer) error { return nil }
+// awaitPipeDrained returns at once: this system cannot tell whether a pipe was read.
+func awaitPipeDrained(context.Context, io.Writer) error { return nil }

@@ -34,7 +34,7 @@ and then exits with 75; the workers still drain then.`,
 				defer s.close()
 				drainer := pool.Drainer{Path: path, Workers: args[1:]}
 				errTimeout := errtext.New(recipes.ErrWaitTimeout, "the workers have not ended in time")
-				err := s.outlast(ctx, wait, errTimeout, func() error {
+				err := s.retryAcrossSessions(ctx, wait, errTimeout, func() error {
 					return drainer.Drain(spec.WaitOf(cmd).Context(ctx, errTimeout), s.conn, a.WaitLeft(wait))
 				})
 				if err != nil {

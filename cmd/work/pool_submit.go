@@ -118,7 +118,7 @@ func (s *submission) submit(ctx context.Context, a *cli.App, cmd *cobra.Command,
 	case ways > 1:
 		return nil, cli.UsageErrorf(cmd, "--lines, -0, --json, --again and --file exclude each other")
 	case s.revive:
-		return named(pool.Revive(ctx, conn, path, args)), nil
+		return yieldNames(pool.Revive(ctx, conn, path, args)), nil
 	case len(args) > 1 || ((s.many.many() || s.json) && len(args) > 0 && args[0] != "-"):
 		return nil, cli.UsageErrorf(cmd, "too many arguments: want one task, or tasks from stdin")
 	case s.json:
@@ -126,7 +126,7 @@ func (s *submission) submit(ctx context.Context, a *cli.App, cmd *cobra.Command,
 		if err != nil {
 			return nil, err
 		}
-		return named(add(list)), nil
+		return yieldNames(add(list)), nil
 	case s.many.many() && s.ID != "":
 		return nil, cli.UsageErrorf(cmd, "--id names one task")
 	case s.many.many():
@@ -140,7 +140,7 @@ func (s *submission) submit(ctx context.Context, a *cli.App, cmd *cobra.Command,
 		return nil, cli.UsageErrorf(cmd, "a task is missing: a VALUE, - for stdin, --file, --lines, -0 or --json")
 	}
 	s.Payload = data
-	return named(add([]pool.Task{s.Task})), nil
+	return yieldNames(add([]pool.Task{s.Task})), nil
 }
 
 // submitMissing returns the names of all tasks, once they are in the pool.
@@ -157,8 +157,8 @@ func submitMissing(ctx context.Context, a *cli.App, conn *ops.Conn, path string,
 	return ids, nil
 }
 
-// named yields the names, and then the error.
-func named(ids []string, err error) iter.Seq2[submitted, error] {
+// yieldNames yields the names, and then the error.
+func yieldNames(ids []string, err error) iter.Seq2[submitted, error] {
 	return func(yield func(submitted, error) bool) {
 		for _, id := range ids {
 			if !yield(submitted{id}, nil) {

@@ -106,7 +106,7 @@ func (w *poolWait) run(ctx context.Context, a *cli.App, conn *ops.Conn) error {
 
 func (w *poolWait) await(ctx context.Context, s *waitingSession) (list []pool.Result, err error) {
 	errTimeout := errtext.New(recipes.ErrWaitTimeout, "not all tasks have ended in time")
-	err = s.outlast(ctx, w.wait.Limit, errTimeout, func() error {
+	err = s.retryAcrossSessions(ctx, w.wait.Limit, errTimeout, func() error {
 		defer waitreason.Report(waitreason.NoWorker(s.conn, w.Path), s.app.Notice)()
 		list, err = w.Wait(w.wait.Context(ctx, errTimeout), s.conn, s.app.WaitLeft(w.wait.Limit))
 		return err
@@ -121,7 +121,7 @@ func (w *poolWait) showAtEnd(ctx context.Context, s *waitingSession) ([]pool.Res
 		return nil, err
 	}
 	defer w.warnOfCut(s.app, list...)
-	return list, s.app.Print(ends(list, w.text))
+	return list, s.app.Print(resultsView(list, w.text))
 }
 
 // errNotPrinted ends a wait after a failure to print. The printer returns the reason.
@@ -153,7 +153,7 @@ func (w *poolWait) showEach(ctx context.Context, s *waitingSession) ([]pool.Resu
 	}
 	for o, err := range outcomes {
 		if err == nil {
-			err = a.Print(ends([]pool.Result{o.Result}, true))
+			err = a.Print(resultsView([]pool.Result{o.Result}, true))
 		}
 		if err != nil {
 			return nil, err
@@ -175,8 +175,8 @@ func (w *poolWait) warnOfCut(a *cli.App, printed ...pool.Result) {
 	a.Warn(fmt.Sprintf("%s; 'pool init --keep BYTES' keeps up to %d", line, pool.MaxOutput))
 }
 
-// ends returns the results as a table, or only the output of the tasks.
-func ends(list []pool.Result, text bool) render.View {
+// resultsView returns the results as a table, or only the output of the tasks.
+func resultsView(list []pool.Result, text bool) render.View {
 	if text {
 		data := render.Data{Many: true}
 		for _, r := range list {

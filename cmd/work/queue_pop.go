@@ -98,7 +98,7 @@ func pop(ctx context.Context, a *cli.App, conn *ops.Conn, at queue.Place, opts p
 
 // takeFirst claims an item and returns it with its consumer. A wait outlasts the session.
 func takeFirst(ctx context.Context, s *waitingSession, at queue.Place, wait time.Duration) (k *queue.Consumer, first *queue.Item, err error) {
-	take := func() error {
+	popNext := func() error {
 		q, err := queue.Open(s.conn, at)
 		if err != nil {
 			return err
@@ -110,9 +110,9 @@ func takeFirst(ctx context.Context, s *waitingSession, at queue.Place, wait time
 		return err
 	}
 	if wait == 0 {
-		err = take()
+		err = popNext()
 	} else {
-		err = s.outlast(ctx, wait, queue.ErrEmpty, take)
+		err = s.retryAcrossSessions(ctx, wait, queue.ErrEmpty, popNext)
 	}
 	return k, first, err
 }
@@ -140,5 +140,5 @@ func deliver(ctx context.Context, a *cli.App, item *queue.Item, end string) erro
 	if err := a.Print(view); err != nil {
 		return err
 	}
-	return arrived(ctx, a.Out)
+	return awaitPipeDrained(ctx, a.Out)
 }

@@ -89,7 +89,7 @@ func queueWork(a *cli.App, cmd *cobra.Command, path string, flags queueFlags, op
 	}
 	ctx, begin, stop := cli.Signals(a).TwoSteps(cmd.Context(), a.Notice)
 	defer stop()
-	opts.Stop, opts.Tell = begin.Done(), a.Notice
+	opts.Stop, opts.OnMessage = begin.Done(), a.Notice
 	if !opts.Drain {
 		a.KeepTrying()
 	}

@@ -47,7 +47,7 @@ flag.`,
 		Annotations: spec.Reads(spec.Znode.Optional(), spec.Walks, spec.Formats(monitoring.FormatPrometheus, monitoring.FormatNagios), spec.Exits(exit.No, exit.BadData)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			root := a.Paths(args)[0]
-			err := flags.check(cmd, a.Output)
+			err := flags.validate(cmd, a.Output)
 			if err == nil && flags.follow {
 				return followStatus(cmd, a, root, flags)
 			}
@@ -72,7 +72,7 @@ flag.`,
 	return cmd
 }
 
-func (f statusFlags) check(cmd *cobra.Command, format string) error {
+func (f statusFlags) validate(cmd *cobra.Command, format string) error {
 	switch {
 	case cmd.Flags().Changed("older") && f.older <= 0:
 		return cli.UsageErrorf(cmd, "--older: want a time above 0")

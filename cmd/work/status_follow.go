@@ -84,7 +84,7 @@ type jobChange struct {
 // changeStream has a line for each recipe at first, and then for each that has changed.
 func changeStream(a *cli.App, reports iter.Seq2[*status.Report, error]) render.View {
 	columns := []render.Column[jobChange]{{Name: "time", Cell: func(c jobChange) any { return c.Time }}}
-	for _, column := range (wording{}).columns() {
+	for _, column := range (jobFormatter{}).columns() {
 		columns = append(columns, render.Column[jobChange]{Name: column.Name, Cell: func(c jobChange) any { return column.Cell(c.Job) }})
 	}
 	events := func(yield func(jobChange, error) bool) {

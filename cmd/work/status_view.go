@@ -32,18 +32,18 @@ func statusView(a *cli.App, root string, r *status.Report) render.View {
 	for _, e := range r.Unread {
 		value.Unread = append(value.Unread, unreadJSON{e.Path, e.Err.Error()})
 	}
-	words := wording{now: r.Time, terminal: a.Terminal || a.Output == "table"}
+	words := jobFormatter{now: r.Time, terminal: a.Terminal || a.Output == "table"}
 	return render.Listed[status.Job]{Value: value, Table: render.Table[status.Job]{Rows: render.Rows(r.Jobs), Columns: words.columns()}}
 }
 
-// wording describes jobs in words.
-type wording struct {
+// jobFormatter describes jobs in words.
+type jobFormatter struct {
 	now      time.Time
 	terminal bool // show ages instead of times, and shorten names
 }
 
 // columns are few, because the kinds of recipes have few figures in common, and the table must fit 80 columns.
-func (w wording) columns() []render.Column[status.Job] {
+func (w jobFormatter) columns() []render.Column[status.Job] {
 	return []render.Column[status.Job]{
 		{Name: "path", Cell: func(j status.Job) any { return j.Path }},
 		{Name: "kind", Cell: func(j status.Job) any { return string(j.Kind) }},
@@ -55,7 +55,7 @@ func (w wording) columns() []render.Column[status.Job] {
 }
 
 // details lists the figures that apply to a job. It leaves out minor ones that are 0.
-func (w wording) details(j status.Job) string {
+func (w jobFormatter) details(j status.Job) string {
 	var parts []string
 	add := func(name, value, remark string) {
 		if value != "" {
@@ -84,15 +84,15 @@ func (w wording) details(j status.Job) string {
 		add(holderNoun(j), w.names(j.Holders), w.age(j.Since))
 		add("waiters", unlessZero(j.Waiters), w.age(j.Oldest))
 	case recipelayout.Semaphore:
-		add("permits", number(j.Holders), of(j.Permits))
+		add("permits", number(j.Holders), ofTotal(j.Permits))
 		if holders, _ := j.Holders.Get(); len(holders) > 0 {
 			add(holderNoun(j), w.names(j.Holders), w.age(j.Since))
 		}
 		add("waiters", unlessZero(j.Waiters), w.age(j.Oldest))
 	case recipelayout.Barrier:
-		add("members", number(j.Members), of(j.Needed)+w.age(j.Since)+w.age(j.Oldest)+w.examples(j.Members))
+		add("members", number(j.Members), ofTotal(j.Needed)+w.age(j.Since)+w.age(j.Oldest)+w.examples(j.Members))
 	case recipelayout.Latch:
-		add("hits", figure(j.Hits), of(j.Needed)+w.age(j.Since))
+		add("hits", figure(j.Hits), ofTotal(j.Needed)+w.age(j.Since))
 	case recipelayout.Group, recipelayout.Shards:
 		add("keys", figure(j.Keys), "")
 		add("members", number(j.Members), w.examples(j.Members))
@@ -121,8 +121,8 @@ func holderNoun(j status.Job) string {
 	return "holder"
 }
 
-// show returns "" for a figure that does not apply, and "-" for an unknown one.
-func show[T any](f status.Figure[T], text func(T) string) string {
+// formatFigure returns "" for a figure that does not apply, and "-" for an unknown one.
+func formatFigure[T any](f status.Figure[T], text func(T) string) string {
 	value, known := f.Get()
 	switch {
 	case f.IsZero():
@@ -133,7 +133,7 @@ func show[T any](f status.Figure[T], text func(T) string) string {
 	return text(value)
 }
 
-func figure(f status.Figure[int]) string { return show(f, strconv.Itoa) }
+func figure(f status.Figure[int]) string { return formatFigure(f, strconv.Itoa) }
 
 func unlessZero(f status.Figure[int]) string {
 	if n, known := f.Get(); known && n == 0 {
@@ -143,10 +143,10 @@ func unlessZero(f status.Figure[int]) string {
 }
 
 func number(f status.Figure[[]status.Client]) string {
-	return show(f, func(all []status.Client) string { return strconv.Itoa(len(all)) })
+	return formatFigure(f, func(all []status.Client) string { return strconv.Itoa(len(all)) })
 }
 
-func of(total status.Figure[int]) string {
+func ofTotal(total status.Figure[int]) string {
 	if total.IsZero() {
 		return ""
 	}
@@ -159,8 +159,8 @@ const (
 	nameWidth  = 32
 )
 
-func (w wording) names(f status.Figure[[]status.Client]) string {
-	return show(f, func(all []status.Client) string {
+func (w jobFormatter) names(f status.Figure[[]status.Client]) string {
+	return formatFigure(f, func(all []status.Client) string {
 		var names []string
 		for _, c := range all[:min(len(all), namesShown)] {
 			names = append(names, w.name(cmp.Or(c.Who, c.Session, "(unnamed)")))
@@ -172,14 +172,14 @@ func (w wording) names(f status.Figure[[]status.Client]) string {
 	})
 }
 
-func (w wording) name(who string) string {
+func (w jobFormatter) name(who string) string {
 	if w.terminal && render.Width(who) > nameWidth {
 		return render.Truncate(who, nameWidth-1) + "…"
 	}
 	return who
 }
 
-func (w wording) examples(f status.Figure[[]status.Client]) string {
+func (w jobFormatter) examples(f status.Figure[[]status.Client]) string {
 	if all, _ := f.Get(); len(all) == 0 {
 		return ""
 	}
@@ -190,11 +190,11 @@ func (w wording) examples(f status.Figure[[]status.Client]) string {
 const exactTime = "2006-01-02T15:04:05.000Z"
 
 // age returns a remark on the age of the oldest client or item.
-func (w wording) age(f status.Figure[time.Time]) string {
+func (w jobFormatter) age(f status.Figure[time.Time]) string {
 	if f.IsZero() {
 		return ""
 	}
-	return " (" + show(f, func(t time.Time) string {
+	return " (" + formatFigure(f, func(t time.Time) string {
 		if w.terminal {
 			return shortAge(w.now.Sub(t))
 		}
@@ -202,8 +202,8 @@ func (w wording) age(f status.Figure[time.Time]) string {
 	}) + ")"
 }
 
-func (w wording) moment(f status.Figure[time.Time]) string {
-	return show(f, func(t time.Time) string {
+func (w jobFormatter) moment(f status.Figure[time.Time]) string {
+	return formatFigure(f, func(t time.Time) string {
 		if w.terminal {
 			return shortAge(w.now.Sub(t)) + " ago"
 		}
@@ -211,7 +211,7 @@ func (w wording) moment(f status.Figure[time.Time]) string {
 	})
 }
 
-func (w wording) success(j status.Job) string {
+func (w jobFormatter) success(j status.Job) string {
 	switch {
 	case j.Success.IsZero() && !j.Tried.IsZero():
 		return "never"

@@ -18,9 +18,9 @@ type waitingSession struct {
 	sessions *session.Loop[*ops.Conn]
 }
 
-// outlast calls f, and again after each outage or lost session. If limit passes meanwhile, it fails
+// retryAcrossSessions calls f, and again after each outage or lost session. If limit passes meanwhile, it fails
 // with timeout. A limit of 0 is none.
-func (s *waitingSession) outlast(ctx context.Context, limit time.Duration, timeout error, f func() error) error {
+func (s *waitingSession) retryAcrossSessions(ctx context.Context, limit time.Duration, timeout error, f func() error) error {
 	if s.sessions == nil {
 		s.app.KeepTrying()
 		s.sessions = cli.Sessions(s.app)

@@ -24,24 +24,24 @@ parent.`,
 	}, newACLGet(a), newACLSet(a), newACLAdd(a), newACLRm(a), newACLWhy(a))
 }
 
-// access is an entry of an ACL in JSON and YAML.
-type access struct {
+// aclEntry is an entry of an ACL in JSON and YAML.
+type aclEntry struct {
 	Scheme string `json:"scheme"`
 	ID     string `json:"id"`
 	Perms  string `json:"perms"`
 }
 
-// control is the ACL of a znode in JSON and YAML.
-type control struct {
-	Path    string   `json:"path"`
-	Version int32    `json:"version"`
-	ACL     []access `json:"acl"`
+// znodeACL is the ACL of a znode in JSON and YAML.
+type znodeACL struct {
+	Path    string     `json:"path"`
+	Version int32      `json:"version"`
+	ACL     []aclEntry `json:"acl"`
 }
 
-func controlOf(l acl.List) control {
-	c := control{Path: l.Path, Version: l.Version, ACL: []access{}}
+func controlOf(l acl.List) znodeACL {
+	c := znodeACL{Path: l.Path, Version: l.Version, ACL: []aclEntry{}}
 	for _, e := range l.Entries {
-		c.ACL = append(c.ACL, access{e.Scheme, e.ID, ops.FormatPerms(e.Perms)})
+		c.ACL = append(c.ACL, aclEntry{e.Scheme, e.ID, ops.FormatPerms(e.Perms)})
 	}
 	return c
 }
@@ -86,7 +86,7 @@ func changeACLs(a *cli.App, cmd *cobra.Command, paths []string, which aclFlags, 
 	if err := failures.AddAll(err); err != nil {
 		return err
 	}
-	var all []control
+	var all []znodeACL
 	for _, c := range changed {
 		all = append(all, controlOf(c.List))
 	}
@@ -96,13 +96,13 @@ func changeACLs(a *cli.App, cmd *cobra.Command, paths []string, which aclFlags, 
 }
 
 func printNewACLs(a *cli.App, lists []acl.List) error {
-	var all []control
+	var all []znodeACL
 	for _, l := range lists {
 		all = append(all, controlOf(l))
 	}
-	return a.Print(render.Table[control]{Rows: orNotice(a, "no ACL would change", render.Rows(all)), Columns: []render.Column[control]{
-		{Name: "path", Cell: func(c control) any { return c.Path }},
-		{Name: "acl", Cell: func(c control) any {
+	return a.Print(render.Table[znodeACL]{Rows: orNotice(a, "no ACL would change", render.Rows(all)), Columns: []render.Column[znodeACL]{
+		{Name: "path", Cell: func(c znodeACL) any { return c.Path }},
+		{Name: "acl", Cell: func(c znodeACL) any {
 			var entries []string
 			for _, e := range c.ACL {
 				entries = append(entries, e.Scheme+":"+e.ID+":"+e.Perms)

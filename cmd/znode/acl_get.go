@@ -26,7 +26,7 @@ password hashes from a client without the permission "a".` + patternHelp,
 		Annotations: spec.Reads(spec.Pattern.OneOrMore(), spec.Walks),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return read(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
-				var all []control
+				var all []znodeACL
 				var failures ops.Failures
 				lists, err := acl.Read(ctx, conn, paths, recursive, &failures)
 				for _, l := range lists {
@@ -35,7 +35,7 @@ password hashes from a client without the permission "a".` + patternHelp,
 				if err != nil || len(all) == 0 {
 					return cmp.Or(err, failures.OrNil())
 				}
-				return cmp.Or(a.Print(controls(all, recursive || isList(a, args, paths))), readStatIfAsked(ctx, a, cmd, conn, paths), failures.OrNil())
+				return cmp.Or(a.Print(aclView(all, recursive || isList(a, args, paths))), readStatIfAsked(ctx, a, cmd, conn, paths), failures.OrNil())
 			})
 		},
 	}
@@ -45,8 +45,8 @@ password hashes from a client without the permission "a".` + patternHelp,
 	return cmd
 }
 
-// controls shows entries under the path of their znode, or alone for a single one.
-func controls(all []control, withPath bool) render.View {
+// aclView shows entries under the path of their znode, or alone for a single one.
+func aclView(all []znodeACL, withPath bool) render.View {
 	type row struct{ path, entry string }
 	var rows []row
 	for _, c := range all {

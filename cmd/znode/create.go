@@ -47,7 +47,7 @@ Without --acl every client has all permissions.
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.Writes(spec.Znode, spec.Word.Optional(), spec.Exits(exit.CannotCreate), spec.ReadsInput),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := c.check(cmd, args); err != nil {
+			if err := c.validate(cmd, args); err != nil {
 				return err
 			}
 			path := a.Path(args[0])
@@ -113,8 +113,8 @@ func (c *createFlags) create(a *cli.App, cmd *cobra.Command, path string, value 
 // maxTTL is the longest TTL that servers take: 40 bits of milliseconds.
 const maxTTL = (1<<40 - 1) * time.Millisecond
 
-// check rejects kinds of znodes that ZooKeeper does not have, and flags that conflict.
-func (c *createFlags) check(cmd *cobra.Command, args []string) error {
+// validate rejects kinds of znodes that ZooKeeper does not have, and flags that conflict.
+func (c *createFlags) validate(cmd *cobra.Command, args []string) error {
 	background := cmd.Flags().Changed("pid")
 	switch {
 	case c.Container && (c.Ephemeral || c.Sequential || c.TTL != 0):

@@ -65,7 +65,7 @@ was exported, is named, and the exit status is 77.` + side.Help,
 			defer bar.Stop()
 			found := false
 			err = a.Print(differences(func(yield func(difference, error) bool) {
-				for d, err := range compared(ctx, trees, ignore, bar.Show) {
+				for d, err := range significantDifferences(ctx, trees, ignore, bar.Show) {
 					bar.Stop() // from here on the output shows the progress
 					found = found || err == nil
 					if !yield(d, err) {
@@ -89,8 +89,8 @@ was exported, is named, and the exit status is 77.` + side.Help,
 	return cmd
 }
 
-// compared yields the differences that count.
-func compared(ctx context.Context, trees [2]backup.Tree, ignore ignored, p backup.Progress) func(func(difference, error) bool) {
+// significantDifferences yields the differences that count.
+func significantDifferences(ctx context.Context, trees [2]backup.Tree, ignore ignored, p backup.Progress) func(func(difference, error) bool) {
 	return func(yield func(difference, error) bool) {
 		for d, err := range backup.Diff(ctx, trees[0], trees[1], ignore.Ignore, p) {
 			if err != nil {

@@ -40,7 +40,7 @@ not. On a terminal it also prints the answer in words; JSON has it for each path
 					all = append(all, presence{path, ok})
 					missing = missing || !ok
 				}
-				if err := a.Print(presences(a, all)); err != nil {
+				if err := a.Print(existsView(a, all)); err != nil {
 					return err
 				}
 				if missing {
@@ -54,7 +54,7 @@ not. On a terminal it also prints the answer in words; JSON has it for each path
 	return cmd
 }
 
-func presences(a *cli.App, all []presence) render.View {
+func existsView(a *cli.App, all []presence) render.View {
 	if !a.Terminal && (a.Output == "text" || a.Output == "wide") {
 		return render.Silent{}
 	}

@@ -115,7 +115,7 @@ func (l *lsFlags) walk(ctx context.Context, a *cli.App, conn *ops.Conn, paths []
 	}
 	visits := find.Subtrees(ctx, conn, paths, opts, failures)
 	if !forPeople(a) || l.recursive || (!l.long && !l.full) {
-		return entries(below(visits))
+		return entries(withoutRoots(visits))
 	}
 	return func(yield func(ops.Entry, error) bool) {
 		for e, err := range entries(childrenOrLeaf(visits)) {
@@ -136,7 +136,7 @@ func (l *lsFlags) view(ctx context.Context, a *cli.App, conn *ops.Conn, found it
 	case l.long || l.recursive || l.oneColumn:
 		return listing(withReadableNames(found), listStyle{full: l.full, long: l.long})
 	}
-	return marked(withReadableNames(withMarks(ctx, a, conn, found)), l.full)
+	return namesView(withReadableNames(withMarks(ctx, a, conn, found)), l.full)
 }
 
 // printWithStats prints a list and the Stat of its parents as one document.

@@ -17,8 +17,8 @@ const maxMarked = 5000
 // forPeople reports whether a user reads the answer. With -o wide, names appear as they are stored.
 func forPeople(a *cli.App) bool { return a.Terminal && a.Output == "text" }
 
-// marked returns the view of names side by side: a parent ends with "/", an ephemeral znode with "*".
-func marked(found iter.Seq2[ops.Entry, error], full bool) render.View {
+// namesView returns the view of names side by side: a parent ends with "/", an ephemeral znode with "*".
+func namesView(found iter.Seq2[ops.Entry, error], full bool) render.View {
 	return render.Names[ops.Entry]{Table: render.Table[ops.Entry]{Rows: found}, Label: func(e ops.Entry) (name, mark string) {
 		name = e.Name
 		if full {

@@ -58,7 +58,7 @@ anything, or if files were removed; CMD gets the changes as it does from watch.`
 		RunE: func(cmd *cobra.Command, args []string) error {
 			args, argv, err := cli.CutAtDash(cmd, args)
 			if err == nil {
-				err = m.react.check(cmd, argv)
+				err = m.react.validate(cmd, argv)
 			}
 			switch {
 			case err != nil:

@@ -22,8 +22,8 @@ func (r *reactFlags) add(cmd *cobra.Command) {
 	f.IntVar(&r.Retry, "retry", 0, "run a CMD that fails up to `N` times more")
 }
 
-// check rejects flags that conflict, or that need a command.
-func (r *reactFlags) check(cmd *cobra.Command, argv []string) error {
+// validate rejects flags that conflict, or that need a command.
+func (r *reactFlags) validate(cmd *cobra.Command, argv []string) error {
 	f := cmd.Flags()
 	chosen := 0
 	for _, name := range []string{"skip", "restart", "queue"} {

@@ -63,8 +63,8 @@ func isList(a *cli.App, args, paths []string) bool {
 	return len(paths) > 1 || hasPattern(a, args, paths)
 }
 
-// below omits the roots of the subtrees.
-func below(visits iter.Seq2[ops.Visit, error]) iter.Seq2[ops.Visit, error] {
+// withoutRoots omits the roots of the subtrees.
+func withoutRoots(visits iter.Seq2[ops.Visit, error]) iter.Seq2[ops.Visit, error] {
 	return func(yield func(ops.Visit, error) bool) {
 		for v, err := range visits {
 			if (v.Depth > 0 || err != nil) && !yield(v, err) {
@@ -74,7 +74,7 @@ func below(visits iter.Seq2[ops.Visit, error]) iter.Seq2[ops.Visit, error] {
 	}
 }
 
-// childrenOrLeaf is [below], except that a root without children stands for itself, as a file does for ls(1).
+// childrenOrLeaf is [withoutRoots], except that a root without children stands for itself, as a file does for ls(1).
 func childrenOrLeaf(visits iter.Seq2[ops.Visit, error]) iter.Seq2[ops.Visit, error] {
 	return func(yield func(ops.Visit, error) bool) {
 		var root *ops.Visit // until a child of it comes

@@ -78,7 +78,7 @@ and # begins a comment.`,
 			if err != nil {
 				return err
 			}
-			return a.Print(applied(steps, results))
+			return a.Print(transactionView(steps, results))
 		},
 	}
 }
@@ -171,8 +171,8 @@ func parseStep(a *cli.App, words []string) (wire.MultiOp, error) {
 	return op, nil
 }
 
-// applied shows the paths of created znodes to people, and everything to programs.
-func applied(steps []step, results []wire.MultiResult) render.View {
+// transactionView shows the paths of created znodes to people, and everything to programs.
+func transactionView(steps []step, results []wire.MultiResult) render.View {
 	var created []step
 	for i, r := range results {
 		if i >= len(steps) {

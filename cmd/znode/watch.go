@@ -72,7 +72,7 @@ reached, the status is 75.`,
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.Reads(spec.Pattern.OneOrMore(), spec.Program, spec.Walks, spec.Exits(exit.BadData)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			paths, argv, err := w.check(cmd, args)
+			paths, argv, err := w.parseAndValidate(cmd, args)
 			if err != nil {
 				return err
 			}
@@ -106,8 +106,8 @@ reached, the status is 75.`,
 	return cmd
 }
 
-// check parses the arguments and rejects flags that conflict.
-func (w *watchFlags) check(cmd *cobra.Command, args []string) (paths, argv []string, err error) {
+// parseAndValidate parses the arguments and rejects flags that conflict.
+func (w *watchFlags) parseAndValidate(cmd *cobra.Command, args []string) (paths, argv []string, err error) {
 	f := cmd.Flags()
 	if paths, argv, err = cli.CutAtDash(cmd, args); err != nil {
 		return nil, nil, err
@@ -120,7 +120,7 @@ func (w *watchFlags) check(cmd *cobra.Command, args []string) (paths, argv []str
 	case w.limits.Count < 0:
 		return nil, nil, cli.UsageErrorf(cmd, "--count: a number is negative")
 	}
-	if err := w.react.check(cmd, argv); err != nil {
+	if err := w.react.validate(cmd, argv); err != nil {
 		return nil, nil, err
 	}
 	if w.until != "" {
@@ -234,7 +234,7 @@ func runWatch(a *cli.App, cmd *cobra.Command, w watchFlags, argv []string) error
 		changed.Save = feed.SaveTo(watcher, func(s *watch.State) error { return cli.WriteError("state", w.state, file.Save(s)) })
 	}
 	if argv == nil {
-		return w.ended(cmd, a.Print(changes(a, w.each(changed.Batches(ctx)), w.values)))
+		return w.timeoutOr(cmd, a.Print(changes(a, w.each(changed.Batches(ctx)), w.values)))
 	}
 	t, err := a.Target(ctx)
 	if err != nil {
@@ -244,13 +244,13 @@ func runWatch(a *cli.App, cmd *cobra.Command, w watchFlags, argv []string) error
 	w.react.Command = reaction(a, t, argv, w.diff)
 	code, err := changed.Run(ctx, w.react.Options)
 	if err != nil {
-		return w.ended(cmd, err)
+		return w.timeoutOr(cmd, err)
 	}
 	return cli.Exit(code)
 }
 
-// ended returns the timeout as the error if that ended the watch.
-func (w *watchFlags) ended(cmd *cobra.Command, err error) error {
+// timeoutOr returns the timeout as the error if that ended the watch.
+func (w *watchFlags) timeoutOr(cmd *cobra.Command, err error) error {
 	if errors.Is(err, watch.ErrNotYet) {
 		return &cli.Failure{Op: cli.CommandName(cmd), Path: w.paths[0], Err: err}
 	}

@@ -56,8 +56,8 @@ func changeOf(e watch.Event, values, diff bool) change {
 	return c
 }
 
-// note says in a few words what is particular about an event.
-func (c change) note() string {
+// remark says in a few words what is particular about an event.
+func (c change) remark() string {
 	switch {
 	case c.Event == string(watch.Gap):
 		return "single steps may be missing since " + c.Since.Local().Format(time.TimeOnly)
@@ -100,7 +100,7 @@ func changes(a *cli.App, events func(func(change, error) bool), values bool) ren
 			}
 			return render.Hex(c.Zxid)
 		}, Wide: true},
-		{Name: "note", Cell: func(c change) any { return c.note() }},
+		{Name: "note", Cell: func(c change) any { return c.remark() }},
 	}
 	if values {
 		columns = append(columns, render.Column[change]{Name: "value", Cell: func(c change) any {

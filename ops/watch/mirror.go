@@ -112,19 +112,19 @@ func (w *Watcher) read(ctx context.Context, paths []string, whole bool) ([]readR
 
 // apply converts notices into events.
 func (w *Watcher) apply(ctx context.Context) ([]Event, error) {
-	heard := make(map[string]ops.Notice, len(w.batch))
+	byPath := make(map[string]ops.Notice, len(w.batch))
 	paths := make([]string, len(w.batch))
 	for i, n := range w.batch {
-		paths[i], heard[n.Path] = n.Path, n
+		paths[i], byPath[n.Path] = n.Path, n
 	}
 	reads, err := w.read(ctx, paths, false)
 	if err != nil {
 		return nil, err
 	}
-	d := &difference{Watcher: w, notices: heard, gone: make(map[string]bool), pending: make(map[string]bool)}
+	d := &difference{Watcher: w, notices: byPath, gone: make(map[string]bool), pending: make(map[string]bool)}
 	w.deferred = nil
 	for _, s := range d.compareAll(reads) {
-		n := heard[s.path]
+		n := byPath[s.path]
 		n.Path = s.path
 		w.deferred = append(w.deferred, n)
 	}

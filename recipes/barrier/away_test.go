@@ -26,7 +26,7 @@ func mustSucceed(t *testing.T, errs ...error) {
 func expire(t *testing.T, c *ops.Conn) {
 	t.Helper()
 	clustertest.Until(t, "the client knows", func() bool { // the client may reconnect in between
-		mustSucceed(t, c.Ticket().End(t.Context()))
+		mustSucceed(t, c.SessionHandle().End(t.Context()))
 		return c.Err() != nil
 	})
 }

@@ -93,8 +93,8 @@ func (m *Member) awaitEnd(ctx context.Context) error {
 		}
 		return false, nil, m.deleteReady(ctx, parent)
 	})
-	if running && errors.Is(err, recipes.ErrWaited) {
-		return recipes.WithText(recipes.ErrWaited, "a round of others is under way")
+	if running && errors.Is(err, recipes.ErrWaitTimeout) {
+		return recipes.WithText(recipes.ErrWaitTimeout, "a round of others is under way")
 	}
 	return err
 }

@@ -33,7 +33,7 @@ func startWorkers(t *testing.T, servers string, tries int, scripts ...string) *a
 		q := open(t, c, queue.Kazoo)
 		wg.Go(func() {
 			err := q.Work(ctx, runner.Command{Argv: []string{"sh", "-c", script}, NoGuard: true}, queue.WorkOptions{
-				Tries: tries, Pause: time.Millisecond, Tell: func(line string) {
+				Tries: tries, Pause: time.Millisecond, OnMessage: func(line string) {
 					if strings.Contains(line, "this worker backs off") {
 						backedOff.Add(1)
 					}

@@ -29,7 +29,7 @@ func Layouts() []string {
 	return []string{string(Kazoo), string(KazooQueue), string(Curator), string(CuratorDelay), string(Plain)}
 }
 
-func (l Layout) check() error {
+func (l Layout) validate() error {
 	if !slices.Contains(Layouts(), string(l)) {
 		return refuse(ErrOptions, "there is no layout %q; there are %s", string(l), strings.Join(Layouts(), ", "))
 	}

@@ -40,7 +40,7 @@ type Place struct {
 // Open returns a queue. It sends no request.
 func Open(c *ops.Conn, at Place) (*Queue, error) {
 	l := cmp.Or(at.Layout, Kazoo)
-	if err := l.check(); err != nil {
+	if err := l.validate(); err != nil {
 		return nil, err
 	}
 	if err := ops.CheckPath(at.Path); err != nil {

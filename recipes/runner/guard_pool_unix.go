@@ -96,7 +96,7 @@ func (p *guardPool) start() (*guardProcess, error) {
 	}
 	var ticket []byte
 	if p.conn != nil {
-		if ticket, err = json.Marshal(p.conn.Ticket()); err != nil { //nolint:gosec // only the guard reads it
+		if ticket, err = json.Marshal(p.conn.SessionHandle()); err != nil { //nolint:gosec // only the guard reads it
 			return nil, err
 		}
 	}

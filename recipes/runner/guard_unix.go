@@ -23,7 +23,7 @@ var _ = reexec.Register(guardRole, closeDeadOwnersSession)
 // closeDeadOwnersSession is all that is left for a guard to do when it reaches main.
 func closeDeadOwnersSession() int {
 	signal.Ignore(syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGQUIT)
-	var ticket ops.Ticket
+	var ticket ops.SessionHandle
 	if json.Unmarshal([]byte(guard.TicketToClose), &ticket) != nil {
 		return 1
 	}

@@ -102,7 +102,7 @@ func (r *run) nextLeaseCheck() time.Duration {
 		return wait
 	}
 	c := r.session.Conn()
-	if left := c.DoubtAfter() - c.Elapsed(); !r.suspended {
+	if left := c.SuspectAfter() - c.Elapsed(); !r.suspended {
 		return min(wait, left)
 	}
 	return min(wait, slowPoll)
@@ -114,7 +114,7 @@ func (r *run) maintainLease() {
 	}
 	if r.maySuspend() {
 		c := r.session.Conn()
-		r.setSuspended(c.Elapsed() >= c.DoubtAfter())
+		r.setSuspended(c.Elapsed() >= c.SuspectAfter())
 	}
 }
 
