@@ -60,8 +60,8 @@ type Command struct {
 	// Interrupted, if set, is called when Run forwards a signal that asks the command to end. The
 	// command may then exit with 0 although its work is not done.
 	Interrupted func(syscall.Signal)
-	// OnGuardKilled, if set, is called after Run has ended a job whose guard was killed, just
-	// before it returns ErrGuardKilled.
+	// OnGuardKilled, if set, is called when this job and all others whose guard was killed have
+	// ended, just before Run returns ErrGuardKilled.
 	OnGuardKilled func()
 
 	// OnMessage, if set, gets messages for the user.

@@ -22,9 +22,10 @@ type guardPool struct {
 	files func() ([2]*os.File, error) // stdout and stderr of its guards
 
 	// These are protected by pools.mu.
-	idle  []*guardProcess
-	busy  int
-	ended bool // the session
+	idle     []*guardProcess
+	busy     int
+	ended    bool // the session
+	orphaned int  // jobs whose guard was killed
 }
 
 var pools = struct {
@@ -133,9 +134,30 @@ func (p *guardPool) giveBack(g *guardProcess) {
 // discard stops a guard that has ended or still has children. The session keeps a guard.
 func (p *guardPool) discard(g *guardProcess) {
 	g.stop()
+	p.replaceGuard()
+}
+
+// replaceGuard ends the loan of a guard that is stopped.
+func (p *guardPool) replaceGuard() {
 	p.giveBack(nil)
 	if p.conn != nil && p.conn.Err() == nil {
 		_ = Guard(p.conn) // the next job reports a failure
+	}
+}
+
+// addOrphaned counts the jobs whose guard was killed. While there is one, the pipe lacks its byte, so that
+// no other guard closes the session if this program is killed too. The caller has a loan.
+func (p *guardPool) addOrphaned(n int) {
+	pools.mu.Lock()
+	defer pools.mu.Unlock()
+	before := p.orphaned
+	p.orphaned += n
+	switch files, _ := p.files(); {
+	case p.conn == nil:
+	case before == 0:
+		_, _ = files[1].Read(make([]byte, 1)) // guards read it only after this program's death
+	case p.orphaned == 0:
+		_, _ = files[0].Write([]byte{0}) // without it, the session expires
 	}
 }
 

@@ -94,9 +94,10 @@ func (r *run) maintainTerminal() {
 	case r.commandGroup() != r.group && r.tty.owner() == r.group:
 		// The keys would reach nobody. timeout(1) leads a group of its own; after setsid(1), this
 		// program must pass them on.
-		r.takeTerminalBack()
-		if r.giveTerminal() {
-			r.signal(syscall.SIGCONT)
+		if r.tty.passOn(r.commandGroup()) {
+			r.signalGroup(syscall.SIGCONT)
+		} else {
+			r.takeTerminalBack()
 		}
 	case !r.suspended && stuckInVfork(r.first):
 		r.handleCtrlZ()

@@ -32,6 +32,7 @@ func Run(ctx context.Context, c Command, lease Lease) (Outcome, error) {
 	r.speaker.finish()
 	if r.guardKilled {
 		if r.OnGuardKilled != nil {
+			awaitOtherOrphans()
 			r.OnGuardKilled()
 		}
 		err = ErrGuardKilled

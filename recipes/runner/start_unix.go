@@ -8,7 +8,9 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
+	"time"
 
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/runner/internal/ending"
@@ -118,13 +120,25 @@ func (r *run) launchHere(job guard.Job) (err error) {
 	return err
 }
 
+// endingOrphans counts the jobs that only this program can end, because their guard was killed.
+var endingOrphans atomic.Int32
+
+// awaitOtherOrphans returns when this program may die without leaving a job behind.
+func awaitOtherOrphans() {
+	for endingOrphans.Load() > 0 {
+		time.Sleep(minRenewal)
+	}
+}
+
 // endOrphans ends a job whose guard was killed. A job knows the guard only as its parent, so the
 // signal may have been meant for this program; and nothing would end the job if that followed.
 func (r *run) endOrphans() {
-	r.warn("%v: stopping the command", ErrGuardKilled)
 	r.guardKilled = true
-	r.pool.discard(r.guard)
+	r.pool.addOrphaned(1)
+	endingOrphans.Add(1)
+	r.guard.stop()
 	r.guard = nil
+	r.warn("%v: stopping the command", ErrGuardKilled)
 	r.adoption.begin(r.group)
 	group, rules, lease := r.group, r.rules(), r.leaseTimes()
 	r.supervisor = superviseHere(r.adoption, func(s *guard.Supervisor) { s.EndOrphans(group, rules, lease) })
@@ -134,6 +148,10 @@ func (r *run) endOrphans() {
 // would count as part of that job.
 func (r *run) releaseGuard() {
 	switch {
+	case r.guardKilled:
+		r.pool.addOrphaned(-1)
+		r.pool.replaceGuard()
+		endingOrphans.Add(-1)
 	case r.guard == nil:
 		forgetChild(r.first)
 	case r.childless:

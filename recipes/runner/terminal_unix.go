@@ -120,13 +120,25 @@ func (t *terminal) takeBack(jobGroups ...int) {
 	if !slices.Contains(jobGroups, owner) && owner != 0 && syscall.Kill(-owner, 0) != syscall.ESRCH {
 		return
 	}
-	// SIGTTOU stops a background program that changes the terminal, unless the program ignores it.
-	dispositions.Lock()
-	defer dispositions.Unlock()
-	signal.Ignore(syscall.SIGTTOU)
-	defer signal.Reset(syscall.SIGTTOU)
+	defer allowChangesInBackground()()
 	if t.set(unix.Getpgrp()) == nil {
 		_ = unix.IoctlSetTermios(int(t.file.Fd()), setModes, t.modes) // if this fails, the user can reset the terminal
+	}
+}
+
+// passOn moves the terminal from one group of the job to another, and reports whether that is in its session.
+func (t *terminal) passOn(group int) bool {
+	defer allowChangesInBackground()()
+	return t.set(group) == nil
+}
+
+// allowChangesInBackground ignores SIGTTOU, which stops a background program that changes the terminal.
+func allowChangesInBackground() (restore func()) {
+	dispositions.Lock()
+	signal.Ignore(syscall.SIGTTOU)
+	return func() {
+		signal.Reset(syscall.SIGTTOU)
+		dispositions.Unlock()
 	}
 }
 

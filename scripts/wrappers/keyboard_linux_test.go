@@ -51,10 +51,10 @@ func TestCtrlCEndsTheCallingScript(t *testing.T) {
 	}
 }
 
-// keysReachTheJob reports whether the terminal's foreground group has a process. It has none for a
+// keysReachTheJob reports whether the terminal's foreground group has a living process. It has none for a
 // moment after the command has left its group.
 func (s *scene) keysReachTheJob(wrapper string) bool {
-	return wrapper == "" || s.bash(`kill -0 -- -$(ps -o tpgid= -p `+strconv.Itoa(s.terminal.Cmd.Process.Pid)+` | tr -d ' ')`).Run() == nil
+	return wrapper == "" || s.bash(`pgrep -r S,R,D -g $(ps -o tpgid= -p `+strconv.Itoa(s.terminal.Cmd.Process.Pid)+`)`).Run() == nil
 }
 
 // TestCtrlZ: where nothing is held, the shell gets its prompt back, and fg continues the job with its terminal.
@@ -85,5 +85,20 @@ func TestCtrlZ(t *testing.T) {
 			s.terminal.Send("a line\r")
 			s.terminal.Expect("got a line")
 		})
+	}
+}
+
+// TestInteractiveShellsKeepTheirStatus: they leave the command's group, and give it the terminal back.
+func TestInteractiveShellsKeepTheirStatus(t *testing.T) {
+	servers := ensemble(t)
+	t.Parallel()
+	for _, shell := range []string{"dash", "bash --norc"} {
+		s := newScene(t, servers)
+		s.terminal = ptytest.Start(t, s.bash("PS1='ready> ' TERM=dumb zooctl lock run $P -- "+shell+"; exit $?"))
+		s.terminal.Expect("ready> ")
+		s.terminal.Send("exit 3\r")
+		if status := s.terminal.Ends(); status != 3 {
+			t.Errorf("%s: status %d", shell, status)
+		}
 	}
 }

@@ -1,14 +1,5 @@
-// Package ending decides which processes of a job get which signal, and when the job is over. It
-// makes no system calls and reads no clock: its caller says what has happened, and does what
-// [Machine.Step] returns. All times are read from one monotonic clock, on which 0 means never.
-//
-//  1. A job is its command, the first process, and all descendants.
-//  2. To end a job, each process gets SIGTERM once, and SIGKILL after the grace or at the end of
-//     the lease. The end of the first process shortens nothing.
-//  3. A signal for the job goes to all its processes. The same signal within a second is the same
-//     request; a later SIGTERM or SIGINT kills. When the first process has ended, the rest have the grace.
-//  4. When the command ends by itself, daemons live on. Processes that are still in its group have
-//     the grace to finish, and are then ended by rule 2. [Leftovers] changes that.
+//go:build unix
+
 package ending
 
 import (
@@ -61,6 +52,9 @@ const (
 type Send struct {
 	Signal syscall.Signal
 	To     Target
+	// Final marks the SIGTERM that SIGKILL will follow. The jobs of a nested zooctl must have it too, even
+	// if that one is a worker, which would let them finish.
+	Final bool
 }
 
 // Notice is a decision that the holder must hear of.
@@ -141,13 +135,19 @@ func (m *Machine) End(now time.Duration) {
 
 func (m *Machine) terminate(killAt time.Duration) {
 	m.stage, m.due = terminating, killAt
-	m.send(syscall.SIGTERM, m.mustEnd)
+	m.step.Sends = append(m.step.Sends, Send{Signal: syscall.SIGTERM, To: m.mustEnd, Final: true})
+}
+
+// EnclosingJobEnds sends SIGTERM because a job around this one is ended. That one keeps the time.
+func (m *Machine) EnclosingJobEnds() {
+	m.request = syscall.SIGTERM
+	m.step.Sends = append(m.step.Sends, Send{Signal: syscall.SIGTERM, To: Everyone, Final: true})
 }
 
 // Signal handles a signal that the holder has received, by rule 3.
 func (m *Machine) Signal(now time.Duration, s syscall.Signal) {
 	if !AsksToEnd(s) {
-		m.send(s, Everyone)
+		m.send(s, targetOf(s))
 		return
 	}
 	if m.forwardedWithin(now, s, SameRequest) {
@@ -165,11 +165,19 @@ func (m *Machine) Signal(now time.Duration, s syscall.Signal) {
 	case m.firstEnded, m.stage >= terminating && s == syscall.SIGTERM:
 		m.End(now)
 	default:
-		m.send(s, Everyone)
+		m.send(s, targetOf(s))
 		if s != syscall.SIGHUP && m.request != syscall.SIGTERM {
 			m.request = s
 		}
 	}
+}
+
+// targetOf keeps daemons from signals that mean something only to the command: they would die of a reload.
+func targetOf(s syscall.Signal) Target {
+	if s == syscall.SIGHUP || (!AsksToEnd(s) && s != syscall.SIGSTOP && s != syscall.SIGCONT) {
+		return Group
+	}
+	return Everyone
 }
 
 func (m *Machine) forwardedWithin(now time.Duration, s syscall.Signal, span time.Duration) bool {
@@ -201,7 +209,7 @@ func (m *Machine) FirstEnded(now time.Duration, diedOf syscall.Signal) {
 
 // terminateUnreached spares processes that may be cleaning up after the request, and ends those that it has missed.
 func (m *Machine) terminateUnreached() {
-	if _, ok := m.forwarded[m.request]; !ok { // a terminal signals only the group
+	if _, ok := m.forwarded[m.request]; !ok || m.request == syscall.SIGHUP { // a terminal, too, signals only the group
 		m.send(syscall.SIGTERM, Daemons)
 	}
 	if m.request == syscall.SIGHUP {
@@ -295,6 +303,8 @@ func (m *Machine) nextTime() (next time.Duration) {
 	return next
 }
 
-func (m *Machine) send(s syscall.Signal, to Target) { m.step.Sends = append(m.step.Sends, Send{s, to}) }
+func (m *Machine) send(s syscall.Signal, to Target) {
+	m.step.Sends = append(m.step.Sends, Send{Signal: s, To: to})
+}
 
 func (m *Machine) notice(n Notice) { m.step.Notices = append(m.step.Notices, n) }

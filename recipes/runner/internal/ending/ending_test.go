@@ -1,3 +1,5 @@
+//go:build unix
+
 package ending
 
 import (
@@ -187,12 +189,12 @@ func TestEndings(t *testing.T) {
 			"1 TERM daemon; 11 TERM deaf; 21 KILL deaf; 21 over",
 		},
 		"a reload ends nothing": {
-			world{events: []event{{s, hangup}}, all: []*process{{name: "nginx", cleanup: -1, ends: 3 * s}, {name: "daemon", daemon: true, cleanup: -1}}},
-			"1 HUP nginx; 1 HUP daemon; 3 over",
+			world{events: []event{{s, hangup}}, all: []*process{{name: "nginx", cleanup: -1, ends: 3 * s}, daemon()}},
+			"1 HUP nginx; 3 over",
 		},
 		"a hangup ends daemons": {
 			world{events: []event{{s, hangup}}, all: script(&process{name: "daemon", daemon: true, cleanup: -1})},
-			"1 HUP sh; 1 HUP daemon; 11 TERM daemon; 21 KILL daemon; 21 over",
+			"1 HUP sh; 1 TERM daemon; 21 KILL daemon; 21 over",
 		},
 		"a last writer may finish": {
 			world{all: finished(&process{name: "tee", ends: 9 * s}, daemon())},

@@ -21,9 +21,22 @@ type Process struct {
 
 	ignored uint64 // a bit for each signal
 	ended   bool   // a zombie without threads
-	isGuard bool   // of another zooctl that the job runs. It must live to close that one's session
-	nested  bool   // below such a guard
+	helper  helper
+	nested  bool // below the guard of another zooctl
 }
+
+// helper is a process of another zooctl that the job runs. It must outlive the job to free that one's locks,
+// and then ends by itself. So it gets no signal, and is not waited for.
+type helper int
+
+const (
+	noHelper helper = iota
+	nestedGuard
+	scriptHolder // the background process of 'lock hold' and its like
+)
+
+// enclosingEnd tells a nested guard that the job around it is ended. The guards of releases ignore it.
+const enclosingEnd = syscall.SIGALRM
 
 // identity stays unique when the system gives a process id out again.
 type identity struct {
@@ -42,6 +55,7 @@ type family struct {
 	first, group int
 	roots        func() []int        // nil in a guard
 	status       *syscall.WaitStatus // of the first process, once it has ended
+	leader       int                 // the dead leader of group, while it is not reaped
 	childless    bool                // this is a guard, and has no child left
 
 	terminated, refused map[identity]bool
@@ -70,6 +84,7 @@ func (f *family) reap() (changes []syscall.WaitStatus) {
 			if pid == f.first && f.status == nil {
 				if changes = append(changes, status); !status.Stopped() {
 					f.status = &status
+					f.reapLeader()
 				}
 			}
 			if pid <= 0 || err != nil {
@@ -79,6 +94,13 @@ func (f *family) reap() (changes []syscall.WaitStatus) {
 		}
 	}
 	return changes
+}
+
+func (f *family) reapLeader() {
+	if f.leader > 0 {
+		reapClone(f.leader)
+		f.leader = 0
+	}
 }
 
 // inGroup reports whether p is in the command's group. A command such as timeout or setsid makes one of its own.
@@ -91,11 +113,11 @@ func (f *family) left() ending.Left {
 		return ending.Left{}
 	}
 	var left ending.Left
-	var zombies, guards bool
+	var zombies, helpers bool
 	for _, p := range f.members() {
 		switch {
-		case p.isGuard:
-			guards = true
+		case p.helper != noHelper:
+			helpers = true
 		case p.ended && p.Parent != os.Getpid(): // a child counts until it is reaped
 			zombies = zombies || f.inGroup(p)
 		default:
@@ -103,19 +125,27 @@ func (f *family) left() ending.Left {
 			left.Group = left.Group || f.inGroup(p)
 		}
 	}
-	if !zombies && (groupExists(f.group) || groupExists(f.first)) {
+	if !zombies && len(f.liveGroups()) > 0 {
 		left.Group = true
 	}
 	hasChild := adoptsOrphans && f.roots == nil
-	left.Any = left.Any || left.Group || (hasChild && !guards)
+	left.Any = left.Any || left.Group || (hasChild && !helpers)
 	return left
+}
+
+// liveGroups returns those of the command's groups that have a process. Their leaders are gone when the
+// first process is, so a process with such an id is a stranger that has got it since.
+func (f *family) liveGroups() []int {
+	return slices.DeleteFunc([]int{f.group, f.first}, func(id int) bool {
+		return !groupExists(id) || (adoptsOrphans && f.status != nil && syscall.Kill(id, 0) != syscall.ESRCH)
+	})
 }
 
 func groupExists(id int) bool { return id > 1 && syscall.Kill(-id, 0) != syscall.ESRCH }
 
 // living returns the processes of a target, parents before their children.
 func (f *family) living(to ending.Target) []Process {
-	return slices.DeleteFunc(f.members(), func(p Process) bool { return p.ended || p.isGuard || !f.selects(to, p) })
+	return slices.DeleteFunc(f.members(), func(p Process) bool { return p.ended || p.helper != noHelper || !f.selects(to, p) })
 }
 
 func (f *family) selects(to ending.Target, p Process) bool {
@@ -146,7 +176,8 @@ func (f *family) signal(send ending.Send) (refused []string) {
 	if f.terminated == nil {
 		f.terminated, f.refused = map[identity]bool{}, map[identity]bool{}
 	}
-	targets, wholeGroups := f.targets(send)
+	members := f.members()
+	targets, wholeGroups := f.targets(send, members)
 	for _, p := range targets {
 		if syscall.Kill(p.PID, 0) == syscall.EPERM && isFatal(send.Signal) && !f.refused[p.identity()] {
 			f.refused[p.identity()] = true
@@ -164,23 +195,28 @@ func (f *family) signal(send ending.Send) (refused []string) {
 			deliver(pid, send.Signal)
 		}
 	}
+	for _, p := range members {
+		if p.helper == nestedGuard && !p.nested && send.Final && send.To == ending.Everyone {
+			_ = syscall.Kill(p.PID, enclosingEnd) // it may have ended
+		}
+	}
 	return refused
 }
 
 func isFatal(s syscall.Signal) bool { return s == syscall.SIGKILL || ending.AsksToEnd(s) }
 
 // targets returns the processes that are to get a signal, and the groups that have no others.
-func (f *family) targets(send ending.Send) (targets []Process, wholeGroups map[int]bool) {
+func (f *family) targets(send ending.Send, members []Process) (targets []Process, wholeGroups map[int]bool) {
 	wholeGroups = map[int]bool{f.group: true, f.first: true}
 	var spared []int
 	passedOn := send.Signal != syscall.SIGKILL && send.Signal != syscall.SIGSTOP && send.Signal != syscall.SIGCONT
-	for _, p := range f.members() {
+	for _, p := range members {
 		if p.PID == p.Group {
 			wholeGroups[p.Group] = true
 		}
 		switch {
 		case p.ended:
-		case p.isGuard, !f.selects(send.To, p), p.nested && passedOn, // by the zooctl that runs it
+		case p.helper != noHelper, !f.selects(send.To, p), p.nested && passedOn, // by the zooctl that runs it
 			send.Signal == syscall.SIGTERM && f.terminated[p.identity()]:
 			spared = append(spared, p.Group)
 		default:

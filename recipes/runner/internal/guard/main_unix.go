@@ -67,7 +67,7 @@ func serve(owner int) (ticket string) {
 		}
 	}()
 	relaySignals(owner)
-	s := NewSupervisor(requests, func(r Report) { _ = link.Send(&r) }, nil) // the reader notices the owner's death
+	s := NewSupervisor(requests, reporter(link), nil)
 	for r := range requests {
 		switch r.Kind {
 		case KeepTicket:
@@ -82,6 +82,23 @@ func serve(owner int) (ticket string) {
 		}
 	}
 	return ticket
+}
+
+// reporter returns a function that sends reports and never waits: an owner that is stopped reads none, and
+// its job must still be ended. If many are waiting, it drops those of which a job can cause any number.
+func reporter(link *Link) func(Report) {
+	waiting := make(chan Report, 128)
+	go func() { // ends with this process
+		for r := range waiting {
+			_ = link.Send(&r) // the reader of requests notices the owner's death
+		}
+	}()
+	return func(r Report) {
+		repeats := r.Kind == Unsignalled || (r.Kind == Changed && r.Status.Stopped())
+		if !repeats || len(waiting) < cap(waiting)/2 {
+			waiting <- r
+		}
+	}
 }
 
 // relaySignals passes signals on to the owner, for a job that signals its parent. One that the owner

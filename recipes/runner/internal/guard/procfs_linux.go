@@ -2,6 +2,7 @@ package guard
 
 import (
 	"os"
+	"slices"
 	"strconv"
 	"sync"
 	"syscall"
@@ -37,18 +38,20 @@ func (f *family) members() (all []Process) {
 			if !exists {
 				continue
 			}
-			p.nested, p.isGuard = next.nested, isGuard(p)
+			p.nested, p.helper = next.nested, helperOf(p)
 			all = append(all, p)
 			for _, pid := range children(p.PID) {
-				queue = append(queue, found{pid, p.nested || p.isGuard})
+				queue = append(queue, found{pid, p.nested || p.helper == nestedGuard})
 			}
 		}
 		if len(seen) == before {
 			break
 		}
 	}
-	if len(all) == 0 && groupExists(f.group) { // there may be no /proc
-		return []Process{wholeGroup(f.group)}
+	if !hasProc() {
+		for _, id := range f.liveGroups() {
+			all = append(all, wholeGroup(id))
+		}
 	}
 	return all
 }
@@ -63,6 +66,21 @@ func (f *family) rootsBy(children func(int) []int) []int {
 // guardName is the name of a guard's process. It lacks "zooctl", so that the guard is left to end the
 // job after 'pkill -9 zooctl'.
 const guardName = "guard"
+
+// holderVariable is in the environment of a scriptHolder, also of those of releases.
+const holderVariable = "ZOOCTL_CHILD=background"
+
+func helperOf(p Process) helper {
+	switch {
+	case p.PID != p.Group: // both lead a group
+		return noHelper
+	case isGuard(p):
+		return nestedGuard
+	case slices.Contains(Environ(p.PID), holderVariable):
+		return scriptHolder
+	}
+	return noHelper
+}
 
 func isGuard(p Process) bool {
 	line := readProc(p.PID, "cmdline")
@@ -97,7 +115,7 @@ func listedChildren(pid int) (children []int) {
 func scannedChildren() func(pid int) []int {
 	children := map[int][]int{}
 	for _, pid := range numbersIn("/proc") {
-		if p, exists := Inspect(pid); exists {
+		if p, ok := parseStat(readProc(pid, "stat")); ok {
 			children[p.Parent] = append(children[p.Parent], pid)
 		}
 	}
@@ -145,8 +163,17 @@ func parseStat(text []byte) (p Process, ok bool) {
 // Environ returns the environment with which a process has started, or nothing.
 func Environ(pid int) []string { return splitAt(readProc(pid, "environ"), 0) }
 
+// hasProc reports whether /proc is mounted, and for the process ids of this program's namespace.
+var hasProc = sync.OnceValue(func() bool {
+	self, _ := os.Readlink("/proc/self")
+	return self == strconv.Itoa(os.Getpid())
+})
+
 // readProc returns a file about a process, or nothing.
 func readProc(pid int, name string) []byte {
+	if !hasProc() {
+		return nil
+	}
 	text, _ := os.ReadFile("/proc/" + strconv.Itoa(pid) + "/" + name) // the process may have ended
 	return text
 }

@@ -3,6 +3,7 @@
 package guard
 
 import (
+	"cmp"
 	"os"
 	"os/signal"
 	"slices"
@@ -24,6 +25,7 @@ type Supervisor struct {
 	report   func(Report)
 	roots    func() []int
 	sigchld  chan os.Signal
+	enclosed chan os.Signal // gets enclosingEnd, in a guard
 }
 
 // NewSupervisor returns a supervisor. Outside a guard, roots returns those children of this process
@@ -31,6 +33,10 @@ type Supervisor struct {
 func NewSupervisor(requests <-chan Request, report func(Report), roots func() []int) *Supervisor {
 	s := &Supervisor{requests: requests, report: report, roots: roots, sigchld: make(chan os.Signal, 1)}
 	signal.Notify(s.sigchld, syscall.SIGCHLD)
+	if s.inGuard() {
+		s.enclosed = make(chan os.Signal, 1)
+		signal.Notify(s.enclosed, enclosingEnd)
+	}
 	return s
 }
 
@@ -42,14 +48,18 @@ func (s *Supervisor) inGuard() bool { return s.roots == nil }
 // Run starts a job, and returns when it is over. The goroutine must be locked to its thread: Linux
 // sends the parent-death signal when the thread that forked ends (golang.org/issue/27505).
 func (s *Supervisor) Run(job Job, lease ending.Lease) {
-	first, group, err := s.start(job)
+	for range len(s.enclosed) { // it was meant for an earlier job
+		<-s.enclosed
+	}
+	f := &family{roots: s.roots}
+	err := s.start(job, f)
 	if err != nil {
 		errno, _ := err.(syscall.Errno) //nolint:errorlint // system calls return it bare
 		s.report(Report{Kind: Failed, Errno: errno})
 		return
 	}
-	s.report(Report{Kind: Started, First: first, Group: group})
-	s.supervise(&family{first: first, group: group, roots: s.roots}, ending.New(job.Rules, lease))
+	s.report(Report{Kind: Started, First: f.first, Group: f.group})
+	s.supervise(f, ending.New(job.Rules, lease))
 }
 
 // EndOrphans ends a job whose guard was killed. Its status is lost with the guard.
@@ -60,7 +70,7 @@ func (s *Supervisor) EndOrphans(group int, rules ending.Rules, lease ending.Leas
 	s.supervise(&family{group: group, roots: s.roots, status: new(syscall.WaitStatus(syscall.SIGKILL))}, m)
 }
 
-func (s *Supervisor) start(job Job) (first, group int, err error) {
+func (s *Supervisor) start(job Job, f *family) (err error) {
 	attr := &syscall.ProcAttr{Dir: job.Dir, Env: job.Env, Sys: &syscall.SysProcAttr{Setpgid: true}}
 	for _, fd := range job.Files[:3] {
 		attr.Files = append(attr.Files, uintptr(fd))
@@ -72,18 +82,18 @@ func (s *Supervisor) start(job Job) (first, group int, err error) {
 	if s.inGuard() {
 		defer closeAll(job.Files)
 		if slices.Contains(job.Files, -1) {
-			return 0, 0, syscall.EMFILE
+			return syscall.EMFILE
 		}
 		dieWithParent(attr.Sys, syscall.SIGTERM) // the owner does the rest
-		var joined func()
-		attr.Sys.Pgid, joined = leaderlessGroup()
-		defer joined()
+		f.leader = deadLeader()
+		attr.Sys.Pgid = f.leader
 	}
-	first, err = syscall.ForkExec(job.Path, job.Argv, attr)
-	if group = attr.Sys.Pgid; group == 0 {
-		group = first
+	f.first, err = syscall.ForkExec(job.Path, job.Argv, attr)
+	f.group = cmp.Or(f.leader, f.first)
+	if err != nil || !job.Terminal { // an interactive shell leaves the group, and returns the terminal to it at its end
+		f.reapLeader()
 	}
-	return first, group, err
+	return err
 }
 
 func closeAll(fds []int) {
@@ -122,6 +132,8 @@ func (s *Supervisor) supervise(f *family, m *ending.Machine) {
 				requests, r.Kind = nil, End
 			}
 			apply(m, r)
+		case <-s.enclosed:
+			m.EnclosingJobEnds()
 		case <-s.sigchld:
 		case <-timer.C:
 		}

@@ -1,7 +1,6 @@
 package guard
 
 import (
-	"runtime"
 	"syscall"
 	"time"
 	"unsafe"
@@ -31,37 +30,33 @@ func becomeGuard() {
 // dieWithParent makes the kernel send s to the first process when its parent dies.
 func dieWithParent(attr *syscall.SysProcAttr, s syscall.Signal) { attr.Pdeathsig = s }
 
-// leaderlessGroup returns a new process group for a job to join, or 0. The leader of a group cannot start
-// a session: setsid(1) would fork, and return before its command has ended. So the leader is a process
-// that exits at once; joined reaps it.
-func leaderlessGroup() (group int, joined func()) {
+// deadLeader returns the id of a new process group for a job to join, or 0. The leader of a group cannot start
+// a session: setsid(1) would fork, and return before its command has ended. So the leader is a process that
+// exits at once. It keeps the group in existence until reapClone.
+func deadLeader() int {
 	leader := forkAndExit()
-	if leader <= 0 {
-		return 0, func() {}
+	if leader > 0 && syscall.Setpgid(leader, leader) != nil {
+		reapClone(leader)
+		return 0
 	}
-	if syscall.Setpgid(leader, leader) == nil {
-		group = leader
-	}
-	return group, func() {
-		for {
-			if _, err := syscall.Wait4(leader, nil, 0, nil); err != syscall.EINTR {
-				return
-			}
+	return leader
+}
+
+func reapClone(pid int) {
+	for {
+		if _, err := syscall.Wait4(pid, nil, syscall.WALL, nil); err != syscall.EINTR {
+			return
 		}
 	}
 }
 
-// forkAndExit returns a child that exits at once, or 0. The child has none of Go's other threads, so
-// it must not enter the runtime.
+// forkAndExit returns a child that exits at once, or 0. It sends no SIGCHLD, which hides it from
+// an ordinary wait. The child has none of Go's other threads, so it must not enter the runtime.
 //
 //go:nosplit
 //go:norace
 func forkAndExit() int {
-	flags, stack := uintptr(syscall.SIGCHLD), uintptr(0)
-	if runtime.GOARCH == "s390x" {
-		flags, stack = stack, flags
-	}
-	pid, _, errno := syscall.RawSyscall6(syscall.SYS_CLONE, flags, stack, 0, 0, 0, 0)
+	pid, _, errno := syscall.RawSyscall6(syscall.SYS_CLONE, 0, 0, 0, 0, 0, 0)
 	if errno != 0 {
 		return 0
 	}

@@ -26,8 +26,10 @@ func becomeGuard() {}
 
 func dieWithParent(*syscall.SysProcAttr, syscall.Signal) {}
 
-// leaderlessGroup returns 0: the command leads its group, which keeps it from leaving that.
-func leaderlessGroup() (group int, joined func()) { return 0, func() {} }
+// deadLeader returns 0: the command leads its group, which keeps it from leaving that.
+func deadLeader() int { return 0 }
+
+func reapClone(int) {}
 
 func (f *family) members() []Process {
 	if !groupExists(f.group) {
