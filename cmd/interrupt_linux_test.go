@@ -31,7 +31,7 @@ func TestCtrlCReachesOnlyTheForeground(t *testing.T) {
 				{"ls / --auth digest", "secret: "},
 				{"set /app/config -", reads}, {"create /new -", reads}, {"txn", reads},
 				{"queue push /queue -", reads}, {"queue push /queue --lines", reads},
-				{"pool submit /pool -", reads}, {"pool submit /pool --lines", reads},
+				{"pool submit /pool -", reads}, {"pool submit /pool --lines", reads}, {"pool submit /pool --json", reads},
 				{"watch /app --initial", "created"}, {"wait /never", ""}, {"barrier wait /barrier", ""}, {"queue pop /queue -w 1h", ""},
 				{"lock run /lock -- true", "in line behind"},
 				{"lock run /other -- sh -c 'echo $ZOOCTL_LOCK_PATH runs; exec sleep 600'", "/other runs"},

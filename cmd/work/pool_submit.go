@@ -122,7 +122,7 @@ func (s *submission) submit(ctx context.Context, a *cli.App, cmd *cobra.Command,
 	case len(args) > 1 || ((s.many.many() || s.json) && len(args) > 0 && args[0] != "-"):
 		return nil, cli.UsageErrorf(cmd, "too many arguments: want one task, or tasks from stdin")
 	case s.json:
-		list, err := s.fromJSON(a.In)
+		list, err := s.fromJSON(a.Input())
 		if err != nil {
 			return nil, err
 		}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
+	"github.com/zooctl/zooctl/internal/pattern"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/watch"
 )
@@ -26,11 +27,14 @@ func newWait(a *cli.App) *cobra.Command {
 Without flags it waits until the znodes exist. With --stable the conditions must hold for a
 while. With -w it gives up after that time, and exits with 75.
 
---children takes a comparison: '>=3', '=0', '<10'.`,
+--children takes a comparison: '>=3', '=0', '<10'.
+
+A pattern such as '/workers/*' needs a znode that matches, and all that match must meet the
+conditions. With --gone, wait returns when none matches.`,
 		Example: `  zooctl wait /app/ready /app/config -w 60s
   zooctl wait /app/workers --children '>=3' --stable 5s`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Reads(spec.Znode.OneOrMore()),
+		Annotations: spec.Reads(spec.Pattern.OneOrMore()),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			f := cmd.Flags()
 			if f.Changed("children") && strings.IndexAny(kn, "=!<>") != 0 {
@@ -78,6 +82,10 @@ func runWait(a *cli.App, cmd *cobra.Command, opts watch.WaitOptions) error {
 		return err
 	}
 	wait := spec.WaitOf(cmd)
+	if opts.Paths, opts.Patterns, err = splitPatterns(ctx, opened, opts.Paths); err != nil {
+		_ = opened.Close() // the session expires anyway
+		return err
+	}
 	opts.Once = wait.Once()
 	ctx, cancel := ops.Within(ctx, a.WaitLeft(wait.Limit), context.DeadlineExceeded)
 	defer cancel()
@@ -88,4 +96,23 @@ func runWait(a *cli.App, cmd *cobra.Command, opts watch.WaitOptions) error {
 		}
 		return dial(ctx, seen)
 	}, opts)
+}
+
+// splitPatterns tells paths from patterns. As everywhere, a znode with that very name wins.
+func splitPatterns(ctx context.Context, conn *ops.Conn, args []string) (paths, patterns []string, err error) {
+	for _, arg := range args {
+		_, malformed := pattern.ParsePath(arg)
+		isPath := !pattern.HasMeta(arg) || malformed != nil
+		if !isPath {
+			if _, isPath, err = conn.Exists(ctx, arg); err != nil {
+				return nil, nil, err
+			}
+		}
+		if isPath {
+			paths = append(paths, arg)
+		} else {
+			patterns = append(patterns, arg)
+		}
+	}
+	return paths, patterns, nil
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"os/exec"
 	"slices"
 	"strings"
 
@@ -119,6 +120,9 @@ func (w *watchFlags) parseAndValidate(cmd *cobra.Command, args []string) (paths,
 		return nil, nil, cli.UsageErrorf(cmd, "--state names no file")
 	case w.limits.Count < 0:
 		return nil, nil, cli.UsageErrorf(cmd, "--count: a number is negative")
+	}
+	if i := slices.IndexFunc(paths, isProgramName); i > 0 && argv == nil && strings.HasPrefix(paths[0], "/") {
+		return nil, nil, cli.UsageErrorf(cmd, "%s is a program: put -- before a command, or give the absolute path of the znode", paths[i])
 	}
 	if err := w.react.validate(cmd, argv); err != nil {
 		return nil, nil, err
@@ -272,4 +276,10 @@ func (w *watchFlags) each(batches iter.Seq2[[]watch.Event, error]) iter.Seq2[cha
 			}
 		}
 	}
+}
+
+// isProgramName reports whether a relative path of a znode is also a command of this machine.
+func isProgramName(arg string) bool {
+	_, err := exec.LookPath(arg)
+	return err == nil && !strings.HasPrefix(arg, "/")
 }

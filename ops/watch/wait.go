@@ -16,8 +16,10 @@ var ErrNotYet = errors.New("condition not met")
 // WaitOptions are the conditions of a wait. Every path must fulfil all of them at the same time.
 type WaitOptions struct {
 	Paths []string
-	Gone  bool // the znode must not exist; otherwise it must exist
-	All   []Condition
+	// Patterns must each match a znode, and all matches must fulfil the conditions. With Gone, none may match.
+	Patterns []string
+	Gone     bool // the znode must not exist; otherwise it must exist
+	All      []Condition
 	// Stable is the time for which the conditions must be fulfilled without interruption. A gap, in which they
 	// may not have been, is an interruption.
 	Stable time.Duration
@@ -36,16 +38,14 @@ func Wait(ctx context.Context, dial Dial, opts WaitOptions) error {
 	for _, c := range opts.All {
 		values = values || c.Valued()
 	}
-	w, err := Open(ctx, dial, Options{Paths: opts.Paths, Values: values, OnMessage: callback.Or(opts.OnMessage, opts.Tell)})
+	w, err := Open(ctx, dial, Options{Paths: opts.Paths, Patterns: opts.Patterns, Values: values, OnMessage: callback.Or(opts.OnMessage, opts.Tell)})
 	if err != nil {
 		return opts.timeoutError(ctx, err, "")
 	}
 	defer w.Close()
-	now := make(map[string]*Znode, len(opts.Paths))
-	for _, p := range opts.Paths {
-		if z, ok := w.Get(p); ok {
-			now[p] = &z
-		}
+	now, err := opts.initialState(w)
+	if err != nil {
+		return err
 	}
 	var since time.Time // start of the time in which the conditions are fulfilled; otherwise zero
 	judge := func(broken bool) string {
@@ -70,7 +70,7 @@ func Wait(ctx context.Context, dial Dial, opts WaitOptions) error {
 			return opts.timeoutError(ctx, err, missing)
 		}
 		for _, e := range events { // check every event, because a condition may be fulfilled only briefly
-			if err := applyEvent(now, e); err != nil {
+			if err := opts.applyEvent(now, e); err != nil {
 				return err
 			}
 			if missing = judge(e.Coalesced || e.Kind == Gap); missing == "" && opts.Stable == 0 {
@@ -94,24 +94,63 @@ func (o WaitOptions) next(ctx context.Context, w *Watcher, since time.Time) ([]E
 	return events, err
 }
 
+// waitState is what a wait knows of its znodes.
+type waitState struct {
+	paths    map[string]*Znode // nil for one that does not exist
+	patterns []*patternState
+}
+
+func (o WaitOptions) initialState(w *Watcher) (*waitState, error) {
+	now := &waitState{paths: make(map[string]*Znode)}
+	for _, p := range o.Paths {
+		now.paths[p] = nil
+	}
+	for _, text := range o.Patterns {
+		now.patterns = append(now.patterns, newPatternState(text))
+	}
+	for path := range w.Denied() {
+		if w.selection.reports(Event{Kind: Denied, Path: path}) { // it may hide a match
+			return nil, &ops.Error{Op: "wait", Path: path, Err: ops.ErrNoAuth}
+		}
+	}
+	for z := range w.All() {
+		o.update(now, z.Path, &z)
+	}
+	return now, nil
+}
+
+func (o WaitOptions) update(now *waitState, path string, z *Znode) {
+	if _, wanted := now.paths[path]; wanted {
+		now.paths[path] = z
+	}
+	for _, p := range now.patterns {
+		p.update(path, z, o.All)
+	}
+}
+
 // applyEvent updates the known state of the znodes with an event.
-func applyEvent(now map[string]*Znode, e Event) error {
+func (o WaitOptions) applyEvent(now *waitState, e Event) error {
 	switch e.Kind {
 	case Gap:
 	case Denied:
 		return &ops.Error{Op: "wait", Path: e.Path, Err: ops.ErrNoAuth}
 	case Deleted:
-		delete(now, e.Path)
+		o.update(now, e.Path, nil)
 	default:
-		now[e.Path] = &Znode{e.Path, e.Stat, e.Data}
+		o.update(now, e.Path, &Znode{e.Path, e.Stat, e.Data})
 	}
 	return nil
 }
 
 // unmetConditions describes the conditions that are not fulfilled; "" for none.
-func (o WaitOptions) unmetConditions(now map[string]*Znode) string {
+func (o WaitOptions) unmetConditions(now *waitState) string {
+	for _, p := range now.patterns {
+		if missing := p.unmet(o.Gone); missing != "" {
+			return missing
+		}
+	}
 	for _, p := range o.Paths {
-		z := now[p]
+		z := now.paths[p]
 		switch {
 		case o.Gone && z != nil:
 			return p + " is there"

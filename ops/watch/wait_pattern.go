@@ -1,0 +1,49 @@
+package watch
+
+import (
+	"fmt"
+	"slices"
+)
+
+// patternState is how the znodes that match a pattern of a wait stand.
+type patternState struct {
+	text      string
+	selection selection
+	matches   map[string]bool
+	failing   map[string]Condition // the first condition that a match does not fulfil
+}
+
+func newPatternState(text string) *patternState {
+	s, _ := newSelection(&Options{Patterns: []string{text}}) // Open has refused a malformed pattern
+	return &patternState{text, s, make(map[string]bool), make(map[string]Condition)}
+}
+
+// update records the state of a znode, which is nil if it does not exist.
+func (p *patternState) update(path string, z *Znode, conditions []Condition) {
+	delete(p.matches, path)
+	delete(p.failing, path)
+	if z == nil || !p.selection.reports(Event{Path: path}) {
+		return
+	}
+	p.matches[path] = true
+	if i := slices.IndexFunc(conditions, func(c Condition) bool { return !c.holds(*z, "") }); i >= 0 {
+		p.failing[path] = conditions[i]
+	}
+}
+
+// unmet describes one reason why the wait goes on; "" if there is none.
+func (p *patternState) unmet(gone bool) string {
+	if gone {
+		for path := range p.matches {
+			return path + " is there"
+		}
+		return ""
+	}
+	if len(p.matches) == 0 {
+		return "no znode matches " + p.text
+	}
+	for path, c := range p.failing {
+		return fmt.Sprintf("%s does not have %s", path, c)
+	}
+	return ""
+}
