@@ -108,8 +108,9 @@ func (w *writer) Flush() error {
 // resume is called. The library would erase by the width that the window had before a resize.
 func (w *writer) eraseLine(row int) {
 	w.CursorUp(row)
-	w.WriteRawStr("\r")
+	w.WriteRawStr("\r ") // tmux would save an erase from the top left corner in its scrollback
 	w.ConsoleWriter.EraseDown()
+	w.WriteRawStr("\r")
 	_ = w.ConsoleWriter.Flush() // a closed terminal ends the next read
 	w.ConsoleWriter = &discard{}
 }
