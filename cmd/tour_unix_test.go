@@ -118,6 +118,7 @@ queue peek /queue
 queue pop /queue --all
 queue work /queue --until-empty -- true
 queue dead /queue
+queue clear /queue -y
 pool init /pool
 pool submit /pool task --id first
 pool ls /pool
