@@ -24,7 +24,7 @@ func (w *WaitFlag) Flag(cmd *cobra.Command) {
 
 // pointToWait tells a user of flock, whose --timeout limits the wait, that it has another meaning here.
 func pointToWait(a *App, cmd *cobra.Command) {
-	if cmd.Flags().Changed("timeout") && spec.Waits(cmd) && !spec.WaitOf(cmd).Given && !cmd.Flags().Changed("try") && a.timeout > 0 {
+	if cmd.Flags().Changed("timeout") && spec.Waits(cmd) && !spec.WaitOf(cmd).Given && !cmd.Flags().Changed("try") {
 		a.Notice(fmt.Sprintf("--timeout does not limit a wait; to give up after %v, use -w %[1]v", time.Duration(a.timeout)))
 	}
 }

@@ -29,6 +29,9 @@ func (a *App) RunsCommand(cmd *cobra.Command, most int, run func(cmd *cobra.Comm
 			if argv != nil {
 				return UsageErrorf(cmd, "-c and a command after -- exclude each other")
 			}
+			if len(paths) > 1 { // as in 'lock run /l su app -c LINE', which would run LINE as the caller
+				return UsageErrorf(cmd, "-c takes one PATH; if %q begins the command, put -- before it", paths[1])
+			}
 			argv = []string{cmp.Or(a.Shell.Getenv("SHELL"), "/bin/sh"), "-c", line.Value.String()}
 		}
 		wanted := "PATH"
@@ -38,6 +41,8 @@ func (a *App) RunsCommand(cmd *cobra.Command, most int, run func(cmd *cobra.Comm
 		switch {
 		case err != nil:
 			return err
+		case argv == nil && len(paths) > 1:
+			return UsageErrorf(cmd, "a command is missing: put -- before it, as in %s -- CMD [ARG…]", wanted)
 		case argv == nil:
 			return UsageErrorf(cmd, "a command is missing: want %s -- CMD [ARG…]", wanted)
 		case len(paths) == 0, len(paths) > most:

@@ -3,6 +3,7 @@
 package runner
 
 import (
+	"os"
 	"sync/atomic"
 	"syscall"
 	"time"
@@ -18,6 +19,7 @@ func (r *run) mayStop() bool { return r.JobControl && !r.IgnoreSignals && leased
 // stopWithJob handles SIGTSTP for this program, and returns when it continues.
 func (r *run) stopWithJob() {
 	if !r.mayStop() {
+		continuePipeline()
 		r.message("not stopped: a stopped command would lose its lock")
 		return
 	}
@@ -26,6 +28,15 @@ func (r *run) stopWithJob() {
 	stopSelf()
 	r.returnTerminal()
 	r.signalGroup(syscall.SIGCONT)
+}
+
+// continuePipeline undoes Ctrl-Z for the other programs of this one's pipeline. They would block the job, and
+// the shell shows no prompt while this program runs. If a calling script has stopped too, it does.
+func continuePipeline() {
+	own := unix.Getpgrp()
+	if parents, err := unix.Getpgid(os.Getppid()); err == nil && parents != own {
+		_ = syscall.Kill(-own, syscall.SIGCONT) // the group exists
+	}
 }
 
 // signalGroup signals the command's group as a terminal does, and at once. Through the supervisor, a stop

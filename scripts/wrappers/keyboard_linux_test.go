@@ -102,3 +102,18 @@ func TestInteractiveShellsKeepTheirStatus(t *testing.T) {
 		}
 	}
 }
+
+// TestCtrlZDoesNotBlockAHoldersPipeline: the holder goes on, so its reader must, too.
+func TestCtrlZDoesNotBlockAHoldersPipeline(t *testing.T) {
+	s := newScene(t, ensemble(t))
+	t.Parallel()
+	s.script("step", `echo begun; until [ -e finish ]; do sleep 0.1; done; echo ended`)
+	s.terminal = ptytest.Start(t, s.bash("PS1='ready> ' TERM=dumb exec bash --norc"))
+	s.terminal.Expect("ready> ")
+	s.terminal.Send("zooctl lock run $P -- ./step | cat\r")
+	s.terminal.Expect("begun")
+	s.terminal.Send("\x1a")
+	s.terminal.Expect("not stopped")
+	s.touch("finish")
+	s.terminal.Expect("ended")
+}
