@@ -46,7 +46,7 @@ func TestValuesForPeople(t *testing.T) {
 	w.Shows("\nplain   text\n")
 	w.Send("get /long\r")
 	w.Shows("\npaged: a line\n")
-	w.Send("help\r")
+	w.Send("help commands\r")
 	w.Shows("\npaged:   contexts")
 	file := filepath.Join(home, "exact")
 	w.Send("get /json > " + file + "\r")

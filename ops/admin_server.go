@@ -19,14 +19,14 @@ func AdminCommand(ctx context.Context, server string, port int, command string) 
 	if err != nil {
 		return nil, err
 	}
-	var told struct {
+	var answer struct {
 		Error any `json:"error"`
 	}
-	if err := json.Unmarshal(text, &told); err != nil {
+	if err := json.Unmarshal(text, &answer); err != nil {
 		return nil, fmt.Errorf("the answer at port %d is not that of an AdminServer: %w", port, err)
 	}
-	if told.Error != nil {
-		return nil, fmt.Errorf("the AdminServer answers: %v", told.Error)
+	if answer.Error != nil {
+		return nil, fmt.Errorf("the AdminServer answers: %v", answer.Error)
 	}
 	return text, nil
 }

@@ -351,7 +351,7 @@ func (c *Conn) awaitTransport(ctx context.Context) (*zkTransport, error) {
 }
 
 func (c *Conn) awaitFor(ctx context.Context, limit time.Duration) (*zkTransport, error) {
-	var late <-chan time.Time
+	var timeout <-chan time.Time
 	for {
 		c.mu.Lock()
 		s := c.live
@@ -367,14 +367,14 @@ func (c *Conn) awaitFor(ctx context.Context, limit time.Duration) (*zkTransport,
 		case fatalErr != nil:
 			return nil, ErrNoServer
 		}
-		if late == nil {
+		if timeout == nil {
 			t := time.NewTimer(limit)
 			defer t.Stop()
-			late = t.C
+			timeout = t.C
 		}
 		select {
 		case <-changed:
-		case <-late:
+		case <-timeout:
 			return nil, ErrConnLost
 		case <-ctx.Done():
 			return nil, ctx.Err()

@@ -129,7 +129,7 @@ func (f *serverSearch) run() *attempt {
 	for reported := false; ctx.Err() == nil; {
 		won, outlook := f.tryEachAddress()
 		switch outlook {
-		case hopeless:
+		case permanent:
 			c.giveUp()
 		case starting:
 			f.reportStarting()
@@ -181,13 +181,13 @@ type retryAdvice int
 const (
 	unclear  retryAdvice = iota
 	starting             // all refuse connections, or are unusable for another reason that may be temporary
-	hopeless
+	permanent
 )
 
 // tryEachAddress tries every address once. It returns the attempt that opened the session, or the outlook.
 func (f *serverSearch) tryEachAddress() (won *attempt, all retryAdvice) {
 	c := f.s.c
-	all = hopeless
+	all = permanent
 	for range c.cfg.Servers {
 		c.mu.Lock()
 		server := c.cfg.Servers[c.next%len(c.cfg.Servers)]
@@ -233,9 +233,9 @@ func (f *serverSearch) adviceForAddress(addr string) retryAdvice {
 	case f.pending[addr] != nil:
 		return unclear
 	case past.final:
-		return hopeless
+		return permanent
 	case past.refused > 1 && f.s.c.cfg.StartTimeout == 0:
-		return hopeless
+		return permanent
 	case past.refused == 1:
 		return unclear
 	}

@@ -53,10 +53,10 @@ and questions.`,
 			dir, interactive := a.Shell.Dir, a.Shell.Interactive
 			defer func() { a.Shell.Dir, a.Shell.Interactive = dir, interactive }()
 			a.Shell.Interactive = true
-			var late bytes.Buffer
+			var heldBack bytes.Buffer
 			terminal := screen.Terminal{In: a.In, Out: a.Out, Environ: os.Environ()}
-			err = screen.Run(cmd.Context(), terminal, func(w *screen.Window) screen.Page { return newPage(a, w, at, &late) })
-			_, _ = late.WriteTo(a.Err) // stderr may be closed
+			err = screen.Run(cmd.Context(), terminal, func(w *screen.Window) screen.Page { return newPage(a, w, at, &heldBack) })
+			_, _ = heldBack.WriteTo(a.Err) // stderr may be closed
 			return err
 		},
 	}

@@ -43,8 +43,8 @@ const (
 	help
 )
 
-func newPage(a *cli.App, w *screen.Window, at string, late *bytes.Buffer) *page {
-	p := &page{terminal: a.Nested(a.Streams()), window: w, state: a.PromptState(), root: newDir("/"), selected: at, outputAfterClose: late}
+func newPage(a *cli.App, w *screen.Window, at string, heldBack *bytes.Buffer) *page {
+	p := &page{terminal: a.Nested(a.Streams()), window: w, state: a.PromptState(), root: newDir("/"), selected: at, outputAfterClose: heldBack}
 	p.app = a.Nested(cli.Streams{In: cli.NoInput, Out: io.Discard, Err: &commandIO{page: p}})
 	p.follow(p.root)
 	p.reveal(at)

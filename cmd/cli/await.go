@@ -39,10 +39,10 @@ func (a *App) WaitLeft(wait time.Duration) time.Duration {
 }
 
 // Await runs f on a session of its own, and again on a new one if the session is lost. f waits at
-// path until its context ends, or tries once and fails with recipes.ErrBusy. late is the message
+// path until its context ends, or tries once and fails with recipes.ErrBusy. timeoutText is the message
 // of a timeout.
-func (a *App) Await(cmd *cobra.Command, w WaitFlag, path, late string, f func(ctx context.Context, conn *ops.Conn, try bool) error) error {
-	reason := errtext.New(recipes.ErrWaitTimeout, "%s", late)
+func (a *App) Await(cmd *cobra.Command, w WaitFlag, path, timeoutText string, f func(ctx context.Context, conn *ops.Conn, try bool) error) error {
+	reason := errtext.New(recipes.ErrWaitTimeout, "%s", timeoutText)
 	try := w.Time == 0 && cmd.Flags().Changed("wait")
 	err := a.WithSessionFor(cmd.Context(), time.Duration(w.Time), reason, func(ctx context.Context, conn *ops.Conn) error {
 		return TimeoutCause(ctx, f(ctx, conn, try))

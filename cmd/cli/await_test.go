@@ -10,13 +10,13 @@ import (
 
 // TestTimeoutCause: an error that the end of the wait has caused is reported as that. Others stay.
 func TestTimeoutCause(t *testing.T) {
-	late := errors.New("the lock did not become free in time")
+	timeout := errors.New("the lock did not become free in time")
 	ctx, end := context.WithCancelCause(t.Context())
 	if err := TimeoutCause(ctx, recipes.ErrBusy); err != recipes.ErrBusy {
 		t.Error(err)
 	}
-	end(late)
-	if err := TimeoutCause(ctx, context.Canceled); err != late {
+	end(timeout)
+	if err := TimeoutCause(ctx, context.Canceled); err != timeout {
 		t.Error(err)
 	}
 	if err := TimeoutCause(ctx, nil); err != nil {

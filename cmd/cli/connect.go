@@ -164,9 +164,9 @@ func doWithin(a *App, cmd *cobra.Command, timeout time.Duration, f func(ctx cont
 	defer cancel()
 	conn, err := a.Conn(ctx)
 	if err != nil {
-		return late(ctx, cmd, err)
+		return orTimeout(ctx, cmd, err)
 	}
-	return late(ctx, cmd, nameVersions(ctx, cmd, conn, f(ctx, conn)))
+	return orTimeout(ctx, cmd, nameVersions(ctx, cmd, conn, f(ctx, conn)))
 }
 
 // nameVersions adds the expected and the actual version to a BadVersion error. The server's reply has neither.
@@ -188,9 +188,9 @@ func (a *App) WithTimeout(ctx context.Context) (context.Context, context.CancelF
 	return ops.Within(ctx, time.Duration(a.timeout), failure.ErrTimedOut)
 }
 
-// late returns a timeout error if --timeout has ended ctx. An unknown outcome of a write
+// orTimeout returns a timeout error if --timeout has ended ctx. An unknown outcome of a write
 // takes precedence.
-func late(ctx context.Context, cmd *cobra.Command, err error) error {
+func orTimeout(ctx context.Context, cmd *cobra.Command, err error) error {
 	if err == nil || !errors.Is(context.Cause(ctx), failure.ErrTimedOut) || errors.Is(err, ops.ErrOutcomeUnknown) {
 		return err
 	}

@@ -43,7 +43,7 @@ func (a *App) CheckContext(cmd *cobra.Command, name string) (server string, err 
 	}
 	if err != nil {
 		a.Line.Target = line.Line.Target // for the hint
-		return "", late(ctx, cmd, err)
+		return "", orTimeout(ctx, cmd, err)
 	}
 	return conn.Server(), nil
 }

@@ -25,11 +25,11 @@ func (a *App) fromZkCli(root *cobra.Command, words []string) []string {
 	if !known {
 		return fromNamesake(root, words, at)
 	}
-	if form := zk.Form(); form != "" && a.CanPrompt() && !a.Shell.toldForms[form] {
-		if a.Shell.toldForms == nil {
-			a.Shell.toldForms = make(map[string]bool)
+	if form := zk.Form(); form != "" && a.CanPrompt() && !a.Shell.shownForms[form] {
+		if a.Shell.shownForms == nil {
+			a.Shell.shownForms = make(map[string]bool)
 		}
-		a.Shell.toldForms[form] = true
+		a.Shell.shownForms[form] = true
 		a.Notice(words[at] + " is a command of zkCli.sh; zooctl's own is '" + form + "'")
 	}
 	cmd, _, err := root.Find(zk.Ours())

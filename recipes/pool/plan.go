@@ -80,7 +80,7 @@ func (v *view) plan(most int) []*entry {
 
 // dropFinishedNeeds removes tasks that are done from the needs of others. It returns the tasks that need a
 // dead one.
-func (v *view) dropFinishedNeeds(ctx context.Context) (hopeless []*entry, err error) {
+func (v *view) dropFinishedNeeds(ctx context.Context) (unrunnable []*entry, err error) {
 	var blocked []*entry
 	unknown := make(map[string]bool)
 	for _, e := range v.line {
@@ -111,10 +111,10 @@ func (v *view) dropFinishedNeeds(ctx context.Context) (hopeless []*entry, err er
 			if states[need] == dead {
 				dying.deadNeed = need
 			}
-			hopeless = append(hopeless, &dying)
+			unrunnable = append(unrunnable, &dying)
 		}
 	}
-	return hopeless, nil
+	return unrunnable, nil
 }
 
 // isOpen reports whether the view contains a task, waiting or with a worker.

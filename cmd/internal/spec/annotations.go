@@ -35,6 +35,7 @@ var traitAnnotations = [...]struct {
 	{FiniteStream, "stream", "finite"},
 	{Evaluated, "answer", "evaluated"},
 	{NegativeNumbers, "numbers", "yes"},
+	{ReadsInput, "input", "stdin"},
 	{ShellOnly, "shell", "only"},
 	{Group, "group", "yes"},
 }

@@ -202,7 +202,7 @@ func (l *link) serve(nc net.Conn) {
 
 // sendLoop sends what flush leaves to it, and delays it if the link has a delay, until the connection breaks.
 func (l *link) sendLoop(nc net.Conn, gone <-chan struct{}) {
-	var late []delayedFrames // in order; at most one without a delay
+	var delayed []delayedFrames // in order; at most one without a delay
 	due := time.NewTimer(0)
 	defer due.Stop()
 	for {
@@ -214,22 +214,22 @@ func (l *link) sendLoop(nc net.Conn, gone <-chan struct{}) {
 		case <-l.wakeSender:
 		case <-due.C:
 		}
-		if p, ok := l.takeQueue(len(late) > 0); ok {
-			late = append(late, p)
+		if p, ok := l.takeQueue(len(delayed) > 0); ok {
+			delayed = append(delayed, p)
 		}
-		for len(late) > 0 && !time.Now().Before(late[0].due) {
-			if !l.deliver(nc, late[0]) {
+		for len(delayed) > 0 && !time.Now().Before(delayed[0].due) {
+			if !l.deliver(nc, delayed[0]) {
 				return
 			}
-			b := late[0].b
-			if late = late[1:]; len(late) == 0 {
+			b := delayed[0].b
+			if delayed = delayed[1:]; len(delayed) == 0 {
 				l.mu.Lock()
 				l.finishWrite(b)
 				l.mu.Unlock()
 			}
 		}
-		if len(late) > 0 {
-			due.Reset(time.Until(late[0].due))
+		if len(delayed) > 0 {
+			due.Reset(time.Until(delayed[0].due))
 		}
 	}
 }
