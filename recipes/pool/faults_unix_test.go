@@ -93,8 +93,11 @@ func TestEveryTaskIsDoneAlthoughAWorkerIsKilled(t *testing.T) {
 			t.Fatalf("%s: %v, %v", path, there, err)
 		}
 		go func() { // ends with the session
-			ev := <-events
-			if ev.Type == "deleted" {
+			for there && err == nil { // the dispatcher also sets a worker's folder, which uses up a watch
+				<-events
+				_, there, events, err = c.ExistsW(t.Context(), path)
+			}
+			if err == nil {
 				at <- time.Now()
 			}
 		}()
