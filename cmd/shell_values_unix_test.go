@@ -47,7 +47,7 @@ func TestValuesForPeople(t *testing.T) {
 	w.Send("get /long\r")
 	w.Shows("\npaged: a line\n")
 	w.Send("help commands\r")
-	w.Shows("\npaged:   contexts")
+	w.Shows("\npaged:   version")
 	file := filepath.Join(home, "exact")
 	w.Send("get /json > " + file + "\r")
 	w.Until("the file", func() bool { b, err := os.ReadFile(file); return err == nil && string(b) == `{"port":8080}` })
