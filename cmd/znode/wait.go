@@ -30,7 +30,8 @@ while. With -w it gives up after that time, and exits with 75.
 --children takes a comparison: '>=3', '=0', '<10'.
 
 A pattern such as '/workers/*' needs a znode that matches, and all that match must meet the
-conditions. With --gone, wait returns when none matches.`,
+conditions. With --gone, wait returns when none matches. A pattern also matches the znode
+of that very name, such as '/s/[::1]:8080'.`,
 		Example: `  zooctl wait /app/ready /app/config -w 60s
   zooctl wait /app/workers --children '>=3' --stable 5s`,
 		GroupID:     cli.GroupZnode,

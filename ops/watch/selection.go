@@ -65,6 +65,9 @@ func newSelection(opts *Options) (selection, error) {
 	for _, t := range s.targets {
 		opts.Paths = append(opts.Paths, t.top)
 	}
+	for _, text := range opts.Patterns { // "[::1]:8080" may be a name; it lies below the top of its pattern
+		s.targets = append(s.targets, target{top: text})
+	}
 	return s, nil
 }
 
