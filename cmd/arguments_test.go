@@ -66,8 +66,15 @@ func TestEveryCommandReadsContextsAndFilesAlike(t *testing.T) {
 				check("prod:/x", exit.Usage, "", cli.Ensemble{})
 			default:
 				check("prod:/x", exit.OK, "/x", cli.Ensemble{Context: "prod"})
-				check("stage:/x", exit.NotFound, "", cli.Ensemble{})
-				check("prod:x", exit.Usage, "", cli.Ensemble{})
+				check("prod:", exit.Usage, "", cli.Ensemble{})
+				for _, relative := range []string{"prod:x", "stage:", "127.0.0.1:1/x", "./prod:/x"} {
+					check(relative, exit.OK, relative, cli.Ensemble{})
+				}
+				if spec.OnlyReads(c) {
+					check("stage:/x", exit.OK, "stage:/x", cli.Ensemble{})
+				} else {
+					check("stage:/x", exit.NotFound, "", cli.Ensemble{})
+				}
 			}
 		}
 	})

@@ -73,24 +73,22 @@ func (l *lineArguments) resolve(kind spec.Kind, arg string) (string, error) {
 	return arg, nil
 }
 
-// chooseEnsemble turns the CONTEXT: or HOST:PORT before the znodes of a line into --context or --servers.
+// chooseEnsemble turns the CONTEXT: before the znodes of a line into --context.
 func (l *lineArguments) chooseEnsemble(cmd *cobra.Command, byFlag Ensemble) error {
 	i := slices.IndexFunc(l.ensembles, func(e Ensemble) bool { return e.Count() > 0 })
 	if i < 0 {
 		return nil
 	}
 	on := l.ensembles[i]
-	switch name := on.Context + on.Servers; {
+	switch name := on.Context; {
 	case spec.Of(cmd).Access == spec.AccessLocal, spec.Has(cmd, spec.ShellOnly):
-		return UsageErrorf(cmd, "this command takes a path without an ensemble: leave out %s", name)
+		return UsageErrorf(cmd, "this command takes a path without an ensemble: leave out %[1]s:, or type ./%[1]s:/PATH for the znode of that name", name)
 	case byFlag == on && !slices.ContainsFunc(l.ensembles, func(e Ensemble) bool { return e != on && e.Count() > 0 }):
 		return nil
 	case byFlag.Count() > 0, slices.ContainsFunc(l.ensembles, func(e Ensemble) bool { return e != on }):
-		return UsageErrorf(cmd, "this command works on one ensemble: put %s before every path, and name no other", name)
-	case on.Context != "":
-		return cmd.Flags().Set("context", on.Context)
+		return UsageErrorf(cmd, "this command works on one ensemble: put %[1]s: before every path and name no other, or type ./%[1]s:/PATH for the znode of that name", name)
 	}
-	return cmd.Flags().Set("servers", on.Servers)
+	return cmd.Flags().Set("context", on.Context)
 }
 
 // LocalPath replaces "~" at the start of a file's name by the home folder.

@@ -121,8 +121,12 @@ func (w *watchFlags) parseAndValidate(cmd *cobra.Command, args []string) (paths,
 	case w.limits.Count < 0:
 		return nil, nil, cli.UsageErrorf(cmd, "--count: a number is negative")
 	}
-	if i := slices.IndexFunc(paths, isProgramName); i > 0 && argv == nil && strings.HasPrefix(paths[0], "/") {
-		return nil, nil, cli.UsageErrorf(cmd, "%s is a program: put -- before a command, or give the absolute path of the znode", paths[i])
+	if word := commandAmong(paths); word != "" && argv == nil {
+		znode := "./" + word
+		if strings.Contains(word, "/") {
+			znode = "its absolute path"
+		}
+		return nil, nil, cli.UsageErrorf(cmd, "%s is a program: put -- before a command, or type %s for the znode", word, znode)
 	}
 	if err := w.react.validate(cmd, argv); err != nil {
 		return nil, nil, err
@@ -278,8 +282,15 @@ func (w *watchFlags) each(batches iter.Seq2[[]watch.Event, error]) iter.Seq2[cha
 	}
 }
 
-// isProgramName reports whether a relative path of a znode is also a command of this machine.
-func isProgramName(arg string) bool {
-	_, err := exec.LookPath(arg)
-	return err == nil && !strings.HasPrefix(arg, "/")
+// commandAmong returns the word that begins a command after absolute paths, or "". A lone word such as "test" is a
+// znode, even if a program has that name; a command has arguments, or is an executable file such as ./reload.sh.
+func commandAmong(args []string) string {
+	i := slices.IndexFunc(args, func(arg string) bool { return !strings.HasPrefix(arg, "/") })
+	if i < 1 || (i == len(args)-1 && !strings.Contains(args[i], "/")) {
+		return ""
+	}
+	if _, err := exec.LookPath(args[i]); err != nil {
+		return ""
+	}
+	return args[i]
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"path"
+	"slices"
 	"strings"
 
 	"github.com/zooctl/zooctl/cmd/config"
@@ -57,43 +58,52 @@ func Absolute(dir, arg string) string {
 	return dir
 }
 
-// Znode returns the path in arg, and the ensemble before it if there is one.
+// Znode returns the path in arg, and the context before it if there is one.
+//
+// HOST:PORT/PATH is a relative path here. Registries name znodes so, and a name must not lead a command out of a
+// read-only context, or its credentials to another host.
 func (r Reader) Znode(arg string) (string, target.Ensemble, error) {
-	var on target.Ensemble
-	prefix, path, found := CutEnsemble(arg)
+	prefix, path, _ := CutEnsemble(arg)
 	name, named := strings.CutSuffix(prefix, ":")
-	switch _, _, onDisk := r.Disk(arg); {
-	case onDisk && r.OnlyReads: // it fails with DiskHint, unless there is such a znode
-		path = arg
-	case onDisk:
-		return "", on, refuse(arg, "this command cannot work on a data directory", "")
-	case !found:
-		if err := r.checkRelative(arg); err != nil {
-			return "", on, err
-		}
-	case !named && r.Dir != "/": // registries name znodes HOST:PORT
-		path = arg
-	case !named:
-		on.Servers = prefix
-	case name != "":
-		if _, err := (&target.Resolver{Getenv: r.Getenv}).NamedEnsemble(name); err != nil {
-			return "", on, &failure.Failure{Op: "context", Path: name, Err: err, Hint: "'zooctl context ls' lists the contexts; " + asZnode(arg)}
-		}
-		on.Context = name
+	if _, _, onDisk := r.Disk(arg); onDisk || !named {
+		return r.withoutFinalSlash(arg), target.Ensemble{}, r.checkRelative(arg)
 	}
-	return r.withoutFinalSlash(path), on, nil
+	err := config.ErrNoContext
+	if name != "" {
+		_, err = (&target.Resolver{Getenv: r.Getenv}).NamedEnsemble(name)
+	}
+	switch {
+	case err == nil:
+		return r.withoutFinalSlash(path), target.Ensemble{Context: name}, nil
+	case r.OnlyReads && (name == "" || !r.mayBeContext(name)): // a mistyped context does no harm
+		return r.withoutFinalSlash(arg), target.Ensemble{}, nil
+	case name == "":
+		return "", target.Ensemble{}, refuse(arg, "the name of a context is missing", "")
+	}
+	return "", target.Ensemble{}, &failure.Failure{Op: "context", Path: name, Err: err, Hint: "'zooctl context ls' lists the contexts; " + asZnode(arg)}
 }
 
-// checkRelative refuses a relative path that is more likely another form.
+// checkRelative refuses a relative path that is surely meant as another form.
 func (r Reader) checkRelative(arg string) error {
-	name, rest, colon := strings.Cut(arg, ":")
+	dirs, _, onDisk := r.Disk(arg)
+	dir, _, _ := strings.Cut(dirs, ",")
+	name, endsWithColon := strings.CutSuffix(arg, ":")
+	file, marked := strings.CutPrefix(arg, "@")
 	switch {
-	case strings.HasPrefix(arg, "@") && exists(localpath.Expand(r.Getenv, arg[1:])):
+	case onDisk && !r.OnlyReads && (isSpelledAsFile(arg[len(diskPrefix):]) || (arg != diskPrefix && exists(dir))):
+		return refuse(arg, "this command cannot work on a data directory", "") // a read fails with DiskHint instead
+	case marked && isSpelledAsFile(file) && exists(localpath.Expand(r.Getenv, file)):
 		return refuse(arg, "that is a local file, and a znode belongs here", "")
-	case colon && name != "" && !strings.Contains(name, "/") && (rest == "" || r.isContext(name)):
-		return refuse(arg, "the path after a context begins with /", "type "+name+":/"+rest+"; ")
+	case endsWithColon && name != "" && !strings.Contains(name, "/") && r.isContext(name):
+		return refuse(arg, "the path after a context begins with /", "type "+name+":/; ")
 	}
 	return nil
+}
+
+// isSpelledAsFile reports whether name begins with /, ./, ../ or ~/.
+func isSpelledAsFile(name string) bool {
+	first, _, found := strings.Cut(name, "/")
+	return found && slices.Contains([]string{"", ".", "..", "~"}, first)
 }
 
 func refuse(arg, reason, advice string) error {
