@@ -9,11 +9,13 @@ import (
 
 // The children of barriers and latches.
 const (
-	BarrierReady  = "ready"  // its creation opens a double barrier
-	MeetingMissed = "missed" // the sequence numbers that the rounds of a meeting have skipped
-	LatchOpen     = "open"
-	LatchHit      = "h-" // the prefix of a hit
+	BarrierReady = "ready" // its creation opens a double barrier
+	LatchOpen    = "open"
+	LatchHit     = "h-" // the prefix of a hit
 )
+
+// MeetingMissedSuffix names the sibling of a meeting that has the sequence numbers that its rounds have skipped.
+const MeetingMissedSuffix = "-zooctl-missed"
 
 // HaltMark ends the value of a member of a double barrier that halts at the first failure.
 const HaltMark = "\nhalts"

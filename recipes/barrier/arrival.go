@@ -43,6 +43,10 @@ func (a arrival) size() int {
 	return int(n)
 }
 
+// admitsAll reports whether the process is of an earlier release or another library. Those take every process that
+// has arrived before the opening for a member of their round.
+func (a arrival) admitsAll() bool { return a.size() == 0 }
+
 // fits reports whether the process can be one of n members.
 func (a arrival) fits(n int) bool { return a.size() == 0 || a.size() == n }
 

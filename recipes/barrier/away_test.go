@@ -47,7 +47,7 @@ func TestProcessThatARoundHasSkippedWaitsForTheNext(t *testing.T) {
 	second, third := join(barrier.NewMeeting("/b", 2), clustertest.Dial(t, s)), join(barrier.NewMeeting("/b", 2), clustertest.Dial(t, s))
 	mustSucceed(t, <-second, <-third)
 	again := join(first, clustertest.Dial(t, s))
-	waiting(t, observer, "/b", 4) // the last round, the record of the gap, and the new znode
+	waiting(t, observer, "/b", 3) // the last round and the new znode
 	mustSucceed(t, <-join(barrier.NewMeeting("/b", 2), observer), <-again)
 }
 

@@ -32,7 +32,8 @@ type Options struct {
 }
 
 // Enter returns when n processes have entered the double barrier at path. The first n form a round.
-// Further ones wait until its last member has left, and count for the next round.
+// Further ones wait until its last member has left, and count for the next round. If a process of an earlier
+// release or of another library waits too, all that wait form the round.
 //
 // If ctx ends before, this process is not counted, and the error is the cause of ctx. If the session
 // is lost, Enter can be called again with another one. The error is [ErrOther] if processes at the path
@@ -118,9 +119,7 @@ func (m *Member) create(ctx context.Context) error {
 
 // members returns the names of the members, in the order in which they leave.
 func members(names []string) []string {
-	all := slices.DeleteFunc(slices.Clone(names), func(name string) bool {
-		return name == recipelayout.BarrierReady || name == recipelayout.MeetingMissed
-	})
+	all := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name == recipelayout.BarrierReady })
 	slices.Sort(all)
 	return all
 }

@@ -10,7 +10,7 @@ import (
 )
 
 // Close closes the gate at path: it creates the znode and missing parents. If the gate is closed
-// already, it does nothing. It fails with [ErrOther] if the znode holds locks.
+// already, it does nothing. It fails with [ErrOther] if the znode is that of a lock in use.
 func Close(ctx context.Context, c *ops.Conn, path string) error {
 	for {
 		_, err := c.Recipe(path).Create(ctx, path, nil, ops.CreateOptions{Parents: true})
@@ -20,7 +20,7 @@ func Close(ctx context.Context, c *ops.Conn, path string) error {
 		if !errors.Is(err, ops.ErrNodeExists) {
 			return err
 		}
-		locks, err := container.InUse(ctx, c, path)
+		locks, err := container.IsLock(ctx, c, path)
 		switch {
 		case locks:
 			return errOther(path, "locks are there, and the servers may delete their znode when they end, which would open the gate; use another path")
@@ -38,10 +38,11 @@ func Open(ctx context.Context, c *ops.Conn, path string) error {
 		if recipes.ShouldRetry(ctx, err) {
 			continue
 		}
-		if errors.Is(err, ops.ErrNoNode) {
-			return nil
+		if err != nil && !errors.Is(err, ops.ErrNoNode) {
+			return err
 		}
-		return err
+		deleteMissed(ctx, c, path)
+		return nil
 	}
 }
 

@@ -73,9 +73,11 @@ func retryWhileUnreachable(ctx context.Context, f func() error) error {
 	return ops.Retry(ctx, ops.Unanswered, f)
 }
 
-// haltingMembers returns the members of the round that halt, as their names by znode, and how many of them have
-// succeeded.
-func (m *Member) haltingMembers(ctx context.Context) (round map[string]string, done int, err error) {
+// readMembers returns the znodes of the members by name, and the last transaction whose member is in the round.
+//
+// A member of an earlier release may have arrived unseen by the one that opened the barrier. If it halts, it would take
+// the withdrawal of a surplus member for a death, so all are in. It stays until the verdict, so all members see it.
+func (m *Member) readMembers(ctx context.Context) (all map[string]ops.Found, admitted int64, err error) {
 	names, _, err := m.c.Children(ctx, m.path)
 	if err != nil {
 		return nil, 0, err
@@ -85,10 +87,25 @@ func (m *Member) haltingMembers(ctx context.Context) (round map[string]string, d
 		nodes = append(nodes, ops.Join(m.path, name))
 	}
 	found, err := m.c.ReadAll(ctx, nodes, ops.Want{Data: true})
-	round = make(map[string]string)
+	all, admitted = make(map[string]ops.Found), m.admitted
 	for i, f := range found {
-		if who, halts := strings.CutSuffix(string(f.Data), recipelayout.HaltMark); halts && f.Stat.Czxid <= m.admitted {
-			round[ops.Base(nodes[i])] = who
+		a := arrival{ops.Base(nodes[i]), f.Stat.Czxid}
+		all[a.name] = f
+		if a.admitsAll() && a.order < m.opened && strings.HasSuffix(string(f.Data), recipelayout.HaltMark) {
+			admitted = m.opened
+		}
+	}
+	return all, admitted, err
+}
+
+// haltingMembers returns the members of the round that halt, as their names by znode, and how many of them have
+// succeeded.
+func (m *Member) haltingMembers(ctx context.Context) (round map[string]string, done int, err error) {
+	all, admitted, err := m.readMembers(ctx)
+	round = make(map[string]string)
+	for name, f := range all {
+		if who, halts := strings.CutSuffix(string(f.Data), recipelayout.HaltMark); halts && f.Stat.Czxid <= admitted {
+			round[name] = who
 			done += int(min(f.Stat.Version, 1))
 		}
 	}

@@ -249,10 +249,12 @@ func (m *Meeting) letThrough(ctx context.Context, c *ops.Conn, waiting, round []
 	txn := append(admit(m.path, waiting, round), ops.SetOp(m.path, recipelayout.FormatMeeting(m.n, round[m.n-1].order), version))
 	if gaps := gapsBefore(round, last); len(gaps) > 0 {
 		record, err := m.recordGaps(ctx, c, gaps)
-		if err != nil {
+		if err == nil {
+			_, err = c.Recipe(m.path).Beside(missedPath(m.path)).Multi(ctx, append(txn, record))
+		}
+		if !errors.Is(err, ops.ErrNoAuth) { // a process needs no permission outside the barrier
 			return err
 		}
-		txn = append(txn, record)
 	}
 	_, err := c.Recipe(m.path).Multi(ctx, txn)
 	return err

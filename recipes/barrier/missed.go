@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/zooctl/zooctl/internal/recipelayout"
@@ -13,7 +14,9 @@ import (
 )
 
 // A process whose session has ended cannot tell from its sequence number whether it was counted: the rounds skip
-// the numbers of processes that had gone. So a round that skips numbers records them.
+// the numbers of processes that had gone. So a round that skips numbers records them. The record is a
+// sibling of the barrier: a child would count as a member of a double barrier and keep the path from being deleted,
+// and the releases refuse a value with more in it.
 
 // gap is the sequence numbers from first to last.
 type gap struct{ first, last int64 }
@@ -32,22 +35,50 @@ func gapsBefore(round []arrival, last int64) (gaps []gap) {
 	return gaps
 }
 
-func (m *Meeting) missedPath() string { return ops.Join(m.path, recipelayout.MeetingMissed) }
+func missedPath(path string) string { return path + recipelayout.MeetingMissedSuffix }
 
-// readGaps returns the recorded gaps, and whether there is a record.
-func (m *Meeting) readGaps(ctx context.Context, c *ops.Conn) (gaps []gap, exists bool, err error) {
-	data, _, err := c.Get(ctx, m.missedPath())
-	if errors.Is(err, ops.ErrNoNode) {
-		return nil, false, nil
-	}
-	for field := range strings.FieldsSeq(string(data)) {
+// parseMissed returns the gaps in a record, and the czxid of the barrier that they belong to.
+func parseMissed(data []byte) (created int64, gaps []gap, ok bool) {
+	head, rest, _ := strings.Cut(string(data), "\n")
+	created, err := strconv.ParseInt(head, 10, 64)
+	for field := range strings.FieldsSeq(rest) {
 		var g gap
 		if _, err := fmt.Sscanf(field, "%d-%d", &g.first, &g.last); err != nil {
-			return nil, true, errOther(m.path, "%s has other data", m.missedPath())
+			return 0, nil, false
 		}
 		gaps = append(gaps, g)
 	}
-	return gaps, true, err
+	return created, gaps, err == nil && len(gaps) > 0
+}
+
+// readGaps returns the recorded gaps, and whether there is a record.
+func (m *Meeting) readGaps(ctx context.Context, c *ops.Conn) (gaps []gap, exists bool, err error) {
+	data, _, err := c.Get(ctx, missedPath(m.path))
+	switch {
+	case errors.Is(err, ops.ErrNoNode):
+		return nil, false, nil
+	case err != nil:
+		return nil, false, err
+	}
+	created, gaps, ok := parseMissed(data)
+	switch {
+	case !ok:
+		return nil, true, errOther(m.path, "%s has other data", missedPath(m.path))
+	case created != m.created: // of a barrier that was deleted
+		return nil, true, nil
+	}
+	return gaps, true, nil
+}
+
+// deleteMissed deletes the record of a barrier that was deleted. One that remains does no harm, so errors do not count.
+func deleteMissed(ctx context.Context, c *ops.Conn, path string) {
+	data, stat, _ := c.Get(ctx, missedPath(path))
+	if _, _, ok := parseMissed(data); !ok {
+		return
+	}
+	if _, recreated, err := c.Exists(ctx, path); err == nil && !recreated {
+		_ = c.Delete(ctx, missedPath(path), stat.Version)
+	}
 }
 
 // recordGaps returns the operation that adds gaps to the record.
@@ -58,19 +89,22 @@ func (m *Meeting) recordGaps(ctx context.Context, c *ops.Conn, more []gap) (wire
 		gaps[extra].first = gaps[0].first
 		gaps = gaps[extra:]
 	}
-	var data []byte
+	data := fmt.Appendf(nil, "%d\n", m.created)
 	for _, g := range gaps {
 		data = fmt.Appendf(data, "%d-%d\n", g.first, g.last)
 	}
 	if exists {
-		return ops.SetOp(m.missedPath(), data, ops.Any), err
+		return ops.SetOp(missedPath(m.path), data, ops.Any), err
 	}
-	return ops.CreateOp(m.missedPath(), data, ops.CreateOptions{}), err
+	return ops.CreateOp(missedPath(m.path), data, ops.CreateOptions{}), err
 }
 
 // wasCounted reports whether a round has counted the znode of this process, which is gone and whose turn is over.
 func (m *Meeting) wasCounted(ctx context.Context, c *ops.Conn) (bool, error) {
 	gaps, _, err := m.readGaps(ctx, c)
+	if errors.Is(err, ops.ErrNoAuth) { // the rounds could not record their gaps either
+		err = nil
+	}
 	skipped := slices.ContainsFunc(gaps, func(g gap) bool { return g.first <= m.number && m.number <= g.last })
 	return err == nil && !skipped, err
 }

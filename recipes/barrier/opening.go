@@ -90,6 +90,11 @@ func (m *Member) readOpening(ctx context.Context, own ops.Stat, created bool) (o
 	}
 	verdict, admitted := parseReady(data, stat)
 	m.opened, m.admitted = stat.Czxid, admitted
+	if admitted < own.Czxid && own.Czxid < m.opened {
+		if _, admitted, err = m.readMembers(ctx); err != nil {
+			return false, false, nil, err
+		}
+	}
 	finished := verdict == succeeded && m.halts() // that takes all members of the round that halt
 	return true, own.Czxid <= admitted && !finished, nil, nil
 }
@@ -117,8 +122,12 @@ func (m *Member) open(ctx context.Context, change <-chan ops.Event) (<-chan ops.
 	if len(round) < m.n {
 		return change, nil
 	}
-	round = round[:m.n]
-	txn := append(admit(m.path, all, round), ops.CreateOp(m.readyPath(), readyData("", round[m.n-1].order), ops.CreateOptions{}))
+	var ready []byte
+	if !slices.ContainsFunc(round, arrival.admitsAll) {
+		round = round[:m.n]
+		ready = readyData("", round[m.n-1].order)
+	}
+	txn := append(admit(m.path, all, round), ops.CreateOp(m.readyPath(), ready, ops.CreateOptions{}))
 	// The version of the parent tells this ready znode from that of the round before: see deleteReady.
 	_, err = m.c.Recipe(m.path).Multi(ctx, append(txn, ops.SetOp(m.path, data, parent.Version)))
 	if errors.Is(err, ops.ErrNoAuth) { // a member needs no permission to write

@@ -207,3 +207,30 @@ func TestLostConnectionsAddNothingTwice(t *testing.T) {
 		t.Errorf("%d confirmed, %d unknown, but the sum is %d: %v", confirmed.Load(), unknown.Load(), sum, err)
 	}
 }
+
+func TestCounterNeedsOnlyThePermissionsOfItsWrite(t *testing.T) {
+	t.Parallel()
+	c, ctx := clustertest.Dial(t, clustertest.Start(t, 1)), t.Context()
+	for _, perms := range []string{"wa", "rwa"} {
+		path := "/" + perms
+		acl, parseErr := ops.ParseACL("world:anyone:" + perms)
+		_, createErr := c.Create(ctx, path+"/lock-0000000000", nil, ops.CreateOptions{Parents: true})
+		_, aclErr := c.SetACL(ctx, path, []ops.ACL{acl}, ops.Any)
+		if err := errors.Join(parseErr, createErr, aclErr, counter.New(c, path, counter.Text).Set(ctx, 2)); err != nil {
+			t.Errorf("%s: %v", perms, err)
+		}
+	}
+}
+
+func TestCounterInAZnodeThatOnceHadAChildGetsNone(t *testing.T) {
+	t.Parallel()
+	c, ctx := clustertest.Dial(t, clustertest.Start(t, 1)), t.Context()
+	_, err := c.Create(ctx, "/d/x", nil, ops.CreateOptions{Parents: true})
+	if err := errors.Join(err, c.Delete(ctx, "/d/x", ops.Any)); err != nil {
+		t.Fatal(err)
+	}
+	add(t, counter.New(c, "/d", counter.Text), 1, 1)
+	if err := c.Delete(ctx, "/d", ops.Any); err != nil {
+		t.Error(err)
+	}
+}

@@ -5,7 +5,6 @@ package container
 import (
 	"context"
 	"errors"
-	"fmt"
 
 	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
@@ -16,9 +15,10 @@ const maxReads = 100
 
 // search looks through a subtree.
 type search struct {
-	c     *ops.Conn
-	reads int
-	locks int // znodes of clients that it has found
+	c      *ops.Conn
+	reads  int
+	locks  int  // znodes of clients that it has found
+	direct bool // one of them is a child of the top
 }
 
 // mayVanish reports whether a znode has had children, and has none that will stay.
@@ -38,6 +38,7 @@ func (s *search) mayVanish(ctx context.Context, path string, top bool) (bool, er
 	for _, name := range names {
 		if _, _, isClient := recipelayout.Split(name); isClient {
 			s.locks++
+			s.direct = s.direct || top
 		} else if vanishes, err := s.mayVanish(ctx, ops.Join(path, name), false); !vanishes {
 			return false, err
 		}
@@ -45,32 +46,30 @@ func (s *search) mayVanish(ctx context.Context, path string, top bool) (bool, er
 	return true, nil
 }
 
-// InUse reports whether a znode holds locks that have clients, and nothing else.
-func InUse(ctx context.Context, c *ops.Conn, path string) (bool, error) {
+// IsLock reports whether a znode has clients of a lock as children, and no child that will stay.
+func IsLock(ctx context.Context, c *ops.Conn, path string) (bool, error) {
 	s := search{c: c}
 	vanishes, err := s.mayVanish(ctx, path, true)
-	return vanishes && s.locks > 0, err
+	return vanishes && s.direct, err
 }
 
-// Keep makes sure that the servers do not delete the znode with this stat. It sends no request for one that has never
-// had children.
+// Keep makes sure that the servers do not delete the znode with this stat, if it has nothing but locks in use below it
+// and the ACL allows a child. It sends no request for one without children.
 func Keep(ctx context.Context, c *ops.Conn, path string, stat ops.Stat) error {
-	if stat.Cversion == 0 || path == "/" {
+	if stat.NumChildren == 0 || path == "/" {
 		return nil
 	}
 	err := ops.Retry(ctx, ops.Unanswered, func() error {
 		s := search{c: c}
-		if vanishes, err := s.mayVanish(ctx, path, true); !vanishes {
+		if vanishes, err := s.mayVanish(ctx, path, true); !vanishes || s.locks == 0 {
 			return err
 		}
 		_, err := c.Recipe(path).Create(ctx, ops.Join(path, recipelayout.Keeper), nil, ops.CreateOptions{})
 		return err
 	})
 	switch {
-	case errors.Is(err, ops.ErrNodeExists):
+	case errors.Is(err, ops.ErrNodeExists), errors.Is(err, ops.ErrNoAuth):
 		return nil
-	case errors.Is(err, ops.ErrNoAuth):
-		return fmt.Errorf("%s may be the container of a lock, which the servers delete with its value, and only a child can keep it: %w", path, err)
 	case errors.Is(err, ops.ErrOutcomeUnknown): // that is not about the caller's write
 		return &ops.Error{Op: "create", Path: path, Err: ops.ErrConnLost}
 	}
