@@ -20,6 +20,9 @@ func (q *Queue) Clear(ctx context.Context) (deleted, kept int, err error) {
 	if err == nil {
 		err = q.checkLayout(ctx, len(n.entries))
 	}
+	if err == nil && len(n.entries) > 0 {
+		err = q.announceClear(ctx)
+	}
 	if err != nil {
 		return 0, 0, err
 	}
@@ -36,6 +39,26 @@ func (q *Queue) Clear(ctx context.Context) (deleted, kept int, err error) {
 		return nil
 	})
 	return int(gone.Load()), int(claimed.Load()), err
+}
+
+// announceClear writes to the folder of the workers. Its mzxid tells them that an older item that is gone may not have
+// succeeded. That is a favour, which needs workers and the permission to write.
+func (q *Queue) announceClear(ctx context.Context) error {
+	write := []ops.Op{ops.SetOp(q.sidePath(recipelayout.QueueWorkers), nil, ops.Any)}
+	err := q.write(ctx, write, func() (bool, error) { return false, nil }) // it can be repeated
+	if errors.Is(err, ops.ErrNoNode) || errors.Is(err, ops.ErrNoAuth) {
+		return nil
+	}
+	return err
+}
+
+// lastClear returns the transaction of the last announceClear, or 0.
+func (q *Queue) lastClear(ctx context.Context) (int64, error) {
+	stat, _, err := q.c.Exists(ctx, q.sidePath(recipelayout.QueueWorkers))
+	if stat.Version == 0 {
+		return 0, err
+	}
+	return stat.Mzxid, err
 }
 
 // deleteUnclaimed deletes an entry, with the znode of its delay unless that is "". It fails with

@@ -114,10 +114,12 @@ func (w *worker) sparesLastTry(ctx context.Context, i *Item) bool {
 // maxNewLetters is how many dead letters a worker reads to learn the fates of its failures.
 const maxNewLetters = 64
 
-// fateReader finds out what has become of items. One that is gone without a dead letter is done.
+// fateReader finds out what has become of items. One that is gone without a dead letter is done, unless the
+// queue was cleared since its push.
 type fateReader struct {
-	q      *Queue
-	newest string // the last letter that was read
+	q        *Queue
+	failures *failures
+	newest   string // the last letter that was read
 }
 
 func (r *fateReader) fates(ctx context.Context, names []string) (map[string]job.Fate, error) {
@@ -137,6 +139,15 @@ func (r *fateReader) fates(ctx context.Context, names []string) (map[string]job.
 	}
 	if len(fates) == 0 {
 		return nil, nil
+	}
+	cleared, err := r.q.lastClear(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for name := range fates {
+		if last, _ := r.failures.get(name); last.created < cleared {
+			fates[name] = job.NoEvidence
+		}
 	}
 	letters, complete, err := r.newLetters(ctx)
 	for _, name := range names {

@@ -140,7 +140,7 @@ func (w *worker) work(ctx context.Context) error {
 	if w.Halt {
 		w.wg.Go(func() { stop(w.awaitHalt(taking)) }) // ends with taking
 	}
-	w.wg.Go(func() { w.health.Follow(taking, (&fateReader{q: w.q}).fates, w.publishHealth) }) // ends with taking
+	w.wg.Go(func() { w.health.Follow(taking, (&fateReader{q: w.q, failures: &w.failures}).fates, w.publishHealth) }) // ends with taking
 	k := w.q.NewConsumer()
 	k.leftToOthers = w.leftToOthers
 	k.line.noGuard = w.cmd.NoGuard
