@@ -2,12 +2,14 @@ package wrappers
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strconv"
 	"strings"
+	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -15,6 +17,7 @@ import (
 	"github.com/zooctl/zooctl/cmd"
 	"github.com/zooctl/zooctl/internal/testkind"
 	"github.com/zooctl/zooctl/internal/testproc"
+	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/shell/ptytest"
 )
@@ -24,7 +27,19 @@ func TestMain(m *testing.M) {
 	if filepath.Base(os.Args[0]) == "zooctl" {
 		os.Exit(cmd.Main(os.Args[1:]))
 	}
-	os.Exit(clustertest.Main(m))
+	code := clustertest.Main(m)
+	if shared.cluster != nil {
+		_ = shared.cluster.Down(context.Background(), false) // it would end with this program anyway
+	}
+	os.Exit(code)
+}
+
+// shared is the ensemble of all tests. They run side by side, so each would otherwise start its own JVMs.
+var shared struct {
+	once    sync.Once
+	cluster *localcluster.Cluster
+	status  localcluster.Status
+	err     error
 }
 
 // ensemble skips a test outside 'make wrappers', and returns servers for it.
@@ -34,7 +49,14 @@ func ensemble(t *testing.T) string {
 	if os.Getuid() != 0 {
 		t.Fatal("su, sudo and cron need root")
 	}
-	return clustertest.Start(t, 3)
+	shared.once.Do(func() {
+		spec := localcluster.Spec{Size: 3, Engine: clustertest.Engine(), Dist: os.Getenv("ZOOCTL_TEST_DIST")}
+		shared.cluster, shared.status, shared.err = localcluster.Temporary(context.Background(), spec)
+	})
+	if shared.err != nil {
+		t.Fatal(shared.err)
+	}
+	return strings.Join(shared.status.Servers, ",")
 }
 
 // work is the process that must not outlive its lock. It runs in the folder $1 until the file "finish" exists
