@@ -35,7 +35,7 @@ func (e *editor) runEditor(ctx context.Context, text string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	defer os.Remove(f.Name())
+	defer func() { _ = os.Remove(f.Name()) }() // the editor may have moved it
 	_, err = f.WriteString(text + "\n")
 	if err := errors.Join(err, f.Close()); err != nil {
 		return "", err

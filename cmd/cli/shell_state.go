@@ -39,7 +39,7 @@ type ShellState struct {
 	ExitStatus       int                       // the status that 'exit' was given
 	Jobs             child.Lines               // lines in the background
 	inJob            bool                      // the line runs in the background of a shell, and gets no signals
-	shownForms        map[string]bool           // the zooctl equivalents of zkCli.sh commands that were shown already
+	shownForms       map[string]bool           // the zooctl equivalents of zkCli.sh commands that were shown already
 	Muted            atomic.Int32              // while above 0, a child or the line editor handles signals
 	LastSignal       atomic.Int32              // the last signal
 	signals          *child.Signals            // nil until Listen

@@ -40,7 +40,7 @@ func writeInPlace(dir, znode string, znodes iter.Seq2[Znode, error]) (n int, err
 	if err != nil {
 		return 0, err
 	}
-	defer top.Close()
+	defer func() { _ = top.Close() }() // a folder has nothing to flush
 	if err := WriteMissing(top, map[string]Absence{"": Unfinished}); err != nil {
 		return 0, err
 	}

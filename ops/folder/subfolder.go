@@ -69,7 +69,7 @@ func (f *Folder) inheritFrom(dir string, names []string) error {
 	if err != nil {
 		return err
 	}
-	defer top.Close()
+	defer func() { _ = top.Close() }() // a folder has nothing to flush
 	owner, outer, err := readRecords(top)
 	if err != nil {
 		return err

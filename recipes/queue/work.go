@@ -199,7 +199,7 @@ func (w *worker) runLeased(ctx, taking context.Context, i *Item) error {
 	if err == nil {
 		err = w.run(ctx, held, i)
 	} else if w.q.c.Connected() {
-		w.finishItem(i, "given back", i.Release)
+		_ = w.finishItem(i, "given back", i.Release) // it reports a failure, and err stops the worker anyway
 	}
 	if lost := held.Err(); lost != nil {
 		w.lose(lost)

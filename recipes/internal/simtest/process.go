@@ -63,7 +63,7 @@ func (p *Process) Once(ctx context.Context, f func(*ops.Conn) error) error {
 	if err != nil {
 		return err
 	}
-	defer c.Close()
+	defer func() { _ = c.Close() }() // the session ends either way
 	if err = f(c); err != nil {
 		p.Logf("gets the error: %v", err)
 	}

@@ -83,7 +83,7 @@ func runSeed(t *testing.T, seed uint64, verbose bool, scenario Scenario) (report
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer os.RemoveAll(dir)
+	defer func() { _ = os.RemoveAll(dir) }() // it is temporary
 	stuck := time.AfterFunc(realTimeLimit, func() { panic(fmt.Sprintf("%s, seed %d: simulated time stands still", t.Name(), seed)) })
 	defer stuck.Stop()
 	defer func() {

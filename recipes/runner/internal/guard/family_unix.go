@@ -63,15 +63,7 @@ type family struct {
 
 // reap collects the children that have ended, and returns the changes of the first process.
 func (f *family) reap() (changes []syscall.WaitStatus) {
-	targets := []int{-1}
-	if f.roots != nil {
-		if targets = nil; f.status == nil {
-			targets = []int{f.first}
-		} else {
-			targets = f.roots()
-		}
-	}
-	for _, target := range targets {
+	for _, target := range f.reapable() {
 		for {
 			var status syscall.WaitStatus
 			pid, err := syscall.Wait4(target, &status, syscall.WNOHANG|syscall.WUNTRACED, nil)
@@ -88,12 +80,26 @@ func (f *family) reap() (changes []syscall.WaitStatus) {
 				}
 			}
 			if pid <= 0 || err != nil {
-				f.childless = adoptsOrphans && target == -1 && err == syscall.ECHILD
+				f.childless = adoptsOrphans && target == anyChild && err == syscall.ECHILD
 				break
 			}
 		}
 	}
 	return changes
+}
+
+// anyChild is the id by which wait4 takes every child.
+const anyChild = -1
+
+// reapable returns the children to wait for. Outside a guard, other parts of the program have children too.
+func (f *family) reapable() []int {
+	switch {
+	case f.roots == nil:
+		return []int{anyChild}
+	case f.status == nil:
+		return []int{f.first}
+	}
+	return f.roots()
 }
 
 func (f *family) reapLeader() {
