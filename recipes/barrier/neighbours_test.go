@@ -44,7 +44,7 @@ func TestMeetingNeedsNoPermissionInItsParent(t *testing.T) {
 	s := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, s)
 	mustCreate(t, c, "/job/b", "1 -1")
-	acl, err := ops.ParseACL("world:anyone:r")
+	acl, err := ops.ParseACL("world:anyone:rd") // d: the next test on these servers deletes it
 	mustSucceed(t, err)
 	_, err = c.SetACL(t.Context(), "/job", []ops.ACL{acl}, ops.Any)
 	mustSucceed(t, err)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 	"github.com/zooctl/zooctl/recipes/counter"
 )
@@ -218,6 +219,10 @@ func TestCounterNeedsOnlyThePermissionsOfItsWrite(t *testing.T) {
 		_, aclErr := c.SetACL(ctx, path, []ops.ACL{acl}, ops.Any)
 		if err := errors.Join(parseErr, createErr, aclErr, counter.New(c, path, counter.Text).Set(ctx, 2)); err != nil {
 			t.Errorf("%s: %v", perms, err)
+		}
+		acl.Perms = wire.PermAll // the next test on these servers deletes it
+		if _, err := c.SetACL(ctx, path, []ops.ACL{acl}, ops.Any); err != nil {
+			t.Error(err)
 		}
 	}
 }
