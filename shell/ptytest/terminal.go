@@ -15,7 +15,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/creack/pty"
 	"golang.org/x/sys/unix"
 	"golang.org/x/term"
 )
@@ -49,7 +48,7 @@ func Start(t testing.TB, cmd *exec.Cmd) *Terminal {
 // StartSized is [Start] with another size of the terminal.
 func StartSized(t testing.TB, cmd *exec.Cmd, rows, columns uint16) *Terminal {
 	t.Helper()
-	master, tty, err := pty.Open()
+	master, tty, err := open()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,0 +1,28 @@
+package ptytest
+
+import (
+	"os"
+	"strconv"
+
+	"golang.org/x/sys/unix"
+)
+
+// open returns both ends of a new terminal. Package pty passes the address for the terminal's number through
+// Go calls as an integer. If the stack moves meanwhile, it opens /dev/pts/0, the terminal of another test.
+func open() (master, tty *os.File, err error) {
+	if master, err = os.OpenFile("/dev/ptmx", os.O_RDWR|unix.O_NOCTTY, 0); err != nil {
+		return nil, nil, err
+	}
+	var number uint32
+	if err = unix.IoctlSetPointerInt(int(master.Fd()), unix.TIOCSPTLCK, 0); err == nil {
+		number, err = unix.IoctlGetUint32(int(master.Fd()), unix.TIOCGPTN)
+	}
+	if err == nil {
+		tty, err = os.OpenFile("/dev/pts/"+strconv.Itoa(int(number)), os.O_RDWR|unix.O_NOCTTY, 0)
+	}
+	if err != nil {
+		_ = master.Close()
+		return nil, nil, err
+	}
+	return master, tty, nil
+}
