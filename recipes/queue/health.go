@@ -132,9 +132,9 @@ func (r *fateReader) fates(ctx context.Context, names []string) (map[string]job.
 		return nil, err
 	}
 	fates := make(map[string]job.Fate)
-	for i, f := range found {
-		if errors.Is(f.Err, ops.ErrNoNode) {
-			fates[names[i]] = job.DoneElsewhere
+	for i, name := range names {
+		if errors.Is(found[i].Err, ops.ErrNoNode) {
+			fates[name] = job.DoneElsewhere
 		}
 	}
 	if len(fates) == 0 {
