@@ -18,6 +18,18 @@ import (
 // HasMeta reports whether text has a character with a special meaning.
 func HasMeta(text string) bool { return strings.ContainsAny(text, `*?[\`) }
 
+// Escape returns the pattern that matches only text.
+func Escape(text string) string {
+	var escaped strings.Builder
+	for i := range len(text) {
+		if HasMeta(text[i : i+1]) {
+			escaped.WriteByte('\\')
+		}
+		escaped.WriteByte(text[i])
+	}
+	return escaped.String()
+}
+
 // Name is a pattern for the name of one znode.
 type Name struct {
 	text string
