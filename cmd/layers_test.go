@@ -27,7 +27,7 @@ var commandGroups = []string{
 }
 
 // declaringHelpers are the packages below cmd/internal that declare flags or commands.
-var declaringHelpers = []string{"cmd/internal/sideflags", "cmd/internal/spec", "cmd/internal/walkflags"}
+var declaringHelpers = []string{"cmd/internal/catalog", "cmd/internal/sideflags", "cmd/internal/spec", "cmd/internal/walkflags"}
 
 // sharedLibraries may be imported by several packages.
 var sharedLibraries = []string{

@@ -5,22 +5,15 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/zooctl/zooctl/cmd/admin"
-	"github.com/zooctl/zooctl/cmd/browse"
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/cluster"
-	"github.com/zooctl/zooctl/cmd/coord"
 	"github.com/zooctl/zooctl/cmd/internal/monitoring"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/internal/walkflags"
 	"github.com/zooctl/zooctl/cmd/repl"
-	"github.com/zooctl/zooctl/cmd/work"
-	"github.com/zooctl/zooctl/cmd/zkcli"
-	"github.com/zooctl/zooctl/cmd/znode"
 )
 
-// newRoot returns the whole tree of commands over a. It touches nothing: a tree
-// is cheap and is used for one line only.
+// newRoot returns the tree of commands for the line of a, or the whole tree if a has no line. It
+// touches nothing: a tree is used for one line only.
 func newRoot(a *cli.App) *cobra.Command {
 	var walks walkflags.Flags
 	root := &cobra.Command{
@@ -56,11 +49,7 @@ else the context or local cluster chosen last, or else 127.0.0.1:2181.`,
 		&cobra.Group{ID: cli.GroupShell, Title: "The shell"},
 		&cobra.Group{ID: cli.GroupMore, Title: "More"},
 	)
-	for _, commands := range []func(*cli.App) []*cobra.Command{
-		znode.Commands, coord.Commands, work.Commands, cluster.Commands, admin.Commands, repl.Commands, browse.Commands, zkcli.Commands,
-	} {
-		root.AddCommand(commands(a)...)
-	}
+	root.AddCommand(commandsFor(a, root.PersistentFlags()).Build(a)...)
 	walks.Add(root)
 	for _, cmd := range root.Commands() {
 		if spec.HasFormat(cmd, monitoring.FormatNagios) {

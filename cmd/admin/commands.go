@@ -5,9 +5,22 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/catalog"
 )
 
-// Commands returns the commands of this package.
-func Commands(a *cli.App) []*cobra.Command {
-	return []*cobra.Command{newHealth(a), newTop(a), newContext(a), newBench(a), newDoctor(a), newDisk(a), newSessions(a), newAdmin(a), newConfig(a), newReconfig(a)}
+// Catalog lists the commands of this package.
+var Catalog = catalog.List{
+	{Name: "health", New: newHealth},
+	{Name: "top", New: newTop},
+	{Name: "context", New: newContext},
+	{Name: "bench", New: newBench},
+	{Name: "doctor", New: newDoctor},
+	{Name: "disk", New: newDisk},
+	{Name: "sessions", New: newSessions},
+	{Name: "admin", New: newAdmin},
+	{Name: "config", New: newConfig},
+	{Name: "reconfig", New: newReconfig},
 }
+
+// Commands returns the commands of this package.
+func Commands(a *cli.App) []*cobra.Command { return Catalog.Build(a) }

@@ -11,13 +11,17 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/catalog"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/screen"
 	"github.com/zooctl/zooctl/ops"
 )
 
 // Commands returns the commands of this package.
-func Commands(a *cli.App) []*cobra.Command { return []*cobra.Command{newBrowse(a)} }
+func Commands(a *cli.App) []*cobra.Command { return Catalog.Build(a) }
+
+// Catalog lists the commands of this package.
+var Catalog = catalog.List{{Name: "browse", New: newBrowse}}
 
 func newBrowse(a *cli.App) *cobra.Command {
 	return &cobra.Command{

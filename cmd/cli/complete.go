@@ -187,7 +187,7 @@ func (a App) hasBadFlag(words []string) bool {
 	if !slices.ContainsFunc(whole, func(word string) bool { return strings.HasPrefix(word, "-") }) {
 		return false
 	}
-	root := a.Shell.newRoot(&a)
+	root := a.wholeTree()
 	cmd, rest, _ := root.Find(a.fromZkCli(root, whole)) // the root takes any arguments
 	err := cmd.ParseFlags(rest)
 	_, valueFollows := errors.AsType[*pflag.ValueRequiredError](err)

@@ -43,8 +43,14 @@ func CommandName(cmd *cobra.Command) string {
 
 // Command returns the command that words name, or the root command. It is not for running.
 func (a App) Command(words []string) *cobra.Command {
-	cmd, _, _ := a.Shell.newRoot(&a).Find(words) // the root takes any arguments
+	cmd, _, _ := a.wholeTree().Find(words) // the root takes any arguments
 	return cmd
+}
+
+// wholeTree returns all commands. The tree of a running line may have only the command that the line names.
+func (a App) wholeTree() *cobra.Command {
+	a.Line.Words = nil
+	return a.Shell.newRoot(&a)
 }
 
 // checkArgCount compares the number of arguments with the declaration, unless cmd checks that itself.

@@ -5,12 +5,14 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/catalog"
 )
 
-// Commands returns the commands of this package.
-func Commands(a *cli.App) []*cobra.Command {
-	return []*cobra.Command{
-		newCluster(a),
-		newServer(a),
-	}
+// Catalog lists the commands of this package.
+var Catalog = catalog.List{
+	{Name: "cluster", New: newCluster},
+	{Name: "server", New: newServer},
 }
+
+// Commands returns the commands of this package.
+func Commands(a *cli.App) []*cobra.Command { return Catalog.Build(a) }

@@ -6,17 +6,19 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/catalog"
 )
 
-// Commands returns the commands of this package.
-func Commands(a *cli.App) []*cobra.Command {
-	return []*cobra.Command{
-		newLock(a),
-		newSemaphore(a),
-		newElect(a),
-		newBarrier(a),
-		newLatch(a),
-		newGroup(a),
-		newCounter(a),
-	}
+// Catalog lists the commands of this package.
+var Catalog = catalog.List{
+	{Name: "lock", New: newLock},
+	{Name: "semaphore", New: newSemaphore},
+	{Name: "elect", New: newElect},
+	{Name: "barrier", New: newBarrier},
+	{Name: "latch", New: newLatch},
+	{Name: "group", New: newGroup},
+	{Name: "counter", New: newCounter},
 }
+
+// Commands returns the commands of this package.
+func Commands(a *cli.App) []*cobra.Command { return Catalog.Build(a) }

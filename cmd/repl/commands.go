@@ -5,15 +5,17 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/catalog"
 )
 
-// Commands returns the commands of this package.
-func Commands(a *cli.App) []*cobra.Command {
-	return []*cobra.Command{
-		newDemo(a),
-		newShell(a),
-	}
+// Catalog lists the commands of this package.
+var Catalog = catalog.List{
+	{Name: "demo", New: newDemo},
+	{Name: "shell", New: newShell},
 }
+
+// Commands returns the commands of this package.
+func Commands(a *cli.App) []*cobra.Command { return Catalog.Build(a) }
 
 // ShellCommands returns the commands that work on what the lines of a shell share.
 func ShellCommands(a *cli.App) []*cobra.Command {

@@ -5,13 +5,15 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/catalog"
 )
 
-// Commands returns the commands of this package.
-func Commands(a *cli.App) []*cobra.Command {
-	return []*cobra.Command{
-		newQueue(a),
-		newPool(a),
-		newStatus(a),
-	}
+// Catalog lists the commands of this package.
+var Catalog = catalog.List{
+	{Name: "queue", New: newQueue},
+	{Name: "pool", New: newPool},
+	{Name: "status", New: newStatus},
 }
+
+// Commands returns the commands of this package.
+func Commands(a *cli.App) []*cobra.Command { return Catalog.Build(a) }

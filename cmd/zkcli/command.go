@@ -9,13 +9,19 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/catalog"
 	"github.com/zooctl/zooctl/cmd/internal/exit"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 )
 
 // Commands returns the command that the scripts of 'server shim' run.
-func Commands(a *cli.App) []*cobra.Command {
-	return []*cobra.Command{{
+func Commands(a *cli.App) []*cobra.Command { return Catalog.Build(a) }
+
+// Catalog lists the commands of this package.
+var Catalog = catalog.List{{Name: "zkcli", New: newZkCli}}
+
+func newZkCli(a *cli.App) *cobra.Command {
+	return &cobra.Command{
 		Use:   "zkcli [-server SERVERS] [COMMAND [ARG…]]",
 		Short: "Pass for zkCli.sh",
 		Long: `Zkcli takes the flags and commands of zkCli.sh, and prints what that prints. Without a
@@ -37,5 +43,5 @@ zkCli.sh that runs it.`,
 			}
 			return cli.Exit(status)
 		},
-	}}
+	}
 }

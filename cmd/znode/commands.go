@@ -5,42 +5,44 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/catalog"
 )
 
-// Commands returns the commands of this package.
-func Commands(a *cli.App) []*cobra.Command {
-	return []*cobra.Command{
-		newLs(a),
-		newFind(a),
-		newGrep(a),
-		newDu(a),
-		newCount(a),
-		newTree(a),
-		newGet(a),
-		newSet(a),
-		newUpdate(a),
-		newEdit(a),
-		newTxn(a),
-		newTouch(a),
-		newCreate(a),
-		newMkdir(a),
-		newRm(a),
-		newACL(a),
-		newQuota(a),
-		newWhoAmI(a),
-		newStat(a),
-		newSync(a),
-		newExists(a),
-		newWatch(a),
-		newWait(a),
-		newMirror(a),
-		newExport(a),
-		newImport(a),
-		newUndo(a),
-		newDiff(a),
-		newPlan(a),
-		newApply(a),
-		newCp(a),
-		newMv(a),
-	}
+// Catalog lists the commands of this package.
+var Catalog = catalog.List{
+	{Name: "ls", New: newLs},
+	{Name: "find", New: newFind},
+	{Name: "grep", New: newGrep},
+	{Name: "du", New: newDu},
+	{Name: "count", New: newCount},
+	{Name: "tree", New: newTree},
+	{Name: "get", New: newGet},
+	{Name: "set", New: newSet},
+	{Name: "update", New: newUpdate},
+	{Name: "edit", New: newEdit},
+	{Name: "txn", New: newTxn},
+	{Name: "touch", New: newTouch},
+	{Name: "create", New: newCreate},
+	{Name: "mkdir", New: newMkdir},
+	{Name: "rm", New: newRm},
+	{Name: "acl", New: newACL},
+	{Name: "quota", New: newQuota},
+	{Name: "whoami", New: newWhoAmI},
+	{Name: "stat", New: newStat},
+	{Name: "sync", New: newSync},
+	{Name: "exists", New: newExists},
+	{Name: "watch", New: newWatch},
+	{Name: "wait", New: newWait},
+	{Name: "mirror", New: newMirror},
+	{Name: "export", New: newExport},
+	{Name: "import", New: newImport},
+	{Name: "undo", New: newUndo},
+	{Name: "diff", New: newDiff},
+	{Name: "plan", New: newPlan},
+	{Name: "apply", New: newApply},
+	{Name: "cp", New: newCp},
+	{Name: "mv", New: newMv},
 }
+
+// Commands returns the commands of this package.
+func Commands(a *cli.App) []*cobra.Command { return Catalog.Build(a) }
