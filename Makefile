@@ -109,8 +109,9 @@ docs: ## rewrite the tables in docs/commands.md and docs/doctor.md
 	go test ./cmd -run TestDocs -update
 	go test ./ops/doctor -run TestDocs -update
 
-update: ## rewrite the expected output of the scripts; look at what changed
+update: ## rewrite the expected output of the scripts and transcripts; look at what changed
 	go test ./cmd -run TestScript -update
+	go test ./scripts/manual -run TestTranscripts -update
 
 exports: ## rewrite the list of exported names that no release has yet; look at what changed
 	ZOOCTL_TEST_COMPAT=required go test -count=1 ./scripts/compat -run 'TestAPI/new_names' -rewrite

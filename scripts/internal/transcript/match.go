@@ -1,0 +1,50 @@
+package transcript
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// placeholders replace what differs between runs, in the page and on the screen alike.
+var placeholders = []struct {
+	text *regexp.Regexp
+	name string
+}{
+	{regexp.MustCompile(`(\d{4}-\d\d-\d\d[T ])?\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)?`), "<time>"},
+	{regexp.MustCompile(`\b(\d+(\.\d+)?(ns|µs|ms|s|m|h|d))+\b( ago)?|(less than a|an?|\d+) (second|minute|hour|day|week|month|year)s? ago`), "<duration>"},
+	{regexp.MustCompile(`\b0x[0-9a-f]+\b|[0-9a-f]{8}(-?[0-9a-f]{4}){4}[0-9a-f]{8}`), "<id>"},
+	{regexp.MustCompile(`\b[\w.-]+:\d+\b`), "<host:number>"},
+}
+
+// normalize returns the lines with placeholders and single spaces, and without empty lines.
+func normalize(lines []string, varies []*regexp.Regexp) []string {
+	var normal []string
+	for _, line := range lines {
+		line = strings.Join(strings.Fields(line), " ")
+		for _, re := range varies {
+			line = re.ReplaceAllLiteralString(line, "<varies>")
+		}
+		for _, p := range placeholders {
+			line = p.text.ReplaceAllLiteralString(line, p.name)
+		}
+		if line != "" {
+			normal = append(normal, line)
+		}
+	}
+	return normal
+}
+
+// matches reports whether the screen shows what the page does.
+func matches(page, screen []string, varies []*regexp.Regexp) bool {
+	var pattern strings.Builder
+	for _, line := range normalize(page, varies) {
+		if line == "…" {
+			pattern.WriteString(`(.*\n)*`)
+		} else {
+			pattern.WriteString(strings.ReplaceAll(regexp.QuoteMeta(line), "…", ".*") + `\n`)
+		}
+	}
+	shown := strings.Join(slices.Concat(normalize(screen, varies), []string{""}), "\n")
+	return regexp.MustCompile("^" + pattern.String() + "$").MatchString(shown)
+}

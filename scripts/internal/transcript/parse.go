@@ -1,0 +1,116 @@
+package transcript
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+)
+
+// block is a transcript, with the comments before it.
+type block struct {
+	line         int // the index of its first line in the page
+	indent       string
+	lines        []string
+	setup        string
+	terminal     string
+	varies       []*regexp.Regexp
+	notRun       bool
+	keepsRunning bool
+}
+
+// step is one input, and what the screen shows until the next one.
+type step struct {
+	line   int    // the index in the page of the first line of output
+	keys   string // empty where a block begins with output
+	output []string
+	prompt string // what ends the output; empty for the command that keeps running
+}
+
+var (
+	fence     = regexp.MustCompile("^( *)```")
+	directive = regexp.MustCompile(`(?s)<!-- (not run|varies|terminal|keeps running|setup):?\s(.*?)-->`)
+	// input splits a line into a prompt and what is typed there.
+	input = regexp.MustCompile(`^(\$ |> |[\w.:-]+ /\S*> |.*\[y/N\] )(.+)$`)
+)
+
+const bashPrompt = "$ "
+
+// parse returns the transcripts of a page.
+func parse(page string) ([]block, error) {
+	var blocks []block
+	lines := strings.Split(page, "\n")
+	textStart := 0
+	for i := 0; i < len(lines); i++ {
+		opening := fence.FindStringSubmatch(lines[i])
+		if opening == nil {
+			continue
+		}
+		b := block{line: i + 1, indent: opening[1]}
+		comments := directive.FindAllStringSubmatch(strings.Join(lines[textStart:i], "\n"), -1)
+		hasCommand := false
+		for i++; i < len(lines) && !fence.MatchString(lines[i]); i++ {
+			line := strings.TrimPrefix(lines[i], b.indent)
+			b.lines = append(b.lines, line)
+			hasCommand = hasCommand || strings.HasPrefix(line, bashPrompt)
+		}
+		textStart = i
+		if !hasCommand && len(comments) == 0 {
+			continue
+		}
+		if err := b.apply(comments); err != nil {
+			return nil, fmt.Errorf("line %d: %w", b.line, err)
+		}
+		blocks = append(blocks, b)
+	}
+	return blocks, nil
+}
+
+func (b *block) apply(comments [][]string) error {
+	b.terminal = "1"
+	for _, c := range comments {
+		name, value := c[1], strings.TrimSpace(c[2])
+		if value == "" && name != "keeps running" {
+			return fmt.Errorf("the comment %q needs a text after its colon", name)
+		}
+		switch name {
+		case "not run":
+			b.notRun = true
+		case "keeps running":
+			b.keepsRunning = true
+		case "terminal":
+			b.terminal = value
+		case "setup":
+			b.setup += value + "\n"
+		case "varies":
+			re, err := regexp.Compile(value)
+			if err != nil {
+				return err
+			}
+			b.varies = append(b.varies, re)
+		}
+	}
+	return nil
+}
+
+// steps splits the block at each input. The first step has no keys.
+func (b *block) steps() []step {
+	steps := []step{{line: b.line}}
+	for i, line := range b.lines {
+		last := &steps[len(steps)-1]
+		switch typed := input.FindStringSubmatch(line); {
+		case line == "^C":
+			steps = append(steps, step{line: b.line + i + 1, keys: interrupt})
+		case typed != nil:
+			last.prompt = typed[1]
+			steps = append(steps, step{line: b.line + i + 1, keys: typed[2] + "\n"})
+		default:
+			last.output = append(last.output, line)
+		}
+	}
+	if !b.keepsRunning {
+		steps[len(steps)-1].prompt = bashPrompt
+	}
+	return steps
+}
+
+const interrupt = "\x03"

@@ -1,0 +1,122 @@
+//go:build unix
+
+package transcript
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// Difference is output that a page shows wrongly.
+type Difference struct {
+	Line         int // in the page, from 1
+	Page, Screen []string
+	indent       string
+}
+
+func (d Difference) String() string {
+	return fmt.Sprintf("%d: the page has\n\t%s\nbut the screen has\n\t%s", d.Line, strings.Join(d.Page, "\n\t"), strings.Join(d.Screen, "\n\t"))
+}
+
+// Correct returns the page with the screen's output in the place of each difference.
+func Correct(page string, differences []Difference) string {
+	lines := strings.Split(page, "\n")
+	for _, d := range slices.Backward(differences) {
+		var shown []string
+		for _, line := range d.Screen {
+			shown = append(shown, strings.TrimRight(d.indent+line, " "))
+		}
+		lines = slices.Replace(lines, d.Line-1, d.Line-1+len(d.Page), shown...)
+	}
+	return strings.Join(lines, "\n")
+}
+
+// Count returns how many transcripts of a page run, and how many are marked as not run.
+func Count(page string) (run, notRun int, err error) {
+	blocks, err := parse(page)
+	for _, b := range blocks {
+		if b.notRun {
+			notRun++
+		}
+	}
+	return len(blocks) - notRun, notRun, err
+}
+
+// Play runs the transcripts of a page in their order. It continues after wrong output, and stops with
+// an error at a command that fails, hangs or leaves another prompt than the page shows.
+func (s *Sandbox) Play(page string) ([]Difference, error) {
+	blocks, err := parse(page)
+	if err != nil {
+		return nil, err
+	}
+	var differences []Difference
+	for _, b := range blocks {
+		found, err := s.playBlock(b)
+		if differences = append(differences, found...); err != nil {
+			return differences, err
+		}
+	}
+	return differences, nil
+}
+
+func (s *Sandbox) playBlock(b block) (differences []Difference, err error) {
+	if b.setup != "" {
+		if err := s.Run(b.setup); err != nil {
+			return nil, fmt.Errorf("%d: setup: %w", b.line, err)
+		}
+	}
+	if b.notRun {
+		return nil, nil
+	}
+	term := s.terminals[b.terminal]
+	if term == nil {
+		if term, err = s.openTerminal(); err != nil {
+			return nil, err
+		}
+		s.terminals[b.terminal] = term
+	}
+	steps := b.steps()
+	for i, st := range steps {
+		if st.keys == "" && st.output == nil && st.prompt == term.waiting {
+			continue
+		}
+		shown, err := s.playStep(term, st, b)
+		if !matches(st.output, shown.lines, b.varies) {
+			differences = append(differences, Difference{st.line + 1, st.output, shown.lines, b.indent})
+		}
+		statusIsShown := i+1 < len(steps) && steps[i+1].keys == "echo $?\n"
+		if err == nil && shown.status != "" && shown.status != "0" && !statusIsShown && st.keys != interrupt {
+			err = fmt.Errorf("the exit status is %s, and no 'echo $?' follows", shown.status)
+		}
+		if err != nil {
+			return differences, fmt.Errorf("%d: %s: %w", st.line, strings.TrimSpace(st.keys), err)
+		}
+	}
+	return differences, nil
+}
+
+// playStep types the keys, and waits for a prompt, or for the output of a command that keeps running.
+func (s *Sandbox) playStep(term *terminal, st step, b block) (screen, error) {
+	if st.keys != "" {
+		if err := term.send(st.keys); err != nil {
+			return screen{}, err
+		}
+	}
+	shown, err := term.await(func(now screen) bool {
+		return now.prompt != "" || (st.prompt == "" && matches(st.output, s.asShown(now.lines), b.varies))
+	}, s.Patience)
+	shown.lines = s.asShown(shown.lines)
+	if err == nil && !matches([]string{st.prompt}, s.asShown([]string{shown.prompt}), b.varies) {
+		err = fmt.Errorf("the prompt is %q, not %q", shown.prompt, st.prompt)
+	}
+	return shown, err
+}
+
+func (s *Sandbox) asShown(lines []string) []string {
+	shown := make([]string, len(lines))
+	for i, line := range lines {
+		shown[i] = strings.ReplaceAll(line, s.Home, shownHome)
+	}
+	return shown
+}

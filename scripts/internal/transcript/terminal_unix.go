@@ -1,0 +1,122 @@
+//go:build unix
+
+package transcript
+
+import (
+	"errors"
+	"os"
+	"regexp"
+	"strings"
+	"time"
+
+	"github.com/creack/pty"
+)
+
+// columns is the width of the terminal, which is that of the manual's text.
+const columns = 100
+
+// statusMark is a part of bash's prompt: it gives the exit status, and tells the prompt from output.
+const statusMark = `\001$?\002`
+
+var (
+	markedPrompt = regexp.MustCompile("\x01(\\d+)\x02\\$ $")
+	otherPrompt  = regexp.MustCompile(`(^|\n)(> |[\w.:-]+ /\S*> |.*\[y/N\] )$`)
+	escapes      = regexp.MustCompile(`\x1b\[[0-9;?]*[A-Za-z]`)
+	overwritten  = regexp.MustCompile(`(?m)^.*\r`)
+)
+
+// terminal is an interactive bash.
+type terminal struct {
+	master  *os.File
+	chunks  chan []byte // closed when bash has ended
+	unread  string      // the output since the last step
+	echo    string      // what the terminal repeats of the last keys
+	waiting string      // the prompt at which the last step has ended
+}
+
+// screen is the output of a step.
+type screen struct {
+	lines  []string
+	prompt string // empty while a command runs
+	status string // of the last command, at bash's prompt
+}
+
+func (s *Sandbox) openTerminal() (*terminal, error) {
+	bash := s.Command("--norc", "--noprofile", "--noediting", "+H", "-i")
+	bash.Env = append(bash.Env, "PS1="+statusMark+bashPrompt, "PS2=> ", "HISTFILE=")
+	master, err := pty.StartWithSize(bash, &pty.Winsize{Rows: 50, Cols: columns})
+	if err != nil {
+		return nil, err
+	}
+	t := &terminal{master: master, chunks: make(chan []byte)}
+	go t.read()
+	s.t.Cleanup(func() {
+		s.killProcesses()
+		_ = bash.Process.Kill() // it has ended already where there is a /proc
+		_ = bash.Wait()         // reports the signal
+		master.Close()
+		for range t.chunks { // until read has ended
+		}
+	})
+	_, err = t.await(func(s screen) bool { return s.prompt != "" }, s.Patience)
+	return t, err
+}
+
+func (t *terminal) read() {
+	defer close(t.chunks)
+	for {
+		chunk := make([]byte, 4096)
+		n, err := t.master.Read(chunk)
+		t.chunks <- chunk[:n]
+		if err != nil {
+			return
+		}
+	}
+}
+
+func (t *terminal) send(keys string) error {
+	t.echo, t.waiting = keys, ""
+	if keys == interrupt {
+		t.echo = "^C"
+	}
+	_, err := t.master.WriteString(keys)
+	return err
+}
+
+var errTimeout = errors.New("the screen has not changed to that in time")
+
+// await reads until done accepts the screen, and consumes that output.
+func (t *terminal) await(done func(screen) bool, patience time.Duration) (screen, error) {
+	timeout := time.After(patience)
+	for {
+		s := t.screen()
+		if done(s) {
+			t.unread, t.echo, t.waiting = "", "", s.prompt
+			return s, nil
+		}
+		select {
+		case chunk, open := <-t.chunks:
+			if !open {
+				return s, errors.New("bash has ended")
+			}
+			t.unread += string(chunk)
+		case <-timeout:
+			return s, errTimeout
+		}
+	}
+}
+
+func (t *terminal) screen() screen {
+	text := strings.ReplaceAll(escapes.ReplaceAllString(t.unread, ""), "\r\n", "\n")
+	text = overwritten.ReplaceAllString(strings.Replace(text, t.echo, "", 1), "")
+	var s screen
+	if m := markedPrompt.FindStringSubmatch(text); m != nil {
+		text, s.prompt, s.status = strings.TrimSuffix(text, m[0]), bashPrompt, m[1]
+	} else if m := otherPrompt.FindStringSubmatch(text); m != nil {
+		text, s.prompt = strings.TrimSuffix(text, m[2]), m[2]
+	}
+	if text = strings.Trim(text, "\n"); text != "" {
+		s.lines = strings.Split(text, "\n")
+	}
+	return s
+}
