@@ -11,6 +11,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/datadir"
 	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/pathfold"
 	"github.com/zooctl/zooctl/cmd/internal/side"
 	"github.com/zooctl/zooctl/cmd/internal/sideflags"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
@@ -26,6 +27,7 @@ type diskLogFlags struct {
 	session      string
 	since, until side.Point
 	fold         bool
+	summary      bool
 }
 
 func newDiskLog(a *cli.App) *cobra.Command {
@@ -42,12 +44,16 @@ On a terminal, and with --fold, a recursive delete is one line with the number o
 PATH, stderr names each one, and the command that brings it back. It also says which time the logs
 cover, on a terminal and if the answer may lack older changes.
 
+--summary counts the changes instead: by pattern, such as /tables/*/log/*, and for the 10 busiest sessions.
+` + pathfold.Rules + `
+
 The logs have no user and no address; the top byte of a session is the id of its first server.
 Log names each place where transactions are damaged or missing, prints all others, and exits with 65.
 
 ` + side.PointHelp,
 		Example: `  zooctl disk log /var/lib/zookeeper /app/config
-  zooctl disk log zoo.cfg --session 0x100000a2f3c0001 --since 11:55 --until 12:05`,
+  zooctl disk log zoo.cfg --session 0x100000a2f3c0001 --since 11:55 --until 12:05
+  zooctl disk log /var/lib/zookeeper --summary --since 11:00`,
 		Annotations: spec.Local(spec.File, spec.Znode.Optional(), spec.Exits(exit.BadData, exit.NotFound, exit.NotNow)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			name, filter, err := flags.parse(a, cmd, args)
@@ -63,11 +69,11 @@ Log names each place where transactions are damaged or missing, prints all other
 			}
 			defer dir.Close()
 			if !cmd.Flags().Changed("fold") {
-				flags.fold = a.Terminal && a.Output == "text"
+				flags.fold = a.Terminal && a.Output == "text" && !flags.summary
 			}
 			var damage damageList
 			listing := dir.List(ctx, filter, flags.fold)
-			err = a.Print(changesView(a, damage.collect(listing.Changes())))
+			err = flags.print(a, damage.collect(listing.Changes()), filter)
 			if damage.failure != nil {
 				return env.DiskFailure(name, damage.failure)
 			}
@@ -84,7 +90,23 @@ Log names each place where transactions are damaged or missing, prints all other
 	cmd.Flags().Var(&flags.since, "since", "only the transactions from `ZXID|TIME` on")
 	cmd.Flags().Var(&flags.until, "until", "only the transactions up to `ZXID|TIME`")
 	cmd.Flags().BoolVar(&flags.fold, "fold", false, "show a recursive delete as one line; the default on a terminal")
+	cmd.Flags().BoolVar(&flags.summary, "summary", false, "count the changes by pattern and by session")
 	return cmd
+}
+
+func (f *diskLogFlags) print(a *cli.App, changes iter.Seq2[*datadir.Change, error], filter datadir.Filter) error {
+	if !f.summary {
+		return a.Print(changesView(a, changes))
+	}
+	root := filter.Path
+	for pattern.HasMeta(root) {
+		root = ops.Parent(root)
+	}
+	summary, err := datadir.Summarize(changes, root)
+	if err != nil {
+		return err
+	}
+	return a.Print(summaryView(summary))
 }
 
 // maxDeletionsShown limits the notices for a path at which an application deletes subtrees all the time.
@@ -120,6 +142,9 @@ func (f *diskLogFlags) parse(a *cli.App, cmd *cobra.Command, args []string) (dir
 	}
 	if pattern.HasMeta(filter.Path) {
 		filter.Pattern, _ = pattern.Subtrees(filter.Path) // a malformed one is still the name of a znode
+	}
+	if f.summary && f.fold {
+		return "", filter, cli.UsageErrorf(cmd, "--summary and --fold exclude each other")
 	}
 	reversedZxids := f.until.Zxid != 0 && f.since.Zxid > f.until.Zxid
 	if reversedZxids || (!f.until.Time.IsZero() && f.since.Time.After(f.until.Time)) {

@@ -3,10 +3,13 @@ package znode
 import (
 	"cmp"
 	"context"
+	"iter"
+	"math"
 
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/pathfold"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
@@ -15,15 +18,20 @@ import (
 
 func newDu(a *cli.App) *cobra.Command {
 	var depth, limit int
-	var summarize, withUnits bool
+	var summarize, withUnits, patterns bool
 	cmd := &cobra.Command{
 		Use:   "du [PATH…]",
 		Short: "Show which subtrees hold the most data",
 		Long: `Du adds up the bytes of data and the znodes in the subtree at PATH and in each
 subtree below it, and prints the largest first. Without a PATH it measures the working
-directory of the shell, or everything.` + patternHelp,
+directory of the shell, or everything.
+
+With --patterns, du counts each znode once, for a pattern such as /tables/*/log/*, and
+prints the patterns with most znodes first.
+` + pathfold.Rules + patternHelp,
 		Example: `  zooctl du /app
-  zooctl du / --depth 3 --limit 20`,
+  zooctl du / --depth 3 --limit 20
+  zooctl du /clickhouse --patterns --limit 10`,
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.Reads(spec.Pattern.ZeroOrMore(), spec.Walks),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -35,20 +43,31 @@ directory of the shell, or everything.` + patternHelp,
 			}
 			if summarize {
 				depth = 0
+			} else if patterns && !cmd.Flags().Changed("depth") {
+				depth = math.MaxInt
+			}
+			size := func(bytes int64) any {
+				if withUnits && !a.Terminal {
+					return render.Size(bytes).Text(true)
+				}
+				return render.Size(bytes)
 			}
 			return read(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
 				var failures ops.Failures
+				if patterns {
+					roots, ancestor := pathfold.Outermost(paths)
+					all, err := pathfold.Usages(find.Subtrees(ctx, conn, roots, ops.ScanOptions{Stat: true}, &failures), ancestor, depth)
+					if err != nil {
+						return err
+					}
+					return cmp.Or(a.Print(patternsTable(orFailures(first(limit, render.Rows(all)), &failures), size)), failures.OrNil())
+				}
 				all, err := find.Usages(ctx, conn, paths, depth, &failures)
 				if err != nil {
 					return err
 				}
 				return cmp.Or(a.Print(render.Table[find.Usage]{Rows: orFailures(first(limit, render.Rows(all)), &failures), Columns: []render.Column[find.Usage]{
-					{Name: "size", Cell: func(u find.Usage) any {
-						if withUnits && !a.Terminal {
-							return render.Size(u.Size).Text(true)
-						}
-						return render.Size(u.Size)
-					}},
+					{Name: "size", Cell: func(u find.Usage) any { return size(u.Size) }},
 					{Name: "znodes", Cell: func(u find.Usage) any { return u.Znodes }},
 					{Name: "path", Cell: func(u find.Usage) any { return u.Path }},
 				}}), failures.OrNil())
@@ -57,8 +76,17 @@ directory of the shell, or everything.` + patternHelp,
 	}
 	cmd.Flags().IntVar(&depth, "depth", 1, "show subtrees down to `N` levels below PATH; -d is the same")
 	cmd.Flags().BoolVarP(&summarize, "summarize", "s", false, "show only the total of each PATH")
+	cmd.Flags().BoolVar(&patterns, "patterns", false, "add up by pattern instead of by subtree; at all levels, unless --depth is given")
 	addHumanReadable(cmd, &withUnits)
 	cmd.Flags().IntVar(&limit, "limit", 0, "show the `N` largest only")
 	addSync(cmd)
 	return cmd
+}
+
+func patternsTable(rows iter.Seq2[pathfold.Usage, error], size func(int64) any) render.View {
+	return render.Table[pathfold.Usage]{Rows: rows, Columns: []render.Column[pathfold.Usage]{
+		{Name: "size", Cell: func(u pathfold.Usage) any { return size(u.Size) }},
+		{Name: "znodes", Cell: func(u pathfold.Usage) any { return u.Znodes }},
+		{Name: "pattern", Cell: func(u pathfold.Usage) any { return u.Pattern }},
+	}}
 }
