@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/testkind"
 	"github.com/zooctl/zooctl/scripts/scripttest"
 )
 
@@ -33,4 +34,15 @@ func TestScript(t *testing.T) {
 			ensemble.Run(t, mode, update, scripts)
 		})
 	}
+}
+
+// TestAdvice runs the scripts that provoke hints and follow them.
+func TestAdvice(t *testing.T) {
+	testkind.Slow(t)
+	t.Parallel()
+	scripts, err := filepath.Glob("../testdata/advice/*.txtar")
+	if err != nil || len(scripts) == 0 {
+		t.Fatal(scripts, err)
+	}
+	scripttest.Start(t).RunAdvice(t, scripts)
 }

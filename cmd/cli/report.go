@@ -94,8 +94,8 @@ func (a *App) Explain(err error) Problem {
 	if bad, ok := errors.AsType[*localcluster.StartError](err); ok {
 		p.Reason, p.Log = bad.Summary(), bad.Log
 	}
-	if hint.Flag == "" || canAddFlag(a.Line.cmd, hint.Flag) {
-		p.Hint = hint.Text
+	if text := hint.For(p.Path); canFollow(a.Line.cmd, text, hint.Flag) {
+		p.Hint = text
 	}
 	if t := a.Line.Target; t != nil {
 		p.Hint = cmp.Or(t.Hint(err, p.Path), p.Hint)
@@ -110,6 +110,7 @@ func (a *App) Explain(err error) Problem {
 		p.Reason = "internal error: " + p.Reason
 		p.Hint = "this is a bug in zooctl: --trace prints the stack for a report"
 	}
+	p.Hint = a.Addressed(p.Hint)
 	return p
 }
 
@@ -120,15 +121,6 @@ func asked(cmd *cobra.Command, bad *ops.Error) string {
 		return op
 	}
 	return bad.Op
-}
-
-// canAddFlag reports whether cmd has a flag, and was not given it.
-func canAddFlag(cmd *cobra.Command, name string) bool {
-	if cmd == nil {
-		return true
-	}
-	flag := cmd.Flags().Lookup(name)
-	return flag != nil && !flag.Changed
 }
 
 // ShowProblem prints a problem in the requested format. It escapes control characters in paths and messages.

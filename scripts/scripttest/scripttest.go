@@ -80,11 +80,16 @@ func Start(t *testing.T) *Ensemble {
 // zooctl line sent through the shell ("shell").
 func (e *Ensemble) Run(t *testing.T, mode string, update bool, files []string) {
 	t.Helper()
+	testscript.Run(t, e.params(t, mode, update, files))
+}
+
+func (e *Ensemble) params(t *testing.T, mode string, update bool, files []string) testscript.Params {
+	t.Helper()
 	samples, err := sampleFolder()
 	if err != nil {
 		t.Fatal(err)
 	}
-	testscript.Run(t, testscript.Params{
+	return testscript.Params{
 		Files: chosen(t, files), UpdateScripts: update, RequireExplicitExec: true, RequireUniqueNames: true,
 		Cmds:      map[string]func(*testscript.TestScript, bool, []string){"exits": exits, "hide": hide(e.conn)},
 		Condition: e.condition,
@@ -102,7 +107,7 @@ func (e *Ensemble) Run(t *testing.T, mode string, update bool, files []string) {
 			endIfStuck(env)
 			return shortHome(env)
 		},
-	})
+	}
 }
 
 // sampleFolder finds the files of Apache ZooKeeper from the folder of any package.

@@ -14,6 +14,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/exit"
 	"github.com/zooctl/zooctl/cmd/internal/failure"
 	"github.com/zooctl/zooctl/cmd/internal/gate"
+	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/internal/kerberos"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops"
@@ -52,7 +53,7 @@ var outcomes = []struct {
 	{context.DeadlineExceeded, exit.NotNow, Hint{}},
 	{ops.ErrNoNode, exit.NotFound, Hint{}},
 	{ops.ErrNodeExists, exit.CannotCreate, Hint{Text: "'set' changes the value of a znode that exists"}},
-	{ops.ErrNotEmpty, exit.BadData, Hint{Text: "'rm -r' removes a znode with everything below it"}},
+	{ops.ErrNotEmpty, exit.BadData, Hint{Advice: removeTree}},
 	{ops.ErrRecreated, exit.BadData, Hint{Text: "end the client first: 'find PATH --ephemeral -l' shows the sessions"}},
 	{ops.ErrBadVersion, exit.BadData, Hint{Text: "the znode was changed since: 'stat' shows its version"}},
 	{ops.ErrNoAuth, exit.NotAuthorized, Hint{Text: "--auth SCHEME:@FILE or SCHEME:env:VAR adds an identity to the session", Flag: "auth"}},
@@ -138,8 +139,17 @@ var outcomes = []struct {
 
 // Hint says what to do about an error.
 type Hint struct {
-	Text string
-	Flag string // the flag that Text suggests, if that is all it does
+	Text   string
+	Advice advice.Hint // in place of Text; its one value, if any, is the path of the failure
+	Flag   string      // the flag that Text suggests, if that is all it does
+}
+
+// For returns the text of the hint for a failure at path, which is "" if it is unknown.
+func (h Hint) For(path string) string {
+	if path == "" {
+		return h.Text + h.Advice.With()
+	}
+	return h.Text + h.Advice.With(path)
 }
 
 // Of returns the exit code and the hint of err: by its kind, or else in the

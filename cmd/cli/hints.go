@@ -1,0 +1,58 @@
+package cli
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zooctl/zooctl/internal/advice"
+)
+
+// Addressed returns the text of a hint in which each command has the flags with which this line has chosen its
+// ensemble and logged in. What a shell or the environment has chosen holds for the user's next line anyway.
+func (a *App) Addressed(hint string) string {
+	var flags []string
+	switch e := a.Line.Ensemble; {
+	case e.Servers != "":
+		flags = []string{"--servers", e.Servers}
+	case e.Cluster != "":
+		flags = []string{"--cluster", e.Cluster}
+	case e.Context != "":
+		flags = []string{"--context", e.Context}
+	}
+	given := givenFlags(a.Line.flags)
+	for _, name := range slices.Sorted(maps.Keys(given)) {
+		for _, value := range given[name] {
+			if a.Line.flags.Lookup(name).NoOptDefVal != "" {
+				flags = append(flags, strings.TrimSuffix("--"+name+"="+value, "=true"))
+			} else {
+				flags = append(flags, "--"+name, value)
+			}
+		}
+	}
+	return advice.Address(hint, flags)
+}
+
+// canFollow reports whether cmd can take the flag that a hint suggests, if any: onlyFlag, or the one that the
+// hint begins with.
+func canFollow(cmd *cobra.Command, hint, onlyFlag string) bool {
+	if cmd == nil {
+		return true
+	}
+	if onlyFlag != "" {
+		flag := cmd.Flags().Lookup(onlyFlag)
+		return flag != nil && !flag.Changed
+	}
+	word := hint[:strings.IndexAny(hint+" ", " =,")]
+	name, long := strings.CutPrefix(word, "--")
+	flag := cmd.Flags().Lookup(name)
+	switch {
+	case len(word) == 2 && word[0] == '-' && !long:
+		flag = cmd.Flags().ShorthandLookup(word[1:])
+	case !long || name == "":
+		return true
+	}
+	return flag != nil && (!flag.Changed || flag.NoOptDefVal == "" || strings.HasPrefix(hint, word+"="))
+}

@@ -1,0 +1,87 @@
+package scripttest
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/rogpeppe/go-internal/testscript"
+
+	"github.com/zooctl/zooctl/internal/advicetest"
+)
+
+// RunAdvice runs scripts that follow hints. Beside what [Ensemble.Run] offers, they have the context prod, which is
+// their default ensemble under a name; $NAME, which needs quotes in sh; $ODD, which is /$NAME; and the command
+//
+//	follow STEP [WORD=VALUE…] [exits=STATUS] [while=SCRIPT]
+//
+// It finds a step, as advicetest.Find names it, in the output of the last command, or else of the command before the
+// last follow. sh runs its line with each WORD replaced, and with another default ensemble, so the line must name
+// its own. With while=, the line runs in the background with its output in $OUT, and gets SIGTERM after the script.
+// The values outside the commands of the hint become variables: $hint_file for {file}.
+func (e *Ensemble) RunAdvice(t *testing.T, files []string) {
+	t.Helper()
+	params := e.params(t, "cli", false, files)
+	params.Cmds["follow"] = follow
+	setup := params.Setup
+	params.Setup = func(env *testscript.Env) error {
+		if err := setup(env); err != nil {
+			return err
+		}
+		const name = `it's a "$b" *`
+		env.Setenv("NAME", name)
+		env.Setenv("ODD", "/"+name)
+		env.Values[provoked{}] = new(string)
+		dir := filepath.Join(env.Getenv("HOME"), ".config", "zooctl")
+		if err := os.MkdirAll(dir, 0o700); err != nil {
+			return err
+		}
+		chroot := strings.TrimPrefix(env.Getenv("ZOOCTL_SERVERS"), e.servers)
+		contexts := fmt.Sprintf("contexts:\n  prod:\n    servers: [%s]\n    chroot: %s\n", e.servers, chroot)
+		return os.WriteFile(filepath.Join(dir, "config.yaml"), []byte(contexts), 0o600)
+	}
+	testscript.Run(t, params)
+}
+
+// provoked is the key of the output in which the last follow has found its hint.
+type provoked struct{}
+
+func follow(ts *testscript.TestScript, neg bool, args []string) {
+	if neg || len(args) == 0 {
+		ts.Fatalf("usage: follow STEP [WORD=VALUE…] [exits=STATUS] [while=SCRIPT]")
+	}
+	earlier, _ := ts.Value(provoked{}).(*string)
+	output := ts.ReadFile("stderr") + ts.ReadFile("stdout")
+	step, err := advicetest.Find(args[0], output)
+	if err == nil {
+		*earlier = output
+	} else if step, _ = advicetest.Find(args[0], *earlier); step.Values == nil {
+		ts.Fatalf("%v", err)
+	}
+	for name, value := range step.Values {
+		ts.Setenv("hint_"+name, value)
+	}
+	if step.Line == "" {
+		return
+	}
+	line, err := step.Filled(args[1:]...)
+	ts.Check(err)
+	ts.Logf("$ %s", line)
+	elsewhere := "" // a script that has no default ensemble keeps that
+	if ts.Getenv("ZOOCTL_SERVERS") != "" {
+		elsewhere = ts.Getenv("ENSEMBLE") + "/another-ensemble"
+	}
+	run, status, meanwhile := `ZOOCTL_SERVERS=$1 sh -c "$2"`, "0", ""
+	for _, arg := range args[1:] {
+		switch option, value, _ := strings.Cut(arg, "="); option {
+		case "exits":
+			status = value
+		case "while":
+			meanwhile = value
+			run = `export OUT=$(mktemp); ZOOCTL_SERVERS=$1 sh -c "exec $2" >$OUT 2>&1 & sh -ec "$3"; status=$?; kill $! 2>/dev/null; wait; cat $OUT; exit $status`
+		}
+	}
+	exits(ts, false, []string{status, "sh", "-c", run, "sh", elsewhere, line, meanwhile})
+}
