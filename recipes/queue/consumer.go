@@ -6,6 +6,7 @@ import (
 	"errors"
 	"math/rand/v2"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/zooctl/zooctl/ops"
@@ -56,11 +57,18 @@ const (
 func (q *Queue) NewConsumer() *Consumer { return &Consumer{q: q, shares: 1, line: waitingLine{q: q}} }
 
 // TryNext claims the next item. It fails with ErrEmpty if there is none.
-func (k *Consumer) TryNext(ctx context.Context) (*Item, error) { return k.try(ctx, true) }
+func (k *Consumer) TryNext(ctx context.Context) (*Item, error) { return onlyItem(k.try(ctx, true, 1)) }
 
-// try is TryNext. With sync, it returns ErrEmpty only after the server has applied all earlier pushes
-// of other clients.
-func (k *Consumer) try(ctx context.Context, sync bool) (*Item, error) {
+func onlyItem(items []*Item, err error) (*Item, error) {
+	if len(items) == 0 {
+		return nil, err
+	}
+	return items[0], err
+}
+
+// try claims the next items, up to most. It may return items together with the failure of another claim. With sync,
+// it returns ErrEmpty only after the server has applied all earlier pushes of other clients.
+func (k *Consumer) try(ctx context.Context, sync bool, most int) ([]*Item, error) {
 	for {
 		e, ok := k.pick()
 		for tries := 0; !ok; tries++ {
@@ -77,20 +85,60 @@ func (k *Consumer) try(ctx context.Context, sync bool) (*Item, error) {
 			}
 			e, ok = k.pick()
 		}
-		item, err := k.q.claimEntry(ctx, e.name)
-		switch {
-		case errors.Is(err, errTaken):
-			k.recordCollision()
-			continue
-		case err != nil:
-			return nil, err
+		if items, err := k.claimEach(ctx, append([]string{e.name}, k.pickNames(most-1)...)); len(items) > 0 || err != nil {
+			return items, err
 		}
-		k.collisions = 0
-		if ok, err := item.open(ctx); ok || err != nil {
-			return item, err
-		}
-		k.read = time.Time{} // the item was divided into new ones
 	}
+}
+
+// pickNames removes up to most of the next entries from the list.
+func (k *Consumer) pickNames(most int) (names []string) {
+	for len(names) < most {
+		e, ok := k.pick()
+		if !ok {
+			break
+		}
+		names = append(names, e.name)
+	}
+	return names
+}
+
+// claimEach claims entries in one round trip, and returns the items that the caller can work on, in order. Each claim
+// is a transaction of its own, so that an entry that another consumer has does not undo the others.
+func (k *Consumer) claimEach(ctx context.Context, names []string) ([]*Item, error) {
+	if len(names) > 1 {
+		k.q.c.Prepare(ctx) // or each claim would read the ACL
+	}
+	items := make([]*Item, len(names))
+	var collided, divided atomic.Bool
+	err := forEachConcurrently(names, func(n int, name *string) error {
+		item, err := k.q.claimEntry(ctx, *name)
+		if errors.Is(err, errTaken) {
+			collided.Store(true)
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+		ok, err := item.open(ctx)
+		if ok {
+			items[n] = item
+		} else {
+			divided.Store(true)
+		}
+		return err
+	})
+	items = slices.DeleteFunc(items, func(i *Item) bool { return i == nil })
+	if collided.Load() {
+		k.recordCollision()
+	}
+	if len(items) > 0 {
+		k.collisions = 0
+	}
+	if divided.Load() { // into new entries
+		k.read = time.Time{}
+	}
+	return items, err
 }
 
 // minRecheck is the least time between two reads of a list whose entries are left to others.
@@ -201,16 +249,22 @@ func (i *Item) open(ctx context.Context) (bool, error) {
 // Next claims the next item, and waits for one if there is none. With drain it fails with ErrEmpty
 // once the queue has no items at all: none that waits, is claimed or is delayed.
 func (k *Consumer) Next(ctx context.Context, drain bool) (*Item, error) {
+	return onlyItem(k.nextItems(ctx, drain, func() int { return 1 }))
+}
+
+// nextItems is Next for as many items as room returns once there are some. Like try, it may return items and an error.
+func (k *Consumer) nextItems(ctx context.Context, drain bool, room func() int) ([]*Item, error) {
 	for {
-		item, err := k.try(ctx, drain) // without drain, a watch reports later pushes
+		items, err := k.try(ctx, drain, room()) // without drain, a watch reports later pushes
 		switch {
 		case err == nil, !errors.Is(err, ErrEmpty), drain && k.left == 0:
 			// The next waiting consumer must now watch the queue.
 			if bad := k.line.leave(ctx); bad != nil && err == nil {
-				_ = item.Release(ctx) // if this fails, the end of the session deletes the claim
+				// If this fails, the end of the session deletes the claims.
+				_ = forEachConcurrently(items, func(_ int, i **Item) error { return (*i).Release(ctx) })
 				return nil, bad
 			}
-			return item, err
+			return items, err
 		case errors.Is(err, ErrNone):
 			switch created := k.q.awaitCreation(ctx); {
 			case errors.Is(created, ErrEmpty):

@@ -69,15 +69,7 @@ func (k *Consumer) tryBatch(ctx context.Context, size int) ([]*Item, error) {
 	if err != nil {
 		return nil, err
 	}
-	var names []string
-	for len(names) < size-1 {
-		e, ok := k.pick()
-		if !ok {
-			break
-		}
-		names = append(names, e.name)
-	}
-	more, err := k.q.takeAll(ctx, names)
+	more, err := k.q.takeAll(ctx, k.pickNames(size-1))
 	if err != nil {
 		// Another consumer has claimed one of them. They are still in the queue, so this consumer
 		// must find them again, in their order; a lasting failure shows at the next claim.

@@ -119,7 +119,7 @@ type worker struct {
 	wg sync.WaitGroup
 }
 
-// work claims an item whenever fewer than Jobs commands run.
+// work claims items whenever fewer than Jobs commands run.
 func (w *worker) work(ctx context.Context) error {
 	taking, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
@@ -145,6 +145,12 @@ func (w *worker) work(ctx context.Context) error {
 	k.leftToOthers = w.leftToOthers
 	k.line.noGuard = w.cmd.NoGuard
 	running := make(chan struct{}, w.Jobs)
+	freeSlots := func() int {
+		if w.health.IsFailing() { // it rests before each item
+			return 1
+		}
+		return min(1+w.Jobs-len(running), maxInFlight)
+	}
 	var err error
 	for err == nil {
 		select {
@@ -154,22 +160,24 @@ func (w *worker) work(ctx context.Context) error {
 			continue
 		}
 		w.rest(taking)
-		var item *Item
+		var items []*Item
 		if err = w.checkHalt(taking); err == nil {
-			item, err = k.Next(taking, w.Drain)
+			items, err = k.nextItems(taking, w.Drain, freeSlots)
 		}
-		if err != nil {
-			if taking.Err() != nil {
-				err = context.Cause(taking)
-			}
-			continue
+		if err != nil && taking.Err() != nil {
+			err = context.Cause(taking)
 		}
-		w.wg.Go(func() { // ends with the item
-			defer func() { <-running }()
-			if err := w.runLeased(ctx, taking, item); err != nil {
-				stop(err)
+		for n, item := range items {
+			if n > 0 {
+				running <- struct{}{} // it is free: only this goroutine takes slots
 			}
-		})
+			w.wg.Go(func() { // ends with the item
+				defer func() { <-running }()
+				if err := w.runLeased(ctx, taking, item); err != nil {
+					stop(err)
+				}
+			})
+		}
 	}
 	stop(nil)
 	if w.session.Err() == nil && w.q.c.Connected() {
