@@ -159,7 +159,6 @@ func (d *dispatcher) assign(ctx context.Context, batch []*entry) error {
 	all := make([]wire.MultiOp, 0, 2*len(batch))
 	for _, e := range batch {
 		all = append(all, d.move(e)...)
-		delete(d.orders, e.id) // it is read again if this fails
 	}
 	return d.commit(ctx, all)
 }
@@ -236,7 +235,7 @@ func (d *dispatcher) resolveDependencies(ctx context.Context) error {
 		return err
 	}
 	for _, e := range doomed {
-		delete(d.orders, e.id)
+		d.backlog.remove(e.id)
 		if err := d.markDead(ctx, e); err != nil {
 			return err
 		}

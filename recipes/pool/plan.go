@@ -56,53 +56,52 @@ func (m *member) less(o *member) bool {
 	return a < b || (a == b && m.name < o.name)
 }
 
-// plan chooses workers for the next tasks, up to most, as far as workers have room.
+// plan chooses workers for the next tasks, up to most, as far as workers have room. The view forgets these tasks, and
+// reads them again if they cannot be assigned.
 func (v *view) plan(most int) []*entry {
-	var batch []*entry
-	now, room := time.Now(), 0
+	room := 0
 	for _, m := range v.members {
 		room += max(m.freeCapacity(), 0)
 	}
-	for _, e := range v.line {
-		if len(batch) == min(most, room) {
-			break
-		}
-		if v.orders[e.id] != e || len(e.order.After) > 0 || now.Before(e.ready) {
-			continue
-		}
+	v.backlog.endPauses()
+	return v.backlog.removeRunnable(min(most, room), func(e *entry) bool {
 		v.choose(e)
-		if e.to != nil {
-			batch = append(batch, e)
-		}
-	}
-	return batch
+		return e.to != nil
+	})
 }
 
 // dropFinishedNeeds removes tasks that are done from the needs of others. It returns the tasks that need a
 // dead one.
 func (v *view) dropFinishedNeeds(ctx context.Context) (unrunnable []*entry, err error) {
 	var blocked []*entry
-	unknown := make(map[string]bool)
-	for _, e := range v.line {
-		if v.orders[e.id] != e || len(e.order.After) == 0 || v.isOpen(e.order.After[0]) {
-			continue
+	var ended []string
+	for need := range v.backlog.leftNeeds {
+		if !v.isOpen(need) {
+			ended = append(ended, need)
+			blocked = append(blocked, v.backlog.blocked[need]...)
 		}
-		blocked = append(blocked, e)
+	}
+	blocked = slices.DeleteFunc(blocked, func(e *entry) bool { return !v.backlog.has(e) })
+	slices.SortFunc(blocked, runsBefore)
+	unknown := make(map[string]bool)
+	for _, e := range blocked {
 		for _, need := range e.order.After {
 			if !v.isOpen(need) {
 				unknown[need] = true
 			}
 		}
 	}
-	if len(blocked) == 0 {
-		return nil, nil
-	}
 	states, err := v.states(ctx, keys(unknown))
 	if err != nil {
 		return nil, err
 	}
+	for _, need := range ended {
+		delete(v.backlog.blocked, need)
+		delete(v.backlog.leftNeeds, need)
+	}
 	for _, e := range blocked {
 		e.order.After = slices.DeleteFunc(e.order.After, func(need string) bool { return states[need] == done })
+		v.backlog.file(e, time.Now())
 		i := slices.IndexFunc(e.order.After, func(need string) bool { return unknown[need] && states[need] != tasks })
 		if i >= 0 {
 			need := e.order.After[i]
@@ -119,7 +118,7 @@ func (v *view) dropFinishedNeeds(ctx context.Context) (unrunnable []*entry, err 
 
 // isOpen reports whether the view contains a task, waiting or with a worker.
 func (v *view) isOpen(id string) bool {
-	if v.orders[id] != nil {
+	if v.backlog.byID[id] != nil {
 		return true
 	}
 	for _, m := range v.members {

@@ -28,9 +28,8 @@ type view struct {
 	present    []string           // the names of the running workers
 	members    map[string]*member // by name: the running workers, and dead ones that still have tasks
 
-	queue  source            // the list of waiting tasks
-	orders map[string]*entry // the waiting tasks by ID
-	line   []*entry          // the same in their order; it may contain tasks that no longer wait
+	queue   source // the list of waiting tasks
+	backlog *backlog
 
 	everWaiting uint32 // how many tasks had ever been in the list when it was read
 }
@@ -58,7 +57,7 @@ type member struct {
 }
 
 func newView(p pool) *view {
-	return &view{pool: p, wake: make(chan struct{}, 1), members: make(map[string]*member), orders: make(map[string]*entry)}
+	return &view{pool: p, wake: make(chan struct{}, 1), members: make(map[string]*member), backlog: newBacklog()}
 }
 
 // start adds all workers that have tasks: the tasks of dead ones must be given to others. The list
@@ -237,7 +236,7 @@ const (
 func (v *view) hasHiddenChanges(listed map[string]bool) bool {
 	visible := uint32(0)
 	for id := range listed {
-		if v.orders[id] == nil {
+		if v.backlog.byID[id] == nil {
 			visible++
 		}
 	}
@@ -248,7 +247,7 @@ func (v *view) hasHiddenChanges(listed map[string]bool) bool {
 
 // forgetReplaced removes the waiting tasks whose znode is no longer the one that was read.
 func (v *view) forgetReplaced(ctx context.Context) error {
-	ids := slices.Collect(maps.Keys(v.orders))
+	ids := slices.Collect(maps.Keys(v.backlog.byID))
 	nodes := make([]string, len(ids))
 	for i, id := range ids {
 		nodes[i] = v.subpath(waiting, id)
@@ -258,8 +257,8 @@ func (v *view) forgetReplaced(ctx context.Context) error {
 		return err
 	}
 	for i, f := range found {
-		if f.Stat.Czxid != v.orders[ids[i]].stat.Czxid {
-			delete(v.orders, ids[i])
+		if f.Stat.Czxid != v.backlog.byID[ids[i]].stat.Czxid {
+			delete(v.backlog.byID, ids[i])
 		}
 	}
 	return nil
@@ -271,38 +270,40 @@ func (v *view) readQueue(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	err = v.updateBacklog(ctx, names)
+	v.backlog.refile()
+	if err != nil {
+		v.queue.stale.Store(true)
+	} else if len(names) > longList {
+		v.queue.due = time.Now().Add(longListPause * time.Since(began))
+	}
+	return err
+}
+
+// updateBacklog reads the tasks that are new among the waiting ones, and forgets those that have gone.
+func (v *view) updateBacklog(ctx context.Context, names []string) error {
 	listed, fresh := set(names), []string(nil)
 	if v.hasHiddenChanges(listed) {
 		if err := v.forgetReplaced(ctx); err != nil {
-			clear(v.orders)
-			v.queue.stale.Store(true)
+			clear(v.backlog.byID)
 			return err
 		}
 	}
-	maps.DeleteFunc(v.orders, func(id string, _ *entry) bool { return !listed[id] })
+	maps.DeleteFunc(v.backlog.byID, func(id string, _ *entry) bool { return !listed[id] })
 	for _, id := range names {
-		if v.orders[id] == nil {
+		if v.backlog.byID[id] == nil {
 			fresh = append(fresh, id)
 		}
 	}
 	list, err := v.read(ctx, newEntries("", fresh))
 	if err != nil {
-		v.queue.stale.Store(true)
 		return err
 	}
 	for _, e := range list {
 		if n := e.order.Failed + e.order.Later; n > 0 {
 			e.ready = time.Now().Add(retryPauses.After(n))
 		}
-		v.orders[e.id] = e
-	}
-	v.line = append(v.line, list...)
-	v.line = slices.DeleteFunc(v.line, func(e *entry) bool { return v.orders[e.id] != e })
-	if len(fresh) > 0 {
-		slices.SortFunc(v.line, runsBefore)
-	}
-	if len(names) > longList {
-		v.queue.due = time.Now().Add(longListPause * time.Since(began))
+		v.backlog.byID[e.id] = e
 	}
 	return nil
 }
@@ -319,12 +320,8 @@ func (v *view) nextWakeup() time.Duration {
 	if v.queue.stale.Load() {
 		wait = min(wait, time.Until(v.queue.due))
 	}
-	for _, e := range v.line {
-		if v.orders[e.id] == e && !e.ready.IsZero() {
-			if left := time.Until(e.ready); left > 0 {
-				wait = min(wait, left)
-			}
-		}
+	if paused := &v.backlog.paused; paused.Len() > 0 {
+		wait = min(wait, time.Until(paused.first().ready))
 	}
 	for _, m := range v.members {
 		if left := time.Until(m.restsUntil); left > 0 {

@@ -1,0 +1,139 @@
+package pool
+
+import (
+	"container/heap"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+)
+
+// backlog has the waiting tasks of a view. It files each under what it waits for, so that the work of a round does
+// not grow with their number. The files may have tasks that no longer wait, until the next refile.
+type backlog struct {
+	byID map[string]*entry
+
+	runnable  map[taskClass]*taskHeap // in their order
+	paused    taskHeap                // by the end of the pause
+	blocked   map[string][]*entry     // by their first need
+	leftNeeds map[string]bool         // the keys of blocked that do not wait themselves, and so may have ended
+}
+
+// taskClass is the same for tasks to which the same workers are suited.
+type taskClass struct {
+	tags, failedOn string
+	lastTry        bool
+}
+
+func classOf(o order) taskClass {
+	return taskClass{strings.Join(o.Tags, "\x00"), strings.Join(o.FailedOn, "\x00"), o.Failed+1 >= o.Tries}
+}
+
+func newBacklog() *backlog {
+	b := &backlog{byID: make(map[string]*entry)}
+	b.refile()
+	return b
+}
+
+// refile files all tasks of byID anew.
+func (b *backlog) refile() {
+	b.runnable = make(map[taskClass]*taskHeap)
+	b.paused = taskHeap{compare: func(x, y *entry) int { return x.ready.Compare(y.ready) }}
+	b.blocked = make(map[string][]*entry)
+	b.leftNeeds = make(map[string]bool)
+	now := time.Now()
+	for _, e := range b.byID {
+		b.file(e, now)
+	}
+}
+
+func (b *backlog) file(e *entry, now time.Time) {
+	switch {
+	case len(e.order.After) > 0:
+		need := e.order.After[0]
+		b.blocked[need] = append(b.blocked[need], e)
+		if b.byID[need] == nil {
+			b.leftNeeds[need] = true
+		}
+	case now.Before(e.ready):
+		heap.Push(&b.paused, e)
+	default:
+		class := classOf(e.order)
+		if b.runnable[class] == nil {
+			b.runnable[class] = &taskHeap{compare: runsBefore}
+		}
+		heap.Push(b.runnable[class], e)
+	}
+}
+
+func (b *backlog) has(e *entry) bool { return b.byID[e.id] == e }
+
+func (b *backlog) remove(id string) {
+	delete(b.byID, id)
+	if len(b.blocked[id]) > 0 {
+		b.leftNeeds[id] = true
+	}
+}
+
+// endPauses makes the tasks runnable whose pause is over.
+func (b *backlog) endPauses() {
+	now := time.Now()
+	for b.paused.Len() > 0 && !now.Before(b.paused.first().ready) {
+		if e := b.paused.removeFirst(); b.has(e) {
+			b.file(e, now)
+		}
+	}
+}
+
+// removeRunnable removes and returns up to most runnable tasks, in their order, for which place finds a worker. After
+// a task without one, it skips the rest of that class.
+func (b *backlog) removeRunnable(most int, place func(*entry) bool) (placed []*entry) {
+	classes := slices.Collect(maps.Values(b.runnable))
+	for len(placed) < most {
+		classes = slices.DeleteFunc(classes, func(h *taskHeap) bool { return h.Len() == 0 })
+		if len(classes) == 0 {
+			break
+		}
+		next := slices.MinFunc(classes, func(x, y *taskHeap) int { return runsBefore(x.first(), y.first()) })
+		switch e := next.first(); {
+		case !b.has(e):
+			next.removeFirst()
+		case place(e):
+			b.remove(e.id)
+			placed = append(placed, next.removeFirst())
+		default:
+			classes = slices.DeleteFunc(classes, func(h *taskHeap) bool { return h == next })
+		}
+	}
+	return placed
+}
+
+// taskHeap is a [heap.Interface].
+type taskHeap struct {
+	tasks   []*entry
+	compare func(a, b *entry) int
+}
+
+func (h *taskHeap) first() *entry { return h.tasks[0] }
+
+func (h *taskHeap) removeFirst() *entry {
+	e := h.first()
+	heap.Pop(h)
+	return e
+}
+
+func (h *taskHeap) Len() int           { return len(h.tasks) }
+func (h *taskHeap) Less(i, j int) bool { return h.compare(h.tasks[i], h.tasks[j]) < 0 }
+func (h *taskHeap) Swap(i, j int)      { h.tasks[i], h.tasks[j] = h.tasks[j], h.tasks[i] }
+
+func (h *taskHeap) Push(x any) {
+	if e, ok := x.(*entry); ok {
+		h.tasks = append(h.tasks, e)
+	}
+}
+
+func (h *taskHeap) Pop() any {
+	e := h.tasks[len(h.tasks)-1]
+	h.tasks = h.tasks[:len(h.tasks)-1]
+	return e
+}
