@@ -32,6 +32,7 @@ type submitted struct {
 type submission struct {
 	pool.Task
 
+	submitter pool.Submitter
 	value     cli.Value
 	many      items
 	json      bool
@@ -64,7 +65,10 @@ these come back with them. A task that needs another dead one is refused with 65
 
 If a server fails, submit finds out whether the tasks are in the pool. It exits with 73 if
 the --id of a task was used in the pool before. With --if-missing it skips such tasks, whatever
-their state and payload, and prints their names too: a script can be started again.`,
+their state and payload, and prints their names too: a script can be started again.
+
+A pool is made for thousands of small tasks. Submit warns if it gets more than 10000 unfinished
+ones, or a payload of more than 256 kB.`,
 		Example: `  zooctl pool submit /jobs report.csv --tags gpu --priority 10
   printf '%s\n' '{"id":"a","payload":"1"}' '{"payload":"2","after":["a"]}' | zooctl pool submit /jobs --json`,
 		Annotations: spec.Writes(spec.Znode, spec.Word.Optional(), spec.Exits(exit.CannotCreate), spec.ReadsInput),
@@ -108,9 +112,10 @@ func (s *submission) submit(ctx context.Context, a *cli.App, cmd *cobra.Command,
 	if err := s.Check(); err != nil { // validates the flags
 		return nil, cli.UsageErrorf(cmd, "%v", err)
 	}
-	add := func(list []pool.Task) ([]string, error) { return pool.Submit(ctx, conn, path, list) }
+	s.submitter.OnMessage = a.Notice
+	add := func(list []pool.Task) ([]string, error) { return s.submitter.Submit(ctx, conn, path, list) }
 	if s.ifMissing {
-		add = func(list []pool.Task) ([]string, error) { return submitMissing(ctx, a, conn, path, list) }
+		add = func(list []pool.Task) ([]string, error) { return s.submitMissing(ctx, a, conn, path, list) }
 	}
 	switch {
 	case s.ifMissing && (s.revive || (s.ID == "" && !s.json)):
@@ -144,8 +149,8 @@ func (s *submission) submit(ctx context.Context, a *cli.App, cmd *cobra.Command,
 }
 
 // submitMissing returns the names of all tasks, once they are in the pool.
-func submitMissing(ctx context.Context, a *cli.App, conn *ops.Conn, path string, list []pool.Task) ([]string, error) {
-	ids, err := pool.SubmitMissing(ctx, conn, path, list)
+func (s *submission) submitMissing(ctx context.Context, a *cli.App, conn *ops.Conn, path string, list []pool.Task) ([]string, error) {
+	ids, err := s.submitter.SubmitMissing(ctx, conn, path, list)
 	if err != nil || len(ids) == len(list) {
 		return ids, err
 	}
@@ -184,7 +189,7 @@ func (s *submission) stream(ctx context.Context, a *cli.App, first *ops.Conn, pa
 			}
 			var ids []string
 			err := sessions.write(ctx, func(conn *ops.Conn) error {
-				more, err := pool.Submit(ctx, conn, path, list[len(ids):])
+				more, err := s.submitter.Submit(ctx, conn, path, list[len(ids):])
 				ids = append(ids, more...)
 				return err
 			})

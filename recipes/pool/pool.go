@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
@@ -131,27 +132,40 @@ func (p pool) createChildren(ctx context.Context) error {
 // openPool returns the pool at a path and its settings. With create, it creates a missing pool.
 func openPool(ctx context.Context, c *ops.Conn, path string, create bool) (pool, Settings, error) {
 	p := newPool(c, path)
-	data, _, err := c.Get(ctx, path)
+	s, err := p.open(ctx, create)
+	return p, s, err
+}
+
+// open takes one round trip if the pool exists.
+func (p pool) open(ctx context.Context, create bool) (Settings, error) {
+	var complete bool
+	var folderRead sync.WaitGroup
+	folderRead.Go(func() { _, complete, _ = p.c.Exists(ctx, p.subpath(dead)) }) // after a failure it is read again below
+	data, _, err := p.c.Get(ctx, p.path)
+	folderRead.Wait()
 	if errors.Is(err, ops.ErrNoNode) && create {
 		if created, err := p.create(ctx, Settings{}); created || err != nil {
-			return p, Settings{}.withDefaults(), err
+			return Settings{}.withDefaults(), err
 		}
-		data, _, err = c.Get(ctx, path) // another client has created it, perhaps with other settings
+		data, _, err = p.c.Get(ctx, p.path) // another client has created it, perhaps with other settings
 	}
 	if err != nil {
-		return p, Settings{}, err
+		return Settings{}, err
 	}
-	s, err := parseSettings(path, data)
+	s, err := parseSettings(p.path, data)
 	if err != nil {
-		return p, s, err
+		return s, err
 	}
-	if _, ok, err := c.Exists(ctx, p.subpath(dead)); ok || err != nil {
-		return p, s.withDefaults(), err
+	if !complete {
+		_, complete, err = p.c.Exists(ctx, p.subpath(dead))
 	}
-	if !create {
-		return p, s, recipes.WithText(ops.ErrNoNode, "%s is no pool", path)
+	switch {
+	case complete || err != nil:
+		return s.withDefaults(), err
+	case !create:
+		return s, recipes.WithText(ops.ErrNoNode, "%s is no pool", p.path)
 	}
-	return p, s.withDefaults(), p.createChildren(ctx)
+	return s.withDefaults(), p.createChildren(ctx)
 }
 
 // marshalJSON returns v as JSON. It is called only with types that cannot fail.

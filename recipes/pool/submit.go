@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/zooctl/zooctl/ops"
@@ -46,6 +47,11 @@ type Task struct {
 // exist, and recipes.ErrBadData if tasks need each other in a circle or are invalid. Some tasks
 // may have been submitted then: the returned IDs are theirs.
 func Submit(ctx context.Context, c *ops.Conn, path string, list []Task) ([]string, error) {
+	return new(Submitter).Submit(ctx, c, path, list)
+}
+
+// Submit is [Submit] with warnings.
+func (s *Submitter) Submit(ctx context.Context, c *ops.Conn, path string, list []Task) ([]string, error) {
 	list = slices.Clone(list)
 	for i := range list {
 		if err := list[i].Check(); err != nil {
@@ -56,13 +62,20 @@ func Submit(ctx context.Context, c *ops.Conn, path string, list []Task) ([]strin
 	if err != nil {
 		return nil, err
 	}
-	p, set, err := openPool(ctx, c, path, true)
+	p := newPool(c, path)
+	var unfinished ops.Stat
+	var reads sync.WaitGroup // in the round trip of the settings
+	reads.Go(func() { p.c.Prepare(ctx) })
+	reads.Go(func() { unfinished, _, _ = c.Exists(ctx, p.subpath(tasks)) }) // only a warning depends on it
+	set, err := p.open(ctx, true)
+	reads.Wait()
 	if err != nil {
 		return nil, err
 	}
 	if err := p.checkNeeds(ctx, list); err != nil {
 		return nil, err
 	}
+	s.warnOfLimits(path, int(unfinished.NumChildren), list)
 	var ids []string
 	stamp, batch := newStamp(), []Task(nil)
 	size := 0

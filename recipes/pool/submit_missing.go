@@ -12,6 +12,11 @@ import (
 // SubmitMissing is [Submit] for the tasks whose IDs are not in the pool, as open, done or dead tasks. So a
 // submission can be repeated. Every task needs an ID.
 func SubmitMissing(ctx context.Context, c *ops.Conn, path string, list []Task) (submitted []string, err error) {
+	return new(Submitter).SubmitMissing(ctx, c, path, list)
+}
+
+// SubmitMissing is [SubmitMissing] with warnings.
+func (s *Submitter) SubmitMissing(ctx context.Context, c *ops.Conn, path string, list []Task) (submitted []string, err error) {
 	for _, t := range list {
 		if t.ID == "" {
 			return nil, recipes.WithText(recipes.ErrBadData, "a task has no id, so it cannot be found in the pool")
@@ -35,7 +40,7 @@ func SubmitMissing(ctx context.Context, c *ops.Conn, path string, list []Task) (
 		if refusal != nil && len(missing) == len(list) {
 			return submitted, refusal
 		}
-		ids, err := Submit(ctx, c, path, missing)
+		ids, err := s.Submit(ctx, c, path, missing)
 		if submitted = append(submitted, ids...); !errors.Is(err, ops.ErrNodeExists) {
 			return submitted, err
 		}
