@@ -15,11 +15,12 @@ import (
 type difference struct {
 	*Watcher
 
-	notices   map[string]ops.Notice // notices from the servers, by path
-	gone      map[string]bool       // reported as deleted
-	pending   map[string]bool       // whether there are pending notices for a path or its parents: see isEarly
-	synthetic bool
-	events    []Event
+	notices    map[string]ops.Notice // notices from the servers, by path
+	gone       map[string]bool       // reported as deleted
+	pending    map[string]bool       // whether there are pending notices for a path or its parents: see isEarly
+	synthetic  bool
+	onlyDenied bool // other events are dropped: the mirror is filled for the first time
+	events     []Event
 }
 
 // compareAll compares the znodes that were read with the mirror. It reports deleted znodes first, children before
@@ -84,6 +85,9 @@ func (d *difference) notice(path string) ops.Notice {
 }
 
 func (d *difference) emit(e Event) {
+	if d.onlyDenied && e.Kind != Denied {
+		return
+	}
 	e.Time, e.Synthetic = time.Now(), d.synthetic
 	if n, ok := d.notices[e.Path]; ok && n == (ops.Notice{Path: e.Path}) { // see pollChanges
 		e.Synthetic, e.Coalesced = true, e.Kind != Denied

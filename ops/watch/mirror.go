@@ -76,23 +76,32 @@ type readResult struct {
 	ops.Found
 }
 
+// pathsPerRead limits the memory that a read needs besides its results.
+const pathsPerRead = 16000
+
 // read reads znodes, and with whole everything below them. If new znodes are found only by lists, it also
 // reads the znodes with new names.
 func (w *Watcher) read(ctx context.Context, paths []string, whole bool) ([]readResult, error) {
 	want := ops.Want{Stat: true, Data: w.opts.Values, Children: whole || !w.opts.Recursive}
 	var all []readResult
 	for len(paths) > 0 {
-		found, err := w.tail.Read(ctx, paths, want)
-		if err != nil {
-			return nil, err
+		level := len(all)
+		all = slices.Grow(all, len(paths))
+		for some := range slices.Chunk(paths, pathsPerRead) {
+			found, err := w.tail.Read(ctx, some, want)
+			if err != nil {
+				return nil, err
+			}
+			for i, f := range found {
+				all = append(all, readResult{some[i], f})
+			}
+		}
+		if !w.opts.Recursive {
+			break
 		}
 		var below []string
-		for i, f := range found {
-			all = append(all, readResult{paths[i], f})
-			if !w.opts.Recursive {
-				continue
-			}
-			old := w.nodes[paths[i]]
+		for _, f := range all[level:] {
+			old := w.nodes[f.path]
 			anew := whole || old == nil || !old.isSameZnode(f.Stat)
 			names := f.Children
 			if whole && old != nil && f.Err != nil && !errors.Is(f.Err, ops.ErrNoNode) {
@@ -100,7 +109,7 @@ func (w *Watcher) read(ctx context.Context, paths []string, whole bool) ([]readR
 				names = slices.Collect(maps.Keys(old.names))
 			}
 			for _, name := range names {
-				if p := ops.Join(paths[i], name); (anew || w.nodes[p] == nil) && w.selection.tracks(p) {
+				if p := ops.Join(f.path, name); (anew || w.nodes[p] == nil) && w.selection.tracks(p) {
 					below = append(below, p)
 				}
 			}
@@ -137,9 +146,14 @@ func (w *Watcher) compare(reads []readResult, seen ops.Mark) []Event {
 	if w.known && seen.Zxid > w.reportedUpTo.Zxid {
 		d.events = append(d.events, Event{Time: time.Now(), Kind: Gap, Zxid: seen.Zxid, After: w.reportedUpTo})
 	}
-	there := make(map[string]bool, len(reads))
+	if d.onlyDenied = !w.known && !w.opts.Initial; !w.known && w.opts.Initial {
+		d.events = make([]Event, 0, len(reads))
+	}
+	there := make(map[string]bool, len(w.nodes))
 	for _, s := range reads {
-		there[s.path] = there[s.path] || !errors.Is(s.Err, ops.ErrNoNode)
+		if w.nodes[s.path] != nil && !errors.Is(s.Err, ops.ErrNoNode) {
+			there[s.path] = true
+		}
 	}
 	for _, p := range slices.Sorted(maps.Keys(w.nodes)) {
 		if w.nodes[p] != nil && !there[p] {
@@ -147,11 +161,7 @@ func (w *Watcher) compare(reads []readResult, seen ops.Mark) []Event {
 		}
 	}
 	d.compareAll(reads)
-	first := !w.known
 	w.known, w.reportedUpTo = true, seen
-	if first && !w.opts.Initial {
-		return slices.DeleteFunc(d.events, func(e Event) bool { return e.Kind != Denied })
-	}
 	return d.events
 }
 
