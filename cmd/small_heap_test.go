@@ -19,8 +19,9 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// TestWalksSpareSmallHeaps runs the walking commands on 20,000 small znodes followed by 60 of 1 MB. With -v it
-// prints the latency of another client of the same server.
+// TestWalksSpareSmallHeaps runs the walking commands on 20,000 small znodes and 72 of 1 MB: a third of
+// these at regular distances, a third as neighbours in the middle, and a third at the end. With -v it prints the
+// latency of another client of the same server.
 func TestWalksSpareSmallHeaps(t *testing.T) {
 	testkind.SlowOnApache(t)
 	testkind.Apache(t, "it limits the heap of Java")
@@ -34,9 +35,15 @@ func TestWalksSpareSmallHeaps(t *testing.T) {
 	writes := []wire.MultiOp{ops.CreateOp("/t", nil, ops.CreateOptions{})}
 	value := []byte(strings.Repeat("v", 1_000_000))
 	for i := range 20_000 {
-		writes = append(writes, ops.CreateOp(fmt.Sprint("/t/a", i), value[:100], ops.CreateOptions{}))
+		regular := i >= 2000 && i < 2000+64*largeOfEachLayout && i%64 == 0
+		clustered := i >= 10_000 && i < 10_000+largeOfEachLayout
+		size := 100
+		if regular || clustered {
+			size = len(value)
+		}
+		writes = append(writes, ops.CreateOp(fmt.Sprintf("/t/a%05d", i), value[:size], ops.CreateOptions{}))
 	}
-	for i := range 60 {
+	for i := range largeOfEachLayout {
 		writes = append(writes, ops.CreateOp(fmt.Sprint("/t/z", i), value, ops.CreateOptions{}))
 	}
 	for _, batch := range other.Batches(writes) {
@@ -68,6 +75,8 @@ func TestWalksSpareSmallHeaps(t *testing.T) {
 		}
 	}
 }
+
+const largeOfEachLayout = 24
 
 var smallHeap = regexp.MustCompile(`os.memory.max=2\d\dMB`)
 

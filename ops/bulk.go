@@ -24,7 +24,7 @@ type Found struct {
 }
 
 // ReadAll reads many znodes and returns the results in the order of paths. It waits for about 16 MiB of replies
-// at most. A znode that does not exist or may not be read does not end it.
+// at most, judged by a random sample of the values. A znode that does not exist or may not be read does not end it.
 func (c *Conn) ReadAll(ctx context.Context, paths []string, want Want) ([]Found, error) {
 	return readPaced(ctx, paths, func(some []*Visit) error { return reader{c: c}.read(ctx, some, want) })
 }
@@ -92,9 +92,6 @@ func (r reader) read(ctx context.Context, all []*Visit, want Want) error {
 			return err
 		}
 		reads = append(reads, wire.OpGetData)
-	case want.Stat && pacerOf(ctx).SmallValues: // a multiRead gets the Stat only with the value
-		defer dropData(all)
-		reads = append(reads, wire.OpGetData)
 	case want.Stat && want.Children:
 		return r.readEach(ctx, all, wire.OpGetChildren2)
 	case !want.Children:
@@ -106,31 +103,32 @@ func (r reader) read(ctx context.Context, all []*Visit, want Want) error {
 	return r.readEach(ctx, all, reads...)
 }
 
-func dropData(all []*Visit) {
-	for _, v := range all {
-		v.Data = nil
-	}
-}
-
 // readEach sends the same reads for each znode that has no error yet.
 func (r reader) readEach(ctx context.Context, all []*Visit, reads ...wire.Op) error {
 	p := readPass{reader: r, reads: reads, unread: all}
 	return p.run(ctx)
 }
 
-// Only 16 values of unknown size fit into the budget, so they cost a round trip. From a distant server, it is
-// faster to ask for their sizes first.
+// A pass begins with few values of unknown size, and takes a round trip to double their number. From a distant
+// server, it is faster to ask for the sizes first, unless there are few values or very many.
 const (
 	distantRoundTrip = 2 * time.Millisecond
 	fewValues        = 32
+	manyValues       = 1000
 )
 
 // readSizes reads the Stat of znodes before their values, if that saves time.
 func (r reader) readSizes(ctx context.Context, all []*Visit) error {
-	if len(all) <= fewValues || pacerOf(ctx).SmallValues || r.c.roundTrip() < distantRoundTrip {
+	if len(all) <= fewValues || len(all) > manyValues || r.c.roundTrip() < distantRoundTrip {
 		return nil
 	}
 	return r.readEach(ctx, filter(all, func(v *Visit) bool { return !v.hasStat() }), wire.OpExists)
 }
 
 func (f *Found) hasStat() bool { return f.Stat != Stat{} }
+
+func dropData(all []*Visit) {
+	for _, v := range all {
+		v.Data = nil
+	}
+}

@@ -3,7 +3,7 @@ package ops
 import (
 	"context"
 	"errors"
-	"math/bits"
+	"math/rand/v2"
 	"slices"
 	"sync"
 
@@ -33,8 +33,7 @@ const (
 type readPass struct {
 	reader
 	reads     []wire.Op
-	byteLimit int  // bytes after which the remaining znodes stay unread; 0 is no limit
-	small     bool // Pace.SmallValues
+	byteLimit int // bytes after which the remaining znodes stay unread; 0 is no limit
 
 	mu                    sync.Mutex
 	unread                []*Visit
@@ -42,14 +41,13 @@ type readPass struct {
 	reservedBytes         int  // bytes to reserve for a result without a maximum size
 	typicalBytes          int  // likely bytes of a result of unknown size
 	received              int  // bytes
-	sampled, sampledBytes int  // the results of unknown size so far
+	sampled, sampledBytes int  // the results so far, and the bytes of their lists
+	shuffled              bool // the znodes are in random order, so the values so far are a sample of the rest
+	values                valueSample
 }
 
 // run reads the znodes.
 func (p *readPass) run(ctx context.Context) error {
-	p.reservedBytes = firstGuess
-	p.typicalBytes = likelyBytes / 2
-	p.small = pacerOf(ctx).SmallValues
 	single := func(op wire.Op) bool { return op != wire.OpGetData && op != wire.OpGetChildren }
 	if p.isOneOfMany() && !p.watch && !slices.ContainsFunc(p.reads, single) {
 		err := p.c.require(ctx, wire.OpMultiRead)
@@ -58,9 +56,7 @@ func (p *readPass) run(ctx context.Context) error {
 		}
 		p.multi = err == nil
 	}
-	if len(p.unread) > replyBudget/firstGuess && !p.knowsSize(p.unread[0]) {
-		p.unread = evenlyShuffled(p.unread)
-	}
+	p.prepare(rand.Uint64)
 	first := p.nextBatch()
 	if len(p.unread) == 0 {
 		return p.readBatch(ctx, first)
@@ -84,6 +80,15 @@ func (p *readPass) run(ctx context.Context) error {
 	return context.Cause(ctx)
 }
 
+// prepare sets the first estimates, and the order of the reads.
+func (p *readPass) prepare(random func() uint64) {
+	p.reservedBytes = firstGuess
+	p.typicalBytes = likelyBytes / 2
+	if p.shuffled = len(p.unread) > replyBudget/firstGuess && !p.knowsSize(p.unread[0]); p.shuffled {
+		p.unread = sampleOrder(p.unread, random)
+	}
+}
+
 // isOneOfMany reports whether the session reads many znodes, at once or in turn. A server keeps the replies to the
 // last 400 getData requests in its heap, but none of a multiRead.
 func (p *readPass) isOneOfMany() bool {
@@ -96,19 +101,6 @@ func (p *readPass) isOneOfMany() bool {
 // knowsSize reports whether the size of the replies about v is known beforehand.
 func (p *readPass) knowsSize(v *Visit) bool {
 	return p.reads[0] == wire.OpExists || (p.reads[0] != wire.OpGetACL && v.hasStat())
-}
-
-// evenlyShuffled returns znodes in an order in which any part is an even sample of all. Large ones tend to be
-// neighbours, and would otherwise fill a batch after thousands of small ones.
-func evenlyShuffled(all []*Visit) []*Visit {
-	mixed := make([]*Visit, 0, len(all))
-	width := bits.Len(uint(len(all) - 1))
-	for i := range uint(1) << width {
-		if j := bits.Reverse(i) >> (bits.UintSize - width); j < uint(len(all)) {
-			mixed = append(mixed, all[j])
-		}
-	}
-	return mixed
 }
 
 // nextBatch returns the next batch, or none at the end.
@@ -131,9 +123,9 @@ func (p *readPass) batchSize(some []*Visit) (n, size int) {
 	if p.multi {
 		most = maxInFrame
 	}
-	value := p.c.budget.valueBytes()
-	if p.small {
-		value = p.reservedBytes
+	value, limit := p.c.budget.valueBytes(), batchReplyBytes
+	if estimate := p.values.reserve(value); p.shuffled && estimate < value && p.reads[0] == wire.OpGetData {
+		value, limit = estimate, replyBudget/batchesInFlight // a wrong estimate is spread over several replies
 	}
 	caution := p.c.budget.batchDivisor()
 	room := p.c.batchBytes() // in the request
@@ -147,7 +139,7 @@ func (p *readPass) batchSize(some []*Visit) (n, size int) {
 		} else {
 			likely += p.typicalBytes
 		}
-		if n > 0 && (likely > likelyBytes || n >= most/caution || next > batchReplyBytes/caution-size || room < 0) {
+		if n > 0 && (likely > likelyBytes || n >= most/caution || next > limit/caution-size || room < 0) {
 			break
 		}
 		n++
@@ -244,13 +236,13 @@ func (p *readPass) exchange(ctx context.Context, batch []*Visit, size int, multi
 		p.c.budget.noteCut(s)
 	}
 	if len(left) < len(batch) {
-		p.updateEstimates(batch)
+		p.updateEstimates(batch, len(batch)-len(left))
 	}
 	return left, err
 }
 
-// updateEstimates adjusts the expected sizes to the results of a batch.
-func (p *readPass) updateEstimates(batch []*Visit) {
+// updateEstimates adjusts the expected sizes to the results of a batch, of which so many have come.
+func (p *readPass) updateEstimates(batch []*Visit, answered int) {
 	var lists, values, largest int
 	for _, v := range batch {
 		for _, name := range v.Children {
@@ -263,15 +255,13 @@ func (p *readPass) updateEstimates(batch []*Visit) {
 		largest = max(largest, len(v.Data))
 	}
 	p.c.budget.noteValue(largest)
-	guessed := lists
-	if p.small {
-		guessed += values
-	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.received += lists + values
-	p.sampled += len(batch)
-	p.sampledBytes += guessed
-	p.typicalBytes = max(p.received/p.sampled, (lists+values)/len(batch))
-	p.reservedBytes = max((doubtBytes+2*p.sampledBytes)/p.sampled, guessed/len(batch), leastGuess)
+	p.sampled += answered
+	p.sampledBytes += lists
+	p.values.count += answered
+	p.values.bytes += values
+	p.typicalBytes = max(p.received/p.sampled, (lists+values)/answered)
+	p.reservedBytes = max((doubtBytes+2*p.sampledBytes)/p.sampled, lists/answered, leastGuess)
 }

@@ -7,12 +7,13 @@ import (
 	"time"
 )
 
-// Pace makes bulk reads gentler or faster than they are by default.
+// Pace makes bulk reads gentler than they are by default.
 type Pace struct {
 	// Rate is the maximum number of znodes per second; 0 is no limit.
 	Rate int
-	// SmallValues expects values to be as small as those before them, and reads up to 1,000 at a time, also
-	// for their Stat. A run of large values can then exhaust the heap of a server.
+	// SmallValues has no effect.
+	//
+	// Deprecated: bulk reads find out from a random sample whether values are small.
 	SmallValues bool
 }
 

@@ -53,24 +53,25 @@ func TestLargeValuesAfterSmallOnesStayWithinTheBudget(t *testing.T) {
 	plant(t, direct, "/t/a", small, 0)
 	plant(t, direct, "/t/z", large, size)
 	for name, k := range map[string]struct {
-		opts  ops.ScanOptions
-		rules faultproxy.Rules
-		bytes int
+		opts    ops.ScanOptions
+		rules   faultproxy.Rules
+		bytes   int
+		dropped int // of values that come with a Stat, until the scan finds them large
 	}{
 		"values":       {opts: ops.ScanOptions{Data: true}, bytes: large * size},
 		"with ACLs":    {opts: ops.ScanOptions{Data: true, ACL: true}, bytes: large * size},
 		"no multiRead": {opts: ops.ScanOptions{Data: true}, bytes: large * size, rules: faultproxy.Keeper(false)},
-		"Stat":         {opts: ops.ScanOptions{Stat: true}},
-		"one level":    {opts: ops.ScanOptions{Stat: true, Depth: 1}},
+		"Stat":         {opts: ops.ScanOptions{Stat: true}, dropped: 16 * size},
+		"one level":    {opts: ops.ScanOptions{Stat: true, Depth: 1}, dropped: 16 * size},
 	} {
 		c, p := behindProxy(t, direct, k.rules)
 		if znodes, got := scanSize(t.Context(), t, c, k.opts); znodes != small+large || got != k.bytes {
 			t.Errorf("%s: %d znodes with %d bytes", name, znodes, got)
 		}
-		if n := p.Longest.Load(); n > 4<<20 {
+		if n := p.Longest.Load(); n > 8<<20 { // the order is random, and a request may ask for 8 values of any size
 			t.Errorf("%s: a reply has %d bytes", name, n)
 		}
-		if p.Peak() > 16<<20 || int(p.ReplyBytes.Load()) > k.bytes+size {
+		if p.Peak() > 16<<20 || int(p.ReplyBytes.Load()) > k.bytes+k.dropped+size {
 			t.Errorf("%s: %d bytes in flight, %d in all", name, p.Peak(), p.ReplyBytes.Load())
 		}
 	}
@@ -146,9 +147,52 @@ func TestPace(t *testing.T) {
 	if took := time.Since(began); znodes != 500 || took < 400*time.Millisecond {
 		t.Errorf("%d znodes in %v at 1000 per second", znodes, took)
 	}
+}
+
+func TestSmallValuesShareRequests(t *testing.T) {
+	t.Parallel()
+	const n = 3000
+	direct := dial(t, clustertest.Start(t, 1))
+	plant(t, direct, "/t/a", n, 1)
+	for _, opts := range []ops.ScanOptions{{Data: true}, {Stat: true}} {
+		var frames atomic.Int32
+		c, p := behindProxy(t, direct, faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
+			if r.Op == wire.OpMultiRead {
+				frames.Add(1)
+			}
+			return faultproxy.Fate{}
+		}})
+		// The first 240 znodes of a level may get a request each, for their sizes.
+		if znodes, _ := scanSize(t.Context(), t, c, opts); znodes != n || frames.Load() > 100 || p.Requests.Load() > 400 {
+			t.Errorf("%+v: %d znodes in %d requests, of which %d are multiRead", opts, znodes, p.Requests.Load(), frames.Load())
+		}
+	}
+}
+
+func TestScanForStatsLeavesLargeValuesOnTheServer(t *testing.T) {
+	t.Parallel()
+	const n, size = 600, 10_000
+	direct := dial(t, clustertest.Start(t, 1))
+	plant(t, direct, "/t/a", n, size)
 	c, p := behindProxy(t, direct, faultproxy.Rules{})
-	znodes, size := scanSize(ops.WithPace(t.Context(), ops.Pace{SmallValues: true}), t, c, ops.ScanOptions{Stat: true})
-	if n := p.Requests.Load(); znodes != 500 || size != 0 || n > 100 {
-		t.Errorf("%d znodes with %d bytes in %d requests", znodes, size, n)
+	if znodes, _ := scanSize(t.Context(), t, c, ops.ScanOptions{Stat: true}); znodes != n || p.ReplyBytes.Load() > n*size/20 {
+		t.Errorf("%d znodes in %d bytes of replies", znodes, p.ReplyBytes.Load())
+	}
+}
+
+func TestScanForStatsNamesUnreadableZnodesAmongSmallOnes(t *testing.T) {
+	t.Parallel()
+	c := dial(t, clustertest.Start(t, 1))
+	plant(t, c, "/t/a", 400, 3)
+	writeOnly := []wire.ACL{{Perms: wire.PermAll &^ wire.PermRead, Scheme: "world", ID: "anyone"}}
+	must(c.Create(t.Context(), "/t/z", []byte("abc"), ops.CreateOptions{ACL: writeOnly}))(t)
+	for _, depth := range []int{0, 1} {
+		for v, err := range c.Scan(t.Context(), "/t", ops.ScanOptions{Stat: true, Depth: depth}) {
+			must(0, err)(t)
+			denied := v.Path == "/t/z"
+			if errors.Is(v.Err, ops.ErrNoAuth) != denied || v.Data != nil || (v.Depth == 1 && !denied && v.Stat.DataLength != 3) {
+				t.Errorf("depth %d: %+v", depth, v)
+			}
+		}
 	}
 }

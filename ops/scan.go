@@ -101,6 +101,7 @@ type scan struct {
 	costs   []int     // by level: typical bytes of a znode, with its list of children
 	waiting []pending // znodes to visit, the next one last
 	paths   pathBlock
+	sizes   valueSample // of the latest znodes, if the scan reads only the Stat
 }
 
 // run passes on the znodes in batches.

@@ -2,6 +2,7 @@ package ops
 
 import (
 	"context"
+	"errors"
 	"slices"
 
 	"github.com/zooctl/zooctl/ops/wire"
@@ -16,31 +17,66 @@ func (s *scan) fill(ctx context.Context, all []*Visit) (filled []*Visit, err err
 			return nil, err
 		}
 	}
-	readable := s.opts.Data // the server has checked the permission to read
+	var checked, unchecked []*Visit // by whether the server has checked the permission to read
 	switch {
 	case s.opts.Data:
 		all, err = s.readValues(ctx, all)
+		checked = all
 	case s.opts.Stat && !s.opts.ACL:
-		err = r.read(ctx, all, Want{Stat: true})
-		readable = pacerOf(ctx).SmallValues
+		checked, unchecked, err = s.readStats(ctx, all)
+	default:
+		unchecked = all
 	}
 	if err != nil {
 		return nil, err
 	}
-	parents := filter(all, func(v *Visit) bool { return !s.atLastLevel(v) && (!readable || v.Stat.NumChildren > 0) })
+	parents := append(
+		filter(checked, func(v *Visit) bool { return !s.atLastLevel(v) && v.Stat.NumChildren > 0 }),
+		filter(unchecked, func(v *Visit) bool { return !s.atLastLevel(v) })...)
 	if err := r.readEach(ctx, parents, wire.OpGetChildren); err != nil {
 		return nil, err
 	}
-	switch {
-	case readable:
-	case s.opts.Stat:
-		err = r.checkReadable(ctx, filter(all, s.atLastLevel))
-	default:
-		for _, v := range all {
-			v.Stat = Stat{} // only some requests bring it
-		}
+	if s.opts.Stat {
+		return all, r.checkReadable(ctx, filter(unchecked, s.atLastLevel))
 	}
-	return all, err
+	for _, v := range unchecked {
+		v.Stat = Stat{} // only some requests bring it
+	}
+	return all, nil
+}
+
+// A multiRead gets the Stat only with the value, which is still cheaper than a request for each znode if the
+// values are small.
+const (
+	smallValueBytes = 2 << 10 // on average
+	enoughSizes     = 200     // znodes whose sizes are a reason to expect the same of the next ones
+)
+
+// readStats reads the Stat of znodes. While those before them had small values it reads the values too, and drops
+// them. It returns the znodes that it has read with their values, and the others.
+func (s *scan) readStats(ctx context.Context, all []*Visit) (withValue, without []*Visit, err error) {
+	r := reader{c: s.c}
+	without = all
+	if s.sizes.count >= enoughSizes && s.sizes.bytes <= s.sizes.count*smallValueBytes && s.c.require(ctx, wire.OpMultiRead) == nil {
+		p := readPass{reader: r, reads: []wire.Op{wire.OpGetData}, unread: all, byteLimit: len(all) * smallValueBytes}
+		if err := p.run(ctx); err != nil && !errors.Is(err, ErrTooLarge) {
+			return nil, nil, err
+		}
+		withValue = filter(all, (*Visit).hasStat)
+		without = filter(all, func(v *Visit) bool { return !v.hasStat() })
+	}
+	if err := r.readEach(ctx, without, wire.OpExists); err != nil {
+		return nil, nil, err
+	}
+	dropData(all)
+	if len(all) >= enoughSizes {
+		s.sizes = valueSample{}
+	}
+	for _, v := range all {
+		s.sizes.count++
+		s.sizes.bytes += int(v.Stat.DataLength)
+	}
+	return withValue, without, nil
 }
 
 func (s *scan) atLastLevel(v *Visit) bool { return s.opts.Depth > 0 && v.Depth >= s.opts.Depth }
@@ -61,6 +97,12 @@ func (s *scan) readValues(ctx context.Context, all []*Visit) ([]*Visit, error) {
 	p := readPass{reader: r, reads: []wire.Op{wire.OpGetData}, unread: all, byteLimit: 2 * aheadBytes}
 	if err := p.run(ctx); err != nil {
 		return nil, err
+	}
+	if i := slices.Index(p.unread, all[0]); i >= 0 { // the scan cannot go on without it
+		p.unread = slices.Delete(slices.Clone(p.unread), i, i+1)
+		if err := r.readEach(ctx, all[:1], wire.OpGetData); err != nil {
+			return nil, err
+		}
 	}
 	// An ACL must not be older than the Stat with which callers detect changes.
 	var stale []*Visit

@@ -51,7 +51,7 @@ const (
 	OnlyHolds
 	// ChangesFiles replaces or deletes local files.
 	ChangesFiles
-	// Walks can read a whole subtree, and gets --rate and --small-values.
+	// Walks can read a whole subtree, and gets --rate.
 	Walks
 	// FiniteStream prints a stream that ends by itself, so that a pager may show it.
 	FiniteStream

@@ -1,4 +1,4 @@
-// Package walkflags gives --rate and --small-values to the commands that walk a tree.
+// Package walkflags gives --rate to the commands that walk a tree.
 package walkflags
 
 import (
@@ -24,7 +24,8 @@ func (w *Flags) Add(parent *cobra.Command) {
 
 func (w *Flags) addTo(cmd *cobra.Command) {
 	cmd.Flags().IntVar(&w.Rate, "rate", 0, "read at most `N` znodes per second")
-	cmd.Flags().BoolVar(&w.SmallValues, "small-values", false, "read faster; many large values can then crash a server")
+	cmd.Flags().Bool("small-values", false, "") // has no effect; scripts have it
+	cmd.Flags().Lookup("small-values").Hidden = true
 }
 
 // Apply puts the pace into the context of the command that runs.

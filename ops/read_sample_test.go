@@ -1,0 +1,107 @@
+package ops
+
+import (
+	"flag"
+	"math/rand/v2"
+	"slices"
+	"testing"
+
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+var sampledPasses = flag.Int("sampled-passes", 20, "simulated passes for each layout of large values")
+
+func TestSampleOrderSpreadsEveryBeginning(t *testing.T) {
+	t.Parallel()
+	random := rand.New(rand.NewPCG(1, 2))
+	for _, n := range []int{1, 2, 17, 64, 1000, 1024, 1025} {
+		all := make([]*Visit, n)
+		for i := range all {
+			all[i] = &Visit{Depth: i}
+		}
+		mixed := sampleOrder(all, random.Uint64)
+		if n == 1024 {
+			sixteenths := map[int]bool{}
+			for _, v := range mixed[:16] {
+				sixteenths[v.Depth/64] = true
+			}
+			if len(sixteenths) != 16 || slices.Equal(mixed, sampleOrder(all, random.Uint64)) {
+				t.Errorf("the first 16 are from %d sixteenths, or the order is fixed", len(sixteenths))
+			}
+		}
+		slices.SortFunc(mixed, func(a, b *Visit) int { return a.Depth - b.Depth })
+		if !slices.Equal(mixed, all) {
+			t.Errorf("%d znodes: some are missing or repeated", n)
+		}
+	}
+}
+
+// simulatePass reads values from a server that answers a batch only when the pass can send no more. It returns
+// the most bytes that were pending, and the number of batches.
+func simulatePass(all []*Visit, values [][]byte, random func() uint64) (peak, batches int) {
+	c := &Conn{cfg: Config{MaxBuffer: MaxRequest}, budget: newReadBudget(MaxRequest)}
+	p := readPass{reader: reader{c: c}, reads: []wire.Op{wire.OpGetData}, unread: all, multi: true}
+	p.prepare(random)
+	type sent struct {
+		batch           []*Visit
+		reserved, bytes int
+	}
+	var flight []sent
+	var reserved, pending int
+	for len(p.unread) > 0 || len(flight) > 0 {
+		if n, size := p.batchSize(p.unread); n > 0 && len(flight) < batchesInFlight && reserved+size <= replyBudget {
+			s := sent{batch: p.unread[:n], reserved: size}
+			p.unread = p.unread[n:]
+			for _, v := range s.batch {
+				v.Data = values[v.Depth]
+				s.bytes += len(v.Data)
+			}
+			flight, reserved, pending = append(flight, s), reserved+size, pending+s.bytes
+			peak, batches = max(peak, pending), batches+1
+			continue
+		}
+		s := flight[0]
+		flight, reserved, pending = flight[1:], reserved-s.reserved, pending-s.bytes
+		p.updateEstimates(s.batch, len(s.batch))
+	}
+	return peak, batches
+}
+
+// TestSampleKeepsPendingValuesWithinTheBudget gives the figures of the manual with -v -sampled-passes 2500.
+func TestSampleKeepsPendingValuesWithinTheBudget(t *testing.T) {
+	t.Parallel()
+	random := rand.New(rand.NewPCG(1, 2))
+	large := make([]byte, MaxRequest)
+	all, values := make([]*Visit, maxAhead), make([][]byte, maxAhead)
+	for i := range all {
+		all[i], values[i] = &Visit{Depth: i}, large[:100]
+	}
+	if _, batches := simulatePass(all, values, random.Uint64); batches > 60 {
+		t.Errorf("%d small values take %d requests", len(all), batches)
+	}
+	for name, isLarge := range map[string]func(i, n int) bool{
+		"regular":   func(i, n int) bool { return i%(maxAhead/n) == 0 },
+		"clustered": func(i, n int) bool { return i >= 1500 && i < 1500+n },
+		"late":      func(i, n int) bool { return i >= maxAhead-n },
+		"scattered": func(_, n int) bool { return random.IntN(maxAhead) < n },
+	} {
+		for _, n := range []int{31, 62, 125, 250, 1000} {
+			for i := range values {
+				if values[i] = large[:100]; isLarge(i, n) {
+					values[i] = large
+				}
+			}
+			var worst, above int
+			for range *sampledPasses {
+				peak, _ := simulatePass(all, values, random.Uint64)
+				if worst = max(worst, peak); peak > replyBudget+len(all)*100 {
+					above++
+				}
+			}
+			t.Logf("%s, %d large: %d of %d passes above the budget, at worst %d MiB", name, n, above, *sampledPasses, worst>>20)
+			if worst > 2*replyBudget || above > 1+*sampledPasses/500 {
+				t.Errorf("%s, %d large: %d passes above the budget, at worst %d bytes", name, n, above, worst)
+			}
+		}
+	}
+}
