@@ -30,6 +30,7 @@ func TestCtrlCReachesOnlyTheForeground(t *testing.T) {
 				{"rm -r /app", "[y/N]"},
 				{"ls / --auth digest", "secret: "},
 				{"set /app/config -", reads}, {"create /new -", reads}, {"txn", reads},
+				{"import -", reads}, {"apply -", reads}, {"plan -", reads}, {"zkcli -server " + servers, "(CONNECTED) 0] "},
 				{"queue push /queue -", reads}, {"queue push /queue --lines", reads},
 				{"pool submit /pool -", reads}, {"pool submit /pool --lines", reads}, {"pool submit /pool --json", reads},
 				{"watch /app --initial", "created"}, {"wait /never", ""}, {"barrier wait /barrier", ""}, {"queue pop /queue -w 1h", ""},

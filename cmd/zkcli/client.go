@@ -13,6 +13,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/target"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/input"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -65,39 +66,22 @@ func run(ctx context.Context, a *cli.App, o options) int {
 // lines runs the lines on stdin.
 func (c *client) lines(ctx context.Context) int {
 	last := 0
-	lines := make(chan string)
-	go func() { // ends with the program if nothing more is typed
-		defer close(lines)
-		for in := bufio.NewReader(c.a.In); ; {
-			line, err := in.ReadString('\n')
-			if line != "" {
-				select {
-				case lines <- strings.TrimRight(line, "\r\n"):
-				case <-ctx.Done():
-					return
-				}
-			}
-			if err != nil {
-				return
-			}
-		}
-	}()
+	in := bufio.NewReader(input.Reader(ctx, c.a.In))
 	for !c.exited {
 		if c.a.CanPrompt() {
 			c.printf("[zk: %s(%s) %d] ", c.o.server, c.state(), len(c.history))
 			c.flush()
 		}
-		select {
-		case line, more := <-lines:
-			if !more {
-				return last
-			}
-			if line != "" {
-				c.history = append(c.history, line)
-				last = c.run(ctx, words(line))
-			}
-		case <-ctx.Done():
+		line, err := in.ReadString('\n')
+		if ctx.Err() != nil {
 			return last // the caller reports it
+		}
+		if line = strings.TrimRight(line, "\r\n"); line != "" {
+			c.history = append(c.history, line)
+			last = c.run(ctx, words(line))
+		}
+		if err != nil {
+			return last
 		}
 	}
 	return last
