@@ -92,7 +92,7 @@ func membersView(m *health.Members) render.View {
 	}
 	return render.Listed[member]{Value: all, Table: render.Table[member]{Rows: render.Rows(all.Servers), Columns: []render.Column[member]{
 		{Name: "id", Cell: func(s member) any { return s.ID }},
-		{Name: "role", Cell: func(s member) any { return s.Role }},
+		{Name: "type", Cell: func(s member) any { return s.Role }},
 		{Name: "peer", Cell: func(s member) any { return s.Peer }},
 		{Name: "client", Cell: func(s member) any { return orDash(s.Client) }},
 	}}}

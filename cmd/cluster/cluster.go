@@ -39,9 +39,9 @@ Commands on SERVER… take servers by number or as
 func nodes(s localcluster.Status) render.View {
 	type node = localcluster.NodeStatus
 	return render.Listed[node]{Value: s, Table: render.Table[node]{Rows: render.Rows(s.Nodes), Columns: []render.Column[node]{
-		{Name: "server", Cell: func(n node) any { return n.ID }},
-		{Name: "address", Cell: func(n node) any { return n.Address }},
-		{Name: "state", Cell: func(n node) any { return stateOf(n.State) }},
+		{Name: "id", Cell: func(n node) any { return n.ID }},
+		{Name: "server", Cell: func(n node) any { return n.Address }},
+		{Name: "role", Cell: func(n node) any { return stateOf(n.State) }},
 		{Name: "pid", Cell: func(n node) any { return orDash(n.PID) }},
 		{Name: "zxid", Cell: func(n node) any { return cmp.Or(n.Zxid, "-") }},
 		{Name: "faults", Cell: func(n node) any { return cmp.Or(n.Faults(), "-") }},
