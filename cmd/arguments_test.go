@@ -10,12 +10,19 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/exit"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
+	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/ops"
 )
 
 // argumentsSeen runs a line up to the body of its command, and returns the arguments and the ensemble that this gets.
 func argumentsSeen(t *testing.T, home string, words []string) (status int, args []string, on cli.Ensemble) {
 	t.Helper()
-	a := cli.New(cli.NoInput, io.Discard, io.Discard, func(name string) string { return map[string]string{"HOME": home}[name] }, func(a *cli.App) *cobra.Command {
+	return argumentsSeenWith(t, map[string]string{"HOME": home}, io.Discard, words)
+}
+
+func argumentsSeenWith(t *testing.T, env map[string]string, stderr io.Writer, words []string) (status int, args []string, on cli.Ensemble) {
+	t.Helper()
+	a := cli.New(cli.NoInput, io.Discard, stderr, func(name string) string { return env[name] }, func(a *cli.App) *cobra.Command {
 		root := newRoot(a)
 		each(root, func(c *cobra.Command) {
 			c.RunE = func(_ *cobra.Command, given []string) (err error) {
@@ -31,6 +38,20 @@ func argumentsSeen(t *testing.T, home string, words []string) (status int, args 
 	return a.Run(t.Context(), words), args, on
 }
 
+// lineWith returns a line of c that has a word as its argument with index i, and all others that it needs.
+func lineWith(c *cobra.Command, i int, word string) []string {
+	words := strings.Fields(cli.CommandName(c))
+	for j, arg := range spec.Of(c).Args {
+		switch {
+		case j == i:
+			words = append(words, word)
+		case j < i || !arg.Optional:
+			words = append(words, "1")
+		}
+	}
+	return words
+}
+
 func TestEveryCommandReadsContextsAndFilesAlike(t *testing.T) {
 	t.Parallel()
 	home := t.TempDir()
@@ -42,15 +63,7 @@ func TestEveryCommandReadsContextsAndFilesAlike(t *testing.T) {
 		declared := spec.Of(c)
 		for i, arg := range declared.Args {
 			check := func(given string, wantStatus int, want string, wantOn cli.Ensemble) {
-				words := strings.Fields(cli.CommandName(c))
-				for j := range declared.Args {
-					switch {
-					case j == i:
-						words = append(words, given)
-					case j < i || !declared.Args[j].Optional:
-						words = append(words, "1")
-					}
-				}
+				words := lineWith(c, i, given)
 				seen++
 				status, args, on := argumentsSeen(t, home, words)
 				if status != wantStatus || (status != exit.OK && args != nil) || (status == exit.OK && (args[i] != want || on != wantOn)) {
@@ -61,12 +74,16 @@ func TestEveryCommandReadsContextsAndFilesAlike(t *testing.T) {
 			case arg.Kind == spec.File:
 				check("@dump.yaml", exit.OK, "dump.yaml", cli.Ensemble{})
 				check("prod:/x", exit.Usage, "", cli.Ensemble{})
+			case arg.Kind == spec.Location, arg.Kind == spec.Source:
+				check("prod:/x", exit.OK, "prod:/x", cli.Ensemble{})
+				check("@~/dump.yaml", exit.OK, "@"+home+"/dump.yaml", cli.Ensemble{})
 			case !arg.Kind.IsZnode():
 			case declared.Access == spec.AccessLocal, spec.Has(c, spec.ShellOnly):
 				check("prod:/x", exit.Usage, "", cli.Ensemble{})
 			default:
 				check("prod:/x", exit.OK, "/x", cli.Ensemble{Context: "prod"})
 				check("prod:", exit.Usage, "", cli.Ensemble{})
+				check("@"+home, exit.Usage, "", cli.Ensemble{})
 				for _, relative := range []string{"prod:x", "stage:", "127.0.0.1:1/x", "./prod:/x"} {
 					check(relative, exit.OK, relative, cli.Ensemble{})
 				}
@@ -80,5 +97,46 @@ func TestEveryCommandReadsContextsAndFilesAlike(t *testing.T) {
 	})
 	if seen < 200 {
 		t.Errorf("only %d lines were tried", seen)
+	}
+}
+
+func TestNoCommandTakesAPatternForANameInSilence(t *testing.T) {
+	t.Parallel()
+	servers := clustertest.Start(t, 1)
+	conn := clustertest.Dial(t, servers)
+	for _, path := range []string{"/app/one", "/certs/www.org", "/certs/*.org"} {
+		if _, err := conn.Create(t.Context(), path, nil, ops.CreateOptions{Parents: true}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	env := map[string]string{"HOME": t.TempDir(), "ZOOCTL_SERVERS": servers}
+	outcomes := make(map[string]int)
+	each(Tree(), func(c *cobra.Command) {
+		declared := spec.Of(c)
+		for i, arg := range declared.Args {
+			if declared.Access == spec.AccessLocal || (!arg.Kind.IsZnode() && arg.Kind != spec.Location) {
+				continue
+			}
+			want := "refused"
+			switch {
+			case arg.Kind == spec.Pattern:
+				want = "taken"
+			case declared.Access >= spec.AccessMayWrite && !spec.Has(c, spec.CreatesNothing) && (arg.Kind != spec.Location || i > 0):
+				want = "warned"
+			}
+			outcomes[want]++
+			for path, want := range map[string]string{"/app/*/x": want, "/certs/*.org": "taken"} {
+				var stderr strings.Builder
+				words := lineWith(c, i, path)
+				status, args, _ := argumentsSeenWith(t, env, &stderr, words)
+				explained := strings.Contains(stderr.String(), "does not stand for /app/one")
+				if explained == (want == "taken") || (args == nil) != (want == "refused") || (status == exit.Usage) != (want == "refused") {
+					t.Errorf("%q is not %s: exit %d, %s", words, want, status, &stderr)
+				}
+			}
+		}
+	})
+	if min(outcomes["taken"], outcomes["warned"], outcomes["refused"]) < 10 {
+		t.Errorf("too few lines were tried: %v", outcomes)
 	}
 }

@@ -12,15 +12,23 @@ var neighbourNames = map[[2]string]string{
 	{"elect", "who"}: "ls",
 }
 
+// neighbourFlags are the names that similar commands have for the same flag.
+var neighbourFlags = map[string]string{"every": "interval", "interval": "every", "duration": "for", "for": "duration"}
+
 // acceptNeighbours gives c the names and flags of similar commands.
 func acceptNeighbours(parent, c *cobra.Command) {
 	if alias, ok := neighbourNames[[2]string{parent.Name(), c.Name()}]; ok {
 		c.Aliases = append(c.Aliases, alias)
 	}
+	flags := c.Flags()
+	for name, other := range neighbourFlags {
+		if flag := flags.Lookup(name); flag != nil && !flag.Hidden && flags.Lookup(other) == nil {
+			flags.VarPF(setter{flags, flag}, other, "", "").Hidden = true
+		}
+	}
 	if parent.Name() != "pool" {
 		return
 	}
-	flags := c.Flags()
 	if name := flags.Lookup("name"); name != nil && flags.Lookup("id") == nil {
 		name.Usage += "; --id is the same"
 		flags.VarPF(setter{flags, name}, "id", "", "").Hidden = true

@@ -70,3 +70,27 @@ func TestPromptExplainsItselfAndSwitchesServers(t *testing.T) {
 		return ok && strings.Contains(below, " /app/n10 ")
 	})
 }
+
+func TestEmptyAnswersSaySoOnATerminal(t *testing.T) {
+	t.Parallel()
+	server := clustertest.First(clustertest.Start(t, 1))
+	create(t, clustertest.Dial(t, server), "/e", "/app/one")
+	w := shellOn(t, server)
+	for line, says := range map[string]string{
+		"ls /e": "ls /e: no children", "find /e --name x": "find /e: no znode fulfils", "grep x /e": "grep: no match",
+		"lock ls /e": "lock ls /e: no holder", "semaphore ls /e": "semaphore ls /e: no holder", "group ls /e": "group ls /e: no members",
+		"elect who /e": "elect who /e: no leader", "queue ls /e": "queue ls /e: no items", "queue dead /e": "queue dead /e: no dead letters",
+		"status /e": "status /e: no recipe", "jobs": "jobs: nothing runs", "alias": "alias: no aliases", "context ls": "context ls: no contexts",
+		"undo ls": "undo ls: no command", "cp --dry-run /e /app/one": "cp: nothing would change",
+		"lock run '/app/*' -- true": "hint: name one znode at a time",
+	} {
+		w.Send("clear; " + line + "\r")
+		w.Shows(says)
+	}
+	w.Send("clear; lock ls /e -o json; lock ls /e | cat; group ls /e --quiet; ls /e/missing; pwd\r")
+	w.Shows("no such znode")
+	w.Shows("\n/\n")
+	if text := w.Text(); strings.Count(text, "zooctl: ") != 1 {
+		t.Errorf("more than the failure is explained:\n%s", text)
+	}
+}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/config"
+	"github.com/zooctl/zooctl/cmd/internal/argument"
 	"github.com/zooctl/zooctl/cmd/internal/exit"
 	"github.com/zooctl/zooctl/cmd/internal/javafiles"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
@@ -68,7 +69,14 @@ and are removed with the context. A security setting is honoured or refused.`,
 
 func (o *contextAdd) run(a *cli.App, cmd *cobra.Command, args []string, secrets *javafiles.Secrets) error {
 	name := args[0]
-	imported, err := javafiles.Open(a.Shell.Getenv, o.from.with(args), secrets)
+	files := o.from.with(args)
+	for i, file := range files {
+		var err error
+		if files[i], err = (argument.Reader{Getenv: a.Shell.Getenv}).File(file); err != nil {
+			return &cli.Failure{Op: cli.CommandName(cmd), Err: err}
+		}
+	}
+	imported, err := javafiles.Open(a.Shell.Getenv, files, secrets)
 	if err != nil {
 		return contextError(cmd, name, err)
 	}

@@ -27,7 +27,7 @@ func newContextLs(a *cli.App) *cobra.Command {
 		Long:  `Ls lists the contexts in alphabetical order, with a star at the one in use.`,
 		Example: `  zooctl context ls
   zooctl context ls -o json`,
-		Annotations: spec.Local(spec.Exits(exit.BadData)),
+		Annotations: spec.Local(spec.Exits(exit.BadData), spec.IfEmpty("no contexts; 'zooctl context add' stores one")),
 		RunE: func(*cobra.Command, []string) error {
 			names, all, err := a.Dirs().Contexts()
 			if err != nil {

@@ -54,7 +54,7 @@ Log names each place where transactions are damaged or missing, prints all other
 		Example: `  zooctl disk log /var/lib/zookeeper /app/config
   zooctl disk log zoo.cfg --session 0x100000a2f3c0001 --since 11:55 --until 12:05
   zooctl disk log /var/lib/zookeeper --summary --since 11:00`,
-		Annotations: spec.Local(spec.File, spec.Znode.Optional(), spec.Exits(exit.BadData, exit.NotFound, exit.NotNow)),
+		Annotations: spec.Local(spec.File, spec.Pattern.Optional(), spec.Exits(exit.BadData, exit.NotFound, exit.NotNow), spec.IfEmpty("no change in the logs")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			name, filter, err := flags.parse(a, cmd, args)
 			if err != nil {

@@ -46,7 +46,7 @@ dump is not allowed, sessions finds the owners of ephemeral znodes by reading th
 		Example: `  zooctl sessions
   zooctl sessions 0x100001f2b3c0001`,
 		GroupID:     cli.GroupHealth,
-		Annotations: spec.Reads(spec.Word.Optional(), spec.Walks),
+		Annotations: spec.Reads(spec.Word.Optional(), spec.Walks, spec.IfEmpty("no other session")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			all, unread, err := findSessions(cmd.Context(), a, p)
 			if err != nil {

@@ -67,6 +67,7 @@ type line struct {
 	flags    *pflag.FlagSet // the global ones; nil until they are parsed
 	flagsFor Ensemble       // the only ensemble that gets their identities and TLS settings, if there is one
 
+	answer           answerState
 	answered         bool   // a YAML document was printed
 	missing, nearest string // a path that does not exist, and a similar one that does
 
@@ -120,6 +121,7 @@ func (a App) Run(ctx context.Context, words []string) (status int) {
 	root.SetArgs(NumbersLast(root, a.Line.Words))
 	cmd, err := root.ExecuteContextC(ctx)
 	a.Line.cmd = cmd
+	a.explainEmptyAnswer(err)
 	a.findNearestPath(ctx, err)
 	a.finishUnsaved(err)
 	status = a.Report(ctx, err)
@@ -155,7 +157,11 @@ func (a *App) Begin(cmd *cobra.Command) error {
 		return err
 	}
 	pointToWait(a, cmd)
-	if spec.Of(cmd).Access != spec.AccessWrite || spec.Has(cmd, spec.Gated) {
+	if err := a.checkStars(cmd); err != nil {
+		return err
+	}
+	dryRun, _ := cmd.Flags().GetBool("dry-run") // false also if the command lacks the flag
+	if spec.Of(cmd).Access != spec.AccessWrite || spec.Has(cmd, spec.Gated) || dryRun {
 		return nil
 	}
 	return a.CheckWritable(cmd)
@@ -204,6 +210,7 @@ func (a *App) printTo(w io.Writer, v render.View) error {
 		Colour: a.Shell.Getenv("NO_COLOR") == "" && a.Shell.Getenv("TERM") != "dumb",
 	}.Print(v)
 	a.Shell.MidLine = out.open
+	a.recordAnswer(v, out.used)
 	return err
 }
 
@@ -230,12 +237,13 @@ func (a *App) Warn(line string) { fmt.Fprintln(a.Err, "zooctl: "+render.Escape(l
 type newlineTracker struct {
 	w    io.Writer
 	open bool
+	used bool // a byte was written
 }
 
 func (e *newlineTracker) Write(b []byte) (int, error) {
 	n, err := e.w.Write(b)
 	if n > 0 {
-		e.open = b[n-1] != '\n'
+		e.open, e.used = b[n-1] != '\n', true
 	}
 	return n, err
 }

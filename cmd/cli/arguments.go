@@ -29,10 +29,7 @@ func (a *App) resolveArguments(cmd *cobra.Command) (err error) {
 		Getenv: a.Shell.Getenv, Dir: a.Shell.Dir, AfterCd: a.Shell.Dir != "/" || a.Shell.PreviousDir != "",
 		AtPrompt: a.atPrompt(), OnlyReads: spec.OnlyReads(cmd), KeepSlash: cmd.Flags().Changed("sequential"),
 	}}
-	args := cmd.Flags().Args() // cobra passes this slice to the command
-	if dash := cmd.ArgsLenAtDash(); dash >= 0 && spec.Has(cmd, spec.Program) {
-		args = args[:dash]
-	}
+	args := ownArguments(cmd) // cobra passes this slice to the command
 	declared := spec.Of(cmd)
 	for i := 0; i < len(args) && err == nil; i++ {
 		args[i], err = l.resolve(declared.KindAt(i), args[i])
@@ -52,6 +49,15 @@ func (a *App) resolveArguments(cmd *cobra.Command) (err error) {
 		return err
 	}
 	return l.chooseEnsemble(cmd, a.Line.Ensemble)
+}
+
+// ownArguments returns the arguments of cmd without the program after "--".
+func ownArguments(cmd *cobra.Command) []string {
+	args := cmd.Flags().Args()
+	if dash := cmd.ArgsLenAtDash(); dash >= 0 && spec.Has(cmd, spec.Program) {
+		return args[:dash]
+	}
+	return args
 }
 
 func (l *lineArguments) resolve(kind spec.Kind, arg string) (string, error) {

@@ -100,6 +100,8 @@ func (a *App) valueCompletion(cmd *cobra.Command, flag *pflag.Flag) cobra.Comple
 		return func(cmd *cobra.Command, _ []string, word string) ([]string, cobra.ShellCompDirective) {
 			return a.completePath(cmd, word)
 		}
+	case spec.KindOf(flag) == spec.Source:
+		return a.completeSource
 	case choices == nil:
 		return nil
 	}
@@ -117,6 +119,17 @@ func (a *App) valueCompletion(cmd *cobra.Command, flag *pflag.Flag) cobra.Comple
 		}
 		return matches, cobra.ShellCompDirectiveNoFileComp
 	}
+}
+
+// completeSource offers data directories after "disk:", znodes after "CONTEXT:/", and else local files.
+func (a *App) completeSource(cmd *cobra.Command, _ []string, word string) ([]string, cobra.ShellCompDirective) {
+	if _, _, onDisk := a.DiskSide(word); onDisk {
+		return argument.Reader{Getenv: a.Shell.Getenv}.CompleteDisk(word), cobra.ShellCompDirectiveNoSpace | cobra.ShellCompDirectiveNoFileComp
+	}
+	if _, _, elsewhere := argument.CutEnsemble(word); elsewhere {
+		return a.completeSide(cmd, word)
+	}
+	return nil, cobra.ShellCompDirectiveDefault
 }
 
 // completeSide offers what [argument.Reader.Location] takes the word for. It asks the ensemble of a context, but

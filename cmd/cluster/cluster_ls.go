@@ -22,7 +22,7 @@ at the one in use. The state is up, down, broken, or no-quorum if it runs but no
 server serves. The time of its creation shows which ones cancelled jobs have left.`,
 		Example: `  zooctl cluster ls
   zooctl cluster ls -o json`,
-		Annotations: spec.LocalCluster(),
+		Annotations: spec.LocalCluster(spec.IfEmpty("no local clusters; 'zooctl cluster up' starts one")),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			type status = localcluster.Status
 			list, err := localcluster.List(cmd.Context())

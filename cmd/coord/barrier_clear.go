@@ -16,6 +16,6 @@ func newBarrierClear(a *cli.App) *cobra.Command {
 succeeds if the barrier is open already.`,
 		Example: `  zooctl barrier clear /maintenance
   zooctl barrier clear -o json /maintenance`,
-		Annotations: spec.Writes(spec.Znode),
+		Annotations: spec.Writes(spec.Znode, spec.CreatesNothing),
 	}, false, barrier.Open)
 }

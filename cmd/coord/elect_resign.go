@@ -31,7 +31,7 @@ does not answer within 3 seconds is deleted. The leader learns that a little lat
 one leads already. With --now -w 0 the znode is deleted without asking.`,
 		Example: `  zooctl elect resign /leaders/billing
   zooctl elect resign /leaders/billing --id db2 -w 30s`,
-		Annotations: spec.Writes(spec.Znode, spec.Exits(exit.No)),
+		Annotations: spec.Writes(spec.Znode, spec.Exits(exit.No), spec.CreatesNothing),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := a.Path(args[0])
 			var leader *election.Leader // the one that is asked, not its successor

@@ -2,7 +2,6 @@ package coord
 
 import (
 	"context"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -15,9 +14,9 @@ import (
 
 func newElectRun(a *cli.App) *cobra.Command {
 	var (
-		lead       lockFlags
-		id, onLost string
-		selector   bool
+		lead     lockFlags
+		onLost   string
+		selector bool
 	)
 	lead.Layout = recipes.Curator
 	candidate := holding.Candidate{WasSignalled: func() bool { return a.Shell.LastSignal.Swap(0) != 0 }}
@@ -45,15 +44,9 @@ CMD is told what it holds, and ended, as 'zooctl help lock run' says.` + cli.Lat
   zooctl elect run /leaders/cron --rejoin --on-lost 'logger "lost: $ZOOCTL_LOST"' -- ./cron`,
 		Annotations: spec.Writes(spec.Znode, spec.Program, spec.OnlyHolds),
 	}, 1, func(cmd *cobra.Command, paths, argv []string) error {
-		if strings.ContainsRune(id, '\n') {
-			return cli.UsageErrorf(cmd, "--id has more than one line")
-		}
 		lead.Kind = recipes.Latch
 		if selector {
 			lead.Kind = recipes.Selector
-		}
-		if id != "" {
-			lead.Data = []byte(id)
 		}
 		if !lead.Try {
 			a.KeepTrying()
@@ -67,7 +60,6 @@ CMD is told what it holds, and ended, as 'zooctl help lock run' says.` + cli.Lat
 		})
 	})
 	lead.add(cmd, holding.Leadership())
-	cmd.Flags().StringVar(&id, "id", "", "the `ID` that others see; HOST:PID unless given")
 	cmd.Flags().BoolVar(&candidate.Rejoin, "rejoin", false, "join the election again when CMD has ended or leadership was lost")
 	cmd.Flags().StringVar(&onLost, "on-lost", "", "have sh run `CMD` after leadership was lost")
 	cmd.Flags().Var(&lead.Layout, "layout", "which other clients wait for this leader: `LAYOUT` is curator or both")

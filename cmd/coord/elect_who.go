@@ -24,7 +24,7 @@ Services that use Curator's LeaderLatch or LeaderSelector are seen, too. For a l
 an ID, such as Solr's overseer, it prints what the name of the znode tells.`,
 		Example: `  zooctl elect who /leaders/billing
   test "$(zooctl elect who /leaders/billing)" = "$HOSTNAME" && echo "I lead"`,
-		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.No, exit.BadData)),
+		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.No, exit.BadData), spec.IfEmpty("no leader")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				l, err := election.Current(ctx, conn, a.Path(args[0]))
@@ -32,6 +32,7 @@ an ID, such as Solr's overseer, it prints what the name of the znode tells.`,
 					return err
 				}
 				if l == nil {
+					cli.AnswerIsEmpty(a)
 					return cli.Reported(exit.No)
 				}
 				return a.Print(render.Text{Text: l.ID, Value: l})

@@ -47,9 +47,14 @@ joined.`,
 			if err != nil {
 				return err
 			}
-			j.ID, j.path = recipes.Who(), a.Path(args[0])
-			if len(args) == 2 {
+			j.path = a.Path(args[0])
+			switch byFlag := cmd.Flags().Changed("id"); {
+			case byFlag && len(args) == 2:
+				return cli.UsageErrorf(cmd, "ID and --id exclude each other")
+			case len(args) == 2:
 				j.ID = args[1]
+			case !byFlag:
+				j.ID = recipes.Who()
 			}
 			if err := cli.CheckName(cmd, "ID", j.ID, func(string) {}); err != nil {
 				return err
@@ -68,6 +73,7 @@ joined.`,
 			})
 		},
 	}
+	cmd.Flags().StringVar(&j.ID, "id", "", "the `ID` of the member, in place of the argument")
 	cmd.Flags().StringVar(&j.data, "data", "", "data of the member, for example its address: `VALUE`")
 	cmd.Flags().BoolVar(&j.Unique, "unique", false, "exit with 75 if there is a member with that ID")
 	cmd.Flags().StringVar(&j.health, "health", "", "be in the group only while `CMD`, a line for sh, succeeds")

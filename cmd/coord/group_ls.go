@@ -30,7 +30,7 @@ func newGroupLs(a *cli.App) *cobra.Command {
 its data. Without members it prints nothing, like 'lock ls' of an unused lock.`,
 		Example: `  zooctl group ls /services/web
   zooctl group ls -l -o json /services/web`,
-		Annotations: spec.Reads(spec.Znode),
+		Annotations: spec.Reads(spec.Znode, spec.IfEmpty("no members")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				all, err := members.List(ctx, conn, a.Path(args[0]), long)

@@ -21,7 +21,7 @@ a good moment, and a service with Curator's Revocable lock gets it by its listen
 break' takes the lock away.`,
 		Example: `  zooctl lock ask /locks/reindex
   zooctl lock ask /locks/reindex && zooctl lock run /locks/reindex -w 10m -- ./urgent.sh`,
-		Annotations: spec.Writes(spec.Znode),
+		Annotations: spec.Writes(spec.Znode, spec.CreatesNothing),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := a.Path(args[0])
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {

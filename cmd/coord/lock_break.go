@@ -30,7 +30,7 @@ of its session timeout, usually two seconds, and zooctl then ends its command; s
 commands may run for that long. 'lock ask' avoids that. On a terminal, break asks first.`,
 		Example: `  zooctl lock break /locks/nightly
   zooctl lock break /locks/nightly db2:4711 --yes`,
-		Annotations: spec.Writes(spec.Znode, spec.Word.Optional()),
+		Annotations: spec.Writes(spec.Znode, spec.Word.Optional(), spec.CreatesNothing),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := a.Path(args[0])
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {

@@ -35,7 +35,7 @@ used up; and a session timeout that is too short for the servers. It changes not
 exit status is 1 if anything is bad, and 0 if there are only notes, or nothing.`,
 		Example: `  zooctl lock doctor /locks/nightly
   zooctl lock doctor /locks/nightly --session-timeout 4s -o json`,
-		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.No)),
+		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.No), spec.IfEmpty("no problem found")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				found, err := recipes.Examine(ctx, conn, a.Path(args[0]))

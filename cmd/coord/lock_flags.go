@@ -24,6 +24,7 @@ const envLocks = "ZOOCTL_LOCKS"
 type lockFlags struct {
 	holding.Request
 
+	id           string
 	conflictCode exitCode // replaces 75
 	skipCode     exitCode // replaces 0 if the command has succeeded before
 }
@@ -32,6 +33,7 @@ func (f *lockFlags) add(cmd *cobra.Command, resource holding.Resource) {
 	f.Resource = resource
 	spec.TryVar(cmd, &f.Try, resource.Name+" is taken")
 	spec.WaitVar(cmd, &f.Wait)
+	cmd.Flags().StringVar(&f.id, "id", "", "the `ID` that others see; HOST:PID unless given")
 	cmd.Flags().VarP(&f.conflictCode, "conflict-exit-code", "E", "exit with `N` instead of 75 without "+resource.Name)
 	cmd.Flags().BoolVarP(&f.Verbose, "verbose", "v", false, "show the place in the queue, even if stderr is not a terminal")
 }
@@ -44,6 +46,12 @@ func (f *lockFlags) run(a *cli.App, cmd *cobra.Command, paths, argv []string, ho
 	wait := spec.WaitOf(cmd)
 	if f.Try && wait.Given {
 		return cli.UsageErrorf(cmd, "--try and --wait exclude each other")
+	}
+	if strings.ContainsRune(f.id, '\n') {
+		return cli.UsageErrorf(cmd, "--id has more than one line")
+	}
+	if f.id != "" {
+		f.Data = []byte(f.id)
 	}
 	if !runner.Supported() {
 		return f.result(a, cmd, paths[0], holding.Result{}, runner.ErrUnsupported)

@@ -32,7 +32,7 @@ With --history it lists the runs that 'lock run --history N' has recorded, the o
 start, client, duration, status and exit code. A run whose holder has died is "lost".`,
 		Example: `  zooctl lock ls /locks/nightly
   zooctl lock ls -o json /locks/nightly | jq -r '.[0].who'`,
-		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.BadData)),
+		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.BadData), spec.IfEmpty("no holder and no waiter")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				if history {

@@ -1,9 +1,12 @@
 package coord
 
 import (
+	"slices"
+
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/flagwords"
 	"github.com/zooctl/zooctl/cmd/internal/holding"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/internal/recipelayout"
@@ -62,6 +65,9 @@ exists meanwhile.` + cli.LateWritesHelp,
   zooctl lock run /locks/report --once-per 1d -- sh -c 'echo "my token is $ZOOCTL_FENCE"'`,
 		Annotations: spec.Writes(spec.Znode.OneOrMore(), spec.Program, spec.OnlyHolds),
 	}, cli.ManyPaths, func(cmd *cobra.Command, paths, argv []string) error {
+		if number := numberAfterTry(a.Line.Words); number != "" && len(paths) > 1 {
+			return cli.UsageErrorf(cmd, "-n takes no number: '-w %[1]s' waits %[1]s seconds, and ./%[1]s is the lock of that name", number)
+		}
 		if shared && (lock.Terms.Once || lock.Terms.OncePer > 0 || lock.Terms.Delay > 0) {
 			return cli.UsageErrorf(cmd, "--shared excludes --once, --once-per and --lock-delay, which are for one holder at a time")
 		}
@@ -95,4 +101,15 @@ exists meanwhile.` + cli.LateWritesHelp,
 	flags.Var((*cli.Duration)(&lock.Terms.MinHold), "min-hold", "keep the lock for at least that `TIME`, even if CMD ends sooner")
 	flags.Var((*cli.Duration)(&lock.Terms.MaxHold), "max-hold", "end CMD after that `TIME`, and exit with 75")
 	return cmd
+}
+
+// numberAfterTry returns the number in "-n 5", which would be a second lock, or "".
+func numberAfterTry(words []string) string {
+	if dash := slices.Index(words, "--"); dash >= 0 {
+		words = words[:dash]
+	}
+	if i := slices.Index(words, "-n"); i >= 0 && i+1 < len(words) && flagwords.IsNumber(words[i+1]) {
+		return words[i+1]
+	}
+	return ""
 }

@@ -21,7 +21,7 @@ func newSemaphoreGive(a *cli.App) *cobra.Command {
 so and exits with 0, so a machine can run it at every boot.`,
 		Example: `  zooctl semaphore give /reboots --id "$HOSTNAME"
   zooctl semaphore give /reboots --id web1 -o json`,
-		Annotations: spec.Writes(spec.Znode),
+		Annotations: spec.Writes(spec.Znode, spec.CreatesNothing),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := p.validateID(cmd); err != nil {
 				return err

@@ -61,7 +61,7 @@ waiter, in the order in which they get one: the name, "holds" or "waits", and si
 JSON adds the number of permits, and how many are free.`,
 		Example: `  zooctl semaphore ls /limits/downloads
   zooctl semaphore ls -o json /limits/downloads | jq .free`,
-		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.BadData)),
+		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.BadData), spec.IfEmpty("no holder and no waiter")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				n, holders, waiters, err := recipes.Permits(ctx, conn, a.Path(args[0]))

@@ -26,6 +26,14 @@ func (t Table[T]) rows() ([]string, iter.Seq2[[]any, error]) {
 	return names(t.Columns), cells(t.Rows, t.Columns)
 }
 
+func (Table[T]) isTable() {}
+
+// IsTable reports whether people see v as the rows of a table, of which there may be none.
+func IsTable(v View) bool {
+	_, ok := v.(interface{ isTable() })
+	return ok
+}
+
 func (t Table[T]) text(p *page) error {
 	columns := visible(p, t.Columns)
 	return p.table(names(columns), cells(t.Rows, columns))

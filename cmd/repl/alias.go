@@ -35,7 +35,7 @@ the file shellrc beside config.yaml, whose lines a shell on a terminal runs firs
   alias t='tree --values'
   alias --delete ll`,
 		GroupID:           cli.GroupShell,
-		Annotations:       spec.Local(spec.Word.ZeroOrMore(), spec.ShellOnly, spec.Exits(exit.NotFound)),
+		Annotations:       spec.Local(spec.Word.ZeroOrMore(), spec.ShellOnly, spec.Exits(exit.NotFound), spec.IfEmpty("no aliases")),
 		ValidArgsFunction: completeCommand(a, 1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			args, err := splitDefinition(args)

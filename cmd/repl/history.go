@@ -25,7 +25,7 @@ They are kept from one shell to the next. A line that begins with a space is not
 		Example: `  history
   history 10 -o json`,
 		GroupID:     cli.GroupShell,
-		Annotations: spec.Local(spec.Word.Optional(), spec.ShellOnly),
+		Annotations: spec.Local(spec.Word.Optional(), spec.ShellOnly, spec.IfEmpty("no lines")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			var all []historyEntry
 			if a.Shell.Typed != nil {

@@ -18,7 +18,7 @@ that is being typed. It ends with the shell at the latest.`,
 		Example: `  watch -r /app &
   jobs`,
 		GroupID:     cli.GroupShell,
-		Annotations: spec.Local(spec.ShellOnly),
+		Annotations: spec.Local(spec.ShellOnly, spec.IfEmpty("nothing runs in the background")),
 		RunE: func(*cobra.Command, []string) error {
 			return a.Print(render.Table[*cli.Job]{Rows: render.Rows(a.Shell.Jobs.List()), Columns: []render.Column[*cli.Job]{
 				{Name: "number", Cell: func(j *cli.Job) any { return j.Number }},

@@ -21,7 +21,7 @@ need them. A worker that runs such a task ends its command, with SIGTERM first. 
 has ended already the exit status is 66.`,
 		Example: `  zooctl pool cancel /jobs backup
   zooctl pool ls /jobs --state waiting | cut -f1 | xargs zooctl pool cancel /jobs`,
-		Annotations: spec.Writes(spec.Znode, spec.Word.OneOrMore()),
+		Annotations: spec.Writes(spec.Znode, spec.Word.OneOrMore(), spec.CreatesNothing),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := a.Path(args[0])
 			return onPool(a, cmd, path, func(ctx context.Context, conn *ops.Conn) error {

@@ -26,7 +26,7 @@ that they have not started. Drain returns when the workers have ended. With -w i
 and then exits with 75; the workers still drain then.`,
 		Example: `  zooctl pool drain /jobs db1:4711
   zooctl pool drain /jobs -w 5m`,
-		Annotations: spec.Writes(spec.Znode, spec.Word.ZeroOrMore()),
+		Annotations: spec.Writes(spec.Znode, spec.Word.ZeroOrMore(), spec.CreatesNothing),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := a.Path(args[0])
 			return onPool(a, cmd, path, func(ctx context.Context, conn *ops.Conn) error {

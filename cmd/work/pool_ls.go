@@ -24,7 +24,7 @@ func newPoolLs(a *cli.App) *cobra.Command {
 that worker starts it, then running, and in the end done or dead.`,
 		Example: `  zooctl pool ls /jobs
   zooctl pool ls /jobs --state dead -o json`,
-		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.BadData)),
+		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.BadData), spec.IfEmpty("no task in these states; --state names others")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := a.Path(args[0])
 			return onPool(a, cmd, path, func(ctx context.Context, conn *ops.Conn) error {
@@ -37,7 +37,7 @@ that worker starts it, then running, and in the end done or dead.`,
 					{Name: "state", Cell: func(l pool.Line) any { return taskState(l.State) }},
 					{Name: "worker", Cell: func(l pool.Line) any { return l.Worker }},
 					{Name: "priority", Cell: func(l pool.Line) any { return l.Priority }},
-					{Name: "failed", Cell: func(l pool.Line) any { return l.Failed }},
+					{Name: "failed tries", Cell: func(l pool.Line) any { return l.Failed }},
 					{Name: "changed", Cell: func(l pool.Line) any { return l.Changed }},
 					{Name: "tags", Cell: func(l pool.Line) any { return strings.Join(l.Tags, ",") }, Wide: true},
 					{Name: "after", Cell: func(l pool.Line) any { return strings.Join(l.After, ",") }, Wide: true},

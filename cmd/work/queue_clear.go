@@ -3,6 +3,7 @@ package work
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -21,6 +22,7 @@ type cleared struct {
 
 func newQueueClear(a *cli.App) *cobra.Command {
 	var flags queueFlags
+	var dryRun bool
 	cmd := &cobra.Command{
 		Use:   "clear PATH",
 		Short: "Delete the waiting items of a queue",
@@ -31,10 +33,17 @@ not bring the items back.
 Dead letters stay, too; 'queue dead --remove' deletes them.`,
 		Example: `  zooctl queue clear /todo
   zooctl queue clear /todo -o json`,
-		Annotations: spec.Writes(spec.Znode),
+		Annotations: spec.Writes(spec.Znode, spec.IfEmpty("there is nothing to delete"), spec.CreatesNothing),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			c := cleared{Path: a.Path(args[0])}
 			return onQueue(a, cmd, c.Path, flags, func(ctx context.Context, q *queue.Queue) (err error) {
+				if dryRun {
+					all, err := q.List(ctx, false)
+					if err != nil {
+						return err
+					}
+					return a.Print(entries(slices.DeleteFunc(all, func(e queue.Entry) bool { return e.State == queue.Taken }), false))
+				}
 				if c.Deleted, c.Kept, err = q.Clear(ctx); err != nil {
 					return err
 				}
@@ -46,5 +55,6 @@ Dead letters stay, too; 'queue dead --remove' deletes them.`,
 		},
 	}
 	flags.add(cmd)
+	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "change nothing, and list the items that clear would delete")
 	return cmd
 }

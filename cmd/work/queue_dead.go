@@ -22,8 +22,8 @@ type deadLetter struct {
 
 func newQueueDead(a *cli.App) *cobra.Command {
 	var (
-		flags       queueFlags
-		retry, drop bool
+		flags               queueFlags
+		retry, drop, dryRun bool
 	)
 	cmd := &cobra.Command{
 		Use:   "dead PATH [LETTER…] [--retry|--remove]",
@@ -35,11 +35,12 @@ With --retry it puts them back into the queue as new items; with --remove it del
 letter that cannot be read is listed with the problem, and can only be deleted.`,
 		Example: `  zooctl queue dead /todo
   zooctl queue dead /todo letter-0000000003 --retry`,
-		Annotations: spec.MayWrite(spec.Znode, spec.Word.ZeroOrMore(), spec.WritesWith("retry", "remove")),
+		Annotations: spec.MayWrite(spec.Znode, spec.Word.ZeroOrMore(), spec.WritesWith("retry", "remove"), spec.IfEmpty("no dead letters"), spec.CreatesNothing),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if retry && drop {
 				return cli.UsageErrorf(cmd, "--retry and --remove exclude each other")
 			}
+			retry, drop := retry && !dryRun, drop && !dryRun
 			if retry || drop {
 				if err := a.CheckWritable(cmd); err != nil {
 					return err
@@ -68,6 +69,7 @@ letter that cannot be read is listed with the problem, and can only be deleted.`
 	flags.add(cmd)
 	cmd.Flags().BoolVar(&retry, "retry", false, "put them back into the queue")
 	cmd.Flags().BoolVar(&drop, "remove", false, "delete them")
+	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "change nothing, and list the letters that --retry or --remove would take")
 	return cmd
 }
 
@@ -83,7 +85,7 @@ func deadLetters(q *queue.Queue, letters []queue.Letter) render.View {
 		{Name: "letter", Cell: func(l deadLetter) any { return l.Name }},
 		{Name: "tries", Cell: func(l deadLetter) any { return l.Tries }},
 		{Name: "died", Cell: func(l deadLetter) any { return l.At }},
-		{Name: "reason", Cell: func(l deadLetter) any { return l.Reason + l.Problem }},
+		{Name: "why", Cell: func(l deadLetter) any { return l.Reason + l.Problem }},
 		{Name: "item", Wide: true, Cell: func(l deadLetter) any { return l.Entry }},
 	}}
 }

@@ -26,7 +26,7 @@ priority, and the state: waiting, taken by a consumer, or delayed. With -l it ad
 item was tried, its size, the time of its push, and the consumer that has taken it.`,
 		Example: `  zooctl queue ls /todo
   zooctl queue ls -l /todo`,
-		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.BadData)),
+		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.BadData), spec.IfEmpty("no items")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return onQueue(a, cmd, a.Path(args[0]), flags, func(ctx context.Context, q *queue.Queue) error {
 				all, err := q.List(ctx, long)
@@ -60,7 +60,7 @@ func entries(all []queue.Entry, long bool) render.View {
 			render.Column[queue.Entry]{Name: "size", Cell: func(e queue.Entry) any { return render.Size(e.Size) }},
 			render.Column[queue.Entry]{Name: "pushed", Cell: func(e queue.Entry) any { return timeOf(e.Pushed) }},
 			render.Column[queue.Entry]{Name: "until", Cell: func(e queue.Entry) any { return timeOf(e.Until) }},
-			render.Column[queue.Entry]{Name: "by", Cell: func(e queue.Entry) any { return e.By }},
+			render.Column[queue.Entry]{Name: "worker", Cell: func(e queue.Entry) any { return e.By }},
 		)
 	}
 	return render.Table[queue.Entry]{Rows: render.Rows(all), Columns: columns}

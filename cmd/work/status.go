@@ -44,7 +44,7 @@ flag.`,
   zooctl status /jobs -f
   zooctl status /locks/nightly --older 26h -o nagios`,
 		GroupID:     cli.GroupRecipe,
-		Annotations: spec.Reads(spec.Znode.Optional(), spec.Walks, spec.Formats(monitoring.FormatPrometheus, monitoring.FormatNagios), spec.Exits(exit.No, exit.BadData)),
+		Annotations: spec.Reads(spec.Znode.Optional(), spec.Walks, spec.Formats(monitoring.FormatPrometheus, monitoring.FormatNagios), spec.Exits(exit.No, exit.BadData), spec.IfEmpty("no recipe is in use here or below")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			root := a.Paths(args)[0]
 			err := flags.validate(cmd, a.Output)
@@ -132,8 +132,6 @@ func printStatus(a *cli.App, root string, report *status.Report, flags statusFla
 		return err
 	case len(report.Unread) > 0:
 		return report.Unread
-	case len(report.Jobs) == 0 && a.Terminal:
-		a.Notice(noRecipes(root))
 	case flags.older > 0 && report.Verdict() == status.SomeStuck:
 		return cli.Exit(exit.No)
 	}

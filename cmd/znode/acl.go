@@ -100,7 +100,7 @@ func printNewACLs(a *cli.App, lists []acl.List) error {
 	for _, l := range lists {
 		all = append(all, controlOf(l))
 	}
-	return a.Print(render.Table[znodeACL]{Rows: orNotice(a, "no ACL would change", render.Rows(all)), Columns: []render.Column[znodeACL]{
+	return a.Print(render.Table[znodeACL]{Rows: render.Rows(all), Columns: []render.Column[znodeACL]{
 		{Name: "path", Cell: func(c znodeACL) any { return c.Path }},
 		{Name: "acl", Cell: func(c znodeACL) any {
 			var entries []string

@@ -16,6 +16,6 @@ func newACLAdd(a *cli.App) *cobra.Command {
 			"replaces the one that the same identity has.\n\n" + aclHelp,
 		Example: `  zooctl acl add /app ip:10.0.0.0/8:r
   zooctl acl add -r /app digest:bob:@password:rw`,
-		Annotations: spec.Writes(spec.Znode, spec.Word.OneOrMore(), spec.Gated, spec.Walks),
+		Annotations: spec.Writes(spec.Znode, spec.Word.OneOrMore(), spec.Gated, spec.Walks, spec.IfEmpty("no ACL would change"), spec.CreatesNothing),
 	}, acl.Add)
 }

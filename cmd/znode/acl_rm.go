@@ -20,7 +20,7 @@ a znode, and with -r from those of everything below it. The last entry stays: se
 refuse an empty ACL.`,
 		Example: `  zooctl acl rm /app world:anyone
   zooctl acl rm -r /app digest:bob`,
-		Annotations: spec.Writes(spec.Znode, spec.Word.OneOrMore(), spec.Gated, spec.Walks),
+		Annotations: spec.Writes(spec.Znode, spec.Word.OneOrMore(), spec.Gated, spec.Walks, spec.IfEmpty("no ACL would change"), spec.CreatesNothing),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			for _, id := range args[1:] {
 				if !strings.Contains(id, ":") {

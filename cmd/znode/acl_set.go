@@ -16,7 +16,7 @@ func newACLSet(a *cli.App) *cobra.Command {
 		Long:  "Set replaces the whole ACL of a znode, and with -r those of everything below it.\n\n" + aclHelp,
 		Example: `  zooctl acl set /app world:anyone:r auth::cdrwa
   zooctl acl set -r /app digest:bob:@password`,
-		Annotations: spec.Writes(spec.Znode, spec.Word.OneOrMore(), spec.Gated, spec.Walks),
+		Annotations: spec.Writes(spec.Znode, spec.Word.OneOrMore(), spec.Gated, spec.Walks, spec.IfEmpty("no ACL would change"), spec.CreatesNothing),
 	}, acl.Replace)
 }
 

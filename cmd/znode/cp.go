@@ -2,6 +2,7 @@ package znode
 
 import (
 	"cmp"
+	"context"
 
 	"github.com/spf13/cobra"
 
@@ -34,7 +35,7 @@ file or folder. --map-acl replaces entries of ACLs, as in 'import'.` + side.Help
   zooctl cp prod:/app conf/
   zooctl cp disk:/var/lib/zookeeper:/app /app --at before-delete`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.MayWrite(spec.Location, spec.Location, spec.Gated, spec.Walks, spec.Exits(exit.CannotCreate)),
+		Annotations: spec.MayWrite(spec.Location, spec.Location, spec.Gated, spec.Walks, spec.Exits(exit.CannotCreate), spec.IfEmpty("nothing would change")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := refuseEmpty(cmd, args); err != nil {
 				return err
@@ -54,6 +55,13 @@ file or folder. --map-acl replaces entries of ACLs, as in 'import'.` + side.Help
 			}
 			ctx, cancel := a.WithTimeout(cmd.Context())
 			defer cancel()
+			if opts.DryRun {
+				return printSteps(ctx, a, func(ctx context.Context, report func(backup.Step)) error {
+					opts.Report = report
+					n, err := transfer.Copy(ctx, from, to, ignore, opts)
+					return cmp.Or(err, n.Flaw)
+				})
+			}
 			n, err := transfer.Copy(ctx, from, to, ignore, opts)
 			if err != nil {
 				return err
@@ -64,6 +72,7 @@ file or folder. --map-acl replaces entries of ACLs, as in 'import'.` + side.Help
 	cmd.Flags().BoolVar(&opts.Overwrite, "overwrite", false, "change znodes that differ, or replace a file or folder")
 	cmd.Flags().BoolVar(&noCounters, "no-counters", false, noCountersHelp)
 	cmd.Flags().StringArrayVar(&omit, "ignore", nil, omitHelp)
+	addDryRun(cmd, &opts.DryRun)
 	addMapACL(cmd, &maps)
 	addMaxAdvance(cmd, &opts.MaxAdvance)
 	sideflags.AddAt(cmd)

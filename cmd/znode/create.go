@@ -45,7 +45,7 @@ Without --acl every client has all permissions.
 		Example: `  zooctl create -p /app/config '{"replicas":3}'
   zooctl create -s /app/jobs/job- - < job.json`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Writes(spec.Znode, spec.Word.Optional(), spec.Exits(exit.CannotCreate), spec.ReadsInput),
+		Annotations: spec.Writes(spec.Znode, spec.Word.Optional(), spec.Exits(exit.CannotCreate), spec.ReadsInput, spec.NamesNewZnodes),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := c.validate(cmd, args); err != nil {
 				return err

@@ -38,7 +38,7 @@ is kept in a file, which the message names.`,
 		Example: `  zooctl edit /app/config
   EDITOR='code --wait' zooctl edit /app/config`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Writes(spec.Znode, spec.Gated, spec.Exits(exit.CannotRun, exit.NoProgram)),
+		Annotations: spec.Writes(spec.Znode, spec.Gated, spec.Exits(exit.CannotRun, exit.NoProgram), spec.CreatesNothing),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if !runner.Supported() {
 				return runner.ErrUnsupported

@@ -59,7 +59,7 @@ fails, and exits with the status of the last that did.` + patternHelp,
 		Example: `  zooctl find /app --name '*.json' --newer 1h
   zooctl find / --size '>100k' -- sh -c 'echo "$ZOOCTL_PATH"; head -c 80'`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.MayWrite(spec.Pattern.ZeroOrMore(), spec.Program, spec.Gated, spec.Walks, spec.WritesWith("delete")),
+		Annotations: spec.MayWrite(spec.Pattern.ZeroOrMore(), spec.Program, spec.Gated, spec.Walks, spec.WritesWith("delete"), spec.IfEmpty("no znode fulfils the conditions")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			roots, argv, err := cli.CutAtDash(cmd, args)
 			if err != nil {
@@ -94,8 +94,7 @@ fails, and exits with the status of the last that did.` + patternHelp,
 				case w.print0:
 					err = printWithNULs(a.Out, found)
 				default:
-					rows := orNotice(a, "find: no znode fulfils the conditions", orFailures(entries(found), &failures))
-					err = a.Print(listing(rows, listStyle{full: true, long: w.long}))
+					err = a.Print(listing(orFailures(entries(found), &failures), listStyle{full: true, long: w.long}))
 				}
 				if status, ran := errors.AsType[cli.Reported](err); ran || err == nil {
 					return cmp.Or(failures.OrNil(), cli.Exit(int(status)))

@@ -1,11 +1,9 @@
 package znode
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"iter"
 
 	"github.com/spf13/cobra"
 
@@ -30,12 +28,6 @@ type imported struct {
 	Unreadable int `json:"unreadable"` // they exist, and were not compared
 	Ephemeral  int `json:"ephemeral"`  // left out
 	Denied     int `json:"denied"`     // missing in the file
-}
-
-// plannedStep is what import would do with a znode.
-type plannedStep struct {
-	Action string `json:"action"`
-	Path   string `json:"path"`
 }
 
 func newImport(a *cli.App) *cobra.Command {
@@ -64,7 +56,7 @@ hidden from the exporting client. OLD and NEW are SCHEME:ID; 'auth:' stands for 
 		Example: `  zooctl import app.yaml --dry-run
   zooctl export /app -o json | zooctl -z backup:2181 import - /copies/app`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Writes(spec.File, spec.Znode.Optional(), spec.Gated, spec.Walks, spec.Exits(exit.CannotCreate), spec.ReadsInput),
+		Annotations: spec.Writes(spec.File, spec.Znode.Optional(), spec.Gated, spec.Walks, spec.Exits(exit.CannotCreate), spec.ReadsInput, spec.IfEmpty("nothing would change")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := refuseEmpty(cmd, args); err != nil {
 				return err
@@ -90,10 +82,13 @@ hidden from the exporting client. OLD and NEW are SCHEME:ID; 'auth:' stands for 
 			var plan *gate.Plan
 			err = g.Do(func(ctx context.Context, conn *ops.Conn) error {
 				if opts.DryRun {
-					return importFailure(args[0], a.Print(render.Stream[plannedStep]{Events: plannedSteps(ctx, g, conn, tree, opts), Columns: []render.Column[plannedStep]{
-						{Name: "action", Cell: func(s plannedStep) any { return s.Action }},
-						{Name: "path", Cell: func(s plannedStep) any { return s.Path }},
-					}}))
+					return importFailure(args[0], printSteps(ctx, a, func(ctx context.Context, report func(backup.Step)) error {
+						plan, err := g.NewPlan(ctx, conn, tree, opts, report)
+						if err != nil {
+							return err
+						}
+						return plan.Unread()
+					}))
 				}
 				plan, err = g.NewPlan(ctx, conn, tree, opts, nil)
 				return importFailure(args[0], err)
@@ -105,7 +100,7 @@ hidden from the exporting client. OLD and NEW are SCHEME:ID; 'auth:' stands for 
 		},
 	}
 	cmd.Flags().BoolVar(&opts.Overwrite, "overwrite", false, "change znodes that differ from the file")
-	cmd.Flags().BoolVar(&opts.DryRun, "dry-run", false, "change nothing, and print what would change")
+	addDryRun(cmd, &opts.DryRun)
 	addMapACL(cmd, &maps)
 	addMaxAdvance(cmd, &opts.MaxAdvance)
 	sideflags.AddAt(cmd)
@@ -143,24 +138,6 @@ func runImport(a *cli.App, plan *gate.Plan) error {
 		err = printed
 	}
 	return err
-}
-
-// plannedSteps yields what import would create or change, and then the reason why it would refuse to.
-func plannedSteps(ctx context.Context, g *gate.Gate, conn *ops.Conn, tree backup.Tree, opts backup.ImportOptions) iter.Seq2[plannedStep, error] {
-	return func(yield func(plannedStep, error) bool) {
-		ctx, cancel := context.WithCancel(ctx)
-		defer cancel()
-		more := true
-		plan, err := g.NewPlan(ctx, conn, tree, opts, func(s backup.Step) {
-			more = more && yield(plannedStep{s.Action.String(), s.Path}, nil)
-			if !more {
-				cancel()
-			}
-		})
-		if err = cmp.Or(err, plan.Unread()); err != nil && more {
-			yield(plannedStep{}, err)
-		}
-	}
 }
 
 // importFailure adds the name of the file and a hint.

@@ -50,7 +50,7 @@ name, and with -l the whole Stat. With -s it is one object of children and stats
 		Example: `  zooctl ls /app
   zooctl ls -R -l /app --sort size --limit 10`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Reads(spec.Pattern.ZeroOrMore(), spec.Walks),
+		Annotations: spec.Reads(spec.Pattern.ZeroOrMore(), spec.Walks, spec.IfEmpty("no children")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			switch _, known := orders[l.order]; {
 			case !known:
@@ -67,7 +67,7 @@ name, and with -l the whole Stat. With -s it is one object of children and stats
 				if asksForStat(cmd) && (a.Output == "json" || a.Output == "yaml") {
 					return cmp.Or(printWithStats(ctx, a, conn, found, paths), failures.OrNil())
 				}
-				err := a.Print(l.view(ctx, a, conn, orNotice(a, "ls "+paths[0]+": no children", found)))
+				err := a.Print(l.view(ctx, a, conn, found))
 				return cmp.Or(err, readStatIfAsked(ctx, a, cmd, conn, paths), failures.OrNil())
 			})
 		},

@@ -22,7 +22,7 @@ func newMkdir(a *cli.App) *cobra.Command {
 		Example: `  zooctl mkdir /app /locks
   zooctl mkdir -p /app/jobs/done`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Writes(spec.Znode.OneOrMore(), spec.Exits(exit.CannotCreate)),
+		Annotations: spec.Writes(spec.Znode.OneOrMore(), spec.Exits(exit.CannotCreate), spec.NamesNewZnodes),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				for _, path := range a.Paths(args) {

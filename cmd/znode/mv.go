@@ -1,6 +1,7 @@
 package znode
 
 import (
+	"context"
 	"fmt"
 
 	"github.com/spf13/cobra"
@@ -43,6 +44,13 @@ ephemeral znodes, unreadable ones, or password hashes that the servers hide from
 			from, to := env.Parse(args[0]), env.Parse(args[1])
 			ctx, cancel := a.WithTimeout(cmd.Context())
 			defer cancel()
+			if opts.DryRun {
+				return printSteps(ctx, a, func(ctx context.Context, report func(backup.Step)) error {
+					opts.Report = report
+					_, err := transfer.Move(ctx, from, to, opts)
+					return err
+				})
+			}
 			n, err := transfer.Move(ctx, from, to, opts)
 			if err != nil {
 				return err
@@ -53,6 +61,7 @@ ephemeral znodes, unreadable ones, or password hashes that the servers hide from
 			return a.Print(render.Silent{Value: gate.Removed{Path: from.Path, Removed: n}})
 		},
 	}
+	addDryRun(cmd, &opts.DryRun)
 	addMaxAdvance(cmd, &opts.MaxAdvance)
 	return cmd
 }

@@ -154,7 +154,7 @@ ensemble has stay, unless --prune is given. Znodes keep their ACLs where a folde
 		Example: `  zooctl plan conf/ /app
   zooctl plan app.yaml --prune --ignore /app/locks`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Reads(spec.Source, spec.Znode.Optional(), spec.Walks, spec.FiniteStream, spec.Exits(exit.No, exit.BadData, exit.CannotCreate), spec.ReadsInput),
+		Annotations: spec.Reads(spec.Source, spec.Znode.Optional(), spec.Walks, spec.FiniteStream, spec.Exits(exit.No, exit.BadData, exit.CannotCreate), spec.ReadsInput, spec.IfEmpty("nothing would change")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := w.parse(a, cmd, args); err != nil {
 				return err

@@ -22,7 +22,7 @@ the hard limit, for znodes and for bytes of data. Without a PATH it shows all. I
 1 if there is none.`,
 		Example: `  zooctl quota get /app
   zooctl quota get -o json`,
-		Annotations: spec.Reads(spec.Znode.Optional(), spec.Exits(exit.No)),
+		Annotations: spec.Reads(spec.Znode.Optional(), spec.Exits(exit.No), spec.IfEmpty("no quota")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				if err := syncIfAsked(ctx, cmd, conn); err != nil {

@@ -19,7 +19,7 @@ func newQuotaRm(a *cli.App) *cobra.Command {
 znodes stay.`,
 		Example: `  zooctl quota rm /app
   zooctl quota rm --hard-bytes /app`,
-		Annotations: spec.Writes(spec.Znode),
+		Annotations: spec.Writes(spec.Znode, spec.CreatesNothing),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := a.Path(args[0])
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {

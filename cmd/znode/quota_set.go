@@ -38,7 +38,7 @@ func newQuotaSet(a *cli.App) *cobra.Command {
 they are; -1 is none. Quotas cannot be nested.`,
 		Example: `  zooctl quota set /app --znodes 10000 --hard-znodes 20000
   zooctl quota set /app --hard-bytes 50M`,
-		Annotations: spec.Writes(spec.Znode, spec.Exits(exit.CannotCreate)),
+		Annotations: spec.Writes(spec.Znode, spec.Exits(exit.CannotCreate), spec.CreatesNothing),
 	}
 	for _, f := range quotaLimits {
 		if strings.HasSuffix(f.name, "bytes") {

@@ -98,25 +98,6 @@ func childrenOrLeaf(visits iter.Seq2[ops.Visit, error]) iter.Seq2[ops.Visit, err
 	}
 }
 
-// orNotice tells a user at a terminal that there was no row.
-func orNotice[T any](a *cli.App, notice string, rows iter.Seq2[T, error]) iter.Seq2[T, error] {
-	if !forPeople(a) {
-		return rows
-	}
-	return func(yield func(T, error) bool) {
-		empty := true
-		for v, err := range rows {
-			empty = false
-			if !yield(v, err) {
-				return
-			}
-		}
-		if empty {
-			a.Notice(notice)
-		}
-	}
-}
-
 // addHumanReadable adds the flag for which -h stands, unless it is the last word of the line.
 func addHumanReadable(cmd *cobra.Command, p *bool) {
 	cmd.Flags().BoolVar(p, "human-readable", false, "sizes with units, also in a pipe; -h before PATH is the same")

@@ -31,7 +31,7 @@ After an interruption, the same command continues with what is left.` + patternH
 		Example: `  zooctl rm /app/old
   zooctl rm -r /app --rate 1000`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Writes(spec.Pattern.OneOrMore(), spec.Gated),
+		Annotations: spec.Writes(spec.Pattern.OneOrMore(), spec.Gated, spec.IfEmpty("there is nothing to delete")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			switch {
 			case opts.Recursive && opts.Version != ops.Any:
@@ -79,5 +79,5 @@ func printVictims(a *cli.App, victims []ops.Entry, err error) error {
 	for i, v := range victims {
 		victims[i] = ops.Entry{Path: v.Path, Name: ops.Base(v.Path)}
 	}
-	return cmp.Or(a.Print(listing(orNotice(a, "there is nothing to delete", render.Rows(victims)), listStyle{full: true})), err)
+	return cmp.Or(a.Print(listing(render.Rows(victims), listStyle{full: true})), err)
 }

@@ -49,7 +49,7 @@ Ephemeral znodes cannot be restored.`, journal.MaxZnodes, journal.MaxBytes>>20),
   zooctl undo 12
   zooctl undo 12 /app/config`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Writes(spec.Word.Optional(), spec.Pattern.Optional(), spec.Gated, spec.Exits(exit.CannotCreate)),
+		Annotations: spec.Writes(spec.Word.Optional(), spec.Pattern.Optional(), spec.Gated, spec.Exits(exit.CannotCreate), spec.IfEmpty("nothing would change")),
 		ValidArgsFunction: func(_ *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
 			if len(args) > 0 {
 				return nil, cobra.ShellCompDirectiveNoFileComp

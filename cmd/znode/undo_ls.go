@@ -17,7 +17,7 @@ func newUndoLs(a *cli.App) *cobra.Command {
 the number of znodes, and the ensemble. A star marks those that are undone.`,
 		Example: `  zooctl undo ls
   zooctl undo ls -o json`,
-		Annotations: spec.Local(),
+		Annotations: spec.Local(spec.IfEmpty("no command is saved")),
 		RunE: func(*cobra.Command, []string) error {
 			all, err := a.Journal().List()
 			if err != nil {

@@ -77,6 +77,9 @@ reached, the status is 75.`,
 			if err != nil {
 				return err
 			}
+			if cmd.Flags().Changed("timeout") {
+				a.Notice("watch: --timeout does not end a watch; --for TIME does")
+			}
 			w.paths = a.Paths(paths)
 			for i, text := range w.opts.Ignore {
 				if w.opts.Ignore[i], err = ignorePattern(a, text); err != nil {

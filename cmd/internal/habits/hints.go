@@ -1,5 +1,7 @@
 package habits
 
+import "strings"
+
 // hints maps words of other tools to hints: commands, flags, and under "…" surplus arguments. The zkCli.sh
 // commands that work here are in zkCliWords.
 var hints = map[string]string{
@@ -29,6 +31,19 @@ var hints = map[string]string{
 	"set -b":    "'set PATH - < FILE' takes bytes as they are",
 	"set …":     "'set -v N PATH VALUE' sets it only if it has version N; a value with blanks takes quotes",
 	"create …":  "a value with blanks takes quotes; --acl takes the ACL",
+
+	// similar commands of zooctl
+	"--json":          "'-o json' prints JSON",
+	"set -p":          "--create makes the znode if there is none",
+	"ls -f":           "'watch PATH' reports changes",
+	"get -f":          "'watch --values PATH' reports changes",
+	"elect who -f":    "'elect watch PATH' prints each new leader",
+	"group ls -f":     "'group watch PATH' prints who joins and leaves",
+	"lock ls -f":      "'status -f PATH' follows the lock",
+	"semaphore ls -f": "'status -f PATH' follows the semaphore",
+	"queue ls -f":     "'status -f PATH' follows the queue",
+	"pool ls -f":      "'pool status -f PATH' follows the pool",
+	"apply -f":        "the file is an argument, as in 'apply FILE'; --watch keeps applying it",
 
 	// zk_shell
 	"add_auth":           "--auth SCHEME:@FILE or SCHEME:env:VAR adds an identity to the session",
@@ -67,5 +82,11 @@ func Hint(word string) string {
 	if form := zkCliWords[word].form; form != "" {
 		return "it is a command of zkCli.sh; here it stands for '" + form + "'"
 	}
-	return hints[word]
+	if hint, ok := hints[word]; ok {
+		return hint
+	}
+	if _, flag, ok := strings.Cut(word, " --"); ok {
+		return hints["--"+flag]
+	}
+	return ""
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/seed"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/localcluster"
 )
 
@@ -16,7 +17,7 @@ or disk:DIR, which it only reads. ACLs are copied, but the servers do not enforc
 
 // AddSeed gives cmd the flags --seed and --at.
 func AddSeed(cmd *cobra.Command) {
-	cmd.Flags().String("seed", "", "start with the znodes of `SIDE`: a file, a folder, CONTEXT:/PATH or disk:DIR")
+	spec.SourceVar(cmd.Flags(), new(string), "seed", "", "start with the znodes of `SIDE`: a file, a folder, CONTEXT:/PATH or disk:DIR")
 	AddAt(cmd)
 }
 

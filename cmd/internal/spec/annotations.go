@@ -16,6 +16,7 @@ const (
 	argsKey       = "args"
 	exitsKey      = "exits"
 	formatsKey    = "formats"
+	emptyKey      = "if-empty"
 	writeFlagsKey = "writes-with" // present for AccessMayWrite
 )
 
@@ -38,6 +39,8 @@ var traitAnnotations = [...]struct {
 	{ReadsInput, "input", "stdin"},
 	{ShellOnly, "shell", "only"},
 	{Group, "group", "yes"},
+	{NamesNewZnodes, "names", "new"},
+	{CreatesNothing, "creates", "nothing"},
 }
 
 // Annotations returns c as the annotations of a cobra command.
@@ -50,6 +53,9 @@ func (c Command) Annotations() map[string]string {
 	}
 	if len(c.Formats) > 0 {
 		annotations[formatsKey] = strings.Join(c.Formats, " ")
+	}
+	if c.IfEmpty != "" {
+		annotations[emptyKey] = c.IfEmpty
 	}
 	if c.Access == AccessNone {
 		return annotations
@@ -68,6 +74,7 @@ func Of(cmd *cobra.Command) Command {
 	c := Command{
 		Access:  Access(slices.Index(accessNames[1:], cmd.Annotations[accessKey]) + 1),
 		Formats: strings.Fields(cmd.Annotations[formatsKey]),
+		IfEmpty: cmd.Annotations[emptyKey],
 	}
 	if flags, ok := cmd.Annotations[writeFlagsKey]; ok {
 		c.Access, c.WriteFlags = AccessMayWrite, strings.Fields(flags)

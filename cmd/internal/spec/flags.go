@@ -22,6 +22,12 @@ func ZnodeVar(flags *pflag.FlagSet, p *string, name, value, usage string) {
 	annotate(flags, name, kindKey, string(Znode))
 }
 
+// SourceVar declares a flag whose value is a [Source].
+func SourceVar(flags *pflag.FlagSet, p *string, name, value, usage string) {
+	flags.StringVar(p, name, value, usage)
+	annotate(flags, name, kindKey, string(Source))
+}
+
 // KindOf returns what the value of a flag names.
 func KindOf(flag *pflag.Flag) Kind {
 	if kind := flag.Annotations[kindKey]; kind != nil {

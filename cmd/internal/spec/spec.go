@@ -20,6 +20,7 @@ type Command struct {
 	Traits     Trait
 	ExitCodes  []int    // in order
 	Formats    []string // values of --output besides those of every command
+	IfEmpty    string   // what an empty answer means
 	WriteFlags []string // with AccessMayWrite: it writes only with one of these flags, if there are any
 }
 
@@ -65,10 +66,14 @@ const (
 	ShellOnly
 	// Group has only subcommands.
 	Group
+	// NamesNewZnodes takes paths that do not exist yet, so a "*" in one is part of a name.
+	NamesNewZnodes
+	// CreatesNothing writes only where its znode exists, and may succeed where it does not.
+	CreatesNothing
 )
 
 // Option is a part of a declaration: a [Kind] or an [Arg] for each argument in order, a [Trait], or the
-// result of [Exits], [Formats] or [WritesWith].
+// result of [Exits], [Formats], [IfEmpty] or [WritesWith].
 type Option interface{ addTo(*Command) }
 
 type option func(*Command)
@@ -96,6 +101,11 @@ func ExitsLikeAnyCommand() Option {
 // Formats adds values of --output.
 func Formats(formats ...string) Option {
 	return option(func(c *Command) { c.Formats = append(c.Formats, formats...) })
+}
+
+// IfEmpty is what a terminal shows instead of a list without rows.
+func IfEmpty(meaning string) Option {
+	return option(func(c *Command) { c.IfEmpty = meaning })
 }
 
 // WritesWith names the flags without which a command of [MayWrite] only reads.

@@ -31,7 +31,7 @@ func (n Copied) String() string {
 
 // Copy makes the side to like from, without what is ignored. It deletes no znode.
 func Copy(ctx context.Context, from, to side.Side, ignore backup.Ignore, opts backup.ImportOptions) (Copied, error) {
-	if err := cmp.Or(checkWritable(to), from.CheckAt(from)); err != nil {
+	if err := cmp.Or(checkWritable(to, opts.DryRun), from.CheckAt(from)); err != nil {
 		return Copied{}, err
 	}
 	tree, closeTree, err := from.Snapshot(ctx, to, ignore)
@@ -49,9 +49,9 @@ func Copy(ctx context.Context, from, to side.Side, ignore backup.Ignore, opts ba
 	if to.Znode {
 		n, err = copyToSubtree(ctx, to, tree, opts)
 	} else {
-		n, err = copyToLocal(ctx, to, tree, opts.Overwrite, diverged)
+		n, err = copyToLocal(ctx, to, tree, opts, diverged)
 	}
-	if err = unread.AddAll(err); err == nil {
+	if err = unread.AddAll(err); err == nil && !opts.DryRun {
 		to.Notice("copied to " + describe(to))
 	}
 	n.Flaw = cmp.Or(diverged, unread.OrNil())
@@ -77,23 +77,26 @@ func describe(s side.Side) string {
 }
 
 // checkWritable refuses a data directory, and a subtree of an ensemble that --read-only or its context protects.
-func checkWritable(s side.Side) error {
+func checkWritable(s side.Side, dryRun bool) error {
 	switch {
 	case s.Disk != "":
 		return s.UsageErrorf("a data directory is only read: 'cp disk:%s TO' copies from it", s.Disk)
-	case s.Znode:
+	case s.Znode && !dryRun:
 		return s.Ensemble.CheckGuards()
 	}
 	return nil
 }
 
-func copyToLocal(ctx context.Context, to side.Side, tree backup.Tree, overwrite bool, diverged error) (Copied, error) {
-	if overwrite {
+func copyToLocal(ctx context.Context, to side.Side, tree backup.Tree, opts backup.ImportOptions, diverged error) (Copied, error) {
+	if opts.Overwrite {
 		if err := checkReplacement(ctx, to, tree, diverged); err != nil {
 			return Copied{}, err
 		}
 	}
-	written, err := writeLocal(ctx, to, tree, overwrite)
+	if opts.DryRun {
+		return Copied{}, previewLocal(to, tree, opts)
+	}
+	written, err := writeLocal(ctx, to, tree, opts.Overwrite)
 	if err != nil {
 		return Copied{}, err
 	}
@@ -108,6 +111,9 @@ func copyToSubtree(ctx context.Context, to side.Side, tree backup.Tree, opts bac
 	plan, err := planSubtree(ctx, to, tree, opts)
 	if err != nil {
 		return Copied{}, err
+	}
+	if opts.DryRun {
+		return Copied{}, plan.Unread()
 	}
 	n := plan.Counts()
 	return Copied{Created: n[backup.Create], Changed: n[backup.Change], Unchanged: n[backup.Keep] + n[backup.Finish]}, plan.Run(false)
@@ -124,7 +130,7 @@ func planSubtree(ctx context.Context, s side.Side, tree backup.Tree, opts backup
 		return nil, err
 	}
 	opts.Path = s.Path
-	plan, err := g.NewPlan(ctx, conn, tree, opts, nil)
+	plan, err := g.NewPlan(ctx, conn, tree, opts, opts.Report)
 	if bad, differs := errors.AsType[*backup.DiffersError](err); differs {
 		err = s.FailWithoutFlag(s.Path, bad, "overwrite", "changes them")
 	}

@@ -13,7 +13,6 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/localfile"
 	"github.com/zooctl/zooctl/cmd/internal/side"
 	"github.com/zooctl/zooctl/ops/backup"
-	"github.com/zooctl/zooctl/ops/folder"
 )
 
 // isFolder reports whether a local side is written as a folder. A file has an "@" before its name, and no "/" at
@@ -33,13 +32,10 @@ func writeLocal(ctx context.Context, s side.Side, tree backup.Tree, overwrite bo
 			write = backup.RefreshFolder
 		}
 		written, err = write(ctx, localfile.LinkTarget(s.Path), tree, bar.Show)
-		if errors.Is(err, folder.ErrExists) && !overwrite && storedRoot(s.Path) == tree.Root() {
-			return written, s.FailWithoutFlag("", err, "overwrite", "makes it like the source")
-		}
-		return written, localfile.NotWritten(s.Path, err)
+		return written, folderFailure(s, tree, overwrite, err)
 	}
 	if _, err := os.Stat(s.Path); err == nil && !overwrite {
-		return written, s.FailWithoutFlag(s.Path, fmt.Errorf("%w: the file exists", failure.ErrNotWritten), "overwrite", "replaces it")
+		return written, fileExists(s)
 	}
 	_, err = localfile.ReplaceBackup(s.Path, func(f *os.File) (complete bool, err error) {
 		out := bufio.NewWriterSize(f, 64<<10)
@@ -47,6 +43,10 @@ func writeLocal(ctx context.Context, s side.Side, tree backup.Tree, overwrite bo
 		return true, errors.Join(err, out.Flush()) // Copy has checked what it replaces
 	})
 	return written, err
+}
+
+func fileExists(s side.Side) error {
+	return s.FailWithoutFlag(s.Path, fmt.Errorf("%w: the file exists", failure.ErrNotWritten), "overwrite", "replaces it")
 }
 
 // FormatOf returns the format that the name of a file asks for, or else format.

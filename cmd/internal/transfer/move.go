@@ -19,7 +19,7 @@ import (
 
 // Move copies a subtree and deletes it, if possible at once. It returns the number of znodes.
 func Move(ctx context.Context, from, to side.Side, opts backup.ImportOptions) (int, error) {
-	if err := checkMove(from, to); err != nil {
+	if err := checkMove(from, to, opts.DryRun); err != nil {
 		return 0, err
 	}
 	g, err := from.Ensemble.Gate()
@@ -45,20 +45,26 @@ func Move(ctx context.Context, from, to side.Side, opts backup.ImportOptions) (i
 	if to.Znode {
 		return source.Len(), moveToSubtree(ctx, from, to, g, source, opts)
 	}
+	if opts.DryRun {
+		if !holdsAll(ctx, to.Path, source) {
+			err = previewLocal(to, source, opts)
+		}
+		return source.Len(), previewDeletion(ctx, source, opts, err)
+	}
 	return source.Len(), moveToLocal(to, g, source)
 }
 
-func checkMove(from, to side.Side) error {
+func checkMove(from, to side.Side, dryRun bool) error {
 	switch {
 	case from.Local():
 		return from.UsageErrorf("%s is not a subtree of an ensemble: 'cp' copies files and folders", from.Arg)
 	case to.Znode && from.Ensemble == to.Ensemble && zpath.Within(to.Path, from.Path):
 		return from.UsageErrorf("%s cannot move into itself", from.Path)
 	}
-	if err := checkWritable(from); err != nil {
+	if err := checkWritable(from, dryRun); err != nil {
 		return err
 	}
-	return checkWritable(to)
+	return checkWritable(to, dryRun)
 }
 
 func moveToLocal(to side.Side, g *gate.Gate, source *backup.Move) error {
@@ -98,6 +104,9 @@ func moveToSubtree(ctx context.Context, from, to side.Side, g *gate.Gate, source
 	_, differs := errors.AsType[*backup.DiffersError](err)
 	if stranger != "" && (differs || (err == nil && !isInterrupted(ctx, from, source, plan))) {
 		return refuseMerge(from, to, stranger)
+	}
+	if opts.DryRun {
+		return previewDeletion(ctx, source, opts, err)
 	}
 	if err == nil {
 		err = g.Move(source, plan)
