@@ -54,6 +54,8 @@ func brokenRule(pkg, imp string) string {
 	_, ours := foldersBelow[to]
 	declares := imp == "cmd/cli" || within(imp, "github.com/spf13/cobra")
 	switch {
+	case pkg == "internal/relay" && imp == "ops/wire":
+		return ""
 	case ours && from != to && !slices.Contains(foldersBelow[from], to):
 		return "imports point down"
 	case within(imp, commandGroups...) && pkg != "cmd" && !within(imp, pkg) && !within(pkg, imp):

@@ -3,14 +3,13 @@
 package faultproxy
 
 import (
-	"bufio"
-	"encoding/binary"
-	"io"
 	"net"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/relay"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
@@ -51,16 +50,14 @@ type Proxy struct {
 	Longest     atomic.Int64 // reply, in bytes
 	ReplyBytes  atomic.Int64
 
-	server string
-	wg     sync.WaitGroup
+	relay *relay.Relay
 
 	mu    sync.Mutex
 	rules Rules
-	conns []net.Conn
 	peak  int
 }
 
-const maxFrame = 128 << 20
+const maxRequest = 128 << 20
 
 // New starts a proxy for server. It ends with the test.
 func New(t testing.TB, server string, rules Rules) *Proxy {
@@ -69,34 +66,17 @@ func New(t testing.TB, server string, rules Rules) *Proxy {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p := &Proxy{Addr: l.Addr().String(), server: server, rules: rules}
-	var accepting sync.WaitGroup
-	accepting.Go(func() {
-		for client, err := l.Accept(); err == nil; client, err = l.Accept() {
-			p.mu.Lock()
-			p.conns = append(p.conns, client)
-			p.mu.Unlock()
-			p.wg.Go(func() { p.serve(client) })
-		}
+	p := &Proxy{Addr: l.Addr().String(), rules: rules}
+	p.relay = relay.Start(l, relay.Config[*pending]{
+		Dial: relay.TCP(server), MaxRequest: maxRequest,
+		Accept: func(*relay.Link) relay.Handler[*pending] { return &connection{proxy: p} },
 	})
-	t.Cleanup(func() {
-		l.Close()
-		accepting.Wait()
-		p.Sever()
-		p.wg.Wait()
-	})
+	t.Cleanup(func() { p.relay.Close(0) })
 	return p
 }
 
 // Sever closes the present connections.
-func (p *Proxy) Sever() {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	for _, c := range p.conns {
-		c.Close()
-	}
-	p.conns = nil
-}
+func (p *Proxy) Sever() { p.relay.Sever() }
 
 // Peak returns the most bytes of replies that a connection has waited for at one time.
 func (p *Proxy) Peak() int {
@@ -105,170 +85,116 @@ func (p *Proxy) Peak() int {
 	return p.peak
 }
 
-// link is one connection. Proxy.mu protects its state.
-type link struct {
-	client, server net.Conn
-	pending        map[int32]pending
-	replied        int // bytes so far
-
-	withWrite bool // of the next request; only the reader of requests uses it
+// connection applies the rules to one client. Proxy.mu protects its state.
+type connection struct {
+	proxy     *Proxy
+	connected bool // the server has answered the connect request
+	replied   int  // bytes so far
+	withWrite bool // of the next request
 }
 
 type pending struct {
 	Fate
-	replied int // link.replied when the request came
+	replied int // connection.replied when the request came
 }
 
-func (p *Proxy) serve(client net.Conn) {
-	defer client.Close()
-	r := bufio.NewReader(client)
-	head, err := r.Peek(4)
-	if err != nil {
-		return
+func (c *connection) Word(word string) (text string, answered bool) {
+	p := c.proxy
+	if p.rules.Word == nil {
+		return "", false
 	}
-	isWord := head[0] >= 'a'
-	if isWord && p.rules.Word != nil {
-		p.mu.Lock()
-		text := p.rules.Word(string(head))
-		p.mu.Unlock()
-		_, _ = io.WriteString(client, text)
-		return
-	}
-	server, err := net.Dial("tcp", p.server)
-	if err != nil {
-		return
-	}
-	defer server.Close()
-	if isWord {
-		_, _ = server.Write(head)
-		_, _ = io.Copy(client, server)
-		return
-	}
-	k := &link{client: client, server: server, pending: make(map[int32]pending)}
-	if p.connect(k, r) {
-		p.wg.Go(func() { p.replies(k) })
-		p.requests(k, r)
-	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.rules.Word(word), true
 }
 
-// connect handles the connect request, and reports whether the server has got it.
-func (p *Proxy) connect(k *link, r io.Reader) bool {
-	frame, err := wire.ReadFrame(r, maxFrame, nil)
-	if err != nil {
-		return false
+func (c *connection) Request(frame relay.Request) (relay.Fate, *pending) {
+	p := c.proxy
+	if p.rules.Request != nil {
+		frame.Flush() // the rule may block, or act on the server
 	}
-	p.Connections.Add(1)
-	var hello wire.ConnectRequest
-	d := wire.NewDecoder(frame)
-	hello.Decode(&d)
-	if p.rules.Connect != nil {
-		p.mu.Lock()
-		refusal := p.rules.Connect(&hello)
-		p.mu.Unlock()
-		if refusal != nil {
-			_, _ = k.client.Write(wire.Frame(refusal))
-			return false
-		}
-	}
-	_, err = k.server.Write(wire.Frame(&hello))
-	return err == nil
-}
-
-func (p *Proxy) requests(k *link, r *bufio.Reader) {
-	for {
-		frame, err := wire.ReadFrame(r, maxFrame, nil)
-		if err != nil {
-			return
-		}
-		var h wire.RequestHeader
-		d := wire.NewDecoder(frame)
-		h.Decode(&d)
-		fate := p.decide(k, h, &d)
-		k.withWrite = (k.withWrite || (h.Op.IsWrite() && h.Op != wire.OpSync)) && r.Buffered() > 0
-		switch {
-		case fate.Cut:
-			return
-		case fate.Drop:
-			continue
-		case fate.Code != wire.CodeOK, fate.Body != nil: // a harmless read keeps the place of the reply
-			h.Op = wire.OpExists
-			frame = (&wire.PathWatchRequest{Path: "/"}).Append(h.Append(nil))
-		}
-		if writeFrame(k.server, frame) != nil {
-			return
-		}
-	}
-}
-
-func (p *Proxy) decide(k *link, h wire.RequestHeader, d *wire.Decoder) Fate {
-	r := Request{Op: h.Op, WithWrite: k.withWrite}
-	switch h.Op {
-	case wire.OpPing:
-		return Fate{}
+	r, d := Request{Op: frame.Op}, wire.NewDecoder(frame.Body)
+	switch frame.Op {
+	case wire.OpCreateSession:
+		return p.connect(&d), nil
 	case wire.OpMulti, wire.OpMultiRead:
 		var m wire.MultiRequest
-		m.Decode(d)
+		d = wire.NewDecoder(slices.Clone(frame.Body)) // rules may keep the values
+		m.Decode(&d)
 		r.Ops = m.Ops
 	default:
 		r.Path = d.String()
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	r.WithWrite = c.withWrite
+	c.withWrite = (c.withWrite || (r.Op.IsWrite() && r.Op != wire.OpSync)) && frame.Followed
+	if r.Op == wire.OpPing {
+		return relay.Fate{}, nil
+	}
 	r.N = int(p.Requests.Add(1))
 	var fate Fate
 	if p.rules.Request != nil {
 		fate = p.rules.Request(r)
 	}
-	k.pending[h.Xid] = pending{fate, k.replied}
-	return fate
+	return fate.ofRequest(), &pending{fate, c.replied}
 }
 
-func (p *Proxy) replies(k *link) {
-	defer k.client.Close()
-	r := bufio.NewReader(k.server)
-	for first := true; ; first = false {
-		frame, err := wire.ReadFrame(r, maxFrame, nil)
-		if err == nil && !first {
-			frame = p.reply(k, frame)
-		}
-		if frame == nil || writeFrame(k.client, frame) != nil {
-			return
-		}
+func (f Fate) ofRequest() relay.Fate {
+	switch {
+	case f.Cut:
+		return relay.Fate{Action: relay.Cut}
+	case f.Drop:
+		return relay.Fate{Action: relay.Drop}
+	case f.Code != wire.CodeOK:
+		return relay.Fate{Answer: &relay.Answer{Code: f.Code}}
+	case f.Body != nil:
+		return relay.Fate{Answer: &relay.Answer{Body: f.Body}}
 	}
+	return relay.Fate{}
 }
 
-// reply returns a reply as the client gets it, or nil to close the connection.
-func (p *Proxy) reply(k *link, frame []byte) []byte {
-	var h wire.ReplyHeader
-	d := wire.NewDecoder(frame)
-	h.Decode(&d)
-	p.ReplyBytes.Add(int64(len(frame)))
+func (p *Proxy) connect(d *wire.Decoder) relay.Fate {
+	p.Connections.Add(1)
+	if p.rules.Connect == nil {
+		return relay.Fate{}
+	}
+	var hello wire.ConnectRequest
+	hello.Decode(d)
+	hello.Password = slices.Clone(hello.Password) // the rule may keep it
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.Longest.Store(max(p.Longest.Load(), int64(len(frame))))
-	req, ok := k.pending[h.Xid]
-	if !ok {
-		return frame
+	if refusal := p.rules.Connect(&hello); refusal != nil {
+		return relay.Fate{Answer: &relay.Answer{Body: refusal}}
 	}
-	delete(k.pending, h.Xid)
-	k.replied += len(frame)
-	p.peak = max(p.peak, k.replied-req.replied) // all these were pending when the request came
-	switch {
-	case req.CutReply:
-		return nil
-	case req.Code != wire.CodeOK:
-		h.Err = req.Code
-		return h.Append(nil)
-	case req.Body != nil:
-		return req.Body.Append(h.Append(nil))
-	case req.Rewrite != nil:
-		return append(h.Append(nil), req.Rewrite(d.Rest())...)
-	}
-	return frame
+	return relay.Fate{Instead: &relay.Substitute{Op: wire.OpCreateSession, Body: &hello}}
 }
 
-func writeFrame(w net.Conn, frame []byte) error {
-	parts := net.Buffers{binary.BigEndian.AppendUint32(nil, uint32(len(frame))), frame}
-	_, err := parts.WriteTo(w)
-	return err
+func (c *connection) Reply(r *relay.Reply, request *pending) relay.Action {
+	p, size := c.proxy, r.Size-4
+	if request != nil && request.Rewrite != nil {
+		r.Flush() // the function may block
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if !c.connected {
+		c.connected = true
+		return relay.Pass
+	}
+	p.ReplyBytes.Add(int64(size))
+	p.Longest.Store(max(p.Longest.Load(), int64(size)))
+	if request == nil {
+		return relay.Pass
+	}
+	c.replied += size
+	p.peak = max(p.peak, c.replied-request.replied) // all these were pending when the request came
+	if request.CutReply {
+		return relay.Cut
+	}
+	if request.Rewrite != nil && request.ofRequest().Answer == nil {
+		r.SetBody(request.Rewrite(r.Body))
+	}
+	return relay.Pass
 }
+
+func (*connection) End(error, []*pending) {}

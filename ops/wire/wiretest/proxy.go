@@ -1,12 +1,12 @@
 package wiretest
 
 import (
-	"bufio"
 	"maps"
 	"net"
 	"sync"
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/relay"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
@@ -19,13 +19,11 @@ type Counts map[wire.Op]int
 type Proxy struct {
 	Addr string // for clients
 
-	server string
-	l      net.Listener
-	wg     sync.WaitGroup
+	relay *relay.Relay
 
 	mu     sync.Mutex
 	wake   *sync.Cond // the fields below have changed
-	links  map[*link]bool
+	muted  map[*relay.Link]bool
 	counts Counts
 	held   bool                  // replies wait
 	closed bool                  // new connections are refused
@@ -33,16 +31,6 @@ type Proxy struct {
 	cut    map[wire.Op]int       // replies still to be lost
 	refuse map[wire.Op]wire.Code // the next request, which is answered here
 	traps  map[wire.Op]*trap
-}
-
-// link is the state of one client connection.
-type link struct {
-	client, server net.Conn
-	probes         sync.Map // by xid: pending requests that no fault affects
-
-	mu   sync.Mutex
-	ops  map[int32]wire.Op // under way, by transaction id
-	mute bool
 }
 
 // trap is for one request.
@@ -56,16 +44,14 @@ func NewProxy(t testing.TB, addr string) *Proxy {
 		t.Fatal(err)
 	}
 	p := &Proxy{
-		Addr: l.Addr().String(), server: addr, l: l, links: make(map[*link]bool), counts: make(Counts),
+		Addr: l.Addr().String(), muted: make(map[*relay.Link]bool), counts: make(Counts),
 		unsent: make(map[wire.Op]bool), cut: make(map[wire.Op]int), refuse: make(map[wire.Op]wire.Code), traps: make(map[wire.Op]*trap),
 	}
 	p.wake = sync.NewCond(&p.mu)
-	p.wg.Go(p.accept)
+	p.relay = relay.Start(l, relay.Config[request]{Dial: relay.TCP(addr), Accept: p.accept})
 	t.Cleanup(func() {
-		_ = l.Close()
 		p.Release()
-		p.Sever()
-		p.wg.Wait()
+		p.relay.Close(0)
 	})
 	return p
 }
@@ -112,10 +98,8 @@ func (p *Proxy) Refuse(op wire.Op, code wire.Code) { p.set(func() { p.refuse[op]
 
 // Mute drops everything that the server sends on the current connections.
 func (p *Proxy) Mute() {
-	for _, k := range p.all() {
-		k.mu.Lock()
-		k.mute = true
-		k.mu.Unlock()
+	for _, link := range p.relay.Links() {
+		p.set(func() { p.muted[link] = true })
 	}
 }
 
@@ -126,12 +110,7 @@ func (p *Proxy) Close() { p.set(func() { p.closed = true }) }
 func (p *Proxy) Open() { p.set(func() { p.closed = false }) }
 
 // Sever closes the current connections.
-func (p *Proxy) Sever() {
-	for _, k := range p.all() {
-		_ = k.client.Close()
-		_ = k.server.Close()
-	}
-}
+func (p *Proxy) Sever() { p.relay.Sever() }
 
 func (p *Proxy) set(f func()) {
 	p.mu.Lock()
@@ -140,86 +119,63 @@ func (p *Proxy) set(f func()) {
 	p.wake.Broadcast()
 }
 
-func (p *Proxy) all() []*link {
+func (p *Proxy) accept(link *relay.Link) relay.Handler[request] {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	var all []*link
-	for k := range p.links {
-		all = append(all, k)
+	if p.closed {
+		return nil
 	}
-	return all
+	return connection{p, link}
 }
 
-func (p *Proxy) accept() {
-	for {
-		client, err := p.l.Accept()
-		if err != nil {
-			return
-		}
-		p.mu.Lock()
-		closed := p.closed
-		p.mu.Unlock()
-		if closed {
-			_ = client.Close()
-			continue
-		}
-		server, err := net.Dial("tcp", p.server)
-		if err != nil {
-			_ = client.Close()
-			continue
-		}
-		k := &link{client: client, server: server, ops: make(map[int32]wire.Op)}
-		p.set(func() { p.links[k] = true })
-		p.wg.Go(func() { p.requests(k) })
-		p.wg.Go(func() { p.replies(k) })
-	}
+// connection applies the faults to one client.
+type connection struct {
+	proxy *Proxy
+	link  *relay.Link
 }
 
-// requests forwards the client's frames. The first frame has no header.
-func (p *Proxy) requests(k *link) {
-	defer k.server.Close()
-	br := bufio.NewReader(k.client)
-	for first := true; ; first = false {
-		frame, err := wire.ReadFrame(br, 64<<20, nil)
-		if err != nil {
-			return
-		}
-		var h wire.RequestHeader
-		d := wire.NewDecoder(frame)
-		h.Decode(&d)
-		if !first && isProbe(h.Op, d) {
-			k.probes.Store(h.Xid, true)
-		} else if !first && d.Err() == nil && h.Op != wire.OpPing {
-			p.mu.Lock()
-			p.counts[h.Op]++
-			unsent := p.unsent[h.Op]
-			delete(p.unsent, h.Op)
-			code, refused := p.refuse[h.Op]
-			delete(p.refuse, h.Op)
-			t := p.traps[h.Op]
-			delete(p.traps, h.Op)
-			p.mu.Unlock()
-			if unsent {
-				return
-			}
-			if t != nil {
-				close(t.caught)
-				<-t.free
-			}
-			if refused {
-				if _, err := k.client.Write(wire.Frame(&wire.ReplyHeader{Xid: h.Xid, Err: code})); err != nil {
-					return
-				}
-				continue
-			}
-			k.mu.Lock()
-			k.ops[h.Xid] = h.Op
-			k.mu.Unlock()
-		}
-		if _, err := k.server.Write(wire.Frame(raw(frame))); err != nil {
-			return
-		}
+// request is what the fate of a reply depends on. The zero value stands for a watch event or a ping.
+type request struct {
+	op      wire.Op
+	counted bool
+	probe   bool // no fault affects it
+	refused bool // its answer is not the server's, so no fault of replies affects it
+}
+
+// Word leaves four-letter words without an answer.
+func (connection) Word(string) (text string, answered bool) { return "", true }
+
+func (c connection) Request(r relay.Request) (relay.Fate, request) {
+	switch {
+	case r.Op == wire.OpCreateSession:
+		return relay.Fate{}, request{op: r.Op}
+	case r.Op == wire.OpPing:
+		return relay.Fate{}, request{}
+	case isProbe(r.Op, wire.NewDecoder(r.Body)):
+		return relay.Fate{}, request{probe: true}
 	}
+	p := c.proxy
+	p.mu.Lock()
+	p.counts[r.Op]++
+	unsent := p.unsent[r.Op]
+	delete(p.unsent, r.Op)
+	code, refused := p.refuse[r.Op]
+	delete(p.refuse, r.Op)
+	t := p.traps[r.Op]
+	delete(p.traps, r.Op)
+	p.mu.Unlock()
+	if unsent {
+		return relay.Fate{Action: relay.Cut}, request{}
+	}
+	if t != nil {
+		r.Flush()
+		close(t.caught)
+		<-t.free
+	}
+	if refused {
+		return relay.Fate{Answer: &relay.Answer{Code: code}}, request{refused: true}
+	}
+	return relay.Fate{}, request{op: r.Op, counted: true}
 }
 
 // isProbe reports whether a request asks for the kind of server. d is at its body.
@@ -231,59 +187,25 @@ func isProbe(op wire.Op, d wire.Decoder) bool {
 	return path == "/keeper/api_version" || path == "/zookeeper/config"
 }
 
-// replies forwards the server's frames.
-func (p *Proxy) replies(k *link) {
-	defer func() {
-		_ = k.client.Close()
-		_ = k.server.Close()
-		p.mu.Lock()
-		delete(p.links, k)
-		p.mu.Unlock()
-	}()
-	br := bufio.NewReader(k.server)
-	for first := true; ; first = false {
-		frame, err := wire.ReadFrame(br, 64<<20, nil)
-		if err != nil {
-			return
-		}
-		var h wire.ReplyHeader
-		d := wire.NewDecoder(frame)
-		h.Decode(&d)
-		_, probe := k.probes.LoadAndDelete(h.Xid)
-		if !first && !probe && d.Err() == nil && p.shouldDropReply(k, h.Xid) {
-			return
-		}
-		k.mu.Lock()
-		mute := k.mute
-		k.mu.Unlock()
-		if mute && !probe {
-			continue
-		}
-		if _, err := k.client.Write(wire.Frame(raw(frame))); err != nil {
-			return
-		}
+func (c connection) Reply(r *relay.Reply, of request) relay.Action {
+	if of.probe || of.refused {
+		return relay.Pass
 	}
-}
-
-// shouldDropReply waits while replies are held back, and tells whether this one is to be cut.
-func (p *Proxy) shouldDropReply(k *link, xid int32) bool {
-	k.mu.Lock()
-	op, known := k.ops[xid]
-	delete(k.ops, xid)
-	k.mu.Unlock()
+	r.Flush()
+	p := c.proxy
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for p.held {
+	for p.held && of.op != wire.OpCreateSession {
 		p.wake.Wait()
 	}
-	if known && p.cut[op] > 0 {
-		p.cut[op]--
-		return true
+	switch {
+	case of.counted && p.cut[of.op] > 0:
+		p.cut[of.op]--
+		return relay.Cut
+	case p.muted[c.link]:
+		return relay.Drop
 	}
-	return false
+	return relay.Pass
 }
 
-// raw is a frame as it came.
-type raw []byte
-
-func (r raw) Append(b []byte) []byte { return append(b, r...) }
+func (c connection) End(error, []request) { c.proxy.set(func() { delete(c.proxy.muted, c.link) }) }

@@ -1,0 +1,256 @@
+package relay
+
+import (
+	"bufio"
+	"context"
+	"encoding/binary"
+	"errors"
+	"io"
+	"net"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+const (
+	maxReply   = 1 << 30  // the list of a million children takes some tens of megabytes
+	bufferSize = 32 << 10 // of each socket, in each direction
+	keptBuffer = 1 << 20  // a connection does not keep the memory of a longer frame
+)
+
+// ErrTLSClient is the reason of a [FrameError] when a client begins a TLS handshake.
+var ErrTLSClient = errors.New("it is a TLS handshake")
+
+// forwarder moves the frames of one link.
+type forwarder[T any] struct {
+	link       *Link
+	handler    Handler[T]
+	maxRequest int
+
+	fromClient, fromServer *bufio.Reader
+	toClient, toServer     *bufio.Writer
+
+	mu      sync.Mutex
+	pending []pending[T] // oldest first; several pings or logins may have the same xid
+}
+
+type pending[T any] struct {
+	xid    int32
+	answer *Answer
+	state  T
+}
+
+// serve returns when the link has ended.
+func serve[T any](link *Link, cfg Config[T]) {
+	handler := cfg.Accept(link)
+	if handler == nil {
+		link.end(ErrSevered)
+		return
+	}
+	f := &forwarder[T]{link: link, handler: handler, maxRequest: max(cfg.MaxRequest, DefaultMaxRequest)}
+	link.end(f.run(cfg.Dial))
+	unanswered := make([]T, len(f.pending))
+	for i, p := range f.pending {
+		unanswered[i] = p.state
+	}
+	handler.End(context.Cause(link.ctx), unanswered)
+}
+
+func (f *forwarder[T]) run(dial func(context.Context) (net.Conn, error)) error {
+	client := f.link.client
+	f.fromClient, f.toClient = bufio.NewReaderSize(client, bufferSize), bufio.NewWriterSize(client, bufferSize)
+	head, err := f.fromClient.Peek(4)
+	if err != nil {
+		return ErrClientClosed
+	}
+	if head[0] == 0x16 && head[1] == 0x03 {
+		return &FrameError{Err: ErrTLSClient}
+	}
+	isWord := !slices.ContainsFunc(head, func(b byte) bool { return b < 'a' || b > 'z' })
+	if isWord {
+		if text, answered := f.handler.Word(string(head)); answered {
+			_, _ = io.WriteString(client, text) // the connection ends anyway
+			return ErrSevered
+		}
+	}
+	server, err := dial(f.link.ctx)
+	if err != nil {
+		return &DialError{err}
+	}
+	f.link.attach(server)
+	var replying sync.WaitGroup
+	defer replying.Wait()
+	if isWord {
+		replying.Go(func() {
+			_, _ = io.Copy(client, server)
+			f.link.end(ErrServerClosed)
+		})
+		_, _ = io.Copy(server, f.fromClient) // 'stmk' has an argument. nc closes its side, and still reads
+		return ErrClientClosed
+	}
+	f.fromServer, f.toServer = bufio.NewReaderSize(server, bufferSize), bufio.NewWriterSize(server, bufferSize)
+	replying.Go(func() { f.link.end(f.forwardReplies()) })
+	cause := f.forwardRequests()
+	f.link.end(cause)
+	return cause
+}
+
+// forwardRequests returns why the link must end.
+func (f *forwarder[T]) forwardRequests() error {
+	defer f.toServer.Flush() //nolint:errcheck // the link ends anyway
+	var buf []byte
+	for first := true; ; first = false {
+		if !hasFrame(f.fromClient) && f.toServer.Flush() != nil {
+			f.link.Sleep(time.Now().Add(drainLimit)) // the server's last frames may still be on their way
+			return ErrServerClosed
+		}
+		frame, err := readFrame(f.fromClient, f.maxRequest, &buf)
+		if _, tooLong := errors.AsType[*wire.FrameTooLongError](err); tooLong {
+			return &FrameError{Err: err}
+		}
+		if err != nil {
+			f.link.awaitEndOfSilence(f.toServer.Flush)
+			f.link.Drain() // the handler learns the fate of a last request that the client has not waited for
+			return ErrClientClosed
+		}
+		if err := f.forwardRequest(frame, first); err != nil {
+			return err
+		}
+	}
+}
+
+func (f *forwarder[T]) forwardRequest(frame []byte, isConnect bool) error {
+	r := Request{wire.RequestHeader{Op: wire.OpCreateSession}, Frame{frame, 4 + len(frame), f.fromClient.Buffered() > 0, f.toServer}}
+	if !isConnect {
+		d := wire.NewDecoder(frame)
+		if r.Decode(&d); d.Err() != nil {
+			return &FrameError{Err: d.Err()}
+		}
+		r.Body = d.Rest()
+	}
+	fate, state := f.handler.Request(r)
+	f.link.awaitEndOfSilence(f.toServer.Flush)
+	switch {
+	case fate.Action == Cut:
+		return ErrCut
+	case fate.Action == Drop:
+		return nil
+	case fate.Answer != nil && isConnect:
+		_, _ = f.link.client.Write(wire.Frame(fate.Answer.Body)) // the connection ends anyway
+		return ErrCut
+	case fate.Answer != nil:
+		fate.Instead = placeholder
+	}
+	f.mu.Lock()
+	f.pending = append(f.pending, pending[T]{r.Xid, fate.Answer, state})
+	f.mu.Unlock()
+	f.link.undelivered.Add(1)
+	if fate.Instead != nil {
+		r.Op, r.Body = fate.Instead.Op, encode(fate.Instead.Body)
+	}
+	var header wire.Record
+	if !isConnect {
+		header = &r.RequestHeader
+	}
+	writeFrame(f.toServer, header, r.Body)
+	return context.Cause(f.link.ctx)
+}
+
+// forwardReplies returns why the link must end.
+func (f *forwarder[T]) forwardReplies() error {
+	defer f.toClient.Flush() //nolint:errcheck // the link ends anyway
+	var (
+		buf      []byte
+		answered int64 // since the last flush
+		r        Reply
+	)
+	for first := true; ; first = false {
+		if !hasFrame(f.fromServer) {
+			if f.toClient.Flush() != nil {
+				return ErrClientClosed
+			}
+			f.link.countDelivered(answered)
+			answered = 0
+		}
+		frame, err := readFrame(f.fromServer, maxReply, &buf)
+		f.link.awaitEndOfSilence(f.toClient.Flush)
+		if _, tooLong := errors.AsType[*wire.FrameTooLongError](err); tooLong {
+			return &FrameError{FromServer: true, Err: err}
+		}
+		if err != nil || f.link.ctx.Err() != nil {
+			return ErrServerClosed
+		}
+		r = Reply{Frame: Frame{frame, 4 + len(frame), f.fromServer.Buffered() > 0, f.toClient}}
+		var header wire.Record
+		if !first {
+			d := wire.NewDecoder(frame)
+			if r.Decode(&d); d.Err() != nil {
+				return &FrameError{FromServer: true, Err: d.Err()}
+			}
+			header, r.Body = &r.ReplyHeader, d.Rest()
+		}
+		request, found := f.removePending(r.Xid)
+		if found {
+			answered++
+		}
+		if a := request.answer; a != nil {
+			r.Err = a.Code
+			r.SetBody(encode(a.Body))
+		}
+		switch f.handler.Reply(&r, request.state) {
+		case Cut:
+			return ErrCut
+		case Pass:
+			writeFrame(f.toClient, header, r.Body)
+		}
+	}
+}
+
+// removePending finds the request of a reply. That is the oldest, but for a login, which Apache answers at once.
+func (f *forwarder[T]) removePending(xid int32) (request pending[T], found bool) {
+	if xid == wire.XidNotification {
+		return request, false
+	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	i := slices.IndexFunc(f.pending, func(p pending[T]) bool { return p.xid == xid })
+	if i < 0 {
+		return request, false
+	}
+	request = f.pending[i]
+	copy(f.pending[1:], f.pending[:i])
+	f.pending[0] = pending[T]{}
+	f.pending = f.pending[1:]
+	return request, true
+}
+
+// hasFrame reports whether the next frame can be read without waiting. Frames that have come together leave
+// together, in one system call.
+func hasFrame(r *bufio.Reader) bool {
+	if r.Buffered() < 4 {
+		return false
+	}
+	head, _ := r.Peek(4)
+	return int64(binary.BigEndian.Uint32(head)) <= int64(r.Buffered()-4)
+}
+
+func readFrame(r io.Reader, limit int, buf *[]byte) ([]byte, error) {
+	frame, err := wire.ReadFrame(r, limit, *buf)
+	if cap(frame) <= keptBuffer {
+		*buf = frame
+	}
+	return frame, err
+}
+
+// writeFrame leaves errors to the next flush. header may be nil.
+func writeFrame(w *bufio.Writer, header wire.Record, body []byte) {
+	start := append(w.AvailableBuffer(), 0, 0, 0, 0)
+	if header != nil {
+		start = header.Append(start)
+	}
+	binary.BigEndian.PutUint32(start, uint32(len(start)-4+len(body)))
+	_, _ = w.Write(start)
+	_, _ = w.Write(body)
+}

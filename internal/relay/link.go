@@ -1,0 +1,125 @@
+package relay
+
+import (
+	"context"
+	"errors"
+	"net"
+	"sync/atomic"
+	"time"
+)
+
+// The usual causes of the end of a connection. Others are a [*DialError] and a [*FrameError].
+var (
+	ErrClientClosed = errors.New("closed by the client")
+	ErrServerClosed = errors.New("closed by the server")
+	ErrCut          = errors.New("cut by the proxy")
+	ErrSevered      = errors.New("closed by the proxy")
+)
+
+// DialError is the failure to reach the server.
+type DialError struct{ Err error }
+
+func (e *DialError) Error() string { return e.Err.Error() }
+func (e *DialError) Unwrap() error { return e.Err }
+
+// FrameError says that one side has sent what is no frame of ZooKeeper.
+type FrameError struct {
+	FromServer bool
+	Err        error
+}
+
+func (e *FrameError) Error() string {
+	if e.FromServer {
+		return "the server sent a bad frame: " + e.Err.Error()
+	}
+	return "the client sent a bad frame: " + e.Err.Error()
+}
+
+func (e *FrameError) Unwrap() error { return e.Err }
+
+// drainLimit bounds the wait for the replies of a server that hangs.
+const drainLimit = time.Second
+
+// Link is the connection of one client, with its connection to the server.
+type Link struct {
+	client net.Conn
+	ctx    context.Context
+	cancel context.CancelCauseFunc
+
+	server      atomic.Pointer[net.Conn]
+	silentUntil atomic.Pointer[time.Time]
+	undelivered atomic.Int64  // requests whose replies have not left for the client
+	delivered   chan struct{} // undelivered has become 0
+}
+
+func newLink(client net.Conn) *Link {
+	l := &Link{client: client, delivered: make(chan struct{}, 1)}
+	l.ctx, l.cancel = context.WithCancelCause(context.Background())
+	return l
+}
+
+// Client is the address of the client.
+func (l *Link) Client() string { return l.client.RemoteAddr().String() }
+
+// Silence lets nothing pass before a time, in either direction, not even the end of the connection. It also holds
+// the request whose handler calls it.
+func (l *Link) Silence(until time.Time) { l.silentUntil.Store(&until) }
+
+// Sleep returns true at a time, or false when the connection has ended before.
+func (l *Link) Sleep(until time.Time) bool {
+	timer := time.NewTimer(time.Until(until))
+	defer timer.Stop()
+	select {
+	case <-timer.C:
+		return true
+	case <-l.ctx.Done():
+		return false
+	}
+}
+
+// Drain waits until the client has been sent the replies to all earlier requests, for a second at most. Only
+// [Handler.Request] may call it, after [Frame.Flush].
+func (l *Link) Drain() {
+	ctx, cancel := context.WithTimeout(l.ctx, drainLimit)
+	defer cancel()
+	for l.undelivered.Load() > 0 && ctx.Err() == nil {
+		select {
+		case <-l.delivered:
+		case <-ctx.Done():
+		}
+	}
+}
+
+func (l *Link) countDelivered(replies int64) {
+	if l.undelivered.Add(-replies) == 0 {
+		select {
+		case l.delivered <- struct{}{}:
+		default:
+		}
+	}
+}
+
+// awaitEndOfSilence calls flush before it waits.
+func (l *Link) awaitEndOfSilence(flush func() error) {
+	if until := l.silentUntil.Load(); until != nil && time.Now().Before(*until) {
+		_ = flush() // the writer keeps the error for the next frame
+		l.Sleep(*until)
+	}
+}
+
+// attach makes a connection to the server end with the link.
+func (l *Link) attach(server net.Conn) {
+	l.server.Store(&server)
+	if l.ctx.Err() != nil {
+		_ = server.Close()
+	}
+}
+
+// end closes both connections. The first cause counts.
+func (l *Link) end(cause error) {
+	l.cancel(cause)
+	_ = l.client.Close()
+	if server := l.server.Load(); server != nil {
+		_ = (*server).Close()
+	}
+}
