@@ -122,5 +122,5 @@ bench: ## measure beside Apache ZooKeeper and rewrite docs/benchmarks.md, or onl
 frames: ## record frames of other clients and a real server; needs 'make tools'
 	go run ./scripts/capture $(cache)/venv/bin/python testdata/frames
 
-picture: ## record the pictures in the README
-	go run ./scripts/picture testdata
+picture: ## record the picture in the README
+	go run ./scripts/picture testdata/demo.svg

@@ -40,20 +40,29 @@ func TestDocs(t *testing.T) {
 	}
 }
 
+// commandTable lists the commands by topic, and says which of them a read-only context refuses.
 func commandTable() string {
 	var b strings.Builder
-	b.WriteString("| command | what it does | |\n|---|---|---|\n")
-	each(Tree(), func(c *cobra.Command) {
-		if c.Hidden {
-			return
+	root := Tree()
+	for _, group := range root.Groups() {
+		fmt.Fprintf(&b, "\n## %s\n\n| command | what it does | `--read-only` |\n|---|---|---|\n", group.Title)
+		for _, top := range root.Commands() {
+			if top.GroupID == group.ID {
+				each(top, func(c *cobra.Command) { b.WriteString(commandRow(c)) })
+			}
 		}
-		access := map[spec.Access]string{
-			spec.AccessLocal: "local", spec.AccessRead: "reads", spec.AccessMayWrite: "can write", spec.AccessWrite: "writes",
-		}[spec.Of(c).Access]
-		if spec.Has(c, spec.ShellOnly) {
-			access += ", in a shell"
-		}
-		fmt.Fprintf(&b, "| `%s` | %s | %s |\n", strings.ReplaceAll(synopsis(c), "|", "\\|"), c.Short, access)
-	})
+	}
 	return b.String()
+}
+
+func commandRow(c *cobra.Command) string {
+	if c.Hidden {
+		return ""
+	}
+	purpose := c.Short
+	if spec.Has(c, spec.ShellOnly) {
+		purpose += " (only in the shell)"
+	}
+	readOnly := map[spec.Access]string{spec.AccessMayWrite: "may refuse", spec.AccessWrite: "refuses"}[spec.Of(c).Access]
+	return fmt.Sprintf("| `%s` | %s | %s |\n", strings.ReplaceAll(synopsis(c), "|", "\\|"), purpose, readOnly)
 }

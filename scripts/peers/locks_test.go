@@ -21,7 +21,7 @@ import (
 
 // locksPage has the tables that locksOfOtherLibraries measures, between these marks.
 const (
-	locksPage  = "../../docs/locks.md"
+	locksPage  = "../../docs/layouts.md"
 	tableBegin = "<!-- exclusion -->\n"
 	tableEnd   = "<!-- end -->"
 )

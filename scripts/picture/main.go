@@ -1,8 +1,7 @@
 //go:build linux || darwin
 
-// Command picture records the pictures in the README: it runs zooctl demo on a terminal
-// of its own, types what a newcomer would type, and draws what that terminal shows at
-// the end. Nothing in the pictures is made up.
+// Command picture records the picture in the README: it runs zooctl demo on a terminal, types
+// what a newcomer would type, and draws what that terminal shows at the end.
 package main
 
 import (
@@ -12,6 +11,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"time"
 
@@ -20,44 +20,33 @@ import (
 )
 
 const (
-	columns = 106
-	rows    = 41
+	columns = 80
+	rows    = 15
 )
 
-// step is what is typed once a text is on the screen.
+// step is what is typed once a regular expression matches on the screen.
 type step struct{ wait, keys string }
 
-// pictures are the files, and how the terminal gets there.
-var pictures = map[string][]step{
-	"demo.svg": {
-		{"demo /> ", "tree --values /shop\r"},
-		{"web-2", "cluster kill leader > /dev/null\r"},
-		{"demo /> ", "lock run /shop/report -- sh -c 'echo \"alone, token $ZOOCTL_FENCE\"'\r"},
-		{"\nalone, token", "cluster start all > /dev/null\r"},
-		{"demo /> ", "health\r"},
-		{"healthy", "get /shop/"},
-		{"2 children", ""},
-	},
-	"browse.svg": {
-		{"demo /> ", "browse /shop/config\r"},
-		{"world:anyone", ""},
-	},
+// script leads the terminal to the picture.
+var script = []step{
+	{"demo /> ", "get --field .db /shop/config\r"},
+	{"5432", "status\r"},
+	{"/shop/web", "get /shop/"},
+	{`/shop/web +0 B, 2 children`, ""},
 }
 
 func main() {
 	if len(os.Args) != 2 {
-		fmt.Fprintln(os.Stderr, "usage: picture DIR")
+		fmt.Fprintln(os.Stderr, "usage: picture FILE")
 		os.Exit(64)
 	}
-	for name, script := range pictures {
-		if err := record(filepath.Join(os.Args[1], name), script); err != nil {
-			fmt.Fprintln(os.Stderr, "picture:", err)
-			os.Exit(1)
-		}
+	if err := write(os.Args[1]); err != nil {
+		fmt.Fprintln(os.Stderr, "picture:", err)
+		os.Exit(1)
 	}
 }
 
-func record(file string, script []step) (err error) {
+func write(file string) (err error) {
 	dir, err := os.MkdirTemp("", "picture-")
 	if err != nil {
 		return err
@@ -67,11 +56,20 @@ func record(file string, script []step) (err error) {
 	if out, err := exec.Command("go", "build", "-o", exe, "./cmd/zooctl").CombinedOutput(); err != nil {
 		return fmt.Errorf("%w: %s", err, out)
 	}
+	svg, err := record(exe, dir)
+	if err != nil {
+		return err
+	}
+	return os.WriteFile(file, svg, 0o644)
+}
+
+// record runs the program exe with the home folder dir, and returns the picture.
+func record(exe, dir string) ([]byte, error) {
 	cmd := exec.Command(exe, "demo")
 	cmd.Env = append(os.Environ(), "HOME="+dir, "XDG_STATE_HOME=", "XDG_CONFIG_HOME=", "TERM=xterm-256color", "NO_COLOR=")
 	master, err := pty.StartWithSize(cmd, &pty.Winsize{Rows: rows, Cols: columns})
 	if err != nil {
-		return err
+		return nil, err
 	}
 	defer master.Close()
 	screen := vt.NewSafeEmulator(columns, rows)
@@ -89,39 +87,25 @@ func record(file string, script []step) (err error) {
 			}
 		}
 	}()
-	if err := typeAll(screen, master, script); err != nil {
-		return err
-	}
+	err = typeAll(screen, master)
 	svg := draw(screen)
-	if screen.IsAltScreen() {
-		_, _ = master.WriteString("q")
-		atPrompt := func(text string) bool {
-			return !screen.IsAltScreen() && strings.HasSuffix(strings.TrimSpace(text), ">")
-		}
-		if err := until(screen, atPrompt); err != nil {
-			return err
-		}
-	}
 	_, _ = master.WriteString("\x03\x04") // clear the line and leave
 	timer := time.AfterFunc(30*time.Second, func() { _ = cmd.Process.Kill() })
 	defer timer.Stop()
-	if err := cmd.Wait(); err != nil {
-		return fmt.Errorf("%s: the demo did not end: %w", file, err)
-	}
-	return os.WriteFile(file, svg, 0o644)
+	return svg, errors.Join(err, cmd.Wait())
 }
 
 // typeAll types the script, each key when the last has been shown.
-func typeAll(screen *vt.SafeEmulator, master *os.File, script []step) error {
+func typeAll(screen *vt.SafeEmulator, master *os.File) error {
 	typed := ""
 	for _, step := range script {
-		want := step.wait
+		want := regexp.MustCompile(step.wait)
 		err := until(screen, func(text string) bool {
 			i := 0
-			if typed != "" && !screen.IsAltScreen() {
+			if typed != "" {
 				i = strings.LastIndex(text, typed)
 			}
-			return i >= 0 && strings.Contains(text[i:], want) && (step.keys == "" || strings.HasSuffix(strings.TrimSpace(text), ">"))
+			return i >= 0 && want.MatchString(text[i:]) && (step.keys == "" || strings.HasSuffix(strings.TrimSpace(text), ">"))
 		})
 		if err != nil {
 			return fmt.Errorf("before %q: %w", step.keys, err)

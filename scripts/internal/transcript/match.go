@@ -12,7 +12,7 @@ var placeholders = []struct {
 	name string
 }{
 	{regexp.MustCompile(`(\d{4}-\d\d-\d\d[T ])?\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)?`), "<time>"},
-	{regexp.MustCompile(`\b(\d+(\.\d+)?(ns|µs|ms|s|m|h|d))+\b( ago)?|(less than a|an?|\d+) (second|minute|hour|day|week|month|year)s? ago`), "<duration>"},
+	{regexp.MustCompile(`\b((\d+(\.\d+)?(ns|µs|ms|s|m|h|d|y))+|less than a second)\b( ago)?`), "<duration>"},
 	{regexp.MustCompile(`\b0x[0-9a-f]+\b|[0-9a-f]{8}(-?[0-9a-f]{4}){4}[0-9a-f]{8}`), "<id>"},
 	{regexp.MustCompile(`\b[\w.-]+:\d+\b`), "<host:number>"},
 }

@@ -12,6 +12,7 @@ type block struct {
 	indent       string
 	lines        []string
 	setup        string
+	file         string
 	terminal     string
 	varies       []*regexp.Regexp
 	notRun       bool
@@ -28,7 +29,7 @@ type step struct {
 
 var (
 	fence     = regexp.MustCompile("^( *)```")
-	directive = regexp.MustCompile(`(?s)<!-- (not run|varies|terminal|keeps running|setup):?\s(.*?)-->`)
+	directive = regexp.MustCompile(`(?s)<!-- (not run|varies|terminal|keeps running|setup|file):?\s(.*?)-->`)
 	// input splits a line into a prompt and what is typed there.
 	input = regexp.MustCompile(`^(\$ |> |[\w.:-]+ /\S*> |.*\[y/N\] )(.+)$`)
 )
@@ -47,14 +48,14 @@ func parse(page string) ([]block, error) {
 		}
 		b := block{line: i + 1, indent: opening[1]}
 		comments := directive.FindAllStringSubmatch(strings.Join(lines[textStart:i], "\n"), -1)
-		hasCommand := false
+		isTranscript := strings.HasSuffix(lines[i], "```console")
 		for i++; i < len(lines) && !fence.MatchString(lines[i]); i++ {
 			line := strings.TrimPrefix(lines[i], b.indent)
 			b.lines = append(b.lines, line)
-			hasCommand = hasCommand || strings.HasPrefix(line, bashPrompt)
+			isTranscript = isTranscript || strings.HasPrefix(line, bashPrompt)
 		}
 		textStart = i
-		if !hasCommand && len(comments) == 0 {
+		if !isTranscript && len(comments) == 0 {
 			continue
 		}
 		if err := b.apply(comments); err != nil {
@@ -79,6 +80,8 @@ func (b *block) apply(comments [][]string) error {
 			b.keepsRunning = true
 		case "terminal":
 			b.terminal = value
+		case "file":
+			b.file = value
 		case "setup":
 			b.setup += value + "\n"
 		case "varies":

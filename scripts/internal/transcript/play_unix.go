@@ -4,6 +4,8 @@ package transcript
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 )
@@ -38,9 +40,11 @@ func Count(page string) (run, notRun int, err error) {
 	for _, b := range blocks {
 		if b.notRun {
 			notRun++
+		} else if b.file == "" {
+			run++
 		}
 	}
-	return len(blocks) - notRun, notRun, err
+	return run, notRun, err
 }
 
 // Play runs the transcripts of a page in their order. It continues after wrong output, and stops with
@@ -60,14 +64,19 @@ func (s *Sandbox) Play(page string) ([]Difference, error) {
 	return differences, nil
 }
 
+const stubFunction = `stub() { printf '#!/bin/sh\n%s\n' "${2-}" > "$1"; chmod +x "$1"; }; `
+
 func (s *Sandbox) playBlock(b block) (differences []Difference, err error) {
 	if b.setup != "" {
-		if err := s.Run(b.setup); err != nil {
+		if err := s.Run(stubFunction + b.setup); err != nil {
 			return nil, fmt.Errorf("%d: setup: %w", b.line, err)
 		}
 	}
 	if b.notRun {
 		return nil, nil
+	}
+	if b.file != "" {
+		return nil, os.WriteFile(filepath.Join(s.Home, b.file), []byte(strings.Join(b.lines, "\n")+"\n"), 0o700)
 	}
 	term := s.terminals[b.terminal]
 	if term == nil {

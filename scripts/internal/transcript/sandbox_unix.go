@@ -15,6 +15,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd"
 	"github.com/zooctl/zooctl/internal/testkind"
+	"github.com/zooctl/zooctl/internal/testport"
 	"github.com/zooctl/zooctl/internal/testproc"
 	"github.com/zooctl/zooctl/localcluster"
 )
@@ -35,7 +36,7 @@ const asZooctl = "TRANSCRIPT_IS_ZOOCTL"
 // shownHome is what pages show in the place of the sandbox's folder.
 const shownHome = "/home/ann"
 
-// Sandbox is a home folder with a local cluster of one server, which zooctl uses by default. Its
+// Sandbox is a home folder with the local cluster dev of one server, which zooctl uses by default. Its
 // processes and files end with the test.
 type Sandbox struct {
 	Home     string        // also the working directory; programs in its bin are first on the PATH
@@ -67,7 +68,11 @@ func NewSandbox(t *testing.T) *Sandbox {
 		asZooctl + "=yes", "HOME=" + home, "TMPDIR=" + home, "PATH=" + bin + ":" + os.Getenv("PATH"), "REPOSITORY=" + repository,
 		"TERM=dumb", "TZ=UTC", "LC_ALL=C.UTF-8", "GORACE=atexit_sleep_ms=0",
 	}
-	if err := s.Run(`eval "$(zooctl cluster up -n 1 --unique -o env)"; zooctl cluster use "$ZOOCTL_CLUSTER"`); err != nil {
+	port, err := testport.Reserve() // 2181 is left to the tests that need it
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := s.Run(fmt.Sprintf("zooctl cluster up dev -n 1 --ports %d", port)); err != nil {
 		t.Fatal(err)
 	}
 	return s

@@ -90,7 +90,7 @@ func (t *terminal) await(done func(screen) bool, patience time.Duration) (screen
 	timeout := time.After(patience)
 	for {
 		s := t.screen()
-		if done(s) {
+		if strings.Contains(t.unread, strings.TrimSuffix(t.echo, "\n")) && done(s) {
 			t.unread, t.echo, t.waiting = "", "", s.prompt
 			return s, nil
 		}
