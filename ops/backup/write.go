@@ -3,13 +3,9 @@ package backup
 import (
 	"compress/gzip"
 	"encoding/json"
-	"errors"
 	"io"
-	"strings"
-	"unicode"
 
 	"github.com/klauspost/compress/zstd"
-	"gopkg.in/yaml.v3"
 )
 
 // Format is how a file is written. The zero value is lines of JSON.
@@ -41,11 +37,12 @@ func newWriter(w io.Writer, f Format) (*writer, error) {
 	if f.YAML {
 		separator := ""
 		out.encode = func(r record) error {
-			_, err := io.WriteString(w, separator)
+			doc, err := appendYAML([]byte(separator), r)
 			separator = "---\n"
-			enc := yaml.NewEncoder(w) // one for all records would keep them in memory
-			enc.SetIndent(2)
-			return errors.Join(err, enc.Encode(r), enc.Close())
+			if err == nil {
+				_, err = w.Write(doc)
+			}
+			return err
 		}
 		out.node = func(n Node) error { return out.encode(recordOf(n)) }
 		return &out, nil
@@ -60,22 +57,4 @@ func newWriter(w io.Writer, f Format) (*writer, error) {
 		return err
 	}
 	return &out, nil
-}
-
-// text is a string that YAML returns unchanged.
-type text string
-
-// MarshalYAML puts text between double quotes if another style could change it: YAML folds line
-// breaks, and editors change blanks at the ends of lines.
-func (t text) MarshalYAML() (any, error) {
-	n := &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!str", Value: string(t)}
-	if s := string(t); strings.ContainsFunc(s, isOdd) || strings.HasPrefix(s, "\n") || strings.HasPrefix(s, " ") ||
-		strings.Contains(s, " \n") || strings.HasSuffix(s, " ") || strings.HasSuffix(s, "\n\n") || s == "\n" {
-		n.Style = yaml.DoubleQuotedStyle
-	}
-	return n, nil
-}
-
-func isOdd(r rune) bool {
-	return r != '\n' && (!unicode.IsPrint(r) || r == unicode.ReplacementChar)
 }

@@ -1,0 +1,76 @@
+package backup
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"gopkg.in/yaml.v3"
+)
+
+// appendYAML appends a record as a document without its separator.
+func appendYAML(b []byte, r record) ([]byte, error) {
+	doc, err := marshalYAML(r)
+	if err != nil || !bytes.ContainsFunc(doc, isInvisible) {
+		return append(b, doc...), err
+	}
+	// The library writes marks such as U+202E, which reverses what a terminal or a review shows, as they are.
+	// Only double quotes allow an escape.
+	var fields yaml.Node
+	if err := fields.Encode(r); err != nil {
+		return b, err
+	}
+	quoteInvisible(&fields)
+	doc, err = marshalYAML(&fields)
+	for _, c := range string(doc) {
+		switch {
+		case !isInvisible(c):
+			b = utf8.AppendRune(b, c)
+		case c <= 0xffff:
+			b = fmt.Appendf(b, `\u%04X`, c)
+		default:
+			b = fmt.Appendf(b, `\U%08X`, c)
+		}
+	}
+	return b, err
+}
+
+func marshalYAML(v any) ([]byte, error) {
+	var doc bytes.Buffer
+	enc := yaml.NewEncoder(&doc) // one for all records would keep them in memory
+	enc.SetIndent(2)
+	err := errors.Join(enc.Encode(v), enc.Close())
+	return doc.Bytes(), err
+}
+
+func quoteInvisible(n *yaml.Node) {
+	if strings.ContainsFunc(n.Value, isInvisible) {
+		n.Style = yaml.DoubleQuotedStyle
+	}
+	for _, part := range n.Content {
+		quoteInvisible(part)
+	}
+}
+
+func isInvisible(r rune) bool { return r >= utf8.RuneSelf && !unicode.IsPrint(r) }
+
+// text is a string that YAML returns unchanged.
+type text string
+
+// MarshalYAML puts text between double quotes if another style could change it: YAML folds line
+// breaks, and editors change blanks at the ends of lines.
+func (t text) MarshalYAML() (any, error) {
+	n := &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!str", Value: string(t)}
+	if s := string(t); strings.ContainsFunc(s, isOdd) || strings.HasPrefix(s, "\n") || strings.HasPrefix(s, " ") ||
+		strings.Contains(s, " \n") || strings.HasSuffix(s, " ") || strings.HasSuffix(s, "\n\n") || s == "\n" {
+		n.Style = yaml.DoubleQuotedStyle
+	}
+	return n, nil
+}
+
+func isOdd(r rune) bool {
+	return r != '\n' && (!unicode.IsPrint(r) || r == unicode.ReplacementChar)
+}
