@@ -46,7 +46,8 @@ A znode that may not be read is named, and the exit status is 77; a new file con
 The file records what it lacks, also by --ignore, and 'apply --prune' spares that.
 Servers show the password hashes in ACLs only to identities with ADMIN permission: use --auth to
 export them. Clients cannot see whether a znode is a container or has a time to live, so an import
-creates persistent znodes. The file keeps sequence counters. Quotas are named, but not exported.`,
+creates persistent znodes. The file keeps sequence counters. Quotas are named, but not exported.
+A file records the chroot of the session, and 'import' warns if its own differs; a pipe gets none.`,
 		Example: `  zooctl export /app app.yaml --stable
   zooctl export / -o json | zstd > everything.jsonl.zst`,
 		GroupID:     cli.GroupZnode,
@@ -98,6 +99,7 @@ func exportToStdout(ctx context.Context, a *cli.App, conn *ops.Conn, path string
 	bar := a.Progress("exported", 0)
 	if localfile.IsRegular(a.Out) { // the reader of a pipe may write to the terminal, too
 		opts.Progress = bar.Show
+		opts.Chroot = true
 	}
 	out := bufio.NewWriterSize(a.Out, 64<<10)
 	var w io.Writer = out

@@ -47,7 +47,7 @@ Mirror changes and deletes only files that it has written. It names every other 
 and keeps it, even if a znode gets the same name; --delete-extra makes an exact copy.
 A znode that may no longer be read keeps its file. With --once, the status is 77 if
 znodes may not be read, 73 if files are in the way, and 66 if PATH does not exist, which
-leaves DIR as it is.
+leaves DIR as it is. Ephemeral znodes get files too; 'apply' and 'import' skip those.
 
 With -- CMD it runs the command after each change, and at the beginning if there is
 anything, or if files were removed; CMD gets the changes as it does from watch.`,

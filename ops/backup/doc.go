@@ -17,7 +17,8 @@
 // data is left out if it is empty, and data_b64 replaces it if the bytes are not UTF-8. acl is left
 // out if every client has all permissions; with no_acl in the header, a missing acl is unknown. denied
 // marks a znode that the exporting client could not read, and omitted one that it has left out.
-// no_data marks null data. sequence and version are the [Counters].
+// no_data marks null data. sequence and version are the [Counters]. In the header, the data
+// "chroot=/PATH" is the chroot of the exporting session.
 //
 // A [Reader] also reads the JSON files of zk_shell and zoocreeper.
 //

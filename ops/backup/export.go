@@ -20,6 +20,7 @@ type ExportOptions struct {
 	Ephemerals bool     // also ephemeral znodes
 	NoACL      bool     // without ACLs: existing znodes keep theirs in an import, and new ones are open
 	NoCounters bool     // without [Counters]
+	Chroot     bool     // record the chroot of the session, so that an import with another one warns
 	Stable     bool     // read twice, to find out whether anything has changed meanwhile
 	Omit       []string // see [Subtree.Omit]
 
@@ -54,6 +55,9 @@ func (s *Summary) add(n Node) {
 func Export(ctx context.Context, c *ops.Conn, root string, w io.Writer, o ExportOptions) (Summary, error) {
 	e := &export{c: c, root: root, first: newFingerprint(), progress: o.Progress}
 	tree := &Subtree{Conn: c, Path: root, Ephemerals: o.Ephemerals, NoACL: o.NoACL, Omit: o.Omit}
+	if o.Chroot {
+		e.chroot = chrootOf(tree)
+	}
 	if o.Stable {
 		tree.visit = e.first.add
 	}
@@ -71,7 +75,7 @@ func Export(ctx context.Context, c *ops.Conn, root string, w io.Writer, o Export
 
 // Write writes a tree to w.
 func Write(ctx context.Context, t Tree, w io.Writer, f Format, p Progress) (Summary, error) {
-	e := export{progress: p}
+	e := export{chroot: chrootOf(t), progress: p}
 	err := e.file(ctx, t, w, f, func() error { return nil })
 	return e.Summary, err
 }
@@ -82,7 +86,7 @@ func (e *export) file(ctx context.Context, t Tree, w io.Writer, f Format, check 
 	if err != nil {
 		return err
 	}
-	err = out.encode(record{Format: formatName + "1", Root: t.Root(), NoACL: omitsACLs(t)})
+	err = out.encode(header(t, e.chroot))
 	if err == nil {
 		err = e.write(out, withProgress(t.Nodes(ctx), e.progress, "exported"))
 	}
@@ -101,6 +105,7 @@ type export struct {
 
 	c        *ops.Conn
 	root     string
+	chroot   string // to record
 	first    fingerprint
 	denied   ops.Failures
 	progress Progress

@@ -130,6 +130,7 @@ func NewPlan(ctx context.Context, c *ops.Conn, tree Tree, o ImportOptions) (*Pla
 	if i.ignored, err = parseSubtrees(o.Ignore.Paths); err != nil {
 		return p, err
 	}
+	i.warnOfOtherChroot(tree)
 	if err := i.plan(ctx); err != nil {
 		return p, err
 	}

@@ -33,6 +33,7 @@ var errCutOff = errors.New("the file was cut off here")
 // zoocreeper.
 type Reader struct {
 	root     string
+	chroot   string
 	noACL    bool
 	maxValue int
 	decode   func(*record) error
@@ -86,16 +87,16 @@ func newReader(r io.Reader, maxValue int) (*Reader, error) {
 }
 
 func (f *Reader) readHeader() error {
-	var header record
-	err := f.read(&header)
+	var first record
+	err := f.read(&first)
 	if errors.Is(err, io.EOF) {
 		err = nil
 	}
 	if _, ok := errors.AsType[*fieldError](err); err != nil && !ok {
 		return err
 	}
-	f.root, f.noACL = header.Root, header.NoACL
-	return header.checkHeader(err)
+	f.root, f.chroot, f.noACL = first.Root, first.chroot(), first.NoACL
+	return first.checkHeader(err)
 }
 
 // jsonRecords returns a function that decodes the next object of JSON.

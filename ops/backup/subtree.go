@@ -81,6 +81,7 @@ func (s *Subtree) Snapshot(ctx context.Context, file io.ReadWriteSeeker, p Progr
 	if err != nil {
 		return nil, err
 	}
+	f.live = true
 	return f, s.Denied.OrNil()
 }
 

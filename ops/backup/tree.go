@@ -38,6 +38,8 @@ type File struct {
 
 	r        io.ReadSeeker
 	root     string
+	chroot   string
+	live     bool // from [Subtree.Snapshot]
 	noACL    bool
 	maxValue int
 }
@@ -53,7 +55,7 @@ func OpenFileLimit(r io.ReadSeeker, maxValue int) (*File, error) {
 		return nil, err
 	}
 	defer in.Close()
-	f.root, f.noACL = in.root, in.noACL
+	f.root, f.chroot, f.noACL = in.root, in.chroot, in.noACL
 	return f, nil
 }
 
@@ -129,7 +131,7 @@ func (f *Folder) node(z folder.Znode) (Node, error) {
 	if err != nil {
 		return n, &folder.Error{File: folder.ACLs, Err: err}
 	}
-	n.Data, n.Null = z.Data, z.Null
+	n.Data, n.Null, n.Ephemeral = z.Data, z.Null, z.Ephemeral
 	n.ignored = rebasePatterns(z.Ignored, cmp.Or(f.f.Origin(), f.root), f.root)
 	n.AnyACL = z.ACL == nil
 	n.Counters = Counters{Sequence: z.Sequence, Version: z.Version}
@@ -278,7 +280,11 @@ func writeFolder(ctx context.Context, dir string, t Tree, p Progress, write fold
 			if !n.Denied {
 				s.add(n)
 			}
-			if !yield(inFolder(n, t.Root()), nil) {
+			z := inFolder(n, t.Root())
+			if z.Path == "" {
+				z.Chroot = chrootOf(t)
+			}
+			if !yield(z, nil) {
 				return
 			}
 		}

@@ -1,6 +1,7 @@
 package folder
 
 import (
+	"bufio"
 	"bytes"
 	"cmp"
 	"encoding/json"
@@ -62,6 +63,8 @@ const maxLine = 4 << 20
 
 // lists holds the files at the top of a folder. Paths are relative, as in [Znode].
 type lists struct {
+	chroot    string
+	ephemeral map[string]bool // by the file, relative to the folder
 	ignored   []string
 	acls      map[string][]string
 	meta      map[string]Meta
@@ -77,12 +80,53 @@ func readLists(top *os.Root) (*lists, error) {
 		missing:   make(map[string]Absence),
 		absent:    make(map[string][]string),
 		longNames: make(map[string]string),
+		ephemeral: make(map[string]bool),
 	}
 	return l, cmp.Or(
 		readLines(top, ACLs, `{"path":"/a","acl":["world:anyone:r"]}`, l.addACL),
 		readLines(top, Metadata, `{"path":"/a","sequence":7}`, l.addMeta),
 		readLines(top, Missing, `{"path":"/a","reason":"denied"}`, l.addMissing),
+		l.readChroot(top),
+		l.readEphemerals(top),
 	)
+}
+
+func (l *lists) readChroot(top *os.Root) error {
+	text, err := top.ReadFile(chrootFile)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	if l.chroot = ownerPath(text); err == nil {
+		err = ops.CheckPath(l.chroot)
+	}
+	if err != nil {
+		return &Error{chrootFile, errorWithoutPath(err)}
+	}
+	return nil
+}
+
+func (l *lists) readEphemerals(top *os.Root) error {
+	file, err := top.Open(Written)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	if err != nil {
+		return &Error{Written, errorWithoutPath(err)}
+	}
+	defer file.Close()
+	lines := bufio.NewScanner(file)
+	lines.Buffer(nil, maxLine)
+	for lines.Scan() {
+		if name, ok := strings.CutPrefix(lines.Text(), "+"+EphemeralMark); ok {
+			l.ephemeral[name] = true
+		} else if name, ok := strings.CutPrefix(lines.Text(), "-"+EphemeralMark); ok {
+			delete(l.ephemeral, name)
+		}
+	}
+	if err := lines.Err(); err != nil {
+		return &Error{Written, errorWithoutPath(err)}
+	}
+	return nil
 }
 
 func (l *lists) addACL(line aclLine) error {

@@ -21,7 +21,21 @@ const (
 
 	Metadata = ".zooctl-meta"    // holds null data, counters, and long names in full
 	Missing  = ".zooctl-missing" // lists the znodes that the folder could not hold
+
+	// Written lists the files of a mirror: a line "+NAME" for each file and directory, and "-NAME" when it is
+	// deleted. No name of a znode has a line break.
+	Written = ".zooctl-files"
+
+	chrootFile = ".zooctl-chroot" // holds the chroot of the session that has read the znodes
 )
+
+// EphemeralMark and the name of a file are a NAME in [Written] while the file's znode is ephemeral.
+const EphemeralMark = "/ephemeral/"
+
+// IsRecord reports whether a file, relative to the folder, describes the folder.
+func IsRecord(name string) bool {
+	return slices.Contains([]string{Owner, ACLs, Metadata, Missing, Written, chrootFile}, name)
+}
 
 // solrValue is Solr's name for [Value]. It has that meaning in folders without [Owner].
 const solrValue = "zknode.data"

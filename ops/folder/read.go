@@ -23,6 +23,9 @@ type Znode struct {
 	ACL  []string // as [ops.FormatACL] writes it; nil if the folder does not say
 	Meta
 
+	Ephemeral bool   // only a mirror has such znodes
+	Chroot    string // at the top, for [Write]: see [Folder.Chroot]
+
 	Absence Absence  // if set, only the path is known
 	Ignored []string // at the top: the patterns of what the writer has left out
 }
@@ -104,6 +107,9 @@ func (f *Folder) Path() string { return f.path }
 // Origin is [Folder.Path], also for a subfolder. The patterns of [Znode.Ignored] refer to this path.
 func (f *Folder) Origin() string { return f.origin }
 
+// Chroot returns the chroot that [Folder.Origin] is below, or "" if there is none or the folder does not say.
+func (f *Folder) Chroot() string { return f.lists.chroot }
+
 // Znodes yields the znodes of the folder, parents before children and in the order of names. An error,
 // which is of the type [Error], ends it.
 func (f *Folder) Znodes() iter.Seq2[Znode, error] {
@@ -151,7 +157,7 @@ func (f *Folder) load(e entry, znode string) (z Znode, children []entry, err err
 	if why := f.lists.missing[znode]; why != "" {
 		return Znode{Path: znode, Absence: why}, nil, nil
 	}
-	z = Znode{Path: znode, ACL: f.lists.acls[znode], Meta: f.lists.meta[znode]}
+	z = Znode{Path: znode, ACL: f.lists.acls[znode], Meta: f.lists.meta[znode], Ephemeral: e.file && f.lists.ephemeral[e.name]}
 	if znode == "" {
 		z.Ignored = f.lists.ignored
 	}

@@ -45,7 +45,7 @@ func writeInPlace(dir, znode string, znodes iter.Seq2[Znode, error]) (n int, err
 		return 0, err
 	}
 	from := filepath.Base(staged)
-	for _, list := range []string{Owner, ACLs, Metadata} {
+	for _, list := range []string{Owner, chrootFile, ACLs, Metadata} {
 		if err := moveOrRemove(top, from, list); err != nil {
 			return 0, err
 		}

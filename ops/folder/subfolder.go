@@ -84,6 +84,12 @@ func (f *Folder) inheritFrom(dir string, names []string) error {
 	}
 	if owner != "" {
 		f.origin = strings.TrimSuffix(owner, "/") + below
+		f.lists.chroot = outer.chroot
+	}
+	for file := range outer.ephemeral {
+		if rest, ok := strings.CutPrefix(file, strings.Join(names, "/")+"/"); ok {
+			f.lists.ephemeral[rest] = true
+		}
 	}
 	f.lists.addPart(outer, below)
 	return nil

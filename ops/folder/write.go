@@ -54,6 +54,9 @@ func fill(dir, znode string, znodes iter.Seq2[Znode, error]) (int, error) {
 	if err == nil {
 		err = top.WriteFile(Owner, []byte(znode+"\n"), 0o600)
 	}
+	if err == nil && w.chroot != "" {
+		err = top.WriteFile(chrootFile, []byte(w.chroot+"\n"), 0o600)
+	}
 	if err == nil && w.acls.Len() > 0 {
 		err = top.WriteFile(ACLs, w.acls.Bytes(), 0o600)
 	}
@@ -70,6 +73,7 @@ func fill(dir, znode string, znodes iter.Seq2[Znode, error]) (int, error) {
 // writer is one Write.
 type writer struct {
 	dirs    *Dirs
+	chroot  string
 	acls    bytes.Buffer
 	meta    bytes.Buffer
 	missing map[string]Absence
@@ -81,6 +85,9 @@ func (w *writer) all(znodes iter.Seq2[Znode, error]) error {
 	for z, err := range znodes {
 		if err != nil {
 			return err
+		}
+		if z.Path == "" {
+			w.chroot = z.Chroot
 		}
 		if z.Absence != "" {
 			w.missing[z.Path] = z.Absence

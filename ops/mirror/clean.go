@@ -42,7 +42,7 @@ func (c *cleaner) entry(name string, isDir, unknown bool) error {
 	unknown = unknown || c.denied[name]
 	wanted := c.wanted[name] || (unknown && (c.adopt || c.written.has(name)))
 	switch {
-	case name == folder.Owner, name == folder.ACLs, name == folder.Metadata, name == folder.Missing, name == listFile:
+	case folder.IsRecord(name):
 		return nil
 	case path.Base(name) == newFile: // left by a mirror that was killed
 		dir, base, err := c.dirs.Parent(name)

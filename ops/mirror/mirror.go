@@ -6,8 +6,8 @@
 // directory. What it cannot copy it reports as a [Problem], and continues: a znode that may not be
 // read keeps the file that it has.
 //
-// It writes to no ensemble, and never through a symbolic link that leads out of the directory. It
-// does not distinguish ephemeral znodes from others.
+// It writes to no ensemble, and never through a symbolic link that leads out of the directory. An
+// ephemeral znode gets a file like any other, and a mark that keeps an apply from creating it.
 package mirror
 
 import (
@@ -226,7 +226,7 @@ func (m *Mirror) put(znode, name string) error {
 		if err := m.removeDir(name); err != nil {
 			return err
 		}
-		return m.write(name, z.Data)
+		return m.writeLeaf(name, z.Data, z.Stat.EphemeralOwner != 0)
 	case !ok && znode != m.top:
 		if err := m.removeDir(name); err != nil {
 			if errors.Is(err, ErrInTheWay) { // the directory has foreign files, and stays
@@ -244,6 +244,19 @@ func (m *Mirror) put(znode, name string) error {
 		return m.write(value, z.Data)
 	}
 	return m.removeFile(value)
+}
+
+// writeLeaf keeps the mark of an ephemeral znode for as long as its value is in the file.
+func (m *Mirror) writeLeaf(name string, data []byte, ephemeral bool) error {
+	if ephemeral {
+		if err := m.written.add(folder.EphemeralMark + name); err != nil {
+			return err
+		}
+	}
+	if err := m.write(name, data); err != nil || ephemeral {
+		return err
+	}
+	return m.written.remove(folder.EphemeralMark + name)
 }
 
 // owns reports whether a file or directory may be replaced or deleted.
@@ -362,7 +375,7 @@ func (m *Mirror) removeFile(name string) error {
 	if err := ignoreNotExist(err); err != nil {
 		return err
 	}
-	return m.written.remove(name)
+	return errors.Join(m.written.remove(name), m.written.remove(folder.EphemeralMark+name))
 }
 
 // ignoreNotExist is err, unless err says that there is no such file.

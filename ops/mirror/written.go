@@ -8,11 +8,8 @@ import (
 	"strings"
 
 	"github.com/zooctl/zooctl/internal/atomicfile"
+	"github.com/zooctl/zooctl/ops/folder"
 )
-
-// listFile names what the mirror has written: a line "+NAME" for each file and directory, and
-// "-NAME" when it is deleted. No name of a znode has a line break.
-const listFile = ".zooctl-files"
 
 // writtenFiles lists the files that the mirror has written. A name is on disk before its file is.
 type writtenFiles struct {
@@ -26,7 +23,7 @@ type writtenFiles struct {
 // before compact is called.
 func openWritten(root *os.Root) (l *writtenFiles, listed bool, err error) {
 	l = &writtenFiles{root: root, names: make(map[string]bool)}
-	f, err := root.Open(listFile)
+	f, err := root.Open(folder.Written)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 	case err != nil:
@@ -87,10 +84,10 @@ func (l *writtenFiles) compact() error {
 	for name := range l.names {
 		text = append(text, "+"+name+"\n"...)
 	}
-	if err := atomicfile.WriteUnsynced(l.root, listFile, newFile, text); err != nil {
+	if err := atomicfile.WriteUnsynced(l.root, folder.Written, newFile, text); err != nil {
 		return err
 	}
-	f, err := l.root.OpenFile(listFile, os.O_WRONLY|os.O_APPEND, 0)
+	f, err := l.root.OpenFile(folder.Written, os.O_WRONLY|os.O_APPEND, 0)
 	if err != nil {
 		return err
 	}
