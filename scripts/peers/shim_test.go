@@ -98,14 +98,19 @@ func TestZkCliShim(t *testing.T) {
 	}
 }
 
-// shimScript builds zooctl and has it write its folder of scripts. It returns the path of zkCli.sh there.
-func shimScript(t *testing.T) string {
+func buildZooctl(t *testing.T) (program string) {
 	t.Helper()
-	dir := t.TempDir()
-	program := filepath.Join(dir, "zooctl")
+	program = filepath.Join(t.TempDir(), "zooctl")
 	if out, err := exec.CommandContext(t.Context(), "go", "build", "-o", program, "../../cmd/zooctl").CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
+	return program
+}
+
+// shimScript builds zooctl and has it write its folder of scripts. It returns the path of zkCli.sh there.
+func shimScript(t *testing.T) string {
+	t.Helper()
+	dir, program := t.TempDir(), buildZooctl(t)
 	if err := localcluster.WriteShim(filepath.Join(dir, "shim"), program); err != nil {
 		t.Fatal(err)
 	}
