@@ -1,7 +1,9 @@
 package server_test
 
 import (
+	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"strings"
 	"sync/atomic"
@@ -54,6 +56,37 @@ func TestLargeReadsBetweenWritesAreAllAnsweredInOrder(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestConnectionWithTooManyUnreadRepliesIsClosed(t *testing.T) {
+	t.Parallel()
+	const reads, rounds = 100, 5
+	e := startEnsemble(t, 1, 0)
+	other := wiretest.Connect(t, e.clients[0], lives)
+	other.Must(wire.OpCreate, wiretest.Create("/long", "", 0))
+	for i := range 10 { // the server expects short names, so it lets all the reads wait
+		other.Must(wire.OpCreate, wiretest.Create(fmt.Sprint("/long/", i, strings.Repeat("x", 100_000)), "", 0))
+	}
+	burst := wire.Frame(&wire.RequestHeader{Xid: 1, Op: wire.OpSetData}, &wire.SetDataRequest{Path: "/long", Version: -1})
+	for i := range int32(reads) {
+		burst = append(burst, wire.Frame(&wire.RequestHeader{Xid: 2 + i, Op: wire.OpGetChildren}, wiretest.Read("/long"))...)
+	}
+	greedy := wiretest.Connect(t, e.clients[0], lives)
+	for range rounds { // the write may be done before the server has seen the reads, which are then paced
+		if _, err := greedy.Conn.Write(burst); err != nil {
+			t.Fatal(err)
+		}
+		for range 1 + reads {
+			_, err := greedy.TryRecv()
+			if errors.Is(err, os.ErrDeadlineExceeded) {
+				t.Fatal("the server neither answers nor closes the connection")
+			} else if err != nil {
+				other.Must(wire.OpGetChildren, wiretest.Read("/long"))
+				return
+			}
+		}
+	}
+	t.Errorf("the server has buffered %d replies of 1 MB for one connection", reads)
 }
 
 func TestOneRoundCollectsAllContainers(t *testing.T) {

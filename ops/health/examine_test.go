@@ -8,12 +8,56 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/health"
 )
 
 func hang(c net.Conn) { _, _ = io.Copy(io.Discard, c) }
+
+func forward(c net.Conn, address string) {
+	if to, err := net.Dial("tcp", address); err == nil {
+		go func() { // ends with either side
+			_, _ = io.Copy(to, c)
+			_ = to.Close()
+		}()
+		_, _ = io.Copy(c, to)
+	}
+}
+
+// Two leaders make Examine look twice. A silent server uses up the time limit in the first look, and in the second
+// the others answer after a delay that only a new limit would outlast.
+func TestSecondLookGetsNoNewTimeLimit(t *testing.T) {
+	testkind.Embedded(t, "it starts two ensembles")
+	t.Parallel()
+	const limit, delay = 6 * time.Second, 4 * time.Second
+	addresses := strings.Split(clustertest.Start(t, 3)+","+clustertest.Start(t, 3), ",")
+	firstLookEnds := time.Now().Add(limit)
+	servers := []string{mock(t, hang)}
+	var delayed atomic.Int32
+	for _, address := range addresses {
+		servers = append(servers, mock(t, func(c net.Conn) {
+			if time.Now().After(firstLookEnds) {
+				delayed.Add(1)
+				ops.Pause(t.Context(), max(time.Until(firstLookEnds.Add(delay)), 0))
+			}
+			forward(c, address)
+		}))
+	}
+	m := health.NewMonitor(health.Config{Ensemble: ops.Config{Servers: servers, ConnectTimeout: limit}})
+	defer m.Close()
+	s, v := m.Examine(t.Context())
+	if v.Level == health.Healthy {
+		t.Errorf("verdict %+v", v)
+	}
+	for _, x := range s.Servers {
+		if x.Err == nil {
+			t.Errorf("Examine has waited for %s beyond its limit", x.Address)
+		}
+	}
+	clustertest.Until(t, "the second look has reached the servers", func() bool { return delayed.Load() > 0 })
+}
 
 func TestFrozenLeaderIsToldFromItsFollowers(t *testing.T) {
 	follower := func(c net.Conn) {
@@ -41,15 +85,8 @@ func TestAloneAndAwaitJudgeOneServer(t *testing.T) {
 	address := clustertest.First(clustertest.Start(t, 3))
 	var open atomic.Bool
 	door := mock(t, func(c net.Conn) {
-		if !open.Load() {
-			return
-		}
-		if to, err := net.Dial("tcp", address); err == nil {
-			go func() { // ends with either side
-				_, _ = io.Copy(to, c)
-				_ = to.Close()
-			}()
-			_, _ = io.Copy(c, to)
+		if open.Load() {
+			forward(c, address)
 		}
 	})
 	m := health.NewMonitor(health.Config{Ensemble: ops.Config{Servers: []string{door}, ConnectTimeout: time.Second}, Alone: true})
