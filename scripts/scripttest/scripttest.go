@@ -77,7 +77,8 @@ func Start(t *testing.T) *Ensemble {
 }
 
 // Run runs script files in a mode: with zooctl as the command line ("cli"), or with each
-// zooctl line sent through the shell ("shell").
+// zooctl line sent through the shell ("shell"). The latter also has awkward names for the working, home and
+// temporary folders.
 func (e *Ensemble) Run(t *testing.T, mode string, update bool, files []string) {
 	t.Helper()
 	testscript.Run(t, e.params(t, mode, update, files))
@@ -89,8 +90,13 @@ func (e *Ensemble) params(t *testing.T, mode string, update bool, files []string
 	if err != nil {
 		t.Fatal(err)
 	}
+	workRoot, homePattern := "", "zh-"
+	if mode == "shell" {
+		workRoot, homePattern = awkwardFolder(t), awkwardName+"*"
+	}
 	return testscript.Params{
-		Files: chosen(t, files), UpdateScripts: update, RequireExplicitExec: true, RequireUniqueNames: true,
+		WorkdirRoot: workRoot,
+		Files:       chosen(t, files), UpdateScripts: update, RequireExplicitExec: true, RequireUniqueNames: true,
 		Cmds:      map[string]func(*testscript.TestScript, bool, []string){"exits": exits, "hide": hide(e.conn)},
 		Condition: e.condition,
 		Setup: func(env *testscript.Env) error {
@@ -105,9 +111,23 @@ func (e *Ensemble) params(t *testing.T, mode string, update bool, files []string
 			env.Setenv("ENGINE", e.engine)
 			env.Setenv("GORACE", "atexit_sleep_ms=0") // or every process costs a second under -race
 			endIfStuck(env)
-			return shortHome(env)
+			return shortHome(env, homePattern)
 		},
 	}
+}
+
+// awkwardName matches no file if it is taken for a pattern, and falls apart if it is not quoted.
+const awkwardName = "z [a] *"
+
+// awkwardFolder returns a folder for the working folders of scripts.
+func awkwardFolder(t *testing.T) string {
+	t.Helper()
+	dir, err := os.MkdirTemp("", awkwardName+"*")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = os.RemoveAll(dir) })
+	return dir
 }
 
 // sampleFolder finds the files of Apache ZooKeeper from the folder of any package.
@@ -135,8 +155,8 @@ func (e *Ensemble) condition(name string) (bool, error) {
 
 // shortHome gives a script its own home, with a path short enough for a socket, and removes its clusters at
 // the end.
-func shortHome(env *testscript.Env) error {
-	home, err := os.MkdirTemp("", "zh-")
+func shortHome(env *testscript.Env, pattern string) error {
+	home, err := os.MkdirTemp("", pattern)
 	if err != nil {
 		return err
 	}
