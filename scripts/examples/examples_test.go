@@ -145,46 +145,87 @@ func (p *place) read(name string) string {
 	return string(b)
 }
 
+// exitCode runs an example, and returns its output and exit status.
+func (p *place) exitCode(name string, args ...string) (string, int) {
+	p.t.Helper()
+	out, err := p.run(name, args...)
+	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
+		return out, exit.ExitCode()
+	} else if err != nil {
+		p.t.Fatal(err)
+	}
+	return out, 0
+}
+
 // TestNightlyJobRunsOnce: of four machines one does the job. If it fails there, the next one does it.
 func TestNightlyJobRunsOnce(t *testing.T) {
 	p := newPlace(t)
+	p.env = append(p.env, "PING=echo ping >> pings")
 	p.script("report", `echo run >> runs; mkdir first 2> /dev/null && exit 1; echo done >> done`)
 	if failed := p.atOnce(4, "nightly.sh", "/jobs/report", "./report"); failed != 1 {
 		t.Errorf("%d have failed, want the first", failed)
 	}
-	if runs, done := p.read("runs"), p.read("done"); runs != "run\nrun\n" || done != "done\n" {
-		t.Errorf("it ran %q and was done %q", runs, done)
+	if runs, done, pings := p.read("runs"), p.read("done"), p.read("pings"); runs != "run\nrun\n" || done != "done\n" || pings != "ping\n" {
+		t.Errorf("it ran %q, was done %q and pinged %q", runs, done, pings)
+	}
+	if history, err := p.run("zooctl", "lock", "ls", "/jobs/report", "--history"); strings.Count(history, "\n") != 2 {
+		t.Errorf("the history is %q: %v", history, err)
+	}
+	if out, code := p.exitCode("nightly.sh", "/jobs/report"); code != 0 {
+		t.Errorf("after a success the check exits with %d: %s", code, out)
 	}
 }
 
-// TestRollingRestart: services restart one at a time, and the rollout stops after one that fails to come back
-// or dies.
-func TestRollingRestart(t *testing.T) {
+func TestNightlyJobThatFailsRaisesAnAlert(t *testing.T) {
 	p := newPlace(t)
-	p.script("restart", `mkdir down || { echo two >> together; exit 1; }; echo once >> restarts`)
-	p.script("healthy", `rmdir down`)
-	if failed := p.atOnce(4, "rolling-restart.sh", "/web", "./restart", "./healthy"); failed != 0 {
-		t.Errorf("%d have failed", failed)
+	if _, code := p.exitCode("nightly.sh", "/jobs/report", "sh", "-c", "exit 3"); code != 3 {
+		t.Errorf("the job has exited with %d", code)
 	}
-	if n, together := strings.Count(p.read("restarts"), "once"), p.read("together"); n != 4 || together != "" {
-		t.Errorf("%d were restarted, %q", n, together)
-	}
-	p.env = append(p.env, "PAUSE=0", "WAIT=0")
-	if failed := p.atOnce(3, "rolling-restart.sh", "/web", "echo once >> broken", "false"); failed != 3 {
-		t.Errorf("%d have failed", failed)
-	}
-	if n := strings.Count(p.read("broken"), "once"); n != 1 {
-		t.Errorf("%d were restarted after one had not come back", n)
-	}
-	if failed := p.atOnce(3, "rolling-restart.sh", "/db", "echo once >> killed; kill -9 $$", "true"); failed != 3 {
-		t.Errorf("%d have failed", failed)
-	}
-	if n := strings.Count(p.read("killed"), "once"); n != 1 {
-		t.Errorf("%d were restarted after one had died", n)
+	for overdue, want := range map[string]int{"26h": 1, "1ms": 2} {
+		p.env = append(p.env, "OVERDUE="+overdue)
+		if out, code := p.exitCode("nightly.sh", "/jobs/report"); code != want {
+			t.Errorf("overdue after %s, the check exits with %d: %s", overdue, code, out)
+		}
 	}
 }
 
-// TestMachinesCountWordsTogether: three machines count words together.
+func TestServicesRestartTwoAtATime(t *testing.T) {
+	p := newPlace(t)
+	p.script("restart", `touch "down.$ID"; ls down.* | wc -l >> together; echo once >> restarts`)
+	p.script("healthy", `[ "$(grep -c once restarts)" -ge 2 ] && rm "down.$ID"`) // the first waits for the second
+	for range 2 {
+		if failed := p.atOnce(5, "rolling-restart.sh", "/web", "./restart", "./healthy"); failed != 0 {
+			t.Errorf("%d have failed", failed)
+		}
+		if n, most := strings.Count(p.read("restarts"), "once"), slices.Max(strings.Fields(p.read("together"))); n != 5 || most != "2" {
+			t.Errorf("%d were restarted, up to %s at a time", n, most)
+		}
+	}
+}
+
+func TestRolloutStopsAtAFailureUntilItsGateIsCleared(t *testing.T) {
+	p := newPlace(t)
+	p.env = append(p.env, "PAUSE=0")
+	restart := func(id, how, healthy string, env ...string) int {
+		machine := *p
+		machine.env = slices.Concat(p.env, env, []string{"ID=" + id})
+		_, code := machine.exitCode("rolling-restart.sh", "/web", "echo $ID >> restarts; "+how, healthy)
+		return code
+	}
+	for id, how := range map[string]string{"unhealthy": ":", "killed": "kill -9 $$"} {
+		_ = os.Remove(p.dir + "/restarts")
+		if bad, next := restart(id, how, "false"), restart(id+"-next", ":", "true", "WAIT=1s"); bad != 1 || (next != 75 && next != 69) || p.read("restarts") != id+"\n" {
+			t.Errorf("%s: exit statuses %d and %d after the restarts %q", id, bad, next, p.read("restarts"))
+		}
+		if _, err := p.run("zooctl", "barrier", "clear", "/web/gate"); err != nil {
+			t.Fatal(err)
+		}
+		if bad, next := restart(id, ":", "true"), restart(id+"-next", ":", "true"); bad != 0 || next != 0 || p.read("restarts") != fmt.Sprintf("%s\n%[1]s\n%[1]s-next\n", id) {
+			t.Errorf("%s, continued: exit statuses %d and %d after the restarts %q", id, bad, next, p.read("restarts"))
+		}
+	}
+}
+
 func TestMachinesCountWordsTogether(t *testing.T) {
 	p := newPlace(t)
 	texts := filepath.Join(p.dir, "texts")
@@ -199,37 +240,24 @@ func TestMachinesCountWordsTogether(t *testing.T) {
 	if err := os.WriteFile(texts+"/no words", []byte("1 2 3\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := p.run("mapreduce.sh", "plan", "/counts", texts); err != nil {
-		t.Fatal(err)
-	}
-	if failed := p.atOnce(3, "mapreduce.sh", "work", "/counts", texts); failed != 0 {
+	if failed := p.atOnce(3, "mapreduce.sh", "/counts", texts); failed != 0 {
 		t.Errorf("%d have failed", failed)
 	}
-	if _, err := p.run("mapreduce.sh", "work", "/counts", texts); err != nil {
+	if _, err := p.run("mapreduce.sh", "/counts", texts); err != nil {
 		t.Errorf("who comes late: %v", err)
 	}
-	var sums strings.Builder
-	for letter := 'a'; letter <= 'z'; letter++ {
-		sums.WriteString(p.read("texts/sums/" + string(letter)))
-	}
-	if want := "and 6\nsession 6\nthe 18\nwatch 6\nznode 6\n"; sums.String() != want {
-		t.Errorf("counted %q, want %q", sums.String(), want)
+	if got, want := p.read("texts/counts/sum"), "and 6\nsession 6\nthe 18\nwatch 6\nznode 6\n"; got != want {
+		t.Errorf("counted %q, want %q", got, want)
 	}
 }
 
-func TestDeadItemEndsEveryMachineOfAMapReduce(t *testing.T) {
+func TestDeadTaskEndsEveryMachineOfAMapReduce(t *testing.T) {
 	p := newPlace(t)
 	texts := t.TempDir()
-	if err := os.WriteFile(texts+"/gone", nil, 0o600); err != nil {
+	if err := os.Symlink("nowhere", texts+"/gone"); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := p.run("mapreduce.sh", "plan", "/counts", texts); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.Remove(texts + "/gone"); err != nil {
-		t.Fatal(err)
-	}
-	if failed := p.atOnce(3, "mapreduce.sh", "work", "/counts", texts); failed != 3 {
+	if failed := p.atOnce(3, "mapreduce.sh", "/counts", texts); failed != 3 {
 		t.Errorf("%d of 3 machines have failed", failed)
 	}
 }

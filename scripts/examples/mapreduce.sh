@@ -1,47 +1,32 @@
 #!/usr/bin/env bash
-# Counts the words in the files of a directory that several machines share. One machine
-# says what there is to do, and then any number of them do it:
+# Counts the words in the files of a directory that several machines share. Start it on any
+# number of them, with a path for this run:
 #
-#   mapreduce.sh plan /counts/monday /shared/texts
-#   mapreduce.sh work /counts/monday /shared/texts
+#   mapreduce.sh /counts/monday /shared/texts
 #
-# The first phase counts the words of each file, the second adds up the counts of each first
-# letter. Between them stands a latch, which every file hits once it is counted: nobody adds
-# up before. The result is in /shared/texts/sums. A machine may die at any time: the others
-# do its share, and more can join them. If a file cannot be counted, every machine exits
-# with 1. Every run wants a path of its own.
+# Each file is a task of a pool. A last task, which needs all of those, adds up their counts in
+# /shared/texts/counts/sum. A machine may join, die or start again at any time. If a file cannot
+# be counted, every machine exits with 1.
 set -euo pipefail
-path=$2 dir=$3
+path=$1 dir=$2 counts=$2/counts
 
-map() { # counts the words of a file into a file for each first letter
-  file=$(cat)
-  [[ -r $dir/$file ]] || exit 65 # another try would not help
-  tr -cs '[:alpha:]' '\n' < "$dir/$file" | tr '[:upper:]' '[:lower:]' | sed '/^$/d' | sort | uniq -c |
-    awk -v out="$dir/counts/$file." '{ print $2, $1 > out substr($2, 1, 1) }'
-  zooctl latch hit "$path/counted" --id "$file"
-}
-
-reduce() { # adds up the counts of a first letter
-  letter=$(cat)
-  find "$dir/counts" -name "*.$letter" -exec cat {} + |
-    awk '{ sum[$1] += $2 } END { for (word in sum) print word, sum[word] }' | sort > "$dir/sums/$letter"
-}
-
-case $1 in
-  plan)
-    files=$(cd "$dir" && find . -maxdepth 1 -type f | sed 's|^\./||')
-    zooctl latch create "$path/counted" "$(grep -c . <<< "$files")"
-    rm -rf "$dir/counts" "$dir/sums"
-    mkdir "$dir/counts" "$dir/sums"
-    printf '%s\n' {a..z} | zooctl queue push "$path/reduce" --lines
-    zooctl queue push "$path/map" --lines <<< "$files"
-    zooctl create "$path/planned"
+case ${ZOOCTL_TASK:-} in
+  map-*)
+    [ -r "$ZOOCTL_ITEM" ] || exit 65 # another try would not help
+    tr -cs '[:alpha:]' '\n' < "$ZOOCTL_ITEM" | tr '[:upper:]' '[:lower:]' | sed '/^$/d' | sort | uniq -c > "$counts/$ZOOCTL_TASK"
     ;;
-  work)
-    zooctl wait "$path/planned" > /dev/null
-    zooctl queue work "$path/map" -j 2 --until-empty --halt -- "$0" map "$path" "$dir"
-    zooctl latch wait "$path/counted"
-    zooctl queue work "$path/reduce" -j 2 --until-empty --halt -- "$0" reduce "$path" "$dir"
+  sum)
+    cat "$counts"/map-* | awk '{ sum[$2] += $1 } END { for (word in sum) print word, sum[word] }' | sort > "$counts/sum"
     ;;
-  map | reduce) "$1" ;;
+  *)
+    submit() { zooctl pool submit "$path" --if-missing --connect-timeout 10m "$@"; }
+    mkdir -p "$counts"
+    maps=()
+    for file in "$dir"/*; do
+      [ -d "$file" ] || maps+=("--after=$(submit --id "map-${#maps[@]}" "$file")")
+    done
+    submit --id sum "${maps[@]}" all > /dev/null
+    zooctl pool worker "$path" -j 2 --until-empty -- "$0" "$path" "$dir"
+    zooctl pool wait "$path"
+    ;;
 esac
