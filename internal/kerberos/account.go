@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// account is the login of this process with a keytab. All sessions share it: KDCs count failed logins, and lock
+// account is the login of this process with one version of a keytab. All sessions share it: KDCs count failed logins, and lock
 // the principal for everybody after a few.
 type account struct {
 	turn chan struct{} // full while a login is under way
@@ -18,7 +18,6 @@ type account struct {
 }
 
 type accountState struct {
-	version keytabVersion // to which the other fields belong
 	tgt     credential
 	renewAt time.Time
 	refusal error // of the key
@@ -27,6 +26,7 @@ type accountState struct {
 type accountName struct {
 	Config, Keytab string
 	Client         principal
+	Version        keytabVersion
 }
 
 // accounts has an *account for each accountName.
@@ -37,8 +37,8 @@ func accountOf(name accountName) *account {
 	return a.(*account) //nolint:errcheck // nothing else is stored
 }
 
-// tgt returns a ticket-granting ticket. It logs in if it has none, if half of its life is over, or if the keytab has
-// changed; but never with a keytab that the KDC has refused.
+// tgt returns a ticket-granting ticket. It logs in if it has none, or if half of its life is over; but never
+// with keys that the KDC has refused.
 func (a *account) tgt(ctx context.Context, k kdcs, keys *keys) (credential, error) {
 	select {
 	case a.turn <- struct{}{}:
@@ -47,9 +47,6 @@ func (a *account) tgt(ctx context.Context, k kdcs, keys *keys) (credential, erro
 		return credential{}, noKDC("no KDC of the realm %s answers in time; check the KDC and its address in krb5.conf", keys.client.Realm)
 	}
 	s := a.load()
-	if s.version != keys.version {
-		s = accountState{version: keys.version}
-	}
 	if time.Now().Before(s.renewAt) {
 		return s.tgt, nil
 	}

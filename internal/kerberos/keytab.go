@@ -79,7 +79,8 @@ func (k *keys) newest(enctype int32) (keytab.Entry, bool) {
 	return keytab.Entry{}, false
 }
 
-// LastKeytab keeps the last good content of a keytab, for the time in which the file is replaced.
+// LastKeytab keeps the last keys with which a login has succeeded, for the time in which their file is replaced or
+// wrong. The nil pointer keeps none.
 type LastKeytab struct {
 	mu      sync.Mutex
 	file    string
@@ -87,21 +88,33 @@ type LastKeytab struct {
 	problem string // the last one that was reported
 }
 
-// orPrevious returns the result of loadKeys, or after a failure the previous keys, with one warning.
-func (l *LastKeytab) orPrevious(file string, read *keys, err error, warn func(string)) (*keys, error) {
+// accepted returns the keys that have worked last, or nil.
+func (l *LastKeytab) accepted(file string) *keys {
+	if l == nil {
+		return nil
+	}
 	l.mu.Lock()
-	if err == nil {
-		l.file, l.keys, l.problem = file, read, ""
+	defer l.mu.Unlock()
+	if l.file != file {
+		return nil
 	}
-	if err == nil || l.file != file {
-		l.mu.Unlock()
-		return read, err
+	return l.keys
+}
+
+func (l *LastKeytab) accept(file string, k *keys) {
+	if l == nil {
+		return
 	}
-	previous, isNew := l.keys, l.problem != err.Error()
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.file, l.keys, l.problem = file, k, ""
+}
+
+// isNewProblem reports whether err differs from that of the last call.
+func (l *LastKeytab) isNewProblem(err error) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	last := l.problem
 	l.problem = err.Error()
-	l.mu.Unlock()
-	if isNew && warn != nil {
-		warn(err.Error() + "; continuing with the previous keys")
-	}
-	return previous, nil
+	return l.problem != last
 }

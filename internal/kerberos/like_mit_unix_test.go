@@ -213,20 +213,33 @@ func TestAdviceOnMacOSFillsTheCacheThatIsRead(t *testing.T) {
 	expect(t, "after the advice", Settings{Config: r.Config, Cache: file}, aliceIsIn)
 }
 
-func TestCutKeytabFallsBackToTheLastGoodOne(t *testing.T) {
-	_, s := startRealm(t)
+func TestBadKeytabFallsBackToTheLastGoodOne(t *testing.T) {
+	r, s := startRealm(t)
+	stale := read(t, s.Keytab)
+	r.Admin("ktadd", "-k", s.Keytab+".new", "alice")
+	good := read(t, s.Keytab+".new")
 	var last LastKeytab
-	var warnings []string
-	for _, text := range []string{read(t, s.Keytab), "\x05\x02\x00", "\x05\x02\x00"} {
-		write(t, s.Keytab, text)
-		c := New(s)
-		c.LastKeytab, c.Warn = &last, func(line string) { warnings = append(warnings, line) }
-		if got := outcome(t, c, local); got != aliceIsIn {
-			t.Error(got)
+	for _, step := range []struct{ text, warning string }{
+		{good, ""},
+		{"\x05\x02\x00", s.Keytab + " is empty, cut off or no keytab"},
+		{read(t, r.Keytab("bob")), "has no key of alice@ZOO.TEST, but of bob@ZOO.TEST"},
+		{stale, "the keytab is out of date"},
+	} {
+		write(t, s.Keytab, step.text)
+		var warnings []string
+		for range 2 {
+			c := New(s)
+			c.LastKeytab, c.Warn = &last, func(line string) { warnings = append(warnings, line) }
+			if got := outcome(t, c, local); got != aliceIsIn {
+				t.Error(got)
+			}
+		}
+		if len(warnings) != min(len(step.warning), 1) || !strings.Contains(strings.Join(warnings, ""), step.warning) {
+			t.Errorf("%q, want %q", warnings, step.warning)
 		}
 	}
-	if len(warnings) != 1 || !strings.Contains(warnings[0], s.Keytab+" is empty, cut off or no keytab") {
-		t.Errorf("%q", warnings)
+	if failed := strings.Count(r.Log(), "PREAUTH_FAILED"); failed != 1 {
+		t.Errorf("%d failed logins", failed)
 	}
 }
 

@@ -70,15 +70,38 @@ func (k kdcs) fromCache(ctx context.Context, name string, self principal) (sourc
 	return from, nil
 }
 
+// fromKeytab logs in with the keys in a file. If these are unusable, another principal's or refused, it logs in with
+// those that have worked last.
 func (c *Client) fromKeytab(ctx context.Context, k kdcs, file string, self principal) (source, error) {
-	keys, err := loadKeys(file, self, k.setting("default_realm"))
-	if c.LastKeytab != nil {
-		keys, err = c.LastKeytab.orPrevious(file, keys, err, c.Warn)
+	previous := c.LastKeytab.accepted(file)
+	if previous != nil && self.Name == "" {
+		self = previous.client
 	}
-	if err != nil {
-		return source{}, err
+	var from source
+	read, err := loadKeys(file, self, k.setting("default_realm"))
+	if err == nil {
+		if from, err = c.logIn(ctx, k, file, read); err == nil {
+			c.LastKeytab.accept(file, read)
+		}
+		if !errors.Is(err, errKeyRefused) {
+			return from, err
+		}
 	}
-	a := accountOf(accountName{c.settings.Config, file, keys.client})
+	if previous == nil {
+		return from, err
+	}
+	from, previousErr := c.logIn(ctx, k, file, previous)
+	if errors.Is(previousErr, errKeyRefused) {
+		return from, err
+	}
+	if c.LastKeytab.isNewProblem(err) && c.Warn != nil {
+		c.Warn(err.Error() + "; continuing with the previous keys")
+	}
+	return from, previousErr
+}
+
+func (c *Client) logIn(ctx context.Context, k kdcs, file string, keys *keys) (source, error) {
+	a := accountOf(accountName{c.settings.Config, file, keys.client, keys.version})
 	tgt, err := a.tgt(ctx, k, keys)
 	return source{kdcs: k, client: keys.client, tgt: tgt, account: a}, err
 }
