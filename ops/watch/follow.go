@@ -28,6 +28,10 @@ type Kinds []Kind
 
 func (l Limits) wants(e Event) bool { return l.Only == nil || slices.Contains(*l.Only, e.Kind) }
 
+func (l Limits) isFulfilledBy(e Event) bool {
+	return l.Until != nil && (e.Kind != Gap || l.Until.names(Gap)) && l.Until.Of(e)
+}
+
 // Follow yields the results of Next until the limits are reached or Next fails. Later events are left for the
 // next call, or for a Watcher that continues from State.
 func (w *Watcher) Follow(ctx context.Context, limits Limits) iter.Seq2[[]Event, error] {
@@ -46,6 +50,8 @@ func (w *Watcher) Follow(ctx context.Context, limits Limits) iter.Seq2[[]Event, 
 			case !errors.Is(timed.Err(), context.DeadlineExceeded):
 				yield(nil, err)
 				return
+			case len(w.settling.events) > 0:
+				events = w.releaseHeld()
 			case limits.Count > 0 || limits.Until != nil:
 				yield(nil, ErrNotYet)
 				return
@@ -97,8 +103,7 @@ func (l Limits) cut(events []Event, counted *int) (n int, enough bool) {
 		if counts {
 			*counted++
 		}
-		fulfils := l.Until != nil && (e.Kind != Gap || l.Until.names(Gap)) && l.Until.Of(e)
-		if fulfils || (counts && *counted == l.Count) {
+		if l.isFulfilledBy(e) || (counts && *counted == l.Count) {
 			return i + 1, true
 		}
 	}

@@ -32,6 +32,12 @@ func (w *Watcher) hold(events []Event) {
 	}
 }
 
+func (w *Watcher) releaseHeld() []Event {
+	held := w.settling.events
+	w.settling.events = nil
+	return Merge(held)
+}
+
 // awaitQuiet reports whether the held events are due. It returns false as soon as more can be read.
 func (w *Watcher) awaitQuiet(ctx context.Context) bool {
 	if w.tail == nil || time.Now().After(w.settling.quietAt) {

@@ -54,3 +54,46 @@ func TestSettleHoldsChangesUntilThereIsQuiet(t *testing.T) {
 		}
 	}
 }
+
+func TestSettleHidesNothingFromTheLimits(t *testing.T) {
+	t.Parallel()
+	server := clustertest.Start(t, 1)
+	c := clustertest.Dial(t, server)
+	dial := func(ctx context.Context, seen int64) (*ops.Conn, error) {
+		return ops.Dial(ctx, ops.Config{Servers: []string{server}, Seen: seen, ConnectTimeout: clustertest.Patience})
+	}
+	ready, err := watch.ParseCondition("value=ready")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for path, limits := range map[string]watch.Limits{"/until": {Until: &ready}, "/for": {For: time.Nanosecond}} {
+		w, err := watch.Open(t.Context(), dial, watch.Options{Paths: []string{path}, Values: true, Settle: time.Hour})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer w.Close()
+		if _, err := c.Create(t.Context(), path, []byte("ready"), ops.CreateOptions{}); err != nil {
+			t.Fatal(err)
+		}
+		clustertest.Until(t, "the change is held", func() bool {
+			if limits.For == 0 {
+				return true
+			}
+			ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
+			defer cancel()
+			_, _ = w.Next(ctx)
+			return len(w.State().Rest) > 0
+		})
+		ctx, cancel := context.WithTimeout(t.Context(), clustertest.Patience)
+		defer cancel()
+		var all []watch.Event
+		for events, err := range w.Follow(ctx, limits) {
+			if all = append(all, events...); err != nil {
+				t.Error(path, err)
+			}
+		}
+		if len(all) != 1 || all[0].Kind != watch.Created {
+			t.Errorf("%s: %v", path, all)
+		}
+	}
+}

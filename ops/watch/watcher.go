@@ -123,16 +123,15 @@ func (w *Watcher) Next(ctx context.Context) ([]Event, error) {
 		return events, nil
 	}
 	for {
-		if held := w.settling.events; len(held) > 0 && w.awaitQuiet(ctx) {
-			w.settling.events = nil
-			return Merge(held), nil
+		if len(w.settling.events) > 0 && w.awaitQuiet(ctx) {
+			return w.releaseHeld(), nil
 		}
 		events, err := w.step(ctx)
 		switch events = w.selected(events); {
-		case err == nil && len(events) > 0 && w.opts.Settle > 0:
+		case err == nil && len(events) > 0 && w.opts.Settle > 0 && !slices.ContainsFunc(events, w.limits.isFulfilledBy):
 			w.hold(events)
 		case err == nil && len(events) > 0:
-			return events, nil
+			return append(w.releaseHeld(), events...), nil
 		case err == nil:
 		case ctx.Err() != nil:
 			return nil, ctx.Err()
