@@ -3,6 +3,7 @@ package znode
 import (
 	"errors"
 	"io/fs"
+	"os"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -66,7 +67,7 @@ anything, or if files were removed; CMD gets the changes as it does from watch.`
 			case len(args) != 2:
 				return cli.UsageErrorf(cmd, "want PATH DIR, got %d arguments", len(args))
 			case argv != nil && m.once:
-				return cli.UsageErrorf(cmd, "--once and a command exclude each other")
+				return cli.UsageErrorf(cmd, "--once takes no command; put '&& CMD' after the line")
 			}
 			m.dir, m.argv = args[1], argv
 			m.watch.Paths = []string{a.Path(args[0])}
@@ -164,7 +165,7 @@ func (m *fileMode) String() string { return strconv.FormatUint(uint64(*m), 8) }
 func (m *fileMode) Set(text string) error {
 	mode, err := strconv.ParseUint(text, 8, 9)
 	if err != nil || mode&0o400 == 0 {
-		return errors.New("want three octal digits that let the owner read, such as 644 or 640")
+		return errors.New("not three octal digits that let the owner read, such as 644 or 640")
 	}
 	*m = fileMode(mode)
 	return nil
@@ -176,7 +177,9 @@ func (m *mirrorFlags) notWritten(cmd *cobra.Command, err error) error {
 		return err
 	}
 	reason := err.Error()
-	if bad, ok := errors.AsType[*fs.PathError](err); ok {
+	if _, gone := os.Stat(m.dir); errors.Is(gone, fs.ErrNotExist) && errors.Is(err, fs.ErrNotExist) {
+		reason = "the folder was removed"
+	} else if bad, ok := errors.AsType[*fs.PathError](err); ok {
 		reason = strings.TrimPrefix(bad.Path+": ", m.dir+": ") + bad.Err.Error()
 	}
 	if errors.Is(err, syscall.ENOTDIR) {

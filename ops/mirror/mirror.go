@@ -75,7 +75,7 @@ func New(w *watch.Watcher, top, dir string, opts Options) (*Mirror, error) {
 		}
 		return nil, &ops.Error{Op: "mirror", Path: top, Err: ops.ErrNoNode}
 	}
-	if err := os.MkdirAll(dir, opts.dirMode()); err != nil {
+	if err := opts.makeDirs(dir); err != nil {
 		return nil, err
 	}
 	root, err := os.OpenRoot(dir)

@@ -1,8 +1,10 @@
 package mirror
 
 import (
+	"errors"
 	"io/fs"
 	"os"
+	"path/filepath"
 )
 
 // fileMode returns the permissions of a file that replaces old, which may be nil.
@@ -28,4 +30,23 @@ func (m *Mirror) setDirMode(parent *os.Root, name string) error {
 		return err
 	}
 	return parent.Chmod(name, m.opts.dirMode()|info.Mode()&fs.ModeSetgid)
+}
+
+// makeDirs creates dir and its missing parents. Whatever the umask, the readers of Options.Mode can enter them.
+func (o Options) makeDirs(dir string) error {
+	dir = filepath.Clean(dir)
+	if _, err := os.Stat(dir); o.Mode == 0 || !errors.Is(err, fs.ErrNotExist) || dir == filepath.Dir(dir) {
+		return os.MkdirAll(dir, o.dirMode())
+	}
+	if err := o.makeDirs(filepath.Dir(dir)); err != nil {
+		return err
+	}
+	if err := os.MkdirAll(dir, o.dirMode()); err != nil {
+		return err
+	}
+	info, err := os.Stat(dir)
+	if err != nil {
+		return err
+	}
+	return os.Chmod(dir, o.dirMode()|info.Mode()&fs.ModeSetgid)
 }
