@@ -68,7 +68,7 @@ func (s *zkTransport) adopt(a *attempt) error {
 	}
 	c.next = slices.Index(c.cfg.Servers, a.server) + 1
 	c.fatalErr = nil
-	s.pingLater()
+	s.pingLater(MonotonicNow() - a.requestSentAt)
 	clear(c.serverErrs)
 	close(c.changed)
 	c.changed = make(chan struct{})

@@ -8,9 +8,9 @@ import (
 
 // pingLater sends a ping after each heartbeat interval, until the connection ends. A lease counts from
 // answered requests, and the library's pings are too rare for that: an idle client would need many seconds to
-// become a steady holder instead of one write.
-func (s *zkTransport) pingLater() {
-	interval := s.c.confirmed.Budget().Heartbeat()
+// become a steady holder instead of one write. The first interval began with the connect request, elapsed ago.
+func (s *zkTransport) pingLater(elapsed time.Duration) {
+	interval := s.c.confirmed.Budget().Heartbeat() - elapsed
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.over {
@@ -22,7 +22,7 @@ func (s *zkTransport) pingLater() {
 			return
 		}
 		_, _ = s.Write(wire.Frame(&wire.RequestHeader{Xid: wire.XidPing, Op: wire.OpPing})) // the reader notices a failure
-		s.pingLater()
+		s.pingLater(0)
 	})
 }
 

@@ -115,8 +115,9 @@ func (k *Ledger) Steady(now time.Duration) bool {
 	defer k.mu.Unlock()
 	b := k.budget()
 	last := k.timeoutStart()
-	// The floor is for short timeouts, where a round trip or a busy machine outlasts a heartbeat.
-	gap := max(b.LateHeartbeat(), min(b.Timeout/8, time.Second))
+	// The floor is for short timeouts, where a round trip or a busy machine outlasts a heartbeat. A very
+	// long timeout has margin to spare, and a late ping would cost it minutes.
+	gap := max(b.LateHeartbeat(), min(b.Timeout/8, time.Second), b.Timeout/32)
 	if now-last > b.Report()+gap {
 		return false
 	}
