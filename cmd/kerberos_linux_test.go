@@ -29,15 +29,22 @@ func securedApache(t *testing.T, flags ...string) string {
 	_, port, _ := net.SplitHostPort(addr)
 	cfg := filepath.Join(dir, "zoo.cfg")
 	write(t, cfg, fmt.Sprintf("dataDir=%s\nclientPortAddress=127.0.0.1\nclientPort=%s\nadmin.enableServer=false\nforceSync=no\nmaxSessionTimeout=600000\n", dir, port))
-	log, err := os.Create(filepath.Join(dir, "log"))
+	l.Close()
+	startApache(t, cfg, addr, flags...)
+	return addr
+}
+
+// startApache starts Apache ZooKeeper 3.9 with a zoo.cfg, and waits until it serves at addr.
+func startApache(t *testing.T, cfg, addr string, flags ...string) {
+	t.Helper()
+	log, err := os.Create(cfg + ".log")
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer log.Close()
-	flags = append(flags, "-Xmx128m", "-cp", os.Getenv("ZOOCTL_TEST_DIST")+"/*", "org.apache.zookeeper.server.ZooKeeperServerMain", cfg)
+	flags = append(flags, "-Xmx128m", "-cp", os.Getenv("ZOOCTL_TEST_DIST")+"/*", "org.apache.zookeeper.server.quorum.QuorumPeerMain", cfg)
 	server := exec.Command(testkind.Program(t, "java"), flags...)
 	server.Stdout, server.Stderr = log, log
-	l.Close()
 	if err := server.Start(); err != nil {
 		t.Fatal(err)
 	}
@@ -52,7 +59,6 @@ func securedApache(t *testing.T, flags ...string) string {
 		answer, _ := wiretest.Word(addr, "srvr")
 		return strings.Contains(answer, "Mode:")
 	})
-	return addr
 }
 
 func onApache39(t *testing.T) {
@@ -200,6 +206,19 @@ func TestKerberos(t *testing.T) {
 			t.Error(got)
 		}
 	})
+}
+
+// The embedded server refuses every ticket. Each attempt first asks the silent KDC for a better one.
+func TestRefusedTicketIsFinalThoughTheKDCIsSilent(t *testing.T) {
+	testkind.Embedded(t, "Apache ZooKeeper would need a realm")
+	t.Parallel()
+	realm := kdctest.Start(t)
+	realm.Keytab("zookeeper/localhost")
+	cache := realm.Cache("alice")
+	realm.Client(cache, "kvno", "zookeeper/localhost")
+	defer realm.Pause()()
+	runs(t, 77, clustertest.Start(t, 1), "--auth", "kerberos", "--kerberos-config", realm.Config, "--kerberos-cache", cache,
+		"--kerberos-service", "zookeeper/localhost", "--connect-timeout", "1h", "ls", "/")
 }
 
 // TestGuardShowsTheDigestIdentity: after kill -9 the lock is free at once, also on servers that require an

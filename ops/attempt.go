@@ -190,6 +190,8 @@ func (a *attempt) handshake(req *wire.ConnectRequest, ids []Auth) error {
 		return err
 	}
 	switch err := decode(frame, &a.resp); {
+	case err != nil && refusesAsReadOnly(frame):
+		return errNoLocalSessions
 	case err == nil && a.resp.ProtocolVersion == keeperNotReady:
 		return ErrNoQuorum
 	case err != nil, a.resp.ProtocolVersion != 0:

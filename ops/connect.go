@@ -230,10 +230,10 @@ func (f *serverSearch) replacesSilent(addr string) bool {
 // adviceForAddress judges an address by its failed attempts.
 func (f *serverSearch) adviceForAddress(addr string) retryAdvice {
 	switch past := f.failures[addr]; {
+	case past.final: // first, since a slow refusal always has a next attempt under way
+		return permanent
 	case f.pending[addr] != nil:
 		return unclear
-	case past.final:
-		return permanent
 	case past.refused > 1 && f.s.c.cfg.StartTimeout == 0:
 		return permanent
 	case past.refused == 1:

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"slices"
 
 	"github.com/zooctl/zooctl/internal/keystore"
 	"github.com/zooctl/zooctl/ops/plaintext"
@@ -73,7 +74,8 @@ func (k *KeyStore) readRoots(previous []*x509.Certificate) ([]*x509.Certificate,
 		return nil, err
 	}
 	roots, err := keystore.Certificates(s)
-	if err == nil && s.IsCutOff() && len(roots) < len(previous) {
+	isLost := func(old *x509.Certificate) bool { return !slices.ContainsFunc(roots, old.Equal) }
+	if err == nil && s.IsCutOff() && slices.ContainsFunc(previous, isLost) {
 		return nil, fmt.Errorf("%s: it is cut off", k.File)
 	}
 	return roots, err
@@ -104,8 +106,15 @@ func readSecret(file string, previous []byte) ([]byte, error) {
 		return nil, fmt.Errorf("%s: it does not hold USER:PASSWORD", file)
 	case bytes.HasPrefix(previous, data):
 		return nil, fmt.Errorf("%s: it is cut off", file)
+	case isPassword(previous) && !bytes.Equal(userOf(secret), userOf(previous)):
+		return nil, fmt.Errorf("%s: it holds the password of another user, which needs a restart", file)
 	}
 	return secret, nil
+}
+
+func userOf(secret []byte) []byte {
+	user, _, _ := bytes.Cut(secret, []byte(":"))
+	return user
 }
 
 func isPassword(secret []byte) bool {

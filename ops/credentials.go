@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"crypto/sha256"
 	"crypto/tls"
+	"crypto/x509"
 	"errors"
 	"fmt"
 	"maps"
@@ -160,15 +161,24 @@ func hasEnded(cert *tls.Certificate) bool {
 	return cert != nil && cert.Leaf != nil && time.Now().After(cert.Leaf.NotAfter)
 }
 
-// blame replaces err if the client's certificate is its likely cause, because that has ended.
+// blame names the file that is the likely cause of err.
 func (c credentials) blame(err error) error {
-	refused := refusesCertificate(err) || errors.Is(err, errClosed) || errors.Is(err, errLimit)
-	if c.tls == nil || !refused || !hasEnded(c.tls.Certificate) {
+	if c.tls == nil {
 		return err
+	}
+	if _, isUnknown := errors.AsType[x509.UnknownAuthorityError](err); isUnknown && c.tls.RootsFrom != nil {
+		return fmt.Errorf("%w; its issuer is not in %s", err, c.tls.RootsFrom.File)
 	}
 	where := ""
 	if c.tls.CertificateFrom != nil {
 		where = " in " + c.tls.CertificateFrom.File
 	}
-	return fmt.Errorf("%w%s expired at %s", errClientCertificate, where, c.tls.Certificate.Leaf.NotAfter.Format(time.RFC3339))
+	refused := refusesCertificate(err) || errors.Is(err, errClosed) || errors.Is(err, errLimit)
+	switch {
+	case refused && hasEnded(c.tls.Certificate):
+		return fmt.Errorf("%w%s expired at %s", errClientCertificate, where, c.tls.Certificate.Leaf.NotAfter.Format(time.RFC3339))
+	case errors.Is(err, errClientCertificate) && where != "":
+		return fmt.Errorf("%w; it is%s", err, where)
+	}
+	return err
 }

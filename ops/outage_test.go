@@ -131,6 +131,20 @@ func TestReadOnlyServerIsTheLastResortOfReaders(t *testing.T) {
 	c.Close()
 }
 
+func TestReadOnlyServerWithoutLocalSessionsIsNamed(t *testing.T) {
+	t.Parallel()
+	addr := frontOf(t, clustertest.Start(t, 1), func(client, _ net.Conn) bool {
+		if _, err := wire.ReadFrame(client, 1<<10, nil); err == nil {
+			client.Write(wire.Frame(&wire.ReplyHeader{Err: wire.CodeNotReadOnly})) // as Apache ZooKeeper 3.9.6 does
+		}
+		return false
+	})
+	_, err := ops.Dial(t.Context(), ops.Config{Servers: []string{addr}, ReadOnly: true, ConnectTimeout: 2 * time.Second})
+	if !errors.Is(err, ops.ErrNoQuorum) || !strings.Contains(err.Error(), "localSessionsEnabled") {
+		t.Error(err)
+	}
+}
+
 func TestSessionSaysWhyItHasNoServer(t *testing.T) {
 	t.Parallel()
 	var noQuorum atomic.Bool
@@ -170,7 +184,7 @@ func TestEachConnectionReadsTheSecret(t *testing.T) {
 	if _, err := c.Create(t.Context(), "/second", nil, ops.CreateOptions{ACL: acl}); err != nil {
 		t.Fatal(err)
 	}
-	for _, text := range []string{"app:second\n", "", "app:sec", "-----BEGIN CERTIFICATE-----\n"} {
+	for _, text := range []string{"app:second\n", "", "app:sec", "Error: permission denied\n", "-----BEGIN CERTIFICATE-----\n"} {
 		os.WriteFile(file, []byte(text), 0o600)
 		c.Cut()
 		if _, _, err := c.Get(t.Context(), "/second"); err != nil {
@@ -185,7 +199,7 @@ func TestEachConnectionReadsTheSecret(t *testing.T) {
 	if _, _, err := next.Get(t.Context(), "/second"); err != nil {
 		t.Error("the next session:", err)
 	}
-	if said.count("continuing with the previous secret") != 3 || said.count("app:") != 0 {
+	if said.count("continuing with the previous secret") != 4 || said.count("app:") != 0 {
 		t.Errorf("%q", said.lines)
 	}
 	var guard ops.SessionHandle

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // With readonlymode.enabled, a server without a quorum still answers reads, to clients that ask for that. Only
@@ -13,6 +14,7 @@ import (
 const readOnlyMode = "Mode: read-only"
 
 var (
+	errNoLocalSessions = errtext.New(ErrNoQuorum, "it is read-only, because it has no quorum, and opens no session without localSessionsEnabled=true in zoo.cfg")
 	errReadOnlyServer  = errtext.New(ErrNoQuorum, "it is read-only, because it has no quorum; --read-only reads what it has")
 	errReadOnlySession = errtext.New(ErrSessionExpired, "the session with a read-only server has ended")
 )
@@ -35,4 +37,11 @@ func (c *Conn) awaitQuorum() {
 			}
 		}
 	}
+}
+
+// refusesAsReadOnly reports whether frame, the answer to a connect request, is the error of a read-only server. Since
+// Apache ZooKeeper 3.7 such a server opens only local sessions.
+func refusesAsReadOnly(frame []byte) bool {
+	var h wire.ReplyHeader
+	return decode(frame, &h) == nil && h.Err == wire.CodeNotReadOnly
 }

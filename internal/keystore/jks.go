@@ -23,7 +23,7 @@ const (
 
 var (
 	errShort    = errors.New("it is incomplete")
-	ErrPassword = errors.New("the password is wrong, or the file was changed")
+	ErrPassword = errors.New("the password is wrong, or the file was changed or cut off")
 	errNotJKS   = errors.New("it is not a JKS file; 'keytool -importkeystore -deststoretype JKS' converts other types")
 )
 
