@@ -115,7 +115,11 @@ func tlsServer(t *testing.T, dir string) (secure, plain string) {
 	}
 	settings = append(settings, "dataDir="+dir+"/data", "clientPort="+port(plain), "clientPortAddress=127.0.0.1", "admin.enableServer=false", "maxSessionTimeout=600000")
 	write(t, dir+"/zoo.cfg", strings.Join(settings, "\n"))
-	zooctl(t, "", "server", "--config", dir+"/zoo.cfg")
+	if os.Getenv("ZOOCTL_TEST_DIST") == "" {
+		zooctl(t, "", "server", "--config", dir+"/zoo.cfg")
+	} else {
+		startApache(t, dir+"/zoo.cfg", plain, "-Dzookeeper.serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory")
+	}
 	runs(t, 0, strings.Replace(secure, "127.0.0.1", "localhost", 1), "--tls-ca", dir+"/ca.pem", "--tls-cert", dir+"/server.pem", "--connect-timeout", "60s", "create", "/k")
 	return secure, plain
 }
@@ -162,14 +166,16 @@ func serve(t *testing.T, plain, dir, value string) {
 	}
 }
 
-// sessionsAt returns the number of connections on which a server has answered a request for a session.
-func sessionsAt(server string) int {
-	text, _ := wiretest.Word(server, "cons")
-	return strings.Count(text, "sid=")
+// servicesAt returns the number of services that are connected to a server's TLS port.
+func servicesAt(t *testing.T, secure, dir string) int {
+	connections := runs(t, 0, strings.Replace(secure, "127.0.0.1", "localhost", 1), "--tls-ca", dir+"/ca.pem", "--tls-cert", dir+"/server.pem", "admin", "cons")
+	return strings.Count(connections, "to=600000")
 }
 
 func TestServicesOutliveTheirCertificates(t *testing.T) {
-	testkind.Embedded(t, "it lists the sessions of the TLS port through the plain one")
+	if clustertest.Engine() != "embedded" {
+		onApache39(t)
+	}
 	t.Parallel()
 	const life = 6 * time.Second
 	dir := t.TempDir()
@@ -217,7 +223,7 @@ func TestServicesOutliveTheirCertificates(t *testing.T) {
 		bad.spoil()
 		r.cut()
 		serve(t, plain, dir, fmt.Sprint("spoilt", i))
-		clustertest.Until(t, "all are connected", func() bool { return sessionsAt(plain) >= len(all)+2 })
+		clustertest.Until(t, "all are connected", func() bool { return servicesAt(t, secure, dir) >= len(all) })
 		for name, l := range all {
 			clustertest.Until(t, name+" says "+bad.warning, func() bool { return strings.Contains(l.said(), bad.warning) })
 			if bad.warning != "" && strings.Count(l.said(), bad.warning) > 1 {
@@ -231,6 +237,7 @@ func TestServicesOutliveTheirCertificates(t *testing.T) {
 	all["holder"].signal(syscall.SIGKILL)
 	all["member"].signal(syscall.SIGTERM)
 	all["leader"].signal(syscall.SIGTERM)
+	clustertest.Until(t, "the standby takes over", exists(dir+"/standby"))
 	all["standby"].signal(syscall.SIGTERM)
 	for _, path := range []string{"/l", "/g", "/e"} {
 		clustertest.Until(t, path+" is empty", func() bool { return len(clustertest.Children(t, c, path)) == 0 })
@@ -260,8 +267,32 @@ func TestServicesSayWhyTheyHaveNoServer(t *testing.T) {
 	for name, l := range all {
 		clustertest.Until(t, name+" says why", func() bool { return strings.Contains(l.said(), "connection refused") })
 	}
-	for name, status := range map[string]int{"standby": 143, "watch": 143, "mirror": 143} { // sessions last ten minutes
-		all[name].signal(syscall.SIGTERM)
-		all[name].ends(status)
+	for name, l := range all { // sessions last ten minutes
+		l.signal(syscall.SIGTERM)
+		defer l.ends(map[bool]int{false: 143, true: 0}[name == "queue" || name == "pool"])
+	}
+}
+
+// A worker that is told to end during an outage has finished its task all the same.
+func TestResultOfAnEndingWorkerWaitsForAServer(t *testing.T) {
+	testkind.Slow(t)
+	t.Parallel()
+	server, dir := clustertest.First(clustertest.Start(t, 1)), t.TempDir()
+	proxy := wiretest.NewProxy(t, server)
+	runs(t, 0, server, "pool", "submit", "/p", "x")
+	worker := zooctl(t, proxy.Addr, "pool", "worker", "/p", "--session-timeout", "40s", "--",
+		"sh", "-c", `cd "$0"; touch up; until [ -e end ]; do sleep 0.05; done; echo result`, dir)
+	clustertest.Until(t, "the task runs", exists(dir+"/up"))
+	proxy.Close()
+	proxy.Sever()
+	worker.signal(syscall.SIGTERM)
+	const longerThanALeavingWorkerWaits = 2500 * time.Millisecond
+	time.Sleep(longerThanALeavingWorkerWaits)
+	write(t, dir+"/end", "")
+	time.Sleep(longerThanALeavingWorkerWaits)
+	proxy.Open()
+	worker.ends(0)
+	if got := runs(t, 0, server, "pool", "wait", "/p", "--text", "-w", "0"); got != "result\n" {
+		t.Errorf("the result is %q", got)
 	}
 }

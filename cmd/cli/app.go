@@ -14,6 +14,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/config"
 	"github.com/zooctl/zooctl/cmd/internal/argument"
+	"github.com/zooctl/zooctl/cmd/internal/child"
 	"github.com/zooctl/zooctl/cmd/internal/gate"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/internal/target"
@@ -74,6 +75,7 @@ type line struct {
 	confirmed bool       // the user has agreed to its writes
 	unsaved   *gate.Mark // nil unless the command does its own writing
 
+	departure    *child.Departure
 	lastSession  *ops.Conn // of DialAfter
 	service      bool      // waits for servers indefinitely
 	chosenBefore bool      // the ensemble is that of 'context use': nothing on the line or in the environment named it
@@ -100,7 +102,7 @@ func (a App) Run(ctx context.Context, words []string) (status int) {
 		words = words[1:] // a line copied from a script or the manual
 	}
 	a.outerFlags = append(slices.Clip(a.outerFlags), a.Line.boundFlags())
-	a.Line = line{began: time.Now(), Words: append([]string{}, words...)} // never nil, or cobra reads os.Args
+	a.Line = line{began: time.Now(), departure: child.NewDeparture(), Words: append([]string{}, words...)} // never nil, or cobra reads os.Args
 	a.IsSet = cloned(a.IsSet)
 	a.auth = slices.Clone(a.auth)
 	defer func() {

@@ -82,6 +82,9 @@ func Child(a *App, argv, env []string) runner.Command {
 		OnMessage: a.Notice, OnWarning: a.Warn,
 		OnGuardKilled: child.Kill, // 'kill -9 $PPID' means zooctl
 	}
+	if a.Line.departure != nil {
+		run.OnStart = a.Line.departure.JobStarts
+	}
 	if a.In != NoInput {
 		run.Stdin = a.In
 	}

@@ -29,11 +29,26 @@ func Sessions(a *App) *session.Loop[*ops.Conn] {
 			conn, err := ops.Dial(ctx, *c)
 			if err == nil {
 				c.StartTimeout = noTimeout // the settings are right, so the servers will come back
+				WatchSession(a, conn)
 			}
 			return conn, err
 		},
 		OnChange: func(c session.Change) { reportSession(a, c) },
 	}
+}
+
+// WatchSession lets the line end without a server although it has a session of its own, see [child.Departure].
+func WatchSession(a *App, conn *ops.Conn) {
+	if a.Line.cmd != nil {
+		a.Line.departure.Watch(a.Line.cmd.Context(), conn)
+	}
+}
+
+// WorkerSignals handles the signals of a worker, see [child.Signals.TwoSteps].
+func WorkerSignals(a *App) (ctx, begin context.Context, stop func()) {
+	ctx, begin, stop = Signals(a).TwoSteps(a.Line.cmd.Context(), a.Notice)
+	context.AfterFunc(begin, a.Line.departure.Begin)
+	return ctx, begin, stop
 }
 
 // reportSession tells the user and systemd that a command has lost its session, or has no server.

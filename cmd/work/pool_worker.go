@@ -83,7 +83,7 @@ func poolWorker(a *cli.App, cmd *cobra.Command, path string, opts pool.WorkerOpt
 	if err != nil {
 		return err
 	}
-	ctx, begin, stop := cli.Signals(a).TwoSteps(cmd.Context(), a.Notice)
+	ctx, begin, stop := cli.WorkerSignals(a)
 	defer stop()
 	opts.Do, opts.Drain = pool.CommandWith(run, replace), begin.Done()
 	opts.OnMessage = a.Notice

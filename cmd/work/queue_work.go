@@ -87,7 +87,7 @@ func queueWork(a *cli.App, cmd *cobra.Command, path string, flags queueFlags, op
 	if err != nil {
 		return err
 	}
-	ctx, begin, stop := cli.Signals(a).TwoSteps(cmd.Context(), a.Notice)
+	ctx, begin, stop := cli.WorkerSignals(a)
 	defer stop()
 	opts.Stop, opts.OnMessage = begin.Done(), a.Notice
 	if !opts.Drain {
@@ -100,6 +100,7 @@ func queueWork(a *cli.App, cmd *cobra.Command, path string, flags queueFlags, op
 	dial := func(ctx context.Context) (*ops.Conn, error) {
 		conn, err := ops.Dial(ctx, config)
 		if err == nil {
+			cli.WatchSession(a, conn)
 			sdnotify.Ready("working on the queue " + path)
 		}
 		return conn, err

@@ -60,6 +60,9 @@ type Command struct {
 	// Interrupted, if set, is called when Run forwards a signal that asks the command to end. The
 	// command may then exit with 0 although its work is not done.
 	Interrupted func(syscall.Signal)
+	// OnStart, if set, is called before the command starts. Run calls the result just before it
+	// returns err; interrupted says whether it has forwarded a signal that asks the command to end.
+	OnStart func() (onEnd func(interrupted bool, err error))
 	// OnGuardKilled, if set, is called when this job and all others whose guard was killed have
 	// ended, just before Run returns ErrGuardKilled.
 	OnGuardKilled func()

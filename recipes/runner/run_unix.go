@@ -28,6 +28,10 @@ func Run(ctx context.Context, c Command, lease Lease) (Outcome, error) {
 		return Outcome{}, err
 	}
 	r := &run{Command: c.withDefaults(), lease: lease}
+	if r.OnStart != nil {
+		onEnd := r.OnStart()
+		defer func() { onEnd(r.wasInterrupted, err) }()
+	}
 	err = r.execute(ctx, path)
 	r.speaker.finish()
 	if r.guardKilled {
@@ -62,8 +66,9 @@ type run struct {
 	renewAt   time.Time // when the supervisor needs new times of the lease
 	suspended bool      // no quorum of the servers confirms the lease
 
-	signals   chan os.Signal
-	forwarded map[syscall.Signal]bool
+	signals        chan os.Signal
+	forwarded      map[syscall.Signal]bool
+	wasInterrupted bool
 
 	tty           *terminal
 	needsTerminal bool // the command is stopped until this program is in the foreground

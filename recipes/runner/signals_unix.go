@@ -55,6 +55,7 @@ func (r *run) forward(s syscall.Signal) {
 func (r *run) signal(s syscall.Signal) { r.request(guard.Request{Kind: guard.Forward, Signal: s}) }
 
 func (r *run) interrupt(s syscall.Signal) {
+	r.wasInterrupted = true
 	if r.Interrupted != nil {
 		r.Interrupted(s)
 	}

@@ -104,9 +104,7 @@ func (r *Request) whileHeld(ctx context.Context, c Client, onWait func(), work f
 	err = c.Sessions.Run(waiting, func(conn *ops.Conn) error {
 		onWait()
 		hide := r.showPosition(c, conn)
-		keepSession := session.CloseIfUnreachable(ctx, conn)
 		held, err := r.Resource.acquire(waiting, conn, r.Paths, opts)
-		keepSession()
 		hide()
 		if err != nil && waiting.Err() != nil {
 			return context.Cause(waiting)
