@@ -46,6 +46,17 @@ func TestManualLinksHaveTargets(t *testing.T) {
 	}
 }
 
+func TestManualListsEveryPage(t *testing.T) {
+	t.Parallel()
+	pages := manualPages(t)
+	const index = "../docs/README.md"
+	for file := range pages {
+		if name, inDocs := strings.CutPrefix(file, "../docs/"); inDocs && file != index && !strings.Contains(pages[index], "]("+name+")") {
+			t.Errorf("%s has no link to %s", index, name)
+		}
+	}
+}
+
 func hasAnchor(page, anchor string) bool {
 	punctuation := regexp.MustCompile(`[^\w -]`)
 	for _, m := range regexp.MustCompile(`(?m)^#+ (.*)`).FindAllStringSubmatch(page, -1) {
@@ -59,7 +70,7 @@ func hasAnchor(page, anchor string) bool {
 
 func TestManualUsesFlagsThatExist(t *testing.T) {
 	t.Parallel()
-	call := regexp.MustCompile("(?m)(?:^|`)zooctl ([a-z][^`#|;&(\n]*)")
+	call := regexp.MustCompile("(?m)(?:^|`|\\$ )zooctl ([a-z][^`#|;&(\n]*)")
 	flag := regexp.MustCompile(` --([a-z][a-z-]*)`)
 	root := Tree()
 	for file, text := range manualPages(t) {
