@@ -42,6 +42,11 @@ type place struct {
 
 func newPlace(t *testing.T) *place {
 	t.Helper()
+	return newPlaceOn(t, ensemble)
+}
+
+func newPlaceOn(t *testing.T, servers func(t *testing.T, dir string) string) *place {
+	t.Helper()
 	dir := t.TempDir()
 	self, err := os.Executable()
 	if err != nil {
@@ -50,7 +55,7 @@ func newPlace(t *testing.T) *place {
 	if err := os.Symlink(self, filepath.Join(dir, "zooctl")); err != nil {
 		t.Fatal(err)
 	}
-	return &place{t: t, dir: dir, env: append(os.Environ(), "PATH="+dir+":"+os.Getenv("PATH"), "HOME="+dir, "ZOOCTL_SERVERS="+ensemble(t, dir), "GORACE=atexit_sleep_ms=0")}
+	return &place{t: t, dir: dir, env: append(os.Environ(), "PATH="+dir+":"+os.Getenv("PATH"), "HOME="+dir, "ZOOCTL_SERVERS="+servers(t, dir), "GORACE=atexit_sleep_ms=0")}
 }
 
 // ensemble starts three servers. With EXAMPLES_CHAOS=SEED they are those of 'cluster run --chaos=SEED'.
