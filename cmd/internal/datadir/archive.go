@@ -36,6 +36,20 @@ func isArchive(file io.ReaderAt) bool {
 	return string(start[magicAt:]) == magic
 }
 
+// otherPacker returns the program that has packed a file in a format that is not read here, or "".
+func otherPacker(file io.ReaderAt) string {
+	var start [6]byte
+	_, _ = file.ReadAt(start[:], 0) // a shorter file has no magic
+	for magic, packer := range map[string]string{
+		"PK\x03\x04": "zip", "\xfd7zXZ\x00": "xz", "\x28\xb5\x2f\xfd": "zstd", "BZh": "bzip2", "7z\xbc\xaf\x27\x1c": "7z",
+	} {
+		if bytes.HasPrefix(start[:], []byte(magic)) {
+			return packer
+		}
+	}
+	return ""
+}
+
 // unpacker copies the files of servers into one temporary file, so that no name in an archive reaches the disk.
 type unpacker struct {
 	name    string

@@ -51,6 +51,8 @@ func TestBadArchivesAreRefused(t *testing.T) {
 		{tarOf(t, tar.Header{Name: "log.1", Typeflag: tar.TypeSymlink, Linkname: "elsewhere"}), "only a link"},
 		{tarOf(t, tar.Header{Name: "a/log.1"}, tar.Header{Name: "b/log.1"}), "several data directories"},
 		{tarOf(t, tar.Header{Name: "README"}), "no snapshot or log"},
+		{[]byte("PK\x03\x04\x14\x00"), "packed with zip"},
+		{[]byte("\xfd7zXZ\x00\x00"), "packed with xz"},
 	} {
 		name := filepath.Join(dir, "bad")
 		must(t, os.WriteFile(name, c.content, 0o600))

@@ -46,6 +46,9 @@ func openFile(ctx context.Context, name string, size int64) (*Dir, error) {
 	if content == "" && isArchive(f) {
 		return openArchive(ctx, name, f, size)
 	}
+	if packer := otherPacker(f); content == "" && packer != "" {
+		return nil, errtext.New(ErrData, "it is packed with %s, and only .tar and .tar.gz are read: unpack it, and name the data directory", packer)
+	}
 	kind, zxid := parseName(filepath.Base(name))
 	files := []File{{Path: name, Zxid: zxid, Size: size}}
 	switch cmp.Or(content, kind) {
