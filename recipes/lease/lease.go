@@ -57,6 +57,7 @@ type Lease struct {
 	err     error
 	certain bool // silent servers end the lease
 	stopped bool // a heartbeat that is under way must not end the lease
+	waiters int  // calls of Ready that are under way
 	ready   bool // Ready has succeeded, so a command may be running
 }
 
@@ -133,6 +134,8 @@ func (l *Lease) Deadline() time.Time { return time.Now().Add(l.usableTimeout - l
 // The error is the cause of ctx or the reason of the loss. Silent servers do not end a lease during its first
 // Ready.
 func (l *Lease) Ready(ctx context.Context) error {
+	l.addWaiters(1)
+	defer l.addWaiters(-1)
 	for {
 		beat := l.heart.nextBeat()
 		if done, err := l.tryReady(); done {
@@ -146,6 +149,12 @@ func (l *Lease) Ready(ctx context.Context) error {
 			return context.Cause(ctx)
 		}
 	}
+}
+
+func (l *Lease) addWaiters(n int) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.waiters += n
 }
 
 // tryReady reports whether Ready can return, and with which error.
@@ -188,7 +197,7 @@ const maxPoll = 250 * time.Millisecond
 func (l *Lease) timeLeft() time.Duration {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.certain = l.certain || l.steady()
+	l.certain = l.certain || (l.waiters == 0 && l.steady()) // a waiting Ready may not have seen it steady
 	if !l.certain {
 		return maxPoll
 	}

@@ -246,3 +246,23 @@ func TestReadyReportsAnExpiryThatTheHeartbeatFinds(t *testing.T) {
 		}
 	})
 }
+
+// steadyLater is a session that becomes steady between two heartbeats, as when it learns that there are no observers.
+type steadyLater struct {
+	*simulated
+	from time.Duration
+}
+
+func (s steadyLater) Steady() bool { return s.now() >= s.from && s.simulated.Steady() }
+
+func TestSilenceDoesNotEndALeaseThatWasSteadyUnseenByItsFirstReady(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := simulate(t, 1, budget.Budget{Timeout: budget.DefaultTimeout})
+		s.fail(s.SessionTimeout(), false)
+		l := keep(steadyLater{s, time.Second}, 0, []string{"/lock"})
+		defer l.Stop()
+		if err := l.Ready(t.Context()); err != nil {
+			t.Error(err)
+		}
+	})
+}
