@@ -90,13 +90,14 @@ func (w *Watcher) pollChanges(ctx context.Context) (silent []ops.Notice, err err
 		}
 	}
 	for len(paths) > 0 {
-		found, err := w.tail.Read(ctx, paths, ops.Want{Stat: true, Children: true})
+		some := paths[:min(len(paths), pathsPerRead)]
+		paths = paths[len(some):]
+		found, err := w.tail.Read(ctx, some, ops.Want{Stat: true, Children: true})
 		if err != nil {
 			return nil, err
 		}
-		var unknown []string
 		for i, f := range found {
-			p := paths[i]
+			p := some[i]
 			if w.differs(p, f) && w.tail.Pending(p) == (ops.Notice{Path: p}) {
 				silent = append(silent, ops.Notice{Path: p})
 			}
@@ -105,11 +106,10 @@ func (w *Watcher) pollChanges(ctx context.Context) (silent []ops.Notice, err err
 			}
 			for _, name := range f.Children {
 				if child := ops.Join(p, name); w.nodes[child] == nil && w.selection.tracks(child) {
-					unknown = append(unknown, child)
+					paths = append(paths, child)
 				}
 			}
 		}
-		paths = unknown
 	}
 	return silent, nil
 }
