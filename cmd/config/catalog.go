@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"reflect"
 	"strings"
+	"sync"
 
 	"gopkg.in/yaml.v3"
 )
@@ -73,14 +74,14 @@ func (c *Context) read(n *yaml.Node) error {
 	return checkFields(n)
 }
 
-var contextFields = func() map[string]bool {
+var contextFields = sync.OnceValue(func() map[string]bool {
 	fields := make(map[string]bool)
 	for _, f := range reflect.VisibleFields(reflect.TypeFor[Context]()) {
 		name, _, _ := strings.Cut(f.Tag.Get("yaml"), ",")
 		fields[name] = true
 	}
 	return fields
-}()
+})
 
 func checkFields(n *yaml.Node) error {
 	if n = resolved(n); n.Kind != yaml.MappingNode {
@@ -96,7 +97,7 @@ func checkFields(n *yaml.Node) error {
 			}
 			continue
 		}
-		if !contextFields[key.Value] {
+		if !contextFields()[key.Value] {
 			return fmt.Errorf("line %d: field %s not found in a context", key.Line, key.Value)
 		}
 	}

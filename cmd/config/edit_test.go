@@ -19,7 +19,7 @@ func TestExampleIsComplete(t *testing.T) {
 	if err != nil || len(all) != 3 {
 		t.Fatal(all, err)
 	}
-	for field := range contextFields {
+	for field := range contextFields() {
 		if field != "" && !strings.Contains(Example, "    "+field+": ") && !strings.Contains(Example, "    "+field+":  ") {
 			t.Errorf("%s is missing", field)
 		}

@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -41,7 +42,7 @@ func Remove(identities []string) Edit {
 			return slices.ContainsFunc(identities, func(id string) bool { return isEntryOf(e, id) })
 		})
 		for _, id := range identities {
-			bare := permissions.ReplaceAllString(id, "")
+			bare := permissions().ReplaceAllString(id, "")
 			if slices.ContainsFunc(left, func(e wire.ACL) bool { return isEntryOf(e, bare) && strings.Contains(bare, ":") }) {
 				return nil, fmt.Errorf("%w: %s names permissions; remove %s, or add it with those that it keeps", ops.ErrInvalidACL, id, bare)
 			}
@@ -53,7 +54,7 @@ func Remove(identities []string) Edit {
 	}
 }
 
-var permissions = regexp.MustCompile(`:[cdrwa]+$`)
+var permissions = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`:[cdrwa]+$`) })
 
 // isEntryOf reports whether an entry is that of SCHEME:ID. The hash of a digest identity may be left out.
 func isEntryOf(e wire.ACL, identity string) bool {
