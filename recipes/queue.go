@@ -121,7 +121,7 @@ func (p *Place) awaitDeletion(ctx context.Context, path string, check bool) erro
 }
 
 // startGuard starts a guard process that closes the session if this program is killed, so that clients
-// after it continue at once. A free lock is acquired without one.
+// after it continue at once.
 func (p *Place) startGuard() {
 	if !p.opts.Guard {
 		return
