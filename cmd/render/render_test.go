@@ -55,7 +55,6 @@ func TestFormats(t *testing.T) {
 	}{
 		{"table in a pipe is bare", Printer{}, table(a, b), "/a\t1\n/b\x1b[2J\t123456\n"},
 		{"table on a terminal", Printer{Terminal: true}, table(a, b), "PATH       DATASIZE\n/a              1 B\n/b\\x1b[2J  123.5 kB\n"},
-		{"heading of a column of numbers", Printer{Terminal: true}, Table[row]{Rows: Rows([]row{b}), Columns: []Column[row]{{Name: "n", Cell: func(r row) any { return r.Size }}}}, "     N\n123456\n"},
 		{"empty table on a terminal", Printer{Terminal: true}, table(), ""},
 		{"wide characters stay in their column", Printer{Terminal: true}, table(row{"/日本", 1, now, Payload{}}, row{"/e\u0301é", 1, now, Payload{}}), "PATH   DATASIZE\n/日本       1 B\n/e\u0301é         1 B\n"},
 		{"wide on a terminal", Printer{Terminal: true, Format: "wide"}, table(a), "PATH  DATASIZE  MADE\n/a         1 B  3m ago\n"},
@@ -103,6 +102,14 @@ func TestGrid(t *testing.T) {
 
 // TestColumnsKeepTheirPlace shows a table that is laid out in two batches: the second is as
 // wide as the first, and the heading comes once.
+func TestHeadingOfNumbersStandsToTheRight(t *testing.T) {
+	v := table(row{Path: "/a", Size: 123456})
+	v.Columns[1].Name = "n"
+	if got, want := show(t, Printer{Terminal: true}, v), "PATH         N\n/a    123.5 kB\n"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 func TestColumnsKeepTheirPlace(t *testing.T) {
 	rows := make([]row, batchRows+1)
 	for i := range rows {
