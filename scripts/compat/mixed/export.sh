@@ -1,0 +1,11 @@
+# Each program restores what the other has written below a chroot, which only some of them record.
+since 5b216d0 || exit 0
+"$A" create -p /app/db $'x\xe2\x80\xaey'
+for copy in app.yaml app.json; do
+  "$A" export /app "$copy"
+  "$B" import "$copy" "/$copy"
+  prints $'x\xe2\x80\xaey' "$B" get "/$copy/db"
+done
+"$A" cp /app folder
+"$B" import folder /folder
+"$B" exists /folder/db
