@@ -30,11 +30,11 @@ func newHelp(a *cli.App) *cobra.Command {
 		Use:     "help [COMMAND|TOPIC]",
 		Aliases: []string{"?"},
 		Short:   "Explain a command or a topic",
-		Long: `Help explains a command: what it does, its flags, two examples, and the exit
-codes that it can give. Without a name it lists the commands and the topics;
-at the prompt of the shell it explains the keys.`,
-		Example: `  zooctl help create
-  zooctl help exit-codes`,
+		Long: `Explain a command or a topic, with examples.
+
+Without a name, help lists the commands and topics. At the prompt of the shell it lists the keys.`,
+		Example: `  zooctl help lock run
+  zooctl help patterns`,
 		GroupID:     cli.GroupMore,
 		Annotations: spec.Local(spec.Word.ZeroOrMore()),
 		ValidArgsFunction: func(cmd *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
@@ -61,7 +61,7 @@ at the prompt of the shell it explains the keys.`,
 			}
 			for _, t := range topics {
 				if len(args) == 1 && args[0] == t.name {
-					return showPage(cmd.Context(), a, func(p *helpPage) { t.write(p, a, cmd.Root()) })
+					return showPage(cmd.Context(), a, func(p *helpPage) { p.topic(t, a, cmd.Root()) })
 				}
 			}
 			at := cmd.Root()
@@ -101,25 +101,50 @@ func (p *helpPage) command(cmd *cobra.Command) {
 		p.overview(cmd)
 		return
 	}
-	p.prose(synopsis(cmd) + "\n\n" + strings.TrimSpace(cmd.Long))
-	if cmd.HasAvailableSubCommands() {
-		p.commands(cmd)
-	}
+	text := splitLong(cmd.Long)
+	p.prose(text.purpose + "\n\n" + synopsis(cmd))
 	if cmd.HasExample() {
 		p.heading("Examples")
 		for line := range strings.SplitSeq(cmd.Example, "\n") {
 			p.example(line)
 		}
 	}
-	if flags := cmd.LocalNonPersistentFlags(); flags.HasAvailableFlags() {
-		p.heading("Flags")
-		p.flags(flags)
+	if cmd.HasAvailableSubCommands() {
+		p.commands(cmd)
 	}
-	if codes := spec.Of(cmd).ExitCodes; codes != nil {
+	if text.details != "" {
+		p.prose("\n" + text.details)
+	}
+	p.commandFlags(cmd)
+	if text.exitCodes != "" {
 		p.heading("Exit codes")
-		p.codes(codes)
+		p.prose(text.exitCodes)
 	}
-	p.prose("\n'zooctl help flags' lists the flags that every command takes.")
+	p.prose("\nMore in 'zooctl help …': " + strings.Join(relatedPages(cmd), ", "))
+}
+
+// longText is the Long of a command, in the parts that help shows in different places.
+type longText struct {
+	purpose   string // the first paragraph
+	details   string
+	exitCodes string // the lines after "Exit codes:", for the codes with a meaning of their own in this command
+}
+
+func splitLong(long string) (text longText) {
+	long, text.exitCodes, _ = strings.Cut(strings.TrimSpace(long), "\n\nExit codes:\n")
+	text.purpose, text.details, _ = strings.Cut(long, "\n\n")
+	return text
+}
+
+// relatedPages returns the names of the pages that explain what cmd shares with other commands.
+func relatedPages(cmd *cobra.Command) (names []string) {
+	if cmd.Parent().HasParent() {
+		names = append(names, cli.CommandName(cmd.Parent()))
+	}
+	for _, t := range topicsOf(cmd) {
+		names = append(names, t.name)
+	}
+	return append(names, "flags", "exit-codes")
 }
 
 // synopsis returns the usage line of cmd.

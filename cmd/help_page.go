@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/spf13/pflag"
-
 	"github.com/zooctl/zooctl/cmd/render"
 )
 
@@ -61,29 +59,13 @@ func (p *helpPage) item(term string, column int, meaning string) {
 
 func (p *helpPage) heading(title string) { p.WriteString("\n" + title + ":\n") }
 
-// flags adds the flags as the library describes them.
-func (p *helpPage) flags(flags *pflag.FlagSet) {
-	const maxColumn = 30
-	var terms, meanings []string
-	column := 0
-	for line := range strings.Lines(flags.FlagUsages()) {
-		name := max(0, strings.Index(line, "--"))
-		term, meaning, _ := strings.Cut(line[name:], "  ")
-		term = strings.TrimPrefix(line[:name], "  ") + term
-		terms = append(terms, term)
-		meanings = append(meanings, strings.TrimSpace(meaning))
-		if width := len(term) + 4; width <= maxColumn {
-			column = max(column, width)
-		}
-	}
-	for i, term := range terms {
-		p.item(term, max(column, 10), meanings[i])
-	}
-}
-
 // example adds a command line. It breaks a long one so that sh reads the same words.
 func (p *helpPage) example(line string) {
 	const indent = "    "
+	if text := strings.TrimSpace(line); strings.HasPrefix(text, "#") {
+		p.comment("  ", text)
+		return
+	}
 	for render.Width(line) > p.width {
 		at, quote := breakPoint(line, p.width)
 		switch quote {
@@ -111,7 +93,7 @@ func (p *helpPage) comment(indent, text string) {
 	}
 }
 
-// breakPoint returns where to break a line for sh, and what is there: a comment (#), a blank between
+// breakPoint returns where to break a line for sh, and what is there: a comment (#), a space between
 // words, or the inside of a word, with its open quote or 0.
 func breakPoint(line string, width int) (at int, kind rune) {
 	start := len(line) - len(strings.TrimLeft(line, " "))

@@ -10,13 +10,13 @@ var promptKeys = [][2]string{
 	{"Tab, Down", "complete a command, flag or znode; choose in the menu"},
 	{"Up", "earlier lines that begin with what you typed"},
 	{"Right", "accept the grey text; Alt-F accepts a word of it"},
-	{"Ctrl-R", "search the earlier lines; Ctrl-G gives up"},
+	{"Ctrl-R", "search the history; Ctrl-G cancels"},
 	{"Alt-B, Alt-F", "move by a word or a name; Alt-Backspace and Alt-D cut one"},
 	{"Ctrl-U, Ctrl-K", "cut to the start, to the end; Ctrl-Y inserts what was cut"},
 	{"Alt-.", "insert the last word of the previous line"},
 	{"Ctrl-_", "undo the last change of the line"},
 	{"Alt-E", "open the line in $EDITOR"},
-	{"Ctrl-C", "drop the line, or stop the command that runs"},
+	{"Ctrl-C", "drop the line, or stop the foreground command"},
 	{"Ctrl-D", "leave the shell"},
 }
 

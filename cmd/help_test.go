@@ -34,12 +34,12 @@ func TestEveryHelpPageFitsTheWindow(t *testing.T) {
 	a := cli.New(nil, nil, nil, func(string) string { return "/home/user" }, newRoot)
 	for _, topic := range topics {
 		p := &helpPage{width: usualHelpWidth}
-		topic.write(p, &a, root)
+		p.topic(topic, &a, root)
 		checkWidth(t, topic.name, p)
 	}
 	p := &helpPage{width: usualHelpWidth}
-	p.command(root)
-	if n := strings.Count(p.String(), "\n"); n > 40 {
+	p.command(newRoot(&a))
+	if n := strings.Count(p.String(), "\n"); n > 23 { // the prompt needs a row, too
 		t.Errorf("the first page has %d lines", n)
 	}
 }
@@ -48,6 +48,9 @@ func TestWrappedExamplesKeepTheirWords(t *testing.T) {
 	t.Parallel()
 	each(Tree(), func(c *cobra.Command) {
 		for line := range strings.SplitSeq(c.Example, "\n") {
+			if strings.HasPrefix(line, "  #") {
+				continue
+			}
 			p := &helpPage{width: minHelpWidth}
 			p.example(line)
 			lines := slices.Collect(strings.Lines(strings.ReplaceAll(p.String(), "\\\n", "")))

@@ -8,74 +8,128 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/config"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 )
 
-// topics are the pages of help that explain no command.
-var topics = []struct {
+// topic is a page of help on what several commands share.
+type topic struct {
 	name, title string
-	write       func(p *helpPage, a *cli.App, root *cobra.Command)
-}{
-	{"commands", "All commands, each in a line", func(p *helpPage, _ *cli.App, root *cobra.Command) {
-		p.prose("'zooctl help COMMAND' explains a command.")
-		p.commands(root)
-	}},
-	{"flags", "The flags of every command, from --servers to --tls-ca-password", func(p *helpPage, _ *cli.App, root *cobra.Command) {
-		p.prose(root.Long + "\n\nA variable can stand for a flag: ZOOCTL_CONNECT_TIMEOUT for --connect-timeout, and so on.")
-		p.heading("Flags of every command")
-		p.flags(root.PersistentFlags())
-	}},
-	{"keys", "The prompt of the shell, and its keys", (*helpPage).prompt},
-	{"output", "Terminals, pipes, JSON and YAML", func(p *helpPage, _ *cli.App, _ *cobra.Command) { p.prose(outputHelp) }},
-	{"exit-codes", "The exit codes of all commands", func(p *helpPage, _ *cli.App, _ *cobra.Command) { p.codes(nil) }},
-	{"contexts", "The file of contexts, with an example", (*helpPage).contexts},
+	text        string
+	write       func(p *helpPage, a *cli.App, root *cobra.Command) // adds what follows the text
+	concerns    func(*cobra.Command) bool                          // selects the commands whose pages refer to the topic
+	flags       []string                                           // of those commands; their pages only name them
 }
 
-const outputHelp = `On a terminal, tables fit the window, and -o wide shows all of them. A long answer to a
-typed command goes to $ZOOCTL_PAGER, $PAGER or less; PAGER=cat turns that off. A pipe gets every
-row, with tabs between the cells, and the exact bytes of values.
+var topics = []topic{
+	{name: "commands", title: "All commands, each in a line", text: "'zooctl help COMMAND' explains a command.",
+		write: func(p *helpPage, _ *cli.App, root *cobra.Command) { p.commands(root) }},
+	{name: "flags", title: "The flags of every command, and the choice of the ensemble", text: flagsHelp,
+		write: func(p *helpPage, _ *cli.App, root *cobra.Command) { p.globalFlags(root, false) }},
+	{name: "auth", title: "Passwords, TLS and Kerberos", text: authHelp,
+		write: func(p *helpPage, _ *cli.App, root *cobra.Command) { p.globalFlags(root, true) }},
+	{name: "contexts", title: "The file of contexts, with an example", write: (*helpPage).contexts, concerns: isOneOf("context", "context add")},
+	{name: "patterns", title: "Paths with * and **", text: patternsHelp, concerns: takes(spec.Pattern)},
+	{name: "locations", title: "Subtrees, files, folders and data directories as arguments", text: locationsHelp,
+		concerns: func(c *cobra.Command) bool { return takes(spec.Location, spec.Source)(c) || hasFlag("at")(c) }},
+	{name: "running", title: "Signals, the watchdog, and how a job ends", text: runningHelp, concerns: hasFlag("no-guard"),
+		flags: []string{"grace", "leftovers", "on-suspend", "no-guard", "status-fd"}},
+	{name: "once", title: "Jobs that must succeed once, or once per period", text: onceHelp, concerns: hasFlag("once-per")},
+	{name: "fencing", title: "Fencing tokens and late writes", text: fencingHelp,
+		concerns: isOneOf("lock run", "lock hold", "elect run", "semaphore run", "pool shard", "pool worker")},
+	{name: "workers", title: "How workers of queues and pools run a command", text: workersHelp, concerns: hasFlag("until-empty")},
+	{name: "keys", title: "The prompt of the shell, and its keys", write: (*helpPage).prompt, concerns: isOneOf("shell", "demo")},
+	{name: "output", title: "Terminals, pipes, JSON and YAML", text: outputHelp},
+	{name: "exit-codes", title: "The exit codes of all commands", text: exitCodesHelp,
+		write: func(p *helpPage, _ *cli.App, _ *cobra.Command) { p.codes(nil) }},
+}
 
--o json prints one document, and -o yaml the same data. Each zxid and session id that is a number
-has a string beside it, such as czxid_hex: jq and JavaScript round large numbers.
+func hasFlag(name string) func(*cobra.Command) bool {
+	return func(c *cobra.Command) bool { return c.Flags().Lookup(name) != nil }
+}
 
-These commands print one line of JSON, or one YAML document, for each event:
+func isOneOf(names ...string) func(*cobra.Command) bool {
+	return func(c *cobra.Command) bool { return slices.Contains(names, cli.CommandName(c)) }
+}
 
-  watch, elect watch, group watch, top, cluster logs, disk log, diff, plan, apply --dry-run, apply --watch, import --dry-run, cp --dry-run, mv --dry-run, pool submit, pool wait --follow, pool status --follow, status --follow, queue pop
-
-'export' prints its file format, which in JSON is a line for each znode. 'help' and 'completion' print
-text. A command that runs a program leaves stdout to it, and one without an answer prints nothing.`
-
-// everyday are the commands that help begins with.
-var everyday = []string{"demo", "shell", "browse", "ls", "get", "set", "create", "rm", "watch", "lock", "health"}
-
-// overview is the first page of help: the everyday commands, and the names of all others.
-func (p *helpPage) overview(root *cobra.Command) {
-	p.prose(synopsis(root))
-	p.heading("Everyday commands")
-	for _, name := range everyday {
-		i := slices.IndexFunc(root.Commands(), func(c *cobra.Command) bool { return c.Name() == name })
-		p.item(name, commandColumn, root.Commands()[i].Short)
+func takes(kinds ...spec.Kind) func(*cobra.Command) bool {
+	return func(c *cobra.Command) bool {
+		return slices.ContainsFunc(spec.Of(c).Args, func(arg spec.Arg) bool { return slices.Contains(kinds, arg.Kind) })
 	}
-	p.WriteString("\n")
+}
+
+func topicsOf(cmd *cobra.Command) []topic {
+	return slices.DeleteFunc(slices.Clone(topics), func(t topic) bool { return t.concerns == nil || !t.concerns(cmd) })
+}
+
+func (p *helpPage) topic(t topic, a *cli.App, root *cobra.Command) {
+	if t.text != "" {
+		p.prose(t.text)
+	}
+	if t.write != nil {
+		t.write(p, a, root)
+	}
+	if t.flags != nil {
+		p.heading("Flags")
+		p.flags(namedFlags(firstCommand(root, t.concerns).Flags(), t.flags))
+	}
+}
+
+// firstCommand returns the first command at or below c that matches, or nil.
+func firstCommand(c *cobra.Command, matches func(*cobra.Command) bool) *cobra.Command {
+	if matches(c) {
+		return c
+	}
+	for _, sub := range c.Commands() {
+		if found := firstCommand(sub, matches); found != nil {
+			return found
+		}
+	}
+	return nil
+}
+
+// everyday are the commands that the first page describes. It only names the others.
+var everyday = []string{"get", "ls", "watch", "lock", "health"}
+
+// overview is the first page of help. It fits a window of 24 rows.
+func (p *helpPage) overview(root *cobra.Command) {
+	p.prose(`zooctl works with Apache ZooKeeper. Try 'zooctl demo', which needs no server, or open a shell on your
+ensemble: zooctl --servers zk1:2181 shell
+`)
 	for _, g := range root.Groups() {
-		var names []string
+		var described []*cobra.Command
+		var others []string
 		for _, c := range root.Commands() {
-			if c.IsAvailableCommand() && c.GroupID == g.ID {
-				names = append(names, c.Name())
+			switch {
+			case !c.IsAvailableCommand() || c.GroupID != g.ID:
+			case slices.Contains(everyday, c.Name()):
+				described = append(described, c)
+			default:
+				others = append(others, c.Name())
 			}
 		}
-		p.WriteString(g.Title + ":\n")
-		p.hanging("  ", strings.Join(names, " "))
+		if described == nil {
+			p.prose(g.Title + ": " + strings.Join(others, ", "))
+			continue
+		}
+		const column = 10
+		p.prose(g.Title + ":")
+		for _, c := range described {
+			p.item(c.Name(), column, c.Short)
+		}
+		p.hanging("  ", strings.Join(others, ", "))
 	}
-	p.prose("\n'zooctl help COMMAND' explains a command, 'zooctl help TOPIC' one of these:")
+	var names []string
 	for _, t := range topics {
-		p.item(t.name, commandColumn, t.title)
+		names = append(names, t.name)
 	}
+	p.prose("\n'zooctl help COMMAND' explains a command, and 'zooctl help TOPIC' one of these:")
+	p.hanging("  ", strings.Join(names, ", "))
 }
 
 func (p *helpPage) contexts(a *cli.App, _ *cobra.Command) {
-	p.prose("A context is a named way to connect. Contexts are in " + a.Dirs().ContextFile() + `.
-'zooctl context add' writes them, and so can you. Servers are the only field that a
-context must have; flags and variables overrule the others. Secrets are never in the file.
+	p.prose("A context stores the servers and settings of an ensemble under a name. 'zooctl context add' writes it to " +
+		a.Dirs().ContextFile() + `, which you can also edit. Only servers is required, and flags and variables
+override the other fields. The file never holds a secret.
 `)
 	for line := range strings.Lines(config.Example) {
 		field, comment, ok := strings.Cut(line, "# ")

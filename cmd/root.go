@@ -19,10 +19,7 @@ func newRoot(a *cli.App) *cobra.Command {
 	root := &cobra.Command{
 		Use:   "zooctl",
 		Short: "Work with Apache ZooKeeper",
-		Long: `Zooctl works with znodes, takes locks for scripts, and runs ensembles on this
-machine. Every command works on the ensemble that --servers, --cluster or
---context names, or else ZOOCTL_SERVERS, ZOOCTL_CLUSTER or ZOOCTL_CONTEXT, or
-else the context or local cluster chosen last, or else 127.0.0.1:2181.`,
+		Long:  "Read and change znodes, coordinate jobs across machines, and run ensembles for tests.",
 		Example: `  zooctl demo
   zooctl -z zk1:2181,zk2:2181/app ls /`,
 		SilenceErrors:     true, // App.Run reports
@@ -64,7 +61,7 @@ else the context or local cluster chosen last, or else 127.0.0.1:2181.`,
 	help := newHelp(a)
 	root.AddCommand(help)
 	root.SetHelpCommand(help)
-	version := root.Flags().Bool("version", false, "as 'zooctl version'")
+	version := root.Flags().Bool("version", false, "show the version")
 	root.Args, root.RunE = cli.CommandGroup(root).Args, func(cmd *cobra.Command, _ []string) error {
 		if *version {
 			return newVersion(a).RunE(cmd, nil)
@@ -87,6 +84,18 @@ func Tree() *cobra.Command {
 
 // Synopsis returns the usage line of a command of Tree.
 func Synopsis(cmd *cobra.Command) string { return synopsis(cmd) }
+
+// Topics returns the pages of help that explain no command, by name.
+func Topics() map[string]string {
+	a := cli.New(nil, nil, nil, func(name string) string { return map[string]string{"HOME": "~"}[name] }, newRoot)
+	root, pages := newRoot(&a), map[string]string{}
+	for _, t := range topics {
+		p := helpPage{width: usualHelpWidth}
+		p.topic(t, &a, root)
+		pages[t.name] = p.String()
+	}
+	return pages
+}
 
 // ExitCodes returns a line for each exit code of a command of Tree; for the root command, all exit codes.
 func ExitCodes(cmd *cobra.Command) string {

@@ -36,7 +36,7 @@ func runLine(t *testing.T, env map[string]string, words ...string) (int, string)
 // placeholders are the words of usage lines and of the help of flags that promise a kind.
 var placeholders = map[string][]spec.Kind{
 	"PATH": {spec.Znode, spec.Pattern},
-	"F":    {spec.File}, "FILE": {spec.File, spec.Source}, "DIR": {spec.File}, "SIDE": {spec.Source},
+	"F":    {spec.File}, "FILE": {spec.File, spec.Source}, "DIR": {spec.File}, "LOCATION": {spec.Source},
 	"FROM": {spec.Location}, "TO": {spec.Location}, "A": {spec.Location}, "B": {spec.Location},
 }
 

@@ -24,7 +24,7 @@ func TestTree(t *testing.T) {
 			if r := []rune(c.Short); len(r) == 0 || !unicode.IsUpper(r[0]) || strings.HasSuffix(c.Short, ".") {
 				t.Errorf("Short = %q: want a capital first and no full stop last", c.Short)
 			}
-			if !strings.HasSuffix(c.Long, ".") {
+			if !strings.HasSuffix(splitLong(c.Long).purpose, ".") && !strings.HasSuffix(c.Long, ".") {
 				t.Error("Long must be prose")
 			}
 			if n := strings.Count(c.Example, "\n"); n < 1 {

@@ -23,8 +23,7 @@ func newVersion(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "version",
 		Short: "Show the version of zooctl",
-		Long: `Version shows which zooctl this is, from what source and with which Go it was
-built.`,
+		Long:  `Show the version of zooctl, its source commit, and the Go that built it.`,
 		Example: `  zooctl version
   zooctl version -o json`,
 		GroupID:     cli.GroupMore,

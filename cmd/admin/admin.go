@@ -46,14 +46,14 @@ func newAdmin(a *cli.App) *cobra.Command {
 	var p sources
 	cmd := &cobra.Command{
 		Use:   "admin WORD",
-		Short: "Ask servers a four-letter word or a command of the AdminServer",
-		Long: `Admin sends a four-letter word to each server and prints what it answers, below its address if
-there are several. With --admin-port, a command that is no such word goes to the AdminServers.
-Completion knows both.
+		Short: "Send a four-letter word or an AdminServer command",
+		Long: `Send a four-letter word to each server, and print the answers.
 
-Apache ZooKeeper answers srvr, and the words that 4lw.commands.whitelist names.`,
+Apache ZooKeeper answers srvr, and the words in 4lw.commands.whitelist. With --admin-port, other
+commands go to the AdminServers, which local clusters do not run. Tab completes both kinds.`,
 		Example: `  zooctl admin srvr
-  zooctl admin voting_view --admin-port 8080 -o json`,
+  zooctl admin mntr -o json
+  zooctl -z zk1,zk2,zk3 admin voting_view --admin-port 8080`,
 		GroupID:     cli.GroupHealth,
 		Annotations: spec.Reads(spec.Word),
 		ValidArgsFunction: func(_ *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {

@@ -29,21 +29,16 @@ func newBench(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "bench [PATH]",
 		Short: "Put load on an ensemble and measure its latency",
-		Long: `Bench sends requests for a while and prints how many were answered and how long they
-took. It refuses protected contexts. It works below PATH, or / without one, on ephemeral
-znodes of its own: they are removed at the end, after Ctrl-C too, and the servers remove them
-if bench is killed.
+		Long: `Measure the throughput and latency of an ensemble under load.
 
---mix says which requests are sent, and how often each: get, set, exists, ls of all znodes, and
-create, which creates and deletes in turn. Without --rate each connection sends the next
-request when the last one is answered, so a server that stops for a second delays only a
-few requests. With --rate requests have planned times, and one that is sent late because
-earlier ones took long counts from its planned time, as for clients that do not wait for each
-other. Requests still unsent at the end count with the time that they have waited.
+The load uses ephemeral znodes below PATH or /, so nothing stays behind. Protected contexts are
+refused.
 
---compare shows the change since an earlier run, whose output was saved with -o json.`,
-		Example: `  zooctl bench --mix get=90,set=10 --rate 2000 --duration 30s -o json > before.json
-  zooctl bench --mix get=90,set=10 --rate 2000 --duration 30s --compare before.json`,
+Without --rate, a connection waits for each answer, so a server that stalls delays only a few
+requests. With --rate, latency counts from the planned time of each request, as for independent
+clients. That includes requests that are still unsent at the end.`,
+		Example: `  zooctl bench --mix get=90,set=10 --rate 500 --duration 2s -o json > old.json
+  zooctl bench --mix get=90,set=10 --rate 500 --duration 2s --compare old.json`,
 		GroupID:     cli.GroupHealth,
 		Annotations: spec.Writes(spec.Znode.Optional(), spec.NeverProtected),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -71,16 +66,16 @@ other. Requests still unsent at the end count with the time that they have waite
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar(&flags.mix, "mix", "get=90,set=10", "send `REQUEST=WEIGHT,...` of get, set, exists, ls and create")
-	f.StringVar(&flags.sizes, "size", "100", "values of `BYTES,...`, each size as often as the others")
+	f.StringVar(&flags.mix, "mix", "get=90,set=10", "`REQUEST=WEIGHT,...`: the mix of get, set, exists, ls and create; create also deletes")
+	f.StringVar(&flags.sizes, "size", "100", "`BYTES,...`: the sizes of values, used equally often")
 	f.IntVar(&flags.plan.Znodes, "znodes", 1000, "spread the requests over `N` znodes")
 	f.IntVar(&flags.plan.Connections, "connections", 10, "open `N` sessions")
-	f.IntVar(&flags.plan.InFlight, "in-flight", 1, "each connection has up to `N` requests under way")
-	f.Float64Var(&flags.plan.Rate, "rate", 0, "plan `N` requests per second, in all; without it, as many as are answered")
+	f.IntVar(&flags.plan.InFlight, "in-flight", 1, "allow `N` open requests per connection")
+	f.Float64Var(&flags.plan.Rate, "rate", 0, "send `N` requests per second in total; by default as many as possible")
 	flags.plan.Duration = 10 * time.Second
 	f.Var((*cli.Duration)(&flags.plan.Duration), "duration", "send requests for `TIME`")
-	spec.FileVar(f, &flags.compare, "compare", "", "show the change since the run whose JSON is in `FILE`")
-	f.BoolVar(&flags.histogram, "histogram", false, "show how many requests took how long")
+	spec.FileVar(f, &flags.compare, "compare", "", "compare with the run whose -o json is in `FILE`")
+	f.BoolVar(&flags.histogram, "histogram", false, "show the distribution of latencies")
 	return cmd
 }
 

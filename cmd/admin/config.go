@@ -40,9 +40,9 @@ func newConfig(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "config",
 		Short: "Show the servers that the ensemble consists of",
-		Long: `Config shows the members of the ensemble as its servers know them: the id of each, whether it
-votes, its address with the quorum and election ports, and its address for
-clients. The configuration of one server, such as its tickTime, is in 'admin conf'.`,
+		Long: `Show the members of the ensemble: their ids, roles and addresses.
+
+For the settings of a server, such as tickTime, use 'admin conf'.`,
 		Example: `  zooctl config
   zooctl config -o json`,
 		GroupID:     cli.GroupHealth,

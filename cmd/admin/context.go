@@ -13,11 +13,12 @@ func newContext(a *cli.App) *cobra.Command {
 	return cli.CommandGroup(&cobra.Command{
 		Use:   "context",
 		Short: "Name ensembles and how to connect to them",
-		Long: `A context is an ensemble with a name, together with the flags that it takes to connect
-to it. --context NAME uses it for one command, 'context use NAME' for all that name no
-ensemble, in scripts, too. 'zooctl help contexts' shows the file that they are in.`,
-		Example: `  zooctl context add prod -z zk1,zk2,zk3/app --tls-ca ca.pem --auth digest:@~/.zk
-  zooctl --context prod ls /`,
+		Long: `Store the servers and credentials of an ensemble under a name.
+
+--context NAME uses a context for one command. 'context use NAME' makes it the default, in scripts
+too.`,
+		Example: `  zooctl context add prod -z zk1,zk2,zk3/app --auth digest:@~/.zk
+  zooctl context use prod`,
 		GroupID: cli.GroupMore,
 	}, newContextAdd(a), newContextLs(a), newContextShow(a), newContextUse(a), newContextRm(a), newContextCheck(a))
 }

@@ -27,16 +27,16 @@ func newContextAdd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "add NAME --servers SERVERS [--from FILE…] [FLAG…]",
 		Short: "Store how to connect to an ensemble",
-		Long: `Add stores the flags of this line that say how to connect, under a name. A context
-holds no secret, only where it is: --auth digest:@FILE or digest:env:VAR. With
---read-only, commands that write are refused; with --protected, they ask first.
+		Long: `Store the connection flags of this command line under a name.
 
---from takes the settings from the files of a Java client: properties of ZooKeeper or
-Kafka, JAAS, JVM flags, java.env. Flags overrule them, and zookeeper.connect can stand
-for --servers. Passwords in these files are copied to files that only you can read,
-and are removed with the context. A security setting is honoured or refused.`,
+A context holds no secret, only its place, such as digest:@FILE. With --read-only it refuses
+commands that write.
+
+--from reads the files of a Java client: ZooKeeper or Kafka properties, JAAS, JVM flags and
+java.env. Flags override them, and zookeeper.connect can replace --servers. Passwords are copied to
+files that only you can read. A security setting is either honoured or refused, never ignored.`,
 		Example: `  zooctl context add dev -z localhost:2181
-  zooctl context add prod -z zk1,zk2,zk3/app --tls-ca ca.pem --auth digest:@/etc/zk.secret --protected
+  zooctl context add prod -z zk1,zk2,zk3/app --auth digest:@~/.zk --protected
   zooctl context add kafka --from server.properties jaas.conf`,
 		Annotations: spec.Local(spec.Word, spec.Exits(exit.BadData, exit.NotFound, exit.CannotCreate)),
 		Args: func(cmd *cobra.Command, args []string) error {
@@ -61,9 +61,9 @@ and are removed with the context. A security setting is honoured or refused.`,
 		},
 	}
 	o.from.flags = cmd.Flags()
-	cmd.Flags().Var(&o.from, "from", "take the settings from `FILE` of a Java client, and from the files that follow")
-	cmd.Flags().BoolVar(&o.protected, "protected", false, "commands that write ask first, or want --yes")
-	cmd.Flags().BoolVar(&o.replace, "replace", false, "replace the context if there is one of this name")
+	cmd.Flags().Var(&o.from, "from", "read the settings of a Java client from `FILE` and the files after it")
+	cmd.Flags().BoolVar(&o.protected, "protected", false, "make commands that write ask first, or need --yes")
+	cmd.Flags().BoolVar(&o.replace, "replace", false, "replace a context of the same name")
 	return cmd
 }
 

@@ -22,9 +22,10 @@ func newContextCheck(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "check [NAME…]",
 		Short: "Connect to the ensembles of contexts",
-		Long: `Check connects to the ensemble of each context, or of the one in use: with its TLS
-settings and identities, it opens a session, reads the top of the chroot and closes the
-session. It prints which server answered. The exit status is that of the worst failure.`,
+		Long: `Test that contexts work, by default the one in use.
+
+For each, zooctl connects with its TLS settings and identities, reads the top of the chroot, and
+prints which server answered. The exit status is that of the worst failure.`,
 		Example: `  zooctl context check
   zooctl context check dev prod`,
 		Annotations:       spec.Reads(spec.Word.ZeroOrMore(), spec.Exits(exit.BadData)),

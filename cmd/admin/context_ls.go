@@ -24,7 +24,7 @@ func newContextLs(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "ls",
 		Short: "List the contexts",
-		Long:  `Ls lists the contexts in alphabetical order, with a star at the one in use.`,
+		Long:  `List the stored contexts, with a star at the one in use.`,
 		Example: `  zooctl context ls
   zooctl context ls -o json`,
 		Annotations: spec.Local(spec.Exits(exit.BadData), spec.IfEmpty("no contexts; 'zooctl context add' stores one")),

@@ -16,10 +16,11 @@ func newContextRm(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "rm NAME",
 		Short: "Remove a context",
-		Long: `Rm removes a context from the configuration, with the passwords that
-'context add --from' has copied for it. The ensemble stays as it is.`,
-		Example: `  zooctl context rm staging
-  zooctl context rm staging && zooctl context ls`,
+		Long: `Remove a context, and the passwords that 'context add --from' copied for it.
+
+The ensemble is not touched.`,
+		Example: `  zooctl context rm stage
+  zooctl context rm dev && zooctl context ls`,
 		Annotations:       spec.Local(spec.Word, spec.Exits(exit.BadData, exit.NotFound, exit.CannotCreate)),
 		ValidArgsFunction: a.CompleteContexts,
 		RunE: func(cmd *cobra.Command, args []string) error {

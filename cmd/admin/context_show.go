@@ -46,7 +46,9 @@ func newContextShow(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "show [NAME]",
 		Short: "Show how a context connects",
-		Long:  `Show prints the fields of a context, or of the one in use. It prints where secrets are, not what they are.`,
+		Long: `Show the settings of a context, by default the one in use.
+
+It prints where secrets are, never the secrets.`,
 		Example: `  zooctl context show
   zooctl context show prod -o json`,
 		Annotations:       spec.Local(spec.Word.Optional(), spec.Exits(exit.BadData, exit.NotFound)),

@@ -17,9 +17,9 @@ func newContextUse(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "use NAME|-",
 		Short: "Make a context the one that later commands use",
-		Long: `Use chooses the ensemble for every later command that names none, in scripts, too. With
-"-" it chooses the context or local cluster that was in use before. NAME may be a local cluster, too.
-Shells that are open elsewhere keep their ensembles.`,
+		Long: `Choose the default ensemble for later commands, in scripts too.
+
+NAME is a context or a local cluster, and "-" is the previous one. Open shells keep their ensembles.`,
 		Example: `  zooctl context use prod
   zooctl context use -`,
 		Annotations:       spec.Local(spec.Word, spec.Exits(exit.BadData, exit.NotFound)),

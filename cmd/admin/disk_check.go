@@ -38,19 +38,26 @@ type diskReport struct {
 func newDiskCheck(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "check DIR",
-		Short: "Say whether a server would start, and what it would lose",
-		Long: `Check verifies the checksums of all snapshots and logs, looks for missing transactions, replays
-the logs as a starting server does, and compares the tree with the leader's digests and the epoch
-files with the last zxid. Each finding has a file, an offset, a remedy, and one of these severities:
-fatal, the server does not start; loss, it starts with a wrong or older tree; warning, it starts,
-but a file is damaged; info, a crash or normal operation leaves this.
-A remedy that loses nothing comes with a command for sh; run it while the server is stopped.
+		Short: "Check whether a server would start, and what it would lose",
+		Long: `Check whether a server would start from its data directory, and what it would lose.
 
-Given a zoo.cfg, check also judges by its folders, myid, snapshot.trust.empty, and the jute.maxbuffer
-of the java.env beside it. --maxbuffer stands for a jute.maxbuffer that is set elsewhere.
+zooctl verifies checksums, looks for missing transactions, replays the logs, and compares digests
+and epochs. It repairs and deletes nothing. Each finding has a file, an offset, a remedy and a
+severity:
 
-The exit status is 0 if nothing is worse than info, and 1 otherwise. With 0, check lists as spare
-the files that the three newest snapshots do not need. It repairs and deletes nothing.`,
+  fatal    the server does not start
+  loss     it starts with a wrong or older tree
+  warning  it starts, but a file is damaged
+  info     a crash or normal operation leaves this
+
+A remedy that loses nothing comes with a command; run it while the server is stopped. If all is
+well, files that the three newest snapshots do not need are listed as spare.
+
+Given a zoo.cfg, zooctl also uses its folders, myid, snapshot.trust.empty, and the jute.maxbuffer of
+the java.env beside it. If that is set elsewhere, give --maxbuffer.
+
+Exit codes:
+  1   a finding is worse than info`,
 		Example: `  zooctl disk check /var/lib/zookeeper
   zooctl disk check /data,/datalog -o json`,
 		Annotations: spec.Local(spec.File, spec.Exits(exit.No, exit.BadData, exit.NotFound, exit.NotNow)),

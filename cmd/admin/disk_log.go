@@ -35,25 +35,25 @@ func newDiskLog(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "log DIR [PATH]",
 		Short: "List the transactions in the logs",
-		Long: `Log prints a line for each change in the transaction logs of DIR: time, zxid, session, operation,
-path and details. With PATH it prints those of that znode and all below it. The changes of a multi
-share a zxid. A failed write or multi is one line without a path, since it has changed nothing.
--o wide and -o json add values and ACLs. PATH may be a pattern.
+		Long: `Find out which session changed what, and when, from a server's transaction logs.
 
-On a terminal, and with --fold, a recursive delete is one line with the number of its znodes. With
-PATH, stderr names each one, and the command that brings it back. It also says which time the logs
-cover, on a terminal and if the answer may lack older changes.
+Each change at or below PATH gets a line; -o wide and -o json add values and ACLs. The changes of a
+multi share a zxid, and a failed write has no path. The logs have no user or address, but the top
+byte of a session is the id of its first server.
 
---summary counts the changes instead: by pattern, such as /tables/*/log/*, and for the 10 busiest sessions.
+With PATH, stderr names each recursive delete and the command that reverts it. It also says which
+time the logs cover, on a terminal or if older changes may be missing.
+
+--summary counts by pattern, such as /tables/*/log/*, and for the 10 busiest sessions.
 ` + pathfold.Rules + `
 
-The logs have no user and no address; the top byte of a session is the id of its first server.
-Log names each place where transactions are damaged or missing, prints all others, and exits with 65.
+` + side.PointHelp + `
 
-` + side.PointHelp,
+Exit codes:
+  65  transactions are damaged or missing; each place is named, and the rest is printed`,
 		Example: `  zooctl disk log /var/lib/zookeeper /app/config
-  zooctl disk log zoo.cfg --session 0x100000a2f3c0001 --since 11:55 --until 12:05
-  zooctl disk log /var/lib/zookeeper --summary --since 11:00`,
+  zooctl disk log zoo.cfg --session 0x100000a2f3c0001 --since 11:55
+  zooctl disk log /var/lib/zookeeper --summary --since 1h`,
 		Annotations: spec.Local(spec.File, spec.Pattern.Optional(), spec.Exits(exit.BadData, exit.NotFound, exit.NotNow), spec.IfEmpty("no change in the logs")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			name, filter, err := flags.parse(a, cmd, args)
@@ -86,9 +86,9 @@ Log names each place where transactions are damaged or missing, prints all other
 			return damage.report(a, env, name)
 		},
 	}
-	cmd.Flags().StringVar(&flags.session, "session", "", "only the transactions of the session `ID`")
-	cmd.Flags().Var(&flags.since, "since", "only the transactions from `ZXID|TIME` on")
-	cmd.Flags().Var(&flags.until, "until", "only the transactions up to `ZXID|TIME`")
+	cmd.Flags().StringVar(&flags.session, "session", "", "`ID`: show only this session")
+	cmd.Flags().Var(&flags.since, "since", "`ZXID|TIME`: start here")
+	cmd.Flags().Var(&flags.until, "until", "`ZXID|TIME`: stop here")
 	cmd.Flags().BoolVar(&flags.fold, "fold", false, "show a recursive delete as one line; the default on a terminal")
 	cmd.Flags().BoolVar(&flags.summary, "summary", false, "count the changes by pattern and by session")
 	return cmd

@@ -18,19 +18,23 @@ func newHealth(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "health",
 		Short: "Judge an ensemble, with a line for each server",
-		Long: `Health asks all servers at once and has a quorum confirm a session on each. It prints a line
-for each server, and the verdict: healthy; degraded, if clients can work and something is
-wrong; down; or unknown, if it could not see all voting servers. The exit status is 0 for
-healthy and 1 otherwise. The answer comes within --connect-timeout, or twice that with
---discover.
+		Long: `Check whether an ensemble works, by hand or from a monitor.
 
---alone asks only whether the one named server serves and commits, as a probe or the check of one
-host does. -w waits until the verdict is healthy.
+zooctl asks all servers at once, and proves that each can reach a quorum. It answers within
+--connect-timeout, or twice that with --discover.
+
+  healthy   all is well
+  degraded  clients can work, but something is wrong
+  down      clients cannot work
+  unknown   zooctl could not see all voting servers
+
+-w waits for healthy. -o prometheus prints metrics. -o nagios acts as a plugin, and exits with 0 to
+3 in the order above; 3 also means a mistyped flag or wrong TLS settings.
 
 ` + sourcesHelp + `
 
--o prometheus prints metrics. -o nagios prints what plugins of Nagios do, and exits as they
-do: 0 healthy, 1 degraded, 2 down, 3 unknown, also for a mistyped flag or wrong TLS settings.`,
+Exit codes:
+  1   the verdict is not healthy`,
 		Example: `  zooctl health -z zk1,zk2,zk3
   zooctl health -z zk.example.com --discover
   zooctl health -z localhost --alone -w 2m
@@ -62,7 +66,7 @@ do: 0 healthy, 1 degraded, 2 down, 3 unknown, also for a mistyped flag or wrong 
 		},
 	}
 	p.flags(cmd.Flags())
-	cmd.Flags().BoolVar(&alone, "alone", false, "judge only the named server, whatever the other members do")
+	cmd.Flags().BoolVar(&alone, "alone", false, "check only that the one named server serves and commits, as a probe does")
 	spec.WaitFlag(cmd)
 	return cmd
 }

@@ -13,9 +13,11 @@ func newReconfigAdd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "add SERVER…",
 		Short: "Add servers to the ensemble, or change them",
-		Long: `Add makes servers members of the ensemble. A SERVER is written as in zoo.cfg:
-server.ID=HOST:PORT:ELECTION-PORT[:observer];CLIENT-PORT. One with the ID of a member replaces it. Start
-the new server first: it joins when it is added. Quote the semicolon in a shell.`,
+		Long: `Add servers to a running ensemble, or replace the members with the same ids.
+
+Start the new server first. Write SERVER as in zoo.cfg, in quotes because of the semicolon:
+
+  server.ID=HOST:PORT:ELECTION-PORT[:observer];CLIENT-PORT`,
 		Example: `  zooctl reconfig add 'server.4=zk4:2888:3888;2181'
   zooctl reconfig add 'server.5=zk5:2888:3888:observer;2181'`,
 		Annotations: spec.Writes(spec.Word.OneOrMore()),

@@ -15,8 +15,9 @@ func newReconfigRm(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "rm ID…",
 		Short: "Remove servers from the ensemble",
-		Long: `Rm removes the servers with these numbers from the ensemble; 'config' shows them. A server that
-was removed keeps running without a vote until it is stopped.`,
+		Long: `Remove servers from a running ensemble, by the ids that 'config' shows.
+
+A removed server keeps running without a vote until you stop it.`,
 		Example: `  zooctl config
   zooctl reconfig rm 4`,
 		Annotations: spec.Writes(spec.Word.OneOrMore()),

@@ -36,13 +36,13 @@ func newSessions(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "sessions [SESSION]",
 		Short: "Show which clients are connected where, and what they hold",
-		Long: `Sessions lists the session of each client, with the server that it is connected to and how many
-ephemeral znodes and watches it holds. A session without a client is on a server that was not
-asked, or has lost its connection and has not expired yet. With a SESSION it lists the paths that
-this session holds. They are absolute, without regard to a chroot.
+		Long: `List the clients of an ensemble, with their servers, ephemeral znodes and watches.
 
-It takes the four-letter words cons, dump and wchc, or the AdminServers with --admin-port. Where
-dump is not allowed, sessions finds the owners of ephemeral znodes by reading the tree.`,
+With SESSION it lists the paths that this session holds, ignoring any chroot. A session without a
+client is disconnected, or on a server that was not asked.
+
+This needs the four-letter words cons, dump and wchc, or --admin-port. Without dump, zooctl reads
+the tree to find the owners of ephemeral znodes.`,
 		Example: `  zooctl sessions
   zooctl sessions 0x100001f2b3c0001`,
 		GroupID:     cli.GroupHealth,

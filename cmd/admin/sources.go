@@ -17,22 +17,22 @@ type sources struct {
 }
 
 // sourcesHelp explains the flags.
-const sourcesHelp = `--discover also asks the members that the servers name. Servers allow few four-letter words
-unless 4lw.commands.whitelist names more. --admin-port and --metrics-port ask for the rest
-where their AdminServers and Prometheus do.`
+const sourcesHelp = `Servers answer few four-letter words unless 4lw.commands.whitelist allows more.
+--admin-port and --metrics-port get the missing
+numbers in other ways.`
 
 func (p *sources) flags(flags *pflag.FlagSet) {
 	p.adminFlag(flags)
 	p.discoverFlag(flags)
-	flags.Uint16Var(&p.metrics, "metrics-port", 0, "also ask for Prometheus' metrics at port `N` of each server; 7000 is its usual one")
+	flags.Uint16Var(&p.metrics, "metrics-port", 0, "also read Prometheus metrics at port `N`, usually 7000")
 }
 
 func (p *sources) adminFlag(flags *pflag.FlagSet) {
-	flags.Uint16Var(&p.admin, "admin-port", 0, "also ask the AdminServer at port `N` of each server; 8080 is its usual one")
+	flags.Uint16Var(&p.admin, "admin-port", 0, "also ask the AdminServers at port `N`, usually 8080")
 }
 
 func (p *sources) discoverFlag(flags *pflag.FlagSet) {
-	flags.BoolVar(&p.discover, "discover", false, "also ask the members that the servers' configuration names")
+	flags.BoolVar(&p.discover, "discover", false, "also ask the other members of the ensemble")
 }
 
 func (p *sources) config(cfg ops.Config) health.Config {

@@ -26,11 +26,11 @@ func newTop(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "top",
 		Short: "Watch the load of the servers and what their clients do",
-		Long: `Top shows, for each server, its requests per second, latency, outstanding requests,
-connections and watches, and how many transactions it is behind the newest one. Tab shows the
-clients: what they do, and the watches and ephemeral znodes that they hold. A server that takes
-more than a second, or than --connect-timeout if that is given, is shown as 'no answer' and does not
-delay the others. In a pipe top prints a line for each server and interval, with the time in front.
+		Long: `Watch the load of each server live: requests, latency, connections, watches and lag.
+
+Tab switches to the clients, with their requests, watches and ephemeral znodes. A server that takes
+more than a second, or a --connect-timeout that you give, shows "no answer" and delays no other. A
+pipe gets a line for each server and interval.
 
 ` + sourcesHelp,
 		Example: `  zooctl top
@@ -63,7 +63,7 @@ delay the others. In a pipe top prints a line for each server and interval, with
 			})
 		},
 	}
-	cmd.Flags().VarP(&interval, "interval", "", "`TIME` between two samples")
+	cmd.Flags().VarP(&interval, "interval", "", "`TIME`: the time between samples")
 	cmd.Flags().IntVarP(&count, "count", "n", 0, "print `N` samples as lines and exit")
 	p.flags(cmd.Flags())
 	return cmd

@@ -189,3 +189,12 @@ func HoldsSecret(line string) bool { return secretline.HoldsSecret(line) }
 func (a *App) IsProtected() bool {
 	return a.Answerable && !a.Yes && a.Line.Target != nil && a.Line.Target.Protected
 }
+
+// LateWritesHelp ends the help of commands that run a child under a lease.
+//
+// Deprecated: the topic "fencing" of help has this text.
+const LateWritesHelp = `
+
+No client can notice that its machine was paused while another client took over, recall a
+request that is on its way, or clean up in a container that ended with its guard. So the
+target must reject late writes: zooctl's own with --fenced, others by ZOOCTL_FENCE.`

@@ -17,21 +17,21 @@ import (
 // GlobalFlags binds the flags that every command takes. Only z, o and y are letters of global flags,
 // so that commands can use the letters of zkCli.sh.
 func (a *App) GlobalFlags(flags *pflag.FlagSet) {
-	flags.StringVarP(&a.Line.Ensemble.Servers, "servers", "z", "", "ensemble with these `SERVERS`: HOST:PORT,…[/chroot]")
-	flags.StringVar(&a.Line.Ensemble.Cluster, "cluster", "", "ensemble that is the local cluster `NAME`")
-	flags.StringVar(&a.Line.Ensemble.Context, "context", "", "ensemble that the context `NAME` of the configuration describes")
-	flags.StringArrayVar(&a.auth, "auth", a.auth, "identity, digest or sasl, as `SCHEME:@FILE`, SCHEME:env:VAR, or SCHEME to be asked for it; kerberos or kerberos:@KEYTAB; may be repeated")
-	flags.StringVar(&a.defaultACL, "default-acl", a.defaultACL, "`ACL` of new znodes and recipes that are given none, such as auth::cdrwa; parent copies that of the parent")
+	flags.StringVarP(&a.Line.Ensemble.Servers, "servers", "z", "", "`SERVERS`: connect to HOST:PORT,…[/chroot]")
+	flags.StringVar(&a.Line.Ensemble.Cluster, "cluster", "", "use the local cluster `NAME`")
+	flags.StringVar(&a.Line.Ensemble.Context, "context", "", "use the stored context `NAME`")
+	flags.StringArrayVar(&a.auth, "auth", a.auth, "`SCHEME:@FILE`: log in, as shown above; may be repeated")
+	flags.StringVar(&a.defaultACL, "default-acl", a.defaultACL, "`ACL`: the ACL of new znodes and recipes, such as auth::cdrwa; \"parent\" copies the parent's")
 	a.tls.flags(flags)
 	a.kerberos.flags(flags)
-	flags.Var(&a.maxBuffer, "maxbuffer", "the servers' jute.maxbuffer: the largest request that they take, as `BYTES` or 4m")
-	flags.StringVarP(&a.Output, "output", "o", a.Output, "output `FORMAT`: "+strings.Join(render.Formats(), ", "))
+	flags.Var(&a.maxBuffer, "maxbuffer", "`BYTES`: the servers' jute.maxbuffer, such as 4m")
+	flags.StringVarP(&a.Output, "output", "o", a.Output, "`FORMAT`: one of "+strings.Join(render.Formats(), ", "))
 	flags.BoolVarP(&a.Yes, "yes", "y", a.Yes, "answer every question with yes")
-	flags.Var(&a.connectTimeout, "connect-timeout", "longest `TIME` to wait for a connection; if given, also to servers that refuse it")
-	flags.Var(&a.sessionTimeout, "session-timeout", "`TIME` without contact after which the session expires")
-	flags.Var(&a.timeout, "timeout", "longest `TIME` for the ZooKeeper work of the command; never for a child, a watch or a shell")
+	flags.Var(&a.connectTimeout, "connect-timeout", "`TIME`: how long to wait for a connection; if you set it, servers that refuse are retried too")
+	flags.Var(&a.sessionTimeout, "session-timeout", "`TIME`: how long the session lasts without contact")
+	flags.Var(&a.timeout, "timeout", "`TIME`: limit the command's ZooKeeper work; does not apply to a job, a watch or a shell")
 	flags.BoolVar(&a.readOnly, "read-only", a.readOnly, "refuse commands that write")
-	flags.BoolVar(&a.fenced, "fenced", a.fenced, "write only as long as every lock that this runs under is held; exit with 79 once one is lost")
+	flags.BoolVar(&a.fenced, "fenced", a.fenced, "write only while the enclosing locks are held; exit with 79 once one is lost")
 	flags.BoolVar(&a.Quiet, "quiet", a.Quiet, "print errors only, for cron; a busy lock or a timeout shows only in the exit status")
 	flags.BoolVar(&a.trace, "trace", a.trace, "print each request on stderr")
 }
@@ -106,15 +106,15 @@ type tlsFlags struct {
 }
 
 func (f *tlsFlags) flags(flags *pflag.FlagSet) {
-	flags.BoolVar(&f.on, "tls", f.on, "use TLS; each of the following flags does so, too")
-	spec.FileVar(flags, &f.CA, "tls-ca", f.CA, "trust the certificates in `FILE`, which is PEM, PKCS12 or JKS, instead of the system's")
-	spec.FileVar(flags, &f.Cert, "tls-cert", f.Cert, "show servers the certificate in `FILE`, which also has its key")
-	spec.FileVar(flags, &f.Key, "tls-key", f.Key, "the key of --tls-cert is in the PEM file `FILE`")
-	flags.StringVar(&f.Password, "tls-password", f.Password, "password of these files as `@FILE` or env:VAR")
-	flags.StringVar(&f.CAPassword, "tls-ca-password", f.CAPassword, "password of --tls-ca, if it has another, as `@FILE` or env:VAR")
-	flags.StringVar(&f.Versions, "tls-versions", f.Versions, "allow only the TLS versions in `LIST`: TLSv1.2,TLSv1.3")
-	flags.StringVar(&f.Ciphers, "tls-ciphers", f.Ciphers, "allow only the cipher suites in `LIST`, by their IANA names")
-	flags.StringVar(&f.Name, "tls-name", f.Name, "expect `NAME` in the servers' certificates instead of the host name; '*' is any")
+	flags.BoolVar(&f.on, "tls", f.on, "use TLS")
+	spec.FileVar(flags, &f.CA, "tls-ca", f.CA, "trust the certificates in `FILE` instead of the system's")
+	spec.FileVar(flags, &f.Cert, "tls-cert", f.Cert, "`FILE`: the client certificate, with its key")
+	spec.FileVar(flags, &f.Key, "tls-key", f.Key, "`FILE`: the key, if it has a PEM file of its own")
+	flags.StringVar(&f.Password, "tls-password", f.Password, "`@FILE`: the password of the certificate files; or env:VAR")
+	flags.StringVar(&f.CAPassword, "tls-ca-password", f.CAPassword, "`@FILE`: the password of --tls-ca, if it differs; or env:VAR")
+	flags.StringVar(&f.Versions, "tls-versions", f.Versions, "`LIST`: the allowed versions, such as TLSv1.2,TLSv1.3")
+	flags.StringVar(&f.Ciphers, "tls-ciphers", f.Ciphers, "`LIST`: the allowed cipher suites, by IANA name")
+	flags.StringVar(&f.Name, "tls-name", f.Name, "`NAME`: the name to expect in server certificates instead of the host's; '*' accepts any")
 }
 
 // kerberosFlags are the flags about Kerberos.
@@ -124,10 +124,10 @@ type kerberosFlags struct {
 }
 
 func (f *kerberosFlags) flags(flags *pflag.FlagSet) {
-	flags.StringVar(&f.Principal, "kerberos-principal", f.Principal, "log in as `PRINCIPAL`, instead of that of the ticket cache or the first of the keytab")
-	flags.StringVar(&f.Service, "kerberos-service", f.Service, "the servers' service `NAME` instead of zookeeper, or their whole principal NAME/HOST@REALM")
-	flags.StringVar(&f.ServerRealm, "kerberos-server-realm", f.ServerRealm, "the servers' `REALM`, if it is not the client's")
-	flags.BoolVar(&f.canonicalize, "kerberos-canonicalize", f.canonicalize, "put the canonical name of a server's host into its principal; =false: the name as given")
+	flags.StringVar(&f.Principal, "kerberos-principal", f.Principal, "`PRINCIPAL`: who logs in; by default the ticket cache's principal, or the keytab's first")
+	flags.StringVar(&f.Service, "kerberos-service", f.Service, "`NAME`: the servers' service instead of zookeeper, or their whole NAME/HOST@REALM")
+	flags.StringVar(&f.ServerRealm, "kerberos-server-realm", f.ServerRealm, "`REALM`: the servers' realm, if it is not the client's")
+	flags.BoolVar(&f.canonicalize, "kerberos-canonicalize", f.canonicalize, "use canonical host names in the servers' principals; =false keeps them as given")
 	spec.FileVar(flags, &f.Krb5Conf, "kerberos-config", f.Krb5Conf, "read `FILE` instead of KRB5_CONFIG or /etc/krb5.conf")
 	spec.FileVar(flags, &f.Cache, "kerberos-cache", f.Cache, "use the ticket cache `FILE` instead of KRB5CCNAME or the user's")
 }

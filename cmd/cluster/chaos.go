@@ -33,7 +33,7 @@ type chaosFlag struct {
 }
 
 func (f *chaosFlag) addTo(cmd *cobra.Command) {
-	cmd.Flags().Var(f, "chaos", "kill, pause and cut off a minority of the servers while CMD runs; the same SEED repeats the schedule")
+	cmd.Flags().Var(f, "chaos", "keep killing, pausing and cutting off a minority of the servers; the same SEED repeats the schedule")
 	cmd.Flags().Lookup("chaos").NoOptDefVal = randomSeed
 }
 

@@ -17,13 +17,12 @@ func newCluster(a *cli.App) *cobra.Command {
 	return cli.CommandGroup(&cobra.Command{
 		Use:   "cluster",
 		Short: "Run ensembles on this machine",
-		Long: `Cluster runs ensembles for development and tests on this machine: of zooctl's
-own servers, which need nothing else, or of Apache ZooKeeper where it is
-installed. A command without a name means the cluster in use. If there is none,
-up, status, env and logs mean "dev"; down and the faults refuse.
+		Long: `Run ensembles on this machine for development and tests, and inject faults into them.
 
-Commands on SERVER… take servers by number or as
-` + localcluster.Selectors + `.`,
+The embedded servers need nothing but zooctl. Apache ZooKeeper works too, where it is installed.
+
+Commands act on the cluster in use, or on that of --cluster. If there is none, up, status, env and
+logs mean "dev", and down and the faults refuse. A SERVER is one of: ` + localcluster.Selectors + `.`,
 		Example: `  zooctl cluster up -n 3
   zooctl cluster kill leader`,
 		GroupID: cli.GroupCluster,

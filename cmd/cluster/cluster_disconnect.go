@@ -13,13 +13,13 @@ func newClusterDisconnect(a *cli.App) *cobra.Command {
 	cmd := newSessionCommand(a, &cobra.Command{
 		Use:   "disconnect SESSION|--path EPHEMERAL|--all",
 		Short: "End the connections of clients",
-		Long: `Disconnect ends the connection of a client with the ensemble in use, or of --cluster,
-like a network failure: the client sees a connection loss, reconnects to a server,
-and keeps its session. It needs the engine embedded.`,
+		Long: `Drop the connection of a client, to test how it handles a network failure.
+
+The client reconnects and keeps its session. This needs embedded servers.`,
 		Example: `  zooctl cluster disconnect --all
   zooctl cluster disconnect --path /members/web-1`,
 		Annotations: spec.LocalCluster(spec.Word.Optional()),
 	}, &all, (*localcluster.Cluster).Disconnect)
-	cmd.Flags().BoolVar(&all, "all", false, "every client")
+	cmd.Flags().BoolVar(&all, "all", false, "disconnect every client")
 	return cmd
 }

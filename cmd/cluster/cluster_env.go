@@ -25,9 +25,10 @@ func newClusterEnv(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "env [NAME]",
 		Short: "Print what a script needs to use an ensemble",
-		Long: `Env prints a line for a POSIX shell that sets ZOOCTL_SERVERS to the servers of an
-ensemble. '-o env' prints all variables of 'cluster run'. JSON has the servers as a
-list and as a connection string.`,
+		Long: `Point a script at a local cluster, with a line for sh that sets ZOOCTL_SERVERS.
+
+-o env prints all variables of 'cluster run'. JSON has the servers as a list and as a connection
+string.`,
 		Example: `  eval "$(zooctl cluster env)"
   zooctl cluster env -o json`,
 		Annotations:       spec.LocalCluster(spec.Word.Optional(), spec.Formats(render.FormatEnv)),

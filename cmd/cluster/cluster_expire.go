@@ -15,12 +15,12 @@ func newClusterExpire(a *cli.App) *cobra.Command {
 	return newSessionCommand(a, &cobra.Command{
 		Use:   "expire SESSION|--path EPHEMERAL",
 		Short: "Let the session of a client expire",
-		Long: `Expire ends a session of the ensemble in use, or of --cluster, as if its client had
-been silent for too long: its ephemeral znodes are deleted, and the client is told
-that the session has expired. 'stat' shows the session of an ephemeral znode as its
-ephemeralOwner. It needs the engine embedded.`,
+		Long: `Expire the session of a client, to test how it recovers.
+
+Its ephemeral znodes are deleted, as if it had been silent for too long. 'sessions' lists the
+sessions. This needs embedded servers.`,
 		Example: `  zooctl cluster expire 0x100001f2b3c0001
-  zooctl cluster expire --path /locks/report/lock-0000000007`,
+  zooctl cluster expire --path /members/web-1`,
 		Annotations: spec.LocalCluster(spec.Word.Optional()),
 	}, new(false), (*localcluster.Cluster).Expire)
 }
@@ -57,6 +57,6 @@ func newSessionCommand(a *cli.App, cmd *cobra.Command, all *bool, act func(c *lo
 			return err
 		})
 	}
-	spec.ZnodeVar(cmd.Flags(), &path, "path", "", "the session that has made the ephemeral znode `PATH`")
+	spec.ZnodeVar(cmd.Flags(), &path, "path", "", "choose the session that owns the ephemeral znode `PATH`")
 	return cmd
 }

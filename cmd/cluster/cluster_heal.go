@@ -14,10 +14,10 @@ func newClusterHeal(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "heal [NAME]",
 		Short: "End every fault of an ensemble",
-		Long: `Heal makes every link between the servers of an ensemble work again and lets
-paused servers continue. Stopped servers stay down. It returns when a write has
-been committed and read on all running servers or, if they have no quorum, when
-they answer.`,
+		Long: `Repair all links of a local cluster, and resume its paused servers.
+
+Stopped servers stay down. It returns when all running servers have a new write or, without a
+quorum, when they answer.`,
 		Example: `  zooctl cluster heal
   zooctl cluster heal dev -o json`,
 		Annotations:       spec.LocalCluster(spec.Word.Optional()),

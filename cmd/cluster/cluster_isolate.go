@@ -15,14 +15,11 @@ func newClusterIsolate(a *cli.App) *cobra.Command {
 	cmd := newNodeCommand(a, &cobra.Command{
 		Use:   "isolate SERVER…",
 		Short: "Cut servers off from all others",
-		Long: `Isolate cuts each of the given servers of the ensemble in use, or of --cluster, off
-from all others: nothing arrives on either side, though no connection breaks.
-Clients still reach an isolated server, which stops serving as soon as it has
-missed its leader or its quorum. With --one-way only the messages that it sends
-are dropped.
+		Long: `Cut servers off from all others, as a network partition would.
 
-It returns when the cut holds. Cuts add up, and outlast a restart of a server,
-until 'cluster heal'. The servers of Apache ZooKeeper cannot be cut off yet.`,
+Messages are dropped, but no connection breaks. Clients still reach an isolated server, which stops
+serving once it misses its leader or quorum. Cuts add up and outlast restarts, until 'cluster heal'.
+This needs embedded servers.`,
 		Example: `  zooctl cluster isolate leader
   zooctl cluster isolate 3 --one-way`,
 		Annotations: spec.LocalCluster(spec.Word.OneOrMore()),

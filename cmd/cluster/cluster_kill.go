@@ -12,8 +12,9 @@ func newClusterKill(a *cli.App) *cobra.Command {
 	return newNodeCommand(a, &cobra.Command{
 		Use:   "kill SERVER…",
 		Short: "Kill servers with SIGKILL",
-		Long: `Kill ends servers of the ensemble in use, or of --cluster, as a power cut would:
-with SIGKILL, without a clean shutdown. Their data stays as it is on disk.`,
+		Long: `Crash servers with SIGKILL.
+
+Their data stays as it is on disk, and 'cluster start' brings them back.`,
 		Example: `  zooctl cluster kill leader
   zooctl cluster kill majority`,
 		Annotations: spec.LocalCluster(spec.Word.OneOrMore()),

@@ -15,13 +15,12 @@ func newClusterLatency(a *cli.App) *cobra.Command {
 	cmd := newNodeCommand(a, &cobra.Command{
 		Use:   "latency TIME [SERVER…]",
 		Short: "Slow the links between servers down",
-		Long: `Latency delays what servers of the ensemble in use, or of --cluster, and the others
-send to each other by TIME, in each direction; without a server, all links. Clients
-still reach every server as fast. Followers start an election after half a second
-without their leader.
+		Long: `Delay the messages between servers by TIME in each direction, as between distant
+sites.
 
-It lasts until 'cluster heal', or until the TIME is 0. The links of Apache ZooKeeper
-cannot be slowed down.`,
+Without SERVER it delays all links. Clients are not delayed. Followers start an election after half
+a second without their leader. The delay lasts until 'cluster heal', or a TIME of 0. This needs
+embedded servers.`,
 		Example: `  zooctl cluster latency 30ms
   zooctl cluster latency 100ms 3`,
 		Annotations: spec.LocalCluster(spec.Word, spec.Word.ZeroOrMore()),

@@ -18,8 +18,7 @@ func newClusterLogs(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "logs [-f] [SERVER…]",
 		Short: "Print the logs of servers",
-		Long: `Logs prints what servers of the ensemble in use, or of --cluster, have logged, all
-or the given ones, after the number of each. The servers may be down.`,
+		Long:  `Print the logs of a local cluster's servers, even if they are down.`,
 		Example: `  zooctl cluster logs 2
   zooctl cluster logs -f`,
 		Annotations:       spec.LocalCluster(spec.Word.ZeroOrMore()),
@@ -40,7 +39,7 @@ or the given ones, after the number of each. The servers may be down.`,
 			}})
 		},
 	}
-	cmd.Flags().BoolVarP(&follow, "follow", "f", false, "continue with new lines until Ctrl-C")
+	cmd.Flags().BoolVarP(&follow, "follow", "f", false, "keep printing new lines")
 	return cmd
 }
 

@@ -17,9 +17,10 @@ func newClusterLs(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "ls",
 		Short: "List your ensembles on this machine",
-		Long: `Ls lists the ensembles that 'cluster up' has made, running or not, with a star
-at the one in use. The state is up, down, broken, or no-quorum if it runs but no
-server serves. The time of its creation shows which ones cancelled jobs have left.`,
+		Long: `List your local clusters, with a star at the one in use.
+
+A cluster is up, down, broken, or no-quorum if it runs but no server serves. The creation time helps
+to spot clusters that cancelled jobs left behind.`,
 		Example: `  zooctl cluster ls
   zooctl cluster ls -o json`,
 		Annotations: spec.LocalCluster(spec.IfEmpty("no local clusters; 'zooctl cluster up' starts one")),

@@ -16,15 +16,12 @@ func newClusterPartition(a *cli.App) *cobra.Command {
 	cmd := newNodeCommand(a, &cobra.Command{
 		Use:   "partition SERVER[,SERVER]… …",
 		Short: "Cut the links between groups of servers",
-		Long: `Partition cuts the links between groups of servers of the ensemble in use, or of
---cluster. Each argument is a group: servers with commas between them. The remaining
-servers form one more group. Nothing arrives on the other side of a cut, though
-no connection breaks; clients still reach every server. With --one-way only what
-a group sends to those after it is lost.
+		Long: `Split a local cluster into groups of servers that cannot reach each other.
 
-It returns when the cut holds. Cuts add up, and outlast a restart of a server,
-until 'cluster heal'. The servers of Apache ZooKeeper cannot be cut off yet.`,
-		Example: `  zooctl cluster partition 1,2 3,4,5
+Each argument is a group, and the remaining servers form one more. Messages are dropped, but no
+connection breaks, and clients still reach every server. Cuts add up and outlast restarts, until
+'cluster heal'. This needs embedded servers.`,
+		Example: `  zooctl cluster partition 1,2 3
   zooctl cluster partition leader --one-way`,
 		Annotations: spec.LocalCluster(spec.Word.OneOrMore()),
 	}, func(c *localcluster.Cluster, ctx context.Context, args []string) (localcluster.Status, error) {

@@ -12,10 +12,10 @@ func newClusterPause(a *cli.App) *cobra.Command {
 	return newNodeCommand(a, &cobra.Command{
 		Use:   "pause SERVER…",
 		Short: "Pause servers with SIGSTOP",
-		Long: `Pause stops servers of the ensemble in use, or of --cluster, where they are, with
-SIGSTOP: their connections stay open and nothing is answered, as with a machine
-that hangs. It returns when they are stopped. 'cluster resume' and 'cluster
-heal' let them continue; a paused server can also be stopped and killed.`,
+		Long: `Freeze servers with SIGSTOP, like a machine that hangs.
+
+Their connections stay open, and nothing is answered until 'cluster resume' or 'cluster heal'. A
+paused server can still be stopped or killed.`,
 		Example: `  zooctl cluster pause leader
   zooctl cluster pause 2 3`,
 		Annotations: spec.LocalCluster(spec.Word.OneOrMore()),

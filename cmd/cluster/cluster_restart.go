@@ -12,9 +12,9 @@ func newClusterRestart(a *cli.App) *cobra.Command {
 	return newNodeCommand(a, &cobra.Command{
 		Use:   "restart SERVER…",
 		Short: "Restart servers one after the other",
-		Long: `Restart stops servers of the ensemble in use, or of --cluster, with SIGTERM and
-starts them again with their data, one after the other: each when the one before
-serves again. So an ensemble keeps its quorum.`,
+		Long: `Restart servers one at a time, so that the ensemble keeps its quorum.
+
+Each gets SIGTERM once the previous one serves again, and keeps its data.`,
 		Example: `  zooctl cluster restart leader
   zooctl cluster restart all`,
 		Annotations: spec.LocalCluster(spec.Word.OneOrMore()),

@@ -12,9 +12,9 @@ func newClusterResume(a *cli.App) *cobra.Command {
 	return newNodeCommand(a, &cobra.Command{
 		Use:   "resume SERVER…",
 		Short: "Let paused servers continue",
-		Long: `Resume continues paused servers of the ensemble in use, or of --cluster, with
-SIGCONT. It returns when a write has been committed and read on all reachable
-servers or, if they have no quorum, when they answer.`,
+		Long: `Let paused servers continue.
+
+It returns when all reachable servers have a new write or, without a quorum, when they answer.`,
 		Example: `  zooctl cluster resume all
   zooctl cluster resume 2`,
 		Annotations: spec.LocalCluster(spec.Word.OneOrMore()),

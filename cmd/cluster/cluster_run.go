@@ -29,23 +29,18 @@ func newClusterRun(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "run [-n N] [--chaos[=SEED]] -- CMD [ARG…]",
 		Short: "Run a command on an ensemble of its own",
-		Long: `Run starts an ensemble, runs CMD with its servers in the environment, and removes
-the ensemble when CMD has ended, however that ends. It exits as CMD does. If CMD
-fails, the logs of the servers are kept in a folder that is named on stderr.
+		Long: `Run a test suite or another command on a fresh ensemble, and remove the ensemble
+afterwards.
 
-CMD finds the servers as host:port,host:port in ZOOCTL_SERVERS, and in variables that
-other programs read: ` + strings.Join(connectVariables, ", ") + `.
---ports is for a suite that has its addresses written in it.
-With --tls, ZOOCTL_TLS_SERVERS, ZOOCTL_TLS_CA and ZOOCTL_TLS_CERT are set, too; the last
-names a file with a certificate and its key. zooctl in CMD then needs
--z $ZOOCTL_TLS_SERVERS, or --tls=false.
-In CMD, 'zooctl cluster kill leader' and the like work on this ensemble.
+The exit status is that of CMD. If CMD fails, stderr says where the server logs are kept. Within
+CMD, 'zooctl cluster kill leader' and the other faults act on this ensemble.
 
---chaos kills, pauses and cuts off a minority of the servers, again and again, while CMD
-runs. If CMD fails, stderr shows the faults and elections with their times, and the line
-that repeats the schedule. Apache's servers are only killed and paused.
+CMD finds the servers in ZOOCTL_SERVERS, ` + strings.Join(connectVariables, ", ") + `. --tls adds
+ZOOCTL_TLS_SERVERS, ZOOCTL_TLS_CA and ZOOCTL_TLS_CERT, a certificate with its key. zooctl in CMD
+then needs -z $ZOOCTL_TLS_SERVERS, or --tls=false.
 
-` + sideflags.SeedHelp,
+If CMD fails under --chaos, stderr shows the faults and elections, and the line that repeats them.
+Apache's servers are only killed and paused.`,
 		Example: `  zooctl cluster run -- pytest
   zooctl cluster run --ports 2181 -- mvn test
   zooctl cluster run -n 3 --tick 10ms -- go test ./...
@@ -77,7 +72,7 @@ that repeats the schedule. Apache's servers are only killed and paused.
 			return runOn(cmd, a, wanted, &faults, argv)
 		},
 	}
-	cmd.Flags().IntVarP(&wanted.Size, "size", "n", wanted.Size, "`N` servers")
+	cmd.Flags().IntVarP(&wanted.Size, "size", "n", wanted.Size, "start `N` servers")
 	specFlags(a, cmd, &wanted)
 	faults.addTo(cmd)
 	return cmd

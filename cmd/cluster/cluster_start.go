@@ -12,9 +12,9 @@ func newClusterStart(a *cli.App) *cobra.Command {
 	return newNodeCommand(a, &cobra.Command{
 		Use:   "start SERVER…",
 		Short: "Start servers that are down",
-		Long: `Start starts servers of the ensemble in use, or of --cluster, that were stopped or
-killed, with their data. It returns when a write has been committed and read on
-all running servers or, if they have no quorum, when they have started.`,
+		Long: `Start stopped or killed servers again, with their data.
+
+It returns when all running servers have a new write or, without a quorum, when they have started.`,
 		Example: `  zooctl cluster start 2
   zooctl cluster start all`,
 		Annotations: spec.LocalCluster(spec.Word.OneOrMore()),

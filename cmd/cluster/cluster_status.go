@@ -14,9 +14,10 @@ func newClusterStatus(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "status [NAME]",
 		Short: "Show the servers of an ensemble",
-		Long: `Status shows what each server of an ensemble is: leader, follower, standalone,
-waiting for a quorum, paused, stopped, killed, or dead if it ended by itself; and
-which of its links are cut.`,
+		Long: `Show the state of each server of a local cluster, and the links that are cut.
+
+A server is leader, follower, standalone, waiting for a quorum, paused, stopped, killed, or dead if
+it ended by itself.`,
 		Example: `  zooctl cluster status
   zooctl cluster status dev -o json`,
 		Annotations:       spec.LocalCluster(spec.Word.Optional()),

@@ -12,8 +12,9 @@ func newClusterStop(a *cli.App) *cobra.Command {
 	return newNodeCommand(a, &cobra.Command{
 		Use:   "stop SERVER…",
 		Short: "Stop servers",
-		Long: `Stop asks servers of the ensemble in use, or of --cluster, to end (SIGTERM) and
-returns when they have. Their data stays.`,
+		Long: `Shut servers down cleanly with SIGTERM, and wait until they have ended.
+
+Their data stays, and 'cluster start' brings them back.`,
 		Example: `  zooctl cluster stop followers
   zooctl cluster stop all`,
 		Annotations: spec.LocalCluster(spec.Word.OneOrMore()),

@@ -14,8 +14,7 @@ func newClusterUse(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "use NAME",
 		Short: "Make an ensemble the one that later commands use",
-		Long: `Use makes an ensemble of this machine the default for commands that name no
-ensemble, until another is chosen or it is brought down.`,
+		Long:  `Make a local cluster the default for later commands.`,
 		Example: `  zooctl cluster use dev
   zooctl cluster use test && zooctl ls /`,
 		Annotations:       spec.LocalCluster(spec.Word),

@@ -21,19 +21,18 @@ func newServer(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "server --config FILE",
 		Short: "Run one server as a zoo.cfg describes it",
-		Long: `Server runs one ZooKeeper server in the foreground, as 'zkServer.sh
-start-foreground' does, from the zoo.cfg that Apache ZooKeeper would take. It prints
-its client address once it listens, writes its log to stderr, and shuts down
-cleanly on an interrupt or SIGTERM.
+		Long: `Run one ZooKeeper server in the foreground from a zoo.cfg, in place of 'zkServer.sh
+start-foreground'.
 
-A key that has no effect here is named in a warning; a file that needs an
-unsupported feature is refused. Java's system properties come as -D, or in JVMFLAGS,
-SERVER_JVMFLAGS and KAFKA_OPTS. Data is kept in the folder zooctl of dataDir.
+It prints its client address once it listens, logs to stderr, and shuts down cleanly on SIGINT or
+SIGTERM. Its data is in the folder zooctl of dataDir.
 
-Where the file names no address, the server listens on 127.0.0.1 alone. The servers
-of an ensemble, server.N in the file, prove to each other that they know a secret:
-the content of the file that the key zooctl.secretFile names. Without it they must
-all be on the loopback address and belong to one user.`,
+It warns about keys that have no effect, and refuses unsupported features. Java's system properties
+come from -D, JVMFLAGS, SERVER_JVMFLAGS and KAFKA_OPTS.
+
+It listens on 127.0.0.1 unless the file names an address. The servers of an ensemble authenticate
+each other with the secret in zooctl.secretFile. Without that key they must all be on loopback and
+belong to one user.`,
 		Example: `  zooctl server --config zoo.cfg
   zooctl server --config zoo.cfg --myid 2 -D zookeeper.extendedTypesEnabled=true`,
 		GroupID:     cli.GroupCluster,
@@ -66,8 +65,8 @@ all be on the loopback address and belong to one user.`,
 		},
 	}
 	cmd.AddCommand(newServerShim(a), newServerStatus(a))
-	spec.FileVar(cmd.Flags(), &o.Config, "config", "", "the configuration in `FILE`")
-	cmd.Flags().IntVar(&o.ID, "myid", 0, "this is server `N`, whatever the file myid in dataDir says")
+	spec.FileVar(cmd.Flags(), &o.Config, "config", "", "read the configuration from `FILE`")
+	cmd.Flags().IntVar(&o.ID, "myid", 0, "be server `N`, whatever dataDir's myid says")
 	cmd.Flags().StringArrayVarP(&o.Properties, "define", "D", nil, "set the system property `KEY=VALUE`")
 	return cmd
 }

@@ -18,15 +18,16 @@ import (
 func newServerShim(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "shim DIR",
-		Short: "Write a folder that passes for a distribution of Apache ZooKeeper",
-		Long: `Shim writes scripts into DIR for programs that start Apache ZooKeeper from its
-distribution, test harnesses above all: bin/zkServer.sh, which knows start,
-start-foreground, stop, restart, status and version; and bin/java, which put first
-on PATH runs a server where ZooKeeper's classes are asked for, and the real java for
-everything else. bin/zookeeper-server-start.sh and -stop.sh start and stop a server
-as in Apache Kafka. bin/zkCli.sh, and bin/zookeeper-shell.sh as in Apache Kafka, take the
-flags and commands of those and print the same, without Java. All run this zooctl, or
-the one that the variable ZOOCTL names.`,
+		Short: "Write a stand-in for a distribution of Apache ZooKeeper",
+		Long: `Write a folder that passes for Apache ZooKeeper, for test harnesses that start a
+distribution.
+
+Its bin has these scripts, which need no Java. They run this zooctl, or $ZOOCTL.
+
+  zkServer.sh     start, start-foreground, stop, restart, status and version
+  zkCli.sh        the same flags, commands and output as Apache's
+  java            first on PATH, it replaces ZooKeeper's classes, and runs the real java for the rest
+  zookeeper-*.sh  Kafka's server-start, server-stop and shell`,
 		Example: `  zooctl server shim ~/zookeeper
   PATH=$HOME/zookeeper/bin:$PATH ZOOKEEPER_PATH=$HOME/zookeeper pytest
   ~/zookeeper/bin/zkCli.sh -server zk1:2181 ls /`,

@@ -20,9 +20,10 @@ func newServerStatus(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "status --config FILE",
 		Short: "Show the role of the server that a zoo.cfg describes",
-		Long: `Status asks the server that a zoo.cfg describes whether it leads, follows or
-stands alone, and answers in the words of 'zkServer.sh status'. It exits with 1 if
-the server cannot be reached or serves no clients.`,
+		Long: `Ask the server of a zoo.cfg for its role, in the words of 'zkServer.sh status'.
+
+Exit codes:
+  1   the server is unreachable, or serves no clients`,
 		Example: `  zooctl server status --config zoo.cfg
   zooctl server status --config zoo.cfg -o json`,
 		Annotations: spec.Local(spec.Exits(exit.No, exit.BadData, exit.NotFound)),
@@ -52,7 +53,7 @@ the server cannot be reached or serves no clients.`,
 			return a.Print(render.Text{Value: r, Text: fmt.Sprintf("Client port found: %d. Client address: %s. Client SSL: %t.\nMode: %s", r.Port, r.Host, r.Secure, r.Mode)})
 		},
 	}
-	spec.FileVar(cmd.Flags(), &o.Config, "config", "", "the configuration in `FILE`")
-	cmd.Flags().IntVar(&o.ID, "myid", 0, "it is server `N`, whatever the file myid in dataDir says")
+	spec.FileVar(cmd.Flags(), &o.Config, "config", "", "read the configuration from `FILE`")
+	cmd.Flags().IntVar(&o.ID, "myid", 0, "ask server `N`, whatever dataDir's myid says")
 	return cmd
 }

@@ -17,14 +17,14 @@ import (
 
 // specFlags adds the flags that describe a new ensemble, except for its size.
 func specFlags(a *cli.App, cmd *cobra.Command, wanted *localcluster.Spec) {
-	cmd.Flags().StringVar(&wanted.Engine, "engine", "", "`ENGINE`: embedded, or apache, which --dist implies (embedded for a new cluster)")
+	cmd.Flags().StringVar(&wanted.Engine, "engine", "", "`ENGINE`: embedded, the default, or apache")
 	spec.Choices(cmd.Flags(), "engine", "embedded", "apache")
-	spec.FileVar(cmd.Flags(), &wanted.Dist, "dist", "", "apache: the distribution in the folder `DIR`; else ZOOKEEPER_HOME, or where packages put it")
-	cmd.Flags().Var((*cli.Duration)(&wanted.Tick), "tick", "unit of timeouts: sessions may ask for 2 to 20 times this `TIME` (2s for a new cluster)")
-	cmd.Flags().BoolVar(&wanted.TLS, "tls", false, "embedded: add ports for clients with TLS, and make certificates for both sides")
-	cmd.Flags().Var(&secret{value: &wanted.Super, getenv: a.Shell.Getenv}, "super", "the superuser, as USER:PASSWORD in a file or variable: `@FILE|env:VAR`")
-	cmd.Flags().StringVar(&wanted.Listen, "listen", "", "open the client ports on the IP `ADDRESS`, for containers; 0.0.0.0 is every address (127.0.0.1 for a new cluster)")
-	cmd.Flags().Var((*portList)(&wanted.Ports), "ports", "client `PORTS`, one for each server: 2181,2182,2183")
+	spec.FileVar(cmd.Flags(), &wanted.Dist, "dist", "", "use the Apache distribution in `DIR`; implies --engine apache, which otherwise tries ZOOKEEPER_HOME and installed packages")
+	cmd.Flags().Var((*cli.Duration)(&wanted.Tick), "tick", "`TIME`: the servers' tickTime; sessions last 2 to 20 ticks (default 2s)")
+	cmd.Flags().BoolVar(&wanted.TLS, "tls", false, "add TLS ports, with certificates for servers and clients; embedded only")
+	cmd.Flags().Var(&secret{value: &wanted.Super, getenv: a.Shell.Getenv}, "super", "`@FILE|env:VAR`: where the superuser's USER:PASSWORD is")
+	cmd.Flags().StringVar(&wanted.Listen, "listen", "", "open the client ports, and no others, on the IP `ADDRESS`, such as 0.0.0.0 for containers")
+	cmd.Flags().Var((*portList)(&wanted.Ports), "ports", "`PORTS`: fixed client ports, one per server: 2181,2182,2183")
 	sideflags.AddSeed(cmd)
 }
 

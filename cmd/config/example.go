@@ -14,7 +14,7 @@ const Example = `contexts:
       - digest:@/etc/zk/operator    # a file that holds USER:PASSWORD
       - sasl:env:ZK_SASL            # a variable that holds USER:PASSWORD
     default_acl: auth::cdrwa        # of new znodes and recipes; parent copies that of the parent
-    tls: true                       # any field that begins with tls_ implies it
+    tls: true                       # implied by tls_…, except key and passwords
     tls_ca: /etc/zk/ca.pem          # certificates to trust; PEM, PKCS12 or JKS
     tls_cert: /etc/zk/client.pem    # certificate and key of the client
     tls_key: /etc/zk/client.key     # its key, if it is in a PEM file of its own

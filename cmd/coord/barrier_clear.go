@@ -12,10 +12,11 @@ func newBarrierClear(a *cli.App) *cobra.Command {
 	return gateCommand(a, &cobra.Command{
 		Use:   "clear PATH",
 		Short: "Open a barrier for all waiters",
-		Long: `Clear opens the barrier at PATH by deleting its znode. All processes that wait there continue. It
-succeeds if the barrier is open already.`,
+		Long: `Open a barrier, so that all processes that wait there continue.
+
+This deletes the barrier's znode. A barrier that is already open is no error.`,
 		Example: `  zooctl barrier clear /maintenance
-  zooctl barrier clear -o json /maintenance`,
+  zooctl barrier clear /maintenance && echo "the services may start"`,
 		Annotations: spec.Writes(spec.Znode, spec.CreatesNothing),
 	}, false, barrier.Open)
 }

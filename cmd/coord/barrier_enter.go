@@ -20,9 +20,9 @@ type meetingFlags struct {
 }
 
 func (c *meetingFlags) flag(cmd *cobra.Command) {
-	cmd.Flags().IntVarP(&c.n, "members", "n", 0, "the number of processes that meet: `N`")
-	cmd.Flags().StringVar(&c.round, "round", "", "meet at `NAME` below PATH, for this round only")
-	cmd.Flags().StringVar(&c.id, "id", "", "count once with other processes that have this `ID`, as after a restart")
+	cmd.Flags().IntVarP(&c.n, "members", "n", 0, "wait for `N` processes, this one included")
+	cmd.Flags().StringVar(&c.round, "round", "", "`NAME`: meet in this round only, which has its own path below PATH")
+	cmd.Flags().StringVar(&c.id, "id", "", "count processes with the same `ID` once, such as a restarted one")
 }
 
 // place returns the path at which the members meet.
@@ -45,21 +45,23 @@ func newBarrierEnter(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "enter PATH -n N [-w TIME]",
 		Short: "Wait until N processes have arrived",
-		Long: `Enter returns when N processes have arrived at PATH. They continue together, in the order of their
-arrival, and the next N can meet there at once, so one path serves for all phases of a job.
-Further processes wait for the next N.
+		Long: `Wait until N processes have arrived, so that they start the next phase of a job
+together.
 
-With -w it waits that long and then exits with 75. A process that gives up, or dies, does not
-count. It exits with 65 if other processes there wait for another N. It keeps waiting if the
-servers are down, or its session is lost.
+They continue in the order of arrival, and further processes wait for the next N. So one path serves
+all phases.
 
-A process that is killed together with its guard, as in a container, counts until its session
-expires. Give each member its own --id, so that a restarted one takes the place of the dead one.
+A process that gives up or dies does not count. If it is killed together with its watchdog, as in a
+container, it counts until its session expires. Give each member its own --id, so that a restarted
+member replaces the dead one. The wait outlasts outages and lost sessions.
 
-To meet members of Curator's DistributedDoubleBarrier or kazoo's DoubleBarrier, use
-'barrier run'.`,
-		Example: `  zooctl barrier enter /job/phase -n 8
-  for part in map sort reduce; do ./$part.sh && zooctl barrier enter /job/phase -n 8 -w 1h || exit; done`,
+To meet Curator's DistributedDoubleBarrier or kazoo's DoubleBarrier, use 'barrier run'.
+
+Exit codes:
+  65  the other processes wait for a different N
+  75  -w has run out`,
+		Example: `  zooctl barrier enter /job/phase -n 3
+  ./map.sh && zooctl barrier enter /job/phase -n 3 -w 1h && ./reduce.sh`,
 		Annotations: spec.Writes(spec.Znode),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path, err := meet.place(cmd, a.Path(args[0]))

@@ -25,22 +25,23 @@ func newBarrierRun(a *cli.App) *cobra.Command {
 	cmd := a.RunsCommand(&cobra.Command{
 		Use:   "run PATH -n N [-w TIME] [--leave-wait TIME] [--halt] -- CMD [ARG…]",
 		Short: "Run a command together with N-1 others, and wait for all N",
-		Long: `Run waits until N processes have arrived at PATH, runs CMD, and exits as CMD does once all N
-commands have ended. With -w it waits that long for the others to arrive, and then exits with
-75. With --leave-wait it waits that long for the other commands to end; if CMD has succeeded it
-then exits with 75, else as CMD did. The first N form a round, and further processes wait for
-the next. It exits with 65 if others there wait for another N. Processes with the same --id
-count once.
+		Long: `Start a command on N machines together, and return when all N commands have ended.
 
-CMD runs, and is ended, as by 'zooctl lock run'. If a member dies, the others wait for it until
-its session has ended. With --halt, a failed or interrupted command or a dead member ends the
-round: the other commands are stopped, and the exit status is 1. Give --halt to every member.
+The first N processes form a round, and further ones wait for the next. If a member dies, the others
+wait until its session has ended. With --halt, which every member needs, a failed command or a dead
+member stops the whole round.
 
-Members of Curator's DistributedDoubleBarrier and kazoo's DoubleBarrier can take part. When they
-leave, they also wait for processes that have arrived for the next round, which in turn wait for
-them. With such members, give every round its own path with --round.`,
-		Example: `  zooctl barrier run /job/reduce -n 8 -- ./reduce.sh
-  zooctl barrier run /job/nightly -n 3 --round "$(date +%F)" -w 10m -- ./nightly.sh`,
+Curator's DistributedDoubleBarrier and kazoo's DoubleBarrier can take part. Give every round its own
+--round then, or members that leave and members that arrive wait for each other.
+
+The exit status is that of CMD, or one of these.
+
+Exit codes:
+  1   --halt has stopped the round
+  65  the other processes wait for a different N
+  75  -w has run out; or --leave-wait has, and CMD had succeeded`,
+		Example: `  zooctl barrier run /job/reduce -n 3 -- ./reduce.sh
+  zooctl barrier run /job/nightly -n 3 --round "$(date +%F)" -w 10m -- ./job.sh`,
 		Annotations: spec.Writes(spec.Znode, spec.Program, spec.Exits(exit.No)),
 	}, 1, func(cmd *cobra.Command, paths, argv []string) error {
 		path, err := meet.place(cmd, paths[0])
@@ -52,8 +53,8 @@ them. With such members, give every round its own path with --round.`,
 	})
 	w.Flag(cmd)
 	meet.flag(cmd)
-	cmd.Flags().Var((*cli.Duration)(&leave), "leave-wait", "wait no longer than `TIME` for the other commands to end")
-	cmd.Flags().BoolVar(&halt, "halt", false, "stop CMD and exit with 1 when the command of any member fails")
+	cmd.Flags().Var((*cli.Duration)(&leave), "leave-wait", "`TIME`: wait at most this long for the other commands to end")
+	cmd.Flags().BoolVar(&halt, "halt", false, "stop CMD if the command of any member fails")
 	return cmd
 }
 

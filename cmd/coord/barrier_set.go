@@ -22,9 +22,10 @@ func newBarrierSet(a *cli.App) *cobra.Command {
 	return gateCommand(a, &cobra.Command{
 		Use:   "set PATH",
 		Short: "Close a barrier",
-		Long: `Set closes the barrier at PATH: 'barrier wait' waits there until 'barrier clear'. The barrier is
-closed as long as its znode exists. Set succeeds if it is closed already. Curator's
-DistributedBarrier and kazoo's Barrier use the same znode.`,
+		Long: `Close a barrier, so that 'barrier wait' blocks until 'barrier clear'.
+
+The barrier is closed while its znode exists, as with Curator's DistributedBarrier and kazoo's
+Barrier. One that is already closed is no error.`,
 		Example: `  zooctl barrier set /maintenance
   zooctl barrier set /maintenance && ./migrate.sh; zooctl barrier clear /maintenance`,
 		Annotations: spec.Writes(spec.Znode),

@@ -16,9 +16,9 @@ func newBarrierWait(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "wait PATH [-w TIME]",
 		Short: "Wait until a barrier is open",
-		Long: `Wait returns when the barrier at PATH is open, at once if it is not closed. With -w it waits that
-long and then exits with 75; -w 0 checks once. It keeps waiting if the servers are down, or its
-session is lost, and then also returns if the barrier was open in between.`,
+		Long: `Wait until a barrier is open, such as at the end of maintenance.
+
+The wait outlasts outages and lost sessions, and also ends if the barrier was open in between.`,
 		Example: `  zooctl barrier wait /maintenance && ./start.sh
   zooctl barrier wait /maintenance -w 10m`,
 		Annotations: spec.Reads(spec.Znode),

@@ -19,8 +19,7 @@ func newCounter(a *cli.App) *cobra.Command {
 	return cli.CommandGroup(&cobra.Command{
 		Use:   "counter",
 		Short: "Change a number together with other processes",
-		Long: `Counter works with numbers in znodes that many processes change, also services in Java and Python.
-'counter next' prints numbers that no other process gets.`,
+		Long:  `Share numbers between processes, also with services in Java and Python.`,
 		Example: `  zooctl counter add /stats/done
   id=$(zooctl counter next /ids/invoice)`,
 		GroupID: cli.GroupRecipe,
@@ -55,7 +54,7 @@ func counterCommand(a *cli.App, cmd *cobra.Command, f func(ctx context.Context, 
 			return a.Print(render.Text{Text: strconv.FormatInt(v, 10), Value: count{path, v}})
 		})
 	}
-	cmd.Flags().Var(&format, "format", "the encoding of the number: `FORMAT` is text (kazoo's Counter), int32 (Curator's SharedCount) or int64 (Curator's DistributedAtomicLong)")
+	cmd.Flags().Var(&format, "format", "`FORMAT`: how the number is stored: text (kazoo's Counter), int32 (Curator's SharedCount) or int64 (Curator's DistributedAtomicLong)")
 	spec.Choices(cmd.Flags(), "format", counter.Formats()...)
 	return cmd
 }

@@ -14,12 +14,16 @@ func newCounterAdd(a *cli.App) *cobra.Command {
 	return counterCommand(a, &cobra.Command{
 		Use:   "add PATH [N]",
 		Short: "Add to a counter",
-		Long: `Add adds N, or 1, to the counter at PATH and prints the sum. N may be negative. A missing counter
-is created with the value 0. If many processes add at once, each gets another sum.
+		Long: `Add N, or 1, to a counter and print the sum.
 
-If the connection is lost during the write, zooctl finds out whether the write was applied, and
-repeats it if not. If another client has changed the counter meanwhile, that is impossible: add
-exits with 74, and has added once or not at all.`,
+N may be negative. A missing counter starts at 0. Processes that add at the same time get different
+sums.
+
+After a lost connection, zooctl checks whether the write was applied, and repeats it if not. It
+cannot know that if another client has changed the counter meanwhile.
+
+Exit codes:
+  74  the outcome is unknown: N was added once or not at all`,
 		Example: `  zooctl counter add /stats/done
   left=$(zooctl counter add /stock/apples -3)`,
 		Annotations: spec.Writes(spec.Znode, spec.Word.Optional()),

@@ -16,9 +16,13 @@ func newCounterCas(a *cli.App) *cobra.Command {
 	return counterCommand(a, &cobra.Command{
 		Use:   "cas PATH OLD NEW",
 		Short: "Set a counter if it has a given value",
-		Long: `Cas sets the counter at PATH to NEW if its value is OLD, and prints NEW. If the value differs, cas
-changes nothing, prints the value on stderr, and exits with 1. It exits with 66 if there is no
-counter.`,
+		Long: `Change a counter from OLD to NEW, only if no other process has changed it.
+
+On success it prints NEW.
+
+Exit codes:
+  1   the value is not OLD; stderr shows it, and nothing has changed
+  66  there is no counter`,
 		Example: `  zooctl counter cas /schema/version 4 5 && ./migrate-to-5.sh
   zooctl counter cas /schema/version 4 5 --format int64`,
 		Annotations: spec.Writes(spec.Znode, spec.Word, spec.Word, spec.Exits(exit.No)),

@@ -15,10 +15,15 @@ func newCounterGet(a *cli.App) *cobra.Command {
 	return counterCommand(a, &cobra.Command{
 		Use:   "get PATH",
 		Short: "Print the value of a counter",
-		Long: `Get prints the value of the counter at PATH, which is 0 for a znode without data. It exits with 65
-if the znode contains no number in the given --format, and with 66 if there is no znode.`,
+		Long: `Print the value of a counter.
+
+A znode without data counts as 0.
+
+Exit codes:
+  65  the znode holds no number in this --format
+  66  there is no counter`,
 		Example: `  zooctl counter get /stats/done
-  zooctl counter get /stats/done --format int32`,
+  zooctl counter get /stock/apples --format int64`,
 		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.BadData)),
 	}, func(ctx context.Context, k *counter.Counter, _ []int64) (int64, error) { return k.Get(ctx) })
 }

@@ -14,8 +14,9 @@ func newCounterSet(a *cli.App) *cobra.Command {
 	return counterCommand(a, &cobra.Command{
 		Use:   "set PATH VALUE",
 		Short: "Set a counter to a value",
-		Long: `Set sets the counter at PATH and prints the value. It creates a missing znode. To change only a
-value that you know, use 'counter cas'.`,
+		Long: `Set a counter, whatever its value was, and print the new value.
+
+A missing counter is created. To change only a value that you know, use 'counter cas'.`,
 		Example: `  zooctl counter set /stats/done 0
   zooctl counter set /stock/apples 120 --format int64`,
 		Annotations: spec.Writes(spec.Znode, spec.Word),

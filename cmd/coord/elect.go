@@ -10,9 +10,10 @@ func newElect(a *cli.App) *cobra.Command {
 	return cli.CommandGroup(&cobra.Command{
 		Use:   "elect",
 		Short: "Elect one of many processes as the leader",
-		Long: `Elect works with elections that are shared with Apache Curator's LeaderLatch. Of all
-candidates at a path one is the leader. When it is gone, the candidate that has waited longest
-leads.`,
+		Long: `Run a service on one machine, with standbys on others.
+
+When the leader is gone, the candidate that has waited longest takes over. Curator's LeaderLatch can
+take part.`,
 		Example: `  zooctl elect run /leaders/billing --id "$HOSTNAME" -- ./billing
   zooctl elect who /leaders/billing`,
 		GroupID: cli.GroupRecipe,

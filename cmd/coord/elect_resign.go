@@ -22,13 +22,14 @@ func newElectResign(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "resign PATH [--id ID] [-w TIME] [--now]",
 		Short: "Ask the leader to resign",
-		Long: `Resign asks the leader at PATH to end its work, and returns when that has ended and the
-next candidate can lead. With --id it does so only if the leader has that ID. It exits with 1
-if there is no leader, or one with another ID.
+		Long: `Ask the leader to hand over, and wait until its work has ended.
 
-A service that uses Curator's LeaderLatch does not listen. With --now, the znode of a leader that
-does not answer within 3 seconds is deleted. The leader learns that a little later, while the next
-one leads already. With --now -w 0 the znode is deleted without asking.`,
+A service that uses Curator's LeaderLatch ignores the request. --now deletes the znode of a leader
+that does not answer within 3 seconds, and --now -w 0 does so without asking. That leader notices
+only after the next one has started.
+
+Exit codes:
+  1   there is no leader, or it does not have this --id`,
 		Example: `  zooctl elect resign /leaders/billing
   zooctl elect resign /leaders/billing --id db2 -w 30s`,
 		Annotations: spec.Writes(spec.Znode, spec.Exits(exit.No), spec.CreatesNothing),
@@ -62,7 +63,7 @@ one leads already. With --now -w 0 the znode is deleted without asking.`,
 		},
 	}
 	w.Flag(cmd)
-	cmd.Flags().StringVar(&id, "id", "", "only if `ID` leads")
+	cmd.Flags().StringVar(&id, "id", "", "`ID`: ask only if this candidate leads")
 	cmd.Flags().BoolVar(&now, "now", false, "delete the znode of a leader that does not answer")
 	return cmd
 }

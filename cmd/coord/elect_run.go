@@ -23,25 +23,19 @@ func newElectRun(a *cli.App) *cobra.Command {
 	cmd := a.RunsCommand(&cobra.Command{
 		Use:   "run PATH [--id ID] [--rejoin] [--on-lost CMD] -- CMD [ARG…]",
 		Short: "Run a command while leading",
-		Long: `Run joins the election at PATH, runs CMD once it is the leader, and resigns when CMD has
-ended, with CMD's exit status. 'zooctl elect who' prints the leader's ID, which is HOST:PID
-unless given. With --rejoin it then joins the election again, after the waiting candidates,
-until SIGTERM or SIGINT ends it. SIGHUP is a reload: a leader passes it on to CMD, and a
-standby ignores it.
+		Long: `Run a command while this machine is the leader, and stand by until then.
 
-If the leader loses its session with the servers, CMD and all that it has started are ended
-before another candidate can lead, and the exit status is 79. 'zooctl elect resign' ends CMD,
-too, and the next candidate leads after that. --on-lost is a line for sh that runs after
-leadership was lost and CMD has ended, for example to raise an alarm. It finds the path in
-ZOOCTL_LOCK_PATH and the reason in ZOOCTL_LOST.
+When CMD exits, zooctl resigns and exits with its status. With --rejoin it queues again instead,
+until SIGTERM or SIGINT. If leadership is lost, or after 'elect resign', the job is ended before the
+next candidate leads. SIGHUP is a reload: the leader passes it to CMD, and a standby ignores it.
 
-Candidates of Curator's LeaderLatch take part in the election. With --layout both, those of
-Curator's LeaderSelector and kazoo's Election wait for this leader, too; without it, zooctl
-warns when one of them joins.
+Curator's LeaderLatch takes part in the election. Curator's LeaderSelector and kazoo's Election wait
+for this leader only with --layout both; without it, zooctl warns when one of them joins.
 
-CMD is told what it holds, and ended, as 'zooctl help lock run' says.` + cli.LateWritesHelp,
+Exit codes:
+  79  leadership was lost`,
 		Example: `  zooctl elect run /leaders/billing --id "$HOSTNAME" -- ./billing
-  zooctl elect run /leaders/cron --rejoin --on-lost 'logger "lost: $ZOOCTL_LOST"' -- ./cron`,
+  zooctl elect run /leaders/cron --rejoin --on-lost ./alert.sh -- ./cron`,
 		Annotations: spec.Writes(spec.Znode, spec.Program, spec.OnlyHolds),
 	}, 1, func(cmd *cobra.Command, paths, argv []string) error {
 		lead.Kind = recipes.Latch
@@ -60,9 +54,9 @@ CMD is told what it holds, and ended, as 'zooctl help lock run' says.` + cli.Lat
 		})
 	})
 	lead.add(cmd, holding.Leadership())
-	cmd.Flags().BoolVar(&candidate.Rejoin, "rejoin", false, "join the election again when CMD has ended or leadership was lost")
-	cmd.Flags().StringVar(&onLost, "on-lost", "", "have sh run `CMD` after leadership was lost")
-	cmd.Flags().Var(&lead.Layout, "layout", "which other clients wait for this leader: `LAYOUT` is curator or both")
+	cmd.Flags().BoolVar(&candidate.Rejoin, "rejoin", false, "stand by again when CMD has ended or leadership was lost")
+	cmd.Flags().StringVar(&onLost, "on-lost", "", "`CMD`: a line for sh to run after leadership was lost and the job has ended; ZOOCTL_LOST has the reason, ZOOCTL_LOCK_PATH the path")
+	cmd.Flags().Var(&lead.Layout, "layout", "`LAYOUT`: which other clients wait for this leader: curator or both")
 	spec.Choices(cmd.Flags(), "layout", recipes.Curator, recipes.Both)
 	cmd.Flags().BoolVar(&selector, "selector", false, "take part in elections of Curator's LeaderSelector instead of LeaderLatch")
 	return cmd

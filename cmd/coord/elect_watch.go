@@ -24,15 +24,13 @@ func newElectWatch(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "watch PATH",
 		Short: "Print the leader, and every change",
-		Long: `Watch prints the leader at PATH, and again whenever it changes, until a signal ends it: a
-line with the ID and the fencing token, a number that is greater than that of every leader
-before. "-" and 0 mean that there is no leader. JSON has the time, too.
+		Long: `Follow an election, with a line for each new leader.
 
-It continues when a server or its session is lost, and says so once if no server answers. It
-never prints a former leader, whichever server answers. If leaders change faster than the
-output is read, some may be left out, but never the last one.`,
-		Example: `  zooctl elect watch /leaders/billing
-  zooctl elect watch /leaders/billing | while read -r id fence; do ./point-dns-to "$id"; done`,
+A line has the leader's ID and fencing token, or "-" and 0 if there is no leader. JSON adds the
+time. The watch outlasts outages and lost sessions, and never prints a former leader. A slow reader
+may miss leaders, but never the last one.`,
+		Example: `  zooctl elect watch /leaders/db
+  zooctl elect watch /leaders/db | while read -r id _; do ./dns.sh "$id"; done`,
 		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.BadData)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			ctx, stop := cli.WhileRead(cmd.Context(), a.Out)

@@ -17,11 +17,14 @@ func newElectWho(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "who PATH",
 		Short: "Print the leader",
-		Long: `Who prints the ID of the leader at PATH and exits with 0, or prints nothing and exits
-with 1 if there is no leader. It never prints a former leader, whichever server answers.
+		Long: `Print the ID of the current leader.
 
-Services that use Curator's LeaderLatch or LeaderSelector are seen, too. For a leader without
-an ID, such as Solr's overseer, it prints what the name of the znode tells.`,
+The answer is never a former leader, whichever server gives it. Curator's LeaderLatch and
+LeaderSelector are seen too. For a leader without an ID, such as Solr's overseer, zooctl prints what
+the name of its znode says.
+
+Exit codes:
+  1   there is no leader`,
 		Example: `  zooctl elect who /leaders/billing
   test "$(zooctl elect who /leaders/billing)" = "$HOSTNAME" && echo "I lead"`,
 		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.No, exit.BadData), spec.IfEmpty("no leader")),

@@ -10,10 +10,10 @@ func newGroup(a *cli.App) *cobra.Command {
 	return cli.CommandGroup(&cobra.Command{
 		Use:   "group",
 		Short: "Keep lists of running processes",
-		Long: `Group works with lists of running processes, the members. A process is a member while it
-lives and is healthy. Other commands list the members, wait for a number of them, or report
-every change. Curator's GroupMember is compatible. A group is no lock: for one process at a
-time there is 'zooctl lock'.`,
+		Long: `Keep a list of the running instances of a service.
+
+A process is a member while it lives and is healthy. Curator's GroupMember uses the same znodes. A
+group is no lock: for one process at a time, use 'zooctl lock'.`,
 		Example: `  zooctl group join /services/web web1 --data 10.0.0.7:8080 -- ./server
   zooctl group ls -l /services/web`,
 		GroupID: cli.GroupRecipe,

@@ -19,25 +19,25 @@ import (
 func newGroupJoin(a *cli.App) *cobra.Command {
 	var j joinFlags
 	cmd := &cobra.Command{
-		Use:   "join PATH [ID] [--data VALUE] [--health CMD] [--pid P | -- CMD [ARG…]]",
+		Use:   "join PATH [ID] [--data VALUE] [--health CMD] [--pid PID | -- CMD [ARG…]]",
 		Short: "Join a group",
-		Long: `Join adds the member ID to the group at PATH. The member leaves when CMD has ended, or,
-without CMD, at a signal. ID is HOST:PID unless given. The exit status is that of CMD. With
---pid, join returns when the member has joined, and the member leaves when the process P has
-ended: --pid $$ is for the rest of a script.
+		Long: `Be a member of a group while a command or script runs.
 
-If there is a member with that ID already, as there is for a while after a crash, join
-waits until it has gone; with --unique it exits with 75. A member whose znode is deleted, or
-whose session is lost, joins again by itself, and CMD continues meanwhile: a group is a list and
-no lock. If it cannot join again while CMD runs, it says why and keeps trying.
+The member leaves when CMD or the process of --pid ends, or else at a signal. The exit status is
+that of CMD. ID is HOST:PID unless you give one.
 
-With --health, a shell runs that line every --every. The member is in the group only while the
-line succeeds, and does not take longer than that time, or ten seconds. CMD starts at once then,
-and the member joins when CMD is healthy. Without --health, CMD starts when the member has
-joined.`,
+If the ID is taken, as it is for a while after a crash, zooctl waits until it is free. A member
+whose znode or session is lost joins again by itself, and CMD keeps running.
+
+CMD starts once the member has joined. With --health it starts at once, and the member is in the
+group only while the check succeeds within --every, or ten seconds.
+
+Exit codes:
+  75  the ID is taken, with --unique`,
 		Example: `  zooctl group join /services/web web1 --data 10.0.0.7:8080 -- ./server
-  zooctl group join /workers "$HOSTNAME" --pid $$
-  zooctl group join /services/web --health 'curl -fsS localhost:8080/health' -- ./server`,
+  zooctl group join /services/web --health 'curl -fs localhost' -- ./server
+  # Stay a member for the rest of this script.
+  zooctl group join /workers "$HOSTNAME" --pid $$`,
 		Annotations: spec.Writes(spec.Znode, spec.Word.Optional(), spec.Program, spec.OnlyHolds),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			args, argv, err := cli.CutAtDash(cmd, args)
@@ -73,13 +73,13 @@ joined.`,
 			})
 		},
 	}
-	cmd.Flags().StringVar(&j.ID, "id", "", "the `ID` of the member, in place of the argument")
-	cmd.Flags().StringVar(&j.data, "data", "", "data of the member, for example its address: `VALUE`")
-	cmd.Flags().BoolVar(&j.Unique, "unique", false, "exit with 75 if there is a member with that ID")
-	cmd.Flags().StringVar(&j.health, "health", "", "be in the group only while `CMD`, a line for sh, succeeds")
+	cmd.Flags().StringVar(&j.ID, "id", "", "`ID`: the member's name, in place of the argument")
+	cmd.Flags().StringVar(&j.data, "data", "", "`VALUE`: data for others to read, such as an address")
+	cmd.Flags().BoolVar(&j.Unique, "unique", false, "do not wait if the ID is taken")
+	cmd.Flags().StringVar(&j.health, "health", "", "`CMD`: the health check, a line for sh")
 	j.script.Flag(cmd)
 	j.Every = defaultHealthInterval
-	cmd.Flags().Var((*cli.Duration)(&j.Every), "every", "how often to run the line of --health: `TIME`")
+	cmd.Flags().Var((*cli.Duration)(&j.Every), "every", "`TIME`: how often to run the health check")
 	a.RunFlags(cmd)
 	return cmd
 }

@@ -26,8 +26,9 @@ func newGroupLs(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "ls PATH [-l]",
 		Short: "List the members of a group",
-		Long: `Ls prints the IDs of the members of the group at PATH, with -l also when each has joined, and
-its data. Without members it prints nothing, like 'lock ls' of an unused lock.`,
+		Long: `List the members of a group.
+
+A group without members is no error.`,
 		Example: `  zooctl group ls /services/web
   zooctl group ls -l -o json /services/web`,
 		Annotations: spec.Reads(spec.Znode, spec.IfEmpty("no members")),
@@ -41,7 +42,7 @@ its data. Without members it prints nothing, like 'lock ls' of an unused lock.`,
 			})
 		},
 	}
-	cmd.Flags().BoolVarP(&long, "long", "l", false, "with each member's join time and data")
+	cmd.Flags().BoolVarP(&long, "long", "l", false, "add each member's join time and data")
 	return cmd
 }
 

@@ -20,12 +20,11 @@ func newGroupWait(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "wait PATH [-n N] [-w TIME]",
 		Short: "Wait until a group has N members",
-		Long: `Wait returns when the group at PATH has N members or more, one unless -n says otherwise,
-and prints how many. The group need not exist yet. With -w it waits that long and then exits
-with 75; -w 0 does not wait. It keeps waiting while no server answers, and when its session
-is lost.`,
+		Long: `Wait until a group has at least N members, and print how many it has.
+
+The group need not exist. The wait outlasts outages and lost sessions.`,
 		Example: `  zooctl group wait /services/web -n 3 -w 5m && ./switch-traffic.sh
-  zooctl group wait /workers -w 0 || echo nobody works`,
+  zooctl group wait /workers -w 0 || echo "no worker is running"`,
 		Annotations: spec.Reads(spec.Znode),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if n < 1 {

@@ -30,14 +30,16 @@ func newGroupWatch(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "watch PATH",
 		Short: "Print the members of a group, and every change",
-		Long: `Watch prints a line for every member of the group at PATH and then for every change, until a
-signal ends it: +ID for a member that has joined, -ID for one that has left, =ID for one with
-new data. With -o wide it also prints the time and the data, as JSON does.
+		Long: `Follow a group, with a line for each member and then for each change.
 
-It continues when a server or its session is lost, and then prints what has changed meanwhile.
-Members that have joined and left again in between may be left out.`,
+  +ID  has joined
+  -ID  has left
+  =ID  has new data
+
+-o wide and JSON add the time and the data. After an outage or a lost session, the watch prints what
+has changed meanwhile. It may miss a member that came and went.`,
 		Example: `  zooctl group watch /services/web
-  zooctl group watch /services/web | while read -r change; do ./write-upstreams; done`,
+  zooctl group watch /services/web | while read -r _; do ./reload.sh; done`,
 		Annotations: spec.Reads(spec.Znode),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			ctx, stop := cli.WhileRead(cmd.Context(), a.Out)

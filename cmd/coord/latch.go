@@ -10,8 +10,10 @@ func newLatch(a *cli.App) *cobra.Command {
 	return cli.CommandGroup(&cobra.Command{
 		Use:   "latch",
 		Short: "Wait until something has happened N times",
-		Long: `Latch works with latches. A latch opens, and stays open, when it was hit N times. A process that
-hits it does not wait, and a process that waits for it does not count.`,
+		Long: `Wait until something has happened N times, such as N parts being loaded.
+
+A latch opens at the Nth hit, and stays open. A process that hits it does not wait, and one that
+waits does not count.`,
 		Example: `  zooctl latch create /loaded 4
   zooctl latch wait /loaded && ./serve.sh`,
 		GroupID: cli.GroupRecipe,

@@ -18,9 +18,9 @@ func newLatchHit(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "hit PATH [--id ID]",
 		Short: "Count one hit for a latch",
-		Long: `Hit counts one hit for the latch at PATH and returns at once. The Nth hit opens the latch; more
-hits have no effect. Hits with the same --id count once, so that a job that runs again does not
-count twice.`,
+		Long: `Count one hit for a latch, without waiting.
+
+The Nth hit opens the latch, and later hits have no effect.`,
 		Example: `  ./load.sh part1 && zooctl latch hit /loaded --id part1
   zooctl latch hit -o json /loaded`,
 		Annotations: spec.Writes(spec.Znode),
@@ -37,7 +37,7 @@ count twice.`,
 			})
 		},
 	}
-	cmd.Flags().StringVar(&id, "id", id, "count hits with this `ID` once")
+	cmd.Flags().StringVar(&id, "id", id, "count hits with the same `ID` once, so that a job can safely run again")
 	cmd.Flags().Lookup("id").DefValue = "" // it differs each time
 	return cmd
 }

@@ -16,10 +16,12 @@ func newLatchWait(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "wait PATH [-w TIME]",
 		Short: "Wait until a latch is open",
-		Long: `Wait returns when the latch at PATH is open, at once if it is open already. It also waits for a
-latch that does not exist yet. With -w it waits that long and then exits with 75; -w 0 checks
-once. It keeps waiting if the servers are down, or its session is lost. If the latch is deleted
-before wait has seen it open, it exits with 66.`,
+		Long: `Wait until a latch has had all its hits.
+
+The latch may be created later. The wait outlasts outages and lost sessions.
+
+Exit codes:
+  66  the latch was deleted before it was seen open`,
 		Example: `  zooctl latch wait /loaded && ./serve.sh
   zooctl latch wait /loaded -w 10m`,
 		Annotations: spec.MayWrite(spec.Znode),

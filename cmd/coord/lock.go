@@ -10,8 +10,10 @@ func newLock(a *cli.App) *cobra.Command {
 	return cli.CommandGroup(&cobra.Command{
 		Use:   "lock",
 		Short: "Let processes on several machines take turns",
-		Long: `Lock works with locks for one holder at a time, in the order in which clients ask.
-They exclude the locks of Apache Curator, kazoo and go-zookeeper on the same path.`,
+		Long: `Run a job on one machine at a time.
+
+Clients get a lock in the order in which they asked. The locks of Apache Curator, kazoo and
+go-zookeeper on the same path are excluded too.`,
 		Example: `  zooctl lock run /locks/nightly -- ./nightly.sh
   zooctl lock ls /locks/nightly`,
 		GroupID: cli.GroupRecipe,

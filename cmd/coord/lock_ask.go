@@ -15,12 +15,12 @@ func newLockAsk(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "ask PATH",
 		Short: "Ask the holder of a lock to release it",
-		Long: `Ask asks the holder of the lock at PATH to release it, and prints the holder. The holder
-may ignore that: a script under 'lock run' sees the request by 'lock contended' and can end at
-a good moment, and a service with Curator's Revocable lock gets it by its listener. 'lock
-break' takes the lock away.`,
-		Example: `  zooctl lock ask /locks/reindex
-  zooctl lock ask /locks/reindex && zooctl lock run /locks/reindex -w 10m -- ./urgent.sh`,
+		Long: `Ask the holder of a lock to release it soon, and print the holder.
+
+The holder may ignore the request. A script under 'lock run' sees it with 'lock contended', and
+Curator's Revocable lock through its listener. To take the lock away, use 'lock break'.`,
+		Example: `  zooctl lock ask /locks/index
+  zooctl lock ask /locks/index && zooctl lock run /locks/index -- ./job.sh`,
 		Annotations: spec.Writes(spec.Znode, spec.CreatesNothing),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := a.Path(args[0])

@@ -22,12 +22,13 @@ func newLockBreak(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "break PATH [CLIENT]",
 		Short: "Take a lock away from its holder",
-		Long: `Break deletes the znodes of the holder of the lock at PATH, and prints the holder. CLIENT
-names another client in the queue instead, by name or by znode, as 'lock ls' shows it.
+		Long: `Take a lock away from a holder that is stuck, and print the holder.
 
-The next client in the queue gets the lock at once. The old holder notices within a tenth
-of its session timeout, usually two seconds, and zooctl then ends its command; so two
-commands may run for that long. 'lock ask' avoids that. On a terminal, break asks first.`,
+With CLIENT, a name or znode from 'lock ls', it removes that client from the queue instead. On a
+terminal, zooctl asks first.
+
+The next client gets the lock at once. The old holder notices within a tenth of its session timeout,
+usually two seconds, and only then ends its job. So two jobs may overlap; 'lock ask' avoids that.`,
 		Example: `  zooctl lock break /locks/nightly
   zooctl lock break /locks/nightly db2:4711 --yes`,
 		Annotations: spec.Writes(spec.Znode, spec.Word.Optional(), spec.CreatesNothing),

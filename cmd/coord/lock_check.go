@@ -19,15 +19,18 @@ func newLockCheck(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "check",
 		Short: "Tell a script whether it still holds its locks",
-		Long: `Check exits with 0 as long as the script holds every lock that it has taken with 'lock
-hold', and with 79 once one is lost. It reads a file on this machine and asks no server, so
-a script can afford it before every step. A lock counts as lost early enough for a step that
-takes up to the --grace of 'lock hold'.
+		Long: `Check that this script still holds the locks of its 'lock hold'.
 
-A command under 'lock run' need not check: it is ended if the lock is lost. There, check
-names the lock, and asks the servers whether it is held.`,
+The check reads a local file and asks no server, so you can afford it before every step. A lock
+counts as lost early enough to finish a step as long as the --grace of 'lock hold'.
+
+A job under 'lock run' needs no check, since zooctl ends it. There, the check asks the servers and
+names the lock.
+
+Exit codes:
+  79  a lock is lost`,
 		Example: `  zooctl lock check || exit
-  while zooctl lock check; do ./next-step || break; done`,
+  for f in *.csv; do zooctl lock check || exit; ./load "$f"; done`,
 		Annotations: spec.Reads(spec.Exits(exit.Lost)),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if a.Shell.Getenv(hold.EnvHold) == "" && len(a.EnclosingLocks()) > 0 {

@@ -24,13 +24,17 @@ type contention struct {
 func newLockContended(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "contended",
-		Short: "Tell by the exit status whether other clients want the lock",
-		Long: `Contended is for scripts under 'lock run': at a point where it can stop, a long job checks
-whether other clients want the lock. The exit status is 0 if a client waits for the lock, or
-has asked for it by 'lock ask', 1 if none does, and 79 if the lock is lost. It prints the
-number of waiters on a terminal and as JSON. ZOOCTL_LOCK_NODE names the znode of the lock.`,
-		Example: `  zooctl lock run /locks/reindex -- bash -c 'for f in *; do index "$f"; if zooctl lock contended; then exit 75; fi; done'
-  zooctl lock contended -o json`,
+		Short: "Check whether other clients want the lock",
+		Long: `Let a long job under 'lock run' check whether it should give way.
+
+A terminal and JSON also show the number of waiters. zooctl finds the lock through ZOOCTL_LOCK_NODE.
+
+Exit codes:
+  0   a client waits, or has used 'lock ask'
+  1   no other client wants the lock
+  79  the lock is lost`,
+		Example: `  for f in *.csv; do ./load "$f"; if zooctl lock contended; then break; fi; done
+  zooctl lock contended || echo "nobody is waiting"`,
 		Annotations: spec.Reads(spec.Exits(exit.No)),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			nodes := a.Shell.Getenv(recipes.EnvLockNode)

@@ -31,11 +31,11 @@ type lockFlags struct {
 
 func (f *lockFlags) add(cmd *cobra.Command, resource holding.Resource) {
 	f.Resource = resource
-	spec.TryVar(cmd, &f.Try, resource.Name+" is taken")
+	spec.TryVar(cmd, &f.Try, "it cannot get "+resource.Name)
 	spec.WaitVar(cmd, &f.Wait)
-	cmd.Flags().StringVar(&f.id, "id", "", "the `ID` that others see; HOST:PID unless given")
-	cmd.Flags().VarP(&f.conflictCode, "conflict-exit-code", "E", "exit with `N` instead of 75 without "+resource.Name)
-	cmd.Flags().BoolVarP(&f.Verbose, "verbose", "v", false, "show the place in the queue, even if stderr is not a terminal")
+	cmd.Flags().StringVar(&f.id, "id", "", "`ID`: the name that others see; HOST:PID by default")
+	cmd.Flags().VarP(&f.conflictCode, "conflict-exit-code", "E", "exit with `N` instead of 75 if "+resource.Name+" is not obtained")
+	cmd.Flags().BoolVarP(&f.Verbose, "verbose", "v", false, "show the place in the queue, also in a pipe")
 }
 
 // holder is the life cycle of a request: [holding.Request.Run], or one that is built on it.

@@ -40,18 +40,18 @@ func newLockHold(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "hold PATH --pid PID [-n|--try] [-w TIME]",
 		Short: "Hold a lock for the rest of a script",
-		Long: `Hold waits for the lock at PATH and returns when it is held. A process in the
-background then keeps it until the process PID ends, however it ends, or until 'zooctl
-lock release'. With --pid $$ that is the script. For a subshell note its PID first,
-me=$BASHPID, and give $me: within $(…) there is another one.
+		Long: `Take a lock in the middle of a script, and hold it until the script ends.
 
-It prints what the script has to know, as a line for the shell. Take it in two steps,
-as in the example: "eval" alone would continue if zooctl is missing. 'zooctl lock check'
-tells whether the lock is still held. It costs no more than to start a program, so
-check before each step that needs the lock; or let --term end the script. Writes with
---fenced are refused once the lock is lost.
+A background process keeps the lock until process PID ends, however it ends, or until 'lock
+release'. In a subshell, set me=$BASHPID first and pass $me: within $(…), $BASHPID is another
+process.
 
-As with 'lock run' the exit status is 75, or what -E says, without the lock.`,
+The output is a line for eval. Take it in two steps as shown, since eval alone would continue if
+zooctl is missing. The lock can be lost while the script runs: call 'lock check' before each step,
+let --term end the script, or write with --fenced.
+
+Exit codes:
+  75  the lock is busy, with --try or after -w`,
 		Example: `  lock=$(zooctl lock hold /locks/nightly --pid $$ -w 30s) || exit; eval "$lock"
   for f in *.csv; do zooctl lock check || exit; ./load "$f"; done`,
 		Annotations: spec.Writes(spec.Znode, spec.Evaluated, spec.OnlyHolds),
@@ -78,9 +78,9 @@ As with 'lock run' the exit status is 75, or what -E says, without the lock.`,
 	}
 	h.add(cmd, holding.Lock())
 	script.Flag(cmd)
-	cmd.Flags().Var((*cli.Duration)(&h.Terms.Delay), "lock-delay", "after a holder that was lost, wait for that `TIME` first; see 'zooctl help lock run'")
-	cmd.Flags().BoolVar(&term, "term", false, "send SIGTERM to that process when the lock is lost")
-	cmd.Flags().Var(&a.Line.Running.Grace, "grace", "longest `TIME` that a step of the script takes: the lock counts as lost that long before another client can get it")
+	cmd.Flags().Var((*cli.Duration)(&h.Terms.Delay), "lock-delay", "`TIME`: wait this long first if the last holder was lost")
+	cmd.Flags().BoolVar(&term, "term", false, "send SIGTERM to the script if the lock is lost")
+	cmd.Flags().Var(&a.Line.Running.Grace, "grace", "`TIME`: the longest step of the script; the lock counts as lost this long before another client can get it")
 	return cmd
 }
 

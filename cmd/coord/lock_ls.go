@@ -23,15 +23,14 @@ func newLockLs(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "ls PATH [--history]",
 		Short: "List the holder of a lock, and the waiters",
-		Long: `Ls prints a line for each client in the queue of the lock at PATH, in the order in which
-they get it: its name, "holds" or "waits", and since when it has been there. Clients choose
-their names; zooctl uses HOST:PID. With -o wide it prints the znode and the session, too.
-JSON also tells which clients share the lock, and which were asked to release it.
+		Long: `Show who holds a lock and who waits for it, in the order of the queue.
 
-With --history it lists the runs that 'lock run --history N' has recorded, the oldest first:
-start, client, duration, status and exit code. A run whose holder has died is "lost".`,
+Clients choose their names; zooctl uses HOST:PID. -o wide adds the znode and the session. JSON also
+shows which clients share the lock, and which were asked to release it.
+
+--history lists the oldest run first. A run whose holder died is "lost".`,
 		Example: `  zooctl lock ls /locks/nightly
-  zooctl lock ls -o json /locks/nightly | jq -r '.[0].who'`,
+  zooctl lock ls /locks/nightly --history`,
 		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.BadData), spec.IfEmpty("no holder and no waiter")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
@@ -53,7 +52,7 @@ start, client, duration, status and exit code. A run whose holder has died is "l
 			})
 		},
 	}
-	cmd.Flags().BoolVar(&history, "history", false, "list the last runs instead")
+	cmd.Flags().BoolVar(&history, "history", false, "list the runs that 'lock run --history' has recorded")
 	return cmd
 }
 

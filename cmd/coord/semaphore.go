@@ -10,8 +10,10 @@ func newSemaphore(a *cli.App) *cobra.Command {
 	return cli.CommandGroup(&cobra.Command{
 		Use:   "semaphore",
 		Short: "Limit how many processes on all machines work at once",
-		Long: `Semaphore manages N permits at a path. A client that finds none free waits in a queue.
-Services with Apache Curator's InterProcessSemaphoreV2 share them.`,
+		Long: `Limit how many jobs run at once, across all machines.
+
+A semaphore has N permits, and clients queue for them. Curator's InterProcessSemaphoreV2 shares the
+permits.`,
 		Example: `  zooctl semaphore run /limits/downloads --permits 3 -- ./download.sh
   zooctl semaphore ls /limits/downloads`,
 		GroupID: cli.GroupRecipe,

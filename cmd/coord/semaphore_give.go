@@ -17,8 +17,9 @@ func newSemaphoreGive(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "give PATH --id ID",
 		Short: "Give back a permit of 'semaphore take'",
-		Long: `Give releases the permit that 'semaphore take' has assigned to ID. If ID has none, it says
-so and exits with 0, so a machine can run it at every boot.`,
+		Long: `Give back the permit that 'semaphore take' has assigned to an ID.
+
+If the ID has none, zooctl says so and exits with 0. So a machine can run this at every boot.`,
 		Example: `  zooctl semaphore give /reboots --id "$HOSTNAME"
   zooctl semaphore give /reboots --id web1 -o json`,
 		Annotations: spec.Writes(spec.Znode, spec.CreatesNothing),

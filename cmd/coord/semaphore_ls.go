@@ -56,9 +56,10 @@ func newSemaphoreLs(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "ls PATH",
 		Short: "List the holders of permits, and the waiters",
-		Long: `Ls prints a line for each holder of a permit of the semaphore at PATH, and then for each
-waiter, in the order in which they get one: the name, "holds" or "waits", and since when.
-JSON adds the number of permits, and how many are free.`,
+		Long: `Show who holds the permits of a semaphore, and who waits for one.
+
+Waiters are listed in the order of the queue. JSON adds the number of permits, and how many are
+free.`,
 		Example: `  zooctl semaphore ls /limits/downloads
   zooctl semaphore ls -o json /limits/downloads | jq .free`,
 		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.BadData), spec.IfEmpty("no holder and no waiter")),

@@ -28,9 +28,10 @@ func newAlias(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "alias [NAME COMMAND [ARG…]]",
 		Short: "Give a command a name of your own",
-		Long: `Alias defines a name for a command and its first arguments, at the beginning of a
-line. Without arguments it lists the aliases. They end with the shell: put them into
-the file shellrc beside config.yaml, whose lines a shell on a terminal runs first.`,
+		Long: `Give a command and its first arguments a short name, or list the aliases.
+
+Aliases end with the shell. To keep them, put them into the file shellrc beside config.yaml, which
+an interactive shell runs first.`,
 		Example: `  alias ll ls -l
   alias t='tree --values'
   alias --delete ll`,
@@ -68,7 +69,7 @@ the file shellrc beside config.yaml, whose lines a shell on a terminal runs firs
 			}})
 		},
 	}
-	cmd.Flags().BoolVarP(&remove, "delete", "d", false, "forget the alias")
+	cmd.Flags().BoolVarP(&remove, "delete", "d", false, "remove the alias")
 	cmd.Flags().SetInterspersed(false) // later flags belong to the inner command
 	return cmd
 }

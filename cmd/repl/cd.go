@@ -15,8 +15,9 @@ func newCd(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "cd [PATH|-]",
 		Short: "Change the znode where relative paths start",
-		Long: `Cd makes a znode the working directory of the shell: paths that do not begin with
-a slash start there. Without a path that is the root; "-" is the one before.`,
+		Long: `Change the working directory, where relative paths start.
+
+Without PATH it goes to the root, and "-" goes back.`,
 		Example: `  cd /app
   cd ..`,
 		GroupID:     cli.GroupShell,

@@ -13,7 +13,9 @@ func newClear(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "clear",
 		Short: "Clear the window",
-		Long:  `Clear empties the window, as Ctrl-L does. It writes nothing to a pipe or a file.`,
+		Long: `Clear the window, as Ctrl-L does.
+
+A pipe or a file gets nothing.`,
 		Example: `  clear
   clear; health`,
 		GroupID:     cli.GroupShell,

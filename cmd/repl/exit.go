@@ -14,8 +14,9 @@ func newExit(a *cli.App) *cobra.Command {
 		Use:     "exit [STATUS]",
 		Aliases: []string{"quit", `\q`},
 		Short:   "End the shell",
-		Long: `Exit ends the shell, and with it the session: ephemeral znodes that were made here
-go. The status is 0 unless one is given.`,
+		Long: `End the shell with STATUS, or 0.
+
+Its session ends too, and with it the ephemeral znodes that you created here.`,
 		Example: `  exit
   exit 1`,
 		GroupID:     cli.GroupShell,

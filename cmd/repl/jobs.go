@@ -12,9 +12,9 @@ func newJobs(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "jobs",
 		Short: "List the lines that run in the background",
-		Long: `Jobs lists the lines that run in the background of the shell. A line that ends with
-& goes there: it has a session of its own, and what it prints appears above the line
-that is being typed. It ends with the shell at the latest.`,
+		Long: `List the lines that & has sent to the background.
+
+Each has a session of its own, prints above the prompt, and ends with the shell at the latest.`,
 		Example: `  watch -r /app &
   jobs`,
 		GroupID:     cli.GroupShell,

@@ -11,7 +11,7 @@ func newPwd(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "pwd",
 		Short: "Print the znode where relative paths start",
-		Long:  `Pwd prints the working directory of the shell.`,
+		Long:  `Print the working directory, where relative paths start.`,
 		Example: `  pwd
   pwd -o json`,
 		GroupID:     cli.GroupShell,

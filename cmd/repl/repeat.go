@@ -15,11 +15,11 @@ func newRepeat(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "repeat N TIME COMMAND [ARG…]",
 		Short: "Run a command several times",
-		Long: `Repeat runs a command of this shell N times, with a pause between one run and the
-next. A run that fails does not end it, Ctrl-C does. The status is that of the last
-run.`,
-		Example: `  repeat 5 1s stat /app
-  repeat 60 1 ls -l /app`,
+		Long: `Run a command N times, with a pause of TIME in between.
+
+A failure does not stop it, but Ctrl-C does. The status is that of the last run.`,
+		Example: `  repeat 3 1s stat /app
+  repeat 2 500ms ls -l /app`,
 		GroupID:           cli.GroupShell,
 		Annotations:       spec.Local(spec.Word, spec.Word, spec.Word, spec.Word.ZeroOrMore(), spec.ShellOnly, spec.ExitsLikeAnyCommand()),
 		ValidArgsFunction: completeCommand(a, 2),

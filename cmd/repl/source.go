@@ -20,8 +20,9 @@ func newSource(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "source FILE",
 		Short: "Run the lines of a file in this shell",
-		Long: `Source runs the lines of a file as if they were typed here: cd and exit hold for
-this shell. It stops at the first line that fails, with its status.`,
+		Long: `Run the lines of a file as if you had typed them, cd and exit included.
+
+It stops at the first line that fails, with its status.`,
 		Example: `  source commands.txt
   source commands.txt > answers`,
 		GroupID:     cli.GroupShell,

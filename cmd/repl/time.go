@@ -13,9 +13,10 @@ import (
 func newTime(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "time COMMAND [ARG…]",
-		Short: "Run a command and tell how long it took",
-		Long: `Time runs a command of this shell and then prints on stderr how long it took, from
-the first request to the last line of the answer. The status is that of the command.`,
+		Short: "Run a command and report how long it took",
+		Long: `Run a command, and report on stderr how long it took.
+
+The time runs from the first request to the end of the answer. The status is that of the command.`,
 		Example: `  time get /app
   time ls -R /app > /dev/null`,
 		GroupID:           cli.GroupShell,

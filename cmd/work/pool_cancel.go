@@ -16,9 +16,13 @@ func newPoolCancel(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "cancel PATH TASK…",
 		Short: "End tasks that wait or run",
-		Long: `Cancel ends tasks of the pool at PATH that wait or run. They become dead, and so do the tasks that
-need them. A worker that runs such a task ends its command, with SIGTERM first. For a task that
-has ended already the exit status is 66.`,
+		Long: `Cancel tasks that wait or run.
+
+They become dead, and so do the tasks that need them. A running command is ended, with SIGTERM
+first.
+
+Exit codes:
+  66  the task has already ended`,
 		Example: `  zooctl pool cancel /jobs backup
   zooctl pool ls /jobs --state waiting | cut -f1 | xargs zooctl pool cancel /jobs`,
 		Annotations: spec.Writes(spec.Znode, spec.Word.OneOrMore(), spec.CreatesNothing),

@@ -20,10 +20,13 @@ func newPoolDrain(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "drain PATH [WORKER…] [-w TIME]",
 		Short: "Let workers finish their tasks, and end",
-		Long: `Drain tells workers of the pool at PATH to take no more tasks, and to end when their running tasks
-have ended: the named workers ('pool status' shows the names), or all. Other workers get the tasks
-that they have not started. Drain returns when the workers have ended. With -w it waits that long
-and then exits with 75; the workers still drain then.`,
+		Long: `Let workers finish their running tasks and exit, such as before a deployment.
+
+It drains the named workers, or all, and returns when they have exited. 'pool status' shows the
+names. Tasks that they have not started go to other workers.
+
+Exit codes:
+  75  -w has run out; the workers keep draining`,
 		Example: `  zooctl pool drain /jobs db1:4711
   zooctl pool drain /jobs -w 5m`,
 		Annotations: spec.Writes(spec.Znode, spec.Word.ZeroOrMore(), spec.CreatesNothing),

@@ -20,8 +20,9 @@ func newPoolInit(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "init PATH",
 		Short: "Create a pool, or change its settings",
-		Long: `Init creates a pool at PATH with settings other than the defaults. If there is a pool, init changes
-the settings that are given; the tasks in it keep their number of tries.`,
+		Long: `Create a pool with settings other than the defaults, or change those of a pool.
+
+Only the settings that you give change. Existing tasks keep their number of tries.`,
 		Example: `  zooctl pool init /jobs --tries 3
   zooctl pool init /reports --keep 65536`,
 		Annotations: spec.Writes(spec.Znode),
@@ -52,6 +53,6 @@ the settings that are given; the tasks in it keep their number of tries.`,
 		},
 	}
 	cmd.Flags().IntVar(&s.Tries, "tries", pool.DefaultTries, "try a task `N` times before it is dead")
-	cmd.Flags().Var(sizeflag.New(&s.Output, pool.DefaultOutput), "keep", "keep the last `BYTES` of the output of a task, such as 64k")
+	cmd.Flags().Var(sizeflag.New(&s.Output, pool.DefaultOutput), "keep", "keep the last `BYTES` of each task's output, such as 64k")
 	return cmd
 }

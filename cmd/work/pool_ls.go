@@ -19,9 +19,10 @@ func newPoolLs(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "ls PATH [--state STATE,…]",
 		Short: "List the tasks of a pool",
-		Long: `Ls lists the tasks of the pool at PATH that are not done, in the order in which they are assigned;
---state selects others. A task is waiting until the dispatcher assigns it to a worker, ready until
-that worker starts it, then running, and in the end done or dead.`,
+		Long: `List the tasks of a pool that are not done, in the order of their assignment.
+
+A task is waiting until it is assigned, ready until its worker starts it, then running, and finally
+done or dead.`,
 		Example: `  zooctl pool ls /jobs
   zooctl pool ls /jobs --state dead -o json`,
 		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.BadData), spec.IfEmpty("no task in these states; --state names others")),

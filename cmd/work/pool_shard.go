@@ -17,17 +17,17 @@ func newPoolShard(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "shard PATH KEY… -- CMD [ARG…]",
 		Short: "Divide fixed keys among several machines",
-		Long: `Shard divides keys, such as the partitions of a table, among all processes that run it with the
-same PATH and keys. For each key that belongs to this process it runs CMD, with the key in
-ZOOCTL_KEY, and restarts it if it ends.
+		Long: `Divide fixed keys, such as tenants or partitions, among machines, and keep a command
+running for each key.
 
-When a process joins or leaves, few other keys move. Shard then ends CMD for each key that moves,
-and the next process starts its CMD after that: each key has a lock, and ZOOCTL_FENCE contains its
-fencing token. No process has more than 1.25 times the average number of keys, rounded up, and
-none is without keys while another has two. The division depends on the names of the processes:
-with --name, a process that is restarted gets the same keys again.`,
+Run it with the same PATH and keys on every machine. CMD finds its key in ZOOCTL_KEY, and is
+restarted if it exits. Each key has a lock, so its old CMD ends before the new one starts.
+
+Few keys move when a process joins or leaves. No process gets more than 1.25 times the average,
+rounded up, and none is idle while another has two. With --name, a restarted process gets the same
+keys again.`,
 		Example: `  zooctl pool shard /tenants acme globex initech -- ./sync-tenant.sh
-  zooctl pool shard /parts $(seq 0 63) --name "$(hostname)" -- sh -c './consume "$ZOOCTL_KEY"'`,
+  zooctl pool shard /parts $(seq 0 7) --name "$HOSTNAME" -- ./consume`,
 		Annotations: spec.Writes(spec.Znode, spec.Word.OneOrMore(), spec.Program),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			args, argv, err := cli.CutAtDash(cmd, args)
@@ -45,7 +45,7 @@ with --name, a process that is restarted gets the same keys again.`,
 			return poolFailure(cmd, path, poolShard(a, cmd, path, args[1:], opts, argv))
 		},
 	}
-	cmd.Flags().StringVar(&opts.Name, "name", "", "`NAME` of this process; the default is the host and the process id")
+	cmd.Flags().StringVar(&opts.Name, "name", "", "`NAME`: the name of this process; host and PID by default")
 	a.RunFlags(cmd)
 	return cmd
 }

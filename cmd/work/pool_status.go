@@ -22,10 +22,10 @@ func newPoolStatus(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "status PATH [-f]",
 		Short: "Show the state of a pool and its workers",
-		Long: `Status shows the number of tasks of the pool at PATH in each state, the worker that is the
-dispatcher (leader), and for each worker its slots, running tasks, and tasks that are ready to
-start. With -f it repeats this every second until a signal ends it, and adds how many tasks end
-per second: in place on a terminal, and one line each time elsewhere.`,
+		Long: `Show how far a pool has come, and what each worker is doing.
+
+It counts the tasks in each state, names the dispatcher (leader), and lists each worker's slots,
+running tasks and ready tasks.`,
 		Example: `  zooctl pool status /jobs
   zooctl pool status /jobs -f`,
 		Annotations: spec.Reads(spec.Znode),
@@ -43,7 +43,7 @@ per second: in place on a terminal, and one line each time elsewhere.`,
 			})
 		},
 	}
-	cmd.Flags().BoolVarP(&follow, "follow", "f", false, "repeat every second")
+	cmd.Flags().BoolVarP(&follow, "follow", "f", false, "repeat every second, and add how many tasks end per second")
 	return cmd
 }
 

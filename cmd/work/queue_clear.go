@@ -26,13 +26,12 @@ func newQueueClear(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "clear PATH",
 		Short: "Delete the waiting items of a queue",
-		Long: `Clear deletes the items of the queue at PATH that wait or are delayed. It is safe while workers
-run: items that a consumer has taken stay, and the numbers of new items go on. 'zooctl undo' does
-not bring the items back.
+		Long: `Delete the waiting and delayed items of a queue.
 
-Dead letters stay, too; 'queue dead --remove' deletes them.`,
-		Example: `  zooctl queue clear /todo
-  zooctl queue clear /todo -o json`,
+This is safe while workers run: taken items stay, and the numbering continues. Dead letters stay
+too; 'queue dead --remove' deletes them. 'undo' cannot bring the items back.`,
+		Example: `  zooctl queue clear /todo --dry-run
+  zooctl queue clear /todo`,
 		Annotations: spec.Writes(spec.Znode, spec.IfEmpty("there is nothing to delete"), spec.CreatesNothing),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			c := cleared{Path: a.Path(args[0])}
@@ -55,6 +54,6 @@ Dead letters stay, too; 'queue dead --remove' deletes them.`,
 		},
 	}
 	flags.add(cmd)
-	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "change nothing, and list the items that clear would delete")
+	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "list the items, and delete nothing")
 	return cmd
 }

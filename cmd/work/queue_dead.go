@@ -28,13 +28,13 @@ func newQueueDead(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "dead PATH [LETTER…] [--retry|--remove]",
 		Short: "List dead letters, and try them again",
-		Long: `Dead lists the dead letters of the queue at PATH: the items that were given up, with the number of
-tries and the reason. JSON also contains the items. Without a LETTER it means all.
+		Long: `List the items that workers gave up on, then retry or delete them.
 
-With --retry it puts them back into the queue as new items; with --remove it deletes them. A
-letter that cannot be read is listed with the problem, and can only be deleted.`,
+Each dead letter has its number of tries and the reason; JSON adds the item. Without a LETTER,
+--retry and --remove take all. An unreadable letter is listed with its problem, and can only be
+deleted.`,
 		Example: `  zooctl queue dead /todo
-  zooctl queue dead /todo letter-0000000003 --retry`,
+  zooctl queue dead /todo --retry`,
 		Annotations: spec.MayWrite(spec.Znode, spec.Word.ZeroOrMore(), spec.WritesWith("retry", "remove"), spec.IfEmpty("no dead letters"), spec.CreatesNothing),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if retry && drop {
@@ -67,9 +67,9 @@ letter that cannot be read is listed with the problem, and can only be deleted.`
 		},
 	}
 	flags.add(cmd)
-	cmd.Flags().BoolVar(&retry, "retry", false, "put them back into the queue")
-	cmd.Flags().BoolVar(&drop, "remove", false, "delete them")
-	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "change nothing, and list the letters that --retry or --remove would take")
+	cmd.Flags().BoolVar(&retry, "retry", false, "put the letters back into the queue, as new items")
+	cmd.Flags().BoolVar(&drop, "remove", false, "delete the letters")
+	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "list the letters, and change nothing")
 	return cmd
 }
 

@@ -18,9 +18,9 @@ func newQueueLen(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "len PATH",
 		Short: "Count the items of a queue",
-		Long: `Len prints the number of items in the queue at PATH: waiting, taken and delayed ones. JSON counts
-them separately, and the dead letters. Len is fast also for a long queue, because it does not list
-the items.`,
+		Long: `Print how many items of a queue are waiting, taken or delayed.
+
+JSON counts each state, and the dead letters. This is fast even for a long queue.`,
 		Example: `  zooctl queue len /todo
   zooctl queue len /todo -o json`,
 		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.BadData)),

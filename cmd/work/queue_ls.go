@@ -21,9 +21,9 @@ func newQueueLs(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "ls PATH",
 		Short: "List the items of a queue",
-		Long: `Ls lists the items of the queue at PATH in the order in which they will be taken: the name, the
-priority, and the state: waiting, taken by a consumer, or delayed. With -l it adds how often the
-item was tried, its size, the time of its push, and the consumer that has taken it.`,
+		Long: `List the items of a queue, in the order in which they will be taken.
+
+An item is waiting, taken by a consumer, or delayed.`,
 		Example: `  zooctl queue ls /todo
   zooctl queue ls -l /todo`,
 		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.BadData), spec.IfEmpty("no items")),
@@ -38,7 +38,7 @@ item was tried, its size, the time of its push, and the consumer that has taken 
 		},
 	}
 	flags.add(cmd)
-	cmd.Flags().BoolVarP(&long, "long", "l", false, "with tries, size, time and owner")
+	cmd.Flags().BoolVarP(&long, "long", "l", false, "add tries, size, time of the push and consumer")
 	return cmd
 }
 

@@ -17,8 +17,10 @@ func newQueuePeek(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "peek PATH",
 		Short: "Print the next item of a queue without taking it",
-		Long: `Peek prints the item that a consumer would take next. The item stays in the queue. It exits with
-75 if there is none.`,
+		Long: `Print the next item of a queue, and leave it there.
+
+Exit codes:
+  75  there is no item`,
 		Example: `  zooctl queue peek /todo
   zooctl queue peek /todo -o json`,
 		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.BadData)),

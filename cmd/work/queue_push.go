@@ -30,25 +30,18 @@ func newQueuePush(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "push PATH [VALUE|-] [--lines|-0]",
 		Short: "Add items to a queue",
-		Long: `Push adds an item to the queue at PATH, which is made if it is missing. The item is
-the argument, all of stdin for "-", or the content of --file. With -0, stdin contains
-many items with a NUL after each.
+		Long: `Add items to a queue, which is created if it is missing.
 
-With --lines each line of stdin is an item. Push skips empty lines and says how many. It
-reads text as editors and spreadsheets save it: UTF-8 or UTF-16, with line ends of Unix or
-Windows. 'queue work' gives CMD such an item with a newline at the end, for 'read' in a
-shell. Items from --lines and -0 are pushed as they arrive, many in one transaction.
-If the session is lost between them, push continues with a new one.
+The item is VALUE, stdin for "-", or --file. --lines and -0 push many items as they arrive, and
+outlast a lost session. --lines reads UTF-8 or UTF-16, with Unix or Windows line ends; workers get
+each item with a final newline, as sh's read needs.
 
-With --id it does nothing if an item with the same id was pushed today or yesterday, even if
-that item is done: if several machines push the same item, the queue gets one. With --delay no
-consumer gets the item before that time has passed. Lower priorities come first.
-
-If a server fails, push finds out whether the items are in the queue, so that none is lost or
-doubled. A queue is made for thousands of small items: more than 10000 items, or more than
-256 kB in one, need --force.`,
-		Example: `  zooctl queue push /todo report.csv --id report-$(date +%F)
-  find . -name '*.wav' -print0 | zooctl queue push /todo -0`,
+If a server fails, zooctl finds out whether the items have arrived, so none is lost or doubled. A
+queue is made for thousands of small items.`,
+		Example: `  zooctl queue push /todo --lines < todo.txt
+  find . -name '*.wav' -print0 | zooctl queue push /todo -0
+  # Several machines may run this; the queue gets one item.
+  zooctl queue push /todo report.csv --id "report-$(date +%F)"`,
 		Annotations: spec.Writes(spec.Znode, spec.Word.Optional(), spec.ReadsInput),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := a.Path(args[0])
@@ -84,10 +77,10 @@ doubled. A queue is made for thousands of small items: more than 10000 items, or
 	flags.add(cmd)
 	v.Flag(cmd)
 	many.flags(cmd)
-	cmd.Flags().IntVarP(&opts.Priority, "priority", "p", queue.DefaultPriority, "`N` from 0, which comes first, to 999")
-	cmd.Flags().StringVar(&opts.ID, "id", "", "push nothing if `ID` was pushed today or yesterday")
-	cmd.Flags().Var((*cli.Duration)(&opts.Delay), "delay", "no consumer gets the item before `TIME` has passed")
-	cmd.Flags().BoolVar(&opts.Force, "force", false, "push more items, or larger ones, than are good for ZooKeeper")
+	cmd.Flags().IntVarP(&opts.Priority, "priority", "p", queue.DefaultPriority, "`N`: from 0 to 999; lower numbers come first")
+	cmd.Flags().StringVar(&opts.ID, "id", "", "do nothing if this `ID` was pushed today or yesterday, even if that item is done")
+	cmd.Flags().Var((*cli.Duration)(&opts.Delay), "delay", "`TIME`: hold the item back this long")
+	cmd.Flags().BoolVar(&opts.Force, "force", false, "allow more than 10000 items, or an item of more than 256 kB")
 	return cmd
 }
 

@@ -27,19 +27,22 @@ func newStatus(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "status [PATH]",
 		Short: "Show all locks, queues and other recipes at a glance",
-		Long: `Status finds the locks, semaphores, elections, barriers, latches, queues, pools and groups at
-and below PATH, also those of Curator and kazoo. It prints a line for each: the holder or leader
-and since when, waiters, the backlog and its age, dead items, workers, and the last success of
---once-per. A figure that cannot be read is "-", and the exit status is then 77.
+		Long: `See what all jobs are doing, and get an alert for those that are stuck or overdue.
 
-With --older the exit status is 1 if a holder, a waiter, an item, a closed latch or the last
-success is older than TIME. Leaders and members of groups may have any age. It is 1, too, if the
-last try of a job with --once or --once-per has failed.
+It finds the locks, semaphores, elections, barriers, latches, queues, pools and groups at and below
+PATH, also those of Curator and kazoo. Each gets a line with its holder, waiters, backlog, dead
+items, workers or last success.
 
--f redraws the table on a terminal, and elsewhere prints a line for each recipe that has changed.
--o prometheus prints metrics. -o nagios prints and exits as a plugin of Nagios: 0 OK, 1 stuck,
-failed or overdue, 2 overdue with a last try that has failed, 3 not known, also for a mistyped
-flag.`,
+--older checks the age of holders, waiters, items, closed latches and the last success of
+--once-per. Leaders and group members may have any age. It also reports a --once or --once-per job
+whose last try failed.
+
+-o prometheus prints metrics. -o nagios acts as a plugin: 0 is OK; 1 stuck, failed or overdue; 2
+overdue after a failed try; 3 unknown, also for a mistyped flag.
+
+Exit codes:
+  1   with --older, something is stuck, failed or overdue
+  77  a number could not be read, and is shown as "-"`,
 		Example: `  zooctl status
   zooctl status /jobs -f
   zooctl status /locks/nightly --older 26h -o nagios`,
@@ -66,9 +69,9 @@ flag.`,
 			return printStatus(a, root, report, flags)
 		},
 	}
-	cmd.Flags().BoolVarP(&flags.follow, "follow", "f", false, "show changes until a signal ends it")
-	cmd.Flags().Var(&flags.interval, "interval", "with -f, the least `TIME` between two walks")
-	cmd.Flags().Var(&flags.older, "older", "exit with 1 if a recipe is stuck or overdue for more than `TIME`")
+	cmd.Flags().BoolVarP(&flags.follow, "follow", "f", false, "keep the table up to date; in a pipe, print each line that changes")
+	cmd.Flags().Var(&flags.interval, "interval", "`TIME`: the shortest pause between two updates of -f")
+	cmd.Flags().Var(&flags.older, "older", "report what has been stuck or overdue for more than `TIME`")
 	return cmd
 }
 

@@ -19,8 +19,8 @@ import (
 type items struct{ lines, null bool }
 
 func (i *items) flags(cmd *cobra.Command) {
-	cmd.Flags().BoolVar(&i.lines, "lines", false, "each line of stdin is an item; empty lines are skipped")
-	cmd.Flags().BoolVarP(&i.null, "null", "0", false, "stdin contains items that end with a NUL each")
+	cmd.Flags().BoolVar(&i.lines, "lines", false, "read an item from each line of stdin; skip empty lines")
+	cmd.Flags().BoolVarP(&i.null, "null", "0", false, "read items from stdin that each end with a NUL")
 }
 
 func (i *items) many() bool { return i.lines || i.null }

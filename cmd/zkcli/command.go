@@ -24,9 +24,13 @@ func newZkCli(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "zkcli [-server SERVERS] [COMMAND [ARG…]]",
 		Short: "Pass for zkCli.sh",
-		Long: `Zkcli takes the flags and commands of zkCli.sh, and prints what that prints. Without a
-COMMAND it reads commands from stdin, one to a line. 'zooctl server shim' writes a
-zkCli.sh that runs it.`,
+		Long: `Run the flags and commands of zkCli.sh, with the same output.
+
+Without COMMAND it reads one command per line from stdin. 'zooctl server shim' writes a zkCli.sh
+that runs this.
+
+Exit codes:
+  1   the command has failed`,
 		Example: `  zooctl zkcli -server zk1:2181 ls /
   zooctl zkcli -server zk1:2181 < commands.txt`,
 		Hidden:             true,

@@ -18,8 +18,18 @@ func newACL(a *cli.App) *cobra.Command {
 	return cli.CommandGroup(&cobra.Command{
 		Use:   "acl",
 		Short: "Show and change access control lists",
-		Long: `Acl shows and changes access control lists (ACLs). A znode does not inherit the ACL of its
-parent.`,
+		Long: `Control who may read and change znodes.
+
+A znode does not inherit the access control list (ACL) of its parent. An ENTRY of an ACL is
+SCHEME:ID:PERMISSIONS, and without the last part gives all permissions: c(reate), d(elete), r(ead),
+w(rite) and a(dmin).
+
+  world:anyone:r       every client may read
+  ip:10.0.0.0/8:rw     this network may read and write
+  auth::cdrwa          the identities of this session may do everything
+  digest:bob:@FILE:rw  bob, with the password in FILE; or digest:bob:env:VAR
+
+With digest:bob alone, zooctl asks for the password. Only its hash is sent.`,
 		GroupID: cli.GroupZnode,
 	}, newACLGet(a), newACLSet(a), newACLAdd(a), newACLRm(a), newACLWhy(a))
 }
@@ -55,8 +65,8 @@ type aclFlags struct {
 func (f *aclFlags) add(cmd *cobra.Command, recursive string) {
 	cmd.Flags().BoolVarP(&f.recursive, "recursive", "r", false, recursive+"; -R is the same")
 	alsoLetter(cmd.Flags(), "recursive", "R")
-	cmd.Flags().Int32VarP(&f.version, "aversion", "v", ops.Any, "only if the aversion of the znode is `N`; -1 is any")
-	cmd.Flags().BoolVar(&f.dryRun, "dry-run", false, "change nothing, and print the ACLs that would be new")
+	cmd.Flags().Int32VarP(&f.version, "aversion", "v", ops.Any, "only if the znode's aversion is `N`; -1 is any")
+	cmd.Flags().BoolVar(&f.dryRun, "dry-run", false, "print the new ACLs, and change nothing")
 	addStat(cmd)
 }
 

@@ -12,8 +12,9 @@ func newACLAdd(a *cli.App) *cobra.Command {
 	return aclChange(a, &cobra.Command{
 		Use:   "add PATH ENTRY…",
 		Short: "Give an identity other permissions, and keep the rest of the ACL",
-		Long: "Add adds entries to the ACL of a znode, and with -r to those of everything below it. An entry\n" +
-			"replaces the one that the same identity has.\n\n" + aclHelp,
+		Long: `Add entries to the ACL of a znode, and keep the other entries.
+
+An entry replaces the one that the same identity has. 'zooctl help acl' explains ENTRY.`,
 		Example: `  zooctl acl add /app ip:10.0.0.0/8:r
   zooctl acl add -r /app digest:bob:@password:rw`,
 		Annotations: spec.Writes(spec.Znode, spec.Word.OneOrMore(), spec.Gated, spec.Walks, spec.IfEmpty("no ACL would change"), spec.CreatesNothing),

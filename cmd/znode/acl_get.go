@@ -19,8 +19,9 @@ func newACLGet(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "get PATH…",
 		Short: "Print the ACLs of znodes",
-		Long: `Get prints the entries of an ACL, one to a line, as 'acl set' takes them. Servers hide the
-password hashes from a client without the permission "a".` + patternHelp,
+		Long: `Print the ACLs of znodes, one entry per line, in the form that 'acl set' takes.
+
+Servers hide password hashes from clients without the admin permission.`,
 		Example: `  zooctl acl get /app
   zooctl acl get -r /app`,
 		Annotations: spec.Reads(spec.Pattern.OneOrMore(), spec.Walks),
@@ -39,7 +40,7 @@ password hashes from a client without the permission "a".` + patternHelp,
 			})
 		},
 	}
-	cmd.Flags().BoolVarP(&recursive, "recursive", "r", false, "also of everything below")
+	cmd.Flags().BoolVarP(&recursive, "recursive", "r", false, "include everything below")
 	addStat(cmd)
 	addSync(cmd)
 	return cmd

@@ -15,9 +15,9 @@ func newACLRm(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "rm PATH SCHEME:ID…",
 		Short: "Take all permissions from an identity",
-		Long: `Rm removes the entries of an identity, such as world:anyone or digest:bob, from the ACL of
-a znode, and with -r from those of everything below it. The last entry stays: servers
-refuse an empty ACL.`,
+		Long: `Remove an identity from the ACL of a znode.
+
+The last entry stays, because servers refuse an empty ACL.`,
 		Example: `  zooctl acl rm /app world:anyone
   zooctl acl rm -r /app digest:bob`,
 		Annotations: spec.Writes(spec.Znode, spec.Word.OneOrMore(), spec.Gated, spec.Walks, spec.IfEmpty("no ACL would change"), spec.CreatesNothing),

@@ -13,7 +13,9 @@ func newACLSet(a *cli.App) *cobra.Command {
 	return aclChange(a, &cobra.Command{
 		Use:   "set PATH ENTRY…",
 		Short: "Replace the ACL of a znode",
-		Long:  "Set replaces the whole ACL of a znode, and with -r those of everything below it.\n\n" + aclHelp,
+		Long: `Replace the whole ACL of a znode.
+
+'zooctl help acl' explains ENTRY.`,
 		Example: `  zooctl acl set /app world:anyone:r auth::cdrwa
   zooctl acl set -r /app digest:bob:@password`,
 		Annotations: spec.Writes(spec.Znode, spec.Word.OneOrMore(), spec.Gated, spec.Walks, spec.IfEmpty("no ACL would change"), spec.CreatesNothing),

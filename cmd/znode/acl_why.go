@@ -17,12 +17,11 @@ func newACLWhy(a *cli.App) *cobra.Command {
 	var as []string
 	cmd := &cobra.Command{
 		Use:   "why PATH [--as SCHEME:ID]",
-		Short: "Explain what an identity may do with a znode, and which entry allows it",
-		Long: `Why shows what a client with the identities --as may do with the znode at PATH, and the
-entry of an ACL that allows it. Without --as it explains the permissions of this session.
-The permission to delete the znode is in the ACL of its parent.
+		Short: "Explain what an identity may do with a znode, and why",
+		Long: `Find out what a client may do with a znode, and which ACL entry allows it.
 
-The super user may do everything, whatever an ACL says.`,
+Without --as, the client is this session. The permission to delete a znode is in the ACL of its
+parent. The superuser may do everything, whatever the ACL says.`,
 		Example: `  zooctl acl why /app/config --as digest:bob
   zooctl acl why /app/config --as ip:10.1.2.3`,
 		Annotations: spec.Reads(spec.Znode),
@@ -51,7 +50,7 @@ The super user may do everything, whatever an ACL says.`,
 			})
 		},
 	}
-	cmd.Flags().StringArrayVar(&as, "as", nil, "explain it for `SCHEME:ID`, such as digest:bob; may be repeated")
+	cmd.Flags().StringArrayVar(&as, "as", nil, "`SCHEME:ID`: the identity to explain; may be repeated")
 	return cmd
 }
 

@@ -8,14 +8,14 @@ import (
 )
 
 // adminHelp says what it takes to learn the address of a client.
-const adminHelp = `Servers tell the address if they allow the four-letter word cons, and their AdminServers
-with --admin-port.`
+const adminHelp = `Addresses need the four-letter word cons on the servers,
+or --admin-port.`
 
 // adminPort is the value of --admin-port; 0 asks no AdminServer.
 type adminPort int
 
 func (p *adminPort) flag(cmd *cobra.Command) {
-	cmd.Flags().Var(p, "admin-port", "also ask the AdminServer at port `N` of each server for addresses; 8080 is its usual one")
+	cmd.Flags().Var(p, "admin-port", "also ask the AdminServers at port `N`, usually 8080, for the addresses of clients")
 }
 
 // Set parses s.

@@ -35,18 +35,18 @@ func newApply(a *cli.App) *cobra.Command {
 	var w applyFlags
 	var watch, dryRun bool
 	cmd := &cobra.Command{
-		Use:   "apply FILE|DIR|SIDE|- [PATH]",
+		Use:   "apply LOCATION|- [PATH]",
 		Short: "Make the ensemble match an exported file or a folder",
-		Long: `Apply makes the znodes at PATH match those of an exported file or a folder, perhaps in git: it
-does what 'plan' shows. On a terminal it shows the plan and asks first, unless --yes is given.
-Only --prune deletes znodes, and never ephemeral ones.
+		Long: `Make the ensemble match a folder or an exported file, such as configuration in git.
 
-A znode is changed or deleted only in the version that was compared. If another client, or another
-apply, has written it meanwhile, apply stops with 65 and leaves it as it is. After an interruption
-or a failure, the same command continues. 'undo' restores what was there before.
+It does what 'plan' shows. On a terminal it shows the plan and asks first. After an interruption,
+run the same command again; 'undo' restores the old state.
 
-With --watch, apply continues until it is ended: it puts back what other clients change, and applies
-what changes in the file or folder. It keeps trying if there is no server or the file is wrong.` + sourceHelp,
+With --watch it keeps running: it reverts the changes of other clients and applies those of the
+source. It outlasts outages and invalid files.
+
+Exit codes:
+  65  another client has written a znode since the comparison; that znode is left as it is`,
 		Example: `  zooctl apply conf/ /app --prune
   zooctl apply app.yaml --watch --yes`,
 		GroupID:     cli.GroupZnode,
@@ -85,9 +85,9 @@ what changes in the file or folder. It keeps trying if there is no server or the
 		},
 	}
 	w.add(cmd)
-	cmd.Flags().BoolVar(&watch, "watch", false, "keep running, and apply every change of the ensemble or the files")
-	cmd.Flags().BoolVar(&w.noPreserveRoot, "no-preserve-root", false, "let --prune delete every znode below /")
-	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "change nothing: the same as 'plan'")
+	cmd.Flags().BoolVar(&watch, "watch", false, "keep the ensemble in line with the source")
+	cmd.Flags().BoolVar(&w.noPreserveRoot, "no-preserve-root", false, "allow --prune to delete everything below /")
+	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "change nothing, like 'plan'")
 	return cmd
 }
 

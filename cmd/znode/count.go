@@ -23,9 +23,9 @@ func newCount(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "count [PATH…]",
 		Short: "Count the znodes below others",
-		Long: `Count prints how many znodes are below PATH, at all levels. It takes a single
-request, however many they are. Without a PATH it counts those below the working
-directory of the shell, or all.` + patternHelp,
+		Long: `Count the znodes below PATH, at all levels, with a single request.
+
+Without PATH it counts below the shell's working directory, or the root.`,
 		Example: `  zooctl count /app
   zooctl count '/brokers/*'`,
 		GroupID:     cli.GroupZnode,

@@ -8,7 +8,6 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/exit"
-	"github.com/zooctl/zooctl/cmd/internal/side"
 	"github.com/zooctl/zooctl/cmd/internal/sideflags"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/internal/transfer"
@@ -23,14 +22,17 @@ func newCp(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "cp FROM TO",
 		Short: "Copy a subtree to another path, ensemble, file or folder",
-		Long: `Cp copies a znode with all below it, with data, ACLs and counters. TO is the copy itself, not the
-znode or folder to put it into. Znodes that exist and are equal are skipped; if some differ, cp
-changes nothing and exits with 73, unless --overwrite is given. It deletes no znode. A subtree of
-less than 256 KiB and 1000 znodes appears in one transaction.
+		Long: `Copy a subtree, with its data, ACLs and counters, to another path, ensemble, file or
+folder.
 
-Ephemeral znodes are left out. A folder as TO must be new or empty; with --overwrite it may be an earlier
-copy of the same znode, and its files become those of the source. An incomplete copy replaces no
-file or folder. --map-acl replaces entries of ACLs, as in 'import'.` + side.Help,
+TO is the copy itself, not its parent. Equal znodes are skipped, ephemeral ones are left out, and
+none is deleted. A subtree of less than 256 KiB and 1000 znodes appears in one transaction.
+
+A folder as TO must be new or empty. With --overwrite it may be an earlier copy of the same znode,
+whose files are then replaced. An incomplete copy never replaces a file or folder.
+
+Exit codes:
+  73  znodes at TO differ; nothing has changed`,
 		Example: `  zooctl cp /app /copies/app
   zooctl cp prod:/app conf/
   zooctl cp disk:/var/lib/zookeeper:/app /app --at before-delete`,

@@ -27,23 +27,21 @@ func newCreate(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "create PATH [VALUE|-]",
 		Short: "Make a znode",
-		Long: `Create makes a znode and prints its path. The value is the argument, all of
-stdin for "-", the content of --file, or nothing. With -s the servers add a
-sequence number of ten digits to the name. With -p missing parents are made; a znode
-that exists already is still a failure (73).
+		Long: `Create a znode and print its path.
 
-With -e the znode is ephemeral: it lives as long as the session. In a shell that
-is the shell's session. On the command line create prints the path and then
-holds the znode until a signal; if the session is lost before, it exits with 79. With
---pid $$ it returns at once, and the znode lives until the script has ended.
+The value is VALUE, stdin for "-", --file, or empty. The ACL is that of --acl, or else of
+--default-acl, or else world-writable. 'zooctl help acl' explains ENTRY.
 
-The servers delete a --container some time after its last child is gone, and a znode with
-a --ttl once it has had no children and no change of its data for that time.
+An ephemeral znode lives as long as its session. In the shell, that is until the shell ends. On the
+command line, zooctl keeps running until a signal; with --pid $$ it returns, and the znode lives
+until the script ends.
 
-Without --acl every client has all permissions.
-` + aclHelp,
+Exit codes:
+  73  exists already, even with -p
+  79  the session of an ephemeral znode was lost`,
 		Example: `  zooctl create -p /app/config '{"replicas":3}'
-  zooctl create -s /app/jobs/job- - < job.json`,
+  zooctl create -p -s /app/jobs/job- - < job.json
+  zooctl create -p -e /services/web/1 10.0.0.7:8080 --pid $$`,
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.Writes(spec.Znode, spec.Word.Optional(), spec.Exits(exit.CannotCreate), spec.ReadsInput, spec.NamesNewZnodes),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -76,11 +74,11 @@ Without --acl every client has all permissions.
 	}
 	c.value.Flag(cmd)
 	cmd.Flags().BoolVarP(&c.Ephemeral, "ephemeral", "e", false, "delete the znode when the session ends")
-	cmd.Flags().BoolVarP(&c.Sequential, "sequential", "s", false, "append a sequence number to the name")
-	cmd.Flags().BoolVarP(&c.Parents, "parents", "p", false, "make missing parents")
-	cmd.Flags().BoolVarP(&c.Container, "container", "c", false, "servers delete the znode some time after its last child")
-	cmd.Flags().Var((*cli.Duration)(&c.TTL), "ttl", "servers delete the znode after `TIME` without children and changes")
-	cmd.Flags().StringArrayVar(&c.acl, "acl", nil, "entry of its access control list: `ENTRY`; may be repeated")
+	cmd.Flags().BoolVarP(&c.Sequential, "sequential", "s", false, "append a ten-digit sequence number to the name")
+	cmd.Flags().BoolVarP(&c.Parents, "parents", "p", false, "create missing parents")
+	cmd.Flags().BoolVarP(&c.Container, "container", "c", false, "let the servers delete it some time after its last child is gone")
+	cmd.Flags().Var((*cli.Duration)(&c.TTL), "ttl", "let the servers delete it after `TIME` without children and changes")
+	cmd.Flags().StringArrayVar(&c.acl, "acl", nil, "add `ENTRY` to its ACL; may be repeated")
 	c.script.Flag(cmd)
 	return cmd
 }

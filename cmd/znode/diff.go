@@ -20,12 +20,15 @@ func newDiff(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "diff A B",
 		Short: "Compare two subtrees, exported files or folders",
-		Long: `Diff compares the data and ACLs of all znodes of two sides, and prints what would make A
-like B: a line for each znode to create, change or delete, and below it what is different.
-JSON is compared by field, so that its form does not matter. The exit status is 1 if the
-sides differ. Ephemeral znodes count only between two data directories. ACLs that a folder or an
-'export --no-acl' does not name are left out. A znode that may not be read, or could not be when a file
-was exported, is named, and the exit status is 77.` + side.Help,
+		Long: `Compare the data and ACLs of two subtrees, files or folders, and print what would turn
+A into B.
+
+JSON is compared by field, so its formatting does not matter. ACLs that a folder or an 'export
+--no-acl' lacks are not compared.
+
+Exit codes:
+  1   A and B differ
+  77  a znode is unreadable, or was when the file was exported; it is named`,
 		Example: `  zooctl diff prod:/app stage:/app --ignore .host --ignore '/app/*/lock'
   zooctl diff /app @yesterday.yaml`,
 		GroupID:     cli.GroupZnode,
@@ -79,12 +82,12 @@ was exported, is named, and the exit status is 77.` + side.Help,
 			case found:
 				return cli.Exit(exit.No)
 			case diverged != nil:
-				return &cli.Failure{Op: "diff", Err: errtext.New(cli.ErrInput, "the sides are equal, but one does not match its digest")}
+				return &cli.Failure{Op: "diff", Err: errtext.New(cli.ErrInput, "the locations are equal, but one does not match its digest")}
 			}
 			return nil
 		},
 	}
-	cmd.Flags().StringArrayVar(&ignore, "ignore", nil, ignoreHelp+", or .FIELD of JSON; repeatable")
+	cmd.Flags().StringArrayVar(&ignore, "ignore", nil, ignoreHelp+", or .FIELD of JSON; may be repeated")
 	sideflags.AddAt(cmd)
 	return cmd
 }

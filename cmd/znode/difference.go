@@ -33,7 +33,7 @@ type ignored struct {
 	fields []string
 }
 
-const ignoreHelp = "differences that do not count: `WHAT` is acl, newline for one at the end, or /PATTERN for a znode and all below it"
+const ignoreHelp = "`WHAT`: ignore differences in: acl, newline (at the end of a value), /PATTERN (subtrees)"
 
 func parseIgnore(cmd *cobra.Command, values []string, fields bool) (ignored, error) {
 	var g ignored
@@ -59,7 +59,7 @@ func parseIgnore(cmd *cobra.Command, values []string, fields bool) (ignored, err
 
 const noCountersHelp = "omit sequence counters and versions, so that the copy changes only with the data"
 
-const omitHelp = "leave out `WHAT`: acl, or /PATTERN for a znode of the source and all below it; repeatable"
+const omitHelp = "`WHAT`: leave out acl, or the subtrees of the source that match /PATTERN; may be repeated"
 
 // parseOmitted reads --ignore of the commands that make a copy.
 func parseOmitted(cmd *cobra.Command, values []string) (backup.Ignore, error) {

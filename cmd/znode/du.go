@@ -22,13 +22,12 @@ func newDu(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "du [PATH…]",
 		Short: "Show which subtrees hold the most data",
-		Long: `Du adds up the bytes of data and the znodes in the subtree at PATH and in each
-subtree below it, and prints the largest first. Without a PATH it measures the working
-directory of the shell, or everything.
+		Long: `Find the subtrees that hold the most data, largest first.
 
-With --patterns, du counts each znode once, for a pattern such as /tables/*/log/*, and
-prints the patterns with most znodes first.
-` + pathfold.Rules + patternHelp,
+Without PATH it measures the shell's working directory, or the root.
+
+--patterns counts each znode once, under a pattern such as /tables/*/log/*, and lists the patterns
+with the most znodes first. ` + pathfold.Rules,
 		Example: `  zooctl du /app
   zooctl du / --depth 3 --limit 20
   zooctl du /clickhouse --patterns --limit 10`,
@@ -78,7 +77,7 @@ prints the patterns with most znodes first.
 	cmd.Flags().BoolVarP(&summarize, "summarize", "s", false, "show only the total of each PATH")
 	cmd.Flags().BoolVar(&patterns, "patterns", false, "add up by pattern instead of by subtree; at all levels, unless --depth is given")
 	addHumanReadable(cmd, &withUnits)
-	cmd.Flags().IntVar(&limit, "limit", 0, "show the `N` largest only")
+	cmd.Flags().IntVar(&limit, "limit", 0, "show only the `N` largest")
 	addSync(cmd)
 	return cmd
 }

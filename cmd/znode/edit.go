@@ -29,12 +29,11 @@ func newEdit(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "edit PATH",
 		Short: "Edit the data of a znode in an editor",
-		Long: `Edit opens the data of a znode in $VISUAL, $EDITOR or vi, and writes it back when the
-editor has ended. JSON that stands on one line is indented for that time.
+		Long: `Change the value of a znode in $VISUAL, $EDITOR or vi.
 
-If the znode was changed meanwhile, or the editor fails, nothing is written. What was JSON
-and is no JSON any more is written only after a question. In each of these cases the text
-is kept in a file, which the message names.`,
+One-line JSON is indented while you edit it. Nothing is written if the editor fails, or if another
+client has changed the znode meanwhile. If the value is no longer valid JSON, zooctl asks first. In
+each of these cases it keeps your text in a file, and names the file.`,
 		Example: `  zooctl edit /app/config
   EDITOR='code --wait' zooctl edit /app/config`,
 		GroupID:     cli.GroupZnode,

@@ -31,23 +31,24 @@ func newExport(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "export PATH [FILE]",
 		Short: "Write a subtree to a file, with ACLs",
-		Long: `Export writes the subtree at PATH to FILE, or to stdout: the path, data and ACL of each
-znode, except ephemeral ones. 'import' creates the subtree again. The file is YAML, for people and
-reviews, or with -o json a line of JSON for each znode, for large subtrees. The name of FILE decides,
-too: .yaml, .json or .jsonl, and .zst or .gz after it for a compressed file. FILE is replaced only
-when the export is complete, and only its owner can read it.
+		Long: `Back up a subtree with its data, ACLs and counters, to FILE or stdout. 'import'
+restores it.
 
-While export reads, clients may change the subtree, so that the file mixes two states. With --stable,
-export reads all znodes twice and compares their versions: the file then says 'stable: true' if it
-is a state that the subtree had. If the subtree has changed, export tries again, three times in all if
-there is a FILE, and exits with 1 if no attempt was stable.
+The format is YAML, or for large subtrees a line of JSON per znode. Choose it with -o or the name of
+FILE: .yaml, .json or .jsonl, plus .zst or .gz to compress. FILE is replaced only by a complete
+export, and only you can read it.
 
-A znode that may not be read is named, and the exit status is 77; a new file contains all others.
-The file records what it lacks, also by --ignore, and 'apply --prune' spares that.
-Servers show the password hashes in ACLs only to identities with ADMIN permission: use --auth to
-export them. Clients cannot see whether a znode is a container or has a time to live, so an import
-creates persistent znodes. The file keeps sequence counters. Quotas are named, but not exported.
-A file records the chroot of the session, and 'import' warns if its own differs; a pipe gets none.`,
+If clients write meanwhile, the file can mix two states. --stable reads everything twice, up to
+three attempts with a FILE, and writes 'stable: true' if nothing has changed.
+
+The file records what it lacks, so that 'apply --prune' spares that. Password hashes need an --auth
+with the admin permission. Containers and znodes with a TTL come back as persistent znodes. Quotas
+are named, but not exported. A file records the session's chroot, and 'import' warns if its own
+differs.
+
+Exit codes:
+  1   with --stable, the subtree changed during every attempt
+  77  znodes are unreadable; they are named, and a new file has all others`,
 		Example: `  zooctl export /app app.yaml --stable
   zooctl export / -o json | zstd > everything.jsonl.zst`,
 		GroupID:     cli.GroupZnode,
@@ -70,9 +71,9 @@ A file records the chroot of the session, and 'import' warns if its own differs;
 			})
 		},
 	}
-	cmd.Flags().BoolVar(&opts.Stable, "stable", false, "read twice, to find out whether anything has changed meanwhile")
-	cmd.Flags().BoolVar(&opts.Ephemerals, "ephemerals", false, "also write ephemeral znodes, which 'import' skips")
-	cmd.Flags().BoolVar(&opts.NoACL, "no-acl", false, "omit ACLs: in an import, existing znodes keep theirs, and new ones are open to every client")
+	cmd.Flags().BoolVar(&opts.Stable, "stable", false, "check that nothing changed during the export")
+	cmd.Flags().BoolVar(&opts.Ephemerals, "ephemerals", false, "include ephemeral znodes, which 'import' skips")
+	cmd.Flags().BoolVar(&opts.NoACL, "no-acl", false, "omit ACLs; on import, existing znodes keep theirs and new ones get the default ACL")
 	cmd.Flags().BoolVar(&opts.NoCounters, "no-counters", false, noCountersHelp)
 	cmd.Flags().StringArrayVar(&ignore, "ignore", nil, omitHelp)
 	return cmd

@@ -36,27 +36,20 @@ func newFind(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "find [PATH…] [-- CMD [ARG…]]",
 		Short: "Find znodes by name, age, size, owner or ACL",
-		Long: `Find prints the path of each znode in the subtrees at PATH that fulfils all
-conditions; each may be repeated. Without a PATH it searches the working directory of
-the shell, or everything. A ! before a condition negates it.
+		Long: `Find the znodes at and below PATH that meet all conditions, and list them, delete them
+or run a command for each.
 
-These work as in find(1): -name, -iname, -path, -type, -empty, -size, -mtime, -mmin,
--maxdepth, -mindepth, -not, and at the end -print, -print0, -ls, -delete or -exec CMD {} ';'.
+Conditions may be repeated, and a ! before one negates it. The words of find(1) work too: -name,
+-iname, -path, -type, -empty, -size, -mtime, -mmin, -maxdepth, -mindepth, -not, -print, -print0,
+-ls, -delete and -exec. ` + adminHelp + `
 
-A number is compared as in --children '>=1000'; a size may end with k, M or G. --acl
-takes an entry such as world:anyone:w, and finds the znodes whose ACL gives that identity
-all of these permissions. --owner takes the id of a session, as ls -l shows it, or the
-address of a client.
-` + adminHelp + `
+--delete needs a condition or a PATH other than /. It spares /, /zookeeper and znodes that have
+changed since they were found. 'undo' restores the others.
 
---delete deletes what was found, children first. It keeps a znode that has changed
-since, and never deletes / or anything in /zookeeper. It needs a condition, or a PATH
-other than /. 'undo' restores what it deletes.
-
-With -- CMD, find runs the command for each znode. The command gets the value on stdin and
-the path in ZOOCTL_PATH, and in place of {} in its arguments. Find continues after a CMD that
-fails, and exits with the status of the last that did.` + patternHelp,
+CMD gets the value on stdin, and the path in ZOOCTL_PATH and in place of {}. The search continues if
+CMD fails, and exits with the last failure's status.`,
 		Example: `  zooctl find /app --name '*.json' --newer 1h
+  zooctl find /app/jobs --older 30d --children 0 --delete
   zooctl find / --size '>100k' -- sh -c 'echo "$ZOOCTL_PATH"; head -c 80'`,
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.MayWrite(spec.Pattern.ZeroOrMore(), spec.Program, spec.Gated, spec.Walks, spec.WritesWith("delete"), spec.IfEmpty("no znode fulfils the conditions")),
@@ -104,10 +97,10 @@ fails, and exits with the status of the last that did.` + patternHelp,
 		},
 	}
 	w.filter.add(cmd)
-	cmd.Flags().BoolVarP(&w.long, "long", "l", false, "with size, number of children, version, time of change and owner")
-	cmd.Flags().BoolVar(&w.delete, "delete", false, "delete the znodes that are found")
-	cmd.Flags().BoolVar(&w.noPreserveRoot, "no-preserve-root", false, "let --delete delete every znode")
-	cmd.Flags().BoolVar(&w.dryRun, "dry-run", false, "list what --delete would try to delete")
+	cmd.Flags().BoolVarP(&w.long, "long", "l", false, "add size, children, version, time and owner")
+	cmd.Flags().BoolVar(&w.delete, "delete", false, "delete what is found, children first")
+	cmd.Flags().BoolVar(&w.noPreserveRoot, "no-preserve-root", false, "allow --delete to delete every znode")
+	cmd.Flags().BoolVar(&w.dryRun, "dry-run", false, "list what --delete would delete")
 	cmd.Flags().BoolVar(&w.print0, "print0", false, "end each path with NUL, for xargs -0")
 	cmd.Flags().IntVar(&w.limit, "limit", 0, "stop after `N` znodes")
 	addSync(cmd)

@@ -28,13 +28,15 @@ func newGrep(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "grep RE [PATH…]",
 		Short: "Search the data of znodes for a regular expression",
-		Long: `Grep searches the data of the znodes at PATH and of all below them. For each line
-in which RE matches it prints the path, the number of the line and the line; a terminal
-shows only a part of a long one. Without a PATH it searches the working directory of the
-shell, or everything. It exits with 1 if it selects no line. -r and -n change nothing.
+		Long: `Search the values at and below PATH, and print each matching line with its path and
+line number.
 
-RE has the syntax of Go, which is that of grep -E for most purposes. Each line of RE is an
-alternative. A match spans lines only if RE has \n or (?s).` + patternHelp,
+RE has Go's syntax, which is close to grep -E. Each line of RE is an alternative, and a match spans
+lines only with \n or (?s). Without PATH it searches the shell's working directory, or the root. A
+terminal shortens long lines. -r and -n have no effect.
+
+Exit codes:
+  1   no line was selected`,
 		Example: `  zooctl grep 'host(name)?=db1' /app
   zooctl grep -l -F 10.0.0.7 /`,
 		GroupID:     cli.GroupZnode,
@@ -73,7 +75,7 @@ alternative. A match spans lines only if RE has \n or (?s).` + patternHelp,
 	f.IntVarP(&g.MaxCount, "max-count", "m", 0, "select no more than `N` lines of a znode")
 	f.BoolVar(&g.OnlyMatching, "only-matching", false, "print each match instead of its line")
 	f.BoolVar(&g.noPath, "no-path", false, "print only the text of the lines; -h before RE is the same")
-	f.BoolVarP(&g.pathsOnly, "paths-only", "l", false, "print nothing but the paths")
+	f.BoolVarP(&g.pathsOnly, "paths-only", "l", false, "print only the paths")
 	f.BoolVarP(&g.without, "files-without-match", "L", false, "print the paths of the znodes without a selected line")
 	f.BoolVarP(&g.count, "count", "c", false, "print the number of selected lines of each znode")
 	f.BoolVarP(&g.silent, "silent", "q", false, "print nothing, and stop at the first selected line")

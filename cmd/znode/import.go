@@ -38,23 +38,21 @@ func newImport(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "import FILE|DIR|- [PATH]",
 		Short: "Create a subtree from an exported file or a folder",
-		Long: `Import creates the znodes of FILE, which 'export' has written, or of stdin for "-": at the
-path that they had, or at PATH. It skips znodes that exist and match the file. If some differ,
-it changes nothing and exits with 73; --overwrite changes them. It never deletes znodes. --dry-run
-prints what it would do: a line for each znode that it would create or change. FILE can also be a JSON
-file of zk_shell or zoocreeper, and DIR a folder from 'mirror' or 'cp', or one made by hand.
+		Long: `Restore a subtree from an export or a folder, at its old path or at PATH.
 
-After an interruption, the same command continues. To compare a znode, import must be able to read it:
-one that it may not read stays as it is, is named, and makes the exit status 77.
+It also reads the JSON of zk_shell and zoocreeper, folders made by hand, and disk:DIR. Equal znodes
+are skipped, and none is deleted. After an interruption, run the same command again.
 
-No client gets more access during an import than in the end, except for the identity of --auth.
-Import adds it to the ACLs that keep it out, and removes it when all znodes exist. Without an identity
-it refuses a subtree whose ACLs would keep it from writing data or children.
+Znodes get their final ACL at once. If that would lock the import out, zooctl adds the identity of
+--auth until the end; without one it refuses. --map-acl helps where the export lacks a password
+hash.
 
---map-acl replaces entries of ACLs, for example those without a password hash, which a server has
-hidden from the exporting client. OLD and NEW are SCHEME:ID; 'auth:' stands for the identity of --auth.` + side.DiskHelp,
+Exit codes:
+  73  existing znodes differ from the file; nothing has changed
+  77  a znode is unreadable and cannot be compared; it is named and left as it is`,
 		Example: `  zooctl import app.yaml --dry-run
-  zooctl export /app -o json | zooctl -z backup:2181 import - /copies/app`,
+  zooctl import app.yaml --overwrite
+  zooctl export /app -o json | zooctl --context stage import - /copies/app`,
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.Writes(spec.File, spec.Znode.Optional(), spec.Gated, spec.Walks, spec.Exits(exit.CannotCreate), spec.ReadsInput, spec.IfEmpty("nothing would change")),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -150,7 +148,7 @@ func importFailure(file string, err error) error {
 
 // addMapACL gives cmd the flag whose values [aclMap] parses.
 func addMapACL(cmd *cobra.Command, maps *[]string) {
-	cmd.Flags().StringArrayVar(maps, "map-acl", nil, "replace an entry in all ACLs: `OLD=NEW`; repeatable")
+	cmd.Flags().StringArrayVar(maps, "map-acl", nil, "`OLD=NEW`: replace one SCHEME:ID with another in all ACLs; auth: is the identity of --auth; may be repeated")
 }
 
 // mapping splits OLD=NEW at the first "=" before a scheme: hashes end with "=", too.

@@ -38,22 +38,25 @@ func newMirror(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "mirror PATH DIR [-- CMD [ARG…]]",
 		Short: "Copy a subtree into a directory and keep it up to date",
-		Long: `Mirror copies the subtree at PATH into the directory DIR and keeps the copy up to
-date until it is ended. A znode without children is a file with its value; one with
-children is a directory, with its value in the file .value. Each file is replaced whole
-or not at all. Only its owner can read a new file, unless --mode says otherwise; a file
-that is replaced keeps its mode. DIR must be empty, or the mirror of the same PATH.
+		Long: `Keep a local folder in step with a subtree, such as for a service that reads its
+configuration from files.
 
-Mirror changes and deletes only files that it has written. It names every other file
-and keeps it, even if a znode gets the same name; --delete-extra makes an exact copy.
-A znode that may no longer be read keeps its file. With --once, the status is 77 if
-znodes may not be read, 73 if files are in the way, and 66 if PATH does not exist, which
-leaves DIR as it is. Ephemeral znodes get files too; 'apply' and 'import' skip those.
+A znode without children is a file. One with children is a folder, with its value in .value. Files
+are replaced atomically and keep their mode; only you can read new ones.
 
-With -- CMD it runs the command after each change, and at the beginning if there is
-anything, or if files were removed; CMD gets the changes as it does from watch.`,
-		Example: `  zooctl mirror /app/config conf.d --once
-  zooctl mirror /app/config conf.d --mode 644 --settle 1s -- nginx -s reload`,
+DIR must be empty, or a mirror of the same PATH. zooctl changes only the files that it has written,
+and names the others. A znode that becomes unreadable keeps its file. Ephemeral znodes get files
+too, which 'apply' and 'import' skip.
+
+CMD runs after each change, and at the start if there are znodes or files were removed. It gets the
+changes as it does from 'watch'.
+
+Exit codes:
+  66  with --once, PATH does not exist; DIR is left as it is
+  73  with --once, other files are in the way
+  77  with --once, znodes are unreadable`,
+		Example: `  zooctl mirror /nginx conf.d --once
+  zooctl mirror /nginx conf.d --mode 644 --settle 1s -- nginx -s reload`,
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.Reads(spec.Znode, spec.File, spec.Program, spec.Walks, spec.ChangesFiles, spec.Exits(exit.BadData, exit.CannotCreate)),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -77,11 +80,11 @@ anything, or if files were removed; CMD gets the changes as it does from watch.`
 			return m.run(a, cmd)
 		},
 	}
-	cmd.Flags().BoolVar(&m.once, "once", false, "exit when the directory matches the subtree")
-	cmd.Flags().BoolVar(&m.copy.DeleteExtra, "delete-extra", false, "also replace and delete files that mirror has not written")
-	cmd.Flags().Var((*cli.Duration)(&m.watch.Pause), "debounce", "gather changes for `TIME` before they are written")
-	cmd.Flags().Var((*cli.Duration)(&m.watch.Settle), "settle", "gather changes until there has been none for `TIME`")
-	cmd.Flags().Var((*fileMode)(&m.copy.Mode), "mode", "give files the octal `MODE`, such as 644, and directories one that fits")
+	cmd.Flags().BoolVar(&m.once, "once", false, "exit when the folder matches the subtree")
+	cmd.Flags().BoolVar(&m.copy.DeleteExtra, "delete-extra", false, "make an exact copy: also replace and delete other files")
+	cmd.Flags().Var((*cli.Duration)(&m.watch.Pause), "debounce", "collect changes for `TIME` before writing them")
+	cmd.Flags().Var((*cli.Duration)(&m.watch.Settle), "settle", "wait until nothing has changed for `TIME`")
+	cmd.Flags().Var((*fileMode)(&m.copy.Mode), "mode", "give files the octal `MODE`, and folders one that fits")
 	m.react.add(cmd)
 	return cmd
 }

@@ -17,8 +17,9 @@ func newMkdir(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "mkdir PATH…",
 		Short: "Create empty znodes",
-		Long: `Mkdir creates an empty znode for each path. Every znode can have both data and children;
-'create' also takes a value.`,
+		Long: `Create empty znodes.
+
+Every znode can have both a value and children. To give it a value, use 'create'.`,
 		Example: `  zooctl mkdir /app /locks
   zooctl mkdir -p /app/jobs/done`,
 		GroupID:     cli.GroupZnode,
@@ -35,6 +36,6 @@ func newMkdir(a *cli.App) *cobra.Command {
 			})
 		},
 	}
-	cmd.Flags().BoolVarP(&opts.Parents, "parents", "p", false, "make missing parents, and accept a znode that exists")
+	cmd.Flags().BoolVarP(&opts.Parents, "parents", "p", false, "create missing parents, and accept a znode that exists")
 	return cmd
 }

@@ -31,8 +31,8 @@ type applyFlags struct {
 }
 
 func (w *applyFlags) add(cmd *cobra.Command) {
-	cmd.Flags().BoolVar(&w.opts.Prune, "prune", false, "also delete znodes that the file does not have, except ephemeral ones")
-	cmd.Flags().StringArrayVar(&w.ignore, "ignore", nil, ignoreHelp+"; repeatable")
+	cmd.Flags().BoolVar(&w.opts.Prune, "prune", false, "also delete znodes that the source lacks, except ephemeral ones")
+	cmd.Flags().StringArrayVar(&w.ignore, "ignore", nil, ignoreHelp+"; may be repeated")
 	addMapACL(cmd, &w.maps)
 	addMaxAdvance(cmd, &w.opts.MaxAdvance)
 	sideflags.AddAt(cmd)
@@ -141,16 +141,17 @@ func (w *applyFlags) plan(a *cli.App, cmd *cobra.Command) error {
 func newPlan(a *cli.App) *cobra.Command {
 	var w applyFlags
 	cmd := &cobra.Command{
-		Use:   "plan FILE|DIR|SIDE|- [PATH]",
+		Use:   "plan LOCATION|- [PATH]",
 		Short: "Show what apply would change",
-		Long: `Plan compares an exported file or a folder, perhaps in git, with the ensemble. It prints a line
-for each znode that 'apply' would create, change or delete, and below it what would be different:
-by field in JSON, and by line in other text. The exit status is 1 if there is anything to
-change, so that a monitor notices drift.
+		Long: `Show how the ensemble differs from a folder or an exported file, and so what 'apply'
+would change.
 
-The znodes belong at PATH, or where the file or folder says that they were. Znodes that only the
-ensemble has stay, unless --prune is given. Znodes keep their ACLs where a folder names none.
---ignore newline is for files whose last newline is the editor's, and not part of the value.` + sourceHelp,
+JSON is compared by field, and other text by line. Without PATH, the znodes belong where the source
+says that they came from. They keep their ACLs where a folder names none. Use --ignore newline if
+your editor adds a final newline to files.
+
+Exit codes:
+  1   there is something to change, so a monitor can notice drift`,
 		Example: `  zooctl plan conf/ /app
   zooctl plan app.yaml --prune --ignore /app/locks`,
 		GroupID:     cli.GroupZnode,

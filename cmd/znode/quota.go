@@ -10,8 +10,10 @@ func newQuota(a *cli.App) *cobra.Command {
 	return cli.CommandGroup(&cobra.Command{
 		Use:   "quota",
 		Short: "Limit the number of znodes and the bytes of subtrees",
-		Long: `Quota limits subtrees. Beyond a soft limit the servers log a warning. Beyond a hard one they
-refuse writes, if they run with enforceQuota=true.`,
+		Long: `Limit the number of znodes and bytes in a subtree.
+
+Beyond a soft limit the servers log a warning. Beyond a hard limit they refuse writes, if they run
+with enforceQuota=true.`,
 		GroupID: cli.GroupZnode,
 	}, newQuotaGet(a), newQuotaSet(a), newQuotaRm(a))
 }

@@ -17,9 +17,10 @@ func newQuotaGet(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "get [PATH]",
 		Short: "Show quotas and what is used of them",
-		Long: `Get shows the quotas of the znode at PATH and of all below it: what is in use, the soft and
-the hard limit, for znodes and for bytes of data. Without a PATH it shows all. It exits with
-1 if there is none.`,
+		Long: `Show the quotas at and below PATH, or all, and how much of each is used.
+
+Exit codes:
+  1   there is no quota`,
 		Example: `  zooctl quota get /app
   zooctl quota get -o json`,
 		Annotations: spec.Reads(spec.Znode.Optional(), spec.Exits(exit.No), spec.IfEmpty("no quota")),

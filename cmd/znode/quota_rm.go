@@ -15,8 +15,9 @@ func newQuotaRm(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "rm PATH",
 		Short: "Remove the limits of a subtree",
-		Long: `Rm removes the quota of the znode at PATH, or only the limits that flags name. The
-znodes stay.`,
+		Long: `Remove the quota of a subtree, or only some of its limits.
+
+The znodes stay.`,
 		Example: `  zooctl quota rm /app
   zooctl quota rm --hard-bytes /app`,
 		Annotations: spec.Writes(spec.Znode, spec.CreatesNothing),
@@ -44,7 +45,7 @@ znodes stay.`,
 		},
 	}
 	for _, l := range quotaLimits {
-		cmd.Flags().BoolP(l.name, l.letter, false, "only the limit that 'quota set --"+l.name+"' sets")
+		cmd.Flags().BoolP(l.name, l.letter, false, "remove only the limit of 'quota set --"+l.name+"'")
 	}
 	return cmd
 }

@@ -34,8 +34,9 @@ func newQuotaSet(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "set PATH",
 		Short: "Limit a subtree",
-		Long: `Set limits the znode at PATH with everything below it. Limits that are not given stay as
-they are; -1 is none. Quotas cannot be nested.`,
+		Long: `Limit the znodes or bytes of a subtree.
+
+Limits that you do not give stay as they are, and -1 means none. Quotas cannot be nested.`,
 		Example: `  zooctl quota set /app --znodes 10000 --hard-znodes 20000
   zooctl quota set /app --hard-bytes 50M`,
 		Annotations: spec.Writes(spec.Znode, spec.Exits(exit.CannotCreate), spec.CreatesNothing),

@@ -16,10 +16,10 @@ type reactFlags struct {
 
 func (r *reactFlags) add(cmd *cobra.Command) {
 	f := cmd.Flags()
-	f.BoolVar(&r.skip, "skip", false, "leave out changes that come while CMD runs")
-	f.BoolVar(&r.restart, "restart", false, "end CMD when there are new changes, and run it for them")
-	f.Bool("queue", false, "let changes wait while CMD runs, as usual")
-	f.IntVar(&r.Retry, "retry", 0, "run a CMD that fails up to `N` times more")
+	f.BoolVar(&r.skip, "skip", false, "drop the changes that arrive while CMD runs")
+	f.BoolVar(&r.restart, "restart", false, "on new changes, end CMD and run it again for all")
+	f.Bool("queue", false, "keep changes for the next run of CMD, the default")
+	f.IntVar(&r.Retry, "retry", 0, "retry a failed CMD up to `N` times")
 }
 
 // validate rejects flags that conflict, or that need a command.

@@ -21,14 +21,13 @@ func newRm(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "rm PATH…",
 		Short: "Delete znodes",
-		Long: `Rm deletes znodes. One with children is deleted only with -r, together with
-everything below it. On a terminal, -r and patterns show the number of znodes and ask
-before anything is deleted, unless --yes answers. "/", "/*" and "/zookeeper" need
---no-preserve-root besides. Znodes that may not be deleted are named, and the others
-are deleted. 'undo' restores up to ` + fmt.Sprint(journal.MaxZnodes) + ` znodes.
+		Long: `Delete znodes, or with -r whole subtrees.
 
-After an interruption, the same command continues with what is left.` + patternHelp,
+On a terminal, -r and patterns show the number of znodes and ask first. 'undo' restores up to
+` + fmt.Sprint(journal.MaxZnodes) + ` znodes. zooctl names the znodes that it may not delete, and
+deletes the rest. After an interruption, run the same command again.`,
 		Example: `  zooctl rm /app/old
+  zooctl rm -r '/app/jobs/*' --dry-run
   zooctl rm -r /app --rate 1000`,
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.Writes(spec.Pattern.OneOrMore(), spec.Gated, spec.IfEmpty("there is nothing to delete")),
@@ -54,12 +53,12 @@ After an interruption, the same command continues with what is left.` + patternH
 			return cmp.Or(a.Print(render.Silent{Value: all}), ignoreMissing(force, err))
 		},
 	}
-	cmd.Flags().BoolVarP(&opts.Recursive, "recursive", "r", false, "with everything below; -R is the same")
-	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "list what rm would try to delete")
-	cmd.Flags().BoolVarP(&force, "force", "f", false, "a missing znode is no error")
+	cmd.Flags().BoolVarP(&opts.Recursive, "recursive", "r", false, "delete everything below too; -R is the same")
+	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "list the znodes, and delete nothing")
+	cmd.Flags().BoolVarP(&force, "force", "f", false, "ignore missing znodes")
 	cmd.Flags().Int32VarP(&opts.Version, "version", "v", ops.Any, "only if the version is `N`; -1 is any")
-	cmd.Flags().BoolVar(&opts.NoPreserveRoot, "no-preserve-root", false, "also /, /* and /zookeeper")
-	cmd.Flags().IntVar(&opts.Rate, "rate", 0, "with -r, delete `N` znodes in a second at most")
+	cmd.Flags().BoolVar(&opts.NoPreserveRoot, "no-preserve-root", false, "allow /, /* and /zookeeper")
+	cmd.Flags().IntVar(&opts.Rate, "rate", 0, "with -r, delete at most `N` znodes per second")
 	return cmd
 }
 

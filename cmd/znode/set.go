@@ -18,11 +18,12 @@ func newSet(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "set PATH [VALUE|-]",
 		Short: "Replace the data of a znode",
-		Long: `Set replaces the data of a znode that exists. The value is the argument, all of
-stdin for "-", or the content of --file; their bytes are taken as they are.
-With -v it does so only if the znode still has that version, and fails with 65
-if it has changed since. With --create it creates the znode, and missing parents, if there
-is none.`,
+		Long: `Replace the value of a znode.
+
+The value is VALUE, stdin for "-", or --file, byte for byte.
+
+Exit codes:
+  65  with -v, the znode has another version`,
 		Example: `  zooctl set /app/config '{"replicas":5}'
   zooctl set -v 3 /app/config - < config.json`,
 		GroupID:     cli.GroupZnode,
@@ -52,7 +53,7 @@ is none.`,
 	}
 	v.Flag(cmd)
 	cmd.Flags().Int32VarP(&version, "version", "v", ops.Any, "only if the version is `N`; -1 is any")
-	cmd.Flags().BoolVar(&create, "create", false, "create the znode if there is none")
+	cmd.Flags().BoolVar(&create, "create", false, "create the znode and its parents if they are missing")
 	addStat(cmd)
 	return cmd
 }

@@ -12,7 +12,7 @@ import (
 
 // addStat gives cmd the flag that [statIfAsked] obeys.
 func addStat(cmd *cobra.Command) {
-	cmd.Flags().BoolP("stat", "s", false, "then show the Stat of PATH, as 'zooctl stat' does")
+	cmd.Flags().BoolP("stat", "s", false, "also show the Stat of PATH")
 }
 
 func asksForStat(cmd *cobra.Command) bool {

@@ -14,9 +14,10 @@ func newSync(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "sync [PATH]",
 		Short: "Have the server catch up with the leader",
-		Long: `Sync waits until the server of this session has applied all that was committed before.
-What the same shell reads afterwards is no older than that. ZooKeeper does not
-distinguish between paths here. On the command line, --sync does it for one command.`,
+		Long: `Let the server catch up with the leader, so that later reads of this shell see all
+earlier writes.
+
+PATH makes no difference to ZooKeeper. On the command line, give --sync to the command that reads.`,
 		Example: `  zooctl sync
   zooctl get --sync /app/config`,
 		GroupID:     cli.GroupZnode,

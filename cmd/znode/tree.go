@@ -39,10 +39,9 @@ func newTree(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "tree [PATH]",
 		Short: "Draw a znode with all below it",
-		Long: `Tree draws a znode and the subtree below it. Without a path it draws the
-working directory of the shell, or everything. With -l it adds the size of each value,
-and at the last level of --depth the number of children that are not drawn. JSON has the
-same shape. --values adds the beginning of each value, and in JSON the whole value.`,
+		Long: `Draw a subtree, by default the shell's working directory or the root.
+
+JSON has the same shape, with whole values.`,
 		Example: `  zooctl tree --values /app
   zooctl tree --depth 2 -l /`,
 		GroupID:     cli.GroupZnode,
@@ -70,8 +69,8 @@ same shape. --values adds the beginning of each value, and in JSON the whole val
 		},
 	}
 	cmd.Flags().IntVar(&opts.Depth, "depth", 0, "draw `N` levels; 0 is all; -L is the same")
-	cmd.Flags().BoolVarP(&opts.Stat, "long", "l", false, "with the size of each value")
-	cmd.Flags().BoolVar(&opts.Data, "values", false, "with each value, shortened to one line")
+	cmd.Flags().BoolVarP(&opts.Stat, "long", "l", false, "add sizes, and the number of children that --depth hides")
+	cmd.Flags().BoolVar(&opts.Data, "values", false, "add the start of each value")
 	addHumanReadable(cmd, &opts.withUnits)
 	addSync(cmd)
 	return cmd

@@ -31,20 +31,18 @@ func newUndo(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "undo [N [PATH]]",
 		Short: "Restore znodes as they were before a command",
-		Long: fmt.Sprintf(`Undo restores the data and ACLs that znodes had before a command of yours: the last one
-on this ensemble that is not undone yet, or number N of 'undo ls'. If another client has changed one
-of the znodes since, undo changes nothing and exits with 65. --dry-run prints what it would do. An undo
-can be undone, too, by its number.
+		Long: `Take back your last change on this ensemble, or number N of 'undo ls'.
 
-With PATH, which may be a pattern, undo restores only that subtree, and its parents if they are missing.
+It restores data and ACLs, but no ephemeral znodes. With PATH it restores only that subtree, and
+missing parents. An undo can itself be undone, by its number.
 
-Zooctl saves the old state before rm, find --delete, txn, import, apply, cp, mv, edit and changes
-of ACLs. It saves set, update and rm of one znode only on a terminal. It saves no other command,
-and none that changes more than %d znodes or %d MiB. If the last command was not saved, undo
-without N changes nothing and exits with 65.
+zooctl saves the old state before rm, find --delete, txn, import, apply, cp, mv, edit and ACL
+changes, up to ` + fmt.Sprint(journal.MaxZnodes) + ` znodes and ` + fmt.Sprint(journal.MaxBytes>>20) + `
+MiB. It saves set, update and rm of one znode only on a terminal. The journal keeps 100 commands for
+30 days, in a folder that only you can read.
 
-The journal keeps the last 100 commands for 30 days, in a folder that only you can read.
-Ephemeral znodes cannot be restored.`, journal.MaxZnodes, journal.MaxBytes>>20),
+Exit codes:
+  65  nothing was undone: a znode has changed since, or N is missing and the last command was not saved`,
 		Example: `  zooctl undo --dry-run
   zooctl undo 12
   zooctl undo 12 /app/config`,

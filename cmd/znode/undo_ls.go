@@ -13,8 +13,10 @@ func newUndoLs(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "ls",
 		Short: "List the commands that can be undone",
-		Long: `Ls lists the commands that can be undone, the latest first, with their numbers for 'undo N',
-the number of znodes, and the ensemble. A star marks those that are undone.`,
+		Long: `List the commands that you can undo, the latest first.
+
+Each has its number for 'undo N', its count of znodes and its ensemble. A star marks those that are
+undone.`,
 		Example: `  zooctl undo ls
   zooctl undo ls -o json`,
 		Annotations: spec.Local(spec.IfEmpty("no command is saved")),

@@ -27,8 +27,9 @@ func newUndoShow(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "show N",
 		Short: "List the znodes that a saved command has changed",
-		Long: `Show lists what command N of 'undo ls' has created, changed and deleted. It reads only the journal.
--o wide and -o json add the data and the ACL that each znode had before.`,
+		Long: `List what command N of 'undo ls' created, changed and deleted.
+
+This reads only the local journal. -o wide and -o json add the earlier data and ACL of each znode.`,
 		Example: `  zooctl undo show 12
   zooctl undo show 12 -o json`,
 		Annotations: spec.Local(spec.Word, spec.Exits(exit.NotFound)),

@@ -24,13 +24,13 @@ func newUpdate(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "update PATH [--field NAME=VALUE] [-- CMD [ARG…]]",
 		Short: "Change the data of a znode, safely beside other writers",
-		Long: `Update reads the data of a znode, changes it, and writes it back only if no other
-client has changed it meanwhile; otherwise it begins again with the new data.
+		Long: `Change a value without overwriting the change of another client.
 
---field sets a field of a JSON value: .a.b, .servers[0] or ."a b". VALUE is JSON, or else a
-string. Everything else stays as it is. With -- CMD, the command gets the data on stdin, and
-what it prints becomes the data. It may run more than once. If it fails, nothing is
-written, and update exits with its status.`,
+zooctl reads the value, changes it and writes it back. If another client has written meanwhile, it
+starts over.
+
+CMD gets the value on stdin and prints the new one; it may run more than once. If it fails, nothing
+is written, and zooctl exits with its status.`,
 		Example: `  zooctl update /app/config --field .replicas=5
   zooctl update /app/config -- sed 's/debug/info/'`,
 		GroupID:     cli.GroupZnode,
@@ -69,7 +69,7 @@ written, and update exits with its status.`,
 			return a.Print(render.Silent{Value: status{Path: path, Stat: stat}})
 		},
 	}
-	cmd.Flags().StringArrayVar(&fields, "field", nil, "set a field of a JSON value, as `NAME=VALUE`; may be repeated")
+	cmd.Flags().StringArrayVar(&fields, "field", nil, "`NAME=VALUE`: set one field of a JSON value: .a.b, .servers[0] or .\"a b\"; VALUE is JSON, or else a string; may be repeated")
 	return cmd
 }
 

@@ -23,17 +23,12 @@ func newWait(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "wait PATH… [-w TIME]",
 		Short: "Wait until znodes meet conditions",
-		Long: `Wait returns when every PATH meets all conditions of the flags at the same time.
-Without flags it waits until the znodes exist. With --stable the conditions must hold for a
-while. With -w it gives up after that time, and exits with 75.
+		Long: `Wait until znodes exist, or until they all meet the conditions of the flags at once.
 
---children takes a comparison: '>=3', '=0', '<10'.
-
-A pattern such as '/workers/*' needs a znode that matches, and all that match must meet the
-conditions. With --gone, wait returns when none matches. A pattern also matches the znode
-of that very name, such as '/s/[::1]:8080'.`,
+A pattern needs at least one match, and every match must meet the conditions. With --gone it waits
+until nothing matches.`,
 		Example: `  zooctl wait /app/ready /app/config -w 60s
-  zooctl wait /app/workers --children '>=3' --stable 5s`,
+  zooctl wait /app/workers --children '>=3' --stable 1s`,
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.Reads(spec.Pattern.OneOrMore()),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -62,10 +57,10 @@ of that very name, such as '/s/[::1]:8080'.`,
 	}
 	f := cmd.Flags()
 	f.Bool("exists", false, "it exists; every condition but --gone implies this")
-	f.BoolVar(&opts.Gone, "gone", false, "there is no such znode")
-	f.StringVar(&value, "value", "", "its value is exactly `V`")
-	f.StringVar(&re, "value-re", "", "the regular expression `RE` matches in its value")
-	f.StringVar(&kn, "children", "", "its number of children compares as `EXPR` says")
+	f.BoolVar(&opts.Gone, "gone", false, "it does not exist")
+	f.StringVar(&value, "value", "", "its value is exactly `TEXT`")
+	f.StringVar(&re, "value-re", "", "its value matches the regular expression `RE`")
+	f.StringVar(&kn, "children", "", "`EXPR`: its number of children is, for example, '>=3'")
 	f.IntVar(&above, "version-gt", 0, "its version is greater than `N`")
 	f.Var((*cli.Duration)(&opts.Stable), "stable", "the conditions hold for `TIME` without a break")
 	spec.WaitFlag(cmd)

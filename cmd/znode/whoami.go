@@ -21,8 +21,10 @@ func newWhoAmI(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "whoami",
 		Short: "Show the identities of the session",
-		Long: `Whoami prints the identities of the session, for which ACLs give permissions: the address
-that the servers see, and what --auth or the context adds. It needs ZooKeeper 3.7 or later.`,
+		Long: `Show the identities of this session, which decide what ACLs allow it.
+
+They are the address that the servers see, and those of --auth or the context. This needs ZooKeeper
+3.7 or later.`,
 		Example: `  zooctl whoami
   zooctl whoami --auth digest:@secret`,
 		GroupID:     cli.GroupZnode,

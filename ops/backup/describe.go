@@ -31,7 +31,7 @@ func (d Difference) Describe() Description {
 	s := Description{Action: "change", Path: d.Path}
 	switch {
 	case d.omitted():
-		s.Note = "unknown: one side was written without this subtree"
+		s.Note = "unknown: one location was written without this subtree"
 		return s
 	case d.A == nil:
 		s.Action = "create"

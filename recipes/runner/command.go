@@ -183,7 +183,7 @@ var (
 	// ErrUnconfirmed is a lease that was not confirmed before its deadline.
 	ErrUnconfirmed = errors.New("not confirmed in time")
 	// ErrGuardKilled is a job that Run has ended because its parent, the guard, was killed.
-	ErrGuardKilled = errors.New("the guard of the command was killed")
+	ErrGuardKilled = errors.New("the watchdog of the command was killed")
 	// ErrUnsupported is a system without process groups.
 	ErrUnsupported = errors.New("running a command under a lock is not supported on Windows yet")
 )

@@ -5,11 +5,14 @@ package main
 import (
 	"bytes"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/zooctl/zooctl/cmd"
 )
@@ -70,13 +73,21 @@ func page(c *cobra.Command, name string) []byte {
 	fmt.Fprintf(&b, ".SH SYNOPSIS\n.B %s\n", escape(cmd.Synopsis(c)))
 	b.WriteString(".SH DESCRIPTION\n")
 	for paragraph := range strings.SplitSeq(strings.TrimSpace(c.Long), "\n\n") {
-		fmt.Fprintf(&b, ".PP\n%s\n", escape(paragraph))
+		if strings.Contains("\n"+paragraph, "\n ") { // a list
+			fmt.Fprintf(&b, ".PP\n.nf\n%s\n.fi\n", escape(paragraph))
+		} else {
+			fmt.Fprintf(&b, ".PP\n%s\n", escape(paragraph))
+		}
 	}
 	if c.HasAvailableSubCommands() {
 		b.WriteString(".SH COMMANDS\n")
 		listCommands(&b, c)
 	}
 	flags := c.LocalFlags().FlagUsages()
+	c.LocalFlags().VisitAll(func(f *pflag.Flag) { // a description may begin with the name of the value
+		value, _ := pflag.UnquoteUsage(f)
+		flags = strings.Replace(flags, "  "+value+": ", "  ", 1)
+	})
 	if flags != "" {
 		fmt.Fprintf(&b, ".SH OPTIONS\n.nf\n%s.fi\n", escape(flags))
 	}
@@ -88,6 +99,13 @@ func page(c *cobra.Command, name string) []byte {
 	}
 	if c.HasParent() {
 		fmt.Fprintf(&b, ".SH SEE ALSO\n.BR %s (1)\n", escape(strings.ReplaceAll(c.Parent().CommandPath(), " ", "-")))
+		return b.Bytes()
+	}
+	topics := cmd.Topics()
+	for _, topic := range slices.Sorted(maps.Keys(topics)) {
+		if topic != "commands" && topic != "exit-codes" { // those are above
+			fmt.Fprintf(&b, ".SH %s\n.nf\n%s.fi\n", strings.ToUpper(topic), escape(topics[topic]))
+		}
 	}
 	return b.Bytes()
 }

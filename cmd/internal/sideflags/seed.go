@@ -17,7 +17,7 @@ or disk:DIR, which it only reads. ACLs are copied, but the servers do not enforc
 
 // AddSeed gives cmd the flags --seed and --at.
 func AddSeed(cmd *cobra.Command) {
-	spec.SourceVar(cmd.Flags(), new(string), "seed", "", "start with the znodes of `SIDE`: a file, a folder, CONTEXT:/PATH or disk:DIR")
+	spec.SourceVar(cmd.Flags(), new(string), "seed", "", "start with the znodes of `LOCATION`")
 	AddAt(cmd)
 }
 

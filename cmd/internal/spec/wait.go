@@ -32,7 +32,7 @@ func WaitFlag(cmd *cobra.Command) { WaitVar(cmd, new(time.Duration)) }
 
 // WaitVar is [WaitFlag], and also stores the limit.
 func WaitVar(cmd *cobra.Command, limit *time.Duration) {
-	cmd.Flags().VarP((*waitValue)(limit), "wait", "w", "wait no longer than `TIME`, then exit with 75; 0 checks once")
+	cmd.Flags().VarP((*waitValue)(limit), "wait", "w", "`TIME`: exit with 75 after this long; 0 checks once")
 }
 
 // optionalWait marks the -w of a command that does not wait without it.

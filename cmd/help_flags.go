@@ -1,0 +1,126 @@
+package cmd
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/zooctl/zooctl/cmd/cli"
+)
+
+// commandFlags adds the flags of cmd. Those of its usage line and examples are the common ones, and come first.
+func (p *helpPage) commandFlags(cmd *cobra.Command) {
+	const shortList = 6 // needs no second heading
+	all, common := cmd.LocalFlags(), shownFlags(cmd)
+	var elsewhere []string
+	for _, t := range topicsOf(cmd) {
+		elsewhere = append(elsewhere, t.flags...)
+	}
+	common = slices.DeleteFunc(common, func(f *pflag.Flag) bool { return slices.Contains(elsewhere, f.Name) })
+	var others []*pflag.Flag
+	all.VisitAll(func(f *pflag.Flag) {
+		if !f.Hidden && f.Name != "help" && !slices.Contains(common, f) && !slices.Contains(elsewhere, f.Name) {
+			others = append(others, f)
+		}
+	})
+	switch flags := slices.Concat(common, others); {
+	case len(flags) == 0:
+	case len(flags) <= shortList || len(common) == 0 || len(others) < 2:
+		p.heading("Flags")
+		p.flags(flags)
+	default:
+		p.heading("Flags")
+		p.flagsInColumn(common, flagColumn(flags))
+		p.heading("More flags")
+		p.flagsInColumn(others, flagColumn(flags))
+	}
+	for _, t := range topicsOf(cmd) {
+		if t.flags != nil {
+			p.hanging("      ", "--"+strings.Join(t.flags, ", --")+": see 'zooctl help "+t.name+"'")
+		}
+	}
+}
+
+// shownFlags returns the own flags of cmd that its usage line and examples have, in that order.
+func shownFlags(cmd *cobra.Command) (shown []*pflag.Flag) {
+	endOfCall := regexp.MustCompile(` (--|\||&&|\|\|) |; `)
+	calls := []string{cmd.Use}
+	for line := range strings.Lines(cmd.Example) {
+		if _, rest, ok := strings.Cut(line, " "+cli.CommandName(cmd)+" "); ok {
+			calls = append(calls, endOfCall.Split(rest, 2)[0])
+		}
+	}
+	flags := cmd.LocalFlags()
+	for _, m := range regexp.MustCompile(`(?:^|[ \[|])(--?)(\w[\w-]*)`).FindAllStringSubmatch(strings.Join(calls, " "), -1) {
+		f := flags.Lookup(m[2])
+		if m[1] == "-" {
+			f = flags.ShorthandLookup(m[2][:1])
+		}
+		if f != nil && !f.Hidden && !slices.Contains(shown, f) {
+			shown = append(shown, f)
+		}
+	}
+	return shown
+}
+
+// globalFlags adds the flags of every command: those for identities and TLS, or the others.
+func (p *helpPage) globalFlags(root *cobra.Command, auth bool) {
+	all := root.PersistentFlags()
+	flags := namedFlags(all, []string{"servers", "context", "cluster", "output", "yes", "auth", "tls"})
+	all.VisitAll(func(f *pflag.Flag) {
+		if !f.Hidden && !slices.Contains(flags, f) {
+			flags = append(flags, f)
+		}
+	})
+	family := func(f *pflag.Flag) int {
+		name, _, _ := strings.Cut(f.Name, "-")
+		return slices.Index([]string{"auth", "tls", "kerberos"}, name)
+	}
+	flags = slices.DeleteFunc(flags, func(f *pflag.Flag) bool { return (family(f) >= 0) != auth })
+	slices.SortStableFunc(flags, func(a, b *pflag.Flag) int { return family(a) - family(b) })
+	p.heading("Flags")
+	p.flags(flags)
+}
+
+func namedFlags(all *pflag.FlagSet, names []string) (flags []*pflag.Flag) {
+	for _, name := range names {
+		flags = append(flags, all.Lookup(name))
+	}
+	return flags
+}
+
+func (p *helpPage) flags(flags []*pflag.Flag) { p.flagsInColumn(flags, flagColumn(flags)) }
+
+func (p *helpPage) flagsInColumn(flags []*pflag.Flag, column int) {
+	for _, f := range flags {
+		term, meaning := describeFlag(f)
+		p.item(term, column, meaning)
+	}
+}
+
+// flagColumn returns where the descriptions of flags start.
+func flagColumn(flags []*pflag.Flag) int {
+	const minColumn, maxColumn = 10, 30
+	column := minColumn
+	for _, f := range flags {
+		if term, _ := describeFlag(f); len(term)+4 <= maxColumn {
+			column = max(column, len(term)+4)
+		}
+	}
+	return column
+}
+
+// describeFlag returns a flag as it is typed, and its description with the default. The backquotes in a usage
+// name the value. A usage whose sentence has no place for that begins with it: "`TIME`: wait at most this long".
+func describeFlag(f *pflag.Flag) (term, meaning string) {
+	alone := pflag.NewFlagSet("", pflag.ContinueOnError)
+	alone.AddFlag(f)
+	line := alone.FlagUsages()
+	name := strings.Index(line, "--")
+	term, meaning, _ = strings.Cut(line[name:], "  ")
+	value, _ := pflag.UnquoteUsage(f)
+	return strings.TrimPrefix(line[:name], "  ") + term, strings.TrimPrefix(strings.TrimSpace(meaning), value+": ")
+}
