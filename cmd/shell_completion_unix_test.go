@@ -158,3 +158,39 @@ func TestFlagsAndFilesAreSuggested(t *testing.T) {
 	w.Send("exit\r")
 	w.Ends()
 }
+
+func TestCompletionAfterOperatorsAndOfJobs(t *testing.T) {
+	t.Parallel()
+	servers := clustertest.Start(t, 1)
+	create(t, clustertest.Dial(t, servers), "/app/config")
+	home := t.TempDir()
+	write(t, filepath.Join(home, "saved.txt"), "")
+	w := shellIn(t, home, "-z", servers, "shell")
+	w.Send("get /x | tr a b | set /app/c\t")
+	w.Shows("| set /app/config")
+	w.Send("\x15get /x > ~/sa\t")
+	w.Shows("> ~/saved.txt")
+	w.Send("\x15wait /never &\r")
+	w.Shows("[1]")
+	w.Send("kill \t")
+	w.Shows("kill %1")
+}
+
+// Terminals move a wide character that does not fit the last column to the next row.
+func TestLineWithWideCharactersWraps(t *testing.T) {
+	t.Parallel()
+	w := shellOn(t, clustertest.First(clustertest.Start(t, 1)))
+	w.Send("pwd\r")
+	w.Shows("pwd\n")
+	prompt, _, _ := strings.Cut(w.Text(), "pwd")
+	w.Shows("pwd\n/\n" + strings.TrimSpace(prompt)) // the terminal would echo keys that come before it
+	text := strings.Repeat("x", 79-len(prompt)) + strings.Repeat("日", 40) // its last row is full
+	w.Send(text)
+	w.Shows("x\n" + strings.Repeat("日", 40) + "\n")
+	w.Send("\x01ab")
+	w.Shows("pwd\n/\n" + prompt + "abxxx")
+	w.Send("\x05\x02é")
+	w.Shows("日é\n日\n")
+	w.Send("\x05\x15pwd\r")
+	w.Shows("pwd\n/\n" + prompt + "pwd\n/\n")
+}

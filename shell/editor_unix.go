@@ -42,6 +42,7 @@ type editor struct {
 	accepted     string // the line after a single suggestion is accepted
 	follow       string // text to insert after it
 	tabbed       string // the line at a Tab that came before the suggestions
+	recalledLine string // what !! has named; the next line begins with it
 	size         prompt.WinSize
 	search       *search // the search of Ctrl-R, or nil
 	editing
@@ -51,8 +52,8 @@ type editor struct {
 
 func newEditor(ctx context.Context, s *Shell, term *terminal) *editor {
 	e := &editor{Shell: s, term: term, foreground: foreground{childHasSignals: s.Busy}}
-	e.completer = newCompleter(ctx, term.restoreOnPanic(s.Complete), func() { term.inject(wakeKey) })
-	e.writer = &writer{ConsoleWriter: prompt.NewStdoutWriter(), term: term}
+	e.completer = newCompleter(ctx, term.restoreOnPanic(s.completeAny), func() { term.inject(wakeKey) })
+	e.writer = &writer{ConsoleWriter: prompt.NewStdoutWriter(), term: term, prefix: func() string { return e.prefix }}
 	options := []prompt.Option{
 		prompt.OptionParser(term),
 		prompt.OptionWriter(e.writer),
@@ -95,6 +96,10 @@ func (e *editor) read(ctx context.Context, continuing bool) (line string, more b
 	e.search = nil
 	e.editing = editing{cut: e.cut}
 	e.offerHistory("")
+	if e.recalledLine != "" {
+		e.edited, e.recalledLine = toEditor(e.recalledLine), ""
+		e.term.inject(editedKey)
+	}
 	defer e.beside.setInterrupt(nil)
 	for {
 		e.beside.setInterrupt(func() { e.term.inject(leaveKey) })
@@ -102,7 +107,7 @@ func (e *editor) read(ctx context.Context, continuing bool) (line string, more b
 		e.renewPrompt()
 		e.size = *e.term.GetWinSize()
 		e.fitMenu(e.text)
-		e.writer.hint = ""
+		e.writer.hint, e.writer.columns, e.writer.atEnd = "", int(e.size.Col), false
 		line := e.prompt.Input()
 		e.writer.resume()
 		switch {
@@ -149,11 +154,14 @@ func (e *editor) renewPrompt() {
 // above the line. Terminals wrap the line anew after a resize.
 func (e *editor) leaveLine(b *prompt.Buffer) {
 	e.leaving = true
-	e.writer.eraseLine((width(e.prefix) + b.DisplayCursorPosition()) / int(e.term.GetWinSize().Col))
+	columns := int(e.term.GetWinSize().Col)
+	_, cell := fillGaps(e.prefix+b.Document().TextBeforeCursor(), 0, columns)
+	e.writer.eraseLine(cell / columns)
 }
 
 // suggest is the library's completer.
 func (e *editor) suggest(doc prompt.Document) []prompt.Suggest {
+	e.writer.beforeCursor, e.writer.atEnd = doc.TextBeforeCursor(), doc.TextAfterCursor() == ""
 	if doc.Text == "" && doc.LastKeyStroke() == 0 {
 		return nil // with an empty line, the library resets its list
 	}
@@ -179,7 +187,7 @@ func (e *editor) suggest(doc prompt.Document) []prompt.Suggest {
 		e.term.releaseDelayed()
 	}
 	n := e.fitMenu(doc.Text)
-	if n == 0 || e.menuClosed || restOfName(&doc) != "" {
+	if n == 0 || e.menuClosed || restOfName(&doc) != "" || hasGaps(e.prefix+doc.Text, int(e.size.Col)) {
 		return nil
 	}
 	const margins = 3 // a blank on each side, and the library's scrollbar

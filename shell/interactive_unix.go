@@ -65,7 +65,15 @@ func (e *editor) loop(ctx context.Context) int {
 			return e.exitStatus()
 		}
 		e.completer.forget()
-		e.run(ctx, line)
+		// A recalled line waits for Enter: the history lacks lines with secrets, so !! may not be the last one.
+		switch recalled, err := recall(line, e.typed.lines); {
+		case err != nil:
+			e.last = e.fail(err)
+		case recalled != "":
+			e.recalledLine = recalled
+		default:
+			e.run(ctx, line)
+		}
 		if status, ok := e.wantsToLeave(); ok {
 			return status
 		}

@@ -36,6 +36,10 @@ func TestKeysEditTheLine(t *testing.T) {
 		"Enter without a match runs nothing":  {"\x12say never\r\x07say next\r", "next"},
 		"Ctrl-G restores the typed text":      {"say mine\x12x\x07\r", "mine"},
 		"Up in a search finds an older line":  {"\x12line\x1b[A\r", "older|line"},
+		"!! recalls the last line":            {"!! more\r\r", "newer|line|more"},
+		"!N recalls a line by its number":     {"!1\r\r", "older|line"},
+		"a recalled line waits for Enter":     {"!-2\r\x15say other\r", "other"},
+		"!N beyond the history runs nothing":  {"!3\rsay next\r", "next"},
 		"Alt-E opens the line in the editor":  {"say typed\x1be", "saved"},
 		"Ctrl-X Ctrl-E opens the editor, too": {"say typed\x18\x05", "saved"},
 	} {

@@ -34,6 +34,9 @@ func parse(line string) ([]command, error) {
 			if c.system == "" {
 				return nil, &SyntaxError{Column: t.from + 1, Reason: "a command is missing after !"}
 			}
+			if historyReference().MatchString(line[t.from:]) {
+				return nil, &SyntaxError{Column: t.from + 1, Reason: "!! and !N recall a line only at the start of a line in the editor"}
+			}
 			return append(all, c), nil
 		case t.err != nil:
 			return nil, t.err
@@ -103,8 +106,8 @@ func forSystem(line string, tokens []token, at int) (text string, last int, err 
 }
 
 // unfinished splits a line that is still being typed. It returns the words of its last command, of which the
-// last may be empty, and the original text of that word. It returns none in a comment or in text for the
-// system's shell.
+// last may be empty, and the original text of that word. After |, > or >>, that operator is the first word. It
+// returns none in a comment or after !.
 func unfinished(line string) (words []string, raw string) {
 	l := lexer{line: line, rules: typed}
 	tokens := l.tokens()
@@ -112,20 +115,16 @@ func unfinished(line string) (words []string, raw string) {
 		return nil, ""
 	}
 	first := 0
-	system := false
 	for i, t := range tokens {
 		switch {
 		case i == first && line[t.from] == '!':
 			return nil, ""
 		case !t.operator || t.to == len(line):
 		case toSystem[t.text] != "":
-			system = true
+			first = i
 		default:
-			first, system = i+1, false
+			first = i + 1
 		}
-	}
-	if system {
-		return nil, ""
 	}
 	return typedWords(line, tokens[first:])
 }

@@ -69,7 +69,7 @@ func symbol(r rune) rune {
 func pastedAfter(line, text string) string {
 	words, raw := unfinished(line)
 	const valuePosition = 3 // after a command and a path
-	if len(words) < valuePosition || raw != "" {
+	if len(words) < valuePosition || raw != "" || toSystem[words[0]] != "" {
 		return text
 	}
 	l := lexer{line: strings.TrimSuffix(text, "\n"), rules: typed}

@@ -51,6 +51,8 @@ type Shell struct {
 	// and calls [Later] before it does. It is called while a line is typed, never concurrently, and not while
 	// Run runs. It must return when its context ends.
 	Complete func(ctx context.Context, words []string) []Suggestion
+	// CompleteFile is like Complete for the name of a file after > or >>. It may be nil.
+	CompleteFile func(ctx context.Context, word string) []Suggestion
 
 	// OnMessage shows a message to the user that is not an error; nil writes it to Err.
 	OnMessage func(text string)
@@ -78,6 +80,23 @@ type Shell struct {
 	once            sync.Once
 	beside          *backgroundOutput
 	shown           atomic.Pointer[completer] // while lines are edited
+}
+
+// completeAny completes the words of [unfinished]. It offers nothing for the programs of the system's shell.
+func (s *Shell) completeAny(ctx context.Context, words []string) []Suggestion {
+	switch operator := words[0]; {
+	case toSystem[operator] == "":
+	case operator == "|" && len(words) > 2 && s.ReadsInput != nil && s.ReadsInput(words[1:len(words)-1]):
+		words = words[1:]
+	case operator != "|" && len(words) == 2 && s.CompleteFile != nil:
+		return s.CompleteFile(ctx, words[1])
+	default:
+		return nil
+	}
+	if s.Complete == nil {
+		return nil
+	}
+	return s.Complete(ctx, words)
 }
 
 // Renew updates the visible suggestions, because the results of Complete have changed. Any goroutine may call

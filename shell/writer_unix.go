@@ -39,6 +39,18 @@ type writer struct {
 	hint    string // shown faintly after the line; it fits the row
 	drawing bool   // the library draws the line that is being typed
 	drawn   bool   // the whole line has been drawn
+
+	prefix       func() string
+	columns      int
+	beforeCursor string // the typed text before the cursor
+	atEnd        bool   // no text follows the cursor
+
+	inLine    bool // the library writes the prompt or the text, and not yet the menu
+	end       int  // the cell after what it has written of them
+	gaps      bool // see fillGaps
+	placed    bool // the cursor is in placedRow of the line, and not where the library has put it
+	placedRow int
+	terminal  prompt.ConsoleWriter // set aside while the library's moves are discarded
 }
 
 // ClearTitle does nothing: the library would clear the window's title after each line.
@@ -65,18 +77,34 @@ func (w *writer) WriteStr(text string) {
 		w.drawn = true
 		return
 	}
-	w.ConsoleWriter.WriteStr(strings.Map(symbol, text))
+	text = strings.Map(symbol, text)
+	if w.inLine {
+		length := len(text)
+		text, w.end = fillGaps(text, w.end, w.columns)
+		w.gaps = w.gaps || len(text) > length
+	}
+	w.ConsoleWriter.WriteStr(text)
 }
 
 // HideCursor is the library's first call when it draws a line.
 func (w *writer) HideCursor() {
-	w.drawing = true
+	w.drawing, w.inLine, w.end, w.gaps = true, true, 0, false
 	w.ConsoleWriter.HideCursor()
 }
 
 // EraseDown is what the library calls at the end of the line, so it adds the hint.
 func (w *writer) EraseDown() {
+	hasGaps := w.inLine && w.gaps
+	w.inLine = false
+	if hasGaps && w.end%w.columns == 0 {
+		w.WriteRawStr("\r\n")
+	}
 	w.ConsoleWriter.EraseDown()
+	if hasGaps {
+		w.placeCursor()
+		w.terminal, w.ConsoleWriter = w.ConsoleWriter, &discard{}
+		return
+	}
 	if w.drawing && w.hint != "" {
 		w.WriteRawStr(faintText)
 		w.WriteStr(w.hint)
@@ -87,6 +115,12 @@ func (w *writer) EraseDown() {
 
 // ShowCursor is the library's last call when it draws a line.
 func (w *writer) ShowCursor() {
+	if w.terminal != nil {
+		w.ConsoleWriter, w.terminal = w.terminal, nil
+	}
+	if w.atEnd && w.hint == "" { // a selected suggestion that wraps has been written over the menu
+		w.EraseEndOfLine()
+	}
 	w.drawing, w.drawn = false, true
 	w.ConsoleWriter.ShowCursor()
 }
@@ -107,6 +141,7 @@ func (w *writer) Flush() error {
 // eraseLine erases the typed line, in which the cursor is in a row, and discards the library's output until
 // resume is called. The library would erase by the width that the window had before a resize.
 func (w *writer) eraseLine(row int) {
+	w.placed = false
 	w.CursorUp(row)
 	w.WriteRawStr("\r ") // tmux would save an erase from the top left corner in its scrollback
 	w.ConsoleWriter.EraseDown()

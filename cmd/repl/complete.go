@@ -15,6 +15,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/naturalorder"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/shell"
 )
 
@@ -26,9 +27,6 @@ const (
 	// maxFuzzy is the maximum number of fuzzy matches.
 	maxFuzzy = 20
 )
-
-// namesNewZnodes are the commands in which the path of a leaf often goes on with the name of a child.
-var namesNewZnodes = map[string]bool{"create": true, "mkdir": true, "touch": true}
 
 // completion holds the suggestions for one line. The line's command may ask it to complete a path.
 type completion struct {
@@ -145,7 +143,7 @@ func (z *znodeLists) completePath(cmd *cobra.Command, a *cli.App, dir, typed, st
 		s := shell.Suggestion{Text: typed + name, Open: true}
 		if i < len(about) {
 			s.Description, s.Parent = about[i].text, about[i].parent
-			s.Open = !about[i].isLeaf() || namesNewZnodes[cmd.Name()]
+			s.Open = !about[i].isLeaf() || spec.Has(cmd, spec.NamesNewZnodes) // the name of a child may follow
 		}
 		if strings.HasSuffix(name, " ") {
 			s.Description = "ends with a blank"

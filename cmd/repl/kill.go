@@ -22,6 +22,14 @@ shows, and returns when they have ended.`,
   kill %2 %3`,
 		GroupID:     cli.GroupShell,
 		Annotations: spec.Local(spec.Word.OneOrMore(), spec.ShellOnly, spec.Exits(exit.NotFound)),
+		ValidArgsFunction: func(_ *cobra.Command, _ []string, word string) (jobs []string, _ cobra.ShellCompDirective) {
+			for _, j := range a.Shell.Jobs.List() {
+				if name := "%" + strconv.Itoa(j.Number); strings.HasPrefix(name, word) {
+					jobs = append(jobs, cobra.CompletionWithDesc(name, j.Line))
+				}
+			}
+			return jobs, cobra.ShellCompDirectiveNoFileComp
+		},
 		RunE: func(cmd *cobra.Command, args []string) error {
 			running := a.Shell.Jobs.List()
 			var chosen []*cli.Job

@@ -125,7 +125,8 @@ func lineShell(a *cli.App) *shell.Shell {
 			}
 			return system(ctx, line.Nested(line.Streams()), text, in)
 		},
-		Complete: func(ctx context.Context, words []string) []shell.Suggestion { return complete(ctx, line, words) },
+		Complete:     func(ctx context.Context, words []string) []shell.Suggestion { return complete(ctx, line, words) },
+		CompleteFile: func(_ context.Context, word string) []shell.Suggestion { return suggestFiles(line, word) },
 		Fail: func(err error) int {
 			if bad, ok := errors.AsType[*shell.SyntaxError](err); ok {
 				err = &cli.Failure{Op: "shell", Err: &cli.UsageError{Reason: bad.Error()}}

@@ -25,7 +25,7 @@ new. It never overwrites what another client has written meanwhile.` + patternHe
 		Example: `  zooctl touch /app/flags/maintenance
   zooctl touch --no-create /app/config`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Writes(spec.Pattern.OneOrMore()),
+		Annotations: spec.Writes(spec.Pattern.OneOrMore(), spec.NamesNewZnodes),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return read(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
 				var all []status

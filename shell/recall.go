@@ -1,0 +1,30 @@
+package shell
+
+import (
+	"strconv"
+
+	"github.com/zooctl/zooctl/internal/lazyregexp"
+)
+
+// historyReference matches a line that begins with !!, !N or !-N.
+var historyReference = lazyregexp.New(`(?s)^\s*!(!|-?\d+)(\s.*)?$`)
+
+// recall replaces !!, !N or !-N at the start of a line by that line of the history. It returns "" for a line
+// without one.
+func recall(line string, history []string) (string, error) {
+	parts := historyReference().FindStringSubmatch(line)
+	if parts == nil {
+		return "", nil
+	}
+	number := -1
+	if parts[1] != "!" {
+		number, _ = strconv.Atoi(parts[1]) // one that overflows names no line either
+	}
+	if number < 0 {
+		number += len(history) + 1
+	}
+	if number < 1 || number > len(history) {
+		return "", &SyntaxError{Column: 1, Reason: "the history has no line !" + parts[1]}
+	}
+	return history[number-1] + parts[2], nil
+}

@@ -1,0 +1,64 @@
+//go:build linux || darwin
+
+package shell
+
+import (
+	"strings"
+	"unicode/utf8"
+)
+
+// A wide character that does not fit the last column of a row goes to the next row, and leaves a gap. The library
+// counts as if the character were split, so in a line with gaps the writer places the cursor itself.
+
+// fillGaps returns text, which begins at a cell of the line, with a blank in each gap. end is the cell after it.
+func fillGaps(text string, start, columns int) (filled string, end int) {
+	if len(text) == utf8.RuneCountInString(text) {
+		return text, start + len(text)
+	}
+	var b strings.Builder
+	end = start
+	for _, r := range text {
+		cells := 1
+		if r >= utf8.RuneSelf {
+			cells = width(string(r))
+		}
+		if cells == 2 && columns > 1 && end%columns == columns-1 {
+			b.WriteByte(' ')
+			end++
+		}
+		b.WriteRune(r)
+		end += cells
+	}
+	return b.String(), end
+}
+
+// hasGaps reports whether a line leaves a gap in a window of this width.
+func hasGaps(line string, columns int) bool {
+	filled, _ := fillGaps(line, 0, columns)
+	return len(filled) > len(line)
+}
+
+// placeCursor moves the cursor from the end of a line with gaps to where the user types.
+func (w *writer) placeCursor() {
+	_, cell := fillGaps(w.prefix()+w.beforeCursor, 0, w.columns)
+	w.CursorUp(w.end/w.columns - cell/w.columns)
+	w.WriteRawStr("\r")
+	w.CursorForward(cell % w.columns)
+	w.placed, w.placedRow = true, cell/w.columns
+}
+
+// CursorUp is the library's first call when it returns to the start of the line.
+func (w *writer) CursorUp(rows int) {
+	if w.placed && !w.drawing {
+		rows, w.placed = w.placedRow, false
+		w.WriteRawStr("\r")
+	}
+	w.ConsoleWriter.CursorUp(rows)
+}
+
+// WriteRaw is how the library goes to the next row after a line that ends with a row.
+func (w *writer) WriteRaw(data []byte) {
+	if !w.inLine || !w.gaps {
+		w.ConsoleWriter.WriteRaw(data)
+	}
+}
