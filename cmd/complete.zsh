@@ -1,10 +1,20 @@
 #compdef zooctl
 # zsh completion for zooctl
 _zooctl() {
-    local answer one directive typed=$QIPREFIX$PREFIX${compstate[quote]#\$}
-    local -a values shown
-    # (Q) takes the quotes away and expands nothing.
-    answer=$("${${(Q)words[1]}/#\~\//$HOME/}" __complete "${(@Q)words[2,CURRENT-1]}" "${(Q)typed}" 2>/dev/null) || return
+    local MATCH MBEGIN MEND match mbegin mend answer one directive typed=$QIPREFIX$PREFIX${compstate[quote]#\$}
+    local -a values shown before
+    local -i dash=${words[(i)--]}
+    if (( dash < CURRENT )); then # the command that zooctl runs
+        shift dash words
+        (( CURRENT -= dash ))
+        _normal
+        return
+    fi
+    for one in "${(@)words[2,CURRENT-1]}"; do
+        # (Q) takes the quotes away and expands nothing. Only a variable that is a whole word is read.
+        if [[ $one =~ '^"?\$\{?([A-Za-z_][A-Za-z0-9_]*)\}?"?$' ]]; then before+=("${(P)match[1]}"); else before+=("${(Q)one}"); fi
+    done
+    answer=$("${${(Q)words[1]}/#\~\//$HOME/}" __complete "${before[@]}" "${(Q)typed}" 2>/dev/null) || return
     for one in "${(@f)answer}"; do
         directive=${one#:}
         values+=("${one%%$'\t'*}")
@@ -22,4 +32,9 @@ _zooctl() {
         compadd -l -d shown -a -- values
     fi
 }
-if [[ $funcstack[1] = _zooctl ]]; then _zooctl "$@"; else compdef _zooctl zooctl; fi
+if [[ $funcstack[1] = _zooctl ]]; then
+    _zooctl "$@"
+else
+    (( $+functions[compdef] )) || { autoload -U compinit && compinit -i; }
+    compdef _zooctl zooctl
+fi

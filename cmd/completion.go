@@ -1,6 +1,7 @@
 package cmd
 
 import (
+	"cmp"
 	_ "embed"
 	"io"
 	"strings"
@@ -86,6 +87,11 @@ type bashLine struct {
 // completeBash prints one suggestion per line. It fails if a file name can follow.
 func completeBash(a *cli.App, cmd *cobra.Command, t bashLine) error {
 	words, raw := shell.Begun(t.line)
+	for i, word := range words[:len(words)-1] {
+		if name, ok := strings.CutPrefix(word, "$"); ok {
+			words[i] = cmp.Or(a.Shell.Getenv(strings.Trim(name, "{}")), word)
+		}
+	}
 	list, file := a.Suggest(cmd.Context(), words[min(1, len(words)-1):])
 	if file && len(list) == 0 {
 		return cli.Reported(exit.No)

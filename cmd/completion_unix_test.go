@@ -36,7 +36,7 @@ var shells = map[string]struct {
 	},
 	"zsh": {
 		[]string{"zsh", "-f", "-i"},
-		`bindkey -e; autoload -U compinit; compinit -u -D; source <(zooctl completion zsh); show() { printf '%s\n' "$@" end > shown; }`,
+		`bindkey -e; source <(zooctl completion zsh); show() { printf '%s\n' "$@" end > shown; }`,
 	},
 	"fish": {
 		[]string{"fish", "--no-config", "-i"},
@@ -141,6 +141,23 @@ func TestCompletionKeepsNamesAsText(t *testing.T) {
 			if _, err := os.Stat(filepath.Join(w.home, "ran")); err == nil {
 				t.Error("a part of a name was run")
 			}
+		})
+	}
+}
+
+func TestShellsCompleteVariablesFilesAndPrograms(t *testing.T) {
+	testkind.Slow(t)
+	t.Parallel()
+	servers := clustertest.First(clustertest.Start(t, 1))
+	create(t, clustertest.Dial(t, servers), "/chroot/inner")
+	for name, assign := range map[string]string{"bash": "ZK=", "zsh": "ZK=", "fish": "set ZK "} {
+		t.Run(name, func(t *testing.T) {
+			w := startCompleting(t, name, servers)
+			write(t, filepath.Join(w.home, "saved.yaml"), "")
+			w.shows(t, assign+servers+"/chroot; show set", "set")
+			w.shows(t, "zooctl -z $ZK get /in\t"+atStart+"show ", "zooctl", "-z", servers+"/chroot", "get", "/inner")
+			w.shows(t, "zooctl cp /app @sa\t"+atStart+"show ", "zooctl", "cp", "/app", "@saved.yaml")
+			w.shows(t, "zooctl lock run /l -- zooct\t"+atStart+"show ", "zooctl", "lock", "run", "/l", "--", "zooctl")
 		})
 	}
 }

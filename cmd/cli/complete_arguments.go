@@ -31,6 +31,8 @@ func (a *App) completeByKind(cmd *cobra.Command) {
 			return nil, cobra.ShellCompDirectiveDefault // the child command and its arguments
 		case onDisk && kind != spec.Word && !kind.IsZnode() && cmd.Flags().Lookup("at") != nil:
 			return argument.Reader{Getenv: a.Shell.Getenv}.CompleteDisk(word), cobra.ShellCompDirectiveNoSpace | cobra.ShellCompDirectiveNoFileComp
+		case strings.HasPrefix(word, "@") && kind != spec.Word && !kind.IsZnode() && !a.Shell.InShell:
+			return argument.Reader{Getenv: a.Shell.Getenv}.CompleteMarked(word), cobra.ShellCompDirectiveNoSpace | cobra.ShellCompDirectiveNoFileComp
 		case kind == spec.Location, elsewhere && (kind == spec.Source || (kind.IsZnode() && strings.Contains(word, ":/"))):
 			return a.completeSide(cmd, word)
 		case kind.IsZnode():

@@ -49,6 +49,14 @@ func (r Reader) CompleteDisk(word string) []string {
 	if comma := strings.LastIndexByte(word, ','); comma >= 0 {
 		start = comma + 1
 	}
+	return r.completeLocal(word, start)
+}
+
+// CompleteMarked offers local files after "@".
+func (r Reader) CompleteMarked(word string) []string { return r.completeLocal(word, len("@")) }
+
+// completeLocal offers the local files whose names begin like word[start:].
+func (r Reader) completeLocal(word string, start int) []string {
 	folder, stem := filepath.Split(word[start:])
 	local := cmp.Or(localpath.Expand(r.Getenv, folder), ".")
 	entries, _ := os.ReadDir(local) // there is nothing to offer then
