@@ -30,6 +30,7 @@ type topPage struct {
 	verdict     health.Verdict
 	history     map[string][]usage // by server
 
+	help                               bool            // the page that explains keys and columns is shown
 	clients                            bool            // the second page is shown
 	clientSample, previousClientSample *health.Picture // the last two samples that list clients
 	holders                            *health.Picture // the last sample that lists watches and ephemeral znodes
@@ -41,7 +42,7 @@ type topPage struct {
 func newTopPage(w *screen.Window, m *health.Monitor, name string, every, patience time.Duration) *topPage {
 	p := &topPage{
 		window: w, monitor: m, name: name, every: every, answerTimeout: patience, history: make(map[string][]usage),
-		serverTable: serverTable(), clientTable: clientTable(),
+		serverTable: screen.Table[usage]{Columns: serverColumnsIn(0)}, clientTable: clientTable(),
 	}
 	p.scheduleSample(0)
 	return p
@@ -85,7 +86,13 @@ func (p *topPage) addSample(s *health.Picture) {
 
 // Key handles a key.
 func (p *topPage) Key(key string) {
+	if p.help && key != "ctrl+c" {
+		p.help = false
+		return
+	}
 	switch key {
+	case "?":
+		p.help = true
 	case "q", "esc", "ctrl+c":
 		p.window.Close()
 	case "tab":
@@ -104,14 +111,17 @@ func (p *topPage) Paste(string) {}
 
 // Rows draws the window.
 func (p *topPage) Rows(width, height int) []screen.Row {
+	if p.help {
+		return helpRows()
+	}
 	if p.now == nil {
 		return []screen.Row{screen.Text(p.name + ": asking the servers")}
 	}
-	keys := "q quit  Tab clients  s sort  r reverse"
+	keys := "q quit  ? help  Tab clients  s sort  r reverse"
 	head := []screen.Row{p.heading(width)}
 	foot := 1
 	if p.clients {
-		keys = "q quit  Tab servers  s sort  r reverse  ↑↓ scroll"
+		keys = "q quit  ? help  Tab servers  s sort  r reverse  ↑↓ scroll"
 	}
 	if height < 4 {
 		head, foot = nil, 0
@@ -135,7 +145,7 @@ func (p *topPage) heading(width int) screen.Row {
 	style, state := screen.Title, v.Level.String()
 	if v.Level != health.Healthy {
 		style = screen.Alarm
-		state += ": " + strings.TrimSpace(v.Troubles[0].Server+" "+v.Troubles[0].What)
+		state += ": " + strings.TrimPrefix(v.Troubles[0].Server+": "+v.Troubles[0].What, ": ")
 	}
 	clock := p.now.Time.Local().Format("2006-01-02 15:04:05 ")
 	return screen.Text(" "+p.name+"  "+state).Beside(width-len(clock), screen.Text(clock)).In(style)
@@ -149,13 +159,14 @@ func (p *topPage) serverRows(width, height int) []screen.Row {
 		all = append(all, history[len(history)-1])
 	}
 	rows := noteRows(notesOf(p.now), min(height/2, height-len(all)-1))
+	p.serverTable.Columns = serverColumnsIn(width)
 	rows = append(rows, p.serverTable.Rows(all, width, height-len(rows))...)
 	const name = 22
 	each := (width - name - 2) / 2
 	if height < len(rows)+3 || each < 10 {
 		return rows
 	}
-	rows = append(rows, nil, screen.Row{{Text: fmt.Sprintf("%-*s%-*s  %s", name, "", each, "REQUESTS", "LATENCY"), Style: screen.Bold}})
+	rows = append(rows, nil, screen.Row{{Text: fmt.Sprintf("%-*s%-*s  %s", name, "", each, "   PEAK REQUESTS", "   PEAK LATENCY"), Style: screen.Bold}})
 	for _, l := range all {
 		requests, latency := p.historyCharts(l.Server, each)
 		row := screen.Text(l.Server).Beside(name, screen.Row{{Text: requests, Style: screen.Green}})
@@ -169,7 +180,20 @@ func (p *topPage) historyCharts(server string, width int) (requests, latency str
 	for _, x := range p.history[server] {
 		r, l = append(r, float64(x.Requests)), append(l, float64(x.Latency))
 	}
-	return screen.Sparkline(r, width), screen.Sparkline(l, width)
+	return scaledChart(r, "/s", width), scaledChart(l, "ms", width)
+}
+
+// scaledChart is a sparkline after the value of its highest bar.
+func scaledChart(values []float64, unit string, width int) string {
+	const scale = len("99999ms ")
+	values = values[max(0, len(values)-(width-scale)):]
+	highest := 0.0
+	for _, v := range values {
+		if v > highest { // never for NaN
+			highest = v
+		}
+	}
+	return fmt.Sprintf("%*s ", scale-1, number(highest).String()+unit) + screen.Sparkline(values, width-scale)
 }
 
 func (p *topPage) clientRows(width, height int) []screen.Row {
@@ -193,7 +217,14 @@ func noteRows(notes []string, room int) []screen.Row {
 	return rows
 }
 
-func serverTable() screen.Table[usage] {
+// serverColumnsIn returns the columns for a window of this width. They have the names of those of health, of which a
+// narrow window shows the beginning.
+func serverColumnsIn(window int) []screen.Column[usage] {
+	const wideWindow = 89
+	outstanding, connections := 8, 7
+	if window >= wideWindow {
+		outstanding, connections = 12, 12
+	}
 	figure := func(name string, width int, of func(usage) number) screen.Column[usage] {
 		return screen.Column[usage]{
 			Name: name, Width: width, Number: true,
@@ -201,20 +232,20 @@ func serverTable() screen.Table[usage] {
 			Compare: func(a, b usage) int { return of(a).compare(of(b)) },
 		}
 	}
-	return screen.Table[usage]{Columns: []screen.Column[usage]{
+	return []screen.Column[usage]{
 		{
 			Name: "SERVER", Width: 20,
 			Cell:    func(u usage) screen.Span { return screen.Span{Text: u.Server} },
 			Compare: func(a, b usage) int { return cmp.Compare(a.Server, b.Server) },
 		},
 		{Name: "ROLE", Width: 9, Cell: roleOf, Compare: func(a, b usage) int { return cmp.Compare(a.Role, b.Role) }},
-		figure("REQ/S", 7, func(u usage) number { return u.Requests }),
-		figure("MS", 6, func(u usage) number { return u.Latency }),
-		figure("QUEUED", 7, func(u usage) number { return u.Outstanding }),
-		figure("CONNS", 7, func(u usage) number { return u.Connections }),
+		figure("REQ/S", 6, func(u usage) number { return u.Requests }),
+		figure("LATENCY", 8, func(u usage) number { return u.Latency }),
+		figure("OUTSTANDING", outstanding, func(u usage) number { return u.Outstanding }),
+		figure("CONNECTIONS", connections, func(u usage) number { return u.Connections }),
 		figure("WATCHES", 8, func(u usage) number { return u.Watches }),
 		figure("BEHIND", 7, func(u usage) number { return u.Behind }),
-	}}
+	}
 }
 
 func roleOf(u usage) screen.Span {

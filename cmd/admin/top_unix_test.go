@@ -40,13 +40,14 @@ func top(t *testing.T, servers string, columns, rows int) *screentest.Screen {
 var (
 	metricColumn = regexp.MustCompile(`  +(-|[0-9.]+)`)
 	blanks       = regexp.MustCompile(`(?m) +$`)
-	course       = regexp.MustCompile(`[▁▂▃▄▅▆▇█][▁▂▃▄▅▆▇█ ]*`)
+	course       = regexp.MustCompile(`(?m) +[0-9.]+/s [▁▂▃▄▅▆▇█ ].*$`)
 )
 
 // withoutFigures replaces each figure by a 9 in its place, and leaves the sparklines out.
 func withoutFigures(screen string) string {
+	screen = course.ReplaceAllString(screen, "")
 	screen = metricColumn.ReplaceAllStringFunc(screen, func(s string) string { return strings.Repeat(" ", len(s)-1) + "9" })
-	return blanks.ReplaceAllString(course.ReplaceAllString(screen, ""), "")
+	return blanks.ReplaceAllString(screen, "")
 }
 
 // busy has a client read again and again, so that this stays the last thing that it has done.
@@ -113,7 +114,11 @@ func TestTopShowsAServerThatHangs(t *testing.T) {
 	defer l.Close()
 	s := top(t, clustertest.Start(t, 2)+","+l.Addr().String(), 120, 24)
 	s.Shows("no answer")
-	s.Shows("degraded: " + l.Addr().String() + " it does not answer")
+	s.Shows("degraded: " + l.Addr().String() + ": it does not answer")
+	s.Send("?")
+	s.Shows("requests that wait for the server")
+	s.Send("q") // back
+	s.Shows("OUTSTANDING  CONNECTIONS")
 	s.Shows("leader")
 	s.Send("q")
 	if code := s.Ends(); code != 0 {

@@ -126,7 +126,7 @@ func TestCommandsFromTheTree(t *testing.T) {
 	conn := clustertest.Dial(t, servers)
 	fill(t, conn, map[string]string{"/app/config/deep": "", "/text": "original"})
 	s := browse(t, 80, 24, servers, "", "/app")
-	s.Shows("1 child")
+	s.Shows("▸ config") // PATH is open
 	s.Send("d")
 	s.Shows("rm deletes /app (3 znodes) from context test. Go on? [y/N]")
 	s.Send("n\r")
@@ -137,6 +137,12 @@ func TestCommandsFromTheTree(t *testing.T) {
 	s.Hides("app")
 	s.Shows("│ /text")
 	s.Shows("original")
+	s.Hides("under way")
+	s.Send("u")
+	s.Shows("Take back 'rm /app'? [y/N]")
+	s.Send("y\r")
+	s.Shows("▸ app")
+	s.Hides("under way")
 	s.Send("e")
 	s.Shows("edited")
 	s.Send("c\x15/copies/text\r")
@@ -159,9 +165,9 @@ func TestAddAndCopyTakeRelativeNames(t *testing.T) {
 	s := browse(t, 80, 24, servers, "", "/app/config")
 	s.Shows("world:anyone:cdrwa")
 	s.Send("acancelled\r\x03aport\r-1\r")
-	s.Shows("/app/config/port")
+	s.Shows("│ /app/config/port") // the new znode is selected
 	s.Hides("under way")
-	s.Send("c\x15backup\r")
+	s.Send("hc\x15backup\r")
 	s.Shows("created 2,")
 	if data, _, err := conn.Get(t.Context(), "/app/backup/port"); err != nil || string(data) != "-1" {
 		t.Errorf("the copy has %q, %v", data, err)

@@ -29,8 +29,8 @@ func newBrowse(a *cli.App) *cobra.Command {
 		Short: "Look through the tree of znodes in full screen",
 		Long: `Browse shows the tree of znodes, and of the selected one its value, its ACL, its Stat and the client
 that owns it. All of it follows the changes of other clients. The keys are at the bottom, and
-"?" explains them. Add, edit, copy and delete are the commands create, edit, cp and rm, with their checks
-and questions.`,
+"?" explains them. Add, edit, copy, delete and undo are the commands create, edit, cp, rm and undo, with
+their checks and questions.`,
 		Example: `  zooctl browse
   zooctl --context prod --read-only browse /app`,
 		GroupID:     cli.GroupShell,
@@ -46,8 +46,9 @@ and questions.`,
 				return cli.UsageErrorf(cmd, "this terminal cannot move the cursor (TERM=dumb); 'zooctl tree' prints the tree")
 			}
 			at := a.Paths(args)[0]
-			err := a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error { // fail before the screen is switched
-				_, err := conn.Stat(ctx, at)
+			var stat ops.Stat
+			err := a.Do(cmd, func(ctx context.Context, conn *ops.Conn) (err error) { // fail before the screen is switched
+				stat, err = conn.Stat(ctx, at)
 				return err
 			})
 			if err != nil && !errors.Is(err, ops.ErrNoAuth) { // an unreadable znode exists
@@ -59,7 +60,13 @@ and questions.`,
 			a.Shell.Interactive = true
 			var heldBack bytes.Buffer
 			terminal := screen.Terminal{In: a.In, Out: a.Out, Environ: os.Environ()}
-			err = screen.Run(cmd.Context(), terminal, func(w *screen.Window) screen.Page { return newPage(a, w, at, &heldBack) })
+			err = screen.Run(cmd.Context(), terminal, func(w *screen.Window) screen.Page {
+				p := newPage(a, w, at, &heldBack)
+				if stat.NumChildren > 0 && at != "/" {
+					p.expand()
+				}
+				return p
+			})
 			_, _ = heldBack.WriteTo(a.Err) // stderr may be closed
 			return err
 		},

@@ -86,8 +86,8 @@ func (p *page) metadata(width int) []screen.Row {
 	}
 	field("size", "%s", render.Size(s.DataLength).Text(true))
 	field("children", "%d", s.NumChildren)
-	field("version", "%d; children %d, ACL %d", s.Version, s.Cversion, s.Aversion)
-	field("changed", "%s", localTime(s.Modified()))
+	field("version", "%d (cversion %d, aversion %d)", s.Version, s.Cversion, s.Aversion)
+	field("modified", "%s", localTime(s.Modified()))
 	field("created", "%s", localTime(s.Created()))
 	field("mzxid", "0x%x", s.Mzxid)
 	field("czxid", "0x%x", s.Czxid)

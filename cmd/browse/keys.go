@@ -3,8 +3,10 @@ package browse
 import (
 	"context"
 	"fmt"
+	"strconv"
 	"strings"
 
+	"github.com/zooctl/zooctl/cmd/internal/argument"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/input"
 	"github.com/zooctl/zooctl/ops"
@@ -32,6 +34,7 @@ func bindings() []binding {
 		{[]string{"e"}, "e", "edit", "edit the value, as 'zooctl edit' does", (*page).edit},
 		{[]string{"c"}, "c", "copy", "copy the znode and all below it, as 'zooctl cp' does", (*page).copy},
 		{[]string{"d", "delete"}, "d", "delete", "delete the znode and all below it, as 'zooctl rm -r' does", func(p *page) { p.run("rm", "-r", p.selected) }},
+		{[]string{"u"}, "u", "undo", "take back the last saved command, as 'zooctl undo' does", (*page).undo},
 		{[]string{"y"}, "y", "clipboard", "copy the value to the clipboard, if the terminal permits it", (*page).yank},
 		{[]string{"Y"}, "Y", "", "copy the path to the clipboard", func(p *page) { p.copyToClipboard(p.selected, "the path") }},
 		{[]string{"up", "k"}, "↑", "", "go up", func(p *page) { p.move(-1) }},
@@ -48,7 +51,7 @@ func bindings() []binding {
 
 // Key handles a key.
 func (p *page) Key(key string) {
-	p.messages = nil
+	p.messages, p.added = nil, ""
 	switch {
 	case p.prompt != nil:
 		p.typeInto(key)
@@ -130,10 +133,25 @@ func (p *page) add() {
 				return
 			}
 			p.runIn(parent, "create", "-p", "--", name, value)
+			p.added = argument.Absolute(parent, name)
 			if above := p.root.find(ops.Parent(parent)); above != nil && p.root.find(parent) == nil {
 				p.follow(above.expand(parent))
 			}
 		}}
+	}}
+}
+
+// undo asks first, because the last command may be that of another terminal.
+func (p *page) undo() {
+	last, err := p.app.Journal().Last(p.app.Line.Target.String())
+	if err != nil {
+		p.addMessage(err.Error())
+		return
+	}
+	p.prompt = &prompt{question: fmt.Sprintf("Take back '%s'? [y/N] ", last.Command), done: func(answer string) {
+		if strings.EqualFold(answer, "y") || strings.EqualFold(answer, "yes") {
+			p.run("undo", strconv.Itoa(last.ID))
+		}
 	}}
 }
 

@@ -18,6 +18,7 @@ type page struct {
 
 	root     *dir
 	selected string // path
+	added    string // a new znode, which is selected when it appears, unless a key comes before
 	row      int    // the last known row of the selected znode
 	top      int    // the first row in view
 	height   int    // rows of the tree in view
@@ -69,6 +70,11 @@ func (p *page) choose(row int) {
 
 // current returns the row of the selected znode. If that is gone, another one takes its place.
 func (p *page) current() int {
+	if p.added != "" {
+		if _, appeared := p.root.row(p.added); appeared {
+			p.selected, p.added = p.added, ""
+		}
+	}
 	if p.selected == "/" {
 		p.row = 0
 		return 0
