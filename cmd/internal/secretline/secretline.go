@@ -10,19 +10,24 @@ import (
 )
 
 var (
-	// authFlag finds the values of --auth, also in a line that cannot be split into words.
-	authFlag = lazyregexp.New(`--auth(?:=|\s+)(\S+)`)
+	// authFlag finds the values of --auth and --super, also in a line that cannot be split into words. A blank in
+	// place of the colon after the scheme is a habit of zkCli.sh.
+	authFlag = lazyregexp.New(`--(?:auth|super)(?:=|\s+)((?:(?:digest|sasl)\s+[^\s/:]+:)?\S+)`)
 	// addauth precedes a secret in zkCli.sh and similar tools.
 	addauth = lazyregexp.New(`(?i)\badd_?auth\b`)
 	// identity finds what follows the scheme in SCHEME:USER:PASSWORD, alone or in an ACL entry. A password may
 	// contain blanks, so only its first word is sure to be there.
 	identity = lazyregexp.New(`(?i)\b(?:digest|sasl|super|auth):([^\s:,]+):(\S+)`)
-	// namedPassword finds the value of a flag, variable, Java property, JSON key or znode whose name ends with
-	// "password".
-	namedPassword = lazyregexp.New(`(?i)(?:passw(?:or)?d\s*[=:]\s*|--[\w-]*password\s+|\b(?:set|create)\s.*/[\w.-]*passw(?:or)?d\s+)(\S+)`)
-	// urlPassword matches SCHEME://USER:PASSWORD@HOST.
-	urlPassword = lazyregexp.New(`://[^\s/:@]*:[^\s/@]+@`)
+	// namedPassword finds the value of a flag, variable, Java property, JSON key, XML element or znode whose name
+	// ends with "password" or a short form of it.
+	namedPassword = lazyregexp.New(`(?i)(?:` + passwordName + `\s*[=:>]\s*|--[\w-]*password\s+|\b(?:set|create)\s(?:.*[/\s])?[\w.-]*?` + passwordName + `\s+)(\S+)`)
+	// search matches a line whose absolute paths are no values, as in: grep password= /app
+	search = lazyregexp.New(`^\s*(?:zooctl\s+)?(?:grep|find)\s[^;&|]*$`)
+	// urlPassword matches USER:PASSWORD@HOST after a scheme, or where servers belong.
+	urlPassword = lazyregexp.New(`://[^\s/:@]*:[^\s@]+@|(?:\b(?:use|connect|cp|mv|diff)\s(?:.*\s)?|-z\s*|-servers?[=\s]\s*)[\w.-]+:[^\s/:@]+@[\w\[]`)
 )
+
+const passwordName = `(?:passw(?:or)?d|passphrase|(?:\b|_)(?:pass|pwd))`
 
 var unquoted = strings.NewReplacer("\\\n", "", "$'", "", "'", "", `"`, "", `\`, "")
 
@@ -36,7 +41,7 @@ func HoldsSecret(line string) bool {
 		}
 	}
 	for _, m := range namedPassword().FindAllStringSubmatch(line, -1) {
-		if !target.IsReference(m[1]) && !strings.HasPrefix(m[1], "/") { // as in: grep password= /app
+		if !target.IsReference(m[1]) && (!strings.HasPrefix(m[1], "/") || !search().MatchString(line)) {
 			return true
 		}
 	}

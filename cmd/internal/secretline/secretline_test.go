@@ -20,3 +20,18 @@ func TestLinesWithSecrets(t *testing.T) {
 		}
 	}
 }
+
+func TestPasswordsInOtherPlaces(t *testing.T) {
+	for line, want := range map[string]bool{
+		"use bob:PW@127.0.0.1:2181": true, "cluster up --super bob:PW": true, "get /a --auth digest bob:PW": true,
+		"set password PW": true, "set /app/password /PW": true, `set /app/db '{"password":"/PW"}'`: true,
+		"set /app/url postgres://bob:a/PW@db/x": true, "set /app/db '<password>PW</password>'": true,
+		"set /a pwd=PW": true, "set /a db.pass=PW": true, "set /a DB_PASS=PW": true, "set /a passphrase=PW": true,
+		"cluster up --super bob:@file": false, "get --auth digest /a": false, "get /a --auth digest:@me@host": false,
+		"set /a bypass=1": false, "set /compass north": false, "pwd": false, "get /app/password": false,
+	} {
+		if got := HoldsSecret(line); got != want {
+			t.Errorf("%s: %v", line, got)
+		}
+	}
+}
