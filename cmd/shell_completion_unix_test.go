@@ -183,7 +183,7 @@ func TestLineWithWideCharactersWraps(t *testing.T) {
 	w.Send("pwd\r")
 	w.Shows("pwd\n")
 	prompt, _, _ := strings.Cut(w.Text(), "pwd")
-	w.Shows("pwd\n/\n" + strings.TrimSpace(prompt)) // the terminal would echo keys that come before it
+	w.Shows("pwd\n/\n" + strings.TrimSpace(prompt))                       // the terminal would echo keys that come before it
 	text := strings.Repeat("x", 79-len(prompt)) + strings.Repeat("日", 40) // its last row is full
 	w.Send(text)
 	w.Shows("x\n" + strings.Repeat("日", 40) + "\n")

@@ -27,7 +27,7 @@ func newContextLs(a *cli.App) *cobra.Command {
 		Long:  `List the stored contexts, with a star at the one in use.`,
 		Example: `  zooctl context ls
   zooctl context ls -o json`,
-		Annotations: spec.Local(spec.Exits(exit.BadData), spec.IfEmpty("no contexts; 'zooctl context add' stores one")),
+		Annotations: spec.Local(spec.Exits(exit.BadData), spec.IfEmpty("no contexts")),
 		RunE: func(*cobra.Command, []string) error {
 			names, all, err := a.Dirs().Contexts()
 			if err != nil {

@@ -162,6 +162,9 @@ func (a *App) Begin(cmd *cobra.Command) error {
 	if err := a.checkStars(cmd); err != nil {
 		return err
 	}
+	if err := a.checkUnknownEnsembles(cmd); err != nil {
+		return err
+	}
 	dryRun, _ := cmd.Flags().GetBool("dry-run") // false also if the command lacks the flag
 	if spec.Of(cmd).Access != spec.AccessWrite || spec.Has(cmd, spec.Gated) || dryRun {
 		return nil

@@ -32,6 +32,9 @@ func (a *App) resolveArguments(cmd *cobra.Command) (err error) {
 	args := ownArguments(cmd) // cobra passes this slice to the command
 	declared := spec.Of(cmd)
 	for i := 0; i < len(args) && err == nil; i++ {
+		if args[i] == "!" && declared.KindAt(i) == spec.Pattern && len(args) > 1 && !l.OnlyReads {
+			return UsageErrorf(cmd, "! excludes nothing here: only find takes it, before a condition, and ./! is the znode of that name")
+		}
 		args[i], err = l.resolve(declared.KindAt(i), args[i])
 	}
 	cmd.Flags().Visit(func(f *pflag.Flag) {

@@ -8,8 +8,10 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/argument"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
-	"github.com/zooctl/zooctl/internal/shellquote"
+	"github.com/zooctl/zooctl/internal/advice"
 )
+
+const listMatches advice.Hint = "name one znode at a time; `zooctl ls -d {pattern}` lists the matches"
 
 // checkStars finds a pattern among the arguments that take none. "*" may be part of a name, so a path counts as a
 // pattern only if no znode has that name and others match it.
@@ -43,8 +45,7 @@ func (a *App) checkStars(cmd *cobra.Command) error {
 			a.Warn(Label(CommandName(cmd), path) + reason + "; it is part of the name")
 			continue
 		}
-		hint := fmt.Sprintf(`name one znode at a time; "zooctl ls -d %s" lists the matches`, shellquote.Quote(starred(path)))
-		return &Failure{Op: CommandName(cmd), Path: path, Err: &UsageError{Reason: reason, Hint: hint}}
+		return &Failure{Op: CommandName(cmd), Path: path, Err: &UsageError{Reason: reason, Hint: listMatches.With(starred(path))}}
 	}
 	return nil
 }

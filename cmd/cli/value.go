@@ -7,12 +7,14 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/input"
+	"github.com/zooctl/zooctl/internal/shellquote"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/plaintext"
 )
@@ -49,7 +51,24 @@ func (v *Value) Read(a *App, cmd *cobra.Command, path string, args []string) (da
 		data, err = bounded(input.Reader(cmd.Context(), a.In), limit)
 		return data, true, v.wrap(cmd, path, err)
 	}
-	return []byte(args[0]), true, nil
+	return []byte(args[0]), true, a.checkMarkedValue(cmd, path, args[0])
+}
+
+// checkMarkedValue finds a value that is meant as @FILE. A script may mean the text, so there it only warns.
+func (a *App) checkMarkedValue(cmd *cobra.Command, path, value string) error {
+	name, marked := strings.CutPrefix(value, "@")
+	if !marked {
+		return nil
+	}
+	if info, err := os.Stat(a.LocalPath(name)); err != nil || !info.Mode().IsRegular() {
+		return nil //nolint:nilerr // without such a file it is text
+	}
+	reason, hint := "the value "+value+" is text, and not the file", "--file "+shellquote.Word(name)+" reads the file"
+	if !a.CanPrompt() {
+		a.Warn(Label(CommandName(cmd), path) + reason + "; " + hint)
+		return nil
+	}
+	return &Failure{Op: CommandName(cmd), Path: path, Err: &UsageError{Reason: reason, Hint: hint + "; - takes the text from stdin"}}
 }
 
 func (v *Value) wrap(cmd *cobra.Command, path string, err error) error {

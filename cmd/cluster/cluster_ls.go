@@ -23,7 +23,7 @@ A cluster is up, down, broken, or no-quorum if it runs but no server serves. The
 to spot clusters that cancelled jobs left behind.`,
 		Example: `  zooctl cluster ls
   zooctl cluster ls -o json`,
-		Annotations: spec.LocalCluster(spec.IfEmpty("no local clusters; 'zooctl cluster up' starts one")),
+		Annotations: spec.LocalCluster(spec.IfEmpty("no local clusters")),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			type status = localcluster.Status
 			list, err := localcluster.List(cmd.Context())

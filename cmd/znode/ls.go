@@ -24,6 +24,7 @@ type lsFlags struct {
 	recursive, itself, reverse, oneColumn bool
 	order                                 string
 	limit, depth                          int
+	byPattern                             bool // the paths are matches
 }
 
 // listStyle is how a list of znodes is shown.
@@ -62,6 +63,7 @@ name, and with -l the whole Stat. With -s it is one object of children and stats
 			}
 			return read(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
 				var failures ops.Failures
+				l.byPattern = hasPattern(a, args, paths)
 				l.full = l.recursive || l.itself || isList(a, args, paths)
 				found := orFailures(l.rows(ctx, a, conn, paths, &failures), &failures)
 				if asksForStat(cmd) && (a.Output == "json" || a.Output == "yaml") {
@@ -114,6 +116,9 @@ func (l *lsFlags) walk(ctx context.Context, a *cli.App, conn *ops.Conn, paths []
 		opts.Depth = l.depth
 	}
 	visits := find.Subtrees(ctx, conn, paths, opts, failures)
+	if l.byPattern && !forPeople(a) && !l.recursive {
+		return entries(withoutLeaves(a, visits))
+	}
 	if !forPeople(a) || l.recursive || (!l.long && !l.full) {
 		return entries(withoutRoots(visits))
 	}

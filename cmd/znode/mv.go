@@ -56,7 +56,7 @@ ephemeral znodes, unreadable ones, or password hashes that the servers hide from
 				return err
 			}
 			if to.Local() { // also with --quiet: TO may be a znode with a forgotten "/"
-				a.Warn(fmt.Sprintf("moved %d znodes out of the ensemble to the local file or folder %s", n, to.Path))
+				a.Warn(fmt.Sprintf("moved %s out of the ensemble to the local file or folder %s", gate.Znodes(n), to.Path))
 			}
 			return a.Print(render.Silent{Value: gate.Removed{Path: from.Path, Removed: n}})
 		},

@@ -98,6 +98,23 @@ func childrenOrLeaf(visits iter.Seq2[ops.Visit, error]) iter.Seq2[ops.Visit, err
 	}
 }
 
+// withoutLeaves is [withoutRoots], and says if a root has no children: a terminal would have listed it.
+func withoutLeaves(a *cli.App, visits iter.Seq2[ops.Visit, error]) iter.Seq2[ops.Visit, error] {
+	return func(yield func(ops.Visit, error) bool) {
+		leaf := ""
+		for v, err := range childrenOrLeaf(visits) {
+			if err == nil && v.Depth == 0 {
+				leaf = v.Path
+			} else if !yield(v, err) {
+				return
+			}
+		}
+		if leaf != "" {
+			a.Notice("ls: matches without children, such as " + leaf + ", are left out; -d lists the matches themselves")
+		}
+	}
+}
+
 // addHumanReadable adds the flag for which -h stands, unless it is the last word of the line.
 func addHumanReadable(cmd *cobra.Command, p *bool) {
 	cmd.Flags().BoolVar(p, "human-readable", false, "sizes with units, also in a pipe; -h before PATH is the same")

@@ -126,7 +126,9 @@ func (w *watchFlags) parseAndValidate(cmd *cobra.Command, args []string) (paths,
 	}
 	if word := commandAmong(paths); word != "" && argv == nil {
 		znode := "./" + word
-		if strings.Contains(word, "/") {
+		if strings.HasPrefix(word, "/") {
+			znode = "." + word
+		} else if strings.Contains(word, "/") {
 			znode = "its absolute path"
 		}
 		return nil, nil, cli.UsageErrorf(cmd, "%s is a program: put -- before a command, or type %s for the znode", word, znode)
@@ -285,15 +287,19 @@ func (w *watchFlags) each(batches iter.Seq2[[]watch.Event, error]) iter.Seq2[cha
 	}
 }
 
-// commandAmong returns the word that begins a command after absolute paths, or "". A lone word such as "test" is a
+// commandAmong returns the word that begins a command after the first path, or "". A lone word such as "test" is a
 // znode, even if a program has that name; a command has arguments, or is an executable file such as ./reload.sh.
 func commandAmong(args []string) string {
-	i := slices.IndexFunc(args, func(arg string) bool { return !strings.HasPrefix(arg, "/") })
-	if i < 1 || (i == len(args)-1 && !strings.Contains(args[i], "/")) {
-		return ""
+	for i := 1; i < len(args); i++ {
+		program, _, hasArguments := strings.Cut(args[i], " ")
+		if hasArguments || i < len(args)-1 || strings.Contains(program, "/") {
+			if _, err := exec.LookPath(program); err == nil {
+				return args[i]
+			}
+		}
+		if !strings.HasPrefix(args[i], "/") {
+			break // among relative paths, a later word is one more
+		}
 	}
-	if _, err := exec.LookPath(args[i]); err != nil {
-		return ""
-	}
-	return args[i]
+	return ""
 }

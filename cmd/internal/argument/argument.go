@@ -141,6 +141,9 @@ func (r Reader) Location(arg string) (string, error) {
 	if prefix, path, found := CutEnsemble(arg); found {
 		return prefix + r.withoutFinalSlash(path), nil
 	}
+	if name, ok := strings.CutSuffix(arg, ":"); ok && name != "" && !strings.ContainsAny(name, "/@") && (r.isContext(name) || (!r.AtPrompt && !exists(arg))) {
+		return "", &failure.UsageError{Reason: arg + ": the path after a context is missing", Hint: "type " + arg + "/PATH; @" + arg + "/ is the local folder of that name"}
+	}
 	switch local := localpath.Expand(r.Getenv, arg); {
 	case arg == "" || arg == "-":
 		return arg, nil

@@ -35,7 +35,7 @@ func (g *Gate) ChangeACLs(paths []string, recursive bool, version int32, edit ac
 	if err := g.Do(c.refresh); err != nil {
 		return nil, err
 	}
-	c.effect = fmt.Sprintf("changes the ACLs of %s (%d znodes) in %s", c.subject, len(selected), g.Ensemble)
+	c.effect = fmt.Sprintf("changes the ACLs of %s (%s) in %s", c.subject, Znodes(len(selected)), g.Ensemble)
 	c.write = func(ctx context.Context, conn *ops.Conn) (err error) {
 		bar := g.Progress("changed", len(selected))
 		changed, err = acl.Change(ctx, conn, selected, version, edit, bar)

@@ -16,7 +16,7 @@ func (g *Gate) Move(source *backup.Move, to *Plan) error {
 		return err
 	}
 	removal := to.draft
-	to.effect = fmt.Sprintf("moves %s (%d znodes) from %s to %s", source.Root(), source.Len(), g.Ensemble, to.subject)
+	to.effect = fmt.Sprintf("moves %s (%s) from %s to %s", source.Root(), Znodes(source.Len()), g.Ensemble, to.subject)
 	err := g.Do(func(ctx context.Context, conn *ops.Conn) error {
 		if conn != to.conn {
 			to.source = g
@@ -49,7 +49,7 @@ func (g *Gate) Move(source *backup.Move, to *Plan) error {
 // MoveOut deletes a subtree after store has put a lasting copy into the file or folder with this name.
 func (g *Gate) MoveOut(source *backup.Move, name string, store func(context.Context) error) error {
 	c := &change{subject: source.Root(), draft: &journal.Draft{}}
-	c.effect = fmt.Sprintf("moves %s (%d znodes) from %s to the local %s", source.Root(), source.Len(), g.Ensemble, name)
+	c.effect = fmt.Sprintf("moves %s (%s) from %s to the local %s", source.Root(), Znodes(source.Len()), g.Ensemble, name)
 	c.refresh = c.draft.Verify
 	err := g.Do(func(ctx context.Context, conn *ops.Conn) error { return c.draft.AddRemoval(ctx, conn, source.Root()) })
 	if err != nil {

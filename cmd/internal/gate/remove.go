@@ -100,7 +100,7 @@ func (r *removal) describe(ctx context.Context, conn *ops.Conn) error {
 		}
 	}
 	r.risky = r.risky && r.total > 0
-	r.effect = fmt.Sprintf("deletes %s (%d znodes) from %s", r.subject, r.total, r.g.Ensemble)
+	r.effect = fmt.Sprintf("deletes %s (%s) from %s", r.subject, Znodes(r.total), r.g.Ensemble)
 	return nil
 }
 

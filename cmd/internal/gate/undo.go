@@ -28,7 +28,7 @@ func (g *Gate) Undo(e journal.Entry, source *Gate, opts journal.UndoOptions) (st
 		return steps, err
 	}
 	c := &change{source: source, write: undo, draft: &journal.Draft{}} // the journal saves an undo by itself
-	c.effect = fmt.Sprintf("takes back '%s' (%d znodes) in %s", e.Command, e.Znodes, g.Ensemble)
+	c.effect = fmt.Sprintf("takes back '%s' (%s) in %s", e.Command, Znodes(e.Znodes), g.Ensemble)
 	if opts.Part != "" {
 		c.effect = fmt.Sprintf("takes back what '%s' has done at %s in %s", e.Command, opts.Part, g.Ensemble)
 	}

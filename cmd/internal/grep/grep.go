@@ -49,6 +49,9 @@ type Matcher struct {
 	bounded    *regexp.Regexp // with the conditions of Word and Line
 	spansLines bool           // the expression names a line break
 	matched    bool           // it has matched somewhere
+
+	basic        *regexp.Regexp // how plain grep reads it, if that differs; nil once it has matched
+	basicMatched bool
 }
 
 const nonWord = `[^\pL\pN_]`
@@ -75,6 +78,11 @@ func Compile(text string, opts Options) (*Matcher, error) {
 		return nil, err
 	}
 	m := &Matcher{opts: opts, text: text, re: re, bounded: re}
+	if opts.Syntax == Go && strings.ContainsAny(text, basicOperators) {
+		if basic, err := Compile(text, Options{Syntax: Basic, IgnoreCase: opts.IgnoreCase}); err == nil {
+			m.basic = basic.re
+		}
+	}
 	switch {
 	case opts.Line:
 		m.bounded, err = regexp.Compile("^" + source + "$")
@@ -92,6 +100,9 @@ func Compile(text string, opts Options) (*Matcher, error) {
 // lines yields the selected lines of data.
 func (m *Matcher) lines(path string, data []byte) iter.Seq[Match] {
 	return func(yield func(Match) bool) {
+		if !m.matched && m.basic != nil && m.basic.Match(data) {
+			m.basic, m.basicMatched = nil, true
+		}
 		if prefix, _ := m.re.LiteralPrefix(); !m.opts.Invert && !bytes.Contains(data, []byte(prefix)) {
 			return
 		}
@@ -172,6 +183,9 @@ func (m *Matcher) SyntaxHint() string {
 		if strings.Contains(basicOperators+"<>", escape[1:]) {
 			return escape + " stands for a plain " + escape[1:] + " here: -G reads the expression as grep does without -E"
 		}
+	}
+	if m.basicMatched {
+		return "+ ? | ( ) { } are operators here: -G, which reads the expression as grep does without -E, finds a match"
 	}
 	return ""
 }

@@ -41,6 +41,9 @@ func toGo(text string, syntax Syntax) (string, error) {
 			e = basicToGo(elements, i)
 		}
 		out.WriteString(e)
+		if e == "{" && i+1 < len(elements) && elements[i+1] == "," { // Go reads {,N} as text
+			out.WriteString("0")
+		}
 	}
 	return out.String(), nil
 }

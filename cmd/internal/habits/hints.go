@@ -7,6 +7,7 @@ import "strings"
 var hints = map[string]string{
 	// sh
 	"echo":  "in a shell, '!echo $?' runs the system's echo",
+	"fg":    "a line with & stays in the background: 'jobs' lists them, and 'kill %N' ends one",
 	"less":  "'get PATH' pages a long value",
 	"rmdir": "'rm PATH' deletes a znode without children",
 	"vi":    "'edit PATH' opens the value in $EDITOR",
@@ -35,6 +36,7 @@ var hints = map[string]string{
 	// similar commands of zooctl
 	"--json":          "'-o json' prints JSON",
 	"set -p":          "--create makes the znode if there is none",
+	"watch -n":        "--initial prints the present state first, and --count N ends after N changes",
 	"ls -f":           "'watch PATH' reports changes",
 	"get -f":          "'watch --values PATH' reports changes",
 	"elect who -f":    "'elect watch PATH' prints each new leader",

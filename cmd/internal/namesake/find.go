@@ -43,6 +43,7 @@ type findLine struct {
 	out     []string
 	argv    []string // "--" and the command
 	negated bool     // the next condition
+	begun   bool     // a condition in the form of find(1) has been seen, so the paths have ended
 	action  string   // the action of find(1) that has been seen
 }
 
@@ -77,8 +78,9 @@ func (l *findLine) translateNext() error {
 	_, isAction := findActions[text]
 	switch {
 	case text == "!", text == "-not":
-		l.negated = !l.negated
+		l.negated, l.begun = !l.negated, true
 	case findTests[text] != "":
+		l.begun = true
 		return l.addCondition(text, "--"+findTests[text])
 	case slices.Contains(strings.Fields(findConditions), name):
 		return l.addCondition(name, text)
@@ -95,6 +97,8 @@ func (l *findLine) translateNext() error {
 		return l.addAction(text)
 	case text == "--" && l.argv == nil:
 		l.argv, l.rest = append([]string{text}, l.rest...), nil
+	case l.begun && !strings.HasPrefix(text, "-"): // the shell may have replaced a pattern by several names
+		return &Refusal{"paths go before the conditions, and " + text + " comes after one", "quote a pattern, as in -name 'keep*'"}
 	default:
 		l.keep(text)
 	}

@@ -26,6 +26,8 @@ func TestTranslations(t *testing.T) {
 		"ls -l=false --typo /a":               "-l=false --typo /a",
 		"ls -- -t":                            "-- -t",
 		"du -hd1 /a":                          "--human-readable --depth=1 /a",
+		"du -a /a":                            "--depth=1000000 /a",
+		"du -a -d 2":                          "--depth=2",
 		"tree -L 2":                           "--depth=2",
 		"grep -ni /a -e x":                    "-i x /a",
 		"grep -e -x /a":                       "-- -x /a",
@@ -45,6 +47,7 @@ func TestRefusalsNameTheWayHere(t *testing.T) {
 	for line, want := range map[string]string{
 		"ls -ltr /a": "--reverse", "grep -o x /a": "--only-matching", "grep -iC2 x": "get PATH", "grep -b x": "cp PATH",
 		"find /a -name a -o -name b": "--regex", "find /a ( -name a )": "--regex", "find ! /a": "! -name", "find /a ! --delete": "! -name",
+		"find /a ! -name keep1 keep2 -delete": "quote", "tree -L 0": "all levels", "mv -n /a /b": "exists TO",
 		"find /a -delete -name x": "before -delete", "find -exec rm {} +": "xargs", "find -print -delete": "--dry-run", "cp -f /a /b": "--overwrite",
 	} {
 		_, err := translate(line)

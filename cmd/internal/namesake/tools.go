@@ -44,17 +44,18 @@ var tools = sync.OnceValue(func() map[string]*tool {
 		},
 		"du": {
 			ours: map[string]string{
-				"-a --all -b --bytes --apparent-size -x": "",
-				"-h":                                     "--human-readable", "-d --max-depth": "--depth=",
+				"-b --bytes --apparent-size -x": "", "-a --all": anyDepth,
+				"-h": "--human-readable", "-d --max-depth": "--depth=",
 			},
 			hints: map[string]string{
 				"-c --total":     "the row of PATH is the total",
 				"-t --threshold": "--limit N shows the largest subtrees",
 			},
 			others: "0BDHkLlmPSX", hint: "a pipe gets sizes in bytes, or with -h in units",
+			finish: finishDu,
 		},
 		"tree": {
-			ours: map[string]string{"-a -C -n --noreport": "", "-L": "--depth=", "-s": "--long", "-h": "--human-readable"},
+			ours: map[string]string{"-a -C -n --noreport": "", "-L": "-L=", "-s": "--long", "-h": "--human-readable"},
 			hints: map[string]string{
 				"-d":    "'find PATH -type d' lists the znodes that have children",
 				"-f -i": "'find PATH' prints whole paths",
@@ -63,6 +64,7 @@ var tools = sync.OnceValue(func() map[string]*tool {
 				"--du":  "'du PATH' adds up the sizes",
 			},
 			others: "AcDFgHNpqQrRStTuUvxX", hint: "'ls -R -l PATH' has times and owners, and --sort",
+			finish: finishTree,
 		},
 		"rm": {
 			ours:   map[string]string{"-R": "-r", "-d --dir --preserve-root": ""},
@@ -79,8 +81,11 @@ var tools = sync.OnceValue(func() map[string]*tool {
 			others: "bdHlLPsStxZ", hint: "'cp FROM TO' copies one subtree, and TO is the path of the copy",
 		},
 		"mv": {
-			ours:   map[string]string{"-v --verbose -n --no-clobber -T --no-target-directory": ""},
-			hints:  map[string]string{"-f --force -i -u": "mv replaces nothing: 'rm -r TO' first, or 'cp --overwrite FROM TO'"},
+			ours: map[string]string{"-v --verbose -T --no-target-directory": ""},
+			hints: map[string]string{
+				"-f --force -i -u": "mv replaces nothing: 'rm -r TO' first, or 'cp --overwrite FROM TO'",
+				"-n --no-clobber":  "mv replaces nothing, but deletes FROM if TO is equal already; 'exists TO' tells whether TO is there",
+			},
 			others: "bStZ", hint: "'mv FROM TO' moves one subtree, and TO is its new path",
 		},
 		"diff": {
@@ -125,6 +130,31 @@ func finishLs(words []word) ([]word, error) {
 	sorts := slices.Contains(words, word{flag: "--sort=modified"}) || slices.Contains(words, word{flag: "--sort=size"})
 	if sorts && slices.Contains(words, word{flag: "-r"}) {
 		return nil, &Refusal{"-r lists the whole subtree here", "--reverse reverses the order, and -R lists the subtree"}
+	}
+	return words, nil
+}
+
+// anyDepth is what du -a stands for. No path has that many levels.
+const anyDepth = "--depth=1000000"
+
+// finishDu lets a depth limit -a.
+func finishDu(words []word) ([]word, error) {
+	if slices.ContainsFunc(words, func(w word) bool { return w.flag == "--depth" }) {
+		words = slices.DeleteFunc(words, func(w word) bool { return w.flag == anyDepth })
+	}
+	return words, nil
+}
+
+// finishTree refuses -L 0, as tree(1) does: --depth 0 draws everything.
+func finishTree(words []word) ([]word, error) {
+	for i, w := range words {
+		if w.flag != "-L" {
+			continue
+		}
+		if w.value == "0" {
+			return nil, &Refusal{"-L is a number of levels, at least 1", "without -L, tree draws all levels"}
+		}
+		words[i].flag = "--depth"
 	}
 	return words, nil
 }

@@ -8,9 +8,11 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"github.com/zooctl/zooctl/cmd/internal/gate"
 	"github.com/zooctl/zooctl/cmd/internal/side"
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
 )
@@ -64,7 +66,7 @@ func describe(s side.Side) string {
 	case s.Local() && isFolder(s):
 		return "the local folder " + s.Path
 	case s.Local():
-		return "the local file " + s.Path
+		return "the local file " + s.Path + ", as an export"
 	}
 	text := "the znode " + s.Path
 	if g, err := s.Ensemble.Gate(); err == nil {
@@ -110,13 +112,35 @@ func copyToLocal(ctx context.Context, to side.Side, tree backup.Tree, opts backu
 func copyToSubtree(ctx context.Context, to side.Side, tree backup.Tree, opts backup.ImportOptions) (Copied, error) {
 	plan, err := planSubtree(ctx, to, tree, opts)
 	if err != nil {
-		return Copied{}, err
+		return Copied{}, explainParent(ctx, to, tree, err)
 	}
 	if opts.DryRun {
 		return Copied{}, plan.Unread()
 	}
 	n := plan.Counts()
 	return Copied{Created: n[backup.Create], Changed: n[backup.Change], Unchanged: n[backup.Keep] + n[backup.Finish]}, plan.Run(false)
+}
+
+// explainParent replaces the advice to overwrite if TO differs and has other children: it is meant as the parent.
+func explainParent(ctx context.Context, to side.Side, tree backup.Tree, failed error) error {
+	bad, differs := errors.AsType[*backup.DiffersError](failed)
+	if !differs || bad.Path != to.Path || tree.Root() == "/" || ops.Base(tree.Root()) == ops.Base(to.Path) {
+		return failed
+	}
+	conn, err := to.Ensemble.Conn(ctx)
+	if err != nil {
+		return failed
+	}
+	if child, _ := otherChild(ctx, conn, to.Path, tree); child == "" { // also after an error
+		return failed
+	}
+	below := strings.TrimSuffix(to.Arg, "/") + "/" + ops.Base(tree.Root())
+	return to.Fail(to.Path, differsFromSource(bad), "TO is the path of the copy: "+below+" puts it below, and --overwrite changes "+to.Path+" itself")
+}
+
+// differsFromSource words bad for a source that need not be a file.
+func differsFromSource(bad *backup.DiffersError) error {
+	return errtext.New(bad, "%s", strings.TrimSuffix(bad.Error(), "the file")+"the source")
 }
 
 // planSubtree compares a tree with a side that is a subtree.
@@ -132,7 +156,7 @@ func planSubtree(ctx context.Context, s side.Side, tree backup.Tree, opts backup
 	opts.Path = s.Path
 	plan, err := g.NewPlan(ctx, conn, tree, opts, opts.Report)
 	if bad, differs := errors.AsType[*backup.DiffersError](err); differs {
-		err = s.FailWithoutFlag(s.Path, bad, "overwrite", "changes them")
+		err = s.FailWithoutFlag(s.Path, differsFromSource(bad), "overwrite", "changes them")
 	}
 	return plan, err
 }

@@ -112,7 +112,7 @@ func moveToSubtree(ctx context.Context, from, to side.Side, g *gate.Gate, source
 		err = g.Move(source, plan)
 	}
 	if err == nil {
-		to.Notice(fmt.Sprintf("moved %d znodes to %s", source.Len(), describe(to)))
+		to.Notice(fmt.Sprintf("moved %s to %s", gate.Znodes(source.Len()), describe(to)))
 	}
 	return err
 }

@@ -1,0 +1,43 @@
+package cli
+
+import (
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zooctl/zooctl/cmd/internal/argument"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
+)
+
+// checkUnknownEnsembles finds NAME:/PATH and HOST:PORT/PATH that are read as relative paths, although no znode has
+// their first name. Where a missing znode is no error, the command would hide the mistake.
+func (a *App) checkUnknownEnsembles(cmd *cobra.Command) error {
+	declared := spec.Of(cmd)
+	if declared.Access != spec.AccessRead {
+		return nil
+	}
+	for i, arg := range ownArguments(cmd) {
+		prefix, _, found := argument.CutEnsemble(arg)
+		if !found || !declared.KindAt(i).IsZnode() || strings.Contains(prefix, "*") || !a.isMissing(cmd, a.Path(prefix)) {
+			continue
+		}
+		reason := prefix + " is no context, so this is the znode " + a.Path(arg)
+		if gone, _ := cmd.Flags().GetBool("gone"); gone { // false also if the command lacks the flag
+			return UsageErrorf(cmd, "%s: type that path if you mean it", reason)
+		}
+		a.Warn(Label(CommandName(cmd), "") + reason)
+	}
+	return nil
+}
+
+// isMissing reports whether the servers say that there is no znode at path.
+func (a *App) isMissing(cmd *cobra.Command, path string) bool {
+	ctx, cancel := a.WithTimeout(cmd.Context())
+	defer cancel()
+	conn, err := a.Conn(ctx)
+	if err != nil {
+		return false // the command reports that, or waits for the servers
+	}
+	_, exists, err := conn.Exists(ctx, path)
+	return err == nil && !exists
+}
