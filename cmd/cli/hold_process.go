@@ -29,6 +29,9 @@ func (h *HoldFor) Flag(cmd *cobra.Command) {
 // the process of --pid. args are the command's arguments with absolute paths. The answer of the command is
 // what keep wrote to a.Out before it called held.
 func (a *App) InBackground(cmd *cobra.Command, h HoldFor, args []string, keep func(ctx context.Context, held func()) error) error {
+	if !cmd.Flags().Changed("pid") {
+		return UsageErrorf(cmd, "want --pid, the process to hold it for; --pid $$ is the script itself")
+	}
 	if !hold.Lives(h.PID) {
 		return UsageErrorf(cmd, "--pid: there is no process %d; --pid $$ is the script itself", h.PID)
 	}
