@@ -9,6 +9,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/child"
+	"github.com/zooctl/zooctl/internal/session"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops/reexec"
 )
@@ -37,7 +38,7 @@ func mainLine(args []string, background bool) int {
 	ctx, stop := app.Shell.Listen(context.Background())
 	defer stop()
 	defer app.Shell.Close()
-	return app.Run(ctx, args)
+	return app.Run(session.OwnedByProgram(ctx), args)
 }
 
 func isTerminal(f *os.File) bool { return term.IsTerminal(int(f.Fd())) }

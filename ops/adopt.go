@@ -32,7 +32,9 @@ func (s *zkTransport) adopt(a *attempt) error {
 		if errors.Is(err, errReplaced) {
 			lastReplaced.Store(c)
 		}
-		c.markEnded(err)
+		if !c.forgetClosedSession() {
+			c.markEnded(err)
+		}
 		a.opened = a.resp.SessionID != 0
 		a.abandon()
 		return err

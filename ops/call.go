@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/zooctl/zooctl/ops/wire"
@@ -38,11 +39,14 @@ type call struct {
 	began   time.Time     // for the trace
 	sent    time.Duration // by Awake
 	err     error         // why it was not sent
+	last    bool          // it was sent together with the close of the session
+	zxid    int64         // in the header of its reply
 	done    chan outcome
 }
 
 type outcome struct {
 	code wire.Code
+	zxid int64
 	body []byte
 	err  error
 }
@@ -69,6 +73,11 @@ func (s *zkTransport) roundTrip(ctx context.Context, r request) ([]byte, error) 
 // send sends requests in one write. The server executes them in order. If one may not be sent, none is. The
 // caller must receive every call, and gets all errors there.
 func (s *zkTransport) send(ctx context.Context, requests ...request) []call {
+	asked := len(requests)
+	closes := asked > 0 && s.c.closesBehind(ctx, requests[0])
+	if closes {
+		requests = append(slices.Clip(requests), request{op: wire.OpCloseSession})
+	}
 	calls := make([]call, len(requests))
 	began := time.Now()
 	for i, r := range requests {
@@ -77,8 +86,9 @@ func (s *zkTransport) send(ctx context.Context, requests ...request) []call {
 	written := 0
 	frames, err := s.c.encode(ctx, calls)
 	if err == nil {
-		written, err = s.transmit(calls, frames)
+		written, err = s.transmit(calls, frames, closes)
 	}
+	calls = calls[:asked]
 	if err == nil {
 		return calls
 	}
@@ -125,17 +135,20 @@ func (c *Conn) encode(ctx context.Context, calls []call) (frames []byte, err err
 	return frames, ctx.Err()
 }
 
-// transmit registers calls for their replies, and writes their frames.
-func (s *zkTransport) transmit(calls []call, frames []byte) (written int, err error) {
+// transmit registers calls for their replies, and writes their frames. closes says that the last one is an early close.
+func (s *zkTransport) transmit(calls []call, frames []byte, closes bool) (written int, err error) {
 	c := s.c
 	sent := MonotonicNow()
 	c.mu.Lock()
-	if c.live != s {
+	if c.live != s || c.early.sentOn == s {
 		c.mu.Unlock()
 		return 0, errUnsent
 	}
+	if closes {
+		c.early = earlyClose{sentOn: s, unanswered: true}
+	}
 	for i := range calls {
-		calls[i].sent = sent
+		calls[i].sent, calls[i].last = sent, closes
 		c.calls[calls[i].xid] = &calls[i]
 	}
 	c.mu.Unlock()
@@ -150,7 +163,12 @@ func (s *zkTransport) transmit(calls []call, frames []byte) (written int, err er
 func (k *call) receive(ctx context.Context) (body []byte, err error) {
 	err = k.err
 	if err == nil {
-		body, err = k.interpret(k.wait(ctx))
+		out := k.wait(ctx)
+		k.zxid = out.zxid
+		body, err = k.interpret(out)
+	}
+	if k.last && isWriteOp(k.op) && mayRepeat(err) {
+		err = ErrOutcomeUnknown // only the caller knows whether it may be repeated with another session
 	}
 	k.trace(err)
 	return body, err
@@ -211,6 +229,12 @@ func (c *Conn) completeCall(xid int32, out outcome) {
 		if k.watch != nil { // before the next frame is read, which may be the event
 			c.watches.add(k.watch, k.op, out.code)
 		}
+	}
+	if k.last && k.op == wire.OpCloseSession {
+		if out.err == nil && out.code == wire.CodeOK {
+			c.forgetClosedSession()
+		}
+		k.s.closeWithError()
 	}
 	k.done <- out
 }

@@ -98,6 +98,7 @@ type Conn struct {
 	calls       map[int32]*call
 	next        int // index of the next server to try
 	session     wire.ConnectResponse
+	early       earlyClose
 	credentials credentials // of the last connection
 	server      string
 	handshake   time.Duration    // the shortest one so far
@@ -207,7 +208,9 @@ func (c *Conn) Close() error {
 	var err error
 	if s != nil && !over {
 		ctx, cancel := context.WithTimeout(context.Background(), time.Second+3*c.handshakeTime())
-		_, err = s.roundTrip(ctx, request{op: wire.OpCloseSession})
+		if !c.awaitEarlyClose(ctx, s) {
+			_, err = s.roundTrip(ctx, request{op: wire.OpCloseSession})
+		}
 		cancel()
 	}
 	c.markEnded(ErrClosed)
@@ -354,7 +357,7 @@ func (c *Conn) awaitFor(ctx context.Context, limit time.Duration) (*zkTransport,
 	var timeout <-chan time.Time
 	for {
 		c.mu.Lock()
-		s := c.live
+		s := c.usableTransport()
 		err := c.err
 		changed := c.changed
 		fatalErr := c.fatalErr

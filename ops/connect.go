@@ -160,7 +160,7 @@ func (f *serverSearch) run() *attempt {
 func (c *Conn) giveUp() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.session.SessionID == 0 && c.fatalErr == nil {
+	if c.session.Timeout == 0 && c.fatalErr == nil {
 		c.fatalErr = ErrNoServer
 		close(c.changed)
 		c.changed = make(chan struct{})

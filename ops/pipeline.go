@@ -3,6 +3,7 @@ package ops
 import (
 	"cmp"
 	"context"
+	"slices"
 
 	"github.com/zooctl/zooctl/ops/wire"
 )
@@ -33,13 +34,10 @@ func (c *Conn) FreshChildren(ctx context.Context, path string) ([]string, error)
 //
 // Deprecated: plumbing of zooctl. Use [Conn.Multi].
 func (c *Conn) MultiThenChildren(ctx context.Context, ops []wire.MultiOp, paths ...string) ([]wire.MultiResult, [][]string, error) {
-	results, lists, err := c.multiThen(ctx, ops, wire.OpGetChildren2, paths)
+	results, found, err := c.multiThen(ctx, ops, isOnly(ops, wire.OpCreate2), paths, nil)
 	children := make([][]string, len(paths))
-	for i, body := range lists {
-		var list childrenAndStat
-		if decode(body, &list) == nil {
-			children[i] = list.names
-		}
+	for i, f := range found {
+		children[i] = f.Children
 	}
 	return results, children, err
 }
@@ -49,30 +47,51 @@ func (c *Conn) MultiThenChildren(ctx context.Context, ops []wire.MultiOp, paths 
 //
 // Deprecated: plumbing of zooctl. Use [Conn.Multi].
 func (c *Conn) MultiThenGet(ctx context.Context, ops []wire.MultiOp, path string) ([]wire.MultiResult, []byte, Stat, error) {
-	results, bodies, err := c.multiThen(ctx, ops, wire.OpGetData, []string{path})
-	if err != nil || bodies[0] == nil {
+	results, found, err := c.multiThen(ctx, ops, isOnly(ops, wire.OpCreate2), nil, []string{path})
+	if err != nil {
 		return results, nil, Stat{}, err
 	}
-	var r wire.GetDataResponse
-	if err := decode(bodies[0], &r); err != nil {
-		return results, nil, Stat{}, wrapError("get", path, err)
-	}
-	return results, r.Data, statOf(&r.Stat), nil
+	return results, found[0].Data, found[0].Stat, nil
 }
 
+// CreateThenRead creates znodes in one transaction, and then reads the children of the znodes in lists and the data of
+// those in values, in one round trip. It returns what it has found in that order.
+//
+// Several create2 do not wait until the session knows whether its servers have that operation: they are sent as plain
+// creates then. Of a Stat that the servers do not give, the result has the czxid if a parent in lists confirms it.
+//
+// Deprecated: plumbing of zooctl. Use [Recipe.Multi].
+func (r *Recipe) CreateThenRead(ctx context.Context, creates []wire.MultiOp, lists, values []string) ([]wire.MultiResult, []Found, error) {
+	if len(creates) > 1 && r.can.knownKind() == kindUnknown {
+		creates = slices.Clone(creates)
+		for i := range creates {
+			if creates[i].Op == wire.OpCreate2 {
+				creates[i].Op = wire.OpCreate
+			}
+		}
+	}
+	return r.multiThen(r.withScope(ctx), creates, len(creates) == 1, lists, values)
+}
+
+func isOnly(ops []wire.MultiOp, op wire.Op) bool { return len(ops) == 1 && ops[0].Op == op }
+
 // multiThen applies a transaction and then reads znodes. A server answers in order, so the reads see the
-// transaction. The reply to a read that has failed is nil.
-func (c *Conn) multiThen(ctx context.Context, ops []wire.MultiOp, read wire.Op, paths []string) ([]wire.MultiResult, [][]byte, error) {
+// transaction. With plainCreate, its only operation is sent as a request of its own.
+func (c *Conn) multiThen(ctx context.Context, ops []wire.MultiOp, plainCreate bool, lists, values []string) ([]wire.MultiResult, []Found, error) {
 	if err := checkOps(ops); err != nil {
 		return nil, nil, err
 	}
 	s := submission{txn: c.withChroot(ops)}
 	name := wire.OpMulti
-	if len(ops) == 1 && ops[0].Op == wire.OpCreate2 {
-		name = wire.OpCreate2
+	if plainCreate {
+		name = ops[0].Op
 		s.plainCreateOp = normalized(ops[0]).Create.Path
 	}
-	for _, p := range paths {
+	for i, p := range slices.Concat(lists, values) {
+		read := wire.OpGetChildren2
+		if i >= len(lists) {
+			read = wire.OpGetData
+		}
 		if err := CheckPath(p); err != nil {
 			return nil, nil, wrapError(read.String(), p, err)
 		}
@@ -81,10 +100,36 @@ func (c *Conn) multiThen(ctx context.Context, ops []wire.MultiOp, read wire.Op, 
 	if err := c.submit(ctx, &s); err != nil {
 		return nil, nil, wrapError(name.String(), s.plainCreateOp, err)
 	}
-	found := make([][]byte, len(paths))
-	for i := range found {
-		found[i] = s.replies[i].body
+	found := make([]Found, len(s.reads))
+	for i, read := range s.reads {
+		found[i] = foundIn(read.op, s.replies[i])
 	}
+	s.fillCzxids(found[:len(lists)])
 	results, err := c.multiResults(ops, s.results)
 	return results, found, err
+}
+
+func foundIn(op wire.Op, reply outcome) Found {
+	var v Visit
+	err := reply.err
+	if err == nil {
+		err = v.store(op, reply.body)
+	}
+	if err != nil {
+		return Found{Err: err}
+	}
+	return v.Found
+}
+
+// fillCzxids gives created znodes the zxid in the header of the reply. The protocol does not promise that this is the
+// transaction's own, so it must also be the last one that has changed the children of a parent.
+func (s *submission) fillCzxids(parents []Found) {
+	if s.zxid <= 0 || !slices.ContainsFunc(parents, func(f Found) bool { return f.Stat.Pzxid == s.zxid }) {
+		return
+	}
+	for i := range s.results {
+		if r := &s.results[i]; isCreate(r.Op) && r.Stat.Czxid == 0 {
+			r.Stat.Czxid = s.zxid
+		}
+	}
 }

@@ -17,6 +17,7 @@ type submission struct {
 	reads         []request
 
 	results []wire.MultiResult
+	zxid    int64     // of the transaction, if it was applied
 	replies []outcome // to the reads
 }
 
@@ -63,6 +64,7 @@ func (c *Conn) exchange(ctx context.Context, s *submission, txn []wire.MultiOp, 
 	err := c.repeat(ctx, func(t *zkTransport) (err error) {
 		calls := t.send(ctx, requests...)
 		reply, err = calls[0].receive(ctx)
+		s.zxid = calls[0].zxid
 		for i := range s.replies {
 			s.replies[i].body, s.replies[i].err = calls[1+i].receive(ctx) // a failed read must not repeat the transaction
 		}

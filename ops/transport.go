@@ -84,6 +84,9 @@ func (s *zkTransport) Write(b []byte) (int, error) {
 // Read returns the frames that are for the library.
 func (s *zkTransport) Read(b []byte) (int, error) {
 	if s.br == nil {
+		if !s.c.awaitDemand() {
+			return 0, ErrClosed
+		}
 		if err := s.connect(); err != nil {
 			return 0, err
 		}
@@ -141,7 +144,7 @@ func (s *zkTransport) readFrame() error {
 	s.noteZxid(h.Zxid)
 	switch {
 	case h.Xid >= ownXids:
-		s.c.completeCall(h.Xid, outcome{code: h.Err, body: d.Rest()})
+		s.c.completeCall(h.Xid, outcome{code: h.Err, zxid: h.Zxid, body: d.Rest()})
 	case h.Xid == wire.XidAuth:
 		err := s.applyReplyCode(h.Err, false)
 		if err != nil && !mayRepeat(err) {

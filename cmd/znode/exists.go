@@ -33,7 +33,7 @@ not. On a terminal it also prints the answer in words; JSON has it for each path
 				var all []presence
 				missing := false
 				for _, path := range paths {
-					_, ok, err := conn.Exists(ctx, path)
+					_, ok, err := conn.Exists(lastRead(ctx, a, paths), path)
 					if err != nil {
 						return err
 					}

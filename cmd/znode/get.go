@@ -54,7 +54,7 @@ where it is UTF-8 and in data_b64 where it is not, and the Stat.
 				}
 			}
 			return read(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
-				found, err := conn.ReadAll(ctx, paths, ops.Want{Data: true})
+				found, err := conn.ReadAll(lastRead(ctx, a, paths), paths, ops.Want{Data: true})
 				if err != nil {
 					return err
 				}

@@ -65,6 +65,9 @@ name, and with -l the whole Stat. With -s it is one object of children and stats
 				var failures ops.Failures
 				l.byPattern = hasPattern(a, args, paths)
 				l.full = l.recursive || l.itself || isList(a, args, paths)
+				if !l.recursive && !l.long && orders[l.order] == nil && !asksForStat(cmd) && !forPeople(a) { // only the names
+					ctx = lastRead(ctx, a, paths)
+				}
 				found := orFailures(l.rows(ctx, a, conn, paths, &failures), &failures)
 				if asksForStat(cmd) && (a.Output == "json" || a.Output == "yaml") {
 					return cmp.Or(printWithStats(ctx, a, conn, found, paths), failures.OrNil())

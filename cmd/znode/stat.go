@@ -39,6 +39,9 @@ of a znode. Of several znodes it makes a table.
 			return read(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
 				var all []status
 				var failures ops.Failures
+				if !owner {
+					ctx = lastRead(ctx, a, paths)
+				}
 				for _, path := range paths {
 					stat, err := conn.Stat(ctx, path)
 					if err == nil {

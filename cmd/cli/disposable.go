@@ -1,0 +1,16 @@
+package cli
+
+import (
+	"context"
+
+	"github.com/zooctl/zooctl/internal/session"
+)
+
+// Disposable returns ctx for the only work of a command on its session, which may then be closed together with the last
+// request. The lines of a shell keep their session.
+func Disposable(ctx context.Context, a *App) context.Context {
+	if a.Shell.InShell || a.Shell.Interactive {
+		return ctx
+	}
+	return session.Disposable(ctx)
+}
