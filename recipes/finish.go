@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/budget"
+	"github.com/zooctl/zooctl/internal/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/lease"
 	"github.com/zooctl/zooctl/recipes/runner"
@@ -24,6 +25,9 @@ func (h *Held) giveBack(ctx context.Context, o runner.Outcome) (lost error) {
 	limit := releaseTime
 	if o.Lost && !errors.Is(o.LostErr, lease.ErrDeleted) {
 		limit = lostReleaseTime
+	}
+	if h.Err() == nil && len(h.markerNodes) == 0 { // a refused deletion of markers needs a second attempt under the lock
+		ctx = session.LastWrite(ctx)
 	}
 	err := h.withCleanupTimeout(ctx, min(limit, h.c.SessionTimeout()), "release "+h.Path(), func(ctx context.Context) (err error) {
 		lost, err = h.release(ctx)

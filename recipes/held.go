@@ -27,7 +27,7 @@ type Held struct {
 	kind        Kind
 	layout      Layout
 	fence       int64
-	clockOffset time.Duration // server clock minus local clock
+	clock       serverClock
 	terms       Terms
 	onMessage   func(line string)
 	markerNodes []string // other znodes that Release deletes, unless the lock was lost
@@ -36,9 +36,6 @@ type Held struct {
 	released bool
 	contexts map[context.Context]context.CancelCauseFunc // those of Context that have not ended
 }
-
-// serverNow returns the time of the servers' clock.
-func (h *Held) serverNow() time.Time { return time.Now().Add(h.clockOffset) }
 
 // Path returns the path of the lock, the first in order if there are several.
 func (h *Held) Path() string { return h.paths[0] }
@@ -131,6 +128,7 @@ func (h *Held) release(ctx context.Context) (lost, err error) {
 	// There is no heartbeat any more that would leave a silent server.
 	timer := time.AfterFunc(budget.Budget{Timeout: h.c.SessionTimeout()}.ReplyTimeout(), h.c.Cut)
 	defer timer.Stop()
+	session := h.c.SessionID()
 	lost, err = h.deleteWithMarkers(ctx)
 	if err == nil {
 		return nil, nil
@@ -140,6 +138,9 @@ func (h *Held) release(ctx context.Context) (lost, err error) {
 	}
 	if errors.Is(h.c.Err(), ops.ErrSessionExpired) && time.Now().Before(h.Deadline()) { // ended by a user, not by this wait
 		lost = h.c.Err()
+	}
+	if h.c.SessionID() != session && errors.Is(err, ops.ErrOutcomeUnknown) && h.onMessage != nil { // it was closed behind the release
+		h.onMessage(h.Path() + " is released, but no server has confirmed that it was held to the very end")
 	}
 	return lost, nil
 }

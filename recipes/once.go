@@ -1,10 +1,12 @@
 package recipes
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"sync"
 	"time"
 
 	"github.com/zooctl/zooctl/internal/recipelayout"
@@ -87,17 +89,30 @@ func (h *Held) beginOnce(ctx context.Context) (run *onceRun, err error) {
 	ctx, stop := h.whileHeld(ctx)
 	defer stop()
 	defer func() { err = causeOr(ctx, err) }()
+	donePath, triedPath := h.recordPath(recipelayout.DoneSuffix), h.recordPath(recipelayout.TriedSuffix)
+	run = &onceRun{c: h.c.Recipe(h.Path()).Beside(donePath, triedPath)}
+	var (
+		reads              sync.WaitGroup // in one round trip
+		tried              recordNode
+		triedErr, clockErr error
+	)
+	reads.Go(func() { tried, triedErr = h.readRecord(ctx, triedPath) })
+	reads.Go(func() { clockErr = h.readClock(ctx) })
+	reads.Go(func() { run.c.Prepare(ctx) })
+	run.done, err = h.readRecord(ctx, donePath)
+	reads.Wait()
+	if err := cmp.Or(err, clockErr); err != nil {
+		return nil, err
+	}
 	// Round drops the monotonic time, which stands still while the machine sleeps.
-	next := recipelayout.Run{Began: h.serverNow(), Who: Who(), Tick: h.terms.Asked.Round(0).Add(h.clockOffset), Paths: h.paths, Once: h.terms.Once}
-	run = &onceRun{c: h.siblingConn(h.recordPath(recipelayout.DoneSuffix))}
-	if run.done, err = h.checkDone(ctx, next.Tick); err != nil {
+	next := recipelayout.Run{Began: h.serverNow(), Who: Who(), Tick: h.terms.Asked.Round(0).Add(h.clock.offset()), Paths: h.paths, Once: h.terms.Once}
+	if err := h.checkDone(ctx, run.done, next.Tick); err != nil {
 		return nil, err
 	}
-	tried, err := h.readRecord(ctx, h.recordPath(recipelayout.TriedSuffix))
-	if err != nil && !h.terms.Once && !errors.Is(err, ops.ErrNoAuth) {
-		return nil, err
+	if triedErr != nil && !h.terms.Once && !errors.Is(triedErr, ops.ErrNoAuth) {
+		return nil, triedErr
 	}
-	run.keepsTries = !h.terms.Once || (err == nil && (!tried.exists || !tried.Began.IsZero()))
+	run.keepsTries = !h.terms.Once || (triedErr == nil && (!tried.exists || !tried.Began.IsZero()))
 	if !h.terms.Once && h.terms.covers(tried, next.Tick) {
 		next.Tick = tried.Tick
 	}
@@ -105,39 +120,52 @@ func (h *Held) beginOnce(ctx context.Context) (run *onceRun, err error) {
 	if run.data, err = json.Marshal(next); err != nil {
 		return nil, err
 	}
-	if err := h.dryRun(ctx, run.c, run.done.write(run.data)); err != nil {
-		return nil, &ops.Error{Op: "lock", Path: run.done.path, Err: fmt.Errorf("the command was not run, because its success cannot be recorded: %w", err)}
-	}
 	if tried.Began.After(run.done.Began) {
 		next.Failure = tried.Failure // it is the last one until this run ends
 	}
-	if data, err := json.Marshal(next); err == nil && run.keepsTries {
-		_ = h.putIfHeld(ctx, tried.path, data) // without it, a retry counts from its own request
+	try, err := json.Marshal(next)
+	if err != nil {
+		return nil, err
 	}
-	return run, nil
+	return run, h.recordTry(ctx, run, tried, try)
 }
 
-// checkDone returns the record of the last success, or ErrDone if that covers a request at the time asked.
-func (h *Held) checkDone(ctx context.Context, asked time.Time) (recordNode, error) {
-	done, err := h.readRecord(ctx, h.recordPath(recipelayout.DoneSuffix))
-	if err != nil {
-		return done, err
+// recordTry writes the record of a try, unless the servers would refuse that of its success.
+func (h *Held) recordTry(ctx context.Context, run *onceRun, tried recordNode, data []byte) error {
+	write := func() error {
+		_, err := run.c.Multi(ops.Fence(ctx, h.Nodes()...), []wire.MultiOp{tried.write(data)})
+		return err
 	}
+	// Servers that create one record also create its sibling.
+	if run.keepsTries && !run.done.exists && !tried.exists && write() == nil {
+		return nil
+	}
+	if err := h.dryRun(ctx, run.c, run.done.write(run.data)); err != nil {
+		return &ops.Error{Op: "lock", Path: run.done.path, Err: fmt.Errorf("the command was not run, because its success cannot be recorded: %w", err)}
+	}
+	if run.keepsTries && write() != nil {
+		_ = h.putIfHeld(ctx, tried.path, data) // without it, a retry counts from its own request
+	}
+	return nil
+}
+
+// checkDone returns ErrDone if the last success covers a request at the time asked.
+func (h *Held) checkDone(ctx context.Context, done recordNode, asked time.Time) error {
 	last, remark := done, ""
 	if len(h.paths) > 1 {
 		remark = "; the record is " + done.path
 		first, err := h.readRecord(ctx, h.Path()+recipelayout.DoneSuffix)
 		if err != nil {
-			return done, err
+			return err
 		}
 		if first.Paths == nil && h.terms.covers(first, asked) {
 			last, remark = first, "; "+first.path+" does not name its locks: delete it if it is about another job"
 		}
 	}
 	if h.terms.covers(last, asked) {
-		return done, WithText(ErrDone, "done already by %s, at %s%s", last.Who, last.Began.Format(time.RFC3339), remark)
+		return WithText(ErrDone, "done already by %s, at %s%s", last.Who, last.Began.Format(time.RFC3339), remark)
 	}
-	return done, nil
+	return nil
 }
 
 // dryRun returns the reason why the servers refuse op, without applying it: the transaction ends with a
@@ -159,6 +187,12 @@ func (h *Held) dryRun(ctx context.Context, c *ops.Recipe, op wire.MultiOp) error
 // is not fenced. Its error never matches a lost session, after which callers would run the command again.
 func (h *Held) recordDone(ctx context.Context, run *onceRun) error {
 	return h.withCleanupTimeout(ctx, h.c.SessionTimeout(), "record that the command has succeeded", func(ctx context.Context) error {
+		if run.keepsTries && len(h.paths) == 1 { // after a failure, the steps below do the same one by one
+			both := []wire.MultiOp{run.done.write(run.data), ops.DeleteOp(h.recordPath(recipelayout.TriedSuffix), ops.Any)}
+			if _, err := run.c.Multi(ctx, both); err == nil {
+				return nil
+			}
+		}
 		_, err := retry(ctx, func() (any, error) { return run.c.Multi(ctx, []wire.MultiOp{run.done.write(run.data)}) })
 		if errors.Is(err, ops.ErrNoNode) { // a user has deleted the last record
 			err = h.putIfHeld(ctx, run.done.path, run.data)

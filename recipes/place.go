@@ -6,6 +6,7 @@ import (
 	"errors"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/zooctl/zooctl/internal/callback"
@@ -20,16 +21,24 @@ import (
 // A Place watches only the znode before its own, so that a release wakes one client. It belongs to one
 // goroutine.
 type Place struct {
-	c           *ops.Recipe
-	opts        LockOptions
-	guid        string // in the names of its znodes only
-	hex         string // the same without hyphens
-	entries     []*queueEntry
-	fence       int64
-	clockOffset time.Duration // server clock minus local clock
-	createdAt   time.Time     // when the create request ended; an outage may come before the read of its time
-	sent        bool          // a create request may have reached the servers
-	warned      []string      // warnings that the user has got
+	c       *ops.Recipe
+	opts    LockOptions
+	guid    string // in the names of its znodes only
+	hex     string // the same without hyphens
+	entries []*queueEntry
+	fence   int64
+	clock   serverClock
+	sent    bool     // a create request may have reached the servers
+	warned  []string // warnings that the user has got
+	home    *placeHome
+}
+
+// placeHome is the znode of the recipe that a queue belongs to.
+type placeHome struct {
+	path    string
+	data    []byte    // if the place creates it
+	missing []string  // the znodes above the place that are known to be missing, in order
+	found   ops.Found // as it was right after the place was created; no Stat if that is not known
 }
 
 // queueEntry is the place in one queue.
@@ -46,6 +55,11 @@ type queueEntry struct {
 // The error is the cause of ctx or one of package ops. Enter waits for a server that cannot be reached. After
 // a failure no znode is left, as after [Place.Leave].
 func Enter(ctx context.Context, c *ops.Conn, paths []string, opts LockOptions) (*Place, error) {
+	return enterAt(ctx, c, paths, opts, nil)
+}
+
+// enterAt is Enter for a queue below home, which may be nil.
+func enterAt(ctx context.Context, c *ops.Conn, paths []string, opts LockOptions, home *placeHome) (*Place, error) {
 	if err := checkPaths(paths); err != nil {
 		return nil, err
 	}
@@ -60,7 +74,7 @@ func Enter(ctx context.Context, c *ops.Conn, paths []string, opts LockOptions) (
 	// If a name lacks Curator's mark, Curator compares the whole name with its sequence numbers. A name that
 	// begins with a letter is greater than any number, so Curator never waits for it.
 	opts.OnMessage = callback.Or(opts.OnMessage, opts.Tell)
-	p := &Place{c: c.Recipe(homes...), opts: opts, guid: "f" + NewID()[1:]}
+	p := &Place{c: c.Recipe(homes...), opts: opts, guid: "f" + NewID()[1:], home: home}
 	p.hex = strings.ReplaceAll(p.guid, "-", "")
 	for _, path := range slices.Compact(slices.Sorted(slices.Values(paths))) {
 		p.entries = append(p.entries, &queueEntry{path: path})
@@ -79,17 +93,25 @@ func (p *Place) enter(ctx context.Context) error {
 		parent = wire.OpCreate // kazoo's Lock fails if the servers delete the parent
 	}
 	var missing []string // in order, so that each comes before those below it
+	var values []string
+	if p.home != nil {
+		missing, values = slices.Clone(p.home.missing), []string{p.home.path}
+	}
+	var likelyMissing []string
+	var survey sync.WaitGroup // in the round trip of the first attempt, for the second
+	survey.Go(func() { likelyMissing = p.c.Survey(ctx, append(ancestors(p.paths()...), p.paths()[1:]...)...) })
 	for {
 		p.sent = true
-		results, lists, err := p.c.MultiThenChildren(ctx, p.createOps(parent, node, missing), p.paths()...)
-		p.createdAt = time.Now()
+		results, found, err := p.c.CreateThenRead(ctx, p.createOps(parent, node, missing), p.paths(), values)
+		p.clock.createdAt = time.Now()
+		survey.Wait()
 		at := ""
 		if bad, ok := errors.AsType[*ops.Error](err); ok {
 			at = bad.Path
 		}
 		switch {
 		case err == nil:
-			p.recordCreated(results, lists)
+			p.recordCreated(results, found)
 			return p.readCzxid(ctx)
 		case errors.Is(err, ops.ErrOutcomeUnknown):
 			if found, err := p.findUnacknowledged(ctx); found || err != nil {
@@ -101,8 +123,9 @@ func (p *Place) enter(ctx context.Context) error {
 				return err
 			}
 		case errors.Is(err, ops.ErrNoNode):
-			missing = append(missing, ops.Parent(at))
+			missing = slices.Concat(missing, likelyMissing, []string{ops.Parent(at)})
 			slices.Sort(missing)
+			missing, likelyMissing = slices.Compact(missing), nil
 		case errors.Is(err, ops.ErrNodeExists): // another client has created it
 			missing = slices.DeleteFunc(missing, func(m string) bool { return m == at })
 		case node != wire.OpCreate && (errors.Is(err, ops.ErrUnsupported) || errors.Is(err, wire.CodeMarshallingError)):
@@ -113,10 +136,25 @@ func (p *Place) enter(ctx context.Context) error {
 	}
 }
 
+// ancestors returns the paths above these, without the root, in order.
+func ancestors(paths ...string) (above []string) {
+	for _, path := range paths {
+		for path = ops.Parent(path); path != "/"; path = ops.Parent(path) {
+			above = append(above, path)
+		}
+	}
+	slices.Sort(above)
+	return slices.Compact(above)
+}
+
 // createOps returns the transaction that creates the znodes.
 func (p *Place) createOps(parent, node wire.Op, missing []string) (txn []wire.MultiOp) {
 	for _, m := range missing {
-		txn = append(txn, ops.CreateOp(m, nil, ops.CreateOptions{Container: parent == wire.OpCreateContainer}))
+		var data []byte
+		if p.home != nil && m == p.home.path {
+			data = p.home.data
+		}
+		txn = append(txn, ops.CreateOp(m, data, ops.CreateOptions{Container: parent == wire.OpCreateContainer}))
 	}
 	for _, s := range p.entries {
 		for _, prefix := range prefixes(s.path, p.opts.Kind, p.opts.Layout, p.guid, p.hex) {
@@ -129,11 +167,14 @@ func (p *Place) createOps(parent, node wire.Op, missing []string) (txn []wire.Mu
 }
 
 // recordCreated records what was created: first parents, then as many znodes for each queue.
-func (p *Place) recordCreated(created []wire.MultiResult, lists [][]string) {
+func (p *Place) recordCreated(created []wire.MultiResult, found []ops.Found) {
+	if p.home != nil {
+		p.home.found = found[len(p.entries)]
+	}
 	each := p.nodesPerQueue()
 	own := created[len(created)-each*len(p.entries):]
 	for i, s := range p.entries {
-		s.names, s.nodes = lists[i], nil
+		s.names, s.nodes = found[i].Children, nil
 		for _, m := range own[i*each : (i+1)*each] {
 			s.nodes = append(s.nodes, m.Path)
 		}
@@ -146,14 +187,14 @@ func (p *Place) recordCreated(created []wire.MultiResult, lists [][]string) {
 }
 
 func (p *Place) setFence(czxid, ctime int64) {
-	p.fence, p.clockOffset = czxid, time.UnixMilli(ctime).Sub(p.createdAt)
+	p.fence = czxid
+	p.clock.ctime = max(p.clock.ctime, ctime)
 }
 
 // nodesPerQueue returns the number of znodes for a place in one queue.
 func (p *Place) nodesPerQueue() int { return len(prefixes("", p.opts.Kind, p.opts.Layout, "", "")) }
 
-// readCzxid reads the id of the transaction that created the znodes, if the reply did not contain it: in Apache
-// ZooKeeper 3.8 it does not for several znodes.
+// readCzxid reads the id of the transaction that created the znodes, if the replies did not show it.
 func (p *Place) readCzxid(ctx context.Context) error {
 	for p.fence == 0 {
 		stat, err := p.c.Stat(ctx, p.entries[0].nodes[0])
@@ -257,7 +298,7 @@ func (p *Place) Hold(ctx context.Context) (*Held, error) {
 		return nil, err
 	}
 	return &Held{Lease: l, c: p.c.Conn, paths: p.paths(), names: p.names(), kind: p.opts.Kind, layout: p.opts.Layout,
-		fence: p.fence, clockOffset: p.clockOffset, terms: p.opts.Terms, onMessage: p.opts.OnMessage}, nil
+		fence: p.fence, clock: p.clock, terms: p.opts.Terms, onMessage: p.opts.OnMessage}, nil
 }
 
 // Leave deletes the znodes, even if their create request got no answer. It takes at most the session timeout.

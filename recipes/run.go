@@ -51,6 +51,11 @@ func RunLocked(ctx context.Context, c *ops.Conn, path string, opts LockOptions, 
 func (h *Held) Run(ctx context.Context, cmd runner.Command) (runner.Outcome, error) {
 	var o runner.Outcome
 	once, err := h.beginOnce(ctx)
+	if err == nil && h.terms.History > 0 {
+		held, stop := h.whileHeld(ctx)
+		err = causeOr(held, h.readClock(held))
+		stop()
+	}
 	if err == nil {
 		err = h.Settle(ctx)
 	}

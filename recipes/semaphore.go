@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"sync"
 
 	"github.com/zooctl/zooctl/internal/callback"
 	"github.com/zooctl/zooctl/internal/recipelayout"
@@ -73,7 +74,8 @@ type semaphore struct {
 	n          int  // number of permits, as far as known
 	wroteLimit bool // this client has written n, so a different number is newer
 	opts       LockOptions
-	taken      string // with TakePermit, the start of the name of the permit
+	missing    []string // the znodes above the permits that checkAvailable did not find
+	taken      string   // with TakePermit, the start of the name of the permit
 }
 
 func (s *semaphore) acquire(ctx context.Context) (*Held, error) {
@@ -101,12 +103,22 @@ func (s *semaphore) acquire(ctx context.Context) (*Held, error) {
 // checkAvailable fails if a lock or kazoo's Semaphore is in use at the path, and with Try if no permit is free. It writes
 // nothing: kazoo counts every child of the path as a permit.
 func (s *semaphore) checkAvailable(ctx context.Context) error {
+	var survey sync.WaitGroup
+	survey.Go(func() { s.missing = s.c.Recipe(s.path).Survey(ctx, ancestors(s.path)...) })
 	names, err := s.c.FreshChildren(ctx, s.path)
+	survey.Wait()
+	permits := ops.Join(s.path, recipelayout.Permits)
 	if errors.Is(err, ops.ErrNoNode) {
+		if s.path != "/" { // that is a missing chroot
+			s.missing = append(s.missing, s.path, permits)
+		}
 		return nil
 	}
 	if err != nil {
 		return err
+	}
+	if !slices.Contains(names, recipelayout.Permits) {
+		s.missing = []string{permits}
 	}
 	if warning := incompatibleClientWarning(s.path, names, Permit, Curator); warning != "" {
 		return fmt.Errorf("semaphore %s: %w", s.path, WithText(ErrBadLock, "%s", warning))
@@ -117,7 +129,7 @@ func (s *semaphore) checkAvailable(ctx context.Context) error {
 	if !s.opts.Try || s.wroteLimit { // then the number of permits is not known yet
 		return nil
 	}
-	names, err = s.c.FreshChildren(ctx, ops.Join(s.path, recipelayout.Permits))
+	names, err = s.c.FreshChildren(ctx, permits)
 	if errors.Is(err, ops.ErrNoNode) {
 		return nil
 	}
@@ -157,11 +169,13 @@ func (s *semaphore) createPermit(ctx context.Context, wait bool) (*Held, error) 
 	opts := s.opts
 	opts.Kind, opts.Layout = Permit, Curator
 	opts.Within = cmp.Or(opts.Within, s.path)
-	p, err := Enter(ctx, s.c, []string{ops.Join(s.path, recipelayout.Permits)}, opts)
+	home := &placeHome{path: s.path, data: []byte(strconv.Itoa(s.n)), missing: s.missing}
+	s.missing = nil
+	p, err := enterAt(ctx, s.c, []string{ops.Join(s.path, recipelayout.Permits)}, opts, home)
 	if err != nil {
 		return nil, err
 	}
-	err = s.writeLimit(ctx, !wait)
+	err = s.writeLimit(ctx, home.found, !wait)
 	if err == nil {
 		err = s.awaitPermit(ctx, p, wait)
 	}
@@ -186,10 +200,14 @@ func (s *semaphore) checkAlone(ctx context.Context) error {
 }
 
 // writeLimit writes s.n as the number of permits at the first call. Later calls read the number. For a newcomer it
-// also calls checkAlone, if the path has other children than the permits.
-func (s *semaphore) writeLimit(ctx context.Context, newcomer bool) error {
-	for {
-		data, stat, err := s.c.Get(ctx, s.path)
+// also calls checkAlone, if the path has other children than the permits. fresh, if it has a Stat, saves the first read.
+func (s *semaphore) writeLimit(ctx context.Context, fresh ops.Found, newcomer bool) error {
+	for ; ; fresh = (ops.Found{}) {
+		data, stat := fresh.Data, fresh.Stat
+		var err error
+		if stat == (ops.Stat{}) {
+			data, stat, err = s.c.Get(ctx, s.path)
+		}
 		if err == nil && newcomer && stat.NumChildren > 1 {
 			err = s.checkAlone(ctx)
 		}

@@ -26,7 +26,7 @@ is missing and must have no data. There are 4294967295 numbers.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := a.Path(args[0])
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
-				n, err := counter.Next(ctx, conn, path)
+				n, err := counter.Next(cli.Disposable(ctx, a), conn, path)
 				if err != nil {
 					return err
 				}

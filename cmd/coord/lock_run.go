@@ -83,6 +83,7 @@ exists meanwhile.` + cli.LateWritesHelp,
 		if shared {
 			lock.Kind = recipes.Reader
 		}
+		cmd.SetContext(cli.Disposable(cmd.Context(), a))
 		return lock.run(a, cmd, paths, argv, lock.Run)
 	})
 	lock.add(cmd, holding.Lock())

@@ -34,6 +34,7 @@ of CMD has ended, and if it is lost, CMD is ended before another client can get 
 			return cli.UsageErrorf(cmd, "--permits N is missing, or less than 1")
 		}
 		permit.Resource = holding.Permit(permits)
+		cmd.SetContext(cli.Disposable(cmd.Context(), a))
 		return permit.run(a, cmd, paths, argv, permit.Run)
 	})
 	permit.add(cmd, holding.Permit(permits))

@@ -113,7 +113,9 @@ func (s *submission) submit(ctx context.Context, a *cli.App, cmd *cobra.Command,
 		return nil, cli.UsageErrorf(cmd, "%v", err)
 	}
 	s.submitter.OnMessage = a.Notice
-	add := func(list []pool.Task) ([]string, error) { return s.submitter.Submit(ctx, conn, path, list) }
+	add := func(list []pool.Task) ([]string, error) {
+		return s.submitter.Submit(cli.Disposable(ctx, a), conn, path, list)
+	}
 	if s.ifMissing {
 		add = func(list []pool.Task) ([]string, error) { return s.submitMissing(ctx, a, conn, path, list) }
 	}

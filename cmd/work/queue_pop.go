@@ -62,7 +62,7 @@ With a closed stdout it takes nothing. To discard items, redirect stdout to /dev
 			}
 			path := a.Path(args[0])
 			return queueFailure(cmd, path, a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
-				return pop(ctx, a, conn, flags.at(path), opts)
+				return pop(cli.Disposable(ctx, a), a, conn, flags.at(path), opts)
 			}))
 		},
 	}

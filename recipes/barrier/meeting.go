@@ -6,10 +6,12 @@ import (
 	"math"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/zooctl/zooctl/internal/nowait"
 	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes"
 )
 
@@ -120,7 +122,13 @@ func waitForEither(ctx context.Context, deleted *<-chan ops.Event, change <-chan
 // round if n processes wait, and otherwise returns the event to wait for, or nil to read again. deleted
 // is the watch on the znode of this process, or nil if that is not known to exist.
 func (m *Meeting) readState(ctx context.Context, c *ops.Conn, deleted <-chan ops.Event) (through bool, change <-chan ops.Event, err error) {
+	recipe := c.Recipe(m.path)
+	var acl sync.WaitGroup
+	if deleted == nil { // it is about to arrive
+		acl.Go(func() { recipe.Prepare(ctx) })
+	}
 	data, stat, change, err := c.GetW(ctx, m.path)
+	acl.Wait()
 	if errors.Is(err, ops.ErrNoNode) && len(deleted) == 0 {
 		return false, nil, m.createParent(ctx, c)
 	}
@@ -135,12 +143,12 @@ func (m *Meeting) readState(ctx context.Context, c *ops.Conn, deleted <-chan ops
 		return false, nil, err
 	}
 	if deleted == nil {
-		through, err = m.arrive(ctx, c, n, last, stat)
+		through, err = m.arrive(ctx, recipe, n, last, stat)
 		return through, nil, err
 	}
 	m.created = stat.Czxid
 	if m.number > last && (n != m.n || int(stat.NumChildren) >= m.n) {
-		change, err = m.open(ctx, c, n, last, stat.Version, change)
+		return m.open(ctx, recipe, n, last, stat.Version, change)
 	}
 	return m.number <= last, change, err
 }
@@ -155,8 +163,10 @@ func (m *Meeting) createParent(ctx context.Context, c *ops.Conn) error {
 
 var errMayBeCounted = recipes.WithText(ops.ErrOutcomeUnknown, "the session ended before the servers had confirmed the arrival, and the barrier has opened since: this process may have been counted")
 
-// arrive creates the znode of a process that has none, unless an earlier one was let through.
-func (m *Meeting) arrive(ctx context.Context, c *ops.Conn, n int, last int64, parent ops.Stat) (through bool, err error) {
+// arrive creates the znode of a process that has none, unless an earlier one was let through. It opens the round
+// that the process completes.
+func (m *Meeting) arrive(ctx context.Context, recipe *ops.Recipe, n int, last int64, parent ops.Stat) (through bool, err error) {
+	c := recipe.Conn
 	switch {
 	case parent.Czxid != m.created:
 	case m.unsure != 0 && m.unsure != c.SessionID() && last > m.before:
@@ -180,10 +190,21 @@ func (m *Meeting) arrive(ctx context.Context, c *ops.Conn, n int, last int64, pa
 		m.guid = newGUID(m.n, m.ID)
 	}
 	m.node, m.number, m.created, m.before, m.unsure = "", -1, parent.Czxid, last, 0
-	node, err := c.Recipe(m.path).Create(ctx, ops.Join(m.path, m.guid+"-"), []byte(recipes.Who()), ops.CreateOptions{Ephemeral: true, Sequential: true})
+	create := ops.CreateOp(ops.Join(m.path, m.guid+"-"), []byte(recipes.Who()), ops.CreateOptions{Ephemeral: true, Sequential: true})
+	var lists []string
+	if n == m.n && int(parent.NumChildren)+1 >= n { // the others save the list, which grows with n
+		lists = []string{m.path}
+	}
+	created, found, err := recipe.CreateThenRead(ctx, []wire.MultiOp{create}, lists, nil)
 	switch {
 	case err == nil:
-		return false, m.setNode(node)
+		if err := m.setNode(created[0].Path); err != nil || len(found) == 0 {
+			return false, err
+		}
+		if now := found[0].Stat; now.Czxid != parent.Czxid || now.Version != parent.Version {
+			return false, nil
+		}
+		return m.openIfComplete(ctx, recipe, arrivalsAfter(found[0].Children, last), last, parent.Version)
 	case errors.Is(err, ops.ErrOutcomeUnknown):
 		m.unsure = c.SessionID()
 	case errors.Is(err, ops.ErrNoNode):
@@ -220,43 +241,54 @@ func (m *Meeting) setNode(node string) error {
 	return nil
 }
 
-// open lets the first n processes through if there are n. It returns change if this process has to
-// wait for it, and nil if the state has to be read again.
-func (m *Meeting) open(ctx context.Context, c *ops.Conn, n int, last int64, version int32, change <-chan ops.Event) (<-chan ops.Event, error) {
-	waiting, err := m.waiters(ctx, c, last)
+// open lets the first n processes through if there are n, and reports whether this one is among them. It returns
+// change if this process has to wait for it, and nil if the state has to be read again.
+func (m *Meeting) open(ctx context.Context, c *ops.Recipe, n int, last int64, version int32, change <-chan ops.Event) (bool, <-chan ops.Event, error) {
+	waiting, err := m.waiters(ctx, c.Conn, last)
 	if err != nil {
-		return nil, err
+		return false, nil, err
 	}
-	round := countable(waiting, n)
-	switch {
+	switch round := countable(waiting, n); {
 	case n != m.n && len(round) > 0:
-		return nil, errOtherSize(m.path, n, m.n)
+		return false, nil, errOtherSize(m.path, n, m.n)
 	case n != m.n: // no process waits for the old n, so it can change
-		_, err = c.Set(ctx, m.path, recipelayout.FormatMeeting(m.n, last), version)
+		if _, err = c.Set(ctx, m.path, recipelayout.FormatMeeting(m.n, last), version); isConflict(err) {
+			err = nil
+		}
+		return false, nil, err
 	case len(round) < n:
-		return change, nil // some of the znodes are of an earlier round
-	default:
-		err = m.letThrough(ctx, c, waiting, round[:n], last, version)
+		return false, change, nil // some of the znodes are of an earlier round
 	}
-	if isConflict(err) {
-		err = nil
-	}
-	return nil, err
+	through, err := m.openIfComplete(ctx, c, waiting, last, version)
+	return through, nil, err
 }
 
-// letThrough opens a round, unless the parent has changed or one of its processes has left.
-func (m *Meeting) letThrough(ctx context.Context, c *ops.Conn, waiting, round []arrival, last int64, version int32) error {
+// openIfComplete opens a round if enough processes wait, unless the parent has changed or one of them has left. It
+// reports whether it has let this process through.
+func (m *Meeting) openIfComplete(ctx context.Context, c *ops.Recipe, waiting []arrival, last int64, version int32) (through bool, err error) {
+	round := countable(waiting, m.n)
+	if len(round) < m.n {
+		return false, nil
+	}
+	round = round[:m.n]
+	if err = m.letThrough(ctx, c, waiting, round, last, version); isConflict(err) {
+		return false, nil
+	}
+	return err == nil && slices.ContainsFunc(round, func(a arrival) bool { return a.name == ops.Base(m.node) }), err
+}
+
+func (m *Meeting) letThrough(ctx context.Context, c *ops.Recipe, waiting, round []arrival, last int64, version int32) error {
 	txn := append(admit(m.path, waiting, round), ops.SetOp(m.path, recipelayout.FormatMeeting(m.n, round[m.n-1].order), version))
 	if gaps := gapsBefore(round, last); len(gaps) > 0 {
-		record, err := m.recordGaps(ctx, c, gaps)
+		record, err := m.recordGaps(ctx, c.Conn, gaps)
 		if err == nil {
-			_, err = c.Recipe(m.path).Beside(missedPath(m.path)).Multi(ctx, append(txn, record))
+			_, err = c.Beside(missedPath(m.path)).Multi(ctx, append(txn, record))
 		}
 		if !errors.Is(err, ops.ErrNoAuth) { // a process needs no permission outside the barrier
 			return err
 		}
 	}
-	_, err := c.Recipe(m.path).Multi(ctx, txn)
+	_, err := c.Multi(ctx, txn)
 	return err
 }
 
@@ -295,16 +327,20 @@ func parseState(path string, data []byte) (n int, last int64, err error) {
 }
 
 // waiters returns the znodes with sequence numbers above last, in their order.
-func (m *Meeting) waiters(ctx context.Context, c *ops.Conn, last int64) (all []arrival, err error) {
+func (m *Meeting) waiters(ctx context.Context, c *ops.Conn, last int64) ([]arrival, error) {
 	names, _, err := c.Children(ctx, m.path)
 	if errors.Is(err, ops.ErrNoNode) {
 		return nil, nil
 	}
+	return arrivalsAfter(names, last), err
+}
+
+func arrivalsAfter(names []string, last int64) (all []arrival) {
 	for _, name := range names {
 		if number, ok := recipelayout.MeetingNumber(name); ok && number > last && number < math.MaxInt32 {
 			all = append(all, arrival{name, number})
 		}
 	}
 	slices.SortFunc(all, byOrder)
-	return all, err
+	return all
 }

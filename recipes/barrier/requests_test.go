@@ -52,7 +52,7 @@ func TestWaitingTakesFewRequests(t *testing.T) {
 	}
 	sent("a process at a gate", wiretest.Counts{wire.OpSync: 1, wire.OpGetData: 1})
 
-	// A meeting: read the parent, create the znode, read both, and read the parent again at the opening.
+	// A meeting: read the parent and its ACL, create the znode and verify the ACL, read both, and read the parent again at the opening.
 	create("/meeting", []byte("2 -1"))
 	met := begin(t, func(ctx context.Context) error { return barrier.NewMeeting("/meeting", 2).Join(ctx, c) })
 	armed(t, s, 2)
@@ -62,7 +62,7 @@ func TestWaitingTakesFewRequests(t *testing.T) {
 	if err := <-met; err != nil {
 		t.Fatal(err)
 	}
-	sent("a process at a meeting", wiretest.Counts{wire.OpGetACL: 1, wire.OpCreate: 1, wire.OpGetData: 4})
+	sent("a process at a meeting", wiretest.Counts{wire.OpGetACL: 2, wire.OpCreate: 1, wire.OpGetData: 4})
 
 	// A double barrier: create and watch the znode, read the number of members, and at the opening who is in.
 	create("/double", nil)

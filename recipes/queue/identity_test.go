@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/session"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/queue"
@@ -22,6 +23,32 @@ func TestEndOfAnOldItemSparesANewOneOfItsName(t *testing.T) {
 	}
 	push(t, q, queue.PushOptions{}, "new")
 	if err := old.Done(t.Context()); !errors.Is(err, queue.ErrBad) {
+		t.Fatalf("the deleted item is done: %v", err)
+	}
+	if got := done(t, next(t, q.NewConsumer())); got != "new" {
+		t.Errorf("got %q", got)
+	}
+}
+
+// A command's pop trusts a watch instead of another read.
+func TestPopOfAnOldItemSparesANewOneOfItsName(t *testing.T) {
+	t.Parallel()
+	servers := clustertest.Start(t, 1)
+	c := clustertest.Dial(t, servers)
+	q := open(t, c, queue.Kazoo)
+	push(t, q, queue.PushOptions{}, "old")
+	ctx := session.Disposable(session.OwnedByProgram(t.Context()))
+	k := q.NewConsumer()
+	old, err := k.TryNext(ctx)
+	if err != nil {
+		t.Fatal(err)
+	}
+	err = k.Deliver(ctx, old, 1, func(*queue.Item) error {
+		_, err := c.Remove(t.Context(), ops.Parent(old.Path()), ops.RemoveOptions{Recursive: true, Version: ops.Any})
+		push(t, q, queue.PushOptions{}, "new")
+		return err
+	})
+	if !errors.Is(err, queue.ErrBad) {
 		t.Fatalf("the deleted item is done: %v", err)
 	}
 	if got := done(t, next(t, q.NewConsumer())); got != "new" {

@@ -4,9 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 	"time"
 
 	"github.com/zooctl/zooctl/internal/recipelayout"
+	"github.com/zooctl/zooctl/internal/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes"
@@ -24,7 +26,9 @@ type Item struct {
 	q               *Queue
 	raw             []byte // the data of its znode
 	created         int64  // the transaction that created its znode
-	uncountedClaims int    // how many claims do not count as tries
+	session         int64  // that has the claim
+	sighting        sighting
+	uncountedClaims int // how many claims do not count as tries
 }
 
 // Path returns the path of the item's znode, which is the same for every try.
@@ -45,10 +49,16 @@ func (q *Queue) claimEntry(ctx context.Context, name string) (*Item, error) {
 	)
 	mark := ops.Join(q.entryPath(name), "try")
 	claim := []wire.MultiOp{txn.Ephemeral(q.claimPath(name), []byte(recipes.Who())), txn.Create(mark, nil), txn.Delete(mark)}
+	var seen sighting
+	var watching sync.WaitGroup
+	if session.IsDisposable(ctx) { // one item makes a watch cheaper than a round trip
+		watching.Go(func() { seen = q.watchEntry(ctx, name) })
+	}
 	err := q.writeBy(ctx, claim, func() (bool, error) { return q.holdsClaim(ctx, name) }, func() (err error) {
 		_, data, stat, err = q.c.MultiThenGet(ctx, claim, q.entryPath(name))
 		return err
 	})
+	watching.Wait()
 	switch {
 	case errors.Is(err, ops.ErrNodeExists), errors.Is(err, ops.ErrNoNode):
 		return nil, errTaken
@@ -68,13 +78,18 @@ func (q *Queue) claimEntry(ctx context.Context, name string) (*Item, error) {
 			return nil, err
 		}
 	}
-	return q.claimed(name, data, stat), nil
+	item := q.claimed(name, data, stat)
+	item.sighting = seen
+	return item, nil
 }
 
 // claimed returns the item of an entry that this session has claimed.
 func (q *Queue) claimed(name string, data []byte, stat ops.Stat) *Item {
 	// A user may have changed the data of the entry, which looks like an excused claim.
-	return &Item{Name: name, Data: data, Try: max(tries(stat), 1), Runs: max(claimCount(stat), 1), q: q, raw: data, created: stat.Czxid, uncountedClaims: int(stat.Version)}
+	return &Item{
+		Name: name, Data: data, Try: max(tries(stat), 1), Runs: max(claimCount(stat), 1),
+		q: q, raw: data, created: stat.Czxid, session: q.c.SessionID(), uncountedClaims: int(stat.Version),
+	}
 }
 
 // tries is how often an entry was tried: how often it was claimed, without the excused claims.
@@ -161,23 +176,24 @@ func (i *Item) releaseClaim(ctx context.Context, more ...wire.MultiOp) error {
 }
 
 // writeItems applies a transaction that deletes the claim of the item i, and perhaps those of others.
-//
-// If the entries are deleted, the sequence numbers start again, and a new item can have the name of an old one. A
-// transaction cannot compare a czxid, so each attempt reads it first.
 func (q *Queue) writeItems(ctx context.Context, i *Item, all []wire.MultiOp) error {
 	applied := func() (bool, error) {
 		mine, err := q.holdsClaim(ctx, i.Name)
-		return !mine, err
+		if err != nil || q.c.SessionID() == i.session {
+			return !mine, err
+		}
+		// The session was closed behind the deletion of the item, so the claim is gone either way.
+		stat, _, err := q.c.Exists(ctx, i.Path())
+		return stat.Czxid != i.created, err
 	}
 	return q.writeBy(ctx, all, applied, func() error {
-		stat, exists, err := q.c.Exists(ctx, i.Path())
-		switch {
-		case err != nil && !errors.Is(err, ops.ErrNoAuth):
+		if err := i.checkIdentity(ctx); err != nil {
 			return err
-		case exists && stat.Czxid != i.created:
-			return &ops.Error{Op: "stat", Path: i.Path(), Err: ops.ErrNoNode}
 		}
-		_, err = q.c.Multi(ctx, all)
+		if q.c.SessionID() != i.session { // the claim of that name may be another consumer's
+			return &ops.Error{Op: "rm", Path: q.claimPath(i.Name), Err: ops.ErrNoNode}
+		}
+		_, err := q.c.Multi(ctx, all)
 		return err
 	})
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/recipelayout"
+	"github.com/zooctl/zooctl/internal/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes/internal/txn"
@@ -94,7 +95,12 @@ func (n *listing) orphanedDelays() (orphans []entry) {
 // a time.
 func (k *Consumer) refresh(ctx context.Context) error {
 	marks := k.q.lines.get().names
+	var acl sync.WaitGroup
+	if session.IsDisposable(ctx) { // a claim follows at once
+		acl.Go(func() { k.q.c.Prepare(ctx) })
+	}
 	n, err := k.q.readNames(ctx)
+	acl.Wait()
 	if err != nil {
 		return err
 	}

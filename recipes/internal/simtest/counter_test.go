@@ -72,7 +72,11 @@ func TestNoNumberIsGivenTwice(t *testing.T) {
 					ops.Pause(ctx, p.Duration(6*time.Second))
 					_ = p.Once(ctx, func(c *ops.Conn) error { // a failure only skips a number
 						return mayLock(ctx, c, lock, func() error {
-							n, err := counter.Next(ctx, c, "/build")
+							counting := ctx
+							if lock == "" {
+								counting = mayDispose(ctx, p)
+							}
+							n, err := counter.Next(counting, c, "/build")
 							if err != nil {
 								return err
 							}

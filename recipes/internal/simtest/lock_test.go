@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/election"
@@ -108,7 +109,7 @@ func TestLockHasOneHolderAndGrowingFences(t *testing.T) {
 								delete(working[path], h)
 							}
 						})
-						_ = release(ctx, held) // the end of the session releases it, too
+						_ = release(session.LastWrite(mayDispose(ctx, p)), held) // the end of the session releases it, too
 						return nil
 					})
 					expect(w, p, err, recipes.ErrBusy, recipes.ErrWaitTimeout, ops.ErrNoAuth, ops.ErrConnLost)

@@ -66,7 +66,7 @@ func TestPoolRunsExactlyTheSubmittedTasks(t *testing.T) {
 					batch = slices.Insert(batch, 0, pool.Task{ID: "used", Payload: []byte("another")})
 				}
 				err := p.Once(ctx, func(c *ops.Conn) error {
-					_, err := pool.Submit(ctx, c, "/p", batch)
+					_, err := pool.Submit(mayDispose(ctx, p), c, "/p", batch)
 					return err
 				})
 				w.Check(func() {

@@ -1,0 +1,61 @@
+package simtest_test
+
+import (
+	"context"
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/zooctl/zooctl/internal/session"
+	"github.com/zooctl/zooctl/ops"
+	sim "github.com/zooctl/zooctl/recipes/internal/simtest"
+	"github.com/zooctl/zooctl/recipes/queue"
+)
+
+// mayDispose returns, by chance, the context of a command that closes its session behind its last request.
+func mayDispose(ctx context.Context, p *sim.Process) context.Context {
+	if p.Chance(0.5) {
+		return ctx
+	}
+	return session.Disposable(session.OwnedByProgram(ctx))
+}
+
+func TestPopDeletesItsOwnItemOrSaysSo(t *testing.T) {
+	sim.Run(t, func(ctx context.Context, w *sim.World) {
+		l := newLedger(w)
+		w.Must(l.push(ctx, w.Operator, queue.PushOptions{}, "a", "b", "c", "d", "e", "f"))
+		deleted := map[string]bool{} // by the word of a client
+		for i := range w.Between(2, 4) {
+			w.Client(fmt.Sprint("popper", i), 0, func(ctx context.Context, p *sim.Process) {
+				for range 3 {
+					ops.Pause(ctx, p.Duration(5*time.Second))
+					ctx, popped := mayDispose(ctx, p), ""
+					err := p.Once(ctx, func(c *ops.Conn) error {
+						k := openQueue(w, c).NewConsumer()
+						item, err := k.TryNext(ctx)
+						if err != nil {
+							return err
+						}
+						return k.Deliver(ctx, item, 1, func(item *queue.Item) error {
+							popped = item.Path()
+							l.deliver(item)
+							return nil
+						})
+					})
+					if err == nil {
+						w.Check(func() { deleted[popped] = true })
+					}
+				}
+			})
+		}
+		w.Wait()
+		w.Outlast()
+		for path := range deleted {
+			if _, exists, err := w.Operator.Exists(ctx, path); exists || err != nil {
+				w.Failf("the pop of %s has succeeded, and the item is still there (%v)", path, err)
+			}
+		}
+		w.Service("consumer", 0, func(ctx context.Context, p *sim.Process) { l.consume(ctx, p, 0) })
+		l.awaitDelivery()
+	})
+}
