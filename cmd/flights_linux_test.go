@@ -1,0 +1,263 @@
+package cmd_test
+
+import (
+	"bufio"
+	"bytes"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// flight is what a client sends until it needs a reply: one round trip.
+type flight struct {
+	connects bool // it begins with the connect request
+	requests []wire.Op
+	byClock  bool // the client has sent all of it only because time has passed
+	bytes    []byte
+}
+
+func (f flight) String() string {
+	if f.connects {
+		return "connect" + fmt.Sprint(f.requests)
+	}
+	return fmt.Sprint(f.requests)
+}
+
+// loss is the way in which a flightProxy breaks a connection at a flight.
+type loss int
+
+const (
+	noLoss       loss = iota
+	lostRequests      // the server gets none
+	lostClose         // the server gets all but the last, and the client no reply
+	lostReplies       // the server gets all, and the client no reply
+)
+
+// flightProxy stands between one process and a server, and passes whole flights. A flight ends when every thread of the
+// process sleeps, so the speed of the machine does not change the count.
+type flightProxy struct {
+	server   string
+	listener *net.TCPListener
+	wg       sync.WaitGroup
+
+	mu      sync.Mutex
+	flights []flight
+	lossAt  wire.Op // the first flight with this request meets loss
+	loss    loss
+}
+
+func newFlightProxy(t *testing.T, server string) *flightProxy {
+	t.Helper()
+	l, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return &flightProxy{server: server, listener: l}
+}
+
+// serve relays the connections of a process until stop.
+func (r *flightProxy) serve(pid int) {
+	r.wg.Go(func() {
+		for {
+			client, err := r.listener.AcceptTCP()
+			if err != nil {
+				return
+			}
+			r.wg.Go(func() { r.relayConnection(client, pid) })
+		}
+	})
+}
+
+// stop returns the round trips of the process, which has ended.
+func (r *flightProxy) stop() []flight {
+	_ = r.listener.Close()
+	r.wg.Wait()
+	return slices.DeleteFunc(r.flights, func(f flight) bool { return f.byClock })
+}
+
+func (r *flightProxy) record(f flight) (l loss) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.flights = append(r.flights, f)
+	if slices.Contains(f.requests, r.lossAt) {
+		l, r.loss = r.loss, noLoss
+	}
+	return l
+}
+
+func (r *flightProxy) relayConnection(client *net.TCPConn, pid int) {
+	defer client.Close()
+	server, err := net.Dial("tcp", r.server)
+	if err != nil {
+		return
+	}
+	frames := readFrames(server)
+	defer func() {
+		_ = server.Close()
+		for range frames { // until the reader has ended
+		}
+	}()
+	aclRead := time.Now()
+	for first := true; ; first = false {
+		sent, err := awaitFlight(client, pid, frames)
+		if err != nil {
+			return
+		}
+		f := parseFlight(sent, first)
+		if slices.Contains(f.requests, wire.OpGetACL) { // a recipe reads an ACL again after a second
+			f.byClock = !first && len(f.requests) == 1 && time.Since(aclRead) >= time.Second
+			aclRead = time.Now()
+		}
+		if !exchangeFlight(f, r.record(f), client, server, frames) {
+			return
+		}
+	}
+}
+
+// exchangeFlight passes a flight to the server, and all its replies at once to the client. It reports whether the
+// connection continues.
+func exchangeFlight(f flight, l loss, client, server net.Conn, frames <-chan []byte) bool {
+	const closeBytes = 12
+	pending := len(f.requests)
+	switch l {
+	case lostRequests:
+		return false
+	case lostClose:
+		f.bytes, pending = f.bytes[:len(f.bytes)-closeBytes], pending-1
+	case noLoss, lostReplies:
+	}
+	if _, err := server.Write(f.bytes); err != nil {
+		return false
+	}
+	var replies []byte
+	if f.connects {
+		replies = <-frames
+	}
+	open := true
+	for open && pending > 0 {
+		var frame []byte
+		if frame, open = <-frames; open && int32(binary.BigEndian.Uint32(frame[4:])) != wire.XidNotification {
+			pending--
+		}
+		replies = append(replies, frame...)
+	}
+	if l != noLoss {
+		return false
+	}
+	_, err := client.Write(replies)
+	return open && err == nil
+}
+
+// readFrames returns the frames of a connection, with their lengths.
+func readFrames(conn net.Conn) <-chan []byte {
+	frames := make(chan []byte)
+	go func() { // ends with the connection
+		defer close(frames)
+		for in := bufio.NewReader(conn); ; {
+			frame, err := wire.ReadFrame(in, 64<<20, nil)
+			if err != nil {
+				return
+			}
+			frames <- append(binary.BigEndian.AppendUint32(nil, uint32(len(frame))), frame...)
+		}
+	}()
+	return frames
+}
+
+// awaitFlight returns what the process has sent before it fell asleep. It passes on the server's events meanwhile.
+func awaitFlight(client *net.TCPConn, pid int, events <-chan []byte) (sent []byte, err error) {
+	for ticks := time.Tick(2 * time.Millisecond); ; {
+		asleep := len(sent) > 0 && isAsleep(pid)
+		more, err := readAvailable(client)
+		if sent = append(sent, more...); err != nil || (asleep && len(more) == 0) {
+			return sent, err
+		}
+		select {
+		case event, open := <-events:
+			if _, err := client.Write(event); err != nil || !open {
+				return nil, net.ErrClosed
+			}
+		case <-ticks:
+		}
+	}
+}
+
+// readAvailable does not wait. A deadline would not do: on a busy machine it can pass before the read is tried.
+func readAvailable(conn *net.TCPConn) ([]byte, error) {
+	raw, err := conn.SyscallConn()
+	if err != nil {
+		return nil, err
+	}
+	buf, n := make([]byte, 16<<10), 0
+	var failed error
+	if err := raw.Control(func(fd uintptr) { n, failed = syscall.Read(int(fd), buf) }); err != nil {
+		return nil, err
+	}
+	switch {
+	case errors.Is(failed, syscall.EAGAIN), errors.Is(failed, syscall.EINTR):
+		return nil, nil
+	case n <= 0:
+		return nil, net.ErrClosed
+	}
+	return buf[:n], nil
+}
+
+var threadState = regexp.MustCompile(`(?m)^(State|\w+_ctxt_switches):.*$`)
+
+// isAsleep reports whether all threads of a process sleep. It looks twice, since one that it has passed may be
+// woken by one that then falls asleep.
+func isAsleep(pid int) bool {
+	states := func() (all string) {
+		threads, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/status", pid))
+		for _, thread := range threads {
+			status, _ := os.ReadFile(thread)
+			if !bytes.Contains(status, []byte("State:\tS")) {
+				return ""
+			}
+			all += strings.Join(threadState.FindAllString(string(status), -1), " ")
+		}
+		return all
+	}
+	first := states()
+	return first != "" && first == states()
+}
+
+func parseFlight(sent []byte, connects bool) flight {
+	f := flight{connects: connects, byClock: !connects, bytes: sent}
+	for in := bufio.NewReader(bytes.NewReader(sent)); ; connects = false {
+		frame, err := wire.ReadFrame(in, 64<<20, nil)
+		if err != nil {
+			return f
+		}
+		if connects {
+			continue
+		}
+		var h wire.RequestHeader
+		d := wire.NewDecoder(frame)
+		h.Decode(&d)
+		f.requests = append(f.requests, h.Op)
+		f.byClock = f.byClock && isHeartbeat(h.Op, d)
+	}
+}
+
+// isHeartbeat reports whether a request is a ping, or a transaction that only checks. d is at its body.
+func isHeartbeat(op wire.Op, d wire.Decoder) bool {
+	if op != wire.OpMulti {
+		return op == wire.OpPing
+	}
+	var multi wire.MultiRequest
+	multi.Decode(&d)
+	return !slices.ContainsFunc(multi.Ops, func(op wire.MultiOp) bool { return op.Op != wire.OpCheck })
+}

@@ -1,0 +1,217 @@
+package cmd_test
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// tripLab runs command lines through flight proxies, on one server.
+type tripLab struct {
+	server string
+	conn   *ops.Conn
+}
+
+func newTripLab(t *testing.T) tripLab {
+	t.Helper()
+	server := clustertest.First(clustertest.Start(t, 3))
+	lab := tripLab{server, clustertest.Dial(t, server)}
+	txn := []ops.Op{ops.CreateOp("/app", []byte("value"), ops.CreateOptions{})}
+	for _, path := range []string{"/app/a", "/lock", "/counter"} {
+		txn = append(txn, ops.CreateOp(path, nil, ops.CreateOptions{}))
+	}
+	if _, err := lab.conn.Multi(t.Context(), txn); err != nil {
+		t.Fatal(err)
+	}
+	return lab
+}
+
+// tripResult is what a command line has printed and sent.
+type tripResult struct {
+	status         int
+	stdout, stderr string
+	flights        []flight
+}
+
+// start starts a line. The first of its flights with the close of the session meets l.
+func (lab tripLab) start(t *testing.T, line string, l loss) (wait func() tripResult) {
+	t.Helper()
+	r := newFlightProxy(t, lab.server)
+	r.lossAt, r.loss = wire.OpCloseSession, l
+	home := t.TempDir()
+	stdout, err := os.CreateTemp(home, "stdout") // 'queue pop' would poll a pipe
+	if err != nil {
+		t.Fatal(err)
+	}
+	ctx, cancel := context.WithTimeout(t.Context(), clustertest.Patience)
+	var stderr strings.Builder
+	cmd := exec.CommandContext(ctx, os.Args[0], strings.Fields(line)...)
+	cmd.Env = append(os.Environ(), "ZOOCTL_TEST_MAIN=1", "ZOOCTL_SERVERS="+r.listener.Addr().String(), "HOME="+home,
+		"XDG_STATE_HOME=", "XDG_CONFIG_HOME=", "GORACE=atexit_sleep_ms=0")
+	cmd.Stdout, cmd.Stderr = stdout, &stderr
+	if err := cmd.Start(); err != nil {
+		t.Fatal(err)
+	}
+	r.serve(cmd.Process.Pid)
+	return func() tripResult {
+		defer cancel()
+		defer stdout.Close()
+		_ = cmd.Wait() // the result has the status
+		printed, err := os.ReadFile(stdout.Name())
+		if err != nil {
+			t.Error(err)
+		}
+		return tripResult{cmd.ProcessState.ExitCode(), string(printed), stderr.String(), r.stop()}
+	}
+}
+
+func (lab tripLab) mustRun(t *testing.T, line string) tripResult {
+	t.Helper()
+	res := lab.start(t, line, noLoss)()
+	if res.status != 0 {
+		t.Fatalf("%s: exit status %d: %s", line, res.status, res.stderr)
+	}
+	return res
+}
+
+func checkRoundTrips(t *testing.T, line string, res tripResult, most int) {
+	t.Helper()
+	report := t.Logf
+	if len(res.flights) > most || len(res.flights) < 2 {
+		report = t.Errorf
+	}
+	report("%s: %d round trips, want at most %d: %v", line, len(res.flights), most, res.flights)
+}
+
+// The counts include the opening and the closing of the session, but not the handshake of TCP.
+func TestCommandsTakeFewRoundTrips(t *testing.T) {
+	t.Parallel()
+	lab := newTripLab(t)
+	for _, c := range []struct {
+		line string
+		most int // 0: the line only prepares the next one
+	}{
+		{"get /app", 2},
+		{"ls /app", 2},
+		{"exists /app", 2},
+		{"stat /app", 2},
+		{"lock run /lock -- true", 3},
+		{"lock run /lock --try -- true", 4},
+		{"lock run /new -- true", 4},
+		{"lock run /several/new/parents -- true", 4},
+		{"lock run /lock --once-per 1d -- true", 7},
+		{"lock run /daily --once-per 1d -- true", 7},
+		{"semaphore run /permits --permits 2 -- true", 6}, // one of them, the watch for other libraries, beside the job
+		{"semaphore run /permits --permits 2 -- true", 6},
+		{"counter next /counter", 3},
+		{"queue push /queue first", 0},
+		{"queue push /queue second", 4}, // the close would delete the znode by which it learns the outcome of a lost reply
+		{"queue pop /queue", 0},
+		{"queue pop /queue", 4},
+		{"pool init /pool", 0},
+		{"pool submit /pool task", 3},
+		{"barrier enter /alone -n 1", 0},
+		{"barrier enter /alone -n 1", 5}, // the close would cost it its place if the opening is refused
+	} {
+		if res := lab.mustRun(t, c.line); c.most > 0 {
+			checkRoundTrips(t, c.line, res, c.most)
+		}
+	}
+}
+
+// The close may be applied without its reply, or that of the request before it. Then a new session finds the outcome.
+func TestLastRequestHasItsTrueOutcomeAfterALoss(t *testing.T) {
+	t.Parallel()
+	lab := newTripLab(t)
+	for name, l := range map[string]loss{"requests": lostRequests, "close": lostClose, "replies": lostReplies} {
+		t.Run(name, func(t *testing.T) {
+			root := "/" + name
+			check := func(line, stdout string) {
+				t.Helper()
+				res := lab.start(t, line, l)()
+				if res.status != 0 || res.stdout != stdout {
+					t.Errorf("%s: exit status %d, stdout %q, want %q: %s", line, res.status, res.stdout, stdout, res.stderr)
+				}
+				if !slices.ContainsFunc(res.flights[1:], func(f flight) bool { return f.connects }) {
+					t.Errorf("%s has not met the loss: %v", line, res.flights)
+				}
+			}
+			leaves := func(path string, want ...string) {
+				t.Helper()
+				if got := clustertest.Children(t, lab.conn, path); !slices.Equal(got, want) {
+					t.Errorf("%s has %v, want %v", path, got, want)
+				}
+			}
+			check("get /app", "value")
+			check("ls /app", "a\n")
+
+			number := "2\n" // the number of the lost reply is skipped
+			if l == lostRequests {
+				number = "1\n"
+			}
+			check("counter next "+root+"/counter", number)
+
+			check("pool submit "+root+"/pool task --id once", "once\n")
+			leaves(root+"/pool/tasks", "once")
+			if res := lab.start(t, "pool submit "+root+"/pool other --id once", l)(); res.status != 73 {
+				t.Errorf("a refused task: exit status %d: %s", res.status, res.stderr)
+			}
+
+			for _, item := range []string{"first", "second"} {
+				lab.mustRun(t, "queue push "+root+"/queue "+item)
+			}
+			check("queue pop "+root+"/queue", "first")
+			leaves(root+"/queue/entries", "entry-100-0000000001")
+			leaves(root + "/queue/taken")
+
+			check("lock run /lock -- echo ran", "ran\n")
+			leaves("/lock")
+		})
+	}
+}
+
+func TestHintAfterTheLastRequestGetsANewSession(t *testing.T) {
+	t.Parallel()
+	lab := newTripLab(t)
+	res := lab.start(t, "get /countre", noLoss)()
+	if res.status != 66 || !strings.Contains(res.stderr, "/counter") {
+		t.Errorf("exit status %d: %s", res.status, res.stderr)
+	}
+	if last := res.flights[len(res.flights)-1]; !slices.Contains(last.requests, wire.OpCloseSession) {
+		t.Errorf("the second session is not closed: %v", res.flights)
+	}
+}
+
+// With one claim for each round trip, more slots would not make a distant worker faster.
+func TestWorkerClaimsForAllFreeSlotsAtOnce(t *testing.T) {
+	t.Parallel()
+	lab := newTripLab(t)
+	const slots = 8
+	lab.mustRun(t, "queue push /queue first")
+	lab.mustRun(t, "queue pop /queue")
+	var items []ops.Op
+	for range slots {
+		items = append(items, ops.CreateOp("/queue/entries/entry-100-", nil, ops.CreateOptions{Sequential: true}))
+	}
+	if _, err := lab.conn.Multi(t.Context(), items); err != nil {
+		t.Fatal(err)
+	}
+	res := lab.mustRun(t, fmt.Sprintf("queue work /queue --until-empty -j %d -- true", slots))
+	for _, f := range res.flights {
+		if claims := strings.Count(string(f.bytes), "/queue/taken/entry-"); claims > 0 {
+			if claims != slots {
+				t.Errorf("the first round trip with claims has %d, want %d: %v", claims, slots, res.flights)
+			}
+			return
+		}
+	}
+	t.Errorf("no claims in %v", res.flights)
+}
