@@ -21,6 +21,7 @@ type apache struct{}
 func (apache) inheritsSockets() bool { return false }
 
 func (apache) checkLinkFaults() error {
+	// Not advice: it says which kinds of faults the engine has.
 	return fmt.Errorf("%w: only the engine embedded can cut or delay links; 'pause' and 'kill' also work with Apache ZooKeeper", ErrNotForEngine)
 }
 

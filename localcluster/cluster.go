@@ -12,7 +12,11 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/zooctl/zooctl/internal/advice"
 )
+
+const stopToMove advice.Hint = "it can move after `zooctl cluster down {name} --keep-data`"
 
 // Cluster is a local ensemble.
 type Cluster struct {
@@ -80,8 +84,7 @@ func up(ctx context.Context, dir string, spec Spec) (st *Status, already bool, e
 	case err != nil:
 		return nil, false, err
 	case moved:
-		return nil, false, fmt.Errorf("%w: cluster %[2]s is running on %[3]s; it can move after 'zooctl cluster down %[2]s --keep-data'",
-			ErrBadSpec, known.Name, strings.Join(st.Servers, ","))
+		return nil, false, fmt.Errorf("%w: cluster %s is running on %s; %s", ErrBadSpec, known.Name, strings.Join(st.Servers, ","), stopToMove.With(known.Name))
 	case slices.ContainsFunc(st.Nodes, func(n NodeStatus) bool { return n.PID == 0 }):
 		st, err = call(ctx, dir, request{Op: "start", Nodes: []string{"all"}})
 		return st, false, err

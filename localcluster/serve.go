@@ -71,7 +71,7 @@ func Serve(ctx context.Context, o ServeOptions) error {
 	defer reduceMemory()()
 	err := s.serve(ctx, o.Started)
 	if errors.Is(err, server.ErrNotFirst) {
-		s.logf("waiting to be added to the ensemble, as by 'zooctl reconfig add'")
+		s.logf("waiting to be added to the ensemble by a reconfiguration")
 		if err := server.Discard(s.cfg); err != nil {
 			return fmt.Errorf("%w: %w", ErrData, err)
 		}

@@ -14,8 +14,14 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/internal/neterr"
 	"github.com/zooctl/zooctl/ops/plaintext"
+)
+
+const (
+	importApacheData advice.Hint = "another dataDir starts an empty ensemble, and `zooctl --servers SERVERS import disk:{folders} --overwrite` copies the znodes into it"
+	hideSecret       advice.Hint = "`chmod 600 {file}` keeps it secret"
 )
 
 // dataName is the folder of this server in dataDir, next to the one of Apache ZooKeeper.
@@ -62,8 +68,7 @@ func listenError(addr string, err error) error {
 func (s *serving) holdData() error {
 	for _, dir := range []string{s.zoo.DataDir, s.zoo.LogDir} {
 		if name := apacheData(dir); name != "" {
-			return fmt.Errorf("%w: %s is data of Apache ZooKeeper, which this server does not read; another dataDir starts an empty ensemble, "+
-				"and 'zooctl import disk:%s' copies the znodes into it", ErrData, name, s.apacheFolders())
+			return fmt.Errorf("%w: %s is data of Apache ZooKeeper, which this server does not read; %s", ErrData, name, importApacheData.With(s.apacheFolders()))
 		}
 	}
 	for _, dir := range []string{s.cfg.DataDir, s.cfg.LogDir} {
@@ -125,7 +130,7 @@ func (s *serving) secret(ctx context.Context) error {
 			return fmt.Errorf("%w: %s has fewer than %d characters", ErrConfig, name, minSecret)
 		}
 		if info, err := os.Stat(name); err == nil && info.Mode().Perm()&0o077 != 0 && runtime.GOOS != "windows" {
-			s.logf("other users can read %s: 'chmod 600' keeps it secret", name)
+			s.logf("other users can read %s: %s", name, hideSecret.With(advice.File(name)))
 		}
 		s.cfg.Secret = []byte(text)
 		return nil

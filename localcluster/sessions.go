@@ -64,6 +64,7 @@ func (s *supervisor) disconnect(ctx context.Context, session int64) error {
 }
 
 // insteadOnApache names the alternatives for requests that Apache ZooKeeper does not have.
+// Not advice: it says which kinds of faults the engine has.
 var insteadOnApache = map[string]string{
 	"expire":     "stop the client (kill -STOP) for longer than its session timeout, which --tick of 'cluster up' can shorten",
 	"disconnect": "'cluster restart' ends the connections of a server",

@@ -11,10 +11,13 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/internal/atomicfile"
 	"github.com/zooctl/zooctl/internal/userdir"
 	"github.com/zooctl/zooctl/ops"
 )
+
+const replaceCluster advice.Hint = "give another name; `zooctl cluster down {name}` deletes this one with its data"
 
 // stateFormat is the format version of cluster.json.
 const stateFormat = 1
@@ -129,23 +132,26 @@ func superDigest(pair string) string {
 
 // match returns an error if an existing cluster differs from spec in what cannot be changed.
 func (s *state) match(spec Spec) error {
+	var difference string
 	switch {
 	case spec.Seed != nil:
-		return fmt.Errorf("%w: cluster %s exists, and a seed is for a new one; give another name, or remove it with 'zooctl cluster down %s'", ErrBadSpec, s.Name, s.Name)
+		difference = ", and a seed is for a new one"
 	case spec.SkipACL && !s.SkipACL:
-		return fmt.Errorf("%w: cluster %s exists, and enforces ACLs; 'zooctl cluster down %s' removes it", ErrBadSpec, s.Name, s.Name)
+		difference = ", and enforces ACLs"
 	case spec.Size != 0 && spec.Size != s.Size:
-		return fmt.Errorf("%w: cluster %s exists with %d servers, not %d; 'zooctl cluster down %s' removes it", ErrBadSpec, s.Name, s.Size, spec.Size, s.Name)
+		difference = fmt.Sprintf(" with %d servers, not %d", s.Size, spec.Size)
 	case spec.Engine != "" && spec.Engine != s.Engine:
-		return fmt.Errorf("%w: cluster %s exists with engine %s, not %s; 'zooctl cluster down %s' removes it", ErrBadSpec, s.Name, s.Engine, spec.Engine, s.Name)
+		difference = fmt.Sprintf(" with engine %s, not %s", s.Engine, spec.Engine)
 	case spec.Tick != 0 && spec.Tick != s.Tick:
-		return fmt.Errorf("%w: cluster %s exists with another tick; 'zooctl cluster down %s' removes it", ErrBadSpec, s.Name, s.Name)
+		difference = " with another tick"
 	case spec.TLS && !s.TLS:
-		return fmt.Errorf("%w: cluster %s exists without TLS; 'zooctl cluster down %s' removes it", ErrBadSpec, s.Name, s.Name)
+		difference = " without TLS"
 	case spec.Super != "" && superDigest(spec.Super) != s.SuperDigest:
-		return fmt.Errorf("%w: cluster %s exists with another super user; 'zooctl cluster down %s' removes it", ErrBadSpec, s.Name, s.Name)
+		difference = " with another super user"
+	default:
+		return nil
 	}
-	return nil
+	return fmt.Errorf("%w: cluster %s exists%s; %s", ErrBadSpec, s.Name, difference, replaceCluster.With(s.Name))
 }
 
 // WithServer returns the name of this user's cluster with a server at one of the addresses, running or not, or

@@ -46,7 +46,8 @@ func makeTLS(dir string, hosts []string) error {
 		return err
 	}
 	authority := &x509.Certificate{
-		Subject: pkix.Name{CommonName: "zooctl cluster"}, IsCA: true, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageCertSign,
+		Subject: pkix.Name{CommonName: "zooctl cluster"}, // not advice: a name
+		IsCA:    true, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageCertSign,
 	}
 	caKey, ca, err := sign(authority, authority, nil)
 	if err != nil {

@@ -7,8 +7,11 @@ import (
 	"os"
 	"strconv"
 
+	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/internal/userdir"
 )
+
+const closeToOthers advice.Hint = "`chmod {mode} {file}` fixes that"
 
 // ErrUntrusted means that another user could control a file or socket.
 var ErrUntrusted = errors.New("not trusted")
@@ -40,9 +43,9 @@ func checkMode(path string, forbidden fs.FileMode, chmod string) error {
 		switch {
 		case !known: // this system has no owners of files
 		case !trusted(uid):
-			return fmt.Errorf("%w: %s belongs to user %d; remove it, or set XDG_STATE_HOME to a folder of your own", ErrUntrusted, path, uid)
+			return fmt.Errorf("%w: %s belongs to user %d; set XDG_STATE_HOME to a folder of your own", ErrUntrusted, path, uid)
 		case info.Mode()&fs.ModeSymlink == 0 && info.Mode()&forbidden != 0:
-			return fmt.Errorf("%w: others have access to %s; 'chmod %s %s' fixes that", ErrUntrusted, path, chmod, path)
+			return fmt.Errorf("%w: others have access to %s; %s", ErrUntrusted, path, closeToOthers.With(chmod, advice.File(path)))
 		}
 	}
 	return nil

@@ -14,8 +14,11 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/catalog"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/screen"
+	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/ops"
 )
+
+const printTree advice.Hint = "`zooctl tree {path}` prints the tree"
 
 // Commands returns the commands of this package.
 func Commands(a *cli.App) []*cobra.Command { return Catalog.Build(a) }
@@ -37,13 +40,13 @@ their checks and questions.`,
 		Annotations: spec.Reads(spec.Znode.Optional()),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if !a.CanPrompt() || !a.Terminal {
-				return cli.UsageErrorf(cmd, "it needs a terminal; 'zooctl tree' prints the tree")
+				return &cli.Failure{Op: "browse", Err: &cli.UsageError{Reason: "it needs a terminal", Hint: printTree.With(a.Paths(args)[0])}}
 			}
 			if trace, _ := cmd.Flags().GetBool("trace"); trace {
 				return cli.UsageErrorf(cmd, "--trace writes where browse draws")
 			}
 			if a.Shell.Getenv("TERM") == "dumb" {
-				return cli.UsageErrorf(cmd, "this terminal cannot move the cursor (TERM=dumb); 'zooctl tree' prints the tree")
+				return &cli.Failure{Op: "browse", Err: &cli.UsageError{Reason: "this terminal cannot move the cursor (TERM=dumb)", Hint: printTree.With(a.Paths(args)[0])}}
 			}
 			at := a.Paths(args)[0]
 			var stat ops.Stat

@@ -22,6 +22,7 @@ type binding struct {
 }
 
 // bindings are in the order in which a narrow window drops them, last first.
+// Not advice: the help page.
 func bindings() []binding {
 	return []binding{
 		{[]string{"q", "ctrl+c"}, "q", "quit", "leave", (*page).quit},

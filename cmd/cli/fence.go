@@ -9,10 +9,13 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/internal/enclosing"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 )
+
+const runUnderLock advice.Hint = "run it with `zooctl lock run PATH -- COMMAND`, or under a semaphore, an election or a worker"
 
 // EnclosingLocks returns the znodes of all locks that this process runs under, the outermost first.
 func (a *App) EnclosingLocks() (nodes []string) {
@@ -49,7 +52,7 @@ func (a *App) fence(cmd *cobra.Command) error {
 	nodes := a.EnclosingLocks()
 	if len(nodes) == 0 {
 		return &Failure{Op: CommandName(cmd), Err: &UsageError{
-			Reason: "--fenced: this process runs under no lock", Hint: "run it under 'lock run', 'semaphore run', 'elect run' or a worker",
+			Reason: "--fenced: this process runs under no lock", Hint: runUnderLock.With(),
 		}}
 	}
 	ctx := cmd.Context()

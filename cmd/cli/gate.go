@@ -11,9 +11,12 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/gate"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
+	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/journal"
 )
+
+const tryLocally advice.Hint = "try it on a local ensemble: `zooctl cluster up` starts one"
 
 // Journal returns the user's undo journal.
 func (a *App) Journal() journal.Journal {
@@ -35,7 +38,7 @@ func (a *App) OpenGate(cmd *cobra.Command) (*gate.Gate, error) {
 		return nil, err
 	}
 	if g.Ensemble.Protected && spec.Has(cmd, spec.NeverProtected) {
-		return nil, &Failure{Op: g.Command, Path: g.Ensemble.Name, Err: gate.ErrProtected, Hint: "try it on a copy: 'zooctl cluster up' starts an ensemble here"}
+		return nil, &Failure{Op: g.Command, Path: g.Ensemble.Name, Err: gate.ErrProtected, Hint: tryLocally.With()}
 	}
 	return g, cmp.Or(g.Check(), a.fence(cmd))
 }

@@ -7,6 +7,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/zooctl/zooctl/cmd/internal/argument"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/internal/advice"
 )
 
@@ -35,11 +37,30 @@ func (a *App) Addressed(hint string) string {
 	return advice.Address(hint, flags)
 }
 
+// destinationFlags names the ensemble that cmd writes to, if its last argument has chosen one, as in cp /a prod:/a.
+func destinationFlags(cmd *cobra.Command) []string {
+	if cmd == nil || cmd.Flags().NArg() == 0 {
+		return nil
+	}
+	last := cmd.Flags().NArg() - 1
+	prefix, _, found := argument.CutEnsemble(cmd.Flags().Arg(last))
+	switch name, isContext := strings.CutSuffix(prefix, ":"); {
+	case !found || name == "" || spec.Of(cmd).KindAt(last) != spec.Location:
+		return nil
+	case isContext:
+		return []string{"--context", name}
+	}
+	return []string{"--servers", prefix}
+}
+
 // canFollow reports whether cmd can take the flag that a hint suggests, if any: onlyFlag, or the one that the
 // hint begins with.
 func canFollow(cmd *cobra.Command, hint, onlyFlag string) bool {
 	if cmd == nil {
 		return true
+	}
+	if onlyFlag == "servers" && (cmd.Flags().Changed("context") || cmd.Flags().Changed("cluster")) {
+		return false // they exclude each other
 	}
 	if onlyFlag != "" {
 		flag := cmd.Flags().Lookup(onlyFlag)

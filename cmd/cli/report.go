@@ -18,6 +18,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/flagwords"
 	"github.com/zooctl/zooctl/cmd/internal/outcome"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
@@ -94,8 +95,11 @@ func (a *App) Explain(err error) Problem {
 	if bad, ok := errors.AsType[*localcluster.StartError](err); ok {
 		p.Reason, p.Log = bad.Summary(), bad.Log
 	}
-	if text := hint.For(p.Path); canFollow(a.Line.cmd, text, hint.Flag) {
+	if text := hint.For(CommandName(a.Line.cmd), p.Path); canFollow(a.Line.cmd, text, hint.Flag) {
 		p.Hint = text
+	}
+	if hint.Advice != "" {
+		p.Hint = advice.Address(p.Hint, destinationFlags(a.Line.cmd))
 	}
 	if t := a.Line.Target; t != nil {
 		p.Hint = cmp.Or(t.Hint(err, p.Path), p.Hint)

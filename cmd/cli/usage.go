@@ -10,11 +10,15 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/zooctl/zooctl/cmd/internal/failure"
 	"github.com/zooctl/zooctl/cmd/internal/flagwords"
 	"github.com/zooctl/zooctl/cmd/internal/habits"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
+	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/ops"
 )
+
+const listCommands advice.Hint = "`zooctl help {group}` lists the commands"
 
 // UsageErrorf returns a UsageError for cmd, with a hint at its help.
 func UsageErrorf(cmd *cobra.Command, format string, args ...any) error {
@@ -22,15 +26,13 @@ func UsageErrorf(cmd *cobra.Command, format string, args ...any) error {
 }
 
 func misuse(cmd *cobra.Command, format string, args ...any) *UsageError {
-	return &UsageError{Reason: fmt.Sprintf(format, args...), Hint: "'zooctl help" + spaced(CommandName(cmd)) + "' explains it"}
+	return &UsageError{Reason: fmt.Sprintf(format, args...), Hint: failure.HelpHint(CommandName(cmd))}
 }
 
 // withHabitHint adds the zooctl equivalent if the unknown word is a zkCli.sh command or flag.
 func withHabitHint(cmd *cobra.Command, word string, err *UsageError) error {
 	return &Failure{Op: CommandName(cmd), Err: err, Hint: habits.Hint(strings.TrimSpace(CommandName(cmd) + " " + word))}
 }
-
-func spaced(op string) string { return strings.TrimSuffix(" "+op, " ") }
 
 // CommandName is the name of a command as it is typed after zooctl: "lock run".
 func CommandName(cmd *cobra.Command) string {
@@ -126,7 +128,7 @@ func (a *App) strayWord(cmd *cobra.Command) (string, bool) {
 
 // UnknownCommand is the error of a word that is no command below cmd.
 func UnknownCommand(cmd *cobra.Command, word string) error {
-	err := &UsageError{Reason: fmt.Sprintf("unknown command %q", word), Hint: "'zooctl help" + spaced(CommandName(cmd)) + "' lists the commands"}
+	err := &UsageError{Reason: fmt.Sprintf("unknown command %q", word), Hint: listCommands.With(strings.Fields(CommandName(cmd)))}
 	cmd.SuggestionsMinimumDistance = min(len(word)/2, 2) // any two words of two letters have a distance of 2
 	if near := cmd.SuggestionsFor(word); len(near) > 0 {
 		err.Hint = "did you mean '" + strings.Join(near, "' or '") + "'?"

@@ -8,9 +8,17 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops"
+)
+
+const (
+	listClusterServers advice.Hint = "the command needs a cluster of this machine: `zooctl cluster ls` shows them with their servers"
+	nameCluster        advice.Hint = "name the cluster with --cluster NAME; `zooctl cluster ls` lists them"
+	showServers        advice.Hint = "`zooctl cluster status {name}` shows the servers"
+	listSessions       advice.Hint = "`zooctl --cluster {name} sessions` lists the sessions"
 )
 
 // choice is the cluster that a command line means.
@@ -63,7 +71,7 @@ func chooseByServers(a *cli.App, servers string) (choice, error) {
 			err = localcluster.ErrNoCluster
 		}
 		if err != nil {
-			return choice{}, &cli.Failure{Op: "--servers", Path: servers, Err: err, Hint: "the command needs a cluster of this machine: 'zooctl cluster ls' shows them with their servers"}
+			return choice{}, &cli.Failure{Op: "--servers", Path: servers, Err: err, Hint: listClusterServers.With()}
 		}
 		return choice{name: name}, nil
 	}
@@ -116,7 +124,7 @@ func onChosenCluster(a *cli.App, cmd *cobra.Command, args []string, f clusterFun
 	if chosen.guessed != "" {
 		return &cli.Failure{
 			Op: cli.CommandName(cmd), Err: errtext.New(localcluster.ErrNoCluster, "%s", chosen.guessed),
-			Hint: "name the cluster with --cluster NAME; 'zooctl cluster ls' lists them",
+			Hint: nameCluster.With(),
 		}
 	}
 	return runOpened(a, cmd, c, chosen.name, err, f)
@@ -129,8 +137,12 @@ func runOpened(a *cli.App, cmd *cobra.Command, c *localcluster.Cluster, name str
 	if err == nil {
 		err = f(ctx, c, name)
 	}
-	if errors.Is(err, localcluster.ErrNotRunning) {
-		return &cli.Failure{Op: cli.CommandName(cmd), Path: name, Err: err, Hint: "'zooctl cluster up " + name + "' starts it"}
+	switch {
+	case c == a.Shell.Demo: // it has no name to give
+	case errors.Is(err, localcluster.ErrNoNode):
+		return &cli.Failure{Op: cli.CommandName(cmd), Path: name, Err: err, Hint: showServers.With(name)}
+	case errors.Is(err, localcluster.ErrNoSession):
+		return &cli.Failure{Op: cli.CommandName(cmd), Path: name, Err: err, Hint: listSessions.With(name)}
 	}
 	return a.ClusterError(ctx, cmd, name, err)
 }

@@ -9,8 +9,11 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
+	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/localcluster"
 )
+
+const endDemo advice.Hint = "the ensemble of the demo ends with its shell: `exit`"
 
 func newClusterDown(a *cli.App) *cobra.Command {
 	var all, keep bool
@@ -31,7 +34,7 @@ cluster. It never takes another one in its place.`,
 			if !all {
 				return onChosenCluster(a, cmd, args, func(ctx context.Context, c *localcluster.Cluster, name string) error {
 					if c == a.Shell.Demo {
-						return cli.UsageErrorf(cmd, "the ensemble of the demo ends with its shell: 'exit'")
+						return cli.UsageErrorf(cmd, "%s", endDemo.With())
 					}
 					return down(ctx, a, c, name, keep)
 				})

@@ -12,7 +12,13 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/sideflags"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/localcluster"
+)
+
+const (
+	seedElsewhere advice.Hint = "give another name; `zooctl cluster down {name}` deletes this one with its data"
+	movePorts     advice.Hint = "a cluster keeps its ports: stop the program that uses this one, or move the cluster with `zooctl cluster up {name} --ports PORTS`"
 )
 
 func newClusterUp(a *cli.App) *cobra.Command {
@@ -62,7 +68,7 @@ run side by side each take one with --unique.`,
 			ctx, cancel := a.WithTimeout(cmd.Context())
 			defer cancel()
 			if sideflags.HasSeed(cmd) && exists(wanted.Name) { // Up would refuse it only after the source is read
-				return cli.UsageErrorf(cmd, "cluster %[1]s exists, and --seed is for a new one: give another name, or remove it with 'zooctl cluster down %[1]s'", wanted.Name)
+				return cli.UsageErrorf(cmd, "cluster %s exists, and --seed is for a new one: %s", wanted.Name, seedElsewhere.With(wanted.Name))
 			}
 			source, err := sideflags.OpenSeed(ctx, a, cmd, &wanted)
 			if err != nil {
@@ -74,7 +80,7 @@ run side by side each take one with --unique.`,
 				err = use(a, wanted.Name)
 			}
 			if errors.Is(err, localcluster.ErrPortInUse) && wanted.Ports == nil {
-				return &cli.Failure{Op: cli.CommandName(cmd), Path: wanted.Name, Err: err, Hint: "a cluster keeps its ports: stop the program that uses this one, or move the cluster with 'zooctl cluster up " + wanted.Name + " --ports PORTS'"}
+				return &cli.Failure{Op: cli.CommandName(cmd), Path: wanted.Name, Err: err, Hint: movePorts.With(wanted.Name)}
 			}
 			if err != nil {
 				return a.ClusterError(ctx, cmd, wanted.Name, err)

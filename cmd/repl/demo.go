@@ -124,6 +124,7 @@ func runDemo(ctx context.Context, a *cli.App, s localcluster.Status, reach strin
 		defer leave()
 		suggestions = shopSuggestions
 	}
+	// Not advice: a greeting.
 	if a.CanPrompt() {
 		servers := fmt.Sprintf("%d servers are", len(s.Servers))
 		if len(s.Servers) == 1 {

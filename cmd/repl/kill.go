@@ -10,7 +10,10 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/exit"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
+	"github.com/zooctl/zooctl/internal/advice"
 )
+
+const listJobs advice.Hint = "`jobs` lists those that run"
 
 func newKill(a *cli.App) *cobra.Command {
 	return &cobra.Command{
@@ -40,7 +43,7 @@ shows, and returns when they have ended.`,
 				}
 				i := slices.IndexFunc(running, func(j *cli.Job) bool { return j.Number == n })
 				if i < 0 {
-					return &cli.Failure{Op: cli.CommandName(cmd), Path: arg, Err: cli.ErrNoJob, Hint: "'jobs' lists those that run"}
+					return &cli.Failure{Op: cli.CommandName(cmd), Path: arg, Err: cli.ErrNoJob, Hint: listJobs.With()}
 				}
 				chosen = append(chosen, running[i])
 			}

@@ -9,7 +9,13 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/exit"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
+	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/ops"
+)
+
+const (
+	openShell     advice.Hint = "in another terminal, `zooctl shell` opens one that can change it"
+	listEnsembles advice.Hint = "`context ls` lists the contexts, `cluster ls` the local clusters"
 )
 
 func newUse(a *cli.App) *cobra.Command {
@@ -26,14 +32,14 @@ Other shells and commands stay where they are: 'context use' chooses for them.`,
 		ValidArgsFunction: a.CompleteEnsembles,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if a.Shell.Demo != nil {
-				return cli.UsageErrorf(cmd, "this shell ends with its ensemble: 'zooctl shell' opens another")
+				return cli.UsageErrorf(cmd, "this shell ends with its ensemble: %s", openShell.With())
 			}
 			named, err := ensembleToUse(a, args[0])
 			if bad, ok := errors.AsType[*cli.UsageError](err); ok { // without the argument, which may have a password
 				return cli.UsageErrorf(cmd, "%s", bad.Reason)
 			}
 			if err != nil {
-				return &cli.Failure{Op: "use", Path: args[0], Err: err, Hint: "'context ls' lists the contexts, 'cluster ls' the local clusters"}
+				return &cli.Failure{Op: "use", Path: args[0], Err: err, Hint: listEnsembles.With()}
 			}
 			a.Shell.PreviousEnsemble = a.Shell.Ensemble
 			a.UseEnsemble(named)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/failure"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/errtext"
@@ -101,7 +102,7 @@ func readTxn(a *cli.App, in io.Reader, maxValue int) (txn []wire.MultiOp, steps 
 		return err
 	})
 	if err != nil {
-		return nil, nil, &cli.UsageError{Reason: fmt.Sprintf("line %d: %v", line, err), Hint: "'zooctl help txn' shows the operations; nothing was applied"}
+		return nil, nil, &cli.UsageError{Reason: fmt.Sprintf("line %d: %v", line, err), Hint: "nothing was applied; " + failure.HelpHint("txn")}
 	}
 	return txn, steps, nil
 }

@@ -3,6 +3,7 @@
 package advice
 
 import (
+	"bytes"
 	"fmt"
 	"slices"
 	"strings"
@@ -49,23 +50,23 @@ func (h Hint) Parts() []Part {
 
 // With returns the hint as a message shows it, with each command in single quotes. It takes one value for each name,
 // in the order in which the names first appear. In a command, a value becomes one word of sh, and a []string one word
-// for each element.
+// for each element. A name without a value is shown in capitals.
 func (h Hint) With(values ...any) string { return h.fill("'", shellquote.InHint, values) }
 
 // Line is With for a hint that is one command and is shown by itself, without quotes around it.
 func (h Hint) Line(values ...any) string { return h.fill("", shellquote.Word, values) }
 
 func (h Hint) fill(mark string, quote func(string) string, values []any) string {
-	var text strings.Builder
+	var text []byte
 	var names []string
 	command := 0
 	for _, part := range h.Parts() {
 		if part.Command != command {
-			text.WriteString(mark)
+			text = append(text, mark...)
 			command = part.Command
 		}
 		if !part.IsValue {
-			text.WriteString(part.Text)
+			text = append(text, part.Text...)
 			continue
 		}
 		if !slices.Contains(names, part.Text) {
@@ -73,14 +74,14 @@ func (h Hint) fill(mark string, quote func(string) string, values []any) string 
 		}
 		switch i := slices.Index(names, part.Text); {
 		case i >= len(values):
-			text.WriteString(strings.ToUpper(part.Text))
+			text = append(text, strings.ToUpper(part.Text)...)
 		case command == 0:
-			fmt.Fprint(&text, values[i])
+			text = fmt.Append(text, values[i])
 		default:
-			text.WriteString(asWords(values[i], quote))
+			text = bytes.TrimSuffix(append(text, asWords(values[i], quote)...), []byte(" ")) // a list may be empty
 		}
 	}
-	return text.String()
+	return string(text)
 }
 
 func asWords(value any, quote func(string) string) string {

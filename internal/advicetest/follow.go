@@ -134,7 +134,9 @@ func Follow(t testing.TB, step, output string, words ...string) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	said, err := exec.CommandContext(t.Context(), "sh", "-c", line).CombinedOutput()
+	sh := exec.CommandContext(t.Context(), "sh", "-c", line)
+	sh.Env = append(sh.Environ(), "ZOOCTL_SERVERS=,") // a line that names no ensemble fails
+	said, err := sh.CombinedOutput()
 	if err != nil {
 		t.Fatalf("%s: %v\n%s", line, err, said)
 	}

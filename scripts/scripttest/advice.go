@@ -15,11 +15,12 @@ import (
 // RunAdvice runs scripts that follow hints. Beside what [Ensemble.Run] offers, they have the context prod, which is
 // their default ensemble under a name; $NAME, which needs quotes in sh; $ODD, which is /$NAME; and the command
 //
-//	follow STEP [WORD=VALUE…] [exits=STATUS] [while=SCRIPT]
+//	follow STEP [WORD=VALUE…] [exits=STATUS] [while=SCRIPT | via=SCRIPT]
 //
 // It finds a step, as advicetest.Find names it, in the output of the last command, or else of the command before the
 // last follow. sh runs its line with each WORD replaced, and with another default ensemble, so the line must name
 // its own. With while=, the line runs in the background with its output in $OUT, and gets SIGTERM after the script.
+// With via=, the script gets the line as $LINE, to type it into a shell of zooctl for example.
 // The values outside the commands of the hint become variables: $hint_file for {file}.
 func (e *Ensemble) RunAdvice(t *testing.T, files []string) {
 	t.Helper()
@@ -50,7 +51,7 @@ type provoked struct{}
 
 func follow(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) == 0 {
-		ts.Fatalf("usage: follow STEP [WORD=VALUE…] [exits=STATUS] [while=SCRIPT]")
+		ts.Fatalf("usage: follow STEP [WORD=VALUE…] [exits=STATUS] [while=SCRIPT | via=SCRIPT]")
 	}
 	earlier, _ := ts.Value(provoked{}).(*string)
 	output := ts.ReadFile("stderr") + ts.ReadFile("stdout")
@@ -78,6 +79,9 @@ func follow(ts *testscript.TestScript, neg bool, args []string) {
 		switch option, value, _ := strings.Cut(arg, "="); option {
 		case "exits":
 			status = value
+		case "via":
+			meanwhile = value
+			run = `ZOOCTL_SERVERS=$1 LINE=$2 sh -ec "$3"`
 		case "while":
 			meanwhile = value
 			run = `export OUT=$(mktemp); ZOOCTL_SERVERS=$1 sh -c "exec $2" >$OUT 2>&1 & sh -ec "$3"; status=$?; kill $! 2>/dev/null; wait; cat $OUT; exit $status`

@@ -14,7 +14,13 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/failure"
 	"github.com/zooctl/zooctl/cmd/internal/localpath"
 	"github.com/zooctl/zooctl/cmd/internal/target"
+	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/internal/lazyregexp"
+)
+
+const (
+	listContexts advice.Hint = "`zooctl context ls` lists the contexts"
+	copyInstead  advice.Hint = "`zooctl cp FROM TO` copies between ensembles and files"
 )
 
 // Reader reads the arguments of one line.
@@ -80,7 +86,7 @@ func (r Reader) Znode(arg string) (string, target.Ensemble, error) {
 	case name == "":
 		return "", target.Ensemble{}, refuse(arg, "the name of a context is missing", "")
 	}
-	return "", target.Ensemble{}, &failure.Failure{Op: "context", Path: name, Err: err, Hint: "'zooctl context ls' lists the contexts; " + asZnode(arg)}
+	return "", target.Ensemble{}, &failure.Failure{Op: "context", Path: name, Err: err, Hint: listContexts.With() + "; " + asZnode(arg)}
 }
 
 // checkRelative refuses a relative path that is surely meant as another form.
@@ -116,7 +122,7 @@ func asZnode(arg string) string { return "./" + arg + " is the znode of that nam
 func (r Reader) File(arg string) (string, error) {
 	if prefix, _, found := CutEnsemble(arg); found && !exists(prefix) && r.isContext(strings.TrimSuffix(prefix, ":")) {
 		return "", &failure.UsageError{
-			Reason: arg + ": that is a znode of a context, and a local file belongs here", Hint: "'zooctl cp FROM TO' copies between ensembles and files",
+			Reason: arg + ": that is a znode of a context, and a local file belongs here", Hint: copyInstead.With(),
 		}
 	}
 	if name, marked := strings.CutPrefix(arg, "@"); marked && name != "" && name != "-" && (r.AtPrompt || !exists(arg)) {

@@ -8,7 +8,10 @@ import (
 	"unicode"
 
 	"github.com/zooctl/zooctl/cmd/internal/localpath"
+	"github.com/zooctl/zooctl/internal/advice"
 )
+
+const readDisk advice.Hint = "this command reads an ensemble: `zooctl demo --seed disk:{dir}` starts one from a data directory, and `zooctl cp disk:{dir} @FILE` exports it"
 
 const diskPrefix = "disk:"
 
@@ -37,10 +40,15 @@ func (r Reader) DataDirectory(name string) string {
 
 // DiskHint explains a missing znode whose path was probably meant as a data directory.
 func DiskHint(path string) string {
-	if !strings.Contains(path, "/"+diskPrefix) {
+	_, rest, found := strings.Cut(path, "/"+diskPrefix)
+	if !found {
 		return ""
 	}
-	return "this command reads an ensemble: 'zooctl demo --seed disk:DIR' starts one from a data directory, and 'zooctl cp disk:DIR @FILE' exports it"
+	dir, _, _ := strings.Cut(rest, ":/")
+	if !exists(strings.Split(dir, ",")[0]) { // as the path of a znode, it has lost its "." and ".."
+		return readDisk.With()
+	}
+	return readDisk.With(dir)
 }
 
 // CompleteDisk offers local files after "disk:". It offers no znodes: that would take a replay for each key.

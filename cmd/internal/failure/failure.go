@@ -5,14 +5,18 @@ package failure
 import (
 	"errors"
 	"strings"
+
+	"github.com/zooctl/zooctl/internal/advice"
 )
+
+const readHelp advice.Hint = "`zooctl help {command}` explains it"
 
 // Failure is what a command reports when no package below has named the operation and its path.
 type Failure struct {
 	Op, Path string
 	Err      error
 	Hint     string // replaces the hint from the table of outcomes
-	HintFlag string // the flag that Hint suggests; the hint is left out if the command lacks it, or has got it
+	HintFlag string // the flag that Hint suggests, unless it begins with it; the hint is left out if the command lacks it, or has got it
 }
 
 func (f *Failure) Error() string { return Label(f.Op, f.Path) + f.Err.Error() }
@@ -25,6 +29,9 @@ type UsageError struct {
 }
 
 func (e *UsageError) Error() string { return e.Reason }
+
+// HelpHint points to the help of a command, such as "lock run".
+func HelpHint(command string) string { return readHelp.With(strings.Fields(command)) }
 
 var (
 	// ErrNotWritten means that a file could not be created or written, on a full disk for example.

@@ -117,7 +117,7 @@ func (im *Import) absolute(name string) string {
 func (im *Import) storeSecret(kind, what, secret string) string {
 	file, err := im.secrets.write(kind, what, secret)
 	im.err = cmp.Or(im.err, err)
-	im.notes = append(im.notes, "copied "+what+" to "+file+" (mode 0600); 'context rm' removes it")
+	im.notes = append(im.notes, "copied "+what+" to "+file+" (mode 0600), which is deleted with the context")
 	return "@" + file
 }
 

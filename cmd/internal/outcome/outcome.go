@@ -41,8 +41,8 @@ var outcomes = []struct {
 	{backup.ErrCounters, exit.BadData, Hint{Text: "raise the limit with --max-advance STEPS, or continue without the counters with --max-advance 0"}},
 	{backup.ErrFormat, exit.BadData, Hint{}},
 	{backup.ErrConflict, exit.BadData, Hint{Text: "run the command again: it compares once more, and continues"}},
-	{backup.ErrImmovable, exit.BadData, Hint{Text: "'cp' copies the subtree"}},
-	{backup.ErrEmpty, exit.BadData, Hint{Text: "'rm -r' deletes a subtree"}},
+	{backup.ErrImmovable, exit.BadData, Hint{}},
+	{backup.ErrEmpty, exit.BadData, Hint{Text: "check that the source is the right one"}},
 	{backup.ErrEdited, exit.BadData, Hint{Text: "run the command again: it reads the new content, and continues"}},
 	{backup.ErrHidden, exit.BadData, Hint{Text: "servers show it only to identities with ADMIN permission; in import, apply and cp, --map-acl OLD=NEW replaces the entry"}},
 	{backup.ErrLockedOut, exit.NotAuthorized, Hint{Text: "give --auth: the identity that the ACL names, or any other, which keeps access until zooctl has finished"}},
@@ -52,10 +52,10 @@ var outcomes = []struct {
 	{ops.ErrTimeout, exit.NotNow, Hint{Text: "--timeout says how long a command may take", Flag: "timeout"}},
 	{context.DeadlineExceeded, exit.NotNow, Hint{}},
 	{ops.ErrNoNode, exit.NotFound, Hint{}},
-	{ops.ErrNodeExists, exit.CannotCreate, Hint{Text: "'set' changes the value of a znode that exists"}},
-	{ops.ErrNotEmpty, exit.BadData, Hint{Advice: removeTree}},
-	{ops.ErrRecreated, exit.BadData, Hint{Text: "end the client first: 'find PATH --ephemeral -l' shows the sessions"}},
-	{ops.ErrBadVersion, exit.BadData, Hint{Text: "the znode was changed since: 'stat' shows its version"}},
+	{ops.ErrNodeExists, exit.CannotCreate, Hint{Advice: setValue, Commands: []string{"create"}}},
+	{ops.ErrNotEmpty, exit.BadData, Hint{Advice: removeTree, Commands: []string{"rm"}}},
+	{ops.ErrRecreated, exit.BadData, Hint{Advice: findClient, Commands: []string{"rm"}}},
+	{ops.ErrBadVersion, exit.BadData, Hint{Advice: showVersion, Commands: []string{"set", "rm", "edit", "update", "acl set", "acl add", "acl rm"}}},
 	{ops.ErrNoAuth, exit.NotAuthorized, Hint{Text: "--auth SCHEME:@FILE or SCHEME:env:VAR adds an identity to the session", Flag: "auth"}},
 	{ops.ErrNoChildrenForEphemerals, exit.BadData, Hint{}},
 	{ops.ErrBadPath, exit.Usage, Hint{Text: "a path is absolute: /a/b, with no empty part, no part '.' or '..', and no '/' at the end"}},
@@ -71,7 +71,7 @@ var outcomes = []struct {
 	{ops.ErrNeedsTLS, exit.Unavailable, Hint{Text: "--tls or --tls-ca FILE connects with TLS", Flag: "tls"}},
 	{ops.ErrNoTLS, exit.Unavailable, Hint{Text: "--tls=false connects without TLS", Flag: "tls"}},
 	{ops.ErrCertificate, exit.Unavailable, Hint{Text: "--tls-ca names the certificates to trust, --tls-cert that of the client, --tls-name the name to expect", Flag: "tls-ca"}},
-	{ops.ErrNoServer, exit.Unavailable, Hint{Text: "--servers HOST:PORT names another ensemble; 'zooctl cluster up' starts one here", Flag: "servers"}},
+	{ops.ErrNoServer, exit.Unavailable, Hint{Advice: otherEnsemble, Flag: "servers"}},
 	{ops.ErrConnLost, exit.Unavailable, Hint{}},
 	{ops.ErrSessionExpired, exit.Lost, Hint{Text: "its ephemeral znodes are gone"}},
 	{ops.ErrSessionMoved, exit.Lost, Hint{}},
@@ -86,20 +86,20 @@ var outcomes = []struct {
 	{ops.ErrWordNotAllowed, exit.Unavailable, Hint{Text: "--admin-port 8080 asks the AdminServers; or add the word to the list", Flag: "admin-port"}},
 	{ops.ErrReconfigDisabled, exit.Unavailable, Hint{}},
 	// Not CannotCreate: scripts take that for "it exists already", and go on.
-	{wire.CodeQuotaExceeded, exit.NotAuthorized, Hint{Text: "'quota get' shows the limits: delete znodes, or raise the limit with 'quota set'"}},
+	{wire.CodeQuotaExceeded, exit.NotAuthorized, Hint{Advice: raiseQuota}},
 	{wire.CodeReconfigInProgress, exit.NotNow, Hint{}},
 	{wire.CodeNewConfigNoQuorum, exit.Unavailable, Hint{}},
 	{wire.CodeEphemeralOnLocalSession, exit.Unavailable, Hint{}},
-	{ops.ErrNested, exit.CannotCreate, Hint{Text: "'quota get' shows the quotas, 'quota rm' removes one"}},
+	{ops.ErrNested, exit.CannotCreate, Hint{Advice: showQuotas}},
 	{content.ErrNoField, exit.NotFound, Hint{}},
 	{content.ErrNotText, exit.BadData, Hint{}},
 	{content.ErrNotJSON, exit.BadData, Hint{Text: "--decode auto decompresses a value first", Flag: "decode"}},
 	{content.ErrEncoding, exit.BadData, Hint{}},
 	{watch.ErrNotYet, exit.NotNow, Hint{}},
 	{watch.ErrInUse, exit.NotNow, Hint{Text: "each watch needs a file of its own"}},
-	{watch.ErrBadFile, exit.BadData, Hint{Text: "delete the file to start over"}},
-	{journal.ErrNoEntry, exit.NotFound, Hint{Text: "'zooctl undo ls' lists what can be undone"}},
-	{folder.ErrExists, exit.CannotCreate, Hint{Text: "name a new folder, or an empty one; 'mirror --once' keeps a folder up to date"}},
+	{watch.ErrBadFile, exit.BadData, Hint{Text: "name a new file: this one may belong to another program"}},
+	{journal.ErrNoEntry, exit.NotFound, Hint{Advice: listUndo}},
+	{folder.ErrExists, exit.CannotCreate, Hint{Text: "name a new folder, or an empty one"}},
 	{mirror.ErrForeign, exit.BadData, Hint{Text: "name an empty directory, or a new one"}},
 	{mirror.ErrInTheWay, exit.CannotCreate, Hint{Text: "move it away, or replace it with --delete-extra"}},
 	{syscall.ENAMETOOLONG, exit.CannotCreate, Hint{}},
@@ -118,10 +118,10 @@ var outcomes = []struct {
 	{runner.ErrNoLease, exit.Lost, Hint{}},
 	{runner.ErrUnsupported, exit.Unavailable, Hint{}},
 	{runner.ErrCannotRun, exit.CannotRun, Hint{}},
-	{localcluster.ErrNoCluster, exit.NotFound, Hint{Text: "'zooctl cluster ls' lists the clusters, 'zooctl cluster up' creates one"}},
-	{localcluster.ErrNotRunning, exit.Unavailable, Hint{Text: "'zooctl cluster up' starts it"}},
-	{localcluster.ErrNoNode, exit.NotFound, Hint{Text: "'zooctl cluster status' shows the servers"}},
-	{localcluster.ErrNoSession, exit.NotFound, Hint{Text: "'zooctl stat' shows the session of an ephemeral znode"}},
+	{localcluster.ErrNoCluster, exit.NotFound, Hint{Advice: createCluster}},
+	{localcluster.ErrNotRunning, exit.Unavailable, Hint{Advice: startCluster}},
+	{localcluster.ErrNoNode, exit.NotFound, Hint{}},
+	{localcluster.ErrNoSession, exit.NotFound, Hint{}},
 	{localcluster.ErrPortInUse, exit.Unavailable, Hint{Text: "without --ports, free ones are found"}},
 	{localcluster.ErrBadSpec, exit.Usage, Hint{}},
 	{localcluster.ErrNoFile, exit.NotFound, Hint{}},
@@ -132,7 +132,7 @@ var outcomes = []struct {
 	{localcluster.ErrNotForEngine, exit.Unavailable, Hint{}},
 	{localcluster.ErrUntrusted, exit.NotAuthorized, Hint{}},
 	{localcluster.ErrNoFolder, exit.CannotCreate, Hint{Text: "set HOME or XDG_STATE_HOME to a folder that you can write to"}},
-	{config.ErrNoContext, exit.NotFound, Hint{Text: "'zooctl context ls' lists the contexts, 'zooctl context add' stores one"}},
+	{config.ErrNoContext, exit.NotFound, Hint{Advice: addContext}},
 	{config.ErrContextExists, exit.CannotCreate, Hint{Text: "--replace replaces it", Flag: "replace"}},
 	{exec.ErrNotFound, exit.NoProgram, Hint{}},
 }
@@ -142,10 +142,15 @@ type Hint struct {
 	Text   string
 	Advice advice.Hint // in place of Text; its one value, if any, is the path of the failure
 	Flag   string      // the flag that Text suggests, if that is all it does
+
+	Commands []string // those for which Advice holds, if not for all
 }
 
-// For returns the text of the hint for a failure at path, which is "" if it is unknown.
-func (h Hint) For(path string) string {
+// For returns the text of the hint for a failure of a command at path, which is "" if it is unknown.
+func (h Hint) For(command, path string) string {
+	if h.Commands != nil && !slices.Contains(h.Commands, command) {
+		return ""
+	}
 	if path == "" {
 		return h.Text + h.Advice.With()
 	}
@@ -162,7 +167,7 @@ func Of(err error) (code int, hint Hint) {
 		return exit.BadData, Hint{}
 	}
 	if _, ok := errors.AsType[*localcluster.StateError](err); ok {
-		return exit.BadData, Hint{Text: "'zooctl cluster down NAME' removes the cluster, its data too"}
+		return exit.BadData, Hint{Advice: dropBrokenCluster}
 	}
 	if _, ok := errors.AsType[*localcluster.StartError](err); ok {
 		return exit.Unavailable, Hint{}

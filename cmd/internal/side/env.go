@@ -61,7 +61,7 @@ func (e *Env) FailWithoutFlag(path string, err error, flag, effect string) error
 
 // UsageErrorf returns a mistake in the arguments.
 func (e *Env) UsageErrorf(format string, args ...any) error {
-	return e.Fail("", &failure.UsageError{Reason: fmt.Sprintf(format, args...), Hint: "'zooctl help " + e.Command + "' explains it"}, "")
+	return e.Fail("", &failure.UsageError{Reason: fmt.Sprintf(format, args...), Hint: failure.HelpHint(e.Command)}, "")
 }
 
 // Subtree returns the side at a path of the home ensemble.

@@ -29,7 +29,7 @@ func (cr *Credentials) ConfigureAsJava(cfg *ops.Config, files ...string) error {
 		cfg.MaxBuffer = conn.MaxBuffer
 	}
 	if conn.SetACL {
-		client.Warnings = append(client.Warnings, "zookeeper.set.acl: no effect, as in Kafka's shell: give 'create' an ACL")
+		client.Warnings = append(client.Warnings, "zookeeper.set.acl: no effect, as in Kafka's shell: give the ACL with each new znode")
 	}
 	if cfg.TLS, err = javaTLS(client, cfg.TLS); err != nil {
 		return javaFailure(err)

@@ -10,9 +10,12 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/config"
 	"github.com/zooctl/zooctl/cmd/internal/failure"
+	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops"
 )
+
+const chooseCluster advice.Hint = "`zooctl cluster use NAME` chooses another cluster, `zooctl cluster up {name}` starts this one, and --servers {servers} names other servers"
 
 // Resolver has all that bears on the choice of an ensemble and its settings.
 type Resolver struct {
@@ -95,7 +98,7 @@ func (r *Resolver) defaultTarget(ctx context.Context) (*Target, error) {
 	}
 	return nil, &failure.Failure{
 		Op: "cluster", Path: former, Err: fmt.Errorf("%w, and nothing else is chosen; %s", localcluster.ErrNotRunning, others),
-		Hint: "'zooctl cluster use NAME' chooses a cluster, 'zooctl cluster up' starts one, and --servers " + defaultEnsemble + " names other servers",
+		Hint: chooseCluster.With(former, defaultEnsemble),
 	}
 }
 
@@ -133,7 +136,7 @@ func findCluster(ctx context.Context, name string) (*Target, error) {
 		return nil, &failure.Failure{Op: "cluster", Path: name, Err: err}
 	}
 	if !status.Up {
-		return nil, &failure.Failure{Op: "cluster", Path: name, Err: localcluster.ErrNotRunning, Hint: "'zooctl cluster up " + name + "' starts it"}
+		return nil, &failure.Failure{Op: "cluster", Path: name, Err: localcluster.ErrNotRunning}
 	}
 	return &Target{Servers: status.Servers, Cluster: name}, nil
 }

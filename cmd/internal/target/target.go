@@ -6,7 +6,13 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/ops"
+)
+
+const (
+	startServers advice.Hint = "`zooctl cluster status {name}` shows its servers, and `zooctl cluster up {name}` starts those that are down"
+	createChroot advice.Hint = "the chroot {chroot} is missing: `zooctl create -p PATH` creates it with its first znode"
 )
 
 // Ensemble names an ensemble in one of three ways.
@@ -66,9 +72,9 @@ func (t *Target) String() string { return strings.Join(t.Servers, ",") + t.Chroo
 func (t *Target) Hint(err error, path string) string {
 	switch {
 	case t.Cluster != "" && errors.Is(err, ops.ErrNoServer):
-		return "'zooctl cluster up " + t.Cluster + "' starts those of its servers that are down"
+		return startServers.With(t.Cluster)
 	case t.Chroot != "" && path == "/" && errors.Is(err, ops.ErrNoNode):
-		return "the chroot " + t.Chroot + " is missing: 'create -p' of anything in it makes it, too"
+		return createChroot.With(t.Chroot)
 	case errors.Is(err, ops.ErrInvalidACL) && strings.Contains(t.access.DefaultACL, "auth:") && len(t.access.Auth) == 0:
 		return "the default ACL " + t.access.DefaultACL + " needs an identity: give one with --auth"
 	}

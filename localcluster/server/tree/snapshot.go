@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	magic   = "zooctl tree"
+	magic   = "zooctl tree" // not advice: the first bytes of a snapshot
 	version = 3
 	// maxRecord limits one record of a snapshot, in bytes. The path and data of a znode fit into one frame.
 	maxRecord = 64 << 20
