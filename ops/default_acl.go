@@ -5,9 +5,12 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops/wire"
 )
+
+const closeOthers advice.Hint = "{path} is open to every client: --default-acl closes only new znodes; `zooctl acl set -r {path} ENTRY` closes the others"
 
 // DefaultACL returns the ACL that a znode at path gets if it is created without one, and its missing parents
 // too. It sends requests only if the session [Conn.CopiesParentACL].
@@ -128,7 +131,7 @@ func (a *aclChoice) recipeACL(ctx context.Context, home, path string) ([]wire.AC
 	case isOpen(found.entries):
 		acl, err := a.bySetting(ctx, path)
 		if !isOpen(acl) && !a.made[home] {
-			a.warn("%[1]s is open to every client: --default-acl closes only new znodes; 'zooctl acl set -r %[1]s' closes the others", home)
+			a.warnings = appendNew(a.warnings, closeOthers.With(a.displayPath(home)))
 		}
 		return acl, err
 	case !found.partial:

@@ -3,11 +3,13 @@ package ops
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 
+	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/ops/wire"
 )
+
+const setACLAgain advice.Hint = "the ACL of {path} has just changed, and a new znode keeps the old one: {reason}; run `zooctl acl set -r {path} ENTRY` again"
 
 // submission is a transaction with the reads that follow it in the same round trip. Every create is sent as one,
 // so that none escapes the choice of its ACL. Its paths include the chroot.
@@ -135,7 +137,6 @@ func (a *aclChoice) correct(ctx context.Context, s *submission, sent []wire.Mult
 		})
 	}
 	if err != nil {
-		a.warnings = append(a.warnings, fmt.Sprintf(
-			"the ACL of %s has just changed, and a new znode keeps the old one: %v; run 'zooctl acl set -r' again", a.displayPath(a.verify[0]), err))
+		a.warnings = append(a.warnings, setACLAgain.With(a.displayPath(a.verify[0]), err))
 	}
 }

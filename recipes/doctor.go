@@ -9,8 +9,15 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
+)
+
+const (
+	removeEntry   advice.Hint = "`zooctl rm {entry}`"
+	moveOutOfLock advice.Hint = "`zooctl mv {child} {beside}`"
+	findOwner     advice.Hint = "end the client that `zooctl stat --owner {child}` names"
 )
 
 // Finding is a fact about the path of a lock that users should know.
@@ -48,10 +55,18 @@ func Examine(ctx context.Context, c *ops.Conn, path string) ([]Finding, error) {
 	if err != nil {
 		return append(found, Finding{true, path, strings.TrimPrefix(err.Error(), "lock "+path+": "), "delete the path when it is not in use"}), nil
 	}
+	var foreign []string
 	for _, name := range names {
 		if name != recipelayout.Keeper && !slices.ContainsFunc(queue, func(c contender) bool { return c.name == name }) {
-			found = append(found, foreignChild(path, name))
+			foreign = append(foreign, ops.Join(path, name))
 		}
+	}
+	others, err := c.ReadAll(ctx, foreign, ops.Want{Stat: true})
+	if err != nil {
+		return nil, err
+	}
+	for i, f := range others {
+		found = append(found, foreignChild(foreign[i], f.Stat))
 	}
 	nodes := make([]string, len(queue))
 	for i, q := range queue {
@@ -63,7 +78,7 @@ func Examine(ctx context.Context, c *ops.Conn, path string) ([]Finding, error) {
 	}
 	for i, f := range read {
 		if f.Err == nil && f.Stat.EphemeralOwner == 0 {
-			found = append(found, Finding{true, nodes[i], "it belongs to no session: it is never deleted by itself, and every client behind it waits for it", "zooctl rm " + nodes[i]})
+			found = append(found, Finding{true, nodes[i], "it belongs to no session: it is never deleted by itself, and every client behind it waits for it", removeEntry.Line(nodes[i])})
 		}
 	}
 	return append(found, mixedLibraries(path, queue)...), nil
@@ -81,17 +96,21 @@ func warnIfSequenceLow(path string, stat ops.Stat) []Finding {
 
 // foreignChild describes how a child that is no lock entry can break other clients. This package ignores
 // such children.
-func foreignChild(path, name string) Finding {
-	node := ops.Join(path, name)
+func foreignChild(node string, stat ops.Stat) Finding {
+	name := ops.Base(node)
+	cure := moveOutOfLock.Line(node, ops.Parent(node)+"-"+name) // it may be another program's data
+	if stat.EphemeralOwner != 0 {
+		cure = findOwner.With(node)
+	}
 	key := name // Curator compares the part after the last "lock-", or the whole name
 	if i := strings.LastIndex(name, "lock-"); i >= 0 {
 		key = name[i+len("lock-"):]
 	}
 	switch {
 	case key < "0":
-		return Finding{true, node, "it is not a lock entry, but Curator sorts it first, and its clients wait for it for ever", "zooctl rm " + node}
+		return Finding{true, node, "it is not a lock entry, but Curator sorts it first, and its clients wait for it for ever", cure}
 	case strings.HasPrefix(name, "_c_") && len(name) < len("_c_")+32:
-		return Finding{true, node, "it is not a lock entry, but its name begins like one: clients with go-zookeeper crash on it when they lose a connection", "zooctl rm " + node}
+		return Finding{true, node, "it is not a lock entry, but its name begins like one: clients with go-zookeeper crash on it when they lose a connection", cure}
 	}
 	return Finding{false, node, "it is not a lock entry; no client waits for it, but go-zookeeper's Lock fails beside it", ""}
 }

@@ -9,10 +9,13 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops/load"
 	"github.com/zooctl/zooctl/ops/plaintext"
 )
+
+const saveRun advice.Hint = "`zooctl bench -o json > FILE` saves one"
 
 // readResult reads the output of an earlier run. Without a name there is none.
 func readResult(name string) (*load.Result, error) {
@@ -25,7 +28,7 @@ func readResult(name string) (*load.Result, error) {
 	}
 	var r load.Result
 	if err := json.Unmarshal(text, &r); err != nil || len(r.Requests) == 0 {
-		return nil, errtext.New(cli.ErrInput, "--compare %s: it is not the JSON of a run: 'zooctl bench -o json' prints that", name)
+		return nil, &cli.Failure{Op: "bench", Err: errtext.New(cli.ErrInput, "--compare %s: it is not the JSON of a run", name), Hint: saveRun.With()}
 	}
 	return &r, nil
 }

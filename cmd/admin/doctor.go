@@ -12,12 +12,15 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/exit"
 	"github.com/zooctl/zooctl/cmd/internal/sessions"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
+	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/doctor"
 	"github.com/zooctl/zooctl/ops/plaintext"
 	"github.com/zooctl/zooctl/recipes"
 )
+
+const saveBaseline advice.Hint = "`zooctl doctor -o json > FILE` saves one"
 
 // doctorFlags are the flags of doctor.
 type doctorFlags struct {
@@ -122,7 +125,7 @@ func readBaseline(name string) ([]doctor.Finding, error) {
 	}
 	var r doctor.Report
 	if err := json.Unmarshal(text, &r); err != nil || r.Findings == nil {
-		return nil, errtext.New(cli.ErrInput, "--baseline %s: it is not the output of 'zooctl doctor -o json'", name)
+		return nil, &cli.Failure{Op: "doctor", Err: errtext.New(cli.ErrInput, "--baseline %s: it is not the JSON of a run", name), Hint: saveBaseline.With()}
 	}
 	return r.Findings, nil
 }

@@ -18,6 +18,9 @@ const maxFindingsShown = 10
 func showReport(a *cli.App, r *doctor.Report, whole bool) error {
 	shown, hidden := make(map[string]int), make(map[string]int)
 	var rows []doctor.Finding
+	for i := range r.Findings {
+		r.Findings[i].Advice = a.Addressed(r.Findings[i].Advice)
+	}
 	for _, f := range r.Findings {
 		shown[f.Rule]++
 		if shown[f.Rule] <= maxFindingsShown {
@@ -134,7 +137,7 @@ func explainRule(a *cli.App, cmd *cobra.Command, id string) error {
 		Advice    string `json:"advice"`
 		Deep      bool   `json:"deep"`
 	}
-	e := explained{r.ID, r.Severity.String(), r.Looks, r.Threshold(), r.Source, r.Advice, r.Deep}
+	e := explained{r.ID, r.Severity.String(), r.Looks, r.Threshold(), r.Source, a.Addressed(r.Advice), r.Deep}
 	return a.Print(render.Record{Value: e, Fields: []render.Field{
 		{Name: "rule", Value: e.Rule}, {Name: "severity", Value: e.Severity}, {Name: "looks at", Value: e.Looks}, {Name: "fires when", Value: e.Threshold},
 		{Name: "source", Value: e.Source}, {Name: "advice", Value: e.Advice}, {Name: "needs --deep", Value: e.Deep},

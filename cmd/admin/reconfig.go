@@ -7,10 +7,16 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/members"
+)
+
+const (
+	listMembers advice.Hint = "`zooctl config` lists the servers"
+	checkChange advice.Hint = "`zooctl config` shows whether the change was made"
 )
 
 func newReconfig(a *cli.App) *cobra.Command {
@@ -73,12 +79,12 @@ func reconfigFailure(cmd *cobra.Command, err error) error {
 	case errors.Is(err, members.ErrStandalone):
 		return noMembers(cmd)
 	case errors.Is(err, members.ErrNoMember) && errors.As(err, &failed):
-		return &cli.Failure{Op: name, Path: failed.Path, Err: localcluster.ErrNoNode, Hint: "'zooctl config' lists the servers"}
+		return &cli.Failure{Op: name, Path: failed.Path, Err: localcluster.ErrNoNode, Hint: listMembers.With()}
 	case errors.Is(err, members.ErrNoMajority):
 		temporary := errtext.New(context.DeadlineExceeded, "%v", err)
 		return &cli.Failure{Op: name, Err: temporary, Hint: "start them, or if they run, name them in --servers or add --discover; --force skips the check"}
 	case errors.Is(err, ops.ErrOutcomeUnknown):
-		return &cli.Failure{Op: name, Err: err, Hint: "'zooctl config' shows whether the change was made"}
+		return &cli.Failure{Op: name, Err: err, Hint: checkChange.With()}
 	}
 	return err
 }

@@ -2,6 +2,7 @@ package admin
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -10,8 +11,11 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/localcluster"
 )
+
+const listSessions advice.Hint = "`zooctl sessions` lists the sessions"
 
 // errForeignSession means that the servers do not let one client close the session of another.
 var errForeignSession = fmt.Errorf("%w: these servers let only the client itself end its session", localcluster.ErrNotForEngine)
@@ -44,7 +48,10 @@ session of another; there, kill says which client to stop.`,
 				if c == nil {
 					return explainForeignSession(ctx, cmd, a, *p, id)
 				}
-				if _, err := c.Expire(ctx, id); err != nil {
+				switch _, err := c.Expire(ctx, id); {
+				case errors.Is(err, localcluster.ErrNoSession):
+					return noSession(cmd, id)
+				case err != nil:
 					return a.ClusterError(ctx, cmd, sessionID(id), err)
 				}
 			}
@@ -94,5 +101,5 @@ func explainForeignSession(ctx context.Context, cmd *cobra.Command, a *cli.App, 
 }
 
 func noSession(cmd *cobra.Command, id int64) error {
-	return &cli.Failure{Op: cli.CommandName(cmd), Path: sessionID(id), Err: localcluster.ErrNoSession, Hint: "'zooctl sessions' lists the sessions"}
+	return &cli.Failure{Op: cli.CommandName(cmd), Path: sessionID(id), Err: localcluster.ErrNoSession, Hint: listSessions.With()}
 }

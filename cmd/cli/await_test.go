@@ -23,3 +23,15 @@ func TestTimeoutCause(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestTrimPathCutsOnlyTheOperation(t *testing.T) {
+	for text, want := range map[string]string{
+		"lock /l: it is held":                 "it is held",
+		"cannot record the run of /l: denied": "cannot record the run of /l: denied",
+		"lock /other: waits for /l: in vain":  "lock /other: waits for /l: in vain",
+	} {
+		if got := TrimPath(errors.New(text), "/l").Error(); got != want {
+			t.Errorf("%q becomes %q", text, got)
+		}
+	}
+}

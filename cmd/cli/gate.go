@@ -55,7 +55,7 @@ func (a *App) Gate(cmd *cobra.Command) (*gate.Gate, error) {
 		Journal:   a.Journal(),
 		Confirmed: a.Yes,
 		Typed:     a.atPrompt(),
-		Notice:    a.Notice,
+		Notice:    a.advise,
 		Progress:  func(phase string, total int) gate.Bar { return a.Progress(phase, total) },
 		Do:        a.sharingTimeout(cmd),
 	}

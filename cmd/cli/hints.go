@@ -37,6 +37,9 @@ func (a *App) Addressed(hint string) string {
 	return advice.Address(hint, flags)
 }
 
+// advise is [App.Notice] for a message that may have a hint in it.
+func (a *App) advise(message string) { a.Notice(a.Addressed(message)) }
+
 // destinationFlags names the ensemble that cmd writes to, if its last argument has chosen one, as in cp /a prod:/a.
 func destinationFlags(cmd *cobra.Command) []string {
 	if cmd == nil || cmd.Flags().NArg() == 0 {

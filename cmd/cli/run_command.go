@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -13,6 +14,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/child"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
@@ -137,10 +139,14 @@ func (a *App) ChildResult(ctx context.Context, cmd *cobra.Command, path string, 
 	return &Failure{Op: CommandName(cmd), Path: path, Err: TrimPath(err, path)}
 }
 
+// recipeOperations are the words with which the errors of recipes begin.
+var recipeOperations = []string{"barrier", "lock", "pool", "queue", "release", "semaphore"}
+
 // TrimPath returns err without the operation and path that a Failure adds again.
 func TrimPath(err error, path string) error {
-	_, text, ok := strings.Cut(err.Error(), " "+path+": ")
-	if !ok {
+	op, text, ok := strings.Cut(err.Error(), " "+path+": ")
+	named, _ := errors.AsType[*ops.Error](err)
+	if isOperation := slices.Contains(recipeOperations, op) || (named != nil && named.Op == op); !ok || !isOperation {
 		return err
 	}
 	return errtext.New(err, "%s", text)

@@ -12,7 +12,7 @@ import (
 
 // credentialsOf returns the reader of secrets for the line. It asks on the line's terminal, if there is one.
 func credentialsOf(a *App) *target.Credentials {
-	c := &target.Credentials{Getenv: a.Shell.Getenv, Notice: a.Notice, Typed: typedSecrets{a.Shell}}
+	c := &target.Credentials{Getenv: a.Shell.Getenv, Notice: a.advise, Typed: typedSecrets{a.Shell}}
 	if in, ok := a.In.(*os.File); ok && a.CanPrompt() {
 		c.Ask = func(ctx context.Context, prompt string) ([]byte, error) {
 			defer fmt.Fprintln(a.Err)

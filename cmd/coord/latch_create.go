@@ -11,9 +11,12 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/exit"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/barrier"
 )
+
+const inspectTaken advice.Hint = "`zooctl tree {path}` shows what is there; if it is an old latch, `zooctl rm -r {path}` removes it with its hits"
 
 func newLatchCreate(a *cli.App) *cobra.Command {
 	return &cobra.Command{
@@ -32,7 +35,7 @@ already. 'rm -r' removes a latch that is no longer needed.`,
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				l, err := barrier.MakeLatch(ctx, conn, a.Path(args[0]), n)
 				if errors.Is(err, ops.ErrNodeExists) {
-					return &cli.Failure{Err: err, Hint: "'rm -r' removes it, with its hits"}
+					return &cli.Failure{Err: err, Hint: inspectTaken.With(a.Path(args[0]))}
 				}
 				if err != nil {
 					return err

@@ -48,6 +48,7 @@ exit status is 1 if anything is bad, and 0 if there are only notes, or nothing.`
 				}
 				rows := make([]finding, 0, len(found)+1)
 				for _, f := range found {
+					f.Cure = a.Addressed(f.Cure)
 					rows = append(rows, finding(f))
 				}
 				if why != "" {

@@ -12,10 +12,13 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/exit"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/hold"
 )
+
+const holdLock advice.Hint = "`zooctl lock hold PATH --pid $$` takes one, and prints what the script has to evaluate"
 
 var errNotHeld = errtext.New(ops.ErrNoNode, "the script does not hold that lock")
 
@@ -60,7 +63,7 @@ func scriptLocks(a *cli.App, cmd *cobra.Command) ([]string, error) {
 	files := a.Shell.Getenv(hold.EnvHold)
 	if files == "" {
 		return nil, &cli.Failure{Op: cli.CommandName(cmd), Err: &cli.UsageError{
-			Reason: "the script holds no lock", Hint: "'zooctl lock hold' takes one, and prints what the script has to evaluate",
+			Reason: "the script holds no lock", Hint: holdLock.With(),
 		}}
 	}
 	return strings.Split(files, ":"), nil

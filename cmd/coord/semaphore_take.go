@@ -10,9 +10,12 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/internal/waitreason"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 )
+
+const listHolders advice.Hint = "`zooctl semaphore ls {path}` names the holders"
 
 // namedPermit is the JSON of semaphore take and give.
 type namedPermit struct {
@@ -63,7 +66,7 @@ it again, or give it back.`,
 				return cli.UsageErrorf(cmd, "--try and --wait exclude each other")
 			}
 			p.Path = a.Path(args[0])
-			err := a.Await(cmd, w, p.Path, "no permit is free; 'semaphore ls' names the holders", func(ctx context.Context, conn *ops.Conn, now bool) (err error) {
+			err := a.Await(cmd, w, p.Path, "no permit is free; "+a.Addressed(listHolders.With(p.Path)), func(ctx context.Context, conn *ops.Conn, now bool) (err error) {
 				defer waitreason.Report(waitreason.PermitHolders(conn, p.Path), a.Notice)()
 				p.Changed, err = request.Take(ctx, conn, p.Path, p.ID, recipes.LockOptions{Try: try || now, Guard: true, OnMessage: a.Notice})
 				return err

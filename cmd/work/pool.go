@@ -7,8 +7,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/ops"
 )
+
+const tryAgain advice.Hint = "give another id; if the task is dead, `zooctl pool submit {pool} --again ID` tries it again"
 
 func newPool(a *cli.App) *cobra.Command {
 	return cli.CommandGroup(&cobra.Command{
@@ -37,7 +40,7 @@ func poolFailure(cmd *cobra.Command, path string, err error) error {
 	}
 	bad := &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: err}
 	if errors.Is(err, ops.ErrNodeExists) {
-		bad.Hint = "'pool submit --again' tries dead tasks again"
+		bad.Hint = tryAgain.With(path)
 	}
 	return bad
 }

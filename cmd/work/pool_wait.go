@@ -13,11 +13,14 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/internal/waitreason"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/pool"
 )
+
+const keepMore advice.Hint = "after `zooctl pool init {pool} --keep {most}`, later tasks keep more"
 
 // outcome is the result of a task in JSON and YAML.
 type outcome struct {
@@ -107,7 +110,7 @@ func (w *poolWait) run(ctx context.Context, a *cli.App, conn *ops.Conn) error {
 func (w *poolWait) await(ctx context.Context, s *waitingSession) (list []pool.Result, err error) {
 	errTimeout := errtext.New(recipes.ErrWaitTimeout, "not all tasks have ended in time")
 	err = s.retryAcrossSessions(ctx, w.wait.Limit, errTimeout, func() error {
-		defer waitreason.Report(waitreason.NoWorker(s.conn, w.Path), s.app.Notice)()
+		defer waitreason.Report(waitreason.NoWorker(s.conn, w.Path), func(line string) { s.app.Notice(s.app.Addressed(line)) })()
 		list, err = w.Wait(w.wait.Context(ctx, errTimeout), s.conn, s.app.WaitLeft(w.wait.Limit))
 		return err
 	})
@@ -172,7 +175,7 @@ func (w *poolWait) warnOfCut(a *cli.App, printed ...pool.Result) {
 	if len(cut) > 1 {
 		line += fmt.Sprintf(" (%d tasks have cut output)", len(cut))
 	}
-	a.Warn(fmt.Sprintf("%s; 'pool init --keep BYTES' keeps up to %d", line, pool.MaxOutput))
+	a.Warn(line + "; " + a.Addressed(keepMore.With(w.Path, pool.MaxOutput)))
 }
 
 // resultsView returns the results as a table, or only the output of the tasks.

@@ -9,9 +9,13 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
+	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/queue"
 )
+
+const listDeadLetters advice.Hint = "`zooctl queue dead {queue}` lists the dead letters"
 
 func newQueue(a *cli.App) *cobra.Command {
 	return cli.CommandGroup(&cobra.Command{
@@ -53,6 +57,9 @@ func onQueue(a *cli.App, cmd *cobra.Command, path string, flags queueFlags, f fu
 
 // queueFailure adds the path and a hint to an error of a queue.
 func queueFailure(cmd *cobra.Command, path string, err error) error {
+	if errors.Is(err, recipes.ErrHalted) {
+		return &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: cli.TrimPath(err, path), Hint: listDeadLetters.With(path)}
+	}
 	if err == nil || !queue.Refused(err) {
 		return err
 	}

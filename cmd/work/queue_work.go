@@ -89,7 +89,7 @@ func queueWork(a *cli.App, cmd *cobra.Command, path string, flags queueFlags, op
 	}
 	ctx, begin, stop := cli.WorkerSignals(a)
 	defer stop()
-	opts.Stop, opts.OnMessage = begin.Done(), a.Notice
+	opts.Stop, opts.OnMessage = begin.Done(), func(line string) { a.Notice(a.Addressed(line)) }
 	if !opts.Drain {
 		a.KeepTrying()
 	}

@@ -95,7 +95,7 @@ func adviceForm(root string) *regexp.Regexp {
 		}
 	}))
 	names := "(" + strings.Join(commands, "|") + ")"
-	return regexp.MustCompile("(^|[ (])['`](zooctl|" + names + "|[a-z-]+ [a-z]* ?-+[a-z0-9]+|chmod|chown)([ '`]|$)" + `|(^|run |: )zooctl (-|%|` + names + `( |$))`)
+	return regexp.MustCompile("(^|[ (])['`](zooctl|" + names + "|[a-z-]+ [a-z]* ?-+[a-z0-9]+|chmod|chown)([ '`]|$)" + `|(^|run |: |")zooctl (-|%|` + names + `( |$))`)
 }
 
 var (

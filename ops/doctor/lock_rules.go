@@ -6,8 +6,15 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
+)
+
+const (
+	examineLock advice.Hint = "`zooctl lock doctor {path}` tells more; the servers never delete the znode, so delete it if no client needs it"
+	lockAtOnce  advice.Hint = "take locks in the same order everywhere, or all at once with `zooctl lock run {path} OTHER -- COMMAND`; elections can cause this harmlessly"
+	showHolder  advice.Hint = "see whether the holder still works: `zooctl lock ls {path}` names it"
 )
 
 const recipeGuide = "ZooKeeper Recipes, Locks"
@@ -16,7 +23,7 @@ var lockRules = []Rule{
 	{
 		ID: "blocked-lock", Severity: Critical, Looks: "the first znode in the queue of each lock and election",
 		when: "it belongs to no session, and clients wait behind it", Source: recipeGuide + ": a client holds the lock by an ephemeral znode",
-		Advice: "'zooctl lock doctor PATH' tells more; the servers never delete the znode, so delete it if no client needs it",
+		hint: examineLock,
 		folder: func(_ *examination, f *folder, _ int64) string {
 			if q := &f.queue; q.allowsSeveral || q.first == "" || q.owner != 0 || len(q.owners) == 0 {
 				return ""
@@ -27,7 +34,7 @@ var lockRules = []Rule{
 	{
 		ID: "lock-cycle", Severity: Warning, Looks: "sessions that hold one lock and wait for another",
 		when: "they wait for each other", Source: "as a deadlock: no client can continue",
-		Advice:   "take locks in the same order everywhere, or all at once with 'zooctl lock run A B'; elections can cause this harmlessly",
+		hint:     lockAtOnce,
 		ensemble: func(s *examination, _ int64) []evidence { return s.cycles() },
 	},
 	{
@@ -44,7 +51,7 @@ var lockRules = []Rule{
 	{
 		ID: "long-held-lock", Severity: Info, Looks: "the age of the first znode in the queue of each lock, when clients wait",
 		when: "more than %s", limit: 3600, show: formatAge, Source: "few jobs take so long; leaders of elections do",
-		Advice: "see whether the holder still works: 'zooctl lock ls PATH' names it",
+		hint: showHolder,
 		folder: func(s *examination, f *folder, limit int64) string {
 			held := int64(s.Now.Sub(f.queue.since.Created()).Seconds())
 			if f.queue.allowsSeveral || f.queue.isElection || f.queue.owner == 0 || len(f.queue.owners) < 2 || held <= limit {

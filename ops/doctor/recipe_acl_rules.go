@@ -5,17 +5,20 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/internal/zpath"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
+const closeRecipe advice.Hint = "give its clients an identity and --default-acl, then close it with `zooctl acl set -r {path} ENTRY`"
+
 // openRecipeRule gets its evidence from recipeACLs.
 var openRecipeRule = Rule{
 	ID: "open-recipe", Severity: Warning, Looks: "the ACLs of locks, queues and other recipes, and of the znodes above them",
 	when: "a recipe is open to every client below a znode that is not", Source: programmers + ", Access Control using ACLs: a child inherits nothing",
-	Advice: "close it with 'zooctl acl set -r', and give its clients --default-acl",
+	hint: closeRecipe,
 }
 
 // recipeACLs applies openRecipeRule. It reads the ACLs of many recipes at once, and of no other znodes than

@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zooctl/zooctl/internal/shellquote"
+	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
@@ -53,6 +53,7 @@ type Rule struct {
 	show     func(int64) string // writes the limit
 	Source   string             // what the threshold follows from
 	Advice   string             // what to do
+	hint     advice.Hint        // the source of Advice, if that names a command; its one value is the path of a finding
 	Deep     bool               // it needs a request for each znode
 	needs    []string           // the words that servers have to answer for it
 
@@ -73,17 +74,24 @@ func (r *Rule) Threshold() string {
 	return fmt.Sprintf(r.when, r.show(r.limit))
 }
 
-// adviceAt returns the advice with the path of a finding in it. Commands stand in single quotes there.
+// adviceAt returns the advice for a finding. It has the place of the finding in it, if that is a path.
 func (r *Rule) adviceAt(where string) string {
-	if !strings.HasPrefix(where, "/") {
+	switch {
+	case r.hint == "":
 		return r.Advice
+	case strings.HasPrefix(where, "/"):
+		return r.hint.With(where)
 	}
-	return strings.ReplaceAll(r.Advice, " PATH", " "+shellquote.InHint(where))
+	return r.hint.With()
 }
 
 // Rules returns all rules, by their groups.
 func Rules() []Rule {
-	return slices.Concat(serverRules, certificateRules, clientRules, znodeRules, lockRules)
+	rules := slices.Concat(serverRules, certificateRules, clientRules, znodeRules, lockRules)
+	for i := range rules {
+		rules[i].Advice = rules[i].adviceAt("")
+	}
+	return rules
 }
 
 // Find returns the rule with an ID, or nil.

@@ -8,8 +8,15 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/ops/health"
 	"github.com/zooctl/zooctl/ops/internal/quorum"
+)
+
+const (
+	showHealth     advice.Hint = "`zooctl health` shows each server; start those that are down, and look into the logs of the others"
+	compareServers advice.Hint = "`zooctl diff SERVER/ OTHER/` compares two servers; stop the one that is wrong, move its version-2 folders aside, and let it copy the data of the leader"
+	showLoad       advice.Hint = "`zooctl top` shows which server and client are busy; look at the disks and at pauses of Java"
 )
 
 // membersZnode is how package health names the list of members if it cannot be read.
@@ -19,13 +26,13 @@ var serverRules = []Rule{
 	{
 		ID: "ensemble-down", Severity: Critical, Looks: "whether the servers form one ensemble that serves",
 		when: "clients cannot rely on it", Source: admins + ", Clustered (Multi-Server) Setup",
-		Advice:   "'zooctl health' shows each server; start those that are down, and look into the logs of the others",
+		hint:     showHealth,
 		ensemble: func(s *examination, _ int64) []evidence { return s.servers.troubles(health.Down) },
 	},
 	{
 		ID: "server-trouble", Severity: Warning, Looks: "each server",
 		when: "it does not serve, or not fully", Source: admins + ", Supervision",
-		Advice:   "'zooctl health' shows each server; start those that are down, and look into the logs of the others",
+		hint:     showHealth,
 		ensemble: func(s *examination, _ int64) []evidence { return s.servers.troubles(health.Degraded) },
 	},
 	{
@@ -89,7 +96,7 @@ var serverRules = []Rule{
 	{
 		ID: "replicas-differ", Severity: Critical, Looks: "the checksums of the servers' trees after the same transaction",
 		when: "they differ", Source: "Apache ZooKeeper 3.6 and later, digest.enabled: the trees must be equal",
-		Advice: "compare the servers with 'zooctl diff', stop the one that is wrong, delete its data and let it copy that of the leader", needs: []string{"hash"},
+		hint: compareServers, needs: []string{"hash"},
 		ensemble: func(s *examination, _ int64) []evidence { return s.servers.digestMismatches() },
 	},
 	{
@@ -101,7 +108,7 @@ var serverRules = []Rule{
 	{
 		ID: "slow-requests", Severity: Warning, Looks: "how long the requests of each server take, on average since its start",
 		when: "more than %s", limit: 300, show: formatMillis, Source: "ZooKeeper Monitor Guide", needs: []string{"srvr"},
-		Advice:   "'zooctl top' shows which server and client are busy; look at the disks and at pauses of Java",
+		hint:     showLoad,
 		ensemble: overMetric(health.AvgLatency, health.Received),
 	},
 	{

@@ -10,9 +10,12 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/ops/health"
 	"github.com/zooctl/zooctl/ops/internal/quorum"
 )
+
+const nameServer advice.Hint = "name a server by its id, or as `zooctl health` shows it"
 
 // The values of [Loss.Answer].
 const (
@@ -196,7 +199,7 @@ func findVictims(p *health.Picture, names string) (*lostServers, error) {
 		case slices.ContainsFunc(p.Servers, func(x health.Server) bool { return len(x.Behind) > 0 && matchesName(&x, name) }):
 			return nil, fmt.Errorf("%w: %q leads to several servers; name one by its id", ErrNoSuchServer, name)
 		default:
-			return nil, fmt.Errorf("%w: %q; name a server by its id, or as 'zooctl health' shows it", ErrNoSuchServer, name)
+			return nil, fmt.Errorf("%w: %q; %s", ErrNoSuchServer, name, nameServer.With())
 		}
 	}
 	return v, nil

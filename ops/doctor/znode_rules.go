@@ -4,10 +4,17 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/internal/sequence"
 	"github.com/zooctl/zooctl/ops/wire"
+)
+
+const (
+	listOld        advice.Hint = "`zooctl find {path} --sequential --older 7d` lists them; ask the owner of the program that writes them whether it still needs them"
+	advanceCounter advice.Hint = "if clients create sequential znodes here, advance the counter: stop them, and run `zooctl export {path} FILE --no-counters` and `zooctl import FILE`"
+	restrictZnode  advice.Hint = "`zooctl acl set {path} ENTRY` restricts it; give an entry for each client that needs it"
 )
 
 const (
@@ -33,7 +40,7 @@ var znodeRules = []Rule{
 	{
 		ID: "near-maxbuffer", Severity: Critical, Looks: "the replies that hold a znode's data or the names of its children",
 		when: "%s of jute.maxbuffer", limit: 80, show: formatPercent, Source: admins + ", jute.maxbuffer: clients and servers refuse longer messages",
-		Advice: "delete or divide the znode before it cannot be read any more; a higher jute.maxbuffer must be the same on all servers and clients",
+		Advice: "divide the znode, or keep its data elsewhere, before it cannot be read any more; a higher jute.maxbuffer must be the same on all servers and clients",
 		znode:  nearMaxBuffer,
 	},
 	{
@@ -50,7 +57,7 @@ var znodeRules = []Rule{
 	{
 		ID: "leaked-sequentials", Severity: Warning, Looks: "persistent sequential znodes that are older than 7 days",
 		when: "more than %s below one parent", limit: 100, show: formatNumber, Source: programmers + ", Sequence Nodes: no server deletes persistent ones",
-		Advice: "'zooctl find PATH --sequential --older 7d' lists them; ask the owner of the program that writes them whether it still needs them",
+		hint: listOld,
 		folder: func(_ *examination, f *folder, limit int64) string {
 			if int64(f.old) <= limit {
 				return ""
@@ -61,13 +68,13 @@ var znodeRules = []Rule{
 	{
 		ID: "counter-overflow", Severity: Warning, Looks: "the number of children ever created, which sequence numbers count, and the version of the data",
 		when: "%s of 2^31", limit: 80, show: formatPercent, Source: programmers + ", Sequence Nodes: the counter is a signed int of 4 bytes",
-		Advice: "delete the znode and create it again when it is not in use: its counters start again at 0",
+		Advice: "when it is not in use, save its value and children, and create it anew: its counters start again at 0",
 		znode:  nearOverflow,
 	},
 	{
 		ID: "counter-behind", Severity: Warning, Looks: "the sequence counter of each znode, and the numbers of its persistent children",
 		when: "a new child would not get the highest number", Source: programmers + ", Sequence Nodes: the parent counts, and a new parent starts at 0",
-		Advice: "if clients create sequential znodes here, advance the counter: stop them, and run 'zooctl export PATH counters.yaml --no-counters' and 'zooctl import counters.yaml'",
+		hint:   advanceCounter,
 		folder: counterBehind,
 	},
 	{
@@ -86,7 +93,7 @@ var znodeRules = []Rule{
 	{
 		ID: "open-acl", Severity: Info, Looks: "the ACL of each znode", Deep: true,
 		when: "every client may change the znode", Source: programmers + ", Access Control using ACLs",
-		Advice: "'zooctl acl set' restricts it",
+		hint: restrictZnode,
 		acl: func(acl []wire.ACL) string {
 			for _, e := range acl {
 				if e.Scheme == "world" && e.Perms&^wire.PermRead != 0 {

@@ -9,7 +9,7 @@ import (
 	"github.com/zooctl/zooctl/recipes"
 )
 
-var errHalted = recipes.WithText(recipes.ErrHalted, "halted: the queue has a dead letter, which 'queue dead' lists")
+var errHalted = recipes.WithText(recipes.ErrHalted, "halted: the queue has a dead letter")
 
 // checkHalt fails with errHalted if the worker must halt.
 func (w *worker) checkHalt(ctx context.Context) error {

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/internal/callback"
 	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
@@ -18,6 +19,8 @@ import (
 	"github.com/zooctl/zooctl/recipes/lease"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
+
+const listDeadLetter advice.Hint = "`zooctl queue dead {queue}` lists it"
 
 // The environment of a command that works on an item.
 const (
@@ -272,7 +275,7 @@ func (w *worker) handleFailure(i *Item, why string) error {
 }
 
 func (w *worker) giveUp(i *Item, why string) error {
-	w.notify("%s is given up after %d of %d tries: %s; 'queue dead' lists it", i.Name, i.Try, w.Tries, why)
+	w.notify("%s is given up after %d of %d tries: %s; %s", i.Name, i.Try, w.Tries, why, listDeadLetter.With(w.q.path))
 	return w.finishItem(i, "given up", func(ctx context.Context) error { return i.Bury(ctx, why) })
 }
 

@@ -5,11 +5,14 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/acl"
 	"github.com/zooctl/zooctl/ops/wire"
 )
+
+const keepACL advice.Hint = "if a lock has created {path}, it is a container, which the servers delete with this ACL when it is empty: `zooctl create {keeper} --default-acl parent` keeps it"
 
 // warnOfGaps names the roots that have got a closed ACL which does not protect their recipes for long, or not
 // completely.
@@ -20,8 +23,7 @@ func (g *Gate) warnOfGaps(ctx context.Context, conn *ops.Conn, roots []string, r
 			continue
 		}
 		if search.mayVanish(ctx, c.Path) {
-			g.Notice(fmt.Sprintf("if a lock has created %s, it is a container, which the servers delete with this ACL when it is empty: "+
-				"create it with 'zooctl create --acl' instead, or give its clients --default-acl", c.Path))
+			g.Notice(keepACL.With(c.Path, ops.Join(c.Path, recipelayout.Keeper)))
 		}
 		if !recursive && ops.WorldPerms(c.Old) == wire.PermAll && hasRecipeFolders(ctx, conn, c.Path) {
 			g.Notice(fmt.Sprintf("the znodes below %s keep their ACLs, so every client may still use the recipe: add -r", c.Path))

@@ -3,13 +3,14 @@ package gate
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 
+	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/internal/recipelayout"
-	"github.com/zooctl/zooctl/internal/shellquote"
 	"github.com/zooctl/zooctl/ops"
 )
+
+const keepContainer advice.Hint = "if a lock has created {path}, it is a container, which the servers delete with this value when it is empty: `zooctl create {keeper}` keeps it"
 
 // keepValue follows a write that has left a znode with this stat. The first value of a znode that a lock has created
 // would vanish with it, since that is a container.
@@ -33,6 +34,5 @@ func (g *Gate) keepValue(ctx context.Context, conn *ops.Conn, path string, stat 
 			return
 		}
 	}
-	g.Notice(fmt.Sprintf("if a lock has created %s, it is a container, which the servers delete with this value when it is empty: "+
-		"'zooctl create %s' keeps it", path, shellquote.InHint(ops.Join(path, recipelayout.Keeper))))
+	g.Notice(keepContainer.With(path, ops.Join(path, recipelayout.Keeper)))
 }

@@ -5,8 +5,11 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/internal/lazyregexp"
 )
+
+const useGrep advice.Hint = "back-references such as \\1 are not supported: `zooctl get PATH | grep RE` has them"
 
 // basicOperators need a backslash in basic syntax, and are plain characters without one.
 const basicOperators = "|+?(){}"
@@ -16,8 +19,6 @@ var (
 	// element matches an escape, a bracket expression of POSIX, or a character.
 	element = lazyregexp.New(`(?s)\\.|\[\^?\]?(?:\[:[a-z]+:\]|[^\]])*\]|.`)
 )
-
-var errBackReference = errors.New(`back-references such as \1 are not supported: 'get PATH | grep' has them`)
 
 // toGo translates an expression into Go's syntax.
 func toGo(text string, syntax Syntax) (string, error) {
@@ -34,7 +35,7 @@ func toGo(text string, syntax Syntax) (string, error) {
 		case e == `\<`, e == `\>`:
 			e = `\b`
 		case len(e) == 2 && e[0] == '\\' && e[1] >= '1' && e[1] <= '9':
-			return "", errBackReference
+			return "", errors.New(useGrep.With())
 		case len(e) > 1 && e[0] == '[':
 			e = strings.ReplaceAll(e, `\`, `\\`) // POSIX has no escapes between brackets
 		case syntax == Basic:

@@ -11,10 +11,13 @@ import (
 	"strings"
 
 	"github.com/zooctl/zooctl/cmd/internal/side"
+	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
 )
+
+const seedFromExport advice.Hint = "give the source an identity, or save what is readable with `zooctl cp {source} @FILE`, and seed from that file"
 
 // Seed is an open source. The zero value stands for a line without --seed.
 type Seed struct {
@@ -78,7 +81,7 @@ func (s *Seed) incomplete(unread ops.Failures) error {
 		where += fmt.Sprintf(" and %d more", len(unread)-1)
 	}
 	err := fmt.Errorf("--seed %s: cannot read %s: %w", s.name, where, unread[0].Err)
-	return s.env.Fail("", err, "give the source an identity, or 'export' what is readable and seed from that file")
+	return s.env.Fail("", err, seedFromExport.With(s.name))
 }
 
 // survey reads the tree to its end, and counts its ACLs.

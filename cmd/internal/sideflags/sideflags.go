@@ -18,7 +18,8 @@ func AddAt(cmd *cobra.Command) {
 // Env returns the environment of the sides of a parsed line.
 func Env(a *cli.App, cmd *cobra.Command) *side.Env {
 	e := &side.Env{
-		Names: line{a, cmd}, Home: line{a, cmd}, Command: cli.CommandName(cmd), In: input.Reader(cmd.Context(), a.In), Notice: a.Notice,
+		Names: line{a, cmd}, Home: line{a, cmd}, Command: cli.CommandName(cmd), In: input.Reader(cmd.Context(), a.In),
+		Notice:   func(message string) { a.Notice(a.Addressed(message)) },
 		Progress: func(phase string, total int) gate.Bar { return a.Progress(phase, total) },
 	}
 	if flag := cmd.Flags().Lookup("at"); flag != nil {

@@ -8,10 +8,13 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 )
+
+const startWorker advice.Hint = "waiting until `zooctl pool worker {pool} -- COMMAND` starts one"
 
 const (
 	firstDelay = time.Second // a short wait needs no reason
@@ -51,7 +54,7 @@ func NoWorker(conn *ops.Conn, pool string) Reason {
 		if err != nil || stat.NumChildren > 0 {
 			return "", err
 		}
-		return "the pool " + pool + " has no worker; waiting until 'zooctl pool worker' starts one", nil
+		return "the pool " + pool + " has no worker; " + startWorker.With(pool), nil
 	}
 }
 
