@@ -170,6 +170,10 @@ func TestCompletionAfterOperatorsAndOfJobs(t *testing.T) {
 	w.Shows("| set /app/config")
 	w.Send("\x15get /x > ~/sa\t")
 	w.Shows("> ~/saved.txt")
+	w.Send("\x15find /app -maxd\t")
+	w.Shows("find /app -maxdepth")
+	w.Send("\x15mkdir -")
+	w.Shows(" -p, ") // in the row of --parents
 	w.Send("\x15wait /never &\r")
 	w.Shows("[1]")
 	w.Send("kill \t")

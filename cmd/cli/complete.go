@@ -16,6 +16,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/zooctl/zooctl/cmd/internal/namesake"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/shell"
 )
@@ -143,8 +144,13 @@ func (a App) Suggest(ctx context.Context, words []string) (list []shell.Suggesti
 	a.Err = &bytes.Buffer{}
 	a.Terminal = false
 	a.Answerable = false
-	if a.hasBadFlag(words) {
-		return nil, false
+	if len(words) > 1 && words[0] == "find" {
+		for _, word := range namesake.FindWords(words[len(words)-1]) {
+			list = append(list, shell.Suggestion{Text: word})
+		}
+	}
+	if len(list) > 0 || a.hasBadFlag(words) {
+		return list, false
 	}
 	a.Run(ctx, append([]string{cobra.ShellCompRequestCmd}, words...))
 	lines := strings.Split(strings.TrimRight(out.String(), "\n"), "\n")

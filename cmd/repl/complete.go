@@ -48,6 +48,9 @@ func complete(ctx context.Context, a *cli.App, words []string) []shell.Suggestio
 	}
 	list, file := a.Suggest(ctx, words)
 	last := len(words) - 1
+	if words[last] == "-" {
+		list = joinLetters(list)
+	}
 	if last == 0 {
 		list = append(list, suggestAliases(a, words[0])...)
 	} else if file && !c.found && len(list) == 0 {
@@ -70,6 +73,19 @@ func complete(ctx context.Context, a *cli.App, words []string) []shell.Suggestio
 		near = append(near, list[slices.Index(names, name)])
 	}
 	return near
+}
+
+// joinLetters gives each flag one row: a letter follows its long form in list, and goes into its description.
+func joinLetters(list []shell.Suggestion) (joined []shell.Suggestion) {
+	for _, s := range list {
+		long := len(joined) - 1
+		if long >= 0 && len(s.Text) == len("-x") && s.Description == joined[long].Description {
+			joined[long].Description = s.Text + ", " + s.Description
+		} else {
+			joined = append(joined, s)
+		}
+	}
+	return joined
 }
 
 // suggestFiles suggests the files of this machine that begin with a text. It suggests none for an

@@ -1,6 +1,7 @@
 package namesake
 
 import (
+	"maps"
 	"slices"
 	"strings"
 )
@@ -18,6 +19,17 @@ var (
 	findDepths  = map[string]string{"-maxdepth": "--depth", "-mindepth": "--min-depth"}
 	findActions = map[string][]string{"-print": nil, "-print0": {"--print0"}, "-ls": {"--long"}, "-delete": {"--delete"}, "-quit": {"--limit=1"}}
 )
+
+// FindWords returns the words of find(1) that work here and begin with a text. One letter is a flag of ours.
+func FindWords(begin string) []string {
+	if len(begin) <= len("-x") {
+		return nil
+	}
+	all := slices.Concat(slices.Collect(maps.Keys(findTests)), slices.Collect(maps.Keys(findDepths)),
+		slices.Collect(maps.Keys(findActions)), []string{"-empty", "-exec", "-not"})
+	slices.Sort(all)
+	return slices.DeleteFunc(all, func(word string) bool { return !strings.HasPrefix(word, begin) })
+}
 
 const alternatives = "all conditions must hold: for alternatives use --regex 'A|B', or run find twice"
 
