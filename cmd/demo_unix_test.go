@@ -77,6 +77,10 @@ func TestDemoOnTerminal(t *testing.T) {
 	w.Until("the command", func() bool { return len(w.processes()) > 5 })
 	w.Send("\x03")
 	w.Expect("demo /app> ")
+	w.Send("rm -r /app\r")
+	w.Expect("rm deletes /app (2 znodes) from the demo. Go on? [y/N] ")
+	w.Send("n\r")
+	w.Expect("demo /app> ")
 	w.Send("exit\r")
 	w.ends(0)
 }

@@ -59,6 +59,9 @@ func (a *App) Gate(cmd *cobra.Command) (*gate.Gate, error) {
 		Progress:  func(phase string, total int) gate.Bar { return a.Progress(phase, total) },
 		Do:        a.sharingTimeout(cmd),
 	}
+	if a.Shell.isDemo(t.String()) && t.Context == "" {
+		g.Ensemble.Name = "the demo" // its addresses mean nothing to the user
+	}
 	if dir := a.recordsDir(); dir != "" {
 		g.Imports = journal.Marks{Dir: filepath.Join(dir, "imports"), Ensemble: t.String()}
 	}

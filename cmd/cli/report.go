@@ -107,6 +107,9 @@ func (a *App) Explain(err error) Problem {
 	if errors.Is(err, ops.ErrNoNode) {
 		p.Hint = cmp.Or(p.Hint, argument.DiskHint(p.Path))
 	}
+	if errors.Is(err, ops.ErrNoNode) && a.Shell.InShell && strings.ContainsAny(p.Path, "|>") {
+		p.Hint = cmp.Or(p.Hint, operatorsNeedBlanks)
+	}
 	if a.Line.nearest != "" && p.Path == a.Line.missing {
 		p.Hint = strings.TrimSpace("did you mean '" + a.Line.nearest + "'? " + p.Hint)
 	}
