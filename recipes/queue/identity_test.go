@@ -30,6 +30,20 @@ func TestEndOfAnOldItemSparesANewOneOfItsName(t *testing.T) {
 	}
 }
 
+func TestRetryOfAnItemWhoseClaimIsGoneFails(t *testing.T) {
+	t.Parallel()
+	c := clustertest.Dial(t, clustertest.Start(t, 1))
+	q := open(t, c, queue.Kazoo)
+	push(t, q, queue.PushOptions{}, "item")
+	item := next(t, q.NewConsumer())
+	if err := c.Delete(t.Context(), ops.Parent(ops.Parent(item.Path()))+"/taken/"+item.Name, ops.Any); err != nil {
+		t.Fatal(err)
+	}
+	if err := item.Retry(t.Context(), time.Minute); !errors.Is(err, queue.ErrNotClaimed) {
+		t.Error(err)
+	}
+}
+
 // A command's pop trusts a watch instead of another read.
 func TestPopOfAnOldItemSparesANewOneOfItsName(t *testing.T) {
 	t.Parallel()

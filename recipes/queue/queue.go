@@ -151,6 +151,9 @@ func (q *Queue) missingParent(all []wire.MultiOp, err error) (folder string, ok 
 		return "", false
 	}
 	for _, op := range all {
+		if op.Op == wire.OpDelete && op.Path == bad.Path {
+			return "", false // the znode itself is missing, although the transaction would create it again
+		}
 		if op.Create.Path != bad.Path || bad.Path == "" {
 			continue
 		}
