@@ -51,10 +51,11 @@ func newCompletion(a *cli.App) *cobra.Command {
 	var begun bashLine
 	cmd := &cobra.Command{
 		Use:   "completion bash|zsh|fish|powershell",
-		Short: "Print a script that completes commands and znodes in your shell",
-		Long: `Completion prints a script for the shell that you name. Once it is loaded, Tab
-completes the commands and flags of zooctl, the names of contexts and of local
-clusters, and znodes on the ensemble in use. In bash it needs nothing else.`,
+		Short: "Set up Tab completion for your shell",
+		Long: `Print a script that makes Tab complete zooctl's commands, flags, contexts, clusters
+and znodes.
+
+bash needs nothing else. zsh needs compinit first.`,
 		Example: `  source <(zooctl completion bash)
   zooctl completion fish > ~/.config/fish/completions/zooctl.fish`,
 		GroupID:     cli.GroupMore,

@@ -1,13 +1,17 @@
 package cmd
 
 import (
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/shell"
 )
@@ -61,4 +65,116 @@ func TestWrappedExamplesKeepTheirWords(t *testing.T) {
 			}
 		}
 	})
+}
+
+// allPages returns each page of help at the usual width, by name.
+func allPages(t *testing.T) map[string]string {
+	t.Helper()
+	pages := Topics()
+	for all := Tree().Commands(); len(all) > 0; all = append(all[1:], all[0].Commands()...) {
+		name, p := cli.CommandName(all[0]), helpPage{width: usualHelpWidth}
+		if all[0].Hidden && all[0].Long == "" {
+			continue
+		}
+		if pages[name] != "" {
+			t.Errorf("the topic %s hides a command", name)
+		}
+		p.command(all[0])
+		pages[name] = p.String()
+	}
+	return pages
+}
+
+func TestHelpPagesAreShortAndUseTheWordsOfTheManual(t *testing.T) {
+	t.Parallel()
+	const maxRows = 60 // one tall window
+	avoided := regexp.MustCompile(`(?i)[^-]\b(guards?|(a|the|two) sides?|overrules?|blanks?|yet)\b`)
+	for name, page := range allPages(t) {
+		if rows := strings.Count(page, "\n"); rows > maxRows && name != "commands" {
+			t.Errorf("help %s has %d rows: move what it shares into a topic", name, rows)
+		}
+		if word := avoided.FindString(page); word != "" {
+			t.Errorf("help %s says %q: see docs/glossary.md", name, word)
+		}
+	}
+}
+
+func TestHelpRefersToPagesThatExist(t *testing.T) {
+	t.Parallel()
+	pages := allPages(t)
+	reference := regexp.MustCompile(`'zooctl help ([a-z -]+)'`)
+	for name, page := range pages {
+		for _, m := range reference.FindAllStringSubmatch(strings.Join(strings.Fields(page), " "), -1) {
+			if pages[m[1]] == "" {
+				t.Errorf("help %s refers to %s", name, m[0])
+			}
+		}
+	}
+}
+
+func TestHelpListsTheFlagsThatItsTextNames(t *testing.T) {
+	t.Parallel()
+	pages := allPages(t)
+	otherCommand, flag := regexp.MustCompile(`\s'[a-z][^']*'`), regexp.MustCompile(`--[a-z][a-z-]*`)
+	each(Tree(), func(c *cobra.Command) {
+		_, listed, _ := strings.Cut(pages[cli.CommandName(c)], "\nFlags:\n")
+		listed, _, _ = strings.Cut(listed, "\nExit codes:\n")
+		for _, name := range flag.FindAllString(otherCommand.ReplaceAllString(c.Long, ""), -1) {
+			if c.Flag(name[2:]) != nil && c.InheritedFlags().Lookup(name[2:]) == nil && !strings.Contains(listed, name) {
+				t.Errorf("help %s names %s, and does not list it", cli.CommandName(c), name)
+			}
+		}
+	})
+}
+
+func TestHelpListsOnlyExitCodesOfTheCommand(t *testing.T) {
+	t.Parallel()
+	each(Tree(), func(c *cobra.Command) {
+		declared := spec.Of(c).ExitCodes
+		var listed []int
+		for line := range strings.Lines(splitLong(c.Long).exitCodes) {
+			code, err := strconv.Atoi(strings.Fields(line)[0])
+			if err != nil || !slices.Contains(declared, min(code, exit.Signal)) {
+				t.Errorf("%s does not declare the code of %q", c.CommandPath(), line)
+			}
+			listed = append(listed, code)
+		}
+		runsLines := spec.Has(c, spec.ShellOnly) || c.Name() == "shell"
+		if slices.Contains(declared, exit.No) && !slices.Contains(listed, exit.No) && !runsLines {
+			t.Errorf("help %s does not say what 1 means", cli.CommandName(c))
+		}
+	})
+}
+
+func TestHelpPutsTheFlagsOfExamplesFirst(t *testing.T) {
+	t.Parallel()
+	c := &cobra.Command{Use: "wash PATH [-w TIME]", Long: "Wash it.\n\nDetails.\n\nExit codes:\n  1  dirty", Example: "  zooctl wash /a --soap | sort -b"}
+	(&cobra.Command{Use: "zooctl"}).AddCommand(c)
+	c.Flags().Bool("soap", false, "use soap")
+	c.Flags().BoolP("brush", "b", false, "use a brush")
+	c.Flags().StringP("wait", "w", "", "`TIME`: wait this long")
+	p := helpPage{width: usualHelpWidth}
+	p.command(c)
+	const want = `Wash it.
+
+zooctl wash PATH [-w TIME]
+
+Examples:
+  zooctl wash /a --soap | sort -b
+
+Details.
+
+Flags:
+  -w, --wait TIME  wait this long
+      --soap       use soap
+  -b, --brush      use a brush
+
+Exit codes:
+  1  dirty
+
+More in 'zooctl help …': flags, exit-codes
+`
+	if p.String() != want {
+		t.Errorf("the page is\n%s", &p)
+	}
 }

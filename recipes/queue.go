@@ -127,7 +127,7 @@ func (p *Place) startGuard() {
 		return
 	}
 	if err := runner.Guard(p.c.Conn); err != nil && !errors.Is(err, runner.ErrUnsupported) {
-		p.warnOnce(fmt.Sprintf("no guard process: if this program is killed, clients after it wait until its session times out: %v", err))
+		p.warnOnce(fmt.Sprintf("no watchdog: if this program is killed, clients after it wait until its session times out: %v", err))
 	}
 }
 

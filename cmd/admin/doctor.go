@@ -34,19 +34,23 @@ func newDoctor(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "doctor [PATH]",
 		Short: "Find what is wrong with an ensemble, or soon will be",
-		Long: `Doctor examines the servers, their configuration and clients, and the tree of znodes, and
-prints each fault with its evidence and what to do. With a PATH it examines that subtree
-only. It changes nothing. -o wide adds the threshold of each rule, and where it comes from.
-The exit status is 0 if nothing is worse than "info", and 1 otherwise.
+		Long: `Find problems in the servers, their configuration, their clients and the znodes, each
+with its evidence and remedy.
 
---baseline takes the output of an earlier run with -o json, and leaves out what that has
-found. --whatif lose=leader says what would follow from the loss of a server: leader, or
-hosts, addresses or ids of servers, separated by commas. The answer is "goes on", with exit
-status 0; or "stops" or "cannot tell", with 1.
+It changes nothing, and names the rules that it could not check. With PATH it examines only that
+subtree. -o wide adds each rule's threshold and its source.
 
-` + sourcesHelp + ` Doctor names the rules that it could not check.`,
-		Example: `  zooctl doctor --context prod -o json > known.json
-  zooctl doctor --context prod --baseline known.json`,
+--whatif takes "leader", or hosts, addresses or ids of servers, separated by commas. The answer is
+"goes on", "stops" or "cannot tell".
+
+` + sourcesHelp + `
+
+Exit codes:
+  1   a finding is worse than info, or --whatif does not answer "goes on"`,
+		Example: `  zooctl doctor --context prod
+  zooctl doctor --whatif lose=leader
+  # Report only what is new.
+  zooctl doctor -o json > known.json; zooctl doctor --baseline known.json`,
 		GroupID:     cli.GroupHealth,
 		Annotations: spec.Reads(spec.Znode.Optional(), spec.Walks, spec.Exits(exit.No, exit.BadData)),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -82,11 +86,11 @@ status 0; or "stops" or "cannot tell", with 1.
 		},
 	}
 	f := cmd.Flags()
-	f.BoolVar(&flags.deep, "deep", false, "also apply the rules that read the ACL of every znode")
-	f.StringVar(&flags.explain, "explain", "", "explain `RULE`, and examine nothing")
+	f.BoolVar(&flags.deep, "deep", false, "also check the ACL of every znode")
+	f.StringVar(&flags.explain, "explain", "", "explain `RULE` instead of examining")
 	spec.Choices(f, "explain", ruleIDs()...)
-	spec.FileVar(f, &flags.baseline, "baseline", "", "omit the findings of an earlier run, saved as JSON in `FILE`")
-	f.StringVar(&flags.whatIf, "whatif", "", "say what would follow from a loss: `lose=SERVER`")
+	spec.FileVar(f, &flags.baseline, "baseline", "", "omit the findings of the run whose -o json is in `FILE`")
+	f.StringVar(&flags.whatIf, "whatif", "", "`lose=SERVER`: predict the effect of losing servers")
 	flags.sources.flags(f)
 	return cmd
 }

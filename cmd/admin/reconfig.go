@@ -23,9 +23,11 @@ func newReconfig(a *cli.App) *cobra.Command {
 	return cli.CommandGroup(&cobra.Command{
 		Use:   "reconfig",
 		Short: "Add servers to the ensemble, or remove them",
-		Long: `Reconfig changes the members of a running ensemble, after it has checked that more than half of
-the servers that would vote serve now. Apache ZooKeeper allows it with reconfigEnabled=true, to
-identities that may write /zookeeper/config: the superuser, unless its ACL names others.`,
+		Long: `Change the members of a running ensemble.
+
+zooctl first checks that a majority of the future voters is serving. Apache ZooKeeper needs
+reconfigEnabled=true, and an identity that may write /zookeeper/config: by default, only the
+superuser.`,
 		Example: `  zooctl reconfig add 'server.4=zk4:2888:3888;2181'
   zooctl reconfig rm 4`,
 		GroupID: cli.GroupHealth,
@@ -39,7 +41,7 @@ type reconfigFlags struct {
 }
 
 func (f *reconfigFlags) add(cmd *cobra.Command) {
-	cmd.Flags().BoolVar(&f.force, "force", false, "change the members without asking whether enough of them serve")
+	cmd.Flags().BoolVar(&f.force, "force", false, "skip the check that enough members are serving")
 	f.sources.discoverFlag(cmd.Flags())
 }
 

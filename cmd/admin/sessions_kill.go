@@ -24,9 +24,10 @@ func newSessionsKill(a *cli.App, p *sources) *cobra.Command {
 	return &cobra.Command{
 		Use:   "kill SESSION…",
 		Short: "End sessions of other clients on embedded servers",
-		Long: `Kill ends sessions on the embedded servers of a local cluster: their ephemeral znodes are deleted,
-and the clients are told that the session has expired. Apache ZooKeeper lets no client end the
-session of another; there, kill says which client to stop.`,
+		Long: `End the sessions of other clients on the embedded servers of a local cluster.
+
+Their ephemeral znodes are deleted, and the clients see their sessions expire. Apache ZooKeeper does
+not allow this; there, zooctl says which client to stop.`,
 		Example: `  zooctl sessions
   zooctl sessions kill 0x100001f2b3c0001`,
 		Annotations: spec.Writes(spec.Word.OneOrMore()),

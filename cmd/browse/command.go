@@ -30,10 +30,11 @@ func newBrowse(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "browse [PATH]",
 		Short: "Look through the tree of znodes in full screen",
-		Long: `Browse shows the tree of znodes, and of the selected one its value, its ACL, its Stat and the client
-that owns it. All of it follows the changes of other clients. The keys are at the bottom, and
-"?" explains them. Add, edit, copy, delete and undo are the commands create, edit, cp, rm and undo, with
-their checks and questions.`,
+		Long: `Explore and edit the tree of znodes in full screen.
+
+The selected znode shows its value, ACL, Stat and owner, and follows the changes of other clients.
+"?" explains the keys. Adding, editing, copying, deleting and undoing have the same safeguards as
+the commands.`,
 		Example: `  zooctl browse
   zooctl --context prod --read-only browse /app`,
 		GroupID:     cli.GroupShell,

@@ -22,7 +22,7 @@ type HoldFor struct{ PID int }
 
 // Flag gives cmd the flag --pid.
 func (h *HoldFor) Flag(cmd *cobra.Command) {
-	cmd.Flags().IntVar(&h.PID, "pid", 0, "`PID`: return at once, and hold on in the background until this process ends; $$ is the script itself")
+	cmd.Flags().IntVar(&h.PID, "pid", 0, "`PID`: hold on in the background until this process ends; $$ is the script itself")
 }
 
 // InBackground calls keep in a background process, and returns when keep calls held. The context of keep ends with

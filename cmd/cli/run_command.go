@@ -60,7 +60,7 @@ const shellLineFlag = "command"
 
 // ShellLineFlag lets a command of [App.RunsCommand] take a line for the user's shell, as flock does.
 func ShellLineFlag(cmd *cobra.Command) {
-	cmd.Flags().StringP(shellLineFlag, "c", "", "run `LINE` with $SHELL -c, in place of -- CMD")
+	cmd.Flags().StringP(shellLineFlag, "c", "", "run `LINE` with $SHELL -c instead of -- CMD")
 }
 
 // CutAtDash splits the arguments into those before "--" and the command after it, if any.

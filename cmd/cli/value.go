@@ -24,7 +24,7 @@ import (
 type Value struct{ File string }
 
 func (v *Value) Flag(cmd *cobra.Command) {
-	spec.FileVar(cmd.Flags(), &v.File, "file", "", "take the value from the file `F`")
+	spec.FileVar(cmd.Flags(), &v.File, "file", "", "read the value from `FILE`")
 }
 
 // Read returns the data from the argument or the file; given reports whether there was either. It refuses a

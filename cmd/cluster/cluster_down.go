@@ -20,12 +20,10 @@ func newClusterDown(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "down [NAME]",
 		Short: "Stop an ensemble and delete its data",
-		Long: `Down stops every server of an ensemble and deletes its files, including its data
-unless --keep-data is given. If the ensemble was the one in use, commands that name none
-fail until another is chosen.
+		Long: `Stop a local cluster and delete its data.
 
-Without NAME it means the cluster in use, and fails if that is gone or is no local
-cluster. It never takes another one in its place.`,
+Without NAME it takes the cluster in use, and never another in its place. Afterwards, commands that
+name no ensemble fail until you choose one.`,
 		Example: `  zooctl cluster down
   zooctl cluster down --all`,
 		Annotations:       spec.LocalCluster(spec.Word.Optional()),
@@ -55,8 +53,8 @@ cluster. It never takes another one in its place.`,
 			return err
 		},
 	}
-	cmd.Flags().BoolVar(&all, "all", false, "every cluster of yours")
-	cmd.Flags().BoolVar(&keep, "keep-data", false, "keep what the servers have written, for the next up")
+	cmd.Flags().BoolVar(&all, "all", false, "take down all your clusters")
+	cmd.Flags().BoolVar(&keep, "keep-data", false, "keep the data for the next 'cluster up'")
 	return cmd
 }
 

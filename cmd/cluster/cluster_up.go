@@ -27,26 +27,21 @@ func newClusterUp(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "up [NAME]",
 		Short: "Start an ensemble and wait until it is ready",
-		Long: `Up starts an ensemble on 127.0.0.1 and returns when a write has been committed
-and read on every server. It stays until 'cluster down', also when you log out,
-and later commands use it. A cluster that is up already is left as it is; servers
-that are down start again with their data.
+		Long: `Start an ensemble on this machine, wait until it serves, and make it the default.
 
-Clients find it on port 2181 and those that follow if they are free, or else on
-others; --ports asks for certain ones. --listen opens these ports, and no others, for
-containers and other machines. A stopped cluster keeps its ports and its address:
-no new cluster takes them, and the two flags move it with its data.
+It runs until 'cluster down', even if you log out. If the cluster exists, servers that are down
+start again with their data, and --seed is refused.
 
-` + sideflags.SeedHelp + `
-A cluster that exists takes no seed.
+Clients find it on 127.0.0.1, from port 2181 on if those ports are free. A stopped cluster keeps its
+ports and address reserved; --ports and --listen move it with its data.
 
-With '-o env' the answer is what a shell evaluates to use the ensemble: the variables
-of 'cluster run'. If up fails, the answer ends the script that evaluates it. Jobs that
-run side by side each take one with --unique.`,
+-o env prints the variables of 'cluster run' for eval. If the start fails, that eval ends the
+script.`,
 		Example: `  zooctl cluster up -n 3
-  zooctl cluster up copy --seed prod:/ --listen 172.17.0.1
-  eval "$(zooctl cluster up --unique -o env)"; make test; zooctl cluster down
-  zooctl cluster up real --engine apache --dist /opt/apache-zookeeper-3.9.4-bin`,
+  zooctl cluster up copy --seed prod:/app
+  zooctl cluster up real --engine apache --dist /opt/zookeeper
+  # Jobs that run side by side each get their own.
+  eval "$(zooctl cluster up --unique -o env)"; make test; zooctl cluster down`,
 		Annotations:       spec.LocalCluster(spec.Word.Optional(), spec.Formats(render.FormatEnv)),
 		ValidArgsFunction: a.CompleteClusters,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -96,8 +91,8 @@ run side by side each take one with --unique.`,
 			return a.Print(withEnvVariables(view, status))
 		},
 	}
-	cmd.Flags().IntVarP(&wanted.Size, "size", "n", 0, "`N` servers (3 for a new cluster)")
-	cmd.Flags().BoolVar(&unique, "unique", false, "give the ensemble a name that no other has, print it, and leave the one in use as it is")
+	cmd.Flags().IntVarP(&wanted.Size, "size", "n", 0, "start `N` servers (default 3)")
+	cmd.Flags().BoolVar(&unique, "unique", false, "pick an unused name and print it; keep the default ensemble")
 	specFlags(a, cmd, &wanted)
 	return cmd
 }

@@ -14,8 +14,8 @@ func newBarrier(a *cli.App) *cobra.Command {
 
 There are three kinds. set, clear and wait work a gate by hand. enter waits until N processes have
 arrived. run also runs a command, and waits until all N commands have ended.`,
-		Example: `  zooctl barrier enter /phases/map -n 8
-  zooctl barrier run /phases/reduce -n 8 -- ./reduce.sh`,
+		Example: `  zooctl barrier enter /phases/map -n 3
+  zooctl barrier run /phases/reduce -n 3 -- ./reduce.sh`,
 		GroupID: cli.GroupRecipe,
 	}, newBarrierSet(a), newBarrierClear(a), newBarrierWait(a), newBarrierEnter(a), newBarrierRun(a))
 }

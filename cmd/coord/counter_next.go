@@ -17,9 +17,11 @@ func newCounterNext(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "next PATH",
 		Short: "Print a number that no other process gets",
-		Long: `Next prints a number that is greater than all numbers it has printed for PATH, on any machine.
-Some numbers may be skipped. The number is the version of the znode at PATH, which is created if it
-is missing and must have no data. There are 4294967295 numbers.`,
+		Long: `Print a unique number, such as an invoice or build number.
+
+Each number is greater than all earlier ones of PATH, on any machine, but some may be skipped. The
+number is the version of the znode, which is created if it is missing and must have no data. There
+are 4294967295 numbers.`,
 		Example: `  id=$(zooctl counter next /ids/invoice)
   zooctl counter next /ids/build > BUILD`,
 		Annotations: spec.Writes(spec.Znode),

@@ -22,8 +22,12 @@ func newLatchCreate(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "create PATH N",
 		Short: "Create a latch that opens after N hits",
-		Long: `Create creates a latch at PATH, and missing parents. It exits with 73 if there is a znode at PATH
-already. 'rm -r' removes a latch that is no longer needed.`,
+		Long: `Create a latch that opens after N hits.
+
+Missing parents are created too. Remove a used latch with 'rm -r'.
+
+Exit codes:
+  73  a znode exists at PATH`,
 		Example: `  zooctl latch create /loaded 4
   zooctl rm -r /loaded; zooctl latch create /loaded 4`,
 		Annotations: spec.Writes(spec.Znode, spec.Word, spec.Exits(exit.CannotCreate)),

@@ -28,11 +28,14 @@ func newLockDoctor(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "doctor PATH",
 		Short: "Find out why a lock does not work, or soon will not",
-		Long: `Doctor examines the lock at PATH and prints each fault with its cure: znodes that belong to
-no session, which block the lock for ever; other znodes that break clients of Curator or
-go-zookeeper; clients that do not see each other's locks; sequence numbers that are nearly
-used up; and a session timeout that is too short for the servers. It changes nothing. The
-exit status is 1 if anything is bad, and 0 if there are only notes, or nothing.`,
+		Long: `Find out why a lock does not work, or soon will not, and what to do about it.
+
+zooctl changes nothing. It looks for znodes without a session, which block the lock for ever; znodes
+that break Curator or go-zookeeper; clients that do not see each other's locks; sequence numbers
+that are nearly used up; and a session timeout that is too short.
+
+Exit codes:
+  1   there is a problem; mere notes give 0`,
 		Example: `  zooctl lock doctor /locks/nightly
   zooctl lock doctor /locks/nightly --session-timeout 4s -o json`,
 		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.No), spec.IfEmpty("no problem found")),

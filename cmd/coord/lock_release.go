@@ -31,12 +31,12 @@ func newLockRelease(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "release [PATH…]",
 		Short: "Release the locks of a script before it ends",
-		Long: `Release gives back the locks that the script has taken with 'lock hold', or only those
-at PATH, and returns when the servers have deleted their znodes. Other clients can get
-them then, and the script can take them again.
+		Long: `Release the locks of 'lock hold' before the script ends, all of them or those at PATH.
 
-It prints what the script has to know, as a line for the shell. The exit status is 79 if a
-lock was lost before: another client may have held it while the script was working.`,
+It returns once other clients can get the locks. The output is a line for eval.
+
+Exit codes:
+  79  a lock was lost earlier, so another client may have held it meanwhile`,
 		Example: `  lock=$(zooctl lock hold /locks/nightly --pid $$) || exit; eval "$lock"
   ./load *.csv; eval "$(zooctl lock release)"; ./report`,
 		Annotations: spec.Local(spec.Znode.ZeroOrMore(), spec.Evaluated, spec.Exits(exit.NotFound, exit.Unavailable, exit.NotNow, exit.Lost)),

@@ -61,7 +61,7 @@ func newSemaphoreLs(a *cli.App) *cobra.Command {
 Waiters are listed in the order of the queue. JSON adds the number of permits, and how many are
 free.`,
 		Example: `  zooctl semaphore ls /limits/downloads
-  zooctl semaphore ls -o json /limits/downloads | jq .free`,
+  zooctl semaphore ls -o json /limits/downloads`,
 		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.BadData), spec.IfEmpty("no holder and no waiter")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {

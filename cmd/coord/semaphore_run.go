@@ -14,18 +14,16 @@ func newSemaphoreRun(a *cli.App) *cobra.Command {
 	cmd := a.RunsCommand(&cobra.Command{
 		Use:   "run PATH --permits N [-n|--try] [-w TIME] -- CMD [ARG…]",
 		Short: "Run a command while holding one of N permits",
-		Long: `Run waits for one of the N permits at PATH, runs CMD while it holds the permit, and
-exits as CMD does. On all machines together, no more than N commands run at a time. With
---try it does not wait, and writes nothing if all permits are taken; with -w it waits that
-long. Without a permit it exits with 75.
+		Long: `Run a command once a permit is free, so that at most N run at once on all machines.
 
-N can change while permits are in use: that of the last command to start applies to all.
-If it is smaller, running commands keep their permits, and waiters wait until fewer than N
-are left. Services with Curator's InterProcessSemaphoreV2 on PATH share the permits, with a
-limit of their own. kazoo's Semaphore needs another PATH; one in use is refused (65).
+The --permits of the last command to start applies to all. If the number shrinks, running commands
+keep their permits. Curator's InterProcessSemaphoreV2 shares the permits, with a limit of its own.
+The exit status is that of CMD, or one of those below.
 
-'zooctl help lock run' explains how CMD runs: the permit is released after the last process
-of CMD has ended, and if it is lost, CMD is ended before another client can get it.` + cli.LateWritesHelp,
+Exit codes:
+  65  PATH is in use by kazoo's Semaphore, which needs a path of its own
+  75  all permits are taken, with --try or after -w
+  79  the permit was lost, and CMD was ended before another client got it`,
 		Example: `  zooctl semaphore run /limits/downloads --permits 3 -- ./download.sh
   zooctl semaphore run /limits/reindex --permits 1 -w 10m -- ./reindex.sh`,
 		Annotations: spec.Writes(spec.Znode, spec.Program, spec.OnlyHolds),
@@ -38,6 +36,6 @@ of CMD has ended, and if it is lost, CMD is ended before another client can get 
 		return permit.run(a, cmd, paths, argv, permit.Run)
 	})
 	permit.add(cmd, holding.Permit(permits))
-	cmd.Flags().IntVar(&permits, "permits", 0, "how many commands may run at once: `N`")
+	cmd.Flags().IntVar(&permits, "permits", 0, "let `N` commands run at once")
 	return cmd
 }

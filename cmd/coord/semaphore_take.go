@@ -25,7 +25,7 @@ type namedPermit struct {
 }
 
 func (p *namedPermit) flag(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&p.ID, "id", "", "the owner of the permit, such as the host's name: `ID`")
+	cmd.Flags().StringVar(&p.ID, "id", "", "`ID`: the owner of the permit, such as the host name")
 }
 
 func (p *namedPermit) validateID(cmd *cobra.Command) error {
@@ -45,14 +45,15 @@ func newSemaphoreTake(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "take PATH --id ID [--permits N] [-n|--try] [-w TIME]",
 		Short: "Take a permit that stays until it is given back",
-		Long: `Take waits for a permit of the semaphore at PATH, assigns it to ID, and exits. The permit
-belongs to no process and never expires, so it outlasts a reboot. 'semaphore give' releases it,
-from any machine. 'semaphore ls' lists it. While take waits, it names the holders on stderr.
+		Long: `Take a permit that outlasts the process and a reboot, such as for a rolling restart.
 
-Take can be repeated: if ID has a permit, it exits with 0 at once. Without a permit it exits
-with 75, at once with --try, or after the time of -w. Without --permits, the number of permits
-stays as it is; a semaphore that is not in use has one. After 74, ID may have a permit: take
-it again, or give it back.`,
+The permit belongs to ID and never expires. 'semaphore give' releases it, from any machine. If the
+ID already has a permit, zooctl exits with 0 at once. While it waits, it names the holders on
+stderr.
+
+Exit codes:
+  74  the ID may have a permit: take it again, or give it back
+  75  all permits are taken, with --try or after -w`,
 		Example: `  zooctl semaphore take /reboots --id "$HOSTNAME" --permits 2
   zooctl semaphore take /reboots --id web1 -w 1h`,
 		Annotations: spec.Writes(spec.Znode),
@@ -80,6 +81,6 @@ it again, or give it back.`,
 	p.flag(cmd)
 	w.Flag(cmd)
 	spec.TryVar(cmd, &try, "every permit is taken")
-	cmd.Flags().IntVar(&request.Permits, "permits", 0, "how many permits there are: `N`")
+	cmd.Flags().IntVar(&request.Permits, "permits", 0, "`N`: the number of permits; by default it stays as it is, or is 1 for an unused semaphore")
 	return cmd
 }

@@ -25,14 +25,11 @@ func newDemo(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "demo",
 		Short: "Open a shell on a throw-away ensemble",
-		Long: `Demo starts a private ensemble and opens the shell on it. At the end, also after a
-signal, it removes every process and file of the ensemble. It runs the lines on
-stdin one after the other, and exits with the status of the first that fails.
+		Long: `Try zooctl in a shell on a throw-away ensemble, with no server or setup.
 
-On a terminal the ensemble starts with a small application below /shop: a configuration, a group,
-a held lock and a queue. Other terminals reach it as the local cluster "demo".
-
-` + sideflags.SeedHelp,
+On a terminal it starts with a sample application below /shop: a configuration, a group, a held lock
+and a queue. Other terminals reach it with --cluster demo. Lines on stdin run on an empty tree,
+until one fails. At the end, even after a signal, no process or file is left.`,
 		Example: `  zooctl demo
   zooctl demo --seed disk:/backups/zookeeper --at 12:00
   printf 'create /a hello\nget /a\n' | zooctl demo -n 1`,
@@ -74,11 +71,11 @@ a held lock and a queue. Other terminals reach it as the local cluster "demo".
 			return cli.Exit(code)
 		},
 	}
-	cmd.Flags().IntVarP(&wanted.Size, "size", "n", 3, "`N` servers")
+	cmd.Flags().IntVarP(&wanted.Size, "size", "n", 3, "start `N` servers")
 	cmd.Flags().StringVar(&wanted.Engine, "engine", "embedded", "`ENGINE`: embedded or apache")
 	spec.Choices(cmd.Flags(), "engine", "embedded", "apache")
-	spec.FileVar(cmd.Flags(), &wanted.Dist, "dist", "", "apache: the distribution in the folder `DIR`")
-	cmd.Flags().BoolVar(&empty, "empty", false, "start without the application")
+	spec.FileVar(cmd.Flags(), &wanted.Dist, "dist", "", "use the Apache distribution in `DIR`")
+	cmd.Flags().BoolVar(&empty, "empty", false, "start without the sample application")
 	sideflags.AddSeed(cmd)
 	return cmd
 }

@@ -20,9 +20,10 @@ func newHistory(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "history [N]",
 		Short: "List the lines that were typed",
-		Long: `History lists the lines that were typed at the prompt, oldest first, or the last N.
-They are kept from one shell to the next. A line that begins with a space is not kept.
-At the prompt, !N brings line N back into the editor, and !! the last one; Enter runs it.`,
+		Long: `List the lines that you typed, all or the last N.
+
+They are kept from one shell to the next, except those that begin with a space. At the prompt, !N
+brings line N back into the editor, and !! the last line.`,
 		Example: `  history
   history 10 -o json`,
 		GroupID:     cli.GroupShell,

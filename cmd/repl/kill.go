@@ -19,8 +19,8 @@ func newKill(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "kill %N…",
 		Short: "End lines that run in the background",
-		Long: `Kill ends lines that run in the background of the shell, by the numbers that jobs
-shows, and returns when they have ended.`,
+		Long: `End background lines, by the numbers that 'jobs' shows, and wait until they have
+ended.`,
 		Example: `  kill %1
   kill %2 %3`,
 		GroupID:     cli.GroupShell,

@@ -23,32 +23,23 @@ func newShell(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "shell",
 		Short: "Open a shell in which znodes complete as you type",
-		Long: `Shell runs commands as zooctl does, without the word zooctl before them, and
-cd, pwd, history and exit besides. All lines share one ZooKeeper session, so an
-ephemeral znode lives until the shell ends. Tab completes commands and znodes, and
-Ctrl-R searches the earlier lines while you type. Ctrl-C stops the command that
-runs, Ctrl-D ends the shell. A line that ends with & runs in the background: jobs
-lists those that do, and kill ends them.
+		Long: `Work with an ensemble interactively, with completion of commands and znodes.
 
-Words are quoted as in bash, but a value that bash would change, such as {"a":1} or
-C:\temp, stays as it is typed. Nothing is expanded but $?, the status of the last
-command. Commands are separated by ;, && or || between blanks. What follows | or >
-up to the next command is a line for sh, and so is the whole line after !. A pipe may
-lead back into a command that reads stdin: get /a | sed s/x/y/ | set /a -. An open
-quote and <<EOF continue on the next lines:
+Type commands without the word zooctl. All lines share one session, so ephemeral znodes live until
+the shell ends. A relative name is always a znode; write a local file as @FILE.
 
-  set /app/config - <<EOF
-  any text
-  EOF
+  'a b' "a b"  quote whole words as in bash; {"a":1} and C:\temp need no quotes
+  $?           the last status; nothing else is expanded
+  ; && ||      separate commands
+  &            run the line in the background; see jobs and kill
+  | > !        give the rest to sh
+  <<EOF        continue on the next lines, as an open quote does
 
-At the prompt a relative name is a znode, also in cp, mv and diff, where a local file
-is @FILE. Pasted text runs only after Enter.
+A pipe may lead back into zooctl: get /a | sed s/x/y/ | set /a -. Pasted text runs only after Enter.
 
-With -c, or with lines on stdin, it stops at the first line that fails and exits
-with its status. With lines on stdin, it adds a newline to a value that has none
-before it runs the next line.`,
+With -c or lines on stdin, the shell stops at the first failure and exits with its status. With
+lines on stdin, it prints a newline after a value that lacks one, before the next line.`,
 		Example: `  zooctl shell
-  zooctl shell -c 'ls /app'
   zooctl shell -c 'get /app/config | wc -c'
   zooctl shell < commands.txt`,
 		GroupID:     cli.GroupShell,
@@ -69,7 +60,7 @@ before it runs the next line.`,
 			return cli.Exit(lines(cmd.Context(), a, historyFile(a)))
 		},
 	}
-	cmd.Flags().StringVarP(&text, "command", "c", "", "run the one `LINE` and exit with its status")
+	cmd.Flags().StringVarP(&text, "command", "c", "", "run `LINE` and exit with its status")
 	return cmd
 }
 

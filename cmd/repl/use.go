@@ -22,9 +22,9 @@ func newUse(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "use NAME|HOST:PORT|-",
 		Short: "Switch to another context, local cluster or server",
-		Long: `Use makes the following lines work on the ensemble of a context or local cluster, or on
-servers as --servers takes them, from its root. "-" goes back to the ensemble before.
-Other shells and commands stay where they are: 'context use' chooses for them.`,
+		Long: `Switch this shell to a context, a local cluster or servers, at their root.
+
+"-" goes back. Other shells and commands are not affected; 'context use' chooses for them.`,
 		Example: `  use prod
   use zk1:2181/app`,
 		GroupID:           cli.GroupShell,

@@ -17,12 +17,16 @@ func newPool(a *cli.App) *cobra.Command {
 	return cli.CommandGroup(&cobra.Command{
 		Use:   "pool",
 		Short: "Spread tasks over workers on several machines",
-		Long: `Pool works with pools of tasks. Workers join a pool with a number of slots. One of them is elected
-as the dispatcher: it assigns each task to the worker with the lowest load, and the tasks of a
-worker that dies to others. The result of a task is kept until 'pool wait --forget' removes it.
-'pool submit' and 'pool worker' create a missing pool; the other commands exit with 66.`,
-		Example: `  zooctl pool worker /jobs -j 4 -- ./job.sh
-  zooctl pool submit /jobs --lines < jobs.txt`,
+		Long: `Spread tasks over workers on several machines, and collect their results.
+
+Unlike a queue, a pool has dependencies, tags and results. One worker is elected as the dispatcher.
+It assigns each task to the least loaded worker, and reassigns the tasks of workers that die.
+Results stay until 'pool wait --forget'.
+
+init, submit and worker create a missing pool. The other commands exit with 66.`,
+		Example: `  zooctl pool submit /jobs --lines < jobs.txt
+  zooctl pool worker /jobs -j 4 --until-empty -- ./job.sh
+  zooctl pool wait /jobs`,
 		GroupID: cli.GroupRecipe,
 	}, newPoolInit(a), newPoolSubmit(a), newPoolWorker(a), newPoolLs(a), newPoolStatus(a), newPoolWait(a), newPoolCancel(a), newPoolDrain(a), newPoolShard(a))
 }

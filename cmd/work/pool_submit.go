@@ -45,32 +45,25 @@ func newPoolSubmit(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "submit PATH [VALUE|-] [--lines|-0|--json]",
 		Short: "Add tasks to a pool",
-		Long: `Submit adds a task to the pool at PATH, which is created if it is missing, and prints the
-name of the task. Its payload is the argument, all of stdin for "-", or the content of
---file; the command of a worker reads it from its stdin. With -0, stdin contains many
-payloads with a NUL after each.
+		Long: `Add tasks to a pool, and print their names.
 
-With --lines each line of stdin is a payload. Submit skips empty lines and says how many. It
-reads text as editors and spreadsheets save it: UTF-8 or UTF-16, with line ends of Unix or
-Windows. A command gets such a payload with a newline at the end, for 'read' in a shell.
-Tasks from --lines and -0 are submitted as they arrive, many in one transaction. If the
-session is lost between them, submit continues with a new one.
+The payload is VALUE, stdin for "-", or --file. --lines and -0 submit many, as 'queue push' does.
+With --json each line is an object with "payload" or "payload_b64", and optionally "id", "priority",
+"tags", "after" and "tries". Such tasks may need each other in any order, but not in a circle.
 
-With --after a task waits until others are done, and is dead if one of them is. With --json,
-stdin contains a JSON object for each task: "payload" (or "payload_b64", in base64) and, as
-needed, "id", "priority", "tags", "after" and "tries". Such tasks may need each other in any
-order, but not in a circle. With --again the arguments are names of dead tasks to try again;
-without names, all dead tasks are tried again. Tasks that are dead only because they need
-these come back with them. A task that needs another dead one is refused with 65.
+A task is dead if one that it needs is dead. --again revives the named dead tasks, or all, together
+with those that died only because of them.
 
-If a server fails, submit finds out whether the tasks are in the pool. It exits with 73 if
-the --id of a task was used in the pool before. With --if-missing it skips such tasks, whatever
-their state and payload, and prints their names too: a script can be started again.
+If a server fails, zooctl finds out whether the tasks have arrived. A pool is made for thousands of
+small tasks, so zooctl warns beyond 10000 unfinished tasks, or a payload of 256 kB.
 
-A pool is made for thousands of small tasks. Submit warns if it gets more than 10000 unfinished
-ones, or a payload of more than 256 kB.`,
-		Example: `  zooctl pool submit /jobs report.csv --tags gpu --priority 10
-  printf '%s\n' '{"id":"a","payload":"1"}' '{"payload":"2","after":["a"]}' | zooctl pool submit /jobs --json`,
+Exit codes:
+  65  with --again, a task needs another one that stays dead
+  73  the id was used in this pool before`,
+		Example: `  zooctl pool submit /jobs --lines < jobs.txt
+  zooctl pool submit /jobs video.mp4 --id render --tags gpu
+  zooctl pool submit /jobs video.webm --after render
+  zooctl pool submit /jobs --again`,
 		Annotations: spec.Writes(spec.Znode, spec.Word.Optional(), spec.Exits(exit.CannotCreate), spec.ReadsInput),
 		Args:        cli.AtLeast(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -89,14 +82,14 @@ ones, or a payload of more than 256 kB.`,
 	s.value.Flag(cmd)
 	s.many.flags(cmd)
 	f := cmd.Flags()
-	f.BoolVar(&s.json, "json", false, "take a task from each line of stdin, as a JSON object")
-	f.BoolVar(&s.revive, "again", false, "try dead tasks again: the named ones, or all")
-	f.BoolVar(&s.ifMissing, "if-missing", false, "skip tasks whose id is in the pool")
-	f.StringVar(&s.ID, "id", "", "`NAME` of the task")
-	f.IntVarP(&s.Priority, "priority", "p", pool.DefaultPriority, "`N` from 0, which comes first, to 999")
-	f.StringSliceVar(&s.Tags, "tags", nil, "only for workers with all of these `TAGS`, with commas between them")
-	f.StringSliceVar(&s.After, "after", nil, "wait until the tasks of these `NAMES` are done")
-	f.IntVar(&s.Tries, "tries", 0, "try it `N` times before it is dead; 0 is the setting of the pool")
+	f.BoolVar(&s.json, "json", false, "read a task from each line of stdin, as a JSON object")
+	f.BoolVar(&s.revive, "again", false, "try dead tasks again")
+	f.BoolVar(&s.ifMissing, "if-missing", false, "skip tasks whose id is in the pool, in any state, and print their names too")
+	f.StringVar(&s.ID, "id", "", "`NAME`: the name of the task")
+	f.IntVarP(&s.Priority, "priority", "p", pool.DefaultPriority, "`N`: from 0 to 999; lower numbers come first")
+	f.StringSliceVar(&s.Tags, "tags", nil, "run only on workers with all of these `TAGS`, separated by commas")
+	f.StringSliceVar(&s.After, "after", nil, "`NAMES`: wait until these tasks are done")
+	f.IntVar(&s.Tries, "tries", 0, "try the task `N` times; 0 uses the pool's setting")
 	return cmd
 }
 

@@ -41,17 +41,13 @@ func newPoolWait(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "wait PATH [TASK…] [-w TIME]",
 		Short: "Wait until tasks have ended, and show their results",
-		Long: `Wait returns when the named tasks, or all tasks of the pool at PATH, have ended, and shows their
-results. The exit status is 1 if one of them is dead. With --text it prints only the output of the
-tasks, in the order in which they were submitted. With --forget it removes the results afterwards,
-so that the next wait shows new ones only.
+		Long: `Wait until the named tasks, or all, have ended, and show their results.
 
-With --follow it prints each result as soon as its task has ended. With --halt it exits with 1 as
-soon as one task is dead, shows the results so far and removes none. The other tasks continue.
+A pool keeps only the end of a long output; see 'pool init --keep'. stderr says when output was cut,
+and when the pool has no worker. The wait outlasts a lost session.
 
-A pool keeps only the end of a long output; see 'pool init --keep'. Wait says on stderr when it
-prints output that was cut, and when the pool has no worker. After the loss of its session it
-continues with a new one.`,
+Exit codes:
+  1   a task is dead`,
 		Example: `  zooctl pool wait /jobs -w 1h
   zooctl pool wait /counts --text --forget | awk '{ sum += $1 } END { print sum }'`,
 		Annotations: spec.Writes(spec.Znode, spec.Word.ZeroOrMore(), spec.Exits(exit.No)),
@@ -67,10 +63,10 @@ continues with a new one.`,
 	}
 	f := cmd.Flags()
 	spec.WaitFlag(cmd)
-	f.BoolVar(&w.text, "text", false, "print only the output of the tasks")
+	f.BoolVar(&w.text, "text", false, "print only the tasks' output, in the order of submission")
 	f.BoolVar(&w.follow, "follow", false, "print each result as soon as its task has ended")
-	f.BoolVar(&w.Halt, "halt", false, "exit with 1 as soon as a task is dead")
-	f.BoolVar(&w.forget, "forget", false, "remove the results afterwards")
+	f.BoolVar(&w.Halt, "halt", false, "stop at the first dead task and remove no result; the other tasks continue")
+	f.BoolVar(&w.forget, "forget", false, "remove the results afterwards, so that the next wait shows only new ones")
 	return cmd
 }
 

@@ -21,12 +21,13 @@ func newQueue(a *cli.App) *cobra.Command {
 	return cli.CommandGroup(&cobra.Command{
 		Use:   "queue",
 		Short: "Process items one by one, on several machines",
-		Long: `Queue works with queues. An item stays in the queue until a consumer reports that it is done, so
-no item is lost when a consumer dies. 'queue push' creates a queue, and no other command does:
-consumers may start first, and wait for it or find nothing; ls, len and dead exit with 66.
-kazoo's LockingQueue uses the same znodes; --layout names those of other clients.`,
+		Long: `Share a list of items among workers, without losing an item when a worker dies.
+
+An item stays in the queue until a consumer has finished it. Only push creates a queue. Consumers
+may start before that, but ls, len and dead exit with 66. The znodes are those of kazoo's
+LockingQueue, unless --layout names another client.`,
 		Example: `  zooctl queue push /todo --lines < todo.txt
-  zooctl queue work /todo -j 4 -- ./job.sh`,
+  zooctl queue work /todo -j 4 --until-empty -- ./job.sh`,
 		GroupID: cli.GroupRecipe,
 	}, newQueuePush(a), newQueuePop(a), newQueueWork(a), newQueuePeek(a), newQueueLs(a), newQueueLen(a), newQueueDead(a), newQueueClear(a))
 }
@@ -35,9 +36,9 @@ kazoo's LockingQueue uses the same znodes; --layout names those of other clients
 type queueFlags struct{ layout, locks string }
 
 func (f *queueFlags) add(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&f.layout, "layout", string(queue.Kazoo), "the client that the znodes of the queue are for: `LAYOUT` is one of "+strings.Join(queue.Layouts(), ", "))
+	cmd.Flags().StringVar(&f.layout, "layout", string(queue.Kazoo), "`LAYOUT`: the client to share the queue with: "+strings.Join(queue.Layouts(), ", "))
 	spec.Choices(cmd.Flags(), "layout", queue.Layouts()...)
-	spec.ZnodeVar(cmd.Flags(), &f.locks, "lock-path", "", "claims are below `PATH`; with Curator's layouts, the lockPath of its consumers")
+	spec.ZnodeVar(cmd.Flags(), &f.locks, "lock-path", "", "keep claims below `PATH`; for Curator, the lockPath of its consumers")
 }
 
 func (f *queueFlags) at(path string) queue.Place {

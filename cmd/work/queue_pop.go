@@ -37,17 +37,18 @@ func newQueuePop(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "pop PATH [-n N|--all] [-w TIME]",
 		Short: "Take items from a queue and print them",
-		Long: `Pop takes the next item of the queue at PATH and prints exactly its bytes. It exits
-with 75 if there is none, with -w only after it has waited that long. With -n or
---all it prints several, a line each, or with -0 each with a NUL at its end.
+		Long: `Take items out of a queue and print them. To keep items whose processing fails, use
+'queue work'.
 
-Pop deletes an item after it has printed it, and on Linux, if stdout is a pipe, after the
-item was read from there. If that fails, the item stays in the queue: 'pop --all |
-head -3' takes three. If zooctl is killed in between, the items that it was printing are
-in the queue again when its session has timed out. They may be printed twice, but no
-item is lost. To process items, and to keep those whose processing fails, use 'queue work'.
+One item is printed as its exact bytes, and several a line each.
 
-With a closed stdout it takes nothing. To discard items, redirect stdout to /dev/null.`,
+An item is deleted only after it was printed, and on Linux after it was read from the pipe: 'pop
+--all | head -3' takes three. If zooctl is killed in between, the item returns when the session
+expires, and may be printed twice. With a closed stdout nothing is taken; to discard items, redirect
+to /dev/null.
+
+Exit codes:
+  75  there is no item, at once or after -w`,
 		Example: `  job=$(zooctl queue pop /todo -w 1m)
   zooctl queue pop /todo --all -0 | xargs -0 -n1 echo`,
 		Annotations: spec.Writes(spec.Znode),
@@ -69,7 +70,7 @@ With a closed stdout it takes nothing. To discard items, redirect stdout to /dev
 	flags.add(cmd)
 	cmd.Flags().IntVarP(&opts.count, "count", "n", 1, "take up to `N` items")
 	cmd.Flags().BoolVar(&opts.all, "all", false, "take all items")
-	cmd.Flags().BoolVarP(&opts.null, "null", "0", false, "end each item with a NUL")
+	cmd.Flags().BoolVarP(&opts.null, "null", "0", false, "end each item with a NUL instead of a newline")
 	spec.OptionalWaitVar(cmd, &opts.wait)
 	return cmd
 }

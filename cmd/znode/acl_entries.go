@@ -12,12 +12,6 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// aclHelp explains the entries that parseACL takes.
-const aclHelp = `An ENTRY is SCHEME:ID:PERMISSIONS: world:anyone:r, ip:10.0.0.0/8:rw, or auth::cdrwa for
-the identities of this session. The permissions are c(reate), d(elete), r(ead), w(rite)
-and a(dmin), all of them if none are given. The password of digest:bob is typed, or
-comes from digest:bob:@FILE or digest:bob:env:VAR; only its hash is sent.`
-
 // parseACL reads entries of an access control list, and hashes the passwords of digest identities.
 func parseACL(ctx context.Context, a *cli.App, cmd *cobra.Command, lists []string) ([]wire.ACL, error) {
 	var entries []wire.ACL

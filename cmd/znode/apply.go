@@ -46,6 +46,7 @@ With --watch it keeps running: it reverts the changes of other clients and appli
 source. It outlasts outages and invalid files.
 
 Exit codes:
+  1   with --dry-run, there is something to change
   65  another client has written a znode since the comparison; that znode is left as it is`,
 		Example: `  zooctl apply conf/ /app --prune
   zooctl apply app.yaml --watch --yes`,

@@ -16,12 +16,6 @@ import (
 	"github.com/zooctl/zooctl/ops/backup"
 )
 
-// sourceHelp ends the help of plan and apply.
-const sourceHelp = `
-
-The source may also be a subtree: CONTEXT:/PATH, HOST:PORT/PATH, or :/PATH in this ensemble.
-/PATH alone is a subtree if no local file or folder has that name.` + side.DiskHelp
-
 // parseSource reads the first argument of plan and apply.
 func parseSource(env *side.Env, args []string) side.Side {
 	_, err := os.Lstat(args[0])

@@ -21,11 +21,15 @@ type presence struct {
 func newExists(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "exists PATH…",
-		Short: "Tell by the exit status whether znodes exist",
-		Long: `Exists exits with 0 if every one of the znodes exists and with 1 if one does
-not. On a terminal it also prints the answer in words; JSON has it for each path.` + patternHelp,
+		Short: "Check whether znodes exist",
+		Long: `Check in a script whether znodes exist.
+
+A terminal also shows the answer in words, and JSON has it for each path.
+
+Exit codes:
+  1   at least one of them is missing`,
 		Example: `  zooctl exists /app/ready && ./start.sh
-  zooctl exists -o json /a /b`,
+  zooctl exists /app/config /app/ready -o json`,
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.Reads(spec.Pattern.OneOrMore(), spec.Exits(exit.No)),
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -39,9 +39,10 @@ func newFind(a *cli.App) *cobra.Command {
 		Long: `Find the znodes at and below PATH that meet all conditions, and list them, delete them
 or run a command for each.
 
-Conditions may be repeated, and a ! before one negates it. The words of find(1) work too: -name,
--iname, -path, -type, -empty, -size, -mtime, -mmin, -maxdepth, -mindepth, -not, -print, -print0,
--ls, -delete and -exec. ` + adminHelp + `
+Without PATH it searches the shell's working directory, or the root. Conditions may be repeated, and
+a ! before one negates it. The words of find(1) work too: -name, -iname, -path, -type, -empty,
+-size, -mtime, -mmin, -maxdepth, -mindepth, -not, -print, -print0, -ls, -delete and -exec.
+` + adminHelp + `
 
 --delete needs a condition or a PATH other than /. It spares /, /zookeeper and znodes that have
 changed since they were found. 'undo' restores the others.
@@ -49,7 +50,7 @@ changed since they were found. 'undo' restores the others.
 CMD gets the value on stdin, and the path in ZOOCTL_PATH and in place of {}. The search continues if
 CMD fails, and exits with the last failure's status.`,
 		Example: `  zooctl find /app --name '*.json' --newer 1h
-  zooctl find /app/jobs --older 30d --children 0 --delete
+  zooctl find /app/jobs --older 30d --empty --delete
   zooctl find / --size '>100k' -- sh -c 'echo "$ZOOCTL_PATH"; head -c 80'`,
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.MayWrite(spec.Pattern.ZeroOrMore(), spec.Program, spec.Gated, spec.Walks, spec.WritesWith("delete"), spec.IfEmpty("no znode fulfils the conditions")),

@@ -31,14 +31,11 @@ func newGet(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "get PATH…",
 		Short: "Print the data of znodes",
-		Long: `Get prints the data of znodes. In a pipe it writes exactly the bytes of the
-znode, nothing before and nothing after them. On a terminal JSON is indented, binary data
-is shortened, and control bytes are shown escaped. JSON output holds the data in data
-where it is UTF-8 and in data_b64 where it is not, and the Stat.
+		Long: `Print the values of znodes.
 
---field prints a part of each JSON value on a line of its own: .a.b, .servers[0] or ."a b".
---decode decompresses the data first; "auto" recognizes how it is compressed, if it is.` + patternHelp,
-		Example: `  zooctl get /app/config > config.json
+A pipe gets the exact bytes. A terminal shows JSON indented, binary data shortened, and control
+bytes escaped. -o json has the Stat, and the value in "data" if it is UTF-8, or else in "data_b64".`,
+		Example: `  zooctl get /app/config
   zooctl get --field .port '/brokers/ids/*'`,
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.Reads(spec.Pattern.OneOrMore(), spec.Walks, spec.Exits(exit.BadData)),
@@ -69,8 +66,8 @@ where it is UTF-8 and in data_b64 where it is not, and the Stat.
 			})
 		},
 	}
-	cmd.Flags().StringVar(&field, "field", "", "print the field `NAME` of a JSON value")
-	cmd.Flags().StringVar(&encoding, "decode", "", "decompress the data: `"+strings.Join(content.Encodings(), "|")+"`")
+	cmd.Flags().StringVar(&field, "field", "", "`NAME`: print one field of each JSON value: .a.b, .servers[0] or .\"a b\"")
+	cmd.Flags().StringVar(&encoding, "decode", "", "`"+strings.Join(content.Encodings(), "|")+"`: decompress the value first; auto detects how")
 	spec.Choices(cmd.Flags(), "decode", content.Encodings()...)
 	addStat(cmd)
 	addSync(cmd)

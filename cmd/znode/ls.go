@@ -38,18 +38,17 @@ func newLs(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "ls [PATH…]",
 		Short: "List the children of znodes",
-		Long: `Ls prints the name of each child of a znode, one to a line, in name order.
-Where the names alone would not tell, with -R or several paths, it prints full
-paths. Without a path it lists the working directory of the shell, or the root.
+		Long: `List the children of znodes, by default those of the shell's working directory or the
+root.
 
-On a terminal the names are in columns, with node-2 before node-10. A parent ends with "/"
-and an ephemeral znode with "*". Encoded URLs are decoded; -o wide shows names as stored.
-There, with -l or a pattern, a znode without children is listed itself.
+A pipe gets one name per line, or full paths with -R or several paths. JSON has both, and with -l
+the whole Stat; with -s it is one object of children and stats.
 
---sort puts the largest or newest first; -S and -t are short for it. JSON has both path and
-name, and with -l the whole Stat. With -s it is one object of children and stats.` + patternHelp,
+A terminal shows columns, with node-2 before node-10, "/" after a parent and "*" after an ephemeral
+znode. It decodes URLs in names, unless you add -o wide. With -l or a pattern, it lists a znode
+without children itself.`,
 		Example: `  zooctl ls /app
-  zooctl ls -R -l /app --sort size --limit 10`,
+  zooctl ls -l -R /app --sort size --limit 10`,
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.Reads(spec.Pattern.ZeroOrMore(), spec.Walks, spec.IfEmpty("no children")),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -79,13 +78,13 @@ name, and with -l the whole Stat. With -s it is one object of children and stats
 	}
 	cmd.Flags().BoolVarP(&l.recursive, "recursive", "R", false, "list the whole subtree; -r is the same")
 	cmd.Flags().IntVar(&l.depth, "depth", 0, "with -R, list `N` levels")
-	cmd.Flags().BoolVarP(&l.long, "long", "l", false, "with size, number of children, version, time of change and owner")
-	cmd.Flags().BoolVarP(&l.itself, "directory", "d", false, "list each PATH itself, and not its children")
-	cmd.Flags().BoolVarP(&l.oneColumn, "one-column", "1", false, "one name to a line, also on a terminal")
+	cmd.Flags().BoolVarP(&l.long, "long", "l", false, "add size, children, version, time and owner")
+	cmd.Flags().BoolVarP(&l.itself, "directory", "d", false, "list each PATH itself, not its children")
+	cmd.Flags().BoolVarP(&l.oneColumn, "one-column", "1", false, "print one name per line, also on a terminal")
 	cmd.Flags().BoolVar(&l.reverse, "reverse", false, "reverse the order")
-	cmd.Flags().StringVar(&l.order, "sort", "name", "in the order of `WHAT`: "+orderNames())
+	cmd.Flags().StringVar(&l.order, "sort", "name", "`KEY`: sort by "+orderNames()+"; largest or newest first; -S is size, -t is modified")
 	spec.Choices(cmd.Flags(), "sort", slices.Sorted(maps.Keys(orders))...)
-	cmd.Flags().IntVar(&l.limit, "limit", 0, "list the first `N` only")
+	cmd.Flags().IntVar(&l.limit, "limit", 0, "list only the first `N`")
 	alsoLetter(cmd.Flags(), "recursive", "r")
 	addHumanReadable(cmd, &l.withUnits)
 	addStat(cmd)

@@ -9,7 +9,6 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/exit"
 	"github.com/zooctl/zooctl/cmd/internal/gate"
-	"github.com/zooctl/zooctl/cmd/internal/side"
 	"github.com/zooctl/zooctl/cmd/internal/sideflags"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/internal/transfer"
@@ -22,16 +21,19 @@ func newMv(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "mv FROM TO",
 		Short: "Move a subtree to another path, ensemble, file or folder",
-		Long: `Mv moves a znode with all below it, with data and ACLs. TO is its new path, and not the znode to
-put it into. If TO exists and differs, or has other children, mv changes nothing and exits with 73.
+		Long: `Move or rename a subtree, with its data and ACLs.
 
-Within an ensemble, a subtree of less than 256 KiB and 1000 znodes moves in one transaction: no client
-sees a part of it. If it is larger, or its sequence counters need more than 1000 steps, mv copies it
-first, and then deletes the znodes that have not changed since; it names the others and exits with 65.
-After an interruption, the same command continues.
+TO is the new path, not its parent, and must not overlap FROM. FROM is a subtree of an ensemble.
+zooctl refuses one that it cannot copy completely: with ephemeral znodes, unreadable ones, or hidden
+password hashes.
 
-FROM must be a subtree that does not overlap TO. Mv refuses one whose copy would be incomplete: with
-ephemeral znodes, unreadable ones, or password hashes that the servers hide from this session.` + side.Help,
+Within one ensemble, a subtree of less than 256 KiB, 1000 znodes and 1000 counter steps moves in one
+transaction. Otherwise zooctl copies it, and then deletes the znodes that have not changed since.
+After an interruption, run the same command again.
+
+Exit codes:
+  65  znodes changed during the move; they are named, and stay at FROM
+  73  TO differs or has other children; nothing has changed`,
 		Example: `  zooctl mv /app/old /app/new
   zooctl mv /app/retired @retired.yaml`,
 		GroupID:     cli.GroupZnode,

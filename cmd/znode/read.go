@@ -13,15 +13,9 @@ import (
 	"github.com/zooctl/zooctl/ops/find"
 )
 
-// patternHelp ends the help of commands that take several paths.
-const patternHelp = `
-
-A PATH may be a pattern: "*" matches within a name, "**" any number of levels. Quote it,
-or the shell may replace it by names of files.`
-
 // addSync gives cmd the flag that [syncIfAsked] obeys.
 func addSync(cmd *cobra.Command) {
-	cmd.Flags().Bool("sync", false, "have the server catch up with all that was committed before it answers")
+	cmd.Flags().Bool("sync", false, "let the server catch up with the leader first")
 }
 
 func syncIfAsked(ctx context.Context, cmd *cobra.Command, conn *ops.Conn) error {
@@ -117,7 +111,7 @@ func withoutLeaves(a *cli.App, visits iter.Seq2[ops.Visit, error]) iter.Seq2[ops
 
 // addHumanReadable adds the flag for which -h stands, unless it is the last word of the line.
 func addHumanReadable(cmd *cobra.Command, p *bool) {
-	cmd.Flags().BoolVar(p, "human-readable", false, "sizes with units, also in a pipe; -h before PATH is the same")
+	cmd.Flags().BoolVar(p, "human-readable", false, "print sizes with units, also in a pipe; or -h before PATH")
 }
 
 // entries are visits as the rows of a listing.

@@ -26,11 +26,9 @@ func newStat(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "stat PATH…",
 		Short: "Show the metadata (Stat) of znodes",
-		Long: `Stat shows versions, transaction ids, times, owner, size and number of children
-of a znode. Of several znodes it makes a table.
+		Long: `Show the versions, zxids, times, owner, size and number of children of znodes.
 
---owner adds the address of the client that an ephemeral znode belongs to.
-` + adminHelp + patternHelp,
+Several znodes make a table. ` + adminHelp,
 		Example: `  zooctl stat /app/config
   zooctl stat -o json /app/config`,
 		GroupID:     cli.GroupZnode,
@@ -69,7 +67,7 @@ of a znode. Of several znodes it makes a table.
 			})
 		},
 	}
-	cmd.Flags().BoolVar(&owner, "owner", false, "with the address of the client that owns an ephemeral znode")
+	cmd.Flags().BoolVar(&owner, "owner", false, "add the address of the client that owns an ephemeral znode")
 	admin.flag(cmd)
 	addSync(cmd)
 	return cmd

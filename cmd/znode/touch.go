@@ -19,9 +19,10 @@ func newTouch(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "touch PATH…",
 		Short: "Create znodes, or mark them as changed",
-		Long: `Touch creates each PATH that does not exist, with missing parents, and writes the data
-of the others back unchanged: watches fire, and the version and the time of change are
-new. It never overwrites what another client has written meanwhile.` + patternHelp,
+		Long: `Create znodes with their parents, or fire the watches of those that exist.
+
+An existing znode gets a new version and time, and keeps its value, even if another client writes at
+the same moment.`,
 		Example: `  zooctl touch /app/flags/maintenance
   zooctl touch --no-create /app/config`,
 		GroupID:     cli.GroupZnode,
@@ -45,7 +46,7 @@ new. It never overwrites what another client has written meanwhile.` + patternHe
 			})
 		},
 	}
-	cmd.Flags().BoolVar(&noCreate, "no-create", false, "create nothing: fail if there is no such znode")
+	cmd.Flags().BoolVar(&noCreate, "no-create", false, "fail if the znode is missing")
 	return cmd
 }
 

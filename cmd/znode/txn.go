@@ -35,17 +35,17 @@ func newTxn(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "txn [FILE|-]",
 		Short: "Apply several operations together, or none of them",
-		Long: `Txn reads operations from a file, or from stdin, one to a line, and applies all of them
-in one transaction. If one of them fails, none is applied, and its line is named. It
-prints the path of each znode that it creates.
+		Long: `Apply several operations in one transaction: all of them, or none.
 
-  create [-s|-c] PATH [VALUE]     -s adds a sequence number, -c makes a container
+FILE or stdin has one operation per line:
+
+  create [-s|-c] PATH [VALUE]  -s is sequential, -c a container
   set [-v N] PATH VALUE
   rm [-v N] PATH
-  check -v N PATH                 the znode has that version
+  check -v N PATH              the znode must have this version
 
-Words are quoted as in the shell of zooctl, also $'a\nb'. JSON needs no quotes,
-and # begins a comment.`,
+Words are quoted as in zooctl's shell, $'a\nb' included. JSON needs no quotes, and # begins a
+comment. zooctl prints the paths that it creates, or names the line that failed.`,
 		Example: `  zooctl txn changes.txt
   printf 'check -v 3 /app/config\nset /app/state ready\n' | zooctl txn`,
 		GroupID:     cli.GroupZnode,

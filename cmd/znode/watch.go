@@ -39,34 +39,18 @@ func newWatch(a *cli.App) *cobra.Command {
 		Use:     "watch PATH… [-r] [-- CMD [ARG…]]",
 		Aliases: []string{"tail"},
 		Short:   "Report changes of znodes, or run a command for them",
-		Long: `Watch prints a line for each change of the znodes at PATH, which need not exist:
-created, changed, deleted, and children when names come or go below them. With -r
-it reports the whole subtree, with an event for each znode. A pattern stands for all
-znodes that match it, now or later. 'zooctl tail' is watch --values.
+		Long: `Print each change of znodes, or run a command when they change.
 
---event selects kinds of events. --ignore leaves out subtrees: a pattern with a slash
-is for paths, one without for names at any depth.
+PATH need not exist, and a pattern also matches later znodes. After an outage, the watch prints
+"gap" and then all differences, marked synthetic. A change is marked coalesced if faster ones were
+left out. The last state is never missed. 'zooctl tail' is watch --values.
 
-After the loss of a server or of the session, watch reads the znodes again. It prints
-gap, then all differences, marked synthetic. Single changes in between may be missing,
-but never the last state. A change is marked coalesced if earlier changes of the same znode
-were left out, because they came faster than they could be read or printed. With --state it
-saves its position in a file, and the next watch with that file begins with what has
-changed since.
+CMD runs for all changes since its last run, one run at a time. It gets them as lines of JSON on
+stdin, their paths in ZOOCTL_PATHS, and the last one in ZOOCTL_EVENT, ZOOCTL_PATH, ZOOCTL_VERSION
+and ZOOCTL_ZXID. The watch continues if CMD fails, and exits with the last failure's status.
 
-With -- CMD it runs the command for the changes that have come since its last run, one
-run at a time. --settle waits for quiet first; with --debounce too, at most that long.
-CMD finds the changes on its stdin as JSON, one to a line; their paths in ZOOCTL_PATHS;
-and the last change in ZOOCTL_EVENT, ZOOCTL_PATH, ZOOCTL_VERSION and ZOOCTL_ZXID. While
-it runs, changes wait; --skip leaves them out, --restart ends CMD and runs it for the old
-and the new ones. Watch continues after a CMD that fails, and exits with the status of the
-last that did. With --state, the next watch repeats the changes for which CMD has not
-succeeded. A gap with no difference after it runs and restarts nothing.
-
-It ends after --count, --until or --for, once a CMD that runs has ended. An EXPR
-compares event, path, value, version, size or children: 'value=ready',
-'path~/job-[0-9]+$', 'children>=3'. If the time is up before --count or --until is
-reached, the status is 75.`,
+Exit codes:
+  75  --for ran out before --count or --until was reached`,
 		Example: `  zooctl watch -r --diff /app/config
   zooctl watch /app/config --initial --settle 1s -- ./reload.sh
   zooctl watch '/services/*/config' --event created,deleted`,
@@ -92,19 +76,19 @@ reached, the status is 75.`,
 	f := cmd.Flags()
 	f.BoolVarP(&w.opts.Recursive, "recursive", "r", false, "watch the whole subtree; -R is the same")
 	alsoLetter(f, "recursive", "R")
-	f.BoolVar(&w.values, "values", false, "with the new value")
-	f.BoolVar(&w.diff, "diff", false, "with the difference to the value before: by field if it is JSON, else by line")
+	f.BoolVar(&w.values, "values", false, "print the new value")
+	f.BoolVar(&w.diff, "diff", false, "print the difference to the old value")
 	f.BoolVar(&w.opts.Initial, "initial", false, "first report the existing znodes")
-	spec.FileVar(f, &w.state, "state", "", "save the position in `FILE`, and continue from there")
+	spec.FileVar(f, &w.state, "state", "", "save the position in `FILE`, and resume there; repeats changes for which CMD has not succeeded")
 	f.IntVar(&w.limits.Count, "count", 0, "end after `N` changes")
-	f.StringVar(&w.until, "until", "", "end after the first change that fulfils `EXPR`")
+	f.StringVar(&w.until, "until", "", "`EXPR`: end after a change such as 'value=ready', 'path~/job-' or 'children>=3'; also event, version, size")
 	f.Var((*cli.Duration)(&w.limits.For), "for", "end after `TIME`")
-	f.Var((*cli.Duration)(&w.opts.Pause), "debounce", "gather changes for `TIME` before they are reported")
-	f.Var((*cli.Duration)(&w.opts.Settle), "settle", "gather changes until there has been none for `TIME`")
+	f.Var((*cli.Duration)(&w.opts.Pause), "debounce", "collect changes for `TIME` first; limits --settle")
+	f.Var((*cli.Duration)(&w.opts.Settle), "settle", "wait until nothing has changed for `TIME`")
 	f.StringSliceVar(&w.events, "event", nil, "report only these `KINDS`: created, changed, deleted, children, denied, gap")
 	spec.Choices(f, "event", watch.AllKinds()...)
-	f.StringArrayVar(&w.opts.Ignore, "ignore", nil, "leave out the subtrees that match `PATTERN`; may be repeated")
-	f.BoolP("follow", "f", false, "no effect, for the habit of tail -f")
+	f.StringArrayVar(&w.opts.Ignore, "ignore", nil, "skip subtrees that match `PATTERN`: a path, or a name at any depth; may be repeated")
+	f.BoolP("follow", "f", false, "no effect; accepted as in tail -f")
 	f.Lookup("follow").Hidden = true
 	w.react.add(cmd)
 	return cmd

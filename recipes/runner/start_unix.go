@@ -49,7 +49,7 @@ func (r *run) rules() ending.Rules {
 }
 
 // errNoGuard is the failure of a guard, and not of the command.
-var errNoGuard = errors.New("no guard")
+var errNoGuard = errors.New("no watchdog")
 
 var warnOfNoGuard sync.Once
 

@@ -15,11 +15,6 @@ import (
 	"github.com/zooctl/zooctl/ops/backup"
 )
 
-// DiskHelp ends the help of commands that read a data directory.
-const DiskHelp = `
-
-disk:DIR or disk:DIR:/PATH reads a data directory of Apache ZooKeeper: see 'zooctl help disk'.`
-
 // treeGCPercent applies while a replayed tree is in memory. By default, garbage could double that memory.
 const treeGCPercent = 25
 

@@ -19,13 +19,6 @@ import (
 	"github.com/zooctl/zooctl/ops/folder"
 )
 
-// Help ends the help of commands that take sides.
-const Help = `
-
-A side is a znode with all below it, as /PATH or, in another ensemble, as CONTEXT:/PATH or
-HOST:PORT/PATH; an exported file, as @FILE; or a folder, by its name. An absolute name of a
-folder has an "@", too, and a "/" at its end.` + DiskHelp
-
 // Side is an argument of diff, cp or mv: a subtree of an ensemble or of a data directory, or else a file
 // or folder.
 type Side struct {

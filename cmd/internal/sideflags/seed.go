@@ -11,10 +11,6 @@ import (
 	"github.com/zooctl/zooctl/localcluster"
 )
 
-// SeedHelp is a paragraph for the help of commands with --seed.
-const SeedHelp = `--seed fills the new ensemble from an exported file, a folder, CONTEXT:/PATH, HOST:PORT/PATH
-or disk:DIR, which it only reads. ACLs are copied, but the servers do not enforce them.`
-
 // AddSeed gives cmd the flags --seed and --at.
 func AddSeed(cmd *cobra.Command) {
 	spec.SourceVar(cmd.Flags(), new(string), "seed", "", "start with the znodes of `LOCATION`")

@@ -12,7 +12,7 @@ import (
 
 // AddAt gives cmd the flag --at, which applies to each of its sides that is a data directory.
 func AddAt(cmd *cobra.Command) {
-	cmd.Flags().Var(new(side.At), "at", "read a disk: side as it was at `ZXID|TIME`, or before-delete")
+	cmd.Flags().Var(new(side.At), "at", "read a disk: location as of `ZXID|TIME`, or before-delete")
 }
 
 // Env returns the environment of the sides of a parsed line.
