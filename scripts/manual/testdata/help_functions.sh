@@ -1,0 +1,127 @@
+# The fixture and the functions of help_pages.txtar. TestHelpExamples sets page, at_prompt, examples
+# (from 1) and, if the page's script speaks of them, free ports.
+
+set -o pipefail
+shopt -s inherit_errexit
+handled=() replacements=() typed_before=
+
+fail() { echo "FAILED: $*" >&2; exit 1; }
+
+# stub FILE [LINE] writes a program that records its run.
+stub() { printf '#!/bin/sh\necho "%s" >> "$HOME/.ran"\n%s\n' "${1#bin/}" "${2-}" > "$1"; chmod +x "$1"; }
+ran() { grep -qxF -- "$1" .ran; }
+printed() { grep -qE -- "$1" .printed; }
+
+# instead_of TEXT REPLACEMENT changes what cannot exist in a test: a host, a port, a path of the system, an id.
+instead_of() { replacements+=("$1" "$2"); }
+
+# select_example N sets line to the example as it is run.
+select_example() {
+	local i
+	line=${examples[$1]-}
+	[[ $line ]] || fail "there is no example $1"
+	handled[$1]=yes
+	for ((i = 0; i < ${#replacements[@]}; i += 2)); do line=${line//"${replacements[i]}"/"${replacements[i + 1]}"}; done
+	for i in zk1:2181,zk2:2181 zk1,zk2,zk3 zk1:2181 zk.example.com localhost:2181; do line=${line//$i/$address}; done
+	line=${line//-z localhost /-z $address }
+	[[ ! $line =~ zk[0-9]|example\.com|[^0-9]2181([^0-9]|$) ]] || fail "$line: it names another host or port"
+	echo "\$ $line" >&2
+	if $at_prompt; then line="printf '%s\n' ${typed_before@Q} ${line@Q} | zooctl shell"; fi
+}
+
+# example N runs it in this shell. Each of its commands must succeed, and each ./program must run.
+example() {
+	select_example "$1"
+	trap 'echo "FAILED: it exits with $?" >&2' EXIT
+	eval "$line"
+	trap - EXIT
+	local program
+	for program in $(programs_in "$line"); do ran "$program" || fail "$program has not run"; done
+}
+
+programs_in() { grep -oE '(^| )\./[a-z][a-z0-9.-]*' <<< "$*" || true; }
+
+other_examples() {
+	local n
+	for n in "${!examples[@]}"; do [[ ${handled[n]-} ]] || example "$n"; done
+}
+
+# exits STATUS N is for an example whose answer is a status that the page lists.
+exits() {
+	local status=0
+	select_example "$2"
+	(eval "$line") || status=$?
+	((status == $1)) || fail "it exits with $status, not with $1"
+	zooctl help $page > .help
+	grep -qE "^  $1 " .help || fail "the page does not list $1"
+}
+
+# keeps_running N CONDITION starts an example, waits until the line CONDITION succeeds, and ends the example.
+keeps_running() {
+	select_example "$1"
+	: > .printed
+	set -m
+	(eval "$line") >> .printed 2>&1 &
+	set +m
+	local job=$!
+	until eval "$2"; do
+		kill -0 $job 2> /dev/null || fail "it has ended: $(cat .printed)"
+		sleep 0.05
+	done
+	kill -TERM -- -$job || fail "it has ended: $(cat .printed)"
+	wait $job || true
+	while kill -0 -- -$job 2> /dev/null && pgrep -g $job -r D,R,S > /dev/null; do sleep 0.02; done
+}
+
+# together COUNT N runs an example in several processes at once.
+together() {
+	local i jobs=()
+	for ((i = 0; i < $1; i++)); do
+		example "$2" &
+		jobs+=($!)
+	done
+	for i in "${jobs[@]}"; do wait "$i"; done
+	handled[$2]=yes
+}
+
+# cannot_run N REASON leaves an example to TestExamples of package cmd, which only parses it.
+cannot_run() { [[ $2 ]] && handled[$1]=yes; }
+
+await() { until "$@" > /dev/null 2>&1; do sleep 0.05; done; }
+
+# holding WORD… leaves 'zooctl WORD… -- CMD' in the background, and returns once CMD runs.
+holding() {
+	rm -f .holds
+	zooctl "$@" -- sh -c "touch .holds; ${holder-exec sleep 600}" &
+	await test -e .holds
+}
+
+# three_servers_on_free_ports replaces the cluster "dev".
+three_servers_on_free_ports() {
+	zooctl cluster down dev
+	zooctl cluster up dev -n 3 --ports "${ports[0]},${ports[1]},${ports[2]}"
+}
+
+# zoo_cfg PORT [LINE…] prints the configuration of a server.
+zoo_cfg() { printf '%s\n' "dataDir=$HOME/data-$1" "clientPort=$1" clientPortAddress=127.0.0.1 admin.enableServer=false "${@:2}"; }
+
+address=$(eval "$(zooctl cluster env)"; echo "$ZOOCTL_SERVERS")
+zooctl shell > /dev/null << 'END'
+create -p /app/config {"replicas":3,"level":"debug"}
+create /app/ready
+create /app/old hostname=db1
+create -p /app/jobs/job-1
+create -p /brokers/ids/1 {"host":"10.0.0.7","port":9092}
+END
+if [[ ${examples[*]} =~ prod|stage ]]; then
+	zooctl context add prod -z "$address"
+	zooctl context add stage -z "$address"
+fi
+echo '{"replicas":4}' | tee job.json > config.json
+printf 'a\nb\n' | tee a.csv b.wav jobs.txt > todo.txt
+echo 'ls /' > commands.txt
+echo bob:secret | tee secret > .zk
+echo secret > password
+chmod 600 secret .zk password
+: > .ran
+for program in $(programs_in "${examples[*]}"); do stub "$program"; done
