@@ -161,7 +161,7 @@ and session id also comes as a string, such as czxid_hex.
 
 These commands print one line of JSON, or one YAML document, for each event:
 
-  watch, elect watch, group watch, top, cluster logs, disk log, diff, plan, apply --dry-run, apply --watch, import --dry-run, cp --dry-run, mv --dry-run, pool submit, pool wait --follow, pool status --follow, status --follow, queue pop
+  watch, elect watch, group watch, top, cluster logs, disk log, diff, plan, apply --dry-run, apply --watch, import --dry-run, cp --dry-run, mv --dry-run, pool submit, pool wait --follow, pool status --follow, status --follow, queue pop, proxy
 
 'export' prints its file format, which in JSON is a line for each znode. 'help' and 'completion' print
 text. A command that runs a program leaves stdout to it, and one without an answer prints nothing.`

@@ -1,4 +1,4 @@
-// Package cluster holds the commands that run servers on this machine.
+// Package cluster holds the commands that run servers, or a proxy for them, on this machine.
 package cluster
 
 import (
@@ -11,6 +11,7 @@ import (
 // Catalog lists the commands of this package.
 var Catalog = catalog.List{
 	{Name: "cluster", New: newCluster},
+	{Name: "proxy", New: newProxy},
 	{Name: "server", New: newServer},
 }
 

@@ -28,6 +28,7 @@ type forwarder[T any] struct {
 	link       *Link
 	handler    Handler[T]
 	maxRequest int
+	linger     time.Duration
 
 	fromClient, fromServer *bufio.Reader
 	toClient, toServer     *bufio.Writer
@@ -49,7 +50,7 @@ func serve[T any](link *Link, cfg Config[T]) {
 		link.end(ErrSevered)
 		return
 	}
-	f := &forwarder[T]{link: link, handler: handler, maxRequest: max(cfg.MaxRequest, DefaultMaxRequest)}
+	f := &forwarder[T]{link: link, handler: handler, maxRequest: max(cfg.MaxRequest, DefaultMaxRequest), linger: cfg.Linger}
 	link.end(f.run(cfg.Dial))
 	unanswered := make([]T, len(f.pending))
 	for i, p := range f.pending {
@@ -103,7 +104,7 @@ func (f *forwarder[T]) forwardRequests() error {
 	var buf []byte
 	for first := true; ; first = false {
 		if !hasFrame(f.fromClient) && f.toServer.Flush() != nil {
-			f.link.Sleep(time.Now().Add(drainLimit)) // the server's last frames may still be on their way
+			f.link.Sleep(time.Now().Add(time.Second)) // the server's last frames may still be on their way
 			return ErrServerClosed
 		}
 		frame, err := readFrame(f.fromClient, f.maxRequest, &buf)
@@ -112,7 +113,7 @@ func (f *forwarder[T]) forwardRequests() error {
 		}
 		if err != nil {
 			f.link.awaitEndOfSilence(f.toServer.Flush)
-			f.link.Drain() // the handler learns the fate of a last request that the client has not waited for
+			f.link.Drain(f.linger)
 			return ErrClientClosed
 		}
 		if err := f.forwardRequest(frame, first); err != nil {

@@ -37,9 +37,6 @@ func (e *FrameError) Error() string {
 
 func (e *FrameError) Unwrap() error { return e.Err }
 
-// drainLimit bounds the wait for the replies of a server that hangs.
-const drainLimit = time.Second
-
 // Link is the connection of one client, with its connection to the server.
 type Link struct {
 	client net.Conn
@@ -77,10 +74,10 @@ func (l *Link) Sleep(until time.Time) bool {
 	}
 }
 
-// Drain waits until the client has been sent the replies to all earlier requests, for a second at most. Only
+// Drain waits until the client has been sent the replies to all earlier requests, or until the limit. Only
 // [Handler.Request] may call it, after [Frame.Flush].
-func (l *Link) Drain() {
-	ctx, cancel := context.WithTimeout(l.ctx, drainLimit)
+func (l *Link) Drain(limit time.Duration) {
+	ctx, cancel := context.WithTimeout(l.ctx, limit)
 	defer cancel()
 	for l.undelivered.Load() > 0 && ctx.Err() == nil {
 		select {

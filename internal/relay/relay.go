@@ -28,6 +28,8 @@ type Config[T any] struct {
 	Accept func(*Link) Handler[T]
 	// MaxRequest is the longest frame of a client, in bytes, if that is above DefaultMaxRequest.
 	MaxRequest int
+	// Linger is how long the handler may still get replies after the client has closed its connection.
+	Linger time.Duration
 }
 
 // TCP returns a [Config.Dial] for a server without TLS.

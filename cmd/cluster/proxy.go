@@ -1,0 +1,114 @@
+package cluster
+
+import (
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/proxy/fault"
+	"github.com/zooctl/zooctl/cmd/internal/spec"
+)
+
+// directVariable has the servers behind the proxy.
+const directVariable = "ZOOCTL_DIRECT_SERVERS"
+
+// proxyFlags is the flags of proxy.
+type proxyFlags struct {
+	listen, log     string
+	summary, values bool
+	ruleTexts       []string
+	rules           []*fault.Rule
+	seed            uint64
+}
+
+func newProxy(a *cli.App) *cobra.Command {
+	var p proxyFlags
+	cmd := &cobra.Command{
+		Use:   "proxy [--summary] [--fault RULE]… [-- CMD [ARG…]]",
+		Short: "Show a client's requests, and inject faults",
+		Long: `Show what a program asks of ZooKeeper, and test it with lost replies and other faults.
+
+The proxy opens a port for each server of any ensemble. It prints a line for each request with its
+result and latency, for each watch event, and for each change of a session. It never prints
+passwords or SASL tokens. Use it for development and diagnosis, not in production.
+
+Without CMD, it prints the connection string and then the trace, until you interrupt it. With CMD,
+the trace goes to stderr unless --quiet is set, and the proxy exits as CMD does. CMD finds the proxy
+in ZOOCTL_SERVERS, ` + strings.Join(connectVariables, ", ") + `,
+and the servers themselves in ` + directVariable + `.
+
+A RULE is ` + fault.Grammar + `. The actions are:
+
+  lose-request   close the connection; the server does not get the request
+  lose-reply     close the connection; the server has carried the request out
+  delay TIME     hold the reply back until TIME after the request
+  error CODE     answer with an error, such as NoAuth, in the server's place
+  silence TIME   let nothing pass for this session, in either direction
+  expire         end the session; the server does not get the request
+
+An OPERATION is a name from the trace, or read or write; create includes its variants. A rule also
+matches the parts of a multi. Without once, every or P%, it disturbs each match. If CMD fails, stderr
+lists the faults and the line that repeats them.
+
+Clients log in by themselves, and the TLS flags are for the connections to the servers. The proxy
+refuses writes under --read-only, on a read-only context, and on a protected one without --yes.`,
+		Example: `  zooctl proxy -- ./app
+  zooctl proxy --listen 2182 --summary
+  zooctl proxy --fault 'lose-reply create /locks/** once' -- pytest`,
+		GroupID:     cli.GroupHealth,
+		Annotations: spec.MayWrite(spec.Program, spec.Exits(exit.CannotCreate)),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			before, argv, err := cli.CutAtDash(cmd, args)
+			if err == nil {
+				err = p.validate(cmd, before)
+			}
+			if err != nil {
+				return err
+			}
+			return runProxy(a, cmd, &p, argv)
+		},
+	}
+	f := cmd.Flags()
+	f.StringVar(&p.listen, "listen", "", "`ADDRESS`: listen at this PORT or HOST:PORT, and at the next ports for further servers (default: free ports on loopback)")
+	f.BoolVar(&p.summary, "summary", false, "in place of the trace, print figures by operation and path at the end, and name polling and herds")
+	f.BoolVar(&p.values, "values", false, "show the values that are read and written")
+	spec.FileVar(f, &p.log, "log", "", "`FILE`: append the trace to this file, also with --summary")
+	f.StringArrayVar(&p.ruleTexts, "fault", nil, "`RULE`: disturb the requests that match; may be repeated")
+	f.Uint64Var(&p.seed, "fault-seed", 0, "`N`: the seed from which rules with P% choose their requests (default: random)")
+	return cmd
+}
+
+// validate also parses the rules, and draws a seed if there is none.
+func (p *proxyFlags) validate(cmd *cobra.Command, before []string) error {
+	f := cmd.Flags()
+	switch {
+	case len(before) > 0 && f.Changed("fault") && cmd.ArgsLenAtDash() >= 0:
+		return cli.UsageErrorf(cmd, "want nothing before --, got %q; a rule is one word, in quotes", before[0])
+	case len(before) > 0:
+		return cli.UsageErrorf(cmd, "%q is out of place: a command goes after --, the servers after -z, and a rule in quotes", before[0])
+	case f.Changed("log") && (p.log == "" || p.log == "-"):
+		return cli.UsageErrorf(cmd, "--log names no file")
+	case f.Changed("fault-seed") && p.ruleTexts == nil:
+		return cli.UsageErrorf(cmd, "--fault-seed needs --fault")
+	case p.values && p.summary && p.log == "":
+		return cli.UsageErrorf(cmd, "--values is for the trace, which --summary replaces; --log FILE gives both")
+	case cmd.Flag("fenced").Value.String() == "true":
+		return cli.UsageErrorf(cmd, "--fenced: the proxy passes writes on unchanged, so it cannot fence them")
+	}
+	for _, text := range p.ruleTexts {
+		rule, err := fault.Parse(text)
+		if bad, ok := errors.AsType[*fault.SyntaxError](err); ok {
+			return &cli.UsageError{Reason: fmt.Sprintf("--fault %q: %s", text, bad.Reason), Hint: "for example: --fault '" + bad.Example + "'"}
+		}
+		p.rules = append(p.rules, rule)
+	}
+	if !f.Changed("fault-seed") {
+		p.seed = rand.Uint64N(1_000_000) // short enough to type
+	}
+	return nil
+}

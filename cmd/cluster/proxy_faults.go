@@ -1,0 +1,59 @@
+package cluster
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/zooctl/zooctl/cmd/internal/proxy/fault"
+	"github.com/zooctl/zooctl/cmd/internal/proxy/traffic"
+	"github.com/zooctl/zooctl/cmd/render"
+)
+
+// reportFaults says what the rules have done. failed is the command if it has failed, and else nil.
+func (r *proxyRun) reportFaults(failed []string) {
+	report := r.cfg.Faults.Report()
+	for _, t := range report.Tallies {
+		rule := "--fault '" + t.Rule.Text + "'"
+		switch {
+		case t.Matched == 0 && r.direct.Chroot != "":
+			r.a.Warn(rule + " matched no request; the paths of requests begin with the chroot " + r.direct.Chroot)
+		case t.Matched == 0: // a suite that passes has then shown nothing
+			r.a.Warn(rule + " matched no request")
+		default:
+			r.a.Notice(fmt.Sprintf("%s disturbed %d of %d matching requests", rule, t.Fired, t.Matched))
+		}
+	}
+	if failed != nil && report.Total > 0 {
+		fmt.Fprintf(r.a.Err, "%sto repeat them:\n  %s\n", faultList(report), r.repeatLine(failed))
+	}
+}
+
+func faultList(report fault.Report) string {
+	var list strings.Builder
+	if shown := int64(len(report.Recent)); shown < report.Total {
+		fmt.Fprintf(&list, "the last %d of %d faults:\n", shown, report.Total)
+	} else {
+		list.WriteString("the faults:\n")
+	}
+	for _, f := range report.Recent {
+		request := render.Escape(strings.TrimSpace(traffic.OpName(f.Op) + " " + f.Path))
+		fmt.Fprintf(&list, "  %s  %s  %s  (match %d, session %#x)\n", f.Time.Format("15:04:05.000"), f.Rule.Action, request, f.Match, uint64(f.Session))
+	}
+	return list.String()
+}
+
+func seedFlag(seed uint64) string { return fmt.Sprint("--fault-seed=", seed) }
+
+// repeatLine returns the command line for a shell, with the seed if that matters. It keeps the global flags, since
+// they name the ensemble; a line with a secret in one of them has been refused.
+func (r *proxyRun) repeatLine(argv []string) string {
+	words := slices.Concat([]string{"zooctl"}, r.a.Line.Words)
+	if slices.ContainsFunc(r.flags.rules, (*fault.Rule).IsRandom) && !r.cmd.Flags().Changed("fault-seed") {
+		words = slices.Insert(words, len(words)-len(argv)-1, seedFlag(r.flags.seed))
+	}
+	for i, word := range words {
+		words[i] = pasteable(word)
+	}
+	return strings.Join(words, " ")
+}

@@ -1,0 +1,112 @@
+package cluster
+
+import (
+	"cmp"
+	"context"
+	"io"
+	"os"
+	"time"
+
+	"golang.org/x/term"
+
+	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/proxy"
+	"github.com/zooctl/zooctl/cmd/internal/proxy/summary"
+	"github.com/zooctl/zooctl/cmd/internal/proxy/trace"
+	"github.com/zooctl/zooctl/cmd/internal/proxy/traffic"
+	"github.com/zooctl/zooctl/cmd/render"
+)
+
+// lastLines is how long an interrupted proxy waits for the reader of its trace.
+const lastLines = 3 * time.Second
+
+// proxyOutput is where the events of a proxy go.
+type proxyOutput struct {
+	screen  render.Printer // stdout, or stderr if stdout belongs to a command
+	notices *proxy.Notices
+	trace   *trace.Trace     // or nil
+	summary *summary.Summary // or nil
+	log     *os.File         // or nil
+}
+
+func openProxyOutput(a *cli.App, flags *proxyFlags, hasCommand bool) (*proxyOutput, error) {
+	o := &proxyOutput{screen: render.Printer{Out: a.Out, Terminal: a.Terminal, Format: a.Output}}
+	if hasCommand {
+		o.screen.Out, o.screen.Terminal = a.Err, isTerminal(a.Err)
+	}
+	tracePrinter := o.screen
+	if flags.log != "" {
+		var err error
+		if o.log, err = os.OpenFile(flags.log, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600); err != nil {
+			return nil, cli.WriteError("--log", flags.log, err)
+		}
+		tracePrinter.Out, tracePrinter.Terminal = o.log, isTerminal(o.log)
+	}
+	o.notices = proxy.StartNotices(a.Warn)
+	if quiet := hasCommand && a.Quiet; o.log != nil || (!flags.summary && !quiet) {
+		o.trace = trace.Start(tracePrinter, func() {
+			o.notices.Add("the trace is read too slowly: it leaves events out, so that no client waits; --summary counts all")
+		})
+	}
+	if flags.summary {
+		o.summary = summary.New()
+	}
+	return o, nil
+}
+
+func isTerminal(w io.Writer) bool {
+	file, ok := w.(*os.File)
+	return ok && term.IsTerminal(int(file.Fd()))
+}
+
+func (o *proxyOutput) observe(e traffic.Event) {
+	if o.summary != nil {
+		o.summary.Add(e)
+	}
+	if o.trace != nil {
+		o.trace.Add(e)
+	}
+}
+
+// traceEnded is closed if the trace cannot be written.
+func (o *proxyOutput) traceEnded() <-chan struct{} {
+	if o.trace == nil {
+		return nil
+	}
+	return o.trace.Done()
+}
+
+// close writes the rest of the trace, and the summary. The proxy must have ended.
+func (o *proxyOutput) close(ctx context.Context) (err error) {
+	if o.trace != nil {
+		if o.trace.Close(); awaitWriter(ctx, o.trace.Done()) {
+			err = o.trace.Err()
+		}
+	}
+	if o.log != nil {
+		if err = cmp.Or(err, o.log.Close()); err != nil {
+			err = cli.WriteError("--log", o.log.Name(), err)
+		}
+	}
+	o.notices.Close()
+	awaitWriter(ctx, o.notices.Done())
+	if o.summary != nil {
+		err = cmp.Or(err, o.screen.Print(o.summary.Report().View(o.screen)))
+	}
+	return err
+}
+
+// awaitWriter reports whether a writer is done. After a signal it gives up on one whose reader does not read.
+func awaitWriter(ctx context.Context, done <-chan struct{}) bool {
+	select {
+	case <-done:
+		return true
+	case <-ctx.Done():
+	}
+	select {
+	case <-done:
+		return true
+	case <-time.After(lastLines):
+		return false
+	}
+}

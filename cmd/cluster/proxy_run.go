@@ -1,0 +1,168 @@
+package cluster
+
+import (
+	"cmp"
+	"context"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/proxy"
+	"github.com/zooctl/zooctl/cmd/internal/proxy/fault"
+	"github.com/zooctl/zooctl/cmd/internal/target"
+	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/recipes/runner"
+)
+
+// lastReplies is how long the proxy waits for the replies to the last requests of a command that has ended.
+const lastReplies = time.Second
+
+// proxyRun is a proxy that is about to start.
+type proxyRun struct {
+	a         *cli.App
+	cmd       *cobra.Command
+	flags     *proxyFlags
+	cfg       proxy.Config
+	listeners proxy.Listeners
+	direct    *cli.Target // the servers
+	through   *cli.Target // the same ensemble at the proxy's addresses
+}
+
+func runProxy(a *cli.App, cmd *cobra.Command, flags *proxyFlags, argv []string) error {
+	if argv != nil {
+		run := cli.Child(a, argv, os.Environ())
+		if err := run.Check(); err != nil {
+			return a.ChildResult(cmd.Context(), cmd, "", runner.Outcome{}, err)
+		}
+	}
+	r := &proxyRun{a: a, cmd: cmd, flags: flags}
+	if err := r.listen(argv != nil); err != nil {
+		return err
+	}
+	defer r.listeners.Close()
+	out, err := openProxyOutput(a, flags, argv != nil)
+	if err != nil {
+		return err
+	}
+	r.cfg.Observe, r.cfg.Problem = out.observe, out.notices.Add
+	if argv == nil {
+		return r.untilInterrupted(out)
+	}
+	return r.around(argv, out)
+}
+
+// listen finds the ensemble, and opens a port for each server.
+func (r *proxyRun) listen(hasCommand bool) (err error) {
+	a := r.a
+	ctx, cancel := a.WithTimeout(r.cmd.Context())
+	defer cancel()
+	if r.direct, err = a.Target(ctx); err != nil {
+		return err
+	}
+	t := r.direct
+	addresses, err := proxy.ListenAddresses(r.flags.listen, len(t.Servers))
+	if err != nil {
+		return err
+	}
+	dial, err := a.DialConfig(ctx, 0)
+	if err != nil {
+		return err
+	}
+	r.cfg = proxy.Config{
+		Servers: t.Servers, TLS: dial.TLS, ConnectTimeout: t.ConnectTimeout, MaxBuffer: t.MaxBuffer(),
+		ReadOnly: t.ReadOnly || (t.Protected && !a.Yes), KeepValues: r.flags.values, Faults: fault.NewInjector(r.flags.rules, r.flags.seed),
+	}
+	if err := r.cfg.AwaitServer(ctx, dial.StartTimeout); err != nil {
+		return &cli.Failure{Op: "proxy", Err: cli.TimeoutCause(ctx, err)}
+	}
+	if r.listeners, err = proxy.Listen(addresses, t.Servers); err != nil {
+		return err
+	}
+	r.through = t.Through(r.listeners.Addresses(), r.cfg.ReadOnly)
+	r.warnOfAccess()
+	if !hasCommand && (len(dial.Auth) > 0 || dial.Kerberos != nil) {
+		a.Notice("the proxy adds no identity: each client logs in by itself")
+	}
+	if slices.ContainsFunc(r.flags.rules, (*fault.Rule).IsRandom) && !r.cmd.Flags().Changed("fault-seed") {
+		a.Notice(seedFlag(r.flags.seed) + " repeats the choices of this run")
+	}
+	return nil
+}
+
+// warnOfAccess says who can do what through the proxy.
+func (r *proxyRun) warnOfAccess() {
+	users := "every user of this machine"
+	if !r.listeners.AreLocal() {
+		users = "everybody who can reach its ports"
+		r.a.Warn("warning: other machines can connect to the proxy, without TLS; the servers take them for this machine")
+	}
+	if tls := r.cfg.TLS; tls != nil && tls.Certificate != nil {
+		r.a.Warn("warning: while the proxy runs, " + users + " can act with your client certificate")
+	}
+	if r.direct.ReadOnly {
+		r.a.Notice("the proxy refuses writes: the connection is read-only")
+	} else if r.cfg.ReadOnly {
+		r.a.Notice("the proxy refuses writes to " + r.direct.Name() + "; --yes lets them pass")
+	}
+}
+
+// listening is the first line of a proxy without a command.
+type listening struct {
+	Type    string   `json:"type"`
+	Connect string   `json:"connect"`
+	Listen  []string `json:"listen"`
+	Servers []string `json:"servers"` // in the same order
+}
+
+func (r *proxyRun) untilInterrupted(out *proxyOutput) error {
+	ctx, stop := cli.WhileRead(r.cmd.Context(), r.a.Out)
+	defer stop()
+	err := out.screen.Print(render.Stream[listening]{
+		Events:  render.Rows([]listening{{"listen", r.through.String(), r.through.Servers, r.direct.Servers}}),
+		Columns: []render.Column[listening]{{Name: "connect", Cell: func(l listening) any { return l.Connect }}},
+	})
+	if err == nil {
+		p := proxy.Start(r.listeners, r.cfg)
+		select {
+		case <-ctx.Done():
+		case <-out.traceEnded():
+		}
+		p.Close(0)
+	}
+	err = cmp.Or(err, out.close(ctx))
+	r.reportFaults(nil)
+	return cmp.Or(err, context.Cause(ctx))
+}
+
+func (r *proxyRun) around(argv []string, out *proxyOutput) error {
+	ctx := r.cmd.Context()
+	run := cli.Child(r.a, argv, target.ProxiedEnvironment(r.a.ChildCommand(r.direct, argv).Env, r.through))
+	if r.a.Shell.Script {
+		run.Stdin = nil // the lines that follow are not the command's
+	}
+	run.Env = slices.DeleteFunc(run.Env, func(entry string) bool {
+		name, _, _ := strings.Cut(entry, "=")
+		return name == directVariable || slices.Contains(connectVariables, name)
+	})
+	for _, name := range connectVariables {
+		run.Env = append(run.Env, name+"="+r.through.String())
+	}
+	run.Env = append(run.Env, directVariable+"="+r.direct.String())
+	p := proxy.Start(r.listeners, r.cfg)
+	o, err := runner.Run(ctx, run, nil)
+	p.Close(lastReplies)
+	unwritten := out.close(ctx)
+	if err == nil && o.Code == 0 {
+		r.reportFaults(nil)
+		return unwritten
+	}
+	if unwritten != nil {
+		r.a.Warn(unwritten.Error())
+	}
+	r.reportFaults(argv)
+	return r.a.ChildResult(ctx, r.cmd, "", o, err)
+}

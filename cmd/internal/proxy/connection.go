@@ -1,0 +1,200 @@
+package proxy
+
+import (
+	"errors"
+	"sync/atomic"
+	"time"
+
+	"github.com/zooctl/zooctl/cmd/internal/proxy/fault"
+	"github.com/zooctl/zooctl/cmd/internal/proxy/traffic"
+	"github.com/zooctl/zooctl/internal/relay"
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// connection is the [relay.Handler] of one client.
+type connection struct {
+	proxy  *Proxy
+	link   *relay.Link
+	server string
+	number int64
+
+	session  atomic.Int64
+	expiring atomic.Bool // the proxy has sent closeSession in the client's name
+
+	spoke   bool  // the client has sent a frame; written by Request, read by End
+	garbled error // likewise
+	over    bool  // the end of the session has been reported; written by Reply, read by End
+}
+
+// call is a request on its way.
+type call struct {
+	*traffic.Request
+
+	began time.Time
+	rule  *fault.Rule // that disturbs it, or nil
+}
+
+func (c *connection) origin() traffic.Origin {
+	return traffic.Origin{Time: time.Now(), Connection: c.number, Session: c.session.Load()}
+}
+
+func (c *connection) decoder() traffic.Decoder {
+	return traffic.Decoder{KeepValues: c.proxy.cfg.KeepValues}
+}
+
+func (c *connection) Word(word string) (text string, answered bool) {
+	refused := c.proxy.cfg.ReadOnly && !isReadingWord(word)
+	c.proxy.cfg.Observe(&traffic.Word{Origin: c.origin(), Word: word, Refused: refused})
+	return word + " is not executed because it is not in the whitelist of a read-only proxy.\n", refused
+}
+
+func (c *connection) Request(frame relay.Request) (relay.Fate, *call) {
+	request, err := c.decode(frame)
+	if err != nil {
+		c.garbled = &relay.FrameError{Err: err}
+		return relay.Fate{Action: relay.Cut}, nil
+	}
+	request.Origin, request.Sent = c.origin(), frame.Size
+	k := &call{Request: request, began: request.Time}
+	if c.expiring.Load() {
+		c.reportLost(k)
+		return relay.Fate{Action: relay.Drop}, nil
+	}
+	if frame.Op == wire.OpCreateSession && c.awaitEndOfSilence() {
+		// The client has probably given this connection up. It must not take the session from a newer one.
+		c.reportLost(k)
+		return relay.Fate{Action: relay.Cut}, nil
+	}
+	if c.proxy.cfg.ReadOnly && mayWrite(request) {
+		request.Refused = true
+		return relay.Fate{Answer: &relay.Answer{Code: wire.CodeNotReadOnly}}, k
+	}
+	if k.rule = c.proxy.cfg.Faults.Choose(request); k.rule == nil {
+		return relay.Fate{}, k
+	}
+	request.Fault = k.rule.Text
+	return c.disturbRequest(&frame, k), k
+}
+
+func (c *connection) decode(frame relay.Request) (*traffic.Request, error) {
+	first := !c.spoke
+	c.spoke = true
+	if first {
+		var hello wire.ConnectRequest
+		d := wire.NewDecoder(frame.Body)
+		if hello.Decode(&d); d.Err() != nil {
+			return nil, errors.New("it is no connect request")
+		}
+		c.session.Store(hello.SessionID)
+	} else if frame.Op == wire.OpCreateSession {
+		return nil, errors.New("it is a second connect request")
+	}
+	return c.decoder().Request(frame.RequestHeader, frame.Body)
+}
+
+func (c *connection) Reply(frame *relay.Reply, k *call) relay.Action {
+	if k == nil {
+		return c.notification(frame)
+	}
+	action := relay.Pass
+	if k.rule != nil {
+		action = c.disturbReply(frame, k)
+	}
+	if k.rule != nil && k.rule.Action == fault.Expire { // this is the reply to closeSession
+		c.reportLost(k)
+		c.reportEndOfSession(traffic.Closed, "by the proxy")
+		return action
+	}
+	k.Answered, k.Lost, k.Received = true, action != relay.Pass, frame.Size
+	if k.Op == wire.OpCreateSession {
+		c.reportConnect(frame, k)
+		return action
+	}
+	c.decoder().Reply(k.Request, frame.ReplyHeader, frame.Body)
+	if revealsServers(k.Request, frame.Body) {
+		c.proxy.cfg.Problem(followerWarning)
+	}
+	c.report(k)
+	if k.Op == wire.OpCloseSession && k.Code == wire.CodeOK {
+		c.reportEndOfSession(traffic.Closed, "by the client")
+	}
+	return action
+}
+
+func (c *connection) notification(frame *relay.Reply) relay.Action {
+	if c.expiring.Load() { // a client never sees the ephemeral znodes of its expired session go
+		return relay.Drop
+	}
+	if frame.Xid == wire.XidNotification {
+		var event wire.WatcherEvent
+		d := wire.NewDecoder(frame.Body)
+		event.Decode(&d)
+		c.proxy.cfg.Observe(&traffic.Notification{Origin: c.origin(), Type: event.Type, Path: event.Path, Zxid: frame.Zxid, Received: frame.Size})
+	}
+	return relay.Pass
+}
+
+func (c *connection) End(cause error, unanswered []*call) {
+	for _, k := range unanswered {
+		c.reportLost(k)
+	}
+	if c.garbled != nil {
+		cause = c.garbled
+	}
+	_, badFrame := errors.AsType[*relay.FrameError](cause)
+	_, noServer := errors.AsType[*relay.DialError](cause)
+	switch {
+	case errors.Is(cause, relay.ErrTLSClient):
+		c.proxy.cfg.Problem("a client has tried TLS: the proxy listens without TLS, also if the servers use it")
+	case badFrame:
+		c.proxy.cfg.Problem("the proxy has closed a connection: " + cause.Error())
+	case noServer:
+		c.proxy.cfg.Problem("the proxy cannot reach " + cause.Error())
+	}
+	if badFrame || noServer || (c.spoke && !c.over) {
+		c.reportChange(traffic.SessionChange{State: traffic.Disconnected, Reason: cause.Error()})
+	}
+}
+
+func (c *connection) report(k *call) {
+	k.Origin = c.origin()
+	k.Latency = k.Time.Sub(k.began)
+	c.proxy.cfg.Observe(k.Request)
+}
+
+func (c *connection) reportLost(k *call) {
+	k.Lost = true
+	c.report(k)
+}
+
+func (c *connection) reportConnect(frame *relay.Reply, k *call) {
+	var granted wire.ConnectResponse
+	d := wire.NewDecoder(frame.Body)
+	if granted.Decode(&d); d.Err() != nil {
+		k.Code = wire.CodeMarshallingError
+		c.report(k)
+		return
+	}
+	if granted.Timeout <= 0 {
+		k.Code = wire.CodeSessionExpired
+		c.report(k)
+		c.reportEndOfSession(traffic.Expired, "")
+		return
+	}
+	state := traffic.Opened
+	if c.session.Swap(granted.SessionID) == granted.SessionID {
+		state = traffic.Resumed
+	}
+	c.report(k)
+	c.reportChange(traffic.SessionChange{State: state, Timeout: time.Duration(granted.Timeout) * time.Millisecond})
+}
+
+func (c *connection) reportEndOfSession(state traffic.State, reason string) {
+	c.over = true
+	c.reportChange(traffic.SessionChange{State: state, Reason: reason})
+}
+
+func (c *connection) reportChange(change traffic.SessionChange) {
+	change.Origin, change.Client, change.Server = c.origin(), c.link.Client(), c.server
+	c.proxy.cfg.Observe(&change)
+}

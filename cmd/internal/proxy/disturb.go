@@ -1,0 +1,118 @@
+package proxy
+
+import (
+	"time"
+
+	"github.com/zooctl/zooctl/cmd/internal/proxy/fault"
+	"github.com/zooctl/zooctl/cmd/internal/proxy/traffic"
+	"github.com/zooctl/zooctl/internal/relay"
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// disturbRequest does the part of a rule that comes before the server has the request.
+func (c *connection) disturbRequest(frame *relay.Request, k *call) relay.Fate {
+	switch k.rule.Action {
+	case fault.LoseRequest:
+		c.deliverEarlierReplies(frame)
+		c.reportLost(k)
+		return relay.Fate{Action: relay.Cut}
+	case fault.Expire:
+		// No request ends another client's session, and the owner's own connection has all the rights that this needs.
+		c.deliverEarlierReplies(frame)
+		c.expiring.Store(true)
+		return relay.Fate{Instead: &relay.Substitute{Op: wire.OpCloseSession}}
+	case fault.Silence:
+		c.deliverEarlierReplies(frame)
+		until := time.Now().Add(k.rule.Time)
+		c.link.Silence(until)
+		c.proxy.silence(c.session.Load(), until)
+		c.reportChange(traffic.SessionChange{State: traffic.Silenced, Reason: "for " + k.rule.Time.String()})
+	case fault.Error:
+		return relay.Fate{Answer: errorAnswer(k)}
+	}
+	return relay.Fate{}
+}
+
+// deliverEarlierReplies makes a fault begin exactly at its request, also for a client that sends without waiting.
+func (c *connection) deliverEarlierReplies(frame *relay.Request) {
+	frame.Flush()
+	c.link.Drain(replyPatience)
+}
+
+// awaitEndOfSilence reports whether the session was silenced.
+func (c *connection) awaitEndOfSilence() bool {
+	until := c.proxy.silencedUntil(c.session.Load())
+	if !time.Now().Before(until) {
+		return false
+	}
+	c.link.Sleep(until)
+	return true
+}
+
+// disturbReply does the part of a rule that comes after the server has answered.
+func (c *connection) disturbReply(frame *relay.Reply, k *call) relay.Action {
+	switch k.rule.Action {
+	case fault.LoseReply, fault.Expire:
+		return relay.Cut
+	case fault.Delay: // from the time of the request, so that the delays of pipelined requests do not add up
+		if frame.Flush(); !c.link.Sleep(k.began.Add(k.rule.Time)) {
+			return relay.Cut
+		}
+	case fault.Error:
+		if failsSingleReads(k) {
+			failReads(frame, k)
+		}
+	}
+	return relay.Pass
+}
+
+// isErrorOfPart reports whether servers put an error into the results of a multi, and not into its header.
+func isErrorOfPart(code wire.Code) bool {
+	switch code {
+	case wire.CodeNoNode, wire.CodeNoAuth, wire.CodeBadVersion, wire.CodeNoChildrenForEphemerals, wire.CodeNodeExists, wire.CodeNotEmpty,
+		wire.CodeInvalidACL, wire.CodeBadArguments, wire.CodeQuotaExceeded, wire.CodeEphemeralOnLocalSession:
+		return true
+	}
+	return false
+}
+
+func failsSingleReads(k *call) bool {
+	return k.Op == wire.OpMultiRead && !k.Opaque && isErrorOfPart(k.rule.Code)
+}
+
+// errorAnswer returns the reply by which a server would refuse the request, or nil if the server must answer first.
+func errorAnswer(k *call) *relay.Answer {
+	if failsSingleReads(k) {
+		return nil
+	}
+	if len(k.Parts) == 0 || k.Opaque || !isErrorOfPart(k.rule.Code) {
+		return &relay.Answer{Code: k.rule.Code}
+	}
+	var refusal wire.MultiResponse
+	failed := false
+	for i := range k.Parts {
+		result := wire.MultiResult{Op: wire.OpError}
+		if failed {
+			result.Err = wire.CodeRuntimeInconsistency
+		} else if failed = k.rule.MatchesPart(k.Request, i); failed {
+			result.Err = k.rule.Code
+		}
+		refusal.Results = append(refusal.Results, result)
+	}
+	return &relay.Answer{Body: &refusal}
+}
+
+// failReads replaces the matching results of a multiRead, whose reads succeed or fail each by itself.
+func failReads(frame *relay.Reply, k *call) {
+	var reply wire.MultiResponse
+	d := wire.NewDecoder(frame.Body)
+	if reply.Decode(&d); d.Err() != nil || len(reply.Results) != len(k.Parts) {
+		return
+	}
+	for i := range reply.Results {
+		if k.rule.MatchesPart(k.Request, i) {
+			reply.Results[i] = wire.MultiResult{Op: wire.OpError, Err: k.rule.Code}
+		}
+	}
+	frame.SetBody(reply.Append(nil))
+}

@@ -1,0 +1,179 @@
+package fault
+
+import (
+	"errors"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/zooctl/zooctl/cmd/internal/proxy/traffic"
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+func mustParse(t *testing.T, text string) *Rule {
+	t.Helper()
+	r, err := Parse(text)
+	if err != nil {
+		t.Fatalf("%q: %v", text, err)
+	}
+	return r
+}
+
+func request(op wire.Op, path string, parts ...traffic.Step) *traffic.Request {
+	return &traffic.Request{Step: traffic.Step{Op: op, Path: path}, Parts: parts}
+}
+
+var malformed = map[string]string{
+	"":                            "is no action",
+	"drop create":                 `"drop" is no action`,
+	"delay":                       "needs a time",
+	"delay create /a":             "needs a time",
+	"silence 0":                   "needs a time",
+	"silence -1s":                 "needs a time",
+	"error":                       "is no error code",
+	"error ok":                    "NoAuth",
+	"error 0":                     "is no error code",
+	"error NoNode ping":           "does not go with ping",
+	"expire connect":              "does not go with connect",
+	"expire crate":                `"crate" is no operation`,
+	"expire create,":              `"" is no operation`,
+	"expire locks/*":              "begins with /",
+	"expire /locks/":              "PATH/**",
+	"expire /a[":                  "is not a pattern",
+	"lose-reply closeSession /a":  "has no path",
+	"expire /a create":            `"create" is out of place`,
+	"expire create delete":        `"delete" is out of place`,
+	"expire once every 2":         `"every" is out of place`,
+	"expire every":                "whole number",
+	"expire every 0":              "whole number",
+	"expire every 1s":             "whole number",
+	"expire 0%":                   "is no rate",
+	"expire 101%":                 "is no rate",
+	"expire NaN%":                 "is no rate",
+	"lose-reply create /a 3times": "out of place",
+}
+
+func TestMalformedRuleIsRefusedWithAnExample(t *testing.T) {
+	for text, want := range malformed {
+		_, err := Parse(text)
+		bad, ok := errors.AsType[*SyntaxError](err)
+		if !ok || !strings.Contains(bad.Reason, want) {
+			t.Errorf("%q: got %v, want %q", text, err, want)
+			continue
+		}
+		if action := mustParse(t, bad.Example).Action; !strings.HasPrefix(text, string(action)) && !strings.Contains(want, "no action") {
+			t.Errorf("%q: the example is %q", text, bad.Example)
+		}
+	}
+}
+
+func TestErrorCodesHaveTheSpellingsOfAllClients(t *testing.T) {
+	for _, word := range []string{"NoNode", "nonode", "NO_NODE", "no-node", "-101"} {
+		if code := mustParse(t, "error "+word).Code; code != wire.CodeNoNode {
+			t.Errorf("%s is %v", word, code)
+		}
+	}
+}
+
+func TestMatch(t *testing.T) {
+	multi := request(wire.OpMulti, "", traffic.Step{Op: wire.OpCheck, Path: "/a"}, traffic.Step{Op: wire.OpCreate2, Path: "/b/c"})
+	for _, k := range []struct {
+		rule    string
+		request *traffic.Request
+		want    bool
+	}{
+		{"expire", request(wire.OpCloseSession, ""), true},
+		{"expire", request(500, ""), true},
+		{"expire", request(wire.OpPing, ""), false},
+		{"expire", request(wire.OpCreateSession, ""), false},
+		{"expire ping", request(wire.OpPing, ""), true},
+		{"expire create", request(wire.OpCreateTTL, "/a"), true},
+		{"expire create2", request(wire.OpCreate, "/a"), false},
+		{"expire get,LS", request(wire.OpGetChildren2, "/a"), true},
+		{"expire get_data", request(wire.OpGetData, "/a"), true},
+		{"expire read", request(wire.OpSetData, "/a"), false},
+		{"expire write", request(wire.OpSync, "/a"), false},
+		{"expire write /a", request(wire.OpDelete, "/a"), true},
+		{"expire /a", request(wire.OpDelete, "/a/b"), false},
+		{"expire /a/**", request(wire.OpDelete, "/a"), false},
+		{"expire /**", request(wire.OpCloseSession, ""), false},
+		{"expire create /b/*", multi, true},
+		{"expire create /a", multi, false},
+		{"expire write /a", multi, false},
+		{"expire multi /a", multi, true},
+		{"expire multi /z", multi, false},
+		{"expire multi", request(wire.OpMulti, ""), true},
+	} {
+		if got := mustParse(t, k.rule).Match(k.request) != nil; got != k.want {
+			t.Errorf("%q on %+v: %v", k.rule, k.request, got)
+		}
+	}
+}
+
+// fired returns the numbers of the requests, among n, that the last of the rules disturbs.
+func fired(t *testing.T, n int, seed uint64, texts ...string) (numbers []int) {
+	var rules []*Rule
+	for _, text := range texts {
+		rules = append(rules, mustParse(t, text))
+	}
+	in := NewInjector(rules, seed)
+	for i := range n {
+		in.Choose(request(wire.OpPing, ""))
+		if in.Choose(request(wire.OpGetData, "/a")) == rules[len(rules)-1] {
+			numbers = append(numbers, i+1)
+		}
+	}
+	report := in.Report()
+	if last := report.Tallies[len(rules)-1]; last.Fired != int64(len(numbers)) || int64(len(report.Recent)) != min(report.Total, keptFaults) {
+		t.Errorf("%q: the report is %+v", texts, report)
+	}
+	return numbers
+}
+
+func TestFrequencies(t *testing.T) {
+	for rules, want := range map[string][]int{
+		"expire":                       {1, 2, 3, 4, 5, 6},
+		"expire 100%":                  {1, 2, 3, 4, 5, 6},
+		"expire once":                  {1},
+		"expire every 3":               {3, 6},
+		"expire once; lose-reply once": {2},
+	} {
+		if got := fired(t, 6, 1, strings.Split(rules, ";")...); !slices.Equal(got, want) {
+			t.Errorf("%q disturbs %v, want %v", rules, got, want)
+		}
+	}
+}
+
+func TestSeedRepeatsTheChoices(t *testing.T) {
+	first := fired(t, 10_000, 7, "expire 2.5%")
+	if len(first) < 200 || len(first) > 300 {
+		t.Errorf("2.5%% of 10,000 are %d", len(first))
+	}
+	if !slices.Equal(first, fired(t, 10_000, 7, "expire 2.5%")) || slices.Equal(first, fired(t, 10_000, 8, "expire 2.5%")) {
+		t.Error("the choices do not follow the seed")
+	}
+}
+
+func FuzzParse(f *testing.F) {
+	for text := range malformed {
+		f.Add(text, "/a")
+	}
+	for _, text := range examples {
+		f.Add(text, "/locks/x")
+	}
+	f.Fuzz(func(t *testing.T, text, path string) {
+		r, err := Parse(text)
+		if bad, ok := errors.AsType[*SyntaxError](err); ok {
+			mustParse(t, bad.Example)
+			return
+		}
+		if err != nil || !reflect.DeepEqual(r, mustParse(t, r.Text)) {
+			t.Fatalf("%q is not the rule that its text stands for: %v", text, err)
+		}
+		if _, known := examples[r.Action]; !known || (r.Time > 0) != (r.Action == Delay || r.Action == Silence) || (r.Code < 0) != (r.Action == Error) {
+			t.Fatalf("%q gives %+v", text, r)
+		}
+		NewInjector([]*Rule{r}, 0).Choose(request(wire.OpCreate, path))
+	})
+}

@@ -1,0 +1,67 @@
+package fault
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/zooctl/zooctl/cmd/internal/proxy/traffic"
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// variants are the operations that client libraries choose for the same call.
+var variants = map[wire.Op][]wire.Op{
+	wire.OpCreate:      {wire.OpCreate2, wire.OpCreateContainer, wire.OpCreateTTL},
+	wire.OpGetChildren: {wire.OpGetChildren2},
+	wire.OpSetWatches:  {wire.OpSetWatches2},
+}
+
+// commandNames are the commands of zooctl and zkCli.sh for operations.
+var commandNames = map[string]wire.Op{
+	"get": wire.OpGetData, "set": wire.OpSetData, "ls": wire.OpGetChildren, "rm": wire.OpDelete, "stat": wire.OpExists,
+}
+
+// operations returns the operations that pass a test, among those that a rule can name.
+func operations(test func(wire.Op) bool) (ops []wire.Op) {
+	for op := wire.OpCloseSession; op <= wire.OpWhoAmI; op++ {
+		if (op.Requested() || op == wire.OpCheck || op == wire.OpCreateSession) && test(op) {
+			ops = append(ops, op)
+		}
+	}
+	return ops
+}
+
+// operationsNamed returns what a word of a rule stands for, or nil.
+func operationsNamed(name string) []wire.Op {
+	switch name = strings.ToLower(name); name {
+	case "read":
+		return operations(traffic.IsRead)
+	case "write":
+		return operations(func(op wire.Op) bool { return traffic.IsWrite(op) && op != wire.OpReconfig })
+	}
+	if op, ok := commandNames[name]; ok {
+		name = op.String()
+	}
+	ops := operations(func(op wire.Op) bool { return strings.EqualFold(traffic.OpName(op), name) })
+	if ops == nil {
+		return nil
+	}
+	return append(ops, variants[ops[0]]...)
+}
+
+func operationNames() []string {
+	var names []string
+	for _, op := range operations(func(wire.Op) bool { return true }) {
+		names = append(names, traffic.OpName(op))
+	}
+	slices.Sort(names)
+	return append([]string{"read", "write"}, names...)
+}
+
+func hasNoPath(op wire.Op) bool {
+	switch op {
+	case wire.OpCreateSession, wire.OpCloseSession, wire.OpPing, wire.OpAuth, wire.OpSASL, wire.OpWhoAmI,
+		wire.OpSetWatches, wire.OpSetWatches2, wire.OpReconfig:
+		return true
+	}
+	return false
+}

@@ -1,0 +1,167 @@
+package fault
+
+import (
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/zooctl/zooctl/cmd/config"
+	"github.com/zooctl/zooctl/cmd/internal/proxy/traffic"
+	"github.com/zooctl/zooctl/internal/pattern"
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// Grammar is the form of a rule.
+const Grammar = "ACTION [OPERATION[,…]] [PATTERN] [once | every N | P%]"
+
+// SyntaxError is a malformed rule.
+type SyntaxError struct {
+	Reason  string
+	Example string // a correct rule, with the same action if that is known
+}
+
+func (e *SyntaxError) Error() string { return e.Reason }
+
+var examples = map[Action]string{
+	LoseRequest: "lose-request setData /app/* every 10",
+	LoseReply:   "lose-reply create /locks/** once",
+	Delay:       "delay 200ms getData,exists /config/** 5%",
+	Error:       "error NoAuth write /app/** once",
+	Silence:     "silence 30s setData /app/state once",
+	Expire:      "expire getChildren /locks/* once",
+}
+
+// Parse reads a rule. Its error is a [*SyntaxError].
+func Parse(text string) (*Rule, error) {
+	p := parser{words: strings.Fields(text)}
+	p.rule.Text = strings.Join(p.words, " ")
+	for _, step := range []func() error{p.action, p.operations, p.pattern, p.frequency, p.end} {
+		if err := step(); err != nil {
+			example, ok := examples[p.rule.Action]
+			if !ok {
+				example = examples[LoseReply]
+			}
+			return nil, &SyntaxError{err.Error(), example}
+		}
+	}
+	return &p.rule, nil
+}
+
+type parser struct {
+	words []string // not yet read
+	rule  Rule
+}
+
+// peek returns "" at the end, as next does.
+func (p *parser) peek() string {
+	if len(p.words) == 0 {
+		return ""
+	}
+	return p.words[0]
+}
+
+func (p *parser) next() string {
+	word := p.peek()
+	p.words = p.words[min(1, len(p.words)):]
+	return word
+}
+
+func (p *parser) action() (err error) {
+	r := &p.rule
+	switch r.Action = Action(p.next()); r.Action {
+	case LoseRequest, LoseReply, Expire:
+	case Delay, Silence:
+		if r.Time, err = config.ParseDuration(p.next()); err != nil || r.Time == 0 {
+			return fmt.Errorf("%s needs a time above 0 as its next word", r.Action)
+		}
+	case Error:
+		r.Code, err = parseCode(p.next())
+	default:
+		return fmt.Errorf("%q is no action: want lose-request, lose-reply, delay TIME, error CODE, silence TIME or expire", r.Action)
+	}
+	return err
+}
+
+// withoutSeparators lets no-node and NO_NODE stand for NoNode.
+func withoutSeparators(name string) string {
+	return strings.NewReplacer("-", "", "_", "").Replace(name)
+}
+
+func parseCode(word string) (wire.Code, error) {
+	if n, err := strconv.ParseInt(word, 10, 32); err == nil && n < 0 {
+		return wire.Code(n), nil
+	}
+	if code, ok := traffic.CodeNamed(withoutSeparators(word)); ok {
+		return code, nil
+	}
+	return 0, fmt.Errorf("%q is no error code: want a negative number, or one of %s", word, strings.Join(traffic.CodeNames(), ", "))
+}
+
+func isFrequency(word string) bool {
+	return word == "once" || word == "every" || strings.HasSuffix(word, "%")
+}
+
+func (p *parser) operations() error {
+	if word := p.peek(); word == "" || word[0] == '/' || isFrequency(word) {
+		return nil
+	}
+	for name := range strings.SplitSeq(p.next(), ",") {
+		ops := operationsNamed(withoutSeparators(name))
+		if ops == nil {
+			return fmt.Errorf("%q is no operation, and no pattern, which begins with /: want one of %s", name, strings.Join(operationNames(), ", "))
+		}
+		p.rule.ops = append(p.rule.ops, ops...)
+	}
+	switch r := &p.rule; {
+	case (r.Action == Error || r.Action == Expire) && slices.Contains(r.ops, wire.OpCreateSession):
+		return fmt.Errorf("%s does not go with connect, which comes before the session", r.Action)
+	case r.Action == Error && slices.Contains(r.ops, wire.OpPing):
+		return errors.New("error does not go with ping: clients read no error there")
+	}
+	return nil
+}
+
+func (p *parser) pattern() (err error) {
+	if !strings.HasPrefix(p.peek(), "/") {
+		return nil
+	}
+	text := p.next()
+	if text != "/" && slices.Contains(strings.Split(text[1:], "/"), "") {
+		return fmt.Errorf("%q has an empty name; all below a znode is PATH/**", text)
+	}
+	if i := slices.IndexFunc(p.rule.ops, hasNoPath); i >= 0 {
+		return fmt.Errorf("%s has no path that a pattern could match", traffic.OpName(p.rule.ops[i]))
+	}
+	p.rule.pattern, err = pattern.ParsePath(text)
+	return err
+}
+
+func (p *parser) frequency() (err error) {
+	if !isFrequency(p.peek()) {
+		return nil
+	}
+	switch word := p.next(); word {
+	case "once":
+		p.rule.once = true
+	case "every":
+		if p.rule.every, err = strconv.ParseInt(p.next(), 10, 64); err != nil || p.rule.every < 1 {
+			return errors.New("every needs a whole number, 1 or more, as its next word")
+		}
+	default:
+		percent, err := strconv.ParseFloat(strings.TrimSuffix(word, "%"), 64)
+		if p.rule.chance = percent / 100; err != nil || math.IsNaN(percent) || p.rule.chance <= 0 || percent > 100 {
+			return fmt.Errorf("%q is no rate: want a number above 0, up to 100, before the %%", word)
+		}
+	}
+	return nil
+}
+
+func (p *parser) end() error {
+	if word := p.peek(); word != "" {
+		return fmt.Errorf("%q is out of place: want %s", word, Grammar)
+	}
+	return nil
+}

@@ -1,0 +1,44 @@
+package proxy
+
+import "sync"
+
+// maxNotices bounds what a client that fails in ever new ways can make the proxy say.
+const maxNotices = 20
+
+// Notices passes each different message on once, from a goroutine of its own: stderr may block, and no client
+// must wait for it.
+type Notices struct {
+	queue chan string
+	done  chan struct{}
+
+	mu   sync.Mutex
+	seen map[string]bool
+}
+
+// StartNotices calls show for the messages, until Close.
+func StartNotices(show func(string)) *Notices {
+	n := &Notices{queue: make(chan string, maxNotices), done: make(chan struct{}), seen: make(map[string]bool)}
+	go func() { // ends with the queue
+		defer close(n.done)
+		for text := range n.queue {
+			show(text)
+		}
+	}()
+	return n
+}
+
+// Add never blocks.
+func (n *Notices) Add(text string) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if !n.seen[text] && len(n.seen) < maxNotices {
+		n.seen[text] = true
+		n.queue <- text
+	}
+}
+
+// Close ends the notices. Done tells when the rest has been shown.
+func (n *Notices) Close() { close(n.queue) }
+
+// Done is closed when all is shown after Close.
+func (n *Notices) Done() <-chan struct{} { return n.done }

@@ -1,0 +1,93 @@
+// Package proxy is the logic of 'zooctl proxy': a listener for each server, whose connections it reports and
+// disturbs. Package relay moves the frames.
+package proxy
+
+import (
+	"context"
+	"net"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/zooctl/zooctl/cmd/internal/proxy/fault"
+	"github.com/zooctl/zooctl/cmd/internal/proxy/traffic"
+	"github.com/zooctl/zooctl/internal/relay"
+	"github.com/zooctl/zooctl/ops"
+)
+
+// requestOverhead is room for what a request has besides a value of the largest size.
+const requestOverhead = 1 << 20
+
+// replyPatience bounds the wait for the outstanding replies of a server that hangs.
+const replyPatience = 20 * time.Second
+
+// Config describes a proxy.
+type Config struct {
+	Servers        []string
+	TLS            *ops.TLS // towards the servers; nil is none
+	ConnectTimeout time.Duration
+	MaxBuffer      int // the servers' jute.maxbuffer, if it is known
+	ReadOnly       bool
+	KeepValues     bool
+	Faults         *fault.Injector
+
+	// Observe gets each event, and Problem what the user must know even without a trace. They are called from the
+	// goroutines of the connections, and must not block.
+	Observe func(traffic.Event)
+	Problem func(string)
+}
+
+// Proxy stands in front of an ensemble.
+type Proxy struct {
+	cfg         Config
+	relays      []*relay.Relay
+	connections atomic.Int64
+
+	mu       sync.Mutex
+	silenced map[int64]time.Time // until when, by session
+}
+
+// Start serves each server on the listener with the same index.
+func Start(listeners []net.Listener, cfg Config) *Proxy {
+	p := &Proxy{cfg: cfg, silenced: make(map[int64]time.Time)}
+	for i, server := range cfg.Servers {
+		p.relays = append(p.relays, relay.Start(listeners[i], relay.Config[*call]{
+			MaxRequest: cfg.MaxBuffer + requestOverhead,
+			Linger:     replyPatience, // the trace gets the result of a last request that its client has not waited for
+			Dial:       func(ctx context.Context) (net.Conn, error) { return cfg.dial(ctx, server) },
+			Accept: func(link *relay.Link) relay.Handler[*call] {
+				return &connection{proxy: p, link: link, server: server, number: p.connections.Add(1)}
+			},
+		}))
+	}
+	return p
+}
+
+// Close ends the proxy. Connections have the grace to end by themselves. No event comes after it has returned.
+func (p *Proxy) Close(grace time.Duration) {
+	var closing sync.WaitGroup
+	for _, r := range p.relays {
+		closing.Go(func() { r.Close(grace) })
+	}
+	closing.Wait()
+}
+
+// silence makes the silence of a session hold for its later connections, to any server.
+func (p *Proxy) silence(session int64, until time.Time) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for other, end := range p.silenced {
+		if time.Now().After(end) {
+			delete(p.silenced, other)
+		}
+	}
+	if session != 0 {
+		p.silenced[session] = until
+	}
+}
+
+func (p *Proxy) silencedUntil(session int64) time.Time {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.silenced[session]
+}

@@ -1,0 +1,20 @@
+package proxy
+
+import (
+	"slices"
+
+	"github.com/zooctl/zooctl/cmd/internal/proxy/traffic"
+)
+
+// mayWrite reports whether a request may change znodes. What zooctl does not know may.
+func mayWrite(r *traffic.Request) bool {
+	return r.Opaque || traffic.IsWrite(r.Op) || slices.ContainsFunc(r.Parts, func(part traffic.Step) bool { return traffic.IsWrite(part.Op) })
+}
+
+// isReadingWord reports whether a four-letter word is known to change nothing. Others reset statistics or, on
+// ClickHouse Keeper, move the leadership.
+func isReadingWord(word string) bool {
+	return slices.Contains([]string{
+		"conf", "cons", "dirs", "dump", "envi", "gtmk", "hash", "isro", "lgif", "mntr", "ruok", "srvr", "stat", "wchc", "wchp", "wchs",
+	}, word)
+}

@@ -1,0 +1,67 @@
+package proxy
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/ops"
+)
+
+const (
+	defaultConnectTimeout = 10 * time.Second
+	retryPause            = 100 * time.Millisecond
+)
+
+func (cfg *Config) dial(ctx context.Context, server string) (net.Conn, error) {
+	ctx, cancel := context.WithTimeout(ctx, cmp.Or(cfg.ConnectTimeout, defaultConnectTimeout))
+	defer cancel()
+	conn, err := ops.OpenSocket(ctx, server, cfg.TLS)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", server, err)
+	}
+	return conn, nil
+}
+
+// AwaitServer fails unless a server accepts a connection, now or within the time to wait. It opens no session.
+func (cfg *Config) AwaitServer(ctx context.Context, wait time.Duration) error {
+	for deadline := time.Now().Add(wait); ; {
+		err := cfg.reachAny(ctx)
+		if err == nil || errors.Is(err, ops.ErrCertificate) || time.Now().After(deadline) {
+			return err
+		}
+		select {
+		case <-time.After(retryPause):
+		case <-ctx.Done():
+			return context.Cause(ctx)
+		}
+	}
+}
+
+func (cfg *Config) reachAny(parent context.Context) error {
+	ctx, reached := context.WithCancel(parent)
+	defer reached()
+	errs := make([]error, len(cfg.Servers))
+	var dialing sync.WaitGroup
+	for i, server := range cfg.Servers {
+		dialing.Go(func() {
+			var conn net.Conn
+			if conn, errs[i] = cfg.dial(ctx, server); errs[i] == nil {
+				reached()
+				_ = conn.Close()
+			}
+		})
+	}
+	dialing.Wait()
+	if ctx.Err() != nil {
+		return context.Cause(parent)
+	}
+	all := errors.Join(errs...)
+	return errtext.New(errors.Join(all, ops.ErrNoServer), "no server can be reached: %s", strings.ReplaceAll(all.Error(), "\n", "; "))
+}

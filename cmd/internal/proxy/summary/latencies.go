@@ -1,0 +1,55 @@
+package summary
+
+import (
+	"math"
+	"time"
+)
+
+// bucketsPerDoubling gives quantiles an error of 9 % at most.
+const bucketsPerDoubling = 8
+
+// latencies is a histogram that has only the buckets between its extremes: a summary may have 100,000 of them.
+type latencies struct {
+	first   int // the number of counts[0]
+	counts  []int64
+	total   int64
+	longest time.Duration
+}
+
+func (l *latencies) add(d time.Duration) {
+	l.addToBucket(int(math.Ceil(bucketsPerDoubling*math.Log2(float64(max(d, time.Microsecond))))), 1)
+	l.longest = max(l.longest, d)
+}
+
+func (l *latencies) addToBucket(bucket int, n int64) {
+	switch {
+	case l.counts == nil:
+		l.first = bucket
+	case bucket < l.first:
+		l.counts = append(make([]int64, l.first-bucket), l.counts...)
+		l.first = bucket
+	}
+	if missing := bucket - l.first + 1 - len(l.counts); missing > 0 {
+		l.counts = append(l.counts, make([]int64, missing)...)
+	}
+	l.counts[bucket-l.first] += n
+	l.total += n
+}
+
+func (l *latencies) merge(from *latencies) {
+	for i, n := range from.counts {
+		l.addToBucket(from.first+i, n)
+	}
+	l.longest = max(l.longest, from.longest)
+}
+
+// quantile returns a time that the share q of the latencies does not exceed.
+func (l *latencies) quantile(q float64) time.Duration {
+	left := int64(math.Ceil(q * float64(l.total)))
+	for i, n := range l.counts {
+		if left -= n; left <= 0 {
+			return min(time.Duration(math.Exp2(float64(l.first+i)/bucketsPerDoubling)), l.longest)
+		}
+	}
+	return 0
+}

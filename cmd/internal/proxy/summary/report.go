@@ -1,0 +1,101 @@
+package summary
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+)
+
+// Report is a summary as JSON shows it.
+type Report struct {
+	Type     string  `json:"type"` // "summary", among the other lines of the proxy
+	Seconds  float64 `json:"seconds"`
+	Sessions int64   `json:"sessions"` // that were opened
+	Events   int64   `json:"events"`
+	Total    Figures `json:"total"` // of the requests; a multi is one
+
+	Rows    []Row     `json:"rows"` // the most frequent first, as in the other lists
+	Polling []Polling `json:"polling"`
+	Herds   []Herd    `json:"herds"`
+}
+
+// Subject is an operation or a type of event, at a pattern.
+type Subject struct {
+	Op      string `json:"op"`
+	Pattern string `json:"pattern,omitempty"`
+}
+
+// Row is the figures of one subject. The bytes of a part of a multi are those of its value.
+type Row struct {
+	Subject
+	Figures
+}
+
+// Figures are counts, and the latencies of the requests that were answered.
+type Figures struct {
+	Count    int64            `json:"count"`
+	Errors   map[string]int64 `json:"errors,omitempty"`
+	Sent     int64            `json:"sent_bytes"`
+	Received int64            `json:"received_bytes"`
+	P50      Milliseconds     `json:"p50_ms,omitempty"`
+	P99      Milliseconds     `json:"p99_ms,omitempty"`
+	Max      Milliseconds     `json:"max_ms,omitempty"`
+}
+
+// Milliseconds is a time, to a microsecond.
+type Milliseconds float64
+
+func milliseconds(d time.Duration) Milliseconds { return Milliseconds(d.Microseconds()) / 1000 }
+
+// Polling is reads that have got the same answer as the read before them in their session.
+type Polling struct {
+	Subject
+
+	Repeats  int64        `json:"repeats"`
+	Interval Milliseconds `json:"interval_ms"` // the mean
+}
+
+// Herd is changes that have each woken many sessions.
+type Herd struct {
+	Subject
+
+	Changes int64 `json:"changes"`
+	Largest int64 `json:"most_sessions"`
+}
+
+func (c *counters) figures() Figures {
+	l := &c.latencies
+	return Figures{c.count, maps.Clone(c.errors), c.sent, c.received, milliseconds(l.quantile(0.5)), milliseconds(l.quantile(0.99)), milliseconds(l.longest)}
+}
+
+// Report returns what has been counted.
+func (s *Summary) Report() Report {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	r := Report{
+		Type: "summary", Seconds: float64(time.Since(s.began).Milliseconds()) / 1000, Sessions: s.sessions, Events: s.events,
+		Total: s.total.figures(), Rows: []Row{}, Polling: []Polling{}, Herds: []Herd{},
+	}
+	for pattern, rows := range s.patterns.All() {
+		r.add(pattern, *rows)
+	}
+	r.add("", s.pathless)
+	slices.SortStableFunc(r.Rows, func(a, b Row) int { return cmp.Compare(b.Count, a.Count) })
+	slices.SortStableFunc(r.Polling, func(a, b Polling) int { return cmp.Compare(b.Repeats, a.Repeats) })
+	slices.SortStableFunc(r.Herds, func(a, b Herd) int { return cmp.Compare(b.Largest, a.Largest) })
+	return r
+}
+
+func (r *Report) add(pattern string, all rows) {
+	for _, row := range all {
+		subject := Subject{row.name(), pattern}
+		r.Rows = append(r.Rows, Row{subject, row.figures()})
+		if p := row.polls; p.count > 0 {
+			r.Polling = append(r.Polling, Polling{subject, p.count, milliseconds(p.pauses / time.Duration(p.count))})
+		}
+		if h := row.herds; h.changes > 0 {
+			r.Herds = append(r.Herds, Herd{subject, h.changes, h.largest})
+		}
+	}
+}

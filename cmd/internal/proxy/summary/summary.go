@@ -1,0 +1,179 @@
+// Package summary adds up the traffic of the proxy by operation and path pattern, in bounded memory, and finds
+// polling and herds.
+package summary
+
+import (
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/zooctl/zooctl/cmd/internal/pathfold"
+	"github.com/zooctl/zooctl/cmd/internal/proxy/traffic"
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// maxRows bounds the rows of one pattern: a client can send any number as an operation.
+const maxRows = 64
+
+// Summary counts events.
+type Summary struct {
+	began time.Time
+
+	mu               sync.Mutex
+	patterns         *pathfold.Folder[rows]
+	pathless         rows
+	total            counters // of the requests
+	sessions, events int64
+	reads            reads
+	waves            waves
+}
+
+// operation is what a row counts: a request, a part of one, an event, or four-letter words.
+// The zero value is all beyond maxRows.
+type operation struct {
+	kind     kind
+	op, part wire.Op
+	event    wire.EventType
+}
+
+type kind int
+
+const (
+	kindOther kind = iota
+	kindRequest
+	kindPart
+	kindEvent
+	kindWord
+)
+
+func (o operation) name() string {
+	switch o.kind {
+	case kindRequest:
+		return traffic.OpName(o.op)
+	case kindPart:
+		return traffic.PartName(o.op, o.part)
+	case kindEvent:
+		return traffic.EventName(o.event)
+	case kindWord:
+		return "word"
+	}
+	return "other"
+}
+
+// rows has the counters of one pattern.
+type rows []*row
+
+type row struct {
+	operation
+	counters
+}
+
+func (all *rows) of(o operation) *counters {
+	for _, r := range *all {
+		if r.operation == o {
+			return &r.counters
+		}
+	}
+	if len(*all) >= maxRows && o != (operation{}) {
+		return all.of(operation{})
+	}
+	r := &row{operation: o}
+	*all = append(*all, r)
+	return &r.counters
+}
+
+func mergeRows(into, from *rows) {
+	for _, r := range *from {
+		into.of(r.operation).merge(&r.counters)
+	}
+}
+
+type counters struct {
+	count, sent, received int64
+	errors                map[string]int64 // by result
+	latencies             latencies
+	polls                 polls
+	herds                 herds
+}
+
+func (c *counters) addErrors(result string, n int64) {
+	if c.errors == nil {
+		c.errors = make(map[string]int64)
+	}
+	c.errors[result] += n
+}
+
+func (c *counters) merge(from *counters) {
+	c.count, c.sent, c.received = c.count+from.count, c.sent+from.sent, c.received+from.received
+	for result, n := range from.errors {
+		c.addErrors(result, n)
+	}
+	c.latencies.merge(&from.latencies)
+	c.polls.merge(from.polls)
+	c.herds.merge(from.herds)
+}
+
+func (c *counters) addStep(r *traffic.Request, s *traffic.Step, sent, received int) {
+	c.count, c.sent, c.received = c.count+1, c.sent+int64(sent), c.received+int64(received)
+	if r.Lost || r.Code != wire.CodeOK || s.Code != wire.CodeOK {
+		c.addErrors(r.Result(s), 1)
+	}
+	if !r.Lost {
+		c.latencies.add(r.Latency)
+	}
+}
+
+// New returns an empty summary.
+func New() *Summary { return &Summary{began: time.Now(), patterns: pathfold.New(mergeRows)} }
+
+// Add counts an event. It is safe for concurrent use.
+func (s *Summary) Add(event traffic.Event) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	switch e := event.(type) {
+	case *traffic.Request:
+		s.addRequest(e)
+	case *traffic.Notification:
+		s.events++
+		c := s.at(e.Path, operation{kind: kindEvent, event: e.Type})
+		c.count, c.received = c.count+1, c.received+int64(e.Received)
+		c.herds.merge(s.waves.add(e))
+	case *traffic.Word: // servers count them among their requests
+		s.total.count++
+		s.pathless.of(operation{kind: kindWord}).count++
+	case *traffic.SessionChange:
+		if e.State == traffic.Opened {
+			s.sessions++
+		}
+	}
+}
+
+func (s *Summary) addRequest(r *traffic.Request) {
+	s.total.addStep(r, &r.Step, r.Sent, r.Received)
+	s.addStep(r, &r.Step, operation{kind: kindRequest, op: r.Op}, r.Sent, r.Received)
+	for i := range r.Parts {
+		part, sent, received := &r.Parts[i], 0, 0
+		if part.ValueSize != nil && traffic.IsRead(part.Op) {
+			received = *part.ValueSize
+		} else if part.ValueSize != nil {
+			sent = *part.ValueSize
+		}
+		s.addStep(r, part, operation{kind: kindPart, op: r.Op, part: part.Op}, sent, received)
+	}
+}
+
+func (s *Summary) addStep(r *traffic.Request, step *traffic.Step, o operation, sent, received int) {
+	c := s.at(step.Path, o)
+	c.addStep(r, step, sent, received)
+	if traffic.IsRead(step.Op) && !r.Lost {
+		c.polls.merge(s.reads.add(r.Session, step, r.Time.Sub(s.began)))
+	}
+}
+
+// at returns counters that are valid until the next call.
+func (s *Summary) at(path string, o operation) *counters {
+	if !strings.HasPrefix(path, "/") {
+		return s.pathless.of(o)
+	}
+	return s.patterns.At(path).of(o)
+}

@@ -1,0 +1,133 @@
+package summary
+
+import (
+	"fmt"
+	"reflect"
+	"runtime"
+	"testing"
+	"time"
+
+	"github.com/zooctl/zooctl/cmd/internal/proxy/traffic"
+	"github.com/zooctl/zooctl/internal/testkind"
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+var start = time.Now()
+
+func at(session, ms int) traffic.Origin {
+	return traffic.Origin{Session: int64(session), Time: start.Add(time.Duration(ms) * time.Millisecond)}
+}
+
+func read(origin traffic.Origin, path string, digest int) *traffic.Request {
+	return &traffic.Request{Origin: origin, Step: traffic.Step{Op: wire.OpGetData, Path: path, Digest: uint64(digest)}, Sent: 10, Received: 30}
+}
+
+func TestFiguresSurviveFolding(t *testing.T) {
+	s := New()
+	for i := range 100 {
+		r := read(at(1, i), fmt.Sprintf("/tables/t%d/log/log-%010d", i%10, i), 0)
+		r.Latency = time.Duration(100-i) * time.Millisecond
+		if i%25 == 0 {
+			r.Code = wire.CodeNoNode
+		}
+		s.Add(r)
+	}
+	s.Add(&traffic.Request{Step: traffic.Step{Op: wire.OpMulti}, Lost: true, Sent: 50, Parts: []traffic.Step{{Op: wire.OpCreate, Path: "/x", ValueSize: new(7)}}})
+	s.Add(&traffic.Word{Word: "ruok"})
+	report := s.Report()
+	first := &report.Rows[0]
+	if first.P50 < 50 || first.P50 > 55 || first.P99 < 99 || first.P99 > 100 {
+		t.Errorf("the quantiles of 1 to 100 ms are %+v", first)
+	}
+	first.P50, first.P99 = 0, 0
+	lost := map[string]int64{"lost": 1}
+	want := []Row{
+		{Subject{"getData", "/tables/*/log/*"}, Figures{Count: 100, Errors: map[string]int64{"NoNode": 4}, Sent: 1000, Received: 3000, Max: 100}},
+		{Subject{"multi:create", "/x"}, Figures{Count: 1, Errors: lost, Sent: 7}},
+		{Subject{"multi", ""}, Figures{Count: 1, Errors: lost, Sent: 50}},
+		{Subject{"word", ""}, Figures{Count: 1}},
+	}
+	if !reflect.DeepEqual(report.Rows, want) || report.Total.Count != 102 || report.Total.Sent != 1050 {
+		t.Errorf("got %+v", report)
+	}
+}
+
+func TestPollingIsTheSameAnswerAgainInOneSession(t *testing.T) {
+	for name, k := range map[string]struct {
+		nth  func(i int) *traffic.Request
+		want []Polling
+	}{
+		"no change":      {func(i int) *traffic.Request { return read(at(1, 100*i), "/a", 0) }, []Polling{{Subject{"getData", "/a"}, 29, 100}}},
+		"some changes":   {func(i int) *traffic.Request { return read(at(1, 100*i), "/a", i/3) }, []Polling{{Subject{"getData", "/a"}, 20, 100}}},
+		"always changed": {func(i int) *traffic.Request { return read(at(1, i), "/a", i) }, []Polling{}},
+		"many sessions":  {func(i int) *traffic.Request { return read(at(i/MinRepeats, i), "/a", 0) }, []Polling{}},
+		"a walk":         {func(i int) *traffic.Request { return read(at(1, i), fmt.Sprint("/a/", i), 0) }, []Polling{}},
+	} {
+		s := New()
+		for i := range 30 {
+			s.Add(k.nth(i))
+		}
+		if got := s.Report().Polling; !reflect.DeepEqual(got, k.want) {
+			t.Errorf("%s: got %+v, want %+v", name, got, k.want)
+		}
+	}
+}
+
+func TestHerdIsOneChangeThatWakesManySessions(t *testing.T) {
+	herd := []Herd{{Subject{"NodeDeleted", "/lock"}, 4, 8}}
+	for name, k := range map[string]struct {
+		sessions, msApart int
+		ownPath, zxids    bool
+		want              []Herd
+	}{
+		"with zxids":           {sessions: 8, zxids: true, want: herd},
+		"without zxids":        {sessions: 8, want: herd},
+		"few sessions":         {sessions: MinHerd - 1, want: []Herd{}},
+		"one after the other":  {sessions: 8, msApart: 2000, want: []Herd{}},
+		"each its predecessor": {sessions: 8, ownPath: true, want: []Herd{}},
+	} {
+		s := New()
+		for change := range 4 { // a session leaves at each change
+			for session := change; session < k.sessions; session++ {
+				n := &traffic.Notification{Origin: at(session, (change*k.sessions+session)*k.msApart), Type: wire.EventNodeDeleted, Path: "/lock", Zxid: -1}
+				if k.zxids {
+					n.Zxid = int64(change)
+				}
+				if k.ownPath {
+					n.Path = fmt.Sprintf("/lock/n-%010d", session)
+				}
+				s.Add(n)
+			}
+		}
+		if got := s.Report().Herds; !reflect.DeepEqual(got, k.want) {
+			t.Errorf("%s: got %+v, want %+v", name, got, k.want)
+		}
+	}
+}
+
+func TestMemoryDoesNotGrowWithPathsOrOperations(t *testing.T) {
+	testkind.Slow(t)
+	heap := func() int64 {
+		var m runtime.MemStats
+		runtime.GC()
+		runtime.ReadMemStats(&m)
+		return int64(m.HeapAlloc)
+	}
+	before, s := heap(), New()
+	const n = 200_000
+	for i := range n {
+		letters := fmt.Sprintf("/%c/%c/%c/%c", 'a'+i%26, 'a'+i/26%26, 'a'+i/676%26, 'a'+i/17576)
+		s.Add(read(at(i, i), letters, i))
+		s.Add(&traffic.Request{Step: traffic.Step{Op: wire.Op(1000 + i)}})
+	}
+	if grown := heap() - before; grown > 16<<20 {
+		t.Errorf("the summary takes %d bytes", grown)
+	}
+	var counted int64
+	for _, row := range s.Report().Rows {
+		counted += row.Count
+	}
+	if counted != 2*n {
+		t.Errorf("the rows count %d of %d requests", counted, 2*n)
+	}
+}

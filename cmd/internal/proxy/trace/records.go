@@ -1,0 +1,127 @@
+package trace
+
+import (
+	"iter"
+	"time"
+
+	"github.com/zooctl/zooctl/cmd/internal/proxy/traffic"
+	"github.com/zooctl/zooctl/cmd/render"
+)
+
+// head begins each object of JSON.
+type head struct {
+	Type       string    `json:"type"`
+	Time       time.Time `json:"time"`
+	Connection int64     `json:"connection,omitempty"`
+	Session    int64     `json:"session,omitempty"`
+}
+
+type stepRecord struct {
+	Op      string `json:"op"`
+	Path    string `json:"path,omitempty"`
+	Result  string `json:"result"`
+	Watch   bool   `json:"watch,omitempty"`
+	Mode    string `json:"mode,omitempty"`
+	Version *int32 `json:"version,omitempty"`
+	Created string `json:"created,omitempty"`
+	Count   *int   `json:"count,omitempty"`
+	Size    *int   `json:"size,omitempty"`
+	render.Payload
+}
+
+type requestRecord struct {
+	head
+	stepRecord
+
+	ServerResult string       `json:"server_result,omitempty"` // of a request whose reply the proxy has lost
+	Latency      float64      `json:"latency_ms"`
+	Xid          int32        `json:"xid"`
+	Zxid         int64        `json:"zxid,omitempty"`
+	Sent         int          `json:"sent_bytes"`
+	Received     int          `json:"received_bytes"`
+	Fault        string       `json:"fault,omitempty"`
+	Refused      bool         `json:"refused,omitempty"`
+	Parts        []stepRecord `json:"parts,omitempty"`
+}
+
+type eventRecord struct {
+	head
+
+	Event string `json:"event"`
+	Path  string `json:"path"`
+	Zxid  int64  `json:"zxid,omitempty"`
+}
+
+type sessionRecord struct {
+	head
+
+	State   traffic.State `json:"state"`
+	Client  string        `json:"client"`
+	Server  string        `json:"server"`
+	Timeout int64         `json:"timeout_ms,omitempty"`
+	Reason  string        `json:"reason,omitempty"`
+}
+
+type wordRecord struct {
+	head
+
+	Word    string `json:"word"`
+	Refused bool   `json:"refused,omitempty"`
+}
+
+type gapRecord struct {
+	head
+
+	Events int64 `json:"events"`
+}
+
+func records(events iter.Seq[traffic.Event]) render.View {
+	return render.Stream[any]{Events: func(yield func(any, error) bool) {
+		for e := range events {
+			if !yield(recordOf(e), nil) {
+				return
+			}
+		}
+	}}
+}
+
+func recordOf(event traffic.Event) any {
+	o := event.Source()
+	headOf := func(kind string) head {
+		return head{kind, o.Time.UTC().Truncate(time.Microsecond), o.Connection, o.Session}
+	}
+	switch e := event.(type) {
+	case *traffic.Request:
+		r := requestRecord{
+			head: headOf("request"), stepRecord: stepRecordOf(e, &e.Step), Latency: float64(e.Latency.Microseconds()) / 1000,
+			Xid: e.Xid, Zxid: max(e.Zxid, 0), Sent: e.Sent, Received: e.Received, Fault: e.Fault, Refused: e.Refused,
+		}
+		if e.Lost && e.Answered {
+			r.ServerResult = traffic.CodeName(e.Code)
+		}
+		for i := range e.Parts {
+			r.Parts = append(r.Parts, stepRecordOf(e, &e.Parts[i]))
+		}
+		return r
+	case *traffic.Notification:
+		return eventRecord{headOf("event"), traffic.EventName(e.Type), e.Path, max(e.Zxid, 0)}
+	case *traffic.SessionChange:
+		return sessionRecord{headOf("session"), e.State, e.Client, e.Server, e.Timeout.Milliseconds(), e.Reason}
+	case *traffic.Word:
+		return wordRecord{headOf("word"), e.Word, e.Refused}
+	case *gap:
+		return gapRecord{headOf("gap"), e.events}
+	}
+	return nil
+}
+
+func stepRecordOf(r *traffic.Request, s *traffic.Step) stepRecord {
+	record := stepRecord{
+		Op: traffic.OpName(s.Op), Path: s.Path, Result: r.Result(s), Watch: s.Watch, Mode: s.Mode, Version: s.Version,
+		Created: s.Created, Count: s.Count, Size: s.ValueSize,
+	}
+	if s.Value != nil {
+		record.Payload = render.Bytes(s.Value)
+	}
+	return record
+}

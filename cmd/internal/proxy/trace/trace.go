@@ -1,0 +1,160 @@
+// Package trace prints the events of the proxy. It never makes a client wait: if its reader is too slow, it
+// leaves events out and says how many.
+package trace
+
+import (
+	"bytes"
+	"iter"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/zooctl/zooctl/cmd/internal/proxy/traffic"
+	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+const (
+	maxWaitingBytes = 32 << 20
+	eventBytes      = 512 // about, without paths and values
+	// batchBytes is below what a pipe takes in one piece, so that a command's own lines do not land within ours.
+	batchBytes = 2 << 10
+)
+
+// Trace writes events from a goroutine of its own.
+type Trace struct {
+	printer render.Printer
+	slow    func()
+
+	queue   chan queued
+	waiting atomic.Int64 // bytes in the queue
+	dropped atomic.Int64 // events since the last one that was queued
+	done    chan struct{}
+	err     error // set before done is closed
+}
+
+type queued struct {
+	event traffic.Event
+	size  int64
+}
+
+// gap stands for events that were left out.
+type gap struct {
+	traffic.Origin
+
+	events int64
+}
+
+// Start begins a trace. slow is called when the first event is left out, and must not block.
+func Start(p render.Printer, slow func()) *Trace {
+	t := &Trace{printer: p, slow: sync.OnceFunc(slow), queue: make(chan queued, maxWaitingBytes/eventBytes), done: make(chan struct{})}
+	go func() { // ends with the queue, or at a failed write
+		defer close(t.done)
+		t.err = t.print()
+	}()
+	return t
+}
+
+// Add queues an event. It is safe for concurrent use until Close.
+func (t *Trace) Add(e traffic.Event) {
+	if t.hides(e) {
+		return
+	}
+	select {
+	case <-t.done:
+		return
+	default:
+	}
+	// Once events are left out, half the room must be free again: else gaps and events would alternate.
+	room, size := int64(maxWaitingBytes), sizeOf(e)
+	if t.dropped.Load() > 0 {
+		room /= 2
+	}
+	if waiting := t.waiting.Load(); waiting > 0 && waiting+size > room {
+		t.drop(1)
+		return
+	}
+	if n := t.dropped.Swap(0); n > 0 && !t.enqueue(&gap{traffic.Origin{Time: time.Now()}, n}, eventBytes) {
+		t.drop(n)
+	}
+	if !t.enqueue(e, size) {
+		t.drop(1)
+	}
+}
+
+// hides reports whether e is an undisturbed ping, which plain text leaves out.
+func (t *Trace) hides(e traffic.Event) bool {
+	r, ok := e.(*traffic.Request)
+	return ok && r.Op == wire.OpPing && r.Fault == "" && t.printer.Format == "text"
+}
+
+func (t *Trace) enqueue(e traffic.Event, size int64) bool {
+	select {
+	case t.queue <- queued{e, size}:
+		t.waiting.Add(size)
+		return true
+	default:
+		return false
+	}
+}
+
+func (t *Trace) drop(events int64) {
+	t.dropped.Add(events)
+	t.slow()
+}
+
+func sizeOf(event traffic.Event) int64 {
+	size := eventBytes
+	switch e := event.(type) {
+	case *traffic.Request:
+		size += len(e.Path) + len(e.Created) + len(e.Value)
+		for i := range e.Parts {
+			size += eventBytes/2 + len(e.Parts[i].Path) + len(e.Parts[i].Created) + len(e.Parts[i].Value)
+		}
+	case *traffic.Notification:
+		size += len(e.Path)
+	}
+	return int64(size)
+}
+
+// Close ends the trace. Done tells when the rest has been written.
+func (t *Trace) Close() { close(t.queue) }
+
+// Done is closed when all is written after Close, or when a write has failed.
+func (t *Trace) Done() <-chan struct{} { return t.done }
+
+// Err returns the error of a failed write, once Done is closed.
+func (t *Trace) Err() error { return t.err }
+
+func (t *Trace) print() error {
+	var batch bytes.Buffer
+	var failed error
+	p, out := t.printer, t.printer.Out
+	p.Out = &batch
+	flush := func() bool {
+		_, failed = batch.WriteTo(out)
+		return failed == nil
+	}
+	events := func(yield func(traffic.Event) bool) {
+		for q := range t.queue {
+			t.waiting.Add(-q.size)
+			if !yield(q.event) || ((len(t.queue) == 0 || batch.Len() > batchBytes) && !flush()) {
+				return
+			}
+		}
+		if n := t.dropped.Load(); n == 0 || yield(&gap{traffic.Origin{Time: time.Now()}, n}) {
+			flush()
+		}
+	}
+	if err := p.Print(view(p, events)); err != nil {
+		return err
+	}
+	return failed
+}
+
+func view(p render.Printer, events iter.Seq[traffic.Event]) render.View {
+	if p.Format == "json" || p.Format == "yaml" {
+		return records(events)
+	}
+	return lines(events, p.Terminal)
+}

@@ -1,0 +1,112 @@
+// Package traffic describes what passes through the proxy, and decodes it from frames. No secret gets into these
+// types: nothing is kept of passwords, SASL tokens, ACLs, or the bodies of unknown operations.
+package traffic
+
+import (
+	"time"
+
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// Event is a [*Request], a [*Notification], a [*SessionChange] or a [*Word].
+type Event interface{ Source() *Origin }
+
+// Origin says when an event was complete, and on which connection.
+type Origin struct {
+	Time       time.Time
+	Connection int64 // counts from 1
+	Session    int64 // 0 until the server has named it
+}
+
+// Source returns o.
+func (o *Origin) Source() *Origin { return o }
+
+// Step is one operation with its result: a request, or a part of a multi.
+type Step struct {
+	Op      wire.Op
+	Path    string // as the server sees it, with the client's chroot; "" if there is none
+	Watch   bool
+	Mode    string // of a create or an addWatch; the scheme of an auth
+	Version *int32 // that a write expects; nil is any
+
+	Code    wire.Code
+	Created string // the path that a create has made
+	Count   *int   // of the children or znodes in a result, or of the watches of a setWatches
+	Digest  uint64 // of the result of a read; equal results have equal digests
+
+	ValueSize *int   // of the value that is written or read
+	Value     []byte // only if values are kept
+}
+
+// Request is a request with its reply.
+type Request struct {
+	Origin
+	Step
+
+	Xid    int32
+	Parts  []Step // of a multi or a multiRead
+	Opaque bool   // it, or its last part, is an operation that zooctl does not know
+
+	Lost           bool // the client has got no reply
+	Answered       bool // the reply has reached the proxy, so Code is known
+	Zxid           int64
+	Latency        time.Duration
+	Sent, Received int    // bytes
+	Fault          string // the rule that has disturbed it
+	Refused        bool   // the proxy is read-only
+}
+
+// RolledBack is the result of the parts of a multi that has failed at another part.
+const RolledBack = "rolled-back"
+
+// Result names the outcome of a step of r for the client: "ok", "lost", or an error such as "NoNode".
+func (r *Request) Result(s *Step) string {
+	if r.Lost {
+		return "lost"
+	}
+	if s.Code != r.Code && r.Op == wire.OpMulti { // another part has failed
+		return RolledBack
+	}
+	return CodeName(s.Code)
+}
+
+// Notification is the event of a watch.
+type Notification struct {
+	Origin
+
+	Type     wire.EventType
+	Path     string
+	Zxid     int64 // of the change; servers before 3.9 send -1
+	Received int   // bytes
+}
+
+// State is what has happened to a session.
+type State string
+
+// The states.
+const (
+	Opened       State = "opened"
+	Resumed      State = "resumed"
+	Expired      State = "expired"
+	Closed       State = "closed"
+	Silenced     State = "silenced"
+	Disconnected State = "disconnected"
+)
+
+// SessionChange is a change of a session or of its connection.
+type SessionChange struct {
+	Origin
+
+	State          State
+	Client, Server string        // addresses
+	Timeout        time.Duration // granted, when it is opened or resumed
+	Reason         string
+}
+
+// Word is a four-letter word.
+type Word struct {
+	Origin
+
+	Word    string
+	Refused bool
+}

@@ -1,0 +1,101 @@
+package traffic
+
+import (
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// OpName is the name of an operation in Apache ZooKeeper, as one word.
+func OpName(op wire.Op) string {
+	if op == wire.OpCreateSession { // it also resumes one
+		return "connect"
+	}
+	if op.Requested() || op == wire.OpCheck {
+		return op.String()
+	}
+	return "op" + strconv.Itoa(int(op))
+}
+
+// PartName names a part of a multi or a multiRead: "multi:create".
+func PartName(whole, part wire.Op) string { return OpName(whole) + ":" + OpName(part) }
+
+// IsRead reports whether op reads znodes.
+func IsRead(op wire.Op) bool {
+	switch op {
+	case wire.OpExists, wire.OpGetData, wire.OpGetACL, wire.OpGetChildren, wire.OpGetChildren2, wire.OpGetEphemerals, wire.OpGetAllChildrenNumber:
+		return true
+	}
+	return false
+}
+
+// IsWrite reports whether op, by itself, changes znodes.
+func IsWrite(op wire.Op) bool {
+	return op.IsWrite() && op != wire.OpSync && op != wire.OpCloseSession && op != wire.OpMulti
+}
+
+// codeNames are those of Java's exceptions, which the other clients have copied.
+var codeNames = map[wire.Code]string{
+	wire.CodeSystemError: "SystemError", wire.CodeRuntimeInconsistency: "RuntimeInconsistency",
+	wire.CodeDataInconsistency: "DataInconsistency", wire.CodeConnectionLoss: "ConnectionLoss",
+	wire.CodeMarshallingError: "MarshallingError", wire.CodeUnimplemented: "Unimplemented",
+	wire.CodeOperationTimeout: "OperationTimeout", wire.CodeBadArguments: "BadArguments", wire.CodeUnknownSession: "UnknownSession",
+	wire.CodeNewConfigNoQuorum: "NewConfigNoQuorum", wire.CodeReconfigInProgress: "ReconfigInProgress", wire.CodeAPIError: "APIError",
+	wire.CodeNoNode: "NoNode", wire.CodeNoAuth: "NoAuth", wire.CodeBadVersion: "BadVersion",
+	wire.CodeNoChildrenForEphemerals: "NoChildrenForEphemerals", wire.CodeNodeExists: "NodeExists", wire.CodeNotEmpty: "NotEmpty",
+	wire.CodeSessionExpired: "SessionExpired", wire.CodeInvalidCallback: "InvalidCallback", wire.CodeInvalidACL: "InvalidACL",
+	wire.CodeAuthFailed: "AuthFailed", wire.CodeSessionMoved: "SessionMoved", wire.CodeNotReadOnly: "NotReadOnly",
+	wire.CodeEphemeralOnLocalSession: "EphemeralOnLocalSession", wire.CodeNoWatcher: "NoWatcher", wire.CodeRequestTimeout: "RequestTimeout",
+	wire.CodeReconfigDisabled: "ReconfigDisabled", wire.CodeSessionClosedRequireSASL: "SessionClosedRequireAuth",
+	wire.CodeQuotaExceeded: "QuotaExceeded", wire.CodeThrottled: "Throttled",
+}
+
+// CodeName is "ok", the name of an error, or else its number.
+func CodeName(code wire.Code) string {
+	if code == wire.CodeOK {
+		return "ok"
+	}
+	if name, ok := codeNames[code]; ok {
+		return name
+	}
+	return strconv.Itoa(int(code))
+}
+
+// CodeNames lists the names of the errors.
+func CodeNames() []string { return slices.Sorted(maps.Values(codeNames)) }
+
+// CodeNamed returns the error with a name, in any case.
+func CodeNamed(name string) (wire.Code, bool) {
+	for code, known := range codeNames {
+		if strings.EqualFold(name, known) {
+			return code, true
+		}
+	}
+	return 0, false
+}
+
+// EventName is the name of an event in Java.
+func EventName(t wire.EventType) string {
+	switch t {
+	case wire.EventNodeCreated:
+		return "NodeCreated"
+	case wire.EventNodeDeleted:
+		return "NodeDeleted"
+	case wire.EventNodeDataChanged:
+		return "NodeDataChanged"
+	case wire.EventNodeChildrenChanged:
+		return "NodeChildrenChanged"
+	}
+	return "event" + strconv.Itoa(int(t))
+}
+
+func createMode(flags int32) string {
+	modes := [...]string{"", "ephemeral", "sequential", "ephemeral sequential", "container", "ttl", "ttl sequential"}
+	if flags < 0 || int(flags) >= len(modes) {
+		return "flags " + strconv.Itoa(int(flags))
+	}
+	return modes[flags]
+}

@@ -1,0 +1,23 @@
+package target
+
+import (
+	"github.com/zooctl/zooctl/cmd/config"
+	"github.com/zooctl/zooctl/internal/enclosing"
+)
+
+// Through returns t as the clients of a proxy see it: at other addresses, and without TLS.
+func (t *Target) Through(addresses []string, readOnly bool) *Target {
+	through := *t
+	through.Servers, through.Cluster, through.Context, through.ReadOnly = addresses, "", "", readOnly
+	through.typed = through.String()
+	through.access.TLS = config.TLS{On: new(false)}
+	return &through
+}
+
+// ProxiedEnvironment returns the environment for a command that works on a target of [Target.Through]. direct is
+// the one that it would get without the proxy: those settings and guards still hold for the servers themselves.
+func ProxiedEnvironment(direct []string, through *Target) []string {
+	getenv := func(name string) string { return enclosing.Lookup(direct, name) }
+	r := Resolver{Getenv: getenv, ReadOnly: getenv(VariableOf("read-only")) == "true", Confirmed: !through.ReadOnly}
+	return r.ChildEnvironment(through)
+}
