@@ -36,7 +36,7 @@ type Node struct {
 	Counters
 
 	defaultACL bool     // an import has chosen the ACL, because the tree has none
-	ignored    []string // at the root: the patterns of what the writer has left out
+	ignored    []string // at the root of a copy: the patterns of what the writer has left out
 }
 
 // stored returns the data to write: nil only for null.

@@ -132,7 +132,11 @@ func (f *Folder) node(z folder.Znode) (Node, error) {
 		return n, &folder.Error{File: folder.ACLs, Err: err}
 	}
 	n.Data, n.Null, n.Ephemeral = z.Data, z.Null, z.Ephemeral
-	n.ignored = rebasePatterns(z.Ignored, cmp.Or(f.f.Origin(), f.root), f.root)
+	if z.Path == "" {
+		n.ignored = rebasePatterns(z.Ignored, cmp.Or(f.f.Origin(), f.root), f.root)
+	} else if len(z.Ignored) > 0 {
+		n.ignored = rebasePatterns(z.Ignored, cmp.Or(z.Origin, n.Path), n.Path)
+	}
 	n.AnyACL = z.ACL == nil
 	n.Counters = Counters{Sequence: z.Sequence, Version: z.Version}
 	if err := n.validate(); err != nil {

@@ -27,7 +27,8 @@ type Znode struct {
 	Chroot    string // at the top, for [Write]: see [Folder.Chroot]
 
 	Absence Absence  // if set, only the path is known
-	Ignored []string // at the top: the patterns of what the writer has left out
+	Ignored []string // at the top, and at that of a copy within the folder: the patterns of what the writer has left out
+	Origin  string   // of a copy within the folder: the path that its Ignored refer to, or ""
 }
 
 // Error is a file that stands for no znode, or cannot be read.
@@ -52,15 +53,17 @@ type Folder struct {
 	path   string // from its own Owner
 	origin string
 	lists  *lists
+	nested map[string]nestedCopy // by znode, as far as they are read
 }
 
-// Open opens a folder. A subfolder has the ACLs, counters and omissions that are recorded above it.
+// Open opens a folder. A subfolder has the ACLs, counters and omissions that are recorded above it, and a
+// folder has those of the copies within it.
 func Open(dir string) (*Folder, error) {
 	top, err := os.OpenRoot(dir)
 	if err != nil {
 		return nil, err
 	}
-	f := &Folder{dirs: &Dirs{Top: top}}
+	f := &Folder{dirs: &Dirs{Top: top}, nested: make(map[string]nestedCopy)}
 	f.path, f.lists, err = readRecords(top)
 	if f.origin = f.path; err == nil {
 		err = f.inherit(dir)
@@ -83,6 +86,10 @@ func readRecords(top *os.Root) (owner string, l *lists, err error) {
 		}
 	case !errors.Is(err, fs.ErrNotExist):
 		return "", nil, err
+	default:
+		if staged := stagedIn(top); staged != "" { // the first copy is not there yet
+			return "", nil, &Error{staged, errUnfinished}
+		}
 	}
 	l, err = readLists(top)
 	if err == nil && l.missing[""] == Unfinished {
@@ -114,17 +121,20 @@ func (f *Folder) Chroot() string { return f.lists.chroot }
 // which is of the type [Error], ends it.
 func (f *Folder) Znodes() iter.Seq2[Znode, error] {
 	return func(yield func(Znode, error) bool) {
-		unused := maps.Clone(f.lists.acls)
+		used := make(map[string]bool)
 		use := func(z Znode, err error) bool {
-			delete(unused, z.Path)
+			if z.ACL != nil {
+				used[z.Path] = true
+			}
 			return yield(z, err)
 		}
 		if !f.visit(use, entry{name: "."}, "") {
 			return
 		}
-		for _, znode := range slices.Sorted(maps.Keys(unused)) {
-			if !f.lists.isMissing(znode) { // after a rename, the new znode would be open to every client
-				yield(Znode{}, &Error{ACLs, fmt.Errorf("%q has an ACL but no file: correct the path, or delete the line", znode)})
+		for _, znode := range slices.Sorted(maps.Keys(f.lists.acls)) {
+			if !used[znode] && !f.lists.isMissing(znode) { // after a rename, the new znode would be open to every client
+				file, below := f.nearestACLs(znode)
+				yield(Znode{}, &Error{file, fmt.Errorf("%q has an ACL but no file: correct the path, or delete the line", below)})
 				return
 			}
 		}
@@ -157,18 +167,23 @@ func (f *Folder) load(e entry, znode string) (z Znode, children []entry, err err
 	if why := f.lists.missing[znode]; why != "" {
 		return Znode{Path: znode, Absence: why}, nil, nil
 	}
-	z = Znode{Path: znode, ACL: f.lists.acls[znode], Meta: f.lists.meta[znode], Ephemeral: e.file && f.lists.ephemeral[e.name]}
-	if znode == "" {
-		z.Ignored = f.lists.ignored
-	}
 	value := e.name
 	if !e.file {
-		children, value, err = f.list(e.name)
+		children, value, err = f.list(e.name, znode)
 		if _, named := errors.AsType[*Error](err); named {
 			return Znode{}, nil, err
 		} else if err != nil {
 			return Znode{}, nil, &Error{e.name, errorWithoutPath(err)}
 		}
+	}
+	if why := f.lists.missing[znode]; why != "" { // the directory's own records say so
+		return Znode{Path: znode, Absence: why}, nil, nil
+	}
+	z = Znode{Path: znode, ACL: f.lists.acls[znode], Meta: f.lists.meta[znode], Ephemeral: e.file && f.lists.ephemeral[e.name]}
+	if znode == "" {
+		z.Ignored = f.lists.ignored
+	} else if n := f.nested[znode]; len(n.ignored) > 0 {
+		z.Ignored, z.Origin = n.ignored, n.origin
 	}
 	if value != "" {
 		if z.Data, err = f.read(value); err != nil {
@@ -191,7 +206,7 @@ func byZnode(a, b entry) int {
 }
 
 // list returns what a directory has, in the order of the znodes, and the file with its value or "".
-func (f *Folder) list(name string) (list []entry, value string, err error) {
+func (f *Folder) list(name, znode string) (list []entry, value string, err error) {
 	dir, err := f.dirs.Dir(name)
 	if err != nil {
 		return nil, "", err
@@ -203,6 +218,11 @@ func (f *Folder) list(name string) (list []entry, value string, err error) {
 	files, err := open.ReadDir(-1)
 	if err = errors.Join(err, open.Close()); err != nil {
 		return nil, "", err
+	}
+	if znode != "" && describesCopy(files) {
+		if err := f.addNested(dir, name, znode); err != nil {
+			return nil, "", err
+		}
 	}
 	for _, file := range files {
 		e := entry{name: path.Join(name, file.Name()), file: file.Type().IsRegular()}

@@ -26,6 +26,17 @@ func Refresh(dir, znode string, znodes iter.Seq2[Znode, error]) (int, error) {
 // stagingPrefix begins the name of the directory that has the new content of a folder until that is complete.
 const stagingPrefix = ".zooctl-staged-"
 
+func isStaged(e fs.DirEntry) bool { return strings.HasPrefix(e.Name(), stagingPrefix) }
+
+// stagedIn returns the name of a writer's unfinished content in a directory, or "".
+func stagedIn(dir *os.Root) string {
+	entries, _ := fs.ReadDir(dir.FS(), ".") // the listing of its znodes reports a failure
+	if i := slices.IndexFunc(entries, isStaged); i >= 0 {
+		return entries[i].Name()
+	}
+	return ""
+}
+
 // writeInPlace keeps the directory itself, which may be a mount point or a working directory.
 func writeInPlace(dir, znode string, znodes iter.Seq2[Znode, error]) (n int, err error) {
 	staged, err := os.MkdirTemp(dir, stagingPrefix)
@@ -95,6 +106,7 @@ func moveZnodes(top *os.Root, from, to string) error {
 }
 
 // znodeFiles returns the names in a directory that stand for znodes or values, and whether each is a directory.
+// Below the top it adds the records of a copy within the folder, which would overrule the new ones.
 func znodeFiles(top *os.Root, dir string) (map[string]bool, error) {
 	f, err := top.Open(dir)
 	if err != nil {
@@ -103,8 +115,9 @@ func znodeFiles(top *os.Root, dir string) (map[string]bool, error) {
 	defer f.Close()
 	entries, err := f.ReadDir(-1)
 	files := make(map[string]bool)
+	nested := dir != "." && !strings.HasPrefix(dir, stagingPrefix)
 	for _, e := range entries {
-		if e.Name() == Value || !strings.HasPrefix(e.Name(), ".") {
+		if e.Name() == Value || !strings.HasPrefix(e.Name(), ".") || (nested && IsRecord(e.Name())) {
 			files[e.Name()] = e.IsDir()
 		}
 	}
@@ -115,6 +128,6 @@ func znodeFiles(top *os.Root, dir string) (map[string]bool, error) {
 // leaves there.
 func hasContent(entries []fs.DirEntry) bool {
 	return slices.ContainsFunc(entries, func(e fs.DirEntry) bool {
-		return !strings.HasPrefix(e.Name(), ".git") && !strings.HasPrefix(e.Name(), stagingPrefix)
+		return !strings.HasPrefix(e.Name(), ".git") && !isStaged(e)
 	})
 }

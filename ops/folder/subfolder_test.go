@@ -92,3 +92,59 @@ func TestRefreshKeepsTheDirectoryAndItsDotFiles(t *testing.T) {
 		t.Errorf("the directory was replaced: %v", err)
 	}
 }
+
+func TestFolderHasWhatIsRecordedInACopyWithinIt(t *testing.T) {
+	dir, long, closed := t.TempDir(), "/"+strings.Repeat("x", 300), []string{"digest:ann:h:r"}
+	_, err := folder.Write(filepath.Join(dir, "db"), "/app/db", each([]folder.Znode{
+		{ACL: closed, Meta: folder.Meta{Sequence: 7}, Ignored: []string{"/app/db/lock*"}},
+		{Path: "/locks", Absence: folder.Omitted},
+		{Path: "/password", Data: []byte("1"), ACL: closed},
+		{Path: long, Data: []byte("2")},
+	}))
+	must(t, err)
+	want := []folder.Znode{
+		{},
+		{Path: "/db", ACL: closed, Meta: folder.Meta{Sequence: 7}, Ignored: []string{"/app/db/lock*"}, Origin: "/app/db"},
+		{Path: "/db/locks", Absence: folder.Omitted},
+		{Path: "/db/password", Data: []byte("1"), ACL: closed},
+		{Path: "/db" + long, Data: []byte("2")},
+	}
+	if got, _, err := read(t, dir); err != nil || !reflect.DeepEqual(got, want) {
+		t.Errorf("%+v, %v", got, err)
+	}
+	must(t, os.Rename(filepath.Join(dir, "db", "password"), filepath.Join(dir, "db", "secret")))
+	if _, _, err := read(t, dir); err == nil || !strings.Contains(err.Error(), `db/.zooctl-acl: "/password" has an ACL but no file`) {
+		t.Errorf("after a rename: %v", err)
+	}
+}
+
+func TestFolderOfAKilledFirstCopyIsNoEmptyTree(t *testing.T) {
+	dir := t.TempDir()
+	volume := filepath.Join(dir, "volume")
+	must(t, os.Mkdir(volume, 0o700))
+	_, err := folder.Write(volume, "/app", func(yield func(folder.Znode, error) bool) {
+		for _, name := range []string{volume, dir} { // a kill leaves them as they are now
+			if _, _, err := read(t, name); err == nil || !strings.Contains(err.Error(), "has not finished") {
+				t.Errorf("%s: %v", name, err)
+			}
+		}
+		yield(folder.Znode{}, nil)
+	})
+	must(t, err)
+	_, _, err = read(t, dir)
+	must(t, err)
+}
+
+func TestRefreshReplacesTheRecordsOfACopyWithinTheFolder(t *testing.T) {
+	dir := t.TempDir()
+	_, err := folder.Write(dir, "/app", each([]folder.Znode{{}}))
+	must(t, err)
+	_, err = folder.Write(filepath.Join(dir, "db"), "/app/db", each([]folder.Znode{{}, {Path: "/password", ACL: []string{"world:anyone:r"}}}))
+	must(t, err)
+	want := []folder.Znode{{}, {Path: "/db"}, {Path: "/db/password", Data: []byte("1"), ACL: []string{"digest:ann:h:r"}}}
+	_, err = folder.Refresh(dir, "/app", each(want))
+	must(t, err)
+	if got, _, err := read(t, dir); err != nil || !reflect.DeepEqual(got, want) {
+		t.Errorf("%+v, %v", got, err)
+	}
+}

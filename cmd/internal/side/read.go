@@ -22,5 +22,5 @@ func (e *Env) Read(ctx context.Context, arg string) (backup.Tree, func(), error)
 	if err := e.CheckAt(s); err != nil {
 		return nil, nil, err
 	}
-	return Trusted(s.Snapshot(ctx, e.File(""), backup.Ignore{}))
+	return Trusted(s.Snapshot(ctx, e.Subtree("/"), backup.Ignore{}))
 }

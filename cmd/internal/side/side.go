@@ -3,6 +3,7 @@
 package side
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -61,17 +62,17 @@ func isFolder(name string) bool {
 }
 
 // Open returns the tree of a side and a function that closes it. A folder without a recorded path takes that
-// of the other side. With an error for which [Diverged] is true, the tree is valid.
+// of the other side, or else the one that is recorded above it. With an error for which [Diverged] is true, the tree is valid.
 func (s Side) Open(ctx context.Context, other Side) (backup.Tree, func(), error) {
 	if s.Disk != "" {
 		return s.openDisk(ctx)
 	}
 	if !s.Znode {
-		root := "/"
+		root := ""
 		if other.Znode {
 			root = other.Path
 		}
-		return s.openLocal(s.Path, root, other.Ensemble.MaxValue(ctx)) // the other ensemble limits the values
+		return s.openLocal(s.Path, root, "/", other.Ensemble.MaxValue(ctx)) // the other ensemble limits the values
 	}
 	conn, err := s.Ensemble.Conn(ctx)
 	return &backup.Subtree{Conn: conn, Path: s.Path}, func() {}, err
@@ -79,10 +80,11 @@ func (s Side) Open(ctx context.Context, other Side) (backup.Tree, func(), error)
 
 // OpenLocal opens an exported file, stdin for "-", or a folder.
 func (e *Env) OpenLocal(ctx context.Context, name, root string) (backup.Tree, func(), error) {
-	return e.openLocal(name, root, e.Home.MaxValue(ctx))
+	return e.openLocal(name, root, "", e.Home.MaxValue(ctx))
 }
 
-func (e *Env) openLocal(name, root string, maxValue int) (backup.Tree, func(), error) {
+// openLocal gives a folder the path fallback if neither root nor a record says where it belongs.
+func (e *Env) openLocal(name, root, fallback string, maxValue int) (backup.Tree, func(), error) {
 	explain := func(err error) error { return e.treeFailure(name, err) }
 	if isFolder(name) && datadir.IsDir(name) {
 		return nil, nil, e.forgotDisk(name, "data directory")
@@ -95,7 +97,7 @@ func (e *Env) openLocal(name, root string, maxValue int) (backup.Tree, func(), e
 		f.MaxValue = maxValue
 		f.Ignored = e.noticeOnce(name, `is left out: a name that begins with a dot stands for no znode; with "%2E" instead of the dot it does`)
 		f.Leftover = e.noticeOnce(name, "looks like an editor's backup, and counts as a znode: delete the file if it is none")
-		t := backup.OpenFolder(f, root)
+		t := backup.OpenFolder(f, cmp.Or(root, f.Origin(), fallback))
 		t.Explain = explain
 		return t, f.Close, nil
 	}
