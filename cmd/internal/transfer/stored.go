@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"math"
 	"os"
+	"path/filepath"
 	"slices"
 
 	"github.com/zooctl/zooctl/cmd/internal/failure"
@@ -112,11 +113,22 @@ func checkReplacement(ctx context.Context, to side.Side, tree backup.Tree, diver
 	return nil
 }
 
+// followsSource reports whether a folder is a mirror, or a part of a larger copy. Either loses the znodes that
+// are deleted at its source, at once or with its next refresh.
+func followsSource(name string) bool {
+	has := func(file string) bool {
+		_, err := os.Stat(filepath.Join(name, file))
+		return err == nil
+	}
+	info, err := os.Stat(name)
+	return err == nil && info.IsDir() && (has(folder.Written) || !has(folder.Owner))
+}
+
 // holdsAll reports whether an earlier copy of the same subtree has each znode of source as it is now.
 func holdsAll(ctx context.Context, name string, source backup.Tree) bool {
 	stored, closeTree := openStored(name)
 	defer closeTree()
-	if stored == nil || stored.Root() != source.Root() {
+	if stored == nil || stored.Root() != source.Root() || followsSource(name) {
 		return false
 	}
 	type content struct {

@@ -12,6 +12,7 @@ import (
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
+	"github.com/zooctl/zooctl/ops/folder"
 	"github.com/zooctl/zooctl/ops/journal"
 	"github.com/zooctl/zooctl/ops/wire"
 )
@@ -110,5 +111,22 @@ func TestCopyWithoutHashesReplacesNoneWithThem(t *testing.T) {
 	for range 2 { // a file that never had them
 		_, err := ExportFile(t.Context(), e.conn, "/app", "new.json", backup.ExportOptions{})
 		must(t, err)
+	}
+}
+
+func TestMoveTakesNoMirrorAndNoSubfolderForItsCopy(t *testing.T) {
+	e := newEnsemble(t)
+	e.create("/app/a/b")
+	_, err := e.copy("/app", "conf")
+	must(t, err)
+	if err := e.move("/app/a", "conf/a"); err == nil {
+		t.Fatal("mv has deleted what the next refresh of conf deletes, too")
+	}
+	must(t, os.WriteFile("conf/"+folder.Written, nil, 0o600))
+	if err := e.move("/app", "conf"); err == nil {
+		t.Fatal("mv has deleted what the mirror deletes, too")
+	}
+	if _, exists, err := e.conn.Exists(t.Context(), "/app/a/b"); !exists {
+		t.Errorf("the source is gone, %v", err)
 	}
 }
