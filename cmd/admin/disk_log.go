@@ -117,6 +117,10 @@ func explainListing(ctx context.Context, a *cli.App, l *datadir.Listing, dir str
 	if l.Path != "/" {
 		deletions := l.Deletions()
 		for _, d := range deletions[max(len(deletions)-maxDeletionsShown, 0):] {
+			d, err := l.Whole(ctx, d)
+			if err != nil {
+				return err
+			}
 			a.Notice(fmt.Sprintf("%v; 'zooctl cp %s %s --at %v' brings them back",
 				d, shellquote.InHint("disk:"+dir+":"+d.Path), shellquote.InHint(d.Path), d.Before()))
 		}

@@ -21,7 +21,8 @@ import (
 // The limits of an archive. Servers pad each log with up to 64 MiB of zeros, which take no room here.
 const (
 	maxEntries      = 100_000
-	maxGrowth       = 100 // of what is not padding, by unpacking
+	maxNameBytes    = 8 << 20 // of all the files of servers
+	maxGrowth       = 100     // of what is not padding, by unpacking
 	minUnpacked     = 256 << 20
 	maxPadding      = 1 << 30 // of one file
 	maxTotalPadding = 32 << 30
@@ -57,6 +58,7 @@ type unpacker struct {
 	end     int64 // of the spool
 	room    int64
 	padding int64
+	names   int // bytes
 	buffer  []byte
 	folders map[string]*Dir
 }
@@ -144,6 +146,9 @@ func (u *unpacker) add(ctx context.Context, h *tar.Header, content io.Reader) er
 		return errtext.New(ErrData, "%.200q in the archive is only a link: pack the files themselves, with tar -h --hard-dereference", h.Name)
 	case !wanted || !h.FileInfo().Mode().IsRegular():
 		return u.copy(ctx, content, false)
+	}
+	if u.names += len(h.Name); u.names > maxNameBytes {
+		return errtext.New(ErrData, "the names in the archive have more than %d MiB: unpack it, and name the data directory", maxNameBytes>>20)
 	}
 	start := u.end
 	if err := u.copy(ctx, content, true); err != nil {

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -50,6 +51,7 @@ func TestBadArchivesAreRefused(t *testing.T) {
 		{tarOf(t, tar.Header{Name: "log.1", Size: 1 << 40}), "grows too much"},
 		{tarOf(t, tar.Header{Name: "log.1", Typeflag: tar.TypeSymlink, Linkname: "elsewhere"}), "only a link"},
 		{tarOf(t, tar.Header{Name: "a/log.1"}, tar.Header{Name: "b/log.1"}), "several data directories"},
+		{tarOf(t, slices.Repeat([]tar.Header{{Name: strings.Repeat("d", 4000) + "/log.1"}}, 2200)...), "names in the archive"},
 		{tarOf(t, tar.Header{Name: "README"}), "no snapshot or log"},
 		{[]byte("PK\x03\x04\x14\x00"), "packed with zip"},
 		{[]byte("\xfd7zXZ\x00\x00"), "packed with xz"},

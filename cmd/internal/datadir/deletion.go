@@ -110,10 +110,23 @@ func (r *deleteRuns[T]) endAll() { r.endWhere(func(*deleteRun[T]) bool { return 
 // deletionSearch is what the logs tell about the deletes in one subtree.
 type deletionSearch struct {
 	ofRoot  Deletion   // the last one that has deleted the root
-	largest Deletion   // of those after it, which have left the root
+	largest partialRun // of those after it, which have left the root
+	former  Deletion   // the largest one that has deleted the root before ofRoot
 	recent  []Deletion // that ended shortly before the last one did
 
 	beforeRoot, beforeLargest Deletion // the sums of the recent ones when those two were found
+}
+
+// partialRun is a run of deletes that has not reached the root.
+type partialRun struct {
+	Deletion
+
+	createdBefore int // the znodes that the subtree had got when the run began
+	loss          int // its deletes less the creates meanwhile: a queue's consumer deletes much, and nothing is lost
+}
+
+func (r partialRun) exceeds(other partialRun) bool {
+	return other.Znodes == 0 || r.loss > other.loss || (r.loss == other.loss && r.Last.Zxid > other.Last.Zxid)
 }
 
 // findDeletion returns the last deletion of the znode at root, or a later and larger one below it: a recursive
@@ -121,7 +134,8 @@ type deletionSearch struct {
 func (d *Dir) findDeletion(ctx context.Context, root string, until Point) (found Deletion, notes []string, err error) {
 	var s deletionSearch
 	var firstChange int64
-	runs := deleteRuns[Deletion]{end: s.addPartial}
+	created := 0
+	runs := deleteRuns[partialRun]{end: s.addPartial}
 	for c, err := range d.Changes(ctx, Filter{Path: root, Until: until}) {
 		if _, damaged := errors.AsType[*Damage](err); damaged { // the replay refuses what matters of it
 			continue
@@ -129,23 +143,39 @@ func (d *Dir) findDeletion(ctx context.Context, root string, until Point) (found
 			return found, nil, err
 		}
 		firstChange = cmp.Or(firstChange, c.Zxid)
+		if c.Path != nil && !c.Ephemeral && c.Op == wire.OpCreate {
+			created++
+		}
 		run := runs.runOf(c)
 		if run == nil {
 			continue
 		}
-		run.Path = root
+		if run.Znodes == 0 {
+			run.Path, run.createdBefore = root, created
+		}
 		run.add(c.deletion())
+		run.loss = run.Znodes - (created - run.createdBefore)
 		if string(c.Path) == root {
-			whole := *run
-			*run = Deletion{}
+			whole := run.Deletion
+			*run = partialRun{}
 			runs.endAll()
-			s.ofRoot, s.largest, s.beforeRoot, s.recent = whole, Deletion{}, s.sumBefore(whole), nil
+			if s.ofRoot.Znodes >= s.former.Znodes {
+				s.former = s.ofRoot
+			}
+			s.ofRoot, s.largest, s.beforeRoot, s.recent = whole, partialRun{}, s.sumBefore(whole), nil
 		}
 	}
 	runs.endAll()
-	found, earlier := s.ofRoot, s.beforeRoot
-	if s.largest.Znodes > found.Znodes {
-		found, earlier = s.largest, s.beforeLargest
+	found, earlier, rival := s.ofRoot, s.beforeRoot, s.largest.Deletion
+	if found.Znodes == 0 || s.largest.loss > found.Znodes {
+		found, earlier, rival = s.largest.Deletion, s.beforeLargest, s.ofRoot
+	}
+	// Only the user knows which one is meant.
+	if s.former.Znodes > found.Znodes {
+		notes = append(notes, fmt.Sprintf("earlier, %v; --at %v reads the subtree before that", s.former, s.former.Before()))
+	}
+	if rival.Znodes > 1 {
+		notes = append(notes, fmt.Sprintf("also, %v; --at %v reads the subtree before that", rival, rival.Before()))
 	}
 	if earlier.Znodes > 0 {
 		notes = append(notes, fmt.Sprintf("%d more znodes of %s were deleted shortly before; --at %v has those, too", earlier.Znodes, root, earlier.Before()))
@@ -163,14 +193,14 @@ const recentWindow = 10 * time.Minute
 // maxRecent bounds the work for a queue, whose consumers delete all the time.
 const maxRecent = 256
 
-func (s *deletionSearch) addPartial(run *Deletion) {
+func (s *deletionSearch) addPartial(run *partialRun) {
 	if run.Znodes == 0 {
 		return
 	}
-	if run.Znodes > s.largest.Znodes || (run.Znodes == s.largest.Znodes && run.Last.Zxid > s.largest.Last.Zxid) {
-		s.largest, s.beforeLargest = *run, s.sumBefore(*run)
+	if run.exceeds(s.largest) {
+		s.largest, s.beforeLargest = *run, s.sumBefore(run.Deletion)
 	}
-	s.recent = append(s.recent[max(len(s.recent)-maxRecent, 0):], *run)
+	s.recent = append(s.recent[max(len(s.recent)-maxRecent, 0):], run.Deletion)
 }
 
 func (s *deletionSearch) sumBefore(d Deletion) (sum Deletion) {

@@ -53,6 +53,9 @@ func TestBeforeDeleteIsBeforeTheFirstDeleteOfTheRun(t *testing.T) {
 		"breadth first":          {breadthFirst, "/app", 5, ""},
 		"a part of it":           {breadthFirst, "/app/y", 2, ""},
 		"created again":          {depthFirst + "c+/app c+/app/lock c-/app/lock", "/app", 5, ""},
+		"deleted again":          {depthFirst + "c+/app c-/app", "/app", 1, "deleted 5 znodes of /app at 0x6 ("},
+		"a consumer afterwards":  {depthFirst + "c+/app " + strings.Repeat("c+/app/q d-/app/q ", 9), "/app", 5, "deleted 9 znodes"},
+		"interrupted later":      {depthFirst + "c+/app c+/app/1 c+/app/2 d-/app/1 d-/app/2", "/app", 5, "--at 0xd reads"},
 		"others write meanwhile": {"b-/app/x/1 c+/other b-/app/x c+/app/z b-/app/y/1 b-/app/y b-/app/z b-/app", "/app", 5, ""},
 		"an old delete":          {"b-/app/x/1 pause b-/app/x b-/app/y/1 b-/app/y b-/app", "/app", 4, ""},
 		"a write in between":     {"b-/app/x/1 b+/app/z b-/app/z b-/app/x b-/app/y/1 b-/app/y b-/app", "/app", 5, "1 more znodes"},
@@ -90,5 +93,16 @@ func TestRecursiveDeletesAreFolded(t *testing.T) {
 	}
 	if want := []string{"8 delete /app 5", "9 delete /q/1", "14 create /app", "15 delete /app"}; !slices.Equal(got, want) {
 		t.Errorf("%q", got)
+	}
+}
+
+func TestDeletionIsWholeIfThePeriodBeginsWithinIt(t *testing.T) {
+	d := history(t, smallTree+"b-/app/x/1 b-/app/x b-/app/y/1 b-/app/y b-/app")
+	l := d.List(t.Context(), Filter{Path: "/app", Since: Point{Zxid: 8}}, false)
+	for _, err := range l.Changes() {
+		must(t, err)
+	}
+	if whole, err := l.Whole(t.Context(), l.Deletions()[0]); err != nil || whole.Znodes != 5 || whole.Before().Zxid != 5 {
+		t.Errorf("%v, %v", whole, err)
 	}
 }

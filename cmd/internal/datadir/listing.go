@@ -2,6 +2,7 @@ package datadir
 
 import (
 	"context"
+	"errors"
 	"iter"
 )
 
@@ -41,6 +42,27 @@ func (l *Listing) Changes() iter.Seq2[*Change, error] {
 
 // Deletions returns the recursive deletes among the changes of a subtree.
 func (l *Listing) Deletions() []Deletion { return l.recursive.All() }
+
+// Whole returns one of the [Listing.Deletions] with the deletes that it has before the period of the filter.
+func (l *Listing) Whole(ctx context.Context, d Deletion) (Deletion, error) {
+	if l.Since.IsZero() {
+		return d, nil
+	}
+	var all recursiveDeletes
+	for c, err := range l.dir.Changes(ctx, Filter{Path: d.Path, Session: d.Session, Until: Point{Zxid: d.Last.Zxid}}) {
+		if err == nil {
+			all.Add(c)
+		} else if !errors.Is(err, ErrData) { // damage before the period is not the listing's concern
+			return d, err
+		}
+	}
+	for _, whole := range all.All() {
+		if whole.Path == d.Path && whole.Last.Zxid == d.Last.Zxid {
+			return whole, nil
+		}
+	}
+	return d, nil
+}
 
 // Coverage returns the span of the logs, and whether the listing alone would mislead: it is empty, or the logs
 // lack the start of its period.
