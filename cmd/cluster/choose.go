@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"os"
 
 	"github.com/spf13/cobra"
 
@@ -40,6 +41,8 @@ func choose(a *cli.App, args []string) (choice, error) {
 	}
 	c, err := a.ChosenEnsemble()
 	switch {
+	case err == nil && c.Cluster != "" && isNameLost(a):
+		return choice{c.Cluster, "ZOOCTL_CLUSTER is set, but empty"}, nil
 	case err != nil || c.Cluster != "":
 		return choice{name: c.Cluster}, err
 	case c.Servers != "":
@@ -58,6 +61,14 @@ func choose(a *cli.App, args []string) (choice, error) {
 		return choice{name: former}, err
 	}
 	return choice{localcluster.DefaultName, "no cluster is in use"}, err
+}
+
+// isNameLost reports whether the line's only word on its cluster is an empty variable, as a failed
+// ZOOCTL_CLUSTER=$(zooctl cluster up --unique) leaves one.
+func isNameLost(a *cli.App) bool {
+	name, set := os.LookupEnv("ZOOCTL_CLUSTER")
+	others := a.Shell.Getenv("ZOOCTL_SERVERS") + a.Shell.Getenv("ZOOCTL_CONTEXT")
+	return set && name == "" && others == "" && a.Line.Ensemble.Count() == 0 && !a.Shell.Interactive
 }
 
 func chooseByServers(a *cli.App, servers string) (choice, error) {

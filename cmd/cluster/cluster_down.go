@@ -40,6 +40,9 @@ name no ensemble fail until you choose one.`,
 			if len(args) > 0 {
 				return cli.UsageErrorf(cmd, "--all and a name are both given")
 			}
+			if a.Line.Ensemble.Cluster != "" {
+				return cli.UsageErrorf(cmd, "--all and --cluster are both given")
+			}
 			ctx, cancel := a.WithTimeout(cmd.Context())
 			defer cancel()
 			list, err := localcluster.List(ctx)
