@@ -109,21 +109,31 @@ func (r *flightProxy) relayConnection(client *net.TCPConn, pid int) {
 		for range frames { // until the reader has ended
 		}
 	}()
-	aclRead := time.Now()
+	lastSent := map[wire.Op]time.Time{}
 	for first := true; ; first = false {
 		sent, err := awaitFlight(client, pid, frames)
-		if err != nil {
+		if len(sent) == 0 {
 			return
 		}
 		f := parseFlight(sent, first)
-		if slices.Contains(f.requests, wire.OpGetACL) { // a recipe reads an ACL again after a second
-			f.byClock = !first && len(f.requests) == 1 && time.Since(aclRead) >= time.Second
-			aclRead = time.Now()
+		f.byClock = f.byClock || isStaleRead(f, lastSent)
+		for _, op := range f.requests {
+			lastSent[op] = time.Now()
 		}
-		if !exchangeFlight(f, r.record(f), client, server, frames) {
+		if !exchangeFlight(f, r.record(f), client, server, frames) || err != nil {
 			return
 		}
 	}
+}
+
+// isStaleRead reports whether a flight only repeats the read of an ACL or of a queue's entry, which a recipe trusts
+// for a second.
+func isStaleRead(f flight, lastSent map[wire.Op]time.Time) bool {
+	if len(f.requests) != 1 || (f.requests[0] != wire.OpGetACL && f.requests[0] != wire.OpExists) {
+		return false
+	}
+	last, repeated := lastSent[f.requests[0]]
+	return repeated && time.Since(last) >= time.Second
 }
 
 // exchangeFlight passes a flight to the server, and all its replies at once to the client. It reports whether the

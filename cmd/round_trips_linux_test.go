@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -179,6 +180,7 @@ func TestLastRequestHasItsTrueOutcomeAfterALoss(t *testing.T) {
 }
 
 func TestHintAfterTheLastRequestGetsANewSession(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	lab := newTripLab(t)
 	res := lab.start(t, "get /countre", noLoss)()
@@ -192,6 +194,7 @@ func TestHintAfterTheLastRequestGetsANewSession(t *testing.T) {
 
 // With one claim for each round trip, more slots would not make a distant worker faster.
 func TestWorkerClaimsForAllFreeSlotsAtOnce(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	lab := newTripLab(t)
 	const slots = 8
