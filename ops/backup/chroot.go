@@ -33,6 +33,8 @@ func chrootOf(t Tree) string {
 		return strings.TrimSuffix(t.Conn.Absolute("/"), "/")
 	case *File:
 		return t.chroot
+	case *Move:
+		return t.chroot
 	case *Folder:
 		return t.f.Chroot()
 	case *filtered:
@@ -44,7 +46,7 @@ func chrootOf(t Tree) string {
 // isLive reports whether a tree is read from an ensemble by this process, whose user has named its chroot.
 func isLive(t Tree) bool {
 	switch t := t.(type) {
-	case *Subtree:
+	case *Subtree, *Move:
 		return true
 	case *File:
 		return t.live
