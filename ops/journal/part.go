@@ -63,3 +63,19 @@ func addMissingParents(ctx context.Context, c *ops.Conn, wanted, deleted map[str
 	}
 	return nil
 }
+
+// deletesMoreThanItRestores reports whether an undo of these changes leaves fewer znodes, parents aside.
+func deletesMoreThanItRestores(sides []*side) bool {
+	balance := 0
+	for _, s := range sides {
+		for _, c := range s.changes {
+			switch {
+			case c.New == nil:
+				balance++
+			case c.Old == nil && !c.Parent:
+				balance--
+			}
+		}
+	}
+	return balance < 0
+}

@@ -5,7 +5,9 @@ import (
 	"fmt"
 	"iter"
 	"slices"
+	"strings"
 
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/internal/zpath"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
@@ -53,6 +55,9 @@ func (j Journal) UndoWith(ctx context.Context, target *ops.Conn, id int, o UndoO
 	if o.Part != "" {
 		if err := selectPart(ctx, sides, o.Part); err != nil {
 			return nil, err
+		}
+		if strings.HasPrefix(entry.Command, "mv ") && deletesMoreThanItRestores(sides) {
+			return nil, errtext.New(ops.ErrBadArguments, "%s has moved znodes to %s, and an undo of only that would delete them: name the path that they had before", entry.Command, o.Part)
 		}
 	}
 	if slices.ContainsFunc(sides[1].changes, func(c Change) bool { return c.New == nil }) {
