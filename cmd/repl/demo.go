@@ -121,15 +121,17 @@ func runDemo(ctx context.Context, a *cli.App, s localcluster.Status, reach strin
 		defer leave()
 		suggestions = shopSuggestions
 	}
-	// Not advice: a greeting.
-	if a.CanPrompt() {
-		servers := fmt.Sprintf("%d servers are", len(s.Servers))
-		if len(s.Servers) == 1 {
-			servers = "1 server is"
-		}
-		fmt.Fprintf(a.Err, "%s ready after %v at\n  %s\nIn another terminal: zooctl %s ls /\n%s",
-			servers, s.ReadyIn.Round(time.Millisecond), strings.Join(s.Servers, ","), reach, suggestions)
-		fmt.Fprintln(a.Err, "Tab completes, 'help' explains, 'exit' ends the demo and removes all of it.")
+	if !a.CanPrompt() {
+		return pipedLines(ctx, a)
 	}
+	servers := fmt.Sprintf("%d servers are", len(s.Servers))
+	if len(s.Servers) == 1 {
+		servers = "1 server is"
+	}
+	// Not advice: a greeting.
+	fmt.Fprintf(a.Err, "%s ready after %v at\n  %s\nIn another terminal: zooctl %s ls /\n%s",
+		servers, s.ReadyIn.Round(time.Millisecond), strings.Join(s.Servers, ","), reach, suggestions)
+	// Not advice: a part of the greeting.
+	fmt.Fprintln(a.Err, "Tab completes, 'help' explains, 'exit' ends the demo and removes all of it.")
 	return lines(ctx, a, "")
 }

@@ -1,0 +1,36 @@
+package repl
+
+import (
+	"context"
+	"io"
+	"sync/atomic"
+
+	"github.com/zooctl/zooctl/cmd/cli"
+)
+
+// pipedLines runs the lines on stdin. If there are none, as in CI or a container without a terminal,
+// it says what a demo is for: silence would look like a broken program.
+func pipedLines(ctx context.Context, a *cli.App) int {
+	in := &observedReader{Reader: a.In}
+	a.In = in
+	status := lines(ctx, a, "")
+	if status == 0 && !in.hasData.Load() {
+		a.Notice("demo opens a shell on a throw-away ensemble, but there is no terminal and stdin is empty")
+		a.Notice("run it in a terminal, or pipe commands into it, one per line")
+	}
+	return status
+}
+
+// observedReader records whether any byte was read.
+type observedReader struct {
+	io.Reader
+	hasData atomic.Bool // the shell reads in a goroutine
+}
+
+func (r *observedReader) Read(p []byte) (int, error) {
+	n, err := r.Reader.Read(p)
+	if n > 0 {
+		r.hasData.Store(true)
+	}
+	return n, err
+}
