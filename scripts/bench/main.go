@@ -72,6 +72,8 @@ const (
 	partMillion = "million"
 	partLatency = "latency"
 	partDisk    = "disk"
+	partProxy   = "proxy"
+	partSummary = "summary"
 )
 
 func parts() []string {
@@ -79,7 +81,7 @@ func parts() []string {
 }
 
 func apart() []string {
-	return []string{partQueues, partWatch, partBarrier, partLocks, partJobs, partKeys, partTrees, partMillion, partLatency, partDisk}
+	return []string{partQueues, partWatch, partBarrier, partLocks, partJobs, partKeys, partTrees, partMillion, partLatency, partDisk, partProxy, partSummary}
 }
 
 func main() {

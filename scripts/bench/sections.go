@@ -36,6 +36,8 @@ func sections() []section {
 		{[]string{partMillion}, untimed(compared(1, measureTrees(1_000_000), (*results).treeTable))},
 		{[]string{partKeys}, timed(measureKeys, keyTable)},
 		{[]string{partDisk}, measureDisk},
+		{[]string{partProxy}, measureProxy},
+		{[]string{partSummary}, measureSummary},
 	}
 }
 

@@ -1,0 +1,184 @@
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"slices"
+	"strings"
+	"syscall"
+	"time"
+
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// distinctPaths is how many paths the summary has to fold.
+const distinctPaths = 10_000_000
+
+// runningProxy is 'zooctl proxy --summary'.
+type runningProxy struct {
+	cmd    *exec.Cmd
+	lines  *json.Decoder
+	Listen []string
+}
+
+func startProxy(ctx context.Context, b *testbed, servers string) (*runningProxy, error) {
+	cmd := exec.CommandContext(ctx, b.zooctl, "-z", servers, "proxy", "--summary", "-o", "json")
+	cmd.Env, cmd.Stderr = append(os.Environ(), "HOME="+b.dir, "XDG_STATE_HOME="+b.dir, "XDG_CONFIG_HOME="+b.dir), os.Stderr
+	out, err := cmd.StdoutPipe()
+	if err == nil {
+		err = cmd.Start()
+	}
+	if err != nil {
+		return nil, err
+	}
+	p := &runningProxy{cmd: cmd, lines: json.NewDecoder(out)}
+	if err := p.lines.Decode(p); err != nil {
+		p.kill()
+		return nil, fmt.Errorf("proxy: %w", err)
+	}
+	return p, nil
+}
+
+func (p *runningProxy) kill() { _ = errors.Join(p.cmd.Process.Kill(), p.cmd.Wait()) } // its results were read
+
+// measureProxy compares the throughput of Apache ZooKeeper through the proxy with its own.
+func measureProxy(ctx context.Context, o *options, talk io.Writer) (table string, err error) {
+	_, err = onBed(ctx, func(b *testbed) ([]command, error) {
+		var r results
+		compare := func(ctx context.Context, o *options, e *ensemble, _ *figures) error {
+			p, err := startProxy(ctx, b, strings.Join(e.Servers, ","))
+			if err != nil {
+				return err
+			}
+			defer p.kill()
+			return compareWays(ctx, o, talk, &r, p.Listen, e.Servers)
+		}
+		f, err := warmed(compare).of(ctx, o, apache)
+		if err == nil {
+			table = fmt.Sprintf("%s; %s on %s; %d rounds of %v.\n\n%s", machine(), f.title, f.runtime, o.rounds, o.duration, r.table(ways()))
+		}
+		return nil, err
+	})
+	return table, err
+}
+
+func ways() []string { return []string{"through `proxy --summary`", "direct"} }
+
+func compareWays(ctx context.Context, o *options, talk io.Writer, r *results, proxied, direct []string) error {
+	order := []int{0, 1}
+	for round := range o.rounds {
+		for _, way := range order {
+			f := &figures{title: ways()[way]}
+			for _, sh := range []shape{{connections, inFlight}, {1, 1}} {
+				if err := loadAt(ctx, o, [][]string{proxied, direct}[way], sh, f); err != nil {
+					return err
+				}
+			}
+			r.add(f.title, f)
+		}
+		slices.Reverse(order)
+		fmt.Fprintf(talk, "round %d of %d\n", round+1, o.rounds)
+	}
+	return nil
+}
+
+func loadAt(ctx context.Context, o *options, servers []string, sh shape, f *figures) error {
+	g, err := newGenerator(ctx, servers, sh)
+	if err != nil {
+		return err
+	}
+	defer g.close()
+	for _, op := range []operation{opCreate, opSet, opGet} {
+		t, err := g.run(ctx, op, o.duration)
+		if err != nil {
+			return err
+		}
+		f.add(fmt.Sprintf("%s, %d in flight", op, sh.workers), perSecond, t.rate(), t.p50(), t.p99())
+	}
+	return g.clear(ctx)
+}
+
+// measureSummary reads distinct paths through the proxy, and takes its peak memory.
+func measureSummary(ctx context.Context, _ *options, _ io.Writer) (table string, err error) {
+	_, err = onBed(ctx, func(b *testbed) ([]command, error) {
+		p, err := startProxy(ctx, b, b.servers)
+		if err != nil {
+			return nil, err
+		}
+		defer p.kill()
+		peak := make(chan int64, 1)
+		go func() { peak <- peakMemory(p.cmd.Process.Pid) }() // ends with the proxy
+		began := time.Now()
+		if err := readDistinctPaths(ctx, p.Listen[0]); err != nil {
+			return nil, err
+		}
+		rate := distinctPaths / time.Since(began).Seconds()
+		var summary struct {
+			Rows []struct {
+				Op    string
+				Count int
+			}
+		}
+		if err := errors.Join(p.cmd.Process.Signal(syscall.SIGTERM), p.lines.Decode(&summary)); err != nil {
+			return nil, err
+		}
+		counted := 0
+		for _, row := range summary.Rows {
+			if row.Op == "exists" {
+				counted += row.Count
+			}
+		}
+		if counted != distinctPaths {
+			return nil, fmt.Errorf("the summary counts %d of %d requests", counted, distinctPaths)
+		}
+		table = fmt.Sprintf("%s.\n\n| distinct paths | rate | rows of the summary | peak memory of the proxy |\n|---|---|---|---|\n| %s | %s | %d | %s |\n",
+			machine(), thousands(distinctPaths), perSecond.format(rate), len(summary.Rows), memoryUse.format(float64(<-peak)))
+		return nil, nil
+	})
+	return table, err
+}
+
+// nthPath is distinct for each n. Half of the paths have numbers, as those of real programs do. The others have only
+// names of few siblings, so that nothing but the limit on memory folds them.
+func nthPath(n int) string {
+	if n%2 == 0 {
+		return fmt.Sprintf("/tables/t%d/log/log-%010d", n%1000, n)
+	}
+	path := []byte("/names")
+	for ; n > 0; n /= 26 {
+		path = append(path, '/', 'n', byte('a'+n%26))
+	}
+	return string(path)
+}
+
+func readDistinctPaths(ctx context.Context, addr string) error {
+	const batch = 500
+	s := &rawSession{addr: addr}
+	defer s.hangUp()
+	if err := s.connect(ctx); err != nil {
+		return err
+	}
+	var frames, reply []byte
+	for first := 0; first < distinctPaths && ctx.Err() == nil; first += batch {
+		frames = frames[:0]
+		for n := first; n < first+batch; n++ {
+			frames = append(frames, wire.Frame(&wire.RequestHeader{Xid: int32(n + 1), Op: wire.OpExists}, &wire.PathWatchRequest{Path: nthPath(n)})...)
+		}
+		err := s.nc.SetDeadline(time.Now().Add(s.waits()))
+		if err == nil {
+			_, err = s.nc.Write(frames)
+		}
+		for i := 0; i < batch && err == nil; i++ {
+			reply, err = wire.ReadFrame(s.nc, wire.DefaultMaxFrame, reply)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return context.Cause(ctx)
+}
