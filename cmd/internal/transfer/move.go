@@ -58,7 +58,7 @@ func checkMove(from, to side.Side, dryRun bool) error {
 	switch {
 	case from.Local():
 		return from.UsageErrorf("%s is not a subtree of an ensemble: 'cp' copies files and folders", from.Arg)
-	case to.Znode && from.Ensemble == to.Ensemble && zpath.Within(to.Path, from.Path):
+	case from.Znode && to.Znode && from.Ensemble == to.Ensemble && zpath.Within(to.Path, from.Path):
 		return from.UsageErrorf("%s cannot move into itself", from.Path)
 	}
 	if err := checkWritable(from, dryRun); err != nil {
