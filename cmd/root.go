@@ -87,7 +87,7 @@ func Synopsis(cmd *cobra.Command) string { return synopsis(cmd) }
 
 // Topics returns the pages of help that explain no command, by name.
 func Topics() map[string]string {
-	a := cli.New(nil, nil, nil, func(name string) string { return map[string]string{"HOME": "~"}[name] }, newRoot)
+	a := cli.New(nil, nil, nil, func(string) string { return "" }, newRoot)
 	root, pages := newRoot(&a), map[string]string{}
 	for _, t := range topics {
 		p := helpPage{width: usualHelpWidth}

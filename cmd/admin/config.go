@@ -39,7 +39,7 @@ type membersJSON struct {
 func newConfig(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "config",
-		Short: "Show the servers that the ensemble consists of",
+		Short: "Show the members of the ensemble",
 		Long: `Show the members of the ensemble: their ids, roles and addresses.
 
 For the settings of a server, such as tickTime, use 'admin conf'.`,

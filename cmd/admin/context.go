@@ -12,7 +12,7 @@ import (
 func newContext(a *cli.App) *cobra.Command {
 	return cli.CommandGroup(&cobra.Command{
 		Use:   "context",
-		Short: "Name ensembles and how to connect to them",
+		Short: "Store connection settings under a name",
 		Long: `Store the servers and credentials of an ensemble under a name.
 
 --context NAME uses a context for one command. 'context use NAME' makes it the default, in scripts

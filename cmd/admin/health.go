@@ -17,7 +17,7 @@ func newHealth(a *cli.App) *cobra.Command {
 	var alone bool
 	cmd := &cobra.Command{
 		Use:   "health",
-		Short: "Judge an ensemble, with a line for each server",
+		Short: "Check whether an ensemble is healthy",
 		Long: `Check whether an ensemble works, by hand or from a monitor.
 
 zooctl asks all servers at once, and proves that each can reach a quorum. It answers within

@@ -13,7 +13,7 @@ import (
 func newClusterUse(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "use NAME",
-		Short: "Make an ensemble the one that later commands use",
+		Short: "Make a local cluster the default",
 		Long:  `Make a local cluster the default for later commands.`,
 		Example: `  zooctl cluster use dev
   zooctl cluster use test && zooctl ls /`,

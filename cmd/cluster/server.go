@@ -20,7 +20,7 @@ func newServer(a *cli.App) *cobra.Command {
 	var o localcluster.ServeOptions
 	cmd := &cobra.Command{
 		Use:   "server --config FILE",
-		Short: "Run one server as a zoo.cfg describes it",
+		Short: "Run one server from a zoo.cfg",
 		Long: `Run one ZooKeeper server in the foreground from a zoo.cfg, in place of 'zkServer.sh
 start-foreground'.
 

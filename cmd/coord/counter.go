@@ -18,7 +18,7 @@ import (
 func newCounter(a *cli.App) *cobra.Command {
 	return cli.CommandGroup(&cobra.Command{
 		Use:   "counter",
-		Short: "Change a number together with other processes",
+		Short: "Share counters, and draw unique numbers",
 		Long:  `Share numbers between processes, also with services in Java and Python.`,
 		Example: `  zooctl counter add /stats/done
   id=$(zooctl counter next /ids/invoice)`,

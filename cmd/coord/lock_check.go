@@ -18,7 +18,7 @@ import (
 func newLockCheck(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "check",
-		Short: "Tell a script whether it still holds its locks",
+		Short: "Check that a script still holds its locks",
 		Long: `Check that this script still holds the locks of its 'lock hold'.
 
 The check reads a local file and asks no server, so you can afford it before every step. A lock

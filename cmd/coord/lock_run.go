@@ -22,8 +22,8 @@ func newLockRun(a *cli.App) *cobra.Command {
 		Short: "Run a command while holding a lock",
 		Long: `Wait for a lock, run a command, and release the lock, as flock does on one machine.
 
-Waiters are served in order. With several paths zooctl takes all locks or none, and cannot deadlock.
-The exit status is that of CMD, or one of those below.
+Waiters are served in order. With several paths zooctl takes all locks or none, so clients that
+ask for the same ones do not deadlock. The exit status is that of CMD, or one of those below.
 
 The locks of Curator, kazoo and go-zookeeper on the same path are excluded too. With --shared
 --layout kazoo, kazoo's plain Lock does not wait, and zooctl warns if it meets one.

@@ -20,7 +20,7 @@ const listDeadLetters advice.Hint = "`zooctl queue dead {queue}` lists the dead 
 func newQueue(a *cli.App) *cobra.Command {
 	return cli.CommandGroup(&cobra.Command{
 		Use:   "queue",
-		Short: "Process items one by one, on several machines",
+		Short: "Share work items among several machines",
 		Long: `Share a list of items among workers, without losing an item when a worker dies.
 
 An item stays in the queue until a consumer has finished it. Only push creates a queue. Consumers

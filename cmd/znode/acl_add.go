@@ -11,7 +11,7 @@ import (
 func newACLAdd(a *cli.App) *cobra.Command {
 	return aclChange(a, &cobra.Command{
 		Use:   "add PATH ENTRY…",
-		Short: "Give an identity other permissions, and keep the rest of the ACL",
+		Short: "Add entries to the ACL of a znode",
 		Long: `Add entries to the ACL of a znode, and keep the other entries.
 
 An entry replaces the one that the same identity has. 'zooctl help acl' explains ENTRY.`,

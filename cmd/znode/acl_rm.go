@@ -14,7 +14,7 @@ func newACLRm(a *cli.App) *cobra.Command {
 	var which aclFlags
 	cmd := &cobra.Command{
 		Use:   "rm PATH SCHEME:ID…",
-		Short: "Take all permissions from an identity",
+		Short: "Remove an identity from the ACL of a znode",
 		Long: `Remove an identity from the ACL of a znode.
 
 The last entry stays, because servers refuse an empty ACL.`,
@@ -30,6 +30,6 @@ The last entry stays, because servers refuse an empty ACL.`,
 			return changeACLs(a, cmd, a.Paths(args[:1]), which, acl.Remove(args[1:]))
 		},
 	}
-	which.add(cmd, "also from everything below")
+	which.add(cmd, "include everything below")
 	return cmd
 }

@@ -32,6 +32,6 @@ func aclChange(a *cli.App, cmd *cobra.Command, edit func([]wire.ACL) acl.Edit) *
 		}
 		return changeACLs(a, cmd, a.Paths(args[:1]), which, edit(entries))
 	}
-	which.add(cmd, "also of everything below")
+	which.add(cmd, "include everything below")
 	return cmd
 }

@@ -22,7 +22,7 @@ type znodeCount struct {
 func newCount(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "count [PATH…]",
-		Short: "Count the znodes below others",
+		Short: "Count the znodes below a path",
 		Long: `Count the znodes below PATH, at all levels, with a single request.
 
 Without PATH it counts below the shell's working directory, or the root.`,

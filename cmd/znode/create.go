@@ -26,7 +26,7 @@ func newCreate(a *cli.App) *cobra.Command {
 	var c createFlags
 	cmd := &cobra.Command{
 		Use:   "create PATH [VALUE|-]",
-		Short: "Make a znode",
+		Short: "Create a znode",
 		Long: `Create a znode and print its path.
 
 The value is VALUE, stdin for "-", --file, or empty. The ACL is that of --acl, or else of

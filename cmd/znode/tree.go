@@ -38,7 +38,7 @@ func newTree(a *cli.App) *cobra.Command {
 	var opts treeOptions
 	cmd := &cobra.Command{
 		Use:   "tree [PATH]",
-		Short: "Draw a znode with all below it",
+		Short: "Draw a subtree",
 		Long: `Draw a subtree, by default the shell's working directory or the root.
 
 JSON has the same shape, with whole values.`,

@@ -23,7 +23,7 @@ func newUpdate(a *cli.App) *cobra.Command {
 	var fields []string
 	cmd := &cobra.Command{
 		Use:   "update PATH [--field NAME=VALUE] [-- CMD [ARG…]]",
-		Short: "Change the data of a znode, safely beside other writers",
+		Short: "Change a value without overwriting other writers",
 		Long: `Change a value without overwriting the change of another client.
 
 zooctl reads the value, changes it and writes it back. If another client has written meanwhile, it

@@ -46,14 +46,14 @@ other_examples() {
 	for n in "${!examples[@]}"; do [[ ${handled[n]-} ]] || example "$n"; done
 }
 
-# exits STATUS N is for an example whose answer is a status that the page lists.
+# exits STATUS[,STATUS] N is for an example whose answer is a status that the page lists.
 exits() {
 	local status=0
 	select_example "$2"
 	(eval "$line") || status=$?
-	((status == $1)) || fail "it exits with $status, not with $1"
+	[[ ,$1, = *,$status,* ]] || fail "it exits with $status, not with $1"
 	zooctl help $page > .help
-	grep -qE "^  $1 " .help || fail "the page does not list $1"
+	((status == 0)) || grep -qE "^  $status " .help || fail "the page does not list $status"
 }
 
 # keeps_running N CONDITION starts an example, waits until the line CONDITION succeeds, and ends the example.
