@@ -79,6 +79,33 @@ func TestStalledWorkerRunsAResubmittedTaskWithItsNewPayload(t *testing.T) {
 	}
 }
 
+func TestResultWhoseReplyWasLostIsNotRecordedForAResubmittedTask(t *testing.T) {
+	t.Parallel()
+	s, ctx := clustertest.Start(t, 1), t.Context()
+	c, proxy := dial(t, s), wiretest.NewProxy(t, s)
+	work(t, s, pool.WorkerOptions{Name: "dispatcher", Do: echo})
+	work(t, proxy.Addr, pool.WorkerOptions{Name: "cut", Tags: []string{"t"}, NeverLead: true, Do: func(ctx context.Context, j pool.Job) pool.Ending {
+		if string(j.Payload) == "old" {
+			proxy.Hold()
+		}
+		return echo(ctx, j)
+	}})
+	submit(t, c, pool.Task{ID: "job", Payload: []byte("old"), Tags: []string{"t"}})
+	if err := pool.Forget(ctx, c, "/pool", []pool.Result{finish(t, c)["job"]}); err != nil {
+		t.Fatal(err)
+	}
+	submit(t, c, pool.Task{ID: "job", Payload: []byte("new"), Tags: []string{"t"}})
+	clustertest.Until(t, "the worker has the new task", func() bool {
+		s, err := pool.Look(ctx, c, "/pool")
+		return err == nil && s.Ready == 1
+	})
+	proxy.Sever()
+	proxy.Release()
+	if got := finish(t, c)["job"].Output; string(got) != "new" {
+		t.Errorf("the result is that of the payload %q", got)
+	}
+}
+
 func TestTaskWithoutAPayloadDiesAndIsNotRevived(t *testing.T) {
 	t.Parallel()
 	s, ctx := clustertest.Start(t, 1), t.Context()

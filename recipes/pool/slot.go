@@ -72,6 +72,12 @@ func (w *worker) record(ctx context.Context, last *finishedTry, next *assignment
 			if applied, err := w.applied(ctx, last, next); applied || err != nil {
 				return next != nil, err
 			}
+			// It may have been applied all the same, and the worker have got another order of that name.
+			for verified := false; !verified; verified = err == nil {
+				if last, next, err = w.verifyTries(ctx, last, next); err != nil && !ops.Transient(err) {
+					return false, err
+				}
+			}
 		case ops.Transient(err):
 		case next != nil && at == next.Node:
 			w.jobs.remove(next)
