@@ -100,8 +100,6 @@ func TestGrid(t *testing.T) {
 	}
 }
 
-// TestColumnsKeepTheirPlace shows a table that is laid out in two batches: the second is as
-// wide as the first, and the heading comes once.
 func TestHeadingOfNumbersStandsToTheRight(t *testing.T) {
 	v := table(row{Path: "/a", Size: 123456})
 	v.Columns[1].Name = "n"
@@ -110,6 +108,8 @@ func TestHeadingOfNumbersStandsToTheRight(t *testing.T) {
 	}
 }
 
+// TestColumnsKeepTheirPlace shows a table that is laid out in two batches: the second is as
+// wide as the first, and the heading comes once.
 func TestColumnsKeepTheirPlace(t *testing.T) {
 	rows := make([]row, batchRows+1)
 	for i := range rows {

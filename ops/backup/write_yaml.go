@@ -13,6 +13,9 @@ import (
 
 // appendYAML appends a record as a document without its separator.
 func appendYAML(b []byte, r record) ([]byte, error) {
+	if doc, ok := appendSimpleYAML(b, r); ok {
+		return doc, nil
+	}
 	doc, err := marshalYAML(r)
 	if err != nil || !bytes.ContainsFunc(doc, isInvisible) {
 		return append(b, doc...), err

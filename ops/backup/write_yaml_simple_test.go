@@ -1,0 +1,54 @@
+package backup
+
+import (
+	"math/rand/v2"
+	"testing"
+)
+
+// compareWithLibrary reports whether r is a simple record.
+func compareWithLibrary(t *testing.T, r record) bool {
+	t.Helper()
+	got, simple := appendSimpleYAML(nil, r)
+	if want, err := marshalYAML(r); simple && (err != nil || string(got) != string(want)) {
+		t.Errorf("wrote\n%sthe library writes\n%s%v", got, want, err)
+	}
+	return simple
+}
+
+func TestSimpleYAMLIsThatOfTheLibrary(t *testing.T) {
+	t.Parallel()
+	random := rand.New(rand.NewPCG(1, 2))
+	parts := []string{"null", "false", "True", "abc", "/", "{", "[", " ", ": ", " #", "---", "1", "\n", "é", " many words that make a long line"}
+	word := func() (s string) {
+		for range random.IntN(7) {
+			if s += parts[random.IntN(len(parts))]; random.IntN(2) == 0 {
+				s += string(rune(' ' + random.IntN(96)))
+			}
+		}
+		return s
+	}
+	simple := 0
+	for i := range 5000 {
+		r := record{Path: "/a", Null: i%3 == 0, Ephemeral: i%5 == 0, Counters: Counters{Sequence: int64(i % 7), Version: int64(i%4 - 1)}}
+		switch i % 3 {
+		case 0:
+			r.Path += word()
+		case 1:
+			r.Data = text(word())
+		default:
+			r.Base64 = word()
+		}
+		if compareWithLibrary(t, r) {
+			simple++
+		}
+	}
+	if simple < 1000 {
+		t.Errorf("only %d records were simple", simple)
+	}
+}
+
+func FuzzSimpleYAML(f *testing.F) {
+	f.Add("/a b", `{"it's": 1}`)
+	f.Add("/a:", "host=a:2181 #b")
+	f.Fuzz(func(t *testing.T, path, data string) { compareWithLibrary(t, record{Path: path, Data: text(data)}) })
+}
