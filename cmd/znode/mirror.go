@@ -5,6 +5,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"runtime/debug"
 	"strconv"
 	"strings"
 	"syscall"
@@ -89,7 +90,11 @@ Exit codes:
 	return cmd
 }
 
+// mirrorGCPercent keeps the heap near the size of the subtree, which a mirror holds as long as it runs.
+const mirrorGCPercent = 50
+
 func (m *mirrorFlags) run(a *cli.App, cmd *cobra.Command) error {
+	defer debug.SetGCPercent(debug.SetGCPercent(mirrorGCPercent))
 	ctx := cmd.Context()
 	if !m.once {
 		a.KeepTrying()
