@@ -1,19 +1,19 @@
-package wiretest
+// Package delayproxy makes a server seem far away, for tests and benchmarks.
+package delayproxy
 
 import (
+	"bytes"
 	"net"
 	"sync"
-	"testing"
 	"time"
 )
 
-// Distant returns an address at which the server at addr seems far away: it accepts connections at
-// once, and what either side sends arrives after delay. It ends with the test.
-func Distant(t testing.TB, addr string, delay time.Duration) string {
-	t.Helper()
+// Start returns an address on loopback for the server at addr. It accepts connections at once, and what either
+// side sends arrives after delay.
+func Start(addr string, delay time.Duration) (distant string, stop func(), err error) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
-		t.Fatal(err)
+		return "", nil, err
 	}
 	d := &delayProxy{delay: delay, conns: make(map[net.Conn]bool)}
 	d.wg.Go(func() {
@@ -31,12 +31,11 @@ func Distant(t testing.TB, addr string, delay time.Duration) string {
 			d.wg.Go(func() { d.forward(client, server) })
 		}
 	})
-	t.Cleanup(func() {
+	return l.Addr().String(), func() {
 		_ = l.Close()
 		d.close()
 		d.wg.Wait()
-	})
-	return l.Addr().String()
+	}, nil
 }
 
 type delayProxy struct {
@@ -69,10 +68,10 @@ func (d *delayProxy) forward(to, from net.Conn) {
 		}
 		_ = to.Close()
 	})
+	b := make([]byte, 64<<10)
 	for {
-		b := make([]byte, 64<<10)
 		n, err := from.Read(b)
-		way <- delayedChunk{b[:n], time.Now().Add(d.delay)}
+		way <- delayedChunk{bytes.Clone(b[:n]), time.Now().Add(d.delay)}
 		if err != nil {
 			close(way)
 			return

@@ -73,8 +73,23 @@ func TestPage(t *testing.T) {
 		if slices.Contains(apart(), s.name()) {
 			continue
 		}
-		if err := canReplace("../../docs/benchmarks.md", s.name()); err != nil {
+		if err := canReplace(page, s.name()); err != nil {
 			t.Error(err)
+		}
+	}
+}
+
+const page = "../../docs/benchmarks.md"
+
+func TestPageHasOnlyTablesThatCanBeMeasured(t *testing.T) {
+	text, err := os.ReadFile(page)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, rest := range strings.Split(string(text), "<!-- figures: ")[1:] {
+		name, _, _ := strings.Cut(rest, ",")
+		if !slices.ContainsFunc(sections(), func(s section) bool { return s.name() == name }) {
+			t.Errorf("nothing measures the table %q", name)
 		}
 	}
 }
@@ -153,17 +168,29 @@ func TestTable(t *testing.T) {
 }
 
 func TestCommandTable(t *testing.T) {
-	if got := commandTable(nil); got != "" {
-		t.Errorf("without commands: %q", got)
+	got := commandTable(
+		[]command{{title: "small", times: []float64{0.004, 0.005, 0.006}}, {title: "get", times: []float64{0.006, 0.006, 0.012}}, {title: "cli", times: []float64{0.4}}},
+		[]command{{times: []float64{0.095}}, {times: []float64{0.066}}, {times: []float64{0.475}}},
+	)
+	const want = "| small | 5.00 ms | **1.0** | 95.0 ms | **1.0** | 3.0 |\n| get | 6.00 ms | **1.5** | 66.0 ms | **0.69** | 2.0 |\n" +
+		"| cli | 400 ms | **100** | 475 ms | **5.0** | 2.5 |\n"
+	if !strings.HasSuffix(got, want) {
+		t.Errorf("got\n%s\nwant the rows\n%s", got, want)
 	}
-	got := commandTable([]command{
-		{title: "small", runs: 3, times: []float64{0.004, 0.005, 0.006}},
-		{title: "get", runs: 3, times: []float64{0.006, 0.006, 0.012}},
-		{title: "cli", runs: 1, times: []float64{0.4}},
-	})
-	for _, line := range []string{"| small | 5.00 ms | 1 | – |\n", "| get | 6.00 ms | **1.5** | 2.00 ms |\n", "| cli | 400 ms | **100** | 396 ms |\n"} {
+}
+
+func TestWorkerTableComparesWithTheBaselineAbove(t *testing.T) {
+	f := new(figures)
+	for i, row := range []string{rowXargs, "queue", rowOneSlot, "many"} {
+		f.add(row, perSecond, float64(10*(i+1)))
+		f.add(row+costRow, seconds, 0.012/float64(i+1))
+	}
+	var r results
+	r.add(embedded, f)
+	got := r.workerTable()
+	for _, line := range []string{"| queue | 20/s | 2.0 | 6.00 ms | 0.50 |\n", "| 30/s | baseline | 4.00 ms | baseline |\n", "| many | 40/s | 1.3 | 3.00 ms | 0.75 |\n"} {
 		if !strings.Contains(got, line) {
-			t.Errorf("no line %q in\n%s", line, got)
+			t.Errorf("no %q in\n%s", line, got)
 		}
 	}
 }
@@ -171,7 +198,7 @@ func TestCommandTable(t *testing.T) {
 func TestParse(t *testing.T) {
 	for _, args := range [][]string{
 		{"-rounds", "0"}, {"-engines", "etcd"}, {"-engines", "embedded,apache,apache"}, {"-only", "nothing"}, {"-duration", "0s"}, {"extra"},
-		{"-readme", "R", "-only", "memory"}, {"-readme", "R", "-cold"}, {"-readme", "R", "-rounds", "4"}, {"-readme", "R", "-engines", "embedded"},
+		{"-readme", "R", "-only", "memory"}, {"-readme", "R", "-cold"}, {"-readme", "R", "-zooctl", "old"}, {"-readme", "R", "-rounds", "4"}, {"-readme", "R", "-engines", "embedded"},
 	} {
 		if _, err := parse(args); err == nil {
 			t.Errorf("%v was taken", args)

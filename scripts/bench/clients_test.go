@@ -40,7 +40,7 @@ func TestRoundsRotateClientsAndEngines(t *testing.T) {
 	}
 }
 
-func TestTableLeavesOutRowsThatSayNothing(t *testing.T) {
+func TestTableShowsTheRangeOfRoundsThatDisagree(t *testing.T) {
 	var r results
 	for row, ratios := range map[string][]float64{"noise": {0.3, 1, 3}, "equal": {0.9, 1, 1.1}, "faster": {2, 5, 20}} {
 		for _, ratio := range ratios {
@@ -49,7 +49,7 @@ func TestTableLeavesOutRowsThatSayNothing(t *testing.T) {
 		}
 	}
 	got := r.table([]string{embedded, apache})
-	if strings.Contains(got, "| noise") || !strings.Contains(got, "* noise") || !strings.Contains(got, "| equal") || !strings.Contains(got, "| faster") {
+	if !strings.Contains(got, "| noise | 1/s | 1/s | **1.0** (0.30–3.0) |") || !strings.Contains(got, "| equal") || !strings.Contains(got, "| faster") {
 		t.Error(got)
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"os/exec"
 	"path"
@@ -28,7 +27,7 @@ type command struct {
 }
 
 // zkCliRuns limits the runs of zkCli.sh, each of which starts a JVM.
-const zkCliRuns = 9
+const zkCliRuns = 5
 
 // testbed is an embedded ensemble for commands.
 type testbed struct {
@@ -39,13 +38,13 @@ type testbed struct {
 }
 
 // onBed calls measure with a bed, which is gone afterwards.
-func onBed(ctx context.Context, measure func(b *testbed) ([]command, error)) (_ []command, err error) {
+func onBed(ctx context.Context, o *options, measure func(b *testbed) ([]command, error)) (_ []command, err error) {
 	dir, err := os.MkdirTemp("", "zooctl-bench-")
 	if err != nil {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	zooctl, err := build(ctx, dir, "github.com/zooctl/zooctl/cmd/zooctl")
+	zooctl, err := o.program(ctx, dir)
 	if err != nil {
 		return nil, err
 	}
@@ -62,33 +61,17 @@ func onBed(ctx context.Context, measure func(b *testbed) ([]command, error)) (_ 
 	return measure(&testbed{dir, zooctl, strings.Join(e.Servers, ","), c})
 }
 
-// measureCommands runs commands in turn.
-func measureCommands(ctx context.Context, o *options, talk io.Writer, b *testbed) ([]command, error) {
-	small, err := build(ctx, b.dir, "github.com/zooctl/zooctl/scripts/bench/small")
-	if err != nil {
-		return nil, err
+// environment returns that of the commands, which keeps them from the user's files.
+func (b *testbed) environment() []string {
+	return append(os.Environ(), "HOME="+b.dir, "XDG_STATE_HOME="+b.dir, "XDG_CONFIG_HOME="+b.dir, "ZOO_LOG_DIR="+b.dir, "ETCDCTL_API=3")
+}
+
+// program returns the zooctl to measure: the one of -zooctl, or one that it builds in dir.
+func (o *options) program(ctx context.Context, dir string) (string, error) {
+	if o.zooctl != "" {
+		return filepath.Abs(o.zooctl)
 	}
-	value := strings.Repeat("v", valueSize)
-	for path, data := range map[string]string{"/bench-get": value, "/bench-lock": ""} {
-		if err := create(b.conn, path, []byte(data)); err != nil {
-			return nil, err
-		}
-		if _, err := b.conn.Sync(path); err != nil {
-			return nil, err
-		}
-	}
-	cmds := []command{
-		{title: "smallest Go program on go-zookeeper: connect, get, print", argv: []string{small, b.servers, "/bench-get"}, want: value, exact: true, runs: o.runs},
-		{title: "`zooctl get`", argv: []string{b.zooctl, "-z", b.servers, "get", "/bench-get"}, want: value, exact: true, runs: o.runs},
-		{title: "`zooctl lock run` of a free lock, with `true` as the command", argv: []string{b.zooctl, "-z", b.servers, "lock", "run", "/bench-lock", "--", "true"}, exact: true, runs: o.runs},
-	}
-	if script := zkCli(o.dist); script != "" {
-		cmds = append(cmds, command{title: "`zkCli.sh get`", argv: []string{script, "-server", b.servers, "get", "/bench-get"}, want: value, runs: min(zkCliRuns, o.runs)})
-	} else {
-		fmt.Fprintln(talk, "there is no zkCli.sh, so it is not measured")
-	}
-	env := append(os.Environ(), "HOME="+b.dir, "XDG_STATE_HOME="+b.dir, "XDG_CONFIG_HOME="+b.dir, "ZOO_LOG_DIR="+b.dir)
-	return cmds, runAll(ctx, cmds, b.dir, env)
+	return build(ctx, dir, "github.com/zooctl/zooctl/cmd/zooctl")
 }
 
 // build makes the program of a package in dir, and returns its path.
@@ -151,6 +134,8 @@ func (c *command) run(ctx context.Context, dir string, env []string) (time.Durat
 	return took, nil
 }
 
+var errNoZkCli = errors.New("there is no zkCli.sh: give the folder of Apache ZooKeeper with -dist")
+
 // zkCli returns the client that comes with Apache ZooKeeper, or "".
 func zkCli(dist string) string {
 	for _, dir := range []string{dist, os.Getenv("ZOOKEEPER_HOME"), "/usr/share/zookeeper"} {
@@ -161,28 +146,4 @@ func zkCli(dist string) string {
 		}
 	}
 	return ""
-}
-
-// commandTable renders the wall times and their ratios to the first command, which
-// are ratios of runs that came one after the other. There is none without commands.
-func commandTable(cmds []command) string {
-	if len(cmds) == 0 {
-		return ""
-	}
-	var b strings.Builder
-	fmt.Fprintf(&b, "\nWhole commands on the embedded ensemble, from start to exit, medians of %d runs in turn (%d of `zkCli.sh`):\n\n", cmds[0].runs, min(zkCliRuns, cmds[0].runs))
-	b.WriteString("| command | wall time | to the smallest program | longer than it |\n|---|---|---|---|\n")
-	for i, c := range cmds {
-		fmt.Fprintf(&b, "| %s | %s |", c.title, seconds.format(median(c.times)))
-		if i == 0 {
-			b.WriteString(" 1 | – |\n")
-			continue
-		}
-		var ratios, more []float64
-		for j, t := range c.times {
-			ratios, more = append(ratios, t/cmds[0].times[j]), append(more, t-cmds[0].times[j])
-		}
-		fmt.Fprintf(&b, " **%s** | %s |\n", number(median(ratios)), seconds.format(median(more)))
-	}
-	return b.String()
 }

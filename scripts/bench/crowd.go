@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"io"
@@ -202,7 +203,7 @@ func (l *loader) fill(ctx context.Context, below string, count, width int) error
 	if l.made == nil {
 		l.made = make(map[string]int)
 	}
-	value := make([]byte, valueSize)
+	value := bytes.Repeat([]byte("v"), valueSize)
 	var ops []wire.MultiOp
 	waiting := 0
 	add := func(path string) error {

@@ -42,7 +42,7 @@ func measureDisk(ctx context.Context, o *options, talk io.Writer) (_ string, err
 		return "", err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	zooctl, err := build(ctx, dir, "github.com/zooctl/zooctl/cmd/zooctl")
+	zooctl, err := o.program(ctx, dir)
 	if err != nil {
 		return "", err
 	}

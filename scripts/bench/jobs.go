@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"slices"
 	"strings"
 	"sync"
@@ -15,7 +14,7 @@ import (
 
 // measureJobs counts whole commands that run 'true' under one lock, beside etcdctl.
 func measureJobs(ctx context.Context, o *options, talk io.Writer) (table string, err error) {
-	_, err = onBed(ctx, func(b *testbed) ([]command, error) {
+	_, err = onBed(ctx, o, func(b *testbed) ([]command, error) {
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
 		etcd, err := startEtcds(ctx, b.dir, size)
@@ -26,7 +25,7 @@ func measureJobs(ctx context.Context, o *options, talk io.Writer) (table string,
 		if err != nil {
 			return nil, err
 		}
-		table, err = compareJobs(ctx, o, talk, []command{
+		table, err = compareJobs(ctx, o, talk, b.environment(), []command{
 			{title: "`zooctl lock run`, embedded", argv: []string{b.zooctl, "-z", b.servers, "lock", "run", "/job", "--", "true"}},
 			{title: "`etcdctl lock` " + version, argv: []string{"etcdctl", "--endpoints", strings.Join(etcd, ","), "lock", "/job", "--", "true"}},
 		})
@@ -35,14 +34,14 @@ func measureJobs(ctx context.Context, o *options, talk io.Writer) (table string,
 	return table, err
 }
 
-func compareJobs(ctx context.Context, o *options, talk io.Writer, rivals []command) (string, error) {
+func compareJobs(ctx context.Context, o *options, talk io.Writer, env []string, rivals []command) (string, error) {
 	titles := []string{rivals[0].title, rivals[1].title}
 	var r results
 	for round := range o.rounds + 1 { // the first one warms up
 		for _, c := range rivals {
 			f := &figures{title: c.title}
 			for _, scripts := range []int{1, 20} {
-				rate, err := c.rate(ctx, scripts, o.duration)
+				rate, err := c.rate(ctx, env, scripts, o.duration)
 				if err != nil {
 					return "", err
 				}
@@ -59,8 +58,7 @@ func compareJobs(ctx context.Context, o *options, talk io.Writer, rivals []comma
 }
 
 // rate returns how often the command ends in a second if several scripts repeat it.
-func (c *command) rate(ctx context.Context, scripts int, length time.Duration) (float64, error) {
-	env := append(os.Environ(), "ETCDCTL_API=3")
+func (c *command) rate(ctx context.Context, env []string, scripts int, length time.Duration) (float64, error) {
 	errs := make([]error, scripts)
 	var runs atomic.Int64
 	var wg sync.WaitGroup

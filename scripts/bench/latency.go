@@ -95,17 +95,12 @@ func (p *program) turn(rate float64) (r load.Requests, err error) {
 // latencyTable compares the clients on each engine.
 func (r *results) latencyTable(engines []string) string {
 	var b strings.Builder
-	var dropped []string
 	b.WriteString("| half of the rate that both reach | `zooctl bench` | Java client | ratio |\n|---|---|---|---|\n")
 	for _, e := range engines {
 		for _, row := range []string{"p50", "p99"} {
 			ours, theirs := r.values[e][benchOurs+row], r.values[e][benchJava+row]
-			if inconclusive(valuesOf(ours), valuesOf(theirs)) {
-				dropped = append(dropped, r.titles[e]+": "+row)
-				continue
-			}
 			fmt.Fprintf(&b, "| %s, %s: %s | %s | %s | %s |\n", r.titles[e], cell(r.values[e]["rate"]), row, cell(ours), cell(theirs), ratioOf(valuesOf(ours), valuesOf(theirs)))
 		}
 	}
-	return b.String() + droppedRows(dropped)
+	return b.String()
 }

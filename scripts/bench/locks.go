@@ -123,7 +123,7 @@ func (s *stand) lockOurs(ctx context.Context) ([]float64, error) {
 }
 
 func (s *stand) lockRun(ctx context.Context) ([]float64, error) {
-	zooctl, err := build(ctx, s.dir, "github.com/zooctl/zooctl/cmd/zooctl")
+	zooctl, err := s.options.program(ctx, s.dir)
 	if err != nil {
 		return nil, err
 	}

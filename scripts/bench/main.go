@@ -43,6 +43,7 @@ type options struct {
 	rounds   int           // how often each engine is measured
 	engines  []string      // in the order of a round; the ratio is the first to the second
 	dist     string        // folder of Apache ZooKeeper; "" looks for one
+	zooctl   string        // the program whose commands are measured; "" builds it
 	only     []string      // parts to measure; nil is all
 	duration time.Duration // how long each operation is measured in a round
 	cold     bool          // skip the warm-up of the servers
@@ -69,7 +70,8 @@ const (
 	partJobs    = "jobs"
 	partKeys    = "keys"
 	partTrees   = "trees"
-	partMillion = "million"
+	partWalks   = "walks"
+	partWorkers = "workers"
 	partLatency = "latency"
 	partDisk    = "disk"
 	partProxy   = "proxy"
@@ -81,7 +83,7 @@ func parts() []string {
 }
 
 func apart() []string {
-	return []string{partQueues, partWatch, partBarrier, partLocks, partJobs, partKeys, partTrees, partMillion, partLatency, partDisk, partProxy, partSummary}
+	return []string{partQueues, partWatch, partBarrier, partLocks, partJobs, partKeys, partTrees, partWalks, partWorkers, partLatency, partDisk, partProxy, partSummary}
 }
 
 func main() {
@@ -113,6 +115,7 @@ func parse(args []string) (options, error) {
 	fs.IntVar(&o.rounds, "rounds", minRounds, "how often each engine is measured")
 	fs.StringVar(&engines, "engines", "embedded,apache", "what to measure, in the order of a round")
 	fs.StringVar(&o.dist, "dist", "", "`folder` of Apache ZooKeeper, if it is not found by itself")
+	fs.StringVar(&o.zooctl, "zooctl", "", "`program` whose commands are measured, such as an earlier release; the servers stay those of this source")
 	fs.StringVar(&only, "only", "", "parts to measure: "+strings.Join(parts(), ",")+" (all)")
 	fs.DurationVar(&o.duration, "duration", 3*time.Second, "how long each operation is measured in a round")
 	fs.BoolVar(&o.cold, "cold", false, "skip the warm-up of the servers, for a quick trial")
@@ -138,6 +141,8 @@ func parse(args []string) (options, error) {
 		return o, fmt.Errorf("-engines %s: want embedded, apache or both", engines)
 	case o.rounds < 1 || o.runs < 1 || o.duration <= 0 || o.idle <= 0:
 		return o, errors.New("counts and durations must be above 0")
+	case o.readme != "" && o.zooctl != "":
+		return o, errors.New("-readme records the figures of this source: it does not go with -zooctl")
 	case o.readme != "" && (o.cold || o.rounds < minRounds):
 		return o, fmt.Errorf("-readme wants warm servers and at least %d rounds", minRounds)
 	case o.readme != "" && !slices.Equal(o.engines, []string{embedded, apache}):

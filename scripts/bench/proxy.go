@@ -48,7 +48,7 @@ func (p *runningProxy) kill() { _ = errors.Join(p.cmd.Process.Kill(), p.cmd.Wait
 
 // measureProxy compares the throughput of Apache ZooKeeper through the proxy with its own.
 func measureProxy(ctx context.Context, o *options, talk io.Writer) (table string, err error) {
-	_, err = onBed(ctx, func(b *testbed) ([]command, error) {
+	_, err = onBed(ctx, o, func(b *testbed) ([]command, error) {
 		var r results
 		compare := func(ctx context.Context, o *options, e *ensemble, _ *figures) error {
 			p, err := startProxy(ctx, b, strings.Join(e.Servers, ","))
@@ -104,8 +104,8 @@ func loadAt(ctx context.Context, o *options, servers []string, sh shape, f *figu
 }
 
 // measureSummary reads distinct paths through the proxy, and takes its peak memory.
-func measureSummary(ctx context.Context, _ *options, _ io.Writer) (table string, err error) {
-	_, err = onBed(ctx, func(b *testbed) ([]command, error) {
+func measureSummary(ctx context.Context, o *options, _ io.Writer) (table string, err error) {
+	_, err = onBed(ctx, o, func(b *testbed) ([]command, error) {
 		p, err := startProxy(ctx, b, b.servers)
 		if err != nil {
 			return nil, err

@@ -32,6 +32,7 @@ type rival struct {
 // stand is what a rival gets: a full queue, or a free lock.
 type stand struct {
 	*ensemble
+	options   *options
 	path      string
 	consumers int
 	length    time.Duration
@@ -95,7 +96,7 @@ func beside(ctx context.Context, o *options, e *ensemble, source string, measure
 	if out, err := exec.CommandContext(ctx, "javac", "-nowarn", "-d", dir, "-cp", path, source).CombinedOutput(); err != nil {
 		return fmt.Errorf("javac: %w: %s", err, bytes.TrimSpace(out))
 	}
-	return measure(stand{ensemble: e, length: o.duration, dir: dir, classes: path})
+	return measure(stand{ensemble: e, options: o, length: o.duration, dir: dir, classes: path})
 }
 
 func (s *stand) dial(ctx context.Context, i int) (*ops.Conn, error) {

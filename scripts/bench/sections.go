@@ -26,14 +26,15 @@ func sections() []section {
 		{[]string{partIdle}, compared(0, measureIdle, (*results).table)},
 		{[]string{partScale}, compared(0, warmed(measureScale), (*results).scaleTable)},
 		{[]string{partHostile}, compared(1, measureHostile, (*results).hostileTable)},
-		{[]string{partCommands}, timed(measureCommands, commandTable)},
+		{[]string{partCommands}, measureCommands},
 		{[]string{partQueues}, compared(0, warmed(measureQueues), (*results).queueTable)},
 		{[]string{partBarrier}, compared(0, warmed(measureBarrier), (*results).table)},
 		{[]string{partLocks}, compared(0, warmed(measureLocks), (*results).lockTable)},
 		{[]string{partJobs}, measureJobs},
 		{[]string{partWatch}, timed(measureWatches, watchTable)},
 		{[]string{partTrees}, untimed(compared(treeRounds, measureTrees(100_000), (*results).treeTable))},
-		{[]string{partMillion}, untimed(compared(1, measureTrees(1_000_000), (*results).treeTable))},
+		{[]string{partWalks}, untimed(measureWalks)},
+		{[]string{partWorkers}, measureWorkers},
 		{[]string{partKeys}, timed(measureKeys, keyTable)},
 		{[]string{partDisk}, measureDisk},
 		{[]string{partProxy}, measureProxy},
@@ -83,7 +84,7 @@ func untimed(measure measurement) measurement {
 // timed measures whole commands on the embedded ensemble.
 func timed(measure func(context.Context, *options, io.Writer, *testbed) ([]command, error), table func([]command) string) measurement {
 	return func(ctx context.Context, o *options, talk io.Writer) (string, error) {
-		cmds, err := onBed(ctx, func(b *testbed) ([]command, error) { return measure(ctx, o, talk, b) })
+		cmds, err := onBed(ctx, o, func(b *testbed) ([]command, error) { return measure(ctx, o, talk, b) })
 		return machine() + ".\n\n" + strings.TrimLeft(table(cmds), "\n"), err
 	}
 }

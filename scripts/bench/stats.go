@@ -85,12 +85,7 @@ func (r *results) table(engines []string) string {
 		rule += "---|"
 	}
 	b.WriteString("\n|" + rule + "\n")
-	var dropped []string
 	for _, row := range r.rows {
-		if len(engines) == 2 && inconclusive(valuesOf(r.values[engines[0]][row]), valuesOf(r.values[engines[1]][row])) {
-			dropped = append(dropped, row)
-			continue
-		}
 		fmt.Fprintf(&b, "| %s |", row)
 		var columns [][]float64
 		for _, e := range engines {
@@ -103,25 +98,7 @@ func (r *results) table(engines []string) string {
 		}
 		b.WriteString("\n")
 	}
-	return b.String() + droppedRows(dropped)
-}
-
-// inconclusive reports whether the rounds show neither which side is ahead nor that both are about equal.
-func inconclusive(a, b []float64) bool {
-	const maxSpread = 4
-	all := ratios(a, b)
-	if len(all) == 0 {
-		return false
-	}
-	least, most := slices.Min(all), slices.Max(all)
-	return least < 1 && most > 1 && most > maxSpread*least
-}
-
-func droppedRows(rows []string) string {
-	if len(rows) == 0 {
-		return ""
-	}
-	return "\nLeft out, because the rounds disagree too much:\n\n* " + strings.Join(rows, "\n* ") + "\n"
+	return b.String()
 }
 
 func valuesOf(fs []figure) []float64 {

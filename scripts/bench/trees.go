@@ -36,7 +36,7 @@ func measureTrees(znodes int) part {
 			return err
 		}
 		defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-		zooctl, err := build(ctx, dir, "github.com/zooctl/zooctl/cmd/zooctl")
+		zooctl, err := o.program(ctx, dir)
 		if err != nil {
 			return err
 		}

@@ -1,0 +1,108 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+)
+
+// minFarRuns is the least number of runs over the distance, whose times vary little.
+const minFarRuns = 7
+
+// measureCommands runs commands in turn: first beside the servers, and then at a distance.
+func measureCommands(ctx context.Context, o *options, talk io.Writer) (table string, err error) {
+	_, err = onBed(ctx, o, func(b *testbed) ([]command, error) {
+		ctx, cancel := context.WithCancel(ctx)
+		defer cancel()
+		small, err := build(ctx, b.dir, "github.com/zooctl/zooctl/scripts/bench/small")
+		if err != nil {
+			return nil, err
+		}
+		script := zkCli(o.dist)
+		if script == "" {
+			return nil, errNoZkCli
+		}
+		etcd, version, err := prepareCommands(ctx, b)
+		if err != nil {
+			return nil, err
+		}
+		farServers, err := distant(ctx, b.servers)
+		if err != nil {
+			return nil, err
+		}
+		farEtcd, err := distant(ctx, etcd)
+		if err != nil {
+			return nil, err
+		}
+		farRuns := min(o.runs, max(minFarRuns, o.rounds))
+		programs := clientPrograms{zooctl: b.zooctl, small: small, zkCli: script}
+		near, far := programs.commands(b.servers, etcd, o.runs), programs.commands(farServers, farEtcd, farRuns)
+		for _, cmds := range [][]command{near, far} {
+			if err := runAll(ctx, cmds, b.dir, b.environment()); err != nil {
+				return nil, err
+			}
+			fmt.Fprintf(talk, "%d runs of each command\n", cmds[0].runs)
+		}
+		table = fmt.Sprintf("%s; etcd %s; medians of %d runs in turn at 0 ms (%d of `zkCli.sh`), and of %d at 30 ms.\n\n%s",
+			machine(), version, o.runs, min(zkCliRuns, o.runs), farRuns, commandTable(near, far))
+		return nil, nil
+	})
+	return table, err
+}
+
+// prepareCommands starts etcd, and writes what the commands read. It returns the addresses and the version of etcd.
+func prepareCommands(ctx context.Context, b *testbed) (etcd, version string, err error) {
+	value := strings.Repeat("v", valueSize)
+	for path, data := range map[string]string{"/bench-get": value, "/bench-lock": ""} {
+		if err := create(b.conn, path, []byte(data)); err != nil {
+			return "", "", err
+		}
+	}
+	urls, err := startEtcds(ctx, b.dir, size)
+	if err != nil {
+		return "", "", fmt.Errorf("etcd: %w", err)
+	}
+	if err := putEtcd(ctx, urls[0], value); err != nil {
+		return "", "", err
+	}
+	version, err = etcdVersion(ctx)
+	return strings.ReplaceAll(strings.Join(urls, ","), "http://", ""), version, err
+}
+
+// clientPrograms are the files of the programs that are compared.
+type clientPrograms struct{ zooctl, small, zkCli string }
+
+func (p clientPrograms) commands(servers, etcd string, runs int) []command {
+	value := strings.Repeat("v", valueSize)
+	ours := func(args ...string) []string { return slices.Concat([]string{p.zooctl, "-z", servers}, args) }
+	theirs := func(args ...string) []string { return slices.Concat([]string{"etcdctl", "--endpoints", etcd}, args) }
+	return []command{
+		{title: "smallest Go program on go-zookeeper: connect, get, print", argv: []string{p.small, servers, "/bench-get"}, want: value, exact: true, runs: runs},
+		{title: "`zooctl get`", argv: ours("get", "/bench-get"), want: value, exact: true, runs: runs},
+		{title: "`etcdctl get`", argv: theirs("get", etcdKey), want: value, runs: runs},
+		{title: "`zkCli.sh get`", argv: []string{p.zkCli, "-server", servers, "get", "/bench-get"}, want: value, runs: min(zkCliRuns, runs)},
+		{title: "`zooctl lock run … -- true`", argv: ours("lock", "run", "/bench-lock", "--", "true"), exact: true, runs: runs},
+		{title: "`etcdctl lock … -- true`", argv: theirs("lock", "/bench-lock", "--", "true"), runs: runs},
+		{title: "`zooctl queue push`", argv: ours("queue", "push", "/bench-queue", value), runs: runs},
+		{title: "`zooctl queue pop`", argv: ours("queue", "pop", "/bench-queue"), want: value, runs: runs},
+		{title: "`zooctl counter next`", argv: ours("counter", "next", "/bench-counter"), runs: runs},
+		{title: "`zooctl version`: the start alone", argv: []string{p.zooctl, "version"}, want: "version", runs: runs},
+	}
+}
+
+// commandTable renders the wall times at both distances, and their ratios to the first command, which are ratios of
+// runs that came one after the other.
+func commandTable(near, far []command) string {
+	var b strings.Builder
+	b.WriteString("| command | at 0 ms | to the first | at 30 ms | to the first | round trips |\n|---|---|---|---|---|---|\n")
+	for i, c := range near {
+		fmt.Fprintf(&b, "| %s |", c.title)
+		for _, cmds := range [][]command{near, far} {
+			fmt.Fprintf(&b, " %s | **%s** |", seconds.format(median(cmds[i].times)), number(median(ratios(cmds[i].times, cmds[0].times))))
+		}
+		fmt.Fprintf(&b, " %.1f |\n", max(0, median(far[i].times)-median(c.times))/farRoundTrip.Seconds())
+	}
+	return b.String()
+}

@@ -1,0 +1,111 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/zooctl/zooctl/ops"
+)
+
+// The sizes of the subtrees of the walks. Mirror reads all three.
+const (
+	walkZnodes      = 100_000
+	walkZkCliZnodes = 20_000
+	mirrorZnodes    = 200_000
+)
+
+// measureWalks reads a subtree of Apache ZooKeeper. All rounds use the same servers, and one before them warms these up.
+func measureWalks(ctx context.Context, o *options, talk io.Writer) (string, error) {
+	script := zkCli(o.dist)
+	if script == "" {
+		return "", errNoZkCli
+	}
+	f, err := part(func(ctx context.Context, o *options, e *ensemble, f *figures) (err error) {
+		dir, err := os.MkdirTemp("", "zooctl-bench-")
+		if err != nil {
+			return err
+		}
+		defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
+		zooctl, err := o.program(ctx, dir)
+		if err != nil {
+			return err
+		}
+		_, follower, err := e.roles()
+		if err != nil {
+			return err
+		}
+		c, err := ops.Dial(ctx, ops.Config{Servers: []string{follower.Address}, ConnectTimeout: ensembleTimeout})
+		if err != nil {
+			return err
+		}
+		defer func() { _ = c.Close() }() // nothing depends on it
+		err = growTrees(ctx, e, c, []treeCommand{
+			{tree: ownTree, znodes: walkZnodes}, {tree: zkCliTree, znodes: walkZkCliZnodes},
+			{tree: "/trees/rest", znodes: mirrorZnodes - walkZnodes - walkZkCliZnodes},
+		})
+		if err != nil {
+			return err
+		}
+		ours := []string{zooctl, "-z", follower.Address}
+		for round := range o.rounds + 1 {
+			into := f
+			if round == 0 {
+				into = new(figures)
+			}
+			if err := measureZkCliWalk(ctx, []string{script, "-server", follower.Address}, dir, into); err != nil {
+				return err
+			}
+			for _, cmd := range walkCommands(ours) {
+				if err := cmd.measure(ctx, c, dir, into); err != nil {
+					return err
+				}
+			}
+			fmt.Fprintf(talk, "round %d of %d\n", round, o.rounds)
+		}
+		mirror := treeCommand{
+			title: "`zooctl mirror --once`, 200,000 znodes, one run", znodes: mirrorZnodes, own: true,
+			argv: slices.Concat(ours, []string{"mirror", "--once", "/trees", filepath.Join(dir, "mirror")}),
+		}
+		return mirror.measure(ctx, c, dir, f)
+	}).of(ctx, o, apache)
+	if err != nil {
+		return "", err
+	}
+	var r results
+	r.add(apache, f)
+	return machineLine(o, &r) + "\n\n" + r.treeTable([]string{apache}), nil
+}
+
+// measureZkCliWalk leaves out the start of the JVM, which would weigh more in the small subtree of zkCli.sh.
+func measureZkCliWalk(ctx context.Context, zkCli []string, dir string, f *figures) error {
+	idle := treeCommand{title: treeList, argv: slices.Concat(zkCli, []string{"ls", "-R", "/zookeeper/config"})}
+	start, _, err := idle.run(ctx, dir)
+	if err != nil {
+		return err
+	}
+	walk := treeCommand{title: treeList, argv: slices.Concat(zkCli, []string{"ls", "-R", zkCliTree}), znodes: walkZkCliZnodes, lines: true}
+	took, _, err := walk.run(ctx, dir)
+	f.add(treeList, perSecond, walkZkCliZnodes/(took-start).Seconds())
+	return err
+}
+
+func walkCommands(zooctl []string) []treeCommand {
+	all := []treeCommand{
+		{title: "`zooctl ls -R`", lines: true, argv: []string{"ls", "-R"}},
+		{title: "`zooctl find --name`", argv: []string{"find", "--name", "*99"}},
+		{title: "`zooctl du`", argv: []string{"du"}},
+		{title: "`zooctl grep`", status: 1, argv: []string{"grep", "nowhere"}},
+		{title: "`zooctl export --no-acl`, JSON", lines: true, argv: []string{"export", "--no-acl", "-o", "json"}},
+		{title: "`zooctl export --no-acl`, YAML", lines: true, argv: []string{"export", "--no-acl"}},
+	}
+	for i := range all {
+		t := &all[i]
+		t.own, t.znodes, t.argv = true, walkZnodes, slices.Concat(zooctl, t.argv, []string{ownTree})
+	}
+	return all
+}

@@ -1,0 +1,291 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"time"
+)
+
+// The numbers of items.
+const (
+	workItems     = 1000
+	parallelItems = 100 // GNU parallel is slow
+	farItems      = 8000
+	smallBacklog  = 3000
+	largeBacklog  = 100_000
+)
+
+// The rows that others are compared with.
+const (
+	rowXargs   = "`xargs -P 2`"
+	rowOneSlot = "`queue work -j 1`, over 30 ms"
+	rowBacklog = "`pool worker -j 2`, 3,000 waiting tasks"
+)
+
+// costRow is the suffix for the row with the processor time of an item.
+const costRow = ": cost"
+
+// workLoad measures the items in a second, and the processor time for each, on a queue or pool at path.
+type workLoad struct {
+	title   string
+	measure func(ctx context.Context, path string) (rate float64, cost time.Duration, err error)
+}
+
+// measureWorkers runs commands for the items of queues and pools, beside the programs that do so on one machine.
+func measureWorkers(ctx context.Context, o *options, talk io.Writer) (table string, err error) {
+	_, err = onBed(ctx, o, func(b *testbed) ([]command, error) {
+		ctx, cancel := context.WithCancel(ctx)
+		defer cancel()
+		far, err := distant(ctx, b.servers)
+		if err != nil {
+			return nil, err
+		}
+		if err := b.feed(ctx, largeBacklog, "pool", "submit", "/backlog"); err != nil {
+			return nil, err
+		}
+		var r results
+		for round := range o.rounds {
+			f := new(figures)
+			for i, load := range b.workLoads(far, o.duration) {
+				rate, cost, err := load.measure(ctx, fmt.Sprintf("/work-%d-%d", round, i))
+				if err != nil {
+					return nil, fmt.Errorf("%s: %w", load.title, err)
+				}
+				f.add(load.title, perSecond, rate)
+				f.add(load.title+costRow, seconds, cost.Seconds())
+			}
+			r.add(embedded, f)
+			fmt.Fprintf(talk, "round %d of %d\n", round+1, o.rounds)
+		}
+		table = machineLine(o, &r) + "\n\n" + r.workerTable()
+		return nil, nil
+	})
+	return table, err
+}
+
+func (b *testbed) workLoads(far string, length time.Duration) []workLoad {
+	local := func(items int, argv ...string) func(context.Context, string) (float64, time.Duration, error) {
+		return func(ctx context.Context, _ string) (float64, time.Duration, error) {
+			cmd := b.command(ctx, argv...)
+			cmd.Stdin = itemLines(items)
+			return timeItems(items, cmd, nil)
+		}
+	}
+	overDistance := func(slots string) func(context.Context, string) (float64, time.Duration, error) {
+		return func(ctx context.Context, _ string) (float64, time.Duration, error) {
+			path := "/far-" + slots
+			if err := b.topUpQueue(ctx, path); err != nil {
+				return 0, 0, err
+			}
+			return b.timeWorker(ctx, length, b.zooctl, "-z", far, "queue", "work", path, "-j", slots)
+		}
+	}
+	dispatch := func(ctx context.Context, path string) (float64, time.Duration, error) {
+		return b.timeWorker(ctx, length, b.own("pool", "worker", path, "-j", "2")...)
+	}
+	return []workLoad{
+		{rowXargs, local(workItems, "xargs", "-P", "2", "-n", "1", "true")},
+		{"`queue work -j 2`", func(ctx context.Context, path string) (float64, time.Duration, error) {
+			if err := b.feed(ctx, workItems, "queue", "push", path); err != nil {
+				return 0, 0, err
+			}
+			return timeItems(workItems, b.command(ctx, b.own("queue", "work", path, "-j", "2", "--until-empty", "--", "true")...), nil)
+		}},
+		{"`pool worker -j 2`", func(ctx context.Context, path string) (float64, time.Duration, error) {
+			if err := b.feed(ctx, workItems, "pool", "submit", path); err != nil {
+				return 0, 0, err
+			}
+			worker := b.command(ctx, b.own("pool", "worker", path, "-j", "2", "--", "true")...)
+			return timeItems(workItems, worker, b.command(ctx, b.own("pool", "wait", path, "-w", ensembleTimeout.String())...))
+		}},
+		{"GNU `parallel -j 2`", local(parallelItems, "parallel", "-j", "2", "true")},
+		{rowOneSlot, overDistance("1")},
+		{"`queue work -j 32`, over 30 ms", overDistance("32")},
+		{rowBacklog, func(ctx context.Context, path string) (float64, time.Duration, error) {
+			if err := b.feed(ctx, smallBacklog, "pool", "submit", path); err != nil {
+				return 0, 0, err
+			}
+			return dispatch(ctx, path)
+		}},
+		{"`pool worker -j 2`, 100,000 waiting tasks", func(ctx context.Context, _ string) (float64, time.Duration, error) {
+			return dispatch(ctx, "/backlog") // a round takes about one in a hundred
+		}},
+	}
+}
+
+// own returns a command line of zooctl for the bed's servers.
+func (b *testbed) own(args ...string) []string {
+	return append([]string{b.zooctl, "-z", b.servers}, args...)
+}
+
+// command returns a command whose stderr is kept for [withStderr].
+func (b *testbed) command(ctx context.Context, argv ...string) *exec.Cmd {
+	cmd := exec.CommandContext(ctx, argv[0], argv[1:]...)
+	cmd.Dir, cmd.Env, cmd.Stderr = b.dir, b.environment(), new(bytes.Buffer)
+	return cmd
+}
+
+// withStderr adds to an error what a command that has ended has said.
+func withStderr(cmd *exec.Cmd, err error) error {
+	if err == nil {
+		return nil
+	}
+	return fmt.Errorf("%s: %w: %s", cmd, err, strings.TrimSpace(fmt.Sprint(cmd.Stderr)))
+}
+
+// workItem is the value of every item.
+const workItem = "x"
+
+func itemLines(n int) io.Reader { return strings.NewReader(strings.Repeat(workItem+"\n", n)) }
+
+// feed gives items to a command that pushes or submits.
+func (b *testbed) feed(ctx context.Context, items int, args ...string) error {
+	cmd := b.command(ctx, append(b.own(args...), "--lines")...)
+	cmd.Stdin = itemLines(items)
+	return withStderr(cmd, cmd.Run())
+}
+
+// topUpQueue gives a queue its farItems again.
+func (b *testbed) topUpQueue(ctx context.Context, path string) error {
+	exists, stat, err := b.conn.Exists(path + "/entries")
+	missing := farItems
+	if exists {
+		missing -= int(stat.NumChildren)
+	}
+	if err != nil || missing == 0 {
+		return err
+	}
+	return b.feed(ctx, missing, "queue", "push", path)
+}
+
+// timeItems runs a worker to its end, or until waiter has ended. The cost includes the worker's descendants.
+func timeItems(items int, worker, waiter *exec.Cmd) (rate float64, cost time.Duration, err error) {
+	began := time.Now()
+	if err := worker.Start(); err != nil {
+		return 0, 0, err
+	}
+	if waiter == nil {
+		err = withStderr(worker, worker.Wait())
+	} else {
+		err = withStderr(waiter, waiter.Run())
+		endWorker(worker)
+	}
+	used := worker.ProcessState.UserTime() + worker.ProcessState.SystemTime()
+	return float64(items) / time.Since(began).Seconds(), used / time.Duration(items), err
+}
+
+func endWorker(worker *exec.Cmd) {
+	_ = worker.Process.Signal(syscall.SIGTERM) // it may have ended
+	_ = worker.Wait()                          // its status is that of the signal
+}
+
+// timeWorker lets a worker with a supply of items run for a time, after it has got going. The cost is that of the
+// worker's own process.
+func (b *testbed) timeWorker(ctx context.Context, length time.Duration, argv ...string) (rate float64, cost time.Duration, err error) {
+	done := filepath.Join(b.dir, "done")
+	if err := os.WriteFile(done, nil, 0o600); err != nil {
+		return 0, 0, err
+	}
+	worker := b.command(ctx, append(argv, "--", "tee", "-a", done)...)
+	if err := worker.Start(); err != nil {
+		return 0, 0, err
+	}
+	defer func() {
+		endWorker(worker)
+		err = withStderr(worker, err)
+	}()
+	const startUp = 300 * time.Millisecond // of the slots and their guards
+	var marks [3]workMark
+	for i, wait := range []time.Duration{0, startUp, length} {
+		if err := pause(ctx, wait); err != nil {
+			return 0, 0, err
+		}
+		if marks[i], err = markNextItem(ctx, done, worker.Process.Pid); err != nil {
+			return 0, 0, err
+		}
+	}
+	from, to := marks[1], marks[2]
+	items := to.items - from.items
+	return float64(items) / to.at.Sub(from.at).Seconds(), (to.used - from.used) / time.Duration(items), nil
+}
+
+// workMark is the state of a worker at the end of an item.
+type workMark struct {
+	at    time.Time
+	items int
+	used  time.Duration
+}
+
+// markNextItem waits until one more item is in the file done.
+func markNextItem(ctx context.Context, done string, pid int) (workMark, error) {
+	ctx, cancel := context.WithTimeoutCause(ctx, ensembleTimeout, errors.New("no item was done"))
+	defer cancel()
+	for before := -1; ; {
+		text, err := os.ReadFile(done)
+		if err != nil {
+			return workMark{}, err
+		}
+		items := bytes.Count(text, []byte(workItem))
+		if before >= 0 && items > before {
+			used, err := threadTime(pid)
+			return workMark{time.Now(), items, used}, err
+		}
+		before = items
+		if err := pause(ctx, 2*time.Millisecond); err != nil {
+			return workMark{}, err
+		}
+	}
+}
+
+// threadTime is [workedBy] without its steps of 10 ms, for a process whose threads do not end.
+func threadTime(pid int) (total time.Duration, err error) {
+	files, err := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/schedstat", pid))
+	if len(files) == 0 {
+		return 0, errors.Join(err, errors.New("/proc has no schedstat for the worker"))
+	}
+	for _, file := range files {
+		var nanoseconds int64
+		text, err := os.ReadFile(file)
+		if err == nil {
+			_, err = fmt.Sscan(string(text), &nanoseconds)
+		}
+		if err != nil {
+			return 0, err
+		}
+		total += time.Duration(nanoseconds)
+	}
+	return total, nil
+}
+
+// workerTable renders rates and costs, and their ratios to the last baseline above them.
+func (r *results) workerTable() string {
+	var b strings.Builder
+	b.WriteString("| worker | items | ratio | processor time for each | ratio |\n|---|---|---|---|---|\n")
+	values, baseline := r.values[embedded], ""
+	for _, row := range r.rows {
+		if strings.HasSuffix(row, costRow) {
+			continue
+		}
+		if row == rowXargs || row == rowOneSlot || row == rowBacklog {
+			baseline = row
+		}
+		fmt.Fprintf(&b, "| %s |", row)
+		for _, suffix := range []string{"", costRow} {
+			ratio := "baseline"
+			if row != baseline {
+				ratio = ratioOf(valuesOf(values[row+suffix]), valuesOf(values[baseline+suffix]))
+			}
+			fmt.Fprintf(&b, " %s | %s |", cell(values[row+suffix]), ratio)
+		}
+		b.WriteString("\n")
+	}
+	return b.String()
+}
