@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -15,9 +16,15 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/side"
 	"github.com/zooctl/zooctl/cmd/internal/sideflags"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
+	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/internal/pattern"
-	"github.com/zooctl/zooctl/internal/shellquote"
+	"github.com/zooctl/zooctl/internal/zpath"
 	"github.com/zooctl/zooctl/ops"
+)
+
+const (
+	bringBack     advice.Hint = "`zooctl cp {source} {path} --at {zxid}` brings them back"
+	checkAllFiles advice.Hint = "there may be more damage: `zooctl disk check {dir}` looks at every file"
 )
 
 // maxDamageShown limits the lines about a disk that has spoilt the logs in many places.
@@ -112,6 +119,15 @@ func (f *diskLogFlags) print(a *cli.App, changes iter.Seq2[*datadir.Change, erro
 // maxDeletionsShown limits the notices for a path at which an application deletes subtrees all the time.
 const maxDeletionsShown = 3
 
+// belowChroot returns a path of the servers' files as the ensemble of the line names it.
+func belowChroot(ctx context.Context, a *cli.App, path string) string {
+	t, err := a.Target(ctx)
+	if err != nil || t.Chroot == "" || !zpath.Within(path, t.Chroot) { // reading the files needs no ensemble
+		return path
+	}
+	return "/" + strings.TrimPrefix(strings.TrimPrefix(path, t.Chroot), "/")
+}
+
 // explainListing says how to get deleted subtrees back, and which time the logs cover.
 func explainListing(ctx context.Context, a *cli.App, l *datadir.Listing, dir string) error {
 	if l.Path != "/" {
@@ -121,8 +137,7 @@ func explainListing(ctx context.Context, a *cli.App, l *datadir.Listing, dir str
 			if err != nil {
 				return err
 			}
-			a.Notice(fmt.Sprintf("%v; 'zooctl cp %s %s --at %v' brings them back",
-				d, shellquote.InHint("disk:"+dir+":"+d.Path), shellquote.InHint(d.Path), d.Before()))
+			a.Notice(fmt.Sprintf("%v; %s", d, a.Addressed(bringBack.With("disk:"+dir+":"+d.Path, belowChroot(ctx, a, d.Path), d.Before()))))
 		}
 	}
 	span, lacking, err := l.Coverage(ctx)
@@ -199,7 +214,7 @@ func (d *damageList) report(a *cli.App, env *side.Env, name string) error {
 		}
 	}
 	if len(d.places) >= maxDamageShown {
-		a.Notice(fmt.Sprintf("there may be more damage: 'zooctl disk check %s' looks at every file", shellquote.InHint(name)))
+		a.Notice(checkAllFiles.With(advice.File(name)))
 	}
 	if d.hides {
 		return cli.Reported(exit.BadData)

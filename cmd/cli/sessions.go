@@ -69,6 +69,7 @@ func SpeaksForUnit(a *App) bool { return a.Line.service || sdnotify.IsMainProces
 
 // NameChosenEnsemble says in a script which ensemble a recipe works on, if only 'context use' has chosen it.
 func NameChosenEnsemble(a *App) {
+	// Not advice: it names the command that has made the choice.
 	if a.Line.chosenBefore && !a.Answerable {
 		a.Notice("this works on " + a.Line.Target.Label() + ", which 'context use' has chosen; --context names it in scripts")
 	}

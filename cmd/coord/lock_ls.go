@@ -12,11 +12,14 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/internal/status"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 )
+
+const keepHistory advice.Hint = "`zooctl lock run {path} --history N -- COMMAND` keeps the last N runs"
 
 func newLockLs(a *cli.App) *cobra.Command {
 	history := false
@@ -37,7 +40,7 @@ shows which clients share the lock, and which were asked to release it.
 				if history {
 					runs, err := status.History(ctx, conn, a.Path(args[0]))
 					if errors.Is(err, ops.ErrNoNode) {
-						return &cli.Failure{Op: cli.CommandName(cmd), Path: a.Path(args[0]), Err: errNoHistory, Hint: "'lock run --history N' keeps the last N runs"}
+						return &cli.Failure{Op: cli.CommandName(cmd), Path: a.Path(args[0]), Err: errNoHistory, Hint: keepHistory.With(a.Path(args[0]))}
 					}
 					if err != nil {
 						return err

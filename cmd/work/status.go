@@ -13,6 +13,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/monitoring"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/internal/status"
+	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -95,13 +96,13 @@ func lookAtJobs(cmd *cobra.Command, a *cli.App, root string, flags statusFlags) 
 		return err
 	})
 	if errors.Is(err, ops.ErrNoNode) {
-		err = &cli.Failure{Op: "status", Path: root, Err: err, Hint: idleHint}
+		err = &cli.Failure{Op: "status", Path: root, Err: err, Hint: keepIdlePath.With(root)}
 	}
 	return report, err
 }
 
-// idleHint is for a missing path, which may be mistyped or just not in use.
-const idleHint = "an idle lock has no znode: keep its path with 'zooctl create -p', or check a parent that stays"
+// keepIdlePath is for a missing path, which may be mistyped or just not in use.
+const keepIdlePath advice.Hint = "an idle lock has no znode: keep its path with `zooctl create -p {path}`, or check a parent that stays"
 
 // unreadRoot returns the report of a walk that has failed as a whole.
 func unreadRoot(a *cli.App, root string, err error) *status.Report {

@@ -19,11 +19,14 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/gate"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/content"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
+
+const editAsFile advice.Hint = "`zooctl get {path} > FILE` and `zooctl set {path} --file FILE` keep every byte"
 
 func newEdit(a *cli.App) *cobra.Command {
 	return &cobra.Command{
@@ -60,7 +63,7 @@ each of these cases it keeps your text in a file, and names the file.`,
 				return err
 			}
 			if !utf8.Valid(data) {
-				return &cli.Failure{Op: "edit", Path: path, Err: content.ErrNotText, Hint: "'get PATH > FILE' and 'set PATH --file FILE' keep every byte"}
+				return &cli.Failure{Op: "edit", Path: path, Err: content.ErrNotText, Hint: editAsFile.With(path)}
 			}
 			d := draftOf(data)
 			file, err := d.file(ops.Base(path))

@@ -14,7 +14,15 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/gate"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/ops/journal"
+)
+
+const (
+	undoPart      advice.Hint = "`zooctl undo show {entry}` lists its znodes, and `zooctl undo {entry} PATH` restores a part"
+	undoEarlier   advice.Hint = "`zooctl undo {entry}` takes back the last saved command: {command}"
+	undoElsewhere advice.Hint = "`zooctl --servers {servers} undo {entry}` undoes it"
+	listEntries   advice.Hint = "`zooctl undo ls` lists them"
 )
 
 // restored is the result of undo in JSON and YAML: numbers of znodes.
@@ -91,7 +99,7 @@ func undo(a *cli.App, cmd *cobra.Command, args []string, opts journal.UndoOption
 		return err
 	}
 	if _, changed := errors.AsType[*journal.ChangedError](err); changed && e.Znodes > 1 {
-		hint := fmt.Sprintf("'zooctl undo show %d' lists its znodes, and 'zooctl undo %[1]d PATH' restores a part", e.ID)
+		hint := undoPart.With(e.ID)
 		return &cli.Failure{Op: "undo", Path: strconv.Itoa(e.ID), Err: err, Hint: hint}
 	}
 	if err != nil {
@@ -131,7 +139,7 @@ func entryToUndo(g *gate.Gate, cmd *cobra.Command, args []string) (journal.Entry
 	if len(args) == 0 {
 		e, err := g.Journal.Last(g.Ensemble.Servers)
 		if unsaved, ok := errors.AsType[*journal.UnsavedError](err); ok {
-			hint := fmt.Sprintf("'zooctl undo %d' takes back the last saved command: %s", unsaved.Before.ID, unsaved.Before.Command)
+			hint := undoEarlier.With(unsaved.Before.ID, unsaved.Before.Command)
 			return e, &cli.Failure{Op: "undo", Err: err, Hint: hint}
 		}
 		return e, err
@@ -147,7 +155,7 @@ func entryToUndo(g *gate.Gate, cmd *cobra.Command, args []string) (journal.Entry
 	}
 	e := all[i]
 	if !e.IsOn(g.Ensemble.Servers) {
-		elsewhere := &cli.UsageError{Reason: e.Command + " was on another ensemble", Hint: "--servers " + e.Ensemble + " undoes it"}
+		elsewhere := &cli.UsageError{Reason: e.Command + " was on another ensemble", Hint: undoElsewhere.With(e.Ensemble, e.ID)}
 		return e, &cli.Failure{Op: "undo", Path: args[0], Err: elsewhere}
 	}
 	return e, nil
@@ -156,7 +164,7 @@ func entryToUndo(g *gate.Gate, cmd *cobra.Command, args []string) (journal.Entry
 func parseEntryNumber(cmd *cobra.Command, text string) (int, error) {
 	n, err := strconv.Atoi(text)
 	if err != nil || n <= 0 {
-		return 0, cli.UsageErrorf(cmd, "%q is not a number from 'undo ls'", text)
+		return 0, cli.UsageErrorf(cmd, "%q is not the number of an entry: %s", text, listEntries.With())
 	}
 	return n, nil
 }

@@ -35,3 +35,24 @@ func addressed(line, flags string) string {
 	}
 	return flags + " " + line
 }
+
+// CutCommand slices text around its first command of zooctl, which keeps its quotes. Who wraps text must not break
+// a command, since sh would run the first line of it alone.
+func CutCommand(text string) (before, command, after string) {
+	start := strings.Index(text, "'"+program)
+	if start < 0 {
+		return text, "", ""
+	}
+	for i := start + 1; i < len(text); i++ {
+		opensValue := strings.ContainsRune(" :@", rune(text[i-1])) || strings.HasSuffix(text[:i], `'\'`)
+		switch c := text[i]; {
+		case c == '\\':
+			i++
+		case c == '"', c == '\'' && opensValue:
+			i += 1 + strings.IndexByte(text[i+1:], c)
+		case c == '\'':
+			return text[:start], text[start : i+1], text[i+1:]
+		}
+	}
+	return text, "", ""
+}

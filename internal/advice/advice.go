@@ -84,7 +84,13 @@ func (h Hint) fill(mark string, quote func(string) string, values []any) string 
 	return string(text)
 }
 
+// Quoted is a value that is written for sh already, such as a pattern of files.
+type Quoted string
+
 func asWords(value any, quote func(string) string) string {
+	if quoted, ok := value.(Quoted); ok {
+		return string(quoted)
+	}
 	words, ok := value.([]string)
 	if !ok {
 		words = []string{fmt.Sprint(value)}

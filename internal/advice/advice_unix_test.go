@@ -29,6 +29,15 @@ func TestOnlyCommandsOnAnEnsembleAreAddressed(t *testing.T) {
 	}
 }
 
+func TestACommandIsCutOutWithAllItsQuotes(t *testing.T) {
+	const hint Hint = "`zooctl diff disk:{dir} {dir}`"
+	for _, dir := range []string{"plain", "it's here", `it's "$so" `, `'$'`} {
+		if before, command, after := CutCommand("the server's " + hint.With(dir) + " shows it's so"); command != hint.With(dir) {
+			t.Errorf("%q, %q, %q", before, command, after)
+		}
+	}
+}
+
 // FuzzShReadsTheValuesOfACommand has sh as its oracle.
 func FuzzShReadsTheValuesOfACommand(f *testing.F) {
 	for _, value := range []string{"", "/a b", `it's "so"`, "$HOME`id`\\", "~", "*", "{x}", "a;b#", "zooctl ls", "/a 'zooctl ls'"} {

@@ -35,7 +35,7 @@ func followedInScript(script string) (steps []string) {
 	return steps
 }
 
-// followed counts the tests of each step: the lines 'follow STEP' of scripts, and the calls of Follow.
+// followed counts the tests of each step: the lines 'follow STEP' of scripts, and the calls of Follow and Values.
 func followed(root string) map[string]int {
 	tests := map[string]int{}
 	count := func(step string) { tests[strings.TrimSuffix(step, ":1")]++ }
@@ -44,9 +44,9 @@ func followed(root string) map[string]int {
 			count(step)
 		}
 	}
-	must(0, eachFile(root, isTest, "advicetest.Follow", func(f sourceFile) {
+	must(0, eachFile(root, isTest, "advicetest.", func(f sourceFile) {
 		for n := range ast.Preorder(f.File) {
-			if call, ok := n.(*ast.CallExpr); ok && isSelector(call.Fun, "advicetest", "Follow") {
+			if call, ok := n.(*ast.CallExpr); ok && (isSelector(call.Fun, "advicetest", "Follow") || isSelector(call.Fun, "advicetest", "Values")) {
 				if step, ok := constantText(call.Args[1]); ok {
 					count(step)
 				}

@@ -38,13 +38,14 @@ func Find(step, output string) (Step, error) {
 // steps is the number of commands of a hint, or 1 if it has none.
 func steps(h advice.Hint) int { return max(strings.Count(string(h), "`")/2, 1) }
 
-var blank = regexp.MustCompile(`\$?\b[A-Z][A-Z_]*\b`)
+// blank matches a word in capitals, and also a flag or a variable with its first character.
+var blank = regexp.MustCompile(`[-$]?\b[A-Z][A-Z_]*\b`)
 
 func find(hint advice.Hint, command int, output string) (Step, error) {
 	step := Step{Values: map[string]string{}}
 	for _, part := range hint.Parts() {
 		for _, word := range blank.FindAllString(part.Text, -1) {
-			if part.Command == command && word[0] != '$' {
+			if part.Command == command && word[0] != '$' && word[0] != '-' {
 				step.blanks = append(step.blanks, word)
 			}
 		}
@@ -141,4 +142,14 @@ func Follow(t testing.TB, step, output string, words ...string) string {
 		t.Fatalf("%s: %v\n%s", line, err, said)
 	}
 	return string(said)
+}
+
+// Values is [Follow] for a hint without a command. It returns what was printed for each name, for the test to act on.
+func Values(t testing.TB, step, output string) map[string]string {
+	t.Helper()
+	found, err := Find(step, output)
+	if err != nil || found.Line != "" {
+		t.Fatalf("%s %s: %v", step, found.Line, err)
+	}
+	return found.Values
 }

@@ -13,6 +13,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/advicetest"
 	"github.com/zooctl/zooctl/internal/apachetest"
 	"github.com/zooctl/zooctl/internal/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
@@ -72,7 +73,13 @@ func TestSettingsThatChangeTheFormat(t *testing.T) {
 func TestLargeRecordsNeedALargerBuffer(t *testing.T) {
 	testkind.SlowOnApache(t)
 	needServers(t)
-	server := newServers(t, "3.9", 0, 100_000)[0]
+	for _, version := range []string{"3.8", "3.9"} {
+		t.Run(version, func(t *testing.T) { raiseTheBuffer(t, version) })
+	}
+}
+
+func raiseTheBuffer(t *testing.T, version string) {
+	server := newServers(t, version, 0, 100_000)[0]
 	usual := server.JVM
 	server.JVM = append(slices.Clone(usual), "-Djute.maxbuffer=8000000")
 	start(t, server)
@@ -87,14 +94,22 @@ func TestLargeRecordsNeedALargerBuffer(t *testing.T) {
 	wantTree(t, d, Point{}, want)
 	report, err := d.Check(t.Context())
 	must(t, err)
-	if !report.Has(Fatal) || !strings.Contains(report.Findings[0].Remedy, "jute.maxbuffer") {
-		t.Errorf("findings: %+v", report.Findings)
+	if !report.Has(Fatal) {
+		t.Fatalf("findings: %+v", report.Findings)
 	}
 	server.JVM = usual
 	must(t, server.Start())
 	if _, err := await(t, server); !errors.Is(err, apachetest.ErrEnded) {
 		t.Errorf("the server with the default: %v", err)
 	}
+	server.JVM = append(slices.Clone(usual), "-Djute.maxbuffer="+advicetest.Values(t, "datadir.raiseBuffer", report.Findings[0].Remedy)["bytes"])
+	start(t, server)
+	c, err = ops.Dial(t.Context(), ops.Config{Servers: []string{server.Address}, MaxBuffer: 8_000_000})
+	must(t, err)
+	if got := (client{c, t}).export(); got != want {
+		t.Errorf("with the advised flag, the export has %d bytes, not %d", len(got), len(want))
+	}
+	must(t, c.Close())
 }
 
 func TestThreeServersUnderLoadWithAKilledLeader(t *testing.T) {

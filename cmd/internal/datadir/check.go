@@ -188,7 +188,7 @@ func (c *checker) checkTree() {
 		return
 	}
 	if r.firstMismatch != nil {
-		c.addDamage(Loss, r.firstMismatch, "", advise("'zooctl diff' with another server's directory shows the znodes; %s", resync))
+		c.addDamage(Loss, r.firstMismatch, "", advise("%s; %s", c.compareWithReplica(), resync))
 	}
 	err := r.stopAtEnd(c.Dir, 0)
 	if err == nil {

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/internal/userdir"
 )
 
@@ -78,7 +79,7 @@ func (c *checker) checkNeighbours(folder string) {
 		newest := slices.MaxFunc(slices.Concat(other.snapshots, other.logs), byZxid)
 		if newest.Zxid > c.At.Zxid || c.Znodes <= systemZnodes {
 			problem := fmt.Sprintf("the server ignores these files, although they go up to %#x or further, and its own tree of %d znodes is at %#x", newest.Zxid, c.Znodes, c.At.Zxid)
-			c.addAt(Warning, path, problem, advise("'zooctl diff disk:%s disk:%s' shows what they have; to use them, let them take the place of %[1]s", shellPath(folder), shellPath(path)))
+			c.addAt(Warning, path, problem, remedy{text: compareIgnored.With(folder, path)})
 		} else {
 			c.addAt(Info, path, "the server ignores these older files", advise("none"))
 		}
@@ -98,7 +99,7 @@ func (c *checker) checkOwners() {
 		paths := append([]string{folder}, entryPaths(folder)...)
 		if i := slices.IndexFunc(paths, func(path string) bool { return user > 0 && keepsOut(path, user) }); i >= 0 {
 			problem := fmt.Sprintf("it belongs to another user than its folder, and a server that runs as user %d cannot use it", user)
-			c.addAt(Warning, paths[i], problem, remedy{"give the files to the server's user", fmt.Sprintf("chown -R %d %s", user, shellPath(folder))})
+			c.addAt(Warning, paths[i], problem, remedy{"give the files to the server's user", giveToUser.Line(user, advice.File(folder))})
 		}
 	}
 }

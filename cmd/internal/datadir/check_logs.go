@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+
+	"github.com/zooctl/zooctl/internal/advice"
 )
 
 // maxFindingsPerLog keeps the report short if a disk has spoilt a log in many places.
@@ -109,7 +111,7 @@ func (l *logCheck) damage(bad *Damage) {
 	case bad.harm == torn:
 		l.addDamage(Info, bad, "; a crash leaves this, before any client has the answer", advise("none"))
 	case bad.harm == gap:
-		l.addDamage(Warning, bad, "", advise("'zooctl diff' with another server's directory shows whether the tree is right"))
+		l.addDamage(Warning, bad, "", remedy{text: l.compareWithReplica()})
 	case i < 0:
 		l.addDamage(Warning, bad, "; only older snapshots need this log", advise("none for the server, but --at cannot pass this place"))
 	case bad.harm == cut:
@@ -126,7 +128,7 @@ func (l *logCheck) damage(bad *Damage) {
 	case bad.endsLogs():
 		l.addDamage(Fatal, bad, "", moveAside(bad.File, "; it has no transaction"))
 	default:
-		l.addDamage(Fatal, bad, "", advise("%s; otherwise, in a copy, %s, which loses all after %#x", resync, cutAt(bad.Offset), max(l.prev, base.Zxid)))
+		l.addDamage(Fatal, bad, "", advise("%s; otherwise, in a copy, %s, which loses all after %#x", resync, cutAt(bad), max(l.prev, base.Zxid)))
 		if bad.Offset > 0 {
 			l.fatalAt = append(l.fatalAt, len(l.Findings)-1)
 		}
@@ -153,11 +155,11 @@ func (l *logCheck) softenRemedies(t *txn) {
 	}
 }
 
-func cutAt(offset int64) string {
-	if offset == 0 {
-		return "remove this log and the later ones"
+func cutAt(bad *Damage) string {
+	if bad.Offset == 0 {
+		return "move this log and the later ones away"
 	}
-	return fmt.Sprintf("cut the file with 'truncate -s %d' and remove the later logs", offset)
+	return cutLog.With(bad.Offset, advice.File(bad.File))
 }
 
 // reportHidden reports the place where the server stops reading a log, now that the rest is counted.

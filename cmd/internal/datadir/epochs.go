@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+
+	"github.com/zooctl/zooctl/internal/advice"
 )
 
 // The files in which a member of an ensemble keeps its epochs.
@@ -72,7 +74,7 @@ func (c *checker) checkEpochs(lastZxid int64) error {
 			}
 		}
 		f := Finding{Severity: Fatal, File: filepath.Join(c.dataDir, name), Remedy: fmt.Sprintf("write %d into the file; nothing is lost", least)}
-		f.Command = fmt.Sprintf("echo %d > %s", least, shellPath(f.File))
+		f.Command = writeNumber.Line(least, advice.File(f.File))
 		switch {
 		case errors.Is(err, errNoNumber):
 			f.Problem = err.Error()

@@ -5,9 +5,24 @@ import (
 	"fmt"
 	"io/fs"
 	"path/filepath"
+	"slices"
 	"strings"
 
+	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/internal/shellquote"
+)
+
+const (
+	moveFiles      advice.Hint = "`mkdir -p {folder} && mv -n {files} {folder}/`"
+	renameFile     advice.Hint = "`mv -n {file} {to}`"
+	keepEndOfLog   advice.Hint = "`mkdir -p {folder} && mv -n {log} {folder}/ && (head -c {header} {old} && tail -c +{start} {old}) > {new}`"
+	unpackLog      advice.Hint = "`gunzip {log}`"
+	giveToUser     advice.Hint = "`chown -R {user} {folder}`"
+	writeNumber    advice.Hint = "`echo {number} > {file}`"
+	cutLog         advice.Hint = "cut the file with `truncate -s {size} {log}` and move the later logs away"
+	compareReplica advice.Hint = "`zooctl diff disk:{dir} disk:OTHER` compares the tree with that of another server"
+	compareIgnored advice.Hint = "`zooctl diff disk:{used} disk:{ignored}` shows what they have; to use them, move the files of {used} aside, and put these in their place"
+	raiseBuffer    advice.Hint = "start the server with the JVM flag -Djute.maxbuffer={bytes}, which a zoo.cfg cannot set; nothing is lost. If it has such a flag, give check the same --maxbuffer"
 )
 
 // remedy is what to do about a finding.
@@ -19,6 +34,11 @@ type remedy struct {
 func advise(format string, args ...any) remedy { return remedy{text: fmt.Sprintf(format, args...)} }
 
 const resync = "in an ensemble with a healthy quorum, move this server's version-2 away, and it copies the leader's tree"
+
+// compareWithReplica says how to learn whether the tree is right.
+func (c *checker) compareWithReplica() string {
+	return compareReplica.With(strings.Join(slices.Compact([]string{c.dataDir, c.logDir}), ","))
+}
 
 // asideDir is the folder beside versionDir to which remedies move files.
 const asideDir = "set-aside"
@@ -37,15 +57,12 @@ func asidePath(file string) string {
 
 // shellPath returns a name that no program takes for a flag.
 func shellPath(name string) string {
-	if strings.HasPrefix(name, "-") {
-		name = "./" + name
-	}
-	return shellquote.Word(name)
+	return shellquote.Word(advice.File(name))
 }
 
 // moveInto returns a command that moves files, given as words of sh, and replaces none.
 func moveInto(folder string, words ...string) string {
-	return fmt.Sprintf("mkdir -p %s && mv -n %s %[1]s/", shellPath(folder), strings.Join(words, " "))
+	return moveFiles.Line(advice.File(folder), advice.Quoted(strings.Join(words, " ")))
 }
 
 func moveAside(file, reason string) remedy {
@@ -53,16 +70,16 @@ func moveAside(file, reason string) remedy {
 }
 
 func rename(file, to, text string) remedy {
-	return remedy{text, fmt.Sprintf("mv -n %s %s", shellPath(file), shellPath(to))}
+	return remedy{text, renameFile.Line(advice.File(file), advice.File(to))}
 }
 
 // dropStart replaces a log by one that begins with the record t.
 func dropStart(t *txn) remedy {
-	old := shellPath(asidePath(t.file))
+	old := advice.File(asidePath(t.file))
 	log := filepath.Join(filepath.Dir(t.file), fmt.Sprintf("log.%x", t.zxid))
 	return remedy{
 		fmt.Sprintf("replace the log by its part from %#x on; nothing is lost, since the snapshot has the changes before", t.zxid),
-		fmt.Sprintf("%s && { head -c %d %s && tail -c +%d %[3]s; } > %[5]s", moveAside(t.file, "").command, headerBytes, old, t.offset+1, shellPath(log)),
+		keepEndOfLog.Line(advice.File(filepath.Dir(old)), advice.File(t.file), headerBytes, old, t.offset+1, advice.File(log)),
 	}
 }
 
@@ -77,7 +94,7 @@ func reasonOf(err error) string {
 func unzip(log string) remedy {
 	r := remedy{text: "unpack the file with gunzip; nothing is lost"}
 	if strings.HasSuffix(log, gzipSuffix) {
-		r.command = "gunzip " + shellPath(log)
+		r.command = unpackLog.Line(advice.File(log))
 	}
 	return r
 }

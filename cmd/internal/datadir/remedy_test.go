@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/advicetest"
 	"github.com/zooctl/zooctl/internal/testkind"
 )
 
@@ -61,6 +62,24 @@ func check(t *testing.T, name string) *Report {
 	return report
 }
 
+// followCommand runs the command of a finding, which must be a known hint.
+func followCommand(t *testing.T, command string) {
+	t.Helper()
+	switch program, _, _ := strings.Cut(command, " "); {
+	case program == "":
+	case program == "mv":
+		advicetest.Follow(t, "datadir.renameFile", command)
+	case program == "gunzip":
+		advicetest.Follow(t, "datadir.unpackLog", command)
+	case program == "echo":
+		advicetest.Follow(t, "datadir.writeNumber", command)
+	case strings.Contains(command, "tail -c"):
+		advicetest.Follow(t, "datadir.keepEndOfLog", command)
+	default:
+		advicetest.Follow(t, "datadir.moveFiles", command)
+	}
+}
+
 // happenAndRepair spoils the folder, and runs the commands of the findings word for word.
 func (m mishap) happenAndRepair(t *testing.T, dir string) {
 	config := filepath.Join(dir, "zoo.cfg")
@@ -74,7 +93,7 @@ func (m mishap) happenAndRepair(t *testing.T, dir string) {
 		t.Fatalf("findings: %+v", report.Findings)
 	}
 	for _, f := range report.Findings {
-		runScript(t, dir, f.Command)
+		followCommand(t, f.Command)
 	}
 	after := check(t, config)
 	if !after.Sound() || slices.ContainsFunc(after.Findings, func(f Finding) bool { return f.Command != "" }) {
@@ -108,6 +127,46 @@ func TestApacheHasAllDataAfterEachRemedy(t *testing.T) {
 					t.Errorf("the server has\n%s", got)
 				}
 			})
+		}
+	}
+}
+
+// damageAndCut spoils the last record but one, follows the remedy, and returns the tree that it has promised.
+func damageAndCut(t *testing.T, dir string) string {
+	v := newVictim(t, dir)
+	kept := Point{Zxid: v.tail[len(v.tail)-3].zxid}
+	tree, err := v.Load(t.Context(), "/", kept)
+	must(t, err)
+	promised := exported(t, tree)
+	v.patch(v.log, v.fromEnd(2)+50, 0xff)
+	remedy := check(t, dir).Findings[0].Remedy
+	if !strings.HasSuffix(remedy, "loses all after "+kept.String()) {
+		t.Errorf("the remedy: %s", remedy)
+	}
+	advicetest.Follow(t, "datadir.cutLog", remedy)
+	return promised
+}
+
+func TestCuttingALogLosesOnlyWhatTheRemedySays(t *testing.T) {
+	dir := filepath.Join(t.TempDir(), "it's a $folder")
+	must(t, os.CopyFS(dir, os.DirFS(filepath.Join(samplesDir, "3.9", "data"))))
+	promised := damageAndCut(t, dir)
+	if report := check(t, dir); !report.Sound() {
+		t.Errorf("%+v", report.Findings)
+	}
+	wantTree(t, open(t, dir), Point{}, promised)
+}
+
+func TestApacheStartsAfterALogIsCut(t *testing.T) {
+	testkind.SlowOnApache(t)
+	needServers(t)
+	for _, version := range []string{"3.8", "3.9"} {
+		server := newServers(t, version, 1, 100_000)[0]
+		must(t, os.CopyFS(server.Dir, os.DirFS(filepath.Join(samplesDir, "3.9"))))
+		promised := damageAndCut(t, server.Data())
+		start(t, server)
+		if got := dial(t, server).export(); got != promised {
+			t.Errorf("%s has\n%s", version, got)
 		}
 	}
 }
@@ -151,7 +210,7 @@ func TestFilesThatRootHasRestoredAreFound(t *testing.T) {
 	if !report.Has(Warning) || !strings.Contains(report.Findings[0].Problem, fmt.Sprint(user)) {
 		t.Fatalf("%+v", report.Findings)
 	}
-	runScript(t, dir, report.Findings[0].Command)
+	advicetest.Follow(t, "datadir.giveToUser", report.Findings[0].Command)
 	if report := check(t, dir); len(report.Findings) > 0 {
 		t.Errorf("%+v", report.Findings)
 	}

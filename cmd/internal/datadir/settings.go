@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/internal/lazyregexp"
-	"github.com/zooctl/zooctl/internal/shellquote"
 	"github.com/zooctl/zooctl/ops/plaintext"
 	"github.com/zooctl/zooctl/ops/wire"
 )
@@ -73,8 +73,7 @@ func (s *settings) longestRecord() int {
 }
 
 func raiseMaxBuffer(length int) string {
-	return fmt.Sprintf("start the server with the JVM flag -Djute.maxbuffer=%d, which a zoo.cfg cannot set; nothing is lost. "+
-		"If it has such a flag, give check the same --maxbuffer", (length>>20+1)<<20)
+	return raiseBuffer.With((length>>20 + 1) << 20)
 }
 
 // checkID applies the rules for the file myid.
@@ -85,7 +84,7 @@ func (c *checker) checkID() {
 	f := Finding{Severity: Fatal, File: filepath.Join(serverFolder(c.dataDir), "myid")}
 	f.Remedy = fmt.Sprintf("write the number of this host's server.N line of %s into the file", c.settings.file)
 	if len(c.settings.ids) == 1 {
-		f.Command = fmt.Sprintf("echo %s > %s", shellquote.Word(c.settings.ids[0]), shellPath(f.File))
+		f.Command = writeNumber.Line(c.settings.ids[0], advice.File(f.File))
 	}
 	id, err := readNumber(f.File)
 	switch {

@@ -9,10 +9,18 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/datadir"
 	"github.com/zooctl/zooctl/cmd/internal/failure"
+	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/internal/shellquote"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
+)
+
+const (
+	checkDisk  advice.Hint = "the tree is known up to --at {zxid}; `zooctl disk check {dir}` says more"
+	searchLogs advice.Hint = "`zooctl disk log {dir} {path}` shows what the logs have about it"
+	listLog    advice.Hint = "`zooctl disk log {file}` lists its transactions, and disk:DIR reads the tree of its data directory"
+	addPrefix  advice.Hint = "disk:{name} reads it"
 )
 
 // treeGCPercent applies while a replayed tree is in memory. By default, garbage could double that memory.
@@ -63,7 +71,7 @@ func (e *Env) DiskFailure(name string, err error) error {
 	}
 	var hint string
 	if bad, ok := errors.AsType[*datadir.Incomplete](err); ok && bad.Last != 0 {
-		hint = fmt.Sprintf("the tree is known up to --at %#x; 'zooctl disk check %s' says more", bad.Last, shellquote.InHint(name))
+		hint = checkDisk.With(fmt.Sprintf("%#x", bad.Last), advice.File(name))
 	}
 	if absent, ok := errors.AsType[*datadir.Absent](err); ok {
 		hint = absentHint(name, absent)
@@ -79,7 +87,7 @@ func (e *Env) DiskFailure(name string, err error) error {
 
 func absentHint(dir string, e *datadir.Absent) string {
 	if e.Deletion == nil {
-		return fmt.Sprintf("'zooctl disk log %s %s' shows what the logs have about it", shellquote.InHint(dir), shellquote.InHint(e.Path))
+		return searchLogs.With(advice.File(dir), e.Path)
 	}
 	return fmt.Sprintf("%v; --at before-delete reads it as it was before, like --at %v", e.Deletion, e.Deletion.Before())
 }
@@ -106,12 +114,12 @@ func Trusted(tree backup.Tree, closeTree func(), err error) (backup.Tree, func()
 
 // forgotDisk refuses a file or folder of Apache ZooKeeper that is named like an export.
 func (e *Env) forgotDisk(name string, kind datadir.Kind) error {
-	hint := fmt.Sprintf("disk:%s reads it", name)
+	hint := addPrefix.With(shellquote.Word(name))
 	switch {
 	case name == "-":
 		hint = "save it to a file, which disk:FILE reads"
 	case kind == datadir.Log:
-		hint = fmt.Sprintf("'zooctl disk log %s' lists its transactions, and disk:DIR reads the tree of its data directory", name)
+		hint = listLog.With(advice.File(name))
 	}
 	err := errtext.New(backup.ErrFormat, "it is a %s of Apache ZooKeeper, not an export", kind)
 	return e.Fail(name, err, hint)

@@ -14,11 +14,14 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/datadir"
 	"github.com/zooctl/zooctl/cmd/internal/failure"
 	"github.com/zooctl/zooctl/cmd/internal/localfile"
+	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/internal/lazyregexp"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
 	"github.com/zooctl/zooctl/ops/folder"
 )
+
+const copyQuota advice.Hint = "the quota of {path} is not copied: `zooctl quota set COPY LIMITS` gives the copy one"
 
 // Side is an argument of diff, cp or mv: a subtree of an ensemble or of a data directory, or else a file
 // or folder.
@@ -177,7 +180,7 @@ func (s Side) Snapshot(ctx context.Context, other Side, ignore backup.Ignore) (b
 	}
 	if stored, ok := tree.(*datadir.Subtree); ok {
 		for _, path := range stored.Quotas {
-			s.Notice("the quota of " + path + " is not copied: 'quota set' gives it to the copy")
+			s.Notice(copyQuota.With(path))
 		}
 		if stored.Expiring > 0 {
 			s.Notice(fmt.Sprintf("%d containers or znodes with a TTL become ordinary znodes in the copy, which no server deletes", stored.Expiring))
@@ -212,6 +215,6 @@ func (e *Env) WarnOfQuotas(ctx context.Context, conn *ops.Conn, path string) {
 		e.Notice("quotas are not copied, and this session may not read whether " + path + " has any")
 	}
 	for _, q := range quotas {
-		e.Notice(fmt.Sprintf("the quota of %s is not copied: 'quota get' shows it, and 'quota set' gives it to the copy", q.Path))
+		e.Notice(copyQuota.With(q.Path))
 	}
 }

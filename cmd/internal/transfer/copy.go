@@ -12,10 +12,13 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/gate"
 	"github.com/zooctl/zooctl/cmd/internal/side"
+	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
 )
+
+const copyFromDisk advice.Hint = "`zooctl cp disk:{dir} TO` copies from it"
 
 // Copied is the result of a copy: numbers of znodes.
 type Copied struct {
@@ -82,7 +85,7 @@ func describe(s side.Side) string {
 func checkWritable(s side.Side, dryRun bool) error {
 	switch {
 	case s.Disk != "":
-		return s.UsageErrorf("a data directory is only read: 'cp disk:%s TO' copies from it", s.Disk)
+		return s.UsageErrorf("a data directory is only read: %s", copyFromDisk.With(s.Disk))
 	case s.Znode && !dryRun:
 		return s.Ensemble.CheckGuards()
 	}

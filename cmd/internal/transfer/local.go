@@ -65,6 +65,6 @@ func FormatOf(name string, format backup.Format) backup.Format {
 // WarnOfHiddenHashes says what a copy needs before it can be imported.
 func WarnOfHiddenHashes(notice func(string), s backup.Summary) {
 	if s.Hidden > 0 {
-		notice(fmt.Sprintf("%d ACL entries have no password hash, because this session has no ADMIN permission: 'import' needs --map-acl for them", s.Hidden))
+		notice(fmt.Sprintf("%d ACL entries have no password hash, because this session has no ADMIN permission: an import needs --map-acl for them", s.Hidden))
 	}
 }

@@ -10,11 +10,16 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/gate"
 	"github.com/zooctl/zooctl/cmd/internal/localfile"
 	"github.com/zooctl/zooctl/cmd/internal/side"
+	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/internal/errtext"
-	"github.com/zooctl/zooctl/internal/shellquote"
 	"github.com/zooctl/zooctl/internal/zpath"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
+)
+
+const (
+	copyLocal advice.Hint = "`zooctl cp {from} {to}` copies files and folders"
+	moveBelow advice.Hint = "`zooctl mv {from} {below}` moves the znode below it; `zooctl cp {from} {to}` merges the two"
 )
 
 // Move copies a subtree and deletes it, if possible at once. It returns the number of znodes.
@@ -57,7 +62,7 @@ func Move(ctx context.Context, from, to side.Side, opts backup.ImportOptions) (i
 func checkMove(from, to side.Side, dryRun bool) error {
 	switch {
 	case from.Local():
-		return from.UsageErrorf("%s is not a subtree of an ensemble: 'cp' copies files and folders", from.Arg)
+		return from.UsageErrorf("%s is not a subtree of an ensemble: %s", from.Arg, copyLocal.With(from.Arg, to.Arg))
 	case from.Znode && to.Znode && from.Ensemble == to.Ensemble && zpath.Within(to.Path, from.Path):
 		return from.UsageErrorf("%s cannot move into itself", from.Path)
 	}
@@ -152,8 +157,7 @@ func isInterrupted(ctx context.Context, from side.Side, source *backup.Move, pla
 }
 
 func refuseMerge(from, to side.Side, child string) error {
-	source, target := shellquote.InHint(from.Arg), shellquote.InHint(to.Arg)
-	below := shellquote.InHint(strings.TrimSuffix(to.Arg, "/") + "/" + ops.Base(from.Path))
+	below := strings.TrimSuffix(to.Arg, "/") + "/" + ops.Base(from.Path)
 	err := errtext.New(ops.ErrNodeExists, "it has other children, such as %s, and TO is the new path of the znode itself", child)
-	return to.Fail(to.Path, err, fmt.Sprintf("'zooctl mv %s %s' moves the znode below it; 'zooctl cp %[1]s %[3]s' merges the two", source, below, target))
+	return to.Fail(to.Path, err, moveBelow.With(from.Arg, below, to.Arg))
 }
