@@ -4,7 +4,7 @@ package habits
 func Hints() map[string]string {
 	all := make(map[string]string)
 	for word, hint := range hints {
-		all[word] = hint
+		all[word] = hint.With()
 	}
 	for word := range zkCliWords {
 		if hint := Hint(word); hint != "" {

@@ -4,6 +4,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/zooctl/zooctl/cmd/internal/failure"
 )
 
 // findTests are the conditions of find(1) that take a value, with the names of our flags.
@@ -138,7 +140,7 @@ func (l *findLine) addCondition(typed, flag string) error {
 	if _, takesValue := l.flags(flag); takesValue {
 		value, ok := l.next()
 		if !ok {
-			return &Refusal{typed + " needs a value", "'zooctl help find' explains it"}
+			return &Refusal{typed + " needs a value", failure.HelpHint("find")}
 		}
 		flag += "=" + value
 	}

@@ -4,6 +4,8 @@ package namesake
 
 import (
 	"strings"
+
+	"github.com/zooctl/zooctl/internal/advice"
 )
 
 // Flags describes the flags of a command. A name has its dashes: "-v", "--depth".
@@ -17,9 +19,9 @@ func (r *Refusal) Error() string { return r.Reason }
 // tool has the flags of an original. Keys are flags with their dashes, separated by blanks.
 type tool struct {
 	ours   map[string]string // our flag; "" if it names what happens anyway; with a final "=" it takes a value
-	hints  map[string]string
-	others string // the remaining letters of the original
-	hint   string // for those
+	hints  map[string]advice.Hint
+	others string      // the remaining letters of the original
+	hint   advice.Hint // for those
 
 	finish func([]word) ([]word, error) // may be nil
 }
@@ -46,7 +48,7 @@ func Translate(command string, flags Flags, typed []string) ([]string, error) {
 	return join(words), err
 }
 
-func lookUp(table map[string]string, flag string) (string, bool) {
+func lookUp[Text ~string](table map[string]Text, flag string) (Text, bool) {
 	for names, text := range table {
 		if strings.Contains(" "+names+" ", " "+flag+" ") {
 			return text, true
@@ -121,7 +123,7 @@ func (t *tool) refuse(flag string) error {
 	if !ok {
 		return nil
 	}
-	return &Refusal{"unknown flag " + flag, hint}
+	return &Refusal{"unknown flag " + flag, hint.With()}
 }
 
 func join(words []word) []string {

@@ -7,9 +7,8 @@ import (
 	"sync"
 
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/advice"
 )
-
-const asFiles = "'cp PATH @DIR/' makes files of a subtree, for the system's own "
 
 var tools = sync.OnceValue(func() map[string]*tool {
 	return map[string]*tool{
@@ -18,15 +17,15 @@ var tools = sync.OnceValue(func() map[string]*tool {
 				"-r -R --recursive -n --line-number -H --with-filename --color --colour": "",
 				"-h": "--no-path", "--no-filename": "--no-path", "--files-with-matches": "-l",
 			},
-			hints: map[string]string{
-				"-A -B -C --after-context --before-context": "for the lines around a match: 'get PATH | grep -C N RE'",
+			hints: map[string]advice.Hint{
+				"-A -B -C --after-context --before-context": grepWithContext,
 				"--include --exclude --exclude-dir":         "a PATH may be a pattern: grep RE '/app/**/*.json'",
 				"-P --perl-regexp":                          `\d, \w, \b and *? work without it`,
 				"-f --file":                                 `each line of RE is an alternative: grep "$(cat FILE)" PATH`,
 				"-s --no-messages":                          "'2>/dev/null' hides the znodes that may not be read",
-				"-a --text":                                 "for the lines of binary data: 'get PATH | grep -a RE'",
+				"-a --text":                                 grepBinary,
 			},
-			others: "bdDITuUVZ0123456789", hint: asFiles + "grep",
+			others: "bdDITuUVZ0123456789", hint: useOwnTool,
 			finish: finishGrep,
 		},
 		"ls": {
@@ -34,12 +33,12 @@ var tools = sync.OnceValue(func() map[string]*tool {
 				"-a -A --all --almost-all -F --classify -p -C --color": "",
 				"-h": "--human-readable", "-S": "--sort=size", "-t": "--sort=modified",
 			},
-			hints: map[string]string{
+			hints: map[string]advice.Hint{
 				"-c -u -U -X -v --time": "--sort takes name, size, children, version, modified or created",
-				"-i --inode":            "'stat PATH' shows the czxid, which identifies a znode",
-				"-g -n -Z":              "'acl get PATH' shows who may do what",
+				"-i --inode":            showCzxid,
+				"-g -n -Z":              showACL,
 			},
-			others: "bBDfGHIkLmNqQTx", hint: "'ls -l -o json' has all that is known about each child, and 'find' selects",
+			others: "bBDfGHIkLmNqQTx", hint: listAsJSON,
 			finish: finishLs,
 		},
 		"du": {
@@ -47,7 +46,7 @@ var tools = sync.OnceValue(func() map[string]*tool {
 				"-b --bytes --apparent-size -x": "", "-a --all": anyDepth,
 				"-h": "--human-readable", "-d --max-depth": "--depth=",
 			},
-			hints: map[string]string{
+			hints: map[string]advice.Hint{
 				"-c --total":     "the row of PATH is the total",
 				"-t --threshold": "--limit N shows the largest subtrees",
 			},
@@ -56,45 +55,45 @@ var tools = sync.OnceValue(func() map[string]*tool {
 		},
 		"tree": {
 			ours: map[string]string{"-a -C -n --noreport": "", "-L": "-L=", "-s": "--long", "-h": "--human-readable"},
-			hints: map[string]string{
-				"-d":    "'find PATH -type d' lists the znodes that have children",
-				"-f -i": "'find PATH' prints whole paths",
-				"-P -I": "'find PATH -name PATTERN' selects by name, '! -name PATTERN' leaves out",
+			hints: map[string]advice.Hint{
+				"-d":    findParents,
+				"-f -i": findPaths,
+				"-P -I": findByName,
 				"-J":    "-o json prints the tree as JSON",
-				"--du":  "'du PATH' adds up the sizes",
+				"--du":  addUpSizes,
 			},
-			others: "AcDFgHNpqQrRStTuUvxX", hint: "'ls -R -l PATH' has times and owners, and --sort",
+			others: "AcDFgHNpqQrRStTuUvxX", hint: listTimes,
 			finish: finishTree,
 		},
 		"rm": {
 			ours:   map[string]string{"-R": "-r", "-d --dir --preserve-root": ""},
-			hints:  map[string]string{"-i -I --interactive --verbose": "--dry-run lists what would be deleted; on a terminal, -r and patterns ask first"},
+			hints:  map[string]advice.Hint{"-i -I --interactive --verbose": "--dry-run lists what would be deleted; on a terminal, -r and patterns ask first"},
 			finish: finishRm,
 		},
 		"cp": {
 			ours: map[string]string{"-v --verbose -T --no-target-directory": ""},
-			hints: map[string]string{
+			hints: map[string]advice.Hint{
 				"-f --force -u --update": "--overwrite changes the znodes that differ",
-				"-i -n --no-clobber":     "without --overwrite, cp changes no znode that exists; 'diff FROM TO' shows those that differ",
+				"-i -n --no-clobber":     showDifferences,
 				"-a -p --archive":        "cp always takes the whole subtree; the servers set times and versions",
 			},
-			others: "bdHlLPsStxZ", hint: "'cp FROM TO' copies one subtree, and TO is the path of the copy",
+			others: "bdHlLPsStxZ", hint: copyOneSubtree,
 		},
 		"mv": {
 			ours: map[string]string{"-v --verbose -T --no-target-directory": ""},
-			hints: map[string]string{
-				"-f --force -i -u": "mv replaces nothing: 'rm -r TO' first, or 'cp --overwrite FROM TO'",
-				"-n --no-clobber":  "mv replaces nothing, but deletes FROM if TO is equal already; 'exists TO' tells whether TO is there",
+			hints: map[string]advice.Hint{
+				"-f --force -i -u": overwriteInstead,
+				"-n --no-clobber":  checkDestination,
 			},
-			others: "bStZ", hint: "'mv FROM TO' moves one subtree, and TO is its new path",
+			others: "bStZ", hint: moveOneSubtree,
 		},
 		"diff": {
 			ours: map[string]string{"-u --unified -N --new-file --color": ""},
-			hints: map[string]string{
-				"-q --brief -s":   "the exit status tells: 'diff A B >/dev/null' exits with 1 if they differ",
+			hints: map[string]advice.Hint{
+				"-q --brief -s":   diffQuietly,
 				"-x -X --exclude": "--ignore PATTERN leaves out znodes, --ignore .FIELD a field of JSON",
 			},
-			others: "abBcCdDeEFiIlnpStTUwWZ", hint: asFiles + "diff",
+			others: "abBcCdDeEFiIlnpStTUwWZ", hint: useOwnTool,
 		},
 	}
 })
