@@ -95,7 +95,7 @@ func adviceForm(root string) *regexp.Regexp {
 		}
 	}))
 	names := "(" + strings.Join(commands, "|") + ")"
-	return regexp.MustCompile("(^|[ (])['`](zooctl|" + names + "|[a-z-]+ [a-z]* ?-+[a-z0-9]+|chmod|chown)([ '`]|$)" + `|(^|run |: |")zooctl (-|%|` + names + `( |$))`)
+	return regexp.MustCompile("(^|[ (])['`](zooctl|" + names + "|[a-z-]+ [a-z]* ?-+[a-z0-9]+|chmod|chown)([ '`]|$)" + `|(^|run |: |")zooctl (-|%|` + names + `( |$))|with "[a-z]+ `)
 }
 
 var (
@@ -148,12 +148,8 @@ func freeAdvice(root string) (found []string) {
 
 func TestNoFreeStringGivesAdvice(t *testing.T) {
 	t.Parallel()
-	root := must(moduleRoot())
-	untyped := strings.Fields(string(must(os.ReadFile(filepath.Join(root, "testdata", "advice", "untyped.txt")))))
-	for _, found := range freeAdvice(root) {
-		if file, _, _ := strings.Cut(found, ":"); !slices.Contains(untyped, file) {
-			t.Errorf("%s\n\tmake it a constant of the type advice.Hint; CONTRIBUTING.md says how", found)
-		}
+	for _, found := range freeAdvice(must(moduleRoot())) {
+		t.Errorf("%s\n\tmake it a constant of the type advice.Hint; CONTRIBUTING.md says how", found)
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/zooctl/zooctl/internal/keystore"
 	"github.com/zooctl/zooctl/internal/tlsnames"
 )
 
@@ -105,7 +106,7 @@ func (c *Client) storeOf(file, kind, password, passwordFile string) (Store, erro
 		Password: c.byName[password].Value, PasswordFile: c.byName[passwordFile].Value,
 	}
 	if !slices.Contains([]string{"PEM", "PKCS12", "JKS"}, strings.ToUpper(cmp.Or(s.Type, "PEM"))) {
-		return s, c.byName[kind].errorf("%.20q is not supported: convert the store with 'keytool -importkeystore -deststoretype PKCS12'", s.Type)
+		return s, c.byName[kind].errorf("%.20q is not supported: %s", s.Type, keystore.ConvertHint(s.File))
 	}
 	return s, nil
 }

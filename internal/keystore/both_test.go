@@ -3,10 +3,14 @@ package keystore_test
 import (
 	"crypto/x509"
 	"fmt"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/advicetest"
 	"github.com/zooctl/zooctl/internal/keystore"
+	"github.com/zooctl/zooctl/internal/testkind"
 )
 
 // TestOneStoreHasAKeyAndTrustedCertificates uses stores with the key of "client", issued by "issuer".
@@ -16,7 +20,7 @@ func TestOneStoreHasAKeyAndTrustedCertificates(t *testing.T) {
 	for name, want := range map[string]string{
 		"both.p12":   "[localhost]",
 		"chain.p12":  "[issuer]",
-		"legacy.p12": "convert it with 'keytool -importkeystore'",
+		"legacy.p12": "too old",
 	} {
 		key, err := keystore.Key(store(t, name))
 		if err != nil {
@@ -34,6 +38,27 @@ func TestOneStoreHasAKeyAndTrustedCertificates(t *testing.T) {
 		if got := fmt.Sprint(names(trusted), err); !strings.Contains(got, want) {
 			t.Errorf("%s: trusted are %s, want %s", name, got, want)
 		}
+	}
+}
+
+func TestHintForAnOldStoreGivesOneThatWorks(t *testing.T) {
+	testkind.Slow(t)
+	testkind.Program(t, "keytool")
+	s, dir := store(t, "legacy.p12"), t.TempDir()
+	s.Name = filepath.Join(dir, "it's old.p12")
+	if err := os.WriteFile(s.Name, s.Data, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	_, err := keystore.Certificates(s)
+	advicetest.Follow(t, "keystore.convertStore", fmt.Sprint(err), fmt.Sprintf("NEW=%s/new -srcstorepass %s -deststorepass %[2]s", dir, password))
+	if s.Data, err = os.ReadFile(dir + "/new"); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := keystore.Key(s); err != nil {
+		t.Error(err)
+	}
+	if trusted, err := keystore.Certificates(s); names(trusted) != "[issuer]" {
+		t.Error(names(trusted), err)
 	}
 }
 

@@ -24,7 +24,9 @@ const (
 var (
 	errShort    = errors.New("it is incomplete")
 	ErrPassword = errors.New("the password is wrong, or the file was changed or cut off")
-	errNotJKS   = errors.New("it is not a JKS file; 'keytool -importkeystore -deststoretype JKS' converts other types")
+	errNotJKS   = errors.New("it is not a JKS file")
+
+	errOtherProtector = errors.New("the encryption of its key is not supported")
 )
 
 // jksProtector identifies the algorithm with which keytool encrypts keys in a JKS file.
@@ -122,7 +124,7 @@ func (s *Store) decryptKey(hidden []byte) ([]byte, error) {
 		return nil, errors.New("the format of its key is unknown")
 	}
 	if !info.Algorithm.ID.Equal(jksProtector) {
-		return nil, errors.New("the encryption of its key is not supported; 'keytool -importkeystore -deststoretype JKS' writes a supported one")
+		return nil, errOtherProtector
 	}
 	if len(info.Data) < 2*sha1.Size {
 		return nil, errShort

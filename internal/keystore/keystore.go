@@ -18,6 +18,8 @@ import (
 	"fmt"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/zooctl/zooctl/internal/advice"
 )
 
 // Store is the content of a key store.
@@ -43,7 +45,7 @@ func (s *Store) kind() (string, error) {
 	}
 	switch kind := strings.ToUpper(s.Type); kind {
 	case "BCFKS":
-		return "", s.errorf("BCFKS is not supported: convert it with 'keytool -importkeystore -deststoretype PKCS12'")
+		return "", s.errorf("BCFKS is not supported: %s, and give keytool the provider of BCFKS", ConvertHint(s.Name))
 	case "", "PEM", "JKS", "PKCS12":
 		if found == "" || (kind != "" && (kind == "PEM") != (found == "PEM")) {
 			return "", s.errorf("it is no %s file", cmp.Or(kind, "PEM, PKCS12 or JKS"))
@@ -66,7 +68,11 @@ func (s *Store) passwordText() string {
 }
 
 func (s *Store) errorf(format string, args ...any) error {
-	return fmt.Errorf("%s: "+format, append([]any{s.Name}, args...)...)
+	err := fmt.Errorf("%s: "+format, append([]any{s.Name}, args...)...)
+	if errors.Is(err, errOldEncryption) || errors.Is(err, errOtherProtector) {
+		return fmt.Errorf("%w: %s", err, ConvertHint(s.Name))
+	}
+	return err
 }
 
 // Key returns the key in a store with its certificate chain.
@@ -222,7 +228,7 @@ func (s *Store) decryptPEM(key *pem.Block) ([]byte, error) {
 	d.decode(key.Bytes, &encrypted)
 	plain := d.decryptPBES2(encrypted.Algorithm, encrypted.Data, s.passwordText())
 	if d.err != nil {
-		return nil, fmt.Errorf("its key is encrypted, and not with AES in PKCS #8: 'openssl pkey -aes256 -in %s' writes it in that form", cmp.Or(s.KeyName, s.Name))
+		return nil, fmt.Errorf("its key is encrypted, and not with AES in PKCS #8: %s", encryptAnew.With(advice.File(cmp.Or(s.KeyName, s.Name))))
 	}
 	return plain, nil
 }

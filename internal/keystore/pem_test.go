@@ -6,6 +6,7 @@ import (
 	"crypto/rand"
 	"crypto/x509"
 	"encoding/pem"
+	"fmt"
 	"math/big"
 	"os"
 	"os/exec"
@@ -14,6 +15,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/advicetest"
 	"github.com/zooctl/zooctl/internal/keystore"
 	"github.com/zooctl/zooctl/internal/testkind"
 )
@@ -26,7 +28,7 @@ func TestHintForAnOldEncryptionGivesAKeyThatWorks(t *testing.T) {
 		}
 		return out
 	}
-	file := filepath.Join(t.TempDir(), "client.key")
+	file := filepath.Join(t.TempDir(), "client's key")
 	old := openssl("pkey", "-in", "testdata/server.pem", "-traditional", "-des3")
 	if err := os.WriteFile(file, old, 0o600); err != nil {
 		t.Fatal(err)
@@ -35,10 +37,13 @@ func TestHintForAnOldEncryptionGivesAKeyThatWorks(t *testing.T) {
 	cert := s.Data
 	s.KeyName, s.Data = file, slices.Concat(cert, old)
 	_, err := keystore.Key(s)
-	if err == nil || !strings.Contains(err.Error(), "'openssl ") {
+	again := filepath.Join(t.TempDir(), "new.key")
+	advicetest.Follow(t, "keystore.encryptAnew", fmt.Sprint(err), fmt.Sprintf("NEW=%s -passin pass:%s -passout pass:%[2]s", again, password))
+	key, err := os.ReadFile(again)
+	if err != nil {
 		t.Fatal(err)
 	}
-	s.Data = slices.Concat(cert, openssl(strings.Fields(strings.Split(err.Error(), "'")[1])[1:]...))
+	s.Data = slices.Concat(cert, key)
 	if _, err := keystore.Key(s); err != nil {
 		t.Error(err)
 	}

@@ -24,8 +24,7 @@ const (
 	oidJavaTrusted = "2.16.840.1.113894.746875.1.1"
 )
 
-var errOldEncryption = errors.New("it holds a key, and its encryption is too old for a trust store with a key: " +
-	"convert it with 'keytool -importkeystore' of Java 17 or later")
+var errOldEncryption = errors.New("it holds a key, and its encryption is too old for a trust store with a key")
 
 // typed is a content info, a certificate in a bag, or a bag.
 type typed struct {

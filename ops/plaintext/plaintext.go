@@ -14,6 +14,13 @@ import (
 	"unicode/utf8"
 
 	"golang.org/x/text/encoding/unicode"
+
+	"github.com/zooctl/zooctl/internal/advice"
+)
+
+const (
+	convertLineEnds advice.Hint = "convert the text with `tr \"\\r\" \"\\n\" < FILE > NEW`"
+	convertEncoding advice.Hint = "convert it with `iconv -f {encoding} -t UTF-8 FILE > NEW`"
 )
 
 // ErrText means that the encoding of text is ambiguous.
@@ -71,7 +78,7 @@ func (r *Reader) Line() ([]byte, error) {
 // checkLast refuses text that is a single line only because its lines end with CR.
 func (r *Reader) checkLast(line []byte) error {
 	if r.line == 1 && bytes.IndexByte(line, '\r') >= 0 {
-		return r.refuse(ErrText, `ends with CR alone, as old Macs save it: convert the text with "tr '\r' '\n'"`)
+		return r.refuse(ErrText, `ends with CR alone, as old Macs save it: `+convertLineEnds.With())
 	}
 	return nil
 }
@@ -141,11 +148,11 @@ func (r *Reader) skipMark() error {
 func (r *Reader) checkEncoding(line []byte) error {
 	switch {
 	case bytes.IndexByte(line, 0) >= 0:
-		return r.refuse(ErrText, `contains a NUL, so this is no text, or UTF-16 without a byte-order mark: convert it with "iconv -f UTF-16LE -t UTF-8"`)
+		return r.refuse(ErrText, `contains a NUL, so this is no text, or UTF-16 without a byte-order mark: `+convertEncoding.With("UTF-16LE"))
 	case r.utf16 && bytes.ContainsRune(line, utf8.RuneError):
 		return r.refuse(ErrText, "is not valid UTF-16: the text is damaged or cut off")
 	case r.UTF8 && !utf8.Valid(line):
-		return r.refuse(ErrText, `is not UTF-8: if it was saved as Windows-1252, convert it with "iconv -f WINDOWS-1252 -t UTF-8"`)
+		return r.refuse(ErrText, `is not UTF-8: if it was saved as Windows-1252, `+convertEncoding.With("WINDOWS-1252"))
 	}
 	return nil
 }

@@ -71,11 +71,14 @@ func TestSettingsThatChangeTheFormat(t *testing.T) {
 }
 
 func TestLargeRecordsNeedALargerBuffer(t *testing.T) {
+	needServers(t)
+	raiseTheBuffer(t, "3.9")
+}
+
+func TestLargeRecordsNeedALargerBufferIn38(t *testing.T) {
 	testkind.SlowOnApache(t)
 	needServers(t)
-	for _, version := range []string{"3.8", "3.9"} {
-		t.Run(version, func(t *testing.T) { raiseTheBuffer(t, version) })
-	}
+	raiseTheBuffer(t, "3.8")
 }
 
 func raiseTheBuffer(t *testing.T, version string) {
