@@ -38,14 +38,14 @@ func Find(step, output string) (Step, error) {
 // steps is the number of commands of a hint, or 1 if it has none.
 func steps(h advice.Hint) int { return max(strings.Count(string(h), "`")/2, 1) }
 
-// blank matches a word in capitals, and also a flag or a variable with its first character.
-var blank = regexp.MustCompile(`[-$]?\b[A-Z][A-Z_]*\b`)
+// blank matches a word in capitals, with the $ or - that makes it a variable, a flag or a name such as UTF-8.
+var blank = regexp.MustCompile(`[-$]?\b[A-Z][A-Z_]*\b-?`)
 
 func find(hint advice.Hint, command int, output string) (Step, error) {
 	step := Step{Values: map[string]string{}}
 	for _, part := range hint.Parts() {
 		for _, word := range blank.FindAllString(part.Text, -1) {
-			if part.Command == command && word[0] != '$' && word[0] != '-' {
+			if part.Command == command && !strings.ContainsAny(word, "$-") {
 				step.blanks = append(step.blanks, word)
 			}
 		}
