@@ -30,6 +30,9 @@ func commandsFor(a *cli.App, global *pflag.FlagSet) catalog.List {
 	if zk, known := habits.ZkCli(name); known {
 		name = zk.Ours()[0]
 	}
+	if name == "version" {
+		return nil // every tree has it
+	}
 	all := allCommands()
 	if i := slices.IndexFunc(all, func(e catalog.Entry) bool { return e.Name == name }); i >= 0 {
 		return all[i : i+1]
