@@ -38,7 +38,7 @@ func openProxyOutput(a *cli.App, flags *proxyFlags, hasCommand bool) (*proxyOutp
 	if flags.log != "" {
 		var err error
 		if o.log, err = os.OpenFile(flags.log, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600); err != nil {
-			return nil, cli.WriteError("--log", flags.log, err)
+			return nil, cli.WriteError("log", flags.log, err)
 		}
 		tracePrinter.Out, tracePrinter.Terminal = o.log, isTerminal(o.log)
 	}
@@ -85,7 +85,7 @@ func (o *proxyOutput) close(ctx context.Context) (err error) {
 	}
 	if o.log != nil {
 		if err = cmp.Or(err, o.log.Close()); err != nil {
-			err = cli.WriteError("--log", o.log.Name(), err)
+			err = cli.WriteError("log", o.log.Name(), err)
 		}
 	}
 	o.notices.Close()
