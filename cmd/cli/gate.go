@@ -11,6 +11,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/gate"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
+	"github.com/zooctl/zooctl/cmd/internal/target"
 	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/journal"
@@ -49,9 +50,10 @@ func (a *App) Gate(cmd *cobra.Command) (*gate.Gate, error) {
 	if err != nil {
 		return nil, err
 	}
+	servers := target.BehindProxy(a.Shell.Getenv, t.String()) // the journal outlives the ports of a proxy
 	g := &gate.Gate{
 		Command:   CommandName(cmd),
-		Ensemble:  gate.Ensemble{Servers: t.String(), Name: t.Label(), Context: t.Context, ReadOnly: t.ReadOnly, Protected: t.Protected},
+		Ensemble:  gate.Ensemble{Servers: servers, Name: t.Label(), Context: t.Context, ReadOnly: t.ReadOnly, Protected: t.Protected},
 		Journal:   a.Journal(),
 		Confirmed: a.Yes,
 		Typed:     a.atPrompt(),
@@ -63,7 +65,7 @@ func (a *App) Gate(cmd *cobra.Command) (*gate.Gate, error) {
 		g.Ensemble.Name = "the demo" // its addresses mean nothing to the user
 	}
 	if dir := a.recordsDir(); dir != "" {
-		g.Imports = journal.Marks{Dir: filepath.Join(dir, "imports"), Ensemble: t.String()}
+		g.Imports = journal.Marks{Dir: filepath.Join(dir, "imports"), Ensemble: servers}
 	}
 	if a.CanPrompt() {
 		g.Ask = func(question string) error { return a.Confirm(cmd.Context(), question) }

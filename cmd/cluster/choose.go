@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/target"
 	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/localcluster"
@@ -73,7 +74,7 @@ func isNameLost(a *cli.App) bool {
 
 func chooseByServers(a *cli.App, servers string) (choice, error) {
 	name := ""
-	addrs, _, err := ops.ParseServers(servers)
+	addrs, _, err := ops.ParseServers(target.BehindProxy(a.Shell.Getenv, servers))
 	if err == nil {
 		name, err = localcluster.WithServer(addrs)
 	}

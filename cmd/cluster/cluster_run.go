@@ -23,6 +23,9 @@ import (
 // downTime is how long the ensemble of a command may take to end.
 const downTime = 20 * time.Second
 
+// runLineVariable has the line of 'cluster run' up to its "--", for a proxy that says how to repeat its faults.
+const runLineVariable = "ZOOCTL_RUN_LINE"
+
 func newClusterRun(a *cli.App) *cobra.Command {
 	wanted := localcluster.Spec{Size: 1}
 	var faults chaosFlag
@@ -93,7 +96,7 @@ func runOn(cmd *cobra.Command, a *cli.App, wanted localcluster.Spec, faults *cha
 	}
 	warnOfListen(a, status)
 	stopFaults := faults.start(ctx, a, c, status)
-	run.Env = withServers(run.Env, status)
+	run.Env = append(withServers(run.Env, status), runLineVariable+"="+repeatLine(cmd, nil))
 	o, err := runner.Run(ctx, run, nil)
 	report := stopFaults()
 	if err != nil || o.Code != 0 {

@@ -12,10 +12,8 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/exit"
 	"github.com/zooctl/zooctl/cmd/internal/proxy/fault"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
+	"github.com/zooctl/zooctl/cmd/internal/target"
 )
-
-// directVariable has the servers behind the proxy.
-const directVariable = "ZOOCTL_DIRECT_SERVERS"
 
 // proxyFlags is the flags of proxy.
 type proxyFlags struct {
@@ -40,7 +38,7 @@ passwords or SASL tokens. Use it for development and diagnosis, not in productio
 Without CMD, it prints the connection string and then the trace, until you interrupt it. With CMD,
 the trace goes to stderr unless --quiet is set, and the proxy exits as CMD does. CMD finds the proxy
 in ZOOCTL_SERVERS, ` + strings.Join(connectVariables, ", ") + `,
-and the servers themselves in ` + directVariable + `.
+and the servers themselves in ` + target.EnvDirect + `.
 
 A RULE is ` + fault.Grammar + `. The actions are:
 

@@ -20,6 +20,8 @@ func (r *proxyRun) reportFaults(failed []string) {
 			r.a.Warn(rule + " matched no request; the paths of requests begin with the chroot " + r.direct.Chroot)
 		case t.Matched == 0: // a suite that passes has then shown nothing
 			r.a.Warn(rule + " matched no request")
+		case t.Fired == 0:
+			r.a.Warn(fmt.Sprintf("%s disturbed none of %d matching requests", rule, t.Matched))
 		default:
 			r.a.Notice(fmt.Sprintf("%s disturbed %d of %d matching requests", rule, t.Fired, t.Matched))
 		}
@@ -45,15 +47,27 @@ func faultList(report fault.Report) string {
 
 func seedFlag(seed uint64) string { return fmt.Sprint("--fault-seed=", seed) }
 
-// repeatLine returns the command line for a shell, with the seed if that matters. It keeps the global flags, since
-// they name the ensemble; a line with a secret in one of them has been refused.
+// repeatLine returns the command line for a shell, with the seed if that matters. It keeps the global flags; a line
+// with a secret in one of them has been refused. The line names its ensemble, since the shell's may be another.
 func (r *proxyRun) repeatLine(argv []string) string {
 	words := slices.Concat([]string{"zooctl"}, r.a.Line.Words)
 	if slices.ContainsFunc(r.flags.rules, (*fault.Rule).IsRandom) && !r.cmd.Flags().Changed("fault-seed") {
 		words = slices.Insert(words, len(words)-len(argv)-1, seedFlag(r.flags.seed))
 	}
-	for i, word := range words {
-		words[i] = pasteable(word)
+	var line []string
+	switch t, getenv := r.direct, r.a.Shell.Getenv; {
+	case r.a.Line.Ensemble.Count() > 0:
+	case t.Context != "":
+		words = slices.Insert(words, 1, "--context", t.Context)
+	case t.Cluster != "":
+		words = slices.Insert(words, 1, "--cluster", t.Cluster)
+	case getenv(runLineVariable) != "" && getenv(connectVariables[0]) == t.String(): // these servers end with the run
+		line = append(line, render.Escape(getenv(runLineVariable)))
+	default:
+		words = slices.Insert(words, 1, "--servers", t.String())
 	}
-	return strings.Join(words, " ")
+	for _, word := range words {
+		line = append(line, pasteable(word))
+	}
+	return strings.Join(line, " ")
 }

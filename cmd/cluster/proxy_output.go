@@ -3,6 +3,7 @@ package cluster
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"io"
 	"os"
 	"time"
@@ -91,6 +92,12 @@ func (o *proxyOutput) close(ctx context.Context) (err error) {
 	o.notices.Close()
 	awaitWriter(ctx, o.notices.Done())
 	if o.summary != nil {
+		if file, ok := o.screen.Out.(*os.File); ok && o.screen.Terminal {
+			o.screen.Width, _, _ = term.GetSize(int(file.Fd())) // 0 is no limit
+		}
+		if o.screen.Terminal && ctx.Err() != nil {
+			fmt.Fprintln(o.screen.Out) // after the ^C
+		}
 		err = cmp.Or(err, o.screen.Print(o.summary.Report().View(o.screen)))
 	}
 	return err

@@ -146,12 +146,11 @@ func (r *proxyRun) around(argv []string, out *proxyOutput) error {
 	}
 	run.Env = slices.DeleteFunc(run.Env, func(entry string) bool {
 		name, _, _ := strings.Cut(entry, "=")
-		return name == directVariable || slices.Contains(connectVariables, name)
+		return slices.Contains(connectVariables, name)
 	})
 	for _, name := range connectVariables {
 		run.Env = append(run.Env, name+"="+r.through.String())
 	}
-	run.Env = append(run.Env, directVariable+"="+r.direct.String())
 	p := proxy.Start(r.listeners, r.cfg)
 	o, err := runner.Run(ctx, run, nil)
 	p.Close(lastReplies)

@@ -112,6 +112,7 @@ func (f *forwarder[T]) forwardRequests() error {
 			return &FrameError{Err: err}
 		}
 		if err != nil {
+			f.link.leave()
 			f.link.awaitEndOfSilence(f.toServer.Flush)
 			f.link.Drain(f.linger)
 			return ErrClientClosed
@@ -202,6 +203,9 @@ func (f *forwarder[T]) forwardReplies() error {
 		}
 		switch f.handler.Reply(&r, request.state) {
 		case Cut:
+			if f.link.present.Err() != nil {
+				return ErrClientClosed
+			}
 			return ErrCut
 		case Pass:
 			writeFrame(f.toClient, header, r.Body)

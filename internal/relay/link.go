@@ -43,6 +43,9 @@ type Link struct {
 	ctx    context.Context
 	cancel context.CancelCauseFunc
 
+	present context.Context // ends with ctx, or when the client closes its connection
+	leave   context.CancelFunc
+
 	server      atomic.Pointer[net.Conn]
 	silentUntil atomic.Pointer[time.Time]
 	undelivered atomic.Int64  // requests whose replies have not left for the client
@@ -52,6 +55,7 @@ type Link struct {
 func newLink(client net.Conn) *Link {
 	l := &Link{client: client, delivered: make(chan struct{}, 1)}
 	l.ctx, l.cancel = context.WithCancelCause(context.Background())
+	l.present, l.leave = context.WithCancel(l.ctx)
 	return l
 }
 
@@ -62,14 +66,16 @@ func (l *Link) Client() string { return l.client.RemoteAddr().String() }
 // the request whose handler calls it.
 func (l *Link) Silence(until time.Time) { l.silentUntil.Store(&until) }
 
-// Sleep returns true at a time, or false when the connection has ended before.
-func (l *Link) Sleep(until time.Time) bool {
+// Sleep returns true at a time, or false when the client has left or the connection has ended before.
+func (l *Link) Sleep(until time.Time) bool { return sleep(l.present, until) }
+
+func sleep(ctx context.Context, until time.Time) bool {
 	timer := time.NewTimer(time.Until(until))
 	defer timer.Stop()
 	select {
 	case <-timer.C:
 		return true
-	case <-l.ctx.Done():
+	case <-ctx.Done():
 		return false
 	}
 }
@@ -100,7 +106,7 @@ func (l *Link) countDelivered(replies int64) {
 func (l *Link) awaitEndOfSilence(flush func() error) {
 	if until := l.silentUntil.Load(); until != nil && time.Now().Before(*until) {
 		_ = flush() // the writer keeps the error for the next frame
-		l.Sleep(*until)
+		sleep(l.ctx, *until)
 	}
 }
 

@@ -60,9 +60,8 @@ func (c *connection) Request(frame relay.Request) (relay.Fate, *call) {
 		c.reportLost(k)
 		return relay.Fate{Action: relay.Drop}, nil
 	}
-	if frame.Op == wire.OpCreateSession && c.awaitEndOfSilence() {
+	if frame.Op == wire.OpCreateSession && c.holdSilencedConnect(k) {
 		// The client has probably given this connection up. It must not take the session from a newer one.
-		c.reportLost(k)
 		return relay.Fate{Action: relay.Cut}, nil
 	}
 	if c.proxy.cfg.ReadOnly && mayWrite(request) {

@@ -39,12 +39,13 @@ func (c *connection) deliverEarlierReplies(frame *relay.Request) {
 	c.link.Drain(replyPatience)
 }
 
-// awaitEndOfSilence reports whether the session was silenced.
-func (c *connection) awaitEndOfSilence() bool {
+// holdSilencedConnect waits until the silence of the session ends, and reports whether there was one.
+func (c *connection) holdSilencedConnect(k *call) bool {
 	until := c.proxy.silencedUntil(c.session.Load())
 	if !time.Now().Before(until) {
 		return false
 	}
+	c.reportLost(k)
 	c.link.Sleep(until)
 	return true
 }

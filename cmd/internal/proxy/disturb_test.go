@@ -154,6 +154,10 @@ func TestDelayHoldsTheReplyOfAnAppliedWrite(t *testing.T) {
 	f.direct.Event()
 	c.Recv()
 	wantNothingYet(t, c)
+	c.Conn.Close()
+	if r := f.awaitRequest("/b"); !r.Lost || !r.Answered || f.awaitState(traffic.Disconnected).Reason != "closed by the client" {
+		t.Errorf("after the client has given up, the trace has %+v", r)
+	}
 }
 
 func wantNothingYet(t *testing.T, c *wiretest.Client) {
@@ -175,6 +179,7 @@ func TestSilenceCutsOneSessionOffAlsoWhenItReconnects(t *testing.T) {
 	wantNothingYet(t, c)
 	next := f.dial()
 	next.Conn.Write(wire.Frame(&wire.ConnectRequest{Timeout: sessionTimeout, SessionID: c.Resp.SessionID, Password: c.Resp.Password}))
+	awaitEvent(f, func(r *traffic.Request) bool { return r.Op == wire.OpCreateSession && r.Lost })
 	wantNothingYet(t, next)
 	if f.exists("/a") {
 		t.Error("the write has passed")

@@ -1,6 +1,8 @@
 package target
 
 import (
+	"cmp"
+
 	"github.com/zooctl/zooctl/cmd/config"
 	"github.com/zooctl/zooctl/internal/enclosing"
 )
@@ -19,5 +21,23 @@ func (t *Target) Through(addresses []string, readOnly bool) *Target {
 func ProxiedEnvironment(direct []string, through *Target) []string {
 	getenv := func(name string) string { return enclosing.Lookup(direct, name) }
 	r := Resolver{Getenv: getenv, ReadOnly: getenv(VariableOf("read-only")) == "true", Confirmed: !through.ReadOnly}
-	return r.ChildEnvironment(through)
+	env := environment(r.ChildEnvironment(through))
+	env.set(envProxy, through.String())
+	env.set(EnvDirect, BehindProxy(getenv, getenv("ZOOCTL_SERVERS")))
+	return env
+}
+
+// The variables that tell a command below a proxy where it is.
+const (
+	envProxy = "ZOOCTL_PROXY_SERVERS"
+	// EnvDirect has the servers behind the proxy.
+	EnvDirect = "ZOOCTL_DIRECT_SERVERS"
+)
+
+// BehindProxy returns the ensemble that a connection string stands for: itself, unless it is that of the enclosing proxy.
+func BehindProxy(getenv func(string) string, servers string) string {
+	if servers != "" && servers == getenv(envProxy) {
+		return cmp.Or(getenv(EnvDirect), servers)
+	}
+	return servers
 }

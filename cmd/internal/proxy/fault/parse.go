@@ -109,6 +109,12 @@ func (p *parser) operations() error {
 		return nil
 	}
 	for name := range strings.SplitSeq(p.next(), ",") {
+		if _, part, ok := strings.Cut(name, ":"); ok {
+			return fmt.Errorf("%q: write %q, which also matches the parts of a multi", name, part)
+		}
+		if name == "" {
+			return errors.New("an operation is missing beside a comma; the list has no blanks")
+		}
 		ops := operationsNamed(withoutSeparators(name))
 		if ops == nil {
 			return fmt.Errorf("%q is no operation, and no pattern, which begins with /: want one of %s", name, strings.Join(operationNames(), ", "))
@@ -160,7 +166,9 @@ func (p *parser) frequency() (err error) {
 }
 
 func (p *parser) end() error {
-	if word := p.peek(); word != "" {
+	if word := p.peek(); p.rule.pattern == nil && strings.Contains(word, "/") && word[0] != '/' {
+		return fmt.Errorf("%q is no pattern, which begins with /", word)
+	} else if word != "" {
 		return fmt.Errorf("%q is out of place: want %s", word, Grammar)
 	}
 	return nil

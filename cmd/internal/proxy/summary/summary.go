@@ -34,6 +34,7 @@ type operation struct {
 	kind     kind
 	op, part wire.Op
 	event    wire.EventType
+	word     string
 }
 
 type kind int
@@ -55,7 +56,7 @@ func (o operation) name() string {
 	case kindEvent:
 		return traffic.EventName(o.event)
 	case kindWord:
-		return "word"
+		return "word:" + o.word
 	}
 	return "other"
 }
@@ -140,7 +141,7 @@ func (s *Summary) Add(event traffic.Event) {
 		c.herds.merge(s.waves.add(e))
 	case *traffic.Word: // servers count them among their requests
 		s.total.count++
-		s.pathless.of(operation{kind: kindWord}).count++
+		s.pathless.of(operation{kind: kindWord, word: e.Word}).count++
 	case *traffic.SessionChange:
 		if e.State == traffic.Opened {
 			s.sessions++

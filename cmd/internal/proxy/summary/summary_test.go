@@ -45,7 +45,7 @@ func TestFiguresSurviveFolding(t *testing.T) {
 		{Subject{"getData", "/tables/*/log/*"}, Figures{Count: 100, Errors: map[string]int64{"NoNode": 4}, Sent: 1000, Received: 3000, Max: 100}},
 		{Subject{"multi:create", "/x"}, Figures{Count: 1, Errors: lost, Sent: 7}},
 		{Subject{"multi", ""}, Figures{Count: 1, Errors: lost, Sent: 50}},
-		{Subject{"word", ""}, Figures{Count: 1}},
+		{Subject{"word:ruok", ""}, Figures{Count: 1}},
 	}
 	if !reflect.DeepEqual(report.Rows, want) || report.Total.Count != 102 || report.Total.Sent != 1050 {
 		t.Errorf("got %+v", report)

@@ -59,7 +59,7 @@ func (l line) session() string {
 }
 
 func (l line) aligned() string {
-	return strings.TrimRight(fmt.Sprintf("%s %-17s %-15s %-20s %-8s %8s  %s",
+	return strings.TrimRight(fmt.Sprintf("%s %-17s %-12s %-14s %-7s %7s %s",
 		l.Time.Format("15:04:05.000"), l.session(), l.op, l.path, l.result, l.latency, strings.Join(l.details, ", ")), " ")
 }
 
