@@ -1,11 +1,18 @@
 package render
 
 import (
+	"bufio"
 	"errors"
+	"io"
 	"iter"
 	"math"
-	"slices"
 	"strings"
+
+	"github.com/mattn/go-runewidth"
+	"github.com/olekukonko/ll"
+	"github.com/olekukonko/tablewriter"
+	"github.com/olekukonko/tablewriter/pkg/twwidth"
+	"github.com/olekukonko/tablewriter/tw"
 )
 
 // grid draws a table with lines around its cells: -o table. It is for people,
@@ -14,7 +21,7 @@ import (
 func (p *page) grid(head []string, rows iter.Seq2[[]any, error]) error {
 	p.terminal, p.colour = true, false
 	const borders = 4
-	return p.layout(head, rows, math.MaxInt, &tableFit{windowWidth: p.width - borders, gap: 3}, func(name string) string { return name }, p.writeGrid)
+	return p.layout(head, rows, math.MaxInt, &tableFit{windowWidth: p.width - borders, gap: 3}, func(name string) string { return name })
 }
 
 // batchRows is how many rows of a table without lines are laid out together: the
@@ -25,14 +32,20 @@ const batchRows = 500
 // no heading.
 func (p *page) columns(head []string, rows iter.Seq2[[]any, error]) error {
 	fit := &tableFit{windowWidth: p.width, gap: 2, wrapAll: head == nil}
-	return p.layout(head, rows, batchRows, fit, strings.ToUpper, func(heading tableLine, body []tableLine) {
-		p.writeColumns(fit.widths, heading, body)
-	})
+	return p.layout(head, rows, batchRows, fit, strings.ToUpper,
+		tablewriter.WithRenderer(&borderlessRenderer{out: p.Writer, fit: fit}), tablewriter.WithPadding(tw.PaddingNone))
 }
 
-// layout fits a table to the window in batches of rows, and has write draw the lines of each.
-func (p *page) layout(head []string, rows iter.Seq2[[]any, error], together int, fit *tableFit, title func(string) string, write func(heading tableLine, body []tableLine)) error {
-	var numbers []bool // by column; the first row decides
+// layout lays out a table with tablewriter, in batches of rows. It turns off the library's formatting of
+// headings ("data_version" becomes "DATA VERSION") and its wrapping of long cells.
+func (p *page) layout(head []string, rows iter.Seq2[[]any, error], together int, fit *tableFit, title func(string) string, style ...tablewriter.Option) error {
+	table := tablewriter.NewTable(p, append(style,
+		tablewriter.WithHeaderAutoFormat(tw.Off),
+		tablewriter.WithHeaderAutoWrap(tw.WrapNone),
+		tablewriter.WithRowAutoWrap(tw.WrapNone),
+		tablewriter.WithTrimSpace(tw.Off),
+		tablewriter.WithHeaderAlignment(tw.AlignLeft),
+	)...)
 	var batch [][]cell
 	draw := func() error {
 		first := fit.natural == nil
@@ -41,19 +54,15 @@ func (p *page) layout(head []string, rows iter.Seq2[[]any, error], together int,
 		if fit.stacked {
 			return p.writeAsRecords(head, batch)
 		}
-		var heading tableLine
 		if first {
-			heading = headingLine(fit, head, title)
+			p.begin(table, fit, head, title, batch)
 		}
-		var body []tableLine
 		for _, row := range batch {
-			for _, c := range row[len(numbers):] {
-				numbers = append(numbers, c.number)
+			if err := table.Append(p.fitted(fit, row)); err != nil {
+				return err
 			}
-			body = appendLines(body, fit, row, numbers)
 		}
-		write(heading, body)
-		return nil
+		return table.Render()
 	}
 	empty := true
 	for row, err := range rows {
@@ -70,6 +79,8 @@ func (p *page) layout(head []string, rows iter.Seq2[[]any, error], together int,
 			if err := errors.Join(draw(), p.Flush()); err != nil {
 				return err
 			}
+			table.Reset()
+			twwidth.SetCondition(runewidth.NewCondition()) // it empties a cache that would keep every text
 		}
 	}
 	err := draw()
@@ -96,93 +107,81 @@ func (p *page) writeAsRecords(head []string, rows [][]cell) error {
 	return nil
 }
 
-// tableLine has a text without line breaks for each column that is shown.
-type tableLine []cell
-
-// headingLine returns nil for a table without a heading.
-func headingLine(fit *tableFit, head []string, title func(string) string) (line tableLine) {
-	if head == nil {
-		return nil
-	}
+// begin sets the heading of a table. The first row tells which columns are numbers.
+func (p *page) begin(table *tablewriter.Table, fit *tableFit, head []string, title func(string) string, rows [][]cell) {
+	var titles []string
+	align := make([]tw.Align, len(fit.kept))
 	for at, i := range fit.kept {
-		line = append(line, cell{text: cutEnd(title(head[i]), fit.widths[at]), colour: bold})
-	}
-	return line
-}
-
-// appendLines appends the lines of a row: several, if a cell wraps.
-func appendLines(lines []tableLine, fit *tableFit, row []cell, numbers []bool) []tableLine {
-	top := len(lines)
-	for at, i := range fit.kept {
-		for n, text := range fit.lines(row[i], fit.widths[at]) {
-			if top+n == len(lines) {
-				lines = append(lines, make(tableLine, len(fit.kept)))
-			}
-			lines[top+n][at] = cell{text: text, colour: row[i].colour, number: numbers[i]}
+		if head != nil {
+			titles = append(titles, p.paint(bold, cutEnd(title(head[i]), fit.widths[at])))
+		}
+		align[at] = tw.AlignLeft
+		if len(rows) > 0 && rows[0][i].number {
+			align[at] = tw.AlignRight
 		}
 	}
-	return lines
+	table.Header(titles)
+	table.Options(tablewriter.WithRowAlignmentConfig(tw.CellAlignment{PerColumn: align}))
 }
 
-// padding returns the blanks that fill the column of a cell. Numbers are aligned to the right.
-func padding(c cell, width int) (before, after string) {
-	blanks := strings.Repeat(" ", max(0, width-Width(c.text)))
-	if c.number {
-		return blanks, ""
+// fitted returns the texts of the cells that are shown.
+func (p *page) fitted(fit *tableFit, row []cell) []string {
+	texts := make([]string, len(fit.kept))
+	for at, i := range fit.kept {
+		lines := fit.lines(row[i], fit.widths[at])
+		for n, line := range lines {
+			lines[n] = p.paint(row[i].colour, line)
+		}
+		texts[at] = strings.Join(lines, "\n")
 	}
-	return "", blanks
+	return texts
 }
 
-// writeColumns does not fill the last column, since blanks would wrap in a narrow window. Columns keep their
+// borderlessRenderer draws the tables of tablewriter without lines and without blanks at
+// the end of a line, which would wrap in a narrow window. Columns keep their
 // place from one batch of rows to the next, unless a cell needs more room.
-func (p *page) writeColumns(widths []int, heading tableLine, body []tableLine) {
-	if heading != nil && len(body) > 0 {
-		for i := range heading {
-			heading[i].number = body[0][i].number
-		}
-		body = slices.Insert(body, 0, heading)
-	}
-	for _, line := range body {
-		for i, c := range line {
-			before, after := padding(c, widths[i])
-			p.WriteString(before + p.paint(c.colour, c.text))
-			if i < len(line)-1 {
-				p.WriteString(after + "  ")
-			}
-		}
-		p.WriteByte('\n')
-	}
+type borderlessRenderer struct {
+	out  *bufio.Writer
+	head map[int]tw.CellContext // waits for the first row
+	fit  *tableFit
 }
 
-// writeGrid makes each column as wide as its widest line, which after wrapping can be less than its room.
-func (p *page) writeGrid(heading tableLine, body []tableLine) {
-	lines := body
-	if heading != nil {
-		lines = slices.Insert(body, 0, heading)
+func (t *borderlessRenderer) Header(_ [][]string, head tw.Formatting) { t.head = head.Row.Current }
+
+func (t *borderlessRenderer) Row(_ []string, row tw.Formatting) {
+	cells := row.Row.Current
+	if t.head != nil {
+		t.line(t.head, cells)
+		t.head = nil
 	}
-	if len(lines) == 0 {
-		return
-	}
-	widths := make([]int, len(lines[0]))
-	for _, line := range lines {
-		for i, c := range line {
-			widths[i] = max(widths[i], Width(c.text))
-		}
-	}
-	var bars []string
-	for _, width := range widths {
-		bars = append(bars, strings.Repeat("─", width+2))
-	}
-	p.WriteString("┌" + strings.Join(bars, "┬") + "┐\n")
-	for n, line := range lines {
-		if n == 1 && heading != nil {
-			p.WriteString("├" + strings.Join(bars, "┼") + "┤\n")
-		}
-		for i, c := range line {
-			before, after := padding(c, widths[i])
-			p.WriteString("│ " + before + c.text + after + " ")
-		}
-		p.WriteString("│\n")
-	}
-	p.WriteString("└" + strings.Join(bars, "┴") + "┘\n")
+	t.line(cells, cells)
 }
+
+// line writes texts with the alignment of cells.
+func (t *borderlessRenderer) line(texts, cells map[int]tw.CellContext) {
+	for i, width := range t.fit.widths {
+		text := texts[i].Data
+		blanks := strings.Repeat(" ", max(0, width-twwidth.Width(text)))
+		if i > 0 {
+			t.out.WriteString("  ")
+		}
+		if cells[i].Align == tw.AlignRight {
+			text, blanks = blanks+text, ""
+		}
+		t.out.WriteString(text)
+		if i < len(t.fit.widths)-1 {
+			t.out.WriteString(blanks)
+		}
+	}
+	t.out.WriteByte('\n')
+}
+
+func (t *borderlessRenderer) Config() tw.Rendition {
+	return tw.Rendition{Borders: tw.BorderNone, Settings: tw.Settings{Separators: tw.SeparatorsNone, Lines: tw.LinesNone}}
+}
+
+func (t *borderlessRenderer) Start(io.Writer) error            { return nil }
+func (t *borderlessRenderer) Footer([][]string, tw.Formatting) {}
+func (t *borderlessRenderer) Line(tw.Formatting)               {}
+func (t *borderlessRenderer) Close() error                     { return nil }
+func (t *borderlessRenderer) Logger(*ll.Logger)                {}
