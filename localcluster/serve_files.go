@@ -21,7 +21,7 @@ import (
 
 const (
 	importApacheData advice.Hint = "another dataDir starts an empty ensemble, and `zooctl --servers SERVERS import disk:{folders} --overwrite` copies the znodes into it"
-	hideSecret       advice.Hint = "`chmod 600 {file}` keeps it secret"
+	restrictMode     advice.Hint = "`chmod 600 {file}` keeps it secret"
 )
 
 // dataName is the folder of this server in dataDir, next to the one of Apache ZooKeeper.
@@ -130,7 +130,7 @@ func (s *serving) secret(ctx context.Context) error {
 			return fmt.Errorf("%w: %s has fewer than %d characters", ErrConfig, name, minSecret)
 		}
 		if info, err := os.Stat(name); err == nil && info.Mode().Perm()&0o077 != 0 && runtime.GOOS != "windows" {
-			s.logf("other users can read %s: %s", name, hideSecret.With(advice.File(name)))
+			s.logf("other users can read %s: %s", name, restrictMode.With(advice.File(name)))
 		}
 		s.cfg.Secret = []byte(text)
 		return nil

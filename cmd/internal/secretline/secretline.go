@@ -27,7 +27,7 @@ var (
 	urlPassword = lazyregexp.New(`://[^\s/:@]*:[^\s@]+@|(?:\b(?:use|connect|cp|mv|diff)\s(?:.*\s)?|-z\s*|-servers?[=\s]\s*)[\w.-]+:[^\s/:@]+@[\w\[]`)
 )
 
-const passwordName = `(?:passw(?:or)?d|passphrase|(?:\b|_)(?:pass|pwd))`
+const passwordName = `(?:passw(?:or)?d|passphrase|(?:\b|_)(?:pass|pwd))` //nolint:gosec // it finds passwords
 
 var unquoted = strings.NewReplacer("\\\n", "", "$'", "", "'", "", `"`, "", `\`, "")
 
