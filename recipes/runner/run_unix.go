@@ -10,9 +10,12 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/recipes/runner/internal/ending"
 	"github.com/zooctl/zooctl/recipes/runner/internal/guard"
 )
+
+const runAsOwner advice.Hint = "not permitted to signal {processes}: waiting for the end, which may come after the lock is lost; run zooctl as the user of the job, or as root"
 
 // Supported reports whether Run can run commands on this system.
 func Supported() bool { return true }
@@ -183,7 +186,7 @@ func (r *run) handle(report guard.Report) (over bool) {
 		r.explain(report.Notice, list(report.Names))
 	case guard.Unsignalled:
 		r.outcome.Unsignalled = true
-		r.warn("not permitted to signal %s: waiting for the end, which may come after the lock is lost; run zooctl as the user of the job, or as root", list(report.Names))
+		r.warn("%s", runAsOwner.With(list(report.Names)))
 	case guard.Over:
 		r.recordStatus(report.Status)
 		r.childless = report.Childless

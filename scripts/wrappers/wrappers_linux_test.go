@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/advicetest"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 	"github.com/zooctl/zooctl/recipes/runner"
@@ -165,6 +166,16 @@ func TestProcessThatMayNotBeSignalledIsNamed(t *testing.T) {
 	c.until("status 79", func() bool { return strings.Contains(c.output(), "status 79") })
 	if said := c.read("stderr"); strings.Contains(said, "ended before another client") || !strings.Contains(said, "may have taken over") {
 		t.Error("zooctl does not admit the overlap")
+	}
+
+	// As advised, with all the rights of root: zooctl ends the job itself.
+	advicetest.Values(t, "runner.runAsOwner", c.read("stderr"))
+	c.scene = newScene(t, servers)
+	c.launch("zooctl lock run $P --quiet --")
+	c.run(`zooctl rm -r $P --yes`)
+	c.until("status 79", func() bool { return strings.Contains(c.output(), "status 79") })
+	if said := c.read("stderr"); strings.Contains(said, "not permitted") {
+		t.Error(said)
 	}
 }
 
