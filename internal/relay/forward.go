@@ -35,10 +35,12 @@ type forwarder[T any] struct {
 
 	mu      sync.Mutex
 	pending []pending[T] // oldest first; several pings or logins may have the same xid
+	backlog *backlog
 }
 
 type pending[T any] struct {
 	xid    int32
+	size   int // of the frame
 	answer *Answer
 	state  T
 }
@@ -50,7 +52,7 @@ func serve[T any](link *Link, cfg Config[T]) {
 		link.end(ErrSevered)
 		return
 	}
-	f := &forwarder[T]{link: link, handler: handler, maxRequest: max(cfg.MaxRequest, DefaultMaxRequest), linger: cfg.Linger}
+	f := &forwarder[T]{link: link, handler: handler, maxRequest: max(cfg.MaxRequest, DefaultMaxRequest), linger: cfg.Linger, backlog: newBacklog()}
 	link.end(f.run(cfg.Dial))
 	unanswered := make([]T, len(f.pending))
 	for i, p := range f.pending {
@@ -81,16 +83,11 @@ func (f *forwarder[T]) run(dial func(context.Context) (net.Conn, error)) error {
 		return &DialError{err}
 	}
 	f.link.attach(server)
+	if isWord {
+		return f.forwardWord(server)
+	}
 	var replying sync.WaitGroup
 	defer replying.Wait()
-	if isWord {
-		replying.Go(func() {
-			_, _ = io.Copy(client, server)
-			f.link.end(ErrServerClosed)
-		})
-		_, _ = io.Copy(server, f.fromClient) // 'stmk' has an argument. nc closes its side, and still reads
-		return ErrClientClosed
-	}
 	f.fromServer, f.toServer = bufio.NewReaderSize(server, bufferSize), bufio.NewWriterSize(server, bufferSize)
 	replying.Go(func() { f.link.end(f.forwardReplies()) })
 	cause := f.forwardRequests()
@@ -98,11 +95,32 @@ func (f *forwarder[T]) run(dial func(context.Context) (net.Conn, error)) error {
 	return cause
 }
 
+// forwardWord returns when the server has answered a four-letter word. A client that has closed its side may still
+// read, as nc does, or may be a probe that has given up on a server that hangs.
+func (f *forwarder[T]) forwardWord(server net.Conn) error {
+	var replying sync.WaitGroup
+	defer replying.Wait()
+	unanswered, answered := context.WithCancel(f.link.ctx)
+	replying.Go(func() {
+		answer := bufio.NewReader(server)
+		_, _ = answer.Peek(1)
+		answered()
+		_, _ = io.Copy(f.link.client, answer)
+		f.link.end(ErrServerClosed)
+	})
+	_, _ = io.Copy(server, f.fromClient) // 'stmk' has an argument
+	if f.linger > 0 && sleep(unanswered, time.Now().Add(f.linger)) {
+		f.link.end(ErrClientClosed)
+	}
+	return ErrClientClosed
+}
+
 // forwardRequests returns why the link must end.
 func (f *forwarder[T]) forwardRequests() error {
 	defer f.toServer.Flush() //nolint:errcheck // the link ends anyway
 	var buf []byte
 	for first := true; ; first = false {
+		f.backlog.awaitRoom(f.link.ctx, f.toServer.Flush)
 		if !hasFrame(f.fromClient) && f.toServer.Flush() != nil {
 			f.link.Sleep(time.Now().Add(time.Second)) // the server's last frames may still be on their way
 			return ErrServerClosed
@@ -145,8 +163,9 @@ func (f *forwarder[T]) forwardRequest(frame []byte, isConnect bool) error {
 	case fate.Answer != nil:
 		fate.Instead = placeholder
 	}
+	f.backlog.add(r.Size)
 	f.mu.Lock()
-	f.pending = append(f.pending, pending[T]{r.Xid, fate.Answer, state})
+	f.pending = append(f.pending, pending[T]{r.Xid, r.Size, fate.Answer, state})
 	f.mu.Unlock()
 	f.link.undelivered.Add(1)
 	if fate.Instead != nil {
@@ -196,6 +215,7 @@ func (f *forwarder[T]) forwardReplies() error {
 		request, found := f.removePending(r.Xid)
 		if found {
 			answered++
+			f.backlog.remove(request.size)
 		}
 		if a := request.answer; a != nil {
 			r.Err = a.Code

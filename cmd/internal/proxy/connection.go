@@ -23,6 +23,7 @@ type connection struct {
 
 	spoke   bool  // the client has sent a frame; written by Request, read by End
 	garbled error // likewise
+	ending  bool  // a fault will end the connection at an earlier request's reply; only for Request
 	over    bool  // the end of the session has been reported; written by Reply, read by End
 }
 
@@ -56,7 +57,7 @@ func (c *connection) Request(frame relay.Request) (relay.Fate, *call) {
 	}
 	request.Origin, request.Sent = c.origin(), frame.Size
 	k := &call{Request: request, began: request.Time}
-	if c.expiring.Load() {
+	if c.ending { // else a race would decide what the server gets and the rules count
 		c.reportLost(k)
 		return relay.Fate{Action: relay.Drop}, nil
 	}

@@ -16,9 +16,12 @@ func (c *connection) disturbRequest(frame *relay.Request, k *call) relay.Fate {
 		c.deliverEarlierReplies(frame)
 		c.reportLost(k)
 		return relay.Fate{Action: relay.Cut}
+	case fault.LoseReply:
+		c.ending = true
 	case fault.Expire:
 		// No request ends another client's session, and the owner's own connection has all the rights that this needs.
 		c.deliverEarlierReplies(frame)
+		c.ending = true
 		c.expiring.Store(true)
 		return relay.Fate{Instead: &relay.Substitute{Op: wire.OpCloseSession}}
 	case fault.Silence:
