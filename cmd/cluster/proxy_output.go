@@ -45,9 +45,7 @@ func openProxyOutput(a *cli.App, flags *proxyFlags, hasCommand bool) (*proxyOutp
 	}
 	o.notices = proxy.StartNotices(a.Warn)
 	if quiet := hasCommand && a.Quiet; o.log != nil || (!flags.summary && !quiet) {
-		o.trace = trace.Start(tracePrinter, func() {
-			o.notices.Add("the trace is read too slowly: it leaves events out, so that no client waits; --summary counts all")
-		})
+		o.trace = trace.Start(tracePrinter, o.notices.AddSlowTrace)
 	}
 	if flags.summary {
 		o.summary = summary.New()

@@ -17,7 +17,7 @@ type Notices struct {
 
 // StartNotices calls show for the messages, until Close.
 func StartNotices(show func(string)) *Notices {
-	n := &Notices{queue: make(chan string, maxNotices), done: make(chan struct{}), seen: make(map[string]bool)}
+	n := &Notices{queue: make(chan string, maxNotices+1), done: make(chan struct{}), seen: make(map[string]bool)}
 	go func() { // ends with the queue
 		defer close(n.done)
 		for text := range n.queue {
@@ -35,6 +35,11 @@ func (n *Notices) Add(text string) {
 		n.seen[text] = true
 		n.queue <- text
 	}
+}
+
+// AddSlowTrace says that the trace leaves events out, however many notices have come before. Call it only once.
+func (n *Notices) AddSlowTrace() {
+	n.queue <- "the trace is read too slowly: it leaves events out, so that no client waits; --summary counts all"
 }
 
 // Close ends the notices. Done tells when the rest has been shown.
