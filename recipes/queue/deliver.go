@@ -41,7 +41,8 @@ func (k *Consumer) Deliver(ctx context.Context, item *Item, most int, f func(*It
 		// What was delivered must not come again, even if ctx has ended.
 		last, cancel := context.WithTimeout(context.WithoutCancel(ctx), k.q.c.SessionTimeout())
 		finishing := last
-		if err == nil && n == len(batch) && delivered+n == most {
+		// A refused deletion of several items needs further attempts under their claims.
+		if err == nil && len(batch) == 1 && delivered+1 == most {
 			finishing = session.LastWrite(last)
 		}
 		err = errors.Join(err, k.q.finish(finishing, batch[:n]), forEachConcurrently(batch[n:], func(_ int, i **Item) error { return (*i).Release(last) }))

@@ -102,3 +102,29 @@ func TestDelayOfADeletedItemLeavesNothing(t *testing.T) {
 		return err == nil && n == queue.Counts{}
 	})
 }
+
+func TestPopOfSeveralItemsDeletesTheOthersIfOneIsGone(t *testing.T) {
+	t.Parallel()
+	servers := clustertest.Start(t, 1)
+	c, popper := clustertest.Dial(t, servers), clustertest.Dial(t, servers)
+	q := open(t, c, queue.Kazoo)
+	push(t, q, queue.PushOptions{}, "a", "b", "c")
+	ctx := session.Disposable(session.OwnedByProgram(t.Context()))
+	k := open(t, popper, queue.Kazoo).NewConsumer()
+	first, err := k.TryNext(ctx)
+	if err != nil {
+		t.Fatal(err)
+	}
+	err = k.Deliver(ctx, first, 3, func(item *queue.Item) error {
+		if string(item.Data) != "c" {
+			return nil
+		}
+		return c.Delete(t.Context(), item.Path(), ops.Any)
+	})
+	if !errors.Is(err, queue.ErrBad) {
+		t.Errorf("the pop of a deleted item: %v", err)
+	}
+	if left := clustertest.Children(t, c, ops.Parent(first.Path())); len(left) > 0 {
+		t.Errorf("%v was delivered, and is still in the queue", left)
+	}
+}
