@@ -179,6 +179,22 @@ func TestLastRequestHasItsTrueOutcomeAfterALoss(t *testing.T) {
 	}
 }
 
+func TestPopWarnsIfAnotherConsumerMayHaveDeletedItsItem(t *testing.T) {
+	t.Parallel()
+	lab := newTripLab(t)
+	for name, l := range map[string]loss{"requests": lostRequests, "close": lostClose, "replies": lostReplies} {
+		lab.mustRun(t, "queue push /"+name+" item")
+		res := lab.start(t, "queue pop /"+name, l)()
+		if warned := strings.Contains(res.stderr, "another consumer may have got it too"); res.status != 0 || warned != (l == lostReplies) {
+			t.Errorf("lost %s: exit status %d, stderr %q", name, res.status, res.stderr)
+		}
+	}
+	lab.mustRun(t, "queue push /healthy item")
+	if res := lab.mustRun(t, "queue pop /healthy"); res.stderr != "" {
+		t.Errorf("without a loss: %s", res.stderr)
+	}
+}
+
 func TestHintAfterTheLastRequestGetsANewSession(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
