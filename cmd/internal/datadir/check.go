@@ -64,6 +64,8 @@ type checker struct {
 
 	intact []snapshot // oldest first
 	replay *replay
+
+	lacksData bool // the content of the files gives no tree, or a wrong one
 }
 
 func (c *checker) add(f Finding) {
@@ -86,6 +88,38 @@ func (d *Dir) Check(ctx context.Context) (*Report, error) {
 	if d.logsElsewhere() {
 		return nil, errtext.New(ErrData, "it has no logs: %s", nameBothFolders)
 	}
+	c, err := d.checkContent(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if d.single() {
+		return &c.Report, nil
+	}
+	c.checkFolders()
+	c.checkNames()
+	c.checkID()
+	if d.spool == nil {
+		if err := c.checkIgnored(ctx); err != nil {
+			return nil, err
+		}
+		c.checkOwners()
+	}
+	if d.inSubfolder {
+		c.DataDir = serverFolder(d.dataDir)
+	}
+	if err := c.checkEpochs(c.At.Zxid); err != nil {
+		return nil, err
+	}
+	order := []Severity{Fatal, Loss, Warning, Info}
+	slices.SortStableFunc(c.Findings, func(a, b Finding) int { return slices.Index(order, a.Severity) - slices.Index(order, b.Severity) })
+	if c.Sound() && d.spool == nil {
+		c.Spare = c.unneededFiles()
+	}
+	return &c.Report, nil
+}
+
+// checkContent reads the snapshots and replays the logs, wherever they lie.
+func (d *Dir) checkContent(ctx context.Context) (*checker, error) {
 	c := &checker{Dir: d, Report: Report{Snapshots: len(d.snapshots), Logs: len(d.logs), OneFile: d.single()}}
 	if err := c.checkSnapshots(ctx); err != nil {
 		return nil, err
@@ -110,29 +144,12 @@ func (d *Dir) Check(ctx context.Context) (*Report, error) {
 	c.At.Zxid = max(c.At.Zxid, 0) // a renamed snapshot has none
 	c.Snapshot = base.Path
 	c.Znodes = len(c.replay.znodes)
-	if d.single() {
-		return &c.Report, nil
+	if !d.single() {
+		c.checkTree()
 	}
-	c.checkTree()
-	c.checkFolders()
-	c.checkNames()
-	c.checkID()
-	if d.spool == nil {
-		c.checkIgnored()
-		c.checkOwners()
-	}
-	if d.inSubfolder {
-		c.DataDir = serverFolder(d.dataDir)
-	}
-	if err := c.checkEpochs(c.At.Zxid); err != nil {
-		return nil, err
-	}
-	order := []Severity{Fatal, Loss, Warning, Info}
-	slices.SortStableFunc(c.Findings, func(a, b Finding) int { return slices.Index(order, a.Severity) - slices.Index(order, b.Severity) })
-	if c.Sound() && d.spool == nil {
-		c.Spare = c.unneededFiles()
-	}
-	return &c.Report, nil
+	c.lacksData = c.Has(Fatal, Loss)
+	c.replay = nil // its tree is large, and another replay may follow
+	return c, nil
 }
 
 func (c *checker) checkSnapshots(ctx context.Context) error {

@@ -2,7 +2,6 @@ package datadir
 
 import (
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -34,60 +33,6 @@ func (c *checker) checkFolders() {
 		c.addAt(Fatal, group.files[i].Path, problem, remedy{"move all such files to " + group.folder, moveInto(group.folder, words...)})
 	}
 }
-
-// checkIgnored finds data where the server does not look for it.
-func (c *checker) checkIgnored() {
-	for _, folder := range slices.Compact([]string{c.dataDir, c.logDir}) {
-		switch {
-		case c.expected != "":
-			problem := fmt.Sprintf("a server reads only %s, which has no data, so it starts without znodes", c.expected)
-			c.addAt(Loss, folder, problem, moveData(folder, c.expected))
-		case filepath.Base(folder) == versionDir:
-			c.checkNeighbours(folder)
-		case c.settings.file != "":
-			expected := filepath.Join(folder, versionDir)
-			c.addAt(Loss, folder, "the server ignores these files: it reads only "+expected, moveData(folder, expected))
-		}
-	}
-}
-
-// moveData moves the files of a server to a folder that has none.
-func moveData(from, to string) remedy {
-	var words []string
-	for _, name := range []string{"snapshot.*", "log.*", "*Epoch"} {
-		if found, _ := fs.Glob(os.DirFS(from), name); len(found) > 0 { // the pattern is well-formed
-			words = append(words, shellPath(from)+"/"+name)
-		}
-	}
-	return remedy{"move the files to " + to, moveInto(to, words...)}
-}
-
-// checkNeighbours finds other data beside and inside a version-2, such as a backup that was unpacked there.
-func (c *checker) checkNeighbours(folder string) {
-	candidates := []string{filepath.Dir(folder)}
-	for _, path := range entryPaths(filepath.Dir(folder), folder) {
-		candidates = append(candidates, path, filepath.Join(path, versionDir))
-	}
-	for _, path := range candidates {
-		if sameFile(path, c.dataDir) || sameFile(path, c.logDir) || slices.ContainsFunc(c.Findings, func(f Finding) bool { return f.File == path }) {
-			continue
-		}
-		other, err := listFiles(path)
-		if err != nil || other.empty() {
-			continue
-		}
-		newest := slices.MaxFunc(slices.Concat(other.snapshots, other.logs), byZxid)
-		if newest.Zxid > c.At.Zxid || c.Znodes <= systemZnodes {
-			problem := fmt.Sprintf("the server ignores these files, although they go up to %#x or further, and its own tree of %d znodes is at %#x", newest.Zxid, c.Znodes, c.At.Zxid)
-			c.addAt(Warning, path, problem, remedy{text: compareIgnored.With(folder, path)})
-		} else {
-			c.addAt(Info, path, "the server ignores these older files", advise("none"))
-		}
-	}
-}
-
-// systemZnodes is the number of znodes of a new server.
-const systemZnodes = 4
 
 // checkOwners finds what root has restored or created. It takes the owner of the folders for the server's user.
 func (c *checker) checkOwners() {

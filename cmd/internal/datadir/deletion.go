@@ -237,7 +237,15 @@ func (l *loader) beforeDeletion(ctx context.Context, root string) error {
 		return err
 	}
 	if found.Znodes == 0 {
-		return errtext.New(ErrData, "no client has deleted %s or a znode below it in these logs", root)
+		span, err := l.Span(ctx)
+		if err != nil {
+			return err
+		}
+		older := ""
+		if !span.FromTheStart {
+			older = "; an earlier delete would be in older logs, of another server or a backup"
+		}
+		return errtext.New(ErrData, "no client has deleted %s or a znode below it in these logs; %v%s", root, span, older)
 	}
 	l.target = found.Before().Zxid
 	l.notes = slices.Concat(l.notes, []string{found.String()}, notes)

@@ -106,3 +106,13 @@ func TestDeletionIsWholeIfThePeriodBeginsWithinIt(t *testing.T) {
 		t.Errorf("%v, %v", whole, err)
 	}
 }
+
+func TestNoDeletionInPurgedLogsNamesTheirSpan(t *testing.T) {
+	dir := t.TempDir()
+	must(t, os.CopyFS(dir, os.DirFS(filepath.Join(samplesDir, "3.9", "data"))))
+	must(t, os.Remove(filepath.Join(dir, versionDir, "log.100000001")))
+	_, err := open(t, dir).Load(t.Context(), "/never", Point{BeforeDelete: true})
+	if err == nil || !strings.Contains(err.Error(), "the logs cover 0x10000000d") || !strings.Contains(err.Error(), "older logs") {
+		t.Error(err)
+	}
+}

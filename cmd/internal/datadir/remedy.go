@@ -22,6 +22,7 @@ const (
 	cutLog         advice.Hint = "cut the file with `truncate -s {size} {log}` and move the later logs away"
 	compareReplica advice.Hint = "`zooctl diff disk:{dir} disk:OTHER` compares the tree with that of another server"
 	compareIgnored advice.Hint = "`zooctl diff disk:{used} disk:{ignored}` shows what they have; to use them, move the files of {used} aside, and put these in their place"
+	listIgnored    advice.Hint = "keep them: they do not continue the server's logs, and have no snapshot. `zooctl disk log {log}` lists the newest"
 	raiseBuffer    advice.Hint = "start the server with the JVM flag -Djute.maxbuffer={bytes}, which a zoo.cfg cannot set; nothing is lost. If it has such a flag, give check the same --maxbuffer"
 )
 

@@ -33,6 +33,7 @@ func mishaps() []mishap {
 		{name: "version-2 in version-2", severity: Loss, script: "mv data/version-2 x && mkdir data/version-2 && mv x data/version-2/version-2"},
 		{name: "one level too high", severity: Loss, script: "mv data/version-2/* data && rmdir data/version-2"},
 		{name: "version-2 renamed", severity: Loss, script: "mv data/version-2 data/version-2.bak"},
+		{name: "newest logs misplaced", severity: Loss, script: "mv data/version-2/log.2000000[12]* data"},
 		{name: "compressed log", severity: Fatal, script: "gzip data/version-2/log.200000020"},
 		{name: "plain snapshot named gz", severity: Fatal, script: "cd data/version-2 && mv snapshot.20000001e x && rm snapshot.* && mv x snapshot.20000001e.gz"},
 		{name: "empty last log", severity: Info, do: func(v victim) { v.write(v.nextLog(), "") }},
@@ -234,5 +235,32 @@ func TestSnapshotOfANewLeaderShowsAGap(t *testing.T) {
 			t.Errorf("%d gaps", gaps)
 		}
 		wantRefusal(t, d, Point{Time: inGap.Time}, "missing")
+	}
+}
+
+func TestMisplacedFilesAreFoundByTheirContentAndMovedBack(t *testing.T) {
+	for _, m := range []mishap{
+		{name: "a log that begins before the snapshot", severity: Loss, script: "cd data; mkdir old; mv version-2/log.200000012 old; mv version-2/log.200000020 old"},
+		{name: "the newest log", severity: Loss, script: "mv data/version-2/log.200000020 data"},
+		{name: "a log in the middle", severity: Loss, script: "rm data/version-2/snapshot.20000001e; mv data/version-2/log.200000012 data"},
+		{name: "a log and its snapshot", severity: Loss, script: "cd data; mv version-2/log.2000000[12]* version-2/snapshot.20000001e ."},
+		{name: "all snapshots", severity: Fatal, script: "mv data/version-2/snapshot.* data"},
+	} {
+		t.Run(m.name, func(t *testing.T) {
+			dir := filepath.Join(t.TempDir(), "it's a $folder")
+			must(t, os.CopyFS(dir, os.DirFS(filepath.Join(samplesDir, "3.9"))))
+			m.happenAndRepair(t, dir)
+		})
+	}
+}
+
+func TestALogIsNotOlderBecauseItsNameIs(t *testing.T) {
+	dir := t.TempDir()
+	must(t, os.CopyFS(dir, os.DirFS(filepath.Join(samplesDir, "3.9", "data"))))
+	runScript(t, dir, "rm version-2/log.200000020; mv version-2/log.200000012 .")
+	report := check(t, dir)
+	i := slices.IndexFunc(report.Findings, func(f Finding) bool { return f.File == dir })
+	if i < 0 || report.Findings[i].Severity != Loss || report.Findings[i].Command == "" {
+		t.Errorf("%+v", report.Findings)
 	}
 }

@@ -2,6 +2,7 @@ package side
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -94,7 +95,10 @@ func (a *At) Set(s string) error {
 		a.Point.Point = before
 		return nil
 	}
-	return a.Point.Set(s)
+	if err := a.Point.Set(s); err != nil {
+		return fmt.Errorf("%w, or before-delete", err)
+	}
+	return nil
 }
 
 // CheckAt refuses --at if none of the sides is a data directory.

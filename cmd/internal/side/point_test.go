@@ -2,6 +2,7 @@ package side
 
 import (
 	"errors"
+	"strings"
 	"testing"
 	"time"
 )
@@ -48,5 +49,11 @@ func TestFlagReadsWhatItPrints(t *testing.T) {
 		if err != nil || first.Zxid != second.Zxid || !first.Time.Equal(second.Time) {
 			t.Errorf("%s: %v, then %v, %v", typed, first.Point, second.Point, err)
 		}
+	}
+}
+
+func TestABadAtNamesBeforeDelete(t *testing.T) {
+	if err := new(At).Set("yesterday"); err == nil || !strings.HasSuffix(err.Error(), "or before-delete") {
+		t.Error(err)
 	}
 }

@@ -1,0 +1,137 @@
+package datadir
+
+import (
+	"context"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/zooctl/zooctl/internal/advice"
+)
+
+// checkIgnored finds data where the server does not look for it.
+func (c *checker) checkIgnored(ctx context.Context) error {
+	for _, folder := range slices.Compact([]string{c.dataDir, c.logDir}) {
+		switch {
+		case c.expected != "":
+			problem := fmt.Sprintf("a server reads only %s, which has no data, so it starts without znodes", c.expected)
+			c.addAt(Loss, folder, problem, moveData(folder, c.expected))
+		case filepath.Base(folder) == versionDir:
+			if err := c.checkNeighbours(ctx, folder); err != nil {
+				return err
+			}
+		case c.settings.file != "":
+			expected := filepath.Join(folder, versionDir)
+			c.addAt(Loss, folder, "the server ignores these files: it reads only "+expected, moveData(folder, expected))
+		}
+	}
+	return nil
+}
+
+// moveData moves the files of a server to a folder that has none.
+func moveData(from, to string) remedy {
+	var words []string
+	for _, name := range []string{"snapshot.*", "log.*", "*Epoch"} {
+		if found, _ := fs.Glob(os.DirFS(from), name); len(found) > 0 { // the pattern is well-formed
+			words = append(words, shellPath(from)+"/"+name)
+		}
+	}
+	return remedy{"move the files to " + to, moveInto(to, words...)}
+}
+
+// checkNeighbours finds other data beside and inside a version-2, such as a backup that was unpacked there.
+func (c *checker) checkNeighbours(ctx context.Context, folder string) error {
+	candidates := []string{filepath.Dir(folder)}
+	for _, path := range entryPaths(filepath.Dir(folder), folder) {
+		candidates = append(candidates, path, filepath.Join(path, versionDir))
+	}
+	for _, path := range candidates {
+		if sameFile(path, c.dataDir) || sameFile(path, c.logDir) || slices.ContainsFunc(c.Findings, func(f Finding) bool { return f.File == path }) {
+			continue
+		}
+		other, err := listFiles(path)
+		if err != nil || other.empty() {
+			continue
+		}
+		if err := c.checkNeighbour(ctx, folder, other); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// checkNeighbour tells files that the server needs from other data, and from an older copy.
+func (c *checker) checkNeighbour(ctx context.Context, folder string, other *Dir) error {
+	path := other.dataDir
+	span, err := other.Span(ctx) // the name of a log is only its first zxid
+	if ctx.Err() != nil {
+		return context.Cause(ctx)
+	}
+	if err != nil {
+		c.addAt(Warning, path, "the server ignores these files, and they cannot be read to see whether it needs them: "+reasonOf(err), advise("check as a user who may read them"))
+		return nil
+	}
+	last := max(span.Last.Zxid, slices.MaxFunc(slices.Concat(other.snapshots, other.logs), byZxid).Zxid)
+	newer := last > c.At.Zxid || c.Znodes <= systemZnodes
+	if newer || c.lacksData {
+		if needed, err := c.checkMisplaced(ctx, other); needed || err != nil {
+			return err
+		}
+	}
+	if !newer {
+		c.addAt(Info, path, fmt.Sprintf("the server ignores these older files, which go up to %#x", last), advise("none"))
+		return nil
+	}
+	problem := fmt.Sprintf("the server ignores these files, although they go up to %#x, and its own tree of %d znodes is at %#x", last, c.Znodes, c.At.Zxid)
+	switch {
+	case len(other.snapshots) == 0:
+		c.addAt(Warning, path, problem, remedy{text: listIgnored.With(advice.File(other.logs[len(other.logs)-1].Path))})
+	case path == filepath.Dir(folder): // as a location, it would mean its version-2
+		apart := moveData(path, filepath.Join(path, "ignored"))
+		apart.text += " and check again, to compare them with the server's"
+		c.addAt(Warning, path, problem, apart)
+	default:
+		c.addAt(Warning, path, problem, remedy{text: compareIgnored.With(folder, path)})
+	}
+	return nil
+}
+
+// checkMisplaced reports the files of other if a replay with them shows that they belong to the server's own.
+func (c *checker) checkMisplaced(ctx context.Context, other *Dir) (needed bool, err error) {
+	whole := *c.Dir
+	kind, files, to := Log, other.logs, c.logDir
+	own := &whole.logs
+	if len(c.snapshots) == 0 && len(other.logs) == 0 {
+		kind, files, to = Snapshot, other.snapshots, c.dataDir
+		own = &whole.snapshots
+	}
+	if len(files) == 0 || shareAZxid(c.logs, other.logs) || shareAZxid(c.snapshots, other.snapshots) { // a copy, rather than a missing part
+		return false, nil
+	}
+	*own = sorted(slices.Concat(*own, files))
+	trial, err := whole.checkContent(ctx)
+	if err != nil {
+		return false, context.Cause(ctx) // files that cannot be read are of no use
+	}
+	gains := trial.At.Zxid > c.At.Zxid || c.lacksData
+	mayBeForeign := kind == Log && len(other.snapshots) > 0 && trial.Digests <= c.Digests
+	if !gains || mayBeForeign || trial.lacksData {
+		return false, nil
+	}
+	problem := fmt.Sprintf("the server ignores the %ss in this folder; with them it has %d znodes at %#x", kind, trial.Znodes, trial.At.Zxid)
+	move := moveInto(to, shellPath(other.dataDir)+"/"+string(kind)+".*")
+	c.addAt(Loss, other.dataDir, problem, remedy{"before the server starts, move them to " + to, move})
+	return true, nil
+}
+
+func shareAZxid(a, b []File) bool {
+	return slices.ContainsFunc(a, func(f File) bool {
+		_, found := slices.BinarySearchFunc(b, f, byZxid)
+		return found
+	})
+}
+
+// systemZnodes is the number of znodes of a new server.
+const systemZnodes = 4
