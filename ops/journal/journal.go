@@ -55,6 +55,9 @@ func (e Entry) IsOn(ensemble string) bool {
 	return canonicalEnsemble(e.Ensemble) == canonicalEnsemble(ensemble) || (e.Source != "" && canonicalEnsemble(e.Source) == canonicalEnsemble(ensemble))
 }
 
+// isUndo is also true for the undo of a part, which has no Undoes because its entry does not count as undone.
+func (e Entry) isUndo() bool { return e.Undoes != 0 || strings.HasPrefix(e.Command, "undo ") }
+
 // canonicalEnsemble sorts the servers of an ensemble.
 func canonicalEnsemble(ensemble string) string {
 	list, chroot, _ := strings.Cut(ensemble, "/")

@@ -87,7 +87,7 @@ func (j Journal) Last(ensemble string) (Entry, error) {
 	if err != nil {
 		return Entry{}, err
 	}
-	i := slices.IndexFunc(all, func(e Entry) bool { return e.IsOn(ensemble) && !e.Undone && e.Undoes == 0 })
+	i := slices.IndexFunc(all, func(e Entry) bool { return e.IsOn(ensemble) && !e.Undone && !e.isUndo() })
 	if i < 0 {
 		return Entry{}, ErrNoEntry
 	}
