@@ -7,6 +7,10 @@
 # Each restart waits until the whole ensemble is healthy, so name all servers. The script stops if
 # that takes longer than WAIT. It needs no four-letter word that a stock zoo.cfg forbids.
 set -euo pipefail
+if [ $# -ne 1 ] || [ -z "$1" ]; then
+  echo "usage: ${0##*/} COMMAND, which restarts the server on \$host" >&2
+  exit 64
+fi
 restart=$1
 
 await_health() {

@@ -26,3 +26,9 @@ if WAIT=3s "$1" ./kill-server; then exit 1; fi`)
 		t.Errorf("it has restarted %q", roles)
 	}
 }
+
+func TestZooKeeperRestartWithoutACommandShowsItsUsage(t *testing.T) {
+	if out, err := newPlace(t).command("restart-zookeeper.sh").CombinedOutput(); err == nil || !strings.HasPrefix(string(out), "usage: ") {
+		t.Errorf("%v: %s", err, out)
+	}
+}
