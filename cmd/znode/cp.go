@@ -39,13 +39,16 @@ Exit codes:
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.MayWrite(spec.Location, spec.Location, spec.Gated, spec.Walks, spec.Exits(exit.CannotCreate), spec.IfEmpty("nothing would change")),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := refuseEmpty(cmd, args); err != nil {
+			if err := cmp.Or(refuseEmpty(cmd, args), refuseKeepWithOverwrite(cmd, opts)); err != nil {
 				return err
 			}
 			env := sideflags.Env(a, cmd)
 			from, to := env.Parse(args[0]), env.Parse(args[1])
 			if len(maps) > 0 && to.Local() {
 				return cli.UsageErrorf(cmd, "--map-acl needs a subtree as TO")
+			}
+			if opts.KeepExisting && to.Local() {
+				return cli.UsageErrorf(cmd, "--keep-existing needs a subtree as TO")
 			}
 			ignore, err := parseOmitted(cmd, omit)
 			if err != nil {
@@ -74,6 +77,7 @@ Exit codes:
 	cmd.Flags().BoolVar(&opts.Overwrite, "overwrite", false, "change znodes that differ, or replace a file or folder")
 	cmd.Flags().BoolVar(&noCounters, "no-counters", false, noCountersHelp)
 	cmd.Flags().StringArrayVar(&omit, "ignore", nil, omitHelp)
+	addKeepExisting(cmd, &opts.KeepExisting)
 	addDryRun(cmd, &opts.DryRun)
 	addMapACL(cmd, &maps)
 	addMaxAdvance(cmd, &opts.MaxAdvance)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/gate"
 	"github.com/zooctl/zooctl/cmd/internal/localfile"
 	"github.com/zooctl/zooctl/cmd/internal/sideflags"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
@@ -88,10 +89,18 @@ func exportFile(ctx context.Context, a *cli.App, conn *ops.Conn, path, name stri
 	if err != nil {
 		return err
 	}
-	if e.Kept {
-		a.Notice(name + " is not replaced, because this export is incomplete: name a new file, or leave znodes out with --ignore")
-	} else if err := a.Print(render.Silent{Value: exported{path, name, e.Summary}}); err != nil {
-		return err
+	switch unread := gate.Znodes(len(e.Unread)); {
+	case e.Kept && len(e.Unread) > 0:
+		a.Notice(name + " is not replaced, because " + unread + " could not be read; " + transfer.KeepEarlierCopy.With(name))
+	case e.Kept:
+		a.Notice(name + " is not replaced, because this export is not stable: name a new file")
+	case len(e.Unread) > 0:
+		a.Notice(name + " is written, but lacks " + unread + " that could not be read, and those below")
+	}
+	if !e.Kept {
+		if err := a.Print(render.Silent{Value: exported{path, name, e.Summary}}); err != nil {
+			return err
+		}
 	}
 	return reportExport(a, path, opts.Stable, e.Summary, e.Unread.OrNil())
 }

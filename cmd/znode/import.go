@@ -1,6 +1,7 @@
 package znode
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,6 +14,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/side"
 	"github.com/zooctl/zooctl/cmd/internal/sideflags"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
+	"github.com/zooctl/zooctl/cmd/internal/transfer"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/lazyregexp"
 	"github.com/zooctl/zooctl/ops"
@@ -56,7 +58,7 @@ Exit codes:
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.Writes(spec.File, spec.Znode.Optional(), spec.Gated, spec.Walks, spec.Exits(exit.CannotCreate), spec.ReadsInput, spec.IfEmpty("nothing would change")),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := refuseEmpty(cmd, args); err != nil {
+			if err := cmp.Or(refuseEmpty(cmd, args), refuseKeepWithOverwrite(cmd, opts)); err != nil {
 				return err
 			}
 			if len(args) == 2 {
@@ -98,6 +100,7 @@ Exit codes:
 		},
 	}
 	cmd.Flags().BoolVar(&opts.Overwrite, "overwrite", false, "change znodes that differ from the file")
+	addKeepExisting(cmd, &opts.KeepExisting)
 	addDryRun(cmd, &opts.DryRun)
 	addMapACL(cmd, &maps)
 	addMaxAdvance(cmd, &opts.MaxAdvance)
@@ -141,9 +144,20 @@ func runImport(a *cli.App, plan *gate.Plan) error {
 // importFailure adds the name of the file and a hint.
 func importFailure(file string, err error) error {
 	if _, differs := errors.AsType[*backup.DiffersError](err); differs {
-		return &cli.Failure{Op: "import", Path: file, Err: err, Hint: "--dry-run lists them, --overwrite changes them", HintFlag: "dry-run"}
+		return &cli.Failure{Op: "import", Path: file, Err: err, Hint: transfer.KeepOrOverwrite.With(), HintFlag: "keep-existing"}
 	}
 	return err
+}
+
+func addKeepExisting(cmd *cobra.Command, keep *bool) {
+	cmd.Flags().BoolVar(keep, "keep-existing", false, "create only the missing znodes, and keep those that differ")
+}
+
+func refuseKeepWithOverwrite(cmd *cobra.Command, opts backup.ImportOptions) error {
+	if opts.KeepExisting && opts.Overwrite {
+		return cli.UsageErrorf(cmd, "--keep-existing and --overwrite exclude each other")
+	}
+	return nil
 }
 
 // addMapACL gives cmd the flag whose values [aclMap] parses.

@@ -183,7 +183,7 @@ func TestNothingChangesIfAZnodeDiffers(t *testing.T) {
 	}
 	before := c.Seen()
 	counts, err := backup.Import(ctx, c, bytes.NewReader(file), backup.ImportOptions{})
-	if !errors.Is(err, ops.ErrNodeExists) || err.Error() != "/a/c and 1 more znodes exist and differ from the file" || c.Seen() != before {
+	if !errors.Is(err, ops.ErrNodeExists) || err.Error() != "/a/c and 1 more znode exist and differ from the file" || c.Seen() != before {
 		t.Errorf("%v %v", counts, err)
 	}
 	want := backup.Counts{backup.Keep: 2, backup.Create: 1, backup.Change: 2}

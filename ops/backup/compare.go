@@ -91,8 +91,10 @@ func (i *importer) action(ctx context.Context, n Node, f ops.Found, acl ops.Foun
 		t.unfinished = !anyACL && !SameACL(acl.ACL, n.ACL)
 		t.acl = t.unfinished && !SameACL(acl.ACL, i.temporaryACL(n.ACL))
 	}
-	switch {
-	case t.data, t.acl, old.Ephemeral:
+	switch differs := t.data || t.acl || old.Ephemeral; {
+	case differs && i.KeepExisting && !i.Overwrite:
+		t.kept, t.data, t.acl, t.unfinished = true, false, false, false
+	case differs:
 		t.action = Change
 	case t.unfinished:
 		t.action = Finish

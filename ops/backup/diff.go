@@ -4,6 +4,7 @@ import (
 	"context"
 	"iter"
 
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/internal/zpath"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -17,6 +18,22 @@ type Difference struct {
 // ACL reports whether both trees have the znode, with different ACLs.
 func (d Difference) ACL() bool {
 	return d.A != nil && d.B != nil && !d.A.AnyACL && !d.B.AnyACL && !SameACL(d.A.acl(), d.B.acl())
+}
+
+// ErrNotInCopy is a znode that the writer of a file or folder could not read. It is an [ops.ErrNoAuth].
+var ErrNotInCopy = errtext.New(ops.ErrNoAuth, "not authorized")
+
+// denial returns why the side that denied returns is unknown.
+func (d Difference) denial(a, b Tree) error {
+	tree := b
+	if d.denied() == d.A {
+		tree = a
+	}
+	switch tree.(type) {
+	case *File, *Folder:
+		return ErrNotInCopy
+	}
+	return ops.ErrNoAuth
 }
 
 // denied returns the first side that could not be read, or nil.
@@ -59,7 +76,7 @@ func Diff(ctx context.Context, a, b Tree, ignore Ignore, p Progress) iter.Seq2[D
 			case ignored.cover(absolutePath(relativePath(d.Path, a.Root()), b.Root())):
 			case d.denied() != nil:
 				unknown = d.Path
-				denied = append(denied, &ops.Error{Op: "get", Path: d.denied().Path, Err: ops.ErrNoAuth})
+				denied = append(denied, &ops.Error{Op: "get", Path: d.denied().Path, Err: d.denial(a, b)})
 			case d.omitted():
 				unknown = d.Path
 				if !yield(d, nil) {

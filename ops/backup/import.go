@@ -36,6 +36,9 @@ type ImportOptions struct {
 	DryRun    bool                        // change nothing
 	Report    func(Step)                  // gets every znode before anything is changed; may be nil
 
+	// KeepExisting leaves znodes that differ as they are, and creates the missing ones. Overwrite takes precedence.
+	KeepExisting bool
+
 	Memory   Memory // recognizes what an interrupted import has finished; may be nil
 	Progress Progress
 
@@ -53,7 +56,7 @@ type Action byte
 
 // The actions.
 const (
-	Keep      Action = iota // it exists, and is like in the tree
+	Keep      Action = iota // it exists, and is like in the tree or to be kept
 	Create                  // it does not exist
 	Change                  // it differs from the tree
 	Finish                  // an interrupted import has created it, and its ACL is not final
@@ -85,8 +88,11 @@ type DiffersError struct {
 }
 
 func (e *DiffersError) Error() string {
-	if e.N == 1 {
+	switch e.N {
+	case 1:
 		return e.Path + " exists and differs from the file"
+	case 2:
+		return e.Path + " and 1 more znode exist and differ from the file"
 	}
 	return fmt.Sprintf("%s and %d more znodes exist and differ from the file", e.Path, e.N-1)
 }

@@ -51,6 +51,7 @@ type task struct {
 	lacks             wire.Perm // the permissions that this session lacks under the new ACL
 	unfinished        bool      // the current ACL is not the final one
 	data, acl         bool      // what a Change changes
+	kept              bool      // it differs, and stays as it is
 	trim              bool      // the newline at the end of the data is not written
 	held              bool      // the tree has its content, and the session can compare or create it
 	version, aversion int32

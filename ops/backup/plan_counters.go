@@ -32,6 +32,9 @@ type counterLag struct {
 
 // noteCounters collects what a znode says about its own counters and that of its parent.
 func (i *importer) noteCounters(known positions, n entry, t task) {
+	if t.kept { // advancing a version writes the znode; its restored children still need the sequence counter
+		n.Version = 0
+	}
 	if n.Counters != (Counters{}) && t.held {
 		i.lags[n.at] = &counterLag{path: n.Path, want: n.Counters, dataBytes: len(n.Data), recorded: n.Sequence > 0, needed: n.Version > 0}
 	}

@@ -56,6 +56,7 @@ var outcomes = []struct {
 	{ops.ErrNotEmpty, exit.BadData, Hint{Advice: removeTree, Commands: []string{"rm"}}},
 	{ops.ErrRecreated, exit.BadData, Hint{Advice: findClient, Commands: []string{"rm"}}},
 	{ops.ErrBadVersion, exit.BadData, Hint{Advice: showVersion, Commands: []string{"set", "rm", "edit", "update", "acl set", "acl add", "acl rm"}}},
+	{backup.ErrNotInCopy, exit.NotAuthorized, Hint{Text: "the file or folder lacks it, because its writer could not read it; --ignore with its path compares the rest", Flag: "ignore"}},
 	{ops.ErrNoAuth, exit.NotAuthorized, Hint{Text: "--auth SCHEME:@FILE or SCHEME:env:VAR adds an identity to the session", Flag: "auth"}},
 	{ops.ErrNoChildrenForEphemerals, exit.BadData, Hint{}},
 	{ops.ErrBadPath, exit.Usage, Hint{Text: "a path is absolute: /a/b, with no empty part, no part '.' or '..', and no '/' at the end"}},

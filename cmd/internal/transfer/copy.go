@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/zooctl/zooctl/cmd/internal/failure"
 	"github.com/zooctl/zooctl/cmd/internal/gate"
 	"github.com/zooctl/zooctl/cmd/internal/side"
 	"github.com/zooctl/zooctl/internal/advice"
@@ -19,6 +20,9 @@ import (
 )
 
 const copyFromDisk advice.Hint = "`zooctl cp disk:{dir} TO` copies from it"
+
+// KeepOrOverwrite is the advice for znodes that differ from the source of a copy.
+const KeepOrOverwrite advice.Hint = "--keep-existing creates only the missing znodes; --overwrite also changes those that differ, which --dry-run lists as change"
 
 // Copied is the result of a copy: numbers of znodes.
 type Copied struct {
@@ -107,7 +111,7 @@ func copyToLocal(ctx context.Context, to side.Side, tree backup.Tree, opts backu
 	}
 	WarnOfHiddenHashes(to.Notice, written)
 	if written.Denied > 0 {
-		to.Notice(fmt.Sprintf("%s lacks %d znodes that could not be read, and those below them", to.Path, written.Denied))
+		to.Notice(fmt.Sprintf("%s lacks %s that could not be read, and those below", to.Path, gate.Znodes(written.Denied)))
 	}
 	return Copied{Created: written.Znodes - written.Denied}, nil
 }
@@ -159,7 +163,7 @@ func planSubtree(ctx context.Context, s side.Side, tree backup.Tree, opts backup
 	opts.Path = s.Path
 	plan, err := g.NewPlan(ctx, conn, tree, opts, opts.Report)
 	if bad, differs := errors.AsType[*backup.DiffersError](err); differs {
-		err = s.FailWithoutFlag(s.Path, differsFromSource(bad), "overwrite", "changes them")
+		err = &failure.Failure{Op: s.Command, Path: s.Path, Err: differsFromSource(bad), Hint: KeepOrOverwrite.With(), HintFlag: "keep-existing"}
 	}
 	return plan, err
 }

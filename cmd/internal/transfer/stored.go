@@ -9,13 +9,18 @@ import (
 	"slices"
 
 	"github.com/zooctl/zooctl/cmd/internal/failure"
+	"github.com/zooctl/zooctl/cmd/internal/gate"
 	"github.com/zooctl/zooctl/cmd/internal/side"
+	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
 	"github.com/zooctl/zooctl/ops/folder"
 	"github.com/zooctl/zooctl/ops/wire"
 )
+
+// KeepEarlierCopy is the advice when a copy with unreadable znodes would replace another.
+const KeepEarlierCopy advice.Hint = "give the copy a new name, or --auth an identity that may read them: {file} may have their only copy, and would lose it with --ignore"
 
 // openStored opens an earlier copy. It returns nil if the name is none, or a pipe or device.
 func openStored(name string) (tree backup.Tree, closeTree func()) {
@@ -105,8 +110,8 @@ func checkReplacement(ctx context.Context, to side.Side, tree backup.Tree, diver
 	case err != nil:
 		return err
 	case denied > 0:
-		err := errtext.New(ops.ErrNoAuth, "it is not replaced, because %d znodes of the source could not be read", denied)
-		return to.Fail(to.Path, err, "name a new file, or leave them out with --ignore")
+		err := errtext.New(ops.ErrNoAuth, "it is not replaced, because %s of the source could not be read", gate.Znodes(denied))
+		return to.Fail(to.Path, err, KeepEarlierCopy.With(to.Path))
 	case hidden > 0 && hasAllHashes(ctx, to.Path):
 		return hashesWouldBeLost(to.Command, to.Path)
 	}
