@@ -62,7 +62,11 @@ func up(ctx context.Context, dir string, spec Spec) (st *Status, already bool, e
 		if err := spec.withDefaults(); err != nil {
 			return nil, false, err
 		}
-		st, err = launchLasting(ctx, spec, supervisorInput{Dir: dir, State: spec.state(), Fresh: true})
+		fresh := supervisorInput{Dir: dir, State: spec.state(), Fresh: true}
+		if spec.AnyPorts {
+			fresh.Avoid = []int{firstPort}
+		}
+		st, err = launchLasting(ctx, spec, fresh)
 		return st, false, err
 	}
 	if err != nil {

@@ -19,7 +19,7 @@ type owner struct {
 // launch starts a supervisor and returns when its cluster is ready. If ctx ends before that, it ends the
 // supervisor.
 func launch(ctx context.Context, o supervisorInput) (*owner, *Status, error) {
-	o.Avoid = portsToAvoid(o.Dir)
+	o.Avoid = append(o.Avoid, portsToAvoid(o.Dir)...)
 	cmd, err := reexecAs(roleSupervisor, "supervisor "+o.State.Name)
 	if err != nil {
 		return nil, nil, err

@@ -42,6 +42,8 @@ type Spec struct {
 	Seed func(ctx context.Context, servers []string) error
 	// SkipACL makes the servers of a new cluster store ACLs without enforcing them.
 	SkipACL bool
+	// AnyPorts keeps a new cluster without Ports off 2181, where clients with default settings would find it.
+	AnyPorts bool
 }
 
 // maxTick is the largest tick.

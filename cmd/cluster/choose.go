@@ -133,6 +133,11 @@ func onCluster(a *cli.App, cmd *cobra.Command, args []string, f clusterFunc) err
 // onChosenCluster is onCluster for commands that delete or disturb a cluster: it refuses a guess.
 func onChosenCluster(a *cli.App, cmd *cobra.Command, args []string, f clusterFunc) error {
 	c, chosen, err := openCluster(a, args)
+	if err == nil && chosen.guessed == "" && len(args) == 0 && c != a.Shell.Demo {
+		if newer := newerUnchosen(a, c, chosen.name); newer != "" {
+			chosen.guessed = "cluster " + chosen.name + " is the default, but " + newer + " was started later with --unique, and may be meant"
+		}
+	}
 	if chosen.guessed != "" {
 		return &cli.Failure{
 			Op: cli.CommandName(cmd), Err: errtext.New(localcluster.ErrNoCluster, "%s", chosen.guessed),

@@ -32,8 +32,8 @@ func newClusterUp(a *cli.App) *cobra.Command {
 It runs until 'cluster down', even if you log out. If the cluster exists, servers that are down
 start again with their data, and --seed is refused.
 
-Clients find it on 127.0.0.1, from port 2181 on if those ports are free. A stopped cluster keeps its
-ports and address reserved; --ports and --listen move it with its data.
+Clients find it on 127.0.0.1, from port 2181 on if those ports are free and --unique is not given.
+A stopped cluster keeps its ports and address reserved; --ports and --listen move it with its data.
 
 -o env prints the variables of 'cluster run' for eval. If the start fails, that eval ends the
 script.`,
@@ -49,7 +49,7 @@ script.`,
 			case unique && len(args) > 0:
 				return cli.UsageErrorf(cmd, "--unique and a name are both given")
 			case unique:
-				wanted.Name = localcluster.UniqueName()
+				wanted.Name, wanted.AnyPorts = localcluster.UniqueName(), true
 			default:
 				chosen, err := choose(a, args)
 				if err != nil {
@@ -73,6 +73,9 @@ script.`,
 			status, already, err := localcluster.Up(ctx, wanted)
 			if err == nil && !unique { // parallel jobs must not change each other's current cluster
 				err = use(a, wanted.Name)
+			}
+			if err == nil && unique && a.Output != render.FormatEnv {
+				err = markUnchosen(status)
 			}
 			if errors.Is(err, localcluster.ErrPortInUse) && wanted.Ports == nil {
 				return &cli.Failure{Op: cli.CommandName(cmd), Path: wanted.Name, Err: err, Hint: movePorts.With(wanted.Name)}

@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"time"
 )
 
 const (
@@ -73,6 +74,16 @@ func (d Dirs) Retire(cluster string) error {
 func (d Dirs) Former() (string, error) {
 	text, err := read(d.State, formerFile)
 	return strings.TrimSpace(string(text)), err
+}
+
+// ChosenAt returns when [Dirs.Current], or else [Dirs.Former], was stored. It is zero if neither is.
+func (d Dirs) ChosenAt() time.Time {
+	for _, file := range []string{choiceFile, formerFile} {
+		if info, err := os.Stat(filepath.Join(d.State, file)); err == nil && d.State != "" {
+			return info.ModTime()
+		}
+	}
+	return time.Time{}
 }
 
 func (d Dirs) remove(name string) error {
