@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/spf13/cobra"
 )
 
 // manualPages returns the text of each page by the name of its file.
@@ -68,23 +70,72 @@ func hasAnchor(page, anchor string) bool {
 	return false
 }
 
-func TestManualUsesFlagsThatExist(t *testing.T) {
+// Transcripts run in scripts/manual. This covers the other command lines too: in sentences, tables and scripts.
+func TestManualUsesCommandsAndFlagsThatExist(t *testing.T) {
 	t.Parallel()
-	call := regexp.MustCompile("(?m)(?:^|`|\\$ )zooctl ([a-z][^`#|;&(\n]*)")
-	flag := regexp.MustCompile(` --([a-z][a-z-]*)`)
-	root := Tree()
 	for file, text := range manualPages(t) {
-		for _, m := range call.FindAllStringSubmatch(text, -1) {
-			line, _, _ := strings.Cut(m[1], " -- ")
-			c, _, _ := root.Find(strings.Fields(line))
-			if c == root {
-				continue // a sentence about zooctl
-			}
-			for _, name := range flag.FindAllStringSubmatch(line, -1) {
-				if c.Flag(name[1]) == nil && name[1] != "help" {
-					t.Errorf("%s: %s has no --%s", file, c.CommandPath(), name[1])
-				}
+		for _, mistake := range unknownWords(text) {
+			t.Errorf("%s: %s", file, mistake)
+		}
+	}
+}
+
+func TestUnknownWordsOfAPageAreFound(t *testing.T) {
+	t.Parallel()
+	for page, want := range map[string]int{
+		"zooctl stops the job. `zooctl -z zk1 lock run /l -w 5s -- ls --color`": 0,
+		"`zooctl lok run /l`":                                       1,
+		"`zooctl lock rnu /l`":                                      1,
+		"`zooctl --context prod ls --lung /`":                       1,
+		"`zooctl get -Q /a`":                                        1,
+		"```crontab\n0 3 * * * out=$(zooctl status --oldr 1h)\n```": 1,
+		"`zooctl cluster run -- zooctl proxy --falt x`":             1,
+	} {
+		if got := unknownWords(page); len(got) != want {
+			t.Errorf("%s: got %q, want %d mistakes", page, got, want)
+		}
+	}
+}
+
+var (
+	codeOfPage  = regexp.MustCompile("(?s)```(\\w*)\n(.*?)```|``.*?``|`([^`]+)`")
+	quotedWord  = regexp.MustCompile(`'[^'\n]*'`)
+	endOfCall   = regexp.MustCompile(`\n| -- | # |[|;&()]`)
+	callOfLine  = regexp.MustCompile(`(?:^|[\s/])zooctl (.*)`)
+	commandName = regexp.MustCompile(`^[a-z][a-z-]*$`)
+	flagOfCall  = regexp.MustCompile(`^(?:--([a-z][a-z-]*)(?:=|$)|-([a-zA-Z])$)`)
+)
+
+// unknownWords returns the commands and flags in the code of a page that zooctl lacks.
+func unknownWords(page string) (mistakes []string) {
+	root := Tree()
+	for _, m := range codeOfPage.FindAllStringSubmatch(page, -1) {
+		if m[1] == "console" || m[1] == "go" {
+			continue
+		}
+		code := quotedWord.ReplaceAllString(m[2]+strings.ReplaceAll(m[3], "\n", " "), "QUOTED")
+		for _, line := range endOfCall.Split(code, -1) {
+			if call := callOfLine.FindStringSubmatch(line); call != nil {
+				mistakes = append(mistakes, unknownWordsOfCall(root, strings.Fields(call[1]))...)
 			}
 		}
 	}
+	return mistakes
+}
+
+func unknownWordsOfCall(root *cobra.Command, words []string) (mistakes []string) {
+	c, rest, _ := root.Find(words)
+	if len(rest) > 0 && c.HasSubCommands() && commandName.MatchString(rest[0]) && rest[0] != "help" {
+		return []string{c.CommandPath() + " has no command " + rest[0]}
+	}
+	for _, word := range rest {
+		m := flagOfCall.FindStringSubmatch(word)
+		if m == nil || m[1] == "help" || c.Flag(m[1]) != nil {
+			continue
+		}
+		if c.LocalFlags().ShorthandLookup(m[2]) == nil && c.InheritedFlags().ShorthandLookup(m[2]) == nil {
+			mistakes = append(mistakes, c.CommandPath()+" has no "+word)
+		}
+	}
+	return mistakes
 }

@@ -48,6 +48,10 @@ func TestWhatMakesATranscriptUntrue(t *testing.T) {
 		{"a wrong status", console("$ false", "$ echo $?", "75"), false},
 		{"a failed setup", "<!-- setup: false -->\n" + console("$ true"), false},
 		{"no reason not to run", "<!-- not run: -->\n" + console("$ true"), false},
+		{"a transcript without a fence", "    $ false\n", false},
+		{"a transcript in a quotation", "> ```console\n> $ false\n> ```\n", false},
+		{"a transcript that is marked as a file", "<!-- file: x -->\n" + console("$ false"), false},
+		{"an indented command", "```sh\n  $ false\n```\n", false},
 		{"a command that has ended", "<!-- keeps running -->\n" + console("$ false", "waiting"), false},
 	} {
 		differences, err := sandbox.Play(c.page)

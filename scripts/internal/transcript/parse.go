@@ -29,6 +29,7 @@ type step struct {
 
 var (
 	fence     = regexp.MustCompile("^( *)```")
+	unfenced  = regexp.MustCompile(`^[\s>]*\$ `)
 	directive = regexp.MustCompile(`(?s)<!-- (not run|varies|terminal|keeps running|setup|file):?\s(.*?)-->`)
 	// input splits a line into a prompt and what is typed there.
 	input = regexp.MustCompile(`^(\$ |> |[\w.:-]+ /\S*> |.*\[y/N\] )(.+)$`)
@@ -44,6 +45,9 @@ func parse(page string) ([]block, error) {
 	for i := 0; i < len(lines); i++ {
 		opening := fence.FindStringSubmatch(lines[i])
 		if opening == nil {
+			if unfenced.MatchString(lines[i]) {
+				return nil, fmt.Errorf("line %d: a transcript runs only between lines of ```", i+1)
+			}
 			continue
 		}
 		b := block{line: i + 1, indent: opening[1]}
@@ -52,7 +56,7 @@ func parse(page string) ([]block, error) {
 		for i++; i < len(lines) && !fence.MatchString(lines[i]); i++ {
 			line := strings.TrimPrefix(lines[i], b.indent)
 			b.lines = append(b.lines, line)
-			isTranscript = isTranscript || strings.HasPrefix(line, bashPrompt)
+			isTranscript = isTranscript || strings.HasPrefix(strings.TrimSpace(line), bashPrompt)
 		}
 		textStart = i
 		if !isTranscript && len(comments) == 0 {
@@ -60,6 +64,9 @@ func parse(page string) ([]block, error) {
 		}
 		if err := b.apply(comments); err != nil {
 			return nil, fmt.Errorf("line %d: %w", b.line, err)
+		}
+		if isTranscript && b.file != "" {
+			return nil, fmt.Errorf("line %d: a transcript is marked as a file, and would not run", b.line)
 		}
 		blocks = append(blocks, b)
 	}
