@@ -325,7 +325,7 @@ func (w *wordReader) meaning(text string) (string, *SyntaxError) {
 	case w.dangling:
 		return text, &SyntaxError{Column: w.at, Reason: "nothing follows the backslash", form: quote(raw)}
 	case raw[0] == '#':
-		return text, w.ambiguous("a comment has a blank after its #", raw, "")
+		return text, w.ambiguous("a comment has a space after its #", raw, "")
 	case w.misplaced >= 0, w.needlessBackslash && (w.quoted || w.usefulBackslash):
 		return text, w.ambiguous("quotes and backslashes inside a word have two meanings", raw, text)
 	case !w.needlessBackslash && w.doubled && !w.quoted && !w.usefulBackslash && strings.HasPrefix(raw, `\\`) && !strings.HasPrefix(raw, `\\\`):

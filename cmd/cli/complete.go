@@ -86,7 +86,7 @@ func (a *App) completePath(cmd *cobra.Command, word string) ([]string, cobra.She
 		}
 		path := typed + name
 		if strings.HasSuffix(name, " ") {
-			path += "\tends with a blank" // the library would cut it off if nothing followed
+			path += "\tends with a space" // the library would cut it off if nothing followed
 		}
 		paths = append(paths, path)
 	}

@@ -36,12 +36,12 @@ func unknownFlag(cmd *cobra.Command, flag, name string) error {
 	return withHabitHint(cmd, flag, err)
 }
 
-const operatorsNeedBlanks = "put blanks around | and before >"
+const operatorsNeedSpaces = "put spaces around | and before >"
 
 // slipHint explains an unknown command that has two letters swapped or lacks a blank, or returns "".
 func slipHint(parent *cobra.Command, word string) string {
 	if strings.ContainsAny(word, "|>") {
-		return operatorsNeedBlanks
+		return operatorsNeedSpaces
 	}
 	for _, c := range parent.Commands() {
 		for i, name := 1, c.Name(); i < len(name); i++ {

@@ -108,7 +108,7 @@ func (a *App) Explain(err error) Problem {
 		p.Hint = cmp.Or(p.Hint, argument.DiskHint(p.Path))
 	}
 	if errors.Is(err, ops.ErrNoNode) && a.Shell.InShell && strings.ContainsAny(p.Path, "|>") {
-		p.Hint = cmp.Or(p.Hint, operatorsNeedBlanks)
+		p.Hint = cmp.Or(p.Hint, operatorsNeedSpaces)
 	}
 	if a.Line.nearest != "" && p.Path == a.Line.missing {
 		p.Hint = strings.TrimSpace("did you mean '" + a.Line.nearest + "'? " + p.Hint)

@@ -162,7 +162,7 @@ func (z *znodeLists) completePath(cmd *cobra.Command, a *cli.App, dir, typed, st
 			s.Open = !about[i].isLeaf() || spec.Has(cmd, spec.NamesNewZnodes) // the name of a child may follow
 		}
 		if strings.HasSuffix(name, " ") {
-			s.Description = "ends with a blank"
+			s.Description = "ends with a space"
 		}
 		c.paths = append(c.paths, s)
 	}

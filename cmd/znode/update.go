@@ -114,7 +114,7 @@ var operatorAtEnd = lazyregexp.New(`\s*(?:[-+*/%|]|//)\s*$|\s+$`)
 // operatorError refuses an assignment in the style of jq, whose operator would become a part of the name.
 func operatorError(cmd *cobra.Command, text, name, operator, value string) error {
 	if strings.TrimSpace(operator) == "" {
-		return cli.UsageErrorf(cmd, "--field %s: leave out the blanks around =: --field %s", text, shellquote.Word(name+"="+strings.TrimSpace(value)))
+		return cli.UsageErrorf(cmd, "--field %s: leave out the spaces around =: --field %s", text, shellquote.Word(name+"="+strings.TrimSpace(value)))
 	}
 	return cli.UsageErrorf(cmd, `--field %s: only = sets a field; to compute, use: update PATH -- jq %s; a name with such an end takes quotes: ."a+"`, text, shellquote.Quote(text))
 }

@@ -21,7 +21,7 @@ const (
 	pipeToBase64        advice.Hint = "a pipe gets the exact bytes: `get PATH | base64`"
 	pipeToOd            advice.Hint = "a pipe gets the exact bytes: `get PATH | od -t x1`"
 	setFromFile         advice.Hint = "`set PATH - < FILE` takes bytes as they are"
-	setIfVersion        advice.Hint = "`set -v N PATH VALUE` sets it only if it has version N; a value with blanks takes quotes"
+	setIfVersion        advice.Hint = "`set -v N PATH VALUE` sets it only if it has version N; a value with spaces takes quotes"
 	watchLeader         advice.Hint = "`elect watch PATH` prints each new leader"
 	watchGroup          advice.Hint = "`group watch PATH` prints who joins and leaves"
 	followRecipe        advice.Hint = "`status -f PATH` follows it"

@@ -35,7 +35,7 @@ var hints = map[string]advice.Hint{
 	"get -x":    pipeToOd,
 	"set -b":    setFromFile,
 	"set …":     setIfVersion,
-	"create …":  "a value with blanks takes quotes; --acl takes the ACL",
+	"create …":  "a value with spaces takes quotes; --acl takes the ACL",
 
 	// similar commands of zooctl
 	"--json":          "'-o json' prints JSON",

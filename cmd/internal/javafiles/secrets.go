@@ -63,7 +63,7 @@ func secretFiles(c config.Context) []string {
 // write stores a secret under a new name, so that the former context works until it is replaced.
 func (s *Secrets) write(kind, what, secret string) (string, error) {
 	if string(plaintext.Secret([]byte(secret))) != secret || strings.Contains(secret, "\x00") {
-		return "", errtext.New(failure.ErrInput, "%s has a line end, a NUL or only blanks, which a file cannot keep", what)
+		return "", errtext.New(failure.ErrInput, "%s has a line end, a NUL or only spaces, which a file cannot keep", what)
 	}
 	if s.dirs.Config == "" {
 		return "", errtext.New(failure.ErrNotWritten, "no home directory is known: set HOME")

@@ -82,7 +82,7 @@ func (cr *Credentials) secret(ctx context.Context, flag, where, what, which stri
 	if file, ok := strings.CutPrefix(where, "@"); ok {
 		data, err := secretFile(flag, file)
 		if len(bytes.TrimSpace(data)) < len(data) {
-			cr.Notice(flag + " " + where + ": the secret begins or ends with a blank, which counts as part of it")
+			cr.Notice(flag + " " + where + ": the secret begins or ends with a space, which counts as part of it")
 		}
 		return data, err
 	}

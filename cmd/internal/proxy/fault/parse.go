@@ -113,7 +113,7 @@ func (p *parser) operations() error {
 			return fmt.Errorf("%q: write %q, which also matches the parts of a multi", name, part)
 		}
 		if name == "" {
-			return errors.New("an operation is missing beside a comma; the list has no blanks")
+			return errors.New("an operation is missing beside a comma; the list has no spaces")
 		}
 		ops := operationsNamed(withoutSeparators(name))
 		if ops == nil {
