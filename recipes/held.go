@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/budget"
+	"github.com/zooctl/zooctl/internal/callback"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes/lease"
@@ -30,7 +31,8 @@ type Held struct {
 	clock       serverClock
 	terms       Terms
 	onMessage   func(line string)
-	markerNodes []string // other znodes that Release deletes, unless the lock was lost
+	onWarning   func(line string) // of the command; nil is onMessage
+	markerNodes []string          // other znodes that Release deletes, unless the lock was lost
 
 	mu       sync.Mutex
 	released bool
@@ -139,8 +141,10 @@ func (h *Held) release(ctx context.Context) (lost, err error) {
 	if errors.Is(h.c.Err(), ops.ErrSessionExpired) && time.Now().Before(h.Deadline()) { // ended by a user, not by this wait
 		lost = h.c.Err()
 	}
-	if h.c.SessionID() != session && errors.Is(err, ops.ErrOutcomeUnknown) && h.onMessage != nil { // it was closed behind the release
-		h.onMessage(h.Path() + " is released, but no server has confirmed that it was held to the very end")
+	if h.c.SessionID() != session && errors.Is(err, ops.ErrOutcomeUnknown) { // it was closed behind the release
+		if warn := callback.Or(h.onWarning, h.onMessage); warn != nil {
+			warn(h.Path() + " is released, but no server has confirmed that it was held to the very end")
+		}
 	}
 	return lost, nil
 }
