@@ -262,6 +262,8 @@ func TestServicesSayWhyTheyHaveNoServer(t *testing.T) {
 	_, plain := tlsServer(t, dir)
 	r := newRelay(t, plain)
 	all := services(t, r.Addr().String(), plain, dir)
+	runs(t, 0, plain, "pool", "wait", "/p") // a worker would wait for a server to record its result
+	clustertest.Until(t, "the item is done", func() bool { return runs(t, 0, plain, "queue", "len", "/q") == "0\n" })
 	r.Close()
 	r.cut()
 	for name, l := range all {
