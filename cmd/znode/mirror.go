@@ -1,6 +1,7 @@
 package znode
 
 import (
+	"cmp"
 	"errors"
 	"io/fs"
 	"os"
@@ -17,6 +18,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/exit"
 	"github.com/zooctl/zooctl/cmd/internal/feed"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
+	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/internal/sdnotify"
 	"github.com/zooctl/zooctl/ops"
@@ -26,12 +28,13 @@ import (
 
 // mirrorFlags are the flags and arguments of mirror.
 type mirrorFlags struct {
-	watch watch.Options
-	copy  mirror.Options
-	react reactFlags
-	once  bool
-	dir   string
-	argv  []string // the command to run, if any
+	watch  watch.Options
+	copy   mirror.Options
+	react  reactFlags
+	once   bool
+	dryRun bool
+	dir    string
+	argv   []string // the command to run, if any
 }
 
 func newMirror(a *cli.App) *cobra.Command {
@@ -58,8 +61,9 @@ Exit codes:
   77  with --once, znodes are unreadable`,
 		Example: `  zooctl mirror /nginx conf.d --once
   zooctl mirror /nginx conf.d --mode 644 --settle 1s -- nginx -s reload`,
-		GroupID:     cli.GroupZnode,
-		Annotations: spec.Reads(spec.Znode, spec.File, spec.Program, spec.Walks, spec.ChangesFiles, spec.Exits(exit.BadData, exit.CannotCreate)),
+		GroupID: cli.GroupZnode,
+		Annotations: spec.Reads(spec.Znode, spec.File, spec.Program, spec.Walks, spec.ChangesFiles, spec.Exits(exit.BadData, exit.CannotCreate),
+			spec.IfEmpty("no file would change")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			args, argv, err := cli.CutAtDash(cmd, args)
 			if err == nil {
@@ -70,10 +74,12 @@ Exit codes:
 				return err
 			case len(args) != 2:
 				return cli.UsageErrorf(cmd, "want PATH DIR, got %d arguments", len(args))
+			case argv != nil && m.dryRun:
+				return cli.UsageErrorf(cmd, "--dry-run takes no command")
 			case argv != nil && m.once:
 				return cli.UsageErrorf(cmd, "--once takes no command; put '&& CMD' after the line")
 			}
-			m.dir, m.argv = args[1], argv
+			m.dir, m.argv, m.once = args[1], argv, m.once || m.dryRun
 			m.watch.Paths = []string{a.Path(args[0])}
 			m.watch.Recursive = true
 			m.watch.Values = true
@@ -82,6 +88,7 @@ Exit codes:
 		},
 	}
 	cmd.Flags().BoolVar(&m.once, "once", false, "exit when the folder matches the subtree")
+	cmd.Flags().BoolVar(&m.dryRun, "dry-run", false, "list the files that would change, and exit")
 	cmd.Flags().BoolVar(&m.copy.DeleteExtra, "delete-extra", false, "make an exact copy: also replace and delete other files")
 	cmd.Flags().Var((*cli.Duration)(&m.watch.Pause), "debounce", "collect changes for `TIME` before writing them")
 	cmd.Flags().Var((*cli.Duration)(&m.watch.Settle), "settle", "wait until nothing has changed for `TIME`")
@@ -112,6 +119,9 @@ func (m *mirrorFlags) run(a *cli.App, cmd *cobra.Command) error {
 	top := m.watch.Paths[0]
 	_, exists := w.Get(top)
 	m.copy.MustExist = m.once
+	if m.dryRun {
+		return m.preview(a, cmd, w, top)
+	}
 	var failures ops.Failures
 	m.copy.Report = func(p mirror.Problem) {
 		switch {
@@ -161,6 +171,23 @@ func (m *mirrorFlags) run(a *cli.App, cmd *cobra.Command) error {
 		return err
 	}
 	return cli.Exit(code)
+}
+
+// preview lists what a mirror would change.
+func (m *mirrorFlags) preview(a *cli.App, cmd *cobra.Command, w *watch.Watcher, top string) error {
+	changes, err := mirror.Preview(w, top, m.dir, m.copy)
+	if err != nil {
+		return m.notWritten(cmd, err)
+	}
+	err = a.Print(render.Table[mirror.Change]{Rows: render.Rows(changes), Columns: []render.Column[mirror.Change]{
+		{Name: "action", Cell: func(c mirror.Change) any { return c.Action }},
+		{Name: "file", Cell: func(c mirror.Change) any { return c.File }},
+	}})
+	var failures ops.Failures
+	for znode := range w.Denied() {
+		failures = append(failures, &ops.Error{Op: "mirror", Path: znode, Err: ops.ErrNoAuth})
+	}
+	return cmp.Or(err, failures.OrNil())
 }
 
 // fileMode is the value of --mode.
