@@ -51,6 +51,7 @@ Exit codes:
 	spec.UntilEmptyVar(cmd, &opts.Drain, "no item is left, not even a delayed or taken one")
 	cmd.Flags().BoolVar(&opts.Halt, "halt", false, "take no more items once there is a dead letter")
 	cmd.Flags().IntVar(&opts.Tries, "tries", queue.DefaultTries, "give up on an item after `N` failures")
+	cmd.Flags().StringVar(&opts.ID, "id", "", "`ID`: the name that others see; HOST:PID by default")
 	replaceFlag(cmd, &opts.Placeholder)
 	opts.Pause = queue.DefaultPause
 	cmd.Flags().Var((*cli.Duration)(&opts.Pause), "pause", "`TIME`: the pause after the first failure; it doubles each time")

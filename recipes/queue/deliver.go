@@ -8,7 +8,6 @@ import (
 	"github.com/zooctl/zooctl/internal/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
-	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/internal/txn"
 )
 
@@ -96,7 +95,7 @@ func (q *Queue) takeAll(ctx context.Context, names []string) ([]*Item, error) {
 	if len(names) == 0 {
 		return nil, nil
 	}
-	who := []byte(recipes.Who())
+	who := []byte(q.who)
 	var claims []wire.MultiOp
 	paths := make([]string, len(names))
 	for i, name := range names {

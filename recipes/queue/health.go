@@ -8,7 +8,6 @@ import (
 
 	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/internal/job"
 )
 
@@ -176,7 +175,7 @@ func (r *fateReader) newLetters(ctx context.Context) (letters []Letter, complete
 
 // publishHealth tells other workers and the user whether this worker is failing.
 func (w *worker) publishHealth(ctx context.Context, failing bool) error {
-	if _, err := w.q.c.Set(ctx, w.node, recipelayout.QueueWorker(recipes.Who(), failing), ops.Any); err != nil {
+	if _, err := w.q.c.Set(ctx, w.node, recipelayout.QueueWorker(w.q.who, failing), ops.Any); err != nil {
 		return err
 	}
 	w.notify("%s", job.HealthMessage(failing))

@@ -11,7 +11,6 @@ import (
 	"github.com/zooctl/zooctl/internal/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
-	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/internal/txn"
 )
 
@@ -48,7 +47,7 @@ func (q *Queue) claimEntry(ctx context.Context, name string) (*Item, error) {
 		stat ops.Stat
 	)
 	mark := ops.Join(q.entryPath(name), "try")
-	claim := []wire.MultiOp{txn.Ephemeral(q.claimPath(name), []byte(recipes.Who())), txn.Create(mark, nil), txn.Delete(mark)}
+	claim := []wire.MultiOp{txn.Ephemeral(q.claimPath(name), []byte(q.who)), txn.Create(mark, nil), txn.Delete(mark)}
 	var seen sighting
 	var watching sync.WaitGroup
 	if session.IsDisposable(ctx) { // one item makes a watch cheaper than a round trip

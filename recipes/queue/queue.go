@@ -23,6 +23,7 @@ type Queue struct {
 	entries string // the parent of the items
 	taken   string // the parent of the claims
 	side    string // the start of the paths that only zooctl uses
+	who     string // the client's name in its claims and registrations
 
 	mu   sync.Mutex // one push at a time; it guards last
 	last string     // the name of this session's last push
@@ -46,7 +47,7 @@ func Open(c *ops.Conn, at Place) (*Queue, error) {
 	if err := ops.CheckPath(at.Path); err != nil {
 		return nil, fmt.Errorf("queue %s: %w", at.Path, err)
 	}
-	q := &Queue{lines: &lineCache{}, path: at.Path, layout: l, entries: at.Path, side: at.Path + recipelayout.QueueSideSuffix + "/"}
+	q := &Queue{lines: &lineCache{}, who: recipes.Who(), path: at.Path, layout: l, entries: at.Path, side: at.Path + recipelayout.QueueSideSuffix + "/"}
 	if l.nested() {
 		q.entries, q.side = ops.Join(at.Path, recipelayout.QueueEntries), strings.TrimSuffix(at.Path, "/")+"/"
 	}
@@ -132,6 +133,11 @@ func (q *Queue) writeBy(ctx context.Context, all []wire.MultiOp, applied func() 
 			return q.wrapError(err)
 		}
 	}
+}
+
+// named returns the queue for a client with another name.
+func (q *Queue) named(who string) *Queue {
+	return &Queue{c: q.c, path: q.path, layout: q.layout, entries: q.entries, taken: q.taken, side: q.side, who: who, lines: q.lines}
 }
 
 // wrapError adds the path of the queue to an error of a whole transaction.

@@ -11,7 +11,6 @@ import (
 
 	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
@@ -197,7 +196,7 @@ func (q *Queue) register(ctx context.Context, folder string) (node string, err e
 	guid := strings.ToLower(rand.Text())
 	for {
 		err := q.retryRead(ctx, func() (err error) {
-			node, err = q.c.CreateProtected(ctx, q.sidePath(folder, guid+"-"), guid, []byte(recipes.Who()))
+			node, err = q.c.CreateProtected(ctx, q.sidePath(folder, guid+"-"), guid, []byte(q.who))
 			return err
 		})
 		if !errors.Is(err, ops.ErrNoNode) {

@@ -52,6 +52,8 @@ type WorkOptions struct {
 	// Deprecated: use OnMessage.
 	Tell func(string)
 
+	// ID is the worker's name for other clients; "" is the host and the process id.
+	ID string
 	// Placeholder, if set, stands for the item in the arguments of the command.
 	Placeholder string
 }
@@ -86,6 +88,9 @@ func (q *Queue) Work(ctx context.Context, cmd runner.Command, o WorkOptions) err
 		cmd.Env = os.Environ()
 	}
 	cmd.IgnoreSignals = true
+	if o.ID != "" {
+		q = q.named(o.ID)
+	}
 	w := &worker{q: q, cmd: cmd, WorkOptions: o, health: job.NewHealth()}
 	node, err := q.register(ctx, recipelayout.QueueWorkers)
 	if err != nil {
