@@ -88,35 +88,31 @@ func firstCommand(c *cobra.Command, matches func(*cobra.Command) bool) *cobra.Co
 }
 
 // everyday are the commands that the first page describes. It only names the others.
-var everyday = []string{"get", "ls", "watch", "lock", "health"}
+var everyday = []string{"get", "ls", "lock", "health"}
 
 // overview is the first page of help. It fits a window of 24 rows.
 func (p *helpPage) overview(root *cobra.Command) {
 	p.prose(`zooctl works with Apache ZooKeeper. Try 'zooctl demo', which needs no server, or open a shell on your
-ensemble: zooctl --servers zk1:2181 shell
-`)
-	for _, g := range root.Groups() {
-		var described []*cobra.Command
-		var others []string
-		for _, c := range root.Commands() {
-			switch {
-			case !c.IsAvailableCommand() || c.GroupID != g.ID:
-			case slices.Contains(everyday, c.Name()):
-				described = append(described, c)
-			default:
-				others = append(others, c.Name())
-			}
-		}
-		if described == nil {
-			p.prose(g.Title + ": " + strings.Join(others, ", "))
-			continue
-		}
+ensemble: zooctl --servers zk1:2181 shell`)
+	p.prose("Everyday commands:")
+	others := make(map[string][]string) // by group
+	for _, name := range everyday {
 		const column = 10
-		p.prose(g.Title + ":")
-		for _, c := range described {
-			p.item(c.Name(), column, c.Short)
+		i := slices.IndexFunc(root.Commands(), func(c *cobra.Command) bool { return c.Name() == name })
+		p.item(name, column, root.Commands()[i].Short)
+	}
+	for _, c := range root.Commands() {
+		if c.IsAvailableCommand() && !slices.Contains(everyday, c.Name()) {
+			others[c.GroupID] = append(others[c.GroupID], c.Name())
 		}
-		p.hanging("  ", strings.Join(others, ", "))
+	}
+	for _, g := range root.Groups() {
+		if list := strings.Join(others[g.ID], ", "); g.ID == cli.GroupZnode { // scripts look for this heading
+			p.prose(g.Title + ":")
+			p.hanging("  ", list)
+		} else {
+			p.prose(g.Title + ": " + list)
+		}
 	}
 	var names []string
 	for _, t := range topics {

@@ -39,7 +39,7 @@ func newRoot(a *cli.App) *cobra.Command {
 	root.SetHelpFunc(func(cmd *cobra.Command, _ []string) { _ = showHelp(cmd.Context(), a, cmd) }) // stdout may be closed
 	a.GlobalFlags(root.PersistentFlags())
 	root.AddGroup(
-		&cobra.Group{ID: cli.GroupZnode, Title: "Everyday commands"},
+		&cobra.Group{ID: cli.GroupZnode, Title: "Znodes"},
 		&cobra.Group{ID: cli.GroupRecipe, Title: "Coordination"},
 		&cobra.Group{ID: cli.GroupHealth, Title: "Health and administration"},
 		&cobra.Group{ID: cli.GroupCluster, Title: "Ensembles on this machine"},
