@@ -107,10 +107,11 @@ func buildZooctl(t *testing.T) (program string) {
 	return program
 }
 
-// shimScript builds zooctl and has it write its folder of scripts. It returns the path of zkCli.sh there.
+// shimScript builds zooctl and has it write its folder of scripts beside it. It returns the path of zkCli.sh there.
 func shimScript(t *testing.T) string {
 	t.Helper()
-	dir, program := t.TempDir(), buildZooctl(t)
+	program := buildZooctl(t)
+	dir := filepath.Dir(program)
 	if err := localcluster.WriteShim(filepath.Join(dir, "shim"), program); err != nil {
 		t.Fatal(err)
 	}
