@@ -60,7 +60,7 @@ func measureProxy(ctx context.Context, o *options, talk io.Writer) (table string
 		}
 		f, err := warmed(compare).of(ctx, o, apache)
 		if err == nil {
-			table = fmt.Sprintf("%s; %s on %s; %d rounds of %v.\n\n%s", machine(), f.title, f.runtime, o.rounds, o.duration, r.table(ways()))
+			table = fmt.Sprintf("%s; %s on Java %s; %d rounds of %v.\n\n%s", machine(), f.title, f.runtime, o.rounds, o.duration, r.table(ways()))
 		}
 		return nil, err
 	})
