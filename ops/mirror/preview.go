@@ -66,7 +66,7 @@ func (p *preview) compare(dir string) error {
 	if err != nil {
 		return err
 	}
-	defer root.Close()
+	defer func() { _ = root.Close() }() // it was only read
 	if owner, _ := root.ReadFile(folder.Owner); string(owner) != p.top+"\n" {
 		return fmt.Errorf("%s: %w", dir, ErrForeign)
 	}
