@@ -50,7 +50,7 @@ func (c *cleaner) entry(name string, isDir, unknown bool) error {
 			return err
 		}
 		return dir.Remove(base)
-	case !wanted && !c.opts.DeleteExtra && !c.written.has(name):
+	case !wanted && !c.ownsExtra(name):
 		c.setProblem(Problem{File: name, Err: ErrExtra})
 		return nil
 	case unknown && wanted:

@@ -13,14 +13,11 @@ package mirror
 import (
 	"bytes"
 	"errors"
-	"fmt"
 	"io"
 	"io/fs"
 	"os"
 	"path"
-	"path/filepath"
 	"slices"
-	"strings"
 	"syscall"
 
 	"github.com/zooctl/zooctl/internal/atomicfile"
@@ -68,12 +65,8 @@ func Open(w *watch.Watcher, top, dir string) (*Mirror, error) { return New(w, to
 // New creates dir, unless it exists, and makes it like the subtree at top, which w watches
 // recursively and with values.
 func New(w *watch.Watcher, top, dir string, opts Options) (*Mirror, error) {
-	if _, exists := w.Get(top); !exists && opts.MustExist {
-		owner, _ := os.ReadFile(filepath.Join(dir, folder.Owner)) // a directory that cannot be read is not foreign
-		if entries, _ := os.ReadDir(dir); len(entries) > 0 && string(owner) != top+"\n" {
-			return nil, fmt.Errorf("%s: %w", dir, ErrForeign)
-		}
-		return nil, &ops.Error{Op: "mirror", Path: top, Err: ops.ErrNoNode}
+	if err := opts.checkExists(w, top, dir); err != nil {
+		return nil, err
 	}
 	if err := opts.makeDirs(dir); err != nil {
 		return nil, err
@@ -83,7 +76,7 @@ func New(w *watch.Watcher, top, dir string, opts Options) (*Mirror, error) {
 		return nil, err
 	}
 	m := &Mirror{w: w, top: top, opts: opts, dirs: &folder.Dirs{Top: root}, problems: make(map[string]Problem), unreported: make(map[string]bool)}
-	if err = m.claim(dir); err == nil { // nothing is touched before
+	if err = m.claim(); err == nil { // nothing is touched before
 		err = m.markUnfinished()
 	}
 	if err == nil {
@@ -113,17 +106,12 @@ func (m *Mirror) HasRemoved() bool { return m.written.has(removalMark) }
 func (m *Mirror) ClearRemoved() error { return m.written.remove(removalMark) }
 
 // claim marks the directory as the mirror of the znode, or fails if it is something else.
-func (m *Mirror) claim(dir string) error {
-	owner, err := m.dirs.Top.ReadFile(folder.Owner)
-	known := err == nil && string(owner) == m.top+"\n"
+func (m *Mirror) claim() error {
+	known, err := isMirrorOf(m.top, m.dirs.Top)
+	if err != nil {
+		return err
+	}
 	if !known {
-		entries, err := os.ReadDir(dir)
-		if err == nil && len(entries) > 0 {
-			err = fmt.Errorf("%s: %w", dir, ErrForeign)
-		}
-		if err != nil {
-			return err
-		}
 		if err := m.dirs.Top.WriteFile(folder.Owner, []byte(m.top+"\n"), 0o600); err != nil {
 			return err
 		}
@@ -222,7 +210,7 @@ func (m *Mirror) put(znode, name string) error {
 	}
 	z, ok := m.w.Get(znode)
 	switch {
-	case ok && znode != m.top && z.Stat.NumChildren == 0:
+	case ok && m.isLeaf(z):
 		if err := m.removeDir(name); err != nil {
 			return err
 		}
@@ -257,11 +245,6 @@ func (m *Mirror) writeLeaf(name string, data []byte, ephemeral bool) error {
 		return err
 	}
 	return m.written.remove(folder.EphemeralMark + name)
-}
-
-// owns reports whether a file or directory may be replaced or deleted.
-func (m *Mirror) owns(name string) bool {
-	return m.opts.DeleteExtra || m.adopt || m.written.has(name)
 }
 
 // makeDir makes a directory, and those above it, in place of a file.
@@ -417,6 +400,3 @@ func (m *Mirror) write(name string, data []byte) error {
 	}
 	return atomicfile.WriteUnsyncedAs(dir, base, newFile, data, m.opts.fileMode(info))
 }
-
-// name returns the file or directory of a znode, relative to the top.
-func (m *Mirror) name(znode string) string { return folder.Name(strings.TrimPrefix(znode, m.top)) }

@@ -4,13 +4,11 @@ import (
 	"bytes"
 	"cmp"
 	"errors"
-	"fmt"
 	"io/fs"
 	"os"
 	"path"
 	"slices"
 
-	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/folder"
 	"github.com/zooctl/zooctl/ops/watch"
 )
@@ -24,12 +22,12 @@ type Change struct {
 // Preview returns what [New] would do to the files in dir, sorted by their names. It writes nothing, and leaves out
 // directories, modes, and the files of znodes that may not be read.
 func Preview(w *watch.Watcher, top, dir string, opts Options) ([]Change, error) {
-	if _, exists := w.Get(top); !exists && opts.MustExist {
-		return nil, &ops.Error{Op: "mirror", Path: top, Err: ops.ErrNoNode}
+	if err := opts.checkExists(w, top, dir); err != nil {
+		return nil, err
 	}
 	p := preview{Mirror: &Mirror{w: w, top: top, opts: opts}, values: make(map[string][]byte), denied: make(map[string]bool)}
 	for z := range w.All() {
-		if name := p.name(z.Path); z.Path != top && z.Stat.NumChildren == 0 {
+		if name := p.name(z.Path); p.isLeaf(z) {
 			p.values[name] = z.Data
 		} else if len(z.Data) > 0 {
 			p.values[path.Join(name, folder.Value)] = z.Data
@@ -38,12 +36,8 @@ func Preview(w *watch.Watcher, top, dir string, opts Options) ([]Change, error) 
 	for znode := range w.Denied() {
 		p.denied[p.name(znode)] = true
 	}
-	if entries, err := os.ReadDir(dir); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err := p.compare(dir); err != nil {
 		return nil, err
-	} else if len(entries) > 0 {
-		if err := p.compare(dir); err != nil {
-			return nil, err
-		}
 	}
 	for name := range p.values {
 		p.changes = append(p.changes, Change{"create", name})
@@ -63,12 +57,14 @@ type preview struct {
 // compare records the changes of the files that exist.
 func (p *preview) compare(dir string) error {
 	root, err := os.OpenRoot(dir)
-	if err != nil {
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	} else if err != nil {
 		return err
 	}
 	defer func() { _ = root.Close() }() // it was only read
-	if owner, _ := root.ReadFile(folder.Owner); string(owner) != p.top+"\n" {
-		return fmt.Errorf("%s: %w", dir, ErrForeign)
+	if known, err := isMirrorOf(p.top, root); !known {
+		return err
 	}
 	written, listed, err := openWritten(root)
 	if err != nil {
@@ -86,7 +82,7 @@ func (p *preview) compare(dir string) error {
 		}
 		value, wanted := p.values[name]
 		delete(p.values, name)
-		if !wanted && (p.opts.DeleteExtra || written.has(name)) {
+		if !wanted && p.ownsExtra(name) {
 			p.changes = append(p.changes, Change{"delete", name})
 		} else if wanted && p.owns(name) && !holds(root, name, value) {
 			p.changes = append(p.changes, Change{"replace", name})

@@ -1,0 +1,53 @@
+package mirror
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"strings"
+
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/folder"
+	"github.com/zooctl/zooctl/ops/watch"
+)
+
+// The rules in this file hold for a mirror and for its preview.
+
+// isMirrorOf reports whether dir is the mirror of top. It fails with ErrForeign if it is not, and is not empty either.
+func isMirrorOf(top string, dir *os.Root) (bool, error) {
+	if owner, err := dir.ReadFile(folder.Owner); err == nil && string(owner) == top+"\n" {
+		return true, nil
+	}
+	entries, err := fs.ReadDir(dir.FS(), ".")
+	if err == nil && len(entries) > 0 {
+		err = fmt.Errorf("%s: %w", dir.Name(), ErrForeign)
+	}
+	return false, err
+}
+
+// checkExists applies MustExist. A foreign directory is the worse mistake, so its error comes first.
+func (o Options) checkExists(w *watch.Watcher, top, dir string) error {
+	if _, exists := w.Get(top); exists || !o.MustExist {
+		return nil
+	}
+	if root, err := os.OpenRoot(dir); err == nil { // a directory that cannot be read is not foreign
+		defer func() { _ = root.Close() }() // it was only read
+		if _, err := isMirrorOf(top, root); errors.Is(err, ErrForeign) {
+			return err
+		}
+	}
+	return &ops.Error{Op: "mirror", Path: top, Err: ops.ErrNoNode}
+}
+
+// name returns the file or directory of a znode, relative to the top.
+func (m *Mirror) name(znode string) string { return folder.Name(strings.TrimPrefix(znode, m.top)) }
+
+// isLeaf reports whether a znode is a file, and not a directory.
+func (m *Mirror) isLeaf(z watch.Znode) bool { return z.Path != m.top && z.Stat.NumChildren == 0 }
+
+// owns reports whether the file or directory of a znode may be replaced or deleted.
+func (m *Mirror) owns(name string) bool { return m.adopt || m.ownsExtra(name) }
+
+// ownsExtra reports whether a file or directory that stands for no znode may be deleted.
+func (m *Mirror) ownsExtra(name string) bool { return m.opts.DeleteExtra || m.written.has(name) }
