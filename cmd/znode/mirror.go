@@ -98,7 +98,7 @@ Exit codes:
 }
 
 // mirrorGCPercent keeps the heap near the size of the subtree, which a mirror holds as long as it runs.
-const mirrorGCPercent = 50
+const mirrorGCPercent = 25
 
 func (m *mirrorFlags) run(a *cli.App, cmd *cobra.Command) error {
 	defer debug.SetGCPercent(debug.SetGCPercent(mirrorGCPercent))
@@ -142,7 +142,14 @@ func (m *mirrorFlags) run(a *cli.App, cmd *cobra.Command) error {
 		return failures.OrNil()
 	}
 	sdnotify.Ready("mirroring " + m.watch.Paths[0])
-	changed := feed.Feed{Watcher: w, Apply: func(events []watch.Event) error { return m.notWritten(cmd, copied.Apply(events)) }}
+	isWritten := exists && m.watch.Initial // the first batch then has the znodes that New has copied
+	changed := feed.Feed{Watcher: w, Apply: func(events []watch.Event) error {
+		if isWritten {
+			isWritten = false
+			return nil
+		}
+		return m.notWritten(cmd, copied.Apply(events))
+	}}
 	if m.argv == nil {
 		for _, err := range changed.Batches(ctx) {
 			if err != nil {

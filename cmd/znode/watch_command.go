@@ -15,18 +15,31 @@ import (
 // its environment.
 func reaction(a *cli.App, t *cli.Target, argv []string, diff bool) func([]watch.Event) runner.Command {
 	return func(events []watch.Event) runner.Command {
-		var lines bytes.Buffer
-		enc := json.NewEncoder(&lines)
-		enc.SetEscapeHTML(false)
-		for _, e := range events {
-			_ = enc.Encode(changeOf(e, true, diff)) // writing to a buffer cannot fail
-		}
 		run := a.ChildCommand(t, argv)
 		run.SuspendSignals = nil // a signal that ends the child also ends the watch
-		run.Stdin = &lines
+		run.Stdin = &eventLines{events: events, diff: diff}
 		run.Env = append(run.Env, variables(events)...)
 		return run
 	}
+}
+
+// eventLines reads as a line of JSON for each event. It encodes a line when that is read: a whole subtree is large, and
+// many commands read nothing.
+type eventLines struct {
+	events []watch.Event // those that are not encoded yet
+	diff   bool
+	lines  bytes.Buffer
+}
+
+func (l *eventLines) Read(p []byte) (int, error) {
+	enc := json.NewEncoder(&l.lines)
+	enc.SetEscapeHTML(false)
+	for ; len(l.events) > 0 && l.lines.Len() < len(p); l.events = l.events[1:] {
+		if err := enc.Encode(changeOf(l.events[0], true, l.diff)); err != nil {
+			return 0, err
+		}
+	}
+	return l.lines.Read(p)
 }
 
 // variables describe the events that a command runs for.
@@ -48,15 +61,17 @@ const maxPathLines = 100 << 10
 // pathLines returns each path of the events once, one to a line, or "" if they are too many.
 func pathLines(events []watch.Event) string {
 	var paths []string
+	size := -1                        // the last line has no newline
 	seen := map[string]bool{"": true} // a gap has no path
 	for _, e := range events {
-		if !seen[e.Path] {
-			seen[e.Path] = true
-			paths = append(paths, e.Path)
+		if seen[e.Path] {
+			continue
 		}
+		if size += len(e.Path) + 1; size > maxPathLines {
+			return ""
+		}
+		seen[e.Path] = true
+		paths = append(paths, e.Path)
 	}
-	if lines := strings.Join(paths, "\n"); len(lines) <= maxPathLines {
-		return lines
-	}
-	return ""
+	return strings.Join(paths, "\n")
 }

@@ -19,7 +19,7 @@ type difference struct {
 	gone       map[string]bool       // reported as deleted
 	pending    map[string]bool       // whether there are pending notices for a path or its parents: see isEarly
 	synthetic  bool
-	onlyDenied bool // other events are dropped: the mirror is filled for the first time
+	onlyDenied bool // the mirror is filled for the first time: see addInitialEvents
 	events     []Event
 }
 
@@ -43,8 +43,9 @@ func (d *difference) compareAll(reads []readResult) (early []readResult) {
 		}
 	}
 	slices.SortStableFunc(reads, func(a, b readResult) int { return cmp.Compare(d.eventOrder(a), d.eventOrder(b)) })
-	for _, s := range reads {
+	for i, s := range reads {
 		d.compareOne(s)
+		reads[i] = readResult{} // the mirror has a copy, and a whole subtree should not be in memory twice
 	}
 	return early
 }
@@ -86,6 +87,9 @@ func (d *difference) notice(path string) ops.Notice {
 
 func (d *difference) emit(e Event) {
 	if d.onlyDenied && e.Kind != Denied {
+		if d.opts.Initial && e.Kind == Created {
+			d.existing = append(d.existing, e.Path)
+		}
 		return
 	}
 	e.Time, e.Synthetic = time.Now(), d.synthetic

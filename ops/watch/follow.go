@@ -59,7 +59,9 @@ func (w *Watcher) Follow(ctx context.Context, limits Limits) iter.Seq2[[]Event, 
 				return
 			}
 			n, enough := limits.cut(events, &counted)
-			w.first = events[n:]
+			if n < len(events) { // an empty rest would keep the whole batch in memory
+				w.first = events[n:]
+			}
 			wanted := slices.DeleteFunc(events[:n:n], func(e Event) bool { return !limits.wants(e) })
 			if ((len(wanted) > 0 || n == 0) && !yield(wanted, nil)) || enough {
 				return

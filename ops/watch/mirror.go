@@ -142,12 +142,9 @@ func (w *Watcher) apply(ctx context.Context) ([]Event, error) {
 
 // compare updates the mirror and returns the differences, after the gap in which they have happened.
 func (w *Watcher) compare(reads []readResult, seen ops.Mark) []Event {
-	d := &difference{Watcher: w, synthetic: true, gone: make(map[string]bool), pending: make(map[string]bool)}
+	d := &difference{Watcher: w, synthetic: true, onlyDenied: !w.known, gone: make(map[string]bool), pending: make(map[string]bool)}
 	if w.known && seen.Zxid > w.reportedUpTo.Zxid {
 		d.events = append(d.events, Event{Time: time.Now(), Kind: Gap, Zxid: seen.Zxid, After: w.reportedUpTo})
-	}
-	if d.onlyDenied = !w.known && !w.opts.Initial; !w.known && w.opts.Initial {
-		d.events = make([]Event, 0, len(reads))
 	}
 	there := make(map[string]bool, len(w.nodes))
 	for _, s := range reads {
@@ -163,6 +160,20 @@ func (w *Watcher) compare(reads []readResult, seen ops.Mark) []Event {
 	d.compareAll(reads)
 	w.known, w.reportedUpTo = true, seen
 	return d.events
+}
+
+// addInitialEvents makes the events of Options.Initial. They take nearly as much memory as the mirror, so they
+// are made when they are asked for, and not beside the replies that have filled it.
+func (w *Watcher) addInitialEvents() {
+	if w.existing == nil {
+		return
+	}
+	events := make([]Event, len(w.existing))
+	for i, path := range w.existing {
+		n := w.nodes[path]
+		events[i] = Event{Time: time.Now(), Kind: Created, Path: path, Zxid: n.stat.Czxid, Stat: n.stat, Data: n.data, Synthetic: true}
+	}
+	w.first, w.existing = concat(w.first, w.selected(events)), nil
 }
 
 // eventOrder returns the order of a new or changed znode: a parent is always older than its children.

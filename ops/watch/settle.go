@@ -20,12 +20,12 @@ func (w *Watcher) hold(events []Event) {
 	if len(s.events) == 0 {
 		*s = settling{began: time.Now()}
 	}
-	if s.events = append(s.events, events...); len(s.events) > 2*s.merged+64 {
-		s.events = Merge(s.events)
-		s.merged = len(s.events)
-	}
 	if slices.ContainsFunc(events, w.limits.wants) {
 		s.quietAt = time.Now().Add(w.opts.Settle)
+	}
+	if s.events = concat(s.events, events); len(s.events) > 2*s.merged+64 {
+		s.events = Merge(s.events)
+		s.merged = len(s.events)
 	}
 	if latest := s.began.Add(w.opts.Pause); w.opts.Pause > 0 && s.quietAt.After(latest) {
 		s.quietAt = latest
@@ -52,33 +52,32 @@ func (w *Watcher) awaitQuiet(ctx context.Context) bool {
 }
 
 // Merge returns events without those that a later one outdates, so that few remain of each znode. The order stays,
-// and what replaces others is marked Coalesced.
+// and what replaces others is marked Coalesced. It overwrites events, and returns a part of it.
 func Merge(events []Event) []Event {
 	type key struct {
 		path string
 		kind Kind
 	}
-	newest := make(map[key]int) // index in kept
-	var kept []Event
+	newest := make(map[key]int, len(events)) // index in events
+	kept := len(events)                      // those from here on stay
 	for _, e := range slices.Backward(events) {
 		at, outdated := newest[key{e.Path, Deleted}]
 		if !outdated {
 			at, outdated = newest[key{e.Path, e.Kind}]
 		}
 		if !outdated {
-			newest[key{e.Path, e.Kind}] = len(kept)
-			kept = append(kept, e)
+			kept--
+			newest[key{e.Path, e.Kind}], events[kept] = kept, e
 			continue
 		}
-		next := &kept[at]
+		next := &events[at]
 		next.Coalesced = e.Kind != Gap
 		if e.Kind == next.Kind && e.Kind != Deleted {
 			next.Before, next.After = e.Before, e.After
 			next.Added, next.Removed = union(e.Added, next.Removed, next.Added), union(e.Removed, next.Added, next.Removed)
 		}
 	}
-	slices.Reverse(kept)
-	return kept
+	return slices.Delete(events, 0, kept)
 }
 
 // union returns the sorted names in newer, and those in older that are not undone.

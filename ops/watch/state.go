@@ -35,6 +35,7 @@ type Memory struct {
 
 // State returns the present state. It includes all events that Next has returned.
 func (w *Watcher) State() *State {
+	w.addInitialEvents()
 	s := &State{Paths: w.opts.Paths, Recursive: w.opts.Recursive, Values: w.opts.Values, Zxid: w.reportedUpTo.Zxid, Time: w.reportedUpTo.Time}
 	s.Patterns, s.Rest = w.selection.names, slices.Concat(w.first, w.settling.events)
 	for _, p := range slices.Sorted(maps.Keys(w.nodes)) {

@@ -56,6 +56,7 @@ type Watcher struct {
 	next                ops.Mark     // the new value of reportedUpTo after they are processed
 	deferred            []ops.Notice // those that must wait for later ones
 	first               []Event      // for the first call of Next
+	existing            []string     // the znodes that Options.Initial has yet to report, oldest first
 	opened              bool         // Open has returned
 	selection           selection
 	settling            settling
@@ -87,7 +88,7 @@ func Open(ctx context.Context, dial Dial, opts Options) (*Watcher, error) {
 	for {
 		events, err := w.resume(ctx)
 		if err == nil {
-			w.first, w.opened = append(w.first, w.selected(events)...), true
+			w.first, w.opened = concat(w.first, w.selected(events)), true
 			return w, nil
 		}
 		if !errors.Is(err, ops.ErrMissed) {
@@ -95,6 +96,14 @@ func Open(ctx context.Context, dial Dial, opts Options) (*Watcher, error) {
 			return nil, err
 		}
 	}
+}
+
+// concat appends newer to older. It copies nothing if older is empty: there may be an event for each znode.
+func concat(older, newer []Event) []Event {
+	if len(older) == 0 {
+		return newer
+	}
+	return append(older, newer...)
 }
 
 // outermost removes the paths that are below another one.
@@ -118,6 +127,7 @@ func (w *Watcher) Close() {
 // after its parent, and deleted before it. Next fails only if ctx ends, after which it may be called again, or
 // if the servers refuse an identity.
 func (w *Watcher) Next(ctx context.Context) ([]Event, error) {
+	w.addInitialEvents()
 	if events := w.first; len(events) > 0 {
 		w.first = nil
 		return events, nil
@@ -131,7 +141,7 @@ func (w *Watcher) Next(ctx context.Context) ([]Event, error) {
 		case err == nil && len(events) > 0 && w.opts.Settle > 0 && !slices.ContainsFunc(events, w.limits.isFulfilledBy):
 			w.hold(events)
 		case err == nil && len(events) > 0:
-			return append(w.releaseHeld(), events...), nil
+			return concat(w.releaseHeld(), events), nil
 		case err == nil:
 		case ctx.Err() != nil:
 			return nil, ctx.Err()

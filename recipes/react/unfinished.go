@@ -12,44 +12,63 @@ const maxDeleted = 10_000
 
 // begin returns the changes for the next run, and records them as unfinished.
 func (r *reaction) begin(events []watch.Event) []watch.Event {
-	if r.OnUnfinished != nil {
-		r.unfinished = joined(r.unfinished, events)
-		r.OnUnfinished(r.unfinished)
-	}
+	next, isOnlyUnfinished := events, len(r.unfinished) == 0
 	if r.Carry && r.replaced != nil {
-		events = joined(r.replaced, events)
+		next, isOnlyUnfinished = joined(r.replaced, events), isSameSlice(r.replaced, r.unfinished)
 	}
 	r.replaced = nil
-	return events
+	if r.OnUnfinished == nil {
+		return next
+	}
+	if isOnlyUnfinished {
+		r.unfinished = next // shared, since the first run has an event for each znode
+	} else {
+		r.unfinished = joined(r.unfinished, events)
+	}
+	r.OnUnfinished(r.unfinished)
+	return next
 }
+
+func isSameSlice(a, b []watch.Event) bool { return len(a) == len(b) && (len(a) == 0 || &a[0] == &b[0]) }
 
 // finish records that the command has succeeded. It has then seen a newer state of these znodes than any earlier run.
 func (r *reaction) finish(events []watch.Event) {
 	if r.OnUnfinished == nil {
 		return
 	}
+	var left []watch.Event
+	if !isSameSlice(r.unfinished, events) {
+		left = uncovered(r.unfinished, events)
+	}
+	r.unfinished = left
+	r.OnUnfinished(left)
+}
+
+// uncovered returns the unfinished changes of which events say nothing.
+func uncovered(unfinished, events []watch.Event) []watch.Event {
 	done := make(map[string]bool)  // paths
 	names := make(map[string]bool) // paths of children
 	for _, e := range events {
 		done[e.Path] = done[e.Path] || e.Kind != watch.Children
-		names[e.Path+"/"] = names[e.Path+"/"] || e.Kind == watch.Deleted || e.Kind == watch.Children
+		if e.Kind == watch.Deleted || e.Kind == watch.Children {
+			names[e.Path+"/"] = true
+		}
 		for _, name := range slices.Concat(e.Added, e.Removed) {
 			names[e.Path+"/"+name] = true
 		}
 	}
-	var left []watch.Event
-	for _, e := range r.unfinished {
+	left := make([]watch.Event, 0, len(unfinished))
+	for _, e := range unfinished {
 		isDone := func(name string) bool { return names[e.Path+"/"+name] }
 		e.Added, e.Removed = slices.DeleteFunc(slices.Clone(e.Added), isDone), slices.DeleteFunc(slices.Clone(e.Removed), isDone)
 		if (e.Kind == watch.Children && (len(e.Added)+len(e.Removed) > 0 || !isDone(""))) || (e.Kind != watch.Children && !done[e.Path]) {
 			left = append(left, e)
 		}
 	}
-	if onlyGaps(left) {
-		left = nil
+	if len(left) == 0 || onlyGaps(left) {
+		return nil
 	}
-	r.unfinished = left
-	r.OnUnfinished(left)
+	return left
 }
 
 // joined merges the changes of two runs. A gap stands for the oldest deletions beyond maxDeleted.
@@ -60,7 +79,7 @@ func joined(older, newer []watch.Event) []watch.Event {
 			excess++
 		}
 	}
-	var all []watch.Event
+	all := make([]watch.Event, 0, len(older)+len(newer))
 	for _, e := range older {
 		if e.Kind == watch.Deleted && excess > 0 {
 			excess--

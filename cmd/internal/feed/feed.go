@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"iter"
+	"runtime"
 	"slices"
 	"sync"
 	"time"
@@ -12,6 +13,9 @@ import (
 	"github.com/zooctl/zooctl/ops/watch"
 	"github.com/zooctl/zooctl/recipes/react"
 )
+
+// manyUnfinished changes take 14 MB. A command that has not succeeded since its start has one for each znode.
+const manyUnfinished = 50_000
 
 // Feed is one run of a watch.
 type Feed struct {
@@ -133,6 +137,9 @@ func (f *Feed) setUnfinished(events []watch.Event) {
 	f.unfinished, f.isDirty = events, true
 	f.mu.Unlock()
 	f.wakeUp()
+	if len(events) > manyUnfinished {
+		runtime.GC() // else the list that this one replaces would still take memory when the next is made
+	}
 }
 
 func (f *Feed) wakeUp() {
