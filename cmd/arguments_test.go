@@ -15,12 +15,7 @@ import (
 )
 
 // argumentsSeen runs a line up to the body of its command, and returns the arguments and the ensemble that this gets.
-func argumentsSeen(t *testing.T, home string, words []string) (status int, args []string, on cli.Ensemble) {
-	t.Helper()
-	return argumentsSeenWith(t, map[string]string{"HOME": home}, io.Discard, words)
-}
-
-func argumentsSeenWith(t *testing.T, env map[string]string, stderr io.Writer, words []string) (status int, args []string, on cli.Ensemble) {
+func argumentsSeen(t *testing.T, env map[string]string, stderr io.Writer, words []string) (status int, args []string, on cli.Ensemble) {
 	t.Helper()
 	a := cli.New(cli.NoInput, io.Discard, stderr, func(name string) string { return env[name] }, func(a *cli.App) *cobra.Command {
 		root := newRoot(a)
@@ -55,42 +50,44 @@ func lineWith(c *cobra.Command, i int, word string) []string {
 func TestEveryCommandReadsContextsAndFilesAlike(t *testing.T) {
 	t.Parallel()
 	home := t.TempDir()
-	if status, out := runLine(t, map[string]string{"HOME": home}, "context", "add", "prod", "-z", "127.0.0.1:1"); status != exit.OK {
+	// A command that reads asks the servers whether "stage:" is a znode.
+	env := map[string]string{"HOME": home, "ZOOCTL_SERVERS": clustertest.Start(t, 1)}
+	if status, out := runLine(t, env, "context", "add", "prod", "-z", "127.0.0.1:1"); status != exit.OK {
 		t.Fatal(out)
 	}
-	seen := 0
+	seen, asUsual := 0, cli.Ensemble{Servers: env["ZOOCTL_SERVERS"]}
 	each(Tree(), func(c *cobra.Command) {
 		declared := spec.Of(c)
 		for i, arg := range declared.Args {
 			check := func(given string, wantStatus int, want string, wantOn cli.Ensemble) {
 				words := lineWith(c, i, given)
 				seen++
-				status, args, on := argumentsSeen(t, home, words)
+				status, args, on := argumentsSeen(t, env, io.Discard, words)
 				if status != wantStatus || (status != exit.OK && args != nil) || (status == exit.OK && (args[i] != want || on != wantOn)) {
 					t.Errorf("%q: exit %d with %q on %+v, want %d with %q on %+v", words, status, args, on, wantStatus, want, wantOn)
 				}
 			}
 			switch {
 			case arg.Kind == spec.File:
-				check("@dump.yaml", exit.OK, "dump.yaml", cli.Ensemble{})
-				check("prod:/x", exit.Usage, "", cli.Ensemble{})
+				check("@dump.yaml", exit.OK, "dump.yaml", asUsual)
+				check("prod:/x", exit.Usage, "", asUsual)
 			case arg.Kind == spec.Location, arg.Kind == spec.Source:
-				check("prod:/x", exit.OK, "prod:/x", cli.Ensemble{})
-				check("@~/dump.yaml", exit.OK, "@"+home+"/dump.yaml", cli.Ensemble{})
+				check("prod:/x", exit.OK, "prod:/x", asUsual)
+				check("@~/dump.yaml", exit.OK, "@"+home+"/dump.yaml", asUsual)
 			case !arg.Kind.IsZnode():
 			case declared.Access == spec.AccessLocal, spec.Has(c, spec.ShellOnly):
-				check("prod:/x", exit.Usage, "", cli.Ensemble{})
+				check("prod:/x", exit.Usage, "", asUsual)
 			default:
 				check("prod:/x", exit.OK, "/x", cli.Ensemble{Context: "prod"})
-				check("prod:", exit.Usage, "", cli.Ensemble{})
-				check("@"+home, exit.Usage, "", cli.Ensemble{})
+				check("prod:", exit.Usage, "", asUsual)
+				check("@"+home, exit.Usage, "", asUsual)
 				for _, relative := range []string{"prod:x", "stage:", "127.0.0.1:1/x", "./prod:/x"} {
-					check(relative, exit.OK, relative, cli.Ensemble{})
+					check(relative, exit.OK, relative, asUsual)
 				}
 				if spec.OnlyReads(c) {
-					check("stage:/x", exit.OK, "stage:/x", cli.Ensemble{})
+					check("stage:/x", exit.OK, "stage:/x", asUsual)
 				} else {
-					check("stage:/x", exit.NotFound, "", cli.Ensemble{})
+					check("stage:/x", exit.NotFound, "", asUsual)
 				}
 			}
 		}
@@ -128,7 +125,7 @@ func TestNoCommandTakesAPatternForANameInSilence(t *testing.T) {
 			for path, want := range map[string]string{"/app/*/x": want, "/certs/*.org": "taken"} {
 				var stderr strings.Builder
 				words := lineWith(c, i, path)
-				status, args, _ := argumentsSeenWith(t, env, &stderr, words)
+				status, args, _ := argumentsSeen(t, env, &stderr, words)
 				explained := strings.Contains(stderr.String(), "does not stand for /app/one")
 				if explained == (want == "taken") || (args == nil) != (want == "refused") || (status == exit.Usage) != (want == "refused") {
 					t.Errorf("%q is not %s: exit %d, %s", words, want, status, &stderr)
