@@ -187,19 +187,30 @@ const MaxMultiOps = 1 << 20
 func (r *MultiRequest) Decode(d *Decoder) {
 	r.Ops = r.Ops[:0]
 	for {
-		op := Op(d.Int32())
-		done := d.Bool()
-		d.Int32() // the error code, which a request does not use
-		if d.err != nil || done {
+		var m MultiOp
+		if !m.Next(d) {
 			return
 		}
 		if len(r.Ops) == MaxMultiOps {
 			d.fail(ErrLength)
 			return
 		}
-		r.Ops = append(r.Ops, MultiOp{Op: op})
-		r.Ops[len(r.Ops)-1].decode(d)
+		r.Ops = append(r.Ops, m)
 	}
+}
+
+// Next reads one operation, and returns false at the end of the list. It suits long lists, of which a
+// [MultiRequest] would keep every operation.
+func (m *MultiOp) Next(d *Decoder) bool {
+	op := Op(d.Int32())
+	done := d.Bool()
+	d.Int32() // the error code, which a request does not use
+	if d.err != nil || done {
+		return false
+	}
+	*m = MultiOp{Op: op}
+	m.decode(d)
+	return true
 }
 
 func (m *MultiOp) decode(d *Decoder) {

@@ -92,31 +92,52 @@ func errorAnswer(k *call) *relay.Answer {
 	if len(k.Parts) == 0 || k.Opaque || !isErrorOfPart(k.rule.Code) {
 		return &relay.Answer{Code: k.rule.Code}
 	}
-	var refusal wire.MultiResponse
-	failed := false
-	for i := range k.Parts {
-		result := wire.MultiResult{Op: wire.OpError}
-		if failed {
-			result.Err = wire.CodeRuntimeInconsistency
-		} else if failed = k.rule.MatchesPart(k.Request, i); failed {
-			result.Err = k.rule.Code
-		}
-		refusal.Results = append(refusal.Results, result)
+	failed := 0
+	for failed < len(k.Parts) && !k.rule.MatchesPart(k.Request, failed) {
+		failed++
 	}
-	return &relay.Answer{Body: &refusal}
+	return &relay.Answer{Body: refusedMulti{len(k.Parts), failed, k.rule.Code}}
+}
+
+// refusedMulti is the reply to a multi of which the part with the index failed has an error.
+type refusedMulti struct {
+	parts, failed int
+	code          wire.Code
+}
+
+func (m refusedMulti) Append(b []byte) []byte {
+	for i := range m.parts {
+		switch {
+		case i < m.failed:
+			b = appendErrorResult(b, wire.CodeOK)
+		case i == m.failed:
+			b = appendErrorResult(b, m.code)
+		default:
+			b = appendErrorResult(b, wire.CodeRuntimeInconsistency)
+		}
+	}
+	return new(wire.MultiResponse).Append(b) // the end of the list
+}
+
+func appendErrorResult(b []byte, code wire.Code) []byte {
+	return wire.AppendInt32(wire.AppendMultiHeader(b, wire.OpError, false, code), int32(code))
 }
 
 // failReads replaces the matching results of a multiRead, whose reads succeed or fail each by itself.
 func failReads(frame *relay.Reply, k *call) {
-	var reply wire.MultiResponse
+	body := make([]byte, 0, len(frame.Body))
 	d := wire.NewDecoder(frame.Body)
-	if reply.Decode(&d); d.Err() != nil || len(reply.Results) != len(k.Parts) {
-		return
-	}
-	for i := range reply.Results {
-		if k.rule.MatchesPart(k.Request, i) {
-			reply.Results[i] = wire.MultiResult{Op: wire.OpError, Err: k.rule.Code}
+	var result wire.MultiResult
+	for i := range k.Parts {
+		rest := d.Rest()
+		switch {
+		case !result.Next(&d) || d.Err() != nil:
+			return
+		case k.rule.MatchesPart(k.Request, i):
+			body = appendErrorResult(body, k.rule.Code)
+		default:
+			body = append(body, rest[:len(rest)-d.Len()]...)
 		}
 	}
-	frame.SetBody(reply.Append(nil))
+	frame.SetBody(append(body, d.Rest()...))
 }

@@ -100,9 +100,13 @@ func requestLines(r *traffic.Request) []line {
 	if r.Fault != "" {
 		whole.details = append(whole.details, "fault: "+r.Fault)
 	}
-	all := []line{whole}
-	for i := range r.Parts {
-		all = append(all, stepLine(r, &r.Parts[i], traffic.PartName(r.Op, r.Parts[i].Op)))
+	parts, omitted := shownParts(r)
+	if omitted > 0 {
+		whole.details = append(whole.details, fmt.Sprintf("the last %d of %d parts are left out", omitted, len(r.Parts)))
+	}
+	all := append(make([]line, 0, 1+len(parts)), whole)
+	for i := range parts {
+		all = append(all, stepLine(r, &parts[i], traffic.PartName(r.Op, parts[i].Op)))
 	}
 	return all
 }

@@ -42,6 +42,7 @@ type requestRecord struct {
 	Fault        string       `json:"fault,omitempty"`
 	Refused      bool         `json:"refused,omitempty"`
 	Parts        []stepRecord `json:"parts,omitempty"`
+	OmittedParts int          `json:"omitted_parts,omitempty"`
 }
 
 type eventRecord struct {
@@ -99,8 +100,10 @@ func recordOf(event traffic.Event) any {
 		if e.Lost && e.Answered {
 			r.ServerResult = traffic.CodeName(e.Code)
 		}
-		for i := range e.Parts {
-			r.Parts = append(r.Parts, stepRecordOf(e, &e.Parts[i]))
+		parts, omitted := shownParts(e)
+		r.Parts, r.OmittedParts = make([]stepRecord, len(parts)), omitted
+		for i := range parts {
+			r.Parts[i] = stepRecordOf(e, &parts[i])
 		}
 		return r
 	case *traffic.Notification:

@@ -19,6 +19,8 @@ const (
 	eventBytes      = 512 // about, without paths and values
 	// batchBytes is below what a pipe takes in one piece, so that a command's own lines do not land within ours.
 	batchBytes = 2 << 10
+	// maxParts bounds the parts that are shown of one multi. No frame within the default jute.maxbuffer has as many.
+	maxParts = 60_000
 )
 
 // Trace writes events from a goroutine of its own.
@@ -115,6 +117,12 @@ func sizeOf(event traffic.Event) int64 {
 		size += len(e.Path)
 	}
 	return int64(size)
+}
+
+// shownParts returns the parts of a multi that the trace shows, and the number of the others.
+func shownParts(r *traffic.Request) (shown []traffic.Step, omitted int) {
+	shown = r.Parts[:min(len(r.Parts), maxParts)]
+	return shown, len(r.Parts) - len(shown)
 }
 
 // Close ends the trace. Done tells when the rest has been written.

@@ -70,3 +70,13 @@ func TestTextOfClientsStaysText(t *testing.T) {
 		}
 	}
 }
+
+func TestHugeMultiSaysHowManyPartsAreLeftOut(t *testing.T) {
+	multi := &traffic.Request{Step: traffic.Step{Op: wire.OpMulti}, Parts: make([]traffic.Step, maxParts+7)}
+	if all := linesOf(multi); len(all) != 1+maxParts || !strings.Contains(all[0].aligned(), "the last 7 of 60007 parts are left out") {
+		t.Errorf("%d lines, of which the first is %q", len(all), all[0].aligned())
+	}
+	if r, _ := recordOf(multi).(requestRecord); len(r.Parts) != maxParts || r.OmittedParts != 7 {
+		t.Errorf("JSON has %d parts and omits %d", len(r.Parts), r.OmittedParts)
+	}
+}

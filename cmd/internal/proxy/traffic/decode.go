@@ -25,11 +25,13 @@ func (dec Decoder) Request(header wire.RequestHeader, body []byte) (*Request, er
 	d := wire.NewDecoder(body)
 	switch r.Op {
 	case wire.OpMulti, wire.OpMultiRead:
-		var multi wire.MultiRequest
-		multi.Decode(&d)
-		r.Parts = make([]Step, len(multi.Ops))
-		for i := range multi.Ops {
-			r.Parts[i] = dec.part(&multi.Ops[i])
+		n := countParts(d)
+		if n > wire.MaxMultiOps {
+			return nil, fmt.Errorf("%s: it has more than %d parts", OpName(r.Op), wire.MaxMultiOps)
+		}
+		r.Parts = make([]Step, 0, n)
+		for op := new(wire.MultiOp); op.Next(&d); {
+			r.Parts = append(r.Parts, dec.part(op))
 		}
 		if r.Opaque = errors.Is(d.Err(), wire.ErrMultiOp); r.Opaque {
 			return r, nil
@@ -41,6 +43,27 @@ func (dec Decoder) Request(header wire.RequestHeader, body []byte) (*Request, er
 		return nil, fmt.Errorf("%s: %w", OpName(r.Op), d.Err())
 	}
 	return r, nil
+}
+
+// countParts lets the parts be allocated once: a list that grows would leave four times its size behind.
+func countParts(d wire.Decoder) (n int) {
+	for op := new(wire.MultiOp); op.Next(&d); {
+		n++
+	}
+	return n
+}
+
+// countWatches reads a setWatches with so many lists of paths, and keeps none.
+func countWatches(d *wire.Decoder, lists int) (total int) {
+	d.Int64() // the last zxid that the client has seen
+	for range lists {
+		n := d.Count(4)
+		for range n {
+			d.Bytes()
+		}
+		total += n
+	}
+	return total
 }
 
 // arguments reports whether it knows the operation.
@@ -70,14 +93,10 @@ func (dec Decoder) arguments(s *Step, d *wire.Decoder) bool {
 		if wire.AddWatchMode(d.Int32()) == wire.WatchRecursive {
 			s.Mode = "persistent recursive"
 		}
-	case wire.OpSetWatches, wire.OpSetWatches2:
-		var w wire.SetWatches2
-		if s.Op == wire.OpSetWatches {
-			w.SetWatches.Decode(d)
-		} else {
-			w.Decode(d)
-		}
-		s.Count = new(len(w.Data) + len(w.Exist) + len(w.Child) + len(w.Persistent) + len(w.Recursive))
+	case wire.OpSetWatches:
+		s.Count = new(countWatches(d, 3)) // data, exist, child
+	case wire.OpSetWatches2:
+		s.Count = new(countWatches(d, 5)) // also persistent, recursive
 	case wire.OpAuth:
 		var auth wire.AuthRequest
 		if auth.Decode(d); slices.Contains(knownSchemes, auth.Scheme) {

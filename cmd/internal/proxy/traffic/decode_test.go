@@ -4,6 +4,8 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"os"
+	"runtime"
+	"slices"
 	"strings"
 	"testing"
 
@@ -115,4 +117,29 @@ func FuzzDecoder(f *testing.F) {
 			t.Errorf("%s refers to its frames", before)
 		}
 	})
+}
+
+func TestLongListsAreDecodedWithoutWaste(t *testing.T) {
+	const n = 20_000
+	for _, k := range []struct {
+		op   wire.Op
+		body wire.Record
+		most uint64 // bytes for each element
+	}{
+		{wire.OpMulti, &wire.MultiRequest{Ops: slices.Repeat([]wire.MultiOp{{Op: wire.OpCheck, Path: "/a", Version: -1}}, n)}, 160},
+		{wire.OpSetWatches, &wire.SetWatches{Data: make([]string, n-1), Child: []string{"/a"}}, 1},
+		{wire.OpSetWatches2, &wire.SetWatches2{Persistent: make([]string, n-1), Recursive: []string{"/a"}}, 1},
+	} {
+		body := k.body.Append(nil)
+		var before, after runtime.MemStats
+		runtime.ReadMemStats(&before)
+		r, err := Decoder{}.Request(wire.RequestHeader{Op: k.op}, body)
+		runtime.ReadMemStats(&after)
+		if err != nil || (len(r.Parts) != n && *r.Count != n) {
+			t.Fatalf("%v: %v", k.op, err)
+		}
+		if each := (after.TotalAlloc - before.TotalAlloc) / n; each > k.most {
+			t.Errorf("%v: %d bytes for each element, want at most %d", k.op, each, k.most)
+		}
+	}
 }

@@ -24,12 +24,12 @@ func (o *Origin) Source() *Origin { return o }
 // Step is one operation with its result: a request, or a part of a multi.
 type Step struct {
 	Op      wire.Op
-	Path    string // as the server sees it, with the client's chroot; "" if there is none
+	Code    wire.Code // the result
+	Path    string    // as the server sees it, with the client's chroot; "" if there is none
 	Watch   bool
 	Mode    string // of a create or an addWatch; the scheme of an auth
 	Version *int32 // that a write expects; nil is any
 
-	Code    wire.Code
 	Created string // the path that a create has made
 	Count   *int   // of the children or znodes in a result, or of the watches of a setWatches
 	Digest  uint64 // of the result of a read; equal results have equal digests
