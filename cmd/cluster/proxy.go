@@ -36,8 +36,8 @@ result and latency, for each watch event, and for each change of a session. It n
 passwords or SASL tokens. Use it for development and diagnosis, not in production.
 
 Without CMD, it prints the connection string and then the trace, until you interrupt it. With CMD,
-the trace goes to stderr unless --quiet is set, and the proxy exits as CMD does. CMD finds the proxy
-in ZOOCTL_SERVERS, ` + strings.Join(connectVariables, ", ") + `,
+the trace goes to stderr unless --quiet is set, and the proxy exits as CMD does, even if the trace
+cannot be written. CMD finds the proxy in ZOOCTL_SERVERS, ` + strings.Join(connectVariables, ", ") + `,
 and the servers themselves in ` + target.EnvDirect + `.
 
 A RULE is ` + fault.Grammar + `. The actions are:

@@ -16,10 +16,8 @@ func (r *proxyRun) reportFaults(failed []string) {
 	for _, t := range report.Tallies {
 		rule := "--fault '" + t.Rule.Text + "'"
 		switch {
-		case t.Matched == 0 && r.direct.Chroot != "":
-			r.a.Warn(rule + " matched no request; the paths of requests begin with the chroot " + r.direct.Chroot)
 		case t.Matched == 0: // a suite that passes has then shown nothing
-			r.a.Warn(rule + " matched no request")
+			r.a.Warn(rule + " matched no request" + r.whyNoMatch())
 		case t.Fired == 0:
 			r.a.Warn(fmt.Sprintf("%s disturbed none of %d matching requests", rule, t.Matched))
 		default:
@@ -29,6 +27,17 @@ func (r *proxyRun) reportFaults(failed []string) {
 	if failed != nil && report.Total > 0 {
 		fmt.Fprintf(r.a.Err, "%sto repeat them:\n  %s\n", faultList(report), r.repeatLine(failed))
 	}
+}
+
+// whyNoMatch returns what may have kept requests from a rule, as the end of a sentence.
+func (r *proxyRun) whyNoMatch() (reasons string) {
+	if r.direct.Chroot != "" {
+		reasons += "; the paths of requests begin with the chroot " + r.direct.Chroot
+	}
+	if r.cfg.ReadOnly {
+		reasons += "; rules do not see the writes that the proxy refuses"
+	}
+	return reasons
 }
 
 func faultList(report fault.Report) string {

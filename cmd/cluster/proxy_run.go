@@ -44,7 +44,7 @@ func runProxy(a *cli.App, cmd *cobra.Command, flags *proxyFlags, argv []string) 
 		return err
 	}
 	defer r.listeners.Close()
-	out, err := openProxyOutput(a, flags, argv != nil)
+	out, err := openProxyOutput(cmd.Context(), a, flags, argv != nil)
 	if err != nil {
 		return err
 	}
@@ -154,13 +154,12 @@ func (r *proxyRun) around(argv []string, out *proxyOutput) error {
 	p := proxy.Start(r.listeners, r.cfg)
 	o, err := runner.Run(ctx, run, nil)
 	p.Close(lastReplies)
-	unwritten := out.close(ctx)
+	if unwritten := out.close(ctx); unwritten != nil { // the exit code is the command's, which scripts act on
+		r.a.Warn("the trace is incomplete: " + unwritten.Error())
+	}
 	if err == nil && o.Code == 0 {
 		r.reportFaults(nil)
-		return unwritten
-	}
-	if unwritten != nil {
-		r.a.Warn(unwritten.Error())
+		return nil
 	}
 	r.reportFaults(argv)
 	return r.a.ChildResult(ctx, r.cmd, "", o, err)
