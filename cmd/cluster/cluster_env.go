@@ -53,7 +53,10 @@ string.`,
 // withEnvVariables adds the variables of an ensemble to a view, for '-o env'.
 func withEnvVariables(view render.View, s localcluster.Status) render.View {
 	// 'cluster run' leaves the name out: a command that unsets ZOOCTL_SERVERS expects the cluster in use.
-	return render.Exported{View: view, Env: append(variables(s), render.Variable{Name: "ZOOCTL_CLUSTER", Value: s.Name})}
+	name := render.Variable{Name: "ZOOCTL_CLUSTER", Value: s.Name}
+	// Within 'cluster run', its line would be taken for the one that has started these servers.
+	noRunLine := render.Variable{Name: runLineVariable}
+	return render.Exported{View: view, Env: append(variables(s), noRunLine, name)}
 }
 
 // connectVariables are the variables in which other programs look for servers.
