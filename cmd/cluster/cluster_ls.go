@@ -13,19 +13,38 @@ import (
 	"github.com/zooctl/zooctl/localcluster"
 )
 
+// listedCluster is a row of 'cluster ls'.
+type listedCluster struct {
+	localcluster.Status
+
+	State string `json:"state"`
+}
+
+func stateOfCluster(s localcluster.Status) render.State {
+	switch {
+	case s.Problem != "":
+		return render.State{Word: "broken", Bad: true}
+	case s.Up && !slices.ContainsFunc(s.Nodes, func(n localcluster.NodeStatus) bool { return stateOf(n.State).Good }):
+		return render.State{Word: "no-quorum", Bad: true}
+	case s.Up:
+		return render.State{Word: "up", Good: true}
+	}
+	return render.State{Word: "down"}
+}
+
 func newClusterLs(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "ls",
 		Short: "List your ensembles on this machine",
 		Long: `List your local clusters, with a star at the one in use.
 
-A cluster is up, down, broken, or no-quorum if it runs but no server serves. The creation time helps
-to spot clusters that cancelled jobs left behind.`,
+A cluster is up, down, broken, or no-quorum if it runs but no server serves. Its age helps to spot
+clusters that cancelled jobs left behind; in a pipe, -o wide adds the time of creation.`,
 		Example: `  zooctl cluster ls
   zooctl cluster ls -o json`,
 		Annotations: spec.LocalCluster(spec.IfEmpty("no local clusters")),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			type status = localcluster.Status
+			type status = listedCluster
 			list, err := localcluster.List(cmd.Context())
 			if err != nil {
 				return err
@@ -34,7 +53,11 @@ to spot clusters that cancelled jobs left behind.`,
 			if err != nil {
 				return err
 			}
-			return a.Print(render.Table[status]{Rows: render.Rows(list), Columns: []render.Column[status]{
+			rows := make([]status, len(list))
+			for i, s := range list {
+				rows[i] = status{s, stateOfCluster(s).Word}
+			}
+			return a.Print(render.Table[status]{Rows: render.Rows(rows), Columns: []render.Column[status]{
 				{Name: "name", Cell: func(s status) any { return s.Name }},
 				{Name: "used", Cell: func(s status) any {
 					if s.Name == current.Cluster {
@@ -43,24 +66,10 @@ to spot clusters that cancelled jobs left behind.`,
 					return "-"
 				}},
 				{Name: "engine", Cell: func(s status) any { return cmp.Or(s.Engine, "-") }},
-				{Name: "state", Cell: func(s status) any {
-					switch {
-					case s.Problem != "":
-						return render.State{Word: "broken", Bad: true}
-					case s.Up && !slices.ContainsFunc(s.Nodes, func(n localcluster.NodeStatus) bool { return stateOf(n.State).Good }):
-						return render.State{Word: "no-quorum", Bad: true}
-					case s.Up:
-						return render.State{Word: "up", Good: true}
-					}
-					return render.State{Word: "down"}
-				}},
+				{Name: "state", Cell: func(s status) any { return stateOfCluster(s.Status) }},
 				{Name: "servers", Cell: func(s status) any { return cmp.Or(strings.Join(s.Servers, ","), s.Problem) }},
-				{Name: "created", Wide: true, Cell: func(s status) any {
-					if s.Created.IsZero() {
-						return "-"
-					}
-					return s.Created
-				}},
+				// Scripts read the servers as the last field.
+				{Name: "age", Wide: !a.Terminal, Cell: func(s status) any { return render.Age(s.Created) }},
 			}})
 		},
 	}

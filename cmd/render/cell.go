@@ -23,6 +23,8 @@ type (
 	// Span is a duration, shown to three digits on a terminal and exactly in
 	// a pipe.
 	Span time.Duration
+	// Age is a time of birth: how long ago on a terminal ("9m"), exact in a pipe.
+	Age time.Time
 	// State is a word with a colour of its own: green if Good, red if Bad.
 	State struct {
 		Word      string
@@ -68,6 +70,8 @@ func (p *page) cell(v any) cell {
 		return cell{text: string(v.appendTo(nil))}
 	case Span:
 		return cell{text: p.formatDuration(time.Duration(v)), number: true}
+	case Age:
+		return cell{text: p.age(time.Time(v))}
 	case time.Time:
 		return cell{text: p.time(v)}
 	case bool:
@@ -164,6 +168,16 @@ func (p *page) time(t time.Time) string {
 		return "in " + roughDuration(-d)
 	}
 	return roughDuration(d) + " ago"
+}
+
+func (p *page) age(born time.Time) string {
+	if !p.terminal || born.IsZero() {
+		return p.time(born)
+	}
+	if d := p.now.Sub(born); d >= time.Second {
+		return roughDuration(d)
+	}
+	return "0s"
 }
 
 func (p *page) formatDuration(d time.Duration) string {
