@@ -24,12 +24,10 @@ func compileCurator(t *testing.T) string {
 	if err := errors.Join(err1, err2); err != nil {
 		t.Fatal(err)
 	}
-	classes := t.TempDir()
 	path := filepath.Join(jars, "*")
-	javac := exec.CommandContext(t.Context(), "javac", append([]string{"-nowarn", "-d", classes, "-cp", path}, sources...)...)
-	if out, err := javac.CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
+	classes := buildOnce(t, "curator", func(output string) *exec.Cmd {
+		return exec.CommandContext(t.Context(), "javac", append([]string{"-nowarn", "-d", output, "-cp", path}, sources...)...)
+	})
 	return strings.Join([]string{classes, path}, string(filepath.ListSeparator))
 }
 

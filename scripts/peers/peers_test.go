@@ -20,7 +20,11 @@ const patience = 5 * time.Minute
 
 var update = flag.Bool("update", false, "rewrite testdata as it is on Apache ZooKeeper")
 
-func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
+func TestMain(m *testing.M) {
+	code := clustertest.Main(m)
+	_ = os.RemoveAll(builds.dir) // it is temporary anyway
+	os.Exit(code)
+}
 
 // peer is a program that is run on both engines.
 type peer struct {
@@ -151,10 +155,7 @@ func start(t *testing.T, spec localcluster.Spec) ensemble {
 }
 
 func runGo(t *testing.T, ctx context.Context, e ensemble) (string, error) {
-	file := filepath.Join(t.TempDir(), "gozk.exe") // Windows wants the name so
-	if out, err := exec.CommandContext(ctx, "go", "build", "-o", file, "./gozk").CombinedOutput(); err != nil {
-		return string(out), err
-	}
+	file := buildGo(t, "gozk.exe", "./gozk") // Windows wants the name so
 	return output(exec.CommandContext(ctx, file, e.servers))
 }
 

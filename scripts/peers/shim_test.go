@@ -98,20 +98,14 @@ func TestZkCliShim(t *testing.T) {
 	}
 }
 
-func buildZooctl(t *testing.T) (program string) {
-	t.Helper()
-	program = filepath.Join(t.TempDir(), "zooctl")
-	if out, err := exec.CommandContext(t.Context(), "go", "build", "-o", program, "../../cmd/zooctl").CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, out)
-	}
-	return program
-}
-
 // shimScript builds zooctl and has it write its folder of scripts beside it. It returns the path of zkCli.sh there.
 func shimScript(t *testing.T) string {
 	t.Helper()
-	program := buildZooctl(t)
-	dir := filepath.Dir(program)
+	dir := t.TempDir()
+	program := filepath.Join(dir, "zooctl")
+	if err := os.Link(buildZooctl(t), program); err != nil {
+		t.Fatal(err)
+	}
 	if err := localcluster.WriteShim(filepath.Join(dir, "shim"), program); err != nil {
 		t.Fatal(err)
 	}

@@ -49,10 +49,7 @@ func statusBesideAllLibraries(t *testing.T, e ensemble, classes string) {
 	}
 	kazoo := join(t, exec.CommandContext(ctx, python, "-B", "kazoo/busy.py", e.servers))
 	curator := join(t, exec.CommandContext(ctx, e.java[0], "-XX:TieredStopAtLevel=1", "-cp", classes, "Busy", e.servers))
-	zooctl := filepath.Join(t.TempDir(), "zooctl")
-	if out, err := exec.CommandContext(ctx, "go", "build", "-o", zooctl, "../../cmd/zooctl").CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, out)
-	}
+	zooctl := buildZooctl(t)
 	kazoo.says(t, "busy")
 	curator.says(t, "busy")
 	conn := clustertest.Dial(t, e.servers)
