@@ -22,9 +22,17 @@ if [ $# -gt 1 ]; then
   exit "$status"
 fi
 
-scripts/ci/gotest -short -count=1 -timeout 20m ./cmd & commands=$!
+gotest=(scripts/ci/gotest -short -count=1 -timeout 20m)
 # Tests that run one after the other share an ensemble. Each parallel test would start its own JVMs.
-scripts/ci/gotest -short -count=1 -timeout 20m -parallel 1 -p $((1 + $(getconf _NPROCESSORS_ONLN))) \
-  ./localcluster ./scripts/peers ./recipes/... ./ops/... ./scripts/differ ./scripts/examples || status=1
+serial=("${gotest[@]}" -parallel 1)
+# The commands take half as long as the rest, so the packages below ops follow them.
+(
+  "${gotest[@]}" ./cmd || status=1
+  folders=(./ops/*/)
+  "${serial[@]}" -p 1 "${folders[@]/%/...}" || status=1
+  exit "$status"
+) & commands=$!
+"${serial[@]}" -p $((1 + $(getconf _NPROCESSORS_ONLN))) \
+  ./localcluster ./scripts/peers ./recipes/... ./ops ./scripts/differ ./scripts/examples || status=1
 wait "$commands" || status=1
 exit "$status"
