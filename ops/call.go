@@ -153,6 +153,9 @@ func (s *zkTransport) transmit(calls []call, frames []byte, closes bool) (writte
 	}
 	c.mu.Unlock()
 	if written, err = s.Write(frames); err != nil {
+		if closes && written < len(frames) { // a server ignores an incomplete frame
+			c.disownEarlyClose()
+		}
 		s.closeWithError()
 		return written, errUnsent
 	}
@@ -167,7 +170,7 @@ func (k *call) receive(ctx context.Context) (body []byte, err error) {
 		k.zxid = out.zxid
 		body, err = k.interpret(out)
 	}
-	if k.last && isWriteOp(k.op) && mayRepeat(err) {
+	if k.last && isWriteOp(k.op) && mayRepeat(err) && k.s.c.hasClosedEarly() {
 		err = ErrOutcomeUnknown // only the caller knows whether it may be repeated with another session
 	}
 	k.trace(err)
@@ -229,6 +232,9 @@ func (c *Conn) completeCall(xid int32, out outcome) {
 		if k.watch != nil { // before the next frame is read, which may be the event
 			c.watches.add(k.watch, k.op, out.code)
 		}
+	}
+	if k.op != wire.OpCloseSession && k.showsForeignEnd(out) { // before the reply to an early close is read
+		c.disownEarlyClose()
 	}
 	if k.last && k.op == wire.OpCloseSession {
 		if out.err == nil && out.code == wire.CodeOK {

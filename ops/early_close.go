@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/zooctl/zooctl/internal/session"
+	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // earlyClose is the state of a close that travels behind the last request: see [session.LastRead]. The Conn outlives
@@ -11,6 +12,7 @@ import (
 type earlyClose struct {
 	sentOn     *zkTransport  // nil before; it takes no more requests. A Conn closes early only once
 	unanswered bool          // the session may have ended by it
+	disowned   bool          // it has not ended the session, which therefore ends as any other does
 	wanted     chan struct{} // while there is no session: closed by the first request that needs one
 }
 
@@ -22,6 +24,32 @@ func (c *Conn) closesBehind(ctx context.Context, r request) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.early.sentOn == nil
+}
+
+// showsForeignEnd reports whether a reply says that the session had ended, or that another client had
+// taken it over, as one does to end it.
+func (k *call) showsForeignEnd(out outcome) bool {
+	code := out.code
+	if out.err == nil && code == wire.CodeOK && k.write.op == wire.OpMulti {
+		code = multiCode(out.body)
+	}
+	return code == wire.CodeSessionMoved || replies[code].effect == expired
+}
+
+// disownEarlyClose records that the close was not sent, or has come too late to be the reason for the session's end.
+func (c *Conn) disownEarlyClose() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.early.unanswered {
+		c.early.unanswered, c.early.disowned = false, true
+	}
+}
+
+// hasClosedEarly reports whether a request may be repeated on another session than its first attempt.
+func (c *Conn) hasClosedEarly() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.early.sentOn != nil && !c.early.disowned
 }
 
 // forgetClosedSession takes the end of the session for the effect of an early close, and reports whether there was one.

@@ -183,7 +183,10 @@ func (q *Queue) writeItems(ctx context.Context, i *Item, all []wire.MultiOp) err
 		}
 		// The session was closed behind the deletion of the item, so the claim is gone either way.
 		stat, _, err := q.c.Exists(ctx, i.Path())
-		return stat.Czxid != i.created, err
+		if err == nil && stat.Czxid == i.created {
+			return false, ops.ErrSessionExpired // as for a session that has not closed itself
+		}
+		return err == nil, err
 	}
 	return q.writeBy(ctx, all, applied, func() error {
 		if err := i.checkIdentity(ctx); err != nil {
