@@ -66,7 +66,7 @@ queue is made for thousands of small items.`,
 				return cli.UsageErrorf(cmd, "an item is missing: a VALUE, - for stdin, --file, --lines or -0")
 			}
 			return onQueue(a, cmd, path, flags, func(ctx context.Context, q *queue.Queue) error {
-				n, err := q.Push(ctx, [][]byte{data}, opts)
+				n, err := q.Push(cli.Disposable(ctx, a), [][]byte{data}, opts)
 				if err != nil {
 					return err
 				}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/recipelayout"
+	"github.com/zooctl/zooctl/internal/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes/internal/txn"
@@ -51,21 +52,29 @@ func (q *Queue) Push(ctx context.Context, items [][]byte, o PushOptions) (int, e
 	if err != nil {
 		return 0, err
 	}
-	var acl sync.WaitGroup
-	acl.Go(func() { q.c.Prepare(ctx) }) // in the round trip of the limits
-	err = q.checkLimits(ctx, items, o.Force)
-	acl.Wait()
+	if err := q.checkSizes(items, o.Force); err != nil {
+		return 0, fmt.Errorf("queue %s: %w", q.path, err)
+	}
+	named := o.Delay > 0 && q.layout == Kazoo
+	closes := session.IsDisposable(ctx) && !o.Lines // the mark of lines takes another write
+	var t *ticket
+	var preparing sync.WaitGroup // in the round trip of the limits
+	preparing.Go(func() { q.c.Prepare(ctx) })
+	if closes && o.ID == "" {
+		preparing.Go(func() { t = q.createTicket(ctx) })
+	}
+	var next int64
+	if !o.Force || named {
+		next, err = q.checkRoom(ctx, len(items), o.Force)
+	}
+	preparing.Wait()
 	if err != nil {
+		if t != nil {
+			q.deleteTicket(session.LastWrite(ctx), t)
+		}
 		return 0, fmt.Errorf("queue %s: %w", q.path, err)
 	}
 	var all []wire.MultiOp
-	named := o.Delay > 0 && q.layout == Kazoo
-	var next int64
-	if named {
-		if next, _, err = q.readEntries(ctx); err != nil {
-			return 0, err
-		}
-	}
 	for n, item := range items {
 		if named {
 			all = append(all, q.delayedPushOps(name, next+int64(n), item, o)...)
@@ -73,8 +82,14 @@ func (q *Queue) Push(ctx context.Context, items [][]byte, o PushOptions) (int, e
 		}
 		all = append(all, txn.Sequential(q.entryPath(name), q.layout.pack(item)))
 	}
-	send := func(all []wire.MultiOp) ([]wire.MultiResult, error) { return q.pushOnce(ctx, all, o.ID) }
-	err = q.add(ctx, all, o.Lines && !named, send)
+	switch {
+	case t != nil:
+		err = q.pushWithTicket(ctx, all, t)
+	case closes && o.ID != "": // the znode of the id outlasts the session
+		_, err = q.pushOnce(session.LastWrite(ctx), all, o.ID)
+	default:
+		err = q.add(ctx, all, o.Lines && !named, func(all []wire.MultiOp) ([]wire.MultiResult, error) { return q.pushOnce(ctx, all, o.ID) })
+	}
 	if errors.Is(err, errKnown) {
 		return 0, nil
 	}
@@ -84,8 +99,8 @@ func (q *Queue) Push(ctx context.Context, items [][]byte, o PushOptions) (int, e
 	return len(items), nil
 }
 
-// checkLimits refuses items that are too long, and more items than a queue should have.
-func (q *Queue) checkLimits(ctx context.Context, items [][]byte, force bool) error {
+// checkSizes refuses items that are too long.
+func (q *Queue) checkSizes(items [][]byte, force bool) error {
 	for _, item := range items {
 		switch n := len(q.layout.pack(item)); {
 		case n > maxItem:
@@ -94,17 +109,20 @@ func (q *Queue) checkLimits(ctx context.Context, items [][]byte, force bool) err
 			return refuse(ErrTooLong, "an item has %d bytes: more than %d make ZooKeeper slow for all clients", len(item), MaxBytes)
 		}
 	}
-	if force {
-		return nil
-	}
+	return nil
+}
+
+// checkRoom refuses more items than a queue should have. It returns the next sequence number of the entries.
+func (q *Queue) checkRoom(ctx context.Context, more int, force bool) (next int64, err error) {
 	next, count, err := q.readEntries(ctx)
-	if next+int64(len(items)) >= math.MaxInt32 {
-		return q.errUsedUp()
+	switch {
+	case err != nil, force:
+	case next+int64(more) >= math.MaxInt32:
+		err = q.errUsedUp()
+	case count+more > MaxEntries:
+		err = refuse(ErrFull, "the queue would have %d items: more than %d make ZooKeeper slow for all clients", count+more, MaxEntries)
 	}
-	if n := count + len(items); err == nil && n > MaxEntries {
-		return refuse(ErrFull, "the queue would have %d items: more than %d make ZooKeeper slow for all clients", n, MaxEntries)
-	}
-	return err
+	return next, err
 }
 
 // readEntries returns the next sequence number of the entries, and how many there are.
@@ -139,7 +157,8 @@ func (q *Queue) delayedPushOps(name string, number int64, item []byte, o PushOpt
 // errKnown is an id that was used before.
 var errKnown = errors.New("an item with this id was pushed before")
 
-// pushOnce applies a push exactly once. mark writes the name of the push into a znode of this session.
+// pushOnce applies a push exactly once. It writes the name of the push into a znode of this session, and into that
+// of the id.
 func (q *Queue) pushOnce(ctx context.Context, push []wire.MultiOp, id string) ([]wire.MultiResult, error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -150,12 +169,13 @@ func (q *Queue) pushOnce(ctx context.Context, push []wire.MultiOp, id string) ([
 		mark = ops.SetOp(path, []byte(this), ops.Any)
 	}
 	for {
-		all := append([]wire.MultiOp{mark}, push...)
+		all, witness := append([]wire.MultiOp{mark}, push...), path
 		if id != "" {
-			all = append(all, useID(q.sidePath(recipelayout.QueueIDs, ""), id, time.Now())...)
+			all = append(all, useID(q.sidePath(recipelayout.QueueIDs, ""), id, this, time.Now())...)
+			witness = all[len(all)-1].Create.Path
 		}
 		results, err := q.writeWithResults(ctx, all, func() (bool, error) {
-			data, _, err := q.c.Get(ctx, path)
+			data, _, err := q.c.Get(ctx, witness)
 			if errors.Is(err, ops.ErrNoNode) {
 				return false, nil
 			}
@@ -180,17 +200,17 @@ func (q *Queue) pushOnce(ctx context.Context, push []wire.MultiOp, id string) ([
 	}
 }
 
-// useID returns the operations that record an id for today. They fail if it is recorded for
+// useID returns the operations that record an id for today, in the last one. They fail if it is recorded for
 // yesterday, today or tomorrow, whose date another machine may have already: to create and delete
 // a znode checks that it does not exist.
-func useID(folder, id string, now time.Time) []wire.MultiOp {
+func useID(folder, id, push string, now time.Time) []wire.MultiOp {
 	name := "id-" + url.PathEscape(id)
 	var all []wire.MultiOp
 	for _, days := range []int{-1, 1} {
 		path := folder + day(now, days) + "/" + name
 		all = append(all, txn.Create(path, nil), txn.Delete(path))
 	}
-	return append(all, txn.Create(folder+day(now, 0)+"/"+name, nil))
+	return append(all, txn.Create(folder+day(now, 0)+"/"+name, []byte(push)))
 }
 
 func day(now time.Time, later int) string {

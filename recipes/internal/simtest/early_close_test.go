@@ -17,6 +17,10 @@ func mayDispose(ctx context.Context, p *sim.Process) context.Context {
 	if p.Chance(0.5) {
 		return ctx
 	}
+	return disposable(ctx)
+}
+
+func disposable(ctx context.Context) context.Context {
 	return session.Disposable(session.OwnedByProgram(ctx))
 }
 
@@ -55,6 +59,29 @@ func TestPopDeletesItsOwnItemOrSaysSo(t *testing.T) {
 				w.Failf("the pop of %s has succeeded, and the item is still there (%v)", path, err)
 			}
 		}
+		w.Service("consumer", 0, func(ctx context.Context, p *sim.Process) { l.consume(ctx, p, 0) })
+		l.awaitDelivery()
+	})
+}
+
+func TestPushThatClosesItsSessionAddsOneItemOrSaysSo(t *testing.T) {
+	sim.Run(t, func(ctx context.Context, w *sim.World) {
+		l := newLedger(w)
+		w.Must(l.push(ctx, w.Operator, queue.PushOptions{ID: "first"}, "first"))
+		for i := range 3 {
+			w.Client(fmt.Sprint("pusher", i), 0, func(ctx context.Context, p *sim.Process) {
+				for j := range 4 {
+					ops.Pause(ctx, p.Duration(3*time.Second))
+					item, o := fmt.Sprintf("item%d.%d", i, j), queue.PushOptions{}
+					if p.Chance(0.3) {
+						o.ID = item
+					}
+					_ = p.Once(ctx, func(c *ops.Conn) error { return l.push(disposable(ctx), c, o, item) }) // the ledger has the error
+				}
+			})
+		}
+		w.Wait()
+		w.Outlast()
 		w.Service("consumer", 0, func(ctx context.Context, p *sim.Process) { l.consume(ctx, p, 0) })
 		l.awaitDelivery()
 	})

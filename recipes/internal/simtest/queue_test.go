@@ -109,7 +109,7 @@ func TestQueueDeliversEveryItem(t *testing.T) {
 				for j := range 3 {
 					ops.Pause(ctx, p.Duration(4*time.Second))
 					o := queue.PushOptions{Lines: p.Chance(0.5), Delay: time.Duration(p.Rand.IntN(2)) * time.Second}
-					_ = p.Once(ctx, func(c *ops.Conn) error { return l.push(ctx, c, o, fmt.Sprintf("item%d.%d", i, j)) }) // the ledger has the error
+					_ = p.Once(ctx, func(c *ops.Conn) error { return l.push(mayDispose(ctx, p), c, o, fmt.Sprintf("item%d.%d", i, j)) }) // the ledger has the error
 				}
 			})
 		}

@@ -22,6 +22,11 @@ echo delayed | "$A" queue push /q --lines --delay 100ms
 prints $'urgent|\nonce|\n'"delayed$line|" cat got
 rm got
 
+# The ticket of a push that was killed is in nobody's way.
+"$A" create /q/pushing/ticket-2001-01-01-KILLED
+"$B" queue push /q after
+prints after "$A" queue pop /q
+
 # A claim holds, and a dead letter comes back as what it was.
 "$A" queue push /claimed item
 "$A" queue work /claimed --until-empty -- "${busy[@]}" a &
