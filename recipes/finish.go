@@ -29,13 +29,22 @@ func (h *Held) giveBack(ctx context.Context, o runner.Outcome) (lost error) {
 	if h.Err() == nil && len(h.markerNodes) == 0 { // a refused deletion of markers needs a second attempt under the lock
 		ctx = session.LastWrite(ctx)
 	}
+	deleteOnce := h.deleteOnce
+	var listed [][]string
+	if len(h.listAtRelease) > 0 {
+		deleteOnce = func(ctx context.Context, nodes []string) (err error) {
+			_, listed, err = h.c.MultiThenChildren(ctx, deleteOps(nodes), h.listAtRelease...)
+			return err
+		}
+	}
 	err := h.withCleanupTimeout(ctx, min(limit, h.c.SessionTimeout()), "release "+h.Path(), func(ctx context.Context) (err error) {
-		lost, err = h.release(ctx)
+		lost, err = h.release(ctx, deleteOnce)
 		return err
 	})
 	if err != nil {
 		_ = h.c.Close() // the session expires even if this fails
 	}
+	h.warnOfNewcomers(listed)
 	return lost
 }
 

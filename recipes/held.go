@@ -22,17 +22,18 @@ import (
 // [runner.Lease]: https://pkg.go.dev/github.com/zooctl/zooctl/recipes/runner#Lease
 type Held struct {
 	*lease.Lease
-	c           *ops.Conn
-	paths       []string
-	names       []string // a znode for each path
-	kind        Kind
-	layout      Layout
-	fence       int64
-	clock       serverClock
-	terms       Terms
-	onMessage   func(line string)
-	onWarning   func(line string) // of the command; nil is onMessage
-	markerNodes []string          // other znodes that Release deletes, unless the lock was lost
+	c             *ops.Conn
+	paths         []string
+	names         []string // a znode for each path
+	kind          Kind
+	layout        Layout
+	fence         int64
+	clock         serverClock
+	terms         Terms
+	onMessage     func(line string)
+	onWarning     func(line string) // of the command; nil is onMessage
+	markerNodes   []string          // other znodes that Release deletes, unless the lock was lost
+	listAtRelease []string          // the paths that Run checks for other libraries once more
 
 	mu       sync.Mutex
 	released bool
@@ -112,7 +113,7 @@ func (h *Held) Release(ctx context.Context) error {
 	}
 	done := make(chan error, 1)
 	go func() { // ends with the session at the latest
-		_, err := h.release(lasting)
+		_, err := h.release(lasting, h.deleteOnce)
 		done <- err
 	}()
 	select {
@@ -124,14 +125,14 @@ func (h *Held) Release(ctx context.Context) error {
 }
 
 // release is Release. lost is the reason if it finds that the lock was lost before.
-func (h *Held) release(ctx context.Context) (lost, err error) {
+func (h *Held) release(ctx context.Context, deleteOnce deleteFunc) (lost, err error) {
 	h.endContexts()
 	h.Stop()
 	// There is no heartbeat any more that would leave a silent server.
 	timer := time.AfterFunc(budget.Budget{Timeout: h.c.SessionTimeout()}.ReplyTimeout(), h.c.Cut)
 	defer timer.Stop()
 	session := h.c.SessionID()
-	lost, err = h.deleteWithMarkers(ctx)
+	lost, err = h.deleteWithMarkers(ctx, deleteOnce)
 	if err == nil {
 		return nil, nil
 	}
@@ -151,7 +152,7 @@ func (h *Held) release(ctx context.Context) (lost, err error) {
 
 // deleteWithMarkers deletes the markers only in one transaction with the znodes of the lock: once those are gone,
 // the markers are the next holder's. lost is the reason if a znode of the lock was gone before the first attempt.
-func (h *Held) deleteWithMarkers(ctx context.Context) (lost, err error) {
+func (h *Held) deleteWithMarkers(ctx context.Context, deleteOnce deleteFunc) (lost, err error) {
 	var markers []string
 	if h.Err() == nil {
 		markers = slices.Clone(h.markerNodes)
@@ -165,22 +166,27 @@ func (h *Held) deleteWithMarkers(ctx context.Context) (lost, err error) {
 		}
 		return len(markers) > 0 && ops.Unanswered(err)
 	}
-	err = ops.Retry(ctx, repeat, func() error { return h.deleteOnce(ctx, append(h.Nodes(), markers...)) })
+	err = ops.Retry(ctx, repeat, func() error { return deleteOnce(ctx, append(h.Nodes(), markers...)) })
 	if errors.Is(err, ops.ErrNoNode) && !unanswered {
 		lost = lease.ErrDeleted
 	}
 	return lost, err
 }
 
-// deleteOnce deletes znodes with one request, so that a missing one was not deleted by an earlier attempt.
+// deleteFunc deletes znodes with one request, so that a missing one was not deleted by an earlier attempt.
+type deleteFunc func(ctx context.Context, nodes []string) error
+
 func (h *Held) deleteOnce(ctx context.Context, nodes []string) error {
 	if len(nodes) == 1 {
 		return h.c.Delete(ctx, nodes[0], ops.Any)
 	}
-	var txn []wire.MultiOp
+	_, err := h.c.Multi(ctx, deleteOps(nodes))
+	return err
+}
+
+func deleteOps(nodes []string) (txn []wire.MultiOp) {
 	for _, node := range nodes {
 		txn = append(txn, ops.DeleteOp(node, ops.Any))
 	}
-	_, err := h.c.Multi(ctx, txn)
-	return err
+	return txn
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/zooctl/zooctl/internal/recipelayout"
@@ -93,45 +94,57 @@ func canBeOverlooked(k Kind, l Layout) bool {
 	return k == Permit
 }
 
-// watchNewcomers warns the user about new clients that do not wait for h, until stop is called.
+// watchNewcomers warns the user about new clients that do not wait for h, until stop is called. It leaves the paths
+// without a warning to the release, since a client may have come just before the end of the command.
 func (h *Held) watchNewcomers(ctx context.Context) (stop func()) {
 	if h.onMessage == nil || !canBeOverlooked(h.kind, h.layout) {
 		return func() {}
 	}
 	watching, cancel := context.WithCancel(ctx)
+	warned := make([]atomic.Bool, len(h.paths))
 	var all sync.WaitGroup
-	for _, path := range h.paths {
+	for i, path := range h.paths {
 		all.Go(func() {
-			warned := false
-			inspect := func(names []string) {
-				if warning := incompatibleClientWarning(path, names, h.kind, h.layout); warning != "" {
-					warned = true
-					h.onMessage(path + ": " + warning)
-				}
-			}
 			_ = Await(watching, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
 				names, _, change, err := h.c.ChildrenW(ctx, path)
-				inspect(names)
-				return warned, change, err
+				if warning := incompatibleClientWarning(path, names, h.kind, h.layout); warning != "" {
+					warned[i].Store(true)
+					h.onMessage(path + ": " + warning)
+				}
+				return warned[i].Load(), change, err
 			})
-			if !warned && h.Err() == nil { // the command may have ended in between
-				last, cancel := context.WithTimeout(context.WithoutCancel(ctx), quietTime)
-				defer cancel()
-				names, _, _ := h.c.Children(last, path) // none without a server
-				inspect(names)
-			}
 		})
 	}
-	done := make(chan struct{})
-	go func() { // ends when tell returns, which may block on a full pipe
-		defer close(done)
-		all.Wait()
-	}()
 	return func() {
 		cancel()
-		select {
-		case <-done:
-		case <-time.After(quietTime):
+		waitBriefly(all.Wait)
+		for i, path := range h.paths {
+			if !warned[i].Load() && h.Err() == nil {
+				h.listAtRelease = append(h.listAtRelease, path)
+			}
 		}
+	}
+}
+
+// warnOfNewcomers warns about the children of the paths in listAtRelease.
+func (h *Held) warnOfNewcomers(listed [][]string) {
+	for i, names := range listed {
+		path := h.listAtRelease[i]
+		if warning := incompatibleClientWarning(path, names, h.kind, h.layout); warning != "" {
+			waitBriefly(func() { h.onMessage(path + ": " + warning) })
+		}
+	}
+}
+
+// waitBriefly calls f, which may block on a full pipe, and waits for it up to quietTime.
+func waitBriefly(f func()) {
+	done := make(chan struct{})
+	go func() { // ends with f
+		defer close(done)
+		f()
+	}()
+	select {
+	case <-done:
+	case <-time.After(quietTime):
 	}
 }

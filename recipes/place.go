@@ -38,6 +38,7 @@ type placeHome struct {
 	path    string
 	data    []byte    // if the place creates it
 	missing []string  // the znodes above the place that are known to be missing, in order
+	list    bool      // found is to have the children
 	found   ops.Found // as it was right after the place was created; no Stat if that is not known
 }
 
@@ -93,16 +94,20 @@ func (p *Place) enter(ctx context.Context) error {
 		parent = wire.OpCreate // kazoo's Lock fails if the servers delete the parent
 	}
 	var missing []string // in order, so that each comes before those below it
+	lists := p.paths()
 	var values []string
 	if p.home != nil {
 		missing, values = slices.Clone(p.home.missing), []string{p.home.path}
+		if p.home.list {
+			lists = append(lists, p.home.path)
+		}
 	}
 	var likelyMissing []string
 	var survey sync.WaitGroup // in the round trip of the first attempt, for the second
 	survey.Go(func() { likelyMissing = p.c.Survey(ctx, append(ancestors(p.paths()...), p.paths()[1:]...)...) })
 	for {
 		p.sent = true
-		results, found, err := p.c.CreateThenRead(ctx, p.createOps(parent, node, missing), p.paths(), values)
+		results, found, err := p.c.CreateThenRead(ctx, p.createOps(parent, node, missing), lists, values)
 		p.clock.createdAt = time.Now()
 		survey.Wait()
 		at := ""
@@ -169,7 +174,10 @@ func (p *Place) createOps(parent, node wire.Op, missing []string) (txn []wire.Mu
 // recordCreated records what was created: first parents, then as many znodes for each queue.
 func (p *Place) recordCreated(created []wire.MultiResult, found []ops.Found) {
 	if p.home != nil {
-		p.home.found = found[len(p.entries)]
+		p.home.found = found[len(found)-1]
+		if p.home.list {
+			p.home.found.Children = found[len(p.entries)].Children
+		}
 	}
 	each := p.nodesPerQueue()
 	own := created[len(created)-each*len(p.entries):]

@@ -75,6 +75,7 @@ type semaphore struct {
 	wroteLimit bool // this client has written n, so a different number is newer
 	opts       LockOptions
 	missing    []string // the znodes above the permits that checkAvailable did not find
+	hasOthers  bool     // checkAvailable has found other children than the permits, such as the queue of waiters
 	taken      string   // with TakePermit, the start of the name of the permit
 }
 
@@ -120,6 +121,7 @@ func (s *semaphore) checkAvailable(ctx context.Context) error {
 	if !slices.Contains(names, recipelayout.Permits) {
 		s.missing = []string{permits}
 	}
+	s.hasOthers = slices.ContainsFunc(names, func(name string) bool { return name != recipelayout.Permits })
 	if warning := incompatibleClientWarning(s.path, names, Permit, Curator); warning != "" {
 		return fmt.Errorf("semaphore %s: %w", s.path, WithText(ErrBadLock, "%s", warning))
 	}
@@ -169,7 +171,7 @@ func (s *semaphore) createPermit(ctx context.Context, wait bool) (*Held, error) 
 	opts := s.opts
 	opts.Kind, opts.Layout = Permit, Curator
 	opts.Within = cmp.Or(opts.Within, s.path)
-	home := &placeHome{path: s.path, data: []byte(strconv.Itoa(s.n)), missing: s.missing}
+	home := &placeHome{path: s.path, data: []byte(strconv.Itoa(s.n)), missing: s.missing, list: s.hasOthers && !wait}
 	s.missing = nil
 	p, err := enterAt(ctx, s.c, []string{ops.Join(s.path, recipelayout.Permits)}, opts, home)
 	if err != nil {
@@ -190,9 +192,13 @@ func (s *semaphore) createPermit(ctx context.Context, wait bool) (*Held, error) 
 	return nil, err
 }
 
-// checkAlone fails if a lock has come to the path since check. A later one sees this client's znode.
-func (s *semaphore) checkAlone(ctx context.Context) error {
-	queue, err := contendersAt(ctx, s.c, s.path)
+// checkAlone fails if a lock has come to the path since check. A later one sees this client's znode. names are
+// the children of the path, or nil if they have to be read.
+func (s *semaphore) checkAlone(ctx context.Context, names []string) error {
+	queue, err := contenders(s.path, names)
+	if names == nil {
+		queue, err = contendersAt(ctx, s.c, s.path)
+	}
 	if len(queue) > 0 {
 		return fmt.Errorf("semaphore %s: %w", s.path, errLockThere)
 	}
@@ -209,7 +215,7 @@ func (s *semaphore) writeLimit(ctx context.Context, fresh ops.Found, newcomer bo
 			data, stat, err = s.c.Get(ctx, s.path)
 		}
 		if err == nil && newcomer && stat.NumChildren > 1 {
-			err = s.checkAlone(ctx)
+			err = s.checkAlone(ctx, fresh.Children)
 		}
 		if err == nil {
 			n, bad := s.parseLimit(data)
