@@ -24,6 +24,7 @@ import (
 type flight struct {
 	connects bool // it begins with the connect request
 	requests []wire.Op
+	xids     []int32
 	byClock  bool // the client has sent all of it only because time has passed
 	bytes    []byte
 }
@@ -43,6 +44,11 @@ const (
 	lostRequests      // the server gets none
 	lostClose         // the server gets all but the last, and the client no reply
 	lostReplies       // the server gets all, and the client no reply
+
+	// An operator has ended the session just before the flight.
+	endedSilently // the client gets no reply
+	endedExpired  // the requests are refused with "session expired"
+	endedMoved    // the same with "session moved": the operator has used another server
 )
 
 // flightProxy stands between one process and a server, and passes whole flights. A flight ends when every thread of the
@@ -52,10 +58,14 @@ type flightProxy struct {
 	listener *net.TCPListener
 	wg       sync.WaitGroup
 
+	beforeLoss  func()          // if set, called before the flight at lossAt is passed on
+	afterFlight func(count int) // if set, called when the client has got the replies to a flight
+
 	mu      sync.Mutex
 	flights []flight
 	lossAt  wire.Op // the first flight with this request meets loss
 	loss    loss
+	met     bool
 }
 
 func newFlightProxy(t *testing.T, server string) *flightProxy {
@@ -87,14 +97,20 @@ func (r *flightProxy) stop() []flight {
 	return slices.DeleteFunc(r.flights, func(f flight) bool { return f.byClock })
 }
 
-func (r *flightProxy) record(f flight) (l loss) {
+// record returns the loss that a flight meets, whether it is the one at lossAt, and the number of round trips so far.
+func (r *flightProxy) record(f flight) (l loss, hit bool, count int) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.flights = append(r.flights, f)
-	if slices.Contains(f.requests, r.lossAt) {
-		l, r.loss = r.loss, noLoss
+	if hit = !r.met && slices.Contains(f.requests, r.lossAt); hit {
+		l, r.met = r.loss, true
 	}
-	return l
+	for _, f := range r.flights {
+		if !f.byClock {
+			count++
+		}
+	}
+	return l, hit, count
 }
 
 func (r *flightProxy) relayConnection(client *net.TCPConn, pid int) {
@@ -120,8 +136,15 @@ func (r *flightProxy) relayConnection(client *net.TCPConn, pid int) {
 		for _, op := range f.requests {
 			lastSent[op] = time.Now()
 		}
-		if !exchangeFlight(f, r.record(f), client, server, frames) || err != nil {
+		l, hit, count := r.record(f)
+		if hit && r.beforeLoss != nil {
+			r.beforeLoss()
+		}
+		if !exchangeFlight(f, l, client, server, frames) || err != nil {
 			return
+		}
+		if r.afterFlight != nil && !f.byClock {
+			r.afterFlight(count)
 		}
 	}
 }
@@ -146,6 +169,8 @@ func exchangeFlight(f flight, l loss, client, server net.Conn, frames <-chan []b
 		return false
 	case lostClose:
 		f.bytes, pending = f.bytes[:len(f.bytes)-closeBytes], pending-1
+	case endedSilently, endedExpired, endedMoved:
+		f.bytes, pending = f.bytes[len(f.bytes)-closeBytes:], 1
 	case noLoss, lostReplies:
 	}
 	if _, err := server.Write(f.bytes); err != nil {
@@ -162,6 +187,13 @@ func exchangeFlight(f flight, l loss, client, server net.Conn, frames <-chan []b
 			pending--
 		}
 		replies = append(replies, frame...)
+	}
+	if code, ok := map[loss]wire.Code{endedExpired: wire.CodeSessionExpired, endedMoved: wire.CodeSessionMoved}[l]; ok {
+		var refusals []byte
+		for _, xid := range f.xids[:len(f.xids)-1] {
+			refusals = append(refusals, wire.Frame(&wire.ReplyHeader{Xid: xid, Err: code})...)
+		}
+		_, _ = client.Write(append(refusals, replies...)) // the connection ends anyway
 	}
 	if l != noLoss {
 		return false
@@ -257,7 +289,7 @@ func parseFlight(sent []byte, connects bool) flight {
 		var h wire.RequestHeader
 		d := wire.NewDecoder(frame)
 		h.Decode(&d)
-		f.requests = append(f.requests, h.Op)
+		f.requests, f.xids = append(f.requests, h.Op), append(f.xids, h.Xid)
 		f.byClock = f.byClock && isHeartbeat(h.Op, d)
 	}
 }

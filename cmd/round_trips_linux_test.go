@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -45,9 +46,29 @@ type tripResult struct {
 // start starts a line. The first of its flights with the close of the session meets l.
 func (lab tripLab) start(t *testing.T, line string, l loss) (wait func() tripResult) {
 	t.Helper()
+	return lab.startWith(t, line, func(r *flightProxy) { r.loss = l })
+}
+
+// startWith starts a line through a proxy that setUp has changed. Its stdin has two items.
+func (lab tripLab) startWith(t *testing.T, line string, setUp func(*flightProxy)) (wait func() tripResult) {
+	t.Helper()
 	r := newFlightProxy(t, lab.server)
-	r.lossAt, r.loss = wire.OpCloseSession, l
+	r.lossAt = wire.OpCloseSession
+	setUp(r)
 	home := t.TempDir()
+	items := "a\nb\n"
+	if strings.HasSuffix(line, "-0") {
+		items = "a\x00b\x00"
+	}
+	input := filepath.Join(home, "stdin") // from a pipe, the items would come in any number of batches
+	if err := os.WriteFile(input, []byte(items), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	stdin, err := os.Open(input)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer stdin.Close()
 	stdout, err := os.CreateTemp(home, "stdout") // 'queue pop' would poll a pipe
 	if err != nil {
 		t.Fatal(err)
@@ -57,7 +78,7 @@ func (lab tripLab) start(t *testing.T, line string, l loss) (wait func() tripRes
 	cmd := exec.CommandContext(ctx, os.Args[0], strings.Fields(line)...)
 	cmd.Env = append(os.Environ(), "ZOOCTL_TEST_MAIN=1", "ZOOCTL_SERVERS="+r.listener.Addr().String(), "HOME="+home,
 		"XDG_STATE_HOME=", "XDG_CONFIG_HOME=", "GORACE=atexit_sleep_ms=0")
-	cmd.Stdout, cmd.Stderr = stdout, &stderr
+	cmd.Stdin, cmd.Stdout, cmd.Stderr = stdin, stdout, &stderr
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
@@ -110,17 +131,31 @@ func TestCommandsTakeFewRoundTrips(t *testing.T) {
 		{"lock run /several/new/parents -- true", 4},
 		{"lock run /lock --once-per 1d -- true", 7},
 		{"lock run /daily --once-per 1d -- true", 7},
-		{"semaphore run /permits --permits 2 -- true", 6}, // one of them, the watch for other libraries, beside the job
-		{"semaphore run /permits --permits 2 -- true", 6},
+		{"semaphore run /permits --permits 2 -- true", 5}, // one of them, the watch for other libraries, beside the job
+		{"semaphore run /permits --permits 2 -- true", 5},
+		{"semaphore take /permits --permits 2 --id other", 0},
+		{"create /permits/locks", 0}, // as waiters leave it
+		{"semaphore run /permits --permits 2 -- sleep 0.1", 5},
 		{"counter next /counter", 3},
 		{"queue push /queue first", 0},
-		{"queue push /queue second", 4}, // the close would delete the znode by which it learns the outcome of a lost reply
+		{"queue push /queue second", 3},
+		{"queue push /queue urgent --priority 1", 3},
+		{"queue push /queue forced --force", 3},
+		{"queue push /queue later --delay 1h", 0},
+		{"queue push /queue later --delay 1h", 3},
+		{"queue push /queue once --id a", 0},
+		{"queue push /queue once --id b", 3},
+		{"queue push /queue twice --id b", 3},
+		{"queue push /queue secret --default-acl world:anyone:cdrwa", 4}, // its ticket would have to wait for the ACL
+		{"queue push /queue -0", 4},                                      // it does not know its last batch
+		{"queue push /queue --lines", 0},
+		{"queue push /queue --lines", 5}, // the mark of the lines needs their sequence numbers
 		{"queue pop /queue", 0},
 		{"queue pop /queue", 4},
 		{"pool init /pool", 0},
 		{"pool submit /pool task", 3},
 		{"barrier enter /alone -n 1", 0},
-		{"barrier enter /alone -n 1", 5}, // the close would cost it its place if the opening is refused
+		{"barrier enter /alone -n 1", 4},
 	} {
 		if res := lab.mustRun(t, c.line); c.most > 0 {
 			checkRoundTrips(t, c.line, res, c.most)
@@ -147,7 +182,7 @@ func TestLastRequestHasItsTrueOutcomeAfterALoss(t *testing.T) {
 			}
 			leaves := func(path string, want ...string) {
 				t.Helper()
-				if got := clustertest.Children(t, lab.conn, path); !slices.Equal(got, want) {
+				if got := slices.Sorted(slices.Values(clustertest.Children(t, lab.conn, path))); !slices.Equal(got, want) {
 					t.Errorf("%s has %v, want %v", path, got, want)
 				}
 			}
@@ -173,6 +208,19 @@ func TestLastRequestHasItsTrueOutcomeAfterALoss(t *testing.T) {
 			leaves(root+"/queue/entries", "entry-100-0000000001")
 			leaves(root + "/queue/taken")
 
+			check("queue push "+root+"/queue third", "")
+			lab.mustRun(t, "queue push "+root+"/queue fourth --id a")
+			check("queue push "+root+"/queue fifth --id b -o json", `{"path":"`+root+`/queue","pushed":1}`+"\n")
+			check("queue push "+root+"/queue again --id b -o json", `{"path":"`+root+`/queue","pushed":0}`+"\n")
+			leaves(root+"/queue/entries", "entry-100-0000000001", "entry-100-0000000002", "entry-100-0000000003", "entry-100-0000000004")
+			leaves(root + "/queue/pushing")
+
+			other := lab.join(t.Context(), t, root+"/barrier", 2)
+			check("barrier enter "+root+"/barrier -n 2", "")
+			if err := other(); err != nil {
+				t.Errorf("the other member: %v", err)
+			}
+
 			check("lock run /lock -- echo ran", "ran\n")
 			leaves("/lock")
 		})
@@ -192,6 +240,79 @@ func TestPopWarnsIfAnotherConsumerMayHaveDeletedItsItem(t *testing.T) {
 	lab.mustRun(t, "queue push /healthy item")
 	if res := lab.mustRun(t, "queue pop /healthy"); res.stderr != "" {
 		t.Errorf("without a loss: %s", res.stderr)
+	}
+}
+
+// The statuses are those of a program that closes its session in a round trip of its own.
+func TestLastWriteNoticesTheEndOfItsSession(t *testing.T) {
+	t.Parallel()
+	lab := newTripLab(t)
+	for name, c := range map[string]struct {
+		loss      loss
+		lock, pop int
+	}{
+		"expired": {endedExpired, 79, 79},
+		"moved":   {endedMoved, 79, 79},
+		"silent":  {endedSilently, 0, 74}, // the only case that a holder cannot tell from its own close
+	} {
+		for _, line := range []string{"lock run /lock -- true", "semaphore run /permits --permits 1 -- true"} {
+			res := lab.start(t, line, c.loss)()
+			if warned := strings.Contains(res.stderr, "no server has confirmed"); res.status != c.lock || warned != (c.lock == 0) {
+				t.Errorf("%s: %s: exit status %d, want %d: %s", name, line, res.status, c.lock, res.stderr)
+			}
+		}
+		lab.mustRun(t, "queue push /"+name+" item")
+		if res := lab.start(t, "queue pop /"+name, c.loss)(); res.status != c.pop {
+			t.Errorf("%s: pop: exit status %d, want %d: %s", name, res.status, c.pop, res.stderr)
+		}
+		want := 1
+		if lab.start(t, "queue push /"+name+" more", c.loss)().status == 0 {
+			want++
+		}
+		if left := clustertest.Children(t, lab.conn, "/"+name+"/entries"); len(left) != want {
+			t.Errorf("%s: the queue has %v, want %d items", name, left, want)
+		}
+	}
+}
+
+func TestLastWriteNoticesThatItsZnodeIsGone(t *testing.T) {
+	t.Parallel()
+	lab := newTripLab(t)
+	lab.mustRun(t, "queue push /queue item")
+	for _, c := range []struct {
+		line, folder string
+		status       int
+	}{
+		{"lock run /lock -- true", "/lock", 79},
+		{"semaphore run /permits --permits 1 -- true", "/permits/leases", 79},
+		{"queue pop /queue", "/queue/taken", 79},
+		{"queue push /queue more", "/queue/pushing", 0},
+	} {
+		res := lab.startWith(t, c.line, func(r *flightProxy) {
+			r.beforeLoss = func() {
+				names, _, err := lab.conn.Children(t.Context(), c.folder)
+				if err != nil || len(names) == 0 || lab.conn.Delete(t.Context(), ops.Join(c.folder, names[0]), ops.Any) != nil {
+					t.Errorf("cannot delete the znode in %s: %v, %v", c.folder, names, err)
+				}
+			}
+		})()
+		if res.status != c.status {
+			t.Errorf("%s: exit status %d, want %d: %s", c.line, res.status, c.status, res.stderr)
+		}
+	}
+	if items := clustertest.Children(t, lab.conn, "/queue/entries"); len(items) != 2 {
+		t.Errorf("the queue has %v, want two items", items)
+	}
+}
+
+func TestPushLeavesNoTicketWhoseReplyWasLost(t *testing.T) {
+	t.Parallel()
+	lab := newTripLab(t)
+	lab.mustRun(t, "queue push /queue first")
+	res := lab.startWith(t, "queue push /queue second", func(r *flightProxy) { r.lossAt, r.loss = wire.OpMulti, lostReplies })()
+	items, tickets := clustertest.Children(t, lab.conn, "/queue/entries"), clustertest.Children(t, lab.conn, "/queue/pushing")
+	if res.status != 0 || len(items) != 2 || len(tickets) > 0 {
+		t.Errorf("exit status %d, items %v, tickets %v: %s", res.status, items, tickets, res.stderr)
 	}
 }
 
