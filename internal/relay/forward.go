@@ -63,7 +63,7 @@ func serve[T any](link *Link, cfg Config[T]) {
 
 func (f *forwarder[T]) run(dial func(context.Context) (net.Conn, error)) error {
 	client := f.link.client
-	f.fromClient, f.toClient = bufio.NewReaderSize(client, bufferSize), bufio.NewWriterSize(client, bufferSize)
+	f.fromClient, f.toClient = buffered(client)
 	head, err := f.fromClient.Peek(4)
 	if err != nil {
 		return ErrClientClosed
@@ -88,11 +88,16 @@ func (f *forwarder[T]) run(dial func(context.Context) (net.Conn, error)) error {
 	}
 	var replying sync.WaitGroup
 	defer replying.Wait()
-	f.fromServer, f.toServer = bufio.NewReaderSize(server, bufferSize), bufio.NewWriterSize(server, bufferSize)
+	f.fromServer, f.toServer = buffered(server)
 	replying.Go(func() { f.link.end(f.forwardReplies()) })
 	cause := f.forwardRequests()
 	f.link.end(cause)
 	return cause
+}
+
+func buffered(conn net.Conn) (*bufio.Reader, *bufio.Writer) {
+	stream := streamOf(conn)
+	return bufio.NewReaderSize(stream, bufferSize), bufio.NewWriterSize(stream, bufferSize)
 }
 
 // forwardWord returns when the server has answered a four-letter word. A client that has closed its side may still
