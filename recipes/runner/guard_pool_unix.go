@@ -54,9 +54,9 @@ func Guard(c *ops.Conn) error {
 func borrowGuard(c *ops.Conn) (p *guardPool, g *guardProcess, err error) {
 	pools.mu.Lock()
 	p, known := pools.all[c]
+	var prepared *spareGuard
 	if !known {
-		p = &guardPool{conn: c}
-		p.files = sync.OnceValues(p.openFiles)
+		p, prepared = newGuardPool(c)
 		pools.all[c] = p
 	}
 	p.busy++
@@ -64,16 +64,37 @@ func borrowGuard(c *ops.Conn) (p *guardPool, g *guardProcess, err error) {
 	if !known && c != nil {
 		c.AtEnd(p.endWithSession)
 	}
-	for g = p.takeIdle(); g != nil; g = p.takeIdle() {
-		if g.canTakeJob() {
+	if prepared == nil {
+		if g = p.takeUsable(); g != nil {
 			return p, g, nil
 		}
-		g.stop()
 	}
-	if g, err = p.start(); err != nil {
+	if g, err = p.start(prepared); err != nil {
 		p.giveBack(nil)
 	}
 	return p, g, err
+}
+
+// newGuardPool also returns the spare guard, if the session gets one. The caller must pass it to start.
+func newGuardPool(c *ops.Conn) (*guardPool, *spareGuard) {
+	if c == nil {
+		return &guardPool{files: sync.OnceValues(openNull)}, nil
+	}
+	if prepared := spare.Swap(nil); prepared != nil {
+		return &guardPool{conn: c, files: prepared.files}, prepared
+	}
+	return &guardPool{conn: c, files: sync.OnceValues(openSessionPipe)}, nil
+}
+
+// takeUsable returns an idle guard that can take a job, or nil.
+func (p *guardPool) takeUsable() *guardProcess {
+	for {
+		g := p.takeIdle()
+		if g == nil || g.canTakeJob() {
+			return g
+		}
+		g.stop()
+	}
 }
 
 func (p *guardPool) takeIdle() *guardProcess {
@@ -90,7 +111,7 @@ func (p *guardPool) takeIdle() *guardProcess {
 	return g
 }
 
-func (p *guardPool) start() (*guardProcess, error) {
+func (p *guardPool) start(prepared *spareGuard) (*guardProcess, error) {
 	files, err := p.files()
 	if err != nil {
 		return nil, err
@@ -101,15 +122,21 @@ func (p *guardPool) start() (*guardProcess, error) {
 			return nil, err
 		}
 	}
+	if prepared != nil {
+		if g := prepared.guardFor(string(ticket)); g != nil {
+			return g, nil
+		}
+	}
 	return startGuard(string(ticket), files)
 }
 
-// openFiles returns the pipe by which the guards of a session agree which of them closes it, and when.
-func (p *guardPool) openFiles() ([2]*os.File, error) {
-	if p.conn == nil {
-		null, err := os.OpenFile(os.DevNull, os.O_RDWR, 0)
-		return [2]*os.File{null, null}, err
-	}
+func openNull() ([2]*os.File, error) {
+	null, err := os.OpenFile(os.DevNull, os.O_RDWR, 0)
+	return [2]*os.File{null, null}, err
+}
+
+// openSessionPipe returns the pipe by which the guards of a session agree which of them closes it, and when.
+func openSessionPipe() ([2]*os.File, error) {
 	over, live, err := os.Pipe()
 	if err == nil {
 		_, err = live.Write([]byte{0})
@@ -190,9 +217,13 @@ func (p *guardPool) update(change func()) {
 	pools.mu.Unlock()
 	stopAll(needless)
 	if last {
-		files, _ := p.files()
-		for _, f := range files {
-			_ = f.Close()
-		}
+		closeFiles(p.files)
+	}
+}
+
+func closeFiles(opened func() ([2]*os.File, error)) {
+	files, _ := opened()
+	for _, f := range files {
+		_ = f.Close()
 	}
 }

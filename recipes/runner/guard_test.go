@@ -36,6 +36,7 @@ func holderMain(servers string) int {
 	if os.Getenv(asShort) != "" {
 		timeout = 10 * time.Second
 	}
+	prepareGuard(os.Getenv(asPrepared))
 	c, err := ops.Dial(ctx, ops.Config{Servers: strings.Split(servers, ","), SessionTimeout: timeout, ConnectTimeout: time.Minute})
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)

@@ -15,5 +15,8 @@ func Run(context.Context, Command, Lease) (Outcome, error) { return Outcome{}, E
 // Supported reports whether Run can run commands on this system.
 func Supported() bool { return false }
 
+// PrepareGuard does nothing.
+func PrepareGuard() (stop func()) { return func() {} }
+
 // Guard returns ErrUnsupported.
 func Guard(*ops.Conn) error { return ErrUnsupported }

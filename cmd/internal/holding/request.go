@@ -51,7 +51,9 @@ func (r *Request) Run(ctx context.Context, c Client, cmd runner.Command) (Result
 	}
 	var out runner.Outcome
 	path := r.Paths[0]
-	r.Guard = !cmd.NoGuard
+	if r.Guard = !cmd.NoGuard; r.Guard && !r.Try {
+		defer runner.PrepareGuard()()
+	}
 	// A standby is ready too: it may wait for days.
 	ready := func(state string) {
 		if c.SpeaksForUnit {
