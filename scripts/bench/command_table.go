@@ -16,7 +16,11 @@ func measureCommands(ctx context.Context, o *options, talk io.Writer) (table str
 	_, err = onBed(ctx, o, func(b *testbed) ([]command, error) {
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
-		small, err := build(ctx, b.dir, "github.com/zooctl/zooctl/scripts/bench/small")
+		small, err := build(ctx, b.dir, module+"/scripts/bench/small")
+		if err != nil {
+			return nil, err
+		}
+		floor, err := buildWithLibraries(ctx, b.dir, module+"/scripts/bench/small")
 		if err != nil {
 			return nil, err
 		}
@@ -37,7 +41,7 @@ func measureCommands(ctx context.Context, o *options, talk io.Writer) (table str
 			return nil, err
 		}
 		farRuns := min(o.runs, max(minFarRuns, o.rounds))
-		programs := clientPrograms{zooctl: b.zooctl, small: small, zkCli: script}
+		programs := clientPrograms{zooctl: b.zooctl, small: small, floor: floor, zkCli: script}
 		near, far := programs.commands(b.servers, etcd, o.runs), programs.commands(farServers, farEtcd, farRuns)
 		for _, cmds := range [][]command{near, far} {
 			if err := runAll(ctx, cmds, b.dir, b.environment()); err != nil {
@@ -72,7 +76,7 @@ func prepareCommands(ctx context.Context, b *testbed) (etcd, version string, err
 }
 
 // clientPrograms are the files of the programs that are compared.
-type clientPrograms struct{ zooctl, small, zkCli string }
+type clientPrograms struct{ zooctl, small, floor, zkCli string }
 
 func (p clientPrograms) commands(servers, etcd string, runs int) []command {
 	value := strings.Repeat("v", valueSize)
@@ -80,6 +84,7 @@ func (p clientPrograms) commands(servers, etcd string, runs int) []command {
 	theirs := func(args ...string) []string { return slices.Concat([]string{"etcdctl", "--endpoints", etcd}, args) }
 	return []command{
 		{title: "smallest Go program on go-zookeeper: connect, get, print", argv: []string{p.small, servers, "/bench-get"}, want: value, exact: true, runs: runs},
+		{title: "the same with zooctl's libraries, unused: the floor", argv: []string{p.floor, servers, "/bench-get"}, want: value, exact: true, runs: runs},
 		{title: "`zooctl get`", argv: ours("get", "/bench-get"), want: value, exact: true, runs: runs},
 		{title: "`etcdctl get`", argv: theirs("get", etcdKey), want: value, runs: runs},
 		{title: "`zkCli.sh get`", argv: []string{p.zkCli, "-server", servers, "get", "/bench-get"}, want: value, runs: min(zkCliRuns, runs)},

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -71,17 +70,7 @@ func (o *options) program(ctx context.Context, dir string) (string, error) {
 	if o.zooctl != "" {
 		return filepath.Abs(o.zooctl)
 	}
-	return build(ctx, dir, "github.com/zooctl/zooctl/cmd/zooctl")
-}
-
-// build makes the program of a package in dir, and returns its path.
-func build(ctx context.Context, dir, pkg string) (string, error) {
-	exe := filepath.Join(dir, path.Base(pkg))
-	out, err := exec.CommandContext(ctx, "go", "build", "-trimpath", "-o", exe, pkg).CombinedOutput()
-	if err != nil {
-		return "", fmt.Errorf("build %s: %w: %s", pkg, err, bytes.TrimSpace(out))
-	}
-	return exe, nil
+	return build(ctx, dir, module+"/cmd/zooctl")
 }
 
 // runAll runs the commands in turn: first, second, …, first, second, …

@@ -25,8 +25,13 @@ func measureJobs(ctx context.Context, o *options, talk io.Writer) (table string,
 		if err != nil {
 			return nil, err
 		}
+		floor, err := build(ctx, b.dir, module+"/scripts/bench/smalllock")
+		if err != nil {
+			return nil, err
+		}
 		table, err = compareJobs(ctx, o, talk, b.environment(), []command{
 			{title: "`zooctl lock run`, embedded", argv: []string{b.zooctl, "-z", b.servers, "lock", "run", "/job", "--", "true"}},
+			{title: "the floor, embedded", argv: []string{floor, b.servers, "/job", "true"}},
 			{title: "`etcdctl lock` " + version, argv: []string{"etcdctl", "--endpoints", strings.Join(etcd, ","), "lock", "/job", "--", "true"}},
 		})
 		return nil, err
@@ -34,11 +39,12 @@ func measureJobs(ctx context.Context, o *options, talk io.Writer) (table string,
 	return table, err
 }
 
+// compareJobs compares each rival with the last one.
 func compareJobs(ctx context.Context, o *options, talk io.Writer, env []string, rivals []command) (string, error) {
-	titles := []string{rivals[0].title, rivals[1].title}
+	order := slices.Clone(rivals)
 	var r results
 	for round := range o.rounds + 1 { // the first one warms up
-		for _, c := range rivals {
+		for _, c := range order {
 			f := &figures{title: c.title}
 			for _, scripts := range []int{1, 20} {
 				rate, err := c.rate(ctx, env, scripts, o.duration)
@@ -51,10 +57,15 @@ func compareJobs(ctx context.Context, o *options, talk io.Writer, env []string, 
 				r.add(c.title, f)
 			}
 		}
-		slices.Reverse(rivals)
+		slices.Reverse(order)
 		fmt.Fprintf(talk, "round %d of %d\n", round, o.rounds)
 	}
-	return fmt.Sprintf("%s; %d rounds of %v.\n\n%s", machine(), o.rounds, o.duration, r.table(titles)), nil
+	text := fmt.Sprintf("%s; %d rounds of %v.\n", machine(), o.rounds, o.duration)
+	last := len(rivals) - 1
+	for _, c := range rivals[:last] {
+		text += "\n" + r.table([]string{c.title, rivals[last].title})
+	}
+	return text, nil
 }
 
 // rate returns how often the command ends in a second if several scripts repeat it.

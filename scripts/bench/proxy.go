@@ -46,61 +46,85 @@ func startProxy(ctx context.Context, b *testbed, servers string) (*runningProxy,
 
 func (p *runningProxy) kill() { _ = errors.Join(p.cmd.Process.Kill(), p.cmd.Wait()) } // its results were read
 
-// measureProxy compares the throughput of Apache ZooKeeper through the proxy with its own.
+// The ways from a client to the servers.
+const (
+	throughProxy   = "through `proxy --summary`"
+	throughHAProxy = "through HAProxy"
+	direct         = "direct"
+)
+
+// measureProxy compares the throughput of Apache ZooKeeper through the proxy with its own. HAProxy, which decodes
+// nothing, shows what any further hop costs.
 func measureProxy(ctx context.Context, o *options, talk io.Writer) (table string, err error) {
 	_, err = onBed(ctx, o, func(b *testbed) ([]command, error) {
 		var r results
 		compare := func(ctx context.Context, o *options, e *ensemble, _ *figures) error {
+			ctx, cancel := context.WithCancel(ctx)
+			defer cancel()
 			p, err := startProxy(ctx, b, strings.Join(e.Servers, ","))
 			if err != nil {
 				return err
 			}
 			defer p.kill()
-			return compareWays(ctx, o, talk, &r, p.Listen, e.Servers)
+			haproxy, err := startHAProxy(ctx, b.dir, e.Servers)
+			if err != nil {
+				return err
+			}
+			ways := []way{{throughProxy, p.Listen}, {direct, e.Servers}, {throughHAProxy, haproxy}}
+			for round := range o.rounds {
+				for _, sh := range []shape{{connections, inFlight}, {1, 1}} {
+					if err := loadInTurn(ctx, o, ways, sh, &r); err != nil {
+						return err
+					}
+				}
+				slices.Reverse(ways)
+				fmt.Fprintf(talk, "round %d of %d\n", round+1, o.rounds)
+			}
+			return nil
 		}
 		f, err := warmed(compare).of(ctx, o, apache)
 		if err == nil {
-			table = fmt.Sprintf("%s; %s on Java %s; %d rounds of %v.\n\n%s", machine(), f.title, f.runtime, o.rounds, o.duration, r.table(ways()))
+			table = fmt.Sprintf("%s; %s on Java %s; %d rounds of %v.\n\n%s\n%s", machine(), f.title, f.runtime, o.rounds, o.duration,
+				r.table([]string{throughProxy, direct}), r.table([]string{throughHAProxy, direct}))
 		}
 		return nil, err
 	})
 	return table, err
 }
 
-func ways() []string { return []string{"through `proxy --summary`", "direct"} }
-
-func compareWays(ctx context.Context, o *options, talk io.Writer, r *results, proxied, direct []string) error {
-	order := []int{0, 1}
-	for round := range o.rounds {
-		for _, way := range order {
-			f := &figures{title: ways()[way]}
-			for _, sh := range []shape{{connections, inFlight}, {1, 1}} {
-				if err := loadAt(ctx, o, [][]string{proxied, direct}[way], sh, f); err != nil {
-					return err
-				}
-			}
-			r.add(f.title, f)
-		}
-		slices.Reverse(order)
-		fmt.Fprintf(talk, "round %d of %d\n", round+1, o.rounds)
-	}
-	return nil
+type way struct {
+	title   string
+	servers []string
 }
 
-func loadAt(ctx context.Context, o *options, servers []string, sh shape, f *figures) error {
-	g, err := newGenerator(ctx, servers, sh)
-	if err != nil {
-		return err
-	}
-	defer g.close()
-	for _, op := range []operation{opCreate, opSet, opGet} {
-		t, err := g.run(ctx, op, o.duration)
+// loadInTurn measures one operation on all ways before the next, so that a ratio compares neighbours in time.
+func loadInTurn(ctx context.Context, o *options, ways []way, sh shape, r *results) error {
+	var generators []*generator
+	for _, w := range ways {
+		g, err := newGenerator(ctx, w.servers, sh)
 		if err != nil {
 			return err
 		}
-		f.add(fmt.Sprintf("%s, %d in flight", op, sh.workers), perSecond, t.rate(), t.p50(), t.p99())
+		defer g.close()
+		generators = append(generators, g)
 	}
-	return g.clear(ctx)
+	for _, op := range []operation{opCreate, opSet, opGet} {
+		for i, g := range generators {
+			t, err := g.run(ctx, op, o.duration)
+			if err != nil {
+				return err
+			}
+			f := &figures{title: ways[i].title}
+			f.add(fmt.Sprintf("%s, %d in flight", op, sh.workers), perSecond, t.rate(), t.p50(), t.p99())
+			r.add(f.title, f)
+		}
+	}
+	for _, g := range generators {
+		if err := g.clear(ctx); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // measureSummary reads distinct paths through the proxy, and takes its peak memory.

@@ -1,0 +1,77 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
+)
+
+const module = "github.com/zooctl/zooctl"
+
+// build makes the program of a package in dir, as for a release, and returns its path.
+func build(ctx context.Context, dir, pkg string) (string, error) {
+	return buildAs(ctx, filepath.Join(dir, path.Base(pkg)), pkg)
+}
+
+// buildAs copies the program to exe, as a package manager does. The linker leaves its own output in the page cache in
+// small pieces, which adds 2 ms to each start of zooctl, but not to that of an installed peer.
+func buildAs(ctx context.Context, exe, pkg string, flags ...string) (string, error) {
+	linked := exe + ".linked"
+	if _, err := goTool(ctx, slices.Concat([]string{"build", "-trimpath", "-o", linked}, flags, []string{pkg})...); err != nil {
+		return "", err
+	}
+	program, err := os.ReadFile(linked)
+	if err != nil {
+		return "", err
+	}
+	syscall.ForkLock.RLock() // a child that inherits the open file would make it busy
+	defer syscall.ForkLock.RUnlock()
+	return exe, errors.Join(os.WriteFile(exe, program, 0o700), os.Remove(linked)) //nolint:gosec // it is a program
+}
+
+// buildWithLibraries makes the program of a package in dir, with a blank import of each library that zooctl imports.
+// Go initializes them at every start, so no program with these libraries can be faster.
+func buildWithLibraries(ctx context.Context, dir, pkg string) (string, error) {
+	imports, err := goTool(ctx, "list", "-deps", "-f", `{{if .Module}}{{if .Module.Main}}{{join .Imports "\n"}}{{end}}{{end}}`, module+"/cmd/zooctl")
+	if err != nil {
+		return "", err
+	}
+	source := []byte("package main\nimport \"runtime/debug\"\n")
+	for _, library := range slices.Compact(slices.Sorted(strings.FieldsSeq(imports))) {
+		if !strings.HasPrefix(library, module) {
+			source = fmt.Appendf(source, "import _ %q\n", library)
+		}
+	}
+	source = append(source, "func init() { debug.SetGCPercent(200) }\n"...) // as zooctl does, or these would cost a collection
+	folder, err := goTool(ctx, "list", "-f", "{{.Dir}}", pkg)
+	if err != nil {
+		return "", err
+	}
+	exe := filepath.Join(dir, path.Base(pkg)+"-with-libraries")
+	overlay, err := json.Marshal(map[string]map[string]string{"Replace": {filepath.Join(folder, "libraries.go"): exe + ".go"}})
+	if err := errors.Join(err, os.WriteFile(exe+".go", source, 0o600), os.WriteFile(exe+".json", overlay, 0o600)); err != nil {
+		return "", err
+	}
+	return buildAs(ctx, exe, pkg, "-overlay", exe+".json")
+}
+
+// goTool returns what the go command prints.
+func goTool(ctx context.Context, args ...string) (string, error) {
+	var talk bytes.Buffer
+	cmd := exec.CommandContext(ctx, "go", args...)
+	cmd.Env, cmd.Stderr = append(os.Environ(), "CGO_ENABLED=0"), &talk
+	out, err := cmd.Output()
+	if err != nil {
+		return "", fmt.Errorf("go %s %s: %w: %s", args[0], args[len(args)-1], err, bytes.TrimSpace(talk.Bytes()))
+	}
+	return string(bytes.TrimSpace(out)), nil
+}

@@ -1,0 +1,47 @@
+// Command smalllock shows the floor of 'zooctl lock run' as a single binary with a watchdog. It is linked with all of
+// zooctl, and starts its watchdog, but gives that nothing to do. It runs a command under go-zookeeper's lock, without
+// flags, a lease or the handling of signals.
+package main
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"runtime/debug"
+	"strings"
+	"time"
+
+	"github.com/go-zookeeper/zk"
+
+	_ "github.com/zooctl/zooctl/cmd"
+)
+
+func main() {
+	debug.SetGCPercent(200) // as zooctl does
+
+	if len(os.Args) != 4 { // also in a watchdog that has not recognised itself
+		fmt.Fprintln(os.Stderr, "usage: smalllock HOST:PORT,… PATH COMMAND")
+		os.Exit(64)
+	}
+	watchdog := exec.Command(os.Args[0]) //nolint:gosec // this program
+	watchdog.Env = []string{"ZOOCTL_GUARD_OF=0", "GOMAXPROCS=1"}
+	if err := run(os.Args[1], os.Args[2], watchdog, exec.Command(os.Args[3])); err != nil { //nolint:gosec // the caller's command
+		fmt.Fprintln(os.Stderr, "smalllock:", err)
+		os.Exit(1)
+	}
+}
+
+func run(servers, path string, watchdog, job *exec.Cmd) error {
+	c, _, err := zk.Connect(strings.Split(servers, ","), 10*time.Second, zk.WithLogInfo(false))
+	if err != nil {
+		return err
+	}
+	watched := make(chan error, 1)
+	go func() { watched <- watchdog.Run() }()
+	if err = zk.NewLock(c, path, zk.WorldACL(zk.PermAll)).Lock(); err == nil {
+		err = job.Run()
+	}
+	c.Close() // frees the lock
+	return errors.Join(err, <-watched)
+}
