@@ -22,20 +22,24 @@ func build(ctx context.Context, dir, pkg string) (string, error) {
 	return buildAs(ctx, filepath.Join(dir, path.Base(pkg)), pkg)
 }
 
-// buildAs copies the program to exe, as a package manager does. The linker leaves its own output in the page cache in
-// small pieces, which adds 2 ms to each start of zooctl, but not to that of an installed peer.
 func buildAs(ctx context.Context, exe, pkg string, flags ...string) (string, error) {
 	linked := exe + ".linked"
 	if _, err := goTool(ctx, slices.Concat([]string{"build", "-trimpath", "-o", linked}, flags, []string{pkg})...); err != nil {
 		return "", err
 	}
-	program, err := os.ReadFile(linked)
+	return install(linked, exe)
+}
+
+// install copies a program to exe, as a package manager does. The linker leaves its own output in the page cache in
+// small pieces, which adds 2 ms to each start of zooctl, but not to that of an installed peer.
+func install(from, exe string) (string, error) {
+	program, err := os.ReadFile(from)
 	if err != nil {
 		return "", err
 	}
 	syscall.ForkLock.RLock() // a child that inherits the open file would make it busy
 	defer syscall.ForkLock.RUnlock()
-	return exe, errors.Join(os.WriteFile(exe, program, 0o700), os.Remove(linked)) //nolint:gosec // it is a program
+	return exe, os.WriteFile(exe, program, 0o700) //nolint:gosec // it is a program
 }
 
 // buildWithLibraries makes the program of a package in dir, with a blank import of each library that zooctl imports.

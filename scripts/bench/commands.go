@@ -65,10 +65,10 @@ func (b *testbed) environment() []string {
 	return append(os.Environ(), "HOME="+b.dir, "XDG_STATE_HOME="+b.dir, "XDG_CONFIG_HOME="+b.dir, "ZOO_LOG_DIR="+b.dir, "ETCDCTL_API=3")
 }
 
-// program returns the zooctl to measure: the one of -zooctl, or one that it builds in dir.
+// program puts the zooctl to measure into dir: the one of -zooctl, or one that it builds.
 func (o *options) program(ctx context.Context, dir string) (string, error) {
 	if o.zooctl != "" {
-		return filepath.Abs(o.zooctl)
+		return install(o.zooctl, filepath.Join(dir, "zooctl"))
 	}
 	return build(ctx, dir, module+"/cmd/zooctl")
 }

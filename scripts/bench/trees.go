@@ -30,6 +30,28 @@ const memoryRow = ": memory"
 
 // measureTrees returns a part that runs commands which read or delete a subtree with a number of znodes.
 func measureTrees(znodes int) part {
+	return atFollower(func(ctx context.Context, o *options, e *ensemble, b *treeBed, f *figures) error {
+		cmds := treeCommands(b.zooctl, zkCli(o.dist), b.server, znodes)
+		if err := growTrees(ctx, e, b.conn, cmds); err != nil {
+			return err
+		}
+		for _, cmd := range cmds {
+			if err := cmd.measure(ctx, b.conn, b.dir, f); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
+// treeBed is where commands on trees run.
+type treeBed struct {
+	dir, zooctl, server string
+	conn                *ops.Conn
+}
+
+// atFollower gives all clients one server: at a random one, some would meet a cold JVM and others a warm one.
+func atFollower(measure func(context.Context, *options, *ensemble, *treeBed, *figures) error) part {
 	return func(ctx context.Context, o *options, e *ensemble, f *figures) (err error) {
 		dir, err := os.MkdirTemp("", "zooctl-bench-")
 		if err != nil {
@@ -40,7 +62,6 @@ func measureTrees(znodes int) part {
 		if err != nil {
 			return err
 		}
-		// All clients use one server: at a random one, some would meet a cold JVM and others a warm one.
 		_, follower, err := e.roles()
 		if err != nil {
 			return err
@@ -50,16 +71,7 @@ func measureTrees(znodes int) part {
 			return err
 		}
 		defer func() { _ = c.Close() }() // nothing depends on it
-		cmds := treeCommands(zooctl, zkCli(o.dist), follower.Address, znodes)
-		if err := growTrees(ctx, e, c, cmds); err != nil {
-			return err
-		}
-		for _, cmd := range cmds {
-			if err := cmd.measure(ctx, c, dir, f); err != nil {
-				return err
-			}
-		}
-		return nil
+		return measure(ctx, o, e, &treeBed{dir, zooctl, follower.Address, c}, f)
 	}
 }
 

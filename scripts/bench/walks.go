@@ -2,14 +2,10 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"slices"
-
-	"github.com/zooctl/zooctl/ops"
 )
 
 // The sizes of the subtrees of the walks. Mirror reads all three.
@@ -25,53 +21,36 @@ func measureWalks(ctx context.Context, o *options, talk io.Writer) (string, erro
 	if script == "" {
 		return "", errNoZkCli
 	}
-	f, err := part(func(ctx context.Context, o *options, e *ensemble, f *figures) (err error) {
-		dir, err := os.MkdirTemp("", "zooctl-bench-")
-		if err != nil {
-			return err
-		}
-		defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-		zooctl, err := o.program(ctx, dir)
-		if err != nil {
-			return err
-		}
-		_, follower, err := e.roles()
-		if err != nil {
-			return err
-		}
-		c, err := ops.Dial(ctx, ops.Config{Servers: []string{follower.Address}, ConnectTimeout: ensembleTimeout})
-		if err != nil {
-			return err
-		}
-		defer func() { _ = c.Close() }() // nothing depends on it
-		err = growTrees(ctx, e, c, []treeCommand{
+	f, err := atFollower(func(ctx context.Context, o *options, e *ensemble, b *treeBed, f *figures) error {
+		err := growTrees(ctx, e, b.conn, []treeCommand{
 			{tree: ownTree, znodes: walkZnodes}, {tree: zkCliTree, znodes: walkZkCliZnodes},
 			{tree: "/trees/rest", znodes: mirrorZnodes - walkZnodes - walkZkCliZnodes},
 		})
 		if err != nil {
 			return err
 		}
-		ours := []string{zooctl, "-z", follower.Address}
+		ours := []string{b.zooctl, "-z", b.server}
 		for round := range o.rounds + 1 {
 			into := f
 			if round == 0 {
 				into = new(figures)
 			}
-			if err := measureZkCliWalk(ctx, []string{script, "-server", follower.Address}, dir, into); err != nil {
+			if err := measureZkCliWalk(ctx, []string{script, "-server", b.server}, b.dir, into); err != nil {
 				return err
 			}
 			for _, cmd := range walkCommands(ours) {
-				if err := cmd.measure(ctx, c, dir, into); err != nil {
+				if err := cmd.measure(ctx, b.conn, b.dir, into); err != nil {
 					return err
 				}
 			}
 			fmt.Fprintf(talk, "round %d of %d\n", round, o.rounds)
 		}
-		mirror := treeCommand{
-			title: "`zooctl mirror --once`, 200,000 znodes, one run", znodes: mirrorZnodes, own: true,
-			argv: slices.Concat(ours, []string{"mirror", "--once", "/trees", filepath.Join(dir, "mirror")}),
+		for _, cmd := range mirrorCommands(ours, b.dir) {
+			if err := cmd.measure(ctx, b.conn, b.dir, f); err != nil {
+				return err
+			}
 		}
-		return mirror.measure(ctx, c, dir, f)
+		return nil
 	}).of(ctx, o, apache)
 	if err != nil {
 		return "", err
@@ -92,6 +71,14 @@ func measureZkCliWalk(ctx context.Context, zkCli []string, dir string, f *figure
 	took, _, err := walk.run(ctx, dir)
 	f.add(treeList, perSecond, walkZkCliZnodes/(took-start).Seconds())
 	return err
+}
+
+func mirrorCommands(zooctl []string, dir string) []treeCommand {
+	line := slices.Concat(zooctl, []string{"mirror", "--once", "/trees"})
+	return []treeCommand{
+		{title: "`zooctl mirror --once`, 200,000 znodes, one run", znodes: mirrorZnodes, own: true, argv: slices.Concat(line, []string{filepath.Join(dir, "mirror")})},
+		{title: "the same with `-- true`", znodes: mirrorZnodes, own: true, argv: slices.Concat(line, []string{filepath.Join(dir, "second"), "--", "true"})},
+	}
 }
 
 func walkCommands(zooctl []string) []treeCommand {
