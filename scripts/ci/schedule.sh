@@ -22,17 +22,18 @@ part() {
 part tools || exit
 export ZOOCTL_TEST_PROGRAMS=required
 part test
-part wrappers
-# Alone: the recorded cluster has fixed ports, which another part's cluster could take.
-ZOOCTL_TEST_REPEATED=skip part compat
 
-# The builds use the processor time that these tests leave idle.
+# The builds use the processor time that the next tests leave idle.
 (
-  niceness=10
+  niceness=19
   part lint
   part cross
-  part packages
 ) &
+part wrappers
+# Beside no other test: the recorded cluster has fixed ports, which another part's cluster could take.
+ZOOCTL_TEST_REPEATED=skip part compat
+
+niceness=10 part packages &
 part everyday &
 part test-shell
 part suites &
