@@ -93,6 +93,9 @@ func (w *Watcher) read(ctx context.Context, paths []string, whole bool) ([]readR
 				return nil, err
 			}
 			for i, f := range found {
+				if old := w.nodes[some[i]]; old != nil && old.isSameZnode(f.Stat) && old.stat.Mzxid == f.Stat.Mzxid {
+					f.Data = old.data // frees the reply: after a lost connection the whole subtree is read again
+				}
 				all = append(all, readResult{some[i], f})
 			}
 		}
