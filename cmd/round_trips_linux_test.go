@@ -335,15 +335,7 @@ func TestWorkerClaimsForAllFreeSlotsAtOnce(t *testing.T) {
 	t.Parallel()
 	lab := newTripLab(t)
 	const slots = 8
-	lab.mustRun(t, "queue push /queue first")
-	lab.mustRun(t, "queue pop /queue")
-	var items []ops.Op
-	for range slots {
-		items = append(items, ops.CreateOp("/queue/entries/entry-100-", nil, ops.CreateOptions{Sequential: true}))
-	}
-	if _, err := lab.conn.Multi(t.Context(), items); err != nil {
-		t.Fatal(err)
-	}
+	lab.fillQueue(t, slots)
 	res := lab.mustRun(t, fmt.Sprintf("queue work /queue --until-empty -j %d -- true", slots))
 	for _, f := range res.flights {
 		if claims := strings.Count(string(f.bytes), "/queue/taken/entry-"); claims > 0 {
@@ -354,4 +346,36 @@ func TestWorkerClaimsForAllFreeSlotsAtOnce(t *testing.T) {
 		}
 	}
 	t.Errorf("no claims in %v", res.flights)
+}
+
+// A server builds each reply in its heap, and a claim reads a value of unknown size.
+func TestWorkerReadsNoMoreValuesAtOnceThanTheBudgetHolds(t *testing.T) {
+	testkind.Slow(t)
+	t.Parallel()
+	lab := newTripLab(t)
+	for flags, want := range map[string]int{"": 16, "--maxbuffer 4194304": 4} {
+		lab.fillQueue(t, 20)
+		res := lab.mustRun(t, "queue work /queue --until-empty -j 64 "+flags+" -- true")
+		most := 0
+		for _, f := range res.flights {
+			most = max(most, strings.Count(string(f.bytes), "/try")/2)
+		}
+		if most != want {
+			t.Errorf("%q: %d claims in one round trip, want %d", flags, most, want)
+		}
+	}
+}
+
+// fillQueue adds n items to /queue, which has all its folders afterwards.
+func (lab tripLab) fillQueue(t *testing.T, n int) {
+	t.Helper()
+	lab.mustRun(t, "queue push /queue first")
+	lab.mustRun(t, "queue pop /queue")
+	var items []ops.Op
+	for range n {
+		items = append(items, ops.CreateOp("/queue/entries/entry-100-", nil, ops.CreateOptions{Sequential: true}))
+	}
+	if _, err := lab.conn.Multi(t.Context(), items); err != nil {
+		t.Fatal(err)
+	}
 }

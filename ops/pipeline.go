@@ -43,14 +43,20 @@ func (c *Conn) MultiThenChildren(ctx context.Context, ops []wire.MultiOp, paths 
 }
 
 // MultiThenGet is Multi followed by the data of a znode, in one round trip. The Stat is zero if the znode
-// could not be read.
+// could not be read. Calls at the same time share the budget of the bulk reads.
 //
 // Deprecated: plumbing of zooctl. Use [Conn.Multi].
 func (c *Conn) MultiThenGet(ctx context.Context, ops []wire.MultiOp, path string) ([]wire.MultiResult, []byte, Stat, error) {
+	release, err := c.budget.reserve(ctx, c.budget.valueBytes())
+	if err != nil {
+		return nil, nil, Stat{}, wrapError("multi", "", err)
+	}
+	defer release()
 	results, found, err := c.multiThen(ctx, ops, isOnly(ops, wire.OpCreate2), nil, []string{path})
 	if err != nil {
 		return results, nil, Stat{}, err
 	}
+	c.budget.noteValue(len(found[0].Data))
 	return results, found[0].Data, found[0].Stat, nil
 }
 

@@ -127,6 +127,10 @@ type worker struct {
 	wg sync.WaitGroup
 }
 
+// maxClaims is how many items a worker claims at once. Each claim reads a value of unknown size, and the session's
+// budget for replies has room for so many. The items of a larger batch would all wait for its last.
+const maxClaims = 16
+
 // work claims items whenever fewer than Jobs commands run.
 func (w *worker) work(ctx context.Context) error {
 	taking, stop := context.WithCancelCause(ctx)
@@ -157,7 +161,7 @@ func (w *worker) work(ctx context.Context) error {
 		if w.health.IsFailing() { // it rests before each item
 			return 1
 		}
-		return min(1+w.Jobs-len(running), maxInFlight)
+		return min(1+w.Jobs-len(running), maxClaims)
 	}
 	var err error
 	for err == nil {
