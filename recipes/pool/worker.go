@@ -175,7 +175,13 @@ func (w *worker) notify(format string, args ...any) {
 // join creates the znode of the worker and the parent of its tasks. Their name is unique, so that
 // a restarted worker is not taken for the dead one.
 func (w *worker) join(ctx context.Context) (err error) {
-	if _, w.set, err = openPool(ctx, w.c.Conn, w.path, true); err != nil {
+	_, w.set, err = openPool(ctx, w.c.Conn, w.path, false)
+	if errors.Is(err, ops.ErrNoNode) {
+		if _, w.set, err = openPool(ctx, w.c.Conn, w.path, true); err == nil && w.UntilEmpty { // the path may be a typing error
+			w.notify("there was no pool %s yet, so it has no tasks", w.path)
+		}
+	}
+	if err != nil {
 		return err
 	}
 	host, err := os.Hostname()
