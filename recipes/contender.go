@@ -8,6 +8,7 @@ import (
 	"strconv"
 
 	"github.com/zooctl/zooctl/internal/recipelayout"
+	"github.com/zooctl/zooctl/ops"
 )
 
 // contender is a znode in a queue.
@@ -39,14 +40,14 @@ func contenders(path string, children []string) ([]contender, error) {
 		n, err := strconv.ParseInt(number, 10, 64)
 		switch {
 		case err != nil || n > math.MaxInt32 || n < math.MinInt32:
-			return nil, fmt.Errorf("lock %s: %w: the znode %q has a sequence number that no server gives", path, ErrBadLock, name)
+			return nil, &ops.Error{Op: "lock", Path: path, Err: fmt.Errorf("%w: the znode %q has a sequence number that no server gives", ErrBadLock, name)}
 		case n < 0, n == math.MaxInt32:
 			which := "a negative"
 			if n > 0 {
 				which = "the last"
 			}
-			return nil, fmt.Errorf("lock %s: %w: the znode %q has %s sequence number: the numbers under this path are used up, and the order of the queue is lost; "+
-				"delete the path when it is not in use, and they start again at 0", path, ErrBadLock, name, which)
+			return nil, &ops.Error{Op: "lock", Path: path, Err: fmt.Errorf("%w: the znode %q has %s sequence number: the numbers under this path are used up, and the order of the queue is lost; "+
+				"delete the path when it is not in use, and they start again at 0", ErrBadLock, name, which)}
 		}
 		queue = append(queue, contender{name: name, number: n, mark: mark, party: recipelayout.Party(name, mark, number)})
 	}

@@ -120,7 +120,7 @@ func (h *Held) Release(ctx context.Context) error {
 	case err := <-done:
 		return err
 	case <-ctx.Done():
-		return fmt.Errorf("release %s: %w", h.Path(), ctx.Err())
+		return &ops.Error{Op: "release", Path: h.Path(), Err: ctx.Err()}
 	}
 }
 
@@ -137,7 +137,7 @@ func (h *Held) release(ctx context.Context, deleteOnce deleteFunc) (lost, err er
 		return nil, nil
 	}
 	if err := h.c.DeleteSurely(ctx, h.Nodes()...); err != nil && h.c.Err() == nil {
-		return lost, fmt.Errorf("release %s: %w", h.Path(), err)
+		return lost, &ops.Error{Op: "release", Path: h.Path(), Err: err}
 	}
 	if errors.Is(h.c.Err(), ops.ErrSessionExpired) && time.Now().Before(h.Deadline()) { // ended by a user, not by this wait
 		lost = h.c.Err()

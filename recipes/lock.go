@@ -89,7 +89,7 @@ func checkPaths(paths []string) error {
 	}
 	for _, path := range paths {
 		if err := ops.CheckPath(path); err != nil {
-			return fmt.Errorf("lock %s: %w", path, err)
+			return &ops.Error{Op: "lock", Path: path, Err: err}
 		}
 	}
 	return nil
@@ -139,7 +139,7 @@ func causeOrErr(ctx context.Context, path string, err error) error {
 	if bad, ok := errors.AsType[*ops.Error](err); ok {
 		err = bad.Err // without the znode, which the caller does not know
 	}
-	return fmt.Errorf("lock %s: %w", path, err)
+	return &ops.Error{Op: "lock", Path: path, Err: err}
 }
 
 // checkFree fails with ErrBusy if a client that asks for a lock of kind k would have to wait. It syncs first, so

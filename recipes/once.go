@@ -59,7 +59,7 @@ func (h *Held) readRecord(ctx context.Context, path string) (recordNode, error) 
 		return n, err
 	}
 	if err := json.Unmarshal(data, &n.Run); err != nil {
-		return n, fmt.Errorf("lock %s: %w", h.Path(), WithText(ErrBadData, "%s does not say when the command has succeeded", path))
+		return n, &ops.Error{Op: "lock", Path: h.Path(), Err: WithText(ErrBadData, "%s does not say when the command has succeeded", path)}
 	}
 	n.empty = n.Copy && n.Covered == nil
 	n.Run = n.Own()

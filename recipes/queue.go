@@ -209,14 +209,14 @@ func (p *Place) checkLockPath(ctx context.Context, path string, names []string, 
 	case err != nil:
 		return err
 	case there:
-		return fmt.Errorf("lock %s: %w: a semaphore is there", path, ErrBadLock)
+		return &ops.Error{Op: "lock", Path: path, Err: fmt.Errorf("%w: a semaphore is there", ErrBadLock)}
 	}
 	if p.opts.OnMessage == nil && !p.opts.Strict {
 		return nil
 	}
 	if warning := incompatibleClientWarning(path, names, p.opts.Kind, p.opts.Layout); warning != "" {
 		if p.opts.Strict {
-			return fmt.Errorf("lock %s: %w: %s", path, ErrBadLock, warning)
+			return &ops.Error{Op: "lock", Path: path, Err: fmt.Errorf("%w: %s", ErrBadLock, warning)}
 		}
 		p.warnOnce(path + ": " + warning)
 	}

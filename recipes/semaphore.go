@@ -54,7 +54,7 @@ func (r *PermitRequest) begin(c *ops.Conn, path string, opts LockOptions) (s *se
 // Acquire is [AcquirePermit].
 func (r *PermitRequest) Acquire(ctx context.Context, c *ops.Conn, path string, opts LockOptions) (*Held, error) {
 	if err := ops.CheckPath(path); err != nil {
-		return nil, fmt.Errorf("semaphore %s: %w", path, err)
+		return nil, &ops.Error{Op: "semaphore", Path: path, Err: err}
 	}
 	ctx, cancel := ops.Within(ctx, opts.Wait, errPermitTimeout)
 	defer cancel()
@@ -123,10 +123,10 @@ func (s *semaphore) checkAvailable(ctx context.Context) error {
 	}
 	s.hasOthers = slices.ContainsFunc(names, func(name string) bool { return name != recipelayout.Permits })
 	if warning := incompatibleClientWarning(s.path, names, Permit, Curator); warning != "" {
-		return fmt.Errorf("semaphore %s: %w", s.path, WithText(ErrBadLock, "%s", warning))
+		return &ops.Error{Op: "semaphore", Path: s.path, Err: WithText(ErrBadLock, "%s", warning)}
 	}
 	if queue, _ := contenders(s.path, names); len(queue) > 0 {
-		return fmt.Errorf("semaphore %s: %w", s.path, errLockThere)
+		return &ops.Error{Op: "semaphore", Path: s.path, Err: errLockThere}
 	}
 	if !s.opts.Try || s.wroteLimit { // then the number of permits is not known yet
 		return nil
@@ -200,7 +200,7 @@ func (s *semaphore) checkAlone(ctx context.Context, names []string) error {
 		queue, err = contendersAt(ctx, s.c, s.path)
 	}
 	if len(queue) > 0 {
-		return fmt.Errorf("semaphore %s: %w", s.path, errLockThere)
+		return &ops.Error{Op: "semaphore", Path: s.path, Err: errLockThere}
 	}
 	return err
 }
@@ -247,7 +247,7 @@ func (s *semaphore) parseLimit(data []byte) (int, error) {
 	}
 	n, ok := recipelayout.Count(data)
 	if !ok {
-		return 0, fmt.Errorf("semaphore %s: %w", s.path, WithText(ErrBadData, "its data is not a number of permits"))
+		return 0, &ops.Error{Op: "semaphore", Path: s.path, Err: WithText(ErrBadData, "its data is not a number of permits")}
 	}
 	return n, nil
 }

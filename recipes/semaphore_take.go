@@ -39,7 +39,7 @@ func TakePermit(ctx context.Context, c *ops.Conn, path, id string, n int, opts L
 // Take is [TakePermit].
 func (r *PermitRequest) Take(ctx context.Context, c *ops.Conn, path, id string, opts LockOptions) (bool, error) {
 	if err := ops.CheckPath(path); err != nil {
-		return false, fmt.Errorf("semaphore %s: %w", path, err)
+		return false, &ops.Error{Op: "semaphore", Path: path, Err: err}
 	}
 	ctx, cancel := ops.Within(ctx, opts.Wait, errPermitTimeout)
 	defer cancel()
@@ -53,7 +53,7 @@ func (r *PermitRequest) Take(ctx context.Context, c *ops.Conn, path, id string, 
 		case err == nil, errors.Is(err, errHasPermit):
 			return err == nil, nil
 		case errors.Is(err, errMayHavePermit):
-			return false, fmt.Errorf("semaphore %s: %w", path, err)
+			return false, &ops.Error{Op: "semaphore", Path: path, Err: err}
 		case !errors.Is(err, lease.ErrDeleted):
 			return false, causeOrErr(ctx, path, err)
 		}
@@ -150,7 +150,7 @@ func (s *semaphore) isTaken(name string) bool {
 // GivePermit releases the permit that [TakePermit] has taken for an id. It returns false if there is none.
 func GivePermit(ctx context.Context, c *ops.Conn, path, id string) (bool, error) {
 	if err := ops.CheckPath(path); err != nil {
-		return false, fmt.Errorf("semaphore %s: %w", path, err)
+		return false, &ops.Error{Op: "semaphore", Path: path, Err: err}
 	}
 	s := &semaphore{c: c, path: path, taken: takenPrefix(id)}
 	nodes, err := s.takenNodes(ctx)

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -139,14 +138,11 @@ func (a *App) ChildResult(ctx context.Context, cmd *cobra.Command, path string, 
 	return &Failure{Op: CommandName(cmd), Path: path, Err: TrimPath(err, path)}
 }
 
-// recipeOperations are the words with which the errors of recipes begin.
-var recipeOperations = []string{"barrier", "lock", "pool", "queue", "release", "semaphore"}
-
 // TrimPath returns err without the operation and path that a Failure adds again.
 func TrimPath(err error, path string) error {
 	op, text, ok := strings.Cut(err.Error(), " "+path+": ")
 	named, _ := errors.AsType[*ops.Error](err)
-	if isOperation := slices.Contains(recipeOperations, op) || (named != nil && named.Op == op); !ok || !isOperation {
+	if isOperation := !strings.Contains(op, " ") || (named != nil && named.Op == op); !ok || !isOperation {
 		return err
 	}
 	return errtext.New(err, "%s", text)

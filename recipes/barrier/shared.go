@@ -2,7 +2,6 @@ package barrier
 
 import (
 	"errors"
-	"fmt"
 
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
@@ -38,5 +37,5 @@ func isConflict(err error) bool {
 }
 
 func errOther(path, format string, args ...any) error {
-	return fmt.Errorf("barrier %s: %w", path, recipes.WithText(ErrOther, format, args...))
+	return &ops.Error{Op: "barrier", Path: path, Err: recipes.WithText(ErrOther, format, args...)}
 }

@@ -6,7 +6,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 	"sync"
@@ -76,7 +75,7 @@ func (p pool) subpath(names ...string) string {
 // znode is something else, Init fails with [recipes.ErrBadData] and changes nothing.
 func Init(ctx context.Context, c *ops.Conn, path string, s Settings) error {
 	if err := ops.CheckPath(path); err != nil {
-		return fmt.Errorf("pool %s: %w", path, err)
+		return &ops.Error{Op: "pool", Path: path, Err: err}
 	}
 	if created, err := newPool(c, path).create(ctx, s); created || err != nil {
 		return err

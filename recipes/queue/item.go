@@ -207,10 +207,10 @@ func (i *Item) missingNodeError(claim string, err error) error {
 	case !ok || !errors.Is(err, ops.ErrNoNode):
 		return err
 	case bad.Path == claim:
-		return fmt.Errorf("queue %s: %w", i.q.path, refuse(ErrNotClaimed, "the claim on %s is gone: another consumer may have the item", i.Name))
+		return &ops.Error{Op: "queue", Path: i.q.path, Err: refuse(ErrNotClaimed, "the claim on %s is gone: another consumer may have the item", i.Name)}
 	}
 	i.q.dropUnknownClaims(i.Name)
-	return fmt.Errorf("queue %s: %w", i.q.path, refuse(ErrBad, "%s was deleted while it was claimed", i.Name))
+	return &ops.Error{Op: "queue", Path: i.q.path, Err: refuse(ErrBad, "%s was deleted while it was claimed", i.Name)}
 }
 
 // delay hides an entry from all consumers: it creates a persistent claim, and a znode with the

@@ -53,7 +53,7 @@ func (q *Queue) Push(ctx context.Context, items [][]byte, o PushOptions) (int, e
 		return 0, err
 	}
 	if err := q.checkSizes(items, o.Force); err != nil {
-		return 0, fmt.Errorf("queue %s: %w", q.path, err)
+		return 0, &ops.Error{Op: "queue", Path: q.path, Err: err}
 	}
 	named := o.Delay > 0 && q.layout == Kazoo
 	closes := session.IsDisposable(ctx) && !o.Lines // the mark of lines takes another write
@@ -72,7 +72,7 @@ func (q *Queue) Push(ctx context.Context, items [][]byte, o PushOptions) (int, e
 		if t != nil {
 			q.deleteTicket(session.LastWrite(ctx), t)
 		}
-		return 0, fmt.Errorf("queue %s: %w", q.path, err)
+		return 0, err
 	}
 	var all []wire.MultiOp
 	for n, item := range items {
@@ -117,12 +117,15 @@ func (q *Queue) checkRoom(ctx context.Context, more int, force bool) (next int64
 	next, count, err := q.readEntries(ctx)
 	switch {
 	case err != nil, force:
+		return next, err
 	case next+int64(more) >= math.MaxInt32:
 		err = q.errUsedUp()
 	case count+more > MaxEntries:
 		err = refuse(ErrFull, "the queue would have %d items: more than %d make ZooKeeper slow for all clients", count+more, MaxEntries)
+	default:
+		return next, nil
 	}
-	return next, err
+	return 0, &ops.Error{Op: "queue", Path: q.path, Err: err}
 }
 
 // readEntries returns the next sequence number of the entries, and how many there are.

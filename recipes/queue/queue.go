@@ -45,7 +45,7 @@ func Open(c *ops.Conn, at Place) (*Queue, error) {
 		return nil, err
 	}
 	if err := ops.CheckPath(at.Path); err != nil {
-		return nil, fmt.Errorf("queue %s: %w", at.Path, err)
+		return nil, &ops.Error{Op: "queue", Path: at.Path, Err: err}
 	}
 	q := &Queue{lines: &lineCache{}, who: recipes.Who(), path: at.Path, layout: l, entries: at.Path, side: at.Path + recipelayout.QueueSideSuffix + "/"}
 	if l.nested() {
@@ -57,7 +57,7 @@ func Open(c *ops.Conn, at Place) (*Queue, error) {
 	case l.nested():
 		return nil, refuse(ErrOptions, "the layout %s has its claims in %s", l, q.taken)
 	case ops.CheckPath(at.Locks) != nil:
-		return nil, fmt.Errorf("queue %s: claims in %s: %w", at.Path, at.Locks, ops.CheckPath(at.Locks))
+		return nil, &ops.Error{Op: "queue", Path: at.Path, Err: fmt.Errorf("claims in %s: %w", at.Locks, ops.CheckPath(at.Locks))}
 	default:
 		q.taken = at.Locks
 	}
