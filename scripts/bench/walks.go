@@ -45,12 +45,11 @@ func measureWalks(ctx context.Context, o *options, talk io.Writer) (string, erro
 			}
 			fmt.Fprintf(talk, "round %d of %d\n", round, o.rounds)
 		}
-		for _, cmd := range mirrorCommands(ours, b.dir) {
-			if err := cmd.measure(ctx, b.conn, b.dir, f); err != nil {
-				return err
-			}
+		mirror := treeCommand{
+			title: "`zooctl mirror --once`, 200,000 znodes, one run", znodes: mirrorZnodes, own: true,
+			argv: slices.Concat(ours, []string{"mirror", "--once", "/trees", filepath.Join(b.dir, "mirror")}),
 		}
-		return nil
+		return mirror.measure(ctx, b.conn, b.dir, f)
 	}).of(ctx, o, apache)
 	if err != nil {
 		return "", err
@@ -71,14 +70,6 @@ func measureZkCliWalk(ctx context.Context, zkCli []string, dir string, f *figure
 	took, _, err := walk.run(ctx, dir)
 	f.add(treeList, perSecond, walkZkCliZnodes/(took-start).Seconds())
 	return err
-}
-
-func mirrorCommands(zooctl []string, dir string) []treeCommand {
-	line := slices.Concat(zooctl, []string{"mirror", "--once", "/trees"})
-	return []treeCommand{
-		{title: "`zooctl mirror --once`, 200,000 znodes, one run", znodes: mirrorZnodes, own: true, argv: slices.Concat(line, []string{filepath.Join(dir, "mirror")})},
-		{title: "the same with `-- true`", znodes: mirrorZnodes, own: true, argv: slices.Concat(line, []string{filepath.Join(dir, "second"), "--", "true"})},
-	}
 }
 
 func walkCommands(zooctl []string) []treeCommand {
