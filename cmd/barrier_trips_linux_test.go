@@ -3,6 +3,7 @@ package cmd_test
 import (
 	"context"
 	"errors"
+	"strings"
 	"testing"
 
 	"github.com/zooctl/zooctl/internal/recipelayout"
@@ -100,5 +101,31 @@ func TestLastMemberArrivesAgainIfAnotherHasJustLeft(t *testing.T) {
 	lab.mustRun(t, "barrier enter /barrier -n 2")
 	if res := last(); res.status != 0 {
 		t.Fatalf("exit status %d: %s", res.status, res.stderr)
+	}
+}
+
+// The rounds of a release do not record whom they skip.
+func TestLastMemberDoesNotTakeAnUnrecordedSkipForItsRound(t *testing.T) {
+	t.Parallel()
+	lab := newTripLab(t)
+	ctx, giveUp := context.WithCancel(t.Context())
+	defer giveUp()
+	first := lab.join(ctx, t, "/barrier", 2)
+	res := lab.startWith(t, "barrier enter /barrier -n 2", func(r *flightProxy) {
+		r.beforeLoss = func() {
+			giveUp()
+			_ = first() // it gives up
+		}
+		r.afterFlight = func(count int) {
+			if count != 5 { // the opening of its second session
+				return
+			}
+			if _, err := lab.conn.Set(t.Context(), "/barrier", recipelayout.FormatMeeting(2, 3), ops.Any); err != nil {
+				t.Error(err)
+			}
+		}
+	})()
+	if res.status != 74 || !strings.Contains(res.stderr, "may have been counted") {
+		t.Errorf("exit status %d after %v: %s", res.status, res.flights, res.stderr)
 	}
 }

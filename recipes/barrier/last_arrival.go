@@ -33,5 +33,6 @@ func (m *Meeting) openAndClose(ctx context.Context, c *ops.Recipe, round []arriv
 	}
 	// Processes that arrive together all try to open, and all but one are refused.
 	_, last, ok := recipelayout.ParseMeeting(found[0].Data)
+	m.refused = ok && m.number > last
 	return ok && m.number <= last, nil
 }

@@ -38,6 +38,7 @@ type Meeting struct {
 
 	closedEarly bool  // it has sent the close of a session behind an opening, which it does only once
 	closed      int64 // that session, until Join has returned
+	refused     bool  // that opening has failed, because a member up to the number before+n had left
 }
 
 // NewMeeting returns a meeting of n processes at path.
@@ -180,7 +181,11 @@ func (m *Meeting) arrive(ctx context.Context, recipe *ops.Recipe, n int, last in
 		m.unsure = 0
 		return false, errMayBeCounted
 	case m.number >= 0 && m.number <= last:
-		if through, err := m.wasCounted(ctx, c); through || err != nil {
+		through, err := m.wasCounted(ctx, c)
+		if errors.Is(err, errMayBeCounted) {
+			m.node = "" // there is nothing to withdraw
+		}
+		if through || err != nil {
 			return through, err
 		}
 	}
@@ -201,7 +206,7 @@ func (m *Meeting) arrive(ctx context.Context, recipe *ops.Recipe, n int, last in
 	if m.unsure != current { // otherwise the first request may still be applied, and must count once
 		m.guid = newGUID(m.n, m.ID)
 	}
-	m.node, m.number, m.created, m.before, m.unsure = "", -1, parent.Czxid, last, 0
+	m.node, m.number, m.created, m.before, m.unsure, m.refused = "", -1, parent.Czxid, last, 0, false
 	create := ops.CreateOp(ops.Join(m.path, m.guid+"-"), []byte(recipes.Who()), ops.CreateOptions{Ephemeral: true, Sequential: true})
 	var lists []string
 	if n == m.n && int(parent.NumChildren)+1 >= n { // the others save the list, which grows with n

@@ -105,6 +105,11 @@ func (m *Meeting) wasCounted(ctx context.Context, c *ops.Conn) (bool, error) {
 	if errors.Is(err, ops.ErrNoAuth) { // the rounds could not record their gaps either
 		err = nil
 	}
-	skipped := slices.ContainsFunc(gaps, func(g gap) bool { return g.first <= m.number && m.number <= g.last })
-	return err == nil && !skipped, err
+	skips := func(first, last int64) bool {
+		return slices.ContainsFunc(gaps, func(g gap) bool { return g.first <= last && first <= g.last })
+	}
+	if err == nil && m.refused && !skips(m.before+1, m.before+int64(m.n)) { // the round has not recorded its gaps
+		return false, errMayBeCounted
+	}
+	return err == nil && !skips(m.number, m.number), err
 }
