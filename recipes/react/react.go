@@ -38,7 +38,8 @@ type Options struct {
 	// Carry gives a restarted command the changes of the run that it replaces, too.
 	Carry bool
 	// OnUnfinished, if set, gets the changes for which the command has not succeeded, each time they change: those of
-	// the present run, and of runs that failed or were ended. Any goroutine may call it, but one at a time.
+	// the present run, and of runs that failed or were ended. Any goroutine may call it, but one at a time. Run
+	// then keeps the batches, so their source must not reuse them.
 	OnUnfinished func([]watch.Event)
 	// OnError, if set, gets the error with which Run will fail after the next batch, such as that of a command that
 	// cannot start. It should end the batches.

@@ -19,7 +19,7 @@ const (
 	eventBytes      = 512 // about, without paths and values
 	// batchBytes is below what a pipe takes in one piece, so that a command's own lines do not land within ours.
 	batchBytes = 2 << 10
-	// maxParts bounds the parts that are shown of one multi. No frame within the default jute.maxbuffer has as many.
+	// maxParts bounds the parts that are shown of one multi: about as many as fit the default jute.maxbuffer.
 	maxParts = 60_000
 )
 
