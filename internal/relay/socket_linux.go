@@ -76,8 +76,12 @@ func (s *socket) Read(buf []byte) (int, error) {
 }
 
 func (s *socket) Write(buf []byte) (written int, err error) {
-	for n := 0; written < len(buf) && err == nil; written += n {
-		n, err = s.writes.run(s.raw.Write, buf[written:])
+	for written < len(buf) {
+		n, err := s.writes.run(s.raw.Write, buf[written:])
+		if err != nil {
+			return written, err
+		}
+		written += n
 	}
-	return written, err
+	return written, nil
 }
