@@ -17,6 +17,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -288,26 +289,52 @@ func TestStatusOfABusyLock(t *testing.T) {
 	release(t, h)
 }
 
-// TestKilledWaiter: of a program that is killed while it waits, nothing is left for the next one
-// to wait for: its guard ends the session.
+// TestKilledWaiter: of a program that is killed while it waits, or before it has heard of its first
+// znode, nothing is left for the next one to wait for: its guard ends the session.
 func TestKilledWaiter(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	server, _, _ := strings.Cut(servers, ",")
-	for _, run := range [][]string{{"lock", "run"}, {"elect", "run"}, {"semaphore", "run", "--permits", "1"}} {
-		t.Run(run[0], func(t *testing.T) {
+	c := clustertest.Dial(t, servers)
+	lock, elect, semaphore := []string{"lock", "run"}, []string{"elect", "run"}, []string{"semaphore", "run", "--permits", "1"}
+	for name, run := range map[string]struct {
+		words      []string
+		create     wire.Op // its first write
+		unanswered bool    // it is killed before the reply to that
+		queue      string  // below the path: where its znode is by then
+	}{
+		"lock waits":           {words: lock, create: wire.OpMulti},
+		"lock unanswered":      {words: lock, create: wire.OpMulti, unanswered: true},
+		"elect waits":          {words: elect, create: wire.OpCreate2},
+		"elect unanswered":     {words: elect, create: wire.OpCreate2, unanswered: true},
+		"semaphore waits":      {words: semaphore, create: wire.OpCreate2, queue: "/" + recipelayout.PermitWaiters},
+		"semaphore unanswered": {words: semaphore, create: wire.OpCreate2, unanswered: true, queue: "/" + recipelayout.Permits},
+	} {
+		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			path := "/" + run[0]
+			path := "/" + strings.ReplaceAll(name, " ", "-")
 			proxy := wiretest.NewProxy(t, server)
 			command := func(servers string, argv ...string) *line {
-				return zooctl(t, servers, slices.Concat(run, []string{path, "--session-timeout", "1h", "--"}, argv)...)
+				return zooctl(t, servers, slices.Concat(run.words, []string{path, "--session-timeout", "1h", "--"}, argv)...)
+			}
+			queued := func() int {
+				names, err := c.FreshChildren(t.Context(), path+run.queue)
+				if err != nil && !errors.Is(err, ops.ErrNoNode) {
+					t.Fatal(err)
+				}
+				return len(names)
 			}
 			holds := command(servers, "sh", "-c", "echo it runs; exec sleep 1000")
 			clustertest.Until(t, "the first one runs", func() bool { return strings.Contains(holds.said(), "it runs") })
+			before := queued()
+			caught, free := proxy.Catch(run.create)
 			waits := command(proxy.Addr, "true")
-			clustertest.Until(t, "there is a guard", func() bool {
-				return exec.Command("pgrep", "-f", fmt.Sprintf("^guard of %d$", waits.Process.Pid)).Run() == nil
-			})
+			<-caught
+			if run.unanswered {
+				proxy.Mute()
+			}
+			free()
+			clustertest.Until(t, "the second one has a znode", func() bool { return queued() > before })
 			next := command(servers, "true")
 			waits.signal(syscall.SIGKILL)
 			holds.signal(syscall.SIGTERM)

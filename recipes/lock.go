@@ -7,12 +7,10 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"sync"
 	"time"
 
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/lease"
-	"github.com/zooctl/zooctl/recipes/runner"
 )
 
 // The reasons why a lock is not acquired, or is lost. Test for them with errors.Is. An expired
@@ -41,7 +39,7 @@ type LockOptions struct {
 	Strict bool          // fail with ErrBadLock if a client in the queue does not wait for this one
 	Grace  time.Duration // how long before its lease ends the lock counts as lost; 0 is [lease.DefaultGrace]
 	Terms  Terms         // for [Held.Run]
-	Guard  bool          // start a guard with the request, for the wait and the job: see [runner.Guard]
+	Guard  bool          // start a guard before the first znode, for the wait and the job: see [runner.Guard]
 	Within string        // the path of a larger recipe that the lock is part of, and gets its ACL from
 
 	// OnMessage, if set, gets warnings for the user, from any goroutine, until Acquire or [Held.Run] returns.
@@ -70,12 +68,6 @@ func AcquireAll(ctx context.Context, c *ops.Conn, paths []string, opts LockOptio
 	}
 	ctx, cancel := ops.Within(ctx, opts.Wait, ErrWaitTimeout)
 	defer cancel()
-	if opts.Guard && !opts.Try {
-		// The guard starts while the servers write. A wait or the job tries again, and reports a failure.
-		var starting sync.WaitGroup
-		starting.Go(func() { _ = runner.Guard(c) })
-		defer starting.Wait()
-	}
 	h, err := acquire(ctx, c, paths, opts)
 	if err != nil {
 		return nil, causeOrErr(ctx, paths[0], err)

@@ -13,6 +13,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes/lease"
+	"github.com/zooctl/zooctl/recipes/runner"
 )
 
 // Place is a client's place in one or more queues. Locks, elections and semaphores use it. The client enters,
@@ -79,6 +80,10 @@ func enterAt(ctx context.Context, c *ops.Conn, paths []string, opts LockOptions,
 	p.hex = strings.ReplaceAll(p.guid, "-", "")
 	for _, path := range slices.Compact(slices.Sorted(slices.Values(paths))) {
 		p.entries = append(p.entries, &queueEntry{path: path})
+	}
+	if opts.Guard {
+		// Before the create: a znode of a killed client that no guard knows of blocks the queue until the session expires.
+		_ = runner.Guard(c) // a wait or the job tries again, and reports a failure
 	}
 	if err := p.enter(ctx); err != nil {
 		p.Leave()
