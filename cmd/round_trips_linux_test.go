@@ -348,6 +348,25 @@ func TestWorkerClaimsForAllFreeSlotsAtOnce(t *testing.T) {
 	t.Errorf("no claims in %v", res.flights)
 }
 
+// The watch that comes with the claim says that the entry is still the same one.
+func TestWorkerDoesNotReadAQuickItemAgain(t *testing.T) {
+	testkind.Slow(t)
+	t.Parallel()
+	lab := newTripLab(t)
+	const items = 8
+	lab.fillQueue(t, items)
+	res := lab.mustRun(t, "queue work /queue --until-empty -- true")
+	again := 0
+	for _, f := range res.flights {
+		if slices.Contains(f.requests, wire.OpExists) && strings.Contains(string(f.bytes), "/queue/entries/entry-") {
+			again++
+		}
+	}
+	if again == items { // a busy machine may keep one for longer than the watch is trusted
+		t.Errorf("all %d items were read again before their deletion: %v", items, res.flights)
+	}
+}
+
 // A server builds each reply in its heap, and a claim reads a value of unknown size.
 func TestWorkerReadsNoMoreValuesAtOnceThanTheBudgetHolds(t *testing.T) {
 	testkind.Slow(t)

@@ -34,7 +34,7 @@ func (c *Conn) FreshChildren(ctx context.Context, path string) ([]string, error)
 //
 // Deprecated: plumbing of zooctl. Use [Conn.Multi].
 func (c *Conn) MultiThenChildren(ctx context.Context, ops []wire.MultiOp, paths ...string) ([]wire.MultiResult, [][]string, error) {
-	results, found, err := c.multiThen(ctx, ops, isOnly(ops, wire.OpCreate2), paths, nil)
+	results, found, err := c.multiThen(ctx, ops, isOnly(ops, wire.OpCreate2), followUp{lists: paths})
 	children := make([][]string, len(paths))
 	for i, f := range found {
 		children[i] = f.Children
@@ -47,12 +47,26 @@ func (c *Conn) MultiThenChildren(ctx context.Context, ops []wire.MultiOp, paths 
 //
 // Deprecated: plumbing of zooctl. Use [Conn.Multi].
 func (c *Conn) MultiThenGet(ctx context.Context, ops []wire.MultiOp, path string) ([]wire.MultiResult, []byte, Stat, error) {
+	return c.multiThenGet(ctx, ops, path, nil)
+}
+
+// MultiThenGetW is [Recipe.MultiThenGet] with the channel of [Conn.GetW]. If the Stat is zero, the channel may
+// get no event.
+//
+// Deprecated: plumbing of zooctl. Use [Recipe.Multi] and [Conn.GetW].
+func (r *Recipe) MultiThenGetW(ctx context.Context, ops []wire.MultiOp, path string) ([]byte, Stat, <-chan Event, error) {
+	w := r.newWatcher(ctx, path)
+	_, data, stat, err := r.multiThenGet(r.withScope(ctx), ops, path, w)
+	return data, stat, w.events, err
+}
+
+func (c *Conn) multiThenGet(ctx context.Context, ops []wire.MultiOp, path string, w *watcher) ([]wire.MultiResult, []byte, Stat, error) {
 	release, err := c.budget.reserve(ctx, c.budget.valueBytes())
 	if err != nil {
 		return nil, nil, Stat{}, wrapError("multi", "", err)
 	}
 	defer release()
-	results, found, err := c.multiThen(ctx, ops, isOnly(ops, wire.OpCreate2), nil, []string{path})
+	results, found, err := c.multiThen(ctx, ops, isOnly(ops, wire.OpCreate2), followUp{values: []string{path}, watch: w})
 	if err != nil {
 		return results, nil, Stat{}, err
 	}
@@ -76,14 +90,20 @@ func (r *Recipe) CreateThenRead(ctx context.Context, creates []wire.MultiOp, lis
 			}
 		}
 	}
-	return r.multiThen(r.withScope(ctx), creates, len(creates) == 1, lists, values)
+	return r.multiThen(r.withScope(ctx), creates, len(creates) == 1, followUp{lists: lists, values: values})
 }
 
 func isOnly(ops []wire.MultiOp, op wire.Op) bool { return len(ops) == 1 && ops[0].Op == op }
 
+// followUp is what is read behind a transaction.
+type followUp struct {
+	lists, values []string // the znodes whose children are read, and those whose data is
+	watch         *watcher // on the only one of them, or nil
+}
+
 // multiThen applies a transaction and then reads znodes. A server answers in order, so the reads see the
 // transaction. With plainCreate, its only operation is sent as a request of its own.
-func (c *Conn) multiThen(ctx context.Context, ops []wire.MultiOp, plainCreate bool, lists, values []string) ([]wire.MultiResult, []Found, error) {
+func (c *Conn) multiThen(ctx context.Context, ops []wire.MultiOp, plainCreate bool, then followUp) ([]wire.MultiResult, []Found, error) {
 	if err := checkOps(ops); err != nil {
 		return nil, nil, err
 	}
@@ -93,15 +113,16 @@ func (c *Conn) multiThen(ctx context.Context, ops []wire.MultiOp, plainCreate bo
 		name = ops[0].Op
 		s.plainCreateOp = normalized(ops[0]).Create.Path
 	}
-	for i, p := range slices.Concat(lists, values) {
+	for i, p := range slices.Concat(then.lists, then.values) {
 		read := wire.OpGetChildren2
-		if i >= len(lists) {
+		if i >= len(then.lists) {
 			read = wire.OpGetData
 		}
 		if err := CheckPath(p); err != nil {
 			return nil, nil, wrapError(read.String(), p, err)
 		}
-		s.reads = append(s.reads, c.readRequest(read, p, false))
+		s.reads = append(s.reads, c.readRequest(read, p, then.watch != nil))
+		s.reads[i].watch = then.watch
 	}
 	if err := c.submit(ctx, &s); err != nil {
 		return nil, nil, wrapError(name.String(), s.plainCreateOp, err)
@@ -110,7 +131,7 @@ func (c *Conn) multiThen(ctx context.Context, ops []wire.MultiOp, plainCreate bo
 	for i, read := range s.reads {
 		found[i] = foundIn(read.op, s.replies[i])
 	}
-	s.fillCzxids(found[:len(lists)])
+	s.fillCzxids(found[:len(then.lists)])
 	results, err := c.multiResults(ops, s.results)
 	return results, found, err
 }

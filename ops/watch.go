@@ -47,12 +47,16 @@ func (c *Conn) ChildrenW(ctx context.Context, path string) ([]string, Stat, <-ch
 	return r.names, statOf(&r.stat), events, nil
 }
 
+func (c *Conn) newWatcher(ctx context.Context, path string) *watcher {
+	return &watcher{ctx: ctx, path: path, full: addChroot(c.cfg.Chroot, path), events: make(chan Event, 1)}
+}
+
 // watch reads a znode into r and sets a watch.
 func (c *Conn) watch(ctx context.Context, op wire.Op, path string, r decoder) (<-chan Event, error) {
 	if err := CheckPath(path); err != nil {
 		return nil, err
 	}
-	w := &watcher{ctx: ctx, path: path, full: addChroot(c.cfg.Chroot, path), events: make(chan Event, 1)}
+	w := c.newWatcher(ctx, path)
 	body, err := c.do(ctx, request{op: op, path: path, body: &wire.PathWatchRequest{Path: w.full, Watch: true}, watch: w})
 	if err != nil {
 		return w.events, err

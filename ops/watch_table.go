@@ -33,6 +33,7 @@ type watcher struct {
 	path, full string // without and with the chroot
 	events     chan Event
 	stop       func() bool // detaches it from ctx
+	added      bool        // to a table
 }
 
 type watchKey struct {
@@ -61,6 +62,10 @@ func (t *watchTable) add(w *watcher, op wire.Op, code wire.Code) {
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	if w.added { // a read behind a transaction is repeated with that, and events has room for one
+		return
+	}
+	w.added = true
 	if t.ended != nil {
 		w.events <- Event{Path: w.path, Err: t.ended}
 		return

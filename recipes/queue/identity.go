@@ -26,7 +26,7 @@ func (i *Item) checkIdentity(ctx context.Context) error {
 	return nil
 }
 
-// sighting is a read of an entry with a watch. Until that fires, it says as much as another read would.
+// sighting is the claim's read of an entry, with a watch. Until that fires, it says as much as another read would.
 type sighting struct {
 	created     int64
 	at          time.Time
@@ -36,13 +36,6 @@ type sighting struct {
 
 // maxSightingAge limits the trust in a watch: a stalled connection withholds its event.
 const maxSightingAge = time.Second
-
-// watchEntry returns no sighting after a failure.
-func (q *Queue) watchEntry(ctx context.Context, name string) sighting {
-	reconnected := q.c.Changed()
-	stat, _, change, _ := q.c.ExistsW(ctx, q.entryPath(name))
-	return sighting{stat.Czxid, time.Now(), change, reconnected}
-}
 
 // vouchesFor reports whether the entry is still the one that a transaction has created.
 func (s sighting) vouchesFor(created int64) bool {

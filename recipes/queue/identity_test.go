@@ -44,7 +44,6 @@ func TestRetryOfAnItemWhoseClaimIsGoneFails(t *testing.T) {
 	}
 }
 
-// A command's pop trusts a watch instead of another read.
 func TestPopOfAnOldItemSparesANewOneOfItsName(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)

@@ -4,11 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync"
 	"time"
 
 	"github.com/zooctl/zooctl/internal/recipelayout"
-	"github.com/zooctl/zooctl/internal/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes/internal/txn"
@@ -45,19 +43,16 @@ func (q *Queue) claimEntry(ctx context.Context, name string) (*Item, error) {
 	var (
 		data []byte
 		stat ops.Stat
+		seen sighting
 	)
 	mark := ops.Join(q.entryPath(name), "try")
 	claim := []wire.MultiOp{txn.Ephemeral(q.claimPath(name), []byte(q.who)), txn.Create(mark, nil), txn.Delete(mark)}
-	var seen sighting
-	var watching sync.WaitGroup
-	if session.IsDisposable(ctx) { // one item makes a watch cheaper than a round trip
-		watching.Go(func() { seen = q.watchEntry(ctx, name) })
-	}
 	err := q.writeBy(ctx, claim, func() (bool, error) { return q.holdsClaim(ctx, name) }, func() (err error) {
-		_, data, stat, err = q.c.MultiThenGet(ctx, claim, q.entryPath(name))
+		seen.reconnected = q.c.Changed()
+		data, stat, seen.change, err = q.c.MultiThenGetW(ctx, claim, q.entryPath(name))
+		seen.created, seen.at = stat.Czxid, time.Now()
 		return err
 	})
-	watching.Wait()
 	switch {
 	case errors.Is(err, ops.ErrNodeExists), errors.Is(err, ops.ErrNoNode):
 		return nil, errTaken
