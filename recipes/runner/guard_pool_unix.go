@@ -7,6 +7,7 @@ import (
 	"os"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/zooctl/zooctl/ops"
@@ -20,6 +21,7 @@ const idleTime = time.Second
 type guardPool struct {
 	conn  *ops.Conn                   // or nil
 	files func() ([2]*os.File, error) // stdout and stderr of its guards
+	spare atomic.Pointer[spareGuard]  // becomes its first guard
 
 	// These are protected by pools.mu.
 	idle     []*guardProcess
@@ -54,9 +56,8 @@ func Guard(c *ops.Conn) error {
 func borrowGuard(c *ops.Conn) (p *guardPool, g *guardProcess, err error) {
 	pools.mu.Lock()
 	p, known := pools.all[c]
-	var prepared *spareGuard
 	if !known {
-		p, prepared = newGuardPool(c)
+		p = newGuardPool(c)
 		pools.all[c] = p
 	}
 	p.busy++
@@ -64,26 +65,25 @@ func borrowGuard(c *ops.Conn) (p *guardPool, g *guardProcess, err error) {
 	if !known && c != nil {
 		c.AtEnd(p.endWithSession)
 	}
-	if prepared == nil {
-		if g = p.takeUsable(); g != nil {
-			return p, g, nil
-		}
+	if g = p.takeUsable(); g != nil {
+		return p, g, nil
 	}
-	if g, err = p.start(prepared); err != nil {
+	if g, err = p.start(); err != nil {
 		p.giveBack(nil)
 	}
 	return p, g, err
 }
 
-// newGuardPool also returns the spare guard, if the session gets one. The caller must pass it to start.
-func newGuardPool(c *ops.Conn) (*guardPool, *spareGuard) {
+func newGuardPool(c *ops.Conn) *guardPool {
 	if c == nil {
-		return &guardPool{files: sync.OnceValues(openNull)}, nil
+		return &guardPool{files: sync.OnceValues(openNull)}
 	}
+	p := &guardPool{conn: c, files: sync.OnceValues(openSessionPipe)}
 	if prepared := spare.Swap(nil); prepared != nil {
-		return &guardPool{conn: c, files: prepared.files}, prepared
+		p.files = prepared.files
+		p.spare.Store(prepared)
 	}
-	return &guardPool{conn: c, files: sync.OnceValues(openSessionPipe)}, nil
+	return p
 }
 
 // takeUsable returns an idle guard that can take a job, or nil.
@@ -111,7 +111,7 @@ func (p *guardPool) takeIdle() *guardProcess {
 	return g
 }
 
-func (p *guardPool) start(prepared *spareGuard) (*guardProcess, error) {
+func (p *guardPool) start() (*guardProcess, error) {
 	files, err := p.files()
 	if err != nil {
 		return nil, err
@@ -122,7 +122,7 @@ func (p *guardPool) start(prepared *spareGuard) (*guardProcess, error) {
 			return nil, err
 		}
 	}
-	if prepared != nil {
+	if prepared := p.spare.Swap(nil); prepared != nil {
 		if g := prepared.guardFor(string(ticket)); g != nil {
 			return g, nil
 		}
