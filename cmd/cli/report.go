@@ -15,6 +15,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/argument"
 	"github.com/zooctl/zooctl/cmd/internal/child"
 	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/cmd/internal/failure"
 	"github.com/zooctl/zooctl/cmd/internal/flagwords"
 	"github.com/zooctl/zooctl/cmd/internal/outcome"
 	"github.com/zooctl/zooctl/cmd/render"
@@ -50,28 +51,50 @@ func (a *App) Report(ctx context.Context, err error) int {
 	if err == nil {
 		return 0
 	}
-	if status, ok := errors.AsType[Reported](err); ok {
-		return int(status)
-	}
-	if errors.Is(err, syscall.EPIPE) || errors.Is(err, io.ErrClosedPipe) {
-		return exit.Signal + int(syscall.SIGPIPE) // the reader closed the pipe, as 'head' does
-	}
-	if failures, ok := errors.AsType[ops.Failures](err); ok && len(failures) > 0 {
-		return a.reportEach(failures)
-	}
-	p := a.Explain(err)
-	if sig, ok := child.SignalOf(ctx, err); ok {
-		a.Shell.planDeath(child.DeathBy(sig))
-		if p.Code != exit.OutcomeUnknown {
-			return SignalBase + int(sig)
+	problems, status, death := a.assess(ctx, err)
+	if parts := failure.Split(err); len(parts) > 1 {
+		problems = nil
+		for _, part := range parts {
+			more, _, _ := a.assess(ctx, part)
+			problems = append(problems, more...)
 		}
-		p.Code = SignalBase + int(sig) // the error is still shown
 	}
-	a.ShowProblem(p)
+	if death != 0 {
+		a.Shell.planDeath(child.DeathBy(death))
+	}
+	a.showEach(problems)
 	if bad, ok := errors.AsType[*panicked](err); ok && a.trace {
 		_, _ = a.Err.Write(bad.stack) // stderr may be closed
 	}
-	return p.Code
+	return status
+}
+
+// assess returns what the user must see of err, the exit status, and the signal that has ended the line, or 0.
+func (a *App) assess(ctx context.Context, err error) (problems []Problem, status int, death syscall.Signal) {
+	if status, ok := errors.AsType[Reported](err); ok {
+		return nil, int(status), 0
+	}
+	if errors.Is(err, syscall.EPIPE) || errors.Is(err, io.ErrClosedPipe) {
+		return nil, exit.Signal + int(syscall.SIGPIPE), 0 // the reader closed the pipe, as 'head' does
+	}
+	if failures, ok := errors.AsType[ops.Failures](err); ok && len(failures) > 0 {
+		var codes []int
+		for _, f := range failures {
+			p := a.Explain(f)
+			problems, codes = append(problems, p), append(codes, p.Code)
+		}
+		return problems, Worst(codes), 0
+	}
+	p := a.Explain(err)
+	sig, ok := child.SignalOf(ctx, err)
+	switch {
+	case !ok:
+		return []Problem{p}, p.Code, 0
+	case p.Code != exit.OutcomeUnknown:
+		return nil, SignalBase + int(sig), sig
+	}
+	p.Code = SignalBase + int(sig)
+	return []Problem{p}, p.Code, sig
 }
 
 // Explain returns the message, exit code and hint for err.
@@ -156,21 +179,16 @@ func (a *App) ShowProblem(p Problem) {
 	}
 }
 
-// reportEach shows why a command has failed for some znodes, and returns the exit code of the worst
-// failure. A hint is shown once.
-func (a *App) reportEach(failures ops.Failures) int {
-	var codes []int
+// showEach shows problems, and each hint once.
+func (a *App) showEach(problems []Problem) {
 	shown := make(map[string]bool)
-	for _, f := range failures {
-		p := a.Explain(f)
+	for _, p := range problems {
 		if shown[p.Hint] {
 			p.Hint = ""
 		}
 		shown[p.Hint] = true
 		a.ShowProblem(p)
-		codes = append(codes, p.Code)
 	}
-	return Worst(codes)
 }
 
 // wants reports whether the command line asks for a format, also if it failed before its flags were parsed.

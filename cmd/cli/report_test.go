@@ -1,0 +1,44 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"syscall"
+	"testing"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/recipes/lease"
+)
+
+func TestEachPartOfAJoinedErrorIsShown(t *testing.T) {
+	full := errors.New("stdout is full")
+	lost := &ops.Error{Op: "queue", Path: "/q", Err: errtext.New(lease.ErrDeleted, "no claim")}
+	missing := &ops.Error{Op: "get", Path: "/a", Err: ops.ErrNoNode}
+	for name, c := range map[string]struct {
+		err    error
+		status int
+		want   string
+	}{
+		"two":           {errors.Join(full, lost), exit.Lost, "pop: stdout is full\npop /q: no claim\n"},
+		"in a Failure":  {&Failure{Op: "pop", Path: "/q", Err: TrimPath(errors.Join(lost, full), "/q")}, exit.Lost, "pop /q: no claim\npop /q: stdout is full\n"},
+		"nested, twice": {errors.Join(errors.Join(lost, missing), lost), exit.NotFound, "pop /q: no claim\npop /a: no such znode\n"},
+		"with Failures": {errors.Join(full, ops.Failures{missing}), exit.NotFound, "pop: stdout is full\npop /a: no such znode\n"},
+		"closed pipe":   {errors.Join(syscall.EPIPE, lost), exit.Signal + int(syscall.SIGPIPE), "pop /q: no claim\n"},
+		"reported":      {errors.Join(Exit(3), lost), 3, "pop /q: no claim\n"},
+		"one sentence":  {fmt.Errorf("%w: %w", lease.ErrDeleted, full), exit.Lost, "pop: " + lease.ErrDeleted.Error() + ": stdout is full\n"},
+	} {
+		var stderr strings.Builder
+		a := &App{Shell: &ShellState{}}
+		a.Err, a.Line.cmd = &stderr, &cobra.Command{Use: "pop"}
+		(&cobra.Command{Use: "zooctl"}).AddCommand(a.Line.cmd)
+		status := a.Report(t.Context(), c.err)
+		if got := strings.ReplaceAll(stderr.String(), "zooctl: ", ""); status != c.status || got != c.want {
+			t.Errorf("%s: status %d, want %d\n%swant\n%s", name, status, c.status, got, c.want)
+		}
+	}
+}
