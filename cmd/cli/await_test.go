@@ -5,6 +5,7 @@ import (
 	"errors"
 	"testing"
 
+	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 )
 
@@ -25,13 +26,19 @@ func TestTimeoutCause(t *testing.T) {
 }
 
 func TestTrimPathCutsOnlyTheOperation(t *testing.T) {
-	for text, want := range map[string]string{
-		"lock /l: it is held":                 "it is held",
-		"cannot record the run of /l: denied": "cannot record the run of /l: denied",
-		"lock /other: waits for /l: in vain":  "lock /other: waits for /l: in vain",
+	held := errors.New("it is held")
+	for _, c := range []struct {
+		err  error
+		want string
+	}{
+		{&ops.Error{Op: "lock", Path: "/l", Err: held}, "it is held"},
+		{&Failure{Op: "lock run", Path: "/l", Err: held}, "it is held"},
+		{&ops.Error{Op: "lock", Path: "/other", Err: errors.New("waits for /l: in vain")}, "lock /other: waits for /l: in vain"},
+		{errors.New("cannot record the run of /l: denied"), "cannot record the run of /l: denied"},
+		{errors.New("open /l: permission denied"), "open /l: permission denied"},
 	} {
-		if got := TrimPath(errors.New(text), "/l").Error(); got != want {
-			t.Errorf("%q becomes %q", text, got)
+		if got := TrimPath(c.err, "/l"); got.Error() != c.want || !errors.Is(got, c.err) {
+			t.Errorf("%q becomes %q", c.err, got)
 		}
 	}
 }

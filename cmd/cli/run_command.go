@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/internal/child"
+	"github.com/zooctl/zooctl/cmd/internal/failure"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
@@ -138,11 +139,17 @@ func (a *App) ChildResult(ctx context.Context, cmd *cobra.Command, path string, 
 	return &Failure{Op: CommandName(cmd), Path: path, Err: TrimPath(err, path)}
 }
 
-// TrimPath returns err without the operation and path that a Failure adds again.
+// TrimPath returns err without the operation and path that a Failure adds again: those of an *ops.Error or a
+// Failure at path. Joined errors stay as they are, since each is shown by itself.
 func TrimPath(err error, path string) error {
-	op, text, ok := strings.Cut(err.Error(), " "+path+": ")
-	named, _ := errors.AsType[*ops.Error](err)
-	if isOperation := !strings.Contains(op, " ") || (named != nil && named.Op == op); !ok || !isOperation {
+	var op string
+	if bad, ok := errors.AsType[*Failure](err); ok {
+		op = bad.Op
+	} else if bad, ok := errors.AsType[*ops.Error](err); ok {
+		op = bad.Op
+	}
+	text, ok := strings.CutPrefix(err.Error(), op+" "+path+": ")
+	if !ok || len(failure.Split(err)) > 1 {
 		return err
 	}
 	return errtext.New(err, "%s", text)

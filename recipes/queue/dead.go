@@ -91,7 +91,7 @@ func (q *Queue) Letters(ctx context.Context, names []string) ([]Letter, error) {
 // Revive puts the item of a dead letter back into the queue, as if it had just been pushed.
 func (q *Queue) Revive(ctx context.Context, l Letter) error {
 	if l.err != nil {
-		return l.err
+		return &ops.Error{Op: "queue", Path: q.path, Err: l.err}
 	}
 	path := q.sidePath(recipelayout.QueueDead, l.Name)
 	move := []wire.MultiOp{txn.Delete(path), txn.Sequential(q.entryPath(q.layout.sibling(l.Entry)), l.raw)}
