@@ -39,7 +39,7 @@ func (v *Value) Read(a *App, cmd *cobra.Command, path string, args []string) (da
 	case byFile && len(args) > 0:
 		return nil, false, UsageErrorf(cmd, "the value is given twice: as an argument and by --file")
 	case byFile:
-		f, err := os.Open(v.File)
+		f, err := input.Open(cmd.Context(), v.File)
 		if err == nil {
 			defer f.Close()
 			data, err = bounded(input.Reader(cmd.Context(), f), limit)

@@ -3,31 +3,24 @@ package cluster
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
-	"sync"
-	"syscall"
 	"time"
 
 	"golang.org/x/term"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/localfile"
 	"github.com/zooctl/zooctl/cmd/internal/proxy"
 	"github.com/zooctl/zooctl/cmd/internal/proxy/summary"
 	"github.com/zooctl/zooctl/cmd/internal/proxy/trace"
 	"github.com/zooctl/zooctl/cmd/internal/proxy/traffic"
 	"github.com/zooctl/zooctl/cmd/render"
-	"github.com/zooctl/zooctl/ops"
 )
 
 // lastLines is how long an interrupted proxy waits for the reader of its trace.
 const lastLines = 3 * time.Second
-
-// readerPause is the time between two searches for the reader of a named pipe.
-const readerPause = 50 * time.Millisecond
 
 // proxyOutput is where the events of a proxy go.
 type proxyOutput struct {
@@ -46,7 +39,8 @@ func openProxyOutput(ctx context.Context, a *cli.App, flags *proxyFlags, hasComm
 	tracePrinter := o.screen
 	if flags.log != "" {
 		var err error
-		if o.log, err = openLog(ctx, a, flags.log); err != nil {
+		onWait := func() { a.Notice("--log " + flags.log + ": waiting for a reader of this pipe") }
+		if o.log, err = localfile.OpenOutput(ctx, flags.log, os.O_CREATE|os.O_APPEND, onWait); err != nil {
 			return nil, cli.WriteError("log", flags.log, err)
 		}
 		tracePrinter.Out, tracePrinter.Terminal = o.log, isTerminal(o.log)
@@ -59,31 +53,6 @@ func openProxyOutput(ctx context.Context, a *cli.App, flags *proxyFlags, hasComm
 		o.summary = summary.New()
 	}
 	return o, nil
-}
-
-// openLog waits until a named pipe has a reader. A plain open would too, but no signal would end it.
-func openLog(ctx context.Context, a *cli.App, name string) (*os.File, error) {
-	if info, err := os.Stat(name); err == nil && info.Mode()&fs.ModeNamedPipe != 0 {
-		probe, err := awaitReader(ctx, name, sync.OnceFunc(func() { a.Notice("--log " + name + ": waiting for a reader of this pipe") }))
-		if err != nil {
-			return nil, err
-		}
-		defer probe.Close() // only after the open below: else the reader would see the end
-	}
-	return os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
-}
-
-// awaitReader opens a named pipe without blocking. Not every system's writes to the result wait for room.
-func awaitReader(ctx context.Context, name string, onWait func()) (*os.File, error) {
-	for {
-		pipe, err := os.OpenFile(name, os.O_WRONLY|syscall.O_NONBLOCK, 0)
-		if !errors.Is(err, syscall.ENXIO) {
-			return pipe, err
-		}
-		if onWait(); !ops.Pause(ctx, readerPause) {
-			return nil, context.Cause(ctx)
-		}
-	}
 }
 
 func isTerminal(w io.Writer) bool {

@@ -1,12 +1,11 @@
 package repl
 
 import (
-	"os"
-
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
+	"github.com/zooctl/zooctl/internal/input"
 	"github.com/zooctl/zooctl/ops/plaintext"
 )
 
@@ -31,7 +30,7 @@ It stops at the first line that fails, with its status.`,
 			if a.Shell.Sources == maxSources {
 				return cli.UsageErrorf(cmd, "%s: %d files source each other", args[0], maxSources)
 			}
-			f, err := os.Open(args[0])
+			f, err := input.Open(cmd.Context(), args[0])
 			if err != nil {
 				return &cli.Failure{Op: "source", Path: args[0], Err: cli.Unreadable(err)}
 			}

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -53,7 +52,7 @@ comment. zooctl prints the paths that it creates, or names the line that failed.
 		RunE: func(cmd *cobra.Command, args []string) error {
 			in, name := a.In, "stdin"
 			if len(args) == 1 && args[0] != "-" {
-				f, err := os.Open(args[0])
+				f, err := input.Open(cmd.Context(), args[0])
 				if err != nil {
 					return &cli.Failure{Op: "txn", Err: cli.FileError("file", args[0], err)}
 				}

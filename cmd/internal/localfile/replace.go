@@ -1,20 +1,22 @@
 package localfile
 
 import (
+	"context"
 	"errors"
 	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"time"
 
 	"github.com/zooctl/zooctl/internal/atomicfile"
 )
 
 // ReplaceBackup replaces a file when write has written all of it. Incomplete content may become a new file,
 // but never replaces an earlier backup: kept is true then.
-func ReplaceBackup(name string, write func(*os.File) (complete bool, err error)) (kept bool, err error) {
+func ReplaceBackup(ctx context.Context, name string, write func(*os.File) (complete bool, err error)) (kept bool, err error) {
 	if info, err := os.Stat(name); err == nil && !info.Mode().IsRegular() { // /dev/stdout, or a pipe
-		return false, writeDevice(name, func(f *os.File) error {
+		return false, writeDevice(ctx, name, func(f *os.File) error {
 			_, err := write(f)
 			return err
 		})
@@ -36,13 +38,19 @@ func ReplaceBackup(name string, write func(*os.File) (complete bool, err error))
 	return false, NotWritten(name, err)
 }
 
-// writeDevice writes to a device or pipe, which cannot be replaced.
-func writeDevice(name string, write func(*os.File) error) error {
-	f, err := os.OpenFile(name, os.O_WRONLY, 0)
+// writeDevice writes to a device or pipe, which cannot be replaced. ctx ends the wait for a reader, and for one that
+// does not read.
+func writeDevice(ctx context.Context, name string, write func(*os.File) error) error {
+	f, err := OpenOutput(ctx, name, 0, nil)
 	if err != nil {
 		return NotWritten(name, err)
 	}
-	return NotWritten(name, errors.Join(write(f), f.Close()))
+	stop := context.AfterFunc(ctx, func() { _ = f.SetWriteDeadline(time.Now()) }) // not every device has deadlines
+	defer stop()
+	if err = errors.Join(write(f), f.Close()); errors.Is(err, os.ErrDeadlineExceeded) && ctx.Err() != nil {
+		return context.Cause(ctx)
+	}
+	return NotWritten(name, err)
 }
 
 // Sync writes a file, or a folder with its content, through to the disk.

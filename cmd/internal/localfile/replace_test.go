@@ -22,7 +22,7 @@ func TestOnlyCompleteContentReplacesABackup(t *testing.T) {
 		{text: "part", kept: true, want: "whole"},
 		{text: "half", complete: true, err: broken, want: "whole"},
 	} {
-		kept, err := ReplaceBackup(name, func(f *os.File) (bool, error) {
+		kept, err := ReplaceBackup(t.Context(), name, func(f *os.File) (bool, error) {
 			_, err := f.WriteString(step.text)
 			return step.complete, errors.Join(err, step.err)
 		})
@@ -30,7 +30,7 @@ func TestOnlyCompleteContentReplacesABackup(t *testing.T) {
 			t.Errorf("%s: kept %v, %v, and the file has %q", step.text, kept, err, text)
 		}
 	}
-	_, err := ReplaceBackup(filepath.Join(name, "below"), func(*os.File) (bool, error) { return true, nil })
+	_, err := ReplaceBackup(t.Context(), filepath.Join(name, "below"), func(*os.File) (bool, error) { return true, nil })
 	if !errors.Is(err, failure.ErrNotWritten) {
 		t.Error(err)
 	}

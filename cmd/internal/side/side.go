@@ -15,6 +15,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/failure"
 	"github.com/zooctl/zooctl/cmd/internal/localfile"
 	"github.com/zooctl/zooctl/internal/advice"
+	"github.com/zooctl/zooctl/internal/input"
 	"github.com/zooctl/zooctl/internal/lazyregexp"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
@@ -75,7 +76,7 @@ func (s Side) Open(ctx context.Context, other Side) (backup.Tree, func(), error)
 		if other.Znode {
 			root = other.Path
 		}
-		return s.openLocal(s.Path, root, "/", other.Ensemble.MaxValue(ctx)) // the other ensemble limits the values
+		return s.openLocal(ctx, s.Path, root, "/", other.Ensemble.MaxValue(ctx)) // the other ensemble limits the values
 	}
 	conn, err := s.Ensemble.Conn(ctx)
 	return &backup.Subtree{Conn: conn, Path: s.Path}, func() {}, err
@@ -83,11 +84,11 @@ func (s Side) Open(ctx context.Context, other Side) (backup.Tree, func(), error)
 
 // OpenLocal opens an exported file, stdin for "-", or a folder.
 func (e *Env) OpenLocal(ctx context.Context, name, root string) (backup.Tree, func(), error) {
-	return e.openLocal(name, root, "", e.Home.MaxValue(ctx))
+	return e.openLocal(ctx, name, root, "", e.Home.MaxValue(ctx))
 }
 
 // openLocal gives a folder the path fallback if neither root nor a record says where it belongs.
-func (e *Env) openLocal(name, root, fallback string, maxValue int) (backup.Tree, func(), error) {
+func (e *Env) openLocal(ctx context.Context, name, root, fallback string, maxValue int) (backup.Tree, func(), error) {
 	explain := func(err error) error { return e.treeFailure(name, err) }
 	if isFolder(name) && datadir.IsDir(name) {
 		return nil, nil, e.forgotDisk(name, "data directory")
@@ -104,7 +105,7 @@ func (e *Env) openLocal(name, root, fallback string, maxValue int) (backup.Tree,
 		t.Explain = explain
 		return t, f.Close, nil
 	}
-	file, err := e.importedFile(name)
+	file, err := e.importedFile(ctx, name)
 	if err != nil {
 		return nil, nil, e.Fail("", err, "")
 	}
@@ -144,11 +145,11 @@ func (e *Env) treeFailure(name string, err error) error {
 }
 
 // importedFile opens a file. It copies stdin or a named pipe into one, because import reads it several times.
-func (e *Env) importedFile(name string) (*os.File, error) {
+func (e *Env) importedFile(ctx context.Context, name string) (*os.File, error) {
 	if name == "-" {
 		return spool(e.In, "stdin")
 	}
-	f, err := os.Open(name)
+	f, err := input.Open(ctx, name)
 	if err != nil {
 		return nil, failure.InputFileError(name, err)
 	}
@@ -156,7 +157,7 @@ func (e *Env) importedFile(name string) (*os.File, error) {
 		return f, nil
 	}
 	defer f.Close()
-	return spool(f, name)
+	return spool(input.Reader(ctx, f), name)
 }
 
 func spool(r io.Reader, name string) (*os.File, error) {

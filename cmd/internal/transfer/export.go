@@ -27,7 +27,7 @@ type Exported struct {
 // ExportFile writes a subtree to a file, in the format that its name asks for.
 func ExportFile(ctx context.Context, conn *ops.Conn, path, name string, opts backup.ExportOptions) (e Exported, err error) {
 	opts.Format = FormatOf(name, opts.Format)
-	e.Kept, err = localfile.ReplaceBackup(name, func(f *os.File) (complete bool, err error) {
+	e.Kept, err = localfile.ReplaceBackup(ctx, name, func(f *os.File) (complete bool, err error) {
 		opts.Chroot = localfile.IsRegular(f)
 		e.Summary, err = repeatUntilStable(f, opts.Stable, func(w io.Writer) (backup.Summary, error) {
 			return backup.Export(ctx, conn, path, w, opts)

@@ -37,7 +37,7 @@ func writeLocal(ctx context.Context, s side.Side, tree backup.Tree, overwrite bo
 	if _, err := os.Stat(s.Path); err == nil && !overwrite {
 		return written, fileExists(s)
 	}
-	_, err = localfile.ReplaceBackup(s.Path, func(f *os.File) (complete bool, err error) {
+	_, err = localfile.ReplaceBackup(ctx, s.Path, func(f *os.File) (complete bool, err error) {
 		out := bufio.NewWriterSize(f, 64<<10)
 		written, err = backup.Write(ctx, tree, out, FormatOf(s.Path, backup.Format{YAML: true}), bar.Show)
 		return true, errors.Join(err, out.Flush()) // Copy has checked what it replaces

@@ -1,0 +1,33 @@
+package input
+
+import (
+	"context"
+	"io/fs"
+	"os"
+)
+
+// Open is os.Open, but ctx ends the wait for the writer of a named pipe.
+func Open(ctx context.Context, name string) (*os.File, error) {
+	if info, err := os.Stat(name); err != nil || info.Mode()&fs.ModeNamedPipe == 0 {
+		return os.Open(name)
+	}
+	var (
+		pipe *os.File
+		err  error
+	)
+	opened := make(chan struct{})
+	go func() { // ends with the next writer, or with the program
+		pipe, err = os.Open(name)
+		select {
+		case opened <- struct{}{}:
+		case <-ctx.Done():
+			_ = pipe.Close() // nothing was read
+		}
+	}()
+	select {
+	case <-opened:
+		return pipe, err
+	case <-ctx.Done():
+		return nil, context.Cause(ctx)
+	}
+}
