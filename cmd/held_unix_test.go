@@ -339,9 +339,8 @@ func TestKilledWaiter(t *testing.T) {
 			waits.signal(syscall.SIGKILL)
 			holds.signal(syscall.SIGTERM)
 			next.ends(0)
-			if proxy.Counts()[wire.OpCloseSession] == 0 {
-				t.Error("its session was not ended, and went when its time was up")
-			}
+			// The next one may be faster than the guard: it takes a free permit without a look at the waiters.
+			clustertest.Until(t, "the guard has closed the session", func() bool { return proxy.Peek()[wire.OpCloseSession] > 0 })
 		})
 	}
 }
