@@ -13,6 +13,7 @@ type earlyClose struct {
 	sentOn     *zkTransport  // nil before; it takes no more requests. A Conn closes early only once
 	unanswered bool          // the session may have ended by it
 	disowned   bool          // it has not ended the session, which therefore ends as any other does
+	resumed    bool          // the session has had a connection since, so callers may wait for its watches
 	wanted     chan struct{} // while there is no session: closed by the first request that needs one
 }
 
@@ -59,7 +60,10 @@ func (c *Conn) forgetClosedSession() bool {
 	if !c.early.unanswered {
 		return false
 	}
-	c.early.unanswered, c.early.wanted = false, make(chan struct{})
+	c.early.unanswered = false
+	if !c.early.resumed { // otherwise the new session opens at once, and its watches report what has gone
+		c.early.wanted = make(chan struct{})
+	}
 	c.session.SessionID, c.session.Password = 0, make([]byte, len(c.session.Password))
 	close(c.changed)
 	c.changed = make(chan struct{})
