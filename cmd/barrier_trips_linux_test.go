@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/zooctl/zooctl/internal/recipelayout"
@@ -108,24 +109,47 @@ func TestLastMemberArrivesAgainIfAnotherHasJustLeft(t *testing.T) {
 func TestLastMemberDoesNotTakeAnUnrecordedSkipForItsRound(t *testing.T) {
 	t.Parallel()
 	lab := newTripLab(t)
-	ctx, giveUp := context.WithCancel(t.Context())
-	defer giveUp()
-	first := lab.join(ctx, t, "/barrier", 2)
+	for path, l := range map[string]loss{"/refused": noLoss, "/unanswered": lostReplies} {
+		ctx, giveUp := context.WithCancel(t.Context())
+		first := lab.join(ctx, t, path, 2)
+		res := lab.startWith(t, "barrier enter "+path+" -n 2", func(r *flightProxy) {
+			r.loss = l
+			r.beforeLoss = func() {
+				giveUp()
+				_ = first() // it gives up
+			}
+			r.afterFlight = lab.nextRoundAtReconnect(t, path)
+		})()
+		giveUp()
+		if res.status != 74 || !strings.Contains(res.stderr, "may have been counted") {
+			t.Errorf("%s: exit status %d after %v: %s", path, res.status, res.flights, res.stderr)
+		}
+	}
+}
+
+func TestLastMemberFindsItsRoundBehindALaterOne(t *testing.T) {
+	t.Parallel()
+	lab := newTripLab(t)
+	first := lab.join(t.Context(), t, "/barrier", 2)
 	res := lab.startWith(t, "barrier enter /barrier -n 2", func(r *flightProxy) {
-		r.beforeLoss = func() {
-			giveUp()
-			_ = first() // it gives up
-		}
-		r.afterFlight = func(count int) {
-			if count != 5 { // the opening of its second session
-				return
-			}
-			if _, err := lab.conn.Set(t.Context(), "/barrier", recipelayout.FormatMeeting(2, 3), ops.Any); err != nil {
-				t.Error(err)
-			}
-		}
+		r.loss, r.afterFlight = lostReplies, lab.nextRoundAtReconnect(t, "/barrier")
 	})()
-	if res.status != 74 || !strings.Contains(res.stderr, "may have been counted") {
-		t.Errorf("exit status %d after %v: %s", res.status, res.flights, res.stderr)
+	if err := first(); err != nil || res.status != 0 {
+		t.Errorf("the first member: %v; the last has the exit status %d: %s", err, res.status, res.stderr)
+	}
+}
+
+// nextRoundAtReconnect returns an afterFlight that lets the numbers 2 and 3 through, after the four round trips of a last
+// member and before it reads again.
+func (lab tripLab) nextRoundAtReconnect(t *testing.T, path string) func(count int) {
+	open := sync.OnceFunc(func() { // also holds up the next connection
+		if _, err := lab.conn.Set(t.Context(), path, recipelayout.FormatMeeting(2, 3), ops.Any); err != nil {
+			t.Error(err)
+		}
+	})
+	return func(count int) {
+		if count > 4 {
+			open()
+		}
 	}
 }

@@ -22,9 +22,9 @@ func (m *Meeting) isPlainRound(waiting []arrival, last int64) bool {
 }
 
 // openAndClose is openIfComplete for a plain round, with the close of the session.
-func (m *Meeting) openAndClose(ctx context.Context, c *ops.Recipe, round []arrival, version int32) (through bool, err error) {
-	m.closedEarly, m.closed = true, c.SessionID()
-	_, found, err := c.CreateThenRead(session.LastWrite(ctx), m.openingOps(round, round, version), nil, []string{m.path, m.node})
+func (m *Meeting) openAndClose(ctx context.Context, c *ops.Recipe, round []arrival) (through bool, err error) {
+	m.closedEarly, m.closed, m.leftEarly = true, c.SessionID(), true
+	_, found, err := c.CreateThenRead(session.LastWrite(ctx), m.openingOps(round, round, m.version), nil, []string{m.path, m.node})
 	if !isConflict(err) {
 		return err == nil, err
 	}
@@ -33,6 +33,5 @@ func (m *Meeting) openAndClose(ctx context.Context, c *ops.Recipe, round []arriv
 	}
 	// Processes that arrive together all try to open, and all but one are refused.
 	_, last, ok := recipelayout.ParseMeeting(found[0].Data)
-	m.refused = ok && m.number > last
 	return ok && m.number <= last, nil
 }

@@ -34,11 +34,12 @@ type Meeting struct {
 	number  int64  // the sequence number of the znode; -1 without one
 	created int64  // the transaction that created the parent of the znode
 	before  int64  // the last number that was let through before the znode was created
+	version int32  // of the parent at that time
 	unsure  int64  // the session whose create request has had no answer; 0 for none
 
 	closedEarly bool  // it has sent the close of a session behind an opening, which it does only once
 	closed      int64 // that session, until Join has returned
-	refused     bool  // that opening has failed, because a member up to the number before+n had left
+	leftEarly   bool  // that close is meant for the present znode, whether a round has counted it or not
 }
 
 // NewMeeting returns a meeting of n processes at path.
@@ -181,7 +182,7 @@ func (m *Meeting) arrive(ctx context.Context, recipe *ops.Recipe, n int, last in
 		m.unsure = 0
 		return false, errMayBeCounted
 	case m.number >= 0 && m.number <= last:
-		through, err := m.wasCounted(ctx, c)
+		through, err := m.wasCounted(ctx, c, n, last, parent.Version)
 		if errors.Is(err, errMayBeCounted) {
 			m.node = "" // there is nothing to withdraw
 		}
@@ -206,7 +207,8 @@ func (m *Meeting) arrive(ctx context.Context, recipe *ops.Recipe, n int, last in
 	if m.unsure != current { // otherwise the first request may still be applied, and must count once
 		m.guid = newGUID(m.n, m.ID)
 	}
-	m.node, m.number, m.created, m.before, m.unsure, m.refused = "", -1, parent.Czxid, last, 0, false
+	m.node, m.number, m.created, m.unsure, m.leftEarly = "", -1, parent.Czxid, 0, false
+	m.before, m.version = last, parent.Version
 	create := ops.CreateOp(ops.Join(m.path, m.guid+"-"), []byte(recipes.Who()), ops.CreateOptions{Ephemeral: true, Sequential: true})
 	var lists []string
 	if n == m.n && int(parent.NumChildren)+1 >= n { // the others save the list, which grows with n
@@ -223,7 +225,7 @@ func (m *Meeting) arrive(ctx context.Context, recipe *ops.Recipe, n int, last in
 		}
 		waiting := arrivalsAfter(found[0].Children, last)
 		if session.IsDisposable(ctx) && !m.closedEarly && m.isPlainRound(waiting, last) {
-			return m.openAndClose(ctx, recipe, waiting[:m.n], parent.Version)
+			return m.openAndClose(ctx, recipe, waiting[:m.n])
 		}
 		return m.openIfComplete(ctx, recipe, waiting, last, parent.Version)
 	case errors.Is(err, ops.ErrOutcomeUnknown):
@@ -330,8 +332,8 @@ func (m *Meeting) withdraw(c *ops.Conn) (through bool, err error) {
 			return err
 		}
 		data, stat, err := c.Get(ctx, m.path)
-		if _, last, ok := recipelayout.ParseMeeting(data); ok && stat.Czxid == m.created && m.number >= 0 && m.number <= last {
-			through, err = m.wasCounted(ctx, c)
+		if n, last, ok := recipelayout.ParseMeeting(data); ok && stat.Czxid == m.created && m.number >= 0 && m.number <= last {
+			through, err = m.wasCounted(ctx, c, n, last, stat.Version)
 		}
 		return err
 	})

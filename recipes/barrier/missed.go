@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -99,17 +98,28 @@ func (m *Meeting) recordGaps(ctx context.Context, c *ops.Conn, more []gap) (wire
 	return ops.CreateOp(missedPath(m.path), data, ops.CreateOptions{}), err
 }
 
-// wasCounted reports whether a round has counted the znode of this process, which is gone and whose turn is over.
-func (m *Meeting) wasCounted(ctx context.Context, c *ops.Conn) (bool, error) {
+// wasCounted reports whether a round has counted the znode of this process, which is gone and whose turn is over. n,
+// last and version are the present state of the barrier.
+func (m *Meeting) wasCounted(ctx context.Context, c *ops.Conn, n int, last int64, version int32) (bool, error) {
 	gaps, _, err := m.readGaps(ctx, c)
 	if errors.Is(err, ops.ErrNoAuth) { // the rounds could not record their gaps either
 		err = nil
 	}
-	skips := func(first, last int64) bool {
-		return slices.ContainsFunc(gaps, func(g gap) bool { return g.first <= last && first <= g.last })
+	if err != nil || skippedIn(gaps, m.number, m.number) > 0 {
+		return false, err
 	}
-	if err == nil && m.refused && !skips(m.before+1, m.before+int64(m.n)) { // the round has not recorded its gaps
+	// Each round writes the parent once and counts n numbers. If more have passed, one has not recorded its gaps.
+	passed, rounds := last-m.before-skippedIn(gaps, m.before+1, last), int64(version-m.version)
+	if m.leftEarly && (n != m.n || passed != rounds*int64(n)) {
 		return false, errMayBeCounted
 	}
-	return err == nil && !skips(m.number, m.number), err
+	return true, nil
+}
+
+// skippedIn returns how many of the numbers from first to last are in gaps.
+func skippedIn(gaps []gap, first, last int64) (count int64) {
+	for _, g := range gaps {
+		count += max(0, min(g.last, last)-max(g.first, first)+1)
+	}
+	return count
 }
