@@ -7,12 +7,21 @@ import (
 	"sync"
 
 	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/internal/session"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// errHarmfulWrite is not [Transient], so that loops end at it.
-var errHarmfulWrite = errtext.New(ErrNoServer,
-	"the connection was lost %d times at this write; it may be larger than the servers' jute.maxbuffer", maxFailedAtServer)
+// smallWrite is a length in bytes that every usable jute.maxbuffer allows.
+const smallWrite = 1 << 10
+
+// harmfulWriteError is not [Transient], so that loops end at it.
+func harmfulWriteError(length int) error {
+	suspicion := ""
+	if length > smallWrite {
+		suspicion = "; it may be larger than the servers' jute.maxbuffer"
+	}
+	return errtext.New(session.ErrCutAtWrite, "the connection was lost %d times at this write of %d bytes%s", maxFailedAtServer, length, suspicion)
+}
 
 // maxHarmfulWrites limits the memory for writes that no caller sends again.
 const maxHarmfulWrites = 4096
@@ -41,7 +50,7 @@ func (h *harmfulWrites) admit(k *call) error {
 		return nil
 	}
 	delete(h.cuts, sum)
-	return errHarmfulWrite
+	return harmfulWriteError(len(k.encoded))
 }
 
 // recordOutcome records the outcome of a write.

@@ -71,28 +71,33 @@ func (c *Conn) DeleteSurely(ctx context.Context, paths ...string) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(c.ctx, cancel)()
-	err := Retry(ctx, Unanswered, func() error { return c.deleteAll(ctx, paths) })
+	err := c.deleteAll(ctx, paths)
 	if errors.Is(err, ErrSessionExpired) || (err != nil && c.Err() != nil) {
 		return nil
 	}
 	return err
 }
 
-// deleteAll deletes znodes in one transaction, or one by one if some no longer exist.
+// deleteAll deletes znodes in one transaction, or one by one if some no longer exist. A repetition continues at the
+// request that has failed: a connection may not last for all of them.
 func (c *Conn) deleteAll(ctx context.Context, paths []string) error {
-	if len(paths) > 1 {
-		var txn []wire.MultiOp
-		for _, p := range paths {
-			txn = append(txn, DeleteOp(p, Any))
+	together := len(paths) > 1
+	return Retry(ctx, Unanswered, func() error {
+		if together {
+			var txn []wire.MultiOp
+			for _, p := range paths {
+				txn = append(txn, DeleteOp(p, Any))
+			}
+			if _, err := c.Multi(ctx, txn); !errors.Is(err, ErrNoNode) {
+				return err
+			}
+			together = false
 		}
-		if _, err := c.Multi(ctx, txn); !errors.Is(err, ErrNoNode) {
-			return err
+		for ; len(paths) > 0; paths = paths[1:] {
+			if err := c.Delete(ctx, paths[0], Any); err != nil && !errors.Is(err, ErrNoNode) {
+				return err
+			}
 		}
-	}
-	for _, p := range paths {
-		if err := c.Delete(ctx, p, Any); err != nil && !errors.Is(err, ErrNoNode) {
-			return err
-		}
-	}
-	return nil
+		return nil
+	})
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -114,15 +115,38 @@ func TestRepetitionsEnd(t *testing.T) {
 
 func TestLoopOverAWriteThatCostsTheConnectionEnds(t *testing.T) {
 	t.Parallel()
-	c, p := behindProxy(t, dial(t, clustertest.Start(t, 1)), atFirst(20, wire.OpCreate, faultproxy.Fate{Cut: true}))
-	err := ops.ErrOutcomeUnknown
-	for ops.Unanswered(err) {
-		_, err = c.Create(t.Context(), "/a", nil, ops.CreateOptions{})
+	direct := dial(t, clustertest.Start(t, 1))
+	for name, size := range map[string]int{"small": 0, "large": 100_000} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			c, p := behindProxy(t, direct, atFirst(20, wire.OpCreate, faultproxy.Fate{Cut: true}))
+			err := ops.ErrOutcomeUnknown
+			for ops.Unanswered(err) {
+				_, err = c.Create(t.Context(), "/a", make([]byte, size), ops.CreateOptions{})
+			}
+			if !errors.Is(err, ops.ErrNoServer) || strings.Contains(err.Error(), "jute.maxbuffer") != (size > 0) {
+				t.Errorf("%v after %d connections", err, p.Connections.Load())
+			}
+			must(c.Set(t.Context(), "/", nil, ops.Any))(t)
+		})
 	}
-	if !errors.Is(err, ops.ErrNoServer) {
-		t.Errorf("%v after %d connections", err, p.Connections.Load())
+}
+
+func TestDeleteSurelyContinuesWhereItLostTheConnection(t *testing.T) {
+	t.Parallel()
+	direct := dial(t, clustertest.Start(t, 1))
+	var writes atomic.Int32
+	c, _ := behindProxy(t, direct, faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
+		deletes := r.Op == wire.OpMulti || r.Op == wire.OpDelete
+		return faultproxy.Fate{CutReply: deletes && writes.Add(1)%3 == 0}
+	}})
+	must(c.Create(t.Context(), "/c", nil, ops.CreateOptions{Ephemeral: true}))(t)
+	if err := c.DeleteSurely(t.Context(), "/a", "/b", "/c"); err != nil {
+		t.Error(err)
 	}
-	must(c.Set(t.Context(), "/", nil, ops.Any))(t)
+	if _, _, err := c.Get(t.Context(), "/c"); !errors.Is(err, ops.ErrNoNode) {
+		t.Errorf("the last znode: %v", err)
+	}
 }
 
 func TestCancelledContextSendsNothing(t *testing.T) {

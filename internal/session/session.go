@@ -5,6 +5,7 @@ package session
 import (
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
 	"github.com/zooctl/zooctl/internal/backoff"
@@ -15,6 +16,9 @@ var (
 	ErrNoServer = errors.New("no server can be reached")
 	ErrExpired  = errors.New("session expired")
 )
+
+// ErrCutAtWrite ends the repetitions of a write at which the connection is lost each time.
+var ErrCutAtWrite = fmt.Errorf("%w for this write", ErrNoServer)
 
 // Conn is what the loop needs of a session. C is *ops.Conn, which this package may not import.
 type Conn[C any] interface {

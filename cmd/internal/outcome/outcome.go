@@ -16,6 +16,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/gate"
 	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/internal/kerberos"
+	"github.com/zooctl/zooctl/internal/session"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
@@ -72,6 +73,7 @@ var outcomes = []struct {
 	{ops.ErrNeedsTLS, exit.Unavailable, Hint{Text: "--tls or --tls-ca FILE connects with TLS", Flag: "tls"}},
 	{ops.ErrNoTLS, exit.Unavailable, Hint{Text: "--tls=false connects without TLS", Flag: "tls"}},
 	{ops.ErrCertificate, exit.Unavailable, Hint{Text: "--tls-ca names the certificates to trust, --tls-cert that of the client, --tls-name the name to expect", Flag: "tls-ca"}},
+	{session.ErrCutAtWrite, exit.Unavailable, Hint{Text: "the servers, or a proxy before them, accept connections and close them at this write: look in their logs for the reason"}},
 	{ops.ErrNoServer, exit.Unavailable, Hint{Advice: otherEnsemble, Flag: "servers"}},
 	{ops.ErrConnLost, exit.Unavailable, Hint{}},
 	{ops.ErrSessionExpired, exit.Lost, Hint{Text: "its ephemeral znodes are gone"}},

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/internal/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 )
@@ -26,5 +27,11 @@ func TestAHintThatBeginsWithAFlagNamesIt(t *testing.T) {
 		if strings.HasPrefix(o.hint.Text, "-") && o.hint.Flag == "" {
 			t.Errorf("%v: the hint %q needs a Flag", o.err, o.hint.Text)
 		}
+	}
+}
+
+func TestWriteThatCostsItsConnectionsDoesNotSuggestAnotherEnsemble(t *testing.T) {
+	if code, hint := Of(session.ErrCutAtWrite); code != exit.Unavailable || !strings.Contains(hint.For("set", "/a"), "logs") {
+		t.Errorf("exit %d, hint %+v", code, hint)
 	}
 }

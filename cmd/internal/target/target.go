@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/advice"
+	"github.com/zooctl/zooctl/internal/session"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -71,7 +72,7 @@ func (t *Target) String() string { return strings.Join(t.Servers, ",") + t.Chroo
 // Hint says what to do about a failure, if that depends on the ensemble.
 func (t *Target) Hint(err error, path string) string {
 	switch {
-	case t.Cluster != "" && errors.Is(err, ops.ErrNoServer):
+	case t.Cluster != "" && errors.Is(err, ops.ErrNoServer) && !errors.Is(err, session.ErrCutAtWrite):
 		return startServers.With(t.Cluster)
 	case t.Chroot != "" && path == "/" && errors.Is(err, ops.ErrNoNode):
 		return createChroot.With(t.Chroot)
