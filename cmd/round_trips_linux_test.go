@@ -243,7 +243,6 @@ func TestPopWarnsIfAnotherConsumerMayHaveDeletedItsItem(t *testing.T) {
 	}
 }
 
-// The statuses are those of a program that closes its session in a round trip of its own.
 func TestLastWriteNoticesTheEndOfItsSession(t *testing.T) {
 	t.Parallel()
 	lab := newTripLab(t)
@@ -253,7 +252,7 @@ func TestLastWriteNoticesTheEndOfItsSession(t *testing.T) {
 	}{
 		"expired": {endedExpired, 79, 79},
 		"moved":   {endedMoved, 79, 79},
-		"silent":  {endedSilently, 0, 74}, // the only case that a holder cannot tell from its own close
+		"silent":  {endedSilently, 0, 79}, // the only case that a holder cannot tell from its own close
 	} {
 		for _, line := range []string{"lock run /lock -- true", "semaphore run /permits --permits 1 -- true"} {
 			res := lab.start(t, line, c.loss)()

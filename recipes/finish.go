@@ -67,7 +67,7 @@ func (h *Held) withCleanupTimeout(ctx context.Context, limit time.Duration, what
 	notified := make(chan struct{})
 	go func() { // ends when tell returns, which may block on a full pipe
 		defer close(notified)
-		h.onMessage(fmt.Sprintf("no server answers; waiting up to %v to %s", limit, what))
+		h.onMessage(fmt.Sprintf("still trying to %s, for up to %v: the servers have not acknowledged it yet", what, limit))
 	}()
 	err := <-done
 	select {

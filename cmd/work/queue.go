@@ -61,6 +61,9 @@ func queueFailure(cmd *cobra.Command, path string, err error) error {
 	if errors.Is(err, recipes.ErrHalted) {
 		return &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: cli.TrimPath(err, path), Hint: listDeadLetters.With(path)}
 	}
+	if errors.Is(err, queue.ErrClaimUnconfirmed) {
+		return &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: err, Hint: "run the command again; the lost claim may count as a try"}
+	}
 	if err == nil || !queue.Refused(err) {
 		return err
 	}

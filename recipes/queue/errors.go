@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/lease"
@@ -25,6 +26,9 @@ var (
 	// ErrNotClaimed means that the claim on an item was lost, so that another consumer may have it. It matches
 	// [lease.ErrDeleted].
 	ErrNotClaimed = refuse(lease.ErrDeleted, "the claim on the item is gone")
+	// ErrClaimUnconfirmed means that a claim got no answer and was given up. It may count as a try, so it matches
+	// [ops.ErrOutcomeUnknown].
+	ErrClaimUnconfirmed = errtext.New(ops.ErrOutcomeUnknown, "no server has confirmed the claim on an item; the item stays in the queue")
 	// ErrBad means that there is unexpected data under the path of a queue. It matches [recipes.ErrBadData].
 	ErrBad = refuse(recipes.ErrBadData, "unexpected data under the path of the queue")
 	// ErrLayout means that the queue has another layout. It matches ErrBad.

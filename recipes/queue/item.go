@@ -58,7 +58,7 @@ func (q *Queue) claimEntry(ctx context.Context, name string) (*Item, error) {
 		return nil, errTaken
 	case isOutcomeUnknown(err):
 		q.dropUnknownClaims(name)
-		return nil, err
+		return nil, &ops.Error{Op: "queue", Path: q.path, Err: ErrClaimUnconfirmed}
 	case err != nil:
 		return nil, err
 	}
@@ -178,10 +178,7 @@ func (q *Queue) writeItems(ctx context.Context, i *Item, all []wire.MultiOp) err
 		}
 		// The session was closed behind the deletion of the item, so the claim is gone either way.
 		stat, _, err := q.c.Exists(ctx, i.Path())
-		if err == nil && stat.Czxid == i.created {
-			return false, ops.ErrSessionExpired // as for a session that has not closed itself
-		}
-		return err == nil, err
+		return err == nil && stat.Czxid != i.created, err
 	}
 	return q.writeBy(ctx, all, applied, func() error {
 		if err := i.checkIdentity(ctx); err != nil {

@@ -176,7 +176,10 @@ func (q *Queue) makeFolder(ctx context.Context, folder string) error {
 	if folder == q.entries { // the sequence numbers start again
 		q.removeOldLineMarks(ctx)
 	}
-	_, err := q.c.Create(ctx, folder, nil, ops.CreateOptions{Parents: true})
+	err := ops.Retry(ctx, isOutcomeUnknown, func() error { // a connection may not last for the transaction and this
+		_, err := q.c.Create(ctx, folder, nil, ops.CreateOptions{Parents: true})
+		return err
+	})
 	if errors.Is(err, ops.ErrNodeExists) || isOutcomeUnknown(err) || ops.Transient(err) {
 		return nil // if it is still missing, the next attempt creates it
 	}
