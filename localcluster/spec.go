@@ -53,7 +53,7 @@ const maxTick = time.Hour
 type Status struct {
 	Name    string        `json:"name" yaml:"name"`
 	Engine  string        `json:"engine" yaml:"engine"`
-	Up      bool          `json:"up" yaml:"up"`
+	Up      bool          `json:"up" yaml:"up"`           // the supervisor runs, even if no server serves
 	Servers []string      `json:"servers" yaml:"servers"` // host:port of all servers
 	Nodes   []NodeStatus  `json:"nodes" yaml:"nodes"`
 	ReadyIn time.Duration `json:"ready_in,omitempty" yaml:"ready_in,omitempty"` // from start to ready; only from Up

@@ -39,7 +39,10 @@ func newClusterLs(a *cli.App) *cobra.Command {
 		Long: `List your local clusters, with a star at the one in use.
 
 A cluster is up, down, broken, or no-quorum if it runs but no server serves. Its age helps to spot
-clusters that cancelled jobs left behind; in a pipe, -o wide adds the time of creation.`,
+clusters that cancelled jobs left behind; in a pipe, -o wide adds the time of creation.
+
+In JSON and YAML, "state" has this word. "up" says only that the cluster's supervisor runs, so it is
+true without a quorum too.`,
 		Example: `  zooctl cluster ls
   zooctl cluster ls -o json`,
 		Annotations: spec.LocalCluster(spec.IfEmpty("no local clusters")),
