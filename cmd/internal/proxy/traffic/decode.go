@@ -17,6 +17,11 @@ type Decoder struct {
 // knownSchemes are shown. Any other text may be a password that a client has put in the wrong argument.
 var knownSchemes = []string{"digest", "ip", "x509", "sasl", "ensemble"}
 
+const (
+	shortMulti = 4 << 10 // bytes; up to here a list that grows costs less than counting the parts first
+	usualParts = 4       // room for the multi of a lock or a claim
+)
+
 var digestSeed = maphash.MakeSeed()
 
 // Request decodes a request. It fails if the body is not what a known operation has.
@@ -25,7 +30,10 @@ func (dec Decoder) Request(header wire.RequestHeader, body []byte) (*Request, er
 	d := wire.NewDecoder(body)
 	switch r.Op {
 	case wire.OpMulti, wire.OpMultiRead:
-		n := countParts(d)
+		n := usualParts
+		if len(body) > shortMulti {
+			n = countParts(d)
+		}
 		if n > wire.MaxMultiOps {
 			return nil, fmt.Errorf("%s: it has more than %d parts", OpName(r.Op), wire.MaxMultiOps)
 		}
@@ -45,7 +53,7 @@ func (dec Decoder) Request(header wire.RequestHeader, body []byte) (*Request, er
 	return r, nil
 }
 
-// countParts lets the parts be allocated once: a list that grows would leave four times its size behind.
+// countParts lets the parts of a long multi be allocated once: a list that grows would leave four times its size behind.
 func countParts(d wire.Decoder) (n int) {
 	for op := new(wire.MultiOp); op.Next(&d); {
 		n++

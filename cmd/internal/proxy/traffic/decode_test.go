@@ -143,3 +143,16 @@ func TestLongListsAreDecodedWithoutWaste(t *testing.T) {
 		}
 	}
 }
+
+func TestShortMultiIsDecodedOnce(t *testing.T) {
+	const parts = 4
+	body := (&wire.MultiRequest{Ops: slices.Repeat([]wire.MultiOp{{Op: wire.OpDelete, Path: "/lock/a"}}, parts)}).Append(nil)
+	allocations := testing.AllocsPerRun(10, func() {
+		if r, err := (Decoder{}).Request(wire.RequestHeader{Op: wire.OpMulti}, body); err != nil || len(r.Parts) != parts {
+			t.Fatal(r, err)
+		}
+	})
+	if allocations > 3*parts { // a second pass adds one for each path
+		t.Errorf("%v allocations for %d parts", allocations, parts)
+	}
+}
