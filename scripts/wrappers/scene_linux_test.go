@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"os/signal"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -26,6 +27,9 @@ import (
 func TestMain(m *testing.M) {
 	if filepath.Base(os.Args[0]) == "zooctl" {
 		os.Exit(cmd.Main(os.Args[1:]))
+	}
+	if signal.Ignored(syscall.SIGHUP) { // under nohup; children inherit that unless there is a handler
+		signal.Notify(make(chan os.Signal, 1), syscall.SIGHUP)
 	}
 	code := clustertest.Main(m)
 	if shared.cluster != nil {
