@@ -20,6 +20,10 @@ const (
 	Grace = 5 * time.Second
 )
 
+// SameRequest is the time in which a repeated signal counts once, for zooctl as for its job. timeout(1) signals its
+// child and then its group, and systemd signals every process of a unit.
+const SameRequest = time.Second
+
 // DefaultTimeout is the session timeout that the sum needs.
 const DefaultTimeout = 32 * time.Second
 

@@ -9,6 +9,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/budget"
 	"github.com/zooctl/zooctl/internal/selfsignal"
 )
 
@@ -27,10 +28,6 @@ func SignalOf(ctx context.Context, err error) (syscall.Signal, bool) {
 	}
 	return syscall.SIGINT, ctx.Err() != nil && errors.Is(context.Cause(ctx), context.Canceled)
 }
-
-// sameRequest is the time in which a second signal counts as the first, as it does for a job: timeout(1)
-// signals its child and then its group.
-const sameRequest = time.Second
 
 // endSignals are the signals by which a user asks this program to end, without those that it
 // was started to ignore, as by nohup.
@@ -72,7 +69,7 @@ func (s *Signals) Listen(parent context.Context) (ctx context.Context, stop func
 		case first.IsZero():
 			first = time.Now()
 			cancel(Signalled{number})
-		case time.Since(first) > sameRequest:
+		case time.Since(first) > budget.SameRequest:
 			selfsignal.Raise(number)
 			Kill() // where there are no signals
 		}
@@ -166,7 +163,7 @@ func (s *Signals) TwoSteps(parent context.Context, onMessage func(string)) (ctx,
 				case !ok:
 					return
 				case !asked:
-					asked, same = true, time.After(sameRequest)
+					asked, same = true, time.After(budget.SameRequest)
 					enough()
 				case same == nil:
 					cancel(Signalled{number})

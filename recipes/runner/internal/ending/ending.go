@@ -5,11 +5,9 @@ package ending
 import (
 	"syscall"
 	"time"
-)
 
-// SameRequest is the time in which a repeated signal counts once. timeout(1) signals its child and
-// then its group, and systemd signals every process of a unit.
-const SameRequest = time.Second
+	"github.com/zooctl/zooctl/internal/budget"
+)
 
 // reloadTime is how long a command must survive SIGHUP for that to count as a reload.
 const reloadTime = time.Second
@@ -150,7 +148,7 @@ func (m *Machine) Signal(now time.Duration, s syscall.Signal) {
 		m.send(s, targetOf(s))
 		return
 	}
-	if m.forwardedWithin(now, s, SameRequest) {
+	if m.forwardedWithin(now, s, budget.SameRequest) {
 		return
 	}
 	m.forwarded[s] = now
@@ -159,7 +157,7 @@ func (m *Machine) Signal(now time.Duration, s syscall.Signal) {
 		m.stopAsked = now
 	}
 	switch {
-	case stops && now-m.stopAsked >= SameRequest:
+	case stops && now-m.stopAsked >= budget.SameRequest:
 		m.notice(KilledOnRequest)
 		m.stage, m.mustEnd = killing, Everyone
 	case m.firstEnded, m.stage >= terminating && s == syscall.SIGTERM:
