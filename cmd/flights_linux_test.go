@@ -27,6 +27,7 @@ type flight struct {
 	xids     []int32
 	byClock  bool // the client has sent all of it only because time has passed
 	bytes    []byte
+	work     []byte // the frames of its requests, except for heartbeats
 }
 
 func (f flight) String() string {
@@ -163,6 +164,9 @@ func isStaleRead(f flight, lastSent map[wire.Op]time.Time) bool {
 // connection continues.
 func exchangeFlight(f flight, l loss, client, server net.Conn, frames <-chan []byte) bool {
 	const closeBytes = 12
+	if l != noLoss { // on a slow machine, a ping could get the first refusal, or take the place of the close
+		f = parseFlight(f.work, false)
+	}
 	pending := len(f.requests)
 	switch l {
 	case lostRequests:
@@ -290,7 +294,10 @@ func parseFlight(sent []byte, connects bool) flight {
 		d := wire.NewDecoder(frame)
 		h.Decode(&d)
 		f.requests, f.xids = append(f.requests, h.Op), append(f.xids, h.Xid)
-		f.byClock = f.byClock && isHeartbeat(h.Op, d)
+		if !isHeartbeat(h.Op, d) {
+			f.byClock = false
+			f.work = append(binary.BigEndian.AppendUint32(f.work, uint32(len(frame))), frame...)
+		}
 	}
 }
 
