@@ -142,14 +142,11 @@ func (m *mirrorFlags) run(a *cli.App, cmd *cobra.Command) error {
 		return failures.OrNil()
 	}
 	sdnotify.Ready("mirroring " + m.watch.Paths[0])
-	isWritten := exists && m.watch.Initial // the first batch then has the znodes that New has copied
-	changed := feed.Feed{Watcher: w, Apply: func(events []watch.Event) error {
-		if isWritten {
-			isWritten = false
-			return nil
-		}
-		return m.notWritten(cmd, copied.Apply(events))
-	}}
+	changed := feed.Feed{
+		Watcher:          w,
+		Apply:            func(events []watch.Event) error { return m.notWritten(cmd, copied.Apply(events)) },
+		InitialIsApplied: exists && m.watch.Initial,
+	}
 	if m.argv == nil {
 		for _, err := range changed.Batches(ctx) {
 			if err != nil {

@@ -25,6 +25,8 @@ type Feed struct {
 	First []watch.Event
 	// Apply, if set, gets each batch before it is passed on.
 	Apply func([]watch.Event) error
+	// InitialIsApplied says that the watcher's first batch has the znodes that it found, and Apply does not need them.
+	InitialIsApplied bool
 	// Save, if set, records the position. unfinished has the changes for which the command has not succeeded. It is
 	// called in the watcher's goroutine: at the start, at the end, and soon after each step.
 	Save func(unfinished []watch.Event) error
@@ -101,16 +103,18 @@ func (f *Feed) follow(ctx context.Context, yield func([]watch.Event, error) bool
 	if f.Save != nil {
 		f.Limits.Wake = f.wake
 	}
+	isApplied := f.InitialIsApplied
 	for events, err := range f.Watcher.Follow(ctx, f.Limits) {
 		if err != nil {
 			return true, err
 		}
 		if len(events) > 0 {
-			if f.Apply != nil {
+			if f.Apply != nil && !isApplied {
 				if err := f.Apply(events); err != nil {
 					return false, err
 				}
 			}
+			isApplied = false
 			if !yield(events, nil) {
 				return false, nil
 			}
