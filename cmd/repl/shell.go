@@ -128,7 +128,7 @@ func lineShell(a *cli.App) *shell.Shell {
 		Leave:          func() (int, bool) { return a.Shell.ExitStatus, a.Shell.Exited },
 		SuspendSignals: cli.Signals(a).Suspend,
 		Secret:         secretline.HoldsSecret,
-		Busy:           func() bool { return a.Shell.Muted.Load() > 1 }, // the shell itself accounts for 1
+		Busy:           cli.Signals(a).AreLeftToChild,
 	}
 	s.Start = func(ctx context.Context, words []string) int {
 		return line.StartJob(ctx, s.Beside(), expand(line, words))

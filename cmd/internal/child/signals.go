@@ -50,6 +50,7 @@ type Signals struct {
 	suspensions chan chan struct{} // asks the listener to suspend, after the signals that came before
 	stopped     chan struct{}      // closed when the listener has ended
 	reloads     atomic.Int32       // while above 0, SIGHUP is a reload
+	shellEnds   atomic.Bool        // SIGTERM or SIGHUP came while only the line editor handled signals
 	hadTerminal atomic.Bool        // there was a controlling terminal when reloads began
 }
 
@@ -65,6 +66,9 @@ func (s *Signals) Listen(parent context.Context) (ctx context.Context, stop func
 		switch {
 		case sig == syscall.SIGPIPE, sig == syscall.SIGHUP && s.isReload():
 		case s.Suspended.Load() > 0:
+			if s.Suspended.Load() == 1 && (sig == syscall.SIGTERM || sig == syscall.SIGHUP) {
+				s.shellEnds.Store(true)
+			}
 			s.Last.Store(int32(number))
 		case first.IsZero():
 			first = time.Now()
@@ -115,6 +119,12 @@ func (s *Signals) Suspend() (restore func()) {
 		s.Suspended.Add(1)
 	}
 	return func() { s.Suspended.Add(-1) }
+}
+
+// AreLeftToChild reports whether an interactive shell may leave a signal to the child of its line. It may not if
+// the signal came just before that child, which then has not got it.
+func (s *Signals) AreLeftToChild() bool {
+	return s != nil && s.Suspended.Load() > 1 && !s.shellEnds.Load() // the shell itself accounts for 1
 }
 
 // OutlastReloads keeps SIGHUP from ending the line until restore is called. A running child still gets the
