@@ -331,7 +331,7 @@ func (r *recorder) examine(log []watch.Event, faults, moves int) {
 			}
 			now := version{e.Stat.Czxid, e.Stat.Version}
 			if !last.before(now) {
-				r.t.Errorf("%s: version %v was told after %v", p, now, last)
+				r.t.Errorf("%s: version %v was told after %v:\n%s", p, now, last, story(log, p))
 			}
 			last = now
 		}
@@ -349,6 +349,17 @@ func (r *recorder) examine(log []watch.Event, faults, moves int) {
 	}
 	r.t.Logf("%d versions made, %d events, %d of them synthetic, %d gaps, %d versions told, %d events that skip; %d faults, %d moves",
 		all, len(log), synthetic, len(gaps), told, skips, faults, moves)
+}
+
+// story returns the gaps, and the events of a znode and its parent.
+func story(log []watch.Event, path string) string {
+	var lines strings.Builder
+	for i, e := range log {
+		if e.Kind == watch.Gap || e.Path == path || e.Path == ops.Parent(path) {
+			fmt.Fprintf(&lines, "%d: %s %s at %#x, created at %#x, version %d, synthetic %t\n", i, e.Kind, e.Path, e.Zxid, e.Stat.Czxid, e.Stat.Version, e.Synthetic)
+		}
+	}
+	return lines.String()
 }
 
 // listed reports whether the events of a parent say that steps are missing in its list of

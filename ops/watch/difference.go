@@ -16,11 +16,15 @@ type difference struct {
 	*Watcher
 
 	notices    map[string]ops.Notice // notices from the servers, by path
-	gone       map[string]bool       // reported as deleted
+	gone       map[string]*node      // reported as deleted
 	pending    map[string]bool       // whether there are pending notices for a path or its parents: see isEarly
 	synthetic  bool
 	onlyDenied bool // the mirror is filled for the first time: see addInitialEvents
 	events     []Event
+}
+
+func (w *Watcher) newDifference() *difference {
+	return &difference{Watcher: w, gone: make(map[string]*node), pending: make(map[string]bool)}
 }
 
 // compareAll compares the znodes that were read with the mirror. It reports deleted znodes first, children before
@@ -105,7 +109,7 @@ func (d *difference) compareOne(s readResult) {
 	old := d.nodes[s.path]
 	switch {
 	case errors.Is(s.Err, ops.ErrNoNode):
-		if n := d.notices[s.path]; n.Created > 0 && !d.gone[s.path] { // deleted before it could be read
+		if n := d.notices[s.path]; n.Created > 0 && d.gone[s.path] == nil { // deleted before it could be read
 			d.emit(Event{Kind: Created, Path: s.path, Coalesced: true})
 			d.emit(Event{Kind: Deleted, Path: s.path, Coalesced: true, Zxid: max(n.Zxid, 0)})
 		}
@@ -118,11 +122,18 @@ func (d *difference) compareOne(s readResult) {
 			old.denied = true
 			d.emit(Event{Kind: Denied, Path: s.path, Stat: old.stat, Zxid: max(d.notices[s.path].Zxid, 0)})
 		}
+	case d.isOutdated(s):
 	case old == nil:
 		d.create(s, d.notice(s.path).Created > 1)
 	default:
 		d.change(s, old)
 	}
+}
+
+// isOutdated reports whether a znode was read just before it was deleted, which a later read of a parent has shown.
+func (d *difference) isOutdated(s readResult) bool {
+	old := d.gone[s.path]
+	return old != nil && old.isSameZnode(s.Stat) && d.nodes[ops.Parent(s.path)] == nil
 }
 
 func (d *difference) create(s readResult, again bool) {
@@ -176,7 +187,7 @@ func (d *difference) remove(path string, again ops.Stat) {
 	if up := d.nodes[ops.Parent(path)]; up != nil && path != "/" && d.opts.Recursive {
 		delete(up.names, ops.Base(path))
 	}
-	d.gone[path] = true
+	d.gone[path] = old
 	if !old.read { // it was reported as denied
 		if again == (ops.Stat{}) {
 			d.emit(Event{Kind: Deleted, Path: path})

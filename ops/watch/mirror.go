@@ -133,7 +133,8 @@ func (w *Watcher) apply(ctx context.Context) ([]Event, error) {
 	if err != nil {
 		return nil, err
 	}
-	d := &difference{Watcher: w, notices: byPath, gone: make(map[string]bool), pending: make(map[string]bool)}
+	d := w.newDifference()
+	d.notices = byPath
 	w.deferred = nil
 	for _, s := range d.compareAll(reads) {
 		n := byPath[s.path]
@@ -145,7 +146,8 @@ func (w *Watcher) apply(ctx context.Context) ([]Event, error) {
 
 // compare updates the mirror and returns the differences, after the gap in which they have happened.
 func (w *Watcher) compare(reads []readResult, seen ops.Mark) []Event {
-	d := &difference{Watcher: w, synthetic: true, onlyDenied: !w.known, gone: make(map[string]bool), pending: make(map[string]bool)}
+	d := w.newDifference()
+	d.synthetic, d.onlyDenied = true, !w.known
 	if w.known && seen.Zxid > w.reportedUpTo.Zxid {
 		d.events = append(d.events, Event{Time: time.Now(), Kind: Gap, Zxid: seen.Zxid, After: w.reportedUpTo})
 	}
