@@ -6,7 +6,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	"github.com/zooctl/zooctl/localcluster/clustertest"
@@ -51,10 +50,7 @@ func TestPromptOfAContext(t *testing.T) {
 	const red = "\x1b[0;91;49m"
 	w.Expect(red + "(read-only) prod /> ")
 	w.Send("get /app/")
-	w.Until("a description", func() bool { // of slow servers it is shown at the next key
-		w.Send("o\x7f")
-		return strings.Contains(w.Seen(), "0 B, 1 child")
-	})
+	w.Expect("0 B, 1 child")
 	w.Send("other\r")
 	w.Expect("12345")
 	w.Expect("prod /> ")
