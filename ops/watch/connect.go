@@ -87,9 +87,10 @@ func (w *Watcher) connect(ctx context.Context) (err error) {
 
 // dialCurrent opens a session with servers that have all that the watcher has seen, unless they have lost their data.
 func (w *Watcher) dialCurrent(ctx context.Context, waiting func(error)) (*ops.Conn, error) {
+	seen := max(w.reportedUpTo.Zxid, w.readUpTo)
 	for refused := 1; ; refused++ {
-		conn, err := w.dial(ctx, w.reportedUpTo.Zxid)
-		if err == nil || ctx.Err() != nil || w.reportedUpTo.Zxid == 0 || !w.needsReconnect(err) {
+		conn, err := w.dial(ctx, seen)
+		if err == nil || ctx.Err() != nil || seen == 0 || !w.needsReconnect(err) {
 			return conn, err
 		}
 		if w.opened {
@@ -100,9 +101,9 @@ func (w *Watcher) dialCurrent(ctx context.Context, waiting func(error)) (*ops.Co
 		if conn, err = w.dial(ctx, 0); err != nil {
 			return nil, err
 		}
-		if refused > 1 && conn.Sync(ctx, "/") == nil && conn.Seen() < w.reportedUpTo.Zxid {
+		if refused > 1 && conn.Sync(ctx, "/") == nil && conn.Seen() < seen {
 			w.reportReachability(false, "the servers have lost their data, or are others; comparing with what they have")
-			w.reportedUpTo.Zxid = 1
+			w.reportedUpTo.Zxid, w.readUpTo = 1, 0
 			return conn, nil
 		}
 		_ = conn.Close() // it was only a test

@@ -119,6 +119,7 @@ func (w *Watcher) read(ctx context.Context, paths []string, whole bool) ([]readR
 		}
 		paths = below
 	}
+	w.readUpTo = w.conn.Seen()
 	return all, nil
 }
 

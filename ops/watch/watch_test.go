@@ -27,6 +27,7 @@ type subject struct {
 	t    testing.TB
 	ctx  context.Context
 	conn *ops.Conn
+	seen int64 // the transaction that the servers of conn had to have
 }
 
 func open(t testing.TB, servers string, opts watch.Options) *subject {
@@ -35,7 +36,7 @@ func open(t testing.TB, servers string, opts watch.Options) *subject {
 	s := &subject{t: t, ctx: ctx}
 	dial := func(ctx context.Context, seen int64) (*ops.Conn, error) {
 		c, err := ops.Dial(ctx, ops.Config{Servers: strings.Split(servers, ","), SessionTimeout: 30 * time.Second, Seen: seen})
-		s.conn = c
+		s.conn, s.seen = c, seen
 		return c, err
 	}
 	w, err := watch.Open(ctx, dial, opts)
@@ -315,6 +316,27 @@ func TestWatchMovesToAnotherServer(t *testing.T) {
 			check[string](t)(c.Create(ctx, "/app/deleted", nil, ops.CreateOptions{}))
 			check[int](t)(c.Remove(ctx, "/app/new", ops.RemoveOptions{Recursive: true, Version: ops.Any}))
 		})
+	}
+}
+
+// A server that opens local sessions, or a read-only one, may lag behind when it accepts a new session.
+func TestNewSessionAvoidsServersBehindAReportedChange(t *testing.T) {
+	t.Parallel()
+	servers := clustertest.Start(t, 1)
+	c, ctx := dial(t, servers), t.Context()
+	check[string](t)(c.Create(ctx, "/app", nil, ops.CreateOptions{}))
+	s := open(t, servers, watch.Options{Paths: []string{"/app"}})
+	check[ops.Stat](t)(c.Set(ctx, "/app", nil, ops.Any))
+	reported := s.expect("changed /app")[0].Zxid
+	check[ops.Stat](t)(c.Set(ctx, "/app", nil, ops.Any))
+	// The session ends with the notice of the second change unread.
+	if err := errors.Join(s.conn.Sync(ctx, "/"), s.conn.SessionHandle().End(ctx)); err != nil {
+		t.Fatal(err)
+	}
+	<-s.conn.Lost()
+	s.expect("gap ", "changed /app synthetic")
+	if s.seen < reported {
+		t.Errorf("the change %#x was reported, and a server at %#x would do", reported, s.seen)
 	}
 }
 

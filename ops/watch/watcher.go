@@ -51,6 +51,7 @@ type Watcher struct {
 	tail                *ops.Tail // nil if the watch must be set again
 	nodes               map[string]*node
 	reportedUpTo        ops.Mark     // every change up to here has been reported, or is in a gap
+	readUpTo            int64        // nodes may show changes up to this zxid, which can be later
 	known               bool         // nodes is the state at reportedUpTo
 	batch               []ops.Notice // taken, but not processed yet
 	next                ops.Mark     // the new value of reportedUpTo after they are processed
