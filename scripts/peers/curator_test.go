@@ -36,6 +36,8 @@ func runCurator(t *testing.T, ctx context.Context, e ensemble) (string, error) {
 	return e.obey(ctx, exec.CommandContext(ctx, e.java[0], "-XX:TieredStopAtLevel=1", "-cp", compileCurator(t), "Peer", e.servers))
 }
 
+var errSpared = errors.New("the program was killed in place of a server")
+
 // obey runs a program that asks for servers to be killed and started, by lines that
 // begin with "! ", and returns the others.
 func (e ensemble) obey(ctx context.Context, cmd *exec.Cmd) (string, error) {
@@ -56,6 +58,10 @@ func (e ensemble) obey(ctx context.Context, cmd *exec.Cmd) (string, error) {
 		if !ok {
 			fmt.Fprintln(&out, lines.Text())
 			continue
+		}
+		if e.sparesServers {
+			failed = errors.Join(errSpared, cmd.Process.Kill())
+			break
 		}
 		if failed = e.order(ctx, order); failed != nil {
 			break

@@ -31,6 +31,8 @@ type peer struct {
 	name  string
 	lines int // a whole transcript has at least as many
 	run   func(t *testing.T, ctx context.Context, e ensemble) (string, error)
+
+	killsServers bool
 }
 
 var gozk = peer{name: "gozk", lines: 90, run: runGo}
@@ -38,8 +40,8 @@ var gozk = peer{name: "gozk", lines: 90, run: runGo}
 // withTools are the peers that need more than Go.
 var withTools = []peer{
 	{name: "kazoo", lines: 180, run: runKazoo},
-	{name: "node", lines: 45, run: runNode},
-	{name: "curator", lines: 200, run: runCurator},
+	{name: "node", lines: 45, run: runNode, killsServers: true},
+	{name: "curator", lines: 200, run: runCurator, killsServers: true},
 	{name: "zkcli", lines: 250, run: runZkCli},
 }
 
@@ -121,6 +123,7 @@ type ensemble struct {
 	cluster         *localcluster.Cluster
 	engine, servers string
 	java            []string // java and its class path, as Apache's servers run with it
+	sparesServers   bool     // a program that asks for a server to be killed is killed itself
 }
 
 // once marks a test on the embedded servers as the same for every version of Apache ZooKeeper.

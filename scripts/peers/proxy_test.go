@@ -3,6 +3,7 @@ package peers_test
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"flag"
 	"os"
 	"os/exec"
@@ -18,7 +19,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-var allThroughProxy = flag.Bool("all-through-proxy", false, "run Curator and kazoo through the proxy, too, which takes minutes")
+var allThroughProxy = flag.Bool("all-through-proxy", false, "run Curator and kazoo through the proxy, too, and count the requests of all; takes minutes")
 
 // TestPeersThroughTheProxy: each client says what it says without the proxy, and the proxy counts as many
 // requests as Apache's servers.
@@ -37,25 +38,45 @@ func TestPeersThroughTheProxy(t *testing.T) {
 			said := strings.Replace(p.transcript(t, through), "those that were named: false", "those that were named: true", 1)
 			hold(t, p.file(), "the proxy", said, p.lines)
 			counted, lost := stop()
-			if counted < 50 {
-				t.Errorf("only %d requests went through the proxy", counted)
-			}
-			if p.name == "curator" || p.name == "node" { // they kill servers, whose counts begin again
-				t.Logf("the proxy counts %d requests", counted)
-				return
-			}
-			// A server counts the word that asks for its count. It may not have read a request that was lost.
-			got := apache.received(t) - before - len(strings.Split(apache.servers, ","))
 			if p.name == "kazoo" {
-				got++ // it sends a word that does not exist, which no server counts
+				before-- // it sends a word that does not exist, which no server counts
 			}
-			t.Logf("the proxy counts %d requests, of which %d are lost; the servers count %d", counted, lost, got)
-			if got > counted || got < counted-lost {
-				t.Error("the counts differ")
+			if !p.killsServers {
+				apache.compareCounts(t, before, counted, lost)
 			}
 		})
 	}
 	t.Run("a lost reply", func(t *testing.T) { naiveLockDeadlocksAndOursDoesNot(t, apache, zooctl) })
+	// Servers count anew after a restart or an election. These runs come last, since they leave znodes behind.
+	for _, p := range withTools {
+		if p.killsServers && *allThroughProxy {
+			t.Run(p.name+" until it kills a server", func(t *testing.T) { countUntilFirstKill(t, p, apache, zooctl) })
+		}
+	}
+}
+
+func countUntilFirstKill(t *testing.T, p peer, e ensemble, zooctl string) {
+	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	defer cancel()
+	before := e.received(t)
+	through, stop := e.throughProxy(t, zooctl)
+	through.sparesServers = true
+	if said, err := p.run(t, ctx, through); !errors.Is(err, errSpared) {
+		t.Fatalf("%v; it had said\n%s", err, said)
+	}
+	counted, lost := stop()
+	e.compareCounts(t, before, counted, lost)
+}
+
+// compareCounts compares the proxy's count with that of the servers, who had received before.
+func (e ensemble) compareCounts(t *testing.T, before, counted, lost int) {
+	t.Helper()
+	// A server counts the word that asks for its count. It may not have read a request that was lost.
+	got := e.received(t) - before - len(strings.Split(e.servers, ","))
+	t.Logf("the proxy counts %d requests, of which %d are lost; the servers count %d", counted, lost, got)
+	if got > counted || got < counted-lost {
+		t.Error("the counts differ")
+	}
 }
 
 func naiveLockDeadlocksAndOursDoesNot(t *testing.T, e ensemble, zooctl string) {
@@ -117,6 +138,9 @@ func (e ensemble) throughProxy(t *testing.T, zooctl string) (through ensemble, s
 		}
 		if err := lines.Decode(&summary); err != nil {
 			t.Fatal(err)
+		}
+		if summary.Total.Count < 40 { // node sends 48 before it kills a server
+			t.Errorf("only %d requests went through the proxy", summary.Total.Count)
 		}
 		return summary.Total.Count, summary.Total.Errors.Lost
 	}
