@@ -211,14 +211,15 @@ func (a *admin) write(w http.ResponseWriter, r *http.Request, res response) {
 	if res.status != 0 {
 		w.WriteHeader(res.status)
 	}
+	out := deadlineWriter{w, http.NewResponseController(w)} // an upload or the command may have used up the first deadline
 	if res.stream == nil {
-		_, _ = w.Write(appendJSON(nil, res.fields, 0)) // the client may have disconnected
+		_, _ = out.Write(appendJSON(nil, res.fields, 0)) // the client may have disconnected
 		return
 	}
 	if r.Method == http.MethodHead {
 		return
 	}
-	if err := res.stream(deadlineWriter{w, http.NewResponseController(w)}); err != nil {
+	if err := res.stream(out); err != nil {
 		a.s.cfg.logf("admin: snapshot to %s: %v", r.RemoteAddr, err)
 	}
 }

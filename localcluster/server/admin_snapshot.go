@@ -135,15 +135,11 @@ func (a *admin) restore(w http.ResponseWriter, r *http.Request) response {
 
 // putBack reads a snapshot, checks that it is complete, and proposes it.
 func (a *admin) putBack(w http.ResponseWriter, r *http.Request) (int64, error) {
-	ctrl := http.NewResponseController(w)
-	body, err := io.ReadAll(deadlineReader{http.MaxBytesReader(w, r.Body, maxRestore), ctrl})
+	body, err := io.ReadAll(deadlineReader{http.MaxBytesReader(w, r.Body, maxRestore), http.NewResponseController(w)})
 	if err != nil {
 		return 0, err
 	}
 	if _, err := loadWhole(body); err != nil {
-		return 0, err
-	}
-	if err := ctrl.SetWriteDeadline(time.Now().Add(restoreTime + adminIdle)); err != nil {
 		return 0, err
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), restoreTime)

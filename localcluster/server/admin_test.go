@@ -8,6 +8,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -230,6 +231,19 @@ func TestAdminLimits(t *testing.T) {
 	}
 	if res, _ := ask(t, "GET", open.admins[0]+"/zk/"+strings.Repeat("x", 20_000), "", nil); res.StatusCode != http.StatusRequestHeaderFieldsTooLarge {
 		t.Errorf("a header of 20 kB was taken: %d", res.StatusCode)
+	}
+}
+
+func TestAdminAnswersAfterASlowUpload(t *testing.T) {
+	t.Parallel()
+	e := startAdmin(t, 1, asIs)
+	wiretest.Connect(t, e.clients[0], lives)
+	web := httptest.NewUnstartedServer(e.servers[0].AdminHandler())
+	web.Config.WriteTimeout = time.Nanosecond // it runs from the request's header, so every upload outlasts it
+	web.Start()
+	defer web.Close()
+	if res, _ := ask(t, "POST", web.URL+"/commands/restore", "ip", []byte("no snapshot")); res.StatusCode != http.StatusInternalServerError {
+		t.Errorf("status %d", res.StatusCode)
 	}
 }
 
