@@ -15,7 +15,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// Patience limits every wait, and the life of a client. Only a failing test reaches it.
+// Patience limits every wait, and the life of a client after its last request. Only a failing test reaches it.
 const Patience = 2 * time.Minute
 
 // Reply is one frame from a server, its header taken off.
@@ -102,6 +102,7 @@ func (c *Client) Send(op wire.Op, r wire.Record) int32 {
 	if r != nil {
 		frame = wire.Frame(&h, r)
 	}
+	_ = c.Conn.SetDeadline(time.Now().Add(Patience)) // the write reports a closed connection
 	if _, err := c.Conn.Write(frame); err != nil {
 		c.t.Fatalf("send %v: %v", op, err)
 	}
