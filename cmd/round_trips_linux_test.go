@@ -77,7 +77,8 @@ func (lab tripLab) startWith(t *testing.T, line string, setUp func(*flightProxy)
 	var stderr strings.Builder
 	cmd := exec.CommandContext(ctx, os.Args[0], strings.Fields(line)...)
 	cmd.Env = append(os.Environ(), "ZOOCTL_TEST_MAIN=1", "ZOOCTL_SERVERS="+r.listener.Addr().String(), "HOME="+home,
-		"XDG_STATE_HOME=", "XDG_CONFIG_HOME=", "GORACE=atexit_sleep_ms=0")
+		"XDG_STATE_HOME=", "XDG_CONFIG_HOME=", "GORACE=atexit_sleep_ms=0",
+		"ZOOCTL_SESSION_TIMEOUT=40s") // on a busy machine, the proxy takes seconds to see that a flight is complete
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = stdin, stdout, &stderr
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
