@@ -60,6 +60,7 @@ func poolShard(a *cli.App, cmd *cobra.Command, path string, keys []string, opts 
 	opts.Do = shard.Command(run)
 	a.KeepTrying()
 	err = a.WithSession(cmd.Context(), func(conn *ops.Conn) error {
+		a.StartGuard(conn)
 		sdnotify.Ready("sharing the keys of " + path)
 		return shard.Join(cmd.Context(), conn, path, keys, opts)
 	})

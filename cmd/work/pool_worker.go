@@ -66,6 +66,7 @@ func poolWorker(a *cli.App, cmd *cobra.Command, path string, opts pool.WorkerOpt
 		a.KeepTrying()
 	}
 	err = a.WithSession(begin, func(conn *ops.Conn) error {
+		a.StartGuard(conn)
 		sdnotify.Ready("working in the pool " + path)
 		return pool.Work(ctx, conn, path, opts)
 	})

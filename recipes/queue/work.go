@@ -92,6 +92,10 @@ func (q *Queue) Work(ctx context.Context, cmd runner.Command, o WorkOptions) err
 		q = q.named(o.ID)
 	}
 	w := &worker{q: q, cmd: cmd, WorkOptions: o, health: job.NewHealth()}
+	if !cmd.NoGuard {
+		// Before the first claim: one of a killed worker that no guard knows of lasts until the session expires.
+		_ = runner.Guard(q.c.Conn) // the first command tries again, and reports a failure
+	}
 	node, err := q.register(ctx, recipelayout.QueueWorkers)
 	if err != nil {
 		return err
