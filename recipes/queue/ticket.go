@@ -21,6 +21,7 @@ import (
 type ticket struct {
 	path    string
 	folder  int64     // the czxid of its parent
+	since   int64     // a transaction before the push
 	created time.Time // by the wall clock, which also runs while the machine sleeps
 }
 
@@ -50,7 +51,7 @@ func (q *Queue) createTicket(ctx context.Context) *ticket {
 	if err != nil {
 		return nil
 	}
-	t.folder = found[0].Stat.Czxid
+	t.folder, t.since = found[0].Stat.Czxid, found[0].Stat.Pzxid
 	q.removeOldTickets(ctx, t, found[0].Children, ticketLifetime)
 	return t
 }
@@ -122,6 +123,15 @@ func (q *Queue) isTicketUsed(ctx context.Context, t *ticket) (bool, error) {
 	case err != nil, slices.Contains(names, ops.Base(t.path)):
 		return false, err
 	case folder.Czxid != t.folder, time.Since(t.created) > ticketTrust:
+		return false, errTicketInconclusive
+	}
+	// The push would have changed the entries too. A change by another client looks the same.
+	entries, _, err := q.c.Exists(ctx, q.entries)
+	switch {
+	case errors.Is(err, ops.ErrNoAuth): // a pusher need not read them
+	case err != nil:
+		return false, err
+	case entries.Pzxid <= t.since:
 		return false, errTicketInconclusive
 	}
 	return true, nil

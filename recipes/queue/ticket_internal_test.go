@@ -44,12 +44,21 @@ func TestMissingTicketProvesNothingIfAnotherClientMayHaveDeletedIt(t *testing.T)
 	q := queueWithPushes(t, "1000a")
 	own := q.createTicket(t.Context())
 	q.deleteTicket(t.Context(), own)
+	entries, err := q.c.Create(t.Context(), q.entries, nil, ops.CreateOptions{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	stat, err := q.c.Stat(t.Context(), entries)
+	if err != nil {
+		t.Fatal(err)
+	}
 	if used, err := q.isTicketUsed(t.Context(), own); !used || err != nil {
 		t.Errorf("a ticket that is gone: used %v, %v", used, err)
 	}
 	for name, other := range map[string]ticket{
-		"in a new folder":    {own.path, own.folder - 1, own.created},
-		"after a long sleep": {own.path, own.folder, own.created.Add(-ticketLifetime)},
+		"in a new folder":       {own.path, own.folder - 1, own.since, own.created},
+		"with the same entries": {own.path, own.folder, stat.Pzxid, own.created},
+		"after a long sleep":    {own.path, own.folder, own.since, own.created.Add(-ticketLifetime)},
 	} {
 		if _, err := q.isTicketUsed(t.Context(), &other); !errors.Is(err, errTicketInconclusive) {
 			t.Errorf("%s: %v", name, err)
