@@ -13,7 +13,7 @@ import (
 // If the entries are deleted, the sequence numbers start again, and a new item can have the name of an old one. A
 // transaction cannot compare a czxid, so this comes before each attempt.
 func (i *Item) checkIdentity(ctx context.Context) error {
-	if i.sighting.vouchesFor(i.created) {
+	if i.sighting.isCurrent() {
 		return nil
 	}
 	stat, exists, err := i.q.c.Exists(ctx, i.Path())
@@ -28,8 +28,7 @@ func (i *Item) checkIdentity(ctx context.Context) error {
 
 // sighting is the claim's read of an entry, with a watch. Until that fires, it says as much as another read would.
 type sighting struct {
-	created     int64
-	at          time.Time
+	at          time.Time // zero if the read has failed
 	change      <-chan ops.Event
 	reconnected <-chan struct{}
 }
@@ -37,12 +36,12 @@ type sighting struct {
 // maxSightingAge limits the trust in a watch: a stalled connection withholds its event.
 const maxSightingAge = time.Second
 
-// vouchesFor reports whether the entry is still the one that a transaction has created.
-func (s sighting) vouchesFor(created int64) bool {
+// isCurrent reports whether the entry is still the one that was read.
+func (s sighting) isCurrent() bool {
 	select {
 	case <-s.reconnected:
 		return false
 	default:
-		return s.created == created && len(s.change) == 0 && time.Since(s.at) < maxSightingAge
+		return len(s.change) == 0 && time.Since(s.at) < maxSightingAge
 	}
 }

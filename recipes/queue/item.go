@@ -50,7 +50,7 @@ func (q *Queue) claimEntry(ctx context.Context, name string) (*Item, error) {
 	err := q.writeBy(ctx, claim, func() (bool, error) { return q.holdsClaim(ctx, name) }, func() (err error) {
 		seen.reconnected = q.c.Changed()
 		data, stat, seen.change, err = q.c.MultiThenGetW(ctx, claim, q.entryPath(name))
-		seen.created, seen.at = stat.Czxid, time.Now()
+		seen.at = time.Now()
 		return err
 	})
 	switch {
@@ -63,6 +63,7 @@ func (q *Queue) claimEntry(ctx context.Context, name string) (*Item, error) {
 		return nil, err
 	}
 	if stat.Czxid == 0 { // the connection was lost before the read
+		seen = sighting{}
 		err = q.retryRead(ctx, func() (err error) {
 			data, stat, err = q.c.Get(ctx, q.entryPath(name))
 			return err
