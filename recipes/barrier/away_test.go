@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -49,6 +50,65 @@ func TestProcessThatARoundHasSkippedWaitsForTheNext(t *testing.T) {
 	again := join(first, clustertest.Dial(t, s))
 	waiting(t, observer, "/b", 3) // the last round and the new znode
 	mustSucceed(t, <-join(barrier.NewMeeting("/b", 2), observer), <-again)
+}
+
+// Earlier releases open a round without a record of the numbers that it skips.
+func TestProcessThatMayHaveBeenSkippedWithoutARecordDoesNotPass(t *testing.T) {
+	t.Parallel()
+	s := clustertest.Start(t, 1)
+	c := clustertest.Dial(t, s)
+	for name, round := range map[string]struct {
+		gone, last int // how many have come and gone before the process, which has the next number; the last of the round
+		want       error
+	}{
+		"skipped": {last: 2, want: ops.ErrOutcomeUnknown},
+		"no-gap":  {last: 1},
+		"last":    {gone: 2, last: 2},
+	} {
+		path := "/" + name
+		_, err := c.Create(t.Context(), path, recipelayout.FormatMeeting(2, -1), ops.CreateOptions{})
+		mustSucceed(t, err)
+		for range round.gone {
+			node, err := c.Create(t.Context(), path+"/gone-", nil, ops.CreateOptions{Sequential: true})
+			mustSucceed(t, err, c.Delete(t.Context(), node, ops.Any))
+		}
+		proxy := wiretest.NewProxy(t, s)
+		lost, m := clustertest.Dial(t, proxy.Addr), barrier.NewMeeting(path, 2)
+		ended := begin(t, func(ctx context.Context) error { return m.Join(ctx, lost) })
+		clustertest.Until(t, "it reads its znode", func() bool { return proxy.Peek()[wire.OpGetData] >= 2 })
+		expire(t, lost)
+		if err := <-ended; !errors.Is(err, ops.ErrSessionExpired) {
+			t.Fatal(err)
+		}
+		_, err = c.Set(t.Context(), path, recipelayout.FormatMeeting(2, int64(round.last)), ops.Any)
+		mustSucceed(t, err)
+		if err := m.Join(t.Context(), c); !errors.Is(err, round.want) {
+			t.Errorf("%s: %v, want %v", name, err, round.want)
+		}
+	}
+}
+
+func TestProcessThatGivesUpDoesNotTakeAnUnrecordedSkipForItsRound(t *testing.T) {
+	t.Parallel()
+	s := clustertest.Start(t, 1)
+	c, proxy := clustertest.Dial(t, s), wiretest.NewProxy(t, s)
+	_, err := c.Create(t.Context(), "/b", recipelayout.FormatMeeting(2, -1), ops.CreateOptions{})
+	mustSucceed(t, err)
+	own := clustertest.Dial(t, proxy.Addr)
+	waits, giveUp := context.WithCancel(t.Context())
+	defer giveUp()
+	ended := begin(t, func(context.Context) error { return barrier.NewMeeting("/b", 2).Join(waits, own) })
+	clustertest.Until(t, "it reads its znode, and the barrier again", func() bool { return proxy.Peek()[wire.OpGetData] >= 3 })
+	caught, free := proxy.Catch(wire.OpDelete)
+	defer free()
+	giveUp()
+	<-caught
+	_, err = c.Set(t.Context(), "/b", recipelayout.FormatMeeting(2, 2), ops.Any)
+	mustSucceed(t, err)
+	free()
+	if err := <-ended; !errors.Is(err, ops.ErrOutcomeUnknown) || own.Err() != nil {
+		t.Errorf("it returns %v; its session: %v", err, own.Err())
+	}
 }
 
 func TestWaiterRemembersItsZnodeAcrossSessions(t *testing.T) {

@@ -67,6 +67,8 @@ func (m *Meeting) Join(ctx context.Context, c *ops.Conn) error {
 	switch through, unknown := m.withdraw(c); {
 	case through:
 		return nil // the round opened before this process could give up
+	case errors.Is(unknown, errMayBeCounted):
+		return unknown
 	case unknown != nil:
 		return recipes.WithText(ops.ErrOutcomeUnknown, "%v; no server answers, so this process may still be counted", err)
 	}
@@ -324,7 +326,8 @@ func (m *Meeting) openingOps(waiting, round []arrival, version int32) []wire.Mul
 func (m *Meeting) withdraw(c *ops.Conn) (through bool, err error) {
 	ctx, cancel := context.WithTimeout(context.Background(), c.SessionTimeout())
 	defer cancel()
-	err = retryWhileUnreachable(ctx, func() (err error) {
+	mayPass := func(err error) bool { return ops.Unanswered(err) && !errors.Is(err, errMayBeCounted) }
+	err = ops.Retry(ctx, mayPass, func() (err error) {
 		if err := m.findUnacknowledged(ctx, c); err != nil || m.node == "" {
 			return err
 		}
@@ -340,7 +343,9 @@ func (m *Meeting) withdraw(c *ops.Conn) (through bool, err error) {
 	if err == nil || errors.Is(err, ops.ErrNoNode) {
 		return through, nil
 	}
-	_ = c.Close() // the session expires even if this fails
+	if !errors.Is(err, errMayBeCounted) { // otherwise the znode is deleted
+		_ = c.Close() // the session expires even if this fails
+	}
 	return false, err
 }
 

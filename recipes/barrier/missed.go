@@ -10,6 +10,7 @@ import (
 	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/recipes"
 )
 
 // A process whose session has ended cannot tell from its sequence number whether it was counted: the rounds skip
@@ -98,6 +99,8 @@ func (m *Meeting) recordGaps(ctx context.Context, c *ops.Conn, more []gap) (wire
 	return ops.CreateOp(missedPath(m.path), data, ops.CreateOptions{}), err
 }
 
+var errMayBeSkipped = recipes.WithText(errMayBeCounted, "the barrier has opened without a record of whom it has skipped: this process may have been counted, or may have left before")
+
 // wasCounted reports whether a round has counted the znode of this process, which is gone and whose turn is over. n,
 // last and version are the present state of the barrier.
 func (m *Meeting) wasCounted(ctx context.Context, c *ops.Conn, n int, last int64, version int32) (bool, error) {
@@ -110,8 +113,11 @@ func (m *Meeting) wasCounted(ctx context.Context, c *ops.Conn, n int, last int64
 	}
 	// Each round writes the parent once and counts n numbers. If more have passed, one has not recorded its gaps.
 	passed, rounds := last-m.before-skippedIn(gaps, m.before+1, last), int64(version-m.version)
-	if m.leftEarly && (n != m.n || passed != rounds*int64(n)) {
+	switch {
+	case m.leftEarly && (n != m.n || passed != rounds*int64(n)):
 		return false, errMayBeCounted
+	case m.number != last && passed > rounds*int64(max(n, m.n)): // fewer pass if a write has only changed n
+		return false, errMayBeSkipped
 	}
 	return true, nil
 }
