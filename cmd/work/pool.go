@@ -11,7 +11,10 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-const tryAgain advice.Hint = "give another id; if the task is dead, `zooctl pool submit {pool} --again ID` tries it again"
+const (
+	tryAgain  advice.Hint = "give another id; if the task is dead, `zooctl pool submit {pool} --again ID` tries it again"
+	listTasks advice.Hint = "another submission may double a task: `zooctl pool ls {pool} --state waiting,ready,running,done,dead` lists them all"
+)
 
 func newPool(a *cli.App) *cobra.Command {
 	return cli.CommandGroup(&cobra.Command{
@@ -37,6 +40,9 @@ func onPool(a *cli.App, cmd *cobra.Command, path string, f func(ctx context.Cont
 }
 
 func poolFailure(cmd *cobra.Command, path string, err error) error {
+	if errors.Is(err, ops.ErrOutcomeUnknown) && cmd.Name() == "submit" {
+		return &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: cli.TrimPath(err, path), Hint: listTasks.With(path)}
+	}
 	_, named := errors.AsType[*ops.Error](err)
 	_, done := errors.AsType[*cli.Failure](err)
 	if _, ended := errors.AsType[cli.Reported](err); err == nil || named || done || ended {

@@ -54,8 +54,9 @@ With --json each line is an object with "payload" or "payload_b64", and optional
 A task is dead if one that it needs is dead. --again revives the named dead tasks, or all, together
 with those that died only because of them.
 
-If a server fails, zooctl finds out whether the tasks have arrived. A pool is made for thousands of
-small tasks, so zooctl warns beyond 10000 unfinished tasks, or a payload of 256 kB.
+If a server fails, zooctl finds out whether the tasks have arrived, or else exits with 74. A pool is
+made for thousands of small tasks, so zooctl warns beyond 10000 unfinished tasks, or a payload of
+256 kB.
 
 Exit codes:
   65  with --again, a task needs another one that stays dead
@@ -176,6 +177,7 @@ func (s *submission) stream(ctx context.Context, a *cli.App, first *ops.Conn, pa
 	return func(yield func(submitted, error) bool) {
 		sessions := newPushSession(a, first)
 		defer sessions.Close()
+		sum := 0
 		err := s.many.batches(a, func(batch [][]byte) error {
 			list := make([]pool.Task, len(batch))
 			for i, data := range batch {
@@ -193,7 +195,8 @@ func (s *submission) stream(ctx context.Context, a *cli.App, first *ops.Conn, pa
 					return io.ErrClosedPipe
 				}
 			}
-			return err
+			sum += len(ids)
+			return nameUnconfirmed(err, sum, len(list)-len(ids))
 		})
 		if err != nil {
 			yield(submitted{}, err)

@@ -3,9 +3,11 @@ package work
 import (
 	"context"
 	"errors"
+	"fmt"
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/internal/budget"
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/internal/session"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -30,6 +32,18 @@ func (s pushSession) write(ctx context.Context, f func(*ops.Conn) error) error {
 	return s.Run(waiting, func(conn *ops.Conn) error {
 		return ops.Retry(waiting, func(err error) bool { return conn.Err() == nil && wroteNothing(err) }, func() error { return f(conn) })
 	})
+}
+
+// nameUnconfirmed says which items of stdin an unknown outcome is about: those pending after the first done.
+func nameUnconfirmed(err error, done, pending int) error {
+	if !errors.Is(err, ops.ErrOutcomeUnknown) {
+		return err
+	}
+	items := fmt.Sprintf("items %d to %d", done+1, done+pending)
+	if pending == 1 {
+		items = fmt.Sprintf("item %d", done+1)
+	}
+	return errtext.New(ops.ErrOutcomeUnknown, "no server has confirmed %s of stdin, which may have been added; later items were not", items)
 }
 
 // wroteNothing reports whether a write has failed for lack of a server or a session, and surely was not applied.

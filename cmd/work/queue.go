@@ -15,7 +15,10 @@ import (
 	"github.com/zooctl/zooctl/recipes/queue"
 )
 
-const listDeadLetters advice.Hint = "`zooctl queue dead {queue}` lists the dead letters"
+const (
+	listDeadLetters advice.Hint = "`zooctl queue dead {queue}` lists the dead letters"
+	listItems       advice.Hint = "another push may double an item: `zooctl queue ls {queue}` lists those that no consumer has finished"
+)
 
 func newQueue(a *cli.App) *cobra.Command {
 	return cli.CommandGroup(&cobra.Command{
@@ -63,6 +66,9 @@ func queueFailure(cmd *cobra.Command, path string, err error) error {
 	}
 	if errors.Is(err, queue.ErrClaimUnconfirmed) {
 		return &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: err, Hint: "run the command again; the lost claim may count as a try"}
+	}
+	if errors.Is(err, ops.ErrOutcomeUnknown) && cmd.Name() == "push" {
+		return &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: cli.TrimPath(err, path), Hint: listItems.With(path)}
 	}
 	if err == nil || !queue.Refused(err) {
 		return err

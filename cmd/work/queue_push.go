@@ -33,11 +33,12 @@ func newQueuePush(a *cli.App) *cobra.Command {
 		Long: `Add items to a queue, which is created if it is missing.
 
 The item is VALUE, stdin for "-", or --file. --lines and -0 push many items as they arrive, and
-outlast a lost session. --lines reads UTF-8 or UTF-16, with Unix or Windows line ends; workers get
+replace a lost session. --lines reads UTF-8 or UTF-16, with Unix or Windows line ends; workers get
 each item with a final newline, as sh's read needs.
 
-If a server fails, zooctl finds out whether the items have arrived, so none is lost or doubled. A
-queue is made for thousands of small items.`,
+If a server fails, zooctl finds out whether the items have arrived, so none is lost or doubled. If
+the session ends during a write, zooctl exits with 74 and names the items in doubt. A queue is made
+for thousands of small items.`,
 		Example: `  zooctl queue push /todo --lines < todo.txt
   find . -name '*.wav' -print0 | zooctl queue push /todo -0
   # Several machines may run this; the queue gets one item.
@@ -96,7 +97,7 @@ func pushMany(a *cli.App, cmd *cobra.Command, path string, flags queueFlags, opt
 		defer sessions.Close()
 		sum, opened := 0, first
 		err = many.batches(a, func(batch [][]byte) error {
-			return sessions.write(ctx, func(conn *ops.Conn) (err error) {
+			err := sessions.write(ctx, func(conn *ops.Conn) (err error) {
 				if conn != opened {
 					if q, err = queue.Open(conn, flags.at(path)); err != nil {
 						return err
@@ -107,6 +108,7 @@ func pushMany(a *cli.App, cmd *cobra.Command, path string, flags queueFlags, opt
 				sum, batch = sum+n, batch[n:]
 				return err
 			})
+			return nameUnconfirmed(err, sum, len(batch))
 		})
 		if err != nil && sum > 0 && !errors.Is(err, queue.ErrOptions) {
 			a.Notice(fmt.Sprintf("the first %d items were pushed", sum))

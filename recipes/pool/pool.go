@@ -83,16 +83,23 @@ func Init(ctx context.Context, c *ops.Conn, path string, s Settings) error {
 	if _, _, err := openPool(ctx, c, path, true); err != nil {
 		return err
 	}
-	_, err := c.Update(ctx, path, func(data []byte, _ ops.Stat) ([]byte, error) {
-		old, err := parseSettings(path, data)
-		return marshalJSON(Settings{Tries: cmp.Or(s.Tries, old.Tries), Output: cmp.Or(s.Output, old.Output)}.withDefaults()), err
+	return ops.Retry(ctx, isOutcomeUnknown, func() error { // it reads the settings again
+		_, err := c.Update(ctx, path, func(data []byte, _ ops.Stat) ([]byte, error) {
+			old, err := parseSettings(path, data)
+			return marshalJSON(Settings{Tries: cmp.Or(s.Tries, old.Tries), Output: cmp.Or(s.Output, old.Output)}.withDefaults()), err
+		})
+		return err
 	})
-	return err
 }
+
+func isOutcomeUnknown(err error) bool { return errors.Is(err, ops.ErrOutcomeUnknown) }
 
 // create creates the pool, unless its znode exists.
 func (p pool) create(ctx context.Context, s Settings) (created bool, err error) {
-	_, err = p.c.Create(ctx, p.path, marshalJSON(s.withDefaults()), ops.CreateOptions{Parents: true})
+	err = ops.Retry(ctx, isOutcomeUnknown, func() error { // the servers refuse a second one
+		_, err := p.c.Create(ctx, p.path, marshalJSON(s.withDefaults()), ops.CreateOptions{Parents: true})
+		return err
+	})
 	if errors.Is(err, ops.ErrNodeExists) {
 		return false, nil
 	}
@@ -117,7 +124,10 @@ func (p pool) createChildren(ctx context.Context) error {
 	for _, name := range recipelayout.Folders(recipelayout.Pool) {
 		all = append(all, txn.Create(p.subpath(name), nil))
 	}
-	_, err := p.c.Multi(ctx, all)
+	err := ops.Retry(ctx, isOutcomeUnknown, func() error { // the servers refuse a second one
+		_, err := p.c.Multi(ctx, all)
+		return err
+	})
 	if !errors.Is(err, ops.ErrNodeExists) {
 		return err
 	}
