@@ -4,10 +4,12 @@ import (
 	"fmt"
 	"reflect"
 	"runtime"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/zooctl/zooctl/cmd/internal/proxy/traffic"
+	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/testkind"
 	"github.com/zooctl/zooctl/ops/wire"
 )
@@ -49,6 +51,18 @@ func TestFiguresSurviveFolding(t *testing.T) {
 	}
 	if !reflect.DeepEqual(report.Rows, want) || report.Total.Count != 102 || report.Total.Sent != 1050 {
 		t.Errorf("got %+v", report)
+	}
+}
+
+func TestErrorsStayInANarrowWindow(t *testing.T) {
+	s := New()
+	r := read(at(1, 0), "/services/billing/config", 0)
+	r.Latency, r.Code = 4540*time.Microsecond, wire.CodeNoAuth
+	s.Add(r)
+	var out strings.Builder
+	p := render.Printer{Out: &out, Terminal: true, Width: 72}
+	if err := p.Print(s.Report().View(p)); err != nil || !strings.Contains(out.String(), "1 NoAuth") {
+		t.Errorf("%v in\n%s", err, &out)
 	}
 }
 

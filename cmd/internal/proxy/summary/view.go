@@ -36,12 +36,12 @@ var columns = []render.Column[Row]{
 	{Name: "operation", Cell: func(r Row) any { return r.Op }},
 	{Name: "path", Cell: func(r Row) any { return cmp.Or(render.Escape(r.Pattern), "-") }},
 	{Name: "count", Cell: func(r Row) any { return r.Count }},
+	{Name: "errors", Cell: func(r Row) any { return errorsText(r.Errors) }}, // a narrow window drops the last columns
 	{Name: "sent", Cell: func(r Row) any { return render.Size(r.Sent) }},
 	{Name: "received", Cell: func(r Row) any { return render.Size(r.Received) }},
 	{Name: "p50", Cell: func(r Row) any { return r.P50.cell() }},
 	{Name: "p99", Cell: func(r Row) any { return r.P99.cell() }},
 	{Name: "max", Cell: func(r Row) any { return r.Max.cell() }},
-	{Name: "errors", Cell: func(r Row) any { return errorsText(r.Errors) }},
 }
 
 func (m Milliseconds) duration() time.Duration {
