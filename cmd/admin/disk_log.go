@@ -87,6 +87,9 @@ Exit codes:
 			if err != nil {
 				return err
 			}
+			if _, err := pattern.ParsePath(filter.Path); err != nil && listing.IsEmpty() {
+				return cli.UsageErrorf(cmd, "no change is at the path %s, and it is not a pattern either: %v", filter.Path, errors.Unwrap(err))
+			}
 			if err := explainListing(ctx, a, listing, name); err != nil {
 				return env.DiskFailure(name, err)
 			}

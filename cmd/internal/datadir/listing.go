@@ -40,6 +40,9 @@ func (l *Listing) Changes() iter.Seq2[*Change, error] {
 	}
 }
 
+// IsEmpty reports whether [Listing.Changes] has yielded no change.
+func (l *Listing) IsEmpty() bool { return !l.listed }
+
 // Deletions returns the recursive deletes among the changes of a subtree.
 func (l *Listing) Deletions() []Deletion { return l.recursive.All() }
 
