@@ -185,7 +185,7 @@ func (s *Spec) withDefaults() error {
 
 func checkPorts(ports []int, servers int) error {
 	if ports != nil && len(ports) != servers {
-		return fmt.Errorf("%w: the number of ports is %d, that of servers %d", ErrBadSpec, len(ports), servers)
+		return fmt.Errorf("%w: give one port for each server: the number of ports is %d, that of servers (-n) %d", ErrBadSpec, len(ports), servers)
 	}
 	for i, port := range ports {
 		if slices.Contains(ports[:i], port) {

@@ -33,7 +33,8 @@ It runs until 'cluster down', even if you log out. If the cluster exists, server
 start again with their data, and --seed is refused.
 
 Clients find it on 127.0.0.1, from port 2181 on if those ports are free and --unique is not given.
-A stopped cluster keeps its ports and address reserved; --ports and --listen move it with its data.
+After 'down --keep-data' a cluster keeps its ports and address, and no other cluster gets them by
+default. --ports and --listen then move it with its data.
 
 -o env prints the variables of 'cluster run' for eval. If the start fails, that eval ends the
 script.`,

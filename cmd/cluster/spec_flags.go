@@ -39,7 +39,7 @@ func (l *portList) Set(text string) error {
 	for word := range strings.SplitSeq(text, ",") {
 		port, err := strconv.Atoi(strings.TrimSpace(word))
 		if err != nil || port < 1 || port > 65535 {
-			return fmt.Errorf("%q is not a port from 1 to 65535", word)
+			return errors.New("not a list of ports from 1 to 65535, such as 2181,2182,2183")
 		}
 		*l = append(*l, port)
 	}
