@@ -87,6 +87,9 @@ func (r *Request) Keep(ctx context.Context, c Client, keep func(*recipes.Held) e
 	return Result{WasHeld: wasHeld}, err
 }
 
+// maxTrySessions limits the sessions that a request may lose if it must not wait.
+const maxTrySessions = 3
+
 // whileHeld acquires the resource and calls work. If the session is lost before the work has started, only
 // the place in the queue is lost, and it queues again.
 func (r *Request) whileHeld(ctx context.Context, c Client, onWait func(), work func(*ops.Conn, *recipes.Held) error) (wasHeld bool, err error) {
@@ -103,7 +106,11 @@ func (r *Request) whileHeld(ctx context.Context, c Client, onWait func(), work f
 	}
 	waiting, cancel := ops.Within(ctx, c.WaitLeft(r.Wait), errtext.New(recipes.ErrWaitTimeout, "%s did not become free in time", r.Resource.Name))
 	defer cancel()
+	sessions := 0
 	err = c.Sessions.Run(waiting, func(conn *ops.Conn) error {
+		if sessions++; r.Try && sessions > maxTrySessions {
+			return errtext.New(session.ErrCutAtWrite, "the session was lost %d times at the request for %s", maxTrySessions, r.Resource.Name)
+		}
 		onWait()
 		hide := r.showPosition(c, conn)
 		held, err := r.Resource.acquire(waiting, conn, r.Paths, opts)
