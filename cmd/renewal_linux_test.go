@@ -142,24 +142,37 @@ func services(t *testing.T, servers, plain, dir string, flags ...string) map[str
 	start("queue", "queue work /q", "cat >> queue")
 	start("pool", "pool worker /p", "cat >> pool")
 	start("shard", "pool shard /s key", "touch shard; exec sleep 1000")
+	// A refused first connection is final, and a short-lived certificate can end before it on a stalled machine.
+	awaitWithRestarts := func(t testing.TB, what string, ok func() bool) {
+		t.Helper()
+		clustertest.Until(t, what, func() bool {
+			for name, l := range all {
+				if strings.Contains(l.said(), "client.pem expired at") {
+					l.ends(69)
+					all[name] = zooctl(l.t, servers, l.Args[1:]...)
+				}
+			}
+			return ok()
+		})
+	}
 	for _, name := range []string{"leader", "holder", "member", "shard"} {
-		clustertest.Until(t, name+" runs", exists(filepath.Join(dir, name)))
+		awaitWithRestarts(t, name+" runs", exists(filepath.Join(dir, name)))
 	}
 	start("standby", "elect run /e", "touch standby; exec sleep 1000")
 	c := clustertest.Dial(t, plain)
-	clustertest.Until(t, "the standby waits", func() bool { return len(clustertest.Children(t, c, "/e")) >= 2 })
-	serve(t, plain, dir, "start")
+	awaitWithRestarts(t, "the standby waits", func() bool { return len(clustertest.Children(t, c, "/e")) >= 2 })
+	serve(t, plain, dir, "start", awaitWithRestarts)
 	return all
 }
 
 // serve waits until the watch, the mirror and the workers have handled a new value.
-func serve(t *testing.T, plain, dir, value string) {
+func serve(t *testing.T, plain, dir, value string, await func(testing.TB, string, func() bool)) {
 	t.Helper()
 	for _, command := range []string{"set /k", "queue push /q", "pool submit /p"} {
 		runs(t, 0, plain, append(strings.Fields(command), value, "--connect-timeout", "60s")...)
 	}
 	for _, file := range []string{"watch", "copy/.value", "queue", "pool"} {
-		clustertest.Until(t, file+" has "+value, func() bool {
+		await(t, file+" has "+value, func() bool {
 			text, _ := os.ReadFile(filepath.Join(dir, file))
 			return strings.Contains(string(text), value)
 		})
@@ -205,7 +218,7 @@ func TestServicesOutliveTheirCertificates(t *testing.T) {
 	for round := range 2 {
 		time.Sleep(life) // every certificate that was shown so far ends
 		r.cut()
-		serve(t, plain, dir, fmt.Sprint("renewal", round))
+		serve(t, plain, dir, fmt.Sprint("renewal", round), clustertest.Until)
 	}
 	stopRenewing()
 
@@ -222,7 +235,7 @@ func TestServicesOutliveTheirCertificates(t *testing.T) {
 	} {
 		bad.spoil()
 		r.cut()
-		serve(t, plain, dir, fmt.Sprint("spoilt", i))
+		serve(t, plain, dir, fmt.Sprint("spoilt", i), clustertest.Until)
 		clustertest.Until(t, "all are connected", func() bool { return servicesAt(t, secure, dir) >= len(all) })
 		for name, l := range all {
 			clustertest.Until(t, name+" says "+bad.warning, func() bool { return strings.Contains(l.said(), bad.warning) })
