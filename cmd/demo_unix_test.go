@@ -63,9 +63,13 @@ func TestDemoOnTerminal(t *testing.T) {
 	w.Expect("demo /> ")
 	w.Send("get /ap")
 	w.Expect(" /app ") // is suggested
-	w.Send("\t/con")
+	w.Send("\t")
+	w.Expect("get /app") // keys behind a Tab wait only briefly for it
+	w.Send("/con")
 	w.Expect(" /app/config ")
-	w.Send("\t\r")
+	w.Send("\t")
+	w.Expect("get /app/config")
+	w.Send("\r")
 	w.Expect("hello\r\n")
 	w.Expect("demo /> ")
 	w.Send("cd /app\r")

@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -58,7 +59,8 @@ func TestSuggestionsFollowOtherClients(t *testing.T) {
 	w.Shows("0 B, 1 child")
 	w.Send("\t") // the only one has a child
 	w.Shows("get /app/other/\n")
-	w.Shows("/app/other/child")
+	described := regexp.MustCompile(`/app/other/child +0 B`) // Tab waits only briefly to learn that it is a leaf
+	w.Until("the child's description", func() bool { return described.MatchString(w.Text()) })
 	w.Send("/chi\t")
 	w.Shows("> get /app/other/child\n")
 	w.Send("x") // after the blank that follows a leaf

@@ -39,7 +39,9 @@ func TestEveryCommandAcceptsWhatTabCompletes(t *testing.T) {
 		w.Send("\x0c" + before + " " + path[:5])
 		described := regexp.MustCompile(path + ` .* child`)
 		w.Until("the suggestion for "+s.name, func() bool { return described.MatchString(w.Text()) })
-		w.Send("\t " + after + " ; !echo status=$?.\r")
+		w.Send("\t")
+		w.Shows(before + " " + path + "/") // keys behind a Tab wait only briefly for it
+		w.Send(" " + after + " ; !echo status=$?.\r")
 		ended := regexp.MustCompile(`status=\d+\.`)
 		if s.endless {
 			ended = regexp.MustCompile(`status=\$\?\.\n\S|q quit`) // its first output
