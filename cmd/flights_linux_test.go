@@ -9,10 +9,9 @@ import (
 	"net"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
-	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
@@ -78,15 +77,25 @@ func newFlightProxy(t *testing.T, server string) *flightProxy {
 	return &flightProxy{server: server, listener: l}
 }
 
-// serve relays the connections of a process until stop.
+// serve relays the connections of a process until stop. It closes one that comes while another is open: the client
+// has tried it only because the machine is slow.
 func (r *flightProxy) serve(pid int) {
+	var relaying atomic.Bool
 	r.wg.Go(func() {
 		for {
 			client, err := r.listener.AcceptTCP()
 			if err != nil {
 				return
 			}
-			r.wg.Go(func() { r.relayConnection(client, pid) })
+			if relaying.Swap(true) {
+				_ = client.Close()
+				continue
+			}
+			r.wg.Go(func() {
+				defer client.Close()
+				defer relaying.Store(false)
+				r.relayConnection(client, pid)
+			})
 		}
 	})
 }
@@ -115,7 +124,6 @@ func (r *flightProxy) record(f flight) (l loss, hit bool, count int) {
 }
 
 func (r *flightProxy) relayConnection(client *net.TCPConn, pid int) {
-	defer client.Close()
 	server, err := net.Dial("tcp", r.server)
 	if err != nil {
 		return
@@ -260,10 +268,8 @@ func readAvailable(conn *net.TCPConn) ([]byte, error) {
 	return buf[:n], nil
 }
 
-var threadState = regexp.MustCompile(`(?m)^(State|\w+_ctxt_switches):.*$`)
-
 // isAsleep reports whether all threads of a process sleep. It looks twice, since one that it has passed may be
-// woken by one that then falls asleep.
+// woken by one that then falls asleep. It must be cheap, or on a busy machine a ping comes before each second look.
 func isAsleep(pid int) bool {
 	states := func() (all string) {
 		threads, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/status", pid))
@@ -272,7 +278,8 @@ func isAsleep(pid int) bool {
 			if !bytes.Contains(status, []byte("State:\tS")) {
 				return ""
 			}
-			all += strings.Join(threadState.FindAllString(string(status), -1), " ")
+			_, switches, _ := bytes.Cut(status, []byte("\nvoluntary_ctxt_switches:"))
+			all += thread + string(switches)
 		}
 		return all
 	}

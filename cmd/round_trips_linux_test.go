@@ -9,9 +9,11 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/zooctl/zooctl/internal/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 )
@@ -22,10 +24,19 @@ type tripLab struct {
 	conn   *ops.Conn
 }
 
+// startWithLongSessions lifts the limit of 40 s where it can: with that, a holder reconnects if a reply takes 5 s.
+func startWithLongSessions(t *testing.T) (servers string) {
+	t.Helper()
+	if clustertest.Engine() != "embedded" {
+		return clustertest.Start(t, 3)
+	}
+	return clustertest.Embedded(t, 3, func(c *server.Config) { c.MaxTimeout = 10 * time.Minute })
+}
+
 func newTripLab(t *testing.T) tripLab {
 	t.Helper()
-	server := clustertest.First(clustertest.Start(t, 3))
-	lab := tripLab{server, clustertest.Dial(t, server)}
+	first := clustertest.First(startWithLongSessions(t))
+	lab := tripLab{first, clustertest.Dial(t, first)}
 	txn := []ops.Op{ops.CreateOp("/app", []byte("value"), ops.CreateOptions{})}
 	for _, path := range []string{"/app/a", "/lock", "/counter"} {
 		txn = append(txn, ops.CreateOp(path, nil, ops.CreateOptions{}))
@@ -78,7 +89,7 @@ func (lab tripLab) startWith(t *testing.T, line string, setUp func(*flightProxy)
 	cmd := exec.CommandContext(ctx, os.Args[0], strings.Fields(line)...)
 	cmd.Env = append(os.Environ(), "ZOOCTL_TEST_MAIN=1", "ZOOCTL_SERVERS="+r.listener.Addr().String(), "HOME="+home,
 		"XDG_STATE_HOME=", "XDG_CONFIG_HOME=", "GORACE=atexit_sleep_ms=0",
-		"ZOOCTL_SESSION_TIMEOUT=40s") // on a busy machine, the proxy takes seconds to see that a flight is complete
+		"ZOOCTL_SESSION_TIMEOUT=10m", "ZOOCTL_CONNECT_TIMEOUT=3m") // on a busy machine, the proxy takes seconds to see that a flight is complete
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = stdin, stdout, &stderr
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
@@ -133,7 +144,9 @@ func TestCommandsTakeFewRoundTrips(t *testing.T) {
 		{"lock run /lock --once-per 1d -- true", 7},
 		{"lock run /daily --once-per 1d -- true", 7},
 		{"semaphore run /permits --permits 2 -- true", 5}, // one of them, the watch for other libraries, beside the job
-		{"semaphore run /permits --permits 2 -- true", 5},
+		{"create -p /kept/leases", 0},                     // no container, which the servers would delete within a second
+		{"semaphore run /kept --permits 2 -- true", 0},
+		{"semaphore run /kept --permits 2 -- true", 5},
 		{"semaphore take /permits --permits 2 --id other", 0},
 		{"create /permits/locks", 0}, // as waiters leave it
 		{"semaphore run /permits --permits 2 -- sleep 0.1", 5},
