@@ -12,9 +12,11 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/faultproxy"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/localcluster/server"
@@ -158,5 +160,27 @@ func TestReconfigTellsWhatBecameOfAChange(t *testing.T) {
 	proxy.CutRequest(wire.OpReconfig)
 	if code, text := zooctl(t, proxy.Addr, "reconfig rm 3 --force"); code != 69 || !strings.Contains(text, "the members are unchanged") {
 		t.Errorf("the request is lost: %d, %s", code, text)
+	}
+}
+
+func TestReconfigFindsItsOutcomeAlthoughSessionsEndMeanwhile(t *testing.T) {
+	t.Parallel()
+	servers := clustertest.Embedded(t, 3, func(c *server.Config) { c.Reconfig, c.SkipACL = true, true })
+	var reconfigs atomic.Int32
+	proxy := faultproxy.New(t, clustertest.First(servers), faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
+		if r.Op != wire.OpReconfig {
+			return faultproxy.Fate{}
+		}
+		switch reconfigs.Add(1) {
+		case 1:
+			return faultproxy.Fate{Cut: true}
+		case 2, 3:
+			return faultproxy.Fate{Code: wire.CodeSessionExpired}
+		}
+		return faultproxy.Fate{}
+	}})
+	code, text := zooctl(t, proxy.Addr, "reconfig rm 3 --force")
+	if code != 69 || !strings.Contains(text, "the members are unchanged") || strings.Count(text, "waiting for its end") != 1 {
+		t.Errorf("%d, %s", code, text)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"math"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/zooctl/zooctl/internal/errtext"
@@ -20,19 +21,18 @@ const outcomeTimeout = time.Minute
 func (c *Change) outcome(ctx context.Context, conn *ops.Conn, unknown error) (*health.Members, error) {
 	ctx, cancel := context.WithTimeout(ctx, outcomeTimeout)
 	defer cancel()
-	if conn.Err() != nil && c.Redial != nil {
-		var err error
-		if conn, err = c.Redial(ctx); err != nil {
+	warnOfWait := sync.OnceFunc(func() { c.warn("the connection was lost with the change under way; waiting for its end") })
+	now, ended := readWhenIdle(ctx, conn, warnOfWait)
+	for now == nil { // the change may outlast several short sessions
+		if !ended || c.Redial == nil {
 			return nil, unknown
 		}
-		defer func() { _ = conn.Close() }() // it holds nothing
-	}
-	if !c.awaitIdle(ctx, conn) {
-		return nil, unknown
-	}
-	now, err := read(ctx, conn)
-	if err != nil {
-		return nil, unknown
+		next, err := c.Redial(ctx)
+		if err != nil {
+			return nil, unknown
+		}
+		now, ended = readWhenIdle(ctx, next, warnOfWait)
+		_ = next.Close() // it holds nothing
 	}
 	if !c.isMade(now) {
 		return nil, &ops.Error{Op: "reconfig", Err: errtext.New(ops.ErrConnLost, "the connection was lost, and the members are unchanged")}
@@ -40,22 +40,24 @@ func (c *Change) outcome(ctx context.Context, conn *ops.Conn, unknown error) (*h
 	return now, nil
 }
 
-// awaitIdle waits until no reconfiguration is in progress. It returns false if ctx or the session ends.
-func (c *Change) awaitIdle(ctx context.Context, conn *ops.Conn) bool {
+// readWhenIdle returns the members as soon as no reconfiguration is in progress. If it cannot read them, it returns
+// nil, and whether the session has ended.
+func readWhenIdle(ctx context.Context, conn *ops.Conn, onWait func()) (now *health.Members, sessionEnded bool) {
 	// No configuration has this version. The servers refuse the request, and say whether another is under way.
 	const impossibleVersion = math.MaxInt64
-	for first := true; ; first = false {
-		_, err := conn.Reconfig(ctx, "", "0", impossibleVersion)
-		if errors.Is(err, ops.ErrBadVersion) {
-			return true
+	for conn.Err() == nil {
+		if _, err := conn.Reconfig(ctx, "", "0", impossibleVersion); errors.Is(err, ops.ErrBadVersion) {
+			if now, err := read(ctx, conn); err == nil {
+				return now, false
+			}
+			break
 		}
-		if first {
-			c.warn("the connection was lost with the change under way; waiting for its end")
-		}
-		if conn.Err() != nil || !ops.Pause(ctx, 10*ops.RetryPause) {
-			return false
+		onWait()
+		if conn.Err() == nil && !ops.Pause(ctx, 10*ops.RetryPause) {
+			break
 		}
 	}
+	return nil, conn.Err() != nil
 }
 
 // isMade reports whether the members include the change.
