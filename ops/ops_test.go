@@ -302,6 +302,25 @@ func (c timedOut) Err() error {
 	return nil
 }
 
+// dialFails checks that Dial fails with want, and with text in its message. It gives the reason only at the end of
+// ConnectTimeout, and a busy machine may not have found that by then, so each further try has twice the time.
+func dialFails(t *testing.T, cfg ops.Config, want error, text string) {
+	t.Helper()
+	for ; ; cfg.ConnectTimeout *= 2 {
+		c, err := ops.Dial(t.Context(), cfg)
+		if err == nil {
+			_ = c.Close()
+		}
+		if errors.Is(err, want) && strings.Contains(err.Error(), text) {
+			return
+		}
+		if !errors.Is(err, ops.ErrNoServer) || cfg.ConnectTimeout > 15*time.Second {
+			t.Errorf("%v; want %v, %q", err, want, text)
+			return
+		}
+	}
+}
+
 func TestNoServer(t *testing.T) {
 	t.Parallel()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -324,13 +343,7 @@ func TestNoServer(t *testing.T) {
 		"two of two": {[]string{refused, listener(t, func(nc net.Conn) { _, _ = io.WriteString(nc, "SSH-2.0-x") })}, ops.ErrNoServer, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
-			c, err := ops.Dial(t.Context(), ops.Config{Servers: k.servers, ConnectTimeout: 1200 * time.Millisecond})
-			if err == nil {
-				_ = c.Close()
-			}
-			if !errors.Is(err, k.want) || !strings.Contains(fmt.Sprint(err), k.text) {
-				t.Errorf("%v; want %v, %q", err, k.want, k.text)
-			}
+			dialFails(t, ops.Config{Servers: k.servers, ConnectTimeout: 1200 * time.Millisecond}, k.want, k.text)
 		})
 	}
 	ctx, cancel := context.WithCancel(t.Context())

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"testing"
-	"time"
 
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -47,7 +46,7 @@ func ExampleEnsemble_Expire() {
 	t := new(exampleTest) // in a test, its *testing.T
 	defer t.end()
 
-	zk := clustertest.New(t, clustertest.Tick(50*time.Millisecond))
+	zk := clustertest.New(t)
 	member, watcher := zk.Connect(), zk.Connect()
 	if _, err := member.Create(t.Context(), "/member", nil, ops.CreateOptions{Ephemeral: true}); err != nil {
 		t.Fatal(err)

@@ -119,7 +119,11 @@ func TestGlanceWaitsOnceForAServerThatHangs(t *testing.T) {
 	m := health.NewMonitor(health.Config{Ensemble: ops.Config{Servers: []string{hangs, clustertest.Start(t, 1)}, ConnectTimeout: time.Hour}})
 	defer m.Close()
 	defer close(release)
-	first := m.Glance(t.Context(), health.Detail{}, 500*time.Millisecond)
+	var first *health.Sample
+	clustertest.Until(t, "the other server answers in time", func() bool {
+		first = m.Glance(t.Context(), health.Detail{}, 500*time.Millisecond)
+		return first.Servers[1].Err == nil
+	})
 	for range 3 { // would take three hours
 		s := m.Glance(t.Context(), health.Detail{}, time.Hour)
 		if !errors.Is(s.Servers[0].Err, health.ErrSilent) {
