@@ -10,10 +10,10 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
-	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testport"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -132,23 +132,15 @@ func kill(t *testing.T, cmd *exec.Cmd) {
 	_ = cmd.Wait() // it was killed
 }
 
-var portsTried atomic.Int32
-
-// freePorts returns ports that no other test of this program gets. They are below those of local
-// clusters and of outgoing connections, so they stay free while their servers are down.
-func freePorts(t *testing.T, n int) []int {
+// freePorts returns ports that no other test gets, also while their servers are down.
+func freePorts(t *testing.T, n int) (all []int) {
 	t.Helper()
-	var all []int
-	for tries := 0; len(all) < n && tries < 500; tries++ {
-		p := 14000 + os.Getpid()%50*100 + int(portsTried.Add(1))%1000
-		l, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", p))
-		if err == nil {
-			_ = l.Close()
-			all = append(all, p)
+	for range n {
+		port, err := testport.Reserve()
+		if err != nil {
+			t.Fatal(err)
 		}
-	}
-	if len(all) < n {
-		t.Fatal("no free ports")
+		all = append(all, port)
 	}
 	return all
 }

@@ -323,10 +323,7 @@ func dialFails(t *testing.T, cfg ops.Config, want error, text string) {
 
 func TestNoServer(t *testing.T) {
 	t.Parallel()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	l := wiretest.Listen(t)
 	refused := l.Addr().String()
 	_ = l.Close()
 	for name, k := range map[string]struct {

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/faultproxy"
+	"github.com/zooctl/zooctl/internal/testport"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/localcluster/server"
@@ -73,12 +74,11 @@ func newMember(t *testing.T, id int) member {
 	t.Helper()
 	var ports []any
 	for range 3 {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
+		port, err := testport.Reserve()
 		if err != nil {
 			t.Fatal(err)
 		}
-		defer l.Close() // the server wants it
-		ports = append(ports, l.Addr().(*net.TCPAddr).Port)
+		ports = append(ports, port)
 	}
 	return member{fmt.Sprintf("server.%d=127.0.0.1:%d:%d:participant;127.0.0.1:%d", append([]any{id}, ports...)...), fmt.Sprintf("127.0.0.1:%d", ports[2])}
 }
