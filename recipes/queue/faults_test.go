@@ -16,6 +16,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/wire/wiretest"
 	"github.com/zooctl/zooctl/recipes/queue"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
@@ -301,6 +302,43 @@ func TestConsumerBehindAKilledOneGetsTheNextItem(t *testing.T) {
 	dead.kill()
 	push(t, q, queue.PushOptions{}, "x")
 	if err := <-got; err != nil {
+		t.Error(err)
+	}
+}
+
+// The runner can end a command for a session that then recovers: with SuspendTerm, or if the worker was stalled.
+func TestItemIsGivenBackIfItsCommandWasEndedForASessionThatSurvives(t *testing.T) {
+	testkind.SlowOnApache(t)
+	if !runner.Supported() {
+		t.Skip("no commands here")
+	}
+	t.Parallel()
+	server := clustertest.First(clustertest.Start(t, 1))
+	push(t, open(t, dial(t, server), queue.Kazoo), queue.PushOptions{}, "x")
+	proxy, log := wiretest.NewProxy(t, server), newLog(t)
+	dialing := func(ctx context.Context) (*ops.Conn, error) {
+		return ops.Dial(ctx, ops.Config{Servers: []string{proxy.Addr}, SessionTimeout: 6 * time.Second, ConnectTimeout: patience})
+	}
+	var hold sync.Once // on a stalled machine, the command may be ended before that
+	cmd := runner.Command{
+		Argv:      []string{"sh", "-c", `test -e ` + log + `.again && exit; touch ` + log + `.again; echo begun x >> ` + log + `; exec sleep 1000`},
+		OnSuspend: runner.SuspendTerm, Grace: time.Millisecond,
+		Notify: func(e runner.Event) {
+			if e.Event == runner.EventLost {
+				hold.Do(func() {})
+				proxy.Release()
+			}
+		},
+	}
+	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	defer cancel()
+	ended := make(chan error, 1)
+	go func() { // ends with ctx
+		ended <- queue.Serve(ctx, dialing, queue.Place{Path: "/q"}, cmd, queue.WorkOptions{Drain: true, Tries: 100})
+	}()
+	until(t, "the command runs", func() bool { return len(readLog(t, log)) == 1 })
+	hold.Do(proxy.Hold)
+	if err := <-ended; err != nil {
 		t.Error(err)
 	}
 }

@@ -269,8 +269,13 @@ func (w *worker) run(ctx context.Context, held *lease.Lease, i *Item) error {
 	case job.Failed:
 		return w.handleFailure(i, r.Why)
 	case job.LeaseLost:
-		w.notify("%s: %s, so the item is in the queue again", i.Name, r.Why)
-		return nil
+		if held.Err() != nil {
+			w.notify("%s: %s, so the item is in the queue again", i.Name, r.Why)
+			return nil
+		}
+		// The session may survive, and its claim with it. The try counts, as after a lost session.
+		w.notify("%s is given back: its command was ended while the session was in doubt", i.Name)
+		return w.finishItem(i, "given back", func(ctx context.Context) error { return i.Retry(ctx, 0) })
 	case job.WorkerFault:
 		w.notify("%s is given back, and this worker takes no more: %v", i.Name, r.Err)
 	}
