@@ -43,7 +43,7 @@ func TestCommandsUseTLS(t *testing.T) {
 		"no TLS":                      {"{servers: ['" + secure + "']}", `"$0" exists /; echo $?`, "connect " + secure + ": no server can be reached: the server expects TLS on this port\nhint: --tls "},
 		"TLS on plain":                {"{servers: ['" + plain + "'], " + pair + "}", `"$0" exists /; echo $?`, "the server does not use TLS on this port\nhint: --tls=false "},
 		"TLS off":                     {"{servers: ['" + plain + "'], " + pair + "}", `"$0" --tls=false exists /zookeeper && echo yes`, "yes"},
-		"unknown issuer":              {"{servers: ['" + secure + "'], tls: true}", `"$0" exists /; echo $?`, "certificate signed by unknown authority\nhint: --tls-ca "},
+		"unknown issuer":              {"{servers: ['" + secure + "'], tls: true}", `SSL_CERT_FILE=/dev/null SSL_CERT_DIR=/none "$0" exists /; echo $?`, "certificate signed by unknown authority\nhint: --tls-ca "},
 		"missing file":                {"{servers: ['" + secure + "'], tls_ca: /none}", `"$0" exists /; echo $?`, "--tls-ca /none: no such file or directory\n66\n"},
 		"no key store":                {"{servers: ['" + secure + "'], tls_ca: " + cfg + "}", `"$0" exists /; echo $?`, "zoo.cfg: it is no PEM, PKCS12 or JKS file\n"},
 		"no certificate":              {"{servers: ['" + secure + "'], tls_ca: " + certs + "/ca.pem}", `"$0" exists /; echo $?`, "the server asks for one of the client"},

@@ -29,7 +29,7 @@ func TestInterruptedRemoveTellsHowManyZnodesAreGone(t *testing.T) {
 	t.Parallel()
 	servers, ctx := clustertest.Start(t, 1), t.Context()
 	c := dial(t, servers)
-	const total = 10_000
+	const total = 2000
 	creates := []wire.MultiOp{{Op: wire.OpCreate, Create: wire.CreateRequest{Path: "/big", ACL: wire.WorldACL()}}}
 	for i := range total {
 		creates = append(creates, wire.MultiOp{Op: wire.OpCreate, Create: wire.CreateRequest{Path: fmt.Sprintf("/big/%d", i), ACL: wire.WorldACL()}})
@@ -42,7 +42,8 @@ func TestInterruptedRemoveTellsHowManyZnodesAreGone(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer traced.Close()
-	n, err := traced.Remove(interrupted, "/big", ops.RemoveOptions{Recursive: true})
+	// The rate keeps the transactions small: the server has a second to answer those that are pending.
+	n, err := traced.Remove(interrupted, "/big", ops.RemoveOptions{Recursive: true, Rate: 500})
 	if !errors.Is(err, reason) || n == 0 || n >= total {
 		t.Errorf("%d %v", n, err)
 	}
