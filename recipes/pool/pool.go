@@ -83,13 +83,28 @@ func Init(ctx context.Context, c *ops.Conn, path string, s Settings) error {
 	if _, _, err := openPool(ctx, c, path, true); err != nil {
 		return err
 	}
-	return ops.Retry(ctx, isOutcomeUnknown, func() error { // it reads the settings again
-		_, err := c.Update(ctx, path, func(data []byte, _ ops.Stat) ([]byte, error) {
-			old, err := parseSettings(path, data)
-			return marshalJSON(Settings{Tries: cmp.Or(s.Tries, old.Tries), Output: cmp.Or(s.Output, old.Output)}.withDefaults()), err
-		})
+	err := ops.Retry(ctx, isOutcomeUnknown, func() error { // the read shows whether a lost write was applied
+		_, err := c.Update(ctx, path, s.applyTo(path))
 		return err
 	})
+	if errors.Is(err, errSameSettings) {
+		return nil
+	}
+	return err
+}
+
+var errSameSettings = errors.New("the pool has these settings")
+
+// applyTo returns the edit that gives the pool at path the settings that are not 0.
+func (s Settings) applyTo(path string) func([]byte, ops.Stat) ([]byte, error) {
+	return func(data []byte, _ ops.Stat) ([]byte, error) {
+		old, err := parseSettings(path, data)
+		next := marshalJSON(Settings{Tries: cmp.Or(s.Tries, old.Tries), Output: cmp.Or(s.Output, old.Output)}.withDefaults())
+		if err == nil && bytes.Equal(next, data) {
+			err = errSameSettings
+		}
+		return next, err
+	}
 }
 
 func isOutcomeUnknown(err error) bool { return errors.Is(err, ops.ErrOutcomeUnknown) }
