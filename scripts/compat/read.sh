@@ -17,7 +17,7 @@ run() {
 
 znodes() {
   local paths
-  mapfile -t paths < <(zooctl ls -R / | grep -v -e '^/zookeeper' -e '^/faults/large')
+  mapfile -t paths < <(zooctl ls -R / | grep -v -e '^/zookeeper' -e '^/faults/large' -e /zooctl_keep__)
   run zooctl get -o json "${paths[@]}"
 }
 
@@ -58,6 +58,15 @@ recipes() {
     run zooctl semaphore run /taken --permits 1 --try -- echo permitted
     run zooctl semaphore give /taken --id web1
     run zooctl semaphore run /taken --permits 1 --try -- echo permitted
+  fi
+  if since 37b91ebb; then
+    run zooctl lock ls /history --history -o json
+    run zooctl lock run /history --history 3 -- echo a third run
+    run sh -c 'zooctl lock ls /history --history -o json | grep -oE "\"status\":\"[a-z]+\""'
+    run zooctl lock run /kept --try -- zooctl get /kept
+    run zooctl queue len /queues/tickets
+    run zooctl queue push /queues/tickets after
+    run zooctl queue work /queues/tickets --until-empty -- sh -c 'cat; echo "|"'
   fi
   run zooctl semaphore run /semaphore --permits 2 --try -- echo permitted
 }

@@ -14,6 +14,15 @@ contexts:
   prod: {servers: [127.0.0.1:1, 127.0.0.1:2], protected: true, auth: [digest:env:PASSWORD]}
 END
 
+# kill_a_push QUEUE leaves what a push has written before its items: a ticket, if the release has them.
+kill_a_push() {
+  zooctl proxy --log trace --fault "lose-request create $1/entries/*" -- sh -c '
+    zooctl queue push "$0" never &
+    until grep -q lose-request trace; do sleep 0.05; done
+    kill -KILL $!' "$1"
+  rm trace
+}
+
 recipes() {
   printf 'one\ntwo\nthree\n' | zooctl queue push /queues/kazoo --lines
   for layout in kazoo-queue curator qn; do
@@ -46,6 +55,11 @@ recipes() {
   zooctl queue work /queues/marks --tries 1 --until-empty -- false || true
   echo delayed | zooctl queue push /queues/marks --lines --delay 1ms
   zooctl semaphore take /taken --id web1 --permits 1
+  zooctl lock run /history --history 3 -- true
+  zooctl lock run /history --history 3 -- sh -c 'exit 4' || true
+  zooctl lock run /kept -- zooctl set /kept 'set under its lock'
+  zooctl queue push /queues/tickets before
+  kill_a_push /queues/tickets
   zooctl semaphore run /semaphore --permits 2 -- true
   zooctl create -p /znodes/text 'größer'
   printf '\0\377' | zooctl create /znodes/bytes -

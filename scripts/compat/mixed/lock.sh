@@ -26,3 +26,17 @@ exits 75 "$B" lock run /r --try -- true
 # A job's own zooctl may be of the other version.
 if since 5b216d0; then "$A" lock run /fenced -- "$B" lock check; fi
 "$A" lock run /fenced -- "$B" create --fenced /written
+
+if since 37b91ebb; then
+  # Both programs add to one history, and read all of it.
+  "$A" lock run /h --history 2 -- true
+  exits 4 "$B" lock run /h --history 2 -- sh -c 'exit 4'
+  prints $'"ok"\n"failed"' eval '"$A" lock ls /h --history -o json | grep -oE "\"(ok|failed)\""'
+  exits 5 "$A" lock run /h --history 2 -- sh -c 'exit 5'
+  prints $'"failed"\n"failed"' eval '"$B" lock ls /h --history -o json | grep -oE "\"(ok|failed)\""'
+
+  # A value that one program has set under the znode's own lock outlasts the other's turn.
+  "$A" lock run /kept -- "$A" set /kept value
+  "$B" lock run /kept --try -- true
+  prints value "$B" get /kept
+fi

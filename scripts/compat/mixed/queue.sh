@@ -27,6 +27,17 @@ rm got
 "$B" queue push /q after
 prints after "$A" queue pop /q
 
+# A push that has lost its reply finds out that it was applied, while the other program pushes and pops.
+if since 37b91ebb; then
+  "$A" queue push /lost first
+  zooctl proxy --log trace --fault 'lose-reply create /**/lost/entries/* once' -- "$A" queue push /lost second & pusher=$!
+  await 'grep -qs lose-reply trace'
+  "$B" queue push /lost third
+  prints first "$B" queue pop /lost
+  wait "$pusher"
+  prints 2 "$B" queue len /lost
+fi
+
 # A claim holds, and a dead letter comes back as what it was.
 "$A" queue push /claimed item
 "$A" queue work /claimed --until-empty -- "${busy[@]}" a &
