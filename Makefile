@@ -9,6 +9,8 @@ export GOFLAGS ?= -trimpath -vet=off
 cache := $(CURDIR)/.cache
 # 'go test' with all cores busy.
 gotest := scripts/ci/gotest
+# The packages that have scripts of commands.
+scripted := $(patsubst %/testdata/script,./%,$(wildcard cmd/testdata/script cmd/*/testdata/script))
 
 help: ## print this help
 	@grep -hE '^[a-z0-9.-]+:.*##' Makefile | sed 's/:[^#]*## /\t/' | expand -t 13
@@ -25,7 +27,7 @@ test: ## run the tests; needs Go alone, takes about three minutes on two cores
 	ZOOCTL_TEST_VIA=cli $(gotest) ./...
 
 test-shell: ## run the scripts again, with each command sent through 'zooctl shell'
-	ZOOCTL_TEST_VIA=shell $(gotest) -run '^TestScript$$' ./cmd
+	ZOOCTL_TEST_VIA=shell $(gotest) -run '^TestScript$$' $(scripted)
 
 race: ## run the tests with the race detector; needs a C compiler
 	ZOOCTL_TEST_VIA=cli CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(gotest) -race -short \
@@ -110,7 +112,7 @@ docs: ## rewrite the tables in docs/commands.md and docs/doctor.md
 	go test ./ops/doctor -run TestDocs -update
 
 update: ## rewrite the expected output of the scripts and transcripts; look at what changed
-	go test ./cmd -run TestScript -update
+	go test $(scripted) -run TestScript -update
 	go test ./scripts/manual -run TestTranscripts -update
 
 exports: ## rewrite the list of exported names that no release has yet; look at what changed

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -149,11 +150,11 @@ func TestShellsCompleteVariablesFilesAndPrograms(t *testing.T) {
 	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.First(clustertest.Start(t, 1))
-	create(t, clustertest.Dial(t, servers), "/chroot/inner")
+	cmdtest.Create(t, clustertest.Dial(t, servers), "/chroot/inner")
 	for name, assign := range map[string]string{"bash": "ZK=", "zsh": "ZK=", "fish": "set ZK "} {
 		t.Run(name, func(t *testing.T) {
 			w := startCompleting(t, name, servers)
-			write(t, filepath.Join(w.home, "saved.yaml"), "")
+			cmdtest.WriteFile(t, filepath.Join(w.home, "saved.yaml"), "")
 			w.shows(t, assign+servers+"/chroot; show set", "set")
 			w.shows(t, "zooctl -z $ZK get /in\t"+atStart+"show ", "zooctl", "-z", servers+"/chroot", "get", "/inner")
 			w.shows(t, "zooctl cp /app @sa\t"+atStart+"show ", "zooctl", "cp", "/app", "@saved.yaml")

@@ -12,8 +12,6 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 )
 
-var update = flag.Bool("update", false, "rewrite generated text and the expected output of scripts")
-
 // TestDocs checks that the table in docs/commands.md is the one that the
 // commands themselves give. 'make docs' rewrites it.
 func TestDocs(t *testing.T) {
@@ -31,7 +29,7 @@ func TestDocs(t *testing.T) {
 	want := head + begin + commandTable() + end + tail
 	switch {
 	case string(have) == want:
-	case *update:
+	case flag.Lookup("update").Value.String() == "true": // cmdtest declares it
 		if err := os.WriteFile(file, []byte(want), 0o644); err != nil {
 			t.Fatal(err)
 		}

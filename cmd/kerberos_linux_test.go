@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/kdctest"
 	"github.com/zooctl/zooctl/internal/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
@@ -28,7 +29,7 @@ func securedApache(t *testing.T, flags ...string) string {
 	addr := l.Addr().String()
 	_, port, _ := net.SplitHostPort(addr)
 	cfg := filepath.Join(dir, "zoo.cfg")
-	write(t, cfg, fmt.Sprintf("dataDir=%s\nclientPortAddress=127.0.0.1\nclientPort=%s\nadmin.enableServer=false\nforceSync=no\nmaxSessionTimeout=600000\n", dir, port))
+	cmdtest.WriteFile(t, cfg, fmt.Sprintf("dataDir=%s\nclientPortAddress=127.0.0.1\nclientPort=%s\nadmin.enableServer=false\nforceSync=no\nmaxSessionTimeout=600000\n", dir, port))
 	l.Close()
 	startApache(t, cfg, addr, flags...)
 	return addr
@@ -69,28 +70,13 @@ func onApache39(t *testing.T) {
 	}
 }
 
-// runs runs zooctl to its end, and returns what it has written.
-func runs(t *testing.T, status int, servers string, args ...string) string {
-	t.Helper()
-	l := zooctl(t, servers, args...)
-	l.ends(status)
-	return l.said()
-}
-
-func exists(file string) func() bool {
-	return func() bool {
-		_, err := os.Stat(file)
-		return err == nil
-	}
-}
-
 // holder runs a job under a lock that lasts until it is killed, or until the file "end" exists in dir.
-func holder(t *testing.T, servers, lock string, flags ...string) (l *line, dir string) {
+func holder(t *testing.T, servers, lock string, flags ...string) (l *cmdtest.Process, dir string) {
 	t.Helper()
 	dir = t.TempDir()
 	job := `cd "$0"; touch up; until [ -e end ]; do sleep 0.05; done`
-	l = zooctl(t, servers, append(flags, "--session-timeout", "10m", "lock", "run", lock, "--", "sh", "-c", job, dir)...)
-	clustertest.Until(t, "the job runs", exists(filepath.Join(dir, "up")))
+	l = cmdtest.Start(t, servers, append(flags, "--session-timeout", "10m", "lock", "run", lock, "--", "sh", "-c", job, dir)...)
+	clustertest.Until(t, "the job runs", cmdtest.FileExists(filepath.Join(dir, "up")))
 	return l, dir
 }
 
@@ -106,8 +92,8 @@ func TestKerberos(t *testing.T) {
 		return append([]string{"--kerberos-config", realm.Config, "--connect-timeout", "60s", "--auth", identity}, args...)
 	}
 	alice := "kerberos:@" + realm.Keytab("alice")
-	runs(t, 0, server, with(alice, "create", "/secret", "hello", "--acl", "sasl:alice@ZOO.TEST:cdrwa")...)
-	runs(t, 0, server, with(alice, "create", "/l", "", "--acl", "sasl:alice@ZOO.TEST:cdrwa")...)
+	cmdtest.Run(t, 0, server, with(alice, "create", "/secret", "hello", "--acl", "sasl:alice@ZOO.TEST:cdrwa")...)
+	cmdtest.Run(t, 0, server, with(alice, "create", "/l", "", "--acl", "sasl:alice@ZOO.TEST:cdrwa")...)
 
 	t.Run("get", func(t *testing.T) {
 		for name, flags := range map[string][]string{
@@ -117,17 +103,17 @@ func TestKerberos(t *testing.T) {
 			"whole principal":    with(alice, "-z", addr, "--kerberos-service", "zookeeper/localhost@ZOO.TEST"),
 			"host in upper case": with(alice, "-z", strings.ToUpper(server)),
 		} {
-			if got := runs(t, 0, server, append(flags, "get", "/secret")...); got != "hello" {
+			if got := cmdtest.Run(t, 0, server, append(flags, "get", "/secret")...); got != "hello" {
 				t.Errorf("%s: %q", name, got)
 			}
 		}
-		runs(t, 77, server, with("kerberos:@"+realm.Keytab("bob"), "get", "/secret")...)
+		cmdtest.Run(t, 77, server, with("kerberos:@"+realm.Keytab("bob"), "get", "/secret")...)
 	})
 
 	t.Run("get by a KEYRING cache", func(t *testing.T) {
 		cache := kdctest.Keyring(t)
 		realm.Kinit(cache, "alice")
-		if got := runs(t, 0, server, with("kerberos", "--kerberos-cache", cache, "get", "/secret")...); got != "hello" {
+		if got := cmdtest.Run(t, 0, server, with("kerberos", "--kerberos-cache", cache, "get", "/secret")...); got != "hello" {
 			t.Error(got)
 		}
 	})
@@ -135,7 +121,7 @@ func TestKerberos(t *testing.T) {
 	t.Run("get by a KCM cache", func(t *testing.T) {
 		realm.StartKCM(t)
 		realm.Kinit("KCM:", "alice")
-		if got := runs(t, 0, server, with("kerberos", "--kerberos-cache", "KCM:", "get", "/secret")...); got != "hello" {
+		if got := cmdtest.Run(t, 0, server, with("kerberos", "--kerberos-cache", "KCM:", "get", "/secret")...); got != "hello" {
 			t.Error(got)
 		}
 	})
@@ -145,7 +131,7 @@ func TestKerberos(t *testing.T) {
 		realm.Admin("cpw", "-randkey", "carol")
 		servers := strings.Join([]string{server, named(wiretest.NewProxy(t, addr).Addr), named(wiretest.NewProxy(t, addr).Addr)}, ",")
 		for i, command := range [][]string{{"ls", "/"}, {"health"}, {"doctor"}, {"lock", "run", "/l", "--", "true"}} {
-			_ = zooctl(t, servers, with("kerberos:@"+old, command...)...).Wait()
+			_ = cmdtest.Start(t, servers, with("kerberos:@"+old, command...)...).Wait()
 			if failed := strings.Count(realm.Log(), "PREAUTH_FAILED: carol"); failed != i+1 {
 				t.Fatalf("%d failed logins after %d commands, the last of which is %s", failed, i+1, command[0])
 			}
@@ -159,7 +145,7 @@ func TestKerberos(t *testing.T) {
 			"refused the ticket of alice@ZOO.TEST for other/localhost": with(alice, "--kerberos-service", "other"),
 			"caches of type API are not supported":                     with("kerberos", "--kerberos-cache", "API:"),
 		} {
-			if got := runs(t, 77, server, append(flags, "get", "/secret")...); !strings.Contains(got, want) || strings.Count(got, "\n") != 1 {
+			if got := cmdtest.Run(t, 77, server, append(flags, "get", "/secret")...); !strings.Contains(got, want) || strings.Count(got, "\n") != 1 {
 				t.Errorf("%q; want one line with %q", got, want)
 			}
 		}
@@ -167,8 +153,8 @@ func TestKerberos(t *testing.T) {
 
 	t.Run("a password is not blamed", func(t *testing.T) {
 		secret := filepath.Join(t.TempDir(), "secret")
-		write(t, secret, "alice:x")
-		if got := runs(t, 77, server, with("sasl:@"+secret, "get", "/secret")...); !strings.Contains(got, "offers no SASL DIGEST-MD5") {
+		cmdtest.WriteFile(t, secret, "alice:x")
+		if got := cmdtest.Run(t, 77, server, with("sasl:@"+secret, "get", "/secret")...); !strings.Contains(got, "offers no SASL DIGEST-MD5") {
 			t.Error(got)
 		}
 	})
@@ -182,27 +168,27 @@ func TestKerberos(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer observer.Close()
-		runs(t, 0, server, with(alice, "create", "/m", "", "--acl", "sasl:alice@ZOO.TEST:cdrwa")...)
+		cmdtest.Run(t, 0, server, with(alice, "create", "/m", "", "--acl", "sasl:alice@ZOO.TEST:cdrwa")...)
 		realm.Admin("modprinc", "-maxlife", "2 seconds", "zookeeper/localhost")
 		proxy := wiretest.NewProxy(t, addr)
 		moved, dir := holder(t, named(proxy.Addr), "/l", with("kerberos", "--kerberos-cache", realm.Cache("alice"))...)
 		killed, _ := holder(t, server, "/m", with(alice)...)
 		realm.Stop()
-		for _, l := range []*line{moved, killed} {
-			clustertest.Until(t, "the ticket has ended", func() bool { return strings.Contains(l.said(), "needs a new ticket to reconnect") })
+		for _, l := range []*cmdtest.Process{moved, killed} {
+			clustertest.Until(t, "the ticket has ended", func() bool { return strings.Contains(l.Said(), "needs a new ticket to reconnect") })
 		}
 
 		proxy.Counts()
 		proxy.Sever()
 		clustertest.Until(t, "the holder logs in again", func() bool { return proxy.Peek()[wire.OpSASL] >= 3 })
-		write(t, filepath.Join(dir, "end"), "")
-		moved.ends(0)
-		killed.signal(syscall.SIGKILL)
+		cmdtest.WriteFile(t, filepath.Join(dir, "end"), "")
+		moved.Ends(0)
+		killed.Signal(syscall.SIGKILL)
 		for _, lock := range []string{"/l", "/m"} {
 			clustertest.Until(t, lock+" is free", func() bool { return len(clustertest.Children(t, observer, lock)) == 0 })
 		}
 
-		if got := runs(t, 69, server, "--kerberos-config", realm.Config, "--auth", alice, "get", "/secret"); !strings.Contains(got, "no KDC of the realm ZOO.TEST answers") {
+		if got := cmdtest.Run(t, 69, server, "--kerberos-config", realm.Config, "--auth", alice, "get", "/secret"); !strings.Contains(got, "no KDC of the realm ZOO.TEST answers") {
 			t.Error(got)
 		}
 	})
@@ -217,7 +203,7 @@ func TestRefusedTicketIsFinalThoughTheKDCIsSilent(t *testing.T) {
 	cache := realm.Cache("alice")
 	realm.Client(cache, "kvno", "zookeeper/localhost")
 	defer realm.Pause()()
-	runs(t, 77, clustertest.Start(t, 1), "--auth", "kerberos", "--kerberos-config", realm.Config, "--kerberos-cache", cache,
+	cmdtest.Run(t, 77, clustertest.Start(t, 1), "--auth", "kerberos", "--kerberos-config", realm.Config, "--kerberos-cache", cache,
 		"--kerberos-service", "zookeeper/localhost", "--connect-timeout", "1h", "ls", "/")
 }
 
@@ -228,9 +214,9 @@ func TestGuardShowsTheDigestIdentity(t *testing.T) {
 	t.Parallel()
 	server := securedApache(t, "-Dzookeeper.enforce.auth.enabled=true", "-Dzookeeper.enforce.auth.schemes=digest")
 	secret := filepath.Join(t.TempDir(), "secret")
-	write(t, secret, "team:example")
+	cmdtest.WriteFile(t, secret, "team:example")
 	flags := []string{"--connect-timeout", "60s", "--auth", "digest:@" + secret}
 	l, _ := holder(t, server, "/l", flags...)
-	l.signal(syscall.SIGKILL)
-	runs(t, 0, server, append(flags, "lock", "run", "/l", "-w", "2m", "--", "true")...)
+	l.Signal(syscall.SIGKILL)
+	cmdtest.Run(t, 0, server, append(flags, "lock", "run", "/l", "-w", "2m", "--", "true")...)
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/zooctl/zooctl/cmd"
+	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -50,12 +51,12 @@ func TestKilledAtItsFirstWrite(t *testing.T) {
 				t.Cleanup(free)
 				frees = append(frees, free)
 			}
-			l := zooctl(t, proxy.Addr, strings.Fields(name+" /"+strings.ReplaceAll(name, " ", "-")+" "+rest)...)
+			l := cmdtest.Start(t, proxy.Addr, strings.Fields(name+" /"+strings.ReplaceAll(name, " ", "-")+" "+rest)...)
 			clustertest.Until(t, "it writes", func() bool {
 				return slices.ContainsFunc(writes, func(op wire.Op) bool { return proxy.Peek()[op] > 0 })
 			})
-			l.signal(syscall.SIGKILL)
-			l.ends(128 + int(syscall.SIGKILL))
+			l.Signal(syscall.SIGKILL)
+			l.Ends(128 + int(syscall.SIGKILL))
 			for _, free := range frees {
 				free()
 			}

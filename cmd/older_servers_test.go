@@ -16,17 +16,17 @@ func TestOlderServers(t *testing.T) {
 		t.Skip("make apache-3.9 runs it")
 	}
 	names := []string{
-		"acl_set", "count", "create", "du", "export", "find", "get", "grep", "import", "lock_run", "mirror", "quota_set", "rm", "set", "tree", "txn", "update", "wait", "watch",
+		"acl_set", "count", "create", "du", "export", "find", "get", "grep", "import", "mirror", "quota_set", "rm", "set", "tree", "txn", "update", "wait", "watch",
 	}
 	for _, version := range []string{"3.4", "3.5", "3.6"} {
 		t.Run(version, func(t *testing.T) {
-			var scripts []string
+			scripts := []string{"coord/testdata/script/lock_run.txtar"}
 			if version == "3.4" {
 				scripts = append(scripts, "testdata/zookeeper34.txtar")
 			}
 			for _, name := range names {
 				if version != "3.4" || (name != "create" && name != "txn") { // these create containers
-					scripts = append(scripts, "../testdata/script/"+name+".txtar")
+					scripts = append(scripts, "znode/testdata/script/"+name+".txtar")
 				}
 			}
 			dist, err := filepath.Abs("../.cache/others/zookeeper-" + version)

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
@@ -21,8 +22,8 @@ func TestReadOnlyApacheIsNamedAndServesReadOnlyCommands(t *testing.T) {
 		_, port, _ := net.SplitHostPort(l.Addr().String())
 		ports, reserved = append(ports, port), append(reserved, l)
 	}
-	write(t, dir+"/myid", "1")
-	write(t, dir+"/zoo.cfg", "dataDir="+dir+fmt.Sprintf(`
+	cmdtest.WriteFile(t, dir+"/myid", "1")
+	cmdtest.WriteFile(t, dir+"/zoo.cfg", "dataDir="+dir+fmt.Sprintf(`
 clientPortAddress=127.0.0.1
 clientPort=%s
 localSessionsEnabled=true
@@ -39,10 +40,10 @@ server.3=127.0.0.1:%s:%s
 		l.Close()
 	}
 	startApache(t, dir+"/zoo.cfg", server, "-Dreadonlymode.enabled=true")
-	if got := runs(t, 69, server, "ls", "/"); !strings.Contains(got, "read-only") {
+	if got := cmdtest.Run(t, 69, server, "ls", "/"); !strings.Contains(got, "read-only") {
 		t.Error(got)
 	}
-	if got := runs(t, 0, server, "--read-only", "--connect-timeout", "60s", "--quiet", "ls", "/"); !strings.HasSuffix(got, "zookeeper\n") {
+	if got := cmdtest.Run(t, 0, server, "--read-only", "--connect-timeout", "60s", "--quiet", "ls", "/"); !strings.HasSuffix(got, "zookeeper\n") {
 		t.Error(got)
 	}
 }

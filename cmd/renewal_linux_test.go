@@ -20,6 +20,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/internal/atomicfile"
 	"github.com/zooctl/zooctl/internal/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
@@ -39,7 +40,7 @@ func newAuthority(t *testing.T, file string) *authority {
 	}}
 	a.key, _ = ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	der, _ := x509.CreateCertificate(rand.Reader, a.cert, a.cert, a.key.Public(), a.key)
-	write(t, file, string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})))
+	cmdtest.WriteFile(t, file, string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})))
 	return a
 }
 
@@ -114,25 +115,25 @@ func tlsServer(t *testing.T, dir string) (secure, plain string) {
 		l.Close()
 	}
 	settings = append(settings, "dataDir="+dir+"/data", "clientPort="+port(plain), "clientPortAddress=127.0.0.1", "admin.enableServer=false", "maxSessionTimeout=600000")
-	write(t, dir+"/zoo.cfg", strings.Join(settings, "\n"))
+	cmdtest.WriteFile(t, dir+"/zoo.cfg", strings.Join(settings, "\n"))
 	if os.Getenv("ZOOCTL_TEST_DIST") == "" {
-		zooctl(t, "", "server", "--config", dir+"/zoo.cfg")
+		cmdtest.Start(t, "", "server", "--config", dir+"/zoo.cfg")
 	} else {
 		startApache(t, dir+"/zoo.cfg", plain, "-Dzookeeper.serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory")
 	}
-	runs(t, 0, strings.Replace(secure, "127.0.0.1", "localhost", 1), "--tls-ca", dir+"/ca.pem", "--tls-cert", dir+"/server.pem", "--connect-timeout", "60s", "create", "/k")
+	cmdtest.Run(t, 0, strings.Replace(secure, "127.0.0.1", "localhost", 1), "--tls-ca", dir+"/ca.pem", "--tls-cert", dir+"/server.pem", "--connect-timeout", "60s", "create", "/k")
 	return secure, plain
 }
 
 // services starts the commands that run for months, and returns them by name once they are at work.
-func services(t *testing.T, servers, plain, dir string, flags ...string) map[string]*line {
-	all := map[string]*line{}
+func services(t *testing.T, servers, plain, dir string, flags ...string) map[string]*cmdtest.Process {
+	all := map[string]*cmdtest.Process{}
 	start := func(name, words string, script ...string) {
 		args := slices.Concat(flags, []string{"--session-timeout", "10m"}, strings.Fields(words))
 		if script != nil {
 			args = append(args, "--", "sh", "-c", `cd "$0"; `+script[0], dir)
 		}
-		all[name] = zooctl(t, servers, args...)
+		all[name] = cmdtest.Start(t, servers, args...)
 	}
 	start("leader", "elect run /e --rejoin", "touch leader; exec sleep 1000")
 	start("holder", "lock run /l", "touch holder; exec sleep 1000")
@@ -143,20 +144,20 @@ func services(t *testing.T, servers, plain, dir string, flags ...string) map[str
 	start("pool", "pool worker /p", "cat >> pool")
 	start("shard", "pool shard /s key", "touch shard; exec sleep 1000")
 	// A refused first connection is final, and a short-lived certificate can end before it on a stalled machine.
-	awaitWithRestarts := func(t testing.TB, what string, ok func() bool) {
+	awaitWithRestarts := func(_ testing.TB, what string, ok func() bool) {
 		t.Helper()
 		clustertest.Until(t, what, func() bool {
 			for name, l := range all {
-				if strings.Contains(l.said(), "client.pem expired at") {
-					l.ends(69)
-					all[name] = zooctl(l.t, servers, l.Args[1:]...)
+				if strings.Contains(l.Said(), "client.pem expired at") {
+					l.Ends(69)
+					all[name] = cmdtest.Start(t, servers, l.Args[1:]...)
 				}
 			}
 			return ok()
 		})
 	}
 	for _, name := range []string{"leader", "holder", "member", "shard"} {
-		awaitWithRestarts(t, name+" runs", exists(filepath.Join(dir, name)))
+		awaitWithRestarts(t, name+" runs", cmdtest.FileExists(filepath.Join(dir, name)))
 	}
 	start("standby", "elect run /e", "touch standby; exec sleep 1000")
 	c := clustertest.Dial(t, plain)
@@ -169,7 +170,7 @@ func services(t *testing.T, servers, plain, dir string, flags ...string) map[str
 func serve(t *testing.T, plain, dir, value string, await func(testing.TB, string, func() bool)) {
 	t.Helper()
 	for _, command := range []string{"set /k", "queue push /q", "pool submit /p"} {
-		runs(t, 0, plain, append(strings.Fields(command), value, "--connect-timeout", "60s")...)
+		cmdtest.Run(t, 0, plain, append(strings.Fields(command), value, "--connect-timeout", "60s")...)
 	}
 	for _, file := range []string{"watch", "copy/.value", "queue", "pool"} {
 		await(t, file+" has "+value, func() bool {
@@ -181,7 +182,7 @@ func serve(t *testing.T, plain, dir, value string, await func(testing.TB, string
 
 // servicesAt returns the number of services that are connected to a server's TLS port.
 func servicesAt(t *testing.T, secure, dir string) int {
-	connections := runs(t, 0, strings.Replace(secure, "127.0.0.1", "localhost", 1), "--tls-ca", dir+"/ca.pem", "--tls-cert", dir+"/server.pem", "admin", "cons")
+	connections := cmdtest.Run(t, 0, strings.Replace(secure, "127.0.0.1", "localhost", 1), "--tls-ca", dir+"/ca.pem", "--tls-cert", dir+"/server.pem", "admin", "cons")
 	return strings.Count(connections, "to=600000")
 }
 
@@ -230,7 +231,7 @@ func TestServicesOutliveTheirCertificates(t *testing.T) {
 		warning string
 	}{
 		{func() {}, ""},
-		{func() { write(t, client, "-----BEGIN PRIVATE KEY-----\nMIGH") }, "client.pem: it contains no key; continuing with the previous certificate"},
+		{func() { cmdtest.WriteFile(t, client, "-----BEGIN PRIVATE KEY-----\nMIGH") }, "client.pem: it contains no key; continuing with the previous certificate"},
 		{func() { newAuthority(t, dir+"/other.pem").issue(t, client, time.Hour) }, "refuses the renewed credentials"},
 	} {
 		bad.spoil()
@@ -238,31 +239,31 @@ func TestServicesOutliveTheirCertificates(t *testing.T) {
 		serve(t, plain, dir, fmt.Sprint("spoilt", i), clustertest.Until)
 		clustertest.Until(t, "all are connected", func() bool { return servicesAt(t, secure, dir) >= len(all) })
 		for name, l := range all {
-			clustertest.Until(t, name+" says "+bad.warning, func() bool { return strings.Contains(l.said(), bad.warning) })
-			if bad.warning != "" && strings.Count(l.said(), bad.warning) > 1 {
-				t.Errorf("%s warns again: %s", name, l.said())
+			clustertest.Until(t, name+" says "+bad.warning, func() bool { return strings.Contains(l.Said(), bad.warning) })
+			if bad.warning != "" && strings.Count(l.Said(), bad.warning) > 1 {
+				t.Errorf("%s warns again: %s", name, l.Said())
 			}
 		}
 	}
 
 	// Sessions last ten minutes, so each znode goes because its owner, or the guard, is connected.
 	ca.issue(t, client, 24*time.Hour)
-	all["holder"].signal(syscall.SIGKILL)
-	all["member"].signal(syscall.SIGTERM)
-	all["leader"].signal(syscall.SIGTERM)
-	clustertest.Until(t, "the standby takes over", exists(dir+"/standby"))
-	all["standby"].signal(syscall.SIGTERM)
+	all["holder"].Signal(syscall.SIGKILL)
+	all["member"].Signal(syscall.SIGTERM)
+	all["leader"].Signal(syscall.SIGTERM)
+	clustertest.Until(t, "the standby takes over", cmdtest.FileExists(dir+"/standby"))
+	all["standby"].Signal(syscall.SIGTERM)
 	for _, path := range []string{"/l", "/g", "/e"} {
 		clustertest.Until(t, path+" is empty", func() bool { return len(clustertest.Children(t, c, path)) == 0 })
 	}
 
-	doctor := zooctl(t, servers, append(flags, "doctor", "-o", "json")...)
+	doctor := cmdtest.Start(t, servers, append(flags, "doctor", "-o", "json")...)
 	_ = doctor.Wait()
-	if found := strings.Count(doctor.said(), `"certificate-ends"`); found != 2 {
-		t.Errorf("doctor warns of %d certificates; want the client's and the server's: %s", found, doctor.said())
+	if found := strings.Count(doctor.Said(), `"certificate-ends"`); found != 2 {
+		t.Errorf("doctor warns of %d certificates; want the client's and the server's: %s", found, doctor.Said())
 	}
 	ca.issue(t, client, -time.Minute)
-	if got := runs(t, 69, servers, append(flags, "ls", "/")...); !strings.Contains(got, client+" expired at") {
+	if got := cmdtest.Run(t, 69, servers, append(flags, "ls", "/")...); !strings.Contains(got, client+" expired at") {
 		t.Error(got)
 	}
 }
@@ -275,16 +276,16 @@ func TestServicesSayWhyTheyHaveNoServer(t *testing.T) {
 	_, plain := tlsServer(t, dir)
 	r := newRelay(t, plain)
 	all := services(t, r.Addr().String(), plain, dir)
-	runs(t, 0, plain, "pool", "wait", "/p") // a worker would wait for a server to record its result
-	clustertest.Until(t, "the item is done", func() bool { return runs(t, 0, plain, "queue", "len", "/q") == "0\n" })
+	cmdtest.Run(t, 0, plain, "pool", "wait", "/p") // a worker would wait for a server to record its result
+	clustertest.Until(t, "the item is done", func() bool { return cmdtest.Run(t, 0, plain, "queue", "len", "/q") == "0\n" })
 	r.Close()
 	r.cut()
 	for name, l := range all {
-		clustertest.Until(t, name+" says why", func() bool { return strings.Contains(l.said(), "connection refused") })
+		clustertest.Until(t, name+" says why", func() bool { return strings.Contains(l.Said(), "connection refused") })
 	}
 	for name, l := range all { // sessions last ten minutes
-		l.signal(syscall.SIGTERM)
-		defer l.ends(map[bool]int{false: 143, true: 0}[name == "queue" || name == "pool"])
+		l.Signal(syscall.SIGTERM)
+		defer l.Ends(map[bool]int{false: 143, true: 0}[name == "queue" || name == "pool"])
 	}
 }
 
@@ -294,20 +295,20 @@ func TestResultOfAnEndingWorkerWaitsForAServer(t *testing.T) {
 	t.Parallel()
 	server, dir := clustertest.First(clustertest.Start(t, 1)), t.TempDir()
 	proxy := wiretest.NewProxy(t, server)
-	runs(t, 0, server, "pool", "submit", "/p", "x")
-	worker := zooctl(t, proxy.Addr, "pool", "worker", "/p", "--session-timeout", "40s", "--",
+	cmdtest.Run(t, 0, server, "pool", "submit", "/p", "x")
+	worker := cmdtest.Start(t, proxy.Addr, "pool", "worker", "/p", "--session-timeout", "40s", "--",
 		"sh", "-c", `cd "$0"; touch up; until [ -e end ]; do sleep 0.05; done; echo result`, dir)
-	clustertest.Until(t, "the task runs", exists(dir+"/up"))
+	clustertest.Until(t, "the task runs", cmdtest.FileExists(dir+"/up"))
 	proxy.Close()
 	proxy.Sever()
-	worker.signal(syscall.SIGTERM)
+	worker.Signal(syscall.SIGTERM)
 	const longerThanALeavingWorkerWaits = 2500 * time.Millisecond
 	time.Sleep(longerThanALeavingWorkerWaits)
-	write(t, dir+"/end", "")
+	cmdtest.WriteFile(t, dir+"/end", "")
 	time.Sleep(longerThanALeavingWorkerWaits)
 	proxy.Open()
-	worker.ends(0)
-	if got := runs(t, 0, server, "pool", "wait", "/p", "--text", "-w", "0"); got != "result\n" {
+	worker.Ends(0)
+	if got := cmdtest.Run(t, 0, server, "pool", "wait", "/p", "--text", "-w", "0"); got != "result\n" {
 		t.Errorf("the result is %q", got)
 	}
 }

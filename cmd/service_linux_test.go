@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -25,23 +26,23 @@ func TestReloadEndsNeitherStandbyNorRejoin(t *testing.T) {
 	}
 	servers := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, servers)
-	leader := hold(t, c, "/e")
-	l := zooctl(t, servers, "elect", "run", "/e", "--rejoin", "--", "sh", "-c", "trap 'exit 0' HUP; echo leads; while :; do sleep 0.05; done")
-	queue(t, c, "/e", 2)
-	l.signal(syscall.SIGHUP)
-	release(t, leader)
-	terms := func() int { return strings.Count(l.said(), "leads") }
+	leader := cmdtest.Hold(t, c, "/e")
+	l := cmdtest.Start(t, servers, "elect", "run", "/e", "--rejoin", "--", "sh", "-c", "trap 'exit 0' HUP; echo leads; while :; do sleep 0.05; done")
+	cmdtest.AwaitContenders(t, c, "/e", 2)
+	l.Signal(syscall.SIGHUP)
+	cmdtest.Release(t, leader)
+	terms := func() int { return strings.Count(l.Said(), "leads") }
 	clustertest.Until(t, "the standby leads", func() bool { return terms() >= 1 })
-	l.signal(syscall.SIGHUP)
+	l.Signal(syscall.SIGHUP)
 	clustertest.Until(t, "it leads again", func() bool { return terms() >= 2 })
-	l.signal(syscall.SIGTERM)
-	l.ends(143)
+	l.Signal(syscall.SIGTERM)
+	l.Ends(143)
 }
 
 func TestServicesTellSystemdThatTheyAreReady(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, servers)
-	defer release(t, hold(t, c, "/e"))
+	defer cmdtest.Release(t, cmdtest.Hold(t, c, "/e"))
 	for line, status := range map[string]string{
 		"elect run /e":    "waiting for leadership at /e",
 		"queue work /q":   "working on the queue /q",
@@ -57,7 +58,7 @@ func TestServicesTellSystemdThatTheyAreReady(t *testing.T) {
 			t.Fatal(err)
 		}
 		t.Setenv("NOTIFY_SOCKET", name)
-		l := zooctl(t, servers, append(strings.Fields(line), "--", "sleep", "1000")...)
+		l := cmdtest.Start(t, servers, append(strings.Fields(line), "--", "sleep", "1000")...)
 		socket.SetDeadline(time.Now().Add(clustertest.Patience))
 		got := make([]byte, 1000)
 		n, _, err := socket.ReadFrom(got)
@@ -65,7 +66,7 @@ func TestServicesTellSystemdThatTheyAreReady(t *testing.T) {
 			t.Errorf("%s: got %q, want %q: %v", line, got[:n], want, err)
 		}
 		socket.Close()
-		l.signal(syscall.SIGTERM)
+		l.Signal(syscall.SIGTERM)
 		l.Wait()
 	}
 }
@@ -74,16 +75,16 @@ func TestIdleWorkersAndStandbysWriteNothing(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, servers)
-	defer release(t, hold(t, c, "/e"))
+	defer cmdtest.Release(t, cmdtest.Hold(t, c, "/e"))
 	if _, err := c.Create(t.Context(), "/q", nil, ops.CreateOptions{}); err != nil {
 		t.Fatal(err)
 	}
 	proxy := wiretest.NewProxy(t, clustertest.First(servers))
 	for _, line := range []string{"queue work /q", "pool worker /p", "elect run /e"} {
-		zooctl(t, proxy.Addr, append(strings.Fields(line), "--session-timeout", "6s", "--", "true")...)
+		cmdtest.Start(t, proxy.Addr, append(strings.Fields(line), "--session-timeout", "6s", "--", "true")...)
 	}
-	queue(t, c, "/e", 2)
-	queue(t, c, "/p/leader", 1)
+	cmdtest.AwaitContenders(t, c, "/e", 2)
+	cmdtest.AwaitContenders(t, c, "/p/leader", 1)
 	writes, checks := 0, 0
 	clustertest.Until(t, "the standby checks its znode six times, with no transaction meanwhile", func() bool {
 		now := proxy.Peek()
@@ -103,7 +104,7 @@ func TestNextSessionEndsTheOneThatWasGivenUp(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	hold(t, old, "/l").Stop()
+	cmdtest.Hold(t, old, "/l").Stop()
 	proxy.Close()
 	proxy.Sever()
 	old.Close() // reaches no server

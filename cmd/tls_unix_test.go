@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
@@ -18,14 +19,14 @@ func TestCommandsUseTLS(t *testing.T) {
 	t.Parallel()
 	certs := wiretest.Certificates(t)
 	home := t.TempDir()
-	ports := freePorts(t, 2)
+	ports := cmdtest.FreePorts(t, 2)
 	cfg := filepath.Join(home, "zoo.cfg")
 	text := fmt.Sprintf("dataDir=%s\nclientPort=%d\nsecureClientPort=%d\nssl.keyStore.location=%s\nssl.trustStore.location=%s\nssl.clientAuth=need\n",
 		home, ports[0], ports[1], certs+"/server.pem", certs+"/ca.pem")
 	if err := os.WriteFile(cfg, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	serverProcess(t, home, cfg)
+	cmdtest.StartServer(t, home, cfg)
 	plain, secure := fmt.Sprint("127.0.0.1:", ports[0]), fmt.Sprint("127.0.0.1:", ports[1])
 	pair := fmt.Sprintf("tls_ca: %s/ca.pem, tls_cert: %s/client.pem", certs, certs)
 	for name, k := range map[string]struct{ context, line, want string }{
@@ -50,7 +51,7 @@ func TestCommandsUseTLS(t *testing.T) {
 		"password needed":             {"{servers: ['" + secure + "'], tls_ca: ../internal/keystore/testdata/trust.p12}", `"$0" exists /; echo $?`, "trust.p12: there is no terminal to ask on\nhint: give @FILE "},
 	} {
 		t.Run(name, func(t *testing.T) {
-			out, _ := script(t, k.context, k.line).CombinedOutput() // the text tells
+			out, _ := cmdtest.InContext(t, k.context, k.line).CombinedOutput() // the text tells
 			if !strings.Contains(string(out), k.want) {
 				t.Errorf("%s; want %q", out, k.want)
 			}

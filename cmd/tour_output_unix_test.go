@@ -19,6 +19,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/testkind"
@@ -44,7 +45,7 @@ func newTourist(t *testing.T) tourist {
 		u.zooctl("cluster", "down", "--all").Run()
 		os.RemoveAll(home)
 	})
-	write(t, filepath.Join(home, "changes.txt"), "create /together 1\n")
+	cmdtest.WriteFile(t, filepath.Join(home, "changes.txt"), "create /together 1\n")
 	if err := os.CopyFS(filepath.Join(home, "apache"), os.DirFS("../testdata/datadir/3.9/data")); err != nil {
 		t.Fatal(err)
 	}
@@ -55,7 +56,7 @@ func (u tourist) zooctl(args ...string) *exec.Cmd {
 	self, _ := os.Executable()
 	c := exec.Command(self, args...)
 	c.Dir = u.home
-	c.Env = append(shellEnv(u.home), "ZOOCTL_CLUSTER=tour", "VISUAL=true", "ZOOCTL_PAGER=cat", "NO_COLOR=1")
+	c.Env = append(cmdtest.Env(u.home), "ZOOCTL_CLUSTER=tour", "VISUAL=true", "ZOOCTL_PAGER=cat", "NO_COLOR=1")
 	return c
 }
 
@@ -66,7 +67,7 @@ func (u tourist) command(s stop, format string) *exec.Cmd {
 		case "PID":
 			words[i] = strconv.Itoa(os.Getpid())
 		case "PORTS":
-			ports := freePorts(u.t, 3)
+			ports := cmdtest.FreePorts(u.t, 3)
 			words[i] = fmt.Sprintf("%d,%d,%d", ports[0], ports[1], ports[2])
 		case "SERVERS":
 			out, _ := u.zooctl("cluster", "env").Output()

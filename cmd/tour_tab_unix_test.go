@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/cmd/screen/screentest"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
@@ -29,7 +30,7 @@ func TestEveryCommandAcceptsWhatTabCompletes(t *testing.T) {
 			continue
 		}
 		path := fmt.Sprintf("/%03d-parent", n)
-		create(t, conn, path+"/child")
+		cmdtest.Create(t, conn, path+"/child")
 		if s.name == "pool worker" {
 			u.zooctl("-z", servers, "pool", "submit", path, "task").Run()
 		}

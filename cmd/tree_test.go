@@ -1,7 +1,7 @@
 package cmd
 
 import (
-	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"unicode"
@@ -44,8 +44,9 @@ func TestTree(t *testing.T) {
 				}
 			}
 			name := strings.ReplaceAll(cli.CommandName(c), " ", "_")
-			if _, err := os.Stat("../testdata/script/" + name + ".txtar"); err != nil {
-				t.Errorf("no script tests this command: %v", err)
+			ofRoot, _ := filepath.Glob("testdata/script/" + name + ".txtar")
+			if ofGroups, _ := filepath.Glob("*/testdata/script/" + name + ".txtar"); len(ofRoot)+len(ofGroups) == 0 {
+				t.Errorf("no script tests this command: its package needs testdata/script/%s.txtar", name)
 			}
 		})
 	})

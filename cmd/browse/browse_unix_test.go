@@ -17,10 +17,7 @@ import (
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
-	"github.com/zooctl/zooctl/scripts/scripttest"
 )
-
-func TestMain(m *testing.M) { scripttest.Main(m) }
 
 // browse runs zooctl browse in a window of a size, in a context that is called test and has these
 // settings.

@@ -10,6 +10,7 @@
 //	ZOOCTL_TEST_PROGRAMS=required  a missing program, such as zsh or strace, is a failure
 //	ZOOCTL_TEST_RESTARTS=required  the tests that are slow on Apache ZooKeeper run there, too
 //	ZOOCTL_TEST_REPEATED=skip      another part of the same CI run has the repeated tests
+//	ZOOCTL_TEST_NIGHTLY=1          sweeps have their full length
 package testkind
 
 import (
@@ -91,6 +92,10 @@ func Repeated(t testing.TB) {
 		t.Skip("another part of this run has the same test")
 	}
 }
+
+// Nightly reports whether 'make nightly' runs the test. There a sweep has its full length; in other runs it makes
+// the same checks on fewer samples.
+func Nightly() bool { return os.Getenv("ZOOCTL_TEST_NIGHTLY") == "1" }
 
 // SkipsRepeated reports whether [Repeated] skips.
 func SkipsRepeated() bool { return os.Getenv("ZOOCTL_TEST_REPEATED") == "skip" }

@@ -27,7 +27,8 @@ gotest=(scripts/ci/gotest -short -count=1 -timeout 20m)
 serial=("${gotest[@]}" -parallel 1)
 # The commands take half as long as the rest, so the packages below ops follow them.
 (
-  "${gotest[@]}" ./cmd || status=1
+  "${gotest[@]}" -p 2 -parallel 2 ./cmd ./cmd/{cluster,coord,repl,work,zkcli,znode} || status=1
+  "${gotest[@]}" -run '^TestScript$' ./cmd/{admin,browse} || status=1 # their other tests are for embedded servers
   folders=(./ops/*/)
   "${serial[@]}" -p 1 "${folders[@]/%/...}" || status=1
   exit "$status"

@@ -1,0 +1,111 @@
+// Package cmdtest has what the tests of all groups of commands share. The test program itself is zooctl, so a
+// package that uses it has
+//
+//	func TestMain(m *testing.M) { scripttest.Main(m) }
+//	func TestScript(t *testing.T) { cmdtest.Scripts(t) }
+package cmdtest
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"testing"
+
+	"github.com/zooctl/zooctl/internal/testport"
+	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/recipes"
+)
+
+// Env is the environment in which the test program is zooctl, with a home and no ensemble.
+func Env(home string) []string {
+	return append(os.Environ(), "HOME="+home, "XDG_STATE_HOME=", "XDG_CONFIG_HOME=", "ZOOCTL_SERVERS=", "TERM=xterm", "ZOOCTL_TEST_MAIN=yes", "GORACE=atexit_sleep_ms=0")
+}
+
+// Command is zooctl with a home.
+func Command(home string, args ...string) *exec.Cmd {
+	self, _ := os.Executable() // without it the command does not start
+	cmd := exec.Command(self, args...)
+	cmd.Env = Env(home)
+	return cmd
+}
+
+// InContext is a line of sh in which $0 is zooctl, on what the context describes.
+func InContext(t *testing.T, context, text string) *exec.Cmd {
+	t.Helper()
+	home := t.TempDir()
+	WriteFile(t, filepath.Join(home, ".config", "zooctl", "config.yaml"), "contexts: {prod: "+context+"}\n")
+	cmd := exec.Command("sh", "-c", text, os.Args[0])
+	cmd.Env = append(Env(home), "ZOOCTL_CONTEXT=prod")
+	return cmd
+}
+
+// WriteFile makes a file and its folder.
+func WriteFile(t *testing.T, file, text string) {
+	t.Helper()
+	if err := os.MkdirAll(filepath.Dir(file), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// FileExists is a condition for clustertest.Until.
+func FileExists(file string) func() bool {
+	return func() bool {
+		_, err := os.Stat(file)
+		return err == nil
+	}
+}
+
+// FreePorts returns ports that no other test gets, also while their servers are down.
+func FreePorts(t *testing.T, n int) (all []int) {
+	t.Helper()
+	for range n {
+		port, err := testport.Reserve()
+		if err != nil {
+			t.Fatal(err)
+		}
+		all = append(all, port)
+	}
+	return all
+}
+
+// Create makes znodes and their parents.
+func Create(t *testing.T, conn *ops.Conn, paths ...string) {
+	t.Helper()
+	for _, path := range paths {
+		if _, err := conn.Create(t.Context(), path, nil, ops.CreateOptions{Parents: true}); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+// Hold acquires a lock.
+func Hold(t *testing.T, c *ops.Conn, path string) *recipes.Held {
+	t.Helper()
+	h, err := recipes.Acquire(t.Context(), c, path, recipes.LockOptions{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return h
+}
+
+// Release frees a lock.
+func Release(t *testing.T, h *recipes.Held) {
+	t.Helper()
+	if err := h.Release(t.Context()); err != nil {
+		t.Error(err)
+	}
+}
+
+// AwaitContenders waits until a lock has n holders and waiters.
+func AwaitContenders(t *testing.T, c *ops.Conn, path string, n int) {
+	t.Helper()
+	clustertest.Until(t, fmt.Sprintf("%d queue for %s", n, path), func() bool {
+		all, err := recipes.Contenders(t.Context(), c, path)
+		return err == nil && len(all) == n
+	})
+}

@@ -1,0 +1,47 @@
+package cmdtest
+
+import (
+	"bufio"
+	"bytes"
+	"net"
+	"os"
+	"os/exec"
+	"strings"
+	"testing"
+)
+
+// StartServer starts 'zooctl server' and returns once it listens.
+func StartServer(t *testing.T, home, file string) *exec.Cmd {
+	t.Helper()
+	exe, err := os.Executable()
+	if err != nil {
+		t.Fatal(err)
+	}
+	cmd := exec.Command(exe, "server", "--config", file)
+	cmd.Env = append(os.Environ(), "ZOOCTL_TEST_MAIN=1", "XDG_STATE_HOME="+home)
+	var log bytes.Buffer
+	cmd.Stderr = &log
+	out, err := cmd.StdoutPipe()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := cmd.Start(); err != nil {
+		t.Fatal(err)
+	}
+	line, err := bufio.NewReader(out).ReadString('\n')
+	t.Cleanup(func() {
+		if cmd.ProcessState == nil {
+			_ = cmd.Process.Signal(os.Interrupt)
+			if err := cmd.Wait(); err != nil {
+				t.Errorf("server of %s: %v", file, err)
+			}
+		}
+		if t.Failed() {
+			t.Log(log.String())
+		}
+	})
+	if _, _, bad := net.SplitHostPort(strings.TrimSpace(line)); err != nil || bad != nil {
+		t.Fatalf("%s: it says %q, %v", file, line, err)
+	}
+	return cmd
+}

@@ -1,0 +1,64 @@
+//go:build linux || darwin
+
+package cmdtest
+
+import (
+	"os"
+	"os/exec"
+	"os/signal"
+	"path/filepath"
+	"testing"
+
+	"github.com/zooctl/zooctl/internal/testproc"
+	"github.com/zooctl/zooctl/shell/ptytest"
+)
+
+// Window is zooctl on a terminal.
+type Window struct {
+	*ptytest.Terminal
+	Home string // also its temporary folder, where it must leave no files
+	t    *testing.T
+}
+
+// Open starts zooctl on a terminal.
+func Open(t *testing.T, args ...string) Window {
+	t.Helper()
+	home, err := os.MkdirTemp("", "zd-")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = os.RemoveAll(home) })
+	cmd := Command(home, args...)
+	cmd.Env = append(cmd.Env, "TMPDIR="+home)
+	return Window{ptytest.Start(t, cmd), home, t}
+}
+
+// EndsClean waits for the end of zooctl with a status, and of everything that it started.
+func (w Window) EndsClean(status int) {
+	w.t.Helper()
+	if got := w.Ends(); got != status {
+		w.t.Errorf("status %d (%v), want %d", got, w.Cmd.ProcessState, status)
+	}
+	w.Until("the end of every process", func() bool { return len(w.Processes()) == 0 })
+	w.Until("the removal of every file", func() bool {
+		left, err := filepath.Glob(w.Home + "/zooctl-*")
+		listed, _ := filepath.Glob(w.Home + "/.local/state/zooctl/clusters/demo")
+		return err == nil && len(left)+len(listed) == 0
+	})
+}
+
+// Processes are those that zooctl has started, and their descendants: they have its environment.
+func (w Window) Processes() []testproc.Process { return testproc.WithEnvironment("TMPDIR=" + w.Home) }
+
+// Bash is bash as people type into it, with $zooctl.
+func Bash(t *testing.T, servers string) *ptytest.Terminal {
+	t.Helper()
+	cmd := exec.Command("bash", "--norc", "--noprofile", "-i")
+	cmd.Env = append(Env(t.TempDir()), "zooctl="+os.Args[0], "PS1=ready> ", "ZOOCTL_SERVERS="+servers, "TERM=dumb")
+	interrupts := make(chan os.Signal, 1)
+	signal.Notify(interrupts, os.Interrupt) // tests that run in the background ignore them, and so would bash
+	t.Cleanup(func() { signal.Stop(interrupts) })
+	w := ptytest.Start(t, cmd)
+	w.Expect("ready> ")
+	return w
+}

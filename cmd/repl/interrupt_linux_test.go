@@ -1,0 +1,67 @@
+package repl_test
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
+	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/shell/ptytest"
+)
+
+// TestCtrlCReachesOnlyTheForeground interrupts commands that read, ask or wait, beside lines in the background.
+// The line after each must arrive whole.
+func TestCtrlCReachesOnlyTheForeground(t *testing.T) {
+	t.Parallel()
+	const reads = "(it shows nothing, but takes a typed line)"
+	for _, term := range []string{"xterm", "dumb"} {
+		t.Run(term, func(t *testing.T) {
+			t.Parallel()
+			servers := clustertest.Start(t, 1)
+			conn := clustertest.Dial(t, servers)
+			cmdtest.Create(t, conn, "/app/config")
+			cmd := shellCommand(t, servers)
+			cmd.Env = append(cmd.Env, "TERM="+term)
+			w := ptytest.Start(t, cmd)
+			w.Expect("/> ")
+			w.Send("pool init /pool; barrier set /barrier; lock run /lock -- sleep 600 & elect run /elect -- sleep 600 & queue work /work -- true &\r")
+			cmdtest.AwaitContenders(t, conn, "/lock", 1)
+			w.Expect("[3] queue work")
+			for i, c := range []struct{ line, shows string }{
+				{"rm -r /app", "[y/N]"},
+				{"ls / --auth digest", "secret: "},
+				{"set /app/config -", reads}, {"create /new -", reads}, {"txn", reads},
+				{"import -", reads}, {"apply -", reads}, {"plan -", reads}, {"zkcli -server " + servers, "(CONNECTED) 0] "},
+				{"queue push /queue -", reads}, {"queue push /queue --lines", reads},
+				{"pool submit /pool -", reads}, {"pool submit /pool --lines", reads}, {"pool submit /pool --json", reads},
+				{"watch /app --initial", "created"}, {"wait /never", ""}, {"barrier wait /barrier", ""}, {"queue pop /queue -w 1h", ""},
+				{"lock run /lock -- true", "in line behind"},
+				{"lock run /other -- sh -c 'echo $ZOOCTL_LOCK_PATH runs; exec sleep 600'", "/other runs"},
+			} {
+				w.Expect("/> ")
+				w.Send(fmt.Sprintf("create /before%d; %s\r", i, c.line))
+				w.Expect(fmt.Sprintf("/before%d\r\n", i))
+				if c.shows == reads {
+					w.Send(" \r")
+					w.Expect(" \r\n")
+					w.Until("a read of the terminal", func() bool { return w.Unread() == 0 })
+				} else {
+					w.Expect(c.shows)
+				}
+				w.Send("\x03")
+				w.Expect("/> ")
+				w.Send(fmt.Sprintf("create -p /after%d/x && pwd\r", i))
+				w.Expect(fmt.Sprintf("/after%d/x\r\n/\r\n", i))
+			}
+			w.Expect("/> ")
+			w.Send("jobs -o json\r")
+			for _, job := range []string{"lock run", "elect run", "queue work"} {
+				w.Expect(`"` + job)
+			}
+			cmdtest.AwaitContenders(t, conn, "/lock", 1)
+			w.Expect("/> ")
+			w.Send("exit\r")
+			w.Ends()
+		})
+	}
+}

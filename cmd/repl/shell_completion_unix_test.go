@@ -1,0 +1,188 @@
+//go:build linux || darwin
+
+package repl_test
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
+	"github.com/zooctl/zooctl/cmd/screen/screentest"
+	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// shellOn starts the shell on a terminal, with a home of its own.
+func shellOn(t *testing.T, servers string, args ...string) *screentest.Screen {
+	t.Helper()
+	return shellIn(t, t.TempDir(), append([]string{"-z", servers, "shell"}, args...)...)
+}
+
+// shellIn starts zooctl on a terminal, with a home.
+func shellIn(t *testing.T, home string, args ...string) *screentest.Screen {
+	t.Helper()
+	cmd := exec.Command(os.Args[0], args...)
+	cmd.Env = cmdtest.Env(home)
+	w := screentest.Start(t, cmd, 80, 24)
+	w.Shows(" />")
+	return w
+}
+
+// TestSuggestionsFollowOtherClients has another client create and delete a child while its
+// siblings are suggested: the list changes without a key.
+func TestSuggestionsFollowOtherClients(t *testing.T) {
+	t.Parallel()
+	servers := clustertest.Start(t, 3)
+	conn := clustertest.Dial(t, servers)
+	cmdtest.Create(t, conn, "/app/one", "/app/other/child")
+	w := shellOn(t, servers)
+	w.Send("get /app/o")
+	w.Shows("0 B, 1 child")
+	cmdtest.Create(t, conn, "/app/over")
+	w.Shows("/app/over")
+	if err := conn.Delete(t.Context(), "/app/over", ops.Any); err != nil {
+		t.Fatal(err)
+	}
+	w.Hides("/app/over")
+	w.Send("t")
+	w.Shows("get /app/ot")
+	w.Shows("0 B, 1 child")
+	w.Send("\t") // the only one has a child
+	w.Shows("get /app/other/\n")
+	described := regexp.MustCompile(`/app/other/child +0 B`) // Tab waits only briefly to learn that it is a leaf
+	w.Until("the child's description", func() bool { return described.MatchString(w.Text()) })
+	w.Send("/chi\t")
+	w.Shows("> get /app/other/child\n")
+	w.Send("x") // after the blank that follows a leaf
+	w.Shows("> get /app/other/child x\n")
+	w.Send("\x03exit\r")
+	w.Ends()
+}
+
+// TestSuggestionsOfManyChildren counts the children that there is no room for, and finds one of which a
+// part was typed.
+func TestSuggestionsOfManyChildren(t *testing.T) {
+	t.Parallel()
+	servers := clustertest.Start(t, 1)
+	conn := clustertest.Dial(t, servers)
+	cmdtest.Create(t, conn, "/big")
+	const children, batch = 50000, 1000
+	for i := 0; i < children; i += batch {
+		var all []wire.MultiOp
+		for j := range batch {
+			all = append(all, wire.MultiOp{Op: wire.OpCreate, Create: wire.CreateRequest{Path: fmt.Sprintf("/big/node-%05d", i+j), ACL: wire.WorldACL()}})
+		}
+		if _, err := conn.Multi(t.Context(), all); err != nil {
+			t.Fatal(err)
+		}
+	}
+	w := shellOn(t, servers)
+	w.Send("get /big/n")
+	w.Shows("8 of 50,000")
+	w.Send("\t")
+	w.Shows("get /big/node-\n")
+	w.Send("1234")
+	w.Shows("8 of 10")
+	w.Send("\x7f\x7f\x7f\x7f\x7f\x7f\x7f\x7f\x7f49999")
+	w.Shows("get /big/49999\n")
+	w.Shows("/big/node-49999")
+	w.Send("\t")
+	w.Shows("get /big/node-49999\n")
+	w.Send("\x03wtch")
+	w.Shows("> wtch\n")
+	w.Shows(" watch ")
+	w.Send("\x03exit\r")
+	w.Ends()
+}
+
+// TestLongPathsAreToldApart suggests the children of a znode whose path fills the window: their names are
+// shown, and one that is chosen completes the path.
+func TestLongPathsAreToldApart(t *testing.T) {
+	t.Parallel()
+	servers := clustertest.Start(t, 1)
+	const parent = "/applications/production/payment-service"
+	cmdtest.Create(t, clustertest.Dial(t, servers), parent+"/endpoints", parent+"/errors/latest")
+	cmd := exec.Command(os.Args[0], "-z", servers, "shell")
+	cmd.Env = cmdtest.Env(t.TempDir())
+	w := screentest.Start(t, cmd, 50, 16)
+	w.Shows(" />")
+	w.Send("ls " + parent + "/e")
+	w.Shows(" endpoints ")
+	w.Shows(" errors ")
+	w.Send("\t\t\r")
+	w.Shows("\nlatest\n")
+	w.Send("exit\r")
+	w.Ends()
+}
+
+// TestFlagsAndFilesAreSuggested has the flags of the command before those that all commands take, and
+// files where a command takes one.
+func TestFlagsAndFilesAreSuggested(t *testing.T) {
+	home, err := os.MkdirTemp("", "zs-") // the names of tests are too long for a window
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = os.RemoveAll(home) })
+	cmdtest.WriteFile(t, filepath.Join(home, "lines", "first.txt"), "create /sourced\n")
+	w := shellIn(t, home, "-z", clustertest.Start(t, 1), "shell")
+	w.Send("mkdir -") // few flags, so that the menu also has a global one
+	w.Shows(" --parents ")
+	w.Shows(" --auth ")
+	if text := w.Text(); strings.Index(text, "--parents") > strings.Index(text, "--auth") {
+		t.Errorf("the flags of mkdir are not the first:\n%s", text)
+	}
+	w.Send("\x03source " + home + "/li")
+	w.Shows("/lines\n")
+	w.Send("\t")
+	w.Shows("/lines/first.txt")
+	w.Send("\t\r")
+	w.Shows("\n/sourced\n")
+	w.Send("exit\r")
+	w.Ends()
+}
+
+func TestCompletionAfterOperatorsAndOfJobs(t *testing.T) {
+	t.Parallel()
+	servers := clustertest.Start(t, 1)
+	cmdtest.Create(t, clustertest.Dial(t, servers), "/app/config")
+	home := t.TempDir()
+	cmdtest.WriteFile(t, filepath.Join(home, "saved.txt"), "")
+	w := shellIn(t, home, "-z", servers, "shell")
+	w.Send("get /x | tr a b | set /app/c\t")
+	w.Shows("| set /app/config")
+	w.Send("\x15get /x > ~/sa\t")
+	w.Shows("> ~/saved.txt")
+	w.Send("\x15find /app -maxd\t")
+	w.Shows("find /app -maxdepth")
+	w.Send("\x15mkdir -")
+	w.Shows(" -p, ") // in the row of --parents
+	w.Send("\x15wait /never &\r")
+	w.Shows("[1]")
+	w.Send("kill \t")
+	w.Shows("kill %1")
+}
+
+// Terminals move a wide character that does not fit the last column to the next row.
+func TestLineWithWideCharactersWraps(t *testing.T) {
+	t.Parallel()
+	w := shellOn(t, clustertest.First(clustertest.Start(t, 1)))
+	w.Send("pwd\r")
+	w.Shows("pwd\n")
+	prompt, _, _ := strings.Cut(w.Text(), "pwd")
+	w.Shows("pwd\n/\n" + strings.TrimSpace(prompt))                       // the terminal would echo keys that come before it
+	text := strings.Repeat("x", 79-len(prompt)) + strings.Repeat("日", 40) // its last row is full
+	w.Send(text)
+	w.Shows("x\n" + strings.Repeat("日", 40) + "\n")
+	w.Send("\x01ab")
+	w.Shows("pwd\n/\n" + prompt + "abxxx")
+	w.Send("\x05\x02é")
+	w.Shows("日é\n日\n")
+	w.Send("\x05\x15pwd\r")
+	w.Shows("pwd\n/\n" + prompt + "pwd\n/\n")
+}

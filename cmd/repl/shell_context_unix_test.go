@@ -1,0 +1,43 @@
+//go:build linux || darwin
+
+package repl_test
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
+	"github.com/zooctl/zooctl/localcluster/clustertest"
+)
+
+// TestUseChangesPromptAndHistory has a shell with a file of its own go from one context to another
+// and back.
+func TestUseChangesPromptAndHistory(t *testing.T) {
+	t.Parallel()
+	server := clustertest.First(clustertest.Start(t, 1))
+	cmdtest.Create(t, clustertest.Dial(t, server), "/app/staged")
+	home := t.TempDir()
+	cmdtest.WriteFile(t, filepath.Join(home, ".config", "zooctl", "config.yaml"), "contexts:\n  prod: {servers: ['"+server+"']}\n  staging: {servers: ['"+server+"'], chroot: /app}\n")
+	cmdtest.WriteFile(t, filepath.Join(home, ".config", "zooctl", "shellrc"), "alias go-to use\n")
+	w := shellIn(t, home, "--context", "prod", "shell")
+	w.Send("pwd\r")
+	w.Shows("\n/\nprod />")
+	w.Send("go-to staging\r")
+	w.Shows("\nstaging />")
+	w.Send("get /st")
+	w.Shows("/staged")
+	w.Send("aged\r")
+	w.Shows("get /staged\n")
+	w.Send("use prod\r")
+	w.Shows("use prod\nprod />")
+	w.Send("\x1b[A\x1b[A\r") // the last line that was typed here but one
+	w.Shows("\nprod /> pwd\n/\nprod />")
+	w.Send("exit\r")
+	w.Ends()
+	for name, want := range map[string]string{"history-prod": "pwd\ngo-to staging\npwd\nexit\n", "history-staging": "get /staged\nuse prod\n"} {
+		if b, err := os.ReadFile(filepath.Join(home, ".local", "state", "zooctl", name)); err != nil || string(b) != want {
+			t.Errorf("%s is %q, %v", name, b, err)
+		}
+	}
+}

@@ -1,0 +1,182 @@
+//go:build linux
+
+package repl_test
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+
+	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
+	"github.com/zooctl/zooctl/cmd/screen/screentest"
+	"github.com/zooctl/zooctl/internal/testkind"
+	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/shell/ptytest"
+)
+
+// TestShellScreens compares whole screens in three sizes, with suggestions and a wide character.
+func TestShellScreens(t *testing.T) {
+	t.Parallel()
+	servers := clustertest.Start(t, 1)
+	conn := clustertest.Dial(t, servers)
+	for _, name := range []string{"config", "jobs", "日本語"} {
+		if _, err := conn.Create(t.Context(), "/app/"+name, []byte(`{"replicas":3}`), ops.CreateOptions{Parents: true}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	home := t.TempDir()
+	cmdtest.WriteFile(t, filepath.Join(home, ".config", "zooctl", "config.yaml"), "contexts:\n  prod: {servers: ['"+clustertest.First(servers)+"'], protected: true}\n")
+	for name, size := range map[string][2]int{"80x24": {80, 24}, "200x50": {200, 50}, "40x10": {40, 10}} {
+		t.Run(name, func(t *testing.T) {
+			cmd := exec.Command(os.Args[0], "--context", "prod", "shell")
+			cmd.Env = append(cmdtest.Env(home), "XDG_STATE_HOME="+t.TempDir()) // without the history of another size
+			w := screentest.Start(t, cmd, size[0], size[1])
+			w.Shows("prod />")
+			w.Send("get /app/config\r")
+			w.Shows("3\n}\nprod />")
+			w.Send("get /app/")
+			w.Golden("shell-"+name, "14 B")
+			w.Send("日\t")
+			w.Shows("prod /> get /app/日本語\n")
+			w.Send("\x03exit\r")
+			w.Ends()
+		})
+	}
+}
+
+// TestShellInATinyWindow starts in a window of three rows, and has one shrink to that.
+func TestShellInATinyWindow(t *testing.T) {
+	t.Parallel()
+	servers := clustertest.Start(t, 1)
+	w := ptytest.StartSized(t, shellCommand(t, servers), 3, 80)
+	w.Expect("/> ")
+	w.Send("ls /\r")
+	w.Expect("zookeeper/\r\n")
+	w.Expect("/> ")
+	w.Send("exit\r")
+	w.Ends()
+
+	s := plainShell(t, servers)
+	s.Send("get /zoo")
+	s.Expect(" /zookeeper ")
+	s.Resize(3, 80)
+	s.Send("keeper/quota\r")
+	s.Expect("\r\n") // the end of the line
+	s.Expect("/> ")
+	s.Send("ls /\r")
+	s.Expect("zookeeper/\r\n")
+	s.Expect("/> ")
+	s.Send("exit\r")
+	s.Ends()
+}
+
+// TestShellWithoutAControllingTerminal has a terminal on its input and output, and no /dev/tty.
+func TestShellWithoutAControllingTerminal(t *testing.T) {
+	t.Parallel()
+	servers := clustertest.Start(t, 1)
+	setsid := testkind.Program(t, "setsid")
+	cmd := exec.Command(setsid, "--wait", os.Args[0], "-z", servers, "shell")
+	cmd.Env = cmdtest.Env(t.TempDir())
+	w := ptytest.Start(t, cmd)
+	w.Expect("/> ")
+	w.Send("ls /\n")
+	w.Expect("zookeeper/\r\n")
+	w.Expect("/> ")
+	w.Send("exit\n")
+	if status := w.Ends(); status != 0 {
+		t.Errorf("status %d", status)
+	}
+}
+
+// TestShellStopsEndlessOutput interrupts a command of this program and one of the system, and goes on.
+func TestShellStopsEndlessOutput(t *testing.T) {
+	t.Parallel()
+	w := plainShell(t, clustertest.Start(t, 1))
+	for _, k := range []struct{ line, output string }{
+		{"repeat 1000000 0 ls /", "zookeeper/\r\n"}, {"!yes", "\r\ny\r\n"}, {"repeat 1000000 0 ls / | cat", "zookeeper\r\n"},
+	} {
+		w.Send(k.line + "\r")
+		for range 100 {
+			w.Expect(k.output)
+		}
+		w.Send("\x03")
+		w.Expect("/> ")
+	}
+	w.Send("exit\r")
+	w.Ends()
+}
+
+// shellCommand is the shell, with a home of its own.
+func shellCommand(t *testing.T, servers string) *exec.Cmd {
+	t.Helper()
+	cmd := exec.Command(os.Args[0], "-z", servers, "shell")
+	cmd.Env = cmdtest.Env(t.TempDir())
+	return cmd
+}
+
+// plainShell starts the shell on a terminal of which only the output counts.
+func plainShell(t *testing.T, servers string) *ptytest.Terminal {
+	t.Helper()
+	w := ptytest.Start(t, shellCommand(t, servers))
+	w.Expect("/> ")
+	return w
+}
+
+// TestShellTakesAMegabyte pastes a value that is as long as a server takes, in one line.
+func TestShellTakesAMegabyte(t *testing.T) {
+	testkind.Slow(t)
+	t.Parallel()
+	servers := clustertest.Start(t, 1)
+	conn := clustertest.Dial(t, servers)
+	cmdtest.Create(t, conn, "/big")
+	w := shellOn(t, servers)
+	value := strings.Repeat("0123456789abcdef", 1<<16-8)
+	w.Send("set /big " + value + "\r")
+	w.Until("the value", func() bool {
+		got, _, err := conn.Get(t.Context(), "/big")
+		return err == nil && string(got) == value
+	})
+	w.Send("exit\r")
+	w.Ends()
+}
+
+// TestShellSaysWhyItForgets has a history that cannot be written. That is said once.
+func TestShellSaysWhyItForgets(t *testing.T) {
+	t.Parallel()
+	home := t.TempDir()
+	cmdtest.WriteFile(t, filepath.Join(home, ".local"), "a file where a folder should be")
+	w := shellIn(t, home, "-z", clustertest.Start(t, 1), "shell")
+	for range 2 {
+		w.Send("pwd\r")
+	}
+	w.Shows("pwd\n/\n")
+	w.Send("exit\r")
+	w.Ends()
+	if n := strings.Count(w.Text(), "the history ends with this shell"); n != 1 {
+		t.Errorf("it is said %d times", n)
+	}
+}
+
+// TestShellLeavesTheTerminalAsItWas ends while a line is typed and while a command runs. Ends compares the
+// settings of the terminal.
+func TestShellLeavesTheTerminalAsItWas(t *testing.T) {
+	t.Parallel()
+	servers := clustertest.Start(t, 1)
+	for _, sig := range []syscall.Signal{syscall.SIGTERM, syscall.SIGHUP} {
+		for _, line := range []string{"get /zoo", "watch /zookeeper\r", "!cat\r"} {
+			w := shellOn(t, servers)
+			w.Send(line)
+			w.Shows(strings.TrimSpace(line))
+			if err := w.Cmd.Process.Signal(sig); err != nil {
+				t.Fatal(err)
+			}
+			if status := w.Ends(); status != 128+int(sig) {
+				t.Errorf("%v after %q: status %d", sig, line, status)
+			}
+		}
+	}
+}

@@ -1,0 +1,87 @@
+//go:build linux || darwin
+
+package repl_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
+	"github.com/zooctl/zooctl/internal/testkind"
+	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/ops"
+)
+
+// TestNewsAboveTheLine has a watch, a lock and a leader in the background report while a line is
+// typed. The line stays as it is.
+func TestNewsAboveTheLine(t *testing.T) {
+	t.Parallel()
+	servers := clustertest.Start(t, 3)
+	conn := clustertest.Dial(t, servers)
+	cmdtest.Create(t, conn, "/app", "/release")
+	w := shellOn(t, servers)
+	w.Send("watch /app &\r")
+	w.Shows("[1] watch /app")
+	w.Send("lock run /l -- echo the lock is ours &\r")
+	w.Shows("the lock is ours\n")
+	w.Shows("[2] ended with 0")
+	w.Send("elect watch /e &\r")
+	w.Shows("[3] elect watch /e")
+	w.Send("say half")
+	w.Shows("> say half\n")
+	clustertest.Until(t, "the watch", func() bool { return clustertest.Watches(t, servers) > 1 })
+	if _, err := conn.Set(t.Context(), "/app", []byte("new"), ops.Any); err != nil {
+		t.Fatal(err)
+	}
+	w.Shows("changed /app")
+	w.Shows("> say half\n")
+	w.Send("\x03exit\r")
+	w.Ends()
+}
+
+// TestLostSessionNamesItsEphemerals has the session expire while a line is typed.
+func TestLostSessionNamesItsEphemerals(t *testing.T) {
+	t.Parallel()
+	testkind.Embedded(t, "Apache ZooKeeper ends no sessions on order")
+	e := clustertest.New(t, clustertest.Tick(200*time.Millisecond))
+	w := shellOn(t, e.Servers())
+	w.Send("create -e /here x\r")
+	w.Shows("\n/here\n")
+	w.Send("say half")
+	conn := e.Connect()
+	stat, err := conn.Stat(t.Context(), "/here")
+	if err != nil {
+		t.Fatal(err)
+	}
+	e.Expire(stat.EphemeralOwner)
+	w.Shows("zooctl: the session was lost, and with it the ephemeral /here; the next command")
+	w.Shows("> say half\n")
+	w.Send("\x03ls /\r")
+	w.Shows("zookeeper/\n")
+	w.Send("exit\r")
+	w.Ends()
+}
+
+// TestShellSaysThatThereIsNoQuorum stops two of three servers while a line is typed, and types on
+// while the last one is paused.
+func TestShellSaysThatThereIsNoQuorum(t *testing.T) {
+	t.Parallel()
+	e := clustertest.New(t, clustertest.Size(3))
+	w := shellOn(t, e.Servers())
+	w.Send("ls /\r")
+	w.Shows("zookeeper/\n")
+	w.Send("get /z")
+	w.Shows("> get /z\n")
+	e.Kill("majority")
+	w.Shows("the ensemble has no quorum: no answer from 127.0.0.1:")
+	w.Shows("(not connected) 127.0.0.1:")
+	e.Pause("minority")
+	w.Send("ookeeper/q")
+	w.Shows("> get /zookeeper/q\n")
+	e.Heal()
+	e.Start("all")
+	w.Shows("zooctl: connected to 127.0.0.1:")
+	w.Shows("/zookeeper/quota")
+	w.Send("\x03exit\r")
+	w.Ends()
+}

@@ -1,0 +1,128 @@
+package znode_test
+
+import (
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"os/exec"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
+	"github.com/zooctl/zooctl/cmd/internal/exit"
+	"github.com/zooctl/zooctl/internal/testkind"
+	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/ops"
+)
+
+// twins is one tree, in a folder and at the same path in ZooKeeper.
+type twins struct {
+	*rand.Rand
+	root, servers, home string
+}
+
+func newTwins(t *testing.T, program string) twins {
+	t.Helper()
+	testkind.Program(t, program)
+	if version, _ := exec.Command(program, "--version").Output(); !strings.Contains(string(version), "GNU") {
+		t.Skip("the system's " + program + " is not GNU's")
+	}
+	servers := clustertest.Start(t, 1)
+	conn := clustertest.Dial(t, servers)
+	w := twins{rand.New(rand.NewPCG(42, 1)), t.TempDir(), servers, t.TempDir()}
+	for i := range 40 {
+		dir := w.root
+		for range w.IntN(4) {
+			dir += w.pick("/app", "/App", "/old", "/a b")
+		}
+		path := fmt.Sprint(dir, w.pick("/keep", "/conf", "/Conf", "/.x"), i, w.pick("", ".json", ".JSON"))
+		value := ""
+		for range w.IntN(5) {
+			value += w.pick("host=db1", "host=db10", "port=5432", "HOST = db2", "", "a|b (c+)", "db1", "größe_1 db1-a", strings.Repeat("x", 511)) + "\n"
+		}
+		value = strings.TrimSuffix(value, w.pick("", "\n"))
+		_, err := conn.Create(t.Context(), path, []byte(value), ops.CreateOptions{Parents: true})
+		if err := errors.Join(err, os.MkdirAll(dir, 0o700), os.WriteFile(path, []byte(value), 0o600)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return w
+}
+
+func (w twins) pick(choices ...string) string { return choices[w.IntN(len(choices))] }
+
+// compare runs a line with zooctl and with the original. It reports whether zooctl has answered.
+func (w twins) compare(t *testing.T, words []string, normalize func(line string) string) bool {
+	t.Helper()
+	zooctl := cmdtest.Command(w.home, words...)
+	zooctl.Env = append(zooctl.Env, "ZOOCTL_SERVERS="+w.servers)
+	got, _ := zooctl.CombinedOutput() // the status is compared
+	status := zooctl.ProcessState.ExitCode()
+	if status == exit.Usage {
+		return false
+	}
+	original := exec.Command(words[0], words[1:]...)
+	original.Env = append(os.Environ(), "LC_ALL=C.UTF-8")
+	want, _ := original.Output() // the status is compared
+	rows := func(text string) []string {
+		var all []string
+		for line := range strings.Lines(strings.ReplaceAll(text, "\x00", "<NUL>\n")) {
+			if line = normalize(line); line != "" {
+				all = append(all, line)
+			}
+		}
+		slices.Sort(all)
+		return all
+	}
+	if ours, theirs := rows(string(got)), rows(string(want)); !slices.Equal(ours, theirs) || status != original.ProcessState.ExitCode() {
+		t.Errorf("%q exits with %d, the original with %d\nours:   %.1000q\ntheirs: %.1000q", words, status, original.ProcessState.ExitCode(),
+			strings.ReplaceAll(strings.Join(ours, ""), w.root, ""), strings.ReplaceAll(strings.Join(theirs, ""), w.root, ""))
+	}
+	return true
+}
+
+func TestGrepAnswersAsGNUGrep(t *testing.T) {
+	t.Parallel()
+	w := newTwins(t, "grep")
+	withoutFolders := func(line string) string { // a znode with children has a count, too
+		line = strings.ReplaceAll(line, "\t", ":")
+		path, _, _ := strings.Cut(strings.TrimSpace(line), ":")
+		if info, err := os.Stat(path); err == nil && info.IsDir() {
+			return ""
+		}
+		return line
+	}
+	expression := func() string {
+		return w.pick("^port=", "db1$", "^$", "", "db1", "host", "db[0-9]+", `db[0-9]\+`, "db1|db2", `db1\|db2`, `\<db1\>`, "(c+)", "a|b",
+			"[[:upper:]]", "[^x]=", `1[^a]*port`, "x{511}", `x\{511\}`, "gr..e", "-a", "nothing", "db1\nport")
+	}
+	for range 120 {
+		words := []string{"grep", "-rn" + w.pick("E", "G", "F") + w.pick("", "i") + w.pick("", "", "v") + w.pick("", "", "w", "x"), "-e", expression()}
+		words = append(words, strings.Fields(w.pick("", "", "-c", "-l", "-L", "-q", "-m1", "-cm 2", "--only-matching", "-e 5432"))...)
+		if words = append(words, w.root); !w.compare(t, words, withoutFolders) {
+			t.Errorf("%q is refused", words)
+		}
+	}
+}
+
+func TestFindAnswersAsGNUFind(t *testing.T) {
+	t.Parallel()
+	w := newTwins(t, "find")
+	unsupported := []string{"-regex", "-o", "(", "-newer", "-prune"}
+	for range 120 {
+		line := w.pick("", "", "-maxdepth 0", "-maxdepth 1", "-mindepth 2", "-mindepth 1 -maxdepth 2")
+		for range w.IntN(4) {
+			line += w.pick(" ", " ", " ! ", " -not ") + w.pick("-name *.json", "-name keep?", "-name [a-c]*", "-name *", "-iname conf*.json", "-iname APP",
+				"-path */app/*", "-path */old", "-path *", "-type f", "-type d", "-empty", "-mtime 0", "-mtime -1", "-mtime +0", "-mtime 1", "-mmin -600", "-mmin +600",
+				"-name app -o -name old", "( -empty )", "-regex .*json", "-newer "+w.root, "-name old -prune")
+		}
+		line += " " + w.pick("", "", "-type f -size "+w.pick("+", "-", "")+w.pick("0", "1", "2", "9c", "1k", "1M")) + " " + w.pick("", "-print", "-print0")
+		words := append([]string{"find", w.root}, strings.Fields(line)...)
+		mayRefuse := slices.ContainsFunc(words, func(word string) bool { return slices.Contains(unsupported, word) })
+		if !w.compare(t, words, func(line string) string { return line }) && !mayRefuse {
+			t.Errorf("%q is refused", words)
+		}
+	}
+}

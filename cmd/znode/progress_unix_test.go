@@ -1,0 +1,60 @@
+//go:build linux
+
+package znode_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
+	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/ops/wire/wiretest"
+	"github.com/zooctl/zooctl/shell/ptytest"
+)
+
+// TestLongWorkShowsItsProgress: on a terminal a bar appears after a while, and is gone at the end.
+func TestLongWorkShowsItsProgress(t *testing.T) {
+	t.Parallel()
+	w := ptytest.Start(t, cmdtest.InContext(t, "{servers: ["+clustertest.Start(t, 1)+"]}",
+		`"$0" create /slow; for i in 1 2 3 4 5 6 7 8 9; do "$0" create /slow/$i; done; "$0" rm -r --yes --rate 5 /slow && echo "all gone"`))
+	w.Expect("deleted ")
+	w.Expect(" of 10")
+	seen := ""
+	w.Until("the end", func() bool { seen = w.Seen(); return strings.Contains(seen, "all gone\r\n") })
+	w.Ends()
+	const eraseBelow = "\x1b[J"
+	if last := seen[strings.LastIndexByte(seen, ']'):]; !strings.Contains(last, eraseBelow) {
+		t.Errorf("the bar stays: %q", seen)
+	}
+}
+
+// TestCommandsForSubtreesShowTheirProgress uses a distant server, so that each command takes long enough for a bar.
+func TestCommandsForSubtreesShowTheirProgress(t *testing.T) {
+	t.Parallel()
+	server := clustertest.Start(t, 1)
+	c := clustertest.Dial(t, server)
+	creates := []wire.MultiOp{{Op: wire.OpCreate, Create: wire.CreateRequest{Path: "/t", ACL: wire.WorldACL()}}}
+	for i := range 6000 {
+		creates = append(creates, wire.MultiOp{Op: wire.OpCreate, Create: wire.CreateRequest{Path: fmt.Sprint("/t/", i), ACL: wire.WorldACL()}})
+	}
+	if err := c.Commit(t.Context(), creates); err != nil {
+		t.Fatal(err)
+	}
+	config := "{servers: [" + wiretest.Distant(t, server, 20*time.Millisecond) + "]}"
+	for line, want := range map[string]string{
+		"export /t > out":          "exported ",
+		"cp /t @out":               "exported ",
+		"diff /t @t.jsonl":         "compared ",
+		"plan t.jsonl":             "compared ",
+		"import t.jsonl --dry-run": "compared ",
+	} {
+		w := ptytest.Start(t, cmdtest.InContext(t, config, `cd "$HOME"; env -u ZOOCTL_CONTEXT "$0" -z `+server+` --quiet export /t t.jsonl; "$0" `+line))
+		defer func() { // all commands run at the same time
+			w.Expect(want)
+			w.Ends()
+		}()
+	}
+}
