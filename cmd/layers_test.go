@@ -45,7 +45,7 @@ func topFolder(pkg string) string {
 }
 
 func isTestHelper(pkg string) bool {
-	return strings.HasSuffix(pkg, "test") || within(pkg, "scripts", "internal/faultproxy")
+	return strings.HasSuffix(pkg, "test") || within(pkg, "scripts", "ops/wire/wiretest")
 }
 
 // brokenRule returns the rule that forbids an import, or "". Our packages are named without the module.
@@ -54,8 +54,6 @@ func brokenRule(pkg, imp string) string {
 	_, ours := foldersBelow[to]
 	declares := imp == "cmd/cli" || within(imp, "github.com/spf13/cobra")
 	switch {
-	case pkg == "internal/relay" && imp == "ops/wire":
-		return ""
 	case ours && from != to && !slices.Contains(foldersBelow[from], to):
 		return "imports point down"
 	case within(imp, commandGroups...) && pkg != "cmd" && !within(imp, pkg) && !within(pkg, imp):
@@ -110,7 +108,8 @@ func TestLayers(t *testing.T) {
 func TestLayerRulesRefuseWrongImports(t *testing.T) {
 	t.Parallel()
 	for _, c := range [][2]string{
-		{"internal/backoff", "ops"},
+		{"internal/budget", "ops"},
+		{"internal/budget", "ops/wire"},
 		{"ops", "recipes"},
 		{"recipes/queue", "localcluster"},
 		{"shell", "ops"},

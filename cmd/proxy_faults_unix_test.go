@@ -16,12 +16,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/faultproxy"
 	"github.com/zooctl/zooctl/internal/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
 )
 
 // proxiedLines end by themselves. "<" starts the text on stdin.

@@ -10,11 +10,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/faultproxy"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
+	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
 )
 
 // plant creates n znodes with values of a size, and returns their paths.

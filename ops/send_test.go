@@ -9,10 +9,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/faultproxy"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
 )
 
 // behindProxy returns a session with the server of direct, through a proxy.

@@ -16,13 +16,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/faultproxy"
 	"github.com/zooctl/zooctl/internal/testport"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
+	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
 )
 
 // zooctl runs a line on servers, and returns its exit code and all that it prints.

@@ -7,8 +7,8 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/proxy/fault"
 	"github.com/zooctl/zooctl/cmd/internal/proxy/traffic"
-	"github.com/zooctl/zooctl/internal/relay"
 	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/ops/wire/relay"
 )
 
 // connection is the [relay.Handler] of one client.

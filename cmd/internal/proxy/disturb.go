@@ -5,8 +5,8 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/proxy/fault"
 	"github.com/zooctl/zooctl/cmd/internal/proxy/traffic"
-	"github.com/zooctl/zooctl/internal/relay"
 	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/ops/wire/relay"
 )
 
 // disturbRequest does the part of a rule that comes before the server has the request.

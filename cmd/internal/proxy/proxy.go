@@ -11,8 +11,8 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/proxy/fault"
 	"github.com/zooctl/zooctl/cmd/internal/proxy/traffic"
-	"github.com/zooctl/zooctl/internal/relay"
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/wire/relay"
 )
 
 // requestOverhead is room for what a request has besides a value of the largest size.

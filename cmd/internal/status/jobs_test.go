@@ -12,12 +12,12 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/cmd/internal/status"
-	"github.com/zooctl/zooctl/internal/faultproxy"
 	"github.com/zooctl/zooctl/internal/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
 )
 
 func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }

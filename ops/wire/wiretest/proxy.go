@@ -6,8 +6,8 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/zooctl/zooctl/internal/relay"
 	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/ops/wire/relay"
 )
 
 // Counts is the number of requests by operation, without pings and without the two requests with which a session

@@ -9,8 +9,8 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/zooctl/zooctl/internal/relay"
 	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/ops/wire/relay"
 )
 
 // Request is a request of a client, other than a ping.
