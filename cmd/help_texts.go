@@ -1,6 +1,6 @@
 package cmd
 
-import "github.com/zooctl/zooctl/cmd/internal/side"
+import "github.com/zooctl/zooctl/cmd/internal/data/side"
 
 // This file has the texts of the topics.
 

@@ -26,8 +26,10 @@ var commandGroups = []string{
 	"cmd/admin", "cmd/browse", "cmd/cluster", "cmd/coord", "cmd/repl", "cmd/work", "cmd/zkcli", "cmd/znode",
 }
 
-// declaringHelpers are the packages below cmd/internal that declare flags or commands.
-var declaringHelpers = []string{"cmd/internal/catalog", "cmd/internal/sideflags", "cmd/internal/spec", "cmd/internal/walkflags"}
+// isLogic reports whether a package of cmd is internal, and not about the command line itself.
+func isLogic(pkg string) bool {
+	return strings.Contains(pkg, "/internal/") && !within(pkg, "cmd/internal/line")
+}
 
 // sharedLibraries may be imported by several packages.
 var sharedLibraries = []string{
@@ -58,7 +60,7 @@ func brokenRule(pkg, imp string) string {
 		return "imports point down"
 	case within(imp, commandGroups...) && pkg != "cmd" && !within(imp, pkg) && !within(pkg, imp):
 		return "only cmd imports the groups of commands"
-	case declares && (from != "cmd" || (within(pkg, "cmd/internal") && !within(pkg, declaringHelpers...))):
+	case declares && (from != "cmd" || isLogic(pkg)):
 		return "logic knows no command line"
 	case within(pkg, "localcluster/server") && ours && !within(imp, "localcluster/server", "ops/wire", "internal"):
 		return "the server shares only the protocol with the client"
@@ -114,8 +116,9 @@ func TestLayerRulesRefuseWrongImports(t *testing.T) {
 		{"recipes/queue", "localcluster"},
 		{"shell", "ops"},
 		{"cmd/coord", "cmd/work"},
-		{"cmd/internal/gate", "cmd/cli"},
-		{"cmd/internal/gate", "github.com/spf13/cobra"},
+		{"cmd/internal/data/gate", "cmd/cli"},
+		{"cmd/internal/data/gate", "github.com/spf13/cobra"},
+		{"cmd/znode/internal/grep", "cmd/cli"},
 		{"localcluster/server", "ops"},
 	} {
 		if brokenRule(c[0], c[1]) == "" {

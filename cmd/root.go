@@ -6,9 +6,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/monitoring"
-	"github.com/zooctl/zooctl/cmd/internal/spec"
-	"github.com/zooctl/zooctl/cmd/internal/walkflags"
+	"github.com/zooctl/zooctl/cmd/internal/line/spec"
+	"github.com/zooctl/zooctl/cmd/internal/line/walkflags"
+	"github.com/zooctl/zooctl/cmd/internal/report/monitoring"
 	"github.com/zooctl/zooctl/cmd/repl"
 )
 

@@ -13,9 +13,9 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/exit"
-	"github.com/zooctl/zooctl/cmd/internal/spec"
-	"github.com/zooctl/zooctl/cmd/internal/target"
+	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
+	"github.com/zooctl/zooctl/cmd/internal/line/spec"
+	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 )
 
 // runLine runs a line in this process, and returns its exit code and all that it printed.

@@ -7,9 +7,9 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/config"
-	"github.com/zooctl/zooctl/cmd/internal/exit"
-	"github.com/zooctl/zooctl/cmd/internal/javafiles"
-	"github.com/zooctl/zooctl/cmd/internal/spec"
+	"github.com/zooctl/zooctl/cmd/internal/ensemble/javafiles"
+	"github.com/zooctl/zooctl/cmd/internal/line/spec"
+	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 )
 
 func newContextRm(a *cli.App) *cobra.Command {

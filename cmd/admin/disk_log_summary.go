@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/zooctl/zooctl/cmd/internal/datadir"
+	"github.com/zooctl/zooctl/cmd/internal/data/datadir"
 	"github.com/zooctl/zooctl/cmd/render"
 )
 

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/datadir"
+	"github.com/zooctl/zooctl/cmd/internal/data/datadir"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"

@@ -5,8 +5,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/zooctl/zooctl/cmd/internal/monitoring"
-	"github.com/zooctl/zooctl/cmd/internal/sessions"
+	"github.com/zooctl/zooctl/cmd/admin/internal/sessions"
+	"github.com/zooctl/zooctl/cmd/internal/report/monitoring"
 	"github.com/zooctl/zooctl/ops/health"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/zooctl/zooctl/cmd/internal/argument"
+	"github.com/zooctl/zooctl/cmd/internal/line/argument"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/input"
 	"github.com/zooctl/zooctl/ops"

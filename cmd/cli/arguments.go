@@ -8,9 +8,9 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/zooctl/zooctl/cmd/internal/argument"
+	"github.com/zooctl/zooctl/cmd/internal/line/argument"
+	"github.com/zooctl/zooctl/cmd/internal/line/spec"
 	"github.com/zooctl/zooctl/cmd/internal/localpath"
-	"github.com/zooctl/zooctl/cmd/internal/spec"
 )
 
 // atPrompt reports whether a user has typed the line, in a shell or in browse.

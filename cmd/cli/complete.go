@@ -16,7 +16,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/zooctl/zooctl/cmd/internal/namesake"
+	"github.com/zooctl/zooctl/cmd/internal/line/namesake"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/shell"
 )

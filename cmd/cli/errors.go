@@ -1,9 +1,9 @@
 package cli
 
 import (
-	"github.com/zooctl/zooctl/cmd/internal/exit"
-	"github.com/zooctl/zooctl/cmd/internal/failure"
-	"github.com/zooctl/zooctl/cmd/internal/outcome"
+	"github.com/zooctl/zooctl/cmd/internal/report/exit"
+	"github.com/zooctl/zooctl/cmd/internal/report/failure"
+	"github.com/zooctl/zooctl/cmd/internal/report/outcome"
 )
 
 type (

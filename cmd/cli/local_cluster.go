@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/zooctl/zooctl/cmd/internal/failure"
+	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 )
 
 // ClusterError adds the command's name to an error of localcluster.

@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/zooctl/zooctl/cmd/internal/namesake"
+	"github.com/zooctl/zooctl/cmd/internal/line/namesake"
 )
 
 // fromNamesake translates the flags of the Unix tool that has the name words[at]. If one is refused, the

@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/zooctl/zooctl/cmd/internal/flagwords"
-	"github.com/zooctl/zooctl/cmd/internal/nearest"
+	"github.com/zooctl/zooctl/cmd/cli/internal/nearest"
+	"github.com/zooctl/zooctl/cmd/internal/line/flagwords"
 	"github.com/zooctl/zooctl/ops"
 )
 

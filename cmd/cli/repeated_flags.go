@@ -5,8 +5,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/zooctl/zooctl/cmd/internal/flagwords"
-	"github.com/zooctl/zooctl/cmd/internal/spec"
+	"github.com/zooctl/zooctl/cmd/internal/line/flagwords"
+	"github.com/zooctl/zooctl/cmd/internal/line/spec"
 )
 
 // checkRepeatedFlags finds flags that take one value and were given different ones. It refuses those that select

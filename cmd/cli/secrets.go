@@ -6,7 +6,7 @@ import (
 	"maps"
 	"os"
 
-	"github.com/zooctl/zooctl/cmd/internal/target"
+	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
 	"github.com/zooctl/zooctl/internal/input"
 )
 

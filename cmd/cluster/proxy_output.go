@@ -11,7 +11,7 @@ import (
 	"golang.org/x/term"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/localfile"
+	"github.com/zooctl/zooctl/cmd/internal/data/localfile"
 	"github.com/zooctl/zooctl/cmd/internal/proxy"
 	"github.com/zooctl/zooctl/cmd/internal/proxy/summary"
 	"github.com/zooctl/zooctl/cmd/internal/proxy/trace"

@@ -14,8 +14,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/line/spec"
 	"github.com/zooctl/zooctl/cmd/internal/naturalorder"
-	"github.com/zooctl/zooctl/cmd/internal/spec"
 	"github.com/zooctl/zooctl/shell"
 )
 

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/children"
+	"github.com/zooctl/zooctl/cmd/internal/ensemble/children"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/shell"
 )

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/monitoring"
-	"github.com/zooctl/zooctl/cmd/internal/status"
+	"github.com/zooctl/zooctl/cmd/internal/ensemble/status"
+	"github.com/zooctl/zooctl/cmd/internal/report/monitoring"
 	"github.com/zooctl/zooctl/ops"
 )
 

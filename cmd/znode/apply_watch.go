@@ -6,10 +6,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/gate"
-	"github.com/zooctl/zooctl/cmd/internal/reconcile"
-	"github.com/zooctl/zooctl/cmd/internal/side"
+	"github.com/zooctl/zooctl/cmd/internal/data/gate"
+	"github.com/zooctl/zooctl/cmd/internal/data/side"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/cmd/znode/internal/reconcile"
 	"github.com/zooctl/zooctl/internal/sdnotify"
 )
 

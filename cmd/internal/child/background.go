@@ -12,7 +12,7 @@ import (
 	"sync"
 	"syscall"
 
-	"github.com/zooctl/zooctl/cmd/internal/failure"
+	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 	"github.com/zooctl/zooctl/ops/reexec"
 	"github.com/zooctl/zooctl/recipes/hold"
 )

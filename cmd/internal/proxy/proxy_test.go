@@ -10,8 +10,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zooctl/zooctl/cmd/internal/failure"
 	"github.com/zooctl/zooctl/cmd/internal/proxy/traffic"
+	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 	"github.com/zooctl/zooctl/internal/testkind"
 	"github.com/zooctl/zooctl/internal/testport"
 	"github.com/zooctl/zooctl/localcluster/clustertest"

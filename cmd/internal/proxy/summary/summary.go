@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zooctl/zooctl/cmd/internal/pathfold"
+	"github.com/zooctl/zooctl/cmd/internal/data/pathfold"
 	"github.com/zooctl/zooctl/cmd/internal/proxy/traffic"
 	"github.com/zooctl/zooctl/ops/wire"
 )

@@ -1,0 +1,37 @@
+// Package localfile has what commands share that write local files.
+package localfile
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"syscall"
+
+	"github.com/zooctl/zooctl/cmd/internal/report/failure"
+	"github.com/zooctl/zooctl/internal/errtext"
+)
+
+// NotWritten reports a file system error under the name that the user gave. It leaves EPIPE as it is.
+func NotWritten(name string, err error) error {
+	var reason string
+	if errors.Is(err, syscall.EPIPE) {
+		return err
+	}
+	if bad, ok := errors.AsType[*fs.PathError](err); ok {
+		reason = bad.Err.Error()
+	} else if bad, ok := errors.AsType[*os.LinkError](err); ok {
+		reason = bad.Err.Error()
+	} else {
+		return err
+	}
+	return errtext.New(failure.ErrNotWritten, "%s was not written: %s", name, reason)
+}
+
+// Temporary returns a file that is gone when it is closed.
+func Temporary() (*os.File, error) {
+	f, err := os.CreateTemp("", "zooctl.*") // mode 0600: values may be secrets
+	if err == nil {
+		_ = os.Remove(f.Name()) // on Windows it stays until the system cleans up
+	}
+	return f, err
+}

@@ -1,0 +1,139 @@
+// Package seed fills a new local cluster from a side: the flag --seed.
+package seed
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"os"
+	"strings"
+
+	"github.com/zooctl/zooctl/cmd/internal/data/side"
+	"github.com/zooctl/zooctl/internal/advice"
+	"github.com/zooctl/zooctl/localcluster"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/backup"
+)
+
+const seedFromExport advice.Hint = "give the source an identity, or save what is readable with `zooctl cp {source} @FILE`, and seed from that file"
+
+// Seed is an open source. The zero value stands for a line without --seed.
+type Seed struct {
+	env       *side.Env
+	name      string // as typed
+	tree      backup.Tree
+	closeTree func()
+	super     string // USER:PASSWORD, or ""
+	acls      aclPolicy
+}
+
+// Open reads the whole source of --seed, so that a bad one fails before any server starts. It makes spec fill
+// the cluster from it. The caller closes the Seed when the cluster has started.
+func Open(ctx context.Context, env *side.Env, name string, spec *localcluster.Spec) (*Seed, error) {
+	s := &Seed{env: env, name: name, super: spec.Super}
+	s.acls.x509 = spec.TLS || spec.Engine == "apache" || (spec.Engine == "" && spec.Dist != "")
+	var err error
+	s.tree, s.closeTree, err = env.Read(ctx, wholeEnsemble(env, name))
+	if unread, partial := errors.AsType[ops.Failures](err); partial && len(unread) > 0 {
+		s.Close()
+		return nil, s.incomplete(unread)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if err := s.survey(ctx); err != nil {
+		s.Close()
+		return nil, err
+	}
+	spec.Seed = s.fill
+	spec.SkipACL = s.acls.closed > 0 && spec.Super == ""
+	return s, nil
+}
+
+// wholeEnsemble returns the side for the bare name of a context or cluster, or for HOST:PORT, and any other
+// argument as it is.
+func wholeEnsemble(env *side.Env, arg string) string {
+	if _, err := os.Lstat(env.LocalPath(arg)); err == nil {
+		return arg
+	}
+	if env.IsEnsemble(arg) {
+		return arg + ":/"
+	}
+	if !strings.Contains(arg, "/") && env.Parse(arg+"/").Znode {
+		return arg + "/"
+	}
+	return arg
+}
+
+// Close releases the source.
+func (s *Seed) Close() {
+	if s.closeTree != nil {
+		s.closeTree()
+	}
+}
+
+// incomplete refuses a live source with unreadable znodes: a command would take the rest for all of it.
+func (s *Seed) incomplete(unread ops.Failures) error {
+	where := unread[0].Path
+	if len(unread) > 1 {
+		where += fmt.Sprintf(" and %d more", len(unread)-1)
+	}
+	err := fmt.Errorf("--seed %s: cannot read %s: %w", s.name, where, unread[0].Err)
+	return s.env.Fail("", err, seedFromExport.With(s.name))
+}
+
+// survey reads the tree to its end, and counts its ACLs.
+func (s *Seed) survey(ctx context.Context) error {
+	for n, err := range s.tree.Nodes(ctx) {
+		if err != nil {
+			return err
+		}
+		if !n.Ephemeral {
+			s.acls.count(n.ACL)
+		}
+	}
+	return nil
+}
+
+// fill writes the tree to the servers. It passes no gate, since a new cluster has nothing to protect or undo.
+func (s *Seed) fill(ctx context.Context, servers []string) error {
+	// An import needs an identity to create the children of a closed znode. It leaves no trace in the ACLs.
+	identity := cmp.Or(s.super, "seed:"+rand.Text())
+	conn, err := ops.Dial(ctx, ops.Config{Servers: servers, Auth: []ops.Auth{{Scheme: "digest", Data: []byte(identity)}}})
+	if err != nil {
+		return err
+	}
+	defer func() { _ = conn.Close() }() // all writes are acknowledged
+	counts, warnings, err := s.write(ctx, conn)
+	if err != nil {
+		return fmt.Errorf("--seed %s: %w", s.name, err)
+	}
+	s.env.Notice(s.summary(counts))
+	for _, line := range append(s.acls.notices(s.super != ""), warnings...) {
+		s.env.Notice(line)
+	}
+	return nil
+}
+
+func (s *Seed) write(ctx context.Context, conn *ops.Conn) (counts backup.Counts, warnings []string, err error) {
+	bar := s.env.Progress("seeded", 0)
+	defer bar.Stop()
+	opts := backup.ImportOptions{Overwrite: true, MapACL: s.acls.storable, Progress: bar.Show} // only "/" exists
+	opts.OnMessage = func(line string) {
+		line, _, _ = strings.Cut(line, ": --max-advance") // a flag of import
+		warnings = append(warnings, line)
+	}
+	opts.SkipCostlyCounters = true // a long history must not keep production from a laptop
+	counts, err = backup.Apply(ctx, conn, s.tree, opts)
+	return counts, warnings, err
+}
+
+func (s *Seed) summary(n backup.Counts) string {
+	text := fmt.Sprintf("seeded %s from %s: created %d", s.tree.Root(), s.name, n[backup.Create])
+	if n[backup.Ephemeral] > 0 {
+		text += fmt.Sprintf(", left out %d ephemeral", n[backup.Ephemeral])
+	}
+	return text
+}

@@ -1,0 +1,107 @@
+package javafiles
+
+import (
+	"cmp"
+
+	"github.com/zooctl/zooctl/cmd/config"
+	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
+	"github.com/zooctl/zooctl/cmd/internal/report/failure"
+	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/internal/javaconf"
+	"github.com/zooctl/zooctl/internal/keystore"
+	"github.com/zooctl/zooctl/ops/plaintext"
+)
+
+func (im *Import) fillTLS(c *config.TLS) error {
+	on, err := im.client.Secure()
+	if err != nil {
+		return err
+	}
+	if c.On == nil && on {
+		c.On = &on
+	}
+	if !target.UsesTLS(*c) {
+		if unused := im.client.UnusedTLS(); unused != nil && c.On == nil {
+			return errtext.New(failure.ErrInput, "%s: add --tls, or --tls=false", unused)
+		}
+		return nil
+	}
+	t, err := im.client.TLS()
+	if err != nil {
+		return err
+	}
+	c.Versions = cmp.Or(c.Versions, t.Versions)
+	c.Ciphers = cmp.Or(c.Ciphers, t.Ciphers)
+	if t.AnyName {
+		c.Name = cmp.Or(c.Name, "*")
+	}
+	im.fillStores(c, t.Key, t.Trust)
+	return nil
+}
+
+// fillStores sets the stores that no flag has named. The context's password opens both, unless the trust store has
+// its own.
+func (im *Import) fillStores(c *config.TLS, key, trust javaconf.Store) {
+	if c.Cert != "" {
+		key = javaconf.Store{}
+	}
+	if c.CA != "" {
+		trust = javaconf.Store{}
+	}
+	keyHasPassword := key.Password != "" || key.PasswordFile != ""
+	samePassword := key.File != "" && trust.Password == key.Password && trust.PasswordFile == key.PasswordFile
+	if key.File != "" {
+		c.Cert = im.absolute(key.File)
+		if c.Password == "" && keyHasPassword {
+			c.Password = im.password("key-store", "the key store", key)
+		}
+		im.checkStore("the key store", key, func(s keystore.Store) error {
+			_, err := keystore.Key(s)
+			return err
+		})
+	}
+	if trust.File == "" {
+		return
+	}
+	c.CA = im.absolute(trust.File)
+	isPEM := false
+	im.checkStore("the trust store", trust, func(s keystore.Store) error {
+		_, err := keystore.Certificates(s)
+		s.Type = "PEM"
+		_, notPEM := keystore.Certificates(s)
+		isPEM = notPEM == nil
+		return err
+	})
+	// An empty password must be stated, or that of the key store would be tried.
+	needsOwn := trust.Password != "" || trust.PasswordFile != "" || keyHasPassword
+	if c.CAPassword == "" && needsOwn && !samePassword && !isPEM {
+		c.CAPassword = im.password("trust-store", "the trust store", trust)
+	}
+}
+
+// password returns the reference to the password of a store.
+func (im *Import) password(kind, what string, store javaconf.Store) string {
+	if store.PasswordFile != "" {
+		return "@" + im.absolute(store.PasswordFile)
+	}
+	return im.storeSecret(kind, "the password of "+what, store.Password)
+}
+
+// checkStore opens a store, and notes why it cannot be used.
+func (im *Import) checkStore(what string, store javaconf.Store, open func(keystore.Store) error) {
+	data, found := im.readNamedFile(what, store.File)
+	if !found {
+		return
+	}
+	s := keystore.Store{Name: store.File, Password: store.Password, Data: []byte(data)}
+	if store.PasswordFile != "" {
+		password, found := im.readNamedFile("the password of "+what, store.PasswordFile)
+		if !found {
+			return
+		}
+		s.Password = string(plaintext.Secret([]byte(password)))
+	}
+	if err := open(s); err != nil {
+		im.notes = append(im.notes, "cannot use "+what+" "+err.Error())
+	}
+}

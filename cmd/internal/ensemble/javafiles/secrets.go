@@ -1,0 +1,105 @@
+package javafiles
+
+import (
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"io/fs"
+	"net/url"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/zooctl/zooctl/cmd/config"
+	"github.com/zooctl/zooctl/cmd/internal/report/failure"
+	"github.com/zooctl/zooctl/internal/atomicfile"
+	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/ops/plaintext"
+)
+
+// secretsFolder holds the copied passwords, beside the file of contexts.
+const secretsFolder = "imported-secrets"
+
+// Secrets are the files with copied passwords that a change of one context may leave without a use.
+type Secrets struct {
+	dirs     config.Dirs
+	context  string
+	files    []string
+	hadFiles bool // some of them are older than this change
+}
+
+// SecretsOf returns the copied passwords of a context that is about to be added, replaced or removed.
+func SecretsOf(dirs config.Dirs, name string) *Secrets {
+	s := &Secrets{dirs: dirs, context: name}
+	c, _ := dirs.Context(name) // the change reports a broken file, and a new context has no secrets
+	for _, file := range secretFiles(c) {
+		if filepath.Dir(file) == s.folder() {
+			s.files = append(s.files, file)
+		}
+	}
+	s.hadFiles = len(s.files) > 0
+	return s
+}
+
+func (s *Secrets) folder() string { return filepath.Join(s.dirs.Config, secretsFolder) }
+
+// secretFiles returns the files in which a context expects secrets.
+func secretFiles(c config.Context) []string {
+	references := []string{c.Password, c.CAPassword}
+	for _, identity := range c.Auth {
+		_, where, _ := strings.Cut(identity, ":")
+		references = append(references, where)
+	}
+	var files []string
+	for _, where := range references {
+		if file, ok := strings.CutPrefix(where, "@"); ok {
+			files = append(files, filepath.Clean(file))
+		}
+	}
+	return files
+}
+
+// write stores a secret under a new name, so that the former context works until it is replaced.
+func (s *Secrets) write(kind, what, secret string) (string, error) {
+	if string(plaintext.Secret([]byte(secret))) != secret || strings.Contains(secret, "\x00") {
+		return "", errtext.New(failure.ErrInput, "%s has a line end, a NUL or only spaces, which a file cannot keep", what)
+	}
+	if s.dirs.Config == "" {
+		return "", errtext.New(failure.ErrNotWritten, "no home directory is known: set HOME")
+	}
+	file := filepath.Join(s.folder(), fmt.Sprintf("%.60s.%s.%.8s", url.QueryEscape(s.context), kind, rand.Text()))
+	err := os.MkdirAll(s.folder(), 0o700)
+	if err == nil {
+		s.files = append(s.files, file)
+		err = atomicfile.WriteNoFollow(file, []byte(secret))
+	}
+	if err != nil {
+		return "", errtext.New(failure.ErrNotWritten, "cannot store %s: %v", what, err)
+	}
+	return file, nil
+}
+
+// Prune removes the files that no context refers to. Call it after the change, also if that has failed.
+func (s *Secrets) Prune() error {
+	if len(s.files) == 0 {
+		return nil
+	}
+	_, all, err := s.dirs.Contexts()
+	if err != nil && s.hadFiles { // a context in the broken file may still need them
+		return err
+	}
+	var used []string
+	for _, c := range all {
+		used = append(used, secretFiles(c)...)
+	}
+	for _, file := range s.files {
+		if slices.Contains(used, file) {
+			continue
+		}
+		if err := os.Remove(file); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return errtext.New(failure.ErrNotWritten, "a copied password is left: %v", err)
+		}
+	}
+	return nil
+}

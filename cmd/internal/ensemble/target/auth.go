@@ -1,0 +1,143 @@
+package target
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/zooctl/zooctl/cmd/internal/report/failure"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/plaintext"
+)
+
+// errLiteral refuses a secret on a command line, where every user of the
+// machine can read it. The message does not repeat it.
+var errLiteral = &failure.UsageError{
+	Reason: "--auth: a secret has no place on a command line",
+	Hint:   "give SCHEME:@FILE, SCHEME:env:VAR, or SCHEME alone to be asked for it",
+}
+
+// CheckAuth refuses a value of --auth that holds the secret itself.
+func CheckAuth(value string) error {
+	scheme, where, ok := strings.Cut(value, ":")
+	switch {
+	case scheme == "":
+		return &failure.UsageError{Reason: "--auth: the scheme is missing", Hint: errLiteral.Hint}
+	case scheme == schemeKerberos && ok && (!strings.HasPrefix(where, "@") || where == "@"):
+		return &failure.UsageError{Reason: "--auth: want kerberos for the ticket cache, or kerberos:@KEYTAB"}
+	case ok && !IsReference(where):
+		return errLiteral
+	}
+	return nil
+}
+
+// IsReference reports whether where names the place of a secret: @FILE or env:VAR.
+func IsReference(where string) bool {
+	return strings.HasPrefix(where, "@") || strings.HasPrefix(where, "env:")
+}
+
+// splitIdentities splits the identities in ZOOCTL_AUTH, which have commas between them. A comma in the
+// name of a file stays.
+func splitIdentities(value string) []string {
+	var all []string
+	for part := range strings.SplitSeq(value, ",") {
+		_, where, _ := strings.Cut(part, ":")
+		if len(all) == 0 || IsReference(where) || part == schemeKerberos {
+			all = append(all, part)
+		} else {
+			all[len(all)-1] += "," + part
+		}
+	}
+	return all
+}
+
+// identities reads the secrets that --auth or the context refers to.
+func (cr *Credentials) identities(ctx context.Context, t *Target) ([]ops.Auth, error) {
+	var all []ops.Auth
+	for i, value := range t.access.Auth {
+		if err := CheckAuth(value); err != nil {
+			return nil, err
+		}
+		scheme, where, _ := strings.Cut(value, ":")
+		if scheme == schemeKerberos {
+			continue
+		}
+		data, err := cr.secret(ctx, "--auth", where, scheme, fmt.Sprint(t, t.access.Auth[:i+1]))
+		if err == nil && (scheme == "digest" || scheme == "sasl") {
+			err = checkPassword("--auth", where, data)
+		}
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, ops.Auth{Scheme: scheme, Data: data, File: renewable(fileOf(where))})
+	}
+	return all, nil
+}
+
+// secret reads the secret that the value of a flag refers to: @FILE, env:VAR, or nothing to ask for
+// it. A typed secret is asked for once and kept under the key which.
+func (cr *Credentials) secret(ctx context.Context, flag, where, what, which string) ([]byte, error) {
+	if file, ok := strings.CutPrefix(where, "@"); ok {
+		data, err := secretFile(flag, file)
+		if len(bytes.TrimSpace(data)) < len(data) {
+			cr.Notice(flag + " " + where + ": the secret begins or ends with a space, which counts as part of it")
+		}
+		return data, err
+	}
+	if name, ok := strings.CutPrefix(where, "env:"); ok {
+		data := []byte(cr.Getenv(name))
+		if len(data) == 0 {
+			return nil, &failure.UsageError{Reason: flag + ": the variable " + name + " is not set"}
+		}
+		return data, nil
+	}
+	if typed, ok := cr.Typed.Get(which); ok {
+		return typed, nil
+	}
+	data, err := cr.ask(ctx, flag, what)
+	if err == nil {
+		cr.Typed.Keep(which, data)
+	}
+	return data, err
+}
+
+// Password reads the password of a digest identity from where: @FILE, env:VAR, or "" to ask for it. The
+// secret may be the one that --auth takes, USER:PASSWORD.
+func (cr *Credentials) Password(ctx context.Context, user, where string) (string, error) {
+	data, err := cr.secret(ctx, "digest", where, user, "password of "+user)
+	if err == nil {
+		err = checkPassword("digest", where, data)
+	}
+	return strings.TrimPrefix(string(data), user+":"), err
+}
+
+// checkPassword refuses a secret that would silently become another identity: servers accept any digest.
+func checkPassword(flag, where string, data []byte) error {
+	switch {
+	case len(data) == 0 && where != "":
+		return &failure.UsageError{Reason: flag + " " + where + ": the file holds no secret"}
+	case bytes.IndexByte(data, 0) >= 0:
+		return &failure.UsageError{Reason: flag + " " + where + ": the secret contains a NUL", Hint: "save it as UTF-8"}
+	}
+	return nil
+}
+
+// secretFile reads a secret from a file, without what editors add. The password of a key store may be empty.
+func secretFile(flag, name string) ([]byte, error) {
+	data, err := readSmallFile(name)
+	if err != nil {
+		return nil, &failure.Failure{Op: flag, Path: name, Err: err}
+	}
+	return plaintext.Secret(data), nil
+}
+
+// readSmallFile reads a file of a secret, a key or certificates.
+func readSmallFile(name string) ([]byte, error) {
+	data, err := plaintext.ReadFile(name, 1<<20)
+	if errors.Is(err, plaintext.ErrTooLarge) {
+		return nil, &failure.UsageError{Reason: err.Error()}
+	}
+	return data, failure.Unreadable(err)
+}

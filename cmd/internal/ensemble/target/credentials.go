@@ -1,0 +1,56 @@
+package target
+
+import (
+	"context"
+
+	"github.com/zooctl/zooctl/cmd/internal/report/failure"
+	"github.com/zooctl/zooctl/ops"
+)
+
+// Credentials reads the secrets, keys and certificates that the settings of a target refer to.
+type Credentials struct {
+	Getenv func(string) string
+	Notice func(string)
+	// Ask reads a secret on the terminal without showing it; nil if there is no terminal.
+	Ask   func(ctx context.Context, prompt string) ([]byte, error)
+	Typed TypedSecrets
+}
+
+// TypedSecrets remembers the answers to [Credentials.Ask], so that the user types each only once.
+type TypedSecrets interface {
+	Get(key string) ([]byte, bool)
+	Keep(key string, secret []byte)
+	Forget(key string)
+}
+
+// Config returns the configuration of a session with t. Each call reads the files again.
+func (cr *Credentials) Config(ctx context.Context, t *Target) (c ops.Config, err error) {
+	c = ops.Config{
+		Servers: t.Servers, Chroot: t.Chroot, Name: t.Label(), ReadOnly: t.ReadOnly,
+		ConnectTimeout: t.ConnectTimeout, SessionTimeout: t.SessionTimeout, MaxBuffer: t.MaxBuffer(),
+	}
+	if err := cr.configureACL(ctx, t.access.DefaultACL, &c); err != nil {
+		return c, err
+	}
+	if c.TLS, err = cr.tlsConfig(ctx, t); err != nil {
+		return c, err
+	}
+	if c.Kerberos = KerberosLogin(t.access.Auth, t.access.Kerberos); c.Kerberos != nil {
+		if err := checkKerberos(t.access.Auth); err != nil {
+			return c, err
+		}
+	}
+	c.Auth, err = cr.identities(ctx, t)
+	return c, err
+}
+
+func (cr *Credentials) ask(ctx context.Context, flag, what string) ([]byte, error) {
+	if cr.Ask != nil {
+		return cr.Ask(ctx, what+" secret: ")
+	}
+	hint := errLiteral.Hint
+	if flag == "--tls-password" {
+		hint = errLiteralPassword.Hint
+	}
+	return nil, &failure.UsageError{Reason: flag + " " + what + ": there is no terminal to ask on", Hint: hint}
+}

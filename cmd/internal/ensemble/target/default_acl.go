@@ -1,0 +1,93 @@
+package target
+
+import (
+	"context"
+	"errors"
+	"strings"
+	"sync"
+
+	"github.com/zooctl/zooctl/cmd/internal/report/failure"
+	"github.com/zooctl/zooctl/internal/acltext"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// parentACL is the value of --default-acl that gives each new znode the ACL of its parent.
+const parentACL = "parent"
+
+// parseDefaultACL reads the entries of --default-acl. Digest entries keep their references to passwords, with
+// absolute file names. Errors do not repeat the text, which may hold a password.
+func parseDefaultACL(text string) ([]wire.ACL, error) {
+	if text == "" || text == parentACL {
+		return nil, nil
+	}
+	var entries []wire.ACL
+	for _, part := range acltext.Split(text) {
+		e, err := parseDefaultEntry(part)
+		if err != nil {
+			return nil, &failure.Failure{Op: "--default-acl", Err: &failure.UsageError{Reason: err.Error()}}
+		}
+		entries = append(entries, e)
+	}
+	return entries, nil
+}
+
+func parseDefaultEntry(text string) (wire.ACL, error) {
+	e, err := ops.ParseACL(text)
+	// Servers ignore the id of auth, so mistyped permissions would grant everything.
+	mistyped := (e.Scheme == "world" && e.ID != "anyone") || (e.Scheme == "auth" && e.ID != "")
+	if err != nil || mistyped {
+		return e, errors.New("want parent, or entries SCHEME:ID:PERMISSIONS such as auth::cdrwa,world:anyone:r")
+	}
+	user, secret, _ := strings.Cut(e.ID, ":")
+	if e.Scheme != "digest" || acltext.IsHash(secret) {
+		return e, nil
+	}
+	if user == "" || !IsReference(secret) {
+		return e, errors.New("want digest:USER:HASH, digest:USER:@FILE or digest:USER:env:VAR, never a password")
+	}
+	secret, err = absoluteReference(secret)
+	e.ID = user + ":" + secret
+	return e, err
+}
+
+// PortableACL checks a value of --default-acl, and returns it in a form that works in every directory.
+func PortableACL(text string) (string, error) {
+	entries, err := parseDefaultACL(text)
+	if len(entries) == 0 {
+		return text, err
+	}
+	parts := make([]string, len(entries))
+	for i, e := range entries {
+		parts[i] = ops.FormatACL(e)
+	}
+	return strings.Join(parts, ","), nil
+}
+
+// configureACL puts a value of --default-acl into the configuration of a session.
+func (cr *Credentials) configureACL(ctx context.Context, text string, c *ops.Config) error {
+	entries, err := parseDefaultACL(text)
+	if err != nil {
+		return err
+	}
+	for i, e := range entries {
+		user, secret, _ := strings.Cut(e.ID, ":")
+		if e.Scheme != "digest" || acltext.IsHash(secret) {
+			continue
+		}
+		password, err := cr.Password(ctx, user, secret)
+		if err != nil {
+			return err
+		}
+		entries[i].ID = ops.DigestID(user, password)
+	}
+	c.DefaultACL = entries
+	c.ParentACL = text == parentACL
+	var warned sync.Map // a service creates znodes again and again, also with later sessions
+	c.OnMessage = func(line string) {
+		if _, repeated := warned.LoadOrStore(line, true); !repeated {
+			cr.Notice(line)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,180 @@
+package target
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+
+	"github.com/zooctl/zooctl/cmd/config"
+	"github.com/zooctl/zooctl/cmd/internal/report/failure"
+	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/internal/javaconf"
+	"github.com/zooctl/zooctl/internal/keystore"
+	"github.com/zooctl/zooctl/ops"
+)
+
+// ConfigureAsJava changes cfg by the settings of a Java client: the -D flags in CLIENT_JVMFLAGS, KAFKA_OPTS and
+// their like, these properties files, and the JAAS file that they name. It refuses security settings that it cannot
+// honour.
+func (cr *Credentials) ConfigureAsJava(cfg *ops.Config, files ...string) error {
+	client, err := cr.javaClient(files)
+	if err != nil {
+		return javaFailure(err)
+	}
+	conn, err := client.Connection()
+	if err != nil {
+		return javaFailure(err)
+	}
+	if conn.MaxBuffer > ops.MaxRequest { // in Java, a smaller one limits only replies
+		cfg.MaxBuffer = conn.MaxBuffer
+	}
+	if conn.SetACL {
+		client.Warnings = append(client.Warnings, "zookeeper.set.acl: no effect, as in Kafka's shell: give the ACL with each new znode")
+	}
+	if cfg.TLS, err = javaTLS(client, cfg.TLS); err != nil {
+		return javaFailure(err)
+	}
+	login, err := client.Login()
+	if err != nil {
+		return javaFailure(err)
+	}
+	applyLogin(cfg, login)
+	for _, warning := range client.Warnings {
+		cr.Notice(warning)
+	}
+	return nil
+}
+
+// JavaTLS returns the TLS settings of a Java client: those in a properties file, if one is named, and the -D flags
+// in the environment. If they do not turn TLS on, it returns usual.
+func (cr *Credentials) JavaTLS(file string, usual *ops.TLS) (*ops.TLS, error) {
+	var files []string
+	if file != "" {
+		files = append(files, file)
+	}
+	client, err := cr.javaClient(files)
+	if err != nil {
+		return nil, javaFailure(err)
+	}
+	secure, err := javaTLS(client, usual)
+	return secure, javaFailure(err)
+}
+
+func (cr *Credentials) javaClient(files []string) (*javaconf.Client, error) {
+	loader := javaconf.Loader{Getenv: cr.Getenv, Read: func(name string) (string, error) {
+		data, err := readSmallFile(name)
+		return string(data), err
+	}}
+	if err := loader.AddEnvironment(javaconf.ClientFlags); err != nil {
+		return nil, err
+	}
+	for _, file := range files {
+		if err := loader.AddProperties(file); err != nil {
+			return nil, err
+		}
+	}
+	return loader.Client()
+}
+
+// javaFailure gives a refused setting its exit code.
+func javaFailure(err error) error {
+	if bad, ok := errors.AsType[*javaconf.Error](err); ok && bad.Err == nil {
+		return errtext.New(failure.ErrInput, "%s", bad)
+	}
+	return err
+}
+
+func javaTLS(client *javaconf.Client, usual *ops.TLS) (*ops.TLS, error) {
+	on, err := client.Secure()
+	if err != nil {
+		return nil, err
+	}
+	unused := client.UnusedTLS()
+	if !on && (usual == nil || unused == nil) {
+		if unused != nil {
+			client.Warnings = append(client.Warnings, unused.Error()+", as in Java")
+		}
+		return usual, nil
+	}
+	t, err := client.TLS()
+	if err != nil {
+		return nil, err
+	}
+	limits, err := tlsWithoutFiles(config.TLS{Versions: t.Versions, Ciphers: t.Ciphers})
+	if err != nil {
+		return nil, err
+	}
+	c := &ops.TLS{}
+	if !on { // a variable of zooctl has turned TLS on
+		*c = *usual
+	}
+	if t.Versions != "" {
+		c.Versions = limits.Versions
+	}
+	if t.Ciphers != "" {
+		c.Ciphers = limits.Ciphers
+	}
+	if t.AnyName {
+		c.ServerName = "*"
+	}
+	err = openJavaStore("trust store", t.Trust, func(s keystore.Store) (err error) {
+		c.RootsFrom = renewableStore(s, t.Trust.PasswordFile)
+		c.Roots, err = keystore.Certificates(s)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	err = openJavaStore("key store", t.Key, func(s keystore.Store) error {
+		cert, err := keystore.Key(s)
+		c.Certificate, c.CertificateFrom = &cert, renewableStore(s, t.Key.PasswordFile)
+		return err
+	})
+	return c, err
+}
+
+// openJavaStore reads a store, if the settings name one.
+func openJavaStore(what string, store javaconf.Store, read func(keystore.Store) error) error {
+	if store.File == "" {
+		return nil
+	}
+	data, err := readSmallFile(store.File)
+	if err != nil {
+		return &failure.Failure{Op: what, Path: store.File, Err: err}
+	}
+	s := keystore.Store{Name: store.File, Type: store.Type, Password: store.Password, Data: data}
+	if store.PasswordFile != "" {
+		password, err := secretFile("password of the "+what, store.PasswordFile)
+		if err != nil {
+			return err
+		}
+		s.Password = string(password)
+	}
+	if err := read(s); err != nil {
+		return &failure.Failure{Op: what, Err: errtext.New(failure.ErrInput, "%s", err)}
+	}
+	return nil
+}
+
+// applyLogin replaces the SASL login of cfg, since a session has only one. Identities of other schemes stay.
+func applyLogin(cfg *ops.Config, login javaconf.Login) {
+	if login.User != "" || login.IsKerberos() {
+		cfg.Kerberos = nil
+		cfg.Auth = slices.DeleteFunc(slices.Clone(cfg.Auth), func(a ops.Auth) bool { return a.Scheme == ops.SchemeSASL })
+	}
+	if login.User != "" {
+		cfg.Auth = append(cfg.Auth, ops.Auth{Scheme: ops.SchemeSASL, Data: []byte(login.User + ":" + login.Password)})
+	}
+	if login.IsKerberos() {
+		cfg.Kerberos = &ops.Kerberos{
+			Keytab: login.Keytab, CacheFirst: login.UseCache && login.Keytab != "", Cache: login.Cache, Principal: login.Principal,
+			Canonicalize: new(true), // Java's default, whatever krb5.conf says
+		}
+	}
+	if k := cfg.Kerberos; k != nil {
+		k.Config = cmp.Or(login.Krb5Conf, k.Config)
+		k.Service = cmp.Or(login.Service, k.Service)
+		k.ServerRealm = cmp.Or(login.ServerRealm, k.ServerRealm)
+		k.Canonicalize = cmp.Or(login.Canonicalize, k.Canonicalize)
+	}
+}

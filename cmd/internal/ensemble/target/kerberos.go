@@ -1,0 +1,49 @@
+package target
+
+import (
+	"strings"
+
+	"github.com/zooctl/zooctl/cmd/config"
+	"github.com/zooctl/zooctl/cmd/internal/report/failure"
+	"github.com/zooctl/zooctl/ops"
+)
+
+// schemeKerberos is the scheme of --auth that logs in with a ticket cache or a keytab.
+const schemeKerberos = "kerberos"
+
+// KerberosLogin returns the login that the identities and settings of a context describe, or nil if no identity
+// is kerberos or kerberos:@KEYTAB. With both, the ticket cache goes first.
+func KerberosLogin(auth []string, k config.Kerberos) *ops.Kerberos {
+	var cache bool
+	var keytab string
+	for _, value := range auth {
+		if file, ok := strings.CutPrefix(value, schemeKerberos+":@"); ok {
+			keytab = file
+		}
+		cache = cache || value == schemeKerberos
+	}
+	if !cache && keytab == "" {
+		return nil
+	}
+	return &ops.Kerberos{
+		Keytab: keytab, CacheFirst: cache && keytab != "", Cache: k.Cache, Principal: k.Principal, Config: k.Krb5Conf,
+		Service: k.Service, ServerRealm: k.ServerRealm, Canonicalize: k.Canonicalize,
+	}
+}
+
+// checkKerberos refuses identities that cannot be used together with Kerberos.
+func checkKerberos(auth []string) error {
+	var keytabs, passwords int
+	for _, value := range auth {
+		if strings.HasPrefix(value, schemeKerberos+":") {
+			keytabs++
+		}
+		if scheme, _, _ := strings.Cut(value, ":"); scheme == ops.SchemeSASL {
+			passwords++
+		}
+	}
+	if keytabs > 1 || passwords > 0 {
+		return &failure.UsageError{Reason: "--auth: a session has one SASL identity: give one keytab, the ticket cache, or sasl"}
+	}
+	return nil
+}

@@ -1,0 +1,168 @@
+// Package target decides which ensemble a command works on, with which credentials, and what the programs that it
+// starts inherit of both. [Resolver] finds the [Target]; [Credentials] reads its secrets.
+package target
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/zooctl/zooctl/cmd/config"
+	"github.com/zooctl/zooctl/cmd/internal/report/failure"
+	"github.com/zooctl/zooctl/internal/advice"
+	"github.com/zooctl/zooctl/localcluster"
+	"github.com/zooctl/zooctl/ops"
+)
+
+const chooseCluster advice.Hint = "`zooctl cluster use NAME` chooses another cluster, `zooctl cluster up {name}` starts this one, and --servers {servers} names other servers"
+
+// Resolver has all that bears on the choice of an ensemble and its settings.
+type Resolver struct {
+	Getenv func(string) string
+	Named  Ensemble     // by the flags of the line
+	Shell  Ensemble     // chosen for the lines of a shell
+	Kept   *Kept        // nil outside a shell and browse
+	Flags  []BoundFlags // of the enclosing lines, the outermost first, and then of this line
+
+	ConnectTimeout, SessionTimeout Timeout
+	ReadOnly                       bool // --read-only
+	Confirmed                      bool // the user has agreed to the writes of the line
+}
+
+// Timeout is the value of a flag. If it is not given, the value of a context goes first.
+type Timeout struct {
+	Value time.Duration
+	Given bool
+}
+
+// Resolve returns the ensemble that [Resolver.Choose] names, with its settings. If nothing is chosen, that is the
+// default port of this machine, unless the chosen cluster has been brought down.
+func (r *Resolver) Resolve(ctx context.Context, chosen Ensemble) (*Target, error) {
+	t, err := r.find(ctx, chosen)
+	if err != nil {
+		return nil, err
+	}
+	r.apply(ctx, t)
+	return t, nil
+}
+
+// Choose returns the first of these that names an ensemble: a flag of the line; the shell; ZOOCTL_SERVERS,
+// ZOOCTL_CLUSTER or ZOOCTL_CONTEXT; the choice that 'use' or 'cluster up' has stored. stored reports that it is a
+// context from the last of these.
+func (r *Resolver) Choose() (chosen Ensemble, stored bool, err error) {
+	if r.Named.Count() > 0 {
+		return r.Named, false, nil
+	}
+	if r.Shell.Count() > 0 {
+		return r.Shell, r.Kept != nil && r.Kept.stored && r.Kept.Ensemble == r.Shell, nil
+	}
+	if named := r.namedByVariables(); named.Count() > 0 {
+		return named, false, nil
+	}
+	if r.Kept != nil { // what is stored now may be the choice of another process
+		return Ensemble{}, false, nil
+	}
+	current, err := r.dirs().Current()
+	return Ensemble{Cluster: current.Cluster, Context: current.Context}, current.Context != "", err
+}
+
+func (r *Resolver) dirs() config.Dirs { return config.Find(r.Getenv) }
+
+// defaultEnsemble is where commands go if nothing is chosen.
+const defaultEnsemble = "127.0.0.1:2181"
+
+// defaultTarget returns the default target. After the chosen cluster was brought down, another program may listen
+// on the default port, so the user must name an ensemble.
+func (r *Resolver) defaultTarget(ctx context.Context) (*Target, error) {
+	former, err := r.dirs().Former()
+	if err != nil {
+		return nil, err
+	}
+	if former == "" && r.Kept != nil {
+		former = r.Kept.former
+	}
+	if former == "" {
+		return r.find(ctx, Ensemble{Servers: defaultEnsemble})
+	}
+	var up []string
+	all, _ := localcluster.List(ctx) // only for the hint
+	for _, s := range all {
+		if s.Up {
+			up = append(up, s.Name)
+		}
+	}
+	others := "no other is running"
+	if len(up) > 0 {
+		others = "running: " + strings.Join(up, ", ")
+	}
+	return nil, &failure.Failure{
+		Op: "cluster", Path: former, Err: fmt.Errorf("%w, and nothing else is chosen; %s", localcluster.ErrNotRunning, others),
+		Hint: chooseCluster.With(former, defaultEnsemble),
+	}
+}
+
+// find turns a choice into the ensemble that it names.
+func (r *Resolver) find(ctx context.Context, c Ensemble) (*Target, error) {
+	switch {
+	case c.Count() == 0:
+		return r.defaultTarget(ctx)
+	case c.Servers != "":
+		servers, chroot, err := ops.ParseServers(c.Servers)
+		if err != nil {
+			return nil, &failure.Failure{Op: "--servers", Path: c.Servers, Err: &failure.UsageError{Reason: err.Error()}}
+		}
+		return &Target{Servers: servers, Chroot: chroot, typed: c.Servers}, nil
+	case c.Cluster != "":
+		return findCluster(ctx, c.Cluster)
+	}
+	found, err := r.ContextNamed(c.Context)
+	if err != nil {
+		if named, _ := r.NamedEnsemble(c.Context); named.Cluster != "" {
+			return findCluster(ctx, named.Cluster)
+		}
+		return nil, &failure.Failure{Op: "context", Path: c.Context, Err: err}
+	}
+	return contextTarget(c.Context, found)
+}
+
+func findCluster(ctx context.Context, name string) (*Target, error) {
+	cluster, err := localcluster.Open(name)
+	if err != nil {
+		return nil, &failure.Failure{Op: "cluster", Path: name, Err: err}
+	}
+	status, err := cluster.Status(ctx)
+	if err != nil {
+		return nil, &failure.Failure{Op: "cluster", Path: name, Err: err}
+	}
+	if !status.Up {
+		return nil, &failure.Failure{Op: "cluster", Path: name, Err: localcluster.ErrNotRunning}
+	}
+	return &Target{Servers: status.Servers, Cluster: name}, nil
+}
+
+func contextTarget(name string, c config.Context) (*Target, error) {
+	servers, chroot, err := ops.ParseServers(strings.Join(c.Servers, ",") + c.Chroot)
+	if err != nil {
+		return nil, &failure.Failure{Op: "context", Path: name, Err: &failure.UsageError{Reason: err.Error()}}
+	}
+	return &Target{
+		Servers: servers, Chroot: chroot, Context: name,
+		ReadOnly: c.ReadOnly, Protected: c.Protected, access: accessOf(c),
+		ConnectTimeout: time.Duration(c.ConnectTimeout), SessionTimeout: time.Duration(c.SessionTimeout),
+	}, nil
+}
+
+// apply lets flags and the environment overrule what a context says.
+func (r *Resolver) apply(ctx context.Context, t *Target) {
+	t.WaitsForStart = r.ConnectTimeout.Given || t.ConnectTimeout != 0
+	if r.ConnectTimeout.Given || t.ConnectTimeout == 0 {
+		t.ConnectTimeout = r.ConnectTimeout.Value
+	}
+	if r.SessionTimeout.Given || t.SessionTimeout == 0 {
+		t.SessionTimeout = r.SessionTimeout.Value
+	}
+	r.applyAccess(ctx, t)
+	t.ReadOnly = t.ReadOnly || r.ReadOnly
+	r.inheritGuards(t)
+}

@@ -1,0 +1,134 @@
+package target
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/zooctl/zooctl/cmd/config"
+	"github.com/zooctl/zooctl/cmd/internal/report/failure"
+	"github.com/zooctl/zooctl/internal/keystore"
+	"github.com/zooctl/zooctl/internal/tlsnames"
+	"github.com/zooctl/zooctl/ops"
+)
+
+// errLiteralPassword refuses a password on a command line, where every user of the machine can read
+// it. The message does not repeat it.
+var errLiteralPassword = &failure.UsageError{
+	Reason: "--tls-password: a secret has no place on a command line",
+	Hint:   "give @FILE or env:VAR, or leave the flag out to be asked on a terminal",
+}
+
+// UsesTLS reports whether connections are encrypted. The setting "tls" decides; without it, any certificate
+// setting turns TLS on.
+func UsesTLS(t config.TLS) bool {
+	if t.On != nil {
+		return *t.On
+	}
+	return t.CA != "" || t.Cert != "" || t.Name != "" || t.Versions != "" || t.Ciphers != ""
+}
+
+// CheckTLS refuses settings that are wrong whatever the files hold.
+func CheckTLS(t config.TLS) error {
+	_, err := tlsWithoutFiles(t)
+	return err
+}
+
+// tlsWithoutFiles returns the part of the settings that needs no file.
+func tlsWithoutFiles(t config.TLS) (*ops.TLS, error) {
+	if t.Password != "" && !IsReference(t.Password) {
+		return nil, errLiteralPassword
+	}
+	if t.CAPassword != "" && !IsReference(t.CAPassword) {
+		return nil, &failure.UsageError{Reason: "--tls-ca-password: a secret has no place on a command line", Hint: errLiteralPassword.Hint}
+	}
+	versions, err := tlsnames.ClientVersions(t.Versions)
+	if err != nil {
+		return nil, &failure.UsageError{Reason: "--tls-versions: " + err.Error()}
+	}
+	ciphers, err := tlsnames.ClientCiphers(t.Ciphers)
+	if err != nil {
+		return nil, &failure.UsageError{Reason: "--tls-ciphers: " + err.Error()}
+	}
+	return &ops.TLS{ServerName: t.Name, Versions: versions, Ciphers: ciphers}, nil
+}
+
+// tlsConfig reads the files that the flags about TLS or the context name.
+func (cr *Credentials) tlsConfig(ctx context.Context, t *Target) (*ops.TLS, error) {
+	if !UsesTLS(t.access.TLS) {
+		return nil, nil
+	}
+	c, err := tlsWithoutFiles(t.access.TLS)
+	if err != nil {
+		return nil, err
+	}
+	if t.access.CA != "" {
+		err := cr.openStore(ctx, t, "--tls-ca", t.access.CA, func(s keystore.Store, passwordFile string) (err error) {
+			c.RootsFrom = renewableStore(s, passwordFile)
+			c.Roots, err = keystore.Certificates(s)
+			return err
+		})
+		if err != nil {
+			return nil, err
+		}
+	}
+	if t.access.Cert == "" {
+		return c, nil
+	}
+	var key []byte
+	if t.access.Key != "" {
+		if key, err = readSmallFile(t.access.Key); err != nil {
+			return nil, &failure.Failure{Op: "--tls-key", Path: t.access.Key, Err: err}
+		}
+	}
+	return c, cr.openStore(ctx, t, "--tls-cert", t.access.Cert, func(s keystore.Store, passwordFile string) error {
+		s.KeyName = t.access.Key
+		c.CertificateFrom = renewableStore(s, passwordFile)
+		s.Data = append(append(s.Data, '\n'), key...)
+		if key == nil {
+			s.Data = s.Data[:len(s.Data)-1]
+		}
+		cert, err := keystore.Key(s)
+		c.Certificate = &cert
+		return err
+	})
+}
+
+// openStore reads a key store. It asks for the password if one is needed and none was named.
+func (cr *Credentials) openStore(ctx context.Context, t *Target, flag, file string, read func(s keystore.Store, passwordFile string) error) error {
+	data, err := readSmallFile(file)
+	if err != nil {
+		return &failure.Failure{Op: flag, Path: file, Err: err}
+	}
+	s := keystore.Store{Name: file, Data: data}
+	passwordFlag, where := "--tls-password", t.access.Password
+	if flag == "--tls-ca" && t.access.CAPassword != "" {
+		passwordFlag, where = "--tls-ca-password", t.access.CAPassword //nolint:gosec // the name of a flag
+	}
+	if where != "" {
+		password, err := cr.secret(ctx, passwordFlag, where, "", "")
+		if err != nil {
+			return err
+		}
+		s.Password = string(password)
+	}
+	err = read(s, fileOf(where))
+	if errors.Is(err, keystore.ErrPassword) && where == "" {
+		typed := fmt.Sprint("tls ", file)
+		password, failed := cr.secret(ctx, "--tls-password", "", file, typed)
+		if failed != nil {
+			return failed
+		}
+		s.Password = string(password)
+		if err = read(s, ""); err != nil {
+			cr.Typed.Forget(typed)
+		}
+	}
+	if errors.Is(err, keystore.ErrPassword) && flag == "--tls-ca" && t.access.CAPassword == "" {
+		return &failure.Failure{Op: flag, Err: &failure.UsageError{Reason: err.Error(), Hint: "--tls-ca-password gives the trust store a password of its own"}}
+	}
+	if err != nil {
+		return &failure.Failure{Op: flag, Err: &failure.UsageError{Reason: err.Error()}}
+	}
+	return nil
+}

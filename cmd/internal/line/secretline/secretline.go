@@ -1,0 +1,57 @@
+// Package secretline finds secrets in typed lines, so that the history does not keep them.
+package secretline
+
+import (
+	"strings"
+
+	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
+	"github.com/zooctl/zooctl/internal/acltext"
+	"github.com/zooctl/zooctl/internal/lazyregexp"
+)
+
+var (
+	// authFlag finds the values of --auth and --super, also in a line that cannot be split into words. A blank in
+	// place of the colon after the scheme is a habit of zkCli.sh.
+	authFlag = lazyregexp.New(`--(?:auth|super)(?:=|\s+)((?:(?:digest|sasl)\s+[^\s/:]+:)?\S+)`)
+	// addauth precedes a secret in zkCli.sh and similar tools.
+	addauth = lazyregexp.New(`(?i)\badd_?auth\b`)
+	// identity finds what follows the scheme in SCHEME:USER:PASSWORD, alone or in an ACL entry. A password may
+	// contain blanks, so only its first word is sure to be there.
+	identity = lazyregexp.New(`(?i)\b(?:digest|sasl|super|auth):([^\s:,]+):(\S+)`)
+	// namedPassword finds the value of a flag, variable, Java property, JSON key, XML element or znode whose name
+	// ends with "password" or a short form of it.
+	namedPassword = lazyregexp.New(`(?i)(?:` + passwordName + `\s*[=:>]\s*|--[\w-]*password\s+|\b(?:set|create)\s(?:.*[/\s])?[\w.-]*?` + passwordName + `\s+)(\S+)`)
+	// search matches a line whose absolute paths are no values, as in: grep password= /app
+	search = lazyregexp.New(`^\s*(?:zooctl\s+)?(?:grep|find)\s[^;&|]*$`)
+	// urlPassword matches USER:PASSWORD@HOST after a scheme, or where servers belong.
+	urlPassword = lazyregexp.New(`://[^\s/:@]*:[^\s@]+@|(?:\b(?:use|connect|cp|mv|diff)\s(?:.*\s)?|-z\s*|-servers?[=\s]\s*)[\w.-]+:[^\s/:@]+@[\w\[]`)
+)
+
+const passwordName = `(?:passw(?:or)?d|passphrase|(?:\b|_)(?:pass|pwd))` //nolint:gosec // it finds passwords
+
+var unquoted = strings.NewReplacer("\\\n", "", "$'", "", "'", "", `"`, "", `\`, "")
+
+// HoldsSecret reports whether a typed line has a secret in it, whether or not the line is
+// refused for it.
+func HoldsSecret(line string) bool {
+	line = unquoted.Replace(line)
+	for _, m := range authFlag().FindAllStringSubmatch(line, -1) {
+		if target.CheckAuth(m[1]) != nil {
+			return true
+		}
+	}
+	for _, m := range namedPassword().FindAllStringSubmatch(line, -1) {
+		if !target.IsReference(m[1]) && (!strings.HasPrefix(m[1], "/") || !search().MatchString(line)) {
+			return true
+		}
+	}
+	for _, entry := range acltext.Split(line) {
+		for _, m := range identity().FindAllStringSubmatch(entry, -1) {
+			hash, _, _ := strings.Cut(m[2], ":")
+			if !target.IsReference(m[1]+":") && !target.IsReference(m[2]) && !acltext.IsHash(hash) {
+				return true
+			}
+		}
+	}
+	return addauth().MatchString(line) || urlPassword().MatchString(line)
+}

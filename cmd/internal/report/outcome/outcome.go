@@ -1,0 +1,217 @@
+// Package outcome gives each error its exit code and its hint.
+package outcome
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io/fs"
+	"os/exec"
+	"slices"
+	"syscall"
+
+	"github.com/zooctl/zooctl/cmd/config"
+	"github.com/zooctl/zooctl/cmd/internal/data/gate"
+	"github.com/zooctl/zooctl/cmd/internal/report/exit"
+	"github.com/zooctl/zooctl/cmd/internal/report/failure"
+	"github.com/zooctl/zooctl/internal/advice"
+	"github.com/zooctl/zooctl/internal/kerberos"
+	"github.com/zooctl/zooctl/internal/session"
+	"github.com/zooctl/zooctl/localcluster"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/backup"
+	"github.com/zooctl/zooctl/ops/content"
+	"github.com/zooctl/zooctl/ops/folder"
+	"github.com/zooctl/zooctl/ops/journal"
+	"github.com/zooctl/zooctl/ops/mirror"
+	"github.com/zooctl/zooctl/ops/plaintext"
+	"github.com/zooctl/zooctl/ops/watch"
+	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/recipes"
+	"github.com/zooctl/zooctl/recipes/lease"
+	"github.com/zooctl/zooctl/recipes/runner"
+)
+
+// outcomes maps errors to exit codes and hints. The first matching row applies; any other failure is an
+// internal error.
+var outcomes = []struct {
+	err  error
+	code int
+	hint Hint
+}{
+	{backup.ErrCounters, exit.BadData, Hint{Text: "raise the limit with --max-advance STEPS, or continue without the counters with --max-advance 0"}},
+	{backup.ErrFormat, exit.BadData, Hint{}},
+	{backup.ErrConflict, exit.BadData, Hint{Text: "run the command again: it compares once more, and continues"}},
+	{backup.ErrImmovable, exit.BadData, Hint{}},
+	{backup.ErrEmpty, exit.BadData, Hint{Text: "check that the source is the right one"}},
+	{backup.ErrEdited, exit.BadData, Hint{Text: "run the command again: it reads the new content, and continues"}},
+	{backup.ErrHidden, exit.BadData, Hint{Text: "servers show it only to identities with ADMIN permission; in import, apply and cp, --map-acl OLD=NEW replaces the entry"}},
+	{backup.ErrLockedOut, exit.NotAuthorized, Hint{Text: "give --auth: the identity that the ACL names, or any other, which keeps access until zooctl has finished"}},
+	{ops.ErrOutcomeUnknown, exit.OutcomeUnknown, Hint{Text: "read the znode to learn whether the write was applied; repeating it blindly may apply it twice"}},
+	{ops.ErrOverloaded, exit.NotNow, Hint{Text: "try again later; --connect-timeout says how long a throttled request is repeated"}},
+	{failure.ErrTimedOut, exit.NotNow, Hint{Text: "--timeout says how long a command may take", Flag: "timeout"}},
+	{ops.ErrTimeout, exit.NotNow, Hint{Text: "--timeout says how long a command may take", Flag: "timeout"}},
+	{context.DeadlineExceeded, exit.NotNow, Hint{}},
+	{ops.ErrNoNode, exit.NotFound, Hint{}},
+	{ops.ErrNodeExists, exit.CannotCreate, Hint{Advice: setValue, Commands: []string{"create"}}},
+	{ops.ErrNotEmpty, exit.BadData, Hint{Advice: removeTree, Commands: []string{"rm"}}},
+	{ops.ErrRecreated, exit.BadData, Hint{Advice: findClient, Commands: []string{"rm"}}},
+	{ops.ErrBadVersion, exit.BadData, Hint{Advice: showVersion, Commands: []string{"set", "rm", "edit", "update", "acl set", "acl add", "acl rm"}}},
+	{backup.ErrNotInCopy, exit.NotAuthorized, Hint{Text: "the file or folder lacks it, because its writer could not read it; --ignore with its path compares the rest", Flag: "ignore"}},
+	{ops.ErrNoAuth, exit.NotAuthorized, Hint{Text: "--auth SCHEME:@FILE or SCHEME:env:VAR adds an identity to the session", Flag: "auth"}},
+	{ops.ErrNoChildrenForEphemerals, exit.BadData, Hint{}},
+	{ops.ErrBadPath, exit.Usage, Hint{Text: "a path is absolute: /a/b, with no empty part, no part '.' or '..', and no '/' at the end"}},
+	{ops.ErrTooLarge, exit.BadData, Hint{Text: "if the servers have a larger jute.maxbuffer, give it with --maxbuffer"}},
+	{ops.ErrPreserved, exit.Usage, Hint{Text: "--no-preserve-root allows it", Flag: "no-preserve-root"}},
+	{ops.ErrInvalidACL, exit.BadData, Hint{}},
+	{ops.ErrBadArguments, exit.BadData, Hint{}},
+	{failure.ErrInput, exit.BadData, Hint{}},
+	{plaintext.ErrText, exit.BadData, Hint{}},
+	{plaintext.ErrTooLarge, exit.BadData, Hint{}},
+	{plaintext.ErrTooLong, exit.BadData, Hint{}},
+	{ops.ErrNotZooKeeper, exit.Unavailable, Hint{Text: "check the port: the client port of ZooKeeper is 2181 unless configured otherwise"}},
+	{ops.ErrNeedsTLS, exit.Unavailable, Hint{Text: "--tls or --tls-ca FILE connects with TLS", Flag: "tls"}},
+	{ops.ErrNoTLS, exit.Unavailable, Hint{Text: "--tls=false connects without TLS", Flag: "tls"}},
+	{ops.ErrCertificate, exit.Unavailable, Hint{Text: "--tls-ca names the certificates to trust, --tls-cert that of the client, --tls-name the name to expect", Flag: "tls-ca"}},
+	{session.ErrCutAtWrite, exit.Unavailable, Hint{Text: "the servers, or a proxy before them, accept connections and close them at this write: look in their logs for the reason"}},
+	{ops.ErrNoServer, exit.Unavailable, Hint{Advice: otherEnsemble, Flag: "servers"}},
+	{ops.ErrConnLost, exit.Unavailable, Hint{}},
+	{ops.ErrSessionExpired, exit.Lost, Hint{Text: "its ephemeral znodes are gone"}},
+	{ops.ErrSessionMoved, exit.Lost, Hint{}},
+	{ops.ErrReadOnly, exit.NotAuthorized, Hint{}},
+	{ops.ErrFenced, exit.Lost, Hint{Text: "another client may hold the lock: end this job"}},
+	{ops.ErrNoFence, exit.Usage, Hint{}},
+	{ops.ErrUnsupported, exit.Unavailable, Hint{Text: "the servers are too old for this operation, or have it turned off"}},
+	{gate.ErrReadOnly, exit.NotAuthorized, Hint{}},
+	{gate.ErrProtected, exit.NotAuthorized, Hint{Text: "--yes allows it", Flag: "yes"}},
+	{failure.ErrNotConfirmed, exit.Usage, Hint{Text: "--yes answers for you", Flag: "yes"}},
+	{ops.ErrClientsUnavailable, exit.Unavailable, Hint{Text: "--admin-port 8080 asks the AdminServers; or add cons to 4lw.commands.whitelist", Flag: "admin-port"}},
+	{ops.ErrWordNotAllowed, exit.Unavailable, Hint{Text: "--admin-port 8080 asks the AdminServers; or add the word to the list", Flag: "admin-port"}},
+	{ops.ErrReconfigDisabled, exit.Unavailable, Hint{}},
+	// Not CannotCreate: scripts take that for "it exists already", and go on.
+	{wire.CodeQuotaExceeded, exit.NotAuthorized, Hint{Advice: raiseQuota}},
+	{wire.CodeReconfigInProgress, exit.NotNow, Hint{}},
+	{wire.CodeNewConfigNoQuorum, exit.Unavailable, Hint{}},
+	{wire.CodeEphemeralOnLocalSession, exit.Unavailable, Hint{}},
+	{ops.ErrNested, exit.CannotCreate, Hint{Advice: showQuotas}},
+	{content.ErrNoField, exit.NotFound, Hint{}},
+	{content.ErrNotText, exit.BadData, Hint{}},
+	{content.ErrNotJSON, exit.BadData, Hint{Text: "--decode auto decompresses a value first", Flag: "decode"}},
+	{content.ErrEncoding, exit.BadData, Hint{}},
+	{watch.ErrNotYet, exit.NotNow, Hint{}},
+	{watch.ErrInUse, exit.NotNow, Hint{Text: "each watch needs a file of its own"}},
+	{watch.ErrBadFile, exit.BadData, Hint{Text: "name a new file: this one may belong to another program"}},
+	{journal.ErrNoEntry, exit.NotFound, Hint{Advice: listUndo}},
+	{folder.ErrExists, exit.CannotCreate, Hint{Text: "name a new folder, or an empty one"}},
+	{mirror.ErrForeign, exit.BadData, Hint{Text: "name an empty directory, or a new one"}},
+	{mirror.ErrInTheWay, exit.CannotCreate, Hint{Text: "move it away, or replace it with --delete-extra"}},
+	{syscall.ENAMETOOLONG, exit.CannotCreate, Hint{}},
+	{failure.ErrNotWritten, exit.CannotCreate, Hint{}},
+	{watch.ErrState, exit.BadData, Hint{Text: "each watch needs a file of its own: the paths, -r and whether values are kept must be the same"}},
+	{failure.ErrNoJob, exit.NotFound, Hint{}},
+	{failure.ErrNoFile, exit.NotFound, Hint{}},
+	{failure.ErrExpired, exit.Lost, Hint{Text: "its ephemeral znodes are gone"}},
+	{recipes.ErrHalted, exit.No, Hint{}},
+	{recipes.ErrHeldLong, exit.NotNow, Hint{Text: "--max-hold sets the limit", Flag: "max-hold"}},
+	{recipes.ErrBusy, exit.NotNow, Hint{Text: "-w TIME waits for it", Flag: "wait"}},
+	{recipes.ErrWaitTimeout, exit.NotNow, Hint{}},
+	{recipes.ErrBadLock, exit.BadData, Hint{}},
+	{lease.ErrDeleted, exit.Lost, Hint{}},
+	{lease.ErrSilent, exit.Lost, Hint{}},
+	{runner.ErrNoLease, exit.Lost, Hint{}},
+	{runner.ErrUnsupported, exit.Unavailable, Hint{}},
+	{runner.ErrCannotRun, exit.CannotRun, Hint{}},
+	{localcluster.ErrNoCluster, exit.NotFound, Hint{Advice: createCluster}},
+	{localcluster.ErrNotRunning, exit.Unavailable, Hint{Advice: startCluster}},
+	{localcluster.ErrNoNode, exit.NotFound, Hint{}},
+	{localcluster.ErrNoSession, exit.NotFound, Hint{}},
+	{localcluster.ErrPortInUse, exit.Unavailable, Hint{Text: "without --ports, free ones are found"}},
+	{localcluster.ErrBadSpec, exit.Usage, Hint{}},
+	{localcluster.ErrNoFile, exit.NotFound, Hint{}},
+	{localcluster.ErrInUse, exit.NotNow, Hint{}},
+	{localcluster.ErrConfig, exit.BadData, Hint{}},
+	{localcluster.ErrData, exit.BadData, Hint{}},
+	{localcluster.ErrNotHere, exit.Unavailable, Hint{}},
+	{localcluster.ErrNotForEngine, exit.Unavailable, Hint{}},
+	{localcluster.ErrUntrusted, exit.NotAuthorized, Hint{}},
+	{localcluster.ErrNoFolder, exit.CannotCreate, Hint{Text: "set HOME or XDG_STATE_HOME to a folder that you can write to"}},
+	{config.ErrNoContext, exit.NotFound, Hint{Advice: addContext}},
+	{config.ErrContextExists, exit.CannotCreate, Hint{Text: "--replace replaces it", Flag: "replace"}},
+	{exec.ErrNotFound, exit.NoProgram, Hint{}},
+}
+
+// Hint says what to do about an error.
+type Hint struct {
+	Text   string
+	Advice advice.Hint // in place of Text; its one value, if any, is the path of the failure
+	Flag   string      // the flag that Text suggests, if that is all it does
+
+	Commands []string // those for which Advice holds, if not for all
+}
+
+// For returns the text of the hint for a failure of a command at path, which is "" if it is unknown.
+func (h Hint) For(command, path string) string {
+	if h.Commands != nil && !slices.Contains(h.Commands, command) {
+		return ""
+	}
+	if path == "" {
+		return h.Text + h.Advice.With()
+	}
+	return h.Text + h.Advice.With(path)
+}
+
+// Of returns the exit code and the hint of err: by its kind, or else in the
+// table of outcomes.
+func Of(err error) (code int, hint Hint) {
+	if bad, ok := errors.AsType[*failure.UsageError](err); ok {
+		return exit.Usage, Hint{Text: bad.Hint}
+	}
+	if _, ok := errors.AsType[*config.FileError](err); ok {
+		return exit.BadData, Hint{}
+	}
+	if _, ok := errors.AsType[*localcluster.StateError](err); ok {
+		return exit.BadData, Hint{Advice: dropBrokenCluster}
+	}
+	if _, ok := errors.AsType[*localcluster.StartError](err); ok {
+		return exit.Unavailable, Hint{}
+	}
+	if bad, ok := errors.AsType[*kerberos.Error](err); ok { // its message has the remedy
+		return kerberosCode(bad), Hint{}
+	}
+	for _, o := range outcomes {
+		if errors.Is(err, o.err) {
+			return o.code, o.hint
+		}
+	}
+	return exit.Internal, Hint{}
+}
+
+// kerberosCode returns the exit code of a failed login.
+func kerberosCode(err *kerberos.Error) int {
+	switch {
+	case err.NoKDC:
+		return exit.Unavailable
+	case errors.Is(err, fs.ErrNotExist):
+		return exit.NotFound
+	}
+	return exit.NotAuthorized
+}
+
+// severity orders the exit codes of a command that has failed for some znodes and succeeded for
+// others, the worst first. Codes that are not listed come last.
+var severity = []int{exit.OutcomeUnknown, exit.Lost, exit.NotAuthorized, exit.Unavailable, exit.BadData, exit.NotFound}
+
+// Worst returns the exit code of a command that has ended with all of codes, one for each part of its
+// work. Without any it is 0.
+func Worst(codes []int) int {
+	if len(codes) == 0 {
+		return 0
+	}
+	rank := func(code int) int {
+		if i := slices.Index(severity, code); i >= 0 {
+			return i
+		}
+		return len(severity)
+	}
+	return slices.MinFunc(codes, func(x, y int) int { return cmp.Compare(rank(x), rank(y)) })
+}

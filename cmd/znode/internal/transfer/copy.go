@@ -1,0 +1,169 @@
+// Package transfer copies, moves and exports subtrees.
+package transfer
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/zooctl/zooctl/cmd/internal/data/gate"
+	"github.com/zooctl/zooctl/cmd/internal/data/side"
+	"github.com/zooctl/zooctl/cmd/internal/report/failure"
+	"github.com/zooctl/zooctl/internal/advice"
+	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/backup"
+)
+
+const copyFromDisk advice.Hint = "`zooctl cp disk:{dir} TO` copies from it"
+
+// KeepOrOverwrite is the advice for znodes that differ from the source of a copy.
+const KeepOrOverwrite advice.Hint = "--keep-existing creates only the missing znodes; --overwrite also changes those that differ, which --dry-run lists as change"
+
+// Copied is the result of a copy: numbers of znodes.
+type Copied struct {
+	Created   int `json:"created"`
+	Changed   int `json:"changed"`
+	Unchanged int `json:"unchanged"`
+
+	// Flaw says that the copy lacks unreadable znodes, or that its source has diverged.
+	Flaw error `json:"-"`
+}
+
+func (n Copied) String() string {
+	return fmt.Sprintf("created %d, changed %d, unchanged %d", n.Created, n.Changed, n.Unchanged)
+}
+
+// Copy makes the side to like from, without what is ignored. It deletes no znode.
+func Copy(ctx context.Context, from, to side.Side, ignore backup.Ignore, opts backup.ImportOptions) (Copied, error) {
+	if err := cmp.Or(checkWritable(to, opts.DryRun), from.CheckAt(from)); err != nil {
+		return Copied{}, err
+	}
+	tree, closeTree, err := from.Snapshot(ctx, to, ignore)
+	var diverged error
+	if side.Diverged(err) && to.Local() { // a new file harms nothing, and may be all that is left
+		diverged, err = err, nil
+	}
+	tree, closeTree, err = side.Trusted(tree, closeTree, err)
+	unread, partial := errors.AsType[ops.Failures](err)
+	if err != nil && !partial {
+		return Copied{}, err
+	}
+	defer closeTree()
+	var n Copied
+	if to.Znode {
+		n, err = copyToSubtree(ctx, to, tree, opts)
+	} else {
+		n, err = copyToLocal(ctx, to, tree, opts, diverged)
+	}
+	if err = unread.AddAll(err); err == nil && !opts.DryRun {
+		to.Notice("copied to " + describe(to))
+	}
+	n.Flaw = cmp.Or(diverged, unread.OrNil())
+	return n, err
+}
+
+// describe says what kind of place a side is. A shell turns ~/backup into a path, which is a znode here.
+func describe(s side.Side) string {
+	switch {
+	case s.Local() && isFolder(s):
+		return "the local folder " + s.Path
+	case s.Local():
+		return "the local file " + s.Path + ", as an export"
+	}
+	text := "the znode " + s.Path
+	if g, err := s.Ensemble.Gate(); err == nil {
+		text += " in " + g.Ensemble.Name
+	}
+	if info, err := os.Stat(filepath.Dir(s.Arg)); err == nil && info.IsDir() && ops.Parent(s.Path) != "/" && s.Arg == s.Path {
+		text += fmt.Sprintf("; a local folder is written as @%s/", s.Arg)
+	}
+	return text
+}
+
+// checkWritable refuses a data directory, and a subtree of an ensemble that --read-only or its context protects.
+func checkWritable(s side.Side, dryRun bool) error {
+	switch {
+	case s.Disk != "":
+		return s.UsageErrorf("a data directory is only read: %s", copyFromDisk.With(s.Disk))
+	case s.Znode && !dryRun:
+		return s.Ensemble.CheckGuards()
+	}
+	return nil
+}
+
+func copyToLocal(ctx context.Context, to side.Side, tree backup.Tree, opts backup.ImportOptions, diverged error) (Copied, error) {
+	if opts.Overwrite {
+		if err := checkReplacement(ctx, to, tree, diverged); err != nil {
+			return Copied{}, err
+		}
+	}
+	if opts.DryRun {
+		return Copied{}, previewLocal(to, tree, opts)
+	}
+	written, err := writeLocal(ctx, to, tree, opts.Overwrite)
+	if err != nil {
+		return Copied{}, err
+	}
+	WarnOfHiddenHashes(to.Notice, written)
+	if written.Denied > 0 {
+		to.Notice(fmt.Sprintf("%s lacks %s that could not be read, and those below", to.Path, gate.Znodes(written.Denied)))
+	}
+	return Copied{Created: written.Znodes - written.Denied}, nil
+}
+
+func copyToSubtree(ctx context.Context, to side.Side, tree backup.Tree, opts backup.ImportOptions) (Copied, error) {
+	plan, err := planSubtree(ctx, to, tree, opts)
+	if err != nil {
+		return Copied{}, explainParent(ctx, to, tree, err)
+	}
+	if opts.DryRun {
+		return Copied{}, plan.Unread()
+	}
+	n := plan.Counts()
+	return Copied{Created: n[backup.Create], Changed: n[backup.Change], Unchanged: n[backup.Keep] + n[backup.Finish]}, plan.Run(false)
+}
+
+// explainParent replaces the advice to overwrite if TO differs and has other children: it is meant as the parent.
+func explainParent(ctx context.Context, to side.Side, tree backup.Tree, failed error) error {
+	bad, differs := errors.AsType[*backup.DiffersError](failed)
+	if !differs || bad.Path != to.Path || tree.Root() == "/" || ops.Base(tree.Root()) == ops.Base(to.Path) {
+		return failed
+	}
+	conn, err := to.Ensemble.Conn(ctx)
+	if err != nil {
+		return failed
+	}
+	if child, _ := otherChild(ctx, conn, to.Path, tree); child == "" { // also after an error
+		return failed
+	}
+	below := strings.TrimSuffix(to.Arg, "/") + "/" + ops.Base(tree.Root())
+	return to.Fail(to.Path, differsFromSource(bad), "TO is the path of the copy: "+below+" puts it below, and --overwrite changes "+to.Path+" itself")
+}
+
+// differsFromSource words bad for a source that need not be a file.
+func differsFromSource(bad *backup.DiffersError) error {
+	return errtext.New(bad, "%s", strings.TrimSuffix(bad.Error(), "the file")+"the source")
+}
+
+// planSubtree compares a tree with a side that is a subtree.
+func planSubtree(ctx context.Context, s side.Side, tree backup.Tree, opts backup.ImportOptions) (*gate.Plan, error) {
+	g, err := s.Ensemble.Gate()
+	if err != nil {
+		return nil, err
+	}
+	conn, err := s.Ensemble.Conn(ctx)
+	if err != nil {
+		return nil, err
+	}
+	opts.Path = s.Path
+	plan, err := g.NewPlan(ctx, conn, tree, opts, opts.Report)
+	if bad, differs := errors.AsType[*backup.DiffersError](err); differs {
+		err = &failure.Failure{Op: s.Command, Path: s.Path, Err: differsFromSource(bad), Hint: KeepOrOverwrite.With(), HintFlag: "keep-existing"}
+	}
+	return plan, err
+}

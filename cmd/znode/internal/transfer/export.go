@@ -1,0 +1,62 @@
+package transfer
+
+import (
+	"bufio"
+	"cmp"
+	"context"
+	"errors"
+	"io"
+	"os"
+
+	"github.com/zooctl/zooctl/cmd/internal/data/localfile"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/backup"
+)
+
+// maxExports limits the attempts at a stable export.
+const maxExports = 3
+
+// Exported is the result of an export to a file.
+type Exported struct {
+	backup.Summary
+
+	Unread ops.Failures
+	Kept   bool // the export is incomplete, so an earlier file is still there
+}
+
+// ExportFile writes a subtree to a file, in the format that its name asks for.
+func ExportFile(ctx context.Context, conn *ops.Conn, path, name string, opts backup.ExportOptions) (e Exported, err error) {
+	opts.Format = FormatOf(name, opts.Format)
+	e.Kept, err = localfile.ReplaceBackup(ctx, name, func(f *os.File) (complete bool, err error) {
+		opts.Chroot = localfile.IsRegular(f)
+		e.Summary, err = repeatUntilStable(f, opts.Stable, func(w io.Writer) (backup.Summary, error) {
+			return backup.Export(ctx, conn, path, w, opts)
+		})
+		if failures, partial := errors.AsType[ops.Failures](err); partial {
+			e.Unread = failures
+			return false, nil
+		}
+		if err == nil && e.Hidden > 0 && hasAllHashes(ctx, name) {
+			return false, hashesWouldBeLost("export", name)
+		}
+		return e.Stable || !opts.Stable, err
+	})
+	return e, err
+}
+
+func repeatUntilStable(f *os.File, wanted bool, export func(io.Writer) (backup.Summary, error)) (backup.Summary, error) {
+	for try := 1; ; try++ {
+		out := bufio.NewWriterSize(f, 64<<10)
+		s, err := export(out)
+		err = cmp.Or(out.Flush(), err)
+		if !wanted || s.Stable || err != nil || try == maxExports || !localfile.IsRegular(f) { // a pipe takes one attempt
+			return s, err
+		}
+		if _, err := f.Seek(0, io.SeekStart); err != nil {
+			return s, err
+		}
+		if err := f.Truncate(0); err != nil {
+			return s, err
+		}
+	}
+}

@@ -1,0 +1,70 @@
+package transfer
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/zooctl/zooctl/cmd/internal/data/localfile"
+	"github.com/zooctl/zooctl/cmd/internal/data/side"
+	"github.com/zooctl/zooctl/cmd/internal/report/failure"
+	"github.com/zooctl/zooctl/ops/backup"
+)
+
+// isFolder reports whether a local side is written as a folder. A file has an "@" before its name, and no "/" at
+// the end.
+func isFolder(s side.Side) bool {
+	info, err := os.Stat(s.Path)
+	return !s.Marked || strings.HasSuffix(s.Path, "/") || (err == nil && info.IsDir())
+}
+
+// writeLocal writes a file or folder. With overwrite it replaces an earlier copy.
+func writeLocal(ctx context.Context, s side.Side, tree backup.Tree, overwrite bool) (written backup.Summary, err error) {
+	bar := s.Progress("written", 0)
+	defer bar.Stop()
+	if isFolder(s) {
+		write := backup.WriteFolder
+		if overwrite {
+			write = backup.RefreshFolder
+		}
+		written, err = write(ctx, localfile.LinkTarget(s.Path), tree, bar.Show)
+		return written, folderFailure(s, tree, overwrite, err)
+	}
+	if _, err := os.Stat(s.Path); err == nil && !overwrite {
+		return written, fileExists(s)
+	}
+	_, err = localfile.ReplaceBackup(ctx, s.Path, func(f *os.File) (complete bool, err error) {
+		out := bufio.NewWriterSize(f, 64<<10)
+		written, err = backup.Write(ctx, tree, out, FormatOf(s.Path, backup.Format{YAML: true}), bar.Show)
+		return true, errors.Join(err, out.Flush()) // Copy has checked what it replaces
+	})
+	return written, err
+}
+
+func fileExists(s side.Side) error {
+	return s.FailWithoutFlag(s.Path, fmt.Errorf("%w: the file exists", failure.ErrNotWritten), "overwrite", "replaces it")
+}
+
+// FormatOf returns the format that the name of a file asks for, or else format.
+func FormatOf(name string, format backup.Format) backup.Format {
+	name, format.Zstd = strings.CutSuffix(name, ".zst")
+	name, format.Gzip = strings.CutSuffix(name, ".gz")
+	switch filepath.Ext(name) {
+	case ".yaml", ".yml":
+		format.YAML = true
+	case ".json", ".jsonl", ".ndjson":
+		format.YAML = false
+	}
+	return format
+}
+
+// WarnOfHiddenHashes says what a copy needs before it can be imported.
+func WarnOfHiddenHashes(notice func(string), s backup.Summary) {
+	if s.Hidden > 0 {
+		notice(fmt.Sprintf("%d ACL entries have no password hash, because this session has no ADMIN permission: an import needs --map-acl for them", s.Hidden))
+	}
+}

@@ -1,0 +1,170 @@
+package transfer
+
+import (
+	"context"
+	"crypto/sha256"
+	"math"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/zooctl/zooctl/cmd/internal/data/gate"
+	"github.com/zooctl/zooctl/cmd/internal/data/side"
+	"github.com/zooctl/zooctl/cmd/internal/report/failure"
+	"github.com/zooctl/zooctl/internal/advice"
+	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/backup"
+	"github.com/zooctl/zooctl/ops/folder"
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// KeepEarlierCopy is the advice when a copy with unreadable znodes would replace another.
+const KeepEarlierCopy advice.Hint = "give the copy a new name, or --auth an identity that may read them: {file} may have their only copy, and would lose it with --ignore"
+
+// openStored opens an earlier copy. It returns nil if the name is none, or a pipe or device.
+func openStored(name string) (tree backup.Tree, closeTree func()) {
+	info, err := os.Stat(name)
+	switch {
+	case err != nil:
+	case info.IsDir():
+		f, err := folder.Open(name)
+		if err != nil {
+			break
+		}
+		f.MaxValue = math.MaxInt32
+		return backup.OpenFolder(f, ""), f.Close
+	case info.Mode().IsRegular():
+		f, err := os.Open(name)
+		if err != nil {
+			break
+		}
+		closeFile := func() { _ = f.Close() } // it is only read
+		if file, err := backup.OpenFileLimit(f, math.MaxInt32); err == nil {
+			return file, closeFile
+		}
+		closeFile()
+	}
+	return nil, func() {}
+}
+
+// storedRoot returns the path that an earlier copy was made from, or "".
+func storedRoot(name string) string {
+	tree, closeTree := openStored(name)
+	defer closeTree()
+	if tree == nil {
+		return ""
+	}
+	return tree.Root()
+}
+
+// hasContent reports whether writing to a name would replace something.
+func hasContent(name string) bool {
+	info, err := os.Stat(name)
+	return err == nil && ((info.Mode().IsRegular() && info.Size() > 0) || (info.IsDir() && storedRoot(name) != ""))
+}
+
+// gapsOf counts the unreadable znodes of a tree, and its ACL entries without a password hash.
+func gapsOf(ctx context.Context, tree backup.Tree) (denied, hidden int, err error) {
+	for n, err := range tree.Nodes(ctx) {
+		if err != nil {
+			return 0, 0, err
+		}
+		if n.Denied {
+			denied++
+		}
+		if slices.ContainsFunc(n.ACL, backup.IsHidden) {
+			hidden++
+		}
+	}
+	return denied, hidden, nil
+}
+
+// hasAllHashes reports whether there is an earlier copy that can be imported with its ACLs.
+func hasAllHashes(ctx context.Context, name string) bool {
+	tree, closeTree := openStored(name)
+	defer closeTree()
+	if tree == nil {
+		return false
+	}
+	_, hidden, err := gapsOf(ctx, tree)
+	return err == nil && hidden == 0
+}
+
+// hashesWouldBeLost is the refusal to replace such a copy.
+func hashesWouldBeLost(command, name string) error {
+	err := errtext.New(ops.ErrNoAuth, "it is not replaced, because the servers hide password hashes from this session, and no import could restore those ACLs")
+	return &failure.Failure{Op: command, Path: name, Err: err, Hint: "name a new file, or give --auth an identity with ADMIN permission"}
+}
+
+// checkReplacement refuses to let an incomplete tree take the place of an earlier copy.
+func checkReplacement(ctx context.Context, to side.Side, tree backup.Tree, diverged error) error {
+	if !hasContent(to.Path) {
+		return nil
+	}
+	if diverged != nil {
+		to.Notice(diverged.Error())
+		return to.Fail(to.Path, errtext.New(failure.ErrInput, "it is not replaced, because the source does not match its digests"), "name a new file")
+	}
+	switch denied, hidden, err := gapsOf(ctx, tree); {
+	case err != nil:
+		return err
+	case denied > 0:
+		err := errtext.New(ops.ErrNoAuth, "it is not replaced, because %s of the source could not be read", gate.Znodes(denied))
+		return to.Fail(to.Path, err, KeepEarlierCopy.With(to.Path))
+	case hidden > 0 && hasAllHashes(ctx, to.Path):
+		return hashesWouldBeLost(to.Command, to.Path)
+	}
+	return nil
+}
+
+// followsSource reports whether a folder is a mirror, or a part of a larger copy. Either loses the znodes that
+// are deleted at its source, at once or with its next refresh.
+func followsSource(name string) bool {
+	has := func(file string) bool {
+		_, err := os.Stat(filepath.Join(name, file))
+		return err == nil
+	}
+	info, err := os.Stat(name)
+	return err == nil && info.IsDir() && (has(folder.Written) || !has(folder.Owner))
+}
+
+// holdsAll reports whether an earlier copy of the same subtree has each znode of source as it is now.
+func holdsAll(ctx context.Context, name string, source backup.Tree) bool {
+	stored, closeTree := openStored(name)
+	defer closeTree()
+	if stored == nil || stored.Root() != source.Root() || followsSource(name) {
+		return false
+	}
+	type content struct {
+		data     [sha256.Size]byte
+		acl      []wire.ACL
+		counters backup.Counters
+	}
+	contentOf := func(n backup.Node) content {
+		if n.ACL == nil {
+			n.ACL = wire.WorldACL()
+		}
+		return content{sha256.Sum256(n.Data), n.ACL, n.Counters}
+	}
+	wanted := make(map[string]content)
+	for n, err := range source.Nodes(ctx) {
+		if err != nil {
+			return false
+		}
+		wanted[n.Path] = contentOf(n)
+	}
+	// A parent that has lost its children shows counters that did not matter when it was stored.
+	isBehind := func(stored, now int64) bool { return stored > 0 && stored < now }
+	for n, err := range stored.Nodes(ctx) {
+		if err != nil {
+			return false
+		}
+		want, have := wanted[n.Path], contentOf(n)
+		behind := isBehind(have.counters.Sequence, want.counters.Sequence) || isBehind(have.counters.Version, want.counters.Version)
+		if !n.Denied && !n.Omitted && !n.Ephemeral && !behind && have.data == want.data && backup.SameACL(have.acl, want.acl) {
+			delete(wanted, n.Path)
+		}
+	}
+	return len(wanted) == 0
+}
