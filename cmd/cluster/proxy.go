@@ -11,8 +11,8 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
 	"github.com/zooctl/zooctl/cmd/internal/line/spec"
-	"github.com/zooctl/zooctl/cmd/internal/proxy/fault"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
+	"github.com/zooctl/zooctl/localcluster/proxy/fault"
 )
 
 // proxyFlags is the flags of proxy.

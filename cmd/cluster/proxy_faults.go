@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zooctl/zooctl/cmd/internal/proxy/fault"
-	"github.com/zooctl/zooctl/cmd/internal/proxy/traffic"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/localcluster/proxy/fault"
+	"github.com/zooctl/zooctl/localcluster/proxy/traffic"
 )
 
 // reportFaults says what the rules have done. failed is the command if it has failed, and else nil.

@@ -11,12 +11,12 @@ import (
 	"golang.org/x/term"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/cluster/internal/summary"
+	"github.com/zooctl/zooctl/cmd/cluster/internal/trace"
 	"github.com/zooctl/zooctl/cmd/internal/data/localfile"
-	"github.com/zooctl/zooctl/cmd/internal/proxy"
-	"github.com/zooctl/zooctl/cmd/internal/proxy/summary"
-	"github.com/zooctl/zooctl/cmd/internal/proxy/trace"
-	"github.com/zooctl/zooctl/cmd/internal/proxy/traffic"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/localcluster/proxy"
+	"github.com/zooctl/zooctl/localcluster/proxy/traffic"
 )
 
 // lastLines is how long an interrupted proxy waits for the reader of its trace.

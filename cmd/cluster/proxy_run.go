@@ -12,9 +12,9 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
-	"github.com/zooctl/zooctl/cmd/internal/proxy"
-	"github.com/zooctl/zooctl/cmd/internal/proxy/fault"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/localcluster/proxy"
+	"github.com/zooctl/zooctl/localcluster/proxy/fault"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
@@ -64,7 +64,7 @@ func (r *proxyRun) listen(hasCommand bool) (err error) {
 		return err
 	}
 	t := r.direct
-	addresses, err := proxy.ListenAddresses(r.flags.listen, len(t.Servers))
+	addresses, err := listenAddresses(r.flags.listen, len(t.Servers))
 	if err != nil {
 		return err
 	}
@@ -80,7 +80,7 @@ func (r *proxyRun) listen(hasCommand bool) (err error) {
 		return &cli.Failure{Op: "proxy", Err: cli.TimeoutCause(ctx, err)}
 	}
 	if r.listeners, err = proxy.Listen(addresses, t.Servers); err != nil {
-		return err
+		return listenFailure(err)
 	}
 	r.through = t.Through(r.listeners.Addresses(), r.cfg.ReadOnly)
 	r.warnOfAccess()

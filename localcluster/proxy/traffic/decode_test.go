@@ -18,7 +18,7 @@ type exchange struct{ request, reply []byte }
 // captured returns what real clients have said to Apache ZooKeeper, without the handshakes.
 func captured(t testing.TB) (all []exchange) {
 	for _, client := range []string{"kazoo", "go-zookeeper"} {
-		text, err := os.ReadFile("../../../../testdata/frames/" + client + ".txt")
+		text, err := os.ReadFile("../../../testdata/frames/" + client + ".txt")
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zooctl/zooctl/cmd/internal/proxy/traffic"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/testkind"
+	"github.com/zooctl/zooctl/localcluster/proxy/traffic"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 

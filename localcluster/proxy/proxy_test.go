@@ -10,11 +10,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zooctl/zooctl/cmd/internal/proxy/traffic"
-	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 	"github.com/zooctl/zooctl/internal/testkind"
 	"github.com/zooctl/zooctl/internal/testport"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/localcluster/proxy/traffic"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
@@ -205,30 +204,13 @@ func TestServerThatIsDownClosesTheConnection(t *testing.T) {
 	}
 }
 
-func TestListenAddresses(t *testing.T) {
-	t.Parallel()
-	for text, want := range map[string]string{
-		"":              "127.0.0.1:0 127.0.0.1:0",
-		"2182":          "127.0.0.1:2182 127.0.0.1:2183",
-		":2182":         "127.0.0.1:2182 127.0.0.1:2183",
-		"[::1]:7":       "[::1]:7 [::1]:8",
-		"0.0.0.0":       "0.0.0.0:0 0.0.0.0:0",
-		"9,localhost:5": "127.0.0.1:9 localhost:5",
-		"65535":         "", "1,2,3": "", "1,": "", "host": "", "-1": "", "a:b": "",
-	} {
-		if got, err := ListenAddresses(text, 2); strings.Join(got, " ") != want || (err == nil) != (want != "") {
-			t.Errorf("%q gives %q, %v; want %q", text, got, err, want)
-		}
-	}
-}
-
 func TestProxyDoesNotListenInThePlaceOfAServer(t *testing.T) {
 	t.Parallel()
 	l := testport.Listen(t)
 	l.Close()
 	_, port, _ := net.SplitHostPort(l.Addr().String())
 	_, err := Listen([]string{l.Addr().String()}, []string{"localhost:" + port})
-	if _, refused := errors.AsType[*failure.UsageError](err); !refused {
+	if !errors.Is(err, ErrAddressOfServer) {
 		t.Errorf("got %v", err)
 	}
 }

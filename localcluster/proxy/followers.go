@@ -3,7 +3,7 @@ package proxy
 import (
 	"bytes"
 
-	"github.com/zooctl/zooctl/cmd/internal/proxy/traffic"
+	"github.com/zooctl/zooctl/localcluster/proxy/traffic"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 

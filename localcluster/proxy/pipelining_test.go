@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zooctl/zooctl/cmd/internal/proxy/traffic"
 	"github.com/zooctl/zooctl/internal/testport"
+	"github.com/zooctl/zooctl/localcluster/proxy/traffic"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 

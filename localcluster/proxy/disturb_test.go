@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zooctl/zooctl/cmd/internal/proxy/traffic"
+	"github.com/zooctl/zooctl/localcluster/proxy/traffic"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )

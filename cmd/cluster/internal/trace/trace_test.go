@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zooctl/zooctl/cmd/internal/proxy/traffic"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/localcluster/proxy/traffic"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 

@@ -4,8 +4,8 @@ import (
 	"iter"
 	"time"
 
-	"github.com/zooctl/zooctl/cmd/internal/proxy/traffic"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/localcluster/proxy/traffic"
 )
 
 // head begins each object of JSON.

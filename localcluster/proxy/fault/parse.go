@@ -8,9 +8,9 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/zooctl/zooctl/cmd/config"
-	"github.com/zooctl/zooctl/cmd/internal/proxy/traffic"
+	"github.com/zooctl/zooctl/internal/duration"
 	"github.com/zooctl/zooctl/internal/pattern"
+	"github.com/zooctl/zooctl/localcluster/proxy/traffic"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
@@ -74,7 +74,7 @@ func (p *parser) action() (err error) {
 	switch r.Action = Action(p.next()); r.Action {
 	case LoseRequest, LoseReply, Expire:
 	case Delay, Silence:
-		if r.Time, err = config.ParseDuration(p.next()); err != nil || r.Time == 0 {
+		if r.Time, err = duration.Parse(p.next()); err != nil || r.Time == 0 {
 			return fmt.Errorf("%s needs a time above 0 as its next word", r.Action)
 		}
 	case Error:

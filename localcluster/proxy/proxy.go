@@ -1,5 +1,5 @@
-// Package proxy is the logic of 'zooctl proxy': a listener for each server, whose connections it reports and
-// disturbs. Package relay moves the frames.
+// Package proxy stands between clients and an ensemble, as 'zooctl proxy' does: a listener for each server, whose
+// connections it reports and disturbs. Package relay moves the frames.
 package proxy
 
 import (
@@ -9,8 +9,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/zooctl/zooctl/cmd/internal/proxy/fault"
-	"github.com/zooctl/zooctl/cmd/internal/proxy/traffic"
+	"github.com/zooctl/zooctl/localcluster/proxy/fault"
+	"github.com/zooctl/zooctl/localcluster/proxy/traffic"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire/relay"
 )

@@ -1,0 +1,70 @@
+package cluster
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"math"
+	"net"
+	"strconv"
+	"strings"
+
+	"github.com/zooctl/zooctl/cmd/internal/report/failure"
+	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/internal/neterr"
+	"github.com/zooctl/zooctl/localcluster"
+	"github.com/zooctl/zooctl/localcluster/proxy"
+)
+
+const listenHint = "want PORT or HOST:PORT, such as 127.0.0.1:2182; further servers get the next ports, or give an address for each, with commas"
+
+// listenAddresses returns an address for each server, from the value of --listen.
+func listenAddresses(text string, servers int) ([]string, error) {
+	given := strings.Split(cmp.Or(text, "0"), ",")
+	if len(given) != 1 && len(given) != servers {
+		return nil, &failure.UsageError{Reason: fmt.Sprintf("--listen has %d addresses for %d servers", len(given), servers), Hint: listenHint}
+	}
+	addresses := make([]string, servers)
+	for i := range addresses {
+		address := given[i%len(given)]
+		host, port, ok := splitAddress(address)
+		if len(given) == 1 && port != 0 {
+			port += i
+		}
+		if !ok || port > math.MaxUint16 {
+			return nil, &failure.UsageError{Reason: fmt.Sprintf("--listen: %q is no address for server %d", address, i+1), Hint: listenHint}
+		}
+		addresses[i] = net.JoinHostPort(host, strconv.Itoa(port))
+	}
+	return addresses, nil
+}
+
+// splitAddress reads PORT, HOST:PORT, or an IP address. Without a host it means loopback, not every address.
+func splitAddress(address string) (host string, port int, ok bool) {
+	if net.ParseIP(address) != nil {
+		return address, 0, true
+	}
+	host, digits, err := net.SplitHostPort(address)
+	if err != nil {
+		digits = address
+	}
+	n, err := strconv.ParseUint(digits, 10, 16)
+	return cmp.Or(host, "127.0.0.1"), int(n), err == nil
+}
+
+// listenFailure words an error of [proxy.Listen] for the user of --listen.
+func listenFailure(err error) error {
+	e, ok := errors.AsType[*proxy.ListenError](err)
+	switch {
+	case !ok:
+		return err
+	case errors.Is(e, proxy.ErrAddressOfServer):
+		return &failure.UsageError{Reason: "--listen: " + e.Address + " is the address of a server", Hint: "give the proxy other ports"}
+	case neterr.IsAddrInUse(e):
+		return &failure.Failure{
+			Op: "--listen", Path: e.Address, Err: errtext.New(localcluster.ErrPortInUse, "the port is in use"),
+			Hint: "without --listen, free ports are found",
+		}
+	}
+	return &failure.UsageError{Reason: "--listen: " + e.Error(), Hint: listenHint}
+}

@@ -1,0 +1,94 @@
+package proxy
+
+import (
+	"errors"
+	"net"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+const loopback = "127.0.0.1"
+
+// ErrAddressOfServer is the refusal to listen where a server is expected.
+var ErrAddressOfServer = errors.New("it is the address of a server")
+
+// ListenError is the failure to listen on an address.
+type ListenError struct {
+	Address string
+	Err     error
+}
+
+func (e *ListenError) Error() string { return "cannot listen on " + e.Address + ": " + e.Err.Error() }
+func (e *ListenError) Unwrap() error { return e.Err }
+
+// Listeners has a listener for each server.
+type Listeners []net.Listener
+
+// Listen opens the addresses. It refuses that of a server, since the proxy would connect to itself.
+func Listen(addresses, servers []string) (Listeners, error) {
+	var all Listeners
+	for _, address := range addresses {
+		l, err := net.Listen("tcp", address)
+		if err != nil {
+			all.Close()
+			if op, ok := errors.AsType[*net.OpError](err); ok {
+				err = op.Err // its text repeats the address
+			}
+			return nil, &ListenError{address, err}
+		}
+		all = append(all, l)
+		if slices.ContainsFunc(servers, func(server string) bool { return leadsTo(server, addressOf(l)) }) {
+			all.Close()
+			return nil, &ListenError{address, ErrAddressOfServer}
+		}
+	}
+	return all, nil
+}
+
+func addressOf(l net.Listener) *net.TCPAddr {
+	return l.Addr().(*net.TCPAddr) //nolint:errcheck // all listeners are of TCP
+}
+
+// leadsTo reports whether a connection to server would reach a listener.
+func leadsTo(server string, listener *net.TCPAddr) bool {
+	if !strings.HasSuffix(server, ":"+strconv.Itoa(listener.Port)) {
+		return false
+	}
+	to, err := net.ResolveTCPAddr("tcp", server)
+	if err != nil {
+		return false
+	}
+	if !listener.IP.IsUnspecified() {
+		return to.IP.Equal(listener.IP) || to.IP.IsUnspecified()
+	}
+	own, _ := net.InterfaceAddrs()
+	return to.IP.IsLoopback() || slices.ContainsFunc(own, func(a net.Addr) bool {
+		network, ok := a.(*net.IPNet)
+		return ok && network.IP.Equal(to.IP)
+	})
+}
+
+// Close closes the listeners.
+func (all Listeners) Close() {
+	for _, l := range all {
+		_ = l.Close()
+	}
+}
+
+// Addresses returns where clients on this machine connect.
+func (all Listeners) Addresses() []string {
+	addresses := make([]string, len(all))
+	for i, l := range all {
+		addresses[i] = l.Addr().String()
+		if a := addressOf(l); a.IP.IsUnspecified() {
+			addresses[i] = net.JoinHostPort(loopback, strconv.Itoa(a.Port))
+		}
+	}
+	return addresses
+}
+
+// AreLocal reports whether only this machine can connect.
+func (all Listeners) AreLocal() bool {
+	return !slices.ContainsFunc(all, func(l net.Listener) bool { return !addressOf(l).IP.IsLoopback() })
+}
