@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/srvr"
+	"github.com/zooctl/zooctl/internal/serverline"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -35,7 +35,7 @@ func askSrvr(ctx context.Context, addr string) (srvrAnswer, error) {
 	if err != nil {
 		return srvrAnswer{}, err
 	}
-	a := srvr.Parse(text)
+	a := serverline.ParseSrvr(text)
 	return srvrAnswer{version: a.Version, zxid: a.Zxid, mode: a.Mode}, nil
 }
 

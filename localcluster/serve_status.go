@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/zooctl/zooctl/internal/keystore"
-	"github.com/zooctl/zooctl/internal/srvr"
+	"github.com/zooctl/zooctl/internal/serverline"
 	"github.com/zooctl/zooctl/localcluster/server/zoocfg"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -70,7 +70,7 @@ func ServerStatus(ctx context.Context, o ServeOptions) (Running, error) {
 	case err != nil:
 		return r, fmt.Errorf("%w: %s", ErrNotRunning, r.Address)
 	}
-	says := srvr.Parse(text)
+	says := serverline.ParseSrvr(text)
 	r.Mode = says.Mode
 	r.Version = says.Version
 	r.Zxid = says.Zxid

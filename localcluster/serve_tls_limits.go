@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/zooctl/zooctl/internal/tlsnames"
+	"github.com/zooctl/zooctl/internal/javaconf"
 	"github.com/zooctl/zooctl/localcluster/server/zoocfg"
 )
 
@@ -16,7 +16,7 @@ func limitTLS(c *tls.Config, z zoocfg.TLS) error {
 		return err
 	}
 	for _, name := range z.Ciphers {
-		id, known := tlsnames.Cipher(name)
+		id, known := javaconf.Cipher(name)
 		if !known {
 			return fmt.Errorf("%w: ssl.ciphersuites: %s is not supported", ErrConfig, name)
 		}
@@ -43,7 +43,7 @@ func limitTLS(c *tls.Config, z zoocfg.TLS) error {
 func serverVersions(names []string) ([]uint16, error) {
 	var versions []uint16
 	for _, name := range names {
-		version, known := tlsnames.Version(name)
+		version, known := javaconf.TLSVersion(name)
 		switch {
 		case known:
 			versions = append(versions, version)

@@ -10,7 +10,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/line/argument"
 	"github.com/zooctl/zooctl/cmd/internal/line/spec"
-	"github.com/zooctl/zooctl/cmd/internal/localpath"
+	"github.com/zooctl/zooctl/internal/userdir"
 )
 
 // atPrompt reports whether a user has typed the line, in a shell or in browse.
@@ -44,10 +44,10 @@ func (a *App) resolveArguments(cmd *cobra.Command) (err error) {
 		}
 	})
 	for i, identity := range a.auth {
-		a.auth[i] = localpath.ExpandReference(a.Shell.Getenv, identity)
+		a.auth[i] = userdir.ExpandReference(a.Shell.Getenv, identity)
 	}
-	a.tls.Password = localpath.ExpandReference(a.Shell.Getenv, a.tls.Password)
-	a.tls.CAPassword = localpath.ExpandReference(a.Shell.Getenv, a.tls.CAPassword)
+	a.tls.Password = userdir.ExpandReference(a.Shell.Getenv, a.tls.Password)
+	a.tls.CAPassword = userdir.ExpandReference(a.Shell.Getenv, a.tls.CAPassword)
 	if err != nil {
 		return err
 	}
@@ -101,7 +101,7 @@ func (l *lineArguments) chooseEnsemble(cmd *cobra.Command, byFlag Ensemble) erro
 }
 
 // LocalPath replaces "~" at the start of a file's name by the home folder.
-func (a *App) LocalPath(name string) string { return localpath.Expand(a.Shell.Getenv, name) }
+func (a *App) LocalPath(name string) string { return userdir.Expand(a.Shell.Getenv, name) }
 
 // DiskSide splits disk:DIR[:/PATH]. It reports false for any other argument.
 func (a *App) DiskSide(arg string) (dir, path string, ok bool) {

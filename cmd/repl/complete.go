@@ -14,8 +14,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/ensemble/children"
 	"github.com/zooctl/zooctl/cmd/internal/line/spec"
-	"github.com/zooctl/zooctl/cmd/internal/naturalorder"
 	"github.com/zooctl/zooctl/shell"
 )
 
@@ -145,7 +145,7 @@ func (z *znodeLists) completePath(cmd *cobra.Command, a *cli.App, dir, typed, st
 		c.paths = append(c.paths, shell.Suggestion{Text: typed + cli.CommonPrefix(names[0], names[total-1]), Open: true})
 	}
 	if total > 0 && strings.HasPrefix(names[0], stem) { // fuzzy matches come best first
-		names = slices.SortedFunc(slices.Values(names[:min(total, maxSorted)]), naturalorder.Compare)
+		names = slices.SortedFunc(slices.Values(names[:min(total, maxSorted)]), children.Compare)
 	}
 	names = names[:min(len(names), maxSuggested)]
 	if total == 1 {

@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/internal/acltext"
+	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 )
@@ -16,7 +16,7 @@ import (
 func parseACL(ctx context.Context, a *cli.App, cmd *cobra.Command, lists []string) ([]wire.ACL, error) {
 	var entries []wire.ACL
 	for _, list := range lists {
-		for _, text := range acltext.Split(list) {
+		for _, text := range target.SplitACL(list) {
 			e, err := ops.ParseACL(text)
 			if err != nil {
 				return nil, cli.UsageErrorf(cmd, "%v", err)
@@ -37,7 +37,7 @@ func parseACL(ctx context.Context, a *cli.App, cmd *cobra.Command, lists []strin
 func digestID(ctx context.Context, a *cli.App, cmd *cobra.Command, id string) (string, error) {
 	user, secret, _ := strings.Cut(id, ":")
 	switch {
-	case acltext.IsHash(secret):
+	case target.IsHash(secret):
 		return id, nil
 	case user == "":
 		return "", cli.UsageErrorf(cmd, "digest: the user is missing")

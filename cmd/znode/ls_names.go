@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/naturalorder"
+	"github.com/zooctl/zooctl/cmd/internal/ensemble/children"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -57,7 +57,7 @@ func withMarks(ctx context.Context, a *cli.App, conn *ops.Conn, found iter.Seq2[
 // inNaturalOrder sorts znodes so that node-2 comes before node-10.
 func inNaturalOrder(found iter.Seq2[ops.Entry, error]) iter.Seq2[ops.Entry, error] {
 	return asAWhole(found, func(all []ops.Entry) error {
-		slices.SortFunc(all, func(x, y ops.Entry) int { return naturalorder.Compare(x.Path, y.Path) })
+		slices.SortFunc(all, func(x, y ops.Entry) int { return children.Compare(x.Path, y.Path) })
 		return nil
 	})
 }

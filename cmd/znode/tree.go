@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/ensemble/children"
 	"github.com/zooctl/zooctl/cmd/internal/line/spec"
-	"github.com/zooctl/zooctl/cmd/internal/naturalorder"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/find"
@@ -129,7 +129,7 @@ func newBranch(a *cli.App, v ops.Visit, opts treeOptions) *branch {
 }
 
 func (b *branch) sortNaturally() {
-	slices.SortFunc(b.Children, func(x, y *branch) int { return naturalorder.Compare(x.Name, y.Name) })
+	slices.SortFunc(b.Children, func(x, y *branch) int { return children.Compare(x.Name, y.Name) })
 	for _, c := range b.Children {
 		c.sortNaturally()
 	}

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/zooctl/zooctl/internal/keystore"
-	"github.com/zooctl/zooctl/internal/tlsnames"
 )
 
 // TLS says how a client encrypts its connections.
@@ -64,13 +63,13 @@ func (c *Client) TLS() (t TLS, err error) {
 	}
 	if s := c.firstSet("ssl.enabledProtocols", "jdk.tls.client.protocols", "ssl.protocol"); s.Value != "TLS" {
 		t.Versions = s.Value
-		if _, err := tlsnames.ClientVersions(s.Value); err != nil {
+		if _, err := ClientTLSVersions(s.Value); err != nil {
 			return t, s.errorf("%v", err)
 		}
 	}
 	s := c.firstSet("ssl.ciphersuites", "jdk.tls.client.cipherSuites")
 	t.Ciphers = s.Value
-	if _, err := tlsnames.ClientCiphers(s.Value); err != nil {
+	if _, err := ClientCiphers(s.Value); err != nil {
 		return t, s.errorf("%v", err)
 	}
 	return t, nil

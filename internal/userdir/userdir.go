@@ -1,4 +1,4 @@
-// Package userdir finds zooctl's folders for the current user, and the owners of files.
+// Package userdir finds zooctl's folders for the current user and the owners of files, and expands "~".
 //
 // Folders follow the XDG Base Directory Specification, which ignores relative paths in variables.
 package userdir

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/zooctl/zooctl/internal/srvr"
+	"github.com/zooctl/zooctl/internal/serverline"
 )
 
 // Errors for replies that carry no data.
@@ -28,7 +28,7 @@ const keeperPrefix = "Keeper "
 
 // readSrvr reads the answer to srvr into s.
 func readSrvr(s *Server, text string) error {
-	a := srvr.Parse(text)
+	a := serverline.ParseSrvr(text)
 	s.Version = cmp.Or(release(a.Version), s.Version)
 	s.Role = cmp.Or(Role(a.Mode), s.Role)
 	if zxid, err := strconv.ParseUint(a.Zxid, 0, 64); err == nil {

@@ -19,7 +19,6 @@ import (
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes"
-	"github.com/zooctl/zooctl/recipes/internal/idle"
 	"github.com/zooctl/zooctl/recipes/internal/job"
 	"github.com/zooctl/zooctl/recipes/internal/txn"
 	"github.com/zooctl/zooctl/recipes/lease"
@@ -127,7 +126,7 @@ func Work(ctx context.Context, c *ops.Conn, path string, opts WorkerOptions) err
 	w.retire = retire
 	var helpers, slots sync.WaitGroup
 	helpers.Go(func() { // all end with work
-		if err := idle.Watch(work, c); err != nil {
+		if err := job.WatchIdle(work, c); err != nil {
 			stop(sessionLost(err))
 		}
 		w.jobs.close()

@@ -14,7 +14,6 @@ import (
 	"github.com/zooctl/zooctl/internal/callback"
 	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/recipes/internal/idle"
 	"github.com/zooctl/zooctl/recipes/internal/job"
 	"github.com/zooctl/zooctl/recipes/lease"
 	"github.com/zooctl/zooctl/recipes/runner"
@@ -149,7 +148,7 @@ func (w *worker) work(ctx context.Context) error {
 		}
 	})
 	w.wg.Go(func() { // ends with taking
-		if err := idle.Watch(taking, w.q.c.Conn); err != nil {
+		if err := job.WatchIdle(taking, w.q.c.Conn); err != nil {
 			w.lose(err)
 		}
 	})

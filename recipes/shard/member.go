@@ -18,7 +18,7 @@ import (
 	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
-	"github.com/zooctl/zooctl/recipes/internal/idle"
+	"github.com/zooctl/zooctl/recipes/internal/job"
 )
 
 // Options configure a member.
@@ -82,7 +82,7 @@ func Join(ctx context.Context, c *ops.Conn, path string, keys []string, opts Opt
 	}
 	work, stop := context.WithCancelCause(ctx)
 	m.wg.Go(func() { // ends with work
-		if err := idle.Watch(work, c); err != nil {
+		if err := job.WatchIdle(work, c); err != nil {
 			stop(recipes.WithText(ops.ErrSessionExpired, "%v", err))
 		}
 	})

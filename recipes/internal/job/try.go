@@ -1,5 +1,5 @@
 // Package job runs one try of a command for a queue, a pool or a shard: it sets the environment, and
-// turns the end of the command into a verdict. It also has the pauses between tries.
+// turns the end of the command into a verdict. It also has the pauses between tries, and the watch of an idle worker.
 package job
 
 import (

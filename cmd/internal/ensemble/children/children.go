@@ -1,4 +1,4 @@
-// Package children reads watched lists of children, for completion in the shell and for browse.
+// Package children reads watched lists of children for completion and browse, and sorts names as people count.
 package children
 
 import (

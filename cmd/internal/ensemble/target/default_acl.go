@@ -7,7 +7,6 @@ import (
 	"sync"
 
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
-	"github.com/zooctl/zooctl/internal/acltext"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 )
@@ -22,7 +21,7 @@ func parseDefaultACL(text string) ([]wire.ACL, error) {
 		return nil, nil
 	}
 	var entries []wire.ACL
-	for _, part := range acltext.Split(text) {
+	for _, part := range SplitACL(text) {
 		e, err := parseDefaultEntry(part)
 		if err != nil {
 			return nil, &failure.Failure{Op: "--default-acl", Err: &failure.UsageError{Reason: err.Error()}}
@@ -40,7 +39,7 @@ func parseDefaultEntry(text string) (wire.ACL, error) {
 		return e, errors.New("want parent, or entries SCHEME:ID:PERMISSIONS such as auth::cdrwa,world:anyone:r")
 	}
 	user, secret, _ := strings.Cut(e.ID, ":")
-	if e.Scheme != "digest" || acltext.IsHash(secret) {
+	if e.Scheme != "digest" || IsHash(secret) {
 		return e, nil
 	}
 	if user == "" || !IsReference(secret) {
@@ -72,7 +71,7 @@ func (cr *Credentials) configureACL(ctx context.Context, text string, c *ops.Con
 	}
 	for i, e := range entries {
 		user, secret, _ := strings.Cut(e.ID, ":")
-		if e.Scheme != "digest" || acltext.IsHash(secret) {
+		if e.Scheme != "digest" || IsHash(secret) {
 			continue
 		}
 		password, err := cr.Password(ctx, user, secret)

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zooctl/zooctl/cmd/internal/localpath"
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
+	"github.com/zooctl/zooctl/internal/userdir"
 )
 
 // applyAccess overrules the settings of t's context. From the weakest to the strongest, the sources are the
@@ -169,7 +169,7 @@ func (r *Resolver) variableValues(flag, value string) []string {
 	}
 	if flag == "auth" || strings.HasSuffix(flag, "-password") {
 		for i := range values {
-			values[i] = localpath.ExpandReference(r.Getenv, values[i])
+			values[i] = userdir.ExpandReference(r.Getenv, values[i])
 		}
 	}
 	return values

@@ -7,8 +7,8 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/config"
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
+	"github.com/zooctl/zooctl/internal/javaconf"
 	"github.com/zooctl/zooctl/internal/keystore"
-	"github.com/zooctl/zooctl/internal/tlsnames"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -42,11 +42,11 @@ func tlsWithoutFiles(t config.TLS) (*ops.TLS, error) {
 	if t.CAPassword != "" && !IsReference(t.CAPassword) {
 		return nil, &failure.UsageError{Reason: "--tls-ca-password: a secret has no place on a command line", Hint: errLiteralPassword.Hint}
 	}
-	versions, err := tlsnames.ClientVersions(t.Versions)
+	versions, err := javaconf.ClientTLSVersions(t.Versions)
 	if err != nil {
 		return nil, &failure.UsageError{Reason: "--tls-versions: " + err.Error()}
 	}
-	ciphers, err := tlsnames.ClientCiphers(t.Ciphers)
+	ciphers, err := javaconf.ClientCiphers(t.Ciphers)
 	if err != nil {
 		return nil, &failure.UsageError{Reason: "--tls-ciphers: " + err.Error()}
 	}

@@ -12,10 +12,10 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/config"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
-	"github.com/zooctl/zooctl/cmd/internal/localpath"
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/internal/lazyregexp"
+	"github.com/zooctl/zooctl/internal/userdir"
 )
 
 const (
@@ -98,7 +98,7 @@ func (r Reader) checkRelative(arg string) error {
 	switch {
 	case onDisk && !r.OnlyReads && (isSpelledAsFile(arg[len(diskPrefix):]) || (arg != diskPrefix && exists(dir))):
 		return refuse(arg, "this command cannot work on a data directory", "") // a read fails with DiskHint instead
-	case marked && isSpelledAsFile(file) && exists(localpath.Expand(r.Getenv, file)):
+	case marked && isSpelledAsFile(file) && exists(userdir.Expand(r.Getenv, file)):
 		return refuse(arg, "that is a local file, and a znode belongs here", "")
 	case endsWithColon && name != "" && !strings.Contains(name, "/") && r.isContext(name):
 		return refuse(arg, "the path after a context begins with /", "type "+name+":/; ")
@@ -128,7 +128,7 @@ func (r Reader) File(arg string) (string, error) {
 	if name, marked := strings.CutPrefix(arg, "@"); marked && name != "" && name != "-" && (r.AtPrompt || !exists(arg)) {
 		arg = name
 	}
-	return localpath.Expand(r.Getenv, arg), nil
+	return userdir.Expand(r.Getenv, arg), nil
 }
 
 // Source is [Reader.Location] for an argument that is a local file unless it names an ensemble.
@@ -136,7 +136,7 @@ func (r Reader) Source(arg string) string {
 	if r.AtPrompt {
 		arg = strings.TrimPrefix(arg, "@")
 	}
-	return localpath.ExpandReference(r.Getenv, localpath.Expand(r.Getenv, arg))
+	return userdir.ExpandReference(r.Getenv, userdir.Expand(r.Getenv, arg))
 }
 
 // Location decides whether a relative name is a znode or a local folder.
@@ -150,11 +150,11 @@ func (r Reader) Location(arg string) (string, error) {
 	if name, ok := strings.CutSuffix(arg, ":"); ok && name != "" && !strings.ContainsAny(name, "/@") && (r.isContext(name) || (!r.AtPrompt && !exists(arg))) {
 		return "", &failure.UsageError{Reason: arg + ": the path after a context is missing", Hint: "type " + arg + "/PATH; @" + arg + "/ is the local folder of that name"}
 	}
-	switch local := localpath.Expand(r.Getenv, arg); {
+	switch local := userdir.Expand(r.Getenv, arg); {
 	case arg == "" || arg == "-":
 		return arg, nil
 	case arg[0] == '@':
-		return localpath.ExpandReference(r.Getenv, arg), nil
+		return userdir.ExpandReference(r.Getenv, arg), nil
 	case local != arg:
 		return "@" + local, nil
 	case arg[0] == '/' || r.AtPrompt:

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/zooctl/zooctl/cmd/internal/localpath"
 	"github.com/zooctl/zooctl/internal/advice"
+	"github.com/zooctl/zooctl/internal/userdir"
 )
 
 const readDisk advice.Hint = "this command reads an ensemble: `zooctl demo --seed disk:{dir}` starts one from a data directory, and `zooctl cp disk:{dir} @FILE` exports it"
@@ -33,9 +33,9 @@ func (r Reader) Disk(arg string) (dir, path string, ok bool) {
 // DataDirectory expands "~" in DIR, or in both of DATADIR,DATALOGDIR.
 func (r Reader) DataDirectory(name string) string {
 	if data, logs, two := strings.Cut(name, ","); two {
-		return localpath.Expand(r.Getenv, data) + "," + localpath.Expand(r.Getenv, logs)
+		return userdir.Expand(r.Getenv, data) + "," + userdir.Expand(r.Getenv, logs)
 	}
-	return localpath.Expand(r.Getenv, name)
+	return userdir.Expand(r.Getenv, name)
 }
 
 // DiskHint explains a missing znode whose path was probably meant as a data directory.
@@ -66,7 +66,7 @@ func (r Reader) CompleteMarked(word string) []string { return r.completeLocal(wo
 // completeLocal offers the local files whose names begin like word[start:].
 func (r Reader) completeLocal(word string, start int) []string {
 	folder, stem := filepath.Split(word[start:])
-	local := cmp.Or(localpath.Expand(r.Getenv, folder), ".")
+	local := cmp.Or(userdir.Expand(r.Getenv, folder), ".")
 	entries, _ := os.ReadDir(local) // there is nothing to offer then
 	var names []string
 	for _, e := range entries {

@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
-	"github.com/zooctl/zooctl/internal/acltext"
 	"github.com/zooctl/zooctl/internal/lazyregexp"
 )
 
@@ -45,10 +44,10 @@ func HoldsSecret(line string) bool {
 			return true
 		}
 	}
-	for _, entry := range acltext.Split(line) {
+	for _, entry := range target.SplitACL(line) {
 		for _, m := range identity().FindAllStringSubmatch(entry, -1) {
 			hash, _, _ := strings.Cut(m[2], ":")
-			if !target.IsReference(m[1]+":") && !target.IsReference(m[2]) && !acltext.IsHash(hash) {
+			if !target.IsReference(m[1]+":") && !target.IsReference(m[2]) && !target.IsHash(hash) {
 				return true
 			}
 		}

@@ -1,12 +1,11 @@
-// Package naturalorder sorts names as people count: node-2 comes before node-10.
-package naturalorder
+package children
 
 import (
 	"cmp"
 	"strings"
 )
 
-// Compare compares runs of digits as numbers of any length, and all else as bytes.
+// Compare puts node-2 before node-10: it compares runs of digits as numbers of any length, and all else as bytes.
 func Compare(x, y string) int {
 	tie := strings.Compare(x, y)
 	for x != "" && y != "" {

@@ -1,5 +1,4 @@
-// Package idle watches the session of a worker that has no lease, without a write.
-package idle
+package job
 
 import (
 	"context"
@@ -9,11 +8,11 @@ import (
 	"github.com/zooctl/zooctl/recipes/lease"
 )
 
-// Watch returns the reason when the worker needs a new session, or nil when ctx ends.
+// WatchIdle returns the reason when the worker needs a new session, or nil when ctx ends.
 //
 // The reason is [lease.ErrSilent] if the session has had no server for its timeout. Servers that
 // were restored from an older state refuse it for ever, and never say that it has expired.
-func Watch(ctx context.Context, c *ops.Conn) error {
+func WatchIdle(ctx context.Context, c *ops.Conn) error {
 	for {
 		changed := c.Changed()
 		var late <-chan time.Time

@@ -1,12 +1,11 @@
-// Package localpath expands "~" in the names of local files, since no shell has done that after "@" or "=".
-package localpath
+package userdir
 
 import (
 	"cmp"
 	"strings"
 )
 
-// Expand replaces "~" at the start of a file's name by the home folder.
+// Expand replaces "~" at the start of a file's name by the home folder: no shell has done that after "@" or "=".
 func Expand(getenv func(string) string, name string) string {
 	if name != "~" && !strings.HasPrefix(name, "~/") {
 		return name

@@ -1,5 +1,4 @@
-// Package tlsnames reads the names that Java gives to TLS versions and cipher suites.
-package tlsnames
+package javaconf
 
 import (
 	"crypto/tls"
@@ -8,19 +7,19 @@ import (
 	"strings"
 )
 
-// Version returns the version with a name such as TLSv1.3 or 1.3.
-func Version(name string) (version uint16, known bool) {
+// TLSVersion returns the version with a name such as TLSv1.3 or 1.3.
+func TLSVersion(name string) (version uint16, known bool) {
 	version, known = map[string]uint16{
 		"1": tls.VersionTLS10, "1.1": tls.VersionTLS11, "1.2": tls.VersionTLS12, "1.3": tls.VersionTLS13,
 	}[strings.TrimPrefix(name, "TLSv")]
 	return version, known
 }
 
-// ClientVersions returns the versions in a list that a client of zooctl speaks. An empty list is no limit.
-func ClientVersions(list string) ([]uint16, error) {
+// ClientTLSVersions returns the versions in a list that a client of zooctl speaks. An empty list is no limit.
+func ClientTLSVersions(list string) ([]uint16, error) {
 	var versions []uint16
-	for _, name := range split(list) {
-		version, known := Version(name)
+	for _, name := range splitNames(list) {
+		version, known := TLSVersion(name)
 		if !known && !strings.HasPrefix(name, "SSLv") {
 			return nil, fmt.Errorf("%.40q is not a TLS version: want TLSv1.2 or TLSv1.3", name)
 		}
@@ -48,7 +47,7 @@ func Cipher(name string) (id uint16, known bool) {
 // fewer still obeys the list. An empty list is no limit.
 func ClientCiphers(list string) ([]uint16, error) {
 	var ids []uint16
-	for _, name := range split(list) {
+	for _, name := range splitNames(list) {
 		if id, known := Cipher(name); known {
 			ids = append(ids, id)
 		}
@@ -59,4 +58,4 @@ func ClientCiphers(list string) ([]uint16, error) {
 	return ids, nil
 }
 
-func split(list string) []string { return strings.Fields(strings.ReplaceAll(list, ",", " ")) }
+func splitNames(list string) []string { return strings.Fields(strings.ReplaceAll(list, ",", " ")) }

@@ -1,5 +1,4 @@
-// Package acltext has the rules for ACLs as users type them.
-package acltext
+package target
 
 import (
 	"encoding/base64"
@@ -10,8 +9,8 @@ import (
 // entryStart is the comma between two entries. Ids of certificates contain commas, too.
 var entryStart = lazyregexp.New(`,(world|auth|digest|ip|sasl|x509|super):`)
 
-// Split splits a list of entries as zkCli.sh takes it.
-func Split(list string) []string {
+// SplitACL splits a list of entries as zkCli.sh takes it.
+func SplitACL(list string) []string {
 	var all []string
 	for {
 		at := entryStart().FindStringIndex(list)

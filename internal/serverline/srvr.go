@@ -1,21 +1,20 @@
-// Package srvr reads a server's answer to the four-letter word srvr.
-package srvr
+package serverline
 
 import (
 	"cmp"
 	"strings"
 )
 
-// Answer is the answer, with its values as text.
-type Answer struct {
+// Srvr is a server's answer to the four-letter word srvr, with its values as text.
+type Srvr struct {
 	Version string            // without the date of the build
 	Mode    string            // "" if the server does not serve
 	Zxid    string            // hexadecimal, after 0x; decimal on old releases of ClickHouse Keeper
 	Lines   map[string]string // all values, by their labels
 }
 
-// Parse reads an answer. It ignores a last line that was cut off.
-func Parse(text string) Answer {
+// ParseSrvr reads an answer. It ignores a last line that was cut off.
+func ParseSrvr(text string) Srvr {
 	lines := make(map[string]string)
 	for line := range strings.Lines(text) {
 		label, value, ok := strings.Cut(strings.TrimSpace(line), ": ")
@@ -24,5 +23,5 @@ func Parse(text string) Answer {
 		}
 	}
 	version, _, _ := strings.Cut(cmp.Or(lines["Zookeeper version"], lines["ClickHouse Keeper version"]), ",")
-	return Answer{Version: version, Mode: lines["Mode"], Zxid: lines["Zxid"], Lines: lines}
+	return Srvr{Version: version, Mode: lines["Mode"], Zxid: lines["Zxid"], Lines: lines}
 }
