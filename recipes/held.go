@@ -25,6 +25,7 @@ type Held struct {
 	c             *ops.Conn
 	paths         []string
 	names         []string // a znode for each path
+	who           string   // the name of the client in records
 	kind          Kind
 	layout        Layout
 	fence         int64

@@ -17,7 +17,7 @@ const recordTime = 5 * time.Second
 
 // endOf describes the end of a command, which has begun at a time of the servers.
 func (h *Held) endOf(began time.Time, o runner.Outcome, err error, interrupted bool) recipelayout.End {
-	end := recipelayout.End{Who: Who(), At: h.serverNow(), Took: h.serverNow().Sub(began), Code: o.Code}
+	end := recipelayout.End{Who: h.who, At: h.serverNow(), Took: h.serverNow().Sub(began), Code: o.Code}
 	switch {
 	case o.Lost:
 		end.Status = recipelayout.RunLost
@@ -42,7 +42,7 @@ func (h *Held) recordInHistory(ctx context.Context, began time.Time, end *recipe
 		return
 	}
 	for i, path := range h.paths {
-		run := recipelayout.PastRun{Began: began, Who: Who(), Node: h.names[i], Fence: h.fence, End: end}
+		run := recipelayout.PastRun{Began: began, Who: h.who, Node: h.names[i], Fence: h.fence, End: end}
 		path += recipelayout.HistorySuffix
 		h.recordOrWarn(ctx, "record the run in "+path, func(ctx context.Context) error { return h.addToHistory(ctx, path, run) })
 	}

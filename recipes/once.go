@@ -105,7 +105,7 @@ func (h *Held) beginOnce(ctx context.Context) (run *onceRun, err error) {
 		return nil, err
 	}
 	// Round drops the monotonic time, which stands still while the machine sleeps.
-	next := recipelayout.Run{Began: h.serverNow(), Who: Who(), Tick: h.terms.Asked.Round(0).Add(h.clock.offset()), Paths: h.paths, Once: h.terms.Once}
+	next := recipelayout.Run{Began: h.serverNow(), Who: h.who, Tick: h.terms.Asked.Round(0).Add(h.clock.offset()), Paths: h.paths, Once: h.terms.Once}
 	if err := h.checkDone(ctx, run.done, next.Tick); err != nil {
 		return nil, err
 	}

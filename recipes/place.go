@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/callback"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes/lease"
@@ -311,7 +312,7 @@ func (p *Place) Hold(ctx context.Context) (*Held, error) {
 		return nil, err
 	}
 	return &Held{Lease: l, c: p.c.Conn, paths: p.paths(), names: p.names(), kind: p.opts.Kind, layout: p.opts.Layout,
-		fence: p.fence, clock: p.clock, terms: p.opts.Terms, onMessage: p.opts.OnMessage}, nil
+		who: cmp.Or(recipelayout.ClientName(string(p.opts.Data)), Who()), fence: p.fence, clock: p.clock, terms: p.opts.Terms, onMessage: p.opts.OnMessage}, nil
 }
 
 // Leave deletes the znodes, even if their create request got no answer. It takes at most the session timeout.

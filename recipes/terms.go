@@ -57,7 +57,7 @@ func (h *Held) Settle(ctx context.Context) error {
 		}
 	}
 	for _, path := range h.paths {
-		if err := h.putIfHeld(ctx, path+heldSuffix, []byte(Who())); err != nil {
+		if err := h.putIfHeld(ctx, path+heldSuffix, []byte(h.who)); err != nil {
 			return causeOr(ctx, err)
 		}
 		h.markerNodes = append(h.markerNodes, path+heldSuffix)

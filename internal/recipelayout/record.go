@@ -14,6 +14,9 @@ const (
 	TriedSuffix = ".tried" // the last run since then
 )
 
+// ClientName returns an id as records and messages name a client: on one line, and too short to fill a znode.
+func ClientName(id string) string { return fmt.Sprintf("%.256s", strings.ReplaceAll(id, "\n", " ")) }
+
 // Run is the value of a record, as JSON. Its times are by the clock of the servers.
 type Run struct {
 	Began time.Time `json:"began"`

@@ -32,12 +32,15 @@ type peers struct {
 
 func (m *Member) halts() bool { return m.peers != nil }
 
+// nameOf returns the name that others see of a process with an id, which may be "".
+func nameOf(id string) string { return cmp.Or(recipelayout.ClientName(id), recipes.Who()) }
+
 // data returns the data of the member's znode.
 func (m *Member) data() []byte {
 	if m.halts() {
-		return []byte(recipes.Who() + recipelayout.HaltMark)
+		return []byte(nameOf(m.id) + recipelayout.HaltMark)
 	}
-	return []byte(recipes.Who())
+	return []byte(nameOf(m.id))
 }
 
 // watchVerdict returns a context that ends when the round has a verdict. Its cause is errSucceeded, an
@@ -161,12 +164,12 @@ func (m *Member) writeVerdict(ctx context.Context, verdict string) error {
 }
 
 // failure returns the verdict that the end of a command calls for, or "" for a success.
-func failure(o runner.Outcome, interrupted bool) string {
+func (m *Member) failure(o runner.Outcome, interrupted bool) string {
 	switch {
 	case o.Code != 0:
-		return fmt.Sprintf("the command of %s has failed with exit code %d", recipes.Who(), o.Code)
+		return fmt.Sprintf("the command of %s has failed with exit code %d", nameOf(m.id), o.Code)
 	case interrupted: // its exit code says only that it has ended in order
-		return fmt.Sprintf("the command of %s was interrupted", recipes.Who())
+		return fmt.Sprintf("the command of %s was interrupted", nameOf(m.id))
 	}
 	return ""
 }

@@ -211,7 +211,7 @@ func (m *Meeting) arrive(ctx context.Context, recipe *ops.Recipe, n int, last in
 	}
 	m.node, m.number, m.created, m.unsure, m.leftEarly = "", -1, parent.Czxid, 0, false
 	m.before, m.version = last, parent.Version
-	create := ops.CreateOp(ops.Join(m.path, m.guid+"-"), []byte(recipes.Who()), ops.CreateOptions{Ephemeral: true, Sequential: true})
+	create := ops.CreateOp(ops.Join(m.path, m.guid+"-"), []byte(nameOf(m.ID)), ops.CreateOptions{Ephemeral: true, Sequential: true})
 	var lists []string
 	if n == m.n && int(parent.NumChildren)+1 >= n { // the others save the list, which grows with n
 		lists = []string{m.path}

@@ -42,7 +42,7 @@ func (m *Member) Run(ctx context.Context, cmd runner.Command, patience time.Dura
 	}
 	ctx, cancel := ops.Within(ctx, patience, recipes.WithText(recipes.ErrWaitTimeout, "the other members have not finished in time"))
 	defer cancel()
-	if err = m.reportEnd(ctx, round, failure(o, interrupted)); err == nil {
+	if err = m.reportEnd(ctx, round, m.failure(o, interrupted)); err == nil {
 		err = m.Leave(ctx)
 	} else {
 		m.withdraw()
