@@ -13,12 +13,15 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/cmd/screen/screentest"
+	"github.com/zooctl/zooctl/internal/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
 // TestEveryCommandAcceptsWhatTabCompletes completes the first path of each line of the tour to a
 // parent, which Tab ends with a slash.
 func TestEveryCommandAcceptsWhatTabCompletes(t *testing.T) {
+	testkind.Slow(t)
+	t.Parallel()
 	u := newTourist(t)
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)
