@@ -3,9 +3,9 @@ package cmd_test
 import (
 	"context"
 	"errors"
-	"strings"
-	"sync"
+	"slices"
 	"testing"
+	"time"
 
 	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
@@ -31,6 +31,9 @@ func (lab tripLab) join(ctx context.Context, t *testing.T, path string, n int) (
 	return func() error { return <-done }
 }
 
+// isOpening reports whether a member's flight has its transaction: it arrives with a plain create.
+func isOpening(f flight) bool { return slices.Contains(f.requests, wire.OpMulti) }
+
 func TestBarrierOfSeveralTakesFewRoundTrips(t *testing.T) {
 	t.Parallel()
 	lab := newTripLab(t)
@@ -51,8 +54,8 @@ func TestBarrierOfSeveralTakesFewRoundTrips(t *testing.T) {
 	case res := <-ended:
 		t.Fatalf("the second member has not waited: %+v", res)
 	}
-	checkRoundTrips(t, "the last member", lab.mustRun(t, line), 4)
-	// Only two follow the opening. A member that has waited must not risk its place by closing behind its read.
+	checkRoundTrips(t, "the last member", lab.mustRun(t, line), 5)
+	// Only two follow the opening.
 	res := <-ended
 	checkRoundTrips(t, "a member that waits", res, 7)
 	if err := first(); err != nil || res.status != 0 {
@@ -65,64 +68,44 @@ func TestLastMemberPassesIfAnotherOpensFirst(t *testing.T) {
 	lab := newTripLab(t)
 	first := lab.join(t.Context(), t, "/barrier", 2)
 	res := lab.startWith(t, "barrier enter /barrier -n 2", func(r *flightProxy) {
+		r.lossAt = isOpening
 		r.beforeLoss = func() {
 			if _, err := lab.conn.Set(t.Context(), "/barrier", recipelayout.FormatMeeting(2, 1), ops.Any); err != nil {
 				t.Error(err)
 			}
 		}
 	})()
-	checkRoundTrips(t, "a refused opening", res, 4)
+	checkRoundTrips(t, "a refused opening", res, 7)
 	if err := first(); err != nil || res.status != 0 {
 		t.Errorf("the first member: %v; the last has the exit status %d: %s", err, res.status, res.stderr)
 	}
 }
 
-func TestLastMemberArrivesAgainIfAnotherHasJustLeft(t *testing.T) {
-	t.Parallel()
-	lab := newTripLab(t)
-	ctx, giveUp := context.WithCancel(t.Context())
-	defer giveUp()
-	first := lab.join(ctx, t, "/barrier", 2)
-	last := lab.startWith(t, "barrier enter /barrier -n 2", func(r *flightProxy) {
-		r.beforeLoss = func() {
-			giveUp()
-			if err := first(); !errors.Is(err, context.Canceled) {
-				t.Errorf("the member that gives up: %v", err)
-			}
-		}
-	})
-	clustertest.Until(t, "the member has a new znode", func() bool {
-		names := clustertest.Children(t, lab.conn, "/barrier")
-		if len(names) != 1 {
-			return false
-		}
-		number, _ := recipelayout.MeetingNumber(names[0])
-		return number == 2
-	})
-	lab.mustRun(t, "barrier enter /barrier -n 2")
-	if res := last(); res.status != 0 {
-		t.Fatalf("exit status %d: %s", res.status, res.stderr)
-	}
-}
-
-// The rounds of a release do not record whom they skip.
-func TestLastMemberDoesNotTakeAnUnrecordedSkipForItsRound(t *testing.T) {
+func TestLastMemberKeepsItsPlaceIfAnotherHasJustLeft(t *testing.T) {
 	t.Parallel()
 	lab := newTripLab(t)
 	for path, l := range map[string]loss{"/refused": noLoss, "/unanswered": lostReplies} {
 		ctx, giveUp := context.WithCancel(t.Context())
-		first := lab.join(ctx, t, path, 2)
-		res := lab.startWith(t, "barrier enter "+path+" -n 2", func(r *flightProxy) {
-			r.loss = l
+		first, refused := lab.join(ctx, t, path, 2), make(chan struct{})
+		last := lab.startWith(t, "barrier enter "+path+" -n 2", func(r *flightProxy) {
+			r.lossAt, r.loss = isOpening, l
 			r.beforeLoss = func() {
 				giveUp()
-				_ = first() // it gives up
+				if err := first(); !errors.Is(err, context.Canceled) {
+					t.Errorf("the member that gives up: %v", err)
+				}
 			}
-			r.afterFlight = lab.nextRoundAtReconnect(t, path)
-		})()
-		giveUp()
-		if res.status != 74 || !strings.Contains(res.stderr, "may have been counted") {
-			t.Errorf("%s: exit status %d after %v: %s", path, res.status, res.flights, res.stderr)
+			r.afterLoss = func() { close(refused) }
+		})
+		select {
+		case <-refused:
+		case <-time.After(clustertest.Patience):
+			t.Fatalf("%s: the member has not tried to open the barrier", path)
+		}
+		lab.mustRun(t, "barrier enter "+path+" -n 2")
+		data, _, err := lab.conn.Get(t.Context(), path)
+		if res := last(); res.status != 0 || err != nil || !slices.Equal(data, recipelayout.FormatMeeting(2, 2)) {
+			t.Errorf("%s: exit status %d, and the barrier has %q (%v): %s", path, res.status, data, err, res.stderr)
 		}
 	}
 }
@@ -132,24 +115,14 @@ func TestLastMemberFindsItsRoundBehindALaterOne(t *testing.T) {
 	lab := newTripLab(t)
 	first := lab.join(t.Context(), t, "/barrier", 2)
 	res := lab.startWith(t, "barrier enter /barrier -n 2", func(r *flightProxy) {
-		r.loss, r.afterFlight = lostReplies, lab.nextRoundAtReconnect(t, "/barrier")
+		r.lossAt, r.loss = isOpening, lostReplies
+		r.afterLoss = func() {
+			if _, err := lab.conn.Set(t.Context(), "/barrier", recipelayout.FormatMeeting(2, 3), ops.Any); err != nil {
+				t.Error(err)
+			}
+		}
 	})()
 	if err := first(); err != nil || res.status != 0 {
 		t.Errorf("the first member: %v; the last has the exit status %d: %s", err, res.status, res.stderr)
-	}
-}
-
-// nextRoundAtReconnect returns an afterFlight that lets the numbers 2 and 3 through, after the four round trips of a last
-// member and before it reads again.
-func (lab tripLab) nextRoundAtReconnect(t *testing.T, path string) func(count int) {
-	open := sync.OnceFunc(func() { // also holds up the next connection
-		if _, err := lab.conn.Set(t.Context(), path, recipelayout.FormatMeeting(2, 3), ops.Any); err != nil {
-			t.Error(err)
-		}
-	})
-	return func(count int) {
-		if count > 4 {
-			open()
-		}
 	}
 }

@@ -24,7 +24,8 @@ type flight struct {
 	connects bool // it begins with the connect request
 	requests []wire.Op
 	xids     []int32
-	byClock  bool // the client has sent all of it only because time has passed
+	writes   []wire.Op // of each write its operation, or the first one of its transaction
+	byClock  bool      // the client has sent all of it only because time has passed
 	bytes    []byte
 	work     []byte // the frames of its requests, except for heartbeats
 }
@@ -36,13 +37,18 @@ func (f flight) String() string {
 	return fmt.Sprint(f.requests)
 }
 
+// writing returns a test for flights with a write that begins with op.
+func writing(op wire.Op) func(flight) bool {
+	return func(f flight) bool { return slices.Contains(f.writes, op) }
+}
+
 // loss is the way in which a flightProxy breaks a connection at a flight.
 type loss int
 
 const (
 	noLoss       loss = iota
 	lostRequests      // the server gets none
-	lostClose         // the server gets all but the last, and the client no reply
+	lostClose         // the server gets all but the close at their end, and the client no reply
 	lostReplies       // the server gets all, and the client no reply
 
 	// An operator has ended the session just before the flight.
@@ -59,11 +65,12 @@ type flightProxy struct {
 	wg       sync.WaitGroup
 
 	beforeLoss  func()          // if set, called before the flight at lossAt is passed on
+	afterLoss   func()          // if set, called after it, before the client notices a loss
 	afterFlight func(count int) // if set, called when the client has got the replies to a flight
 
 	mu      sync.Mutex
 	flights []flight
-	lossAt  wire.Op // the first flight with this request meets loss
+	lossAt  func(flight) bool // the first such flight meets loss
 	loss    loss
 	met     bool
 }
@@ -112,7 +119,7 @@ func (r *flightProxy) record(f flight) (l loss, hit bool, count int) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.flights = append(r.flights, f)
-	if hit = !r.met && slices.Contains(f.requests, r.lossAt); hit {
+	if hit = !r.met && r.lossAt(f); hit {
 		l, r.met = r.loss, true
 	}
 	for _, f := range r.flights {
@@ -149,7 +156,11 @@ func (r *flightProxy) relayConnection(client *net.TCPConn, pid int) {
 		if hit && r.beforeLoss != nil {
 			r.beforeLoss()
 		}
-		if !exchangeFlight(f, l, client, server, frames) || err != nil {
+		open := exchangeFlight(f, l, client, server, frames)
+		if hit && r.afterLoss != nil {
+			r.afterLoss()
+		}
+		if !open || err != nil {
 			return
 		}
 		if r.afterFlight != nil && !f.byClock {
@@ -182,7 +193,7 @@ func exchangeFlight(f flight, l loss, client, server net.Conn, frames <-chan []b
 	case lostClose:
 		f.bytes, pending = f.bytes[:len(f.bytes)-closeBytes], pending-1
 	case endedSilently, endedExpired, endedMoved:
-		f.bytes, pending = f.bytes[len(f.bytes)-closeBytes:], 1
+		f.bytes, pending = wire.Frame(&wire.RequestHeader{Xid: 1, Op: wire.OpCloseSession}), 1
 	case noLoss, lostReplies:
 	}
 	if _, err := server.Write(f.bytes); err != nil {
@@ -202,10 +213,10 @@ func exchangeFlight(f flight, l loss, client, server net.Conn, frames <-chan []b
 	}
 	if code, ok := map[loss]wire.Code{endedExpired: wire.CodeSessionExpired, endedMoved: wire.CodeSessionMoved}[l]; ok {
 		var refusals []byte
-		for _, xid := range f.xids[:len(f.xids)-1] {
+		for _, xid := range f.xids {
 			refusals = append(refusals, wire.Frame(&wire.ReplyHeader{Xid: xid, Err: code})...)
 		}
-		_, _ = client.Write(append(refusals, replies...)) // the connection ends anyway
+		_, _ = client.Write(refusals) // the connection ends anyway
 	}
 	if l != noLoss {
 		return false
@@ -302,6 +313,13 @@ func parseFlight(sent []byte, connects bool) flight {
 		h.Decode(&d)
 		f.requests, f.xids = append(f.requests, h.Op), append(f.xids, h.Xid)
 		if !isHeartbeat(h.Op, d) {
+			if h.Op == wire.OpMulti {
+				var multi wire.MultiRequest
+				multi.Decode(&d)
+				f.writes = append(f.writes, multi.Ops[0].Op)
+			} else if h.Op.IsWrite() {
+				f.writes = append(f.writes, h.Op)
+			}
 			f.byClock = false
 			f.work = append(binary.BigEndian.AppendUint32(f.work, uint32(len(frame))), frame...)
 		}

@@ -60,11 +60,17 @@ func (lab tripLab) start(t *testing.T, line string, l loss) (wait func() tripRes
 	return lab.startWith(t, line, func(r *flightProxy) { r.loss = l })
 }
 
+// runLosingDeletion runs a line whose first deletion meets l.
+func (lab tripLab) runLosingDeletion(t *testing.T, line string, l loss) tripResult {
+	t.Helper()
+	return lab.startWith(t, line, func(r *flightProxy) { r.lossAt, r.loss = writing(wire.OpDelete), l })()
+}
+
 // startWith starts a line through a proxy that setUp has changed. Its stdin has two items.
 func (lab tripLab) startWith(t *testing.T, line string, setUp func(*flightProxy)) (wait func() tripResult) {
 	t.Helper()
 	r := newFlightProxy(t, lab.server)
-	r.lossAt = wire.OpCloseSession
+	r.lossAt = writing(wire.OpCloseSession)
 	setUp(r)
 	home := t.TempDir()
 	items := "a\nb\n"
@@ -137,123 +143,113 @@ func TestCommandsTakeFewRoundTrips(t *testing.T) {
 		{"ls /app", 2},
 		{"exists /app", 2},
 		{"stat /app", 2},
-		{"lock run /lock -- true", 3},
-		{"lock run /lock --try -- true", 4},
-		{"lock run /new -- true", 4},
-		{"lock run /several/new/parents -- true", 4},
-		{"lock run /lock --once-per 1d -- true", 7},
-		{"lock run /daily --once-per 1d -- true", 7},
-		{"semaphore run /permits --permits 2 -- true", 5}, // one of them, the watch for other libraries, beside the job
+		{"lock run /lock -- true", 4},
+		{"lock run /lock --try -- true", 5},
+		{"lock run /new -- true", 5},
+		{"lock run /several/new/parents -- true", 5},
+		{"lock run /lock --once-per 1d -- true", 8},
+		{"lock run /daily --once-per 1d -- true", 8},
+		{"semaphore run /permits --permits 2 -- true", 6}, // one of them, the watch for other libraries, beside the job
 		{"create -p /kept/leases", 0},                     // no container, which the servers would delete within a second
 		{"semaphore run /kept --permits 2 -- true", 0},
-		{"semaphore run /kept --permits 2 -- true", 5},
+		{"semaphore run /kept --permits 2 -- true", 6},
 		{"semaphore take /permits --permits 2 --id other", 0},
 		{"create /permits/locks", 0}, // as waiters leave it
-		{"semaphore run /permits --permits 2 -- sleep 0.1", 5},
-		{"counter next /counter", 3},
+		{"semaphore run /permits --permits 2 -- sleep 0.1", 6},
+		{"counter next /counter", 4},
 		{"queue push /queue first", 0},
-		{"queue push /queue second", 3},
-		{"queue push /queue urgent --priority 1", 3},
-		{"queue push /queue forced --force", 3},
+		{"queue push /queue second", 4},
+		{"queue push /queue urgent --priority 1", 4},
+		{"queue push /queue forced --force", 4},
 		{"queue push /queue later --delay 1h", 0},
-		{"queue push /queue later --delay 1h", 3},
+		{"queue push /queue later --delay 1h", 4},
 		{"queue push /queue once --id a", 0},
-		{"queue push /queue once --id b", 3},
-		{"queue push /queue twice --id b", 3},
-		{"queue push /queue secret --default-acl world:anyone:cdrwa", 4}, // its ticket would have to wait for the ACL
-		{"queue push /queue -0", 4},                                      // it does not know its last batch
+		{"queue push /queue once --id b", 4},
+		{"queue push /queue twice --id b", 4},
+		{"queue push /queue secret --default-acl world:anyone:cdrwa", 4},
+		{"queue push /queue -0", 4},
 		{"queue push /queue --lines", 0},
 		{"queue push /queue --lines", 5}, // the mark of the lines needs their sequence numbers
 		{"queue pop /queue", 0},
-		{"queue pop /queue", 4},
+		{"queue pop /queue", 5},
 		{"pool init /pool", 0},
-		{"pool submit /pool task", 3},
+		{"pool submit /pool task", 4},
 		{"barrier enter /alone -n 1", 0},
-		{"barrier enter /alone -n 1", 4},
+		{"barrier enter /alone -n 1", 5},
 	} {
 		if res := lab.mustRun(t, c.line); c.most > 0 {
 			checkRoundTrips(t, c.line, res, c.most)
+			if i := slices.IndexFunc(res.flights, writing(wire.OpCloseSession)); i < 0 || len(res.flights[i].writes) > 1 {
+				t.Errorf("%s does not close its session after the reply to its last write: %v", c.line, res.flights)
+			}
 		}
 	}
 }
 
-// The close may be applied without its reply, or that of the request before it. Then a new session finds the outcome.
-func TestLastRequestHasItsTrueOutcomeAfterALoss(t *testing.T) {
+// The close may be applied without its reply, or that of the read before it. Then a new session reads again.
+func TestLastReadIsRepeatedAfterALoss(t *testing.T) {
 	t.Parallel()
 	lab := newTripLab(t)
 	for name, l := range map[string]loss{"requests": lostRequests, "close": lostClose, "replies": lostReplies} {
-		t.Run(name, func(t *testing.T) {
-			root := "/" + name
-			check := func(line, stdout string) {
-				t.Helper()
-				res := lab.start(t, line, l)()
-				if res.status != 0 || res.stdout != stdout {
-					t.Errorf("%s: exit status %d, stdout %q, want %q: %s", line, res.status, res.stdout, stdout, res.stderr)
-				}
-				if !slices.ContainsFunc(res.flights[1:], func(f flight) bool { return f.connects }) {
-					t.Errorf("%s has not met the loss: %v", line, res.flights)
-				}
+		for line, stdout := range map[string]string{"get /app": "value", "ls /app": "a\n"} {
+			res := lab.start(t, line, l)()
+			if res.status != 0 || res.stdout != stdout {
+				t.Errorf("lost %s: %s: exit status %d, stdout %q, want %q: %s", name, line, res.status, res.stdout, stdout, res.stderr)
 			}
-			leaves := func(path string, want ...string) {
-				t.Helper()
-				if got := slices.Sorted(slices.Values(clustertest.Children(t, lab.conn, path))); !slices.Equal(got, want) {
-					t.Errorf("%s has %v, want %v", path, got, want)
-				}
+			if !slices.ContainsFunc(res.flights[1:], func(f flight) bool { return f.connects }) {
+				t.Errorf("lost %s: %s has not met the loss: %v", name, line, res.flights)
 			}
-			check("get /app", "value")
-			check("ls /app", "a\n")
-
-			number := "2\n" // the number of the lost reply is skipped
-			if l == lostRequests {
-				number = "1\n"
-			}
-			check("counter next "+root+"/counter", number)
-
-			check("pool submit "+root+"/pool task --id once", "once\n")
-			leaves(root+"/pool/tasks", "once")
-			if res := lab.start(t, "pool submit "+root+"/pool other --id once", l)(); res.status != 73 {
-				t.Errorf("a refused task: exit status %d: %s", res.status, res.stderr)
-			}
-
-			for _, item := range []string{"first", "second"} {
-				lab.mustRun(t, "queue push "+root+"/queue "+item)
-			}
-			check("queue pop "+root+"/queue", "first")
-			leaves(root+"/queue/entries", "entry-100-0000000001")
-			leaves(root + "/queue/taken")
-
-			check("queue push "+root+"/queue third", "")
-			lab.mustRun(t, "queue push "+root+"/queue fourth --id a")
-			check("queue push "+root+"/queue fifth --id b -o json", `{"path":"`+root+`/queue","pushed":1}`+"\n")
-			check("queue push "+root+"/queue again --id b -o json", `{"path":"`+root+`/queue","pushed":0}`+"\n")
-			leaves(root+"/queue/entries", "entry-100-0000000001", "entry-100-0000000002", "entry-100-0000000003", "entry-100-0000000004")
-			leaves(root + "/queue/pushing")
-
-			other := lab.join(t.Context(), t, root+"/barrier", 2)
-			check("barrier enter "+root+"/barrier -n 2", "")
-			if err := other(); err != nil {
-				t.Errorf("the other member: %v", err)
-			}
-
-			check("lock run /lock -- echo ran", "ran\n")
-			leaves("/lock")
-		})
+		}
 	}
 }
 
-func TestPopWarnsIfAnotherConsumerMayHaveDeletedItsItem(t *testing.T) {
+func TestWriteThatNeedsNoSessionOutlastsIt(t *testing.T) {
 	t.Parallel()
 	lab := newTripLab(t)
-	for name, l := range map[string]loss{"requests": lostRequests, "close": lostClose, "replies": lostReplies} {
+	lab.mustRun(t, "queue push /queue first --id first")
+	lab.mustRun(t, "pool init /pool")
+	for line, stdout := range map[string]string{
+		"counter next /counter":                  "1\n",
+		"pool submit /pool task --id once":       "once\n",
+		"queue push /queue plain":                "",
+		"queue push /queue named --id a -o json": `{"path":"/queue","pushed":1}` + "\n",
+	} {
+		res := lab.startWith(t, line, func(r *flightProxy) {
+			r.lossAt, r.loss = func(f flight) bool { return len(f.writes) > 0 }, endedSilently
+		})()
+		if res.status != 0 || res.stdout != stdout || !slices.ContainsFunc(res.flights[1:], func(f flight) bool { return f.connects }) {
+			t.Errorf("%s: exit status %d, stdout %q, want %q, after %v: %s", line, res.status, res.stdout, stdout, res.flights, res.stderr)
+		}
+	}
+	items, tasks := clustertest.Children(t, lab.conn, "/queue/entries"), clustertest.Children(t, lab.conn, "/pool/tasks")
+	if len(items) != 3 || len(tasks) != 1 {
+		t.Errorf("the items are %v, and the tasks %v", items, tasks)
+	}
+}
+
+func TestPopFindsOutThatItHasDeletedItsItem(t *testing.T) {
+	t.Parallel()
+	lab := newTripLab(t)
+	for name, l := range map[string]loss{"requests": lostRequests, "replies": lostReplies} {
 		lab.mustRun(t, "queue push /"+name+" item")
-		res := lab.start(t, "queue pop /"+name, l)()
-		if warned := strings.Contains(res.stderr, "another consumer may have got it too"); res.status != 0 || warned != (l == lostReplies) {
-			t.Errorf("lost %s: exit status %d, stderr %q", name, res.status, res.stderr)
+		res := lab.runLosingDeletion(t, "queue pop /"+name, l)
+		if left := clustertest.Children(t, lab.conn, "/"+name+"/entries"); res.status != 0 || res.stdout != "item" || res.stderr != "" || len(left) > 0 {
+			t.Errorf("lost %s: exit status %d, stdout %q, stderr %q, and %v is left", name, res.status, res.stdout, res.stderr, left)
 		}
 	}
-	lab.mustRun(t, "queue push /healthy item")
-	if res := lab.mustRun(t, "queue pop /healthy"); res.stderr != "" {
-		t.Errorf("without a loss: %s", res.stderr)
+}
+
+func TestOnlyOneOfTwoPopsSucceedsForAnItem(t *testing.T) {
+	t.Parallel()
+	lab := newTripLab(t)
+	lab.mustRun(t, "queue push /queue item")
+	var second tripResult
+	first := lab.startWith(t, "queue pop /queue", func(r *flightProxy) {
+		r.lossAt, r.loss = writing(wire.OpDelete), endedSilently
+		r.afterLoss = func() { second = lab.start(t, "queue pop /queue", noLoss)() }
+	})()
+	if first.status != 74 || second.status != 0 || second.stdout != "item" {
+		t.Errorf("the first pop has the exit status %d: %s; the second %d, and prints %q", first.status, first.stderr, second.status, second.stdout)
 	}
 }
 
@@ -261,25 +257,24 @@ func TestLastWriteNoticesTheEndOfItsSession(t *testing.T) {
 	t.Parallel()
 	lab := newTripLab(t)
 	for name, c := range map[string]struct {
-		loss      loss
-		lock, pop int
+		loss loss
+		pop  int
 	}{
-		"expired": {endedExpired, 79, 79},
-		"moved":   {endedMoved, 79, 79},
-		"silent":  {endedSilently, 0, 79}, // the only case that a holder cannot tell from its own close
+		"expired": {endedExpired, 79},
+		"moved":   {endedMoved, 79},
+		"silent":  {endedSilently, 74},
 	} {
 		for _, line := range []string{"lock run /lock -- true", "semaphore run /permits --permits 1 -- true"} {
-			res := lab.start(t, line, c.loss)()
-			if warned := strings.Contains(res.stderr, "no server has confirmed"); res.status != c.lock || warned != (c.lock == 0) {
-				t.Errorf("%s: %s: exit status %d, want %d: %s", name, line, res.status, c.lock, res.stderr)
+			if res := lab.runLosingDeletion(t, line, c.loss); res.status != 79 {
+				t.Errorf("%s: %s: exit status %d, want 79: %s", name, line, res.status, res.stderr)
 			}
 		}
 		lab.mustRun(t, "queue push /"+name+" item")
-		if res := lab.start(t, "queue pop /"+name, c.loss)(); res.status != c.pop {
+		if res := lab.runLosingDeletion(t, "queue pop /"+name, c.loss); res.status != c.pop {
 			t.Errorf("%s: pop: exit status %d, want %d: %s", name, res.status, c.pop, res.stderr)
 		}
 		want := 1
-		if lab.start(t, "queue push /"+name+" more", c.loss)().status == 0 {
+		if lab.startWith(t, "queue push /"+name+" more", func(r *flightProxy) { r.lossAt, r.loss = writing(wire.OpCreate), c.loss })().status == 0 {
 			want++
 		}
 		if left := clustertest.Children(t, lab.conn, "/"+name+"/entries"); len(left) != want {
@@ -299,9 +294,9 @@ func TestLastWriteNoticesThatItsZnodeIsGone(t *testing.T) {
 		{"lock run /lock -- true", "/lock", 79},
 		{"semaphore run /permits --permits 1 -- true", "/permits/leases", 79},
 		{"queue pop /queue", "/queue/taken", 79},
-		{"queue push /queue more", "/queue/pushing", 0},
 	} {
 		res := lab.startWith(t, c.line, func(r *flightProxy) {
+			r.lossAt = writing(wire.OpDelete)
 			r.beforeLoss = func() {
 				names, _, err := lab.conn.Children(t.Context(), c.folder)
 				if err != nil || len(names) == 0 || lab.conn.Delete(t.Context(), ops.Join(c.folder, names[0]), ops.Any) != nil {
@@ -313,19 +308,8 @@ func TestLastWriteNoticesThatItsZnodeIsGone(t *testing.T) {
 			t.Errorf("%s: exit status %d, want %d: %s", c.line, res.status, c.status, res.stderr)
 		}
 	}
-	if items := clustertest.Children(t, lab.conn, "/queue/entries"); len(items) != 2 {
-		t.Errorf("the queue has %v, want two items", items)
-	}
-}
-
-func TestPushLeavesNoTicketWhoseReplyWasLost(t *testing.T) {
-	t.Parallel()
-	lab := newTripLab(t)
-	lab.mustRun(t, "queue push /queue first")
-	res := lab.startWith(t, "queue push /queue second", func(r *flightProxy) { r.lossAt, r.loss = wire.OpMulti, lostReplies })()
-	items, tickets := clustertest.Children(t, lab.conn, "/queue/entries"), clustertest.Children(t, lab.conn, "/queue/pushing")
-	if res.status != 0 || len(items) != 2 || len(tickets) > 0 {
-		t.Errorf("exit status %d, items %v, tickets %v: %s", res.status, items, tickets, res.stderr)
+	if items := clustertest.Children(t, lab.conn, "/queue/entries"); len(items) != 1 {
+		t.Errorf("the queue has %v, want its item", items)
 	}
 }
 

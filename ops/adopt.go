@@ -32,7 +32,7 @@ func (s *zkTransport) adopt(a *attempt) error {
 		if errors.Is(err, errReplaced) {
 			lastReplaced.Store(c)
 		}
-		if !c.forgetClosedSession() {
+		if !c.forgetSession() {
 			c.markEnded(err)
 		}
 		a.opened = a.resp.SessionID != 0
@@ -64,7 +64,6 @@ func (s *zkTransport) adopt(a *attempt) error {
 	s.br = bufio.NewReaderSize(deadlineReader{a.conn, a.br, silenceLimit(timeout)}, 64<<10)
 	s.mu.Unlock()
 	c.session, c.live = a.resp, s
-	c.early.resumed = c.early.unanswered
 	c.server = a.server
 	if took := MonotonicNow() - a.requestSentAt; c.handshake == 0 || took < c.handshake {
 		c.handshake = took

@@ -166,7 +166,7 @@ func (s *zkTransport) exchangeConnect(a *attempt) error {
 	if err := decode(s.connectRequest[min(4, len(s.connectRequest)):], &req); err != nil {
 		return err
 	}
-	if s.c.SessionID() == 0 { // the library does not know of an early close
+	if s.c.SessionID() == 0 { // the library does not know of forgetSession
 		req.SessionID, req.Password = 0, make([]byte, len(req.Password))
 	}
 	req.LastZxidSeen = max(req.LastZxidSeen, s.c.zxid.Load())

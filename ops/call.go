@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/session"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
@@ -74,7 +75,7 @@ func (s *zkTransport) roundTrip(ctx context.Context, r request) ([]byte, error) 
 // caller must receive every call, and gets all errors there.
 func (s *zkTransport) send(ctx context.Context, requests ...request) []call {
 	asked := len(requests)
-	closes := asked > 0 && s.c.closesBehind(ctx, requests[0])
+	closes := s.c.closesBehind(ctx, requests)
 	if closes {
 		requests = append(slices.Clip(requests), request{op: wire.OpCloseSession})
 	}
@@ -86,7 +87,7 @@ func (s *zkTransport) send(ctx context.Context, requests ...request) []call {
 	written := 0
 	frames, err := s.c.encode(ctx, calls)
 	if err == nil {
-		written, err = s.transmit(calls, frames, closes)
+		written, err = s.transmit(ctx, calls, frames, closes)
 	}
 	calls = calls[:asked]
 	if err == nil {
@@ -135,17 +136,19 @@ func (c *Conn) encode(ctx context.Context, calls []call) (frames []byte, err err
 	return frames, ctx.Err()
 }
 
-// transmit registers calls for their replies, and writes their frames. closes says that the last one is an early close.
-func (s *zkTransport) transmit(calls []call, frames []byte, closes bool) (written int, err error) {
+// transmit registers calls for their replies, and writes their frames. closes says that the last one is a
+// close behind a read.
+func (s *zkTransport) transmit(ctx context.Context, calls []call, frames []byte, closes bool) (written int, err error) {
 	c := s.c
 	sent := MonotonicNow()
 	c.mu.Lock()
-	if c.live != s || c.early.sentOn == s {
+	if c.live != s || c.disposal.closedOn == s {
 		c.mu.Unlock()
 		return 0, errUnsent
 	}
+	c.disposal.allowed = c.disposal.allowed || session.IsDisposable(ctx)
 	if closes {
-		c.early = earlyClose{sentOn: s, unanswered: true}
+		c.disposal.closedOn = s
 	}
 	for i := range calls {
 		calls[i].sent, calls[i].last = sent, closes
@@ -153,9 +156,6 @@ func (s *zkTransport) transmit(calls []call, frames []byte, closes bool) (writte
 	}
 	c.mu.Unlock()
 	if written, err = s.Write(frames); err != nil {
-		if closes && written < len(frames) { // a server ignores an incomplete frame
-			c.disownEarlyClose()
-		}
 		s.closeWithError()
 		return written, errUnsent
 	}
@@ -169,9 +169,6 @@ func (k *call) receive(ctx context.Context) (body []byte, err error) {
 		out := k.wait(ctx)
 		k.zxid = out.zxid
 		body, err = k.interpret(out)
-	}
-	if k.last && isWriteOp(k.op) && mayRepeat(err) && k.s.c.hasClosedEarly() {
-		err = ErrOutcomeUnknown // only the caller knows whether it may be repeated with another session
 	}
 	k.trace(err)
 	return body, err
@@ -233,12 +230,9 @@ func (c *Conn) completeCall(xid int32, out outcome) {
 			c.watches.add(k.watch, k.op, out.code)
 		}
 	}
-	if k.op != wire.OpCloseSession && k.showsForeignEnd(out) { // before the reply to an early close is read
-		c.disownEarlyClose()
-	}
 	if k.last && k.op == wire.OpCloseSession {
 		if out.err == nil && out.code == wire.CodeOK {
-			c.forgetClosedSession()
+			c.forgetSession()
 		}
 		k.s.closeWithError()
 	}

@@ -98,7 +98,7 @@ type Conn struct {
 	calls       map[int32]*call
 	next        int // index of the next server to try
 	session     wire.ConnectResponse
-	early       earlyClose
+	disposal    disposal
 	credentials credentials // of the last connection
 	server      string
 	handshake   time.Duration    // the shortest one so far

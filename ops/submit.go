@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/zooctl/zooctl/internal/advice"
-	"github.com/zooctl/zooctl/internal/session"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
@@ -31,10 +30,7 @@ func (c *Conn) submit(ctx context.Context, s *submission) error {
 		return c.exchange(ctx, s, s.txn, s.reads)
 	}
 	choice := c.newACLChoice(ctx)
-	choice.guesses = c.mayGuess(ctx, s.txn)
-	if session.GuessesACL(ctx) && !choice.guesses {
-		return session.ErrACLNeeded
-	}
+	choice.guesses = c.mayGuess(s.txn)
 	sent, err := choice.fill(ctx, s.txn)
 	if err != nil {
 		return err

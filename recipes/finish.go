@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/budget"
-	"github.com/zooctl/zooctl/internal/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/lease"
 	"github.com/zooctl/zooctl/recipes/runner"
@@ -25,9 +24,6 @@ func (h *Held) giveBack(ctx context.Context, o runner.Outcome) (lost error) {
 	limit := releaseTime
 	if o.Lost && !errors.Is(o.LostErr, lease.ErrDeleted) {
 		limit = lostReleaseTime
-	}
-	if h.Err() == nil && len(h.markerNodes) == 0 { // a refused deletion of markers needs a second attempt under the lock
-		ctx = session.LastWrite(ctx)
 	}
 	deleteOnce := h.deleteOnce
 	var listed [][]string

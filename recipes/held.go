@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/budget"
-	"github.com/zooctl/zooctl/internal/callback"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes/lease"
@@ -32,9 +31,8 @@ type Held struct {
 	clock         serverClock
 	terms         Terms
 	onMessage     func(line string)
-	onWarning     func(line string) // of the command; nil is onMessage
-	markerNodes   []string          // other znodes that Release deletes, unless the lock was lost
-	listAtRelease []string          // the paths that Run checks for other libraries once more
+	markerNodes   []string // other znodes that Release deletes, unless the lock was lost
+	listAtRelease []string // the paths that Run checks for other libraries once more
 
 	mu       sync.Mutex
 	released bool
@@ -132,7 +130,6 @@ func (h *Held) release(ctx context.Context, deleteOnce deleteFunc) (lost, err er
 	// There is no heartbeat any more that would leave a silent server.
 	timer := time.AfterFunc(budget.Budget{Timeout: h.c.SessionTimeout()}.ReplyTimeout(), h.c.Cut)
 	defer timer.Stop()
-	session := h.c.SessionID()
 	lost, err = h.deleteWithMarkers(ctx, deleteOnce)
 	if err == nil {
 		return nil, nil
@@ -142,11 +139,6 @@ func (h *Held) release(ctx context.Context, deleteOnce deleteFunc) (lost, err er
 	}
 	if errors.Is(h.c.Err(), ops.ErrSessionExpired) && time.Now().Before(h.Deadline()) { // ended by a user, not by this wait
 		lost = h.c.Err()
-	}
-	if h.c.SessionID() != session && errors.Is(err, ops.ErrOutcomeUnknown) { // it was closed behind the release
-		if warn := callback.Or(h.onWarning, h.onMessage); warn != nil {
-			warn(h.Path() + " is released, but no server has confirmed that it was held to the very end")
-		}
 	}
 	return lost, nil
 }

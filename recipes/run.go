@@ -49,7 +49,6 @@ func RunLocked(ctx context.Context, c *ops.Conn, path string, opts LockOptions, 
 // ended. The environment tells the command what is held. Run applies LockOptions.Terms. If the
 // znodes cannot be deleted, it closes the session, as [Acquire] does.
 func (h *Held) Run(ctx context.Context, cmd runner.Command) (runner.Outcome, error) {
-	h.onWarning = cmd.OnWarning
 	var o runner.Outcome
 	once, err := h.beginOnce(ctx)
 	if err == nil && h.terms.History > 0 {

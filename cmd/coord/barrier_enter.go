@@ -72,7 +72,7 @@ Exit codes:
 			m.ID = meet.id
 			return a.Await(cmd, w, path, notOpenedError(meet.n), func(ctx context.Context, conn *ops.Conn, _ bool) error {
 				a.StartGuard(conn)
-				return m.Join(spec.WaitOf(cmd).Context(cli.Disposable(ctx, a), recipes.ErrBusy), conn)
+				return m.Join(spec.WaitOf(cmd).Context(ctx, recipes.ErrBusy), conn)
 			})
 		},
 	}

@@ -54,7 +54,6 @@ Exit codes:
 		if shared {
 			lock.Kind = recipes.Reader
 		}
-		cmd.SetContext(cli.Disposable(cmd.Context(), a))
 		return lock.run(a, cmd, paths, argv, lock.Run)
 	})
 	lock.add(cmd, holding.Lock())

@@ -32,7 +32,6 @@ Exit codes:
 			return cli.UsageErrorf(cmd, "--permits N is missing, or less than 1")
 		}
 		permit.Resource = holding.Permit(permits)
-		cmd.SetContext(cli.Disposable(cmd.Context(), a))
 		return permit.run(a, cmd, paths, argv, permit.Run)
 	})
 	permit.add(cmd, holding.Permit(permits))

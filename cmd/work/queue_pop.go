@@ -63,7 +63,7 @@ Exit codes:
 			}
 			path := a.Path(args[0])
 			return queueFailure(cmd, path, a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
-				return pop(cli.Disposable(ctx, a), a, conn, flags.at(path), opts)
+				return pop(ctx, a, conn, flags.at(path), opts)
 			}))
 		},
 	}
@@ -94,16 +94,7 @@ func pop(ctx context.Context, a *cli.App, conn *ops.Conn, at queue.Place, opts p
 	if opts.all {
 		most = 0
 	}
-	claimedBy, last := s.conn.SessionID(), first
-	err = k.Deliver(ctx, first, most, func(item *queue.Item) error {
-		last = item
-		return deliver(ctx, a, item, end)
-	})
-	// A new session sees that the item is gone, but not who has deleted it.
-	if now := s.conn.SessionID(); err == nil && now != 0 && now != claimedBy {
-		a.Warn(last.Path() + " is gone, but no server has confirmed that this pop deleted it: another consumer may have got it too")
-	}
-	return err
+	return k.Deliver(ctx, first, most, func(item *queue.Item) error { return deliver(ctx, a, item, end) })
 }
 
 // takeFirst claims an item and returns it with its consumer. A wait outlasts the session.

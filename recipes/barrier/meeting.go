@@ -10,7 +10,6 @@ import (
 
 	"github.com/zooctl/zooctl/internal/nowait"
 	"github.com/zooctl/zooctl/internal/recipelayout"
-	"github.com/zooctl/zooctl/internal/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes"
@@ -36,10 +35,6 @@ type Meeting struct {
 	before  int64  // the last number that was let through before the znode was created
 	version int32  // of the parent at that time
 	unsure  int64  // the session whose create request has had no answer; 0 for none
-
-	closedEarly bool  // it has sent the close of a session behind an opening, which it does only once
-	closed      int64 // that session, until Join has returned
-	leftEarly   bool  // that close is meant for the present znode, whether a round has counted it or not
 }
 
 // NewMeeting returns a meeting of n processes at path.
@@ -57,7 +52,6 @@ func (m *Meeting) Join(ctx context.Context, c *ops.Conn) error {
 		return err
 	}
 	err := m.join(ctx, c)
-	m.closed = 0
 	if err == nil || c.Err() != nil {
 		return err
 	}
@@ -172,8 +166,6 @@ func (m *Meeting) createParent(ctx context.Context, c *ops.Conn) error {
 
 var errMayBeCounted = recipes.WithText(ops.ErrOutcomeUnknown, "the session ended before the servers had confirmed the arrival, and the barrier has opened since: this process may have been counted")
 
-var errClosedWithOpening = recipes.WithText(ops.ErrSessionExpired, "the session was closed with an opening of the barrier that has failed")
-
 // arrive creates the znode of a process that has none, unless an earlier one was let through. It opens the round
 // that the process completes.
 func (m *Meeting) arrive(ctx context.Context, recipe *ops.Recipe, n int, last int64, parent ops.Stat) (through bool, err error) {
@@ -193,10 +185,6 @@ func (m *Meeting) arrive(ctx context.Context, recipe *ops.Recipe, n int, last in
 		}
 	}
 	current := c.SessionID()
-	if m.closed != 0 && m.closed != current { // the caller's watchdog knows only the closed session
-		_ = c.Close() // it has no znodes
-		return false, errClosedWithOpening
-	}
 	if n != m.n && parent.NumChildren > 0 { // its znode could complete the round of others
 		waiting, err := m.waiters(ctx, c, last)
 		if err != nil {
@@ -209,7 +197,7 @@ func (m *Meeting) arrive(ctx context.Context, recipe *ops.Recipe, n int, last in
 	if m.unsure != current { // otherwise the first request may still be applied, and must count once
 		m.guid = newGUID(m.n, m.ID)
 	}
-	m.node, m.number, m.created, m.unsure, m.leftEarly = "", -1, parent.Czxid, 0, false
+	m.node, m.number, m.created, m.unsure = "", -1, parent.Czxid, 0
 	m.before, m.version = last, parent.Version
 	create := ops.CreateOp(ops.Join(m.path, m.guid+"-"), []byte(nameOf(m.ID)), ops.CreateOptions{Ephemeral: true, Sequential: true})
 	var lists []string
@@ -225,11 +213,7 @@ func (m *Meeting) arrive(ctx context.Context, recipe *ops.Recipe, n int, last in
 		if now := found[0].Stat; now.Czxid != parent.Czxid || now.Version != parent.Version {
 			return false, nil
 		}
-		waiting := arrivalsAfter(found[0].Children, last)
-		if session.IsDisposable(ctx) && !m.closedEarly && m.isPlainRound(waiting, last) {
-			return m.openAndClose(ctx, recipe, waiting[:m.n])
-		}
-		return m.openIfComplete(ctx, recipe, waiting, last, parent.Version)
+		return m.openIfComplete(ctx, recipe, arrivalsAfter(found[0].Children, last), last, parent.Version)
 	case errors.Is(err, ops.ErrOutcomeUnknown):
 		m.unsure = current
 	case errors.Is(err, ops.ErrNoNode):
@@ -303,7 +287,7 @@ func (m *Meeting) openIfComplete(ctx context.Context, c *ops.Recipe, waiting []a
 }
 
 func (m *Meeting) letThrough(ctx context.Context, c *ops.Recipe, waiting, round []arrival, last int64, version int32) error {
-	txn := m.openingOps(waiting, round, version)
+	txn := append(admit(m.path, waiting, round), ops.SetOp(m.path, recipelayout.FormatMeeting(m.n, round[m.n-1].order), version))
 	if gaps := gapsBefore(round, last); len(gaps) > 0 {
 		record, err := m.recordGaps(ctx, c.Conn, gaps)
 		if err == nil {
@@ -315,10 +299,6 @@ func (m *Meeting) letThrough(ctx context.Context, c *ops.Recipe, waiting, round 
 	}
 	_, err := c.Multi(ctx, txn)
 	return err
-}
-
-func (m *Meeting) openingOps(waiting, round []arrival, version int32) []wire.MultiOp {
-	return append(admit(m.path, waiting, round), ops.SetOp(m.path, recipelayout.FormatMeeting(m.n, round[m.n-1].order), version))
 }
 
 // withdraw deletes the znode of this process, and reports whether the process was let through before. If

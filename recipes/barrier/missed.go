@@ -113,10 +113,7 @@ func (m *Meeting) wasCounted(ctx context.Context, c *ops.Conn, n int, last int64
 	}
 	// Each round writes the parent once and counts n numbers. If more have passed, one has not recorded its gaps.
 	passed, rounds := last-m.before-skippedIn(gaps, m.before+1, last), int64(version-m.version)
-	switch {
-	case m.leftEarly && (n != m.n || passed != rounds*int64(n)):
-		return false, errMayBeCounted
-	case m.number != last && passed > rounds*int64(max(n, m.n)): // fewer pass if a write has only changed n
+	if m.number != last && passed > rounds*int64(max(n, m.n)) { // fewer pass if a write has only changed n
 		return false, errMayBeSkipped
 	}
 	return true, nil

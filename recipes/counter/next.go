@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 
-	"github.com/zooctl/zooctl/internal/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 )
@@ -44,5 +43,5 @@ func touch(ctx context.Context, c *ops.Conn, path string) (ops.Stat, error) {
 	if len(data) > 0 {
 		return ops.Stat{}, recipes.WithText(ErrFormat, "it holds a value, which would be lost; use a znode of its own for these numbers")
 	}
-	return c.Set(session.LastWrite(ctx), path, nil, ops.Any)
+	return c.Set(ctx, path, nil, ops.Any)
 }

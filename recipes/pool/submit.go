@@ -13,7 +13,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes"
@@ -80,7 +79,7 @@ func (s *Submitter) Submit(ctx context.Context, c *ops.Conn, path string, list [
 	var ids []string
 	stamp, batch := newStamp(), []Task(nil)
 	size := 0
-	flush := func(ctx context.Context) error {
+	flush := func() error {
 		err := p.put(ctx, batch, stamp, set)
 		if err == nil {
 			for _, t := range batch {
@@ -92,7 +91,7 @@ func (s *Submitter) Submit(ctx context.Context, c *ops.Conn, path string, list [
 	}
 	for i, t := range list {
 		if n := len(t.Payload); len(batch) == batchTasks || (size+n > batchBytes && len(batch) > 0) {
-			if err := flush(ctx); err != nil {
+			if err := flush(); err != nil {
 				return ids, err
 			}
 		}
@@ -102,7 +101,7 @@ func (s *Submitter) Submit(ctx context.Context, c *ops.Conn, path string, list [
 		batch, size = append(batch, t), size+len(t.Payload)
 	}
 	if len(batch) > 0 {
-		err = flush(session.LastWrite(ctx))
+		err = flush()
 	}
 	return ids, err
 }

@@ -41,8 +41,9 @@ type Consumer struct {
 	leftToOthers func(context.Context, []entry) (map[string]bool, error)
 	recheck      time.Duration // until it reads the list again; 0 if it has left no entry to others
 
-	known bool // the queue is known to have this layout
-	line  waitingLine
+	prepared bool // it has read the ACL for its first claim
+	known    bool // the queue is known to have this layout
+	line     waitingLine
 }
 
 const (

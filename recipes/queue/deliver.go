@@ -5,7 +5,6 @@ import (
 	"errors"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes/internal/txn"
@@ -39,12 +38,7 @@ func (k *Consumer) Deliver(ctx context.Context, item *Item, most int, f func(*It
 		}
 		// What was delivered must not come again, even if ctx has ended.
 		last, cancel := context.WithTimeout(context.WithoutCancel(ctx), k.q.c.SessionTimeout())
-		finishing := last
-		// A refused deletion of several items needs further attempts under their claims.
-		if err == nil && len(batch) == 1 && delivered+1 == most {
-			finishing = session.LastWrite(last)
-		}
-		err = errors.Join(err, k.q.finish(finishing, batch[:n]), forEachConcurrently(batch[n:], func(_ int, i **Item) error { return (*i).Release(last) }))
+		err = errors.Join(err, k.q.finish(last, batch[:n]), forEachConcurrently(batch[n:], func(_ int, i **Item) error { return (*i).Release(last) }))
 		cancel()
 		if n < len(batch) {
 			k.read = time.Time{} // the released items come first again

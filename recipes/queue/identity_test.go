@@ -6,7 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/session"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/queue"
@@ -50,7 +49,7 @@ func TestPopOfAnOldItemSparesANewOneOfItsName(t *testing.T) {
 	c := clustertest.Dial(t, servers)
 	q := open(t, c, queue.Kazoo)
 	push(t, q, queue.PushOptions{}, "old")
-	ctx := session.Disposable(session.OwnedByProgram(t.Context()))
+	ctx := t.Context()
 	k := q.NewConsumer()
 	old, err := k.TryNext(ctx)
 	if err != nil {
@@ -108,7 +107,7 @@ func TestPopOfSeveralItemsDeletesTheOthersIfOneIsGone(t *testing.T) {
 	c, popper := clustertest.Dial(t, servers), clustertest.Dial(t, servers)
 	q := open(t, c, queue.Kazoo)
 	push(t, q, queue.PushOptions{}, "a", "b", "c")
-	ctx := session.Disposable(session.OwnedByProgram(t.Context()))
+	ctx := t.Context()
 	k := open(t, popper, queue.Kazoo).NewConsumer()
 	first, err := k.TryNext(ctx)
 	if err != nil {

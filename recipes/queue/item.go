@@ -23,7 +23,6 @@ type Item struct {
 	q               *Queue
 	raw             []byte // the data of its znode
 	created         int64  // the transaction that created its znode
-	session         int64  // that has the claim
 	sighting        sighting
 	uncountedClaims int // how many claims do not count as tries
 }
@@ -83,7 +82,7 @@ func (q *Queue) claimed(name string, data []byte, stat ops.Stat) *Item {
 	// A user may have changed the data of the entry, which looks like an excused claim.
 	return &Item{
 		Name: name, Data: data, Try: max(tries(stat), 1), Runs: max(claimCount(stat), 1),
-		q: q, raw: data, created: stat.Czxid, session: q.c.SessionID(), uncountedClaims: int(stat.Version),
+		q: q, raw: data, created: stat.Czxid, uncountedClaims: int(stat.Version),
 	}
 }
 
@@ -174,19 +173,11 @@ func (i *Item) releaseClaim(ctx context.Context, more ...wire.MultiOp) error {
 func (q *Queue) writeItems(ctx context.Context, i *Item, all []wire.MultiOp) error {
 	applied := func() (bool, error) {
 		mine, err := q.holdsClaim(ctx, i.Name)
-		if err != nil || q.c.SessionID() == i.session {
-			return !mine, err
-		}
-		// The session was closed behind the deletion of the item, so the claim is gone either way.
-		stat, _, err := q.c.Exists(ctx, i.Path())
-		return err == nil && stat.Czxid != i.created, err
+		return !mine, err
 	}
 	return q.writeBy(ctx, all, applied, func() error {
 		if err := i.checkIdentity(ctx); err != nil {
 			return err
-		}
-		if q.c.SessionID() != i.session { // the claim of that name may be another consumer's
-			return &ops.Error{Op: "rm", Path: q.claimPath(i.Name), Err: ops.ErrNoNode}
 		}
 		_, err := q.c.Multi(ctx, all)
 		return err

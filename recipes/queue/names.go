@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/recipelayout"
-	"github.com/zooctl/zooctl/internal/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes/internal/txn"
@@ -96,7 +95,8 @@ func (n *listing) orphanedDelays() (orphans []entry) {
 func (k *Consumer) refresh(ctx context.Context) error {
 	marks := k.q.lines.get().names
 	var acl sync.WaitGroup
-	if session.IsDisposable(ctx) { // a claim follows at once
+	if !k.prepared { // later claims read the ACL along with their write
+		k.prepared = true
 		acl.Go(func() { k.q.c.Prepare(ctx) })
 	}
 	n, err := k.q.readNames(ctx)

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/recipelayout"
-	"github.com/zooctl/zooctl/internal/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes/internal/txn"
@@ -43,7 +42,7 @@ type PushOptions struct {
 //
 // A lost answer does not lead to a second push. Each push writes its name into a znode of this
 // session, in the same transaction, so that Push can find out whether it was applied. Only if the
-// session is lost, too, Push fails with [ops.ErrOutcomeUnknown].
+// session is lost, too, or is a local one without such znodes, Push fails with [ops.ErrOutcomeUnknown].
 func (q *Queue) Push(ctx context.Context, items [][]byte, o PushOptions) (int, error) {
 	if o.ID != "" && len(items) != 1 {
 		return 0, refuse(ErrOptions, "an id is for one item, not for %d", len(items))
@@ -56,22 +55,16 @@ func (q *Queue) Push(ctx context.Context, items [][]byte, o PushOptions) (int, e
 		return 0, &ops.Error{Op: "queue", Path: q.path, Err: err}
 	}
 	named := o.Delay > 0 && q.layout == Kazoo
-	closes := session.IsDisposable(ctx) && !o.Lines // the mark of lines takes another write
-	var t *ticket
+	var tickets []string
 	var preparing sync.WaitGroup // in the round trip of the limits
 	preparing.Go(func() { q.c.Prepare(ctx) })
-	if closes && o.ID == "" {
-		preparing.Go(func() { t = q.createTicket(ctx) })
-	}
+	preparing.Go(func() { tickets = q.listOldTickets(ctx) })
 	var next int64
 	if !o.Force || named {
 		next, err = q.checkRoom(ctx, len(items), o.Force)
 	}
 	preparing.Wait()
 	if err != nil {
-		if t != nil {
-			q.deleteTicket(session.LastWrite(ctx), t)
-		}
 		return 0, err
 	}
 	var all []wire.MultiOp
@@ -82,20 +75,14 @@ func (q *Queue) Push(ctx context.Context, items [][]byte, o PushOptions) (int, e
 		}
 		all = append(all, txn.Sequential(q.entryPath(name), q.layout.pack(item)))
 	}
-	switch {
-	case t != nil:
-		err = q.pushWithTicket(ctx, all, t)
-	case closes && o.ID != "": // the znode of the id outlasts the session
-		_, err = q.pushOnce(session.LastWrite(ctx), all, o.ID)
-	default:
-		err = q.add(ctx, all, o.Lines && !named, func(all []wire.MultiOp) ([]wire.MultiResult, error) { return q.pushOnce(ctx, all, o.ID) })
-	}
+	err = q.add(ctx, all, o.Lines && !named, func(all []wire.MultiOp) ([]wire.MultiResult, error) { return q.pushOnce(ctx, all, o.ID) })
 	if errors.Is(err, errKnown) {
 		return 0, nil
 	}
 	if err != nil {
 		return 0, err
 	}
+	q.removeOldTickets(ctx, tickets, ticketLifetime)
 	return len(items), nil
 }
 
@@ -165,33 +152,41 @@ var errKnown = errors.New("an item with this id was pushed before")
 func (q *Queue) pushOnce(ctx context.Context, push []wire.MultiOp, id string) ([]wire.MultiResult, error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	path := q.sidePath(recipelayout.QueuePushing, fmt.Sprintf("%x", uint64(q.c.SessionID())))
-	this := rand.Text()
+	path, this := q.markPath(), rand.Text()
 	mark := txn.Ephemeral(path, []byte(this))
 	if q.last != "" {
 		mark = ops.SetOp(path, []byte(this), ops.Any)
 	}
 	for {
 		all, witness := append([]wire.MultiOp{mark}, push...), path
+		if q.local { // the folder of the marks is still needed: it shows that the path is a queue
+			all = append(txn.Absent(path), push...)
+		}
 		if id != "" {
 			all = append(all, useID(q.sidePath(recipelayout.QueueIDs, ""), id, this, time.Now())...)
 			witness = all[len(all)-1].Create.Path
 		}
+		before := q.c.Seen()
 		results, err := q.writeWithResults(ctx, all, func() (bool, error) {
 			data, _, err := q.c.Get(ctx, witness)
-			if errors.Is(err, ops.ErrNoNode) {
-				return false, nil
+			switch {
+			case !errors.Is(err, ops.ErrNoNode):
+				return string(data) == this, err
+			case id == "" && (q.local || path != q.markPath()): // an applied push would have no mark either
+				return false, q.checkUnchanged(ctx, before)
 			}
-			return string(data) == this, err
+			return false, nil
 		})
 		bad, _ := errors.AsType[*ops.Error](err)
 		switch {
 		case err == nil:
 			q.last = this
 			return results, nil
-		case errors.Is(err, ops.ErrNodeExists) && bad.Path == path: // another Queue of this session has created it
+		case errors.Is(err, wire.CodeEphemeralOnLocalSession) && !q.local:
+			q.local = true
+		case errors.Is(err, ops.ErrNodeExists) && bad.Path == path && !q.local: // another Queue of this session has created it
 			mark = ops.SetOp(path, []byte(this), ops.Any)
-		case errors.Is(err, ops.ErrNoNode) && bad.Path == path: // a user has deleted it
+		case errors.Is(err, ops.ErrNoNode) && bad.Path == path && !q.local: // a user has deleted it
 			mark = txn.Ephemeral(path, []byte(this))
 		case errors.Is(err, ops.ErrNodeExists) && ops.Parent(bad.Path) == q.entries: // Apache ZooKeeper repeats the last number
 			return nil, q.errUsedUp()
@@ -201,6 +196,20 @@ func (q *Queue) pushOnce(ctx context.Context, push []wire.MultiOp, id string) ([
 			return nil, err
 		}
 	}
+}
+
+// markPath returns the path of the znode with the name of this session's last push.
+func (q *Queue) markPath() string {
+	return q.sidePath(recipelayout.QueuePushing, fmt.Sprintf("%x", uint64(q.c.SessionID())))
+}
+
+// checkUnchanged fails with [ops.ErrOutcomeUnknown] if an item may have been added after the transaction before.
+func (q *Queue) checkUnchanged(ctx context.Context, before int64) error {
+	entries, exists, err := q.c.Exists(ctx, q.entries)
+	if err == nil && (!exists || entries.Pzxid > before) {
+		return ops.ErrOutcomeUnknown
+	}
+	return err
 }
 
 // useID returns the operations that record an id for today, in the last one. They fail if it is recorded for

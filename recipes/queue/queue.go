@@ -25,8 +25,9 @@ type Queue struct {
 	side    string // the start of the paths that only zooctl uses
 	who     string // the client's name in its claims and registrations
 
-	mu   sync.Mutex // one push at a time; it guards last
-	last string     // the name of this session's last push
+	mu    sync.Mutex // one push at a time; it guards last and local
+	last  string     // the name of this session's last push
+	local bool       // the session is a local one, which cannot have ephemeral znodes
 
 	lines *lineCache
 }

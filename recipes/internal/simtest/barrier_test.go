@@ -19,8 +19,7 @@ func TestMeetingLetsExactlyNPass(t *testing.T) {
 			w.Service(fmt.Sprint("member", i), w.Duration(sim.FaultTime), func(ctx context.Context, p *sim.Process) {
 				w.Check(func() { arrived++ })
 				m := barrier.NewMeeting("/b", n)
-				joining := mayDispose(ctx, p)
-				if err := p.Persist(ctx, func(c *ops.Conn) error { return m.Join(joining, c) }); err != nil {
+				if err := p.Persist(ctx, func(c *ops.Conn) error { return m.Join(ctx, c) }); err != nil {
 					expect(w, p, err, ops.ErrOutcomeUnknown)
 					w.Check(func() { unsure++ })
 					return

@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/election"
@@ -109,7 +108,7 @@ func TestLockHasOneHolderAndGrowingFences(t *testing.T) {
 								delete(working[path], h)
 							}
 						})
-						_ = release(session.LastWrite(mayDispose(ctx, p)), held) // the end of the session releases it, too
+						_ = release(ctx, held) // the end of the session releases it, too
 						return nil
 					})
 					expect(w, p, err, recipes.ErrBusy, recipes.ErrWaitTimeout, ops.ErrNoAuth, ops.ErrConnLost)

@@ -12,7 +12,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/queue"
 )
 
-// mayDispose returns, by chance, the context of a command that closes its session behind its last request.
+// mayDispose returns, by chance, the context of a command that continues on a new session.
 func mayDispose(ctx context.Context, p *sim.Process) context.Context {
 	if p.Chance(0.5) {
 		return ctx
@@ -33,7 +33,7 @@ func TestPopDeletesItsOwnItemOrSaysSo(t *testing.T) {
 			w.Client(fmt.Sprint("popper", i), 0, func(ctx context.Context, p *sim.Process) {
 				for range 3 {
 					ops.Pause(ctx, p.Duration(5*time.Second))
-					ctx, popped := mayDispose(ctx, p), ""
+					popped := ""
 					err := p.Once(ctx, func(c *ops.Conn) error {
 						k := openQueue(w, c).NewConsumer()
 						item, err := k.TryNext(ctx)
@@ -47,7 +47,12 @@ func TestPopDeletesItsOwnItemOrSaysSo(t *testing.T) {
 						})
 					})
 					if err == nil {
-						w.Check(func() { deleted[popped] = true })
+						w.Check(func() {
+							if deleted[popped] {
+								w.Failf("two pops of %s have succeeded", popped)
+							}
+							deleted[popped] = true
+						})
 					}
 				}
 			})
@@ -64,7 +69,7 @@ func TestPopDeletesItsOwnItemOrSaysSo(t *testing.T) {
 	})
 }
 
-func TestPushThatClosesItsSessionAddsOneItemOrSaysSo(t *testing.T) {
+func TestPushThatOutlivesItsSessionAddsOneItemOrSaysSo(t *testing.T) {
 	sim.Run(t, func(ctx context.Context, w *sim.World) {
 		l := newLedger(w)
 		w.Must(l.push(ctx, w.Operator, queue.PushOptions{ID: "first"}, "first"))
