@@ -114,15 +114,15 @@ func TestNoCommandTakesAPatternForANameInSilence(t *testing.T) {
 			if declared.Access == spec.AccessLocal || (!arg.Kind.IsZnode() && arg.Kind != spec.Location) {
 				continue
 			}
-			want := "refused"
+			want, starInName := "refused", "warned"
 			switch {
 			case arg.Kind == spec.Pattern:
-				want = "taken"
+				want, starInName = "taken", "taken"
 			case declared.Access >= spec.AccessMayWrite && !spec.Has(c, spec.CreatesNothing) && (arg.Kind != spec.Location || i > 0):
 				want = "warned"
 			}
 			outcomes[want]++
-			for path, want := range map[string]string{"/app/*/x": want, "/certs/*.org": "taken"} {
+			for path, want := range map[string]string{"/app/*/x": want, "/app/**": want, "/app/*e/x": starInName, "/certs/*.org": "taken"} {
 				var stderr strings.Builder
 				words := lineWith(c, i, path)
 				status, args, _ := argumentsSeen(t, env, &stderr, words)

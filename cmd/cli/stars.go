@@ -16,8 +16,8 @@ const listMatches advice.Hint = "name one znode at a time; `zooctl ls -d {patter
 // checkStars finds a pattern among the arguments that take none. "*" may be part of a name, so a path counts as a
 // pattern only if no znode has that name and others match it.
 //
-// A command that may create the znode has always done so, and scripts may have names such as *.example.com. There
-// it only warns.
+// A name such as *.example.com gets only a warning: the znode of an idle recipe is absent, whatever its neighbours
+// are called. A name of nothing but stars is refused, except where the command may create it.
 func (a *App) checkStars(cmd *cobra.Command) error {
 	declared := spec.Of(cmd)
 	if declared.Access < spec.AccessRead {
@@ -41,13 +41,18 @@ func (a *App) checkStars(cmd *cobra.Command) error {
 		reason := fmt.Sprintf(`this command takes no pattern, so "*" does not stand for %s`, match)
 		isSource := kind == spec.Location && i == 0
 		mayCreate := declared.Access >= spec.AccessMayWrite && !spec.Has(cmd, spec.CreatesNothing) && !isSource
-		if mayCreate && (!a.atPrompt() || spec.Has(cmd, spec.NamesNewZnodes)) {
+		if !hasBareStar(path) || (mayCreate && (!a.atPrompt() || spec.Has(cmd, spec.NamesNewZnodes))) {
 			a.Warn(Label(CommandName(cmd), path) + reason + "; it is part of the name")
 			continue
 		}
 		return &Failure{Op: CommandName(cmd), Path: path, Err: &UsageError{Reason: reason, Hint: listMatches.With(starred(path))}}
 	}
 	return nil
+}
+
+// hasBareStar reports whether a name in path is "*" or "**".
+func hasBareStar(path string) bool {
+	return strings.Contains(path+"/", "/*/") || strings.Contains(path+"/", "/**/")
 }
 
 // znodeOfLocation returns the ensemble and the path of /PATH or CONTEXT:/PATH, and nil for other locations.
