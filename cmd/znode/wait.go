@@ -26,7 +26,7 @@ func newWait(a *cli.App) *cobra.Command {
 		Long: `Wait until znodes exist, or until they all meet the conditions of the flags at once.
 
 A pattern needs at least one match, and every match must meet the conditions. With --gone it waits
-until nothing matches.`,
+until nothing matches. While a znode has the pattern as its very path, only that znode counts.`,
 		Example: `  zooctl wait /app/ready /app/config -w 60s
   zooctl wait /app/workers --children '>=3' --stable 1s`,
 		GroupID:     cli.GroupZnode,

@@ -17,6 +17,7 @@ var ErrNotYet = errors.New("condition not met")
 type WaitOptions struct {
 	Paths []string
 	// Patterns must each match a znode, and all matches must fulfil the conditions. With Gone, none may match.
+	// While a znode has a pattern as its path, it is the only match.
 	Patterns []string
 	Gone     bool // the znode must not exist; otherwise it must exist
 	All      []Condition

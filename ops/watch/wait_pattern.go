@@ -31,8 +31,17 @@ func (p *patternState) update(path string, z *Znode, conditions []Condition) {
 	}
 }
 
+// isName reports whether a znode has the pattern as its path. Then the other matches do not count.
+func (p *patternState) isName() bool { return p.matches[p.text] }
+
 // unmet describes one reason why the wait goes on; "" if there is none.
 func (p *patternState) unmet(gone bool) string {
+	if c, fails := p.failing[p.text]; fails {
+		return fmt.Sprintf("%s does not have %s", p.text, c)
+	}
+	if p.isName() && !gone {
+		return ""
+	}
 	if gone {
 		for path := range p.matches {
 			return path + " is there"
