@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"os"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -29,10 +30,12 @@ type choice struct {
 	// guessed, if set, is why name is only a guess. That is enough to start or show a cluster, but not to delete
 	// or disturb one.
 	guessed string
+	// byContext says that the context in use, and no word of the line, has led to the cluster by its servers.
+	byContext bool
 }
 
-// choose returns the cluster of a line: the named one, the one with the servers of --servers or the
-// environment, or the one in use.
+// choose returns the cluster of a line: the named one, the one with the servers of --servers, the
+// environment or a context, or the one in use.
 func choose(a *cli.App, args []string) (choice, error) {
 	if len(args) > 0 && args[0] == "" {
 		return choice{}, &cli.UsageError{Reason: "the name of the cluster is empty"}
@@ -43,25 +46,19 @@ func choose(a *cli.App, args []string) (choice, error) {
 	c, err := a.ChosenEnsemble()
 	switch {
 	case err == nil && c.Cluster != "" && isNameLost(a):
-		return choice{c.Cluster, "ZOOCTL_CLUSTER is set, but empty"}, nil
+		return choice{name: c.Cluster, guessed: "ZOOCTL_CLUSTER is set, but empty"}, nil
 	case err != nil || c.Cluster != "":
 		return choice{name: c.Cluster}, err
 	case c.Servers != "":
 		return chooseByServers(a, c.Servers)
 	case c.Context != "":
-		if named, _ := a.NamedEnsemble(c.Context); named.Cluster != "" {
-			return choice{name: named.Cluster}, nil
-		}
-		if a.Line.Ensemble.Context != "" {
-			return choice{}, &cli.Failure{Op: "--context", Path: c.Context, Err: &cli.UsageError{Reason: "the command needs a local cluster: name it, or give --cluster"}}
-		}
-		return choice{localcluster.DefaultName, "the context " + c.Context + " is in use, and is no local cluster"}, nil
+		return chooseByContext(a, c.Context)
 	}
 	former, err := a.Dirs().Former()
 	if former == localcluster.DefaultName && !a.Shell.InShell { // it was the last one in use, and may have kept its data
 		return choice{name: former}, err
 	}
-	return choice{localcluster.DefaultName, "no cluster is in use"}, err
+	return choice{name: localcluster.DefaultName, guessed: "no cluster is in use"}, err
 }
 
 // isNameLost reports whether the line's only word on its cluster is an empty variable, as a failed
@@ -72,12 +69,38 @@ func isNameLost(a *cli.App) bool {
 	return set && name == "" && others == "" && a.Line.Ensemble.Count() == 0 && !a.Shell.Interactive
 }
 
-func chooseByServers(a *cli.App, servers string) (choice, error) {
-	name := ""
-	addrs, _, err := ops.ParseServers(target.BehindProxy(a.Shell.Getenv, servers))
-	if err == nil {
-		name, err = localcluster.WithServer(addrs)
+func chooseByContext(a *cli.App, name string) (choice, error) {
+	if named, _ := a.NamedEnsemble(name); named.Cluster != "" {
+		return choice{name: named.Cluster}, nil
 	}
+	settings, _ := a.Dirs().Context(name) // one that cannot be read has no servers
+	cluster, _ := clusterWithServers(strings.Join(settings.Servers, ","))
+	isFlag := a.Line.Ensemble.Context != ""
+	switch {
+	case isFlag && cluster == "":
+		return choice{}, &cli.Failure{Op: "--context", Path: name, Err: &cli.UsageError{Reason: "the command needs a local cluster: name it, or give --cluster"}}
+	case isFlag:
+		return choice{name: cluster}, nil
+	case cluster == "":
+		return choice{name: localcluster.DefaultName, guessed: "the context " + name + " is in use, and is no local cluster"}, nil
+	case cluster != localcluster.DefaultName && exists(localcluster.DefaultName):
+		// Scripts rely on status, env and logs meaning dev here, and down must not mean another cluster than they do.
+		return choice{name: localcluster.DefaultName, guessed: "the context " + name + " has the servers of cluster " + cluster + ", but dev may be meant"}, nil
+	}
+	return choice{name: cluster, byContext: true}, nil
+}
+
+// clusterWithServers returns the local cluster that has one of the servers, or "".
+func clusterWithServers(servers string) (string, error) {
+	addrs, _, err := ops.ParseServers(servers)
+	if err != nil {
+		return "", err
+	}
+	return localcluster.WithServer(addrs)
+}
+
+func chooseByServers(a *cli.App, servers string) (choice, error) {
+	name, err := clusterWithServers(target.BehindProxy(a.Shell.Getenv, servers))
 	if a.Line.Ensemble.Servers != "" {
 		if err == nil && name == "" {
 			err = localcluster.ErrNoCluster
@@ -97,7 +120,7 @@ func chooseByServers(a *cli.App, servers string) (choice, error) {
 	case name != "":
 		return choice{name: name}, nil
 	}
-	return choice{cmp.Or(named, localcluster.DefaultName), "the servers in use, " + servers + ", are no local cluster"}, nil
+	return choice{name: cmp.Or(named, localcluster.DefaultName), guessed: "the servers in use, " + servers + ", are no local cluster"}, nil
 }
 
 func exists(name string) bool {
