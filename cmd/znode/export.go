@@ -44,8 +44,8 @@ three attempts with a FILE, and writes 'stable: true' if nothing has changed.
 
 The file records what it lacks, so that 'apply --prune' spares that. Password hashes need an --auth
 with the admin permission. Containers and znodes with a TTL come back as persistent znodes. Quotas
-are named, but not exported. A file records the session's chroot, and 'import' warns if its own
-differs.
+are named, but not exported. FILE records the session's chroot, and 'import' warns if its own
+differs; stdout does not.
 
 Exit codes:
   1   with --stable, the subtree changed during every attempt
@@ -109,7 +109,6 @@ func exportToStdout(ctx context.Context, a *cli.App, conn *ops.Conn, path string
 	bar := a.Progress("exported", 0)
 	if localfile.IsRegular(a.Out) { // the reader of a pipe may write to the terminal, too
 		opts.Progress = bar.Show
-		opts.Chroot = true
 	}
 	out := bufio.NewWriterSize(a.Out, 64<<10)
 	var w io.Writer = out

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"io"
 	"os"
+	"strings"
 
 	"github.com/zooctl/zooctl/cmd/internal/data/localfile"
 	"github.com/zooctl/zooctl/ops"
@@ -28,7 +29,7 @@ type Exported struct {
 func ExportFile(ctx context.Context, conn *ops.Conn, path, name string, opts backup.ExportOptions) (e Exported, err error) {
 	opts.Format = FormatOf(name, opts.Format)
 	e.Kept, err = localfile.ReplaceBackup(ctx, name, func(f *os.File) (complete bool, err error) {
-		opts.Chroot = localfile.IsRegular(f)
+		opts.Chroot = localfile.IsRegular(f) && !isDescriptor(name)
 		e.Summary, err = repeatUntilStable(f, opts.Stable, func(w io.Writer) (backup.Summary, error) {
 			return backup.Export(ctx, conn, path, w, opts)
 		})
@@ -42,6 +43,12 @@ func ExportFile(ctx context.Context, conn *ops.Conn, path, name string, opts bac
 		return e.Stable || !opts.Stable, err
 	})
 	return e, err
+}
+
+// isDescriptor reports whether a name stands for an open file such as stdout, whose content must not depend on where
+// it leads.
+func isDescriptor(name string) bool {
+	return name == "/dev/stdout" || strings.HasPrefix(name, "/dev/fd/") || strings.HasPrefix(name, "/proc/self/fd/")
 }
 
 func repeatUntilStable(f *os.File, wanted bool, export func(io.Writer) (backup.Summary, error)) (backup.Summary, error) {
