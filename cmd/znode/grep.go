@@ -32,8 +32,8 @@ func newGrep(a *cli.App) *cobra.Command {
 line number.
 
 RE has Go's syntax, which is close to grep -E. Each line of RE is an alternative, and a match spans
-lines only with \n or (?s). Without PATH it searches the shell's working directory, or the root. A
-terminal shortens long lines. -r and -n have no effect.
+lines only with \n, [\s\S] or the flag s, as in (?is). Without PATH it searches the shell's working
+directory, or the root. A terminal shortens long lines. -r and -n have no effect.
 
 Exit codes:
   1   no line was selected`,

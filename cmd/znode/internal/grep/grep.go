@@ -89,7 +89,7 @@ func Compile(text string, opts Options) (*Matcher, error) {
 	case opts.Word:
 		m.bounded, err = regexp.Compile("(?:^|" + nonWord + ")" + source + "(?:$|" + nonWord + ")")
 	case !opts.Invert && opts.Syntax == Go:
-		m.spansLines = strings.Contains(text, `\n`) || strings.Contains(text, "(?s")
+		m.spansLines = namesLineBreak(source)
 	}
 	if opts.OnlyMatching && !strings.Contains(source, "*?") && !strings.Contains(source, "+?") {
 		re.Longest()

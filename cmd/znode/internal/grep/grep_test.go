@@ -89,3 +89,27 @@ func FuzzCountAndItsInverseAddUp(f *testing.F) {
 		}
 	})
 }
+
+func TestMatchSpansLinesOnlyIfTheExpressionNamesALineBreak(t *testing.T) {
+	const value = "(s \\n debug:\n  true\n"
+	for spans, texts := range map[bool][]string{
+		true: {
+			`(?s)debug.*true`, `(?is)DEBUG.*TRUE`, `(?ms)debug.*true$`, `debug(?is:.*)true`, `(?s)debug:\s+true`, `(?is)debug[^x]*true`,
+			`:\n +true`, `:\n\s*true`, `:[\s\n]+true`, `:(\s|\n)+true`, `:[\r\n]+ +true`, `:\x0a +true`, `:\x{A} +true`, `:\012 +true`, `:[\s\S]*true`,
+		},
+		false: {
+			`debug.*true`, `debug:\s+true`, `debug[^x]*true`, `debug\W+true`, `(?m):$\s+true`, `(?i-s)debug:\s+true`,
+			`\\n debug:\s+true`, `\Q\n\E debug:\s+true`, `\(?s[^x]*true`,
+		},
+	} {
+		for _, text := range texts {
+			m, err := Compile(text, Options{})
+			if err != nil {
+				t.Fatal(err)
+			}
+			if found := m.Count([]byte(value)) > 0; found != spans {
+				t.Errorf("%s: found is %v", text, found)
+			}
+		}
+	}
+}

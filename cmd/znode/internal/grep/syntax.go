@@ -3,7 +3,10 @@ package grep
 import (
 	"errors"
 	"regexp"
+	"regexp/syntax"
+	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/internal/lazyregexp"
@@ -16,13 +19,15 @@ const basicOperators = "|+?(){}"
 
 var (
 	escapes = lazyregexp.New(`\\.`)
+	// wholeEscapes matches quoted text, or an escape with its digits.
+	wholeEscapes = lazyregexp.New(`\\Q.*?(?:\\E|$)|\\x\{\w+\}|\\x\w\w|\\[0-7]{1,3}|\\.`)
 	// element matches an escape, a bracket expression of POSIX, or a character.
 	element = lazyregexp.New(`(?s)\\.|\[\^?\]?(?:\[:[a-z]+:\]|[^\]])*\]|.`)
 )
 
 // toGo translates an expression into Go's syntax.
-func toGo(text string, syntax Syntax) (string, error) {
-	switch syntax {
+func toGo(text string, from Syntax) (string, error) {
+	switch from {
 	case Go:
 		return text, nil
 	case Fixed:
@@ -38,7 +43,7 @@ func toGo(text string, syntax Syntax) (string, error) {
 			return "", errors.New(useGrep.With())
 		case len(e) > 1 && e[0] == '[':
 			e = strings.ReplaceAll(e, `\`, `\\`) // POSIX has no escapes between brackets
-		case syntax == Basic:
+		case from == Basic:
 			e = basicToGo(elements, i)
 		}
 		out.WriteString(e)
@@ -62,4 +67,23 @@ func basicToGo(elements []string, i int) string {
 		return `\` + e
 	}
 	return e
+}
+
+// namesLineBreak reports whether a valid expression in Go's syntax asks for matches across lines: by the flag s, a
+// class of all characters, or an escape for the line break. \s and [^x] alone stay within a line, as in grep(1).
+func namesLineBreak(text string) bool {
+	parsed, err := syntax.Parse(text, syntax.Perl)
+	if err == nil && crossesLines(parsed) {
+		return true
+	}
+	// The parser makes [\s\n] the same class as \s, so it gets each escape by itself.
+	return slices.ContainsFunc(wholeEscapes().FindAllString(text, -1), func(escape string) bool {
+		parsed, err := syntax.Parse(escape, syntax.Perl)
+		return err == nil && parsed.Op == syntax.OpLiteral && slices.Contains(parsed.Rune, '\n')
+	})
+}
+
+func crossesLines(re *syntax.Regexp) bool {
+	isAny := re.Op == syntax.OpAnyChar || (re.Op == syntax.OpCharClass && slices.Equal(re.Rune, []rune{0, unicode.MaxRune}))
+	return isAny || re.Flags&syntax.DotNL != 0 || slices.ContainsFunc(re.Sub, crossesLines)
 }
