@@ -19,6 +19,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/cmd/znode/internal/feed"
+	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/internal/sdnotify"
 	"github.com/zooctl/zooctl/ops"
@@ -26,15 +27,18 @@ import (
 	"github.com/zooctl/zooctl/ops/watch"
 )
 
+const allowMissing advice.Hint = "--allow-missing takes a missing path for an empty one, and removes its files; `zooctl mirror {path} {dir} {flags} --dry-run` lists them"
+
 // mirrorFlags are the flags and arguments of mirror.
 type mirrorFlags struct {
-	watch  watch.Options
-	copy   mirror.Options
-	react  reactFlags
-	once   bool
-	dryRun bool
-	dir    string
-	argv   []string // the command to run, if any
+	watch        watch.Options
+	copy         mirror.Options
+	react        reactFlags
+	once         bool
+	dryRun       bool
+	allowMissing bool
+	dir          string
+	argv         []string // the command to run, if any
 }
 
 func newMirror(a *cli.App) *cobra.Command {
@@ -56,7 +60,7 @@ CMD runs after each change, and at the start if there are znodes or files were r
 changes as it does from 'watch'.
 
 Exit codes:
-  66  with --once, PATH does not exist; DIR is left as it is
+  66  with --once and without --allow-missing, PATH does not exist; DIR is left as it is
   73  with --once, other files are in the way
   77  with --once, znodes are unreadable`,
 		Example: `  zooctl mirror /nginx conf.d --once
@@ -88,6 +92,7 @@ Exit codes:
 		},
 	}
 	cmd.Flags().BoolVar(&m.once, "once", false, "exit when the folder matches the subtree")
+	cmd.Flags().BoolVar(&m.allowMissing, "allow-missing", false, "take a missing PATH for an empty one, as a running mirror does: remove its files")
 	cmd.Flags().BoolVar(&m.dryRun, "dry-run", false, "list the files that would change, and exit")
 	cmd.Flags().BoolVar(&m.copy.DeleteExtra, "delete-extra", false, "make an exact copy: also replace and delete other files")
 	cmd.Flags().Var((*cli.Duration)(&m.watch.Pause), "debounce", "collect changes for `TIME` before writing them")
@@ -118,7 +123,7 @@ func (m *mirrorFlags) run(a *cli.App, cmd *cobra.Command) error {
 	defer w.Close()
 	top := m.watch.Paths[0]
 	_, exists := w.Get(top)
-	m.copy.MustExist = m.once
+	m.copy.MustExist = m.once && !m.allowMissing
 	if m.dryRun {
 		return m.preview(a, cmd, w, top)
 	}
@@ -212,8 +217,15 @@ func (m *fileMode) Set(text string) error {
 
 // notWritten names the directory, and the file in it, that could not be written.
 func (m *mirrorFlags) notWritten(cmd *cobra.Command, err error) error {
-	if err == nil || errors.Is(err, mirror.ErrForeign) || errors.Is(err, ops.ErrNoNode) {
+	if err == nil || errors.Is(err, mirror.ErrForeign) {
 		return err
+	}
+	if errors.Is(err, ops.ErrNoNode) {
+		flags := []string{"--allow-missing"}
+		if m.copy.DeleteExtra {
+			flags = append(flags, "--delete-extra")
+		}
+		return &cli.Failure{Err: err, Hint: allowMissing.With(m.watch.Paths[0], advice.File(m.dir), flags)}
 	}
 	reason := err.Error()
 	if _, gone := os.Stat(m.dir); errors.Is(gone, fs.ErrNotExist) && errors.Is(err, fs.ErrNotExist) {
