@@ -107,6 +107,33 @@ func TestGrepAnswersAsGNUGrep(t *testing.T) {
 	}
 }
 
+// With -z, GNU grep takes a whole file for one line.
+func TestGrepSpansLinesAsGNUGrepDoesWithWholeFiles(t *testing.T) {
+	t.Parallel()
+	w := newTwins(t, "grep")
+	files := func(c *exec.Cmd) []string {
+		out, _ := c.Output() // the status is 1 without a match
+		return slices.Sorted(strings.Lines(string(out)))
+	}
+	for re, spans := range map[string]bool{
+		`(?s)db1.*port`: true, `(?is)DB1.*PORT`: true, `(?ms)db1$.^port`: true, `(?is)db\d+\s+[a-z]`: true,
+		`\d\n\w`: true, `\d\x0a\w`: true, `\d[\s\n]+\w`: true, `db1[\s\S]*port`: true,
+		`\d\s+\w`: false, `db1[^q]*[ap]`: false, `\d\W\w`: false, `(?i)\d\s+\w|\\n`: false,
+	} {
+		byLine, byFile := files(exec.Command("grep", "-rlP", re, w.root)), files(exec.Command("grep", "-rlPz", re, w.root))
+		if slices.Equal(byLine, byFile) {
+			t.Errorf("%s: no value tells the two readings apart", re)
+		}
+		want := byLine
+		if spans {
+			want = byFile
+		}
+		if got := files(cmdtest.Command(w.home, "--servers", w.servers, "grep", "-l", re, w.root)); !slices.Equal(got, want) {
+			t.Errorf("%s finds %q, GNU grep %q", re, got, want)
+		}
+	}
+}
+
 func TestFindAnswersAsGNUFind(t *testing.T) {
 	t.Parallel()
 	w := newTwins(t, "find")
