@@ -2,9 +2,8 @@ package cmd
 
 import (
 	"slices"
-	"strings"
 
-	"github.com/spf13/pflag"
+	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/admin"
 	"github.com/zooctl/zooctl/cmd/browse"
@@ -13,53 +12,31 @@ import (
 	"github.com/zooctl/zooctl/cmd/coord"
 	"github.com/zooctl/zooctl/cmd/internal/line/catalog"
 	"github.com/zooctl/zooctl/cmd/internal/line/habits"
+	"github.com/zooctl/zooctl/cmd/internal/line/token"
 	"github.com/zooctl/zooctl/cmd/repl"
 	"github.com/zooctl/zooctl/cmd/work"
 	"github.com/zooctl/zooctl/cmd/zkcli"
 	"github.com/zooctl/zooctl/cmd/znode"
 )
 
+// ownCatalog lists the commands of this package, but for help, which every tree has.
+var ownCatalog = catalog.List{{Name: "completion", New: newCompletion}, {Name: "version", New: newVersion}}
+
 func allCommands() catalog.List {
-	return slices.Concat(znode.Catalog, coord.Catalog, work.Catalog, cluster.Catalog, admin.Catalog, repl.Catalog, browse.Catalog, zkcli.Catalog)
+	return slices.Concat(znode.Catalog, coord.Catalog, work.Catalog, cluster.Catalog, admin.Catalog, repl.Catalog, browse.Catalog, zkcli.Catalog, ownCatalog)
 }
 
 // commandsFor returns the command that the line of a names. A line with another word in that place, such as
 // help, an alias or a typing error, gets all commands.
-func commandsFor(a *cli.App, global *pflag.FlagSet) catalog.List {
-	name := commandWord(global, a.Line.Words)
-	if zk, known := habits.ZkCli(name); known {
-		name = zk.Ours()[0]
-	}
-	if name == "version" {
-		return nil // every tree has it
-	}
+func commandsFor(a *cli.App, root *cobra.Command) catalog.List {
 	all := allCommands()
+	at := token.CommandWord(root, a.Line.Words)
+	if at < 0 {
+		return all
+	}
+	name := habits.Ours(a.Line.Words[at])[0]
 	if i := slices.IndexFunc(all, func(e catalog.Entry) bool { return e.Name == name }); i >= 0 {
 		return all[i : i+1]
 	}
 	return all
-}
-
-// commandWord returns the first word after the global flags. It returns "" after any other flag, and after
-// joined letters, since cobra then has to guess whether a value follows.
-func commandWord(global *pflag.FlagSet, words []string) string {
-	for i := 0; i < len(words); i++ {
-		var flag *pflag.Flag
-		word, _, hasValue := strings.Cut(words[i], "=")
-		switch {
-		case !strings.HasPrefix(word, "-"):
-			return words[i]
-		case strings.HasPrefix(word, "--"):
-			flag = global.Lookup(word[2:])
-		case len(word) == 2:
-			flag = global.ShorthandLookup(word[1:])
-		}
-		if flag == nil {
-			return ""
-		}
-		if !hasValue && flag.NoOptDefVal == "" {
-			i++
-		}
-	}
-	return ""
 }

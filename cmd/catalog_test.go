@@ -39,7 +39,7 @@ func TestLineBuildsOnlyTheCommandThatItNames(t *testing.T) {
 	for line, only := range map[string]string{
 		"get /a": "get", "-z du get /a": "get", "--servers=du -y --quiet get /a": "get", "--context du lock run /l -- du": "lock",
 		"deleteall /a": "rm", "version": "version",
-		"help get": "", "gte /a": "", "cat /a": "", "__complete get": "", "--help get": "", "-yz get ls": "", "-- get": "", "-z get": "",
+		"help get": "", "gte /a": "", "cat /a": "", "__complete get": "", "--help get": "", "-yz get ls": "ls", "-w 5 lock run": "lock", "--id get lock run": "lock", "-- get": "", "-z get": "",
 	} {
 		root := treeFor(line)
 		if hasCommand(root, "du") != (only == "") || (only != "" && !hasCommand(root, only)) {

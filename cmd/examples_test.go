@@ -14,6 +14,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/line/spec"
+	"github.com/zooctl/zooctl/cmd/internal/line/token"
 	"github.com/zooctl/zooctl/internal/testkind"
 )
 
@@ -82,6 +83,6 @@ func understood(words []string) error {
 		return cli.Between(spec.Of(c).ArgRange())(c, args)
 	}
 	each(root, func(c *cobra.Command) { c.RunE = func(*cobra.Command, []string) error { return nil } })
-	root.SetArgs(cli.NumbersLast(root, words))
+	root.SetArgs(token.Read(root, words).ForCobra())
 	return root.Execute()
 }

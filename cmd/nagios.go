@@ -2,9 +2,9 @@ package cmd
 
 import (
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/line/token"
 	"github.com/zooctl/zooctl/cmd/internal/report/monitoring"
 )
 
@@ -12,7 +12,7 @@ import (
 // takes exit codes above 3 for a missing plugin.
 func failAsPlugin(a *cli.App, cmd *cobra.Command) {
 	explain := func(err error) error {
-		if err == nil || !asksForNagios(a.Line.Words) {
+		if err == nil || token.LineOf(cmd).Value("output") != monitoring.FormatNagios {
 			return err
 		}
 		return monitoring.Unknown(a.Out, a.Explain(err).Reason)
@@ -21,13 +21,4 @@ func failAsPlugin(a *cli.App, cmd *cobra.Command) {
 		return explain(cmd.Root().PersistentPreRunE(cmd, words))
 	}
 	cmd.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error { return explain(a.FlagError(cmd, err)) })
-}
-
-// asksForNagios looks for -o nagios, also in a line with wrong flags.
-func asksForNagios(words []string) bool {
-	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
-	flags.ParseErrorsAllowlist.UnknownFlags = true
-	format := flags.StringP("output", "o", "", "")
-	_ = flags.Parse(words) // the error of the line is reported already
-	return *format == monitoring.FormatNagios
 }

@@ -38,6 +38,7 @@ func newRoot(a *cli.App) *cobra.Command {
 	root.SetFlagErrorFunc(a.FlagError)
 	root.SetHelpFunc(func(cmd *cobra.Command, _ []string) { _ = showHelp(cmd.Context(), a, cmd) }) // stdout may be closed
 	a.GlobalFlags(root.PersistentFlags())
+	version := root.Flags().Bool("version", false, "show the version")
 	root.AddGroup(
 		&cobra.Group{ID: cli.GroupZnode, Title: "Znodes"},
 		&cobra.Group{ID: cli.GroupRecipe, Title: "Coordination"},
@@ -46,14 +47,13 @@ func newRoot(a *cli.App) *cobra.Command {
 		&cobra.Group{ID: cli.GroupShell, Title: "The shell"},
 		&cobra.Group{ID: cli.GroupMore, Title: "More"},
 	)
-	root.AddCommand(commandsFor(a, root.PersistentFlags()).Build(a)...)
+	root.AddCommand(commandsFor(a, root).Build(a)...)
 	walks.Add(root)
 	for _, cmd := range root.Commands() {
 		if spec.HasFormat(cmd, monitoring.FormatNagios) {
 			failAsPlugin(a, cmd)
 		}
 	}
-	root.AddCommand(newCompletion(a), newVersion(a))
 	if a.Shell.InShell {
 		root.AddCommand(repl.ShellCommands(a)...)
 	}
@@ -61,7 +61,6 @@ func newRoot(a *cli.App) *cobra.Command {
 	help := newHelp(a)
 	root.AddCommand(help)
 	root.SetHelpCommand(help)
-	version := root.Flags().Bool("version", false, "show the version")
 	root.Args, root.RunE = cli.CommandGroup(root).Args, func(cmd *cobra.Command, _ []string) error {
 		if *version {
 			return newVersion(a).RunE(cmd, nil)

@@ -6,7 +6,6 @@ import (
 	"io"
 	"runtime/debug"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -18,6 +17,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
 	"github.com/zooctl/zooctl/cmd/internal/line/argument"
 	"github.com/zooctl/zooctl/cmd/internal/line/spec"
+	"github.com/zooctl/zooctl/cmd/internal/line/token"
 	"github.com/zooctl/zooctl/cmd/progress"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
@@ -61,6 +61,7 @@ type settings struct {
 type line struct {
 	began    time.Time
 	Words    []string
+	read     token.Line // the words, taken apart
 	cmd      *cobra.Command
 	Ensemble Ensemble // named by its flags
 	Target   *Target  // the resolved ensemble; nil until the first use
@@ -102,7 +103,7 @@ func (a App) Run(ctx context.Context, words []string) (status int) {
 		words = words[1:] // a line copied from a script or the manual
 	}
 	a.outerFlags = append(slices.Clip(a.outerFlags), a.Line.boundFlags())
-	a.Line = line{began: time.Now(), departure: child.NewDeparture(), Words: append([]string{}, words...)} // never nil, or cobra reads os.Args
+	a.Line = line{began: time.Now(), departure: child.NewDeparture(), Words: slices.Clone(words)}
 	a.IsSet = cloned(a.IsSet)
 	a.auth = slices.Clone(a.auth)
 	defer func() {
@@ -115,13 +116,8 @@ func (a App) Run(ctx context.Context, words []string) (status int) {
 		}
 	}()
 	root := a.Shell.newRoot(&a)
-	if len(words) > 0 && strings.HasPrefix(words[0], cobra.ShellCompRequestCmd) {
-		a.completeByKind(root)
-		a.completeFlagValue(root)
-	}
-	a.Line.Words = a.fromZkCli(root, a.Line.Words)
-	root.SetArgs(NumbersLast(root, a.Line.Words))
-	cmd, err := root.ExecuteContextC(ctx)
+	root.SetArgs(a.wordsForCobra(root))
+	cmd, err := root.ExecuteContextC(token.WithLine(ctx, a.Line.read))
 	a.Line.cmd = cmd
 	a.explainEmptyAnswer(err)
 	a.findNearestPath(ctx, err)

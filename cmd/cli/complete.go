@@ -17,6 +17,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/zooctl/zooctl/cmd/internal/line/namesake"
+	"github.com/zooctl/zooctl/cmd/internal/line/spec"
+	"github.com/zooctl/zooctl/cmd/internal/line/token"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/shell"
 )
@@ -34,8 +36,8 @@ const completionLimit = 500
 // arguments.
 func (a *App) CompletePaths(n int) cobra.CompletionFunc {
 	return func(cmd *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
-		switch words := a.Line.Words; {
-		case slices.Contains(words[:len(words)-1], "--"):
+		switch {
+		case a.Line.read.HasDash():
 			return nil, cobra.ShellCompDirectiveDefault // the child command and its arguments
 		case len(args) >= n:
 			return nil, cobra.ShellCompDirectiveNoFileComp
@@ -144,12 +146,14 @@ func (a App) Suggest(ctx context.Context, words []string) (list []shell.Suggesti
 	a.Err = &bytes.Buffer{}
 	a.Terminal = false
 	a.Answerable = false
-	if len(words) > 1 && words[0] == "find" {
-		for _, word := range namesake.FindWords(words[len(words)-1]) {
+	done, begun := words[:len(words)-1], words[len(words)-1]
+	cmd, valueOf, err := a.parseBegun(done, begun)
+	if spec.Of(cmd).Namesake == namesake.Find {
+		for _, word := range namesake.FindWords(begun) {
 			list = append(list, shell.Suggestion{Text: word})
 		}
 	}
-	if len(list) > 0 || a.hasBadFlag(words) {
+	if len(list) > 0 || err != nil { // cobra would print the error to the stderr of the process, into the line
 		return list, false
 	}
 	a.Run(ctx, append([]string{cobra.ShellCompRequestCmd}, words...))
@@ -162,17 +166,12 @@ func (a App) Suggest(ctx context.Context, words []string) (list []shell.Suggesti
 	open := directive&cobra.ShellCompDirectiveNoSpace != 0
 	for _, line := range lines[:len(lines)-1] {
 		text, description, _ := strings.Cut(line, "\t")
-		if flag, _, ok := strings.Cut(words[len(words)-1], "="); ok && strings.HasPrefix(flag, "--") {
-			text = flag + "=" + text
-		}
-		list = append(list, shell.Suggestion{Text: text, Description: strings.ReplaceAll(description, "`", ""), Open: open})
+		list = append(list, shell.Suggestion{Text: valueOf + text, Description: strings.ReplaceAll(description, "`", ""), Open: open})
 	}
-	if strings.HasPrefix(words[len(words)-1], "-") {
-		global := pflag.NewFlagSet("", pflag.ContinueOnError)
-		a.GlobalFlags(global)
+	if strings.HasPrefix(begun, "-") {
+		global := token.In(cmd.Root().PersistentFlags())
 		rank := func(s shell.Suggestion) int {
-			name := strings.TrimLeft(s.Text, "-")
-			if global.Lookup(name) != nil || (len(name) == 1 && global.ShorthandLookup(name) != nil) {
+			if global(s.Text) != nil {
 				return 1
 			}
 			return 0
@@ -182,20 +181,25 @@ func (a App) Suggest(ctx context.Context, words []string) (list []shell.Suggesti
 	return list, directive&cobra.ShellCompDirectiveNoFileComp == 0
 }
 
-// hasBadFlag reports whether a line that is being typed has a flag that its command refuses. The
-// library would print that to the stderr of the process, into the line.
-func (a App) hasBadFlag(words []string) bool {
-	last := len(words) - 1
-	whole := words[:last:last]
-	if flag, _, ok := strings.Cut(words[last], "="); ok {
-		whole = append(whole, flag)
+// parseBegun returns the command of a line that is being typed, and fails if that refuses one of the flags. If
+// the last word is a flag with the beginning of its value, valueOf is "--NAME=".
+func (a App) parseBegun(done []string, begun string) (cmd *cobra.Command, valueOf string, err error) {
+	if !strings.HasPrefix(begun, "-") && !slices.ContainsFunc(done, func(word string) bool { return strings.HasPrefix(word, "-") }) {
+		return new(cobra.Command), "", nil // most keys need no second tree
 	}
-	if !slices.ContainsFunc(whole, func(word string) bool { return strings.HasPrefix(word, "-") }) {
-		return false
+	a.Line.Words = done
+	root := a.Shell.newRoot(&a)
+	read := a.readLine(root, done)
+	cmd, rest, _ := root.Find(read.ForCompletion()) // the root takes any arguments
+	if flag, _, ok := strings.Cut(begun, "="); ok {
+		rest = append(rest, flag) // its value is not whole yet
 	}
-	root := a.wholeTree()
-	cmd, rest, _ := root.Find(a.fromZkCli(root, whole)) // the root takes any arguments
-	err := cmd.ParseFlags(rest)
-	_, valueFollows := errors.AsType[*pflag.ValueRequiredError](err)
-	return err != nil && !valueFollows
+	if t := read.BegunValue(begun); t.HasValue {
+		valueOf = t.Name + "="
+	}
+	err = cmd.ParseFlags(rest)
+	if _, valueFollows := errors.AsType[*pflag.ValueRequiredError](err); valueFollows {
+		err = nil
+	}
+	return cmd, valueOf, err
 }

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -10,6 +9,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/line/argument"
 	"github.com/zooctl/zooctl/cmd/internal/line/spec"
+	"github.com/zooctl/zooctl/cmd/internal/line/token"
 	"github.com/zooctl/zooctl/cmd/render"
 )
 
@@ -26,8 +26,8 @@ func (a *App) completeByKind(cmd *cobra.Command) {
 		kind := spec.Of(cmd).KindAt(len(args))
 		_, _, onDisk := a.DiskSide(word)
 		_, _, elsewhere := argument.CutEnsemble(word)
-		switch words := a.Line.Words; {
-		case spec.Has(cmd, spec.Program) && slices.Contains(words[:len(words)-1], "--"):
+		switch {
+		case spec.Has(cmd, spec.Program) && a.Line.read.HasDash():
 			return nil, cobra.ShellCompDirectiveDefault // the child command and its arguments
 		case onDisk && kind != spec.Word && !kind.IsZnode() && cmd.Flags().Lookup("at") != nil:
 			return argument.Reader{Getenv: a.Shell.Getenv}.CompleteDisk(word), cobra.ShellCompDirectiveNoSpace | cobra.ShellCompDirectiveNoFileComp
@@ -46,46 +46,28 @@ func (a *App) completeByKind(cmd *cobra.Command) {
 	}
 }
 
-// completeFlagValue makes the last word complete like an argument if it is the value of a flag that zooctl has
-// suggestions for. Cobra would keep a function for each flag of each line, for as long as the program runs.
-func (a *App) completeFlagValue(root *cobra.Command) {
-	words := a.Line.Words
-	at := len(words) - 1
-	if at < 1 || slices.Contains(words[:at], "--") {
-		return
+// wordsToComplete prepares the tree for a completion, and returns the words that cobra completes.
+func (a *App) wordsToComplete(root *cobra.Command, begun string) []string {
+	a.completeByKind(root)
+	read := a.Line.read
+	flag := read.BegunValue(begun)
+	var complete cobra.CompletionFunc
+	if flag.Kind == token.Flag {
+		complete = a.valueCompletion(read.Command, flag.Declared)
 	}
-	name, value, joined := strings.Cut(words[at], "=")
-	if !joined || !strings.HasPrefix(name, "--") {
-		name, value, at = words[at-1], words[at], at-1
-	}
-	if at < 1 || !strings.HasPrefix(name, "-") {
-		return
-	}
-	cmd, _, _ := root.Find(words[1:at]) // the root takes any arguments
-	flag := flagNamed(cmd, name)
-	if flag == nil || flag.NoOptDefVal != "" {
-		return
-	}
-	complete := a.valueCompletion(cmd, flag)
 	if complete == nil {
-		return
+		return append(read.ForCompletion(), begun)
 	}
-	// A command of its own keeps subcommands and fixed arguments out of the suggestions.
+	// The value completes like the argument of a command of its own, which has no subcommands and no fixed
+	// arguments. Cobra would keep a function for each flag of each line, for as long as the program runs.
 	values := &cobra.Command{Use: "__value", Hidden: true}
-	values.Flags().AddFlagSet(cmd.LocalFlags())
+	values.Flags().AddFlagSet(read.Command.LocalFlags())
 	values.ValidArgsFunction = func(values *cobra.Command, _ []string, _ string) ([]string, cobra.ShellCompDirective) {
-		return complete(values, nil, value)
+		return complete(values, nil, flag.Value)
 	}
 	root.AddCommand(values)
-	a.Line.Words = slices.Concat(words[:1], []string{values.Use}, words[1:at], []string{"--", ""})
-}
-
-// flagNamed returns the flag that a word such as --output or -o stands for.
-func flagNamed(cmd *cobra.Command, word string) *pflag.Flag {
-	if len(word) != 2 {
-		return cmd.Flag(strings.TrimPrefix(word, "--"))
-	}
-	return cmp.Or(cmd.Flags().ShorthandLookup(word[1:]), cmd.Root().PersistentFlags().ShorthandLookup(word[1:]))
+	given := slices.DeleteFunc(slices.Clone(read.Tokens), func(t token.Token) bool { return t.Kind != token.Flag || t.LacksValue() })
+	return slices.Concat([]string{values.Use}, token.Join(given), []string{"--", ""})
 }
 
 // valueCompletion returns the completion of a flag of cmd, or nil if it is that of local files.

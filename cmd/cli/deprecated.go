@@ -12,6 +12,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
 	"github.com/zooctl/zooctl/cmd/internal/line/secretline"
 	"github.com/zooctl/zooctl/cmd/internal/line/spec"
+	"github.com/zooctl/zooctl/cmd/internal/line/token"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
@@ -198,3 +199,10 @@ const LateWritesHelp = `
 No client can notice that its machine was paused while another client took over, recall a
 request that is on its way, or clean up in a container that ended with its guard. So the
 target must reject late writes: zooctl's own with --fenced, others by ZOOCTL_FENCE.`
+
+// NumbersLast moves numeric arguments after "--" if one is negative and would be parsed as a flag.
+//
+// Deprecated: [App.Run] does that.
+func NumbersLast(root *cobra.Command, words []string) []string {
+	return token.Read(root, words).NumbersLast()
+}

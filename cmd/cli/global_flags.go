@@ -9,7 +9,6 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/config"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
-	"github.com/zooctl/zooctl/cmd/internal/line/flagwords"
 	"github.com/zooctl/zooctl/cmd/internal/line/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 )
@@ -91,7 +90,7 @@ func (a *App) fromEnvironment(cmd *cobra.Command) error {
 		}
 		for _, v := range values {
 			if err := f.Value.Set(v); err != nil {
-				errs = errors.Join(errs, UsageErrorf(cmd, "%s: %s", target.VariableOf(f.Name), flagwords.InvalidValue(f, v, err)))
+				errs = errors.Join(errs, UsageErrorf(cmd, "%s: %s", target.VariableOf(f.Name), invalidValue(f, v, err)))
 			}
 		}
 		a.IsSet[f.Name] = true
@@ -140,8 +139,16 @@ func givenFlags(flags *pflag.FlagSet) target.Layer {
 	}
 	for _, name := range target.SettingFlags() {
 		if f := flags.Lookup(name); f != nil && f.Changed {
-			l[name] = flagwords.Values(f)
+			l[name] = flagValues(f)
 		}
 	}
 	return l
+}
+
+// flagValues returns the values that set a flag as it is.
+func flagValues(f *pflag.Flag) []string {
+	if many, ok := f.Value.(pflag.SliceValue); ok {
+		return many.GetSlice()
+	}
+	return []string{f.Value.String()}
 }

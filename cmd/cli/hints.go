@@ -9,6 +9,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/line/argument"
 	"github.com/zooctl/zooctl/cmd/internal/line/spec"
+	"github.com/zooctl/zooctl/cmd/internal/line/token"
 	"github.com/zooctl/zooctl/internal/advice"
 )
 
@@ -27,7 +28,7 @@ func (a *App) Addressed(hint string) string {
 	given := givenFlags(a.Line.flags)
 	for _, name := range slices.Sorted(maps.Keys(given)) {
 		for _, value := range given[name] {
-			if a.Line.flags.Lookup(name).NoOptDefVal != "" {
+			if !token.TakesValue(a.Line.flags.Lookup(name)) {
 				flags = append(flags, strings.TrimSuffix("--"+name+"="+value, "=true"))
 			} else {
 				flags = append(flags, "--"+name, value)
@@ -70,13 +71,9 @@ func canFollow(cmd *cobra.Command, hint, onlyFlag string) bool {
 		return flag != nil && !flag.Changed
 	}
 	word := hint[:strings.IndexAny(hint+" ", " =,")]
-	name, long := strings.CutPrefix(word, "--")
-	flag := cmd.Flags().Lookup(name)
-	switch {
-	case len(word) == 2 && word[0] == '-' && !long:
-		flag = cmd.Flags().ShorthandLookup(word[1:])
-	case !long || name == "":
+	if name, long := strings.CutPrefix(word, "--"); name == "" || (!long && (len(word) != len("-x") || word[0] != '-')) {
 		return true
 	}
-	return flag != nil && (!flag.Changed || flag.NoOptDefVal == "" || strings.HasPrefix(hint, word+"="))
+	flag := token.FlagsOf(cmd)(word)
+	return flag != nil && (!flag.Changed || token.TakesValue(flag) || strings.HasPrefix(hint, word+"="))
 }

@@ -12,7 +12,6 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/child"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
-	"github.com/zooctl/zooctl/cmd/internal/line/flagwords"
 	"github.com/zooctl/zooctl/recipes/hold"
 )
 
@@ -72,7 +71,7 @@ func retypedLine(a *App, cmd *cobra.Command, args []string) []string {
 		if !f.Changed && (!a.IsSet[f.Name] || f.Value.String() == "" || slices.Contains(target.SettingFlags(), f.Name)) {
 			return
 		}
-		for _, v := range flagwords.Values(f) {
+		for _, v := range flagValues(f) {
 			if _, isTime := f.Value.(*Duration); isTime && v == "" {
 				v = "0"
 			}

@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/zooctl/zooctl/cmd/cli/internal/nearest"
-	"github.com/zooctl/zooctl/cmd/internal/line/flagwords"
+	"github.com/zooctl/zooctl/cmd/internal/line/token"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -30,7 +30,7 @@ func unknownFlag(cmd *cobra.Command, flag, name string) error {
 	default:
 		err.Hint = "did you mean '--" + near + "'?"
 	}
-	if flagwords.IsNumber(flag) {
+	if token.IsNumber(flag) {
 		err.Hint = "a value that begins with - goes after '--'"
 	}
 	return withHabitHint(cmd, flag, err)

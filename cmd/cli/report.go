@@ -14,7 +14,6 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/child"
 	"github.com/zooctl/zooctl/cmd/internal/line/argument"
-	"github.com/zooctl/zooctl/cmd/internal/line/flagwords"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 	"github.com/zooctl/zooctl/cmd/internal/report/outcome"
@@ -196,5 +195,5 @@ func (a *App) wants(format string) bool {
 	if a.IsSet["output"] {
 		return a.Output == format
 	}
-	return cmp.Or(flagwords.Output(a.Line.Words), a.Output) == format
+	return cmp.Or(a.Line.read.Value("output"), a.Output) == format
 }

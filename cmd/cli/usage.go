@@ -4,15 +4,14 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/zooctl/zooctl/cmd/internal/line/flagwords"
 	"github.com/zooctl/zooctl/cmd/internal/line/habits"
 	"github.com/zooctl/zooctl/cmd/internal/line/spec"
+	"github.com/zooctl/zooctl/cmd/internal/line/token"
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/ops"
@@ -45,14 +44,8 @@ func CommandName(cmd *cobra.Command) string {
 
 // Command returns the command that words name, or the root command. It is not for running.
 func (a App) Command(words []string) *cobra.Command {
-	cmd, _, _ := a.wholeTree().Find(words) // the root takes any arguments
-	return cmd
-}
-
-// wholeTree returns all commands. The tree of a running line may have only the command that the line names.
-func (a App) wholeTree() *cobra.Command {
-	a.Line.Words = nil
-	return a.Shell.newRoot(&a)
+	a.Line.Words = words
+	return token.Read(a.Shell.newRoot(&a), words).Command
 }
 
 // checkArgCount compares the number of arguments with the declaration, unless cmd checks that itself.
@@ -89,8 +82,8 @@ func Between(least, most int) cobra.PositionalArgs {
 
 // FlagError turns cobra's error about a flag into a UsageError.
 func (a *App) FlagError(cmd *cobra.Command, err error) error {
-	if word, ok := a.strayWord(cmd); ok {
-		return UnknownCommand(cmd, word)
+	if cmd.HasSubCommands() && len(spec.Of(cmd).Args) == 0 && cmd.Flags().NArg() > 0 {
+		return UnknownCommand(cmd, cmd.Flags().Arg(0)) // the flag may be one of the command that was meant
 	}
 	if bad, ok := errors.AsType[*pflag.NotExistError](err); ok {
 		if name := bad.GetSpecifiedName(); len(name) > 1 && bad.GetSpecifiedShortnames() == "" {
@@ -103,27 +96,22 @@ func (a *App) FlagError(cmd *cobra.Command, err error) error {
 		return UsageErrorf(cmd, "flag --%s needs a value", bad.GetFlag().Name)
 	}
 	if bad, ok := errors.AsType[*pflag.InvalidValueError](err); ok {
-		return UsageErrorf(cmd, "flag --%s: %s", bad.GetFlag().Name, flagwords.InvalidValue(bad.GetFlag(), bad.GetValue(), bad.Unwrap()))
+		return UsageErrorf(cmd, "flag --%s: %s", bad.GetFlag().Name, invalidValue(bad.GetFlag(), bad.GetValue(), bad.Unwrap()))
 	}
 	return UsageErrorf(cmd, "%v", err)
 }
 
-// strayWord returns the unknown subcommand of cmd whose flags were parsed as those of cmd.
-func (a *App) strayWord(cmd *cobra.Command) (string, bool) {
-	if !cmd.HasSubCommands() {
-		return "", false
+// invalidValue explains why value is invalid for flag.
+func invalidValue(flag *pflag.Flag, value string, why error) string {
+	switch flag.Value.Type() {
+	case "int", "int32", "int64", "uint", "uint64", "count":
+		return fmt.Sprintf("%q is not a number that fits", value)
+	case "bool":
+		return fmt.Sprintf("%q is neither true nor false", value)
+	case "secret": // the value may be the secret itself
+		return why.Error()
 	}
-	depth := len(strings.Fields(CommandName(cmd)))
-	words := a.Line.Words
-	for i := range min(depth+1, len(words)) {
-		if strings.HasPrefix(words[i], "-") {
-			return "", false
-		}
-	}
-	if len(words) <= depth {
-		return "", false
-	}
-	return words[depth], true
+	return fmt.Sprintf("%q is %v", value, why)
 }
 
 // UnknownCommand is the error of a word that is no command below cmd.
@@ -157,25 +145,6 @@ func CommandGroup(cmd *cobra.Command, subs ...*cobra.Command) *cobra.Command {
 	}
 	cmd.Annotations = spec.Command{Traits: spec.Group}.Annotations()
 	return cmd
-}
-
-// NumbersLast moves numeric arguments after "--" if one is negative and would be parsed as a flag.
-func NumbersLast(root *cobra.Command, words []string) []string {
-	if !slices.ContainsFunc(words, func(w string) bool { return strings.HasPrefix(w, "-") && flagwords.IsNumber(w) }) || slices.Contains(words, "--") {
-		return words
-	}
-	if cmd, _, err := root.Find(words); err != nil || !spec.Has(cmd, spec.NegativeNumbers) {
-		return words
-	}
-	var numbers, rest []string
-	for _, w := range words {
-		if flagwords.IsNumber(w) {
-			numbers = append(numbers, w)
-		} else {
-			rest = append(rest, w)
-		}
-	}
-	return slices.Concat(rest, []string{"--"}, numbers)
 }
 
 // CheckName calls use if the name is valid for a znode, and fails otherwise.

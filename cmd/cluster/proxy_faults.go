@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/zooctl/zooctl/cmd/internal/line/token"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/localcluster/proxy/fault"
 	"github.com/zooctl/zooctl/localcluster/proxy/traffic"
@@ -59,7 +60,7 @@ func seedFlag(seed uint64) string { return fmt.Sprint("--fault-seed=", seed) }
 // repeatLine returns the command line for a shell, with the seed if that matters. It keeps the global flags; a line
 // with a secret in one of them has been refused. The line names its ensemble, since the shell's may be another.
 func (r *proxyRun) repeatLine(argv []string) string {
-	words := slices.Concat([]string{"zooctl"}, r.a.Line.Words)
+	words := slices.Concat([]string{"zooctl"}, token.LineOf(r.cmd).Words)
 	if slices.ContainsFunc(r.flags.rules, (*fault.Rule).IsRandom) && !r.cmd.Flags().Changed("fault-seed") {
 		words = slices.Insert(words, len(words)-len(argv)-1, seedFlag(r.flags.seed))
 	}

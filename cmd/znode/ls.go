@@ -50,7 +50,7 @@ without children itself.`,
 		Example: `  zooctl ls /app
   zooctl ls -l -R /app --sort size --limit 10`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Reads(spec.Pattern.ZeroOrMore(), spec.Walks, spec.IfEmpty("no children")),
+		Annotations: spec.Reads(spec.Pattern.ZeroOrMore(), spec.Like("ls"), spec.Walks, spec.IfEmpty("no children")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			switch _, known := orders[l.order]; {
 			case !known:

@@ -30,7 +30,7 @@ deletes the rest. After an interruption, run the same command again.`,
   zooctl rm -r '/app/jobs/*' --dry-run
   zooctl rm -r /app --rate 1000`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Writes(spec.Pattern.OneOrMore(), spec.Gated, spec.IfEmpty("there is nothing to delete")),
+		Annotations: spec.Writes(spec.Pattern.OneOrMore(), spec.Like("rm"), spec.Gated, spec.IfEmpty("there is nothing to delete")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			switch {
 			case opts.Recursive && opts.Version != ops.Any:

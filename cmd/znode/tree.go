@@ -45,7 +45,7 @@ JSON has the same shape, with whole values.`,
 		Example: `  zooctl tree --values /app
   zooctl tree --depth 2 -l /`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Reads(spec.Znode.Optional(), spec.Walks),
+		Annotations: spec.Reads(spec.Znode.Optional(), spec.Like("tree"), spec.Walks),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if opts.Depth < 0 {
 				return cli.UsageErrorf(cmd, "--depth: a number is negative")

@@ -5,42 +5,79 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/zooctl/zooctl/cmd/internal/line/flagwords"
+	"github.com/zooctl/zooctl/cmd/internal/line/namesake"
+	"github.com/zooctl/zooctl/cmd/internal/line/token"
 )
 
-// ZkCli returns the command of zkCli.sh with a name.
-func ZkCli(name string) (Command, bool) {
-	zk, known := zkCliWords[name]
-	return zk, known
+// Rewritten is a line in zooctl's own words.
+type Rewritten struct {
+	Words       []string
+	Typed, Form string // a command of zkCli.sh that has another name here, and the equivalent to show
 }
 
-// Ours returns the words of the zooctl command: rm -r.
-func (zk Command) Ours() []string { return strings.Fields(zk.ours) }
-
-// Form returns the equivalent to show to the user, or "" if the name is the same.
-func (zk Command) Form() string { return zk.form }
-
-// Rewrite translates the arguments for the zooctl command, which has flags.
-func (zk Command) Rewrite(flags *pflag.FlagSet, words []string) []string {
-	var line []string
-	for i := 0; i < len(words); i++ {
-		replace, known := zk.flags[words[i]]
-		if !known || i+1 == len(words) {
-			line = append(line, words[i])
-			continue
-		}
-		i++
-		if flag := replace(words[i]); flag != "" {
-			line = append(line, flag)
-		}
+// Rewrite translates a command of zkCli.sh, or the flags of a command's namesake. The error is a
+// [namesake.Refusal], and the words then end with the name of the command.
+func Rewrite(root *cobra.Command, words []string) (Rewritten, error) {
+	at := token.CommandWord(root, words)
+	if at < 0 {
+		return Rewritten{Words: words}, nil
 	}
-	if args := flagwords.Arguments(flags, line); zk.extra != nil && len(args) == zk.most+1 {
+	before, name, after := words[:at], words[at], words[at+1:]
+	ours := Ours(name)
+	cmd, _, err := root.Find(ours)
+	if err != nil || cmd == root {
+		return Rewritten{Words: words}, nil // cobra reports the unknown command
+	}
+	zk, isZkCli := zkCliWords[name]
+	if isZkCli {
+		after = zk.translate(token.FlagsOf(cmd), after)
+	} else if tool := cmd.Name(); namesake.Has(tool) {
+		cmd.InitDefaultHelpFlag()
+		after, err = namesake.Translate(tool, token.FlagsOf(cmd), after)
+	}
+	return Rewritten{Words: slices.Concat(before, ours, after), Typed: name, Form: zk.form}, err
+}
+
+// Ours returns the words that the name of a command stands for: "rm -r" for deleteall, and else the name.
+func Ours(name string) []string {
+	if zk, known := zkCliWords[name]; known {
+		return strings.Fields(zk.ours)
+	}
+	return []string{name}
+}
+
+// translate rewrites the words after the name, for the command of zooctl that has flags.
+func (zk zkCliCommand) translate(flags token.Flags, words []string) []string {
+	withTheirs := func(name string) *pflag.Flag {
+		if zk.flags[name] != nil {
+			return token.StandIn(true)
+		}
+		return flags(name)
+	}
+	var line []token.Token
+	var args []int
+	for _, t := range token.Split(withTheirs, words) {
+		switch replace := zk.flags[t.Name]; {
+		case t.Kind == token.Argument:
+			args = append(args, len(line))
+		case replace == nil:
+		case t.Word != t.Name || !t.HasValue: // such as -batch, which is not -b with the value "atch"
+			t.Kind = token.Unknown
+		default:
+			if t = (token.Token{Kind: token.Flag, Name: replace(t.Value)}); t.Name == "" {
+				continue
+			}
+		}
+		line = append(line, t)
+	}
+	if zk.extra != nil && len(args) == zk.most+1 {
 		last := args[zk.most]
-		if flag, ok := zk.extra(line[last]); ok {
-			line = slices.Insert(slices.Delete(line, last, last+1), 0, flag)
+		if flag, ok := zk.extra(line[last].Value); ok {
+			return append([]string{flag}, token.Join(slices.Delete(line, last, last+1))...)
 		}
 	}
-	return line
+	return token.Join(line)
 }

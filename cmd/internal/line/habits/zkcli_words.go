@@ -4,12 +4,12 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/zooctl/zooctl/cmd/internal/line/flagwords"
+	"github.com/zooctl/zooctl/cmd/internal/line/token"
 	"github.com/zooctl/zooctl/internal/lazyregexp"
 )
 
-// Command is a command as it is typed in zkCli.sh, in terms of zooctl.
-type Command struct {
+// zkCliCommand is a command as it is typed in zkCli.sh, in terms of zooctl.
+type zkCliCommand struct {
 	ours  string                          // the zooctl command: "rm -r"
 	form  string                          // the equivalent shown to the user; empty if the name is the same
 	flags map[string]func(string) string  // translates the flags with a value that zooctl lacks; "" drops one
@@ -19,7 +19,7 @@ type Command struct {
 
 // zkCliWords are the commands of zkCli.sh that zooctl has under another name or with other
 // flags.
-var zkCliWords = map[string]Command{
+var zkCliWords = map[string]zkCliCommand{
 	"deleteall":            {ours: "rm -r", form: "rm -r PATH", flags: map[string]func(string) string{"-b": dropped}},
 	"rmr":                  {ours: "rm -r", form: "rm -r PATH"},
 	"delete":               {ours: "rm", form: "rm PATH", most: 1, extra: asVersion},
@@ -51,7 +51,7 @@ func asMode(value string) string {
 }
 
 // asVersion is the version of a znode, as old versions of zkCli.sh take it.
-func asVersion(arg string) (string, bool) { return "--version=" + arg, flagwords.IsNumber(arg) }
+func asVersion(arg string) (string, bool) { return "--version=" + arg, token.IsNumber(arg) }
 
 // aclList matches a list of ACL entries, but not a word of an unquoted value.
 var aclList = lazyregexp.New(`^[a-z0-9]+:[^ ]*:[cdrwa]+$`)

@@ -5,8 +5,12 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/zooctl/zooctl/cmd/internal/line/token"
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 )
+
+// Find is the name of the one tool whose line is an expression, and not a list of flags.
+const Find = "find"
 
 // findTests are the conditions of find(1) that take a value, with the names of our flags.
 var findTests = map[string]string{
@@ -52,7 +56,7 @@ var findHints = map[string]string{
 
 // findLine is the state of the translation of an expression.
 type findLine struct {
-	flags   Flags
+	flags   token.Flags
 	rest    []string // the words that are not translated yet
 	out     []string
 	argv    []string // "--" and the command
@@ -62,7 +66,7 @@ type findLine struct {
 }
 
 // translateFind translates a conjunction of conditions, and one action at its end.
-func translateFind(flags Flags, typed []string) ([]string, error) {
+func translateFind(flags token.Flags, typed []string) ([]string, error) {
 	l := findLine{flags: flags, rest: typed}
 	for len(l.rest) > 0 {
 		if err := l.translateNext(); err != nil {
@@ -124,12 +128,13 @@ func (l *findLine) keep(text string) {
 	if ours, ok := findDepths[text]; ok {
 		text = ours
 	}
-	l.out = append(l.out, text)
-	if _, takesValue := l.flags(text); takesValue {
-		if value, ok := l.next(); ok {
-			l.out = append(l.out, value)
-		}
-	}
+	l.out = append(l.out, token.Join(l.tokensOf(text))...)
+}
+
+// tokensOf reads a word of ours, and takes its value from the line.
+func (l *findLine) tokensOf(text string) (tokens []token.Token) {
+	tokens, l.rest = token.Next(l.flags, append([]string{text}, l.rest...))
+	return tokens
 }
 
 // addCondition adds our flag for a condition. --not takes a condition without its dashes.
@@ -137,13 +142,11 @@ func (l *findLine) addCondition(typed, flag string) error {
 	if l.action != "" {
 		return &Refusal{typed + " comes after " + l.action + ", which it would not restrict", "put all conditions before " + l.action}
 	}
-	if _, takesValue := l.flags(flag); takesValue {
-		value, ok := l.next()
-		if !ok {
-			return &Refusal{typed + " needs a value", failure.HelpHint("find")}
-		}
-		flag += "=" + value
+	tokens := l.tokensOf(flag)
+	if tokens[0].LacksValue() {
+		return &Refusal{typed + " needs a value", failure.HelpHint(Find)}
 	}
+	flag = token.Join(tokens)[0]
 	if l.negated {
 		flag = "--not=" + flag[len("--"):]
 	}

@@ -5,11 +5,11 @@ package namesake
 import (
 	"strings"
 
+	"github.com/spf13/pflag"
+
+	"github.com/zooctl/zooctl/cmd/internal/line/token"
 	"github.com/zooctl/zooctl/internal/advice"
 )
-
-// Flags describes the flags of a command. A name has its dashes: "-v", "--depth".
-type Flags func(name string) (known, takesValue bool)
 
 // Refusal is a flag of the original that zooctl lacks, or reads differently.
 type Refusal struct{ Reason, Hint string }
@@ -23,29 +23,24 @@ type tool struct {
 	others string      // the remaining letters of the original
 	hint   advice.Hint // for those
 
-	finish func([]word) ([]word, error) // may be nil
-}
-
-// word is an argument, or a flag with its value.
-type word struct {
-	flag, value string
-	hasValue    bool
+	finish func([]token.Token) ([]token.Token, error) // may be nil
 }
 
 // Has reports whether a command has a namesake.
-func Has(command string) bool { return command == "find" || tools()[command] != nil }
+func Has(command string) bool { return command == Find || tools()[command] != nil }
 
-// Translate rewrites the words after the name of a command. It keeps those that it does not know.
-func Translate(command string, flags Flags, typed []string) ([]string, error) {
-	if command == "find" {
+// Translate rewrites the words after the name of a command, by the flags of the tool with a name. It keeps those
+// that it does not know.
+func Translate(name string, flags token.Flags, typed []string) ([]string, error) {
+	if name == Find {
 		return translateFind(flags, typed)
 	}
-	t := tools()[command]
-	words, err := t.split(flags, typed)
+	t := tools()[name]
+	tokens, err := t.translate(flags, typed)
 	if err == nil && t.finish != nil {
-		words, err = t.finish(words)
+		tokens, err = t.finish(tokens)
 	}
-	return join(words), err
+	return token.Join(tokens), err
 }
 
 func lookUp[Text ~string](table map[string]Text, flag string) (Text, bool) {
@@ -57,61 +52,32 @@ func lookUp[Text ~string](table map[string]Text, flag string) (Text, bool) {
 	return "", false
 }
 
-// split takes bundles of letters apart, and translates each flag.
-func (t *tool) split(flags Flags, typed []string) (words []word, err error) {
-	for len(typed) > 0 && err == nil {
-		text := typed[0]
-		typed = typed[1:]
-		switch {
-		case text == "--":
-			words = append(words, word{flag: text})
-			for _, arg := range typed {
-				words = append(words, word{value: arg})
+// translate replaces each flag of the original by ours.
+func (t *tool) translate(flags token.Flags, typed []string) (tokens []token.Token, err error) {
+	ourName := func(name string) (string, bool) {
+		ours, ok := lookUp(t.ours, name)
+		return ours, ok && (flags(name) == nil || name == "-h")
+	}
+	all := token.Split(func(name string) *pflag.Flag {
+		if ours, ok := ourName(name); ok {
+			return token.StandIn(strings.HasSuffix(ours, "="))
+		}
+		return flags(name)
+	}, typed)
+	for i, w := range all {
+		asksForHelp := w.Word == "-h" && i == len(all)-1
+		if w.Kind == token.Unknown {
+			if err := t.refuse(w.Name); err != nil {
+				return nil, err
 			}
-			return words, nil
-		case len(text) < 2 || text[0] != '-':
-			words = append(words, word{value: text})
-		case text == "-h" && len(typed) == 0: // help
-			words = append(words, word{flag: text})
-		default:
-			var some []word
-			some, typed, err = t.splitFlags(flags, text, typed)
-			words = append(words, some...)
+		} else if ours, ok := ourName(w.Name); ok && !asksForHelp {
+			if w.Name = strings.TrimSuffix(ours, "="); w.Name == "" {
+				continue
+			}
 		}
+		tokens = append(tokens, w)
 	}
-	return words, err
-}
-
-// splitFlags translates a long flag or a bundle of letters. The last may take its value from the next words.
-func (t *tool) splitFlags(flags Flags, text string, next []string) (words []word, rest []string, err error) {
-	long := strings.HasPrefix(text, "--")
-	for tail := text[1:]; tail != ""; {
-		w := word{flag: "-" + tail[:1]}
-		tail = tail[1:]
-		if long {
-			w.flag, w.value, w.hasValue = strings.Cut(text, "=")
-			tail = ""
-		} else if value, ok := strings.CutPrefix(tail, "="); ok && value != "" {
-			w.value, w.hasValue, tail = value, true, ""
-		}
-		known, takesValue := flags(w.flag)
-		if ours, ok := lookUp(t.ours, w.flag); ok && (!known || w.flag == "-h") {
-			w.flag, takesValue = strings.CutSuffix(ours, "=")
-		} else if !known {
-			return []word{{flag: text}}, next, t.refuse(w.flag)
-		}
-		switch {
-		case !takesValue || w.hasValue:
-		case tail != "":
-			w.value, w.hasValue, tail = tail, true, ""
-		case len(next) > 0:
-			w.value, w.hasValue, next = next[0], true, next[1:]
-		}
-		if w.flag != "" {
-			words = append(words, w)
-		}
-	}
-	return words, next, nil
+	return tokens, nil
 }
 
 // refuse returns nil for a flag that the original lacks, too: it is a typing mistake.
@@ -124,21 +90,4 @@ func (t *tool) refuse(flag string) error {
 		return nil
 	}
 	return &Refusal{"unknown flag " + flag, hint.With()}
-}
-
-func join(words []word) []string {
-	all := make([]string, 0, len(words))
-	for _, w := range words {
-		switch {
-		case w.flag == "":
-			all = append(all, w.value)
-		case !w.hasValue:
-			all = append(all, w.flag)
-		case w.value == "" && len(w.flag) == 2: // "-x=" would be the value "="
-			all = append(all, w.flag, "")
-		default:
-			all = append(all, w.flag+"="+w.value)
-		}
-	}
-	return all
 }

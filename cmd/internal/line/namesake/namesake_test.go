@@ -5,11 +5,18 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/spf13/pflag"
+
+	"github.com/zooctl/zooctl/cmd/internal/line/token"
 )
 
-func someFlags(name string) (known, takesValue bool) {
-	takesValue = slices.Contains(strings.Fields("-o -z -e --depth --name --type --rounded-size --regex"), name)
-	return takesValue || slices.Contains(strings.Fields("-h -l -i -r --empty --delete"), name), takesValue
+func someFlags(name string) *pflag.Flag {
+	takesValue := slices.Contains(strings.Fields("-o -z -e --depth --name --type --rounded-size --regex"), name)
+	if takesValue || slices.Contains(strings.Fields("-h -l -i -r --empty --delete"), name) {
+		return token.StandIn(takesValue)
+	}
+	return nil
 }
 
 func translate(line string) (string, error) {
@@ -30,11 +37,13 @@ func TestTranslations(t *testing.T) {
 		"du -a -d 2":                          "--depth=2",
 		"tree -L 2":                           "--depth=2",
 		"grep -ni /a -e x":                    "-i x /a",
+		"grep -e x /a -z":                     "-e=x /a -z",
+		"find -name x -lo json":               "--name=x -l -o=json",
 		"grep -e -x /a":                       "-- -x /a",
 		"find /a ! --name keep --delete":      "/a --not=name=keep --delete",
 		"find /a -not -empty -a -size -2k":    "/a --not=empty --rounded-size=-2k",
-		"find /a ! ! -name ! -maxdepth 1":     "/a --name=! --depth 1",
-		"find -exec test ! -d {} ; -o json":   "-o json -- test ! -d {}",
+		"find /a ! ! -name ! -maxdepth 1":     "/a --name=! --depth=1",
+		"find -exec test ! -d {} ; -o json":   "-o=json -- test ! -d {}",
 		"find /a --regex ( -- find -name x !": "/a --regex=( -- find -name x !",
 	} {
 		if got, err := translate(line); got != want || err != nil {

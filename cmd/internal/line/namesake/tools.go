@@ -6,6 +6,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/zooctl/zooctl/cmd/internal/line/token"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/advice"
 )
@@ -99,70 +100,74 @@ var tools = sync.OnceValue(func() map[string]*tool {
 })
 
 // finishGrep makes the values of -e the first argument, so that all others are paths.
-func finishGrep(words []word) ([]word, error) {
+func finishGrep(tokens []token.Token) ([]token.Token, error) {
 	var expressions []string
-	var flags, paths []word
-	for _, w := range words {
+	var flags, paths []token.Token
+	for _, w := range tokens {
 		switch {
-		case w.flag == "-o" && !slices.Contains(render.Formats(), w.value):
+		case w.Name == "-o" && !slices.Contains(render.Formats(), w.Value):
 			return nil, &Refusal{"-o names the format of the output", "--only-matching prints only the parts that match"}
-		case (w.flag == "-e" || w.flag == "--regexp") && w.hasValue:
-			expressions = append(expressions, w.value)
-		case w.flag == "":
+		case w.LacksValue(): // it would take the first argument
+			return tokens, nil
+		case w.Name == "-e" || w.Name == "--regexp":
+			expressions = append(expressions, w.Value)
+		case w.Kind == token.Argument:
 			paths = append(paths, w)
-		case w.flag != "--":
+		case w.Kind != token.Dash:
 			flags = append(flags, w)
 		}
 	}
 	if expressions == nil {
-		return words, nil
+		return tokens, nil
 	}
-	args := append([]word{{value: strings.Join(expressions, "\n")}}, paths...)
-	if slices.ContainsFunc(args, func(w word) bool { return strings.HasPrefix(w.value, "-") }) {
-		flags = append(flags, word{flag: "--"})
+	args := append([]token.Token{{Value: strings.Join(expressions, "\n")}}, paths...)
+	if slices.ContainsFunc(args, func(w token.Token) bool { return strings.HasPrefix(w.Value, "-") }) {
+		flags = append(flags, token.Token{Kind: token.Dash})
 	}
 	return append(flags, args...), nil
 }
 
 // finishLs refuses the habit "ls -ltr", which would list a whole subtree.
-func finishLs(words []word) ([]word, error) {
-	sorts := slices.Contains(words, word{flag: "--sort=modified"}) || slices.Contains(words, word{flag: "--sort=size"})
-	if sorts && slices.Contains(words, word{flag: "-r"}) {
+func finishLs(tokens []token.Token) ([]token.Token, error) {
+	has := func(name string) bool {
+		return slices.ContainsFunc(tokens, func(w token.Token) bool { return w.Name == name && !w.HasValue })
+	}
+	if (has("--sort=modified") || has("--sort=size")) && has("-r") {
 		return nil, &Refusal{"-r lists the whole subtree here", "--reverse reverses the order, and -R lists the subtree"}
 	}
-	return words, nil
+	return tokens, nil
 }
 
 // anyDepth is what du -a stands for. No path has that many levels.
 const anyDepth = "--depth=1000000"
 
 // finishDu lets a depth limit -a.
-func finishDu(words []word) ([]word, error) {
-	if slices.ContainsFunc(words, func(w word) bool { return w.flag == "--depth" }) {
-		words = slices.DeleteFunc(words, func(w word) bool { return w.flag == anyDepth })
+func finishDu(tokens []token.Token) ([]token.Token, error) {
+	if slices.ContainsFunc(tokens, func(w token.Token) bool { return w.Name == "--depth" }) {
+		tokens = slices.DeleteFunc(tokens, func(w token.Token) bool { return w.Name == anyDepth })
 	}
-	return words, nil
+	return tokens, nil
 }
 
 // finishTree refuses -L 0, as tree(1) does: --depth 0 draws everything.
-func finishTree(words []word) ([]word, error) {
-	for i, w := range words {
-		if w.flag != "-L" {
+func finishTree(tokens []token.Token) ([]token.Token, error) {
+	for i, w := range tokens {
+		if w.Name != "-L" {
 			continue
 		}
-		if w.value == "0" {
+		if w.Value == "0" {
 			return nil, &Refusal{"-L is a number of levels, at least 1", "without -L, tree draws all levels"}
 		}
-		words[i].flag = "--depth"
+		tokens[i].Name = "--depth"
 	}
-	return words, nil
+	return tokens, nil
 }
 
-func finishRm(words []word) ([]word, error) {
-	for _, w := range words {
-		if _, err := strconv.ParseInt(w.value, 0, 64); w.flag == "-v" && err != nil {
+func finishRm(tokens []token.Token) ([]token.Token, error) {
+	for _, w := range tokens {
+		if _, err := strconv.ParseInt(w.Value, 0, 64); w.Name == "-v" && err != nil {
 			return nil, &Refusal{"-v takes the version of the znode, which is a number", "--dry-run lists what would be deleted"}
 		}
 	}
-	return words, nil
+	return tokens, nil
 }

@@ -17,6 +17,7 @@ const (
 	exitsKey      = "exits"
 	formatsKey    = "formats"
 	emptyKey      = "if-empty"
+	namesakeKey   = "like"
 	writeFlagsKey = "writes-with" // present for AccessMayWrite
 )
 
@@ -51,12 +52,14 @@ func (c Command) Annotations() map[string]string {
 			annotations[t.key] = t.value
 		}
 	}
-	if len(c.Formats) > 0 {
-		annotations[formatsKey] = strings.Join(c.Formats, " ")
+	setIfAny := func(key string, words ...string) {
+		if text := strings.Join(words, " "); text != "" {
+			annotations[key] = text
+		}
 	}
-	if c.IfEmpty != "" {
-		annotations[emptyKey] = c.IfEmpty
-	}
+	setIfAny(formatsKey, c.Formats...)
+	setIfAny(emptyKey, c.IfEmpty)
+	setIfAny(namesakeKey, c.Namesake)
 	if c.Access == AccessNone {
 		return annotations
 	}
@@ -72,9 +75,10 @@ func (c Command) Annotations() map[string]string {
 // Of returns the declaration of cmd.
 func Of(cmd *cobra.Command) Command {
 	c := Command{
-		Access:  Access(slices.Index(accessNames[1:], cmd.Annotations[accessKey]) + 1),
-		Formats: strings.Fields(cmd.Annotations[formatsKey]),
-		IfEmpty: cmd.Annotations[emptyKey],
+		Access:   Access(slices.Index(accessNames[1:], cmd.Annotations[accessKey]) + 1),
+		Formats:  strings.Fields(cmd.Annotations[formatsKey]),
+		IfEmpty:  cmd.Annotations[emptyKey],
+		Namesake: cmd.Annotations[namesakeKey],
 	}
 	if flags, ok := cmd.Annotations[writeFlagsKey]; ok {
 		c.Access, c.WriteFlags = AccessMayWrite, strings.Fields(flags)

@@ -22,6 +22,7 @@ type Command struct {
 	Formats    []string // values of --output besides those of every command
 	IfEmpty    string   // what an empty answer means
 	WriteFlags []string // with AccessMayWrite: it writes only with one of these flags, if there are any
+	Namesake   string   // the Unix tool whose flags it takes, too
 }
 
 // Access is what a command does to the ensemble.
@@ -73,7 +74,7 @@ const (
 )
 
 // Option is a part of a declaration: a [Kind] or an [Arg] for each argument in order, a [Trait], or the
-// result of [Exits], [Formats], [IfEmpty] or [WritesWith].
+// result of a function such as [Exits].
 type Option interface{ addTo(*Command) }
 
 type option func(*Command)
@@ -106,6 +107,11 @@ func Formats(formats ...string) Option {
 // IfEmpty is what a terminal shows instead of a list without rows.
 func IfEmpty(meaning string) Option {
 	return option(func(c *Command) { c.IfEmpty = meaning })
+}
+
+// Like makes a command take the flags of a Unix tool, as package namesake translates them.
+func Like(tool string) Option {
+	return option(func(c *Command) { c.Namesake = tool })
 }
 
 // WritesWith names the flags without which a command of [MayWrite] only reads.

@@ -1,0 +1,139 @@
+// Package token takes the words of a command line apart, by the flags that its command declares. It reads them
+// as pflag does, but sets nothing and goes on after a mistake. Nothing else in zooctl decides whether a word is a
+// flag, the value of a flag, or an argument.
+package token
+
+import (
+	"strconv"
+	"strings"
+
+	"github.com/spf13/pflag"
+)
+
+// Kind is what a token is.
+type Kind int
+
+// The kinds of tokens.
+const (
+	Argument Kind = iota
+	Flag
+	Unknown // a word with a flag that is not declared; it takes no further word
+	Dash    // "--", after which all words are arguments
+)
+
+// Token is an argument, a flag with its value, or "--".
+type Token struct {
+	Kind     Kind
+	Name     string      // of a flag, with its dashes: "-w" or "--wait"
+	Declared *pflag.Flag // of a Flag
+	Value    string      // of a flag, or the argument
+	HasValue bool        // the line gives the flag a value
+	Word     string      // in which the token begins; joined letters share it
+}
+
+// LacksValue reports whether the line ends where the value of the flag belongs.
+func (t Token) LacksValue() bool { return t.Kind == Flag && TakesValue(t.Declared) && !t.HasValue }
+
+// Is reports whether t is the flag with a long name, in any spelling.
+func (t Token) Is(name string) bool { return t.Kind == Flag && t.Declared.Name == name }
+
+// TakesValue reports whether a flag needs a value, which may be the next word. Others take one only after "=".
+func TakesValue(flag *pflag.Flag) bool { return flag.NoOptDefVal == "" }
+
+// IsNumber reports whether a word is an integer.
+func IsNumber(word string) bool {
+	_, err := strconv.ParseInt(word, 10, 64)
+	return err == nil
+}
+
+// Flags returns the flag that has a name such as "-w" or "--wait", or nil.
+type Flags func(name string) *pflag.Flag
+
+// In returns the flags of a set.
+func In(set *pflag.FlagSet) Flags {
+	return func(name string) *pflag.Flag {
+		if long, ok := strings.CutPrefix(name, "--"); ok {
+			return set.Lookup(long)
+		}
+		if len(name) == len("-x") && name[0] == '-' {
+			return set.ShorthandLookup(name[1:])
+		}
+		return nil
+	}
+}
+
+// StandIn declares a flag of another tool, for [Flags] that know more than a command does.
+func StandIn(takesValue bool) *pflag.Flag {
+	if takesValue {
+		return &pflag.Flag{}
+	}
+	return &pflag.Flag{NoOptDefVal: "true"}
+}
+
+// Split returns the tokens of words.
+func Split(flags Flags, words []string) (tokens []Token) {
+	for len(words) > 0 {
+		var some []Token
+		some, words = Next(flags, words)
+		tokens = append(tokens, some...)
+	}
+	return tokens
+}
+
+// Next returns the tokens that begin in the first word, and the words after them. "--" takes all words.
+func Next(flags Flags, words []string) (tokens []Token, rest []string) {
+	word, rest := words[0], words[1:]
+	switch {
+	case word == "--":
+		tokens = []Token{{Kind: Dash, Word: word}}
+		for _, arg := range rest {
+			tokens = append(tokens, Token{Value: arg, Word: arg})
+		}
+		return tokens, nil
+	case len(word) < len("-x") || word[0] != '-':
+		return []Token{{Value: word, Word: word}}, rest
+	}
+	for letters := word[1:]; letters != ""; {
+		t := Token{Kind: Flag, Name: "-" + letters[:1], Word: word}
+		letters = letters[1:]
+		if word[1] == '-' {
+			t.Name, t.Value, t.HasValue = strings.Cut(word, "=")
+			letters = ""
+		} else if len(letters) > 1 && letters[0] == '=' {
+			t.Value, t.HasValue, letters = letters[1:], true, ""
+		}
+		switch t.Declared = flags(t.Name); {
+		case t.Declared == nil:
+			return []Token{{Kind: Unknown, Name: t.Name, Word: word}}, rest
+		case !t.LacksValue():
+		case letters != "":
+			t.Value, t.HasValue, letters = letters, true, ""
+		case len(rest) > 0:
+			t.Value, t.HasValue, rest = rest[0], true, rest[1:]
+		}
+		tokens = append(tokens, t)
+	}
+	return tokens, rest
+}
+
+// Join returns words that have these tokens.
+func Join(tokens []Token) []string {
+	words := make([]string, 0, len(tokens))
+	for _, t := range tokens {
+		switch {
+		case t.Kind == Argument:
+			words = append(words, t.Value)
+		case t.Kind == Dash:
+			words = append(words, "--")
+		case t.Kind == Unknown:
+			words = append(words, t.Word)
+		case !t.HasValue:
+			words = append(words, t.Name)
+		case t.Value == "" && len(t.Name) == len("-x"): // "-x=" would be the value "="
+			words = append(words, t.Name, "")
+		default:
+			words = append(words, t.Name+"="+t.Value)
+		}
+	}
+	return words
+}

@@ -1,0 +1,255 @@
+package cmd
+
+import (
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/line/spec"
+)
+
+// meaning is what a command gets of a line.
+type meaning struct {
+	command string
+	flags   map[string]string
+	args    []string
+	program []string
+}
+
+func (m meaning) equal(other meaning) bool {
+	return m.command == other.command && maps.Equal(m.flags, other.flags) && slices.Equal(m.args, other.args) && slices.Equal(m.program, other.program)
+}
+
+// anyValue accepts and records every value of a flag.
+type anyValue struct {
+	pflag.Value
+
+	name string
+	into map[string]string
+}
+
+func (v anyValue) Set(text string) error {
+	v.into[v.name] = text
+	return nil
+}
+
+// meaningOf runs a line up to its command, and returns what that gets, and what is printed.
+func meaningOf(t *testing.T, words []string) (meaning, string) {
+	t.Helper()
+	got := meaning{flags: map[string]string{}}
+	record := func(f *pflag.Flag) { f.Value = anyValue{f.Value, f.Name, got.flags} }
+	var out strings.Builder
+	a := cli.New(cli.NoInput, &out, &out, func(string) string { return "" }, func(a *cli.App) *cobra.Command {
+		root := newRoot(a)
+		root.PersistentPreRunE = nil
+		root.PersistentFlags().VisitAll(record)
+		each(root, func(c *cobra.Command) {
+			c.Flags().VisitAll(record)
+			c.PersistentFlags().VisitAll(record)
+			c.Args, c.PersistentPreRunE = cobra.ArbitraryArgs, nil
+			c.RunE = func(c *cobra.Command, args []string) (err error) {
+				got.command, got.args = cli.CommandName(c), args
+				if spec.Has(c, spec.Program) {
+					got.args, got.program, err = cli.CutAtDash(c, args)
+				}
+				return err
+			}
+		})
+		return root
+	})
+	a.Shell.InShell = true
+	defer a.Shell.Close()
+	a.Run(t.Context(), words)
+	return got, out.String()
+}
+
+// speller makes up lines for a command.
+type speller struct {
+	*rand.Rand
+
+	cmd *cobra.Command
+}
+
+func (s speller) oneOf(words ...string) string { return words[s.IntN(len(words))] }
+
+// meaning returns some flags with values that look like anything but values, and the arguments.
+func (s speller) meaning() meaning {
+	m := meaning{command: cli.CommandName(s.cmd), flags: map[string]string{}}
+	choose := func(f *pflag.Flag) {
+		odds := 10
+		if f.Shorthand != "" {
+			odds = 2
+		}
+		switch {
+		case s.IntN(odds) > 0, f.Name == "regexp": // grep -e gives an argument
+		case f.NoOptDefVal != "":
+			m.flags[f.Name] = s.oneOf(f.NoOptDefVal, f.NoOptDefVal, f.NoOptDefVal, "false")
+		case f.Name == "output": // grep and find take another value for the habit of their namesakes
+			m.flags[f.Name] = "json"
+		case strings.HasPrefix(f.Value.Type(), "int"):
+			m.flags[f.Name] = s.oneOf("5", "-1")
+		default:
+			m.flags[f.Name] = s.oneOf("5", "-1", "", "--", "-h", "-n", "-t", "!", "a=b", "get", "--quiet")
+		}
+	}
+	s.cmd.LocalFlags().VisitAll(choose)
+	s.cmd.InheritedFlags().VisitAll(choose)
+	for _, arg := range spec.Of(s.cmd).Args {
+		if arg.Kind == spec.Word && spec.Has(s.cmd, spec.NegativeNumbers) {
+			m.args = append(m.args, s.oneOf("-1", "-20", "3"))
+		} else {
+			m.args = append(m.args, s.oneOf("/a", "b", "7"))
+		}
+	}
+	if spec.Has(s.cmd, spec.Program) {
+		m.program = []string{"sleep", "-w", "-1", "--", "-o"}
+	}
+	return m
+}
+
+// spell returns the words of one flag, and whether further letters may join them.
+func (s speller) spell(f *pflag.Flag, value string) (words []string, joins bool) {
+	long, letter := "--"+f.Name, "-"+f.Shorthand
+	ways := [][]string{{long + "=" + value}}
+	if f.Shorthand != "" && value != "" {
+		ways = append(ways, []string{letter + "=" + value})
+	}
+	switch {
+	case f.NoOptDefVal == "" && f.Shorthand != "" && value != "":
+		ways = append(ways, []string{long, value}, []string{letter, value}, []string{letter + value})
+	case f.NoOptDefVal == "":
+		ways = append(ways, []string{long, value})
+	case value == f.NoOptDefVal && f.Shorthand != "" && s.IntN(3) > 0:
+		return []string{letter}, true
+	case value == f.NoOptDefVal:
+		ways = append(ways, []string{long})
+	}
+	return ways[s.IntN(len(ways))], false
+}
+
+// line returns one of the ways to type m.
+func (s speller) line(m meaning) []string {
+	names := strings.Fields(m.command)
+	fixed := slices.Concat(names, m.args)
+	before := make([][]string, len(fixed)+1) // the flags before each of those words, and at the end
+	joins := make([]bool, len(before))
+	order := slices.Sorted(maps.Keys(m.flags))
+	s.Shuffle(len(order), func(i, j int) { order[i], order[j] = order[j], order[i] })
+	for _, name := range order {
+		first, last := len(names), len(fixed)
+		if s.cmd.Root().PersistentFlags().Lookup(name) != nil {
+			first = 0
+		}
+		if spec.Has(s.cmd, spec.ShellOnly) { // some leave later flags to an inner command
+			last = len(names)
+		}
+		at := first + s.IntN(last-first+1)
+		words, open := s.spell(s.cmd.Flag(name), m.flags[name])
+		if joins[at] && !strings.HasPrefix(words[0], "--") {
+			before[at][len(before[at])-1] += words[0][1:]
+			words = words[1:]
+		}
+		before[at], joins[at] = append(before[at], words...), open
+	}
+	words := before[0]
+	for i, word := range fixed {
+		words = append(append(words, word), before[i+1]...)
+	}
+	if m.program != nil {
+		words = append(append(words, "--"), m.program...)
+	}
+	return words
+}
+
+func TestFlagsMeanTheSameInAnyOrderAndSpelling(t *testing.T) {
+	t.Parallel()
+	random, lines := rand.New(rand.NewPCG(1, 2)), 0
+	each(Tree(), func(c *cobra.Command) {
+		if c.DisableFlagParsing {
+			return
+		}
+		s := speller{random, c}
+		for range 20 {
+			want := s.meaning()
+			words := s.line(want)
+			lines++
+			if got, out := meaningOf(t, words); !got.equal(want) {
+				t.Errorf("%q means %q, want %q\n%s", words, got, want, out)
+				return
+			}
+		}
+	})
+	if lines < 2000 {
+		t.Errorf("only %d lines were tried", lines)
+	}
+}
+
+func TestValuesAndArgumentsAreNoHabits(t *testing.T) {
+	t.Parallel()
+	for line, same := range map[string]string{
+		"create /a --acl -t x":           "create /a x --acl=-t",
+		"create -t 5 -- /a -t":           "create --ttl=5ms -- /a -t",
+		"-yz h deleteall /a -b 5":        "rm -r /a -y -z h",
+		"-v 3 delete /a":                 "rm /a --version=3",
+		"delete -yz h /a 3":              "rm /a --version=3 -y -z h",
+		"--depth 2 du -h /a":             "du --depth=2 --human-readable /a",
+		"find /a -name x -yo json":       "find /a --name=x -y -o json",
+		"counter add -1 /c":              "counter add /c -- -1",
+		"counter cas /c -1 -- -2":        "counter cas -- /c -1 -2",
+		"--id get lock run /l -- sleep":  "lock run /l --id=get -- sleep",
+		"lock -w 5 run /l -sv -- sleep ": "lock run /l --wait=5 -s -v -- sleep",
+	} {
+		got, out := meaningOf(t, strings.Fields(line))
+		if want, _ := meaningOf(t, strings.Fields(same)); !got.equal(want) || want.command == "" {
+			t.Errorf("%s means %q, want %q\n%s", line, got, want, out)
+		}
+	}
+}
+
+func TestBrokenLineFailsInTheFormatThatItNames(t *testing.T) {
+	t.Parallel()
+	for line, begin := range map[string]string{
+		"get --typo -yo json":            "{",
+		"get --typo -o yaml -ojson":      "{",
+		"gte --output json":              "{",
+		"ls -ltr --output=json":          "{",
+		"lock run --typo --id -ojson":    "zooctl: ",
+		"lock run --typo -- cmd -o json": "zooctl: ",
+		"health --typo -yo nagios":       "UNKNOWN",
+		"status --typo --output nagios":  "UNKNOWN",
+		"-z h lock rnu --try":            `zooctl: lock: unknown command "rnu"`,
+		"counter add /c -1 --timeout":    "zooctl: counter add: flag --timeout needs a value",
+		"deleteall /a -batch 5":          "zooctl: rm: unknown flag -b",
+	} {
+		if status, out := runLine(t, nil, strings.Fields(line)...); status == 0 || !strings.HasPrefix(strings.TrimPrefix(out, "ZOOKEEPER "), begin) {
+			t.Errorf("%s: exit %d: %s", line, status, out)
+		}
+	}
+}
+
+func TestCompletionReadsTheLineAsARunDoes(t *testing.T) {
+	t.Parallel()
+	for line, want := range map[string]string{
+		"get -yo js":                       "json",
+		"-yz h counter add /c --format te": "text",
+		"counter add /c -1 --format te":    "text",
+		"counter add /c -1 --forma":        "--format",
+		"ls -a --sort si":                  "size",
+		"grep -n x -o js":                  "json",
+		"deleteall -f --output=js":         "json",
+		"lock run --id -- --layout ka":     "kazoo",
+		"lock run --id -o --layo":          "--layout",
+		"lock run /l -- cmd -o js":         ":0",
+	} {
+		_, out := runLine(t, nil, strings.Fields("__completeNoDesc "+line)...)
+		if first, _, _ := strings.Cut(out, "\n"); first != want {
+			t.Errorf("%s completes to %q, want %q", line, out, want)
+		}
+	}
+}
