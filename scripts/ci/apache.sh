@@ -23,17 +23,13 @@ if [ $# -gt 1 ]; then
 fi
 
 gotest=(scripts/ci/gotest -short -count=1 -timeout 20m)
-# Tests that run one after the other share an ensemble. Each parallel test would start its own JVMs.
-serial=("${gotest[@]}" -parallel 1)
-# The commands take half as long as the rest, so the packages below ops follow them.
 (
   "${gotest[@]}" -p 2 -parallel 2 ./cmd ./cmd/{cluster,coord,repl,work,zkcli,znode} || status=1
-  "${gotest[@]}" -run '^TestScript$' ./cmd/{admin,browse} || status=1 # their other tests are for embedded servers
-  folders=(./ops/*/)
-  "${serial[@]}" -p 1 "${folders[@]/%/...}" || status=1
+  "${gotest[@]}" -run '^TestScript$' ./cmd/{admin,browse} || status=1 # their other tests run on embedded servers
   exit "$status"
 ) & commands=$!
-"${serial[@]}" -p $((1 + $(getconf _NPROCESSORS_ONLN))) \
-  ./localcluster ./scripts/peers ./recipes/... ./ops ./scripts/differ ./scripts/examples || status=1
+# Tests that run one after the other share an ensemble. Each parallel test would start its own JVMs.
+"${gotest[@]}" -parallel 1 -p $((1 + 2 * $(getconf _NPROCESSORS_ONLN))) \
+  ./localcluster ./scripts/peers ./recipes/... ./ops/... ./scripts/differ ./scripts/examples || status=1
 wait "$commands" || status=1
 exit "$status"
