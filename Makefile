@@ -1,6 +1,6 @@
 # Go is all that 'build' and 'test' need. The other targets say what they need.
 # A test declares itself that it is slow or needs an engine: see internal/testkind.
-# .ci/run runs the targets that a change must pass.
+# .ci/run runs the targets that a change must pass, and 'make nightly' repeats tests in more ways.
 .DEFAULT_GOAL := help
 .PHONY: $(shell sed -n 's/^\([a-z][a-z0-9.-]*\):.*/\1/p' Makefile)
 export CGO_ENABLED ?= 0
@@ -23,14 +23,14 @@ tools: ## install what CI needs: Apache ZooKeeper, other clients, linters
 
 # Tests on the embedded servers
 
-test: ## run the tests; needs Go alone, takes about three minutes on two cores
+test: ## run the tests; needs Go alone, takes up to four minutes on two cores
 	ZOOCTL_TEST_VIA=cli $(gotest) ./...
 
 test-shell: ## run the scripts again, with each command sent through 'zooctl shell'
 	ZOOCTL_TEST_VIA=shell $(gotest) -run '^TestScript$$' $(scripted)
 
-race: ## run the tests with the race detector; needs a C compiler
-	ZOOCTL_TEST_VIA=cli CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(gotest) -race -short \
+race: ## run the tests with the race detector, in 'nightly' also the scripts; needs a C compiler
+	ZOOCTL_TEST_VIA=cli CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(gotest) -race -short $(if $(ZOOCTL_TEST_NIGHTLY),,-skip '^TestScript$$') \
 		./cmd/... ./internal/... ./localcluster/... ./ops/... ./recipes/... ./shell/... ./scripts/histories
 
 compat: ## check that what worked with the releases works: programs, scripts, stored data, mixed fleets
@@ -104,6 +104,9 @@ packages: ## build the archives and packages of a release in dist, and run them;
 
 ci: ## run all that a change must pass
 	.ci/run
+
+nightly: ## repeat the tests with longer sweeps, through the shell and on Apache ZooKeeper 3.8, and run 'compat'
+	ZOOCTL_TEST_NIGHTLY=1 scripts/ci/schedule.sh nightly
 
 # Generated files
 

@@ -4,7 +4,7 @@ on:
     branches: [main]
   pull_request:
   schedule:
-    - cron: "17 5 * * 1" # vulnerabilities become known without a commit
+    - cron: "17 5 * * *" # for 'make nightly', and since vulnerabilities become known without a commit
 permissions:
   contents: read
 concurrency:
@@ -12,7 +12,6 @@ concurrency:
   cancel-in-progress: true
 jobs:
   ci:
-    if: github.event_name != 'schedule'
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     container:
@@ -27,6 +26,9 @@ jobs:
           fetch-depth: 0 # 'make compat' builds the releases
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: .ci/run
+        if: github.event_name != 'schedule'
+      - run: make nightly
+        if: github.event_name == 'schedule'
   vulnerabilities:
     runs-on: ubuntu-24.04
     timeout-minutes: 15

@@ -9,7 +9,7 @@
 //	ZOOCTL_TEST_APACHE=required    'make tools' has run, so a missing tool is a failure
 //	ZOOCTL_TEST_PROGRAMS=required  a missing program, such as zsh or strace, is a failure
 //	ZOOCTL_TEST_RESTARTS=required  the tests that are slow on Apache ZooKeeper run there, too
-//	ZOOCTL_TEST_REPEATED=skip      another part of the same CI run has the repeated tests
+//	ZOOCTL_TEST_REPEATED=skip      another part of CI has the repeated tests
 //	ZOOCTL_TEST_NIGHTLY=1          sweeps have their full length
 package testkind
 
@@ -89,7 +89,7 @@ func Target(t testing.TB, target string) {
 func Repeated(t testing.TB) {
 	t.Helper()
 	if SkipsRepeated() {
-		t.Skip("another part of this run has the same test")
+		t.Skip("another part of CI has the same test")
 	}
 }
 

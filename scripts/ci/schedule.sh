@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Runs the targets of the Makefile that a change must pass. A part that fails does not stop the
-# others. The summary has the number of tests, and the result and duration of each part.
+# Runs the targets of the Makefile that a change must pass, or with the argument 'nightly' those of
+# 'make nightly'. A part that fails does not stop the others. The summary has the number of tests, and
+# the result and duration of each part.
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 export ZOOCTL_TEST_RECORDS=$PWD/.cache/tests
@@ -19,30 +20,43 @@ part() {
   [ "$result" = passed ]
 }
 
+each_change() {
+  part test
+
+  # The checks of the source use the processor time that the next tests leave idle.
+  (
+    niceness=19
+    part lint
+    part cross
+  ) &
+  # These mostly wait.
+  (
+    niceness=10 part packages &
+    part everyday &
+    part suites &
+    part wrappers
+    wait
+  )
+  # Beside no other test: the recorded cluster has fixed ports, which another part's cluster could take.
+  ZOOCTL_TEST_REPEATED=skip part compat
+  part apache-3.9
+  part race
+  wait
+}
+
+# The same tests again: with longer sweeps, through the shell, and on a second version of Apache ZooKeeper.
+nightly() {
+  part test
+  part test-shell
+  part histories
+  part compat
+  ZOOCTL_TEST_REPEATED=skip part apache-3.8
+  part race
+}
+
 part tools || exit
 export ZOOCTL_TEST_PROGRAMS=required
-part test
-
-# The builds use the processor time that the next tests leave idle.
-(
-  niceness=19
-  part lint
-  part cross
-) &
-part wrappers
-# Beside no other test: the recorded cluster has fixed ports, which another part's cluster could take.
-ZOOCTL_TEST_REPEATED=skip part compat
-
-niceness=10 part packages &
-part everyday &
-part test-shell
-part suites &
-part histories
-wait
-
-part race
-ZOOCTL_TEST_REPEATED=skip part apache-3.8
-part apache-3.9
+if [ "${1:-}" = nightly ]; then nightly; else each_change; fi
 
 scripts/ci/count.sh || echo "=== the count of tests FAILED" >>"$summary"
 cat "$summary"
