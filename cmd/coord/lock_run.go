@@ -1,14 +1,15 @@
 package coord
 
 import (
-	"slices"
+	"fmt"
 
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/config"
 	"github.com/zooctl/zooctl/cmd/coord/internal/holding"
-	"github.com/zooctl/zooctl/cmd/internal/line/flagwords"
 	"github.com/zooctl/zooctl/cmd/internal/line/spec"
+	"github.com/zooctl/zooctl/cmd/internal/line/token"
 	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/recipes"
 )
@@ -36,8 +37,8 @@ Exit codes:
   zooctl lock run /locks/report --once-per 1d -- ./report`,
 		Annotations: spec.Writes(spec.Znode.OneOrMore(), spec.Program, spec.OnlyHolds),
 	}, cli.ManyPaths, func(cmd *cobra.Command, paths, argv []string) error {
-		if number := numberAfterTry(a.Line.Words); number != "" && len(paths) > 1 {
-			return cli.UsageErrorf(cmd, "-n takes no number: '-w %[1]s' waits %[1]s seconds, and ./%[1]s is the lock of that name", number)
+		if err := checkTimeAfterTry(a, cmd, paths); err != nil {
+			return err
 		}
 		if shared && (lock.Terms.Once || lock.Terms.OncePer > 0 || lock.Terms.Delay > 0) {
 			return cli.UsageErrorf(cmd, "--shared excludes --once, --once-per and --lock-delay, which are for one holder at a time")
@@ -74,13 +75,28 @@ Exit codes:
 	return cmd
 }
 
-// numberAfterTry returns the number in "-n 5", which would be a second lock, or "".
-func numberAfterTry(words []string) string {
-	if dash := slices.Index(words, "--"); dash >= 0 {
-		words = words[:dash]
+// checkTimeAfterTry warns of the time in "--try 5", which is a further lock. It refuses "PATH -n 5"; scripts may
+// rely on the other spellings.
+func checkTimeAfterTry(a *cli.App, cmd *cobra.Command, paths []string) error {
+	var try token.Token // of the word before
+	behindPath := false
+	for _, t := range token.LineOf(cmd).Tokens {
+		if t.Kind == token.Dash || len(paths) == 1 {
+			break
+		}
+		if _, err := config.ParseDuration(t.Value); try.Word != "" && t.Kind == token.Argument && (err == nil || token.IsNumber(t.Value)) {
+			reason := fmt.Sprintf("%s takes no number: '-w %[2]s' waits that long, and ./%[2]s is the lock of that name", try.Name, t.Value)
+			if try.Word == "-n" && behindPath && token.IsNumber(t.Value) {
+				return cli.UsageErrorf(cmd, "%s", reason)
+			}
+			a.Warn(cli.Label(cli.CommandName(cmd), a.Path(t.Value)) + "this is a further lock, since " + reason)
+		}
+		if t.Is("try") {
+			try = t
+		} else if t.Word != try.Word || t.HasValue {
+			try = token.Token{}
+		}
+		behindPath = behindPath || t.Kind == token.Argument
 	}
-	if i := slices.Index(words, "-n"); i >= 0 && i+1 < len(words) && flagwords.IsNumber(words[i+1]) {
-		return words[i+1]
-	}
-	return ""
+	return nil
 }
