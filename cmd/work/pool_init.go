@@ -8,7 +8,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/line/sizeflag"
 	"github.com/zooctl/zooctl/cmd/internal/line/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
@@ -53,6 +52,6 @@ Only the settings that you give change. Existing tasks keep their number of trie
 		},
 	}
 	cmd.Flags().IntVar(&s.Tries, "tries", pool.DefaultTries, "try a task `N` times before it is dead")
-	cmd.Flags().Var(sizeflag.New(&s.Output, pool.DefaultOutput), "keep", "keep the last `BYTES` of each task's output, such as 64k")
+	cmd.Flags().Var(spec.Size(&s.Output, pool.DefaultOutput), "keep", "keep the last `BYTES` of each task's output, such as 64k")
 	return cmd
 }

@@ -8,7 +8,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/line/sizeflag"
 	"github.com/zooctl/zooctl/cmd/internal/line/spec"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/render"
@@ -43,7 +42,7 @@ Limits that you do not give stay as they are, and -1 means none. Quotas cannot b
 	}
 	for _, f := range quotaLimits {
 		if strings.HasSuffix(f.name, "bytes") {
-			cmd.Flags().VarP(sizeflag.New(f.of(&limits), -1), f.name, f.letter, f.usage)
+			cmd.Flags().VarP(spec.Size(f.of(&limits), -1), f.name, f.letter, f.usage)
 		} else {
 			cmd.Flags().Int64VarP(f.of(&limits), f.name, f.letter, -1, f.usage)
 		}

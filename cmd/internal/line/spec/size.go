@@ -1,5 +1,4 @@
-// Package sizeflag has the value of a flag that is a number of bytes.
-package sizeflag
+package spec
 
 import (
 	"errors"
@@ -11,15 +10,16 @@ import (
 	"github.com/zooctl/zooctl/cmd/config"
 )
 
-// New returns a value that stores any integer in p, or one with a unit of [config.ParseSize]. Its default is initial.
-func New[T int | int64](p *T, initial T) pflag.Value {
+// Size returns the value of a flag that is a number of bytes: any integer, or one with a unit of
+// [config.ParseSize]. Its default is initial.
+func Size[T int | int64](p *T, initial T) pflag.Value {
 	*p = initial
-	return value[T]{p}
+	return sizeValue[T]{p}
 }
 
-type value[T int | int64] struct{ p *T }
+type sizeValue[T int | int64] struct{ p *T }
 
-func (v value[T]) Set(text string) error {
+func (v sizeValue[T]) Set(text string) error {
 	n, err := strconv.ParseInt(text, 0, 64)
 	if err != nil {
 		n, err = parseWithUnit(text)
@@ -39,6 +39,6 @@ func parseWithUnit(text string) (int64, error) {
 	return n * int64(unit), errors.Join(err, unitErr)
 }
 
-func (v value[T]) String() string { return strconv.FormatInt(int64(*v.p), 10) }
+func (v sizeValue[T]) String() string { return strconv.FormatInt(int64(*v.p), 10) }
 
-func (value[T]) Type() string { return "size" }
+func (sizeValue[T]) Type() string { return "size" }
