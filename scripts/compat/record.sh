@@ -11,7 +11,7 @@ tmp=$(mktemp -d)
 trap 'rm -rf "$tmp"' EXIT
 mkdir -p "$tmp/source" "$tmp/home" "$records/$1"
 grep -qx "$1" "$records/order.txt" || echo "$1" >>"$records/order.txt"
-touch "$records/$1/exceptions.txt"
+touch "$records/$1/exceptions.txt" "$records/$1/changes.txt"
 
 # The API of the newest release contains that of all others.
 git archive "$1" | tar -x -C "$tmp/source"

@@ -64,8 +64,6 @@ func (s *Sandbox) Play(page string) ([]Difference, error) {
 	return differences, nil
 }
 
-const stubFunction = `stub() { printf '#!/bin/sh\n%s\n' "${2-}" > "$1"; chmod +x "$1"; }; `
-
 func (s *Sandbox) playBlock(b block) (differences []Difference, err error) {
 	if b.setup != "" {
 		if err := s.Run(stubFunction + b.setup); err != nil {

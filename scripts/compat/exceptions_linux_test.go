@@ -1,83 +1,18 @@
 package compat
 
 import (
-	"archive/tar"
-	"errors"
 	"fmt"
-	"io"
-	"maps"
-	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
-
-	"github.com/zooctl/zooctl/internal/testkind"
-	"github.com/zooctl/zooctl/scripts/scripttest"
 )
 
-// TestScripts runs the scripts that tested each release on today's program. Every status and
-// all that they check of stdout must be the same. What is said on stderr is for people, and
-// may change. exceptions.txt names each further difference. A script that makes the same checks
-// as another runs once.
-func TestScripts(t *testing.T) {
-	all := releases(t)
-	needHistory(t)
-	t.Parallel()
-	covered := make(map[string]bool)
-	if testkind.SkipsRepeated() { // 'make test' runs today's scripts
-		files, err := filepath.Glob(root + "/testdata/script/*.txtar")
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, file := range files {
-			covered[checksOf(readFile(t, file))] = true
-		}
-	}
-	ensemble := scripttest.Start(t)
-	for _, r := range slices.Backward(all) {
-		t.Run(string(r), func(t *testing.T) {
-			dir := t.TempDir()
-			var files []string
-			scripts := releasedScripts(t, r)
-			for _, name := range slices.Sorted(maps.Keys(scripts)) {
-				if checks := checksOf(scripts[name]); !covered[checks] {
-					covered[checks] = true
-					files = append(files, writeFile(t, filepath.Join(dir, name), withoutStderr(scripts[name])))
-				}
-			}
-			t.Logf("%d of %d scripts make checks of their own", len(files), len(scripts))
-			if files != nil {
-				ensemble.Run(t, "cli", false, files)
-			}
-		})
-	}
-}
-
-// releasedScripts returns the scripts of a release by name, with its exceptions applied.
-func releasedScripts(t *testing.T, r release) map[string]string {
+// applyExceptions changes the scripts of a release as its exceptions.txt says.
+func applyExceptions(t *testing.T, r release, scripts map[string]string) {
 	t.Helper()
-	scripts := make(map[string]string)
-	archive := tar.NewReader(strings.NewReader(output(t, root, "git", "archive", string(r)+":testdata/script")))
-	for {
-		file, err := archive.Next()
-		if errors.Is(err, io.EOF) {
-			break
-		}
-		if err != nil {
-			t.Fatal(err)
-		}
-		text, err := io.ReadAll(archive)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if strings.HasSuffix(file.Name, ".txtar") {
-			scripts[file.Name] = string(text)
-		}
-	}
 	exceptions, err := parseExceptions(readFile(t, r.file("exceptions.txt")))
-	if err != nil || len(scripts) == 0 {
-		t.Fatal(len(scripts), "scripts;", err)
+	if err != nil {
+		t.Fatal(err)
 	}
 	for _, e := range exceptions {
 		if !strings.Contains(scripts[e.script], e.old) {
@@ -85,7 +20,6 @@ func releasedScripts(t *testing.T, r release) map[string]string {
 		}
 		scripts[e.script] = strings.ReplaceAll(scripts[e.script], e.old, e.now)
 	}
-	return scripts
 }
 
 var (

@@ -1,0 +1,117 @@
+package compat
+
+import (
+	"flag"
+	"hash/fnv"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/zooctl/zooctl/internal/testkind"
+)
+
+var (
+	oldRelease = flag.String("old", "", "the `RELEASE` to compare with (default: the last)")
+	newCommit  = flag.String("new", "", "the `COMMIT` to compare (default: the working tree)")
+	seed       = flag.Uint64("seed", 1, "chooses the sample")
+	inputShare = flag.Float64("inputs", 0.25, "the `SHARE` of the release's inputs that are compared")
+	varyShare  = flag.Float64("variants", 0.06, "the `SHARE` of their variants that are compared")
+	// Were a result the toss of a coin, ten rounds would take it for a difference twice in a million times.
+	rounds = flag.Int("rounds", 10, "in how many rounds a difference must show")
+)
+
+// TestBehaviour runs the last release and today's program on the same inputs, and compares each status and stdout,
+// and the znodes and files afterwards. What is said on stderr is for people, and may change. Today's program must
+// also pass the checks of the scripts of every release.
+func TestBehaviour(t *testing.T) {
+	if os.Getenv(inSandbox) != "" {
+		runJob(t)
+		return
+	}
+	all := releases(t)
+	needHistory(t)
+	t.Parallel()
+	if *oldRelease != "" {
+		if all = all[:slices.Index(all, release(*oldRelease))+1]; len(all) == 0 {
+			t.Fatalf("%s is no release", *oldRelease)
+		}
+	}
+	last := all[len(all)-1]
+	base := job{
+		Old: built(t, string(last)), New: built(t, *newCommit), Changes: readFile(t, last.file("changes.txt")),
+		Seed: *seed, Rounds: *rounds, Variants: *varyShare,
+	}
+	share := *inputShare
+	if testkind.Nightly() {
+		share, base.Variants = 1, 1
+	}
+	known := newKnownScripts(t)
+	var running errgroup.Group
+	running.SetLimit(8) // an input mostly waits
+	defer running.Wait()
+	for _, r := range slices.Backward(all) {
+		base.Source = unpacked(t, r)
+		inputs := scriptsOf(t, r, base.Source)
+		if r == last {
+			inputs = slices.Concat(idioms(t), inputs, transcriptsOf(t, base.Source), examplesOf(t, base.Source))
+		}
+		for _, in := range inputs {
+			j := base
+			j.Input = in
+			j.Compare = r == last && (strings.HasPrefix(in.Name, "idioms/") || isSampled(*seed, in.Name, share))
+			if isNew := known.add(in); !j.Compare && !isNew {
+				continue
+			}
+			running.Go(func() error {
+				t.Run(string(r)+"/"+in.Name, j.start)
+				return nil
+			})
+		}
+	}
+}
+
+// built returns the program of a commit, or of the working tree for "".
+func built(t *testing.T, commit string) string {
+	t.Helper()
+	if commit != "" {
+		return strings.TrimSpace(output(t, ".", "./build.sh", commit))
+	}
+	program := filepath.Join(t.TempDir(), "zooctl")
+	output(t, root, "go", "build", "-buildvcs=false", "-ldflags=-s -w", "-o", program, "./cmd/zooctl")
+	return program
+}
+
+// isSampled decides by the name alone, so that a further input leaves the sample of the others as it is.
+func isSampled(seed uint64, name string, share float64) bool {
+	h := fnv.New64a()
+	h.Write([]byte(name))
+	return rand.New(rand.NewPCG(seed, h.Sum64())).Float64() < share
+}
+
+// knownScripts has the checks of the scripts that run already, and the names of those that later releases have.
+type knownScripts map[string]bool
+
+func newKnownScripts(t *testing.T) knownScripts {
+	t.Helper()
+	known := knownScripts{}
+	if testkind.SkipsRepeated() && !testkind.Nightly() { // 'make test' runs today's scripts
+		for file := range strings.FieldsSeq(output(t, root, "git", "ls-files", "*testdata/script/*.txtar")) {
+			known[checksOf(readFile(t, filepath.Join(root, file)))] = true
+		}
+	}
+	return known
+}
+
+// add reports whether an input is a script whose checks need a run. The later releases come first. Their version of
+// a script mostly repeats the earlier ones, which are left to 'make nightly'.
+func (known knownScripts) add(in input) bool {
+	checks := checksOf(in.Script)
+	isNew := in.Script != "" && !known[checks] && (!known[in.Name] || testkind.Nightly())
+	known[checks], known[in.Name] = true, true
+	return isNew
+}

@@ -1,0 +1,123 @@
+package compat
+
+import (
+	"io/fs"
+	"maps"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/zooctl/zooctl/scripts/internal/transcript"
+)
+
+// input is what both programs run: a script of testscript, or commands of bash.
+type input struct {
+	Name     string
+	Script   string
+	Commands []string
+	Examples []string      // commands that each begin with what Commands have left
+	Patience time.Duration // after it, one of Commands that does nothing counts as waiting, and is ended
+}
+
+// unpacked returns a folder with the source of a release.
+func unpacked(t *testing.T, r release) string {
+	t.Helper()
+	dir := t.TempDir()
+	output(t, root, "bash", "-o", "pipefail", "-c", `git archive "$0" | tar -x -C "$1"`, string(r), dir)
+	return dir
+}
+
+// filesIn returns the files below dir whose path from there matches, by that path.
+func filesIn(t *testing.T, dir, expression string) map[string]string {
+	t.Helper()
+	files, wanted := map[string]string{}, regexp.MustCompile(expression)
+	err := filepath.WalkDir(dir, func(path string, _ fs.DirEntry, err error) error {
+		if name := strings.TrimPrefix(path, dir+"/"); err == nil && wanted.MatchString(name) {
+			files[name] = readFile(t, path)
+		}
+		return err
+	})
+	if err != nil || len(files) == 0 {
+		t.Fatalf("%d files in %s match %s: %v", len(files), dir, expression, err)
+	}
+	return files
+}
+
+func byName(inputs []input) []input {
+	slices.SortFunc(inputs, func(a, b input) int { return strings.Compare(a.Name, b.Name) })
+	return inputs
+}
+
+func scriptsOf(t *testing.T, r release, source string) (all []input) {
+	t.Helper()
+	scripts := map[string]string{}
+	for path, text := range filesIn(t, source, `testdata/script/[^/]+\.txtar$`) {
+		if scripts[filepath.Base(path)] != "" {
+			t.Fatalf("two scripts have the name of %s", path)
+		}
+		scripts[filepath.Base(path)] = text
+	}
+	applyExceptions(t, r, scripts)
+	for _, name := range slices.Sorted(maps.Keys(scripts)) {
+		all = append(all, input{Name: "scripts/" + strings.TrimSuffix(name, ".txtar"), Script: withoutStderr(scripts[name])})
+	}
+	return all
+}
+
+// idiomCommand is a line that is no comment, with the indented lines after it.
+var idiomCommand = regexp.MustCompile(`(?m)^[^#\s].*(\n[ \t].*)*`)
+
+func idioms(t *testing.T) (all []input) {
+	t.Helper()
+	for name, text := range filesIn(t, "idioms", `\.sh$`) {
+		all = append(all, input{
+			Name: "idioms/" + strings.TrimSuffix(name, ".sh"), Commands: idiomCommand.FindAllString(text, -1), Patience: 30 * time.Second,
+		})
+	}
+	return byName(all)
+}
+
+func transcriptsOf(t *testing.T, source string) (all []input) {
+	t.Helper()
+	for name, page := range filesIn(t, source, `^(README|docs/[^/]+)\.md$`) {
+		commands, err := transcript.Commands(page)
+		if err != nil {
+			t.Fatalf("%s: %v", name, err)
+		}
+		if strings.Contains(strings.Join(commands, "\n"), "zooctl cluster") {
+			commands = slices.Insert(commands, 0, "unset ZOOCTL_SERVERS; zooctl cluster up dev -n 1 --ports 2181")
+		}
+		if commands != nil {
+			all = append(all, input{Name: "manual/" + strings.TrimSuffix(filepath.Base(name), ".md"), Commands: commands, Patience: 2 * time.Second})
+		}
+	}
+	return byName(all)
+}
+
+var (
+	examplesOfPage = regexp.MustCompile("Example: +(?:`([^`]*)`|\"([^\\\\\n]*)\",)")
+	exampleLine    = regexp.MustCompile(`(?m)^[ \t]*([^#\s].*)?\bzooctl\b.*`)
+	exampleHosts   = regexp.MustCompile(`(-z|--servers) (zk[\w.]*|localhost)[\w.:,]*`)
+)
+
+// examplesOf returns the examples of help, an input for each file that declares some.
+func examplesOf(t *testing.T, source string) (all []input) {
+	t.Helper()
+	fixture := readFile(t, "help_fixture.sh")
+	for name, text := range filesIn(t, source+"/cmd", `\.go$`) {
+		in := input{Name: "help/" + strings.ReplaceAll(strings.TrimSuffix(name, ".go"), "/", "_"), Patience: time.Minute}
+		for _, page := range examplesOfPage.FindAllStringSubmatch(text, -1) {
+			for _, line := range exampleLine.FindAllString(page[1]+page[2], -1) {
+				in.Examples = append(in.Examples, exampleHosts.ReplaceAllString(strings.TrimSpace(line), "$1 $$ZOOCTL_SERVERS"))
+			}
+		}
+		if in.Examples != nil && !strings.HasSuffix(name, "_test.go") {
+			in.Commands = []string{"examples=" + quote(strings.Join(in.Examples, "\n")) + "\n" + fixture}
+			all = append(all, in)
+		}
+	}
+	return byName(all)
+}

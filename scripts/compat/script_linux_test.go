@@ -1,0 +1,181 @@
+package compat
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os/exec"
+	"regexp"
+	"runtime"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/rogpeppe/go-internal/testscript"
+	"golang.org/x/tools/txtar"
+
+	"github.com/zooctl/zooctl/internal/shellquote"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// scriptRun is one run of a released script. It has the commands and conditions that such scripts use.
+type scriptRun struct {
+	*trial
+	servers   *servers
+	result    *result
+	variables map[string]string
+	collect   bool
+	stdin     string // of the next command
+}
+
+var (
+	// testscript lets nobody replace its own commands, so the script is rewritten to call ours.
+	execLine  = regexp.MustCompile(`(?m)^((?:\[\S+\] )*(?:! )?)exec (.*(?:[^&\n]))$`)
+	stdinLine = regexp.MustCompile(`(?m)^stdin (.*)$`)
+	envLine   = regexp.MustCompile(`(?m)^env .*`)
+	envName   = regexp.MustCompile(`[ '](\w+)=`)
+)
+
+// stuck is how long a script may take. The longest need ten seconds on a quiet machine.
+const stuck = 3 * time.Minute
+
+// run runs all lines, also after a check has failed.
+func (s *scriptRun) run() (log string, passed bool) {
+	script := txtar.Parse([]byte(s.Input.Script))
+	script.Comment = stdinLine.ReplaceAll(execLine.ReplaceAll(script.Comment, []byte("${1}observe $2")), []byte("keep-stdin $1\n$0"))
+	t, ended := &scriptT{}, make(chan struct{})
+	params := testscript.Params{
+		Files: []string{writeFile(s.t, "/tmp/input.txtar", string(txtar.Format(script)))}, WorkdirRoot: stateDir, ContinueOnError: true,
+		Cmds: map[string]func(*testscript.TestScript, bool, []string){
+			"observe": s.exec, "exits": s.exits, "hide": s.hide,
+			"keep-stdin": func(ts *testscript.TestScript, _ bool, args []string) { s.stdin = ts.ReadFile(args[0]) },
+		},
+		Condition: func(name string) (bool, error) {
+			return name == "embedded" || name == "netns" && exec.Command("unshare", "-rn", "ip", "link", "add", "type", "veth").Run() == nil, nil
+		},
+		Setup: func(env *testscript.Env) error {
+			for name, value := range s.variables {
+				env.Setenv(name, value)
+			}
+			return nil
+		},
+	}
+	go func() {
+		defer close(ended)
+		testscript.RunT(t, params)
+	}()
+	for wait := stuck; ; wait = time.Second {
+		select {
+		case <-ended:
+			return t.log.String(), !t.failed && wait == stuck
+		case <-time.After(wait):
+			killStarted()
+		}
+	}
+}
+
+func (s *scriptRun) exec(ts *testscript.TestScript, neg bool, args []string) {
+	if status := s.observe(ts, args); (status != 0) != neg {
+		ts.Fatalf("exit status %d", status)
+	}
+}
+
+func (s *scriptRun) exits(ts *testscript.TestScript, _ bool, args []string) {
+	if status := s.observe(ts, args[1:]); strconv.Itoa(status) != args[0] {
+		ts.Fatalf("exit status %d, want %s", status, args[0])
+	}
+}
+
+// observe runs a command, and adds it to the result.
+func (s *scriptRun) observe(ts *testscript.TestScript, args []string) (status int) {
+	var words []string
+	for _, arg := range args {
+		words = append(words, shellquote.Word(arg))
+	}
+	command := strings.Join(words, " ")
+	text := command + s.textOfFiles(args) // with the shell scripts that it runs
+	races := s.reaps || len(ts.BackgroundCmds()) > 0 || background.MatchString(text)
+	if s.collect = s.collect && !startsServers.MatchString(text); s.collect && !races {
+		s.saveForBash(ts)
+		line := command
+		if s.stdin != "" {
+			line = "cat " + writeFile(s.t, stateDir+"/stdin", s.stdin) + " | " + command
+		}
+		s.addProbe(line, false)
+	}
+	s.stdin = ""
+	err := ts.Exec(args[0], args[1:]...)
+	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
+		status = exit.ExitCode()
+	} else if err != nil {
+		status = 127
+	}
+	// Of a race, only the script's own checks know what must hold.
+	stdout := ts.ReadFile("stdout")
+	if s.result.raced = s.result.raced || races; races || notPromised.MatchString(text) {
+		stdout = ""
+	}
+	if measures.MatchString(text) {
+		stdout = withoutFigures(stdout)
+	}
+	s.result.addCommand(command, strconv.Itoa(status), stdout)
+	return status
+}
+
+// textOfFiles returns those of the script's shell scripts that the words name.
+func (s *scriptRun) textOfFiles(words []string) (text string) {
+	for _, file := range txtar.Parse([]byte(s.Input.Script)).Files {
+		if strings.HasSuffix(file.Name, "sh") && slices.ContainsFunc(words, func(w string) bool { return strings.Contains(w, file.Name) }) {
+			text += "\n" + string(file.Data)
+		}
+	}
+	return text
+}
+
+// saveForBash gives the next command of bash the script's variables and folder.
+func (s *scriptRun) saveForBash(ts *testscript.TestScript) {
+	now := map[string]string{"PWD": ts.MkAbs("."), "WORK": ts.Getenv("WORK")}
+	for name := range s.variables {
+		now[name] = ts.Getenv(name)
+	}
+	for _, found := range envName.FindAllStringSubmatch(strings.Join(envLine.FindAllString(s.Input.Script, -1), " "), -1) {
+		if value := ts.Getenv(found[1]); value != "" {
+			now[found[1]] = value
+		}
+	}
+	setVariables(s.t, now)
+}
+
+// hide takes the permission to read znodes from all clients, and "! hide" gives it back.
+func (s *scriptRun) hide(ts *testscript.TestScript, neg bool, paths []string) {
+	acl := wire.WorldACL()
+	if !neg {
+		acl[0].Perms &^= wire.PermRead
+	}
+	_, chroot, err := ops.ParseServers(ts.Getenv("ZOOCTL_SERVERS"))
+	ts.Check(err)
+	s.servers.asSuper(chroot, func(ctx context.Context, c *ops.Conn) error {
+		for _, path := range paths {
+			_, errOfPath := c.SetACL(ctx, path, acl, ops.Any)
+			err = errors.Join(err, errOfPath)
+		}
+		return nil
+	})
+	ts.Check(err)
+}
+
+// scriptT keeps the verdict of testscript, since only today's program has to pass.
+type scriptT struct {
+	log    strings.Builder
+	failed bool
+}
+
+func (t *scriptT) Log(args ...any)                    { fmt.Fprintln(&t.log, args...) }
+func (t *scriptT) Skip(...any)                        { runtime.Goexit() }
+func (t *scriptT) FailNow()                           { t.failed = true; runtime.Goexit() }
+func (t *scriptT) Fatal(args ...any)                  { t.Log(args...); t.FailNow() }
+func (t *scriptT) Run(_ string, f func(testscript.T)) { f(t) }
+func (t *scriptT) Parallel()                          {}
+func (t *scriptT) Verbose() bool                      { return false }

@@ -1,0 +1,164 @@
+package compat
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/zooctl/zooctl/cmd"
+	"github.com/zooctl/zooctl/ops"
+)
+
+// variant is a command with one thing changed: in its words, in the znodes that it finds, or around it.
+type variant struct {
+	name    string
+	command string
+	before  string                                 // a command that the release runs first
+	prepare func(context.Context, *ops.Conn) error // changes the znodes first
+	fault   fault
+}
+
+var (
+	// call is the first call of zooctl in a command, up to its end or its --.
+	call = regexp.MustCompile(`(?:^|[\s(|;])zooctl((?: +` + wordSyntax + `)+)`)
+	word = regexp.MustCompile(wordSyntax)
+
+	pathWord   = regexp.MustCompile(`^(/[\w.-]+)+$`)
+	numberWord = regexp.MustCompile(`^\d+(ms|[smhdkKM])?$`)
+
+	tree = sync.OnceValue(cmd.Tree)
+)
+
+const wordSyntax = `(?:[^\s'"|;&<>()\\#]|\\.|'[^']*'|"[^"]*")+`
+
+// words is a command, split at the words that zooctl itself reads.
+type words struct {
+	head, tail string
+	all        []string
+	named      int // how many of the first are the name of the command
+}
+
+func split(command string) (w words, ok bool) {
+	at := call.FindStringSubmatchIndex(command)
+	if at == nil {
+		return w, false
+	}
+	w.head, w.tail = command[:at[2]], command[at[3]:]
+	text := command[at[2]:at[3]]
+	for _, span := range word.FindAllStringIndex(text, -1) {
+		next := text[span[0]:span[1]]
+		if next == "--" || span[1] == len(text) && strings.HasPrefix(w.tail, ">") { // as in 2>
+			w.tail = " " + text[span[0]:] + w.tail
+			break
+		}
+		w.all = append(w.all, next)
+	}
+	for parent := tree(); w.named < len(w.all); w.named++ {
+		child, _, _ := parent.Find(w.all[w.named : w.named+1]) // an unknown word gives the parent
+		if child == nil || child == parent {
+			break
+		}
+		parent = child
+	}
+	return w, true
+}
+
+// with returns the command with other words in the place of those from i to j.
+func (w words) with(i, j int, others ...string) string {
+	return w.head + " " + strings.Join(slices.Concat(w.all[:i], others, w.all[j:]), " ") + w.tail
+}
+
+// shape is what similar commands have in common: their name, their flags and the number of their words.
+func (w words) shape() string {
+	others := slices.DeleteFunc(slices.Clone(w.all[w.named:]), func(word string) bool { return word[0] != '-' })
+	return fmt.Sprint(w.all[:w.named], others, len(w.all))
+}
+
+func (w words) variants() []variant {
+	command, end := w.with(0, 0), len(w.all)
+	all := []variant{
+		{name: "stdout is a file", command: "{ " + command + "\n} >/tmp/stdout; status=$?; cat /tmp/stdout; exit $status"},
+		{name: "a context in use", command: command, before: `zooctl context add here -z "$ZOOCTL_SERVERS" && zooctl context use here && unset ZOOCTL_SERVERS`},
+		{name: "JSON", command: w.with(end, end, "-o", "json")},
+		{name: "a global flag first", command: w.with(0, 0, "--timeout", "600")},
+		{name: "empty values", command: command, prepare: changeValues(func(string) string { return "" })},
+		{name: "values of several lines", command: command, prepare: changeValues(func(v string) string { return v + "\n\n  " + v + "\n" })},
+		{name: "a lost reply", command: command, fault: loseReply},
+		{name: "an expired session", command: command, fault: expire},
+	}
+	for i := w.named; i < end; i++ {
+		replace := func(name, text string, prepare func(context.Context, *ops.Conn) error) {
+			all = append(all, variant{name: name, command: w.with(i, i+1, quote(text)), prepare: prepare})
+		}
+		switch given := w.all[i]; {
+		case strings.HasPrefix(given, "--") && i+1 < end && w.all[i+1][0] != '-':
+			all = append(all, variant{name: "a flag with =", command: w.with(i, i+2, given+"="+w.all[i+1])})
+		case given[0] == '-':
+		case pathWord.MatchString(given):
+			dir, base := path.Split(given)
+			replace("a missing path", dir+"missing", nil)
+			for _, odd := range []string{dir + "*" + base[1:], dir + "[" + base[:1] + "]" + strings.Repeat("?", len(base)-1)} {
+				replace("an odd name, missing beside a neighbour that fits", odd, copyZnodes(given, given))
+				replace("an odd name beside a neighbour that fits", odd, copyZnodes(given, odd))
+			}
+			replace("an odd name", dir+"@a:b ü", copyZnodes(given, dir+"@a:b ü"))
+		case numberWord.MatchString(given):
+			replace("zero", "0", nil)
+			replace("a negative number", "-"+given, nil)
+		default:
+			replace("an empty word", "", nil)
+			all = append(all, variant{name: "a word of several lines", command: w.with(i, i+1, given+`$'\nline\n'`)})
+		}
+	}
+	return all
+}
+
+// changeValues changes each value that is not empty.
+func changeValues(change func(string) string) func(context.Context, *ops.Conn) error {
+	return func(ctx context.Context, c *ops.Conn) error {
+		for _, v := range scan(ctx, c, "/") {
+			if len(v.Data) > 0 && len(v.Data) < 1<<16 && !c.IsReserved(v.Path) {
+				if _, err := c.Set(ctx, v.Path, []byte(change(string(v.Data))), ops.Any); err != nil {
+					return err
+				}
+			}
+		}
+		return nil
+	}
+}
+
+// copyZnodes makes both paths exist, with the same znodes.
+func copyZnodes(from, to string) func(context.Context, *ops.Conn) error {
+	return func(ctx context.Context, c *ops.Conn) error {
+		create := func(path string, data []byte) error {
+			_, err := c.Create(ctx, path, data, ops.CreateOptions{Parents: true})
+			if errors.Is(err, ops.ErrNodeExists) {
+				return nil
+			}
+			return err
+		}
+		err := create(from, nil)
+		for _, v := range scan(ctx, c, from) {
+			if err == nil {
+				err = create(to+strings.TrimPrefix(v.Path, from), v.Data)
+			}
+		}
+		return err
+	}
+}
+
+// scan returns the znodes that can be read.
+func scan(ctx context.Context, c *ops.Conn, root string) (all []ops.Visit) {
+	for v, err := range c.Scan(ctx, root, ops.ScanOptions{Data: true}) {
+		if err == nil && v.Err == nil {
+			v.Data = slices.Clone(v.Data)
+			all = append(all, v)
+		}
+	}
+	return all
+}

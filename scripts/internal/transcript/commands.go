@@ -1,0 +1,52 @@
+package transcript
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/zooctl/zooctl/internal/shellquote"
+)
+
+// Commands returns what a page runs, for a bash without a terminal: its setups, the writing of its files, and
+// each command. What is typed at a command's own prompt becomes its stdin.
+func Commands(page string) ([]string, error) {
+	blocks, err := parse(page)
+	var all []string
+	for _, b := range blocks {
+		if b.setup != "" {
+			all = append(all, stubFunction+b.setup)
+		}
+		switch {
+		case b.notRun:
+		case b.file != "":
+			all = append(all, fmt.Sprintf("echo %s >%s; chmod +x %[2]s", shellquote.Quote(strings.Join(b.lines, "\n")), b.file))
+		default:
+			all = append(all, b.commands()...)
+		}
+	}
+	return all, err
+}
+
+const stubFunction = `stub() { printf '#!/bin/sh\n%s\n' "${2-}" > "$1"; chmod +x "$1"; }; `
+
+func (b *block) commands() []string {
+	var lines, stdin []string
+	for _, line := range b.lines {
+		switch typed, last := input.FindStringSubmatch(line), len(lines)-1; {
+		case typed == nil:
+		case typed[1] == bashPrompt:
+			lines, stdin = append(lines, typed[2]), append(stdin, "")
+		case last < 0: // the command is in an earlier block
+		case typed[1] == "> ":
+			lines[last] += "\n" + typed[2]
+		default:
+			stdin[last] += typed[2] + "\n"
+		}
+	}
+	for i, text := range stdin {
+		if text != "" {
+			lines[i] = "printf %s " + shellquote.Quote(text) + " | " + lines[i]
+		}
+	}
+	return lines
+}
