@@ -83,7 +83,7 @@ func TestEmptyAnswersSaySoOnATerminal(t *testing.T) {
 		"elect who /e": "elect who /e: no leader", "queue ls /e": "queue ls /e: no items", "queue dead /e": "queue dead /e: no dead letters",
 		"status /e": "status /e: no recipe", "jobs": "jobs: nothing runs", "alias": "alias: no aliases", "context ls": "context ls: no contexts",
 		"undo ls": "undo ls: no command", "cp --dry-run /e /app/one": "cp: nothing would change",
-		"set /e @main.go":           "hint: --file main.go reads the file",
+		"set /e @shell.go":          "hint: --file shell.go reads the file", // a file of this folder
 		"lock run '/app/*' -- true": "hint: name one znode at a time",
 	} {
 		w.Send("clear; " + line + "\r")
