@@ -68,7 +68,8 @@ func NewSandbox(t *testing.T) *Sandbox {
 		asZooctl + "=yes", "HOME=" + home, "TMPDIR=" + home, "PATH=" + bin + ":" + os.Getenv("PATH"), "REPOSITORY=" + repository,
 		"TERM=dumb", "TZ=UTC", "LC_ALL=C.UTF-8", "GORACE=atexit_sleep_ms=0",
 	}
-	port, err := testport.Reserve() // 2181 is left to the tests that need it
+	testport.HoldUsual(t) // or the clusters that a page starts would take it
+	port, err := testport.Reserve()
 	if err != nil {
 		t.Fatal(err)
 	}
