@@ -92,7 +92,7 @@ func TestWalkOfMoreChildrenThanAFrameHolds(t *testing.T) {
 	if !slices.Equal(got, want) {
 		t.Errorf("%d znodes, want %d", len(got), len(want))
 	}
-	if n := must(c.Remove(ctx, "/wide", ops.RemoveOptions{Recursive: true, Version: ops.Any}))(t); n != len(want)+1 {
+	if n := must(c.Remove(ctx, "/wide", ops.RemoveOptions{Recursive: true}))(t); n != len(want)+1 {
 		t.Errorf("%d removed", n)
 	}
 }

@@ -62,7 +62,7 @@ func TestFencedWritesEndWithTheirZnode(t *testing.T) {
 	_, created := c.Create(ctx, "/late", nil, ops.CreateOptions{})
 	_, set := c.Set(ctx, "/a", []byte("late"), ops.Any)
 	_, multi := c.Multi(ctx, []wire.MultiOp{create("/late")})
-	_, removed := c.Remove(ctx, "/a", ops.RemoveOptions{Recursive: true, Version: ops.Any})
+	_, removed := c.Remove(ctx, "/a", ops.RemoveOptions{Recursive: true})
 	for _, err := range []error{created, set, multi, removed, c.Delete(ctx, "/a/deep/n-0000000000", ops.Any)} {
 		if !errors.Is(err, ops.ErrFenced) {
 			t.Errorf("without the lock: %v", err)

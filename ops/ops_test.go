@@ -80,7 +80,7 @@ func TestZnodes(t *testing.T) {
 	if got := must(c.Create(ctx, "/q/", nil, ops.CreateOptions{Sequential: true}))(t); got != "/q/0000000001" {
 		t.Errorf("a name of digits alone: %s", got)
 	}
-	if n := must(c.Remove(ctx, "/a", ops.RemoveOptions{Recursive: true, Version: ops.Any}))(t); n != 4 {
+	if n := must(c.Remove(ctx, "/a", ops.RemoveOptions{Recursive: true}))(t); n != 4 {
 		t.Errorf("removed %d", n)
 	}
 	if _, ok, err := c.Exists(ctx, "/a"); ok || err != nil {

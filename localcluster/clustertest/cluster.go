@@ -91,7 +91,7 @@ func shared(t testing.TB, n int) (servers string) {
 		if name == "zookeeper" {
 			continue
 		}
-		_, err := c.Remove(ctx, ops.Join("/", name), ops.RemoveOptions{Recursive: true, Version: ops.Any})
+		_, err := c.Remove(ctx, ops.Join("/", name), ops.RemoveOptions{Recursive: true})
 		if err != nil && !errors.Is(err, ops.ErrNoNode) { // servers delete empty containers
 			t.Fatal(err)
 		}

@@ -65,7 +65,7 @@ func TestMirrorFollowsASubtree(t *testing.T) {
 	}
 	remove := func(p string) {
 		t.Helper()
-		if _, err := c.Remove(ctx, p, ops.RemoveOptions{Recursive: true, Version: ops.Any}); err != nil {
+		if _, err := c.Remove(ctx, p, ops.RemoveOptions{Recursive: true}); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -210,7 +210,7 @@ func TestMirrorOfADeepTree(t *testing.T) {
 	if n := len(files(t, k.dir)); n != 2*depth {
 		t.Errorf("%d files and directories", n)
 	}
-	_, err := k.c.Remove(k.ctx, "/m/d", ops.RemoveOptions{Recursive: true, Version: ops.Any})
+	_, err := k.c.Remove(k.ctx, "/m/d", ops.RemoveOptions{Recursive: true})
 	k.must(err)
 	k.open(mirror.Options{})
 	k.expect(map[string]string{".value": "/m"})

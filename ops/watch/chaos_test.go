@@ -116,7 +116,7 @@ func (r *recorder) dial(ctx context.Context) (*ops.Conn, error) {
 // change changes a znode, or makes it, or sometimes deletes it.
 func (r *recorder) change(ctx context.Context, c *ops.Conn, p string, rng *rand.Rand) error {
 	if up := ops.Parent(p); up != "/t" && rng.IntN(300) == 0 { // which has the same writer
-		_, err := c.Remove(ctx, up, ops.RemoveOptions{Recursive: true, Version: ops.Any})
+		_, err := c.Remove(ctx, up, ops.RemoveOptions{Recursive: true})
 		if errors.Is(err, ops.ErrNoNode) {
 			return nil
 		}

@@ -28,7 +28,7 @@ func TestChildThatWasReadBeforeItsParentWasDeletedStaysDeleted(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := c.Remove(ctx, "/t/parent", ops.RemoveOptions{Recursive: true, Version: ops.Any}); err != nil {
+	if _, err := c.Remove(ctx, "/t/parent", ops.RemoveOptions{Recursive: true}); err != nil {
 		t.Fatal(err)
 	}
 	parent, err := w.read(ctx, []string{"/t/parent"}, false)

@@ -168,7 +168,7 @@ func TestWatchFollowsASubtree(t *testing.T) {
 	if want := []string{"/app=1 1", "/app/a=x 0"}; !slices.Equal(there, want) {
 		t.Errorf("%q, want %q", there, want)
 	}
-	if _, err := c.Remove(ctx, "/app", ops.RemoveOptions{Recursive: true, Version: ops.Any}); err != nil {
+	if _, err := c.Remove(ctx, "/app", ops.RemoveOptions{Recursive: true}); err != nil {
 		t.Fatal(err)
 	}
 	s.expect("deleted /app/a", "deleted /app")
@@ -239,7 +239,7 @@ func TestSubtreeMadeAgainBetweenTwoLooks(t *testing.T) {
 	}
 	create()
 	s := open(t, servers, watch.Options{Paths: []string{"/app"}, Recursive: true})
-	check[int](t)(c.Remove(ctx, "/app/a", ops.RemoveOptions{Recursive: true, Version: ops.Any}))
+	check[int](t)(c.Remove(ctx, "/app/a", ops.RemoveOptions{Recursive: true}))
 	create()
 	if err := s.conn.Sync(ctx, "/app"); err != nil { // behind all the events
 		t.Fatal(err)
@@ -314,7 +314,7 @@ func TestWatchMovesToAnotherServer(t *testing.T) {
 			check[ops.Stat](t)(c.Set(ctx, "/app/same", nil, ops.Any))
 			s.expect("changed /app/same")
 			check[string](t)(c.Create(ctx, "/app/deleted", nil, ops.CreateOptions{}))
-			check[int](t)(c.Remove(ctx, "/app/new", ops.RemoveOptions{Recursive: true, Version: ops.Any}))
+			check[int](t)(c.Remove(ctx, "/app/new", ops.RemoveOptions{Recursive: true}))
 		})
 	}
 }

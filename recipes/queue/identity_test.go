@@ -17,7 +17,7 @@ func TestEndOfAnOldItemSparesANewOneOfItsName(t *testing.T) {
 	q := open(t, c, queue.Kazoo)
 	push(t, q, queue.PushOptions{}, "old")
 	old := next(t, q.NewConsumer())
-	if _, err := c.Remove(t.Context(), ops.Parent(old.Path()), ops.RemoveOptions{Recursive: true, Version: ops.Any}); err != nil {
+	if _, err := c.Remove(t.Context(), ops.Parent(old.Path()), ops.RemoveOptions{Recursive: true}); err != nil {
 		t.Fatal(err)
 	}
 	push(t, q, queue.PushOptions{}, "new")
@@ -56,7 +56,7 @@ func TestPopOfAnOldItemSparesANewOneOfItsName(t *testing.T) {
 		t.Fatal(err)
 	}
 	err = k.Deliver(ctx, old, 1, func(*queue.Item) error {
-		_, err := c.Remove(t.Context(), ops.Parent(old.Path()), ops.RemoveOptions{Recursive: true, Version: ops.Any})
+		_, err := c.Remove(t.Context(), ops.Parent(old.Path()), ops.RemoveOptions{Recursive: true})
 		push(t, q, queue.PushOptions{}, "new")
 		return err
 	})

@@ -62,7 +62,7 @@ func TestMarksOfADeletedQueueMakeNoLines(t *testing.T) {
 	q := open(t, c, queue.Plain)
 	push(t, q, queue.PushOptions{Lines: true}, "a", "b")
 	takeLines(t, q.NewConsumer(), true)
-	if _, err := c.Remove(t.Context(), "/q", ops.RemoveOptions{Recursive: true, Version: ops.Any}); err != nil {
+	if _, err := c.Remove(t.Context(), "/q", ops.RemoveOptions{Recursive: true}); err != nil {
 		t.Fatal(err)
 	}
 	push(t, q, queue.PushOptions{}, "c")

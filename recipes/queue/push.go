@@ -235,7 +235,7 @@ func (q *Queue) removeOldIDs(ctx context.Context, now time.Time) {
 	days, err := q.list(ctx, q.sidePath(recipelayout.QueueIDs))
 	for _, d := range days {
 		if err == nil && d < day(now, -2) {
-			_, err = q.c.Remove(ctx, q.sidePath(recipelayout.QueueIDs, d), ops.RemoveOptions{Recursive: true, Version: ops.Any})
+			_, err = q.c.Remove(ctx, q.sidePath(recipelayout.QueueIDs, d), ops.RemoveOptions{Recursive: true})
 		}
 	}
 }

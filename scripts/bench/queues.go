@@ -126,7 +126,7 @@ func (s *stand) clear(ctx context.Context) error {
 		return err
 	}
 	defer func() { _ = c.Close() }() // nothing depends on it
-	_, err = c.Remove(ctx, s.path, ops.RemoveOptions{Recursive: true, Version: ops.Any})
+	_, err = c.Remove(ctx, s.path, ops.RemoveOptions{Recursive: true})
 	return err
 }
 

@@ -172,6 +172,6 @@ func TestLatchOpensAfterNHitsAndLeavesNoWaiter(t *testing.T) {
 }
 
 func remove(ctx context.Context, w *sim.World, path string) {
-	_, err := w.Operator.Remove(ctx, path, ops.RemoveOptions{Recursive: true, Version: ops.Any})
+	_, err := w.Operator.Remove(ctx, path, ops.RemoveOptions{Recursive: true})
 	w.Must(err)
 }

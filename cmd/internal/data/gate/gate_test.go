@@ -56,7 +56,7 @@ func (f *fixture) answerWith(answer func() error) {
 }
 
 func (f *fixture) removeApp() error {
-	_, err := f.Remove([]string{"/app"}, ops.RemoveOptions{Recursive: true, Version: ops.Any})
+	_, err := f.Remove([]string{"/app"}, ops.RemoveOptions{Recursive: true})
 	return err
 }
 
