@@ -13,6 +13,8 @@ type Want struct {
 	Stat     bool
 	Data     bool // with the Stat
 	Children bool // names, in no order
+
+	HideKeepers bool // as in [ScanOptions]; only for [Conn.ReadAll]
 }
 
 // Found is what ReadAll has found of a znode.
@@ -26,7 +28,13 @@ type Found struct {
 // ReadAll reads many znodes and returns the results in the order of paths. It waits for about 16 MiB of replies
 // at most, judged by a random sample of the values. A znode that does not exist or may not be read does not end it.
 func (c *Conn) ReadAll(ctx context.Context, paths []string, want Want) ([]Found, error) {
-	return readPaced(ctx, paths, func(some []*Visit) error { return reader{c: c}.read(ctx, some, want) })
+	r := reader{c: c}
+	return readPaced(ctx, paths, func(some []*Visit) error {
+		if err := r.read(ctx, some, want); err != nil || !want.HideKeepers {
+			return err
+		}
+		return r.hideKeepers(ctx, some)
+	})
 }
 
 // readPaced lets read fill the znodes at paths, at the rate in ctx.

@@ -269,7 +269,11 @@ func (d *deletion) tryEach(victims []deleteTarget) (left []deleteTarget, reason 
 	var failed error
 	calls := s.send(d.request, requests...)
 	for i, v := range victims {
-		switch _, err := calls[i].receive(d.request); {
+		_, err := calls[i].receive(d.request)
+		if errors.Is(err, ErrNotEmpty) && len(left) == 0 && !d.opts.Recursive { // a subtree has its keepers among the victims
+			err = d.c.deleteWithKeeper(d.request, v.path, v.version)
+		}
+		switch {
 		case errors.Is(err, ErrOutcomeUnknown):
 			left, reason = append(left, v), err
 		case mayRepeat(err), len(left) > 0 && errors.Is(err, ErrNotEmpty): // a child may be among those left

@@ -15,6 +15,11 @@ type RemoveOptions struct {
 
 	// Version is the version that the znode must have, without Recursive. [Any] is any version, and so is 0
 	// unless ExactVersion is set.
+	//
+	// That is a danger: a znode that was never set has version 0, so Version alone checks nothing for it, and Remove
+	// deletes what another client has written since. Always set both:
+	//
+	//	ops.RemoveOptions{Version: stat.Version, ExactVersion: true}
 	Version      int32
 	ExactVersion bool
 
@@ -31,7 +36,7 @@ const removeTries = 5
 // Remove deletes a znode, with Recursive including everything below it. It returns the number of deleted
 // znodes, even after an error. If some may not be deleted, it deletes the others, and the error is of the type
 // [Failures]. It deletes while it reads, so it needs little memory for any subtree, and continues after the
-// loss of a connection.
+// loss of a connection. A znode whose only child is its keeper (see [ScanOptions]) counts as empty.
 func (c *Conn) Remove(ctx context.Context, path string, opts RemoveOptions) (int, error) {
 	if full := addChroot(c.cfg.Chroot, path); !opts.NoPreserveRoot && (full == "/" || (Parent(full) == "/" && c.IsReserved(path))) {
 		return 0, wrapError("rm", path, ErrPreserved)
@@ -40,7 +45,11 @@ func (c *Conn) Remove(ctx context.Context, path string, opts RemoveOptions) (int
 		if opts.Version == 0 && !opts.ExactVersion {
 			opts.Version = Any
 		}
-		if err := c.Delete(ctx, path, opts.Version); err != nil {
+		err := c.Delete(ctx, path, opts.Version)
+		if errors.Is(err, ErrNotEmpty) {
+			err = wrapError("rm", path, c.deleteWithKeeper(ctx, path, opts.Version))
+		}
+		if err != nil {
 			return 0, err
 		}
 		return 1, nil
@@ -112,7 +121,7 @@ func (c *Conn) whyNotEmpty(ctx context.Context, path string, err error) error {
 }
 
 // DeleteUnchanged deletes the znodes of entries, the last first, if they have not changed since. It returns the
-// number of deleted znodes. If others remain, the error is of the type [Failures].
+// number of deleted znodes. If others remain, the error is of the type [Failures]. Keepers go with their parents.
 //
 // Servers compare only versions, and a znode that is created again starts at version 0. So DeleteUnchanged reads
 // the czxids shortly before each transaction.

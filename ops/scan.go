@@ -16,6 +16,10 @@ type ScanOptions struct {
 	Data  bool // and the Stat
 	ACL   bool
 	Depth int // levels below the root; 0 is all
+
+	// HideKeepers leaves out the children zooctl_keep__2147483647, also from Stat.NumChildren. Such a keeper stops the
+	// servers from deleting the path of a lock that has got a value.
+	HideKeepers bool
 }
 
 // Visit is a znode of a scan. If Err is set, the znode exists but could not be read.
@@ -189,6 +193,9 @@ func (s *scan) advance(ctx context.Context) error {
 		return err
 	}
 	filled, err := s.fill(ctx, all)
+	if err == nil && s.opts.HideKeepers {
+		err = reader{c: s.c}.hideKeepers(ctx, filled)
+	}
 	if err != nil {
 		return err
 	}

@@ -106,7 +106,7 @@ func (p *page) readAll(ctx context.Context, paths []string, selected string, old
 	if err != nil {
 		return nil, old, err
 	}
-	found, err := conn.ReadAll(ctx, paths, ops.Want{Stat: true})
+	found, err := conn.ReadAll(ctx, paths, ops.Want{Stat: true, HideKeepers: true})
 	if err != nil {
 		return nil, old, err
 	}

@@ -74,7 +74,7 @@ func (p *page) scan(ctx context.Context, f func(path string) bool) error {
 	if err != nil {
 		return err
 	}
-	for v, err := range conn.Scan(ctx, "/", ops.ScanOptions{}) {
+	for v, err := range conn.Scan(ctx, "/", ops.ScanOptions{HideKeepers: true}) {
 		if err != nil {
 			return err
 		}

@@ -16,6 +16,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/zooctl/zooctl/cmd/internal/ensemble/children"
 	"github.com/zooctl/zooctl/cmd/internal/line/namesake"
 	"github.com/zooctl/zooctl/cmd/internal/line/spec"
 	"github.com/zooctl/zooctl/cmd/internal/line/token"
@@ -72,6 +73,7 @@ func (a *App) completePath(cmd *cobra.Command, word string) ([]string, cobra.She
 	if err != nil {
 		return nil, directive
 	}
+	known = children.Visible(known)
 	slices.Sort(known)
 	names := WithPrefix(known, stem)
 	var paths []string

@@ -91,7 +91,7 @@ func (z *znodeLists) fetchDescriptions(s *listSession, paths []string) {
 	if s.err == nil {
 		ctx, cancel := context.WithTimeout(s.ctx, listTimeout)
 		defer cancel()
-		found, _ = s.conn.ReadAll(ctx, paths, ops.Want{Stat: true}) // the names are enough
+		found, _ = s.conn.ReadAll(ctx, paths, ops.Want{Stat: true, HideKeepers: true}) // the names are enough
 	}
 	if z.cacheDescriptions(s, paths, found) {
 		z.screen.Renew()

@@ -10,6 +10,8 @@ import (
 	"time"
 	"unicode/utf16"
 
+	"github.com/zooctl/zooctl/cmd/internal/ensemble/children"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -39,6 +41,7 @@ func ls(ctx context.Context, c *client, line call) error {
 	if err != nil {
 		return err
 	}
+	names = children.Visible(names)
 	slices.SortFunc(names, byUnit)
 	c.printf("[%s]\n", c.escapeForTerminal(strings.Join(names, ", ")))
 	if line.has('s') {
@@ -50,6 +53,7 @@ func ls(ctx context.Context, c *client, line call) error {
 
 // printBelow prints all children of a znode, and then what is below each.
 func (c *client) printBelow(e *ops.Entry) {
+	e.Children = slices.DeleteFunc(e.Children, func(child *ops.Entry) bool { return recipelayout.IsKeeper(child.Path) })
 	slices.SortFunc(e.Children, func(x, y *ops.Entry) int { return byUnit(x.Name, y.Name) })
 	for _, child := range e.Children {
 		c.printf("%s\n", c.escapeForTerminal(child.Path))
@@ -153,7 +157,7 @@ func count(ctx context.Context, c *client, line call) error {
 	if err := checkPath(line.args[0]); err != nil {
 		return err
 	}
-	n, err := c.conn.Count(ctx, line.args[0])
+	n, err := children.Count(ctx, c.conn, line.args[0])
 	if err == nil {
 		c.printf("%d\n", n)
 	}

@@ -78,7 +78,8 @@ func remove(ctx context.Context, c *client, line call) error {
 	if err != nil {
 		return err
 	}
-	return c.conn.Delete(ctx, line.args[0], int32(version))
+	_, err = c.conn.Remove(ctx, line.args[0], ops.RemoveOptions{Version: int32(version), ExactVersion: true, NoPreserveRoot: true})
+	return err
 }
 
 // removeAll deletes a subtree. The size of a transaction, which -b gives, is ops' own choice.
@@ -86,7 +87,7 @@ func removeAll(ctx context.Context, c *client, line call) error {
 	if err := checkPath(line.args[0]); err != nil {
 		return err
 	}
-	_, err := c.conn.Remove(ctx, line.args[0], ops.RemoveOptions{Recursive: true, Version: ops.Any})
+	_, err := c.conn.Remove(ctx, line.args[0], ops.RemoveOptions{Recursive: true})
 	return err
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/ensemble/children"
 	"github.com/zooctl/zooctl/cmd/internal/line/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
@@ -23,9 +24,12 @@ func newCount(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "count [PATH…]",
 		Short: "Count the znodes below a path",
-		Long: `Count the znodes below PATH, at all levels, with a single request.
+		Long: `Count the znodes below PATH, at all levels.
 
-Without PATH it counts below the shell's working directory, or the root.`,
+Without PATH it counts below the shell's working directory, or the root.
+
+The child zooctl_keep__…, which keeps a value on the path of a lock, does not count. A subtree of
+more than ` + strconv.Itoa(children.MaxWalked) + ` znodes is not read, so there those below the children of PATH do.`,
 		Example: `  zooctl count /app
   zooctl count '/brokers/*'`,
 		GroupID:     cli.GroupZnode,
@@ -35,7 +39,7 @@ Without PATH it counts below the shell's working directory, or the root.`,
 				var all []znodeCount
 				var failures ops.Failures
 				for _, path := range paths {
-					n, err := conn.Count(ctx, path)
+					n, err := children.Count(ctx, conn, path)
 					if err == nil {
 						all = append(all, znodeCount{path, n})
 					} else if err = failures.AddAll(err); err != nil {

@@ -55,7 +55,7 @@ with the most znodes first. ` + pathfold.Rules,
 				var failures ops.Failures
 				if patterns {
 					roots, ancestor := pathfold.Outermost(paths)
-					all, err := pathfold.Usages(find.Subtrees(ctx, conn, roots, ops.ScanOptions{Stat: true}, &failures), ancestor, depth)
+					all, err := pathfold.Usages(find.Subtrees(ctx, conn, roots, ops.ScanOptions{Stat: true, HideKeepers: true}, &failures), ancestor, depth)
 					if err != nil {
 						return err
 					}

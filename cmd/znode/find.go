@@ -81,7 +81,7 @@ CMD fails, and exits with the last failure's status.`,
 			}
 			return read(a, cmd, roots, func(ctx context.Context, conn *ops.Conn, roots []string) error {
 				var failures ops.Failures
-				found := first(w.limit, filter.Find(ctx, conn, roots, ops.ScanOptions{Stat: w.long}, &failures))
+				found := first(w.limit, filter.Find(ctx, conn, roots, ops.ScanOptions{Stat: w.long, HideKeepers: true}, &failures))
 				switch {
 				case argv != nil:
 					err = runForEach(a, cmd, conn, argv, found, &failures)

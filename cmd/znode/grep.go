@@ -49,7 +49,7 @@ Exit codes:
 			return read(a, cmd, args[1:], func(ctx context.Context, conn *ops.Conn, paths []string) error {
 				s := grep.Search{Matcher: m}
 				var failures ops.Failures
-				err := g.print(a, &s, find.Subtrees(ctx, conn, paths, ops.ScanOptions{Data: true}, &failures), &failures)
+				err := g.print(a, &s, find.Subtrees(ctx, conn, paths, ops.ScanOptions{Data: true, HideKeepers: true}, &failures), &failures)
 				if hint := m.SyntaxHint(); hint != "" && err == nil {
 					a.Notice("grep: " + hint)
 				}

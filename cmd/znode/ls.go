@@ -46,7 +46,9 @@ the whole Stat; with -s it is one object of children and stats.
 
 A terminal shows columns, with node-2 before node-10, "/" after a parent and "*" after an ephemeral
 znode. It decodes URLs in names, unless you add -o wide. With -l or a pattern, it lists a znode
-without children itself.`,
+without children itself.
+
+The child zooctl_keep__…, which keeps a value on the path of a lock, is neither listed nor counted.`,
 		Example: `  zooctl ls /app
   zooctl ls -l -R /app --sort size --limit 10`,
 		GroupID:     cli.GroupZnode,
@@ -108,7 +110,7 @@ func (l *lsFlags) rows(ctx context.Context, a *cli.App, conn *ops.Conn, paths []
 }
 
 func (l *lsFlags) walk(ctx context.Context, a *cli.App, conn *ops.Conn, paths []string, failures *ops.Failures) iter.Seq2[ops.Entry, error] {
-	opts := ops.ScanOptions{Stat: l.long || orders[l.order] != nil, Depth: 1}
+	opts := ops.ScanOptions{Stat: l.long || orders[l.order] != nil, Depth: 1, HideKeepers: true}
 	if l.itself {
 		var roots find.Filter
 		roots.MaxDepth(0)

@@ -46,7 +46,7 @@ func withMarks(ctx context.Context, a *cli.App, conn *ops.Conn, found iter.Seq2[
 		for i, e := range all {
 			paths[i] = e.Path
 		}
-		stats, err := conn.ReadAll(ctx, paths, ops.Want{Stat: true})
+		stats, err := conn.ReadAll(ctx, paths, ops.Want{Stat: true, HideKeepers: true})
 		for i := range stats {
 			all[i].Stat = &stats[i].Stat
 		}

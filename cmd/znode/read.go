@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/find"
 )
@@ -32,7 +33,7 @@ func read(a *cli.App, cmd *cobra.Command, args []string, f func(ctx context.Cont
 		if err := syncIfAsked(ctx, cmd, conn); err != nil {
 			return err
 		}
-		paths, failures, err := find.Matches(ctx, conn, a.Paths(args))
+		paths, failures, err := visibleMatches(ctx, conn, a.Paths(args))
 		if err != nil {
 			return err
 		}
@@ -47,6 +48,21 @@ func read(a *cli.App, cmd *cobra.Command, args []string, f func(ctx context.Cont
 		}
 		return err
 	})
+}
+
+// visibleMatches is [find.Matches] without the keepers that a pattern does not name.
+func visibleMatches(ctx context.Context, conn *ops.Conn, patterns []string) (paths []string, failures ops.Failures, err error) {
+	for _, pattern := range patterns {
+		found, unread, err := find.Matches(ctx, conn, []string{pattern})
+		if err != nil {
+			return nil, nil, err
+		}
+		if found = recipelayout.WithoutKeepers(found, pattern); len(found) == 0 {
+			found = []string{pattern}
+		}
+		paths, failures = append(paths, found...), append(failures, unread...)
+	}
+	return paths, failures, nil
 }
 
 // hasPattern reports whether paths, to which args were expanded, come from a pattern.

@@ -16,7 +16,7 @@ import (
 )
 
 func newRm(a *cli.App) *cobra.Command {
-	opts := ops.RemoveOptions{Version: ops.Any}
+	opts := ops.RemoveOptions{Version: ops.Any, ExactVersion: true}
 	var force, dryRun bool
 	cmd := &cobra.Command{
 		Use:   "rm PATH…",
@@ -25,7 +25,9 @@ func newRm(a *cli.App) *cobra.Command {
 
 On a terminal, -r and patterns show the number of znodes and ask first. 'undo' restores up to
 ` + fmt.Sprint(journal.MaxZnodes) + ` znodes. zooctl names the znodes that it may not delete, and
-deletes the rest. After an interruption, run the same command again.`,
+deletes the rest. After an interruption, run the same command again.
+
+The child zooctl_keep__…, which keeps a value on the path of a lock, goes with its parent.`,
 		Example: `  zooctl rm /app/old
   zooctl rm -r '/app/jobs/*' --dry-run
   zooctl rm -r /app --rate 1000`,

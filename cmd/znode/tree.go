@@ -50,7 +50,7 @@ JSON has the same shape, with whole values.`,
 			if opts.Depth < 0 {
 				return cli.UsageErrorf(cmd, "--depth: a number is negative")
 			}
-			opts.Stat = opts.Stat || opts.withUnits
+			opts.Stat, opts.HideKeepers = opts.Stat || opts.withUnits, true
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				if err := syncIfAsked(ctx, cmd, conn); err != nil {
 					return err

@@ -56,10 +56,6 @@ const (
 // KazooWaitersSuffix names the sibling at which clients queue for kazoo's Semaphore.
 const KazooWaitersSuffix = "-__lock__"
 
-// Keeper is a persistent child that keeps the servers from deleting a container of locks once it holds a value. No
-// library waits for this name: it sorts last, and go-zookeeper can parse it.
-const Keeper = "zooctl_keep__2147483647"
-
 // Revoke is the data that Curator's Revoker writes to the znode of a holder, to ask for the lock.
 const Revoke = "__REVOKE__"
 

@@ -5,6 +5,7 @@ import (
 	"iter"
 
 	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/internal/zpath"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -55,7 +56,7 @@ func (d Difference) isSignificant(ignore Ignore) bool {
 }
 
 // Diff yields the differences between two trees, in the order of names. It keeps neither in memory, and
-// leaves out ephemeral znodes. What is below a znode that may not be read, or could not be when a file
+// leaves out ephemeral znodes and keepers. What is below a znode that may not be read, or could not be when a file
 // was written, is unknown and not compared. The sequence then ends with an error of the type [ops.Failures].
 // An omitted subtree is one difference. A pattern of ignore may name the path in either tree.
 func Diff(ctx context.Context, a, b Tree, ignore Ignore, p Progress) iter.Seq2[Difference, error] {
@@ -74,6 +75,7 @@ func Diff(ctx context.Context, a, b Tree, ignore Ignore, p Progress) iter.Seq2[D
 				return
 			case unknown != "" && zpath.Within(d.Path, unknown), ignored.cover(d.Path):
 			case ignored.cover(absolutePath(relativePath(d.Path, a.Root()), b.Root())):
+			case recipelayout.IsKeeper(d.Path) && d.Path != a.Root():
 			case d.denied() != nil:
 				unknown = d.Path
 				denied = append(denied, &ops.Error{Op: "get", Path: d.denied().Path, Err: d.denial(a, b)})

@@ -13,7 +13,7 @@ import (
 
 // findExtra finds the znodes that the tree does not have. Those below one that could not be read, here or
 // by the writer of the tree, are unknown and stay. So do ephemeral znodes, which belong to their
-// sessions, and the znodes above them.
+// sessions, and the znodes above them. A keeper stays for as long as its parent does.
 func (i *importer) findExtra(ctx context.Context, known positions, denied []string) error {
 	leftOut, err := parseSubtrees(i.leftOut)
 	if err != nil {
@@ -25,7 +25,7 @@ func (i *importer) findExtra(ctx context.Context, known positions, denied []stri
 		unknown[p] = true
 	}
 	// Some servers show the Stat of an unreadable znode, so only reading the data finds them all.
-	for n, err := range withProgress(i.c.Scan(ctx, i.root, ops.ScanOptions{Data: true}), i.Progress, "read") {
+	for n, err := range withProgress(i.c.Scan(ctx, i.root, ops.ScanOptions{Data: true, HideKeepers: true}), i.Progress, "read") {
 		if errors.Is(err, ops.ErrNoNode) {
 			break
 		} else if err != nil {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/lazyregexp"
 	"github.com/zooctl/zooctl/internal/pattern"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/internal/sequence"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -28,7 +29,8 @@ type Filter struct {
 	addresses []owner
 	excluded  []*Filter
 	minDepth  int
-	maxDepth  *int // nil is any
+	maxDepth  *int     // nil is any
+	selectors []string // the texts of the conditions on paths
 }
 
 // SelectsAll reports whether f has no condition. The name "*" is none, nor is a depth or a negation.
@@ -36,6 +38,7 @@ func (f *Filter) SelectsAll() bool { return len(f.byPath)+len(f.byStat)+len(f.wa
 
 // Name requires a name that matches a pattern of sh.
 func (f *Filter) Name(text string) error {
+	f.selectors = append(f.selectors, text)
 	name, err := pattern.ParseName(text)
 	if err == nil && !name.MatchesAll() {
 		f.byPath = append(f.byPath, func(path string) bool { return name.Match(ops.Base(path)) })
@@ -45,6 +48,7 @@ func (f *Filter) Name(text string) error {
 
 // NameInAnyCase is [Filter.Name] without regard to upper and lower case.
 func (f *Filter) NameInAnyCase(text string) error {
+	f.selectors = append(f.selectors, strings.ToLower(text))
 	name, err := pattern.ParseName(strings.ToLower(text))
 	if err == nil && !name.MatchesAll() {
 		f.byPath = append(f.byPath, func(path string) bool { return name.Match(strings.ToLower(ops.Base(path))) })
@@ -55,6 +59,7 @@ func (f *Filter) NameInAnyCase(text string) error {
 // Path requires a path that matches a pattern of sh as a whole. Its wildcards also match "/".
 func (f *Filter) Path(text string) error {
 	const slash = "\x01" // no path has it, and the pattern of a name may
+	f.selectors = append(f.selectors, text)
 	whole, err := pattern.ParseName(strings.ReplaceAll(text, "/", slash))
 	switch {
 	case strings.IndexAny(text, "/*?[") != 0:
@@ -84,6 +89,7 @@ func (f *Filter) MaxDepth(n int) { f.maxDepth = &n }
 
 // Regex requires that a regular expression matches in the path.
 func (f *Filter) Regex(text string) error {
+	f.selectors = append(f.selectors, text)
 	re, err := regexp.Compile(text)
 	if err == nil && !matchesEveryPath().MatchString(text) {
 		f.byPath = append(f.byPath, re.MatchString)
@@ -136,8 +142,10 @@ func (f *Filter) compare(comparison string, number func(*ops.Stat) int64) error 
 }
 
 // Find visits the znodes at roots and below that fulfil all conditions. It reads what they need besides opts.
+// opts.HideKeepers has no effect if a condition names the keepers.
 func (f *Filter) Find(ctx context.Context, conn *ops.Conn, roots []string, opts ops.ScanOptions, failures *ops.Failures) iter.Seq2[ops.Visit, error] {
 	opts.Stat = opts.Stat || f.anyPart(func(f *Filter) bool { return len(f.byStat) > 0 })
+	opts.HideKeepers = opts.HideKeepers && !recipelayout.NamesKeeper(f.selectors...)
 	if f.maxDepth != nil {
 		opts.Depth = max(1, *f.maxDepth) // 0 would be all
 	}

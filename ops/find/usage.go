@@ -16,10 +16,11 @@ type Usage struct {
 }
 
 // Usages measures the subtrees at roots and, down to depth, those below. The largest come first.
+// Keepers do not count.
 func Usages(ctx context.Context, conn *ops.Conn, roots []string, depth int, failures *ops.Failures) ([]Usage, error) {
 	var all []Usage
 	var open []int // the subtrees that the visited znode is in, by their index
-	for v, err := range Subtrees(ctx, conn, roots, ops.ScanOptions{Stat: true}, failures) {
+	for v, err := range Subtrees(ctx, conn, roots, ops.ScanOptions{Stat: true, HideKeepers: true}, failures) {
 		if err != nil {
 			return nil, err
 		}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -36,6 +37,7 @@ type Step struct {
 
 	now, want *State
 	parent    bool // see Change.Parent
+	keeper    bool // the znode has got a keeper, which is deleted with it
 }
 
 // plan compares the znodes with the changes of a command, and returns how to undo those that are still
@@ -68,11 +70,11 @@ func plan(ctx context.Context, c *ops.Conn, changes []Change) ([]Step, error) {
 		case !now.isBetween(change, own):
 			changed.add(change.Path)
 		case change.Old == nil:
-			steps = append(steps, Step{"delete", change.Path, now, nil, change.Parent})
+			steps = append(steps, Step{"delete", change.Path, now, nil, change.Parent, false})
 		case now == nil:
-			steps = append(steps, Step{"create", change.Path, nil, change.Old, false})
+			steps = append(steps, Step{"create", change.Path, nil, change.Old, false, false})
 		default:
-			steps = append(steps, Step{"change", change.Path, now, change.Old, false})
+			steps = append(steps, Step{"change", change.Path, now, change.Old, false, false})
 		}
 	}
 	if steps, err = checkChildren(ctx, c, steps, changed); err != nil {
@@ -121,6 +123,8 @@ func checkChildren(ctx context.Context, c *ops.Conn, steps []Step, changed *Chan
 		for _, name := range f.Children {
 			switch child := ops.Join(step.Path, name); {
 			case doomed[child] != nil:
+			case name == recipelayout.Keeper:
+				step.keeper = true
 			case step.parent:
 				delete(doomed, step.Path)
 			default:

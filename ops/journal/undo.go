@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/internal/zpath"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
@@ -139,6 +140,9 @@ func (s *side) undo(ctx context.Context, stale bool, o UndoOptions) error {
 func apply(ctx context.Context, c *ops.Conn, steps []Step, o UndoOptions) error {
 	var writes []wire.MultiOp
 	for _, s := range slices.Backward(steps) {
+		if s.keeper {
+			writes = append(writes, ops.DeleteOp(ops.Join(s.Path, recipelayout.Keeper), ops.Any))
+		}
 		if s.want == nil {
 			writes = append(writes, ops.DeleteOp(s.Path, s.now.stat.Version))
 		}

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -38,6 +39,9 @@ func (w *Watcher) Get(path string) (Znode, bool) {
 	stat := n.stat
 	if w.opts.Recursive { // a new child does not cause a read of its parent
 		stat.NumChildren = int32(len(n.names))
+	}
+	if w.selection.noKeepers && (n.names[recipelayout.Keeper] || (!w.opts.Recursive && n.listed[recipelayout.Keeper])) {
+		stat.NumChildren--
 	}
 	return Znode{path, stat, n.data}, true
 }

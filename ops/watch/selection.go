@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/pattern"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/internal/zpath"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -18,6 +19,7 @@ type selection struct {
 	names     []string // of the targets, for State
 	recursive bool     // as the caller has asked
 	ignored   []*pattern.Path
+	noKeepers bool
 }
 
 // target is a path or a pattern.
@@ -29,6 +31,7 @@ type target struct {
 // newSelection also changes opts to what the servers must watch.
 func newSelection(opts *Options) (selection, error) {
 	s := selection{recursive: opts.Recursive}
+	s.noKeepers = opts.HideKeepers && !recipelayout.NamesKeeper(slices.Concat(opts.Paths, opts.Patterns)...)
 	for _, text := range opts.Ignore {
 		p, err := pattern.Subtrees(text)
 		if err != nil {
@@ -111,7 +114,7 @@ func (s *selection) tracks(path string) bool {
 }
 
 func (s *selection) ignores(path string) bool {
-	return slices.ContainsFunc(s.ignored, func(p *pattern.Path) bool { return p.Covers(path) })
+	return (s.noKeepers && recipelayout.IsKeeper(path)) || slices.ContainsFunc(s.ignored, func(p *pattern.Path) bool { return p.Covers(path) })
 }
 
 // reports reports whether the caller has asked for an event. A znode that may not be read may hide matches.
@@ -135,13 +138,15 @@ func (o Options) reports(path string) bool {
 // selected returns the events that the caller has asked for.
 func (w *Watcher) selected(events []Event) []Event {
 	s := &w.selection
+	for i, e := range events {
+		if w.countsHiddenKeeper(e.Path, e.Stat) {
+			events[i].Stat.NumChildren--
+		}
+	}
 	if w.opts.Recursive && (w.opts.Children || !s.recursive) {
 		events = append(events, w.childrenEvents(events)...)
 	}
-	if s.targets == nil && s.ignored == nil {
-		return events
-	}
-	var kept []Event
+	kept := events[:0]
 	for _, e := range events {
 		names := len(e.Added) + len(e.Removed)
 		isIgnored := func(name string) bool { return s.ignores(ops.Join(e.Path, name)) }
@@ -151,6 +156,18 @@ func (w *Watcher) selected(events []Event) []Event {
 		}
 	}
 	return kept
+}
+
+// countsHiddenKeeper reports whether a Stat that the servers have sent for path counts a keeper that is to be hidden.
+func (w *Watcher) countsHiddenKeeper(path string, stat ops.Stat) bool {
+	n := w.nodes[path]
+	switch {
+	case !w.selection.noKeepers || n == nil || stat.NumChildren == 0:
+		return false
+	case n.names[recipelayout.Keeper]:
+		return w.nodes[ops.Join(path, recipelayout.Keeper)].stat.Czxid <= stat.Pzxid
+	}
+	return n.listed[recipelayout.Keeper]
 }
 
 // childrenEvents returns the events that a watch of the parents would have for created and deleted znodes.

@@ -13,7 +13,8 @@ import (
 // ErrNotYet means that a wait has ended before its conditions were fulfilled.
 var ErrNotYet = errors.New("condition not met")
 
-// WaitOptions are the conditions of a wait. Every path must fulfil all of them at the same time.
+// WaitOptions are the conditions of a wait. Every path must fulfil all of them at the same time. Keepers count
+// only if they are named: see [ops.ScanOptions].
 type WaitOptions struct {
 	Paths []string
 	// Patterns must each match a znode, and all matches must fulfil the conditions. With Gone, none may match.
@@ -39,7 +40,7 @@ func Wait(ctx context.Context, dial Dial, opts WaitOptions) error {
 	for _, c := range opts.All {
 		values = values || c.Valued()
 	}
-	w, err := Open(ctx, dial, Options{Paths: opts.Paths, Patterns: opts.Patterns, Values: values, OnMessage: callback.Or(opts.OnMessage, opts.Tell)})
+	w, err := Open(ctx, dial, Options{Paths: opts.Paths, Patterns: opts.Patterns, Values: values, HideKeepers: true, OnMessage: callback.Or(opts.OnMessage, opts.Tell)})
 	if err != nil {
 		return opts.timeoutError(ctx, err, "")
 	}

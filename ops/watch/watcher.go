@@ -34,6 +34,8 @@ type Options struct {
 	Ignore []string
 	// Children adds events of that kind to a recursive watch.
 	Children bool
+	// HideKeepers is as in [ops.ScanOptions]. It has no effect if a path or pattern names the keepers.
+	HideKeepers bool
 
 	// OnMessage, if set, gets a line for the user when no server is reachable, and when one is again. The goroutine
 	// that calls Next calls it.

@@ -34,7 +34,7 @@ func Close(ctx context.Context, c *ops.Conn, path string) error {
 // does nothing.
 func Open(ctx context.Context, c *ops.Conn, path string) error {
 	for {
-		err := c.Delete(ctx, path, ops.Any)
+		_, err := c.Remove(ctx, path, ops.RemoveOptions{Version: ops.Any, ExactVersion: true, NoPreserveRoot: true})
 		if recipes.ShouldRetry(ctx, err) {
 			continue
 		}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"iter"
 
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/find"
 	"github.com/zooctl/zooctl/ops/journal"
@@ -52,12 +53,12 @@ func selectFound(ctx context.Context, conn *ops.Conn, patterns []string, filter 
 		err = refuseEverything(patterns, roots)
 	}
 	if err == nil {
-		roots, err = merge(roots, true)
+		roots, err = merge(recipelayout.WithoutKeepers(roots, patterns...), true)
 	}
 	if err != nil {
 		return nil, nil, err
 	}
-	victims, err := deletable(conn, filter.Find(ctx, conn, roots, ops.ScanOptions{Stat: true}, &failures))
+	victims, err := deletable(conn, filter.Find(ctx, conn, roots, ops.ScanOptions{Stat: true, HideKeepers: true}, &failures))
 	return victims, failures, err
 }
 

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/acl"
 	"github.com/zooctl/zooctl/ops/find"
@@ -22,7 +23,7 @@ func (g *Gate) PreviewRemove(patterns []string, opts ops.RemoveOptions) (victims
 			victims, err = deletable(conn, find.Subtrees(ctx, conn, r.roots, ops.ScanOptions{}, &r.failures))
 			return r.failures.AddAll(err)
 		}
-		found, err := conn.ReadAll(ctx, r.roots, ops.Want{Stat: true})
+		found, err := conn.ReadAll(ctx, r.roots, ops.Want{Stat: true, HideKeepers: true})
 		if err != nil {
 			return err
 		}
@@ -32,7 +33,9 @@ func (g *Gate) PreviewRemove(patterns []string, opts ops.RemoveOptions) (victims
 				r.failures = append(r.failures, &ops.Error{Op: "rm", Path: path, Err: err})
 				continue
 			}
-			deletedChildren[ops.Parent(path)]++
+			if !recipelayout.IsKeeper(path) {
+				deletedChildren[ops.Parent(path)]++
+			}
 			victims = append(victims, ops.Entry{Path: path})
 		}
 		return nil

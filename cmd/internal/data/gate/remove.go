@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/find"
 	"github.com/zooctl/zooctl/ops/journal"
@@ -61,6 +62,9 @@ func (r *removal) selectRoots(ctx context.Context, conn *ops.Conn, patterns []st
 	}
 	r.failures = failures
 	r.risky = r.opts.Recursive || !slices.Equal(paths, patterns)
+	if paths = recipelayout.WithoutKeepers(paths, patterns...); len(paths) == 0 {
+		r.results = []Removed{} // the patterns have matched, and there is nothing to delete
+	}
 	if r.roots, err = merge(paths, r.opts.Recursive); err != nil {
 		return err
 	}

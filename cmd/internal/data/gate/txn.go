@@ -25,14 +25,14 @@ type transaction struct {
 // sender sends the writes of a transaction.
 type sender func(context.Context, *ops.Conn, []wire.MultiOp) error
 
-// Multi applies all writes or none. See [ops.Conn.Multi].
+// Multi applies all writes or none. See [ops.Conn.MultiWithKeepers].
 func (g *Gate) Multi(writes []wire.MultiOp) (results []wire.MultiResult, err error) {
 	t := &transaction{writes: writes}
 	t.draft = &journal.Draft{}
 	t.subject = severalOf(pathsOf(writes))
 	t.effect = fmt.Sprintf("applies %d operations to %s in %s", len(writes), t.subject, g.Ensemble)
 	err = g.commit(t, func(ctx context.Context, conn *ops.Conn, writes []wire.MultiOp) (err error) {
-		results, err = conn.Multi(ctx, writes)
+		results, err = conn.MultiWithKeepers(ctx, writes)
 		return err
 	})
 	if !slices.ContainsFunc(writes, isSequential) || (err != nil && !errors.Is(err, ops.ErrOutcomeUnknown)) {

@@ -1,4 +1,4 @@
-// Package children reads watched lists of children for completion and browse, and sorts names as people count.
+// Package children lists, counts and sorts children as people see them: without keepers, and node-2 before node-10.
 package children
 
 import (
@@ -28,6 +28,7 @@ func Watch(ctx context.Context, conn *ops.Conn, path string) (List, error) {
 	if err != nil {
 		return List{}, err
 	}
+	names = Visible(names)
 	slices.Sort(names)
 	rest := restFactor * time.Since(began)
 	return List{Names: names, events: events, nextRead: time.Now().Add(rest)}, nil

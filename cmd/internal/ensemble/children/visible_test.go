@@ -1,0 +1,40 @@
+package children
+
+import (
+	"fmt"
+	"os"
+	"testing"
+
+	"github.com/zooctl/zooctl/internal/recipelayout"
+	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/ops"
+)
+
+func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
+
+func TestCountWalksOnlySmallSubtrees(t *testing.T) {
+	t.Parallel()
+	conn := clustertest.Dial(t, clustertest.Start(t, 1))
+	for root, c := range map[string]struct {
+		names, want int
+	}{
+		"/large": {MaxWalked, MaxWalked + 2}, // the deeper keeper counts
+		"/small": {10, 11},
+	} {
+		txn := []ops.Op{}
+		for _, path := range []string{"", "/" + recipelayout.Keeper, "/a", "/a/" + recipelayout.Keeper} {
+			txn = append(txn, ops.CreateOp(root+path, nil, ops.CreateOptions{}))
+		}
+		for i := range c.names {
+			txn = append(txn, ops.CreateOp(fmt.Sprint(root, "/a/", i), nil, ops.CreateOptions{}))
+		}
+		for _, batch := range conn.Batches(txn) {
+			if _, err := conn.Multi(t.Context(), batch); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if n, err := Count(t.Context(), conn, root); n != c.want || err != nil {
+			t.Errorf("%s has %d znodes (%v), want %d", root, n, err, c.want)
+		}
+	}
+}
