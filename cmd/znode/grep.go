@@ -40,7 +40,7 @@ Exit codes:
 		Example: `  zooctl grep 'host(name)?=db1' /app
   zooctl grep -l -F 10.0.0.7 /`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Reads(spec.Word, spec.Pattern.ZeroOrMore(), spec.Walks, spec.Exits(exit.No), spec.IfEmpty("no match")),
+		Annotations: spec.Reads(spec.Word, spec.Pattern.ZeroOrMore(), spec.Like("grep"), spec.Walks, spec.Exits(exit.No), spec.IfEmpty("no match")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			m, err := g.compile(cmd, args[0])
 			if err != nil {

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/zooctl/zooctl/cmd/internal/line/namesake"
+	"github.com/zooctl/zooctl/cmd/internal/line/spec"
 	"github.com/zooctl/zooctl/cmd/internal/line/token"
 )
 
@@ -34,7 +35,7 @@ func Rewrite(root *cobra.Command, words []string) (Rewritten, error) {
 	zk, isZkCli := zkCliWords[name]
 	if isZkCli {
 		after = zk.translate(token.FlagsOf(cmd), after)
-	} else if tool := cmd.Name(); namesake.Has(tool) {
+	} else if tool := spec.Of(cmd).Namesake; tool != "" {
 		cmd.InitDefaultHelpFlag()
 		after, err = namesake.Translate(tool, token.FlagsOf(cmd), after)
 	}

@@ -26,9 +26,6 @@ type tool struct {
 	finish func([]token.Token) ([]token.Token, error) // may be nil
 }
 
-// Has reports whether a command has a namesake.
-func Has(command string) bool { return command == Find || tools()[command] != nil }
-
 // Translate rewrites the words after the name of a command, by the flags of the tool with a name. It keeps those
 // that it does not know.
 func Translate(name string, flags token.Flags, typed []string) ([]string, error) {
