@@ -14,6 +14,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/child"
 	"github.com/zooctl/zooctl/cmd/internal/line/argument"
+	"github.com/zooctl/zooctl/cmd/internal/line/spec"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 	"github.com/zooctl/zooctl/cmd/internal/report/outcome"
@@ -117,7 +118,11 @@ func (a *App) Explain(err error) Problem {
 	if bad, ok := errors.AsType[*localcluster.StartError](err); ok {
 		p.Reason, p.Log = bad.Summary(), bad.Log
 	}
-	if text := hint.For(CommandName(a.Line.cmd), p.Path); canFollow(a.Line.cmd, text, hint.Flag) {
+	var traits spec.Trait
+	if a.Line.cmd != nil {
+		traits = spec.Of(a.Line.cmd).Traits
+	}
+	if text := hint.For(traits, p.Path); canFollow(a.Line.cmd, text, hint.Flag) {
 		p.Hint = text
 	}
 	if hint.Advice != "" {

@@ -17,6 +17,6 @@ func newACLAdd(a *cli.App) *cobra.Command {
 An entry replaces the one that the same identity has. 'zooctl help acl' explains ENTRY.`,
 		Example: `  zooctl acl add /app ip:10.0.0.0/8:r
   zooctl acl add -r /app digest:bob:@password:rw`,
-		Annotations: spec.Writes(spec.Pattern, spec.Word.OneOrMore(), spec.Gated, spec.Walks, spec.IfEmpty("no ACL would change")),
+		Annotations: spec.Writes(spec.Pattern, spec.Word.OneOrMore(), spec.Gated, spec.Walks, spec.IfEmpty("no ACL would change"), spec.ChecksVersion),
 	}, acl.Add)
 }

@@ -18,7 +18,7 @@ func newACLSet(a *cli.App) *cobra.Command {
 'zooctl help acl' explains ENTRY.`,
 		Example: `  zooctl acl set /app world:anyone:r auth::cdrwa
   zooctl acl set -r /app digest:bob:@password`,
-		Annotations: spec.Writes(spec.Pattern, spec.Word.OneOrMore(), spec.Gated, spec.Walks, spec.IfEmpty("no ACL would change")),
+		Annotations: spec.Writes(spec.Pattern, spec.Word.OneOrMore(), spec.Gated, spec.Walks, spec.IfEmpty("no ACL would change"), spec.ChecksVersion),
 	}, acl.Replace)
 }
 

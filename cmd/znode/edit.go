@@ -40,7 +40,7 @@ each of these cases it keeps your text in a file, and names the file.`,
 		Example: `  zooctl edit /app/config
   EDITOR='code --wait' zooctl edit /app/config`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Writes(spec.Znode, spec.Gated, spec.Exits(exit.CannotRun, exit.NoProgram), spec.CreatesNothing),
+		Annotations: spec.Writes(spec.Znode, spec.Gated, spec.Exits(exit.CannotRun, exit.NoProgram), spec.CreatesNothing, spec.ChecksVersion),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if !runner.Supported() {
 				return runner.ErrUnsupported

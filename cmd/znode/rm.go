@@ -32,7 +32,7 @@ The child zooctl_keep__…, which keeps a value on the path of a lock, goes with
   zooctl rm -r '/app/jobs/*' --dry-run
   zooctl rm -r /app --rate 1000`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Writes(spec.Pattern.OneOrMore(), spec.Like("rm"), spec.Gated, spec.IfEmpty("there is nothing to delete")),
+		Annotations: spec.Writes(spec.Pattern.OneOrMore(), spec.Like("rm"), spec.Gated, spec.IfEmpty("there is nothing to delete"), spec.Deletes, spec.ChecksVersion),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			switch {
 			case opts.Recursive && opts.Version != ops.Any:

@@ -27,7 +27,7 @@ Exit codes:
 		Example: `  zooctl set /app/config '{"replicas":5}'
   zooctl set -v 3 /app/config - < config.json`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Writes(spec.Znode, spec.Word.Optional(), spec.Gated, spec.ReadsInput),
+		Annotations: spec.Writes(spec.Znode, spec.Word.Optional(), spec.Gated, spec.ReadsInput, spec.ChecksVersion),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := a.Path(args[0])
 			data, given, err := v.Read(a, cmd, path, args[1:])

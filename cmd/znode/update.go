@@ -34,7 +34,7 @@ is written, and zooctl exits with its status.`,
 		Example: `  zooctl update /app/config --field .replicas=5
   zooctl update /app/config -- sed 's/debug/info/'`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Writes(spec.Znode, spec.Program, spec.Gated),
+		Annotations: spec.Writes(spec.Znode, spec.Program, spec.Gated, spec.ChecksVersion),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			args, argv, err := cli.CutAtDash(cmd, args)
 			switch {

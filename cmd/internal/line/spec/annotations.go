@@ -42,6 +42,9 @@ var traitAnnotations = [...]struct {
 	{Group, "group", "yes"},
 	{NamesNewZnodes, "names", "new"},
 	{CreatesNothing, "creates", "nothing"},
+	{Creates, "creates", "znode"},
+	{Deletes, "deletes", "znode"},
+	{ChecksVersion, "version", "checked"},
 }
 
 // Annotations returns c as the annotations of a cobra command.

@@ -71,6 +71,12 @@ const (
 	NamesNewZnodes
 	// CreatesNothing writes only where its znode exists, and may succeed where it does not.
 	CreatesNothing
+	// Creates makes the znode that it names, and gets the hint for one that exists.
+	Creates
+	// Deletes removes the znodes that it names, and gets the hints for one that has children or comes back.
+	Deletes
+	// ChecksVersion changes the znodes that it names only at a version, and gets the hint for another version.
+	ChecksVersion
 )
 
 // Option is a part of a declaration: a [Kind] or an [Arg] for each argument in order, a [Trait], or the

@@ -12,6 +12,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/config"
 	"github.com/zooctl/zooctl/cmd/internal/data/gate"
+	"github.com/zooctl/zooctl/cmd/internal/line/spec"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 	"github.com/zooctl/zooctl/internal/advice"
@@ -53,10 +54,10 @@ var outcomes = []struct {
 	{ops.ErrTimeout, exit.NotNow, Hint{Text: "--timeout says how long a command may take", Flag: "timeout"}},
 	{context.DeadlineExceeded, exit.NotNow, Hint{}},
 	{ops.ErrNoNode, exit.NotFound, Hint{}},
-	{ops.ErrNodeExists, exit.CannotCreate, Hint{Advice: setValue, Commands: []string{"create"}}},
-	{ops.ErrNotEmpty, exit.BadData, Hint{Advice: removeTree, Commands: []string{"rm"}}},
-	{ops.ErrRecreated, exit.BadData, Hint{Advice: findClient, Commands: []string{"rm"}}},
-	{ops.ErrBadVersion, exit.BadData, Hint{Advice: showVersion, Commands: []string{"set", "rm", "edit", "update", "acl set", "acl add", "acl rm"}}},
+	{ops.ErrNodeExists, exit.CannotCreate, Hint{Advice: setValue, Only: spec.Creates}},
+	{ops.ErrNotEmpty, exit.BadData, Hint{Advice: removeTree, Only: spec.Deletes}},
+	{ops.ErrRecreated, exit.BadData, Hint{Advice: findClient, Only: spec.Deletes}},
+	{ops.ErrBadVersion, exit.BadData, Hint{Advice: showVersion, Only: spec.ChecksVersion}},
 	{backup.ErrNotInCopy, exit.NotAuthorized, Hint{Text: "the file or folder lacks it, because its writer could not read it; --ignore with its path compares the rest", Flag: "ignore"}},
 	{ops.ErrNoAuth, exit.NotAuthorized, Hint{Text: "--auth SCHEME:@FILE or SCHEME:env:VAR adds an identity to the session", Flag: "auth"}},
 	{ops.ErrNoChildrenForEphemerals, exit.BadData, Hint{}},
@@ -146,12 +147,12 @@ type Hint struct {
 	Advice advice.Hint // in place of Text; its one value, if any, is the path of the failure
 	Flag   string      // the flag that Text suggests, if that is all it does
 
-	Commands []string // those for which Advice holds, if not for all
+	Only spec.Trait // of the commands for which Advice holds; a recipe gets the same errors for its own znodes
 }
 
-// For returns the text of the hint for a failure of a command at path, which is "" if it is unknown.
-func (h Hint) For(command, path string) string {
-	if h.Commands != nil && !slices.Contains(h.Commands, command) {
+// For returns the text of the hint for a failure at path, which is "" if it is unknown, of a command with traits.
+func (h Hint) For(traits spec.Trait, path string) string {
+	if traits&h.Only != h.Only {
 		return ""
 	}
 	if path == "" {
