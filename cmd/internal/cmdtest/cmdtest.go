@@ -36,7 +36,7 @@ func InContext(t *testing.T, context, text string) *exec.Cmd {
 	t.Helper()
 	home := t.TempDir()
 	WriteFile(t, filepath.Join(home, ".config", "zooctl", "config.yaml"), "contexts: {prod: "+context+"}\n")
-	cmd := exec.Command("sh", "-c", text, os.Args[0])
+	cmd := exec.Command("sh", "-c", text, os.Args[0]) //nolint:gosec // this program
 	cmd.Env = append(Env(home), "ZOOCTL_CONTEXT=prod")
 	return cmd
 }
