@@ -38,13 +38,12 @@ func (a *App) WaitLeft(wait time.Duration) time.Duration {
 	return max(wait-time.Since(a.Line.began), min(wait, minWait))
 }
 
-// Await runs f on a session of its own, and again on a new one if the session is lost. f waits at
-// path until its context ends, or tries once and fails with recipes.ErrBusy. timeoutText is the message
-// of a timeout.
+// Await runs f on the sessions of [App.Keep] for as long as -w says. f waits at path until its context ends, or
+// tries once and fails with recipes.ErrBusy. timeoutText is the message of a timeout.
 func (a *App) Await(cmd *cobra.Command, w WaitFlag, path, timeoutText string, f func(ctx context.Context, conn *ops.Conn, try bool) error) error {
 	reason := errtext.New(recipes.ErrWaitTimeout, "%s", timeoutText)
 	try := w.Time == 0 && cmd.Flags().Changed("wait")
-	err := a.WithSessionFor(cmd.Context(), time.Duration(w.Time), reason, func(ctx context.Context, conn *ops.Conn) error {
+	err := a.Keep(cmd.Context(), false).RunFor(cmd.Context(), time.Duration(w.Time), reason, func(ctx context.Context, conn *ops.Conn) error {
 		return TimeoutCause(ctx, f(ctx, conn, try))
 	})
 	switch {

@@ -6,18 +6,17 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"math"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
 	"github.com/zooctl/zooctl/cmd/internal/line/spec"
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 	"github.com/zooctl/zooctl/internal/budget"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/watch"
 )
 
 // Conn returns the ZooKeeper session of the line, opening it at the first
@@ -88,12 +87,6 @@ func (a *App) Dial(ctx context.Context, usual time.Duration) (*ops.Conn, error) 
 	return ops.Dial(ctx, c)
 }
 
-// Redialer returns a function that opens a new session each time the last one is lost.
-func (a *App) Redialer(ctx context.Context) (watch.Dial, error) {
-	c, err := a.DialConfig(ctx, ops.DefaultSessionTimeout)
-	return redialer(c), err
-}
-
 // DialConfig returns the configuration that Dial connects with.
 func (a *App) DialConfig(ctx context.Context, usual time.Duration) (ops.Config, error) {
 	t, err := a.Target(ctx)
@@ -127,12 +120,6 @@ func (a *App) DialConfig(ctx context.Context, usual time.Duration) (ops.Config, 
 // shortWait is the longest wait for servers without a notice: the final error gives the same reason.
 const shortWait = 10 * time.Second
 
-// noTimeout is the time that services wait for servers.
-const noTimeout = time.Duration(math.MaxInt64)
-
-// KeepTrying makes the command wait for servers indefinitely: a service may start before ZooKeeper does.
-func (a *App) KeepTrying() { a.Line.service = true }
-
 // startTimeout returns how long the line waits for servers that refuse connections because they are
 // starting: as long as --connect-timeout says, or else -w. Without either, a service waits without end, and
 // a command that waits for other clients as long as a holder survives an outage. Other commands do not wait.
@@ -146,7 +133,7 @@ func (a *App) startTimeout(t *Target) time.Duration {
 		}
 	}
 	if a.Line.service {
-		return noTimeout
+		return target.Forever
 	}
 	if a.Line.cmd != nil && spec.WaitsForOthers(a.Line.cmd) {
 		return budget.Budget{Timeout: cmp.Or(t.SessionTimeout, ops.DefaultSessionTimeout)}.Outage()

@@ -4,41 +4,44 @@ import (
 	"context"
 	"time"
 
+	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
 	"github.com/zooctl/zooctl/internal/sdnotify"
 	"github.com/zooctl/zooctl/internal/session"
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/watch"
 )
 
-// Sessions returns the loop for a command that has sessions of its own, and outlasts their loss. The
-// caller closes it.
-func Sessions(a *App) *session.Loop[*ops.Conn] {
-	var c *ops.Config
-	return &session.Loop[*ops.Conn]{
-		Dial: func(ctx context.Context, waiting func(error)) (*ops.Conn, error) {
-			if c == nil {
-				first, err := a.DialConfig(ctx, ops.DefaultSessionTimeout)
-				if err != nil {
-					return nil, err
-				}
-				c = &first
-			}
-			c.NoServer = waiting
-			if c.StartTimeout > shortWait {
-				c.Starting = waiting
-			}
-			conn, err := ops.Dial(ctx, *c)
-			if err == nil {
-				c.StartTimeout = noTimeout // the settings are right, so the servers will come back
-				WatchSession(a, conn)
-			}
-			return conn, err
-		},
-		OnChange: func(c session.Change) { reportSession(a, c) },
+// Keep returns the sessions for work that outlasts them, such as a wait, a watch or a job; for one piece of work
+// there is [App.Do]. A service waits for its first server indefinitely: it may start before ZooKeeper does.
+//
+// In a script, Keep names an ensemble that only 'context use' has chosen. If the line is told to end, it goes
+// without a server, see [child.Departure].
+func (a *App) Keep(ctx context.Context, service bool) *target.Sessions {
+	a.Line.service = a.Line.service || service
+	if _, err := a.Target(ctx); err == nil { // otherwise the first session fails with it
+		a.nameChosenEnsemble()
+	}
+	return a.newSessions()
+}
+
+func (a *App) newSessions() *target.Sessions {
+	s := &target.Sessions{
+		Config: func(ctx context.Context) (ops.Config, error) { return a.DialConfig(ctx, ops.DefaultSessionTimeout) },
+		OnOpen: a.watchDeparture, WaitLeft: a.WaitLeft,
+	}
+	s.Dial, s.OnChange = s.OpenForLoop, func(c session.Change) { reportSession(a, c) }
+	return s
+}
+
+func (a *App) nameChosenEnsemble() {
+	// Not advice: it names the command that has made the choice.
+	if a.Line.chosenBefore && !a.Answerable {
+		a.Notice("this works on " + a.Line.Target.Label() + ", which 'context use' has chosen; --context names it in scripts")
+		a.Line.chosenBefore = false // once is enough
 	}
 }
 
-// WatchSession lets the line end without a server although it has a session of its own, see [child.Departure].
-func WatchSession(a *App, conn *ops.Conn) {
+func (a *App) watchDeparture(conn *ops.Conn) {
 	if a.Line.cmd != nil {
 		a.Line.departure.Watch(a.Line.cmd.Context(), conn)
 	}
@@ -63,40 +66,50 @@ func reportSession(a *App, c session.Change) {
 	}
 }
 
+// outageReporter returns a function that tells the user, at growing intervals, why there is no server.
+func outageReporter(a *App) func(why error) {
+	var outage session.Outage
+	return func(why error) {
+		if outage.IsDue(why) {
+			reportSession(a, session.Change{State: session.NoServer, Why: why, First: true})
+		} else if why == nil {
+			reportSession(a, session.Change{State: session.Connected})
+		}
+	}
+}
+
 // SpeaksForUnit reports whether the line reports its state to systemd. A service does that from a start script,
 // too. A 'lock run' there is only a step, and the unit is not ready because of it.
 func SpeaksForUnit(a *App) bool { return a.Line.service || sdnotify.IsMainProcess() }
 
+// Sessions returns the loop for a command that has sessions of its own.
+func Sessions(a *App) *session.Loop[*ops.Conn] { return &a.newSessions().Loop }
+
+// WatchSession lets the line end without a server although it has a session of its own.
+func WatchSession(a *App, conn *ops.Conn) { a.watchDeparture(conn) }
+
 // NameChosenEnsemble says in a script which ensemble a recipe works on, if only 'context use' has chosen it.
-func NameChosenEnsemble(a *App) {
-	// Not advice: it names the command that has made the choice.
-	if a.Line.chosenBefore && !a.Answerable {
-		a.Notice("this works on " + a.Line.Target.Label() + ", which 'context use' has chosen; --context names it in scripts")
-	}
-}
+func NameChosenEnsemble(a *App) { a.nameChosenEnsemble() }
 
-// WithSession runs f on a session of its own, and again on a new one each time f fails because the
-// session expired. Once a server was reached, it waits for the servers to come back.
+// KeepTrying makes the command wait for servers indefinitely.
+func (a *App) KeepTrying() { a.Line.service = true }
+
+// WithSession runs f on a session of its own, and again on a new one each time that one expires.
 func (a *App) WithSession(ctx context.Context, f func(conn *ops.Conn) error) error {
-	return a.WithSessionFor(ctx, 0, nil, func(_ context.Context, conn *ops.Conn) error { return f(conn) })
+	return a.Keep(ctx, false).RunFor(ctx, 0, nil, func(_ context.Context, conn *ops.Conn) error { return f(conn) })
 }
 
-// WithSessionFor is WithSession with a time to wait, which ends the context of f with the reason
-// timeout. The time covers the connection, but a server that is up has --connect-timeout to open the
-// session, however short the wait. A wait of 0 has no end.
+// WithSessionFor is WithSession with a time to wait, which ends the context of f with the reason timeout.
 func (a *App) WithSessionFor(ctx context.Context, wait time.Duration, timeout error, f func(waiting context.Context, conn *ops.Conn) error) error {
-	if _, err := a.Target(ctx); err != nil {
-		return err
-	}
-	NameChosenEnsemble(a)
-	sessions := Sessions(a)
-	defer sessions.Close()
-	if _, err := sessions.Conn(ctx); err != nil {
-		return err
-	}
-	waiting, cancel := ops.Within(ctx, a.WaitLeft(wait), timeout)
-	defer cancel()
-	return sessions.Run(waiting, func(conn *ops.Conn) error { return f(waiting, conn) })
+	return a.Keep(ctx, false).RunFor(ctx, wait, timeout, f)
+}
+
+// Redialer returns a function that opens a new session each time the last one is lost.
+func (a *App) Redialer(ctx context.Context) (watch.Dial, error) {
+	s := a.newSessions()
+	c, err := s.Config(ctx)
+	s.Config, s.OnOpen = func(context.Context) (ops.Config, error) { return c, nil }, nil
+	return s.OpenForWatch, err
 }
 
 // DialAfter opens the next session of a line that has finished all work on its last one, and ends that one.

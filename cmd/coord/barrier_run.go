@@ -70,7 +70,7 @@ func inBarrier(a *cli.App, cmd *cobra.Command, path string, n int, w cli.WaitFla
 	ctx := cmd.Context()
 	errTimeout := errtext.New(recipes.ErrWaitTimeout, "%s", notOpenedError(n))
 	a.NotifyStatus(runner.EventWaiting, path)
-	err = a.WithSessionFor(ctx, time.Duration(w.Time), errTimeout, func(entering context.Context, conn *ops.Conn) error {
+	err = a.Keep(ctx, false).RunFor(ctx, time.Duration(w.Time), errTimeout, func(entering context.Context, conn *ops.Conn) error {
 		a.StartGuard(conn)
 		m, err := barrier.EnterWith(spec.WaitOf(cmd).Context(entering, errTimeout), conn, path, n, opts)
 		if err != nil {

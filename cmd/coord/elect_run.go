@@ -42,9 +42,7 @@ Exit codes:
 		if selector {
 			lead.Kind = recipes.Selector
 		}
-		if !lead.Try {
-			a.KeepTrying()
-		}
+		lead.service = !lead.Try
 		defer cli.Signals(a).OutlastReloads()()
 		return lead.run(a, cmd, paths, argv, func(ctx context.Context, c holding.Client, child runner.Command) (holding.Result, error) {
 			if onLost != "" {

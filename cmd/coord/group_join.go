@@ -105,9 +105,7 @@ func (j *joinFlags) membership(ctx context.Context, a *cli.App, argv []string, j
 	if j.health != "" {
 		j.Health = membership.HealthCheck(j.health, child.Env, child.NoGuard, max(j.Every, defaultHealthInterval))
 	}
-	a.KeepTrying()
-	cli.NameChosenEnsemble(a)
-	return membership.Membership{Member: j.Member, Path: j.path, Sessions: cli.Sessions(a), OnSession: a.StartGuard}, child, nil
+	return membership.Membership{Member: j.Member, Path: j.path, Sessions: &a.Keep(ctx, true).Loop, OnSession: a.StartGuard}, child, nil
 }
 
 // join keeps the member in the group until its command, or else ctx, has ended.

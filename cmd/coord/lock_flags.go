@@ -25,6 +25,7 @@ type lockFlags struct {
 	holding.Request
 
 	id           string
+	service      bool     // it waits for its first server indefinitely
 	conflictCode exitCode // replaces 75
 	skipCode     exitCode // replaces 0 if the command has succeeded before
 }
@@ -64,14 +65,14 @@ func (f *lockFlags) run(a *cli.App, cmd *cobra.Command, paths, argv []string, ho
 	if cmd.Flags().Changed("grace") {
 		f.Grace = child.Grace
 	}
-	cli.NameChosenEnsemble(a)
-	res, err := hold(cmd.Context(), holdingClient(a), child)
+	res, err := hold(cmd.Context(), f.client(cmd.Context(), a), child)
 	return f.result(a, cmd, paths[0], res, err)
 }
 
-func holdingClient(a *cli.App) holding.Client {
+func (f *lockFlags) client(ctx context.Context, a *cli.App) holding.Client {
+	sessions := a.Keep(ctx, f.service)
 	c := holding.Client{
-		Sessions: cli.Sessions(a), AskedTimeout: a.Line.Target.SessionTimeout, WaitLeft: a.WaitLeft,
+		Sessions: &sessions.Loop, AskedTimeout: a.Line.Target.SessionTimeout, WaitLeft: a.WaitLeft,
 		Notice: a.Notice, OnEvent: a.NotifyStatus, SpeaksForUnit: cli.SpeaksForUnit(a),
 	}
 	if a.CanPrompt() && !a.Quiet {

@@ -58,8 +58,9 @@ func poolShard(a *cli.App, cmd *cobra.Command, path string, keys []string, opts 
 	}
 	opts.OnMessage = a.Notice
 	opts.Do = shard.Command(run)
-	a.KeepTrying()
-	err = a.WithSession(cmd.Context(), func(conn *ops.Conn) error {
+	sessions := a.Keep(cmd.Context(), true)
+	defer sessions.Close()
+	err = sessions.Run(cmd.Context(), func(conn *ops.Conn) error {
 		a.StartGuard(conn)
 		sdnotify.Ready("sharing the keys of " + path)
 		return shard.Join(cmd.Context(), conn, path, keys, opts)

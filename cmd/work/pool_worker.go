@@ -62,10 +62,9 @@ func poolWorker(a *cli.App, cmd *cobra.Command, path string, opts pool.WorkerOpt
 	defer stop()
 	opts.Do, opts.Drain = pool.CommandWith(run, replace), begin.Done()
 	opts.OnMessage = a.Notice
-	if !opts.UntilEmpty {
-		a.KeepTrying()
-	}
-	err = a.WithSession(begin, func(conn *ops.Conn) error {
+	sessions := a.Keep(ctx, !opts.UntilEmpty)
+	defer sessions.Close()
+	err = sessions.Run(begin, func(conn *ops.Conn) error {
 		a.StartGuard(conn)
 		sdnotify.Ready("working in the pool " + path)
 		return pool.Work(ctx, conn, path, opts)

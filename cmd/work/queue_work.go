@@ -68,17 +68,10 @@ func queueWork(a *cli.App, cmd *cobra.Command, path string, flags queueFlags, op
 	ctx, begin, stop := cli.WorkerSignals(a)
 	defer stop()
 	opts.Stop, opts.OnMessage = begin.Done(), func(line string) { a.Notice(a.Addressed(line)) }
-	if !opts.Drain {
-		a.KeepTrying()
-	}
-	config, err := a.DialConfig(ctx, ops.DefaultSessionTimeout)
-	if err != nil {
-		return err
-	}
+	sessions := a.Keep(ctx, !opts.Drain)
 	dial := func(ctx context.Context) (*ops.Conn, error) {
-		conn, err := ops.Dial(ctx, config)
+		conn, err := sessions.Open(ctx)
 		if err == nil {
-			cli.WatchSession(a, conn)
 			sdnotify.Ready("working on the queue " + path)
 		}
 		return conn, err

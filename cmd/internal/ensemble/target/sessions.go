@@ -1,0 +1,91 @@
+package target
+
+import (
+	"context"
+	"math"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/zooctl/zooctl/internal/session"
+	"github.com/zooctl/zooctl/ops"
+)
+
+// Forever is the time that services wait for servers.
+const Forever = time.Duration(math.MaxInt64)
+
+// Sessions opens the sessions of work that outlasts them. The loop continues the work with a new one, and its
+// user closes it. A library that has a loop of its own gets Open or OpenForWatch, and closes what they return.
+type Sessions struct {
+	session.Loop[*ops.Conn]
+
+	Config   func(context.Context) (ops.Config, error) // called once, for the first session
+	OnOpen   func(*ops.Conn)
+	WaitLeft func(time.Duration) time.Duration // what remains of a wait after connecting
+
+	configure sync.Once
+	config    ops.Config
+	configErr error
+	hasDialed atomic.Bool
+}
+
+// RunFor is Run and Close, with a time to wait, which ends the context of f with the reason timeout. The time
+// covers the connection, but a server that is up has --connect-timeout to open the session, however short the
+// wait. A wait of 0 has no end.
+func (s *Sessions) RunFor(ctx context.Context, wait time.Duration, timeout error, f func(waiting context.Context, conn *ops.Conn) error) error {
+	defer s.Close()
+	if _, err := s.Conn(ctx); err != nil {
+		return err
+	}
+	waiting, cancel := ops.Within(ctx, s.WaitLeft(wait), timeout)
+	defer cancel()
+	return s.Run(waiting, func(conn *ops.Conn) error { return f(waiting, conn) })
+}
+
+// Open opens a session. Several goroutines may call it.
+func (s *Sessions) Open(ctx context.Context) (*ops.Conn, error) {
+	return s.open(ctx, func(*ops.Config) {})
+}
+
+// OpenForLoop is the Dial of the loop. Once a server was reached the settings are right, so it waits for the
+// servers to come back.
+func (s *Sessions) OpenForLoop(ctx context.Context, waiting func(error)) (*ops.Conn, error) {
+	return s.open(ctx, func(c *ops.Config) {
+		if c.NoServer = waiting; s.hasDialed.Load() {
+			c.StartTimeout, c.Starting = Forever, waiting
+		} else if c.Starting != nil {
+			c.Starting = waiting
+		}
+	})
+}
+
+// OpenForWatch is the Dial of package watch. It waits for starting servers only the first time: a watcher
+// repeats and reports what fails later.
+func (s *Sessions) OpenForWatch(ctx context.Context, seen int64) (*ops.Conn, error) {
+	return s.open(ctx, func(c *ops.Config) {
+		if c.Seen = seen; s.hasDialed.Load() {
+			c.StartTimeout, c.Starting = 0, nil
+		}
+		if report := c.NoServer; report != nil {
+			c.NoServer = func(why error) {
+				if !s.hasDialed.Load() {
+					report(why)
+				}
+			}
+		}
+	})
+}
+
+func (s *Sessions) open(ctx context.Context, adjust func(*ops.Config)) (*ops.Conn, error) {
+	s.configure.Do(func() { s.config, s.configErr = s.Config(ctx) })
+	if s.configErr != nil {
+		return nil, s.configErr
+	}
+	c := s.config
+	adjust(&c)
+	conn, err := ops.Dial(ctx, c)
+	if s.hasDialed.Store(true); err == nil && s.OnOpen != nil {
+		s.OnOpen(conn)
+	}
+	return conn, err
+}
