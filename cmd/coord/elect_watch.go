@@ -35,11 +35,8 @@ may miss leaders, but never the last one.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			ctx, stop := cli.WhileRead(cmd.Context(), a.Out)
 			defer stop()
-			dial, err := a.Redialer(ctx)
-			if err != nil {
-				return err
-			}
-			err = a.Print(render.Stream[leaderChange]{Events: leaderChanges(election.Follow(ctx, dial, a.Path(args[0]), a.Notice)), Columns: []render.Column[leaderChange]{
+			dial := a.Keep(ctx, false).OpenForWatch
+			err := a.Print(render.Stream[leaderChange]{Events: leaderChanges(election.Follow(ctx, dial, a.Path(args[0]), a.Notice)), Columns: []render.Column[leaderChange]{
 				{Name: "leader", Cell: func(r leaderChange) any {
 					if r.Leader == nil {
 						return "-"

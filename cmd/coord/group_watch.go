@@ -44,12 +44,9 @@ has changed meanwhile. It may miss a member that came and went.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			ctx, stop := cli.WhileRead(cmd.Context(), a.Out)
 			defer stop()
-			dial, err := a.Redialer(ctx)
-			if err != nil {
-				return err
-			}
+			dial := a.Keep(ctx, false).OpenForWatch
 			changes := memberChanges(members.Follow(ctx, dial, a.Path(args[0]), a.Notice))
-			err = a.Print(render.Stream[memberChange]{Events: changes, Columns: []render.Column[memberChange]{
+			err := a.Print(render.Stream[memberChange]{Events: changes, Columns: []render.Column[memberChange]{
 				{Name: "member", Cell: func(m memberChange) any { return m.sign() + m.ID }},
 				{Name: "time", Cell: func(m memberChange) any { return m.Time }, Wide: true},
 				{Name: "data", Cell: func(m memberChange) any { return m.dataText() }, Wide: true},

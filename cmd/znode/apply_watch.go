@@ -7,7 +7,6 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/data/gate"
-	"github.com/zooctl/zooctl/cmd/internal/data/side"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/cmd/znode/internal/reconcile"
 	"github.com/zooctl/zooctl/internal/sdnotify"
@@ -15,8 +14,7 @@ import (
 
 // keepApplying applies the tree after each change, of the ensemble or of the files, until the command is ended.
 func (w *applyFlags) keepApplying(a *cli.App, cmd *cobra.Command, g *gate.Gate) error {
-	a.KeepTrying()
-	w.source.Ensemble.KeepTrying()
+	home, source := a.Keep(cmd.Context(), true), w.source.Ensemble.Keep(cmd.Context(), true)
 	w.source.SkipQuotas = true // it would repeat them in each round
 	first, firstErr := w.apply(a, cmd, g)
 	if firstErr != nil && !reconcile.IsRace(firstErr) { // a mistake in the command line, perhaps
@@ -26,15 +24,9 @@ func (w *applyFlags) keepApplying(a *cli.App, cmd *cobra.Command, g *gate.Gate) 
 		return err
 	}
 	cfg := reconcile.Config{File: w.file, FilePause: time.Second, RetryAfter: 10 * time.Second, Notice: a.Notice}
-	for _, s := range []side.Side{w.source.Subtree(w.opts.Path), w.source} {
-		if !s.Znode {
-			continue
-		}
-		dial, err := s.Ensemble.Redialer(cmd.Context())
-		if err != nil {
-			return err
-		}
-		cfg.Subtrees = append(cfg.Subtrees, reconcile.Subtree{Dial: dial, Path: s.Path})
+	cfg.Subtrees = []reconcile.Subtree{{Dial: home.OpenForWatch, Path: w.opts.Path}}
+	if w.source.Znode {
+		cfg.Subtrees = append(cfg.Subtrees, reconcile.Subtree{Dial: source.OpenForWatch, Path: w.source.Path})
 	}
 	loop, err := reconcile.Start(cmd.Context(), cfg)
 	if err != nil {

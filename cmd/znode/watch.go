@@ -197,16 +197,11 @@ func (w *watchFlags) sortPatterns(ctx context.Context, dial watch.Dial) error {
 func runWatch(a *cli.App, cmd *cobra.Command, w watchFlags, argv []string) error {
 	ctx, stop := cli.WhileRead(cmd.Context(), a.Out)
 	defer stop()
-	if argv != nil {
-		a.KeepTrying()
-	}
-	dial, err := a.Redialer(ctx)
-	if err != nil {
-		return err
-	}
+	dial := a.Keep(ctx, argv != nil).OpenForWatch
 	w.opts.OnMessage = a.Notice
 	var file *watch.File
 	if w.state != "" {
+		var err error
 		if file, w.opts.State, err = watch.OpenFile(w.state); err != nil {
 			return &cli.Failure{Op: cli.CommandName(cmd), Err: cli.FileError("state", w.state, err)}
 		}

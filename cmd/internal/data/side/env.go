@@ -7,17 +7,15 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/data/datadir"
 	"github.com/zooctl/zooctl/cmd/internal/data/gate"
+	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/watch"
 )
 
 // Ensemble is what a side needs of its ensemble. Two are equal if the user has named the ensemble only once.
 type Ensemble interface {
 	Conn(ctx context.Context) (*ops.Conn, error)
-	Redialer(ctx context.Context) (watch.Dial, error)
-	// KeepTrying makes Conn wait for servers that are down.
-	KeepTrying()
+	Keep(ctx context.Context, service bool) *target.Sessions
 	// MaxValue is the size of the largest value, in bytes.
 	MaxValue(ctx context.Context) int
 	// Gate checks nothing yet.
