@@ -1,7 +1,6 @@
 package admin
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"strings"
@@ -12,7 +11,6 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/config"
 	"github.com/zooctl/zooctl/cmd/internal/line/spec"
-	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/load"
 )
 
@@ -53,8 +51,9 @@ clients. That includes requests that are still unsent at the end.`,
 			if len(args) == 1 {
 				parent = a.Path(args[0])
 			}
-			dial := func(ctx context.Context) (*ops.Conn, error) { return a.Dial(ctx, ops.DefaultSessionTimeout) }
-			result, err := load.Run(cmd.Context(), dial, parent, flags.plan)
+			sessions := a.Keep(cmd.Context(), false)
+			sessions.OnOpen = nil // an interrupted run waits for a server, to remove its znodes
+			result, err := load.Run(cmd.Context(), sessions.Open, parent, flags.plan)
 			if errors.Is(err, load.ErrPlan) {
 				return cli.UsageErrorf(cmd, "%v", err)
 			}

@@ -48,7 +48,7 @@ For the settings of a server, such as tickTime, use 'admin conf'.`,
 		GroupID:     cli.GroupHealth,
 		Annotations: spec.Reads(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return onServers(a, cmd, func(ctx context.Context, conn *ops.Conn) error {
+			return a.DoApart(cmd.Context(), withoutChroot, func(ctx context.Context, conn *ops.Conn) error {
 				text, _, err := conn.EnsembleConfig(ctx)
 				if err != nil {
 					return err
@@ -63,22 +63,8 @@ For the settings of a server, such as tickTime, use 'admin conf'.`,
 	}
 }
 
-// onServers runs f on a session without the chroot: the servers keep their own znodes at the top.
-func onServers(a *cli.App, cmd *cobra.Command, f func(ctx context.Context, conn *ops.Conn) error) error {
-	ctx, cancel := a.WithTimeout(cmd.Context())
-	defer cancel()
-	cfg, err := a.DialConfig(ctx, 0)
-	if err != nil {
-		return err
-	}
-	cfg.Chroot = ""
-	conn, err := ops.Dial(ctx, cfg)
-	if err != nil {
-		return err
-	}
-	defer func() { _ = conn.Close() }() // it holds nothing
-	return f(ctx, conn)
-}
+// withoutChroot leads to the znodes of the servers, which keep them at the top.
+func withoutChroot(c *ops.Config) { c.Chroot = "" }
 
 // membersView lists the servers of an ensemble.
 func membersView(m *health.Members) render.View {

@@ -47,16 +47,10 @@ func (f *reconfigFlags) add(cmd *cobra.Command) {
 
 // reconfigure makes a change and prints the new members.
 func reconfigure(a *cli.App, cmd *cobra.Command, change *members.Change, flags reconfigFlags) error {
+	sessions := a.Keep(cmd.Context(), false)
 	change.OnMessage = a.Notice
-	change.Redial = func(ctx context.Context) (*ops.Conn, error) {
-		cfg, err := a.DialConfig(ctx, 0)
-		if err != nil {
-			return nil, err
-		}
-		cfg.Chroot = ""
-		return ops.Dial(ctx, cfg)
-	}
-	return onServers(a, cmd, func(ctx context.Context, conn *ops.Conn) error {
+	change.Redial = func(ctx context.Context) (*ops.Conn, error) { return sessions.OpenWith(ctx, withoutChroot) }
+	return a.DoApart(cmd.Context(), withoutChroot, func(ctx context.Context, conn *ops.Conn) error {
 		if !flags.force {
 			m, err := monitor(ctx, a, flags.sources)
 			if err != nil {

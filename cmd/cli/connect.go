@@ -19,10 +19,9 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// Conn returns the ZooKeeper session of the line, opening it at the first
-// call: help, completion and the generated documents need no server. The
-// lines of a shell share a session for each ensemble; one that has ended is
-// not used again.
+// Conn returns the session of [App.Do], for work that has its own limit of time. It opens it at the first call:
+// help, completion and the generated documents need no server. The lines of a shell share a session for each
+// ensemble; one that has ended is not used again.
 func (a *App) Conn(ctx context.Context) (*ops.Conn, error) {
 	t, err := a.Target(ctx)
 	if err != nil {
@@ -39,7 +38,7 @@ func (a *App) Conn(ctx context.Context) (*ops.Conn, error) {
 			a.Notice("the session was lost, and its ephemeral znodes with it; this line starts a new one")
 		}
 	}
-	conn, err := a.Dial(ctx, 0)
+	conn, err := a.dial(ctx, 0, nil)
 	if err == nil && a.Shell.Opened != nil {
 		a.Shell.Opened(a, conn)
 	}
@@ -77,17 +76,19 @@ func (s *ShellState) keep(key string, conn *ops.Conn) *ops.Conn {
 	return first
 }
 
-// Dial opens a new session, which the caller closes. usual is the session timeout to ask for if no
-// flag, variable or context sets one; 0 stands for the default of ops.
-func (a *App) Dial(ctx context.Context, usual time.Duration) (*ops.Conn, error) {
+func (a *App) dial(ctx context.Context, usual time.Duration, adjust func(*ops.Config)) (*ops.Conn, error) {
 	c, err := a.DialConfig(ctx, usual)
 	if err != nil {
 		return nil, err
 	}
+	if adjust != nil {
+		adjust(&c)
+	}
 	return ops.Dial(ctx, c)
 }
 
-// DialConfig returns the configuration that Dial connects with.
+// DialConfig returns the settings of the line, for what reaches the servers without a session. usual is the
+// session timeout if no flag, variable or context sets one; 0 stands for the default of ops.
 func (a *App) DialConfig(ctx context.Context, usual time.Duration) (ops.Config, error) {
 	t, err := a.Target(ctx)
 	if err != nil {
@@ -141,9 +142,22 @@ func (a *App) startTimeout(t *Target) time.Duration {
 	return 0
 }
 
-// Do runs f on the ZooKeeper session of the line, within --timeout.
+// Do runs one piece of work on the session of the line, within --timeout. For work that outlasts sessions there
+// is [App.Keep].
 func (a *App) Do(cmd *cobra.Command, f func(ctx context.Context, conn *ops.Conn) error) error {
 	return doWithin(a, cmd, time.Duration(a.timeout), f)
+}
+
+// DoApart is [App.Do] on a session that ends with f, and has the settings of the line as adjust leaves them.
+func (a *App) DoApart(ctx context.Context, adjust func(*ops.Config), f func(ctx context.Context, conn *ops.Conn) error) error {
+	ctx, cancel := a.WithTimeout(ctx)
+	defer cancel()
+	conn, err := a.dial(ctx, 0, adjust)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = conn.Close() }() // otherwise it expires
+	return f(ctx, conn)
 }
 
 func doWithin(a *App, cmd *cobra.Command, timeout time.Duration, f func(ctx context.Context, conn *ops.Conn) error) error {

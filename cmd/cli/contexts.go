@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"context"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -36,16 +37,16 @@ func (a *App) CheckContext(cmd *cobra.Command, name string) (server string, err 
 	line := a.InContext(name)
 	ctx, cancel := a.WithTimeout(cmd.Context())
 	defer cancel()
-	conn, err := line.Dial(ctx, 0)
-	if err == nil {
-		defer func() { _ = conn.Close() }() // nothing depends on the session
-		_, _, err = conn.Children(ctx, "/")
-	}
+	err = line.DoApart(ctx, nil, func(ctx context.Context, conn *ops.Conn) (err error) {
+		if _, _, err = conn.Children(ctx, "/"); err == nil {
+			server = conn.Server()
+		}
+		return err
+	})
 	if err != nil {
 		a.Line.Target = line.Line.Target // for the hint
-		return "", orTimeout(ctx, cmd, err)
 	}
-	return conn.Server(), nil
+	return server, orTimeout(ctx, cmd, err)
 }
 
 // CompleteContexts offers the names of the contexts.

@@ -104,6 +104,11 @@ func (a *App) WithSessionFor(ctx context.Context, wait time.Duration, timeout er
 	return a.Keep(ctx, false).RunFor(ctx, wait, timeout, f)
 }
 
+// Dial opens a new session, which the caller closes. For usual see [App.DialConfig].
+func (a *App) Dial(ctx context.Context, usual time.Duration) (*ops.Conn, error) {
+	return a.dial(ctx, usual, nil)
+}
+
 // Redialer returns a function that opens a new session each time the last one is lost.
 func (a *App) Redialer(ctx context.Context) (watch.Dial, error) {
 	s := a.newSessions()

@@ -1,6 +1,7 @@
 package coord
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -72,20 +73,15 @@ Exit codes:
 // examineSession warns if the session timeout is too short for a lock. By default, servers grant at least two
 // ticks, and take five to notice that one of them has lost the quorum.
 func examineSession(ctx context.Context, a *cli.App) (string, error) {
-	c, err := a.DialConfig(ctx, ops.DefaultSessionTimeout)
-	if err != nil {
+	var wanted, tick time.Duration
+	err := a.DoApart(ctx, func(c *ops.Config) {
+		wanted, c.SessionTimeout = cmp.Or(c.SessionTimeout, ops.DefaultSessionTimeout), time.Millisecond
+	}, func(_ context.Context, conn *ops.Conn) error {
+		tick = conn.SessionTimeout() / 2
+		return nil
+	})
+	if err != nil || wanted >= 5*tick {
 		return "", err
-	}
-	wanted := c.SessionTimeout
-	c.SessionTimeout = time.Millisecond
-	conn, err := ops.Dial(ctx, c)
-	if err != nil {
-		return "", err
-	}
-	defer func() { _ = conn.Close() }() // the session is unused
-	tick := conn.SessionTimeout() / 2
-	if wanted >= 5*tick {
-		return "", nil
 	}
 	return fmt.Sprintf("a session timeout of %v is short for servers with a tick of %v: a server may lose the others unnoticed for %v, and the command is ended meanwhile", wanted, tick, 5*tick), nil
 }

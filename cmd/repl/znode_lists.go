@@ -122,7 +122,7 @@ func (z *znodeLists) connect(a *cli.App) *listSession {
 	z.session = s
 	own := *a        // the line that is completed ends before the session does
 	z.wg.Go(func() { // ends when the session does
-		s.conn, s.err = own.Dial(s.ctx, 0)
+		s.conn, s.err = own.Keep(s.ctx, false).Open(s.ctx)
 		close(s.open)
 		if s.err == nil {
 			select {

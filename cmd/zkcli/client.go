@@ -24,11 +24,11 @@ type client struct {
 	history []string
 	exited  bool
 
-	cfg     ops.Config // of the session
-	conn    *ops.Conn  // nil while there is no session
-	session context.Context
-	end     context.CancelFunc // ends what belongs to the session
-	watches map[string][]watch // by path
+	sessions *target.Sessions // with the server of the last connect
+	conn     *ops.Conn        // nil while there is no session
+	session  context.Context
+	end      context.CancelFunc // ends what belongs to the session
+	watches  map[string][]watch // by path
 
 	mu     sync.Mutex // guards out and events
 	out    *bufio.Writer
@@ -143,30 +143,34 @@ func (c *client) report(err error) int {
 }
 
 // connect opens a session in place of the present one.
-func (c *client) connect(ctx context.Context, server string) error {
+func (c *client) connect(ctx context.Context, server string) (err error) {
 	c.disconnect()
 	c.o.server = server
 	c.a.Line.Ensemble, c.a.Line.Target = cli.Ensemble{Servers: server}, nil
-	cfg, err := c.a.DialConfig(ctx, c.o.timeout)
-	if err != nil {
+	c.sessions = c.a.Keep(ctx, false)
+	c.sessions.Config = c.config
+	if c.conn, err = c.sessions.Open(ctx); err != nil {
 		return err
+	}
+	c.session, c.end = context.WithCancel(ctx)
+	c.event("SyncConnected", "None", "null")
+	c.wg.Go(func() { c.follow(c.session, c.conn) })
+	return nil
+}
+
+// config returns the settings of the line, with those of zkCli.sh's options and of Java over them.
+func (c *client) config(ctx context.Context) (ops.Config, error) {
+	cfg, err := c.a.DialConfig(ctx, 0)
+	if err != nil {
+		return cfg, err
 	}
 	cfg.SessionTimeout = c.o.timeout
 	if c.o.wait {
 		cfg.StartTimeout = c.o.timeout
 	}
 	java := target.Credentials{Getenv: c.a.Shell.Getenv, Notice: c.a.Notice}
-	if err := java.ConfigureAsJava(&cfg, c.o.properties...); err != nil {
-		return err
-	}
-	if c.conn, err = ops.Dial(ctx, cfg); err != nil {
-		return err
-	}
-	c.cfg = cfg
-	c.session, c.end = context.WithCancel(ctx)
-	c.event("SyncConnected", "None", "null")
-	c.wg.Go(func() { c.follow(c.session, c.conn) })
-	return nil
+	err = java.ConfigureAsJava(&cfg, c.o.properties...)
+	return cfg, err
 }
 
 // disconnect ends the session, if there is one.

@@ -59,7 +59,7 @@ func addWatch(ctx context.Context, c *client, line call) error {
 	if err := checkPath(path); err != nil {
 		return err
 	}
-	conn, err := ops.Dial(ctx, c.cfg)
+	conn, err := c.sessions.Open(ctx)
 	if err != nil {
 		return err
 	}

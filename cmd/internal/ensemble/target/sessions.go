@@ -44,13 +44,13 @@ func (s *Sessions) RunFor(ctx context.Context, wait time.Duration, timeout error
 
 // Open opens a session. Several goroutines may call it.
 func (s *Sessions) Open(ctx context.Context) (*ops.Conn, error) {
-	return s.open(ctx, func(*ops.Config) {})
+	return s.OpenWith(ctx, func(*ops.Config) {})
 }
 
 // OpenForLoop is the Dial of the loop. Once a server was reached the settings are right, so it waits for the
 // servers to come back.
 func (s *Sessions) OpenForLoop(ctx context.Context, waiting func(error)) (*ops.Conn, error) {
-	return s.open(ctx, func(c *ops.Config) {
+	return s.OpenWith(ctx, func(c *ops.Config) {
 		if c.NoServer = waiting; s.hasDialed.Load() {
 			c.StartTimeout, c.Starting = Forever, waiting
 		} else if c.Starting != nil {
@@ -62,7 +62,7 @@ func (s *Sessions) OpenForLoop(ctx context.Context, waiting func(error)) (*ops.C
 // OpenForWatch is the Dial of package watch. It waits for starting servers only the first time: a watcher
 // repeats and reports what fails later.
 func (s *Sessions) OpenForWatch(ctx context.Context, seen int64) (*ops.Conn, error) {
-	return s.open(ctx, func(c *ops.Config) {
+	return s.OpenWith(ctx, func(c *ops.Config) {
 		if c.Seen = seen; s.hasDialed.Load() {
 			c.StartTimeout, c.Starting = 0, nil
 		}
@@ -76,7 +76,8 @@ func (s *Sessions) OpenForWatch(ctx context.Context, seen int64) (*ops.Conn, err
 	})
 }
 
-func (s *Sessions) open(ctx context.Context, adjust func(*ops.Config)) (*ops.Conn, error) {
+// OpenWith is Open with the settings as adjust leaves them.
+func (s *Sessions) OpenWith(ctx context.Context, adjust func(*ops.Config)) (*ops.Conn, error) {
 	s.configure.Do(func() { s.config, s.configErr = s.Config(ctx) })
 	if s.configErr != nil {
 		return nil, s.configErr
