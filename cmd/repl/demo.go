@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/data/seed"
 	"github.com/zooctl/zooctl/cmd/internal/line/sideflags"
 	"github.com/zooctl/zooctl/cmd/internal/line/spec"
 	"github.com/zooctl/zooctl/localcluster"
@@ -114,12 +115,12 @@ func runDemo(ctx context.Context, a *cli.App, s localcluster.Status, reach strin
 	}
 	suggestions := ""
 	if withShop {
-		leave, err := openShop(ctx, s.Servers)
+		leave, err := seed.OpenShop(ctx, s.Servers)
 		if err != nil {
 			return a.Report(ctx, err)
 		}
 		defer leave()
-		suggestions = shopSuggestions
+		suggestions = seed.ShopSuggestions
 	}
 	if !a.CanPrompt() {
 		return pipedLines(ctx, a)

@@ -1,4 +1,4 @@
-// Package seed fills a new local cluster from a side: the flag --seed.
+// Package seed fills a new local cluster: from a side for --seed, or with the shop of the demo.
 package seed
 
 import (

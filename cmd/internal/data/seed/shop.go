@@ -1,4 +1,4 @@
-package repl
+package seed
 
 import (
 	"context"
@@ -11,7 +11,8 @@ import (
 
 const shopConfig = `{"image":"shop:1.4","replicas":3,"regions":["eu","us"],"db":{"host":"db1","port":5432}}`
 
-const shopSuggestions = `A small shop runs here. Try:
+// ShopSuggestions are lines to try on the shop.
+const ShopSuggestions = `A small shop runs here. Try:
   tree --values /shop
   lock ls /shop/lock
   browse /shop/config
@@ -20,8 +21,8 @@ const shopSuggestions = `A small shop runs here. Try:
 // shopTimeout lets the shop's session outlast the faults that users try out.
 const shopTimeout = 40 * time.Second
 
-// openShop creates the application of a demo. Its members and its lock last until leave is called.
-func openShop(ctx context.Context, servers []string) (leave func(), err error) {
+// OpenShop creates the application of a demo. Its members and its lock last until leave is called.
+func OpenShop(ctx context.Context, servers []string) (leave func(), err error) {
 	conn, err := ops.Dial(ctx, ops.Config{Servers: servers, SessionTimeout: shopTimeout})
 	if err != nil {
 		return nil, err
