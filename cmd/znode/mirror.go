@@ -108,15 +108,8 @@ const mirrorGCPercent = 25
 func (m *mirrorFlags) run(a *cli.App, cmd *cobra.Command) error {
 	defer debug.SetGCPercent(debug.SetGCPercent(mirrorGCPercent))
 	ctx := cmd.Context()
-	if !m.once {
-		a.KeepTrying()
-	}
-	dial, err := a.Redialer(ctx)
-	if err != nil {
-		return err
-	}
 	m.watch.OnMessage = a.Notice
-	w, err := watch.Open(ctx, dial, m.watch)
+	w, err := watch.Open(ctx, a.Keep(ctx, !m.once).OpenForWatch, m.watch)
 	if err != nil {
 		return err
 	}

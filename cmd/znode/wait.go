@@ -69,10 +69,7 @@ until nothing matches. While a znode has the pattern as its very path, only that
 
 func runWait(a *cli.App, cmd *cobra.Command, opts watch.WaitOptions) error {
 	ctx := cmd.Context()
-	dial, err := a.Redialer(ctx)
-	if err != nil {
-		return err
-	}
+	dial := a.Keep(ctx, false).OpenForWatch
 	opened, err := dial(ctx, 0)
 	if err != nil {
 		return err
