@@ -33,12 +33,13 @@ Exit codes:
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := a.Path(args[0])
 			return onPool(a, cmd, path, func(ctx context.Context, conn *ops.Conn) error {
-				s := waitingSession{app: a, conn: conn}
-				defer s.close()
+				sessions := a.Keep(ctx, true)
+				sessions.Borrow(conn)
+				defer sessions.Close()
 				drainer := pool.Drainer{Path: path, Workers: args[1:]}
 				errTimeout := errtext.New(recipes.ErrWaitTimeout, "the workers have not ended in time")
-				err := s.retryAcrossSessions(ctx, wait, errTimeout, func() error {
-					return drainer.Drain(spec.WaitOf(cmd).Context(ctx, errTimeout), s.conn, a.WaitLeft(wait))
+				err := waitThroughOutages(ctx, sessions, wait, errTimeout, func(conn *ops.Conn) error {
+					return drainer.Drain(spec.WaitOf(cmd).Context(ctx, errTimeout), conn, a.WaitLeft(wait))
 				})
 				if err != nil {
 					return err

@@ -175,7 +175,8 @@ func yieldNames(ids []string, err error) iter.Seq2[submitted, error] {
 // stream submits the tasks of stdin as they arrive.
 func (s *submission) stream(ctx context.Context, a *cli.App, first *ops.Conn, path string) iter.Seq2[submitted, error] {
 	return func(yield func(submitted, error) bool) {
-		sessions := newPushSession(a, first)
+		sessions := a.Keep(ctx, false)
+		sessions.Borrow(first)
 		defer sessions.Close()
 		sum := 0
 		err := s.many.batches(a, func(batch [][]byte) error {
@@ -185,7 +186,7 @@ func (s *submission) stream(ctx context.Context, a *cli.App, first *ops.Conn, pa
 				list[i].Payload, list[i].Line = data, s.many.lines
 			}
 			var ids []string
-			err := sessions.write(ctx, func(conn *ops.Conn) error {
+			err := writeThroughOutages(ctx, sessions, func(conn *ops.Conn) error {
 				more, err := s.submitter.Submit(ctx, conn, path, list[len(ids):])
 				ids = append(ids, more...)
 				return err

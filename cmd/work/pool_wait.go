@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
 	"github.com/zooctl/zooctl/cmd/internal/line/spec"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/internal/report/waitreason"
@@ -71,13 +72,14 @@ Exit codes:
 }
 
 func (w *poolWait) run(ctx context.Context, a *cli.App, conn *ops.Conn) error {
-	s := waitingSession{app: a, conn: conn}
-	defer s.close()
+	sessions := a.Keep(ctx, true)
+	sessions.Borrow(conn)
+	defer sessions.Close()
 	show := w.showAtEnd
 	if w.follow {
 		show = w.showEach
 	}
-	list, err := show(ctx, &s)
+	list, err := show(ctx, a, sessions)
 	if err != nil {
 		return err
 	}
@@ -93,7 +95,7 @@ func (w *poolWait) run(ctx context.Context, a *cli.App, conn *ops.Conn) error {
 	}
 	halted := failed && w.Halt // open tasks may still need the results
 	if w.forget && !halted {
-		if err := pool.Forget(ctx, s.conn, w.Path, list); err != nil {
+		if err := pool.Forget(ctx, sessions.Current(), w.Path, list); err != nil {
 			return err
 		}
 	}
@@ -103,32 +105,31 @@ func (w *poolWait) run(ctx context.Context, a *cli.App, conn *ops.Conn) error {
 	return nil
 }
 
-func (w *poolWait) await(ctx context.Context, s *waitingSession) (list []pool.Result, err error) {
+func (w *poolWait) await(ctx context.Context, a *cli.App, sessions *target.Sessions) (list []pool.Result, err error) {
 	errTimeout := errtext.New(recipes.ErrWaitTimeout, "not all tasks have ended in time")
-	err = s.retryAcrossSessions(ctx, w.wait.Limit, errTimeout, func() error {
-		defer waitreason.Report(waitreason.NoWorker(s.conn, w.Path), func(line string) { s.app.Notice(s.app.Addressed(line)) })()
-		list, err = w.Wait(w.wait.Context(ctx, errTimeout), s.conn, s.app.WaitLeft(w.wait.Limit))
+	err = waitThroughOutages(ctx, sessions, w.wait.Limit, errTimeout, func(conn *ops.Conn) error {
+		defer waitreason.Report(waitreason.NoWorker(conn, w.Path), func(line string) { a.Notice(a.Addressed(line)) })()
+		list, err = w.Wait(w.wait.Context(ctx, errTimeout), conn, a.WaitLeft(w.wait.Limit))
 		return err
 	})
 	return list, err
 }
 
 // showAtEnd waits, and then prints all results.
-func (w *poolWait) showAtEnd(ctx context.Context, s *waitingSession) ([]pool.Result, error) {
-	list, err := w.await(ctx, s)
+func (w *poolWait) showAtEnd(ctx context.Context, a *cli.App, sessions *target.Sessions) ([]pool.Result, error) {
+	list, err := w.await(ctx, a, sessions)
 	if err != nil {
 		return nil, err
 	}
-	defer w.warnOfCut(s.app, list...)
-	return list, s.app.Print(resultsView(list, w.text))
+	defer w.warnOfCut(a, list...)
+	return list, a.Print(resultsView(list, w.text))
 }
 
 // errNotPrinted ends a wait after a failure to print. The printer returns the reason.
 var errNotPrinted = errors.New("the result was not printed")
 
 // showEach prints results as they come, and returns the final ones.
-func (w *poolWait) showEach(ctx context.Context, s *waitingSession) ([]pool.Result, error) {
-	a := s.app
+func (w *poolWait) showEach(ctx context.Context, a *cli.App, sessions *target.Sessions) ([]pool.Result, error) {
 	ctx, stop := cli.WhileRead(ctx, a.Out)
 	defer stop()
 	var list []pool.Result
@@ -142,7 +143,7 @@ func (w *poolWait) showEach(ctx context.Context, s *waitingSession) ([]pool.Resu
 			return nil
 		}
 		var err error
-		if list, err = w.await(ctx, s); err != nil && !stopped {
+		if list, err = w.await(ctx, a, sessions); err != nil && !stopped {
 			yield(outcome{}, err)
 		}
 	}

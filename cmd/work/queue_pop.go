@@ -76,10 +76,28 @@ Exit codes:
 }
 
 // pop prints items, and deletes them after their bytes have been read.
-func pop(ctx context.Context, a *cli.App, conn *ops.Conn, at queue.Place, opts popOptions) error {
-	s := waitingSession{app: a, conn: conn}
-	defer s.close()
-	k, first, err := takeFirst(ctx, &s, at, opts.wait)
+func pop(ctx context.Context, a *cli.App, conn *ops.Conn, at queue.Place, opts popOptions) (err error) {
+	var k *queue.Consumer
+	var first *queue.Item
+	claim := func(conn *ops.Conn) error {
+		q, err := queue.Open(conn, at)
+		if err != nil {
+			return err
+		}
+		k = q.NewConsumer()
+		if first, err = firstWithin(ctx, k, a.WaitLeft(opts.wait)); err != nil {
+			k.Close()
+		}
+		return err
+	}
+	if opts.wait == 0 {
+		err = claim(conn)
+	} else {
+		sessions := a.Keep(ctx, true)
+		sessions.Borrow(conn)
+		defer sessions.Close()
+		err = waitThroughOutages(ctx, sessions, opts.wait, queue.ErrEmpty, claim)
+	}
 	if err != nil {
 		return err
 	}
@@ -95,27 +113,6 @@ func pop(ctx context.Context, a *cli.App, conn *ops.Conn, at queue.Place, opts p
 		most = 0
 	}
 	return k.Deliver(ctx, first, most, func(item *queue.Item) error { return deliver(ctx, a, item, end) })
-}
-
-// takeFirst claims an item and returns it with its consumer. A wait outlasts the session.
-func takeFirst(ctx context.Context, s *waitingSession, at queue.Place, wait time.Duration) (k *queue.Consumer, first *queue.Item, err error) {
-	popNext := func() error {
-		q, err := queue.Open(s.conn, at)
-		if err != nil {
-			return err
-		}
-		k = q.NewConsumer()
-		if first, err = firstWithin(ctx, k, s.app.WaitLeft(wait)); err != nil {
-			k.Close()
-		}
-		return err
-	}
-	if wait == 0 {
-		err = popNext()
-	} else {
-		err = s.retryAcrossSessions(ctx, wait, queue.ErrEmpty, popNext)
-	}
-	return k, first, err
 }
 
 // firstWithin takes the next item, or the first that comes within a time.

@@ -93,11 +93,12 @@ func pushMany(a *cli.App, cmd *cobra.Command, path string, flags queueFlags, opt
 		if err != nil {
 			return err
 		}
-		sessions := newPushSession(a, first)
+		sessions := a.Keep(ctx, false)
+		sessions.Borrow(first)
 		defer sessions.Close()
 		sum, opened := 0, first
 		err = many.batches(a, func(batch [][]byte) error {
-			err := sessions.write(ctx, func(conn *ops.Conn) (err error) {
+			err := writeThroughOutages(ctx, sessions, func(conn *ops.Conn) (err error) {
 				if conn != opened {
 					if q, err = queue.Open(conn, flags.at(path)); err != nil {
 						return err

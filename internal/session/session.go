@@ -53,6 +53,9 @@ type Loop[C Conn[C]] struct {
 // Borrow makes conn the current session. The loop does not close it.
 func (l *Loop[C]) Borrow(conn C) { l.current, l.borrowed = conn, true }
 
+// Current returns the session on which Run has succeeded.
+func (l *Loop[C]) Current() C { return l.current }
+
 // Run calls work with the current session, and again with a new one each time that one is lost. The last
 // session stays open until Close.
 func (l *Loop[C]) Run(ctx context.Context, work func(C) error) error {

@@ -42,6 +42,14 @@ func (s *Sessions) RunFor(ctx context.Context, wait time.Duration, timeout error
 	return s.Run(waiting, func(conn *ops.Conn) error { return f(waiting, conn) })
 }
 
+// Repeat calls f, and again after each error that mayRepeat accepts: on the same session while that lasts.
+func (s *Sessions) Repeat(ctx context.Context, mayRepeat func(*ops.Conn, error) bool, f func(*ops.Conn) error) error {
+	s.IsLost = func(conn *ops.Conn, err error) bool { return mayRepeat(conn, err) && conn.Err() != nil }
+	return s.Run(ctx, func(conn *ops.Conn) error {
+		return ops.Retry(ctx, func(err error) bool { return mayRepeat(conn, err) && conn.Err() == nil }, func() error { return f(conn) })
+	})
+}
+
 // Open opens a session. Several goroutines may call it.
 func (s *Sessions) Open(ctx context.Context) (*ops.Conn, error) {
 	return s.OpenWith(ctx, func(*ops.Config) {})
