@@ -3,7 +3,6 @@ package target
 import (
 	"context"
 	"math"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -19,14 +18,13 @@ const Forever = time.Duration(math.MaxInt64)
 type Sessions struct {
 	session.Loop[*ops.Conn]
 
-	Config   func(context.Context) (ops.Config, error) // called once, for the first session
+	Config   func(context.Context) (ops.Config, error) // called for the first session
 	OnOpen   func(*ops.Conn)
 	WaitLeft func(time.Duration) time.Duration // what remains of a wait after connecting
 
-	configure sync.Once
-	config    ops.Config
-	configErr error
+	config    atomic.Pointer[ops.Config]
 	hasDialed atomic.Bool
+	wasOpen   bool // the loop has had a session
 }
 
 // RunFor is Run and Close, with a time to wait, which ends the context of f with the reason timeout. The time
@@ -58,13 +56,15 @@ func (s *Sessions) Open(ctx context.Context) (*ops.Conn, error) {
 // OpenForLoop is the Dial of the loop. Once a server was reached the settings are right, so it waits for the
 // servers to come back.
 func (s *Sessions) OpenForLoop(ctx context.Context, waiting func(error)) (*ops.Conn, error) {
-	return s.OpenWith(ctx, func(c *ops.Config) {
-		if c.NoServer = waiting; s.hasDialed.Load() {
+	conn, err := s.OpenWith(ctx, func(c *ops.Config) {
+		if c.NoServer = waiting; s.wasOpen {
 			c.StartTimeout, c.Starting = Forever, waiting
 		} else if c.Starting != nil {
 			c.Starting = waiting
 		}
 	})
+	s.wasOpen = s.wasOpen || err == nil
+	return conn, err
 }
 
 // OpenForWatch is the Dial of package watch. It waits for starting servers only the first time: a watcher
@@ -86,11 +86,14 @@ func (s *Sessions) OpenForWatch(ctx context.Context, seen int64) (*ops.Conn, err
 
 // OpenWith is Open with the settings as adjust leaves them.
 func (s *Sessions) OpenWith(ctx context.Context, adjust func(*ops.Config)) (*ops.Conn, error) {
-	s.configure.Do(func() { s.config, s.configErr = s.Config(ctx) })
-	if s.configErr != nil {
-		return nil, s.configErr
+	if s.config.Load() == nil {
+		c, err := s.Config(ctx)
+		if err != nil {
+			return nil, err
+		}
+		s.config.Store(&c)
 	}
-	c := s.config
+	c := *s.config.Load()
 	adjust(&c)
 	conn, err := ops.Dial(ctx, c)
 	if s.hasDialed.Store(true); err == nil && s.OnOpen != nil {
