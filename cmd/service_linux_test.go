@@ -100,7 +100,7 @@ func TestNextSessionEndsTheOneThatWasGivenUp(t *testing.T) {
 	servers := clustertest.Start(t, 1)
 	proxy := wiretest.NewProxy(t, clustertest.First(servers))
 	var a cli.App
-	old, err := a.DialAfter(t.Context(), ops.Config{Servers: []string{proxy.Addr}})
+	old, err := a.DialAfter(t.Context(), ops.Config{Servers: []string{proxy.Addr}}) //nolint:staticcheck // it tests the released name
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -108,7 +108,7 @@ func TestNextSessionEndsTheOneThatWasGivenUp(t *testing.T) {
 	proxy.Close()
 	proxy.Sever()
 	old.Close() // reaches no server
-	next, err := a.DialAfter(t.Context(), ops.Config{Servers: []string{clustertest.First(servers)}})
+	next, err := a.DialAfter(t.Context(), ops.Config{Servers: []string{clustertest.First(servers)}}) //nolint:staticcheck // it tests the released name
 	if err != nil {
 		t.Fatal(err)
 	}

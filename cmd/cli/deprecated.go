@@ -4,6 +4,7 @@ import (
 	"context"
 	"maps"
 	"syscall"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -15,7 +16,9 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/line/token"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/session"
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/watch"
 )
 
 // This file has the names that were released, and that zooctl itself no longer uses.
@@ -205,4 +208,70 @@ target must reject late writes: zooctl's own with --fenced, others by ZOOCTL_FEN
 // Deprecated: [App.Run] does that.
 func NumbersLast(root *cobra.Command, words []string) []string {
 	return token.Read(root, words).NumbersLast()
+}
+
+// Sessions returns the loop for a command that has sessions of its own.
+//
+// Deprecated: use [App.Keep].
+func Sessions(a *App) *session.Loop[*ops.Conn] { return &a.newSessions().Loop }
+
+// WatchSession lets the line end without a server although it has a session of its own.
+//
+// Deprecated: [App.Keep] does that.
+func WatchSession(a *App, conn *ops.Conn) { a.watchDeparture(conn) }
+
+// NameChosenEnsemble says in a script which ensemble a recipe works on, if only 'context use' has chosen it.
+//
+// Deprecated: [App.Keep] does that.
+func NameChosenEnsemble(a *App) { a.nameChosenEnsemble() }
+
+// KeepTrying makes the command wait for servers indefinitely.
+//
+// Deprecated: [App.Keep] does that for a service.
+func (a *App) KeepTrying() { a.Line.service = true }
+
+// WithSession runs f on a session of its own, and again on a new one each time that one expires.
+//
+// Deprecated: use [App.Keep].
+func (a *App) WithSession(ctx context.Context, f func(conn *ops.Conn) error) error {
+	return a.Keep(ctx, false).RunFor(ctx, 0, nil, func(_ context.Context, conn *ops.Conn) error { return f(conn) })
+}
+
+// WithSessionFor is WithSession with a time to wait, which ends the context of f with the reason timeout.
+//
+// Deprecated: use [App.Keep].
+func (a *App) WithSessionFor(ctx context.Context, wait time.Duration, timeout error, f func(waiting context.Context, conn *ops.Conn) error) error {
+	return a.Keep(ctx, false).RunFor(ctx, wait, timeout, f)
+}
+
+// Dial opens a new session, which the caller closes. For usual see [App.DialConfig].
+//
+// Deprecated: use [App.DoApart] or [App.Keep].
+func (a *App) Dial(ctx context.Context, usual time.Duration) (*ops.Conn, error) {
+	return a.dial(ctx, usual, nil)
+}
+
+// Redialer returns a function that opens a new session each time the last one is lost.
+//
+// Deprecated: use [App.Keep].
+func (a *App) Redialer(ctx context.Context) (watch.Dial, error) {
+	s := a.newSessions()
+	c, err := s.Config(ctx)
+	s.Config, s.OnOpen = func(context.Context) (ops.Config, error) { return c, nil }, nil
+	return s.OpenForWatch, err
+}
+
+// DialAfter opens the next session of a line that has finished all work on its last one, and ends that one.
+//
+// Deprecated: [App.Keep] does that.
+func (a *App) DialAfter(ctx context.Context, c ops.Config) (*ops.Conn, error) {
+	conn, err := ops.Dial(ctx, c)
+	if err != nil {
+		return nil, err
+	}
+	if last := a.Line.lastSession; last != nil {
+		_ = conn.EndPrevious(ctx, last) // otherwise it expires
+	}
+	a.Line.lastSession = conn
+	return conn, nil
 }

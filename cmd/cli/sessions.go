@@ -2,13 +2,11 @@ package cli
 
 import (
 	"context"
-	"time"
 
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
 	"github.com/zooctl/zooctl/internal/sdnotify"
 	"github.com/zooctl/zooctl/internal/session"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/ops/watch"
 )
 
 // Keep returns the sessions for work that outlasts them, such as a wait, a watch or a job; for one piece of work
@@ -81,51 +79,3 @@ func outageReporter(a *App) func(why error) {
 // SpeaksForUnit reports whether the line reports its state to systemd. A service does that from a start script,
 // too. A 'lock run' there is only a step, and the unit is not ready because of it.
 func SpeaksForUnit(a *App) bool { return a.Line.service || sdnotify.IsMainProcess() }
-
-// Sessions returns the loop for a command that has sessions of its own.
-func Sessions(a *App) *session.Loop[*ops.Conn] { return &a.newSessions().Loop }
-
-// WatchSession lets the line end without a server although it has a session of its own.
-func WatchSession(a *App, conn *ops.Conn) { a.watchDeparture(conn) }
-
-// NameChosenEnsemble says in a script which ensemble a recipe works on, if only 'context use' has chosen it.
-func NameChosenEnsemble(a *App) { a.nameChosenEnsemble() }
-
-// KeepTrying makes the command wait for servers indefinitely.
-func (a *App) KeepTrying() { a.Line.service = true }
-
-// WithSession runs f on a session of its own, and again on a new one each time that one expires.
-func (a *App) WithSession(ctx context.Context, f func(conn *ops.Conn) error) error {
-	return a.Keep(ctx, false).RunFor(ctx, 0, nil, func(_ context.Context, conn *ops.Conn) error { return f(conn) })
-}
-
-// WithSessionFor is WithSession with a time to wait, which ends the context of f with the reason timeout.
-func (a *App) WithSessionFor(ctx context.Context, wait time.Duration, timeout error, f func(waiting context.Context, conn *ops.Conn) error) error {
-	return a.Keep(ctx, false).RunFor(ctx, wait, timeout, f)
-}
-
-// Dial opens a new session, which the caller closes. For usual see [App.DialConfig].
-func (a *App) Dial(ctx context.Context, usual time.Duration) (*ops.Conn, error) {
-	return a.dial(ctx, usual, nil)
-}
-
-// Redialer returns a function that opens a new session each time the last one is lost.
-func (a *App) Redialer(ctx context.Context) (watch.Dial, error) {
-	s := a.newSessions()
-	c, err := s.Config(ctx)
-	s.Config, s.OnOpen = func(context.Context) (ops.Config, error) { return c, nil }, nil
-	return s.OpenForWatch, err
-}
-
-// DialAfter opens the next session of a line that has finished all work on its last one, and ends that one.
-func (a *App) DialAfter(ctx context.Context, c ops.Config) (*ops.Conn, error) {
-	conn, err := ops.Dial(ctx, c)
-	if err != nil {
-		return nil, err
-	}
-	if last := a.Line.lastSession; last != nil {
-		_ = conn.EndPrevious(ctx, last) // otherwise it expires
-	}
-	a.Line.lastSession = conn
-	return conn, nil
-}
