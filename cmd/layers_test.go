@@ -1,7 +1,9 @@
 package cmd
 
 import (
+	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -123,6 +125,24 @@ func TestLayerRulesRefuseWrongImports(t *testing.T) {
 	} {
 		if brokenRule(c[0], c[1]) == "" {
 			t.Errorf("no rule keeps %s from importing %s", c[0], c[1])
+		}
+	}
+}
+
+// A session that a command dials by itself lacks what App.Do and App.Keep see to.
+func TestNoCommandDials(t *testing.T) {
+	t.Parallel()
+	for _, group := range commandGroups {
+		files, _ := filepath.Glob(filepath.Join("..", group, "*.go"))
+		if len(files) == 0 {
+			t.Errorf("%s has no files", group)
+		}
+		for _, file := range files {
+			if text, err := os.ReadFile(file); err != nil {
+				t.Error(err)
+			} else if !strings.HasSuffix(file, "_test.go") && strings.Contains(string(text), "ops.Dial(") {
+				t.Errorf("%s calls ops.Dial", file)
+			}
 		}
 	}
 }
