@@ -55,8 +55,6 @@ linters:
         - G703 # as G304, for names from variables
   exclusions:
     rules:
-      - text: "SA1019: .* plumbing of zooctl" # the mark is for other programs
-        linters: [staticcheck]
       - path: ^(cmd/zooctl|scripts/)
         linters: [forbidigo, gosec]
       - path: _test\.go$

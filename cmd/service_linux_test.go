@@ -12,11 +12,11 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
-	"github.com/zooctl/zooctl/recipes"
 )
 
 func TestReloadEndsNeitherStandbyNorRejoin(t *testing.T) {
@@ -52,7 +52,7 @@ func TestServicesTellSystemdThatTheyAreReady(t *testing.T) {
 		"watch /w":        "watching /w",
 		"mirror /e " + filepath.Join(t.TempDir(), "copy"): "mirroring /e",
 	} {
-		name := "@" + recipes.NewID()
+		name := "@" + recipelayout.NewID()
 		socket, err := net.ListenPacket("unixgram", name)
 		if err != nil {
 			t.Fatal(err)

@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
-	"github.com/zooctl/zooctl/recipes"
 )
 
 // unit is a line of sh, started as systemd starts a unit with Type=notify.
@@ -23,7 +23,7 @@ type unit struct {
 
 func startUnit(t *testing.T, servers, line string, env ...string) unit {
 	t.Helper()
-	name := "@" + recipes.NewID()
+	name := "@" + recipelayout.NewID()
 	socket, err := net.ListenPacket("unixgram", name)
 	if err != nil {
 		t.Fatal(err)

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/internal/await"
 )
 
 // LogLine is a line of a server's log.
@@ -42,7 +42,7 @@ func (c *Cluster) Logs(ctx context.Context, servers []int, follow bool) iter.Seq
 					return
 				}
 			}
-			if !follow || !ops.Pause(ctx, logPoll) {
+			if !follow || !await.Pause(ctx, logPoll) {
 				return
 			}
 		}

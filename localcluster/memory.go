@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/internal/await"
 )
 
 // serverGC is GOGC of a server: it uses less memory and a little more CPU time, since several servers share
@@ -58,7 +58,7 @@ func giveBack(ctx context.Context) {
 		}
 		now, last := allocated(), uint64(0)
 		for now-last >= quietBytes {
-			if !ops.Pause(ctx, restTime) {
+			if !await.Pause(ctx, restTime) {
 				return
 			}
 			last, now = now, allocated()

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/serverline"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -57,7 +58,7 @@ func pollUntil(ctx context.Context, f func() (bool, error)) error {
 		if ok || err != nil {
 			return err
 		}
-		if !ops.Pause(ctx, pause) {
+		if !await.Pause(ctx, pause) {
 			return ctx.Err()
 		}
 	}

@@ -16,11 +16,6 @@ import (
 // ErrClientsUnavailable means that no server lists its clients.
 var ErrClientsUnavailable = errors.New("the servers do not tell the addresses of their clients")
 
-// ErrNotTold is the old name of [ErrClientsUnavailable].
-//
-// Deprecated: use ErrClientsUnavailable.
-var ErrNotTold = ErrClientsUnavailable
-
 const clientsWait = 2 * time.Second // limit for each server
 
 // Client is one connection to a server.

@@ -21,25 +21,25 @@ type confirmations struct {
 // session at least for the rest. Only acknowledged writes of the session reduce it, see [Conn.Confirm]. It
 // includes the time when the machine sleeps.
 //
-// Deprecated: plumbing of zooctl. Package recipes/lease says how long a session is certain to last.
+// Most programs want package recipes/lease, which is built on it.
 func (c *Conn) Elapsed() time.Duration { return MonotonicNow() - c.confirmed.Since() }
 
 // SuspectAfter returns the value of [Conn.Elapsed] from which on the servers may not be hearing from the
 // session: half of its timeout, or three quarters if the ensemble has observers. A session that is confirmed
 // every eighth of its timeout stays below.
 //
-// Deprecated: plumbing of zooctl. Package recipes/lease says how long a session is certain to last.
+// Most programs want package recipes/lease, which is built on it.
 func (c *Conn) SuspectAfter() time.Duration { return c.confirmed.Budget().Doubt() }
 
 // Steady reports whether [Conn.Elapsed] is as low as that of a holder on healthy servers, and stays so if
 // [Conn.Confirm] is called when it is due.
 //
-// Deprecated: plumbing of zooctl. Package recipes/lease says how long a session is certain to last.
+// Most programs want package recipes/lease, which is built on it.
 func (c *Conn) Steady() bool { return c.confirmed.Steady(MonotonicNow()) }
 
 // ConfirmIn returns the time until [Conn.Confirm] is due. It is negative if that time has passed.
 //
-// Deprecated: plumbing of zooctl. Package recipes/lease says how long a session is certain to last.
+// Most programs want package recipes/lease, which is built on it.
 func (c *Conn) ConfirmIn() time.Duration {
 	now := MonotonicNow()
 	return c.confirmed.Due(now) - now
@@ -48,7 +48,7 @@ func (c *Conn) ConfirmIn() time.Duration {
 // Confirm makes a quorum check that znodes exist. That also proves that the session exists, and reduces
 // [Conn.Elapsed]. It fails with [ErrNoNode] if a znode does not exist.
 //
-// Deprecated: plumbing of zooctl. Package recipes/lease says how long a session is certain to last.
+// Most programs want package recipes/lease, which is built on it.
 func (c *Conn) Confirm(ctx context.Context, nodes ...string) error {
 	if c.Elapsed() >= (budget.Budget{Timeout: c.SessionTimeout()}).Report() { // below that, observers make no difference
 		c.findObservers(ctx)

@@ -15,6 +15,7 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/budget"
 	"github.com/zooctl/zooctl/internal/callback"
 	"github.com/zooctl/zooctl/internal/kerberos"
@@ -139,7 +140,7 @@ func Dial(ctx context.Context, cfg Config) (*Conn, error) {
 		can: newAbilities(), budget: newReadBudget(cfg.MaxBuffer), kerberos: cfg.Kerberos.client(cfg.OnMessage),
 		renewal: renewalOf(cfg.TLS, cfg.Auth),
 	}
-	if !Pause(ctx, c.reconnects.firstDelay(cfg.Servers)) {
+	if !await.Pause(ctx, c.reconnects.firstDelay(cfg.Servers)) {
 		return nil, wrapError("connect", strings.Join(cfg.Servers, ","), ctx.Err())
 	}
 	c.zxid.Store(cfg.Seen)
@@ -253,7 +254,7 @@ func (c *Conn) markEnded(err error) {
 // AtEnd registers f to be called when the session ends: before Close returns, when the loss is noticed, or at
 // once if the session has already ended. f must not block.
 //
-// Deprecated: plumbing of zooctl. Use [Conn.Lost].
+// Most programs want [Conn.Lost].
 func (c *Conn) AtEnd(f func()) {
 	c.mu.Lock()
 	over := c.err != nil
@@ -284,7 +285,7 @@ func (c *Conn) Err() error {
 
 // Cut closes the connection, so that the session moves to another server. Callers use it after a timeout.
 //
-// Deprecated: plumbing of zooctl. Package recipes/lease says how long a session is certain to last.
+// Most programs want package recipes/lease, which is built on it.
 func (c *Conn) Cut() {
 	c.mu.Lock()
 	s := c.live
@@ -326,8 +327,6 @@ func (c *Conn) SessionTimeout() time.Duration {
 func (c *Conn) Seen() int64 { return c.zxid.Load() }
 
 // Password returns the password with which another client can resume the session.
-//
-// Deprecated: plumbing of zooctl. It keeps working.
 func (c *Conn) Password() []byte {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -10,7 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/backoff"
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/neterr"
 )
 
@@ -72,7 +72,7 @@ func (s *zkTransport) connect() error {
 		c.markEnded(errReadOnlySession)
 		return errReadOnlySession
 	}
-	if timeout := c.SessionTimeout(); timeout > 0 && !Pause(c.ctx, c.reconnects.nextDelay(timeout)) {
+	if timeout := c.SessionTimeout(); timeout > 0 && !await.Pause(c.ctx, c.reconnects.nextDelay(timeout)) {
 		return ErrClosed
 	}
 	f := s.newSearch()
@@ -125,7 +125,7 @@ func (f *serverSearch) run() *attempt {
 	ctx, stop := context.WithCancel(c.ctx)
 	defer stop() // ends the other attempts
 	f.ctx = ctx
-	var pause backoff.Pauses
+	var pause await.Backoff
 	for reported := false; ctx.Err() == nil; {
 		won, outlook := f.tryEachAddress()
 		switch outlook {

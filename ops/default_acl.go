@@ -23,8 +23,6 @@ func (c *Conn) DefaultACL(ctx context.Context, path string) ([]wire.ACL, error) 
 }
 
 // CopiesParentACL returns ParentACL of the session's [Config].
-//
-// Deprecated: plumbing of zooctl. The caller has the [Config].
 func (c *Conn) CopiesParentACL() bool { return c.cfg.ParentACL }
 
 // lacksACL reports whether op creates a znode and leaves its ACL to the session.

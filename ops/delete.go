@@ -7,7 +7,7 @@ import (
 	"iter"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/backoff"
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
@@ -147,7 +147,7 @@ func (d *deletion) send(ctx context.Context) error {
 func (d *deletion) waitForRate(ctx context.Context, n int) error {
 	if d.opts.Rate > 0 {
 		due := time.Duration(float64(d.removed+d.underWay()+n) / float64(d.opts.Rate) * float64(time.Second))
-		Pause(ctx, due-time.Since(d.began))
+		await.Pause(ctx, due-time.Since(d.began))
 	}
 	return context.Cause(ctx)
 }
@@ -169,7 +169,7 @@ func (d *deletion) receive(ctx context.Context) error {
 	switch {
 	case err == nil:
 		err = d.c.multiError(t.ops, reply)
-	case mayRepeat(err) && Pause(ctx, backoff.Jitter(RetryPause)):
+	case mayRepeat(err) && await.Pause(ctx, await.Jitter(RetryPause)):
 		_, err = d.c.Multi(d.request, t.ops)
 	}
 	switch {

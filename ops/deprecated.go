@@ -3,6 +3,8 @@ package ops
 import (
 	"context"
 	"time"
+
+	"github.com/zooctl/zooctl/internal/await"
 )
 
 // ErrAlive is the old name of [ErrRecreated].
@@ -36,3 +38,27 @@ func (c *Conn) Ticket() SessionHandle { return c.SessionHandle() }
 //
 // Deprecated: use MonotonicNow.
 func Awake() time.Duration { return MonotonicNow() }
+
+// ErrNotTold is the old name of [ErrClientsUnavailable].
+//
+// Deprecated: use ErrClientsUnavailable.
+var ErrNotTold = ErrClientsUnavailable
+
+// Pause waits for d, or until ctx ends. It returns false if ctx has ended.
+//
+// Deprecated: select on a [time.Timer] and ctx.
+func Pause(ctx context.Context, d time.Duration) bool { return await.Pause(ctx, d) }
+
+// Within returns ctx with a time limit, after which its cause is why. A limit of 0 is none.
+//
+// Deprecated: use [context.WithTimeoutCause].
+func Within(ctx context.Context, limit time.Duration, why error) (context.Context, context.CancelFunc) {
+	return await.Within(ctx, limit, why)
+}
+
+// Parallel calls f for 0 to n-1 concurrently, and returns the first error.
+//
+// Deprecated: use errgroup.
+func Parallel(ctx context.Context, n int, f func(ctx context.Context, i int) error) error {
+	return await.All(ctx, n, f)
+}

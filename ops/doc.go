@@ -6,7 +6,7 @@
 //	data, stat, err := conn.Get(ctx, "/app/config")
 //
 // [Conn] lists the calls that most programs need. Package ops/watch follows changes, and package recipes has
-// locks. Names that are deprecated as plumbing serve zooctl's own packages; they keep working.
+// locks.
 //
 // A [Conn] is one ZooKeeper session. go-zookeeper/zk opens the session and resumes it after the loss of a
 // connection. Its Dialer returns a connection of this package, which finds a server and carries all requests. So

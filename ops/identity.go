@@ -8,8 +8,6 @@ import (
 
 // Identities returns an ACL entry with all permissions for each digest identity of the session. For other
 // schemes, the client does not know the id.
-//
-// Deprecated: plumbing of zooctl. It keeps working.
 func (c *Conn) Identities() []wire.ACL {
 	var all []wire.ACL
 	for _, a := range c.auth() {

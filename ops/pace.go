@@ -5,6 +5,8 @@ import (
 	"math"
 	"sync"
 	"time"
+
+	"github.com/zooctl/zooctl/internal/await"
 )
 
 // Pace makes bulk reads gentler than they are by default.
@@ -57,6 +59,6 @@ func (p *pacer) wait(ctx context.Context, n int) error {
 	pause := max(0, time.Until(p.due))
 	p.due = time.Now().Add(pause + time.Duration(n)*time.Second/time.Duration(p.Rate))
 	p.mu.Unlock()
-	Pause(ctx, pause)
+	await.Pause(ctx, pause)
 	return context.Cause(ctx)
 }

@@ -10,7 +10,7 @@ import (
 
 // FreshChildren is Sync followed by Children in one round trip: a server answers in order.
 //
-// Deprecated: plumbing of zooctl. Use [Conn.Sync] and [Conn.Children].
+// Most programs want [Conn.Sync] and [Conn.Children].
 func (c *Conn) FreshChildren(ctx context.Context, path string) ([]string, error) {
 	if err := CheckPath(path); err != nil {
 		return nil, wrapError("ls", path, err)
@@ -32,7 +32,7 @@ func (c *Conn) FreshChildren(ctx context.Context, path string) ([]string, error)
 // MultiThenChildren is Multi followed by the children of some znodes, in one round trip. A transaction with a
 // single create2 is sent as that. Children that could not be read are nil.
 //
-// Deprecated: plumbing of zooctl. Use [Conn.Multi].
+// Most programs want [Conn.Multi].
 func (c *Conn) MultiThenChildren(ctx context.Context, ops []wire.MultiOp, paths ...string) ([]wire.MultiResult, [][]string, error) {
 	results, found, err := c.multiThen(ctx, ops, isOnly(ops, wire.OpCreate2), followUp{lists: paths})
 	children := make([][]string, len(paths))
@@ -45,7 +45,7 @@ func (c *Conn) MultiThenChildren(ctx context.Context, ops []wire.MultiOp, paths 
 // MultiThenGet is Multi followed by the data of a znode, in one round trip. The Stat is zero if the znode
 // could not be read. Calls at the same time share the budget of the bulk reads.
 //
-// Deprecated: plumbing of zooctl. Use [Conn.Multi].
+// Most programs want [Conn.Multi].
 func (c *Conn) MultiThenGet(ctx context.Context, ops []wire.MultiOp, path string) ([]wire.MultiResult, []byte, Stat, error) {
 	return c.multiThenGet(ctx, ops, path, nil)
 }
@@ -53,7 +53,7 @@ func (c *Conn) MultiThenGet(ctx context.Context, ops []wire.MultiOp, path string
 // MultiThenGetW is [Recipe.MultiThenGet] with the channel of [Conn.GetW]. If the Stat is zero, the channel may
 // get no event.
 //
-// Deprecated: plumbing of zooctl. Use [Recipe.Multi] and [Conn.GetW].
+// Most programs want [Recipe.Multi] and [Conn.GetW].
 func (r *Recipe) MultiThenGetW(ctx context.Context, ops []wire.MultiOp, path string) ([]byte, Stat, <-chan Event, error) {
 	w := r.newWatcher(ctx, path)
 	_, data, stat, err := r.multiThenGet(r.withScope(ctx), ops, path, w)
@@ -80,7 +80,7 @@ func (c *Conn) multiThenGet(ctx context.Context, ops []wire.MultiOp, path string
 // Several create2 do not wait until the session knows whether its servers have that operation: they are sent as plain
 // creates then. Of a Stat that the servers do not give, the result has the czxid if a parent in lists confirms it.
 //
-// Deprecated: plumbing of zooctl. Use [Recipe.Multi].
+// Most programs want [Recipe.Multi].
 func (r *Recipe) CreateThenRead(ctx context.Context, creates []wire.MultiOp, lists, values []string) ([]wire.MultiResult, []Found, error) {
 	if len(creates) > 1 && r.can.knownKind() == kindUnknown {
 		creates = slices.Clone(creates)

@@ -3,6 +3,7 @@ package ops
 import (
 	"strings"
 
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops/wire"
 )
@@ -28,7 +29,7 @@ func (c *Conn) onReadOnlyServer() bool {
 // awaitQuorum ends a session with a read-only server once another server has a quorum, so that a watch does not
 // stay with old data.
 func (c *Conn) awaitQuorum() {
-	for Pause(c.ctx, diagnosisInterval) {
+	for await.Pause(c.ctx, diagnosisInterval) {
 		secure := c.renewal.read(nil).tls
 		for _, server := range c.cfg.Servers {
 			if text := srvr(c.ctx, server, server, secure); strings.Contains(text, "Mode: ") && !strings.Contains(text, readOnlyMode) {

@@ -65,14 +65,14 @@ func (r *Recipe) Multi(ctx context.Context, ops []wire.MultiOp) ([]wire.MultiRes
 
 // MultiThenChildren is [Conn.MultiThenChildren].
 //
-// Deprecated: plumbing of zooctl. Use [Recipe.Multi].
+// Most programs want [Recipe.Multi].
 func (r *Recipe) MultiThenChildren(ctx context.Context, ops []wire.MultiOp, paths ...string) ([]wire.MultiResult, [][]string, error) {
 	return r.Conn.MultiThenChildren(r.withScope(ctx), ops, paths...)
 }
 
 // MultiThenGet is [Conn.MultiThenGet].
 //
-// Deprecated: plumbing of zooctl. Use [Recipe.Multi].
+// Most programs want [Recipe.Multi].
 func (r *Recipe) MultiThenGet(ctx context.Context, ops []wire.MultiOp, path string) ([]wire.MultiResult, []byte, Stat, error) {
 	return r.Conn.MultiThenGet(r.withScope(ctx), ops, path)
 }

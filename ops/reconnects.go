@@ -5,7 +5,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/backoff"
+	"github.com/zooctl/zooctl/internal/await"
 )
 
 // reconnectBurst is the number of connections that a session may open without a pause.
@@ -34,7 +34,7 @@ func (r *reconnects) firstDelay(servers []string) time.Duration {
 	return r.reserveDelay()
 }
 
-// nextDelay returns the time to wait before another connection: after a burst, about backoff.Last. A short session waits
+// nextDelay returns the time to wait before another connection: after a burst, about await.LastPause. A short session waits
 // less, so that it does not expire.
 func (r *reconnects) nextDelay(timeout time.Duration) time.Duration {
 	r.mu.Lock()
@@ -45,9 +45,9 @@ func (r *reconnects) nextDelay(timeout time.Duration) time.Duration {
 
 func (r *reconnects) reserveDelay() time.Duration {
 	now := time.Now()
-	debt := min(max(r.due.Sub(now), 0), (reconnectBurst+1)*backoff.Last) + backoff.Jitter(backoff.Last)
+	debt := min(max(r.due.Sub(now), 0), (reconnectBurst+1)*await.LastPause) + await.Jitter(await.LastPause)
 	r.due = now.Add(debt)
-	return debt - reconnectBurst*backoff.Last
+	return debt - reconnectBurst*await.LastPause
 }
 
 // end records the end of the session.

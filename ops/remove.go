@@ -176,8 +176,6 @@ func isReplaced(seen *Stat, now Stat) bool {
 }
 
 // IsInternal reports whether a znode belongs to the servers: the root, and /zookeeper with all below it.
-//
-// Deprecated: plumbing of zooctl. It keeps working.
 func (c *Conn) IsInternal(path string) bool {
 	return addChroot(c.cfg.Chroot, path) == "/" || c.IsReserved(path)
 }

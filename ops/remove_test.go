@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -148,7 +149,7 @@ func TestDeleteUnchangedLooksAgainAfterALostAnswer(t *testing.T) {
 	proxy.Hold()
 	free()
 	for must(other.Count(ctx, "/a"))(t) > 0 { // until the server has deleted them
-		ops.Pause(ctx, time.Millisecond)
+		await.Pause(ctx, time.Millisecond)
 	}
 	must(other.Create(ctx, paths[1], nil, ops.CreateOptions{}))(t)
 	proxy.Release()

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/backoff"
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/errtext"
 )
 
@@ -17,7 +17,7 @@ var errCutOften = errtext.New(ErrConnLost, "the connection was lost %d times at 
 
 // retryBudget limits the repetitions of one request.
 type retryBudget struct {
-	pause backoff.Pauses
+	pause await.Backoff
 	cuts  int
 	busy  time.Time // of the first busyError
 }
@@ -52,7 +52,7 @@ func (a *retryBudget) wait(ctx context.Context, c *Conn, err error) error {
 	} else if time.Since(a.busy) >= c.cfg.ConnectTimeout {
 		return fmt.Errorf("%w: %w", ErrOverloaded, codeError(busy.code))
 	}
-	Pause(ctx, a.pause.Next())
+	await.Pause(ctx, a.pause.Next())
 	return ctx.Err()
 }
 

@@ -5,12 +5,12 @@ import (
 	"errors"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/backoff"
+	"github.com/zooctl/zooctl/internal/await"
 )
 
 // RetryPause is the pause before the first repetition of a failed request. Each further pause is twice as
 // long, up to a limit.
-const RetryPause = backoff.First
+const RetryPause = await.FirstPause
 
 // maxFailedAtServer limits the calls of [Retry] that reach a server and get no answer from it.
 const maxFailedAtServer = 12
@@ -22,30 +22,16 @@ const maxFailedAtServer = 12
 //
 // f must be safe to repeat. A write is, if f first checks whether the previous attempt was applied.
 func Retry(ctx context.Context, retryable func(error) bool, f func() error) error {
-	var pause backoff.Pauses
+	var pause await.Backoff
 	failed := 0
 	for {
 		err := f()
 		if errors.Is(err, ErrOutcomeUnknown) || errors.Is(err, errCutOften) || errors.Is(err, ErrOverloaded) {
 			failed++
 		}
-		if err == nil || !retryable(err) || failed == maxFailedAtServer || !Pause(ctx, pause.Next()) {
+		if err == nil || !retryable(err) || failed == maxFailedAtServer || !await.Pause(ctx, pause.Next()) {
 			return err
 		}
-	}
-}
-
-// Pause waits for d, or until ctx ends. It returns false if ctx has ended.
-//
-// Deprecated: plumbing of zooctl. It keeps working.
-func Pause(ctx context.Context, d time.Duration) bool {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return ctx.Err() == nil
-	case <-ctx.Done():
-		return false
 	}
 }
 
@@ -58,14 +44,4 @@ func withGracePeriod(ctx context.Context, d time.Duration) (context.Context, con
 		stop()
 		cancel()
 	}
-}
-
-// Within returns ctx with a time limit, after which its cause is why. A limit of 0 is none.
-//
-// Deprecated: plumbing of zooctl. Use [context.WithTimeoutCause].
-func Within(ctx context.Context, limit time.Duration, why error) (context.Context, context.CancelFunc) {
-	if limit <= 0 {
-		return context.WithCancel(ctx)
-	}
-	return context.WithTimeoutCause(ctx, limit, why)
 }

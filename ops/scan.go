@@ -43,7 +43,7 @@ func (c *Conn) Scan(ctx context.Context, root string, opts ScanOptions) iter.Seq
 // those to visit; it must not change the list. It runs ahead of the visits, on another goroutine. A nil choose
 // takes all.
 //
-// Deprecated: plumbing of zooctl. Use [Conn.Scan].
+// Most programs want [Conn.Scan].
 func (c *Conn) ScanSome(ctx context.Context, root string, opts ScanOptions, choose func(path string, children []string) []string) iter.Seq2[Visit, error] {
 	return func(yield func(Visit, error) bool) {
 		if err := CheckPath(root); err != nil {

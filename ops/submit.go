@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/zooctl/zooctl/internal/advice"
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
@@ -124,7 +125,7 @@ func (a *aclChoice) correct(ctx context.Context, s *submission, sent []wire.Mult
 	a.warnings = nil
 	wanted, err := a.fill(ctx, s.txn)
 	if err == nil {
-		err = Parallel(ctx, len(sent), func(ctx context.Context, i int) error {
+		err = await.All(ctx, len(sent), func(ctx context.Context, i int) error {
 			if slices.Equal(wanted[i].Create.ACL, sent[i].Create.ACL) {
 				return nil
 			}

@@ -10,7 +10,7 @@ import (
 // exist, in one round trip that the caller can share with another request. It is only a hint: it ignores failures, and
 // sends nothing once the session knows its servers.
 //
-// Deprecated: plumbing of zooctl. Use [Conn.Exists].
+// Most programs want [Conn.Exists].
 func (r *Recipe) Survey(ctx context.Context, paths ...string) (missing []string) {
 	if r.can.knownKind() != kindUnknown {
 		return nil

@@ -52,7 +52,7 @@ type Tail struct {
 // Tail ends with ctx or [Tail.Close]. The servers keep its watches as long as the connection lasts, so a Tail
 // is best given its own session.
 //
-// Deprecated: plumbing of zooctl. Use Changes of package ops/watch.
+// Most programs want Changes of package ops/watch.
 func (c *Conn) Tail(ctx context.Context, paths []string, recursive bool) (*Tail, error) {
 	if len(paths) == 0 {
 		return nil, wrapError("watch", "", fmt.Errorf("%w: none is given", ErrBadPath))

@@ -9,6 +9,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/recipes/internal/reread"
 	"github.com/zooctl/zooctl/recipes/lease"
 )
 
@@ -49,7 +50,7 @@ func requestResignation(ctx context.Context, c *ops.Conn, node string) error {
 		switch {
 		case err == nil, errors.Is(err, ops.ErrNoNode): // the holder has released the lock
 			return nil
-		case !ShouldRetry(ctx, err) && !errors.Is(err, ops.ErrBadVersion):
+		case !reread.ShouldRetry(ctx, err) && !errors.Is(err, ops.ErrBadVersion):
 			return err
 		}
 	}
@@ -67,8 +68,6 @@ func Break(ctx context.Context, c *ops.Conn, q Queued) error {
 
 // Contended returns how many clients wait for the lock that is held by znode node, and whether [Ask] was
 // called for it. It fails with [lease.ErrDeleted] if the znode does not exist.
-//
-// Deprecated: plumbing of zooctl. It keeps working.
 func Contended(ctx context.Context, c *ops.Conn, node string) (waiting int, wanted bool, err error) {
 	queue, err := Contenders(ctx, c, ops.Parent(node))
 	if err != nil {

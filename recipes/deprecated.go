@@ -2,8 +2,13 @@ package recipes
 
 import (
 	"context"
+	"time"
 
+	"github.com/zooctl/zooctl/internal/budget"
+	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/recipes/internal/reread"
 )
 
 // ErrWaited is the old name of [ErrWaitTimeout].
@@ -13,8 +18,8 @@ var ErrWaited = ErrWaitTimeout
 
 // Again is the old name of [ShouldRetry].
 //
-// Deprecated: use ShouldRetry.
-func Again(ctx context.Context, err error) bool { return ShouldRetry(ctx, err) }
+// Deprecated: see [ShouldRetry].
+func Again(ctx context.Context, err error) bool { return reread.ShouldRetry(ctx, err) }
 
 // Queue is the old name of [Contenders].
 //
@@ -22,3 +27,42 @@ func Again(ctx context.Context, err error) bool { return ShouldRetry(ctx, err) }
 func Queue(ctx context.Context, c *ops.Conn, path string) ([]Queued, error) {
 	return Contenders(ctx, c, path)
 }
+
+// WithText returns an error that matches kind with errors.Is and has another text.
+//
+// Deprecated: use fmt.Errorf with %w, or an error type of your own.
+func WithText(kind error, format string, args ...any) error {
+	return errtext.New(kind, format, args...)
+}
+
+// Because is the old name of [WithText].
+//
+// Deprecated: see [WithText].
+func Because(kind error, format string, args ...any) error { return errtext.New(kind, format, args...) }
+
+// ShouldRetry reports whether a loop that reads the state before it writes should continue after err: there is time
+// left, and either no server can be reached or the connection was lost during a write.
+//
+// Deprecated: use [ops.Unanswered].
+func ShouldRetry(ctx context.Context, err error) bool { return reread.ShouldRetry(ctx, err) }
+
+// Await calls look until it returns there. In between it waits for the change that look watches, and passes it
+// to the next call; if there is none, it calls look again at once. It waits for a server that cannot be
+// reached. With try, it fails with [ErrBusy] instead of waiting for a change. Other errors are those of look,
+// or the cause of ctx.
+//
+// Deprecated: use package ops/watch.
+func Await(ctx context.Context, try bool, look func(context.Context, ops.Event) (there bool, change <-chan ops.Event, err error)) error {
+	return reread.Until(ctx, try, look)
+}
+
+// NewID returns a random UUID, version 4 of RFC 9562.
+//
+// Deprecated: use a library for UUIDs.
+func NewID() string { return recipelayout.NewID() }
+
+// Short tells why a session is too short for a lock, or returns "". wanted is the timeout that the
+// client has asked for, or 0, and granted that of the servers.
+//
+// Deprecated: compare [ops.Conn.SessionTimeout] with what you have asked for.
+func Short(wanted, granted time.Duration) string { return budget.WhyShort(wanted, granted) }

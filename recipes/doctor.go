@@ -7,7 +7,6 @@ import (
 	"math"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/internal/recipelayout"
@@ -138,21 +137,3 @@ func mixedLibraries(path string, queue []contender) []Finding {
 	}
 	return nil
 }
-
-// Short tells why a session is too short for a lock, or returns "". wanted is the timeout that the
-// client has asked for, or 0, and granted that of the servers.
-//
-// Deprecated: plumbing of zooctl. It keeps working.
-func Short(wanted, granted time.Duration) string {
-	switch {
-	case wanted > 0 && granted > wanted:
-		return fmt.Sprintf("the servers do not grant a session timeout of %v, but %v: their minimum, two ticks unless configured otherwise", wanted, granted)
-	case granted < safeSessionTimeout:
-		return fmt.Sprintf("a session timeout of %v is short: an election among the servers may take longer, and the command is ended then", granted)
-	}
-	return ""
-}
-
-// safeSessionTimeout is how long a server that has lost the leader keeps its clients: five ticks of
-// two seconds, unless configured otherwise.
-const safeSessionTimeout = 10 * time.Second

@@ -9,6 +9,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/recipes/internal/reread"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
@@ -61,7 +62,7 @@ func (h *Held) recordOrWarn(ctx context.Context, what string, write func(context
 // addToHistory adds a run, or replaces its entry. Holders of a shared lock may write at the same time.
 func (h *Held) addToHistory(ctx context.Context, path string, run recipelayout.PastRun) error {
 	isConflict := func(err error) bool { return errors.Is(err, ops.ErrBadVersion) || errors.Is(err, ops.ErrNodeExists) }
-	return ops.Retry(ctx, func(err error) bool { return isConflict(err) || ShouldRetry(ctx, err) }, func() error {
+	return ops.Retry(ctx, func(err error) bool { return isConflict(err) || reread.ShouldRetry(ctx, err) }, func() error {
 		data, stat, err := h.c.Get(ctx, path)
 		if err != nil && !errors.Is(err, ops.ErrNoNode) {
 			return err

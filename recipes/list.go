@@ -68,8 +68,6 @@ func Contenders(ctx context.Context, c *ops.Conn, path string) ([]Queued, error)
 
 // InLine returns the queued znodes among the children of path, the first one first. It fails with [ErrBadLock]
 // if their order is lost.
-//
-// Deprecated: plumbing of zooctl. It keeps working.
 func InLine(path string, children []string) ([]string, error) {
 	queue, err := contenders(path, children)
 	names := make([]string, len(queue))

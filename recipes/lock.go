@@ -3,13 +3,15 @@ package recipes
 import (
 	"cmp"
 	"context"
-	"crypto/rand"
 	"errors"
 	"fmt"
 	"os"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/recipes/internal/reread"
 	"github.com/zooctl/zooctl/recipes/lease"
 )
 
@@ -17,7 +19,7 @@ import (
 // session is [ops.ErrSessionExpired].
 var (
 	// ErrBusy means that another client holds the lock or waits for it, and the caller did not want to wait.
-	ErrBusy = errors.New("another client holds the lock")
+	ErrBusy = reread.ErrBusy
 	// ErrWaitTimeout means that the time to wait is over.
 	ErrWaitTimeout = errors.New("the lock did not become free in time")
 	// ErrHalted means that a client was asked to halt at the first final failure, and a command has failed.
@@ -26,7 +28,7 @@ var (
 	ErrBadLock = errors.New("unexpected data under the lock path")
 	// ErrBadData means that data does not fit the recipe, for example a counter without a number. It matches
 	// ErrBadLock too, because programs written for the first release test for that.
-	ErrBadData = WithText(ErrBadLock, "unexpected data")
+	ErrBadData = errtext.New(ErrBadLock, "unexpected data")
 )
 
 // LockOptions configure a lock or another recipe with a queue.
@@ -66,7 +68,7 @@ func AcquireAll(ctx context.Context, c *ops.Conn, paths []string, opts LockOptio
 	if err := checkPaths(paths); err != nil {
 		return nil, err
 	}
-	ctx, cancel := ops.Within(ctx, opts.Wait, ErrWaitTimeout)
+	ctx, cancel := await.Within(ctx, opts.Wait, ErrWaitTimeout)
 	defer cancel()
 	h, err := acquire(ctx, c, paths, opts)
 	if err != nil {
@@ -165,14 +167,4 @@ func Who() string {
 		host = "?"
 	}
 	return fmt.Sprintf("%s:%d", host, os.Getpid())
-}
-
-// NewID returns a random UUID, version 4 of RFC 9562.
-//
-// Deprecated: plumbing of zooctl. It keeps working.
-func NewID() string {
-	var b [16]byte
-	_, _ = rand.Read(b[:]) // it cannot fail
-	b[6], b[8] = b[6]&0x0f|0x40, b[8]&0x3f|0x80
-	return fmt.Sprintf("%x-%x-%x-%x-%x", b[:4], b[4:6], b[6:8], b[8:10], b[10:])
 }

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -59,7 +60,7 @@ func (h *Held) readRecord(ctx context.Context, path string) (recordNode, error) 
 		return n, err
 	}
 	if err := json.Unmarshal(data, &n.Run); err != nil {
-		return n, &ops.Error{Op: "lock", Path: h.Path(), Err: WithText(ErrBadData, "%s does not say when the command has succeeded", path)}
+		return n, &ops.Error{Op: "lock", Path: h.Path(), Err: errtext.New(ErrBadData, "%s does not say when the command has succeeded", path)}
 	}
 	n.empty = n.Copy && n.Covered == nil
 	n.Run = n.Own()
@@ -163,7 +164,7 @@ func (h *Held) checkDone(ctx context.Context, done recordNode, asked time.Time) 
 		}
 	}
 	if h.terms.covers(last, asked) {
-		return WithText(ErrDone, "done already by %s, at %s%s", last.Who, last.Began.Format(time.RFC3339), remark)
+		return errtext.New(ErrDone, "done already by %s, at %s%s", last.Who, last.Began.Format(time.RFC3339), remark)
 	}
 	return nil
 }
@@ -207,7 +208,7 @@ func (h *Held) recordDone(ctx context.Context, run *onceRun) error {
 			}
 			return nil
 		case ctx.Err() != nil, h.c.Err() != nil:
-			return WithText(ops.ErrOutcomeUnknown, "the command has succeeded, but no server has recorded that: it will run again")
+			return errtext.New(ops.ErrOutcomeUnknown, "the command has succeeded, but no server has recorded that: it will run again")
 		}
 		if bad, ok := errors.AsType[*ops.Error](err); ok {
 			err = bad.Err

@@ -10,6 +10,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/recipes/internal/reread"
 )
 
 // Clients of other libraries compare only znodes with certain marks in their names. A client that overlooks a
@@ -105,7 +106,7 @@ func (h *Held) watchNewcomers(ctx context.Context) (stop func()) {
 	var all sync.WaitGroup
 	for i, path := range h.paths {
 		all.Go(func() {
-			_ = Await(watching, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
+			_ = reread.Until(watching, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
 				names, _, change, err := h.c.ChildrenW(ctx, path)
 				if warning := incompatibleClientWarning(path, names, h.kind, h.layout); warning != "" {
 					warned[i].Store(true)

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/callback"
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -77,7 +78,7 @@ func enterAt(ctx context.Context, c *ops.Conn, paths []string, opts LockOptions,
 	// If a name lacks Curator's mark, Curator compares the whole name with its sequence numbers. A name that
 	// begins with a letter is greater than any number, so Curator never waits for it.
 	opts.OnMessage = callback.Or(opts.OnMessage, opts.Tell)
-	p := &Place{c: c.Recipe(homes...), opts: opts, guid: "f" + NewID()[1:], home: home}
+	p := &Place{c: c.Recipe(homes...), opts: opts, guid: "f" + recipelayout.NewID()[1:], home: home}
 	p.hex = strings.ReplaceAll(p.guid, "-", "")
 	for _, path := range slices.Compact(slices.Sorted(slices.Values(paths))) {
 		p.entries = append(p.entries, &queueEntry{path: path})
@@ -341,4 +342,4 @@ func deleteOrClose(ctx context.Context, c *ops.Conn, nodes []string) {
 
 // errGivenUp is for a client that would enter again, but whose session [Place.Leave] had to close. Like after any
 // other loss of a session, the caller can continue with a new one.
-var errGivenUp = WithText(ops.ErrSessionExpired, "the session was given up, because no server answered")
+var errGivenUp = errtext.New(ops.ErrSessionExpired, "the session was given up, because no server answered")

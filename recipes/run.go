@@ -10,6 +10,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/enclosing"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/runner"
@@ -91,7 +92,7 @@ func (h *Held) run(ctx context.Context, cmd runner.Command, once *onceRun) (runn
 	}
 	began := h.serverNow()
 	h.recordInHistory(ctx, began, nil)
-	limited, cancel := ops.Within(ctx, h.terms.MaxHold, ErrHeldLong)
+	limited, cancel := await.Within(ctx, h.terms.MaxHold, ErrHeldLong)
 	defer cancel()
 	stop := h.watchNewcomers(limited)
 	o, err := runner.Run(limited, cmd, h)

@@ -9,16 +9,19 @@ import (
 	"strconv"
 	"sync"
 
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/callback"
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/recipes/internal/reread"
 	"github.com/zooctl/zooctl/recipes/lease"
 )
 
 var (
-	errFull          = WithText(ErrBusy, "every permit is taken")
-	errLockThere     = WithText(ErrBadLock, "a lock or an election is there, which a semaphore does not exclude; use another path")
-	errPermitTimeout = WithText(ErrWaitTimeout, "no permit became free in time")
+	errFull          = errtext.New(ErrBusy, "every permit is taken")
+	errLockThere     = errtext.New(ErrBadLock, "a lock or an election is there, which a semaphore does not exclude; use another path")
+	errPermitTimeout = errtext.New(ErrWaitTimeout, "no permit became free in time")
 )
 
 // AcquirePermit asks for one of n permits and returns when it is held. Apart from that it behaves like
@@ -56,7 +59,7 @@ func (r *PermitRequest) Acquire(ctx context.Context, c *ops.Conn, path string, o
 	if err := ops.CheckPath(path); err != nil {
 		return nil, &ops.Error{Op: "semaphore", Path: path, Err: err}
 	}
-	ctx, cancel := ops.Within(ctx, opts.Wait, errPermitTimeout)
+	ctx, cancel := await.Within(ctx, opts.Wait, errPermitTimeout)
 	defer cancel()
 	s, end := r.begin(c, path, opts)
 	defer end()
@@ -123,7 +126,7 @@ func (s *semaphore) checkAvailable(ctx context.Context) error {
 	}
 	s.hasOthers = slices.ContainsFunc(names, func(name string) bool { return name != recipelayout.Permits })
 	if warning := incompatibleClientWarning(s.path, names, Permit, Curator); warning != "" {
-		return &ops.Error{Op: "semaphore", Path: s.path, Err: WithText(ErrBadLock, "%s", warning)}
+		return &ops.Error{Op: "semaphore", Path: s.path, Err: errtext.New(ErrBadLock, "%s", warning)}
 	}
 	if queue, _ := contenders(s.path, names); len(queue) > 0 {
 		return &ops.Error{Op: "semaphore", Path: s.path, Err: errLockThere}
@@ -234,7 +237,7 @@ func (s *semaphore) writeLimit(ctx context.Context, fresh ops.Found, newcomer bo
 				return nil
 			}
 		}
-		if !ShouldRetry(ctx, err) && !errors.Is(err, ops.ErrBadVersion) {
+		if !reread.ShouldRetry(ctx, err) && !errors.Is(err, ops.ErrBadVersion) {
 			return err
 		}
 	}
@@ -247,7 +250,7 @@ func (s *semaphore) parseLimit(data []byte) (int, error) {
 	}
 	n, ok := recipelayout.Count(data)
 	if !ok {
-		return 0, &ops.Error{Op: "semaphore", Path: s.path, Err: WithText(ErrBadData, "its data is not a number of permits")}
+		return 0, &ops.Error{Op: "semaphore", Path: s.path, Err: errtext.New(ErrBadData, "its data is not a number of permits")}
 	}
 	return n, nil
 }

@@ -11,6 +11,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -20,7 +22,7 @@ import (
 // errHasPermit means that the id has a permit already.
 var errHasPermit = errors.New("the id has a permit")
 
-var errMayHavePermit = WithText(ops.ErrOutcomeUnknown, "no server has confirmed the permit, so the id may have it; take it again, or give it back")
+var errMayHavePermit = errtext.New(ops.ErrOutcomeUnknown, "no server has confirmed the permit, so the id may have it; take it again, or give it back")
 
 // takenPrefix returns the name of the permit of an id, up to its sequence number.
 func takenPrefix(id string) string {
@@ -41,7 +43,7 @@ func (r *PermitRequest) Take(ctx context.Context, c *ops.Conn, path, id string, 
 	if err := ops.CheckPath(path); err != nil {
 		return false, &ops.Error{Op: "semaphore", Path: path, Err: err}
 	}
-	ctx, cancel := ops.Within(ctx, opts.Wait, errPermitTimeout)
+	ctx, cancel := await.Within(ctx, opts.Wait, errPermitTimeout)
 	defer cancel()
 	opts.Data = []byte(id)
 	s, end := r.begin(c, path, opts)
@@ -114,7 +116,7 @@ func (s *semaphore) untilTaken(ctx context.Context) (_ context.Context, stop fun
 	ctx, cancel := context.WithCancelCause(ctx)
 	var polling sync.WaitGroup
 	polling.Go(func() { // ends with ctx
-		for s.taken != "" && ops.Pause(ctx, takenPoll) {
+		for s.taken != "" && await.Pause(ctx, takenPoll) {
 			names, _, _ := s.c.Children(ctx, ops.Join(s.path, recipelayout.Permits)) // the wait itself reports a failure
 			if slices.ContainsFunc(names, s.isTaken) {
 				cancel(errHasPermit)

@@ -7,7 +7,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/recipes/internal/reread"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
@@ -24,7 +26,7 @@ type Terms struct {
 }
 
 // ErrHeldLong means that Terms.MaxHold has ended the command. It matches ErrWaited.
-var ErrHeldLong = WithText(ErrWaitTimeout, "the command took longer than the lock may be held")
+var ErrHeldLong = errtext.New(ErrWaitTimeout, "the command took longer than the lock may be held")
 
 // heldSuffix names the znode beside a lock that exists while there is a holder, and after a holder has lost the
 // lock.
@@ -97,7 +99,7 @@ func (h *Held) putIfHeld(ctx context.Context, path string, data []byte) error {
 
 // retry calls f, which must be idempotent, until a server has answered.
 func retry[T any](ctx context.Context, f func() (T, error)) (v T, err error) {
-	err = ops.Retry(ctx, func(err error) bool { return ShouldRetry(ctx, err) }, func() (err error) {
+	err = ops.Retry(ctx, func(err error) bool { return reread.ShouldRetry(ctx, err) }, func() (err error) {
 		v, err = f()
 		return err
 	})

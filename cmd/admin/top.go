@@ -12,7 +12,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/line/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/cmd/screen"
-	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/ops/health"
 )
 
@@ -85,7 +85,7 @@ func usages(ctx context.Context, a *cli.App, m *health.Monitor, every, patience 
 		earlier := m.Glance(ctx, health.Detail{}, patience).Picture()
 		reported := make(map[string]bool)
 		for n := 0; count == 0 || n < count; n++ {
-			if !ops.Pause(ctx, every) {
+			if !await.Pause(ctx, every) {
 				yield(usage{}, context.Cause(ctx))
 				return
 			}

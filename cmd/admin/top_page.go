@@ -10,7 +10,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/admin/internal/sessions"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/cmd/screen"
-	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/ops/health"
 )
 
@@ -57,7 +57,7 @@ func (p *topPage) scheduleSample(pause time.Duration) {
 	detail := health.Detail{Clients: p.clients}
 	detail.Holdings = p.clients && (p.holders == nil || time.Since(p.holders.Time) > holdingsPause)
 	p.window.Do(func(ctx context.Context) func() {
-		if pause > 0 && !ops.Pause(ctx, pause) {
+		if pause > 0 && !await.Pause(ctx, pause) {
 			return nil
 		}
 		sample := p.monitor.Glance(ctx, detail, p.answerTimeout)

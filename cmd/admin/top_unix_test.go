@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/cmd/screen/screentest"
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -60,7 +61,7 @@ func busy(t *testing.T, conn *ops.Conn) {
 	})
 	go func() {
 		defer close(done)
-		for ops.Pause(ctx, 10*time.Millisecond) {
+		for await.Pause(ctx, 10*time.Millisecond) {
 			_, _, _ = conn.Get(ctx, "/") // it fails at the end
 		}
 	}()

@@ -9,6 +9,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/children"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -45,7 +46,7 @@ type value struct {
 // tick reads the visible znodes periodically.
 func (p *page) tick() {
 	p.window.Do(func(ctx context.Context) func() {
-		ops.Pause(ctx, refreshInterval)
+		await.Pause(ctx, refreshInterval)
 		state := p.app.Nested(p.app.Streams()).PromptState() // it may read a file
 		return func() {
 			p.state = state
@@ -193,7 +194,7 @@ func (p *page) rereadOnChange(d *dir, list children.List) {
 				return nil
 			}
 		}
-		if !ops.Pause(ctx, pause) {
+		if !await.Pause(ctx, pause) {
 			return nil
 		}
 		return func() { p.follow(d) }

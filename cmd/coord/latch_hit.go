@@ -8,13 +8,13 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/line/spec"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/barrier"
 )
 
 func newLatchHit(a *cli.App) *cobra.Command {
-	id := recipes.NewID()
+	id := recipelayout.NewID()
 	cmd := &cobra.Command{
 		Use:   "hit PATH [--id ID]",
 		Short: "Count one hit for a latch",

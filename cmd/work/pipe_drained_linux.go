@@ -9,7 +9,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/internal/await"
 )
 
 // awaitPipeDrained returns when all bytes that were written to w have been read, if w is a pipe. If the reader
@@ -35,7 +35,7 @@ func awaitPipeDrained(ctx context.Context, w io.Writer) error {
 		case gone:
 			return syscall.EPIPE
 		}
-		if !ops.Pause(ctx, pause) {
+		if !await.Pause(ctx, pause) {
 			return context.Cause(ctx)
 		}
 	}

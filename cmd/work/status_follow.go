@@ -15,6 +15,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/status"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -67,7 +68,7 @@ func statusReports(cmd *cobra.Command, a *cli.App, root string, flags statusFlag
 			if !yield(report, err) || err != nil {
 				return
 			}
-			if !ops.Pause(ctx, pause) {
+			if !await.Pause(ctx, pause) {
 				yield(nil, context.Cause(ctx))
 				return
 			}

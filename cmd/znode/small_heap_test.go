@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/testkind"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
@@ -89,7 +90,7 @@ func latencyDuring(t *testing.T, c *ops.Conn, f func()) time.Duration {
 	}()
 	defer func() { <-ctx.Done() }()
 	var all []time.Duration
-	for len(all) == 0 || ops.Pause(ctx, 2*time.Millisecond) {
+	for len(all) == 0 || await.Pause(ctx, 2*time.Millisecond) {
 		began := time.Now()
 		if _, err := c.Stat(t.Context(), "/"); err != nil {
 			t.Fatal(err)

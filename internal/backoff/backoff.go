@@ -1,35 +1,7 @@
-// Package backoff computes the pauses between the repetitions of a failed request.
+// Package backoff has the pauses of package await for the loop of sessions.
 package backoff
 
-import (
-	"math/rand/v2"
-	"time"
-)
+import "github.com/zooctl/zooctl/internal/await"
 
-// The shortest and the longest pause, before jitter.
-const (
-	First = 20 * time.Millisecond
-	Last  = 400 * time.Millisecond
-)
-
-// resetAfter is the time without a failure after which pauses start at First again.
-const resetAfter = 10 * time.Second
-
-// Pauses yields pauses that double from First to Last. The zero value is ready.
-type Pauses struct {
-	last time.Duration
-	at   time.Time
-}
-
-// Next returns the pause after another failure.
-func (p *Pauses) Next() time.Duration {
-	if time.Since(p.at) > resetAfter {
-		p.last = 0
-	}
-	p.last = min(max(2*p.last, First), Last)
-	p.at = time.Now()
-	return Jitter(p.last)
-}
-
-// Jitter lengthens d by up to a quarter, so that clients that have failed together do not return together.
-func Jitter(d time.Duration) time.Duration { return d + rand.N(d/4+1) }
+// Pauses is [await.Backoff].
+type Pauses = await.Backoff

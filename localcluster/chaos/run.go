@@ -9,8 +9,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/localcluster"
-	"github.com/zooctl/zooctl/ops"
 )
 
 // lookEvery is the time between two looks at the roles of the servers.
@@ -66,7 +66,7 @@ func Start(ctx context.Context, c *localcluster.Cluster, status localcluster.Sta
 		}
 	})
 	r.wg.Go(func() { // ends with ctx
-		for ops.Pause(ctx, lookEvery) {
+		for await.Pause(ctx, lookEvery) {
 			r.recordLeaders(ctx)
 		}
 	})
@@ -101,7 +101,7 @@ func (r *Run) play(ctx context.Context, round Round, inForce func()) error {
 			return fmt.Errorf("%v: %w", f, err)
 		}
 		inForce()
-		if !ops.Pause(ctx, f.Lasts) {
+		if !await.Pause(ctx, f.Lasts) {
 			return ctx.Err()
 		}
 	}
@@ -110,7 +110,7 @@ func (r *Run) play(ctx context.Context, round Round, inForce func()) error {
 		return err
 	}
 	r.recordEvent("all servers serve", nil)
-	ops.Pause(ctx, round.Rest)
+	await.Pause(ctx, round.Rest)
 	return ctx.Err()
 }
 
@@ -125,7 +125,7 @@ func (r *Run) awaitRoles(ctx context.Context) (map[string]string, error) {
 		if roles := rolesOf(status); roles != nil {
 			return roles, nil
 		}
-		if !ops.Pause(ctx, lookEvery) {
+		if !await.Pause(ctx, lookEvery) {
 			return nil, ctx.Err()
 		}
 	}

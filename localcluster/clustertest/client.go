@@ -19,14 +19,6 @@ const Patience = 3 * time.Minute
 // Shortest is a session timeout below the minimum, so the servers grant their minimum.
 const Shortest = time.Millisecond
 
-// Number is [EnvInt].
-//
-// Deprecated: use EnvInt.
-func Number(t testing.TB, variable string, def int) int {
-	t.Helper()
-	return EnvInt(t, variable, def)
-}
-
 // EnvInt returns the integer in an environment variable, or def if it is not set.
 func EnvInt(t testing.TB, variable string, def int) int {
 	t.Helper()

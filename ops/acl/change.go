@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 )
@@ -30,7 +31,7 @@ func Change(ctx context.Context, conn *ops.Conn, paths []string, version int32, 
 			return all, err
 		}
 		changes := make([]change, len(batch))
-		err = ops.Parallel(ctx, len(batch), func(ctx context.Context, i int) error {
+		err = await.All(ctx, len(batch), func(ctx context.Context, i int) error {
 			changes[i] = change{path: batch[i], FoundACL: found[i]}
 			return changes[i].run(ctx, conn, version, edit)
 		})

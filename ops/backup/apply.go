@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 )
@@ -13,7 +14,7 @@ import (
 // ones may let more clients read the new data.
 func (i *importer) apply(ctx context.Context, batch []entry) error {
 	closed := slices.DeleteFunc(slices.Clone(batch), func(n entry) bool { return !i.todo[n.at].acl })
-	err := ops.Parallel(ctx, len(closed), func(ctx context.Context, k int) error {
+	err := await.All(ctx, len(closed), func(ctx context.Context, k int) error {
 		return i.setACL(ctx, closed[k].Node, i.todo[closed[k].at])
 	})
 	if err != nil {
@@ -151,7 +152,7 @@ func (i *importer) isTemporary(n Node, t task) bool {
 
 // finalizeACLs takes the identities of the session out of the ACLs.
 func (i *importer) finalizeACLs(ctx context.Context, batch []entry) error {
-	return ops.Parallel(ctx, len(batch), func(ctx context.Context, k int) error {
+	return await.All(ctx, len(batch), func(ctx context.Context, k int) error {
 		n := batch[k]
 		if !i.isTemporary(n.Node, i.todo[n.at]) {
 			return nil

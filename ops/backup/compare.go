@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/internal/sequence"
 )
@@ -33,7 +34,7 @@ func (i *importer) compare(ctx context.Context, batch []entry) ([]comparison, er
 		return nil, err
 	}
 	all := make([]comparison, len(batch))
-	err = ops.Parallel(ctx, len(batch), func(ctx context.Context, k int) (err error) {
+	err = await.All(ctx, len(batch), func(ctx context.Context, k int) (err error) {
 		all[k], err = i.action(ctx, batch[k].Node, found[k], acls[k])
 		return err
 	})

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/internal/sequence"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -117,7 +118,7 @@ func (i *importer) advanceCounters(ctx context.Context) error {
 		i.Progress.report("advanced", int(done))
 	}
 	refusals := make([]error, len(i.advances))
-	err := ops.Parallel(ctx, len(i.advances), func(ctx context.Context, k int) error {
+	err := await.All(ctx, len(i.advances), func(ctx context.Context, k int) error {
 		err := raiseCounters(ctx, i.c, i.advances[k].path, i.advances[k].want, report)
 		for _, reason := range []error{ops.ErrNoAuth, ops.ErrNoNode, wire.CodeQuotaExceeded} {
 			if errors.Is(err, reason) {

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/internal/await"
 )
 
 const (
@@ -27,7 +27,7 @@ func (m *Monitor) Examine(ctx context.Context) (*Sample, Verdict) {
 		return s, Judge(s, nil)
 	}
 	latest := slices.MaxFunc(s.serving(), func(a, b Server) int { return a.Time.Compare(b.Time) })
-	if !ops.Pause(ctx, max(time.Until(latest.Time.Add(judgePause)), 0)) {
+	if !await.Pause(ctx, max(time.Until(latest.Time.Add(judgePause)), 0)) {
 		return s, Judge(s, nil)
 	}
 	second := m.resampleServing(ctx, s, max(time.Until(s.Time.Add(m.cfg.Ensemble.ConnectTimeout)), leastSecondLook))
@@ -65,7 +65,7 @@ func (m *Monitor) Await(ctx context.Context, limit time.Duration) (*Sample, Verd
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	s, v := m.Examine(ctx)
-	for v.Level != Healthy && ops.Pause(ctx, awaitPause) {
+	for v.Level != Healthy && await.Pause(ctx, awaitPause) {
 		m.Close() // only a new session shows that a server still grants one
 		if next, verdict := m.Examine(ctx); ctx.Err() == nil {
 			s, v = next, verdict

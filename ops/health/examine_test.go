@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -40,7 +41,7 @@ func TestSecondLookGetsNoNewTimeLimit(t *testing.T) {
 		servers = append(servers, mock(t, func(c net.Conn) {
 			if time.Now().After(firstLookEnds) {
 				delayed.Add(1)
-				ops.Pause(t.Context(), max(time.Until(firstLookEnds.Add(delay)), 0))
+				await.Pause(t.Context(), max(time.Until(firstLookEnds.Add(delay)), 0))
 			}
 			forward(c, address)
 		}))

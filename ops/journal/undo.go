@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/internal/zpath"
@@ -224,7 +225,7 @@ func change(ctx context.Context, c *ops.Conn, steps []Step) error {
 		}
 	}
 	setACLs := func(own []wire.ACL) error {
-		return ops.Parallel(ctx, len(steps), func(ctx context.Context, i int) error {
+		return await.All(ctx, len(steps), func(ctx context.Context, i int) error {
 			s, next := steps[i], steps[i].want.ACL
 			if rewritten[i] {
 				next = backup.Temporary(own, next)

@@ -7,7 +7,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/internal/await"
 )
 
 // alarm wakes a worker at the planned time of a request. Go's own timers are up to a millisecond late in a
@@ -32,7 +32,7 @@ func newAlarm(ctx context.Context) *alarm {
 // wait returns false if the context has ended.
 func (a *alarm) wait(ctx context.Context, d time.Duration) bool {
 	if a.clock == nil || unix.TimerfdSettime(a.fd, 0, &unix.ItimerSpec{Value: unix.NsecToTimespec(int64(d))}, nil) != nil {
-		return ops.Pause(ctx, d)
+		return await.Pause(ctx, d)
 	}
 	_, err := a.clock.Read(make([]byte, 8))
 	return err == nil

@@ -6,7 +6,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/internal/await"
 )
 
 // alarm wakes a worker at the planned time of a request.
@@ -14,6 +14,6 @@ type alarm struct{}
 
 func newAlarm(context.Context) *alarm { return &alarm{} }
 
-func (*alarm) wait(ctx context.Context, d time.Duration) bool { return ops.Pause(ctx, d) }
+func (*alarm) wait(ctx context.Context, d time.Duration) bool { return await.Pause(ctx, d) }
 
 func (*alarm) close() {}

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/health"
@@ -53,7 +54,7 @@ func readWhenIdle(ctx context.Context, conn *ops.Conn, onWait func()) (now *heal
 			break
 		}
 		onWait()
-		if conn.Err() == nil && !ops.Pause(ctx, 10*ops.RetryPause) {
+		if conn.Err() == nil && !await.Pause(ctx, 10*ops.RetryPause) {
 			break
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/session"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -107,7 +108,7 @@ func (w *Watcher) dialCurrent(ctx context.Context, waiting func(error)) (*ops.Co
 			return conn, nil
 		}
 		_ = conn.Close() // it was only a test
-		if !ops.Pause(ctx, retryPause) {
+		if !await.Pause(ctx, retryPause) {
 			return nil, ctx.Err()
 		}
 	}

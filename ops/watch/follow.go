@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/internal/await"
 )
 
 // Limits are the conditions for the end of a watch. The zero value is no limit.
@@ -36,7 +36,7 @@ func (l Limits) isFulfilledBy(e Event) bool {
 // next call, or for a Watcher that continues from State.
 func (w *Watcher) Follow(ctx context.Context, limits Limits) iter.Seq2[[]Event, error] {
 	return func(yield func([]Event, error) bool) {
-		timed, cancel := ops.Within(ctx, limits.For, context.DeadlineExceeded)
+		timed, cancel := await.Within(ctx, limits.For, context.DeadlineExceeded)
 		defer cancel()
 		w.limits = limits
 		w.opts.Children = w.opts.Children || limits.NeedsChildren()

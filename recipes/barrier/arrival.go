@@ -10,7 +10,6 @@ import (
 	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
-	"github.com/zooctl/zooctl/recipes"
 )
 
 // The znode of a process is named by a UUID, since other libraries and the status expect one. It has version 8,
@@ -19,7 +18,7 @@ import (
 
 // newGUID returns a name for a process that waits for n members. id may be "".
 func newGUID(n int, id string) string {
-	random := recipes.NewID()
+	random := recipelayout.NewID()
 	identity := random[24:]
 	if id != "" {
 		sum := sha256.Sum256([]byte(id))

@@ -5,10 +5,12 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes"
+	"github.com/zooctl/zooctl/recipes/internal/reread"
 )
 
 // Member is a process in a double barrier.
@@ -68,7 +70,7 @@ func EnterWith(ctx context.Context, c *ops.Conn, path string, n int, opts Option
 			return nil, err
 		}
 		if errors.Is(c.Err(), ops.ErrClosed) { // by withdraw; the caller can continue with a new session
-			return nil, recipes.WithText(ops.ErrSessionExpired, "the session was given up, because no server answered")
+			return nil, errtext.New(ops.ErrSessionExpired, "the session was given up, because no server answered")
 		}
 	}
 }
@@ -79,7 +81,7 @@ func (m *Member) readyPath() string { return ops.Join(m.path, recipelayout.Barri
 // have crashed: with it, Curator and kazoo would let in the next process at once.
 func (m *Member) awaitEnd(ctx context.Context) error {
 	running := false
-	err := recipes.Await(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
+	err := reread.Until(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
 		_, started, err := m.c.Exists(ctx, m.readyPath())
 		if err != nil || !started {
 			return err == nil, nil, err
@@ -95,7 +97,7 @@ func (m *Member) awaitEnd(ctx context.Context) error {
 		return false, nil, m.deleteReady(ctx, parent)
 	})
 	if running && errors.Is(err, recipes.ErrWaitTimeout) {
-		return recipes.WithText(recipes.ErrWaitTimeout, "a round of others is under way")
+		return errtext.New(recipes.ErrWaitTimeout, "a round of others is under way")
 	}
 	return err
 }
@@ -111,7 +113,7 @@ func (m *Member) create(ctx context.Context) error {
 			return nil
 		case ctx.Err() != nil:
 			return context.Cause(ctx)
-		case !recipes.ShouldRetry(ctx, err):
+		case !reread.ShouldRetry(ctx, err):
 			return err
 		}
 	}
@@ -153,7 +155,7 @@ func (m *Member) Leave(ctx context.Context) error {
 
 func (m *Member) leave(ctx context.Context) error {
 	var round []string
-	return recipes.Await(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
+	return reread.Until(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
 		names, parent, err := m.c.Children(ctx, m.path)
 		if err != nil && !errors.Is(err, ops.ErrNoNode) {
 			return false, nil, err

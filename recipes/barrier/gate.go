@@ -5,8 +5,8 @@ import (
 	"errors"
 
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/internal/container"
+	"github.com/zooctl/zooctl/recipes/internal/reread"
 )
 
 // Close closes the gate at path: it creates the znode and missing parents. If the gate is closed
@@ -14,7 +14,7 @@ import (
 func Close(ctx context.Context, c *ops.Conn, path string) error {
 	for {
 		_, err := c.Recipe(path).Create(ctx, path, nil, ops.CreateOptions{Parents: true})
-		if recipes.ShouldRetry(ctx, err) {
+		if reread.ShouldRetry(ctx, err) {
 			continue // closing it twice changes nothing
 		}
 		if !errors.Is(err, ops.ErrNodeExists) {
@@ -24,7 +24,7 @@ func Close(ctx context.Context, c *ops.Conn, path string) error {
 		switch {
 		case locks:
 			return errOther(path, "locks are there, and the servers may delete their znode when they end, which would open the gate; use another path")
-		case !errors.Is(err, ops.ErrNoNode) && !recipes.ShouldRetry(ctx, err):
+		case !errors.Is(err, ops.ErrNoNode) && !reread.ShouldRetry(ctx, err):
 			return err
 		}
 	}
@@ -35,7 +35,7 @@ func Close(ctx context.Context, c *ops.Conn, path string) error {
 func Open(ctx context.Context, c *ops.Conn, path string) error {
 	for {
 		_, err := c.Remove(ctx, path, ops.RemoveOptions{Version: ops.Any, ExactVersion: true, NoPreserveRoot: true})
-		if recipes.ShouldRetry(ctx, err) {
+		if reread.ShouldRetry(ctx, err) {
 			continue
 		}
 		if err != nil && !errors.Is(err, ops.ErrNoNode) {
@@ -58,7 +58,7 @@ func (w *Waiter) PassGate(ctx context.Context, c *ops.Conn, try bool) error {
 	if err := catchUp(ctx, c, w.Path); err != nil {
 		return err
 	}
-	return recipes.Await(ctx, try, func(ctx context.Context, last ops.Event) (bool, <-chan ops.Event, error) {
+	return reread.Until(ctx, try, func(ctx context.Context, last ops.Event) (bool, <-chan ops.Event, error) {
 		if last.Type == "deleted" {
 			return true, nil, nil // the gate was open, even if it is closed again
 		}
@@ -75,7 +75,7 @@ func (w *Waiter) PassGate(ctx context.Context, c *ops.Conn, try bool) error {
 // connected.
 func catchUp(ctx context.Context, c *ops.Conn, path string) error {
 	err := c.Sync(ctx, path)
-	for recipes.ShouldRetry(ctx, err) {
+	for reread.ShouldRetry(ctx, err) {
 		err = c.Sync(ctx, path)
 	}
 	if ctx.Err() != nil {

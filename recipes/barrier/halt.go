@@ -8,6 +8,7 @@ import (
 	"maps"
 	"strings"
 
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
@@ -130,7 +131,7 @@ func (m *Member) awaitVerdict(ctx context.Context) error {
 		case verdict == succeeded:
 			return errSucceeded
 		case stat.Version > 0:
-			return recipes.WithText(recipes.ErrHalted, "halted: %s", verdict)
+			return errtext.New(recipes.ErrHalted, "halted: %s", verdict)
 		}
 		gone := maps.Clone(m.peers.names)
 		for _, name := range names {

@@ -8,13 +8,15 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
+	"github.com/zooctl/zooctl/recipes/internal/reread"
 )
 
 // ErrNoLatch is a znode that is no latch.
-var ErrNoLatch = recipes.WithText(recipes.ErrBadData, "it is no latch")
+var ErrNoLatch = errtext.New(recipes.ErrBadData, "it is no latch")
 
 // Latch is the state of a latch.
 type Latch struct {
@@ -28,7 +30,7 @@ type Latch struct {
 // znode exists.
 func MakeLatch(ctx context.Context, c *ops.Conn, path string, n int) (Latch, error) {
 	if n < 1 {
-		return Latch{}, recipes.WithText(ops.ErrBadArguments, "a latch needs 1 hit or more, not %d", n)
+		return Latch{}, errtext.New(ops.ErrBadArguments, "a latch needs 1 hit or more, not %d", n)
 	}
 	_, err := c.Recipe(path).Create(ctx, path, strconv.AppendInt(nil, int64(n), 10), ops.CreateOptions{Parents: true})
 	return Latch{Path: path, N: n}, err
@@ -39,7 +41,7 @@ func MakeLatch(ctx context.Context, c *ops.Conn, path string, n int) (Latch, err
 func Hit(ctx context.Context, c *ops.Conn, path, id string) (Latch, error) {
 	l := Latch{Path: path}
 	latch := c.Recipe(path)
-	err := recipes.Await(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
+	err := reread.Until(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
 		// The data of the parent is the only sign that it is a latch.
 		if _, err := l.read(ctx, c); err != nil {
 			return false, nil, err
@@ -69,7 +71,7 @@ func PassLatch(ctx context.Context, c *ops.Conn, path string, try bool) error {
 	return (&Waiter{Path: path}).PassLatch(ctx, c, try)
 }
 
-var errLatchDeleted = recipes.WithText(ops.ErrNoNode, "the latch was deleted during the wait; it may have opened before")
+var errLatchDeleted = errtext.New(ops.ErrNoNode, "the latch was deleted during the wait; it may have opened before")
 
 // PassLatch is the function [PassLatch], for the latch that the first call has seen.
 func (w *Waiter) PassLatch(ctx context.Context, c *ops.Conn, try bool) error {
@@ -99,7 +101,7 @@ func (w *Waiter) PassLatch(ctx context.Context, c *ops.Conn, try bool) error {
 	}
 	for {
 		soon, cancel := context.WithTimeout(ctx, recheckPeriod+rand.N(recheckPeriod/2))
-		err := recipes.Await(soon, try, readState)
+		err := reread.Until(soon, try, readState)
 		again := soon.Err() != nil && ctx.Err() == nil
 		cancel()
 		if err == nil || !again {

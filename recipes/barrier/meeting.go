@@ -8,11 +8,12 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/zooctl/zooctl/internal/nowait"
+	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
-	"github.com/zooctl/zooctl/recipes"
+	"github.com/zooctl/zooctl/recipes/internal/reread"
 )
 
 // Meeting is one process in a barrier of n. The first n processes that join continue together;
@@ -64,7 +65,7 @@ func (m *Meeting) Join(ctx context.Context, c *ops.Conn) error {
 	case errors.Is(unknown, errMayBeCounted):
 		return unknown
 	case unknown != nil:
-		return recipes.WithText(ops.ErrOutcomeUnknown, "%v; no server answers, so this process may still be counted", err)
+		return errtext.New(ops.ErrOutcomeUnknown, "%v; no server answers, so this process may still be counted", err)
 	}
 	return err
 }
@@ -84,7 +85,7 @@ func (m *Meeting) join(ctx context.Context, c *ops.Conn) error {
 				_, err = waitForEither(ctx, &deleted, change)
 			}
 		}
-		if err != nil && (errors.Is(err, errMayBeCounted) || !recipes.ShouldRetry(ctx, err)) {
+		if err != nil && (errors.Is(err, errMayBeCounted) || !reread.ShouldRetry(ctx, err)) {
 			return err
 		}
 	}
@@ -107,7 +108,7 @@ func (m *Meeting) watchNode(ctx context.Context, c *ops.Conn, deleted *<-chan op
 
 // waitForEither waits for one of two events, and sets the first channel to nil if it was that one.
 func waitForEither(ctx context.Context, deleted *<-chan ops.Event, change <-chan ops.Event) (ops.Event, error) {
-	if reason := nowait.Reason(ctx); reason != nil && len(*deleted)+len(change) == 0 {
+	if reason := await.Refusal(ctx); reason != nil && len(*deleted)+len(change) == 0 {
 		return ops.Event{}, reason
 	}
 	select {
@@ -164,7 +165,7 @@ func (m *Meeting) createParent(ctx context.Context, c *ops.Conn) error {
 	return err
 }
 
-var errMayBeCounted = recipes.WithText(ops.ErrOutcomeUnknown, "the session ended before the servers had confirmed the arrival, and the barrier has opened since: this process may have been counted")
+var errMayBeCounted = errtext.New(ops.ErrOutcomeUnknown, "the session ended before the servers had confirmed the arrival, and the barrier has opened since: this process may have been counted")
 
 // arrive creates the znode of a process that has none, unless an earlier one was let through. It opens the round
 // that the process completes.

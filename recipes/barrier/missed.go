@@ -7,10 +7,10 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
-	"github.com/zooctl/zooctl/recipes"
 )
 
 // A process whose session has ended cannot tell from its sequence number whether it was counted: the rounds skip
@@ -99,7 +99,7 @@ func (m *Meeting) recordGaps(ctx context.Context, c *ops.Conn, more []gap) (wire
 	return ops.CreateOp(missedPath(m.path), data, ops.CreateOptions{}), err
 }
 
-var errMayBeSkipped = recipes.WithText(errMayBeCounted, "the barrier has opened without a record of whom it has skipped: this process may have been counted, or may have left before")
+var errMayBeSkipped = errtext.New(errMayBeCounted, "the barrier has opened without a record of whom it has skipped: this process may have been counted, or may have left before")
 
 // wasCounted reports whether a round has counted the znode of this process, which is gone and whose turn is over. n,
 // last and version are the present state of the barrier.

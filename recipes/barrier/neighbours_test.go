@@ -10,7 +10,6 @@ import (
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
-	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/barrier"
 )
 
@@ -74,7 +73,7 @@ func TestAllEnterBesideAMemberOfAnEarlierRelease(t *testing.T) {
 			observer := clustertest.Dial(t, s)
 			mustCreate(t, observer, "/b", "")
 			enter(op)
-			mustCreate(t, observer, "/b/"+recipes.NewID(), "old"+recipelayout.HaltMark)
+			mustCreate(t, observer, "/b/"+recipelayout.NewID(), "old"+recipelayout.HaltMark)
 			enter(wire.OpGetData)
 			for i, free := range frees {
 				free()

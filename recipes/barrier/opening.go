@@ -12,7 +12,7 @@ import (
 
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
-	"github.com/zooctl/zooctl/recipes"
+	"github.com/zooctl/zooctl/recipes/internal/reread"
 )
 
 // More than n members may wait when a double barrier opens. The ready znode therefore names the last transaction
@@ -62,7 +62,7 @@ func (m *Member) awaitOpening(ctx context.Context) (in bool, err error) {
 			ev, err = waitForEither(ctx, &deleted, change)
 			created = created || ev.Type == "created"
 		}
-		if err != nil && !recipes.ShouldRetry(ctx, err) {
+		if err != nil && !reread.ShouldRetry(ctx, err) {
 			return false, cmp.Or(context.Cause(ctx), err)
 		}
 	}

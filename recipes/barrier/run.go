@@ -6,6 +6,8 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/lease"
@@ -40,7 +42,7 @@ func (m *Member) Run(ctx context.Context, cmd runner.Command, patience time.Dura
 		m.withdraw()
 		return o, err
 	}
-	ctx, cancel := ops.Within(ctx, patience, recipes.WithText(recipes.ErrWaitTimeout, "the other members have not finished in time"))
+	ctx, cancel := await.Within(ctx, patience, errtext.New(recipes.ErrWaitTimeout, "the other members have not finished in time"))
 	defer cancel()
 	if err = m.reportEnd(ctx, round, m.failure(o, interrupted)); err == nil {
 		err = m.Leave(ctx)

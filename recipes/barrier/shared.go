@@ -3,12 +3,13 @@ package barrier
 import (
 	"errors"
 
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 )
 
 // ErrOther is a path with other data, or with processes that wait for another number.
-var ErrOther = recipes.WithText(recipes.ErrBadData, "the path is used for another barrier")
+var ErrOther = errtext.New(recipes.ErrBadData, "the path is used for another barrier")
 
 // maxCheckBytes is the size of the check of one member in a request, without the path of the
 // barrier.
@@ -17,10 +18,10 @@ const maxCheckBytes = 80
 // checkSize refuses a number of members that one transaction cannot check.
 func checkSize(path string, n int) error {
 	if n < 1 {
-		return recipes.WithText(ops.ErrBadArguments, "%d members: want 1 or more", n)
+		return errtext.New(ops.ErrBadArguments, "%d members: want 1 or more", n)
 	}
 	if most := ops.MaxRequest / (len(path) + maxCheckBytes); n > most {
-		return recipes.WithText(ops.ErrTooLarge, "%d members do not fit into one request; the limit is %d", n, most)
+		return errtext.New(ops.ErrTooLarge, "%d members do not fit into one request; the limit is %d", n, most)
 	}
 	return nil
 }
@@ -37,5 +38,5 @@ func isConflict(err error) bool {
 }
 
 func errOther(path, format string, args ...any) error {
-	return &ops.Error{Op: "barrier", Path: path, Err: recipes.WithText(ErrOther, format, args...)}
+	return &ops.Error{Op: "barrier", Path: path, Err: errtext.New(ErrOther, format, args...)}
 }

@@ -5,10 +5,11 @@ import (
 	"context"
 	"errors"
 
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
-	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/internal/container"
+	"github.com/zooctl/zooctl/recipes/internal/reread"
 )
 
 // Counter is a value in a znode. It may be used by several goroutines.
@@ -35,7 +36,7 @@ func (k *Counter) Get(ctx context.Context) (int64, error) {
 func (k *Counter) read(ctx context.Context) (v int64, _ ops.Stat, err error) {
 	for {
 		data, stat, err := k.c.Get(ctx, k.path)
-		if recipes.ShouldRetry(ctx, err) {
+		if reread.ShouldRetry(ctx, err) {
 			continue
 		}
 		if err == nil {
@@ -100,7 +101,7 @@ func (k *Counter) Add(ctx context.Context, delta int64) (int64, error) {
 		}
 		sum := v + delta
 		if delta != 0 && (sum > v) != (delta > 0) {
-			return 0, wrapError(k.path, recipes.WithText(ErrRange, "the sum of %d and %d is outside the range of every format", v, delta))
+			return 0, wrapError(k.path, errtext.New(ErrRange, "the sum of %d and %d is outside the range of every format", v, delta))
 		}
 		if done, err := k.setAt(ctx, sum, stat.Version); done || err != nil {
 			return sum, err
@@ -133,7 +134,7 @@ func (k *Counter) create(ctx context.Context) error {
 		return err
 	}
 	_, err = k.c.Recipe(k.path).Create(ctx, k.path, zero, ops.CreateOptions{Parents: true})
-	if errors.Is(err, ops.ErrNodeExists) || recipes.ShouldRetry(ctx, err) {
+	if errors.Is(err, ops.ErrNodeExists) || reread.ShouldRetry(ctx, err) {
 		return nil
 	}
 	return err
@@ -158,7 +159,7 @@ func (k *Counter) setAt(ctx context.Context, v int64, version int32) (done bool,
 		case errors.Is(err, ops.ErrBadVersion):
 			return false, unsure
 		}
-		if !recipes.ShouldRetry(ctx, err) {
+		if !reread.ShouldRetry(ctx, err) {
 			return false, cmp.Or(unsure, err)
 		}
 	}
@@ -172,7 +173,7 @@ func (k *Counter) write(ctx context.Context, data []byte, version int32) error {
 	set := ops.SetOp(k.path, data, version)
 	switch version {
 	case ops.Any:
-		return wrapError(k.path, recipes.WithText(ErrRange, "the version of the znode has reached -1, where ZooKeeper cannot detect changes by other clients; "+
+		return wrapError(k.path, errtext.New(ErrRange, "the version of the znode has reached -1, where ZooKeeper cannot detect changes by other clients; "+
 			"set the counter once while no other client uses it"))
 	case ops.Any - 1:
 		past := set

@@ -6,6 +6,7 @@ import (
 	"math"
 	"strconv"
 
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/recipes"
 )
 
@@ -25,9 +26,9 @@ func Formats() []Format { return []Format{Text, Int32, Int64} }
 // The errors of values. Test for them with errors.Is.
 var (
 	// ErrFormat is a znode whose data is no number in the format.
-	ErrFormat = recipes.WithText(recipes.ErrBadData, "it holds no number in this format")
+	ErrFormat = errtext.New(recipes.ErrBadData, "it holds no number in this format")
 	// ErrRange is a number outside the range of the format.
-	ErrRange = recipes.WithText(recipes.ErrBadData, "the number does not fit into the format")
+	ErrRange = errtext.New(recipes.ErrBadData, "the number does not fit into the format")
 )
 
 // decode reads a value.
@@ -41,19 +42,19 @@ func (f Format) decode(data []byte) (int64, error) {
 	case f == Text && isText:
 		return text, nil
 	case f == Text && errors.Is(err, strconv.ErrRange):
-		return 0, recipes.WithText(ErrRange, "it holds the number %s, which is too great", data)
+		return 0, errtext.New(ErrRange, "it holds the number %s, which is too great", data)
 	case f == Text:
-		return 0, recipes.WithText(ErrFormat, "its %d bytes are no decimal number; it may have another format", len(data))
+		return 0, errtext.New(ErrFormat, "its %d bytes are no decimal number; it may have another format", len(data))
 	case isText:
 		// This also refuses the few thousand integers whose bytes are all digits: a text read as such a number
 		// would be wrong by hundreds of millions.
-		return 0, recipes.WithText(ErrFormat, "it holds the text %q, not an %s", data, f)
+		return 0, errtext.New(ErrFormat, "it holds the text %q, not an %s", data, f)
 	case f == Int32 && len(data) == 4:
 		return int64(int32(binary.BigEndian.Uint32(data))), nil
 	case f == Int64 && len(data) == 8:
 		return int64(binary.BigEndian.Uint64(data)), nil
 	}
-	return 0, recipes.WithText(ErrFormat, "its %d bytes are no %s", len(data), f)
+	return 0, errtext.New(ErrFormat, "its %d bytes are no %s", len(data), f)
 }
 
 // encode writes a value.
@@ -61,7 +62,7 @@ func (f Format) encode(v int64) ([]byte, error) {
 	switch f {
 	case Int32:
 		if v < math.MinInt32 || v > math.MaxInt32 {
-			return nil, recipes.WithText(ErrRange, "%d does not fit into an int32", v)
+			return nil, errtext.New(ErrRange, "%d does not fit into an int32", v)
 		}
 		return binary.BigEndian.AppendUint32(nil, uint32(v)), nil
 	case Int64:

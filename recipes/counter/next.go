@@ -4,8 +4,9 @@ import (
 	"context"
 	"errors"
 
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/recipes"
+	"github.com/zooctl/zooctl/recipes/internal/reread"
 )
 
 // Next returns a number that no other call gets for the same path, and that is greater than all
@@ -14,11 +15,11 @@ import (
 func Next(ctx context.Context, c *ops.Conn, path string) (uint32, error) {
 	for {
 		stat, err := touch(ctx, c, path)
-		if recipes.ShouldRetry(ctx, err) {
+		if reread.ShouldRetry(ctx, err) {
 			continue // if the write was applied, its number is skipped
 		}
 		if err == nil && stat.Version == 0 { // the version has wrapped around
-			err = recipes.WithText(ErrRange, "all numbers are used up; delete the znode to start again from 1")
+			err = errtext.New(ErrRange, "all numbers are used up; delete the znode to start again from 1")
 		}
 		return uint32(stat.Version), wrapError(path, err)
 	}
@@ -41,7 +42,7 @@ func touch(ctx context.Context, c *ops.Conn, path string) (ops.Stat, error) {
 		return ops.Stat{}, err
 	}
 	if len(data) > 0 {
-		return ops.Stat{}, recipes.WithText(ErrFormat, "it holds a value, which would be lost; use a znode of its own for these numbers")
+		return ops.Stat{}, errtext.New(ErrFormat, "it holds a value, which would be lost; use a znode of its own for these numbers")
 	}
 	return c.Set(ctx, path, nil, ops.Any)
 }

@@ -9,8 +9,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
+	"github.com/zooctl/zooctl/recipes/internal/reread"
 )
 
 // ErrResign ends the context of a leader that was asked to resign.
@@ -86,7 +88,7 @@ func Resign(ctx context.Context, c *ops.Conn, l *Leader, now, try bool) error {
 		return l.resign(ctx, c, try, false)
 	}
 	if !try {
-		asking, cancel := ops.Within(ctx, answerTime, errNoAnswer)
+		asking, cancel := await.Within(ctx, answerTime, errNoAnswer)
 		err := l.resign(asking, c, false, true)
 		cancel()
 		if err == nil {
@@ -96,7 +98,7 @@ func Resign(ctx context.Context, c *ops.Conn, l *Leader, now, try bool) error {
 			return err
 		}
 	}
-	return recipes.Await(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
+	return reread.Until(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
 		err := removeLeader(ctx, c, l)
 		return err == nil || errors.Is(err, ops.ErrNoNode), nil, err
 	})
@@ -108,7 +110,7 @@ func Resign(ctx context.Context, c *ops.Conn, l *Leader, now, try bool) error {
 // The request is the first change of the znode, the confirmation the second. A request by [recipes.Ask] adds a
 // line to the data; the confirmation keeps the name only.
 func (l *Leader) resign(ctx context.Context, c *ops.Conn, try, answer bool) error {
-	return recipes.Await(ctx, try, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
+	return reread.Until(ctx, try, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
 		data, stat, change, err := c.GetW(ctx, l.Node)
 		if err == nil && stat.Version == 0 {
 			_, err = c.Set(ctx, l.Node, []byte(idOf(data)), 0)
@@ -143,7 +145,7 @@ func Term(ctx context.Context, c *ops.Conn, node string) (context.Context, func(
 		defer close(done)
 		var data []byte
 		var stat ops.Stat
-		err := recipes.Await(listening, false, func(ctx context.Context, _ ops.Event) (asked bool, change <-chan ops.Event, err error) {
+		err := reread.Until(listening, false, func(ctx context.Context, _ ops.Event) (asked bool, change <-chan ops.Event, err error) {
 			data, stat, change, err = c.GetW(ctx, node)
 			return err == nil && stat.Version > 0, change, err
 		})

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/recipes"
+	"github.com/zooctl/zooctl/recipes/internal/reread"
 )
 
 // Entry is a member of a group.
@@ -56,7 +56,7 @@ func List(ctx context.Context, c *ops.Conn, path string, long bool) ([]Entry, er
 // Gather waits until the group at path has at least n members, and returns their number. With try it
 // returns [recipes.ErrBusy] instead of waiting.
 func Gather(ctx context.Context, c *ops.Conn, path string, n int, try bool) (count int, err error) {
-	err = recipes.Await(ctx, try, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
+	err = reread.Until(ctx, try, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
 		names, _, change, err := c.ChildrenW(ctx, path)
 		if errors.Is(err, ops.ErrNoNode) { // no member has joined yet
 			_, there, made, err := c.ExistsW(ctx, path)

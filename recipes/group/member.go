@@ -7,9 +7,12 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/callback"
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
+	"github.com/zooctl/zooctl/recipes/internal/reread"
 )
 
 // Member is a member of a group.
@@ -39,7 +42,7 @@ func (m *Member) interval() time.Duration {
 }
 
 // errOther means that a znode with the name of the member is not ephemeral, so it is no member.
-var errOther = recipes.WithText(recipes.ErrBadData, "a znode of that name is there which is no member")
+var errOther = errtext.New(recipes.ErrBadData, "a znode of that name is there which is no member")
 
 // Stay keeps m in the group at path until ctx ends, and then removes it. It returns the cause of ctx, or the
 // reason why m cannot be in the group. After the loss of the session it can be called again with a new one.
@@ -64,7 +67,7 @@ func (m *Member) Stay(ctx context.Context, c *ops.Conn, path string) error {
 		switch {
 		case ctx.Err() != nil:
 			return context.Cause(ctx)
-		case err != nil && !recipes.ShouldRetry(ctx, err):
+		case err != nil && !reread.ShouldRetry(ctx, err):
 			return err
 		}
 	}
@@ -95,7 +98,7 @@ func (m *Member) awaitHealthy(ctx context.Context, starting bool) error {
 			m.notify("%s is not healthy, and not in the group: %v", m.id(), err)
 			warned = true
 		}
-		if !ops.Pause(ctx, pause) {
+		if !await.Pause(ctx, pause) {
 			return context.Cause(ctx)
 		}
 		pause = min(2*pause, m.interval())
@@ -106,7 +109,7 @@ func (m *Member) awaitHealthy(ctx context.Context, starting bool) error {
 // join creates the znode. If another one has the same name, it first waits until that is deleted.
 func (m *Member) join(ctx context.Context, c *ops.Conn, node string) error {
 	warned := false
-	err := recipes.Await(ctx, m.Unique, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
+	err := reread.Until(ctx, m.Unique, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
 		_, err := c.Recipe(ops.Parent(node)).Create(ctx, node, m.Data, ops.CreateOptions{Ephemeral: true, Parents: true})
 		if !errors.Is(err, ops.ErrNodeExists) {
 			return err == nil, nil, err
@@ -129,7 +132,7 @@ func (m *Member) join(ctx context.Context, c *ops.Conn, node string) error {
 		return false, gone, nil
 	})
 	if errors.Is(err, recipes.ErrBusy) {
-		err = recipes.WithText(recipes.ErrBusy, "there is a member %s already", m.id())
+		err = errtext.New(recipes.ErrBusy, "there is a member %s already", m.id())
 	}
 	return err
 }
@@ -187,7 +190,7 @@ func (m *Member) leave(c *ops.Conn, node string) {
 		if err == nil {
 			return
 		}
-		if !recipes.ShouldRetry(ctx, err) {
+		if !reread.ShouldRetry(ctx, err) {
 			_ = c.Close()
 		}
 	}

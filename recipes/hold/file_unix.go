@@ -15,6 +15,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 )
@@ -62,7 +63,7 @@ func Read(file string) (h Holder, err error) {
 	defer f.Close()
 	err = json.NewDecoder(io.NewSectionReader(f, statusSize, 1<<20)).Decode(&h)
 	if err != nil || h.PID <= 0 {
-		err = recipes.WithText(recipes.ErrBadData, "%s is not the file of a lock", file)
+		err = errtext.New(recipes.ErrBadData, "%s is not the file of a lock", file)
 	}
 	return h, err
 }

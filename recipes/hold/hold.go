@@ -9,15 +9,15 @@
 package hold
 
 import (
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/recipes"
 )
 
 // EnvHold names the files of the locks that a script holds, with ":" between them.
 const EnvHold = "ZOOCTL_HOLD"
 
 // ErrLost means that a script has lost its lock.
-var ErrLost = recipes.WithText(ops.ErrSessionExpired, "the lock is lost")
+var ErrLost = errtext.New(ops.ErrSessionExpired, "the lock is lost")
 
 // Holder is the constant part of a lock's file.
 type Holder struct {

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/budget"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -84,7 +85,7 @@ func (h *heartbeat) run(ctx context.Context) {
 	usual := budget.Budget{Timeout: h.c.SessionTimeout()}.ReplyTimeout()
 	limit := usual
 	pause := h.c.ConfirmIn()
-	for ops.Pause(ctx, pause) && h.connected(ctx) {
+	for await.Pause(ctx, pause) && h.connected(ctx) {
 		leases := h.current()
 		wait, cancel := context.WithTimeout(ctx, limit)
 		err := h.confirm(wait, leases)

@@ -10,6 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/budget"
 	"github.com/zooctl/zooctl/internal/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
@@ -38,7 +39,7 @@ func simulate(t *testing.T, seed uint64, b budget.Budget) *simulated {
 	s.ledger.Connect(0, b.Timeout)
 	s.ledger.SetObservers(b.Observers)
 	go func() { // ends with the test
-		for ops.Pause(t.Context(), b.Heartbeat()) {
+		for await.Pause(t.Context(), b.Heartbeat()) {
 			go s.request(t.Context(), false)
 		}
 	}()
@@ -75,15 +76,15 @@ func (s *simulated) outage(write bool) time.Duration {
 
 func (s *simulated) request(ctx context.Context, write bool) error {
 	sent := s.now()
-	ops.Pause(ctx, s.upTo(s.delay))
+	await.Pause(ctx, s.upTo(s.delay))
 	s.mu.Lock()
 	if s.now() >= s.to {
 		s.touches = append(s.touches, s.now())
 	}
 	s.mu.Unlock()
-	ops.Pause(ctx, s.upTo(s.delay))
+	await.Pause(ctx, s.upTo(s.delay))
 	if rest := s.outage(write); rest > 0 || ctx.Err() != nil {
-		ops.Pause(ctx, rest)
+		await.Pause(ctx, rest)
 		return ops.ErrOutcomeUnknown
 	}
 	if write {

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/backoff"
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -17,13 +17,13 @@ import (
 // lead takes part in the election, and distributes tasks whenever this session is elected, until
 // ctx or the session ends.
 func lead(ctx context.Context, p pool, name string, onMessage func(string, ...any)) {
-	var pause backoff.Pauses
+	var pause await.Backoff
 	for ctx.Err() == nil && p.c.Err() == nil {
 		err := serveTerm(ctx, p, name, onMessage)
 		if err != nil && ctx.Err() == nil && p.c.Err() == nil && !ops.Transient(err) && !errors.Is(err, lease.ErrDeleted) {
 			onMessage("not distributing tasks: %v", err)
 		}
-		ops.Pause(ctx, pause.Next())
+		await.Pause(ctx, pause.Next())
 	}
 }
 
@@ -70,7 +70,7 @@ func (d *dispatcher) serve(ctx context.Context) error {
 	defer cancel()
 	d.done = ctx.Done()
 	started, reported := false, ""
-	var pause backoff.Pauses
+	var pause await.Backoff
 	for ctx.Err() == nil {
 		var err error
 		if !started {
@@ -94,7 +94,7 @@ func (d *dispatcher) serve(ctx context.Context) error {
 					reported = err.Error()
 					d.notify("cannot distribute tasks: %v", err)
 				}
-				ops.Pause(ctx, pause.Next())
+				await.Pause(ctx, pause.Next())
 			}
 			_ = d.c.Sync(ctx, d.path) // the next read must see the changes that this view lacks
 			d.readAgain()

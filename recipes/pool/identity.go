@@ -3,6 +3,7 @@ package pool
 import (
 	"context"
 
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 )
@@ -47,7 +48,7 @@ func (w *worker) verify(ctx context.Context, j *assignment) (owned bool, err err
 // verifyAll verifies the jobs that were not verified at this version of the worker's folder.
 func (w *worker) verifyAll(ctx context.Context, version int32) error {
 	list := w.jobs.list()
-	return ops.Parallel(ctx, len(list), func(ctx context.Context, i int) (err error) {
+	return await.All(ctx, len(list), func(ctx context.Context, i int) (err error) {
 		if list[i].verifiedAt.Load() < version {
 			_, err = w.verify(ctx, list[i])
 		}

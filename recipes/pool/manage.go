@@ -8,9 +8,12 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
+	"github.com/zooctl/zooctl/recipes/internal/reread"
 )
 
 // cancelAttempts is how often Cancel looks for a task that moves between workers.
@@ -42,7 +45,7 @@ func (p pool) cancel(ctx context.Context, id string) (moved bool, err error) {
 	}
 	payload, _, err := p.c.Get(ctx, p.subpath(tasks, id))
 	if errors.Is(err, ops.ErrNoNode) {
-		return false, recipes.WithText(ops.ErrNoNode, "no task %s waits or runs", id)
+		return false, errtext.New(ops.ErrNoNode, "no task %s waits or runs", id)
 	}
 	if err != nil {
 		return false, err
@@ -95,10 +98,10 @@ func (d *Drainer) Drain(ctx context.Context, c *ops.Conn, wait time.Duration) er
 			return err
 		}
 	}
-	ctx, cancel := ops.Within(ctx, wait, recipes.WithText(recipes.ErrWaitTimeout, "the workers have not ended in time"))
+	ctx, cancel := await.Within(ctx, wait, errtext.New(recipes.ErrWaitTimeout, "the workers have not ended in time"))
 	defer cancel()
 	for _, name := range d.chosen {
-		err := recipes.Await(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
+		err := reread.Until(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
 			_, _, change, err := c.GetW(ctx, p.subpath(workers, name)) // unlike exists, getData leaves no watch on a missing znode
 			if errors.Is(err, ops.ErrNoNode) {
 				return true, nil, nil
@@ -122,7 +125,7 @@ func (p pool) workersNamed(ctx context.Context, names []string) ([]string, error
 	for _, name := range names {
 		i := slices.IndexFunc(all, func(w string) bool { return w == name || recipelayout.WorkerName(w) == name })
 		if i < 0 {
-			return nil, recipes.WithText(ops.ErrNoNode, "there is no worker %s", name)
+			return nil, errtext.New(ops.ErrNoNode, "there is no worker %s", name)
 		}
 		chosen = append(chosen, all[i])
 	}

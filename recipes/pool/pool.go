@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -128,7 +129,7 @@ func parseSettings(path string, data []byte) (s Settings, err error) {
 	known := json.NewDecoder(bytes.NewReader(data))
 	known.DisallowUnknownFields()
 	if err := known.Decode(&s); err != nil && len(data) > 0 {
-		return s, recipes.WithText(recipes.ErrBadData, "%s is no pool: its data is something else", path)
+		return s, errtext.New(recipes.ErrBadData, "%s is no pool: its data is something else", path)
 	}
 	return s, nil
 }
@@ -148,7 +149,7 @@ func (p pool) createChildren(ctx context.Context) error {
 	}
 	_, ok, err := p.c.Exists(ctx, p.subpath(dead)) // one transaction has created all of them
 	if err == nil && !ok {
-		err = recipes.WithText(recipes.ErrBadData, "%s is no pool: there is something else below it", p.path)
+		err = errtext.New(recipes.ErrBadData, "%s is no pool: there is something else below it", p.path)
 	}
 	return err
 }
@@ -187,7 +188,7 @@ func (p pool) open(ctx context.Context, create bool) (Settings, error) {
 	case complete || err != nil:
 		return s.withDefaults(), err
 	case !create:
-		return s, recipes.WithText(ops.ErrNoNode, "%s is no pool", p.path)
+		return s, errtext.New(ops.ErrNoNode, "%s is no pool", p.path)
 	}
 	return s.withDefaults(), p.createChildren(ctx)
 }

@@ -9,7 +9,7 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/zooctl/zooctl/internal/backoff"
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/internal/txn"
 )
@@ -138,7 +138,7 @@ func (s *jobs) update(names []string) (fresh []string) {
 
 // receive keeps the jobs equal to the list of tasks that the dispatcher has given to the worker.
 func (w *worker) receive(ctx context.Context, stop context.CancelCauseFunc) {
-	var pause backoff.Pauses
+	var pause await.Backoff
 	reported := ""
 	for ctx.Err() == nil {
 		names, folder, events, err := w.c.ChildrenW(ctx, w.subpath(given, w.name))
@@ -157,7 +157,7 @@ func (w *worker) receive(ctx context.Context, stop context.CancelCauseFunc) {
 				reported = err.Error()
 				w.notify("cannot take tasks: %v", err)
 			}
-			ops.Pause(ctx, pause.Next())
+			await.Pause(ctx, pause.Next())
 			continue
 		}
 		select {

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -56,7 +57,7 @@ func readResult(path string, f ops.Found) (Result, error) {
 	var e resultHeader
 	head, body, found := bytes.Cut(f.Data, []byte("\n"))
 	if err := json.Unmarshal(head, &e); err != nil || !found || e.Payload < 0 || e.Payload > len(body) {
-		return Result{}, recipes.WithText(recipes.ErrBadData, "%s is not the result of a task", path)
+		return Result{}, errtext.New(recipes.ErrBadData, "%s is not the result of a task", path)
 	}
 	r := Result{
 		Task: ops.Base(path), State: ops.Base(ops.Parent(path)), Code: e.Code, Tries: e.Order.Failed, Worker: recipelayout.WorkerName(e.Worker),

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes"
@@ -32,10 +33,10 @@ func Revive(ctx context.Context, c *ops.Conn, path string, ids []string) ([]stri
 	}
 	for _, r := range named {
 		if r.State == "" {
-			return nil, recipes.WithText(ops.ErrNoNode, "no task %s is dead", r.Task)
+			return nil, errtext.New(ops.ErrNoNode, "no task %s is dead", r.Task)
 		}
 		if r.Why == noPayload && !all {
-			return nil, recipes.WithText(recipes.ErrBadData, "task %s cannot run, because %s: forget it and submit it again", r.Task, noPayload)
+			return nil, errtext.New(recipes.ErrBadData, "task %s cannot run, because %s: forget it and submit it again", r.Task, noPayload)
 		}
 	}
 	// The dispatcher may still be marking dependents as dead, so look again until there are none.
@@ -80,7 +81,7 @@ func toRevive(results []Result, named, revived map[string]bool) ([]Result, error
 		case revived[t.ID], r.Why == noPayload:
 		case named[t.ID] && blocker >= 0:
 			need := t.After[blocker]
-			return nil, recipes.WithText(recipes.ErrBadData, "task %s needs %s, which is dead: try %s again, too", t.ID, need, need)
+			return nil, errtext.New(recipes.ErrBadData, "task %s needs %s, which is dead: try %s again, too", t.ID, need, need)
 		case named[t.ID], diedOfNeed && needsRevived && blocker < 0:
 			chosen = append(chosen, *r)
 			revived[t.ID] = true

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -197,7 +198,7 @@ func (w *worker) runTask(ctx context.Context, j *assignment) *finishedTry {
 
 // callDo calls Do within the time limit.
 func (w *worker) callDo(ctx context.Context, j Job) Ending {
-	ctx, cancel := ops.Within(ctx, w.Limit, context.DeadlineExceeded)
+	ctx, cancel := await.Within(ctx, w.Limit, context.DeadlineExceeded)
 	defer cancel()
 	e := w.Do(ctx, j)
 	if ctx.Err() != nil && e.Code != 0 {

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
@@ -133,7 +134,7 @@ type Line struct {
 func List(ctx context.Context, c *ops.Conn, path string, states []string) ([]Line, error) {
 	for _, s := range states {
 		if !slices.Contains(States(), s) {
-			return nil, recipes.WithText(recipes.ErrBadData, "%q is not a task state: want %s", s, strings.Join(States(), ", "))
+			return nil, errtext.New(recipes.ErrBadData, "%q is not a task state: want %s", s, strings.Join(States(), ", "))
 		}
 	}
 	p, _, err := openPool(ctx, c, path, false)

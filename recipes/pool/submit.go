@@ -13,6 +13,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes"
@@ -114,7 +115,7 @@ const (
 
 // Check returns why a task is invalid in any pool.
 func (t Task) Check() error {
-	bad := func(format string, args ...any) error { return recipes.WithText(recipes.ErrBadData, format, args...) }
+	bad := func(format string, args ...any) error { return errtext.New(recipes.ErrBadData, format, args...) }
 	switch {
 	case t.ID != "" && (strings.Contains(t.ID, "/") || ops.CheckPath("/"+t.ID) != nil):
 		return bad("%q cannot be the name of a task: it becomes the name of a znode", t.ID)
@@ -123,7 +124,7 @@ func (t Task) Check() error {
 	case t.Tries < 0:
 		return bad("tries %d: want a number above 0", t.Tries)
 	case len(t.Payload) > MaxPayload:
-		return recipes.WithText(ops.ErrTooLarge, "a payload has %d bytes, the limit is %d: put it where the workers can read it, and submit the name", len(t.Payload), MaxPayload)
+		return errtext.New(ops.ErrTooLarge, "a payload has %d bytes, the limit is %d: put it where the workers can read it, and submit the name", len(t.Payload), MaxPayload)
 	case slices.Contains(t.After, t.ID) && t.ID != "":
 		return bad("the task %s needs itself", t.ID)
 	}
@@ -144,7 +145,7 @@ func inOrder(list []Task) ([]Task, error) {
 			continue
 		}
 		if _, twice := byID[t.ID]; twice {
-			return nil, recipes.WithText(recipes.ErrBadData, "two tasks are called %s", t.ID)
+			return nil, errtext.New(recipes.ErrBadData, "two tasks are called %s", t.ID)
 		}
 		byID[t.ID] = i
 	}
@@ -162,7 +163,7 @@ func inOrder(list []Task) ([]Task, error) {
 			return nil
 		case visiting:
 			circle := append(chain[slices.Index(chain, t.ID):], t.ID)
-			return recipes.WithText(recipes.ErrBadData, "these tasks need one another in a circle: %s", strings.Join(circle, " needs "))
+			return errtext.New(recipes.ErrBadData, "these tasks need one another in a circle: %s", strings.Join(circle, " needs "))
 		}
 		state[i] = visiting
 		chain = append(chain, t.ID)
@@ -196,7 +197,7 @@ func (p pool) checkNeeds(ctx context.Context, list []Task) error {
 	for _, t := range list {
 		for _, need := range t.After {
 			if strings.Contains(need, "/") || ops.CheckPath("/"+need) != nil {
-				return recipes.WithText(recipes.ErrBadData, "%q is the name of no task", need)
+				return errtext.New(recipes.ErrBadData, "%q is the name of no task", need)
 			}
 			if !own[need] {
 				others[need] = true
@@ -217,7 +218,7 @@ func (p pool) checkNeeds(ctx context.Context, list []Task) error {
 		t := &list[i]
 		for _, need := range t.After {
 			if others[need] && states[need] == "" {
-				return recipes.WithText(ops.ErrNoNode, "there is no task %s to wait for", need)
+				return errtext.New(ops.ErrNoNode, "there is no task %s to wait for", need)
 			}
 		}
 		t.After = slices.DeleteFunc(slices.Clone(t.After), func(need string) bool { return others[need] && states[need] == done })
@@ -265,7 +266,7 @@ func (p pool) put(ctx context.Context, batch []Task, stamp string, set Settings)
 				return nil
 			}
 		case errors.Is(err, ops.ErrNodeExists):
-			return recipes.WithText(ops.ErrNodeExists, "there is or was a task %s already", ops.Base(failedPath(err)))
+			return errtext.New(ops.ErrNodeExists, "there is or was a task %s already", ops.Base(failedPath(err)))
 		default:
 			return err
 		}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 )
@@ -19,7 +20,7 @@ func SubmitMissing(ctx context.Context, c *ops.Conn, path string, list []Task) (
 func (s *Submitter) SubmitMissing(ctx context.Context, c *ops.Conn, path string, list []Task) (submitted []string, err error) {
 	for _, t := range list {
 		if t.ID == "" {
-			return nil, recipes.WithText(recipes.ErrBadData, "a task has no id, so it cannot be found in the pool")
+			return nil, errtext.New(recipes.ErrBadData, "a task has no id, so it cannot be found in the pool")
 		}
 		if err := t.Check(); err != nil {
 			return nil, err

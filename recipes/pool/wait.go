@@ -7,8 +7,11 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
+	"github.com/zooctl/zooctl/recipes/internal/reread"
 )
 
 // Wait waits until tasks have ended, those named or all of the pool, and returns their results. It
@@ -49,7 +52,7 @@ func (w *Waiter) Wait(ctx context.Context, c *ops.Conn, limit time.Duration) ([]
 		}
 		w.unseen = make(map[string]bool)
 	}
-	waiting, cancel := ops.Within(ctx, limit, recipes.WithText(recipes.ErrWaitTimeout, "not all tasks have ended in time"))
+	waiting, cancel := await.Within(ctx, limit, errtext.New(recipes.ErrWaitTimeout, "not all tasks have ended in time"))
 	defer cancel()
 	for {
 		halted, err := w.await(waiting, p)
@@ -89,14 +92,14 @@ func (w *Waiter) checkComplete(ctx context.Context, p pool, list []Result) error
 	if removed, err := p.removedDeadTasks(ctx); err != nil || removed == w.removed {
 		return err
 	}
-	return recipes.WithText(ops.ErrNoNode, "task %s has ended and may be dead, but another client has forgotten its result", keys(w.unseen)[0])
+	return errtext.New(ops.ErrNoNode, "task %s has ended and may be dead, but another client has forgotten its result", keys(w.unseen)[0])
 }
 
 // await returns when all the tasks have ended, or with halted when Halt ends the wait.
 func (w *Waiter) await(ctx context.Context, p pool) (halted bool, err error) {
 	var pause time.Duration
-	err = recipes.Await(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
-		ops.Pause(ctx, pause)
+	err = reread.Until(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
+		await.Pause(ctx, pause)
 		began := time.Now()
 		names, _, change, err := p.c.ChildrenW(ctx, p.subpath(tasks))
 		if err != nil {
@@ -151,7 +154,7 @@ func (p pool) resultPathsOf(ctx context.Context, ids []string) ([]string, error)
 	for _, id := range ids {
 		switch state := states[id]; state {
 		case "":
-			return nil, recipes.WithText(ops.ErrNoNode, "there is no task %s", id)
+			return nil, errtext.New(ops.ErrNoNode, "there is no task %s", id)
 		case done, dead:
 			nodes = append(nodes, p.subpath(state, id))
 		}

@@ -13,13 +13,15 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/backoff"
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/callback"
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/internal/job"
+	"github.com/zooctl/zooctl/recipes/internal/reread"
 	"github.com/zooctl/zooctl/recipes/internal/txn"
 	"github.com/zooctl/zooctl/recipes/lease"
 )
@@ -108,12 +110,12 @@ type worker struct {
 func Work(ctx context.Context, c *ops.Conn, path string, opts WorkerOptions) error {
 	opts.OnMessage = callback.Or(opts.OnMessage, opts.Tell)
 	if opts.Do == nil {
-		return recipes.WithText(recipes.ErrBadData, "WorkerOptions.Do is not set")
+		return errtext.New(recipes.ErrBadData, "WorkerOptions.Do is not set")
 	}
 	w := &worker{pool: newPool(c, path), WorkerOptions: opts, health: job.NewHealth()}
 	w.jobs.init()
 	err := w.join(ctx)
-	for recipes.ShouldRetry(ctx, err) { // until the session ends
+	for reread.ShouldRetry(ctx, err) { // until the session ends
 		err = w.join(ctx)
 	}
 	if err != nil {
@@ -159,11 +161,11 @@ func Work(ctx context.Context, c *ops.Conn, path string, opts WorkerOptions) err
 }
 
 // sessionLost returns the error with which a worker asks for a new session.
-func sessionLost(why error) error { return recipes.WithText(ops.ErrSessionExpired, "%v", why) }
+func sessionLost(why error) error { return errtext.New(ops.ErrSessionExpired, "%v", why) }
 
 // errRemoved means that the znodes of the worker were deleted, so that the dispatcher gives its
 // tasks to others.
-var errRemoved = recipes.WithText(ops.ErrSessionExpired, "the dispatcher considers this worker dead")
+var errRemoved = errtext.New(ops.ErrSessionExpired, "the dispatcher considers this worker dead")
 
 func (w *worker) notify(format string, args ...any) {
 	if w.OnMessage != nil {
@@ -190,7 +192,7 @@ func (w *worker) join(ctx context.Context) (err error) {
 	w.me = profile{Host: host, Pid: os.Getpid(), Slots: max(w.Slots, 1), Tags: w.Tags}
 	name := cmp.Or(w.Name, fmt.Sprintf("%s:%d", host, os.Getpid()))
 	if strings.Contains(name, "/") || ops.CheckPath("/"+name) != nil {
-		return recipes.WithText(recipes.ErrBadData, "%q cannot be the name of a worker: it becomes the name of a znode", name)
+		return errtext.New(recipes.ErrBadData, "%q cannot be the name of a worker: it becomes the name of a znode", name)
 	}
 	if err := w.checkName(ctx, name); err != nil {
 		return err
@@ -227,7 +229,7 @@ func (w *worker) checkName(ctx context.Context, name string) error {
 		}
 		var p profile
 		if err == nil && json.Unmarshal(data, &p) == nil && (p.Host != w.me.Host || p.Pid != w.me.Pid) {
-			return recipes.WithText(recipes.ErrBusy, "there is a worker called %s", name)
+			return errtext.New(recipes.ErrBusy, "there is a worker called %s", name)
 		}
 	}
 	return nil
@@ -248,7 +250,7 @@ func (w *worker) leave(ctx context.Context) {
 // giveBack moves some of this worker's tasks to the waiting ones, in one transaction with more. It
 // tries again until that is done, the dispatcher has done it, or ctx ends.
 func (w *worker) giveBack(ctx context.Context, which func(*entry) bool, more ...wire.MultiOp) {
-	var pause backoff.Pauses
+	var pause await.Backoff
 	for ctx.Err() == nil && w.c.Err() == nil {
 		list, err := w.tasksOf(ctx, w.name)
 		if err == nil {
@@ -268,21 +270,21 @@ func (w *worker) giveBack(ctx context.Context, which func(*entry) bool, more ...
 		if err == nil || (errors.Is(err, ops.ErrNoNode) && failedPath(err) == w.subpath(given, w.name)) {
 			return
 		}
-		ops.Pause(ctx, pause.Next())
+		await.Pause(ctx, pause.Next())
 	}
 }
 
 // awaitDrain stops taking tasks once [Drain] has changed the worker's znode. It stops the worker
 // if that znode is deleted.
 func (w *worker) awaitDrain(ctx context.Context, stop context.CancelCauseFunc) {
-	var pause backoff.Pauses
+	var pause await.Backoff
 	for ctx.Err() == nil {
 		data, _, events, err := w.c.GetW(ctx, w.subpath(workers, w.name))
 		if errors.Is(err, ops.ErrNoNode) {
 			stop(errRemoved)
 		}
 		if err != nil {
-			ops.Pause(ctx, pause.Next())
+			await.Pause(ctx, pause.Next())
 			continue
 		}
 		var current profile
@@ -320,7 +322,7 @@ func (w *worker) drain(ctx context.Context, retired <-chan struct{}) {
 // awaitEmpty returns when all tasks of the pool have ended. It watches one task at a time, so that a long
 // list is not read again after each.
 func (w *worker) awaitEmpty(ctx context.Context) error {
-	return recipes.Await(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
+	return reread.Until(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
 		for {
 			open, err := w.children(ctx, tasks)
 			if err != nil || len(open) == 0 {

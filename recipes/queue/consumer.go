@@ -9,7 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes/internal/txn"
 )
@@ -169,7 +169,7 @@ func (k *Consumer) waitForItems(ctx context.Context) error {
 	if err := k.line.leave(ctx); err != nil {
 		return err
 	}
-	ops.Pause(ctx, k.recheck)
+	await.Pause(ctx, k.recheck)
 	return context.Cause(ctx)
 }
 

@@ -4,12 +4,14 @@ import (
 	"context"
 	"errors"
 
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
+	"github.com/zooctl/zooctl/recipes/internal/reread"
 )
 
-var errHalted = recipes.WithText(recipes.ErrHalted, "halted: the queue has a dead letter")
+var errHalted = errtext.New(recipes.ErrHalted, "halted: the queue has a dead letter")
 
 // checkHalt fails with errHalted if the worker must halt.
 func (w *worker) checkHalt(ctx context.Context) error {
@@ -28,7 +30,7 @@ func (w *worker) checkHalt(ctx context.Context) error {
 // awaitHalt returns errHalted when any worker has made a dead letter.
 func (w *worker) awaitHalt(ctx context.Context) error {
 	folder := w.q.sidePath(recipelayout.QueueDead)
-	return recipes.Await(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
+	return reread.Until(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
 		names, _, change, err := w.q.c.ChildrenW(ctx, folder)
 		if errors.Is(err, ops.ErrNoNode) {
 			return false, nil, w.q.makeFolder(ctx, folder)

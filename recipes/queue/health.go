@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/internal/job"
@@ -192,7 +193,7 @@ func (w *worker) rest(ctx context.Context) {
 	w.rests++
 	ctx, cancel := context.WithTimeout(ctx, job.Rests.After(w.rests))
 	defer cancel()
-	for ops.Pause(ctx, job.Rests.First) && w.health.IsFailing() {
+	for await.Pause(ctx, job.Rests.First) && w.health.IsFailing() {
 		if w.Drain {
 			if names, err := w.q.list(ctx, w.q.entries); err == nil && len(names) == 0 {
 				return

@@ -8,7 +8,7 @@ import (
 const maxInFlight = 64
 
 // forEachConcurrently calls f for every element, maxInFlight at a time, and returns the first error. Unlike
-// ops.Parallel it continues after an error: one item that is gone must not keep the others claimed.
+// await.All it continues after an error: one item that is gone must not keep the others claimed.
 func forEachConcurrently[T any](all []T, f func(i int, one *T) error) error {
 	var g errgroup.Group
 	g.SetLimit(maxInFlight)

@@ -9,10 +9,12 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes"
+	"github.com/zooctl/zooctl/recipes/internal/reread"
 )
 
 // Queue is a queue as one session sees it. It may be used by several goroutines.
@@ -130,7 +132,7 @@ func (q *Queue) writeBy(ctx context.Context, all []wire.MultiOp, applied func() 
 			}
 			continue
 		}
-		if !q.mayPass(err, began) || !ops.Pause(ctx, ops.RetryPause) {
+		if !q.mayPass(err, began) || !await.Pause(ctx, ops.RetryPause) {
 			return q.wrapError(err)
 		}
 	}
@@ -202,7 +204,7 @@ func (q *Queue) list(ctx context.Context, folder string) (names []string, err er
 // awaitCreation returns when the queue exists. It does not create it, because the path may be a
 // typing error.
 func (q *Queue) awaitCreation(ctx context.Context) error {
-	return recipes.Await(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
+	return reread.Until(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
 		_, there, change, err := q.c.ExistsW(ctx, q.path)
 		return there, change, err
 	})

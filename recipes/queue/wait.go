@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/runner"
@@ -77,7 +78,7 @@ func (l *waitingLine) wait(ctx context.Context, claimed bool, after time.Duratio
 	}
 	l.wakeups = min(l.wakeups+1, maxWakeups)
 	// Each step of the other consumers is a change, but seldom an item.
-	if l.wakeups > 1 && !ops.Pause(ctx, time.Duration(l.wakeups)*wakeupPause) {
+	if l.wakeups > 1 && !await.Pause(ctx, time.Duration(l.wakeups)*wakeupPause) {
 		return context.Cause(ctx)
 	}
 	return nil

@@ -14,8 +14,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/callback"
-	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/watch"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
@@ -179,7 +179,7 @@ func (r *reaction) try(ctx context.Context, events []watch.Event) (int, error) {
 			return o.Code, nil
 		}
 		r.OnMessage(fmt.Sprintf("the command ended with %d; running it again in %v", o.Code, pause))
-		if !ops.Pause(ctx, pause) {
+		if !await.Pause(ctx, pause) {
 			return o.Code, context.Cause(ctx)
 		}
 		pause = min(2*pause, lastPause)

@@ -14,11 +14,14 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/callback"
+	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/internal/job"
+	"github.com/zooctl/zooctl/recipes/internal/reread"
 )
 
 // Options configure a member.
@@ -63,10 +66,10 @@ type member struct {
 // session.
 func Join(ctx context.Context, c *ops.Conn, path string, keys []string, opts Options) error {
 	if len(keys) == 0 {
-		return recipes.WithText(recipes.ErrBadData, "there are no keys to divide")
+		return errtext.New(recipes.ErrBadData, "there are no keys to divide")
 	}
 	if opts.Do == nil {
-		return recipes.WithText(recipes.ErrBadData, "Options.Do is not set")
+		return errtext.New(recipes.ErrBadData, "Options.Do is not set")
 	}
 	opts.OnMessage = callback.Or(opts.OnMessage, opts.Tell)
 	m := &member{Options: opts, c: c, path: path, keys: slices.Compact(slices.Sorted(slices.Values(keys))), stop: make(map[string]context.CancelFunc)}
@@ -83,7 +86,7 @@ func Join(ctx context.Context, c *ops.Conn, path string, keys []string, opts Opt
 	work, stop := context.WithCancelCause(ctx)
 	m.wg.Go(func() { // ends with work
 		if err := job.WatchIdle(work, c); err != nil {
-			stop(recipes.WithText(ops.ErrSessionExpired, "%v", err))
+			stop(errtext.New(ops.ErrSessionExpired, "%v", err))
 		}
 	})
 	err := m.follow(work)
@@ -112,7 +115,7 @@ func (m *member) register(ctx context.Context, node string) error {
 		return err
 	}
 	warned := false
-	return recipes.Await(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
+	return reread.Until(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
 		names, _, err := m.c.Children(ctx, membersPath(m.path))
 		if err == nil { // the members of older releases would count even a refused one
 			_, err = m.withSameKeys(ctx, slices.DeleteFunc(names, func(name string) bool { return name == m.name }))
@@ -146,13 +149,13 @@ func deleted() <-chan ops.Event {
 
 // follow divides the keys again whenever a member joins or leaves.
 func (m *member) follow(ctx context.Context) error {
-	return recipes.Await(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
+	return reread.Until(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
 		names, _, change, err := m.c.ChildrenW(ctx, membersPath(m.path))
 		if err != nil {
 			return false, nil, err
 		}
 		if !slices.Contains(names, m.name) {
-			return false, nil, recipes.WithText(ops.ErrSessionExpired, "the znode of this member was deleted")
+			return false, nil, errtext.New(ops.ErrSessionExpired, "the znode of this member was deleted")
 		}
 		if names, err = m.withSameKeys(ctx, names); err != nil {
 			return false, nil, err
@@ -189,7 +192,7 @@ func (m *member) withSameKeys(ctx context.Context, names []string) (same []strin
 		}
 	}
 	if oldest >= 0 && !slices.Contains(same, names[oldest]) {
-		return nil, recipes.WithText(recipes.ErrBadData, "%s divides other keys here: all members must name the same keys", names[oldest])
+		return nil, errtext.New(recipes.ErrBadData, "%s divides other keys here: all members must name the same keys", names[oldest])
 	}
 	return same, nil
 }
@@ -222,13 +225,13 @@ func (m *member) lookAfter(ctx context.Context, key string) {
 			if ctx.Err() == nil && !ops.Transient(err) && m.OnMessage != nil {
 				m.OnMessage(err.Error())
 			}
-			ops.Pause(ctx, restartPause)
+			await.Pause(ctx, restartPause)
 			continue
 		}
 		for ctx.Err() == nil && lock.Err() == nil {
 			m.do(ctx, key, lock)
 			if lock.Err() == nil {
-				ops.Pause(ctx, restartPause)
+				await.Pause(ctx, restartPause)
 			}
 		}
 		if lock.Err() != nil && m.OnMessage != nil {

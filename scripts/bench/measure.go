@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/localcluster"
-	"github.com/zooctl/zooctl/ops"
 )
 
 // The engines, as localcluster names them.
@@ -28,7 +28,7 @@ const idleTime = 5 * time.Second
 
 // pause waits for a fixed time of a measurement.
 func pause(ctx context.Context, d time.Duration) error {
-	if !ops.Pause(ctx, d) {
+	if !await.Pause(ctx, d) {
 		return context.Cause(ctx)
 	}
 	return nil

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/apachetest"
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/testkind"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -43,7 +44,7 @@ func stockServers(t *testing.T) (servers []*apachetest.Server, addresses []strin
 
 // writeUntil creates znodes with one session until ctx ends, and returns the names of the acknowledged ones.
 func writeUntil(ctx context.Context, conn *ops.Conn) (acknowledged []string) {
-	for i := 0; ops.Pause(ctx, 20*time.Millisecond); i++ {
+	for i := 0; await.Pause(ctx, 20*time.Millisecond); i++ {
 		name := fmt.Sprint("write-", i)
 		if _, err := conn.Create(ctx, "/"+name, nil, ops.CreateOptions{}); err == nil {
 			acknowledged = append(acknowledged, name)

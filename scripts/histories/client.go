@@ -6,7 +6,7 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/scripts/internal/raw"
 )
@@ -61,7 +61,7 @@ func (c *client) ready(ctx context.Context) error {
 		c.server = c.servers[c.rng.IntN(len(c.servers))]
 		if c.openSession(ctx) != nil {
 			c.drop()
-			ops.Pause(ctx, time.Duration(c.rng.IntN(20))*time.Millisecond) // servers that are down refuse at once
+			await.Pause(ctx, time.Duration(c.rng.IntN(20))*time.Millisecond) // servers that are down refuse at once
 		}
 	}
 	return nil

@@ -9,10 +9,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/chaos"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
-	"github.com/zooctl/zooctl/ops"
 )
 
 func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
@@ -184,7 +184,7 @@ func (w *work) last(ctx context.Context) error {
 		case ctx.Err() != nil:
 			return fmt.Errorf("ephemeral znodes of sessions that have ended are left: %v", l.Names)
 		}
-		ops.Pause(ctx, 50*time.Millisecond)
+		await.Pause(ctx, 50*time.Millisecond)
 	}
 }
 

@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"iter"
 
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/chaos"
-	"github.com/zooctl/zooctl/ops"
 )
 
 // nemesis plays a schedule of faults, and keeps what the checks need to know of it.
@@ -36,14 +36,14 @@ func (n *nemesis) run(ctx, deadline context.Context, enough func() bool) error {
 			if err != nil && !errors.Is(err, localcluster.ErrNoNode) { // there may be no leader now
 				return fmt.Errorf("%v: %w", f, err)
 			}
-			ops.Pause(deadline, f.Lasts)
+			await.Pause(deadline, f.Lasts)
 		}
 		if err := chaos.Mend(ctx, n.cluster, round); err != nil {
 			return err
 		}
 		n.done = append(n.done, fmt.Sprint(n.log.now(), " all is well"))
 		n.faults = append(n.faults, span{from, n.log.now()})
-		ops.Pause(deadline, round.Rest)
+		await.Pause(deadline, round.Rest)
 	}
 	return nil
 }

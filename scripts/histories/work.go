@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
@@ -35,7 +35,7 @@ func (w *work) run(ctx context.Context) {
 	defer w.drop()
 	for w.ready(ctx) == nil {
 		w.randomOperation(ctx)
-		ops.Pause(ctx, time.Duration(w.rng.IntN(6000))*time.Microsecond)
+		await.Pause(ctx, time.Duration(w.rng.IntN(6000))*time.Microsecond)
 	}
 }
 
@@ -74,7 +74,7 @@ func (w *work) randomOperation(ctx context.Context) {
 		w.drop() // and take the session elsewhere
 	case p < 99.4:
 		w.drop() // and stay away, perhaps for too long
-		ops.Pause(ctx, askedTimeout/2+time.Duration(w.rng.Int64N(int64(askedTimeout))))
+		await.Pause(ctx, askedTimeout/2+time.Duration(w.rng.Int64N(int64(askedTimeout))))
 	case p < 99.7:
 		w.close()
 	default:

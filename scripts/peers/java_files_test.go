@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/keystore"
 	"github.com/zooctl/zooctl/internal/testkind"
 	"github.com/zooctl/zooctl/ops"
@@ -114,7 +115,7 @@ func (f javaFiles) startApache(t *testing.T, flags string) (port string) {
 		f.writeZooCfg(t, port)
 		cmd := f.java(t.Context(), flags, "-Dlogback.configurationFile=errors.xml", "org.apache.zookeeper.server.ZooKeeperServerMain", "zoo.cfg")
 		running := runUntilCleanup(t, cmd)
-		for running.Err() == nil && ops.Pause(ctx, 100*time.Millisecond) {
+		for running.Err() == nil && await.Pause(ctx, 100*time.Millisecond) {
 			asking, stop := context.WithTimeout(running, 20*time.Second)
 			says, _ := ops.FourLetterWord(asking, addr, &ops.TLS{Roots: roots, ServerName: "localhost"}, "srvr")
 			stop()

@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/internal/await"
 )
 
 // Fate is what has become of work after it has failed on this worker.
@@ -99,7 +99,7 @@ func (h *Health) Follow(ctx context.Context, fates func(context.Context, []strin
 		case <-repeat:
 		case <-h.changed:
 			rounds = 0
-			ops.Pause(ctx, fatePauses.First) // a broken command fails many times a second
+			await.Pause(ctx, fatePauses.First) // a broken command fails many times a second
 		}
 	}
 }

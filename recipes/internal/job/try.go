@@ -13,9 +13,9 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/enclosing"
 	"github.com/zooctl/zooctl/internal/pipe"
-	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
@@ -76,7 +76,7 @@ func (t Try) Run(ctx context.Context) Result {
 		}
 	}
 	cmd.Env = t.environment(cmd.Env)
-	limited, cancel := ops.Within(ctx, t.Limit, errLimit)
+	limited, cancel := await.Within(ctx, t.Limit, errLimit)
 	defer cancel()
 	out, err := runner.Run(limited, cmd, t.Lease)
 	switch {

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/barrier"
 	sim "github.com/zooctl/zooctl/recipes/internal/simtest"
@@ -86,7 +87,7 @@ func TestDoubleBarrierAdmitsNAtATime(t *testing.T) {
 					if members > n {
 						w.Failf("%d processes are inside a barrier of %d", members, n)
 					}
-					ops.Pause(ctx, p.Duration(2*time.Second))
+					await.Pause(ctx, p.Duration(2*time.Second))
 					w.Check(func() { delete(inside, c) })
 					if err := m.Leave(ctx); err != nil {
 						p.Logf("has left with the error: %v", err)
@@ -109,7 +110,7 @@ func TestDoubleBarrierAdmitsNAtATime(t *testing.T) {
 
 // awaitWatcher returns when the process has certainly read the state that it waits in.
 func awaitWatcher(ctx context.Context, p *sim.Process) {
-	for !p.Waits() && ops.Pause(ctx, 100*time.Millisecond) {
+	for !p.Waits() && await.Pause(ctx, 100*time.Millisecond) {
 	}
 }
 
@@ -127,7 +128,7 @@ func TestGateWaiterLearnsOfEveryOpening(t *testing.T) {
 			})
 		})
 		awaitWatcher(ctx, waiter)
-		ops.Pause(ctx, w.Duration(sim.FaultTime))
+		await.Pause(ctx, w.Duration(sim.FaultTime))
 		w.Check(func() { opened = true })
 		w.Logf("the operator opens the gate, and closes it again")
 		w.Must(barrier.Open(ctx, w.Operator, "/gate"))

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/counter"
@@ -37,7 +38,7 @@ func TestCounterHasEveryAdditionOnce(t *testing.T) {
 		for i := range w.Between(2, 4) {
 			w.Client(fmt.Sprint("client", i), w.Duration(time.Second), func(ctx context.Context, p *sim.Process) {
 				for j := range 3 {
-					ops.Pause(ctx, p.Duration(4*time.Second))
+					await.Pause(ctx, p.Duration(4*time.Second))
 					bit := int64(1) << (2 * (3*i + j))
 					_ = p.Once(ctx, func(c *ops.Conn) error { // the sum is checked below
 						return mayLock(ctx, c, lock, func() error {
@@ -69,7 +70,7 @@ func TestNoNumberIsGivenTwice(t *testing.T) {
 		for i := range w.Between(2, 4) {
 			w.Client(fmt.Sprint("client", i), 0, func(ctx context.Context, p *sim.Process) {
 				for range 3 {
-					ops.Pause(ctx, p.Duration(6*time.Second))
+					await.Pause(ctx, p.Duration(6*time.Second))
 					_ = p.Once(ctx, func(c *ops.Conn) error { // a failure only skips a number
 						return mayLock(ctx, c, lock, func() error {
 							counting := ctx

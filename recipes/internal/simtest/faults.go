@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 )
@@ -115,7 +116,7 @@ func (w *World) MayDeny(paths ...string) {
 			return // the znode does not exist now
 		}
 		w.Logf("FAULT permission %d on %s is denied for %v", denied, path, d)
-		ops.Pause(ctx, d)
+		await.Pause(ctx, d)
 		_, _ = w.Operator.SetACL(ctx, path, wire.WorldACL(), ops.Any) // it may be gone
 	})
 }
@@ -128,6 +129,6 @@ func (w *World) AwaitQuiet(ctx context.Context) {
 			return c.requests.carriesUrgent() || c.replies.carriesUrgent()
 		})
 	}
-	for slices.ContainsFunc(w.allProcesses(), busy) && ops.Pause(ctx, 7*time.Millisecond) {
+	for slices.ContainsFunc(w.allProcesses(), busy) && await.Pause(ctx, 7*time.Millisecond) {
 	}
 }

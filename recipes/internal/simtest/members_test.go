@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/group"
@@ -78,7 +79,7 @@ func TestShardsHaveOneMemberEachAndIgnoreARefusedOne(t *testing.T) {
 			}), recipes.ErrBadData)
 		})
 		w.Wait()
-		ops.Pause(ctx, 2*time.Second)
+		await.Pause(ctx, 2*time.Second)
 		w.Eventually(allAtWork)
 		w.Check(func() {
 			if starts != before {

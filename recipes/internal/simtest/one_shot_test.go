@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/session"
 	"github.com/zooctl/zooctl/ops"
 	sim "github.com/zooctl/zooctl/recipes/internal/simtest"
@@ -32,7 +33,7 @@ func TestPopDeletesItsOwnItemOrSaysSo(t *testing.T) {
 		for i := range w.Between(2, 4) {
 			w.Client(fmt.Sprint("popper", i), 0, func(ctx context.Context, p *sim.Process) {
 				for range 3 {
-					ops.Pause(ctx, p.Duration(5*time.Second))
+					await.Pause(ctx, p.Duration(5*time.Second))
 					popped := ""
 					err := p.Once(ctx, func(c *ops.Conn) error {
 						k := openQueue(w, c).NewConsumer()
@@ -76,7 +77,7 @@ func TestPushThatOutlivesItsSessionAddsOneItemOrSaysSo(t *testing.T) {
 		for i := range 3 {
 			w.Client(fmt.Sprint("pusher", i), 0, func(ctx context.Context, p *sim.Process) {
 				for j := range 4 {
-					ops.Pause(ctx, p.Duration(3*time.Second))
+					await.Pause(ctx, p.Duration(3*time.Second))
 					item, o := fmt.Sprintf("item%d.%d", i, j), queue.PushOptions{}
 					if p.Chance(0.3) {
 						o.ID = item

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/ops"
 	sim "github.com/zooctl/zooctl/recipes/internal/simtest"
 	"github.com/zooctl/zooctl/recipes/pool"
@@ -23,7 +24,7 @@ func startWorker(w *sim.World, name string, opts pool.WorkerOptions) *sim.Proces
 		opts.OnMessage = func(line string) { p.Logf("says: %s", line) }
 		opts.Do = func(ctx context.Context, j pool.Job) pool.Ending {
 			p.Logf("runs %s with %s", j.Task, j.Payload)
-			ops.Pause(ctx, taskTime)
+			await.Pause(ctx, taskTime)
 			if string(j.Payload) == "bad" {
 				return pool.Ending{Code: 65}
 			}
@@ -120,7 +121,7 @@ func TestPoolTellsANewTaskFromAnOldOneOfItsName(t *testing.T) {
 		}
 		oldTag := []string{"t", "t", "nobody"}[w.Rand.IntN(3)]
 		submit(ctx, w, pool.Task{ID: "job", Payload: []byte("old"), Tags: []string{oldTag}})
-		ops.Pause(ctx, w.Duration(2*time.Second))
+		await.Pause(ctx, w.Duration(2*time.Second))
 		w.AwaitQuiet(ctx)
 		processes[w.Rand.IntN(2)].Stall(w.Duration(3 * time.Second))
 		w.Logf("the operator cancels the task, forgets it, and submits another of its name")
@@ -141,7 +142,7 @@ func TestPoolOutlivesADeletedPayload(t *testing.T) {
 		submit(ctx, w, first, pool.Task{ID: "second", After: []string{"first"}})
 		w.Must(w.Operator.Delete(ctx, "/p/tasks/second", ops.Any))
 		startWorker(w, "worker", pool.WorkerOptions{})
-		ops.Pause(ctx, w.Duration(10*time.Second))
+		await.Pause(ctx, w.Duration(10*time.Second))
 		submit(ctx, w, pool.Task{ID: "other", Payload: []byte("other")})
 		awaitResult(ctx, w, "other", "other")
 		w.Eventually(func() string {
@@ -170,10 +171,10 @@ func TestPoolWaiterNeverMissesADeadTask(t *testing.T) {
 			})
 		})
 		awaitWatcher(ctx, waiter)
-		ops.Pause(ctx, w.Duration(sim.FaultTime))
+		await.Pause(ctx, w.Duration(sim.FaultTime))
 		w.Logf("the operator cancels the task, and soon forgets it")
 		w.Must(pool.Cancel(ctx, w.Operator, "/p", []string{"job"}))
-		ops.Pause(ctx, w.Duration(time.Second))
+		await.Pause(ctx, w.Duration(time.Second))
 		w.Must(pool.Forget(ctx, w.Operator, "/p", []pool.Result{{Task: "job", State: "dead"}}))
 	})
 }

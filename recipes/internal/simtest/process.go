@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -81,7 +82,7 @@ func (p *Process) Persist(ctx context.Context, f func(*ops.Conn) error) error {
 
 // Restart calls f with a new session until it succeeds or ctx ends, as a service manager would.
 func (p *Process) Restart(ctx context.Context, f func(*ops.Conn) error) {
-	for p.Once(ctx, f) != nil && ops.Pause(ctx, time.Second) {
+	for p.Once(ctx, f) != nil && await.Pause(ctx, time.Second) {
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/ops"
 	sim "github.com/zooctl/zooctl/recipes/internal/simtest"
 	"github.com/zooctl/zooctl/recipes/queue"
@@ -59,7 +60,7 @@ func (l *ledger) consume(ctx context.Context, p *sim.Process, retryChance float6
 				err = item.Retry(ctx, p.Duration(time.Second))
 			} else {
 				l.deliver(item)
-				ops.Pause(ctx, p.Duration(2*time.Second))
+				await.Pause(ctx, p.Duration(2*time.Second))
 				err = item.Done(ctx)
 			}
 			if err != nil && !queue.Refused(err) {
@@ -107,7 +108,7 @@ func TestQueueDeliversEveryItem(t *testing.T) {
 		for i := range 2 {
 			w.Client(fmt.Sprint("pusher", i), 0, func(ctx context.Context, p *sim.Process) {
 				for j := range 3 {
-					ops.Pause(ctx, p.Duration(4*time.Second))
+					await.Pause(ctx, p.Duration(4*time.Second))
 					o := queue.PushOptions{Lines: p.Chance(0.5), Delay: time.Duration(p.Rand.IntN(2)) * time.Second}
 					_ = p.Once(ctx, func(c *ops.Conn) error { return l.push(mayDispose(ctx, p), c, o, fmt.Sprintf("item%d.%d", i, j)) }) // the ledger has the error
 				}
@@ -150,7 +151,7 @@ func TestQueueLosesNoItemAfterAPurge(t *testing.T) {
 		for i := range w.Between(1, 2) {
 			w.Service(fmt.Sprint("consumer", i), 0, func(ctx context.Context, p *sim.Process) { l.consume(ctx, p, 0.3) })
 		}
-		ops.Pause(ctx, w.Duration(3*time.Second))
+		await.Pause(ctx, w.Duration(3*time.Second))
 		w.AwaitQuiet(ctx)
 		w.Logf("the operator deletes the entries, and pushes new ones")
 		remove(ctx, w, "/q/entries")

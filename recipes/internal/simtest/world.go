@@ -13,6 +13,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -153,7 +154,7 @@ func (w *World) spawn(group *sync.WaitGroup, name string, after time.Duration, f
 	w.mu.Unlock()
 	group.Go(func() {
 		defer p.done.Store(true)
-		if ops.Pause(w.ctx, after) {
+		if await.Pause(w.ctx, after) {
 			f(w.ctx, p)
 		}
 	})
@@ -177,7 +178,7 @@ func (w *World) Service(name string, after time.Duration, f func(context.Context
 // Operate calls f after some time. It is for the work of the operator.
 func (w *World) Operate(after time.Duration, f func(context.Context)) {
 	w.clients.Go(func() {
-		if ops.Pause(w.ctx, after) {
+		if await.Pause(w.ctx, after) {
 			f(w.ctx)
 		}
 	})
@@ -193,14 +194,14 @@ func (w *World) Eventually(unmet func() string) {
 		if text != "" && time.Now().After(limit) {
 			w.Failf("%s", text)
 		}
-		if text == "" || !ops.Pause(w.ctx, 2*time.Second) {
+		if text == "" || !await.Pause(w.ctx, 2*time.Second) {
 			return
 		}
 	}
 }
 
 // Outlast returns when all faults are over, and all sessions that they have ended are gone.
-func (w *World) Outlast() { ops.Pause(w.ctx, FaultTime+4*SessionTimeout-w.Now()) }
+func (w *World) Outlast() { await.Pause(w.ctx, FaultTime+4*SessionTimeout-w.Now()) }
 
 // shortHistory is the number of lines that a failure prints besides the earlier faults.
 const shortHistory = 30

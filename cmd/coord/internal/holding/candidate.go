@@ -8,7 +8,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/election"
 	"github.com/zooctl/zooctl/recipes/runner"
@@ -53,7 +53,7 @@ func (k Candidate) Run(ctx context.Context, c Client, r *Request, cmd runner.Com
 		if res.Lost {
 			c.Notice(fmt.Sprintf("leadership lost: %v; rejoining the election", res.LostErr))
 		}
-		if !ops.Pause(ctx, time.Until(began.Add(minRestartInterval))) {
+		if !await.Pause(ctx, time.Until(began.Add(minRestartInterval))) {
 			return Result{}, context.Cause(ctx)
 		}
 	}

@@ -9,6 +9,8 @@ import (
 	"io"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/budget"
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/internal/sdnotify"
 	"github.com/zooctl/zooctl/internal/session"
@@ -101,10 +103,10 @@ func (r *Request) whileHeld(ctx context.Context, c Client, onWait func(), work f
 	if err != nil {
 		return false, err
 	}
-	if why := recipes.Short(c.AskedTimeout, first.SessionTimeout()); why != "" {
+	if why := budget.WhyShort(c.AskedTimeout, first.SessionTimeout()); why != "" {
 		c.Notice(why)
 	}
-	waiting, cancel := ops.Within(ctx, c.WaitLeft(r.Wait), errtext.New(recipes.ErrWaitTimeout, "%s did not become free in time", r.Resource.Name))
+	waiting, cancel := await.Within(ctx, c.WaitLeft(r.Wait), errtext.New(recipes.ErrWaitTimeout, "%s did not become free in time", r.Resource.Name))
 	defer cancel()
 	sessions := 0
 	err = c.Sessions.Run(waiting, func(conn *ops.Conn) error {

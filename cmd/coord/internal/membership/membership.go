@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/group"
@@ -103,7 +104,7 @@ func (m Membership) stayBesideCommand(ctx context.Context, start func(*ops.Conn)
 			refusal = err.Error()
 			m.Member.OnMessage(fmt.Sprintf("%s is not in the group, and keeps trying to join: %v", m.Member.ID, err))
 		}
-		ops.Pause(ctx, rejoinPause)
+		await.Pause(ctx, rejoinPause)
 	}
 }
 

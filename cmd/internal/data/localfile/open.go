@@ -8,7 +8,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/internal/await"
 )
 
 // readerPause is the time between two searches for the reader of a named pipe.
@@ -37,7 +37,7 @@ func awaitReader(ctx context.Context, name string, onWait func()) (*os.File, err
 		if first && onWait != nil {
 			onWait()
 		}
-		if !ops.Pause(ctx, readerPause) {
+		if !await.Pause(ctx, readerPause) {
 			return nil, context.Cause(ctx)
 		}
 	}

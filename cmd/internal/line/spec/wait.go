@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/config"
-	"github.com/zooctl/zooctl/internal/nowait"
+	"github.com/zooctl/zooctl/internal/await"
 )
 
 // Wait is the value of -w. Its zero value means that the flag is not given.
@@ -22,7 +22,7 @@ func (w Wait) Once() bool { return w.Given && w.Limit == 0 }
 // Context returns ctx, under which the waits of recipes fail with reason if the line has -w 0.
 func (w Wait) Context(ctx context.Context, reason error) context.Context {
 	if w.Once() {
-		return nowait.With(ctx, reason)
+		return await.Never(ctx, reason)
 	}
 	return ctx
 }

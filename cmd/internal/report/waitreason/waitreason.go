@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/advice"
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
@@ -31,7 +32,7 @@ func Report(reason Reason, notice func(string)) (stop func()) {
 	var wg sync.WaitGroup
 	wg.Go(func() {
 		last := ""
-		for pause := firstDelay; ops.Pause(ctx, pause); pause = interval {
+		for pause := firstDelay; await.Pause(ctx, pause); pause = interval {
 			text, err := reason(ctx)
 			if err != nil || text == last {
 				continue

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/cmd/internal/data/localfile"
-	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/ops/backup"
 	"github.com/zooctl/zooctl/ops/watch"
 )
@@ -79,7 +79,7 @@ func (l *Loop) followZnodes(w *watch.Watcher) {
 }
 
 func (l *Loop) followFiles(last uint64) {
-	for ops.Pause(l.ctx, l.FilePause) {
+	for await.Pause(l.ctx, l.FilePause) {
 		if now := fingerprint(l.File); now != last {
 			last = now
 			l.markDue()
@@ -130,7 +130,7 @@ func (l *Loop) awaitTurn(err error) bool {
 func (l *Loop) awaitQuietFiles() bool {
 	for {
 		before := fingerprint(l.File)
-		if !ops.Pause(l.ctx, l.FilePause) {
+		if !await.Pause(l.ctx, l.FilePause) {
 			return false
 		}
 		if fingerprint(l.File) == before {

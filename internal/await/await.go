@@ -1,0 +1,50 @@
+// Package await has the waits that a context can end: pauses, time limits and concurrent calls.
+package await
+
+import (
+	"context"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+)
+
+// parallelCalls is the maximum number of concurrent calls in All.
+const parallelCalls = 64
+
+// Pause waits for d, or until ctx ends. It returns false if ctx has ended.
+func Pause(ctx context.Context, d time.Duration) bool {
+	t := time.NewTimer(d)
+	defer t.Stop()
+	select {
+	case <-t.C:
+		return ctx.Err() == nil
+	case <-ctx.Done():
+		return false
+	}
+}
+
+// Within returns ctx with a time limit, after which its cause is why. A limit of 0 is none.
+func Within(ctx context.Context, limit time.Duration, why error) (context.Context, context.CancelFunc) {
+	if limit <= 0 {
+		return context.WithCancel(ctx)
+	}
+	return context.WithTimeoutCause(ctx, limit, why)
+}
+
+// All calls f for 0 to n-1 concurrently, and returns the first error.
+func All(ctx context.Context, n int, f func(ctx context.Context, i int) error) error {
+	g, running := errgroup.WithContext(ctx)
+	g.SetLimit(parallelCalls)
+	for i := range n {
+		g.Go(func() error {
+			if running.Err() != nil {
+				return context.Cause(running)
+			}
+			return f(running, i)
+		})
+	}
+	if g.Wait() != nil {
+		return context.Cause(running) // the first error, or the cause of ctx if that came before
+	}
+	return context.Cause(ctx)
+}
