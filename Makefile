@@ -36,7 +36,7 @@ race: ## run the tests with the race detector, in 'nightly' also the scripts; ne
 compat: ## check that what worked with the releases works: programs, scripts, stored data, mixed fleets
 	@test "$$(git rev-parse --is-shallow-repository)" = false || echo "NOT CHECKED: scripts and mixed fleets need 'git fetch --unshallow'"
 	scripts/ci/install.sh apidiff
-	ZOOCTL_TEST_COMPAT=required $(gotest) -count=1 ./scripts/compat
+	ZOOCTL_TEST_COMPAT=required $(gotest) -count=1 -timeout $(if $(ZOOCTL_TEST_NIGHTLY),3h,15m) ./scripts/compat
 
 everyday: ## check that jobs finish, with default flags and many processes; sleeps for two minutes
 	ZOOCTL_TEST_EVERYDAY=required $(gotest) -count=1 -v ./scripts/everyday

@@ -2,13 +2,16 @@ package compat
 
 import (
 	"flag"
+	"fmt"
 	"hash/fnv"
 	"math/rand/v2"
+	"net"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"golang.org/x/sync/errgroup"
 
@@ -68,10 +71,51 @@ func TestBehaviour(t *testing.T) {
 				continue
 			}
 			running.Go(func() error {
-				t.Run(string(r)+"/"+in.Name, j.start)
+				t.Run(string(r)+"/"+in.Name, func(t *testing.T) {
+					log, passed := j.run(t)
+					if t.Log(log); !passed {
+						t.Fail()
+					}
+				})
 				return nil
 			})
 		}
+	}
+}
+
+// TestAKnownBreakIsFound compares two releases, of which the second has lost grep's matches of \s across lines.
+func TestAKnownBreakIsFound(t *testing.T) {
+	j := jobOf(t, "44c269e", "37b91ebb", `zooctl create /a $'x\ny'`, `zooctl grep -l 'x\sy' /a`)
+	if log, passed := j.run(t); passed || !strings.Contains(log, "$ zooctl grep") || strings.Contains(log, "$ zooctl create") {
+		t.Errorf("want a failure for grep alone, got:%s", log)
+	}
+	j.Changes = "A reason.\n    zooctl grep\n"
+	if log, passed := j.run(t); !passed {
+		t.Errorf("the listed difference fails:%s", log)
+	}
+}
+
+func TestAnInputReachesNothingOutsideItsSandbox(t *testing.T) {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	must(t, err)
+	defer l.Close()
+	j := jobOf(t, "37b91ebb", "37b91ebb")
+	// Only a script has checks.
+	j.Input.Script = fmt.Sprintf("! exec bash -c ': >/dev/tcp/%s'\n! exec test -w /var\nexec zooctl exists /\n",
+		strings.Replace(l.Addr().String(), ":", "/", 1))
+	if log, passed := j.run(t); !passed {
+		t.Error(log)
+	}
+}
+
+func jobOf(t *testing.T, old, now string, commands ...string) job {
+	t.Helper()
+	testkind.Target(t, "compat")
+	needHistory(t)
+	t.Parallel()
+	return job{
+		Input: input{Commands: commands, Patience: time.Minute}, Old: built(t, old), New: built(t, now), Source: t.TempDir(),
+		Compare: true, Rounds: 2,
 	}
 }
 
@@ -99,7 +143,7 @@ type knownScripts map[string]bool
 func newKnownScripts(t *testing.T) knownScripts {
 	t.Helper()
 	known := knownScripts{}
-	if testkind.SkipsRepeated() && !testkind.Nightly() { // 'make test' runs today's scripts
+	if !testkind.Nightly() { // 'make test' runs today's scripts
 		for file := range strings.FieldsSeq(output(t, root, "git", "ls-files", "*testdata/script/*.txtar")) {
 			known[checksOf(readFile(t, filepath.Join(root, file)))] = true
 		}

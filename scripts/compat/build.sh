@@ -3,6 +3,9 @@
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 program=$PWD/.cache/released/$1/zooctl
+mkdir -p "${program%/*}"
+exec 9<"${program%/*}"
+flock 9 # several tests need the same program
 if [ ! -x "$program" ]; then
   source=$(mktemp -d)
   trap 'rm -rf "$source" "$program.$$"' EXIT

@@ -47,8 +47,8 @@ func withoutConsequences(all []difference) []difference {
 }
 
 // report is the text that a failure prints, and that changes.txt matches.
-func (d difference) report(variant string) string {
-	text := "variant: " + variant + "\n"
+func (d difference) report(heading string) string {
+	text := heading
 	if d.command != "" {
 		text += "$ " + strings.ReplaceAll(d.command, "\n", `\n`) + "\n"
 	}
@@ -105,10 +105,10 @@ func parseChanges(text string) (all []change, err error) {
 }
 
 // unlisted returns the differences that no change explains.
-func unlisted(all []difference, variant string, changes []change) (left []difference) {
+func unlisted(all []difference, heading string, changes []change) (left []difference) {
 	var listed []difference
 	for _, d := range all { // a status comes before what follows from it
-		report := d.report(variant)
+		report := d.report(heading)
 		if slices.ContainsFunc(listed, d.follows) || slices.ContainsFunc(changes, func(c change) bool { return c.matches(report) }) {
 			listed = append(listed, d)
 		} else {
@@ -142,7 +142,7 @@ func TestWhatCountsAsADifference(t *testing.T) {
 		var old, now result
 		old.addCommand(c.command, c.old[0], c.old[1])
 		now.addCommand(c.command, c.now[0], c.now[1])
-		if left := unlisted(differences(&old, &now), "as written", changes); (left != nil) != c.counts {
+		if left := unlisted(differences(&old, &now), "", changes); (left != nil) != c.counts {
 			t.Errorf("%s: got %v", c.name, left)
 		}
 	}

@@ -24,8 +24,8 @@ type probe struct {
 
 var (
 	startsServers = regexp.MustCompile(`\b(cluster (up|run)|zooctl (server|demo))\b`)
-	// loads finds the commands whose answer is a matter of speed.
-	loads = regexp.MustCompile(`\bbench\b|--chaos|--(for|timeout|max-hold|connect-timeout)[ =]\d+ms|(-w|--wait) \d+ms|\bsleep\b`)
+	// unsteady finds the commands whose answer is a matter of speed, or that bring faults of their own.
+	unsteady = regexp.MustCompile(`\bbench\b|--chaos|--fault|--(for|timeout|max-hold|connect-timeout)[ =]\d+ms|(-w|--wait) \d+ms|\bsleep\b`)
 )
 
 // addProbe is called before a command runs. It reports false if later states will be more than files.
@@ -34,7 +34,7 @@ func (r *trial) addProbe(command string, asWritten bool) bool {
 		return false
 	}
 	w, ok := split(command)
-	if !ok || background.MatchString(command) || loads.MatchString(command) {
+	if !ok || background.MatchString(command) || unsteady.MatchString(command) {
 		return true
 	}
 	var p probe
@@ -92,7 +92,10 @@ func (r *trial) runVariant(program string, p probe, v variant, patience time.Dur
 	}
 	res = &result{}
 	status, stdout := bash(r.t, command, patience)
-	if res.addCommand(v.command, status, stdout); status != waiting {
+	if status == waiting || faultAt > 0 && status != "0" { // how far it has come is a race
+		res.addCommand(v.command, status, "")
+	} else {
+		res.addCommand(v.command, status, stdout)
 		r.addState(res, s)
 	}
 	for i := range res.facts {
@@ -149,6 +152,9 @@ func (r *trial) differencesUnderFaults(p probe, v variant, patience time.Duratio
 	}
 	patience += 3 * time.Second // a client pauses before it connects again
 	known := []*result{plain}
+	if status := plain.facts[0]; status.text != "0" { // as a run with a fault would have it
+		known[0] = &result{facts: []fact{status, {plain.facts[1].subject, ""}}}
+	}
 	for at := 1; at <= min(len(writes), mostFaults); at++ {
 		old, _ := r.runVariant(oldProgram, p, v, patience, at)
 		known = append(known, old)

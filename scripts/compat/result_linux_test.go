@@ -132,7 +132,7 @@ func (r *trial) addState(res *result, s *servers) {
 }
 
 // private finds the files that only zooctl reads, which are for TestData, and the data of servers.
-var private = regexp.MustCompile(`^servers/|/\.local(/|$)|/\.cache(/|$)|/\.zooctl-|/zooctl-logs-|/(wal|snap|version-2)/`)
+var private = regexp.MustCompile(`^servers/|/\.local(/|$)|/\.cache(/|$)|/\.zooctl-|/zooctl-(hold|logs)-|/(wal|snap|version-2)/`)
 
 func (res *result) addEntry(what, head string, data []byte) {
 	text := string(data)

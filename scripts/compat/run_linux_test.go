@@ -128,8 +128,9 @@ func slack(round int) time.Duration { return 1 << min(round, 3) }
 // another result than at first, or the two programs agree.
 func (r *trial) compare(variant string, run func(round int) []difference) {
 	r.compared++
+	heading := "input: " + r.Input.Name + "\nvariant: " + variant + "\n"
 	found := run(0)
-	left := unlisted(found, variant, r.changes)
+	left := unlisted(found, heading, r.changes)
 	r.listed += len(found) - len(left)
 	for round := 1; round < r.Rounds && left != nil; round++ {
 		var lasting []difference
@@ -140,7 +141,7 @@ func (r *trial) compare(variant string, run func(round int) []difference) {
 			} else {
 				r.byChance++
 				if testing.Verbose() {
-					r.t.Logf("chance: %s", d.report(variant))
+					r.t.Logf("chance: %s", d.report(heading))
 				}
 			}
 		}
@@ -149,7 +150,7 @@ func (r *trial) compare(variant string, run func(round int) []difference) {
 	if left != nil {
 		var text strings.Builder
 		for _, d := range withoutConsequences(left) {
-			fmt.Fprintf(&text, "\n%s", d.report(variant))
+			fmt.Fprintf(&text, "\n%s", d.report(heading))
 		}
 		r.t.Errorf("the programs differ, and changes.txt does not say why:%s", text.String())
 	}

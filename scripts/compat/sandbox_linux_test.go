@@ -39,12 +39,12 @@ type job struct {
 	Compare  bool   // otherwise only the checks of the script count
 	Changes  string // the release's changes.txt
 	Seed     uint64
-	Rounds int
+	Rounds   int
 	Variants float64 // the share that runs
 }
 
-// start has this test program run the job in a new sandbox.
-func (j job) start(t *testing.T) {
+// run has this test program run the job in a new sandbox.
+func (j job) run(t *testing.T) (log string, passed bool) {
 	text, err := json.Marshal(j)
 	must(t, err)
 	self, err := os.Executable()
@@ -66,9 +66,7 @@ func (j job) start(t *testing.T) {
 		t.Fatalf("needs root, or the permission to create user namespaces: %v", err)
 	}
 	// Indented, the lines of that program do not pass for results of this one.
-	if t.Log(strings.ReplaceAll("\n"+string(out), "\n", "\n| ")); err != nil {
-		t.Fail()
-	}
+	return strings.ReplaceAll("\n"+string(out), "\n", "\n| "), err == nil
 }
 
 func namespaces(t *testing.T) (ids []string) {
@@ -80,7 +78,7 @@ func namespaces(t *testing.T) (ids []string) {
 	return ids
 }
 
-// furnishSandbox sets up the namespaces that start has made.
+// furnishSandbox sets up the namespaces that run has made.
 func furnishSandbox(t *testing.T, j job) {
 	if outside := strings.Fields(os.Getenv(inSandbox)); len(without(outside, namespaces(t))) != 4 || os.Getppid() != 1 {
 		t.Fatalf("%s is set outside a sandbox", inSandbox)
