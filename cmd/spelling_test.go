@@ -196,6 +196,7 @@ func TestValuesAndArgumentsAreNoHabits(t *testing.T) {
 		"create /a --acl -t x":           "create /a x --acl=-t",
 		"create -t 5 -- /a -t":           "create --ttl=5ms -- /a -t",
 		"-yz h deleteall /a -b 5":        "rm -r /a -y -z h",
+		"deleteall -- /a -b 5":           "rm -r /a",
 		"-v 3 delete /a":                 "rm /a --version=3",
 		"delete -yz h /a 3":              "rm /a --version=3 -y -z h",
 		"--depth 2 du -h /a":             "du --depth=2 --human-readable /a",

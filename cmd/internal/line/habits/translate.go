@@ -60,8 +60,12 @@ func (zk zkCliCommand) translate(flags token.Flags, words []string) []string {
 	}
 	var line []token.Token
 	var args []int
-	for _, t := range token.Split(withTheirs, words) {
+	for rest := token.Split(withTheirs, words); len(rest) > 0; rest = rest[1:] {
+		t := rest[0]
 		switch replace := zk.flags[t.Name]; {
+		case t.Kind == token.Argument && len(rest) > 1 && zk.drops(t.Value):
+			rest = rest[1:] // also after "--": 'deleteall -- /a -b 5' must not delete /5
+			continue
 		case t.Kind == token.Argument:
 			args = append(args, len(line))
 		case replace == nil:
@@ -81,4 +85,8 @@ func (zk zkCliCommand) translate(flags token.Flags, words []string) []string {
 		}
 	}
 	return token.Join(line)
+}
+
+func (zk zkCliCommand) drops(flag string) bool {
+	return zk.flags[flag] != nil && zk.flags[flag]("") == ""
 }
