@@ -16,7 +16,7 @@ type topic struct {
 	name, title string
 	text        string
 	write       func(p *helpPage, a *cli.App, root *cobra.Command) // adds what follows the text
-	concerns    func(*cobra.Command) bool                          // selects the commands whose pages refer to the topic
+	concerns    func(*cobra.Command) bool                          // selects the commands whose pages refer to it without spec.Topic
 	flags       []string                                           // of those commands; their pages only name them
 }
 
@@ -27,17 +27,16 @@ var topics = []topic{
 		write: func(p *helpPage, _ *cli.App, root *cobra.Command) { p.globalFlags(root, false) }},
 	{name: "auth", title: "Passwords, TLS and Kerberos", text: authHelp,
 		write: func(p *helpPage, _ *cli.App, root *cobra.Command) { p.globalFlags(root, true) }},
-	{name: "contexts", title: "The file of contexts, with an example", write: (*helpPage).contexts, concerns: isOneOf("context", "context add")},
+	{name: "contexts", title: "The file of contexts, with an example", write: (*helpPage).contexts},
 	{name: "patterns", title: "Paths with * and **", text: patternsHelp, concerns: takes(spec.Pattern)},
 	{name: "locations", title: "Subtrees, files, folders and data directories as arguments", text: locationsHelp,
 		concerns: func(c *cobra.Command) bool { return takes(spec.Location, spec.Source)(c) || hasFlag("at")(c) }},
 	{name: "running", title: "Signals, the watchdog, and how a job ends", text: runningHelp, concerns: hasFlag("no-guard"),
 		flags: []string{"grace", "leftovers", "on-suspend", "no-guard", "status-fd"}},
 	{name: "once", title: "Jobs that must succeed once, or once per period", text: onceHelp, concerns: hasFlag("once-per")},
-	{name: "fencing", title: "Fencing tokens and late writes", text: fencingHelp,
-		concerns: isOneOf("lock run", "lock hold", "elect run", "semaphore run", "pool shard", "pool worker")},
+	{name: "fencing", title: "Fencing tokens and late writes", text: fencingHelp},
 	{name: "workers", title: "How workers of queues and pools run a command", text: workersHelp, concerns: hasFlag("until-empty")},
-	{name: "keys", title: "The prompt of the shell, and its keys", write: (*helpPage).prompt, concerns: isOneOf("shell", "demo")},
+	{name: "keys", title: "The prompt of the shell, and its keys", write: (*helpPage).prompt},
 	{name: "output", title: "Terminals, pipes, JSON and YAML", text: outputHelp},
 	{name: "exit-codes", title: "The exit codes of all commands", text: exitCodesHelp,
 		write: func(p *helpPage, _ *cli.App, _ *cobra.Command) { p.codes(nil) }},
@@ -47,10 +46,6 @@ func hasFlag(name string) func(*cobra.Command) bool {
 	return func(c *cobra.Command) bool { return c.Flags().Lookup(name) != nil }
 }
 
-func isOneOf(names ...string) func(*cobra.Command) bool {
-	return func(c *cobra.Command) bool { return slices.Contains(names, cli.CommandName(c)) }
-}
-
 func takes(kinds ...spec.Kind) func(*cobra.Command) bool {
 	return func(c *cobra.Command) bool {
 		return slices.ContainsFunc(spec.Of(c).Args, func(arg spec.Arg) bool { return slices.Contains(kinds, arg.Kind) })
@@ -58,7 +53,10 @@ func takes(kinds ...spec.Kind) func(*cobra.Command) bool {
 }
 
 func topicsOf(cmd *cobra.Command) []topic {
-	return slices.DeleteFunc(slices.Clone(topics), func(t topic) bool { return t.concerns == nil || !t.concerns(cmd) })
+	declared := spec.Of(cmd).Topics
+	return slices.DeleteFunc(slices.Clone(topics), func(t topic) bool {
+		return !slices.Contains(declared, t.name) && (t.concerns == nil || !t.concerns(cmd))
+	})
 }
 
 func (p *helpPage) topic(t topic, a *cli.App, root *cobra.Command) {
@@ -87,23 +85,22 @@ func firstCommand(c *cobra.Command, matches func(*cobra.Command) bool) *cobra.Co
 	return nil
 }
 
-// everyday are the commands that the first page describes. It only names the others.
-var everyday = []string{"get", "ls", "lock", "health"}
-
 // overview is the first page of help. It fits a window of 24 rows.
 func (p *helpPage) overview(root *cobra.Command) {
 	p.prose(`zooctl works with Apache ZooKeeper. Try 'zooctl demo', which needs no server, or open a shell on your
 ensemble: zooctl --servers zk1:2181 shell`)
 	p.prose("Everyday commands:")
 	others := make(map[string][]string) // by group
-	for _, name := range everyday {
-		const column = 10
-		i := slices.IndexFunc(root.Commands(), func(c *cobra.Command) bool { return c.Name() == name })
-		p.item(name, column, root.Commands()[i].Short)
-	}
-	for _, c := range root.Commands() {
-		if c.IsAvailableCommand() && !slices.Contains(everyday, c.Name()) {
-			others[c.GroupID] = append(others[c.GroupID], c.Name())
+	for _, g := range root.Groups() {
+		for _, c := range root.Commands() {
+			const column = 10
+			switch {
+			case c.GroupID != g.ID || !c.IsAvailableCommand():
+			case spec.Has(c, spec.Everyday):
+				p.item(c.Name(), column, c.Short)
+			default:
+				others[g.ID] = append(others[g.ID], c.Name())
+			}
 		}
 	}
 	for _, g := range root.Groups() {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/config"
+	"github.com/zooctl/zooctl/cmd/internal/line/spec"
 )
 
 func newContext(a *cli.App) *cobra.Command {
@@ -19,7 +20,8 @@ func newContext(a *cli.App) *cobra.Command {
 too.`,
 		Example: `  zooctl context add prod -z zk1,zk2,zk3/app --auth digest:@~/.zk
   zooctl context use prod`,
-		GroupID: cli.GroupMore,
+		GroupID:     cli.GroupMore,
+		Annotations: spec.Parent(spec.Topic("contexts")),
 	}, newContextAdd(a), newContextLs(a), newContextShow(a), newContextUse(a), newContextRm(a), newContextCheck(a))
 }
 

@@ -38,7 +38,7 @@ files that only you can read. A security setting is either honoured or refused, 
 		Example: `  zooctl context add dev -z localhost:2181
   zooctl context add prod -z zk1,zk2,zk3/app --auth digest:@~/.zk --protected
   zooctl context add kafka --from server.properties jaas.conf`,
-		Annotations: spec.Local(spec.Word, spec.Exits(exit.BadData, exit.NotFound, exit.CannotCreate)),
+		Annotations: spec.Local(spec.Word, spec.Exits(exit.BadData, exit.NotFound, exit.CannotCreate), spec.Topic("contexts")),
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(o.from.files) > 0 {
 				return cli.AtLeast(1)(cmd, args)

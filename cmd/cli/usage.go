@@ -143,7 +143,8 @@ func CommandGroup(cmd *cobra.Command, subs ...*cobra.Command) *cobra.Command {
 		}
 		return UsageErrorf(cmd, "a command is missing: want %s", strings.Join(names, ", "))
 	}
-	cmd.Annotations = spec.Command{Traits: spec.Group}.Annotations()
+	own := spec.Of(cmd)
+	cmd.Annotations = spec.Command{Traits: spec.Group | own.Traits&spec.Everyday, Topics: own.Topics}.Annotations()
 	return cmd
 }
 

@@ -36,7 +36,7 @@ Exit codes:
   79  leadership was lost`,
 		Example: `  zooctl elect run /leaders/billing --id "$HOSTNAME" -- ./billing
   zooctl elect run /leaders/cron --rejoin --on-lost ./alert.sh -- ./cron`,
-		Annotations: spec.Writes(spec.Znode, spec.Program, spec.OnlyHolds),
+		Annotations: spec.Writes(spec.Znode, spec.Program, spec.OnlyHolds, spec.Topic("fencing")),
 	}, 1, func(cmd *cobra.Command, paths, argv []string) error {
 		lead.Kind = recipes.Latch
 		if selector {

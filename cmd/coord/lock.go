@@ -4,6 +4,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/line/spec"
 )
 
 func newLock(a *cli.App) *cobra.Command {
@@ -16,6 +17,7 @@ Clients get a lock in the order in which they asked. The locks of Apache Curator
 go-zookeeper on the same path are excluded too.`,
 		Example: `  zooctl lock run /locks/nightly -- ./nightly.sh
   zooctl lock ls /locks/nightly`,
-		GroupID: cli.GroupRecipe,
+		GroupID:     cli.GroupRecipe,
+		Annotations: spec.Parent(spec.Everyday),
 	}, newLockRun(a), newLockHold(a), newLockCheck(a), newLockRelease(a), newLockLs(a), newLockAsk(a), newLockContended(a), newLockBreak(a), newLockDoctor(a))
 }

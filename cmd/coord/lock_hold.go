@@ -54,7 +54,7 @@ Exit codes:
   75  the lock is busy, with --try or after -w`,
 		Example: `  lock=$(zooctl lock hold /locks/nightly --pid $$ -w 30s) || exit; eval "$lock"
   for f in *.csv; do zooctl lock check || exit; ./load "$f"; done`,
-		Annotations: spec.Writes(spec.Znode, spec.Evaluated, spec.OnlyHolds),
+		Annotations: spec.Writes(spec.Znode, spec.Evaluated, spec.OnlyHolds, spec.Topic("fencing")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if a.CanPrompt() { // the process in the background has no terminal
 				if err := cmd.Flags().Set("verbose", "true"); err != nil {

@@ -35,7 +35,7 @@ Exit codes:
 		Example: `  zooctl lock run /locks/nightly -w 30s -- ./nightly.sh
   zooctl lock run /locks/schema-42 --once -- ./migrate.sh 42
   zooctl lock run /locks/report --once-per 1d -- ./report`,
-		Annotations: spec.Writes(spec.Znode.OneOrMore(), spec.Program, spec.OnlyHolds),
+		Annotations: spec.Writes(spec.Znode.OneOrMore(), spec.Program, spec.OnlyHolds, spec.Topic("fencing")),
 	}, cli.ManyPaths, func(cmd *cobra.Command, paths, argv []string) error {
 		if err := checkTimeAfterTry(a, cmd, paths); err != nil {
 			return err

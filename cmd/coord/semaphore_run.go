@@ -26,7 +26,7 @@ Exit codes:
   79  the permit was lost, and CMD was ended before another client got it`,
 		Example: `  zooctl semaphore run /limits/downloads --permits 3 -- ./download.sh
   zooctl semaphore run /limits/reindex --permits 1 -w 10m -- ./reindex.sh`,
-		Annotations: spec.Writes(spec.Znode, spec.Program, spec.OnlyHolds),
+		Annotations: spec.Writes(spec.Znode, spec.Program, spec.OnlyHolds, spec.Topic("fencing")),
 	}, 1, func(cmd *cobra.Command, paths, argv []string) error {
 		if permits < 1 {
 			return cli.UsageErrorf(cmd, "--permits N is missing, or less than 1")

@@ -35,7 +35,7 @@ until one fails. At the end, even after a signal, no process or file is left.`,
   zooctl demo --seed disk:/backups/zookeeper --at 12:00
   printf 'create /a hello\nget /a\n' | zooctl demo -n 1`,
 		GroupID:     cli.GroupCluster,
-		Annotations: spec.LocalCluster(),
+		Annotations: spec.LocalCluster(spec.Topic("keys")),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if a.Shell.InShell {
 				return cli.UsageErrorf(cmd, "this is a shell already")

@@ -43,7 +43,7 @@ lines on stdin, it prints a newline after a value that lacks one, before the nex
   zooctl shell -c 'get /app/config | wc -c'
   zooctl shell < commands.txt`,
 		GroupID:     cli.GroupShell,
-		Annotations: spec.Local(spec.ExitsLikeAnyCommand()),
+		Annotations: spec.Local(spec.ExitsLikeAnyCommand(), spec.Topic("keys")),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if a.Shell.InShell {
 				return cli.UsageErrorf(cmd, "this is a shell already")

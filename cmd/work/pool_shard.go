@@ -28,7 +28,7 @@ rounded up, and none is idle while another has two. With --name, a restarted pro
 keys again.`,
 		Example: `  zooctl pool shard /tenants acme globex initech -- ./sync-tenant.sh
   zooctl pool shard /parts $(seq 0 7) --name "$HOSTNAME" -- ./consume`,
-		Annotations: spec.Writes(spec.Znode, spec.Word.OneOrMore(), spec.Program),
+		Annotations: spec.Writes(spec.Znode, spec.Word.OneOrMore(), spec.Program, spec.Topic("fencing")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			args, argv, err := cli.CutAtDash(cmd, args)
 			switch {

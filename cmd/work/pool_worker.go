@@ -30,7 +30,7 @@ as often as the pool allows. The started tasks of a worker that dies count as tr
 kills its workers ends up dead.`,
 		Example: `  zooctl pool worker /jobs -j 4 -- ./job.sh
   zooctl pool worker /jobs --tags gpu -I {} -- ./render --input {}`,
-		Annotations: spec.Writes(spec.Znode, spec.Program),
+		Annotations: spec.Writes(spec.Znode, spec.Program, spec.Topic("fencing")),
 	}, 1, func(cmd *cobra.Command, paths, argv []string) error {
 		if opts.Slots < 1 {
 			return cli.UsageErrorf(cmd, "-j wants a number above 0")

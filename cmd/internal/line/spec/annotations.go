@@ -18,6 +18,7 @@ const (
 	formatsKey    = "formats"
 	emptyKey      = "if-empty"
 	namesakeKey   = "like"
+	topicsKey     = "topics"
 	writeFlagsKey = "writes-with" // present for AccessMayWrite
 )
 
@@ -42,6 +43,7 @@ var traitAnnotations = [...]struct {
 	{Group, "group", "yes"},
 	{NamesNewZnodes, "names", "new"},
 	{CreatesNothing, "creates", "nothing"},
+	{Everyday, "everyday", "yes"},
 	{Creates, "creates", "znode"},
 	{Deletes, "deletes", "znode"},
 	{ChecksVersion, "version", "checked"},
@@ -63,6 +65,7 @@ func (c Command) Annotations() map[string]string {
 	setIfAny(formatsKey, c.Formats...)
 	setIfAny(emptyKey, c.IfEmpty)
 	setIfAny(namesakeKey, c.Namesake)
+	setIfAny(topicsKey, c.Topics...)
 	if c.Access == AccessNone {
 		return annotations
 	}
@@ -82,6 +85,7 @@ func Of(cmd *cobra.Command) Command {
 		Formats:  strings.Fields(cmd.Annotations[formatsKey]),
 		IfEmpty:  cmd.Annotations[emptyKey],
 		Namesake: cmd.Annotations[namesakeKey],
+		Topics:   strings.Fields(cmd.Annotations[topicsKey]),
 	}
 	if flags, ok := cmd.Annotations[writeFlagsKey]; ok {
 		c.Access, c.WriteFlags = AccessMayWrite, strings.Fields(flags)

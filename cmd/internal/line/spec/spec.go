@@ -23,6 +23,7 @@ type Command struct {
 	IfEmpty    string   // what an empty answer means
 	WriteFlags []string // with AccessMayWrite: it writes only with one of these flags, if there are any
 	Namesake   string   // the Unix tool whose flags it takes, too
+	Topics     []string // of help, besides those that follow from its arguments and flags
 }
 
 // Access is what a command does to the ensemble.
@@ -71,6 +72,8 @@ const (
 	NamesNewZnodes
 	// CreatesNothing writes only where its znode exists, and may succeed where it does not.
 	CreatesNothing
+	// Everyday is described on the first page of help, which only names the other commands.
+	Everyday
 	// Creates makes the znode that it names, and gets the hint for one that exists.
 	Creates
 	// Deletes removes the znodes that it names, and gets the hints for one that has children or comes back.
@@ -120,10 +123,18 @@ func Like(tool string) Option {
 	return option(func(c *Command) { c.Namesake = tool })
 }
 
+// Topic makes the help of a command refer to a topic.
+func Topic(name string) Option {
+	return option(func(c *Command) { c.Topics = append(c.Topics, name) })
+}
+
 // WritesWith names the flags without which a command of [MayWrite] only reads.
 func WritesWith(flags ...string) Option {
 	return option(func(c *Command) { c.WriteFlags = append(c.WriteFlags, flags...) })
 }
+
+// Parent declares a group of commands, which takes only [Topic] and [Everyday].
+func Parent(options ...Option) map[string]string { return declare(AccessNone, options) }
 
 // Local declares a command that opens no ZooKeeper session.
 func Local(options ...Option) map[string]string { return declare(AccessLocal, options) }
