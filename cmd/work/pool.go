@@ -40,9 +40,6 @@ func onPool(a *cli.App, cmd *cobra.Command, path string, f func(ctx context.Cont
 }
 
 func poolFailure(cmd *cobra.Command, path string, err error) error {
-	if errors.Is(err, ops.ErrOutcomeUnknown) && cmd.Name() == "submit" {
-		return &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: cli.TrimPath(err, path), Hint: listTasks.With(path)}
-	}
 	_, named := errors.AsType[*ops.Error](err)
 	_, done := errors.AsType[*cli.Failure](err)
 	if _, ended := errors.AsType[cli.Reported](err); err == nil || named || done || ended {

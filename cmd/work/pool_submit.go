@@ -69,7 +69,7 @@ Exit codes:
 		Args:        cli.AtLeast(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := a.Path(args[0])
-			return onPool(a, cmd, path, func(ctx context.Context, conn *ops.Conn) error {
+			err := a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				ids, err := s.submit(ctx, a, cmd, conn, path, args[1:])
 				if err != nil {
 					return err
@@ -78,6 +78,7 @@ Exit codes:
 					{Name: "task", Cell: func(t submitted) any { return t.Task }},
 				}})
 			})
+			return poolFailure(cmd, path, hintIfInDoubt(cmd, path, err, listTasks))
 		},
 	}
 	s.value.Flag(cmd)

@@ -67,9 +67,6 @@ func queueFailure(cmd *cobra.Command, path string, err error) error {
 	if errors.Is(err, queue.ErrClaimUnconfirmed) {
 		return &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: err, Hint: "run the command again; the lost claim may count as a try"}
 	}
-	if errors.Is(err, ops.ErrOutcomeUnknown) && cmd.Name() == "push" {
-		return &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: cli.TrimPath(err, path), Hint: listItems.With(path)}
-	}
 	if err == nil || !queue.Refused(err) {
 		return err
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/line/spec"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/queue"
 )
@@ -57,7 +58,7 @@ for thousands of small items.`,
 				if v.File != "" || (len(args) == 2 && args[1] != "-") {
 					return cli.UsageErrorf(cmd, "--lines and -0 take the items from stdin")
 				}
-				return pushMany(a, cmd, path, flags, opts, many)
+				return hintIfInDoubt(cmd, path, pushMany(a, cmd, path, flags, opts, many), listItems)
 			}
 			data, given, err := v.Read(a, cmd, path, args[1:])
 			if err != nil {
@@ -66,13 +67,14 @@ for thousands of small items.`,
 			if !given {
 				return cli.UsageErrorf(cmd, "an item is missing: a VALUE, - for stdin, --file, --lines or -0")
 			}
-			return onQueue(a, cmd, path, flags, func(ctx context.Context, q *queue.Queue) error {
+			err = onQueue(a, cmd, path, flags, func(ctx context.Context, q *queue.Queue) error {
 				n, err := q.Push(cli.Disposable(ctx, a), [][]byte{data}, opts)
 				if err != nil {
 					return err
 				}
 				return a.Print(render.Silent{Value: pushed{path, n}})
 			})
+			return hintIfInDoubt(cmd, path, err, listItems)
 		},
 	}
 	flags.add(cmd)
@@ -133,4 +135,12 @@ func pushBatch(ctx context.Context, q *queue.Queue, batch [][]byte, opts queue.P
 	}
 	more, err := pushBatch(ctx, q, batch[half:], opts)
 	return n + more, err
+}
+
+// hintIfInDoubt says how to find out what has arrived, if err is that of a write of unknown outcome.
+func hintIfInDoubt(cmd *cobra.Command, path string, err error, list advice.Hint) error {
+	if !errors.Is(err, ops.ErrOutcomeUnknown) {
+		return err
+	}
+	return &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: cli.TrimPath(err, path), Hint: list.With(path)}
 }
