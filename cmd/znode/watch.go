@@ -64,7 +64,7 @@ Exit codes:
 			if cmd.Flags().Changed("timeout") {
 				a.Notice("watch: --timeout does not end a watch; --for TIME does")
 			}
-			w.paths = a.Paths(paths)
+			w.paths, w.opts.HideKeepers = a.Paths(paths), true
 			for i, text := range w.opts.Ignore {
 				if w.opts.Ignore[i], err = ignorePattern(a, text); err != nil {
 					return cli.UsageErrorf(cmd, "--ignore: %v", err)
