@@ -7,7 +7,6 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/line/spec"
-	"github.com/zooctl/zooctl/cmd/internal/line/walkflags"
 	"github.com/zooctl/zooctl/cmd/internal/report/monitoring"
 	"github.com/zooctl/zooctl/cmd/repl"
 )
@@ -15,7 +14,6 @@ import (
 // newRoot returns the tree of commands for the line of a, or the whole tree if a has no line. It
 // touches nothing: a tree is used for one line only.
 func newRoot(a *cli.App) *cobra.Command {
-	var walks walkflags.Flags
 	root := &cobra.Command{
 		Use:   "zooctl",
 		Short: "Work with Apache ZooKeeper",
@@ -25,12 +23,7 @@ func newRoot(a *cli.App) *cobra.Command {
 		SilenceErrors:     true, // App.Run reports
 		SilenceUsage:      true,
 		CompletionOptions: cobra.CompletionOptions{DisableDefaultCmd: true},
-		PersistentPreRunE: func(cmd *cobra.Command, _ []string) error {
-			if err := walks.Apply(cmd); err != nil {
-				return err
-			}
-			return a.Begin(cmd)
-		},
+		PersistentPreRunE: func(cmd *cobra.Command, _ []string) error { return a.Begin(cmd) },
 	}
 	root.SetIn(a.In)
 	root.SetOut(a.Out)
@@ -48,7 +41,6 @@ func newRoot(a *cli.App) *cobra.Command {
 		&cobra.Group{ID: cli.GroupMore, Title: "More"},
 	)
 	root.AddCommand(commandsFor(a, root).Build(a)...)
-	walks.Add(root)
 	for _, cmd := range root.Commands() {
 		if spec.HasFormat(cmd, monitoring.FormatNagios) {
 			failAsPlugin(a, cmd)

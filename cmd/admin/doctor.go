@@ -52,7 +52,7 @@ Exit codes:
   # Report only what is new.
   zooctl doctor -o json > known.json; zooctl doctor --baseline known.json`,
 		GroupID:     cli.GroupHealth,
-		Annotations: spec.Reads(spec.Znode.Optional(), spec.Walks, spec.Exits(exit.No, exit.BadData)),
+		Annotations: spec.Reads(spec.Znode.Optional(), spec.Exits(exit.No, exit.BadData)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if flags.explain != "" {
 				return explainRule(a, cmd, flags.explain)
@@ -92,6 +92,7 @@ Exit codes:
 	spec.FileVar(f, &flags.baseline, "baseline", "", "omit the findings of the run whose -o json is in `FILE`")
 	f.StringVar(&flags.whatIf, "whatif", "", "`lose=SERVER`: predict the effect of losing servers")
 	flags.sources.flags(f)
+	spec.RateFlag(cmd)
 	return cmd
 }
 

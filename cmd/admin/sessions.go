@@ -46,7 +46,7 @@ the tree to find the owners of ephemeral znodes.`,
 		Example: `  zooctl sessions
   zooctl sessions 0x100001f2b3c0001`,
 		GroupID:     cli.GroupHealth,
-		Annotations: spec.Reads(spec.Word.Optional(), spec.Walks, spec.IfEmpty("no other session")),
+		Annotations: spec.Reads(spec.Word.Optional(), spec.IfEmpty("no other session")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			all, unread, err := findSessions(cmd.Context(), a, p)
 			if err != nil {
@@ -69,6 +69,7 @@ the tree to find the owners of ephemeral znodes.`,
 	p.adminFlag(cmd.PersistentFlags())
 	p.discoverFlag(cmd.PersistentFlags())
 	cmd.AddCommand(newSessionsKill(a, &p))
+	spec.RateFlag(cmd)
 	return cmd
 }
 

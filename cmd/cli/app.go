@@ -142,6 +142,12 @@ func cloned(set map[string]bool) map[string]bool {
 // --read-only, the context or a lost lock forbids.
 func (a *App) Begin(cmd *cobra.Command) error {
 	a.Line.cmd = cmd
+	if rate, given := spec.RateOf(cmd); given {
+		if rate <= 0 {
+			return UsageErrorf(cmd, "--rate: want a number above 0")
+		}
+		cmd.SetContext(ops.WithPace(cmd.Context(), ops.Pace{Rate: rate}))
+	}
 	if err := checkArgCount(cmd); err != nil {
 		return err
 	}

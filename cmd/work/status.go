@@ -48,7 +48,7 @@ Exit codes:
   zooctl status /jobs -f
   zooctl status /locks/nightly --older 26h -o nagios`,
 		GroupID:     cli.GroupRecipe,
-		Annotations: spec.Reads(spec.Znode.Optional(), spec.Walks, spec.Formats(monitoring.FormatPrometheus, monitoring.FormatNagios), spec.Exits(exit.No, exit.BadData), spec.IfEmpty("no recipe is in use here or below")),
+		Annotations: spec.Reads(spec.Znode.Optional(), spec.Formats(monitoring.FormatPrometheus, monitoring.FormatNagios), spec.Exits(exit.No, exit.BadData), spec.IfEmpty("no recipe is in use here or below")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			root := a.Paths(args)[0]
 			err := flags.validate(cmd, a.Output)
@@ -73,6 +73,7 @@ Exit codes:
 	cmd.Flags().BoolVarP(&flags.follow, "follow", "f", false, "keep the table up to date; in a pipe, print each line that changes")
 	cmd.Flags().Var(&flags.interval, "interval", "`TIME`: the shortest pause between two updates of -f")
 	cmd.Flags().Var(&flags.older, "older", "report what has been stuck or overdue for more than `TIME`")
+	spec.RateFlag(cmd)
 	return cmd
 }
 

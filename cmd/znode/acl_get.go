@@ -24,7 +24,7 @@ func newACLGet(a *cli.App) *cobra.Command {
 Servers hide password hashes from clients without the admin permission.`,
 		Example: `  zooctl acl get /app
   zooctl acl get -r /app`,
-		Annotations: spec.Reads(spec.Pattern.OneOrMore(), spec.Walks),
+		Annotations: spec.Reads(spec.Pattern.OneOrMore()),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return read(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
 				var all []znodeACL
@@ -43,6 +43,7 @@ Servers hide password hashes from clients without the admin permission.`,
 	cmd.Flags().BoolVarP(&recursive, "recursive", "r", false, "include everything below")
 	addStat(cmd)
 	addSync(cmd)
+	spec.RateFlag(cmd)
 	return cmd
 }
 

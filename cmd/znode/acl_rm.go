@@ -20,7 +20,7 @@ func newACLRm(a *cli.App) *cobra.Command {
 The last entry stays, because servers refuse an empty ACL.`,
 		Example: `  zooctl acl rm /app world:anyone
   zooctl acl rm -r /app digest:bob`,
-		Annotations: spec.Writes(spec.Pattern, spec.Word.OneOrMore(), spec.Gated, spec.Walks, spec.IfEmpty("no ACL would change"), spec.ChecksVersion),
+		Annotations: spec.Writes(spec.Pattern, spec.Word.OneOrMore(), spec.Gated, spec.IfEmpty("no ACL would change"), spec.ChecksVersion),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			for _, id := range args[1:] {
 				if !strings.Contains(id, ":") {
@@ -31,5 +31,6 @@ The last entry stays, because servers refuse an empty ACL.`,
 		},
 	}
 	which.add(cmd, "include everything below")
+	spec.RateFlag(cmd)
 	return cmd
 }

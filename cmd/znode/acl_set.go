@@ -10,7 +10,7 @@ import (
 )
 
 func newACLSet(a *cli.App) *cobra.Command {
-	return aclChange(a, &cobra.Command{
+	cmd := aclChange(a, &cobra.Command{
 		Use:   "set PATH ENTRY…",
 		Short: "Replace the ACL of a znode",
 		Long: `Replace the whole ACL of a znode.
@@ -18,8 +18,10 @@ func newACLSet(a *cli.App) *cobra.Command {
 'zooctl help acl' explains ENTRY.`,
 		Example: `  zooctl acl set /app world:anyone:r auth::cdrwa
   zooctl acl set -r /app digest:bob:@password`,
-		Annotations: spec.Writes(spec.Pattern, spec.Word.OneOrMore(), spec.Gated, spec.Walks, spec.IfEmpty("no ACL would change"), spec.ChecksVersion),
+		Annotations: spec.Writes(spec.Pattern, spec.Word.OneOrMore(), spec.Gated, spec.IfEmpty("no ACL would change"), spec.ChecksVersion),
 	}, acl.Replace)
+	spec.RateFlag(cmd)
+	return cmd
 }
 
 // aclChange completes a command that changes ACLs. edit gets the entries from the command line.

@@ -51,7 +51,7 @@ Exit codes:
 		Example: `  zooctl apply conf/ /app --prune
   zooctl apply app.yaml --watch --yes`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Writes(spec.Source, spec.Znode.Optional(), spec.Gated, spec.Walks, spec.Exits(exit.No, exit.CannotCreate), spec.ReadsInput),
+		Annotations: spec.Writes(spec.Source, spec.Znode.Optional(), spec.Gated, spec.Exits(exit.No, exit.CannotCreate), spec.ReadsInput),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := w.parse(a, cmd, args); err != nil {
 				return err
@@ -89,6 +89,7 @@ Exit codes:
 	cmd.Flags().BoolVar(&watch, "watch", false, "keep the ensemble in line with the source")
 	cmd.Flags().BoolVar(&w.noPreserveRoot, "no-preserve-root", false, "allow --prune to delete everything below /")
 	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "change nothing, like 'plan'")
+	spec.RateFlag(cmd)
 	return cmd
 }
 

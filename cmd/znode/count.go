@@ -33,7 +33,7 @@ more than ` + strconv.Itoa(children.MaxWalked) + ` znodes is not read, so there 
 		Example: `  zooctl count /app
   zooctl count '/brokers/*'`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Reads(spec.Pattern.ZeroOrMore(), spec.Walks),
+		Annotations: spec.Reads(spec.Pattern.ZeroOrMore()),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return read(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
 				var all []znodeCount
@@ -57,5 +57,6 @@ more than ` + strconv.Itoa(children.MaxWalked) + ` znodes is not read, so there 
 		},
 	}
 	addSync(cmd)
+	spec.RateFlag(cmd)
 	return cmd
 }

@@ -37,7 +37,7 @@ Exit codes:
   zooctl cp prod:/app conf/
   zooctl cp disk:/var/lib/zookeeper:/app /app --at before-delete`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.MayWrite(spec.Location, spec.Location, spec.Like("cp"), spec.Gated, spec.Walks, spec.Exits(exit.CannotCreate), spec.IfEmpty("nothing would change")),
+		Annotations: spec.MayWrite(spec.Location, spec.Location, spec.Like("cp"), spec.Gated, spec.Exits(exit.CannotCreate), spec.IfEmpty("nothing would change")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := cmp.Or(refuseEmpty(cmd, args), refuseKeepWithOverwrite(cmd, opts)); err != nil {
 				return err
@@ -82,5 +82,6 @@ Exit codes:
 	addMapACL(cmd, &maps)
 	addMaxAdvance(cmd, &opts.MaxAdvance)
 	sideflags.AddAt(cmd)
+	spec.RateFlag(cmd)
 	return cmd
 }

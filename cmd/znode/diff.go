@@ -32,7 +32,7 @@ Exit codes:
 		Example: `  zooctl diff prod:/app stage:/app --ignore .host --ignore '/app/*/lock'
   zooctl diff /app @yesterday.yaml`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Reads(spec.Location, spec.Location, spec.Like("diff"), spec.Walks, spec.FiniteStream, spec.Exits(exit.No, exit.BadData)),
+		Annotations: spec.Reads(spec.Location, spec.Location, spec.Like("diff"), spec.FiniteStream, spec.Exits(exit.No, exit.BadData)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := refuseEmpty(cmd, args); err != nil {
 				return err
@@ -89,6 +89,7 @@ Exit codes:
 	}
 	cmd.Flags().StringArrayVar(&ignore, "ignore", nil, ignoreHelp+", or .FIELD of JSON; may be repeated")
 	sideflags.AddAt(cmd)
+	spec.RateFlag(cmd)
 	return cmd
 }
 

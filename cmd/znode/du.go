@@ -32,7 +32,7 @@ with the most znodes first. ` + pathfold.Rules,
   zooctl du / --depth 3 --limit 20
   zooctl du /clickhouse --patterns --limit 10`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Reads(spec.Pattern.ZeroOrMore(), spec.Like("du"), spec.Walks),
+		Annotations: spec.Reads(spec.Pattern.ZeroOrMore(), spec.Like("du")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if depth < 0 || limit < 0 {
 				return cli.UsageErrorf(cmd, "--depth and --limit must not be negative")
@@ -79,6 +79,7 @@ with the most znodes first. ` + pathfold.Rules,
 	addHumanReadable(cmd, &withUnits)
 	cmd.Flags().IntVar(&limit, "limit", 0, "show only the `N` largest")
 	addSync(cmd)
+	spec.RateFlag(cmd)
 	return cmd
 }
 

@@ -53,7 +53,7 @@ Exit codes:
 		Example: `  zooctl export /app app.yaml --stable
   zooctl export / -o json | zstd > everything.jsonl.zst`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Reads(spec.Znode, spec.File.Optional(), spec.Walks, spec.Exits(exit.No, exit.CannotCreate)),
+		Annotations: spec.Reads(spec.Znode, spec.File.Optional(), spec.Exits(exit.No, exit.CannotCreate)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := a.Path(args[0])
 			opts.Format.YAML = a.Output != "json"
@@ -77,6 +77,7 @@ Exit codes:
 	cmd.Flags().BoolVar(&opts.NoACL, "no-acl", false, "omit ACLs; on import, existing znodes keep theirs and new ones get the default ACL")
 	cmd.Flags().BoolVar(&opts.NoCounters, "no-counters", false, noCountersHelp)
 	cmd.Flags().StringArrayVar(&ignore, "ignore", nil, omitHelp)
+	spec.RateFlag(cmd)
 	return cmd
 }
 

@@ -53,7 +53,7 @@ CMD fails, and exits with the last failure's status.`,
   zooctl find /app/jobs --older 30d --empty --delete
   zooctl find / --size '>100k' -- sh -c 'echo "$ZOOCTL_PATH"; head -c 80'`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.MayWrite(spec.Pattern.ZeroOrMore(), spec.Like("find"), spec.Program, spec.Gated, spec.Walks, spec.WritesWith("delete"), spec.IfEmpty("no znode fulfils the conditions")),
+		Annotations: spec.MayWrite(spec.Pattern.ZeroOrMore(), spec.Like("find"), spec.Program, spec.Gated, spec.WritesWith("delete"), spec.IfEmpty("no znode fulfils the conditions")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			roots, argv, err := cli.CutAtDash(cmd, args)
 			if err != nil {
@@ -105,6 +105,7 @@ CMD fails, and exits with the last failure's status.`,
 	cmd.Flags().BoolVar(&w.print0, "print0", false, "end each path with NUL, for xargs -0")
 	cmd.Flags().IntVar(&w.limit, "limit", 0, "stop after `N` znodes")
 	addSync(cmd)
+	spec.RateFlag(cmd)
 	return cmd
 }
 

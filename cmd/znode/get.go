@@ -38,7 +38,7 @@ bytes escaped. -o json has the Stat, and the value in "data" if it is UTF-8, or 
 		Example: `  zooctl get /app/config
   zooctl get --field .port '/brokers/ids/*'`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Reads(spec.Pattern.OneOrMore(), spec.Walks, spec.Exits(exit.BadData), spec.Everyday),
+		Annotations: spec.Reads(spec.Pattern.OneOrMore(), spec.Exits(exit.BadData), spec.Everyday),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			v := valueView{encoding: encoding, raw: !a.Terminal && cmp.Or(a.Output, "text") == "text"}
 			if cmd.Flags().Changed("decode") && !slices.Contains(content.Encodings(), encoding) {
@@ -71,6 +71,7 @@ bytes escaped. -o json has the Stat, and the value in "data" if it is UTF-8, or 
 	spec.Choices(cmd.Flags(), "decode", content.Encodings()...)
 	addStat(cmd)
 	addSync(cmd)
+	spec.RateFlag(cmd)
 	return cmd
 }
 

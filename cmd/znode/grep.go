@@ -40,7 +40,7 @@ Exit codes:
 		Example: `  zooctl grep 'host(name)?=db1' /app
   zooctl grep -l -F 10.0.0.7 /`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Reads(spec.Word, spec.Pattern.ZeroOrMore(), spec.Like("grep"), spec.Walks, spec.Exits(exit.No), spec.IfEmpty("no match")),
+		Annotations: spec.Reads(spec.Word, spec.Pattern.ZeroOrMore(), spec.Like("grep"), spec.Exits(exit.No), spec.IfEmpty("no match")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			m, err := g.compile(cmd, args[0])
 			if err != nil {
@@ -80,6 +80,7 @@ Exit codes:
 	f.BoolVarP(&g.count, "count", "c", false, "print the number of selected lines of each znode")
 	f.BoolVarP(&g.silent, "silent", "q", false, "print nothing, and stop at the first selected line")
 	addSync(cmd)
+	spec.RateFlag(cmd)
 	return cmd
 }
 

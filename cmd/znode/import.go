@@ -56,7 +56,7 @@ Exit codes:
   zooctl import app.yaml --overwrite
   zooctl export /app -o json | zooctl --context stage import - /copies/app`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Writes(spec.File, spec.Znode.Optional(), spec.Gated, spec.Walks, spec.Exits(exit.CannotCreate), spec.ReadsInput, spec.IfEmpty("nothing would change")),
+		Annotations: spec.Writes(spec.File, spec.Znode.Optional(), spec.Gated, spec.Exits(exit.CannotCreate), spec.ReadsInput, spec.IfEmpty("nothing would change")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := cmp.Or(refuseEmpty(cmd, args), refuseKeepWithOverwrite(cmd, opts)); err != nil {
 				return err
@@ -105,6 +105,7 @@ Exit codes:
 	addMapACL(cmd, &maps)
 	addMaxAdvance(cmd, &opts.MaxAdvance)
 	sideflags.AddAt(cmd)
+	spec.RateFlag(cmd)
 	return cmd
 }
 

@@ -52,7 +52,7 @@ The child zooctl_keep__…, which keeps a value on the path of a lock, is neithe
 		Example: `  zooctl ls /app
   zooctl ls -l -R /app --sort size --limit 10`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Reads(spec.Pattern.ZeroOrMore(), spec.Like("ls"), spec.Walks, spec.IfEmpty("no children"), spec.Everyday),
+		Annotations: spec.Reads(spec.Pattern.ZeroOrMore(), spec.Like("ls"), spec.IfEmpty("no children"), spec.Everyday),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			switch _, known := orders[l.order]; {
 			case !known:
@@ -91,6 +91,7 @@ The child zooctl_keep__…, which keeps a value on the path of a lock, is neithe
 	addHumanReadable(cmd, &l.withUnits)
 	addStat(cmd)
 	addSync(cmd)
+	spec.RateFlag(cmd)
 	return cmd
 }
 

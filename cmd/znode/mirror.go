@@ -66,7 +66,7 @@ Exit codes:
 		Example: `  zooctl mirror /nginx conf.d --once
   zooctl mirror /nginx conf.d --mode 644 --settle 1s -- nginx -s reload`,
 		GroupID: cli.GroupZnode,
-		Annotations: spec.Reads(spec.Znode, spec.File, spec.Program, spec.Walks, spec.ChangesFiles, spec.Exits(exit.BadData, exit.CannotCreate),
+		Annotations: spec.Reads(spec.Znode, spec.File, spec.Program, spec.ChangesFiles, spec.Exits(exit.BadData, exit.CannotCreate),
 			spec.IfEmpty("no file would change")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			args, argv, err := cli.CutAtDash(cmd, args)
@@ -99,6 +99,7 @@ Exit codes:
 	cmd.Flags().Var((*cli.Duration)(&m.watch.Settle), "settle", "wait until nothing has changed for `TIME`")
 	cmd.Flags().Var((*fileMode)(&m.copy.Mode), "mode", "give files the octal `MODE`, and folders one that fits")
 	m.react.add(cmd)
+	spec.RateFlag(cmd)
 	return cmd
 }
 

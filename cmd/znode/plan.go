@@ -155,7 +155,7 @@ Exit codes:
 		Example: `  zooctl plan conf/ /app
   zooctl plan app.yaml --prune --ignore /app/locks`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Reads(spec.Source, spec.Znode.Optional(), spec.Walks, spec.FiniteStream, spec.Exits(exit.No, exit.BadData, exit.CannotCreate), spec.ReadsInput, spec.IfEmpty("nothing would change")),
+		Annotations: spec.Reads(spec.Source, spec.Znode.Optional(), spec.FiniteStream, spec.Exits(exit.No, exit.BadData, exit.CannotCreate), spec.ReadsInput, spec.IfEmpty("nothing would change")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := w.parse(a, cmd, args); err != nil {
 				return err
@@ -164,5 +164,6 @@ Exit codes:
 		},
 	}
 	w.add(cmd)
+	spec.RateFlag(cmd)
 	return cmd
 }

@@ -45,7 +45,7 @@ JSON has the same shape, with whole values.`,
 		Example: `  zooctl tree --values /app
   zooctl tree --depth 2 -l /`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Reads(spec.Znode.Optional(), spec.Like("tree"), spec.Walks),
+		Annotations: spec.Reads(spec.Znode.Optional(), spec.Like("tree")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if opts.Depth < 0 {
 				return cli.UsageErrorf(cmd, "--depth: a number is negative")
@@ -73,6 +73,7 @@ JSON has the same shape, with whole values.`,
 	cmd.Flags().BoolVar(&opts.Data, "values", false, "add the start of each value")
 	addHumanReadable(cmd, &opts.withUnits)
 	addSync(cmd)
+	spec.RateFlag(cmd)
 	return cmd
 }
 

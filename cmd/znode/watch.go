@@ -55,7 +55,7 @@ Exit codes:
   zooctl watch /app/config --initial --settle 1s -- ./reload.sh
   zooctl watch '/services/*/config' --event created,deleted`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Reads(spec.Pattern.OneOrMore(), spec.Program, spec.Walks, spec.Exits(exit.BadData)),
+		Annotations: spec.Reads(spec.Pattern.OneOrMore(), spec.Program, spec.Exits(exit.BadData)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			paths, argv, err := w.parseAndValidate(cmd, args)
 			if err != nil {
@@ -91,6 +91,7 @@ Exit codes:
 	f.BoolP("follow", "f", false, "no effect; accepted as in tail -f")
 	f.Lookup("follow").Hidden = true
 	w.react.add(cmd)
+	spec.RateFlag(cmd)
 	return cmd
 }
 

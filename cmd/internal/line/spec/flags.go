@@ -54,6 +54,12 @@ func ChoicesOf(flag *pflag.Flag) []string {
 	return flag.Annotations[choicesKey]
 }
 
+// Ignored declares a hidden flag without effect, which scripts have or people type by habit.
+func Ignored(flags *pflag.FlagSet, name, letter string) {
+	flags.BoolP(name, letter, false, "")
+	flags.Lookup(name).Hidden = true
+}
+
 func annotate(flags *pflag.FlagSet, name, key string, values ...string) {
 	if err := flags.SetAnnotation(name, key, values); err != nil {
 		panic(err) // the flag is not declared, which every test finds

@@ -2,7 +2,7 @@
 // gate and the tests over all commands read the declaration:
 //
 //	Use:         "export PATH [FILE]",
-//	Annotations: spec.Reads(spec.Znode, spec.File.Optional(), spec.Walks, spec.Exits(exit.No, exit.CannotCreate)),
+//	Annotations: spec.Reads(spec.Znode, spec.File.Optional(), spec.Exits(exit.No, exit.CannotCreate)),
 package spec
 
 import (
@@ -54,8 +54,8 @@ const (
 	OnlyHolds
 	// ChangesFiles replaces or deletes local files.
 	ChangesFiles
-	// Walks can read a whole subtree, and gets --rate.
-	Walks
+	// walks has the flag of [RateFlag].
+	walks
 	// FiniteStream prints a stream that ends by itself, so that a pager may show it.
 	FiniteStream
 	// Evaluated prints an answer for `eval "$(…)"`. That ignores the exit status, so a failure prints "(exit N)".
