@@ -116,12 +116,16 @@ func (c *Conn) createOne(ctx context.Context, shown string, op wire.MultiOp) (st
 // ensure creates a znode and its parents, unless they exist. The path includes the chroot. acl may be nil.
 func (c *Conn) ensure(ctx context.Context, path string, acl []wire.ACL) error {
 	op := CreateOp(path, nil, CreateOptions{ACL: acl})
-	_, err := c.createOne(ctx, path, op)
+	shown := path
+	if c.cfg.Chroot != "" && covers(c.cfg.Chroot, path, true) {
+		shown = stripChroot(c.cfg.Chroot, path)
+	}
+	_, err := c.createOne(ctx, shown, op)
 	if errors.Is(err, ErrNoNode) && path != "/" {
 		if err := c.ensure(ctx, Parent(path), acl); err != nil {
 			return err
 		}
-		_, err = c.createOne(ctx, path, op)
+		_, err = c.createOne(ctx, shown, op)
 	}
 	if errors.Is(err, ErrNodeExists) || errors.Is(err, ErrNoNode) { // Create notices a parent that was deleted again
 		return nil
