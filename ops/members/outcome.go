@@ -47,7 +47,11 @@ func readWhenIdle(ctx context.Context, conn *ops.Conn, onWait func()) (now *heal
 	// No configuration has this version. The servers refuse the request, and say whether another is under way.
 	const impossibleVersion = math.MaxInt64
 	for conn.Err() == nil {
-		if _, err := conn.Reconfig(ctx, "", "0", impossibleVersion); errors.Is(err, ops.ErrBadVersion) {
+		_, err := conn.Reconfig(ctx, "", "0", impossibleVersion)
+		if errors.Is(err, ops.ErrReconfigDisabled) || errors.Is(err, ops.ErrNoAuth) { // no wait changes that answer
+			break
+		}
+		if errors.Is(err, ops.ErrBadVersion) {
 			if now, err := read(ctx, conn); err == nil {
 				return now, false
 			}
