@@ -29,7 +29,8 @@ The Nth hit opens the latch, and later hits have no effect.`,
 				return err
 			}
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
-				l, err := barrier.Hit(ctx, conn, a.Path(args[0]), id)
+				// If the session is lost, only this process can repeat the hit under the same random id.
+				l, err := barrier.Hit(cli.Disposable(ctx, a), conn, a.Path(args[0]), id)
 				if err != nil {
 					return err
 				}
