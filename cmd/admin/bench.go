@@ -51,9 +51,7 @@ clients. That includes requests that are still unsent at the end.`,
 			if len(args) == 1 {
 				parent = a.Path(args[0])
 			}
-			sessions := a.Keep(cmd.Context(), false)
-			sessions.OnOpen = nil // an interrupted run waits for a server, to remove its znodes
-			result, err := load.Run(cmd.Context(), sessions.Open, parent, flags.plan)
+			result, err := load.Run(cmd.Context(), a.Keep(cmd.Context(), false).Open, parent, flags.plan)
 			if errors.Is(err, load.ErrPlan) {
 				return cli.UsageErrorf(cmd, "%v", err)
 			}

@@ -255,10 +255,8 @@ func (a *App) Dial(ctx context.Context, usual time.Duration) (*ops.Conn, error) 
 //
 // Deprecated: use [App.Keep].
 func (a *App) Redialer(ctx context.Context) (watch.Dial, error) {
-	s := a.newSessions()
-	c, err := s.Config(ctx)
-	s.Config, s.OnOpen = func(context.Context) (ops.Config, error) { return c, nil }, nil
-	return s.OpenForWatch, err
+	_, err := a.DialConfig(ctx, 0)
+	return a.newSessions().OpenForWatch, err
 }
 
 // DialAfter opens the next session of a line that has finished all work on its last one, and ends that one.

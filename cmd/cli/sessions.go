@@ -12,8 +12,7 @@ import (
 // Keep returns the sessions for work that outlasts them, such as a wait, a watch or a job; for one piece of work
 // there is [App.Do]. A service waits for its first server indefinitely: it may start before ZooKeeper does.
 //
-// In a script, Keep names an ensemble that only 'context use' has chosen. If the line is told to end, it goes
-// without a server, see [child.Departure].
+// In a script, Keep names an ensemble that only 'context use' has chosen.
 func (a *App) Keep(ctx context.Context, service bool) *target.Sessions {
 	a.Line.service = a.Line.service || service
 	if _, err := a.Target(ctx); err == nil { // otherwise the first session fails with it
@@ -24,8 +23,8 @@ func (a *App) Keep(ctx context.Context, service bool) *target.Sessions {
 
 func (a *App) newSessions() *target.Sessions {
 	s := &target.Sessions{
-		Config: func(ctx context.Context) (ops.Config, error) { return a.DialConfig(ctx, ops.DefaultSessionTimeout) },
-		OnOpen: a.watchDeparture, WaitLeft: a.WaitLeft,
+		Config:         func(ctx context.Context) (ops.Config, error) { return a.DialConfig(ctx, ops.DefaultSessionTimeout) },
+		AllowDeparture: a.watchDeparture, WaitLeft: a.WaitLeft,
 	}
 	s.Dial, s.OnChange = s.OpenForLoop, func(c session.Change) { reportSession(a, c) }
 	return s

@@ -72,6 +72,7 @@ func queueWork(a *cli.App, cmd *cobra.Command, path string, flags queueFlags, op
 	dial := func(ctx context.Context) (*ops.Conn, error) {
 		conn, err := sessions.Open(ctx)
 		if err == nil {
+			sessions.AllowDeparture(conn)
 			sdnotify.Ready("working on the queue " + path)
 		}
 		return conn, err

@@ -18,9 +18,9 @@ const Forever = time.Duration(math.MaxInt64)
 type Sessions struct {
 	session.Loop[*ops.Conn]
 
-	Config   func(context.Context) (ops.Config, error) // called for the first session
-	OnOpen   func(*ops.Conn)
-	WaitLeft func(time.Duration) time.Duration // what remains of a wait after connecting
+	Config         func(context.Context) (ops.Config, error) // called for the first session
+	AllowDeparture func(*ops.Conn)                           // lets a line that is told to end close the session if it has no server
+	WaitLeft       func(time.Duration) time.Duration         // what remains of a wait after connecting
 
 	config    atomic.Pointer[ops.Config]
 	hasDialed atomic.Bool
@@ -63,7 +63,10 @@ func (s *Sessions) OpenForLoop(ctx context.Context, waiting func(error)) (*ops.C
 			c.Starting = waiting
 		}
 	})
-	s.wasOpen = s.wasOpen || err == nil
+	if err == nil {
+		s.wasOpen = true
+		s.AllowDeparture(conn)
+	}
 	return conn, err
 }
 
@@ -95,9 +98,6 @@ func (s *Sessions) OpenWith(ctx context.Context, adjust func(*ops.Config)) (*ops
 	}
 	c := *s.config.Load()
 	adjust(&c)
-	conn, err := ops.Dial(ctx, c)
-	if s.hasDialed.Store(true); err == nil && s.OnOpen != nil {
-		s.OnOpen(conn)
-	}
-	return conn, err
+	defer s.hasDialed.Store(true)
+	return ops.Dial(ctx, c)
 }
