@@ -72,7 +72,7 @@ func (f *lockFlags) run(a *cli.App, cmd *cobra.Command, paths, argv []string, ho
 func (f *lockFlags) client(ctx context.Context, a *cli.App) holding.Client {
 	sessions := a.Keep(ctx, f.service)
 	c := holding.Client{
-		Sessions: &sessions.Loop, AskedTimeout: a.Line.Target.SessionTimeout, WaitLeft: a.WaitLeft,
+		Sessions: sessions, AskedTimeout: a.Line.Target.SessionTimeout,
 		Notice: a.Notice, OnEvent: a.NotifyStatus, SpeaksForUnit: cli.SpeaksForUnit(a),
 	}
 	if a.CanPrompt() && !a.Quiet {

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/session"
+	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
@@ -40,18 +40,15 @@ func (u *user) count(text string) int {
 }
 
 func (u *user) client(servers string) Client {
-	return Client{
-		Sessions: &session.Loop[*ops.Conn]{Dial: func(ctx context.Context, _ func(error)) (*ops.Conn, error) {
-			conn, err := ops.Dial(ctx, ops.Config{Servers: strings.Split(servers, ",")})
-			u.mu.Lock()
-			defer u.mu.Unlock()
-			u.conn = conn
-			return conn, err
-		}},
-		WaitLeft: func(d time.Duration) time.Duration { return d },
-		Notice:   u.hear,
-		OnEvent:  func(event, path string) { u.hear(event + " " + path) },
+	sessions := &target.Sessions{WaitLeft: func(d time.Duration) time.Duration { return d }}
+	sessions.Dial = func(ctx context.Context, _ func(error)) (*ops.Conn, error) {
+		conn, err := ops.Dial(ctx, ops.Config{Servers: strings.Split(servers, ",")})
+		u.mu.Lock()
+		defer u.mu.Unlock()
+		u.conn = conn
+		return conn, err
 	}
+	return Client{Sessions: sessions, Notice: u.hear, OnEvent: func(event, path string) { u.hear(event + " " + path) }}
 }
 
 func (u *user) endSession(t *testing.T) {

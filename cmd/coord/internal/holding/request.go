@@ -9,7 +9,7 @@ import (
 	"io"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
 	"github.com/zooctl/zooctl/internal/budget"
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/internal/sdnotify"
@@ -21,9 +21,8 @@ import (
 
 // Client is how a request reaches the servers and the user.
 type Client struct {
-	Sessions      *session.Loop[*ops.Conn]
-	AskedTimeout  time.Duration                     // the session timeout that the user has set, or 0
-	WaitLeft      func(time.Duration) time.Duration // what remains of a wait after connecting
+	Sessions      *target.Sessions
+	AskedTimeout  time.Duration // the session timeout that the user has set, or 0
 	Notice        func(string)
 	OnEvent       func(event, path string) // gets runner.EventWaiting and runner.EventReleased
 	Terminal      io.Writer                // if set, it shows the place in the queue in a line that changes
@@ -98,20 +97,14 @@ func (r *Request) whileHeld(ctx context.Context, c Client, onWait func(), work f
 	opts := r.LockOptions
 	opts.Wait, opts.OnMessage, opts.Terms.Asked = 0, c.Notice, time.Now()
 	c.OnEvent(runner.EventWaiting, r.Paths[0])
-	defer c.Sessions.Close()
-	first, err := c.Sessions.Conn(ctx)
-	if err != nil {
-		return false, err
-	}
-	if why := budget.WhyShort(c.AskedTimeout, first.SessionTimeout()); why != "" {
-		c.Notice(why)
-	}
-	waiting, cancel := await.Within(ctx, c.WaitLeft(r.Wait), errtext.New(recipes.ErrWaitTimeout, "%s did not become free in time", r.Resource.Name))
-	defer cancel()
+	timeout := errtext.New(recipes.ErrWaitTimeout, "%s did not become free in time", r.Resource.Name)
 	sessions := 0
-	err = c.Sessions.Run(waiting, func(conn *ops.Conn) error {
+	err = c.Sessions.RunFor(ctx, r.Wait, timeout, func(waiting context.Context, conn *ops.Conn) error {
 		if sessions++; r.Try && sessions > maxTrySessions {
 			return errtext.New(session.ErrCutAtWrite, "the session was lost %d times at the request for %s", maxTrySessions, r.Resource.Name)
+		}
+		if why := budget.WhyShort(c.AskedTimeout, conn.SessionTimeout()); why != "" && sessions == 1 {
+			c.Notice(why)
 		}
 		onWait()
 		hide := r.showPosition(c, conn)
