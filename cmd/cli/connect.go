@@ -15,6 +15,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
 	"github.com/zooctl/zooctl/cmd/internal/line/spec"
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/budget"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -161,7 +162,7 @@ func (a *App) DoApart(ctx context.Context, adjust func(*ops.Config), f func(ctx 
 }
 
 func doWithin(a *App, cmd *cobra.Command, timeout time.Duration, f func(ctx context.Context, conn *ops.Conn) error) error {
-	ctx, cancel := ops.Within(cmd.Context(), timeout, failure.ErrTimedOut)
+	ctx, cancel := await.Within(cmd.Context(), timeout, failure.ErrTimedOut)
 	defer cancel()
 	conn, err := a.Conn(ctx)
 	if err != nil {
@@ -186,7 +187,7 @@ func nameVersions(ctx context.Context, cmd *cobra.Command, conn *ops.Conn, err e
 
 // WithTimeout returns ctx, limited by --timeout.
 func (a *App) WithTimeout(ctx context.Context) (context.Context, context.CancelFunc) {
-	return ops.Within(ctx, time.Duration(a.timeout), failure.ErrTimedOut)
+	return await.Within(ctx, time.Duration(a.timeout), failure.ErrTimedOut)
 }
 
 // orTimeout returns a timeout error if --timeout has ended ctx. An unknown outcome of a write

@@ -7,6 +7,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/children"
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/shell"
 )
@@ -167,7 +168,7 @@ func (z *znodeLists) follow(s *listSession, path string, l *znodeList) {
 	}
 	shown := z.last == l
 	z.mu.Unlock()
-	if err == nil && shown && ops.Pause(s.ctx, list.Rest()) {
+	if err == nil && shown && await.Pause(s.ctx, list.Rest()) {
 		z.screen.Renew()
 	}
 }

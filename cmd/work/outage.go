@@ -8,6 +8,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/budget"
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
@@ -16,7 +17,7 @@ import (
 // waitThroughOutages calls f, which holds nothing while it waits, and again after each outage or lost session. If
 // limit passes meanwhile, it fails with timeout. A limit of 0 is none.
 func waitThroughOutages(ctx context.Context, sessions *target.Sessions, limit time.Duration, timeout error, f func(*ops.Conn) error) error {
-	waiting, cancel := ops.Within(ctx, sessions.WaitLeft(limit), timeout)
+	waiting, cancel := await.Within(ctx, sessions.WaitLeft(limit), timeout)
 	defer cancel()
 	err := sessions.Repeat(waiting, func(conn *ops.Conn, err error) bool {
 		if errors.Is(err, ops.ErrOutcomeUnknown) { // a claim is ephemeral, so the end of its session undoes it
@@ -37,7 +38,7 @@ func isOutage(err error) bool {
 // writeThroughOutages calls f, and again if an outage or the end of the session has kept it from writing. It waits
 // for servers as long as a session lasts by default.
 func writeThroughOutages(ctx context.Context, sessions *target.Sessions, f func(*ops.Conn) error) error {
-	waiting, cancel := ops.Within(ctx, budget.DefaultTimeout, ops.ErrNoServer)
+	waiting, cancel := await.Within(ctx, budget.DefaultTimeout, ops.ErrNoServer)
 	defer cancel()
 	return sessions.Repeat(waiting, func(_ *ops.Conn, err error) bool { return wroteNothing(err) }, f)
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/line/spec"
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/pattern"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/watch"
@@ -80,7 +81,7 @@ func runWait(a *cli.App, cmd *cobra.Command, opts watch.WaitOptions) error {
 		return err
 	}
 	opts.Once = wait.Once()
-	ctx, cancel := ops.Within(ctx, a.WaitLeft(wait.Limit), context.DeadlineExceeded)
+	ctx, cancel := await.Within(ctx, a.WaitLeft(wait.Limit), context.DeadlineExceeded)
 	defer cancel()
 	return watch.Wait(ctx, func(ctx context.Context, seen int64) (*ops.Conn, error) {
 		if conn := opened; conn != nil {

@@ -6,9 +6,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"time"
 
-	"github.com/zooctl/zooctl/internal/backoff"
+	"github.com/zooctl/zooctl/internal/await"
 )
 
 // The errors that the loop acts on. Package ops exports them.
@@ -59,7 +58,7 @@ func (l *Loop[C]) Current() C { return l.current }
 // Run calls work with the current session, and again with a new one each time that one is lost. The last
 // session stays open until Close.
 func (l *Loop[C]) Run(ctx context.Context, work func(C) error) error {
-	var pauses backoff.Pauses
+	var pauses await.Backoff
 	for {
 		conn, err := l.Conn(ctx)
 		if err != nil {
@@ -70,7 +69,7 @@ func (l *Loop[C]) Run(ctx context.Context, work func(C) error) error {
 		}
 		l.Close()
 		l.report(Change{State: Lost, Why: err})
-		if !sleep(ctx, pauses.Next()) {
+		if !await.Pause(ctx, pauses.Next()) {
 			return context.Cause(ctx)
 		}
 	}
@@ -102,7 +101,7 @@ func (l *Loop[C]) Conn(ctx context.Context) (C, error) {
 			l.report(Change{State: Connected, First: first})
 		}
 	}
-	var pauses backoff.Pauses
+	var pauses await.Backoff
 	for {
 		conn, err := l.Dial(ctx, waiting)
 		switch {
@@ -117,7 +116,7 @@ func (l *Loop[C]) Conn(ctx context.Context) (C, error) {
 			return none, err
 		}
 		waiting(err)
-		if !sleep(ctx, pauses.Next()) {
+		if !await.Pause(ctx, pauses.Next()) {
 			return none, context.Cause(ctx)
 		}
 	}
@@ -154,13 +153,3 @@ func (l *Loop[C]) report(c Change) {
 }
 
 // sleep returns false if ctx ends before d has passed.
-func sleep(ctx context.Context, d time.Duration) bool {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return true
-	case <-ctx.Done():
-		return false
-	}
-}
