@@ -49,7 +49,6 @@ func newRoot(a *cli.App) *cobra.Command {
 	if a.Shell.InShell {
 		root.AddCommand(repl.ShellCommands(a)...)
 	}
-	acceptHabits(root)
 	help := newHelp(a)
 	root.AddCommand(help)
 	root.SetHelpCommand(help)

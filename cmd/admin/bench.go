@@ -71,6 +71,7 @@ clients. That includes requests that are still unsent at the end.`,
 	f.Float64Var(&flags.plan.Rate, "rate", 0, "send `N` requests per second in total; by default as many as possible")
 	flags.plan.Duration = 10 * time.Second
 	f.Var((*cli.Duration)(&flags.plan.Duration), "duration", "send requests for `TIME`")
+	spec.AlsoName(f, "duration", "for")
 	spec.FileVar(f, &flags.compare, "compare", "", "compare with the run whose -o json is in `FILE`")
 	f.BoolVar(&flags.histogram, "histogram", false, "show the distribution of latencies")
 	return cmd

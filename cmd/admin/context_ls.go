@@ -22,9 +22,10 @@ type listedContext struct {
 
 func newContextLs(a *cli.App) *cobra.Command {
 	return &cobra.Command{
-		Use:   "ls",
-		Short: "List the contexts",
-		Long:  `List the stored contexts, with a star at the one in use.`,
+		Use:     "ls",
+		Aliases: []string{"list"},
+		Short:   "List the contexts",
+		Long:    `List the stored contexts, with a star at the one in use.`,
 		Example: `  zooctl context ls
   zooctl context ls -o json`,
 		Annotations: spec.Local(spec.Exits(exit.BadData), spec.IfEmpty("no contexts")),

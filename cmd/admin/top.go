@@ -64,6 +64,7 @@ pipe gets a line for each server and interval.
 		},
 	}
 	cmd.Flags().VarP(&interval, "interval", "", "`TIME`: the time between samples")
+	spec.AlsoName(cmd.Flags(), "interval", "every")
 	cmd.Flags().IntVarP(&count, "count", "n", 0, "print `N` samples as lines and exit")
 	p.flags(cmd.Flags())
 	return cmd

@@ -34,8 +34,9 @@ func stateOfCluster(s localcluster.Status) render.State {
 
 func newClusterLs(a *cli.App) *cobra.Command {
 	return &cobra.Command{
-		Use:   "ls",
-		Short: "List your ensembles on this machine",
+		Use:     "ls",
+		Aliases: []string{"list"},
+		Short:   "List your ensembles on this machine",
 		Long: `List your local clusters, with a star at the one in use.
 
 A cluster is up, down, broken, or no-quorum if it runs but no server serves. Its age helps to spot

@@ -15,8 +15,9 @@ import (
 
 func newElectWho(a *cli.App) *cobra.Command {
 	return &cobra.Command{
-		Use:   "who PATH",
-		Short: "Print the leader",
+		Use:     "who PATH",
+		Aliases: []string{"ls"},
+		Short:   "Print the leader",
 		Long: `Print the ID of the current leader.
 
 The answer is never a former leader, whichever server gives it. Curator's LeaderLatch and

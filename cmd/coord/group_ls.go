@@ -24,8 +24,9 @@ type member struct {
 func newGroupLs(a *cli.App) *cobra.Command {
 	var long bool
 	cmd := &cobra.Command{
-		Use:   "ls PATH [-l]",
-		Short: "List the members of a group",
+		Use:     "ls PATH [-l]",
+		Aliases: []string{"list"},
+		Short:   "List the members of a group",
 		Long: `List the members of a group.
 
 A group without members is no error.`,

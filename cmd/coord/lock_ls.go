@@ -24,8 +24,9 @@ const keepHistory advice.Hint = "`zooctl lock run {path} --history N -- COMMAND`
 func newLockLs(a *cli.App) *cobra.Command {
 	history := false
 	cmd := &cobra.Command{
-		Use:   "ls PATH [--history]",
-		Short: "List the holder of a lock, and the waiters",
+		Use:     "ls PATH [--history]",
+		Aliases: []string{"list"},
+		Short:   "List the holder of a lock, and the waiters",
 		Long: `Show who holds a lock and who waits for it, in the order of the queue.
 
 Clients choose their names; zooctl uses HOST:PID. -o wide adds the znode and the session. JSON also

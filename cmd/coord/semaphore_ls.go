@@ -54,8 +54,9 @@ type semaphore struct {
 
 func newSemaphoreLs(a *cli.App) *cobra.Command {
 	return &cobra.Command{
-		Use:   "ls PATH",
-		Short: "List the holders of permits, and the waiters",
+		Use:     "ls PATH",
+		Aliases: []string{"list"},
+		Short:   "List the holders of permits, and the waiters",
 		Long: `Show who holds the permits of a semaphore, and who waits for one.
 
 Waiters are listed in the order of the queue. JSON adds the number of permits, and how many are

@@ -17,8 +17,9 @@ import (
 func newPoolLs(a *cli.App) *cobra.Command {
 	var states []string
 	cmd := &cobra.Command{
-		Use:   "ls PATH [--state STATE,…]",
-		Short: "List the tasks of a pool",
+		Use:     "ls PATH [--state STATE,…]",
+		Aliases: []string{"list"},
+		Short:   "List the tasks of a pool",
 		Long: `List the tasks of a pool that are not done, in the order of their assignment.
 
 A task is waiting until it is assigned, ready until its worker starts it, then running, and finally

@@ -45,7 +45,8 @@ keys again.`,
 			return poolFailure(cmd, path, poolShard(a, cmd, path, args[1:], opts, argv))
 		},
 	}
-	cmd.Flags().StringVar(&opts.Name, "name", "", "`NAME`: the name of this process; host and PID by default")
+	cmd.Flags().StringVar(&opts.Name, "name", "", "`NAME`: the name of this process; host and PID by default; --id is the same")
+	spec.AlsoName(cmd.Flags(), "name", "id")
 	a.RunFlags(cmd)
 	return cmd
 }

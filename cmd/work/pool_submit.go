@@ -43,8 +43,9 @@ type submission struct {
 func newPoolSubmit(a *cli.App) *cobra.Command {
 	var s submission
 	cmd := &cobra.Command{
-		Use:   "submit PATH [VALUE|-] [--lines|-0|--json]",
-		Short: "Add tasks to a pool",
+		Use:     "submit PATH [VALUE|-] [--lines|-0|--json]",
+		Aliases: []string{"push"},
+		Short:   "Add tasks to a pool",
 		Long: `Add tasks to a pool, and print their names.
 
 The payload is VALUE, stdin for "-", or --file. --lines and -0 submit many, as 'queue push' does.

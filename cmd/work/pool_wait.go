@@ -65,7 +65,8 @@ Exit codes:
 	f := cmd.Flags()
 	spec.WaitFlag(cmd)
 	f.BoolVar(&w.text, "text", false, "print only the tasks' output, in the order of submission")
-	f.BoolVar(&w.follow, "follow", false, "print each result as soon as its task has ended")
+	f.BoolVar(&w.follow, "follow", false, "print each result as soon as its task has ended; -f is the same")
+	spec.AlsoLetter(f, "follow", "f")
 	f.BoolVar(&w.Halt, "halt", false, "stop at the first dead task and remove no result; the other tasks continue")
 	f.BoolVar(&w.forget, "forget", false, "remove the results afterwards, so that the next wait shows only new ones")
 	return cmd

@@ -21,8 +21,9 @@ func newPoolWorker(a *cli.App) *cobra.Command {
 		mayLead bool
 	)
 	cmd := a.RunsCommand(&cobra.Command{
-		Use:   "worker PATH [-j N] [--tags TAG,…] [--until-empty] -- CMD [ARG…]",
-		Short: "Do tasks of a pool by running a command",
+		Use:     "worker PATH [-j N] [--tags TAG,…] [--until-empty] -- CMD [ARG…]",
+		Aliases: []string{"work"},
+		Short:   "Do tasks of a pool by running a command",
 		Long: `Join a pool, and run a command for each task that this machine gets.
 
 CMD reads the task on stdin, and the end of its output is the result. A failed task is tried again
@@ -47,7 +48,8 @@ kills its workers ends up dead.`,
 	spec.UntilEmptyVar(cmd, &opts.UntilEmpty, "all tasks have ended, also those of other workers")
 	f.Var((*cli.Duration)(&opts.Limit), "limit", "`TIME`: end a command after this long, as a failure")
 	f.StringSliceVar(&opts.Tags, "tags", nil, "also accept tasks that need these `TAGS`")
-	f.StringVar(&opts.Name, "name", "", "`NAME`: the worker's name; host and PID by default")
+	f.StringVar(&opts.Name, "name", "", "`NAME`: the worker's name; host and PID by default; --id is the same")
+	spec.AlsoName(f, "name", "id")
 	f.BoolVar(&mayLead, "may-lead", true, "stand for election as the dispatcher")
 	return cmd
 }

@@ -19,8 +19,9 @@ func newQueueLs(a *cli.App) *cobra.Command {
 		long  bool
 	)
 	cmd := &cobra.Command{
-		Use:   "ls PATH",
-		Short: "List the items of a queue",
+		Use:     "ls PATH",
+		Aliases: []string{"list"},
+		Short:   "List the items of a queue",
 		Long: `List the items of a queue, in the order in which they will be taken.
 
 An item is waiting, taken by a consumer, or delayed.`,

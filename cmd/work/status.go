@@ -72,6 +72,7 @@ Exit codes:
 	}
 	cmd.Flags().BoolVarP(&flags.follow, "follow", "f", false, "keep the table up to date; in a pipe, print each line that changes")
 	cmd.Flags().Var(&flags.interval, "interval", "`TIME`: the shortest pause between two updates of -f")
+	spec.AlsoName(cmd.Flags(), "interval", "every")
 	cmd.Flags().Var(&flags.older, "older", "report what has been stuck or overdue for more than `TIME`")
 	spec.RateFlag(cmd)
 	return cmd

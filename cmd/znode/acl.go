@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/line/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/acl"
@@ -64,7 +65,7 @@ type aclFlags struct {
 
 func (f *aclFlags) add(cmd *cobra.Command, recursive string) {
 	cmd.Flags().BoolVarP(&f.recursive, "recursive", "r", false, recursive+"; -R is the same")
-	alsoLetter(cmd.Flags(), "recursive", "R")
+	spec.AlsoLetter(cmd.Flags(), "recursive", "R")
 	cmd.Flags().Int32VarP(&f.version, "aversion", "v", ops.Any, "only if the znode's aversion is `N`; -1 is any")
 	cmd.Flags().BoolVar(&f.dryRun, "dry-run", false, "print the new ACLs, and change nothing")
 	addStat(cmd)

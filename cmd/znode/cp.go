@@ -83,5 +83,7 @@ Exit codes:
 	addMaxAdvance(cmd, &opts.MaxAdvance)
 	sideflags.AddAt(cmd)
 	spec.RateFlag(cmd)
+	spec.Ignored(cmd.Flags(), "recursive", "r") // it always takes whole subtrees
+	spec.AlsoLetter(cmd.Flags(), "recursive", "R")
 	return cmd
 }

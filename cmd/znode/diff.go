@@ -90,6 +90,8 @@ Exit codes:
 	cmd.Flags().StringArrayVar(&ignore, "ignore", nil, ignoreHelp+", or .FIELD of JSON; may be repeated")
 	sideflags.AddAt(cmd)
 	spec.RateFlag(cmd)
+	spec.Ignored(cmd.Flags(), "recursive", "r") // it always takes whole subtrees
+	spec.AlsoLetter(cmd.Flags(), "recursive", "R")
 	return cmd
 }
 

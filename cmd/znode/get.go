@@ -29,8 +29,9 @@ type znode struct {
 func newGet(a *cli.App) *cobra.Command {
 	var field, encoding string
 	cmd := &cobra.Command{
-		Use:   "get PATH…",
-		Short: "Print the data of znodes",
+		Use:     "get PATH…",
+		Aliases: []string{"cat"},
+		Short:   "Print the data of znodes",
 		Long: `Print the values of znodes.
 
 A pipe gets the exact bytes. A terminal shows JSON indented, binary data shortened, and control

@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/line/spec"
@@ -36,8 +35,9 @@ type listStyle struct {
 func newLs(a *cli.App) *cobra.Command {
 	var l lsFlags
 	cmd := &cobra.Command{
-		Use:   "ls [PATH…]",
-		Short: "List the children of znodes",
+		Use:     "ls [PATH…]",
+		Aliases: []string{"list"},
+		Short:   "List the children of znodes",
 		Long: `List the children of znodes, by default those of the shell's working directory or the
 root.
 
@@ -87,7 +87,7 @@ The child zooctl_keep__…, which keeps a value on the path of a lock, is neithe
 	cmd.Flags().StringVar(&l.order, "sort", "name", "`KEY`: sort by "+orderNames()+"; largest or newest first; -S is size, -t is modified")
 	spec.Choices(cmd.Flags(), "sort", slices.Sorted(maps.Keys(orders))...)
 	cmd.Flags().IntVar(&l.limit, "limit", 0, "list only the first `N`")
-	alsoLetter(cmd.Flags(), "recursive", "r")
+	spec.AlsoLetter(cmd.Flags(), "recursive", "r")
 	addHumanReadable(cmd, &l.withUnits)
 	addStat(cmd)
 	addSync(cmd)
@@ -160,12 +160,6 @@ func printWithStats(ctx context.Context, a *cli.App, conn *ops.Conn, found iter.
 		return err
 	}
 	return a.Print(render.Silent{Value: map[string]any{"children": children, "stats": stats}})
-}
-
-// alsoLetter gives a flag a second letter.
-func alsoLetter(flags *pflag.FlagSet, name, letter string) {
-	flags.VarPF(flags.Lookup(name).Value, "also-"+name, letter, "").Hidden = true
-	flags.Lookup("also-" + name).NoOptDefVal = "true"
 }
 
 // orders compare znodes for --sort. Nil is the order in which they are found.

@@ -11,8 +11,9 @@ import (
 
 func newUndoLs(a *cli.App) *cobra.Command {
 	return &cobra.Command{
-		Use:   "ls",
-		Short: "List the commands that can be undone",
+		Use:     "ls",
+		Aliases: []string{"list"},
+		Short:   "List the commands that can be undone",
 		Long: `List the commands that you can undo, the latest first.
 
 Each has its number for 'undo N', its count of znodes and its ensemble. A star marks those that are

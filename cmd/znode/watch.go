@@ -75,7 +75,7 @@ Exit codes:
 	}
 	f := cmd.Flags()
 	f.BoolVarP(&w.opts.Recursive, "recursive", "r", false, "watch the whole subtree; -R is the same")
-	alsoLetter(f, "recursive", "R")
+	spec.AlsoLetter(f, "recursive", "R")
 	f.BoolVar(&w.values, "values", false, "print the new value")
 	f.BoolVar(&w.diff, "diff", false, "print the difference to the old value")
 	f.BoolVar(&w.opts.Initial, "initial", false, "first report the existing znodes")
@@ -83,13 +83,13 @@ Exit codes:
 	f.IntVar(&w.limits.Count, "count", 0, "end after `N` changes")
 	f.StringVar(&w.until, "until", "", "`EXPR`: end after a change such as 'value=ready', 'path~/job-' or 'children>=3'; also event, version, size")
 	f.Var((*cli.Duration)(&w.limits.For), "for", "end after `TIME`")
+	spec.AlsoName(f, "for", "duration")
 	f.Var((*cli.Duration)(&w.opts.Pause), "debounce", "collect changes for `TIME` first; limits --settle")
 	f.Var((*cli.Duration)(&w.opts.Settle), "settle", "wait until nothing has changed for `TIME`")
 	f.StringSliceVar(&w.events, "event", nil, "report only these `KINDS`: created, changed, deleted, children, denied, gap")
 	spec.Choices(f, "event", watch.AllKinds()...)
 	f.StringArrayVar(&w.opts.Ignore, "ignore", nil, "skip subtrees that match `PATTERN`: a path, or a name at any depth; may be repeated")
-	f.BoolP("follow", "f", false, "no effect; accepted as in tail -f")
-	f.Lookup("follow").Hidden = true
+	spec.Ignored(f, "follow", "f") // as in tail -f
 	w.react.add(cmd)
 	spec.RateFlag(cmd)
 	return cmd

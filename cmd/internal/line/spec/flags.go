@@ -1,6 +1,8 @@
 package spec
 
 import (
+	"errors"
+
 	"github.com/spf13/pflag"
 )
 
@@ -59,6 +61,30 @@ func Ignored(flags *pflag.FlagSet, name, letter string) {
 	flags.BoolP(name, letter, false, "")
 	flags.Lookup(name).Hidden = true
 }
+
+// AlsoName gives a flag the hidden second name that a similar command has for it.
+func AlsoName(flags *pflag.FlagSet, name, second string) { addSecond(flags, name, second, "") }
+
+// AlsoLetter gives a flag a hidden further letter.
+func AlsoLetter(flags *pflag.FlagSet, name, letter string) {
+	addSecond(flags, name, "also-"+name, letter)
+}
+
+func addSecond(flags *pflag.FlagSet, name, second, letter string) {
+	first := flags.Lookup(name)
+	flags.AddFlag(&pflag.Flag{Name: second, Shorthand: letter, Value: setter{first.Value, flags, name}, NoOptDefVal: first.NoOptDefVal, Hidden: true})
+}
+
+// setter is a value that sets another flag, which then counts as given.
+type setter struct {
+	pflag.Value
+
+	flags *pflag.FlagSet
+	name  string
+}
+
+// Set returns the error of the value alone: pflag adds the name that was typed.
+func (s setter) Set(text string) error { return errors.Unwrap(s.flags.Set(s.name, text)) }
 
 func annotate(flags *pflag.FlagSet, name, key string, values ...string) {
 	if err := flags.SetAnnotation(name, key, values); err != nil {
