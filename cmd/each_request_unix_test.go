@@ -99,7 +99,7 @@ var faultLines = []faultLine{
 	{text: "pool init /p", repeatable: true},
 	{text: "pool submit /p task --id b", given: givenTask},
 	{text: "pool cancel /p a", given: givenTask, mayNotKnow: true, varies: taskDetails},
-	{text: "pool worker /p --name me --until-empty -- cat", given: givenTask, startsOver: true, varies: taskDetails},
+	{text: "pool worker /p --name me --until-empty -- cat", given: givenTask, hurries: true, startsOver: true, varies: taskDetails},
 	{text: "pool wait /p --text --forget", given: givenTask + "; zooctl pool worker /p --until-empty -- cat", repeatable: true},
 	{text: "pool drain /p", given: "zooctl pool init /p", beside: "pool worker /p --name other -- cat", ready: "/p/workers", mayNotKnow: true},
 	{text: "pool shard /s key --name me -- tail -f w", service: true, status: 128 + int(syscall.SIGTERM), given: "zooctl create -p /s/key-key; zooctl create /s/members"},
@@ -240,7 +240,7 @@ func (s baseline) try(t *testing.T, n int, f fault) (write bool) {
 	got, stderr := s.lab.run(t.Context(), t, p, s.line)
 	mu.Lock()
 	defer mu.Unlock()
-	if hit.Op == wire.OpCloseSession { // then they stay until the session expires
+	if hit.Op == wire.OpCloseSession || (s.line.hurries && f.fate.Code != wire.CodeThrottled) { // then they stay until the session expires
 		got.ephemerals = s.want.ephemerals
 	}
 	write = hit.Op.IsWrite() && hit.Op != wire.OpSync && hit.Op != wire.OpCloseSession

@@ -42,6 +42,7 @@ type faultLine struct {
 	mayNotKnow  bool           // it does not find out the outcome of a write whose connection is lost
 	repeatable  bool           // it is safe to run again, so it may report a lost session although a write was applied
 	notOnKeeper bool           // it needs an operation that ClickHouse Keeper lacks
+	hurries     bool           // if it ends between two connections, it leaves its session to expire
 	startsOver  bool           // after the loss of its session it may do a step again, and says that it was lost
 	varies      *regexp.Regexp // what a fault may change in its output and its znodes
 }
