@@ -107,7 +107,9 @@ func (r *trial) runInput(program, chroot string, slack time.Duration, collect bo
 		variables["PWD"] = homeDir
 		setVariables(r.t, variables)
 		for _, command := range r.Input.Commands {
-			collect = collect && r.addProbe(command, false)
+			if r.Input.Examples == nil { // otherwise it is their fixture
+				collect = collect && r.addProbe(command, false)
+			}
 			status, stdout := bash(r.t, command, slack*r.Input.Patience)
 			res.addCommand(command, status, stdout)
 		}
