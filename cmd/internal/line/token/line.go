@@ -101,9 +101,10 @@ func (l Line) NumbersLast() []string {
 }
 
 // ForCompletion is [Line.ForCobra] for a line that goes on. It leaves negative numbers out, since no flag could
-// follow the "--" before them.
+// follow the "--" before them. A final "-ojson" becomes "-o=json", or cobra would complete the value of a flag -n.
 func (l Line) ForCompletion() []string {
-	if !l.hasNegativeNumbers() {
+	last := len(l.Tokens) - 1
+	if endsWithValue := last >= 0 && l.Tokens[last].HasValue; !endsWithValue && !l.hasNegativeNumbers() {
 		return l.namesFirst
 	}
 	return append(l.names(), Join(slices.DeleteFunc(slices.Clone(l.Tokens), isNegativeNumber))...)
@@ -139,9 +140,19 @@ func (l Line) HasDash() bool {
 	return slices.ContainsFunc(l.Tokens, func(t Token) bool { return t.Kind == Dash })
 }
 
-// Value returns the last value of a flag, or "". It works also for a line that cobra refuses.
+// Value returns the last value of a flag, or "". It works also for a line that cobra refuses, as when an empty
+// variable has left another flag without its value: "-z $EMPTY -o nagios".
 func (l Line) Value(name string) string {
-	for _, t := range slices.Backward(l.Tokens) {
+	others := func(spelled string) *pflag.Flag {
+		switch flag := FlagsOf(l.Command)(spelled); {
+		case flag == nil:
+			return StandIn(false)
+		case flag.Name == name || !TakesValue(flag):
+			return flag
+		}
+		return nil // it takes no further word
+	}
+	for _, t := range slices.Backward(slices.Concat(Split(others, l.Words), l.Tokens)) {
 		if t.Is(name) && t.HasValue {
 			return t.Value
 		}
