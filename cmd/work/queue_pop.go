@@ -48,6 +48,7 @@ expires, and may be printed twice. With a closed stdout nothing is taken; to dis
 to /dev/null.
 
 Exit codes:
+  74  the session ended with a write unanswered; if an item was printed, another consumer may get it too
   75  there is no item, at once or after -w`,
 		Example: `  job=$(zooctl queue pop /todo -w 1m)
   zooctl queue pop /todo --all -0 | xargs -0 -n1 echo`,
@@ -112,7 +113,11 @@ func pop(ctx context.Context, a *cli.App, conn *ops.Conn, at queue.Place, opts p
 	if opts.all {
 		most = 0
 	}
-	return k.Deliver(ctx, first, most, func(item *queue.Item) error { return deliver(ctx, a, item, end) })
+	err = k.Deliver(ctx, first, most, func(item *queue.Item) error { return deliver(ctx, a, item, end) })
+	if errors.Is(err, ops.ErrOutcomeUnknown) && !errors.Is(err, queue.ErrClaimUnconfirmed) {
+		return &cli.Failure{Err: err, Hint: "what was printed may still be in the queue, so another consumer may get it too"}
+	}
+	return err
 }
 
 // firstWithin takes the next item, or the first that comes within a time.
