@@ -255,8 +255,10 @@ func (a *App) Dial(ctx context.Context, usual time.Duration) (*ops.Conn, error) 
 //
 // Deprecated: use [App.Keep].
 func (a *App) Redialer(ctx context.Context) (watch.Dial, error) {
-	_, err := a.DialConfig(ctx, 0)
-	return a.newSessions().OpenForWatch, err
+	c, err := a.DialConfig(ctx, 0)
+	s := a.newSessions()
+	s.Config = func(context.Context) (ops.Config, error) { return c, nil } // a pipe gives its secret once
+	return s.OpenForWatch, err
 }
 
 // DialAfter opens the next session of a line that has finished all work on its last one, and ends that one.

@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/session"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -35,7 +36,7 @@ func (s *Sessions) RunFor(ctx context.Context, wait time.Duration, timeout error
 	if _, err := s.Conn(ctx); err != nil {
 		return err
 	}
-	waiting, cancel := ops.Within(ctx, s.WaitLeft(wait), timeout)
+	waiting, cancel := await.Within(ctx, s.WaitLeft(wait), timeout)
 	defer cancel()
 	return s.Run(waiting, func(conn *ops.Conn) error { return f(waiting, conn) })
 }
