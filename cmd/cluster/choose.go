@@ -30,8 +30,6 @@ type choice struct {
 	// guessed, if set, is why name is only a guess. That is enough to start or show a cluster, but not to delete
 	// or disturb one.
 	guessed string
-	// byContext says that the context in use, and no word of the line, has led to the cluster by its servers.
-	byContext bool
 }
 
 // choose returns the cluster of a line: the named one, the one with the servers of --servers, the
@@ -83,11 +81,11 @@ func chooseByContext(a *cli.App, name string) (choice, error) {
 		return choice{name: cluster}, nil
 	case cluster == "":
 		return choice{name: localcluster.DefaultName, guessed: "the context " + name + " is in use, and is no local cluster"}, nil
-	case cluster != localcluster.DefaultName && exists(localcluster.DefaultName):
-		// Scripts rely on status, env and logs meaning dev here, and down must not mean another cluster than they do.
+	case cluster != localcluster.DefaultName:
+		// Scripts rely on up, status, env and logs meaning dev here, so "down; up" must not delete another cluster.
 		return choice{name: localcluster.DefaultName, guessed: "the context " + name + " has the servers of cluster " + cluster + ", but dev may be meant"}, nil
 	}
-	return choice{name: cluster, byContext: true}, nil
+	return choice{name: cluster}, nil
 }
 
 // clusterWithServers returns the local cluster that has one of the servers, or "".

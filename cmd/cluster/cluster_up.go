@@ -57,9 +57,6 @@ script.`,
 					return err
 				}
 				wanted.Name = chosen.name
-				if chosen.byContext { // a script expects a cluster of its own, whichever context its user has chosen
-					wanted.Name = localcluster.DefaultName
-				}
 			}
 			if cmd.Flags().Changed("size") && wanted.Size < 1 {
 				return cli.UsageErrorf(cmd, "-n %d: an ensemble has at least 1 server", wanted.Size)
