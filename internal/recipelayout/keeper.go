@@ -3,6 +3,8 @@ package recipelayout
 import (
 	"slices"
 	"strings"
+
+	"github.com/zooctl/zooctl/internal/pattern"
 )
 
 // Keeper is a persistent child that keeps the servers from deleting a container of locks once it holds a value. No
@@ -25,10 +27,12 @@ func NamesKeeper(selectors ...string) bool {
 	})
 }
 
-// WithoutKeepers removes the keepers from the matches of patterns, unless one of those names them.
+// WithoutKeepers removes the keepers from the matches of patterns, except those of a pattern that names them.
 func WithoutKeepers(matches []string, patterns ...string) []string {
-	if NamesKeeper(patterns...) {
-		return matches
-	}
-	return slices.DeleteFunc(matches, IsKeeper)
+	return slices.DeleteFunc(matches, func(path string) bool {
+		return IsKeeper(path) && !slices.ContainsFunc(patterns, func(text string) bool {
+			p, err := pattern.ParsePath(text)
+			return text == path || (NamesKeeper(text) && err == nil && p.Match(path))
+		})
+	})
 }
