@@ -157,7 +157,8 @@ func count(ctx context.Context, c *client, line call) error {
 	if err := checkPath(line.args[0]); err != nil {
 		return err
 	}
-	n, err := children.Count(ctx, c.conn, line.args[0])
+	counter := children.Counter{Walkable: children.MaxWalked}
+	n, err := counter.Count(ctx, c.conn, line.args[0])
 	if err == nil {
 		c.printf("%d\n", n)
 	}

@@ -28,8 +28,9 @@ func newCount(a *cli.App) *cobra.Command {
 
 Without PATH it counts below the shell's working directory, or the root.
 
-The child zooctl_keep__…, which keeps a value on the path of a lock, does not count. A subtree of
-more than ` + strconv.Itoa(children.MaxWalked) + ` znodes is not read, so there those below the children of PATH do.`,
+The child zooctl_keep__…, which keeps a value on the path of a lock, does not count. To find such
+children below those of PATH, it reads at most ` + strconv.Itoa(children.MaxWalked) + ` znodes in all, or --rate if that is less. In a
+larger subtree they count.`,
 		Example: `  zooctl count /app
   zooctl count '/brokers/*'`,
 		GroupID:     cli.GroupZnode,
@@ -38,8 +39,12 @@ more than ` + strconv.Itoa(children.MaxWalked) + ` znodes is not read, so there 
 			return read(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
 				var all []znodeCount
 				var failures ops.Failures
+				counter := children.Counter{Walkable: children.MaxWalked}
+				if rate, _ := spec.RateOf(cmd); rate > 0 {
+					counter.Walkable = min(rate, counter.Walkable)
+				}
 				for _, path := range paths {
-					n, err := children.Count(ctx, conn, path)
+					n, err := counter.Count(ctx, conn, path)
 					if err == nil {
 						all = append(all, znodeCount{path, n})
 					} else if err = failures.AddAll(err); err != nil {
