@@ -107,7 +107,7 @@ func TestNextSessionEndsTheOneThatWasGivenUp(t *testing.T) {
 	cmdtest.Hold(t, old, "/l").Stop()
 	proxy.Close()
 	proxy.Sever()
-	old.Close() // reaches no server
+	old.Close()                                                                                      // reaches no server
 	next, err := a.DialAfter(t.Context(), ops.Config{Servers: []string{clustertest.First(servers)}}) //nolint:staticcheck // it tests the released name
 	if err != nil {
 		t.Fatal(err)

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/kerberos"
-	"github.com/zooctl/zooctl/internal/simhook"
+	"github.com/zooctl/zooctl/internal/session"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
@@ -122,8 +122,8 @@ func (f *serverSearch) connectOnce(a *attempt) error {
 
 // open connects to an address. Its errors do not repeat the address.
 func open(ctx context.Context, addr string) (net.Conn, error) {
-	if simhook.Dial != nil {
-		return simhook.Dial(ctx, addr)
+	if session.SimulatedDial != nil {
+		return session.SimulatedDial(ctx, addr)
 	}
 	var d net.Dialer
 	conn, err := d.DialContext(ctx, "tcp", addr)

@@ -7,14 +7,14 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/zooctl/zooctl/internal/simhook"
+	"github.com/zooctl/zooctl/internal/session"
 )
 
 // MonotonicNow returns the time since a fixed moment that is the same for all processes of this machine. On Linux and
 // macOS it includes the time when the machine sleeps.
 func MonotonicNow() time.Duration {
-	if simhook.Awake != nil {
-		return simhook.Awake()
+	if session.SimulatedAwake != nil {
+		return session.SimulatedAwake()
 	}
 	var t unix.Timespec
 	if err := unix.ClockGettime(clock, &t); err != nil {

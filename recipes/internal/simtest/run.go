@@ -12,7 +12,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/simhook"
+	"github.com/zooctl/zooctl/internal/session"
 	"github.com/zooctl/zooctl/internal/testkind"
 )
 
@@ -30,8 +30,8 @@ const realTimeLimit = 5 * time.Minute
 
 var install = sync.OnceFunc(func() {
 	epoch := time.Date(1999, time.December, 31, 0, 0, 0, 0, time.UTC) // a day before simulated time starts
-	simhook.Dial = dial
-	simhook.Awake = func() time.Duration { return time.Since(epoch) }
+	session.SimulatedDial = dial
+	session.SimulatedAwake = func() time.Duration { return time.Since(epoch) }
 })
 
 // Scenario starts the processes of a run, and checks promises. The run ends when it has returned and all clients
