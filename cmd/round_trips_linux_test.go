@@ -294,9 +294,12 @@ func TestLastWriteNoticesThatItsZnodeIsGone(t *testing.T) {
 		{"lock run /lock -- true", "/lock", 79},
 		{"semaphore run /permits --permits 1 -- true", "/permits/leases", 79},
 		{"queue pop /queue", "/queue/taken", 79},
+		{"queue push /queue more", "/queue/pushing", 0},
 	} {
 		res := lab.startWith(t, c.line, func(r *flightProxy) {
-			r.lossAt = writing(wire.OpDelete)
+			r.lossAt = func(f flight) bool { // a push also deletes its ticket once while it creates it
+				return writing(wire.OpDelete)(f) && len(clustertest.Children(t, lab.conn, c.folder)) > 0
+			}
 			r.beforeLoss = func() {
 				names, _, err := lab.conn.Children(t.Context(), c.folder)
 				if err != nil || len(names) == 0 || lab.conn.Delete(t.Context(), ops.Join(c.folder, names[0]), ops.Any) != nil {
@@ -308,8 +311,19 @@ func TestLastWriteNoticesThatItsZnodeIsGone(t *testing.T) {
 			t.Errorf("%s: exit status %d, want %d: %s", c.line, res.status, c.status, res.stderr)
 		}
 	}
-	if items := clustertest.Children(t, lab.conn, "/queue/entries"); len(items) != 1 {
-		t.Errorf("the queue has %v, want its item", items)
+	if items := clustertest.Children(t, lab.conn, "/queue/entries"); len(items) != 2 {
+		t.Errorf("the queue has %v, want two items", items)
+	}
+}
+
+func TestPushLeavesNoTicketWhoseReplyWasLost(t *testing.T) {
+	t.Parallel()
+	lab := newTripLab(t)
+	lab.mustRun(t, "queue push /queue first")
+	res := lab.startWith(t, "queue push /queue second", func(r *flightProxy) { r.lossAt, r.loss = writing(wire.OpCreate), lostReplies })()
+	items, tickets := clustertest.Children(t, lab.conn, "/queue/entries"), clustertest.Children(t, lab.conn, "/queue/pushing")
+	if res.status != 0 || len(items) != 2 || len(tickets) > 0 {
+		t.Errorf("exit status %d, items %v, tickets %v: %s", res.status, items, tickets, res.stderr)
 	}
 }
 

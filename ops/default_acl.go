@@ -7,6 +7,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/internal/session"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
@@ -57,11 +58,11 @@ func (c *Conn) hasACLSetting() bool { return c.cfg.ParentACL || len(c.cfg.Defaul
 
 // mayGuess reports whether a transaction can do without the round trip for an ACL. A session without an identity
 // hardly meets a closed path at which it may write, and the znodes of a lock's queue hold nothing of value.
-func (c *Conn) mayGuess(txn []wire.MultiOp) bool {
+func (c *Conn) mayGuess(ctx context.Context, txn []wire.MultiOp) bool {
 	if c.hasACLSetting() || len(c.auth()) > 0 || c.cfg.TLS != nil || c.cfg.Kerberos != nil {
 		return false
 	}
-	return !slices.ContainsFunc(txn, func(op wire.MultiOp) bool {
+	return session.GuessesACL(ctx) || !slices.ContainsFunc(txn, func(op wire.MultiOp) bool {
 		return op.Create.Flags != wire.FlagEphemeral|wire.FlagSequential && op.Create.Flags != wire.FlagContainer
 	})
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/session"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
@@ -31,7 +32,10 @@ func (c *Conn) submit(ctx context.Context, s *submission) error {
 		return c.exchange(ctx, s, s.txn, s.reads)
 	}
 	choice := c.newACLChoice(ctx)
-	choice.guesses = c.mayGuess(s.txn)
+	choice.guesses = c.mayGuess(ctx, s.txn)
+	if session.GuessesACL(ctx) && !choice.guesses {
+		return session.ErrACLNeeded
+	}
 	sent, err := choice.fill(ctx, s.txn)
 	if err != nil {
 		return err

@@ -27,7 +27,7 @@
 //	idle/                 the queue of consumers that wait for an item
 //	lines/FIRST+COUNT     the sequence numbers of items that are lines of text
 //	pushing/SESSION       the last push of a session
-//	pushing/ticket-…      a push of another release that is under way
+//	pushing/ticket-…      the push of a command that is under way
 //	workers/              the running workers
 //
 // For layouts with the items directly under the path of the queue, these are under PATH-zooctl.

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/recipelayout"
+	"github.com/zooctl/zooctl/internal/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes/internal/txn"
@@ -55,16 +56,21 @@ func (q *Queue) Push(ctx context.Context, items [][]byte, o PushOptions) (int, e
 		return 0, &ops.Error{Op: "queue", Path: q.path, Err: err}
 	}
 	named := o.Delay > 0 && q.layout == Kazoo
-	var tickets []string
+	var t *ticket
 	var preparing sync.WaitGroup // in the round trip of the limits
 	preparing.Go(func() { q.c.Prepare(ctx) })
-	preparing.Go(func() { tickets = q.listOldTickets(ctx) })
+	if session.IsDisposable(ctx) && !o.Lines && o.ID == "" { // the znode of an id outlasts the session, too
+		preparing.Go(func() { t = q.createTicket(ctx) })
+	}
 	var next int64
 	if !o.Force || named {
 		next, err = q.checkRoom(ctx, len(items), o.Force)
 	}
 	preparing.Wait()
 	if err != nil {
+		if t != nil {
+			q.deleteTicket(ctx, t)
+		}
 		return 0, err
 	}
 	var all []wire.MultiOp
@@ -75,14 +81,17 @@ func (q *Queue) Push(ctx context.Context, items [][]byte, o PushOptions) (int, e
 		}
 		all = append(all, txn.Sequential(q.entryPath(name), q.layout.pack(item)))
 	}
-	err = q.add(ctx, all, o.Lines && !named, func(all []wire.MultiOp) ([]wire.MultiResult, error) { return q.pushOnce(ctx, all, o.ID) })
+	if t != nil {
+		err = q.pushWithTicket(ctx, all, t)
+	} else {
+		err = q.add(ctx, all, o.Lines && !named, func(all []wire.MultiOp) ([]wire.MultiResult, error) { return q.pushOnce(ctx, all, o.ID) })
+	}
 	if errors.Is(err, errKnown) {
 		return 0, nil
 	}
 	if err != nil {
 		return 0, err
 	}
-	q.removeOldTickets(ctx, tickets, ticketLifetime)
 	return len(items), nil
 }
 
@@ -172,6 +181,8 @@ func (q *Queue) pushOnce(ctx context.Context, push []wire.MultiOp, id string) ([
 			switch {
 			case !errors.Is(err, ops.ErrNoNode):
 				return string(data) == this, err
+			case id == "" && q.local && path != q.markPath(): // the end of a local session stops no write on its way
+				return false, ops.ErrOutcomeUnknown
 			case id == "" && (q.local || path != q.markPath()): // an applied push would have no mark either
 				return false, q.checkUnchanged(ctx, before)
 			}

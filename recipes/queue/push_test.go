@@ -22,7 +22,7 @@ func pushAsCommand(t *testing.T, servers string, items [][]byte, o queue.PushOpt
 	return open(t, c, queue.Kazoo).Push(session.Disposable(session.OwnedByProgram(t.Context())), items, o)
 }
 
-func TestPushLeavesNoMark(t *testing.T) {
+func TestPushLeavesNoTicketOrMark(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, servers)
@@ -55,8 +55,8 @@ func TestPushLeavesNoMark(t *testing.T) {
 	check("a push that may not delete", one, nil, 3)
 }
 
-// The mark of a push goes with its session. A new session knows only whether any item has come since.
-func TestPushThatLosesItsSessionIsRepeatedOnlyIfNoItemHasCome(t *testing.T) {
+// A ticket or an id outlasts the session. Without either, a new session knows only whether any item has come since.
+func TestPushThatLosesItsSessionAddsItsItemOnce(t *testing.T) {
 	t.Parallel()
 	server := clustertest.First(clustertest.Start(t, 1))
 	c, one := clustertest.Dial(t, server), [][]byte{[]byte("item")}
@@ -64,15 +64,24 @@ func TestPushThatLosesItsSessionIsRepeatedOnlyIfNoItemHasCome(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, k := range []struct {
-		applied bool
-		id      string
-		want    error
-	}{{false, "", nil}, {true, "", ops.ErrOutcomeUnknown}, {false, "a", nil}, {true, "b", nil}} {
+		applied, noTicket bool
+		id                string
+		want              error
+	}{
+		{}, {applied: true}, {id: "a"}, {applied: true, id: "b"},
+		{noTicket: true}, {applied: true, noTicket: true, want: ops.ErrOutcomeUnknown},
+	} {
+		if k.noTicket {
+			acl := []wire.ACL{{Perms: wire.PermAll &^ wire.PermDelete, Scheme: "world", ID: "anyone"}}
+			if _, err := c.SetACL(t.Context(), "/q/pushing", acl, ops.Any); err != nil {
+				t.Fatal(err)
+			}
+		}
 		before := len(clustertest.Children(t, c, "/q/entries"))
 		cut := false
 		rules := faultproxy.Rules{
 			Request: func(r faultproxy.Request) faultproxy.Fate {
-				hit := r.Op == wire.OpMulti && !cut
+				hit := !cut && slices.ContainsFunc(r.Ops, func(op wire.MultiOp) bool { return strings.Contains(op.Create.Path, "/q/entries/") })
 				cut = cut || hit
 				return faultproxy.Fate{Cut: hit && !k.applied, CutReply: hit && k.applied}
 			},
@@ -88,7 +97,7 @@ func TestPushThatLosesItsSessionIsRepeatedOnlyIfNoItemHasCome(t *testing.T) {
 		}
 		n, err := pushAsCommand(t, faultproxy.New(t, server, rules).Addr, one, queue.PushOptions{ID: k.id})
 		added := len(clustertest.Children(t, c, "/q/entries")) - before
-		if !errors.Is(err, k.want) || added != 1 || (err == nil && n != 1) {
+		if !cut || !errors.Is(err, k.want) || added != 1 || (err == nil && n != 1) {
 			t.Errorf("%+v: returns %d, %v, and has added %d items", k, n, err, added)
 		}
 	}
@@ -134,7 +143,7 @@ func TestPushGivesItsItemTheACLOfTheQueue(t *testing.T) {
 	if _, err := c.Create(t.Context(), "/q", nil, ops.CreateOptions{ACL: closed}); err != nil {
 		t.Fatal(err)
 	}
-	for range 2 { // the second finds the folders
+	for range 2 { // the second has a ticket, whose ACL is a guess
 		if _, err := pushAsCommand(t, servers, [][]byte{nil}, queue.PushOptions{}); err != nil {
 			t.Fatal(err)
 		}

@@ -1,6 +1,7 @@
 package queue
 
 import (
+	"errors"
 	"slices"
 	"testing"
 	"time"
@@ -9,11 +10,10 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-func TestTicketIsOldOnlyByItsNameAndTheClockOfTheServers(t *testing.T) {
-	t.Parallel()
+func queueWithPushes(t *testing.T, names ...string) *Queue {
+	t.Helper()
 	q, err := Open(clustertest.Dial(t, clustertest.Start(t, 1)), Place{Path: "/q"})
-	old, recent := "ticket-2001-01-01-A", "ticket-"+day(time.Now(), 0)+"-B"
-	for _, name := range []string{"1000a", old, recent} {
+	for _, name := range names {
 		if err == nil {
 			_, err = q.c.Create(t.Context(), "/q/pushing/"+name, nil, ops.CreateOptions{Parents: true})
 		}
@@ -21,15 +21,47 @@ func TestTicketIsOldOnlyByItsNameAndTheClockOfTheServers(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	tickets := q.listOldTickets(t.Context())
-	if _, err := q.Push(t.Context(), [][]byte{nil}, PushOptions{}); err != nil {
-		t.Fatal(err)
-	}
-	if names := clustertest.Children(t, q.c.Conn, "/q/pushing"); len(names) != 4 {
+	return q
+}
+
+func TestTicketIsOldOnlyByItsNameAndTheClockOfTheServers(t *testing.T) {
+	t.Parallel()
+	old, recent := "ticket-2001-01-01-A", "ticket-"+day(time.Now(), 0)+"-B"
+	q := queueWithPushes(t, "1000a", old, recent)
+	own := q.createTicket(t.Context())
+	names := clustertest.Children(t, q.c.Conn, "/q/pushing")
+	if own == nil || len(names) != 4 {
 		t.Fatalf("the ticket of a pusher with a wrong clock is gone: %v", names)
 	}
-	q.removeOldTickets(t.Context(), tickets, 0)
-	if names := clustertest.Children(t, q.c.Conn, "/q/pushing"); len(names) != 3 || slices.Contains(names, old) {
+	q.removeOldTickets(t.Context(), own, names, 0)
+	if names = clustertest.Children(t, q.c.Conn, "/q/pushing"); len(names) != 3 || slices.Contains(names, old) {
 		t.Errorf("%v is left, want all but %s", names, old)
+	}
+}
+
+func TestMissingTicketProvesNothingIfAnotherClientMayHaveDeletedIt(t *testing.T) {
+	t.Parallel()
+	q := queueWithPushes(t, "1000a")
+	own := q.createTicket(t.Context())
+	q.deleteTicket(t.Context(), own)
+	entries, err := q.c.Create(t.Context(), q.entries, nil, ops.CreateOptions{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	stat, err := q.c.Stat(t.Context(), entries)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if used, err := q.isTicketUsed(t.Context(), own); !used || err != nil {
+		t.Errorf("a ticket that is gone: used %v, %v", used, err)
+	}
+	for name, other := range map[string]ticket{
+		"in a new folder":       {own.path, own.folder - 1, own.since, own.created},
+		"with the same entries": {own.path, own.folder, stat.Pzxid, own.created},
+		"after a long sleep":    {own.path, own.folder, own.since, own.created.Add(-ticketLifetime)},
+	} {
+		if _, err := q.isTicketUsed(t.Context(), &other); !errors.Is(err, errTicketInconclusive) {
+			t.Errorf("%s: %v", name, err)
+		}
 	}
 }
