@@ -84,14 +84,15 @@ func (r *trial) runVariant(program string, p probe, v variant, patience time.Dur
 		bash(r.t, v.before, time.Minute)
 	}
 	useProgram(r.t, program)
-	command, seen := v.command, func() []string { return nil }
+	command, endFaults := v.command, func() []string { return nil }
 	if v.fault != "" {
 		var address string
-		address, seen = s.disturb(v.fault, faultAt)
+		address, endFaults = s.disturb(v.fault, faultAt)
 		command = fmt.Sprintf("ZOOCTL_SERVERS=${ZOOCTL_SERVERS/%s/%s}\n%s", s.addresses[0], address, command)
 	}
 	res = &result{}
 	status, stdout := bash(r.t, command, patience)
+	writes = endFaults() // a late write from the background must not end the session that reads the znodes
 	if status == waiting || faultAt > 0 && status != "0" { // how far it has come is a race
 		res.addCommand(v.command, status, "")
 	} else {
@@ -101,7 +102,7 @@ func (r *trial) runVariant(program string, p probe, v variant, patience time.Dur
 	for i := range res.facts {
 		res.facts[i].n, res.facts[i].command = 1, res.facts[0].command
 	}
-	return res, seen()
+	return res, writes
 }
 
 type fault string
@@ -111,8 +112,8 @@ const (
 	expire    fault = "expire"     // the session ends in place of the write
 )
 
-// disturb starts a proxy with a fault at one write. writes describes those that have come.
-func (s *servers) disturb(f fault, at int) (address string, writes func() []string) {
+// disturb starts a proxy with a fault at one write. After end there is no fault; it describes the writes so far.
+func (s *servers) disturb(f fault, at int) (address string, end func() []string) {
 	var mu sync.Mutex
 	var seen []string
 	proxy := faultproxy.New(s.t, s.addresses[0], faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
@@ -136,6 +137,7 @@ func (s *servers) disturb(f fault, at int) (address string, writes func() []stri
 	return proxy.Addr, func() []string {
 		mu.Lock()
 		defer mu.Unlock()
+		at = 0
 		return slices.Clone(seen)
 	}
 }
