@@ -56,7 +56,7 @@ func (r *trial) addProbe(command string, asWritten bool) bool {
 func (r *trial) compareVariants(p probe) {
 	for _, v := range p.variants {
 		r.compare(v.name, func(round int) []difference {
-			patience := slack(round) * 500 * time.Millisecond
+			patience := patienceIn(round, 500*time.Millisecond)
 			if v.fault != "" {
 				return r.differencesUnderFaults(p, v, patience)
 			}

@@ -61,17 +61,17 @@ func runJob(t *testing.T) {
 	}
 
 	if !r.Compare {
-		r.runInput(newProgram, r.chroot, 1, false)
+		r.runInput(newProgram, r.chroot, 0, false)
 		return
 	}
 	r.compare("as written", func(round int) []difference {
-		old := r.runInput(oldProgram, r.chroot, slack(round), round == 0)
-		return differences(old, r.runInput(newProgram, r.chroot, slack(round), false))
+		old := r.runInput(oldProgram, r.chroot, round, round == 0)
+		return differences(old, r.runInput(newProgram, r.chroot, round, false))
 	})
 	// A script with work in the background may wait for ever for what only its own root gives.
 	if in.Examples == nil && !background.MatchString(in.Script) && r.isSampled(variant) {
 		r.compare(variant, func(round int) []difference {
-			return differences(r.runInput(oldProgram, otherRoot, slack(round), false), r.runInput(newProgram, otherRoot, slack(round), false))
+			return differences(r.runInput(oldProgram, otherRoot, round, false), r.runInput(newProgram, otherRoot, round, false))
 		})
 	}
 	for _, p := range r.probes {
@@ -86,7 +86,7 @@ func (r *trial) isSampled(what string) bool {
 
 // runInput runs the whole input from the start. With collect, it also saves the state before the commands
 // whose variants will run.
-func (r *trial) runInput(program, chroot string, slack time.Duration, collect bool) *result {
+func (r *trial) runInput(program, chroot string, round int, collect bool) *result {
 	must(r.t, errors.Join(os.RemoveAll(stateDir), os.MkdirAll(homeDir, 0o700)))
 	useProgram(r.t, program)
 	s := startServers(r.t, r.size, r.reaps)
@@ -110,7 +110,7 @@ func (r *trial) runInput(program, chroot string, slack time.Duration, collect bo
 			if r.Input.Examples == nil { // otherwise it is their fixture
 				collect = collect && r.addProbe(command, false)
 			}
-			status, stdout := bash(r.t, command, slack*r.Input.Patience)
+			status, stdout := bash(r.t, command, patienceIn(round, r.Input.Patience))
 			res.addCommand(command, status, stdout)
 		}
 		for _, example := range r.Input.Examples {
@@ -123,8 +123,8 @@ func (r *trial) runInput(program, chroot string, slack time.Duration, collect bo
 	return res
 }
 
-// slack multiplies the patience of a round, so that a slow command is not taken for a waiting one each time.
-func slack(round int) time.Duration { return 1 << min(round, 3) }
+// patienceIn grows with the round, so that a slow command is not taken for a waiting one each time.
+func patienceIn(round int, first time.Duration) time.Duration { return first << min(round, 3) }
 
 // compare reports the differences that are neither listed nor chance. It is chance if in some round the release gives
 // another result than at first, or the two programs agree.
