@@ -92,7 +92,7 @@ func (r *trial) runVariant(program string, p probe, v variant, patience time.Dur
 	}
 	res = &result{}
 	status, stdout := bash(r.t, command, patience)
-	writes = endFaults() // a late write from the background must not end the session that reads the znodes
+	writes = endFaults()                                   // a late write from the background must not end the session that reads the znodes
 	if status == waiting || faultAt > 0 && status != "0" { // how far it has come is a race
 		res.addCommand(v.command, status, "")
 	} else {
