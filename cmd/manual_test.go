@@ -139,3 +139,23 @@ func unknownWordsOfCall(root *cobra.Command, words []string) (mistakes []string)
 	}
 	return mistakes
 }
+
+func TestArchitectureNamesEveryFolderOfTheFirstTwoLevels(t *testing.T) {
+	t.Parallel()
+	page := manualPages(t)["../ARCHITECTURE.md"]
+	for _, top := range []string{"cmd", "docs", "internal", "localcluster", "ops", "recipes", "scripts", "shell", "testdata"} {
+		entries, err := os.ReadDir("../" + top)
+		if err != nil {
+			t.Fatal(err)
+		}
+		part := regexp.MustCompile(`(?m)^` + top + `  .*\n([├└│ ].*\n)*`).FindString(page)
+		if part == "" {
+			t.Errorf("the tree lacks %s", top)
+		}
+		for _, e := range entries {
+			if e.IsDir() && e.Name() != "testdata" && !regexp.MustCompile(`\b`+regexp.QuoteMeta(e.Name())+`\b`).MatchString(part) {
+				t.Errorf("the tree lacks %s/%s", top, e.Name())
+			}
+		}
+	}
+}
