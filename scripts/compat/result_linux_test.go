@@ -79,7 +79,7 @@ var masks = []struct {
 	{regexp.MustCompile(`\b0x[0-9a-f]{9,}\b|[0-9a-f]{8}(-?[0-9a-f]{4}){4}[0-9a-f]{8}|\b[A-Z2-7]{26}\b|\b[a-z2-7]{26}\b`), "<id>"},
 	// The random parts of the names of tasks, workers, delayed items, secrets, temporary clusters and temporary files.
 	{regexp.MustCompile(`\b[a-z0-9]{15}(-\d{5})\b`), "<id>$1"},
-	{regexp.MustCompile(`("worker":"[^"]*\.)[a-z2-7]{8}\b|(\d{10}-|imported-secrets/\S*\.)[A-Z2-7]{8}\b|\b(run-)[a-z2-7]{10}\b|\b(zooctl-[a-z]+-)\d+`), "$1$2$3$4<id>"},
+	{regexp.MustCompile(`((?:"worker":"|/given/|/workers/)[^"/\s]*\.)[a-z2-7]{8}\b|(\d{10}-|imported-secrets/\S*\.)[A-Z2-7]{8}\b|\b(run-)[a-z2-7]{10}\b|\b(zooctl-[a-z]+-)\d+`), "$1$2$3$4<id>"},
 	{regexp.MustCompile(`\b[1-9]\d{9,}\b`), "9999999999"}, // zxids, fences, sessions and milliseconds; JSON stays valid
 	{regexp.MustCompile(hostName + `([:-])\d+`), hostName + "${1}<pid>"},
 	{regexp.MustCompile(`(127\.0\.0\.1|localhost):\d{5}\b`), "$1:<port>"},
