@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"maps"
 	"runtime/debug"
 	"slices"
 	"time"
@@ -104,7 +105,7 @@ func (a App) Run(ctx context.Context, words []string) (status int) {
 	}
 	a.outerFlags = append(slices.Clip(a.outerFlags), a.Line.boundFlags())
 	a.Line = line{began: time.Now(), departure: child.NewDeparture(), Words: slices.Clone(words)}
-	a.IsSet = cloned(a.IsSet)
+	a.IsSet = maps.Collect(maps.All(a.IsSet)) // unlike a clone, it is never nil
 	a.auth = slices.Clone(a.auth)
 	defer func() {
 		if r := recover(); r != nil {
@@ -128,14 +129,6 @@ func (a App) Run(ctx context.Context, words []string) (status int) {
 		fmt.Fprintf(a.Out, "(exit %d)\n", status)
 	}
 	return status
-}
-
-func cloned(set map[string]bool) map[string]bool {
-	c := make(map[string]bool, len(set))
-	for k, v := range set {
-		c[k] = v
-	}
-	return c
 }
 
 // Begin runs before every command: it completes the settings, and refuses a write that

@@ -99,9 +99,7 @@ func (a *App) DialConfig(ctx context.Context, usual time.Duration) (ops.Config, 
 	if err != nil {
 		return c, err
 	}
-	if c.SessionTimeout == 0 {
-		c.SessionTimeout = usual
-	}
+	c.SessionTimeout = cmp.Or(c.SessionTimeout, usual)
 	if c.StartTimeout = a.startTimeout(t); c.StartTimeout > shortWait {
 		c.Starting = outageReporter(a)
 		c.NoServer = c.Starting

@@ -95,14 +95,14 @@ func archiveError(ctx context.Context, err error) error {
 }
 
 func (u *unpacker) unpack(ctx context.Context, in io.Reader) error {
-	counted := &countingReader{Reader: in}
+	counted := &io.LimitedReader{R: in, N: math.MaxInt64} // N falls by what is read
 	archive := tar.NewReader(counted)
 	for range maxEntries {
 		const blockBytes = 512
-		before := counted.n
+		before := counted.N
 		h, err := archive.Next()
 		switch {
-		case errors.Is(err, io.EOF) && counted.n-before < 2*blockBytes: // the library takes a cut between files for the end
+		case errors.Is(err, io.EOF) && before-counted.N < 2*blockBytes: // the library takes a cut between files for the end
 			return io.ErrUnexpectedEOF
 		case errors.Is(err, io.EOF):
 			_, err = io.Copy(io.Discard, io.LimitReader(in, minUnpacked)) // gzip has its checksum at the end
@@ -112,24 +112,12 @@ func (u *unpacker) unpack(ctx context.Context, in io.Reader) error {
 		case slices.Contains(strings.Split(h.Name, "/"), ".."):
 			return errtext.New(ErrData, "the archive has the path %.200q, which leads out of its folder", h.Name)
 		}
-		u.room -= counted.n - before // long names can be large, too
+		u.room -= before - counted.N // long names can be large, too
 		if err := u.add(ctx, h, archive); err != nil {
 			return err
 		}
 	}
 	return errtext.New(ErrData, "the archive has more than %d files: unpack it, and name the data directory", maxEntries)
-}
-
-type countingReader struct {
-	io.Reader
-
-	n int64
-}
-
-func (r *countingReader) Read(p []byte) (int, error) {
-	n, err := r.Reader.Read(p)
-	r.n += int64(n)
-	return n, err
 }
 
 var errHuge = errtext.New(ErrData, "the archive grows too much when it is unpacked: unpack it yourself, and name the data directory")

@@ -1,6 +1,7 @@
 package datadir
 
 import (
+	"cmp"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -62,14 +63,8 @@ func (d *Dir) AssumeMaxBuffer(bytes int) { d.settings.maxBuffer = bytes }
 
 // longestRecord returns the length of the longest record or value that the server reads.
 func (s *settings) longestRecord() int {
-	limit := s.maxBuffer
-	if limit == 0 {
-		limit = wire.DefaultMaxFrame
-	}
-	if s.extraSize == 0 {
-		return 2 * limit
-	}
-	return limit + s.extraSize
+	limit := cmp.Or(s.maxBuffer, wire.DefaultMaxFrame)
+	return limit + cmp.Or(s.extraSize, limit)
 }
 
 func raiseMaxBuffer(length int) string {

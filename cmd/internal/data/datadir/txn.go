@@ -64,10 +64,7 @@ func (t *txn) decode(body []byte) error {
 	if t.failure != wire.CodeOK { // a failed multi is logged with its earlier steps intact
 		t.steps = t.steps[:0]
 	}
-	if err != nil {
-		return err
-	}
-	return d.Err()
+	return cmp.Or(err, d.Err())
 }
 
 // decodeClose reads the paths of a session's ephemeral znodes. Servers list them from 3.6 on, unless that

@@ -11,6 +11,7 @@
 package pathfold
 
 import (
+	"cmp"
 	"iter"
 	"maps"
 	"slices"
@@ -86,11 +87,7 @@ type node[C any] struct {
 }
 
 func (n *node[C]) visit(path string, depth int, yield func(string, *C) bool) bool {
-	shown := path
-	if shown == "" {
-		shown = "/"
-	}
-	if n.counters != nil && !yield(shown, n.counters) {
+	if n.counters != nil && !yield(cmp.Or(path, "/"), n.counters) {
 		return false
 	}
 	for _, name := range slices.Sorted(maps.Keys(n.literal)) {

@@ -3,6 +3,7 @@ package status
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync"
 
 	"github.com/zooctl/zooctl/ops"
@@ -103,11 +104,5 @@ func childPaths(parent string, names []string) []string {
 
 // matching returns the names for which keep is true.
 func matching(names []string, keep func(string) bool) []string {
-	var some []string
-	for _, name := range names {
-		if keep(name) {
-			some = append(some, name)
-		}
-	}
-	return some
+	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !keep(name) })
 }
