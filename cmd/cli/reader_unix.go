@@ -6,9 +6,11 @@ import (
 	"context"
 	"io"
 	"os"
+	"sync"
 	"syscall"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/pipe"
 )
 
@@ -24,24 +26,16 @@ func WhileRead(parent context.Context, out io.Writer) (ctx context.Context, stop
 	if !ok {
 		return ctx, func() { cancel(nil) }
 	}
-	done := make(chan struct{})
-	go func() { // ends with ctx
-		defer close(done)
-		ticker := time.NewTicker(readerPause)
-		defer ticker.Stop()
-		for {
-			select {
-			case <-ctx.Done():
-				return
-			case <-ticker.C:
-				if pipe.ReaderIsGone(file) {
-					cancel(syscall.EPIPE)
-				}
+	var wg sync.WaitGroup
+	wg.Go(func() { // ends with ctx
+		for await.Pause(ctx, readerPause) {
+			if pipe.ReaderIsGone(file) {
+				cancel(syscall.EPIPE)
 			}
 		}
-	}()
+	})
 	return ctx, func() {
 		cancel(nil)
-		<-done
+		wg.Wait()
 	}
 }

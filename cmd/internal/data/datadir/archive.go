@@ -15,6 +15,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/zooctl/zooctl/cmd/internal/data/localfile"
 	"github.com/zooctl/zooctl/internal/errtext"
 )
 
@@ -64,11 +65,10 @@ type unpacker struct {
 }
 
 func openArchive(ctx context.Context, name string, file *os.File, size int64) (*Dir, error) {
-	spool, err := os.CreateTemp("", "zooctl.*")
+	spool, err := localfile.Temporary()
 	if err != nil {
 		return nil, err
 	}
-	_ = os.Remove(spool.Name()) // on Windows it stays until the system cleans up
 	u := &unpacker{name: name, spool: spool, room: minUnpacked + maxGrowth*size, buffer: make([]byte, readBytes), folders: make(map[string]*Dir)}
 	in, _ := decompress(file)
 	var d *Dir

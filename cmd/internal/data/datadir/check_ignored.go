@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 	"github.com/zooctl/zooctl/internal/advice"
 )
 
@@ -70,7 +71,7 @@ func (c *checker) checkNeighbour(ctx context.Context, folder string, other *Dir)
 		return context.Cause(ctx)
 	}
 	if err != nil {
-		c.addAt(Warning, path, "the server ignores these files, and they cannot be read to see whether it needs them: "+reasonOf(err), advise("check as a user who may read them"))
+		c.addAt(Warning, path, "the server ignores these files, and they cannot be read to see whether it needs them: "+failure.ReasonOf(err), advise("check as a user who may read them"))
 		return nil
 	}
 	last := max(span.Last.Zxid, slices.MaxFunc(slices.Concat(other.snapshots, other.logs), byZxid).Zxid)

@@ -1,9 +1,7 @@
 package datadir
 
 import (
-	"errors"
 	"fmt"
-	"io/fs"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -82,14 +80,6 @@ func dropStart(t *txn) remedy {
 		fmt.Sprintf("replace the log by its part from %#x on; nothing is lost, since the snapshot has the changes before", t.zxid),
 		keepEndOfLog.Line(advice.File(filepath.Dir(old)), advice.File(t.file), headerBytes, old, t.offset+1, advice.File(log)),
 	}
-}
-
-// reasonOf returns the text of an error without the name of its file.
-func reasonOf(err error) string {
-	if bad, ok := errors.AsType[*fs.PathError](err); ok {
-		return bad.Err.Error()
-	}
-	return err.Error()
 }
 
 func unzip(log string) remedy {

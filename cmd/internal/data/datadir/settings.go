@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/internal/lazyregexp"
 	"github.com/zooctl/zooctl/ops/plaintext"
@@ -84,7 +85,7 @@ func (c *checker) checkID() {
 	id, err := readNumber(f.File)
 	switch {
 	case err != nil:
-		f.Problem = "a member of an ensemble needs its id: " + reasonOf(err)
+		f.Problem = "a member of an ensemble needs its id: " + failure.ReasonOf(err)
 	case c.settings.ids != nil && !slices.Contains(c.settings.ids, strconv.FormatInt(id, 10)):
 		f.Problem = fmt.Sprintf("the id %d is none of the members %s", id, strings.Join(c.settings.ids, ", "))
 	default:

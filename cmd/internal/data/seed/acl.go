@@ -21,16 +21,12 @@ type aclPolicy struct {
 
 // count takes note of the ACL of one znode.
 func (p *aclPolicy) count(acl []wire.ACL) {
-	var anyone wire.Perm
 	for _, e := range acl {
-		if e.Scheme == "world" {
-			anyone |= e.Perms
-		}
 		if p.replaced.Scheme == "" && p.standIn(e) != e {
 			p.replaced = e
 		}
 	}
-	if acl != nil && anyone != wire.PermAll {
+	if acl != nil && ops.WorldPerms(acl) != wire.PermAll {
 		p.closed++
 	}
 }

@@ -3,10 +3,8 @@
 package javafiles
 
 import (
-	"errors"
-
+	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
-	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/internal/javaconf"
 	"github.com/zooctl/zooctl/ops/plaintext"
 )
@@ -22,9 +20,4 @@ func read(name string) (string, error) {
 }
 
 // Failure gives a refused setting its exit code.
-func Failure(err error) error {
-	if bad, ok := errors.AsType[*javaconf.Error](err); ok && bad.Err == nil {
-		return errtext.New(failure.ErrInput, "%s", bad)
-	}
-	return err
-}
+func Failure(err error) error { return target.JavaFailure(err) }

@@ -19,11 +19,11 @@ import (
 func (cr *Credentials) ConfigureAsJava(cfg *ops.Config, files ...string) error {
 	client, err := cr.javaClient(files)
 	if err != nil {
-		return javaFailure(err)
+		return JavaFailure(err)
 	}
 	conn, err := client.Connection()
 	if err != nil {
-		return javaFailure(err)
+		return JavaFailure(err)
 	}
 	if conn.MaxBuffer > ops.MaxRequest { // in Java, a smaller one limits only replies
 		cfg.MaxBuffer = conn.MaxBuffer
@@ -32,11 +32,11 @@ func (cr *Credentials) ConfigureAsJava(cfg *ops.Config, files ...string) error {
 		client.Warnings = append(client.Warnings, "zookeeper.set.acl: no effect, as in Kafka's shell: give the ACL with each new znode")
 	}
 	if cfg.TLS, err = javaTLS(client, cfg.TLS); err != nil {
-		return javaFailure(err)
+		return JavaFailure(err)
 	}
 	login, err := client.Login()
 	if err != nil {
-		return javaFailure(err)
+		return JavaFailure(err)
 	}
 	applyLogin(cfg, login)
 	for _, warning := range client.Warnings {
@@ -54,10 +54,10 @@ func (cr *Credentials) JavaTLS(file string, usual *ops.TLS) (*ops.TLS, error) {
 	}
 	client, err := cr.javaClient(files)
 	if err != nil {
-		return nil, javaFailure(err)
+		return nil, JavaFailure(err)
 	}
 	secure, err := javaTLS(client, usual)
-	return secure, javaFailure(err)
+	return secure, JavaFailure(err)
 }
 
 func (cr *Credentials) javaClient(files []string) (*javaconf.Client, error) {
@@ -76,8 +76,8 @@ func (cr *Credentials) javaClient(files []string) (*javaconf.Client, error) {
 	return loader.Client()
 }
 
-// javaFailure gives a refused setting its exit code.
-func javaFailure(err error) error {
+// JavaFailure gives a refused setting its exit code.
+func JavaFailure(err error) error {
 	if bad, ok := errors.AsType[*javaconf.Error](err); ok && bad.Err == nil {
 		return errtext.New(failure.ErrInput, "%s", bad)
 	}

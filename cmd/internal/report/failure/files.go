@@ -15,12 +15,12 @@ func FileError(flag, name string, err error) error {
 	if _, ok := errors.AsType[*fs.PathError](err); !ok {
 		return err
 	}
-	return errtext.New(ErrNoFile, "--%s %s: %s", flag, name, reasonOf(err))
+	return errtext.New(ErrNoFile, "--%s %s: %s", flag, name, ReasonOf(err))
 }
 
 // InputFileError returns err as a failure to read the file that an argument names.
 func InputFileError(name string, err error) error {
-	return errtext.New(ErrNoFile, "%s: %s", name, reasonOf(err))
+	return errtext.New(ErrNoFile, "%s: %s", name, ReasonOf(err))
 }
 
 // WriteError returns err as a failure to write the file that a flag names.
@@ -28,7 +28,7 @@ func WriteError(flag, name string, err error) error {
 	if _, ok := errors.AsType[*fs.PathError](err); !ok {
 		return err
 	}
-	return errtext.New(ErrNotWritten, "--%s %s: %s", flag, name, reasonOf(err))
+	return errtext.New(ErrNotWritten, "--%s %s: %s", flag, name, ReasonOf(err))
 }
 
 // Unreadable returns err as a failure to read a file that the message names already.
@@ -36,12 +36,12 @@ func Unreadable(err error) error {
 	if _, ok := errors.AsType[*fs.PathError](err); !ok {
 		return err
 	}
-	return errtext.New(ErrNoFile, "%s", reasonOf(err))
+	return errtext.New(ErrNoFile, "%s", ReasonOf(err))
 }
 
-// reasonOf returns the system's reason for a file error without the file's name, which the message
+// ReasonOf returns the system's reason for a file error without the file's name, which the message
 // has already.
-func reasonOf(err error) string {
+func ReasonOf(err error) string {
 	if bad, ok := errors.AsType[*fs.PathError](err); ok {
 		return bad.Err.Error()
 	}
