@@ -5,23 +5,16 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 )
 
-// contender is a client in the queue of a lock, an election or a semaphore.
-type contender struct {
-	znode // its first one
-
-	shared bool
-}
-
-func (c contender) client() Client {
-	who, _ := recipelayout.Asked(c.Data)
-	return newClient(who, c.Stat)
+// isShared reports whether a client in the queue of a lock is a reader.
+func isShared(z znode) bool {
+	mark, _, _ := recipelayout.Split(z.name)
+	return recipelayout.IsReader(mark)
 }
 
 var errOrderLost = errtext.New(ops.ErrBadArguments, "the sequence numbers are used up, so the order of the clients is lost; delete the path when it is not in use")
@@ -29,19 +22,17 @@ var errOrderLost = errtext.New(ops.ErrBadArguments, "the sequence numbers are us
 // maxLists limits how often a list is read again because all its znodes were deleted before they could be read.
 const maxLists = 3
 
-// contenders returns the clients in the queue at path, the first one first.
-func (r *reader) contenders(path string) (line []contender, ok bool) {
+// contenders returns the clients in the queue of a lock, an election or a semaphore, the first one first. Each is
+// its first znode.
+func (r *reader) contenders(path string) (line []znode, ok bool) {
 	for range maxLists {
 		names, listed := r.names(path)
 		names, ordered := firstZnodes(names)
 		if !ordered {
 			r.fail(path, errOrderLost)
 		}
-		all, read := r.all(childPaths(path, names), wantValue)
-		for _, z := range all {
-			mark, _, _ := recipelayout.Split(z.name)
-			line = append(line, contender{z, recipelayout.IsReader(mark)})
-		}
+		var read bool
+		line, read = r.all(childPaths(path, names), wantValue)
 		ok = listed && ordered && read
 		if !ok || len(line) > 0 || len(names) == 0 {
 			break
@@ -81,7 +72,7 @@ func (r *reader) lock(path string, kind recipelayout.Kind) *Job {
 		return nil
 	}
 	n := min(1, len(line))
-	for n < len(line) && line[0].shared && line[n].shared {
+	for n < len(line) && isShared(line[0]) && isShared(line[n]) {
 		n++
 	}
 	holders, waiters := line[:n], line[n:]
@@ -91,8 +82,8 @@ func (r *reader) lock(path string, kind recipelayout.Kind) *Job {
 	}
 	job.setHolders(holders, ok)
 	job.setWaiters(waiters, ok)
-	hasSession := func(c contender) bool { return c.Stat.EphemeralOwner != 0 }
-	orphan := slices.IndexFunc(holders, func(c contender) bool { return !hasSession(c) })
+	hasSession := func(z znode) bool { return !isPersistent(z) }
+	orphan := slices.IndexFunc(holders, isPersistent)
 	if ok && orphan >= 0 && slices.ContainsFunc(waiters, hasSession) {
 		job.State = Blocked
 		job.Trouble = fmt.Sprintf("clients wait for %s, which no session owns", holders[orphan].name)
@@ -100,23 +91,17 @@ func (r *reader) lock(path string, kind recipelayout.Kind) *Job {
 	return job
 }
 
-func (j *Job) setHolders(holders []contender, ok bool) {
+func (j *Job) setHolders(holders []znode, ok bool) {
 	clients := []Client{}
 	for _, c := range holders {
-		clients = append(clients, c.client())
+		who, _ := recipelayout.Asked(c.Data)
+		clients = append(clients, newClient(who, c.Stat))
 	}
 	j.Holders = seenIf(clients, ok)
-	j.Since = timeIf(firstCreated(holders), ok)
+	j.Since = timeIf(oldest(holders), ok)
 }
 
-func (j *Job) setWaiters(waiters []contender, ok bool) {
+func (j *Job) setWaiters(waiters []znode, ok bool) {
 	j.Waiters = seenIf(len(waiters), ok)
-	j.Oldest = timeIf(firstCreated(waiters), ok)
-}
-
-func firstCreated(all []contender) (first time.Time) {
-	for _, c := range all {
-		first = earlier(first, created(c.Stat))
-	}
-	return first
+	j.Oldest = timeIf(oldest(waiters), ok)
 }

@@ -15,7 +15,7 @@ func (r *reader) semaphore(path string) *Job {
 	if counted || !read { // Curator does not store the number
 		job.Permits = seenIf(permits, read)
 	}
-	var holders, waiters []contender
+	var holders, waiters []znode
 	var held, queued bool
 	if slices.Contains(top.Children, recipelayout.Permits) {
 		holders, held = r.contenders(ops.Join(path, recipelayout.Permits))
@@ -28,7 +28,8 @@ func (r *reader) semaphore(path string) *Job {
 		if read && !counted {
 			return nil
 		}
-		holders, held = r.kazooHolders(path, top.Children)
+		holders, held = r.all(childPaths(path, matching(top.Children, recipelayout.IsHex)), wantValue) // of kazoo's Semaphore
+		slices.SortFunc(holders, byCreation)
 		waiters, queued = r.contenders(path + recipelayout.KazooWaitersSuffix)
 	}
 	job.setHolders(holders, read && held)
@@ -43,7 +44,7 @@ func (r *reader) semaphore(path string) *Job {
 }
 
 // withoutFirstWaiter removes the znode that the first waiter has among the permits. permits is 0 if unknown.
-func withoutFirstWaiter(holders, waiters []contender, permits int) []contender {
+func withoutFirstWaiter(holders, waiters []znode, permits int) []znode {
 	if len(waiters) == 0 {
 		return holders
 	}
@@ -54,14 +55,4 @@ func withoutFirstWaiter(holders, waiters []contender, permits int) []contender {
 		}
 	}
 	return holders
-}
-
-// kazooHolders returns the holders of kazoo's Semaphore, the oldest first.
-func (r *reader) kazooHolders(path string, children []string) (holders []contender, ok bool) {
-	all, ok := r.all(childPaths(path, matching(children, recipelayout.IsHex)), wantValue)
-	slices.SortFunc(all, byCreation)
-	for _, z := range all {
-		holders = append(holders, contender{znode: z})
-	}
-	return holders, ok
 }
