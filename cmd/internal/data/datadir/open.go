@@ -113,17 +113,13 @@ func entryPaths(folders ...string) (paths []string) {
 func oneServer(parts []*Dir, otherwise string) (*Dir, error) {
 	switch {
 	case len(parts) == 0:
-		return nil, errNoFiles()
+		return nil, errtext.New(ErrData, "it has no snapshot or log of Apache ZooKeeper, such as version-2/snapshot.0")
 	case len(parts) == 1:
 		return parts[0], nil
 	case len(parts) == 2 && parts[0].complements(parts[1]):
 		return joinInAnyOrder(parts[0], parts[1]), nil
 	}
 	return nil, errtext.New(ErrData, "it has several data directories: %s, such as %s", otherwise, parts[0].dataDir)
-}
-
-func errNoFiles() error {
-	return errtext.New(ErrData, "it has no snapshot or log of Apache ZooKeeper, such as version-2/snapshot.0")
 }
 
 func openPair(dataDir, logDir string, join func(data, logs *Dir) *Dir) (*Dir, error) {
