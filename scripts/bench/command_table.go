@@ -12,48 +12,42 @@ import (
 const minFarRuns = 7
 
 // measureCommands runs commands in turn: first beside the servers, and then at a distance.
-func measureCommands(ctx context.Context, o *options, talk io.Writer) (table string, err error) {
-	_, err = onBed(ctx, o, func(b *testbed) ([]command, error) {
-		ctx, cancel := context.WithCancel(ctx)
-		defer cancel()
-		small, err := build(ctx, b.dir, module+"/scripts/bench/small")
-		if err != nil {
-			return nil, err
+func measureCommands(ctx context.Context, o *options, talk io.Writer, b *testbed) (string, error) {
+	small, err := build(ctx, b.dir, module+"/scripts/bench/small")
+	if err != nil {
+		return "", err
+	}
+	floor, err := buildWithLibraries(ctx, b.dir, module+"/scripts/bench/small")
+	if err != nil {
+		return "", err
+	}
+	script := zkCli(o.dist)
+	if script == "" {
+		return "", errNoZkCli
+	}
+	etcd, version, err := prepareCommands(ctx, b)
+	if err != nil {
+		return "", err
+	}
+	farServers, err := distant(ctx, b.servers)
+	if err != nil {
+		return "", err
+	}
+	farEtcd, err := distant(ctx, etcd)
+	if err != nil {
+		return "", err
+	}
+	farRuns := min(o.runs, max(minFarRuns, o.rounds))
+	programs := clientPrograms{zooctl: b.zooctl, small: small, floor: floor, zkCli: script}
+	near, far := programs.commands(b.servers, etcd, o.runs), programs.commands(farServers, farEtcd, farRuns)
+	for _, cmds := range [][]command{near, far} {
+		if err := runAll(ctx, cmds, b.dir, b.environment()); err != nil {
+			return "", err
 		}
-		floor, err := buildWithLibraries(ctx, b.dir, module+"/scripts/bench/small")
-		if err != nil {
-			return nil, err
-		}
-		script := zkCli(o.dist)
-		if script == "" {
-			return nil, errNoZkCli
-		}
-		etcd, version, err := prepareCommands(ctx, b)
-		if err != nil {
-			return nil, err
-		}
-		farServers, err := distant(ctx, b.servers)
-		if err != nil {
-			return nil, err
-		}
-		farEtcd, err := distant(ctx, etcd)
-		if err != nil {
-			return nil, err
-		}
-		farRuns := min(o.runs, max(minFarRuns, o.rounds))
-		programs := clientPrograms{zooctl: b.zooctl, small: small, floor: floor, zkCli: script}
-		near, far := programs.commands(b.servers, etcd, o.runs), programs.commands(farServers, farEtcd, farRuns)
-		for _, cmds := range [][]command{near, far} {
-			if err := runAll(ctx, cmds, b.dir, b.environment()); err != nil {
-				return nil, err
-			}
-			fmt.Fprintf(talk, "%d runs of each command\n", cmds[0].runs)
-		}
-		table = fmt.Sprintf("%s; etcd %s; medians of %d runs in turn at 0 ms (%d of `zkCli.sh`), and of %d at 30 ms.\n\n%s",
-			machine(), version, o.runs, min(zkCliRuns, o.runs), farRuns, commandTable(near, far))
-		return nil, nil
-	})
-	return table, err
+		fmt.Fprintf(talk, "%d runs of each command\n", cmds[0].runs)
+	}
+	return fmt.Sprintf("%s; etcd %s; medians of %d runs in turn at 0 ms (%d of `zkCli.sh`), and of %d at 30 ms.\n\n%s",
+		machine(), version, o.runs, min(zkCliRuns, o.runs), farRuns, commandTable(near, far)), nil
 }
 
 // prepareCommands starts etcd, and writes what the commands read. It returns the addresses and the version of etcd.

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -36,28 +37,32 @@ type testbed struct {
 	conn    *zk.Conn
 }
 
-// onBed calls measure with a bed, which is gone afterwards.
-func onBed(ctx context.Context, o *options, measure func(b *testbed) ([]command, error)) (_ []command, err error) {
-	dir, err := os.MkdirTemp("", "zooctl-bench-")
-	if err != nil {
-		return nil, err
+// onBed calls measure with a bed and a context, which are gone afterwards.
+func onBed(measure func(context.Context, *options, io.Writer, *testbed) (string, error)) measurement {
+	return func(ctx context.Context, o *options, talk io.Writer) (_ string, err error) {
+		dir, err := os.MkdirTemp("", "zooctl-bench-")
+		if err != nil {
+			return "", err
+		}
+		defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
+		zooctl, err := o.program(ctx, dir)
+		if err != nil {
+			return "", err
+		}
+		e, err := start(ctx, embedded, "")
+		if err != nil {
+			return "", err
+		}
+		defer func() { err = errors.Join(err, e.down()) }()
+		c, err := connect(ctx, e.Servers[0])
+		if err != nil {
+			return "", err
+		}
+		defer c.Close()
+		ctx, cancel := context.WithCancel(ctx)
+		defer cancel()
+		return measure(ctx, o, talk, &testbed{dir, zooctl, strings.Join(e.Servers, ","), c})
 	}
-	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	zooctl, err := o.program(ctx, dir)
-	if err != nil {
-		return nil, err
-	}
-	e, err := start(ctx, embedded, "")
-	if err != nil {
-		return nil, err
-	}
-	defer func() { err = errors.Join(err, e.down()) }()
-	c, err := connect(ctx, e.Servers[0])
-	if err != nil {
-		return nil, err
-	}
-	defer c.Close()
-	return measure(&testbed{dir, zooctl, strings.Join(e.Servers, ","), c})
 }
 
 // environment returns that of the commands, which keeps them from the user's files.

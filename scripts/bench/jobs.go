@@ -13,30 +13,24 @@ import (
 )
 
 // measureJobs counts whole commands that run 'true' under one lock, beside etcdctl.
-func measureJobs(ctx context.Context, o *options, talk io.Writer) (table string, err error) {
-	_, err = onBed(ctx, o, func(b *testbed) ([]command, error) {
-		ctx, cancel := context.WithCancel(ctx)
-		defer cancel()
-		etcd, err := startEtcds(ctx, b.dir, size)
-		if err != nil {
-			return nil, fmt.Errorf("etcd: %w", err)
-		}
-		version, err := etcdVersion(ctx)
-		if err != nil {
-			return nil, err
-		}
-		floor, err := build(ctx, b.dir, module+"/scripts/bench/smalllock")
-		if err != nil {
-			return nil, err
-		}
-		table, err = compareJobs(ctx, o, talk, b.environment(), []command{
-			{title: "`zooctl lock run`, embedded", argv: []string{b.zooctl, "-z", b.servers, "lock", "run", "/job", "--", "true"}},
-			{title: "the floor, embedded", argv: []string{floor, b.servers, "/job", "true"}},
-			{title: "`etcdctl lock` " + version, argv: []string{"etcdctl", "--endpoints", strings.Join(etcd, ","), "lock", "/job", "--", "true"}},
-		})
-		return nil, err
+func measureJobs(ctx context.Context, o *options, talk io.Writer, b *testbed) (string, error) {
+	etcd, err := startEtcds(ctx, b.dir, size)
+	if err != nil {
+		return "", fmt.Errorf("etcd: %w", err)
+	}
+	version, err := etcdVersion(ctx)
+	if err != nil {
+		return "", err
+	}
+	floor, err := build(ctx, b.dir, module+"/scripts/bench/smalllock")
+	if err != nil {
+		return "", err
+	}
+	return compareJobs(ctx, o, talk, b.environment(), []command{
+		{title: "`zooctl lock run`, embedded", argv: []string{b.zooctl, "-z", b.servers, "lock", "run", "/job", "--", "true"}},
+		{title: "the floor, embedded", argv: []string{floor, b.servers, "/job", "true"}},
+		{title: "`etcdctl lock` " + version, argv: []string{"etcdctl", "--endpoints", strings.Join(etcd, ","), "lock", "/job", "--", "true"}},
 	})
-	return table, err
 }
 
 // compareJobs compares each rival with the last one.

@@ -153,16 +153,5 @@ func (t *typist) press(keys, text string) (time.Duration, error) {
 	return time.Since(began), nil
 }
 
-// keyTable renders the times of keys. There is none without them.
-func keyTable(cmds []command) string {
-	if len(cmds) == 0 {
-		return ""
-	}
-	var b strings.Builder
-	fmt.Fprintf(&b, "\nFrom a key in the shell to its echo, %d keys each:\n\n| shell with | p50 | p99 |\n|---|---|---|\n", len(cmds[0].times))
-	for _, c := range cmds {
-		times := slices.Sorted(slices.Values(c.times))
-		fmt.Fprintf(&b, "| %s | %s | %s |\n", c.title, seconds.format(times[len(times)/2]), seconds.format(times[len(times)*99/100]))
-	}
-	return b.String()
-}
+// keyHeading heads the times of keys.
+const keyHeading = "From a key in the shell to its echo, %d keys each:\n\n| shell with"

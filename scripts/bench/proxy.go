@@ -55,41 +55,38 @@ const (
 
 // measureProxy compares the throughput of Apache ZooKeeper through the proxy with its own. HAProxy, which decodes
 // nothing, shows what any further hop costs.
-func measureProxy(ctx context.Context, o *options, talk io.Writer) (table string, err error) {
-	_, err = onBed(ctx, o, func(b *testbed) ([]command, error) {
-		var r results
-		compare := func(ctx context.Context, o *options, e *ensemble, _ *figures) error {
-			ctx, cancel := context.WithCancel(ctx)
-			defer cancel()
-			p, err := startProxy(ctx, b, strings.Join(e.Servers, ","))
-			if err != nil {
-				return err
-			}
-			defer p.kill()
-			haproxy, err := startHAProxy(ctx, b.dir, e.Servers)
-			if err != nil {
-				return err
-			}
-			ways := []way{{throughProxy, p.Listen}, {direct, e.Servers}, {throughHAProxy, haproxy}}
-			for round := range o.rounds {
-				for _, sh := range []shape{{connections, inFlight}, {1, 1}} {
-					if err := loadInTurn(ctx, o, ways, sh, &r); err != nil {
-						return err
-					}
+func measureProxy(ctx context.Context, o *options, talk io.Writer, b *testbed) (string, error) {
+	var r results
+	compare := func(ctx context.Context, o *options, e *ensemble, _ *figures) error {
+		ctx, cancel := context.WithCancel(ctx)
+		defer cancel()
+		p, err := startProxy(ctx, b, strings.Join(e.Servers, ","))
+		if err != nil {
+			return err
+		}
+		defer p.kill()
+		haproxy, err := startHAProxy(ctx, b.dir, e.Servers)
+		if err != nil {
+			return err
+		}
+		ways := []way{{throughProxy, p.Listen}, {direct, e.Servers}, {throughHAProxy, haproxy}}
+		for round := range o.rounds {
+			for _, sh := range []shape{{connections, inFlight}, {1, 1}} {
+				if err := loadInTurn(ctx, o, ways, sh, &r); err != nil {
+					return err
 				}
-				slices.Reverse(ways)
-				fmt.Fprintf(talk, "round %d of %d\n", round+1, o.rounds)
 			}
-			return nil
+			slices.Reverse(ways)
+			fmt.Fprintf(talk, "round %d of %d\n", round+1, o.rounds)
 		}
-		f, err := warmed(compare).of(ctx, o, apache)
-		if err == nil {
-			table = fmt.Sprintf("%s; %s on Java %s; %d rounds of %v.\n\n%s\n%s", machine(), f.title, f.runtime, o.rounds, o.duration,
-				r.table([]string{throughProxy, direct}), r.table([]string{throughHAProxy, direct}))
-		}
-		return nil, err
-	})
-	return table, err
+		return nil
+	}
+	f, err := warmed(compare).of(ctx, o, apache)
+	if err != nil {
+		return "", err
+	}
+	return fmt.Sprintf("%s; %s on Java %s; %d rounds of %v.\n\n%s\n%s", machine(), f.title, f.runtime, o.rounds, o.duration,
+		r.table([]string{throughProxy, direct}), r.table([]string{throughHAProxy, direct})), nil
 }
 
 type way struct {
@@ -128,43 +125,39 @@ func loadInTurn(ctx context.Context, o *options, ways []way, sh shape, r *result
 }
 
 // measureSummary reads distinct paths through the proxy, and takes its peak memory.
-func measureSummary(ctx context.Context, o *options, _ io.Writer) (table string, err error) {
-	_, err = onBed(ctx, o, func(b *testbed) ([]command, error) {
-		p, err := startProxy(ctx, b, b.servers)
-		if err != nil {
-			return nil, err
+func measureSummary(ctx context.Context, o *options, _ io.Writer, b *testbed) (string, error) {
+	p, err := startProxy(ctx, b, b.servers)
+	if err != nil {
+		return "", err
+	}
+	defer p.kill()
+	peak := make(chan int64, 1)
+	go func() { peak <- peakMemory(p.cmd.Process.Pid) }() // ends with the proxy
+	began := time.Now()
+	if err := readDistinctPaths(ctx, p.Listen[0]); err != nil {
+		return "", err
+	}
+	rate := distinctPaths / time.Since(began).Seconds()
+	var summary struct {
+		Rows []struct {
+			Op    string
+			Count int
 		}
-		defer p.kill()
-		peak := make(chan int64, 1)
-		go func() { peak <- peakMemory(p.cmd.Process.Pid) }() // ends with the proxy
-		began := time.Now()
-		if err := readDistinctPaths(ctx, p.Listen[0]); err != nil {
-			return nil, err
+	}
+	if err := errors.Join(p.cmd.Process.Signal(syscall.SIGTERM), p.lines.Decode(&summary)); err != nil {
+		return "", err
+	}
+	counted := 0
+	for _, row := range summary.Rows {
+		if row.Op == "exists" {
+			counted += row.Count
 		}
-		rate := distinctPaths / time.Since(began).Seconds()
-		var summary struct {
-			Rows []struct {
-				Op    string
-				Count int
-			}
-		}
-		if err := errors.Join(p.cmd.Process.Signal(syscall.SIGTERM), p.lines.Decode(&summary)); err != nil {
-			return nil, err
-		}
-		counted := 0
-		for _, row := range summary.Rows {
-			if row.Op == "exists" {
-				counted += row.Count
-			}
-		}
-		if counted != distinctPaths {
-			return nil, fmt.Errorf("the summary counts %d of %d requests", counted, distinctPaths)
-		}
-		table = fmt.Sprintf("%s.\n\n| distinct paths | rate | rows of the summary | peak memory of the proxy |\n|---|---|---|---|\n| %s | %s | %d | %s |\n",
-			machine(), thousands(distinctPaths), perSecond.format(rate), len(summary.Rows), memoryUse.format(float64(<-peak)))
-		return nil, nil
-	})
-	return table, err
+	}
+	if counted != distinctPaths {
+		return "", fmt.Errorf("the summary counts %d of %d requests", counted, distinctPaths)
+	}
+	return fmt.Sprintf("%s.\n\n| distinct paths | rate | rows of the summary | peak memory of the proxy |\n|---|---|---|---|\n| %s | %s | %d | %s |\n",
+		machine(), thousands(distinctPaths), perSecond.format(rate), len(summary.Rows), memoryUse.format(float64(<-peak))), nil
 }
 
 // nthPath is distinct for each n. Half of the paths have numbers, as those of real programs do. The others have only

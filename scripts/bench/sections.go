@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 )
 
@@ -26,19 +27,19 @@ func sections() []section {
 		{[]string{partIdle}, compared(0, measureIdle, (*results).table)},
 		{[]string{partScale}, compared(0, warmed(measureScale), (*results).scaleTable)},
 		{[]string{partHostile}, compared(1, measureHostile, (*results).hostileTable)},
-		{[]string{partCommands}, measureCommands},
+		{[]string{partCommands}, onBed(measureCommands)},
 		{[]string{partQueues}, compared(0, warmed(measureQueues), (*results).queueTable)},
 		{[]string{partBarrier}, compared(0, warmed(measureBarrier), (*results).table)},
 		{[]string{partLocks}, compared(0, warmed(measureLocks), (*results).lockTable)},
-		{[]string{partJobs}, measureJobs},
-		{[]string{partWatch}, timed(measureWatches, watchTable)},
+		{[]string{partJobs}, onBed(measureJobs)},
+		{[]string{partWatch}, timed(measureWatches, watchHeading)},
 		{[]string{partTrees}, untimed(compared(treeRounds, measureTrees(100_000), (*results).treeTable))},
 		{[]string{partWalks}, untimed(measureWalks)},
-		{[]string{partWorkers}, measureWorkers},
-		{[]string{partKeys}, timed(measureKeys, keyTable)},
+		{[]string{partWorkers}, onBed(measureWorkers)},
+		{[]string{partKeys}, timed(measureKeys, keyHeading)},
 		{[]string{partDisk}, measureDisk},
-		{[]string{partProxy}, measureProxy},
-		{[]string{partSummary}, measureSummary},
+		{[]string{partProxy}, onBed(measureProxy)},
+		{[]string{partSummary}, onBed(measureSummary)},
 	}
 }
 
@@ -81,10 +82,19 @@ func untimed(measure measurement) measurement {
 	}
 }
 
-// timed measures whole commands on the embedded ensemble.
-func timed(measure func(context.Context, *options, io.Writer, *testbed) ([]command, error), table func([]command) string) measurement {
-	return func(ctx context.Context, o *options, talk io.Writer) (string, error) {
-		cmds, err := onBed(ctx, o, func(b *testbed) ([]command, error) { return measure(ctx, o, talk, b) })
-		return machine() + ".\n\n" + strings.TrimLeft(table(cmds), "\n"), err
-	}
+// timed measures whole commands on the embedded ensemble. The heading has a %d for the number of times, and ends
+// with the title of the first column.
+func timed(measure func(context.Context, *options, io.Writer, *testbed) ([]command, error), heading string) measurement {
+	return onBed(func(ctx context.Context, o *options, talk io.Writer, b *testbed) (string, error) {
+		cmds, err := measure(ctx, o, talk, b)
+		if err != nil {
+			return "", err
+		}
+		text := machine() + ".\n\n" + fmt.Sprintf(heading, len(cmds[0].times)) + " | p50 | p99 |\n|---|---|---|\n"
+		for _, c := range cmds {
+			times := slices.Sorted(slices.Values(c.times))
+			text += fmt.Sprintf("| %s | %s | %s |\n", c.title, seconds.format(times[len(times)/2]), seconds.format(times[len(times)*99/100]))
+		}
+		return text, nil
+	})
 }

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"os/exec"
-	"slices"
 	"strings"
 	"time"
 
@@ -32,8 +31,6 @@ type watcher struct {
 // printed it: zooctl and kazoo on the embedded ensemble, etcdctl on a server of etcd. All of
 // them run at the same time and are told something in turn.
 func measureWatches(ctx context.Context, o *options, talk io.Writer, b *testbed) ([]command, error) {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
 	all := []*watcher{
 		{command: command{title: "`zooctl watch --values`", argv: []string{b.zooctl, "-z", b.servers, "watch", "--values", "/bench-zooctl"}}, write: setter(b.conn, "/bench-zooctl")},
 		{command: command{title: "kazoo's DataWatch", argv: []string{".cache/venv/bin/python", "scripts/bench/watches/watch.py", b.servers, "/bench-kazoo"}}, write: setter(b.conn, "/bench-kazoo")},
@@ -146,16 +143,5 @@ func (w *watcher) read(value string) error {
 	}
 }
 
-// watchTable renders how long the watchers took. There is none without any.
-func watchTable(cmds []command) string {
-	if len(cmds) == 0 {
-		return ""
-	}
-	var b strings.Builder
-	fmt.Fprintf(&b, "\nFrom a write to the line that a watcher prints, %d writes each, in turn:\n\n| watcher | p50 | p99 |\n|---|---|---|\n", len(cmds[0].times))
-	for _, c := range cmds {
-		times := slices.Sorted(slices.Values(c.times))
-		fmt.Fprintf(&b, "| %s | %s | %s |\n", c.title, seconds.format(times[len(times)/2]), seconds.format(times[len(times)*99/100]))
-	}
-	return b.String()
-}
+// watchHeading heads the times of the watchers.
+const watchHeading = "From a write to the line that a watcher prints, %d writes each, in turn:\n\n| watcher"

@@ -40,35 +40,29 @@ type workLoad struct {
 }
 
 // measureWorkers runs commands for the items of queues and pools, beside the programs that do so on one machine.
-func measureWorkers(ctx context.Context, o *options, talk io.Writer) (table string, err error) {
-	_, err = onBed(ctx, o, func(b *testbed) ([]command, error) {
-		ctx, cancel := context.WithCancel(ctx)
-		defer cancel()
-		far, err := distant(ctx, b.servers)
-		if err != nil {
-			return nil, err
-		}
-		if err := b.feed(ctx, largeBacklog, "pool", "submit", "/backlog"); err != nil {
-			return nil, err
-		}
-		var r results
-		for round := range o.rounds {
-			f := new(figures)
-			for i, load := range b.workLoads(far, o.duration) {
-				rate, cost, err := load.measure(ctx, fmt.Sprintf("/work-%d-%d", round, i))
-				if err != nil {
-					return nil, fmt.Errorf("%s: %w", load.title, err)
-				}
-				f.add(load.title, perSecond, rate)
-				f.add(load.title+costRow, seconds, cost.Seconds())
+func measureWorkers(ctx context.Context, o *options, talk io.Writer, b *testbed) (string, error) {
+	far, err := distant(ctx, b.servers)
+	if err != nil {
+		return "", err
+	}
+	if err := b.feed(ctx, largeBacklog, "pool", "submit", "/backlog"); err != nil {
+		return "", err
+	}
+	var r results
+	for round := range o.rounds {
+		f := new(figures)
+		for i, load := range b.workLoads(far, o.duration) {
+			rate, cost, err := load.measure(ctx, fmt.Sprintf("/work-%d-%d", round, i))
+			if err != nil {
+				return "", fmt.Errorf("%s: %w", load.title, err)
 			}
-			r.add(embedded, f)
-			fmt.Fprintf(talk, "round %d of %d\n", round+1, o.rounds)
+			f.add(load.title, perSecond, rate)
+			f.add(load.title+costRow, seconds, cost.Seconds())
 		}
-		table = machineLine(o, &r) + "\n\n" + r.workerTable()
-		return nil, nil
-	})
-	return table, err
+		r.add(embedded, f)
+		fmt.Fprintf(talk, "round %d of %d\n", round+1, o.rounds)
+	}
+	return machineLine(o, &r) + "\n\n" + r.workerTable(), nil
 }
 
 func (b *testbed) workLoads(far string, length time.Duration) []workLoad {
