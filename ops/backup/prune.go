@@ -24,6 +24,7 @@ func (i *importer) findExtra(ctx context.Context, known positions, denied []stri
 	for _, p := range denied {
 		unknown[p] = true
 	}
+	var all []ops.Entry
 	// Some servers show the Stat of an unreadable znode, so only reading the data finds them all.
 	for n, err := range withProgress(i.c.Scan(ctx, i.root, ops.ScanOptions{Data: true, HideKeepers: true}), i.Progress, "read") {
 		if errors.Is(err, ops.ErrNoNode) {
@@ -51,10 +52,8 @@ func (i *importer) findExtra(ctx context.Context, known positions, denied []stri
 			}
 			continue
 		}
-		i.extra = append(i.extra, ops.Entry{Path: n.Path, Stat: new(n.Stat)})
+		all = append(all, ops.Entry{Path: n.Path, Stat: new(n.Stat)})
 	}
-	all := i.extra
-	i.extra = nil
 	for _, e := range all {
 		if !kept[e.Path] {
 			if len(i.todo) == 0 || (len(i.todo) == 1 && i.RefuseEmpty) {

@@ -38,7 +38,8 @@ func (w *Watcher) reportReachability(alone bool, line string) {
 
 // resume sets the watch, reads all watched znodes and returns the differences from the mirror.
 func (w *Watcher) resume(ctx context.Context) ([]Event, error) {
-	if err := w.connect(ctx); err != nil {
+	var err error
+	if w.conn, err = w.sessions.Conn(ctx); err != nil { // opens a session if there is none
 		return nil, err
 	}
 	tail, err := w.openTail(ctx)
@@ -78,12 +79,6 @@ func (w *Watcher) openTail(ctx context.Context) (*ops.Tail, error) {
 		return nil, &ops.Error{Op: "watch", Path: strings.Join(w.opts.Paths, " "), Err: ctx.Err()}
 	}
 	return tail, err
-}
-
-// connect opens a session if there is none.
-func (w *Watcher) connect(ctx context.Context) (err error) {
-	w.conn, err = w.sessions.Conn(ctx)
-	return err
 }
 
 // dialCurrent opens a session with servers that have all that the watcher has seen, unless they have lost their data.

@@ -211,8 +211,7 @@ func (l *loader) fill(ctx context.Context, below string, count, width int) error
 		if len(ops) < perRequest {
 			return nil
 		}
-		err := l.submit(ctx, &ops, &waiting, underWay-1)
-		return err
+		return l.submit(ctx, &ops, &waiting, underWay-1)
 	}
 	for ; l.made[below] < count; l.made[below]++ {
 		path := fmt.Sprintf("%s/%07d", below, l.made[below])

@@ -102,10 +102,7 @@ func (s *stand) everydayGo(ctx context.Context) ([]float64, error) {
 		defer c.Close()
 		clients = append(clients, c)
 	}
-	return s.everydayPass(ctx, clients, s.path)
-}
-
-func (s *stand) everydayPass(ctx context.Context, clients []*zk.Conn, top string) ([]float64, error) {
+	top := s.path
 	if err := create(clients[0], top, nil); err != nil {
 		return nil, err
 	}

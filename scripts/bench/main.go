@@ -184,8 +184,8 @@ func bench(ctx context.Context, o options, out, talk io.Writer) error {
 }
 
 // measureAll measures all engines in turn, for a number of rounds.
-func measureAll(ctx context.Context, o *options, rounds int, res *results, talk io.Writer, measure part) error {
-	for round := range rounds {
+func measureAll(ctx context.Context, o *options, res *results, talk io.Writer, measure part) error {
+	for round := range o.rounds {
 		for _, engine := range o.engines {
 			began := time.Now()
 			got, err := measure.of(ctx, o, engine)
@@ -193,7 +193,7 @@ func measureAll(ctx context.Context, o *options, rounds int, res *results, talk 
 				return fmt.Errorf("%s, round %d: %w", engine, round+1, causeOf(ctx, err))
 			}
 			res.add(engine, got)
-			fmt.Fprintf(talk, "round %d of %d: %s measured in %.0f s\n", round+1, rounds, got.title, time.Since(began).Seconds())
+			fmt.Fprintf(talk, "round %d of %d: %s measured in %.0f s\n", round+1, o.rounds, got.title, time.Since(began).Seconds())
 		}
 	}
 	return nil

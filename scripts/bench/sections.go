@@ -66,7 +66,7 @@ func compared(most int, measure part, table func(*results, []string) string) mea
 		if most > 0 {
 			one.rounds = min(o.rounds, most)
 		}
-		if err := measureAll(ctx, &one, one.rounds, &r, talk, measure); err != nil {
+		if err := measureAll(ctx, &one, &r, talk, measure); err != nil {
 			return "", err
 		}
 		return machineLine(&one, &r) + "\n\n" + strings.TrimLeft(table(&r, o.engines), "\n"), nil

@@ -40,7 +40,6 @@ func (f *figures) add(row string, u unit, v float64, notes ...time.Duration) {
 // results are the figures of all rounds, by engine.
 type results struct {
 	rows   []string // in the order in which they first came
-	units  map[string]unit
 	titles map[string]string
 	java   string
 	values map[string]map[string][]figure // by engine and row, one for each round
@@ -48,7 +47,6 @@ type results struct {
 
 func (r *results) add(engine string, f *figures) {
 	if r.values == nil {
-		r.units = make(map[string]unit)
 		r.titles = make(map[string]string)
 		r.values = make(map[string]map[string][]figure)
 	}
@@ -63,7 +61,6 @@ func (r *results) add(engine string, f *figures) {
 		if !slices.Contains(r.rows, x.row) {
 			r.rows = append(r.rows, x.row)
 		}
-		r.units[x.row] = x.unit
 		r.values[engine][x.row] = append(r.values[engine][x.row], x)
 	}
 }
