@@ -4,6 +4,7 @@ package proxy
 
 import (
 	"context"
+	"maps"
 	"net"
 	"sync"
 	"sync/atomic"
@@ -76,11 +77,7 @@ func (p *Proxy) Close(grace time.Duration) {
 func (p *Proxy) silence(session int64, until time.Time) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for other, end := range p.silenced {
-		if time.Now().After(end) {
-			delete(p.silenced, other)
-		}
-	}
+	maps.DeleteFunc(p.silenced, func(_ int64, end time.Time) bool { return time.Now().After(end) })
 	if session != 0 {
 		p.silenced[session] = until
 	}

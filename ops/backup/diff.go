@@ -1,6 +1,7 @@
 package backup
 
 import (
+	"cmp"
 	"context"
 	"iter"
 
@@ -103,11 +104,9 @@ func pairs(ctx context.Context, a, b Tree, p Progress) iter.Seq2[Difference, err
 		defer x.stop()
 		defer y.stop()
 		for {
-			for _, err := range []error{errX, errY} {
-				if err != nil {
-					yield(Difference{}, err)
-					return
-				}
+			if err := cmp.Or(errX, errY); err != nil {
+				yield(Difference{}, err)
+				return
 			}
 			var d Difference
 			switch order := x.order(y); {

@@ -1,6 +1,7 @@
 package doctor
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -77,9 +78,7 @@ func newExamination(servers *Servers, o Options) *examination {
 	if o.Now.IsZero() {
 		o.Now = time.Now()
 	}
-	if o.MaxBuffer == 0 {
-		o.MaxBuffer = ops.MaxRequest
-	}
+	o.MaxBuffer = cmp.Or(o.MaxBuffer, ops.MaxRequest)
 	s := &examination{
 		Options: o, servers: servers, rules: Rules(), found: make(map[string][]Finding),
 		known: make(map[[2]string]bool), allKnown: make(map[string]bool), sessions: make(map[int64]*sessionEphemerals),

@@ -3,6 +3,7 @@ package folder
 import (
 	"errors"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -99,9 +100,7 @@ func (f *Folder) inheritFrom(dir string, names []string) error {
 func (l *lists) addPart(outer *lists, below string) {
 	copyPart(l.acls, outer.acls, below)
 	copyPart(l.meta, outer.meta, below)
-	for file, name := range outer.longNames {
-		l.longNames[file] = name
-	}
+	maps.Copy(l.longNames, outer.longNames)
 	l.ignored = append(l.ignored, outer.ignored...)
 	for znode, why := range outer.missing {
 		if rest, ok := cutSubtree(znode, below); ok {

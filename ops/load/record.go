@@ -1,6 +1,7 @@
 package load
 
 import (
+	"cmp"
 	"math"
 	"sync"
 	"time"
@@ -114,9 +115,7 @@ func (r *record) result(plan *Plan, took time.Duration) *Result {
 		all.answered += k.answered
 		all.failed += k.failed
 		all.unsent += k.unsent
-		if all.firstFailure == "" {
-			all.firstFailure = k.firstFailure
-		}
+		all.firstFailure = cmp.Or(all.firstFailure, k.firstFailure)
 	}
 	result.Requests = append(result.Requests, all.requests(All, took))
 	return result

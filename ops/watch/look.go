@@ -3,6 +3,8 @@ package watch
 import (
 	"context"
 	"errors"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/zooctl/zooctl/ops"
@@ -80,10 +82,7 @@ func (w *Watcher) awaitNotices(ctx context.Context) ([]ops.Notice, ops.Mark, err
 // pollChanges reads every watched znode without its value, and returns those that have changed without a pending
 // notice.
 func (w *Watcher) pollChanges(ctx context.Context) (silent []ops.Notice, err error) {
-	paths := make([]string, 0, len(w.nodes)+len(w.opts.Paths))
-	for p := range w.nodes {
-		paths = append(paths, p)
-	}
+	paths := slices.AppendSeq(make([]string, 0, len(w.nodes)+len(w.opts.Paths)), maps.Keys(w.nodes))
 	for _, p := range w.opts.Paths {
 		if w.nodes[p] == nil {
 			paths = append(paths, p)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/zooctl/zooctl/internal/callback"
@@ -36,10 +37,7 @@ type WaitOptions struct {
 // Wait returns when the conditions in opts are fulfilled. If ctx ends, it fails with [ErrNotYet] and names the
 // missing ones, or with [ops.ErrNoServer] if no server was ever reached.
 func Wait(ctx context.Context, dial Dial, opts WaitOptions) error {
-	values := false
-	for _, c := range opts.All {
-		values = values || c.Valued()
-	}
+	values := slices.ContainsFunc(opts.All, Condition.Valued)
 	w, err := Open(ctx, dial, Options{Paths: opts.Paths, Patterns: opts.Patterns, Values: values, HideKeepers: true, OnMessage: callback.Or(opts.OnMessage, opts.Tell)})
 	if err != nil {
 		return opts.timeoutError(ctx, err, "")

@@ -24,12 +24,7 @@ func (m *member) freeSlots() int { return min(m.freeCapacity(), m.profile.Slots-
 func (m *member) takesTasks() bool { return !m.gone && !m.profile.Drain && m.profile.Slots > 0 }
 
 func (m *member) hasTags(o order) bool {
-	for _, tag := range o.Tags {
-		if !slices.Contains(m.profile.Tags, tag) {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(o.Tags, func(tag string) bool { return !slices.Contains(m.profile.Tags, tag) })
 }
 
 // choose chooses the worker for a task: among those that are suited and with room, the one with the

@@ -7,6 +7,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -226,14 +227,7 @@ func (p pool) checkNeeds(ctx context.Context, list []Task) error {
 	return nil
 }
 
-func keys(set map[string]bool) []string {
-	list := make([]string, 0, len(set))
-	for k := range set {
-		list = append(list, k)
-	}
-	slices.Sort(list)
-	return list
-}
+func keys(set map[string]bool) []string { return slices.Sorted(maps.Keys(set)) }
 
 // put adds tasks in one transaction. Their names are known before, so that put can find out
 // whether the transaction was applied if its answer is lost.

@@ -42,10 +42,8 @@ func (q *Queue) readNames(ctx context.Context) (listing, error) {
 	}
 	wg.Wait()
 	n := listing{taken: make(map[string]bool, len(all[1])), delayed: make(map[string]string, len(all[2]))}
-	for _, err := range errs {
-		if err != nil {
-			return n, err
-		}
+	if err := cmp.Or(errs[:]...); err != nil {
+		return n, err
 	}
 	for _, name := range all[0] {
 		if e, ok := q.layout.parse(name); ok {

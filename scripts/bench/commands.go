@@ -81,7 +81,8 @@ func (o *options) program(ctx context.Context, dir string) (string, error) {
 // runAll runs the commands in turn: first, second, …, first, second, …
 func runAll(ctx context.Context, cmds []command, dir string, env []string) error {
 	const warm = 2 // of the file cache; not counted
-	for i := range slices.Max(runsOf(cmds)) + warm {
+	most := slices.MaxFunc(cmds, func(a, b command) int { return a.runs - b.runs }).runs
+	for i := range most + warm {
 		for j := range cmds {
 			c := &cmds[j]
 			if i >= c.runs+warm {
@@ -97,14 +98,6 @@ func runAll(ctx context.Context, cmds []command, dir string, env []string) error
 		}
 	}
 	return nil
-}
-
-func runsOf(cmds []command) []int {
-	var all []int
-	for _, c := range cmds {
-		all = append(all, c.runs)
-	}
-	return all
 }
 
 // run runs the command once, from its start to its end, and checks its answer.

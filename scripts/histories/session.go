@@ -3,6 +3,7 @@ package histories
 import (
 	"fmt"
 	"path"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -173,12 +174,7 @@ const relayTime = time.Second
 func checkExpiry(h []record, faults []span) []string {
 	var bad []string
 	calm := func(from, to time.Duration) bool {
-		for _, f := range faults {
-			if f.from <= to && from <= f.to {
-				return false
-			}
-		}
-		return true
+		return !slices.ContainsFunc(faults, func(f span) bool { return f.from <= to && from <= f.to })
 	}
 	for _, mine := range byClient(h) {
 		heard := map[int64]*record{}
