@@ -2,11 +2,10 @@ package acl
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
-	"sync"
 
+	"github.com/zooctl/zooctl/internal/lazyregexp"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 )
@@ -54,7 +53,7 @@ func Remove(identities []string) Edit {
 	}
 }
 
-var permissions = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`:[cdrwa]+$`) })
+var permissions = lazyregexp.New(`:[cdrwa]+$`)
 
 // isEntryOf reports whether an entry is that of SCHEME:ID. The hash of a digest identity may be left out.
 func isEntryOf(e wire.ACL, identity string) bool {

@@ -11,7 +11,7 @@ func rebasePatterns(patterns []string, from, to string) []string {
 	if from == to {
 		return patterns
 	}
-	literal := strings.NewReplacer(`\`, `\\`, `*`, `\*`, `?`, `\?`, `[`, `\[`).Replace(to)
+	literal := pattern.Escape(to)
 	var rebased []string
 	for _, text := range patterns {
 		parts := pathNames(text)

@@ -11,6 +11,7 @@ import (
 	"github.com/tidwall/sjson"
 
 	"github.com/zooctl/zooctl/internal/lazyregexp"
+	"github.com/zooctl/zooctl/ops/internal/jsondiff"
 )
 
 // The errors of this package.
@@ -93,11 +94,7 @@ func SetField(data []byte, field FieldPath, value string) ([]byte, error) {
 		return nil, ErrNotJSON
 	}
 	if !json.Valid([]byte(value)) {
-		quoted, err := marshal(value)
-		if err != nil {
-			return nil, err
-		}
-		value = quoted
+		value = jsondiff.Encode(value)
 	}
 	changed, err := sjson.SetRawBytes(bytes.Clone(data), forceKeys(data, field), []byte(value))
 	if err != nil {
@@ -135,13 +132,4 @@ func forceKeys(data []byte, field FieldPath) string {
 		}
 		return plain
 	})
-}
-
-// marshal returns a string as JSON, without the escapes that only HTML needs.
-func marshal(s string) (string, error) {
-	var b strings.Builder
-	enc := json.NewEncoder(&b)
-	enc.SetEscapeHTML(false)
-	err := enc.Encode(s)
-	return strings.TrimSuffix(b.String(), "\n"), err
 }

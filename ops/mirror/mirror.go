@@ -247,17 +247,23 @@ func (m *Mirror) writeLeaf(name string, data []byte, ephemeral bool) error {
 	return m.written.remove(folder.EphemeralMark + name)
 }
 
-// makeDir makes a directory, and those above it, in place of a file.
-func (m *Mirror) makeDir(name string) error {
-	if name == "." {
-		return m.setDirMode(m.dirs.Top, name)
-	}
+// makeParent returns the directory of a file, which it makes if that is missing, and the name in it.
+func (m *Mirror) makeParent(name string) (*os.Root, string, error) {
 	dir, base, err := m.dirs.Parent(name)
 	if errors.Is(err, fs.ErrNotExist) { // the znode above may not be read
 		if err = m.makeDir(path.Dir(name)); err == nil {
 			dir, base, err = m.dirs.Parent(name)
 		}
 	}
+	return dir, base, err
+}
+
+// makeDir makes a directory, and those above it, in place of a file.
+func (m *Mirror) makeDir(name string) error {
+	if name == "." {
+		return m.setDirMode(m.dirs.Top, name)
+	}
+	dir, base, err := m.makeParent(name)
 	if err != nil {
 		return err
 	}
@@ -371,12 +377,7 @@ func ignoreNotExist(err error) error {
 
 // write replaces a file, unless it has this content already.
 func (m *Mirror) write(name string, data []byte) error {
-	dir, base, err := m.dirs.Parent(name)
-	if errors.Is(err, fs.ErrNotExist) { // the znode above may not be read
-		if err = m.makeDir(path.Dir(name)); err == nil {
-			dir, base, err = m.dirs.Parent(name)
-		}
-	}
+	dir, base, err := m.makeParent(name)
 	if err != nil {
 		return err
 	}

@@ -109,11 +109,7 @@ func (p pool) assigned(ctx context.Context) ([]*entry, error) {
 	if err != nil {
 		return nil, err
 	}
-	folders := make([]string, len(names))
-	for i, name := range names {
-		folders[i] = p.subpath(given, name)
-	}
-	found, err := p.c.ReadAll(ctx, folders, ops.Want{Children: true})
+	found, err := p.c.ReadAll(ctx, p.subpaths(given, names), ops.Want{Children: true})
 	var list []*entry
 	for i, f := range found {
 		list = append(list, newEntries(names[i], f.Children)...)

@@ -72,6 +72,15 @@ func (p pool) subpath(names ...string) string {
 	return p.path + "/" + strings.Join(names, "/")
 }
 
+// subpaths returns the paths of some children of a folder.
+func (p pool) subpaths(folder string, names []string) []string {
+	paths := make([]string, len(names))
+	for i, name := range names {
+		paths[i] = p.subpath(folder, name)
+	}
+	return paths
+}
+
 // Init creates a pool, or changes those settings of an existing one that are not 0 in s. If the
 // znode is something else, Init fails with [recipes.ErrBadData] and changes nothing.
 func Init(ctx context.Context, c *ops.Conn, path string, s Settings) error {

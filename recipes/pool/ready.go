@@ -174,10 +174,7 @@ func (w *worker) fetch(ctx context.Context, fresh []string, version int32) error
 	if len(fresh) == 0 {
 		return nil
 	}
-	nodes := make([]string, len(fresh))
-	for i, id := range fresh {
-		nodes[i] = w.subpath(tasks, id)
-	}
+	nodes := w.subpaths(tasks, fresh)
 	var payloads []ops.Found
 	var unread error
 	var payloadRead sync.WaitGroup

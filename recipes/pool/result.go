@@ -108,9 +108,7 @@ func (p pool) resultPaths(ctx context.Context, folders ...string) ([]string, err
 		if err != nil {
 			return nil, err
 		}
-		for _, id := range names {
-			nodes = append(nodes, p.subpath(folder, id))
-		}
+		nodes = append(nodes, p.subpaths(folder, names)...)
 	}
 	return nodes, nil
 }

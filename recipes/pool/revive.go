@@ -23,11 +23,7 @@ func Revive(ctx context.Context, c *ops.Conn, path string, ids []string) ([]stri
 	if err != nil {
 		return nil, err
 	}
-	nodes := make([]string, len(ids))
-	for i, id := range ids {
-		nodes[i] = p.subpath(dead, id)
-	}
-	named, err := p.results(ctx, nodes)
+	named, err := p.results(ctx, p.subpaths(dead, ids))
 	if err != nil {
 		return nil, err
 	}

@@ -80,11 +80,7 @@ func Look(ctx context.Context, c *ops.Conn, path string) (Status, error) {
 			s.Ready++
 		}
 	}
-	nodes := make([]string, len(names))
-	for i, name := range names {
-		nodes[i] = p.subpath(workers, name)
-	}
-	found, err := c.ReadAll(ctx, nodes, ops.Want{Data: true})
+	found, err := c.ReadAll(ctx, p.subpaths(workers, names), ops.Want{Data: true})
 	s.Workers = []WorkerStatus{}
 	for i, f := range found {
 		var me profile

@@ -248,11 +248,7 @@ func (v *view) hasHiddenChanges(listed map[string]bool) bool {
 // forgetReplaced removes the waiting tasks whose znode is no longer the one that was read.
 func (v *view) forgetReplaced(ctx context.Context) error {
 	ids := slices.Collect(maps.Keys(v.backlog.byID))
-	nodes := make([]string, len(ids))
-	for i, id := range ids {
-		nodes[i] = v.subpath(waiting, id)
-	}
-	found, err := v.c.ReadAll(ctx, nodes, ops.Want{Stat: true})
+	found, err := v.c.ReadAll(ctx, v.subpaths(waiting, ids), ops.Want{Stat: true})
 	if err != nil {
 		return err
 	}

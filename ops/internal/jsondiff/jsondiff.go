@@ -93,7 +93,7 @@ func (l *lister) value(path string, depth int) bool {
 	case json.Delim('['):
 		ok = l.list(path, depth)
 	default:
-		l.fields[path] = encode(token)
+		l.fields[path] = Encode(token)
 		return true
 	}
 	if ok {
@@ -142,7 +142,8 @@ func selector(name string) string {
 	return "." + name
 }
 
-func encode(leaf json.Token) string {
+// Encode returns a string, a number, a boolean or null as JSON, without the escapes that only HTML needs.
+func Encode(leaf json.Token) string {
 	var b strings.Builder
 	enc := json.NewEncoder(&b)
 	enc.SetEscapeHTML(false)
