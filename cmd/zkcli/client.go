@@ -134,8 +134,7 @@ func (c *client) report(err error) int {
 	if code, ok := errors.AsType[cli.Reported](err); ok {
 		return int(code)
 	}
-	c.flush()
-	fmt.Fprintln(c.a.Err, render.Escape(explain(err)))
+	c.printError(explain(err))
 	if s, ok := errors.AsType[status](err); ok {
 		return s.code
 	}

@@ -19,7 +19,19 @@ type command struct {
 	minArgs int    // the minimum number of arguments
 	session bool   // whether the command needs a session
 	writes  bool
-	run     func(ctx context.Context, c *client, line call) error
+	run     action
+}
+
+type action func(ctx context.Context, c *client, line call) error
+
+// onPath returns run with a check of the path that is its first argument.
+func onPath(run action) action {
+	return func(ctx context.Context, c *client, line call) error {
+		if err := checkPath(line.args[0]); err != nil {
+			return err
+		}
+		return run(ctx, c, line)
+	}
 }
 
 // runThroughGate runs the command, and takes one that writes through the gate.
@@ -33,21 +45,21 @@ func (known command) runThroughGate(ctx context.Context, c *client, line call) e
 // commands returns all commands. A variable would be an initialization cycle through redo.
 func commands() map[string]command {
 	return map[string]command{
-		"ls":                   {usage: "[-s] [-w] [-R] path", flags: "swR", minArgs: 1, session: true, run: ls},
-		"get":                  {usage: "[-s] [-w] [-b] [-x] path", flags: "swbx", minArgs: 1, session: true, run: get},
-		"stat":                 {usage: "[-w] path", flags: "w", minArgs: 1, session: true, run: stat},
-		"getAcl":               {usage: "[-s] path", flags: "s", minArgs: 1, session: true, run: getACL},
-		"getAllChildrenNumber": {usage: "path", minArgs: 1, session: true, run: count},
+		"ls":                   {usage: "[-s] [-w] [-R] path", flags: "swR", minArgs: 1, session: true, run: onPath(ls)},
+		"get":                  {usage: "[-s] [-w] [-b] [-x] path", flags: "swbx", minArgs: 1, session: true, run: onPath(get)},
+		"stat":                 {usage: "[-w] path", flags: "w", minArgs: 1, session: true, run: onPath(stat)},
+		"getAcl":               {usage: "[-s] path", flags: "s", minArgs: 1, session: true, run: onPath(getACL)},
+		"getAllChildrenNumber": {usage: "path", minArgs: 1, session: true, run: onPath(count)},
 		"getEphemerals":        {usage: "[path]", session: true, run: ephemerals},
 		"config":               {usage: "[-c] [-s]", flags: "cs", session: true, run: config},
 		"whoami":               {session: true, run: whoAmI},
 		"version":              {session: true, run: version},
-		"sync":                 {usage: "path", minArgs: 1, session: true, run: syncWith},
+		"sync":                 {usage: "path", minArgs: 1, session: true, run: onPath(syncWith)},
 
 		"create":    {usage: "[-s] [-e] [-c] [-t ttl] path [data] [acl]", flags: "sect:", minArgs: 1, session: true, writes: true, run: create},
 		"set":       {usage: "[-s] [-v version] [-b] path data", flags: "sv:b", minArgs: 2, session: true, writes: true, run: set},
 		"delete":    {usage: "[-v version] path", flags: "v:", minArgs: 1, session: true, writes: true, run: remove},
-		"deleteall": {usage: "path [-b batch size]", flags: "b:", minArgs: 1, session: true, writes: true, run: removeAll},
+		"deleteall": {usage: "path [-b batch size]", flags: "b:", minArgs: 1, session: true, writes: true, run: onPath(removeAll)},
 		"setAcl":    {usage: "[-s] [-v version] [-R] path acl", flags: "sv:R", minArgs: 2, session: true, writes: true, run: setACL},
 		"addauth":   {usage: "scheme auth", minArgs: 1, session: true, run: addAuth},
 
@@ -143,9 +155,6 @@ func addAuth(ctx context.Context, c *client, line call) error {
 }
 
 func syncWith(ctx context.Context, c *client, line call) error {
-	if err := checkPath(line.args[0]); err != nil {
-		return err
-	}
 	err := c.conn.Sync(ctx, line.args[0])
 	if err == nil {
 		c.printf("Sync is OK\n")

@@ -18,9 +18,6 @@ import (
 // ls lists children in brackets, or with -R the whole subtree.
 func ls(ctx context.Context, c *client, line call) error {
 	path := line.args[0]
-	if err := checkPath(path); err != nil {
-		return err
-	}
 	if line.has('R') {
 		top, err := c.conn.Walk(ctx, path, ops.WalkOptions{})
 		if top != nil {
@@ -73,12 +70,10 @@ func get(ctx context.Context, c *client, line call) error {
 	var data []byte
 	var stat ops.Stat
 	var events <-chan ops.Event
-	err := checkPath(path)
-	switch {
-	case err != nil:
-	case line.has('w'):
+	var err error
+	if line.has('w') {
 		data, stat, events, err = c.conn.GetW(ctx, path)
-	default:
+	} else {
 		data, stat, err = c.conn.Get(ctx, path)
 	}
 	if err != nil {
@@ -130,9 +125,6 @@ func hexDump(data []byte) string {
 
 func stat(ctx context.Context, c *client, line call) error {
 	path := line.args[0]
-	if err := checkPath(path); err != nil {
-		return err
-	}
 	if line.has('w') { // also if there is no such znode
 		_, _, events, err := c.conn.ExistsW(ctx, path)
 		if err != nil {
@@ -154,9 +146,6 @@ func (c *client) printStat(s ops.Stat) {
 }
 
 func count(ctx context.Context, c *client, line call) error {
-	if err := checkPath(line.args[0]); err != nil {
-		return err
-	}
 	counter := children.Counter{Walkable: children.MaxWalked}
 	n, err := counter.Count(ctx, c.conn, line.args[0])
 	if err == nil {

@@ -1,6 +1,7 @@
 package zkcli
 
 import (
+	"cmp"
 	"context"
 	"encoding/base64"
 	"fmt"
@@ -57,10 +58,7 @@ func set(ctx context.Context, c *client, line call) error {
 		}
 	}
 	version, err := line.number('v', 32)
-	if err == nil {
-		err = checkPath(line.args[0])
-	}
-	if err != nil {
+	if err := cmp.Or(err, checkPath(line.args[0])); err != nil {
 		return err
 	}
 	stat, err := c.conn.Set(ctx, line.args[0], data, int32(version))
@@ -72,10 +70,7 @@ func set(ctx context.Context, c *client, line call) error {
 
 func remove(ctx context.Context, c *client, line call) error {
 	version, err := line.number('v', 32)
-	if err == nil {
-		err = checkPath(line.args[0])
-	}
-	if err != nil {
+	if err := cmp.Or(err, checkPath(line.args[0])); err != nil {
 		return err
 	}
 	_, err = c.conn.Remove(ctx, line.args[0], ops.RemoveOptions{Version: int32(version), ExactVersion: true, NoPreserveRoot: true})
@@ -84,17 +79,11 @@ func remove(ctx context.Context, c *client, line call) error {
 
 // removeAll deletes a subtree. The size of a transaction, which -b gives, is ops' own choice.
 func removeAll(ctx context.Context, c *client, line call) error {
-	if err := checkPath(line.args[0]); err != nil {
-		return err
-	}
 	_, err := c.conn.Remove(ctx, line.args[0], ops.RemoveOptions{Recursive: true})
 	return err
 }
 
 func getACL(ctx context.Context, c *client, line call) error {
-	if err := checkPath(line.args[0]); err != nil {
-		return err
-	}
 	acl, stat, err := c.conn.ACL(ctx, line.args[0])
 	if err != nil {
 		return err
@@ -110,10 +99,7 @@ func getACL(ctx context.Context, c *client, line call) error {
 
 func setACL(ctx context.Context, c *client, line call) error {
 	version, err := line.number('v', 32)
-	if err == nil {
-		err = checkPath(line.args[0])
-	}
-	if err != nil {
+	if err := cmp.Or(err, checkPath(line.args[0])); err != nil {
 		return err
 	}
 	path, acl := line.args[0], c.parseACL(line.args[1])
