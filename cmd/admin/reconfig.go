@@ -40,9 +40,21 @@ type reconfigFlags struct {
 	sources sources
 }
 
-func (f *reconfigFlags) add(cmd *cobra.Command) {
-	cmd.Flags().BoolVar(&f.force, "force", false, "skip the check that enough members are serving")
-	f.sources.discoverFlag(cmd.Flags())
+// reconfigCommand completes a command that changes the members. add puts one argument into the change.
+func reconfigCommand(a *cli.App, cmd *cobra.Command, add func(change *members.Change, arg string) error) *cobra.Command {
+	var flags reconfigFlags
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		var change members.Change
+		for _, arg := range args {
+			if err := add(&change, arg); err != nil {
+				return cli.UsageErrorf(cmd, "%v", err)
+			}
+		}
+		return reconfigure(a, cmd, &change, flags)
+	}
+	cmd.Flags().BoolVar(&flags.force, "force", false, "skip the check that enough members are serving")
+	flags.sources.discoverFlag(cmd.Flags())
+	return cmd
 }
 
 // reconfigure makes a change and prints the new members.

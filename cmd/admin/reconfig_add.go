@@ -9,8 +9,7 @@ import (
 )
 
 func newReconfigAdd(a *cli.App) *cobra.Command {
-	var flags reconfigFlags
-	cmd := &cobra.Command{
+	return reconfigCommand(a, &cobra.Command{
 		Use:   "add SERVER…",
 		Short: "Add servers to the ensemble, or change them",
 		Long: `Add servers to a running ensemble, or replace the members with the same ids.
@@ -21,16 +20,5 @@ Start the new server first. Write SERVER as in zoo.cfg, in quotes because of the
 		Example: `  zooctl reconfig add 'server.4=zk4:2888:3888;2181'
   zooctl reconfig add 'server.5=zk5:2888:3888:observer;2181'`,
 		Annotations: spec.Writes(spec.Word.OneOrMore()),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			var change members.Change
-			for _, arg := range args {
-				if err := change.Add(arg); err != nil {
-					return cli.UsageErrorf(cmd, "%v", err)
-				}
-			}
-			return reconfigure(a, cmd, &change, flags)
-		},
-	}
-	flags.add(cmd)
-	return cmd
+	}, (*members.Change).Add)
 }

@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"fmt"
 	"strconv"
 
 	"github.com/spf13/cobra"
@@ -11,8 +12,7 @@ import (
 )
 
 func newReconfigRm(a *cli.App) *cobra.Command {
-	var flags reconfigFlags
-	cmd := &cobra.Command{
+	return reconfigCommand(a, &cobra.Command{
 		Use:   "rm ID…",
 		Short: "Remove servers from the ensemble",
 		Long: `Remove servers from a running ensemble, by the ids that 'config' shows.
@@ -21,18 +21,12 @@ A removed server keeps running without a vote until you stop it.`,
 		Example: `  zooctl config
   zooctl reconfig rm 4`,
 		Annotations: spec.Writes(spec.Word.OneOrMore()),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			var change members.Change
-			for _, arg := range args {
-				id, err := strconv.ParseInt(arg, 10, 64)
-				if err != nil || id < 0 {
-					return cli.UsageErrorf(cmd, "%s is not a server id", arg)
-				}
-				change.Remove(id)
-			}
-			return reconfigure(a, cmd, &change, flags)
-		},
-	}
-	flags.add(cmd)
-	return cmd
+	}, func(change *members.Change, arg string) error {
+		id, err := strconv.ParseInt(arg, 10, 64)
+		if err != nil || id < 0 {
+			return fmt.Errorf("%s is not a server id", arg)
+		}
+		change.Remove(id)
+		return nil
+	})
 }

@@ -77,13 +77,20 @@ func use(a *cli.App, name string) error {
 func newNodeCommand(a *cli.App, cmd *cobra.Command, act func(c *localcluster.Cluster, ctx context.Context, nodes []string) (localcluster.Status, error)) *cobra.Command {
 	cmd.ValidArgsFunction = completeNodes(a)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		return onChosenCluster(a, cmd, nil, func(ctx context.Context, c *localcluster.Cluster, _ string) error {
-			status, err := act(c, ctx, args)
-			if err != nil {
-				return err
-			}
-			return a.Print(nodes(status))
-		})
+		return onChosenCluster(a, cmd, nil, printNodes(a, func(c *localcluster.Cluster, ctx context.Context) (localcluster.Status, error) {
+			return act(c, ctx, args)
+		}))
 	}
 	return cmd
+}
+
+// printNodes returns a clusterFunc that calls act, and prints the servers as act has left them.
+func printNodes(a *cli.App, act func(*localcluster.Cluster, context.Context) (localcluster.Status, error)) clusterFunc {
+	return func(ctx context.Context, c *localcluster.Cluster, _ string) error {
+		status, err := act(c, ctx)
+		if err != nil {
+			return err
+		}
+		return a.Print(nodes(status))
+	}
 }

@@ -1,8 +1,6 @@
 package cluster
 
 import (
-	"context"
-
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
@@ -23,13 +21,7 @@ quorum, when they answer.`,
 		Annotations:       spec.LocalCluster(spec.Word.Optional()),
 		ValidArgsFunction: a.CompleteClusters,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return onChosenCluster(a, cmd, args, func(ctx context.Context, c *localcluster.Cluster, _ string) error {
-				status, err := c.Heal(ctx)
-				if err != nil {
-					return err
-				}
-				return a.Print(nodes(status))
-			})
+			return onChosenCluster(a, cmd, args, printNodes(a, (*localcluster.Cluster).Heal))
 		},
 	}
 }

@@ -1,8 +1,6 @@
 package cluster
 
 import (
-	"context"
-
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
@@ -23,13 +21,7 @@ it ended by itself.`,
 		Annotations:       spec.LocalCluster(spec.Word.Optional()),
 		ValidArgsFunction: a.CompleteClusters,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return onCluster(a, cmd, args, func(ctx context.Context, c *localcluster.Cluster, _ string) error {
-				status, err := c.Status(ctx)
-				if err != nil {
-					return err
-				}
-				return a.Print(nodes(status))
-			})
+			return onCluster(a, cmd, args, printNodes(a, (*localcluster.Cluster).Status))
 		},
 	}
 }

@@ -12,8 +12,7 @@ import (
 )
 
 func newBarrierWait(a *cli.App) *cobra.Command {
-	var w cli.WaitFlag
-	cmd := &cobra.Command{
+	return waiterCommand(a, &cobra.Command{
 		Use:   "wait PATH [-w TIME]",
 		Short: "Wait until a barrier is open",
 		Long: `Wait until a barrier is open, such as at the end of maintenance.
@@ -22,13 +21,17 @@ The wait outlasts outages and lost sessions, and also ends if the barrier was op
 		Example: `  zooctl barrier wait /maintenance && ./start.sh
   zooctl barrier wait /maintenance -w 10m`,
 		Annotations: spec.Reads(spec.Znode),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			path := a.Path(args[0])
-			gate := barrier.Waiter{Path: path}
-			return a.Await(cmd, w, path, "it is still closed", func(ctx context.Context, conn *ops.Conn, try bool) error {
-				return gate.PassGate(ctx, conn, try)
-			})
-		},
+	}, "it is still closed", (*barrier.Waiter).PassGate)
+}
+
+// waiterCommand completes a command that waits until pass lets it through.
+func waiterCommand(a *cli.App, cmd *cobra.Command, timeoutText string, pass func(*barrier.Waiter, context.Context, *ops.Conn, bool) error) *cobra.Command {
+	var w cli.WaitFlag
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		waiter := barrier.Waiter{Path: a.Path(args[0])}
+		return a.Await(cmd, w, waiter.Path, timeoutText, func(ctx context.Context, conn *ops.Conn, try bool) error {
+			return pass(&waiter, ctx, conn, try)
+		})
 	}
 	w.Flag(cmd)
 	return cmd

@@ -1,19 +1,15 @@
 package coord
 
 import (
-	"context"
-
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/line/spec"
-	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/barrier"
 )
 
 func newLatchWait(a *cli.App) *cobra.Command {
-	var w cli.WaitFlag
-	cmd := &cobra.Command{
+	return waiterCommand(a, &cobra.Command{
 		Use:   "wait PATH [-w TIME]",
 		Short: "Wait until a latch is open",
 		Long: `Wait until a latch has had all its hits.
@@ -25,14 +21,5 @@ Exit codes:
 		Example: `  zooctl latch wait /loaded && ./serve.sh
   zooctl latch wait /loaded -w 10m`,
 		Annotations: spec.MayWrite(spec.Znode),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			path := a.Path(args[0])
-			latch := barrier.Waiter{Path: path}
-			return a.Await(cmd, w, path, "it has not opened", func(ctx context.Context, conn *ops.Conn, try bool) error {
-				return latch.PassLatch(ctx, conn, try)
-			})
-		},
-	}
-	w.Flag(cmd)
-	return cmd
+	}, "it has not opened", (*barrier.Waiter).PassLatch)
 }

@@ -63,9 +63,10 @@ func (w jobFormatter) details(j status.Job) string {
 		}
 	}
 	switch j.Kind {
-	case recipelayout.Pool:
+	case recipelayout.Pool, recipelayout.Queue: // each lacks the figures that only the other has
 		add("backlog", figure(j.Backlog), w.age(j.Oldest))
 		add("running", unlessZero(j.Running), w.age(j.Since))
+		add("delayed", unlessZero(j.Delayed), "")
 		add("done", unlessZero(j.Done), "")
 		add("dead", unlessZero(j.Dead), "")
 		add("workers", figure(j.Workers), "")
@@ -73,13 +74,6 @@ func (w jobFormatter) details(j status.Job) string {
 		if leader, known := j.Holders.Get(); !j.Holders.IsZero() && (!known || len(leader) > 0) {
 			add("leader", w.names(j.Holders), "")
 		}
-	case recipelayout.Queue:
-		add("backlog", figure(j.Backlog), w.age(j.Oldest))
-		add("running", unlessZero(j.Running), w.age(j.Since))
-		add("delayed", unlessZero(j.Delayed), "")
-		add("dead", unlessZero(j.Dead), "")
-		add("workers", figure(j.Workers), "")
-		add("failing", w.names(j.Failing), "")
 	case recipelayout.Lock, recipelayout.Election:
 		add(holderNoun(j), w.names(j.Holders), w.age(j.Since))
 		add("waiters", unlessZero(j.Waiters), w.age(j.Oldest))

@@ -63,12 +63,13 @@ type aclFlags struct {
 	version           int32
 }
 
-func (f *aclFlags) add(cmd *cobra.Command, recursive string) {
-	cmd.Flags().BoolVarP(&f.recursive, "recursive", "r", false, recursive+"; -R is the same")
+func (f *aclFlags) add(cmd *cobra.Command) {
+	cmd.Flags().BoolVarP(&f.recursive, "recursive", "r", false, "include everything below; -R is the same")
 	spec.AlsoLetter(cmd.Flags(), "recursive", "R")
 	cmd.Flags().Int32VarP(&f.version, "aversion", "v", ops.Any, "only if the znode's aversion is `N`; -1 is any")
 	cmd.Flags().BoolVar(&f.dryRun, "dry-run", false, "print the new ACLs, and change nothing")
 	addStat(cmd)
+	spec.RateFlag(cmd)
 }
 
 // changeACLs replaces the ACLs of znodes by what edit makes of them.

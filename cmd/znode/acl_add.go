@@ -9,7 +9,7 @@ import (
 )
 
 func newACLAdd(a *cli.App) *cobra.Command {
-	cmd := aclChange(a, &cobra.Command{
+	return aclChange(a, &cobra.Command{
 		Use:   "add PATH ENTRY…",
 		Short: "Add entries to the ACL of a znode",
 		Long: `Add entries to the ACL of a znode, and keep the other entries.
@@ -19,6 +19,4 @@ An entry replaces the one that the same identity has. 'zooctl help acl' explains
   zooctl acl add -r /app digest:bob:@password:rw`,
 		Annotations: spec.Writes(spec.Pattern, spec.Word.OneOrMore(), spec.Gated, spec.IfEmpty("no ACL would change"), spec.ChecksVersion),
 	}, acl.Add)
-	spec.RateFlag(cmd)
-	return cmd
 }

@@ -30,7 +30,6 @@ The last entry stays, because servers refuse an empty ACL.`,
 			return changeACLs(a, cmd, a.Paths(args[:1]), which, acl.Remove(args[1:]))
 		},
 	}
-	which.add(cmd, "include everything below")
-	spec.RateFlag(cmd)
+	which.add(cmd)
 	return cmd
 }

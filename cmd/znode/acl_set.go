@@ -10,7 +10,7 @@ import (
 )
 
 func newACLSet(a *cli.App) *cobra.Command {
-	cmd := aclChange(a, &cobra.Command{
+	return aclChange(a, &cobra.Command{
 		Use:   "set PATH ENTRY…",
 		Short: "Replace the ACL of a znode",
 		Long: `Replace the whole ACL of a znode.
@@ -20,8 +20,6 @@ func newACLSet(a *cli.App) *cobra.Command {
   zooctl acl set -r /app digest:bob:@password`,
 		Annotations: spec.Writes(spec.Pattern, spec.Word.OneOrMore(), spec.Gated, spec.IfEmpty("no ACL would change"), spec.ChecksVersion),
 	}, acl.Replace)
-	spec.RateFlag(cmd)
-	return cmd
 }
 
 // aclChange completes a command that changes ACLs. edit gets the entries from the command line.
@@ -34,6 +32,6 @@ func aclChange(a *cli.App, cmd *cobra.Command, edit func([]wire.ACL) acl.Edit) *
 		}
 		return changeACLs(a, cmd, a.Paths(args[:1]), which, edit(entries))
 	}
-	which.add(cmd, "include everything below")
+	which.add(cmd)
 	return cmd
 }

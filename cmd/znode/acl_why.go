@@ -57,12 +57,7 @@ parent. The superuser may do everything, whatever the ACL says.`,
 func permitTable(all []acl.Permit) render.View {
 	return render.Table[acl.Permit]{Rows: render.Rows(all), Columns: []render.Column[acl.Permit]{
 		{Name: "action", Cell: func(p acl.Permit) any { return p.Action }},
-		{Name: "allowed", Cell: func(p acl.Permit) any {
-			if p.Allowed {
-				return render.State{Word: "yes", Good: true}
-			}
-			return render.State{Word: "no", Bad: true}
-		}},
+		{Name: "allowed", Cell: func(p acl.Permit) any { return yesOrNo(p.Allowed) }},
 		{Name: "znode", Cell: func(p acl.Permit) any { return p.Znode }},
 		{Name: "entry", Cell: func(p acl.Permit) any {
 			if p.Entry == "" {

@@ -64,11 +64,13 @@ func existsView(a *cli.App, all []presence) render.View {
 	}
 	return render.Table[presence]{Rows: render.Rows(all), Columns: []render.Column[presence]{
 		{Name: "path", Cell: func(p presence) any { return p.Path }},
-		{Name: "exists", Cell: func(p presence) any {
-			if p.Exists {
-				return render.State{Word: "yes", Good: true}
-			}
-			return render.State{Word: "no", Bad: true}
-		}},
+		{Name: "exists", Cell: func(p presence) any { return yesOrNo(p.Exists) }},
 	}}
+}
+
+func yesOrNo(yes bool) render.State {
+	if yes {
+		return render.State{Word: "yes", Good: true}
+	}
+	return render.State{Word: "no", Bad: true}
 }
