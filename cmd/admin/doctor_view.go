@@ -122,11 +122,7 @@ var findingColumns = []render.Column[doctor.Finding]{
 func explainRule(a *cli.App, cmd *cobra.Command, id string) error {
 	r := doctor.Find(id)
 	if r == nil {
-		var ids []string
-		for _, r := range doctor.Rules() {
-			ids = append(ids, r.ID)
-		}
-		return cli.UsageErrorf(cmd, "--explain: %q is none of %s", id, strings.Join(ids, ", "))
+		return cli.UsageErrorf(cmd, "--explain: %q is none of %s", id, strings.Join(ruleIDs(), ", "))
 	}
 	type explained struct {
 		Rule      string `json:"rule"`

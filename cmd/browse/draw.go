@@ -108,10 +108,7 @@ func (p *page) rowsOf(lines []line, width int) []screen.Row {
 		if found.Stat.EphemeralOwner != 0 {
 			style = screen.Yellow
 		}
-		name := l.path[strings.LastIndexByte(l.path, '/')+1:]
-		if l.path == "/" {
-			name = "/"
-		}
+		name := ops.Base(l.path)
 		size := ""
 		if known && found.Err == nil {
 			size = " " + summary(found.Stat.NumChildren, found.Stat.DataLength)

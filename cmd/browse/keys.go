@@ -3,6 +3,7 @@ package browse
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -60,10 +61,8 @@ func (p *page) Key(key string) {
 		p.scrollBy(key)
 	default:
 		for _, b := range bindings() {
-			for _, k := range b.keys {
-				if k == key {
-					b.do(p)
-				}
+			if slices.Contains(b.keys, key) {
+				b.do(p)
 			}
 		}
 	}

@@ -2,6 +2,7 @@ package coord
 
 import (
 	"encoding/json"
+	"maps"
 	"slices"
 	"strings"
 
@@ -88,12 +89,7 @@ func keptFences(getenv func(string) string, files []string) string {
 // shellLine returns the changes as a line for the shell.
 func (v variables) shellLine() string {
 	export, unset := "", ""
-	names := make([]string, 0, len(v))
-	for name := range v {
-		names = append(names, name)
-	}
-	slices.Sort(names)
-	for _, name := range names {
+	for _, name := range slices.Sorted(maps.Keys(v)) {
 		if v[name] == "" {
 			unset += " " + name
 		} else {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/line/spec"
+	"github.com/zooctl/zooctl/internal/await"
 )
 
 func newRepeat(a *cli.App) *cobra.Command {
@@ -35,7 +36,7 @@ A failure does not stop it, but Ctrl-C does. The status is that of the last run.
 			a.NoPager = true
 			status := 0
 			for i := range n {
-				if i > 0 && !wait(cmd.Context(), time.Duration(pause)) {
+				if i > 0 && !await.Pause(cmd.Context(), time.Duration(pause)) {
 					return context.Cause(cmd.Context())
 				}
 				status = run(cmd.Context(), a, args[2:])
@@ -48,18 +49,6 @@ A failure does not stop it, but Ctrl-C does. The status is that of the last run.
 	}
 	cmd.Flags().SetInterspersed(false) // later flags belong to the inner command
 	return cmd
-}
-
-// wait waits for a time. It returns false if ctx ends before.
-func wait(ctx context.Context, pause time.Duration) bool {
-	t := time.NewTimer(pause)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return true
-	case <-ctx.Done():
-		return false
-	}
 }
 
 // completeCommand completes a command of this shell that follows n arguments.

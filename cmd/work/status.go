@@ -114,9 +114,8 @@ func unreadRoot(a *cli.App, root string, err error) *status.Report {
 
 // printFailure gives programs the verdict unknown, so that they do not keep the last answer. It returns err.
 func printFailure(ctx context.Context, a *cli.App, root string, err error) error {
-	const exitUsage = 64
 	forPrograms := a.Output == monitoring.FormatPrometheus || a.Output == "json" || a.Output == "yaml"
-	if forPrograms && ctx.Err() == nil && a.Explain(err).Code != exitUsage {
+	if forPrograms && ctx.Err() == nil && a.Explain(err).Code != exit.Usage {
 		_ = printReport(a, root, unreadRoot(a, root, err)) // err says more than a failure to print
 	}
 	return err

@@ -64,7 +64,7 @@ Exit codes:
 		},
 		RunE: func(cmd *cobra.Command, args []string) error { return undo(a, cmd, args, opts) },
 	}
-	cmd.Flags().BoolVar(&opts.DryRun, "dry-run", false, "change nothing, and print what would change")
+	addDryRun(cmd, &opts.DryRun)
 	addMaxAdvance(cmd, &opts.MaxAdvance)
 	cmd.AddCommand(newUndoLs(a), newUndoShow(a))
 	return cmd
