@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -91,10 +92,7 @@ commands go to the AdminServers, which local clusters do not run. Tab completes 
 				answer, err := ops.AdminCommand(ctx, server, int(p.admin), word)
 				return serverAnswer{server, answer, strings.TrimSpace(string(answer))}, err
 			})
-			if err := a.Print(showAnswers(answers, len(cfg.Servers) > 1)); err != nil {
-				return err
-			}
-			return failures.OrNil()
+			return cmp.Or(a.Print(showAnswers(answers, len(cfg.Servers) > 1)), failures.OrNil())
 		},
 	}
 	p.adminFlag(cmd.Flags())

@@ -68,8 +68,5 @@ func options(c config.Context) string {
 			words = append(words, o.word)
 		}
 	}
-	if len(words) == 0 {
-		return "-"
-	}
-	return strings.Join(words, ",")
+	return orDash(strings.Join(words, ","))
 }

@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -106,12 +107,7 @@ var findingColumns = []render.Column[doctor.Finding]{
 		return render.State{Word: f.Severity.String(), Bad: f.Severity > doctor.Info}
 	}},
 	{Name: "rule", Cell: func(f doctor.Finding) any { return f.Rule }},
-	{Name: "where", Cell: func(f doctor.Finding) any {
-		if f.Where == "" {
-			return "the ensemble"
-		}
-		return f.Where
-	}},
+	{Name: "where", Cell: func(f doctor.Finding) any { return cmp.Or(f.Where, "the ensemble") }},
 	{Name: "evidence", Cell: func(f doctor.Finding) any { return f.Evidence }},
 	{Name: "threshold", Cell: func(f doctor.Finding) any { return f.Threshold }, Wide: true},
 	{Name: "source", Cell: func(f doctor.Finding) any { return f.Source }, Wide: true},

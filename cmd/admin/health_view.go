@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -184,12 +185,7 @@ func verdictLines(v health.Verdict) []health.Trouble {
 	return v.Troubles
 }
 
-func orDash(s string) string {
-	if s == "" {
-		return "-"
-	}
-	return s
-}
+func orDash(s string) string { return cmp.Or(s, "-") }
 
 var serverColumns = []render.Column[health.Server]{
 	{Name: "server", Cell: func(s health.Server) any { return s.Address }},

@@ -1,6 +1,7 @@
 package coord
 
 import (
+	"cmp"
 	"context"
 	"iter"
 	"time"
@@ -51,10 +52,7 @@ may miss leaders, but never the last one.`,
 				}},
 				{Name: "time", Cell: func(r leaderChange) any { return r.Time }, Wide: true},
 			}})
-			if err == nil {
-				err = context.Cause(ctx) // nothing else ends it
-			}
-			return err
+			return cmp.Or(err, context.Cause(ctx)) // nothing else ends it
 		},
 	}
 }

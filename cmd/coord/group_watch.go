@@ -1,6 +1,7 @@
 package coord
 
 import (
+	"cmp"
 	"context"
 	"iter"
 	"time"
@@ -51,10 +52,7 @@ has changed meanwhile. It may miss a member that came and went.`,
 				{Name: "time", Cell: func(m memberChange) any { return m.Time }, Wide: true},
 				{Name: "data", Cell: func(m memberChange) any { return m.dataText() }, Wide: true},
 			}})
-			if err == nil {
-				err = context.Cause(ctx) // nothing else ends it
-			}
-			return err
+			return cmp.Or(err, context.Cause(ctx)) // nothing else ends it
 		},
 	}
 }

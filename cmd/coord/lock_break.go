@@ -1,6 +1,7 @@
 package coord
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -69,10 +70,7 @@ usually two seconds, and only then ends its job. So two jobs may overlap; 'lock 
 func names(queue []recipes.Queued) string {
 	var all []string
 	for _, q := range queue {
-		if q.Who == "" {
-			q.Who = q.Node
-		}
-		all = append(all, q.Who)
+		all = append(all, cmp.Or(q.Who, q.Node))
 	}
 	return strings.Join(all, ", ")
 }

@@ -1,6 +1,7 @@
 package znode
 
 import (
+	"cmp"
 	"context"
 	"strings"
 
@@ -59,11 +60,6 @@ func permitTable(all []acl.Permit) render.View {
 		{Name: "action", Cell: func(p acl.Permit) any { return p.Action }},
 		{Name: "allowed", Cell: func(p acl.Permit) any { return yesOrNo(p.Allowed) }},
 		{Name: "znode", Cell: func(p acl.Permit) any { return p.Znode }},
-		{Name: "entry", Cell: func(p acl.Permit) any {
-			if p.Entry == "" {
-				return "-"
-			}
-			return p.Entry
-		}},
+		{Name: "entry", Cell: func(p acl.Permit) any { return cmp.Or(p.Entry, "-") }},
 	}}
 }

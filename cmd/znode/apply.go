@@ -79,10 +79,7 @@ Exit codes:
 			if !hasAnswer(err) {
 				return err
 			}
-			if printed := a.Print(render.Text{Text: n.String(), Value: n}); err == nil {
-				err = printed
-			}
-			return err
+			return cmp.Or(err, a.Print(render.Text{Text: n.String(), Value: n}))
 		},
 	}
 	w.add(cmd)

@@ -136,10 +136,7 @@ func runImport(a *cli.App, plan *gate.Plan) error {
 		Text:  fmt.Sprintf("created %d, changed %d, unchanged %d", result.Created, result.Changed, result.Unchanged),
 		Value: result,
 	})
-	if err == nil {
-		err = printed
-	}
-	return err
+	return cmp.Or(err, printed)
 }
 
 // importFailure adds the name of the file and a hint.

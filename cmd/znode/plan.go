@@ -77,9 +77,7 @@ func (w *applyFlags) open(a *cli.App, cmd *cobra.Command) (backup.Tree, func(), 
 	if err != nil {
 		return nil, nil, err
 	}
-	if w.opts.Path == "" {
-		w.opts.Path = tree.Root()
-	}
+	w.opts.Path = cmp.Or(w.opts.Path, tree.Root())
 	if w.opts.Path == "" {
 		closeTree()
 		return nil, nil, cli.UsageErrorf(cmd, "%s does not say where its znodes belong: want DIR PATH", w.file)
@@ -106,10 +104,7 @@ func (w *applyFlags) review(ctx context.Context, a *cli.App, g *gate.Gate, conn 
 			}
 		})
 	}))
-	if printed != nil {
-		return plan, printed
-	}
-	return plan, err
+	return plan, cmp.Or(printed, err)
 }
 
 // plan prints what apply would change. The status is 1 if there is anything.

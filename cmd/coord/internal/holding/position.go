@@ -1,6 +1,7 @@
 package holding
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -81,10 +82,7 @@ func placeIn(queue []recipes.Queued, session int64) (place string, since time.Ti
 	if i < 1 || queue[i].First {
 		return "", since
 	}
-	who := strings.TrimSpace(queue[0].Who)
-	if who == "" {
-		who = fmt.Sprintf("session 0x%x", uint64(queue[0].Stat.EphemeralOwner))
-	}
+	who := cmp.Or(strings.TrimSpace(queue[0].Who), fmt.Sprintf("session 0x%x", uint64(queue[0].Stat.EphemeralOwner)))
 	return ordinal(i) + " in line behind " + who, queue[0].Stat.Created()
 }
 
