@@ -120,11 +120,6 @@ func record(s shownContext) render.Record {
 	if s.MaxBuffer > 0 {
 		r.Fields = append(r.Fields, render.Field{Name: "maxbuffer", Value: s.MaxBuffer})
 	}
-	for _, f := range []struct {
-		name string
-		is   bool
-	}{{"tls", s.TLS}, {"read_only", s.ReadOnly}, {"protected", s.Protected}} {
-		r.Fields = append(r.Fields, render.Field{Name: f.name, Value: f.is})
-	}
+	r.Fields = append(r.Fields, []render.Field{{Name: "tls", Value: s.TLS}, {Name: "read_only", Value: s.ReadOnly}, {Name: "protected", Value: s.Protected}}...)
 	return r
 }

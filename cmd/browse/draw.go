@@ -49,11 +49,9 @@ func (p *page) Rows(width, height int) []screen.Row {
 // heading names the ensemble, and shows whether it is read-only or protected.
 func (p *page) heading(width int) screen.Row {
 	style := screen.Title
-	if p.state.Protected {
-		style = screen.Alarm
-	}
 	left := " " + p.state.Name
 	if p.state.Protected {
+		style = screen.Alarm
 		left += " (protected)"
 	}
 	if p.state.ReadOnly {
@@ -110,11 +108,8 @@ func (p *page) rowsOf(lines []line, width int) []screen.Row {
 		}
 		name := ops.Base(l.path)
 		size := ""
-		if known && found.Err == nil {
+		if known && found.Err == nil && width >= 30 {
 			size = " " + summary(found.Stat.NumChildren, found.Stat.DataLength)
-		}
-		if width < 30 {
-			size = ""
 		}
 		row := screen.Row{{Text: strings.Repeat("  ", l.depth) + mark, Style: screen.Faint}, {Text: render.ReadableName(name), Style: style}}
 		if l.open != nil && l.open.err != nil {

@@ -95,26 +95,19 @@ type joinFlags struct {
 	script             cli.HoldFor
 }
 
-// membership returns what the line asks for. joined is called whenever the member has joined.
-func (j *joinFlags) membership(ctx context.Context, a *cli.App, argv []string, joined func()) (membership.Membership, runner.Command, error) {
+// join keeps the member in the group until its command, or else ctx, has ended. joined is called whenever the
+// member has joined.
+func (j *joinFlags) join(ctx context.Context, a *cli.App, cmd *cobra.Command, argv []string, joined func()) error {
 	t, err := a.Target(ctx)
 	if err != nil {
-		return membership.Membership{}, runner.Command{}, err
+		return err
 	}
 	child := a.ChildCommand(t, argv)
 	j.Data, j.OnMessage, j.Joined = []byte(j.data), a.Notice, func(*ops.Conn) { joined() }
 	if j.health != "" {
 		j.Health = membership.HealthCheck(j.health, child.Env, child.NoGuard, max(j.Every, defaultHealthInterval))
 	}
-	return membership.Membership{Member: j.Member, Path: j.path, Sessions: &a.Keep(ctx, true).Loop, OnSession: a.StartGuard}, child, nil
-}
-
-// join keeps the member in the group until its command, or else ctx, has ended.
-func (j *joinFlags) join(ctx context.Context, a *cli.App, cmd *cobra.Command, argv []string, joined func()) error {
-	m, child, err := j.membership(ctx, a, argv, joined)
-	if err != nil {
-		return err
-	}
+	m := membership.Membership{Member: j.Member, Path: j.path, Sessions: &a.Keep(ctx, true).Loop, OnSession: a.StartGuard}
 	if len(argv) == 0 {
 		return a.ChildResult(ctx, cmd, j.path, runner.Outcome{}, m.Stay(ctx))
 	}

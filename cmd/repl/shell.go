@@ -51,7 +51,9 @@ lines on stdin, it prints a newline after a value that lacks one, before the nex
 			a.KeepEnsemble()
 			a.Line.Ensemble = cli.Ensemble{} // 'use' may choose another
 			if cmd.Flags().Changed("command") {
-				status := lineShell(a).Eval(asShell(cmd.Context(), a), text)
+				s := lineShell(a)
+				a.Shell.InShell = true
+				status := s.Eval(cmd.Context(), text)
 				if a.Shell.Exited {
 					status = a.Shell.ExitStatus
 				}
@@ -67,18 +69,13 @@ lines on stdin, it prints a newline after a value that lacks one, before the nex
 // lines runs lines from the terminal, or those on stdin, until they end.
 func lines(ctx context.Context, a *cli.App, history string) int {
 	s := lineShell(a)
-	ctx = asShell(ctx, a)
+	a.Shell.InShell = true
 	if a.CanPrompt() && a.Terminal {
 		return interactive(ctx, a, s, history)
 	}
 	a.Shell.Script = true
 	s.In = plaintext.NewReader(s.In)
 	return s.Lines(ctx)
-}
-
-func asShell(ctx context.Context, a *cli.App) context.Context {
-	a.Shell.InShell = true
-	return ctx
 }
 
 // lineShell returns a shell whose lines start with the settings of this one.
