@@ -4,9 +4,9 @@ import (
 	"context"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/budget"
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/internal/recipelayout"
+	"github.com/zooctl/zooctl/internal/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/internal/reread"
 )
@@ -65,4 +65,4 @@ func NewID() string { return recipelayout.NewID() }
 // client has asked for, or 0, and granted that of the servers.
 //
 // Deprecated: compare [ops.Conn.SessionTimeout] with what you have asked for.
-func Short(wanted, granted time.Duration) string { return budget.WhyShort(wanted, granted) }
+func Short(wanted, granted time.Duration) string { return session.WhyShort(wanted, granted) }

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
-	"github.com/zooctl/zooctl/internal/budget"
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/internal/sdnotify"
 	"github.com/zooctl/zooctl/internal/session"
@@ -103,7 +102,7 @@ func (r *Request) whileHeld(ctx context.Context, c Client, onWait func(), work f
 		if sessions++; r.Try && sessions > maxTrySessions {
 			return errtext.New(session.ErrCutAtWrite, "the session was lost %d times at the request for %s", maxTrySessions, r.Resource.Name)
 		}
-		if why := budget.WhyShort(c.AskedTimeout, conn.SessionTimeout()); why != "" && sessions == 1 {
+		if why := session.WhyShort(c.AskedTimeout, conn.SessionTimeout()); why != "" && sessions == 1 {
 			c.Notice(why)
 		}
 		onWait()

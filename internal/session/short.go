@@ -1,4 +1,4 @@
-package budget
+package session
 
 import (
 	"fmt"
