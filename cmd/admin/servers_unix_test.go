@@ -149,7 +149,17 @@ func TestReconfigTellsWhatBecameOfAChange(t *testing.T) {
 	servers := clustertest.Embedded(t, 3, func(c *server.Config) { c.Reconfig, c.SkipACL, c.TickTime = true, true, 100*time.Millisecond })
 	one, _, _ := strings.Cut(servers, ",")
 	// The leader waits a second for a server that does not run, and answers nothing else on this connection.
-	if code, text := zooctl(t, one, "reconfig add --force --session-timeout 300ms "+newMember(t, 4).line); code != 0 || !strings.Contains(text, "\n4\tparticipant\t") {
+	add, code, text := "reconfig add --force --session-timeout 300ms "+newMember(t, 4).line, 0, ""
+	clustertest.Until(t, "so short a session lasts until the change is sent", func() bool {
+		if code, text = zooctl(t, one, add); code != 79 {
+			return true
+		}
+		if _, members := zooctl(t, one, "config"); strings.Contains(members, "\n4\t") {
+			t.Fatalf("the change is made, but the command says: %s", text)
+		}
+		return false
+	})
+	if code != 0 || !strings.Contains(text, "\n4\tparticipant\t") {
 		t.Errorf("a change that takes longer than the session timeout: %d, %s", code, text)
 	}
 	proxy := wiretest.NewProxy(t, one)
