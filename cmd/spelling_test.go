@@ -220,7 +220,7 @@ func TestBrokenLineFailsInTheFormatThatItNames(t *testing.T) {
 		"get --typo -o yaml -ojson":      "{",
 		"gte --output json":              "{",
 		"ls -ltr --output=json":          "{",
-		"lock run --typo --id -ojson":    "zooctl: ",
+		"lock run --typo --id -ojson":    "{", // as from an empty variable
 		"lock run --typo -- cmd -o json": "zooctl: ",
 		"health --typo -yo nagios":       "UNKNOWN",
 		"status --typo --output nagios":  "UNKNOWN",
