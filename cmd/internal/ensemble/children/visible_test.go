@@ -33,7 +33,7 @@ func TestCountWalksOnlySmallSubtrees(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if n, err := Count(t.Context(), conn, root); n != c.want || err != nil {
+		if n, err := (&Counter{Walkable: MaxWalked}).Count(t.Context(), conn, root); n != c.want || err != nil {
 			t.Errorf("%s has %d znodes (%v), want %d", root, n, err, c.want)
 		}
 	}
