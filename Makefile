@@ -72,7 +72,7 @@ apache: ## run the tests on Apache ZooKeeper 3.8 and 3.9; needs 'make tools'
 apache-3.8: ## the same on 3.8 only
 	scripts/ci/apache.sh 3.8
 
-apache-3.9: ## the same on 3.9, and some scripts on older versions
+apache-3.9: ## the same on 3.9, and some scripts on 3.4
 	scripts/ci/apache.sh 3.9
 
 apache-slow: ## run the tests that 'apache' leaves out: they restart JVMs again and again
