@@ -12,6 +12,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/line/spec"
+	"github.com/zooctl/zooctl/internal/testkind"
 )
 
 // meaning is what a command gets of a line.
@@ -168,6 +169,7 @@ func (s speller) line(m meaning) []string {
 }
 
 func TestFlagsMeanTheSameInAnyOrderAndSpelling(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	random, lines := rand.New(rand.NewPCG(1, 2)), 0
 	each(Tree(), func(c *cobra.Command) {
