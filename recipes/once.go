@@ -13,6 +13,8 @@ import (
 	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/recipes/lease"
+	"github.com/zooctl/zooctl/recipes/runner"
 )
 
 // ErrDone means that the command was not run, because it has succeeded before.
@@ -144,10 +146,10 @@ func (h *Held) recordTry(ctx context.Context, run *onceRun, tried recordNode, da
 	if err := h.dryRun(ctx, run.c, run.done.write(run.data)); err != nil {
 		return &ops.Error{Op: "lock", Path: run.done.path, Err: fmt.Errorf("the command was not run, because its success cannot be recorded: %w", err)}
 	}
-	if run.keepsTries && write() != nil {
-		_ = h.putIfHeld(ctx, tried.path, data) // without it, a retry counts from its own request
+	if run.keepsTries && write() != nil && errors.Is(h.putIfHeld(ctx, tried.path, data), ops.ErrFenced) {
+		return fmt.Errorf("%w: %w", runner.ErrNoLease, lease.ErrDeleted)
 	}
-	return nil
+	return nil // without the record, a retry counts from its own request
 }
 
 // checkDone returns ErrDone if the last success covers a request at the time asked.

@@ -7,13 +7,18 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
@@ -176,4 +181,59 @@ func TestLockOutlivesAShortCommand(t *testing.T) {
 		t.Errorf("%+v", o)
 	}
 	release(t, acquire(t, c, "/j"))
+}
+
+// A failed record of a try stops no command, unless it shows that the lock is lost.
+func TestCommandDoesNotStartAfterARecordHasShownTheLoss(t *testing.T) {
+	t.Parallel()
+	expire := func(t *testing.T, _, holder *ops.Conn, server string) faultproxy.Fate {
+		closeSession(t, server, holder)
+		return faultproxy.Fate{Cut: true}
+	}
+	remove := func(t *testing.T, other, _ *ops.Conn, _ string) faultproxy.Fate {
+		for _, name := range children(t, other, "/j") {
+			if err := other.DeleteSurely(t.Context(), "/j/"+name); err != nil {
+				t.Error(err)
+			}
+		}
+		return faultproxy.Fate{}
+	}
+	for _, c := range []struct {
+		name, record string
+		terms        recipes.Terms
+		lose         func(t *testing.T, other, holder *ops.Conn, server string) faultproxy.Fate
+	}{
+		{"expired at the try", "/j.tried", recipes.Terms{OncePer: time.Nanosecond}, expire},
+		{"expired at the history", "/j.history", recipes.Terms{History: 3}, expire},
+		{"deleted at the try", "/j.tried", recipes.Terms{OncePer: time.Nanosecond}, remove},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
+			s := clustertest.Start(t, 1)
+			other := dial(t, s)
+			if _, _, err := sh(t, other, c.terms, "true"); err != nil {
+				t.Fatal(err)
+			}
+			isRecord := func(op wire.MultiOp) bool { return op.Path == c.record || op.Create.Path == c.record }
+			for range 10 { // the start of the command races with the lease
+				var holder atomic.Pointer[ops.Conn]
+				proxy := faultproxy.New(t, s, faultproxy.Rules{
+					Request: func(r faultproxy.Request) faultproxy.Fate {
+						if slices.ContainsFunc(r.Ops, isRecord) {
+							if h := holder.Swap(nil); h != nil {
+								return c.lose(t, other, h, s)
+							}
+						}
+						return faultproxy.Fate{}
+					},
+					// One rule runs at a time, so the holder cannot take its session back while that is being closed.
+					Connect: func(*wire.ConnectRequest) *wire.ConnectResponse { return nil },
+				})
+				holder.Store(dial(t, proxy.Addr))
+				if _, o, err := sh(t, holder.Load(), c.terms, "true"); !errors.Is(err, runner.ErrNoLease) {
+					t.Fatalf("the command has started: %+v, %v", o, err)
+				}
+			}
+		})
+	}
 }

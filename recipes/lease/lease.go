@@ -167,7 +167,10 @@ func (l *Lease) tryReady() (done bool, err error) {
 	return steady || l.err != nil, l.err
 }
 
-func (l *Lease) steady() bool { return l.c.Steady() && l.c.Elapsed() < l.lossThreshold() }
+// steady asks the session itself, since watchDeadline may not yet have seen its end.
+func (l *Lease) steady() bool {
+	return l.c.Err() == nil && l.c.Steady() && l.c.Elapsed() < l.lossThreshold()
+}
 
 // Stop ends the lease. It leaves the znode and the session alone.
 func (l *Lease) Stop() {
