@@ -6,12 +6,15 @@ import (
 	"context"
 	"regexp"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/internal/testkind"
+	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
 )
 
@@ -41,8 +44,12 @@ func TestServerThatClosesEveryConnectionGetsFew(t *testing.T) {
 			return faultproxy.Fate{Cut: true}
 		}
 		p.Store(faultproxy.New(t, lab.conn.Server(), rules))
+		began, statuses := time.Now(), []int{exit.Unavailable, exit.OutcomeUnknown, exit.Lost}
 		got, stderr := lab.run(ctx, t, p.Load(), faultLine{text: line})
-		if cuts.Load() > most || (ctx.Err() == nil && !slices.Contains([]int{69, 74, 79}, got.status)) {
+		if strings.Contains(stderr, "--connect-timeout says") && time.Since(began) >= ops.DefaultConnectTimeout {
+			statuses = append(statuses, exit.NotNow) // that time began before the window did
+		}
+		if cuts.Load() > most || (ctx.Err() == nil && !slices.Contains(statuses, got.status)) {
 			t.Errorf("%s: status %d after %d connections: %s", line, got.status, cuts.Load(), stderr)
 		}
 	}

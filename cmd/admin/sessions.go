@@ -48,7 +48,9 @@ the tree to find the owners of ephemeral znodes.`,
 		GroupID:     cli.GroupHealth,
 		Annotations: spec.Reads(spec.Word.Optional(), spec.IfEmpty("no other session")),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			all, unread, err := findSessions(cmd.Context(), a, p)
+			ctx, cancel := a.WithTimeout(cmd.Context())
+			defer cancel()
+			all, unread, err := findSessions(ctx, a, p)
 			if err != nil {
 				return err
 			}
