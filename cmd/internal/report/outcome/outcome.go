@@ -185,13 +185,14 @@ func Of(err error) (code int, hint Hint) {
 	if bad, ok := errors.AsType[*kerberos.Error](err); ok { // its message has the remedy
 		return kerberosCode(bad), Hint{}
 	}
-	if errors.Is(err, ops.ErrNoServer) && errors.Is(err, ops.ErrTimeout) && !errors.Is(err, ops.ErrOutcomeUnknown) {
-		return exit.NotNow, Hint{Text: "--connect-timeout says how long a server may take to answer, and --timeout how long the command may take"}
-	}
 	for _, o := range outcomes {
-		if errors.Is(err, o.err) {
-			return o.code, o.hint
+		if !errors.Is(err, o.err) {
+			continue
 		}
+		if errors.Is(o.err, ops.ErrTimeout) && errors.Is(err, ops.ErrNoServer) {
+			return o.code, Hint{Text: "--connect-timeout says how long a server may take to answer, and --timeout how long the command may take"}
+		}
+		return o.code, o.hint
 	}
 	return exit.Internal, Hint{}
 }
