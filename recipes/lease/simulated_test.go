@@ -269,19 +269,14 @@ func TestSilenceDoesNotEndALeaseThatWasSteadyUnseenByItsFirstReady(t *testing.T)
 }
 
 // justExpired is a session of which a request has learnt that it has expired, before the clock of its lease has.
-type justExpired struct {
-	*simulated
-	lost chan struct{}
-}
+type justExpired struct{ expiring }
 
-func (justExpired) Steady() bool            { return true }
-func (justExpired) Err() error              { return ops.ErrSessionExpired }
-func (e justExpired) Lost() <-chan struct{} { return e.lost }
+func (justExpired) Steady() bool { return true }
 
 func TestLeaseOfAnExpiredSessionIsNeverReady(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		s := justExpired{simulate(t, 1, budget.Budget{Timeout: budget.DefaultTimeout}), make(chan struct{})}
+		s := justExpired{expiring{simulate(t, 1, budget.Budget{Timeout: budget.DefaultTimeout}), make(chan struct{})}}
 		l := keep(s, 0, []string{"/lock"})
 		defer l.Stop()
 		ready := make(chan error, 1)
