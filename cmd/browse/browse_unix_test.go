@@ -129,6 +129,7 @@ func TestCommandsFromTheTree(t *testing.T) {
 	s.Shows("rm deletes /app (3 znodes) from context test. Go on? [y/N]")
 	s.Send("n\r")
 	s.Shows("rm: not confirmed")
+	s.Hides("under way")
 	s.Send("d")
 	s.Shows("Go on?")
 	s.Send("y\r")
@@ -277,6 +278,7 @@ func TestBrowseGuardedContexts(t *testing.T) {
 		s.Shows("the connection is read-only")
 		s.Send("k")
 		s.Hides("connection is")
+		s.Hides("under way")
 	}
 	s.Send("q")
 	s.Ends()
@@ -315,6 +317,9 @@ func TestBrowseSmallWindows(t *testing.T) {
 	s.Shows("Go on? [y/N]")
 	s.Send("\x1b")
 	s.Shows("not confirmed")
+	s.Send("j") // the message takes the row that tells whether the command has ended
+	s.Hides("not confirmed")
+	s.Hides("under way")
 	s.Resize(1, 5)
 	s.Send("kq")
 	s.Ends()
