@@ -41,3 +41,16 @@ func (n *Node) Left() int {
 	m := n.members.Load()
 	return len(m.now) - len(peers(m.now))
 }
+
+// HasSnapshotForAFollower reports whether a snapshot is ready to be sent.
+func (n *Node) HasSnapshotForAFollower() bool {
+	n.log.mu.Lock()
+	defer n.log.mu.Unlock()
+	return n.log.ready != nil
+}
+
+// LastHeard returns the tick of the last frame from a peer.
+func (n *Node) LastHeard(peer uint64) int64 { return n.link(peer).lastFrameTick.Load() }
+
+// Ticks returns how many ticks have passed.
+func (n *Node) Ticks() int64 { return n.ticks.Load() }

@@ -217,8 +217,10 @@ func (n *Node) transmit(m *pb.Message) {
 		wake(n.wakeLoop)
 		return
 	}
-	if l := n.link(m.GetTo()); l != nil {
-		_ = l.sendRaft(m) // Raft repeats what is lost
+	l := n.link(m.GetTo())
+	if queued := l != nil && l.sendRaft(m) == nil; !queued && m.GetType() == pb.MsgSnap {
+		// Raft repeats any other message that is lost, but it waits for the outcome of a snapshot for ever.
+		n.rn.ReportSnapshot(m.GetTo(), raft.SnapshotFailure) // only the loop sends snapshots
 	}
 }
 

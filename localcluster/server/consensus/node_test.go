@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/localcluster/server/consensus"
+	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
 // TestProposalsKeepTheirOrder: the proposals of each node are applied in their order, also those of followers.
@@ -169,6 +170,31 @@ func TestSnapshotsCostWithTheLog(t *testing.T) {
 	if w := g.lists[0].written; w < logged/4 || w > 4*logged {
 		t.Errorf("%d bytes were logged, and %d written as snapshots", logged, w)
 	}
+}
+
+// TestSnapshotThatCouldNotBeSentIsSentLater: a restarted follower may reach its leader before the leader reaches it.
+func TestSnapshotThatCouldNotBeSentIsSentLater(t *testing.T) {
+	t.Parallel()
+	const items = 300
+	g := newGroup(t, 3, func(c *consensus.Config) { c.KeepBytes = 1 << 10 })
+	lead := g.leader()
+	leader, late := g.nodes[lead], (lead+1)%3
+	g.stop(late)
+	for k := range items {
+		g.put(lead, fmt.Sprint(k))
+	}
+	callLeader := func() {
+		before := leader.Ticks()
+		if err := g.start(late, wiretest.Listen(t), "secret"); err != nil { // the leader does not know this port
+			t.Fatal(err)
+		}
+		g.wait("the leader to hear the follower", func() bool { return leader.LastHeard(uint64(late+1)) > before })
+		g.stop(late)
+	}
+	g.wait("a snapshot for the follower", func() bool { callLeader(); return g.nodes[g.leader()].HasSnapshotForAFollower() })
+	callLeader()
+	g.restart(late)
+	g.same(items)
 }
 
 // TestDamagedSnapshot: if the last snapshot is damaged, the node starts from the one before it. If both are, it
