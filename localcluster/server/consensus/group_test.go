@@ -108,9 +108,6 @@ func (l *list) Members(e consensus.Entry, members []consensus.Peer) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.members = members
-	if l.target != nil && slices.Equal(l.target, members) {
-		l.target = nil
-	}
 }
 
 func (l *list) Target() []consensus.Peer {
