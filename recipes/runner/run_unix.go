@@ -59,7 +59,8 @@ type run struct {
 	guard        *guardProcess // the supervisor, if it is one
 	pool         *guardPool
 	adoption     *adoption
-	first, group int // the command's process, and the group in which it has started
+	requested    time.Time // when the guard was asked to start the job
+	first, group int       // the command's process, and the group in which it has started
 	firstEnded   bool
 	childless    bool // the guard, after the job
 	guardKilled  bool

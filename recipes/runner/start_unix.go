@@ -99,6 +99,7 @@ func (r *run) launchGuarded(job guard.Job) error {
 	if err != nil {
 		return fmt.Errorf("%w: %w", errNoGuard, err)
 	}
+	r.requested = time.Now()
 	if err := g.send(guard.Request{Kind: guard.Start, Job: job, Lease: r.leaseTimes()}); err != nil {
 		pool.discard(g)
 		return fmt.Errorf("%w: %w", errNoGuard, err)
@@ -167,8 +168,8 @@ func (r *run) endOrphans() {
 	r.guard = nil
 	r.warn("%v: stopping the command", ErrGuardKilled)
 	r.adoption.begin(r.group)
-	group, rules, lease := r.group, r.rules(), r.leaseTimes()
-	r.supervisor = superviseHere(r.adoption, func(s *guard.Supervisor) { s.EndOrphans(group, rules, lease) })
+	group, requested, rules, lease := r.group, r.requested, r.rules(), r.leaseTimes()
+	r.supervisor = superviseHere(r.adoption, func(s *guard.Supervisor) { s.EndOrphans(group, requested, rules, lease) })
 }
 
 // releaseGuard frees the guard for the next job. One with daemons as children is stopped instead: they

@@ -2,8 +2,10 @@
 package standin
 
 import (
+	"bytes"
 	"errors"
 	"os"
+	"os/exec"
 	"slices"
 	"strconv"
 	"strings"
@@ -87,23 +89,59 @@ func Bind(fd int, at unix.Sockaddr) error {
 
 // KinfoProc is a process, with what zooctl reads of it.
 type KinfoProc struct {
-	Proc   struct{ P_pid int32 }
+	Proc struct {
+		P_pid       int32
+		P_starttime unix.Timeval
+	}
+	Eproc  struct{ Ppid, Pgid int32 }
 	zombie bool
 }
 
-// SysctlKinfoProcSlice knows only "kern.proc.pgrp".
-func SysctlKinfoProcSlice(_ string, group int) (members []KinfoProc, err error) {
+// SysctlKinfoProcSlice knows only "kern.proc.all" and "kern.proc.pgrp".
+func SysctlKinfoProcSlice(name string, group ...int) (members []KinfoProc, err error) {
 	entries, err := os.ReadDir("/proc")
 	for _, entry := range entries {
-		pid, _ := strconv.Atoi(entry.Name())
-		if its, err := unix.Getpgid(pid); pid > 0 && err == nil && its == group {
-			status, _ := os.ReadFile("/proc/" + entry.Name() + "/status")
-			member := KinfoProc{zombie: strings.Contains(string(status), "State:\tZ")}
-			member.Proc.P_pid = int32(pid)
-			members = append(members, member)
+		if p, exists := inspect(entry.Name()); exists && (name == "kern.proc.all" || int(p.Eproc.Pgid) == group[0]) {
+			members = append(members, p)
+		}
+	}
+	if name == "kern.proc.all" {
+		reaper := reaperOfOrphans()
+		for i := range members {
+			if members[i].Eproc.Ppid == reaper {
+				members[i].Eproc.Ppid = 1
+			}
 		}
 	}
 	return members, err
+}
+
+// inspect rounds the start of a process up to Linux's clock tick.
+func inspect(pid string) (p KinfoProc, exists bool) {
+	stat, _ := os.ReadFile("/proc/" + pid + "/stat")
+	fields := strings.Fields(string(stat[bytes.LastIndexByte(stat, ')')+1:]))
+	id, err := strconv.Atoi(pid)
+	if err != nil || len(fields) < 20 {
+		return p, false
+	}
+	parent, _ := strconv.Atoi(fields[1])
+	group, _ := strconv.Atoi(fields[2])
+	ticks, _ := strconv.ParseInt(fields[19], 10, 64)
+	var uptime unix.Timespec
+	_ = unix.ClockGettime(unix.CLOCK_BOOTTIME, &uptime)
+	p.Proc.P_starttime = unix.NsecToTimeval(time.Now().UnixNano() - uptime.Nano() + (ticks+1)*int64(10*time.Millisecond))
+	p.Proc.P_pid, p.Eproc.Ppid, p.Eproc.Pgid, p.zombie = int32(id), int32(parent), int32(group), fields[0] == "Z"
+	return p, true
+}
+
+// reaperOfOrphans returns the process that plays launchd: on Linux any ancestor may adopt orphans.
+func reaperOfOrphans() int32 {
+	out, _ := exec.Command("/bin/sh", "-c", "sleep 60 >/dev/null 2>&1 & echo $!").Output()
+	orphan, exists := inspect(strings.TrimSpace(string(out)))
+	if exists {
+		_ = unix.Kill(int(orphan.Proc.P_pid), unix.SIGKILL)
+	}
+	return orphan.Eproc.Ppid
 }
 
 // Kill leaves out the zombies of a group, as XNU does, and fails with EPERM if it has signalled nobody.

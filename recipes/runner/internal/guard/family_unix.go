@@ -54,6 +54,7 @@ func (p Process) label() string { return p.Name + " (" + strconv.Itoa(max(p.PID,
 // family is the processes of a job.
 type family struct {
 	first, group int
+	unreported   []int               // groups that stand for an unknown one
 	roots        func() []int        // nil in a guard, where all children of the job's parent belong to it
 	keeper       *keeper             // the parent of the job, or nil for this process
 	status       *syscall.WaitStatus // of the first process, once it has ended
@@ -208,7 +209,9 @@ func (f *family) reapLeader() {
 }
 
 // inGroup reports whether p is in the command's group. A command such as timeout or setsid makes one of its own.
-func (f *family) inGroup(p Process) bool { return p.Group == f.group || p.Group == f.first }
+func (f *family) inGroup(p Process) bool {
+	return p.Group == f.group || p.Group == f.first || slices.Contains(f.unreported, p.Group)
+}
 
 // left says what still runs after the first process. A walk can miss a process that forks meanwhile,
 // so the kernel's own word counts wherever it has one.

@@ -78,12 +78,17 @@ func (s *Supervisor) Run(job Job, lease ending.Lease) {
 	}
 }
 
-// EndOrphans ends a job whose guard was killed. Its status is lost with the guard.
-func (s *Supervisor) EndOrphans(group int, rules ending.Rules, lease ending.Lease) {
+// EndOrphans ends a job whose guard was killed. Its status is lost with the guard. group is 0 if the guard
+// had not yet answered the request to start the job.
+func (s *Supervisor) EndOrphans(group int, requested time.Time, rules ending.Rules, lease ending.Lease) {
+	f := &family{group: group, roots: s.roots, status: new(syscall.WaitStatus(syscall.SIGKILL))}
+	if group == 0 {
+		f.unreported = unreportedGroups(requested)
+	}
 	m := ending.New(rules, lease)
 	m.End(Now())
 	m.FirstEnded(Now(), 0)
-	s.supervise(&family{group: group, roots: s.roots, status: new(syscall.WaitStatus(syscall.SIGKILL))}, m)
+	s.supervise(f, m)
 }
 
 // start returns the first report of a job.

@@ -38,9 +38,11 @@ func reapClone(int) {}
 
 func isInOwnUnit(int) bool { return true }
 
-func (f *family) members() []Process {
-	if !groupExists(f.group) {
-		return nil
+func (f *family) members() (all []Process) {
+	for _, group := range append([]int{f.group}, f.unreported...) {
+		if groupExists(group) {
+			all = append(all, wholeGroup(group))
+		}
 	}
-	return []Process{wholeGroup(f.group)}
+	return all
 }
