@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -12,7 +13,6 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/rogpeppe/go-internal/testscript"
 
@@ -107,7 +107,7 @@ func (e *Ensemble) params(t *testing.T, mode string, update bool, files []string
 		},
 		Setup: func(env *testscript.Env) error {
 			skipIfUnixIsNeeded(env, files)
-			root := fmt.Sprintf("/%s-%d", mode, time.Now().UnixNano())
+			root := fmt.Sprintf("/%s-%019d", mode, rand.Int64()) // the clock of Windows is too coarse for a name
 			if _, err := e.conn.Create(t.Context(), root, nil, ops.CreateOptions{}); err != nil {
 				return err
 			}
