@@ -1,6 +1,7 @@
 package consensus_test
 
 import (
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"os"
@@ -112,6 +113,21 @@ func (c *chaos) start1(i int) {
 	c.aim(c.all(c.target...))
 }
 
+// rejoin restarts, as a server does, a first member that was removed before it had any entry.
+func (c *chaos) rejoin() {
+	for i, n := range c.nodes {
+		if !errors.Is(n.Err(), consensus.ErrNotFirst) {
+			continue
+		}
+		c.stop(i)
+		if err := consensus.Discard(c.dirs[i], ""); err != nil {
+			c.t.Fatal(err)
+		}
+		c.joins[i] = true
+		c.start1(i)
+	}
+}
+
 // try proposes through one node for a short time, and notes what was applied.
 func (c *chaos) try(i int) {
 	n := c.nodes[i]
@@ -142,6 +158,7 @@ func (c *chaos) settle() {
 	}
 	want := c.all(c.target...)
 	c.wait(fmt.Sprintf("members %v; so far: %v", c.target, c.log), func() bool {
+		c.rejoin()
 		for _, p := range want {
 			if n := c.nodes[p.ID-1]; !slices.Equal(n.Members(), want) || n.Status().Leader == 0 {
 				return false
