@@ -19,29 +19,32 @@ import (
 //
 // Other errors are the cause of ctx, [lease.ErrDeleted], [ErrBadLock] and those of package ops.
 func (p *Place) First(ctx context.Context) error {
-	for _, s := range p.entries {
-		if err := p.awaitFirst(ctx, s); err != nil {
-			return err
+	for again := true; again; {
+		again = false
+		for _, s := range p.entries {
+			waited, err := p.awaitFirst(ctx, s)
+			if err != nil {
+				return err
+			}
+			again = again || (waited && len(p.entries) > 1) // a znode in another queue may have been deleted meanwhile
 		}
 	}
 	return nil
 }
 
-func (p *Place) awaitFirst(ctx context.Context, s *queueEntry) error {
-	for {
+func (p *Place) awaitFirst(ctx context.Context, s *queueEntry) (waited bool, err error) {
+	for ; ; waited = true {
 		before, err := p.blockers(ctx, s)
 		switch {
-		case err != nil:
-			return err
-		case len(before) == 0:
-			return nil
+		case err != nil, len(before) == 0:
+			return waited, err
 		case p.opts.Try:
-			return ErrBusy
+			return waited, ErrBusy
 		}
 		// Read the queue again afterwards, even if only this client was before the place: a writer of Curator
 		// that becomes a reader creates a znode with its old number.
 		if err := p.awaitDeletion(ctx, ops.Join(s.path, before[len(before)-1].name), len(before) <= maxCheckedAhead); err != nil {
-			return err
+			return true, err
 		}
 	}
 }

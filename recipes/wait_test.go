@@ -11,6 +11,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 	"github.com/zooctl/zooctl/recipes"
+	"github.com/zooctl/zooctl/recipes/lease"
 )
 
 // TestTryWritesNothingBehindOthers: an attempt without waiting writes nothing if another client is in the queue.
@@ -164,4 +165,31 @@ func TestDeletedWhileWaiting(t *testing.T) {
 		t.Errorf("%v, held by %s", names, got.Node())
 	}
 	release(t, got)
+}
+
+// A waiter for several locks must not take what it saw before its wait for the truth.
+func TestDeletedWhileWaitingForAnotherLock(t *testing.T) {
+	t.Parallel()
+	for busy, free := range map[string]string{"/a": "/b", "/b": "/a"} {
+		t.Run("waiting for "+busy[1:], func(t *testing.T) {
+			t.Parallel()
+			s := servers(t)
+			c, waiter := dial(t, s), dial(t, s)
+			h := acquire(t, c, busy)
+			place, err := recipes.Enter(t.Context(), waiter, []string{"/a", "/b"}, recipes.LockOptions{})
+			if err != nil {
+				t.Fatal(err)
+			}
+			if err := c.DeleteSurely(t.Context(), queue(t, c, free)...); err != nil {
+				t.Fatal(err)
+			}
+			release(t, h)
+			if err := waiter.Sync(t.Context(), "/"); err != nil {
+				t.Fatal(err)
+			}
+			if err := place.First(t.Context()); !errors.Is(err, lease.ErrDeleted) {
+				t.Errorf("it is the first at %s without a znode there: %v", free, err)
+			}
+		})
+	}
 }
