@@ -13,8 +13,6 @@ import (
 	"github.com/zooctl/zooctl/internal/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
-	"github.com/zooctl/zooctl/recipes/lease"
-	"github.com/zooctl/zooctl/recipes/runner"
 )
 
 // ErrDone means that the command was not run, because it has succeeded before.
@@ -147,7 +145,7 @@ func (h *Held) recordTry(ctx context.Context, run *onceRun, tried recordNode, da
 		return &ops.Error{Op: "lock", Path: run.done.path, Err: fmt.Errorf("the command was not run, because its success cannot be recorded: %w", err)}
 	}
 	if run.keepsTries && write() != nil && errors.Is(h.putIfHeld(ctx, tried.path, data), ops.ErrFenced) {
-		return fmt.Errorf("%w: %w", runner.ErrNoLease, lease.ErrDeleted)
+		return errDeletedBeforeStart
 	}
 	return nil // without the record, a retry counts from its own request
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/zooctl/zooctl/internal/errtext"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/internal/reread"
+	"github.com/zooctl/zooctl/recipes/lease"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
@@ -27,6 +28,9 @@ type Terms struct {
 
 // ErrHeldLong means that Terms.MaxHold has ended the command. It matches ErrWaited.
 var ErrHeldLong = errtext.New(ErrWaitTimeout, "the command took longer than the lock may be held")
+
+// errDeletedBeforeStart is for a holder whose write has shown that its znode is gone. It may queue again.
+var errDeletedBeforeStart = fmt.Errorf("%w: %w", runner.ErrNoLease, lease.ErrDeleted)
 
 // heldSuffix names the znode beside a lock that exists while there is a holder, and after a holder has lost the
 // lock.
@@ -59,7 +63,10 @@ func (h *Held) Settle(ctx context.Context) error {
 		}
 	}
 	for _, path := range h.paths {
-		if err := h.putIfHeld(ctx, path+heldSuffix, []byte(h.who)); err != nil {
+		switch err := h.putIfHeld(ctx, path+heldSuffix, []byte(h.who)); {
+		case errors.Is(err, ops.ErrFenced):
+			return errDeletedBeforeStart
+		case err != nil:
 			return causeOr(ctx, err)
 		}
 		h.markerNodes = append(h.markerNodes, path+heldSuffix)

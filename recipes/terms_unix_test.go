@@ -206,6 +206,7 @@ func TestCommandDoesNotStartAfterARecordHasShownTheLoss(t *testing.T) {
 		{"expired at the try", "/j.tried", recipes.Terms{OncePer: time.Nanosecond}, expire},
 		{"expired at the history", "/j.history", recipes.Terms{History: 3}, expire},
 		{"deleted at the try", "/j.tried", recipes.Terms{OncePer: time.Nanosecond}, remove},
+		{"deleted at the mark of a delay", "/j.held", recipes.Terms{Delay: time.Nanosecond}, remove},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
