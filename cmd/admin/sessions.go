@@ -52,7 +52,7 @@ the tree to find the owners of ephemeral znodes.`,
 			defer cancel()
 			all, unread, err := findSessions(ctx, a, p)
 			if err != nil {
-				return err
+				return cmp.Or(context.Cause(ctx), err) // servers that were cut short are not down
 			}
 			if len(args) == 0 || args[0] == "ls" || args[0] == "list" { // as in 'context ls'
 				return cmp.Or(a.Print(render.Table[session]{Rows: render.Rows(all), Columns: sessionColumns}), unread)
