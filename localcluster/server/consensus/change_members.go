@@ -159,8 +159,9 @@ const (
 
 // newVoter is the progress of a new voter, as the leader sees it.
 type newVoter struct {
-	match uint64
-	idle  int // ticks without progress
+	match  uint64
+	idle   int // ticks without progress
+	absent int // ticks without a connection
 }
 
 // caughtUp reports whether the new voters have the log. The leader does not wait forever for those that it cannot
@@ -211,10 +212,13 @@ func (n *Node) mayCatchUp(id uint64, pr tracker.Progress) bool {
 	if pr.Match > j.match {
 		j.match, j.idle = pr.Match, 0
 	}
-	l := n.link(id)
+	j.absent++
+	if l := n.link(id); l != nil && l.up.Load() {
+		j.absent = 0
+	}
 	switch {
-	case l == nil || !l.up.Load():
-		return j.idle < absentTicks
+	case j.absent >= absentTicks:
+		return false
 	case pr.State == tracker.StateSnapshot:
 		return j.idle < snapshotTicks
 	}

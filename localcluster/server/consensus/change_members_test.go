@@ -1,0 +1,27 @@
+package consensus
+
+import (
+	"testing"
+
+	"go.etcd.io/raft/v3/tracker"
+)
+
+// A new server connects again when its first snapshot has made it a member, however long that snapshot took.
+func TestNewVoterThatReconnectsAfterASlowSnapshotIsWaitedFor(t *testing.T) {
+	t.Parallel()
+	n, l := &Node{newVoters: map[uint64]*newVoter{}}, &link{}
+	n.links.Store(&map[uint64]*link{2: l})
+	ticksWaited := func(up bool, state tracker.StateType, most int) (ticks int) {
+		l.up.Store(up)
+		for ticks < most && n.mayCatchUp(2, tracker.Progress{State: state}) {
+			ticks++
+		}
+		return ticks
+	}
+	if got := ticksWaited(true, tracker.StateSnapshot, 2*absentTicks); got != 2*absentTicks {
+		t.Fatalf("the leader has waited %d ticks for the snapshot", got)
+	}
+	if got := ticksWaited(false, tracker.StateProbe, idleTicks); got != absentTicks-1 {
+		t.Errorf("the leader has waited %d ticks for the connection, want %d", got, absentTicks-1)
+	}
+}
