@@ -64,9 +64,10 @@ func TestOneQuestion(t *testing.T) {
 // TestOldSuggestionsAreNotDrawn types on while suggestions are asked for. They must not have the editor draw
 // again when they come.
 func TestOldSuggestionsAreNotDrawn(t *testing.T) {
-	ended := make(chan struct{})
+	began, ended := make(chan struct{}), make(chan struct{})
 	c := newCompleter(t.Context(), func(ctx context.Context, words []string) []Suggestion {
 		if words[0] == "slow" {
+			close(began)
 			Later(ctx)
 			<-ctx.Done()
 			close(ended)
@@ -78,6 +79,7 @@ func TestOldSuggestionsAreNotDrawn(t *testing.T) {
 	if !c.isAsked("slow") {
 		t.Error("nothing is asked")
 	}
+	<-began                  // a question that is cancelled before its turn is never asked
 	c.suggest(document("#")) // a comment, for which there are no suggestions
 	<-ended
 }
