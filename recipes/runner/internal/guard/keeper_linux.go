@@ -38,6 +38,10 @@ func spaceFor(job Job) int {
 
 const wordSize = int(unsafe.Sizeof(uintptr(0)))
 
+// reaping lets one slot at a time wait for a killed keeper. Each such wait takes a thread, and many keepers are
+// killed just when the limit of processes allows no further one.
+var reaping sync.Mutex
+
 // startKeeper starts a keeper that has room for job, and for most others.
 func startKeeper(job Job) (*keeper, error) {
 	memory, err := syscall.Mmap(-1, 0, spaceFor(job)+256<<10, syscall.PROT_READ|syscall.PROT_WRITE, syscall.MAP_SHARED|syscall.MAP_ANON)
@@ -170,7 +174,9 @@ func (k *keeper) lives() bool {
 func (k *keeper) stop() {
 	if k.pid > 0 {
 		_ = syscall.Kill(k.pid, syscall.SIGKILL) // it is a child
+		reaping.Lock()
 		reapClone(k.pid)
+		reaping.Unlock()
 	}
 	_ = syscall.Close(k.writer)
 	_ = k.pipe.Close()

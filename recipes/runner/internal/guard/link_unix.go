@@ -6,11 +6,16 @@ import (
 	"io"
 	"os"
 	"slices"
+	"sync"
 	"syscall"
 )
 
 // maxFiles is the most descriptors that a message has.
 const maxFiles = 4
+
+// calling lets one link at a time make a system call; none of them blocks. On a busy machine Go starts a thread for
+// each call that is held up, and ends the program if the limit of processes forbids that.
+var calling sync.Mutex
 
 // Link is one end of the socket between a guard and its owner. One goroutine may send while another receives.
 type Link struct {
@@ -67,6 +72,8 @@ func (l *Link) Send(m Message) error {
 	}
 	var failed error
 	err := l.raw.Write(func(fd uintptr) bool {
+		calling.Lock()
+		defer calling.Unlock()
 		for len(c.data) > 0 && failed == nil {
 			switch n, err := syscall.SendmsgN(int(fd), c.data, rights, nil, noSigpipe); err {
 			case nil:
@@ -113,6 +120,8 @@ func (l *Link) read() error {
 	var n, controlSize int
 	var failed error
 	err := l.raw.Read(func(fd uintptr) bool {
+		calling.Lock()
+		defer calling.Unlock()
 		for failed = syscall.EINTR; failed == syscall.EINTR; {
 			n, controlSize, _, _, failed = syscall.Recvmsg(int(fd), c.data[len(c.data):cap(c.data)], control, closeOnExec)
 		}

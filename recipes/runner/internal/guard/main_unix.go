@@ -73,7 +73,6 @@ func serve(owner int) (ticket string) {
 	relaySignals(owner)
 	report, _ := reporter(link)
 	s := NewSupervisor(requests, report, nil)
-	var shared slots
 	for r := range requests {
 		switch r.Kind {
 		case KeepTicket:
@@ -82,11 +81,10 @@ func serve(owner int) (ticket string) {
 			allowStops(r.Job)
 			s.Run(r.Job, r.Lease)
 		case AddSlot:
-			shared.add(r.Job.Files[0])
+			if !serveSlots(r, requests) {
+				return ""
+			}
 		}
-	}
-	if !shared.allJobsEnd() {
-		return ""
 	}
 	return ticket
 }

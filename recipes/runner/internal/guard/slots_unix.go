@@ -13,18 +13,31 @@ import (
 
 // slots are the further links of a guard whose jobs run side by side. Such a guard runs no job on its first link.
 type slots struct {
-	first   sync.Once
 	serving sync.WaitGroup
 	lostJob atomic.Bool // the keeper of a job and the owner were both killed
 }
 
-// add serves the link with descriptor fd.
-func (all *slots) add(fd int) {
-	all.first.Do(func() {
-		leaveOrphansToOwner() // which ends the job of a killed keeper, as that of a killed guard
-		threads.Reserve(3)    // for system calls that a busy machine holds up
+// serveSlots adds a slot for the first request and for each further one. After the owner's death it waits for the
+// slots, and reports whether each has seen its job end.
+func serveSlots(first Request, further <-chan Request) (allJobsEnded bool) {
+	leaveOrphansToOwner() // which ends the job of a killed keeper, as that of a killed guard
+	threads.Reserve(3)    // for system calls that a busy machine holds up
+	var all slots
+	// The goroutine that initialises packages is locked to its thread. Each time it wakes, a busy machine may make
+	// Go start a thread, which is fatal at the limit of processes. So it only waits.
+	all.serving.Go(func() {
+		all.add(first)
+		for r := range further {
+			all.add(r)
+		}
 	})
-	if fd >= 0 { // otherwise the owner finds the link closed
+	all.serving.Wait()
+	return !all.lostJob.Load()
+}
+
+// add serves the link that a request has brought.
+func (all *slots) add(r Request) {
+	if fd := r.Job.Files[0]; fd >= 0 { // otherwise the owner finds the link closed
 		all.serving.Go(func() { all.serve(openLink(fd)) })
 	}
 }
@@ -54,12 +67,6 @@ func (all *slots) serve(link *Link) {
 	s.Close()
 	finish()
 	_ = link.Close()
-}
-
-// allJobsEnd waits for the slots after the owner's death, and reports whether each has seen its job end.
-func (all *slots) allJobsEnd() bool {
-	all.serving.Wait()
-	return !all.lostJob.Load()
 }
 
 // startInKeeper returns the first report of a job in a slot, unless it sets lostJob.
