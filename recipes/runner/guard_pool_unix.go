@@ -90,6 +90,9 @@ func (p *guardPool) choose(parallel bool) (g *guardProcess, err error) {
 	if p.shared != nil && !p.shared.lives() {
 		p.stopShared()
 	}
+	if n := p.processesNeeded(parallel); n > 0 && !hasRoomFor(n+spareThreads) {
+		return nil, syscall.EAGAIN
+	}
 	sharing := guard.CanShare && p.conn != nil && !p.hasNoSlots
 	if g = p.takeUsable(); g == nil && sharing && p.shared != nil && p.shared.canTakeJob() {
 		return p.shared.addSlot()
@@ -102,6 +105,30 @@ func (p *guardPool) choose(parallel bool) (g *guardProcess, err error) {
 	}
 	p.shared = g
 	return g.addSlot()
+}
+
+// spareThreads stay free below the limit of processes, because Go ends a program that cannot start a thread.
+const spareThreads = 2
+
+// processesNeeded returns how many further processes and threads choose would start or ask for.
+func (p *guardPool) processesNeeded(parallel bool) (n int) {
+	const (
+		ofGuard   = 8 // on a busy machine; otherwise 6
+		ofSharing = 2
+		ofSlot    = 2 // a keeper and a command
+	)
+	switch idle := p.hasIdle(); {
+	case p.shared != nil && idle:
+		return 0
+	case p.shared != nil:
+		return ofSlot
+	case !idle && p.spare.Load() == nil:
+		n = ofGuard
+	}
+	if parallel {
+		n += ofSharing + ofSlot
+	}
+	return n
 }
 
 func (p *guardPool) stopShared() {

@@ -18,3 +18,5 @@ func forgetChild(int)                                           {}
 
 // hasFewProcesses returns false: only Linux counts threads against the limit of processes.
 func hasFewProcesses() bool { return false }
+
+func hasRoomFor(int) bool { return true }

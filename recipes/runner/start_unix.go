@@ -5,6 +5,7 @@ package runner
 import (
 	"errors"
 	"fmt"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -90,7 +91,18 @@ func isAtProcessLimit(err error) bool {
 	return errors.Is(err, syscall.EAGAIN) || (errors.Is(err, errNoGuard) && hasFewProcesses())
 }
 
+// launching has jobs start one by one at a low limit of processes, so that each sees the room that the last has left.
+var launching sync.Mutex
+
 func (r *run) launchGuarded(job guard.Job) error {
+	if hasFewProcesses() {
+		launching.Lock()
+		defer launching.Unlock()
+	}
+	return r.launchInGuard(job)
+}
+
+func (r *run) launchInGuard(job guard.Job) error {
 	var conn *ops.Conn
 	if r.session != nil {
 		conn = r.session.Conn()
@@ -115,7 +127,7 @@ func (r *run) launchGuarded(job guard.Job) error {
 	case alive && report.Kind == guard.Failed && report.Errno == syscall.EAGAIN && g.isSlot:
 		g.stop()
 		if pool.giveBack(nil); pool.hasIdle() { // idle slots take processes too
-			return r.launchGuarded(job)
+			return r.launchInGuard(job)
 		}
 		return report.Errno
 	case alive && report.Kind == guard.Failed:
@@ -136,7 +148,11 @@ func (r *run) launchHere(job guard.Job) (err error) {
 	r.adoption.begin(0)
 	lease := r.leaseTimes()
 	r.first, err = startChild(func() (int, error) {
-		r.supervisor = superviseHere(r.adoption, func(s *guard.Supervisor) { s.Run(job, lease) })
+		r.supervisor = superviseHere(r.adoption, func(s *guard.Supervisor) {
+			runtime.LockOSThread() // so that no other goroutine can end the thread of the job's parent
+			defer runtime.UnlockOSThread()
+			s.Run(job, lease)
+		})
 		report := <-r.supervisor.reports()
 		if report.Kind == guard.Failed {
 			return 0, report.Errno

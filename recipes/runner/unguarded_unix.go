@@ -2,11 +2,7 @@
 
 package runner
 
-import (
-	"runtime"
-
-	"github.com/zooctl/zooctl/recipes/runner/internal/guard"
-)
+import "github.com/zooctl/zooctl/recipes/runner/internal/guard"
 
 // supervisor starts and ends a job: a guard, or a goroutine of this program.
 type supervisor interface {
@@ -29,8 +25,6 @@ func superviseHere(job *adoption, f func(*guard.Supervisor)) *ownSupervisor {
 	o := &ownSupervisor{make(chan guard.Request, maxPending), make(chan guard.Report, maxPending), make(chan struct{})}
 	go func() {
 		defer close(o.done)
-		runtime.LockOSThread()
-		defer runtime.UnlockOSThread()
 		s := guard.NewSupervisor(o.requests, func(r guard.Report) { o.inbox <- r }, job.children)
 		defer s.Close()
 		f(s)

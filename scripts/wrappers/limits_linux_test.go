@@ -37,6 +37,24 @@ func TestWorkerDoesAllItemsAtAnyLimitOfProcesses(t *testing.T) {
 	}
 }
 
+// TestWorkersLeaveRoomForThreads: on a busy machine Go starts further threads, and ends a program that cannot. Each
+// worker here is the load of the others.
+func TestWorkersLeaveRoomForThreads(t *testing.T) {
+	s := newScene(t, ensemble(t))
+	t.Parallel()
+	s.run(fmt.Sprintf(`cp zooctl copy; user=%d
+		for limit in {12,12,12,14,20,30}{,,}; do
+			queue=$P/$((++user)); seq 20 | zooctl queue push $queue --lines
+			(setpriv --reuid $user --regid $user --clear-groups prlimit --nproc=$limit bash -c \
+				"GOMAXPROCS=2 exec -a zooctl ./copy queue work $queue -j 20 --until-empty --tries 1 -- sleep 0.02" 2>> stderr &&
+				[ "$(zooctl queue len $queue)$(zooctl queue dead $queue)" = 0 ] || echo $limit >> failed) &
+		done
+		wait`, 30_000_000+os.Getpid()*20))
+	if limits := s.read("failed"); limits != "" {
+		t.Errorf("workers have failed at the limits %v", strings.Fields(limits))
+	}
+}
+
 // TestFirstProcessOfAContainerReaps: a health check enters the container, and leaves orphans.
 func TestFirstProcessOfAContainerReaps(t *testing.T) {
 	s := newScene(t, ensemble(t))
