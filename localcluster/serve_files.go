@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/advice"
+	"github.com/zooctl/zooctl/internal/atomicfile"
 	"github.com/zooctl/zooctl/internal/neterr"
 	"github.com/zooctl/zooctl/ops/plaintext"
 )
@@ -171,10 +172,13 @@ func userSecret() ([]byte, error) {
 		return nil, err
 	}
 	for {
-		if err := checkSecret(name); err != nil {
-			return nil, err
-		}
-		text, err := readSmall(name)
+		var text string
+		err := atomicfile.WhenClosed(func() (err error) { // another server may be linking it
+			if err = checkSecret(name); err == nil {
+				text, err = readSmall(name)
+			}
+			return err
+		})
 		if err == nil && len(text) >= minSecret {
 			return []byte(text), nil
 		}
@@ -197,7 +201,8 @@ func newSecret(name string) error {
 	if err != nil {
 		return err
 	}
-	defer func() { _ = os.Remove(f.Name()) }() // the file has its final name by then
+	remove := func() error { return os.Remove(f.Name()) }
+	defer func() { _ = atomicfile.WhenClosed(remove) }() // the file has its final name by then
 	_, err = f.WriteString(rand.Text() + rand.Text())
 	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
 		return err

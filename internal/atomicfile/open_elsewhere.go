@@ -16,8 +16,8 @@ func Rename(from, to string) error {
 	return WhenClosed(func() error { return os.Rename(from, to) })
 }
 
-// WhenClosed calls change, which renames or deletes files. Windows refuses that while another process has one of
-// them open, so there it tries again for a while.
+// WhenClosed calls change, which opens, renames or deletes files. Windows may refuse that while another process has one
+// of them open, so there it tries again for a while.
 func WhenClosed(change func() error) error {
 	// A deleted file stays in its folder until the last program has closed it.
 	const accessDenied, sharingViolation, folderNotEmpty syscall.Errno = 5, 32, 145
