@@ -210,7 +210,7 @@ func (n *Node) mayCatchUp(id uint64, pr tracker.Progress) bool {
 	}
 	j.idle++
 	if pr.Match > j.match {
-		j.match, j.idle = pr.Match, 0
+		j.match, j.idle, j.absent = pr.Match, 0, 0
 	}
 	j.absent++
 	if l := n.link(id); l != nil && l.up.Load() {

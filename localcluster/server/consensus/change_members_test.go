@@ -25,3 +25,15 @@ func TestNewVoterThatReconnectsAfterASlowSnapshotIsWaitedFor(t *testing.T) {
 		t.Errorf("the leader has waited %d ticks for the connection, want %d", got, absentTicks-1)
 	}
 }
+
+func TestProgressEndsTheAbsenceOfANewVoter(t *testing.T) {
+	t.Parallel()
+	n := &Node{newVoters: map[uint64]*newVoter{}}
+	n.links.Store(&map[uint64]*link{2: {}})
+	for range absentTicks {
+		n.mayCatchUp(2, tracker.Progress{})
+	}
+	if !n.mayCatchUp(2, tracker.Progress{Match: 100}) {
+		t.Error("the leader gives up on a voter that has just made progress")
+	}
+}
