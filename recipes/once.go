@@ -144,8 +144,10 @@ func (h *Held) recordTry(ctx context.Context, run *onceRun, tried recordNode, da
 	if err := h.dryRun(ctx, run.c, run.done.write(run.data)); err != nil {
 		return &ops.Error{Op: "lock", Path: run.done.path, Err: fmt.Errorf("the command was not run, because its success cannot be recorded: %w", err)}
 	}
-	if run.keepsTries && write() != nil && errors.Is(h.putIfHeld(ctx, tried.path, data), ops.ErrFenced) {
-		return errDeletedBeforeStart
+	if run.keepsTries && write() != nil {
+		if err := h.putIfHeld(ctx, tried.path, data); errors.Is(err, ops.ErrFenced) {
+			return deletedBeforeStart(err)
+		}
 	}
 	return nil // without the record, a retry counts from its own request
 }

@@ -29,8 +29,10 @@ type Terms struct {
 // ErrHeldLong means that Terms.MaxHold has ended the command. It matches ErrWaited.
 var ErrHeldLong = errtext.New(ErrWaitTimeout, "the command took longer than the lock may be held")
 
-// errDeletedBeforeStart is for a holder whose write has shown that its znode is gone. It may queue again.
-var errDeletedBeforeStart = fmt.Errorf("%w: %w", runner.ErrNoLease, lease.ErrDeleted)
+// deletedBeforeStart is the error of a holder whose refused write has shown that its znode is gone. It may queue again.
+func deletedBeforeStart(refusal error) error {
+	return errtext.New(errors.Join(runner.ErrNoLease, lease.ErrDeleted, refusal), "%v: %v", runner.ErrNoLease, lease.ErrDeleted)
+}
 
 // heldSuffix names the znode beside a lock that exists while there is a holder, and after a holder has lost the
 // lock.
@@ -65,7 +67,7 @@ func (h *Held) Settle(ctx context.Context) error {
 	for _, path := range h.paths {
 		switch err := h.putIfHeld(ctx, path+heldSuffix, []byte(h.who)); {
 		case errors.Is(err, ops.ErrFenced):
-			return errDeletedBeforeStart
+			return deletedBeforeStart(err)
 		case err != nil:
 			return causeOr(ctx, err)
 		}

@@ -231,8 +231,12 @@ func TestCommandDoesNotStartAfterARecordHasShownTheLoss(t *testing.T) {
 					Connect: func(*wire.ConnectRequest) *wire.ConnectResponse { return nil },
 				})
 				holder.Store(dial(t, proxy.Addr))
-				if _, o, err := sh(t, holder.Load(), c.terms, "true"); !errors.Is(err, runner.ErrNoLease) {
+				_, o, err := sh(t, holder.Load(), c.terms, "true")
+				if !errors.Is(err, runner.ErrNoLease) {
 					t.Fatalf("the command has started: %+v, %v", o, err)
+				}
+				if c.terms.Delay > 0 && !errors.Is(err, ops.ErrFenced) {
+					t.Fatalf("the error does not say that the mark was refused: %v", err)
 				}
 			}
 		})
