@@ -67,16 +67,40 @@ func TestLockLostBeforeTheCommandQueuesAgain(t *testing.T) {
 	if err := c.Delete(t.Context(), mark, ops.Any); err != nil {
 		t.Fatal(err)
 	}
-	names, err := c.FreshChildren(t.Context(), "/l")
+	deleteChildren(t, c, "/l")
+	l.Ends(3)
+}
+
+// TestLockLostBeforeTheCommandAndAfterTheWaitIsAConflict: nothing has run, so the status is not that of a lost job.
+func TestLockLostBeforeTheCommandAndAfterTheWaitIsAConflict(t *testing.T) {
+	t.Parallel()
+	servers := clustertest.Start(t, 1)
+	c := clustertest.Dial(t, servers)
+	if _, err := c.Create(t.Context(), "/l.held", nil, ops.CreateOptions{}); err != nil {
+		t.Fatal(err)
+	}
+	const wait = 3 * time.Second
+	l := cmdtest.Start(t, servers, "lock", "run", "/l", "-w", wait.String(), "-E", "9", "--lock-delay", "1h", "--session-timeout", "4s", "--", "true")
+	clustertest.Until(t, "it has the lock and waits", func() bool { return strings.Contains(l.Said(), "waiting 1h") })
+	time.Sleep(wait) // nothing shows that -w has passed
+	if err := c.Delete(t.Context(), "/l.held", ops.Any); err != nil {
+		t.Fatal(err)
+	}
+	deleteChildren(t, c, "/l")
+	l.Ends(9)
+}
+
+func deleteChildren(t *testing.T, c *ops.Conn, path string) {
+	t.Helper()
+	names, err := c.FreshChildren(t.Context(), path)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, name := range names {
-		if err := c.Delete(t.Context(), "/l/"+name, ops.Any); err != nil && !errors.Is(err, ops.ErrNoNode) {
+		if err := c.Delete(t.Context(), path+"/"+name, ops.Any); err != nil && !errors.Is(err, ops.ErrNoNode) {
 			t.Fatal(err)
 		}
 	}
-	l.Ends(3)
 }
 
 // TestSignalWhileTheLockIsGranted: SIGTERM at the moment when the client gets the lock ends it,

@@ -117,6 +117,9 @@ func (r *Request) whileHeld(ctx context.Context, c Client, onWait func(), work f
 		}
 		err = work(conn, held)
 		if wasHeld = !errors.Is(err, runner.ErrNoLease); !wasHeld {
+			if waiting.Err() != nil {
+				return context.Cause(waiting)
+			}
 			return fmt.Errorf("%w: %w", ops.ErrSessionExpired, err)
 		}
 		return err
