@@ -24,7 +24,7 @@ func endWithSupervisor(cmd *exec.Cmd, readsInput bool) error {
 // would wait for a dead server, where they should be refused.
 func reservePort(string) (io.Closer, error) { return io.NopCloser(nil), nil }
 
-// isSuspended returns true: this system reports a stopped child only by reaping any child.
+// isSuspended returns true: this system suspends a process before kill(2) returns.
 func isSuspended(int) bool { return true }
 
 func socketUser(fd int) (int, error) {

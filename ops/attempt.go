@@ -27,6 +27,7 @@ type attempt struct {
 	previousErr  error         // result of the previous attempt at this address
 	connected    chan struct{} // closed when the connection is established
 	startedAt    time.Time
+	wasSilent    bool // the search has recorded that the connection got no answer in time
 	mayDiagnose  bool // further connections may find out why the server closes this one
 	readOnly     bool // a server in read-only mode will do
 

@@ -355,6 +355,7 @@ func (f *serverSearch) wait(a *attempt, lead time.Duration) *attempt {
 			t.Reset(f.headStart)
 		case <-t.C:
 			if connected != nil && a.knownClose() == nil {
+				a.wasSilent = true
 				f.s.c.recordServerErr(a.server, errNoAnswer)
 			}
 			return nil
@@ -369,6 +370,9 @@ func (f *serverSearch) recordFailure(a *attempt) {
 	past := f.failures[a.addr]
 	if neterr.IsRefused(a.err) {
 		f.s.c.forgetServerErr(a.server, past.last)
+		if a.wasSilent {
+			f.s.c.forgetServerErr(a.server, errNoAnswer)
+		}
 	}
 	if a.mayDiagnose || (!f.existing && a.knownClose() == nil) {
 		past.diagnosedAt = time.Now()

@@ -4,8 +4,10 @@ package znode_test
 
 import (
 	"fmt"
+	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
@@ -37,10 +39,20 @@ func TestInterruptedRemovalSaysHowMuch(t *testing.T) {
 	caught, free := proxy.Catch(wire.OpMulti)
 	l := cmdtest.Start(t, proxy.Addr, "rm", "-r", "/big")
 	<-caught
+	interrupted := time.Now()
 	l.Signal(syscall.SIGINT)
 	free()
 	l.Ends(130)
+	waited := time.Since(interrupted)
 	gone := all - len(clustertest.Children(t, c, "/big"))
+	// zooctl waits a second for the deletions under way. After that it can name only those that were answered.
+	var least int
+	if _, err := fmt.Sscanf(l.Said(), "zooctl: rm /big: stopped after at least %d znodes were deleted\n", &least); err == nil {
+		if waited < time.Second || least > gone || !strings.Contains(l.Said(), "it may have been applied") {
+			t.Errorf("after %v, with %d znodes gone, it says %q", waited, gone, l.Said())
+		}
+		return
+	}
 	if want := fmt.Sprintf("zooctl: rm /big: stopped after %d znodes were deleted\n", gone); l.Said() != want {
 		t.Errorf("it says %q, want %q", l.Said(), want)
 	}

@@ -19,7 +19,7 @@
 #   and always: a port that is bound and does not listen leaves connections unanswered; fstat(2) of a pipe gives
 #   the unread bytes while it has a reader; Go does not poll a named pipe, so Close and deadlines do not end a read or write of one; the
 #   path of a Unix socket has at most 103 bytes; WaitStatus.Stopped is false for SIGSTOP; unix.Kill of a group
-#   that has only zombies fails with EPERM; os.ReadDir of /dev/fd fails.
+#   that has only zombies fails with EPERM; os.ReadDir of /dev/fd fails; a server has stopped when SIGSTOP is sent.
 # MACOS_STANDIN_WITHOUT=poll,bind turns the first two off at run time, to show which one a failure comes from.
 # Supervisors, servers and test scripts do not inherit that variable.
 #
@@ -44,7 +44,7 @@ files() {
 }
 
 # The calls that testdata/standin.go imitates.
-imitated='unix\.(Poll|Fstat|Bind|Kill|SysctlKinfoProcSlice)\('
+imitated='unix\.(Poll|Fstat|Bind|Kill|SysctlKinfoProcSlice)\(|return p\.Signal\(syscall\.SIGSTOP\)'
 
 # translate FILE prints FILE as Linux must see it. Line numbers stay.
 translate() {
@@ -56,6 +56,7 @@ translate() {
     -e 's#runtime\.GOOS#"darwin"#g' \
     -e 's#Files: *chosen(t, files)#Files: notLinux(t, chosen(t, files))#' \
     -e 's#\b\([A-Za-z.]*[sS]tatus\)\.Stopped()#(& \&\& \1.StopSignal() != 19)#g' \
+    -e 's#return p\.Signal(syscall\.SIGSTOP)#return standin.Stop(p)#' \
     -e 's#os\.ReadDir("/dev/fd")#os.ReadDir("/dev/null")#' \
     -e 's#"/proc\([/"]\)#"/no-proc\1#g' \
     -e 's#unix\.TIOCGETA\b#unix.TCGETS#; s#unix\.TIOCSETAW\b#unix.TCSETSW#; s#unix\.TIOCSETA\b#unix.TCSETS#' \

@@ -154,3 +154,17 @@ func Kill(pid int, s unix.Signal) error {
 	}
 	return err
 }
+
+// Stop sends SIGSTOP to a child and waits until all its threads have stopped. XNU suspends them within kill(2), where
+// Linux only asks them to stop.
+func Stop(child *os.Process) error {
+	if err := child.Signal(unix.SIGSTOP); err != nil {
+		return err
+	}
+	for {
+		err := unix.Waitid(unix.P_PID, child.Pid, new(unix.Siginfo), unix.WSTOPPED|unix.WEXITED|unix.WNOWAIT, nil)
+		if !errors.Is(err, unix.EINTR) {
+			return nil // the child may have ended
+		}
+	}
+}
