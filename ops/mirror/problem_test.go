@@ -216,3 +216,17 @@ func TestMirrorOfADeepTree(t *testing.T) {
 	k.open(mirror.Options{})
 	k.expect(map[string]string{".value": "/m"})
 }
+
+// TestMirrorThatWasKilledWhileItClaimedTheDirectory: it has created the file with its znode's path, and not written it.
+func TestMirrorThatWasKilledWhileItClaimedTheDirectory(t *testing.T) {
+	k := start(t, "/m/a")
+	k.must(os.Mkdir(k.dir, 0o700))
+	k.write(".zooctl-mirror", "")
+	w, _ := k.open(mirror.Options{})
+	k.expect(map[string]string{".value": "/m", "a": "/m/a"})
+
+	k.write(".zooctl-mirror", "")
+	if _, err := mirror.Open(w, "/m", k.dir); !errors.Is(err, mirror.ErrForeign) {
+		t.Errorf("beside other files: %v", err)
+	}
+}

@@ -14,11 +14,13 @@ import (
 
 // isMirrorOf reports whether dir is the mirror of top. It fails with ErrForeign if it is not, and is not empty either.
 func isMirrorOf(top string, dir *os.Root) (bool, error) {
-	if owner, err := dir.ReadFile(folder.Owner); err == nil && string(owner) == top+"\n" {
+	owner, err := dir.ReadFile(folder.Owner)
+	if err == nil && string(owner) == top+"\n" {
 		return true, nil
 	}
+	halfClaimed := err == nil && len(owner) == 0 // a mirror was killed before it could write the file
 	entries, err := fs.ReadDir(dir.FS(), ".")
-	if err == nil && len(entries) > 0 {
+	if err == nil && len(entries) > 0 && (!halfClaimed || len(entries) > 1) {
 		err = fmt.Errorf("%s: %w", dir.Name(), ErrForeign)
 	}
 	return false, err
