@@ -28,4 +28,5 @@ func stopSelf() { _ = syscall.Kill(os.Getpid(), syscall.SIGSTOP) }
 // This system does not show the processes of a job.
 func isStopped(int) bool            { return false }
 func continueStopped(_, _ int)      {}
+func continueForks(int) bool        { return false }
 func hasDescendantIn(_, _ int) bool { return false }

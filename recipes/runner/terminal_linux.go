@@ -53,6 +53,18 @@ func continueStopped(first, group int) {
 	}
 }
 
+// continueForks continues the children of a guard that were stopped before their exec, and reports whether there
+// was one. The guard waits in vfork for such a child, and can do nothing meanwhile.
+func continueForks(guardPID int) (found bool) {
+	for _, pid := range guard.Children(guardPID) {
+		if p, _ := guard.Inspect(pid); p.State == 'T' && guard.IsGuard(p) {
+			_ = syscall.Kill(pid, syscall.SIGCONT) // it may have ended
+			found = true
+		}
+	}
+	return found
+}
+
 // hasDescendantIn reports whether first or one of its descendants is in group.
 func hasDescendantIn(first, group int) bool {
 	return slices.ContainsFunc(tree(first), func(p guard.Process) bool { return p.Group == group })

@@ -42,6 +42,10 @@ func (r *run) nextWitnessCheck() time.Duration {
 }
 
 func (r *run) maintainWitness() {
+	// A witness joins the job's group before its exec, so the terminal can stop it too early to show that.
+	if r.tty != nil && r.guard != nil && continueForks(r.guard.pid) {
+		r.continuedAt = guard.Now() // the job asks again when it is continued
+	}
 	if r.nextWitnessCheck() > 0 {
 		return
 	}

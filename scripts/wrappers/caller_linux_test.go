@@ -182,3 +182,17 @@ func TestJobOfAWorkerSharesTheTerminal(t *testing.T) {
 		})
 	}
 }
+
+// TestWitnessThatIsStoppedAtItsStartHoldsNothingUp: a witness joins the job's group before its exec, and the watchdog
+// can do nothing until that exec. These jobs signal their group all the time, as a read of the terminal does once.
+func TestWitnessThatIsStoppedAtItsStartHoldsNothingUp(t *testing.T) {
+	s := stage(t, ensemble(t), false)
+	t.Parallel()
+	s.script("insist", `trap '' TTIN; end=$((${EPOCHREALTIME/[.,]} + 200000))
+		while ((${EPOCHREALTIME/[.,]} < end)); do kill -TTIN 0; done; echo ends >> log`)
+	s.run("seq 20 | zooctl queue push $P --lines")
+	s.converse("zooctl queue work $P --until-empty --pause 1h -- ./insist", nil)
+	if log := s.read("log"); log != strings.Repeat("ends\n", 20) {
+		t.Errorf("the log has %q", log)
+	}
+}

@@ -74,7 +74,7 @@ func helperOf(p Process) helper {
 	switch {
 	case p.PID != p.Group: // both lead a group
 		return noHelper
-	case isGuard(p):
+	case IsGuard(p):
 		return nestedGuard
 	case slices.Contains(Environ(p.PID), holderVariable):
 		return scriptHolder
@@ -82,7 +82,8 @@ func helperOf(p Process) helper {
 	return noHelper
 }
 
-func isGuard(p Process) bool {
+// IsGuard reports whether p is a guard, or a fork of one that has not called exec.
+func IsGuard(p Process) bool {
 	line := readProc(p.PID, "cmdline")
 	if len(line) == 0 { // it is exiting
 		return p.Name == guardName
