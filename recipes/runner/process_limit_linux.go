@@ -4,6 +4,8 @@ import (
 	"os"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/zooctl/zooctl/recipes/runner/internal/guard"
 )
 
 // lowProcessLimit returns 'ulimit -u', if it is so low that jobs may reach it.
@@ -25,17 +27,5 @@ func hasFewProcesses() bool {
 func hasRoomFor(n int) bool {
 	limit, isLow := lowProcessLimit()
 	user := os.Getuid()
-	return !isLow || user == 0 || threadsOf(user)+n <= limit // the limit does not hold for root
-}
-
-// threadsOf counts the threads of all visible processes of a user.
-func threadsOf(user int) (threads int) {
-	entries, _ := os.ReadDir("/proc") // without it, only a failed start shows the limit
-	for _, e := range entries {
-		var tasks unix.Stat_t
-		if name := e.Name(); name[0] <= '9' && unix.Stat("/proc/"+name+"/task", &tasks) == nil && int(tasks.Uid) == user {
-			threads += int(tasks.Nlink) - 2 // a folder for each, beside . and ..
-		}
-	}
-	return threads
+	return !isLow || user == 0 || guard.ThreadsOf(user)+n <= limit // the limit does not hold for root
 }

@@ -123,6 +123,17 @@ func scannedChildren() func(pid int) []int {
 	return func(pid int) []int { return children[pid] }
 }
 
+// ThreadsOf counts the threads of all visible processes of a user.
+func ThreadsOf(user int) (threads int) {
+	for _, pid := range numbersIn("/proc") {
+		var tasks syscall.Stat_t
+		if syscall.Stat("/proc/"+strconv.Itoa(pid)+"/task", &tasks) == nil && int(tasks.Uid) == user {
+			threads += int(tasks.Nlink) - 2 // a folder for each, beside . and ..
+		}
+	}
+	return threads
+}
+
 // Inspect returns the state of a process. /proc may hide those of other users.
 func Inspect(pid int) (p Process, exists bool) {
 	if p, ok := parseStat(readProc(pid, "stat")); ok {
