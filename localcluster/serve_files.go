@@ -171,7 +171,7 @@ func userSecret() ([]byte, error) {
 	if err := os.MkdirAll(filepath.Dir(name), 0o700); err != nil {
 		return nil, err
 	}
-	for {
+	for created := false; ; created = true {
 		var text string
 		err := atomicfile.WhenClosed(func() (err error) { // another server may be linking it
 			if err = checkSecret(name); err == nil {
@@ -187,6 +187,9 @@ func userSecret() ([]byte, error) {
 		}
 		if !errors.Is(err, fs.ErrNotExist) {
 			return nil, err
+		}
+		if created {
+			return nil, fmt.Errorf("%w: %s is a link to a missing file; restore that file, or remove the link while no server runs", ErrConfig, name)
 		}
 		if err := newSecret(name); err != nil && !errors.Is(err, fs.ErrExist) {
 			return nil, err

@@ -53,16 +53,15 @@ func continueStopped(first, group int) {
 	}
 }
 
-// continueForks continues the children of a guard that were stopped before their exec, and reports whether there
-// was one. The guard waits in vfork for such a child, and can do nothing meanwhile.
-func continueForks(guardPID int) (found bool) {
+// stoppedWitnessForks returns the witnesses of a guard that were stopped before their exec. A keeper is a fork without
+// exec too, but leads its group.
+func stoppedWitnessForks(guardPID int) (forks []guard.Process) {
 	for _, pid := range guard.Children(guardPID) {
-		if p, _ := guard.Inspect(pid); p.State == 'T' && guard.IsGuard(p) {
-			_ = syscall.Kill(pid, syscall.SIGCONT) // it may have ended
-			found = true
+		if p, _ := guard.Inspect(pid); p.State == 'T' && p.Group != pid && guard.IsGuard(p) {
+			forks = append(forks, p)
 		}
 	}
-	return found
+	return forks
 }
 
 // hasDescendantIn reports whether first or one of its descendants is in group.

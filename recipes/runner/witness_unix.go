@@ -42,9 +42,8 @@ func (r *run) nextWitnessCheck() time.Duration {
 }
 
 func (r *run) maintainWitness() {
-	// A witness joins the job's group before its exec, so the terminal can stop it too early to show that.
-	if r.tty != nil && r.guard != nil && continueForks(r.guard.pid) {
-		r.continuedAt = guard.Now() // the job asks again when it is continued
+	if r.tty != nil && r.guard != nil {
+		r.continueWitnessForks()
 	}
 	if r.nextWitnessCheck() > 0 {
 		return
@@ -52,6 +51,21 @@ func (r *run) maintainWitness() {
 	r.observe()
 	if r.tty != nil { // what the job has asked so far, it asks again when it is continued
 		r.continuedAt = guard.Now()
+	}
+}
+
+// continueWitnessForks frees a guard that waits in vfork. A witness joins the job's group before its exec, so the
+// terminal can stop it too early to show that. The job, which may be that of another slot, asks again when it is continued.
+func (r *run) continueWitnessForks() {
+	for _, fork := range stoppedWitnessForks(r.guard.pid) {
+		switch {
+		case r.isPaused():
+			_ = syscall.Kill(fork.PID, syscall.SIGCONT) // it may have ended
+		case fork.Group == r.commandGroup() && !r.firstEnded:
+			r.continueJob()
+		default:
+			_ = syscall.Kill(-fork.Group, syscall.SIGCONT) // as above
+		}
 	}
 }
 

@@ -1,11 +1,16 @@
 package wrappers
 
 import (
+	"fmt"
 	"slices"
+	"strconv"
 	"strings"
+	"syscall"
 	"testing"
+	"time"
 
 	"github.com/zooctl/zooctl/internal/testkind"
+	"github.com/zooctl/zooctl/internal/testproc"
 	"github.com/zooctl/zooctl/shell/ptytest"
 )
 
@@ -194,5 +199,40 @@ func TestWitnessThatIsStoppedAtItsStartHoldsNothingUp(t *testing.T) {
 	s.converse("zooctl queue work $P --until-empty --pause 1h -- ./insist", nil)
 	if log := s.read("log"); log != strings.Repeat("ends\n", 20) {
 		t.Errorf("the log has %q", log)
+	}
+}
+
+// TestJobThatWasStoppedWithItsKeeperStaysStopped: a worker continues its watchdog, which must enforce the lease. A keeper
+// is a fork without exec, like a witness at its start, but its stop is no request for the terminal.
+func TestJobThatWasStoppedWithItsKeeperStaysStopped(t *testing.T) {
+	s := stage(t, ensemble(t), false)
+	t.Parallel()
+	s.script("idle", `echo $$ > pid.new; mv pid.new pid; exec sleep 600`)
+	s.run("zooctl queue push $P item")
+	s.prompt()
+	s.terminal.Send("zooctl queue work $P -- ./idle\r")
+	s.await("pid")
+	job, err := strconv.Atoi(strings.TrimSpace(s.read("pid")))
+	s.must(err)
+	keeper := testproc.Parent(t, job)
+	watchdog := testproc.Parent(t, keeper)
+	stop := func(pid int) {
+		s.until("the stop", func() bool { return syscall.Kill(pid, syscall.SIGSTOP) == nil && testproc.IsStopped(pid) })
+	}
+	awaitContinued := func(pid int) { s.until("SIGCONT", func() bool { return !testproc.IsStopped(pid) }) }
+
+	s.until("the witness", func() bool { return s.bash(fmt.Sprintf("pgrep -P %d -x sh", watchdog)).Run() == nil })
+	stop(watchdog)
+	awaitContinued(watchdog)
+	time.Sleep(time.Second) // so long after the start of a witness, a stop counts as one by the terminal
+	stop(job)
+	for range 6 { // the worker's look at the keeper races with the watchdog that it has just continued
+		stop(watchdog)
+		s.must(syscall.Kill(keeper, syscall.SIGSTOP))
+		awaitContinued(watchdog)
+		awaitContinued(keeper)
+		if !testproc.IsStopped(job) {
+			t.Fatal("zooctl has continued the job")
+		}
 	}
 }
