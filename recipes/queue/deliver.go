@@ -36,6 +36,7 @@ func (k *Consumer) Deliver(ctx context.Context, item *Item, most int, f func(*It
 			bytes += len(batch[n].Data)
 			n++
 		}
+		keptUp := n == len(batch) && time.Since(began) < maxBatchTime // the server's time must not count
 		// What was delivered must not come again, even if ctx has ended.
 		last, cancel := k.q.outlast(ctx)
 		err = errors.Join(err, k.q.finish(last, batch[:n]), forEachConcurrently(batch[n:], func(_ int, i **Item) error { return (*i).Release(last) }))
@@ -48,7 +49,7 @@ func (k *Consumer) Deliver(ctx context.Context, item *Item, most int, f func(*It
 			return err
 		}
 		size := max(1, n/2)
-		if n == len(batch) && time.Since(began) < maxBatchTime {
+		if keptUp {
 			size = min(2*n, maxBatch, max(1, maxBatchBytes*n/max(bytes, 1)))
 		}
 		if most > 0 {

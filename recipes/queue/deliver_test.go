@@ -5,10 +5,13 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
 	"github.com/zooctl/zooctl/recipes/queue"
 )
 
@@ -46,6 +49,29 @@ func TestManyItemsAreTakenInFewTransactions(t *testing.T) {
 	}
 	if left := children(t, c, "/q/entries"); len(left) > 0 {
 		t.Errorf("%d items are left", len(left))
+	}
+}
+
+// Batches save the most where a transaction takes long, so only the reader's time may keep them small.
+func TestSlowServerDoesNotKeepBatchesSmall(t *testing.T) {
+	t.Parallel()
+	server := clustertest.First(servers(t))
+	const n = 63 // six batches, each twice as large as the last
+	push(t, open(t, dial(t, server), queue.Kazoo), queue.PushOptions{}, numbered(n)...)
+	var transactions atomic.Int32
+	proxy := faultproxy.New(t, server, faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
+		if r.Op == wire.OpMulti {
+			transactions.Add(1)
+			time.Sleep(120 * time.Millisecond) // longer than a batch may take
+		}
+		return faultproxy.Fate{}
+	}})
+	got, err := deliver(t, open(t, dial(t, proxy.Addr), queue.Kazoo).NewConsumer(), 0, accept)
+	if err != nil || !slices.Equal(got, numbered(n)) {
+		t.Errorf("%d items, or not in their order: %v", len(got), err)
+	}
+	if transactions.Load() > n {
+		t.Errorf("%d transactions for %d items", transactions.Load(), n)
 	}
 }
 
