@@ -1,5 +1,5 @@
 # What a job can see of its surroundings.
-zooctl lock run /l -- bash -c 'set -e; trap "trap \"\" TERM; kill 0" EXIT; sleep 600 & echo done'
+zooctl lock run /l -- bash -c 'set -e; trap "trap \"\" TERM; kill 0" EXIT; read -r < <(echo; exec sleep 600); echo done'
 zooctl lock run /l -- bash -c 'kill -0 -- -$$'
 zooctl lock run /l -- setsid echo in a session of its own
 (umask 027; ulimit -n 500; trap '' HUP; nice -n 3 zooctl lock run /l -- bash -c 'umask; ulimit -n; nice; trap')
