@@ -39,8 +39,9 @@ test: ## run the tests; needs Go alone, takes about five minutes on two cores
 test-shell: ## run the scripts again, with each command sent through 'zooctl shell'
 	ZOOCTL_TEST_VIA=shell $(gotest) -run '^TestScript$$' $(scripted)
 
+# More rounds of previews would outlast the time limit.
 race: ## repeat the tests of the concurrent packages with the race detector, in 'nightly' all; needs a C compiler
-	ZOOCTL_TEST_VIA=cli CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(gotest) -race -short \
+	ZOOCTL_TEST_VIA=cli PREVIEW_ROUNDS=4 CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(gotest) -race -short \
 		$(if $(ZOOCTL_TEST_NIGHTLY),./cmd/... ./internal/... ./localcluster/... ./ops/... ./recipes/... ./shell/... ./scripts/histories,$(concurrent))
 
 compat: ## check that what worked with the releases works: programs, scripts, stored data, mixed fleets

@@ -76,7 +76,7 @@ func TestEveryDryRunIsInTheModel(t *testing.T) {
 func TestADryRunListsWhatTheRealRunChanges(t *testing.T) {
 	t.Parallel()
 	rounds := 4
-	if testkind.Nightly() && !testing.Short() { // -short comes with the race detector, which is too slow for more
+	if testkind.Nightly() {
 		rounds = 40
 	}
 	m := newPreviewModel(t)
