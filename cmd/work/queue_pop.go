@@ -44,9 +44,9 @@ func newQueuePop(a *cli.App) *cobra.Command {
 One item is printed as its exact bytes, and several a line each.
 
 An item is deleted only after it was printed, and on Linux after it was read from the pipe: 'pop
---all | head -3' takes three. On macOS it may take a fourth. If zooctl is killed in between, the item
-returns when the session expires, and may be printed twice. With a closed stdout nothing is taken;
-to discard items, redirect to /dev/null.
+--all | head -3' takes three. On macOS it may take a fourth. If zooctl is killed in between, the items
+that it holds return when the session expires, so up to 256 may be printed twice. With a closed stdout
+nothing is taken; to discard items, redirect to /dev/null.
 
 Exit codes:
   74  the session ended with a write unanswered; if an item was printed, another consumer may get it too
