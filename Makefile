@@ -33,7 +33,7 @@ tools: ## install what CI needs: Apache ZooKeeper, other clients, linters
 
 # Tests on the embedded servers
 
-test: ## run the tests; needs Go alone, takes about five minutes on two cores
+test: ## run the tests; needs Go alone, takes five to seven minutes on two cores
 	ZOOCTL_TEST_VIA=cli $(gotest) ./...
 
 test-shell: ## run the scripts again, with each command sent through 'zooctl shell'

@@ -112,8 +112,8 @@ func (apache) command(m member, _ []*os.File) (*exec.Cmd, []byte, error) {
 		return nil, nil, err
 	}
 	cmd := exec.Command(java, "-Xmx1000m", "-Dznode.container.checkIntervalMs=1000", "-Dzookeeper.fastleader.maxNotificationInterval=1000",
-		"-Dzookeeper.jmx.log4j.disable=true", // or 3.4 does not start with another logging library
-		"-cp", m.dir+string(os.PathListSeparator)+cp,
+		"-Dzookeeper.jmx.log4j.disable=true",         // or 3.4 does not start with another logging library
+		"-cp", cp+string(os.PathListSeparator)+m.dir, // a JVM shares archived classes only from jars before any folder
 		"org.apache.zookeeper.server.quorum.QuorumPeerMain", filepath.Join(m.dir, "zoo.cfg"))
 	cmd.Dir = m.dir
 	return cmd, nil, nil

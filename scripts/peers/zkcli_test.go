@@ -31,8 +31,9 @@ func javaOf(t *testing.T, pid int) []string {
 	if i < 0 || i+1 == len(args) {
 		t.Fatalf("no class path in %q", args)
 	}
-	path := []string{"zkcli"} // which keeps the log quiet; the server's folder, which is first, does not
-	for _, entry := range filepath.SplitList(args[i+1])[1:] {
+	path := []string{"zkcli"} // which keeps the log quiet; the server's folder, which is last, does not
+	entries := filepath.SplitList(args[i+1])
+	for _, entry := range entries[:len(entries)-1] {
 		if filepath.Base(entry) != "*" {
 			path = append(path, entry)
 			continue
