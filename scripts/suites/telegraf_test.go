@@ -34,11 +34,9 @@ func TestSuitesOfTelegraf(t *testing.T) {
 		return string(out)
 	}
 	parsers := "github.com/influxdata/telegraf/plugins/parsers/"
-	t.Setenv("GOFLAGS", "-mod=mod")
 	do(dir, "", "go", "mod", "init", "telegraf")
 	do(dir, "", "go", "get", parsers+"nagios@"+telegraf, parsers+"prometheus@"+telegraf)
-	do(dir, "", "go", "build", "-o", "read", ".")
-	t.Setenv("GOFLAGS", "")
+	do(dir, "", "go", "build", "-mod=mod", "-o", "read", ".")
 	zooctl := filepath.Join(dir, "zooctl")
 	do(repository(t), "", "go", "build", "-o", zooctl, "./cmd/zooctl")
 
