@@ -112,11 +112,10 @@ windows: ## the same with the Windows build, under Wine; needs 'make tools'
 
 # Checks of the source and the release
 
-# With -trimpath, a shared cache returns findings with the paths of another clone, which no exclusion matches.
 lint: ## check form and style, and the GitHub workflow; needs 'make tools'
 	! gofmt -l . | grep .
 	$(cache)/bin/actionlint .github/workflows/*.yml
-	GOLANGCI_LINT_CACHE=$(cache)/lint $(cache)/bin/golangci-lint run ./...
+	scripts/ci/lint.sh
 
 cross: ## check the code for other systems; 'packages' builds it
 	GOOS=darwin GOARCH=arm64 go vet ./...

@@ -3,12 +3,37 @@
 # distribution's packages, 3.9 and parts of others from Maven, a Python environment with kazoo, Wine, and Go's
 # tools. Safe to run twice: what is there is left alone. 'install.sh NAME' installs
 # one part alone: wine, fixture-jars, one of Go's tools, or with 'packages' what checks a release.
+#
+# All clones share what is not the distribution's, as they share Go's build cache: .cache has links to it.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 cache=$PWD/.cache
-mkdir -p "$cache/bin"
+store=${XDG_CACHE_HOME:-$HOME/.cache}/zooctl-tools
+mkdir -p "$cache/bin" "$store"
 
-# Go's tools: the package and version of each, which is part of its file's name.
+# link TARGET NAME leaves a link alone that is right: another part of CI may be using it.
+link() {
+  [ "$(readlink "$2")" = "$1" ] || { rm -rf "$2" && ln -s "$1" "$2"; }
+}
+
+# provide NAME COMMAND ARG… makes .cache/NAME a folder that 'COMMAND FOLDER ARG…' has filled. Other arguments,
+# other contents of the files among them, or another COMMAND give another folder.
+provide() {
+  local name=$1 command=$2 arg sum folder
+  shift 2
+  sum=$({ declare -f "$command"; for arg; do if [ -f "$arg" ]; then cat "$arg"; else echo "$arg"; fi; done; } | sha256sum)
+  folder=$store/$name-${sum:0:12}
+  (
+    flock 9
+    [ ! -e "$folder/complete" ] || exit 0
+    rm -rf "$folder"
+    "$command" "$folder" "$@"
+    touch "$folder/complete"
+  ) 9>"$folder.lock"
+  link "$folder" "$cache/$name"
+}
+
+# Go's tools: the package and version of each.
 declare -A tools=(
   [actionlint]=github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
   [apidiff]=golang.org/x/exp/cmd/apidiff@v0.0.0-20261211212107-2c960c75c82f
@@ -17,17 +42,17 @@ declare -A tools=(
   [gotestsum]=gotest.tools/gotestsum@v1.13.0
 )
 # Three tools take minutes to compile. Where micromamba is installed, conda-forge's builds are used.
-prebuilt() {
-  [[ $1 == actionlint || $1 == goreleaser || $1 == golangci-lint ]] && command -v micromamba >/dev/null &&
-    micromamba create -q -y -p "$cache/$1" -c conda-forge "$1=${tools[$1]##*@v}" &&
-    ln -sf "../$1/bin/$1" "$cache/bin/$1"
+go_program() {
+  local folder=$1 name=$2 package=$3
+  if [[ $name == actionlint || $name == goreleaser || $name == golangci-lint ]] && command -v micromamba >/dev/null &&
+    micromamba create -q -y -p "$folder" -c conda-forge "$name=${package##*@v}"; then
+    return
+  fi
+  GOBIN=$folder/bin GOFLAGS='' CGO_ENABLED=0 go install "$package"
 }
 tool() {
-  local package=${tools[$1]} mark=$cache/bin/.$1@${tools[$1]##*@}
-  if [ ! -e "$mark" ]; then
-    prebuilt "$1" || GOBIN=$cache/bin GOFLAGS= CGO_ENABLED=0 go install "$package"
-    touch "$mark"
-  fi
+  provide "$1" go_program "$1" "${tools[$1]}" "$(go env GOVERSION)"
+  link "../$1/bin/$1" "$cache/bin/$1"
 }
 
 as_root() {
@@ -60,16 +85,34 @@ need_for_packages() {
   command -v python3 >/dev/null || need+=(python3)
   python3 -c 'import venv, ensurepip' 2>/dev/null || need+=(python3-venv)
 }
-fixture_python() {
-  bash scripts/peers/venv.sh "$cache/fixtures" pytest==9.2.0 pytest-xdist==3.9.0 ruff==0.17.8 mypy==2.5.0
+
+# An environment of Python works only with the version that has made it.
+python_packages() {
+  python3 -m venv "$1"
+  "$1/bin/python" -m pip install --quiet --disable-pip-version-check "${@:3}"
+}
+python_with() { provide "$1" python_packages "$(python3 -VV)" "${@:2}"; }
+kazoo=kazoo==2.11.0
+fixture_python() { python_with fixtures "$kazoo" pytest==9.2.0 pytest-xdist==3.9.0 ruff==0.17.8 mypy==2.5.0; }
+
+jars() { mvn -q -B -f "$2" dependency:copy-dependencies -DoutputDirectory="$1"; }
+fixture_jars() { provide fixture-jars jars scripts/ci/fixture-jars.xml; }
+
+# other_versions FOLDER POM LIBRARIES: they run with the libraries of 3.9.
+other_versions() {
+  local version jar
+  mvn -q -B -f "$2" dependency:copy -Dto="$1"
+  for version in "$1"/zookeeper-*; do
+    for jar in "$3"/*.jar; do
+      [[ ${jar##*/} == zookeeper-* ]] || ln -s "$jar" "$version"
+    done
+  done
 }
 
-# Each file named 'complete' is a copy of the list that its folder was installed from.
-fixture_jars() {
-  cmp -s scripts/ci/fixture-jars.xml "$cache/fixture-jars/complete" && return
-  rm -rf "$cache/fixture-jars"
-  mvn -q -B -f scripts/ci/fixture-jars.xml dependency:copy-dependencies -DoutputDirectory="$cache/fixture-jars"
-  cp scripts/ci/fixture-jars.xml "$cache/fixture-jars/complete"
+node_packages() {
+  mkdir "$1"
+  cp "$2" "$1"
+  npm install --prefix "$1" --no-audit --no-fund --silent
 }
 
 if [ $# -gt 0 ]; then
@@ -111,45 +154,12 @@ install_needed
 trap 'kill "$building" 2>/dev/null || true' EXIT
 
 fixture_jars
-
-if ! cmp -s scripts/ci/zookeeper-3.9.xml "$cache/zookeeper-3.9/complete"; then
-  rm -rf "$cache/zookeeper-3.9" "$cache/others"
-  mvn -q -B -f scripts/ci/zookeeper-3.9.xml dependency:copy-dependencies -DoutputDirectory="$cache/zookeeper-3.9"
-  cp scripts/ci/zookeeper-3.9.xml "$cache/zookeeper-3.9/complete"
-fi
-
-# Other versions run with the libraries of 3.9.
-if ! cmp -s scripts/ci/zookeeper-others.xml "$cache/others/complete"; then
-  rm -rf "$cache/others"
-  mvn -q -B -f scripts/ci/zookeeper-others.xml dependency:copy -Dto="$cache/others"
-  for version in "$cache"/others/zookeeper-*; do
-    for jar in "$cache"/zookeeper-3.9/*.jar; do
-      case ${jar##*/} in
-        zookeeper-*) ;;
-        *) ln -s "../../zookeeper-3.9/${jar##*/}" "$version" ;;
-      esac
-    done
-  done
-  cp scripts/ci/zookeeper-others.xml "$cache/others/complete"
-fi
-
-if ! cmp -s scripts/peers/curator/pom.xml "$cache/curator/complete"; then
-  rm -rf "$cache/curator"
-  mvn -q -B -f scripts/peers/curator/pom.xml dependency:copy-dependencies -DoutputDirectory="$cache/curator"
-  cp scripts/peers/curator/pom.xml "$cache/curator/complete"
-fi
-
-if ! cmp -s scripts/peers/node/package.json "$cache/node/complete"; then
-  rm -rf "$cache/node"
-  mkdir -p "$cache/node"
-  cp scripts/peers/node/package.json "$cache/node"
-  npm install --prefix "$cache/node" --no-audit --no-fund --silent
-  cp scripts/peers/node/package.json "$cache/node/complete"
-fi
-
-bash scripts/peers/venv.sh "$cache/venv"
+provide zookeeper-3.9 jars scripts/ci/zookeeper-3.9.xml
+provide others other_versions scripts/ci/zookeeper-others.xml "$(readlink "$cache/zookeeper-3.9")"
+provide curator jars scripts/peers/curator/pom.xml
+provide node node_packages scripts/peers/node/package.json
+python_with venv "$kazoo"
 fixture_python
-mapfile -t packages < scripts/suites/requirements.txt
-KAZOO=2.10.0 bash scripts/peers/venv.sh "$cache/suites" "${packages[@]}" # the version whose tests docs/apache.md lists
+python_with suites kazoo==2.10.0 -r scripts/suites/requirements.txt # the version whose tests docs/apache.md lists
 
 wait "$building"

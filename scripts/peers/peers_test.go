@@ -162,7 +162,7 @@ func runGo(t *testing.T, ctx context.Context, e ensemble) (string, error) {
 	return output(exec.CommandContext(ctx, file, e.servers))
 }
 
-// runKazoo runs with the Python that scripts/peers/venv.sh has made.
+// runKazoo runs with the Python of 'make tools'.
 func runKazoo(_ *testing.T, ctx context.Context, e ensemble) (string, error) {
 	python, err := filepath.Abs("../../.cache/venv/bin/python")
 	if err != nil {
