@@ -215,3 +215,29 @@ func TestWordsWithoutLeader(t *testing.T) {
 }
 
 var errNoAnswer = errors.New("no answer")
+
+func TestSessionExpiresWhileAServerIsIsolated(t *testing.T) {
+	testkind.Embedded(t, "it cuts links and expires sessions")
+	ctx := fresh(t)
+	c, st := up(t, ctx, localcluster.Spec{Name: "apart", Size: 3})
+	for _, isolated := range []int{0, 2} { // it is asked before the others, and after them
+		member := dial(t, ctx, st.Servers[1])
+		if err := dial(t, ctx, st.Servers[isolated]).Sync(ctx, "/"); err != nil { // so that it knows the session
+			t.Fatal(err)
+		}
+		if _, err := c.Isolate(ctx, []string{fmt.Sprint(isolated + 1)}, localcluster.CutOptions{}); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := c.Expire(ctx, member.SessionID()); err != nil {
+			t.Fatalf("server %d is isolated: %v", isolated+1, err)
+		}
+		select {
+		case <-member.Lost():
+		case <-ctx.Done():
+			t.Fatal("the session goes on")
+		}
+		if _, err := c.Heal(ctx); err != nil {
+			t.Fatal(err)
+		}
+	}
+}

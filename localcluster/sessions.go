@@ -12,8 +12,8 @@ import (
 var ErrNoSession = errors.New("no such session")
 
 // Expire expires a session as if its client had been silent for the session timeout: its ephemeral znodes are
-// deleted, and the client learns that the session has expired. It returns when all running servers have
-// applied that.
+// deleted, and the client learns that the session has expired. It returns when the running servers have
+// applied that, except for those that are cut off from the quorum.
 func (c *Cluster) Expire(ctx context.Context, session int64) (Status, error) {
 	return c.callSupervisor(ctx, request{Op: "expire", Session: session})
 }
@@ -48,7 +48,11 @@ func (c *Cluster) OwnerOf(ctx context.Context, path string) (int64, error) {
 }
 
 func (s *supervisor) expire(ctx context.Context, session int64) error {
-	done, err := s.onSessions(ctx, "expire", session)
+	nodes := s.canServe() // the others would never apply it
+	if nodes == nil {
+		nodes = s.nodes
+	}
+	done, err := s.onSessions(ctx, nodes, "expire", session)
 	if err == nil && done == 0 {
 		err = fmt.Errorf("%w: 0x%x", ErrNoSession, uint64(session))
 	}
@@ -56,7 +60,7 @@ func (s *supervisor) expire(ctx context.Context, session int64) error {
 }
 
 func (s *supervisor) disconnect(ctx context.Context, session int64) error {
-	done, err := s.onSessions(ctx, "disconnect", session)
+	done, err := s.onSessions(ctx, s.nodes, "disconnect", session)
 	if err == nil && done == 0 && session != 0 {
 		err = fmt.Errorf("%w with a connection: 0x%x", ErrNoSession, uint64(session))
 	}
@@ -70,12 +74,12 @@ var insteadOnApache = map[string]string{
 	"disconnect": "'cluster restart' ends the connections of a server",
 }
 
-// onSessions sends a request about sessions to all active servers, and returns the sum of their results.
-func (s *supervisor) onSessions(ctx context.Context, op string, session int64) (int, error) {
+// onSessions sends a request about sessions to the active ones of nodes, and returns the sum of their results.
+func (s *supervisor) onSessions(ctx context.Context, nodes []*node, op string, session int64) (int, error) {
 	ctx, cancel := context.WithTimeout(ctx, operationTimeout)
 	defer cancel()
 	done := 0
-	for _, n := range s.nodes {
+	for _, n := range nodes {
 		if !s.active(n) {
 			continue
 		}
