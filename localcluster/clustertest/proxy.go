@@ -34,9 +34,6 @@ func (e *Ensemble) Proxy() *Proxy {
 	t.Cleanup(func() {
 		t.Helper()
 		p.Close()
-		if unfired := p.RemoveAll(); unfired != nil && !t.Skipped() {
-			t.Error(errors.Join(unfired...))
-		}
 		if t.Failed() {
 			t.Log(p.Report())
 		}
@@ -102,6 +99,12 @@ func (p *Proxy) add(text string, optional bool) *Fault {
 	if bad, ok := errors.AsType[*fault.SyntaxError](err); ok {
 		p.t.Fatalf("the rule %q: %s; for example: %s", text, bad.Reason, bad.Example)
 	}
+	p.t.Cleanup(func() { // before those of earlier clients, whose requests could fire the rule
+		p.t.Helper()
+		if err := rule.Remove(); err != nil && !p.t.Skipped() {
+			p.t.Error(err)
+		}
+	})
 	return &Fault{p.t, rule}
 }
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -59,5 +60,20 @@ func TestRulesComeAndGoAndMustFire(t *testing.T) {
 	}
 	if !strings.Contains(judged.log, "fault: error NoAuth create /jobs") {
 		t.Errorf("the log has no trace: %s", judged.log)
+	}
+}
+
+func TestCleanUpCannotFireARuleOfTheTest(t *testing.T) {
+	testkind.Embedded(t, "the servers do not matter")
+	judged := &judgedTest{TB: t}
+	proxy := clustertest.New(judged).Proxy()
+	proxy.Connect()
+	proxy.Fault("delay 1ms closeSession")
+	proxy.Fault("expire /removed").Remove()
+	for _, end := range slices.Backward(judged.ends) {
+		end()
+	}
+	if !strings.Contains(judged.errors, "'delay 1ms closeSession' never fired") || strings.Count(judged.errors, "never fired") != 2 {
+		t.Errorf("the test fails with %q", judged.errors)
 	}
 }

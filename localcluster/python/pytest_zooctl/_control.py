@@ -67,7 +67,7 @@ class Control:
         """Send a request, from any thread, and return its reply."""
         __tracebackhide__ = True
         number = next(self._ids)
-        line = json.dumps({"id": number, "op": op, **fields}, default=str) + "\n"
+        line = json.dumps({"id": number, "op": op, **fields}, default=str, allow_nan=False) + "\n"
         future = self._waiting[number] = Future()
         with suppress(OSError, ValueError):  # the reader notices the end too
             self._requests.write(line.encode())

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
-from typing import Any
+from typing import Any, Union
 
 from pytest_zooctl._control import Control, Reply
 
 __tracebackhide__ = True
+
+Servers = Union[int, str, list[int]]
 
 
 class Fault:
@@ -34,7 +36,8 @@ class ZooKeeper:
     """An ensemble behind a proxy, with a chroot for one test.
 
     Servers are named by number, from 1, or as leader, followers, one, minority, majority or all.
-    Methods for servers return when their effect is in force, with the numbers of those that they changed.
+    Methods for servers return when their effect is in force, with the numbers of those that they changed,
+    and take such a list.
     """
 
     def __init__(self, control: Control, scope: Reply) -> None:
@@ -50,39 +53,39 @@ class ZooKeeper:
         """Add a rule such as ``lose-reply create /jobs/* once``. Unless it is optional, it must fire."""
         return Fault(self._control, self._call("fault", rule=rule, optional=optional)["fault"])
 
-    def kill(self, *servers: int | str) -> list[int]:
+    def kill(self, *servers: Servers) -> list[int]:
         """End servers as a crash would."""
         return self._change("kill", servers)
 
-    def start(self, *servers: int | str) -> list[int]:
+    def start(self, *servers: Servers) -> list[int]:
         """Start killed servers with their data."""
         return self._change("start", servers)
 
-    def restart(self, *servers: int | str) -> list[int]:
+    def restart(self, *servers: Servers) -> list[int]:
         """Restart servers one after the other."""
         return self._change("restart", servers)
 
-    def pause(self, *servers: int | str) -> list[int]:
+    def pause(self, *servers: Servers) -> list[int]:
         """Suspend servers. Their connections stay open."""
         return self._change("pause", servers)
 
-    def resume(self, *servers: int | str) -> list[int]:
+    def resume(self, *servers: Servers) -> list[int]:
         """Let paused servers continue."""
         return self._change("resume", servers)
 
-    def isolate(self, *servers: int | str) -> list[int]:
+    def isolate(self, *servers: Servers) -> list[int]:
         """Cut servers off from the others. Clients still reach them."""
         return self._change("isolate", servers)
 
     def heal(self) -> list[int]:
         """Undo ``pause`` and ``isolate``."""
-        return self._change("heal", None)
+        return list(self._call("heal")["servers"])
 
-    def expire(self, session: int | None = None, *, path: str | None = None) -> list[int]:
-        """Expire a session, the owner of an ephemeral znode, or else all sessions of the proxy."""
+    def expire(self, session: int | str | None = None, *, path: str | None = None) -> list[int]:
+        """Expire the session with an id, the owner of the ephemeral znode at a path, or all of the proxy."""
         return self._disturb("expire", session, path)
 
-    def disconnect(self, session: int | None = None, *, path: str | None = None) -> list[int]:
+    def disconnect(self, session: int | str | None = None, *, path: str | None = None) -> list[int]:
         """Close the connections of sessions, chosen as for ``expire``. The sessions go on."""
         return self._disturb("disconnect", session, path)
 
@@ -90,12 +93,16 @@ class ZooKeeper:
         """Return what has passed the proxy, as the records of ``zooctl proxy -o json``."""
         return list(self._call("trace")["records"])
 
-    def _change(self, op: str, servers: tuple[int | str, ...] | None) -> list[int]:
-        return list(self._call(op, servers=servers)["servers"])
+    def _change(self, op: str, servers: tuple[Servers, ...]) -> list[int]:
+        names = [name for given in servers for name in (given if isinstance(given, list) else [given])]
+        return list(self._call(op, servers=names)["servers"])
 
-    def _disturb(self, op: str, session: int | None, path: str | None) -> list[int]:
-        name = None if session is None else hex(session % 2**64)
-        return [int(hit, 16) for hit in self._call(op, session=name, path=path)["sessions"]]
+    def _disturb(self, op: str, session: int | str | None, path: str | None) -> list[int]:
+        if isinstance(session, int):
+            session = hex(session % 2**64)
+        elif isinstance(session, str) and session.startswith("/") and path is None:
+            session, path = None, session
+        return [int(hit, 16) for hit in self._call(op, session=session, path=path)["sessions"]]
 
     def _call(self, op: str, **fields: object) -> Reply:
         return self._control.call(op, scope=self._scope, **fields)

@@ -64,6 +64,18 @@ def zookeeper(
 
 
 @pytest.hookimpl(wrapper=True)
+def pytest_runtest_setup(item: pytest.Item) -> Generator[None, None, None]:
+    """Show the trace also if another fixture fails."""
+    try:
+        yield
+    except Exception:
+        if _SCOPE in item.stash:
+            control, scope = item.stash[_SCOPE]
+            item.add_report_section("setup", "zookeeper", control.call("verdict", scope=scope)["report"])
+        raise
+
+
+@pytest.hookimpl(wrapper=True)
 def pytest_runtest_call(item: pytest.Item) -> Generator[None, None, None]:
     """Judge here: in the fixture's teardown, a rule that never fired would leave the test passed."""
     unfired = []

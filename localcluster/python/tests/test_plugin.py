@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 from kazoo.client import KazooClient
-from kazoo.exceptions import NoAuthError
+from kazoo.exceptions import NoAuthError, NoNodeError
 
 from pytest_zooctl import ZooctlError
 
@@ -49,14 +49,18 @@ def test_a_session_is_named_by_its_id_or_its_znode(zookeeper, zk):
     zk.create("/member", ephemeral=True)
     session = zk.client_id[0]
     assert zookeeper.disconnect(session) == [session]
-    assert zookeeper.expire(path="/member") == [session]
+    with pytest.raises(ZooctlError, match="session must be"):
+        zookeeper.expire((session, b"password"))
+    with pytest.raises(ZooctlError, match="/none: no such znode"):
+        zookeeper.expire(path="/none")
+    assert zookeeper.expire("/member") == [session]
 
 
 @pytest.mark.zookeeper(size=3, chroot=False)
 def test_servers_are_named_by_what_a_fault_returns(zookeeper):
     assert "/" not in zookeeper.connect
     killed = zookeeper.kill("leader")
-    assert zookeeper.start(*killed) == killed
+    assert zookeeper.start(killed) == killed
     assert zookeeper.pause(1) == zookeeper.resume("all") == [1]
     assert zookeeper.isolate(2) == zookeeper.heal() == zookeeper.restart(2) == [2]
 
@@ -78,6 +82,20 @@ def test_fails_at_the_end_of_the_block(zookeeper):
     with zookeeper.fault("expire"):
         pass
     raise RuntimeError("too late")
+
+
+def test_fails_although_it_expects_an_error(zookeeper, zk):
+    with pytest.raises(NoNodeError), zookeeper.fault("error NoNode create /typo/*"):
+        zk.create("/jobs/a")
+
+
+@pytest.fixture
+def missing_value(zk):
+    return zk.get("/missing-in-setup")
+
+
+def test_fails_in_its_setup(missing_value):
+    pass
 
 
 @pytest.fixture

@@ -198,6 +198,28 @@ func TestScopeHasItsOwnPathsAndRulesAndLeavesNothing(t *testing.T) {
 	}
 }
 
+// The error of a remove can get lost, as when a test expects another exception from the block of the rule.
+func TestVerdictNamesRemovedRulesThatNeverFired(t *testing.T) {
+	testkind.Embedded(t, "no request reaches a server")
+	t.Parallel()
+	b := newBinding(t)
+	defer b.end()
+	b.call(0, `"op":"up"`)
+	b.call(0, `"op":"open","ensemble":1`)
+	b.call(0, `"op":"fault","scope":1,"rule":"expire /a"`)
+	b.call(0, `"op":"fault","scope":1,"rule":"expire /b"`)
+	b.call(0, `"op":"fault","scope":1,"rule":"expire /c","optional":true`)
+	b.call(1, `"op":"remove","fault":1`)
+	b.call(0, `"op":"remove","fault":2,"optional":true`)
+	b.call(0, `"op":"remove","fault":3`)
+	if got := b.call(0, `"op":"verdict","scope":1`).Unfired; len(got) != 2 || !strings.Contains(got[0], "/a") || !strings.Contains(got[1], "/b") {
+		t.Errorf("the verdict names %q", got)
+	}
+	if got := b.call(0, `"op":"close","scope":1`).Unfired; len(got) != 0 {
+		t.Errorf("the close names %q again", got)
+	}
+}
+
 func TestCloseUndoesFaultsOfServersAndEndsSessions(t *testing.T) {
 	testkind.Embedded(t, "it cuts links and expires sessions")
 	t.Parallel()

@@ -112,7 +112,7 @@ func (d *dialogue) verdict(_ context.Context, r *request) (fields, error) {
 
 func (s *scope) verdict() fields {
 	unfired := []string{}
-	for _, err := range s.proxy.RemoveAll() {
+	for _, err := range s.proxy.Judge() {
 		unfired = append(unfired, err.Error())
 	}
 	var report strings.Builder

@@ -106,6 +106,16 @@ class ExtensionTest {
   }
 
   @Test
+  void failsAlthoughItExpectsAnError(TestZooKeeper zk) {
+    assertThrows(KeeperException.NoNodeException.class, () -> {
+      try (var refusal = zk.fault("error NoNode create /typo/*")) {
+        client.create().forPath("/jobs/a");
+        refusal.await();
+      }
+    });
+  }
+
+  @Test
   void failsWithItsOwnError() throws Exception {
     client.getData().forPath("/missing");
   }
