@@ -230,6 +230,13 @@ func TestBrokenLineFailsInTheFormatThatItNames(t *testing.T) {
 		"undo lss --typo":                "zooctl: undo: unknown command \"lss\"\nhint: did you mean 'ls'",
 		"undo 12 --typo":                 "zooctl: undo: unknown flag --typo",
 		"counter add /c -1 --timeout":    "zooctl: counter add: flag --timeout needs a value",
+		"set /a -v -1 -10":               "zooctl: set: unknown flag -10\nhint: a value that begins with - goes after '--'",
+		"counter add /c -1.5":            "zooctl: counter add: unknown flag -1.5\n",
+		"-s lock run /l -- true":         "zooctl: unknown flag -s\nhint: put the flags of a command after its name",
+		"-w 1 -s lock run /l -- true":    "zooctl: unknown flag -w\nhint: put the flags of a command after its name",
+		"lock --try run /l -- true":      "zooctl: lock: unknown flag --try\nhint: put the flags of a command after its name",
+		"-server h:1 ls /":               "zooctl: unknown flag -s\nhint: '-z HOST:PORT'",
+		"ls / -server h:1":               "zooctl: ls: unknown flag -e\nhint: '-z HOST:PORT'",
 		"deleteall /a -batch 5":          "zooctl: rm: unknown flag -b",
 	} {
 		if status, out := runLine(t, nil, strings.Fields(line)...); status == 0 || !strings.HasPrefix(strings.TrimPrefix(out, "ZOOKEEPER "), begin) {

@@ -10,13 +10,24 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/zooctl/zooctl/cmd/cli/internal/nearest"
+	"github.com/zooctl/zooctl/cmd/internal/line/habits"
 	"github.com/zooctl/zooctl/cmd/internal/line/token"
 	"github.com/zooctl/zooctl/ops"
 )
 
 // unknownFlag is the error of a flag that cmd lacks. name is the typed word without its dashes.
-func unknownFlag(cmd *cobra.Command, flag, name string) error {
+func unknownFlag(line token.Line, cmd *cobra.Command, flag, name string) error {
+	word, isValue := line.UnknownWord(), token.IsNumber(flag)
+	if isValue && word != "" && strings.Trim(word[1:], "0123456789.") == "" {
+		flag = word
+	}
 	err := misuse(cmd, "unknown flag %s", flag)
+	if hint := habits.Hint(word, habits.InShell(cmd)); hint != "" && word != flag { // one dash and a long name
+		return &Failure{Op: CommandName(cmd), Err: err, Hint: hint}
+	}
+	if line.HidesCommand() {
+		return &Failure{Op: CommandName(cmd), Err: err, Hint: "put the flags of a command after its name"}
+	}
 	var names []string
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
 		if !f.Hidden {
@@ -30,7 +41,7 @@ func unknownFlag(cmd *cobra.Command, flag, name string) error {
 	default:
 		err.Hint = "did you mean '--" + near + "'?"
 	}
-	if token.IsNumber(flag) {
+	if isValue {
 		err.Hint = "a value that begins with - goes after '--'"
 	}
 	return withHabitHint(cmd, flag, err)

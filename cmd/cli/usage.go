@@ -87,10 +87,10 @@ func (a *App) FlagError(cmd *cobra.Command, err error) error {
 	}
 	if bad, ok := errors.AsType[*pflag.NotExistError](err); ok {
 		if name := bad.GetSpecifiedName(); len(name) > 1 && bad.GetSpecifiedShortnames() == "" {
-			return unknownFlag(cmd, "--"+name, name)
+			return unknownFlag(a.Line.read, cmd, "--"+name, name)
 		}
 		letter := "-" + bad.GetSpecifiedName()
-		return unknownFlag(cmd, letter, bad.GetSpecifiedShortnames())
+		return unknownFlag(a.Line.read, cmd, letter, bad.GetSpecifiedShortnames())
 	}
 	if bad, ok := errors.AsType[*pflag.ValueRequiredError](err); ok {
 		return UsageErrorf(cmd, "flag --%s needs a value", bad.GetFlag().Name)

@@ -6,6 +6,8 @@ import (
 	"github.com/zooctl/zooctl/internal/advice"
 )
 
+const nameEnsemble = "'-z HOST:PORT' names an ensemble"
+
 // hints maps words of other tools to hints: commands, flags, and under "…" surplus arguments. The zkCli.sh
 // commands that work here are in [ZkCli].
 var hints = map[string]advice.Hint{
@@ -24,7 +26,8 @@ var hints = map[string]advice.Hint{
 	"reconfig -a":   addServer,
 	"reconfig -r":   removeServer,
 
-	"-s":        "'-z HOST:PORT' names an ensemble", // -server
+	"-s":        nameEnsemble,
+	"-server":   nameEnsemble,
 	"ls -w":     watchZnode,
 	"get -w":    watchValues,
 	"stat -w":   watchZnode,

@@ -135,6 +135,29 @@ func isNegativeNumber(t Token) bool { return t.Kind == Unknown && IsNumber(t.Wor
 
 func (l Line) names() []string { return strings.Fields(l.Command.CommandPath())[1:] }
 
+// UnknownWord returns the first word with a flag that the command lacks, or "".
+func (l Line) UnknownWord() string {
+	if at := slices.IndexFunc(l.Tokens, func(t Token) bool { return t.Kind == Unknown }); at >= 0 {
+		return l.Tokens[at].Word
+	}
+	return ""
+}
+
+// HidesCommand reports whether an argument names a command below that of the line. An unknown flag before it has
+// made it look like a value: "-s lock run".
+func (l Line) HidesCommand() bool {
+	for _, t := range l.Tokens {
+		if t.Kind == Dash {
+			break
+		}
+		isNamed := func(sub *cobra.Command) bool { return sub.Name() == t.Value || sub.HasAlias(t.Value) }
+		if t.Kind == Argument && slices.ContainsFunc(l.Command.Commands(), isNamed) {
+			return true
+		}
+	}
+	return false
+}
+
 // HasDash reports whether "--" ends the flags.
 func (l Line) HasDash() bool {
 	return slices.ContainsFunc(l.Tokens, func(t Token) bool { return t.Kind == Dash })
