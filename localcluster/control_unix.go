@@ -13,7 +13,7 @@ import (
 	"path/filepath"
 	"syscall"
 
-	"github.com/zooctl/zooctl/internal/neterr"
+	"github.com/zooctl/zooctl/internal/tcp"
 )
 
 // socketLimit is the longest path of a Unix socket that all systems support, in bytes: macOS has 104 with the
@@ -101,7 +101,7 @@ func dialControl(ctx context.Context, dir string) (net.Conn, error) {
 
 // isAbsent reports whether connecting failed because there is no supervisor.
 func isAbsent(err error) bool {
-	return errors.Is(err, os.ErrNotExist) || neterr.IsRefused(err) || errors.Is(err, syscall.ENOTDIR)
+	return errors.Is(err, os.ErrNotExist) || tcp.IsRefused(err) || errors.Is(err, syscall.ENOTDIR)
 }
 
 // dialReleased connects to a supervisor of an earlier release. If the path of the cluster's directory is long,

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/atomicfile"
-	"github.com/zooctl/zooctl/internal/neterr"
+	"github.com/zooctl/zooctl/internal/tcp"
 )
 
 // rendezvous is the content of the control file. Every user can connect to the supervisor's port, and listen on it
@@ -94,7 +94,7 @@ func dialControl(ctx context.Context, dir string) (net.Conn, error) {
 		return nil, ErrNotRunning
 	}
 	c, err := new(net.Dialer).DialContext(ctx, "tcp", r.Address)
-	if neterr.IsRefused(err) || neterr.IsReset(err) {
+	if tcp.IsRefused(err) || tcp.IsReset(err) {
 		return nil, ErrNotRunning
 	}
 	if err != nil {

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/zooctl/zooctl/internal/listen"
+	"github.com/zooctl/zooctl/internal/tcp"
 )
 
 // loopback is the address of all ports, except for the client ports of a cluster with [Spec.Listen].
@@ -116,7 +116,7 @@ func listenAt(host string, port int) (net.Listener, error) {
 	if net.ParseIP(host).To4() != nil {
 		network = "tcp4" // otherwise 0.0.0.0 opens IPv6, too
 	}
-	return listen.TCP(context.Background(), network, address(host, port))
+	return tcp.Listen(context.Background(), network, address(host, port))
 }
 
 func address(host string, port int) string { return net.JoinHostPort(host, strconv.Itoa(port)) }

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/listen"
+	"github.com/zooctl/zooctl/internal/tcp"
 
 	"github.com/gofrs/flock"
 
@@ -282,7 +282,7 @@ func (s *serving) listenAt(ctx context.Context, whom string, a zoocfg.Address) (
 		a.Host = "127.0.0.1"
 		s.logf("no address is named for %s: listening on %s alone", whom, a.Host)
 	}
-	l, err := listen.TCP(ctx, "tcp", joinHostPort(a.Host, a.Port))
+	l, err := tcp.Listen(ctx, "tcp", joinHostPort(a.Host, a.Port))
 	if err != nil {
 		return nil, listenError(joinHostPort(a.Host, a.Port), err)
 	}

@@ -16,7 +16,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/internal/atomicfile"
-	"github.com/zooctl/zooctl/internal/neterr"
+	"github.com/zooctl/zooctl/internal/tcp"
 	"github.com/zooctl/zooctl/ops/plaintext"
 )
 
@@ -55,7 +55,7 @@ func joinHostPort(host string, port int) string { return net.JoinHostPort(host, 
 
 // listenError shortens the system's error for an address.
 func listenError(addr string, err error) error {
-	if neterr.IsAddrInUse(err) {
+	if tcp.IsAddrInUse(err) {
 		return fmt.Errorf("%w: %s", ErrPortInUse, addr)
 	}
 	if bad, ok := errors.AsType[*net.OpError](err); ok {

@@ -14,7 +14,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/zooctl/zooctl/internal/neterr"
+	"github.com/zooctl/zooctl/internal/tcp"
 	"github.com/zooctl/zooctl/internal/testkind"
 	"github.com/zooctl/zooctl/internal/testproc"
 	"github.com/zooctl/zooctl/localcluster"
@@ -151,7 +151,7 @@ func TestPortsOfTheDeadAreKept(t *testing.T) {
 					t.Error("another program could listen on the port of a server that is down")
 				}
 			}
-			if _, err := net.DialTimeout("tcp", st.Servers[0], patience/4); !neterr.IsRefused(err) {
+			if _, err := net.DialTimeout("tcp", st.Servers[0], patience/4); !tcp.IsRefused(err) {
 				t.Errorf("a connection to a server that is down: %v", err)
 			}
 			if _, err := c.Start(ctx, []string{"1"}); err != nil {

@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/kerberos"
-	"github.com/zooctl/zooctl/internal/neterr"
 	"github.com/zooctl/zooctl/internal/session"
+	"github.com/zooctl/zooctl/internal/tcp"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
@@ -139,7 +139,7 @@ func open(ctx context.Context, addr string) (net.Conn, error) {
 		err = op.Err
 	}
 	if sys, ok := errors.AsType[syscall.Errno](err); ok {
-		err = neterr.Worded(sys)
+		err = tcp.Worded(sys)
 	}
 	return nil, err
 }

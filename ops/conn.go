@@ -19,7 +19,7 @@ import (
 	"github.com/zooctl/zooctl/internal/budget"
 	"github.com/zooctl/zooctl/internal/callback"
 	"github.com/zooctl/zooctl/internal/kerberos"
-	"github.com/zooctl/zooctl/internal/neterr"
+	"github.com/zooctl/zooctl/internal/tcp"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
@@ -176,7 +176,7 @@ func (c *Conn) connectError(err error) error {
 		if errors.Is(r, ErrNotZooKeeper) {
 			foreign++
 		}
-		silent := neterr.IsRefused(r) && !isKerberos(r) // other errors say more
+		silent := tcp.IsRefused(r) && !isKerberos(r) // other errors say more
 		if r != nil && !silent && len(c.cfg.Servers) > 1 {
 			r = fmt.Errorf("%s: %w", s, r)
 		}

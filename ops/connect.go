@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
-	"github.com/zooctl/zooctl/internal/neterr"
+	"github.com/zooctl/zooctl/internal/tcp"
 )
 
 const (
@@ -368,7 +368,7 @@ func (f *serverSearch) wait(a *attempt, lead time.Duration) *attempt {
 // recordFailure records the reason why an attempt has failed.
 func (f *serverSearch) recordFailure(a *attempt) {
 	past := f.failures[a.addr]
-	if neterr.IsRefused(a.err) {
+	if tcp.IsRefused(a.err) {
 		f.s.c.forgetServerErr(a.server, past.last)
 		if a.wasSilent {
 			f.s.c.forgetServerErr(a.server, errNoAnswer)
@@ -379,7 +379,7 @@ func (f *serverSearch) recordFailure(a *attempt) {
 	}
 	past.last, past.final = a.err, isFinal(a.err)
 	past.refused++
-	if !neterr.IsRefused(a.err) {
+	if !tcp.IsRefused(a.err) {
 		past.refused = 0
 	}
 	f.failures[a.addr] = past
@@ -407,7 +407,7 @@ func (c *Conn) recordServerErr(server string, err error) {
 	if isFinal(c.serverErrs[server]) && (errors.Is(err, errMute) || errors.Is(err, errNoAnswer)) {
 		return // the next attempt has only begun
 	}
-	if c.serverErrs[server] == nil || isKerberos(err) || !neterr.IsRefused(err) {
+	if c.serverErrs[server] == nil || isKerberos(err) || !tcp.IsRefused(err) {
 		c.serverErrs[server] = err
 	}
 }

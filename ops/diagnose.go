@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/errtext"
-	"github.com/zooctl/zooctl/internal/neterr"
+	"github.com/zooctl/zooctl/internal/tcp"
 )
 
 // ErrNoQuorum means that a server runs but is not part of a quorum.
@@ -50,7 +50,7 @@ func (f *serverSearch) whyClosed(a *attempt) error {
 		ctx, cancel := context.WithTimeout(f.ctx, diagnosisTime)
 		defer cancel()
 		var err error
-		if text, err = askWord(ctx, a.server, a.addr, secure, "srvr", maxWord); text == "" && !neterr.IsRefused(err) {
+		if text, err = askWord(ctx, a.server, a.addr, secure, "srvr", maxWord); text == "" && !tcp.IsRefused(err) {
 			return errLimit
 		}
 	}

@@ -12,7 +12,7 @@ import (
 	"net"
 	"strings"
 
-	"github.com/zooctl/zooctl/internal/neterr"
+	"github.com/zooctl/zooctl/internal/tcp"
 )
 
 // TLS configures encrypted connections.
@@ -206,5 +206,5 @@ func (t *TLS) tlsError(ctx context.Context, addr string, err error) error {
 
 // isClosed reports whether err means that the server has closed the connection.
 func isClosed(err error) bool {
-	return errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || neterr.IsReset(err)
+	return errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || tcp.IsReset(err)
 }

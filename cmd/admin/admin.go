@@ -15,7 +15,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/line/spec"
 	"github.com/zooctl/zooctl/cmd/render"
-	"github.com/zooctl/zooctl/internal/neterr"
+	"github.com/zooctl/zooctl/internal/tcp"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -123,7 +123,7 @@ func askAll(ctx context.Context, cfg ops.Config, ask func(ctx context.Context, s
 			continue
 		}
 		if sys, ok := errors.AsType[syscall.Errno](err); ok {
-			err = neterr.Worded(sys) // without the addresses
+			err = tcp.Worded(sys) // without the addresses
 		}
 		if !errors.Is(err, ops.ErrWordNotAllowed) {
 			err = &unreachableError{err}

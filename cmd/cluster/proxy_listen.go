@@ -11,8 +11,8 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 	"github.com/zooctl/zooctl/internal/errtext"
-	"github.com/zooctl/zooctl/internal/neterr"
 	"github.com/zooctl/zooctl/internal/proxy"
+	"github.com/zooctl/zooctl/internal/tcp"
 	"github.com/zooctl/zooctl/localcluster"
 )
 
@@ -60,7 +60,7 @@ func listenFailure(err error) error {
 		return err
 	case errors.Is(e, proxy.ErrAddressOfServer):
 		return &failure.UsageError{Reason: "--listen: " + e.Address + " is the address of a server", Hint: "give the proxy other ports"}
-	case neterr.IsAddrInUse(e):
+	case tcp.IsAddrInUse(e):
 		return &failure.Failure{
 			Op: "--listen", Path: e.Address, Err: errtext.New(localcluster.ErrPortInUse, "the port is in use"),
 			Hint: "without --listen, free ports are found",

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/zooctl/zooctl/internal/listen"
+	"github.com/zooctl/zooctl/internal/tcp"
 )
 
 const loopback = "127.0.0.1"
@@ -32,7 +32,7 @@ type Listeners []net.Listener
 func Listen(addresses, servers []string) (Listeners, error) {
 	var all Listeners
 	for _, address := range addresses {
-		l, err := listen.TCP(context.Background(), "tcp", address)
+		l, err := tcp.Listen(context.Background(), "tcp", address)
 		if err != nil {
 			all.Close()
 			if op, ok := errors.AsType[*net.OpError](err); ok {

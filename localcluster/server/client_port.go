@@ -5,7 +5,7 @@ import (
 	"net"
 	"strings"
 
-	"github.com/zooctl/zooctl/internal/listen"
+	"github.com/zooctl/zooctl/internal/tcp"
 
 	"github.com/zooctl/zooctl/ops/wire"
 )
@@ -57,7 +57,7 @@ func (s *Server) listenAt(addr string) {
 	if addr == was.String() {
 		return
 	}
-	l, err := listen.TCP(context.Background(), "tcp", addr)
+	l, err := tcp.Listen(context.Background(), "tcp", addr)
 	if err != nil {
 		s.cfg.logf("clients continue at %s, not at %s as the reconfig says: %v", was, addr, err)
 		return

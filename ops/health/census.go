@@ -4,7 +4,7 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/zooctl/zooctl/internal/neterr"
+	"github.com/zooctl/zooctl/internal/tcp"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/internal/quorum"
 )
@@ -112,7 +112,7 @@ func (p *Picture) askLeader(c *quorum.Census) {
 	synced := int(followers-guests) + 1
 	hung := 0 // the leader counts these for syncLimit ticks
 	for _, x := range p.Servers {
-		if isDown(&x) && !neterr.IsRefused(x.Err) && !errors.Is(x.Err, ops.ErrNoQuorum) {
+		if isDown(&x) && !tcp.IsRefused(x.Err) && !errors.Is(x.Err, ops.ErrNoQuorum) {
 			hung++
 		}
 	}

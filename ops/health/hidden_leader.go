@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/zooctl/zooctl/internal/errtext"
-	"github.com/zooctl/zooctl/internal/neterr"
+	"github.com/zooctl/zooctl/internal/tcp"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -37,7 +37,7 @@ func (p *Picture) findHiddenLeader() {
 	}
 	seen := p.seen()
 	candidates := slices.DeleteFunc(p.Members.quorum().Voters, func(id int64) bool {
-		return seen[id] || slices.ContainsFunc(p.Servers, func(x Server) bool { return neterr.IsRefused(x.Err) && p.isAt(id, x.Address) })
+		return seen[id] || slices.ContainsFunc(p.Servers, func(x Server) bool { return tcp.IsRefused(x.Err) && p.isAt(id, x.Address) })
 	})
 	if len(candidates) != 1 {
 		return

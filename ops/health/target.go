@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/neterr"
+	"github.com/zooctl/zooctl/internal/tcp"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -139,7 +139,7 @@ func (t *target) readSrvr(ctx context.Context, a *answers) error {
 	a.addUnseen(appendUnseen(nil, "srvr", err)...)
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.timedOut = text == "" && timedOut(ctx) && !neterr.IsRefused(err)
+	a.timedOut = text == "" && timedOut(ctx) && !tcp.IsRefused(err)
 	if a.Role == ReadOnly {
 		return errReadOnly
 	}

@@ -14,7 +14,7 @@ import (
 	pb "go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/zooctl/zooctl/internal/neterr"
+	"github.com/zooctl/zooctl/internal/tcp"
 	"github.com/zooctl/zooctl/localcluster/server/socket"
 )
 
@@ -105,7 +105,7 @@ func (l *link) run() {
 
 // noteRefused notes whether the peer's process has ended. The loop checks whether it was the leader.
 func (l *link) noteRefused(err error) {
-	if dead := neterr.IsRefused(err); dead != l.refused.Swap(dead) {
+	if dead := tcp.IsRefused(err); dead != l.refused.Swap(dead) {
 		wake(l.n.wakeLoop)
 	}
 }
@@ -133,7 +133,7 @@ func (l *link) dial(try int) (net.Conn, error) {
 		}
 		_ = nc.Close()
 	}
-	expected := neterr.IsRefused(err) || l.ctx.Err() != nil // the peer has not started yet, or this link has ended
+	expected := tcp.IsRefused(err) || l.ctx.Err() != nil // the peer has not started yet, or this link has ended
 	if !expected && !l.logged.Swap(true) {
 		l.n.cfg.logf("peer %d at %s: %v", l.peer, addr, err)
 	}

@@ -1,6 +1,4 @@
-// Package neterr classifies the errors of sockets on every system. Windows has its own numbers for them, which
-// match none of the constants in package syscall.
-package neterr
+package tcp
 
 import (
 	"errors"
@@ -9,7 +7,7 @@ import (
 	"github.com/zooctl/zooctl/internal/errtext"
 )
 
-// The numbers of Windows Sockets. No other system uses them.
+// The numbers of Windows Sockets, which match none of the constants in package syscall. No other system uses them.
 const (
 	wsaAddrInUse   syscall.Errno = 10048
 	wsaConnAborted syscall.Errno = 10053

@@ -1,5 +1,6 @@
-// Package listen opens ports without taking the clients of another server.
-package listen
+// Package tcp evens out what the systems do differently with sockets: it opens ports without taking the clients of
+// another server, and classifies errors.
+package tcp
 
 import (
 	"context"
@@ -10,9 +11,9 @@ import (
 	"time"
 )
 
-// TCP is net.Listen for the networks tcp, tcp4 and tcp6. It fails if another server answers at the address. Linux
+// Listen is net.Listen for the networks tcp, tcp4 and tcp6. It fails if another server answers at the address. Linux
 // sees to that by itself. macOS and Windows bind 127.0.0.1:P beside 0.0.0.0:P, and the other way round.
-func TCP(ctx context.Context, network, address string) (net.Listener, error) {
+func Listen(ctx context.Context, network, address string) (net.Listener, error) {
 	if runtime.GOOS != "linux" && answers(ctx, network, address) {
 		at, _ := net.ResolveTCPAddr(network, address) // it was dialled
 		return nil, &net.OpError{Op: "listen", Net: network, Addr: at, Err: os.NewSyscallError("bind", syscall.EADDRINUSE)}

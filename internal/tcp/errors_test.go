@@ -1,4 +1,4 @@
-package neterr
+package tcp
 
 import (
 	"net"

@@ -1,11 +1,10 @@
-package listen
+package tcp
 
 import (
 	"net"
 	"strconv"
 	"testing"
 
-	"github.com/zooctl/zooctl/internal/neterr"
 	"github.com/zooctl/zooctl/internal/testport"
 )
 
@@ -20,11 +19,11 @@ func TestPortOfAnotherServerIsInUseWhateverItsAddress(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, err := TCP(t.Context(), "tcp4", net.JoinHostPort(own, port)); !neterr.IsAddrInUse(err) {
+		if _, err := Listen(t.Context(), "tcp4", net.JoinHostPort(own, port)); !IsAddrInUse(err) {
 			t.Errorf("%s beside %s: %v", own, other, err)
 		}
 		first.Close()
-		l, err := TCP(t.Context(), "tcp4", net.JoinHostPort(own, port))
+		l, err := Listen(t.Context(), "tcp4", net.JoinHostPort(own, port))
 		if err != nil {
 			t.Fatalf("%s alone: %v", own, err)
 		}
