@@ -6,7 +6,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/zooctl/zooctl/internal/selfsignal"
+	"github.com/zooctl/zooctl/internal/ownprocess"
 	"github.com/zooctl/zooctl/recipes/runner/internal/guard"
 )
 
@@ -18,14 +18,14 @@ const (
 )
 
 // isIgnored reports whether this program ignores s. signal.Ignored misses inherited signals of job control.
-func isIgnored(s syscall.Signal) bool { return selfsignal.IsIgnored(s) }
+func isIgnored(s syscall.Signal) bool { return ownprocess.IsIgnored(s) }
 
 // restoreDefault gives an ignored signal its default action, for which Go has no call.
-func restoreDefault(s syscall.Signal) { selfsignal.RestoreDefault(s) }
+func restoreDefault(s syscall.Signal) { ownprocess.RestoreDefault(s) }
 
 // stopSelf stops this program as Ctrl-Z would, and returns when it continues. Without a shell that could
 // continue it, the kernel does not stop it.
-func stopSelf() { selfsignal.Raise(syscall.SIGTSTP) }
+func stopSelf() { ownprocess.Raise(syscall.SIGTSTP) }
 
 func isStopped(pid int) bool {
 	p, _ := guard.Inspect(pid)

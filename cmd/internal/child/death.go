@@ -4,7 +4,7 @@ import (
 	"os"
 	"syscall"
 
-	"github.com/zooctl/zooctl/internal/selfsignal"
+	"github.com/zooctl/zooctl/internal/ownprocess"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
@@ -42,7 +42,7 @@ func (d Death) Die() {
 	if d.Group {
 		signalOwnGroup(d.Signal)
 	}
-	selfsignal.Raise(d.Signal)
+	ownprocess.Raise(d.Signal)
 }
 
 // Kill ends this program at once. Its guards end its jobs and sessions.

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/budget"
-	"github.com/zooctl/zooctl/internal/selfsignal"
+	"github.com/zooctl/zooctl/internal/ownprocess"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
@@ -79,7 +79,7 @@ func (s *Signals) Listen(parent context.Context) (ctx context.Context, stop func
 			first = time.Now()
 			cancel(Signalled{number})
 		case time.Since(first) > budget.SameRequest:
-			selfsignal.Raise(number)
+			ownprocess.Raise(number)
 			Kill() // where there are no signals
 		}
 	}

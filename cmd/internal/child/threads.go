@@ -4,7 +4,7 @@ import (
 	"os"
 	"runtime"
 
-	"github.com/zooctl/zooctl/internal/threads"
+	"github.com/zooctl/zooctl/internal/ownprocess"
 )
 
 // UseOneProcessor is for a program that mostly waits for its jobs. It then starts fewer threads, and spends no time on
@@ -18,5 +18,5 @@ func UseOneProcessor() {
 // KeepThreadsFew prepares a worker. It starts its threads now, since its jobs may use up the limit of processes.
 func KeepThreadsFew() {
 	UseOneProcessor()
-	threads.Reserve(2)
+	ownprocess.ReserveThreads(2)
 }

@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 	"syscall"
 
-	"github.com/zooctl/zooctl/internal/threads"
+	"github.com/zooctl/zooctl/internal/ownprocess"
 )
 
 // slots are the further links of a guard whose jobs run side by side. Such a guard runs no job on its first link.
@@ -20,8 +20,8 @@ type slots struct {
 // serveSlots adds a slot for the first request and for each further one. After the owner's death it waits for the
 // slots, and reports whether each has seen its job end.
 func serveSlots(first Request, further <-chan Request) (allJobsEnded bool) {
-	leaveOrphansToOwner() // which ends the job of a killed keeper, as that of a killed guard
-	threads.Reserve(3)    // for system calls that a busy machine holds up
+	leaveOrphansToOwner()        // which ends the job of a killed keeper, as that of a killed guard
+	ownprocess.ReserveThreads(3) // for system calls that a busy machine holds up
 	var all slots
 	// The goroutine that initialises packages is locked to its thread. Each time it wakes, a busy machine may make
 	// Go start a thread, which is fatal at the limit of processes. So it only waits.

@@ -1,6 +1,6 @@
 //go:build !linux
 
-package selfsignal
+package ownprocess
 
 import (
 	"os"

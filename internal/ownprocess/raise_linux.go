@@ -1,4 +1,4 @@
-package selfsignal
+package ownprocess
 
 import (
 	"runtime"
