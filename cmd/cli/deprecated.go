@@ -11,7 +11,6 @@ import (
 	"github.com/zooctl/zooctl/cmd/config"
 	"github.com/zooctl/zooctl/cmd/internal/child"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
-	"github.com/zooctl/zooctl/cmd/internal/line/secretline"
 	"github.com/zooctl/zooctl/cmd/internal/line/spec"
 	"github.com/zooctl/zooctl/cmd/internal/line/token"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
@@ -185,7 +184,7 @@ func (a *App) JavaTLS(file string, usual *ops.TLS) (*ops.TLS, error) {
 // HoldsSecret reports whether a typed line has a secret in it.
 //
 // Deprecated: it serves the history of zooctl's shell.
-func HoldsSecret(line string) bool { return secretline.HoldsSecret(line) }
+func HoldsSecret(line string) bool { return target.HoldsSecret(line) }
 
 // IsProtected reports whether the line has to ask before it writes.
 //

@@ -8,9 +8,9 @@ import (
 	"syscall"
 
 	"github.com/zooctl/zooctl/cmd/internal/child"
+	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/watches"
 	"github.com/zooctl/zooctl/cmd/internal/line/habits"
-	"github.com/zooctl/zooctl/cmd/internal/line/secretline"
 	"github.com/zooctl/zooctl/cmd/internal/line/spec"
 	"github.com/zooctl/zooctl/cmd/internal/line/token"
 	"github.com/zooctl/zooctl/shell"
@@ -40,7 +40,7 @@ func (a App) startJob(ctx context.Context, out io.Writer, words []string, line t
 		Dir: shared.Dir, Ensemble: shared.Ensemble, kept: shared.kept, Demo: shared.Demo, Secrets: shared.TypedSecrets(),
 	}
 	text := shell.Quote(words)
-	if spec.Has(line.Command, spec.ShellOnly) && secretline.HoldsSecret(text) {
+	if spec.Has(line.Command, spec.ShellOnly) && target.HoldsSecret(text) {
 		text = CommandName(line.Command) + " …"
 	}
 	removed, end := context.WithCancel(context.Background())

@@ -12,8 +12,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/watches"
-	"github.com/zooctl/zooctl/cmd/internal/line/secretline"
 	"github.com/zooctl/zooctl/cmd/internal/line/spec"
 	"github.com/zooctl/zooctl/internal/shellquote"
 	"github.com/zooctl/zooctl/ops/plaintext"
@@ -165,7 +165,7 @@ func lineShell(a *cli.App) *shell.Shell {
 		OnMessage:      line.Notice,
 		Leave:          func() (int, bool) { return a.Shell.ExitStatus, a.Shell.Exited },
 		SuspendSignals: cli.Signals(a).Suspend,
-		Secret:         secretline.HoldsSecret,
+		Secret:         target.HoldsSecret,
 		Busy:           cli.Signals(a).AreLeftToChild,
 	}
 	s.Start = func(ctx context.Context, words []string) int {

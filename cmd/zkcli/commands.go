@@ -7,8 +7,8 @@ import (
 	"strconv"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
 	"github.com/zooctl/zooctl/cmd/internal/line/habits"
-	"github.com/zooctl/zooctl/cmd/internal/line/secretline"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -99,7 +99,7 @@ func history(_ context.Context, c *client, _ call) error {
 	const most = 11
 	for i := max(0, len(c.history)-most); i < len(c.history); i++ {
 		line := c.history[i]
-		if secretline.HoldsSecret(line) {
+		if target.HoldsSecret(line) {
 			line = "(a line with a secret)"
 		}
 		c.printf("%d - %s\n", i, line)

@@ -1,11 +1,9 @@
-// Package secretline finds secrets in typed lines, so that the history does not keep them.
-package secretline
+package target
 
 import (
 	"strings"
 
 	"github.com/zooctl/zooctl/cmd/internal/data/aclword"
-	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
 	"github.com/zooctl/zooctl/internal/lazyregexp"
 )
 
@@ -38,7 +36,7 @@ var unquoted = strings.NewReplacer("\\\n", "", "$'", "", "'", "", `"`, "", `\`, 
 func HoldsSecret(line string) bool {
 	line = unquoted.Replace(line)
 	for _, m := range authFlag().FindAllStringSubmatch(line, -1) {
-		if target.CheckAuth(m[1]) != nil {
+		if CheckAuth(m[1]) != nil {
 			return true
 		}
 	}

@@ -1,4 +1,4 @@
-package secretline
+package target
 
 import "testing"
 
