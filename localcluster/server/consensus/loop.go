@@ -217,10 +217,14 @@ func (n *Node) transmit(m *pb.Message) {
 		wake(n.wakeLoop)
 		return
 	}
-	l := n.link(m.GetTo())
-	if queued := l != nil && l.sendRaft(m) == nil; !queued && m.GetType() == pb.MsgSnap {
-		// Raft repeats any other message that is lost, but it waits for the outcome of a snapshot for ever.
-		n.rn.ReportSnapshot(m.GetTo(), raft.SnapshotFailure) // only the loop sends snapshots
+	if l := n.link(m.GetTo()); l != nil && l.sendRaft(m) == nil {
+		return
+	}
+	switch m.GetType() { // only the loop sends these
+	case pb.MsgSnap: // Raft repeats any other message that is lost, but it waits for the outcome of a snapshot for ever
+		n.rn.ReportSnapshot(m.GetTo(), raft.SnapshotFailure)
+	case pb.MsgApp: // a follower's last acknowledgement may come after its link has broken, and pass for a sign of life
+		n.rn.ReportUnreachable(m.GetTo())
 	}
 }
 

@@ -175,26 +175,38 @@ func TestSnapshotsCostWithTheLog(t *testing.T) {
 // TestSnapshotThatCouldNotBeSentIsSentLater: a restarted follower may reach its leader before the leader reaches it.
 func TestSnapshotThatCouldNotBeSentIsSentLater(t *testing.T) {
 	t.Parallel()
-	const items = 300
 	g := newGroup(t, 3, func(c *consensus.Config) { c.KeepBytes = 1 << 10 })
-	lead := g.leader()
-	leader, late := g.nodes[lead], (lead+1)%3
-	g.stop(late)
-	for k := range items {
-		g.put(lead, fmt.Sprint(k))
-	}
-	callLeader := func() {
-		before := leader.Ticks()
-		if err := g.start(late, wiretest.Listen(t), "secret"); err != nil { // the leader does not know this port
-			t.Fatal(err)
+	items := 0
+	put := func(i, n int) {
+		for range n {
+			g.put(i, fmt.Sprint(items))
+			items++
 		}
-		g.wait("the leader to hear the follower", func() bool { return leader.LastHeard(uint64(late+1)) > before })
-		g.stop(late)
 	}
-	g.wait("a snapshot for the follower", func() bool { callLeader(); return g.nodes[g.leader()].HasSnapshotForAFollower() })
-	callLeader()
-	g.restart(late)
-	g.same(items)
+	// A leader ignores a follower of an earlier term until it reaches it. So after an election the scene begins anew.
+	for undisturbed := false; !undisturbed; {
+		lead := g.leader()
+		leader, late := g.nodes[lead], (lead+1)%3
+		began := leader.Status()
+		isOver := func() bool { now := leader.Status(); return now.Leader != began.ID || now.Term != began.Term }
+		put(lead, 1)
+		g.same(items) // now the follower has the term on disk
+		g.stop(late)
+		put(lead, 300)
+		callLeader := func() {
+			before := leader.Ticks()
+			if err := g.start(late, wiretest.Listen(t), "secret"); err != nil { // the leader does not know this port
+				t.Fatal(err)
+			}
+			g.wait("the leader to hear the follower", func() bool { return leader.LastHeard(uint64(late+1)) > before })
+			g.stop(late)
+		}
+		g.wait("a snapshot for the follower", func() bool { callLeader(); return leader.HasSnapshotForAFollower() || isOver() })
+		callLeader()
+		undisturbed = !isOver()
+		g.restart(late)
+		g.same(items)
+	}
 }
 
 // TestDamagedSnapshot: if the last snapshot is damaged, the node starts from the one before it. If both are, it
