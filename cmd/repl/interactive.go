@@ -22,7 +22,7 @@ func interactive(ctx context.Context, a *cli.App, s *shell.Shell, history string
 	lists := newZnodeLists(s)
 	defer lists.close()
 	a.Shell.CompletePath = lists.completePath
-	reporter := newSessionReporter(s.Beside(), palette.Wanted(a.Shell.Getenv))
+	reporter := newSessionReporter(s.Beside(), palette.Wanted(a.Shell.Getenv), lists.renew)
 	defer reporter.close()
 	a.Shell.Shells = append(a.Shell.Shells, s)
 	a.Shell.Opened = reporter.opened

@@ -28,6 +28,7 @@ const (
 type sessionReporter struct {
 	out    io.Writer
 	label  string // begins each line
+	onBack func() // called when servers answer again
 	ctx    context.Context
 	cancel context.CancelFunc
 
@@ -36,8 +37,8 @@ type sessionReporter struct {
 	wg  sync.WaitGroup
 }
 
-func newSessionReporter(out io.Writer, colour bool) *sessionReporter {
-	n := &sessionReporter{out: out, label: "zooctl:", ran: make(chan struct{})}
+func newSessionReporter(out io.Writer, colour bool, onBack func()) *sessionReporter {
+	n := &sessionReporter{out: out, label: "zooctl:", onBack: onBack, ran: make(chan struct{})}
 	if colour {
 		n.label = palette.Warning.Paint(n.label)
 	}
@@ -85,11 +86,13 @@ func (n *sessionReporter) follow(c ops.Config, conn *ops.Conn) {
 		case conn.Err() != nil:
 			if errors.Is(conn.Err(), ops.ErrSessionExpired) {
 				n.print("the session was lost" + lostWith(ephemerals) + "; the next command starts a new one")
+				n.onBack()
 			}
 			return
 		case conn.Connected():
 			if reportedReason != "" {
 				n.print("connected to " + conn.Server())
+				n.onBack()
 				reportedReason = ""
 			}
 			ephemerals = n.ephemerals(conn, ephemerals)

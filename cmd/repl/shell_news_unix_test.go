@@ -85,3 +85,23 @@ func TestShellSaysThatThereIsNoQuorum(t *testing.T) {
 	w.Send("\x03exit\r")
 	w.Ends()
 }
+
+// Completion has a session of its own, which may need longer to reconnect than its read may take.
+func TestSuggestionsComeWhenTheShellIsConnectedAgain(t *testing.T) {
+	t.Parallel()
+	testkind.Embedded(t, "it cuts links")
+	e := clustertest.New(t, clustertest.Size(3))
+	proxy := e.Proxy()
+	w := shellOn(t, proxy.Servers())
+	w.Send("whoami\r")
+	w.Shows("ip ")
+	silence := proxy.Fault("silence 10m sync /zookeeper once")
+	w.Send("get /zookeeper/q")
+	silence.Wait()
+	e.Isolate("1", "2")
+	w.Shows("its servers do not find each other")
+	e.Heal()
+	w.Shows("/zookeeper/quota")
+	w.Send("\x03exit\r")
+	w.Ends()
+}

@@ -198,6 +198,14 @@ func (z *znodeLists) drop() {
 	z.about = descriptions{}
 }
 
+// renew reads again what the screen needs, after an outage. A read that has waited through it may be about to give up.
+func (z *znodeLists) renew() {
+	z.mu.Lock()
+	z.drop()
+	z.mu.Unlock()
+	z.screen.Renew()
+}
+
 // end drops everything. What is needed later is read again.
 func (z *znodeLists) end() {
 	z.mu.Lock()
