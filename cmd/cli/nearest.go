@@ -25,7 +25,7 @@ func unknownFlag(line token.Line, cmd *cobra.Command, flag, name string) error {
 	if hint := habits.Hint(word, habits.InShell(cmd)); hint != "" && word != flag { // one dash and a long name
 		return &Failure{Op: CommandName(cmd), Err: err, Hint: hint}
 	}
-	if line.HidesCommand() {
+	if line.IsEarly(flag) {
 		return &Failure{Op: CommandName(cmd), Err: err, Hint: "put the flags of a command after its name"}
 	}
 	var names []string

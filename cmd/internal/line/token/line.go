@@ -137,25 +137,32 @@ func (l Line) names() []string { return strings.Fields(l.Command.CommandPath())[
 
 // UnknownWord returns the first word with a flag that the command lacks, or "".
 func (l Line) UnknownWord() string {
-	if at := slices.IndexFunc(l.Tokens, func(t Token) bool { return t.Kind == Unknown }); at >= 0 {
-		return l.Tokens[at].Word
+	for _, t := range l.Tokens {
+		if t.Kind == Unknown && !(isNegativeNumber(t) && spec.Has(l.Command, spec.NegativeNumbers)) {
+			return t.Word
+		}
 	}
 	return ""
 }
 
-// HidesCommand reports whether an argument names a command below that of the line. An unknown flag before it has
-// made it look like a value: "-s lock run".
-func (l Line) HidesCommand() bool {
+// IsEarly reports whether an unknown flag belongs to a command that follows it. The flag has made that name look
+// like a value: "-s lock run".
+func (l Line) IsEarly(flag string) bool {
 	for _, t := range l.Tokens {
 		if t.Kind == Dash {
 			break
 		}
-		isNamed := func(sub *cobra.Command) bool { return sub.Name() == t.Value || sub.HasAlias(t.Value) }
-		if t.Kind == Argument && slices.ContainsFunc(l.Command.Commands(), isNamed) {
-			return true
+		for _, sub := range l.Command.Commands() {
+			if t.Kind == Argument && (sub.Name() == t.Value || sub.HasAlias(t.Value)) {
+				return declaresBelow(sub, flag)
+			}
 		}
 	}
 	return false
+}
+
+func declaresBelow(cmd *cobra.Command, flag string) bool {
+	return FlagsOf(cmd)(flag) != nil || slices.ContainsFunc(cmd.Commands(), func(sub *cobra.Command) bool { return declaresBelow(sub, flag) })
 }
 
 // HasDash reports whether "--" ends the flags.
