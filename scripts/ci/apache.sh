@@ -19,7 +19,8 @@ archive=$PWD/.cache/classes-$1.jsa
 mkdir -p .cache
 rm -f "$archive"
 JAVA_TOOL_OPTIONS+=" -XX:ArchiveClassesAtExit='$archive'" go run ./cmd/zooctl cluster run --engine apache -n 3 -- \
-  sh -ec 'zooctl create /a; zooctl lock run /a -- true; zooctl cluster stop leader; zooctl cluster kill all' >/dev/null
+  sh -ec 'zooctl create /a; zooctl lock run /a -- true; zooctl cluster stop leader; zooctl cluster kill all' >/dev/null ||
+  rm -f "$archive" # the tests say better what is wrong
 JAVA_TOOL_OPTIONS+=" -XX:SharedArchiveFile='$archive' -Xlog:cds+dynamic=off"
 status=0
 

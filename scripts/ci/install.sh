@@ -12,9 +12,11 @@ store=${XDG_CACHE_HOME:-$HOME/.cache}/zooctl-tools
 mkdir -p "$cache/bin" "$store"
 
 # link TARGET NAME leaves a link alone that is right: another part of CI may be using it.
-link() {
+link() (
+  exec 8>"$cache/links.lock"
+  flock 8
   [ "$(readlink "$2")" = "$1" ] || { rm -rf "$2" && ln -s "$1" "$2"; }
-}
+)
 
 # provide NAME COMMAND ARG… makes .cache/NAME a folder that 'COMMAND FOLDER ARG…' has filled. Other arguments,
 # other contents of the files among them, or another COMMAND give another folder.

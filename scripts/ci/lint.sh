@@ -10,6 +10,7 @@ exec 9>"$folder/lock"
 flock 9
 rm -rf "$folder/source"
 mkdir "$folder/source"
-tar -c --exclude=./.git --exclude=./.cache --exclude=./dist --exclude=./zooctl . | tar -x -C "$folder/source"
+# tar exits with 1 if a folder changes meanwhile, as when 'make dist' ends.
+{ tar -c --exclude=./.git --exclude=./.cache --exclude=./dist --exclude=./zooctl . || [ $? = 1 ]; } | tar -x -C "$folder/source"
 cd "$folder/source"
 GOLANGCI_LINT_CACHE=$folder/cache "$linter" run ./...
