@@ -68,7 +68,7 @@ def pytest_runtest_setup(item: pytest.Item) -> Generator[None, None, None]:
     """Show the trace also if another fixture fails."""
     try:
         yield
-    except Exception:
+    except (Exception, pytest.fail.Exception):
         if _SCOPE in item.stash:
             control, scope = item.stash[_SCOPE]
             item.add_report_section("setup", "zookeeper", control.call("verdict", scope=scope)["report"])
