@@ -1,5 +1,5 @@
 # Go is all that 'build' and 'test' need. The other targets say what they need.
-# A test declares itself that it is slow or needs an engine: see internal/testkind.
+# A test declares itself that it is slow or needs an engine: see internal/testutil/testkind.
 # .ci/run runs the targets that a change must pass, and 'make nightly' repeats tests in more ways.
 .DEFAULT_GOAL := help
 .PHONY: $(shell sed -n 's/^\([a-z][a-z0-9.-]*\):.*/\1/p' Makefile)

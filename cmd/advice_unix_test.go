@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/internal/advice"
-	"github.com/zooctl/zooctl/internal/advicetest"
-	"github.com/zooctl/zooctl/internal/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/hinttest"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/doctor"
@@ -71,7 +71,7 @@ func TestAdviceNamesTheClientThatCreatesItsZnodeAgain(t *testing.T) {
 			mustCreate(t, owner, "/s v c/alive-", ops.CreateOptions{Ephemeral: true, Sequential: true})
 		}
 	}, "--servers", servers, "--trace", "rm", "-r", "/s v c")
-	if client := advicetest.Follow(t, "outcome.findClient", said); !strings.Contains(client, "127.0.0.1:") {
+	if client := hinttest.Follow(t, "outcome.findClient", said); !strings.Contains(client, "127.0.0.1:") {
 		t.Errorf("it names no client: %s", client)
 	}
 }
@@ -88,7 +88,7 @@ func TestAdviceShowsTheMembersAfterAChangeOfUnknownOutcome(t *testing.T) {
 			giveUp()
 		}
 	}, "--servers", proxy.Addr, "--trace", "reconfig", "rm", "3", "--force", "--yes")
-	if members := advicetest.Follow(t, "admin.checkChange", said); strings.Count(members, "participant") != 3 {
+	if members := hinttest.Follow(t, "admin.checkChange", said); strings.Count(members, "participant") != 3 {
 		t.Errorf("the servers have refused the change, and the members are:\n%s", members)
 	}
 }
@@ -115,7 +115,7 @@ func TestAdviceClosesAZnodeThatWasCreatedWhileTheACLChanged(t *testing.T) {
 			}
 		}, "--servers", proxy.Addr, "lock", "run", "/a b", "--", "sleep", "600")
 	})
-	advicetest.Follow(t, "ops.setACLAgain", strings.ReplaceAll(<-warning, proxy.Addr, servers), "ENTRY=ip:127.0.0.1:cdrwa")
+	hinttest.Follow(t, "ops.setACLAgain", strings.ReplaceAll(<-warning, proxy.Addr, servers), "ENTRY=ip:127.0.0.1:cdrwa")
 	entries, _, err := admin.Children(t.Context(), "/a b")
 	if err != nil || len(entries) == 0 {
 		t.Fatal(entries, err)
@@ -143,13 +143,13 @@ func TestAdviceOfDoctorOnOldZnodes(t *testing.T) {
 	}
 	var said string
 	for _, f := range report.Findings {
-		said += advice.Address(f.Advice, []string{"--servers", servers}) + "\n"
+		said += hints.Address(f.Advice, []string{"--servers", servers}) + "\n"
 	}
-	if holder := advicetest.Follow(t, "doctor.showHolder", said); !strings.Contains(holder, "holds") {
+	if holder := hinttest.Follow(t, "doctor.showHolder", said); !strings.Contains(holder, "holds") {
 		t.Errorf("it names no holder: %s", holder)
 	}
 	// Only doctor's clock is a week ahead.
-	if young := advicetest.Follow(t, "doctor.listOld", said); young != "" {
+	if young := hinttest.Follow(t, "doctor.listOld", said); young != "" {
 		t.Errorf("it lists young znodes: %s", young)
 	}
 }

@@ -10,9 +10,9 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/cluster"
 	"github.com/zooctl/zooctl/cmd/coord"
-	"github.com/zooctl/zooctl/cmd/internal/line/catalog"
-	"github.com/zooctl/zooctl/cmd/internal/line/habits"
-	"github.com/zooctl/zooctl/cmd/internal/line/token"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/catalog"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/zkcompat"
 	"github.com/zooctl/zooctl/cmd/repl"
 	"github.com/zooctl/zooctl/cmd/work"
 	"github.com/zooctl/zooctl/cmd/zkcli"
@@ -34,7 +34,7 @@ func commandsFor(a *cli.App, root *cobra.Command) catalog.List {
 	if at < 0 {
 		return all
 	}
-	name := habits.Ours(a.Line.Words[at])[0]
+	name := zkcompat.Ours(a.Line.Words[at])[0]
 	if i := slices.IndexFunc(all, func(e catalog.Entry) bool { return e.Name == name }); i >= 0 {
 		return all[i : i+1]
 	}

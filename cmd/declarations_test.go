@@ -10,7 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 )
 
 const nameOfCommand = `(\b(cmd|c|sub|parent|Parent\(\))\.(Name\(\)|CommandPath\(\)|Use\b)|CommandName\([\w.]+\))`
@@ -24,7 +24,7 @@ var shortcuts = []struct {
 	{`switch .*` + nameOfCommand, `switch name := c.Name(); {`, "declare it in the command's file", nil},
 	{`(Contains\(.+, |\w\[)` + nameOfCommand, `slices.Contains(names, CommandName(c))`, "declare it in the command's file", nil},
 	{`yaml\.(NewEncoder|Marshal)\(`, `enc := yaml.NewEncoder(w)`, "call yamltext.Marshal", nil},
-	{`NoOptDefVal [!=]=`, `if f.NoOptDefVal == "" {`, "call token.TakesValue", []string{"internal/line/token/token.go"}},
+	{`NoOptDefVal [!=]=`, `if f.NoOptDefVal == "" {`, "call token.TakesValue", []string{"internal/cmdline/token/token.go"}},
 	{`Line\.Words`, `words := a.Line.Words`, "ask cobra, or token.LineOf", []string{"catalog.go", "cli/read_line.go", "cli/complete.go", "cli/usage.go"}},
 }
 

@@ -10,8 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/zooctl/zooctl/cmd/internal/line/habits"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/zkcompat"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 )
 
@@ -86,7 +86,7 @@ func markedName(c *cobra.Command) string {
 func zkCliTable() string {
 	var b strings.Builder
 	b.WriteString("\n| zkCli.sh | only in the shell | zooctl's own |\n|---|---|---|\n")
-	for _, zk := range habits.ZkCli() {
+	for _, zk := range zkcompat.ZkCli() {
 		only, own := "", zk.Remark
 		switch {
 		case zk.ShellOnly:

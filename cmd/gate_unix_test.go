@@ -16,7 +16,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -135,7 +135,7 @@ func TestCommandsDoNotWriteByThemselves(t *testing.T) {
 			}
 			calls++
 			if !guarded[name] {
-				t.Errorf("%s calls %s: make the change through a gate.Gate named g", name, method.Sel.Name)
+				t.Errorf("%s calls %s: make the change through a mutation.Gate named g", name, method.Sel.Name)
 			}
 		}
 	}

@@ -1,6 +1,6 @@
 package cmd
 
-import "github.com/zooctl/zooctl/cmd/internal/data/side"
+import "github.com/zooctl/zooctl/cmd/internal/data/location"
 
 // This file has the texts of the topics.
 
@@ -58,7 +58,7 @@ directories. 'zooctl help disk' explains DIR. If the logs are complete, --at goe
   --at ZXID|TIME      the tree as it was then
   --at before-delete  a subtree just before its last recursive delete began
 
-` + side.PointHelp + `
+` + location.PointHelp + `
 
 --seed fills a new ensemble from a location, which it only reads. It copies the ACLs, but the servers
 enforce them only with --super.`

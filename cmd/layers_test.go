@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zooctl/zooctl/internal/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
 const module = "github.com/zooctl/zooctl/"
@@ -30,7 +30,7 @@ var commandGroups = []string{
 
 // isLogic reports whether a package of cmd is internal, and not about the command line itself.
 func isLogic(pkg string) bool {
-	return strings.Contains(pkg, "/internal/") && !within(pkg, "cmd/internal/line")
+	return strings.Contains(pkg, "/internal/") && !within(pkg, "cmd/internal/cmdline")
 }
 
 // sharedLibraries may be imported by several packages.
@@ -116,14 +116,14 @@ func TestLayers(t *testing.T) {
 func TestLayerRulesRefuseWrongImports(t *testing.T) {
 	t.Parallel()
 	for _, c := range [][2]string{
-		{"internal/budget", "ops"},
-		{"internal/budget", "ops/wire"},
+		{"internal/zk/leasetime", "ops"},
+		{"internal/zk/leasetime", "ops/wire"},
 		{"ops", "recipes"},
 		{"recipes/queue", "localcluster"},
 		{"shell", "ops"},
 		{"cmd/coord", "cmd/work"},
-		{"cmd/internal/data/gate", "cmd/cli"},
-		{"cmd/internal/data/gate", "github.com/spf13/cobra"},
+		{"cmd/internal/data/mutation", "cmd/cli"},
+		{"cmd/internal/data/mutation", "github.com/spf13/cobra"},
 		{"cmd/znode/internal/grep", "cmd/cli"},
 		{"localcluster/server", "ops"},
 		{"localcluster/server", "internal/proxy"},

@@ -8,8 +8,8 @@ import (
 	"golang.org/x/term"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/child"
-	"github.com/zooctl/zooctl/internal/session"
+	"github.com/zooctl/zooctl/cmd/internal/subprocess"
+	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops/reexec"
 )
@@ -23,7 +23,7 @@ func Main(args []string) int {
 }
 
 // A lock, a semaphore or a membership that is held for a script has a process of its own.
-var _ = reexec.Register(child.HolderRole, func() int { return mainLine(os.Args[1:], true) })
+var _ = reexec.Register(subprocess.HolderRole, func() int { return mainLine(os.Args[1:], true) })
 
 // mainLine runs the command line of this process. background is set in the background process of a hold.
 func mainLine(args []string, background bool) int {

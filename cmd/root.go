@@ -6,10 +6,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/report/monitoring"
 	"github.com/zooctl/zooctl/cmd/repl"
-	"github.com/zooctl/zooctl/internal/advice"
+	"github.com/zooctl/zooctl/internal/text/hints"
 )
 
 // newRoot returns the tree of commands for the line of a, or the whole tree if a has no line. It
@@ -66,8 +66,8 @@ func newRoot(a *cli.App) *cobra.Command {
 }
 
 const (
-	switchEnsemble advice.Hint = "`use HOST:PORT` or `use NAME` switches this shell"
-	addIdentity    advice.Hint = "`addauth SCHEME @FILE` adds an identity to its session"
+	switchEnsemble hints.Hint = "`use HOST:PORT` or `use NAME` switches this shell"
+	addIdentity    hints.Hint = "`addauth SCHEME @FILE` adds an identity to its session"
 )
 
 // flagsAlone is the error of a line in a shell that has flags and no command. The next line would run without them.

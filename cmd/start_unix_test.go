@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zooctl/zooctl/internal/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
 // TestProgramDoesLittleBeforeMain: most of the time of a command like get is the start of the process.

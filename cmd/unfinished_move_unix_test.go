@@ -13,8 +13,8 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
-	"github.com/zooctl/zooctl/internal/advicetest"
-	"github.com/zooctl/zooctl/internal/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/hinttest"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -76,7 +76,7 @@ func (m *mover) runUntil(at func(trace string, stop func())) (status int, output
 func (m *mover) finish(output string) {
 	m.t.Helper()
 	line := "mv " + m.from + " " + m.to
-	if step, err := advicetest.Find("transfer.finishMove", output); err == nil {
+	if step, err := hinttest.Find("transfer.finishMove", output); err == nil {
 		line = strings.TrimPrefix(step.Line, "zooctl ")
 	} else if m.run("cp "+m.to+" /none --dry-run", &dialog{}) != exit.NotFound {
 		m.t.Fatalf("the move has written, and does not say how to finish it:\n%s", output)

@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/atomicfile"
-	"github.com/zooctl/zooctl/internal/dirfiles"
+	"github.com/zooctl/zooctl/internal/sys/atomicfile"
+	"github.com/zooctl/zooctl/internal/sys/dirfiles"
 	"github.com/zooctl/zooctl/localcluster/server"
 )
 

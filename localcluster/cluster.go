@@ -13,10 +13,10 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/advice"
+	"github.com/zooctl/zooctl/internal/text/hints"
 )
 
-const stopToMove advice.Hint = "it can move after `zooctl cluster down {name} --keep-data`"
+const stopToMove hints.Hint = "it can move after `zooctl cluster down {name} --keep-data`"
 
 // Cluster is a local ensemble.
 type Cluster struct {

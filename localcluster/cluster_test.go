@@ -13,8 +13,8 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/zooctl/zooctl/internal/testkind"
-	"github.com/zooctl/zooctl/internal/testproc"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testproc"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"

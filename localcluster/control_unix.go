@@ -13,7 +13,7 @@ import (
 	"path/filepath"
 	"syscall"
 
-	"github.com/zooctl/zooctl/internal/tcp"
+	"github.com/zooctl/zooctl/internal/sys/tcp"
 )
 
 // socketLimit is the longest path of a Unix socket that all systems support, in bytes: macOS has 104 with the

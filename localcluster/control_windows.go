@@ -12,8 +12,8 @@ import (
 	"os"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/atomicfile"
-	"github.com/zooctl/zooctl/internal/tcp"
+	"github.com/zooctl/zooctl/internal/sys/atomicfile"
+	"github.com/zooctl/zooctl/internal/sys/tcp"
 )
 
 // rendezvous is the content of the control file. Every user can connect to the supervisor's port, and listen on it

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops"
 )

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/keystore"
+	"github.com/zooctl/zooctl/internal/auth/keystore"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/internal/text/errtext"
 )
 
 // maxDelay is the largest delay for [Cluster.Latency]. Servers consider a leader dead after half a second

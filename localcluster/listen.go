@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/zooctl/zooctl/internal/tcp"
+	"github.com/zooctl/zooctl/internal/sys/tcp"
 )
 
 // loopback is the address of all ports, except for the client ports of a cluster with [Spec.Listen].

@@ -11,7 +11,7 @@ import (
 
 	"github.com/gofrs/flock"
 
-	"github.com/zooctl/zooctl/internal/atomicfile"
+	"github.com/zooctl/zooctl/internal/sys/atomicfile"
 )
 
 // errHeld means that another supervisor holds the lock of the cluster.

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
-	"github.com/zooctl/zooctl/internal/serverline"
+	"github.com/zooctl/zooctl/internal/zk/serverline"
 	"github.com/zooctl/zooctl/ops"
 )
 

@@ -36,7 +36,7 @@ func namesLimit(t *testing.T, engine string) {
 }
 
 func namesTLS(t *testing.T, engine string) {
-	stores, err := filepath.Abs("../internal/keystore/testdata")
+	stores, err := filepath.Abs("../internal/auth/keystore/testdata")
 	if err != nil {
 		t.Fatal(err)
 	}

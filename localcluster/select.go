@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/internal/text/errtext"
 )
 
 // Selectors name servers: by number, by role, or by how many. leader and followers depend on the present

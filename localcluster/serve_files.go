@@ -14,15 +14,15 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/advice"
-	"github.com/zooctl/zooctl/internal/atomicfile"
-	"github.com/zooctl/zooctl/internal/tcp"
+	"github.com/zooctl/zooctl/internal/sys/atomicfile"
+	"github.com/zooctl/zooctl/internal/sys/tcp"
+	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/ops/plaintext"
 )
 
 const (
-	importApacheData advice.Hint = "another dataDir starts an empty ensemble, and `zooctl --servers SERVERS import disk:{folders} --overwrite` copies the znodes into it"
-	restrictMode     advice.Hint = "`chmod 600 {file}` keeps it secret"
+	importApacheData hints.Hint = "another dataDir starts an empty ensemble, and `zooctl --servers SERVERS import disk:{folders} --overwrite` copies the znodes into it"
+	restrictMode     hints.Hint = "`chmod 600 {file}` keeps it secret"
 )
 
 // dataName is the folder of this server in dataDir, next to the one of Apache ZooKeeper.
@@ -131,7 +131,7 @@ func (s *serving) secret(ctx context.Context) error {
 			return fmt.Errorf("%w: %s has fewer than %d characters", ErrConfig, name, minSecret)
 		}
 		if info, err := os.Stat(name); err == nil && info.Mode().Perm()&0o077 != 0 && runtime.GOOS != "windows" {
-			s.logf("other users can read %s: %s", name, restrictMode.With(advice.File(name)))
+			s.logf("other users can read %s: %s", name, restrictMode.With(hints.File(name)))
 		}
 		s.cfg.Secret = []byte(text)
 		return nil

@@ -6,20 +6,20 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zooctl/zooctl/internal/advice"
+	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/localcluster/server"
 )
 
 const (
-	growStandalone advice.Hint = "to bring its znodes into the ensemble, start it without the other server.N lines and run `zooctl --servers SERVER export / FILE`; " +
+	growStandalone hints.Hint = "to bring its znodes into the ensemble, start it without the other server.N lines and run `zooctl --servers SERVER export / FILE`; " +
 		"stop it, move {folder} away, start all servers with all lines, and run `zooctl --servers SERVERS import FILE --overwrite`"
-	moveToNewMembers advice.Hint = "to change them, stop the clients and run `zooctl --servers SERVERS export / FILE`, with the old lines if the new ones leave no quorum; " +
+	moveToNewMembers hints.Hint = "to change them, stop the clients and run `zooctl --servers SERVERS export / FILE`, with the old lines if the new ones leave no quorum; " +
 		"stop all servers, move {folder} away on each, start them with the new lines, and run `zooctl --servers SERVERS import FILE --overwrite`"
-	reconfigureMembers advice.Hint = "to change them, start each new server and run `zooctl --servers SERVERS reconfig add \"LINE\"` with its server.N line, which must end in ;CLIENT-PORT; " +
+	reconfigureMembers hints.Hint = "to change them, start each new server and run `zooctl --servers SERVERS reconfig add \"LINE\"` with its server.N line, which must end in ;CLIENT-PORT; " +
 		"`zooctl --servers SERVERS reconfig rm ID` removes one; both need the superuser or skipACL=yes; if the stored members are right, update the file"
-	addToSingle advice.Hint = "to add one, start it and run `zooctl --servers SERVER reconfig add --force \"LINE\"` with its server.N line, which must end in ;CLIENT-PORT; " +
+	addToSingle hints.Hint = "to add one, start it and run `zooctl --servers SERVER reconfig add --force \"LINE\"` with its server.N line, which must end in ;CLIENT-PORT; " +
 		"that needs the superuser or skipACL=yes"
-	startWithoutData advice.Hint = "if the other servers have the right data, move {folder} away and start this one again: it then gets theirs"
+	startWithoutData hints.Hint = "if the other servers have the right data, move {folder} away and start this one again: it then gets theirs"
 )
 
 // checkMembers compares the file with the members in the data directory, which stay in force.

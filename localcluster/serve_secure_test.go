@@ -13,13 +13,13 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zooctl/zooctl/internal/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
 
-const testStores = "../internal/keystore/testdata/"
+const testStores = "../internal/auth/keystore/testdata/"
 
 // secureOnly writes a zoo.cfg that has only a secure port.
 func secureOnly(t *testing.T, port string, lines ...string) localcluster.ServeOptions {

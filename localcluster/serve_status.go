@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zooctl/zooctl/internal/keystore"
-	"github.com/zooctl/zooctl/internal/serverline"
+	"github.com/zooctl/zooctl/internal/auth/keystore"
+	"github.com/zooctl/zooctl/internal/zk/serverline"
 	"github.com/zooctl/zooctl/localcluster/server/zoocfg"
 	"github.com/zooctl/zooctl/ops"
 )

@@ -4,7 +4,7 @@ import (
 	"crypto/tls"
 	"fmt"
 
-	"github.com/zooctl/zooctl/internal/keystore"
+	"github.com/zooctl/zooctl/internal/auth/keystore"
 	"github.com/zooctl/zooctl/localcluster/server/zoocfg"
 )
 

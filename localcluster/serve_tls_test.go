@@ -15,7 +15,7 @@ import (
 // does not come in. So it is with Apache ZooKeeper 3.9.4; Debian's 3.8 comes without the library
 // that this takes.
 func TestSecurePortWantsACertificate(t *testing.T) {
-	stores, err := filepath.Abs("../internal/keystore/testdata")
+	stores, err := filepath.Abs("../internal/auth/keystore/testdata")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -10,8 +10,8 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/zooctl/zooctl/internal/errtext"
-	"github.com/zooctl/zooctl/internal/shellquote"
+	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/text/shellquote"
 )
 
 //go:embed shim

@@ -12,13 +12,13 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/advice"
-	"github.com/zooctl/zooctl/internal/atomicfile"
-	"github.com/zooctl/zooctl/internal/userdir"
+	"github.com/zooctl/zooctl/internal/sys/atomicfile"
+	"github.com/zooctl/zooctl/internal/sys/userdir"
+	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/ops"
 )
 
-const replaceCluster advice.Hint = "give another name; `zooctl cluster down {name}` deletes this one with its data"
+const replaceCluster hints.Hint = "give another name; `zooctl cluster down {name}` deletes this one with its data"
 
 // stateFormat is the format version of cluster.json.
 const stateFormat = 1

@@ -10,7 +10,7 @@ import (
 
 	"golang.org/x/sys/windows"
 
-	"github.com/zooctl/zooctl/internal/winproc"
+	"github.com/zooctl/zooctl/internal/sys/winproc"
 )
 
 // supported returns nil: this system can run local clusters.

@@ -7,8 +7,8 @@ import (
 
 	"github.com/gofrs/flock"
 
-	"github.com/zooctl/zooctl/internal/dirfiles"
-	"github.com/zooctl/zooctl/internal/userdir"
+	"github.com/zooctl/zooctl/internal/sys/dirfiles"
+	"github.com/zooctl/zooctl/internal/sys/userdir"
 )
 
 // tempName is the prefix of this package's temporary folders.

@@ -7,11 +7,11 @@ import (
 	"os"
 	"strconv"
 
-	"github.com/zooctl/zooctl/internal/advice"
-	"github.com/zooctl/zooctl/internal/userdir"
+	"github.com/zooctl/zooctl/internal/sys/userdir"
+	"github.com/zooctl/zooctl/internal/text/hints"
 )
 
-const closeToOthers advice.Hint = "`chmod {mode} {file}` fixes that"
+const closeToOthers hints.Hint = "`chmod {mode} {file}` fixes that"
 
 // ErrUntrusted means that another user could control a file or socket.
 var ErrUntrusted = errors.New("not trusted")
@@ -46,7 +46,7 @@ func checkMode(path string, forbidden fs.FileMode, chmod string) error {
 		case !trusted(uid):
 			return fmt.Errorf("%w: %s belongs to user %d; set XDG_STATE_HOME to a folder of your own", ErrUntrusted, path, uid)
 		case info.Mode()&fs.ModeSymlink == 0 && info.Mode()&forbidden != 0:
-			return fmt.Errorf("%w: others have access to %s; %s", ErrUntrusted, path, closeToOthers.With(chmod, advice.File(path)))
+			return fmt.Errorf("%w: others have access to %s; %s", ErrUntrusted, path, closeToOthers.With(chmod, hints.File(path)))
 		}
 	}
 	return nil

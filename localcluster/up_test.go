@@ -14,9 +14,9 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/zooctl/zooctl/internal/tcp"
-	"github.com/zooctl/zooctl/internal/testkind"
-	"github.com/zooctl/zooctl/internal/testproc"
+	"github.com/zooctl/zooctl/internal/sys/tcp"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testproc"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops"
 )

@@ -7,7 +7,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/zooctl/zooctl/internal/session"
+	"github.com/zooctl/zooctl/internal/zk/session"
 )
 
 // MonotonicNow returns the time since a fixed moment that is the same for all processes of this machine. On Linux and

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/dryrun"
-	"github.com/zooctl/zooctl/internal/session"
+	"github.com/zooctl/zooctl/internal/zk/dryrun"
+	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 

@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/lazyregexp"
+	"github.com/zooctl/zooctl/internal/text/lazyregexp"
 )
 
 // ErrClientsUnavailable means that no server lists its clients.

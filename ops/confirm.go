@@ -7,13 +7,13 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/budget"
+	"github.com/zooctl/zooctl/internal/zk/leasetime"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // confirmations is what the session knows about its timeout at the servers.
 type confirmations struct {
-	budget.Ledger
+	leasetime.Ledger
 	asked atomic.Pointer[zkTransport] // the connection on which findObservers has got an answer
 }
 
@@ -50,7 +50,7 @@ func (c *Conn) ConfirmIn() time.Duration {
 //
 // Most programs want package recipes/lease, which is built on it.
 func (c *Conn) Confirm(ctx context.Context, nodes ...string) error {
-	if c.Elapsed() >= (budget.Budget{Timeout: c.SessionTimeout()}).Report() { // below that, observers make no difference
+	if c.Elapsed() >= (leasetime.Budget{Timeout: c.SessionTimeout()}).Report() { // below that, observers make no difference
 		c.findObservers(ctx)
 	}
 	checks := make([]wire.MultiOp, len(nodes))

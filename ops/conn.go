@@ -15,18 +15,18 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
+	"github.com/zooctl/zooctl/internal/auth/kerberos"
 	"github.com/zooctl/zooctl/internal/await"
-	"github.com/zooctl/zooctl/internal/budget"
 	"github.com/zooctl/zooctl/internal/callback"
-	"github.com/zooctl/zooctl/internal/kerberos"
-	"github.com/zooctl/zooctl/internal/tcp"
+	"github.com/zooctl/zooctl/internal/sys/tcp"
+	"github.com/zooctl/zooctl/internal/zk/leasetime"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // The defaults of a Config.
 const (
 	DefaultConnectTimeout = 5 * time.Second
-	DefaultSessionTimeout = budget.DefaultTimeout
+	DefaultSessionTimeout = leasetime.DefaultTimeout
 )
 
 // Auth is an identity of a session.

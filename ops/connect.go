@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
-	"github.com/zooctl/zooctl/internal/tcp"
+	"github.com/zooctl/zooctl/internal/sys/tcp"
 )
 
 const (

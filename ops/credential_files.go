@@ -10,7 +10,7 @@ import (
 	"os"
 	"slices"
 
-	"github.com/zooctl/zooctl/internal/keystore"
+	"github.com/zooctl/zooctl/internal/auth/keystore"
 	"github.com/zooctl/zooctl/ops/plaintext"
 )
 

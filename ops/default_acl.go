@@ -5,13 +5,13 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/zooctl/zooctl/internal/advice"
-	"github.com/zooctl/zooctl/internal/errtext"
-	"github.com/zooctl/zooctl/internal/session"
+	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/text/hints"
+	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-const closeOthers advice.Hint = "{path} is open to every client: --default-acl closes only new znodes; `zooctl acl set -r {path} ENTRY` closes the others"
+const closeOthers hints.Hint = "{path} is open to every client: --default-acl closes only new znodes; `zooctl acl set -r {path} ENTRY` closes the others"
 
 // DefaultACL returns the ACL that a znode at path gets if it is created without one, and its missing parents
 // too. It sends requests only if the session [Conn.CopiesParentACL].

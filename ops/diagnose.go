@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/errtext"
-	"github.com/zooctl/zooctl/internal/tcp"
+	"github.com/zooctl/zooctl/internal/sys/tcp"
+	"github.com/zooctl/zooctl/internal/text/errtext"
 )
 
 // ErrNoQuorum means that a server runs but is not part of a quorum.

@@ -3,7 +3,7 @@ package ops
 import (
 	"context"
 
-	"github.com/zooctl/zooctl/internal/session"
+	"github.com/zooctl/zooctl/internal/zk/session"
 )
 
 // disposal is the state of a session that its command can do without: see [session.Disposable]. The Conn outlives

@@ -3,7 +3,7 @@ package ops
 import (
 	"context"
 
-	"github.com/zooctl/zooctl/internal/dryrun"
+	"github.com/zooctl/zooctl/internal/zk/dryrun"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 

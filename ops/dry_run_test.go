@@ -6,7 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/zooctl/zooctl/internal/dryrun"
+	"github.com/zooctl/zooctl/internal/zk/dryrun"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"

@@ -7,7 +7,7 @@ import (
 	"io"
 	"net"
 
-	"github.com/zooctl/zooctl/internal/session"
+	"github.com/zooctl/zooctl/internal/zk/session"
 )
 
 // The reasons why an operation fails. Test for them with errors.Is; the texts may change.

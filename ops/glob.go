@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/zooctl/zooctl/internal/pattern"
+	"github.com/zooctl/zooctl/internal/zk/pattern"
 )
 
 // Glob returns the paths that match a pattern, sorted. "*", "?", "[a-z]" and "[!a-z]" match within a name, as in

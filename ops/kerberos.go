@@ -9,8 +9,8 @@ import (
 	"time"
 	"weak"
 
-	"github.com/zooctl/zooctl/internal/errtext"
-	"github.com/zooctl/zooctl/internal/kerberos"
+	"github.com/zooctl/zooctl/internal/auth/kerberos"
+	"github.com/zooctl/zooctl/internal/text/errtext"
 )
 
 // Kerberos describes a login with SASL GSSAPI. It holds no secret, only the names of files, which are read

@@ -7,7 +7,7 @@ import (
 	"iter"
 	"slices"
 
-	"github.com/zooctl/zooctl/internal/dryrun"
+	"github.com/zooctl/zooctl/internal/zk/dryrun"
 )
 
 // RemoveOptions modify Remove. The zero value deletes one znode of any version.

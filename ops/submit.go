@@ -5,14 +5,14 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/internal/await"
-	"github.com/zooctl/zooctl/internal/dryrun"
-	"github.com/zooctl/zooctl/internal/session"
+	"github.com/zooctl/zooctl/internal/text/hints"
+	"github.com/zooctl/zooctl/internal/zk/dryrun"
+	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-const setACLAgain advice.Hint = "the ACL of {path} has just changed, and a new znode keeps the old one: {reason}; run `zooctl acl set -r {path} ENTRY` again"
+const setACLAgain hints.Hint = "the ACL of {path} has just changed, and a new znode keeps the old one: {reason}; run `zooctl acl set -r {path} ENTRY` again"
 
 // submission is a transaction with the reads that follow it in the same round trip. Every create is sent as one,
 // so that none escapes the choice of its ACL. Its paths include the chroot.

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/errtext"
-	"github.com/zooctl/zooctl/internal/kerberos"
+	"github.com/zooctl/zooctl/internal/auth/kerberos"
+	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 

@@ -12,7 +12,7 @@ import (
 	"net"
 	"strings"
 
-	"github.com/zooctl/zooctl/internal/tcp"
+	"github.com/zooctl/zooctl/internal/sys/tcp"
 )
 
 // TLS configures encrypted connections.

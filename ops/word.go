@@ -7,7 +7,7 @@ import (
 	"io"
 	"strings"
 
-	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/internal/text/errtext"
 )
 
 // maxWords is the maximum length of a page or of an answer to a four-letter word, in bytes. Each client takes

@@ -4,9 +4,9 @@ import (
 	"context"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/errtext"
-	"github.com/zooctl/zooctl/internal/recipelayout"
-	"github.com/zooctl/zooctl/internal/session"
+	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/zk/recipelayout"
+	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/internal/reread"
 )

@@ -8,15 +8,15 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zooctl/zooctl/internal/advice"
-	"github.com/zooctl/zooctl/internal/recipelayout"
+	"github.com/zooctl/zooctl/internal/text/hints"
+	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 )
 
 const (
-	removeEntry   advice.Hint = "`zooctl rm {entry}`"
-	moveOutOfLock advice.Hint = "`zooctl mv {child} {beside}`"
-	findOwner     advice.Hint = "end the client that `zooctl stat --owner {child}` names"
+	removeEntry   hints.Hint = "`zooctl rm {entry}`"
+	moveOutOfLock hints.Hint = "`zooctl mv {child} {beside}`"
+	findOwner     hints.Hint = "end the client that `zooctl stat --owner {child}` names"
 )
 
 // Finding is a fact about the path of a lock that users should know.

@@ -6,16 +6,16 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/budget"
+	"github.com/zooctl/zooctl/internal/zk/leasetime"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/lease"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
 const (
-	releaseTime     = budget.Stall + budget.ServerChange // how long to wait for servers to release a lock
-	lostReleaseTime = time.Second                        // the same for a lock that is lost
-	quietTime       = time.Second                        // delay before the user is told about the wait
+	releaseTime     = leasetime.Stall + leasetime.ServerChange // how long to wait for servers to release a lock
+	lostReleaseTime = time.Second                              // the same for a lock that is lost
+	quietTime       = time.Second                              // delay before the user is told about the wait
 )
 
 // giveBack releases the lock after a command. It waits only briefly for servers that do not answer, since the

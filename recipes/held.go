@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/budget"
+	"github.com/zooctl/zooctl/internal/zk/leasetime"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes/lease"
@@ -128,7 +128,7 @@ func (h *Held) release(ctx context.Context, deleteOnce deleteFunc) (lost, err er
 	h.endContexts()
 	h.Stop()
 	// There is no heartbeat any more that would leave a silent server.
-	timer := time.AfterFunc(budget.Budget{Timeout: h.c.SessionTimeout()}.ReplyTimeout(), h.c.Cut)
+	timer := time.AfterFunc(leasetime.Budget{Timeout: h.c.SessionTimeout()}.ReplyTimeout(), h.c.Cut)
 	defer timer.Stop()
 	lost, err = h.deleteWithMarkers(ctx, deleteOnce)
 	if err == nil {

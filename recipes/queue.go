@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/budget"
-	"github.com/zooctl/zooctl/internal/recipelayout"
+	"github.com/zooctl/zooctl/internal/zk/leasetime"
+	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/lease"
 	"github.com/zooctl/zooctl/recipes/runner"
@@ -57,7 +57,7 @@ const maxCheckedAhead = 10
 // [lease.ErrDeleted] if a znode of the place is deleted meanwhile. It writes nothing.
 func (p *Place) await(ctx context.Context, on *semaphoreWatches, check bool) (ops.Event, error) {
 	p.startGuard()
-	times := budget.Budget{Timeout: p.c.SessionTimeout()}
+	times := leasetime.Budget{Timeout: p.c.SessionTimeout()}
 	var tick <-chan time.Time
 	if check {
 		tick = time.Tick(times.Heartbeat())

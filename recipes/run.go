@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
-	"github.com/zooctl/zooctl/internal/enclosing"
+	"github.com/zooctl/zooctl/internal/zk/lockenv"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
@@ -115,7 +115,7 @@ func (h *Held) environment(env []string) []string {
 	if env == nil {
 		env = os.Environ()
 	}
-	return append(enclosing.Add(env, h.names...), // the last value of a name counts
+	return append(lockenv.Add(env, h.names...), // the last value of a name counts
 		EnvLockPath+"="+strings.Join(h.Paths(), "\n"),
 		EnvLockNode+"="+strings.Join(h.names, "\n"),
 		EnvFence+"="+strconv.FormatInt(h.Fence(), 10),

@@ -13,7 +13,7 @@ import (
 
 	"github.com/c-bata/go-prompt"
 
-	"github.com/zooctl/zooctl/internal/palette"
+	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
 // minRows is the minimum height of a window for the editor. In a smaller one, the library shows only an error.

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zooctl/zooctl/internal/lazyregexp"
-	"github.com/zooctl/zooctl/internal/palette"
+	"github.com/zooctl/zooctl/internal/text/lazyregexp"
+	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
 // maxHighlighted is the length of the longest line that gets colours, in bytes. Each key reads all of it.

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zooctl/zooctl/internal/palette"
+	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
 // highlighted are lines in which a letter and ‹ › give the style of a part.

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zooctl/zooctl/internal/atomicfile"
-	"github.com/zooctl/zooctl/internal/userdir"
+	"github.com/zooctl/zooctl/internal/sys/atomicfile"
+	"github.com/zooctl/zooctl/internal/sys/userdir"
 )
 
 // historySize is the maximum number of lines in the history.

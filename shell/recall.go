@@ -3,7 +3,7 @@ package shell
 import (
 	"strconv"
 
-	"github.com/zooctl/zooctl/internal/lazyregexp"
+	"github.com/zooctl/zooctl/internal/text/lazyregexp"
 )
 
 // historyReference matches a line that begins with !!, !N or !-N.

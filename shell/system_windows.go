@@ -9,7 +9,7 @@ import (
 	"os"
 	"strings"
 
-	"github.com/zooctl/zooctl/internal/userdir"
+	"github.com/zooctl/zooctl/internal/sys/userdir"
 )
 
 // withStatus returns the line as it is: cmd.exe has no $?.

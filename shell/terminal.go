@@ -13,7 +13,7 @@ import (
 
 	"github.com/c-bata/go-prompt"
 
-	"github.com/zooctl/zooctl/internal/input"
+	"github.com/zooctl/zooctl/internal/sys/input"
 )
 
 // terminal is the ConsoleParser for go-prompt. The library's own one cannot restore the settings of the

@@ -7,7 +7,7 @@ import (
 	"io"
 	"syscall"
 
-	"github.com/zooctl/zooctl/internal/input"
+	"github.com/zooctl/zooctl/internal/sys/input"
 )
 
 // morePrompt is the prompt for the following lines of a statement.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zooctl/zooctl/internal/shellquote"
+	"github.com/zooctl/zooctl/internal/text/shellquote"
 )
 
 // SyntaxError is an error in a line.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/c-bata/go-prompt"
 
-	"github.com/zooctl/zooctl/internal/palette"
+	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
 // The library knows only colours, of which no pair is readable on every theme. These two stand for attributes.

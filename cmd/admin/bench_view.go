@@ -9,13 +9,13 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/render"
-	"github.com/zooctl/zooctl/internal/advice"
-	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/ops/load"
 	"github.com/zooctl/zooctl/ops/plaintext"
 )
 
-const saveRun advice.Hint = "`zooctl bench -o json > FILE` saves one"
+const saveRun hints.Hint = "`zooctl bench -o json > FILE` saves one"
 
 // readResult reads the output of an earlier run. Without a name there is none.
 func readResult(name string) (*load.Result, error) {

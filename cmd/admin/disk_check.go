@@ -8,9 +8,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/locationflags"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/data/datadir"
-	"github.com/zooctl/zooctl/cmd/internal/line/sideflags"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/render"
 )
@@ -71,7 +71,7 @@ Exit codes:
 			}
 			ctx, cancel := a.WithTimeout(cmd.Context())
 			defer cancel()
-			env := sideflags.Env(a, cmd)
+			env := locationflags.Env(a, cmd)
 			dir, err := env.OpenDir(ctx, name)
 			if err != nil {
 				return err

@@ -10,21 +10,21 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/locationflags"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/data/datadir"
-	"github.com/zooctl/zooctl/cmd/internal/data/pathfold"
-	"github.com/zooctl/zooctl/cmd/internal/data/side"
-	"github.com/zooctl/zooctl/cmd/internal/line/sideflags"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
+	"github.com/zooctl/zooctl/cmd/internal/data/location"
+	"github.com/zooctl/zooctl/cmd/internal/data/pathstats"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
-	"github.com/zooctl/zooctl/internal/advice"
-	"github.com/zooctl/zooctl/internal/pattern"
-	"github.com/zooctl/zooctl/internal/zpath"
+	"github.com/zooctl/zooctl/internal/text/hints"
+	"github.com/zooctl/zooctl/internal/zk/pattern"
+	"github.com/zooctl/zooctl/internal/zk/zpath"
 	"github.com/zooctl/zooctl/ops"
 )
 
 const (
-	bringBack     advice.Hint = "`zooctl cp {source} {path} --at {zxid}` brings them back"
-	checkAllFiles advice.Hint = "there may be more damage: `zooctl disk check {dir}` looks at every file"
+	bringBack     hints.Hint = "`zooctl cp {source} {path} --at {zxid}` brings them back"
+	checkAllFiles hints.Hint = "there may be more damage: `zooctl disk check {dir}` looks at every file"
 )
 
 // maxDamageShown limits the lines about a disk that has spoilt the logs in many places.
@@ -32,7 +32,7 @@ const maxDamageShown = 10
 
 type diskLogFlags struct {
 	session      string
-	since, until side.Point
+	since, until location.Point
 	fold         bool
 	summary      bool
 }
@@ -52,9 +52,9 @@ With PATH, stderr names each recursive delete and the command that reverts it. I
 time the logs cover, on a terminal or if older changes may be missing.
 
 --summary counts by pattern, such as /tables/*/log/*, and for the 10 busiest sessions.
-` + pathfold.Rules + `
+` + pathstats.Rules + `
 
-` + side.PointHelp + `
+` + location.PointHelp + `
 
 Exit codes:
   65  transactions are damaged or missing; each place is named, and the rest is printed`,
@@ -69,7 +69,7 @@ Exit codes:
 			}
 			ctx, cancel := a.WithTimeout(cmd.Context())
 			defer cancel()
-			env := sideflags.Env(a, cmd)
+			env := locationflags.Env(a, cmd)
 			dir, err := env.OpenDir(ctx, name)
 			if err != nil {
 				return err
@@ -208,7 +208,7 @@ func (d *damageList) collect(changes iter.Seq2[*datadir.Change, error]) iter.Seq
 	}
 }
 
-func (d *damageList) report(a *cli.App, env *side.Env, name string) error {
+func (d *damageList) report(a *cli.App, env *location.Env, name string) error {
 	for _, bad := range d.places {
 		if bad.MayHide() {
 			a.ShowProblem(a.Explain(env.DiskFailure(name, bad)))
@@ -217,7 +217,7 @@ func (d *damageList) report(a *cli.App, env *side.Env, name string) error {
 		}
 	}
 	if len(d.places) >= maxDamageShown {
-		a.Notice(checkAllFiles.With(advice.File(name)))
+		a.Notice(checkAllFiles.With(hints.File(name)))
 	}
 	if d.hides {
 		return cli.Reported(exit.BadData)

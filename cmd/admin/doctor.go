@@ -10,17 +10,17 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/admin/internal/sessions"
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
-	"github.com/zooctl/zooctl/internal/advice"
-	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/doctor"
 	"github.com/zooctl/zooctl/ops/plaintext"
 	"github.com/zooctl/zooctl/recipes"
 )
 
-const saveBaseline advice.Hint = "`zooctl doctor -o json > FILE` saves one"
+const saveBaseline hints.Hint = "`zooctl doctor -o json > FILE` saves one"
 
 // doctorFlags are the flags of doctor.
 type doctorFlags struct {

@@ -9,7 +9,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/render"
-	"github.com/zooctl/zooctl/internal/advice"
+	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/ops/health"
 )
 
@@ -45,7 +45,7 @@ func sentence(a *cli.App, text string) string {
 func paragraph(a *cli.App, indent, text string) string {
 	lines := []string{render.Escape(text)}
 	if columns, _ := a.Window(); columns > len(indent) {
-		before, command, after := advice.CutCommand(lines[0])
+		before, command, after := hints.CutCommand(lines[0])
 		lines = render.Wrap(before, columns-len(indent))
 		if command != "" { // in one line, so that it can be pasted
 			lines = append(lines, command)

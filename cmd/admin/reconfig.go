@@ -7,16 +7,16 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/internal/advice"
-	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/members"
 )
 
 const (
-	listMembers advice.Hint = "`zooctl config` lists the servers"
-	checkChange advice.Hint = "`zooctl config` shows whether the change was made"
+	listMembers hints.Hint = "`zooctl config` lists the servers"
+	checkChange hints.Hint = "`zooctl config` shows whether the change was made"
 )
 
 func newReconfig(a *cli.App) *cobra.Command {

@@ -16,7 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/testport"
+	"github.com/zooctl/zooctl/internal/testutil/testport"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/localcluster/server"

@@ -12,7 +12,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/admin/internal/sessions"
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 )
 

@@ -9,13 +9,13 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/render"
-	"github.com/zooctl/zooctl/internal/advice"
+	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/localcluster"
 )
 
-const listSessions advice.Hint = "`zooctl sessions` lists the sessions"
+const listSessions hints.Hint = "`zooctl sessions` lists the sessions"
 
 // errForeignSession means that the servers do not let one client close the session of another.
 var errForeignSession = fmt.Errorf("%w: these servers let only the client itself end its session", localcluster.ErrNotForEngine)

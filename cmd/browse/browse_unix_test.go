@@ -14,7 +14,7 @@ import (
 	"testing"
 
 	"github.com/zooctl/zooctl/cmd/screen/screentest"
-	"github.com/zooctl/zooctl/internal/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"

@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/zooctl/zooctl/cmd/internal/line/argument"
-	"github.com/zooctl/zooctl/internal/input"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/argument"
+	"github.com/zooctl/zooctl/internal/sys/input"
 	"github.com/zooctl/zooctl/ops"
 )
 

@@ -11,14 +11,14 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/line/catalog"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/catalog"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/screen"
-	"github.com/zooctl/zooctl/internal/advice"
+	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/ops"
 )
 
-const printTree advice.Hint = "`zooctl tree {path}` prints the tree"
+const printTree hints.Hint = "`zooctl tree {path}` prints the tree"
 
 // Commands returns the commands of this package.
 func Commands(a *cli.App) []*cobra.Command { return Catalog.Build(a) }

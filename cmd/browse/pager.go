@@ -6,7 +6,7 @@ import (
 	"sort"
 
 	"github.com/zooctl/zooctl/cmd/screen"
-	"github.com/zooctl/zooctl/internal/palette"
+	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
 // document is a text between two groups of rows.

@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"github.com/zooctl/zooctl/cmd/screen"
-	"github.com/zooctl/zooctl/internal/palette"
+	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
 // prompt is a line that is typed at the bottom of the window.

@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"github.com/zooctl/zooctl/cmd/screen"
-	"github.com/zooctl/zooctl/internal/palette"
+	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
 // question comes before a write. Its yes is y and Enter, unless a word may have asked it. Tab and then y, which

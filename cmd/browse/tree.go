@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/children"
-	"github.com/zooctl/zooctl/internal/zpath"
+	"github.com/zooctl/zooctl/internal/zk/zpath"
 	"github.com/zooctl/zooctl/ops"
 )
 

@@ -13,17 +13,17 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/zooctl/zooctl/cmd/config"
-	"github.com/zooctl/zooctl/cmd/internal/child"
-	"github.com/zooctl/zooctl/cmd/internal/data/gate"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/argument"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
+	"github.com/zooctl/zooctl/cmd/internal/data/mutation"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
-	"github.com/zooctl/zooctl/cmd/internal/line/argument"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
-	"github.com/zooctl/zooctl/cmd/internal/line/token"
+	"github.com/zooctl/zooctl/cmd/internal/subprocess"
 	"github.com/zooctl/zooctl/cmd/progress"
 	"github.com/zooctl/zooctl/cmd/render"
-	"github.com/zooctl/zooctl/internal/dryrun"
-	"github.com/zooctl/zooctl/internal/palette"
-	"github.com/zooctl/zooctl/internal/selector"
+	"github.com/zooctl/zooctl/internal/text/palette"
+	"github.com/zooctl/zooctl/internal/zk/dryrun"
+	"github.com/zooctl/zooctl/internal/zk/selector"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -78,10 +78,10 @@ type line struct {
 	missing, nearest string // a path that does not exist, and a similar one that does
 
 	confirmed bool            // the user has agreed to its writes
-	unsaved   *gate.Mark      // nil unless the command does its own writing
+	unsaved   *mutation.Mark  // nil unless the command does its own writing
 	selectors *selector.Tally // nil unless the command has any
 
-	departure    *child.Departure
+	departure    *subprocess.Departure
 	lastSession  *ops.Conn // of DialAfter
 	service      bool      // waits for servers indefinitely
 	chosenBefore bool      // the ensemble is that of 'context use': nothing on the line or in the environment named it
@@ -106,7 +106,7 @@ func New(in io.Reader, out, err io.Writer, getenv func(string) string, newRoot f
 func (a App) Run(ctx context.Context, words []string) (status int) {
 	words = a.withoutProgramName(words)
 	a.outerFlags = append(slices.Clip(a.outerFlags), a.Line.boundFlags())
-	a.Line = line{began: time.Now(), departure: child.NewDeparture(), Words: slices.Clone(words)}
+	a.Line = line{began: time.Now(), departure: subprocess.NewDeparture(), Words: slices.Clone(words)}
 	a.IsSet = maps.Collect(maps.All(a.IsSet)) // unlike a clone, it is never nil
 	a.auth = slices.Clone(a.auth)
 	defer func() {

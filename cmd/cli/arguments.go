@@ -8,9 +8,9 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/zooctl/zooctl/cmd/internal/line/argument"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
-	"github.com/zooctl/zooctl/internal/userdir"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/argument"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/internal/sys/userdir"
 )
 
 // atPrompt reports whether a user has typed the line, in a shell or in browse.

@@ -16,11 +16,11 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/argument"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/unixcompat"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/children"
-	"github.com/zooctl/zooctl/cmd/internal/line/argument"
-	"github.com/zooctl/zooctl/cmd/internal/line/namesake"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
-	"github.com/zooctl/zooctl/cmd/internal/line/token"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/shell"
@@ -181,8 +181,8 @@ func (a App) Suggest(ctx context.Context, words []string) (list []shell.Suggesti
 	a.Answerable = false
 	done, begun := words[:len(words)-1], words[len(words)-1]
 	cmd, valueOf, err := a.parseBegun(done, begun)
-	if spec.Of(cmd).Namesake == namesake.Find {
-		for _, word := range namesake.FindWords(begun) {
+	if spec.Of(cmd).Namesake == unixcompat.Find {
+		for _, word := range unixcompat.FindWords(begun) {
 			list = append(list, shell.Suggestion{Text: word})
 		}
 	}

@@ -7,7 +7,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 	"github.com/zooctl/zooctl/cmd/render"
-	"github.com/zooctl/zooctl/internal/input"
+	"github.com/zooctl/zooctl/internal/sys/input"
 )
 
 // Confirm asks on the terminal whether to continue. Anything but a yes, also the

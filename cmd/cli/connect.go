@@ -12,11 +12,11 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 	"github.com/zooctl/zooctl/internal/await"
-	"github.com/zooctl/zooctl/internal/budget"
+	"github.com/zooctl/zooctl/internal/zk/leasetime"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -136,7 +136,7 @@ func (a *App) startTimeout(t *Target) time.Duration {
 		return target.Forever
 	}
 	if a.Line.cmd != nil && spec.WaitsForOthers(a.Line.cmd) {
-		return budget.Budget{Timeout: cmp.Or(t.SessionTimeout, ops.DefaultSessionTimeout)}.Outage()
+		return leasetime.Budget{Timeout: cmp.Or(t.SessionTimeout, ops.DefaultSessionTimeout)}.Outage()
 	}
 	return 0
 }

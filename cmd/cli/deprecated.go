@@ -9,13 +9,13 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/config"
-	"github.com/zooctl/zooctl/cmd/internal/child"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
-	"github.com/zooctl/zooctl/cmd/internal/line/token"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
+	"github.com/zooctl/zooctl/cmd/internal/subprocess"
 	"github.com/zooctl/zooctl/cmd/render"
-	"github.com/zooctl/zooctl/internal/session"
+	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/watch"
 )
@@ -25,12 +25,12 @@ import (
 // RoleHold is the role of the background process that holds a lock or an ephemeral znode.
 //
 // Deprecated: only zooctl starts that process.
-const RoleHold = child.HolderRole
+const RoleHold = subprocess.HolderRole
 
 // InterruptSelf ends this program by SIGINT. With the target 0, its process group gets the signal, too.
 //
 // Deprecated: use [ShellState.DieIfInterrupted].
-func InterruptSelf(target int) { child.Death{Signal: syscall.SIGINT, Group: target == 0}.Die() }
+func InterruptSelf(target int) { subprocess.Death{Signal: syscall.SIGINT, Group: target == 0}.Die() }
 
 // Mute leaves signals to the line editor or to a child until restore is called.
 //

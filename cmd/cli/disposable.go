@@ -3,7 +3,7 @@ package cli
 import (
 	"context"
 
-	"github.com/zooctl/zooctl/internal/session"
+	"github.com/zooctl/zooctl/internal/zk/session"
 )
 
 // Disposable returns ctx for the only work of a command on its session, if that work needs no ephemeral znode and no

@@ -9,17 +9,17 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/zooctl/zooctl/internal/advice"
-	"github.com/zooctl/zooctl/internal/enclosing"
+	"github.com/zooctl/zooctl/internal/text/hints"
+	"github.com/zooctl/zooctl/internal/zk/lockenv"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 )
 
-const runUnderLock advice.Hint = "run it with `zooctl lock run PATH -- COMMAND`, or under a semaphore, an election or a worker"
+const runUnderLock hints.Hint = "run it with `zooctl lock run PATH -- COMMAND`, or under a semaphore, an election or a worker"
 
 // EnclosingLocks returns the znodes of all locks that this process runs under, the outermost first.
 func (a *App) EnclosingLocks() (nodes []string) {
-	for _, l := range enclosing.Parse(a.Shell.Getenv(enclosing.Variable)) {
+	for _, l := range lockenv.Parse(a.Shell.Getenv(lockenv.Variable)) {
 		nodes = append(nodes, l.Node)
 	}
 	for node := range strings.SplitSeq(a.Shell.Getenv(recipes.EnvLockNode), "\n") { // a script may have set it
@@ -32,7 +32,7 @@ func (a *App) EnclosingLocks() (nodes []string) {
 
 // OnLock returns an App for the ensemble of an enclosing lock. That is a itself if the ensemble is unknown.
 func (a *App) OnLock(ctx context.Context, node string) (*App, error) {
-	for _, l := range slices.Backward(enclosing.Parse(a.Shell.Getenv(enclosing.Variable))) {
+	for _, l := range slices.Backward(lockenv.Parse(a.Shell.Getenv(lockenv.Variable))) {
 		if l.Node == node && l.Servers != "" {
 			own, _ := a.Target(ctx) // the line itself may need none
 			t, err := resolverOf(a).LockTarget(ctx, l.Ensemble, own)

@@ -9,16 +9,16 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/zooctl/zooctl/cmd/internal/data/gate"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/data/mutation"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
-	"github.com/zooctl/zooctl/internal/advice"
-	"github.com/zooctl/zooctl/internal/dryrun"
+	"github.com/zooctl/zooctl/internal/text/hints"
+	"github.com/zooctl/zooctl/internal/zk/dryrun"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/journal"
 )
 
-const tryLocally advice.Hint = "try it on a local ensemble: `zooctl cluster up` starts one"
+const tryLocally hints.Hint = "try it on a local ensemble: `zooctl cluster up` starts one"
 
 // Journal returns the user's undo journal.
 func (a *App) Journal() journal.Journal {
@@ -31,38 +31,38 @@ func (a *App) Journal() journal.Journal {
 
 // OpenGate returns the gate for a command that is going to write. It refuses at once what the guards forbid. With
 // --fenced, what cmd writes then depends on the lock. A dry run passes no guard.
-func (a *App) OpenGate(cmd *cobra.Command) (*gate.Gate, error) {
+func (a *App) OpenGate(cmd *cobra.Command) (*mutation.Gate, error) {
 	if dryrun.From(cmd.Context()) != nil {
 		return a.Gate(cmd)
 	}
 	if a.readOnly { // on any ensemble, so there is no need to find it
-		return nil, &Failure{Op: CommandName(cmd), Err: gate.ErrReadOnly}
+		return nil, &Failure{Op: CommandName(cmd), Err: mutation.ErrReadOnly}
 	}
 	g, err := a.Gate(cmd)
 	if err != nil {
 		return nil, err
 	}
 	if g.Ensemble.Protected && spec.Has(cmd, spec.NeverProtected) {
-		return nil, &Failure{Op: g.Command, Path: g.Ensemble.Name, Err: gate.ErrProtected, Hint: tryLocally.With()}
+		return nil, &Failure{Op: g.Command, Path: g.Ensemble.Name, Err: mutation.ErrProtected, Hint: tryLocally.With()}
 	}
 	return g, cmp.Or(g.Check(), a.fence(cmd))
 }
 
 // Gate returns the gate to the ensemble of the line. It checks nothing yet, so it also serves dry runs.
-func (a *App) Gate(cmd *cobra.Command) (*gate.Gate, error) {
+func (a *App) Gate(cmd *cobra.Command) (*mutation.Gate, error) {
 	t, err := a.Target(cmd.Context())
 	if err != nil {
 		return nil, err
 	}
 	servers := target.BehindProxy(a.Shell.Getenv, t.String()) // the journal outlives the ports of a proxy
-	g := &gate.Gate{
+	g := &mutation.Gate{
 		Command:   CommandName(cmd),
-		Ensemble:  gate.Ensemble{Servers: servers, Name: t.Label(), Context: t.Context, ReadOnly: t.ReadOnly, Protected: t.Protected},
+		Ensemble:  mutation.Ensemble{Servers: servers, Name: t.Label(), Context: t.Context, ReadOnly: t.ReadOnly, Protected: t.Protected},
 		Journal:   a.Journal(),
 		Confirmed: a.Yes,
 		Typed:     a.atPrompt(),
 		Notice:    a.advise,
-		Progress:  func(phase string, total int) gate.Bar { return a.Progress(phase, total) },
+		Progress:  func(phase string, total int) mutation.Bar { return a.Progress(phase, total) },
 		Do:        a.sharingTimeout(cmd),
 		DryRun:    dryrun.From(cmd.Context()),
 	}
@@ -79,12 +79,12 @@ func (a *App) Gate(cmd *cobra.Command) (*gate.Gate, error) {
 }
 
 // LineGate is [App.Gate] for the command of the line.
-func (a *App) LineGate() (*gate.Gate, error) { return a.Gate(a.Line.cmd) }
+func (a *App) LineGate() (*mutation.Gate, error) { return a.Gate(a.Line.cmd) }
 
 // sharingTimeout returns an [App.Do] for several steps that have one --timeout together.
-func (a *App) sharingTimeout(cmd *cobra.Command) func(gate.Work) error {
+func (a *App) sharingTimeout(cmd *cobra.Command) func(mutation.Work) error {
 	var spent time.Duration
-	return func(work gate.Work) error {
+	return func(work mutation.Work) error {
 		left := time.Duration(a.timeout)
 		if left > 0 {
 			left = max(left-spent, 1)
@@ -113,7 +113,7 @@ func (a *App) CheckWritable(cmd *cobra.Command) error {
 	return err
 }
 
-// SaveForeignValue keeps a value for undo that a recipe is about to delete or replace. See [gate.Mark.SaveForeignValue].
+// SaveForeignValue keeps a value for undo that a recipe is about to delete or replace. See [mutation.Mark.SaveForeignValue].
 func (a *App) SaveForeignValue(ctx context.Context, conn *ops.Conn, path string, next []byte, isOwn func([]byte) bool) error {
 	return a.Line.unsaved.SaveForeignValue(ctx, conn, path, next, isOwn)
 }

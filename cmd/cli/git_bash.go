@@ -7,8 +7,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/zooctl/zooctl/cmd/internal/line/argument"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/argument"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 )
 
 // checkGitBash refuses a path, value or flag that Git Bash has rewritten, which it does only for programs of Windows.

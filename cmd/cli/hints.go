@@ -7,10 +7,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/zooctl/zooctl/cmd/internal/line/argument"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
-	"github.com/zooctl/zooctl/cmd/internal/line/token"
-	"github.com/zooctl/zooctl/internal/advice"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/argument"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
+	"github.com/zooctl/zooctl/internal/text/hints"
 )
 
 // Addressed returns the text of a hint in which each command has the flags with which this line has chosen its
@@ -40,7 +40,7 @@ func (a *App) Addressed(hint string) string {
 			}
 		}
 	}
-	if hint = advice.Address(hint, flags); a.atPrompt() && a.Terminal {
+	if hint = hints.Address(hint, flags); a.atPrompt() && a.Terminal {
 		return a.asTyped(hint)
 	}
 	return hint
@@ -49,7 +49,7 @@ func (a *App) Addressed(hint string) string {
 // asTyped returns a message with its commands as they are typed where it is printed.
 func (a *App) asTyped(message string) string {
 	if a.Shell.InShell {
-		return advice.ForShell(message)
+		return hints.ForShell(message)
 	}
 	return message
 }

@@ -10,8 +10,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/zooctl/zooctl/cmd/internal/child"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
+	"github.com/zooctl/zooctl/cmd/internal/subprocess"
 	"github.com/zooctl/zooctl/recipes/hold"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
@@ -44,7 +44,7 @@ func (a *App) InBackground(cmd *cobra.Command, h HoldFor, args []string, keep fu
 	if !a.Shell.Background {
 		return startHolder(a, cmd, args)
 	}
-	holding := child.Holding{PID: h.PID, In: a.In, Err: a.Err, Secrets: &a.Shell.Secrets, Signals: Signals(a)}
+	holding := subprocess.Holding{PID: h.PID, In: a.In, Err: a.Err, Secrets: &a.Shell.Secrets, Signals: Signals(a)}
 	return holding.Serve(cmd.Context(), func(ctx context.Context, answer io.Writer, held func()) error {
 		a.Out = answer
 		cmd.SetContext(ctx)
@@ -69,7 +69,7 @@ func startHolder(a *App, cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
-	return child.Holder{
+	return subprocess.Holder{
 		Words: retypedLine(a, cmd, args), Env: resolverOf(a).BackgroundEnvironment(t), Secrets: a.Shell.TypedSecrets(), Out: a.Out, Err: a.Err,
 	}.Start(cmd.Context())
 }

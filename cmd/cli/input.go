@@ -3,7 +3,7 @@ package cli
 import (
 	"io"
 
-	"github.com/zooctl/zooctl/internal/input"
+	"github.com/zooctl/zooctl/internal/sys/input"
 )
 
 // Input returns the stdin of the command that runs. A read ends when the command is interrupted.

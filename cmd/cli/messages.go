@@ -7,7 +7,7 @@ import (
 	"golang.org/x/term"
 
 	"github.com/zooctl/zooctl/cmd/render"
-	"github.com/zooctl/zooctl/internal/palette"
+	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
 // Notice writes a message to stderr, unless --quiet is set.

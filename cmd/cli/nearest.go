@@ -10,8 +10,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/zooctl/zooctl/cmd/cli/internal/nearest"
-	"github.com/zooctl/zooctl/cmd/internal/line/habits"
-	"github.com/zooctl/zooctl/cmd/internal/line/token"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/zkcompat"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -22,7 +22,7 @@ func unknownFlag(line token.Line, cmd *cobra.Command, flag, name string) error {
 		flag = word
 	}
 	err := misuse(cmd, "unknown flag %s", flag)
-	if hint := habits.Hint(word, habits.InShell(cmd)); hint != "" && word != flag { // one dash and a long name
+	if hint := zkcompat.Hint(word, zkcompat.InShell(cmd)); hint != "" && word != flag { // one dash and a long name
 		return &Failure{Op: CommandName(cmd), Err: err, Hint: hint}
 	}
 	if line.IsEarly(flag) {

@@ -8,7 +8,7 @@ import (
 	"golang.org/x/term"
 
 	"github.com/zooctl/zooctl/cmd/cli/internal/pager"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 )
 

@@ -8,16 +8,16 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zooctl/zooctl/cmd/internal/line/habits"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
-	"github.com/zooctl/zooctl/cmd/internal/line/token"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/zkcompat"
 )
 
 // preview takes the words of a line apart as [App.Run] will.
-func (a App) preview(words []string) (token.Line, habits.Rewritten) {
+func (a App) preview(words []string) (token.Line, zkcompat.Rewritten) {
 	words = a.withoutProgramName(words)
 	root := a.Command(words).Root()
-	ours, _ := habits.Rewrite(root, words) // the run reports a refusal
+	ours, _ := zkcompat.Rewrite(root, words) // the run reports a refusal
 	return token.Read(root, ours.Words), ours
 }
 

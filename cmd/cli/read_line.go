@@ -6,19 +6,19 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/zooctl/zooctl/cmd/internal/line/habits"
-	"github.com/zooctl/zooctl/cmd/internal/line/namesake"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
-	"github.com/zooctl/zooctl/cmd/internal/line/token"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/unixcompat"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/zkcompat"
 )
 
 // readLine rewrites the habits of other tools in words, and takes the result apart. If a habit is refused, the
 // command fails with the refusal when it checks its arguments.
 func (a *App) readLine(root *cobra.Command, words []string) token.Line {
-	ours, err := habits.Rewrite(root, words)
+	ours, err := zkcompat.Rewrite(root, words)
 	a.showOwnForm(ours)
 	read := token.Read(root, ours.Words)
-	if refusal, ok := errors.AsType[*namesake.Refusal](err); ok {
+	if refusal, ok := errors.AsType[*unixcompat.Refusal](err); ok {
 		read.Tokens = token.Read(root, words).Tokens // for -o, and for the flag whose value is being typed
 		read.Command.Args = func(cmd *cobra.Command, _ []string) error {
 			return &Failure{Op: CommandName(cmd), Err: &UsageError{Reason: refusal.Reason, Hint: refusal.Hint}}
@@ -28,7 +28,7 @@ func (a *App) readLine(root *cobra.Command, words []string) token.Line {
 }
 
 // showOwnForm shows on a terminal what a command of zkCli.sh stands for, once per shell.
-func (a *App) showOwnForm(r habits.Rewritten) {
+func (a *App) showOwnForm(r zkcompat.Rewritten) {
 	if r.Form == "" || !a.CanPrompt() || a.Shell.shownForms[r.Form] {
 		return
 	}

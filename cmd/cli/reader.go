@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
-	"github.com/zooctl/zooctl/internal/pipe"
+	"github.com/zooctl/zooctl/internal/sys/pipe"
 )
 
 // readerPause is the interval between checks for a closed pipe.

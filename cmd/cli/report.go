@@ -12,16 +12,16 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/zooctl/zooctl/cmd/internal/child"
-	"github.com/zooctl/zooctl/cmd/internal/line/argument"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/argument"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 	"github.com/zooctl/zooctl/cmd/internal/report/outcome"
+	"github.com/zooctl/zooctl/cmd/internal/subprocess"
 	"github.com/zooctl/zooctl/cmd/render"
-	"github.com/zooctl/zooctl/internal/advice"
-	"github.com/zooctl/zooctl/internal/palette"
-	"github.com/zooctl/zooctl/internal/pipe"
+	"github.com/zooctl/zooctl/internal/sys/pipe"
+	"github.com/zooctl/zooctl/internal/text/hints"
+	"github.com/zooctl/zooctl/internal/text/palette"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
@@ -62,7 +62,7 @@ func (a *App) Report(ctx context.Context, err error) int {
 		}
 	}
 	if death != 0 {
-		a.Shell.planDeath(child.DeathBy(death))
+		a.Shell.planDeath(subprocess.DeathBy(death))
 	}
 	a.showEach(problems)
 	if bad, ok := errors.AsType[*panicked](err); ok && a.trace {
@@ -88,7 +88,7 @@ func (a *App) assess(ctx context.Context, err error) (problems []Problem, status
 		return problems, Worst(codes), 0
 	}
 	p := a.Explain(err)
-	sig, ok := child.SignalOf(ctx, err)
+	sig, ok := subprocess.SignalOf(ctx, err)
 	switch {
 	case !ok:
 		return []Problem{p}, p.Code, 0
@@ -128,7 +128,7 @@ func (a *App) Explain(err error) Problem {
 		p.Hint = text
 	}
 	if hint.Advice != "" {
-		p.Hint = advice.Address(p.Hint, destinationFlags(a.Line.cmd))
+		p.Hint = hints.Address(p.Hint, destinationFlags(a.Line.cmd))
 	}
 	if t := a.Line.Target; t != nil {
 		p.Hint = cmp.Or(t.Hint(err, p.Path), p.Hint)

@@ -10,10 +10,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/zooctl/zooctl/cmd/internal/child"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
-	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/cmd/internal/subprocess"
+	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
@@ -79,10 +79,10 @@ func CutAtDash(cmd *cobra.Command, args []string) (before, argv []string, err er
 // of lines its input is empty: the lines that follow are not the command's.
 func Child(a *App, argv, env []string) runner.Command {
 	run := runner.Command{
-		Argv: argv, Env: child.WithZooctlOnPath(env), Stdout: a.Out, Stderr: a.Err, Grace: time.Duration(a.Line.Running.Grace),
+		Argv: argv, Env: subprocess.WithZooctlOnPath(env), Stdout: a.Out, Stderr: a.Err, Grace: time.Duration(a.Line.Running.Grace),
 		SuspendSignals: a.Shell.signals.Suspend, IgnoreSignals: a.Shell.inJob, JobControl: !a.Shell.InShell,
 		OnMessage: a.Notice, OnWarning: a.Warn,
-		OnGuardKilled: child.Kill, // 'kill -9 $PPID' means zooctl
+		OnGuardKilled: subprocess.Kill, // 'kill -9 $PPID' means zooctl
 	}
 	if a.Line.departure != nil {
 		run.OnStart = a.Line.departure.JobStarts
@@ -109,10 +109,10 @@ func RunStep(ctx context.Context, a *App, run runner.Command) (code int, err err
 		interrupted = sig.Signal
 	} else if o.Typed || o.CaughtAlone {
 		interrupted = cmp.Or(o.Caught, o.Signal)
-		a.Shell.planDeath(child.DeathAfter(o))
+		a.Shell.planDeath(subprocess.DeathAfter(o))
 	}
 	if interrupted != 0 {
-		err = child.Signalled{Signal: interrupted}
+		err = subprocess.Signalled{Signal: interrupted}
 	}
 	return o.Code, err
 }
@@ -121,11 +121,11 @@ func RunStep(ctx context.Context, a *App, run runner.Command) (code int, err err
 // command's error.
 func (a *App) ChildResult(ctx context.Context, cmd *cobra.Command, path string, o runner.Outcome, err error) error {
 	if sig, ok := errors.AsType[*runner.SignalError](err); ok {
-		return child.Signalled{Signal: sig.Signal}
+		return subprocess.Signalled{Signal: sig.Signal}
 	}
-	a.Shell.planDeath(child.DeathAfter(o))
+	a.Shell.planDeath(subprocess.DeathAfter(o))
 	if o.Lost {
-		return child.Loss(CommandName(cmd), path, o)
+		return subprocess.Loss(CommandName(cmd), path, o)
 	}
 	if err == nil {
 		return Exit(o.Code)

@@ -3,15 +3,15 @@ package cli
 import (
 	"github.com/spf13/cobra"
 
-	"github.com/zooctl/zooctl/cmd/internal/child"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/subprocess"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
 // runFlags holds the flags of commands that run a child under a lease.
 type runFlags struct {
 	Grace   Duration
-	options child.Options
+	options subprocess.Options
 }
 
 // RunFlags adds the flags of commands that run a child under a lease. [App.ChildCommand] applies them.

@@ -7,7 +7,7 @@ import (
 	"os"
 
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
-	"github.com/zooctl/zooctl/internal/input"
+	"github.com/zooctl/zooctl/internal/sys/input"
 )
 
 // credentialsOf returns the reader of secrets for the line. It asks on the line's terminal, if there is one.

@@ -6,7 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
-	"github.com/zooctl/zooctl/internal/selector"
+	"github.com/zooctl/zooctl/internal/zk/selector"
 )
 
 // Selectors returns the tally for the patterns, maps and identities of the line, and puts it into the context of cmd.

@@ -3,10 +3,10 @@ package cli
 import (
 	"context"
 
-	"github.com/zooctl/zooctl/cmd/internal/child"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
-	"github.com/zooctl/zooctl/internal/sdnotify"
-	"github.com/zooctl/zooctl/internal/session"
+	"github.com/zooctl/zooctl/cmd/internal/subprocess"
+	"github.com/zooctl/zooctl/internal/sys/sdnotify"
+	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -45,10 +45,10 @@ func (a *App) watchDeparture(conn *ops.Conn) {
 	}
 }
 
-// WorkerSignals prepares this program to be a worker, and handles its signals, see [child.Signals.TwoSteps].
+// WorkerSignals prepares this program to be a worker, and handles its signals, see [subprocess.Signals.TwoSteps].
 func WorkerSignals(a *App) (ctx, begin context.Context, stop func()) {
 	if !a.Shell.InShell { // other lines may need more
-		child.KeepThreadsFew()
+		subprocess.KeepThreadsFew()
 	}
 	ctx, begin, stop = Signals(a).TwoSteps(a.Line.cmd.Context(), a.Notice)
 	context.AfterFunc(begin, a.Line.departure.Begin)

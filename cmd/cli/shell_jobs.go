@@ -7,17 +7,17 @@ import (
 	"slices"
 	"syscall"
 
-	"github.com/zooctl/zooctl/cmd/internal/child"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/zkcompat"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/watches"
-	"github.com/zooctl/zooctl/cmd/internal/line/habits"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
-	"github.com/zooctl/zooctl/cmd/internal/line/token"
+	"github.com/zooctl/zooctl/cmd/internal/subprocess"
 	"github.com/zooctl/zooctl/shell"
 )
 
 // Job is a line that runs in the background of a shell.
-type Job = child.Line
+type Job = subprocess.Line
 
 // StartJob runs the words of a line in the background, with sessions of its own. Its
 // output goes to out; on a terminal its messages do, too.
@@ -58,7 +58,7 @@ func (a App) startJob(ctx context.Context, out io.Writer, words []string, line t
 		defer job.Shell.Close()
 		ctx, cancel := context.WithCancelCause(ctx)
 		defer cancel(nil)
-		defer context.AfterFunc(removed, func() { cancel(child.Signalled{Signal: syscall.SIGTERM}) })()
+		defer context.AfterFunc(removed, func() { cancel(subprocess.Signalled{Signal: syscall.SIGTERM}) })()
 		code := job.Run(ctx, words)
 		result <- code
 		return code
@@ -84,7 +84,7 @@ func (a *App) watchedBy(line token.Line) (keys []watches.Key) {
 // StartIfLasting runs a line of zkCli.sh that leaves a lasting watch as a job, and returns once that is set. It
 // reports false for any other line.
 func StartIfLasting(ctx context.Context, a *App, out func() io.Writer, words []string) (status int, started bool) {
-	if a.Shell.Watches == nil || !slices.ContainsFunc(words, habits.MayLast) { // most lines need no second tree
+	if a.Shell.Watches == nil || !slices.ContainsFunc(words, zkcompat.MayLast) { // most lines need no second tree
 		return 0, false
 	}
 	line, ours := a.preview(words)

@@ -7,9 +7,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/zooctl/zooctl/cmd/internal/child"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/watches"
+	"github.com/zooctl/zooctl/cmd/internal/subprocess"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops"
@@ -39,13 +39,13 @@ type ShellState struct {
 	Typed            func() []string           // the lines typed at the prompt, oldest first
 	Exited           bool                      // 'exit' has run
 	ExitStatus       int                       // the status that 'exit' was given
-	Jobs             child.Lines               // lines in the background
+	Jobs             subprocess.Lines          // lines in the background
 	inJob            bool                      // the line runs in the background of a shell, and gets no signals
 	shownForms       map[string]bool           // the zooctl equivalents of zkCli.sh commands that were shown already
 	Muted            atomic.Int32              // while above 0, a child or the line editor handles signals
 	LastSignal       atomic.Int32              // the last signal
-	signals          *child.Signals            // nil until Listen
-	death            child.Death               // of the program, after its line
+	signals          *subprocess.Signals       // nil until Listen
+	death            subprocess.Death          // of the program, after its line
 
 	Interrupted      bool // SIGINT ended the line, and so this program
 	ChildInterrupted bool // the same, but Ctrl-C went only to a child that had the terminal

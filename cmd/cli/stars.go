@@ -6,12 +6,12 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/zooctl/zooctl/cmd/internal/line/argument"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
-	"github.com/zooctl/zooctl/internal/advice"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/argument"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/internal/text/hints"
 )
 
-const listMatches advice.Hint = "name one znode at a time; `zooctl ls -d {pattern}` lists the matches"
+const listMatches hints.Hint = "name one znode at a time; `zooctl ls -d {pattern}` lists the matches"
 
 // checkStars finds a pattern among the arguments that take none. "*" may be part of a name, so a path counts as a
 // pattern only if no znode has that name and others match it.

@@ -9,15 +9,15 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/zooctl/zooctl/cmd/internal/line/habits"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
-	"github.com/zooctl/zooctl/cmd/internal/line/token"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/zkcompat"
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
-	"github.com/zooctl/zooctl/internal/advice"
+	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/ops"
 )
 
-const listCommands advice.Hint = "`zooctl help {group}` lists the commands"
+const listCommands hints.Hint = "`zooctl help {group}` lists the commands"
 
 // UsageErrorf returns a UsageError for cmd, with a hint at its help.
 func UsageErrorf(cmd *cobra.Command, format string, args ...any) error {
@@ -30,7 +30,7 @@ func misuse(cmd *cobra.Command, format string, args ...any) *UsageError {
 
 // withHabitHint adds the zooctl equivalent if the unknown word is a zkCli.sh command or flag.
 func withHabitHint(cmd *cobra.Command, word string, err *UsageError) error {
-	return &Failure{Op: CommandName(cmd), Err: err, Hint: habits.Hint(strings.TrimSpace(CommandName(cmd)+" "+word), habits.InShell(cmd))}
+	return &Failure{Op: CommandName(cmd), Err: err, Hint: zkcompat.Hint(strings.TrimSpace(CommandName(cmd)+" "+word), zkcompat.InShell(cmd))}
 }
 
 // CommandName is the name of a command as it is typed after zooctl: "lock run".

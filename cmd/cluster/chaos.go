@@ -17,7 +17,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/proxy/fault"
-	"github.com/zooctl/zooctl/internal/shellquote"
+	"github.com/zooctl/zooctl/internal/text/shellquote"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/chaos"
 )

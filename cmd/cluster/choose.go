@@ -11,17 +11,17 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
-	"github.com/zooctl/zooctl/internal/advice"
-	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops"
 )
 
 const (
-	listClusterServers advice.Hint = "the command needs a cluster of this machine: `zooctl cluster ls` shows them with their servers"
-	nameCluster        advice.Hint = "name the cluster with --cluster NAME; `zooctl cluster ls` lists them"
-	showServers        advice.Hint = "`zooctl cluster status {name}` shows the servers"
-	listSessions       advice.Hint = "`zooctl --cluster {name} sessions` lists the sessions"
+	listClusterServers hints.Hint = "the command needs a cluster of this machine: `zooctl cluster ls` shows them with their servers"
+	nameCluster        hints.Hint = "name the cluster with --cluster NAME; `zooctl cluster ls` lists them"
+	showServers        hints.Hint = "`zooctl cluster status {name}` shows the servers"
+	listSessions       hints.Hint = "`zooctl --cluster {name} sessions` lists the sessions"
 )
 
 // choice is the cluster that a command line means.

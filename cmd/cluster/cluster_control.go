@@ -8,9 +8,9 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/cluster/internal/control"
 	"github.com/zooctl/zooctl/cmd/cluster/internal/trace"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/locationflags"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/data/seed"
-	"github.com/zooctl/zooctl/cmd/internal/line/sideflags"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
 	"github.com/zooctl/zooctl/localcluster"
 )
 
@@ -36,7 +36,7 @@ docs/control.md describes their replies.`,
 			if a.Line.Ensemble.Count() > 0 {
 				return cli.UsageErrorf(cmd, "control makes ensembles of its own: --servers, --cluster and --context do not go with it")
 			}
-			seeds := sideflags.Env(a.Nested(cli.Streams{In: cli.NoInput, Out: a.Err, Err: a.Err}), cmd)
+			seeds := locationflags.Env(a.Nested(cli.Streams{In: cli.NoInput, Out: a.Err, Err: a.Err}), cmd)
 			return control.Serve(cmd.Context(), a.Input(), a.Out, control.Options{
 				Getenv: a.Shell.Getenv, Records: trace.JSON, Variables: append([]string{"ZOOCTL_SERVERS"}, connectVariables...),
 				OpenSeed: func(ctx context.Context, location string, wanted *localcluster.Spec) (*seed.Seed, error) {

@@ -8,12 +8,12 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
-	"github.com/zooctl/zooctl/internal/advice"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/localcluster"
 )
 
-const endDemo advice.Hint = "the ensemble of the demo ends with its shell: `exit`"
+const endDemo hints.Hint = "the ensemble of the demo ends with its shell: `exit`"
 
 func newClusterDown(a *cli.App) *cobra.Command {
 	var all, keep bool

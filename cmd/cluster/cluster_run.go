@@ -12,8 +12,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/line/sideflags"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/locationflags"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/chaos"
@@ -118,7 +118,7 @@ func runOn(cmd *cobra.Command, a *cli.App, wanted localcluster.Spec, faults *cha
 func start(cmd *cobra.Command, a *cli.App, wanted localcluster.Spec) (*localcluster.Cluster, localcluster.Status, error) {
 	ctx, cancel := a.WithTimeout(cmd.Context())
 	defer cancel()
-	source, err := sideflags.OpenSeed(ctx, a, cmd, &wanted)
+	source, err := locationflags.OpenSeed(ctx, a, cmd, &wanted)
 	if err != nil {
 		return nil, localcluster.Status{}, err
 	}

@@ -9,16 +9,16 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/line/sideflags"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/locationflags"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/render"
-	"github.com/zooctl/zooctl/internal/advice"
+	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/localcluster"
 )
 
 const (
-	seedElsewhere advice.Hint = "give another name; `zooctl cluster down {name}` deletes this one with its data"
-	movePorts     advice.Hint = "a cluster keeps its ports: stop the program that uses this one, or move the cluster with `zooctl cluster up {name} --ports PORTS`"
+	seedElsewhere hints.Hint = "give another name; `zooctl cluster down {name}` deletes this one with its data"
+	movePorts     hints.Hint = "a cluster keeps its ports: stop the program that uses this one, or move the cluster with `zooctl cluster up {name} --ports PORTS`"
 )
 
 func newClusterUp(a *cli.App) *cobra.Command {
@@ -63,10 +63,10 @@ script.`,
 			}
 			ctx, cancel := a.WithTimeout(cmd.Context())
 			defer cancel()
-			if sideflags.HasSeed(cmd) && exists(wanted.Name) { // Up would refuse it only after the source is read
+			if locationflags.HasSeed(cmd) && exists(wanted.Name) { // Up would refuse it only after the source is read
 				return cli.UsageErrorf(cmd, "cluster %s exists, and --seed is for a new one: %s", wanted.Name, seedElsewhere.With(wanted.Name))
 			}
-			source, err := sideflags.OpenSeed(ctx, a, cmd, &wanted)
+			source, err := locationflags.OpenSeed(ctx, a, cmd, &wanted)
 			if err != nil {
 				return err
 			}

@@ -8,11 +8,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/javafiles"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
 	"github.com/zooctl/zooctl/cmd/render"
-	"github.com/zooctl/zooctl/internal/javaconf"
-	"github.com/zooctl/zooctl/internal/sdnotify"
+	"github.com/zooctl/zooctl/internal/auth/javaconf"
+	"github.com/zooctl/zooctl/internal/sys/sdnotify"
 	"github.com/zooctl/zooctl/localcluster"
 )
 

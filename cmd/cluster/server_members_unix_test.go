@@ -13,8 +13,8 @@ import (
 	"testing"
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
-	"github.com/zooctl/zooctl/internal/advicetest"
-	"github.com/zooctl/zooctl/internal/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/hinttest"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -159,13 +159,13 @@ func TestSingleServerDoesNotServeAloneAmongOtherVoters(t *testing.T) {
 	said, backup := f.awaitRefusal(1), "FILE="+f.file("backup", 0)+".yaml"
 	f.start([]int{1}, 1)
 	f.want("kept", 1)
-	advicetest.Follow(t, "localcluster.growStandalone", said, "SERVER="+f.address(1), backup)
+	hinttest.Follow(t, "localcluster.growStandalone", said, "SERVER="+f.address(1), backup)
 	f.stop(1)
-	step, _ := advicetest.Find("localcluster.growStandalone", said) // Follow has found it
+	step, _ := hinttest.Find("localcluster.growStandalone", said) // Follow has found it
 	f.moveAway(step.Values["folder"])
 	f.start(three, three...)
 	f.want("zookeeper", 1)
-	advicetest.Follow(t, "localcluster.growStandalone:2", said, "SERVERS="+f.address(1), backup)
+	hinttest.Follow(t, "localcluster.growStandalone:2", said, "SERVERS="+f.address(1), backup)
 	f.want("kept", three...)
 }
 
@@ -186,7 +186,7 @@ func TestSingleServerThatListsOtherVotersAddsThem(t *testing.T) {
 	said := f.awaitLog(1, "stay in force")
 	for _, id := range []int{2, 3} {
 		f.awaitLog(id, "waiting to be added")
-		advicetest.Follow(t, "localcluster.addToSingle", said, "SERVER="+f.address(1), fmt.Sprintf("LINE=server.%d=127.0.0.1:%d:%d;%s", id, f.ports[5+id], f.ports[10+id], f.address(id)))
+		hinttest.Follow(t, "localcluster.addToSingle", said, "SERVER="+f.address(1), fmt.Sprintf("LINE=server.%d=127.0.0.1:%d:%d;%s", id, f.ports[5+id], f.ports[10+id], f.address(id)))
 		f.want("kept", id)
 	}
 }
@@ -225,14 +225,14 @@ func TestStoredMembersStayAndMovedOnesAreShown(t *testing.T) {
 		}
 		return err
 	})
-	advicetest.Follow(t, "localcluster.moveToNewMembers", said, "SERVERS="+f.address(1), backup)
+	hinttest.Follow(t, "localcluster.moveToNewMembers", said, "SERVERS="+f.address(1), backup)
 	f.stop(replaced...)
 	for _, id := range replaced {
 		f.wipe(id)
 	}
 	f.start(replaced, replaced...)
 	f.want("zookeeper", 4)
-	advicetest.Follow(t, "localcluster.moveToNewMembers:2", said, "SERVERS="+f.address(4), backup)
+	hinttest.Follow(t, "localcluster.moveToNewMembers:2", said, "SERVERS="+f.address(4), backup)
 	f.want("kept", replaced...)
 }
 
@@ -247,9 +247,9 @@ func TestLogSaysHowToReconfigure(t *testing.T) {
 	f.want("kept", three...)
 	f.awaitLog(4, "waiting to be added")
 	said, servers := f.awaitLog(1, "stay in force"), "SERVERS="+strings.Join([]string{f.address(1), f.address(2), f.address(3), f.address(4)}, ",")
-	advicetest.Follow(t, "localcluster.reconfigureMembers", said, servers, fmt.Sprintf("LINE=server.4=127.0.0.1:%d:%d;%s", f.ports[5+4], f.ports[10+4], f.address(4)))
+	hinttest.Follow(t, "localcluster.reconfigureMembers", said, servers, fmt.Sprintf("LINE=server.4=127.0.0.1:%d:%d;%s", f.ports[5+4], f.ports[10+4], f.address(4)))
 	f.want("kept", 4)
-	advicetest.Follow(t, "localcluster.reconfigureMembers:2", said, servers, "ID=3")
+	hinttest.Follow(t, "localcluster.reconfigureMembers:2", said, servers, "ID=3")
 	f.awaitLog(1, "3 (has left)")
 	f.stop(1)
 	f.start([]int{1, 2, 4}, 1)
@@ -298,7 +298,7 @@ func TestLastServerWithDataSaysHowToGoOn(t *testing.T) {
 	}
 	said := f.awaitLog(1, "2 of 3 voters have lost their data")
 	f.stop(1)
-	advicetest.Follow(t, "consensus.continueWithThisData", said)
+	hinttest.Follow(t, "consensus.continueWithThisData", said)
 	f.start(three, 1)
 	f.want("kept", three...)
 }
@@ -322,7 +322,7 @@ func TestMemberWithDataOfAnotherEnsembleStops(t *testing.T) {
 		t.Fatal(err)
 	}
 	f.start(three, three...)
-	f.moveAway(advicetest.Values(t, "localcluster.startWithoutData", f.awaitRefusal(3))["folder"])
+	f.moveAway(hinttest.Values(t, "localcluster.startWithoutData", f.awaitRefusal(3))["folder"])
 	f.start(three, 3)
 	f.want("kept", three...)
 }

@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/line/sideflags"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/locationflags"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops/plaintext"
 )
@@ -25,7 +25,7 @@ func specFlags(a *cli.App, cmd *cobra.Command, wanted *localcluster.Spec) {
 	cmd.Flags().Var(&secret{value: &wanted.Super, getenv: a.Shell.Getenv}, "super", "`@FILE|env:VAR`: where the superuser's USER:PASSWORD is")
 	cmd.Flags().StringVar(&wanted.Listen, "listen", "", "open the client ports, and no others, on the IP `ADDRESS`, such as 0.0.0.0 for containers")
 	cmd.Flags().Var((*portList)(&wanted.Ports), "ports", "`PORTS`: fixed client ports, one per server: 2181,2182,2183")
-	sideflags.AddSeed(cmd)
+	locationflags.AddSeed(cmd)
 }
 
 // portList is a flag with ports, separated by commas. It may be repeated.

@@ -3,7 +3,7 @@ package config
 import (
 	"time"
 
-	"github.com/zooctl/zooctl/internal/duration"
+	"github.com/zooctl/zooctl/internal/text/duration"
 )
 
 // ParseDuration reads a duration in the form of time.ParseDuration, which may

@@ -14,7 +14,7 @@ import (
 	"github.com/gofrs/flock"
 	"gopkg.in/yaml.v3"
 
-	"github.com/zooctl/zooctl/internal/yamltext"
+	"github.com/zooctl/zooctl/internal/text/yamltext"
 )
 
 // ErrContextExists is the error of a name that a context has already.

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
 // TestExampleIsComplete: the example reads, and shows every field.

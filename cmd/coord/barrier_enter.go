@@ -7,15 +7,15 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
-	"github.com/zooctl/zooctl/internal/advice"
-	"github.com/zooctl/zooctl/internal/recipelayout"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/internal/text/hints"
+	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/barrier"
 )
 
-const prepareMeeting advice.Hint = "if it was made for this barrier, `zooctl set {path} {value}` prepares it and keeps its ACL; otherwise use a path that does not exist yet"
+const prepareMeeting hints.Hint = "if it was made for this barrier, `zooctl set {path} {value}` prepares it and keeps its ACL; otherwise use a path that does not exist yet"
 
 // meetingFlags say how many processes meet, and where.
 type meetingFlags struct {

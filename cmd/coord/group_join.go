@@ -8,9 +8,9 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/coord/internal/membership"
-	"github.com/zooctl/zooctl/cmd/internal/child"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
-	"github.com/zooctl/zooctl/internal/sdnotify"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/subprocess"
+	"github.com/zooctl/zooctl/internal/sys/sdnotify"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 	members "github.com/zooctl/zooctl/recipes/group"
@@ -71,9 +71,9 @@ Exit codes:
 			}
 			return a.InBackground(cmd, j.script, []string{j.path, j.ID}, func(ctx context.Context, held func()) error {
 				if j.health == "" { // a health check runs in the surroundings of the script
-					child.Detach()
+					subprocess.Detach()
 				}
-				ctx, stop := child.UntilKilled(ctx)
+				ctx, stop := subprocess.UntilKilled(ctx)
 				defer stop()
 				return j.join(ctx, a, cmd, nil, held)
 			})

@@ -15,8 +15,8 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
-	"github.com/zooctl/zooctl/internal/recipelayout"
-	"github.com/zooctl/zooctl/internal/testproc"
+	"github.com/zooctl/zooctl/internal/testutil/testproc"
+	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"

@@ -8,15 +8,15 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/render"
-	"github.com/zooctl/zooctl/internal/advice"
+	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/barrier"
 )
 
-const inspectTaken advice.Hint = "`zooctl tree {path}` shows what is there; if it is an old latch, `zooctl rm -r {path}` removes it with its hits"
+const inspectTaken hints.Hint = "`zooctl tree {path}` shows what is there; if it is an old latch, `zooctl rm -r {path}` removes it with its hits"
 
 func newLatchCreate(a *cli.App) *cobra.Command {
 	return &cobra.Command{

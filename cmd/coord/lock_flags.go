@@ -11,9 +11,9 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/coord/internal/holding"
-	"github.com/zooctl/zooctl/cmd/internal/child"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
-	"github.com/zooctl/zooctl/internal/enclosing"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/subprocess"
+	"github.com/zooctl/zooctl/internal/zk/lockenv"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
@@ -60,7 +60,7 @@ func (f *lockFlags) run(a *cli.App, cmd *cobra.Command, paths, argv []string, ho
 		return f.result(a, cmd, paths[0], holding.Result{}, runner.ErrUnsupported)
 	}
 	if !a.Shell.InShell { // other lines may need more
-		child.UseOneProcessor()
+		subprocess.UseOneProcessor()
 	}
 	job, err := childUnder(a, cmd, argv, paths...)
 	if err != nil {
@@ -162,7 +162,7 @@ func childUnder(a *cli.App, cmd *cobra.Command, argv []string, paths ...string) 
 // stillRunsUnder reports whether a znode by which this process has come under the lock at path still exists. A daemon
 // keeps the environment of a job that has ended.
 func stillRunsUnder(ctx context.Context, a *cli.App, servers, path string) (bool, error) {
-	for _, l := range enclosing.Parse(a.Shell.Getenv(enclosing.Variable) + "\n\n" + a.Shell.Getenv(enclosing.BarrierVariable)) {
+	for _, l := range lockenv.Parse(a.Shell.Getenv(lockenv.Variable) + "\n\n" + a.Shell.Getenv(lockenv.BarrierVariable)) {
 		if (l.Servers == servers || l.Servers == "") && strings.HasPrefix(l.Node, strings.TrimSuffix(path, "/")+"/") {
 			if exists, err := a.LockHeld(ctx, l.Node); exists || err != nil {
 				return exists, err

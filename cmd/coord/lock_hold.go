@@ -11,14 +11,14 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/coord/internal/holding"
-	"github.com/zooctl/zooctl/cmd/internal/child"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
+	"github.com/zooctl/zooctl/cmd/internal/subprocess"
 	"github.com/zooctl/zooctl/cmd/render"
-	"github.com/zooctl/zooctl/internal/enclosing"
-	"github.com/zooctl/zooctl/internal/errtext"
-	"github.com/zooctl/zooctl/internal/userdir"
+	"github.com/zooctl/zooctl/internal/sys/userdir"
+	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/zk/lockenv"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/hold"
 	"github.com/zooctl/zooctl/recipes/runner"
@@ -77,7 +77,7 @@ Exit codes:
 					return h.Keep(ctx, c, func(held *recipes.Held) error {
 						return hold.KeepUntilReleased(ctx, held, func(file string) error {
 							defer answer()
-							child.Detach()
+							subprocess.Detach()
 							return printLockVariables(a, held, file, run.Env)
 						}, onLost)
 					})
@@ -105,10 +105,10 @@ func checkHoldFolder() error {
 
 // printLockVariables prints the variables that describe the lock to a script.
 func printLockVariables(a *cli.App, held *recipes.Held, file string, env []string) error {
-	env = enclosing.Add(env, held.Node())
+	env = lockenv.Add(env, held.Node())
 	lock := variables{recipes.EnvLockPath: held.Path(), recipes.EnvLockNode: held.Node(), recipes.EnvFence: fenceText(held.Fence())}
-	for _, name := range []string{envLocks, enclosing.Variable} { // all that the script runs under now
-		lock[name] = enclosing.Lookup(env, name)
+	for _, name := range []string{envLocks, lockenv.Variable} { // all that the script runs under now
+		lock[name] = lockenv.Lookup(env, name)
 	}
 	return a.Print(render.Text{
 		Text:  afterHold(a.Shell.Getenv, file, lock).shellLine(),

@@ -11,8 +11,8 @@ import (
 	"testing"
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
-	"github.com/zooctl/zooctl/internal/testkind"
-	"github.com/zooctl/zooctl/internal/testproc"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testproc"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 

@@ -9,16 +9,16 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/render"
-	"github.com/zooctl/zooctl/internal/advice"
-	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/hold"
 )
 
-const holdLock advice.Hint = "`zooctl lock hold PATH --pid $$` takes one, and prints what the script has to evaluate"
+const holdLock hints.Hint = "`zooctl lock hold PATH --pid $$` takes one, and prints what the script has to evaluate"
 
 var errNotHeld = errtext.New(ops.ErrNoNode, "the script does not hold that lock")
 

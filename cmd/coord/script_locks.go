@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zooctl/zooctl/internal/enclosing"
-	"github.com/zooctl/zooctl/internal/shellquote"
+	"github.com/zooctl/zooctl/internal/text/shellquote"
+	"github.com/zooctl/zooctl/internal/zk/lockenv"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/hold"
 )
@@ -17,7 +17,7 @@ import (
 const envOuter = "ZOOCTL_HOLD_OUTER"
 
 // lockVariables tell a script of the lock that it took last, and of all locks that it runs under.
-var lockVariables = []string{recipes.EnvLockPath, recipes.EnvLockNode, recipes.EnvFence, envLocks, enclosing.Variable}
+var lockVariables = []string{recipes.EnvLockPath, recipes.EnvLockNode, recipes.EnvFence, envLocks, lockenv.Variable}
 
 // variables are environment variables. "" is one that is not set.
 type variables map[string]string
@@ -52,7 +52,7 @@ func afterRelease(getenv func(string) string, files, released []string) variable
 	if last, err := hold.Read(files[len(files)-1]); err == nil {
 		env[recipes.EnvLockPath], env[recipes.EnvLockNode], env[recipes.EnvFence] = last.Path, last.Node, fenceText(last.Fence)
 	}
-	env[enclosing.Variable] = keptFences(getenv, files)
+	env[lockenv.Variable] = keptFences(getenv, files)
 	locks := strings.Split(getenv(envLocks), "\n")
 	for _, path := range released {
 		for i, line := range slices.Backward(locks) {
@@ -75,7 +75,7 @@ func outerVariables(getenv func(string) string) variables {
 // keptFences returns the list of enclosing locks for a script that holds only the locks with these files.
 func keptFences(getenv func(string) string, files []string) string {
 	var kept []string
-	for _, l := range enclosing.Parse(outerVariables(getenv)[enclosing.Variable]) {
+	for _, l := range lockenv.Parse(outerVariables(getenv)[lockenv.Variable]) {
 		kept = append(kept, l.Node)
 	}
 	for _, file := range files {
@@ -83,7 +83,7 @@ func keptFences(getenv func(string) string, files []string) string {
 			kept = append(kept, lock.Node)
 		}
 	}
-	return enclosing.Only(getenv(enclosing.Variable), kept)
+	return lockenv.Only(getenv(lockenv.Variable), kept)
 }
 
 // shellLine returns the changes as a line for the shell.

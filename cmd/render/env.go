@@ -1,7 +1,7 @@
 package render
 
 import (
-	"github.com/zooctl/zooctl/internal/shellquote"
+	"github.com/zooctl/zooctl/internal/text/shellquote"
 )
 
 // FormatEnv is the format of the commands that can print variables for a shell. It is not among

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zooctl/zooctl/internal/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
 // TestAShellSetsWhatExportIsGiven has a real shell evaluate lines whose values try to be more than

@@ -3,7 +3,7 @@ package render
 import (
 	"strings"
 
-	"github.com/zooctl/zooctl/internal/palette"
+	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
 // jsonSpans returns the colours of valid, indented JSON.

@@ -3,7 +3,7 @@ package render
 import (
 	"strings"
 
-	"github.com/zooctl/zooctl/internal/palette"
+	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
 // Names is a table that a terminal shows as names side by side, as ls(1) does.

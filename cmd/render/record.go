@@ -3,7 +3,7 @@ package render
 import (
 	"iter"
 
-	"github.com/zooctl/zooctl/internal/palette"
+	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
 // Field is one line of a Record.

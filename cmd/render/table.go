@@ -5,7 +5,7 @@ import (
 	"iter"
 	"slices"
 
-	"github.com/zooctl/zooctl/internal/palette"
+	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
 // Column is one column of a Table or a Stream.

@@ -3,7 +3,7 @@ package render
 import (
 	"iter"
 
-	"github.com/zooctl/zooctl/internal/palette"
+	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
 // Tree is a hierarchy. JSON and YAML show Root.

@@ -11,7 +11,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
-	"github.com/zooctl/zooctl/internal/yamltext"
+	"github.com/zooctl/zooctl/internal/text/yamltext"
 )
 
 // yaml writes the values of v as YAML. It converts their JSON, so that both have the same fields in the same

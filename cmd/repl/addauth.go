@@ -4,8 +4,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/data/aclword"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/data/aclparse"
 )
 
 func newAddAuth(a *cli.App) *cobra.Command {
@@ -23,7 +23,7 @@ ensemble and no program that the shell runs.`,
 		Annotations: spec.Reads(spec.Word, spec.Word.Optional(), spec.ShellOnly),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			secret := append(args, "")[1]
-			if secret != "" && !aclword.IsReference(secret) && !a.Shell.Interactive && !a.Shell.Script && a.Shell.Sources == 0 {
+			if secret != "" && !aclparse.IsReference(secret) && !a.Shell.Interactive && !a.Shell.Script && a.Shell.Sources == 0 {
 				a.Warn("addauth: other users can read the line of -c: give the secret as @FILE or env:VAR")
 			}
 			return cli.AddIdentity(a, cmd, args[0], secret)

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/zkcompat"
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
-	"github.com/zooctl/zooctl/cmd/internal/line/habits"
-	"github.com/zooctl/zooctl/internal/palette"
+	"github.com/zooctl/zooctl/internal/text/palette"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -74,7 +74,7 @@ func TestTheShellHasColoursUnlessNoColorIsSet(t *testing.T) {
 func TestEveryWordOfZkCliHasTheColourOfACommand(t *testing.T) {
 	t.Setenv("NO_COLOR", "")
 	w := shellOn(t, clustertest.Start(t, 1))
-	for _, zk := range habits.ZkCli() {
+	for _, zk := range zkcompat.ZkCli() {
 		w.Send("\x15" + zk.Name + " ")
 		w.Until(zk.Name+" as a command", func() bool { return strings.Contains(w.Seen(), palette.Command.Paint(zk.Name)+" ") })
 	}

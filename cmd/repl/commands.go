@@ -5,8 +5,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/catalog"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/watches"
-	"github.com/zooctl/zooctl/cmd/internal/line/catalog"
 )
 
 // Catalog lists the commands of this package.

@@ -14,10 +14,10 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/argument"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/zkcompat"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/children"
-	"github.com/zooctl/zooctl/cmd/internal/line/argument"
-	"github.com/zooctl/zooctl/cmd/internal/line/habits"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
 	"github.com/zooctl/zooctl/shell"
 )
 
@@ -129,7 +129,7 @@ func suggestAliases(a *cli.App, text string) []shell.Suggestion {
 // suggestZkCli suggests the commands of zkCli.sh that begin with a text and have another name in zooctl.
 func suggestZkCli(text string) []shell.Suggestion {
 	var all []shell.Suggestion
-	for _, zk := range habits.ZkCli() {
+	for _, zk := range zkcompat.ZkCli() {
 		if zk.Form != "" && !zk.Old && strings.HasPrefix(zk.Name, text) {
 			all = append(all, shell.Suggestion{Text: zk.Name, Description: zk.Form})
 		}

@@ -11,9 +11,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/locationflags"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/data/seed"
-	"github.com/zooctl/zooctl/cmd/internal/line/sideflags"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
 	"github.com/zooctl/zooctl/localcluster"
 )
 
@@ -46,11 +46,11 @@ until one fails. At the end, even after a signal, no process or file is left.`,
 			if wanted.Size < 1 {
 				return cli.UsageErrorf(cmd, "-n %d: an ensemble has at least 1 server", wanted.Size)
 			}
-			if empty && sideflags.HasSeed(cmd) {
+			if empty && locationflags.HasSeed(cmd) {
 				return cli.UsageErrorf(cmd, "--empty and --seed are both given")
 			}
 			typed := a.CanPrompt() && a.Terminal
-			source, err := sideflags.OpenSeed(cmd.Context(), a, cmd, &wanted)
+			source, err := locationflags.OpenSeed(cmd.Context(), a, cmd, &wanted)
 			if err != nil {
 				return err
 			}
@@ -61,7 +61,7 @@ until one fails. At the end, even after a signal, no process or file is left.`,
 			}
 			a.Shell.Demo = cluster
 			a.UseEnsemble(cli.Ensemble{Servers: strings.Join(status.Servers, ",")})
-			code := runDemo(cmd.Context(), a, status, reach, typed && !empty && !sideflags.HasSeed(cmd))
+			code := runDemo(cmd.Context(), a, status, reach, typed && !empty && !locationflags.HasSeed(cmd))
 			a.Shell.Close()
 			a.Shell.Demo = nil
 			ctx, cancel := context.WithTimeout(context.WithoutCancel(cmd.Context()), cleanupTime)
@@ -77,7 +77,7 @@ until one fails. At the end, even after a signal, no process or file is left.`,
 	spec.Choices(cmd.Flags(), "engine", "embedded", "apache")
 	spec.FileVar(cmd.Flags(), &wanted.Dist, "dist", "", "use the Apache distribution in `DIR`")
 	cmd.Flags().BoolVar(&empty, "empty", false, "start without the sample application")
-	sideflags.AddSeed(cmd)
+	locationflags.AddSeed(cmd)
 	return cmd
 }
 

@@ -6,9 +6,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/zooctl/zooctl/cmd/internal/line/habits"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
-	"github.com/zooctl/zooctl/cmd/internal/line/token"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/zkcompat"
 )
 
 // findCommand is the shell's FindCommand for a tree of commands and the user's aliases.
@@ -34,7 +34,7 @@ func findCommand(root *cobra.Command, aliases map[string][]string, words []strin
 		if sub == nil {
 			return names, false
 		}
-		if habits.HasWordFlag(words[at], words[next:]) {
+		if zkcompat.HasWordFlag(words[at], words[next:]) {
 			break
 		}
 		cmd = sub
@@ -46,7 +46,7 @@ func findCommand(root *cobra.Command, aliases map[string][]string, words []strin
 func subcommand(parent *cobra.Command, word string) *cobra.Command {
 	path := []string{word}
 	if !parent.HasParent() {
-		path = slices.DeleteFunc(habits.Ours(word), func(w string) bool { return strings.HasPrefix(w, "-") }) // as in "rm -r"
+		path = slices.DeleteFunc(zkcompat.Ours(word), func(w string) bool { return strings.HasPrefix(w, "-") }) // as in "rm -r"
 	}
 	for _, name := range path {
 		subs := parent.Commands()

@@ -8,12 +8,12 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
-	"github.com/zooctl/zooctl/internal/advice"
+	"github.com/zooctl/zooctl/internal/text/hints"
 )
 
-const listJobs advice.Hint = "`jobs` lists those that run"
+const listJobs hints.Hint = "`jobs` lists those that run"
 
 func newKill(a *cli.App) *cobra.Command {
 	return &cobra.Command{

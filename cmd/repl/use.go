@@ -6,15 +6,15 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
-	"github.com/zooctl/zooctl/internal/advice"
+	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/ops"
 )
 
 const (
-	openShell     advice.Hint = "in another terminal, `zooctl shell` opens one that can change it"
-	listEnsembles advice.Hint = "`context ls` lists the contexts, `cluster ls` the local clusters"
+	openShell     hints.Hint = "in another terminal, `zooctl shell` opens one that can change it"
+	listEnsembles hints.Hint = "`context ls` lists the contexts, `cluster ls` the local clusters"
 )
 
 func newUse(a *cli.App) *cobra.Command {

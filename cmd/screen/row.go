@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"github.com/zooctl/zooctl/cmd/render"
-	"github.com/zooctl/zooctl/internal/palette"
+	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
 // Style is how a piece of text looks: parameters of the terminal's SGR sequence.

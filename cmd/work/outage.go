@@ -9,8 +9,8 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
 	"github.com/zooctl/zooctl/internal/await"
-	"github.com/zooctl/zooctl/internal/budget"
-	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/zk/leasetime"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -38,7 +38,7 @@ func isOutage(err error) bool {
 // writeThroughOutages calls f, and again if an outage or the end of the session has kept it from writing. It waits
 // for servers as long as a session lasts by default.
 func writeThroughOutages(ctx context.Context, sessions *target.Sessions, f func(*ops.Conn) error) error {
-	waiting, cancel := await.Within(ctx, budget.DefaultTimeout, ops.ErrNoServer)
+	waiting, cancel := await.Within(ctx, leasetime.DefaultTimeout, ops.ErrNoServer)
 	defer cancel()
 	return sessions.Repeat(waiting, func(_ *ops.Conn, err error) bool { return wroteNothing(err) }, f)
 }

@@ -7,13 +7,13 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/internal/advice"
+	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/ops"
 )
 
 const (
-	tryAgain  advice.Hint = "give another id; if the task is dead, `zooctl pool submit {pool} --again ID` tries it again"
-	listTasks advice.Hint = "another submission may double a task: `zooctl pool ls {pool} --state waiting,ready,running,done,dead` lists them all"
+	tryAgain  hints.Hint = "give another id; if the task is dead, `zooctl pool submit {pool} --again ID` tries it again"
+	listTasks hints.Hint = "another submission may double a task: `zooctl pool ls {pool} --state waiting,ready,running,done,dead` lists them all"
 )
 
 func newPool(a *cli.App) *cobra.Command {

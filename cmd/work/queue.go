@@ -8,16 +8,16 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
-	"github.com/zooctl/zooctl/internal/advice"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/queue"
 )
 
 const (
-	listDeadLetters advice.Hint = "`zooctl queue dead {queue}` lists the dead letters"
-	listItems       advice.Hint = "another push may double an item: `zooctl queue ls {queue}` lists those that no consumer has finished"
+	listDeadLetters hints.Hint = "`zooctl queue dead {queue}` lists the dead letters"
+	listItems       hints.Hint = "another push may double an item: `zooctl queue ls {queue}` lists those that no consumer has finished"
 )
 
 func newQueue(a *cli.App) *cobra.Command {

@@ -8,9 +8,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/render"
-	"github.com/zooctl/zooctl/internal/advice"
+	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/queue"
 )
@@ -128,7 +128,7 @@ func pushMany(a *cli.App, cmd *cobra.Command, path string, flags queueFlags, opt
 }
 
 // hintIfInDoubt says how to find out what has arrived, if err is that of a write of unknown outcome.
-func hintIfInDoubt(cmd *cobra.Command, path string, err error, list advice.Hint) error {
+func hintIfInDoubt(cmd *cobra.Command, path string, err error, list hints.Hint) error {
 	if !errors.Is(err, ops.ErrOutcomeUnknown) {
 		return err
 	}

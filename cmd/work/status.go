@@ -9,11 +9,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/status"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/internal/report/monitoring"
-	"github.com/zooctl/zooctl/internal/advice"
+	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -105,7 +105,7 @@ func lookAtJobs(cmd *cobra.Command, a *cli.App, root string, flags statusFlags) 
 
 // keepIdlePath is for a missing path, which may be mistyped or just not in use. The path of a job that has never run
 // would pass the check once it exists.
-const keepIdlePath advice.Hint = "an idle lock has no znode: keep its path with `zooctl create -p {path}`, or check a parent that stays; do neither for a job that has never run"
+const keepIdlePath hints.Hint = "an idle lock has no znode: keep its path with `zooctl create -p {path}`, or check a parent that stays; do neither for a job that has never run"
 
 // unreadRoot returns the report of a walk that has failed as a whole.
 func unreadRoot(a *cli.App, root string, err error) *status.Report {

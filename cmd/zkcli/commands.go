@@ -7,14 +7,14 @@ import (
 	"strconv"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/zkcompat"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
-	"github.com/zooctl/zooctl/cmd/internal/line/habits"
 	"github.com/zooctl/zooctl/ops"
 )
 
 // command is a command of zkCli.sh, with what it does here.
 type command struct {
-	habits.ZkCliCommand
+	zkcompat.ZkCliCommand
 
 	offline bool // it needs no session
 	writes  bool
@@ -75,7 +75,7 @@ func commands() map[string]command {
 		"redo":         {offline: true, run: redo},
 		"printwatches": {offline: true, run: printWatches},
 	}
-	for _, zk := range habits.ZkCli() {
+	for _, zk := range zkcompat.ZkCli() {
 		if known, ok := all[zk.Name]; ok {
 			known.ZkCliCommand = zk
 			all[zk.Name] = known

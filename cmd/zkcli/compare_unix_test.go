@@ -18,9 +18,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/zkcompat"
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
-	"github.com/zooctl/zooctl/cmd/internal/line/habits"
-	"github.com/zooctl/zooctl/internal/apachetest"
+	"github.com/zooctl/zooctl/internal/testutil/apachetest"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -68,7 +68,7 @@ var flagOfUsage = regexp.MustCompile(`[[|\s]-\w+`)
 func TestLinesHaveEachCommandAndFlagOfTheTable(t *testing.T) {
 	t.Parallel()
 	text := readLines(t) + "printwatches\nquit\n" // the test types these itself
-	for _, zk := range habits.ZkCli() {
+	for _, zk := range zkcompat.ZkCli() {
 		for _, flag := range append(flagOfUsage.FindAllString(" "+zk.Usage, -1), " ") {
 			if !zk.Old && !regexp.MustCompile(`(?m)^`+zk.Name+`\b(.* )?`+flag[1:]+`( |$)`).MatchString(text) {
 				t.Errorf("no line has %s %s", zk.Name, flag[1:])
@@ -84,9 +84,9 @@ func checkUsage(t *testing.T, usage string) {
 		t.Errorf("the usage is %s", usage)
 	}
 	for _, m := range commands {
-		i := slices.IndexFunc(habits.ZkCli(), func(zk habits.ZkCliCommand) bool { return zk.Name == m[1] })
+		i := slices.IndexFunc(zkcompat.ZkCli(), func(zk zkcompat.ZkCliCommand) bool { return zk.Name == m[1] })
 		for _, flag := range append(flagOfUsage.FindAllString(m[2], -1), " ") {
-			if i < 0 || !strings.Contains(habits.ZkCli()[i].Usage, flag[1:]) {
+			if i < 0 || !strings.Contains(zkcompat.ZkCli()[i].Usage, flag[1:]) {
 				t.Errorf("the table lacks %s %s", m[1], flag[1:])
 			}
 		}

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/javafiles"
-	"github.com/zooctl/zooctl/internal/serverline"
+	"github.com/zooctl/zooctl/internal/zk/serverline"
 )
 
 const configPath = "/zookeeper/config"

@@ -12,7 +12,7 @@ import (
 	"unicode/utf16"
 
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/children"
-	"github.com/zooctl/zooctl/internal/recipelayout"
+	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 )
 

@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/data/aclword"
+	"github.com/zooctl/zooctl/cmd/internal/data/aclparse"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
@@ -16,8 +16,8 @@ import (
 func parseACL(ctx context.Context, a *cli.App, cmd *cobra.Command, lists []string) ([]wire.ACL, error) {
 	var entries []wire.ACL
 	for _, list := range lists {
-		for _, text := range aclword.Split(list) {
-			e, err := aclword.Read(text, passwordsOf(ctx, a))
+		for _, text := range aclparse.Split(list) {
+			e, err := aclparse.Read(text, passwordsOf(ctx, a))
 			if err != nil {
 				return nil, aclWordFailure(cmd, "", err)
 			}
@@ -30,7 +30,7 @@ func parseACL(ctx context.Context, a *cli.App, cmd *cobra.Command, lists []strin
 // unreadPassword is a failure that has its own exit code and hint.
 type unreadPassword struct{ error }
 
-func passwordsOf(ctx context.Context, a *cli.App) aclword.Passwords {
+func passwordsOf(ctx context.Context, a *cli.App) aclparse.Passwords {
 	return func(user, where string) (string, error) {
 		password, err := a.Password(ctx, user, where)
 		if err != nil {
@@ -45,23 +45,23 @@ func aclWordFailure(cmd *cobra.Command, label string, err error) error {
 	if unread, ok := errors.AsType[unreadPassword](err); ok {
 		return unread.error
 	}
-	if typed, ok := errors.AsType[*aclword.PasswordError](err); ok {
+	if typed, ok := errors.AsType[*aclparse.PasswordError](err); ok {
 		return &cli.Failure{Op: cli.CommandName(cmd), Err: &cli.UsageError{Reason: label + typed.Error(), Hint: typed.Hint()}}
 	}
-	if errors.Is(err, aclword.ErrRefused) {
+	if errors.Is(err, aclparse.ErrRefused) {
 		return &cli.Failure{Op: cli.CommandName(cmd), Err: err}
 	}
 	return cli.UsageErrorf(cmd, "%s%v", label, err)
 }
 
 // parseIdentities reads words that are SCHEME:ID. label may name a flag.
-func parseIdentities(a *cli.App, cmd *cobra.Command, label string, words []string) ([]aclword.Identity, error) {
-	var all []aclword.Identity
+func parseIdentities(a *cli.App, cmd *cobra.Command, label string, words []string) ([]aclparse.Identity, error) {
+	var all []aclparse.Identity
 	for _, word := range words {
 		if !strings.Contains(word, ":") {
 			return nil, cli.UsageErrorf(cmd, "%s%q is not SCHEME:ID", label, word)
 		}
-		all = append(all, aclword.ReadIdentity(word, passwordsOf(cmd.Context(), a)))
+		all = append(all, aclparse.ReadIdentity(word, passwordsOf(cmd.Context(), a)))
 	}
 	return all, nil
 }
@@ -76,7 +76,7 @@ func aclMap(a *cli.App, cmd *cobra.Command, maps []string) (func([]wire.ACL) []w
 	if len(maps) == 0 {
 		return nil, nil
 	}
-	var m aclword.Map
+	var m aclparse.Map
 	for _, text := range maps {
 		if err := m.Add(text, passwordsOf(cmd.Context(), a), a.Selectors(cmd)); err != nil {
 			return nil, aclWordFailure(cmd, "--map-acl: ", err)

@@ -7,9 +7,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/data/aclword"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
-	"github.com/zooctl/zooctl/internal/selector"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/data/aclparse"
+	"github.com/zooctl/zooctl/internal/zk/selector"
 	"github.com/zooctl/zooctl/ops/acl"
 	"github.com/zooctl/zooctl/ops/wire"
 )
@@ -39,7 +39,7 @@ last entry stays, because servers refuse an empty ACL.`,
 }
 
 // countedRemoval returns the edit that removes identities, and records which of them it finds.
-func countedRemoval(tally *selector.Tally, ids []aclword.Identity) acl.Edit {
+func countedRemoval(tally *selector.Tally, ids []aclparse.Identity) acl.Edit {
 	var spellings []string
 	hits := make([]*selector.Selector, len(ids))
 	for i, id := range ids {

@@ -9,10 +9,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/data/aclword"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/data/aclparse"
 	"github.com/zooctl/zooctl/cmd/render"
-	"github.com/zooctl/zooctl/internal/selector"
+	"github.com/zooctl/zooctl/internal/zk/selector"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/acl"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -72,7 +72,7 @@ func permitTable(all []acl.Permit) render.View {
 }
 
 // countEntries records which identities the ACLs of a znode and its parent name.
-func countEntries(ctx context.Context, conn *ops.Conn, tally *selector.Tally, path string, ids []aclword.Identity) error {
+func countEntries(ctx context.Context, conn *ops.Conn, tally *selector.Tally, path string, ids []aclparse.Identity) error {
 	if len(ids) == 0 {
 		return nil
 	}
@@ -82,7 +82,7 @@ func countEntries(ctx context.Context, conn *ops.Conn, tally *selector.Tally, pa
 	}
 	for _, id := range ids {
 		hits := tally.Add(fmt.Sprintf("no entry of %s or its parent names %v", path, id))
-		names := func(e wire.ACL) bool { return id.Selects(e) || aclword.InNetwork(e, id.Spellings()[0]) }
+		names := func(e wire.ACL) bool { return id.Selects(e) || aclparse.InNetwork(e, id.Spellings()[0]) }
 		if slices.ContainsFunc(slices.Concat(found[0].ACL, found[1].ACL), names) {
 			hits.Hit()
 		}

@@ -8,8 +8,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/data/gate"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/data/mutation"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
@@ -91,14 +91,14 @@ Exit codes:
 }
 
 // apply makes the ensemble like the tree, perhaps after a question.
-func (w *applyFlags) apply(a *cli.App, cmd *cobra.Command, g *gate.Gate) (applyCounts, error) {
+func (w *applyFlags) apply(a *cli.App, cmd *cobra.Command, g *mutation.Gate) (applyCounts, error) {
 	ask := a.CanPrompt() && !g.Confirmed
 	tree, closeTree, err := w.open(a, cmd)
 	if err != nil {
 		return applyCounts{}, err
 	}
 	defer closeTree()
-	var plan *gate.Plan
+	var plan *mutation.Plan
 	err = g.Do(func(ctx context.Context, conn *ops.Conn) (err error) {
 		if !ask {
 			plan, err = g.NewPlan(ctx, conn, tree, w.opts, nil)

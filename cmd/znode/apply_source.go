@@ -11,13 +11,13 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/data/side"
+	"github.com/zooctl/zooctl/cmd/internal/data/location"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
 )
 
 // parseSource reads the first argument of plan and apply.
-func parseSource(env *side.Env, args []string) side.Side {
+func parseSource(env *location.Env, args []string) location.Side {
 	_, err := os.Lstat(args[0])
 	// Without a PATH, a subtree of this ensemble would be applied to itself.
 	mayBeZnode := errors.Is(err, fs.ErrNotExist) && len(args) == 2 && ops.CheckPath(args[0]) == nil
@@ -36,7 +36,7 @@ func (w *applyFlags) openSource(a *cli.App, cmd *cobra.Command) (backup.Tree, fu
 	ctx, cancel := a.WithTimeout(cmd.Context())
 	defer cancel()
 	if w.source.Disk != "" {
-		return side.Trusted(w.source.Snapshot(ctx, env.File(""), backup.Ignore{}))
+		return location.Trusted(w.source.Snapshot(ctx, env.File(""), backup.Ignore{}))
 	}
 	target := env.Subtree(cmp.Or(w.opts.Path, w.source.Path))
 	if err := refuseOverlap(ctx, cmd, w.source, target); err != nil {
@@ -51,7 +51,7 @@ func (w *applyFlags) openSource(a *cli.App, cmd *cobra.Command) (backup.Tree, fu
 }
 
 // refuseOverlap keeps --prune from deleting its source, and --watch from copying its own copies.
-func refuseOverlap(ctx context.Context, cmd *cobra.Command, from, to side.Side) error {
+func refuseOverlap(ctx context.Context, cmd *cobra.Command, from, to location.Side) error {
 	source, err := from.Ensemble.Conn(ctx)
 	if err != nil {
 		return err

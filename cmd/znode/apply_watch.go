@@ -6,14 +6,14 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/data/gate"
+	"github.com/zooctl/zooctl/cmd/internal/data/mutation"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/cmd/znode/internal/reconcile"
-	"github.com/zooctl/zooctl/internal/sdnotify"
+	"github.com/zooctl/zooctl/internal/sys/sdnotify"
 )
 
 // keepApplying applies the tree after each change, of the ensemble or of the files, until the command is ended.
-func (w *applyFlags) keepApplying(a *cli.App, cmd *cobra.Command, g *gate.Gate) error {
+func (w *applyFlags) keepApplying(a *cli.App, cmd *cobra.Command, g *mutation.Gate) error {
 	home, source := a.Keep(cmd.Context(), true), w.source.Ensemble.Keep(cmd.Context(), true)
 	w.source.SkipQuotas = true // it would repeat them in each round
 	first, firstErr := w.apply(a, cmd, g)

@@ -5,7 +5,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/line/catalog"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/catalog"
 )
 
 // Catalog lists the commands of this package.

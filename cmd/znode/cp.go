@@ -6,9 +6,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/locationflags"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/data/localfile"
-	"github.com/zooctl/zooctl/cmd/internal/line/sideflags"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/cmd/znode/internal/transfer"
@@ -44,7 +44,7 @@ Exit codes:
 			if err := cmp.Or(refuseEmpty(cmd, args), refuseKeepWithOverwrite(cmd, opts)); err != nil {
 				return err
 			}
-			env := sideflags.Env(a, cmd)
+			env := locationflags.Env(a, cmd)
 			from, to := env.Parse(args[0]), env.Parse(args[1])
 			if len(maps) > 0 && to.Local() {
 				return cli.UsageErrorf(cmd, "--map-acl needs a subtree as TO")
@@ -93,7 +93,7 @@ Exit codes:
 	addDryRun(cmd, &opts.DryRun)
 	addMapACL(cmd, &maps)
 	addMaxAdvance(cmd, &opts.MaxAdvance)
-	sideflags.AddAt(cmd)
+	locationflags.AddAt(cmd)
 	spec.RateFlag(cmd)
 	spec.Ignored(cmd.Flags(), "recursive", "r") // it always takes whole subtrees
 	spec.AlsoLetter(cmd.Flags(), "recursive", "R")

@@ -8,14 +8,14 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/child"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
-	"github.com/zooctl/zooctl/internal/advice"
+	"github.com/zooctl/zooctl/cmd/internal/subprocess"
+	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/ops"
 )
 
-const makeParentsFirst advice.Hint = "`zooctl mkdir -p {parent}` makes the parents without --acl; then create the znode"
+const makeParentsFirst hints.Hint = "`zooctl mkdir -p {parent}` makes the parents without --acl; then create the znode"
 
 // createFlags is the flags of create.
 type createFlags struct {
@@ -70,8 +70,8 @@ Exit codes:
 				if err != nil {
 					return err
 				}
-				child.Detach()
-				ctx, stop := child.UntilKilled(ctx)
+				subprocess.Detach()
+				ctx, stop := subprocess.UntilKilled(ctx)
 				defer stop()
 				held()
 				return hold(ctx, a, path)

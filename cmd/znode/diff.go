@@ -6,12 +6,12 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/locationflags"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/data/datadir"
-	"github.com/zooctl/zooctl/cmd/internal/data/side"
-	"github.com/zooctl/zooctl/cmd/internal/line/sideflags"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
+	"github.com/zooctl/zooctl/cmd/internal/data/location"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
-	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/ops/backup"
 )
 
@@ -43,8 +43,8 @@ Exit codes:
 			}
 			ctx, cancel := a.WithTimeout(cmd.Context())
 			defer cancel()
-			env := sideflags.Env(a, cmd)
-			sides := [2]side.Side{env.Parse(args[0]), env.Parse(args[1])}
+			env := locationflags.Env(a, cmd)
+			sides := [2]location.Side{env.Parse(args[0]), env.Parse(args[1])}
 			if err := env.CheckAt(sides[:]...); err != nil {
 				return err
 			}
@@ -52,7 +52,7 @@ Exit codes:
 			var diverged error
 			for i, s := range sides {
 				tree, closeTree, err := s.Open(ctx, sides[1-i])
-				if side.Diverged(err) {
+				if location.Diverged(err) {
 					a.Notice(err.Error())
 					diverged = err
 				} else if err != nil {
@@ -90,7 +90,7 @@ Exit codes:
 		},
 	}
 	cmd.Flags().StringArrayVar(&ignore, "ignore", nil, ignoreHelp+", or .FIELD of JSON; may be repeated")
-	sideflags.AddAt(cmd)
+	locationflags.AddAt(cmd)
 	spec.RateFlag(cmd)
 	spec.Ignored(cmd.Flags(), "recursive", "r") // it always takes whole subtrees
 	spec.AlsoLetter(cmd.Flags(), "recursive", "R")

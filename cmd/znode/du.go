@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/data/pathfold"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/data/pathstats"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/find"
@@ -27,7 +27,7 @@ func newDu(a *cli.App) *cobra.Command {
 Without PATH it measures the shell's working directory, or the root.
 
 --patterns counts each znode once, under a pattern such as /tables/*/log/*, and lists the patterns
-with the most znodes first. ` + pathfold.Rules,
+with the most znodes first. ` + pathstats.Rules,
 		Example: `  zooctl du /app
   zooctl du / --depth 3 --limit 20
   zooctl du /clickhouse --patterns --limit 10`,
@@ -54,8 +54,8 @@ with the most znodes first. ` + pathfold.Rules,
 			return read(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
 				var failures ops.Failures
 				if patterns {
-					roots, ancestor := pathfold.Outermost(paths)
-					all, err := pathfold.Usages(find.Subtrees(ctx, conn, roots, ops.ScanOptions{Stat: true, HideKeepers: true}, &failures), ancestor, depth)
+					roots, ancestor := pathstats.Outermost(paths)
+					all, err := pathstats.Usages(find.Subtrees(ctx, conn, roots, ops.ScanOptions{Stat: true, HideKeepers: true}, &failures), ancestor, depth)
 					if err != nil {
 						return err
 					}
@@ -83,10 +83,10 @@ with the most znodes first. ` + pathfold.Rules,
 	return cmd
 }
 
-func patternsTable(rows iter.Seq2[pathfold.Usage, error], size func(int64) any) render.View {
-	return render.Table[pathfold.Usage]{Rows: rows, Columns: []render.Column[pathfold.Usage]{
-		{Name: "size", Cell: func(u pathfold.Usage) any { return size(u.Size) }},
-		{Name: "znodes", Cell: func(u pathfold.Usage) any { return u.Znodes }},
-		{Name: "pattern", Cell: func(u pathfold.Usage) any { return u.Pattern }},
+func patternsTable(rows iter.Seq2[pathstats.Usage, error], size func(int64) any) render.View {
+	return render.Table[pathstats.Usage]{Rows: rows, Columns: []render.Column[pathstats.Usage]{
+		{Name: "size", Cell: func(u pathstats.Usage) any { return size(u.Size) }},
+		{Name: "znodes", Cell: func(u pathstats.Usage) any { return u.Znodes }},
+		{Name: "pattern", Cell: func(u pathstats.Usage) any { return u.Pattern }},
 	}}
 }

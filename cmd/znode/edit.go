@@ -16,18 +16,18 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/data/gate"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/data/mutation"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/render"
-	"github.com/zooctl/zooctl/internal/advice"
-	"github.com/zooctl/zooctl/internal/errtext"
-	"github.com/zooctl/zooctl/internal/shellquote"
+	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/text/hints"
+	"github.com/zooctl/zooctl/internal/text/shellquote"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/content"
 )
 
-const editAsFile advice.Hint = "`zooctl get {path} > FILE` and `zooctl set {path} --file FILE` keep every byte"
+const editAsFile hints.Hint = "`zooctl get {path} > FILE` and `zooctl set {path} --file FILE` keep every byte"
 
 func newEdit(a *cli.App) *cobra.Command {
 	return &cobra.Command{
@@ -138,7 +138,7 @@ func editorCommand(editor, file string) []string {
 }
 
 // edit runs the editor and writes the result, unless the znode has changed by then.
-func edit(a *cli.App, cmd *cobra.Command, g *gate.Gate, path string, seen ops.Stat, d draft, file string) error {
+func edit(a *cli.App, cmd *cobra.Command, g *mutation.Gate, path string, seen ops.Stat, d draft, file string) error {
 	t, err := a.Target(cmd.Context())
 	if err != nil {
 		return err

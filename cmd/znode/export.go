@@ -8,10 +8,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/data/gate"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/locationflags"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/data/localfile"
-	"github.com/zooctl/zooctl/cmd/internal/line/sideflags"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
+	"github.com/zooctl/zooctl/cmd/internal/data/mutation"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/cmd/znode/internal/transfer"
@@ -65,7 +65,7 @@ Exit codes:
 			opts.Omit = ignore.Paths
 			opts.NoACL = opts.NoACL || ignore.ACL
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
-				sideflags.Env(a, cmd).WarnOfQuotas(ctx, conn, path)
+				locationflags.Env(a, cmd).WarnOfQuotas(ctx, conn, path)
 				if len(args) == 1 || localfile.IsStdout(args[1]) {
 					return exportToStdout(ctx, a, conn, path, opts)
 				}
@@ -91,7 +91,7 @@ func exportFile(ctx context.Context, a *cli.App, conn *ops.Conn, path, name stri
 	if err != nil {
 		return err
 	}
-	switch unread := gate.Znodes(len(e.Unread)); {
+	switch unread := mutation.Znodes(len(e.Unread)); {
 	case e.Kept && len(e.Unread) > 0:
 		a.Notice(name + " is not replaced, because " + unread + " could not be read; " + transfer.KeepEarlierCopy.With(name))
 	case e.Kept:

@@ -10,9 +10,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/data/aclword"
-	"github.com/zooctl/zooctl/cmd/internal/line/namesake"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/unixcompat"
+	"github.com/zooctl/zooctl/cmd/internal/data/aclparse"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/find"
 )
@@ -35,11 +35,11 @@ var conditions = []condition{
 	{flag: "children", usage: "`EXPR`: its number of children is, for example, '>1000'", add: (*find.Filter).Children},
 	{flag: "owner", usage: "`SESSION`: it belongs to this session, or to a client with this address", add: (*find.Filter).Owner},
 	{flag: "acl", usage: "its ACL grants at least `ENTRY`, such as world:anyone:w", add: (*find.Filter).ACL},
-	{flag: "type", usage: "`TYPE`: d has children, f has none", add: namesake.Type},
-	{flag: "mtime", add: namesake.Mtime},
-	{flag: "mmin", add: namesake.Mmin},
-	{flag: "rounded-size", add: namesake.Size},
-	{flag: "empty", usage: "it has neither data nor children", set: namesake.Empty},
+	{flag: "type", usage: "`TYPE`: d has children, f has none", add: unixcompat.Type},
+	{flag: "mtime", add: unixcompat.Mtime},
+	{flag: "mmin", add: unixcompat.Mmin},
+	{flag: "rounded-size", add: unixcompat.Size},
+	{flag: "empty", usage: "it has neither data nor children", set: unixcompat.Empty},
 	{flag: "ephemeral", usage: "it is ephemeral", set: (*find.Filter).Ephemeral},
 	{flag: "sequential", usage: "its name ends with a sequence number", set: (*find.Filter).Sequential},
 }
@@ -98,16 +98,16 @@ func (f *filterFlags) add(cmd *cobra.Command) {
 // readEntries puts hashes in place of the references to passwords in --acl, and names an entry that no ACL can have.
 func (f *filterFlags) readEntries(a *cli.App, cmd *cobra.Command) {
 	read := func(text string) string {
-		e, err := aclword.Parse(text)
+		e, err := aclparse.Parse(text)
 		_, secret, _ := strings.Cut(e.ID, ":")
-		if err == nil && aclword.IsReference(secret) {
-			if e, err = aclword.WithHash(e, passwordsOf(cmd.Context(), a)); err == nil {
+		if err == nil && aclparse.IsReference(secret) {
+			if e, err = aclparse.WithHash(e, passwordsOf(cmd.Context(), a)); err == nil {
 				return ops.FormatACL(e)
 			}
 		}
-		_, typed := errors.AsType[*aclword.PasswordError](err)
+		_, typed := errors.AsType[*aclparse.PasswordError](err)
 		_, unread := errors.AsType[unreadPassword](err)
-		if unread || errors.Is(err, aclword.ErrRefused) || (typed && secret != "x" && !aclword.MayBeHash(secret)) {
+		if unread || errors.Is(err, aclparse.ErrRefused) || (typed && secret != "x" && !aclparse.MayBeHash(secret)) {
 			a.Notice("--acl matches nothing: " + err.Error())
 		}
 		return text

@@ -9,10 +9,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/data/gate"
-	"github.com/zooctl/zooctl/cmd/internal/data/side"
-	"github.com/zooctl/zooctl/cmd/internal/line/sideflags"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/locationflags"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/data/location"
+	"github.com/zooctl/zooctl/cmd/internal/data/mutation"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/cmd/znode/internal/transfer"
@@ -77,7 +77,7 @@ Exit codes:
 			if tree.Root() == "" { // neither the folder nor the arguments name a path
 				return cli.UsageErrorf(cmd, "%s does not say where its znodes belong: want DIR PATH", args[0])
 			}
-			var plan *gate.Plan
+			var plan *mutation.Plan
 			compare := func(report func(backup.Step)) error {
 				return g.Do(func(ctx context.Context, conn *ops.Conn) (err error) {
 					plan, err = g.NewPlan(ctx, conn, tree, opts, report)
@@ -103,14 +103,14 @@ Exit codes:
 	addDryRun(cmd, &opts.DryRun)
 	addMapACL(cmd, &maps)
 	addMaxAdvance(cmd, &opts.MaxAdvance)
-	sideflags.AddAt(cmd)
+	locationflags.AddAt(cmd)
 	spec.RateFlag(cmd)
 	return cmd
 }
 
 // openImported opens a file, a folder or a data directory.
 func openImported(a *cli.App, cmd *cobra.Command, name, root string) (backup.Tree, func(), error) {
-	env := sideflags.Env(a, cmd)
+	env := locationflags.Env(a, cmd)
 	source := env.Parse(name)
 	if err := env.CheckAt(source); err != nil {
 		return nil, nil, err
@@ -120,11 +120,11 @@ func openImported(a *cli.App, cmd *cobra.Command, name, root string) (backup.Tre
 	}
 	ctx, cancel := a.WithTimeout(cmd.Context())
 	defer cancel()
-	return side.Trusted(source.Snapshot(ctx, env.File(""), backup.Ignore{}))
+	return location.Trusted(source.Snapshot(ctx, env.File(""), backup.Ignore{}))
 }
 
 // runImport carries a plan out and prints its result.
-func runImport(a *cli.App, plan *gate.Plan) error {
+func runImport(a *cli.App, plan *mutation.Plan) error {
 	err := plan.Run(false)
 	if !hasAnswer(err) {
 		return err

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/internal/session"
+	"github.com/zooctl/zooctl/internal/zk/session"
 )
 
 // lastRead returns the context for a command that sends one request for each of paths, and no other. With one path,

@@ -16,19 +16,19 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/cmd/znode/internal/feed"
-	"github.com/zooctl/zooctl/internal/advice"
-	"github.com/zooctl/zooctl/internal/errtext"
-	"github.com/zooctl/zooctl/internal/sdnotify"
+	"github.com/zooctl/zooctl/internal/sys/sdnotify"
+	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/mirror"
 	"github.com/zooctl/zooctl/ops/watch"
 )
 
-const allowMissing advice.Hint = "--allow-missing takes a missing path for an empty one, and removes its files; `zooctl mirror {path} {dir} {flags} --dry-run` lists them"
+const allowMissing hints.Hint = "--allow-missing takes a missing path for an empty one, and removes its files; `zooctl mirror {path} {dir} {flags} --dry-run` lists them"
 
 // mirrorFlags are the flags and arguments of mirror.
 type mirrorFlags struct {
@@ -256,7 +256,7 @@ func (m *mirrorFlags) notWritten(cmd *cobra.Command, err error) error {
 		if m.copy.DeleteExtra {
 			flags = append(flags, "--delete-extra")
 		}
-		return &cli.Failure{Err: err, Hint: allowMissing.With(m.watch.Paths[0], advice.File(m.dir), flags)}
+		return &cli.Failure{Err: err, Hint: allowMissing.With(m.watch.Paths[0], hints.File(m.dir), flags)}
 	}
 	reason := err.Error()
 	if _, gone := os.Stat(m.dir); errors.Is(gone, fs.ErrNotExist) && errors.Is(err, fs.ErrNotExist) {

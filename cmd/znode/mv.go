@@ -6,9 +6,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/data/gate"
-	"github.com/zooctl/zooctl/cmd/internal/line/sideflags"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/locationflags"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/data/mutation"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/cmd/znode/internal/transfer"
@@ -41,7 +41,7 @@ Exit codes:
 			if err := refuseEmpty(cmd, args); err != nil {
 				return err
 			}
-			env := sideflags.Env(a, cmd)
+			env := locationflags.Env(a, cmd)
 			from, to := env.Parse(args[0]), env.Parse(args[1])
 			ctx, cancel := a.WithTimeout(cmd.Context())
 			defer cancel()
@@ -57,9 +57,9 @@ Exit codes:
 				return err
 			}
 			if to.Local() { // also with --quiet: TO may be a znode with a forgotten "/"
-				a.Warn(fmt.Sprintf("moved %s out of the ensemble to the local file or folder %s", gate.Znodes(n), to.Path))
+				a.Warn(fmt.Sprintf("moved %s out of the ensemble to the local file or folder %s", mutation.Znodes(n), to.Path))
 			}
-			return a.Print(render.Silent{Value: gate.Removed{Path: from.Path, Removed: n}})
+			return a.Print(render.Silent{Value: mutation.Removed{Path: from.Path, Removed: n}})
 		},
 	}
 	addDryRun(cmd, &opts.DryRun)

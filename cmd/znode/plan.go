@@ -9,12 +9,12 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/data/gate"
-	"github.com/zooctl/zooctl/cmd/internal/data/side"
-	"github.com/zooctl/zooctl/cmd/internal/line/sideflags"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/locationflags"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/data/location"
+	"github.com/zooctl/zooctl/cmd/internal/data/mutation"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
-	"github.com/zooctl/zooctl/internal/dryrun"
+	"github.com/zooctl/zooctl/internal/zk/dryrun"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
 )
@@ -25,7 +25,7 @@ type applyFlags struct {
 	ignore []string
 	maps   []string
 	file   string // "" if the source is a subtree
-	source side.Side
+	source location.Side
 	unread error // the znodes of such a source that cannot be read
 
 	noPreserveRoot bool
@@ -36,13 +36,13 @@ func (w *applyFlags) add(cmd *cobra.Command) {
 	cmd.Flags().StringArrayVar(&w.ignore, "ignore", nil, ignoreHelp+"; may be repeated")
 	addMapACL(cmd, &w.maps)
 	addMaxAdvance(cmd, &w.opts.MaxAdvance)
-	sideflags.AddAt(cmd)
+	locationflags.AddAt(cmd)
 }
 
 // parse reads the arguments.
 func (w *applyFlags) parse(a *cli.App, cmd *cobra.Command, args []string) error {
 	w.opts.Overwrite = true
-	env := sideflags.Env(a, cmd)
+	env := locationflags.Env(a, cmd)
 	w.source = parseSource(env, args)
 	if w.source.Local() {
 		w.file = w.source.Path
@@ -87,7 +87,7 @@ func (w *applyFlags) open(a *cli.App, cmd *cobra.Command) (backup.Tree, func(), 
 }
 
 // review compares the tree with the ensemble, and prints what would change.
-func (w *applyFlags) review(ctx context.Context, a *cli.App, g *gate.Gate, conn *ops.Conn, tree backup.Tree) (plan *gate.Plan, err error) {
+func (w *applyFlags) review(ctx context.Context, a *cli.App, g *mutation.Gate, conn *ops.Conn, tree backup.Tree) (plan *mutation.Plan, err error) {
 	printed := a.Print(differences(func(yield func(difference, error) bool) {
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
@@ -120,7 +120,7 @@ func (w *applyFlags) plan(a *cli.App, cmd *cobra.Command) error {
 		return err
 	}
 	defer closeTree()
-	var plan *gate.Plan
+	var plan *mutation.Plan
 	err = g.Do(func(ctx context.Context, conn *ops.Conn) (err error) {
 		plan, err = w.review(ctx, a, g, conn, tree)
 		return err

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/data/side"
+	"github.com/zooctl/zooctl/cmd/internal/data/location"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/folder"
@@ -35,7 +35,7 @@ func warnOfOtherSource(a *cli.App, file, recorded, source string) bool {
 
 // warnOfReplacedFolder tells the user if a copy is to replace a folder that has come from another tree. It returns the
 // source of the copy if that replaces a folder, or else "".
-func warnOfReplacedFolder(a *cli.App, from, to side.Side, overwrite bool) (source string, err error) {
+func warnOfReplacedFolder(a *cli.App, from, to location.Side, overwrite bool) (source string, err error) {
 	if !overwrite || !from.Znode || !to.Local() {
 		return "", nil
 	}

@@ -10,19 +10,19 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/data/gate"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/data/mutation"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/render"
-	"github.com/zooctl/zooctl/internal/advice"
+	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/ops/journal"
 )
 
 const (
-	undoPart      advice.Hint = "`zooctl undo show {entry}` lists its znodes, and `zooctl undo {entry} PATH` restores a part"
-	undoEarlier   advice.Hint = "`zooctl undo {entry}` takes back the last saved command: {command}"
-	undoElsewhere advice.Hint = "`zooctl --servers {servers} undo {entry}` undoes it"
-	listEntries   advice.Hint = "`zooctl undo ls` lists them"
+	undoPart      hints.Hint = "`zooctl undo show {entry}` lists its znodes, and `zooctl undo {entry} PATH` restores a part"
+	undoEarlier   hints.Hint = "`zooctl undo {entry}` takes back the last saved command: {command}"
+	undoElsewhere hints.Hint = "`zooctl --servers {servers} undo {entry}` undoes it"
+	listEntries   hints.Hint = "`zooctl undo ls` lists them"
 )
 
 // restored is the result of undo in JSON and YAML: numbers of znodes.
@@ -85,7 +85,7 @@ func undo(a *cli.App, cmd *cobra.Command, args []string, opts journal.UndoOption
 	if len(args) == 2 {
 		opts.Part = a.Path(args[1])
 	}
-	var source *gate.Gate
+	var source *mutation.Gate
 	if e.Source != "" {
 		if source, err = a.OnEnsemble(cmd.Context(), e.Source, e.SourceContext).Gate(cmd); err != nil {
 			return err
@@ -127,7 +127,7 @@ func undo(a *cli.App, cmd *cobra.Command, args []string, opts journal.UndoOption
 }
 
 // entryToUndo returns the entry that the line names, or the last one on its ensemble.
-func entryToUndo(g *gate.Gate, cmd *cobra.Command, args []string) (journal.Entry, error) {
+func entryToUndo(g *mutation.Gate, cmd *cobra.Command, args []string) (journal.Entry, error) {
 	if len(args) == 0 {
 		e, err := g.Journal.Last(g.Ensemble.Servers)
 		if unsaved, ok := errors.AsType[*journal.UnsavedError](err); ok {

@@ -12,13 +12,13 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/watches"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/znode/internal/feed"
-	"github.com/zooctl/zooctl/internal/pattern"
-	"github.com/zooctl/zooctl/internal/sdnotify"
-	"github.com/zooctl/zooctl/internal/selector"
+	"github.com/zooctl/zooctl/internal/sys/sdnotify"
+	"github.com/zooctl/zooctl/internal/zk/pattern"
+	"github.com/zooctl/zooctl/internal/zk/selector"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/watch"
 )

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/zooctl/zooctl/internal/tcp"
+	"github.com/zooctl/zooctl/internal/sys/tcp"
 )
 
 const loopback = "127.0.0.1"

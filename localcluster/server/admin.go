@@ -14,7 +14,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/dirfiles"
+	"github.com/zooctl/zooctl/internal/sys/dirfiles"
 	"github.com/zooctl/zooctl/localcluster/server/metrics"
 )
 

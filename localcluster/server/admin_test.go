@@ -139,7 +139,7 @@ func TestConfigurationIsTold(t *testing.T) {
 	t.Parallel()
 	logs := t.TempDir()
 	secure := wiretest.Listen(t)
-	cert, err := tls.LoadX509KeyPair("../../internal/keystore/testdata/server.pem", "../../internal/keystore/testdata/server.pem")
+	cert, err := tls.LoadX509KeyPair("../../internal/auth/keystore/testdata/server.pem", "../../internal/auth/keystore/testdata/server.pem")
 	if err != nil {
 		t.Fatal(err)
 	}

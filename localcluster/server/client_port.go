@@ -5,7 +5,7 @@ import (
 	"net"
 	"strings"
 
-	"github.com/zooctl/zooctl/internal/tcp"
+	"github.com/zooctl/zooctl/internal/sys/tcp"
 
 	"github.com/zooctl/zooctl/ops/wire"
 )

@@ -7,8 +7,8 @@ import (
 	"io"
 	"slices"
 
-	"github.com/zooctl/zooctl/internal/lazyregexp"
-	"github.com/zooctl/zooctl/internal/zpath"
+	"github.com/zooctl/zooctl/internal/text/lazyregexp"
+	"github.com/zooctl/zooctl/internal/zk/zpath"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 )

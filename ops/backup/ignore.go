@@ -6,8 +6,8 @@ import (
 	"iter"
 	"slices"
 
-	"github.com/zooctl/zooctl/internal/pattern"
-	"github.com/zooctl/zooctl/internal/selector"
+	"github.com/zooctl/zooctl/internal/zk/pattern"
+	"github.com/zooctl/zooctl/internal/zk/selector"
 	"github.com/zooctl/zooctl/ops"
 )
 

@@ -8,8 +8,8 @@ import (
 	"hash/maphash"
 	"io"
 
-	"github.com/zooctl/zooctl/internal/dryrun"
-	"github.com/zooctl/zooctl/internal/selector"
+	"github.com/zooctl/zooctl/internal/zk/dryrun"
+	"github.com/zooctl/zooctl/internal/zk/selector"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 )

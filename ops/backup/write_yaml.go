@@ -9,7 +9,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
-	"github.com/zooctl/zooctl/internal/yamltext"
+	"github.com/zooctl/zooctl/internal/text/yamltext"
 )
 
 // appendYAML appends a record as a document without its separator.

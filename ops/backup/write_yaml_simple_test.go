@@ -4,7 +4,7 @@ import (
 	"math/rand/v2"
 	"testing"
 
-	"github.com/zooctl/zooctl/internal/yamltext"
+	"github.com/zooctl/zooctl/internal/text/yamltext"
 )
 
 // compareWithLibrary reports whether r is a simple record.

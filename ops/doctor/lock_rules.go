@@ -6,15 +6,15 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zooctl/zooctl/internal/advice"
-	"github.com/zooctl/zooctl/internal/recipelayout"
+	"github.com/zooctl/zooctl/internal/text/hints"
+	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 )
 
 const (
-	examineLock advice.Hint = "`zooctl lock doctor {path}` tells more; the servers never delete the znode, so delete it if no client needs it"
-	lockAtOnce  advice.Hint = "take locks in the same order everywhere, or all at once with `zooctl lock run {path} OTHER -- COMMAND`; elections can cause this harmlessly"
-	showHolder  advice.Hint = "see whether the holder still works: `zooctl lock ls {path}` names it"
+	examineLock hints.Hint = "`zooctl lock doctor {path}` tells more; the servers never delete the znode, so delete it if no client needs it"
+	lockAtOnce  hints.Hint = "take locks in the same order everywhere, or all at once with `zooctl lock run {path} OTHER -- COMMAND`; elections can cause this harmlessly"
+	showHolder  hints.Hint = "see whether the holder still works: `zooctl lock ls {path}` names it"
 )
 
 const recipeGuide = "ZooKeeper Recipes, Locks"

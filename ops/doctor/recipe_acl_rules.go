@@ -5,14 +5,14 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/zooctl/zooctl/internal/advice"
-	"github.com/zooctl/zooctl/internal/recipelayout"
-	"github.com/zooctl/zooctl/internal/zpath"
+	"github.com/zooctl/zooctl/internal/text/hints"
+	"github.com/zooctl/zooctl/internal/zk/recipelayout"
+	"github.com/zooctl/zooctl/internal/zk/zpath"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-const closeRecipe advice.Hint = "give its clients an identity and --default-acl, then close it with `zooctl acl set -r {path} ENTRY`"
+const closeRecipe hints.Hint = "give its clients an identity and --default-acl, then close it with `zooctl acl set -r {path} ENTRY`"
 
 // openRecipeRule gets its evidence from recipeACLs.
 var openRecipeRule = Rule{

@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zooctl/zooctl/internal/advice"
+	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
@@ -53,7 +53,7 @@ type Rule struct {
 	show     func(int64) string // writes the limit
 	Source   string             // what the threshold follows from
 	Advice   string             // what to do
-	hint     advice.Hint        // the source of Advice, if that names a command; its one value is the path of a finding
+	hint     hints.Hint         // the source of Advice, if that names a command; its one value is the path of a finding
 	Deep     bool               // it needs a request for each znode
 	needs    []string           // the words that servers have to answer for it
 

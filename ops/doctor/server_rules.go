@@ -8,15 +8,15 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zooctl/zooctl/internal/advice"
+	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/ops/health"
 	"github.com/zooctl/zooctl/ops/internal/quorum"
 )
 
 const (
-	showHealth     advice.Hint = "`zooctl health` shows each server; start those that are down, and look into the logs of the others"
-	compareServers advice.Hint = "`zooctl diff SERVER/ OTHER/` compares two servers; stop the one that is wrong, move its version-2 folders aside, and let it copy the data of the leader"
-	showLoad       advice.Hint = "`zooctl top` shows which server and client are busy; look at the disks and at pauses of Java"
+	showHealth     hints.Hint = "`zooctl health` shows each server; start those that are down, and look into the logs of the others"
+	compareServers hints.Hint = "`zooctl diff SERVER/ OTHER/` compares two servers; stop the one that is wrong, move its version-2 folders aside, and let it copy the data of the leader"
+	showLoad       hints.Hint = "`zooctl top` shows which server and client are busy; look at the disks and at pauses of Java"
 )
 
 // membersZnode is how package health names the list of members if it cannot be read.

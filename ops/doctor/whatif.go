@@ -10,12 +10,12 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/advice"
+	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/ops/health"
 	"github.com/zooctl/zooctl/ops/internal/quorum"
 )
 
-const nameServer advice.Hint = "name a server by its id, or as `zooctl health` shows it"
+const nameServer hints.Hint = "name a server by its id, or as `zooctl health` shows it"
 
 // The values of [Loss.Answer].
 const (

@@ -4,17 +4,17 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/advice"
-	"github.com/zooctl/zooctl/internal/recipelayout"
+	"github.com/zooctl/zooctl/internal/text/hints"
+	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/internal/sequence"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
 const (
-	listOld        advice.Hint = "`zooctl find {path} --sequential --older 7d` lists them; ask the owner of the program that writes them whether it still needs them"
-	advanceCounter advice.Hint = "if clients create sequential znodes here, advance the counter: stop them, and run `zooctl export {path} FILE --no-counters` and `zooctl import FILE`"
-	restrictZnode  advice.Hint = "`zooctl acl set {path} ENTRY` restricts it; give an entry for each client that needs it"
+	listOld        hints.Hint = "`zooctl find {path} --sequential --older 7d` lists them; ask the owner of the program that writes them whether it still needs them"
+	advanceCounter hints.Hint = "if clients create sequential znodes here, advance the counter: stop them, and run `zooctl export {path} FILE --no-counters` and `zooctl import FILE`"
+	restrictZnode  hints.Hint = "`zooctl acl set {path} ENTRY` restricts it; give an entry for each client that needs it"
 )
 
 const (

@@ -10,9 +10,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/lazyregexp"
-	"github.com/zooctl/zooctl/internal/pattern"
-	"github.com/zooctl/zooctl/internal/recipelayout"
+	"github.com/zooctl/zooctl/internal/text/lazyregexp"
+	"github.com/zooctl/zooctl/internal/zk/pattern"
+	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/internal/sequence"
 	"github.com/zooctl/zooctl/ops/wire"

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/zooctl/zooctl/internal/tcp"
+	"github.com/zooctl/zooctl/internal/sys/tcp"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/internal/quorum"
 )

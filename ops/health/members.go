@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/zooctl/zooctl/internal/serverline"
+	"github.com/zooctl/zooctl/internal/zk/serverline"
 	"github.com/zooctl/zooctl/ops/internal/quorum"
 )
 

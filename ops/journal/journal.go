@@ -14,8 +14,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/atomicfile"
-	"github.com/zooctl/zooctl/internal/userdir"
+	"github.com/zooctl/zooctl/internal/sys/atomicfile"
+	"github.com/zooctl/zooctl/internal/sys/userdir"
 )
 
 // How much the journal keeps. The oldest entries are deleted first.

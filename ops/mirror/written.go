@@ -7,7 +7,7 @@ import (
 	"os"
 	"strings"
 
-	"github.com/zooctl/zooctl/internal/atomicfile"
+	"github.com/zooctl/zooctl/internal/sys/atomicfile"
 	"github.com/zooctl/zooctl/ops/folder"
 	"github.com/zooctl/zooctl/ops/internal/filetree"
 )

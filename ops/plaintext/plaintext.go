@@ -15,12 +15,12 @@ import (
 
 	"golang.org/x/text/encoding/unicode"
 
-	"github.com/zooctl/zooctl/internal/advice"
+	"github.com/zooctl/zooctl/internal/text/hints"
 )
 
 const (
-	convertLineEnds advice.Hint = "convert the text with `tr \"\\r\" \"\\n\" < FILE > NEW`"
-	convertEncoding advice.Hint = "convert it with `iconv -f {encoding} -t UTF-8 FILE > NEW`"
+	convertLineEnds hints.Hint = "convert the text with `tr \"\\r\" \"\\n\" < FILE > NEW`"
+	convertEncoding hints.Hint = "convert it with `iconv -f {encoding} -t UTF-8 FILE > NEW`"
 )
 
 // ErrText means that the encoding of text is ambiguous.

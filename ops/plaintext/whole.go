@@ -6,7 +6,7 @@ import (
 	"io"
 	"os"
 
-	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/internal/text/errtext"
 )
 
 // ErrTooLarge means that input is larger than its limit.

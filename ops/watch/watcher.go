@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/callback"
-	"github.com/zooctl/zooctl/internal/session"
-	"github.com/zooctl/zooctl/internal/zpath"
+	"github.com/zooctl/zooctl/internal/zk/session"
+	"github.com/zooctl/zooctl/internal/zk/zpath"
 	"github.com/zooctl/zooctl/ops"
 )
 

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
-	"github.com/zooctl/zooctl/internal/enclosing"
-	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/zk/lockenv"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/lease"
@@ -36,7 +36,7 @@ func (m *Member) Run(ctx context.Context, cmd runner.Command, patience time.Dura
 	if cmd.Env == nil {
 		cmd.Env = os.Environ()
 	}
-	cmd.Env = enclosing.AddTo(cmd.Env, enclosing.BarrierVariable, m.node)
+	cmd.Env = lockenv.AddTo(cmd.Env, lockenv.BarrierVariable, m.node)
 	held := lease.Keep(m.c, m.node, 0)
 	o, err := runner.Run(round, cmd, held)
 	held.Stop()

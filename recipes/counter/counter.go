@@ -5,7 +5,7 @@ import (
 	"context"
 	"errors"
 
-	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes/internal/container"

@@ -6,7 +6,7 @@ import (
 	"math"
 	"strconv"
 
-	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/recipes"
 )
 

@@ -8,7 +8,7 @@ import (
 	"sync"
 
 	"github.com/zooctl/zooctl/internal/await"
-	"github.com/zooctl/zooctl/internal/budget"
+	"github.com/zooctl/zooctl/internal/zk/leasetime"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -82,7 +82,7 @@ func (h *heartbeat) current() []*Lease {
 // run sends heartbeats until ctx ends.
 func (h *heartbeat) run(ctx context.Context) {
 	defer close(h.done)
-	usual := budget.Budget{Timeout: h.c.SessionTimeout()}.ReplyTimeout()
+	usual := leasetime.Budget{Timeout: h.c.SessionTimeout()}.ReplyTimeout()
 	limit := usual
 	pause := h.c.ConfirmIn()
 	for await.Pause(ctx, pause) && h.connected(ctx) {

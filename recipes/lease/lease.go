@@ -9,7 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/budget"
+	"github.com/zooctl/zooctl/internal/zk/leasetime"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -23,7 +23,7 @@ var (
 )
 
 // DefaultGrace is the time that a command gets to end by itself when the lease is lost.
-const DefaultGrace = budget.Grace
+const DefaultGrace = leasetime.Grace
 
 // session is what a lease needs of an [ops.Conn]. Tests on simulated time have another.
 type session interface {
@@ -73,7 +73,7 @@ func Keep(c *ops.Conn, node string, grace time.Duration, more ...string) *Lease 
 
 func keep(c session, grace time.Duration, nodes []string) *Lease {
 	ctx, stop := context.WithCancel(context.Background())
-	l := &Lease{c: c, nodes: nodes, usableTimeout: budget.Budget{Timeout: c.SessionTimeout()}.End(), stop: stop, ended: ctx.Done(), lost: make(chan struct{})}
+	l := &Lease{c: c, nodes: nodes, usableTimeout: leasetime.Budget{Timeout: c.SessionTimeout()}.End(), stop: stop, ended: ctx.Done(), lost: make(chan struct{})}
 	l.SetGrace(grace)
 	l.heart = join(l)
 	l.wg.Go(func() { // ends with Stop, or when the lease is lost

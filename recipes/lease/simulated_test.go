@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
-	"github.com/zooctl/zooctl/internal/budget"
-	"github.com/zooctl/zooctl/internal/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/zk/leasetime"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -20,7 +20,7 @@ import (
 // simulated is a session on simulated time, with the real ledger and the worst servers that the
 // ledger allows for: the leader learns of a request a whole report later, unless an outage loses it.
 type simulated struct {
-	ledger budget.Ledger
+	ledger leasetime.Ledger
 	began  time.Time
 	report time.Duration
 	delay  time.Duration // limit for each way of a request
@@ -33,7 +33,7 @@ type simulated struct {
 	writes   int
 }
 
-func simulate(t *testing.T, seed uint64, b budget.Budget) *simulated {
+func simulate(t *testing.T, seed uint64, b leasetime.Budget) *simulated {
 	s := &simulated{began: time.Now(), report: b.Report(), random: rand.New(rand.NewPCG(seed, 0))}
 	s.delay = s.upTo(b.Heartbeat() / 20)
 	s.ledger.Connect(0, b.Timeout)
@@ -141,7 +141,7 @@ func (s *simulated) start(t *testing.T, seed uint64) *Lease {
 }
 
 // eachSeed calls f with a lease at the moment when its command starts. LEASE_ROUNDS multiplies the seeds.
-func eachSeed(t *testing.T, b budget.Budget, seeds uint64, f func(seed uint64, s *simulated, l *Lease)) {
+func eachSeed(t *testing.T, b leasetime.Budget, seeds uint64, f func(seed uint64, s *simulated, l *Lease)) {
 	testkind.Embedded(t, "it needs no server")
 	for seed := range seeds * uint64(clustertest.EnvInt(t, "LEASE_ROUNDS", 1)) {
 		synctest.Test(t, func(t *testing.T) {
@@ -151,9 +151,9 @@ func eachSeed(t *testing.T, b budget.Budget, seeds uint64, f func(seed uint64, s
 	}
 }
 
-var budgets = []budget.Budget{
+var budgets = []leasetime.Budget{
 	{Timeout: 4 * time.Second}, {Timeout: 15 * time.Second}, {Timeout: 15 * time.Second, Observers: true},
-	{Timeout: budget.DefaultTimeout}, {Timeout: budget.DefaultTimeout, Observers: true}, {Timeout: 2 * time.Minute},
+	{Timeout: leasetime.DefaultTimeout}, {Timeout: leasetime.DefaultTimeout, Observers: true}, {Timeout: 2 * time.Minute},
 }
 
 func TestHealthyServersNeverEndALease(t *testing.T) {
@@ -170,10 +170,10 @@ func TestHealthyServersNeverEndALease(t *testing.T) {
 
 func TestDefaultsSurviveAStallAndAChangeOfServer(t *testing.T) {
 	t.Parallel()
-	b := budget.Budget{Timeout: budget.DefaultTimeout}
+	b := leasetime.Budget{Timeout: leasetime.DefaultTimeout}
 	eachSeed(t, b, 90, func(seed uint64, s *simulated, l *Lease) {
 		time.Sleep(s.upTo(s.upTo(b.Timeout)))
-		s.fail(budget.Stall+budget.ServerChange-4*s.delay, false) // the change includes the requests around it
+		s.fail(leasetime.Stall+leasetime.ServerChange-4*s.delay, false) // the change includes the requests around it
 		time.Sleep(2 * b.Timeout)
 		if l.Err() != nil || l.Grace() != DefaultGrace {
 			t.Errorf("seed %d: %v, with a grace of %v", seed, l.Err(), l.Grace())
@@ -202,7 +202,7 @@ func TestLeaseEndsBeforeItsSessionCanExpire(t *testing.T) {
 func TestLeasesOfASessionShareOneHeartbeat(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		b := budget.Budget{Timeout: budget.DefaultTimeout}
+		b := leasetime.Budget{Timeout: leasetime.DefaultTimeout}
 		s := simulate(t, 1, b)
 		var all []*Lease
 		for range 50 {
@@ -234,7 +234,7 @@ func (e expiring) Lost() <-chan struct{}                  { return e.lost }
 func TestReadyReportsAnExpiryThatTheHeartbeatFinds(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		s := expiring{simulate(t, 1, budget.Budget{Timeout: 4 * time.Second}), make(chan struct{})}
+		s := expiring{simulate(t, 1, leasetime.Budget{Timeout: 4 * time.Second}), make(chan struct{})}
 		l := keep(s, 0, []string{"/lock"})
 		defer l.Stop()
 		ready := make(chan error, 1)
@@ -258,7 +258,7 @@ func (s steadyLater) Steady() bool { return s.now() >= s.from && s.simulated.Ste
 
 func TestSilenceDoesNotEndALeaseThatWasSteadyUnseenByItsFirstReady(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := simulate(t, 1, budget.Budget{Timeout: budget.DefaultTimeout})
+		s := simulate(t, 1, leasetime.Budget{Timeout: leasetime.DefaultTimeout})
 		s.fail(s.SessionTimeout(), false)
 		l := keep(steadyLater{s, time.Second}, 0, []string{"/lock"})
 		defer l.Stop()
@@ -276,7 +276,7 @@ func (justExpired) Steady() bool { return true }
 func TestLeaseOfAnExpiredSessionIsNeverReady(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		s := justExpired{expiring{simulate(t, 1, budget.Budget{Timeout: budget.DefaultTimeout}), make(chan struct{})}}
+		s := justExpired{expiring{simulate(t, 1, leasetime.Budget{Timeout: leasetime.DefaultTimeout}), make(chan struct{})}}
 		l := keep(s, 0, []string{"/lock"})
 		defer l.Stop()
 		ready := make(chan error, 1)

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/recipelayout"
+	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 )
 
 // Layout is the way in which the entries of a queue are named and encoded. It decides which other

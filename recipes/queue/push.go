@@ -11,8 +11,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/recipelayout"
-	"github.com/zooctl/zooctl/internal/session"
+	"github.com/zooctl/zooctl/internal/zk/recipelayout"
+	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes/internal/txn"

@@ -10,16 +10,16 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/internal/callback"
-	"github.com/zooctl/zooctl/internal/recipelayout"
+	"github.com/zooctl/zooctl/internal/text/hints"
+	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/internal/job"
 	"github.com/zooctl/zooctl/recipes/lease"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-const listDeadLetter advice.Hint = "`zooctl queue dead {queue}` lists it"
+const listDeadLetter hints.Hint = "`zooctl queue dead {queue}` lists it"
 
 // The environment of a command that works on an item.
 const (

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/recipes/runner/internal/guard"
+	"github.com/zooctl/zooctl/recipes/runner/internal/watchdog"
 )
 
 // idleTime is how long a guard without a session waits for another job.
@@ -93,7 +93,7 @@ func (p *guardPool) choose(parallel bool) (g *guardProcess, err error) {
 	if n := p.processesNeeded(parallel); n > 0 && !hasRoomFor(n+spareThreads) {
 		return nil, syscall.EAGAIN
 	}
-	sharing := guard.CanShare && p.conn != nil && !p.hasNoSlots
+	sharing := watchdog.CanShare && p.conn != nil && !p.hasNoSlots
 	if g = p.takeUsable(); g == nil && sharing && p.shared != nil && p.shared.canTakeJob() {
 		return p.shared.addSlot()
 	}

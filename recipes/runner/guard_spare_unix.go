@@ -7,7 +7,7 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/zooctl/zooctl/recipes/runner/internal/guard"
+	"github.com/zooctl/zooctl/recipes/runner/internal/watchdog"
 )
 
 // spareGuard is a guard that was started for a session which is not open yet.
@@ -50,7 +50,7 @@ func (s *spareGuard) guardFor(ticket string) *guardProcess {
 	if err != nil {
 		return nil
 	}
-	if !g.canTakeJob() || g.send(guard.Request{Kind: guard.KeepTicket, Ticket: ticket}) != nil {
+	if !g.canTakeJob() || g.send(watchdog.Request{Kind: watchdog.KeepTicket, Ticket: ticket}) != nil {
 		g.stop()
 		return nil
 	}

@@ -13,7 +13,7 @@ import (
 
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/reexec"
-	"github.com/zooctl/zooctl/recipes/runner/internal/guard"
+	"github.com/zooctl/zooctl/recipes/runner/internal/watchdog"
 )
 
 const guardRole = "guard"
@@ -24,7 +24,7 @@ var _ = reexec.Register(guardRole, closeDeadOwnersSession)
 func closeDeadOwnersSession() int {
 	signal.Ignore(syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGQUIT)
 	var ticket ops.SessionHandle
-	if json.Unmarshal([]byte(guard.TicketToClose), &ticket) != nil {
+	if json.Unmarshal([]byte(watchdog.TicketToClose), &ticket) != nil {
 		return 1
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), max(ticket.Timeout, time.Second))
@@ -39,28 +39,28 @@ func closeDeadOwnersSession() int {
 type guardProcess struct {
 	pid     int
 	folder  string // its working directory, which jobs inherit
-	link    *guard.Link
-	inbox   chan guard.Report // closed when the guard has ended
-	lastErr error             // of the link, once inbox is closed
-	idleEnd *time.Timer       // while it is idle and has no session
+	link    *watchdog.Link
+	inbox   chan watchdog.Report // closed when the guard has ended
+	lastErr error                // of the link, once inbox is closed
+	idleEnd *time.Timer          // while it is idle and has no session
 	isSlot  bool
 	keeper  int // the parent of a slot's last job
 }
 
 // startGuard starts a guard. files are its stdout and stderr.
 func startGuard(ticket string, files [2]*os.File) (*guardProcess, error) {
-	cmd, err := reexec.Command(guardRole, guard.Title(), guard.Environment())
+	cmd, err := reexec.Command(guardRole, watchdog.Title(), watchdog.Environment())
 	if err != nil {
 		return nil, err
 	}
-	link, theirs, err := guard.NewLink(len(ticket))
+	link, theirs, err := watchdog.NewLink(len(ticket))
 	if err != nil {
 		return nil, err
 	}
 	defer func() { _ = syscall.Close(theirs) }() // the guard has inherited it
-	g := &guardProcess{link: link, folder: workingFolder(), inbox: make(chan guard.Report, maxPending)}
+	g := &guardProcess{link: link, folder: workingFolder(), inbox: make(chan watchdog.Report, maxPending)}
 	// The guard finds the ticket even if this program is killed right after the start.
-	if err = link.Send(&guard.Request{Kind: guard.KeepTicket, Ticket: ticket}); err == nil {
+	if err = link.Send(&watchdog.Request{Kind: watchdog.KeepTicket, Ticket: ticket}); err == nil {
 		g.pid, err = startChild(func() (int, error) {
 			// A group of its own keeps it from signals to the group of this program. It stays in the
 			// session, for the job's terminal.
@@ -79,23 +79,23 @@ func startGuard(ticket string, files [2]*os.File) (*guardProcess, error) {
 
 // addSlot returns a further slot of a guard that runs no job itself.
 func (g *guardProcess) addSlot() (*guardProcess, error) {
-	link, theirs, err := guard.NewLink(0)
+	link, theirs, err := watchdog.NewLink(0)
 	if err != nil {
 		return nil, err
 	}
 	defer func() { _ = syscall.Close(theirs) }() // the request has a copy
-	if err := g.send(guard.Request{Kind: guard.AddSlot, Job: guard.Job{Files: []int{theirs}}}); err != nil {
+	if err := g.send(watchdog.Request{Kind: watchdog.AddSlot, Job: watchdog.Job{Files: []int{theirs}}}); err != nil {
 		_ = link.Close()
 		return nil, err
 	}
-	slot := &guardProcess{pid: g.pid, folder: g.folder, link: link, inbox: make(chan guard.Report, maxPending), isSlot: true}
+	slot := &guardProcess{pid: g.pid, folder: g.folder, link: link, inbox: make(chan watchdog.Report, maxPending), isSlot: true}
 	go slot.receive() // ends with the guard, or through stop
 	return slot, nil
 }
 
 // closeSlot has the guard kill the keeper of a slot, and waits for that. The keeper of a killed guard dies by itself.
 func (g *guardProcess) closeSlot() {
-	_ = g.send(guard.Request{Kind: guard.CloseSlot}) // the guard may have ended
+	_ = g.send(watchdog.Request{Kind: watchdog.CloseSlot}) // the guard may have ended
 	for alive := true; alive; {
 		_, alive = g.awaitReport()
 	}
@@ -111,7 +111,7 @@ func workingFolder() string {
 func (g *guardProcess) receive() {
 	defer close(g.inbox)
 	for {
-		var r guard.Report
+		var r watchdog.Report
 		if g.lastErr = g.link.Receive(&r); g.lastErr != nil {
 			return
 		}
@@ -119,7 +119,7 @@ func (g *guardProcess) receive() {
 	}
 }
 
-func (g *guardProcess) send(r guard.Request) error {
+func (g *guardProcess) send(r watchdog.Request) error {
 	g.wake()
 	return g.link.Send(&r)
 }
@@ -128,7 +128,7 @@ func (g *guardProcess) send(r guard.Request) error {
 func (g *guardProcess) wake() { _ = syscall.Kill(g.pid, syscall.SIGCONT) }
 
 // awaitReport returns the next report, or false if the guard has ended.
-func (g *guardProcess) awaitReport() (guard.Report, bool) {
+func (g *guardProcess) awaitReport() (watchdog.Report, bool) {
 	for ticks := time.Tick(slowPoll); ; g.wake() {
 		select {
 		case r, alive := <-g.inbox:
@@ -138,7 +138,7 @@ func (g *guardProcess) awaitReport() (guard.Report, bool) {
 	}
 }
 
-func (g *guardProcess) reports() <-chan guard.Report { return g.inbox }
+func (g *guardProcess) reports() <-chan watchdog.Report { return g.inbox }
 
 // missedRequest reports whether a guard that has ended is known not to have read the last request.
 func (g *guardProcess) missedRequest() bool { return errors.Is(g.lastErr, syscall.ECONNRESET) }

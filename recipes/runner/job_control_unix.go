@@ -10,7 +10,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/zooctl/zooctl/recipes/runner/internal/guard"
+	"github.com/zooctl/zooctl/recipes/runner/internal/watchdog"
 )
 
 // A terminal has one foreground group, and the job and this program are in two. A process that uses the terminal
@@ -23,7 +23,7 @@ type turns struct {
 	jobWaitsSince   time.Time     // it is stopped until this program is in the foreground
 	neighbourWaits  bool          // so is a neighbour
 	saidThatItWaits bool          // since the job last had the terminal
-	continuedAt     time.Duration // by guard.Now: when the job's group last got SIGCONT
+	continuedAt     time.Duration // by watchdog.Now: when the job's group last got SIGCONT
 }
 
 // leasedJobs counts the jobs of this program that have a lease. A stopped program would lose it.
@@ -129,7 +129,7 @@ func (r *run) handleCtrlZ() {
 // continueJob ends a stop by the terminal, but not that of [SuspendStop].
 func (r *run) continueJob() {
 	if !r.isPaused() {
-		r.continuedAt = guard.Now()
+		r.continuedAt = watchdog.Now()
 		r.signalGroup(syscall.SIGCONT)
 	}
 }
@@ -156,7 +156,7 @@ const echoTime = time.Second
 // group does so at its start.
 func (r *run) nextTerminalCheck(age time.Duration) time.Duration {
 	if r.continuedAt > 0 {
-		age = min(age, guard.Now()-r.continuedAt)
+		age = min(age, watchdog.Now()-r.continuedAt)
 	}
 	if r.neighbourWaits || (!r.firstEnded && (!r.jobWaitsSince.IsZero() || r.tty.isGiven() || r.wasJustContinued())) {
 		return min(max(age/2, time.Millisecond), slowPoll)
@@ -165,7 +165,7 @@ func (r *run) nextTerminalCheck(age time.Duration) time.Duration {
 }
 
 func (r *run) wasJustContinued() bool {
-	return r.continuedAt > 0 && guard.Now()-r.continuedAt < echoTime
+	return r.continuedAt > 0 && watchdog.Now()-r.continuedAt < echoTime
 }
 
 // maintainTerminal handles what causes no event. bash, for one, sends no SIGCONT with fg if this program runs.

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/recipes/runner/internal/ending"
-	"github.com/zooctl/zooctl/recipes/runner/internal/guard"
+	"github.com/zooctl/zooctl/recipes/runner/internal/shutdown"
+	"github.com/zooctl/zooctl/recipes/runner/internal/watchdog"
 )
 
 const (
@@ -74,8 +74,8 @@ func (r *run) deadline() time.Time {
 
 // leaseTimes returns when the supervisor ends the job if it hears no more from this program, and
 // plans the next renewal well before that.
-func (r *run) leaseTimes() (times ending.Lease) {
-	now, end := guard.Now(), r.deadline()
+func (r *run) leaseTimes() (times shutdown.Lease) {
+	now, end := watchdog.Now(), r.deadline()
 	if end.IsZero() {
 		return times
 	}
@@ -110,7 +110,7 @@ func (r *run) nextLeaseCheck() time.Duration {
 
 func (r *run) maintainLease() {
 	if !r.renewAt.IsZero() && !time.Now().Before(r.renewAt) {
-		r.request(guard.Request{Kind: guard.Renew, Lease: r.leaseTimes()})
+		r.request(watchdog.Request{Kind: watchdog.Renew, Lease: r.leaseTimes()})
 	}
 	if r.maySuspend() {
 		c := r.session.Conn()
@@ -129,7 +129,7 @@ func (r *run) isPaused() bool { return r.suspended && r.OnSuspend == SuspendStop
 func (r *run) recordEnd(at time.Duration) {
 	if end := r.deadline(); !end.IsZero() {
 		unseen := r.guard == nil && r.outcome.Lost && r.adoption.isBlind()
-		r.outcome.Overdue = unseen || at > guard.Now()+time.Until(end)
+		r.outcome.Overdue = unseen || at > watchdog.Now()+time.Until(end)
 	}
 }
 
@@ -162,7 +162,7 @@ var errNoReason = errors.New("lost")
 
 // lose ends the job because the lease is lost.
 func (r *run) lose(why error) {
-	r.request(guard.Request{Kind: guard.End})
+	r.request(watchdog.Request{Kind: watchdog.End})
 	if !r.outcome.Lost {
 		r.message("%v: stopping the command", cmp.Or(why, errNoReason))
 	}

@@ -13,7 +13,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/zooctl/zooctl/recipes/runner/internal/guard"
+	"github.com/zooctl/zooctl/recipes/runner/internal/watchdog"
 )
 
 // adoptions are those of the running jobs. While there is one, this program is a subreaper.
@@ -27,7 +27,7 @@ var adoptions struct {
 // has no guard, or if the guard was killed.
 type adoption struct {
 	mark  string        // the job's variable EnvRun
-	began time.Duration // by guard.Now
+	began time.Duration // by watchdog.Now
 	// known has the start of each child that was found. A process shows no environment while it calls exec, or exits.
 	known map[int]time.Duration
 
@@ -39,7 +39,7 @@ type adoption struct {
 // adoptOrphans makes this program the parent of its orphaned descendants, until the adoption ends. So
 // it can find them, and reap them: the first process of a container may not do that.
 func adoptOrphans(mark string) *adoption {
-	a := &adoption{mark: mark, began: guard.Now(), known: map[int]time.Duration{}}
+	a := &adoption{mark: mark, began: watchdog.Now(), known: map[int]time.Duration{}}
 	adoptions.mu.Lock()
 	defer adoptions.mu.Unlock()
 	if len(adoptions.all) == 0 {
@@ -72,14 +72,14 @@ func (a *adoption) begin(group int) {
 
 // isBlind reports whether this program sees no more of a job without a guard than its process group.
 func (*adoption) isBlind() bool {
-	self, _ := guard.Inspect(os.Getpid())
+	self, _ := watchdog.Inspect(os.Getpid())
 	return self.State == 0
 }
 
 // awaitDeath waits, for a limited time, until a killed process has left its children to another parent.
 func awaitDeath(pid int) {
 	for end := time.Now().Add(time.Second); pid > 0 && time.Now().Before(end); time.Sleep(time.Millisecond) {
-		if p, exists := guard.Inspect(pid); !exists || p.State == 'Z' {
+		if p, exists := watchdog.Inspect(pid); !exists || p.State == 'Z' {
 			return
 		}
 	}
@@ -88,14 +88,14 @@ func awaitDeath(pid int) {
 // children returns the children of this program that belong to the job.
 func (a *adoption) children() []int {
 	commands.forking.Lock() // until every new child is known
-	children := guard.Children(os.Getpid())
+	children := watchdog.Children(os.Getpid())
 	commands.forking.Unlock()
 	adoptions.mu.Lock()
 	group := a.group
 	alone := !slices.ContainsFunc(adoptions.all, func(other *adoption) bool { return other != a && other.unguarded })
 	adoptions.mu.Unlock()
 	return slices.DeleteFunc(children, func(pid int) bool {
-		p, exists := guard.Inspect(pid)
+		p, exists := watchdog.Inspect(pid)
 		if !exists || !a.owns(p, group, alone) {
 			delete(a.known, pid)
 			return true
@@ -106,15 +106,15 @@ func (a *adoption) children() []int {
 }
 
 // owns reports whether a child belongs to the job. An orphan without a mark does, unless other jobs could claim it too.
-func (a *adoption) owns(p guard.Process, group int, alone bool) bool {
+func (a *adoption) owns(p watchdog.Process, group int, alone bool) bool {
 	switch began, known := a.known[p.PID]; {
 	case p.PID == group, p.Group == group, known && began == p.Began:
 		return true
-	case isCommand(p.PID), p.Group == syscall.Getpgrp(), p.Began > 0 && p.Began+guard.ClockTick < a.began:
+	case isCommand(p.PID), p.Group == syscall.Getpgrp(), p.Began > 0 && p.Began+watchdog.ClockTick < a.began:
 		return false
 	}
 	inherited := EnvRun + "=" + os.Getenv(EnvRun)
-	for _, v := range guard.Environ(p.PID) {
+	for _, v := range watchdog.Environ(p.PID) {
 		if strings.HasPrefix(v, EnvRun+"=") && v != inherited {
 			return strings.HasPrefix(v, a.mark)
 		}
@@ -189,7 +189,7 @@ func reapOrphans() bool {
 	if deadChild(unix.P_PID, pid) == 0 {
 		return false
 	}
-	for _, other := range guard.Children(os.Getpid()) {
+	for _, other := range watchdog.Children(os.Getpid()) {
 		if deadChild(unix.P_PID, other) > 0 {
 			reap(other)
 		}

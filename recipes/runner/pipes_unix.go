@@ -12,7 +12,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/zooctl/zooctl/recipes/runner/internal/guard"
+	"github.com/zooctl/zooctl/recipes/runner/internal/watchdog"
 )
 
 // drainTime is how long the pipes are read after the job has ended. A daemon may keep one open.
@@ -87,7 +87,7 @@ const leastPipeSize = 512
 // filled returns a pipe that holds a short input already, which saves a goroutine and a dozen system calls. It reads
 // a copy of the reader, so a start that fails can be repeated.
 func (p *pipes) filled(input bytes.Reader) (*os.File, error) {
-	ends, err := guard.NewPipe()
+	ends, err := watchdog.NewPipe()
 	if err != nil {
 		return nil, err
 	}

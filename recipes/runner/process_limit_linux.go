@@ -5,7 +5,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/zooctl/zooctl/recipes/runner/internal/guard"
+	"github.com/zooctl/zooctl/recipes/runner/internal/watchdog"
 )
 
 // lowProcessLimit returns 'ulimit -u', if it is so low that jobs may reach it.
@@ -27,5 +27,5 @@ func hasFewProcesses() bool {
 func hasRoomFor(n int) bool {
 	limit, isLow := lowProcessLimit()
 	user := os.Getuid()
-	return !isLow || user == 0 || guard.ThreadsOf(user)+n <= limit // the limit does not hold for root
+	return !isLow || user == 0 || watchdog.ThreadsOf(user)+n <= limit // the limit does not hold for root
 }

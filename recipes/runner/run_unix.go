@@ -10,12 +10,12 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/advice"
-	"github.com/zooctl/zooctl/recipes/runner/internal/ending"
-	"github.com/zooctl/zooctl/recipes/runner/internal/guard"
+	"github.com/zooctl/zooctl/internal/text/hints"
+	"github.com/zooctl/zooctl/recipes/runner/internal/shutdown"
+	"github.com/zooctl/zooctl/recipes/runner/internal/watchdog"
 )
 
-const runAsOwner advice.Hint = "not permitted to signal {processes}: waiting for the end, which may come after the lock is lost; run zooctl as the user of the job, or as root"
+const runAsOwner hints.Hint = "not permitted to signal {processes}: waiting for the end, which may come after the lock is lost; run zooctl as the user of the job, or as root"
 
 // Supported reports whether Run can run commands on this system.
 func Supported() bool { return true }
@@ -119,7 +119,7 @@ func (r *run) mayStart(ctx context.Context) error {
 		return context.Cause(ctx)
 	}
 	for range len(r.signals) {
-		if s, ok := (<-r.signals).(syscall.Signal); ok && ending.AsksToEnd(s) {
+		if s, ok := (<-r.signals).(syscall.Signal); ok && shutdown.AsksToEnd(s) {
 			return &SignalError{s}
 		}
 	}
@@ -162,7 +162,7 @@ func (r *run) watch(ctx context.Context) (cause error) {
 		case <-done:
 			done, cause = nil, context.Cause(ctx)
 			r.forwardPending() // the job may have one of them already
-			r.request(guard.Request{Kind: guard.End})
+			r.request(watchdog.Request{Kind: watchdog.End})
 		case <-timer.C:
 			if r.guard != nil {
 				r.guard.wake()
@@ -181,21 +181,21 @@ func (r *run) watch(ctx context.Context) (cause error) {
 }
 
 // request ignores an error: watch learns that a guard has ended.
-func (r *run) request(req guard.Request) { _ = r.supervisor.send(req) }
+func (r *run) request(req watchdog.Request) { _ = r.supervisor.send(req) }
 
-func (r *run) handle(report guard.Report) (over bool) {
+func (r *run) handle(report watchdog.Report) (over bool) {
 	switch report.Kind {
-	case guard.Witnessed:
+	case watchdog.Witnessed:
 		r.handleWitnessed(report.Signal, report.At)
-	case guard.Changed:
+	case watchdog.Changed:
 		r.recordStatus(report.Status)
 		r.leaveTerminal() // Ctrl-C must reach this program while it waits for the rest
-	case guard.Decided:
+	case watchdog.Decided:
 		r.explain(report.Notice, list(report.Names))
-	case guard.Unsignalled:
+	case watchdog.Unsignalled:
 		r.outcome.Unsignalled = true
 		r.warn("%s", runAsOwner.With(list(report.Names)))
-	case guard.Over:
+	case watchdog.Over:
 		r.recordStatus(report.Status)
 		r.recordEnd(report.At)
 		r.childless = report.Childless
@@ -204,19 +204,19 @@ func (r *run) handle(report guard.Report) (over bool) {
 	return false
 }
 
-func (r *run) explain(notice ending.Notice, processes string) {
+func (r *run) explain(notice shutdown.Notice, processes string) {
 	switch notice {
-	case ending.LeaseRanOut:
+	case shutdown.LeaseRanOut:
 		r.lose(ErrUnconfirmed)
-	case ending.Interrupted:
+	case shutdown.Interrupted:
 		r.interrupt(syscall.SIGHUP)
-	case ending.KilledOnRequest:
+	case shutdown.KilledOnRequest:
 		r.message("second signal: killing the command")
-	case ending.EndingLeftovers:
+	case shutdown.EndingLeftovers:
 		r.warn("the command has ended; ending what it has left running: %s", processes)
-	case ending.Waiting:
+	case shutdown.Waiting:
 		r.message("the command has ended; waiting for what it has left running: %s", processes)
-	case ending.DaemonsLiveOn:
+	case shutdown.DaemonsLiveOn:
 		r.message("still running after the command: %s", processes)
 	}
 }

@@ -12,7 +12,7 @@ import (
 
 	"golang.org/x/sys/windows"
 
-	"github.com/zooctl/zooctl/internal/winproc"
+	"github.com/zooctl/zooctl/internal/sys/winproc"
 	"github.com/zooctl/zooctl/ops"
 )
 

@@ -9,7 +9,7 @@ import (
 	"os"
 	"strings"
 
-	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/internal/text/errtext"
 )
 
 // scriptShell runs a script without a #! line, as it does for flock, env and cron.

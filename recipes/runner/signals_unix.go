@@ -8,8 +8,8 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/zooctl/zooctl/recipes/runner/internal/ending"
-	"github.com/zooctl/zooctl/recipes/runner/internal/guard"
+	"github.com/zooctl/zooctl/recipes/runner/internal/shutdown"
+	"github.com/zooctl/zooctl/recipes/runner/internal/watchdog"
 )
 
 // listen starts to handle the signals that Run passes on. A signal that this program was started to
@@ -60,12 +60,14 @@ func (r *run) forward(s syscall.Signal) {
 	}
 	r.signal(s)
 	r.forwarded[s] = true
-	if ending.AsksToEnd(s) && (s != syscall.SIGHUP || r.firstEnded) { // otherwise the supervisor finds out whether it was a reload
+	if shutdown.AsksToEnd(s) && (s != syscall.SIGHUP || r.firstEnded) { // otherwise the supervisor finds out whether it was a reload
 		r.interrupt(s)
 	}
 }
 
-func (r *run) signal(s syscall.Signal) { r.request(guard.Request{Kind: guard.Forward, Signal: s}) }
+func (r *run) signal(s syscall.Signal) {
+	r.request(watchdog.Request{Kind: watchdog.Forward, Signal: s})
+}
 
 func (r *run) interrupt(s syscall.Signal) {
 	r.wasInterrupted = true

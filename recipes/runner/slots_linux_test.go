@@ -19,7 +19,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/lease"
 	"github.com/zooctl/zooctl/recipes/runner"
-	"github.com/zooctl/zooctl/recipes/runner/internal/guard"
+	"github.com/zooctl/zooctl/recipes/runner/internal/watchdog"
 )
 
 // TestSlots: the jobs of a worker share one guard, and are kept apart as if each had its own.
@@ -50,7 +50,7 @@ func TestSlots(t *testing.T) {
 var inSlot = runner.Command{Grace: time.Hour, IgnoreSignals: true}
 
 func parentOf(pid int) int {
-	p, _ := guard.Inspect(pid)
+	p, _ := watchdog.Inspect(pid)
 	return p.Parent
 }
 
@@ -62,7 +62,7 @@ func slotsCostOneThread(t *testing.T, held runner.Lease) {
 			t.Errorf("the parent of a job has %d threads (%v)", len(threads), err)
 		}
 		pid, _ := strconv.Atoi(keeper)
-		if p, _ := guard.Inspect(pid); p.Name != "guard" { // 'pkill -9 zooctl' must spare it
+		if p, _ := watchdog.Inspect(pid); p.Name != "guard" { // 'pkill -9 zooctl' must spare it
 			t.Errorf("the parent of a job is named %q", p.Name)
 		}
 		guards[parentOf(pid)] = true

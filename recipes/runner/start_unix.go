@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/ops"
-	"github.com/zooctl/zooctl/recipes/runner/internal/ending"
-	"github.com/zooctl/zooctl/recipes/runner/internal/guard"
+	"github.com/zooctl/zooctl/recipes/runner/internal/shutdown"
+	"github.com/zooctl/zooctl/recipes/runner/internal/watchdog"
 )
 
 // start starts the program at path.
@@ -28,7 +28,7 @@ func (r *run) start(path string) error {
 		r.pipes.abandon()
 		return startError(r.Argv[0], err)
 	}
-	job := guard.Job{Path: path, Dir: r.Dir, Argv: r.Argv, Env: r.Env, Terminal: r.tty != nil, Observed: r.isObservedFromStart(), Rules: r.rules()}
+	job := watchdog.Job{Path: path, Dir: r.Dir, Argv: r.Argv, Env: r.Env, Terminal: r.tty != nil, Observed: r.isObservedFromStart(), Rules: r.rules()}
 	for _, f := range r.tty.addIfForeground(files, r.Stdin, r.Stdout) {
 		job.Files = append(job.Files, int(f.Fd())) // which also makes it block, as programs expect
 	}
@@ -47,8 +47,8 @@ func (r *run) start(path string) error {
 	return nil
 }
 
-func (r *run) rules() ending.Rules {
-	return ending.Rules{Grace: r.Grace, LeftoverGrace: r.Leftovers, Leftovers: ending.Leftovers(r.Survivors)}
+func (r *run) rules() shutdown.Rules {
+	return shutdown.Rules{Grace: r.Grace, LeftoverGrace: r.Leftovers, Leftovers: shutdown.Leftovers(r.Survivors)}
 }
 
 // errNoGuard is the failure of a guard, and not of the command.
@@ -57,7 +57,7 @@ var errNoGuard = errors.New("no watchdog")
 var warnOfNoGuard sync.Once
 
 // launch starts a job in a guard, or without one if that fails.
-func (r *run) launch(job guard.Job) error {
+func (r *run) launch(job watchdog.Job) error {
 	if r.NoGuard {
 		return r.launchHere(job)
 	}
@@ -94,7 +94,7 @@ func isAtProcessLimit(err error) bool {
 // launching has jobs start one by one at a low limit of processes, so that each sees the room that the last has left.
 var launching sync.Mutex
 
-func (r *run) launchGuarded(job guard.Job) error {
+func (r *run) launchGuarded(job watchdog.Job) error {
 	if hasFewProcesses() {
 		launching.Lock()
 		defer launching.Unlock()
@@ -102,7 +102,7 @@ func (r *run) launchGuarded(job guard.Job) error {
 	return r.launchInGuard(job)
 }
 
-func (r *run) launchInGuard(job guard.Job) error {
+func (r *run) launchInGuard(job watchdog.Job) error {
 	var conn *ops.Conn
 	if r.session != nil {
 		conn = r.session.Conn()
@@ -112,7 +112,7 @@ func (r *run) launchInGuard(job guard.Job) error {
 		return fmt.Errorf("%w: %w", errNoGuard, err)
 	}
 	r.requested = time.Now()
-	if err := g.send(guard.Request{Kind: guard.Start, Job: job, Lease: r.leaseTimes()}); err != nil {
+	if err := g.send(watchdog.Request{Kind: watchdog.Start, Job: job, Lease: r.leaseTimes()}); err != nil {
 		pool.discard(g)
 		return fmt.Errorf("%w: %w", errNoGuard, err)
 	}
@@ -121,16 +121,16 @@ func (r *run) launchInGuard(job guard.Job) error {
 	case !alive && g.missedRequest():
 		pool.discard(g)
 		return fmt.Errorf("%w: %w", errNoGuard, g.lastErr)
-	case alive && report.Kind == guard.Unfit:
+	case alive && report.Kind == watchdog.Unfit:
 		pool.giveBackUnfit(g)
 		return fmt.Errorf("%w: %w", errNoGuard, report.Errno)
-	case alive && report.Kind == guard.Failed && report.Errno == syscall.EAGAIN && g.isSlot:
+	case alive && report.Kind == watchdog.Failed && report.Errno == syscall.EAGAIN && g.isSlot:
 		g.stop()
 		if pool.giveBack(nil); pool.hasIdle() { // idle slots take processes too
 			return r.launchInGuard(job)
 		}
 		return report.Errno
-	case alive && report.Kind == guard.Failed:
+	case alive && report.Kind == watchdog.Failed:
 		pool.giveBack(g)
 		return report.Errno
 	}
@@ -140,7 +140,7 @@ func (r *run) launchInGuard(job guard.Job) error {
 	return nil
 }
 
-func (r *run) launchHere(job guard.Job) (err error) {
+func (r *run) launchHere(job watchdog.Job) (err error) {
 	if r.tty != nil {
 		stops.mu.Lock()
 		defer stops.mu.Unlock()
@@ -148,13 +148,13 @@ func (r *run) launchHere(job guard.Job) (err error) {
 	r.adoption.begin(0)
 	lease := r.leaseTimes()
 	r.first, err = startChild(func() (int, error) {
-		r.supervisor = superviseHere(r.adoption, func(s *guard.Supervisor) {
+		r.supervisor = superviseHere(r.adoption, func(s *watchdog.Supervisor) {
 			runtime.LockOSThread() // so that no other goroutine can end the thread of the job's parent
 			defer runtime.UnlockOSThread()
 			s.Run(job, lease)
 		})
 		report := <-r.supervisor.reports()
-		if report.Kind == guard.Failed {
+		if report.Kind == watchdog.Failed {
 			return 0, report.Errno
 		}
 		r.adoption.begin(report.First)
@@ -185,7 +185,7 @@ func (r *run) endOrphans() {
 	r.warn("%v: stopping the command", ErrGuardKilled)
 	r.adoption.begin(r.group)
 	group, requested, rules, lease := r.group, r.requested, r.rules(), r.leaseTimes()
-	r.supervisor = superviseHere(r.adoption, func(s *guard.Supervisor) { s.EndOrphans(group, requested, rules, lease) })
+	r.supervisor = superviseHere(r.adoption, func(s *watchdog.Supervisor) { s.EndOrphans(group, requested, rules, lease) })
 }
 
 // releaseGuard frees the guard for the next job. One with daemons as children is stopped instead: they

@@ -8,7 +8,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/zooctl/zooctl/recipes/runner/internal/guard"
+	"github.com/zooctl/zooctl/recipes/runner/internal/watchdog"
 )
 
 // The requests that read and set the modes of a terminal; the second drains
@@ -28,7 +28,7 @@ func restoreDefault(syscall.Signal) {}
 func stopSelf() { _ = syscall.Kill(os.Getpid(), syscall.SIGSTOP) }
 
 // This system does not show the processes of a job.
-func isStopped(int) bool                      { return false }
-func continueStopped(_, _ int)                {}
-func stoppedWitnessForks(int) []guard.Process { return nil }
-func hasDescendantIn(_, _ int) bool           { return false }
+func isStopped(int) bool                         { return false }
+func continueStopped(_, _ int)                   {}
+func stoppedWitnessForks(int) []watchdog.Process { return nil }
+func hasDescendantIn(_, _ int) bool              { return false }

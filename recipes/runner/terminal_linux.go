@@ -6,8 +6,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/zooctl/zooctl/internal/ownprocess"
-	"github.com/zooctl/zooctl/recipes/runner/internal/guard"
+	"github.com/zooctl/zooctl/internal/sys/ownprocess"
+	"github.com/zooctl/zooctl/recipes/runner/internal/watchdog"
 )
 
 // The requests that read and set the modes of a terminal; the second drains
@@ -28,15 +28,15 @@ func restoreDefault(s syscall.Signal) { ownprocess.RestoreDefault(s) }
 func stopSelf() { ownprocess.Raise(syscall.SIGTSTP) }
 
 func isStopped(pid int) bool {
-	p, _ := guard.Inspect(pid)
+	p, _ := watchdog.Inspect(pid)
 	return p.State == 'T'
 }
 
 // tree returns a process and its descendants.
-func tree(pid int) (all []guard.Process) {
-	if p, exists := guard.Inspect(pid); exists && pid > 0 {
+func tree(pid int) (all []watchdog.Process) {
+	if p, exists := watchdog.Inspect(pid); exists && pid > 0 {
 		all = append(all, p)
-		for _, child := range guard.Children(pid) {
+		for _, child := range watchdog.Children(pid) {
 			all = append(all, tree(child)...)
 		}
 	}
@@ -55,9 +55,9 @@ func continueStopped(first, group int) {
 
 // stoppedWitnessForks returns the witnesses of a guard that were stopped before their exec. A keeper is a fork without
 // exec too, but leads its group.
-func stoppedWitnessForks(guardPID int) (forks []guard.Process) {
-	for _, pid := range guard.Children(guardPID) {
-		if p, _ := guard.Inspect(pid); p.State == 'T' && p.Group != pid && guard.IsGuard(p) {
+func stoppedWitnessForks(guardPID int) (forks []watchdog.Process) {
+	for _, pid := range watchdog.Children(guardPID) {
+		if p, _ := watchdog.Inspect(pid); p.State == 'T' && p.Group != pid && watchdog.IsGuard(p) {
 			forks = append(forks, p)
 		}
 	}
@@ -66,5 +66,5 @@ func stoppedWitnessForks(guardPID int) (forks []guard.Process) {
 
 // hasDescendantIn reports whether first or one of its descendants is in group.
 func hasDescendantIn(first, group int) bool {
-	return slices.ContainsFunc(tree(first), func(p guard.Process) bool { return p.Group == group })
+	return slices.ContainsFunc(tree(first), func(p watchdog.Process) bool { return p.Group == group })
 }

@@ -8,14 +8,14 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/zooctl/zooctl/recipes/runner/internal/guard"
+	"github.com/zooctl/zooctl/recipes/runner/internal/watchdog"
 )
 
 // witnesses is what a run knows of the signals that the job's group and its own have got.
 type witnesses struct {
-	observeAt time.Time      // when the job gets its witness, unless it has one
-	typed     syscall.Signal // the last key that only the job has got
-	own       *guard.Witness // in this program's group: it tells a key from 'kill -INT'
+	observeAt time.Time         // when the job gets its witness, unless it has one
+	typed     syscall.Signal    // the last key that only the job has got
+	own       *watchdog.Witness // in this program's group: it tells a key from 'kill -INT'
 }
 
 // isObservedFromStart reports whether the job starts with a witness. Other jobs save the process if they are short.
@@ -50,7 +50,7 @@ func (r *run) maintainWitness() {
 	}
 	r.observe()
 	if r.tty != nil { // what the job has asked so far, it asks again when it is continued
-		r.continuedAt = guard.Now()
+		r.continuedAt = watchdog.Now()
 	}
 }
 
@@ -72,7 +72,7 @@ func (r *run) continueWitnessForks() {
 // observe makes sure that the command's present group has a witness.
 func (r *run) observe() {
 	r.observeAt = time.Time{}
-	r.request(guard.Request{Kind: guard.Observe})
+	r.request(watchdog.Request{Kind: watchdog.Observe})
 }
 
 // observeOwnGroup starts a witness beside this program, if the keys go there. Without it, a key counts only if the
@@ -80,7 +80,7 @@ func (r *run) observe() {
 func (r *run) observeOwnGroup() {
 	if r.isObservedFromStart() && !r.tty.isGiven() {
 		_, _ = startChild(func() (pid int, err error) {
-			if r.own, err = guard.StartWitness(unix.Getpgrp(), nil); err != nil {
+			if r.own, err = watchdog.StartWitness(unix.Getpgrp(), nil); err != nil {
 				return 0, err
 			}
 			return r.own.PID, nil

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/delayproxy"
+	"github.com/zooctl/zooctl/internal/testutil/delayproxy"
 )
 
 // farRoundTrip is the round trip to distant servers.

@@ -18,7 +18,7 @@ import (
 	"github.com/creack/pty"
 	"github.com/go-zookeeper/zk"
 
-	"github.com/zooctl/zooctl/internal/palette"
+	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
 const (

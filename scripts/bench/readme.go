@@ -6,7 +6,7 @@ import (
 	"os"
 	"strings"
 
-	"github.com/zooctl/zooctl/internal/atomicfile"
+	"github.com/zooctl/zooctl/internal/sys/atomicfile"
 )
 
 // figuresBegin is the line before the figures of a section, and figuresEnd the one after them.

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/shellquote"
+	"github.com/zooctl/zooctl/internal/text/shellquote"
 )
 
 var quote = shellquote.Quote

@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/budget"
-	"github.com/zooctl/zooctl/internal/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/zk/leasetime"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
@@ -86,7 +86,7 @@ func TestJobsFinishWhileServersFail(t *testing.T) {
 	}
 	fault := func(name string, f func()) {
 		// Faults less than a report apart add up to one outage.
-		time.Sleep(budget.Budget{Timeout: budget.DefaultTimeout}.Report())
+		time.Sleep(leasetime.Budget{Timeout: leasetime.DefaultTimeout}.Report())
 		n := d.running()
 		t.Logf("%s: %d jobs run", name, n)
 		if n < holders/4 {
@@ -96,12 +96,12 @@ func TestJobsFinishWhileServersFail(t *testing.T) {
 	}
 	fault("a stall of all servers", func() {
 		do(cluster.Pause, "all")
-		time.Sleep(budget.Stall)
+		time.Sleep(leasetime.Stall)
 		do(cluster.Resume, "all")
 	})
 	fault("a silent follower", func() {
 		do(cluster.Pause, "one")
-		time.Sleep(budget.Stall + 2*budget.ServerChange) // too long for a holder that stays with it
+		time.Sleep(leasetime.Stall + 2*leasetime.ServerChange) // too long for a holder that stays with it
 		do(cluster.Resume, "all")
 	})
 	fault("a killed leader", func() {

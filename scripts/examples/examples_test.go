@@ -19,7 +19,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/cmd"
-	"github.com/zooctl/zooctl/internal/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 

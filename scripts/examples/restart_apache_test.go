@@ -14,9 +14,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/apachetest"
 	"github.com/zooctl/zooctl/internal/await"
-	"github.com/zooctl/zooctl/internal/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/apachetest"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/ops"
 )
 

@@ -16,9 +16,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/auth/keystore"
 	"github.com/zooctl/zooctl/internal/await"
-	"github.com/zooctl/zooctl/internal/keystore"
-	"github.com/zooctl/zooctl/internal/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
@@ -43,7 +43,7 @@ func newJavaFiles(t *testing.T, files map[string]string) javaFiles {
 	quiet, err1 := filepath.Abs("zkcli")
 	jars, err2 := filepath.Abs("../../.cache/zookeeper-3.9/*")
 	f := javaFiles{dir: t.TempDir(), classPath: quiet + string(os.PathListSeparator) + jars, shim: shimScript(t)}
-	if err := errors.Join(err1, err2, os.CopyFS(f.dir, os.DirFS("../../internal/keystore/testdata"))); err != nil {
+	if err := errors.Join(err1, err2, os.CopyFS(f.dir, os.DirFS("../../internal/auth/keystore/testdata"))); err != nil {
 		t.Fatal(err)
 	}
 	key, err := keystore.Key(f.store(t, "both.p12"))

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zooctl/zooctl/internal/kdctest"
+	"github.com/zooctl/zooctl/internal/testutil/kdctest"
 )
 
 // TestTheShimLogsInWithKerberosAsApacheDoes gives the same Krb5LoginModule to Apache's client and to the shim.

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zooctl/zooctl/internal/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster"
 )
 

@@ -17,9 +17,9 @@ import (
 	"golang.org/x/text/encoding/unicode"
 
 	"github.com/zooctl/zooctl/cmd"
-	"github.com/zooctl/zooctl/internal/testkind"
-	"github.com/zooctl/zooctl/internal/testport"
-	"github.com/zooctl/zooctl/internal/testproc"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testport"
+	"github.com/zooctl/zooctl/internal/testutil/testproc"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )

@@ -9,7 +9,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
-	"github.com/zooctl/zooctl/internal/advicetest"
+	"github.com/zooctl/zooctl/internal/testutil/hinttest"
 )
 
 // RunAdvice runs scripts that follow hints. Beside what [Ensemble.Run] offers, they have the context prod, which is
@@ -17,7 +17,7 @@ import (
 //
 //	follow STEP [WORD=VALUE…] [exits=STATUS] [while=SCRIPT | via=SCRIPT]
 //
-// It finds a step, as advicetest.Find names it, in the output of the last command, or else of the command before the
+// It finds a step, as hinttest.Find names it, in the output of the last command, or else of the command before the
 // last follow. sh runs its line with each WORD replaced, and with another default ensemble, so the line must name
 // its own. With while=, the line runs in the background with its output in $OUT, and gets SIGTERM after the script.
 // With via=, the script gets the line as $LINE, to type it into a shell of zooctl for example.
@@ -55,10 +55,10 @@ func follow(ts *testscript.TestScript, neg bool, args []string) {
 	}
 	earlier, _ := ts.Value(provoked{}).(*string)
 	output := ts.ReadFile("stderr") + ts.ReadFile("stdout")
-	step, err := advicetest.Find(args[0], output)
+	step, err := hinttest.Find(args[0], output)
 	if err == nil {
 		*earlier = output
-	} else if step, _ = advicetest.Find(args[0], *earlier); step.Values == nil {
+	} else if step, _ = hinttest.Find(args[0], *earlier); step.Values == nil {
 		ts.Fatalf("%v", err)
 	}
 	for name, value := range step.Values {
@@ -87,5 +87,5 @@ func follow(ts *testscript.TestScript, neg bool, args []string) {
 			run = `export OUT=$(mktemp); ZOOCTL_SERVERS=$1 $0 -c "exec $2" >$OUT 2>&1 & sh -ec "$3"; status=$?; kill $! 2>/dev/null; wait; cat $OUT; exit $status`
 		}
 	}
-	exits(ts, false, []string{status, "sh", "-c", run, advicetest.Shell(), elsewhere, line, meanwhile})
+	exits(ts, false, []string{status, "sh", "-c", run, hinttest.Shell(), elsewhere, line, meanwhile})
 }

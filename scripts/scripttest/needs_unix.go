@@ -8,7 +8,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
-	"github.com/zooctl/zooctl/internal/lazyregexp"
+	"github.com/zooctl/zooctl/internal/text/lazyregexp"
 )
 
 // unixOnly matches what a script cannot do on Windows: another program than zooctl, a job, a signal, a symbolic

@@ -16,7 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
 // patience bounds each suite.

@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/testkind"
-	"github.com/zooctl/zooctl/internal/testproc"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testproc"
 	"github.com/zooctl/zooctl/shell/ptytest"
 )
 

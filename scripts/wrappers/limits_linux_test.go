@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zooctl/zooctl/internal/advicetest"
+	"github.com/zooctl/zooctl/internal/testutil/hinttest"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
@@ -29,7 +29,7 @@ func TestWorkerDoesAllItemsAtAnyLimitOfProcesses(t *testing.T) {
 					'GOMAXPROCS=2 exec -a zooctl ./copy queue work $P -j 20 --until-empty --tries 1 -- sleep %s' 2> stderr
 				[ "$(zooctl queue len $P)$(zooctl queue dead $P)" = 0 ]`, user, c.limit, c.sleep))
 			if said := s.read("stderr"); !c.fits {
-				advicetest.Values(t, "job.raiseProcessLimit", said) // the first row follows it
+				hinttest.Values(t, "job.raiseProcessLimit", said) // the first row follows it
 			} else if strings.Contains(said, "limit of processes") {
 				t.Errorf("it says %q", said)
 			}

@@ -7,7 +7,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/zooctl/zooctl/internal/testproc"
+	"github.com/zooctl/zooctl/internal/testutil/testproc"
 )
 
 // cleansUp logs each SIGTERM, and whether its clean-up is cut short. It is a second old when it is ready.

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/advicetest"
+	"github.com/zooctl/zooctl/internal/testutil/hinttest"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 	"github.com/zooctl/zooctl/recipes/runner"
@@ -169,7 +169,7 @@ func TestProcessThatMayNotBeSignalledIsNamed(t *testing.T) {
 	}
 
 	// As advised, with all the rights of root: zooctl ends the job itself.
-	advicetest.Values(t, "runner.runAsOwner", c.read("stderr"))
+	hinttest.Values(t, "runner.runAsOwner", c.read("stderr"))
 	c.scene = newScene(t, servers)
 	c.launch("zooctl lock run $P --quiet --")
 	c.run(`zooctl rm -r $P --yes`)

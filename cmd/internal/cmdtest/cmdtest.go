@@ -13,7 +13,7 @@ import (
 	"runtime"
 	"testing"
 
-	"github.com/zooctl/zooctl/internal/testport"
+	"github.com/zooctl/zooctl/internal/testutil/testport"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"

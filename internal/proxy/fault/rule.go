@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/pattern"
 	"github.com/zooctl/zooctl/internal/proxy/traffic"
+	"github.com/zooctl/zooctl/internal/zk/pattern"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 

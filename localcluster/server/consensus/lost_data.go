@@ -9,8 +9,8 @@ import (
 
 	pb "go.etcd.io/raft/v3/raftpb"
 
-	"github.com/zooctl/zooctl/internal/advice"
-	"github.com/zooctl/zooctl/internal/atomicfile"
+	"github.com/zooctl/zooctl/internal/sys/atomicfile"
+	"github.com/zooctl/zooctl/internal/text/hints"
 )
 
 // A member that has lost its data returns as another one. Its peers refuse it, since they know its old data. It
@@ -18,7 +18,7 @@ import (
 // which needs a quorum without it, and then moves the members towards the machine's target as always. So the server
 // votes again only as the member of a later entry, and no vote or acknowledgement that it has forgotten counts twice.
 
-const continueWithThisData advice.Hint = "to go on with the data of this server, and without any write that it lacks, start all other servers without data; then stop this one, run `rm {file}` and start it again"
+const continueWithThisData hints.Hint = "to go on with the data of this server, and without any write that it lacks, start all other servers without data; then stop this one, run `rm {file}` and start it again"
 
 // The reasons why the peers refuse a member that they know with other data.
 var (
@@ -110,7 +110,7 @@ func (n *Node) markEmptied(l *link, m *member) {
 		}
 	}
 	if intact <= voters/2 {
-		n.cfg.logf("%d of %d voters have lost their data, so no quorum is left: %s", voters-intact, voters, continueWithThisData.With(advice.File(n.knownPeers.file)))
+		n.cfg.logf("%d of %d voters have lost their data, so no quorum is left: %s", voters-intact, voters, continueWithThisData.With(hints.File(n.knownPeers.file)))
 	}
 }
 

@@ -7,7 +7,7 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 
-	"github.com/zooctl/zooctl/internal/keystore"
+	"github.com/zooctl/zooctl/internal/auth/keystore"
 )
 
 // ErrPassword means that the password of a store is wrong or missing.

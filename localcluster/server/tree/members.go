@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/zooctl/zooctl/internal/serverline"
+	"github.com/zooctl/zooctl/internal/zk/serverline"
 )
 
 // Member is one server of the ensemble, as /zookeeper/config shows it.

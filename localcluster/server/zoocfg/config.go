@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/javaconf"
+	"github.com/zooctl/zooctl/internal/auth/javaconf"
 )
 
 // Address is the address of a listener. Without a Host, Apache ZooKeeper listens on all addresses of the machine.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/javaconf"
+	"github.com/zooctl/zooctl/internal/auth/javaconf"
 )
 
 // source is where Apache ZooKeeper looks for a key.

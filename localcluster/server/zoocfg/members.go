@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/serverline"
+	"github.com/zooctl/zooctl/internal/zk/serverline"
 )
 
 // Member is one server of an ensemble.

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/zooctl/zooctl/internal/javaconf"
+	"github.com/zooctl/zooctl/internal/auth/javaconf"
 )
 
 // readOthers reads the other files that make up the configuration.

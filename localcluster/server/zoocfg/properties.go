@@ -3,7 +3,7 @@ package zoocfg
 import (
 	"errors"
 
-	"github.com/zooctl/zooctl/internal/javaconf"
+	"github.com/zooctl/zooctl/internal/auth/javaconf"
 )
 
 // Property is one key with its value.

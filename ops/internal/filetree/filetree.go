@@ -13,7 +13,7 @@ import (
 	"syscall"
 	"unicode/utf16"
 
-	"github.com/zooctl/zooctl/internal/atomicfile"
+	"github.com/zooctl/zooctl/internal/sys/atomicfile"
 )
 
 // Temporary is the name of a file until [Target.Replace] has completed it.

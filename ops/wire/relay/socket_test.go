@@ -8,7 +8,7 @@ import (
 	"net"
 	"testing"
 
-	"github.com/zooctl/zooctl/internal/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
 func connectedPair(t *testing.T) (a, b net.Conn) {

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/testport"
+	"github.com/zooctl/zooctl/internal/testutil/testport"
 )
 
 type passAll struct{}

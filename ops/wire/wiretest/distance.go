@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/delayproxy"
+	"github.com/zooctl/zooctl/internal/testutil/delayproxy"
 )
 
 // Distant returns an address at which the server at addr seems far away: it accepts connections at

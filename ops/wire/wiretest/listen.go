@@ -4,7 +4,7 @@ import (
 	"net"
 	"testing"
 
-	"github.com/zooctl/zooctl/internal/testport"
+	"github.com/zooctl/zooctl/internal/testutil/testport"
 )
 
 // Listen returns a socket on loopback whose port can be bound again after it was closed: a

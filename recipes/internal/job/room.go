@@ -8,12 +8,12 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-const raiseProcessLimit advice.Hint = "the limit of processes is reached, so this worker runs fewer commands at a time: raise 'ulimit -u' or TasksMax, or lower -j"
+const raiseProcessLimit hints.Hint = "the limit of processes is reached, so this worker runs fewer commands at a time: raise 'ulimit -u' or TasksMax, or lower -j"
 
 // growEvery is the time after which one more command than before tries to start. The limit may have been reached
 // by other programs.

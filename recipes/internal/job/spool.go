@@ -5,7 +5,7 @@ import (
 	"io"
 	"os"
 
-	"github.com/zooctl/zooctl/internal/userdir"
+	"github.com/zooctl/zooctl/internal/sys/userdir"
 )
 
 // spoolMemory is how many bytes a spool collects before it moves them to its file.

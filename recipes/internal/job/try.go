@@ -14,8 +14,8 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/enclosing"
-	"github.com/zooctl/zooctl/internal/pipe"
+	"github.com/zooctl/zooctl/internal/sys/pipe"
+	"github.com/zooctl/zooctl/internal/zk/lockenv"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
@@ -147,7 +147,7 @@ func (t Try) environment(env []string) []string {
 		env = os.Environ()
 	}
 	if len(t.FenceNodes) > 0 {
-		env = enclosing.Add(env, t.FenceNodes...)
+		env = lockenv.Add(env, t.FenceNodes...)
 	}
 	env = slices.Concat(env, t.Env)
 	if t.Number > 0 {

@@ -12,8 +12,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/session"
-	"github.com/zooctl/zooctl/internal/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/internal/zk/session"
 )
 
 // The number of seeds for each scenario, unless SIM_SEEDS says otherwise.

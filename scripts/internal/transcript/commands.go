@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/zooctl/zooctl/internal/shellquote"
+	"github.com/zooctl/zooctl/internal/text/shellquote"
 )
 
 // Commands returns what a page runs, for a bash without a terminal: its setups, the writing of its files, and

@@ -13,7 +13,7 @@ import (
 	"syscall"
 
 	"github.com/zooctl/zooctl/cmd/render"
-	"github.com/zooctl/zooctl/internal/lazyregexp"
+	"github.com/zooctl/zooctl/internal/text/lazyregexp"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/duration"
+	"github.com/zooctl/zooctl/internal/text/duration"
 )
 
 // Synopsis lists the operations with their fields, for help.

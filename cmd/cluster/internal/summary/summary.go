@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zooctl/zooctl/cmd/internal/data/pathfold"
+	"github.com/zooctl/zooctl/cmd/internal/data/pathstats"
 	"github.com/zooctl/zooctl/internal/proxy/traffic"
 	"github.com/zooctl/zooctl/ops/wire"
 )
@@ -20,7 +20,7 @@ type Summary struct {
 	began time.Time
 
 	mu               sync.Mutex
-	patterns         *pathfold.Folder[rows]
+	patterns         *pathstats.Folder[rows]
 	pathless         rows
 	total            counters // of the requests
 	sessions, events int64
@@ -125,7 +125,7 @@ func (c *counters) addStep(r *traffic.Request, s *traffic.Step, sent, received i
 }
 
 // New returns an empty summary.
-func New() *Summary { return &Summary{began: time.Now(), patterns: pathfold.New(mergeRows)} }
+func New() *Summary { return &Summary{began: time.Now(), patterns: pathstats.New(mergeRows)} }
 
 // Add counts an event. It is safe for concurrent use.
 func (s *Summary) Add(event traffic.Event) {

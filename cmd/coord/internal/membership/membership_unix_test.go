@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/session"
+	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"

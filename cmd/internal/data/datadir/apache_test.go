@@ -13,9 +13,9 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/zooctl/zooctl/internal/advicetest"
-	"github.com/zooctl/zooctl/internal/apachetest"
-	"github.com/zooctl/zooctl/internal/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/apachetest"
+	"github.com/zooctl/zooctl/internal/testutil/hinttest"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -105,7 +105,7 @@ func raiseTheBuffer(t *testing.T, version string) {
 	if _, err := await(t, server); !errors.Is(err, apachetest.ErrEnded) {
 		t.Errorf("the server with the default: %v", err)
 	}
-	server.JVM = append(slices.Clone(usual), "-Djute.maxbuffer="+advicetest.Values(t, "datadir.raiseBuffer", report.Findings[0].Remedy)["bytes"])
+	server.JVM = append(slices.Clone(usual), "-Djute.maxbuffer="+hinttest.Values(t, "datadir.raiseBuffer", report.Findings[0].Remedy)["bytes"])
 	start(t, server)
 	c, err = ops.Dial(t.Context(), ops.Config{Servers: []string{server.Address}, MaxBuffer: 8_000_000})
 	must(t, err)

@@ -16,7 +16,7 @@ import (
 	"strings"
 
 	"github.com/zooctl/zooctl/cmd/internal/data/localfile"
-	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/internal/text/errtext"
 )
 
 // The limits of an archive. Servers pad each log with up to 64 MiB of zeros, which take no room here.

@@ -7,8 +7,8 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/zooctl/zooctl/internal/errtext"
-	"github.com/zooctl/zooctl/internal/pattern"
+	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/zk/pattern"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 

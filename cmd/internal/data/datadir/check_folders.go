@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zooctl/zooctl/internal/advice"
-	"github.com/zooctl/zooctl/internal/userdir"
+	"github.com/zooctl/zooctl/internal/sys/userdir"
+	"github.com/zooctl/zooctl/internal/text/hints"
 )
 
 // checkFolders finds files in the wrong one of two folders.
@@ -44,7 +44,7 @@ func (c *checker) checkOwners() {
 		paths := append([]string{folder}, entryPaths(folder)...)
 		if i := slices.IndexFunc(paths, func(path string) bool { return user > 0 && keepsOut(path, user) }); i >= 0 {
 			problem := fmt.Sprintf("it belongs to another user than its folder, and a server that runs as user %d cannot use it", user)
-			c.addAt(Warning, paths[i], problem, remedy{"give the files to the server's user", giveToUser.Line(user, advice.File(folder))})
+			c.addAt(Warning, paths[i], problem, remedy{"give the files to the server's user", giveToUser.Line(user, hints.File(folder))})
 		}
 	}
 }

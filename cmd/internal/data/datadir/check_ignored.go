@@ -9,7 +9,7 @@ import (
 	"slices"
 
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
-	"github.com/zooctl/zooctl/internal/advice"
+	"github.com/zooctl/zooctl/internal/text/hints"
 )
 
 // checkIgnored finds data where the server does not look for it.
@@ -88,7 +88,7 @@ func (c *checker) checkNeighbour(ctx context.Context, folder string, other *Dir)
 	problem := fmt.Sprintf("the server ignores these files, although they go up to %#x, and its own tree of %d znodes is at %#x", last, c.Znodes, c.At.Zxid)
 	switch {
 	case len(other.snapshots) == 0:
-		c.addAt(Warning, path, problem, remedy{text: listIgnored.With(advice.File(other.logs[len(other.logs)-1].Path))})
+		c.addAt(Warning, path, problem, remedy{text: listIgnored.With(hints.File(other.logs[len(other.logs)-1].Path))})
 	case path == filepath.Dir(folder): // as a location, it would mean its version-2
 		apart := moveData(path, filepath.Join(path, "ignored"))
 		apart.text += " and check again, to compare them with the server's"

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/zooctl/zooctl/internal/advice"
+	"github.com/zooctl/zooctl/internal/text/hints"
 )
 
 // maxFindingsPerLog keeps the report short if a disk has spoilt a log in many places.
@@ -159,7 +159,7 @@ func cutAt(bad *Damage) string {
 	if bad.Offset == 0 {
 		return "move this log and the later ones away"
 	}
-	return cutLog.With(bad.Offset, advice.File(bad.File))
+	return cutLog.With(bad.Offset, hints.File(bad.File))
 }
 
 // reportHidden reports the place where the server stops reading a log, now that the rest is counted.

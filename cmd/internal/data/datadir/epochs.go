@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/zooctl/zooctl/internal/advice"
+	"github.com/zooctl/zooctl/internal/text/hints"
 )
 
 // The files in which a member of an ensemble keeps its epochs.
@@ -74,7 +74,7 @@ func (c *checker) checkEpochs(lastZxid int64) error {
 			}
 		}
 		f := Finding{Severity: Fatal, File: filepath.Join(c.dataDir, name), Remedy: fmt.Sprintf("write %d into the file; nothing is lost", least)}
-		f.Command = writeNumber.Line(least, advice.File(f.File))
+		f.Command = writeNumber.Line(least, hints.File(f.File))
 		switch {
 		case errors.Is(err, errNoNumber):
 			f.Problem = err.Error()

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/internal/text/errtext"
 )
 
 // Load returns the subtree at root as it was at a point, or with the zero Point at the end of the logs. If

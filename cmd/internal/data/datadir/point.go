@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/internal/text/errtext"
 )
 
 // Point is a place in a server's history: a zxid or a time. The zero Point is none.

@@ -6,22 +6,22 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zooctl/zooctl/internal/advice"
-	"github.com/zooctl/zooctl/internal/shellquote"
+	"github.com/zooctl/zooctl/internal/text/hints"
+	"github.com/zooctl/zooctl/internal/text/shellquote"
 )
 
 const (
-	moveFiles      advice.Hint = "`mkdir -p {folder} && mv -n {files} {folder}/`"
-	renameFile     advice.Hint = "`mv -n {file} {to}`"
-	keepEndOfLog   advice.Hint = "`mkdir -p {folder} && mv -n {log} {folder}/ && (head -c {header} {old} && tail -c +{start} {old}) > {new}`"
-	unpackLog      advice.Hint = "`gunzip {log}`"
-	giveToUser     advice.Hint = "`chown -R {user} {folder}`"
-	writeNumber    advice.Hint = "`echo {number} > {file}`"
-	cutLog         advice.Hint = "cut the file with `truncate -s {size} {log}` and move the later logs away"
-	compareReplica advice.Hint = "`zooctl diff disk:{dir} disk:OTHER` compares the tree with that of another server"
-	compareIgnored advice.Hint = "`zooctl diff disk:{used} disk:{ignored}` shows what they have; to use them, move the files of {used} aside, and put these in their place"
-	listIgnored    advice.Hint = "keep them: they do not continue the server's logs, and have no snapshot. `zooctl disk log {log}` lists the newest"
-	raiseBuffer    advice.Hint = "start the server with the JVM flag -Djute.maxbuffer={bytes}, which a zoo.cfg cannot set; nothing is lost. If it has such a flag, give check the same --maxbuffer"
+	moveFiles      hints.Hint = "`mkdir -p {folder} && mv -n {files} {folder}/`"
+	renameFile     hints.Hint = "`mv -n {file} {to}`"
+	keepEndOfLog   hints.Hint = "`mkdir -p {folder} && mv -n {log} {folder}/ && (head -c {header} {old} && tail -c +{start} {old}) > {new}`"
+	unpackLog      hints.Hint = "`gunzip {log}`"
+	giveToUser     hints.Hint = "`chown -R {user} {folder}`"
+	writeNumber    hints.Hint = "`echo {number} > {file}`"
+	cutLog         hints.Hint = "cut the file with `truncate -s {size} {log}` and move the later logs away"
+	compareReplica hints.Hint = "`zooctl diff disk:{dir} disk:OTHER` compares the tree with that of another server"
+	compareIgnored hints.Hint = "`zooctl diff disk:{used} disk:{ignored}` shows what they have; to use them, move the files of {used} aside, and put these in their place"
+	listIgnored    hints.Hint = "keep them: they do not continue the server's logs, and have no snapshot. `zooctl disk log {log}` lists the newest"
+	raiseBuffer    hints.Hint = "start the server with the JVM flag -Djute.maxbuffer={bytes}, which a zoo.cfg cannot set; nothing is lost. If it has such a flag, give check the same --maxbuffer"
 )
 
 // remedy is what to do about a finding.
@@ -56,12 +56,12 @@ func asidePath(file string) string {
 
 // shellPath returns a name that no program takes for a flag.
 func shellPath(name string) string {
-	return shellquote.Word(advice.File(name))
+	return shellquote.Word(hints.File(name))
 }
 
 // moveInto returns a command that moves files, given as words of sh, and replaces none.
 func moveInto(folder string, words ...string) string {
-	return moveFiles.Line(advice.File(folder), advice.Quoted(strings.Join(words, " ")))
+	return moveFiles.Line(hints.File(folder), hints.Quoted(strings.Join(words, " ")))
 }
 
 func moveAside(file, reason string) remedy {
@@ -69,23 +69,23 @@ func moveAside(file, reason string) remedy {
 }
 
 func rename(file, to, text string) remedy {
-	return remedy{text, renameFile.Line(advice.File(file), advice.File(to))}
+	return remedy{text, renameFile.Line(hints.File(file), hints.File(to))}
 }
 
 // dropStart replaces a log by one that begins with the record t.
 func dropStart(t *txn) remedy {
-	old := advice.File(asidePath(t.file))
+	old := hints.File(asidePath(t.file))
 	log := filepath.Join(filepath.Dir(t.file), fmt.Sprintf("log.%x", t.zxid))
 	return remedy{
 		fmt.Sprintf("replace the log by its part from %#x on; nothing is lost, since the snapshot has the changes before", t.zxid),
-		keepEndOfLog.Line(advice.File(filepath.Dir(old)), advice.File(t.file), headerBytes, old, t.offset+1, advice.File(log)),
+		keepEndOfLog.Line(hints.File(filepath.Dir(old)), hints.File(t.file), headerBytes, old, t.offset+1, hints.File(log)),
 	}
 }
 
 func unzip(log string) remedy {
 	r := remedy{text: "unpack the file with gunzip; nothing is lost"}
 	if strings.HasSuffix(log, gzipSuffix) {
-		r.command = unpackLog.Line(advice.File(log))
+		r.command = unpackLog.Line(hints.File(log))
 	}
 	return r
 }

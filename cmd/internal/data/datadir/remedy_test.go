@@ -10,8 +10,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zooctl/zooctl/internal/advicetest"
-	"github.com/zooctl/zooctl/internal/testkind"
+	"github.com/zooctl/zooctl/internal/testutil/hinttest"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
 // mishap spoils the folder of a server with the sample of 3.9, in a way that a command of Check repairs.
@@ -70,15 +70,15 @@ func followCommand(t *testing.T, command string) {
 	switch program, _, _ := strings.Cut(command, " "); {
 	case program == "":
 	case program == "mv":
-		advicetest.Follow(t, "datadir.renameFile", command)
+		hinttest.Follow(t, "datadir.renameFile", command)
 	case program == "gunzip":
-		advicetest.Follow(t, "datadir.unpackLog", command)
+		hinttest.Follow(t, "datadir.unpackLog", command)
 	case program == "echo":
-		advicetest.Follow(t, "datadir.writeNumber", command)
+		hinttest.Follow(t, "datadir.writeNumber", command)
 	case strings.Contains(command, "tail -c"):
-		advicetest.Follow(t, "datadir.keepEndOfLog", command)
+		hinttest.Follow(t, "datadir.keepEndOfLog", command)
 	default:
-		advicetest.Follow(t, "datadir.moveFiles", command)
+		hinttest.Follow(t, "datadir.moveFiles", command)
 	}
 }
 
@@ -145,7 +145,7 @@ func damageAndCut(t *testing.T, dir string) string {
 	if !strings.HasSuffix(remedy, "loses all after "+kept.String()) {
 		t.Errorf("the remedy: %s", remedy)
 	}
-	advicetest.Follow(t, "datadir.cutLog", remedy)
+	hinttest.Follow(t, "datadir.cutLog", remedy)
 	return promised
 }
 
@@ -213,7 +213,7 @@ func TestFilesThatRootHasRestoredAreFound(t *testing.T) {
 	if !report.Has(Warning) || !strings.Contains(report.Findings[0].Problem, fmt.Sprint(user)) {
 		t.Fatalf("%+v", report.Findings)
 	}
-	advicetest.Follow(t, "datadir.giveToUser", report.Findings[0].Command)
+	hinttest.Follow(t, "datadir.giveToUser", report.Findings[0].Command)
 	if report := check(t, dir); len(report.Findings) > 0 {
 		t.Errorf("%+v", report.Findings)
 	}

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
-	"github.com/zooctl/zooctl/internal/advice"
-	"github.com/zooctl/zooctl/internal/lazyregexp"
+	"github.com/zooctl/zooctl/internal/text/hints"
+	"github.com/zooctl/zooctl/internal/text/lazyregexp"
 	"github.com/zooctl/zooctl/ops/plaintext"
 	"github.com/zooctl/zooctl/ops/wire"
 )
@@ -80,7 +80,7 @@ func (c *checker) checkID() {
 	f := Finding{Severity: Fatal, File: filepath.Join(serverFolder(c.dataDir), "myid")}
 	f.Remedy = fmt.Sprintf("write the number of this host's server.N line of %s into the file", c.settings.file)
 	if len(c.settings.ids) == 1 {
-		f.Command = writeNumber.Line(c.settings.ids[0], advice.File(f.File))
+		f.Command = writeNumber.Line(c.settings.ids[0], hints.File(f.File))
 	}
 	id, err := readNumber(f.File)
 	switch {

@@ -6,7 +6,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/zooctl/zooctl/cmd/internal/data/pathfold"
+	"github.com/zooctl/zooctl/cmd/internal/data/pathstats"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
@@ -74,7 +74,7 @@ type Summary struct {
 // Summarize adds up changes, which are all at root or below it.
 func Summarize(changes iter.Seq2[*Change, error], root string) (*Summary, error) {
 	s := &Summary{Patterns: []PatternWrites{}, WithoutPath: make(map[string]int64)}
-	patterns := pathfold.NewBelow(root, (*Writes).add)
+	patterns := pathstats.NewBelow(root, (*Writes).add)
 	sessions := make(sessionCounts)
 	for c, err := range changes {
 		switch {

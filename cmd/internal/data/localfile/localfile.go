@@ -7,8 +7,8 @@ import (
 	"os"
 
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
-	"github.com/zooctl/zooctl/internal/errtext"
-	"github.com/zooctl/zooctl/internal/pipe"
+	"github.com/zooctl/zooctl/internal/sys/pipe"
+	"github.com/zooctl/zooctl/internal/text/errtext"
 )
 
 // NotWritten reports a file system error under the name that the user gave. It leaves EPIPE as it is.

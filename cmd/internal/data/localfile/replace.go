@@ -11,7 +11,7 @@ import (
 	"runtime"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/atomicfile"
+	"github.com/zooctl/zooctl/internal/sys/atomicfile"
 )
 
 // ReplaceBackup replaces a file when write has written all of it. Incomplete content may become a new file,

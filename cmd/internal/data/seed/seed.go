@@ -10,18 +10,18 @@ import (
 	"os"
 	"strings"
 
-	"github.com/zooctl/zooctl/cmd/internal/data/side"
-	"github.com/zooctl/zooctl/internal/advice"
+	"github.com/zooctl/zooctl/cmd/internal/data/location"
+	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
 )
 
-const seedFromExport advice.Hint = "give the source an identity, or save what is readable with `zooctl cp {source} @FILE`, and seed from that file"
+const seedFromExport hints.Hint = "give the source an identity, or save what is readable with `zooctl cp {source} @FILE`, and seed from that file"
 
 // Seed is an open source. The zero value stands for a line without --seed.
 type Seed struct {
-	env       *side.Env
+	env       *location.Env
 	name      string // as typed
 	tree      backup.Tree
 	closeTree func()
@@ -31,7 +31,7 @@ type Seed struct {
 
 // Open reads the whole source of --seed, so that a bad one fails before any server starts. It makes spec fill
 // the cluster from it. The caller closes the Seed when the cluster has started.
-func Open(ctx context.Context, env *side.Env, name string, spec *localcluster.Spec) (*Seed, error) {
+func Open(ctx context.Context, env *location.Env, name string, spec *localcluster.Spec) (*Seed, error) {
 	s := &Seed{env: env, name: name, super: spec.Super}
 	s.acls.x509 = spec.TLS || spec.Engine == "apache" || (spec.Engine == "" && spec.Dist != "")
 	var err error
@@ -54,7 +54,7 @@ func Open(ctx context.Context, env *side.Env, name string, spec *localcluster.Sp
 
 // wholeEnsemble returns the side for the bare name of a context or cluster, or for HOST:PORT, and any other
 // argument as it is.
-func wholeEnsemble(env *side.Env, arg string) string {
+func wholeEnsemble(env *location.Env, arg string) string {
 	if _, err := os.Lstat(env.LocalPath(arg)); err == nil {
 		return arg
 	}

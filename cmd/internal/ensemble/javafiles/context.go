@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/zooctl/zooctl/cmd/config"
-	"github.com/zooctl/zooctl/internal/javaconf"
+	"github.com/zooctl/zooctl/internal/auth/javaconf"
 	"github.com/zooctl/zooctl/ops"
 )
 

@@ -5,7 +5,7 @@ package javafiles
 import (
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
-	"github.com/zooctl/zooctl/internal/javaconf"
+	"github.com/zooctl/zooctl/internal/auth/javaconf"
 	"github.com/zooctl/zooctl/ops/plaintext"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
-	"github.com/zooctl/zooctl/internal/javaconf"
+	"github.com/zooctl/zooctl/internal/auth/javaconf"
 	"github.com/zooctl/zooctl/ops/plaintext"
 )
 

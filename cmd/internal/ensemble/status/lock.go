@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zooctl/zooctl/internal/errtext"
-	"github.com/zooctl/zooctl/internal/recipelayout"
+	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 )
 

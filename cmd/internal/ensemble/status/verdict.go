@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/recipelayout"
+	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 )
 
 // markIfStuck marks a job that has something older than limit. A limit of 0 is none.

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zooctl/zooctl/cmd/internal/data/aclword"
+	"github.com/zooctl/zooctl/cmd/internal/data/aclparse"
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
-	"github.com/zooctl/zooctl/internal/userdir"
+	"github.com/zooctl/zooctl/internal/sys/userdir"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -23,7 +23,7 @@ func (cr *Credentials) Identity(ctx context.Context, scheme, secret string) (id 
 		return id, &failure.UsageError{Reason: scheme + " logs in only when a session starts", Hint: "start the shell with --auth " + scheme}
 	case scheme == "" || strings.Contains(scheme, ":"): // it may hold the secret, which no message repeats
 		return id, &failure.UsageError{Reason: "want the scheme and the secret as two words, as in: digest USER:PASSWORD"}
-	case aclword.IsReference(secret):
+	case aclparse.IsReference(secret):
 		id.Data, err = cr.secret(ctx, label, userdir.ExpandReference(cr.Getenv, secret), scheme, "")
 	case secret == "" && cr.Ask == nil && !slices.Contains(withoutSecret, scheme):
 		return id, &failure.UsageError{Reason: "the secret is missing, and there is no terminal to ask on"}

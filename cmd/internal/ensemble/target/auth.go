@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/zooctl/zooctl/cmd/internal/data/aclword"
+	"github.com/zooctl/zooctl/cmd/internal/data/aclparse"
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/plaintext"
@@ -28,7 +28,7 @@ func CheckAuth(value string) error {
 		return &failure.UsageError{Reason: "--auth: the scheme is missing", Hint: errLiteral.Hint}
 	case scheme == schemeKerberos && ok && (!strings.HasPrefix(where, "@") || where == "@"):
 		return &failure.UsageError{Reason: "--auth: want kerberos for the ticket cache, or kerberos:@KEYTAB"}
-	case ok && !aclword.IsReference(where):
+	case ok && !aclparse.IsReference(where):
 		return errLiteral
 	}
 	return nil
@@ -40,7 +40,7 @@ func splitIdentities(value string) []string {
 	var all []string
 	for part := range strings.SplitSeq(value, ",") {
 		_, where, _ := strings.Cut(part, ":")
-		if len(all) == 0 || aclword.IsReference(where) || part == schemeKerberos {
+		if len(all) == 0 || aclparse.IsReference(where) || part == schemeKerberos {
 			all = append(all, part)
 		} else {
 			all[len(all)-1] += "," + part

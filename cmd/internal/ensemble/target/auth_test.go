@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zooctl/zooctl/cmd/internal/data/aclword"
+	"github.com/zooctl/zooctl/cmd/internal/data/aclparse"
 )
 
 func TestSplitIdentities(t *testing.T) {
@@ -34,7 +34,7 @@ func FuzzSplitIdentities(f *testing.F) {
 		}
 		for _, p := range parts {
 			_, where, named := strings.Cut(p, ":")
-			if err := CheckAuth(p); err == nil && named && !aclword.IsReference(where) {
+			if err := CheckAuth(p); err == nil && named && !aclparse.IsReference(where) {
 				t.Errorf("%q: %q is accepted", value, p)
 			}
 		}

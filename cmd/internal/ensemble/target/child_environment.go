@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zooctl/zooctl/internal/enclosing"
+	"github.com/zooctl/zooctl/internal/zk/lockenv"
 )
 
 // environment is a list of NAME=VALUE.
@@ -34,7 +34,7 @@ func (r *Resolver) ChildEnvironment(t *Target) []string {
 			s.Auth = append(s.Auth, value)
 		}
 	}
-	return enclosing.On(r.handDown(env, t, s), enclosing.Ensemble{Servers: t.String(), Context: t.Context})
+	return lockenv.On(r.handDown(env, t, s), lockenv.Ensemble{Servers: t.String(), Context: t.Context})
 }
 
 // ShellEnvironment returns the environment for a line of the system's shell that works on t. The user types that

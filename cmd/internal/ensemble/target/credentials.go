@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
-	"github.com/zooctl/zooctl/internal/kerberos"
+	"github.com/zooctl/zooctl/internal/auth/kerberos"
 	"github.com/zooctl/zooctl/ops"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/zooctl/zooctl/cmd/internal/data/aclword"
+	"github.com/zooctl/zooctl/cmd/internal/data/aclparse"
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -22,7 +22,7 @@ func parseDefaultACL(text string) ([]wire.ACL, error) {
 		return nil, nil
 	}
 	var entries []wire.ACL
-	for _, part := range aclword.Split(text) {
+	for _, part := range aclparse.Split(text) {
 		e, err := parseDefaultEntry(part)
 		if err != nil {
 			return nil, &failure.Failure{Op: "--default-acl", Err: &failure.UsageError{Reason: err.Error()}}
@@ -33,14 +33,14 @@ func parseDefaultACL(text string) ([]wire.ACL, error) {
 }
 
 func parseDefaultEntry(text string) (wire.ACL, error) {
-	e, err := aclword.Parse(text)
+	e, err := aclparse.Parse(text)
 	user, secret, _ := strings.Cut(e.ID, ":")
 	switch {
 	case e.Scheme == "digest" && (err != nil || secret == ""): // a service cannot be asked
 		return e, errors.New("want digest:USER:HASH, digest:USER:@FILE or digest:USER:env:VAR, never a password")
 	case err != nil, e.Scheme == "auth" && e.ID != "": // servers ignore that id, so mistyped permissions would grant everything
 		return e, errors.New("want parent, or entries SCHEME:ID:PERMISSIONS such as auth::cdrwa,world:anyone:r")
-	case e.Scheme != "digest" || aclword.IsHash(secret):
+	case e.Scheme != "digest" || aclparse.IsHash(secret):
 		return e, nil
 	}
 	secret, err = absoluteReference(secret)
@@ -69,7 +69,7 @@ func (cr *Credentials) configureACL(ctx context.Context, text string, c *ops.Con
 	}
 	passwords := func(user, where string) (string, error) { return cr.Password(ctx, user, where) }
 	for i, e := range entries {
-		if entries[i], err = aclword.WithHash(e, passwords); err != nil {
+		if entries[i], err = aclparse.WithHash(e, passwords); err != nil {
 			return err
 		}
 	}

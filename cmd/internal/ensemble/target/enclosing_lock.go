@@ -4,12 +4,12 @@ import (
 	"context"
 	"slices"
 
-	"github.com/zooctl/zooctl/internal/enclosing"
+	"github.com/zooctl/zooctl/internal/zk/lockenv"
 )
 
 // LockTarget returns the settings for the ensemble of a lock. Identities go only to the servers that they were
 // given for. own is the target of the line, or nil.
-func (r *Resolver) LockTarget(ctx context.Context, e enclosing.Ensemble, own *Target) (*Target, error) {
+func (r *Resolver) LockTarget(ctx context.Context, e lockenv.Ensemble, own *Target) (*Target, error) {
 	t, err := r.find(ctx, Ensemble{Servers: e.Servers})
 	if err != nil {
 		return nil, err

@@ -7,9 +7,9 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/config"
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
-	"github.com/zooctl/zooctl/internal/errtext"
-	"github.com/zooctl/zooctl/internal/javaconf"
-	"github.com/zooctl/zooctl/internal/keystore"
+	"github.com/zooctl/zooctl/internal/auth/javaconf"
+	"github.com/zooctl/zooctl/internal/auth/keystore"
+	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/ops"
 )
 

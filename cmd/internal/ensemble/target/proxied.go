@@ -4,7 +4,7 @@ import (
 	"cmp"
 
 	"github.com/zooctl/zooctl/cmd/config"
-	"github.com/zooctl/zooctl/internal/enclosing"
+	"github.com/zooctl/zooctl/internal/zk/lockenv"
 )
 
 // Through returns t as the clients of a proxy see it: at other addresses, and without TLS.
@@ -19,7 +19,7 @@ func (t *Target) Through(addresses []string, readOnly bool) *Target {
 // ProxiedEnvironment returns the environment for a command that works on a target of [Target.Through]. direct is
 // the one that it would get without the proxy: those settings and guards still hold for the servers themselves.
 func ProxiedEnvironment(direct []string, through *Target) []string {
-	getenv := func(name string) string { return enclosing.Lookup(direct, name) }
+	getenv := func(name string) string { return lockenv.Lookup(direct, name) }
 	r := Resolver{Getenv: getenv, ReadOnly: getenv(VariableOf("read-only")) == "true", Confirmed: !through.ReadOnly}
 	env := environment(r.ChildEnvironment(through))
 	env.set(envProxy, through.String())

@@ -10,12 +10,12 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/config"
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
-	"github.com/zooctl/zooctl/internal/advice"
+	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops"
 )
 
-const chooseCluster advice.Hint = "`zooctl cluster use NAME` chooses another cluster, `zooctl cluster up {name}` starts this one, and --servers {servers} names other servers"
+const chooseCluster hints.Hint = "`zooctl cluster use NAME` chooses another cluster, `zooctl cluster up {name}` starts this one, and --servers {servers} names other servers"
 
 // Resolver has all that bears on the choice of an ensemble and its settings.
 type Resolver struct {

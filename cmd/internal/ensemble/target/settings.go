@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/zooctl/zooctl/cmd/config"
-	"github.com/zooctl/zooctl/internal/kerberos"
+	"github.com/zooctl/zooctl/internal/auth/kerberos"
 )
 
 // Settings has the settings that belong to one ensemble and must reach no other. It holds the places of secrets,

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
-	"github.com/zooctl/zooctl/internal/userdir"
+	"github.com/zooctl/zooctl/internal/sys/userdir"
 )
 
 // applyAccess overrules the settings of t's context. From the weakest to the strongest, the sources are the

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/zooctl/zooctl/cmd/config"
-	"github.com/zooctl/zooctl/internal/enclosing"
+	"github.com/zooctl/zooctl/internal/zk/lockenv"
 )
 
 // everySetting has a value for each setting, and relative names of files.
@@ -26,7 +26,7 @@ func everySetting(t *testing.T) Settings {
 }
 
 func resolverIn(env []string) *Resolver {
-	return &Resolver{Getenv: func(name string) string { return enclosing.Lookup(env, name) }}
+	return &Resolver{Getenv: func(name string) string { return lockenv.Lookup(env, name) }}
 }
 
 func resolve(t *testing.T, r *Resolver) *Target {
@@ -65,7 +65,7 @@ func TestEverySettingReachesItsEnsembleAndNoOther(t *testing.T) {
 	if got := resolve(t, inner); len(got.access.layer()) > 0 {
 		t.Errorf("the inner ensemble: %v", got.access.layer())
 	}
-	if got, err := inner.LockTarget(t.Context(), enclosing.Ensemble{Servers: "a:1,b:1"}, resolve(t, inner)); err != nil || !reflect.DeepEqual(got.access, want) {
+	if got, err := inner.LockTarget(t.Context(), lockenv.Ensemble{Servers: "a:1,b:1"}, resolve(t, inner)); err != nil || !reflect.DeepEqual(got.access, want) {
 		t.Errorf("the outer lock: %v, %v", got.access.layer(), err)
 	}
 }

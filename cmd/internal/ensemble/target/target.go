@@ -6,14 +6,14 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/advice"
-	"github.com/zooctl/zooctl/internal/session"
+	"github.com/zooctl/zooctl/internal/text/hints"
+	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops"
 )
 
 const (
-	startServers advice.Hint = "`zooctl cluster status {name}` shows its servers, and `zooctl cluster up {name}` starts those that are down"
-	createChroot advice.Hint = "the chroot {chroot} is missing: `zooctl create -p PATH` creates it with its first znode"
+	startServers hints.Hint = "`zooctl cluster status {name}` shows its servers, and `zooctl cluster up {name}` starts those that are down"
+	createChroot hints.Hint = "the chroot {chroot} is missing: `zooctl create -p PATH` creates it with its first znode"
 )
 
 // Ensemble names an ensemble in one of three ways.

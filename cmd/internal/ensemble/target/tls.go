@@ -6,10 +6,10 @@ import (
 	"fmt"
 
 	"github.com/zooctl/zooctl/cmd/config"
-	"github.com/zooctl/zooctl/cmd/internal/data/aclword"
+	"github.com/zooctl/zooctl/cmd/internal/data/aclparse"
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
-	"github.com/zooctl/zooctl/internal/javaconf"
-	"github.com/zooctl/zooctl/internal/keystore"
+	"github.com/zooctl/zooctl/internal/auth/javaconf"
+	"github.com/zooctl/zooctl/internal/auth/keystore"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -37,10 +37,10 @@ func CheckTLS(t config.TLS) error {
 
 // tlsWithoutFiles returns the part of the settings that needs no file.
 func tlsWithoutFiles(t config.TLS) (*ops.TLS, error) {
-	if t.Password != "" && !aclword.IsReference(t.Password) {
+	if t.Password != "" && !aclparse.IsReference(t.Password) {
 		return nil, errLiteralPassword
 	}
-	if t.CAPassword != "" && !aclword.IsReference(t.CAPassword) {
+	if t.CAPassword != "" && !aclparse.IsReference(t.CAPassword) {
 		return nil, &failure.UsageError{Reason: "--tls-ca-password: a secret has no place on a command line", Hint: errLiteralPassword.Hint}
 	}
 	versions, err := javaconf.ClientTLSVersions(t.Versions)

@@ -3,8 +3,8 @@ package target
 import (
 	"strings"
 
-	"github.com/zooctl/zooctl/cmd/internal/data/aclword"
-	"github.com/zooctl/zooctl/internal/lazyregexp"
+	"github.com/zooctl/zooctl/cmd/internal/data/aclparse"
+	"github.com/zooctl/zooctl/internal/text/lazyregexp"
 )
 
 var (
@@ -41,19 +41,19 @@ func HoldsSecret(line string) bool {
 		}
 	}
 	for _, m := range namedPassword().FindAllStringSubmatch(line, -1) {
-		if !aclword.IsReference(m[1]) && (!strings.HasPrefix(m[1], "/") || !search().MatchString(line)) {
+		if !aclparse.IsReference(m[1]) && (!strings.HasPrefix(m[1], "/") || !search().MatchString(line)) {
 			return true
 		}
 	}
-	for _, entry := range aclword.Split(line) {
+	for _, entry := range aclparse.Split(line) {
 		for _, m := range identity().FindAllStringSubmatch(entry, -1) {
 			hash, _, _ := strings.Cut(m[2], ":")
-			if !aclword.IsReference(m[1]+":") && !aclword.IsReference(m[2]) && !aclword.IsHash(hash) {
+			if !aclparse.IsReference(m[1]+":") && !aclparse.IsReference(m[2]) && !aclparse.IsHash(hash) {
 				return true
 			}
 		}
 	}
-	if m := spacedIdentity().FindStringSubmatch(line); m != nil && !aclword.IsReference(m[1]) {
+	if m := spacedIdentity().FindStringSubmatch(line); m != nil && !aclparse.IsReference(m[1]) {
 		return true
 	}
 	return addauth().MatchString(line) || urlPassword().MatchString(line)

@@ -6,10 +6,10 @@ import (
 	"errors"
 	"strings"
 
-	"github.com/zooctl/zooctl/internal/advice"
+	"github.com/zooctl/zooctl/internal/text/hints"
 )
 
-const readHelp advice.Hint = "`zooctl help {command}` explains it"
+const readHelp hints.Hint = "`zooctl help {command}` explains it"
 
 // Failure is what a command reports when no package below has named the operation and its path.
 type Failure struct {

@@ -11,13 +11,13 @@ import (
 	"syscall"
 
 	"github.com/zooctl/zooctl/cmd/config"
-	"github.com/zooctl/zooctl/cmd/internal/data/gate"
-	"github.com/zooctl/zooctl/cmd/internal/line/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/data/mutation"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
-	"github.com/zooctl/zooctl/internal/advice"
-	"github.com/zooctl/zooctl/internal/kerberos"
-	"github.com/zooctl/zooctl/internal/session"
+	"github.com/zooctl/zooctl/internal/auth/kerberos"
+	"github.com/zooctl/zooctl/internal/text/hints"
+	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
@@ -88,8 +88,8 @@ var outcomes = []struct {
 	{ops.ErrFenced, exit.Lost, Hint{Text: "another client may hold the lock: end this job; " + ForDaemons}},
 	{ops.ErrNoFence, exit.Usage, Hint{}},
 	{ops.ErrUnsupported, exit.Unavailable, Hint{Text: "the servers are too old for this operation, or have it turned off"}},
-	{gate.ErrReadOnly, exit.NotAuthorized, Hint{}},
-	{gate.ErrProtected, exit.NotAuthorized, Hint{Text: "--yes allows it", Flag: "yes"}},
+	{mutation.ErrReadOnly, exit.NotAuthorized, Hint{}},
+	{mutation.ErrProtected, exit.NotAuthorized, Hint{Text: "--yes allows it", Flag: "yes"}},
 	{failure.ErrNotConfirmed, exit.Usage, Hint{Text: "--yes answers for you", Flag: "yes"}},
 	{ops.ErrClientsUnavailable, exit.Unavailable, Hint{Text: "--admin-port 8080 asks the AdminServers; or add cons to 4lw.commands.whitelist", Flag: "admin-port"}},
 	{ops.ErrWordNotAllowed, exit.Unavailable, Hint{Text: "--admin-port 8080 asks the AdminServers; or add the word to the list", Flag: "admin-port"}},
@@ -150,8 +150,8 @@ var outcomes = []struct {
 // Hint says what to do about an error.
 type Hint struct {
 	Text   string
-	Advice advice.Hint // in place of Text; its one value, if any, is the path of the failure
-	Flag   string      // the flag that Text suggests, if that is all it does
+	Advice hints.Hint // in place of Text; its one value, if any, is the path of the failure
+	Flag   string     // the flag that Text suggests, if that is all it does
 
 	Only spec.Trait // of the commands for which Advice holds; a recipe gets the same errors for its own znodes
 }

@@ -8,14 +8,14 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zooctl/zooctl/internal/advice"
 	"github.com/zooctl/zooctl/internal/await"
-	"github.com/zooctl/zooctl/internal/recipelayout"
+	"github.com/zooctl/zooctl/internal/text/hints"
+	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 )
 
-const startWorker advice.Hint = "waiting until `zooctl pool worker {pool} -- COMMAND` starts one"
+const startWorker hints.Hint = "waiting until `zooctl pool worker {pool} -- COMMAND` starts one"
 
 const (
 	firstDelay = time.Second // a short wait needs no reason

@@ -3,7 +3,7 @@ package grep
 import (
 	"unicode/utf8"
 
-	"github.com/zooctl/zooctl/internal/palette"
+	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
 // excerptSide is how many bytes of a long line are shown before and after a match.

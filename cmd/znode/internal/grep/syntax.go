@@ -8,11 +8,11 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/zooctl/zooctl/internal/advice"
-	"github.com/zooctl/zooctl/internal/lazyregexp"
+	"github.com/zooctl/zooctl/internal/text/hints"
+	"github.com/zooctl/zooctl/internal/text/lazyregexp"
 )
 
-const useGrep advice.Hint = "back-references such as \\1 are not supported: `zooctl get PATH | grep RE` has them"
+const useGrep hints.Hint = "back-references such as \\1 are not supported: `zooctl get PATH | grep RE` has them"
 
 // basicOperators need a backslash in basic syntax, and are plain characters without one.
 const basicOperators = "|+?(){}"

@@ -10,19 +10,19 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/zooctl/zooctl/cmd/internal/data/gate"
-	"github.com/zooctl/zooctl/cmd/internal/data/side"
+	"github.com/zooctl/zooctl/cmd/internal/data/location"
+	"github.com/zooctl/zooctl/cmd/internal/data/mutation"
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
-	"github.com/zooctl/zooctl/internal/advice"
-	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
 )
 
-const copyFromDisk advice.Hint = "`zooctl cp disk:{dir} TO` copies from it"
+const copyFromDisk hints.Hint = "`zooctl cp disk:{dir} TO` copies from it"
 
 // KeepOrOverwrite is the advice for znodes that differ from the source of a copy.
-const KeepOrOverwrite advice.Hint = "--keep-existing creates only the missing znodes; --overwrite also changes those that differ, which --dry-run lists as change"
+const KeepOrOverwrite hints.Hint = "--keep-existing creates only the missing znodes; --overwrite also changes those that differ, which --dry-run lists as change"
 
 // Copied is the result of a copy: numbers of znodes.
 type Copied struct {
@@ -41,16 +41,16 @@ func (n Copied) String() string {
 }
 
 // Copy makes the side to like from, without what is ignored. It deletes no znode.
-func Copy(ctx context.Context, from, to side.Side, ignore backup.Ignore, opts backup.ImportOptions) (Copied, error) {
+func Copy(ctx context.Context, from, to location.Side, ignore backup.Ignore, opts backup.ImportOptions) (Copied, error) {
 	if err := cmp.Or(checkWritable(to), from.CheckAt(from)); err != nil {
 		return Copied{}, err
 	}
 	tree, closeTree, err := from.Snapshot(ctx, to, ignore)
 	var diverged error
-	if side.Diverged(err) && to.Local() { // a new file harms nothing, and may be all that is left
+	if location.Diverged(err) && to.Local() { // a new file harms nothing, and may be all that is left
 		diverged, err = err, nil
 	}
-	tree, closeTree, err = side.Trusted(tree, closeTree, err)
+	tree, closeTree, err = location.Trusted(tree, closeTree, err)
 	unread, partial := errors.AsType[ops.Failures](err)
 	if err != nil && !partial {
 		return Copied{}, err
@@ -80,7 +80,7 @@ func Copy(ctx context.Context, from, to side.Side, ignore backup.Ignore, opts ba
 }
 
 // explainUnfinishedMove replaces the advice to overwrite a file or folder that has the only copy of moved znodes.
-func explainUnfinishedMove(from, to side.Side, err error) error {
+func explainUnfinishedMove(from, to location.Side, err error) error {
 	if bad, ok := errors.AsType[*failure.Failure](err); ok && bad.HintFlag == "overwrite" && loadRecord(from, to).Copied {
 		bad.Hint, bad.HintFlag = finishMove.With(moveArguments(from, to, backup.ImportOptions{})), ""
 	}
@@ -88,7 +88,7 @@ func explainUnfinishedMove(from, to side.Side, err error) error {
 }
 
 // describe says what kind of place a side is. A shell turns ~/backup into a path, which is a znode here.
-func describe(s side.Side) string {
+func describe(s location.Side) string {
 	switch {
 	case s.Local() && isFolder(s):
 		return "the local folder " + s.Path
@@ -106,7 +106,7 @@ func describe(s side.Side) string {
 }
 
 // checkWritable refuses a data directory, and a subtree of an ensemble that --read-only or its context protects.
-func checkWritable(s side.Side) error {
+func checkWritable(s location.Side) error {
 	switch {
 	case s.Disk != "":
 		return s.UsageErrorf("a data directory is only read: %s", copyFromDisk.With(s.Disk))
@@ -116,7 +116,7 @@ func checkWritable(s side.Side) error {
 	return nil
 }
 
-func copyToLocal(ctx context.Context, to side.Side, tree backup.Tree, opts backup.ImportOptions, diverged error) (Copied, error) {
+func copyToLocal(ctx context.Context, to location.Side, tree backup.Tree, opts backup.ImportOptions, diverged error) (Copied, error) {
 	if opts.Overwrite {
 		if err := checkReplacement(ctx, to, tree, diverged); err != nil {
 			return Copied{}, err
@@ -139,7 +139,7 @@ func copyToLocal(ctx context.Context, to side.Side, tree backup.Tree, opts backu
 	}
 	WarnOfHiddenHashes(to.Notice, written)
 	if written.Denied > 0 {
-		to.Notice(fmt.Sprintf("%s lacks %s that could not be read, and those below", to.Path, gate.Znodes(written.Denied)))
+		to.Notice(fmt.Sprintf("%s lacks %s that could not be read, and those below", to.Path, mutation.Znodes(written.Denied)))
 	}
 	if refreshed != nil {
 		return *refreshed, nil
@@ -147,7 +147,7 @@ func copyToLocal(ctx context.Context, to side.Side, tree backup.Tree, opts backu
 	return Copied{Created: written.Znodes - written.Denied}, nil
 }
 
-func copyToSubtree(ctx context.Context, to side.Side, tree backup.Tree, opts backup.ImportOptions) (Copied, error) {
+func copyToSubtree(ctx context.Context, to location.Side, tree backup.Tree, opts backup.ImportOptions) (Copied, error) {
 	plan, err := planSubtree(ctx, to, tree, opts)
 	if err != nil {
 		return Copied{}, explainParent(ctx, to, tree, err)
@@ -157,7 +157,7 @@ func copyToSubtree(ctx context.Context, to side.Side, tree backup.Tree, opts bac
 }
 
 // explainParent replaces the advice to overwrite if TO differs and has other children: it is meant as the parent.
-func explainParent(ctx context.Context, to side.Side, tree backup.Tree, failed error) error {
+func explainParent(ctx context.Context, to location.Side, tree backup.Tree, failed error) error {
 	bad, differs := errors.AsType[*backup.DiffersError](failed)
 	if !differs || bad.Path != to.Path || tree.Root() == "/" || ops.Base(tree.Root()) == ops.Base(to.Path) {
 		return failed
@@ -179,7 +179,7 @@ func differsFromSource(bad *backup.DiffersError) error {
 }
 
 // planSubtree compares a tree with a side that is a subtree.
-func planSubtree(ctx context.Context, s side.Side, tree backup.Tree, opts backup.ImportOptions) (*gate.Plan, error) {
+func planSubtree(ctx context.Context, s location.Side, tree backup.Tree, opts backup.ImportOptions) (*mutation.Plan, error) {
 	g, err := s.Ensemble.Gate()
 	if err != nil {
 		return nil, err

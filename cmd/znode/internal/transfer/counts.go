@@ -4,13 +4,13 @@ import (
 	"context"
 
 	"github.com/zooctl/zooctl/cmd/internal/data/localfile"
-	"github.com/zooctl/zooctl/cmd/internal/data/side"
+	"github.com/zooctl/zooctl/cmd/internal/data/location"
 	"github.com/zooctl/zooctl/ops/backup"
 	"github.com/zooctl/zooctl/ops/folder"
 )
 
 // countRefresh returns what it does to an earlier copy in a folder to be made like a tree.
-func countRefresh(ctx context.Context, to side.Side, tree backup.Tree) (n Copied, err error) {
+func countRefresh(ctx context.Context, to location.Side, tree backup.Tree) (n Copied, err error) {
 	changes, err := backup.PreviewFolder(ctx, localfile.LinkTarget(to.Path), tree, true)
 	if err != nil {
 		return n, folderFailure(to, tree, true, err)

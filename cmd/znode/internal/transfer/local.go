@@ -11,20 +11,20 @@ import (
 	"strings"
 
 	"github.com/zooctl/zooctl/cmd/internal/data/localfile"
-	"github.com/zooctl/zooctl/cmd/internal/data/side"
+	"github.com/zooctl/zooctl/cmd/internal/data/location"
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 	"github.com/zooctl/zooctl/ops/backup"
 )
 
 // isFolder reports whether a local side is written as a folder. A file has an "@" before its name, and no "/" at
 // the end.
-func isFolder(s side.Side) bool {
+func isFolder(s location.Side) bool {
 	info, err := os.Stat(s.Path)
 	return !s.Marked || strings.HasSuffix(s.Path, "/") || (err == nil && info.IsDir())
 }
 
 // writeLocal writes a file or folder. With overwrite it replaces an earlier copy.
-func writeLocal(ctx context.Context, s side.Side, tree backup.Tree, overwrite bool) (written backup.Summary, err error) {
+func writeLocal(ctx context.Context, s location.Side, tree backup.Tree, overwrite bool) (written backup.Summary, err error) {
 	bar := s.Progress("written", 0)
 	defer bar.Stop()
 	if isFolder(s) {
@@ -46,7 +46,7 @@ func writeLocal(ctx context.Context, s side.Side, tree backup.Tree, overwrite bo
 }
 
 // writeExport writes the content of the file of a side to w.
-func writeExport(ctx context.Context, s side.Side, tree backup.Tree, w io.Writer, p backup.Progress) (backup.Summary, error) {
+func writeExport(ctx context.Context, s location.Side, tree backup.Tree, w io.Writer, p backup.Progress) (backup.Summary, error) {
 	out := bufio.NewWriterSize(w, 64<<10)
 	written, err := backup.Write(ctx, tree, out, FormatOf(s.Path, backup.Format{YAML: true}), p)
 	return written, errors.Join(err, out.Flush())
@@ -58,7 +58,7 @@ func hasEntries(dir string) bool {
 	return len(entries) > 0
 }
 
-func fileExists(s side.Side) error {
+func fileExists(s location.Side) error {
 	return s.FailWithoutFlag(s.Path, fmt.Errorf("%w: the file exists", failure.ErrNotWritten), "overwrite", "replaces it")
 }
 

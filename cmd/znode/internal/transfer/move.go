@@ -6,27 +6,27 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/zooctl/zooctl/cmd/internal/data/gate"
 	"github.com/zooctl/zooctl/cmd/internal/data/localfile"
-	"github.com/zooctl/zooctl/cmd/internal/data/side"
+	"github.com/zooctl/zooctl/cmd/internal/data/location"
+	"github.com/zooctl/zooctl/cmd/internal/data/mutation"
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
-	"github.com/zooctl/zooctl/internal/advice"
-	"github.com/zooctl/zooctl/internal/zpath"
+	"github.com/zooctl/zooctl/internal/text/hints"
+	"github.com/zooctl/zooctl/internal/zk/zpath"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
 const (
-	copyLocal  advice.Hint = "`zooctl cp {from} {to}` copies files and folders"
-	finishMove advice.Hint = "the move is unfinished: `zooctl mv {arguments}` finishes it"
+	copyLocal  hints.Hint = "`zooctl cp {from} {to}` copies files and folders"
+	finishMove hints.Hint = "the move is unfinished: `zooctl mv {arguments}` finishes it"
 )
 
 // move is one run of a move.
 type move struct {
-	from, to side.Side
+	from, to location.Side
 	opts     backup.ImportOptions
-	gate     *gate.Gate // of the source
+	gate     *mutation.Gate // of the source
 	source   *backup.Move
 
 	record  *moveRecord
@@ -37,7 +37,7 @@ type move struct {
 
 // Move copies a subtree and deletes it, if possible at once. It returns the number of znodes. If it stops halfway, the
 // same call finishes the move, also after clients have changed the source.
-func Move(ctx context.Context, from, to side.Side, opts backup.ImportOptions) (int, error) {
+func Move(ctx context.Context, from, to location.Side, opts backup.ImportOptions) (int, error) {
 	if err := checkMove(from, to); err != nil {
 		return 0, err
 	}
@@ -138,15 +138,15 @@ func (m *move) end(err error) error {
 	return err
 }
 
-func moveArguments(from, to side.Side, opts backup.ImportOptions) []string {
-	args := []string{from.Arg, advice.File(to.Arg)}
+func moveArguments(from, to location.Side, opts backup.ImportOptions) []string {
+	args := []string{from.Arg, hints.File(to.Arg)}
 	if opts.MaxAdvance != 0 && opts.MaxAdvance != backup.DefaultMaxAdvance {
 		args = append(args, "--max-advance", strconv.FormatInt(max(opts.MaxAdvance, 0), 10))
 	}
 	return args
 }
 
-func checkMove(from, to side.Side) error {
+func checkMove(from, to location.Side) error {
 	switch {
 	case from.Local():
 		return from.UsageErrorf("%s is not a subtree of an ensemble: %s", from.Arg, copyLocal.With(from.Arg, to.Arg))

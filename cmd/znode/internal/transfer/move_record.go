@@ -14,8 +14,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zooctl/zooctl/cmd/internal/data/side"
-	"github.com/zooctl/zooctl/internal/atomicfile"
+	"github.com/zooctl/zooctl/cmd/internal/data/location"
+	"github.com/zooctl/zooctl/internal/sys/atomicfile"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -37,7 +37,7 @@ type moveRecord struct {
 }
 
 // loadRecord returns the record of a move, which may not exist.
-func loadRecord(from, to side.Side) *moveRecord {
+func loadRecord(from, to location.Side) *moveRecord {
 	if from.StateDir == "" {
 		return &moveRecord{}
 	}
@@ -51,7 +51,7 @@ func loadRecord(from, to side.Side) *moveRecord {
 }
 
 // placeOf names a side whatever the working directory or the context.
-func placeOf(s side.Side) string {
+func placeOf(s location.Side) string {
 	if !s.Znode {
 		name, _ := filepath.Abs(s.Path) // without a working directory, the move fails
 		return "@" + name

@@ -8,16 +8,16 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zooctl/zooctl/cmd/internal/data/gate"
-	"github.com/zooctl/zooctl/internal/advice"
-	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/cmd/internal/data/mutation"
+	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
 )
 
 const (
-	moveBelow  advice.Hint = "`zooctl mv {from} {below}` moves the znode below it; `zooctl cp {from} {to}` merges the two"
-	mergeFirst advice.Hint = "`zooctl diff {from} {to}` compares the two; `zooctl cp {from} {to} --overwrite` merges them, with the values of the source; after that, `zooctl mv {from} {to}` deletes the source"
+	moveBelow  hints.Hint = "`zooctl mv {from} {below}` moves the znode below it; `zooctl cp {from} {to}` merges the two"
+	mergeFirst hints.Hint = "`zooctl diff {from} {to}` compares the two; `zooctl cp {from} {to} --overwrite` merges them, with the values of the source; after that, `zooctl mv {from} {to}` deletes the source"
 )
 
 // toSubtree moves the subtree within its ensemble or to another one.
@@ -37,19 +37,19 @@ func (m *move) toSubtree(ctx context.Context) error {
 	}
 	plan, err := makePlan(ctx, target)
 	if err == nil {
-		err = m.gate.Move(m.source, plan, gate.MoveSteps{
+		err = m.gate.Move(m.source, plan, mutation.MoveSteps{
 			Copying: func(ctx context.Context) error { return m.begin(ctx, target.Identities()) },
 			Copied:  m.markCopied,
 		})
 	}
 	if err == nil && !m.opts.DryRun {
-		m.to.Notice(fmt.Sprintf("moved %s to %s", gate.Znodes(m.source.Len()), describe(m.to)))
+		m.to.Notice(fmt.Sprintf("moved %s to %s", mutation.Znodes(m.source.Len()), describe(m.to)))
 	}
 	return err
 }
 
 // planFirst plans a move that replaces nothing, and mixes no znodes.
-func (m *move) planFirst(ctx context.Context, target *ops.Conn) (*gate.Plan, error) {
+func (m *move) planFirst(ctx context.Context, target *ops.Conn) (*mutation.Plan, error) {
 	stranger, shared, err := compareChildren(ctx, target, m.to.Path, m.source)
 	if err != nil {
 		return nil, err
@@ -74,7 +74,7 @@ func (m *move) planFirst(ctx context.Context, target *ops.Conn) (*gate.Plan, err
 }
 
 // looksInterrupted reports whether the source looks like what a move without a record has copied and not deleted yet.
-func (m *move) looksInterrupted(plan *gate.Plan) bool {
+func (m *move) looksInterrupted(plan *mutation.Plan) bool {
 	return plan.Changes() == 0 && m.hasHadChildren()
 }
 
@@ -106,7 +106,7 @@ func compareChildren(ctx context.Context, conn *ops.Conn, path string, source ba
 
 // rest is a plan that finishes an earlier move.
 type rest struct {
-	plan       *gate.Plan
+	plan       *mutation.Plan
 	steps      []backup.Step // without their znodes
 	deleted    []string
 	edited     string // the first znode that differs from the source, and that the move has not written
@@ -115,7 +115,7 @@ type rest struct {
 
 // planRest plans to bring the copies of an earlier move up to date. Until they have been complete, no move has deleted
 // at the source, so the copy of a znode that is gone there is deleted too.
-func (m *move) planRest(ctx context.Context, target *ops.Conn) (*gate.Plan, error) {
+func (m *move) planRest(ctx context.Context, target *ops.Conn) (*mutation.Plan, error) {
 	prune := !m.record.Copied
 	r, err := m.compareRest(ctx, prune)
 	if prune && (err != nil || r.plan.Unread() != nil || (len(r.deleted) > 0 && !(r.incomplete && m.hasWrittenAll(ctx, target, r.deleted)))) {

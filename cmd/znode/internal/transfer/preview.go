@@ -13,7 +13,7 @@ import (
 	"strings"
 
 	"github.com/zooctl/zooctl/cmd/internal/data/localfile"
-	"github.com/zooctl/zooctl/cmd/internal/data/side"
+	"github.com/zooctl/zooctl/cmd/internal/data/location"
 	"github.com/zooctl/zooctl/ops/backup"
 	"github.com/zooctl/zooctl/ops/folder"
 )
@@ -23,7 +23,7 @@ import (
 
 // previewLocal reports the file or folder that writeLocal would write, as @NAME, and the files that change in an
 // earlier copy.
-func previewLocal(ctx context.Context, to side.Side, tree backup.Tree, overwrite bool, report func(backup.Step)) error {
+func previewLocal(ctx context.Context, to location.Side, tree backup.Tree, overwrite bool, report func(backup.Step)) error {
 	if isFolder(to) {
 		return previewFolder(ctx, to, tree, overwrite, report)
 	}
@@ -62,7 +62,7 @@ func sumOfFile(name string) []byte {
 	return sum.Sum(nil)
 }
 
-func previewFolder(ctx context.Context, to side.Side, tree backup.Tree, overwrite bool, report func(backup.Step)) error {
+func previewFolder(ctx context.Context, to location.Side, tree backup.Tree, overwrite bool, report func(backup.Step)) error {
 	changes, err := backup.PreviewFolder(ctx, localfile.LinkTarget(to.Path), tree, overwrite)
 	if err != nil || len(changes) == 0 {
 		return folderFailure(to, tree, overwrite, err)
@@ -83,7 +83,7 @@ func previewFolder(ctx context.Context, to side.Side, tree backup.Tree, overwrit
 }
 
 // folderFailure explains why a folder was not written. It returns nil for nil.
-func folderFailure(s side.Side, tree backup.Tree, overwrite bool, err error) error {
+func folderFailure(s location.Side, tree backup.Tree, overwrite bool, err error) error {
 	if errors.Is(err, folder.ErrExists) && !overwrite && storedRoot(s.Path) == tree.Root() {
 		return s.FailWithoutFlag("", err, "overwrite", "makes it like the source, and deletes other files; --dry-run lists them")
 	}

@@ -8,11 +8,11 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/zooctl/zooctl/cmd/internal/data/gate"
-	"github.com/zooctl/zooctl/cmd/internal/data/side"
+	"github.com/zooctl/zooctl/cmd/internal/data/location"
+	"github.com/zooctl/zooctl/cmd/internal/data/mutation"
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
-	"github.com/zooctl/zooctl/internal/advice"
-	"github.com/zooctl/zooctl/internal/errtext"
+	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
 	"github.com/zooctl/zooctl/ops/folder"
@@ -20,7 +20,7 @@ import (
 )
 
 // KeepEarlierCopy is the advice when a copy with unreadable znodes would replace another.
-const KeepEarlierCopy advice.Hint = "give the copy a new name, or --auth an identity that may read them: {file} may have their only copy, and would lose it with --ignore"
+const KeepEarlierCopy hints.Hint = "give the copy a new name, or --auth an identity that may read them: {file} may have their only copy, and would lose it with --ignore"
 
 // openStored opens an earlier copy. It returns nil if the name is none, or a pipe or device.
 func openStored(name string) (tree backup.Tree, closeTree func()) {
@@ -98,7 +98,7 @@ func hashesWouldBeLost(command, name string) error {
 }
 
 // checkReplacement refuses to let an incomplete tree take the place of an earlier copy.
-func checkReplacement(ctx context.Context, to side.Side, tree backup.Tree, diverged error) error {
+func checkReplacement(ctx context.Context, to location.Side, tree backup.Tree, diverged error) error {
 	if !hasContent(to.Path) {
 		return nil
 	}
@@ -110,7 +110,7 @@ func checkReplacement(ctx context.Context, to side.Side, tree backup.Tree, diver
 	case err != nil:
 		return err
 	case denied > 0:
-		err := errtext.New(ops.ErrNoAuth, "it is not replaced, because %s of the source could not be read", gate.Znodes(denied))
+		err := errtext.New(ops.ErrNoAuth, "it is not replaced, because %s of the source could not be read", mutation.Znodes(denied))
 		return to.Fail(to.Path, err, KeepEarlierCopy.With(to.Path))
 	case hidden > 0 && hasAllHashes(ctx, to.Path):
 		return hashesWouldBeLost(to.Command, to.Path)

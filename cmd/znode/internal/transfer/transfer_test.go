@@ -7,8 +7,8 @@ import (
 	"os"
 	"testing"
 
-	"github.com/zooctl/zooctl/cmd/internal/data/gate"
-	"github.com/zooctl/zooctl/cmd/internal/data/side"
+	"github.com/zooctl/zooctl/cmd/internal/data/location"
+	"github.com/zooctl/zooctl/cmd/internal/data/mutation"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
@@ -21,8 +21,8 @@ func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
 
 // ensemble is one session, without a command line.
 type ensemble struct {
-	side.Ensemble // what a copy does not need
-	side.Names
+	location.Ensemble // what a copy does not need
+	location.Names
 
 	t    *testing.T
 	conn *ops.Conn
@@ -33,10 +33,10 @@ func (e *ensemble) MaxValue(context.Context) int            { return ops.MaxRequ
 func (e *ensemble) CheckGuards() error                      { return nil }
 func (e *ensemble) DiskSide(string) (_, _ string, ok bool)  { return "", "", false }
 
-func (e *ensemble) Gate() (*gate.Gate, error) {
-	return &gate.Gate{
-		Journal: journal.New(e.t.TempDir()), Notice: func(string) {}, Progress: gate.NoProgress,
-		Do: func(work gate.Work) error { return work(e.t.Context(), e.conn) },
+func (e *ensemble) Gate() (*mutation.Gate, error) {
+	return &mutation.Gate{
+		Journal: journal.New(e.t.TempDir()), Notice: func(string) {}, Progress: mutation.NoProgress,
+		Do: func(work mutation.Work) error { return work(e.t.Context(), e.conn) },
 	}, nil
 }
 
@@ -45,8 +45,8 @@ func newEnsemble(t *testing.T) *ensemble {
 	return &ensemble{t: t, conn: clustertest.Dial(t, clustertest.Start(t, 1))}
 }
 
-func (e *ensemble) sides(from, to string) (_, _ side.Side) {
-	env := &side.Env{Names: e, Home: e, Notice: func(string) {}, Progress: gate.NoProgress}
+func (e *ensemble) sides(from, to string) (_, _ location.Side) {
+	env := &location.Env{Names: e, Home: e, Notice: func(string) {}, Progress: mutation.NoProgress}
 	return env.Parse(from), env.Parse(to)
 }
 

@@ -1,7 +1,7 @@
 package wal
 
 import (
-	"github.com/zooctl/zooctl/internal/atomicfile"
+	"github.com/zooctl/zooctl/internal/sys/atomicfile"
 )
 
 // SyncDir waits until the names in a directory are on disk.

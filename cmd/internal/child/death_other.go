@@ -1,5 +1,0 @@
-//go:build !unix
-
-package child
-
-func sharesTerminalWithCaller() bool { return true }

@@ -1,0 +1,84 @@
+package argument
+
+import (
+	"cmp"
+	"os"
+	"path/filepath"
+	"strings"
+	"unicode"
+
+	"github.com/zooctl/zooctl/internal/sys/userdir"
+	"github.com/zooctl/zooctl/internal/text/hints"
+)
+
+const readDisk hints.Hint = "this command reads an ensemble: `zooctl demo --seed disk:{dir}` starts one from a data directory, and `zooctl cp disk:{dir} @FILE` exports it"
+
+const diskPrefix = "disk:"
+
+// Disk splits disk:DIR[:/PATH]. It reports false for any other argument, also if a context, a host or a
+// local file has that name.
+func (r Reader) Disk(arg string) (dir, path string, ok bool) {
+	rest, ok := strings.CutPrefix(arg, diskPrefix)
+	if prefix, _, found := CutEnsemble(arg); !ok || (found && !strings.HasSuffix(prefix, ":")) {
+		return "", "", false
+	}
+	if exists(arg) || (strings.HasPrefix(rest, "/") && r.mayBeContext("disk")) {
+		return "", "", false
+	}
+	volume := filepath.VolumeName(rest)
+	dir, path, _ = strings.Cut(rest[len(volume):], ":/")
+	return r.DataDirectory(cmp.Or(volume+dir, ".")), "/" + strings.TrimSuffix(path, "/"), true
+}
+
+// DataDirectory expands "~" in DIR, or in both of DATADIR,DATALOGDIR.
+func (r Reader) DataDirectory(name string) string {
+	if data, logs, two := strings.Cut(name, ","); two {
+		return userdir.Expand(r.Getenv, data) + "," + userdir.Expand(r.Getenv, logs)
+	}
+	return userdir.Expand(r.Getenv, name)
+}
+
+// DiskHint explains a missing znode whose path was probably meant as a data directory.
+func DiskHint(path string) string {
+	_, rest, found := strings.Cut(path, "/"+diskPrefix)
+	if !found {
+		return ""
+	}
+	dir, _, _ := strings.Cut(rest, ":/")
+	if !exists(strings.Split(dir, ",")[0]) { // as the path of a znode, it has lost its "." and ".."
+		return readDisk.With()
+	}
+	return readDisk.With(dir)
+}
+
+// CompleteDisk offers local files after "disk:". It offers no znodes: that would take a replay for each key.
+func (r Reader) CompleteDisk(word string) []string {
+	start := len(diskPrefix)
+	if comma := strings.LastIndexByte(word, ','); comma >= 0 {
+		start = comma + 1
+	}
+	return r.completeLocal(word, start)
+}
+
+// CompleteMarked offers local files after "@".
+func (r Reader) CompleteMarked(word string) []string { return r.completeLocal(word, len("@")) }
+
+// completeLocal offers the local files whose names begin like word[start:].
+func (r Reader) completeLocal(word string, start int) []string {
+	folder, stem := filepath.Split(word[start:])
+	local := cmp.Or(userdir.Expand(r.Getenv, folder), ".")
+	entries, _ := os.ReadDir(local) // there is nothing to offer then
+	var names []string
+	for _, e := range entries {
+		name := e.Name()
+		hidden := stem == "" && name[0] == '.'
+		if hidden || !strings.HasPrefix(name, stem) || strings.ContainsFunc(name, unicode.IsControl) {
+			continue
+		}
+		if info, err := os.Stat(filepath.Join(local, name)); err == nil && info.IsDir() {
+			name += "/"
+		}
+		names = append(names, word[:start]+folder+name)
+	}
+	return names
+}

@@ -1,0 +1,85 @@
+package argument
+
+import (
+	"path"
+	"strings"
+
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/report/failure"
+)
+
+// CheckGitBash finds a word that Git Bash or MSYS2 has taken for a file, and so rewritten: /app arrives as
+// C:/Program Files/Git/app, /a/b as A:/b, and prod:/app as prod;C:\Program Files\Git\app. Names of files are rewritten
+// rightly. A value that names an existing file may have been typed so, and gets only a warning.
+func (r Reader) CheckGitBash(word string, kind spec.Kind) (warning string, err error) {
+	if r.Getenv("MSYSTEM") == "" || r.Getenv("MSYS_NO_PATHCONV") != "" || r.Getenv("MSYS2_ARG_CONV_EXCL") == "*" {
+		return "", nil
+	}
+	file, inList := r.belowGitBashRoot(word)
+	onDrive := len(word) >= 3 && word[1:3] == ":/" && 'A' <= word[0] && word[0] <= 'Z' && !r.isContext(word[:1])
+	var refused bool
+	switch kind {
+	case spec.Znode, spec.Pattern:
+		refused = file != "" || onDrive
+	case spec.Location:
+		refused = inList || file == word && file != "" || onDrive && !exists(word[:3])
+	case spec.Source:
+		refused = inList || onDrive && !exists(word[:3])
+	case spec.Word:
+		if refused = file != "" && !exists(file); file != "" && !refused {
+			warning = word + ": Git Bash may have rewritten an argument that began with /; to keep it as typed, " + keepPaths
+		}
+	case spec.File:
+	}
+	if refused {
+		err = &failure.UsageError{
+			Reason: word + ": Git Bash has rewritten an argument that began with /",
+			Hint:   keepPaths + ", or type the path of a znode without its first /",
+		}
+	}
+	return warning, err
+}
+
+const keepPaths = "set MSYS_NO_PATHCONV=1 (in MSYS2, MSYS2_ARG_CONV_EXCL='*')"
+
+// belowGitBashRoot returns the file below Git Bash's own folder that word names, or "". Git Bash writes that with
+// slashes at the start of a word or after "=", and with backslashes in what it takes for a list.
+func (r Reader) belowGitBashRoot(word string) (file string, inList bool) {
+	root := r.gitBashRoot() + "/"
+	if root == "/" {
+		return "", false
+	}
+	_, value, _ := strings.Cut(word, "=")
+	for _, name := range []string{word, value} {
+		if strings.HasPrefix(strings.ToLower(name), root) && !r.isInHome(name) {
+			return name, false
+		}
+	}
+	for _, name := range strings.Split(word, ";")[1:] {
+		if strings.HasPrefix(forwardLower(name), root) {
+			return name, true
+		}
+	}
+	return "", false
+}
+
+// isInHome reports whether name is in the user's home, which MSYS2 has below its own folder.
+func (r Reader) isInHome(name string) bool {
+	home := forwardLower(r.Getenv("HOME"))
+	return home != "" && strings.HasPrefix(forwardLower(name)+"/", home+"/")
+}
+
+// gitBashRoot returns the folder that Git Bash calls /, or "".
+func (r Reader) gitBashRoot() string {
+	for _, dir := range []string{
+		strings.TrimSuffix(strings.TrimSuffix(forwardLower(r.Getenv("EXEPATH")), "/bin"), "/usr"),
+		path.Dir(forwardLower(r.Getenv("MSYSTEM_PREFIX"))),
+	} {
+		if len(dir) > len("c:/") && dir[1] == ':' {
+			return dir
+		}
+	}
+	return ""
+}
+
+func forwardLower(name string) string { return strings.ToLower(strings.ReplaceAll(name, `\`, "/")) }

@@ -1,0 +1,57 @@
+// Package locationflags declares --at and --seed, and gives package side what it needs of a command line.
+package locationflags
+
+import (
+	"github.com/spf13/cobra"
+
+	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/data/location"
+	"github.com/zooctl/zooctl/cmd/internal/data/mutation"
+	"github.com/zooctl/zooctl/internal/sys/input"
+)
+
+// AddAt gives cmd the flag --at, which applies to each of its sides that is a data directory.
+func AddAt(cmd *cobra.Command) {
+	cmd.Flags().Var(new(location.At), "at", "read a disk: location as of `ZXID|TIME`, or before-delete")
+}
+
+// Env returns the environment of the sides of a parsed line.
+func Env(a *cli.App, cmd *cobra.Command) *location.Env {
+	e := &location.Env{
+		Names: line{a, cmd}, Home: line{a, cmd}, Command: cli.CommandName(cmd), In: input.Reader(cmd.Context(), a.In),
+		StateDir: a.Dirs().State,
+		Notice:   func(message string) { a.Notice(a.Addressed(message)) },
+		Progress: func(phase string, total int) mutation.Bar { return a.Progress(phase, total) },
+	}
+	if flag := cmd.Flags().Lookup("at"); flag != nil {
+		e.At = flag.Value.(*location.At).Point.Point
+	}
+	return e
+}
+
+// line is a command on one ensemble.
+type line struct {
+	*cli.App
+
+	cmd *cobra.Command
+}
+
+func (l line) Gate() (*mutation.Gate, error) { return l.App.Gate(l.cmd) }
+
+func (l line) CheckGuards() error {
+	_, err := l.OpenGate(l.cmd)
+	return err
+}
+
+func (l line) InContext(name string) location.Ensemble { return line{l.App.InContext(name), l.cmd} }
+
+func (l line) OnServers(servers string) location.Ensemble {
+	other := l.Nested(l.Streams())
+	other.Line.Ensemble, other.Line.Target = cli.Ensemble{Servers: servers}, nil
+	return line{other, l.cmd}
+}
+
+func (l line) IsEnsemble(name string) bool {
+	_, err := l.NamedEnsemble(name)
+	return err == nil
+}

@@ -1,0 +1,35 @@
+package locationflags
+
+import (
+	"context"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/data/seed"
+	"github.com/zooctl/zooctl/localcluster"
+)
+
+// AddSeed gives cmd the flags --seed and --at.
+func AddSeed(cmd *cobra.Command) {
+	spec.SourceVar(cmd.Flags(), new(string), "seed", "", "start with the znodes of `LOCATION`")
+	AddAt(cmd)
+}
+
+// HasSeed reports whether the line has --seed.
+func HasSeed(cmd *cobra.Command) bool { return cmd.Flags().Changed("seed") }
+
+// OpenSeed is [seed.Open] for the --seed of a line, which may have none.
+func OpenSeed(ctx context.Context, a *cli.App, cmd *cobra.Command, wanted *localcluster.Spec) (*seed.Seed, error) {
+	name, _ := cmd.Flags().GetString("seed") // AddSeed has defined it
+	switch {
+	case !HasSeed(cmd) && cmd.Flags().Changed("at"):
+		return nil, cli.UsageErrorf(cmd, "--at is for --seed disk:DIR")
+	case !HasSeed(cmd):
+		return &seed.Seed{}, nil
+	case name == "":
+		return nil, cli.UsageErrorf(cmd, "--seed is empty: want a file, a folder, CONTEXT:/PATH or disk:DIR")
+	}
+	return seed.Open(ctx, Env(a, cmd), name, wanted)
+}

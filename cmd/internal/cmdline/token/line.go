@@ -1,0 +1,232 @@
+package token
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+)
+
+// Line is a command line that has been taken apart.
+type Line struct {
+	Words   []string // as they were given
+	Command *cobra.Command
+	Tokens  []Token // of the words that do not name the command
+
+	namesFirst []string
+}
+
+// Read finds the command that words name, and takes the other words apart by its flags.
+func Read(root *cobra.Command, words []string) Line {
+	// Cobra takes the value in "-yz HOST" for a command, unless the names come first.
+	names, rest := []string{}, words
+	for parent := root; parent.HasSubCommands(); {
+		at := CommandWord(parent, rest)
+		if at < 0 {
+			break
+		}
+		sub, _, _ := parent.Find(rest[at : at+1]) // an unknown word leaves the parent
+		if sub == parent {
+			break
+		}
+		parent, names, rest = sub, append(names, rest[at]), slices.Concat(rest[:at], rest[at+1:])
+	}
+	l := Line{Words: words, namesFirst: append(names, rest...)}
+	l.Command, rest, _ = root.Find(l.namesFirst) // cobra reports an unknown command when the line runs
+	l.Tokens = Split(FlagsOf(l.Command), rest)
+	return l
+}
+
+// FlagsOf returns the flags of cmd, with those that it inherits.
+func FlagsOf(cmd *cobra.Command) Flags {
+	return func(name string) *pflag.Flag {
+		flag := In(cmd.Flags())(name)
+		for c := cmd; flag == nil && c != nil; c = c.Parent() {
+			flag = In(c.PersistentFlags())(name)
+		}
+		return flag
+	}
+}
+
+// CommandWord returns the index of the word that would name a command below parent, or -1. The flags of that
+// command may come first. As for cobra, one of them that is a whole word takes the next word.
+func CommandWord(parent *cobra.Command, words []string) int {
+	for flags, rest := FlagsOf(parent), words; len(rest) > 0; {
+		at := len(words) - len(rest)
+		var tokens []Token
+		tokens, rest = Next(flags, rest)
+		switch t := tokens[0]; {
+		case t.Kind == Argument:
+			return at
+		case t.Kind == Unknown && t.Word == t.Name && len(rest) > 0:
+			rest = rest[1:]
+		}
+	}
+	return -1
+}
+
+// ForCobra returns the words from which cobra reads what the tokens say. They are never nil, which cobra would
+// take for the arguments of the process.
+func (l Line) ForCobra() []string {
+	if !l.hasNegativeNumbers() {
+		return l.namesFirst
+	}
+	return l.NumbersLast()
+}
+
+// NumbersLast returns the words. If the command takes negative numbers and has one, its arguments follow a "--",
+// the numbers last.
+func (l Line) NumbersLast() []string {
+	if !l.hasNegativeNumbers() {
+		return l.Words
+	}
+	var flags, others, numbers []Token
+	for _, t := range l.Tokens {
+		switch {
+		case isNegativeNumber(t), t.Kind == Argument && IsNumber(t.Value):
+			numbers = append(numbers, Token{Value: t.Word})
+		case t.Kind == Argument:
+			others = append(others, t)
+		case t.LacksValue(): // it would take the "--"
+			return append(l.names(), t.Name)
+		case t.Kind != Dash:
+			flags = append(flags, t)
+		}
+	}
+	return append(l.names(), Join(slices.Concat(flags, []Token{{Kind: Dash}}, others, numbers))...)
+}
+
+// ForCompletion is [Line.ForCobra] for a line that goes on. It leaves negative numbers out, since no flag could
+// follow the "--" before them. A final "-ojson" becomes "-o=json", or cobra would complete the value of a flag -n.
+func (l Line) ForCompletion() []string {
+	last := len(l.Tokens) - 1
+	if endsWithValue := last >= 0 && l.Tokens[last].HasValue; !endsWithValue && !l.hasNegativeNumbers() {
+		return l.namesFirst
+	}
+	return append(l.names(), Join(slices.DeleteFunc(slices.Clone(l.Tokens), isNegativeNumber))...)
+}
+
+// BegunValue returns the flag whose value is being typed in a further word, with the value so far. HasValue is
+// true if that word is "--NAME=VALUE". The token is no [Flag] if the word is no value.
+func (l Line) BegunValue(word string) Token {
+	if last := len(l.Tokens) - 1; last >= 0 && l.Tokens[last].LacksValue() {
+		t := l.Tokens[last]
+		t.Value = word
+		return t
+	}
+	if l.HasDash() || !strings.HasPrefix(word, "--") {
+		return Token{}
+	}
+	if t := Split(FlagsOf(l.Command), []string{word})[0]; t.HasValue && TakesValue(t.Declared) {
+		return t
+	}
+	return Token{}
+}
+
+func (l Line) hasNegativeNumbers() bool {
+	return spec.Has(l.Command, spec.NegativeNumbers) && slices.ContainsFunc(l.Tokens, isNegativeNumber)
+}
+
+func isNegativeNumber(t Token) bool { return t.Kind == Unknown && IsNumber(t.Word) }
+
+func (l Line) names() []string { return strings.Fields(l.Command.CommandPath())[1:] }
+
+// UnknownWord returns the first word with a flag that the command lacks, or "".
+func (l Line) UnknownWord() string {
+	for _, t := range l.Tokens {
+		if t.Kind == Unknown && !(isNegativeNumber(t) && spec.Has(l.Command, spec.NegativeNumbers)) {
+			return t.Word
+		}
+	}
+	return ""
+}
+
+// IsEarly reports whether an unknown flag belongs to a command that follows it. The flag has made that name look
+// like a value: "-s lock run".
+func (l Line) IsEarly(flag string) bool {
+	for _, t := range l.Tokens {
+		if t.Kind == Dash {
+			break
+		}
+		for _, sub := range l.Command.Commands() {
+			if t.Kind == Argument && (sub.Name() == t.Value || sub.HasAlias(t.Value)) {
+				return declaresBelow(sub, flag)
+			}
+		}
+	}
+	return false
+}
+
+func declaresBelow(cmd *cobra.Command, flag string) bool {
+	return FlagsOf(cmd)(flag) != nil || slices.ContainsFunc(cmd.Commands(), func(sub *cobra.Command) bool { return declaresBelow(sub, flag) })
+}
+
+// HasDash reports whether "--" ends the flags.
+func (l Line) HasDash() bool {
+	return slices.ContainsFunc(l.Tokens, func(t Token) bool { return t.Kind == Dash })
+}
+
+// Value returns the last value of a flag, or "". It works also for a line that cobra refuses, as when an empty
+// variable has left another flag without its value: "-z $EMPTY -o nagios".
+func (l Line) Value(name string) string {
+	others := func(spelled string) *pflag.Flag {
+		switch flag := FlagsOf(l.Command)(spelled); {
+		case flag == nil:
+			return StandIn(false)
+		case flag.Name == name || !TakesValue(flag):
+			return flag
+		}
+		return nil // it takes no further word
+	}
+	for _, t := range slices.Backward(slices.Concat(Split(others, l.Words), l.Tokens)) {
+		if t.Is(name) && t.HasValue {
+			return t.Value
+		}
+	}
+	return ""
+}
+
+// Repeated returns the flags that keep one value, and are given different ones. Cobra has parsed the line.
+func (l Line) Repeated() (repeated []string) {
+	// Commands such as 'time' leave the flags after their first argument to an inner command. Cobra has then
+	// counted those as arguments.
+	isArgument := func(t Token) bool { return t.Kind == Argument }
+	notArguments := slices.DeleteFunc(slices.Clone(l.Tokens), isArgument)
+	hasInner := l.Command.Flags().NArg() > len(l.Tokens)-len(notArguments)
+	values := make(map[string]string)
+	for _, t := range l.Tokens {
+		if hasInner && isArgument(t) {
+			break
+		}
+		if t.Kind != Flag {
+			continue
+		}
+		name, value := t.Declared.Name, t.Value
+		if !t.HasValue {
+			value = t.Declared.NoOptDefVal
+		}
+		_, isList := t.Declared.Value.(pflag.SliceValue)
+		if earlier, given := values[name]; given && earlier != value && !isList && !slices.Contains(repeated, name) {
+			repeated = append(repeated, name)
+		}
+		values[name] = value
+	}
+	return repeated
+}
+
+type lineKey struct{}
+
+// WithLine returns the context in which the command of l runs.
+func WithLine(ctx context.Context, l Line) context.Context {
+	return context.WithValue(ctx, lineKey{}, l)
+}
+
+// LineOf returns the line that runs cmd. Most commands need only what cobra has parsed.
+func LineOf(cmd *cobra.Command) Line {
+	l, _ := cmd.Context().Value(lineKey{}).(Line)
+	return l
+}

@@ -1,0 +1,176 @@
+package unixcompat
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
+	"github.com/zooctl/zooctl/cmd/internal/report/failure"
+)
+
+// Find is the name of the one tool whose line is an expression, and not a list of flags.
+const Find = "find"
+
+// findTests are the conditions of find(1) that take a value, with the names of our flags.
+var findTests = map[string]string{
+	"-name": "name", "-iname": "iname", "-path": "path", "-wholename": "path", "-type": "type",
+	"-mtime": "mtime", "-mmin": "mmin", "-size": "rounded-size",
+}
+
+// findConditions are our own flags that "!" can negate.
+const findConditions = "--name --iname --path --regex --type --older --newer --mtime --mmin --size --children --owner --acl --empty --ephemeral --sequential"
+
+var (
+	findDepths  = map[string]string{"-maxdepth": "--depth", "-mindepth": "--min-depth"}
+	findActions = map[string][]string{"-print": nil, "-print0": {"--print0"}, "-ls": {"--long"}, "-delete": {"--delete"}, "-quit": {"--limit=1"}}
+)
+
+// FindWords returns the words of find(1) that work here and begin with a text. One letter is a flag of ours.
+func FindWords(begin string) []string {
+	if len(begin) <= len("-x") {
+		return nil
+	}
+	all := slices.Concat(slices.Collect(maps.Keys(findTests)), slices.Collect(maps.Keys(findDepths)),
+		slices.Collect(maps.Keys(findActions)), []string{"-empty", "-exec", "-not"})
+	slices.Sort(all)
+	return slices.DeleteFunc(all, func(word string) bool { return !strings.HasPrefix(word, begin) })
+}
+
+const alternatives = "all conditions must hold: for alternatives use --regex 'A|B', or run find twice"
+
+var findHints = map[string]string{
+	"-or ( ) ,":                 alternatives,
+	"-prune":                    "! -path '/app/old*' leaves out a subtree",
+	"-regex -iregex -regextype": "--regex RE matches anywhere in the path, with the syntax of grep -E",
+	"-ipath -iwholename":        "--regex '(?i)RE' matches in the path, whatever the case",
+	"-newer -anewer -cnewer -newermt -daystart": "--newer TIME and --older TIME take an age such as 2h or 7d",
+	"-atime -amin -ctime -cmin -used":           "-mtime and -mmin select by the last change of the data",
+	"-user -uid -group -gid -nouser -nogroup":   "--owner SESSION selects ephemeral znodes, and --acl ENTRY by permissions",
+	"-perm -readable -writable -executable":     "--acl ENTRY selects by permissions: --acl world:anyone:w",
+	"-printf -fprintf -fprint -fprint0 -fls":    "-l adds size, version and time, and -o json the whole Stat",
+	"-execdir -ok -okdir":                       "-exec CMD {} ';' runs a command for each znode",
+	"-depth -d":                                 "-delete takes children first by itself; -maxdepth N limits the depth",
+	"-L -H -P -follow -xdev -mount -xtype -links -lname -inum -samefile -fstype": "znodes have no links or mounts: leave it out",
+}
+
+// findLine is the state of the translation of an expression.
+type findLine struct {
+	flags   token.Flags
+	rest    []string // the words that are not translated yet
+	out     []string
+	argv    []string // "--" and the command
+	negated bool     // the next condition
+	begun   bool     // a condition in the form of find(1) has been seen, so the paths have ended
+	action  string   // the action of find(1) that has been seen
+}
+
+// translateFind translates a conjunction of conditions, and one action at its end.
+func translateFind(flags token.Flags, typed []string) ([]string, error) {
+	l := findLine{flags: flags, rest: typed}
+	for len(l.rest) > 0 {
+		if err := l.translateNext(); err != nil {
+			return nil, err
+		}
+	}
+	if l.negated {
+		return nil, errNegation
+	}
+	return append(l.out, l.argv...), nil
+}
+
+var errNegation = &Refusal{"! must be followed by a condition", "as in: find /app ! -name keep; the znode named ! is ./!"}
+
+func (l *findLine) next() (text string, ok bool) {
+	if len(l.rest) == 0 {
+		return "", false
+	}
+	text, l.rest = l.rest[0], l.rest[1:]
+	return text, true
+}
+
+func (l *findLine) translateNext() error {
+	text, _ := l.next()
+	name, _, _ := strings.Cut(text, "=")
+	hint, refused := lookUp(findHints, text)
+	_, isAction := findActions[text]
+	switch {
+	case text == "!", text == "-not":
+		l.negated, l.begun = !l.negated, true
+	case findTests[text] != "":
+		l.begun = true
+		return l.addCondition(text, "--"+findTests[text])
+	case slices.Contains(strings.Fields(findConditions), name):
+		return l.addCondition(name, text)
+	case text == "-empty":
+		return l.addCondition(text, "--empty")
+	case refused:
+		return &Refusal{text + " is not supported", hint}
+	case text == "-o" && (len(l.rest) == 0 || strings.IndexAny(l.rest[0], "-!(") == 0):
+		return &Refusal{"-o names the format of the output", alternatives}
+	case l.negated:
+		return errNegation
+	case text == "-a", text == "-and":
+	case isAction, text == "-exec":
+		return l.addAction(text)
+	case text == "--" && l.argv == nil:
+		l.argv, l.rest = append([]string{text}, l.rest...), nil
+	case l.begun && !strings.HasPrefix(text, "-"): // the shell may have replaced a pattern by several names
+		return &Refusal{"paths go before the conditions, and " + text + " comes after one", "quote a pattern, as in -name 'keep*'"}
+	default:
+		l.keep(text)
+	}
+	return nil
+}
+
+// keep passes on a path or another flag, with its value.
+func (l *findLine) keep(text string) {
+	if ours, ok := findDepths[text]; ok {
+		text = ours
+	}
+	l.out = append(l.out, token.Join(l.tokensOf(text))...)
+}
+
+// tokensOf reads a word of ours, and takes its value from the line.
+func (l *findLine) tokensOf(text string) (tokens []token.Token) {
+	tokens, l.rest = token.Next(l.flags, append([]string{text}, l.rest...))
+	return tokens
+}
+
+// addCondition adds our flag for a condition. --not takes a condition without its dashes.
+func (l *findLine) addCondition(typed, flag string) error {
+	if l.action != "" {
+		return &Refusal{typed + " comes after " + l.action + ", which it would not restrict", "put all conditions before " + l.action}
+	}
+	tokens := l.tokensOf(flag)
+	if tokens[0].LacksValue() {
+		return &Refusal{typed + " needs a value", failure.HelpHint(Find)}
+	}
+	flag = token.Join(tokens)[0]
+	if l.negated {
+		flag = "--not=" + flag[len("--"):]
+	}
+	l.out, l.negated = append(l.out, flag), false
+	return nil
+}
+
+func (l *findLine) addAction(text string) error {
+	if l.action != "" && (l.action != "-print" || text != "-quit") {
+		return &Refusal{"only one of " + l.action + " and " + text + " works in a line", "run find twice; --delete --dry-run lists what would be deleted"}
+	}
+	if l.action == "" && text == "-quit" {
+		return &Refusal{"-quit alone prints nothing", "--limit 1 prints the first znode"}
+	}
+	l.action, l.out = text, append(l.out, findActions[text]...)
+	if text != "-exec" {
+		return nil
+	}
+	l.argv = []string{"--"}
+	for arg, ok := l.next(); ok && arg != ";"; arg, ok = l.next() {
+		if arg == "+" && l.argv[len(l.argv)-1] == "{}" {
+			return &Refusal{"-exec runs a command for one znode at a time", "end it with ';', or use: find … -print0 | xargs -0 CMD"}
+		}
+		l.argv = append(l.argv, arg)
+	}
+	return nil
+}

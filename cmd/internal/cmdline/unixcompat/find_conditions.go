@@ -1,0 +1,82 @@
+package unixcompat
+
+import (
+	"cmp"
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/zooctl/zooctl/ops/find"
+)
+
+// Type is -type: a znode with children is a directory, and any other a file.
+func Type(f *find.Filter, letter string) error {
+	switch letter {
+	case "d":
+		return f.Children(">0")
+	case "f":
+		return f.Children("=0")
+	}
+	return fmt.Errorf("want d for a znode with children or f for one without, got %q", letter)
+}
+
+// Empty is -empty.
+func Empty(f *find.Filter) { _, _ = f.Children("=0"), f.Size("=0") } // both are valid
+
+// Mtime is -mtime, which rounds the age down to days.
+func Mtime(f *find.Filter, text string) error {
+	sign, days, err := parseCount(text)
+	if sign != "-" {
+		f.ModifiedBefore(minutesAgo(24 * 60 * (days + int64(len(sign)))))
+	}
+	if sign != "+" {
+		f.ModifiedAfter(minutesAgo(24 * 60 * (days + 1 - int64(len(sign)))))
+	}
+	return err
+}
+
+// Mmin is -mmin, which rounds the age up to minutes if there is no sign.
+func Mmin(f *find.Filter, text string) error {
+	sign, minutes, err := parseCount(text)
+	if sign != "-" {
+		f.ModifiedBefore(minutesAgo(minutes - 1 + int64(len(sign))))
+	}
+	if sign != "+" {
+		f.ModifiedAfter(minutesAgo(minutes))
+	}
+	return err
+}
+
+func minutesAgo(n int64) time.Time {
+	return time.Unix(time.Now().Unix()-60*n, int64(time.Now().Nanosecond()))
+}
+
+var sizeUnits = map[string]int64{"c": 1, "w": 2, "b": 512, "": 512, "k": 1 << 10, "M": 1 << 20, "G": 1 << 30}
+
+// Size is -size, which rounds the size up to its unit.
+func Size(f *find.Filter, text string) error {
+	number := strings.TrimRight(text, "cwbkMG")
+	unit, known := sizeUnits[text[len(number):]]
+	sign, n, err := parseCount(number)
+	switch {
+	case err != nil || !known:
+		return fmt.Errorf("-size takes +N, -N or N with c, k or M, and --size a comparison such as '>10k'; got %q", text)
+	case sign == "+":
+		return f.Size(fmt.Sprint(">", n*unit))
+	case sign == "-":
+		return f.Size(fmt.Sprint("<=", (n-1)*unit))
+	}
+	return cmp.Or(f.Size(fmt.Sprint(">", (n-1)*unit)), f.Size(fmt.Sprint("<=", n*unit)))
+}
+
+// parseCount reads +N for more than N, -N for less, and N for exactly that.
+func parseCount(text string) (sign string, n int64, err error) {
+	digits := strings.TrimLeft(text, "+-")
+	sign = text[:len(text)-len(digits)]
+	n, err = strconv.ParseInt(digits, 10, 32)
+	if err != nil || len(sign) > 1 {
+		return "", 0, fmt.Errorf("want a whole number as +N, -N or N, got %q; --older and --newer take any time", text)
+	}
+	return sign, n, nil
+}

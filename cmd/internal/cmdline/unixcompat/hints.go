@@ -1,0 +1,23 @@
+package unixcompat
+
+import "github.com/zooctl/zooctl/internal/text/hints"
+
+const (
+	useOwnTool       hints.Hint = "`zooctl cp PATH @DIR/` makes files of a subtree, for the system's own tools"
+	grepWithContext  hints.Hint = "for the lines around a match: `zooctl get PATH | grep -C N RE`"
+	grepBinary       hints.Hint = "for the lines of binary data: `zooctl get PATH | grep -a RE`"
+	showCzxid        hints.Hint = "`zooctl stat PATH` shows the czxid, which identifies a znode"
+	showACL          hints.Hint = "`zooctl acl get PATH` shows who may do what"
+	listAsJSON       hints.Hint = "`zooctl ls -l -o json` has all that is known about each child, and `zooctl find` selects"
+	findParents      hints.Hint = "`zooctl find PATH -type d` lists the znodes that have children"
+	findPaths        hints.Hint = "`zooctl find PATH` prints whole paths"
+	findByName       hints.Hint = "`zooctl find PATH -name PATTERN` selects by name, and ! before -name leaves out"
+	addUpSizes       hints.Hint = "`zooctl du PATH` adds up the sizes"
+	listTimes        hints.Hint = "`zooctl ls -R -l PATH` has times and owners, and --sort"
+	showDifferences  hints.Hint = "without --overwrite, cp changes no znode that exists; `zooctl diff FROM TO` shows those that differ"
+	copyOneSubtree   hints.Hint = "`zooctl cp FROM TO` copies one subtree, and TO is the path of the copy"
+	moveOneSubtree   hints.Hint = "`zooctl mv FROM TO` moves one subtree, and TO is its new path"
+	overwriteInstead hints.Hint = "mv replaces nothing: `zooctl cp --overwrite FROM TO` changes the znodes that differ"
+	checkDestination hints.Hint = "mv replaces nothing, but deletes FROM if TO is equal already; `zooctl exists TO` tells whether TO is there"
+	diffQuietly      hints.Hint = "the exit status tells: `zooctl diff A B >/dev/null` exits with 1 if they differ"
+)

@@ -1,0 +1,173 @@
+package unixcompat
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
+	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/text/hints"
+)
+
+var tools = sync.OnceValue(func() map[string]*tool {
+	return map[string]*tool{
+		"grep": {
+			ours: map[string]string{
+				"-r -R --recursive -n --line-number -H --with-filename --color --colour": "",
+				"-h": "--no-path", "--no-filename": "--no-path", "--files-with-matches": "-l",
+			},
+			hints: map[string]hints.Hint{
+				"-A -B -C --after-context --before-context": grepWithContext,
+				"--include --exclude --exclude-dir":         "a PATH may be a pattern, such as '/app/**/*.json'",
+				"-P --perl-regexp":                          `\d, \w, \b and *? work without it`,
+				"-f --file":                                 `each line of RE is an alternative, so in sh RE may be "$(cat FILE)"`,
+				"-s --no-messages":                          "in sh, '2>/dev/null' hides the znodes that may not be read",
+				"-a --text":                                 grepBinary,
+			},
+			others: "bdDITuUVZ0123456789", hint: useOwnTool,
+			finish: finishGrep,
+		},
+		"ls": {
+			ours: map[string]string{
+				"-a -A --all --almost-all -F --classify -p -C --color": "",
+				"-h": "--human-readable", "-S": "--sort=size", "-t": "--sort=modified",
+			},
+			hints: map[string]hints.Hint{
+				"-c -u -U -X -v --time": "--sort takes name, size, children, version, modified or created",
+				"-i --inode":            showCzxid,
+				"-g -n -Z":              showACL,
+			},
+			others: "bBDfGHIkLmNqQTx", hint: listAsJSON,
+			finish: finishLs,
+		},
+		"du": {
+			ours: map[string]string{
+				"-b --bytes --apparent-size -x": "", "-a --all": anyDepth,
+				"-h": "--human-readable", "-d --max-depth": "--depth=",
+			},
+			hints: map[string]hints.Hint{
+				"-c --total":     "the row of PATH is the total",
+				"-t --threshold": "--limit N shows the largest subtrees",
+			},
+			others: "0BDHkLlmPSX", hint: "a pipe gets sizes in bytes, or with -h in units",
+			finish: finishDu,
+		},
+		"tree": {
+			ours: map[string]string{"-a -C -n --noreport": "", "-L": "-L=", "-s": "--long", "-h": "--human-readable"},
+			hints: map[string]hints.Hint{
+				"-d":    findParents,
+				"-f -i": findPaths,
+				"-P -I": findByName,
+				"-J":    "-o json prints the tree as JSON",
+				"--du":  addUpSizes,
+			},
+			others: "AcDFgHNpqQrRStTuUvxX", hint: listTimes,
+			finish: finishTree,
+		},
+		"rm": {
+			ours:   map[string]string{"-R": "-r", "-d --dir --preserve-root": ""},
+			hints:  map[string]hints.Hint{"-i -I --interactive --verbose": "--dry-run lists what would be deleted; on a terminal, -r and patterns ask first"},
+			finish: finishRm,
+		},
+		"cp": {
+			ours: map[string]string{"-v --verbose -T --no-target-directory": ""},
+			hints: map[string]hints.Hint{
+				"-f --force -u --update": "--overwrite changes the znodes that differ",
+				"-i -n --no-clobber":     showDifferences,
+				"-a -p --archive":        "cp always takes the whole subtree; the servers set times and versions",
+			},
+			others: "bdHlLPsStxZ", hint: copyOneSubtree,
+		},
+		"mv": {
+			ours: map[string]string{"-v --verbose -T --no-target-directory": ""},
+			hints: map[string]hints.Hint{
+				"-f --force -i -u": overwriteInstead,
+				"-n --no-clobber":  checkDestination,
+			},
+			others: "bStZ", hint: moveOneSubtree,
+		},
+		"diff": {
+			ours: map[string]string{"-u --unified -N --new-file --color": ""},
+			hints: map[string]hints.Hint{
+				"-q --brief -s":   diffQuietly,
+				"-x -X --exclude": "--ignore PATTERN leaves out znodes, --ignore .FIELD a field of JSON",
+			},
+			others: "abBcCdDeEFiIlnpStTUwWZ", hint: useOwnTool,
+		},
+	}
+})
+
+// finishGrep makes the values of -e the first argument, so that all others are paths.
+func finishGrep(tokens []token.Token) ([]token.Token, error) {
+	var expressions []string
+	var flags, paths []token.Token
+	for _, w := range tokens {
+		switch {
+		case w.Name == "-o" && !slices.Contains(render.Formats(), w.Value):
+			return nil, &Refusal{"-o names the format of the output", "--only-matching prints only the parts that match"}
+		case w.LacksValue(): // it would take the first argument
+			return tokens, nil
+		case w.Name == "-e" || w.Name == "--regexp":
+			expressions = append(expressions, w.Value)
+		case w.Kind == token.Argument:
+			paths = append(paths, w)
+		case w.Kind != token.Dash:
+			flags = append(flags, w)
+		}
+	}
+	if expressions == nil {
+		return tokens, nil
+	}
+	args := append([]token.Token{{Value: strings.Join(expressions, "\n")}}, paths...)
+	if slices.ContainsFunc(args, func(w token.Token) bool { return strings.HasPrefix(w.Value, "-") }) {
+		flags = append(flags, token.Token{Kind: token.Dash})
+	}
+	return append(flags, args...), nil
+}
+
+// finishLs refuses the habit "ls -ltr", which would list a whole subtree.
+func finishLs(tokens []token.Token) ([]token.Token, error) {
+	has := func(name string) bool {
+		return slices.ContainsFunc(tokens, func(w token.Token) bool { return w.Name == name && !w.HasValue })
+	}
+	if (has("--sort=modified") || has("--sort=size")) && has("-r") {
+		return nil, &Refusal{"-r lists the whole subtree here", "--reverse reverses the order, and -R lists the subtree"}
+	}
+	return tokens, nil
+}
+
+// anyDepth is what du -a stands for. No path has that many levels.
+const anyDepth = "--depth=1000000"
+
+// finishDu lets a depth limit -a.
+func finishDu(tokens []token.Token) ([]token.Token, error) {
+	if slices.ContainsFunc(tokens, func(w token.Token) bool { return w.Name == "--depth" }) {
+		tokens = slices.DeleteFunc(tokens, func(w token.Token) bool { return w.Name == anyDepth })
+	}
+	return tokens, nil
+}
+
+// finishTree refuses -L 0, as tree(1) does: --depth 0 draws everything.
+func finishTree(tokens []token.Token) ([]token.Token, error) {
+	for i, w := range tokens {
+		if w.Name != "-L" {
+			continue
+		}
+		if w.Value == "0" {
+			return nil, &Refusal{"-L is a number of levels, at least 1", "without -L, tree draws all levels"}
+		}
+		tokens[i].Name = "--depth"
+	}
+	return tokens, nil
+}
+
+func finishRm(tokens []token.Token) ([]token.Token, error) {
+	for _, w := range tokens {
+		if _, err := strconv.ParseInt(w.Value, 0, 64); w.Name == "-v" && err != nil {
+			return nil, &Refusal{"-v takes the version of the znode, which is a number", "--dry-run lists what would be deleted"}
+		}
+	}
+	return tokens, nil
+}

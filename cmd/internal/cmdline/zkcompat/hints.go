@@ -1,0 +1,125 @@
+package zkcompat
+
+import (
+	"strings"
+
+	"github.com/zooctl/zooctl/internal/text/hints"
+)
+
+const nameEnsemble = "'-z HOST:PORT' names an ensemble"
+
+// hintsByWord maps words of other tools to hints: commands, flags, and under "…" surplus arguments. The zkCli.sh
+// commands that work here are in [ZkCli].
+var hintsByWord = map[string]hints.Hint{
+	// sh
+	"echo":  "in a shell, '!echo $?' runs the system's echo",
+	"fg":    controlJobs,
+	"less":  pageValue,
+	"rmdir": removeLeaf,
+	"vi":    editValue,
+	"vim":   editValue,
+
+	// zkCli.sh
+	"getEphemerals": findEphemerals,
+	"connect":       "--servers HOST:PORT names an ensemble",
+	"addauth":       "--auth SCHEME:@FILE or SCHEME:env:VAR adds an identity to the session",
+	"reconfig -a":   addServer,
+	"reconfig -r":   removeServer,
+
+	"-s":        nameEnsemble,
+	"-server":   nameEnsemble,
+	"ls -w":     watchZnode,
+	"get -w":    watchValues,
+	"stat -w":   watchZnode,
+	"exists -w": watchOrWait,
+	"get -b":    pipeToBase64,
+	"get -x":    pipeToOd,
+	"set -b":    setFromFile,
+	"set …":     setIfVersion,
+	"create …":  "a value with spaces takes quotes; --acl takes the ACL",
+
+	// similar commands of zooctl
+	"--json":          "'-o json' prints JSON",
+	"set -p":          "--create makes the znode if there is none",
+	"watch -n":        "--initial prints the present state first, and --count N ends after N changes",
+	"ls -f":           watchZnode,
+	"get -f":          watchValues,
+	"elect who -f":    watchLeader,
+	"group ls -f":     watchGroup,
+	"lock ls -f":      followRecipe,
+	"semaphore ls -f": followRecipe,
+	"queue ls -f":     followRecipe,
+	"pool ls -f":      followPool,
+	"apply -f":        applyFile,
+
+	// flock
+	"lock run --nonblock": tryOnce, "lock run --nb": tryOnce, "lock hold --nonblock": tryOnce, "lock hold --nb": tryOnce,
+	"lock run -e": exclusiveAnyway, "lock hold -e": exclusiveAnyway,
+
+	// GNU parallel, beside workerHints; in a pool, --tag is closer to --tags
+	"queue work --tag": prefixLines,
+
+	// zk_shell
+	"add_auth":           "--auth SCHEME:@FILE or SCHEME:env:VAR adds an identity to the session",
+	"get_acls":           getACL,
+	"set_acls":           setACL,
+	"child_count":        countZnodes,
+	"child_matches":      findByName,
+	"ifind":              findInAnyCase,
+	"igrep":              grepInAnyCase,
+	"json_cat":           getJSON,
+	"json_get":           getField,
+	"json_set":           setField,
+	"json_set_many":      setField,
+	"summary":            listLong,
+	"transaction":        runTransaction,
+	"loop":               repeatInShell,
+	"ephemeral_endpoint": showOwner,
+	"session_endpoint":   showOwner,
+	"session_info":       showIdentities,
+	"exec":               "did you mean '!COMMAND'? The system's shell runs it",
+
+	// etcdctl
+	"put":          putValue,
+	"del":          removeZnode,
+	"lease":        createExpiring,
+	"snapshot":     exportTree,
+	"make-mirror":  mirrorTree,
+	"user":         showIdentitiesOfACL,
+	"role":         showIdentitiesOfACL,
+	"get --prefix": readTree,
+	"rm --prefix":  removeSubtree,
+}
+
+// shellHints go before hintsByWord in a shell, which has further commands.
+var shellHints = map[string]hints.Hint{"add_auth": addIdentity, "loop": repeatCommand}
+
+// Hint returns the hint for an unknown command, or for a command and its unknown flag.
+func Hint(word string, inShell bool) string {
+	name, letter, isFlag := strings.Cut(word, " -")
+	zk := zkCliNamed(name)
+	if hint, ok := shellHints[word]; ok && inShell {
+		return hint.With()
+	}
+	if hint, ok := hintsByWord[word]; ok {
+		return hint.With()
+	}
+	if hint, ok := workerHints["-"+letter]; ok && (name == "queue work" || name == "pool worker") {
+		return hint
+	}
+	switch {
+	case zk.Form != "" && !isFlag:
+		return "it is a command of zkCli.sh; here it stands for 'zooctl " + zk.Form + "'" // not advice: the table has the form
+	case !inShell && ((zk.ShellOnly && !isFlag) || (len(letter) == 1 && strings.Contains(zk.ShellFlags, letter))):
+		return openShell.With()
+	}
+	for _, meant := range ZkCli() {
+		if meant.Form != "" && strings.EqualFold(meant.Name, word) {
+			return "did you mean '" + meant.Name + "'?" // not advice: the table has the name
+		}
+	}
+	if _, flag, ok := strings.Cut(word, " --"); ok {
+		return hintsByWord["--"+flag].With()
+	}
+	return ""
+}

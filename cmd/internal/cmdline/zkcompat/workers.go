@@ -1,0 +1,18 @@
+package zkcompat
+
+const (
+	setJobs     = "-j N runs N commands at once"
+	oneItemEach = "each command gets one item, on stdin; -I {} makes it an argument"
+	prefixLines = "--prefix begins each line with the item"
+	orderOfEnds = "--group prints each output in one piece, in the order in which the commands end"
+)
+
+// workerHints maps the flags of xargs and GNU parallel to hints, for the commands that work on items.
+var workerHints = map[string]string{
+	"-P": setJobs, "--max-procs": setJobs,
+	"-n": oneItemEach, "--max-args": oneItemEach, "-L": oneItemEach, "-N": oneItemEach, "-X": oneItemEach, "-i": oneItemEach,
+	"--tagstring": prefixLines,
+	"-k":          orderOfEnds, "--keep-order": orderOfEnds,
+	"--lb":               "--line-buffer prints whole lines",
+	"--process-slot-var": "each command has its slot in ZOOCTL_SLOT, from 1 to -j",
+}

@@ -1,0 +1,110 @@
+// Package aclparse reads the words with which users name ACL entries and identities. Every command and flag reads
+// them here, so that each takes the same forms, and none stores a password where its hash belongs.
+package aclparse
+
+import (
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/text/lazyregexp"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// entryStart is the comma between two entries. Ids of certificates contain commas, too.
+var entryStart = lazyregexp.New(`,(world|auth|digest|ip|sasl|x509|super):`)
+
+// Split splits a list of entries as zkCli.sh takes it.
+func Split(list string) []string {
+	var all []string
+	for {
+		at := entryStart().FindStringIndex(list)
+		if at == nil {
+			return append(all, list)
+		}
+		all = append(all, list[:at[0]])
+		list = list[at[0]+1:]
+	}
+}
+
+// IsHash reports whether the part of a digest id after the user is a hash of the servers' default algorithm, SHA-1.
+func IsHash(secret string) bool { return decodedSize(secret) == 20 }
+
+// MayBeHash is IsHash for any digestAlg. A random password has the same form as the longer hashes.
+func MayBeHash(secret string) bool {
+	return slices.Contains([]int{20, 28, 32, 48, 64}, decodedSize(secret))
+}
+
+func decodedSize(text string) int {
+	data, err := base64.StdEncoding.DecodeString(text)
+	if err != nil {
+		return 0
+	}
+	return len(data)
+}
+
+// IsReference reports whether text says where a secret is: @FILE or env:VAR.
+func IsReference(text string) bool {
+	return strings.HasPrefix(text, "@") || strings.HasPrefix(text, "env:")
+}
+
+// PasswordError is a digest entry with text that is neither a hash nor says where the password is.
+type PasswordError struct{ User string }
+
+func (*PasswordError) Error() string { return "a password has no place on a command line" }
+
+// Hint names the forms to type.
+func (e *PasswordError) Hint() string {
+	return fmt.Sprintf("give digest:%[1]s:@FILE, digest:%[1]s:env:VAR, or digest:%[1]s alone to be asked for it", e.User)
+}
+
+// ErrRefused is a well-formed entry that no server takes. It is an [ops.ErrInvalidACL].
+var ErrRefused = errtext.New(ops.ErrInvalidACL, "no server takes the entry")
+
+// Parse reads one entry. A digest entry keeps what it has in place of a hash, for [WithHash].
+func Parse(text string) (wire.ACL, error) {
+	e, err := ops.ParseACL(text)
+	user, secret, _ := strings.Cut(e.ID, ":")
+	notOfAddress := func(r rune) bool { return !strings.ContainsRune("0123456789abcdefABCDEF.:/", r) }
+	switch {
+	case err != nil:
+		return e, err
+	case e.Scheme == "world" && e.ID != "anyone":
+		return e, errtext.New(ErrRefused, "invalid ACL: %q: want world:anyone:PERMISSIONS, such as world:anyone:r", text)
+	case e.Scheme == "ip" && (e.ID == "" || strings.ContainsFunc(e.ID, notOfAddress)):
+		return e, errtext.New(ErrRefused, "invalid ACL: %q: want ip:ADDRESS:PERMISSIONS, with no host name or brackets, such as ip:10.0.0.0/8:r", text)
+	case e.Scheme != "digest" || IsHash(secret):
+	case user == "":
+		return e, errors.New("digest: the user is missing")
+	case secret != "" && !IsReference(secret):
+		return e, &PasswordError{user}
+	}
+	return e, nil
+}
+
+// Passwords returns the password of a user from where it is, or asks for it if that is "".
+type Passwords func(user, where string) (string, error)
+
+// WithHash returns an entry of [Parse] as servers store it.
+func WithHash(e wire.ACL, passwords Passwords) (wire.ACL, error) {
+	user, where, _ := strings.Cut(e.ID, ":")
+	if e.Scheme != "digest" || IsHash(where) {
+		return e, nil
+	}
+	password, err := passwords(user, where)
+	e.ID = ops.DigestID(user, password)
+	return e, err
+}
+
+// Read is [Parse] and [WithHash].
+func Read(text string, passwords Passwords) (wire.ACL, error) {
+	e, err := Parse(text)
+	if err != nil {
+		return e, err
+	}
+	return WithHash(e, passwords)
+}

@@ -1,0 +1,71 @@
+package aclparse
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/zooctl/zooctl/internal/text/lazyregexp"
+	"github.com/zooctl/zooctl/internal/zk/selector"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// mapping splits OLD=NEW at the first "=" before a scheme: hashes end with "=", too.
+var mapping = lazyregexp.New(`^(\w+:.*?)=(\w+:.*)$`)
+
+// Map replaces identities in ACLs.
+type Map []replacement
+
+type replacement struct {
+	old  Identity
+	with wire.ACL
+	hits *selector.Selector
+}
+
+// Add reads OLD=NEW, and adds OLD to a tally. Errors do not repeat the text, which may hold a password.
+func (m *Map) Add(text string, passwords Passwords, tally *selector.Tally) error {
+	parts := mapping().FindStringSubmatch(text)
+	if parts == nil {
+		return errors.New("want OLD=NEW, each SCHEME:ID")
+	}
+	with, err := ops.ParseACL(parts[2])
+	if err != nil || with.Perms != wire.PermAll {
+		return errors.New("NEW is SCHEME:ID, and the permissions stay the same")
+	}
+	if _, secret, _ := digestParts(with.Scheme + ":" + with.ID); with.Scheme != "digest" || !MayBeHash(secret) {
+		if with, err = Read(parts[2], passwords); err != nil {
+			return err
+		}
+	}
+	old := ReadIdentity(parts[1], passwords)
+	if slices.ContainsFunc(*m, func(r replacement) bool { return r.old == old && r.with != with }) {
+		tally.Add(fmt.Sprintf("--map-acl names %v twice: only the last NEW counts", old)) // the earlier one never gets a hit
+	}
+	reason := "no ACL of the source has that identity"
+	if e, err := ops.ParseACL(parts[1]); err == nil && e.Scheme+":"+e.ID != parts[1] {
+		reason = "OLD is SCHEME:ID, without permissions"
+	}
+	*m = append(*m, replacement{old, with, tally.Add(fmt.Sprintf("--map-acl replaces nothing for %v: %s", old, reason))})
+	return nil
+}
+
+// Apply returns an ACL with its identities replaced. An OLD with a hash goes before one with only the user, and a
+// later one before an earlier one.
+func (m Map) Apply(acl []wire.ACL) []wire.ACL {
+	mapped := slices.Clone(acl)
+	for i, e := range acl {
+		exact := false
+		for _, r := range m {
+			if !r.old.Selects(e) {
+				continue
+			}
+			r.hits.Hit()
+			if !exact || r.old.Is(e) {
+				exact = r.old.Is(e)
+				mapped[i].Scheme, mapped[i].ID = r.with.Scheme, r.with.ID
+			}
+		}
+	}
+	return mapped
+}

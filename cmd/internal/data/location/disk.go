@@ -1,0 +1,126 @@
+package location
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"runtime/debug"
+
+	"github.com/zooctl/zooctl/cmd/internal/data/datadir"
+	"github.com/zooctl/zooctl/cmd/internal/report/failure"
+	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/text/hints"
+	"github.com/zooctl/zooctl/internal/text/shellquote"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/backup"
+)
+
+const (
+	checkDisk  hints.Hint = "the tree is known up to --at {zxid}; `zooctl disk check {dir}` says more"
+	searchLogs hints.Hint = "`zooctl disk log {dir} {path}` shows what the logs have about it"
+	listLog    hints.Hint = "`zooctl disk log {file}` lists its transactions, and disk:DIR reads the tree of its data directory"
+	addPrefix  hints.Hint = "disk:{name} reads it"
+)
+
+// treeGCPercent applies while a replayed tree is in memory. By default, garbage could double that memory.
+const treeGCPercent = 25
+
+func (s Side) openDisk(ctx context.Context) (backup.Tree, func(), error) {
+	if err := ops.CheckPath(s.Path); err != nil {
+		return nil, nil, s.Fail(s.Path, err, "")
+	}
+	dir, err := s.OpenDir(ctx, s.Disk)
+	if err != nil {
+		return nil, nil, err
+	}
+	defer dir.Close()
+	before := debug.SetGCPercent(treeGCPercent)
+	closeTree := func() { debug.SetGCPercent(before) }
+	tree, err := dir.Load(ctx, s.Path, s.At)
+	if err != nil {
+		closeTree()
+		return nil, nil, s.DiskFailure(s.Disk, err)
+	}
+	for _, note := range tree.Notes {
+		s.Notice(note)
+	}
+	s.Notice(fmt.Sprintf("read %s up to %v", s.Disk, tree.At))
+	if tree.Wrong != nil {
+		return tree, closeTree, diverged{s.DiskFailure(s.Disk, tree.Wrong)}
+	}
+	return tree, closeTree, nil
+}
+
+// OpenDir finds the files of a data directory, which the caller closes.
+func (e *Env) OpenDir(ctx context.Context, name string) (*datadir.Dir, error) {
+	dir, err := datadir.Open(ctx, name)
+	if err != nil {
+		return nil, e.DiskFailure(name, err)
+	}
+	if pid := dir.Writer(); pid != 0 {
+		e.Notice(fmt.Sprintf("a server (process %d) is using %s: the last transactions may not be committed yet", pid, name))
+	}
+	return dir, nil
+}
+
+// DiskFailure gives an error about a data directory its exit code and hint.
+func (e *Env) DiskFailure(name string, err error) error {
+	if bad, ok := errors.AsType[*fs.PathError](err); ok {
+		return e.Fail("", failure.InputFileError(bad.Path, bad), "")
+	}
+	var hint string
+	if bad, ok := errors.AsType[*datadir.Incomplete](err); ok && bad.Last != 0 {
+		hint = checkDisk.With(fmt.Sprintf("%#x", bad.Last), hints.File(name))
+	}
+	if absent, ok := errors.AsType[*datadir.Absent](err); ok {
+		hint = absentHint(name, absent)
+	}
+	if _, ok := errors.AsType[*datadir.Damage](err); ok { // it names its file
+		name = ""
+	}
+	if errors.Is(err, datadir.ErrData) {
+		err = errtext.New(failure.ErrInput, "%v", err)
+	}
+	return e.Fail(name, err, hint)
+}
+
+func absentHint(dir string, e *datadir.Absent) string {
+	if e.Deletion == nil {
+		return searchLogs.With(hints.File(dir), e.Path)
+	}
+	return fmt.Sprintf("%v; --at before-delete reads it as it was before, like --at %v", e.Deletion, e.Deletion.Before())
+}
+
+// diverged comes with a tree that a server would have, and that differs from its leader's.
+type diverged struct{ error }
+
+func (d diverged) Unwrap() error { return d.error }
+
+// Diverged reports whether a side is open, but does not match the digests in its logs.
+func Diverged(err error) bool {
+	_, ok := errors.AsType[diverged](err)
+	return ok
+}
+
+// Trusted passes on the results of opening a side, but refuses a tree that has diverged.
+func Trusted(tree backup.Tree, closeTree func(), err error) (backup.Tree, func(), error) {
+	if Diverged(err) {
+		closeTree()
+		return nil, nil, err
+	}
+	return tree, closeTree, err
+}
+
+// forgotDisk refuses a file or folder of Apache ZooKeeper that is named like an export.
+func (e *Env) forgotDisk(name string, kind datadir.Kind) error {
+	hint := addPrefix.With(shellquote.Word(name))
+	switch {
+	case name == "-":
+		hint = "save it to a file, which disk:FILE reads"
+	case kind == datadir.Log:
+		hint = listLog.With(hints.File(name))
+	}
+	err := errtext.New(backup.ErrFormat, "it is a %s of Apache ZooKeeper, not an export", kind)
+	return e.Fail(name, err, hint)
+}

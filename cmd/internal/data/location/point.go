@@ -1,0 +1,110 @@
+package location
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/zooctl/zooctl/cmd/config"
+	"github.com/zooctl/zooctl/cmd/internal/data/datadir"
+)
+
+// PointHelp explains the value of a [Point].
+const PointHelp = `A ZXID is 0x100000007, or decimal. A TIME is local, as in 12:00 (the last time it was 12:00)
+and '2026-12-25 12:00:30'; or RFC 3339; or an age, such as 90m.`
+
+var errPoint = errors.New("not a zxid such as 0x100000007, or a time such as 12:00, '2026-12-25 12:00', 2026-12-25T11:00:00Z or 90m")
+
+// Point is the value of a flag that takes a zxid or a time.
+type Point struct{ datadir.Point }
+
+// Set parses s.
+func (p *Point) Set(s string) (err error) {
+	p.Point, err = parsePoint(s, time.Now())
+	return err
+}
+
+// String writes p, and nothing if it is not set.
+func (p *Point) String() string {
+	if p.IsZero() {
+		return ""
+	}
+	if !p.Time.IsZero() {
+		return p.Time.Format(time.RFC3339Nano) // the same moment in every time zone
+	}
+	return p.Point.String()
+}
+
+// Type names the value in help.
+func (p *Point) Type() string { return "point" }
+
+func parsePoint(s string, now time.Time) (datadir.Point, error) {
+	if digits, hex := strings.CutPrefix(strings.ToLower(s), "0x"); hex {
+		return parseZxid(digits, 16)
+	}
+	if strings.Trim(s, "0123456789.") == "" {
+		return parseZxid(s, 10)
+	}
+	if age, err := config.ParseDuration(s); err == nil {
+		return datadir.Point{Time: now.Add(-age)}, nil
+	}
+	for _, clock := range []string{"15:04", "15:04:05"} {
+		if t, err := time.Parse(clock, s); err == nil {
+			return datadir.Point{Time: lastTimeOfDay(t, now)}, nil
+		}
+	}
+	// As messages print it. The name of another zone does not tell its offset.
+	if t, err := time.ParseInLocation(time.DateTime+" MST", s, now.Location()); err == nil && (t.Location() == now.Location() || t.Location() == time.UTC) {
+		return datadir.Point{Time: t}, nil
+	}
+	s = strings.Replace(s, " ", "T", 1)
+	for _, clock := range []string{"", "T15:04", "T15:04:05", "T15:04Z07:00", "T15:04:05Z07:00"} {
+		if t, err := time.ParseInLocation(time.DateOnly+clock, s, now.Location()); err == nil && !t.IsZero() {
+			return datadir.Point{Time: t}, nil
+		}
+	}
+	return datadir.Point{}, errPoint
+}
+
+func parseZxid(digits string, base int) (datadir.Point, error) {
+	zxid, err := strconv.ParseUint(digits, base, 63)
+	if err != nil || zxid == 0 {
+		return datadir.Point{}, errPoint
+	}
+	return datadir.Point{Zxid: int64(zxid)}, nil
+}
+
+func lastTimeOfDay(clock, now time.Time) time.Time {
+	year, month, day := now.Date()
+	t := time.Date(year, month, day, clock.Hour(), clock.Minute(), clock.Second(), clock.Nanosecond(), now.Location())
+	if t.After(now) {
+		return t.AddDate(0, 0, -1)
+	}
+	return t
+}
+
+// At is the value of --at: a [Point], or "before-delete".
+type At struct{ Point }
+
+// Set parses s.
+func (a *At) Set(s string) error {
+	if before := (datadir.Point{BeforeDelete: true}); s == before.String() {
+		a.Point.Point = before
+		return nil
+	}
+	if err := a.Point.Set(s); err != nil {
+		return fmt.Errorf("%w, or before-delete", err)
+	}
+	return nil
+}
+
+// CheckAt refuses --at if none of the sides is a data directory.
+func (e *Env) CheckAt(sides ...Side) error {
+	if e.At.IsZero() || slices.ContainsFunc(sides, func(s Side) bool { return s.Disk != "" }) {
+		return nil
+	}
+	return e.UsageErrorf("--at needs a data directory to read, as disk:DIR")
+}

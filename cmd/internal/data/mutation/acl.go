@@ -1,0 +1,75 @@
+package mutation
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/zooctl/zooctl/internal/zk/selector"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/acl"
+	"github.com/zooctl/zooctl/ops/journal"
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// ChangeACLs edits the ACLs of the znodes at paths, and of all below them if recursive. See [acl.Change].
+func (g *Gate) ChangeACLs(paths []string, recursive bool, version int32, edit acl.Edit) (changed []acl.Changed, err error) {
+	roots, err := merge(paths, recursive)
+	if err != nil {
+		return nil, err
+	}
+	var selected []string
+	var lists []acl.List
+	var failures ops.Failures
+	c := &change{subject: severalOf(roots), draft: &journal.Draft{}}
+	c.refresh = func(ctx context.Context, conn *ops.Conn) (err error) {
+		selected, failures = nil, nil
+		c.draft = &journal.Draft{}
+		lists, err = acl.Read(ctx, conn, roots, recursive, &failures)
+		for _, l := range lists {
+			selected = append(selected, l.Path)
+			if next, err := edit(l.Entries); err == nil {
+				addACL(c.draft, l.Path, l.Entries, next)
+			}
+		}
+		return err
+	}
+	err = g.Do(func(ctx context.Context, conn *ops.Conn) error {
+		if err := c.refresh(ctx, conn); err != nil {
+			return err
+		}
+		check := checkEdit(ctx, conn, lists, version, edit)
+		c.lockout = check.lockout()
+		if len(failures) == 0 && len(lists) > 0 {
+			selector.From(ctx).NameMisses()
+		}
+		return g.reportACLs(check)
+	})
+	if err != nil {
+		return nil, err
+	}
+	c.effect = fmt.Sprintf("changes the ACLs of %s (%s) in %s", c.subject, Znodes(len(selected)), g.Ensemble)
+	c.write = func(ctx context.Context, conn *ops.Conn) (err error) {
+		bar := g.writeProgress("changed", len(selected))
+		changed, err = acl.Change(ctx, conn, selected, version, edit, bar)
+		bar.Stop()
+		if err := failures.AddAll(err); err != nil {
+			return err
+		}
+		c.draft = &journal.Draft{} // another client may have changed an ACL since it was saved
+		for _, l := range changed {
+			addACL(c.draft, l.Path, l.Old, l.Entries)
+		}
+		g.save(c)
+		g.warnOfGaps(ctx, conn, roots, recursive, changed)
+		return failures.OrNil()
+	}
+	err = g.admitAndRun(c)
+	return changed, err
+}
+
+func addACL(d *journal.Draft, path string, old, next []wire.ACL) {
+	if !slices.Equal(old, next) {
+		d.Add(journal.Change{Path: path, Old: &journal.State{ACL: old}, New: &journal.State{ACL: next}, OnlyACL: true})
+	}
+}

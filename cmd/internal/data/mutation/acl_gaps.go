@@ -1,0 +1,97 @@
+package mutation
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/zooctl/zooctl/internal/text/hints"
+	"github.com/zooctl/zooctl/internal/zk/recipelayout"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/acl"
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+const keepACL hints.Hint = "if a lock has created {path}, it is a container, which the servers delete with this ACL when it is empty: `zooctl create {keeper} --default-acl parent` keeps it"
+
+// warnOfGaps names the roots that have got a closed ACL which does not protect their recipes for long, or not
+// completely.
+func (g *Gate) warnOfGaps(ctx context.Context, conn *ops.Conn, roots []string, recursive bool, changed []acl.Changed) {
+	search := containerSearch{conn: conn, left: maxContainerReads}
+	for _, c := range changed {
+		if search.left == 0 || ops.WorldPerms(c.Entries) == wire.PermAll || !slices.Contains(roots, c.Path) {
+			continue
+		}
+		if search.mayVanish(ctx, c.Path) {
+			g.Notice(keepACL.With(c.Path, ops.Join(c.Path, recipelayout.Keeper)))
+		}
+		if !recursive && ops.WorldPerms(c.Old) == wire.PermAll && hasRecipeFolders(ctx, conn, c.Path) {
+			g.Notice(fmt.Sprintf("the znodes below %s keep their ACLs, so every client may still use the recipe: add -r", c.Path))
+		}
+		for _, path := range openSiblings(ctx, conn, c.Path) {
+			g.Notice(fmt.Sprintf("%s belongs to the recipe at %s, and is still open to every client: set its ACL too", path, c.Path))
+		}
+	}
+}
+
+// openSiblings returns the open znodes that a recipe at path keeps beside it.
+func openSiblings(ctx context.Context, conn *ops.Conn, path string) (open []string) {
+	if path == "/" {
+		return nil
+	}
+	siblings := recipelayout.Siblings(path)
+	found, _ := conn.ACLs(ctx, siblings) // a failure costs only the warning
+	for i, f := range found {
+		if f.Err == nil && ops.WorldPerms(f.ACL) == wire.PermAll {
+			open = append(open, siblings[i])
+		}
+	}
+	return open
+}
+
+func hasRecipeFolders(ctx context.Context, conn *ops.Conn, path string) bool {
+	stat, err := conn.Stat(ctx, path)
+	if err != nil || stat.NumChildren > maxListed {
+		return false
+	}
+	names, _, _ := conn.Children(ctx, path) // the new ACL may forbid it
+	return slices.ContainsFunc(recipelayout.Recognize(names), func(kind recipelayout.Kind) bool {
+		return slices.ContainsFunc(recipelayout.Folders(kind), func(folder string) bool { return slices.Contains(names, folder) })
+	})
+}
+
+// The limits of what the warnings may cost.
+const (
+	maxContainerReads = 100
+	maxListed         = 1000 // children; a longer list may not fit into a reply
+)
+
+// containerSearch recognizes the containers of locks by their content. Servers do not tell a container from a
+// persistent znode.
+type containerSearch struct {
+	conn  *ops.Conn
+	left  int
+	locks int // how many it has found in use
+}
+
+// mayVanish reports whether a znode has had children, and holds nothing but locks.
+func (s *containerSearch) mayVanish(ctx context.Context, path string) bool {
+	if s.left == 0 {
+		return true // all znodes so far are those of locks
+	}
+	s.left--
+	stat, err := s.conn.Stat(ctx, path)
+	if err != nil || stat.Cversion == 0 || stat.NumChildren > maxListed || path == "/" {
+		return false
+	}
+	names, _, err := s.conn.Children(ctx, path)
+	if err != nil || slices.Contains(names, recipelayout.Keeper) {
+		return false
+	}
+	if kinds := recipelayout.Recognize(names); len(kinds) > 0 {
+		s.locks++
+		return len(kinds) == 1 && slices.Contains([]recipelayout.Kind{recipelayout.Lock, recipelayout.Election, recipelayout.Semaphore}, kinds[0])
+	}
+	stays := func(name string) bool { return !s.mayVanish(ctx, ops.Join(path, name)) }
+	return stat.DataLength == 0 && !slices.ContainsFunc(names, stays)
+}

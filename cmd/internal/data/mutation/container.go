@@ -1,0 +1,38 @@
+package mutation
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/zooctl/zooctl/internal/text/hints"
+	"github.com/zooctl/zooctl/internal/zk/recipelayout"
+	"github.com/zooctl/zooctl/ops"
+)
+
+const keepContainer hints.Hint = "if a lock has created {path}, it is a container, which the servers delete with this value when it is empty: `zooctl create {keeper}` keeps it"
+
+// keepValue follows a write that has left a znode with this stat. The first value of a znode that a lock has created
+// would vanish with it, since that is a container.
+func (g *Gate) keepValue(ctx context.Context, conn *ops.Conn, path string, stat ops.Stat) {
+	if stat.Version != 1 || stat.Cversion == 0 || stat.DataLength == 0 || stat.NumChildren > maxListed || path == "/" {
+		return
+	}
+	names, _, err := conn.Children(ctx, path)
+	search := containerSearch{conn: conn, left: maxContainerReads}
+	stays := func(name string) bool {
+		_, _, isClient := recipelayout.Split(name)
+		return !isClient && !search.mayVanish(ctx, ops.Join(path, name))
+	}
+	isSemaphore := slices.Contains(names, recipelayout.Permits) // its value is meant to end with it
+	if err != nil || isSemaphore || slices.ContainsFunc(names, stays) {
+		return
+	}
+	if slices.ContainsFunc(names, recipelayout.IsEntry) || search.locks > 0 {
+		_, err := conn.Recipe(path).Create(ctx, ops.Join(path, recipelayout.Keeper), nil, ops.CreateOptions{})
+		if err == nil || errors.Is(err, ops.ErrNodeExists) {
+			return
+		}
+	}
+	g.Notice(keepContainer.With(path, ops.Join(path, recipelayout.Keeper)))
+}

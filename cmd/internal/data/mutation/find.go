@@ -1,0 +1,80 @@
+package mutation
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"iter"
+
+	"github.com/zooctl/zooctl/internal/zk/recipelayout"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/find"
+	"github.com/zooctl/zooctl/ops/journal"
+)
+
+// DeleteFound deletes the znodes below patterns that a filter selects, and returns their number. A znode that
+// has changed since stays, because it may no longer fulfil the conditions.
+func (g *Gate) DeleteFound(patterns []string, filter *find.Filter, noPreserveRoot bool) (deleted int, err error) {
+	var victims []ops.Entry
+	var failures ops.Failures
+	c := &change{subject: severalOf(patterns) + " --delete", draft: &journal.Draft{}}
+	err = g.Do(func(ctx context.Context, conn *ops.Conn) (err error) {
+		victims, failures, err = selectFound(ctx, conn, patterns, filter, noPreserveRoot)
+		if err != nil {
+			return err
+		}
+		paths := make([]string, len(victims))
+		for i, v := range victims {
+			paths[i] = v.Path
+		}
+		_, err = c.draft.AddDeletions(ctx, conn, paths)
+		return err
+	})
+	if err != nil || len(victims) == 0 {
+		return 0, cmp.Or(err, failures.OrNil())
+	}
+	c.risky = true
+	c.effect = fmt.Sprintf("--delete deletes %d znodes from %s", len(victims), g.Ensemble)
+	c.write = func(ctx context.Context, conn *ops.Conn) (err error) {
+		bar := g.Progress("deleted", len(victims))
+		defer bar.Stop()
+		deleted, err = conn.DeleteUnchanged(ctx, victims, ops.RemoveOptions{Progress: bar})
+		g.forgetKept(c, c.draft, err)
+		return failures.AddAll(err)
+	}
+	err = g.admitAndRun(c)
+	return deleted, cmp.Or(err, failures.OrNil())
+}
+
+// selectFound returns the znodes below patterns that a filter selects and that may be deleted.
+func selectFound(ctx context.Context, conn *ops.Conn, patterns []string, filter *find.Filter, noPreserveRoot bool) ([]ops.Entry, ops.Failures, error) {
+	roots, failures, err := find.Matches(ctx, conn, patterns)
+	if err == nil && filter.SelectsAll() && !noPreserveRoot {
+		err = refuseEverything(patterns, roots)
+	}
+	if err == nil {
+		roots, err = merge(recipelayout.WithoutKeepers(roots, patterns...), true)
+	}
+	if err != nil {
+		return nil, nil, err
+	}
+	victims, err := deletable(conn, filter.Find(ctx, conn, roots, ops.ScanOptions{Stat: true, HideKeepers: true}, &failures))
+	return victims, failures, err
+}
+
+// deletable collects the znodes that do not belong to the servers.
+func deletable(conn *ops.Conn, found iter.Seq2[ops.Visit, error]) ([]ops.Entry, error) {
+	var all []ops.Entry
+	for v, err := range found {
+		switch {
+		case err != nil:
+			return nil, err
+		case v.Path == "/" || conn.IsInternal(v.Path):
+		case v.Err != nil:
+			all = append(all, ops.Entry{Path: v.Path})
+		default:
+			all = append(all, ops.Entry{Path: v.Path, Stat: new(v.Stat)})
+		}
+	}
+	return all, nil
+}

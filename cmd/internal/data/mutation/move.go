@@ -1,0 +1,105 @@
+package mutation
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/backup"
+	"github.com/zooctl/zooctl/ops/journal"
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// MoveSteps are called by a move that is not done in one transaction, or not known to be.
+type MoveSteps struct {
+	Copying func(context.Context) error // before the copy
+	Copied  func() error                // before the deletion
+}
+
+// Move moves a subtree of this ensemble to the place of a plan, which may be on another ensemble. Both sides
+// share one question and one entry of the journal.
+func (g *Gate) Move(source *backup.Move, to *Plan, steps MoveSteps) error {
+	if err := to.g.Do(to.complete); err != nil {
+		return err
+	}
+	removal := to.draft
+	to.effect = fmt.Sprintf("moves %s (%s) from %s to %s", source.Root(), Znodes(source.Len()), g.Ensemble, to.subject)
+	err := g.Do(func(ctx context.Context, conn *ops.Conn) error {
+		if conn != to.conn {
+			to.source = g
+			to.effect += " in " + to.g.Ensemble.String()
+			removal = to.draft.Source()
+		}
+		return g.addRemoval(ctx, conn, removal, source)
+	})
+	if err != nil {
+		return err
+	}
+	to.g.Ensemble.Protected = to.g.Ensemble.Protected || g.Ensemble.Protected // two contexts may share a session
+	to.write = func(ctx context.Context, conn *ops.Conn) error {
+		if to.source == nil {
+			if moved, err := source.AtOnce(ctx, to.subject); moved || err != nil {
+				to.discardIfRefused(ctx, conn, err)
+				if mayBeApplied(err) && steps.Copying(context.WithoutCancel(ctx)) == nil {
+					_ = steps.Copied() // the move's own error is the one to report
+				}
+				return err
+			}
+		}
+		if err := steps.Copying(ctx); err != nil {
+			return err
+		}
+		if err := to.run(ctx, conn); err != nil {
+			return err
+		}
+		if err := steps.Copied(); err != nil {
+			return err
+		}
+		err := g.deleteSource(ctx, source)
+		to.g.forgetKept(&to.change, removal, err)
+		return err
+	}
+	return to.g.admitAndRun(&to.change)
+}
+
+// mayBeApplied reports whether a transaction that was repeated until err may have been applied.
+func mayBeApplied(err error) bool {
+	refused := isRefusal(err) || errors.Is(err, backup.ErrConflict) || errors.Is(err, wire.CodeQuotaExceeded)
+	return err != nil && (!refused || errors.Is(err, ops.ErrNoServer))
+}
+
+// MoveOut deletes a subtree after store has put a lasting copy into the file or folder with this name.
+func (g *Gate) MoveOut(source *backup.Move, name string, store func(context.Context) error) error {
+	c := &change{subject: source.Root(), draft: &journal.Draft{}}
+	c.effect = fmt.Sprintf("moves %s (%s) from %s to the local %s", source.Root(), Znodes(source.Len()), g.Ensemble, name)
+	c.refresh = c.draft.Verify
+	err := g.Do(func(ctx context.Context, conn *ops.Conn) error { return g.addRemoval(ctx, conn, c.draft, source) })
+	if err != nil {
+		return err
+	}
+	c.write = func(ctx context.Context, _ *ops.Conn) error {
+		if err := store(ctx); err != nil {
+			g.discard(c)
+			return err
+		}
+		err := g.deleteSource(ctx, source)
+		g.forgetKept(c, c.draft, err)
+		return err
+	}
+	return g.admitAndRun(c)
+}
+
+// addRemoval reads the source of a move for the journal, which a dry run does not write.
+func (g *Gate) addRemoval(ctx context.Context, conn *ops.Conn, d *journal.Draft, source *backup.Move) error {
+	if g.DryRun != nil {
+		return nil
+	}
+	return d.AddRemoval(ctx, conn, source.Root())
+}
+
+func (g *Gate) deleteSource(ctx context.Context, source *backup.Move) error {
+	bar := g.writeProgress("deleted", source.Len())
+	defer bar.Stop()
+	return source.DeleteSource(ctx, bar.Show)
+}

@@ -1,0 +1,194 @@
+package mutation
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/backup"
+	"github.com/zooctl/zooctl/ops/journal"
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// Plan is what makes znodes like those of a tree.
+type Plan struct {
+	change
+
+	g       *Gate
+	plan    *backup.Plan
+	conn    *ops.Conn
+	deleted []string
+	pruned  int // deleted so far
+	started bool
+	bar     Bar // of the current phase
+}
+
+// NewPlan compares a tree with the ensemble. It writes nothing, so no guard applies. report, which may be nil,
+// gets every step that would write.
+func (g *Gate) NewPlan(ctx context.Context, conn *ops.Conn, tree backup.Tree, opts backup.ImportOptions, report func(backup.Step)) (*Plan, error) {
+	p := &Plan{g: g, conn: conn, bar: g.Progress("compared", 0)}
+	defer p.bar.Stop()
+	p.subject = cmp.Or(opts.Path, tree.Root())
+	p.draft = &journal.Draft{}
+	p.refresh = p.draft.Verify
+	opts.Memory = g.Imports
+	opts.OnMessage = g.Notice
+	opts.RefuseEmpty = true
+	opts.Progress = func(phase string, done int) {
+		if phase == "deleted" {
+			p.pruned = done
+		}
+		p.bar.Show(phase, done)
+	}
+	review := newPlanReview(ctx, conn, p.subject)
+	if len(opts.Ignore.Paths) > 0 {
+		review.tally.CheckReach(p.subject, tree.Root())
+	}
+	opts.Report = func(s backup.Step) {
+		review.add(ctx, s)
+		p.add(s)
+		if report != nil && (s.Action == backup.Create || s.Action == backup.Change || s.Action == backup.Delete) {
+			p.bar.Stop() // from here on the output shows the progress
+			if s.Action == backup.Create && s.Path == p.subject {
+				for _, parent := range slices.Backward(missingParents(ctx, conn, s.Path)) {
+					report(backup.Step{Action: backup.Create, Path: parent})
+				}
+			}
+			report(s)
+		}
+	}
+	var err error
+	if p.plan, err = backup.NewPlan(ctx, conn, tree, opts); err != nil {
+		return p, err
+	}
+	p.bar.Stop()
+	p.lockout = review.acls.lockout()
+	return p, g.reportReview(review, p.Unread() == nil)
+}
+
+// Counts returns how many znodes the plan treats in each way. After Run, it counts only deletions that happened.
+func (p *Plan) Counts() backup.Counts {
+	n := p.plan.Counts()
+	if p.started {
+		n[backup.Delete] = p.pruned
+	}
+	return n
+}
+
+// Changes returns how many znodes the plan creates, changes or deletes.
+func (p *Plan) Changes() int {
+	n := p.Counts()
+	return n[backup.Create] + n[backup.Change] + n[backup.Delete]
+}
+
+// Advances returns how many znodes have counters that the plan advances.
+func (p *Plan) Advances() int { return p.plan.Advances() }
+
+// Unread returns the znodes that were not compared, as an error of the type [ops.Failures], or nil.
+func (p *Plan) Unread() error { return p.plan.Unread() }
+
+func (p *Plan) add(s backup.Step) {
+	switch s.Action {
+	case backup.Create:
+		p.draft.Add(journal.Change{Path: s.Path, New: stateOf(s.New)})
+	case backup.Change:
+		if s.Old == nil {
+			p.draft.Fail(&ops.Error{Op: "get", Path: s.Path, Err: ops.ErrNoAuth})
+			return
+		}
+		next := stateOf(s.New)
+		if s.Old.AnyACL {
+			next.ACL = s.Old.ACL
+		}
+		p.draft.Add(journal.Change{Path: s.Path, Old: stateOf(s.Old), New: next})
+	case backup.Delete:
+		if len(p.deleted) <= journal.MaxZnodes {
+			p.deleted = append(p.deleted, s.Path)
+		}
+	}
+}
+
+func stateOf(n *backup.Node) *journal.State {
+	s := &journal.State{Data: n.Data, ACL: n.ACL}
+	if s.ACL == nil {
+		s.ACL = wire.WorldACL()
+	}
+	if s.Data == nil && !n.Null {
+		s.Data = []byte{}
+	}
+	return s
+}
+
+// complete adds what the comparison has not read to the draft, which a dry run does not save.
+func (p *Plan) complete(ctx context.Context, conn *ops.Conn) error {
+	if p.g.DryRun != nil {
+		return nil
+	}
+	if p.Counts()[backup.Create] > 0 {
+		addParents(ctx, conn, p.draft, p.subject)
+	}
+	_, err := p.draft.AddDeletions(ctx, conn, p.deleted)
+	return err
+}
+
+// PreserveRoot refuses a plan that deletes every znode below "/", which an empty variable in the path can cause.
+func (p *Plan) PreserveRoot() error {
+	n := p.plan.Counts()
+	shared := n[backup.Keep] + n[backup.Change] + n[backup.Finish] + n[backup.Unread] // with "/" itself
+	if p.subject == "/" && n[backup.Delete] > 0 && shared <= 1 {
+		return &ops.Error{Op: p.g.Command, Path: "/", Err: ErrEverything}
+	}
+	return nil
+}
+
+// Run carries the plan out. With ask, it asks on a terminal even if the ensemble is not protected.
+func (p *Plan) Run(ask bool) error {
+	if err := p.g.Do(p.complete); err != nil {
+		return err
+	}
+	n := p.Counts()
+	if p.Changes() == 0 && n[backup.Finish]+p.plan.Advances() > 0 {
+		p.draft.Fail(errors.New("it only advances counters or finishes an earlier command"))
+	}
+	p.risky = ask && p.Changes() > 0
+	p.effect = fmt.Sprintf("creates %d, changes %d and deletes %d znodes in %s", n[backup.Create], n[backup.Change], n[backup.Delete], p.g.Ensemble)
+	p.write = p.run
+	return p.g.admitAndRun(&p.change)
+}
+
+func (p *Plan) run(ctx context.Context, conn *ops.Conn) error {
+	p.bar = p.g.writeProgress("written", 0)
+	p.started = true
+	err := p.plan.Run(ctx)
+	p.bar.Stop()
+	if p.g.DryRun == nil {
+		p.reportStop(err)
+	}
+	p.g.forgetKept(&p.change, p.draft, err)
+	p.discardIfRefused(ctx, conn, err)
+	return err
+}
+
+// reportStop says how far a plan has got that has ended early, and so has no summary.
+func (p *Plan) reportStop(err error) {
+	created, changed := p.plan.Written()
+	if _, partial := errors.AsType[ops.Failures](err); err == nil || partial || created+changed+p.pruned == 0 {
+		return
+	}
+	atLeast := "at least "
+	if isRefusal(err) && !errors.Is(err, ops.ErrNoServer) {
+		atLeast = ""
+	}
+	p.g.Notice(fmt.Sprintf("%s %s: stopped after %s%s: created %d, changed %d, deleted %d",
+		p.g.Command, p.subject, atLeast, Znodes(created+changed+p.pruned), created, changed, p.pruned))
+}
+
+// discardIfRefused takes the plan out of the journal if the servers have refused its first write.
+func (p *Plan) discardIfRefused(ctx context.Context, conn *ops.Conn, err error) {
+	if isRefusal(err) && p.draft.Err() == nil && p.draft.Verify(ctx, conn) == nil {
+		p.g.discard(&p.change)
+	}
+}

@@ -1,0 +1,66 @@
+package mutation
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/zooctl/zooctl/cmd/internal/report/failure"
+	"github.com/zooctl/zooctl/internal/text/shellquote"
+	"github.com/zooctl/zooctl/internal/zk/selector"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/backup"
+)
+
+// planReview looks through the steps of a plan for what the user has hardly meant.
+type planReview struct {
+	root  string
+	acls  *aclCheck
+	tally *selector.Tally
+
+	misspelt  []selector.Misspelt
+	pruning   bool
+	unguarded error // for the first deletion that a misspelt pattern would have prevented
+}
+
+func newPlanReview(ctx context.Context, conn *ops.Conn, root string) *planReview {
+	return &planReview{root: root, acls: newACLCheck(conn), tally: selector.From(ctx)}
+}
+
+func (r *planReview) add(ctx context.Context, s backup.Step) {
+	switch s.Action {
+	case backup.Create:
+		r.acls.add(ctx, s.Path, nil, s.New.ACL)
+	case backup.Change, backup.Finish:
+		if s.Old != nil && !s.Old.AnyACL {
+			r.acls.add(ctx, s.Path, s.Old.ACL, s.New.ACL)
+		}
+	case backup.Delete:
+		r.addDeletion(s.Path)
+	}
+}
+
+func (r *planReview) addDeletion(path string) {
+	if !r.pruning { // a plan reports deletions when it has seen all znodes, so the hits are final
+		r.pruning, r.misspelt = true, r.tally.FromRoot(r.root, r.acls.conn.Absolute("/"))
+	}
+	for _, m := range r.misspelt {
+		if r.unguarded == nil && m.Covers(path) {
+			r.unguarded = &failure.UsageError{
+				Reason: fmt.Sprintf("refused: --prune would delete %s, which %s %s does not match; nothing has changed", path, m.Flag, m.Given),
+				Hint:   fmt.Sprintf("%s %s spares it; leave the pattern out to delete it", m.Flag, shellquote.Word(m.Meant)),
+			}
+		}
+	}
+}
+
+// reportReview gives the warnings about a plan, or refuses it. A selector may match what a plan that is not complete
+// could not read.
+func (g *Gate) reportReview(r *planReview, complete bool) error {
+	if r.unguarded != nil {
+		return &failure.Failure{Op: g.Command, Path: r.root, Err: r.unguarded}
+	}
+	if complete {
+		r.tally.NameMisses()
+	}
+	return g.reportACLs(r.acls)
+}

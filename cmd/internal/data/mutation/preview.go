@@ -1,0 +1,94 @@
+package mutation
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/zooctl/zooctl/internal/zk/dryrun"
+	"github.com/zooctl/zooctl/internal/zk/recipelayout"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/find"
+)
+
+// The previews of deletions share only the selection with the write. Whether a znode goes is the verdict of the
+// servers, which they get from one batch of reads; a recorder would need a round trip for each znode.
+
+// PreviewRemove returns the znodes that [Gate.Remove] would try to delete, and the failures that reading shows.
+func (g *Gate) PreviewRemove(patterns []string, opts ops.RemoveOptions) (victims []ops.Entry, err error) {
+	r := &removal{g: g, opts: opts}
+	err = g.Do(func(ctx context.Context, conn *ops.Conn) error {
+		if err := r.selectRoots(ctx, conn, patterns); err != nil {
+			return err
+		}
+		g.warnOfClosedParents(ctx, conn, dryrun.Delete, r.roots)
+		if opts.Recursive {
+			victims, err = deletable(conn, find.Subtrees(ctx, conn, r.roots, ops.ScanOptions{}, &r.failures))
+			return r.failures.AddAll(err)
+		}
+		found, err := conn.ReadAll(ctx, r.roots, ops.Want{Stat: true, HideKeepers: true})
+		if err != nil {
+			return err
+		}
+		deletedChildren := make(map[string]int32)
+		for i, path := range r.roots { // children come first
+			if err := whyKept(found[i], opts.Version, deletedChildren[path]); err != nil {
+				r.failures = append(r.failures, &ops.Error{Op: "rm", Path: path, Err: err})
+				continue
+			}
+			if !recipelayout.IsKeeper(path) {
+				deletedChildren[ops.Parent(path)]++
+			}
+			victims = append(victims, ops.Entry{Path: path})
+		}
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	return victims, r.failures.OrNil()
+}
+
+// whyKept returns the error with which a server would refuse to delete a znode.
+func whyKept(f ops.Found, version, deletedChildren int32) error {
+	switch {
+	case errors.Is(f.Err, ops.ErrNoAuth): // the parent's ACL decides
+		return nil
+	case f.Err != nil:
+		return f.Err
+	case version != ops.Any && version != f.Stat.Version:
+		return ops.ErrBadVersion
+	case f.Stat.NumChildren > deletedChildren:
+		return ops.ErrNotEmpty
+	}
+	return nil
+}
+
+// PreviewDeleteFound returns the znodes that [Gate.DeleteFound] would delete.
+func (g *Gate) PreviewDeleteFound(patterns []string, filter *find.Filter, noPreserveRoot bool) (victims []ops.Entry, err error) {
+	var failures ops.Failures
+	err = g.Do(func(ctx context.Context, conn *ops.Conn) (err error) {
+		victims, failures, err = selectFound(ctx, conn, patterns, filter, noPreserveRoot)
+		paths := make([]string, len(victims))
+		for i, v := range victims {
+			paths[i] = v.Path
+		}
+		g.warnOfClosedParents(ctx, conn, dryrun.Delete, paths)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	var deleted []ops.Entry
+	deletedChildren := make(map[string]int32)
+	for _, v := range slices.Backward(victims) { // as in the deletion
+		if v.Stat != nil && v.Stat.NumChildren > deletedChildren[v.Path] {
+			g.Notice(v.Path + " would stay, because it has children that are not deleted")
+			continue
+		}
+		deletedChildren[ops.Parent(v.Path)]++
+		deleted = append(deleted, v)
+	}
+	slices.Reverse(deleted)
+	return deleted, failures.OrNil()
+}

@@ -1,0 +1,235 @@
+package mutation
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/zooctl/zooctl/internal/zk/recipelayout"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/find"
+	"github.com/zooctl/zooctl/ops/journal"
+)
+
+// Removed is the number of znodes that were deleted at a path.
+type Removed struct {
+	Path    string `json:"path"`
+	Removed int    `json:"removed"`
+}
+
+// removal is one call of Remove.
+type removal struct {
+	change
+
+	g           *Gate
+	opts        ops.RemoveOptions
+	roots       []string
+	nodesByRoot map[string][]ops.Entry // by root: the znodes as the draft has them
+	total       int                    // counted only on a terminal
+	deleted     int
+	bar         Bar
+	results     []Removed
+	failures    ops.Failures
+}
+
+// Remove deletes the znodes that patterns select. If some remain, the error is of the type [ops.Failures].
+func (g *Gate) Remove(patterns []string, opts ops.RemoveOptions) ([]Removed, error) {
+	r := &removal{g: g, opts: opts}
+	r.opts.Progress = r
+	r.opts.ExactVersion = true // as in rm -v 0
+	r.refresh = r.readAll
+	r.write = r.deleteAll
+	err := g.Do(func(ctx context.Context, conn *ops.Conn) error {
+		if err := r.selectRoots(ctx, conn, patterns); err != nil {
+			return err
+		}
+		if err := r.describe(ctx, conn); err != nil {
+			return err
+		}
+		return r.readAll(ctx, conn)
+	})
+	if err == nil {
+		err = g.admitAndRun(&r.change)
+	}
+	return r.results, err
+}
+
+func (r *removal) selectRoots(ctx context.Context, conn *ops.Conn, patterns []string) error {
+	paths, failures, err := find.Matches(ctx, conn, patterns)
+	if err != nil {
+		return err
+	}
+	r.failures = failures
+	r.risky = r.opts.Recursive || !slices.Equal(paths, patterns)
+	if paths = recipelayout.WithoutKeepers(paths, patterns...); len(paths) == 0 {
+		r.results = []Removed{} // the patterns have matched, and there is nothing to delete
+	}
+	if r.roots, err = merge(paths, r.opts.Recursive); err != nil {
+		return err
+	}
+	r.subject = severalOf(r.roots)
+	childrenFirst(r.roots)
+	if r.opts.NoPreserveRoot {
+		return nil
+	}
+	if err := refuseEverything(patterns, paths); err != nil {
+		return err
+	}
+	for _, root := range r.roots {
+		if conn.IsReserved(root) && ops.Parent(conn.Absolute(root)) == "/" {
+			return &ops.Error{Op: "rm", Path: root, Err: ops.ErrPreserved}
+		}
+	}
+	return nil
+}
+
+// describe counts the znodes for the question and the progress bar.
+func (r *removal) describe(ctx context.Context, conn *ops.Conn) error {
+	if !r.g.onTerminal() {
+		return nil
+	}
+	r.total = len(r.roots)
+	if r.opts.Recursive {
+		var unread ops.Failures // the deletion reports them
+		for _, root := range r.roots {
+			below, err := conn.Count(ctx, root)
+			if errors.Is(err, ops.ErrNoNode) {
+				r.total--
+			}
+			if err := unread.AddAll(err); err != nil {
+				return err
+			}
+			r.total += below
+		}
+	}
+	r.risky = r.risky && r.total > 0
+	r.effect = fmt.Sprintf("deletes %s (%s) from %s", r.subject, Znodes(r.total), r.g.Ensemble)
+	return nil
+}
+
+func (r *removal) readAll(ctx context.Context, conn *ops.Conn) error {
+	r.nodesByRoot = make(map[string][]ops.Entry)
+	r.draft = r.g.scriptDraft()
+	if r.risky || len(r.roots) > 1 {
+		r.draft = &journal.Draft{}
+	}
+	if r.draft == nil {
+		return nil
+	}
+	if slices.ContainsFunc(r.roots, conn.IsReserved) {
+		r.draft.Fail(errors.New("the znodes belong to the servers"))
+	}
+	return r.read(ctx, conn, r.roots...)
+}
+
+// read adds znodes to the draft and to the victims.
+func (r *removal) read(ctx context.Context, conn *ops.Conn, roots ...string) error {
+	if !r.opts.Recursive {
+		found, err := r.draft.AddDeletions(ctx, conn, roots)
+		for _, e := range found {
+			r.nodesByRoot[e.Path] = []ops.Entry{e}
+		}
+		return err
+	}
+	for _, root := range roots {
+		found, err := r.draft.AddSubtree(ctx, conn, root)
+		switch {
+		case err == nil:
+			r.nodesByRoot[root] = found
+		case !errors.Is(err, ops.ErrNoNode):
+			return err
+		}
+	}
+	return nil
+}
+
+// Set shows the progress of the current deletion.
+func (r *removal) Set(done int) { r.bar.Set(r.deleted + done) }
+
+func (r *removal) deleteAll(ctx context.Context, conn *ops.Conn) error {
+	r.bar = r.g.Progress("deleted", r.total)
+	defer r.bar.Stop()
+	for _, root := range r.roots {
+		before := r.deleted
+		err := r.failures.AddAll(r.deleteRoot(ctx, conn, root))
+		n := r.deleted - before
+		if err != nil {
+			r.bar.Stop()
+			if r.opts.Recursive && (n > 0 || ctx.Err() != nil) {
+				r.g.Notice(fmt.Sprintf("rm %s: %s", root, stoppedAfter(n, err)))
+			}
+			return err
+		}
+		r.results = append(r.results, Removed{root, n})
+	}
+	switch {
+	case r.deleted == 0:
+		r.g.discard(&r.change)
+	case len(r.failures) > 0:
+		r.g.save(&r.change)
+	}
+	return r.failures.OrNil()
+}
+
+// deleteRoot deletes znodes only as they were saved. It saves again what other clients have written meanwhile.
+func (r *removal) deleteRoot(ctx context.Context, conn *ops.Conn, root string) error {
+	for try := 1; r.draft != nil && r.draft.Err() == nil; try++ {
+		again, err := r.deleteSaved(ctx, conn, root)
+		if try > 1 && errors.Is(err, ops.ErrNoNode) {
+			return nil
+		}
+		if !again {
+			return err
+		}
+		if try == saveTries {
+			r.draft.Fail(errBusy)
+		}
+		delete(r.nodesByRoot, root)
+		if err := r.read(ctx, conn, root); err != nil {
+			return err
+		}
+		r.g.save(&r.change)
+	}
+	n, err := conn.Remove(ctx, root, r.opts)
+	r.deleted += n
+	return err
+}
+
+func (r *removal) deleteSaved(ctx context.Context, conn *ops.Conn, root string) (again bool, err error) {
+	victims, exists := r.nodesByRoot[root]
+	switch {
+	case !exists:
+		return false, &ops.Error{Op: "rm", Path: root, Err: ops.ErrNoNode}
+	case !r.opts.Recursive && r.opts.Version != ops.Any && r.opts.Version != victims[0].Stat.Version:
+		r.draft.CancelDeletion(root)
+		return false, &ops.Error{Op: "rm", Path: root, Err: ops.ErrBadVersion}
+	}
+	n, err := conn.DeleteUnchanged(ctx, victims, r.opts)
+	r.deleted += n
+	kept, partial := errors.AsType[ops.Failures](err)
+	if !partial {
+		return false, err
+	}
+	var final ops.Failures
+	changed := false
+	for _, k := range kept {
+		r.draft.CancelDeletion(k.Path)
+		switch {
+		case errors.Is(k, ops.ErrBadVersion):
+			changed = true
+		case !r.opts.Recursive || !errors.Is(k, ops.ErrNotEmpty):
+			final = append(final, k)
+		}
+	}
+	return changed || len(final) == 0, final.OrNil()
+}
+
+// stoppedAfter says how much a failed removal has deleted.
+func stoppedAfter(n int, err error) string {
+	atLeast := ""
+	if errors.Is(err, ops.ErrOutcomeUnknown) {
+		atLeast = "at least "
+	}
+	return fmt.Sprintf("stopped after %s%d znodes were deleted", atLeast, n)
+}

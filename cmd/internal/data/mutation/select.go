@@ -1,0 +1,80 @@
+package mutation
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/zk/pattern"
+	"github.com/zooctl/zooctl/ops"
+)
+
+// ErrEverything is a selection of all znodes, which an empty variable in a script can cause.
+var ErrEverything = errtext.New(ops.ErrPreserved, "refused: this would delete every znode")
+
+// distinct returns each path once, in their order.
+func distinct(paths []string) []string {
+	seen := make(map[string]bool)
+	return slices.DeleteFunc(slices.Clone(paths), func(path string) bool {
+		repeated := seen[path]
+		seen[path] = true
+		return repeated
+	})
+}
+
+// merge returns paths that select each znode once. With recursive, a path also selects all below it.
+func merge(paths []string, recursive bool) ([]string, error) {
+	selected := make(map[string]bool)
+	for _, path := range paths {
+		if err := ops.CheckPath(path); err != nil {
+			return nil, &ops.Error{Op: "select", Path: path, Err: err}
+		}
+		selected[path] = true
+	}
+	return slices.DeleteFunc(distinct(paths), func(path string) bool {
+		for recursive && path != "/" {
+			path = ops.Parent(path)
+			if selected[path] {
+				return true
+			}
+		}
+		return false
+	}), nil
+}
+
+// childrenFirst moves the paths that have a child among paths to the end, the deepest first.
+func childrenFirst(paths []string) {
+	isParent := make(map[string]bool)
+	for _, path := range paths {
+		isParent[ops.Parent(path)] = true
+	}
+	rank := func(path string) int {
+		if isParent[path] {
+			return -len(path)
+		}
+		return math.MinInt
+	}
+	slices.SortStableFunc(paths, func(x, y string) int { return cmp.Compare(rank(x), rank(y)) })
+}
+
+// refuseEverything refuses "/" and patterns such as "/*". matches are the paths that the patterns select.
+func refuseEverything(patterns, matches []string) error {
+	for _, text := range patterns {
+		p, err := pattern.ParsePath(text)
+		if text == "/" || (err == nil && p.MatchesAll() && !slices.Contains(matches, text)) {
+			return &ops.Error{Op: "rm", Path: text, Err: ErrEverything}
+		}
+	}
+	return nil
+}
+
+// severalOf names the first of several paths.
+func severalOf(paths []string) string {
+	if len(paths) <= 1 {
+		return strings.Join(paths, "")
+	}
+	return fmt.Sprintf("%s and %d more", paths[0], len(paths)-1)
+}

@@ -1,0 +1,179 @@
+package mutation
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/backup"
+	"github.com/zooctl/zooctl/ops/journal"
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// transaction is a change that servers apply completely or not at all.
+type transaction struct {
+	change
+
+	writes        []wire.MultiOp
+	createParents bool
+}
+
+// sender sends the writes of a transaction.
+type sender func(context.Context, *ops.Conn, []wire.MultiOp) error
+
+// Multi applies all writes or none. See [ops.Conn.MultiWithKeepers].
+func (g *Gate) Multi(writes []wire.MultiOp) (results []wire.MultiResult, err error) {
+	t := &transaction{writes: writes}
+	t.draft = &journal.Draft{}
+	t.subject = severalOf(pathsOf(writes))
+	t.effect = fmt.Sprintf("applies %d operations to %s in %s", len(writes), t.subject, g.Ensemble)
+	err = g.commit(t, func(ctx context.Context, conn *ops.Conn, writes []wire.MultiOp) (err error) {
+		results, err = conn.MultiWithKeepers(ctx, writes)
+		return err
+	})
+	if !slices.ContainsFunc(writes, isSequential) || (err != nil && !errors.Is(err, ops.ErrOutcomeUnknown)) {
+		return results, err
+	}
+	// Only the answer has the names of sequential znodes.
+	if err != nil {
+		t.draft.Fail(err)
+	}
+	unread := g.Do(func(ctx context.Context, conn *ops.Conn) error {
+		for i, r := range results {
+			if !isSequential(writes[i]) {
+				continue
+			}
+			state, err := stateAfter(ctx, conn, writes[i], r.Path, nil)
+			if err != nil {
+				return err
+			}
+			t.draft.Add(journal.Change{Path: r.Path, New: state})
+		}
+		return nil
+	})
+	if unread != nil {
+		t.draft.Fail(unread)
+	}
+	g.save(&t.change)
+	return results, err
+}
+
+func isSequential(w wire.MultiOp) bool { return w.Create.Flags == wire.FlagSequential }
+
+func pathOf(w wire.MultiOp) string { return cmp.Or(w.Create.Path, w.Path) }
+
+func pathsOf(writes []wire.MultiOp) []string {
+	paths := make([]string, len(writes))
+	for i, w := range writes {
+		paths[i] = pathOf(w)
+	}
+	return distinct(paths)
+}
+
+func (g *Gate) commit(t *transaction, send sender) error {
+	t.write = func(ctx context.Context, conn *ops.Conn) error {
+		return g.discardIfFailed(&t.change, g.saveAndSend(ctx, conn, t, send))
+	}
+	return g.admitAndRun(&t.change)
+}
+
+// saveAndSend makes the writes depend on the versions that it saves, and starts over if another client is faster.
+func (g *Gate) saveAndSend(ctx context.Context, conn *ops.Conn, t *transaction, send sender) error {
+	for try := 1; t.draft != nil; try++ {
+		pinned, err := t.read(ctx, conn)
+		switch {
+		case errors.Is(err, ops.ErrNoAuth): // the session may still have the permission to write
+			t.draft.Fail(err)
+		case err != nil:
+			return err
+		case try > saveTries:
+			t.draft.Fail(errBusy)
+		}
+		if t.draft.Err() != nil {
+			g.discard(&t.change)
+			g.save(&t.change)
+			break
+		}
+		g.save(&t.change)
+		err = t.draft.Verify(ctx, conn)
+		if errors.Is(err, backup.ErrConflict) {
+			continue
+		}
+		if err == nil {
+			err = send(ctx, conn, pinned)
+		}
+		refused, inMulti := errors.AsType[*ops.RefusedError](err)
+		at := 0
+		if inMulti {
+			at = refused.Index
+		}
+		if !errors.Is(err, ops.ErrBadVersion) || t.writes[at].Version != ops.Any {
+			return err
+		}
+	}
+	return send(ctx, conn, t.writes)
+}
+
+// missingVersion makes a write fail if another client creates a znode that was missing.
+const missingVersion = math.MaxInt32
+
+// read makes a new draft, and returns the writes with the versions that it holds.
+func (t *transaction) read(ctx context.Context, conn *ops.Conn) ([]wire.MultiOp, error) {
+	t.draft = &journal.Draft{}
+	needsNoState := func(w wire.MultiOp) bool { return w.Op == wire.OpCheck || isSequential(w) }
+	paths := pathsOf(slices.DeleteFunc(slices.Clone(t.writes), needsNoState))
+	states, err := journal.Current(ctx, conn, paths...)
+	if err != nil {
+		return nil, err
+	}
+	now := make(map[string]*journal.State)
+	for i, path := range paths {
+		now[path] = states[i]
+	}
+	pinned := slices.Clone(t.writes)
+	written := make(map[string]bool)
+	for i, w := range t.writes {
+		if needsNoState(w) {
+			continue
+		}
+		path := pathOf(w)
+		if !written[path] && w.Version == ops.Any {
+			pinned[i].Version = missingVersion
+			if now[path] != nil {
+				pinned[i].Version = now[path].Stat().Version
+			}
+		}
+		written[path] = true
+		if now[path], err = stateAfter(ctx, conn, w, path, now[path]); err != nil {
+			return nil, err
+		}
+	}
+	for i, path := range paths {
+		t.draft.Add(journal.Change{Path: path, Old: states[i], New: now[path]})
+		if t.createParents && states[i] == nil {
+			addParents(ctx, conn, t.draft, path)
+		}
+	}
+	return pinned, nil
+}
+
+// stateAfter returns what a write makes of the znode at path.
+func stateAfter(ctx context.Context, conn *ops.Conn, w wire.MultiOp, path string, before *journal.State) (*journal.State, error) {
+	data := w.Create.Data
+	switch {
+	case w.Op == wire.OpDelete:
+		return nil, nil
+	case w.Op == wire.OpSetData && before != nil:
+		return &journal.State{Data: w.Data, ACL: before.ACL}, nil
+	case w.Op == wire.OpSetData:
+		data = w.Data
+	case !w.DefaultACL:
+		return &journal.State{Data: data, ACL: w.Create.ACL}, nil
+	}
+	acl, err := conn.DefaultACL(ctx, path)
+	return &journal.State{Data: data, ACL: acl}, err
+}

@@ -1,0 +1,85 @@
+package mutation
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/journal"
+)
+
+// Undo restores what the command of an entry has changed on this ensemble. source is the gate of e.Source, or
+// nil if the entry has none. A dry run passes no guard.
+func (g *Gate) Undo(e journal.Entry, source *Gate, opts journal.UndoOptions) (steps []journal.Step, err error) {
+	opts.OnMessage = g.Notice
+	undo := func(ctx context.Context, conn *ops.Conn) (err error) {
+		if source == nil {
+			steps, err = g.Journal.UndoWith(ctx, conn, e.ID, opts)
+			return err
+		}
+		return source.Do(func(ctx context.Context, from *ops.Conn) (err error) {
+			opts.Source = from
+			steps, err = g.Journal.UndoWith(ctx, conn, e.ID, opts)
+			return err
+		})
+	}
+	c := &change{source: source, write: undo, draft: &journal.Draft{}} // the journal saves an undo by itself
+	if changed := g.changedACLs(e); len(changed) > 0 {
+		dryRun := opts.DryRun
+		opts.DryRun = true
+		err = g.Do(func(ctx context.Context, conn *ops.Conn) error {
+			if checkUndo(ctx, conn, changed, nil).losses == 0 {
+				return nil
+			}
+			if err := undo(ctx, conn); err != nil || len(steps) == 0 { // which of them are left to undo
+				return err
+			}
+			check := checkUndo(ctx, conn, changed, steps)
+			c.lockout = check.lockout()
+			return g.reportACLs(check)
+		})
+		if opts.DryRun = dryRun; err != nil {
+			return nil, err
+		}
+	}
+	if opts.DryRun {
+		err = g.Do(undo)
+		return steps, err
+	}
+	c.effect = fmt.Sprintf("takes back '%s' (%s) in %s", e.Command, Znodes(e.Znodes), g.Ensemble)
+	if opts.Part != "" {
+		c.effect = fmt.Sprintf("takes back what '%s' has done at %s in %s", e.Command, opts.Part, g.Ensemble)
+	}
+	if source != nil {
+		c.effect += " and " + source.Ensemble.String()
+	}
+	err = g.admitAndRun(c)
+	if err == nil && len(steps) == 0 && !e.Undone && opts.Part == "" { // so that the next undo reaches the command before
+		_, err = g.Journal.Save(journal.Entry{Command: fmt.Sprintf("undo %d", e.ID), Ensemble: e.Ensemble, Undoes: e.ID}, c.draft)
+	}
+	return steps, err
+}
+
+// changedACLs returns the changes of an entry that have given a znode another ACL.
+func (g *Gate) changedACLs(e journal.Entry) []journal.Change {
+	changes, _ := g.Journal.Changes(e.ID) // the undo reports an entry that cannot be read
+	return slices.DeleteFunc(changes, func(c journal.Change) bool {
+		return c.Old == nil || c.New == nil || slices.Equal(c.Old.ACL, c.New.ACL)
+	})
+}
+
+// checkUndo checks the ACLs that an undo restores: of all changes, or of those that have one of the steps.
+func checkUndo(ctx context.Context, conn *ops.Conn, changes []journal.Change, steps []journal.Step) *aclCheck {
+	hasStep := make(map[string]bool)
+	for _, s := range steps {
+		hasStep[s.Path] = true
+	}
+	k := newACLCheck(conn)
+	for _, c := range changes {
+		if steps == nil || hasStep[c.Path] {
+			k.add(ctx, c.Path, c.New.ACL, c.Old.ACL)
+		}
+	}
+	return k
+}

@@ -1,0 +1,97 @@
+package mutation
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strconv"
+
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/journal"
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// Set replaces the data of a znode if its version is version, or [ops.Any]. With create it creates a missing
+// znode and its parents.
+func (g *Gate) Set(path string, data []byte, version int32, create bool) (stat ops.Stat, err error) {
+	t := &transaction{writes: []wire.MultiOp{ops.SetOp(path, data, version)}, createParents: create}
+	t.change = change{subject: path, valueOf: path, draft: g.scriptDraft()}
+	if g.needsConfirmation(false) {
+		err := g.Do(func(ctx context.Context, conn *ops.Conn) error {
+			old, _, err := conn.Get(ctx, path)
+			t.effect = fmt.Sprintf("replaces %s by %s at %s in %s", excerpt(old), excerpt(data), path, g.Ensemble)
+			return err
+		})
+		if err != nil && !errors.Is(err, ops.ErrNoNode) {
+			return stat, err
+		}
+	}
+	err = g.commit(t, func(ctx context.Context, conn *ops.Conn, writes []wire.MultiOp) (err error) {
+		defer func() { g.keepValue(ctx, conn, path, stat) }()
+		stat, err = conn.Set(ctx, path, data, writes[0].Version)
+		if !create || !errors.Is(err, ops.ErrNoNode) {
+			return err
+		}
+		_, err = conn.Create(ctx, path, data, ops.CreateOptions{Parents: true})
+		if errors.Is(err, ops.ErrNodeExists) { // another client was faster
+			stat, err = conn.Set(ctx, path, data, writes[0].Version)
+		}
+		return err
+	})
+	if created := stat == (ops.Stat{}); err == nil && created {
+		err = g.Do(func(ctx context.Context, conn *ops.Conn) (err error) {
+			stat, err = conn.Stat(ctx, path)
+			return err
+		})
+	}
+	return stat, err
+}
+
+// excerpt is the beginning of a value for a question.
+func excerpt(data []byte) string {
+	const most = 60
+	if len(data) <= most {
+		return strconv.Quote(string(data))
+	}
+	return fmt.Sprintf("%q… (%d bytes)", data[:most], len(data))
+}
+
+// Update replaces the data of a znode by what edit makes of it. See [ops.Conn.Update].
+func (g *Gate) Update(path string, edit func([]byte) ([]byte, error)) (ops.Stat, error) {
+	return g.update(path, g.scriptDraft(), func(data []byte, _ ops.Stat) ([]byte, error) { return edit(data) })
+}
+
+// Replace replaces the data of a znode that still has the czxid and version in seen.
+func (g *Gate) Replace(path string, data []byte, seen ops.Stat) (ops.Stat, error) {
+	return g.update(path, &journal.Draft{}, func(_ []byte, now ops.Stat) ([]byte, error) {
+		if now.Czxid != seen.Czxid || now.Version != seen.Version {
+			return nil, ops.ErrBadVersion
+		}
+		return data, nil
+	})
+}
+
+func (g *Gate) update(path string, draft *journal.Draft, edit func([]byte, ops.Stat) ([]byte, error)) (stat ops.Stat, err error) {
+	c := &change{subject: path, draft: draft, effect: fmt.Sprintf("changes %s in %s", path, g.Ensemble)}
+	c.write = func(ctx context.Context, conn *ops.Conn) (err error) {
+		stat, err = conn.Update(ctx, path, func(old []byte, seen ops.Stat) ([]byte, error) {
+			data, err := edit(old, seen)
+			if err != nil || draft == nil {
+				return data, err
+			}
+			// If this reads a newer version than seen, the write fails and Update starts over.
+			states, err := journal.Current(ctx, conn, path)
+			if err == nil && states[0] != nil {
+				draft.Add(journal.Change{Path: path, Old: states[0], New: &journal.State{Data: data, ACL: states[0].ACL}})
+				g.save(c)
+			}
+			return data, err
+		})
+		if err == nil {
+			g.keepValue(ctx, conn, path, stat)
+		}
+		return g.discardIfFailed(c, err)
+	}
+	err = g.admitAndRun(c)
+	return stat, err
+}

@@ -1,0 +1,230 @@
+// Package pathstats adds up figures by path pattern, such as /tables/*/log/*, in bounded memory.
+//
+// A name becomes * in three cases:
+//   - it is generated: it has a sequence number, a UUID, a session id or a hash;
+//   - more than 4 siblings differ only in their numbers, as t1 to t5 do;
+//   - its parent has children of more than 32 names, numbers aside.
+//
+// Siblings are the names at one place of a pattern, so those below /tables/* count together. These rules give
+// the same patterns for every order of the paths. If they leave more than 10,000 places, the place with the
+// most below it is folded too. Names below the 32nd level become **.
+package pathstats
+
+import (
+	"cmp"
+	"iter"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/zooctl/zooctl/internal/zk/pattern"
+)
+
+const (
+	maxNumbered = 4
+	maxStems    = 32
+	maxDepth    = 32
+	maxNodes    = 10_000
+)
+
+// Rules says for help texts what is folded.
+const Rules = `A name becomes * if it has a sequence number, a UUID or a hash, if more than 4 siblings differ only
+in their numbers, or if it is one of more than 32 different names.`
+
+// Folder holds a C, the caller's counters, for each pattern: at most about 10,000 of them.
+// It is not safe for concurrent use.
+type Folder[C any] struct {
+	merge  func(into, from *C)
+	prefix string // stays literal; "" for the root
+	top    *node[C]
+	nodes  int
+}
+
+// New returns an empty Folder. It calls merge when two patterns become one, and then drops from.
+func New[C any](merge func(into, from *C)) *Folder[C] { return NewBelow("/", merge) }
+
+// NewBelow is [New] for paths that are all root or below it. The names of root are never folded.
+func NewBelow[C any](root string, merge func(into, from *C)) *Folder[C] {
+	return &Folder[C]{merge: merge, prefix: strings.TrimSuffix(root, "/"), top: &node[C]{}, nodes: 1}
+}
+
+// At returns the counters of the pattern of path; those of a new pattern are zero.
+// The pointer is valid until the next call. At keeps no reference to path.
+func (f *Folder[C]) At(path string) *C {
+	if f.nodes > maxNodes {
+		f.shrink()
+	}
+	n := f.top
+	rest := strings.TrimPrefix(strings.TrimPrefix(path, f.prefix), "/")
+	for depth := 0; rest != ""; depth++ {
+		if depth == maxDepth {
+			n = f.starOf(n)
+			break
+		}
+		var name string
+		name, rest, _ = strings.Cut(rest, "/")
+		n = f.childOf(n, name)
+	}
+	if n.counters == nil {
+		n.counters = new(C)
+	}
+	return n.counters
+}
+
+// All yields each pattern that has counters: parents first, then names in order, then *.
+// A * stands for the names that are not listed beside it. Special characters of names are escaped.
+func (f *Folder[C]) All() iter.Seq2[string, *C] {
+	return func(yield func(string, *C) bool) { f.top.visit(pattern.Escape(f.prefix), 0, yield) }
+}
+
+// node is one place of a pattern.
+type node[C any] struct {
+	counters *C // nil if no path has ended here
+	literal  map[string]*node[C]
+	star     *node[C]
+	stems    map[string]int // how many names have each stem; above maxNumbered they are in star
+	wide     bool           // every name is in star
+}
+
+func (n *node[C]) visit(path string, depth int, yield func(string, *C) bool) bool {
+	if n.counters != nil && !yield(cmp.Or(path, "/"), n.counters) {
+		return false
+	}
+	for _, name := range slices.Sorted(maps.Keys(n.literal)) {
+		if !n.literal[name].visit(path+"/"+pattern.Escape(name), depth+1, yield) {
+			return false
+		}
+	}
+	if depth == maxDepth {
+		path += "/**"
+	} else {
+		path += "/*"
+	}
+	return n.star == nil || n.star.visit(path, depth+1, yield)
+}
+
+// childOf returns the node that name belongs to, and folds its siblings if name is one too many.
+func (f *Folder[C]) childOf(n *node[C], name string) *node[C] {
+	if child := n.literal[name]; child != nil {
+		return child
+	}
+	if n.wide || isGenerated(name) {
+		return f.starOf(n)
+	}
+	var buffer [longestLiteral]byte
+	stem := appendStem(buffer[:0], name)
+	switch count := n.stems[string(stem)]; {
+	case count > maxNumbered:
+		return f.starOf(n)
+	case count == maxNumbered:
+		f.foldStem(n, string(stem))
+		return f.starOf(n)
+	case count == 0 && len(n.stems) == maxStems:
+		f.foldAll(n)
+		return f.starOf(n)
+	}
+	if n.literal == nil {
+		n.literal = make(map[string]*node[C])
+	}
+	if n.stems == nil {
+		n.stems = make(map[string]int)
+	}
+	child := &node[C]{}
+	n.literal[strings.Clone(name)] = child
+	n.stems[string(stem)]++
+	f.nodes++
+	return child
+}
+
+func (f *Folder[C]) starOf(n *node[C]) *node[C] {
+	if n.star == nil {
+		n.star = &node[C]{}
+		f.nodes++
+	}
+	return n.star
+}
+
+// foldStem moves the children of n that have this stem into its star, now and later.
+func (f *Folder[C]) foldStem(n *node[C], stem string) {
+	if n.wide {
+		return
+	}
+	if n.stems[stem] == 0 && len(n.stems) == maxStems {
+		f.foldAll(n)
+		return
+	}
+	if n.stems == nil {
+		n.stems = make(map[string]int)
+	}
+	n.stems[stem] = maxNumbered + 1
+	for name, child := range n.literal {
+		if string(appendStem(nil, name)) == stem {
+			delete(n.literal, name)
+			f.absorb(f.starOf(n), child)
+		}
+	}
+}
+
+// foldAll moves all children of n into its star, now and later.
+func (f *Folder[C]) foldAll(n *node[C]) {
+	children := n.literal
+	n.literal, n.stems, n.wide = nil, nil, true
+	for _, child := range children {
+		f.absorb(f.starOf(n), child)
+	}
+}
+
+// absorb adds the subtree from, which no node refers to any more, to the subtree into.
+func (f *Folder[C]) absorb(into, from *node[C]) {
+	f.nodes--
+	switch {
+	case into.counters == nil:
+		into.counters = from.counters
+	case from.counters != nil:
+		f.merge(into.counters, from.counters)
+	}
+	if from.wide {
+		f.foldAll(into)
+	}
+	for stem, count := range from.stems {
+		if count > maxNumbered {
+			f.foldStem(into, stem)
+		}
+	}
+	for name, child := range from.literal {
+		f.absorb(f.childOf(into, name), child)
+	}
+	if from.star != nil {
+		f.absorb(f.starOf(into), from.star)
+	}
+}
+
+// shrink folds the places that have most nodes below them. It frees half, so that it is seldom needed.
+func (f *Folder[C]) shrink() {
+	for f.nodes > maxNodes/2 {
+		_, crowded := f.top.lowestFork(f.nodes / 2)
+		f.foldAll(crowded)
+	}
+}
+
+// lowestFork returns the size of the subtree, and its lowest node that has several children and
+// at least this many nodes below it, less those of one path.
+func (n *node[C]) lowestFork(least int) (size int, fork *node[C]) {
+	children := slices.Collect(maps.Values(n.literal))
+	if n.star != nil {
+		children = append(children, n.star)
+	}
+	size = 1
+	largest := 0
+	for _, child := range children {
+		below, found := child.lowestFork(least)
+		if found != nil && below > largest {
+			fork, largest = found, below
+		}
+		size += below
+	}
+	if fork == nil && len(children) > 1 && size >= least-maxDepth {
+		fork = n
+	}
+	return size, fork
+}

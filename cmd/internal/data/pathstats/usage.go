@@ -1,0 +1,64 @@
+package pathstats
+
+import (
+	"cmp"
+	"iter"
+	"slices"
+
+	"github.com/zooctl/zooctl/internal/zk/zpath"
+	"github.com/zooctl/zooctl/ops"
+)
+
+// Usage is the size of the znodes of one pattern.
+type Usage struct {
+	Pattern string `json:"pattern"`
+	Size    int64  `json:"size"` // bytes of data
+	Znodes  int    `json:"znodes"`
+}
+
+// Usages adds up visits with a Stat, which are all at root or below it. A znode below depth counts for its
+// ancestor at that depth. The patterns with most znodes come first.
+func Usages(visits iter.Seq2[ops.Visit, error], root string, depth int) ([]Usage, error) {
+	add := func(into, from *Usage) { into.Size, into.Znodes = into.Size+from.Size, into.Znodes+from.Znodes }
+	folder := NewBelow(root, add)
+	var usage *Usage
+	for v, err := range visits {
+		if err != nil {
+			return nil, err
+		}
+		if v.Depth <= depth {
+			usage = folder.At(v.Path)
+		}
+		add(usage, &Usage{Size: int64(v.Stat.DataLength), Znodes: 1})
+	}
+	var all []Usage
+	for pattern, u := range folder.All() {
+		all = append(all, Usage{pattern, u.Size, u.Znodes})
+	}
+	slices.SortStableFunc(all, func(x, y Usage) int { return cmp.Or(cmp.Compare(y.Znodes, x.Znodes), cmp.Compare(y.Size, x.Size)) })
+	return all, nil
+}
+
+// Outermost returns the roots of subtrees that cover paths and do not overlap, and their lowest common ancestor.
+func Outermost(paths []string) (roots []string, ancestor string) {
+	given := make(map[string]bool, len(paths))
+	for _, path := range paths {
+		given[path] = true
+	}
+	hasGivenAncestor := func(path string) bool {
+		for len(path) > 1 {
+			if path = ops.Parent(path); given[path] {
+				return true
+			}
+		}
+		return false
+	}
+	roots = slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(paths))), hasGivenAncestor)
+	for _, root := range roots {
+		ancestor = cmp.Or(ancestor, root)
+		for len(ancestor) > 1 && !zpath.Within(root, ancestor) {
+			ancestor = ops.Parent(ancestor)
+		}
+	}
+	return roots, ancestor
+}

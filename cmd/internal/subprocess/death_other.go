@@ -1,0 +1,5 @@
+//go:build !unix
+
+package subprocess
+
+func sharesTerminalWithCaller() bool { return true }

@@ -1,0 +1,63 @@
+package subprocess
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"slices"
+	"sync"
+	"syscall"
+)
+
+// Line is a line that runs in the background of a shell.
+type Line struct {
+	Number int    `json:"number"`
+	Line   string `json:"line"`
+
+	cancel context.CancelCauseFunc
+	done   chan struct{} // closed when it has ended
+}
+
+// Lines are the background lines of one shell. They end with it.
+type Lines struct {
+	mu   sync.Mutex
+	last int
+	all  []*Line
+}
+
+// Start calls run in the background, and writes its start and its exit status to log. The end of ctx does not end it.
+func (l *Lines) Start(ctx context.Context, text string, log io.Writer, run func(context.Context) int) {
+	ctx, cancel := context.WithCancelCause(context.WithoutCancel(ctx))
+	l.mu.Lock()
+	l.last++
+	line := &Line{Number: l.last, Line: text, cancel: cancel, done: make(chan struct{})}
+	l.all = append(l.all, line)
+	l.mu.Unlock()
+	fmt.Fprintf(log, "[%d] %s\n", line.Number, text)
+	go func() { // ends with the line, or by End
+		defer close(line.done)
+		defer cancel(nil)
+		status := run(ctx)
+		l.mu.Lock()
+		l.all = slices.DeleteFunc(l.all, func(other *Line) bool { return other == line })
+		l.mu.Unlock()
+		fmt.Fprintf(log, "[%d] ended with %d: %s\n", line.Number, status, text)
+	}()
+}
+
+// List returns the lines that run, in order.
+func (l *Lines) List() []*Line {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return slices.Clone(l.all)
+}
+
+// End ends lines and waits for them.
+func (l *Lines) End(all []*Line) {
+	for _, line := range all {
+		line.cancel(Signalled{syscall.SIGTERM})
+	}
+	for _, line := range all {
+		<-line.done
+	}
+}

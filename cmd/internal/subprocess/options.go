@@ -1,0 +1,72 @@
+package subprocess
+
+import (
+	"encoding/json"
+	"errors"
+	"os"
+	"strconv"
+	"sync"
+
+	"github.com/zooctl/zooctl/recipes/runner"
+)
+
+// Options are the settings of a job under a lease, besides its grace.
+type Options struct {
+	OnSuspend runner.OnSuspend
+	Survivors runner.Survivors
+	NoGuard   bool
+	Status    StatusFile
+}
+
+// Apply sets the options in a command.
+func (o *Options) Apply(run *runner.Command) {
+	run.OnSuspend, run.Survivors, run.NoGuard = o.OnSuspend, o.Survivors, o.NoGuard
+	if o.Status.file != nil {
+		run.Notify = o.Status.Write
+	}
+}
+
+// StatusFile is the value of --status-fd: an open file descriptor, inherited from the caller.
+type StatusFile struct{ file *os.File }
+
+// statusFiles keeps the files by number, so that the garbage collector does not close them between
+// the lines of a shell.
+var statusFiles = struct {
+	sync.Mutex
+	all map[int]*os.File
+}{all: map[int]*os.File{}}
+
+// Set takes the number of an open file.
+func (s *StatusFile) Set(text string) error {
+	n, err := strconv.Atoi(text)
+	if err != nil || n < 0 {
+		return errors.New("not a file descriptor")
+	}
+	if !wasInherited(n) {
+		return errors.New("not open")
+	}
+	statusFiles.Lock()
+	defer statusFiles.Unlock()
+	if statusFiles.all[n] == nil {
+		statusFiles.all[n] = os.NewFile(uintptr(n), "status")
+	}
+	s.file = statusFiles.all[n]
+	return nil
+}
+
+func (s *StatusFile) String() string {
+	if s.file == nil {
+		return ""
+	}
+	return strconv.Itoa(int(s.file.Fd()))
+}
+
+// Type names the value in help.
+func (s *StatusFile) Type() string { return "fd" }
+
+// Write writes an event as a line of JSON, if there is a file.
+func (s *StatusFile) Write(e runner.Event) {
+	if line, err := json.Marshal(e); err == nil && s.file != nil {
+		_, _ = s.file.Write(append(line, '\n')) // the reader may have closed it
+	}
+}

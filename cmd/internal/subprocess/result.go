@@ -1,0 +1,27 @@
+package subprocess
+
+import (
+	"cmp"
+	"errors"
+
+	"github.com/zooctl/zooctl/cmd/internal/report/failure"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/recipes/lease"
+	"github.com/zooctl/zooctl/recipes/runner"
+)
+
+// Loss returns the failure of a job that has lost its lock, permit or leadership at path.
+func Loss(op, path string, o runner.Outcome) error {
+	why := cmp.Or(o.LostErr, failure.ErrExpired)
+	hint := "its command ended before another client could take over"
+	if o.Overdue || o.Unsignalled || errors.Is(why, lease.ErrDeleted) || errors.Is(why, ops.ErrSessionExpired) {
+		hint = "another client may have taken over before its command had ended"
+	}
+	return &failure.Failure{Op: op, Path: path, Err: &lossError{why}, Hint: hint}
+}
+
+// lossError hides its cause, so that the exit code is always 79.
+type lossError struct{ why error }
+
+func (l *lossError) Error() string        { return "lost while running: " + l.why.Error() }
+func (l *lossError) Is(target error) bool { return target == failure.ErrExpired }

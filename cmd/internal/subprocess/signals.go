@@ -1,0 +1,200 @@
+package subprocess
+
+import (
+	"context"
+	"errors"
+	"os"
+	"os/signal"
+	"sync/atomic"
+	"syscall"
+	"time"
+
+	"github.com/zooctl/zooctl/internal/sys/ownprocess"
+	"github.com/zooctl/zooctl/internal/zk/leasetime"
+	"github.com/zooctl/zooctl/recipes/runner"
+)
+
+// Signalled is the cause of a context that a signal has ended.
+type Signalled struct{ syscall.Signal }
+
+func (s Signalled) Error() string { return "ended by signal: " + s.Signal.String() }
+
+// SignalOf returns the signal that caused err. An interrupt in a shell cancels the line's context
+// without a cause.
+func SignalOf(ctx context.Context, err error) (syscall.Signal, bool) {
+	for _, e := range []error{context.Cause(ctx), err} {
+		if s, ok := errors.AsType[Signalled](e); ok {
+			return s.Signal, true
+		}
+	}
+	return syscall.SIGINT, ctx.Err() != nil && errors.Is(context.Cause(ctx), context.Canceled)
+}
+
+// endSignals are the signals by which a user asks this program to end, without those that it
+// was started to ignore, as by nohup.
+func endSignals() []os.Signal {
+	signals := []os.Signal{os.Interrupt, syscall.SIGTERM}
+	for _, s := range []os.Signal{syscall.SIGHUP, syscall.SIGQUIT} {
+		if !signal.Ignored(s) {
+			signals = append(signals, s)
+		}
+	}
+	return signals
+}
+
+// Signals decides who handles the signals of this program. A line in the background of a shell has
+// nil, and gets none.
+type Signals struct {
+	Suspended *atomic.Int32 // while above 0, a child or the line editor handles signals
+	Last      *atomic.Int32 // the last signal that came meanwhile
+
+	suspensions chan chan struct{} // asks the listener to suspend, after the signals that came before
+	stopped     chan struct{}      // closed when the listener has ended
+	reloads     atomic.Int32       // while above 0, SIGHUP is a reload
+	shellEnds   atomic.Bool        // SIGTERM or SIGHUP came while only the line editor handled signals
+	hadTerminal atomic.Bool        // there was a controlling terminal when reloads began
+}
+
+// Listen returns a context that ends at the first of the endSignals. A later one ends the program at once.
+// SIGPIPE is ignored: the write fails instead. As the first process of a container, the program also answers
+// SIGCHLD. stop waits for the listening goroutine.
+func (s *Signals) Listen(parent context.Context) (ctx context.Context, stop func()) {
+	if os.Getpid() == 1 {
+		runner.ReapOrphans()
+	}
+	ctx, cancel := context.WithCancelCause(parent)
+	received := make(chan os.Signal, 4)
+	signal.Notify(received, append(endSignals(), syscall.SIGPIPE)...)
+	var first time.Time
+	handle := func(sig os.Signal) {
+		number, _ := sig.(syscall.Signal)
+		switch {
+		case sig == syscall.SIGPIPE, sig == syscall.SIGHUP && s.isReload():
+		case s.Suspended.Load() > 0:
+			if s.Suspended.Load() == 1 && (sig == syscall.SIGTERM || sig == syscall.SIGHUP) {
+				s.shellEnds.Store(true)
+			}
+			s.Last.Store(int32(number))
+		case first.IsZero():
+			first = time.Now()
+			cancel(Signalled{number})
+		case time.Since(first) > leasetime.SameRequest:
+			ownprocess.Raise(number)
+			Kill() // where there are no signals
+		}
+	}
+	s.suspensions, s.stopped = make(chan chan struct{}), make(chan struct{})
+	go func() { // ends when stop closes received
+		defer close(s.stopped)
+		for {
+			select {
+			case sig, ok := <-received:
+				if !ok {
+					return
+				}
+				handle(sig)
+			case suspended := <-s.suspensions:
+				for range len(received) { // these came before
+					handle(<-received)
+				}
+				s.Suspended.Add(1)
+				close(suspended)
+			}
+		}
+	}()
+	return ctx, func() {
+		signal.Stop(received)
+		close(received)
+		<-s.stopped
+		cancel(nil)
+	}
+}
+
+// Suspend leaves signals to the line editor or to a child until restore is called. A signal that came before
+// still counts: a command that is told to end at the moment when it gets a lock must not start anything under it.
+func (s *Signals) Suspend() (restore func()) {
+	if s == nil {
+		return func() {}
+	}
+	suspended := make(chan struct{})
+	select {
+	case s.suspensions <- suspended:
+		<-suspended
+	case <-s.stopped:
+		s.Suspended.Add(1)
+	}
+	return func() { s.Suspended.Add(-1) }
+}
+
+// AreLeftToChild reports whether an interactive shell may leave a signal to the child of its line. It may not if
+// the signal came just before that child, which then has not got it.
+func (s *Signals) AreLeftToChild() bool {
+	return s != nil && s.Suspended.Load() > 1 && !s.shellEnds.Load() // the shell itself accounts for 1
+}
+
+// OutlastReloads keeps SIGHUP from ending the line until restore is called. A running child still gets the
+// signal. The hangup of the terminal ends the line, because nothing may outlive its owner.
+func (s *Signals) OutlastReloads() (restore func()) {
+	if s == nil {
+		return func() {}
+	}
+	s.hadTerminal.Store(hasTerminal())
+	s.reloads.Add(1)
+	return func() { s.reloads.Add(-1) }
+}
+
+func (s *Signals) isReload() bool {
+	return s.reloads.Load() > 0 && (!s.hadTerminal.Load() || hasTerminal())
+}
+
+// hasTerminal reports whether this process has a controlling terminal that is not hung up.
+func hasTerminal() bool {
+	tty, err := os.Open("/dev/tty")
+	if err == nil {
+		_ = tty.Close()
+	}
+	return err == nil
+}
+
+// TwoSteps handles signals for the graceful shutdown of a worker. The first signal ends begin, so that no new
+// work starts; a later one ends ctx. stop restores the normal handling.
+func (s *Signals) TwoSteps(parent context.Context, onMessage func(string)) (ctx, begin context.Context, stop func()) {
+	ctx, cancel := context.WithCancelCause(parent)
+	begin, enough := context.WithCancel(ctx)
+	received := make(chan os.Signal, 4)
+	if s != nil {
+		signal.Notify(received, endSignals()...)
+	}
+	restore := s.Suspend()
+	done := make(chan struct{})
+	go func() { // ends when stop closes received
+		defer close(done)
+		var same <-chan time.Time // until it fires, a signal repeats the first
+		for asked := false; ; {
+			select {
+			case sig, ok := <-received:
+				number, _ := sig.(syscall.Signal)
+				switch {
+				case !ok:
+					return
+				case !asked:
+					asked, same = true, time.After(leasetime.SameRequest)
+					enough()
+				case same == nil:
+					cancel(Signalled{number})
+				}
+			case <-same:
+				same = nil
+				onMessage("the worker finishes the items in progress; another signal ends them")
+			}
+		}
+	}()
+	return ctx, begin, func() {
+		restore()
+		signal.Stop(received)
+		close(received)
+		<-done
+		enough()
+		cancel(nil)
+	}
+}

@@ -1,0 +1,124 @@
+package javaconf
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/zooctl/zooctl/internal/auth/keystore"
+)
+
+// TLS says how a client encrypts its connections.
+type TLS struct {
+	Key, Trust        Store
+	AnyName           bool   // the host name in a server's certificate is not checked
+	Versions, Ciphers string // lists that package tlsnames accepts; "" is no limit
+}
+
+// Store names a key store or a trust store. Without a File there is none.
+type Store struct {
+	File, Type   string
+	Password     string
+	PasswordFile string // it replaces Password
+}
+
+// Secure reports whether the settings turn TLS on.
+func (c *Client) Secure() (bool, error) { return c.boolean("client.secure", false) }
+
+// UnusedTLS returns an error if the settings configure TLS, but turn it neither on nor off.
+func (c *Client) UnusedTLS() error {
+	if _, decided := c.byName["client.secure"]; decided {
+		return nil
+	}
+	for _, name := range tlsKeys() {
+		if s := c.byName[name]; s.Value != "" && name != "ssl.clientAuth" {
+			return s.errorf("TLS is off without %sclient.secure=true", prefix)
+		}
+	}
+	return nil
+}
+
+// TLS returns the settings of a client that has TLS turned on.
+func (c *Client) TLS() (t TLS, err error) {
+	if err := c.refuseUnsupportedTLS(); err != nil {
+		return t, err
+	}
+	if t.Key, err = c.store("ssl.keyStore."); err != nil {
+		return t, err
+	}
+	if s := c.firstSet("javax.net.ssl.keyStore"); s.Value != "" && t.Key.File == "" {
+		c.warn(s, "no effect, as in Java: %sssl.keyStore.location names the client's key", prefix)
+	}
+	if t.Trust, err = c.store("ssl.trustStore."); err != nil {
+		return t, err
+	}
+	if t.Trust.File == "" {
+		t.Trust, err = c.storeOf("javax.net.ssl.trustStore", "javax.net.ssl.trustStoreType", "javax.net.ssl.trustStorePassword", "")
+	}
+	if err != nil {
+		return t, err
+	}
+	if t.AnyName, err = c.anyName(); err != nil {
+		return t, err
+	}
+	if s := c.firstSet("ssl.enabledProtocols", "jdk.tls.client.protocols", "ssl.protocol"); s.Value != "TLS" {
+		t.Versions = s.Value
+		if _, err := ClientTLSVersions(s.Value); err != nil {
+			return t, s.errorf("%v", err)
+		}
+	}
+	s := c.firstSet("ssl.ciphersuites", "jdk.tls.client.cipherSuites")
+	t.Ciphers = s.Value
+	if _, err := ClientCiphers(s.Value); err != nil {
+		return t, s.errorf("%v", err)
+	}
+	return t, nil
+}
+
+func (c *Client) refuseUnsupportedTLS() error {
+	for _, name := range []string{"ssl.crl", "ssl.ocsp", "com.sun.net.ssl.checkRevocation"} {
+		on, err := c.boolean(name, false)
+		if err != nil {
+			return err
+		}
+		if on {
+			return c.byName[name].errorf("checking for revoked certificates is not supported: set it to false to connect without")
+		}
+	}
+	if s := c.firstSet("ssl.context.supplier.class"); s.Value != "" {
+		return s.errorf("Java classes are not supported: name a key store and a trust store")
+	}
+	return nil
+}
+
+func (c *Client) store(group string) (Store, error) {
+	return c.storeOf(group+"location", group+"type", group+"password", group+"passwordPath")
+}
+
+// storeOf returns the store that the settings with these names describe.
+func (c *Client) storeOf(file, kind, password, passwordFile string) (Store, error) {
+	if c.byName[file].Value == "" {
+		return Store{}, nil
+	}
+	s := Store{
+		File: c.byName[file].Value, Type: c.byName[kind].Value,
+		Password: c.byName[password].Value, PasswordFile: c.byName[passwordFile].Value,
+	}
+	if !slices.Contains([]string{"PEM", "PKCS12", "JKS"}, strings.ToUpper(cmp.Or(s.Type, "PEM"))) {
+		return s, c.byName[kind].errorf("%.20q is not supported: %s", s.Type, keystore.ConvertHint(s.File))
+	}
+	return s, nil
+}
+
+// anyName reports whether the check of host names is off. Kafka's key overrules ZooKeeper's, as in Kafka.
+func (c *Client) anyName() (bool, error) {
+	s, found := c.byName["ssl.endpoint.identification.algorithm"]
+	if !found {
+		checks, err := c.boolean("ssl.hostnameVerification", true)
+		return !checks, err
+	}
+	if s.Value != "" && !strings.EqualFold(s.Value, "https") {
+		return false, s.errorf("want HTTPS, or nothing to turn the check of host names off")
+	}
+	return s.Value == "", nil
+}

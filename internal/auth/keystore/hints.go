@@ -1,0 +1,11 @@
+package keystore
+
+import "github.com/zooctl/zooctl/internal/text/hints"
+
+const (
+	convertStore hints.Hint = "convert it with `keytool -importkeystore -srckeystore {file} -destkeystore NEW -deststoretype PKCS12` of Java 17 or later"
+	encryptAnew  hints.Hint = "`openssl pkey -aes256 -in {file} -out NEW` writes it in that form"
+)
+
+// ConvertHint says how to turn the store in a file into one that this package reads.
+func ConvertHint(file string) string { return convertStore.With(hints.File(file)) }

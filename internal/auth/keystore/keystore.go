@@ -1,0 +1,248 @@
+// Package keystore reads the key stores and trust stores of Apache ZooKeeper's clients and servers: PEM,
+// PKCS12, and JKS, the old format of Java's keytool. It refuses other formats, and names the command that
+// converts them.
+//
+// It checks a length in a file before it allocates memory for it, and refuses a JKS file that was changed
+// without its password. No error contains a password. The package opens no file.
+package keystore
+
+import (
+	"bytes"
+	"cmp"
+	"crypto"
+	"crypto/tls"
+	"crypto/x509"
+	"crypto/x509/pkix"
+	"encoding/pem"
+	"errors"
+	"fmt"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/zooctl/zooctl/internal/text/hints"
+)
+
+// Store is the content of a key store.
+type Store struct {
+	Name     string // of the file, for messages
+	KeyName  string // of a second file, whose PEM key is at the end of Data
+	Type     string // PEM, JKS, PKCS12, BCFKS, or "" to detect it
+	Password string
+	Data     []byte
+}
+
+// kind returns the type of a store. The content decides between JKS and PKCS12, as in Java: keytool writes
+// PKCS12 even if the name ends in .jks.
+func (s *Store) kind() (string, error) {
+	found := ""
+	switch {
+	case bytes.HasPrefix(s.Data, []byte{0xfe, 0xed, 0xfe, 0xed}):
+		found = "JKS"
+	case bytes.HasPrefix(s.Data, []byte{0x30}): // a sequence in DER
+		found = "PKCS12"
+	case bytes.Contains(s.Data, []byte("-----BEGIN ")):
+		found = "PEM"
+	}
+	switch kind := strings.ToUpper(s.Type); kind {
+	case "BCFKS":
+		return "", s.errorf("BCFKS is not supported: %s, and give keytool the provider of BCFKS", ConvertHint(s.Name))
+	case "", "PEM", "JKS", "PKCS12":
+		if found == "" || (kind != "" && (kind == "PEM") != (found == "PEM")) {
+			return "", s.errorf("it is no %s file", cmp.Or(kind, "PEM, PKCS12 or JKS"))
+		}
+		return found, nil
+	}
+	return "", s.errorf("%s is not a type of key store", s.Type)
+}
+
+// passwordText returns the password as UTF-8. Java reads a properties file as ISO 8859-1.
+func (s *Store) passwordText() string {
+	if utf8.ValidString(s.Password) {
+		return s.Password
+	}
+	var b strings.Builder
+	for _, c := range []byte(s.Password) {
+		b.WriteRune(rune(c))
+	}
+	return b.String()
+}
+
+func (s *Store) errorf(format string, args ...any) error {
+	err := fmt.Errorf("%s: "+format, append([]any{s.Name}, args...)...)
+	if errors.Is(err, errOldEncryption) || errors.Is(err, errOtherProtector) {
+		return fmt.Errorf("%w: %s", err, ConvertHint(s.Name))
+	}
+	return err
+}
+
+// Key returns the key in a store with its certificate chain.
+func Key(s Store) (tls.Certificate, error) { return lastKey.of(s, readKey) }
+
+func readKey(s Store) (tls.Certificate, error) {
+	kind, err := s.kind()
+	if err != nil {
+		return tls.Certificate{}, err
+	}
+	c, err := map[string]func() (tls.Certificate, error){"PEM": s.pemKey, "JKS": s.jksKey, "PKCS12": s.pkcs12Key}[kind]()
+	if err == nil {
+		err = checkKeyMatchesCert(&c)
+	}
+	if err != nil && s.KeyName != "" {
+		s.Name += " with " + s.KeyName
+	}
+	if err != nil {
+		return tls.Certificate{}, s.errorf("%w", err)
+	}
+	return c, nil
+}
+
+// checkKeyMatchesCert checks that a key and its certificate belong together.
+func checkKeyMatchesCert(c *tls.Certificate) error {
+	if len(c.Certificate) == 0 {
+		return errors.New("it contains no certificate")
+	}
+	leaf, err := x509.ParseCertificate(c.Certificate[0])
+	if err != nil {
+		return err
+	}
+	type key interface {
+		Public() crypto.PublicKey
+	}
+	type public interface{ Equal(x crypto.PublicKey) bool }
+	mine, ok := c.PrivateKey.(key)
+	if !ok {
+		return errors.New("the type of its key is not supported")
+	}
+	if theirs, ok := leaf.PublicKey.(public); !ok || !theirs.Equal(mine.Public()) {
+		return errors.New("its key does not match its certificate")
+	}
+	c.Leaf = leaf
+	return nil
+}
+
+// Trusted returns the certificates in a store as a pool.
+func Trusted(s Store) (*x509.CertPool, error) {
+	certs, err := Certificates(s)
+	if err != nil {
+		return nil, err
+	}
+	pool := x509.NewCertPool()
+	for _, c := range certs {
+		pool.AddCert(c)
+	}
+	return pool, nil
+}
+
+// Certificates returns the trusted certificates in a store, which may also hold a key. These are all of a PEM
+// file, and otherwise those that keytool has marked as trusted. openssl sets no mark: of its PKCS12 files, the
+// certificates beside that of the key count.
+func Certificates(s Store) ([]*x509.Certificate, error) {
+	return lastCertificates.of(s, readCertificates)
+}
+
+func readCertificates(s Store) ([]*x509.Certificate, error) {
+	kind, err := s.kind()
+	if err != nil {
+		return nil, err
+	}
+	ders, err := map[string]func() ([][]byte, error){"PEM": s.pemTrusted, "JKS": s.jksTrusted, "PKCS12": s.pkcs12Trusted}[kind]()
+	if err == nil && len(ders) == 0 {
+		err = errors.New("it contains no certificate")
+	}
+	var certs []*x509.Certificate
+	for _, der := range ders {
+		c, bad := x509.ParseCertificate(der)
+		if bad != nil {
+			err = bad
+			break
+		}
+		certs = append(certs, c)
+	}
+	if err != nil {
+		return nil, s.errorf("%w", err)
+	}
+	return certs, nil
+}
+
+// IsCutOff reports whether a store is a PEM file that ends inside a block. The other formats cannot be read if they
+// are cut off.
+func (s *Store) IsCutOff() bool {
+	kind, _ := s.kind() // "" for what is no store
+	at := bytes.LastIndex(s.Data, []byte("-----BEGIN "))
+	if kind != "PEM" || at < 0 {
+		return false
+	}
+	last, _ := pem.Decode(s.Data[at:])
+	return last == nil
+}
+
+// pemBlocks returns the certificates of a PEM file, and its key if it has one.
+func (s *Store) pemBlocks() (key *pem.Block, certs [][]byte) {
+	for rest := s.Data; ; {
+		var b *pem.Block
+		if b, rest = pem.Decode(rest); b == nil {
+			return key, certs
+		}
+		switch {
+		case b.Type == "CERTIFICATE":
+			certs = append(certs, b.Bytes)
+		case strings.HasSuffix(b.Type, "PRIVATE KEY"):
+			key = b
+		}
+	}
+}
+
+func (s *Store) pemTrusted() ([][]byte, error) {
+	_, certs := s.pemBlocks()
+	return certs, nil
+}
+
+func (s *Store) pemKey() (tls.Certificate, error) {
+	key, certs := s.pemBlocks()
+	if key == nil {
+		return tls.Certificate{}, errors.New("it contains no key")
+	}
+	der, err := s.decryptPEM(key)
+	if err != nil {
+		return tls.Certificate{}, err
+	}
+	private, err := parseKey(der)
+	if err != nil && key.Type == encryptedKey { // nothing else shows that the password is right
+		err = ErrPassword
+	}
+	return tls.Certificate{Certificate: certs, PrivateKey: private}, err
+}
+
+const encryptedKey = "ENCRYPTED PRIVATE KEY"
+
+// decryptPEM returns the content of a key, which may be encrypted as openssl does by default.
+func (s *Store) decryptPEM(key *pem.Block) ([]byte, error) {
+	if key.Type != encryptedKey && key.Headers["Proc-Type"] == "" {
+		return key.Bytes, nil
+	}
+	var encrypted struct {
+		Algorithm pkix.AlgorithmIdentifier
+		Data      []byte
+	}
+	var d decoder
+	d.decode(key.Bytes, &encrypted)
+	plain := d.decryptPBES2(encrypted.Algorithm, encrypted.Data, s.passwordText())
+	if d.err != nil {
+		return nil, fmt.Errorf("its key is encrypted, and not with AES in PKCS #8: %s", encryptAnew.With(hints.File(cmp.Or(s.KeyName, s.Name))))
+	}
+	return plain, nil
+}
+
+// parseKey parses a key in PKCS #8, PKCS #1 or SEC 1.
+func parseKey(der []byte) (crypto.PrivateKey, error) {
+	if k, err := x509.ParsePKCS8PrivateKey(der); err == nil {
+		return k, nil
+	}
+	if k, err := x509.ParsePKCS1PrivateKey(der); err == nil {
+		return k, nil
+	}
+	if k, err := x509.ParseECPrivateKey(der); err == nil {
+		return k, nil
+	}
+	return nil, errors.New("the format of its key is unknown")
+}

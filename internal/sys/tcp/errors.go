@@ -1,0 +1,41 @@
+package tcp
+
+import (
+	"errors"
+	"syscall"
+
+	"github.com/zooctl/zooctl/internal/text/errtext"
+)
+
+// The numbers of Windows Sockets, which match none of the constants in package syscall. No other system uses them.
+const (
+	wsaAddrInUse   syscall.Errno = 10048
+	wsaConnAborted syscall.Errno = 10053
+	wsaConnReset   syscall.Errno = 10054
+	wsaConnRefused syscall.Errno = 10061
+)
+
+var errRefused = errtext.New(wsaConnRefused, "%v", syscall.ECONNREFUSED)
+
+// Worded gives a refused connection the same words on every system. Windows has a sentence in the user's language.
+func Worded(errno syscall.Errno) error {
+	if errno == wsaConnRefused {
+		return errRefused
+	}
+	return errno
+}
+
+// IsRefused reports whether err says that nothing listens at the address.
+func IsRefused(err error) bool {
+	return errors.Is(err, syscall.ECONNREFUSED) || errors.Is(err, wsaConnRefused)
+}
+
+// IsReset reports whether err says that the peer has closed the connection abruptly.
+func IsReset(err error) bool {
+	return errors.Is(err, syscall.ECONNRESET) || errors.Is(err, syscall.EPIPE) || errors.Is(err, wsaConnReset) || errors.Is(err, wsaConnAborted)
+}
+
+// IsAddrInUse reports whether err says that another socket has the port.
+func IsAddrInUse(err error) bool {
+	return errors.Is(err, syscall.EADDRINUSE) || errors.Is(err, wsaAddrInUse)
+}

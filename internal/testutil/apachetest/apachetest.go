@@ -1,0 +1,144 @@
+// Package apachetest runs single servers of Apache ZooKeeper on a folder that the caller prepares and
+// inspects. Local clusters keep their folders to themselves.
+package apachetest
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/zooctl/zooctl/internal/testutil/testport"
+)
+
+// ErrEnded means that a server has ended instead of serving.
+var ErrEnded = errors.New("the server has ended")
+
+// Server is one server. Its folder gets zoo.cfg, server.log and the dataDir "data".
+type Server struct {
+	Dir, Jars string
+	Config    []string // further lines of zoo.cfg
+	JVM       []string // flags
+	Address   string   // for clients
+
+	id    int
+	cmd   *exec.Cmd
+	ended chan struct{}
+}
+
+// New returns n members of an ensemble in numbered folders below dir. With n = 0 it returns one standalone
+// server.
+func New(dir, jars string, n int) (servers []*Server, err error) {
+	var members []string
+	for id := 1; id <= max(n, 1); id++ {
+		var ports [3]int // for clients, the quorum and elections
+		for i := range ports {
+			if ports[i], err = testport.Reserve(); err != nil {
+				return nil, err
+			}
+		}
+		if n > 0 {
+			members = append(members, fmt.Sprintf("server.%d=127.0.0.1:%d:%d", id, ports[1], ports[2]))
+		}
+		own := []string{fmt.Sprint("clientPort=", ports[0]), "clientPortAddress=127.0.0.1", "dataDir=./data", "tickTime=2000", "initLimit=30", "syncLimit=30"}
+		servers = append(servers, &Server{
+			Dir: filepath.Join(dir, fmt.Sprint(id)), Jars: jars, Config: own,
+			Address: fmt.Sprint("127.0.0.1:", ports[0]), id: id,
+		})
+	}
+	if n == 1 {
+		members = append(members, "standaloneEnabled=false")
+	}
+	for _, s := range servers {
+		s.Config = append(s.Config, members...)
+	}
+	return servers, nil
+}
+
+// Data returns the dataDir.
+func (s *Server) Data() string { return filepath.Join(s.Dir, "data") }
+
+// Log returns what the server has printed.
+func (s *Server) Log() string {
+	text, _ := os.ReadFile(filepath.Join(s.Dir, "server.log")) // it may not have started
+	return string(text)
+}
+
+// withWatchdog runs a program until stdin ends, which it does with this process.
+const withWatchdog = `exec 3<&0; (read -r _ <&3; kill -9 $$) >/dev/null 2>&1 & exec "$@"`
+
+// Start starts the server, and does not wait for it.
+func (s *Server) Start() error {
+	err := errors.Join(
+		os.MkdirAll(s.Data(), 0o700),
+		os.WriteFile(filepath.Join(s.Data(), "myid"), fmt.Appendln(nil, s.id), 0o600),
+		os.WriteFile(filepath.Join(s.Dir, "zoo.cfg"), []byte(strings.Join(s.Config, "\n")+"\n"), 0o600))
+	if err != nil {
+		return err
+	}
+	log, err := os.Create(filepath.Join(s.Dir, "server.log"))
+	if err != nil {
+		return err
+	}
+	defer log.Close()
+	java := []string{"-c", withWatchdog, "sh", "java", "-Dzookeeper.admin.enableServer=false", "-Dzookeeper.jmx.log4j.disable=true", "-Dfile.encoding=UTF-8"}
+	main := []string{"-cp", filepath.Join(s.Jars, "*"), "org.apache.zookeeper.server.quorum.QuorumPeerMain", "./zoo.cfg"}
+	cmd := exec.Command("sh", slices.Concat(java, s.JVM, main)...)
+	cmd.Dir, cmd.Stdout, cmd.Stderr = s.Dir, log, log
+	if _, err := cmd.StdinPipe(); err != nil { // Wait closes it
+		return err
+	}
+	if err := cmd.Start(); err != nil {
+		return err
+	}
+	ended := make(chan struct{})
+	s.cmd, s.ended = cmd, ended
+	go func() { // ends with the server
+		_ = cmd.Wait()
+		close(ended)
+	}()
+	return nil
+}
+
+// Await waits until the server serves, and returns its answer to srvr.
+func (s *Server) Await(ctx context.Context) (string, error) {
+	for {
+		if answer := s.srvr(); strings.Contains(answer, "Mode: ") {
+			return answer, nil
+		}
+		select {
+		case <-s.ended:
+			return "", ErrEnded
+		case <-ctx.Done():
+			return "", context.Cause(ctx)
+		case <-time.After(100 * time.Millisecond):
+		}
+	}
+}
+
+func (s *Server) srvr() string {
+	conn, err := net.Dial("tcp", s.Address)
+	if err != nil {
+		return ""
+	}
+	defer conn.Close()
+	_ = conn.SetDeadline(time.Now().Add(5 * time.Second)) // after any failure, the answer is empty
+	_, _ = io.WriteString(conn, "srvr")
+	answer, _ := io.ReadAll(conn)
+	return string(answer)
+}
+
+// Kill ends the server with SIGKILL, if it runs.
+func (s *Server) Kill() {
+	if s.cmd != nil {
+		_ = s.cmd.Process.Kill() // it may have ended
+		<-s.ended
+	}
+}

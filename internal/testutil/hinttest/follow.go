@@ -1,0 +1,167 @@
+package hinttest
+
+import (
+	"cmp"
+	"fmt"
+	"os/exec"
+	"regexp"
+	"runtime"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/zooctl/zooctl/internal/text/hints"
+)
+
+// Step is a command of a hint, as zooctl has printed it.
+type Step struct {
+	Line   string            // for sh; empty if the hint names no command
+	Values map[string]string // what was printed for the names outside commands
+	blanks []string          // the words in capitals
+}
+
+// Find returns a step of the hint that output contains. The step is named as outcome.removeTree; that of the second
+// command of a hint as outcome.removeTree:2.
+func Find(step, output string) (Step, error) {
+	byName, err := declared()
+	if err != nil {
+		return Step{}, err
+	}
+	name, number, _ := strings.Cut(step, ":")
+	hint, ok := byName[name]
+	command, err := strconv.Atoi(cmp.Or(number, "1"))
+	if !ok || err != nil || command < 1 || command > steps(hint) {
+		return Step{}, fmt.Errorf("no constant of the type hints.Hint has the step %s", step)
+	}
+	return find(hint, command, output)
+}
+
+// steps is the number of commands of a hint, or 1 if it has none.
+func steps(h hints.Hint) int { return max(strings.Count(string(h), "`")/2, 1) }
+
+// blank matches a word in capitals, with the $ or - that makes it a variable, a flag or a name such as UTF-8.
+var blank = regexp.MustCompile(`[-$]?\b[A-Z][A-Z_]*\b-?`)
+
+func find(hint hints.Hint, command int, output string) (Step, error) {
+	step := Step{Values: map[string]string{}}
+	for _, part := range hint.Parts() {
+		for _, word := range blank.FindAllString(part.Text, -1) {
+			if part.Command == command && !strings.ContainsAny(word, "$-") {
+				step.blanks = append(step.blanks, word)
+			}
+		}
+	}
+	marks := []string{"'"}
+	if strings.Count(string(hint), "`") == 2 && strings.HasPrefix(string(hint), "`") && strings.HasSuffix(string(hint), "`") {
+		marks = append(marks, "") // as hints.Hint.Line shows it
+	}
+	for _, mark := range marks {
+		printed := expression(hint, command, mark)
+		match := printed.FindStringSubmatch(output)
+		if match == nil {
+			continue
+		}
+		for i, name := range printed.SubexpNames() {
+			step.Values[name] = match[i]
+		}
+		step.Line = step.Values["_line"]
+		delete(step.Values, "_line")
+		delete(step.Values, "")
+		return step, nil
+	}
+	return Step{}, fmt.Errorf("the hint %q was not printed in:\n%s", hint, output)
+}
+
+// expression matches a printed hint, and captures one of its commands and the values outside commands.
+func expression(hint hints.Hint, command int, mark string) *regexp.Regexp {
+	var text strings.Builder
+	within := 0
+	for _, part := range hint.Parts() {
+		if part.Command != within {
+			switch command {
+			case part.Command:
+				text.WriteString(mark + "(?P<_line>")
+			case within:
+				text.WriteString(")" + mark)
+			default:
+				text.WriteString(mark)
+			}
+			within = part.Command
+			if rest, ours := strings.CutPrefix(part.Text, "zooctl "); ours && within != 0 {
+				text.WriteString(`zooctl (?:--[^\t\n]*? )??`) // what hints.Address adds
+				part.Text = rest
+			}
+		}
+		switch {
+		case !part.IsValue:
+			text.WriteString(regexp.QuoteMeta(part.Text))
+		case within == 0:
+			text.WriteString(`(?P<` + part.Text + `>[^\t\n]*)`)
+		default:
+			text.WriteString(`(?:'[^'\n]*'|"[^"\n]*"|\\.|[^'"\\\t\n])+`)
+		}
+	}
+	return regexp.MustCompile(text.String())
+}
+
+// Filled returns the line with its words in capitals replaced. Each of words has the form FILE=backup.yaml.
+func (s Step) Filled(words ...string) (string, error) {
+	given := map[string]string{}
+	for _, word := range words {
+		name, value, _ := strings.Cut(word, "=")
+		given[name] = value
+	}
+	for _, name := range s.blanks {
+		if _, ok := given[name]; !ok {
+			return "", fmt.Errorf("%s: the user has to know %s; print its value, or give %[2]s=VALUE", s.Line, name)
+		}
+	}
+	return blank.ReplaceAllStringFunc(s.Line, func(word string) string {
+		if value, ok := given[word]; ok {
+			return value
+		}
+		return word
+	}), nil
+}
+
+// Shell returns the shell that runs the lines of hints: sh, or on macOS zsh, into which its users paste them.
+func Shell() string {
+	if _, err := exec.LookPath("zsh"); err == nil && runtime.GOOS == "darwin" {
+		return "zsh"
+	}
+	return "sh"
+}
+
+// Follow finds a step in output as [Find] does, has [Shell] run its command, and returns what that has printed. A failure
+// of either ends the test. words are as for [Step.Filled].
+func Follow(t testing.TB, step, output string, words ...string) string {
+	t.Helper()
+	found, err := Find(step, output)
+	if err != nil {
+		t.Fatal(err)
+	}
+	line, err := found.Filled(words...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if runtime.GOOS == "windows" {
+		t.Skip("needs Unix: hints are quoted for sh")
+	}
+	sh := exec.CommandContext(t.Context(), Shell(), "-c", line)
+	sh.Env = append(sh.Environ(), "ZOOCTL_SERVERS=,") // a line that names no ensemble fails
+	said, err := sh.CombinedOutput()
+	if err != nil {
+		t.Fatalf("%s: %v\n%s", line, err, said)
+	}
+	return string(said)
+}
+
+// Values is [Follow] for a hint without a command. It returns what was printed for each name, for the test to act on.
+func Values(t testing.TB, step, output string) map[string]string {
+	t.Helper()
+	found, err := Find(step, output)
+	if err != nil || found.Line != "" {
+		t.Fatalf("%s %s: %v", step, found.Line, err)
+	}
+	return found.Values
+}

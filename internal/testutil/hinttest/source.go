@@ -1,0 +1,126 @@
+// Package hinttest lets tests follow hints, and checks that every hint has such a test.
+package hinttest
+
+import (
+	"errors"
+	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"sync"
+
+	"github.com/zooctl/zooctl/internal/text/hints"
+)
+
+// declared has the hints of zooctl by their names, such as outcome.removeTree. It reads them from the source, so
+// hints cost nothing at the start of the program, and none can be left out of a list.
+var declared = sync.OnceValues(func() (map[string]hints.Hint, error) {
+	root, err := moduleRoot()
+	if err != nil {
+		return nil, err
+	}
+	return declaredBelow(root)
+})
+
+// startDir is read before any test can change it.
+var startDir, _ = os.Getwd() // moduleRoot reports a failure
+
+func moduleRoot() (string, error) {
+	for dir := startDir; dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
+		if _, err := os.Stat(filepath.Join(dir, "go.mod")); err == nil {
+			return dir, nil
+		}
+	}
+	return "", errors.New("the test runs outside the module")
+}
+
+func declaredBelow(root string) (map[string]hints.Hint, error) {
+	byName := map[string]hints.Hint{}
+	var failed error
+	err := eachFile(root, isProduct, "hints.Hint", func(f sourceFile) {
+		for spec := range ast.Preorder(f.File) {
+			name, text, ok := hintConstant(spec)
+			if !ok {
+				continue
+			}
+			name = f.Name.Name + "." + name
+			if _, taken := byName[name]; taken {
+				failed = fmt.Errorf("two hints are named %s", name)
+			}
+			byName[name] = hints.Hint(text)
+		}
+	})
+	return byName, errors.Join(err, failed)
+}
+
+// hintConstant reads NAME hints.Hint = "TEXT".
+func hintConstant(n ast.Node) (name, text string, ok bool) {
+	spec, ok := n.(*ast.ValueSpec)
+	if !ok || len(spec.Values) != 1 || !isSelector(spec.Type, "hints", "Hint") {
+		return "", "", false
+	}
+	text, ok = constantText(spec.Values[0])
+	return spec.Names[0].Name, text, ok
+}
+
+func isSelector(e ast.Expr, pkg, name string) bool {
+	selector, ok := e.(*ast.SelectorExpr)
+	return ok && selector.Sel.Name == name && fmt.Sprint(selector.X) == pkg
+}
+
+// constantText returns the value of a string literal, or of a sum of them.
+func constantText(e ast.Node) (string, bool) {
+	switch e := e.(type) {
+	case *ast.BasicLit:
+		text, err := strconv.Unquote(e.Value)
+		return text, err == nil && e.Kind == token.STRING
+	case *ast.BinaryExpr:
+		left, leftOK := constantText(e.X)
+		right, rightOK := constantText(e.Y)
+		return left + right, leftOK && rightOK
+	}
+	return "", false
+}
+
+type sourceFile struct {
+	*ast.File
+	path      string // from the root of the module
+	positions *token.FileSet
+}
+
+func isTest(path string) bool { return strings.HasSuffix(path, "_test.go") }
+
+func isProduct(path string) bool {
+	dir := filepath.ToSlash(filepath.Dir(path))
+	return !isTest(path) && !strings.HasSuffix(dir, "test") && !strings.HasPrefix(path, "scripts/") && dir != "internal/testutil/testkind"
+}
+
+// eachFile parses the Go files below root that are wanted and contain a text.
+func eachFile(root string, wanted func(path string) bool, text string, use func(sourceFile)) error {
+	files := os.DirFS(root)
+	return fs.WalkDir(files, ".", func(path string, entry fs.DirEntry, err error) error {
+		switch {
+		case err != nil:
+			return err
+		case entry.IsDir() && path != "." && (entry.Name() == "testdata" || strings.HasPrefix(entry.Name(), ".")):
+			return fs.SkipDir
+		case !strings.HasSuffix(path, ".go") || !wanted(path):
+			return nil
+		}
+		source, err := fs.ReadFile(files, path)
+		if err != nil || !strings.Contains(string(source), text) {
+			return err
+		}
+		positions := token.NewFileSet()
+		file, err := parser.ParseFile(positions, path, source, parser.ParseComments|parser.SkipObjectResolution)
+		if err == nil {
+			use(sourceFile{file, path, positions})
+		}
+		return err
+	})
+}

@@ -1,0 +1,237 @@
+//go:build unix
+
+package kdctest
+
+import (
+	"fmt"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"sync"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
+)
+
+// Realm is a running realm. It ends with the test.
+type Realm struct {
+	Name   string
+	Config string // the path of its krb5.conf
+	Addr   string // of the KDC, for TCP and UDP
+
+	t        testing.TB
+	dir      string
+	sections string // more of kdc.conf
+	kdc      *exec.Cmd
+	ended    chan struct{}
+}
+
+// Start starts the realm ZOO.TEST. Without MIT's programs the test is skipped, but fails in CI.
+func Start(t testing.TB) *Realm {
+	t.Helper()
+	return StartNamed(t, "ZOO.TEST")
+}
+
+// StartNamed starts a realm with another name.
+func StartNamed(t testing.TB, name string) *Realm {
+	t.Helper()
+	dir := t.TempDir()
+	r := &Realm{Name: name, Config: filepath.Join(dir, "krb5.conf"), t: t, dir: dir}
+	r.configure()
+	r.run("kdb5_util", "create", "-s", "-r", name, "-P", "master-test")
+	r.start()
+	return r
+}
+
+func (r *Realm) start() {
+	r.t.Helper()
+	starting.Lock()
+	defer starting.Unlock()
+	for range 5 { // another program may take the port first
+		r.configure()
+		if r.listen() {
+			return
+		}
+	}
+	r.t.Fatalf("the KDC does not start:\n%s", r.Log())
+}
+
+// starting keeps two KDCs from choosing one free port, which they would share without an error.
+var starting sync.Mutex
+
+// configure writes the configuration, with a port that is free now.
+func (r *Realm) configure() {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	r.Addr = l.Addr().String()
+	_ = l.Close()
+	r.write("krb5.conf", fmt.Sprintf(`[libdefaults]
+  dns_lookup_kdc = false
+  dns_lookup_realm = false
+  dns_canonicalize_hostname = false
+  rdns = false
+  qualify_shortname = ""
+  udp_preference_limit = 1
+  default_realm = %[1]s
+[realms]
+  %[1]s = {
+    kdc = %[2]s
+  }
+`, r.Name, r.Addr))
+	r.write("kdc.conf", fmt.Sprintf(`[kdcdefaults]
+  kdc_listen = %[2]s
+  kdc_tcp_listen = %[2]s
+[realms]
+  %[1]s = {
+    database_name = %[3]s/principals
+    key_stash_file = %[3]s/stash
+    supported_enctypes = aes256-cts-hmac-sha1-96:normal
+  }
+[logging]
+  default = FILE:%[3]s/kdc.log
+%[4]s`, r.Name, r.Addr, r.dir, r.sections))
+}
+
+// listen starts the KDC, and reports whether it serves.
+func (r *Realm) listen() bool {
+	kdc, ended := r.command("krb5kdc", "-n"), make(chan struct{})
+	if err := kdc.Start(); err != nil {
+		r.t.Fatal(err)
+	}
+	r.kdc, r.ended = kdc, ended
+	go func() { // ends with the KDC
+		_ = kdc.Wait()
+		close(ended)
+	}()
+	r.t.Cleanup(r.Stop)
+	timeout := time.After(time.Minute)
+	for !strings.Contains(r.Log(), "commencing operation") {
+		select {
+		case <-ended:
+			return false
+		case <-timeout:
+			r.t.Fatalf("the KDC does not start:\n%s", r.Log())
+		case <-time.After(5 * time.Millisecond):
+		}
+	}
+	return true
+}
+
+// Stop ends the KDC, so that it refuses connections.
+func (r *Realm) Stop() {
+	_ = r.kdc.Process.Kill() // it may have ended
+	<-r.ended
+}
+
+// Pause makes the KDC accept connections and answer none, until resume is called.
+func (r *Realm) Pause() (resume func()) {
+	_ = r.kdc.Process.Signal(syscall.SIGSTOP) // a KDC that has ended fails the test later
+	return func() { _ = r.kdc.Process.Signal(syscall.SIGCONT) }
+}
+
+// Log returns the KDC's log, which has a line for each request.
+func (r *Realm) Log() string {
+	text, _ := os.ReadFile(filepath.Join(r.dir, "kdc.log")) // it is missing before the start
+	return string(text)
+}
+
+// Admin runs a command of kadmin.
+func (r *Realm) Admin(words ...string) {
+	r.t.Helper()
+	r.run("kadmin.local", words...)
+}
+
+// Keytab returns the path of a principal's keytab. The first call adds the principal, with options of addprinc.
+func (r *Realm) Keytab(principal string, options ...string) string {
+	r.t.Helper()
+	file := r.path(principal, ".keytab")
+	if _, err := os.Stat(file); err != nil {
+		r.Admin(append(append([]string{"addprinc", "+requires_preauth", "-randkey"}, options...), principal)...)
+		r.Admin("ktadd", "-norandkey", "-k", file, principal)
+	}
+	return file
+}
+
+// Cache runs kinit for a principal, with options, and returns the path of the ticket cache.
+func (r *Realm) Cache(principal string, options ...string) string {
+	r.t.Helper()
+	file := r.path(principal, ".ccache")
+	r.run("kinit", append(append([]string{"-k", "-t", r.Keytab(principal), "-c", file}, options...), principal)...)
+	return file
+}
+
+// Client runs one of MIT's client programs, such as kinit or kvno, on a ticket cache, and reports whether it succeeds.
+func (r *Realm) Client(cache, program string, args ...string) bool {
+	r.t.Helper()
+	cmd := r.command(program, args...)
+	cmd.Env = append(cmd.Env, "KRB5CCNAME="+cache)
+	return cmd.Run() == nil
+}
+
+// Kinit puts a principal's ticket into a cache or a collection of any type.
+func (r *Realm) Kinit(cache, principal string) {
+	r.t.Helper()
+	if !r.Client(cache, "kinit", "-k", "-t", r.Keytab(principal), principal) {
+		r.t.Fatalf("kinit of %s into %s fails:\n%s", principal, cache, r.Log())
+	}
+}
+
+// Configure adds sections to the configuration of the KDC, and starts it again.
+func (r *Realm) Configure(sections string) {
+	r.t.Helper()
+	r.Stop()
+	r.sections += sections + "\n"
+	_ = os.Remove(filepath.Join(r.dir, "kdc.log")) // listen waits for a line in it
+	r.start()
+}
+
+// ServerFlags returns the flags with which the JVM of a ZooKeeper server accepts the realm's clients as
+// zookeeper/localhost.
+func (r *Realm) ServerFlags() []string {
+	r.t.Helper()
+	jaas := r.write("server.jaas", fmt.Sprintf(`Server {
+  com.sun.security.auth.module.Krb5LoginModule required
+  doNotPrompt=true useKeyTab=true storeKey=true keyTab=%q principal="zookeeper/localhost@%s";
+};
+`, r.Keytab("zookeeper/localhost"), r.Name))
+	return []string{
+		"-Djava.security.krb5.conf=" + r.Config, "-Djava.security.auth.login.config=" + jaas,
+		"-Dzookeeper.authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider",
+	}
+}
+
+func (r *Realm) path(principal, suffix string) string {
+	return filepath.Join(r.dir, strings.ReplaceAll(principal, "/", "_")+suffix)
+}
+
+func (r *Realm) write(name, text string) string {
+	file := filepath.Join(r.dir, name)
+	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
+		r.t.Fatal(err)
+	}
+	return file
+}
+
+func (r *Realm) run(program string, args ...string) {
+	r.t.Helper()
+	if out, err := r.command(program, args...).CombinedOutput(); err != nil {
+		r.t.Fatalf("%s %s: %v\n%s", program, args, err, out)
+	}
+}
+
+func (r *Realm) command(program string, args ...string) *exec.Cmd {
+	r.t.Helper()
+	path, err := exec.LookPath("/usr/sbin/" + program) // only root has it in the PATH
+	if err != nil {
+		path = testkind.Program(r.t, program)
+	}
+	cmd := exec.Command(path, args...)
+	cmd.Env = []string{"KRB5_CONFIG=" + r.Config, "KRB5_KDC_PROFILE=" + filepath.Join(r.dir, "kdc.conf")}
+	return cmd
+}

@@ -1,0 +1,79 @@
+package hints
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/zooctl/zooctl/internal/text/shellquote"
+)
+
+const program = "zooctl "
+
+// withoutEnsemble are the commands that need no ensemble, or take its name as an argument.
+var withoutEnsemble = []string{"cluster", "context", "demo", "disk", "exit", "help", "jobs", "kill", "server"}
+
+// Address adds flags, such as --context prod, to each command in the text of a hint that works on an ensemble.
+// Otherwise the command would go to the user's default ensemble. A command that begins with flags of its own stays.
+func Address(text string, flags []string) string {
+	if len(flags) == 0 {
+		return text
+	}
+	if line, isLine := strings.CutPrefix(text, program); isLine {
+		return program + addressed(line, asWords(flags, shellquote.Word))
+	}
+	pieces := strings.Split(text, "'"+program)
+	for i := 1; i < len(pieces); i++ {
+		pieces[i] = addressed(pieces[i], asWords(flags, shellquote.InHint))
+	}
+	return strings.Join(pieces, "'"+program)
+}
+
+func addressed(line, flags string) string {
+	name := line[:strings.IndexAny(line+" ", " '")]
+	if strings.HasPrefix(name, "-") || slices.Contains(withoutEnsemble, name) {
+		return line
+	}
+	return flags + " " + line
+}
+
+// CutCommand slices text around its first command of zooctl, which keeps its quotes. Who wraps text must not break
+// a command, since sh would run the first line of it alone.
+func CutCommand(text string) (before, command, after string) {
+	start := strings.Index(text, "'"+program)
+	if start < 0 {
+		return text, "", ""
+	}
+	for i := start + 1; i < len(text); i++ {
+		opensValue := strings.ContainsRune(" :@", rune(text[i-1])) || strings.HasSuffix(text[:i], `'\'`)
+		switch c := text[i]; {
+		case c == '\\':
+			i++
+		case c == '"', c == '\'' && opensValue:
+			i += 1 + strings.IndexByte(text[i+1:], c)
+		case c == '\'':
+			return text[:start], text[start : i+1], text[i+1:]
+		}
+	}
+	return text, "", ""
+}
+
+// ForShell returns the text of a hint as zooctl's own shell takes its commands: without the name of the program. A
+// command that opens a shell is for another terminal, and keeps it.
+func ForShell(text string) string {
+	if line, isLine := strings.CutPrefix(text, program); isLine && !opensShell(line) {
+		return line
+	}
+	pieces := strings.Split(text, "'"+program)
+	for i := 1; i < len(pieces); i++ {
+		if opensShell(pieces[i]) {
+			pieces[i] = program + pieces[i]
+		}
+	}
+	return strings.Join(pieces, "'")
+}
+
+func opensShell(line string) bool {
+	command, _, _ := strings.Cut(line, "'")
+	words := strings.Fields(command)
+	return len(words) > 0 && (words[0] == "shell" || words[0] == "demo" || (words[0][0] == '-' && words[len(words)-1] == "shell"))
+}

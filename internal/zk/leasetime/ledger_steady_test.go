@@ -1,0 +1,19 @@
+package leasetime
+
+import (
+	"testing"
+	"time"
+)
+
+func TestLatePingDelaysOnlyAHolderThatHasNoMarginToSpare(t *testing.T) {
+	t.Parallel()
+	const late = 6 * time.Second
+	for timeout, want := range map[time.Duration]bool{DefaultTimeout: false, 10 * time.Minute: true} {
+		var k Ledger
+		k.Connect(time.Second, timeout)
+		k.Hear(time.Second + late)
+		if got := k.Steady(time.Second + late); got != want {
+			t.Errorf("with a timeout of %v, steady: %v", timeout, got)
+		}
+	}
+}

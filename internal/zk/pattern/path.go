@@ -1,0 +1,75 @@
+package pattern
+
+import (
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/zooctl/zooctl/internal/zk/zpath"
+)
+
+// Path is a pattern for absolute paths. A part "**" matches any number of levels, and at the end at least one.
+type Path struct {
+	Parts []Name
+
+	text string
+}
+
+// ParsePath parses a pattern for paths.
+func ParsePath(text string) (*Path, error) {
+	rest, absolute := strings.CutPrefix(text, "/")
+	if !absolute {
+		return nil, malformed(text, errors.New(`it does not begin with "/"`))
+	}
+	p := &Path{text: text}
+	if rest == "" {
+		return p, nil
+	}
+	for part := range strings.SplitSeq(rest, "/") {
+		name, err := parseName(part)
+		if err != nil {
+			return nil, malformed(text, err)
+		}
+		p.Parts = append(p.Parts, name)
+	}
+	return p, nil
+}
+
+// Subtrees parses a pattern for subtrees to leave alone. It may end with "/".
+func Subtrees(text string) (*Path, error) {
+	if len(text) > 2 {
+		text = strings.TrimSuffix(text, "/")
+	}
+	return ParsePath(text)
+}
+
+// MatchesAll reports whether the pattern names no znode in particular: "/", "/*", "/**".
+func (p *Path) MatchesAll() bool {
+	return !slices.ContainsFunc(p.Parts, func(n Name) bool { return !n.MatchesAll() })
+}
+
+// Covers reports whether a znode or one above it matches, or has the pattern as its path.
+func (p *Path) Covers(path string) bool {
+	if zpath.Within(path, p.text) {
+		return true
+	}
+	rest := strings.TrimPrefix(path, "/")
+	// After a mismatch, the last "**" takes one more level. Earlier ones never need to.
+	retryPart, retryRest := -1, ""
+	for i := 0; i < len(p.Parts); i++ {
+		name, after, _ := strings.Cut(rest, "/")
+		switch {
+		case rest == "":
+			return false
+		case p.Parts[i].AnyLevels():
+			retryPart, retryRest = i, after
+		case p.Parts[i].Match(name):
+			rest = after
+		case retryPart < 0:
+			return false
+		default:
+			i, rest = retryPart-1, retryRest
+		}
+	}
+	return true
+}

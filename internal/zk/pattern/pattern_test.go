@@ -1,0 +1,84 @@
+package pattern
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"os/exec"
+	"strings"
+	"testing"
+
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
+)
+
+func TestNamesMatchAsInSh(t *testing.T) {
+	t.Parallel()
+	testkind.Unix(t, "sh")
+	elements := strings.Fields(`* * ? a k 1 ! - {a,k} \* \[ [!k] [a-k] [!a-k] []a] [!]] [a-] [-a] [[:digit:]] [![:alpha:]1] [a\]]`)
+	names := strings.Fields(`a k ak ka 1 a1 ! - ] [ * .a {a,k} keep`)
+	random := rand.New(rand.NewPCG(1, 2))
+	var script strings.Builder
+	for range 400 {
+		text := ""
+		for range 1 + random.IntN(3) {
+			text += elements[random.IntN(len(elements))]
+		}
+		p, err := ParseName(text)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, name := range names {
+			fmt.Fprintf(&script, "case '%[1]s' in (%[2]s) m=true;; *) m=false;; esac; [ $m = %[3]t ] || echo '%[2]s on %[1]s: %[3]t'\n", name, text, p.Match(name))
+		}
+	}
+	sh := exec.Command("sh")
+	sh.Env = []string{"LC_ALL=C"}
+	sh.Stdin = strings.NewReader(script.String())
+	if out, err := sh.CombinedOutput(); err != nil || len(out) > 0 {
+		t.Errorf("sh disagrees: %v\n%s", err, out)
+	}
+}
+
+func TestMalformedPatternsAreRefused(t *testing.T) {
+	t.Parallel()
+	for _, text := range []string{"", "a", "//", "/a//b", "/a/../b", "/[", "/x*/[a", "/[]", "/[!]", "/[a-", `/a\`, "/[z-a]", "/[[:word:]]", "/[a/b]", "/\xff"} {
+		if _, err := Subtrees(text); err == nil {
+			t.Errorf("%q is accepted", text)
+		}
+	}
+}
+
+func TestCovers(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct{ pattern, covered, others string }{
+		{"/", "/ /a", ""},
+		{"/a/", "/a /a/b", "/ /ab"},
+		{"/a/**", "/a/b /a/b/c", "/a /b/a"},
+		{"/a/**/s", "/a/s /a/x/y/s/k", "/a /a/x /s /a/x/st"},
+		{"/**/a/b/**/c", "/a/a/b/c /x/a/b/y/c/d", "/a/x/b/c /a/b"},
+		{"/[^k]?", "/éé/x", "/ka /é"},
+		{"/a[1]", "/a1 /a[1]/x", "/a"},
+	} {
+		p, err := Subtrees(c.pattern)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for want, paths := range map[bool]string{true: c.covered, false: c.others} {
+			for path := range strings.FieldsSeq(paths) {
+				if p.Covers(path) != want {
+					t.Errorf("%s covers %s: want %t", c.pattern, path, want)
+				}
+			}
+		}
+	}
+}
+
+// FuzzCovers checks that a pattern covers whole subtrees.
+func FuzzCovers(f *testing.F) {
+	f.Add("/a/**/[!k]*", "/a/b/c")
+	f.Add(`/[[:digit:]\]-]?`, "/1a")
+	f.Fuzz(func(t *testing.T, text, path string) {
+		if p, err := Subtrees(text); err == nil && p.Covers(path) && !p.Covers(path+"/child") {
+			t.Errorf("%q covers %q, but not its child", text, path)
+		}
+	})
+}

@@ -1,0 +1,61 @@
+package pattern
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/zooctl/zooctl/internal/zk/zpath"
+)
+
+// Rebase returns patterns that cover below the path to what the given ones cover below from.
+func Rebase(patterns []string, from, to string) []string {
+	if from == to {
+		return patterns
+	}
+	var rebased []string
+	for _, text := range patterns {
+		parts := pathNames(text)
+		for at, reached := range reachedParts(parts, pathNames(from)) {
+			if reached {
+				rebased = append(rebased, Below(to, strings.Join(parts[at:], "/")))
+			}
+		}
+	}
+	return rebased
+}
+
+// Below returns the pattern that matches what text does if its paths begin at root.
+func Below(root, text string) string {
+	return "/" + strings.Join(slices.Concat(pathNames(Escape(root)), pathNames(text)), "/")
+}
+
+// Reaches reports whether the pattern can cover a znode of the subtree at root.
+func (p *Path) Reaches(root string) bool {
+	return p.Covers(root) || zpath.Within(p.text, root) || slices.Contains(reachedParts(pathNames(p.text), pathNames(root)), true)
+}
+
+// reachedParts says for each part of a pattern, and for its end, whether a match of names can continue there.
+func reachedParts(parts, names []string) []bool {
+	reached := make([]bool, len(parts)+1)
+	reached[0] = true
+	for _, name := range names {
+		next := make([]bool, len(reached))
+		for at, part := range parts {
+			p, err := ParseName(part)
+			switch {
+			case !reached[at] || err != nil:
+			case p.AnyLevels():
+				next[at], reached[at+1] = true, true
+			case p.Match(name):
+				next[at+1] = true
+			}
+		}
+		next[len(parts)] = next[len(parts)] || reached[len(parts)] // a pattern covers all below a match
+		reached = next
+	}
+	return reached
+}
+
+func pathNames(path string) []string {
+	return strings.FieldsFunc(path, func(r rune) bool { return r == '/' })
+}

@@ -1,8 +1,0 @@
-//go:build unix && !darwin
-
-package guard
-
-import "time"
-
-// unreportedGroups returns nothing. On Linux, the owner adopts a job whose guard was killed.
-func unreportedGroups(time.Time) []int { return nil }

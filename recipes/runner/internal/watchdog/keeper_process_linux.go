@@ -1,0 +1,198 @@
+package watchdog
+
+import (
+	"syscall"
+	"unsafe"
+)
+
+// This file runs in a keeper: a fork without Go's other threads, which must not enter the runtime. So nothing here
+// allocates or grows its stack, and all signals stay blocked.
+
+// orders is the memory that a guard shares with a keeper. The guard writes to it only while the keeper has no job.
+type orders struct {
+	guard, events uintptr // its process id; the pipe to it
+	awaited       uint64  // the signals that the keeper waits for
+	name          [16]byte
+	pageSize      uintptr
+	fileLimit     syscall.Rlimit
+	pending       uint32   // 1 if job is to start
+	job           [12]call // from the fork to the exec of a command
+
+	// The rest is the keeper's own.
+	mask   uint64 // of signals, for jobs
+	action [4]uint64
+	leader [2]call
+	status syscall.WaitStatus
+	event  event
+}
+
+type call struct{ trap, a, b, c, d uintptr }
+
+const (
+	joinGroup  = 1 // the place of setpgid in orders.job
+	vforkFlags = syscall.CLONE_VM | syscall.CLONE_VFORK
+	setMask    = 2 // SIG_SETMASK
+	maskSize   = 8
+	ignored    = 1 // SIG_IGN
+)
+
+//go:nosplit
+//go:norace
+func raw(trap, a, b, c, d uintptr) (uintptr, syscall.Errno) {
+	result, _, errno := syscall.RawSyscall6(trap, a, b, c, d, 0, 0)
+	return result, errno
+}
+
+// do makes a system call whose failure changes nothing that the keeper could mend.
+//
+//go:nosplit
+//go:norace
+func do(trap, a, b, c, d uintptr) uintptr {
+	result, _, _ := syscall.RawSyscall6(trap, a, b, c, d, 0, 0)
+	return result
+}
+
+// fork starts the keeper.
+//
+//go:nosplit
+//go:norace
+func (o *orders) fork() (pid uintptr, errno syscall.Errno) {
+	o.action[0] = ^uint64(0)
+	do(syscall.SYS_RT_SIGPROCMASK, setMask, uintptr(unsafe.Pointer(&o.action)), uintptr(unsafe.Pointer(&o.mask)), maskSize)
+	if pid, errno = raw(syscall.SYS_CLONE, syscall.CLONE_FILES|uintptr(syscall.SIGCHLD), 0, 0, 0); errno == 0 && pid == 0 {
+		o.prepare()
+		o.dropHeap()
+		o.serve()
+	}
+	do(syscall.SYS_RT_SIGPROCMASK, setMask, uintptr(unsafe.Pointer(&o.mask)), 0, maskSize)
+	return pid, errno
+}
+
+//go:nosplit
+//go:norace
+func (o *orders) prepare() {
+	do(syscall.SYS_PRCTL, syscall.PR_SET_PDEATHSIG, uintptr(syscall.SIGKILL), 0, 0)
+	if do(syscall.SYS_GETPPID, 0, 0, 0, 0) != o.guard {
+		do(syscall.SYS_EXIT_GROUP, 0, 0, 0, 0)
+	}
+	do(syscall.SYS_PRCTL, setChildSubreaper, 1, 0, 0)
+	do(syscall.SYS_PRCTL, syscall.PR_SET_NAME, uintptr(unsafe.Pointer(&o.name)), 0, 0) // that of the forking thread may be zooctl
+	do(syscall.SYS_SETPGID, 0, 0, 0, 0)                                                // an enclosing zooctl then takes it for a guard
+	// A command must not run Go's handlers before its exec.
+	for s := uintptr(1); s <= 8*maskSize; s++ {
+		if do(syscall.SYS_RT_SIGACTION, s, 0, uintptr(unsafe.Pointer(&o.action)), maskSize); o.action[0] != ignored {
+			o.action[0], o.action[1] = 0, 0
+			do(syscall.SYS_RT_SIGACTION, s, uintptr(unsafe.Pointer(&o.action)), 0, maskSize)
+		}
+	}
+	o.leader[0].trap, o.leader[0].a = syscall.SYS_CLONE, vforkFlags
+	o.leader[1].trap = syscall.SYS_EXIT_GROUP
+}
+
+// dropHeap frees the keeper's copy of the guard's heap, except for the pages of its stack.
+//
+//go:nosplit
+//go:norace
+func (o *orders) dropHeap() {
+	const arenaSize = 64 << 20 // Go reserves its heap in such aligned pieces
+	var onStack byte
+	page := uintptr(unsafe.Pointer(&onStack)) &^ (o.pageSize - 1)
+	arena, low, high := page&^(arenaSize-1), page-o.pageSize, page+2*o.pageSize
+	if arena < low && high < arena+arenaSize {
+		do(syscall.SYS_MADVISE, arena, low-arena, syscall.MADV_DONTNEED, 0)
+		do(syscall.SYS_MADVISE, high, arena+arenaSize-high, syscall.MADV_DONTNEED, 0)
+	}
+}
+
+// serve starts commands, reaps children, and passes signals on to the guard. It never returns.
+//
+//go:nosplit
+//go:norace
+func (o *orders) serve() {
+	for {
+		if o.pending == 1 {
+			o.pending = 0
+			o.start()
+		}
+		switch s, errno := raw(syscall.SYS_RT_SIGTIMEDWAIT, uintptr(unsafe.Pointer(&o.awaited)), 0, 0, maskSize); {
+		case errno != 0:
+		case s == uintptr(syscall.SIGCHLD):
+			o.reap()
+		case s != uintptr(syscall.SIGCONT):
+			do(syscall.SYS_KILL, o.guard, s, 0, 0)
+		}
+	}
+}
+
+// start starts a command in a new group, which it does not lead: see deadLeader.
+//
+//go:nosplit
+//go:norace
+func (o *orders) start() {
+	e := &o.event
+	e.first, e.changed, e.childless = 0, false, false
+	leader := o.vfork(&o.leader[0])
+	if leader > 0 {
+		do(syscall.SYS_SETPGID, leader, leader, 0, 0)
+		e.group, o.job[joinGroup].b = int32(leader), leader
+		first := o.vfork(&o.job[0])
+		do(syscall.SYS_WAIT4, leader, 0, syscall.WALL, 0)
+		if e.errno == 0 {
+			e.first = int32(first)
+		} else if first > 0 {
+			do(syscall.SYS_WAIT4, first, 0, syscall.WALL, 0)
+		}
+	}
+	do(syscall.SYS_WRITE, o.events, uintptr(unsafe.Pointer(e)), unsafe.Sizeof(*e), 0)
+}
+
+// vfork makes the first call, a clone, and has the child make those after it, up to an exec or an exit. It returns the
+// child or 0, and sets event.errno.
+//
+// The child runs on the keeper's stack, while the keeper waits in the clone. One statement makes all calls, so the
+// child leaves the same return addresses there that the keeper needs.
+//
+//go:nosplit
+//go:norace
+//go:nocheckptr
+func (o *orders) vfork(first *call) uintptr {
+	const mostOfAChild = 2 // the result of dup3 for stderr
+	o.event.errno = 0
+	for c := first; ; {
+		switch result, errno := raw(c.trap, c.a, c.b, c.c, c.d); {
+		case errno == 0 && result > mostOfAChild:
+			return result
+		case errno == 0:
+			c = (*call)(unsafe.Add(unsafe.Pointer(c), unsafe.Sizeof(*c)))
+		case c == first:
+			o.event.errno = errno
+			return 0
+		default:
+			o.event.errno, c = errno, &o.leader[1]
+		}
+	}
+}
+
+// reap collects the children that have ended, and reports a change of the first process or the end of the last.
+//
+//go:nosplit
+//go:norace
+func (o *orders) reap() {
+	e := &o.event
+	if e.first == 0 || e.childless {
+		return
+	}
+	for e.changed = false; ; {
+		pid, errno := raw(syscall.SYS_WAIT4, ^uintptr(0), uintptr(unsafe.Pointer(&o.status)), syscall.WNOHANG|syscall.WUNTRACED|syscall.WALL, 0)
+		if errno != 0 || pid == 0 {
+			e.childless = errno == syscall.ECHILD
+			break
+		}
+		if pid == uintptr(e.first) {
+			e.changed, e.status = true, o.status
+		}
+	}
+	if e.changed || e.childless {
+		do(syscall.SYS_WRITE, o.events, uintptr(unsafe.Pointer(e)), unsafe.Sizeof(*e), 0)
+	}
+}

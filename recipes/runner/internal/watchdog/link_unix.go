@@ -1,0 +1,148 @@
+//go:build unix
+
+package watchdog
+
+import (
+	"io"
+	"os"
+	"slices"
+	"sync"
+	"syscall"
+)
+
+// maxFiles is the most descriptors that a message has.
+const maxFiles = 4
+
+// calling lets one link at a time make a system call; none of them blocks. On a busy machine Go starts a thread for
+// each call that is held up, and ends the program if the limit of processes forbids that.
+var calling sync.Mutex
+
+// Link is one end of the socket between a guard and its owner. One goroutine may send while another receives.
+type Link struct {
+	file     *os.File
+	raw      syscall.RawConn
+	received codec // not yet decoded
+	written  []byte
+}
+
+// NewLink returns the owner's end of a new link, and the descriptor of the guard's end. The link takes
+// a message of firstSize bytes before the guard reads.
+func NewLink(firstSize int) (ours *Link, theirs int, err error) {
+	syscall.ForkLock.RLock() // macOS cannot make a socket close-on-exec at once
+	fds, err := syscall.Socketpair(syscall.AF_UNIX, syscall.SOCK_STREAM, 0)
+	if err == nil {
+		syscall.CloseOnExec(fds[0])
+		syscall.CloseOnExec(fds[1])
+	}
+	syscall.ForkLock.RUnlock()
+	if err != nil {
+		return nil, 0, err
+	}
+	const leastBuffer = 8 << 10 // of macOS
+	if firstSize > leastBuffer/2 {
+		_ = syscall.SetsockoptInt(fds[0], syscall.SOL_SOCKET, syscall.SO_SNDBUF, firstSize+128<<10) // Linux has that much anyway
+		_ = syscall.SetsockoptInt(fds[1], syscall.SOL_SOCKET, syscall.SO_RCVBUF, firstSize+128<<10)
+	}
+	return openLink(fds[0]), fds[1], nil
+}
+
+func openLink(fd int) *Link {
+	_ = syscall.SetNonblock(fd, true) // a bad descriptor fails at its first use
+	l := &Link{file: os.NewFile(uintptr(fd), "guard"), received: codec{reading: true}}
+	l.raw, _ = l.file.SyscallConn() // fails only for nil
+	return l
+}
+
+// Close ends a call of Receive, too.
+func (l *Link) Close() error { return l.file.Close() }
+
+func (l *Link) closeForWriting() {
+	_ = l.raw.Control(func(fd uintptr) { _ = syscall.Shutdown(int(fd), syscall.SHUT_WR) }) // it may be closed
+}
+
+// Send writes a message. The descriptors in it stay open.
+func (l *Link) Send(m Message) error {
+	c := codec{data: append(l.written[:0], make([]byte, numberSize)...)}
+	m.code(&c)
+	l.written = c.data
+	(&codec{data: c.data[:0]}).length(len(c.data))
+	var rights []byte
+	if len(c.fds) > 0 {
+		rights = syscall.UnixRights(c.fds...)
+	}
+	var failed error
+	err := l.raw.Write(func(fd uintptr) bool {
+		calling.Lock()
+		defer calling.Unlock()
+		for len(c.data) > 0 && failed == nil {
+			switch n, err := syscall.SendmsgN(int(fd), c.data, rights, nil, noSigpipe); err {
+			case nil:
+				c.data, rights = c.data[n:], nil
+			case syscall.EAGAIN:
+				return false
+			case syscall.EINTR:
+			default:
+				failed = err
+			}
+		}
+		return true
+	})
+	if err != nil {
+		return err
+	}
+	return failed
+}
+
+// Receive reads the next message. When the other process has ended it fails with io.EOF, or on Linux
+// with ECONNRESET if that process had not read everything.
+func (l *Link) Receive(m Message) error {
+	for !l.hasMessage() {
+		if err := l.read(); err != nil {
+			return err
+		}
+	}
+	l.received.length(0)
+	m.code(&l.received)
+	return nil
+}
+
+func (l *Link) hasMessage() bool {
+	peek := l.received
+	return len(peek.data) >= numberSize && len(l.received.data) >= peek.length(0)
+}
+
+func (l *Link) read() error {
+	c := &l.received
+	if cap(c.data)-len(c.data) < 1<<10 {
+		c.data = slices.Grow(c.data, 16<<10)
+	}
+	control := make([]byte, syscall.CmsgSpace(4*maxFiles))
+	var n, controlSize int
+	var failed error
+	err := l.raw.Read(func(fd uintptr) bool {
+		calling.Lock()
+		defer calling.Unlock()
+		for failed = syscall.EINTR; failed == syscall.EINTR; {
+			n, controlSize, _, _, failed = syscall.Recvmsg(int(fd), c.data[len(c.data):cap(c.data)], control, closeOnExec)
+		}
+		return failed != syscall.EAGAIN
+	})
+	switch {
+	case err != nil:
+		return err
+	case failed != nil:
+		return failed
+	case n == 0:
+		return io.EOF
+	}
+	c.data = c.data[:len(c.data)+n]
+	messages, _ := syscall.ParseSocketControlMessage(control[:controlSize]) // the kernel has written them
+	for i := range messages {
+		fds, _ := syscall.ParseUnixRights(&messages[i])
+		for _, fd := range fds {
+			syscall.CloseOnExec(fd)
+		}
+		c.fds = append(c.fds, fds...)
+	}
+	return nil
+}

@@ -1,0 +1,181 @@
+//go:build unix
+
+package watchdog
+
+import (
+	"syscall"
+	"time"
+
+	"github.com/zooctl/zooctl/recipes/runner/internal/shutdown"
+)
+
+// RequestKind says what the owner of a job wants.
+type RequestKind int
+
+// The requests. Those for a job that is over are ignored.
+const (
+	KeepTicket RequestKind = iota // for the session, which the guard closes after the owner's death
+	Start                         // Job, under Lease
+	Renew                         // Lease
+	Forward                       // Signal
+	End
+	Observe   // have a witness in the command's group
+	AddSlot   // serve the link in Job.Files too, whose jobs run beside others
+	CloseSlot // the last request on such a link
+)
+
+// Request is a message from the owner of a job.
+type Request struct {
+	Kind   RequestKind
+	Ticket string
+	Job    Job
+	Lease  shutdown.Lease // by [Now]
+	Signal syscall.Signal
+}
+
+// Job is a command to start.
+type Job struct {
+	Path, Dir string
+	Argv, Env []string
+	Files     []int // stdin, stdout, stderr; and the terminal, if the job starts in its foreground
+	Terminal  bool  // the owner has one
+	Observed  bool  // it has a witness from its start
+	Rules     shutdown.Rules
+}
+
+// ReportKind says what has happened to a job.
+type ReportKind int
+
+// The reports. The last one of a job is Failed, Unfit or Over.
+const (
+	Failed      ReportKind = iota // to start, with Errno
+	Unfit                         // the guard has no keeper for the job, because of Errno
+	Started                       // as First, in Group, and below Keeper if that is not 0
+	Witnessed                     // Signal has reached the command's group or stopped the first process, before At
+	Changed                       // the first process has ended, with Status
+	Decided                       // Notice, which concerns Names
+	Unsignalled                   // the processes in Names may not be signalled
+	Over                          // since At; Status is that of the first process
+)
+
+// Report is a message to the owner of a job.
+type Report struct {
+	Kind         ReportKind
+	Errno        syscall.Errno
+	First, Group int
+	Keeper       int
+	Signal       syscall.Signal
+	At           time.Duration // by [Now]
+	Status       syscall.WaitStatus
+	Notice       shutdown.Notice
+	Names        []string // "sleep (4711)"
+	Childless    bool     // with Over: no process is left, so the guard can take another job
+}
+
+func (r *Request) code(c *codec) {
+	number(c, &r.Kind)
+	c.text(&r.Ticket)
+	c.text(&r.Job.Path)
+	c.text(&r.Job.Dir)
+	c.texts(&r.Job.Argv)
+	c.texts(&r.Job.Env)
+	c.files(&r.Job.Files)
+	c.flag(&r.Job.Terminal)
+	c.flag(&r.Job.Observed)
+	number(c, &r.Job.Rules.Grace)
+	number(c, &r.Job.Rules.LeftoverGrace)
+	number(c, &r.Job.Rules.Leftovers)
+	number(c, &r.Lease.Term)
+	number(c, &r.Lease.Kill)
+	number(c, &r.Signal)
+}
+
+func (r *Report) code(c *codec) {
+	number(c, &r.Kind)
+	number(c, &r.Errno)
+	number(c, &r.First)
+	number(c, &r.Group)
+	number(c, &r.Keeper)
+	number(c, &r.Signal)
+	number(c, &r.At)
+	number(c, &r.Status)
+	number(c, &r.Notice)
+	c.texts(&r.Names)
+	c.flag(&r.Childless)
+}
+
+// Message is a *Request or a *Report.
+type Message interface{ code(*codec) }
+
+// codec writes or reads the fields of a message, so that one list of them serves both directions.
+// Both ends are the same program, which is why it trusts what it reads.
+type codec struct {
+	reading bool
+	data    []byte
+	fds     []int
+}
+
+const numberSize = 8
+
+func number[T ~int | ~int64 | ~uint32 | ~uintptr](c *codec, field *T) {
+	if !c.reading {
+		for i := range numberSize {
+			c.data = append(c.data, byte(uint64(*field)>>(8*i)))
+		}
+		return
+	}
+	var n uint64
+	for i, b := range c.data[:numberSize] {
+		n |= uint64(b) << (8 * i)
+	}
+	*field, c.data = T(n), c.data[numberSize:]
+}
+
+// length writes n, or reads a length in its place.
+func (c *codec) length(n int) int {
+	number(c, &n)
+	return n
+}
+
+func (c *codec) flag(field *bool) {
+	n := 0
+	if *field {
+		n = 1
+	}
+	if n = c.length(n); c.reading {
+		*field = n == 1
+	}
+}
+
+func (c *codec) text(field *string) {
+	if n := c.length(len(*field)); c.reading {
+		*field, c.data = string(c.data[:n]), c.data[n:]
+	} else {
+		c.data = append(c.data, *field...)
+	}
+}
+
+func (c *codec) texts(field *[]string) {
+	if n := c.length(len(*field)); c.reading && n > 0 {
+		*field = make([]string, n)
+	}
+	for i := range *field {
+		c.text(&(*field)[i])
+	}
+}
+
+// files passes descriptors. Those for which the reader had no room become -1.
+func (c *codec) files(field *[]int) {
+	n := c.length(len(*field))
+	if !c.reading {
+		c.fds = *field
+		return
+	}
+	for range n {
+		fd := -1
+		if len(c.fds) > 0 {
+			fd, c.fds = c.fds[0], c.fds[1:]
+		}
+		*field = append(*field, fd)
+	}
+}

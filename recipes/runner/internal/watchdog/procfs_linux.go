@@ -1,0 +1,245 @@
+package watchdog
+
+import (
+	"os"
+	"slices"
+	"strconv"
+	"sync"
+	"syscall"
+	"time"
+)
+
+// ClockTick is the unit of times in /proc.
+const ClockTick = 10 * time.Millisecond
+
+// members returns the processes of the job, parents before their children.
+func (f *family) members() (all []Process) {
+	type found struct {
+		pid    int
+		nested bool
+	}
+	children := childLister()
+	seen := map[int]bool{}
+	// A process whose parent ends during the walk moves up to the roots, so those are read again. A
+	// job that does that all the time must not keep the walk from ending.
+	for range 4 {
+		var queue []found
+		for _, pid := range f.rootsBy(children) {
+			queue = append(queue, found{pid: pid})
+		}
+		before := len(seen)
+		for ; len(queue) > 0; queue = queue[1:] {
+			next := queue[0]
+			if seen[next.pid] {
+				continue
+			}
+			seen[next.pid] = true
+			p, exists := Inspect(next.pid)
+			if !exists {
+				continue
+			}
+			p.nested, p.helper = next.nested, helperOf(p)
+			all = append(all, p)
+			for _, pid := range children(p.PID) {
+				queue = append(queue, found{pid, p.nested || p.helper == nestedGuard})
+			}
+		}
+		if len(seen) == before {
+			break
+		}
+	}
+	if !hasProc() {
+		for _, id := range f.liveGroups() {
+			all = append(all, wholeGroup(id))
+		}
+	}
+	return all
+}
+
+func (f *family) rootsBy(children func(int) []int) []int {
+	if f.roots != nil {
+		return f.roots()
+	}
+	return children(f.parent())
+}
+
+// guardName is the name of a guard's process. It lacks "zooctl", so that the guard is left to end the
+// job after 'pkill -9 zooctl'.
+const guardName = "guard"
+
+// holderVariable is in the environment of a scriptHolder, also of those of releases.
+const holderVariable = "ZOOCTL_CHILD=background"
+
+func helperOf(p Process) helper {
+	switch {
+	case p.PID != p.Group: // both lead a group
+		return noHelper
+	case IsGuard(p):
+		return nestedGuard
+	case slices.Contains(Environ(p.PID), holderVariable):
+		return scriptHolder
+	}
+	return noHelper
+}
+
+// IsGuard reports whether p is a guard, or a fork of one that has not called exec.
+func IsGuard(p Process) bool {
+	line := readProc(p.PID, "cmdline")
+	if len(line) == 0 { // it is exiting
+		return p.Name == guardName
+	}
+	words := splitAt(line, 0)
+	return len(words) == 3 && words[0]+" "+words[1]+" " == title
+}
+
+// Children returns the children of a process, with those that have ended and are not reaped.
+func Children(pid int) []int { return childLister()(pid) }
+
+var listsChildren = sync.OnceValue(func() bool { return syscall.Access("/proc/thread-self/children", 0) == nil })
+
+// childLister returns a function that lists children. On a kernel without lists of them, it knows the
+// processes that exist now.
+func childLister() func(pid int) []int {
+	if listsChildren() {
+		return listedChildren
+	}
+	return scannedChildren()
+}
+
+func listedChildren(pid int) (children []int) {
+	for _, thread := range numbersIn("/proc/" + strconv.Itoa(pid) + "/task") {
+		children = append(children, numbers(splitAt(readProc(pid, "task/"+strconv.Itoa(thread)+"/children"), ' '))...)
+	}
+	return children
+}
+
+func scannedChildren() func(pid int) []int {
+	children := map[int][]int{}
+	for _, pid := range numbersIn("/proc") {
+		if p, ok := parseStat(readProc(pid, "stat")); ok {
+			children[p.Parent] = append(children[p.Parent], pid)
+		}
+	}
+	return func(pid int) []int { return children[pid] }
+}
+
+// ThreadsOf counts the threads of all visible processes of a user.
+func ThreadsOf(user int) (threads int) {
+	for _, pid := range numbersIn("/proc") {
+		var tasks syscall.Stat_t
+		if syscall.Stat("/proc/"+strconv.Itoa(pid)+"/task", &tasks) == nil && int(tasks.Uid) == user {
+			threads += int(tasks.Nlink) - 2 // a folder for each, beside . and ..
+		}
+	}
+	return threads
+}
+
+// Inspect returns the state of a process. /proc may hide those of other users.
+func Inspect(pid int) (p Process, exists bool) {
+	if p, ok := parseStat(readProc(pid, "stat")); ok {
+		return p, true
+	}
+	group, err := syscall.Getpgid(pid)
+	return Process{PID: pid, Group: group, Name: "hidden process"}, err == nil
+}
+
+func parseStat(text []byte) (p Process, ok bool) {
+	open, end := -1, -1 // the name may hold parentheses itself
+	for i, b := range text {
+		if b == '(' && open < 0 {
+			open = i
+		} else if b == ')' {
+			end = i
+		}
+	}
+	if open < 1 || end < open {
+		return p, false
+	}
+	const state, parent, group, threads, startTime, ignored = 0, 1, 2, 17, 19, 30
+	fields := splitAt(text[end+1:], ' ')
+	if len(fields) <= ignored {
+		return p, false
+	}
+	field := func(i int) uint64 {
+		n, _ := strconv.ParseUint(fields[i], 10, 64) // a process that is being reaped has -1 in some
+		return n
+	}
+	p = Process{Name: string(text[open+1 : end]), State: fields[state][0], Parent: int(field(parent)), Group: int(field(group))}
+	p.Began, p.ignored = time.Duration(field(startTime))*ClockTick, field(ignored)
+	p.ended = (p.State == 'Z' || p.State == 'X') && field(threads) <= 1 // other threads can outlive the main one
+	var err error
+	p.PID, err = strconv.Atoi(string(text[:open-1]))
+	return p, err == nil
+}
+
+// isInOwnUnit reports whether systemd signals a process when it stops the unit of this one. 'su -' and
+// 'systemd-run --scope' move a job to another.
+func isInOwnUnit(pid int) bool {
+	return isWithin(readProc(pid, "cgroup"), readProc(os.Getpid(), "cgroup"))
+}
+
+// isWithin reports whether, in each hierarchy of outer, inner has the same control group or one below it.
+func isWithin(inner, outer []byte) bool {
+	groups := splitAt(inner, '\n')
+	for _, top := range splitAt(outer, '\n') {
+		if top[len(top)-1] != '/' {
+			top += "/"
+		}
+		if !slices.ContainsFunc(groups, func(group string) bool { return (group + "/")[:min(len(top), len(group)+1)] == top }) {
+			return false
+		}
+	}
+	return true
+}
+
+// Environ returns the environment with which a process has started, or nothing.
+func Environ(pid int) []string { return splitAt(readProc(pid, "environ"), 0) }
+
+// hasProc reports whether /proc is mounted, and for the process ids of this program's namespace.
+var hasProc = sync.OnceValue(func() bool {
+	self, _ := os.Readlink("/proc/self")
+	return self == strconv.Itoa(os.Getpid())
+})
+
+// readProc returns a file about a process, or nothing.
+func readProc(pid int, name string) []byte {
+	if !hasProc() {
+		return nil
+	}
+	text, _ := os.ReadFile("/proc/" + strconv.Itoa(pid) + "/" + name) // the process may have ended
+	return text
+}
+
+// numbersIn returns those names in a folder that are numbers.
+func numbersIn(folder string) []int {
+	dir, err := os.Open(folder)
+	if err != nil {
+		return nil
+	}
+	defer dir.Close()
+	names, _ := dir.Readdirnames(-1) // on an error it returns the names so far
+	return numbers(names)
+}
+
+func numbers(words []string) (all []int) {
+	for _, word := range words {
+		if n, err := strconv.Atoi(word); err == nil {
+			all = append(all, n)
+		}
+	}
+	return all
+}
+
+// splitAt returns the words between separators.
+func splitAt(text []byte, separator byte) (words []string) {
+	start := 0
+	for i := range len(text) + 1 {
+		if i == len(text) || text[i] == separator {
+			if i > start {
+				words = append(words, string(text[start:i]))
+			}
+			start = i + 1
+		}
+	}
+	return words
+}

@@ -1,0 +1,108 @@
+//go:build unix
+
+package watchdog
+
+import (
+	"errors"
+	"sync"
+	"sync/atomic"
+	"syscall"
+
+	"github.com/zooctl/zooctl/internal/sys/ownprocess"
+)
+
+// slots are the further links of a guard whose jobs run side by side. Such a guard runs no job on its first link.
+type slots struct {
+	serving sync.WaitGroup
+	lostJob atomic.Bool // the keeper of a job and the owner were both killed
+}
+
+// serveSlots adds a slot for the first request and for each further one. After the owner's death it waits for the
+// slots, and reports whether each has seen its job end.
+func serveSlots(first Request, further <-chan Request) (allJobsEnded bool) {
+	leaveOrphansToOwner()        // which ends the job of a killed keeper, as that of a killed guard
+	ownprocess.ReserveThreads(3) // for system calls that a busy machine holds up
+	var all slots
+	// The goroutine that initialises packages is locked to its thread. Each time it wakes, a busy machine may make
+	// Go start a thread, which is fatal at the limit of processes. So it only waits.
+	all.serving.Go(func() {
+		all.add(first)
+		for r := range further {
+			all.add(r)
+		}
+	})
+	all.serving.Wait()
+	return !all.lostJob.Load()
+}
+
+// add serves the link that a request has brought.
+func (all *slots) add(r Request) {
+	if fd := r.Job.Files[0]; fd >= 0 { // otherwise the owner finds the link closed
+		all.serving.Go(func() { all.serve(openLink(fd)) })
+	}
+}
+
+func (all *slots) serve(link *Link) {
+	requests := receiveAll(link)
+	report, finish := reporter(link)
+	s := NewSupervisor(requests, report, nil)
+	s.inSlot = true
+	closed := false
+	for r := range requests {
+		switch {
+		case r.Kind == Start:
+			allowStops(r.Job)
+			if s.Run(r.Job, r.Lease); s.lostJob {
+				finish()
+			}
+		case r.Kind == CloseSlot:
+			closed = true
+			s.stopKeeper()
+			finish()
+		}
+	}
+	if s.lostJob && !closed {
+		all.lostJob.Store(true)
+	}
+	s.Close()
+	finish()
+	_ = link.Close()
+}
+
+// startInKeeper returns the first report of a job in a slot, unless it sets lostJob.
+func (s *Supervisor) startInKeeper(job Job, f *family) Report {
+	if s.keeper != nil && !(s.keeper.lives() && s.keeper.hasRoomFor(job)) {
+		s.stopKeeper()
+	}
+	if s.keeper == nil {
+		var err error
+		if s.keeper, err = startKeeper(job); errors.Is(err, syscall.EAGAIN) {
+			return failure(Failed, err)
+		} else if err != nil {
+			return failure(Unfit, err)
+		}
+	}
+	s.keeper.order(job)
+	for {
+		select {
+		case e := <-s.keeper.events:
+			if e.errno != 0 {
+				s.stopKeeper() // at a limit of processes, its place is needed
+				return failure(Failed, e.errno)
+			}
+			f.keeper, f.first, f.group = s.keeper, int(e.first), int(e.group)
+			return Report{Kind: Started, First: f.first, Group: f.group, Keeper: s.keeper.pid}
+		case <-s.sigchld:
+			if s.lostJob = !s.keeper.lives(); s.lostJob {
+				return Report{}
+			}
+		}
+	}
+}
+
+func (s *Supervisor) stopKeeper() {
+	if s.keeper != nil {
+		s.keeper.stop()
+		s.keeper = nil
+	}
+}

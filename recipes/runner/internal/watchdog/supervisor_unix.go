@@ -1,0 +1,284 @@
+//go:build unix
+
+package watchdog
+
+import (
+	"cmp"
+	"os"
+	"os/signal"
+	"slices"
+	"syscall"
+	"time"
+
+	"github.com/zooctl/zooctl/internal/zk/leasetime"
+	"github.com/zooctl/zooctl/recipes/runner/internal/shutdown"
+)
+
+// There is no event for a process that leaves its group, or for the end of another process's child.
+const (
+	minPoll = 200 * time.Microsecond
+	maxPoll = 250 * time.Millisecond
+)
+
+// Supervisor runs one job at a time. In a guard, every child of the process, or of the supervisor's keeper, belongs
+// to the job.
+type Supervisor struct {
+	requests <-chan Request // closed when the owner has died
+	report   func(Report)
+	roots    func() []int
+	sigchld  chan os.Signal
+	enclosed chan os.Signal // gets enclosingEnd, in a guard
+
+	inSlot  bool    // its jobs have a keeper
+	keeper  *keeper // stays from one job to the next
+	lostJob bool    // its keeper was killed
+
+	sigtermSeen time.Duration // when SIGTERM last ended a witness of this job
+}
+
+// NewSupervisor returns a supervisor. Outside a guard, roots returns those children of this process
+// that belong to the job, and the supervisor must be closed.
+func NewSupervisor(requests <-chan Request, report func(Report), roots func() []int) *Supervisor {
+	s := &Supervisor{requests: requests, report: report, roots: roots, sigchld: make(chan os.Signal, 1)}
+	signal.Notify(s.sigchld, syscall.SIGCHLD)
+	if s.inGuard() {
+		s.enclosed = make(chan os.Signal, 1)
+		signal.Notify(s.enclosed, enclosingEnd)
+	}
+	return s
+}
+
+// Close frees the supervisor.
+func (s *Supervisor) Close() {
+	signal.Stop(s.sigchld)
+	signal.Stop(s.enclosed)
+	s.stopKeeper()
+}
+
+func (s *Supervisor) inGuard() bool { return s.roots == nil }
+
+// Run starts a job, and returns when it is over. The goroutine's thread must not end: Linux
+// sends the parent-death signal when the thread that forked ends (golang.org/issue/27505).
+func (s *Supervisor) Run(job Job, lease shutdown.Lease) {
+	for range len(s.enclosed) { // it was meant for an earlier job
+		<-s.enclosed
+	}
+	s.sigtermSeen = 0
+	f := &family{roots: s.roots, env: job.Env, wantWitness: job.Observed, terminal: job.Terminal}
+	defer f.killWitness()
+	answer := s.start(job, f)
+	if s.lostJob {
+		return
+	}
+	if answer.Kind != Started {
+		f.killWitness() // before the owner may stop the guard
+	}
+	if s.report(answer); answer.Kind == Started {
+		s.supervise(f, shutdown.New(job.Rules, lease))
+	}
+}
+
+// EndOrphans ends a job whose guard was killed. Its status is lost with the guard. group is 0 if the guard
+// had not yet answered the request to start the job.
+func (s *Supervisor) EndOrphans(group int, requested time.Time, rules shutdown.Rules, lease shutdown.Lease) {
+	f := &family{group: group, roots: s.roots, status: new(syscall.WaitStatus(syscall.SIGKILL))}
+	if group == 0 {
+		f.unreported = unreportedGroups(requested)
+	}
+	m := shutdown.New(rules, lease)
+	m.End(Now())
+	m.FirstEnded(Now(), 0)
+	s.supervise(f, m)
+}
+
+// start returns the first report of a job.
+func (s *Supervisor) start(job Job, f *family) Report {
+	if s.inGuard() {
+		defer closeAll(job.Files)
+		if slices.Contains(job.Files, -1) {
+			return failure(Unfit, syscall.EMFILE)
+		}
+	}
+	if s.inSlot {
+		return s.startInKeeper(job, f)
+	}
+	attr := &syscall.ProcAttr{Dir: job.Dir, Env: job.Env, Sys: &syscall.SysProcAttr{Setpgid: true}}
+	for _, fd := range job.Files[:3] {
+		attr.Files = append(attr.Files, uintptr(fd))
+	}
+	if len(job.Files) > 3 {
+		attr.Sys.Foreground, attr.Sys.Ctty = true, job.Files[3]
+	}
+	dieWithParent(attr.Sys, syscall.SIGKILL)
+	if s.inGuard() {
+		dieWithParent(attr.Sys, syscall.SIGTERM) // the owner does the rest
+		if f.leader = deadLeader(); f.leader > 0 {
+			f.group, attr.Sys.Pgid = f.leader, f.leader
+			f.maintainWitness()
+		}
+	}
+	var err error
+	f.first, err = syscall.ForkExec(job.Path, job.Argv, attr)
+	f.group = cmp.Or(f.leader, f.first)
+	if err != nil || !job.Terminal { // an interactive shell leaves the group, and returns the terminal to it at its end
+		f.reapLeader()
+	}
+	if err != nil {
+		return failure(Failed, err)
+	}
+	return Report{Kind: Started, First: f.first, Group: f.group}
+}
+
+func failure(kind ReportKind, err error) Report {
+	errno, _ := err.(syscall.Errno) //nolint:errorlint // system calls return it bare
+	return Report{Kind: kind, Errno: errno}
+}
+
+func closeAll(fds []int) {
+	for _, fd := range fds {
+		_ = syscall.Close(fd) // nothing was written
+	}
+}
+
+func (s *Supervisor) supervise(f *family, m *shutdown.Machine) {
+	requests := s.requests
+	timer := time.NewTimer(time.Hour)
+	defer timer.Stop()
+	var polling time.Duration // since when
+	var events <-chan event
+	if f.keeper != nil {
+		events = f.keeper.events
+	}
+	for {
+		f.maintainWitness()
+		s.reportChanges(f, m)
+		now := Now()
+		step := m.Step(now, f.left())
+		s.perform(f, step)
+		f.hasSigterm = false
+		if step.Over {
+			f.killWitness()
+			s.report(Report{Kind: Over, At: Now(), Status: *f.status, Childless: f.childless})
+			return
+		}
+		wait := time.Hour
+		if step.Next > 0 {
+			wait = step.Next - now
+		}
+		if step.Polls {
+			if polling == 0 {
+				polling = now
+			}
+			wait = min(wait, min(max((now-polling)/4, minPoll), maxPoll))
+		}
+		timer.Reset(wait)
+		select {
+		case r, ok := <-requests:
+			if !ok {
+				requests, r.Kind = nil, End
+			}
+			s.apply(f, m, r)
+		case e := <-events:
+			if f.childless = e.childless; e.changed {
+				f.recordFirst(e.status)
+			}
+		case <-s.enclosed:
+			m.EnclosingJobEnds()
+		case <-s.sigchld:
+			if s.lostJob = f.keeper != nil && !f.keeper.lives(); s.lostJob {
+				return
+			}
+		case <-timer.C:
+		}
+		f.reap()
+	}
+}
+
+func (s *Supervisor) apply(f *family, m *shutdown.Machine, r Request) {
+	switch r.Kind {
+	case Renew:
+		m.Lease = r.Lease
+	case Forward:
+		f.hasSigterm = r.Signal == syscall.SIGTERM && s.jobGetsSigtermToo(f, m.Lease)
+		m.Signal(Now(), r.Signal)
+	case End:
+		m.End(Now())
+	case Observe:
+		f.wantWitness = true
+	}
+}
+
+// unitTime is how long after the owner's SIGTERM that of its job may come. systemd signals the main process of a
+// unit first, and then the others.
+const unitTime = 50 * time.Millisecond
+
+// jobGetsSigtermToo reports whether the sender of the owner's SIGTERM signals the job as well, as its witness shows.
+func (s *Supervisor) jobGetsSigtermToo(f *family, lease shutdown.Lease) bool {
+	began := Now()
+	end := began + leasetime.SameRequest
+	if lease.Kill > 0 {
+		end = min(end, lease.Kill)
+	}
+	for s.sigtermSeen == 0 || began-s.sigtermSeen > leasetime.SameRequest {
+		if f.witness == nil || Now() >= end {
+			return false
+		}
+		if Now() >= began+unitTime { // on a busy machine only its end shows what it has got
+			f.witness.dismiss()
+		}
+		time.Sleep(time.Millisecond)
+		f.reap()
+		s.reportSignals(f)
+	}
+	return true
+}
+
+// reportSignals reports the signals of a terminal that the job has got.
+func (s *Supervisor) reportSignals(f *family) {
+	for _, seen := range f.seen {
+		switch seen {
+		case syscall.SIGTERM:
+			s.sigtermSeen = Now()
+		case syscall.SIGINT, syscall.SIGQUIT, syscall.SIGTSTP, syscall.SIGTTIN, syscall.SIGTTOU:
+			s.report(Report{Kind: Witnessed, Signal: seen, At: Now()})
+		}
+	}
+	f.seen = nil
+}
+
+// reportChanges reports what has happened to the job. The end of the first process comes after that of a
+// dismissed witness, which may have seen its cause.
+func (s *Supervisor) reportChanges(f *family, m *shutdown.Machine) {
+	s.reportSignals(f)
+	if f.status == nil || f.awaitsWitness() || m.HasFirstEnded() {
+		return
+	}
+	var diedOf syscall.Signal
+	if f.status.Signaled() {
+		diedOf = f.status.Signal()
+	}
+	m.FirstEnded(Now(), diedOf)
+	if !f.childless { // otherwise Over follows at once
+		s.report(Report{Kind: Changed, Status: *f.status})
+	}
+}
+
+func (s *Supervisor) perform(f *family, step shutdown.Step) {
+	for _, notice := range step.Notices {
+		r := Report{Kind: Decided, Notice: notice}
+		switch notice {
+		case shutdown.EndingLeftovers:
+			r.Names = f.names(step.Sends[len(step.Sends)-1].To)
+		case shutdown.Waiting, shutdown.DaemonsLiveOn:
+			if r.Names = f.names(shutdown.Everyone); len(r.Names) == 0 {
+				continue
+			}
+		}
+		s.report(r)
+	}
+	for _, send := range step.Sends {
+		if refused := f.signal(send); len(refused) > 0 {
+			s.report(Report{Kind: Unsignalled, Names: refused})
+		}
+	}
+}

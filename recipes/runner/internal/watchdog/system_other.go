@@ -1,0 +1,48 @@
+//go:build unix && !linux
+
+package watchdog
+
+import (
+	"syscall"
+	"time"
+
+	"golang.org/x/sys/unix"
+)
+
+// Only on Linux can a process other than the first adopt orphans. Elsewhere a job is its process group.
+const (
+	adoptsOrphans = false
+	noSigpipe     = 0
+	closeOnExec   = 0
+)
+
+func openPipe(ends []int) error { return syscall.Pipe(ends) }
+
+func leaveOrphansToOwner() {}
+
+// Now returns the time on a clock that all processes share.
+func Now() time.Duration {
+	var t unix.Timespec
+	_ = unix.ClockGettime(unix.CLOCK_MONOTONIC, &t) // every system has this clock
+	return time.Duration(t.Nano())
+}
+
+func becomeGuard() {}
+
+func dieWithParent(*syscall.SysProcAttr, syscall.Signal) {}
+
+// deadLeader returns 0: the command leads its group, which keeps it from leaving that.
+func deadLeader() int { return 0 }
+
+func reapClone(int) {}
+
+func isInOwnUnit(int) bool { return true }
+
+func (f *family) members() (all []Process) {
+	for _, group := range append([]int{f.group}, f.unreported...) {
+		if groupExists(group) {
+			all = append(all, wholeGroup(group))
+		}
+	}
+	return all
+}

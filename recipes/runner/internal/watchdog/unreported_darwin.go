@@ -1,0 +1,38 @@
+package watchdog
+
+import (
+	"time"
+
+	"golang.org/x/sys/unix"
+)
+
+// launchd becomes the parent of every orphan.
+const launchd = 1
+
+// unreportedGroups returns the process group of a job whose guard was killed before it could name the group. That
+// group is in this session, is younger than the request to start the job, and has no parent but launchd. There
+// are several if that has happened to several jobs at once.
+func unreportedGroups(requested time.Time) (groups []int) {
+	all, _ := unix.SysctlKinfoProcSlice("kern.proc.all") // without the list nothing can be done
+	groupOf := make(map[int32]int32, len(all))
+	for _, p := range all {
+		groupOf[p.Proc.P_pid] = p.Eproc.Pgid
+	}
+	session, _ := unix.Getsid(0) // it fails only for another process
+	fits := map[int32]bool{}
+	for _, p := range all {
+		if its, err := unix.Getsid(int(p.Proc.P_pid)); err != nil || its != session {
+			continue
+		}
+		young := p.Proc.P_starttime.Nano()/int64(time.Microsecond) >= requested.UnixMicro()
+		orphaned := p.Eproc.Ppid == launchd || groupOf[p.Eproc.Ppid] == p.Eproc.Pgid
+		othersFit, hasOthers := fits[p.Eproc.Pgid]
+		fits[p.Eproc.Pgid] = young && orphaned && (othersFit || !hasOthers)
+	}
+	for group, ok := range fits {
+		if ok {
+			groups = append(groups, int(group))
+		}
+	}
+	return groups
+}
