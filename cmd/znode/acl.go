@@ -58,7 +58,7 @@ func controlOf(l acl.List) znodeACL {
 	return c
 }
 
-// aclFlags say which ACLs a command changes.
+// aclFlags holds the flags shared by the commands that change ACLs.
 type aclFlags struct {
 	recursive, dryRun bool
 	version           int32
@@ -73,7 +73,7 @@ func (f *aclFlags) add(cmd *cobra.Command) {
 	spec.RateFlag(cmd)
 }
 
-// changeACLs replaces the ACLs of znodes by what edit makes of them.
+// changeACLs applies edit to the ACLs of the znodes that match paths.
 func changeACLs(a *cli.App, cmd *cobra.Command, paths []string, which aclFlags, edit acl.Edit) error {
 	g, err := a.OpenGate(cmd)
 	if err != nil {

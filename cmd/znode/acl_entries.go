@@ -27,7 +27,7 @@ func parseACL(ctx context.Context, a *cli.App, cmd *cobra.Command, lists []strin
 	return entries, nil
 }
 
-// unreadPassword is a failure that has its own exit code and hint.
+// passwordReadError wraps a failure to read a password, which already carries an exit code and hint.
 type unreadPassword struct{ error }
 
 func passwordsOf(ctx context.Context, a *cli.App) aclparse.Passwords {
@@ -40,7 +40,8 @@ func passwordsOf(ctx context.Context, a *cli.App) aclparse.Passwords {
 	}
 }
 
-// aclWordFailure gives an error of package aclword its exit code and hint. label may name a flag.
+// aclParseFailure adds an exit code and hint to an error from package aclparse. label is an optional message
+// prefix, such as a flag name.
 func aclWordFailure(cmd *cobra.Command, label string, err error) error {
 	if unread, ok := errors.AsType[unreadPassword](err); ok {
 		return unread.error
@@ -54,7 +55,7 @@ func aclWordFailure(cmd *cobra.Command, label string, err error) error {
 	return cli.UsageErrorf(cmd, "%s%v", label, err)
 }
 
-// parseIdentities reads words that are SCHEME:ID. label may name a flag.
+// parseIdentities parses SCHEME:ID arguments. label is an optional prefix for errors, such as a flag name.
 func parseIdentities(a *cli.App, cmd *cobra.Command, label string, words []string) ([]aclparse.Identity, error) {
 	var all []aclparse.Identity
 	for _, word := range words {
@@ -66,7 +67,7 @@ func parseIdentities(a *cli.App, cmd *cobra.Command, label string, words []strin
 	return all, nil
 }
 
-// addMapACL gives cmd the flag whose values [aclMap] parses.
+// addMapACL registers --map-acl. Parse its values with [aclMap].
 func addMapACL(cmd *cobra.Command, maps *[]string) {
 	cmd.Flags().StringArrayVar(maps, "map-acl", nil, "`OLD=NEW`: replace one SCHEME:ID with another in all ACLs, written as in 'acl rm' and 'acl set'; auth: is the identity of --auth; may be repeated")
 }

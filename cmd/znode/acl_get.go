@@ -47,7 +47,7 @@ Servers hide password hashes from clients without the admin permission.`,
 	return cmd
 }
 
-// aclView shows entries under the path of their znode, or alone for a single one.
+// aclView renders one row per ACL entry, with a path column if withPath is true.
 func aclView(all []znodeACL, withPath bool) render.View {
 	type row struct{ path, entry string }
 	var rows []row

@@ -22,7 +22,8 @@ func newACLSet(a *cli.App) *cobra.Command {
 	}, acl.Replace)
 }
 
-// aclChange completes a command that changes ACLs. edit gets the entries from the command line.
+// aclChange sets up the flags and RunE of a command that changes ACLs. edit receives the entries from the
+// command line.
 func aclChange(a *cli.App, cmd *cobra.Command, edit func([]wire.ACL) acl.Edit) *cobra.Command {
 	var which aclFlags
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {

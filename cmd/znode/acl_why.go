@@ -71,7 +71,8 @@ func permitTable(all []acl.Permit) render.View {
 	}}
 }
 
-// countEntries records which identities the ACLs of a znode and its parent name.
+// tallyIdentities records which of ids appear in the ACL of a znode or its parent, so that the others can be
+// reported.
 func countEntries(ctx context.Context, conn *ops.Conn, tally *selector.Tally, path string, ids []aclparse.Identity) error {
 	if len(ids) == 0 {
 		return nil

@@ -7,11 +7,11 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// adminHelp says what it takes to learn the address of a client.
+// adminHelp is the help text on the requirements for looking up client addresses.
 const adminHelp = `Addresses need the four-letter word cons on the servers,
 or --admin-port.`
 
-// adminPort is the value of --admin-port; 0 asks no AdminServer.
+// adminPort is the value of --admin-port. Zero means that no AdminServer is queried.
 type adminPort int
 
 func (p *adminPort) flag(cmd *cobra.Command) {
@@ -28,7 +28,7 @@ func (p *adminPort) Set(s string) error {
 	return nil
 }
 
-// String writes p, and nothing for a port that is not set.
+// String formats p. It returns "" if the port is not set.
 func (p *adminPort) String() string {
 	if *p == 0 {
 		return ""
@@ -36,5 +36,5 @@ func (p *adminPort) String() string {
 	return strconv.Itoa(int(*p))
 }
 
-// Type names the value in help.
+// Type returns the type name shown in help.
 func (p *adminPort) Type() string { return "port" }

@@ -16,7 +16,7 @@ import (
 	"github.com/zooctl/zooctl/ops/backup"
 )
 
-// applyCounts is the result of apply in JSON and YAML: numbers of znodes.
+// applyCounts holds the znode counts that apply prints.
 type applyCounts struct {
 	Created int `json:"created"`
 	Changed int `json:"changed"`
@@ -90,7 +90,7 @@ Exit codes:
 	return cmd
 }
 
-// apply makes the ensemble like the tree, perhaps after a question.
+// apply makes the ensemble match the source. If confirmation is needed, it first shows the plan and prompts.
 func (w *applyFlags) apply(a *cli.App, cmd *cobra.Command, g *mutation.Gate) (applyCounts, error) {
 	ask := a.CanPrompt() && !g.Confirmed
 	tree, closeTree, err := w.open(a, cmd)
@@ -104,7 +104,7 @@ func (w *applyFlags) apply(a *cli.App, cmd *cobra.Command, g *mutation.Gate) (ap
 			plan, err = g.NewPlan(ctx, conn, tree, w.opts, nil)
 			return err
 		}
-		shown := a.Nested(cli.Streams{In: a.In, Out: a.Err, Err: a.Err, Terminal: a.Terminal, CanPrompt: true}) // stdout is for the answer
+		shown := a.Nested(cli.Streams{In: a.In, Out: a.Err, Err: a.Err, Terminal: a.Terminal, CanPrompt: true}) // show the plan on stderr; stdout is for the result
 		shown.Output = "text"
 		plan, err = w.review(ctx, shown, g, conn, tree)
 		return err

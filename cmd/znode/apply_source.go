@@ -19,7 +19,8 @@ import (
 // parseSource reads the first argument of plan and apply.
 func parseSource(env *location.Env, args []string) location.Side {
 	_, err := os.Lstat(args[0])
-	// Without a PATH, a subtree of this ensemble would be applied to itself.
+	// An absolute path can mean a znode only if PATH is given. Otherwise the subtree would be applied to
+	// itself.
 	mayBeZnode := errors.Is(err, fs.ErrNotExist) && len(args) == 2 && ops.CheckPath(args[0]) == nil
 	if err == nil || (strings.HasPrefix(args[0], "/") && !mayBeZnode) {
 		return env.File(args[0])
@@ -27,7 +28,7 @@ func parseSource(env *location.Env, args []string) location.Side {
 	return env.Parse(args[0])
 }
 
-// openSource returns the source as it is now, and notes which of its znodes cannot be read.
+// openSource opens the current state of the source and records its unreadable znodes in w.unread.
 func (w *applyFlags) openSource(a *cli.App, cmd *cobra.Command) (backup.Tree, func(), error) {
 	env := w.source.Env
 	if w.source.Local() {
@@ -50,7 +51,8 @@ func (w *applyFlags) openSource(a *cli.App, cmd *cobra.Command) (backup.Tree, fu
 	return tree, closeTree, nil
 }
 
-// refuseOverlap keeps --prune from deleting its source, and --watch from copying its own copies.
+// rejectOverlap rejects an overlapping source and destination. Otherwise --prune could delete the source, and
+// --watch could copy its own output.
 func refuseOverlap(ctx context.Context, cmd *cobra.Command, from, to location.Side) error {
 	source, err := from.Ensemble.Conn(ctx)
 	if err != nil {

@@ -12,15 +12,16 @@ import (
 	"github.com/zooctl/zooctl/internal/sys/sdnotify"
 )
 
-// keepApplying applies the tree after each change, of the ensemble or of the files, until the command is ended.
+// keepApplying implements --watch. It reapplies the source whenever the source or destination changes, until
+// the command is cancelled.
 func (w *applyFlags) keepApplying(a *cli.App, cmd *cobra.Command, g *mutation.Gate) error {
 	home, source := a.Keep(cmd.Context(), true), w.source.Ensemble.Keep(cmd.Context(), true)
-	w.source.SkipQuotas = true // it would repeat them in each round
+	w.source.SkipQuotas = true // the warnings would repeat on every apply
 	first, firstErr := w.apply(a, cmd, g)
-	if firstErr != nil && !reconcile.IsRace(firstErr) { // a mistake in the command line, perhaps
+	if firstErr != nil && !reconcile.IsRace(firstErr) { // probably a usage error, so do not retry
 		return firstErr
 	}
-	if err := g.Admit(); err != nil { // a race may have ended the first apply before its question
+	if err := g.Admit(); err != nil { // a race may have aborted the first apply before its prompt
 		return err
 	}
 	cfg := reconcile.Config{File: w.file, FilePause: time.Second, RetryAfter: 10 * time.Second, Notice: a.Notice}
@@ -40,7 +41,8 @@ func (w *applyFlags) keepApplying(a *cli.App, cmd *cobra.Command, g *mutation.Ga
 	})
 }
 
-// applyConfirmed applies the tree with a timeout of its own. The first answer holds for all rounds.
+// applyConfirmed runs one apply with a fresh timeout. It does not prompt, because the first confirmation
+// covers all later runs.
 func (w *applyFlags) applyConfirmed(a *cli.App, cmd *cobra.Command) (applyCounts, error) {
 	g, err := a.Gate(cmd)
 	if err != nil {

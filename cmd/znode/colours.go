@@ -9,7 +9,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// hasColours reports whether a user reads the answer in colour.
+// hasColours reports whether the output is coloured.
 func hasColours(a *cli.App) bool { return forPeople(a) && palette.Wanted(a.Shell.Getenv) }
 
 // styleOf returns the style for the name of a znode, whose Stat may be unknown.
@@ -24,7 +24,8 @@ func styleOf(s *ops.Stat) palette.Style {
 	return palette.Plain
 }
 
-// withStatsIfShort adds the Stat to the znodes of a short list. Unlike withMarks, it passes a long one on as it comes.
+// withStatsIfShort adds the Stat to each entry of a short list. Unlike withIndicators, it streams a long list
+// instead of buffering it.
 func withStatsIfShort(ctx context.Context, conn *ops.Conn, found iter.Seq2[ops.Entry, error]) iter.Seq2[ops.Entry, error] {
 	return func(yield func(ops.Entry, error) bool) {
 		var held []ops.Entry

@@ -1,4 +1,6 @@
-// Package znode holds the commands that read, write and watch znodes.
+// Package znode implements the commands that read, write and watch znodes.
+//
+// This package is an implementation detail of zooctl and is not meant for other programs.
 package znode
 
 import (

@@ -14,7 +14,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// znodeCount is the number of znodes below one.
+// znodeCount is the number of descendants of a znode.
 type znodeCount struct {
 	Path   string `json:"path"`
 	Znodes int    `json:"znodes"`

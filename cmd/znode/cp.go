@@ -80,7 +80,7 @@ Exit codes:
 			if err != nil {
 				return err
 			}
-			if to.Local() && localfile.IsStdout(to.Path) { // the export is the answer
+			if to.Local() && localfile.IsStdout(to.Path) { // stdout carries the export, so print no summary
 				return n.Flaw
 			}
 			return cmp.Or(a.Print(render.Text{Text: n.String(), Value: n}), n.Flaw)
@@ -95,7 +95,7 @@ Exit codes:
 	addMaxAdvance(cmd, &opts.MaxAdvance)
 	locationflags.AddAt(cmd)
 	spec.RateFlag(cmd)
-	spec.Ignored(cmd.Flags(), "recursive", "r") // it always takes whole subtrees
+	spec.Ignored(cmd.Flags(), "recursive", "r") // cp is always recursive
 	spec.AlsoLetter(cmd.Flags(), "recursive", "R")
 	return cmd
 }

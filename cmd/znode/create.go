@@ -17,7 +17,7 @@ import (
 
 const makeParentsFirst hints.Hint = "`zooctl mkdir -p {parent}` makes the parents without --acl; then create the znode"
 
-// createFlags is the flags of create.
+// createFlags holds the flags of create.
 type createFlags struct {
 	ops.CreateOptions
 
@@ -60,7 +60,7 @@ Exit codes:
 				}
 				return hold(cmd.Context(), a, path)
 			}
-			if !a.Shell.Background { // a password can be typed here only
+			if !a.Shell.Background { // prompt for passwords now; the background process cannot
 				if _, err := parseACL(cmd.Context(), a, cmd, c.acl); err != nil {
 					return err
 				}
@@ -123,14 +123,15 @@ func (c *createFlags) create(a *cli.App, cmd *cobra.Command, path string, value 
 	return path, err
 }
 
-// warnOfACL warns of an ACL with a mistyped password of the session. It sends no request for any other ACL.
+// warnOfACL warns if the new ACL lists the session's user with a different password. It sends no request for
+// any other ACL.
 func (c *createFlags) warnOfACL(ctx context.Context, a *cli.App, cmd *cobra.Command, conn *ops.Conn, path string) error {
 	if len(conn.Identities()) == 0 {
 		return nil
 	}
 	entries := c.ACL
 	if entries == nil && !conn.CopiesParentACL() {
-		entries, _ = conn.DefaultACL(ctx, path) // the create reports a bad path
+		entries, _ = conn.DefaultACL(ctx, path) // Create will report an invalid path
 	}
 	g, err := a.Gate(cmd)
 	if err == nil {
@@ -139,10 +140,10 @@ func (c *createFlags) warnOfACL(ctx context.Context, a *cli.App, cmd *cobra.Comm
 	return err
 }
 
-// maxTTL is the longest TTL that servers take: 40 bits of milliseconds.
+// maxTTL is the longest TTL that servers accept. They store it as milliseconds in 40 bits.
 const maxTTL = (1<<40 - 1) * time.Millisecond
 
-// validate rejects kinds of znodes that ZooKeeper does not have, and flags that conflict.
+// validate rejects conflicting flags and znode types that ZooKeeper does not support.
 func (c *createFlags) validate(cmd *cobra.Command, args []string) error {
 	background := cmd.Flags().Changed("pid")
 	switch {
@@ -160,7 +161,7 @@ func (c *createFlags) validate(cmd *cobra.Command, args []string) error {
 	return nil
 }
 
-// hold keeps the session, and with it an ephemeral znode, until ctx ends.
+// holdSession keeps the session, and thus its ephemeral znode, alive until ctx is done.
 func hold(ctx context.Context, a *cli.App, path string) error {
 	conn, err := a.Conn(ctx)
 	if err != nil {

@@ -16,7 +16,7 @@ import (
 	"github.com/zooctl/zooctl/ops/content"
 )
 
-// addDecode gives cmd the flag --decode. what is the start of its help.
+// addDecode registers --decode. The parameter what describes its effect for the help text.
 func addDecode(cmd *cobra.Command, encoding *string, what string) {
 	cmd.Flags().StringVar(encoding, "decode", "", "`"+strings.Join(content.Encodings(), "|")+"`: "+what+"; auto detects how")
 	spec.Choices(cmd.Flags(), "decode", content.Encodings()...)
@@ -29,17 +29,17 @@ func checkDecode(cmd *cobra.Command, encoding string) error {
 	return nil
 }
 
-// isRaw reports whether the output is the bytes of values themselves.
+// isRaw reports whether values are written as raw, unformatted bytes.
 func isRaw(a *cli.App) bool { return !a.Terminal && cmp.Or(a.Output, "text") == "text" }
 
-// expander decompresses the values of a walk. A tree has plain values too, which stay as they are.
+// decompressor decompresses the values found by a tree walk. Uncompressed values pass through unchanged.
 type expander struct {
 	view     valueView
 	failures *ops.Failures
-	unopened int // compressed values that do not have the format of view
+	unopened int // compressed values skipped because view.encoding does not match
 }
 
-// all yields the visits with their values expanded. One that is damaged or too large counts as unreadable.
+// all yields the visits with their values decompressed. A corrupt or oversized value counts as unreadable.
 func (e *expander) all(visits iter.Seq2[ops.Visit, error]) iter.Seq2[ops.Visit, error] {
 	return func(yield func(ops.Visit, error) bool) {
 		for v, err := range visits {
@@ -53,7 +53,7 @@ func (e *expander) all(visits iter.Seq2[ops.Visit, error]) iter.Seq2[ops.Visit, 
 				return
 			}
 			if large {
-				runtime.GC() // by itself, the collector lets several such values pile up
+				runtime.GC() // otherwise several large values accumulate between collections
 			}
 		}
 	}
@@ -65,7 +65,7 @@ func (e *expander) expand(data []byte) ([]byte, error) {
 		return e.view.of(data)
 	case found != "":
 		e.unopened++
-	case asked == "snappy": // its block format has no mark
+	case asked == "snappy": // the snappy block format has no magic number
 		if plain, err := e.view.of(data); err == nil {
 			return plain, nil
 		}
@@ -73,7 +73,7 @@ func (e *expander) expand(data []byte) ([]byte, error) {
 	return data, nil
 }
 
-// warning says how many values were not opened, or is "".
+// warning returns a message about skipped compressed values, or "".
 func (e *expander) warning() string {
 	switch e.unopened {
 	case 0:

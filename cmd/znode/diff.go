@@ -59,7 +59,7 @@ Exit codes:
 					return err
 				}
 				defer closeTree()
-				if stored, ok := tree.(*datadir.Subtree); ok { // a replica may have kept one after the end of its session
+				if stored, ok := tree.(*datadir.Subtree); ok { // compare ephemerals between data directories: a replica may have kept one after its session expired
 					stored.ListsEphemerals = sides[1-i].Disk != ""
 				}
 				trees[i] = tree
@@ -92,12 +92,12 @@ Exit codes:
 	cmd.Flags().StringArrayVar(&ignore, "ignore", nil, ignoreHelp+", or .FIELD of JSON; may be repeated")
 	locationflags.AddAt(cmd)
 	spec.RateFlag(cmd)
-	spec.Ignored(cmd.Flags(), "recursive", "r") // it always takes whole subtrees
+	spec.Ignored(cmd.Flags(), "recursive", "r") // diff is always recursive
 	spec.AlsoLetter(cmd.Flags(), "recursive", "R")
 	return cmd
 }
 
-// significantDifferences yields the differences that count.
+// significantDifferences yields the differences that are not ignored.
 func significantDifferences(ctx context.Context, trees [2]backup.Tree, ignore ignored, p backup.Progress) func(func(difference, error) bool) {
 	return func(yield func(difference, error) bool) {
 		for d, err := range backup.Diff(ctx, trees[0], trees[1], ignore.Ignore, p) {

@@ -14,7 +14,7 @@ import (
 	"github.com/zooctl/zooctl/ops/backup"
 )
 
-// plannedStep is what a command would do with a znode, a file or a folder.
+// plannedStep is one row of dry-run output: an action on a znode, file or directory.
 type plannedStep struct {
 	Action string `json:"action"`
 	Path   string `json:"path"`
@@ -24,13 +24,14 @@ func addDryRun(cmd *cobra.Command, dryRun *bool) {
 	cmd.Flags().BoolVar(dryRun, "dry-run", false, "change nothing, and print what would change")
 }
 
-// printSteps runs a command under the context of a dry run, and prints the writes that were recorded. Its error is why
-// the command would fail. The steps that it reports give the order, and the changes of files.
+// printSteps calls run and prints the writes recorded in the dry-run log of ctx. It returns the error that
+// the real command would fail with. The steps that run reports determine the output order and supply the
+// changes to local files.
 func printSteps(ctx context.Context, a *cli.App, run func(report func(backup.Step)) error) error {
 	var planned []dryrun.Write
 	actions := map[backup.Action]dryrun.Action{backup.Create: dryrun.Create, backup.Change: dryrun.Change, backup.Delete: dryrun.Delete}
 	failed := run(func(s backup.Step) { planned = append(planned, dryrun.Write{Action: actions[s.Action], Path: s.Path}) })
-	if _, differs := errors.AsType[*backup.DiffersError](failed); !differs { // whose hint promises the list of the plan
+	if _, differs := errors.AsType[*backup.DiffersError](failed); !differs { // a DiffersError keeps the whole plan, because its hint promises that list
 		planned = inPlannedOrder(dryrun.From(ctx), planned)
 	}
 	steps := func(yield func(plannedStep, error) bool) {
@@ -49,7 +50,8 @@ func printSteps(ctx context.Context, a *cli.App, run func(report func(backup.Ste
 	}})
 }
 
-// inPlannedOrder returns the recorded writes and the planned changes of files. Writes that no plan has foreseen come first.
+// inPlannedOrder returns the recorded writes and the planned file changes in plan order. Unplanned writes
+// come first.
 func inPlannedOrder(log *dryrun.Log, planned []dryrun.Write) []dryrun.Write {
 	planned = slices.DeleteFunc(planned, func(w dryrun.Write) bool { return !log.Has(w) && !strings.HasPrefix(w.Path, "@") })
 	foreseen := make(map[dryrun.Write]struct{}, len(planned))

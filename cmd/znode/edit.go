@@ -81,10 +81,10 @@ each of these cases it keeps your text in a file, and names the file.`,
 	}
 }
 
-// draft is a value as it is edited.
+// editBuffer is a znode value prepared for editing.
 type draft struct {
-	text         []byte // in the editor
-	oneLine      bool   // JSON without blanks, which was indented
+	text         []byte // text shown in the editor
+	oneLine      bool   // the value was compact JSON and has been indented
 	json         bool
 	finalNewline bool // the value ends with a newline
 }
@@ -98,7 +98,8 @@ func draftOf(data []byte) draft {
 	return d
 }
 
-// value returns the data for an edited text. Editors add a newline to the last line.
+// value converts edited text back to znode data. It undoes the indentation and removes a final newline added
+// by the editor.
 func (d draft) value(text []byte) []byte {
 	if !d.finalNewline {
 		text = bytes.TrimSuffix(text, []byte("\n"))
@@ -110,7 +111,8 @@ func (d draft) value(text []byte) []byte {
 	return text
 }
 
-// file writes the text to a file that only its owner can read. An editor finds the syntax by the name.
+// writeTempFile writes the text to a private temporary file. The file is named after the znode so that the
+// editor can detect the syntax.
 func (d draft) file(name string) (string, error) {
 	dir, err := os.MkdirTemp("", "zooctl-edit-")
 	if err != nil {

@@ -12,7 +12,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// presence is the answer of exists in JSON and YAML.
+// existsResult is the JSON and YAML output of exists.
 type presence struct {
 	Path   string `json:"path"`
 	Exists bool   `json:"exists"`

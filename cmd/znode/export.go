@@ -109,7 +109,7 @@ func exportFile(ctx context.Context, a *cli.App, conn *ops.Conn, path, name stri
 
 func exportToStdout(ctx context.Context, a *cli.App, conn *ops.Conn, path string, opts backup.ExportOptions) error {
 	bar := a.Progress("exported", 0)
-	if localfile.IsRegular(a.Out) { // the reader of a pipe may write to the terminal, too
+	if localfile.IsRegular(a.Out) { // no progress bar for a pipe, whose reader may also write to the terminal
 		opts.Progress = bar.Show
 	}
 	out := bufio.NewWriterSize(a.Out, 64<<10)
@@ -125,7 +125,7 @@ func exportToStdout(ctx context.Context, a *cli.App, conn *ops.Conn, path string
 	return reportExport(a, path, opts.Stable, s, err)
 }
 
-// reportExport tells the user what the file lacks.
+// reportExport reports hidden password hashes and a failed --stable check.
 func reportExport(a *cli.App, path string, stable bool, s backup.Summary, err error) error {
 	transfer.WarnOfHiddenHashes(a.Notice, s)
 	if err != nil || !stable || s.Stable {

@@ -17,9 +17,9 @@ import (
 	"github.com/zooctl/zooctl/ops/find"
 )
 
-// condition is a flag of find that selects znodes. One with a value may be repeated.
+// condition is a find flag that selects znodes. Conditions that take a value may be repeated.
 type condition struct {
-	flag, usage string // without a usage, help leaves it out
+	flag, usage string // an empty usage hides the flag from help
 	add         func(*find.Filter, string) error
 	set         func(*find.Filter) // in place of add, for a flag without a value
 }
@@ -67,7 +67,7 @@ func (c condition) addTo(filter *find.Filter, value string) error {
 	return nil
 }
 
-// filterFlags are the conditions of find as they were typed.
+// filterFlags holds the unparsed conditions of find.
 type filterFlags struct {
 	values          map[string]*[]string // by flag
 	switches        map[string]*bool
@@ -95,7 +95,8 @@ func (f *filterFlags) add(cmd *cobra.Command) {
 	f.admin.flag(cmd)
 }
 
-// readEntries puts hashes in place of the references to passwords in --acl, and names an entry that no ACL can have.
+// resolveACLEntries replaces password references in --acl with hashes, and warns about entries that can never
+// match.
 func (f *filterFlags) readEntries(a *cli.App, cmd *cobra.Command) {
 	read := func(text string) string {
 		e, err := aclparse.Parse(text)

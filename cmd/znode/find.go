@@ -21,7 +21,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// findFlags is the flags of find.
+// findFlags holds the flags of find.
 type findFlags struct {
 	filter         filterFlags
 	long           bool
@@ -162,16 +162,15 @@ func checkForEach(cmd *cobra.Command, run runner.Command) error {
 	return nil
 }
 
-// runForEach runs a command for each znode, one after the other, and returns the status of the last
-// that failed.
+// runForEach runs a command for each znode in turn, and returns the exit code of the last failed run.
 func runForEach(a *cli.App, cmd *cobra.Command, conn *ops.Conn, argv []string, found iter.Seq2[ops.Visit, error], failures *ops.Failures) error {
-	ctx := cmd.Context() // --timeout is for ZooKeeper's part
+	ctx := cmd.Context() // --timeout applies to ZooKeeper requests, not to the command
 	status := 0
 	for v, err := range found {
 		if err != nil {
 			return err
 		}
-		values, err := conn.ReadAll(ctx, []string{v.Path}, ops.Want{Data: true}) // Get would fill the server's cache
+		values, err := conn.ReadAll(ctx, []string{v.Path}, ops.Want{Data: true}) // Get would fill the server's response cache
 		if err != nil {
 			return err
 		}

@@ -80,7 +80,7 @@ bytes escaped. -o json has the Stat, and the value in "data" if it is UTF-8, or 
 	return cmd
 }
 
-// textForm is how zkCli.sh's flags show bytes.
+// textForm holds the zkCli.sh flags that print a value as base64 or as a hex dump.
 type textForm struct{ base64, hex bool }
 
 func (f textForm) of(data []byte) []byte {
@@ -93,12 +93,12 @@ func (f textForm) of(data []byte) []byte {
 	return data
 }
 
-// valueView is the part of a value that is asked for.
+// valueView describes how to transform a value for output: decompression, field selection and text encoding.
 type valueView struct {
 	encoding string
 	field    content.FieldPath
 	as       textForm
-	raw      bool // the output is the bytes themselves
+	raw      bool // the output is raw bytes, with no formatting
 }
 
 func (v valueView) of(data []byte) ([]byte, error) {
@@ -115,7 +115,8 @@ func (v valueView) of(data []byte) ([]byte, error) {
 	return v.as.of(data), err
 }
 
-// maxFormatted limits a decompressed value with its escapes. Formatting takes a multiple of that in memory.
+// maxFormatted limits the size of a decompressed value after escaping. Formatting needs several times that
+// much memory.
 const maxFormatted = 16 << 20
 
 func tooLargeToFormat(data []byte) bool {
@@ -131,7 +132,7 @@ func tooLargeToFormat(data []byte) bool {
 // shownValues converts one value at a time, because each may expand to [content.MaxDecoded].
 type shownValues struct {
 	view  valueView
-	paths []string // those that are left
+	paths []string // paths not yet processed
 	found []ops.Found
 
 	current  render.Datum
@@ -145,7 +146,7 @@ func (s *shownValues) next() bool {
 	s.current = render.Datum{}
 	for len(s.paths) > 0 {
 		if large {
-			runtime.GC() // by itself, the collector lets several such values pile up
+			runtime.GC() // otherwise several large values accumulate between collections
 		}
 		path, f := s.paths[0], s.found[0]
 		s.paths, s.found = s.paths[1:], s.found[1:]

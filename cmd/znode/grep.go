@@ -77,7 +77,7 @@ Exit codes:
 	f.BoolVarP(&g.fixed, "fixed-strings", "F", false, "take RE as literal text")
 	f.BoolVarP(&g.extended, "extended-regexp", "E", false, `read RE as grep -E does, with \< and \>`)
 	f.BoolVarP(&g.basic, "basic-regexp", "G", false, `read RE as plain grep does, with \| and \+`)
-	f.StringArrayP("regexp", "e", nil, "search for `RE`, in place of the first argument; may be repeated") // package namesake makes it that argument
+	f.StringArrayP("regexp", "e", nil, "search for `RE`, in place of the first argument; may be repeated") // package unixcompat rewrites it to the first argument
 	f.BoolVarP(&g.Invert, "invert-match", "v", false, "select the lines that do not match")
 	f.BoolVarP(&g.Word, "word-regexp", "w", false, "match whole words only")
 	f.BoolVarP(&g.Line, "line-regexp", "x", false, "match whole lines only")

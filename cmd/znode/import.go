@@ -20,14 +20,14 @@ import (
 	"github.com/zooctl/zooctl/ops/backup"
 )
 
-// imported is the result of import in JSON and YAML: numbers of znodes.
+// importResult holds the znode counts that import prints.
 type imported struct {
 	Created    int `json:"created"`
 	Changed    int `json:"changed"`
 	Unchanged  int `json:"unchanged"`
-	Unreadable int `json:"unreadable"` // they exist, and were not compared
-	Ephemeral  int `json:"ephemeral"`  // left out
-	Denied     int `json:"denied"`     // missing in the file
+	Unreadable int `json:"unreadable"` // existing znodes that could not be compared
+	Ephemeral  int `json:"ephemeral"`  // skipped
+	Denied     int `json:"denied"`     // unreadable at export time
 }
 
 func newImport(a *cli.App) *cobra.Command {
@@ -74,7 +74,7 @@ Exit codes:
 				return err
 			}
 			defer closeTree()
-			if tree.Root() == "" { // neither the folder nor the arguments name a path
+			if tree.Root() == "" { // neither the export directory nor the arguments specify a path
 				return cli.UsageErrorf(cmd, "%s does not say where its znodes belong: want DIR PATH", args[0])
 			}
 			var plan *mutation.Plan
@@ -108,7 +108,7 @@ Exit codes:
 	return cmd
 }
 
-// openImported opens a file, a folder or a data directory.
+// openImportSource opens an export file, an export directory or a data directory.
 func openImported(a *cli.App, cmd *cobra.Command, name, root string) (backup.Tree, func(), error) {
 	env := locationflags.Env(a, cmd)
 	source := env.Parse(name)
@@ -123,7 +123,7 @@ func openImported(a *cli.App, cmd *cobra.Command, name, root string) (backup.Tre
 	return location.Trusted(source.Snapshot(ctx, env.File(""), backup.Ignore{}))
 }
 
-// runImport carries a plan out and prints its result.
+// runImport executes a plan and prints its result.
 func runImport(a *cli.App, plan *mutation.Plan) error {
 	err := plan.Run(false)
 	if !hasAnswer(err) {

@@ -24,11 +24,11 @@ type lsFlags struct {
 	recursive, itself, reverse, oneColumn bool
 	order                                 string
 	limit, depth                          int
-	byPattern                             bool // the paths are matches
-	paced                                 bool // --rate makes the list too slow to wait for its colours
+	byPattern                             bool // the paths were expanded from a glob
+	paced                                 bool // --rate is set, so fetching Stats for colours would be too slow
 }
 
-// listStyle is how a list of znodes is shown.
+// listStyle controls how a list of znodes is displayed.
 type listStyle struct {
 	full            bool // paths instead of names
 	long, withUnits bool
@@ -133,7 +133,7 @@ func (l *lsFlags) walk(ctx context.Context, a *cli.App, conn *ops.Conn, paths []
 	}
 	return func(yield func(ops.Entry, error) bool) {
 		for e, err := range entries(childrenOrLeaf(visits)) {
-			if e.Path == paths[0] { // its name would look like that of a child
+			if e.Path == paths[0] { // show the full path, or the znode would look like a child
 				e.Name = e.Path
 			}
 			if !yield(e, err) {
@@ -169,7 +169,7 @@ func printWithStats(ctx context.Context, a *cli.App, conn *ops.Conn, found iter.
 	return a.Print(render.Silent{Value: map[string]any{"children": children, "stats": stats}})
 }
 
-// orders compare znodes for --sort. Nil is the order in which they are found.
+// sortOrders maps each --sort key to its comparison function. A nil function keeps the scan order.
 var orders = map[string]func(x, y *ops.Stat) int{
 	"name":     nil,
 	"size":     func(x, y *ops.Stat) int { return cmp.Compare(y.DataLength, x.DataLength) },
@@ -181,7 +181,7 @@ var orders = map[string]func(x, y *ops.Stat) int{
 
 func orderNames() string { return strings.Join(slices.Sorted(maps.Keys(orders)), ", ") }
 
-// sorted puts znodes in order. Those that may not be read come last.
+// sorted sorts znodes by compare. Unreadable znodes come last.
 func sorted(found iter.Seq2[ops.Entry, error], compare func(x, y *ops.Stat) int) iter.Seq2[ops.Entry, error] {
 	return asAWhole(found, func(all []ops.Entry) error {
 		slices.SortStableFunc(all, func(x, y ops.Entry) int {
@@ -217,7 +217,7 @@ func listing(entries iter.Seq2[ops.Entry, error], style listStyle) render.View {
 		for _, c := range statColumns {
 			columns = append(columns, render.Column[ops.Entry]{Name: c.name, Cell: func(e ops.Entry) any {
 				if e.Stat == nil {
-					return "-" // it may not be read
+					return "-" // the znode is unreadable
 				}
 				cell := c.cell(e.Stat)
 				if size, ok := cell.(render.Size); ok && style.withUnits {
@@ -230,7 +230,7 @@ func listing(entries iter.Seq2[ops.Entry, error], style listStyle) render.View {
 	return render.Table[ops.Entry]{Rows: entries, Columns: columns}
 }
 
-// statColumns are the parts of a Stat in a long list.
+// statColumns are the Stat columns of ls -l.
 var statColumns = []struct {
 	name string
 	cell func(*ops.Stat) any

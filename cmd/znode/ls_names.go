@@ -12,13 +12,16 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// maxMarked is the length of the longest list with marks. Each mark costs a request.
+// maxDecorated is the largest number of entries that get colours or the indicators "/" and "*". Each entry
+// costs a request.
 const maxMarked = 5000
 
-// forPeople reports whether a user reads the answer. With -o wide, names appear as they are stored.
+// isHumanOutput reports whether the output is default text on a terminal. It is false for -o wide, which
+// shows names exactly as stored.
 func forPeople(a *cli.App) bool { return a.Terminal && a.Output == "text" }
 
-// namesView returns the view of names side by side: a parent ends with "/", an ephemeral znode with "*".
+// namesView lays names out in columns, with the indicator "/" after a parent and "*" after an ephemeral
+// znode.
 func namesView(found iter.Seq2[ops.Entry, error], full bool) render.View {
 	style := func(e ops.Entry) palette.Style { return styleOf(e.Stat) }
 	return render.Names[ops.Entry]{Table: render.Table[ops.Entry]{Rows: found}, Style: style, Label: func(e ops.Entry) (name, mark string) {
@@ -37,7 +40,7 @@ func namesView(found iter.Seq2[ops.Entry, error], full bool) render.View {
 	}}
 }
 
-// withMarks adds the Stat to the znodes of a list that is not too long.
+// withIndicators adds the Stats that namesView needs for its indicators, unless the list is too long.
 func withMarks(ctx context.Context, a *cli.App, conn *ops.Conn, found iter.Seq2[ops.Entry, error]) iter.Seq2[ops.Entry, error] {
 	return asAWhole(found, func(all []ops.Entry) error {
 		if len(all) > maxMarked {
@@ -56,7 +59,7 @@ func inNaturalOrder(found iter.Seq2[ops.Entry, error]) iter.Seq2[ops.Entry, erro
 	})
 }
 
-// withReadableNames decodes the names that are encoded URLs.
+// withReadableNames decodes names that are percent-encoded URLs.
 func withReadableNames(found iter.Seq2[ops.Entry, error]) iter.Seq2[ops.Entry, error] {
 	return func(yield func(ops.Entry, error) bool) {
 		for e, err := range found {
@@ -68,7 +71,7 @@ func withReadableNames(found iter.Seq2[ops.Entry, error]) iter.Seq2[ops.Entry, e
 	}
 }
 
-// asAWhole reads all znodes of a list and lets change work on them before it yields the first.
+// transformAll collects all entries, calls change on the slice, and then yields them.
 func asAWhole(found iter.Seq2[ops.Entry, error], change func([]ops.Entry) error) iter.Seq2[ops.Entry, error] {
 	return func(yield func(ops.Entry, error) bool) {
 		all, err := collect(found)

@@ -10,7 +10,8 @@ import (
 	"github.com/zooctl/zooctl/ops/backup"
 )
 
-// maxAdvance is [backup.ImportOptions.MaxAdvance] as a flag, where 0 means no steps.
+// maxAdvance is the flag value for [backup.ImportOptions.MaxAdvance]. A flag value of 0 disables advancing
+// and is stored as -1.
 type maxAdvance int64
 
 func addMaxAdvance(cmd *cobra.Command, steps *int64) {
@@ -30,5 +31,5 @@ func (m *maxAdvance) Set(text string) error {
 
 func (m *maxAdvance) String() string { return strconv.FormatInt(max(int64(*m), 0), 10) }
 
-// Type names the value in help.
+// Type returns the type name shown in help.
 func (m *maxAdvance) Type() string { return "int" }

@@ -126,7 +126,7 @@ func (m *mirrorFlags) run(a *cli.App, cmd *cobra.Command) error {
 		switch {
 		case errors.Is(p.Err, mirror.ErrExtra):
 			a.Notice(filepath.Join(m.dir, p.File) + " is kept: " + p.Err.Error())
-		case m.dryRun && errors.Is(p.Err, ops.ErrNoAuth): // preview fails with it
+		case m.dryRun && errors.Is(p.Err, ops.ErrNoAuth): // m.preview returns this error itself
 		case m.once && !m.dryRun:
 			failures = append(failures, &ops.Error{Op: "mirror", Path: p.Znode, Err: p.Err})
 		default:
@@ -170,7 +170,8 @@ func (m *mirrorFlags) run(a *cli.App, cmd *cobra.Command) error {
 	if !exists && copied.HasRemoved() {
 		changed.First = []watch.Event{{Time: time.Now(), Kind: watch.Deleted, Path: top, Synthetic: true}}
 	}
-	// If the subtree exists, the next mirror runs the command anyway.
+	// Clear the removal marker once the command has handled the deletion. If the subtree exists, the marker
+	// does not matter, because a restarted mirror runs the command anyway.
 	changed.Save = func(unfinished []watch.Event) error {
 		if _, exists := w.Get(top); exists || len(unfinished) > 0 {
 			return nil
@@ -184,8 +185,9 @@ func (m *mirrorFlags) run(a *cli.App, cmd *cobra.Command) error {
 	return cli.Exit(code)
 }
 
-// open watches the subtree. If that is missing and the folder has come from another tree, the line is more likely
-// wrong than the subtree deleted, so a service keeps its files and waits.
+// open starts watching the subtree. If the subtree is missing and the directory was mirrored from other
+// servers or another chroot, a wrong command line is more likely than a deletion. A long-running mirror then
+// keeps its files and waits for the znode.
 func (m *mirrorFlags) open(ctx context.Context, a *cli.App) (w *watch.Watcher, err error) {
 	m.watch.OnMessage = a.Notice
 	dial, top := a.Keep(ctx, !m.once).OpenForWatch, m.watch.Paths[0]
@@ -206,7 +208,7 @@ func (m *mirrorFlags) open(ctx context.Context, a *cli.App) (w *watch.Watcher, e
 		for err == nil && isMissing() {
 			_, err = w.Next(ctx)
 		}
-		w.Close() // the next watcher has the whole subtree as its first changes
+		w.Close() // reopen, so that the first batch contains the whole subtree
 		if err != nil {
 			return nil, cmp.Or(context.Cause(ctx), err)
 		}
@@ -246,7 +248,7 @@ func (m *fileMode) Set(text string) error {
 	return nil
 }
 
-// notWritten names the directory, and the file in it, that could not be written.
+// notWritten converts a mirror error into a failure that identifies the directory and the file.
 func (m *mirrorFlags) notWritten(cmd *cobra.Command, err error) error {
 	if err == nil || errors.Is(err, mirror.ErrForeign) {
 		return err

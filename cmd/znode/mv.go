@@ -56,7 +56,7 @@ Exit codes:
 			if err != nil {
 				return err
 			}
-			if to.Local() { // also with --quiet: TO may be a znode with a forgotten "/"
+			if to.Local() { // warn even with --quiet: the user may have meant a znode and forgotten the leading "/"
 				a.Warn(fmt.Sprintf("moved %s out of the ensemble to the local file or folder %s", mutation.Znodes(n), to.Path))
 			}
 			return a.Print(render.Silent{Value: mutation.Removed{Path: from.Path, Removed: n}})

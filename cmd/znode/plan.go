@@ -19,14 +19,14 @@ import (
 	"github.com/zooctl/zooctl/ops/backup"
 )
 
-// applyFlags are the arguments and flags of plan and apply: a tree, and where it belongs.
+// applyFlags holds the arguments and flags of plan and apply.
 type applyFlags struct {
 	opts   backup.ImportOptions
 	ignore []string
 	maps   []string
 	file   string // "" if the source is a subtree
 	source location.Side
-	unread error // the znodes of such a source that cannot be read
+	unread error // failures for the unreadable znodes of a live source
 
 	noPreserveRoot bool
 }
@@ -64,7 +64,8 @@ func (w *applyFlags) parse(a *cli.App, cmd *cobra.Command, args []string) error 
 	return err
 }
 
-// refuseEmpty refuses an empty argument. An empty PATH would mean the path in the file, and so the original.
+// rejectEmptyArgs rejects empty arguments. An empty PATH would default to the path recorded in the export,
+// and so target the original subtree.
 func refuseEmpty(cmd *cobra.Command, args []string) error {
 	if slices.Contains(args, "") {
 		return cli.UsageErrorf(cmd, "an argument is empty")
@@ -72,7 +73,7 @@ func refuseEmpty(cmd *cobra.Command, args []string) error {
 	return nil
 }
 
-// open returns the tree.
+// open opens the source tree and determines the destination path.
 func (w *applyFlags) open(a *cli.App, cmd *cobra.Command) (backup.Tree, func(), error) {
 	tree, closeTree, err := w.openSource(a, cmd)
 	if err != nil {
@@ -108,7 +109,7 @@ func (w *applyFlags) review(ctx context.Context, a *cli.App, g *mutation.Gate, c
 	return plan, cmp.Or(printed, err)
 }
 
-// plan prints what apply would change. The status is 1 if there is anything.
+// plan prints the changes that apply would make. The exit code is 1 if there are any.
 func (w *applyFlags) plan(a *cli.App, cmd *cobra.Command) error {
 	cmd.SetContext(dryrun.With(cmd.Context(), &dryrun.Log{}))
 	g, err := a.Gate(cmd)

@@ -14,13 +14,13 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// quotaLimit is a limit of a quota, as flags name it.
+// quotaLimit describes the flag for one quota limit.
 type quotaLimit struct {
 	name, letter, usage string
 	of                  func(q *ops.Quota) *int64
 }
 
-// quotaLimits have the letters of zkCli.sh.
+// quotaLimits lists the limit flags. Their short options match zkCli.sh.
 var quotaLimits = []quotaLimit{
 	{"znodes", "n", "warn beyond `N` znodes", func(q *ops.Quota) *int64 { return &q.SoftZnodes }},
 	{"hard-znodes", "N", "refuse more than `N` znodes", func(q *ops.Quota) *int64 { return &q.HardZnodes }},

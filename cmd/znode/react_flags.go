@@ -7,7 +7,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/react"
 )
 
-// reactFlags are the flags of commands that run another one when znodes change.
+// reactFlags holds the flags that control how watch and mirror run a child command when znodes change.
 type reactFlags struct {
 	react.Options
 

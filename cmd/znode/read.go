@@ -18,7 +18,7 @@ import (
 	"github.com/zooctl/zooctl/ops/find"
 )
 
-// addSync gives cmd the flag that [syncIfAsked] obeys.
+// addSync registers --sync; see [syncIfAsked].
 func addSync(cmd *cobra.Command) {
 	cmd.Flags().Bool("sync", false, "let the server catch up with the leader first")
 }
@@ -30,8 +30,8 @@ func syncIfAsked(ctx context.Context, cmd *cobra.Command, conn *ops.Conn) error 
 	return conn.Sync(ctx, "/")
 }
 
-// read runs f on the ZooKeeper session of the line with the znodes that args name. What f and the
-// patterns among args could not read is reported together.
+// readPaths expands the globs in args and calls f with the resulting paths on the command's session.
+// Per-znode failures from the expansion and from f are reported together.
 func read(a *cli.App, cmd *cobra.Command, args []string, f func(ctx context.Context, conn *ops.Conn, paths []string) error) error {
 	return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 		if err := syncIfAsked(ctx, cmd, conn); err != nil {
@@ -47,7 +47,7 @@ func read(a *cli.App, cmd *cobra.Command, args []string, f func(ctx context.Cont
 		err = f(ctx, conn, paths)
 		if partial, ok := errors.AsType[ops.Failures](err); ok || err == nil {
 			for _, f := range partial {
-				if !isGoneBelow(a.Paths(args), f.Path, f) { // it matched a pattern, and was deleted since
+				if !isGoneBelow(a.Paths(args), f.Path, f) { // ignore a glob match that has since been deleted
 					failures = append(failures, f)
 				}
 			}
@@ -57,7 +57,8 @@ func read(a *cli.App, cmd *cobra.Command, args []string, f func(ctx context.Cont
 	})
 }
 
-// visibleMatches is [find.Matches] without the keepers that a pattern does not name.
+// visibleMatches is like [find.Matches] but omits placeholder znodes unless a pattern asks for them
+// explicitly.
 func visibleMatches(ctx context.Context, conn *ops.Conn, patterns []string) (paths []string, failures ops.Failures, err error) {
 	for _, pattern := range patterns {
 		found, unread, err := find.Matches(ctx, conn, []string{pattern})
@@ -78,7 +79,7 @@ func visibleMatches(ctx context.Context, conn *ops.Conn, patterns []string) (pat
 // hasPattern reports whether paths, to which args were expanded, come from a pattern.
 func hasPattern(a *cli.App, args, paths []string) bool { return !slices.Equal(a.Paths(args), paths) }
 
-// isList reports whether the answer is a list, even if it has one element.
+// isList reports whether the output should be a list, even if it has only one element.
 func isList(a *cli.App, args, paths []string) bool {
 	return len(paths) > 1 || hasPattern(a, args, paths)
 }
@@ -94,10 +95,10 @@ func withoutRoots(visits iter.Seq2[ops.Visit, error]) iter.Seq2[ops.Visit, error
 	}
 }
 
-// childrenOrLeaf is [withoutRoots], except that a root without children stands for itself, as a file does for ls(1).
+// childrenOrLeaf is like [withoutRoots] but yields a root that has no children, as ls(1) lists a plain file.
 func childrenOrLeaf(visits iter.Seq2[ops.Visit, error]) iter.Seq2[ops.Visit, error] {
 	return func(yield func(ops.Visit, error) bool) {
-		var root *ops.Visit // until a child of it comes
+		var root *ops.Visit // held back until it is known to have no children
 		for v, err := range visits {
 			if root != nil && err == nil && v.Depth == 0 && !yield(*root, nil) {
 				return
@@ -118,7 +119,8 @@ func childrenOrLeaf(visits iter.Seq2[ops.Visit, error]) iter.Seq2[ops.Visit, err
 	}
 }
 
-// withoutLeaves is [withoutRoots], and says if a root has no children: a terminal would have listed it.
+// withoutLeaves is like [withoutRoots] but prints a notice if it drops a childless root, which terminal
+// output would have listed.
 func withoutLeaves(a *cli.App, visits iter.Seq2[ops.Visit, error]) iter.Seq2[ops.Visit, error] {
 	return func(yield func(ops.Visit, error) bool) {
 		leaf := ""
@@ -135,18 +137,18 @@ func withoutLeaves(a *cli.App, visits iter.Seq2[ops.Visit, error]) iter.Seq2[ops
 	}
 }
 
-// addHumanReadable adds the flag for which -h stands, unless it is the last word of the line.
+// addHumanReadable registers --human-readable. -h is an alias for it unless -h is the last argument.
 func addHumanReadable(cmd *cobra.Command, p *bool) {
 	cmd.Flags().BoolVar(p, "human-readable", false, "print sizes with units, also in a pipe; or -h before PATH")
 }
 
-// entries are visits as the rows of a listing.
+// entries converts visits to the rows of a listing.
 func entries(visits iter.Seq2[ops.Visit, error]) iter.Seq2[ops.Entry, error] {
 	return func(yield func(ops.Entry, error) bool) {
 		for v, err := range visits {
 			e := ops.Entry{Path: v.Path, Name: ops.Base(v.Path)}
 			if v.Stat != (ops.Stat{}) {
-				stat := v.Stat // a pointer to that of v would allocate all of v, for rows without a Stat, too
+				stat := v.Stat // copy it: &v.Stat would make v escape to the heap for every row
 				e.Stat = &stat
 			}
 			if !yield(e, err) || err != nil {
@@ -156,7 +158,7 @@ func entries(visits iter.Seq2[ops.Visit, error]) iter.Seq2[ops.Entry, error] {
 	}
 }
 
-// first passes on the first n rows, or all for 0.
+// limitRows yields the first n rows, or all rows if n is 0.
 func first[T any](n int, rows iter.Seq2[T, error]) iter.Seq2[T, error] {
 	if n == 0 {
 		return rows
@@ -172,8 +174,8 @@ func first[T any](n int, rows iter.Seq2[T, error]) iter.Seq2[T, error] {
 	}
 }
 
-// orFailures ends with the failures if there was no row: an answer without rows would say that there is
-// nothing.
+// orFailures yields rows. If there are none, it yields any failures instead, because empty output would
+// wrongly suggest that nothing exists.
 func orFailures[T any](rows iter.Seq2[T, error], failures *ops.Failures) iter.Seq2[T, error] {
 	return func(yield func(T, error) bool) {
 		empty := true
@@ -195,7 +197,7 @@ func isGoneBelow(paths []string, path string, err error) bool {
 	return errors.Is(err, ops.ErrNoNode) && !slices.Contains(paths, path)
 }
 
-// hasAnswer reports whether err is nil, or concerns only some znodes: the command has an answer for the others.
+// hasResult reports whether err is nil or a partial failure, so that the command still has a result to print.
 func hasAnswer(err error) bool {
 	_, partial := errors.AsType[ops.Failures](err)
 	return err == nil || partial

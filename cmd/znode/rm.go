@@ -72,7 +72,7 @@ func ignoreMissing(force bool, err error) error {
 	return err
 }
 
-// printVictims prints the answer of a dry run.
+// printDeletions prints the znodes that a dry run would delete.
 func printVictims(a *cli.App, victims []ops.Entry, err error) error {
 	if !hasAnswer(err) || (err != nil && len(victims) == 0) {
 		return err

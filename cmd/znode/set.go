@@ -41,7 +41,7 @@ Exit codes:
 			case create && version != ops.Any:
 				return cli.UsageErrorf(cmd, "-v and --create exclude each other")
 			}
-			if inBase64 { // Java takes it without the padding, too
+			if inBase64 { // padding is optional, as in Java
 				if data, err = base64.RawStdEncoding.AppendDecode(nil, bytes.TrimRight(data, "=\r\n")); err != nil {
 					return cli.UsageErrorf(cmd, "-b: the value is not base64")
 				}

@@ -15,16 +15,17 @@ import (
 	"github.com/zooctl/zooctl/ops/mirror"
 )
 
-// lineSource returns the servers and the chroot of the line, as a file that outlasts it records them.
+// sourceConnString returns the command's connection string in the form recorded in mirrors and state files.
 func lineSource(ctx context.Context, a *cli.App) (string, error) {
 	t, err := a.Target(ctx)
 	if err != nil {
 		return "", err
 	}
-	return target.BehindProxy(a.Shell.Getenv, t.String()), nil // the file outlives the ports of a proxy
+	return target.BehindProxy(a.Shell.Getenv, t.String()), nil // record the real servers, since a proxy's ports are temporary
 }
 
-// warnOfOtherSource reports whether a file has come from another tree than source, and tells the user so.
+// warnOfOtherSource warns if file was written from a different ensemble or chroot than source. It reports
+// whether it warned.
 func warnOfOtherSource(a *cli.App, file, recorded, source string) bool {
 	if mayBeSameTree(recorded, source) {
 		return false
@@ -33,14 +34,15 @@ func warnOfOtherSource(a *cli.App, file, recorded, source string) bool {
 	return true
 }
 
-// warnOfReplacedFolder tells the user if a copy is to replace a folder that has come from another tree. It returns the
-// source of the copy if that replaces a folder, or else "".
+// warnOfReplacedDirectory warns if a copy will overwrite an export directory from a different ensemble or
+// chroot. If the copy overwrites a directory, it returns the source's connection string; otherwise it returns
+// "".
 func warnOfReplacedFolder(a *cli.App, from, to location.Side, overwrite bool) (source string, err error) {
 	if !overwrite || !from.Znode || !to.Local() {
 		return "", nil
 	}
 	earlier, unreadable := folder.Open(to.Path)
-	if unreadable != nil { // no folder, or one that the copy repairs
+	if unreadable != nil { // not a directory, or a damaged export that the copy will repair
 		return "", nil
 	}
 	defer earlier.Close()
@@ -49,7 +51,7 @@ func warnOfReplacedFolder(a *cli.App, from, to location.Side, overwrite bool) (s
 		return "", err
 	}
 	source = g.Ensemble.Servers
-	_, chroot, _ := ops.ParseServers(source) // the target has parsed them
+	_, chroot, _ := ops.ParseServers(source) // already validated by package target
 	if recorded := mirror.SourceOf(from.Path, to.Path); recorded != "" {
 		warnOfOtherSource(a, to.Path, recorded, source)
 	} else if was := earlier.Chroot(); was != strings.TrimSuffix(chroot, "/") && earlier.Origin() == from.Path {
@@ -58,8 +60,9 @@ func warnOfReplacedFolder(a *cli.App, from, to location.Side, overwrite bool) (s
 	return source, nil
 }
 
-// mayBeSameTree reports whether two sources have the same chroot and a server in common: members come and go. A file
-// of an older program records none, which fits every source.
+// mayBeSameTree reports whether two connection strings have the same chroot and share a server. One server
+// suffices because membership changes. Files from older zooctl versions record no source, which matches any
+// source.
 func mayBeSameTree(a, b string) bool {
 	serversA, chrootA, errA := ops.ParseServers(a)
 	serversB, chrootB, errB := ops.ParseServers(b)

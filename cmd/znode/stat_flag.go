@@ -10,7 +10,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// addStat gives cmd the flag that [statIfAsked] obeys.
+// addStat registers --stat; see [statIfAsked].
 func addStat(cmd *cobra.Command) {
 	cmd.Flags().BoolP("stat", "s", false, "also show the Stat of PATH")
 }
@@ -20,7 +20,8 @@ func asksForStat(cmd *cobra.Command) bool {
 	return asked
 }
 
-// statIfAsked prints the Stat of znodes after an answer whose JSON includes it.
+// statIfAsked prints the Stats if --stat is set and the format is text. It is for commands whose JSON output
+// already includes them.
 func statIfAsked(a *cli.App, cmd *cobra.Command, all []status) error {
 	if !asksForStat(cmd) || a.Output != "text" {
 		return nil
@@ -41,7 +42,8 @@ func showStats(a *cli.App, all []status) error {
 	return a.Print(statRecord(all[0], false))
 }
 
-// readStatIfAsked is statIfAsked for an answer without the Stat, which it reads first.
+// readStatIfAsked reads and prints the Stats if --stat is set. It is for commands whose output does not
+// include them.
 func readStatIfAsked(ctx context.Context, a *cli.App, cmd *cobra.Command, conn *ops.Conn, paths []string) error {
 	if !asksForStat(cmd) {
 		return nil

@@ -21,15 +21,15 @@ import (
 type branch struct {
 	Path           string    `json:"path"`
 	Name           string    `json:"name"`
-	Size           *int32    `json:"size,omitempty"` // only with --long, like Hidden
+	Size           *int32    `json:"size,omitempty"` // Size and Hidden are set only with --long
 	Hidden         int32     `json:"hidden,omitempty"`
 	render.Payload           // only with --values
 	Children       []*branch `json:"children,omitempty"`
 
 	label      string
-	nameLength int           // of the name with which the label begins
-	valueStart int           // in the label; 0 if it shows no value
-	style      palette.Style // of that name
+	nameLength int           // length of the name at the start of label
+	valueStart int           // offset of the value in label; 0 if there is none
+	style      palette.Style // style of the name
 }
 
 // treeOptions are the flags of tree.
@@ -90,7 +90,7 @@ func readBranches(ctx context.Context, a *cli.App, conn *ops.Conn, root string, 
 	const indent, pipeWidth, minPreview = 4, 120, 12
 	columns, _ := a.Window()
 	var failures ops.Failures
-	var above []*branch // the last znode and its parents
+	var above []*branch // stack of the previous znode and its ancestors, indexed by depth
 	for v, err := range find.Subtrees(ctx, conn, []string{root}, opts.ScanOptions, &failures) {
 		if err != nil {
 			return nil, err
@@ -120,7 +120,7 @@ func readBranches(ctx context.Context, a *cli.App, conn *ops.Conn, root string, 
 func newBranch(a *cli.App, v ops.Visit, opts treeOptions) *branch {
 	b := &branch{Path: v.Path, Name: ops.Base(v.Path)}
 	if v.Depth == 0 {
-		b.Name = v.Path // the others are below it
+		b.Name = v.Path // the root shows its full path
 	}
 	b.label = b.Name
 	if forPeople(a) {
@@ -140,14 +140,15 @@ func newBranch(a *cli.App, v ops.Visit, opts treeOptions) *branch {
 	return b
 }
 
-// spans sets the name in the label apart from the figures and the value.
+// spans returns the styles for the name, size and value parts of the label.
 func (b *branch) spans() []palette.Span {
 	value := cmp.Or(b.valueStart, len(b.label))
 	return append(b.style.Text(b.label[:b.nameLength]).Spans,
 		palette.Span{From: b.nameLength, To: value, Style: palette.Faint}, palette.Span{From: value, To: len(b.label), Style: palette.String})
 }
 
-// readStyles gives each branch its style. Only a leaf needs its Stat for that, which is read unless there are many.
+// readStyles sets the style of each branch. Only leaves need a Stat for that, and they stay unstyled if there
+// are too many.
 func (b *branch) readStyles(ctx context.Context, conn *ops.Conn) error {
 	var leaves []*branch
 	for queue := []*branch{b}; len(queue) > 0; queue = append(queue[1:], queue[0].Children...) {

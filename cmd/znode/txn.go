@@ -116,7 +116,7 @@ func parseStep(a *cli.App, words []string) (wire.MultiOp, error) {
 	if err := flags.Parse(words[1:]); err != nil {
 		return wire.MultiOp{}, err
 	}
-	// The most and the least arguments, and the flags, of each operation.
+	// Each operation has a minimum and maximum argument count and a set of allowed flags.
 	rule, known := map[string]struct {
 		least, most int
 		flags       string
@@ -171,7 +171,7 @@ func parseStep(a *cli.App, words []string) (wire.MultiOp, error) {
 	return op, nil
 }
 
-// transactionView shows the paths of created znodes to people, and everything to programs.
+// transactionView shows the created paths in text output, and all results in JSON and YAML.
 func transactionView(steps []step, results []wire.MultiResult) render.View {
 	var created []step
 	for i, r := range results {

@@ -25,7 +25,7 @@ const (
 	listEntries   hints.Hint = "`zooctl undo ls` lists them"
 )
 
-// restored is the result of undo in JSON and YAML: numbers of znodes.
+// undoResult is the JSON and YAML output of undo.
 type restored struct {
 	ID      int    `json:"id"`
 	Command string `json:"command"`
@@ -126,7 +126,7 @@ func undo(a *cli.App, cmd *cobra.Command, args []string, opts journal.UndoOption
 	})
 }
 
-// entryToUndo returns the entry that the line names, or the last one on its ensemble.
+// entryToUndo returns the journal entry given in args, or else the last entry for the ensemble.
 func entryToUndo(g *mutation.Gate, cmd *cobra.Command, args []string) (journal.Entry, error) {
 	if len(args) == 0 {
 		e, err := g.Journal.Last(g.Ensemble.Servers)

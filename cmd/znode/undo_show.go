@@ -13,9 +13,9 @@ import (
 	"github.com/zooctl/zooctl/ops/journal"
 )
 
-// savedChange is a line of undo show.
+// savedChange is one row of 'undo show' output.
 type savedChange struct {
-	Action string `json:"action"` // of the command: "created", "changed" or "deleted"
+	Action string `json:"action"` // "created", "changed" or "deleted" by the original command
 	Path   string `json:"path"`
 	render.Payload
 	ACL []string `json:"acl,omitempty"`

@@ -112,10 +112,12 @@ func setFields(cmd *cobra.Command, assignments []string) (func([]byte) ([]byte, 
 	}, nil
 }
 
-// operatorAtEnd matches what jq would read as a part of the operator before "=", and the blanks around it.
+// operatorAtEnd matches the end of a field name if it is whitespace or the start of a jq operator such as +=
+// or |=.
 var operatorAtEnd = lazyregexp.New(`\s*(?:[-+*/%|]|//)\s*$|\s+$`)
 
-// operatorError refuses an assignment in the style of jq, whose operator would become a part of the name.
+// operatorError returns the usage error for a jq-style assignment, whose operator would otherwise become part
+// of the field name.
 func operatorError(cmd *cobra.Command, text, name, operator, value string) error {
 	if strings.TrimSpace(operator) == "" {
 		return cli.UsageErrorf(cmd, "--field %s: leave out the spaces around =: --field %s", text, shellquote.Word(name+"="+strings.TrimSpace(value)))
@@ -123,7 +125,7 @@ func operatorError(cmd *cobra.Command, text, name, operator, value string) error
 	return cli.UsageErrorf(cmd, `--field %s: only = sets a field; to compute, use: update PATH -- jq %s; a name with such an end takes quotes: ."a+"`, text, shellquote.Quote(text))
 }
 
-// fieldName ends at the first "=" outside quotes.
+// fieldName matches up to the first "=" outside quotes.
 var fieldName = lazyregexp.New(`^(\."(\\.|[^"\\])*"|[^=])*`)
 
 func cutAssignment(text string) (name, value string, ok bool) {

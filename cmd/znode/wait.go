@@ -92,7 +92,8 @@ func runWait(a *cli.App, cmd *cobra.Command, opts watch.WaitOptions) error {
 	}, opts)
 }
 
-// splitPatterns tells paths from patterns. As everywhere, a znode with that very name wins.
+// splitPatterns separates literal paths from globs. As in all commands, an argument is literal if a znode
+// with exactly that path exists.
 func splitPatterns(ctx context.Context, conn *ops.Conn, args []string) (paths, patterns []string, err error) {
 	for _, arg := range args {
 		_, malformed := pattern.ParsePath(arg)

@@ -23,13 +23,13 @@ import (
 	"github.com/zooctl/zooctl/ops/watch"
 )
 
-// watchFlags is the flags of watch.
+// watchFlags holds the flags of watch.
 type watchFlags struct {
 	opts         watch.Options
 	limits       watch.Limits
 	until        string
 	events       []string
-	paths        []string // and patterns
+	paths        []string // literal paths and globs
 	values, diff bool
 	state        string
 	react        reactFlags
@@ -157,7 +157,7 @@ func parseKinds(names []string) (*watch.Kinds, error) {
 	return &kinds, nil
 }
 
-// ignorePattern returns the pattern for paths that a value of --ignore stands for.
+// ignorePattern converts an --ignore value to an absolute glob. A bare name matches at any depth.
 func ignorePattern(a *cli.App, text string) (string, error) {
 	if name := strings.TrimSuffix(text, "/"); name != "" && !strings.Contains(name, "/") {
 		text = "/**/" + name
@@ -168,7 +168,8 @@ func ignorePattern(a *cli.App, text string) (string, error) {
 	return text, err
 }
 
-// checkIgnored names the values of --ignore that can never match. Others may match a later znode.
+// checkIgnored warns about --ignore values that can never match. Other values are not reported, since they
+// may match a future znode.
 func (w *watchFlags) checkIgnored(a *cli.App) {
 	var tops []string
 	for _, path := range w.paths {
@@ -186,13 +187,14 @@ func (w *watchFlags) checkIgnored(a *cli.App) {
 	tally.CheckReach(tops[0], tops[1:]...)
 }
 
-// sortPatterns puts each argument among the paths or the patterns. As everywhere, a znode that exists goes first.
+// classifyPaths separates the arguments into literal paths and globs. As in all commands, an argument is
+// literal if a znode with exactly that path exists.
 func (w *watchFlags) sortPatterns(ctx context.Context, dial watch.Dial) error {
 	var conn *ops.Conn
 	for _, path := range w.paths {
 		_, malformed := pattern.ParsePath(path)
 		isPath := !pattern.HasMeta(path) || malformed != nil
-		if state := w.opts.State; state != nil { // the first watch has decided
+		if state := w.opts.State; state != nil { // keep the classification saved in the state file
 			isPath = isPath || slices.Contains(state.Paths, path)
 		} else if !isPath {
 			var err error
@@ -215,7 +217,7 @@ func (w *watchFlags) sortPatterns(ctx context.Context, dial watch.Dial) error {
 	return nil
 }
 
-// runWatch watches, and prints what it sees or runs argv for it.
+// runWatch prints each change, or runs argv for the changes.
 func runWatch(a *cli.App, cmd *cobra.Command, w watchFlags, argv []string) error {
 	ctx, stop := cli.WhileRead(cmd.Context(), a.Out)
 	defer stop()
@@ -273,7 +275,7 @@ func runWatch(a *cli.App, cmd *cobra.Command, w watchFlags, argv []string) error
 	return cli.Exit(code)
 }
 
-// timeoutOr returns the timeout as the error if that ended the watch.
+// wrapTimeout adds the command name and path to err if the watch timed out.
 func (w *watchFlags) timeoutOr(cmd *cobra.Command, err error) error {
 	if errors.Is(err, watch.ErrNotYet) {
 		return &cli.Failure{Op: cli.CommandName(cmd), Path: w.paths[0], Err: err}
@@ -298,8 +300,9 @@ func (w *watchFlags) each(batches iter.Seq2[[]watch.Event, error]) iter.Seq2[cha
 	}
 }
 
-// commandAmong returns the word that begins a command after the first path, or "". A lone word such as "test" is a
-// znode, even if a program has that name; a command has arguments, or is an executable file such as ./reload.sh.
+// commandAmong detects a child command typed without "--". It returns the argument after the first path that
+// looks like a program, or "". A lone word such as "test" counts as a znode even if such a program exists. A
+// command must have arguments or be a path to an executable, such as ./reload.sh.
 func commandAmong(args []string) string {
 	for i := 1; i < len(args); i++ {
 		program, _, hasArguments := strings.Cut(args[i], " ")
@@ -309,7 +312,7 @@ func commandAmong(args []string) string {
 			}
 		}
 		if !strings.HasPrefix(args[i], "/") {
-			break // among relative paths, a later word is one more
+			break // after a relative path, treat later words as relative paths too
 		}
 	}
 	return ""

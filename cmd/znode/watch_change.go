@@ -27,11 +27,11 @@ type change struct {
 
 	Synthetic bool       `json:"synthetic,omitempty"`
 	Coalesced bool       `json:"coalesced,omitempty"`
-	After     int64      `json:"after,omitempty"` // where a gap starts
+	After     int64      `json:"after,omitempty"` // last zxid before a gap
 	Since     *time.Time `json:"since,omitempty"`
 }
 
-// changeOf describes an event, with its value and with the difference if so asked.
+// changeOf converts an event for output, optionally including the value and a diff.
 func changeOf(e watch.Event, values, diff bool) change {
 	c := change{
 		Time: e.Time, Event: string(e.Kind), Path: e.Path, Zxid: e.Zxid, Added: e.Added, Removed: e.Removed,
@@ -56,7 +56,7 @@ func changeOf(e watch.Event, values, diff bool) change {
 	return c
 }
 
-// remark says in a few words what is particular about an event.
+// remark returns the text of an event's note column.
 func (c change) remark() string {
 	switch {
 	case c.Event == string(watch.Gap):
@@ -77,14 +77,14 @@ func changes(a *cli.App, events func(func(change, error) bool), values bool) ren
 		if n == nil {
 			return ""
 		}
-		if a.Terminal { // a stream has no heading
+		if a.Terminal { // label the number, since a stream has no column headings
 			return fmt.Sprintf("%s %d", label, *n)
 		}
 		return *n
 	}
 	columns := []render.Column[change]{
 		{Name: "time", Cell: func(c change) any {
-			if a.Terminal { // all of them are "less than a second ago"
+			if a.Terminal { // a relative time would always be "less than a second ago"
 				return c.Time.Local().Format("15:04:05.000")
 			}
 			return c.Time

@@ -11,22 +11,22 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// reaction returns a function that prepares argv for a batch of events. The child gets them on stdin and in
-// its environment.
+// commandForEvents returns a function that builds the child command for a batch of events. The child receives
+// the events on stdin and in environment variables.
 func reaction(a *cli.App, t *cli.Target, argv []string, diff bool) func([]watch.Event) runner.Command {
 	return func(events []watch.Event) runner.Command {
 		run := a.ChildCommand(t, argv)
-		run.SuspendSignals = nil // a signal that ends the child also ends the watch
+		run.SuspendSignals = nil // a signal that terminates the child also stops the watch
 		run.Stdin = &eventLines{events: events, diff: diff}
 		run.Env = append(run.Env, variables(events)...)
 		return run
 	}
 }
 
-// eventLines reads as a line of JSON for each event. It encodes a line when that is read: a whole subtree is large, and
-// many commands read nothing.
+// eventLines is an io.Reader that produces one JSON line per event. It encodes lazily, because a batch can be
+// a whole subtree and many commands never read stdin.
 type eventLines struct {
-	events []watch.Event // those that are not encoded yet
+	events []watch.Event // events not yet encoded
 	diff   bool
 	lines  bytes.Buffer
 }
@@ -42,7 +42,7 @@ func (l *eventLines) Read(p []byte) (int, error) {
 	return l.lines.Read(p)
 }
 
-// variables describe the events that a command runs for.
+// eventEnv returns the environment variables that describe a batch of events.
 func variables(events []watch.Event) []string {
 	if len(events) == 0 {
 		return nil
@@ -55,10 +55,10 @@ func variables(events []watch.Event) []string {
 	}
 }
 
-// maxPathLines keeps a variable below the 128 KiB at which Linux refuses to start a command.
+// maxPathLines keeps ZOOCTL_PATHS below Linux's limit of 128 KiB per environment variable.
 const maxPathLines = 100 << 10
 
-// pathLines returns each path of the events once, one to a line, or "" if they are too many.
+// pathLines returns the distinct paths of the events, one per line, or "" if they exceed maxPathLines bytes.
 func pathLines(events []watch.Event) string {
 	var paths []string
 	size := -1                        // the last line has no newline

@@ -41,8 +41,8 @@ func (l *lsFlags) watch(ctx context.Context, conn *ops.Conn, path string) (all [
 	return append(all, watches.Key{Path: path, Kind: watches.Data}), nil
 }
 
-// addWatch gives a command in a shell zkCli.sh's -w. The watches are set before the command reads, so no change
-// is missed between the two.
+// addWatch adds zkCli.sh's -w flag to a command that runs in zooctl's shell. The watches are set before the
+// command reads, so no change is missed in between.
 func addWatch(a *cli.App, cmd *cobra.Command, keys watchesFor) {
 	if !a.Shell.InShell {
 		return
@@ -84,7 +84,7 @@ func addWatch(a *cli.App, cmd *cobra.Command, keys watchesFor) {
 // isOldWatchForm reports whether the arguments are "PATH true" or "PATH watch", and no znode has that name.
 func isOldWatchForm(a *cli.App, cmd *cobra.Command, args []string) (old bool) {
 	if len(args) == 2 && (args[1] == "true" || args[1] == "watch") {
-		_ = a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error { // the command meets an error again
+		_ = a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error { // the command itself will report any error
 			_, found, err := conn.Exists(ctx, a.Path(args[1]))
 			old = err == nil && !found
 			return err

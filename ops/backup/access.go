@@ -19,13 +19,13 @@ func grantedPerms(own, acl []wire.ACL) wire.Perm {
 	return has
 }
 
-// missingPerms returns the permissions that an ACL does not give to the session, which may have logged in with SASL,
-// Kerberos or a certificate.
+// missingPerms returns the permissions that an ACL does not grant to the session. If necessary, it asks the
+// server for identities from SASL, Kerberos or a client certificate.
 func (i *importer) missingPerms(ctx context.Context, acl []wire.ACL) wire.Perm {
 	lacks := wire.PermAll &^ grantedPerms(i.sessionIDs, acl)
 	if lacks != 0 && i.serverKnownIDs == nil {
 		i.serverKnownIDs = []wire.ACL{}
-		ids, _ := i.c.WhoAmI(ctx) // servers before 3.7 do not tell
+		ids, _ := i.c.WhoAmI(ctx) // unsupported before ZooKeeper 3.7
 		for _, id := range ids {
 			i.serverKnownIDs = append(i.serverKnownIDs, wire.ACL{Scheme: id.Scheme, ID: id.ID})
 		}
@@ -33,9 +33,10 @@ func (i *importer) missingPerms(ctx context.Context, acl []wire.ACL) wire.Perm {
 	return lacks &^ grantedPerms(i.serverKnownIDs, acl)
 }
 
-// Temporary returns the ACL that a znode has during an import: the final one, and the identities of the
-// importing session if that lacks a permission. The session may still have to write the data, create and delete
-// children, read the znode after an interruption, and set the final ACL.
+// Temporary returns the temporary ACL that a znode has during an import. This is the final ACL, acl, plus the
+// importing session's identities, own, unless acl already grants them every permission. The session may still
+// need to write the data, create and delete children, read the znode after an interruption, and set the final
+// ACL.
 func Temporary(own, acl []wire.ACL) []wire.ACL {
 	if grantedPerms(own, acl) == wire.PermAll {
 		return acl
@@ -63,8 +64,8 @@ func (i *importer) expandAuthScheme(acl []wire.ACL) []wire.ACL {
 	return all
 }
 
-// SameACL reports whether two lists have the same entries, in any order. A hidden password hash is
-// equal to every other one, and the scheme auth to every identity that logs in.
+// SameACL reports whether two ACLs have the same entries, in any order. A hidden password hash matches any
+// hash for the same user, and the auth scheme matches any authenticated identity.
 func SameACL(a, b []wire.ACL) bool {
 	same := func(x, y wire.ACL) bool {
 		if x.Scheme == "auth" || y.Scheme == "auth" {

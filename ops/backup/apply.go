@@ -12,8 +12,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// apply creates and changes the znodes of a batch. It sets the ACLs of those that exist first: the old
-// ones may let more clients read the new data.
+// apply creates and updates the znodes of a batch. It updates the ACLs of existing znodes first, because the
+// old ACLs might expose the new data to more clients.
 func (i *importer) apply(ctx context.Context, batch []entry) error {
 	closed := slices.DeleteFunc(slices.Clone(batch), func(n entry) bool { return !i.todo[n.at].acl })
 	var mu sync.Mutex
@@ -45,7 +45,7 @@ func (i *importer) apply(ctx context.Context, batch []entry) error {
 			return err
 		}
 		for _, n := range todo[:len(txn)] {
-			if t := i.todo[n.at]; !t.acl { // else it is counted already
+			if t := i.todo[n.at]; !t.acl { // znodes with an ACL change were counted above
 				i.written[t.action]++
 			}
 		}
@@ -54,13 +54,14 @@ func (i *importer) apply(ctx context.Context, batch []entry) error {
 	return nil
 }
 
-// setACL gives a znode its temporary ACL, unless the ACL has another version than it was compared in.
+// setACL sets a znode's temporary ACL. It fails with [ErrConflict] if the ACL changed or the znode was
+// recreated since the comparison.
 func (i *importer) setACL(ctx context.Context, n Node, t task) error {
 	retryable := func(err error) bool { return ops.Unanswered(err) || errors.Is(err, ops.ErrBadVersion) }
 	return ops.Retry(ctx, retryable, func() error {
 		acl, stat, err := i.c.ACL(ctx, n.Path)
 		switch {
-		case err != nil || SameACL(acl, i.temporaryACL(n.ACL)) || SameACL(acl, n.ACL): // perhaps by another import
+		case err != nil || SameACL(acl, i.temporaryACL(n.ACL)) || SameACL(acl, n.ACL): // a concurrent import may have set it already
 			return err
 		case stat.Aversion != t.aversion, stat.Czxid != t.czxid:
 			return &ops.Error{Op: "import", Path: n.Path, Err: ErrConflict}
@@ -70,8 +71,8 @@ func (i *importer) setACL(ctx context.Context, n Node, t task) error {
 	})
 }
 
-// commit writes znodes in one transaction. If it is refused, because another import runs or the answer
-// to the last attempt was lost, it writes those that are not as wanted yet.
+// commit writes znodes in one transaction. The transaction can fail because of a concurrent import or a lost
+// reply. commit then compares again and retries with the znodes that still differ.
 func (i *importer) commit(ctx context.Context, txn []entry) error {
 	retryable := func(err error) bool {
 		return !errors.Is(err, ErrConflict) && (ops.Unanswered(err) || errors.Is(err, ops.ErrNodeExists) || errors.Is(err, ops.ErrBadVersion))
@@ -98,10 +99,11 @@ func (i *importer) commit(ctx context.Context, txn []entry) error {
 	})
 }
 
-// verify fails with [ErrMeanwhile] unless znodes are the same as in entries. A write checks only the
-// version, which starts again when a znode is deleted and created again.
+// verify fails with [ErrConflict] unless the znodes still match entries according to same. The version check
+// of a write is not sufficient, because versions restart when a znode is deleted and recreated (the ABA
+// problem).
 func verify(ctx context.Context, c *ops.Conn, entries []ops.Entry, same func(was, is ops.Stat) bool) error {
-	if len(entries) == 0 || dryrun.From(ctx) != nil { // a preview loses no race
+	if len(entries) == 0 || dryrun.From(ctx) != nil { // a dry run cannot conflict
 		return nil
 	}
 	paths := make([]string, len(entries))
@@ -136,9 +138,10 @@ func (i *importer) writes(txn []entry) []wire.MultiOp {
 	return writes
 }
 
-// remaining returns the znodes that are not as wanted yet. It fails if another client has written one.
+// remaining returns the znodes in txn that still need writing. It fails if another client has changed one of
+// them.
 func (i *importer) remaining(ctx context.Context, txn []entry) ([]entry, error) {
-	if err := i.c.Sync(ctx, i.root); err != nil { // a write whose answer was lost may come late
+	if err := i.c.Sync(ctx, i.root); err != nil { // a write whose reply was lost may still be in flight
 		return txn, err
 	}
 	found, err := i.compare(ctx, txn)
@@ -159,12 +162,12 @@ func (i *importer) remaining(ctx context.Context, txn []entry) ([]entry, error) 
 	return left, nil
 }
 
-// isTemporary reports whether a znode gets an ACL that is not the final one.
+// hasTemporaryACL reports whether a znode's ACL during the import differs from its final ACL.
 func (i *importer) isTemporary(n Node, t task) bool {
 	return (t.action == Create || t.unfinished) && len(i.temporaryACL(n.ACL)) > len(n.ACL)
 }
 
-// finalizeACLs takes the identities of the session out of the ACLs.
+// finalizeACLs replaces temporary ACLs with the final ACLs, removing the session's extra access.
 func (i *importer) finalizeACLs(ctx context.Context, batch []entry) error {
 	return await.All(ctx, len(batch), func(ctx context.Context, k int) error {
 		n := batch[k]
@@ -175,7 +178,7 @@ func (i *importer) finalizeACLs(ctx context.Context, batch []entry) error {
 			acl, stat, err := i.c.ACL(ctx, n.Path)
 			switch {
 			case errors.Is(err, ops.ErrNoAuth):
-				return nil // an attempt without an answer has succeeded
+				return nil // an earlier attempt succeeded, but its reply was lost
 			case err != nil:
 				return err
 			case !SameACL(acl, i.temporaryACL(n.ACL)):

@@ -7,7 +7,8 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// chrootPrefix begins the data of a header. A field of its own would make older programs refuse the file.
+// chrootPrefix marks the chroot in a header's data field. Older zooctl versions would reject a dedicated
+// field as unknown.
 const chrootPrefix = "chroot="
 
 func header(t Tree, chroot string) record {
@@ -18,7 +19,7 @@ func header(t Tree, chroot string) record {
 	return r
 }
 
-// chroot returns what a header records, or "".
+// chroot returns the chroot stored in a header record, or "".
 func (r *record) chroot() string {
 	if chroot, ok := strings.CutPrefix(string(r.Data), chrootPrefix); ok && ops.CheckPath(chroot) == nil {
 		return chroot
@@ -26,7 +27,7 @@ func (r *record) chroot() string {
 	return ""
 }
 
-// chrootOf returns the chroot that the paths of a tree are below, or "" if it has none or does not say.
+// chrootOf returns the chroot that a tree's paths are relative to, or "" if there is none or it is unknown.
 func chrootOf(t Tree) string {
 	switch t := t.(type) {
 	case *Subtree:
@@ -45,7 +46,8 @@ func chrootOf(t Tree) string {
 	return ""
 }
 
-// isLive reports whether a tree is read from an ensemble by this process, whose user has named its chroot.
+// isLive reports whether this process read the tree from an ensemble, in which case the user chose the chroot
+// explicitly.
 func isLive(t Tree) bool {
 	switch t := t.(type) {
 	case *Subtree, *Move:
@@ -58,7 +60,8 @@ func isLive(t Tree) bool {
 	return false
 }
 
-// warnOfOtherChroot says that a stored copy, restored at its own path, does not return to where it was.
+// warnOfOtherChroot warns if a copy is restored to its recorded path under a different chroot, and so ends up
+// at a different absolute path.
 func (i *importer) warnOfOtherChroot(t Tree) {
 	chroot := chrootOf(t)
 	if chroot == "" || i.root != t.Root() || isLive(t) {

@@ -11,15 +11,15 @@ import (
 	"github.com/zooctl/zooctl/ops/internal/sequence"
 )
 
-// comparison is what to do with a znode, and what it is now if that is changed.
+// comparison is the result of comparing one znode: the planned task and the znode's current state.
 type comparison struct {
 	task
 
 	old     *Node
-	written int64 // the transaction that has written the data of an unreadable znode
+	written int64 // mzxid of an unreadable znode, or 0 if unknown
 }
 
-// compare returns what to do with each znode.
+// compare compares a batch of source znodes with the ensemble.
 func (i *importer) compare(ctx context.Context, batch []entry) ([]comparison, error) {
 	paths := make([]string, len(batch))
 	for k, n := range batch {
@@ -41,7 +41,8 @@ func (i *importer) compare(ctx context.Context, batch []entry) ([]comparison, er
 	return all, err
 }
 
-// readACLs returns the ACLs of the znodes that may be changed. An undo needs them, too.
+// readACLs reads the current ACLs of the znodes that may be changed. Undo needs them even if ACLs are not
+// compared.
 func (i *importer) readACLs(ctx context.Context, batch []entry, found []ops.Found) ([]ops.FoundACL, error) {
 	var paths []string
 	var at []int
@@ -58,7 +59,7 @@ func (i *importer) readACLs(ctx context.Context, batch []entry, found []ops.Foun
 	return all, err
 }
 
-// anyACL reports whether a znode may keep the ACL that it has.
+// anyACL reports whether any existing ACL is acceptable for n.
 func (i *importer) anyACL(n Node) bool { return n.AnyACL || i.Ignore.ACL }
 
 func (i *importer) action(ctx context.Context, n Node, f ops.Found, acl ops.FoundACL) (comparison, error) {
@@ -103,7 +104,8 @@ func (i *importer) action(ctx context.Context, n Node, f ops.Found, acl ops.Foun
 	return comparison{task: t, old: &old}, nil
 }
 
-// unreadableMzxid returns when a znode was written that exists and may not be read, if the servers tell.
+// unreadableMzxid returns the comparison for a znode that the session may not read, including its mzxid if
+// the server reveals it.
 func (i *importer) unreadableMzxid(ctx context.Context, n Node) (comparison, error) {
 	stat, _, err := i.c.Exists(ctx, n.Path)
 	if errors.Is(err, ops.ErrNoAuth) { // only some servers permit it without READ

@@ -11,24 +11,28 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// Counters are the numbers of a znode that clients rely on, and that a new znode starts at 0. No request
-// sets them, so a copy advances them step by step. 0 means that the number does not matter.
+// Counters holds a znode's sequence counter and data version. Clients may rely on them, but a new znode
+// starts both at 0. No request can set them, so a copy advances them one increment, or step, at a time. A
+// zero field means that the counter need not be preserved.
 type Counters struct {
 	Sequence int64 `json:"sequence,omitempty" yaml:"sequence,omitempty"` // the number of the next sequential child
 	Version  int64 `json:"version,omitempty" yaml:"version,omitempty"`
 }
 
-// CountersOf returns the counters that a copy of a znode needs. f must have data, Stat and children.
+// CountersOf returns the counters that a copy of a znode must preserve. f must include the data, Stat and
+// children.
 func CountersOf(path string, f ops.Found) Counters {
 	var c Counters
 	childless := f.Stat.NumChildren == 0
-	if childless || slices.ContainsFunc(f.Children, sequence.InName) { // an emptied queue must continue, too
+	if childless || slices.ContainsFunc(f.Children, sequence.InName) { // an empty queue must also continue its numbering
 		c.Sequence = sequence.Next(f.Stat)
 	}
-	// Package counter writes null data to count. Other clients write empty data, like a user who clears
-	// the value of a parent.
+	// Detect znodes whose version serves as a counter. Package counter increments it by writing null data.
+	// Other clients write empty data, but so does a user who clears a parent's value, so that case requires a
+	// childless znode.
 	counter := f.Data == nil || (len(f.Data) == 0 && childless)
-	// An item of a queue has had a child for each claim, and a write for each claim that was not a try.
+	// A queue item's counters encode its attempts: each claim creates a child, and each claim that does not
+	// count as an attempt writes the item.
 	claimed := childless && c.Sequence > 0 && sequence.InName(path)
 	if counter || claimed {
 		c.Version = int64(uint32(f.Stat.Version))
@@ -43,15 +47,17 @@ func (c Counters) validate() error {
 	return nil
 }
 
-// minus returns the steps that lead from have to c.
+// minus returns the number of increments needed to get from have to c.
 func (c Counters) minus(have Counters) Counters {
 	return Counters{Sequence: max(c.Sequence-have.Sequence, 0), Version: max(c.Version-have.Version, 0)}
 }
 
-// cost weighs steps. A step of the version writes the data again, and counts once more for each KiB.
+// cost returns the weighted number of steps in c. A version increment rewrites the data, so it costs one
+// extra step per KiB.
 func (c Counters) cost(dataBytes int) int64 { return c.Sequence + c.Version*int64(1+dataBytes>>10) }
 
-// writes returns the operations for these steps. The child never exists outside a transaction.
+// writes returns the operations that perform the increments in c. The sequence counter is advanced by
+// creating and deleting a child, which is never visible outside the transaction.
 func (c Counters) writes(path string, data []byte, version int32) []wire.MultiOp {
 	var txn []wire.MultiOp
 	for range c.Version {
@@ -65,17 +71,18 @@ func (c Counters) writes(path string, data []byte, version int32) []wire.MultiOp
 	return txn
 }
 
-// advanceBytes limits a transaction of steps. Servers keep their last 500 transactions in memory.
+// advanceBytes limits the size of a transaction that advances counters. Servers keep their last 500
+// transactions in memory.
 const advanceBytes = 32 << 10
 
-// raiseCounters raises the counters of a znode to at least want. It reads them before each transaction, so a
-// lost answer or another writer repeats nothing.
+// raiseCounters raises the counters of a znode to at least want. It rereads them before each transaction, so
+// that it does not repeat increments after a lost reply or a concurrent write.
 func raiseCounters(ctx context.Context, c *ops.Conn, path string, want Counters, report func(steps int64)) error {
 	retryable := func(err error) bool { return ops.Unanswered(err) || errors.Is(err, ops.ErrBadVersion) }
 	for done := false; !done; {
 		repeated := false
 		err := ops.Retry(ctx, retryable, func() error {
-			if repeated { // a write without an answer may come late
+			if repeated { // a write whose reply was lost may still be in flight
 				if err := c.Sync(ctx, path); err != nil {
 					return err
 				}
@@ -95,7 +102,8 @@ func raiseCounters(ctx context.Context, c *ops.Conn, path string, want Counters,
 	return nil
 }
 
-// advanceOnce takes as many of the steps that are left as fit into a transaction.
+// advanceOnce performs as many increments as fit into one transaction. It returns those increments and the
+// total that was outstanding beforehand.
 func advanceOnce(ctx context.Context, c *ops.Conn, path string, want Counters) (steps, left Counters, err error) {
 	var data []byte
 	var stat ops.Stat

@@ -9,8 +9,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// withACL returns a znode with the ACL that an import creates it with. The plan has to know that before the
-// parents exist, and every pass over the tree gets the same answer.
+// withACL returns n with the ACL that the import would create it with. The plan needs this ACL before the
+// parents exist, and the result must be the same in every pass over the tree.
 func (i *importer) withACL(ctx context.Context, n Node) (_ Node, err error) {
 	if n.ACL != nil || !i.anyACL(n) {
 		n.ACL = i.expandAuthScheme(i.mappedACL(n, n.acl()))
@@ -24,7 +24,7 @@ func (i *importer) withACL(ctx context.Context, n Node) (_ Node, err error) {
 		from := i.inheritedACL(ctx, n.Path)
 		n.ACL, err = from.acl, from.err
 	}
-	if err == nil && isWorld(n.ACL) { // a folder has no line for an open znode
+	if err == nil && isWorld(n.ACL) { // an export directory does not list unrestricted ACLs, but MapACL must still apply to them
 		if mapped := i.mappedACL(n, wire.WorldACL()); !isWorld(mapped) {
 			n.ACL, n.defaultACL = i.expandAuthScheme(mapped), false
 		}
@@ -32,20 +32,21 @@ func (i *importer) withACL(ctx context.Context, n Node) (_ Node, err error) {
 	return n, err
 }
 
-// mappedACL returns what MapACL makes of an ACL for n.
+// mappedACL applies MapACL to acl, unless n was omitted or unreadable.
 func (i *importer) mappedACL(n Node, acl []wire.ACL) []wire.ACL {
 	if i.MapACL == nil || n.Omitted || n.Denied {
 		return acl
 	}
-	return i.MapACL(slices.Clone(acl)) // the tree may keep its znodes for the next pass
+	return i.MapACL(slices.Clone(acl)) // clone, because the tree may cache its znodes
 }
 
-// mapsOnlyIfNew reports whether MapACL closes a znode only if that is created, because the tree has no ACL for it.
+// mapsOnlyIfNew reports whether MapACL restricts n only if n is created. The source has no ACL for such a
+// znode, so an existing znode keeps its own.
 func (i *importer) mapsOnlyIfNew(n Node) bool {
 	return n.AnyACL && !n.defaultACL && n.ACL != nil && i.MapACL != nil && !i.Ignore.ACL
 }
 
-// warnIfStaysOpen names the first znode that is open, and that MapACL does not close.
+// warnIfStaysOpen warns about the first existing znode that stays unrestricted despite MapACL.
 func (i *importer) warnIfStaysOpen(n Node, old *Node) {
 	if !i.warnedOfUnmapped && old != nil && old.ACL != nil && isWorld(old.ACL) && i.mapsOnlyIfNew(n) {
 		i.warnedOfUnmapped = true
@@ -94,7 +95,8 @@ func (i *importer) inheritedACL(ctx context.Context, path string) inheritance {
 	return what
 }
 
-// checkNewACL fails for a new znode that can get no ACL, and notes one that the default ACL would have closed.
+// checkNewACL fails if the default ACL of a new znode could not be determined. It also records the first new
+// znode that the source leaves unrestricted although the default ACL is restricted.
 func (i *importer) checkNewACL(ctx context.Context, n entry, t task) error {
 	if t.action != Create {
 		return nil
@@ -103,7 +105,7 @@ func (i *importer) checkNewACL(ctx context.Context, n entry, t task) error {
 		return n.noACL
 	}
 	if !i.c.CopiesParentACL() {
-		if acl, _ := i.c.DefaultACL(ctx, n.Path); !isWorld(acl) { // without a request it cannot fail
+		if acl, _ := i.c.DefaultACL(ctx, n.Path); !isWorld(acl) { // cannot fail, since it sends no request
 			i.firstOpen = n.Path
 		}
 	} else if from := i.inheritedACL(ctx, n.Path); from.err != nil || !isWorld(from.acl) {

@@ -11,9 +11,9 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// Description says how a znode differs between two trees.
+// Description describes how a znode differs between two trees.
 type Description struct {
-	Action string   `json:"action"` // what makes the first tree like the second: create, change or delete
+	Action string   `json:"action"` // create, change or delete, going from the first tree to the second
 	Path   string   `json:"path"`
 	Note   string   `json:"note,omitempty"`
 	Diff   []string `json:"diff,omitempty"`
@@ -26,7 +26,7 @@ const (
 	onlyWindows = "only by the line ends, which Windows and git change: '* -text' in .gitattributes keeps them"
 )
 
-// Describe lists what differs: by field in JSON, by line in other text, and by entry in ACLs.
+// Describe formats the difference. JSON values are compared by field, other text by line, and ACLs by entry.
 func (d Difference) Describe() Description {
 	s := Description{Action: "change", Path: d.Path}
 	switch {
@@ -46,8 +46,9 @@ func (d Difference) Describe() Description {
 	return s
 }
 
-// DescribeMeaning is [Difference.Describe] without what is ignored, the form of JSON, and some of its
-// fields, such as ".host". differs is false if nothing is left.
+// DescribeMeaning is like [Difference.Describe] but reports only semantic differences. It disregards JSON
+// formatting, the differences selected by ignore, and the given JSON fields, such as ".host". differs is
+// false if no difference remains.
 func (d Difference) DescribeMeaning(ignore Ignore, fields []string) (s Description, differs bool) {
 	if d.A == nil || d.B == nil || d.omitted() {
 		return d.Describe(), true
@@ -86,7 +87,8 @@ func describeData(before, after []byte) (lines []string, note string) {
 	return lines, ""
 }
 
-// aclLines lists the entries that change, and those of a new znode that is not open to every client.
+// aclLines returns diff lines for changed ACL entries, or for all entries of a new znode with a restricted
+// ACL.
 func (d Difference) aclLines() []string {
 	switch {
 	case d.A == nil && !isWorld(d.B.ACL):
@@ -108,7 +110,7 @@ func onlyIn(acl, other []wire.ACL, sign string) []string {
 	return lines
 }
 
-// withoutFields removes the lines about some fields and everything in them.
+// withoutFields removes the diff lines for the given JSON fields and their nested values.
 func withoutFields(lines, fields []string) []string {
 	return slices.DeleteFunc(lines, func(line string) bool {
 		return slices.ContainsFunc(fields, func(field string) bool {

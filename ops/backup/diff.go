@@ -14,7 +14,7 @@ import (
 // Difference is a znode that differs between two trees.
 type Difference struct {
 	Path string // in the first tree
-	A, B *Node  // nil where the tree does not have it
+	A, B *Node  // the znode in each tree; nil if absent
 }
 
 // ACL reports whether both trees have the znode, with different ACLs.
@@ -22,10 +22,10 @@ func (d Difference) ACL() bool {
 	return d.A != nil && d.B != nil && !d.A.AnyACL && !d.B.AnyACL && !SameACL(d.A.acl(), d.B.acl())
 }
 
-// ErrNotInCopy is a znode that the writer of a file or folder could not read. It is an [ops.ErrNoAuth].
+// ErrNotInCopy reports a znode that was unreadable when an export was written. It wraps [ops.ErrNoAuth].
 var ErrNotInCopy = errtext.New(ops.ErrNoAuth, "not authorized")
 
-// denial returns why the side that denied returns is unknown.
+// deniedError returns the error that explains why d.denied() is unreadable.
 func (d Difference) denial(a, b Tree) error {
 	tree := b
 	if d.denied() == d.A {
@@ -38,7 +38,7 @@ func (d Difference) denial(a, b Tree) error {
 	return ops.ErrNoAuth
 }
 
-// denied returns the first side that could not be read, or nil.
+// denied returns the first of A and B that could not be read, or nil.
 func (d Difference) denied() *Node {
 	for _, n := range []*Node{d.A, d.B} {
 		if n != nil && n.Denied {
@@ -48,7 +48,7 @@ func (d Difference) denied() *Node {
 	return nil
 }
 
-// omitted reports whether a side has left the znode out.
+// omitted reports whether either tree excluded the znode.
 func (d Difference) omitted() bool { return (d.A != nil && d.A.Omitted) || (d.B != nil && d.B.Omitted) }
 
 // isSignificant reports whether anything differs that is not ignored.
@@ -56,10 +56,12 @@ func (d Difference) isSignificant(ignore Ignore) bool {
 	return d.A == nil || d.B == nil || !ignore.sameData(d.A.Data, d.B.Data) || (!ignore.ACL && d.ACL())
 }
 
-// Diff yields the differences between two trees, in the order of names. It keeps neither in memory, and
-// leaves out ephemeral znodes and keepers. What is below a znode that may not be read, or could not be when a file
-// was written, is unknown and not compared. The sequence then ends with an error of the type [ops.Failures].
-// An omitted subtree is one difference. A pattern of ignore may name the path in either tree.
+// Diff yields the differences between two trees in name order. It streams both trees and skips ephemeral and
+// placeholder znodes.
+//
+// A znode that is unreadable, or was unreadable at export time, is not compared, nor are its descendants. The
+// sequence then ends with an [ops.Failures] error. An omitted subtree is reported as one difference. A
+// pattern in ignore may match the path in either tree.
 func Diff(ctx context.Context, a, b Tree, ignore Ignore, p Progress) iter.Seq2[Difference, error] {
 	return func(yield func(Difference, error) bool) {
 		ignored, err := countedSubtrees(ctx, ignore.Paths)
@@ -102,7 +104,7 @@ func Diff(ctx context.Context, a, b Tree, ignore Ignore, p Progress) iter.Seq2[D
 	}
 }
 
-// pairs yields the znodes of two trees, those at the same place together.
+// pairs merge-joins two trees by relative path. It yields every znode, whether or not it differs.
 func pairs(ctx context.Context, a, b Tree, p Progress) iter.Seq2[Difference, error] {
 	return func(yield func(Difference, error) bool) {
 		x, errX := newSide(ctx, a, p)
@@ -140,7 +142,7 @@ func pairs(ctx context.Context, a, b Tree, p Progress) iter.Seq2[Difference, err
 	}
 }
 
-// side is one of two trees that are read side by side.
+// cursor is the read position in one of the two trees being compared.
 type side struct {
 	root string
 	next func() (Node, error, bool)
@@ -167,7 +169,8 @@ func (s *side) advance() error {
 	return err
 }
 
-// order says which side has the next znode: less than 0 is s, more is the other one, and 0 both.
+// order compares the relative paths at two cursors. The result is negative if s comes first, positive if
+// other does, and 0 if they are equal. An exhausted cursor sorts last.
 func (s *side) order(other *side) int {
 	switch {
 	case s.head == nil:

@@ -1,8 +1,24 @@
-// Package backup writes subtrees to files, creates them again, and compares them.
+// Package backup exports ZooKeeper subtrees to files, restores them, and compares them.
 //
-// A file is a sequence of records: a header, a record for each znode with parents before their
-// children, and an end, without which the file was cut off. A record is a line of JSON, or a document
-// of YAML. Both have the same fields, and both may be compressed with zstd or gzip:
+// Use [Export] to write a subtree to a file and [Import] to restore it. Other operations work on a [Tree],
+// which is a live [Subtree], an export [File], or an export directory ([Folder]). [Diff] compares two trees.
+// [Apply] makes an ensemble's znodes match a tree, and [NewPlan] lets the caller inspect the changes first.
+//
+// # Guarantees
+//
+// An Export followed by an Import preserves persistent znodes, their data and their ACLs. Import changes
+// nothing if an existing znode differs from the file, unless overwriting is enabled. It can be interrupted at
+// any time and run again. While it runs, only the importing session's identity has access beyond the ACLs in
+// the file.
+//
+// An export does not preserve timestamps, zxids, or versions other than the [Counters]. Nor does it record
+// whether a znode is a container or has a TTL, because clients cannot see that.
+//
+// # File format
+//
+// A file is a sequence of records: a header, one record per znode with parents before children, and an end
+// record. A file without the end record is truncated. Each record is a JSON line or a YAML document. Both
+// encodings use the same fields and may be compressed with zstd or gzip:
 //
 //	format: zooctl-export/1
 //	root: /app
@@ -14,22 +30,14 @@
 //	end: 1
 //	stable: true
 //
-// data is left out if it is empty, and data_b64 replaces it if the bytes are not UTF-8. acl is left
-// out if every client has all permissions; with no_acl in the header, a missing acl is unknown. denied
-// marks a znode that the exporting client could not read, and omitted one that it has left out.
-// no_data marks null data. sequence and version are the [Counters]. In the header, the data
-// "chroot=/PATH" is the chroot of the exporting session.
+// The fields follow these rules:
+//   - data is absent if the value is empty. data_b64 replaces it if the value is not UTF-8, and no_data marks
+//     null data.
+//   - acl is absent if every client has all permissions. If the header sets no_acl, an absent acl is unknown
+//     instead.
+//   - denied marks a znode that the exporter could not read, and omitted marks a znode that it excluded.
+//   - sequence and version hold the [Counters].
+//   - In the header, data of the form "chroot=/PATH" records the chroot of the exporting session.
 //
 // A [Reader] also reads the JSON files of zk_shell and zoocreeper.
-//
-// A [Tree] is a subtree of an ensemble, such a file, or a folder of package folder. [Diff] compares two
-// of them, and a [Plan] makes znodes like those of one.
-//
-// What it promises: [Export] and [Import] together are the identity for persistent znodes, their data
-// and their ACLs. Import changes nothing if a znode differs from the file, unless it may overwrite. It
-// may be interrupted at any time and repeated. While it runs, no client has access to a znode that
-// the file does not give access to, except the identity of the importing session.
-//
-// What it does not keep: times, zxids, versions other than the [Counters], and whether a znode is
-// a container or has a time to live, which clients cannot see.
 package backup

@@ -17,11 +17,11 @@ import (
 // ExportOptions selects what Export writes.
 type ExportOptions struct {
 	Format     Format
-	Ephemerals bool     // also ephemeral znodes
-	NoACL      bool     // without ACLs: existing znodes keep theirs in an import, and new ones are open
-	NoCounters bool     // without [Counters]
-	Chroot     bool     // record the chroot of the session, so that an import with another one warns
-	Stable     bool     // read twice, to find out whether anything has changed meanwhile
+	Ephemerals bool     // include ephemeral znodes
+	NoACL      bool     // omit ACLs; on import, existing znodes keep theirs and new znodes get the default ACL
+	NoCounters bool     // omit [Counters]
+	Chroot     bool     // record the session's chroot, so that an import under a different chroot warns
+	Stable     bool     // read the subtree twice to detect concurrent changes
 	Omit       []string // see [Subtree.Omit]
 
 	Progress Progress
@@ -30,7 +30,7 @@ type ExportOptions struct {
 // Summary describes a file that was written.
 type Summary struct {
 	Znodes int  `json:"znodes"`
-	Stable bool `json:"stable"`           // the file is a state that the subtree had
+	Stable bool `json:"stable"`           // the file is a consistent point-in-time snapshot
 	Hidden int  `json:"hidden"`           // ACL entries without their password hash, see [IsHidden]
 	Denied int  `json:"denied,omitempty"` // znodes that could not be read
 }
@@ -50,8 +50,8 @@ func (s *Summary) add(n Node) {
 	}
 }
 
-// Export writes the subtree at root to w. If some znodes cannot be read, the error is of the type
-// [ops.Failures], and the file has all others.
+// Export writes the subtree at root to w. If some znodes cannot be read, the error is an [ops.Failures] and
+// the file contains the rest.
 func Export(ctx context.Context, c *ops.Conn, root string, w io.Writer, o ExportOptions) (Summary, error) {
 	e := &export{c: c, root: root, first: newFingerprint(), progress: o.Progress}
 	tree := &Subtree{Conn: c, Path: root, Ephemerals: o.Ephemerals, NoACL: o.NoACL, Omit: o.Omit}
@@ -80,7 +80,7 @@ func Write(ctx context.Context, t Tree, w io.Writer, f Format, p Progress) (Summ
 	return e.Summary, err
 }
 
-// file writes a whole file. check is called before its end.
+// writeFile writes a complete export. It calls check just before writing the end record.
 func (e *export) file(ctx context.Context, t Tree, w io.Writer, f Format, check func() error) error {
 	out, err := newWriter(w, f)
 	if err != nil {
@@ -105,7 +105,7 @@ type export struct {
 
 	c        *ops.Conn
 	root     string
-	chroot   string // to record
+	chroot   string // chroot to record in the header
 	first    fingerprint
 	denied   ops.Failures
 	progress Progress
@@ -124,8 +124,8 @@ func (e *export) write(out *writer, nodes iter.Seq2[Node, error]) error {
 	return nil
 }
 
-// compare reads all znodes again. If none has changed, the first reading is a state that the subtree
-// had: the one between the two readings.
+// checkStable scans the subtree a second time and sets Summary.Stable. If no znode has changed, the export is
+// a consistent snapshot of the moment between the two scans.
 func (e *export) compare(ctx context.Context, patterns []string) error {
 	omit, err := parseSubtrees(patterns)
 	if err != nil {
@@ -148,7 +148,7 @@ func (e *export) compare(ctx context.Context, patterns []string) error {
 	return nil
 }
 
-// fingerprint is a hash over the paths of znodes, and everything that changes with them.
+// fingerprint hashes the paths of znodes and the Stat fields that reveal any modification.
 type fingerprint struct{ hash.Hash }
 
 func newFingerprint() fingerprint { return fingerprint{fnv.New128a()} }

@@ -9,20 +9,23 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// Memory keeps a transaction for each tree, from one call to the next, for as long as a user takes to repeat an
-// interrupted import.
+// Memory stores a zxid for each imported tree, keyed by a hash of the tree. A repeated import uses it to
+// recognize znodes that it wrote earlier but can no longer read. Entries should last long enough for a user
+// to retry an interrupted import.
 type Memory interface {
 	Recall(tree string) int64 // 0 if there is none
 	Store(tree string, zxid int64)
 }
 
-// finishedImport recognizes the znodes of an import that was killed at its very end. When the last ACL is final, it may
-// hide all znodes from the importing identity, and nothing on the servers shows who has created them. So the
-// import notes before that which transaction was the last one to write data. A znode that cannot be read, but was
-// not written after that, is as in the tree. Some servers do not tell when it was written; it stays unread then.
+// finishedImport recognizes the znodes of an import that was killed just before it finished.
+//
+// The final ACLs may hide the znodes from the importing identity, and the servers do not record who created
+// them. Before finalizing ACLs, the import therefore stores its last zxid in [Memory]. An unreadable znode
+// whose mzxid is no later than that still matches the source. If the server does not reveal the mzxid, the
+// znode remains [Unread].
 type finishedImport struct {
-	tree    hash.Hash // nil without a memory or an identity
-	written []int64   // the transactions that have written the unread znodes; 0 is unknown
+	tree    hash.Hash // hash of the source; nil without a Memory or a session identity
+	written []int64   // mzxids of the unreadable znodes; 0 means unknown
 }
 
 // hashNode adds a znode of the tree to the hash.
@@ -35,15 +38,16 @@ func (i *importer) hashNode(n Node, now comparison) {
 	}
 	if i.finished.tree == nil {
 		i.finished.tree = sha256.New()
-		_, _ = fmt.Fprintf(i.finished.tree, "%q", i.sessionIDs) // it cannot fail, nor can the next one
+		_, _ = fmt.Fprintf(i.finished.tree, "%q", i.sessionIDs) // writes to a hash never fail
 	}
 	_, _ = fmt.Fprintf(i.finished.tree, "%q %q %q\n", n.Path, n.Data, n.ACL)
 }
 
 func (i *importer) treeName() string { return hex.EncodeToString(i.finished.tree.Sum(nil)) }
 
-// matchEarlierImport counts an unread znode as equal to the tree if it was not written since an earlier import.
-// Without that proof it stays unread. That is no failure for a repeated import that only creates znodes.
+// matchEarlierImport counts an unreadable znode as unchanged if it has not been written since an earlier
+// import of the same tree. If that cannot be determined, the znode remains Unread. For a repeated import that
+// only creates znodes, this is a warning instead of an error.
 func (i *importer) matchEarlierImport() {
 	if len(i.finished.written) == 0 {
 		return
@@ -53,7 +57,7 @@ func (i *importer) matchEarlierImport() {
 		last = i.Memory.Recall(i.treeName())
 	}
 	repeated := last > 0 || i.counts[Finish] > 0
-	_, moving := i.tree.(*Move) // its source is deleted next
+	_, moving := i.tree.(*Move) // a move needs proof, because it deletes the source next
 	var unread ops.Failures
 	var excused []string
 	for k, written := range i.finished.written {
@@ -68,13 +72,14 @@ func (i *importer) matchEarlierImport() {
 			unread = append(unread, i.unread[k])
 		}
 	}
-	i.unread = append(unread, i.unread[len(i.finished.written):]...) // the rest is not in the tree
+	i.unread = append(unread, i.unread[len(i.finished.written):]...) // the remaining failures are for znodes outside the source
 	if len(excused) > 0 {
 		i.warn("%s: imported before, and not compared, because this identity has no READ permission", someOf(excused))
 	}
 }
 
-// saveFinishedMark notes that all data is written, and that the ACLs become final.
+// saveFinishedMark stores the latest zxid in Memory. It is called after all data is written and before the
+// ACLs are finalized.
 func (i *importer) saveFinishedMark() {
 	if i.finished.tree != nil && i.counts[Create]+i.counts[Change] > 0 {
 		i.Memory.Store(i.treeName(), i.c.Seen())

@@ -17,20 +17,20 @@ import (
 // zoocreeper write such files.
 var isForeign = lazyregexp.New(`^\s*\{\s*"/`)
 
-// foreignNode is a znode in such a file.
+// foreignNode is a znode in a zk_shell or zoocreeper file.
 type foreignNode struct {
-	Content  foreignData `json:"content"` // of zk_shell
-	Data     foreignData `json:"data"`    // of zoocreeper
-	ops.Stat             // of zoocreeper
+	Content  foreignData `json:"content"` // zk_shell only
+	Data     foreignData `json:"data"`    // zoocreeper only
+	ops.Stat             // zoocreeper only
 
 	ACLs []struct {
 		Perms  wire.Perm       `json:"perms"`
-		Scheme string          `json:"scheme"` // of zoocreeper
-		ID     json.RawMessage `json:"id"`     // a string, or the object of zk_shell with the scheme
+		Scheme string          `json:"scheme"` // zoocreeper only
+		ID     json.RawMessage `json:"id"`     // a string, or in zk_shell an object with the scheme and ID
 	} `json:"acls"`
 }
 
-// foreignData is base64 or null. A missing field is neither.
+// foreignData is a base64 or null value. given distinguishes null from a missing field.
 type foreignData struct {
 	bytes []byte
 	given bool
@@ -41,11 +41,11 @@ func (d *foreignData) UnmarshalJSON(text []byte) error {
 	return json.Unmarshal(text, &d.bytes)
 }
 
-// maxUnpacked limits the memory for a compressed file, which may be a thousand times smaller.
+// maxUnpacked limits the decompressed size of a file held in memory, since a file may expand a thousandfold.
 const maxUnpacked = 128 << 20
 
-// foreignDecoder returns a function that decodes such a file as records. The file is kept in memory, because
-// its znodes have no order.
+// foreignDecoder returns a function that decodes a zk_shell or zoocreeper file as records. It loads the whole
+// file, because the znodes are unordered.
 func foreignDecoder(in io.Reader, limit *limitedReader, compressed bool) func(*record) error {
 	var all []record
 	read := false
@@ -85,7 +85,7 @@ func readForeign(dec *json.Decoder, limit *limitedReader, compressed bool) ([]re
 		if err != nil {
 			return nil, cutOff(err)
 		}
-		r, err := n.record(path.(string)) // the name of a field is a string
+		r, err := n.record(path.(string)) // object keys are always strings
 		if err != nil {
 			return nil, err
 		}
@@ -96,14 +96,14 @@ func readForeign(dec *json.Decoder, limit *limitedReader, compressed bool) ([]re
 		return nil, cutOff(err)
 	}
 	slices.SortFunc(all, func(a, b record) int { return comparePaths(a.Path, b.Path) })
-	if all[0].Path == "/" { // those znodes describe the other ensemble, and servers refuse to change them
+	if all[0].Path == "/" { // /zookeeper describes the source ensemble, and servers reject changes to it
 		all = slices.DeleteFunc(all, func(r record) bool { return zpath.Within(r.Path, "/zookeeper") })
 	}
 	count, stable := len(all), false
 	return append(append([]record{{Format: formatName + "1", Root: all[0].Path, NoACL: noACL}}, all...), record{End: &count, Stable: &stable}), nil
 }
 
-// cutOff returns the end of a file within a znode as that of a file that was cut off.
+// asTruncated converts an EOF error into an error that reports a truncated file.
 func cutOff(err error) error {
 	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
 		return errors.New("the file was cut off")

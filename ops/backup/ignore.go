@@ -11,16 +11,16 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// Ignore says which differences between znodes do not count.
+// Ignore specifies which differences between znodes to disregard.
 type Ignore struct {
 	ACL bool
-	// Counters makes [Without] leave out the [Counters], which change without the data.
+	// Counters makes [Without] drop the [Counters], which can change even if the data does not.
 	Counters bool
-	// Newline is the newline that editors add at the end of a file. A value that has none does not get
-	// one.
+	// Newline ignores the trailing newline that editors add to files. An import does not add one to a value
+	// that has none.
 	Newline bool
-	// Paths are patterns as in sh, with "**". What is below a znode that matches is ignored, too. Where two
-	// trees are compared, a pattern may name the path in either.
+	// Paths lists globs, which may include "**". Matching znodes and their descendants are ignored. When two
+	// trees are compared, a glob may match the path in either tree.
 	Paths []string
 }
 
@@ -34,7 +34,7 @@ func (g Ignore) Check() error {
 type subtrees struct {
 	texts    []string
 	patterns []*pattern.Path
-	tally    *selector.Tally // gets their hits; may be nil
+	tally    *selector.Tally // counts the matches of each pattern; may be nil
 }
 
 func parseSubtrees(patterns []string) (subtrees, error) {
@@ -49,7 +49,8 @@ func parseSubtrees(patterns []string) (subtrees, error) {
 	return s, nil
 }
 
-// countedSubtrees is parseSubtrees for patterns that the user may have given.
+// countedSubtrees is like parseSubtrees but counts matches in the tally from ctx, so that user-supplied
+// patterns that match nothing can be reported.
 func countedSubtrees(ctx context.Context, patterns []string) (subtrees, error) {
 	s, err := parseSubtrees(patterns)
 	s.tally = selector.From(ctx)
@@ -66,7 +67,7 @@ func (s subtrees) cover(path string) (covered bool) {
 	return covered
 }
 
-// beginAt reports whether a covered znode is the top of what is left out of the tree at root.
+// beginAt reports whether path, which s must cover, is the top of an ignored subtree within root.
 func (s subtrees) beginAt(path, root string) bool { return path == root || !s.cover(ops.Parent(path)) }
 
 // Without returns a tree without the ignored ACLs and subtrees. It marks those subtrees as omitted, so

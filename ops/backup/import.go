@@ -14,43 +14,46 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// The ways in which a tree is refused. Test for them with errors.Is.
+// Errors that reject an import. Test for them with errors.Is.
 var (
-	// ErrHidden is an ACL entry without its password hash.
+	// ErrHidden reports an ACL entry that lacks its password hash.
 	ErrHidden = errors.New("the password hash is hidden")
-	// ErrLockedOut is a new ACL that would keep the importing session from finishing.
+	// ErrLockedOut reports a new ACL that would prevent the importing session from finishing.
 	ErrLockedOut = errors.New("its ACL does not permit this session")
-	// ErrConflict is a znode that another client has changed since it was compared with the tree.
+	// ErrConflict reports that another client changed a znode after it was compared with the tree.
 	ErrConflict = errors.New("another client has changed it meanwhile")
-	// ErrEmpty is a tree with nothing below its root, by which everything would be deleted: it may be the wrong one.
+	// ErrEmpty reports that pruning would delete everything because the source has nothing below its root.
+	// The source was probably chosen by mistake.
 	ErrEmpty = errors.New("the folder is empty, and everything below the path would be deleted")
-	// ErrEdited is a tree that has changed between the comparison and the writing.
+	// ErrEdited reports that the source changed between planning and writing.
 	ErrEdited = errors.New("the file has changed meanwhile")
 )
 
 // ImportOptions are the options of Import and Apply.
 type ImportOptions struct {
-	Path      string                      // where to create the subtree; "" is the path in the tree
+	Path      string                      // destination path; "" means the tree's own root
 	MapACL    func([]wire.ACL) []wire.ACL // replaces entries; may be nil
 	Overwrite bool                        // change znodes that differ from the tree
 	Prune     bool                        // delete znodes that the tree does not have, except ephemeral ones
-	Ignore    Ignore                      // differences that do not count
+	Ignore    Ignore                      // differences to disregard
 	DryRun    bool                        // change nothing
-	Report    func(Step)                  // gets every znode before anything is changed; may be nil
+	Report    func(Step)                  // called for every znode before anything is changed; may be nil
 
 	// KeepExisting leaves znodes that differ as they are, and creates the missing ones. Overwrite takes precedence.
 	KeepExisting bool
 
-	Memory   Memory // recognizes what an interrupted import has finished; may be nil
+	Memory   Memory // used to recognize znodes written by an interrupted import; may be nil
 	Progress Progress
 
-	// RefuseEmpty makes Prune fail with [ErrEmpty] for every kind of tree, as it does for a folder.
+	// RefuseEmpty makes Prune fail with [ErrEmpty] for any kind of empty tree, not only for an export
+	// directory.
 	RefuseEmpty bool
-	// MaxAdvance limits the steps for [Counters]: 0 is [DefaultMaxAdvance], and less than 0 advances none.
+	// MaxAdvance limits the steps spent on advancing [Counters]. Zero means [DefaultMaxAdvance], and a
+	// negative value disables advancing.
 	MaxAdvance int64
 	// SkipCostlyCounters advances as many counters as MaxAdvance allows, instead of failing with [ErrCounters].
 	SkipCostlyCounters bool
-	OnMessage          func(string) // gets warnings; may be nil
+	OnMessage          func(string) // receives warnings; may be nil
 }
 
 // Action is what Apply does with a znode.
@@ -58,21 +61,21 @@ type Action byte
 
 // The actions.
 const (
-	Keep      Action = iota // it exists, and is like in the tree or to be kept
-	Create                  // it does not exist
-	Change                  // it differs from the tree
-	Finish                  // an interrupted import has created it, and its ACL is not final
-	Unread                  // it exists, and this session may not read it
-	Ephemeral               // it was ephemeral, and is left out
-	Denied                  // the tree lacks it, because its writer could not read it
-	Delete                  // the tree does not have it
+	Keep      Action = iota // the znode matches the source, or is to be left alone
+	Create                  // the znode does not exist yet
+	Change                  // the znode differs from the source
+	Finish                  // the znode still has the temporary ACL of an interrupted import
+	Unread                  // the znode exists, but this session may not read it
+	Ephemeral               // the source znode was ephemeral and is skipped
+	Denied                  // the source znode was unreadable at export time
+	Delete                  // the znode is not in the source
 )
 
 func (a Action) String() string {
 	return [...]string{"keep", "create", "change", "finish", "unreadable", "ephemeral", "denied", "delete"}[a]
 }
 
-// Counts is how many znodes Apply has treated in each way, or would treat.
+// Counts holds the number of znodes for each [Action].
 type Counts [Delete + 1]int
 
 // Step is what Apply does with one znode.
@@ -83,10 +86,10 @@ type Step struct {
 	New    *Node // nil if it is deleted
 }
 
-// DiffersError means that znodes differ from the tree. It is an [ops.ErrNodeExists].
+// DiffersError reports that existing znodes differ from the tree. It wraps [ops.ErrNodeExists].
 type DiffersError struct {
-	Path string // the first one
-	N    int    // how many there are
+	Path string // first znode that differs
+	N    int    // number of znodes that differ
 }
 
 func (e *DiffersError) Error() string {
@@ -100,7 +103,7 @@ func (e *DiffersError) Error() string {
 }
 func (e *DiffersError) Unwrap() error { return ops.ErrNodeExists }
 
-// Import is [Apply] with the tree in a file.
+// Import opens an export file and passes it to [Apply].
 func Import(ctx context.Context, c *ops.Conn, file io.ReadSeeker, o ImportOptions) (Counts, error) {
 	tree, err := OpenFile(file)
 	if err != nil {
@@ -109,12 +112,11 @@ func Import(ctx context.Context, c *ops.Conn, file io.ReadSeeker, o ImportOption
 	return Apply(ctx, c, tree, o)
 }
 
-// Apply makes znodes like those of a tree. It first compares all of them with those that exist. If some
-// differ, and Apply may not overwrite, it changes nothing and returns a [DiffersError]. After an
-// interruption, the next call continues.
+// Apply makes the ensemble's znodes match a tree. It compares all znodes before writing. If existing znodes
+// differ and neither Overwrite nor KeepExisting is set, it changes nothing and returns a [DiffersError].
+// After an interruption, call Apply again to resume.
 //
-// If znodes exist that this session may not read, Apply writes all others, and the error is of the type
-// [ops.Failures].
+// If the session may not read some existing znodes, Apply writes the rest and returns an [ops.Failures].
 func Apply(ctx context.Context, c *ops.Conn, tree Tree, o ImportOptions) (Counts, error) {
 	p, err := NewPlan(ctx, c, tree, o)
 	if err != nil || o.DryRun {
@@ -123,10 +125,10 @@ func Apply(ctx context.Context, c *ops.Conn, tree Tree, o ImportOptions) (Counts
 	return p.Counts(), p.Run(ctx)
 }
 
-// Plan is what has to be done to make znodes like those of a tree.
+// Plan holds the writes needed to make an ensemble's znodes match a tree.
 type Plan struct{ i *importer }
 
-// NewPlan compares a tree with the znodes that exist. It fails where [Apply] does.
+// NewPlan compares a tree with the existing znodes without writing. It rejects the same input as [Apply].
 func NewPlan(ctx context.Context, c *ops.Conn, tree Tree, o ImportOptions) (*Plan, error) {
 	i := &importer{ImportOptions: o, c: c, tree: cacheTree(tree), sessionIDs: c.Identities(), root: o.Path, seed: maphash.MakeSeed()}
 	if i.root == "" {
@@ -149,10 +151,10 @@ func NewPlan(ctx context.Context, c *ops.Conn, tree Tree, o ImportOptions) (*Pla
 	return p, nil
 }
 
-// Counts returns how many znodes the plan treats in each way.
+// Counts returns the number of znodes for each action.
 func (p *Plan) Counts() Counts { return p.i.counts }
 
-// Written returns how many znodes Run is known to have created and changed, also after a failure.
+// Written returns how many znodes Run is known to have created and changed, even if Run failed.
 func (p *Plan) Written() (created, changed int) { return p.i.written[Create], p.i.written[Change] }
 
 // Advances returns how many znodes have [Counters] that Run advances. They may be unchanged otherwise.
@@ -161,9 +163,9 @@ func (p *Plan) Advances() int { return len(p.i.advances) }
 // Unread returns the znodes that were not compared, as an error of the type [ops.Failures], or nil.
 func (p *Plan) Unread() error { return p.i.unread.OrNil() }
 
-// Run carries the plan out. It changes and deletes a znode only in the version that was compared, and
-// writes only what was in the tree then: else it fails with [ErrConflict]. At the end it returns what
-// Unread does.
+// Run executes the plan. It changes or deletes a znode only at the version that was compared, and otherwise
+// fails with [ErrConflict]. If the source has changed since the comparison, it fails with [ErrEdited]. After
+// writing, it returns [Plan.Unread].
 func (p *Plan) Run(ctx context.Context) error {
 	if err := p.i.write(ctx); err != nil {
 		return err
@@ -182,13 +184,13 @@ func (i *importer) write(ctx context.Context) error {
 			return err
 		}
 	}
-	if dryrun.From(ctx) != nil { // counters and final ACLs need the new znodes on the servers, and touch no others
+	if dryrun.From(ctx) != nil { // skip counters and final ACLs: they need the new znodes to exist and affect no others
 		return i.prune(ctx)
 	}
 	if err := i.advanceCounters(ctx); err != nil {
 		return err
 	}
-	if err := i.prune(ctx); err != nil || !i.unfinished { // the final ACLs may forbid the deletions
+	if err := i.prune(ctx); err != nil || !i.unfinished { // prune first, since the final ACLs may forbid deletions
 		return err
 	}
 	i.saveFinishedMark()
@@ -199,7 +201,7 @@ func (i *importer) write(ctx context.Context) error {
 func makeParents(ctx context.Context, c *ops.Conn, path string) error {
 	parent, sent := ops.Parent(path), false
 	err := ops.Retry(ctx, func(err error) bool { return sent && ops.Unanswered(err) }, func() error {
-		if sent { // the create whose answer was lost may come late
+		if sent { // a create whose reply was lost may still be in flight
 			if err := c.Sync(ctx, parent); err != nil {
 				return err
 			}

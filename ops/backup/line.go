@@ -8,7 +8,8 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// appendNode appends the line of a znode: what encoding/json makes of its record, in a fraction of the time.
+// appendNode appends the JSON line for a znode. It produces the same output as encoding/json, but much
+// faster.
 func appendNode(b []byte, n Node) []byte {
 	b = appendQuoted(append(b, `{"path":`...), n.Path)
 	switch {
@@ -55,21 +56,21 @@ func appendNode(b []byte, n Node) []byte {
 	return append(b, "}\n"...)
 }
 
-// letters are the characters that JSON escapes by a letter.
+// shortEscapes maps characters to the second byte of their two-byte JSON escape.
 var letters = [...]byte{'\b': 'b', '\t': 't', '\n': 'n', '\f': 'f', '\r': 'r', '"': '"', '\\': '\\'}
 
-// appendQuoted appends a string of JSON. s must be UTF-8.
+// appendQuoted appends s as a JSON string. s must be valid UTF-8.
 func appendQuoted[S string | []byte](b []byte, s S) []byte {
 	const hex = "0123456789abcdef"
 	b = append(b, '"')
-	from := 0 // of what is written as it is
+	from := 0 // start of the pending bytes that need no escaping
 	for i := range len(s) {
 		c := s[i]
 		if c >= ' ' && c != '"' && c != '\\' && c&^1 != 0xa8 {
 			continue
 		}
 		to := i
-		if c >= 0x80 { // perhaps the end of U+2028 or U+2029, which end lines in JavaScript
+		if c >= 0x80 { // possibly the last byte of U+2028 or U+2029, which are line terminators in JavaScript
 			if to -= 2; to < 0 || s[to] != 0xe2 || s[to+1] != 0x80 {
 				continue
 			}

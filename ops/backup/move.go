@@ -11,7 +11,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// ErrImmovable is a znode that must stay where it is.
+// ErrImmovable reports a znode that cannot be moved.
 var ErrImmovable = errors.New("the znode cannot move")
 
 // Move is a snapshot of a subtree that is to be deleted once it has been copied.
@@ -23,8 +23,8 @@ type Move struct {
 	bytes int         // the size of all data
 }
 
-// NewMove writes a snapshot of a subtree to an empty file. It refuses a subtree whose copy would lack something:
-// an ephemeral znode, an unreadable one, or a password hash.
+// NewMove writes a snapshot of a subtree to an empty file. It rejects a subtree that cannot be copied
+// completely because of an ephemeral znode, an unreadable znode, or a hidden password hash.
 func NewMove(ctx context.Context, c *ops.Conn, path string, file io.ReadWriteSeeker, p Progress) (*Move, error) {
 	if path == "/" || c.IsReserved(path) {
 		return nil, &ops.Error{Op: "mv", Path: path, Err: fmt.Errorf("%w: it is the root, or belongs to the servers", ErrImmovable)}
@@ -64,8 +64,9 @@ func (m *Move) RootStat() ops.Stat { return *m.from[0].Stat }
 // Len returns the number of znodes.
 func (m *Move) Len() int { return len(m.from) }
 
-// AtOnce moves the subtree to another path of its ensemble in one transaction. It returns false, and changes
-// nothing, if the subtree or its counters are too large, or if its ACLs or existing znodes are in the way.
+// AtOnce atomically moves the subtree to another path in the same ensemble. It returns false without moving
+// anything if the subtree or its counters are too large for one transaction, or if ACLs or existing znodes
+// prevent the transaction.
 func (m *Move) AtOnce(ctx context.Context, to string) (moved bool, err error) {
 	if m.bytes > batchBytes || len(m.from) > batchNodes {
 		return false, nil
@@ -125,7 +126,8 @@ func (m *Move) copyWrites(ctx context.Context, to string) ([]wire.MultiOp, error
 	return txn, nil
 }
 
-// isGone reports whether the subtree was deleted: the answer to a transaction was lost.
+// isGone reports whether the source was deleted, which shows that a transaction with a lost reply was
+// applied.
 func (m *Move) isGone(ctx context.Context) (bool, error) {
 	if err := m.c.Sync(ctx, m.Root()); err != nil {
 		return false, err

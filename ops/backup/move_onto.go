@@ -7,9 +7,9 @@ import (
 	"iter"
 )
 
-// Onto returns the znodes of an earlier copy with the same root, together with those of the move, which take the place
-// of their copies. It is the whole subtree after an interrupted move has deleted a part. check gets each znode of the
-// copy that is replaced by another value or ACL, and its error ends the tree.
+// Onto overlays the move's snapshot on an earlier copy with the same root. This reconstructs the whole
+// subtree after an interrupted move has deleted part of the source. check is called for each znode of the
+// earlier copy whose value or ACL would be replaced; an error from check stops the iteration.
 func (m *Move) Onto(earlier Tree, check func(Node) error) Tree { return &merged{m, earlier, check} }
 
 type merged struct {

@@ -18,20 +18,20 @@ const (
 	batchBytes = 4 << 20
 )
 
-// importer is a [Plan].
+// importer holds the state behind a [Plan].
 type importer struct {
 	ImportOptions
 
 	c              *ops.Conn
 	tree           Tree
 	sessionIDs     []wire.ACL // the identities of the session
-	serverKnownIDs []wire.ACL // those that only the servers know; nil until they are needed
+	serverKnownIDs []wire.ACL // identities reported by WhoAmI; loaded lazily
 	root           string     // where the subtree is created
 	seed           maphash.Seed
-	todo           []task // by the position of the znode in the tree
+	todo           []task // indexed by the znode's position in the tree
 	planned        bool   // todo is complete
 
-	unfinished     bool // some ACLs will have the identities of the session until all is written
+	unfinished     bool // some znodes have a temporary ACL that must be finalized
 	extra          []ops.Entry
 	counts         Counts
 	written        Counts // the creations and changes that the servers have confirmed
@@ -39,36 +39,36 @@ type importer struct {
 	unread         ops.Failures
 	finished       finishedImport
 	ignored        subtrees
-	leftOut        []string            // the patterns that the writer of the tree has ignored
-	lags           map[int]*counterLag // by the position of the znode in the tree
+	leftOut        []string            // patterns that were ignored when the tree was exported
+	lags           map[int]*counterLag // keyed by the znode's position in the tree
 	advances       []*counterLag
-	inheritances   map[string]inheritance // by parent, if new znodes get the ACL of their parent
-	firstOpen      string                 // the first new znode that the tree leaves open, against the default ACL
+	inheritances   map[string]inheritance // keyed by parent path; used if new znodes inherit their parent's ACL
+	firstOpen      string                 // first new znode that is unrestricted although the default ACL is restricted
 
 	warnedOfUnmapped bool
 }
 
-// task is what to do with a znode.
+// task is the planned work for one znode.
 type task struct {
 	action            Action
 	lacks             wire.Perm // the permissions that this session lacks under the new ACL
 	unfinished        bool      // the current ACL is not the final one
-	data, acl         bool      // what a Change changes
-	kept              bool      // it differs, and stays as it is
-	trim              bool      // the newline at the end of the data is not written
-	held              bool      // the tree has its content, and the session can compare or create it
+	data, acl         bool      // which parts a Change writes
+	kept              bool      // the znode differs, but KeepExisting leaves it alone
+	trim              bool      // strip the trailing newline before writing
+	held              bool      // the source has the znode's content, and the session can compare or create it
 	version, aversion int32
-	sequence          uint32 // its counter when its children are created
+	sequence          uint32 // the sequence counter after the planned children are created
 	czxid             int64
 	sum               uint64 // hash of the path, data and ACL in the tree
 }
 
-// entry is a znode of the tree with its task.
+// entry is a source znode with its path mapped to the destination.
 type entry struct {
 	Node
 
-	at    int   // its position in the tree
-	noACL error // why the session has no ACL to create it with
+	at    int   // position in the tree, and index into importer.tasks
+	noACL error // error from determining the default ACL
 }
 
 // forEachBatch calls f with all znodes of the tree, in batches. phase names the work for [Progress].
@@ -106,12 +106,12 @@ func (i *importer) forEachBatch(ctx context.Context, phase string, f func(contex
 	return f(ctx, batch)
 }
 
-// sum is a hash over what a tree says about a znode.
+// sum hashes a znode's path, data and ACL, to detect source changes between passes.
 func (i *importer) sum(n Node) uint64 {
 	var h maphash.Hash
 	h.SetSeed(i.seed)
 	for _, part := range []string{n.Path, string(n.Data)} {
-		_, _ = h.WriteString(part) // it cannot fail, nor can the next one
+		_, _ = h.WriteString(part) // writes to a hash never fail
 		_ = h.WriteByte(0)
 	}
 	for _, e := range n.ACL {
@@ -120,12 +120,12 @@ func (i *importer) sum(n Node) uint64 {
 	return h.Sum64()
 }
 
-// plan finds out what to do with each znode, and refuses a tree that could not be created completely.
+// plan decides the action for each znode. It rejects a tree that could not be imported completely.
 func (i *importer) plan(ctx context.Context) error {
 	known := positions{i.seed, make(map[uint64]int)}
-	var unknown []string // what is below them is unknown, too
+	var unknown []string // roots of subtrees whose contents are unknown
 	var lacking []string
-	atTarget, _ := parseSubtrees(i.Ignore.Paths) // NewPlan has parsed them
+	atTarget, _ := parseSubtrees(i.Ignore.Paths) // already validated by NewPlan
 	err := i.forEachBatch(ctx, "compared", func(ctx context.Context, batch []entry) error {
 		found, err := i.compare(ctx, batch)
 		if err != nil {
@@ -190,7 +190,7 @@ func (i *importer) warn(format string, args ...any) {
 	}
 }
 
-// someOf names the first of many paths.
+// summarizePaths lists the first few paths and the number of remaining paths.
 func someOf(paths []string) string {
 	const shown = 5
 	if len(paths) <= shown {
@@ -199,7 +199,7 @@ func someOf(paths []string) string {
 	return fmt.Sprintf("%s and %d more", strings.Join(paths[:shown], ", "), len(paths)-shown)
 }
 
-// positions knows the znodes of a tree by the hashes of their paths.
+// positions maps the hash of a path to the znode's position in the tree.
 type positions struct {
 	seed maphash.Seed
 	of   map[uint64]int
@@ -210,7 +210,8 @@ func (p positions) find(path string) (at int, ok bool) {
 	return at, ok
 }
 
-// checkPlacement checks that a znode comes once and after its parent, and that the new ACLs let this session write it.
+// checkPlacement checks that a znode appears only once and after its parent, that it fits into a request, and
+// that the new ACLs let this session write it.
 func (i *importer) checkPlacement(ctx context.Context, known positions, n entry, t *task) error {
 	if _, twice := known.find(n.Path); twice {
 		return fmt.Errorf("%w: %s is in it twice", ErrFormat, n.Path)

@@ -15,25 +15,25 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// DefaultMaxAdvance is how many steps a plan takes to advance [Counters], unless its options say otherwise.
+// DefaultMaxAdvance is the default limit on the steps that a plan spends on advancing [Counters].
 const DefaultMaxAdvance = 1_000_000
 
-// ErrCounters means that a copy needs more steps for its [Counters] than it may take.
+// ErrCounters reports that advancing the [Counters] would exceed [ImportOptions.MaxAdvance].
 var ErrCounters = errors.New("the copy would repeat sequence numbers")
 
-// counterLag is a znode with counters that may be behind those in the tree.
+// counterLag describes a destination znode whose counters may be behind the source's.
 type counterLag struct {
 	path      string
 	want      Counters
 	dataBytes int
 	cost      int64
-	recorded  bool // the tree has the sequence counter; otherwise the names of the children suggest it
+	recorded  bool // the source records the sequence counter; otherwise it is inferred from child names
 	needed    bool // the copy is certain to misbehave without the counters
 }
 
-// noteCounters collects what a znode says about its own counters and that of its parent.
+// noteCounters records the counter values that n requires for itself and for its parent.
 func (i *importer) noteCounters(known positions, n entry, t task) {
-	if t.kept { // advancing a version writes the znode; its restored children still need the sequence counter
+	if t.kept { // advancing the version would write the kept znode, but restored children still need its sequence counter
 		n.Version = 0
 	}
 	if n.Counters != (Counters{}) && t.held {
@@ -59,8 +59,8 @@ func (i *importer) noteCounters(known positions, n entry, t task) {
 	}
 }
 
-// planCounters chooses the counters to advance: all that are needed, and then the cheapest. An idle lock
-// with a long history must not prevent a restore.
+// planCounters chooses the counters to advance: all required counters, then the cheapest optional counters
+// that fit the limit. This way an idle lock with a huge sequence counter does not prevent a restore.
 func (i *importer) planCounters() error {
 	var needed, optional []*counterLag
 	var cost int64

@@ -12,7 +12,7 @@ func (p Progress) report(phase string, done int) {
 	}
 }
 
-// withProgress passes on a sequence, and reports its progress.
+// withProgress wraps seq and reports progress as it is consumed.
 func withProgress[T any](seq iter.Seq2[T, error], p Progress, phase string) iter.Seq2[T, error] {
 	return func(yield func(T, error) bool) {
 		done := 0
@@ -28,7 +28,7 @@ func withProgress[T any](seq iter.Seq2[T, error], p Progress, phase string) iter
 	}
 }
 
-// deleteProgress is a Progress as an [ops.Progress].
+// deleteProgress adapts a Progress to [ops.Progress].
 type deleteProgress Progress
 
 func (d deleteProgress) Set(done int) { Progress(d).report("deleted", done) }

@@ -11,9 +11,9 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// findExtra finds the znodes that the tree does not have. Those below one that could not be read, here or
-// by the writer of the tree, are unknown and stay. So do ephemeral znodes, which belong to their
-// sessions, and the znodes above them. A keeper stays for as long as its parent does.
+// findExtra finds the znodes to prune, which exist at the destination but not in the source. It spares
+// descendants of znodes that are unreadable on either side. It also spares ephemeral znodes, which belong to
+// their sessions, and their ancestors. A placeholder znode is kept as long as its parent is.
 func (i *importer) findExtra(ctx context.Context, known positions, denied []string) error {
 	leftOut, err := parseSubtrees(i.leftOut)
 	if err != nil {
@@ -73,8 +73,8 @@ func (i *importer) findExtra(ctx context.Context, known positions, denied []stri
 	return nil
 }
 
-// searchIgnored looks among the existing znodes for the patterns that nothing in the tree has matched. Only
-// findExtra would come across those.
+// searchIgnored scans the destination for ignore patterns that matched nothing in the source, so that they
+// are not reported as unused. When pruning, findExtra does this instead.
 func (i *importer) searchIgnored(ctx context.Context) error {
 	tally := i.ignored.tally
 	if len(i.ignored.patterns) == 0 || !tally.HasPendingPatterns() {
@@ -104,7 +104,8 @@ func (i *importer) prune(ctx context.Context) error {
 	return err
 }
 
-// deleteUnchanged deletes znodes in the versions of entries. One that has changed stays, with [ErrMeanwhile].
+// deleteUnchanged deletes znodes at the versions in entries. A znode that has changed is kept and reported
+// with [ErrConflict].
 func deleteUnchanged(ctx context.Context, c *ops.Conn, entries []ops.Entry, p Progress) error {
 	err := ops.Retry(ctx, ops.Transient, func() error {
 		_, err := c.DeleteUnchanged(ctx, entries, ops.RemoveOptions{Progress: deleteProgress(p)})
@@ -115,7 +116,7 @@ func deleteUnchanged(ctx context.Context, c *ops.Conn, entries []ops.Entry, p Pr
 		return err
 	}
 	others := slices.DeleteFunc(slices.Clone(kept), func(e *ops.Error) bool { return errors.Is(e.Err, ops.ErrNotEmpty) })
-	if len(others) > 0 { // a znode that is kept also keeps those above it
+	if len(others) > 0 { // report only the causes, not the ancestors that they keep non-empty
 		kept = others
 	}
 	for _, e := range kept {

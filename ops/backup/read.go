@@ -18,13 +18,14 @@ import (
 	"github.com/zooctl/zooctl/ops/plaintext"
 )
 
-// A value of 1 MiB has up to 6 MiB in JSON, so a record may be this many times as long as the largest value.
+// recordFactor is the maximum record size as a multiple of the maximum value size. JSON escaping alone can
+// expand a value sixfold.
 const recordFactor = 16
 
 // maxWindow limits the memory that a zstd file may ask for, as the zstd program does.
 const maxWindow = 128 << 20
 
-// fieldError is a record that is well-formed, but has a wrong field.
+// fieldError reports a well-formed record with an invalid field.
 type fieldError struct{ error }
 
 var errCutOff = errors.New("the file was cut off here")
@@ -40,12 +41,12 @@ type Reader struct {
 	limit    *limitedReader
 	zstd     *zstd.Decoder // nil if the file is not compressed
 	n        int           // records so far
-	last     string        // the path of the last one
+	last     string        // path of the last record
 	stable   bool
 	ended    bool
 }
 
-// NewReader returns a Reader of r. It reads the header, and fails with [ErrFormat] if r is no export.
+// NewReader returns a Reader for r. It reads the header and fails with [ErrFormat] if r is not an export.
 func NewReader(r io.Reader) (*Reader, error) { return newReader(r, ops.MaxRequest) }
 
 func newReader(r io.Reader, maxValue int) (*Reader, error) {
@@ -99,14 +100,14 @@ func (f *Reader) readHeader() error {
 	return first.checkHeader(err)
 }
 
-// jsonRecords returns a function that decodes the next object of JSON.
+// jsonRecords returns a function that decodes the next JSON object.
 func jsonRecords(in io.Reader) func(*record) error {
 	dec := json.NewDecoder(in)
 	dec.DisallowUnknownFields()
 	return func(r *record) error {
 		before := dec.InputOffset()
 		err := dec.Decode(r)
-		if err != nil && dec.InputOffset() > before { // the decoder has passed a whole value
+		if err != nil && dec.InputOffset() > before { // the decoder consumed a complete value, so the syntax is valid
 			return &fieldError{err}
 		}
 		return err
@@ -116,10 +117,11 @@ func jsonRecords(in io.Reader) func(*record) error {
 // Root returns the path of the exported subtree.
 func (f *Reader) Root() string { return f.root }
 
-// Stable reports whether the file is a state that the subtree had. It is known after the last znode.
+// Stable reports whether the file is a consistent point-in-time snapshot. The result is valid once Next has
+// returned [io.EOF].
 func (f *Reader) Stable() bool { return f.stable }
 
-// Close frees what the Reader holds. It does not close the file.
+// Close releases the Reader's resources. It does not close the underlying file.
 func (f *Reader) Close() {
 	if f.zstd != nil {
 		f.zstd.Close()
@@ -173,7 +175,7 @@ func (f *Reader) checkEnd(r record) error {
 func (f *Reader) read(r *record) error {
 	f.limit.n = 0
 	err := f.decode(r)
-	if f.n++; f.limit.err != nil { // the YAML library ends a value there, and continues
+	if f.n++; f.limit.err != nil { // the YAML library treats a read error as the end of a value and continues
 		err = f.limit.err
 	}
 	if err == nil || errors.Is(err, io.EOF) {
@@ -182,10 +184,10 @@ func (f *Reader) read(r *record) error {
 	return f.errorAtPosition(err)
 }
 
-// errorAtPosition adds the place in the file to an error.
+// errorAtPosition adds the current file position to an error.
 func (f *Reader) errorAtPosition(err error) error {
 	if unclear, ok := errors.AsType[*plaintext.Error](err); ok {
-		if errors.Is(err, plaintext.ErrTooLong) { // the limit follows from that of values
+		if errors.Is(err, plaintext.ErrTooLong) { // the line limit derives from the value size limit
 			err = fmt.Errorf("%w: %w", ops.ErrTooLarge, err)
 		}
 		return &Error{fmt.Sprintf("line %d", unclear.Line), unclear.Text, err}
@@ -207,7 +209,7 @@ func (f *Reader) errorAtPosition(err error) error {
 	return &Error{where, text, err}
 }
 
-// Error is an error in a file. It is an [ErrFormat].
+// Error describes a problem at a position in an export. It wraps [ErrFormat].
 type Error struct {
 	Where, Text string
 	Err         error
@@ -216,12 +218,12 @@ type Error struct {
 func (e *Error) Error() string   { return e.Where + ": " + e.Text }
 func (e *Error) Unwrap() []error { return []error{ErrFormat, e.Err} }
 
-// limitedReader refuses more than max bytes since n was set to 0.
+// limitedReader fails after more than max bytes. Callers reset n to 0 before each record.
 type limitedReader struct {
 	r   io.Reader
 	max int
 	n   int
-	err error // why reading has ended before the end of the file
+	err error // sticky error other than io.EOF
 }
 
 func (l *limitedReader) Read(p []byte) (int, error) {

@@ -13,7 +13,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// yamlRecords returns a function that decodes the next document of YAML.
+// yamlRecords returns a function that decodes the next YAML document.
 func yamlRecords(in *bufio.Reader, limit *limitedReader, maxValue int) func(*record) error {
 	lines := &yamlLines{in: in, maxItems: maxValue + 1000}
 	dec := yaml.NewDecoder(lines)
@@ -36,15 +36,15 @@ var yamlFields = []string{
 	"ephemeral", "denied", "omitted", "ignored", "end", "stable", "<<",
 }
 
-// fromYAML decodes a record. The library compares all pairs of keys and reports each equal pair, so it
-// gets only mappings that are checked and therefore short.
+// fromYAML decodes a record. The YAML library's duplicate key check is quadratic in both time and error
+// count, so the mapping is validated first, which bounds its size.
 func (r *record) fromYAML(n *yaml.Node) error {
 	if n.ShortTag() == "!!null" {
 		return nil
 	}
 	if err := checkMapping(n, true); err != nil {
 		for i := 0; i+1 < len(n.Content); i += 2 {
-			if n.Content[i].Value == "format" { // a newer format explains unknown fields
+			if n.Content[i].Value == "format" { // keep the format, since a newer version would explain unknown fields
 				r.Format = n.Content[i+1].Value
 			}
 		}
@@ -85,7 +85,8 @@ func checkMapping(n *yaml.Node, mayMerge bool) error {
 
 func resolved(n *yaml.Node) *yaml.Node { return cmp.Or(n.Alias, n) }
 
-// checkScalar refuses text that YAML takes for syntax and drops: !tag, &anchor, null, ~, {…} and […].
+// checkScalar rejects unquoted text that YAML would interpret as syntax and drop: !tag, &anchor, null, ~, {…}
+// and […].
 func checkScalar(field string, n *yaml.Node) error {
 	tag := n.ShortTag()
 	tagged := n.Style&yaml.TaggedStyle != 0 && !slices.Contains([]string{"!!str", "!!binary", "!!int", "!!bool"}, tag)
@@ -104,17 +105,18 @@ func errUnquoted(field string) error {
 	return fmt.Errorf("YAML does not read the value of %s as text: put it in quotes", field)
 }
 
-// yamlLines checks lines before the library sees them. The library needs some 200 bytes for each item of
-// a document, and keeps no trace of some text that it drops.
+// yamlLines is a reader that validates lines before the YAML library parses them. It bounds the number of
+// items per document, because the library allocates about 200 bytes for each. It also catches text that the
+// library would silently drop.
 type yamlLines struct {
 	in       *bufio.Reader
 	maxItems int
 
 	pending  []byte
 	number   int
-	hasPath  bool // of the current document
-	items    int  // an upper bound for those of the current document
-	aclItems int  // the same for its ACL, which may be as long as its value
+	hasPath  bool // the current document has a path field
+	items    int  // upper bound on the YAML items in the current document
+	aclItems int  // counted separately, since an ACL may be as large as a value
 	refusal  error
 }
 
@@ -159,7 +161,7 @@ func (y *yamlLines) checkLine(line []byte) error {
 		items = &y.aclItems
 	}
 	*items++
-	for _, mark := range []byte(",[{-?:") { // in a valid record, nearly all of them are bytes of the value
+	for _, mark := range []byte(",[{-?:") { // each may start an item; in a valid record nearly all are part of the value
 		*items += bytes.Count(line, []byte{mark})
 	}
 	if *items > y.maxItems {

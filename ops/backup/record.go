@@ -19,24 +19,24 @@ const (
 	formatVersion = 1
 )
 
-// ErrFormat is a file that is no export, or a damaged one.
+// ErrFormat reports a file that is not an export or is corrupt.
 var ErrFormat = errors.New("not an export")
 
-// Node is a znode in a file.
+// Node is a znode in a [Tree].
 type Node struct {
 	Path      string
 	Data      []byte
 	ACL       []wire.ACL // nil is [wire.WorldACL]
 	Ephemeral bool
 	Denied    bool // the client that wrote the file could not read the znode
-	AnyACL    bool // the tree does not say which ACL the znode has
+	AnyACL    bool // the tree does not specify an ACL for the znode
 
-	Null    bool // the data is null, which Java clients tell from empty data
-	Omitted bool // the writer has left out the znode and those below it
+	Null    bool // the data is null, which Java clients distinguish from empty data
+	Omitted bool // the exporter excluded the znode and its descendants
 	Counters
 
 	defaultACL bool     // an import has chosen the ACL, because the tree has none
-	ignored    []string // at the root of a copy: the patterns of what the writer has left out
+	ignored    []string // patterns that the exporter excluded; set only on the root
 }
 
 // stored returns the data to write: nil only for null.
@@ -58,7 +58,7 @@ func (n *Node) acl() []wire.ACL {
 	return n.ACL
 }
 
-// record is a record of a file: a header, a znode or an end.
+// record is one unit of an export file: the header, a znode, or the end record.
 type record struct {
 	Format string `json:"format,omitempty" yaml:"format,omitempty"`
 	Root   string `json:"root,omitempty" yaml:"root,omitempty"`
@@ -117,7 +117,7 @@ func (r *record) node(maxValue int) (Node, error) {
 	if r.ACL != nil && len(r.ACL) == 0 {
 		return n, fmt.Errorf("%w: acl is empty: name its entries, or remove it for a znode that is open to every client", ops.ErrInvalidACL)
 	}
-	aclBytes := 0 // aliases of YAML repeat an entry at no cost
+	aclBytes := 0 // bounded separately, because YAML aliases can multiply entries in a small file
 	for _, s := range r.ACL {
 		aclBytes += len(s)
 	}
@@ -144,8 +144,9 @@ func checkSize(size, limit int) error {
 	return nil
 }
 
-// checkHeader refuses a file that this program cannot read. r is its first record, and badField the
-// error about one of its fields: a newer format or another kind of file is the better explanation.
+// checkHeader validates r, the first record of a file. badField is any error from decoding its fields. A
+// newer format or an unrelated file type is reported in preference to badField, as the more useful
+// explanation.
 func (r *record) checkHeader(badField error) error {
 	version, ok := strings.CutPrefix(r.Format, formatName)
 	n, err := strconv.Atoi(version)
@@ -164,8 +165,8 @@ func (r *record) checkHeader(badField error) error {
 	return nil
 }
 
-// parseACL reads an entry as [ops.FormatACL] writes it. In a file it may end without permissions, which gives
-// none; from a user, that is a mistake.
+// parseACL parses an entry written by [ops.FormatACL]. Unlike [ops.ParseACL], it accepts an empty permission
+// list, which is valid in an export but a mistake on the command line.
 func parseACL(s string) (wire.ACL, error) {
 	none, ok := strings.CutSuffix(s, ":")
 	if !ok {

@@ -6,7 +6,7 @@ import (
 	"slices"
 )
 
-// rememberedBytes is how much of a tree is kept in memory.
+// maxCachedBytes limits the size of a tree that is kept in memory.
 const rememberedBytes = 64 << 20
 
 // cacheTree returns a tree that parses a file only once if it is small: parsing YAML takes longer than writing
@@ -23,7 +23,7 @@ type cachedTree struct {
 
 	nodes []Node
 	bytes int
-	whole bool // nodes has all of them
+	whole bool // nodes holds the entire tree
 }
 
 // Nodes yields the znodes of the tree.
@@ -49,9 +49,9 @@ func (r *cachedTree) Nodes(ctx context.Context) iter.Seq2[Node, error] {
 	}
 }
 
-// memory estimates the bytes that a kept znode needs.
+// memorySize estimates the memory used by a cached znode, in bytes.
 func (n *Node) memory() int {
-	const nodeBytes, entryBytes = 120, 80 // besides the texts
+	const nodeBytes, entryBytes = 120, 80 // overhead, excluding strings and data
 	size := nodeBytes + len(n.Path) + len(n.Data)
 	for _, e := range n.ACL {
 		size += entryBytes + len(e.ID)

@@ -12,24 +12,24 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// Subtree is a subtree of an ensemble as a [Tree]. It leaves out what the servers keep for themselves.
+// Subtree is a [Tree] backed by a live ensemble. It skips the znodes reserved by ZooKeeper.
 type Subtree struct {
 	Conn       *ops.Conn
 	Path       string
-	Ephemerals bool     // also ephemeral znodes
-	NoACL      bool     // without ACLs
+	Ephemerals bool     // include ephemeral znodes
+	NoACL      bool     // do not read ACLs
 	Omit       []string // patterns of subtrees to leave out, as [Without] does; they may be unreadable
 
-	// Denied has the znodes that the last reading has found and could not read.
+	// Denied lists the znodes that the last iteration could not read.
 	Denied ops.Failures
 
-	visit func(ops.Visit) // gets every znode; may be nil
+	visit func(ops.Visit) // called for every znode; may be nil
 }
 
 // Root returns the path of the subtree.
 func (s *Subtree) Root() string { return s.Path }
 
-// Nodes yields the znodes in the order of names. It keeps no more of them than [ops.Conn.Scan].
+// Nodes yields the znodes in name order. It buffers no more than [ops.Conn.Scan] does.
 func (s *Subtree) Nodes(ctx context.Context) iter.Seq2[Node, error] {
 	return func(yield func(Node, error) bool) {
 		s.Denied = nil
@@ -69,15 +69,15 @@ func (s *Subtree) Nodes(ctx context.Context) iter.Seq2[Node, error] {
 	}
 }
 
-// Snapshot writes the subtree to an empty file, which stays the same while clients change the subtree. If some
-// znodes cannot be read, the error is of the type [ops.Failures], and the file has all others.
+// Snapshot copies the subtree to an empty file and returns a tree that later changes do not affect. If some
+// znodes cannot be read, the error is an [ops.Failures] and the file contains the rest.
 func (s *Subtree) Snapshot(ctx context.Context, file io.ReadWriteSeeker, p Progress) (*File, error) {
 	out := bufio.NewWriterSize(file, 64<<10)
 	_, err := Write(ctx, s, out, Format{}, p)
 	if err = errors.Join(err, out.Flush()); err != nil {
 		return nil, err
 	}
-	f, err := OpenFileLimit(file, math.MaxInt32) // the servers have limited the values
+	f, err := OpenFileLimit(file, math.MaxInt32) // the servers already enforce a size limit
 	if err != nil {
 		return nil, err
 	}
@@ -99,7 +99,7 @@ func (s *Subtree) node(v ops.Visit) Node {
 // Overlaps reports whether the subtree shares znodes with the one at path, or would if that existed. other may
 // have a different chroot, or belong to a different ensemble.
 func (s *Subtree) Overlaps(ctx context.Context, other *ops.Conn, path string) (bool, error) {
-	// The root of the inner subtree, as each connection names it.
+	// Find the root of the inner subtree, relative to each connection's chroot.
 	ours, theirs := s.Path, path
 	switch from, to := s.Conn.Absolute(ours), other.Absolute(theirs); {
 	case zpath.Within(from, to):
@@ -121,7 +121,7 @@ func (s *Subtree) Overlaps(ctx context.Context, other *ops.Conn, path string) (b
 		return false, err
 	}
 	there, exists, err := other.Exists(ctx, theirs)
-	if here.Czxid == 0 { // the roots of all ensembles are created alike
+	if here.Czxid == 0 { // the root's czxid is 0 in every ensemble, so compare server addresses
 		return other.Server() == s.Conn.Server(), err
 	}
 	return exists && there.Czxid == here.Czxid && there.Ctime == here.Ctime, err

@@ -17,13 +17,13 @@ import (
 
 // Tree is a subtree that can be read several times: a [Subtree] of an ensemble, a [File] or a [Folder].
 type Tree interface {
-	// Root returns the path of the first znode.
+	// Root returns the path of the root znode.
 	Root() string
-	// Nodes yields the znodes, parents before their children. An error ends it.
+	// Nodes yields the znodes, parents before children. Iteration stops after an error.
 	Nodes(ctx context.Context) iter.Seq2[Node, error]
 }
 
-// Explain adds to an error what the user has to know, like the name of the file. It may be nil.
+// Explain is an optional function that wraps a read error with context for the user, such as the file name.
 type Explain func(error) error
 
 func (f Explain) err(err error) error {
@@ -33,22 +33,22 @@ func (f Explain) err(err error) error {
 	return f(err)
 }
 
-// File is an exported file as a Tree.
+// File is a [Tree] backed by an export file.
 type File struct {
 	Explain Explain
 
 	r        io.ReadSeeker
 	root     string
 	chroot   string
-	live     bool // from [Subtree.Snapshot]
+	live     bool // created by [Subtree.Snapshot]
 	noACL    bool
 	maxValue int
 }
 
-// OpenFile returns the tree in a file. It fails with [ErrFormat] if r is no export.
+// OpenFile returns the tree in an export file. It fails with [ErrFormat] if r is not an export.
 func OpenFile(r io.ReadSeeker) (*File, error) { return OpenFileLimit(r, ops.MaxRequest) }
 
-// OpenFileLimit is [OpenFile] for servers that take values of up to maxValue bytes.
+// OpenFileLimit is like [OpenFile] but accepts values of up to maxValue bytes.
 func OpenFileLimit(r io.ReadSeeker, maxValue int) (*File, error) {
 	f := &File{r: r, maxValue: max(maxValue, ops.MaxRequest)}
 	in, err := f.reader()
@@ -67,7 +67,7 @@ func (f *File) reader() (*Reader, error) {
 	return newReader(f.r, f.maxValue)
 }
 
-// Root returns the path that the subtree had.
+// Root returns the path that the subtree was exported from.
 func (f *File) Root() string { return f.root }
 
 // Nodes yields the znodes in the order of the file.
@@ -88,7 +88,7 @@ func (f *File) Nodes(context.Context) iter.Seq2[Node, error] {
 	}
 }
 
-// Folder is a folder as a Tree.
+// Folder is a [Tree] backed by an export directory; see package folder.
 type Folder struct {
 	Explain Explain
 
@@ -96,8 +96,9 @@ type Folder struct {
 	root string
 }
 
-// OpenFolder returns the tree in a folder, which the caller closes. A folder that was written by people
-// does not say where its znodes are: their paths begin at root then, which may be "".
+// OpenFolder returns the tree in an export directory. The caller remains responsible for closing f. If the
+// directory does not record its znode path, for example because it was written by hand, the tree is rooted at
+// root. An empty root defaults to f.Origin().
 func OpenFolder(f *folder.Folder, root string) *Folder {
 	if f.Path() != "" {
 		root = f.Path()
@@ -105,10 +106,10 @@ func OpenFolder(f *folder.Folder, root string) *Folder {
 	return &Folder{f: f, root: cmp.Or(root, f.Origin())}
 }
 
-// Root returns the path that the subtree had, or the one that the caller has given.
+// Root returns the recorded znode path, or else the root chosen by [OpenFolder].
 func (f *Folder) Root() string { return f.root }
 
-// Nodes yields the znodes in the order of names. A file that stands for no znode is an [Error].
+// Nodes yields the znodes in name order. It yields an [Error] for a file that cannot represent a znode.
 func (f *Folder) Nodes(context.Context) iter.Seq2[Node, error] {
 	return func(yield func(Node, error) bool) {
 		for z, err := range f.f.Znodes() {
@@ -183,7 +184,7 @@ func relativePath(path, root string) string {
 	return path[len(root):]
 }
 
-// absolutePath is the inverse of below.
+// absolutePath is the inverse of relativePath.
 func absolutePath(below, root string) string {
 	if below == "" {
 		return root
@@ -212,8 +213,8 @@ const maxUnordered = 256 << 20
 
 var errUnordered = fmt.Errorf("a file of more than %d MiB must have its znodes in the order of names", maxUnordered>>20)
 
-// inOrder returns the znodes of a tree in the order of comparePaths. People may have put those of a file
-// in another one: such a file is kept in memory.
+// inOrder returns the znodes of a tree sorted by comparePaths. A hand-edited file may be out of order, in
+// which case it is sorted in memory.
 func inOrder(ctx context.Context, t Tree, p Progress) (iter.Seq2[Node, error], error) {
 	if part, ok := t.(*filtered); ok {
 		nodes, err := inOrder(ctx, part.Tree, p)
@@ -256,17 +257,18 @@ func inOrder(ctx context.Context, t Tree, p Progress) (iter.Seq2[Node, error], e
 	}, nil
 }
 
-// WriteFolder writes a tree to a folder that does not exist, or is empty.
+// WriteFolder writes a tree to an export directory, which must be empty or not exist.
 func WriteFolder(ctx context.Context, dir string, t Tree, p Progress) (s Summary, err error) {
 	return writeFolder(ctx, dir, t, p, folder.Write)
 }
 
-// RefreshFolder is [WriteFolder] for a folder that may have an earlier copy of the tree, as in [folder.Refresh].
+// RefreshFolder is like [WriteFolder] but may replace an earlier copy of the tree. See [folder.Refresh].
 func RefreshFolder(ctx context.Context, dir string, t Tree, p Progress) (Summary, error) {
 	return writeFolder(ctx, dir, t, p, folder.Refresh)
 }
 
-// PreviewFolder returns what [WriteFolder], or with refresh [RefreshFolder], would do to the files in dir.
+// PreviewFolder is a dry run of [WriteFolder], or of [RefreshFolder] if refresh is true. It returns the file
+// changes.
 func PreviewFolder(ctx context.Context, dir string, t Tree, refresh bool) (changes []folder.Change, err error) {
 	_, err = writeFolder(ctx, dir, t, nil, func(dir, znode string, znodes iter.Seq2[folder.Znode, error]) (_ int, err error) {
 		changes, err = folder.Preview(dir, znode, znodes, refresh)

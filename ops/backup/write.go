@@ -8,11 +8,11 @@ import (
 	"github.com/klauspost/compress/zstd"
 )
 
-// Format is how a file is written. The zero value is lines of JSON.
+// Format selects the encoding of an export file. The zero value is uncompressed JSON Lines.
 type Format struct {
 	YAML bool
-	Zstd bool // compressed
-	Gzip bool // compressed, unless Zstd is set
+	Zstd bool // compress with zstd
+	Gzip bool // compress with gzip; ignored if Zstd is set
 }
 
 // writer writes records.

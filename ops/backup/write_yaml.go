@@ -21,8 +21,8 @@ func appendYAML(b []byte, r record) ([]byte, error) {
 	if err != nil || !bytes.ContainsFunc(doc, isInvisible) {
 		return append(b, doc...), err
 	}
-	// The library writes marks such as U+202E, which reverses what a terminal or a review shows, as they are.
-	// Only double quotes allow an escape.
+	// The YAML library does not escape invisible characters such as U+202E, which reverses the text in a
+	// terminal or code review. Escape them here, which requires double-quoted strings.
 	var fields yaml.Node
 	if err := fields.Encode(r); err != nil {
 		return b, err
@@ -53,7 +53,7 @@ func quoteInvisible(n *yaml.Node) {
 
 func isInvisible(r rune) bool { return r >= utf8.RuneSelf && !unicode.IsPrint(r) }
 
-// text is a string that YAML returns unchanged.
+// text is a string that survives a YAML round trip unchanged.
 type text string
 
 // MarshalYAML puts text between double quotes if another style could change it: YAML folds line

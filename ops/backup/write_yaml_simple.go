@@ -5,8 +5,9 @@ import (
 	"strings"
 )
 
-// appendSimpleYAML writes the record of a znode as the library would, which takes longer for that than the servers
-// take to send the znode. It returns false for a record that it leaves to the library.
+// appendSimpleYAML is a fast path that encodes a simple znode record exactly as the YAML library would. The
+// library takes longer to encode a znode than the servers take to send it. The result is false if the record
+// needs the library.
 func appendSimpleYAML(b []byte, r record) ([]byte, bool) {
 	if r.Path == "" || r.ACL != nil || r.Ignored != nil || r.Denied || r.Omitted {
 		return nil, false
@@ -38,8 +39,8 @@ func appendSimpleYAML(b []byte, r record) ([]byte, bool) {
 	return b, true
 }
 
-// isSimpleText reports whether s is a line of printable ASCII that YAML cannot take for a number, a date or a
-// word such as null.
+// isSimpleText reports whether s is a line of printable ASCII that YAML cannot mistake for a number, a date
+// or a keyword such as null.
 func isSimpleText(s string) bool {
 	for i := range len(s) {
 		if s[i] < ' ' || s[i] > '~' {

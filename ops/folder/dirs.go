@@ -16,7 +16,7 @@ const maxOpen = 64
 type Dirs struct {
 	Top *os.Root
 
-	open []openDir // each is in the one before
+	open []openDir // stack of open directories, each a child of the previous
 }
 
 type openDir struct {
@@ -30,7 +30,7 @@ func (d *Dirs) Parent(name string) (*os.Root, string, error) {
 	return dir, path.Base(name), err
 }
 
-// Dir returns a directory, which is closed by the next call at the earliest. "." is Top.
+// Dir opens a directory relative to Top; "." is Top itself. The result is valid only until the next call.
 func (d *Dirs) Dir(name string) (*os.Root, error) {
 	for len(d.open) > 0 {
 		last := d.open[len(d.open)-1]
@@ -63,7 +63,7 @@ func (d *Dirs) Dir(name string) (*os.Root, error) {
 		at += len(part)
 		d.open = append(d.open, openDir{name[:at], next})
 		if len(d.open) > maxOpen {
-			_ = d.open[0].Close() // nothing was written through it
+			_ = d.open[0].Close() // a directory handle has nothing to flush
 			d.open = d.open[1:]
 		}
 		at++ // the slash
@@ -78,7 +78,7 @@ func (d *Dirs) pop() {
 	d.open = d.open[:last]
 }
 
-// Close closes Top, too.
+// Close closes all open directories, including Top.
 func (d *Dirs) Close() {
 	for len(d.open) > 0 {
 		d.pop()

@@ -20,22 +20,23 @@ import (
 	"github.com/zooctl/zooctl/ops/plaintext"
 )
 
-// Meta is what a file cannot say about its znode.
+// Meta holds the znode attributes that a plain file cannot represent.
 type Meta struct {
 	Null     bool  `json:"no_data,omitempty"`  // an empty file stands for null data
 	Sequence int64 `json:"sequence,omitempty"` // the number of the next sequential child
 	Version  int64 `json:"version,omitempty"`
 }
 
-// Absence is the reason why a folder lacks a znode and those below it.
+// Absence is the reason why a znode and its descendants are missing from an export directory.
 type Absence string
 
-// The reasons.
+// Values of Absence.
 const (
-	Denied  Absence = "denied"  // the writer could not read it
-	Omitted Absence = "omitted" // the writer has left it out, or could not store it
+	Denied  Absence = "denied"  // the exporter could not read the znode
+	Omitted Absence = "omitted" // the exporter excluded the znode or could not store it
 
-	// Unfinished is for the top alone: the writer is at work, or has failed. [Open] refuses such a folder.
+	// Unfinished applies only to the root and means that writing is in progress or has failed. [Open] rejects
+	// such a directory.
 	Unfinished Absence = "unfinished"
 )
 
@@ -45,7 +46,7 @@ type aclLine struct {
 	ACL  []string `json:"acl"`
 }
 
-// metaLine is a line of the file [Metadata]. It also gives a shortened name in full.
+// metaLine is a line of the [Metadata] file. Its Path also supplies the full name for a shortened file name.
 type metaLine struct {
 	Path string `json:"path"`
 	Meta
@@ -59,19 +60,19 @@ type missingLine struct {
 	Reason Absence `json:"reason"`
 }
 
-// maxLine limits a line of these files, in bytes.
+// maxLine is the maximum length of a line in a metadata file, in bytes.
 const maxLine = 4 << 20
 
-// lists holds the files at the top of a folder. Paths are relative, as in [Znode].
+// metadata holds the parsed metadata files of an export directory. Paths are relative, as in [Znode].
 type lists struct {
 	chroot    string
-	ephemeral map[string]bool // by the file, relative to the folder
+	ephemeral map[string]bool // keyed by file name, relative to the export directory
 	ignored   []string
 	acls      map[string][]string
 	meta      map[string]Meta
 	missing   map[string]Absence
 	absent    map[string][]string // the names of missing znodes, by their parent
-	longNames map[string]string   // by the name of the file
+	longNames map[string]string   // maps shortened file names to full znode names
 }
 
 func readLists(top *os.Root) (*lists, error) {
@@ -176,7 +177,7 @@ func (l *lists) markMissing(znode string, why Absence) {
 	l.missing[znode] = why
 }
 
-// relativePath checks the path in a line. The top is "" or "/".
+// relativePath validates and normalizes a path from a metadata file. The root may be written as "" or "/".
 func relativePath(text string) (string, error) {
 	text = strings.TrimSuffix(text, "/")
 	return text, ops.CheckPath(cmp.Or(text, "/"))
@@ -227,10 +228,11 @@ func readLines[T any](top *os.Root, name, example string, add func(T) error) err
 func appendLine(b *bytes.Buffer, line any) {
 	enc := json.NewEncoder(b)
 	enc.SetEscapeHTML(false)
-	_ = enc.Encode(line) // the types of lines cannot fail, nor can a buffer
+	_ = enc.Encode(line) // encoding these types to a buffer cannot fail
 }
 
-// WriteMissing records which znodes a folder lacks, by their relative paths. It replaces the earlier record.
+// WriteMissing replaces the [Missing] file of an export directory. The keys of missing are relative znode
+// paths.
 func WriteMissing(top *os.Root, missing map[string]Absence) error {
 	if len(missing) == 0 {
 		if err := top.Remove(Missing); !errors.Is(err, fs.ErrNotExist) {

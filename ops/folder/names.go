@@ -15,41 +15,42 @@ import (
 	"github.com/zooctl/zooctl/ops/internal/filetree"
 )
 
-// The files that stand for no znode. No name of a znode becomes one of these.
+// Reserved file names. No znode name maps to any of them.
 const (
 	Value = ".value"         // holds the value of a znode that is a directory
-	Owner = ".zooctl-mirror" // holds the path of the znode
+	Owner = ".zooctl-mirror" // holds the path of the root znode
 	ACLs  = ".zooctl-acl"    // holds the access control lists
 
 	Metadata = ".zooctl-meta"    // holds null data, counters, and long names in full
-	Missing  = ".zooctl-missing" // lists the znodes that the folder could not hold
+	Missing  = ".zooctl-missing" // lists the znodes that were not exported
 
-	// Written lists the files of a mirror: a line "+NAME" for each file and directory, and "-NAME" when it is
-	// deleted. No name of a znode has a line break.
+	// Written is the log of the files that a mirror has written. It contains a line "+NAME" for each created
+	// file or directory, and "-NAME" for each deletion. Znode names cannot contain line breaks.
 	Written = ".zooctl-files"
 
-	chrootFile = ".zooctl-chroot" // holds the chroot of the session that has read the znodes
+	chrootFile = ".zooctl-chroot" // holds the chroot of the exporting session
 )
 
-// EphemeralMark and the name of a file are a NAME in [Written] while the file's znode is ephemeral.
+// EphemeralMark prefixes a file name in [Written] to record that the file's znode is ephemeral.
 const EphemeralMark = "/ephemeral/"
 
-// IsRecord reports whether a file, relative to the folder, describes the folder.
+// IsRecord reports whether name, relative to the export directory, is a metadata file.
 func IsRecord(name string) bool {
 	return slices.Contains([]string{Owner, ACLs, Metadata, Missing, Written, chrootFile}, name)
 }
 
-// solrValue is Solr's name for [Value]. It has that meaning in folders without [Owner].
+// solrValue is Solr's equivalent of [Value]. It is recognized only in directories without an [Owner] file.
 const solrValue = "zknode.data"
 
 // shortMark comes before the hash in a shortened name. No other name contains it.
 const shortMark = "%~"
 
-// Name returns the file or directory of a znode, relative to the folder. below is the znode's path relative to
-// the top; the top itself has the path "" and the name ".".
+// Name returns the file name of a znode, relative to the export directory. below is the znode's path relative
+// to the subtree root. The root itself has the path "" and the name ".".
 func Name(below string) string { return nameOn(runtime.GOOS, below) }
 
-// nameOn is [Name] on the system goos. Every system reads the names of the others.
+// nameOn implements [Name] for the operating system goos. Names written on any system can be read on all
+// others.
 func nameOn(goos, below string) string {
 	below = strings.TrimPrefix(below, "/")
 	if below == "" {
@@ -67,8 +68,8 @@ func nameOn(goos, below string) string {
 	return strings.Join(parts, "/")
 }
 
-// escapeForWindows escapes what Windows does not allow in a name: some characters, a dot or blank at the end, and
-// the name of a device, also before a dot.
+// escapeForWindows escapes the parts of a name that Windows forbids: reserved characters, a trailing dot or
+// space, and device names with or without an extension.
 func escapeForWindows(name string) string {
 	stem, _, _ := strings.Cut(name, ".")
 	device := isWindowsDevice(strings.ToUpper(strings.TrimRight(stem, " ")))
@@ -90,7 +91,7 @@ func isWindowsDevice(name string) bool {
 	return slices.Contains([]string{"CON", "PRN", "AUX", "NUL", "CONIN$", "CONOUT$"}, name)
 }
 
-// isLong reports whether the last name of a path is too long for a file.
+// isLong reports whether the last element of a path is too long for a file name.
 func isLong(below string) bool {
 	return len(Name(below[strings.LastIndexByte(below, '/')+1:])) > filetree.MaxName
 }
@@ -108,7 +109,7 @@ func shortName(below string) string {
 	return strings.Join(parts, "/")
 }
 
-// isLeftover reports whether editors and merge tools give such a name to their copies.
+// isEditorBackup reports whether a file is named like a backup made by an editor or merge tool.
 func isLeftover(file string) bool {
 	if strings.HasSuffix(file, "~") || (strings.HasPrefix(file, "#") && strings.HasSuffix(file, "#")) {
 		return true

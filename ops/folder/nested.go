@@ -10,20 +10,21 @@ import (
 	"strings"
 )
 
-// nestedCopy is a directory with records of its own, as 'cp /app/db conf/db' makes one within conf.
+// nestedCopy is an export directory inside another, with its own metadata files. For example, 'cp /app/db
+// conf/db' creates one inside conf.
 type nestedCopy struct {
-	dir     string // relative to the folder
+	dir     string // relative to the outer export directory
 	origin  string
 	ignored []string
 }
 
-// describesCopy reports whether a directory was written as a folder of its own, or is being written.
+// isExportDir reports whether a directory listing belongs to an export directory, possibly an unfinished one.
 func describesCopy(files []fs.DirEntry) bool {
 	return slices.ContainsFunc(files, func(e fs.DirEntry) bool { return IsRecord(e.Name()) || isStaged(e) })
 }
 
-// addNested adds the records of the directory of a znode below the top. Without them, a restore of the whole
-// folder would make the secrets of that part public. The nearest record of a znode wins.
+// addNested merges the metadata of a nested export directory. Without its ACLs, restoring the outer directory
+// would make the nested secrets public. The metadata closest to a znode takes precedence.
 func (f *Folder) addNested(dir *os.Root, name, znode string) error {
 	if _, known := f.nested[znode]; known {
 		return nil
@@ -52,7 +53,7 @@ func (f *Folder) addNested(dir *os.Root, name, znode string) error {
 	return nil
 }
 
-// nearestACLs returns the file of ACLs that is nearest above a znode, and the path that the znode has in it.
+// nearestACLs returns the closest ACL file above a znode, and the znode's path as written in that file.
 func (f *Folder) nearestACLs(znode string) (file, below string) {
 	for top := znode; top != ""; top = top[:max(strings.LastIndexByte(top, '/'), 0)] {
 		if n, ok := f.nested[top]; ok {

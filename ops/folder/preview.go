@@ -7,14 +7,14 @@ import (
 	"github.com/zooctl/zooctl/ops/internal/filetree"
 )
 
-// Change is what a writer would do to a file.
+// Change is a file change reported by [Preview].
 type Change struct {
 	Action string // "create", "replace" or "delete"
-	File   string // relative to the folder; it ends with "/" for an empty directory
+	File   string // relative to the export directory; ends in "/" for an empty directory
 }
 
-// Preview returns what [Write], or with refresh [Refresh], would do to the files in dir, sorted by their names. It
-// writes nothing, and leaves out modes and files that keep their content.
+// Preview is a dry run of [Write], or of [Refresh] if refresh is true. It returns the changes to dir, sorted
+// by file name. It omits mode changes and files whose content stays the same.
 func Preview(dir, znode string, znodes iter.Seq2[Znode, error], refresh bool) ([]Change, error) {
 	exists, err := checkWritable(dir, znode, refresh)
 	if err != nil {

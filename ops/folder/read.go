@@ -16,48 +16,49 @@ import (
 	"github.com/zooctl/zooctl/ops/plaintext"
 )
 
-// Znode is a znode in a folder.
+// Znode is a znode in an export directory.
 type Znode struct {
-	Path string // relative to the top, such as "/a/b"; "" is the top
+	Path string // relative to the root, such as "/a/b"; "" for the root itself
 	Data []byte
-	ACL  []string // as [ops.FormatACL] writes it; nil if the folder does not say
+	ACL  []string // entries formatted by [ops.FormatACL]; nil if no ACL is recorded
 	Meta
 
 	Ephemeral bool   // only a mirror has such znodes
-	Chroot    string // at the top, for [Write]: see [Folder.Chroot]
+	Chroot    string // set on the root for [Write]; see [Folder.Chroot]
 
 	Absence Absence  // if set, only the path is known
-	Ignored []string // at the top, and at that of a copy within the folder: the patterns of what the writer has left out
-	Origin  string   // of a copy within the folder: the path that its Ignored refer to, or ""
+	Ignored []string // patterns that the exporter excluded; set on the root and on the roots of nested exports
+	Origin  string   // for a nested export, the original path that Ignored refers to; or ""
 }
 
-// Error is a file that stands for no znode, or cannot be read.
+// Error reports a file that cannot be read or cannot represent a znode.
 type Error struct {
-	File string // relative to the folder
+	File string // relative to the export directory
 	Err  error
 }
 
 func (e *Error) Error() string { return e.File + ": " + e.Err.Error() }
 func (e *Error) Unwrap() error { return e.Err }
 
-// Folder is a folder to read.
+// Folder is an export directory opened for reading.
 type Folder struct {
-	// Ignored, if set, is called for each file that stands for no znode, but looks as if it were meant to.
+	// Ignored, if set, is called for each skipped dotfile that may have been intended as a znode.
 	Ignored func(file string)
-	// Leftover, if set, is called for each file that stands for a znode, but looks like an editor's backup.
+	// Leftover, if set, is called for each file that is read as a znode but looks like an editor's backup.
 	Leftover func(file string)
-	// MaxValue is the size of the largest file in bytes; 0 is [ops.MaxRequest].
+	// MaxValue is the maximum file size in bytes. Zero means [ops.MaxRequest].
 	MaxValue int
 
 	dirs   *Dirs
-	path   string // from its own Owner
+	path   string // from the directory's own Owner file
 	origin string
 	lists  *lists
-	nested map[string]nestedCopy // by znode, as far as they are read
+	nested map[string]nestedCopy // nested exports found so far, keyed by znode path
 }
 
-// Open opens a folder. A subfolder has the ACLs, counters and omissions that are recorded above it, and a
-// folder has those of the copies within it. A ConfigMap or Secret that Kubernetes has mounted is read as its files.
+// Open opens an export directory. A subdirectory of an export inherits the ACLs, counters and omissions
+// recorded above it, and the metadata of nested exports applies too. A mounted Kubernetes ConfigMap or Secret
+// is read as plain files.
 func Open(dir string) (*Folder, error) {
 	top, err := os.OpenRoot(volumeContent(dir))
 	if err != nil {
@@ -75,7 +76,8 @@ func Open(dir string) (*Folder, error) {
 	return f, nil
 }
 
-// readRecords reads the files that stand for no znode. owner is "" without the file [Owner].
+// readRecords reads the metadata files. owner is the path in the [Owner] file, or "" if there is no such
+// file.
 func readRecords(top *os.Root) (owner string, l *lists, err error) {
 	text, err := top.ReadFile(Owner)
 	switch {
@@ -87,7 +89,7 @@ func readRecords(top *os.Root) (owner string, l *lists, err error) {
 	case !errors.Is(err, fs.ErrNotExist):
 		return "", nil, err
 	default:
-		if staged := stagedIn(top); staged != "" { // the first copy is not there yet
+		if staged := stagedIn(top); staged != "" { // the first export into this directory has not finished
 			return "", nil, &Error{staged, errUnfinished}
 		}
 	}
@@ -105,20 +107,21 @@ func ownerPath(text []byte) string {
 	return strings.TrimRight(string(plaintext.Normalize(text)), "\r\n")
 }
 
-// Close closes the folder.
+// Close closes the directory.
 func (f *Folder) Close() { f.dirs.Close() }
 
-// Path returns the path of the znode that the folder was written from, or "".
+// Path returns the znode path that the directory was exported from, or "".
 func (f *Folder) Path() string { return f.path }
 
-// Origin is [Folder.Path], also for a subfolder. The patterns of [Znode.Ignored] refer to this path.
+// Origin is like [Folder.Path] but also works for a subdirectory of an export. The patterns in
+// [Znode.Ignored] refer to this path.
 func (f *Folder) Origin() string { return f.origin }
 
-// Chroot returns the chroot that [Folder.Origin] is below, or "" if there is none or the folder does not say.
+// Chroot returns the chroot that [Folder.Origin] is relative to, or "" if none is recorded.
 func (f *Folder) Chroot() string { return f.lists.chroot }
 
-// Znodes yields the znodes of the folder, parents before children and in the order of names. An error,
-// which is of the type [Error], ends it.
+// Znodes yields the znodes in name order, parents before children. Iteration stops after an error, which is
+// an [Error].
 func (f *Folder) Znodes() iter.Seq2[Znode, error] {
 	return func(yield func(Znode, error) bool) {
 		used := make(map[string]bool)
@@ -132,7 +135,7 @@ func (f *Folder) Znodes() iter.Seq2[Znode, error] {
 			return
 		}
 		for _, znode := range slices.Sorted(maps.Keys(f.lists.acls)) {
-			if !used[znode] && !f.lists.isMissing(znode) { // after a rename, the new znode would be open to every client
+			if !used[znode] && !f.lists.isMissing(znode) { // the file may have been renamed, which would leave its znode unrestricted
 				file, below := f.nearestACLs(znode)
 				yield(Znode{}, &Error{file, fmt.Errorf("%q has an ACL but no file: correct the path, or delete the line", below)})
 				return
@@ -144,11 +147,11 @@ func (f *Folder) Znodes() iter.Seq2[Znode, error] {
 // entry is a file or directory that stands for a znode.
 type entry struct {
 	znode string
-	name  string // relative to the folder
+	name  string // relative to the export directory
 	file  bool
 }
 
-// visit yields a znode and those below it. It returns false after an error, or if yield has.
+// visit yields a znode and its descendants. It returns false after an error or if yield returns false.
 func (f *Folder) visit(yield func(Znode, error) bool, e entry, znode string) bool {
 	z, list, err := f.load(e, znode)
 	if !yield(z, err) || err != nil {
@@ -176,7 +179,7 @@ func (f *Folder) load(e entry, znode string) (z Znode, children []entry, err err
 			return Znode{}, nil, &Error{e.name, errorWithoutPath(err)}
 		}
 	}
-	if why := f.lists.missing[znode]; why != "" { // the directory's own records say so
+	if why := f.lists.missing[znode]; why != "" { // check again: list may have loaded a nested export's metadata
 		return Znode{Path: znode, Absence: why}, nil, nil
 	}
 	z = Znode{Path: znode, ACL: f.lists.acls[znode], Meta: f.lists.meta[znode], Ephemeral: e.file && f.lists.ephemeral[e.name]}
@@ -205,7 +208,7 @@ func byZnode(a, b entry) int {
 	return cmp.Or(strings.Compare(a.znode, b.znode), strings.Compare(a.name, b.name))
 }
 
-// list returns what a directory has, in the order of the znodes, and the file with its value or "".
+// list returns the entries of a directory, sorted by znode name, and the name of its value file, or "".
 func (f *Folder) list(name, znode string) (list []entry, value string, err error) {
 	dir, err := f.dirs.Dir(name)
 	if err != nil {
@@ -258,7 +261,7 @@ func (f *Folder) list(name, znode string) (list []entry, value string, err error
 	return list, value, nil
 }
 
-// ignore reports a file, unless it belongs to git, to the system or to this program.
+// ignore passes a skipped file to f.Ignored, unless it belongs to git, macOS or zooctl.
 func (f *Folder) ignore(name string) {
 	base := path.Base(name)
 	if f.Ignored != nil && !strings.HasPrefix(base, ".git") && !strings.HasPrefix(base, ".zooctl-") && base != ".DS_Store" {

@@ -13,21 +13,20 @@ import (
 	"github.com/zooctl/zooctl/ops/internal/filetree"
 )
 
-// Refresh is [Write] for a folder that may have been written from the same znode before. It replaces the files of
-// znodes and the lists, and keeps other files whose names begin with a dot, such as .git. If znodes yields an
-// error, the folder stays as it is.
+// Refresh is like [Write], but dir may hold an earlier export of the same znode. It replaces the znode and
+// metadata files and keeps other dotfiles, such as .git. If znodes yields an error, dir is left unchanged.
 func Refresh(dir, znode string, znodes iter.Seq2[Znode, error]) (int, error) {
 	return write(dir, znode, znodes, true)
 }
 
-// stagingPrefix begins the name of the directory that has the new content of a folder until that is complete.
+// stagingPrefix starts the name of the staging directory, which holds new content until it is complete.
 const stagingPrefix = ".zooctl-staged-"
 
 func isStaged(e fs.DirEntry) bool { return strings.HasPrefix(e.Name(), stagingPrefix) }
 
-// stagedIn returns the name of a writer's unfinished content in a directory, or "".
+// stagedIn returns the name of a staging directory in dir, or "".
 func stagedIn(dir *os.Root) string {
-	entries, _ := fs.ReadDir(dir.FS(), ".") // the listing of its znodes reports a failure
+	entries, _ := fs.ReadDir(dir.FS(), ".") // listing the znodes will report any error
 	if i := slices.IndexFunc(entries, isStaged); i >= 0 {
 		return entries[i].Name()
 	}
@@ -58,7 +57,7 @@ func replaceContent(files filetree.Target, znode string, znodes iter.Seq2[Znode,
 	return n, moveOrRemove(files, staged, Missing)
 }
 
-// moveOrRemove makes a file like that of the same name in the directory from.
+// moveOrRemove moves from/name to name. If the source does not exist, it removes name instead.
 func moveOrRemove(files filetree.Target, from, name string) error {
 	err := files.Rename(path.Join(from, name), name)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -67,7 +66,8 @@ func moveOrRemove(files filetree.Target, from, name string) error {
 	return err
 }
 
-// moveZnodes replaces the znodes in the directory to by those in from.
+// moveZnodes moves the znode files from one directory to another, replacing all znode files at the
+// destination.
 func moveZnodes(files filetree.Target, from, to string) error {
 	fresh, err := znodeFiles(files, from)
 	if err != nil {
@@ -96,8 +96,9 @@ func moveZnodes(files filetree.Target, from, to string) error {
 	return nil
 }
 
-// znodeFiles returns the names in a directory that stand for znodes or values, and whether each is a directory.
-// Below the top it adds the records of a copy within the folder, which would overrule the new ones.
+// znodeFiles returns the names in dir that represent znodes or values, mapped to whether each is a directory.
+// In subdirectories it includes the metadata files of nested exports, which would override the new metadata
+// if they were kept.
 func znodeFiles(target filetree.Target, dir string) (map[string]bool, error) {
 	entries, err := target.ReadDir(dir)
 	files := make(map[string]bool)
@@ -110,8 +111,8 @@ func znodeFiles(target filetree.Target, dir string) (map[string]bool, error) {
 	return files, err
 }
 
-// hasContent reports whether a directory has more than a new repository or a killed writer
-// leaves there.
+// hasContent reports whether a directory contains anything besides git's files and the remains of an
+// interrupted export.
 func hasContent(entries []fs.DirEntry) bool {
 	return slices.ContainsFunc(entries, func(e fs.DirEntry) bool {
 		return !strings.HasPrefix(e.Name(), ".git") && !isStaged(e) && (e.Name() != Missing || !slices.ContainsFunc(entries, isStaged))

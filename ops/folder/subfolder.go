@@ -10,8 +10,9 @@ import (
 	"strings"
 )
 
-// inherit adds what the folders above dir record about it. Without that, a restore of one subfolder would make
-// its secrets public, and delete what the writer has left out. The nearest record of a znode wins.
+// inherit merges the metadata that enclosing export directories hold about dir. Without it, restoring a
+// subdirectory would make its secrets public and prune the znodes that the export excluded. The metadata
+// closest to a znode takes precedence.
 func (f *Folder) inherit(dir string) error {
 	dir, err := filepath.EvalSymlinks(dir)
 	if err == nil {
@@ -20,10 +21,10 @@ func (f *Folder) inherit(dir string) error {
 	if err != nil {
 		return err
 	}
-	var names []string // of the directories from dir to the folder that was opened
+	var names []string // path elements from dir down to the opened directory
 	for f.origin == "" {
 		above, name := filepath.Dir(dir), filepath.Base(dir)
-		if above == dir || strings.HasPrefix(name, ".") || isShared(above) { // such a name stands for no znode
+		if above == dir || strings.HasPrefix(name, ".") || isShared(above) { // a dot directory is never part of an enclosing export
 			return nil
 		}
 		dir, names = above, slices.Insert(names, 0, name)
@@ -40,7 +41,7 @@ func (f *Folder) inherit(dir string) error {
 	return nil
 }
 
-// workingDirJoined is filepath.Abs for a working directory that was entered through a symbolic link.
+// physicalAbs is like filepath.Abs but resolves symbolic links in the working directory.
 func workingDirJoined(name string) (string, error) {
 	if filepath.IsAbs(name) {
 		return name, nil
@@ -52,7 +53,7 @@ func workingDirJoined(name string) (string, error) {
 	return filepath.Join(wd, name), err
 }
 
-// isShared reports whether a directory is like /tmp, where any user could have put a list of ACLs.
+// isShared reports whether a directory is sticky, like /tmp, where any user could have planted an ACL file.
 func isShared(dir string) bool {
 	info, err := os.Stat(dir)
 	return err != nil || info.Mode()&fs.ModeSticky != 0
@@ -70,7 +71,7 @@ func (f *Folder) inheritFrom(dir string, names []string) error {
 	if err != nil {
 		return err
 	}
-	defer func() { _ = top.Close() }() // a folder has nothing to flush
+	defer func() { _ = top.Close() }() // a directory handle has nothing to flush
 	owner, outer, err := readRecords(top)
 	if err != nil {
 		return err
@@ -96,7 +97,8 @@ func (f *Folder) inheritFrom(dir string, names []string) error {
 	return nil
 }
 
-// addPart adds what outer says about the subtree at below, unless l says it already.
+// addSubtree merges the entries of outer for the subtree at below. ACLs and Meta already in l take
+// precedence.
 func (l *lists) addPart(outer *lists, below string) {
 	copyPart(l.acls, outer.acls, below)
 	copyPart(l.meta, outer.meta, below)

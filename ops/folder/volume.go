@@ -10,7 +10,8 @@ import (
 // names of the volume are links through it.
 const volumeData = "..data"
 
-// volumeContent returns the folder with the files of such a volume, or else dir.
+// volumeContent returns the directory that holds the actual files if dir is a Kubernetes volume, and dir
+// otherwise.
 func volumeContent(dir string) string {
 	current, err := os.Readlink(filepath.Join(dir, volumeData))
 	if err != nil || !filepath.IsLocal(current) {
@@ -23,7 +24,7 @@ func volumeContent(dir string) string {
 	for _, e := range entries {
 		target, _ := os.Readlink(filepath.Join(dir, e.Name()))
 		if !strings.HasPrefix(e.Name(), "..") && target != filepath.Join(volumeData, e.Name()) {
-			return dir // it has more than the volume, which must not be left out
+			return dir // dir also contains other files, which must not be skipped
 		}
 	}
 	return filepath.Join(dir, current)

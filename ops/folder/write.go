@@ -15,16 +15,18 @@ import (
 	"github.com/zooctl/zooctl/ops/internal/filetree"
 )
 
-// ErrExists is a folder that has content already.
+// ErrExists reports that the destination directory is not empty.
 var ErrExists = errors.New("the folder exists and is not empty")
 
-// Write makes a folder of znodes, which come parents before children. znode is the path of the first
-// one. The folder appears when it is complete; it must not exist, or be empty except for the files of git.
+// Write creates an export directory from znodes, which must yield parents before children. znode is the path
+// of the root. A new directory appears only once it is complete. An existing directory must be empty except
+// for git's files.
 func Write(dir, znode string, znodes iter.Seq2[Znode, error]) (n int, err error) {
 	return write(dir, znode, znodes, false)
 }
 
-// checkWritable refuses a folder with content, unless that is an earlier copy which may be refreshed.
+// checkWritable rejects a non-empty directory, unless refresh is true and the directory is an earlier export
+// of the same znode.
 func checkWritable(dir, znode string, refresh bool) (exists bool, err error) {
 	if owner, err := os.ReadFile(filepath.Join(dir, Owner)); err == nil && refresh {
 		if from := ownerPath(owner); from != znode {
@@ -42,7 +44,7 @@ func checkWritable(dir, znode string, refresh bool) (exists bool, err error) {
 	}
 }
 
-// onDisk calls f with the files of a directory.
+// onDisk calls f with a Target that writes to dir.
 func onDisk(dir string, f func(filetree.Target) (int, error)) (int, error) {
 	top, err := os.OpenRoot(dir)
 	if err != nil {
@@ -76,7 +78,7 @@ func write(dir, znode string, znodes iter.Seq2[Znode, error], refresh bool) (n i
 	return n, os.Rename(made, dir)
 }
 
-// fill writes znodes and their lists into an empty directory.
+// fill writes the znodes and the metadata files into an empty directory.
 func fill(files filetree.Target, dir, znode string, znodes iter.Seq2[Znode, error]) (int, error) {
 	w := writer{files: files, dir: dir, top: znode, missing: make(map[string]Absence)}
 	err := w.all(znodes)
@@ -92,11 +94,11 @@ func fill(files filetree.Target, dir, znode string, znodes iter.Seq2[Znode, erro
 	return w.n, err
 }
 
-// writer is one Write.
+// writer holds the state of one call to Write.
 type writer struct {
 	files   filetree.Target
 	dir     string
-	top     string // the first znode
+	top     string // path of the root znode
 	chroot  string
 	acls    bytes.Buffer
 	meta    bytes.Buffer
@@ -105,7 +107,7 @@ type writer struct {
 }
 
 func (w *writer) all(znodes iter.Seq2[Znode, error]) error {
-	var last *Znode // it is a directory if the next znode is below it
+	var last *Znode // written one step late, because it is a directory only if the next znode is its child
 	for z, err := range znodes {
 		if err != nil {
 			return err

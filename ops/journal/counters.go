@@ -7,9 +7,10 @@ import (
 	"github.com/zooctl/zooctl/ops/backup"
 )
 
-// carryCounters lets znodes that move back keep the numbers that clients have drawn since the move. Both
-// subtrees have the same order, and only new parents precede them, so it pairs the steps from the end. A chance
-// pair of another command only skips numbers.
+// carryCounters preserves the counters of znodes when a move is undone, so that numbers issued since the move
+// are not reused. It pairs each deletion with a creation, starting from the end: both subtrees are in the
+// same order, preceded only by newly created parents. An accidental pairing in another kind of command merely
+// skips numbers.
 func carryCounters(steps []Step) {
 	var created, deleted []Step
 	children := make(map[string][]string)

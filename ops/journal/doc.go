@@ -1,12 +1,14 @@
-// Package journal keeps what znodes were before a command changed them, so that its user can undo it.
+// Package journal implements a local undo journal, which saves the state of znodes before a command changes
+// them.
 //
-// A command collects its changes in a [Draft], stores that with [Journal.Save], and only then writes to
-// the servers. A change names the state before and after it. So [Journal.Undo] needs no word of how the
-// command ended: it restores the znodes that are as the command left them, skips those that are as they
-// were before it, and refuses all if another client has changed one since.
+// A command collects its changes in a [Draft], stores the draft with [Journal.Save], and only then writes to
+// the servers. Each change records both the old and the new state, so [Journal.Undo] does not need to know
+// whether the command finished. It restores znodes that are in the new state and skips znodes that are in the
+// old state. If another client has modified any of them, it restores nothing.
 //
-// A command that is not saved calls [Journal.MarkUnsaved], so that [Journal.Last] does not reach past it.
+// A command that does not save its changes calls [Journal.MarkUnsaved], so that [Journal.Last] does not
+// return an older command in its place.
 //
-// The files hold values, which may be secrets. Only their owner can read them, and the oldest are
-// deleted.
+// Journal files contain znode values, which may be secret. Only their owner can read them, and old entries
+// are deleted automatically.
 package journal

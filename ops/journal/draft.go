@@ -13,10 +13,10 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// The limits of what one command can change if it is to be undone.
+// Limits on the size of a change that can be undone.
 const (
 	MaxZnodes = 10_000
-	MaxBytes  = 64 << 20 // of the old data
+	MaxBytes  = 64 << 20 // total size of the old values
 )
 
 // The reasons why a command cannot be undone. Test for them with errors.Is.
@@ -25,15 +25,15 @@ var (
 	ErrHidden  = errors.New("the servers hide password hashes in the ACLs from this identity")
 )
 
-// State is what can be restored of a znode.
+// State is the restorable state of a znode.
 type State struct {
 	Data []byte
 	ACL  []wire.ACL
 
-	hash []byte   // of the data, if that is not known
-	stat ops.Stat // zero if it comes from a file
+	hash []byte   // SHA-256 of the data, set if Data is unavailable
+	stat ops.Stat // zero if the State was loaded from the journal
 
-	counters backup.Counters // of a deleted znode in a file
+	counters backup.Counters // set for a deleted znode loaded from the journal
 }
 
 // Stat returns the Stat of a State from [Current].
@@ -41,7 +41,7 @@ func (s *State) Stat() ops.Stat { return s.stat }
 
 func (s *State) isEphemeral() bool { return s.stat.EphemeralOwner != 0 }
 
-// Change is what a command does to a znode.
+// Change records the effect of a command on one znode.
 type Change struct {
 	Path string
 	Old  *State // nil if the command creates the znode
@@ -50,10 +50,10 @@ type Change struct {
 	OnlyACL bool // the data stays as it is, and is not in Old and New
 	Parent  bool // created only to hold another znode: undo leaves it if other clients use it
 
-	atSource bool // on the ensemble Entry.Source
+	atSource bool // the znode is on the source ensemble of a move, Entry.Source
 }
 
-// Current returns the states of znodes, in the order of paths. It is nil for one that does not exist.
+// Current reads the states of the znodes at paths, in order. The state of a nonexistent znode is nil.
 func Current(ctx context.Context, c *ops.Conn, paths ...string) ([]*State, error) {
 	found, err := c.ReadAll(ctx, paths, ops.Want{Data: true})
 	if err != nil {
@@ -76,8 +76,8 @@ func Current(ctx context.Context, c *ops.Conn, paths ...string) ([]*State, error
 	return states, nil
 }
 
-// Draft is the changes that a command is about to make. When they cannot be undone, it forgets them,
-// and Err says why. The zero Draft is empty.
+// Draft collects the changes that a command is about to make. If they turn out not to be undoable, the Draft
+// drops them and Err returns the reason. The zero value is an empty Draft.
 type Draft struct {
 	changes    map[string]Change // by path
 	source     *Draft
@@ -113,7 +113,7 @@ func (d *Draft) Source() *Draft {
 	return d.source
 }
 
-// CancelDeletion removes the deletion of a znode that has stayed.
+// CancelDeletion removes the recorded deletion of a znode that was not deleted after all.
 func (d *Draft) CancelDeletion(path string) {
 	if d.changes[path].New == nil {
 		if old := d.changes[path].Old; old != nil {
@@ -123,8 +123,8 @@ func (d *Draft) CancelDeletion(path string) {
 	}
 }
 
-// Add adds a change, in place of an earlier one of the same znode. Ephemeral znodes are left out, because they
-// cannot be restored.
+// Add adds a change, replacing any earlier change to the same znode. It skips ephemeral znodes, which cannot
+// be restored.
 func (d *Draft) Add(c Change) {
 	if d.err != nil {
 		return
@@ -142,7 +142,7 @@ func (d *Draft) Add(c Change) {
 		}
 	}
 	if c.New != nil {
-		c.New = &State{hash: c.New.sum(), ACL: c.New.ACL} // the new data may need much memory
+		c.New = &State{hash: c.New.sum(), ACL: c.New.ACL} // keep only a hash, to save memory
 	}
 	if d.changes == nil {
 		d.changes = make(map[string]Change)
@@ -153,28 +153,29 @@ func (d *Draft) Add(c Change) {
 	}
 }
 
-// Fail says why the changes cannot be undone. The first reason stays.
+// Fail marks the changes as not undoable. Only the first error is kept.
 func (d *Draft) Fail(err error) {
 	if d.err == nil {
 		d.changes, d.err = nil, err
 	}
 }
 
-// Expect makes the draft fail at once if there are too many znodes at root and below.
+// Expect counts the subtree at root and fails the draft early with [ErrTooMuch] if it would exceed
+// [MaxZnodes].
 func (d *Draft) Expect(ctx context.Context, c *ops.Conn, root string) {
 	if n, err := c.Count(ctx, root); err == nil && len(d.changes)+n >= MaxZnodes {
 		d.Fail(ErrTooMuch)
 	}
 }
 
-// AddRemoval adds the deletion of the znode at root and of everything below it. A znode that cannot be
-// read is a reason why it cannot be undone.
+// AddRemoval records the deletion of the subtree at root. An unreadable znode fails the draft.
 func (d *Draft) AddRemoval(ctx context.Context, c *ops.Conn, root string) error {
 	_, err := d.AddSubtree(ctx, c, root)
 	return err
 }
 
-// AddSubtree is AddRemoval, and returns the znodes for [ops.Conn.DeleteUnchanged] unless the draft fails.
+// AddSubtree is like AddRemoval but also returns the znodes for [ops.Conn.DeleteUnchanged]. It returns none
+// if the draft has failed.
 func (d *Draft) AddSubtree(ctx context.Context, c *ops.Conn, root string) ([]ops.Entry, error) {
 	if d.err == nil {
 		d.Expect(ctx, c, root)
@@ -189,10 +190,10 @@ func (d *Draft) AddSubtree(ctx context.Context, c *ops.Conn, root string) ([]ops
 		}
 		old := &State{Data: v.Data, ACL: v.ACL, stat: v.Stat}
 		switch {
-		case v.Path == "/": // it stays
+		case v.Path == "/": // the root is never deleted
 		case v.Err != nil:
 			d.Fail(&ops.Error{Op: "get", Path: v.Path, Err: v.Err})
-		case c.IsInternal(v.Path), old.isEphemeral(): // not restored, so any version may go
+		case c.IsInternal(v.Path), old.isEphemeral(): // never restored, so any version may be deleted
 			d.ephemerals = d.ephemerals || old.isEphemeral()
 			all = append(all, ops.Entry{Path: v.Path})
 		default:
@@ -209,7 +210,7 @@ func (d *Draft) AddSubtree(ctx context.Context, c *ops.Conn, root string) ([]ops
 // readTogether limits how many values are read before the size of the draft is checked.
 const readTogether = 100
 
-// AddDeletions is AddSubtree for single znodes. It skips those that do not exist.
+// AddDeletions is like AddSubtree for individual znodes. It skips znodes that do not exist.
 func (d *Draft) AddDeletions(ctx context.Context, c *ops.Conn, paths []string) ([]ops.Entry, error) {
 	if len(d.changes)+len(paths) > MaxZnodes {
 		d.Fail(ErrTooMuch)
@@ -235,7 +236,7 @@ func (d *Draft) AddDeletions(ctx context.Context, c *ops.Conn, paths []string) (
 	return all, nil
 }
 
-// Verify fails with [backup.ErrMeanwhile] if a znode is no longer in its old state, or was created again.
+// Verify fails with [backup.ErrConflict] if a znode is no longer in its old state or was recreated.
 func (d *Draft) Verify(ctx context.Context, c *ops.Conn) error {
 	paths := slices.Sorted(maps.Keys(d.changes))
 	states, err := Current(ctx, c, paths...)

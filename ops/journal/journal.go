@@ -18,7 +18,7 @@ import (
 	"github.com/zooctl/zooctl/internal/sys/userdir"
 )
 
-// How much the journal keeps. The oldest entries are deleted first.
+// Retention limits. The oldest entries are deleted first.
 const (
 	maxEntries = 100
 	maxTotal   = 256 << 20 // bytes of all files
@@ -28,7 +28,7 @@ const (
 // ErrNoEntry means that the journal has no such entry.
 var ErrNoEntry = errors.New("no such entry in the undo journal")
 
-// Journal is a folder with a file for each command that can be undone.
+// Journal is a directory with one file for each command that can be undone.
 type Journal struct{ dir string }
 
 // New returns the journal in dir, which is created when something is saved.
@@ -38,36 +38,40 @@ func New(dir string) Journal { return Journal{dir} }
 type Entry struct {
 	ID       int       `json:"id"`
 	Time     time.Time `json:"time"`
-	Command  string    `json:"command"`  // "rm -r /app"; no values
-	Ensemble string    `json:"ensemble"` // what --servers takes
+	Command  string    `json:"command"`  // for example "rm -r /app"; never contains znode values
+	Ensemble string    `json:"ensemble"` // connection string
 	Znodes   int       `json:"znodes"`
-	Undoes   int       `json:"undoes,omitempty"` // the entry that the command has undone
+	Undoes   int       `json:"undoes,omitempty"` // ID of the entry that this command undid
 	Undone   bool      `json:"undone"`
 
-	// A move between ensembles has its target in Ensemble. The contexts, if any, say how to connect to each.
+	// For a move between ensembles, Source is the source's connection string and Ensemble is the
+	// destination's. SourceContext and Context name the zooctl contexts, if any, used to connect to each.
 	Source        string `json:"source,omitempty"`
 	SourceContext string `json:"source_context,omitempty"`
 	Context       string `json:"context,omitempty"`
 }
 
-// IsOn reports whether the command has changed an ensemble, given as --servers takes it.
+// IsOn reports whether the command changed the ensemble with the given connection string.
 func (e Entry) IsOn(ensemble string) bool {
 	return canonicalEnsemble(e.Ensemble) == canonicalEnsemble(ensemble) || (e.Source != "" && canonicalEnsemble(e.Source) == canonicalEnsemble(ensemble))
 }
 
-// isUndo is also true for the undo of a part, which has no Undoes because its entry does not count as undone.
+// isUndo reports whether e records an undo. A partial undo leaves Undoes unset, because the original entry
+// does not count as undone, so it is recognized by its command.
 func (e Entry) isUndo() bool { return e.Undoes != 0 || strings.HasPrefix(e.Command, "undo ") }
 
-// canonicalEnsemble sorts the servers of an ensemble.
+// canonicalEnsemble normalizes a connection string by sorting its servers.
 func canonicalEnsemble(ensemble string) string {
 	list, chroot, _ := strings.Cut(ensemble, "/")
 	return strings.Join(slices.Sorted(strings.SplitSeq(list, ",")), ",") + "/" + chroot
 }
 
-// formatName begins every file. The header has the fields of an Entry, too; a line for each change follows.
+// formatName identifies the file format. The first line holds it together with the Entry fields, and one line
+// per change follows.
 const formatName = "zooctl-undo/1"
 
-// moveFormatName is for entries with a Source. A reader of the first format would apply both sides to one ensemble.
+// moveFormatName is the format of entries with a Source. It differs so that an older zooctl does not apply
+// both halves of a move to one ensemble.
 const moveFormatName = "zooctl-undo/2"
 
 type header struct {
@@ -75,7 +79,7 @@ type header struct {
 	Entry
 }
 
-// Save stores what a command is about to do, and returns the entry with its ID.
+// Save stores the changes that a command is about to make, and returns the entry with its ID set.
 func (j Journal) Save(e Entry, d *Draft) (Entry, error) {
 	if err := d.Err(); err != nil {
 		return e, err
@@ -103,7 +107,8 @@ func (j Journal) Save(e Entry, d *Draft) (Entry, error) {
 	return e, j.prune(append(ids, e.ID))
 }
 
-// CheckRoom returns the error that Save would meet now. It adds no entry, and so pushes none out.
+// CheckRoom checks whether Save could write d, using a temporary file. It adds no entry and therefore evicts
+// none.
 func (j Journal) CheckRoom(d *Draft) error {
 	if err := j.makeFolder(); err != nil {
 		return err
@@ -112,9 +117,9 @@ func (j Journal) CheckRoom(d *Draft) error {
 	if err != nil {
 		return err
 	}
-	_ = os.Remove(f.Name()) // at once, in case this process is killed
+	_ = os.Remove(f.Name()) // unlink now, in case this process is killed
 	err = cmp.Or(write(f, Entry{}, d), f.Close())
-	_ = os.Remove(f.Name()) // Windows removes no open file
+	_ = os.Remove(f.Name()) // Windows cannot remove an open file
 	if bad, ok := errors.AsType[*fs.PathError](err); ok {
 		return &fs.PathError{Op: "write", Path: j.dir, Err: bad.Err}
 	}
@@ -133,7 +138,7 @@ func (j Journal) Amend(e Entry, d *Draft) error {
 // Discard deletes the entry of a command that has changed nothing.
 func (j Journal) Discard(id int) error { return os.Remove(j.file(id)) }
 
-// create creates the file of an entry. If another command has taken the ID, it takes the next one.
+// create creates an entry file. If another command has taken *id, it increments *id and retries.
 func (j Journal) create(id *int) (*os.File, error) {
 	for {
 		f, err := os.OpenFile(j.file(*id), os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
@@ -169,7 +174,7 @@ func (j Journal) List() ([]Entry, error) {
 	for _, id := range slices.Backward(ids) {
 		e, _, err := j.read(id, false)
 		if err != nil {
-			continue // another command is writing it, or was killed then
+			continue // another command is writing the entry, or was killed while doing so
 		}
 		e.Undone = undone[id]
 		if e.Undoes != 0 && !e.Undone {
@@ -233,7 +238,7 @@ func (j Journal) read(id int, changes bool) (Entry, []Change, error) {
 	return h.Entry, all, nil
 }
 
-// prune deletes the oldest entries when there are too many. The last of ids stays.
+// prune deletes the oldest entries that exceed the retention limits. It always keeps the newest entry.
 func (j Journal) prune(ids []int) error {
 	total := int64(0)
 	pruned := 0
@@ -257,7 +262,7 @@ func (j Journal) prune(ids []int) error {
 	return nil
 }
 
-// makeFolder creates the folder, or checks that only this user can look into it.
+// ensureDir creates the journal directory if needed and ensures that only the current user can access it.
 func (j Journal) makeFolder() error {
 	if err := os.MkdirAll(j.dir, 0o700); err != nil {
 		return err

@@ -10,8 +10,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// changeRecord is a change in a file. Of the new data it has only the hash, which is enough to tell whether the
-// znode has changed since.
+// changeRecord is the on-disk form of a Change. It stores only a hash of the new data, which is enough to
+// detect later modifications.
 type changeRecord struct {
 	Path string     `json:"path"`
 	Old  *lineState `json:"old"`
@@ -30,10 +30,10 @@ type lineState struct {
 	backup.Counters
 }
 
-// lines returns the changes of a draft as a file holds them.
+// records returns the changes of a draft in their on-disk form.
 func (d *Draft) lines() []changeRecord {
 	paths := slices.Sorted(maps.Keys(d.changes))
-	children := make(map[string][]string) // complete for a deleted znode
+	children := make(map[string][]string) // complete for a deleted znode, since its children are deleted too
 	for _, path := range paths {
 		children[ops.Parent(path)] = append(children[ops.Parent(path)], ops.Base(path))
 	}

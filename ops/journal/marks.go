@@ -9,11 +9,11 @@ import (
 	"time"
 )
 
-// markAge is how long a mark holds.
+// markTTL is how long a zxid stored in Marks remains valid.
 const markAge = time.Hour
 
-// Marks keeps transactions of an ensemble by name for an hour, for [backup.Memory]: a small file for each. It is a
-// help, so that it reports no errors.
+// Marks implements [backup.Memory]. It stores an ensemble's zxids by name for one hour, each in a small file
+// in Dir. It is best effort and reports no errors. It is unrelated to [Journal.MarkUnsaved].
 type Marks struct{ Dir, Ensemble string }
 
 func (m Marks) file(name string) string {
@@ -21,18 +21,18 @@ func (m Marks) file(name string) string {
 	return filepath.Join(m.Dir, hex.EncodeToString(sum[:]))
 }
 
-// Recall returns the transaction of a name, or 0.
+// Recall returns the zxid stored under name, or 0.
 func (m Marks) Recall(name string) int64 {
 	info, err := os.Stat(m.file(name))
 	if err != nil || time.Since(info.ModTime()) > markAge {
 		return 0
 	}
-	text, _ := os.ReadFile(m.file(name)) // without a text there is no transaction
+	text, _ := os.ReadFile(m.file(name)) // an unreadable file yields 0
 	zxid, _ := strconv.ParseInt(string(text), 10, 64)
 	return zxid
 }
 
-// Store stores the transaction of a name, and deletes old ones.
+// Store saves a zxid under name and deletes expired files.
 func (m Marks) Store(name string, zxid int64) {
 	if New(m.Dir).makeFolder() != nil {
 		return

@@ -10,15 +10,15 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// Changes returns what the command of an entry has done, parents before their children.
+// Changes returns the changes of an entry, parents before children.
 func (j Journal) Changes(id int) ([]Change, error) {
 	_, changes, err := j.read(id, true)
 	slices.SortStableFunc(changes, func(a, b Change) int { return strings.Compare(inOrder(a.Path), inOrder(b.Path)) })
 	return changes, err
 }
 
-// selectPart keeps the changes in the subtrees that a path or pattern names, and the deletions of the parents
-// that those need.
+// selectPart narrows an undo to the subtrees that match part, a path or glob. It also keeps the deleted
+// parents needed to restore them.
 func selectPart(ctx context.Context, sides []*side, part string) error {
 	covers := func(path string) bool { return strings.HasPrefix(path+"/", strings.TrimSuffix(part, "/")+"/") }
 	p, notAPattern := pattern.Subtrees(part)
@@ -44,7 +44,8 @@ func selectPart(ctx context.Context, sides []*side, part string) error {
 	return nil
 }
 
-// addMissingParents spares a parent that an application has created again.
+// addMissingParents adds the deleted ancestors of the wanted znodes to wanted, except those that have been
+// recreated since.
 func addMissingParents(ctx context.Context, c *ops.Conn, wanted, deleted map[string]bool) error {
 	var parents []string
 	seen := make(map[string]bool)
@@ -64,7 +65,8 @@ func addMissingParents(ctx context.Context, c *ops.Conn, wanted, deleted map[str
 	return nil
 }
 
-// deletesMoreThanItRestores reports whether an undo of these changes leaves fewer znodes, parents aside.
+// deletesMoreThanItRestores reports whether an undo would reduce the number of znodes, ignoring implicitly
+// created parents.
 func deletesMoreThanItRestores(sides []*side) bool {
 	balance := 0
 	for _, s := range sides {

@@ -13,11 +13,11 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// ChangedError means that znodes are neither as they were before the command nor as it has left them. It
-// is an [ops.ErrBadVersion].
+// ChangedError reports znodes that were modified after the command, so that they match neither their old nor
+// their new state. It wraps [ops.ErrBadVersion].
 type ChangedError struct {
-	Path string // the first one
-	N    int    // how many there are
+	Path string // first modified znode
+	N    int    // number of modified znodes
 }
 
 func (e *ChangedError) Error() string {
@@ -27,21 +27,21 @@ func (e *ChangedError) Error() string {
 	return fmt.Sprintf("%s and %d more znodes have changed since, so nothing is undone", e.Path, e.N-1)
 }
 
-// Unwrap returns the kind of the error.
+// Unwrap returns [ops.ErrBadVersion].
 func (e *ChangedError) Unwrap() error { return ops.ErrBadVersion }
 
-// Step is what Undo does with a znode.
+// Step is the action that Undo takes on one znode.
 type Step struct {
 	Action string `json:"action"` // "create", "change" or "delete"
 	Path   string `json:"path"`
 
 	now, want *State
 	parent    bool // see Change.Parent
-	keeper    bool // the znode has got a keeper, which is deleted with it
+	keeper    bool // the znode has gained a placeholder child, which is deleted with it
 }
 
-// plan compares the znodes with the changes of a command, and returns how to undo those that are still
-// there. Parents come before their children.
+// plan compares the current znodes with a command's changes, and returns the steps that revert the changes
+// still in effect. Parents come before children.
 func plan(ctx context.Context, c *ops.Conn, changes []Change) ([]Step, error) {
 	changes = slices.Clone(changes)
 	slices.SortFunc(changes, func(a, b Change) int { return strings.Compare(inOrder(a.Path), inOrder(b.Path)) })
@@ -89,8 +89,7 @@ func plan(ctx context.Context, c *ops.Conn, changes []Change) ([]Step, error) {
 	return steps, nil
 }
 
-// inOrder returns a path by which parents sort before children, and those before siblings: no name
-// contains the byte that replaces "/".
+// sortKey returns a key that sorts paths depth-first. It replaces "/" with NUL, which no znode name contains.
 func inOrder(path string) string { return strings.ReplaceAll(path, "/", "\x00") }
 
 func (e *ChangedError) add(path string) {
@@ -100,8 +99,8 @@ func (e *ChangedError) add(path string) {
 	}
 }
 
-// checkChildren finds children that other clients have created below the znodes that will be deleted. It returns
-// the steps without the deletions of mere parents that have such children.
+// checkChildren adds to changed the children that other clients created below znodes that will be deleted. If
+// the znode is only an implicitly created parent, its deletion is dropped from the returned steps instead.
 func checkChildren(ctx context.Context, c *ops.Conn, steps []Step, changed *ChangedError) ([]Step, error) {
 	var paths []string
 	doomed := make(map[string]*Step)
@@ -155,7 +154,7 @@ func checkParents(ctx context.Context, c *ops.Conn, steps []Step, changed *Chang
 	return err
 }
 
-// equals reports whether a znode is in a state; nil stands for no znode.
+// equals reports whether the current state s matches o. A nil State means that the znode does not exist.
 func (s *State) equals(o *State) bool {
 	if s == nil || o == nil {
 		return s == o
@@ -163,8 +162,8 @@ func (s *State) equals(o *State) bool {
 	return !s.isEphemeral() && s.hasDataOf(o) && backup.SameACL(s.ACL, o.ACL)
 }
 
-// isBetween reports whether a znode is in a state that a change or its undo leaves, also after an interruption.
-// Its ACL may then still have the identities own.
+// isBetween reports whether s could result from the change or its undo, even if either was interrupted. After
+// an interruption, the ACL may still be the temporary ACL that includes the session identities in own.
 func (s *State) isBetween(change Change, own []wire.ACL) bool {
 	if s == nil {
 		return change.New == nil

@@ -16,9 +16,9 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// Undo restores what znodes were before the command of an entry, and returns what it has done with each.
-// It changes nothing if one of them has changed since: [ChangedError]. After an interruption, the next
-// call continues. The undo is an entry, too, and can be undone.
+// Undo restores the znodes of an entry to their state before the command, and returns the steps it took. If
+// any znode has been modified since, it changes nothing and returns a [ChangedError]. After an interruption,
+// call Undo again to resume. The undo is itself saved as an entry and can be undone.
 func (j Journal) Undo(ctx context.Context, c *ops.Conn, id int, dryRun bool) ([]Step, error) {
 	return j.UndoWith(ctx, c, id, UndoOptions{DryRun: dryRun})
 }
@@ -27,7 +27,7 @@ func (j Journal) Undo(ctx context.Context, c *ops.Conn, id int, dryRun bool) ([]
 type UndoOptions struct {
 	Source *ops.Conn // a session on [Entry.Source], if the entry has one
 	DryRun bool
-	// Part limits the undo to the subtrees of a path or pattern. The entry does not count as undone then.
+	// Part limits the undo to the subtrees that match a path or glob. The entry is then not marked as undone.
 	Part string
 
 	// As in [backup.ImportOptions], for each subtree that is created.
@@ -87,7 +87,8 @@ func (j Journal) UndoWith(ctx context.Context, target *ops.Conn, id int, o UndoO
 			return steps, err
 		}
 	}
-	// At the end: an entry counts as undone when another one says so, and a killed undo has to be repeated.
+	// Save the undo's own entry last. It marks the original as undone, and an interrupted undo must remain
+	// repeatable.
 	if redo.Err() != nil {
 		redo = &Draft{}
 	}
@@ -95,11 +96,11 @@ func (j Journal) UndoWith(ctx context.Context, target *ops.Conn, id int, o UndoO
 	if o.Part != "" {
 		entry.Command, entry.Undoes = entry.Command+" "+o.Part, 0
 	}
-	_, _ = j.Save(entry, redo) // the znodes are restored in any case
+	_, _ = j.Save(entry, redo) // best effort: the znodes are already restored
 	return steps, nil
 }
 
-// side is the part of an entry on one ensemble.
+// ensembleChanges holds the part of an entry that applies to one ensemble.
 type side struct {
 	conn    *ops.Conn
 	changes []Change
@@ -107,7 +108,8 @@ type side struct {
 	redo    *Draft
 }
 
-// checkCost refuses counters that take too many steps, before anything is written.
+// checkCost fails, before anything is written, if restoring the counters would take more than limit
+// increments.
 func (s *side) checkCost(ctx context.Context, limit int64) error {
 	for _, tree := range subtreesOf(s.steps) {
 		if !tree.hasCounters() {
@@ -120,7 +122,7 @@ func (s *side) checkCost(ctx context.Context, limit int64) error {
 	return nil
 }
 
-// undo does the steps. It plans them again if they are stale, and after a lost answer.
+// undo executes s.steps. It plans them again first if stale is true, and after a lost reply.
 func (s *side) undo(ctx context.Context, stale bool, o UndoOptions) error {
 	for _, step := range s.steps {
 		s.redo.Add(Change{Path: step.Path, Old: step.now, New: step.want})
@@ -137,7 +139,7 @@ func (s *side) undo(ctx context.Context, stale bool, o UndoOptions) error {
 	})
 }
 
-// apply does the steps: deletions first, children before parents.
+// apply executes steps. Deletions come first, children before parents.
 func apply(ctx context.Context, c *ops.Conn, steps []Step, o UndoOptions) error {
 	var writes []wire.MultiOp
 	for _, s := range slices.Backward(steps) {
@@ -167,7 +169,7 @@ func apply(ctx context.Context, c *ops.Conn, steps []Step, o UndoOptions) error 
 	return change(ctx, c, slices.DeleteFunc(slices.Clone(steps), func(s Step) bool { return s.now == nil || s.want == nil }))
 }
 
-// subtree is znodes to create, as a tree for an import.
+// subtree adapts a list of create steps to [backup.Tree].
 type subtree []Step
 
 // subtreesOf groups the steps that create znodes.
@@ -203,7 +205,8 @@ func (s subtree) Nodes(context.Context) iter.Seq2[backup.Node, error] {
 	}
 }
 
-// restore creates a subtree. An import gives no client more access meanwhile than in the end.
+// restore recreates a subtree. It uses an import, which never gives other clients more access than the final
+// ACLs do.
 func restore(ctx context.Context, c *ops.Conn, tree subtree, o UndoOptions) error {
 	if _, err := c.Stat(ctx, ops.Parent(tree.Root())); err != nil {
 		return err // an import would create the parent, and the journal does not know its ACL
@@ -212,8 +215,9 @@ func restore(ctx context.Context, c *ops.Conn, tree subtree, o UndoOptions) erro
 	return err
 }
 
-// change restores ACLs and data. The ACL goes first: the current one may let more clients read the data. Until
-// the data is written, the ACL also has the identities of the session, as in an import.
+// revertUpdates restores the ACLs and data of existing znodes. The ACL is set first, because the current ACL
+// might expose the old data to more clients. Until the data is written, the ACL also includes the session's
+// identities, as in an import.
 func change(ctx context.Context, c *ops.Conn, steps []Step) error {
 	acls, versions := make([][]wire.ACL, len(steps)), make([]int32, len(steps))
 	rewritten := make([]bool, len(steps))

@@ -15,7 +15,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// UnsavedError means that a command that was not saved came after the last one that was. It is an
+// UnsavedError reports that an unsaved command ran after the last saved command. It wraps
 // [ops.ErrBadVersion].
 type UnsavedError struct {
 	Command string
@@ -26,11 +26,11 @@ func (e *UnsavedError) Error() string {
 	return fmt.Sprintf("'%s' was not saved for undo, so nothing is undone", e.Command)
 }
 
-// Unwrap returns the kind of the error.
+// Unwrap returns [ops.ErrBadVersion].
 func (e *UnsavedError) Unwrap() error { return ops.ErrBadVersion }
 
-// The mark of an unsaved command is a file named by the last entry before it and by the ensemble. So any number
-// of commands in a row take one file, and push no entry out.
+// An unsaved command leaves a mark: a file named ID.then-HASH, after the preceding entry and the ensemble.
+// Consecutive unsaved commands therefore share one file and evict no entries.
 const markInfix = ".then-"
 
 func markSuffix(ensemble string) string {
@@ -38,10 +38,12 @@ func markSuffix(ensemble string) string {
 	return fmt.Sprintf("%s%x", markInfix, sum[:8])
 }
 
-// MarkUnsaved notes that a command changes an ensemble without an entry, so that [Journal.Last] stops there.
-// valueOf is the znode if the command only sets one value. The caller calls unmark if nothing was written.
+// MarkUnsaved records that a command is changing an ensemble without saving an entry, so that [Journal.Last]
+// does not skip over it. If the command only sets one value, valueOf is that znode's path. Call unmark if the
+// command ends up writing nothing.
 //
-// It does not sync, and reports no error: a script must be able to write without a usable journal.
+// MarkUnsaved does not fsync and reports no errors, because scripts must be able to write without a usable
+// journal.
 func (j Journal) MarkUnsaved(ensemble, command, valueOf string) (unmark func()) {
 	ids, _ := j.ids()
 	if len(ids) == 0 || j.changesOnlyValue(ids[len(ids)-1], ensemble, valueOf) {
@@ -53,7 +55,7 @@ func (j Journal) MarkUnsaved(ensemble, command, valueOf string) (unmark func()) 
 	_ = os.WriteFile(name, text, 0o600)
 	return func() {
 		switch now, _ := os.ReadFile(name); {
-		case !bytes.Equal(now, text): // another command needs the mark
+		case !bytes.Equal(now, text): // a later command has overwritten the mark and still needs it
 		case missing != nil:
 			_ = os.Remove(name)
 		default:
@@ -62,8 +64,8 @@ func (j Journal) MarkUnsaved(ensemble, command, valueOf string) (unmark func()) 
 	}
 }
 
-// changesOnlyValue reports whether an entry holds nothing but a new value of this znode. Another value then
-// needs no mark: Undo notices it, and refuses until the user has put the entry's value back.
+// changesOnlyValue reports whether an entry consists solely of a value change at path. A further write to
+// that value needs no mark: Undo detects it and fails until the user restores the value that the entry wrote.
 func (j Journal) changesOnlyValue(id int, ensemble, path string) bool {
 	if path == "" {
 		return false
@@ -106,7 +108,7 @@ func (j Journal) Last(ensemble string) (Entry, error) {
 	return Entry{}, &UnsavedError{cmp.Or(command, "the last command"), all[i]}
 }
 
-// unsavedMarks returns the files of all marks, each with the entry before it.
+// unsavedMarks maps the file name of each mark to the ID of the preceding entry.
 func (j Journal) unsavedMarks() (map[string]int, error) {
 	files, err := os.ReadDir(j.dir)
 	marks := make(map[string]int)
@@ -119,9 +121,9 @@ func (j Journal) unsavedMarks() (map[string]int, error) {
 	return marks, err
 }
 
-// pruneUnsaved deletes the marks after entries up to id, which are gone.
+// pruneUnsaved deletes the marks that follow the pruned entries, up to and including id.
 func (j Journal) pruneUnsaved(id int) {
-	marks, _ := j.unsavedMarks() // a mark that stays does no harm
+	marks, _ := j.unsavedMarks() // a leftover mark is harmless
 	for name, after := range marks {
 		if after <= id {
 			_ = os.Remove(name)

@@ -9,10 +9,11 @@ import (
 // Change is a difference between the disk and a [Recorder].
 type Change struct {
 	Action string // "create", "replace" or "delete"
-	File   string // ends with "/" for an empty directory; other directories come and go with their files
+	File   string // ends in "/" for an empty directory; other directories are implied by their files
 }
 
-// Changes returns what the writes would have done, sorted by name. A file that gets its own content is no change.
+// Changes returns the net effect of the recorded writes, sorted by name. Rewriting a file with identical
+// content is not a change.
 func (r *Recorder) Changes() ([]Change, error) {
 	c := comparison{Recorder: r}
 	err := c.compare(".", r.top, r.top)
@@ -26,10 +27,10 @@ type comparison struct {
 	changes []Change
 }
 
-// compare adds the differences between what a name is on disk and now. Either may be nil.
+// compare adds the differences between the on-disk and recorded states of name. Either state may be nil.
 func (c *comparison) compare(name string, old, now *node) error {
 	switch {
-	case old == now && now.entries == nil: // no write has come here
+	case old == now && now.entries == nil: // untouched by any write
 		return nil
 	case old == nil:
 		return c.addAll("create", name, now)
@@ -61,7 +62,7 @@ func (c *comparison) compareEntries(name string, old, now *node) error {
 	return err
 }
 
-// addAll adds a file, or all in a directory.
+// addAll adds a change for a file, or for every file below a directory.
 func (c *comparison) addAll(action, name string, n *node) error {
 	if !n.mode.IsDir() {
 		c.changes = append(c.changes, Change{action, name})

@@ -1,5 +1,6 @@
-// Package filetree is what the writers of folders write to: a directory on disk, or a recorder. A preview runs the
-// code of the write against the recorder, so the two cannot disagree.
+// Package filetree abstracts the file system that exports and mirrors write to. [Disk] writes real files, and
+// [Recorder] only records the writes. A dry run executes the normal write code against a Recorder, so the two
+// cannot disagree.
 package filetree
 
 import (
@@ -19,8 +20,8 @@ import (
 // Temporary is the name of a file until [Target.Replace] has completed it.
 const Temporary = ".zooctl-new"
 
-// Target is a directory with all below it. Names are relative to it, with slashes; "." is the directory itself. No
-// symbolic link is followed, and only the owner has access to what Mkdir and Create make.
+// Target is a writable directory tree. Names are relative and slash-separated; "." is the root. Symbolic
+// links are not followed. Mkdir and Create grant access only to the owner.
 type Target interface {
 	Lstat(name string) (fs.FileInfo, error)
 	ReadDir(name string) ([]fs.DirEntry, error)
@@ -30,25 +31,26 @@ type Target interface {
 	Mkdir(name string) error
 	// Create fails if the name exists.
 	Create(name string, data []byte) error
-	// Replace writes a file whole or not at all.
+	// Replace writes a file atomically.
 	Replace(name string, data []byte, mode fs.FileMode) error
 	Chmod(name string, mode fs.FileMode) error
 	Rename(from, to string) error
-	// Remove deletes a file, and RemoveAll whatever has the name.
+	// Remove deletes a file. RemoveAll also deletes a directory with its contents.
 	Remove(name string) error
 	RemoveAll(name string) error
 }
 
-// Dirs opens the directories of a [Disk]. What it returns is valid until the next call.
+// Dirs opens the directories of a [Disk]. Each result is valid until the next call.
 type Dirs interface {
 	Dir(name string) (*os.Root, error)
 	Parent(name string) (dir *os.Root, base string, err error)
 }
 
-// Disk is the [Target] that really writes.
+// Disk is a [Target] backed by the file system.
 type Disk struct{ Dirs Dirs }
 
-// parent refuses a name that is too long for Windows, whose errors do not tell that reason.
+// parent wraps Dirs.Parent. On Windows it checks the name length itself, because the system's errors do not
+// identify that cause.
 func (d Disk) parent(name string) (dir *os.Root, base string, err error) {
 	tooLong := func(part string) bool { return len(utf16.Encode([]rune(part))) > MaxName }
 	if runtime.GOOS == "windows" && len(name) > MaxName && slices.ContainsFunc(strings.Split(name, "/"), tooLong) {

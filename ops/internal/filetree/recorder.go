@@ -11,17 +11,17 @@ import (
 	"time"
 )
 
-// MaxName is the length of the longest name that usual file systems take, in bytes.
+// MaxName is the maximum file name length on common file systems, in bytes.
 const MaxName = 255
 
-// Recorder is the [Target] that writes nothing. It shows a directory as the writes would leave it, and keeps only a
-// hash of what they write.
+// Recorder is a [Target] for dry runs. It keeps writes in an in-memory overlay that later reads see. It
+// stores only hashes of the written data.
 type Recorder struct {
 	disk *Disk
 	top  *node
 }
 
-// Record returns a Recorder that begins with what is on disk, or empty if disk is nil.
+// Record returns a Recorder that overlays disk, or an empty tree if disk is nil.
 func Record(disk *Disk) *Recorder {
 	top := &node{mode: fs.ModeDir | 0o700}
 	if disk != nil {
@@ -30,12 +30,12 @@ func Record(disk *Disk) *Recorder {
 	return &Recorder{disk, top}
 }
 
-// node is a file or directory. A write puts a new node in the place of a file.
+// node is a file or directory. Writing a file replaces its node.
 type node struct {
-	onDisk string // its name there; "" if a write has made it
+	onDisk string // file name on disk; "" if the node exists only in the overlay
 	mode   fs.FileMode
 	size   int64
-	sum    [sha256.Size]byte // of a file that a write has made
+	sum    [sha256.Size]byte // content hash of a file in the overlay
 
 	entries map[string]*node // nil until the directory is listed
 	before  map[string]*node // the entries on disk
@@ -65,7 +65,7 @@ func (r *Recorder) list(dir *node) (map[string]*node, error) {
 	return dir.entries, nil
 }
 
-// entriesOf returns the entries of the directory with a name.
+// entriesOf returns the entries of the named directory.
 func (r *Recorder) entriesOf(name string) (map[string]*node, error) {
 	dir, err := r.find(name)
 	if err != nil {
@@ -77,7 +77,7 @@ func (r *Recorder) entriesOf(name string) (map[string]*node, error) {
 	return r.list(dir)
 }
 
-// parent returns the entries beside a name, and its last part.
+// parent returns the entries of the directory that contains name, and the base name.
 func (r *Recorder) parent(name string) (map[string]*node, string, error) {
 	base := name[strings.LastIndexByte(name, '/')+1:]
 	if len(base) > MaxName {
@@ -114,7 +114,7 @@ func newFile(data []byte, mode fs.FileMode) *node {
 	return &node{mode: mode, size: int64(len(data)), sum: sha256.Sum256(data)}
 }
 
-// holds reports whether a node has the content of a file that a write has made.
+// holds reports whether n has the same content as the overlay file written.
 func (r *Recorder) holds(n, written *node) bool {
 	if !n.mode.IsRegular() || n.size != written.size {
 		return false
@@ -160,7 +160,7 @@ func (r *Recorder) Replace(name string, data []byte, mode fs.FileMode) error {
 	return r.put(name, newFile(data, mode), true)
 }
 
-// Chmod records nothing: a mode is no [Change].
+// Chmod does nothing, because mode changes are not reported.
 func (r *Recorder) Chmod(string, fs.FileMode) error { return nil }
 
 func (r *Recorder) Rename(from, to string) error {

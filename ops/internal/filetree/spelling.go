@@ -14,9 +14,10 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// SpellingError is a name that the file system takes for another one, as db for DB.
+// NameCollisionError reports a name that the file system treats as equal to an existing name, such as db and
+// DB.
 type SpellingError struct {
-	Other string // the name that has the file; "" if it is unknown, as for the short names of Windows
+	Other string // the existing name; "" if unknown, as with Windows short (8.3) names
 }
 
 func (e *SpellingError) Error() string {
@@ -26,7 +27,7 @@ func (e *SpellingError) Error() string {
 	return "this file system ignores case, and " + e.Other + " has the file"
 }
 
-// For is the text of the error for the file of a znode, which names the other znode.
+// For returns the error text in terms of znodes, given the znode whose file collided.
 func (e *SpellingError) For(znode string) string {
 	name, err := url.PathUnescape(path.Base(e.Other))
 	if err != nil || e.Other == "" {
@@ -35,8 +36,9 @@ func (e *SpellingError) For(znode string) string {
 	return "this file system ignores case, so it would share a file with " + path.Join(path.Dir(znode), name)
 }
 
-// KeepApart returns a target in which two names never reach one file: a name that differs from an existing one only
-// in its spelling fails with a *[SpellingError]. dir is where the files are or will be.
+// DetectCollisions wraps files so that two names never refer to one file on a case-insensitive file system. A
+// colliding name fails with a *[NameCollisionError]. dir is the directory that files writes to; it need not
+// exist yet.
 func KeepApart(files Target, dir string) Target {
 	if !IgnoresCase(dir) {
 		return files
@@ -44,8 +46,8 @@ func KeepApart(files Target, dir string) Target {
 	return &apart{files, make(map[string]map[string]string)}
 }
 
-// IgnoresCase reports whether the file system of dir does. It writes nothing, so it tries the names in the
-// nearest directory that has some.
+// IgnoresCase reports whether the file system of dir is case-insensitive. To avoid writing, it probes
+// existing names in dir or its nearest ancestor that has a suitable name.
 func IgnoresCase(dir string) bool {
 	dir, _ = filepath.Abs(dir) // without a working directory, writing fails too
 	for _, name := range someNames(dir) {
@@ -59,7 +61,7 @@ func IgnoresCase(dir string) bool {
 }
 
 func someNames(dir string) []string {
-	f, err := os.Open(dir + string(filepath.Separator)) // so that a named pipe is not opened
+	f, err := os.Open(dir + string(filepath.Separator)) // the trailing separator avoids blocking on a named pipe
 	if err != nil {
 		return nil
 	}
@@ -75,9 +77,9 @@ func swapCase(r rune) rune {
 	return r
 }
 
-// fold returns what all spellings of a name have in common.
+// fold returns the case-folded form of a name.
 func fold(name string) string {
-	if runtime.GOOS == "darwin" { // é may also be e with an accent
+	if runtime.GOOS == "darwin" { // macOS also equates composed and decomposed Unicode
 		name = norm.NFD.String(name)
 	}
 	return strings.ToUpper(name)
@@ -86,10 +88,10 @@ func fold(name string) string {
 type apart struct {
 	Target
 
-	spellings map[string]map[string]string // by directory, the name for each fold
+	spellings map[string]map[string]string // directory -> folded name -> actual name
 }
 
-// check fails if a part of name exists in another spelling.
+// check fails if any element of name collides with an existing name.
 func (a *apart) check(name string) error {
 	dir, base := path.Dir(name), path.Base(name)
 	if name == dir {
@@ -106,7 +108,7 @@ func (a *apart) check(name string) error {
 	if listed && known == "" && missing != nil {
 		return nil
 	}
-	entries, err := a.ReadDir(dir) // others may have changed it
+	entries, err := a.ReadDir(dir) // refresh the cache; another process may have changed the directory
 	if err != nil {
 		return nil //nolint:nilerr // the caller finds that out
 	}

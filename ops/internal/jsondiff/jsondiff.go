@@ -21,8 +21,8 @@ const (
 
 // Diff returns a line for each removed ("-") and added ("+") field. An empty value has no fields.
 //
-// ok is false if a value is not an object or list with a single meaning, or is too large or too deep
-// to list. The caller then has to compare the bytes.
+// ok is false if a value is not a JSON object or array, is ambiguous (for example, has duplicate keys), or is
+// too large or too deeply nested. The caller must then compare the bytes.
 func Diff(before, after []byte) (lines []string, ok bool) {
 	a, ok := fieldsOf(before)
 	if !ok {
@@ -46,7 +46,7 @@ func Diff(before, after []byte) (lines []string, ok bool) {
 	return lines, true
 }
 
-// fieldsOf returns every leaf of a value under its path in the syntax of jq.
+// fieldsOf flattens a JSON value into a map from jq-style paths to leaf values.
 func fieldsOf(data []byte) (map[string]string, bool) {
 	if len(data) == 0 {
 		return nil, true

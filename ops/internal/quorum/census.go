@@ -6,23 +6,23 @@ import (
 	"strconv"
 )
 
-// Answer is the answer to a question of yes or no.
+// Answer is a three-valued result: yes, no, or unknown.
 type Answer int
 
-// The answers.
+// Values of Answer.
 const (
 	CannotTell Answer = iota
 	Yes
 	No
 )
 
-// Range is a number of which only bounds may be known.
+// Range holds the inclusive bounds of a number that may not be known exactly.
 type Range struct{ Min, Max int }
 
 // Exact returns the number, if the bounds are equal.
 func (r Range) Exact() (n int, known bool) { return r.Min, r.Min == r.Max }
 
-// String writes "2" or "1 to 3".
+// String formats r as "2" or "1 to 3".
 func (r Range) String() string {
 	if r.Min == r.Max {
 		return strconv.Itoa(r.Min)
@@ -30,25 +30,26 @@ func (r Range) String() string {
 	return strconv.Itoa(r.Min) + " to " + strconv.Itoa(r.Max)
 }
 
-// Census is what is known about the members of an ensemble that has just committed a write. It answers a
-// question only if all states of the ensemble that fit these facts give the same answer.
+// Census holds partial knowledge of which members are up, in an ensemble that has just committed a write. Its
+// methods enumerate all states consistent with these facts, and give a definite answer only if the states
+// agree.
 type Census struct {
 	Quorum
 
 	Members  []int64 // voters and observers
-	Up, Down Set     // the state of the other members is unknown
-	Unplaced int     // at least this many of the other members are down
-	Synced   *Range  // the voters that are up, by the leader's count; or nil
+	Up, Down Set     // members in neither set have an unknown state
+	Unplaced int     // at least this many members of unknown state are down
+	Synced   *Range  // number of live voters as reported by the leader, or nil
 	Leaders  Set     // the members that may be the leader
 }
 
-// maxUnknown limits the members of unknown state for which every combination is tried.
+// maxUnknown is the largest number of members of unknown state for which all combinations are enumerated.
 const maxUnknown = 12
 
-// states returns the sets of members that may be up.
+// states returns every possible set of live members.
 //
-// The facts are collected one after the other, and a failed address may be no member's, so they can contradict
-// each other. The weakest ones are then left out.
+// The facts can contradict each other, because they are not collected atomically and an unreachable address
+// may not belong to any member. In that case the least reliable facts are dropped until some state fits.
 func (c Census) states() []Set {
 	var all []Set
 	for _, facts := range []Census{
@@ -95,12 +96,12 @@ func (c Census) consistentStates() []Set {
 	return all
 }
 
-// Outcome is the state of an ensemble after a loss.
+// Outcome describes an ensemble after a hypothetical loss of members.
 type Outcome struct {
-	Commits Answer // writes go on
-	Elects  Answer // the leader is lost
+	Commits Answer // whether writes can still commit
+	Elects  Answer // whether the leader is lost, forcing an election
 	Left    Range  // voters that are up
-	Spare   Range  // how many more servers can be lost, whichever they are
+	Spare   Range  // number of further arbitrary server failures that can be tolerated
 }
 
 // Now returns the present state.
@@ -127,7 +128,8 @@ func (c Census) Lose(lost Set, leader bool) Outcome {
 	return merge(all)
 }
 
-// Under returns the state that the members would have with another rule. joining are up besides them.
+// Under returns the outcome under a different quorum configuration. The members in joining are assumed to be
+// up.
 func (c Census) Under(next Quorum, joining Set) Outcome {
 	var all []Outcome
 	for _, up := range c.states() {

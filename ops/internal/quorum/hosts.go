@@ -9,13 +9,13 @@ import (
 	"sync"
 )
 
-// Hosts has the IP addresses of host names. A name without an entry is compared by its text alone.
+// Hosts maps host names to IP addresses. Names without an entry are compared as text.
 type Hosts map[string][]netip.Addr
 
 // LookUp finds the addresses of a host name.
 type LookUp func(ctx context.Context, host string) ([]netip.Addr, error)
 
-// Resolve looks up names, all at once. It leaves out those that fail.
+// Resolve looks up names concurrently. It omits the names that fail to resolve.
 func Resolve(ctx context.Context, lookUp LookUp, names []string) Hosts {
 	all := make(Hosts)
 	var mu sync.Mutex
@@ -60,30 +60,30 @@ func (h Hosts) addresses(host string) []netip.Addr {
 	return h[host]
 }
 
-// Same reports whether two names mean one host.
+// Same reports whether two names refer to the same host.
 func (h Hosts) Same(a, b string) bool {
 	ofA, ofB := h.addresses(a), h.addresses(b)
 	if len(ofA) > 0 && len(ofB) > 0 {
 		return slices.ContainsFunc(ofA, func(ip netip.Addr) bool { return slices.Contains(ofB, ip) })
 	}
 	a, b = strings.ToLower(strings.TrimSuffix(a, "."))+".", strings.ToLower(strings.TrimSuffix(b, "."))+"."
-	return strings.HasPrefix(a, b) || strings.HasPrefix(b, a) // a search domain completes the shorter name
+	return strings.HasPrefix(a, b) || strings.HasPrefix(b, a) // a DNS search domain may complete the shorter name
 }
 
-// SameAddress reports whether two addresses of the form HOST:PORT mean the same.
+// SameAddress reports whether two HOST:PORT addresses refer to the same endpoint.
 func (h Hosts) SameAddress(a, b string) bool {
 	hostA, portA := Split(a)
 	hostB, portB := Split(b)
 	return portA == portB && h.Same(hostA, hostB)
 }
 
-// Match says how two members' addresses compare.
+// Match is the result of comparing two members' addresses.
 type Match int
 
-// The matches, from worst to best.
+// Values of Match, from worst to best.
 const (
 	Different Match = iota
-	Possible        // a server names itself by a wildcard address
+	Possible        // the ports match, but one host is a wildcard address
 	Equal
 )
 
@@ -106,7 +106,8 @@ func (h Hosts) ComparePeers(a, b string) Match {
 	return best
 }
 
-// Split separates the host from the ports that follow it. Of several addresses it takes the first.
+// Split separates the host from the ports that follow it. Given several addresses joined by "|", it uses the
+// first.
 func Split(address string) (host, ports string) {
 	address, _, _ = strings.Cut(address, "|")
 	if rest, ok := strings.CutPrefix(address, "["); ok {
@@ -123,8 +124,8 @@ func IsWildcard(host string) bool {
 	return host == "" || (err == nil && ip.IsUnspecified())
 }
 
-// ClientAddress returns where clients reach a member, from the two parts of its line; "" if the line does not
-// tell. secure asks for the port with TLS.
+// ClientAddress returns a member's client address, given the peer and client parts of its server.N
+// configuration line. It returns "" if the address cannot be determined. secure selects the TLS port.
 func ClientAddress(peer, client string, secure bool) string {
 	address, withTLS, _ := strings.Cut(client, ";")
 	if secure {

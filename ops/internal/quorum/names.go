@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// Name writes "server 3" or "servers 2, 3".
+// Name formats server IDs as "server 3" or "servers 2, 3".
 func Name(ids []int64) string {
 	numbers := make([]string, len(ids))
 	for i, id := range ids {

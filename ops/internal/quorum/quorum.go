@@ -1,5 +1,5 @@
-// Package quorum calculates quorums as Apache ZooKeeper does, also where the state of some servers is
-// unknown, and compares the addresses of members by their meaning.
+// Package quorum calculates quorums as Apache ZooKeeper does, even if the state of some servers is unknown.
+// It also determines whether member addresses refer to the same host.
 package quorum
 
 import (
@@ -12,8 +12,8 @@ import (
 // Set is a set of server ids.
 type Set map[int64]bool
 
-// Quorum is the rule by which servers commit a write. Without groups it takes more than half of the voters.
-// With groups it takes more than half of the weight in more than half of the groups.
+// Quorum is a quorum configuration. Without groups, a commit needs a majority of the voters. With groups
+// (hierarchical quorums), it needs more than half of the weight in more than half of the groups.
 type Quorum struct {
 	Voters  []int64
 	Groups  map[int64][]int64 // the servers of each group
@@ -75,8 +75,8 @@ func (q Quorum) Count(up Set) int {
 // Holds reports whether a set of servers can commit a write.
 func (q Quorum) Holds(up Set) bool { return q.Spare(up) >= 0 }
 
-// Spare returns how many servers a set can lose, whichever they are, and still commit. It is -1 if the set
-// cannot commit.
+// Spare returns how many arbitrary servers in up can fail without losing the quorum. It returns -1 if up is
+// not a quorum.
 func (q Quorum) Spare(up Set) int {
 	groups := q.Groups
 	if !q.Weighted() {
@@ -93,7 +93,7 @@ func (q Quorum) Spare(up Set) int {
 	}
 	slices.Sort(costs)
 	losses := 0
-	for _, cost := range costs[:counted-counted/2] { // the other groups are no majority
+	for _, cost := range costs[:counted-counted/2] { // break the cheapest groups until the rest are not a majority
 		losses += cost
 	}
 	return losses - 1

@@ -12,7 +12,8 @@ const digits = 10
 
 // Next returns the number of a znode's next sequential child, which is how many children it has had.
 func Next(s ops.Stat) int64 {
-	// Servers report twice the number of created children, minus those that exist.
+	// The cversion that servers report is twice the number of children ever created, minus the number that
+	// still exist.
 	return int64(uint32(s.Cversion+s.NumChildren) / 2)
 }
 
@@ -21,8 +22,8 @@ func InName(name string) bool {
 	return len(name) >= digits && strings.TrimLeft(name[len(name)-digits:], "0123456789") == ""
 }
 
-// After returns the counter that a parent needs to number its next child after this one, or 0. Ten
-// digits without a leading zero, and longer numbers, are taken for times or ids.
+// After returns the sequence number that follows the number at the end of name, or 0 if there is none. Ten
+// digits without a leading zero, and longer numbers, are assumed to be timestamps or IDs.
 func After(name string) int64 {
 	number := name[len(strings.TrimRight(name, "0123456789")):]
 	if len(number) != digits || number[0] != '0' {

@@ -1,5 +1,5 @@
-// Package aclparse reads the words with which users name ACL entries and identities. Every command and flag reads
-// them here, so that each takes the same forms, and none stores a password where its hash belongs.
+// Package aclparse parses ACL entries and identities from the command line. All commands and flags use it, so
+// they accept the same syntax and never store a plaintext password in place of its hash.
 package aclparse
 
 import (
@@ -15,7 +15,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// entryStart is the comma between two entries. Ids of certificates contain commas, too.
+// entryStart matches the comma between two entries. It includes the next scheme because x509 IDs also contain
+// commas.
 var entryStart = lazyregexp.New(`,(world|auth|digest|ip|sasl|x509|super):`)
 
 // Split splits a list of entries as zkCli.sh takes it.
@@ -34,7 +35,8 @@ func Split(list string) []string {
 // IsHash reports whether the part of a digest id after the user is a hash of the servers' default algorithm, SHA-1.
 func IsHash(secret string) bool { return decodedSize(secret) == 20 }
 
-// MayBeHash is IsHash for any digestAlg. A random password has the same form as the longer hashes.
+// MayBeHash is like IsHash but accepts the hash length of any digestAlg setting. It can be wrong, because a
+// random password may look like one of the longer hashes.
 func MayBeHash(secret string) bool {
 	return slices.Contains([]int{20, 28, 32, 48, 64}, decodedSize(secret))
 }
@@ -47,25 +49,26 @@ func decodedSize(text string) int {
 	return len(data)
 }
 
-// IsReference reports whether text says where a secret is: @FILE or env:VAR.
+// IsReference reports whether text is a reference to a secret: @FILE or env:VAR.
 func IsReference(text string) bool {
 	return strings.HasPrefix(text, "@") || strings.HasPrefix(text, "env:")
 }
 
-// PasswordError is a digest entry with text that is neither a hash nor says where the password is.
+// PasswordError reports a digest entry whose secret is neither a hash nor a reference, and so is probably a
+// plaintext password.
 type PasswordError struct{ User string }
 
 func (*PasswordError) Error() string { return "a password has no place on a command line" }
 
-// Hint names the forms to type.
+// Hint lists the accepted ways to supply a password.
 func (e *PasswordError) Hint() string {
 	return fmt.Sprintf("give digest:%[1]s:@FILE, digest:%[1]s:env:VAR, or digest:%[1]s alone to be asked for it", e.User)
 }
 
-// ErrRefused is a well-formed entry that no server takes. It is an [ops.ErrInvalidACL].
+// ErrRefused reports a well-formed entry that every server would reject. It wraps [ops.ErrInvalidACL].
 var ErrRefused = errtext.New(ops.ErrInvalidACL, "no server takes the entry")
 
-// Parse reads one entry. A digest entry keeps what it has in place of a hash, for [WithHash].
+// Parse parses one ACL entry. A password reference in a digest entry is left for [WithHash] to resolve.
 func Parse(text string) (wire.ACL, error) {
 	e, err := ops.ParseACL(text)
 	user, secret, _ := strings.Cut(e.ID, ":")
@@ -86,10 +89,11 @@ func Parse(text string) (wire.ACL, error) {
 	return e, nil
 }
 
-// Passwords returns the password of a user from where it is, or asks for it if that is "".
+// Passwords returns a user's password. It reads the reference in where, or prompts if where is empty.
 type Passwords func(user, where string) (string, error)
 
-// WithHash returns an entry of [Parse] as servers store it.
+// WithHash resolves and hashes the password of an entry returned by [Parse], giving the form that servers
+// store.
 func WithHash(e wire.ACL, passwords Passwords) (wire.ACL, error) {
 	user, where, _ := strings.Cut(e.ID, ":")
 	if e.Scheme != "digest" || IsHash(where) {
@@ -100,7 +104,7 @@ func WithHash(e wire.ACL, passwords Passwords) (wire.ACL, error) {
 	return e, err
 }
 
-// Read is [Parse] and [WithHash].
+// Read calls [Parse] and then [WithHash].
 func Read(text string, passwords Passwords) (wire.ACL, error) {
 	e, err := Parse(text)
 	if err != nil {

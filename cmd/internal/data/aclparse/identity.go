@@ -8,15 +8,14 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// Identity is a SCHEME:ID that selects entries. A digest identity without more than the user stands for all
-// passwords of that user.
+// Identity is a SCHEME:ID that selects ACL entries. The form digest:USER matches that user with any password.
 type Identity struct {
 	text   string
-	hashed string // the same with the hash of the password that it refers to, or ""
+	hashed string // text with its password reference replaced by the hash, or ""
 }
 
-// ReadIdentity reads SCHEME:ID. An ACL may hold any text as a hash, so nothing is refused, and a reference to a
-// password that cannot be read stands only for itself.
+// ReadIdentity parses SCHEME:ID. It rejects nothing, because an ACL may store any text as a hash. A password
+// reference that cannot be resolved is matched literally.
 func ReadIdentity(text string, passwords Passwords) Identity {
 	id := Identity{text: text}
 	if user, where, isDigest := digestParts(text); isDigest && IsReference(where) {
@@ -33,7 +32,7 @@ func digestParts(text string) (user, secret string, isDigest bool) {
 	return user, secret, isDigest
 }
 
-// Spellings returns the forms in which an ACL may have the identity.
+// Spellings returns the forms in which the identity may appear in an ACL.
 func (id Identity) Spellings() []string {
 	if id.hashed == "" {
 		return []string{id.text}
@@ -41,7 +40,7 @@ func (id Identity) Spellings() []string {
 	return []string{id.text, id.hashed}
 }
 
-// String returns the identity without what may be a password.
+// String returns the identity with any possible password redacted.
 func (id Identity) String() string {
 	if user, secret, isDigest := digestParts(id.text); isDigest && len(secret) > 1 && !IsReference(secret) && !IsHash(secret) {
 		return "digest:" + user + " with that text as its hash"
@@ -55,12 +54,13 @@ func (id Identity) Is(e wire.ACL) bool {
 	return have == id.text || have == id.hashed
 }
 
-// Selects reports whether an entry has this identity, or is one of its user.
+// Selects reports whether e has this identity or, for digest:USER, belongs to that user.
 func (id Identity) Selects(e wire.ACL) bool {
 	return id.Is(e) || (e.Scheme == "digest" && strings.HasPrefix("digest:"+e.ID, id.text+":"))
 }
 
-// InNetwork reports whether an entry is for a network that has the address of an identity such as "ip:10.1.2.3".
+// InNetwork reports whether e is an ip entry whose network contains the address of an identity such as
+// "ip:10.1.2.3".
 func InNetwork(e wire.ACL, identity string) bool {
 	address, isIP := strings.CutPrefix(identity, "ip:")
 	network, badNetwork := netip.ParsePrefix(e.ID)

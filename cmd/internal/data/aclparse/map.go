@@ -23,7 +23,8 @@ type replacement struct {
 	hits *selector.Selector
 }
 
-// Add reads OLD=NEW, and adds OLD to a tally. Errors do not repeat the text, which may hold a password.
+// Add parses an OLD=NEW mapping and registers OLD with tally, which warns if it never matches. Errors do not
+// quote text, because it may contain a password.
 func (m *Map) Add(text string, passwords Passwords, tally *selector.Tally) error {
 	parts := mapping().FindStringSubmatch(text)
 	if parts == nil {
@@ -40,7 +41,7 @@ func (m *Map) Add(text string, passwords Passwords, tally *selector.Tally) error
 	}
 	old := ReadIdentity(parts[1], passwords)
 	if slices.ContainsFunc(*m, func(r replacement) bool { return r.old == old && r.with != with }) {
-		tally.Add(fmt.Sprintf("--map-acl names %v twice: only the last NEW counts", old)) // the earlier one never gets a hit
+		tally.Add(fmt.Sprintf("--map-acl names %v twice: only the last NEW counts", old)) // never hit, so the tally always reports it
 	}
 	reason := "no ACL of the source has that identity"
 	if e, err := ops.ParseACL(parts[1]); err == nil && e.Scheme+":"+e.ID != parts[1] {
@@ -50,8 +51,8 @@ func (m *Map) Add(text string, passwords Passwords, tally *selector.Tally) error
 	return nil
 }
 
-// Apply returns an ACL with its identities replaced. An OLD with a hash goes before one with only the user, and a
-// later one before an earlier one.
+// Apply returns a copy of acl with its identities replaced. An exact match takes precedence over a match by
+// user name alone. Otherwise the last mapping wins.
 func (m Map) Apply(acl []wire.ACL) []wire.ACL {
 	mapped := slices.Clone(acl)
 	for i, e := range acl {

@@ -7,10 +7,10 @@ import (
 	"strings"
 )
 
-// maxLinks limits the symbolic links that lead to the name of a descriptor.
+// maxLinks limits how many symbolic links Descriptor follows.
 const maxLinks = 8
 
-// Descriptor returns the open file of this process that a name such as /dev/stdout or /dev/fd/3 stands for.
+// Descriptor returns the file descriptor that a name such as /dev/stdout or /dev/fd/3 refers to.
 func Descriptor(name string) (fd int, ok bool) {
 	for range maxLinks {
 		switch name = filepath.Clean(name); name {
@@ -37,7 +37,7 @@ func Descriptor(name string) (fd int, ok bool) {
 	return 0, false
 }
 
-// IsStdout reports whether the name of a file to write stands for stdout.
+// IsStdout reports whether an output file name refers to stdout.
 func IsStdout(name string) bool {
 	fd, ok := Descriptor(name)
 	return name == "-" || name == "@-" || (ok && fd == 1)

@@ -9,7 +9,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// duplicate returns a descriptor that shares its position with fd. To open its name would begin at the start.
+// duplicate returns a file that shares its offset with fd. Reopening the file by name would start at offset
+// 0.
 func duplicate(fd int, name string) (*os.File, error) {
 	other, err := unix.FcntlInt(uintptr(fd), unix.F_DUPFD_CLOEXEC, 0)
 	if err != nil {

@@ -1,4 +1,4 @@
-// Package localfile has what commands share that write local files.
+// Package localfile provides helpers for commands that write local files.
 package localfile
 
 import (
@@ -27,7 +27,7 @@ func NotWritten(name string, err error) error {
 	return errtext.New(failure.ErrNotWritten, "%s was not written: %s", name, reason)
 }
 
-// Temporary returns a file that is gone when it is closed.
+// Temporary returns an unlinked temporary file, which disappears when it is closed.
 func Temporary() (*os.File, error) {
 	f, err := os.CreateTemp("", "zooctl.*") // mode 0600: values may be secrets
 	if err == nil {

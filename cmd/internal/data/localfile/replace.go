@@ -14,8 +14,8 @@ import (
 	"github.com/zooctl/zooctl/internal/sys/atomicfile"
 )
 
-// ReplaceBackup replaces a file when write has written all of it. Incomplete content may become a new file,
-// but never replaces an earlier backup: kept is true then.
+// ReplaceBackup atomically replaces a file with the output of write. Incomplete output may create a new file
+// but never replaces an earlier backup; in that case kept is true.
 func ReplaceBackup(ctx context.Context, name string, write func(*os.File) (complete bool, err error)) (kept bool, err error) {
 	writeAny := func(f *os.File) error {
 		_, err := write(f)
@@ -24,7 +24,7 @@ func ReplaceBackup(ctx context.Context, name string, write func(*os.File) (compl
 	if info, err := os.Stat(name); err == nil && !info.Mode().IsRegular() { // a terminal, or a pipe
 		return false, writeDevice(ctx, name, writeAny)
 	}
-	if fd, ok := Descriptor(name); ok { // the caller has opened the file, perhaps to append to it
+	if fd, ok := Descriptor(name); ok { // an inherited descriptor, possibly opened for appending
 		f, err := duplicate(fd, name)
 		if err == nil {
 			err = errors.Join(writeAny(f), f.Close())
@@ -48,8 +48,8 @@ func ReplaceBackup(ctx context.Context, name string, write func(*os.File) (compl
 	return false, NotWritten(name, err)
 }
 
-// writeDevice writes to a device or pipe, which cannot be replaced. ctx ends the wait for a reader, and for one that
-// does not read.
+// writeDevice writes in place to a device or pipe. Cancelling ctx interrupts both the wait for a reader and a
+// blocked write.
 func writeDevice(ctx context.Context, name string, write func(*os.File) error) error {
 	f, err := OpenOutput(ctx, name, 0, nil)
 	if err != nil {
@@ -72,14 +72,15 @@ func writeAndClose(ctx context.Context, f *os.File, write func(*os.File) error) 
 	return errors.Join(write(f), f.Close())
 }
 
-// writeThroughPipe is writeAndClose for a named pipe of macOS, where only a pipe without a name has deadlines.
+// writeThroughPipe is like writeAndClose for a named pipe on macOS. Only anonymous pipes support deadlines
+// there, so it relays the data through one.
 func writeThroughPipe(ctx context.Context, named *os.File, write func(*os.File) error) error {
 	r, w, err := os.Pipe()
 	if err != nil {
 		return errors.Join(err, named.Close())
 	}
 	copied := make(chan error, 1)
-	go func() { // ends when the reader has taken all or has gone, or with the program
+	go func() { // runs until the reader has read everything or closed the pipe, or the program exits
 		_, err := io.Copy(named, r)
 		copied <- errors.Join(err, r.Close(), named.Close())
 	}()
@@ -92,7 +93,7 @@ func writeThroughPipe(ctx context.Context, named *os.File, write func(*os.File) 
 	}
 }
 
-// Sync writes a file, or a folder with its content, through to the disk.
+// Sync flushes a file, or a directory and its contents, to stable storage.
 func Sync(name string) error {
 	name = filepath.Clean(LinkTarget(name))
 	err := filepath.WalkDir(name, func(name string, e fs.DirEntry, err error) error {
@@ -126,7 +127,7 @@ func LinkTarget(name string) string {
 	return name
 }
 
-// IsRegular reports whether w is a file, and no pipe or terminal.
+// IsRegular reports whether w is a regular file.
 func IsRegular(w io.Writer) bool {
 	f, ok := w.(*os.File)
 	if !ok {

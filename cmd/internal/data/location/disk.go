@@ -52,7 +52,7 @@ func (s Side) openDisk(ctx context.Context) (backup.Tree, func(), error) {
 	return tree, closeTree, nil
 }
 
-// OpenDir finds the files of a data directory, which the caller closes.
+// OpenDir opens a ZooKeeper data directory. The caller must close it.
 func (e *Env) OpenDir(ctx context.Context, name string) (*datadir.Dir, error) {
 	dir, err := datadir.Open(ctx, name)
 	if err != nil {
@@ -76,7 +76,7 @@ func (e *Env) DiskFailure(name string, err error) error {
 	if absent, ok := errors.AsType[*datadir.Absent](err); ok {
 		hint = absentHint(name, absent)
 	}
-	if _, ok := errors.AsType[*datadir.Damage](err); ok { // it names its file
+	if _, ok := errors.AsType[*datadir.Damage](err); ok { // the error already includes the file name
 		name = ""
 	}
 	if errors.Is(err, datadir.ErrData) {
@@ -92,18 +92,20 @@ func absentHint(dir string, e *datadir.Absent) string {
 	return fmt.Sprintf("%v; --at before-delete reads it as it was before, like --at %v", e.Deletion, e.Deletion.Before())
 }
 
-// diverged comes with a tree that a server would have, and that differs from its leader's.
+// divergedError accompanies a tree that a server would load from these files, but that differs from the
+// leader's tree.
 type diverged struct{ error }
 
 func (d diverged) Unwrap() error { return d.error }
 
-// Diverged reports whether a side is open, but does not match the digests in its logs.
+// Diverged reports whether err means that a tree was loaded but does not match the digests in its transaction
+// logs.
 func Diverged(err error) bool {
 	_, ok := errors.AsType[diverged](err)
 	return ok
 }
 
-// Trusted passes on the results of opening a side, but refuses a tree that has diverged.
+// Trusted passes through the results of [Side.Open], except that it closes and rejects a diverged tree.
 func Trusted(tree backup.Tree, closeTree func(), err error) (backup.Tree, func(), error) {
 	if Diverged(err) {
 		closeTree()
@@ -112,7 +114,8 @@ func Trusted(tree backup.Tree, closeTree func(), err error) (backup.Tree, func()
 	return tree, closeTree, err
 }
 
-// forgotDisk refuses a file or folder of Apache ZooKeeper that is named like an export.
+// missingDiskPrefix returns the error for a ZooKeeper data file or directory that was given without the disk:
+// prefix.
 func (e *Env) forgotDisk(name string, kind datadir.Kind) error {
 	hint := addPrefix.With(shellquote.Word(name))
 	switch {

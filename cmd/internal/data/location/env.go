@@ -12,40 +12,41 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// Ensemble is what a side needs of its ensemble. Two are equal if the user has named the ensemble only once.
+// Ensemble provides access to the ensemble of a location. Two values compare equal if the command line
+// specified the ensemble only once.
 type Ensemble interface {
 	Conn(ctx context.Context) (*ops.Conn, error)
 	Keep(ctx context.Context, service bool) *target.Sessions
-	// MaxValue is the size of the largest value, in bytes.
+	// MaxValue returns the maximum size of a znode value, in bytes.
 	MaxValue(ctx context.Context) int
-	// Gate checks nothing yet.
+	// Gate returns the mutation gate without checking the safeguards.
 	Gate() (*mutation.Gate, error)
-	// CheckGuards refuses at once what the guards of the gate forbid.
+	// CheckGuards fails early if the safeguards forbid writing.
 	CheckGuards() error
 }
 
-// Names resolves what the arguments of a command refer to.
+// Names resolves the ensemble and file names in command arguments.
 type Names interface {
 	InContext(name string) Ensemble
 	OnServers(servers string) Ensemble
-	IsEnsemble(name string) bool // a context or a local cluster
+	IsEnsemble(name string) bool // reports whether name is a context or a local cluster
 	DiskSide(arg string) (dir, path string, ok bool)
 	LocalPath(name string) string
 }
 
-// Env is what the sides of one command share.
+// Env holds the settings shared by all locations of one command.
 type Env struct {
 	Names
 
 	Command  string   // for messages
-	Home     Ensemble // that of a path without a context
+	Home     Ensemble // default ensemble, for paths without a context prefix
 	In       io.Reader
-	StateDir string // for what outlasts the command; may be ""
+	StateDir string // directory for persistent state; may be ""
 	Notice   func(message string)
 	Progress func(phase string, total int) mutation.Bar
 
-	At         datadir.Point // at which data directories are read
-	SkipQuotas bool          // say nothing about the quotas of a subtree
+	At         datadir.Point // point in time at which data directories are read
+	SkipQuotas bool          // suppresses the warning that quotas are not copied
 }
 
 // Fail returns err as a failure of the command at a path or file. hint may be "".
@@ -53,20 +54,21 @@ func (e *Env) Fail(path string, err error, hint string) error {
 	return &failure.Failure{Op: e.Command, Path: path, Err: err, Hint: hint}
 }
 
-// FailWithoutFlag is Fail with the hint that a flag has an effect. A command that lacks the flag shows no hint.
+// FailWithoutFlag is like Fail with the hint "--FLAG EFFECT". The hint is shown only if the command supports
+// the flag.
 func (e *Env) FailWithoutFlag(path string, err error, flag, effect string) error {
 	return &failure.Failure{Op: e.Command, Path: path, Err: err, Hint: "--" + flag + " " + effect, HintFlag: flag}
 }
 
-// UsageErrorf returns a mistake in the arguments.
+// UsageErrorf returns a usage error for the command.
 func (e *Env) UsageErrorf(format string, args ...any) error {
 	return e.Fail("", &failure.UsageError{Reason: fmt.Sprintf(format, args...), Hint: failure.HelpHint(e.Command)}, "")
 }
 
-// Subtree returns the side at a path of the home ensemble.
+// Subtree returns the location of a path in the default ensemble.
 func (e *Env) Subtree(path string) Side {
 	return Side{Env: e, Ensemble: e.Home, Znode: true, Path: path, Arg: path}
 }
 
-// File returns the side of a file or folder.
+// File returns the location of a local file or directory.
 func (e *Env) File(name string) Side { return Side{Env: e, Ensemble: e.Home, Path: name, Arg: name} }

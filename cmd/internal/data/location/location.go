@@ -1,5 +1,5 @@
-// Package location reads the arguments that name a tree of znodes: a subtree, an exported file, a folder,
-// or a data directory of Apache ZooKeeper.
+// Package location parses and opens arguments that refer to a tree of znodes: a live subtree, an export file,
+// an export directory, or an Apache ZooKeeper data directory.
 package location
 
 import (
@@ -27,23 +27,24 @@ const copyQuota hints.Hint = "the quota of {path} is not copied: `zooctl quota s
 
 const storeAsValue hints.Hint = "if the file is a value, `zooctl create -p {path} --file {file}` stores it in a new znode"
 
-// Side is an argument of diff, cp or mv: a subtree of an ensemble or of a data directory, or else a file
-// or folder.
+// Side is a location, that is, one side of a diff, cp or mv. It is a subtree of an ensemble or of a data
+// directory, an export file, or an export directory.
 type Side struct {
 	*Env
 
-	Ensemble Ensemble // the home ensemble, unless it is a subtree of another
+	Ensemble Ensemble // Env.Home, unless the argument specifies another ensemble
 	Arg      string   // as it was typed
 	Znode    bool
 	Marked   bool   // the argument begins with "@"
-	Disk     string // the data directory, if it is a subtree of one
-	Path     string // of the znode, or the name of the file or folder
+	Disk     string // data directory of a disk: location, or ""
+	Path     string // znode path, or local file or directory name
 }
 
-// serversSide matches HOST:PORT/path. Two digits are the time in a folder's name, as in saved-10:30/.
+// hostPortPath matches HOST:PORT/path. The port needs at least three digits, so that a directory name such as
+// saved-10:30/ does not match.
 var serversSide = lazyregexp.New(`^([^/]+:\d{3,5})(/.*)$`)
 
-// Parse reads an argument.
+// Parse parses a location argument.
 func (e *Env) Parse(arg string) Side {
 	s := e.File(arg)
 	if name, ok := strings.CutPrefix(arg, "@"); ok {
@@ -60,7 +61,7 @@ func (e *Env) Parse(arg string) Side {
 	return s
 }
 
-// Local reports whether the side is an exported file or a folder.
+// Local reports whether s is an export file or an export directory.
 func (s Side) Local() bool { return !s.Znode && s.Disk == "" }
 
 func isFolder(name string) bool {
@@ -68,8 +69,9 @@ func isFolder(name string) bool {
 	return err == nil && info.IsDir()
 }
 
-// Open returns the tree of a side and a function that closes it. A folder without a recorded path takes that
-// of the other side, or else the one that is recorded above it. With an error for which [Diverged] is true, the tree is valid.
+// Open returns the tree at s and a function that closes it. An export directory that does not record its
+// znode path uses the path of other, or else the path recorded in an enclosing directory. If [Diverged] is
+// true for the error, the tree is still valid.
 func (s Side) Open(ctx context.Context, other Side) (backup.Tree, func(), error) {
 	if s.Disk != "" {
 		return s.openDisk(ctx)
@@ -79,18 +81,19 @@ func (s Side) Open(ctx context.Context, other Side) (backup.Tree, func(), error)
 		if other.Znode {
 			root = other.Path
 		}
-		return s.openLocal(ctx, s.Path, root, "/", other.Ensemble.MaxValue(ctx)) // the other ensemble limits the values
+		return s.openLocal(ctx, s.Path, root, "/", other.Ensemble.MaxValue(ctx)) // the size limit comes from the other ensemble
 	}
 	conn, err := s.Ensemble.Conn(ctx)
 	return &backup.Subtree{Conn: conn, Path: s.Path}, func() {}, err
 }
 
-// OpenLocal opens an exported file, stdin for "-", or a folder.
+// OpenLocal opens an export file, an export directory, or stdin if name is "-".
 func (e *Env) OpenLocal(ctx context.Context, name, root string) (backup.Tree, func(), error) {
 	return e.openLocal(ctx, name, root, "", e.Home.MaxValue(ctx))
 }
 
-// openLocal gives a folder the path fallback if neither root nor a record says where it belongs.
+// openLocal implements OpenLocal. fallback is the znode path of an export directory if root is empty and no
+// path is recorded.
 func (e *Env) openLocal(ctx context.Context, name, root, fallback string, maxValue int) (backup.Tree, func(), error) {
 	explain := func(err error) error { return e.treeFailure(name, err) }
 	if isFolder(name) && datadir.IsDir(name) {
@@ -125,7 +128,8 @@ func (e *Env) openLocal(ctx context.Context, name, root, fallback string, maxVal
 	return t, func() { _ = file.Close() }, nil
 }
 
-// noticeOnce returns a function that points out files of a folder. A plan reads the folder several times.
+// noticeOnce returns a function that prints a notice about a file in dir, once per file. A plan reads the
+// directory several times.
 func (e *Env) noticeOnce(dir, text string) func(file string) {
 	said := make(map[string]bool)
 	return func(file string) {
@@ -136,7 +140,7 @@ func (e *Env) noticeOnce(dir, text string) func(file string) {
 	}
 }
 
-// treeFailure adds the name of a file or folder to what is wrong in it.
+// treeFailure adds the file or directory name to a format error.
 func (e *Env) treeFailure(name string, err error) error {
 	if bad, ok := errors.AsType[*folder.Error](err); ok && !errors.Is(err, backup.ErrFormat) {
 		err = &backup.Error{Where: bad.File, Text: bad.Err.Error(), Err: bad}
@@ -150,7 +154,8 @@ func (e *Env) treeFailure(name string, err error) error {
 	return e.Fail(name, err, "")
 }
 
-// importedFile opens a file. It copies stdin or a named pipe into one, because import reads it several times.
+// openSeekable opens an input file. It spools stdin or a named pipe to a temporary file, because an import
+// reads its input several times.
 func (e *Env) importedFile(ctx context.Context, name string) (*os.File, error) {
 	if name == "-" {
 		return spool(e.In, "stdin")
@@ -178,8 +183,8 @@ func spool(r io.Reader, name string) (*os.File, error) {
 	return f, nil
 }
 
-// Snapshot returns the tree of a side. It is a copy if the side is a subtree: other clients may change
-// that, and the other side may be in it.
+// Snapshot returns a stable view of the tree at s. A live subtree is first copied to a temporary file,
+// because other clients may change it and the other location may lie inside it.
 func (s Side) Snapshot(ctx context.Context, other Side, ignore backup.Ignore) (backup.Tree, func(), error) {
 	tree, closeTree, err := s.Open(ctx, other)
 	if err != nil && !Diverged(err) {
@@ -221,7 +226,8 @@ func (s Side) Snapshot(ctx context.Context, other Side, ignore backup.Ignore) (b
 	return backup.Without(c, backup.Ignore{Counters: ignore.Counters}), func() { _ = f.Close() }, err
 }
 
-// adviseValue adds a hint to the failure of a file that is no export, and may be meant as the value of other.
+// addValueHint adds a hint to the error for a file that is not an export. The user may have meant to store
+// the file as the value of other.
 func (s Side) adviseValue(other Side, err error) error {
 	bad, ok := errors.AsType[*failure.Failure](err)
 	if ok && bad.Hint == "" && errors.Is(err, backup.ErrFormat) && s.Local() && s.Path != "-" && !isFolder(s.Path) && other.Znode {
@@ -230,10 +236,11 @@ func (s Side) adviseValue(other Side, err error) error {
 	return err
 }
 
-// WarnOfQuotas names the quotas in a subtree. Servers keep them outside it, so no copy has them.
+// WarnOfQuotas warns about each quota in a subtree. Servers store quotas outside the subtree, so copies do
+// not include them.
 func (e *Env) WarnOfQuotas(ctx context.Context, conn *ops.Conn, path string) {
 	quotas, err := conn.Quotas(ctx, path)
-	if errors.Is(err, ops.ErrNoAuth) { // the copy itself meets and reports other failures
+	if errors.Is(err, ops.ErrNoAuth) { // the copy itself will report any other error
 		e.Notice("quotas are not copied, and this session may not read whether " + path + " has any")
 	}
 	for _, q := range quotas {

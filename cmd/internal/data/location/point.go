@@ -27,7 +27,7 @@ func (p *Point) Set(s string) (err error) {
 	return err
 }
 
-// String writes p, and nothing if it is not set.
+// String formats p. It returns "" if p is not set.
 func (p *Point) String() string {
 	if p.IsZero() {
 		return ""
@@ -38,7 +38,7 @@ func (p *Point) String() string {
 	return p.Point.String()
 }
 
-// Type names the value in help.
+// Type returns the type name shown in help.
 func (p *Point) Type() string { return "point" }
 
 func parsePoint(s string, now time.Time) (datadir.Point, error) {
@@ -56,7 +56,8 @@ func parsePoint(s string, now time.Time) (datadir.Point, error) {
 			return datadir.Point{Time: lastTimeOfDay(t, now)}, nil
 		}
 	}
-	// As messages print it. The name of another zone does not tell its offset.
+	// Accept the format that zooctl's messages use, but only for the local zone and UTC. The offset of any
+	// other zone abbreviation is unknown.
 	if t, err := time.ParseInLocation(time.DateTime+" MST", s, now.Location()); err == nil && (t.Location() == now.Location() || t.Location() == time.UTC) {
 		return datadir.Point{Time: t}, nil
 	}
@@ -101,7 +102,7 @@ func (a *At) Set(s string) error {
 	return nil
 }
 
-// CheckAt refuses --at if none of the sides is a data directory.
+// CheckAt rejects --at if none of the locations is a data directory.
 func (e *Env) CheckAt(sides ...Side) error {
 	if e.At.IsZero() || slices.ContainsFunc(sides, func(s Side) bool { return s.Disk != "" }) {
 		return nil

@@ -7,10 +7,10 @@ import (
 	"github.com/zooctl/zooctl/ops/backup"
 )
 
-// Read returns the tree that the value of a flag names, and a function that closes it. A local file or
-// folder of that name wins over a subtree. The tree stays the same while it is open, and a folder without
-// a recorded path begins at "/". If some znodes cannot be read, the error is of the type ops.Failures,
-// and the tree has all others.
+// Read returns the tree that a flag value refers to, and a function that closes it. An existing local file or
+// directory takes precedence over a subtree of the same name. The tree does not change while it is open. An
+// export directory without a recorded path is rooted at "/". If some znodes cannot be read, the error is an
+// [ops.Failures] and the tree contains the rest.
 func (e *Env) Read(ctx context.Context, arg string) (backup.Tree, func(), error) {
 	s := e.Parse(arg)
 	if _, err := os.Lstat(e.LocalPath(arg)); err == nil && arg != "/" {

@@ -15,25 +15,26 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// aclCheck looks at the ACLs that a change is going to write. Every way to change an ACL passes one.
+// aclCheck inspects the ACLs that a change is about to write, looking for mistakes such as locking the
+// session out. Every ACL change goes through it.
 type aclCheck struct {
 	conn    *ops.Conn
-	digests []wire.ACL // the session's
+	digests []wire.ACL // the session's digest identities
 
-	asked  bool            // the servers, for the other identities
-	others []wire.Identity // nil if they do not tell
+	asked  bool            // whether WhoAmI has been called
+	others []wire.Identity // result of WhoAmI; nil if unavailable
 
 	lost      string // the first znode that the session can no longer administer
 	losses    int
-	doubtful  bool   // a new ACL has an entry that may be the session's
-	mistyped  string // a user of the session who has another password in a new ACL
-	noHash    string // the warning for the first entry with other text in place of a hash
-	anonymous string // the first znode with an entry auth that stands for nobody
+	doubtful  bool   // a new admin entry may or may not match the session
+	mistyped  string // session user whose password differs in a new ACL
+	noHash    string // warning for the first digest entry whose secret is not a hash
+	anonymous string // first znode given an auth entry by an unauthenticated session
 }
 
 func newACLCheck(conn *ops.Conn) *aclCheck { return &aclCheck{conn: conn, digests: conn.Identities()} }
 
-// add takes the ACL of a znode before and after the change. old is nil for a new znode.
+// add checks one znode, given its ACL before and after the change. old is nil for a new znode.
 func (k *aclCheck) add(ctx context.Context, path string, old, next []wire.ACL) {
 	for _, e := range next {
 		user, secret, _ := strings.Cut(e.ID, ":")
@@ -44,7 +45,8 @@ func (k *aclCheck) add(ctx context.Context, path string, old, next []wire.ACL) {
 			k.noHash = fmt.Sprintf("the entry for digest:%s at %s has other text than a hash: servers store it as it is, and no password fits", user, path)
 		}
 	}
-	// A new znode may be meant for others. If it names a user of the session, it is not.
+	// A new znode may be intended for other clients, so it counts as a lockout only if its ACL lists one of
+	// the session's users with a different password.
 	mistyped := k.userWithOtherPassword(next)
 	if (old == nil && mistyped == "") || k.administers(ctx, next) || (old != nil && !k.administers(ctx, old)) {
 		return
@@ -60,7 +62,8 @@ func (k *aclCheck) add(ctx context.Context, path string, old, next []wire.ACL) {
 	}
 }
 
-// userWithOtherPassword returns a user of the session who gets the permission a with another password, or "".
+// userWithOtherPassword returns a session user to whom entries grant the admin permission under a different
+// password, or "".
 func (k *aclCheck) userWithOtherPassword(entries []wire.ACL) string {
 	for _, e := range entries {
 		if e.Scheme != "digest" || e.Perms&wire.PermAdmin == 0 || backup.IsHidden(e) {
@@ -74,14 +77,14 @@ func (k *aclCheck) userWithOtherPassword(entries []wire.ACL) string {
 	return ""
 }
 
-// errNoIdentity is an entry of the scheme auth from a session that has not logged in. It is an [ops.ErrInvalidACL].
+// errNoIdentity reports an auth entry from an unauthenticated session. It wraps [ops.ErrInvalidACL].
 var errNoIdentity = errtext.New(ops.ErrInvalidACL, "invalid ACL: auth: stands for the identities of this session, and it has none; give --auth")
 
-// serverIdentities returns the identities that only the servers know, or nil before ZooKeeper 3.7.
+// serverIdentities returns the session's identities as the server sees them, or nil before ZooKeeper 3.7.
 func (k *aclCheck) serverIdentities(ctx context.Context) []wire.Identity {
 	if !k.asked {
 		k.asked = true
-		k.others, _ = k.conn.WhoAmI(ctx) // without them, a warning says "may"
+		k.others, _ = k.conn.WhoAmI(ctx) // on failure, the warning says "may lose"
 	}
 	return k.others
 }
@@ -91,7 +94,7 @@ func (k *aclCheck) isAnonymous(ctx context.Context) bool {
 	return len(k.digests) == 0 && k.serverIdentities(ctx) != nil && !slices.ContainsFunc(k.others, hasLoggedIn)
 }
 
-// administers reports whether the session is known to have the permission a under an ACL.
+// administers reports whether an ACL is known to grant the session the admin permission.
 func (k *aclCheck) administers(ctx context.Context, entries []wire.ACL) bool {
 	return k.permits(ctx, entries, wire.PermAdmin)
 }
@@ -112,7 +115,8 @@ func (k *aclCheck) permits(ctx context.Context, entries []wire.ACL, perm wire.Pe
 	})
 }
 
-// lockout says in a few words what the session loses, or is "".
+// lockout describes where the session would lose the admin permission. It returns "" if there is no such
+// znode.
 func (k *aclCheck) lockout() string {
 	if k.losses == 0 {
 		return ""
@@ -127,7 +131,8 @@ func (k *aclCheck) lockout() string {
 	return fmt.Sprintf("this session %s the permission a on %s", verb, znodes)
 }
 
-// reportACLs gives the warnings of a check, also for a preview. It returns why the servers would refuse the change.
+// reportACLs prints the warnings of a check, even in a dry run. It returns an error if the servers would
+// reject the change.
 func (g *Gate) reportACLs(k *aclCheck) error {
 	if k.anonymous != "" {
 		return &ops.Error{Op: g.Command, Path: k.anonymous, Err: errNoIdentity}
@@ -144,7 +149,7 @@ func (g *Gate) reportACLs(k *aclCheck) error {
 	return nil
 }
 
-// checkEdit checks what an edit makes of ACLs.
+// checkEdit checks the ACLs that result from applying edit to lists.
 func checkEdit(ctx context.Context, conn *ops.Conn, lists []acl.List, version int32, edit acl.Edit) *aclCheck {
 	k := newACLCheck(conn)
 	for _, l := range lists {
@@ -155,8 +160,8 @@ func checkEdit(ctx context.Context, conn *ops.Conn, lists []acl.List, version in
 	return k
 }
 
-// WarnOfACL gives the warnings of [Gate.ChangeACLs] for a command that replaces ACLs by itself. It leaves all
-// failures to that command.
+// WarnOfACL prints the same warnings as [Gate.ChangeACLs], for a command that replaces ACLs directly. It
+// ignores errors, which that command will report.
 func (g *Gate) WarnOfACL(ctx context.Context, conn *ops.Conn, path string, recursive bool, version int32, entries []wire.ACL) {
 	k := newACLCheck(conn)
 	if k.administers(ctx, entries) {

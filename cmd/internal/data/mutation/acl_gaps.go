@@ -14,8 +14,9 @@ import (
 
 const keepACL hints.Hint = "if a lock has created {path}, it is a container, which the servers delete with this ACL when it is empty: `zooctl create {keeper} --default-acl parent` keeps it"
 
-// warnOfGaps names the roots that have got a closed ACL which does not protect their recipes for long, or not
-// completely.
+// warnOfGaps warns when a newly restricted ACL on one of roots does not fully protect a recipe. The znode may
+// be a container that is deleted together with its ACL, or the recipe's children or sibling znodes may still
+// be unrestricted.
 func (g *Gate) warnOfGaps(ctx context.Context, conn *ops.Conn, roots []string, recursive bool, changed []acl.Changed) {
 	search := containerSearch{conn: conn, left: maxContainerReads}
 	for _, c := range changed {
@@ -34,13 +35,13 @@ func (g *Gate) warnOfGaps(ctx context.Context, conn *ops.Conn, roots []string, r
 	}
 }
 
-// openSiblings returns the open znodes that a recipe at path keeps beside it.
+// unrestrictedSiblings returns the sibling znodes of the recipe at path that grant everyone all permissions.
 func openSiblings(ctx context.Context, conn *ops.Conn, path string) (open []string) {
 	if path == "/" {
 		return nil
 	}
 	siblings := recipelayout.Siblings(path)
-	found, _ := conn.ACLs(ctx, siblings) // a failure costs only the warning
+	found, _ := conn.ACLs(ctx, siblings) // best effort: only a warning depends on it
 	for i, f := range found {
 		if f.Err == nil && ops.WorldPerms(f.ACL) == wire.PermAll {
 			open = append(open, siblings[i])
@@ -60,24 +61,25 @@ func hasRecipeFolders(ctx context.Context, conn *ops.Conn, path string) bool {
 	})
 }
 
-// The limits of what the warnings may cost.
+// Limits on the reads made only to produce warnings.
 const (
 	maxContainerReads = 100
 	maxListed         = 1000 // children; a longer list may not fit into a reply
 )
 
-// containerSearch recognizes the containers of locks by their content. Servers do not tell a container from a
-// persistent znode.
+// containerSearch guesses from its contents whether a znode is a container created by a lock. Servers report
+// containers and persistent znodes identically.
 type containerSearch struct {
 	conn  *ops.Conn
 	left  int
-	locks int // how many it has found in use
+	locks int // number of znodes found in use by a recipe
 }
 
-// mayVanish reports whether a znode has had children, and holds nothing but locks.
+// mayVanish reports whether a znode looks like a lock's container: it has had children and contains only
+// locks.
 func (s *containerSearch) mayVanish(ctx context.Context, path string) bool {
 	if s.left == 0 {
-		return true // all znodes so far are those of locks
+		return true // out of reads, and every znode so far belonged to a lock
 	}
 	s.left--
 	stat, err := s.conn.Stat(ctx, path)

@@ -12,8 +12,9 @@ import (
 
 const keepContainer hints.Hint = "if a lock has created {path}, it is a container, which the servers delete with this value when it is empty: `zooctl create {keeper}` keeps it"
 
-// keepValue follows a write that has left a znode with this stat. The first value of a znode that a lock has created
-// would vanish with it, since that is a container.
+// preserveContainerValue runs after a write that returned stat. A znode created by a lock is a container, so
+// the servers would delete it, value included, once it is empty. After the first write to such a znode, this
+// adds a placeholder child if a lock is in use, and otherwise prints a warning.
 func (g *Gate) keepValue(ctx context.Context, conn *ops.Conn, path string, stat ops.Stat) {
 	if stat.Version != 1 || stat.Cversion == 0 || stat.DataLength == 0 || stat.NumChildren > maxListed || path == "/" {
 		return
@@ -24,7 +25,7 @@ func (g *Gate) keepValue(ctx context.Context, conn *ops.Conn, path string, stat 
 		_, _, isClient := recipelayout.Split(name)
 		return !isClient && !search.mayVanish(ctx, ops.Join(path, name))
 	}
-	isSemaphore := slices.Contains(names, recipelayout.Permits) // its value is meant to end with it
+	isSemaphore := slices.Contains(names, recipelayout.Permits) // a semaphore's value is meant to be deleted with the container
 	if err != nil || isSemaphore || slices.ContainsFunc(names, stays) {
 		return
 	}

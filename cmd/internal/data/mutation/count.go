@@ -2,7 +2,7 @@ package mutation
 
 import "strconv"
 
-// Znodes words a number of znodes for a question or a message.
+// Znodes formats a count as "1 znode" or "N znodes".
 func Znodes(n int) string {
 	if n == 1 {
 		return "1 znode"

@@ -13,8 +13,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// record runs the write of a change against the log of a dry run. It passes no guard, so it does not rely on Do for
-// the context that keeps the write from the servers.
+// recordDryRun runs c.write against the dry-run log. Since the safeguards are skipped, it attaches the log to
+// the context itself instead of trusting Do to keep the writes from the servers.
 func (g *Gate) record(c *change) error {
 	return g.Do(func(ctx context.Context, conn *ops.Conn) error {
 		err := c.write(dryrun.With(ctx, g.DryRun), conn)
@@ -23,7 +23,7 @@ func (g *Gate) record(c *change) error {
 	})
 }
 
-// writeProgress is Progress for the writing, of which a dry run shows nothing.
+// writeProgress returns the progress bar for a write phase. The bar is hidden in a dry run.
 func (g *Gate) writeProgress(phase string, total int) Bar {
 	if g.DryRun != nil {
 		return hiddenBar{}
@@ -31,13 +31,13 @@ func (g *Gate) writeProgress(phase string, total int) Bar {
 	return g.Progress(phase, total)
 }
 
-// warnOfRecorded checks the ACLs above the subtrees that a dry run has created or deleted.
+// warnOfRecorded checks the parent ACL of each subtree that a dry run would create or delete.
 func (g *Gate) warnOfRecorded(ctx context.Context) {
 	for _, action := range []dryrun.Action{dryrun.Create, dryrun.Delete} {
 		tops := make(map[*ops.Conn][]string)
 		for w, session := range g.DryRun.All() {
 			has := func(a dryrun.Action) bool { return g.DryRun.Has(dryrun.Write{Action: a, Path: ops.Parent(w.Path)}) }
-			if conn, ok := session.(*ops.Conn); ok && w.Action == action && !has(action) && !has(dryrun.Change) { // which may open its ACL
+			if conn, ok := session.(*ops.Conn); ok && w.Action == action && !has(action) && !has(dryrun.Change) { // a change to the parent may relax its ACL
 				tops[conn] = append(tops[conn], w.Path)
 			}
 		}
@@ -47,8 +47,8 @@ func (g *Gate) warnOfRecorded(ctx context.Context) {
 	}
 }
 
-// warnOfClosedParents names a parent whose ACL does not let the session create or delete the znodes at paths. That is
-// only a warning, since servers may be set to ignore ACLs.
+// warnOfRestrictedParents warns if a parent's ACL does not let the session create or delete the znodes at
+// paths. This is not an error, because servers can be configured to skip ACL checks.
 func (g *Gate) warnOfClosedParents(ctx context.Context, conn *ops.Conn, action dryrun.Action, paths []string) {
 	perm, letter := wire.PermCreate, "c"
 	if action == dryrun.Delete {
@@ -59,7 +59,7 @@ func (g *Gate) warnOfClosedParents(ctx context.Context, conn *ops.Conn, action d
 		set[ops.Parent(path)] = true
 	}
 	parents := slices.Sorted(maps.Keys(set))
-	found, _ := conn.ACLs(ctx, parents) // a failure costs only the warning
+	found, _ := conn.ACLs(ctx, parents) // best effort: only a warning depends on it
 	k := newACLCheck(conn)
 	var closed []string
 	for i, f := range found {

@@ -12,8 +12,8 @@ import (
 	"github.com/zooctl/zooctl/ops/journal"
 )
 
-// DeleteFound deletes the znodes below patterns that a filter selects, and returns their number. A znode that
-// has changed since stays, because it may no longer fulfil the conditions.
+// DeleteFound deletes the znodes below patterns that match filter and returns their number. A znode that
+// changed after it was selected is kept, because it may no longer match.
 func (g *Gate) DeleteFound(patterns []string, filter *find.Filter, noPreserveRoot bool) (deleted int, err error) {
 	var victims []ops.Entry
 	var failures ops.Failures
@@ -62,7 +62,7 @@ func selectFound(ctx context.Context, conn *ops.Conn, patterns []string, filter 
 	return victims, failures, err
 }
 
-// deletable collects the znodes that do not belong to the servers.
+// deletable collects the found znodes, except for the root and ZooKeeper's internal znodes.
 func deletable(conn *ops.Conn, found iter.Seq2[ops.Visit, error]) ([]ops.Entry, error) {
 	var all []ops.Entry
 	for v, err := range found {

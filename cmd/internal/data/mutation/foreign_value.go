@@ -9,8 +9,9 @@ import (
 	"github.com/zooctl/zooctl/ops/journal"
 )
 
-// SaveForeignValue comes before a recipe gives a znode the value next, or deletes it if that is nil. If the znode has a
-// value, and isOwn does not know it as the recipe's, an entry for undo takes the place of the mark.
+// SaveForeignValue protects user data that a recipe is about to overwrite. Call it before the recipe sets the
+// znode to next, or deletes it if next is nil. If the znode has a value that isOwn does not recognize as the
+// recipe's, the mark is replaced by a full undo entry.
 func (m *Mark) SaveForeignValue(ctx context.Context, conn *ops.Conn, path string, next []byte, isOwn func([]byte) bool) error {
 	var data []byte
 	err := ops.Retry(ctx, ops.Unanswered, func() (err error) {
@@ -18,7 +19,7 @@ func (m *Mark) SaveForeignValue(ctx context.Context, conn *ops.Conn, path string
 		return err
 	})
 	switch {
-	case errors.Is(err, ops.ErrNoNode), errors.Is(err, ops.ErrNoAuth): // the write needs no permission to read
+	case errors.Is(err, ops.ErrNoNode), errors.Is(err, ops.ErrNoAuth): // writing does not require the read permission
 		return nil
 	case err != nil || len(data) == 0 || isOwn(data):
 		return err
@@ -30,17 +31,17 @@ func (m *Mark) SaveForeignValue(ctx context.Context, conn *ops.Conn, path string
 			return err
 		}
 		m.g.save(&m.c)
-		if m.c.saved.ID == 0 && m.c.unmark != nil && !m.c.warned { // a script is told, too
+		if m.c.saved.ID == 0 && m.c.unmark != nil && !m.c.warned { // warn even without a terminal
 			m.g.Notice(m.g.entry(&m.c).Command + ": the value of " + path + " cannot be kept for undo")
 		}
 		if err := m.c.draft.Verify(ctx, conn); m.c.saved.ID == 0 || !errors.Is(err, backup.ErrConflict) {
 			return err
 		}
 	}
-	return nil // the journal has one of the last values
+	return nil // the znode keeps changing; the journal holds a recent value
 }
 
-// draftOfValue returns the change that gives a znode the value next, or deletes it if that is nil.
+// draftOfValue returns a journal draft for setting a znode to next, or deleting it if next is nil.
 func draftOfValue(ctx context.Context, conn *ops.Conn, path string, next []byte) (*journal.Draft, error) {
 	draft := &journal.Draft{}
 	if next == nil {

@@ -11,14 +11,15 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// MoveSteps are called by a move that is not done in one transaction, or not known to be.
+// MoveSteps holds callbacks for a move that is not atomic, or whose single transaction had an unknown
+// outcome.
 type MoveSteps struct {
 	Copying func(context.Context) error // before the copy
 	Copied  func() error                // before the deletion
 }
 
-// Move moves a subtree of this ensemble to the place of a plan, which may be on another ensemble. Both sides
-// share one question and one entry of the journal.
+// Move moves a subtree of this ensemble to the destination of a plan, which may be on another ensemble. One
+// confirmation prompt and one journal entry cover both the source and the destination.
 func (g *Gate) Move(source *backup.Move, to *Plan, steps MoveSteps) error {
 	if err := to.g.Do(to.complete); err != nil {
 		return err
@@ -63,13 +64,14 @@ func (g *Gate) Move(source *backup.Move, to *Plan, steps MoveSteps) error {
 	return to.g.admitAndRun(&to.change)
 }
 
-// mayBeApplied reports whether a transaction that was repeated until err may have been applied.
+// mayBeApplied reports whether a transaction may have been applied although its retries finally failed with
+// err.
 func mayBeApplied(err error) bool {
 	refused := isRefusal(err) || errors.Is(err, backup.ErrConflict) || errors.Is(err, wire.CodeQuotaExceeded)
 	return err != nil && (!refused || errors.Is(err, ops.ErrNoServer))
 }
 
-// MoveOut deletes a subtree after store has put a lasting copy into the file or folder with this name.
+// MoveOut deletes a subtree after store has written a durable copy to the named file or directory.
 func (g *Gate) MoveOut(source *backup.Move, name string, store func(context.Context) error) error {
 	c := &change{subject: source.Root(), draft: &journal.Draft{}}
 	c.effect = fmt.Sprintf("moves %s (%s) from %s to the local %s", source.Root(), Znodes(source.Len()), g.Ensemble, name)
@@ -90,7 +92,8 @@ func (g *Gate) MoveOut(source *backup.Move, name string, store func(context.Cont
 	return g.admitAndRun(c)
 }
 
-// addRemoval reads the source of a move for the journal, which a dry run does not write.
+// addRemoval records the source of a move in the journal draft. A dry run saves nothing, so it skips the
+// reads.
 func (g *Gate) addRemoval(ctx context.Context, conn *ops.Conn, d *journal.Draft, source *backup.Move) error {
 	if g.DryRun != nil {
 		return nil

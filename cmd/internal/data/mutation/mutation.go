@@ -1,8 +1,9 @@
-// Package mutation is the one way by which commands change znodes.
+// Package mutation implements the pipeline through which commands modify znodes.
 //
-// Each method of [Gate] selects znodes and merges overlaps. Then it hands a change to admitAndRun, which checks the
-// guards, asks once, saves the old state for undo, and writes. A change that is not saved leaves a mark in the
-// journal instead.
+// Each method of [Gate] selects znodes, merges overlapping selections, and passes a change to admitAndRun.
+// That function checks the safeguards (--read-only and --protected), prompts for confirmation at most once,
+// saves the old state in the undo journal, and writes. If the old state is not saved, the journal gets a mark
+// instead, which records only that the command ran.
 package mutation
 
 import (
@@ -17,15 +18,15 @@ import (
 	"github.com/zooctl/zooctl/ops/journal"
 )
 
-// The refusals of the guards.
+// Errors returned when a safeguard rejects a change.
 var (
 	ErrReadOnly  = errors.New("refused: the connection is read-only")
 	ErrProtected = errors.New("refused: the context is protected")
 )
 
-// Ensemble is the target of a change, with its guards.
+// Ensemble describes the target of a change and its safeguards.
 type Ensemble struct {
-	Servers   string // as --servers takes them
+	Servers   string // connection string
 	Context   string // may be empty
 	Name      string // for messages
 	ReadOnly  bool
@@ -55,30 +56,33 @@ func (hiddenBar) Set(int)          {}
 func (hiddenBar) Show(string, int) {}
 func (hiddenBar) Stop()            {}
 
-// Work is a step that needs the servers.
+// Work is a function that runs on a session.
 type Work = func(context.Context, *ops.Conn) error
 
-// Gate admits the changes of one command to one ensemble.
+// Gate is the mutation pipeline for one command and one ensemble. It applies the safeguards, confirmation and
+// undo journal to each change.
 type Gate struct {
 	Command  string
 	Ensemble Ensemble
 	Journal  journal.Journal
 	Imports  backup.Memory // may be nil
 
-	// DryRun, if set, gets the writes instead of the servers. No guard applies then, and the journal stays as it is.
+	// DryRun, if set, records the writes instead of sending them. The safeguards are then skipped and the
+	// journal is not modified.
 	DryRun *dryrun.Log
 
-	Confirmed bool                        // the user has agreed, by --yes or by an answer
-	Ask       func(question string) error // nil without a terminal
-	Typed     bool                        // a user has typed the command, even if its input is a pipe
+	Confirmed bool                        // the user passed --yes or confirmed a prompt
+	Ask       func(question string) error // prompts for confirmation; nil without a terminal
+	Typed     bool                        // the command was typed interactively, even if stdin is a pipe
 	Notice    func(message string)
 	Progress  func(phase string, total int) Bar
 
-	// Do runs work on the session. Questions come between its calls, so that they use up no timeout.
+	// Do runs work on the session. Prompts happen between calls, so they do not count against the timeout.
 	Do func(Work) error
 }
 
-// Check refuses what no answer could allow. Commands call it early, to spare the user needless work.
+// Check returns an error if the safeguards forbid writing and no prompt could override them. Commands call it
+// early to fail fast.
 func (g *Gate) Check() error {
 	switch {
 	case g.Ensemble.ReadOnly:
@@ -89,19 +93,19 @@ func (g *Gate) Check() error {
 	return nil
 }
 
-// Admit checks the guards for a command that cannot say yet what it will write.
+// Admit checks the safeguards, prompting if necessary, for a command whose writes are not known in advance.
 func (g *Gate) Admit() error {
 	_, err := g.admit(&change{})
 	return err
 }
 
-// Mark stands for an unsaved command in the journal.
+// Mark is the journal's record that a command ran without saving the old state.
 type Mark struct {
 	g *Gate
 	c change
 }
 
-// Unsaved admits a command that does its own writing, and leaves its mark.
+// Unsaved calls Admit for a command that writes directly, and adds a mark to the journal.
 func (g *Gate) Unsaved() (*Mark, error) {
 	if err := g.Admit(); err != nil {
 		return nil, err
@@ -111,7 +115,7 @@ func (g *Gate) Unsaved() (*Mark, error) {
 	return m, nil
 }
 
-// Done takes the result of the command, and removes the mark after a refusal.
+// Done removes the mark if err, the command's result, shows that nothing was written.
 func (m *Mark) Done(err error) {
 	if _, partial := errors.AsType[ops.Failures](err); !partial && isRefusal(err) {
 		m.g.discard(&m.c)
@@ -120,27 +124,27 @@ func (m *Mark) Done(err error) {
 
 func (g *Gate) onTerminal() bool { return g.Ask != nil }
 
-// needsConfirmation reports whether a change needs an answer.
+// needsConfirmation reports whether to prompt the user before a change.
 func (g *Gate) needsConfirmation(risky bool) bool {
 	return g.onTerminal() && !g.Confirmed && (risky || g.Ensemble.Protected)
 }
 
-// change is a selection on its way through the gate.
+// change holds the state of one mutation as it passes through the pipeline.
 type change struct {
 	subject string // the paths, for the journal
-	effect  string // for the question: "deletes /a from cluster dev"
-	risky   bool   // ask on every ensemble
-	lockout string // what the session loses by a new ACL, which undo cannot take back; or ""
-	source  *Gate  // the other ensemble of a move
+	effect  string // for the prompt: "deletes /a from cluster dev"
+	risky   bool   // prompt even if the ensemble is not protected
+	lockout string // describes a loss of the admin permission, which undo cannot revert; or ""
+	source  *Gate  // source ensemble of a move between ensembles
 
-	draft   *journal.Draft // nil leaves only a mark
+	draft   *journal.Draft // undo data; if nil, the journal gets only a mark
 	valueOf string         // the znode, if the change only sets one value
-	refresh Work           // runs after a question, which may have taken long; may be nil
+	refresh Work           // rereads state that may have gone stale during a prompt; may be nil
 	write   Work
 
 	saved  journal.Entry // its ID is 0 until the draft is saved
 	unmark []func()
-	warned bool // the user knows that undo cannot restore the change
+	warned bool // the user has been warned that the change cannot be undone
 }
 
 // gates returns the gates of all ensembles that c changes.
@@ -175,7 +179,7 @@ func (g *Gate) admit(c *change) (asked bool, err error) {
 		if err := side.Check(); err != nil {
 			return false, err
 		}
-		asked = asked || side.needsConfirmation(c.risky || (c.lockout != "" && g.Typed)) // a script on a terminal is only warned
+		asked = asked || side.needsConfirmation(c.risky || (c.lockout != "" && g.Typed)) // a lockout prompts only for typed commands; scripts get a warning
 	}
 	if !asked {
 		return false, nil
@@ -192,7 +196,7 @@ func (g *Gate) admit(c *change) (asked bool, err error) {
 	return true, err
 }
 
-// isRefusal reports whether a request has certainly changed nothing.
+// isRejection reports whether err guarantees that the request changed nothing.
 func isRefusal(err error) bool {
 	refusals := []error{
 		ops.ErrNoNode, ops.ErrNodeExists, ops.ErrNotEmpty, ops.ErrBadVersion, ops.ErrNoAuth, ops.ErrBadPath, ops.ErrBadArguments,

@@ -13,7 +13,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// Plan is what makes znodes like those of a tree.
+// Plan holds the writes that make an ensemble's znodes match a source tree.
 type Plan struct {
 	change
 
@@ -23,11 +23,11 @@ type Plan struct {
 	deleted []string
 	pruned  int // deleted so far
 	started bool
-	bar     Bar // of the current phase
+	bar     Bar // progress bar of the current phase
 }
 
-// NewPlan compares a tree with the ensemble. It writes nothing, so no guard applies. report, which may be nil,
-// gets every step that would write.
+// NewPlan compares a tree with the ensemble. It writes nothing, so the safeguards do not apply. If report is
+// not nil, it is called for every step that would write.
 func (g *Gate) NewPlan(ctx context.Context, conn *ops.Conn, tree backup.Tree, opts backup.ImportOptions, report func(backup.Step)) (*Plan, error) {
 	p := &Plan{g: g, conn: conn, bar: g.Progress("compared", 0)}
 	defer p.bar.Stop()
@@ -69,7 +69,8 @@ func (g *Gate) NewPlan(ctx context.Context, conn *ops.Conn, tree backup.Tree, op
 	return p, g.reportReview(review, p.Unread() == nil)
 }
 
-// Counts returns how many znodes the plan treats in each way. After Run, it counts only deletions that happened.
+// Counts returns the number of znodes for each action. After Run, it counts only the deletions that
+// succeeded.
 func (p *Plan) Counts() backup.Counts {
 	n := p.plan.Counts()
 	if p.started {
@@ -84,7 +85,7 @@ func (p *Plan) Changes() int {
 	return n[backup.Create] + n[backup.Change] + n[backup.Delete]
 }
 
-// Advances returns how many znodes have counters that the plan advances.
+// Advances returns the number of znodes whose counters the plan advances.
 func (p *Plan) Advances() int { return p.plan.Advances() }
 
 // Unread returns the znodes that were not compared, as an error of the type [ops.Failures], or nil.
@@ -122,7 +123,8 @@ func stateOf(n *backup.Node) *journal.State {
 	return s
 }
 
-// complete adds what the comparison has not read to the draft, which a dry run does not save.
+// completeDraft adds missing parents and the old state of pruned znodes to the journal draft, since the
+// comparison does not read them. It does nothing in a dry run.
 func (p *Plan) complete(ctx context.Context, conn *ops.Conn) error {
 	if p.g.DryRun != nil {
 		return nil
@@ -134,17 +136,18 @@ func (p *Plan) complete(ctx context.Context, conn *ops.Conn) error {
 	return err
 }
 
-// PreserveRoot refuses a plan that deletes every znode below "/", which an empty variable in the path can cause.
+// PreserveRoot rejects a plan that deletes every znode below "/". An unset shell variable in the path can
+// produce such a plan.
 func (p *Plan) PreserveRoot() error {
 	n := p.plan.Counts()
-	shared := n[backup.Keep] + n[backup.Change] + n[backup.Finish] + n[backup.Unread] // with "/" itself
+	shared := n[backup.Keep] + n[backup.Change] + n[backup.Finish] + n[backup.Unread] // includes "/" itself
 	if p.subject == "/" && n[backup.Delete] > 0 && shared <= 1 {
 		return &ops.Error{Op: p.g.Command, Path: "/", Err: ErrEverything}
 	}
 	return nil
 }
 
-// Run carries the plan out. With ask, it asks on a terminal even if the ensemble is not protected.
+// Run executes the plan. If ask is true, it prompts on a terminal even if the ensemble is not protected.
 func (p *Plan) Run(ask bool) error {
 	if err := p.g.Do(p.complete); err != nil {
 		return err
@@ -172,7 +175,7 @@ func (p *Plan) run(ctx context.Context, conn *ops.Conn) error {
 	return err
 }
 
-// reportStop says how far a plan has got that has ended early, and so has no summary.
+// reportStop reports the progress of a plan that was aborted and therefore prints no summary.
 func (p *Plan) reportStop(err error) {
 	created, changed := p.plan.Written()
 	if _, partial := errors.AsType[ops.Failures](err); err == nil || partial || created+changed+p.pruned == 0 {
@@ -186,7 +189,7 @@ func (p *Plan) reportStop(err error) {
 		p.g.Command, p.subject, atLeast, Znodes(created+changed+p.pruned), created, changed, p.pruned))
 }
 
-// discardIfRefused takes the plan out of the journal if the servers have refused its first write.
+// discardIfRejected removes the plan's journal entry if the servers rejected its first write.
 func (p *Plan) discardIfRefused(ctx context.Context, conn *ops.Conn, err error) {
 	if isRefusal(err) && p.draft.Err() == nil && p.draft.Verify(ctx, conn) == nil {
 		p.g.discard(&p.change)

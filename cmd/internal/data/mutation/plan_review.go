@@ -11,7 +11,7 @@ import (
 	"github.com/zooctl/zooctl/ops/backup"
 )
 
-// planReview looks through the steps of a plan for what the user has hardly meant.
+// planReview checks the steps of a plan for likely user mistakes.
 type planReview struct {
 	root  string
 	acls  *aclCheck
@@ -19,7 +19,7 @@ type planReview struct {
 
 	misspelt  []selector.Misspelt
 	pruning   bool
-	unguarded error // for the first deletion that a misspelt pattern would have prevented
+	unguarded error // error for the first deletion that a misspelt pattern was meant to prevent
 }
 
 func newPlanReview(ctx context.Context, conn *ops.Conn, root string) *planReview {
@@ -40,7 +40,7 @@ func (r *planReview) add(ctx context.Context, s backup.Step) {
 }
 
 func (r *planReview) addDeletion(path string) {
-	if !r.pruning { // a plan reports deletions when it has seen all znodes, so the hits are final
+	if !r.pruning { // deletions are reported after all znodes were visited, so the match counts are final
 		r.pruning, r.misspelt = true, r.tally.FromRoot(r.root, r.acls.conn.Absolute("/"))
 	}
 	for _, m := range r.misspelt {
@@ -53,8 +53,8 @@ func (r *planReview) addDeletion(path string) {
 	}
 }
 
-// reportReview gives the warnings about a plan, or refuses it. A selector may match what a plan that is not complete
-// could not read.
+// reportReview prints the warnings about a plan, or rejects it. Unmatched selectors are reported only if the
+// plan is complete, because they might match znodes that could not be read.
 func (g *Gate) reportReview(r *planReview, complete bool) error {
 	if r.unguarded != nil {
 		return &failure.Failure{Op: g.Command, Path: r.root, Err: r.unguarded}

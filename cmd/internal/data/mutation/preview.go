@@ -11,10 +11,12 @@ import (
 	"github.com/zooctl/zooctl/ops/find"
 )
 
-// The previews of deletions share only the selection with the write. Whether a znode goes is the verdict of the
-// servers, which they get from one batch of reads; a recorder would need a round trip for each znode.
+// Dry runs of deletions share only the selection code with the real deletion. They predict which deletions
+// the servers would accept from one batch of reads. Running against the dry-run log would need a round trip
+// per znode.
 
-// PreviewRemove returns the znodes that [Gate.Remove] would try to delete, and the failures that reading shows.
+// PreviewRemove returns the znodes that [Gate.Remove] would try to delete, and the failures that reads can
+// predict.
 func (g *Gate) PreviewRemove(patterns []string, opts ops.RemoveOptions) (victims []ops.Entry, err error) {
 	r := &removal{g: g, opts: opts}
 	err = g.Do(func(ctx context.Context, conn *ops.Conn) error {
@@ -49,10 +51,10 @@ func (g *Gate) PreviewRemove(patterns []string, opts ops.RemoveOptions) (victims
 	return victims, r.failures.OrNil()
 }
 
-// whyKept returns the error with which a server would refuse to delete a znode.
+// predictDeleteError returns the error with which a server would reject the deletion of a znode, or nil.
 func whyKept(f ops.Found, version, deletedChildren int32) error {
 	switch {
-	case errors.Is(f.Err, ops.ErrNoAuth): // the parent's ACL decides
+	case errors.Is(f.Err, ops.ErrNoAuth): // deletion depends only on the parent's ACL
 		return nil
 	case f.Err != nil:
 		return f.Err
@@ -81,7 +83,7 @@ func (g *Gate) PreviewDeleteFound(patterns []string, filter *find.Filter, noPres
 	}
 	var deleted []ops.Entry
 	deletedChildren := make(map[string]int32)
-	for _, v := range slices.Backward(victims) { // as in the deletion
+	for _, v := range slices.Backward(victims) { // children first, as in the real deletion
 		if v.Stat != nil && v.Stat.NumChildren > deletedChildren[v.Path] {
 			g.Notice(v.Path + " would stay, because it has children that are not deleted")
 			continue

@@ -18,14 +18,14 @@ type Removed struct {
 	Removed int    `json:"removed"`
 }
 
-// removal is one call of Remove.
+// removal holds the state of one call to Remove.
 type removal struct {
 	change
 
 	g           *Gate
 	opts        ops.RemoveOptions
 	roots       []string
-	nodesByRoot map[string][]ops.Entry // by root: the znodes as the draft has them
+	nodesByRoot map[string][]ops.Entry // znodes to delete under each root, as saved in the draft
 	total       int                    // counted only on a terminal
 	deleted     int
 	bar         Bar
@@ -37,7 +37,7 @@ type removal struct {
 func (g *Gate) Remove(patterns []string, opts ops.RemoveOptions) ([]Removed, error) {
 	r := &removal{g: g, opts: opts}
 	r.opts.Progress = r
-	r.opts.ExactVersion = true // as in rm -v 0
+	r.opts.ExactVersion = true // version 0 is a real version, as in rm -v 0
 	r.refresh = r.readAll
 	r.write = r.deleteAll
 	err := g.Do(func(ctx context.Context, conn *ops.Conn) error {
@@ -84,7 +84,7 @@ func (r *removal) selectRoots(ctx context.Context, conn *ops.Conn, patterns []st
 	return nil
 }
 
-// describe counts the znodes for the question and the progress bar.
+// describe counts the znodes for the confirmation prompt and the progress bar.
 func (r *removal) describe(ctx context.Context, conn *ops.Conn) error {
 	if !r.g.onTerminal() {
 		return nil
@@ -123,7 +123,7 @@ func (r *removal) readAll(ctx context.Context, conn *ops.Conn) error {
 	return r.read(ctx, conn, r.roots...)
 }
 
-// read adds znodes to the draft and to the victims.
+// read adds the znodes at roots to the journal draft and to r.nodesByRoot.
 func (r *removal) read(ctx context.Context, conn *ops.Conn, roots ...string) error {
 	if !r.opts.Recursive {
 		found, err := r.draft.AddDeletions(ctx, conn, roots)
@@ -172,7 +172,9 @@ func (r *removal) deleteAll(ctx context.Context, conn *ops.Conn) error {
 	return r.failures.OrNil()
 }
 
-// deleteRoot deletes znodes only as they were saved. It saves again what other clients have written meanwhile.
+// deleteRoot deletes znodes only at the versions saved in the journal, so that undo restores the latest data.
+// If another client writes in between, it saves again and retries. Without a usable draft it falls back to a
+// plain removal.
 func (r *removal) deleteRoot(ctx context.Context, conn *ops.Conn, root string) error {
 	for try := 1; r.draft != nil && r.draft.Err() == nil; try++ {
 		again, err := r.deleteSaved(ctx, conn, root)
@@ -225,7 +227,7 @@ func (r *removal) deleteSaved(ctx context.Context, conn *ops.Conn, root string) 
 	return changed || len(final) == 0, final.OrNil()
 }
 
-// stoppedAfter says how much a failed removal has deleted.
+// stoppedAfter describes how many znodes a failed removal deleted.
 func stoppedAfter(n int, err error) string {
 	atLeast := ""
 	if errors.Is(err, ops.ErrOutcomeUnknown) {

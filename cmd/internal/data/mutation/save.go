@@ -10,15 +10,15 @@ import (
 	"github.com/zooctl/zooctl/ops/journal"
 )
 
-// saveTries limits how often a change is read and saved again because other clients write its znodes. After
-// that it is written without being saved: a busy client must not keep an operator out.
+// maxSaveAttempts limits how often a change is reread and saved because other clients modify its znodes.
+// After that the change is written without undo data, so that a busy client cannot block an operator.
 const saveTries = 8
 
 var errBusy = errors.New("other clients change the znodes faster than they can be saved")
 
 var errOnlyEphemerals = errors.New("ephemeral znodes cannot be restored")
 
-// checkUndoable returns why save is going to fail, while the user can still say no.
+// checkUndoable predicts whether saving c will fail, so that the confirmation prompt can mention it.
 func (g *Gate) checkUndoable(c *change) error {
 	switch {
 	case c.draft == nil:
@@ -33,12 +33,14 @@ func (g *Gate) checkUndoable(c *change) error {
 	return nil
 }
 
-// isDiskFull tells a journal that has stopped working from that of a service, which never had a folder.
+// isDiskFull reports whether the journal ran out of space. That always deserves a warning, unlike the errors
+// of a service that never had a journal directory.
 func isDiskFull(err error) bool {
 	return errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) || errors.Is(err, syscall.EFBIG)
 }
 
-// save brings the journal up to date with the draft of c. If that fails, the command continues with a mark.
+// save writes c.draft to the journal. If there is no draft or saving fails, it adds a mark instead and the
+// command continues.
 func (g *Gate) save(c *change) {
 	if g.DryRun != nil {
 		return
@@ -90,10 +92,10 @@ func (g *Gate) entry(c *change) journal.Entry {
 	return e
 }
 
-// discard takes a change that has written nothing out of the journal.
+// discard removes the journal entry and marks of a change that wrote nothing.
 func (g *Gate) discard(c *change) {
 	if c.saved.ID != 0 {
-		_ = g.Journal.Discard(c.saved.ID) // undo finds nothing to do in an entry that stays
+		_ = g.Journal.Discard(c.saved.ID) // a leftover entry is harmless: undo finds nothing to do
 	}
 	for _, unmark := range c.unmark {
 		unmark()
@@ -101,7 +103,7 @@ func (g *Gate) discard(c *change) {
 	c.saved, c.unmark = journal.Entry{}, nil
 }
 
-// discardIfFailed is for changes that consist of one request.
+// discardIfFailed discards a single-request change if the request definitely failed. It returns err.
 func (g *Gate) discardIfFailed(c *change, err error) error {
 	if err != nil && !errors.Is(err, ops.ErrOutcomeUnknown) {
 		g.discard(c)
@@ -109,8 +111,8 @@ func (g *Gate) discardIfFailed(c *change, err error) error {
 	return err
 }
 
-// forgetKept takes the znodes that a deletion has kept out of the journal. Their changes would make undo refuse
-// the others.
+// forgetUndeleted removes the znodes that could not be deleted from the journal entry. Otherwise undo would
+// see them as conflicts and refuse to restore the rest.
 func (g *Gate) forgetKept(c *change, d *journal.Draft, err error) {
 	kept, partial := errors.AsType[ops.Failures](err)
 	if !partial {
@@ -122,8 +124,9 @@ func (g *Gate) forgetKept(c *change, d *journal.Draft, err error) {
 	g.save(c)
 }
 
-// scriptDraft returns the draft for a change of single znodes. Scripts make such changes in loops, where
-// saving would cost an fsync each and push all other entries out of the journal.
+// interactiveDraft returns an empty draft for a single-znode change, or nil if a script is making the change.
+// Scripts make such changes in loops, where saving would cost an fsync each and evict all other journal
+// entries.
 func (g *Gate) scriptDraft() *journal.Draft {
 	if !g.onTerminal() && !g.Typed {
 		return nil
@@ -142,7 +145,7 @@ func missingParents(ctx context.Context, conn *ops.Conn, path string) (missing [
 	return missing
 }
 
-// addParents adds the missing znodes above path, which a change creates.
+// addParents records in d the creation of the missing ancestors of the path below.
 func addParents(ctx context.Context, conn *ops.Conn, d *journal.Draft, below string) {
 	for _, path := range missingParents(ctx, conn, below) {
 		acl, err := conn.DefaultACL(ctx, path)

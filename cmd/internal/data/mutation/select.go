@@ -12,10 +12,10 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// ErrEverything is a selection of all znodes, which an empty variable in a script can cause.
+// ErrEverything reports an attempt to delete all znodes, which an unset variable in a script can cause.
 var ErrEverything = errtext.New(ops.ErrPreserved, "refused: this would delete every znode")
 
-// distinct returns each path once, in their order.
+// distinct removes duplicates from a copy of paths, preserving order.
 func distinct(paths []string) []string {
 	seen := make(map[string]bool)
 	return slices.DeleteFunc(slices.Clone(paths), func(path string) bool {
@@ -25,7 +25,8 @@ func distinct(paths []string) []string {
 	})
 }
 
-// merge returns paths that select each znode once. With recursive, a path also selects all below it.
+// mergePaths validates paths and removes duplicates. If recursive is true, it also removes descendants of
+// other paths.
 func merge(paths []string, recursive bool) ([]string, error) {
 	selected := make(map[string]bool)
 	for _, path := range paths {
@@ -60,7 +61,7 @@ func childrenFirst(paths []string) {
 	slices.SortStableFunc(paths, func(x, y string) int { return cmp.Compare(rank(x), rank(y)) })
 }
 
-// refuseEverything refuses "/" and patterns such as "/*". matches are the paths that the patterns select.
+// rejectMatchAll rejects "/" and globs such as "/*". matches holds the paths that the patterns matched.
 func refuseEverything(patterns, matches []string) error {
 	for _, text := range patterns {
 		p, err := pattern.ParsePath(text)
@@ -71,7 +72,7 @@ func refuseEverything(patterns, matches []string) error {
 	return nil
 }
 
-// severalOf names the first of several paths.
+// summarizePaths formats paths as "/a" or "/a and 2 more".
 func severalOf(paths []string) string {
 	if len(paths) <= 1 {
 		return strings.Join(paths, "")

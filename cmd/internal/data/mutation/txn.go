@@ -38,7 +38,7 @@ func (g *Gate) Multi(writes []wire.MultiOp) (results []wire.MultiResult, err err
 	if !slices.ContainsFunc(writes, isSequential) || (err != nil && !errors.Is(err, ops.ErrOutcomeUnknown)) {
 		return results, err
 	}
-	// Only the answer has the names of sequential znodes.
+	// The names of sequential znodes are known only from the reply, so add them to the journal now.
 	if err != nil {
 		t.draft.Fail(err)
 	}
@@ -81,7 +81,8 @@ func (g *Gate) commit(t *transaction, send sender) error {
 	return g.admitAndRun(&t.change)
 }
 
-// saveAndSend makes the writes depend on the versions that it saves, and starts over if another client is faster.
+// saveAndSend saves the old state and sends the writes as a compare-and-set on the saved versions. It starts
+// over if another client writes in between.
 func (g *Gate) saveAndSend(ctx context.Context, conn *ops.Conn, t *transaction, send sender) error {
 	for try := 1; t.draft != nil; try++ {
 		pinned, err := t.read(ctx, conn)
@@ -121,7 +122,7 @@ func (g *Gate) saveAndSend(ctx context.Context, conn *ops.Conn, t *transaction, 
 // missingVersion makes a write fail if another client creates a znode that was missing.
 const missingVersion = math.MaxInt32
 
-// read makes a new draft, and returns the writes with the versions that it holds.
+// read builds a new draft from the current state and returns the writes pinned to the versions that it read.
 func (t *transaction) read(ctx context.Context, conn *ops.Conn) ([]wire.MultiOp, error) {
 	t.draft = &journal.Draft{}
 	needsNoState := func(w wire.MultiOp) bool { return w.Op == wire.OpCheck || isSequential(w) }
@@ -161,7 +162,7 @@ func (t *transaction) read(ctx context.Context, conn *ops.Conn) ([]wire.MultiOp,
 	return pinned, nil
 }
 
-// stateAfter returns what a write makes of the znode at path.
+// stateAfter returns the state of the znode at path after w is applied.
 func stateAfter(ctx context.Context, conn *ops.Conn, w wire.MultiOp, path string, before *journal.State) (*journal.State, error) {
 	data := w.Create.Data
 	switch {

@@ -9,8 +9,8 @@ import (
 	"github.com/zooctl/zooctl/ops/journal"
 )
 
-// Undo restores what the command of an entry has changed on this ensemble. source is the gate of e.Source, or
-// nil if the entry has none. A dry run passes no guard.
+// Undo reverts the changes of a journal entry on this ensemble. source is the gate for e.Source, or nil if
+// that field is empty. A dry run skips the safeguards.
 func (g *Gate) Undo(e journal.Entry, source *Gate, opts journal.UndoOptions) (steps []journal.Step, err error) {
 	opts.OnMessage = g.Notice
 	undo := func(ctx context.Context, conn *ops.Conn) (err error) {
@@ -24,7 +24,7 @@ func (g *Gate) Undo(e journal.Entry, source *Gate, opts journal.UndoOptions) (st
 			return err
 		})
 	}
-	c := &change{source: source, write: undo, draft: &journal.Draft{}} // the journal saves an undo by itself
+	c := &change{source: source, write: undo, draft: &journal.Draft{}} // UndoWith saves its own journal entry
 	if changed := g.changedACLs(e); len(changed) > 0 {
 		dryRun := opts.DryRun
 		opts.DryRun = true
@@ -32,7 +32,7 @@ func (g *Gate) Undo(e journal.Entry, source *Gate, opts journal.UndoOptions) (st
 			if checkUndo(ctx, conn, changed, nil).losses == 0 {
 				return nil
 			}
-			if err := undo(ctx, conn); err != nil || len(steps) == 0 { // which of them are left to undo
+			if err := undo(ctx, conn); err != nil || len(steps) == 0 { // a dry run, to find the changes that still need undoing
 				return err
 			}
 			check := checkUndo(ctx, conn, changed, steps)
@@ -55,13 +55,13 @@ func (g *Gate) Undo(e journal.Entry, source *Gate, opts journal.UndoOptions) (st
 		c.effect += " and " + source.Ensemble.String()
 	}
 	err = g.admitAndRun(c)
-	if err == nil && len(steps) == 0 && !e.Undone && opts.Part == "" { // so that the next undo reaches the command before
+	if err == nil && len(steps) == 0 && !e.Undone && opts.Part == "" { // record the no-op, so that the next undo moves on to the previous command
 		_, err = g.Journal.Save(journal.Entry{Command: fmt.Sprintf("undo %d", e.ID), Ensemble: e.Ensemble, Undoes: e.ID}, c.draft)
 	}
 	return steps, err
 }
 
-// changedACLs returns the changes of an entry that have given a znode another ACL.
+// changedACLs returns the changes in e that modified an ACL.
 func (g *Gate) changedACLs(e journal.Entry) []journal.Change {
 	changes, _ := g.Journal.Changes(e.ID) // the undo reports an entry that cannot be read
 	return slices.DeleteFunc(changes, func(c journal.Change) bool {
@@ -69,7 +69,8 @@ func (g *Gate) changedACLs(e journal.Entry) []journal.Change {
 	})
 }
 
-// checkUndo checks the ACLs that an undo restores: of all changes, or of those that have one of the steps.
+// checkUndo checks the ACLs that an undo would restore. If steps is not nil, it checks only the paths in
+// steps.
 func checkUndo(ctx context.Context, conn *ops.Conn, changes []journal.Change, steps []journal.Step) *aclCheck {
 	hasStep := make(map[string]bool)
 	for _, s := range steps {

@@ -47,7 +47,7 @@ func (g *Gate) Set(path string, data []byte, version int32, create bool) (stat o
 	return stat, err
 }
 
-// excerpt is the beginning of a value for a question.
+// excerpt quotes the beginning of a value for a confirmation prompt.
 func excerpt(data []byte) string {
 	const most = 60
 	if len(data) <= most {
@@ -56,7 +56,7 @@ func excerpt(data []byte) string {
 	return fmt.Sprintf("%q… (%d bytes)", data[:most], len(data))
 }
 
-// Update replaces the data of a znode by what edit makes of it. See [ops.Conn.Update].
+// Update replaces the data of a znode with the result of edit. See [ops.Conn.Update].
 func (g *Gate) Update(path string, edit func([]byte) ([]byte, error)) (ops.Stat, error) {
 	return g.update(path, g.scriptDraft(), func(data []byte, _ ops.Stat) ([]byte, error) { return edit(data) })
 }

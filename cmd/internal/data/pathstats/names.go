@@ -2,16 +2,16 @@ package pathstats
 
 const (
 	longestLiteral = 128 // bytes; it also bounds the memory of a node
-	sequenceDigits = 10  // of a sequential znode, and of a time in seconds
-	idDigits       = 16  // of a session id; UUIDs and hashes have more
+	sequenceDigits = 10  // length of a sequence number or a Unix timestamp
+	idDigits       = 16  // hex digits in a session ID; UUIDs and hashes have more
 )
 
-// isGenerated reports whether a program has made the name up, so that it needs no siblings to be folded.
+// isGenerated reports whether name looks machine-generated. Such a name becomes * regardless of its siblings.
 func isGenerated(name string) bool {
 	if len(name) > longestLiteral {
 		return true
 	}
-	var decimal, hex int // the lengths of the runs that end here
+	var decimal, hex int // lengths of the current runs of decimal and hex digits
 	var hasDigit bool
 	for i := range len(name) {
 		switch c := name[i]; {
@@ -19,7 +19,7 @@ func isGenerated(name string) bool {
 			decimal, hex, hasDigit = decimal+1, hex+1, true
 		case ('a' <= c && c <= 'f') || ('A' <= c && c <= 'F'):
 			decimal, hex = 0, hex+1
-		case c == '-': // the groups of a UUID
+		case c == '-': // separates the groups of a UUID
 			decimal = 0
 		default:
 			decimal, hex, hasDigit = 0, 0, false

@@ -1,13 +1,13 @@
-// Package pathstats adds up figures by path pattern, such as /tables/*/log/*, in bounded memory.
+// Package pathstats aggregates metrics by path pattern, such as /tables/*/log/*, in bounded memory.
 //
-// A name becomes * in three cases:
-//   - it is generated: it has a sequence number, a UUID, a session id or a hash;
+// Patterns are stored in a trie. A path element is folded, that is, replaced by *, in three cases:
+//   - it is generated: it contains a sequence number, a UUID, a session ID or a hash;
 //   - more than 4 siblings differ only in their numbers, as t1 to t5 do;
-//   - its parent has children of more than 32 names, numbers aside.
+//   - its parent has more than 32 distinct child names, ignoring numbers.
 //
-// Siblings are the names at one place of a pattern, so those below /tables/* count together. These rules give
-// the same patterns for every order of the paths. If they leave more than 10,000 places, the place with the
-// most below it is folded too. Names below the 32nd level become **.
+// Siblings are the children of one trie node, so all names directly below /tables/* count together. The
+// result of these rules does not depend on the order of the paths. If the trie still exceeds 10,000 nodes,
+// its largest branches are folded too. Elements below the 32nd level become **.
 package pathstats
 
 import (
@@ -27,29 +27,29 @@ const (
 	maxNodes    = 10_000
 )
 
-// Rules says for help texts what is folded.
+// Rules describes the folding rules for help texts.
 const Rules = `A name becomes * if it has a sequence number, a UUID or a hash, if more than 4 siblings differ only
 in their numbers, or if it is one of more than 32 different names.`
 
-// Folder holds a C, the caller's counters, for each pattern: at most about 10,000 of them.
-// It is not safe for concurrent use.
+// Aggregator holds one set of caller-defined counters, of type C, for each of up to about 10,000 patterns. It
+// is not safe for concurrent use.
 type Folder[C any] struct {
 	merge  func(into, from *C)
-	prefix string // stays literal; "" for the root
+	prefix string // common prefix that is never folded; "" for the root
 	top    *node[C]
 	nodes  int
 }
 
-// New returns an empty Folder. It calls merge when two patterns become one, and then drops from.
+// New returns an empty Aggregator. When two patterns are combined, it calls merge and then discards from.
 func New[C any](merge func(into, from *C)) *Folder[C] { return NewBelow("/", merge) }
 
-// NewBelow is [New] for paths that are all root or below it. The names of root are never folded.
+// NewBelow is like [New] for paths at or below root. The elements of root are never folded.
 func NewBelow[C any](root string, merge func(into, from *C)) *Folder[C] {
 	return &Folder[C]{merge: merge, prefix: strings.TrimSuffix(root, "/"), top: &node[C]{}, nodes: 1}
 }
 
-// At returns the counters of the pattern of path; those of a new pattern are zero.
-// The pointer is valid until the next call. At keeps no reference to path.
+// At returns the counters for the pattern that path belongs to. New counters start at zero. The pointer is
+// valid until the next call. At does not retain path.
 func (f *Folder[C]) At(path string) *C {
 	if f.nodes > maxNodes {
 		f.shrink()
@@ -77,7 +77,7 @@ func (f *Folder[C]) All() iter.Seq2[string, *C] {
 	return func(yield func(string, *C) bool) { f.top.visit(pattern.Escape(f.prefix), 0, yield) }
 }
 
-// node is one place of a pattern.
+// node is a trie node, which represents one element of a pattern.
 type node[C any] struct {
 	counters *C // nil if no path has ended here
 	literal  map[string]*node[C]
@@ -144,7 +144,7 @@ func (f *Folder[C]) starOf(n *node[C]) *node[C] {
 	return n.star
 }
 
-// foldStem moves the children of n that have this stem into its star, now and later.
+// foldStem merges the children of n that have this stem into n.star. Future names with the stem go there too.
 func (f *Folder[C]) foldStem(n *node[C], stem string) {
 	if n.wide {
 		return
@@ -165,7 +165,7 @@ func (f *Folder[C]) foldStem(n *node[C], stem string) {
 	}
 }
 
-// foldAll moves all children of n into its star, now and later.
+// foldAll merges all children of n into n.star. Future names go there too.
 func (f *Folder[C]) foldAll(n *node[C]) {
 	children := n.literal
 	n.literal, n.stems, n.wide = nil, nil, true
@@ -174,7 +174,7 @@ func (f *Folder[C]) foldAll(n *node[C]) {
 	}
 }
 
-// absorb adds the subtree from, which no node refers to any more, to the subtree into.
+// absorb merges the detached subtree from into the subtree into.
 func (f *Folder[C]) absorb(into, from *node[C]) {
 	f.nodes--
 	switch {
@@ -199,7 +199,7 @@ func (f *Folder[C]) absorb(into, from *node[C]) {
 	}
 }
 
-// shrink folds the places that have most nodes below them. It frees half, so that it is seldom needed.
+// shrink folds the largest branches until at most maxNodes/2 nodes remain, so that it rarely has to run.
 func (f *Folder[C]) shrink() {
 	for f.nodes > maxNodes/2 {
 		_, crowded := f.top.lowestFork(f.nodes / 2)
@@ -207,8 +207,9 @@ func (f *Folder[C]) shrink() {
 	}
 }
 
-// lowestFork returns the size of the subtree, and its lowest node that has several children and
-// at least this many nodes below it, less those of one path.
+// lowestFork returns the size of the subtree at n, and its deepest node that has several children and a
+// subtree of at least least-maxDepth nodes. Subtracting maxDepth allows for the chain of nodes above the
+// fork.
 func (n *node[C]) lowestFork(least int) (size int, fork *node[C]) {
 	children := slices.Collect(maps.Values(n.literal))
 	if n.star != nil {

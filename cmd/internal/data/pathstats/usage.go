@@ -16,8 +16,8 @@ type Usage struct {
 	Znodes  int    `json:"znodes"`
 }
 
-// Usages adds up visits with a Stat, which are all at root or below it. A znode below depth counts for its
-// ancestor at that depth. The patterns with most znodes come first.
+// Usages sums znode sizes by pattern. Each visit must include a Stat and lie at or below root. A znode deeper
+// than depth counts towards its ancestor at that depth. The result is sorted by descending znode count.
 func Usages(visits iter.Seq2[ops.Visit, error], root string, depth int) ([]Usage, error) {
 	add := func(into, from *Usage) { into.Size, into.Znodes = into.Size+from.Size, into.Znodes+from.Znodes }
 	folder := NewBelow(root, add)

@@ -9,17 +9,17 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// noHash takes the place of a password hash. No password has it.
+// noHash is a dummy password hash that no password matches.
 const noHash = "unknown"
 
-// aclPolicy keeps the ACLs of a source as far as local servers can store them.
+// aclPolicy preserves the source's ACLs to the extent that the local servers can store them.
 type aclPolicy struct {
-	x509     bool     // the servers know this scheme
-	closed   int      // znodes on which a client without an identity lacks a permission
+	x509     bool     // the servers support the x509 scheme
+	closed   int      // number of znodes with a restricted ACL
 	replaced wire.ACL // the first entry that the servers cannot store
 }
 
-// count takes note of the ACL of one znode.
+// count updates the statistics with the ACL of one znode.
 func (p *aclPolicy) count(acl []wire.ACL) {
 	for _, e := range acl {
 		if p.replaced.Scheme == "" && p.standIn(e) != e {
@@ -40,7 +40,8 @@ func (p *aclPolicy) storable(acl []wire.ACL) []wire.ACL {
 	return acl
 }
 
-// standIn returns the entry, or one with the same permissions that matches no client.
+// substitute returns e if the servers can store it, and otherwise an entry with the same permissions that
+// matches no client.
 func (p *aclPolicy) standIn(e wire.ACL) wire.ACL {
 	user := strings.ReplaceAll(e.Scheme+"/"+e.ID, ":", "/")
 	switch {
@@ -52,7 +53,7 @@ func (p *aclPolicy) standIn(e wire.ACL) wire.ACL {
 	return wire.ACL{Perms: e.Perms, Scheme: "digest", ID: user + ":" + noHash}
 }
 
-// notices says how the copy differs from the source.
+// notices returns messages that explain how the copied ACLs differ from the source.
 func (p *aclPolicy) notices(super bool) (lines []string) {
 	switch {
 	case p.closed > 0 && super:

@@ -1,4 +1,5 @@
-// Package seed fills a new local cluster: from a side for --seed, or with the shop of the demo.
+// Package seed populates a new local cluster, either from the location given by --seed or with the demo's
+// sample shop.
 package seed
 
 import (
@@ -19,18 +20,18 @@ import (
 
 const seedFromExport hints.Hint = "give the source an identity, or save what is readable with `zooctl cp {source} @FILE`, and seed from that file"
 
-// Seed is an open source. The zero value stands for a line without --seed.
+// Seed is an opened source of seed data. The zero value means that --seed was not given.
 type Seed struct {
 	env       *location.Env
 	name      string // as typed
 	tree      backup.Tree
 	closeTree func()
-	super     string // USER:PASSWORD, or ""
+	super     string // superuser credentials as USER:PASSWORD, or ""
 	acls      aclPolicy
 }
 
-// Open reads the whole source of --seed, so that a bad one fails before any server starts. It makes spec fill
-// the cluster from it. The caller closes the Seed when the cluster has started.
+// Open reads the entire --seed source, so that invalid input fails before any server starts, and configures
+// spec to populate the cluster from it. The caller must close the Seed after the cluster has started.
 func Open(ctx context.Context, env *location.Env, name string, spec *localcluster.Spec) (*Seed, error) {
 	s := &Seed{env: env, name: name, super: spec.Super}
 	s.acls.x509 = spec.TLS || spec.Engine == "apache" || (spec.Engine == "" && spec.Dist != "")
@@ -52,8 +53,8 @@ func Open(ctx context.Context, env *location.Env, name string, spec *localcluste
 	return s, nil
 }
 
-// wholeEnsemble returns the side for the bare name of a context or cluster, or for HOST:PORT, and any other
-// argument as it is.
+// wholeEnsemble turns a bare context name, cluster name or HOST:PORT into the location of that ensemble's
+// root. Other arguments are returned unchanged.
 func wholeEnsemble(env *location.Env, arg string) string {
 	if _, err := os.Lstat(env.LocalPath(arg)); err == nil {
 		return arg
@@ -74,7 +75,8 @@ func (s *Seed) Close() {
 	}
 }
 
-// incomplete refuses a live source with unreadable znodes: a command would take the rest for all of it.
+// incompleteError returns the error for a live source with unreadable znodes. A partial copy could be
+// mistaken for the whole tree.
 func (s *Seed) incomplete(unread ops.Failures) error {
 	where := unread[0].Path
 	if len(unread) > 1 {
@@ -97,9 +99,11 @@ func (s *Seed) survey(ctx context.Context) error {
 	return nil
 }
 
-// fill writes the tree to the servers. It passes no gate, since a new cluster has nothing to protect or undo.
+// fill writes the tree to the servers. It bypasses package mutation, since a new cluster has nothing to
+// protect or undo.
 func (s *Seed) fill(ctx context.Context, servers []string) error {
-	// An import needs an identity to create the children of a closed znode. It leaves no trace in the ACLs.
+	// An import needs an identity to create children under a restricted ACL. The identity does not appear in
+	// the final ACLs.
 	identity := cmp.Or(s.super, "seed:"+rand.Text())
 	conn, err := ops.Dial(ctx, ops.Config{Servers: servers, Auth: []ops.Auth{{Scheme: "digest", Data: []byte(identity)}}})
 	if err != nil {
@@ -122,10 +126,10 @@ func (s *Seed) write(ctx context.Context, conn *ops.Conn) (counts backup.Counts,
 	defer bar.Stop()
 	opts := backup.ImportOptions{Overwrite: true, MapACL: s.acls.storable, Progress: bar.Show} // only "/" exists
 	opts.OnMessage = func(line string) {
-		line, _, _ = strings.Cut(line, ": --max-advance") // a flag of import
+		line, _, _ = strings.Cut(line, ": --max-advance") // drop the hint about an import flag that does not apply here
 		warnings = append(warnings, line)
 	}
-	opts.SkipCostlyCounters = true // a long history must not keep production from a laptop
+	opts.SkipCostlyCounters = true // large counters must not prevent seeding from production data
 	counts, err = backup.Apply(ctx, conn, s.tree, opts)
 	return counts, warnings, err
 }

@@ -11,23 +11,23 @@ import (
 
 const shopConfig = `{"image":"shop:1.4","replicas":3,"regions":["eu","us"],"db":{"host":"db1","port":5432}}`
 
-// ShopSuggestions are lines to try on the shop.
+// ShopSuggestions lists commands to try on the demo's sample data.
 const ShopSuggestions = `A small shop runs here. Try:
   tree --values /shop
   lock ls /shop/lock
   browse /shop/config
 `
 
-// shopTimeout lets the shop's session outlast the faults that users try out.
+// shopTimeout is a session timeout long enough to survive the faults that users inject in the demo.
 const shopTimeout = 40 * time.Second
 
-// OpenShop creates the application of a demo. Its members and its lock last until leave is called.
+// OpenShop creates the demo's sample application. Its group members and its lock exist until leave is called.
 func OpenShop(ctx context.Context, servers []string) (leave func(), err error) {
 	conn, err := ops.Dial(ctx, ops.Config{Servers: servers, SessionTimeout: shopTimeout})
 	if err != nil {
 		return nil, err
 	}
-	leave = func() { _ = conn.Close() } // the ensemble ends, too
+	leave = func() { _ = conn.Close() } // the ensemble is shutting down anyway
 	if err := fillShop(ctx, conn); err != nil {
 		leave()
 		return nil, err
@@ -56,6 +56,6 @@ func fillShop(ctx context.Context, conn *ops.Conn) error {
 	if _, err := orders.Push(ctx, items, queue.PushOptions{}); err != nil {
 		return err
 	}
-	_, err = recipes.Acquire(ctx, conn, "/shop/lock", recipes.LockOptions{Data: []byte("web-1")}) // the session's end releases it
+	_, err = recipes.Acquire(ctx, conn, "/shop/lock", recipes.LockOptions{Data: []byte("web-1")}) // released when the session closes
 	return err
 }

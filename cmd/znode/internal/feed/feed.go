@@ -1,4 +1,5 @@
-// Package feed passes the changes of a watch on, to the output or to a command, and records how far that has got.
+// Package feed delivers watch events to the output or to a child command, and checkpoints the delivery
+// position.
 package feed
 
 import (
@@ -14,24 +15,27 @@ import (
 	"github.com/zooctl/zooctl/recipes/react"
 )
 
-// manyUnfinished changes take 14 MB. A command that has not succeeded since its start has one for each znode.
+// gcThreshold is the number of unfinished events, about 14 MB, above which setUnfinished forces a garbage
+// collection. A command that has never succeeded has one unfinished event per znode.
 const manyUnfinished = 50_000
 
-// Feed is one run of a watch.
+// Feed delivers the events of one Watcher.
 type Feed struct {
 	Watcher *watch.Watcher
 	Limits  watch.Limits
-	// First, if set, comes before the watcher's changes.
+	// First, if set, is delivered before the watcher's events.
 	First []watch.Event
-	// Apply, if set, gets each batch before it is passed on.
+	// Apply, if set, is called with each batch before it is delivered.
 	Apply func([]watch.Event) error
-	// InitialIsApplied says that the watcher's first batch has the znodes that it found, and Apply does not need them.
+	// InitialIsApplied skips Apply for the watcher's first batch, which lists existing znodes that the caller
+	// has already applied.
 	InitialIsApplied bool
-	// Save, if set, records the position. unfinished has the changes for which the command has not succeeded. It is
-	// called in the watcher's goroutine: at the start, at the end, and soon after each step.
+	// Save, if set, writes a checkpoint. unfinished holds the events for which the command has not yet
+	// succeeded. Save is called in the watcher's goroutine at the start, at the end, and soon after any
+	// progress.
 	Save func(unfinished []watch.Event) error
 
-	minPause time.Duration // between two calls of Save
+	minPause time.Duration // minimum time between calls to Save
 	nextSave time.Time
 	wake     chan struct{}
 
@@ -60,7 +64,7 @@ func (f *Feed) Batches(ctx context.Context) iter.Seq2[[]watch.Event, error] {
 	}
 }
 
-// Run runs a command for the changes, and returns what [react.Run] does.
+// Run runs a command for the events and returns the result of [react.Run].
 func (f *Feed) Run(ctx context.Context, opts react.Options) (code int, err error) {
 	f.wake = make(chan struct{}, 1)
 	following, stop := context.WithCancelCause(ctx)
@@ -76,10 +80,10 @@ func (f *Feed) Run(ctx context.Context, opts react.Options) (code int, err error
 			yield(nil, err)
 		}
 	}, opts)
-	return code, f.finish(isWhole, err) // the last command has ended only now
+	return code, f.finish(isWhole, err) // checkpoint only now that the last command has exited
 }
 
-// finish saves the last position, unless it is unknown how much of a batch was passed on.
+// finish writes the final checkpoint, unless a batch may have been only partly delivered.
 func (f *Feed) finish(isWhole bool, err error) error {
 	if !isWhole {
 		return err
@@ -90,7 +94,7 @@ func (f *Feed) finish(isWhole bool, err error) error {
 	return err
 }
 
-// follow yields batches, and reports whether all that the watcher has returned was passed on.
+// follow yields batches. It reports whether every event received from the watcher was delivered.
 func (f *Feed) follow(ctx context.Context, yield func([]watch.Event, error) bool) (isWhole bool, err error) {
 	if len(f.First) > 0 && !yield(f.First, nil) {
 		return false, nil
@@ -142,7 +146,7 @@ func (f *Feed) setUnfinished(events []watch.Event) {
 	f.mu.Unlock()
 	f.wakeUp()
 	if len(events) > manyUnfinished {
-		runtime.GC() // else the list that this one replaces would still take memory when the next is made
+		runtime.GC() // free the previous slice before the next is allocated
 	}
 }
 
@@ -153,7 +157,7 @@ func (f *Feed) wakeUp() {
 	}
 }
 
-// save calls Save, and plans the next call so that a large state takes at most a tenth of the time.
+// save calls Save and schedules the next call so that checkpointing takes at most 10% of the time.
 func (f *Feed) save() error {
 	if f.Save == nil {
 		return nil

@@ -9,7 +9,8 @@ import (
 // excerptSide is how many bytes of a long line are shown before and after a match.
 const excerptSide = 60
 
-// Excerpt returns a line with its matches marked; of a long line, the part around the first.
+// Excerpt returns a line with its matches highlighted. A long line is shortened to the text around the first
+// match.
 func (m *Matcher) Excerpt(line Match) palette.Text {
 	text := palette.Text{Plain: line.Text}
 	if line.at == nil {
@@ -18,7 +19,7 @@ func (m *Matcher) Excerpt(line Match) palette.Text {
 	for _, at := range m.matchesIn(line.Text) {
 		text.Spans = append(text.Spans, palette.Span{From: at[0], To: at[1], Style: palette.Match})
 	}
-	if text.Spans == nil || m.opts.Line { // a shorter alternative has hidden the whole word or line
+	if text.Spans == nil || m.opts.Line { // with -w or -x, matchesIn may find only a shorter alternative
 		text.Spans = []palette.Span{{From: line.at[0], To: line.at[1], Style: palette.Match}}
 	}
 	if len(line.Text) <= 3*excerptSide {

@@ -12,7 +12,7 @@ import (
 	"unicode/utf8"
 )
 
-// Syntax is how an expression is read.
+// Syntax is a regular expression dialect.
 type Syntax int
 
 // Go's syntax is that of grep -E, except that \< and \> are plain characters.
@@ -23,14 +23,14 @@ const (
 	Fixed           // grep -F
 )
 
-// Options select lines.
+// Options controls which lines are selected.
 type Options struct {
 	Syntax       Syntax
 	IgnoreCase   bool
 	Invert       bool // select the lines that do not match
 	Word, Line   bool // a match must be whole words, or the whole line
 	OnlyMatching bool // yield each match instead of its line
-	MaxCount     int  // of lines in a value; 0 is all
+	MaxCount     int  // maximum number of selected lines per value; 0 means no limit
 }
 
 // Match is a selected line of a value.
@@ -39,7 +39,7 @@ type Match struct {
 	Line int    `json:"line"`
 	Text string `json:"text"`
 
-	at []int // where it matches in Text
+	at []int // start and end offsets of the match in Text
 }
 
 // Matcher searches values for an expression.
@@ -47,11 +47,11 @@ type Matcher struct {
 	opts       Options
 	text       string
 	re         *regexp.Regexp // the expression itself
-	bounded    *regexp.Regexp // with the conditions of Word and Line
-	spansLines bool           // the expression names a line break
-	matched    bool           // it has matched somewhere
+	bounded    *regexp.Regexp // re with the boundaries required by Word or Line
+	spansLines bool           // the expression explicitly matches a newline
+	matched    bool           // the expression has matched at least once
 
-	basic        *regexp.Regexp // how plain grep reads it, if that differs; nil once it has matched
+	basic        *regexp.Regexp // the expression in basic syntax, for SyntaxHint; nil if not needed or once it has matched
 	basicMatched bool
 }
 
@@ -137,7 +137,7 @@ func (m *Matcher) Count(data []byte) int {
 	return n
 }
 
-// Matches yields the selected lines of a value. One Match stands for all of a value that is no text.
+// Matches yields the selected lines of a value. For a binary value it yields a single summary Match.
 func (m *Matcher) Matches(path string, data []byte) iter.Seq[Match] {
 	return func(yield func(Match) bool) {
 		checked := false
@@ -179,7 +179,8 @@ func (m *Matcher) matchesIn(line string) [][]int {
 
 func isWordRune(r rune) bool { return r == '_' || unicode.IsLetter(r) || unicode.IsNumber(r) }
 
-// SyntaxHint explains an expression that has matched nowhere, if plain grep would read it differently.
+// SyntaxHint returns a hint if the expression never matched and plain grep would interpret it differently.
+// Otherwise it returns "".
 func (m *Matcher) SyntaxHint() string {
 	if m.matched || m.opts.Syntax != Go {
 		return ""

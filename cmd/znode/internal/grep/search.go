@@ -32,7 +32,7 @@ func (s *Search) Lines(visits iter.Seq2[ops.Visit, error]) iter.Seq2[Match, erro
 					return
 				}
 			}
-			s.Selected = s.Selected || (s.opts.OnlyMatching && s.Count(v.Data) > 0) // a line may have no match to show
+			s.Selected = s.Selected || (s.opts.OnlyMatching && s.Count(v.Data) > 0) // with -o, a selected line may produce no output
 		}
 	}
 }

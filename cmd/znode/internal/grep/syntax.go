@@ -21,7 +21,7 @@ var (
 	escapes = lazyregexp.New(`\\.`)
 	// wholeEscapes matches quoted text, or an escape with its digits.
 	wholeEscapes = lazyregexp.New(`\\Q.*?(?:\\E|$)|\\x\{\w+\}|\\x\w\w|\\[0-7]{1,3}|\\.`)
-	// element matches an escape, a bracket expression of POSIX, or a character.
+	// element matches an escape sequence, a POSIX bracket expression, or a single character.
 	element = lazyregexp.New(`(?s)\\.|\[\^?\]?(?:\[:[a-z]+:\]|[^\]])*\]|.`)
 )
 
@@ -54,7 +54,8 @@ func toGo(text string, from Syntax) (string, error) {
 	return out.String(), nil
 }
 
-// basicToGo translates an element of a basic expression, where its neighbours may decide what it means.
+// basicToGo translates one element of a basic regular expression. Its meaning may depend on the adjacent
+// elements.
 func basicToGo(elements []string, i int) string {
 	e := elements[i]
 	first := i == 0 || elements[i-1] == `\(` || elements[i-1] == `\|`
@@ -69,14 +70,14 @@ func basicToGo(elements []string, i int) string {
 	return e
 }
 
-// namesLineBreak reports whether a valid expression in Go's syntax asks for matches across lines: by the flag s, a
-// class of all characters, or an escape for the line break. \s and [^x] alone stay within a line, as in grep(1).
+// matchesNewline reports whether a valid Go regular expression explicitly matches across lines, using the s
+// flag, a class of all characters, or a newline escape. \s and [^x] alone stay within a line, as in grep(1).
 func namesLineBreak(text string) bool {
 	parsed, err := syntax.Parse(text, syntax.Perl)
 	if err == nil && crossesLines(parsed) {
 		return true
 	}
-	// The parser makes [\s\n] the same class as \s, so it gets each escape by itself.
+	// The parser simplifies [\s\n] to \s, so parse each escape sequence separately.
 	return slices.ContainsFunc(wholeEscapes().FindAllString(text, -1), func(escape string) bool {
 		parsed, err := syntax.Parse(escape, syntax.Perl)
 		return err == nil && parsed.Op == syntax.OpLiteral && slices.Contains(parsed.Rune, '\n')

@@ -1,4 +1,4 @@
-// Package reconcile repeats an apply after each change of its source or its target.
+// Package reconcile reruns the apply command whenever its source or target changes.
 package reconcile
 
 import (
@@ -24,16 +24,16 @@ type Subtree struct {
 	Path string
 }
 
-// Config says what to watch.
+// Config specifies what a Loop watches.
 type Config struct {
 	Subtrees   []Subtree
-	File       string        // a file or folder, or ""
-	FilePause  time.Duration // between two checks of File
-	RetryAfter time.Duration // until a failed apply is repeated, if nothing changes
+	File       string        // local file or directory, or ""
+	FilePause  time.Duration // polling interval for File
+	RetryAfter time.Duration // delay before a failed apply is retried if nothing changes
 	Notice     func(string)
 }
 
-// Loop knows when an apply is due.
+// Loop watches for changes and schedules the next apply.
 type Loop struct {
 	Config
 
@@ -43,7 +43,7 @@ type Loop struct {
 	watchers sync.WaitGroup
 }
 
-// Start begins to watch, until ctx ends or the caller closes the Loop.
+// Start starts watching. The Loop runs until ctx is done or it is closed.
 func Start(ctx context.Context, cfg Config) (*Loop, error) {
 	l := &Loop{Config: cfg, changed: make(chan struct{}, 1)}
 	l.ctx, l.cancel = context.WithCancelCause(ctx)
@@ -61,7 +61,7 @@ func Start(ctx context.Context, cfg Config) (*Loop, error) {
 	return l, nil
 }
 
-// Close ends the watches.
+// Close stops the watchers and waits for them.
 func (l *Loop) Close() {
 	l.cancel(nil)
 	l.watchers.Wait()
@@ -90,12 +90,13 @@ func (l *Loop) followFiles(last uint64) {
 func (l *Loop) markDue() {
 	select {
 	case l.changed <- struct{}{}:
-	default: // it is due already
+	default: // an apply is already pending
 	}
 }
 
-// Results yields the result of the caller's first apply, and then calls apply whenever that is due. It leaves out
-// zero results, reports failures as notices, and ends with the reason why the Loop has ended.
+// Results yields the result of the caller's initial apply, then calls apply after each change and yields its
+// result. It skips zero results and reports apply errors as notices. The last item is the error that stopped
+// the Loop.
 func Results[T comparable](l *Loop, first T, firstErr error, apply func() (T, error)) iter.Seq2[T, error] {
 	return func(yield func(T, error) bool) {
 		var zero T
@@ -108,7 +109,8 @@ func Results[T comparable](l *Loop, first T, firstErr error, apply func() (T, er
 	}
 }
 
-// awaitTurn waits until the apply after one with this error is due. It returns false if the Loop has ended.
+// awaitNextApply waits until the next apply is due. err is the error of the previous apply. It returns false
+// if the Loop has stopped.
 func (l *Loop) awaitTurn(err error) bool {
 	var retry <-chan time.Time
 	if err != nil && l.ctx.Err() == nil {
@@ -126,7 +128,8 @@ func (l *Loop) awaitTurn(err error) bool {
 	return l.awaitQuietFiles()
 }
 
-// awaitQuietFiles waits until the files stay the same for a while: git, for example, writes one after the other.
+// awaitQuietFiles debounces file changes by waiting for a polling interval without any. Tools such as git
+// write files one at a time.
 func (l *Loop) awaitQuietFiles() bool {
 	for {
 		before := fingerprint(l.File)
@@ -139,18 +142,19 @@ func (l *Loop) awaitQuietFiles() bool {
 	}
 }
 
-// IsRace reports whether another apply may succeed at once: another client, or an editor, has been faster.
+// IsRace reports whether an apply lost a race with another client or a file editor, so that an immediate
+// retry may succeed.
 func IsRace(err error) bool {
 	return errors.Is(err, backup.ErrConflict) || errors.Is(err, backup.ErrEdited)
 }
 
-// fingerprint returns a hash that changes with a file, or with those in a folder.
+// fingerprint hashes the metadata of a file, or of all files in a directory, to detect changes.
 func fingerprint(name string) uint64 {
 	if name == "" {
 		return 0
 	}
 	h := fnv.New64a()
-	_ = filepath.WalkDir(localfile.LinkTarget(name), func(name string, e fs.DirEntry, err error) error { // what cannot be read is part of the state
+	_ = filepath.WalkDir(localfile.LinkTarget(name), func(name string, e fs.DirEntry, err error) error { // errors are hashed too
 		if err == nil {
 			info, failed := e.Info()
 			if err = failed; err == nil {

@@ -21,18 +21,18 @@ import (
 
 const copyFromDisk hints.Hint = "`zooctl cp disk:{dir} TO` copies from it"
 
-// KeepOrOverwrite is the advice for znodes that differ from the source of a copy.
+// KeepOrOverwrite is the hint for existing znodes that differ from the source of a copy.
 const KeepOrOverwrite hints.Hint = "--keep-existing creates only the missing znodes; --overwrite also changes those that differ, which --dry-run lists as change"
 
-// Copied is the result of a copy: numbers of znodes.
+// Copied holds the znode counts of a finished copy.
 type Copied struct {
 	Created   int `json:"created"`
 	Changed   int `json:"changed"`
 	Unchanged int `json:"unchanged"`
 
-	DeletedFiles int `json:"deleted_files,omitempty"` // of a folder, whether they stood for znodes or not
+	DeletedFiles int `json:"deleted_files,omitempty"` // files deleted from an export directory, including unrelated files
 
-	// Flaw says that the copy lacks unreadable znodes, or that its source has diverged.
+	// Flaw is a non-fatal error: some znodes were unreadable, or the source does not match its digests.
 	Flaw error `json:"-"`
 }
 
@@ -40,14 +40,15 @@ func (n Copied) String() string {
 	return fmt.Sprintf("created %d, changed %d, unchanged %d", n.Created, n.Changed, n.Unchanged)
 }
 
-// Copy makes the side to like from, without what is ignored. It deletes no znode.
+// Copy copies the tree at from to the location to, skipping the parts selected by ignore. It never deletes a
+// znode.
 func Copy(ctx context.Context, from, to location.Side, ignore backup.Ignore, opts backup.ImportOptions) (Copied, error) {
 	if err := cmp.Or(checkWritable(to), from.CheckAt(from)); err != nil {
 		return Copied{}, err
 	}
 	tree, closeTree, err := from.Snapshot(ctx, to, ignore)
 	var diverged error
-	if location.Diverged(err) && to.Local() { // a new file harms nothing, and may be all that is left
+	if location.Diverged(err) && to.Local() { // writing a new file is harmless, and this may be the only data left
 		diverged, err = err, nil
 	}
 	tree, closeTree, err = location.Trusted(tree, closeTree, err)
@@ -79,7 +80,8 @@ func Copy(ctx context.Context, from, to location.Side, ignore backup.Ignore, opt
 	return n, nil
 }
 
-// explainUnfinishedMove replaces the advice to overwrite a file or folder that has the only copy of moved znodes.
+// explainUnfinishedMove replaces the --overwrite hint if the destination holds the only copy of znodes from
+// an unfinished move.
 func explainUnfinishedMove(from, to location.Side, err error) error {
 	if bad, ok := errors.AsType[*failure.Failure](err); ok && bad.HintFlag == "overwrite" && loadRecord(from, to).Copied {
 		bad.Hint, bad.HintFlag = finishMove.With(moveArguments(from, to, backup.ImportOptions{})), ""
@@ -87,7 +89,8 @@ func explainUnfinishedMove(from, to location.Side, err error) error {
 	return err
 }
 
-// describe says what kind of place a side is. A shell turns ~/backup into a path, which is a znode here.
+// describe describes a location for messages, including its kind. The kind may surprise the user: a shell
+// expands ~/backup to an absolute path, which zooctl treats as a znode.
 func describe(s location.Side) string {
 	switch {
 	case s.Local() && isFolder(s):
@@ -105,7 +108,7 @@ func describe(s location.Side) string {
 	return text
 }
 
-// checkWritable refuses a data directory, and a subtree of an ensemble that --read-only or its context protects.
+// checkWritable rejects a data directory, and a subtree whose safeguards forbid writing.
 func checkWritable(s location.Side) error {
 	switch {
 	case s.Disk != "":
@@ -156,7 +159,8 @@ func copyToSubtree(ctx context.Context, to location.Side, tree backup.Tree, opts
 	return Copied{Created: n[backup.Create], Changed: n[backup.Change], Unchanged: n[backup.Keep] + n[backup.Finish]}, plan.Run(false)
 }
 
-// explainParent replaces the advice to overwrite if TO differs and has other children: it is meant as the parent.
+// explainParent replaces the --overwrite hint if the destination differs and has unrelated children. The user
+// probably meant it as the parent of the copy.
 func explainParent(ctx context.Context, to location.Side, tree backup.Tree, failed error) error {
 	bad, differs := errors.AsType[*backup.DiffersError](failed)
 	if !differs || bad.Path != to.Path || tree.Root() == "/" || ops.Base(tree.Root()) == ops.Base(to.Path) {
@@ -166,19 +170,19 @@ func explainParent(ctx context.Context, to location.Side, tree backup.Tree, fail
 	if err != nil {
 		return failed
 	}
-	if child, _, _ := compareChildren(ctx, conn, to.Path, tree); child == "" { // also after an error
+	if child, _, _ := compareChildren(ctx, conn, to.Path, tree); child == "" { // child is also empty after an error
 		return failed
 	}
 	below := strings.TrimSuffix(to.Arg, "/") + "/" + ops.Base(tree.Root())
 	return to.Fail(to.Path, differsFromSource(bad), "TO is the path of the copy: "+below+" puts it below, and --overwrite changes "+to.Path+" itself")
 }
 
-// differsFromSource words bad for a source that need not be a file.
+// differsFromSource rewords bad to say "the source" instead of "the file".
 func differsFromSource(bad *backup.DiffersError) error {
 	return errtext.New(bad, "%s", strings.TrimSuffix(bad.Error(), "the file")+"the source")
 }
 
-// planSubtree compares a tree with a side that is a subtree.
+// planSubtree plans the writes that make the live subtree s match tree.
 func planSubtree(ctx context.Context, s location.Side, tree backup.Tree, opts backup.ImportOptions) (*mutation.Plan, error) {
 	g, err := s.Ensemble.Gate()
 	if err != nil {

@@ -9,7 +9,7 @@ import (
 	"github.com/zooctl/zooctl/ops/folder"
 )
 
-// countRefresh returns what it does to an earlier copy in a folder to be made like a tree.
+// countRefresh counts the changes needed to make an existing export directory match tree.
 func countRefresh(ctx context.Context, to location.Side, tree backup.Tree) (n Copied, err error) {
 	changes, err := backup.PreviewFolder(ctx, localfile.LinkTarget(to.Path), tree, true)
 	if err != nil {
@@ -31,7 +31,7 @@ func countRefresh(ctx context.Context, to location.Side, tree backup.Tree) (n Co
 	defer closeTree()
 	if stored != nil {
 		for z, err := range stored.Nodes(ctx) {
-			if err == nil && !z.Denied && !z.Omitted { // what cannot be read is written anew
+			if err == nil && !z.Denied && !z.Omitted { // unreadable znodes count as created
 				before[z.Path] = sums(z)
 			}
 		}

@@ -21,13 +21,13 @@ type Exported struct {
 	backup.Summary
 
 	Unread ops.Failures
-	Kept   bool // the export is incomplete, so an earlier file is still there
+	Kept   bool // the export was incomplete, so the existing file was not replaced
 }
 
-// ExportFile writes a subtree to a file, in the format that its name asks for.
+// ExportFile writes a subtree to a file, in the format implied by the file extension.
 func ExportFile(ctx context.Context, conn *ops.Conn, path, name string, opts backup.ExportOptions) (e Exported, err error) {
 	opts.Format = FormatOf(name, opts.Format)
-	_, isStream := localfile.Descriptor(name) // such a file is like a pipe, wherever it leads
+	_, isStream := localfile.Descriptor(name) // treat an inherited descriptor as a pipe, even if it is a regular file
 	e.Kept, err = localfile.ReplaceBackup(ctx, name, func(f *os.File) (complete bool, err error) {
 		opts.Chroot = localfile.IsRegular(f) && !isStream
 		e.Summary, err = repeatUntilStable(f, opts.Stable && !isStream, func(w io.Writer) (backup.Summary, error) {
@@ -50,7 +50,7 @@ func repeatUntilStable(f *os.File, wanted bool, export func(io.Writer) (backup.S
 		out := bufio.NewWriterSize(f, 64<<10)
 		s, err := export(out)
 		err = cmp.Or(out.Flush(), err)
-		if !wanted || s.Stable || err != nil || try == maxExports || !localfile.IsRegular(f) { // a pipe takes one attempt
+		if !wanted || s.Stable || err != nil || try == maxExports || !localfile.IsRegular(f) { // a pipe cannot be rewound for another attempt
 			return s, err
 		}
 		if _, err := f.Seek(0, io.SeekStart); err != nil {

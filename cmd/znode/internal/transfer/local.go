@@ -16,14 +16,14 @@ import (
 	"github.com/zooctl/zooctl/ops/backup"
 )
 
-// isFolder reports whether a local side is written as a folder. A file has an "@" before its name, and no "/" at
-// the end.
+// isDirectory reports whether a local destination is written as an export directory. It is a file only if it
+// has the "@" prefix, has no trailing slash, and is not an existing directory.
 func isFolder(s location.Side) bool {
 	info, err := os.Stat(s.Path)
 	return !s.Marked || strings.HasSuffix(s.Path, "/") || (err == nil && info.IsDir())
 }
 
-// writeLocal writes a file or folder. With overwrite it replaces an earlier copy.
+// writeLocal writes tree to an export file or directory. If overwrite is true, it replaces an earlier copy.
 func writeLocal(ctx context.Context, s location.Side, tree backup.Tree, overwrite bool) (written backup.Summary, err error) {
 	bar := s.Progress("written", 0)
 	defer bar.Stop()
@@ -40,21 +40,21 @@ func writeLocal(ctx context.Context, s location.Side, tree backup.Tree, overwrit
 	}
 	_, err = localfile.ReplaceBackup(ctx, s.Path, func(f *os.File) (complete bool, err error) {
 		written, err = writeExport(ctx, s, tree, f, bar.Show)
-		return true, err // Copy has checked what it replaces
+		return true, err // Copy has already called checkReplacement
 	})
 	return written, err
 }
 
-// writeExport writes the content of the file of a side to w.
+// writeExport writes tree to w in the format implied by the file name of s.
 func writeExport(ctx context.Context, s location.Side, tree backup.Tree, w io.Writer, p backup.Progress) (backup.Summary, error) {
 	out := bufio.NewWriterSize(w, 64<<10)
 	written, err := backup.Write(ctx, tree, out, FormatOf(s.Path, backup.Format{YAML: true}), p)
 	return written, errors.Join(err, out.Flush())
 }
 
-// hasEntries reports whether a folder exists and is not empty.
+// hasEntries reports whether a directory exists and is not empty.
 func hasEntries(dir string) bool {
-	entries, _ := os.ReadDir(dir) // its writer reports a failure
+	entries, _ := os.ReadDir(dir) // the later write reports any error
 	return len(entries) > 0
 }
 
@@ -62,7 +62,8 @@ func fileExists(s location.Side) error {
 	return s.FailWithoutFlag(s.Path, fmt.Errorf("%w: the file exists", failure.ErrNotWritten), "overwrite", "replaces it")
 }
 
-// FormatOf returns the format that the name of a file asks for, or else format.
+// FormatOf returns the format implied by a file's extensions. format.YAML applies if they indicate neither
+// YAML nor JSON.
 func FormatOf(name string, format backup.Format) backup.Format {
 	name, format.Zstd = strings.CutSuffix(name, ".zst")
 	name, format.Gzip = strings.CutSuffix(name, ".gz")
@@ -75,7 +76,7 @@ func FormatOf(name string, format backup.Format) backup.Format {
 	return format
 }
 
-// WarnOfHiddenHashes says what a copy needs before it can be imported.
+// WarnOfHiddenHashes warns if a copy lacks password hashes and therefore needs --map-acl to be imported.
 func WarnOfHiddenHashes(notice func(string), s backup.Summary) {
 	if s.Hidden > 0 {
 		notice(fmt.Sprintf("%d ACL entries have no password hash, because this session has no ADMIN permission: an import needs --map-acl for them", s.Hidden))

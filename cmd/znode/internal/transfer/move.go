@@ -22,21 +22,22 @@ const (
 	finishMove hints.Hint = "the move is unfinished: `zooctl mv {arguments}` finishes it"
 )
 
-// move is one run of a move.
+// move holds the state of one call to Move.
 type move struct {
 	from, to location.Side
 	opts     backup.ImportOptions
-	gate     *mutation.Gate // of the source
+	gate     *mutation.Gate // gate of the source ensemble
 	source   *backup.Move
 
 	record  *moveRecord
-	earlier moveRecord // as the earlier runs have left it
-	resumed bool       // there is such a run
+	earlier moveRecord // the record as left by earlier, interrupted runs
+	resumed bool       // this run continues an interrupted move
 	begun   bool       // this run may have written
 }
 
-// Move copies a subtree and deletes it, if possible at once. It returns the number of znodes. If it stops halfway, the
-// same call finishes the move, also after clients have changed the source.
+// Move copies a subtree and then deletes it, in a single transaction if possible. It returns the number of
+// znodes. An interrupted move can be finished by repeating the call, even if clients have changed the source
+// since.
 func Move(ctx context.Context, from, to location.Side, opts backup.ImportOptions) (int, error) {
 	if err := checkMove(from, to); err != nil {
 		return 0, err
@@ -58,7 +59,7 @@ func Move(ctx context.Context, from, to location.Side, opts backup.ImportOptions
 	bar := from.Progress("exported", 0)
 	m.source, err = backup.NewMove(ctx, conn, from.Path, f, bar.Show)
 	bar.Stop()
-	if errors.Is(err, ops.ErrNoNode) && m.record.Copied && m.targetExists(ctx) { // only the last reply was lost
+	if errors.Is(err, ops.ErrNoNode) && m.record.Copied && m.targetExists(ctx) { // an earlier run finished but lost its last reply
 		to.Notice("an earlier mv has moved all of " + from.Path)
 		return 0, m.end(nil)
 	}
@@ -94,7 +95,8 @@ func (m *move) targetExists(ctx context.Context) bool {
 	return exists
 }
 
-// begin comes before the first write of a move in several steps. own are the identities of the target's session.
+// begin saves the move record before the first write of a multi-step move. own holds the identities of the
+// destination session.
 func (m *move) begin(ctx context.Context, own []wire.ACL) error {
 	if m.opts.DryRun {
 		return nil
@@ -103,14 +105,14 @@ func (m *move) begin(ctx context.Context, own []wire.ACL) error {
 	if !m.resumed {
 		m.record.removeRest()
 	}
-	m.record.Sums = slices.Clone(m.record.Sums) // earlier has them, too
+	m.record.Sums = slices.Clone(m.record.Sums) // m.earlier shares the slice
 	if err := m.record.add(ctx, m.source, own); err != nil {
 		return err
 	}
 	return m.record.save()
 }
 
-// markCopied comes before the first deletion.
+// markCopied records that the copy is complete. It must be called before the first source znode is deleted.
 func (m *move) markCopied() error {
 	if m.opts.DryRun {
 		return nil
@@ -119,10 +121,10 @@ func (m *move) markCopied() error {
 	return m.record.save()
 }
 
-// end takes the result of the move. It removes the record, or says how to go on.
+// finish removes the move record after success. After a failure it tells the user how to resume.
 func (m *move) end(err error) error {
 	if err == nil && !m.opts.DryRun {
-		_ = m.record.remove() // one that stays fits no other subtree
+		_ = m.record.remove() // a leftover record cannot match another subtree
 	}
 	if bad, ok := errors.AsType[*failure.Failure](err); err == nil || !m.begun || (ok && bad.Hint == moveElsewhere) {
 		return err
@@ -131,10 +133,10 @@ func (m *move) end(err error) error {
 		m.to.Notice("no record of the move could be written under XDG_STATE_HOME or HOME, so the same line finishes it only while the source stays as it is")
 	}
 	hint := finishMove.With(moveArguments(m.from, m.to, m.opts))
-	if errors.Is(err, ops.ErrOutcomeUnknown) { // whose usual hint warns of a repetition
+	if errors.Is(err, ops.ErrOutcomeUnknown) { // replace the default hint, which warns against retrying
 		return m.from.Fail(m.from.Path, err, hint)
 	}
-	m.to.Notice(hint) // a signal shows no failure
+	m.to.Notice(hint) // a notice, because no error is printed after a signal
 	return err
 }
 

@@ -16,7 +16,7 @@ import (
 
 const moveElsewhere = "name a new file or folder; if an earlier mv has written this one, keep it: it has the znodes that were moved then"
 
-// toLocal moves the subtree to a file or folder.
+// toLocal moves the subtree to an export file or directory.
 func (m *move) toLocal(ctx context.Context) error {
 	store := m.store
 	if m.opts.DryRun {
@@ -33,15 +33,15 @@ func (m *move) toLocal(ctx context.Context) error {
 	return err
 }
 
-// store puts a lasting copy into the file or folder.
+// store writes a durable copy to the destination file or directory.
 func (m *move) store(ctx context.Context) error {
 	err := m.withLocalCopy(ctx, func(tree backup.Tree, overwrite bool) error {
-		if overwrite || !hasContent(m.to.Path) { // a record must not make another copy pass for its own
+		if overwrite || !hasContent(m.to.Path) { // otherwise the record would make an unrelated copy look like this move's
 			if err := m.begin(ctx, nil); err != nil {
 				return err
 			}
 		}
-		if overwrite && isFolder(m.to) { // a file is replaced in one step
+		if overwrite && isFolder(m.to) { // a file needs no backup, since it is replaced atomically
 			if err := m.keepRest(ctx, tree); err != nil {
 				return err
 			}
@@ -59,14 +59,15 @@ func (m *move) store(ctx context.Context) error {
 	case err == nil:
 		m.record.removeRest()
 		return m.markCopied()
-	case !m.resumed && ctx.Err() == nil: // nothing has changed, and the same line would fail again
+	case !m.resumed && ctx.Err() == nil: // nothing has changed, and retrying would fail again
 		m.begun = false
-		_ = m.record.remove() // one that stays finds no copy
+		_ = m.record.remove() // a leftover record is harmless without a copy
 	}
 	return err
 }
 
-// keepRest stores what a folder is to hold, because a folder that is half rewritten cannot be read.
+// saveRecoveryFile saves the intended contents of an export directory before it is rewritten, because an
+// interrupted rewrite leaves the directory unreadable.
 func (m *move) keepRest(ctx context.Context, tree backup.Tree) error {
 	err := atomicfile.Replace(m.record.restFile(), func(f *os.File) error {
 		out := bufio.NewWriterSize(f, 64<<10)
@@ -76,8 +77,8 @@ func (m *move) keepRest(ctx context.Context, tree backup.Tree) error {
 	return localfile.NotWritten(m.record.restFile(), err)
 }
 
-// withLocalCopy calls write with what the file or folder has to hold, unless it holds that. After an earlier run this
-// includes the znodes that have left the source.
+// withLocalCopy calls write with the tree that the destination must contain, unless it already does. When
+// resuming, the tree includes the znodes that earlier runs deleted from the source.
 func (m *move) withLocalCopy(ctx context.Context, write func(tree backup.Tree, overwrite bool) error) error {
 	if holdsAll(ctx, m.to.Path, m.source) {
 		return nil
@@ -89,7 +90,7 @@ func (m *move) withLocalCopy(ctx context.Context, write func(tree backup.Tree, o
 		}
 		defer closeTree()
 		switch {
-		case earlier == nil && !m.record.Copied && isFolder(m.to): // it is half written
+		case earlier == nil && !m.record.Copied && isFolder(m.to): // the first copy was interrupted
 			return write(m.source, true)
 		case earlier != nil && earlier.Root() == m.source.Root():
 			return write(m.source.Onto(earlier, m.checkOwn), true)
@@ -102,7 +103,7 @@ func (m *move) withLocalCopy(ctx context.Context, write func(tree backup.Tree, o
 	return err
 }
 
-// checkOwn refuses to replace a znode of the file or folder that somebody has edited.
+// checkUnedited returns an error if a znode in the local copy was edited after an earlier run wrote it.
 func (m *move) checkOwn(n backup.Node) error {
 	if m.earlier.hasWritten(m.source.Root(), n) {
 		return nil

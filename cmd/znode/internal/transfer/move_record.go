@@ -21,22 +21,22 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// recordAge is how long a move can be finished by its record.
+// maxRecordAge is how long the record of an unfinished move is kept.
 const recordAge = 30 * 24 * time.Hour
 
-// moveRecord is what a move of several steps keeps until it is done. By it the next run tells an outdated copy of
-// its own, which it may replace, from what other clients have written at the target.
+// moveRecord is the on-disk checkpoint of a multi-step move. A resumed move uses it to distinguish its own
+// stale copies, which it may replace, from data that other clients wrote at the destination.
 type moveRecord struct {
-	Czxid, Ctime int64    // of the root of the source, which is deleted last
-	Copied       bool     // the copy has been complete, so the source may lack znodes that only the target has
-	Sums         []uint64 // of each value and ACL that the move has meant to write, sorted
+	Czxid, Ctime int64    // identify the source root, which is deleted last
+	Copied       bool     // the copy was completed, so some znodes may now exist only at the destination
+	Sums         []uint64 // sorted hashes of every value and ACL that the move intended to write
 
-	file   string // "" if the user has no folder for it
+	file   string // "" if there is no state directory
 	exists bool
-	lost   bool // it could not be saved
+	lost   bool // the record could not be saved
 }
 
-// loadRecord returns the record of a move, which may not exist.
+// loadRecord loads the record of a move, or returns an empty record if there is none.
 func loadRecord(from, to location.Side) *moveRecord {
 	if from.StateDir == "" {
 		return &moveRecord{}
@@ -50,29 +50,31 @@ func loadRecord(from, to location.Side) *moveRecord {
 	return r
 }
 
-// placeOf names a side whatever the working directory or the context.
+// locationKey identifies a location independently of the working directory and context name.
 func placeOf(s location.Side) string {
 	if !s.Znode {
 		name, _ := filepath.Abs(s.Path) // without a working directory, the move fails
 		return "@" + name
 	}
 	g, err := s.Ensemble.Gate()
-	if err != nil { // likewise
+	if err != nil { // the move will fail with the same error
 		return s.Arg
 	}
 	return g.Ensemble.Servers + s.Path
 }
 
-// restFile has all that a folder is to hold, while the folder is half rewritten.
+// recoveryFile returns the name of the file that holds an export directory's contents while the directory is
+// rewritten.
 func (r *moveRecord) restFile() string { return r.file + ".jsonl" }
 
-// isOf reports whether the record is that of this subtree, and not of an earlier one at its path.
+// belongsTo reports whether the record is for this subtree rather than an earlier subtree at the same path.
 func (r *moveRecord) isOf(source *backup.Move) bool {
 	root := source.RootStat()
 	return r.exists && r.Czxid == root.Czxid && r.Ctime == root.Ctime
 }
 
-// add notes the znodes of a source. own are the identities that the ACLs of its copy have until that is complete.
+// add records the hashes of the source's values and ACLs. own holds the identities that the copy's ACLs
+// include temporarily; see [backup.Temporary].
 func (r *moveRecord) add(ctx context.Context, source *backup.Move, own []wire.ACL) error {
 	root := source.RootStat()
 	r.Czxid, r.Ctime = root.Czxid, root.Ctime
@@ -91,7 +93,8 @@ func (r *moveRecord) add(ctx context.Context, source *backup.Move, own []wire.AC
 	return nil
 }
 
-// hasWritten reports whether the move has meant to write a znode like this in the copy at root.
+// hasWritten reports whether n, a znode in the copy at root, has a value and ACL that the move intended to
+// write.
 func (r *moveRecord) hasWritten(root string, n backup.Node) bool {
 	below := strings.TrimSuffix(strings.TrimPrefix(n.Path, strings.TrimSuffix(root, "/")), "/")
 	has := func(sum uint64) bool {
@@ -117,8 +120,8 @@ func sumOfACL(below string, acl []wire.ACL) uint64 {
 	return sumOf("acl", below, []byte(strings.Join(entries, "\n")))
 }
 
-// save writes the record. A move goes on without one, but not with an outdated one: that could make the next run
-// delete moved znodes.
+// save writes the record and deletes expired records. If writing fails, it removes the old record: a move can
+// continue without a record, but a stale one could make the next run delete moved znodes.
 func (r *moveRecord) save() error {
 	if r.lost = r.file == ""; r.lost {
 		return nil
@@ -132,7 +135,7 @@ func (r *moveRecord) save() error {
 		return r.remove()
 	}
 	r.exists = true
-	others, _ := os.ReadDir(dir) // they are only tidied up
+	others, _ := os.ReadDir(dir) // cleanup is best effort
 	for _, e := range others {
 		if info, err := e.Info(); err == nil && time.Since(info.ModTime()) > recordAge {
 			_ = os.Remove(filepath.Join(dir, e.Name()))
@@ -156,6 +159,6 @@ func (r *moveRecord) remove() error {
 
 func (r *moveRecord) removeRest() {
 	if r.file != "" {
-		_ = os.Remove(r.restFile()) // there is seldom one
+		_ = os.Remove(r.restFile()) // the file usually does not exist
 	}
 }

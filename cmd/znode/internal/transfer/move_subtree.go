@@ -48,7 +48,8 @@ func (m *move) toSubtree(ctx context.Context) error {
 	return err
 }
 
-// planFirst plans a move that replaces nothing, and mixes no znodes.
+// planFirst plans a new move. It fails rather than overwrite znodes or merge the source with unrelated
+// children at the destination.
 func (m *move) planFirst(ctx context.Context, target *ops.Conn) (*mutation.Plan, error) {
 	stranger, shared, err := compareChildren(ctx, target, m.to.Path, m.source)
 	if err != nil {
@@ -64,7 +65,7 @@ func (m *move) planFirst(ctx context.Context, target *ops.Conn) (*mutation.Plan,
 	}
 	var hint string
 	switch {
-	case !shared && ops.Base(m.from.Path) != ops.Base(m.to.Path): // TO is meant as the parent
+	case !shared && ops.Base(m.from.Path) != ops.Base(m.to.Path): // the user probably meant the destination as the parent
 		hint = moveBelow.With(m.from.Arg, strings.TrimSuffix(m.to.Arg, "/")+"/"+ops.Base(m.from.Path), m.to.Arg)
 	case m.hasHadChildren():
 		hint = mergeFirst.With(m.from.Arg, m.to.Arg)
@@ -73,15 +74,16 @@ func (m *move) planFirst(ctx context.Context, target *ops.Conn) (*mutation.Plan,
 	return nil, m.to.Fail(m.to.Path, err, hint)
 }
 
-// looksInterrupted reports whether the source looks like what a move without a record has copied and not deleted yet.
+// looksInterrupted reports whether the source appears to be left over from a move that finished copying but
+// has no record.
 func (m *move) looksInterrupted(plan *mutation.Plan) bool {
 	return plan.Changes() == 0 && m.hasHadChildren()
 }
 
 func (m *move) hasHadChildren() bool { return m.source.Len() > 1 || m.source.RootStat().Cversion > 0 }
 
-// compareChildren returns the name of a child of the znode at path that the root of source lacks, or "", and whether
-// the two have a child in common.
+// compareChildren compares the children of the znode at path with those of the source root. other is a child
+// that exists only at path, or "". shared reports whether they have a child in common.
 func compareChildren(ctx context.Context, conn *ops.Conn, path string, source backup.Tree) (other string, shared bool, err error) {
 	found, err := conn.ReadAll(ctx, []string{path}, ops.Want{Children: true})
 	if err != nil || len(found[0].Children) == 0 { // the plan reports a znode that cannot be read
@@ -104,17 +106,20 @@ func compareChildren(ctx context.Context, conn *ops.Conn, path string, source ba
 	return other, len(others) < children, nil
 }
 
-// rest is a plan that finishes an earlier move.
+// resumePlan is a plan that finishes an interrupted move.
 type rest struct {
 	plan       *mutation.Plan
-	steps      []backup.Step // without their znodes
+	steps      []backup.Step // only Action and Path are set
 	deleted    []string
-	edited     string // the first znode that differs from the source, and that the move has not written
-	incomplete bool   // the target lacks what the earlier move has meant to write
+	edited     string // first destination znode that matches neither the source nor the move record
+	incomplete bool   // the destination lacks a znode that the earlier run intended to write
 }
 
-// planRest plans to bring the copies of an earlier move up to date. Until they have been complete, no move has deleted
-// at the source, so the copy of a znode that is gone there is deleted too.
+// planResume plans the writes that bring the copy of an interrupted move up to date.
+//
+// Source znodes are deleted only after the copy is complete. Before that point, a znode missing from the
+// source was deleted by another client, so its copy is pruned too. After it, the destination may hold the
+// only copy. When in doubt, planResume prunes nothing.
 func (m *move) planRest(ctx context.Context, target *ops.Conn) (*mutation.Plan, error) {
 	prune := !m.record.Copied
 	r, err := m.compareRest(ctx, prune)
@@ -155,8 +160,9 @@ func (m *move) compareRest(ctx context.Context, prune bool) (r rest, err error) 
 	return r, err
 }
 
-// hasWrittenAll reports whether znodes of the target have the values that the earlier move has written. The plan
-// deletes them only if they have not changed since before this reading.
+// hasWrittenAll reports whether the destination znodes at paths still have the values that the earlier run
+// wrote. A later write cannot be lost, because the plan deletes only the versions that it saw before this
+// check.
 func (m *move) hasWrittenAll(ctx context.Context, target *ops.Conn, paths []string) bool {
 	const perRead = 1000
 	for some := range slices.Chunk(paths, perRead) {

@@ -18,11 +18,11 @@ import (
 	"github.com/zooctl/zooctl/ops/folder"
 )
 
-// With opts.DryRun, [Copy] and [Move] write no file, and give each step to opts.Report. For znodes they need gates
-// with a DryRun.
+// With opts.DryRun, [Copy] and [Move] write no files and pass each step to opts.Report. To suppress znode
+// writes, the caller must also set [mutation.Gate.DryRun].
 
-// previewLocal reports the file or folder that writeLocal would write, as @NAME, and the files that change in an
-// earlier copy.
+// previewLocal is the dry run of writeLocal. It reports the destination as @NAME, followed by the files that
+// would change in an existing export directory.
 func previewLocal(ctx context.Context, to location.Side, tree backup.Tree, overwrite bool, report func(backup.Step)) error {
 	if isFolder(to) {
 		return previewFolder(ctx, to, tree, overwrite, report)
@@ -82,7 +82,7 @@ func previewFolder(ctx context.Context, to location.Side, tree backup.Tree, over
 	return nil
 }
 
-// folderFailure explains why a folder was not written. It returns nil for nil.
+// directoryFailure explains why an export directory was not written. It returns nil if err is nil.
 func folderFailure(s location.Side, tree backup.Tree, overwrite bool, err error) error {
 	if errors.Is(err, folder.ErrExists) && !overwrite && storedRoot(s.Path) == tree.Root() {
 		return s.FailWithoutFlag("", err, "overwrite", "makes it like the source, and deletes other files; --dry-run lists them")

@@ -19,10 +19,11 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// KeepEarlierCopy is the advice when a copy with unreadable znodes would replace another.
+// KeepEarlierCopy is the hint shown when a copy with unreadable znodes would replace an earlier copy.
 const KeepEarlierCopy hints.Hint = "give the copy a new name, or --auth an identity that may read them: {file} may have their only copy, and would lose it with --ignore"
 
-// openStored opens an earlier copy. It returns nil if the name is none, or a pipe or device.
+// openStored opens an existing export file or directory. It returns a nil tree for anything else, including
+// pipes and devices.
 func openStored(name string) (tree backup.Tree, closeTree func()) {
 	info, err := os.Stat(name)
 	switch {
@@ -58,13 +59,14 @@ func storedRoot(name string) string {
 	return tree.Root()
 }
 
-// hasContent reports whether writing to a name would replace something.
+// hasContent reports whether name is a non-empty file or an export directory.
 func hasContent(name string) bool {
 	info, err := os.Stat(name)
 	return err == nil && ((info.Mode().IsRegular() && info.Size() > 0) || (info.IsDir() && storedRoot(name) != ""))
 }
 
-// gapsOf counts the unreadable znodes of a tree, and its ACL entries without a password hash.
+// countGaps counts the znodes of a tree that were unreadable, and those with a hidden password hash in their
+// ACL.
 func gapsOf(ctx context.Context, tree backup.Tree) (denied, hidden int, err error) {
 	for n, err := range tree.Nodes(ctx) {
 		if err != nil {
@@ -91,13 +93,14 @@ func hasAllHashes(ctx context.Context, name string) bool {
 	return err == nil && hidden == 0
 }
 
-// hashesWouldBeLost is the refusal to replace such a copy.
+// hashesWouldBeLost returns the error for replacing a copy that has password hashes with a copy that lacks
+// them.
 func hashesWouldBeLost(command, name string) error {
 	err := errtext.New(ops.ErrNoAuth, "it is not replaced, because the servers hide password hashes from this session, and no import could restore those ACLs")
 	return &failure.Failure{Op: command, Path: name, Err: err, Hint: "name a new file, or give --auth an identity with ADMIN permission"}
 }
 
-// checkReplacement refuses to let an incomplete tree take the place of an earlier copy.
+// checkReplacement returns an error if an incomplete or diverged tree would replace an earlier copy.
 func checkReplacement(ctx context.Context, to location.Side, tree backup.Tree, diverged error) error {
 	if !hasContent(to.Path) {
 		return nil
@@ -118,8 +121,9 @@ func checkReplacement(ctx context.Context, to location.Side, tree backup.Tree, d
 	return nil
 }
 
-// followsSource reports whether a folder is a mirror, or a part of a larger copy. Either loses the znodes that
-// are deleted at its source, at once or with its next refresh.
+// followsSource reports whether a directory is a mirror or part of a larger export directory. Both drop
+// znodes that are deleted at the source, immediately or at the next refresh, so neither can hold moved
+// znodes.
 func followsSource(name string) bool {
 	has := func(file string) bool {
 		_, err := os.Stat(filepath.Join(name, file))
@@ -129,7 +133,8 @@ func followsSource(name string) bool {
 	return err == nil && info.IsDir() && (has(folder.Written) || !has(folder.Owner))
 }
 
-// holdsAll reports whether an earlier copy of the same subtree has each znode of source as it is now.
+// holdsAll reports whether name is a copy of the same subtree that contains the current state of every source
+// znode.
 func holdsAll(ctx context.Context, name string, source backup.Tree) bool {
 	stored, closeTree := openStored(name)
 	defer closeTree()
@@ -154,7 +159,8 @@ func holdsAll(ctx context.Context, name string, source backup.Tree) bool {
 		}
 		wanted[n.Path] = contentOf(n)
 	}
-	// A parent that has lost its children shows counters that did not matter when it was stored.
+	// Ignore stored counters of 0. A parent whose children have since been deleted reports counters that were
+	// irrelevant, and so omitted, when it was stored.
 	isBehind := func(stored, now int64) bool { return stored > 0 && stored < now }
 	for n, err := range stored.Nodes(ctx) {
 		if err != nil {
