@@ -17,7 +17,7 @@ import (
 
 const prepareMeeting hints.Hint = "if it was made for this barrier, `zooctl set {path} {value}` prepares it and keeps its ACL; otherwise use a path that does not exist yet"
 
-// meetingFlags say how many processes meet, and where.
+// barrierFlags are the flags that 'barrier enter' and 'barrier run' share.
 type meetingFlags struct {
 	n     int
 	round string
@@ -30,7 +30,7 @@ func (c *meetingFlags) flag(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&c.id, "id", "", "count processes with the same `ID` once, such as a restarted one")
 }
 
-// place returns the path at which the members meet.
+// barrierPath validates the flags and returns the barrier's path, including --round.
 func (c *meetingFlags) place(cmd *cobra.Command, path string) (string, error) {
 	if c.n < 1 {
 		return "", cli.UsageErrorf(cmd, "-n N is missing, the number of processes that meet")

@@ -61,7 +61,7 @@ Exit codes:
 	return cmd
 }
 
-// inBarrier runs argv while n members are in the barrier at path.
+// runInBarrier enters the double barrier at path, and runs argv once n members have arrived.
 func inBarrier(a *cli.App, cmd *cobra.Command, path string, n int, w cli.WaitFlag, leave time.Duration, opts barrier.Options, argv []string) (o runner.Outcome, err error) {
 	run, err := childUnder(a, cmd, argv, path)
 	if err == nil {
@@ -90,15 +90,15 @@ func inBarrier(a *cli.App, cmd *cobra.Command, path string, n int, w cli.WaitFla
 	return o, err
 }
 
-// saveForeignReady keeps the value of a lone child named ready for undo: a member takes that for the rest of a round
-// that has crashed, and deletes it.
+// saveForeignReady saves the barrier's only child for undo if it is named "ready" and holds unrelated data. A
+// member would mistake it for a leftover of a crashed round and delete it.
 func saveForeignReady(ctx context.Context, a *cli.App, conn *ops.Conn, path string) error {
-	names, _, _ := conn.Children(ctx, path) // entering the barrier meets the same failure, and deals with it
+	names, _, _ := conn.Children(ctx, path) // entering the barrier hits the same error and handles it
 	if !slices.Equal(names, []string{recipelayout.BarrierReady}) {
 		return nil
 	}
 	return a.SaveForeignValue(ctx, conn, ops.Join(path, recipelayout.BarrierReady), nil, recipelayout.IsReadyValue)
 }
 
-// notOpenedError returns the reason why a barrier has not opened.
+// notOpenedReason returns the timeout message for a barrier of n members.
 func notOpenedError(n int) string { return fmt.Sprintf("fewer than %d processes have arrived", n) }

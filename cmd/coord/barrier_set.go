@@ -12,7 +12,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/barrier"
 )
 
-// gate is a barrier that is open or closed in JSON and YAML.
+// barrierState is the JSON and YAML output of 'barrier set' and 'barrier clear'.
 type gate struct {
 	Path   string `json:"path"`
 	Closed bool   `json:"closed"`
@@ -34,7 +34,7 @@ not put one barrier below another.`,
 		if err := barrier.Close(ctx, conn, path); err != nil {
 			return err
 		}
-		if unsure, _ := barrier.MayOpenByItself(ctx, conn, path); unsure { // the gate is closed, whatever fails here
+		if unsure, _ := barrier.MayOpenByItself(ctx, conn, path); unsure { // the barrier is set even if this check fails
 			a.Notice("if a lock has created " + path + ", the servers delete it when it is empty, which opens the barrier; give the barrier a path of its own")
 		}
 		return nil

@@ -24,7 +24,7 @@ The wait outlasts outages and lost sessions, and also ends if the barrier was op
 	}, "it is still closed", (*barrier.Waiter).PassGate)
 }
 
-// waiterCommand completes a command that waits until pass lets it through.
+// waiterCommand sets up cmd to wait for a barrier or latch by calling pass.
 func waiterCommand(a *cli.App, cmd *cobra.Command, timeoutText string, pass func(*barrier.Waiter, context.Context, *ops.Conn, bool) error) *cobra.Command {
 	var w cli.WaitFlag
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {

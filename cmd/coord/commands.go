@@ -1,5 +1,7 @@
-// Package coord holds the commands by which processes coordinate: locks, semaphores,
-// elections, barriers, latches, groups and counters.
+// Package coord implements the coordination commands: lock, semaphore, elect, barrier, latch, group and
+// counter.
+//
+// This package is an implementation detail of zooctl and is not meant for other programs.
 package coord
 
 import (

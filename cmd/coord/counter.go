@@ -26,7 +26,7 @@ func newCounter(a *cli.App) *cobra.Command {
 	}, newCounterGet(a), newCounterSet(a), newCounterAdd(a), newCounterCas(a), newCounterNext(a))
 }
 
-// count is the value of a counter in JSON and YAML.
+// counterValue is the JSON and YAML output of the counter commands.
 type count struct {
 	Path  string `json:"path"`
 	Value int64  `json:"value"`
@@ -71,8 +71,8 @@ func (f *formatValue) Set(s string) error {
 	return nil
 }
 
-// String writes f.
+// String returns the format's name.
 func (f *formatValue) String() string { return string(*f) }
 
-// Type names the value in help.
+// Type returns the type name shown in help.
 func (f *formatValue) Type() string { return "format" }

@@ -27,7 +27,7 @@ that you know, use 'counter cas'.`,
 			_, err := k.Format().Decode(data)
 			return err == nil
 		}
-		if next, err := k.Format().Encode(n[0]); err == nil { // Set reports a number that does not fit
+		if next, err := k.Format().Encode(n[0]); err == nil { // Set reports an out-of-range number
 			if err := a.SaveForeignValue(ctx, conn, k.Path(), next, isNumber); err != nil {
 				return 0, err
 			}

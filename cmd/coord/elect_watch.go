@@ -15,10 +15,10 @@ import (
 	"github.com/zooctl/zooctl/recipes/election"
 )
 
-// leaderChange is a new leader, or that there is none, and when it was seen.
+// leaderChange is an event printed by 'elect watch'.
 type leaderChange struct {
 	Time   time.Time        `json:"time"`
-	Leader *election.Leader `json:"leader"` // null: there is none
+	Leader *election.Leader `json:"leader"` // nil if there is no leader
 }
 
 func newElectWatch(a *cli.App) *cobra.Command {
@@ -52,7 +52,7 @@ may miss leaders, but never the last one.`,
 				}},
 				{Name: "time", Cell: func(r leaderChange) any { return r.Time }, Wide: true},
 			}})
-			return cmp.Or(err, context.Cause(ctx)) // nothing else ends it
+			return cmp.Or(err, context.Cause(ctx)) // the stream stops only on an error or cancellation
 		},
 	}
 }

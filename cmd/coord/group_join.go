@@ -70,7 +70,7 @@ Exit codes:
 				return cli.UsageErrorf(cmd, "--pid and a command exclude each other")
 			}
 			return a.InBackground(cmd, j.script, []string{j.path, j.ID}, func(ctx context.Context, held func()) error {
-				if j.health == "" { // a health check runs in the surroundings of the script
+				if j.health == "" { // a health check needs the script's working directory and descriptors
 					subprocess.Detach()
 				}
 				ctx, stop := subprocess.UntilKilled(ctx)
@@ -91,18 +91,18 @@ Exit codes:
 	return cmd
 }
 
-// defaultHealthInterval is the time between two health checks, and the least that one may take.
+// defaultHealthInterval is the default interval between health checks, and their minimum timeout.
 const defaultHealthInterval = 10 * time.Second
 
-// joinFlags holds the flags of a line that joins a group.
+// joinFlags holds the flags of 'group join'.
 type joinFlags struct {
 	members.Member
 	path, data, health string
 	script             cli.HoldFor
 }
 
-// join keeps the member in the group until its command, or else ctx, has ended. joined is called whenever the
-// member has joined.
+// join keeps the member in the group until its command exits or ctx is cancelled. It calls joined after every
+// successful join.
 func (j *joinFlags) join(ctx context.Context, a *cli.App, cmd *cobra.Command, argv []string, joined func()) error {
 	t, err := a.Target(ctx)
 	if err != nil {

@@ -14,7 +14,7 @@ import (
 	members "github.com/zooctl/zooctl/recipes/group"
 )
 
-// member is a member of a group in JSON and YAML.
+// member is the JSON and YAML form of a group member.
 type member struct {
 	ID string `json:"id"`
 	*render.Payload
@@ -47,7 +47,7 @@ A group without members is no error.`,
 	return cmd
 }
 
-// describe adds the member's data.
+// setDetails fills in the member's data and join time.
 func (m *member) describe(e members.Entry) {
 	data := render.Bytes(e.Data)
 	m.Payload, m.Since = &data, &e.Since

@@ -45,7 +45,7 @@ The group need not exist. The wait outlasts outages and lost sessions.`,
 	return cmd
 }
 
-// memberCount is the number of members in JSON and YAML.
+// memberCount is the JSON and YAML output of 'group wait'.
 type memberCount struct {
 	Path    string `json:"path"`
 	Members int    `json:"members"`

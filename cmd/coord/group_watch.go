@@ -15,7 +15,7 @@ import (
 	members "github.com/zooctl/zooctl/recipes/group"
 )
 
-// memberChange is a change of the members in JSON and YAML.
+// memberChange is an event printed by 'group watch'.
 type memberChange struct {
 	Time time.Time `json:"time"`
 	Kind string    `json:"kind"` // joined, left or changed
@@ -52,7 +52,7 @@ has changed meanwhile. It may miss a member that came and went.`,
 				{Name: "time", Cell: func(m memberChange) any { return m.Time }, Wide: true},
 				{Name: "data", Cell: func(m memberChange) any { return m.dataText() }, Wide: true},
 			}})
-			return cmp.Or(err, context.Cause(ctx)) // nothing else ends it
+			return cmp.Or(err, context.Cause(ctx)) // the stream stops only on an error or cancellation
 		},
 	}
 }

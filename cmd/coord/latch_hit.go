@@ -39,6 +39,6 @@ The Nth hit opens the latch, and later hits have no effect.`,
 		},
 	}
 	cmd.Flags().StringVar(&id, "id", id, "count hits with the same `ID` once, so that a job can safely run again")
-	cmd.Flags().Lookup("id").DefValue = "" // it differs each time
+	cmd.Flags().Lookup("id").DefValue = "" // hide the random default from help
 	return cmd
 }

@@ -16,7 +16,7 @@ import (
 	"github.com/zooctl/zooctl/recipes"
 )
 
-// errFree is a lock without a holder.
+// errNoHolder means that no client holds the lock.
 var errFree = errtext.New(ops.ErrNoNode, "no client holds it")
 
 func newLockBreak(a *cli.App) *cobra.Command {
@@ -66,7 +66,7 @@ usually two seconds, and only then ends its job. So two jobs may overlap; 'lock 
 	}
 }
 
-// names returns the names of clients, for people.
+// clientNames returns a comma-separated list of the clients' names.
 func names(queue []recipes.Queued) string {
 	var all []string
 	for _, q := range queue {

@@ -55,8 +55,7 @@ func lockLost(cmd *cobra.Command, path string, err error) error {
 	return &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: err, Hint: "another client may hold it now; " + outcome.ForDaemons}
 }
 
-// checkOuterLocks asks the servers for the znodes of the locks that another zooctl holds for the
-// script.
+// checkInheritedLocks checks that the lock znodes of the zooctl that runs this script still exist.
 func checkOuterLocks(a *cli.App, cmd *cobra.Command) error {
 	paths := strings.Split(a.Shell.Getenv(recipes.EnvLockPath), "\n")
 	innermost := strings.Split(a.Shell.Getenv(recipes.EnvLockNode), "\n")

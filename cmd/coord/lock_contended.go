@@ -15,7 +15,7 @@ import (
 	"github.com/zooctl/zooctl/recipes"
 )
 
-// contention is the JSON of lock contended.
+// contention is the JSON output of 'lock contended'.
 type contention struct {
 	Waiting int  `json:"waiting"`
 	Asked   bool `json:"asked"`
@@ -41,7 +41,7 @@ Exit codes:
 			if nodes == "" {
 				return cli.UsageErrorf(cmd, "%s is not set: this process does not run under a lock", recipes.EnvLockNode)
 			}
-			first, _, _ := strings.Cut(nodes, "\n") // one command has taken them, on one ensemble
+			first, _, _ := strings.Cut(nodes, "\n") // one command acquired all of them, so they are on one ensemble
 			on, err := a.OnLock(cmd.Context(), first)
 			if err != nil {
 				return err

@@ -17,7 +17,7 @@ import (
 	"github.com/zooctl/zooctl/recipes"
 )
 
-// finding is a row of lock doctor.
+// finding is a row in the output of 'lock doctor'.
 type finding struct {
 	Bad  bool   `json:"bad"`
 	Path string `json:"path"`
@@ -70,8 +70,9 @@ Exit codes:
 	}
 }
 
-// examineSession warns if the session timeout is too short for a lock. By default, servers grant at least two
-// ticks, and take five to notice that one of them has lost the quorum.
+// examineSession returns a warning if the session timeout is shorter than five ticks, the default time a
+// server needs to notice that it has lost the quorum. It estimates the tick by requesting a tiny timeout,
+// which servers raise to two ticks by default.
 func examineSession(ctx context.Context, a *cli.App) (string, error) {
 	var wanted, tick time.Duration
 	err := a.DoApart(ctx, func(c *ops.Config) {

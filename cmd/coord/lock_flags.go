@@ -18,8 +18,8 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// envLocks lists the locks that a command runs under, each on a line: the servers and the path. It
-// is for finding a command that would wait for itself.
+// envLocks is the environment variable that lists the locks a command runs under, one "SERVERS PATH" per
+// line. It is used to detect a command that would deadlock on its own lock.
 const envLocks = "ZOOCTL_LOCKS"
 
 // lockFlags are the flags of a command that waits for a lock, a permit or leadership.
@@ -27,9 +27,9 @@ type lockFlags struct {
 	holding.Request
 
 	id           string
-	service      bool     // it waits for its first server indefinitely
-	conflictCode exitCode // replaces 75
-	skipCode     exitCode // replaces 0 if the command has succeeded before
+	service      bool     // wait indefinitely for the first connection
+	conflictCode exitCode // replaces exit code 75 when the resource is busy
+	skipCode     exitCode // replaces exit code 0 when --once or --once-per skips the command
 }
 
 func (f *lockFlags) add(cmd *cobra.Command, resource holding.Resource) {
@@ -41,10 +41,10 @@ func (f *lockFlags) add(cmd *cobra.Command, resource holding.Resource) {
 	cmd.Flags().BoolVarP(&f.Verbose, "verbose", "v", false, "show the place in the queue, also in a pipe")
 }
 
-// holder is the life cycle of a request: [holding.Request.Run], or one that is built on it.
+// holdFunc acquires a resource and does work while holding it, like [holding.Request.Run].
 type holder func(context.Context, holding.Client, runner.Command) (holding.Result, error)
 
-// run completes the request from the line, calls hold, and returns the result of the line.
+// run validates the flags, completes the request, calls hold, and returns the command's error.
 func (f *lockFlags) run(a *cli.App, cmd *cobra.Command, paths, argv []string, hold holder) error {
 	wait := spec.WaitOf(cmd)
 	if f.Try && wait.Given {
@@ -59,7 +59,7 @@ func (f *lockFlags) run(a *cli.App, cmd *cobra.Command, paths, argv []string, ho
 	if !runner.Supported() {
 		return f.result(a, cmd, paths[0], holding.Result{}, runner.ErrUnsupported)
 	}
-	if !a.Shell.InShell { // other lines may need more
+	if !a.Shell.InShell { // later commands in zooctl's shell may need more processors
 		subprocess.UseOneProcessor()
 	}
 	job, err := childUnder(a, cmd, argv, paths...)
@@ -86,7 +86,7 @@ func (f *lockFlags) client(ctx context.Context, a *cli.App) holding.Client {
 	return c
 }
 
-// result turns the end of a request into the result of the line.
+// result converts the outcome of a request into the command's error and exit code.
 func (f *lockFlags) result(a *cli.App, cmd *cobra.Command, path string, res holding.Result, err error) error {
 	if errors.Is(err, recipes.ErrDone) {
 		a.Notice(path + ": " + err.Error())
@@ -106,7 +106,7 @@ func (f *lockFlags) result(a *cli.App, cmd *cobra.Command, path string, res hold
 	return err
 }
 
-// exitCode is the value of a flag that is an exit status; nil is none.
+// exitCode is a flag value that holds an exit code. code is nil if the flag is not set.
 type exitCode struct{ code *int }
 
 // Set parses s.
@@ -119,7 +119,7 @@ func (e *exitCode) Set(s string) error {
 	return nil
 }
 
-// String writes e.
+// String returns the exit code, or "" if it is not set.
 func (e *exitCode) String() string {
 	if e.code == nil {
 		return ""
@@ -127,11 +127,11 @@ func (e *exitCode) String() string {
 	return strconv.Itoa(*e.code)
 }
 
-// Type names the value in help.
+// Type returns the type name shown in help.
 func (*exitCode) Type() string { return "status" }
 
-// childUnder returns the command that will run under the locks at paths. It fails if this process
-// runs under one of them already: it would wait for itself.
+// commandUnderLocks returns the command to run under the locks at paths. It fails if this process already
+// runs under one of them, because that would deadlock.
 func childUnder(a *cli.App, cmd *cobra.Command, argv []string, paths ...string) (runner.Command, error) {
 	t, err := a.Target(cmd.Context())
 	if err != nil {
@@ -159,8 +159,8 @@ func childUnder(a *cli.App, cmd *cobra.Command, argv []string, paths ...string) 
 	return run, nil
 }
 
-// stillRunsUnder reports whether a znode by which this process has come under the lock at path still exists. A daemon
-// keeps the environment of a job that has ended.
+// stillRunsUnder reports whether the inherited lock at path is still held. The environment alone is no proof,
+// because a daemon keeps it after its job has exited.
 func stillRunsUnder(ctx context.Context, a *cli.App, servers, path string) (bool, error) {
 	for _, l := range lockenv.Parse(a.Shell.Getenv(lockenv.Variable) + "\n\n" + a.Shell.Getenv(lockenv.BarrierVariable)) {
 		if (l.Servers == servers || l.Servers == "") && strings.HasPrefix(l.Node, strings.TrimSuffix(path, "/")+"/") {

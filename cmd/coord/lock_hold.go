@@ -24,7 +24,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// heldLock is the JSON of lock hold.
+// heldLock is the JSON output of 'lock hold'.
 type heldLock struct {
 	Path  string `json:"path"`
 	Node  string `json:"node"`
@@ -39,7 +39,7 @@ func newLockHold(a *cli.App) *cobra.Command {
 	term := false
 	onLost := func() {
 		if p, err := os.FindProcess(script.PID); term && err == nil {
-			_ = p.Signal(syscall.SIGTERM) // it may have ended
+			_ = p.Signal(syscall.SIGTERM) // the script may have exited
 		}
 	}
 	cmd := &cobra.Command{
@@ -62,7 +62,7 @@ Exit codes:
   for f in *.csv; do zooctl lock check || exit; ./load "$f"; done`,
 		Annotations: spec.Writes(spec.Znode, spec.Evaluated, spec.OnlyHolds, spec.Exits(exit.CannotCreate), spec.Topic("fencing")),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if a.CanPrompt() { // the process in the background has no terminal
+			if a.CanPrompt() { // the background process has no terminal, so it shows its queue position only with --verbose
 				if err := cmd.Flags().Set("verbose", "true"); err != nil {
 					return err
 				}
@@ -93,7 +93,8 @@ Exit codes:
 	return cmd
 }
 
-// checkHoldFolder fails if no folder takes the file of a lock, so that a script does not wait for the lock in vain.
+// checkLockFileDir checks that a lock file can be created, so that a script does not wait for the lock only
+// to fail afterwards.
 func checkHoldFolder() error {
 	f, err := userdir.CreateTemp("zooctl-hold-")
 	if err != nil {
@@ -107,7 +108,7 @@ func checkHoldFolder() error {
 func printLockVariables(a *cli.App, held *recipes.Held, file string, env []string) error {
 	env = lockenv.Add(env, held.Node())
 	lock := variables{recipes.EnvLockPath: held.Path(), recipes.EnvLockNode: held.Node(), recipes.EnvFence: fenceText(held.Fence())}
-	for _, name := range []string{envLocks, lockenv.Variable} { // all that the script runs under now
+	for _, name := range []string{envLocks, lockenv.Variable} { // these list all the script's locks
 		lock[name] = lockenv.Lookup(env, name)
 	}
 	return a.Print(render.Text{

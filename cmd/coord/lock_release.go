@@ -22,7 +22,7 @@ const holdLock hints.Hint = "`zooctl lock hold PATH --pid $$` takes one, and pri
 
 var errNotHeld = errtext.New(ops.ErrNoNode, "the script does not hold that lock")
 
-// releasedLocks is the JSON of lock release.
+// releasedLocks is the JSON output of 'lock release'.
 type releasedLocks struct {
 	Released []string `json:"released"`
 }
@@ -58,7 +58,7 @@ Exit codes:
 	}
 }
 
-// scriptLocks returns the files of the locks that the script has taken with 'lock hold'.
+// scriptLocks returns the lock files that 'lock hold' created for the calling script.
 func scriptLocks(a *cli.App, cmd *cobra.Command) ([]string, error) {
 	files := a.Shell.Getenv(hold.EnvHold)
 	if files == "" {
@@ -69,8 +69,8 @@ func scriptLocks(a *cli.App, cmd *cobra.Command) ([]string, error) {
 	return strings.Split(files, ":"), nil
 }
 
-// releaseLocks releases the locks at paths, or all if there are none, the last one first. It
-// returns the files of the others, and the paths of those that the script holds no longer.
+// releaseLocks releases the locks at paths in reverse order of acquisition, or all locks if paths is empty.
+// It returns the remaining lock files and the znode paths of the released locks.
 func releaseLocks(ctx context.Context, cmd *cobra.Command, files, paths []string) (kept, released []string, err error) {
 	missing := slices.Clone(paths)
 	for _, file := range slices.Backward(files) {

@@ -75,10 +75,10 @@ Exit codes:
 	return cmd
 }
 
-// checkTimeAfterTry warns of the time in "--try 5", which is a further lock. It refuses "PATH -n 5"; scripts may
-// rely on the other spellings.
+// checkTimeAfterTry warns about "--try 5", where 5 looks like a timeout but is parsed as another lock path.
+// Only "PATH -n 5" is rejected, because scripts may rely on the other spellings.
 func checkTimeAfterTry(a *cli.App, cmd *cobra.Command, paths []string) error {
-	var try token.Token // of the word before
+	var try token.Token // set if the previous word contained --try or -n
 	behindPath := false
 	for _, t := range token.LineOf(cmd).Tokens {
 		if t.Kind == token.Dash || len(paths) == 1 {

@@ -12,14 +12,14 @@ import (
 	"github.com/zooctl/zooctl/recipes/hold"
 )
 
-// envOuter holds, as JSON, what the variables of lockVariables were before the script took its
-// first lock with 'lock hold'.
+// envOuter is the environment variable that saves, as JSON, the values that lockVariables had before the
+// script's first 'lock hold'.
 const envOuter = "ZOOCTL_HOLD_OUTER"
 
-// lockVariables tell a script of the lock that it took last, and of all locks that it runs under.
+// lockVariables are the environment variables that describe a script's latest lock and list all its locks.
 var lockVariables = []string{recipes.EnvLockPath, recipes.EnvLockNode, recipes.EnvFence, envLocks, lockenv.Variable}
 
-// variables are environment variables. "" is one that is not set.
+// variables is a set of environment variables. An empty value means unset.
 type variables map[string]string
 
 // afterHold returns the changes for the environment of a script that has taken another lock.
@@ -37,8 +37,8 @@ func afterHold(getenv func(string) string, file string, lock variables) variable
 	return lock
 }
 
-// afterRelease returns the changes for the environment of a script that holds the locks with
-// these files now, after it has released the locks of some paths.
+// afterRelease returns the environment changes for a script that has released some locks. files lists its
+// remaining lock files, and released the znode paths of the released locks.
 func afterRelease(getenv func(string) string, files, released []string) variables {
 	env := variables{hold.EnvHold: strings.Join(files, ":")}
 	if len(files) == 0 {
@@ -68,11 +68,12 @@ func afterRelease(getenv func(string) string, files, released []string) variable
 
 func outerVariables(getenv func(string) string) variables {
 	outer := variables{}
-	_ = json.Unmarshal([]byte(getenv(envOuter)), &outer) // without it, there was nothing
+	_ = json.Unmarshal([]byte(getenv(envOuter)), &outer) // if it is unset, there is nothing to restore
 	return outer
 }
 
-// keptFences returns the list of enclosing locks for a script that holds only the locks with these files.
+// remainingLockEnv returns the value of lockenv.Variable, reduced to the script's inherited locks and the
+// locks in files.
 func keptFences(getenv func(string) string, files []string) string {
 	var kept []string
 	for _, l := range lockenv.Parse(outerVariables(getenv)[lockenv.Variable]) {

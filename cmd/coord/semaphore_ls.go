@@ -45,7 +45,7 @@ func queuedTable(rows []queued) render.Table[queued] {
 	}}
 }
 
-// semaphore is the JSON of semaphore ls.
+// semaphore is the JSON output of 'semaphore ls'.
 type semaphore struct {
 	Permits int      `json:"permits,omitempty"`
 	Free    int      `json:"free"`

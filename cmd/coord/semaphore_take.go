@@ -17,7 +17,7 @@ import (
 
 const listHolders hints.Hint = "`zooctl semaphore ls {path}` names the holders"
 
-// namedPermit is the JSON of semaphore take and give.
+// namedPermit is the JSON output of 'semaphore take' and 'semaphore give'.
 type namedPermit struct {
 	Path    string `json:"path"`
 	ID      string `json:"id"`

@@ -1,4 +1,6 @@
-// Package work holds the commands of queues and worker pools, and the status of all recipes.
+// Package work implements the queue, pool and status commands.
+//
+// This package is an implementation detail of zooctl and is not meant for other programs.
 package work
 
 import (

@@ -8,7 +8,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 )
 
-// warnOfTimeout tells a user of GNU parallel, whose --timeout limits each command, that it has another meaning here.
+// warnOfTimeout warns that --timeout does not limit each command, as it does in GNU parallel.
 func warnOfTimeout(a *cli.App, cmd *cobra.Command) {
 	if timeout := cmd.Flag("timeout"); timeout.Changed && !cmd.Flags().Changed("limit") {
 		a.Notice(fmt.Sprintf("--timeout does not limit the command; to end it after %v, use --limit %[1]v", timeout.Value))

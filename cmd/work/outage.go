@@ -14,13 +14,13 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// waitThroughOutages calls f, which holds nothing while it waits, and again after each outage or lost session. If
-// limit passes meanwhile, it fails with timeout. A limit of 0 is none.
+// waitThroughOutages calls f and retries it after each outage or lost session. f must hold no resource while
+// it waits. If limit elapses during an outage, the error is timeout. A zero limit means no limit.
 func waitThroughOutages(ctx context.Context, sessions *target.Sessions, limit time.Duration, timeout error, f func(*ops.Conn) error) error {
 	waiting, cancel := await.Within(ctx, sessions.WaitLeft(limit), timeout)
 	defer cancel()
 	err := sessions.Repeat(waiting, func(conn *ops.Conn, err error) bool {
-		if errors.Is(err, ops.ErrOutcomeUnknown) { // a claim is ephemeral, so the end of its session undoes it
+		if errors.Is(err, ops.ErrOutcomeUnknown) { // retry only if the session is gone, which removes any ephemeral claim
 			return conn.Err() != nil
 		}
 		return isOutage(err)
@@ -35,15 +35,16 @@ func isOutage(err error) bool {
 	return ops.Transient(err) || errors.Is(err, ops.ErrSessionExpired) || errors.Is(err, ops.ErrNoServer)
 }
 
-// writeThroughOutages calls f, and again if an outage or the end of the session has kept it from writing. It waits
-// for servers as long as a session lasts by default.
+// writeThroughOutages calls f and retries it if an outage or expired session prevented the write. It waits
+// for a server for up to the default session timeout.
 func writeThroughOutages(ctx context.Context, sessions *target.Sessions, f func(*ops.Conn) error) error {
 	waiting, cancel := await.Within(ctx, leasetime.DefaultTimeout, ops.ErrNoServer)
 	defer cancel()
 	return sessions.Repeat(waiting, func(_ *ops.Conn, err error) bool { return wroteNothing(err) }, f)
 }
 
-// nameUnconfirmed says which items of stdin an unknown outcome is about: those pending after the first done.
+// describeUnconfirmed rewrites an "outcome unknown" error to identify the affected stdin items. done is the
+// number of confirmed items, and pending the number in doubt.
 func nameUnconfirmed(err error, done, pending int) error {
 	if !errors.Is(err, ops.ErrOutcomeUnknown) {
 		return err
@@ -55,7 +56,8 @@ func nameUnconfirmed(err error, done, pending int) error {
 	return errtext.New(ops.ErrOutcomeUnknown, "no server has confirmed %s of stdin, which may have been added; later items were not", items)
 }
 
-// wroteNothing reports whether a write has failed for lack of a server or a session, and surely was not applied.
+// wroteNothing reports whether a write failed for lack of a connection or session and was certainly not
+// applied.
 func wroteNothing(err error) bool {
 	return !errors.Is(err, ops.ErrOutcomeUnknown) && (errors.Is(err, ops.ErrConnLost) || errors.Is(err, ops.ErrSessionExpired))
 }

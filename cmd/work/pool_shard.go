@@ -54,7 +54,7 @@ keys again.`,
 	return cmd
 }
 
-// poolShard looks after keys until a signal ends it.
+// poolShard runs the command for each key assigned to this process, until it is interrupted.
 func poolShard(a *cli.App, cmd *cobra.Command, path string, keys []string, opts shard.Options, argv []string) error {
 	run, err := parallelCommand(a, cmd, argv)
 	if err != nil {

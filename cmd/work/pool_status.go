@@ -82,7 +82,7 @@ func poolView(s pool.Status, more ...render.Field) render.View {
 type sample struct {
 	Time time.Time `json:"time"`
 	pool.Status
-	Rate float64 `json:"rate"` // tasks that ended, per second
+	Rate float64 `json:"rate"` // finished tasks per second
 }
 
 // followPool shows the pool every second until ctx ends.

@@ -23,12 +23,12 @@ import (
 	"github.com/zooctl/zooctl/recipes/pool"
 )
 
-// submitted is a task in the answer of pool submit.
+// submitted is a task in the output of 'pool submit'.
 type submitted struct {
 	Task string `json:"task"`
 }
 
-// submission is where the tasks of a line come from.
+// submission holds the flags and state of one 'pool submit' command.
 type submission struct {
 	pool.Task
 
@@ -152,7 +152,8 @@ func (s *submission) submit(ctx context.Context, a *cli.App, cmd *cobra.Command,
 	return yieldNames(add([]pool.Task{s.Task})), nil
 }
 
-// submitMissing returns the names of all tasks, once they are in the pool.
+// submitMissing submits the tasks that are not in the pool yet. On success it returns the IDs of all tasks,
+// including those it skipped.
 func (s *submission) submitMissing(ctx context.Context, a *cli.App, conn *ops.Conn, path string, list []pool.Task) ([]string, error) {
 	ids, err := s.submitter.SubmitMissing(ctx, conn, path, list)
 	if err != nil || len(ids) == len(list) {

@@ -23,13 +23,13 @@ import (
 
 const keepMore hints.Hint = "after `zooctl pool init {pool} --keep {most}`, later tasks keep more"
 
-// outcome is the result of a task in JSON and YAML.
+// outcome is the JSON and YAML form of a task's result.
 type outcome struct {
 	pool.Result
 	render.Payload
 }
 
-// poolWait is one call of pool wait.
+// poolWait holds the flags and state of one 'pool wait' command.
 type poolWait struct {
 	pool.Waiter
 
@@ -90,11 +90,11 @@ func (w *poolWait) run(ctx context.Context, a *cli.App, conn *ops.Conn) error {
 			continue
 		}
 		failed = true
-		if w.text { // the table has a column for the reason
+		if w.text { // without --text, the table shows the reason
 			a.Warn(fmt.Sprintf("task %s is dead: %s", r.Task, r.Why))
 		}
 	}
-	halted := failed && w.Halt // open tasks may still need the results
+	halted := failed && w.Halt // unfinished tasks may still need the results
 	if w.forget && !halted {
 		if err := pool.Forget(ctx, sessions.Current(), w.Path, list); err != nil {
 			return err
@@ -126,7 +126,7 @@ func (w *poolWait) showAtEnd(ctx context.Context, a *cli.App, sessions *target.S
 	return list, a.Print(resultsView(list, w.text))
 }
 
-// errNotPrinted ends a wait after a failure to print. The printer returns the reason.
+// errNotPrinted aborts the wait when printing fails. The printer returns the actual error.
 var errNotPrinted = errors.New("the result was not printed")
 
 // showEach prints results as they come, and returns the final ones.
@@ -163,7 +163,7 @@ func (w *poolWait) showEach(ctx context.Context, a *cli.App, sessions *target.Se
 	return list, nil
 }
 
-// warnOfCut reports printed output that lacks its beginning.
+// warnOfTruncation warns if the beginning of a printed task output was truncated.
 func (w *poolWait) warnOfCut(a *cli.App, printed ...pool.Result) {
 	cut := slices.DeleteFunc(slices.Clone(printed), func(r pool.Result) bool { return r.Cut == 0 })
 	if len(cut) == 0 || (!w.text && a.Output != "json" && a.Output != "yaml") {

@@ -60,7 +60,7 @@ kills its workers ends up dead.`,
 	return cmd
 }
 
-// poolWorker does tasks until a signal ends it.
+// poolWorker runs tasks until the worker is interrupted or drained.
 func poolWorker(a *cli.App, cmd *cobra.Command, path string, opts pool.WorkerOptions, replace string, streams runner.Streams, argv []string) error {
 	run, err := parallelCommand(a, cmd, argv)
 	if err != nil {
@@ -81,13 +81,13 @@ func poolWorker(a *cli.App, cmd *cobra.Command, path string, opts pool.WorkerOpt
 	case ctx.Err() != nil:
 		return context.Cause(ctx)
 	case begin.Err() != nil && errors.Is(err, context.Canceled):
-		return nil // it looked for a server, and had nothing to finish
+		return nil // interrupted while connecting, with no task to finish
 	}
 	return err
 }
 
-// parallelCommand returns a command that can run several times at once: it has neither the stdin
-// nor the signals of this program. It fails if there is no such command.
+// parallelCommand returns a command of which several instances can run at once. It gets neither this
+// program's stdin nor its signals. parallelCommand fails if the executable cannot be found.
 func parallelCommand(a *cli.App, cmd *cobra.Command, argv []string) (runner.Command, error) {
 	t, err := a.Target(cmd.Context())
 	if err != nil {

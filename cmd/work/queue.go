@@ -35,7 +35,7 @@ LockingQueue, unless --layout names another client.`,
 	}, newQueuePush(a), newQueuePop(a), newQueueWork(a), newQueuePeek(a), newQueueLs(a), newQueueLen(a), newQueueDead(a), newQueueClear(a))
 }
 
-// queueFlags are the flags for the znodes of a queue.
+// queueFlags are the flags that select a queue's znode layout.
 type queueFlags struct{ layout, locks string }
 
 func (f *queueFlags) add(cmd *cobra.Command) {

@@ -54,7 +54,7 @@ deleted.`,
 				for _, l := range letters {
 					switch {
 					case retry:
-						err = errors.Join(err, q.Revive(ctx, l)) // one that cannot be read does not stop the others
+						err = errors.Join(err, q.Revive(ctx, l)) // an unreadable letter does not stop the others
 					case drop:
 						err = errors.Join(err, q.Forget(ctx, l))
 					}

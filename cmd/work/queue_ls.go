@@ -67,7 +67,7 @@ func entries(all []queue.Entry, long bool) render.View {
 	return render.Table[queue.Entry]{Rows: render.Rows(all), Columns: columns}
 }
 
-// timeOf returns the zero time for an unknown one.
+// timeOf returns *t, or the zero time if t is nil.
 func timeOf(t *time.Time) time.Time {
 	if t == nil {
 		return time.Time{}

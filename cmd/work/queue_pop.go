@@ -15,14 +15,14 @@ import (
 	"github.com/zooctl/zooctl/recipes/queue"
 )
 
-// popped is an item in JSON and YAML.
+// popped is the JSON and YAML form of a queue item.
 type popped struct {
 	Path string `json:"path"`
 	Try  int    `json:"try,omitempty"`
 	render.Payload
 }
 
-// popOptions say how much queue pop takes.
+// popOptions holds the flags of 'queue pop'.
 type popOptions struct {
 	count int
 	all   bool
@@ -121,7 +121,7 @@ func pop(ctx context.Context, a *cli.App, conn *ops.Conn, at queue.Place, opts p
 	return err
 }
 
-// firstWithin takes the next item, or the first that comes within a time.
+// firstWithin claims the next item, waiting up to wait for one to arrive.
 func firstWithin(ctx context.Context, k *queue.Consumer, wait time.Duration) (*queue.Item, error) {
 	if wait == 0 {
 		return k.TryNext(ctx)

@@ -91,7 +91,7 @@ for thousands of small items.`,
 	return cmd
 }
 
-// pushMany pushes what comes on stdin.
+// pushMany pushes the items read from stdin.
 func pushMany(a *cli.App, cmd *cobra.Command, path string, flags queueFlags, opts queue.PushOptions, many items) error {
 	opts.Lines = many.lines
 	return queueFailure(cmd, path, a.Do(cmd, func(ctx context.Context, first *ops.Conn) error {
@@ -127,7 +127,7 @@ func pushMany(a *cli.App, cmd *cobra.Command, path string, flags queueFlags, opt
 	}))
 }
 
-// hintIfInDoubt says how to find out what has arrived, if err is that of a write of unknown outcome.
+// hintIfInDoubt adds a hint to an "outcome unknown" error that explains how to check which items were added.
 func hintIfInDoubt(cmd *cobra.Command, path string, err error, list hints.Hint) error {
 	if !errors.Is(err, ops.ErrOutcomeUnknown) {
 		return err

@@ -11,12 +11,12 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// replaceFlag adds the flag of xargs with which an item becomes an argument of the command.
+// replaceFlag adds -I, which substitutes the item into the command's arguments as in xargs.
 func replaceFlag(cmd *cobra.Command, placeholder *string) {
 	cmd.Flags().StringVarP(placeholder, "replace", "I", "", "replace `TEXT` in the arguments of CMD with the item; {} is usual; unlike in xargs, stdin has the item too")
 }
 
-// checkReplace refuses a command in which the item would replace nothing, or would be executed.
+// checkReplace rejects -I if no argument contains the placeholder, or if a shell would execute the item.
 func checkReplace(cmd *cobra.Command, placeholder string, argv []string) error {
 	if !cmd.Flags().Changed("replace") {
 		return nil
@@ -30,12 +30,13 @@ func checkReplace(cmd *cobra.Command, placeholder string, argv []string) error {
 	return nil
 }
 
-// warnOfPlaceholders warns if a command has a placeholder that stays text, and would so use up the items. It may be
-// meant for the command, as in 'find -exec rm {} ;'. unique is a word of sh that differs for each item.
+// warnOfPlaceholders warns about placeholders that will not be replaced, because the command would consume
+// items without processing them. It is only a warning since the text may be intended, as in 'find -exec rm {}
+// ;'. unique is a shell expression that differs for each item.
 func warnOfPlaceholders(a *cli.App, argv []string, replaced, unique string) {
 	const item = `"$ZOOCTL_ITEM"`
 	var found, forms []string
-	for _, p := range []struct{ text, inShell string }{ // those of GNU parallel
+	for _, p := range []struct{ text, inShell string }{ // GNU parallel's placeholders
 		{"{.}", `"${ZOOCTL_ITEM%.*}"`},
 		{"{/}", `"${ZOOCTL_ITEM##*/}"`},
 		{"{//}", `"$(dirname -- "$ZOOCTL_ITEM")"`},
@@ -65,7 +66,7 @@ func warnOfPlaceholders(a *cli.App, argv []string, replaced, unique string) {
 	}
 }
 
-// hasPlaceholder reports whether an argument contains text other than as a variable of sh, such as ${#}.
+// hasPlaceholder reports whether an argument contains text, not counting shell variables such as ${#}.
 func hasPlaceholder(argv []string, text string) bool {
 	return slices.ContainsFunc(argv[1:], func(arg string) bool { return strings.Count(arg, text) > strings.Count(arg, "$"+text) })
 }

@@ -103,21 +103,22 @@ func lookAtJobs(cmd *cobra.Command, a *cli.App, root string, flags statusFlags) 
 	return report, err
 }
 
-// keepIdlePath is for a missing path, which may be mistyped or just not in use. The path of a job that has never run
-// would pass the check once it exists.
+// keepIdlePath is the hint for a missing path, which may be mistyped or just idle. Creating the path of a job
+// that has never run would make the check pass wrongly.
 const keepIdlePath hints.Hint = "an idle lock has no znode: keep its path with `zooctl create -p {path}`, or check a parent that stays; do neither for a job that has never run"
 
-// unreadRoot returns the report of a walk that has failed as a whole.
+// unreadRoot returns a report that marks root as unreadable because of err.
 func unreadRoot(a *cli.App, root string, err error) *status.Report {
 	reason := errors.New(a.Explain(err).Reason)
 	return &status.Report{Time: time.Now(), Unread: ops.Failures{{Op: "status", Path: root, Err: reason}}}
 }
 
-// printFailure gives programs the verdict unknown, so that they do not keep the last answer. It returns err.
+// printFailure prints the verdict "unknown" in machine-readable formats, so that monitoring does not keep a
+// stale result. It returns err.
 func printFailure(ctx context.Context, a *cli.App, root string, err error) error {
 	forPrograms := a.Output == monitoring.FormatPrometheus || a.Output == "json" || a.Output == "yaml"
 	if forPrograms && ctx.Err() == nil && a.Explain(err).Code != exit.Usage {
-		_ = printReport(a, root, unreadRoot(a, root, err)) // err says more than a failure to print
+		_ = printReport(a, root, unreadRoot(a, root, err)) // err is more useful than a print error
 	}
 	return err
 }

@@ -20,11 +20,11 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// restFactor: the pause after a walk is at least this many times as long as the walk, so that following a large
-// tree keeps a server busy for a fifth of the time at most.
+// pauseFactor is the minimum ratio of the pause after a tree walk to the walk's duration. Following a large
+// tree then keeps a server busy at most a fifth of the time.
 const restFactor = 4
 
-// followStatus shows the recipes until a signal ends it.
+// followStatus implements 'status -f'. It runs until it is interrupted.
 func followStatus(cmd *cobra.Command, a *cli.App, root string, flags statusFlags) error {
 	ctx, stop := cli.WhileRead(cmd.Context(), a.Out)
 	defer stop()
@@ -45,8 +45,8 @@ func followStatus(cmd *cobra.Command, a *cli.App, root string, flags statusFlags
 	return nil
 }
 
-// statusReports yields a report after each walk. Once a walk has succeeded, a failure of the servers gives a report
-// in which root cannot be read.
+// statusReports yields a report after each tree walk. After the first walk, an error yields a report that
+// marks root as unreadable, instead of stopping the sequence.
 func statusReports(cmd *cobra.Command, a *cli.App, root string, flags statusFlags) iter.Seq2[*status.Report, error] {
 	ctx := cmd.Context()
 	return func(yield func(*status.Report, error) bool) {
@@ -84,7 +84,7 @@ type jobChange struct {
 	status.Job
 }
 
-// changeStream has a line for each recipe at first, and then for each that has changed.
+// changeStream returns a view that prints every recipe once, and again whenever it changes.
 func changeStream(a *cli.App, reports iter.Seq2[*status.Report, error]) render.View {
 	columns := []render.Column[jobChange]{{Name: "time", Cell: func(c jobChange) any { return c.Time }}}
 	for _, column := range (jobFormatter{}).columns() {
@@ -109,7 +109,8 @@ func changeStream(a *cli.App, reports iter.Seq2[*status.Report, error]) render.V
 	return render.Stream[jobChange]{Events: events, Columns: columns}
 }
 
-// nameUnread reports the znodes that could be read before, and returns the paths of all.
+// reportNewlyUnreadable prints the errors whose paths are not in before, and returns all the unreadable
+// paths.
 func nameUnread(a *cli.App, unread ops.Failures, before map[string]bool) map[string]bool {
 	named := make(map[string]bool)
 	for _, e := range unread {

@@ -14,13 +14,13 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// gauge is a figure of a job for Prometheus and Nagios. An unknown figure has no sample.
+// gauge is a per-recipe metric for Prometheus and Nagios. An unknown value produces no sample.
 type gauge struct {
 	name, help string
 	value      func(j *status.Job) (float64, bool)
 }
 
-// gauges returns the figures, with ages at the time now.
+// gauges returns all gauges. Ages are relative to now.
 func gauges(now time.Time) []gauge {
 	type job = *status.Job
 	count := func(f status.Figure[int]) (float64, bool) {
@@ -66,7 +66,7 @@ func pluginCode(r *status.Report) int {
 	return slices.Index(pluginCodes[:], r.Verdict())
 }
 
-// statusMetrics writes a report as Prometheus reads it.
+// statusMetrics formats a report in the Prometheus text format.
 func statusMetrics(root string, r *status.Report) string {
 	var m monitoring.Metrics
 	m.Head("status", "gauge", "0 if all is well, 2 if a job is overdue and fails, 1 if a recipe is stuck, failed or overdue, else 3 if znodes cannot be read.")
@@ -91,11 +91,11 @@ func statusMetrics(root string, r *status.Report) string {
 
 // Nagios cuts the output of a plugin after a few kilobytes.
 const (
-	pluginExamples = 5  // troubles, and znodes that cannot be read
-	pluginJobs     = 10 // with more, the performance data has only the totals
+	pluginExamples = 5  // maximum number of problems, and of unreadable znodes, to list
+	pluginJobs     = 10 // with more recipes, the performance data contains only totals
 )
 
-// statusAsPlugin prints a report as plugins of Nagios do, and returns their exit code.
+// statusAsPlugin prints a report in the Nagios plugin format, and returns the plugin's exit code as an error.
 func statusAsPlugin(a *cli.App, root string, r *status.Report) error {
 	var troubles, unread []string
 	for _, j := range r.Troubled() {
@@ -129,7 +129,7 @@ func stateVerb(s status.State) string {
 	return "is " + string(s)
 }
 
-// failureAsPlugin prints why there is no report.
+// failureAsPlugin prints err as a Nagios UNKNOWN result.
 func failureAsPlugin(a *cli.App, err error) error {
 	problem := a.Explain(err)
 	text := cli.Label("", problem.Path) + problem.Reason
@@ -146,7 +146,7 @@ func firstFew(lines []string) []string {
 	return append(lines[:pluginExamples:pluginExamples], fmt.Sprintf("and %d more", len(lines)-pluginExamples))
 }
 
-// performanceData returns the figures of each job, each after a space.
+// performanceData returns the Nagios performance data of all recipes. Each value is preceded by a space.
 func performanceData(r *status.Report) string {
 	var b strings.Builder
 	all := gauges(r.Time)

@@ -13,7 +13,7 @@ import (
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 )
 
-// statusJSON is the answer of status for programs.
+// statusJSON is the JSON and YAML output of 'status'.
 type statusJSON struct {
 	Verdict status.Verdict `json:"verdict"`
 	Time    time.Time      `json:"time"`
@@ -36,13 +36,14 @@ func statusView(a *cli.App, root string, r *status.Report) render.View {
 	return render.Listed[status.Job]{Value: value, Table: render.Table[status.Job]{Rows: render.Rows(r.Jobs), Columns: words.columns()}}
 }
 
-// jobFormatter describes jobs in words.
+// recipeFormatter formats recipes for the status table.
 type jobFormatter struct {
 	now      time.Time
 	terminal bool // show ages instead of times, and shorten names
 }
 
-// columns are few, because the kinds of recipes have few figures in common, and the table must fit 80 columns.
+// columns returns the table's columns. There are few, because the kinds of recipe share few metrics and the
+// table must fit in 80 characters.
 func (w jobFormatter) columns() []render.Column[status.Job] {
 	return []render.Column[status.Job]{
 		{Name: "path", Cell: func(j status.Job) any { return j.Path }},
@@ -54,7 +55,7 @@ func (w jobFormatter) columns() []render.Column[status.Job] {
 	}
 }
 
-// details lists the figures that apply to a job. It leaves out minor ones that are 0.
+// details lists the metrics that apply to a recipe. It omits minor metrics that are zero.
 func (w jobFormatter) details(j status.Job) string {
 	var parts []string
 	add := func(name, value, remark string) {
@@ -63,7 +64,7 @@ func (w jobFormatter) details(j status.Job) string {
 		}
 	}
 	switch j.Kind {
-	case recipelayout.Pool, recipelayout.Queue: // each lacks the figures that only the other has
+	case recipelayout.Pool, recipelayout.Queue: // add skips the metrics that do not apply to this kind
 		add("backlog", figure(j.Backlog), w.age(j.Oldest))
 		add("running", unlessZero(j.Running), w.age(j.Since))
 		add("delayed", unlessZero(j.Delayed), "")
@@ -115,7 +116,7 @@ func holderNoun(j status.Job) string {
 	return "holder"
 }
 
-// formatFigure returns "" for a figure that does not apply, and "-" for an unknown one.
+// formatMetric formats f with text. It returns "" if the metric is not applicable, and "-" if it is unknown.
 func formatFigure[T any](f status.Figure[T], text func(T) string) string {
 	value, known := f.Get()
 	switch {
@@ -147,7 +148,7 @@ func ofTotal(total status.Figure[int]) string {
 	return " of " + figure(total)
 }
 
-// A line has room for a few names. JSON has all.
+// Limits on the client names in a table row. JSON output contains all names.
 const (
 	namesShown = 3
 	nameWidth  = 32
@@ -180,10 +181,10 @@ func (w jobFormatter) examples(f status.Figure[[]status.Client]) string {
 	return ": " + w.names(f)
 }
 
-// exactTime is the format of times in a pipe, as in the cells of every table.
+// exactTime is the time format that all tables use in piped output.
 const exactTime = "2006-01-02T15:04:05.000Z"
 
-// age returns a remark on the age of the oldest client or item.
+// age formats the age of the oldest client or item as a parenthesized suffix.
 func (w jobFormatter) age(f status.Figure[time.Time]) string {
 	if f.IsZero() {
 		return ""
@@ -215,7 +216,7 @@ func (w jobFormatter) success(j status.Job) string {
 	return w.moment(j.Success) + " by " + w.name(j.By)
 }
 
-// shortAge formats d in its largest unit. The clock of the servers may be ahead of this one.
+// shortAge formats d in its largest unit. d may be negative if the server's clock is ahead.
 func shortAge(d time.Duration) string {
 	const day = 24 * time.Hour
 	switch {

@@ -14,8 +14,7 @@ import (
 	"github.com/zooctl/zooctl/ops/plaintext"
 )
 
-// items are the flags of a command that reads many items from stdin: one a line, or one up to
-// each NUL.
+// stdinFlags holds --lines and -0, which read newline- or NUL-terminated items from stdin.
 type items struct{ lines, null bool }
 
 func (i *items) flags(cmd *cobra.Command) {
@@ -25,7 +24,7 @@ func (i *items) flags(cmd *cobra.Command) {
 
 func (i *items) many() bool { return i.lines || i.null }
 
-// How much of stdin is read ahead. The recipes divide that into transactions.
+// Limits on one batch of stdin items. The recipes split a batch into transactions.
 const (
 	batchItems = 1000
 	batchBytes = 512 << 10
@@ -34,7 +33,7 @@ const (
 // source returns the items of stdin one by one, and [io.EOF] after the last one.
 type source interface {
 	next() ([]byte, error)
-	waits() bool // the next item has to be waited for
+	waits() bool // reading the next item may block
 }
 
 func (i *items) source(r io.Reader) source {
@@ -95,8 +94,8 @@ func (i *items) batches(a *cli.App, f func([][]byte) error) error {
 // lineSource returns the lines that are not empty.
 type lineSource struct {
 	text  *plaintext.Reader
-	empty int // lines without a byte
-	other int // lines that are not UTF-8: names of files may have any bytes
+	empty int // number of empty lines
+	other int // number of lines with invalid UTF-8, which file names may contain
 }
 
 func (s *lineSource) next() ([]byte, error) {
@@ -125,7 +124,7 @@ func (s *nullSource) next() ([]byte, error) {
 		if err == nil {
 			part = part[:len(part)-1]
 		}
-		if len(item)+len(part) > ops.MaxRequest { // it may have no end
+		if len(item)+len(part) > ops.MaxRequest { // checked as it is read, since the NUL may never come
 			return nil, fmt.Errorf("%w: an item has more than the %d bytes that a server takes in a request", ops.ErrTooLarge, ops.MaxRequest)
 		}
 		item = append(item, part...)

@@ -10,7 +10,8 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// streamFlags adds the flags for the stdin and the output of a worker's commands. output is what the worker prints.
+// streamFlags adds the flags that control stdin and output for a worker's commands. output describes the
+// printed streams in the help text.
 func streamFlags(cmd *cobra.Command, s *runner.Streams, output string) {
 	f := cmd.Flags()
 	f.BoolVar(&s.NoStdin, "no-stdin", false, "give CMD /dev/null as stdin, as xargs does")
@@ -26,8 +27,8 @@ func checkStreams(cmd *cobra.Command, s runner.Streams) error {
 	return nil
 }
 
-// warnOfKeys warns if ffmpeg would get the name of its file on stdin too. It takes a q there for "quit", and exits
-// with 0.
+// warnOfFFmpegStdin warns if ffmpeg would also receive its file name on stdin. ffmpeg treats a "q" there as
+// the quit key and exits with code 0.
 func warnOfKeys(a *cli.App, argv []string, placeholder string, s runner.Streams) {
 	usesStdinOtherwise := func(arg string) bool { return arg == "-nostdin" || arg == "pipe:" || arg == "pipe:0" }
 	if placeholder != "" && !s.NoStdin && filepath.Base(argv[0]) == "ffmpeg" && !slices.ContainsFunc(argv, usesStdinOtherwise) {

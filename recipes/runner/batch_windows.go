@@ -11,13 +11,15 @@ import (
 	"golang.org/x/sys/windows"
 )
 
-// percent is a variable whose value is %. cmd.exe has no escape for that sign, but expands nothing twice.
+// percent is an environment variable whose value is "%". cmd.exe cannot escape that character, but it never
+// expands the result of an expansion.
 const percent = "ZOOCTL_PERCENT"
 
-// quoteForCmd writes the command line where cmd.exe reads it, which has other rules than the programs that Go
-// quotes for. The arguments of a batch file, such as mvn.cmd, stay text. The line after 'cmd /d /s /c' stays as it is.
+// quoteForCmd sets the raw command line if cmd.exe will parse it, because its quoting rules differ from Go's.
+// The arguments of a batch file, such as mvn.cmd, are escaped. The command after 'cmd /d /s /c' is passed
+// unchanged.
 func quoteForCmd(cmd *exec.Cmd) error {
-	name := strings.ToLower(strings.TrimRight(filepath.Base(cmd.Path), ". ")) // Windows ignores these at the end
+	name := strings.ToLower(strings.TrimRight(filepath.Base(cmd.Path), ". ")) // Windows ignores trailing dots and spaces
 	if name == "cmd.exe" && len(cmd.Args) == 5 && slices.Equal(cmd.Args[1:4], []string{"/d", "/s", "/c"}) {
 		cmd.SysProcAttr.CmdLine = syscall.EscapeArg(cmd.Path) + ` /d /s /c "` + cmd.Args[4] + `"`
 		return nil
@@ -41,7 +43,7 @@ func quoteForCmd(cmd *exec.Cmd) error {
 	return nil
 }
 
-// batchWord quotes an argument for a batch file, and for the program to which that passes it on.
+// batchWord quotes an argument both for a batch file and for any program to which the batch file passes it.
 func batchWord(word string) string {
 	if word != "" && !strings.ContainsAny(word, " \t\"%&|<>()^!,;=") {
 		return word

@@ -17,11 +17,12 @@ const DefaultGrace = 5 * time.Second
 // Deprecated: leftovers have the Grace of their command by default.
 const DefaultLeftovers = 2 * time.Second
 
-// Command describes the command to run and how to end it.
+// Command describes a command to run and how to terminate it. The command and all its descendants are called
+// a job.
 type Command struct {
 	Argv []string // the program and its arguments; no shell interprets them
-	Env  []string // the whole environment, NAME=VALUE; nil is that of this process
-	Dir  string   // working directory; "" is that of this process
+	Env  []string // the whole environment as NAME=VALUE; nil inherits it
+	Dir  string   // working directory; "" inherits it
 
 	// Stdin is empty if nil. A *os.File is passed to the command, which it needs to
 	// use the terminal. Any other reader is copied by a goroutine that Run does not
@@ -31,53 +32,54 @@ type Command struct {
 	// command. If both are the same writer, one goroutine writes to it.
 	Stdout, Stderr io.Writer
 
-	// Grace is the time between SIGTERM and SIGKILL, for whatever reason the job is ended; 0 is
-	// DefaultGrace. It is shorter if the lease ends earlier.
+	// Grace is the grace period between SIGTERM and SIGKILL whenever the job is terminated. Zero means
+	// DefaultGrace. The period is cut short if the lease expires first.
 	Grace time.Duration
-	// Leftovers takes the place of Grace after a command that has ended by itself: processes of
-	// its group have that long to finish, and as long again after SIGTERM. 0 is Grace.
+	// Leftovers is the grace period for processes that remain in the command's process group after the
+	// command exits on its own. They have this long to finish, and as long again after SIGTERM. Zero means
+	// Grace.
 	Leftovers time.Duration
-	// Survivors selects what happens to processes that outlive a command that has ended by itself. After a
-	// signal, or the loss of the lease, Run ends all of them.
+	// Survivors selects what happens to processes that remain after the command exits on its own. After a
+	// signal or the loss of the lease, Run terminates all of them.
 	Survivors Survivors
-	// OnSuspend selects what happens while no quorum of the servers confirms the session, see
-	// [ops.Conn.DoubtAfter].
+	// OnSuspend selects what happens while no quorum of the servers confirms the session. See
+	// [ops.Conn.SuspectAfter].
 	OnSuspend OnSuspend
-	// NoGuard starts no guard: see the package comment.
+	// NoGuard runs the job without a watchdog process. See the package comment.
 	NoGuard bool
 	// JobControl lets Ctrl-Z stop the job together with this program, as a shell expects. It has
 	// no effect while any job of this program runs under a lease.
 	JobControl bool
 
-	// IgnoreSignals means that Run handles no signals: the caller does, and ends ctx to end the
-	// command. It is for commands that run in parallel. If a key makes such a command fail while it has
-	// the terminal, this program's group gets the signal.
+	// IgnoreSignals leaves signal handling to the caller, which cancels ctx to terminate the command. It is
+	// for commands that run in parallel. If Ctrl-C or Ctrl-\ makes such a command fail while it owns the
+	// terminal, Run sends that signal to this program's process group.
 	IgnoreSignals bool
 	// SuspendSignals, if set, is called when Run starts to handle signals, before the command
 	// starts. Other parts of the program must ignore signals until Run calls the function
 	// that it returns.
 	SuspendSignals func() (restore func())
 
-	// Interrupted, if set, is called when Run forwards a signal that asks the command to end. The
-	// command may then exit with 0 although its work is not done.
+	// Interrupted, if set, is called when Run forwards a termination signal to the command. The command may
+	// then exit with code 0 although its work is not done.
 	Interrupted func(syscall.Signal)
-	// OnStart, if set, is called before the command starts. Run calls the result just before it
-	// returns err; interrupted says whether it has forwarded a signal that asks the command to end.
+	// OnStart, if set, is called before the command starts. Run calls onEnd just before it returns err;
+	// interrupted reports whether Run forwarded a termination signal.
 	OnStart func() (onEnd func(interrupted bool, err error))
-	// OnGuardKilled, if set, is called when this job and all others whose guard was killed have
-	// ended, just before Run returns ErrGuardKilled.
+	// OnGuardKilled, if set, is called just before Run returns ErrGuardKilled, once every job whose watchdog
+	// was killed has exited.
 	OnGuardKilled func()
 
 	// OnMessage, if set, gets messages for the user.
 	OnMessage func(line string)
-	// OnWarning, if set, gets those messages instead that even a quiet program should show: work
-	// is cut short, or a process cannot be ended.
+	// OnWarning, if set, replaces OnMessage for messages that should appear even in quiet mode: work is cut
+	// short, or a process cannot be terminated.
 	OnWarning func(line string)
-	// Notify, if set, gets the events of the lease.
+	// Notify, if set, receives lease events.
 	//
-	// Run makes one call of these three at a time. It waits for each, but for no more than
-	// 100 ms: a full pipe must not delay the end of a command. Messages that have not been
-	// written when Run returns may be lost.
+	// Calls of OnMessage, OnWarning and Notify are serialized. Run waits at most 100 ms for each call,
+	// because a full pipe must not delay the termination of a command. Messages that have not been written
+	// when Run returns may be lost.
 	Notify func(Event)
 
 	// Deprecated: use IgnoreSignals.
@@ -88,7 +90,7 @@ type Command struct {
 	Tell func(line string)
 }
 
-// withDefaults fills in what is not set. A deprecated field counts where its successor is not set.
+// withDefaults fills in unset fields. A deprecated field applies only if its replacement is unset.
 func (c Command) withDefaults() Command {
 	c.Grace = cmp.Or(c.Grace, DefaultGrace)
 	c.Leftovers = cmp.Or(c.Leftovers, c.Grace)
@@ -107,15 +109,15 @@ func (c Command) withDefaults() Command {
 
 // The events of a lease while a command runs.
 const (
-	EventWaiting   = "waiting"   // it was requested; Run does not send this event
+	EventWaiting   = "waiting"   // the lease was requested; Run does not send this event
 	EventAcquired  = "acquired"  // the command starts
-	EventSuspended = "suspended" // no quorum of the servers confirms it
+	EventSuspended = "suspended" // no quorum of the servers confirms the lease
 	EventResumed   = "resumed"   // a quorum has confirmed it again
-	EventLost      = "lost"      // the command is being ended
-	EventReleased  = "released"  // it was released; Run does not send this event
+	EventLost      = "lost"      // the command is being terminated
+	EventReleased  = "released"  // the lease was released; Run does not send this event
 )
 
-// Event is an event of a lease.
+// Event describes a change in the state of a lease.
 type Event struct {
 	Event  string `json:"event"`
 	Path   string `json:"path,omitempty"`
@@ -124,14 +126,15 @@ type Event struct {
 	Reason string `json:"reason,omitempty"` // why it was lost
 }
 
-// Survivors selects what happens to processes that outlive a command that has ended by itself.
+// Survivors selects what happens to processes that remain after the command exits on its own. A daemon is a
+// process that has left the command's process group.
 type Survivors int
 
 const (
-	SurvivorsWarn  Survivors = iota // its group is ended after the grace; daemons, which have left it, are named and continue
-	SurvivorsWait                   // Run waits for all processes
-	SurvivorsKill                   // Run ends daemons too
-	SurvivorsLeave                  // all continue, and Run says nothing
+	SurvivorsWarn  Survivors = iota // terminate the process group after the grace period; report daemons and let them run
+	SurvivorsWait                   // wait for all processes
+	SurvivorsKill                   // terminate daemons too
+	SurvivorsLeave                  // let all processes run, without a message
 )
 
 // OnSuspend selects what happens while no quorum of the servers confirms the session. In every case the
@@ -141,7 +144,7 @@ type OnSuspend int
 const (
 	SuspendWait OnSuspend = iota // the command continues
 	SuspendStop                  // stop the job (SIGSTOP) until a quorum confirms the session again
-	SuspendTerm                  // end the command, as if the lease was lost
+	SuspendTerm                  // terminate the command, as if the lease were lost
 )
 
 // Lease limits how long a command may run: a lock, leadership, a permit. The goroutine of Run
@@ -151,8 +154,8 @@ type Lease interface {
 	// hold the lock afterwards. It moves forward whenever the lease is confirmed, never
 	// back. The zero time is no deadline.
 	Deadline() time.Time
-	// Lost is closed when the job must end: the lease is lost, or Deadline is so near that
-	// the command needs the remaining time to end by itself.
+	// Lost is closed when the job must be terminated: the lease is lost, or Deadline is so near that the
+	// command needs the remaining time to exit gracefully.
 	Lost() <-chan struct{}
 	// Err returns the reason, after Lost.
 	Err() error
@@ -161,8 +164,8 @@ type Lease interface {
 // Outcome is how a command ended.
 type Outcome struct {
 	Code    int            // the exit code of the command; 128+n if signal n killed it
-	Signal  syscall.Signal // that n, or 0
-	Typed   bool           // that signal was typed at the terminal, and only the command got it
+	Signal  syscall.Signal // the signal that killed the command, or 0
+	Typed   bool           // Signal came from the keyboard and reached only the command
 	Lost    bool           // the lease was lost before the job had ended
 	LostErr error          // the reason, or nil
 
@@ -170,32 +173,29 @@ type Outcome struct {
 	Unsignalled bool // Run was not allowed to signal a process, which may have run past the lease
 	Overdue     bool // the job was not seen to end before the deadline of its lease
 
-	// Caught is the SIGINT or SIGQUIT of a key, if the command has survived that and then failed. CaughtAlone says
-	// that only the job got it, and not this program's group.
+	// Caught is the keyboard signal (SIGINT or SIGQUIT) that the command survived before it failed, or 0.
+	// CaughtAlone reports that only the job received the signal, and this program's process group did not.
 	Caught      syscall.Signal
 	CaughtAlone bool
 }
 
-// Errors of Run and Check. The first two come with the name of the command.
+// Errors returned by Run and Check. The first two are wrapped with the command's name.
 var (
-	// ErrNotFound is a command that does not exist: exit code 127. It is the
-	// error of os/exec.
+	// ErrNotFound means that the command does not exist (exit code 127).
 	ErrNotFound = exec.ErrNotFound
-	// ErrCannotRun is a command that exists and cannot be executed: exit code
-	// 126.
+	// ErrCannotRun means that the command exists but cannot be executed (exit code 126).
 	ErrCannotRun = errors.New("cannot be run")
-	// ErrNoLease is a lease that is lost, or ends too soon to start a command. The command
-	// was not started.
+	// ErrNoLease means that the command was not started because the lease is lost or expires too soon.
 	ErrNoLease = errors.New("the lease is over")
-	// ErrUnconfirmed is a lease that was not confirmed before its deadline.
+	// ErrUnconfirmed means that the lease was not confirmed before its deadline.
 	ErrUnconfirmed = errors.New("not confirmed in time")
-	// ErrGuardKilled is a job that Run has ended because its parent, the guard, was killed.
+	// ErrGuardKilled means that Run terminated the job because its parent, the watchdog, was killed.
 	ErrGuardKilled = errors.New("the watchdog of the command was killed")
-	// ErrUnsupported is a lease on Windows.
+	// ErrUnsupported means that this system, such as Windows, cannot run a command under a lease.
 	ErrUnsupported = errors.New("Windows cannot tell a job to end when its lease is lost, so run this in WSL")
 )
 
-// SignalError is a signal that ended this program before it started the command.
+// SignalError reports a termination signal that arrived before the command was started.
 type SignalError struct{ Signal syscall.Signal }
 
 // Error names the signal.

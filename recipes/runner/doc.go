@@ -1,27 +1,37 @@
-// Package runner runs a command that may run only as long as this program holds a lock, leadership
-// or a permit.
+// Package runner runs a command only for as long as this program holds a [Lease], such as a lock, leadership
+// or a semaphore permit. Describe the command with a [Command] and pass it to [Run], which returns an
+// [Outcome].
 //
-// A job is the command and, on Linux, all its descendants, whatever their group, session, user or
-// environment. Elsewhere it is the command's process group. The command gets a group of its own, and
-// the terminal when it asks for it, in turns with this program's group. Signals that reach this program go to the job. When the lease is
-// lost or the context ends, each process gets SIGTERM and, after a grace, SIGKILL, early enough to be
-// gone before another client can hold the lock. [Run] returns after the last process has ended, so a
-// caller that releases the lock afterwards never releases it while the job still runs.
+// # Jobs
 //
-// A daemon is a process that has left the command's group. It continues after a command that has ended
-// by itself: see [Survivors].
+// On Linux, a job is the command and all its descendants, even if they change their process group, session,
+// user or environment. On other Unix systems it is the command's process group. The command runs in a
+// separate process group and gets the terminal when it needs it, taking turns with this program's group.
+// Signals to this program are forwarded to the job.
 //
-// The command's parent is the guard, a small process that adopts the job's orphans. If this program is
-// killed, the guard ends the job and then closes the session, so that the next waiter continues at
-// once. If this program is stopped for so long that the lock may be lost, the guard ends the job. If the
-// guard is killed, this program ends the job. Other signals to the guard are passed on to this program.
-// A guard is used again for the next job. On Linux, the jobs that one session runs side by side share a guard.
+// When the lease is lost or the context is cancelled, each process gets SIGTERM, and SIGKILL after a grace
+// period. This happens early enough for the job to be gone before another client can acquire the lock. Run
+// returns after the last process has exited, so the caller can then safely release the lock.
 //
-// The guard runs the same executable: main must begin with [reexec.Child]. Otherwise, and with
-// [Command].NoGuard, this program is the command's parent, and only the command itself dies with it.
+// A daemon is a process that has left the command's process group. By default, daemons keep running after the
+// command exits on its own. See [Survivors].
+//
+// # The watchdog
+//
+// The command's parent is the watchdog, a small process that adopts the job's orphans. Exported names such as
+// [Guard] and [ErrGuardKilled] call it the guard.
+//
+// If this program is killed, the watchdog terminates the job and then closes the ZooKeeper session, so that
+// the next waiter proceeds at once. If this program is suspended for so long that the lock may be lost, the
+// watchdog terminates the job. If the watchdog is killed, this program terminates the job. Other signals to
+// the watchdog are forwarded to this program. A watchdog is reused for later jobs, and on Linux the parallel
+// jobs of a session share one.
+//
+// The watchdog runs the same executable, so main must begin with [reexec.Child]. Without that call, or with
+// [Command].NoGuard, this program is the command's parent, and only the command's main process dies with it.
 // On Linux this program reaps the orphans that it adopts.
 //
-// The guard never touches the session while this program lives. It cannot end processes
-// that it may not signal or that hang in the kernel, and it does not outlive its container
-// or its machine. The session then lasts until it expires.
+// The watchdog never uses the session while this program is alive. It cannot terminate processes that it
+// lacks permission to signal or that hang in the kernel, and it does not outlive its container or machine. In
+// those cases the session lasts until it expires.
 package runner

@@ -24,7 +24,7 @@ func (c Command) find() (string, error) {
 	}
 	name := c.Argv[0]
 	if c.Dir != "" && strings.ContainsRune(name, filepath.Separator) && !filepath.IsAbs(name) {
-		abs, err := filepath.Abs(filepath.Join(c.Dir, name)) // it is started from Dir, checked from here
+		abs, err := filepath.Abs(filepath.Join(c.Dir, name)) // the command starts in Dir, but LookPath does not
 		if err != nil {
 			return "", startError(name, err)
 		}
@@ -34,7 +34,7 @@ func (c Command) find() (string, error) {
 	if errors.Is(err, exec.ErrNotFound) {
 		path, err = c.searchOwnPath(name)
 	}
-	if err != nil && !errors.Is(err, exec.ErrDot) { // a shell, too, runs what it finds through "." in PATH
+	if err != nil && !errors.Is(err, exec.ErrDot) { // like a shell, accept a program found through "." in PATH
 		return "", startError(c.Argv[0], err)
 	}
 	return path, nil
@@ -73,8 +73,8 @@ func startError(name string, err error) error {
 	return fmt.Errorf("%s: %w: %w", name, ErrCannotRun, reason)
 }
 
-// notFound is ErrNotFound with the text of a shell: that of os/exec mentions $PATH even if the
-// command was given as a path.
+// notFound wraps ErrNotFound with a shell's wording. The os/exec message mentions $PATH even if the command
+// was given as a path.
 type notFound struct{}
 
 func (notFound) Error() string { return "command not found" }

@@ -15,27 +15,27 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner/internal/watchdog"
 )
 
-// idleTime is how long a guard without a session waits for another job.
+// idleTimeout is how long a watchdog without a session is kept for another job.
 const idleTime = time.Second
 
-// guardPool has the guards of one session, or those of jobs without a session. Each guard of a session
-// can close it, so idle ones stay until the session ends.
+// watchdogPool holds the watchdogs of one ZooKeeper session, or of all jobs without a session. Idle watchdogs
+// of a session are kept until it ends, because they close the session if this program is killed.
 type guardPool struct {
-	conn  *ops.Conn                   // or nil
-	files func() ([2]*os.File, error) // stdout and stderr of its guards
-	spare atomic.Pointer[spareGuard]  // becomes its first guard
+	conn  *ops.Conn                   // nil for jobs without a session
+	files func() ([2]*os.File, error) // returns the watchdogs' stdout and stderr
+	spare atomic.Pointer[spareGuard]  // prestarted; becomes the first watchdog
 
-	// Jobs that run side by side get slots of one guard. These are protected by choosing.
+	// Parallel jobs share one watchdog, in which each job has a slot. These fields are protected by chooseMu.
 	choosing    sync.Mutex
 	shared      *guardProcess
-	hasNoSlots  bool      // each job needs a guard of its own
-	noRoomUntil time.Time // the limit of processes is too low for any guard
+	hasNoSlots  bool      // sharing failed, so each job needs its own watchdog
+	noRoomUntil time.Time // until then, the process limit is assumed too low for a watchdog
 
 	// These are protected by pools.mu.
 	idle     []*guardProcess
 	busy     int
-	ended    bool // the session
-	orphaned int  // jobs whose guard was killed
+	ended    bool // the session has ended
+	orphaned int  // number of jobs whose watchdog was killed
 }
 
 var pools = struct {
@@ -43,8 +43,8 @@ var pools = struct {
 	all map[*ops.Conn]*guardPool
 }{all: map[*ops.Conn]*guardPool{}}
 
-// Guard starts a guard for a session before there is a command: if this program is killed while it waits, the
-// guard closes the session at once. It ends with the session.
+// Guard starts a watchdog for a session before any command runs. If this program is killed while it waits for
+// a lock, the watchdog closes the session at once. The watchdog is stopped when the session ends.
 func Guard(c *ops.Conn) error {
 	pools.mu.Lock()
 	p := pools.all[c]
@@ -60,7 +60,7 @@ func Guard(c *ops.Conn) error {
 	return err
 }
 
-// borrowGuard returns a guard without a job. The caller passes it to giveBack or discard.
+// borrowWatchdog returns an idle watchdog. The caller must pass it to giveBack or discard.
 func borrowGuard(c *ops.Conn, parallel bool) (p *guardPool, g *guardProcess, err error) {
 	pools.mu.Lock()
 	p, known := pools.all[c]
@@ -80,7 +80,8 @@ func borrowGuard(c *ops.Conn, parallel bool) (p *guardPool, g *guardProcess, err
 	return p, g, err
 }
 
-// choose returns an idle guard or slot, or a new one. The first job that may run beside others makes a guard shared.
+// choose returns an idle watchdog or slot, creating one if necessary. The first parallel job turns its
+// watchdog into the shared watchdog.
 func (p *guardPool) choose(parallel bool) (g *guardProcess, err error) {
 	p.choosing.Lock()
 	defer p.choosing.Unlock()
@@ -107,7 +108,8 @@ func (p *guardPool) choose(parallel bool) (g *guardProcess, err error) {
 	return g.addSlot()
 }
 
-// spareThreads stay free below the limit of processes, because Go ends a program that cannot start a thread.
+// spareThreads is the headroom kept below the process limit, because a Go program crashes if it cannot start
+// a thread.
 const spareThreads = 2
 
 // processesNeeded returns how many further processes and threads choose would start or ask for.
@@ -115,7 +117,7 @@ func (p *guardPool) processesNeeded(parallel bool) (n int) {
 	const (
 		ofGuard   = 8 // on a busy machine; otherwise 6
 		ofSharing = 2
-		ofSlot    = 2 // a keeper and a command
+		ofSlot    = 2 // a subreaper and a command
 	)
 	switch idle := p.hasIdle(); {
 	case p.shared != nil && idle:
@@ -138,7 +140,8 @@ func (p *guardPool) stopShared() {
 	}
 }
 
-// giveBackUnfit ends the loan of a guard that could not try to start a job. After a slot, further jobs get none.
+// giveBackUnfit takes back a watchdog that lacked the resources to start a job. If g is a slot, the pool
+// stops using slots.
 func (p *guardPool) giveBackUnfit(g *guardProcess) {
 	if g.isSlot {
 		p.choosing.Lock()
@@ -150,8 +153,8 @@ func (p *guardPool) giveBackUnfit(g *guardProcess) {
 	p.giveBack(g)
 }
 
-// giveUpGuards stops the guards of a session without jobs, and starts none for a while: their threads take the
-// place that one job needs.
+// disableWatchdogs stops a session's idle watchdogs and starts no new ones for a minute. At the process
+// limit, their threads would leave no room for even one job.
 func giveUpGuards(c *ops.Conn) {
 	pools.mu.Lock()
 	p := pools.all[c]
@@ -185,7 +188,7 @@ func newGuardPool(c *ops.Conn) *guardPool {
 	return p
 }
 
-// takeUsable returns an idle guard that can take a job, or nil.
+// takeUsable returns an idle watchdog that can run a job, or nil.
 func (p *guardPool) takeUsable() *guardProcess {
 	for {
 		g := p.takeIdle()
@@ -223,7 +226,7 @@ func (p *guardPool) start() (*guardProcess, error) {
 	}
 	var ticket []byte
 	if p.conn != nil {
-		if ticket, err = json.Marshal(p.conn.SessionHandle()); err != nil { //nolint:gosec // only the guard reads it
+		if ticket, err = json.Marshal(p.conn.SessionHandle()); err != nil { //nolint:gosec // only the watchdog reads it
 			return nil, err
 		}
 	}
@@ -240,7 +243,8 @@ func openNull() ([2]*os.File, error) {
 	return [2]*os.File{null, null}, err
 }
 
-// openSessionPipe returns the pipe by which the guards of a session agree which of them closes it, and when.
+// openSessionPipe returns the pipe through which a session's watchdogs agree on which of them closes the
+// session, and when. It holds a one-byte token.
 func openSessionPipe() ([2]*os.File, error) {
 	over, live, err := os.Pipe()
 	if err == nil {
@@ -249,7 +253,7 @@ func openSessionPipe() ([2]*os.File, error) {
 	return [2]*os.File{live, over}, err
 }
 
-// giveBack ends a loan. g, unless it is nil, waits for the next job.
+// giveBack undoes borrowWatchdog. If g is not nil, it is kept for the next job.
 func (p *guardPool) giveBack(g *guardProcess) {
 	p.update(func() {
 		p.busy--
@@ -263,13 +267,14 @@ func (p *guardPool) giveBack(g *guardProcess) {
 	})
 }
 
-// discard stops a guard that has ended or still has children. The session keeps a guard.
+// discard stops and replaces a borrowed watchdog that has exited or still has children.
 func (p *guardPool) discard(g *guardProcess) {
 	g.stop()
 	p.replaceGuard()
 }
 
-// replaceGuard ends the loan of a guard that is stopped.
+// replaceWatchdog accounts for a borrowed watchdog that was stopped, and makes sure that a live session still
+// has a watchdog.
 func (p *guardPool) replaceGuard() {
 	p.giveBack(nil)
 	if p.conn != nil && p.conn.Err() == nil {
@@ -277,8 +282,9 @@ func (p *guardPool) replaceGuard() {
 	}
 }
 
-// addOrphaned counts the jobs whose guard was killed. While there is one, the pipe lacks its byte, so that
-// no other guard closes the session if this program is killed too. The caller has a loan.
+// addOrphaned adjusts the number of jobs whose watchdog was killed. While there are any, the token is removed
+// from the session pipe. Otherwise, if this program were killed too, another watchdog would close the session
+// while those jobs still run. The caller must have borrowed a watchdog.
 func (p *guardPool) addOrphaned(n int) {
 	pools.mu.Lock()
 	defer pools.mu.Unlock()
@@ -287,9 +293,9 @@ func (p *guardPool) addOrphaned(n int) {
 	switch files, _ := p.files(); {
 	case p.conn == nil:
 	case before == 0:
-		_, _ = files[1].Read(make([]byte, 1)) // guards read it only after this program's death
+		_, _ = files[1].Read(make([]byte, 1)) // watchdogs read the token only after this program dies
 	case p.orphaned == 0:
-		_, _ = files[0].Write([]byte{0}) // without it, the session expires
+		_, _ = files[0].Write([]byte{0}) // on failure, the session is left to expire
 	}
 }
 
@@ -307,7 +313,8 @@ func (p *guardPool) stopIfIdle(g *guardProcess) {
 
 func (p *guardPool) endWithSession() { p.update(func() { p.ended = true }) }
 
-// update changes the pool, and then frees what an ended session no longer needs.
+// update calls change under the lock. If the session has ended, it then stops the unused watchdogs, and
+// removes the pool once none is borrowed.
 func (p *guardPool) update(change func()) {
 	pools.mu.Lock()
 	change()

@@ -10,7 +10,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner/internal/watchdog"
 )
 
-// spareGuard is a guard that was started for a session which is not open yet.
+// spareWatchdog is a watchdog that was started ahead of its session.
 type spareGuard struct {
 	files   func() ([2]*os.File, error)
 	started func() (*guardProcess, error) // waits for the start
@@ -18,8 +18,9 @@ type spareGuard struct {
 
 var spare atomic.Pointer[spareGuard]
 
-// PrepareGuard starts the guard of the next session that needs one. A guard takes longer to start than a nearby
-// server takes to grant a lock, so call it before the session is opened. stop ends the guard unless a session has it.
+// PrepareGuard starts a watchdog in advance for the next session that needs one. A watchdog takes longer to
+// start than a nearby server takes to grant a lock, so call PrepareGuard before opening the session. stop
+// terminates the watchdog unless a session has claimed it.
 func PrepareGuard() (stop func()) {
 	s := &spareGuard{files: sync.OnceValues(openSessionPipe)}
 	s.started = sync.OnceValues(func() (*guardProcess, error) {
@@ -44,7 +45,8 @@ func PrepareGuard() (stop func()) {
 	}
 }
 
-// guardFor returns the guard with the ticket of a session, or nil if it has not started or has ended.
+// claim sends the session handle to the watchdog and returns the watchdog. It returns nil if the watchdog
+// failed to start or is no longer usable.
 func (s *spareGuard) guardFor(ticket string) *guardProcess {
 	g, err := s.started()
 	if err != nil {

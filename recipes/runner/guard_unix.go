@@ -20,7 +20,8 @@ const guardRole = "guard"
 
 var _ = reexec.Register(guardRole, closeDeadOwnersSession)
 
-// closeDeadOwnersSession is all that is left for a guard to do when it reaches main.
+// closeDeadOwnersSession closes the ZooKeeper session of the process that started this watchdog. It is the
+// only work left for a watchdog that reaches main.
 func closeDeadOwnersSession() int {
 	signal.Ignore(syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGQUIT)
 	var ticket ops.SessionHandle
@@ -35,19 +36,19 @@ func closeDeadOwnersSession() int {
 	return 0
 }
 
-// guardProcess is a guard, or one slot of a shared guard, seen from its owner.
+// watchdogProcess is this program's handle to a watchdog, or to one slot of a shared watchdog.
 type guardProcess struct {
 	pid     int
 	folder  string // its working directory, which jobs inherit
 	link    *watchdog.Link
-	inbox   chan watchdog.Report // closed when the guard has ended
-	lastErr error                // of the link, once inbox is closed
-	idleEnd *time.Timer          // while it is idle and has no session
+	inbox   chan watchdog.Report // closed when the watchdog exits
+	lastErr error                // the link's read error; valid once inbox is closed
+	idleEnd *time.Timer          // stops an idle watchdog that has no session
 	isSlot  bool
-	keeper  int // the parent of a slot's last job
+	keeper  int // PID of the subreaper of the slot's last job
 }
 
-// startGuard starts a guard. files are its stdout and stderr.
+// startWatchdog starts a watchdog with files as its stdout and stderr.
 func startGuard(ticket string, files [2]*os.File) (*guardProcess, error) {
 	cmd, err := reexec.Command(guardRole, watchdog.Title(), watchdog.Environment())
 	if err != nil {
@@ -57,13 +58,14 @@ func startGuard(ticket string, files [2]*os.File) (*guardProcess, error) {
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = syscall.Close(theirs) }() // the guard has inherited it
+	defer func() { _ = syscall.Close(theirs) }() // the watchdog has inherited it
 	g := &guardProcess{link: link, folder: workingFolder(), inbox: make(chan watchdog.Report, maxPending)}
-	// The guard finds the ticket even if this program is killed right after the start.
+	// Send the session handle first, so that the watchdog has it even if this program is killed right after
+	// the fork.
 	if err = link.Send(&watchdog.Request{Kind: watchdog.KeepTicket, Ticket: ticket}); err == nil {
 		g.pid, err = startChild(func() (int, error) {
-			// A group of its own keeps it from signals to the group of this program. It stays in the
-			// session, for the job's terminal.
+			// A separate process group shields the watchdog from signals to this program's group. It stays in
+			// the same Unix session so that the job can use the terminal.
 			return syscall.ForkExec(cmd.Path, cmd.Args, &syscall.ProcAttr{
 				Env: cmd.Env, Files: []uintptr{uintptr(theirs), files[0].Fd(), files[1].Fd()}, Sys: &syscall.SysProcAttr{Setpgid: true},
 			})
@@ -73,11 +75,11 @@ func startGuard(ticket string, files [2]*os.File) (*guardProcess, error) {
 		_ = link.Close()
 		return nil, err
 	}
-	go g.receive() // ends with the guard, or through stop
+	go g.receive() // runs until the watchdog exits or stop is called
 	return g, nil
 }
 
-// addSlot returns a further slot of a guard that runs no job itself.
+// addSlot adds a slot to a shared watchdog, which runs jobs only in slots.
 func (g *guardProcess) addSlot() (*guardProcess, error) {
 	link, theirs, err := watchdog.NewLink(0)
 	if err != nil {
@@ -89,13 +91,14 @@ func (g *guardProcess) addSlot() (*guardProcess, error) {
 		return nil, err
 	}
 	slot := &guardProcess{pid: g.pid, folder: g.folder, link: link, inbox: make(chan watchdog.Report, maxPending), isSlot: true}
-	go slot.receive() // ends with the guard, or through stop
+	go slot.receive() // runs until the watchdog exits or stop is called
 	return slot, nil
 }
 
-// closeSlot has the guard kill the keeper of a slot, and waits for that. The keeper of a killed guard dies by itself.
+// closeSlot asks the watchdog to kill the slot's subreaper, and waits for it to exit. If the watchdog was
+// killed, the subreaper dies with it.
 func (g *guardProcess) closeSlot() {
-	_ = g.send(watchdog.Request{Kind: watchdog.CloseSlot}) // the guard may have ended
+	_ = g.send(watchdog.Request{Kind: watchdog.CloseSlot}) // the watchdog may have exited
 	for alive := true; alive; {
 		_, alive = g.awaitReport()
 	}
@@ -124,10 +127,10 @@ func (g *guardProcess) send(r watchdog.Request) error {
 	return g.link.Send(&r)
 }
 
-// wake continues a guard that somebody has stopped: it could end nothing.
+// wake resumes the watchdog in case it was suspended, since it could not terminate a job in that state.
 func (g *guardProcess) wake() { _ = syscall.Kill(g.pid, syscall.SIGCONT) }
 
-// awaitReport returns the next report, or false if the guard has ended.
+// awaitReport returns the next report, or false if the watchdog has exited.
 func (g *guardProcess) awaitReport() (watchdog.Report, bool) {
 	for ticks := time.Tick(slowPoll); ; g.wake() {
 		select {
@@ -140,16 +143,16 @@ func (g *guardProcess) awaitReport() (watchdog.Report, bool) {
 
 func (g *guardProcess) reports() <-chan watchdog.Report { return g.inbox }
 
-// missedRequest reports whether a guard that has ended is known not to have read the last request.
+// missedRequest reports whether the watchdog is known to have exited without reading the last request.
 func (g *guardProcess) missedRequest() bool { return errors.Is(g.lastErr, syscall.ECONNRESET) }
 
-// stop kills the guard and waits for it. Its children then have another parent.
+// stop kills the watchdog and waits for it. Its children are reparented.
 func (g *guardProcess) stop() {
 	if g.isSlot {
 		g.closeSlot()
 		return
 	}
-	_ = syscall.Kill(g.pid, syscall.SIGKILL) // it may have ended
+	_ = syscall.Kill(g.pid, syscall.SIGKILL) // it may have exited
 	for {
 		if _, err := syscall.Wait4(g.pid, nil, 0, nil); !errors.Is(err, syscall.EINTR) {
 			break
@@ -161,10 +164,10 @@ func (g *guardProcess) stop() {
 	}
 }
 
-// canTakeJob reports whether an idle guard still lives, and works in the folder of this program.
+// canTakeJob reports whether an idle watchdog is alive and has the same working directory as this program.
 func (g *guardProcess) canTakeJob() bool { return g.lives() && g.folder == workingFolder() }
 
-// lives reports whether a guard without a job has not ended.
+// isAlive reports whether an idle watchdog is still running.
 func (g *guardProcess) lives() bool {
 	select {
 	case <-g.inbox:
@@ -174,7 +177,7 @@ func (g *guardProcess) lives() bool {
 	}
 }
 
-// stopAll stops guards side by side.
+// stopAll stops watchdogs in parallel.
 func stopAll(guards []*guardProcess) {
 	for _, g := range guards {
 		if !g.isSlot {

@@ -11,7 +11,7 @@ import (
 	"strings"
 )
 
-// EnvItem is the variable that contains the item for a command.
+// EnvItem is the environment variable that passes a work item to a command.
 const EnvItem = "ZOOCTL_ITEM"
 
 // maxString is the size of the longest argument or variable that Linux passes to a program,
@@ -24,11 +24,11 @@ var ErrNoArgument = errors.New("the item cannot be an argument")
 // Item is the input of a command.
 type Item struct {
 	Data []byte
-	Line bool // a line of text, which ends with a newline on stdin
+	Line bool // Data is a line of text; a newline is appended on stdin
 }
 
-// Streams says what a worker does with stdin and the output of its commands, which run side by side. With the zero
-// value a command reads its item, and its output appears as it is written.
+// Streams configures the stdin and output of the commands that a worker runs in parallel. With the zero
+// value, a command reads its item from stdin and its output is unbuffered.
 type Streams struct {
 	NoStdin    bool // stdin is empty, as under xargs
 	LineBuffer bool // output appears in whole lines
@@ -62,7 +62,7 @@ func (c Command) WithItem(item Item, placeholder string) (Command, error) {
 	if c.Env == nil {
 		c.Env = os.Environ()
 	}
-	// This process may itself be a command with an item.
+	// Drop any item that this process inherited.
 	c.Env = slices.DeleteFunc(slices.Clone(c.Env), func(v string) bool { return strings.HasPrefix(v, EnvItem+"=") })
 	if v := EnvItem + "=" + string(data); !hasNUL && len(v) < maxString {
 		c.Env = append(c.Env, v)
@@ -104,7 +104,7 @@ func (c Command) CheckPlaceholder(placeholder string) error {
 	return nil
 }
 
-// programName returns the name of the program in a file.
+// programName returns the base name of an executable, lowercased and without ".exe" on Windows.
 func programName(file string) string {
 	if runtime.GOOS == "windows" {
 		return strings.TrimSuffix(strings.ToLower(filepath.Base(file)), ".exe")
@@ -112,7 +112,8 @@ func programName(file string) string {
 	return filepath.Base(file)
 }
 
-// windowsShell returns the shell of Windows that would read the arguments after argv as one line, or "".
+// windowsShell returns the name of the Windows shell that would interpret any arguments after argv as a
+// command line, or "" if there is none.
 func windowsShell(argv []string) string {
 	name := programName(argv[0])
 	runsFile := slices.ContainsFunc(argv, func(arg string) bool { return strings.EqualFold(arg, "-File") })

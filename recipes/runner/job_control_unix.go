@@ -13,30 +13,32 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner/internal/watchdog"
 )
 
-// A terminal has one foreground group, and the job and this program are in two. A process that uses the terminal
-// from the other one makes the kernel signal its whole group. The job's witness gets that signal for the job, and
-// this program for its neighbours in a pipeline. So the terminal goes to whoever has asked last.
+// A terminal has one foreground process group, but the job and this program are in different groups. When a
+// background process uses the terminal, the kernel sends SIGTTIN or SIGTTOU to its whole group. This file
+// treats that signal as a request for the terminal. The job's signal sentinel receives the job's requests,
+// and this program receives the requests of its neighbours, the other programs in its pipeline. The most
+// recent requester gets the terminal.
 
-// turns is the state of the terminal between a job and the neighbours of this program.
+// terminalSharing tracks whether the job or a pipeline neighbour needs the terminal.
 type turns struct {
-	jobWants        bool          // it has asked last, or has started in the foreground
-	jobWaitsSince   time.Time     // it is stopped until this program is in the foreground
-	neighbourWaits  bool          // so is a neighbour
-	saidThatItWaits bool          // since the job last had the terminal
-	continuedAt     time.Duration // by watchdog.Now: when the job's group last got SIGCONT
+	jobWants        bool          // the job made the latest request or started in the foreground
+	jobWaitsSince   time.Time     // set while the job is suspended until this program is in the foreground
+	neighbourWaits  bool          // a neighbour is suspended for the same reason
+	saidThatItWaits bool          // the user has been told that the job is waiting
+	continuedAt     time.Duration // watchdog.Now when the job's group was last sent SIGCONT
 }
 
-// leasedJobs counts the jobs of this program that have a lease. A stopped program would lose it.
+// leasedJobs counts the jobs that run under a lease. Suspending this program would lose their leases.
 var leasedJobs atomic.Int32
 
 func (r *run) mayStop() bool { return r.JobControl && !r.IgnoreSignals && leasedJobs.Load() == 0 }
 
-// handleWitnessed handles a signal that the job's group has got before the time at.
+// handleObserved handles a signal that the job's process group received no later than at.
 func (r *run) handleWitnessed(s syscall.Signal, at time.Duration) {
 	switch {
 	case s == syscall.SIGINT || s == syscall.SIGQUIT:
 		r.recordKey(s)
-	case at < r.continuedAt: // that stop is over
+	case at < r.continuedAt: // the job has been resumed since
 	case s == syscall.SIGTSTP:
 		r.handleCtrlZ()
 	case r.tty != nil:
@@ -47,7 +49,8 @@ func (r *run) handleWitnessed(s syscall.Signal, at time.Duration) {
 	}
 }
 
-// serveJob continues a job that has asked for the terminal, as soon as it can have that.
+// serveJob gives the terminal to a job that requested it and resumes the job. If this program is in the
+// background, the job keeps waiting.
 func (r *run) serveJob() {
 	switch {
 	case r.firstEnded:
@@ -55,7 +58,7 @@ func (r *run) serveJob() {
 		r.jobWaitsSince, r.saidThatItWaits = time.Time{}, false
 		r.continueJob()
 	default:
-		if os.Getenv(EnvRun) != "" { // this program is part of a job, and asks as any other part would
+		if os.Getenv(EnvRun) != "" { // nested in another zooctl's job: request the terminal from that zooctl
 			_ = syscall.Kill(0, syscall.SIGTTIN)
 		}
 		if r.jobWaitsSince.IsZero() {
@@ -73,7 +76,7 @@ func (r *run) sayThatJobWaits() {
 	}
 }
 
-// serveNeighbour handles a request for the terminal, by s, from this program's group.
+// serveNeighbour handles signal s, a terminal request from this program's process group.
 func (r *run) serveNeighbour(s syscall.Signal) {
 	if r.tty.yield(r.group, r.first) {
 		r.jobWants = false
@@ -86,7 +89,8 @@ func (r *run) serveNeighbour(s syscall.Signal) {
 
 func continueOwnGroup() { _ = syscall.Kill(0, syscall.SIGCONT) }
 
-// stopWithJob handles SIGTSTP for this program, and returns when it continues.
+// stopWithJob handles SIGTSTP by suspending both the job and this program, if that is allowed. It returns
+// when this program is resumed.
 func (r *run) stopWithJob() {
 	if !r.mayStop() {
 		continuePipeline()
@@ -100,8 +104,9 @@ func (r *run) stopWithJob() {
 	r.continueJob()
 }
 
-// continuePipeline undoes Ctrl-Z for the other programs of this one's pipeline. They would block the job, and
-// the shell shows no prompt while this program runs. If a calling script has stopped too, it does.
+// continuePipeline undoes Ctrl-Z for the other programs in this program's pipeline. While suspended they
+// would block the job, and the shell shows no prompt as long as this program runs. If a calling script was
+// suspended too, the shell does show a prompt, so nothing is resumed.
 func continuePipeline() {
 	if parents, err := unix.Getpgid(os.Getppid()); err == nil && parents != unix.Getpgrp() {
 		continueOwnGroup()
@@ -126,7 +131,7 @@ func (r *run) handleCtrlZ() {
 	}
 }
 
-// continueJob ends a stop by the terminal, but not that of [SuspendStop].
+// continueJob resumes a job that the terminal suspended, unless [SuspendStop] has paused it.
 func (r *run) continueJob() {
 	if !r.isPaused() {
 		r.continuedAt = watchdog.Now()
@@ -134,26 +139,27 @@ func (r *run) continueJob() {
 	}
 }
 
-// signalGroup signals the command's group as a terminal does, and at once. Through the supervisor, a stop
-// and its end could overtake the user's next key.
+// signalGroup signals the command's process group directly, as a terminal does. Stop and continue signals
+// sent through the supervisor could be reordered with the user's next keypress.
 func (r *run) signalGroup(s syscall.Signal) {
 	if group := r.commandGroup(); group > 1 && !r.firstEnded {
-		_ = syscall.Kill(-group, s) // it may have ended
+		_ = syscall.Kill(-group, s) // it may have exited
 	}
 }
 
-// returnTerminal gives the terminal back to the job after a stop of this program.
+// returnTerminal gives the terminal back to the job after this program is resumed.
 func (r *run) returnTerminal() {
 	if r.jobWants {
 		r.giveTerminal()
 	}
 }
 
-// echoTime is how long after a stop by the terminal a wrapper may still stop itself because its child has, as su does.
+// lateStopWindow is how long after the job is resumed a wrapper such as su may still suspend itself because
+// it saw its child stop.
 const echoTime = time.Second
 
-// nextTerminalCheck returns the time until maintainTerminal must be called. A command that changes its
-// group does so at its start.
+// nextTerminalCheck returns the time until maintainTerminal must be called. Checks are most frequent early
+// on, because commands change their process group at startup.
 func (r *run) nextTerminalCheck(age time.Duration) time.Duration {
 	if r.continuedAt > 0 {
 		age = min(age, watchdog.Now()-r.continuedAt)
@@ -168,7 +174,8 @@ func (r *run) wasJustContinued() bool {
 	return r.continuedAt > 0 && watchdog.Now()-r.continuedAt < echoTime
 }
 
-// maintainTerminal handles what causes no event. bash, for one, sends no SIGCONT with fg if this program runs.
+// maintainTerminal polls for terminal changes that raise no signal. For example, bash's fg sends no SIGCONT
+// to a program that is already running.
 func (r *run) maintainTerminal() {
 	if r.neighbourWaits && r.tty.ours() {
 		r.neighbourWaits = false
@@ -179,8 +186,9 @@ func (r *run) maintainTerminal() {
 	case !r.jobWaitsSince.IsZero():
 		r.serveJob()
 	case r.tty.isGiven() && r.commandGroup() != r.group && r.tty.owner() == r.group:
-		// The keys would reach nobody. timeout(1) leads a group of its own; after setsid(1), this
-		// program must pass them on.
+		// The command has left the foreground group, so keyboard signals would not reach it. timeout(1)
+		// creates its own group, which can take the terminal. After setsid(1) that fails, and this program
+		// must forward the signals.
 		r.observe()
 		if r.tty.passOn(r.commandGroup()) {
 			r.continueJob()
@@ -192,7 +200,7 @@ func (r *run) maintainTerminal() {
 	}
 }
 
-// commandGroup returns the process group of the first process.
+// commandGroup returns the current process group of the job's main process.
 func (r *run) commandGroup() int {
 	if group, err := unix.Getpgid(r.first); err == nil && r.first > 0 {
 		return group

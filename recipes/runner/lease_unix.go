@@ -19,24 +19,26 @@ const (
 	// killMargin is how long before the deadline of a lease the job is killed:
 	// SIGKILL takes effect when the kernel next runs each process.
 	killMargin = 100 * time.Millisecond
-	// holderFirst is the time by which this program ends a job before its supervisor would, since it knows the reason.
+	// holderHeadStart is how much earlier than the supervisor this program terminates a job. It goes first
+	// because it knows why the lease was lost.
 	holderFirst = 250 * time.Millisecond
 	minRenewal  = 20 * time.Millisecond
-	slowPoll    = 250 * time.Millisecond // for what has no event, and delays no waiter
+	slowPoll    = 250 * time.Millisecond // polling interval for checks that delay no lock waiter
 )
 
-// session is a lease that belongs to a session, which a guard can close.
+// sessionLease is a lease that belongs to a ZooKeeper session, which a watchdog can close.
 type session interface {
 	Lease
-	// Conn is the session whose end ends the lease.
+	// Conn returns the session on which the lease depends.
 	Conn() *ops.Conn
-	// Grace is how long before Deadline the channel of Lost is closed. SetGrace changes it; it
-	// is shorter for a short session timeout.
+	// Grace returns how long before Deadline the Lost channel is closed. With a short session timeout, it may
+	// be less than the value passed to SetGrace.
 	Grace() time.Duration
 	SetGrace(time.Duration)
 }
 
-// awaitMargin waits until a lease that can tell has the margin of a steady holder.
+// awaitMargin waits until the lease has its full safety margin before the deadline. It returns at once if the
+// lease has no Ready method.
 func awaitMargin(ctx context.Context, lease Lease) error {
 	l, ok := lease.(interface{ Ready(context.Context) error })
 	if !ok {
@@ -49,7 +51,7 @@ func awaitMargin(ctx context.Context, lease Lease) error {
 	return fmt.Errorf("%w: %w", ErrNoLease, err)
 }
 
-// checkLease returns an error if the lease may end before a command could be ended.
+// checkLease returns an error if the lease is lost, or expires too soon to kill a command in time.
 func (r *run) checkLease() error {
 	if r.lease == nil {
 		return nil
@@ -72,8 +74,8 @@ func (r *run) deadline() time.Time {
 	return r.lease.Deadline()
 }
 
-// leaseTimes returns when the supervisor ends the job if it hears no more from this program, and
-// plans the next renewal well before that.
+// leaseTimes returns the times at which the supervisor terminates the job unless this program renews them. It
+// schedules the next renewal well before then.
 func (r *run) leaseTimes() (times shutdown.Lease) {
 	now, end := watchdog.Now(), r.deadline()
 	if end.IsZero() {
@@ -118,14 +120,15 @@ func (r *run) maintainLease() {
 	}
 }
 
-// maySuspend reports whether the job depends on a confirmed session. A lease without a deadline sends no
-// heartbeat, so its session is never confirmed.
+// maySuspend reports whether OnSuspend applies to the job. It does not for a lease without a deadline, which
+// sends no heartbeats and so is never confirmed.
 func (r *run) maySuspend() bool { return r.session != nil && !r.outcome.Lost && !r.deadline().IsZero() }
 
 // isPaused reports whether the job is stopped by [SuspendStop].
 func (r *run) isPaused() bool { return r.suspended && r.OnSuspend == SuspendStop && !r.outcome.Lost }
 
-// recordEnd records whether the last process of the job, which was gone at the time at, may have outlived the lease.
+// recordEnd records whether the job may have outlived the lease. at is when its last process was seen to be
+// gone.
 func (r *run) recordEnd(at time.Duration) {
 	if end := r.deadline(); !end.IsZero() {
 		unseen := r.guard == nil && r.outcome.Lost && r.adoption.isBlind()
@@ -133,7 +136,7 @@ func (r *run) recordEnd(at time.Duration) {
 	}
 }
 
-// errDoubt ends a command with [SuspendTerm].
+// errSessionSuspect is the reason given when [SuspendTerm] terminates a command.
 var errDoubt = errors.New("no quorum of the servers has confirmed the session for half of its timeout or more")
 
 // setSuspended applies OnSuspend when the session has not been confirmed for too long, and undoes it when
@@ -160,7 +163,7 @@ func (r *run) setSuspended(suspended bool) {
 
 var errNoReason = errors.New("lost")
 
-// lose ends the job because the lease is lost.
+// handleLeaseLoss terminates the job because the lease is lost.
 func (r *run) lose(why error) {
 	r.request(watchdog.Request{Kind: watchdog.End})
 	if !r.outcome.Lost {
@@ -177,7 +180,7 @@ func (r *run) recordLoss(why error) {
 	}
 }
 
-// notify sends an event of the lease.
+// notify passes a lease event to the Notify callback.
 func (r *run) notify(what string, why error) {
 	if r.Notify == nil || r.lease == nil {
 		return

@@ -9,12 +9,12 @@ import (
 	"strings"
 )
 
-// EnvRun is a variable with a mark that is different for each job. If zooctl runs under another zooctl,
-// the value has a mark for each, with "/" between them. Where several jobs run without guards, the
-// mark says to which of them an orphan belongs.
+// EnvRun is an environment variable that holds a unique marker for each job. Nested zooctl processes append
+// their markers, separated by "/". When several jobs run without watchdogs, the marker identifies the job to
+// which an orphaned process belongs.
 const EnvRun = "ZOOCTL_RUN"
 
-// marked returns env with a new mark, and the whole variable.
+// withJobMarker returns env with a new marker in EnvRun, and that variable as NAME=VALUE.
 func marked(env []string) (with []string, variable string) {
 	if env == nil {
 		env = os.Environ()

@@ -16,19 +16,20 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner/internal/watchdog"
 )
 
-// adoptions are those of the running jobs. While there is one, this program is a subreaper.
+// adoptions holds the adoption of each running job. While any exists, this program is a child subreaper.
 var adoptions struct {
 	mu      sync.Mutex
 	all     []*adoption
 	setByUs bool
 }
 
-// adoption finds the processes of a job among the children of this program. They are there if the job
-// has no guard, or if the guard was killed.
+// adoption identifies a job's processes among the children of this program. They become its children if the
+// job has no watchdog or the watchdog was killed.
 type adoption struct {
-	mark  string        // the job's variable EnvRun
-	began time.Duration // by watchdog.Now
-	// known has the start of each child that was found. A process shows no environment while it calls exec, or exits.
+	mark  string        // the job's EnvRun variable as NAME=VALUE
+	began time.Duration // on the watchdog.Now clock
+	// known maps the PID of each identified child to its start time. Children are remembered because a
+	// process's environment is unreadable during exec and exit.
 	known map[int]time.Duration
 
 	// These are protected by adoptions.mu.
@@ -36,8 +37,8 @@ type adoption struct {
 	group     int
 }
 
-// adoptOrphans makes this program the parent of its orphaned descendants, until the adoption ends. So
-// it can find them, and reap them: the first process of a container may not do that.
+// adoptOrphans makes this program the parent of its orphaned descendants until end is called. That lets it
+// find them and reap them, which a container's PID 1 might not do.
 func adoptOrphans(mark string) *adoption {
 	a := &adoption{mark: mark, began: watchdog.Now(), known: map[int]time.Duration{}}
 	adoptions.mu.Lock()
@@ -46,7 +47,7 @@ func adoptOrphans(mark string) *adoption {
 		var was int32 // the program may have set it itself
 		_ = unix.Prctl(unix.PR_GET_CHILD_SUBREAPER, uintptr(unsafe.Pointer(&was)), 0, 0, 0)
 		if adoptions.setByUs = was == 0; adoptions.setByUs {
-			_ = unix.Prctl(unix.PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0) // known since Linux 3.4
+			_ = unix.Prctl(unix.PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0) // supported since Linux 3.4
 			startReaper()
 		}
 	}
@@ -63,20 +64,21 @@ func (a *adoption) end() {
 	}
 }
 
-// begin says that the job has no guard, and in which group it has started, if that is known.
+// begin records that the job has no watchdog. group is the job's initial process group, or 0 if unknown.
 func (a *adoption) begin(group int) {
 	adoptions.mu.Lock()
 	defer adoptions.mu.Unlock()
 	a.unguarded, a.group = true, group
 }
 
-// isBlind reports whether this program sees no more of a job without a guard than its process group.
+// lacksProcfs reports whether /proc is unusable. In that case only the process group of a job without a
+// watchdog can be observed.
 func (*adoption) isBlind() bool {
 	self, _ := watchdog.Inspect(os.Getpid())
 	return self.State == 0
 }
 
-// awaitDeath waits, for a limited time, until a killed process has left its children to another parent.
+// awaitDeath waits up to a second for a killed process to exit, so that its children have been reparented.
 func awaitDeath(pid int) {
 	for end := time.Now().Add(time.Second); pid > 0 && time.Now().Before(end); time.Sleep(time.Millisecond) {
 		if p, exists := watchdog.Inspect(pid); !exists || p.State == 'Z' {
@@ -105,7 +107,8 @@ func (a *adoption) children() []int {
 	})
 }
 
-// owns reports whether a child belongs to the job. An orphan without a mark does, unless other jobs could claim it too.
+// owns reports whether a child belongs to the job. An orphan without a marker does so only if alone is set,
+// meaning that no other job could claim it.
 func (a *adoption) owns(p watchdog.Process, group int, alone bool) bool {
 	switch began, known := a.known[p.PID]; {
 	case p.PID == group, p.Group == group, known && began == p.Began:
@@ -122,8 +125,8 @@ func (a *adoption) owns(p watchdog.Process, group int, alone bool) bool {
 	return alone && !hasHandle(p.PID)
 }
 
-// ReapOrphans reaps, from now on, the children that this program has not started itself. The first process of a
-// container gets those.
+// ReapOrphans starts reaping children that this program did not start. It inherits such children when it is a
+// container's PID 1.
 func ReapOrphans() { startReaper() }
 
 // reapDelay lets one round reap many orphans, after other goroutines have reaped their own children.
@@ -144,13 +147,14 @@ var startReaper = sync.OnceFunc(func() {
 	})
 })
 
-// commands has the guards, and the first process of each job without one. The reaper leaves them alone.
+// commands holds the PIDs from startChild, such as watchdogs and the main processes of jobs without a
+// watchdog. The reaper skips them.
 var commands struct {
 	forking sync.RWMutex // read-locked from a fork until its process is in pids
 	pids    sync.Map
 }
 
-// startChild calls start, and keeps the reaper from the new process until forgetChild.
+// startChild calls start and hides the new process from the reaper until forgetChild is called.
 func startChild(start func() (pid int, err error)) (int, error) {
 	commands.forking.RLock()
 	defer commands.forking.RUnlock()
@@ -184,7 +188,8 @@ func reapOrphans() bool {
 	if pid == 0 {
 		return true
 	}
-	// The kernel names only one dead child. If no goroutine reaps it, it hides the others.
+	// waitid reports only one dead child, which hides the others until it is reaped. Give its goroutine time
+	// to reap it, then check each child.
 	time.Sleep(reapDelay)
 	if deadChild(unix.P_PID, pid) == 0 {
 		return false

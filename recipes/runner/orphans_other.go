@@ -2,7 +2,7 @@
 
 package runner
 
-// adoption does nothing: only on Linux can a process other than the first adopt orphans.
+// adoption does nothing: only on Linux can a process other than PID 1 adopt orphans.
 type adoption struct{}
 
 func adoptOrphans(string) *adoption { return nil }
@@ -16,7 +16,7 @@ func awaitDeath(int) {}
 func startChild(start func() (pid int, err error)) (int, error) { return start() }
 func forgetChild(int)                                           {}
 
-// hasFewProcesses returns false: only Linux counts threads against the limit of processes.
+// hasLowProcessLimit returns false: only Linux counts threads against the process limit.
 func hasFewProcesses() bool { return false }
 
 func hasRoomFor(int) bool { return true }

@@ -81,11 +81,11 @@ func (p *pipes) reader(r io.Reader) (*os.File, error) {
 	return theirs, nil
 }
 
-// leastPipeSize is what every pipe takes without a reader.
+// minPipeSize is the number of bytes that any pipe can buffer.
 const leastPipeSize = 512
 
-// filled returns a pipe that holds a short input already, which saves a goroutine and a dozen system calls. It reads
-// a copy of the reader, so a start that fails can be repeated.
+// prefilled returns a pipe that already holds a short input, which saves a goroutine and a dozen system
+// calls. It reads from a copy of the reader so that a failed start can be retried.
 func (p *pipes) filled(input bytes.Reader) (*os.File, error) {
 	ends, err := watchdog.NewPipe()
 	if err != nil {
@@ -124,7 +124,8 @@ func (p *pipes) writer(w io.Writer) (*os.File, error) {
 // maxPipeSize is the most that Linux lets a pipe of an ordinary user hold.
 const maxPipeSize = 1 << 20
 
-// outputPipe reads a pipe up to its deadline, and then what is left in it: a slow writer may have used up the time.
+// outputPipe reads a pipe until its deadline and then drains the buffered data, because a slow destination
+// may have used up the time.
 type outputPipe struct {
 	file *os.File
 	late int // bytes that were read after the deadline
@@ -152,11 +153,11 @@ func (p *pipes) started() {
 		_ = f.Close() // this process has written nothing
 	}
 	for _, f := range p.copies {
-		p.wg.Go(f) // ends with the last writer, or through finish
+		p.wg.Go(f) // returns at EOF or at the deadline set by finish
 	}
 	if p.input != nil {
 		input, source := p.input, p.source
-		go func() { // ends with the source or the command: see Command.Stdin
+		go func() { // returns at EOF or when a write fails; see Command.Stdin
 			_, _ = io.Copy(input, source) // the command may stop reading
 			_ = input.Close()
 		}()

@@ -2,5 +2,5 @@
 
 package runner
 
-// ReapOrphans does nothing: only on Linux can this program be the first process of a container.
+// ReapOrphans does nothing: only on Linux can this program be a container's PID 1.
 func ReapOrphans() {}

@@ -20,11 +20,12 @@ const runAsOwner hints.Hint = "not permitted to signal {processes}: waiting for 
 // Supported reports whether Run can run commands on this system.
 func Supported() bool { return true }
 
-// Run runs c as long as the lease is held, and returns when its job has ended. A nil lease is never lost.
+// Run runs c for as long as the lease is held, and returns when the job has exited. A nil lease is never
+// lost.
 //
-// If the command was not started, the error is ErrNotFound, ErrCannotRun, ErrNoLease or a
-// *SignalError. If ctx has ended the command, it is the cause of ctx; if the guard was killed, it is
-// ErrGuardKilled. Otherwise it is nil, for every exit code of the command.
+// If the command was not started, the error is ErrNotFound, ErrCannotRun, ErrNoLease or a *SignalError. If
+// ctx was cancelled, the error is its cause. If the watchdog was killed, it is ErrGuardKilled. Otherwise the
+// error is nil, whatever the command's exit code.
 func Run(ctx context.Context, c Command, lease Lease) (Outcome, error) {
 	path, err := c.find()
 	if err != nil {
@@ -47,8 +48,8 @@ func Run(ctx context.Context, c Command, lease Lease) (Outcome, error) {
 	return r.outcome, err
 }
 
-// run is the holder's side of a job: its lease, signals, terminal and messages. The supervisor
-// does the rest. Only the goroutine of Run uses it.
+// run is the state of one Run call. It handles the job's lease, signals, terminal and messages, while the
+// supervisor manages the processes. Only Run's goroutine uses it.
 type run struct {
 	Command
 	speaker speaker
@@ -56,18 +57,18 @@ type run struct {
 	outcome Outcome
 
 	supervisor   supervisor
-	guard        *guardProcess // the supervisor, if it is one
+	guard        *guardProcess // the supervisor, if that is a watchdog
 	pool         *guardPool
 	adoption     *adoption
-	requested    time.Time // when the guard was asked to start the job
-	first, group int       // the command's process, and the group in which it has started
+	requested    time.Time // when the watchdog was asked to start the job
+	first, group int       // the command's PID and initial process group
 	firstEnded   bool
-	childless    bool // the guard, after the job
+	childless    bool // the watchdog has no children left after the job
 	guardKilled  bool
 
 	lease     Lease
 	session   session   // the lease, if it belongs to a session
-	renewAt   time.Time // when the supervisor needs new times of the lease
+	renewAt   time.Time // when to send the supervisor new lease deadlines
 	suspended bool      // no quorum of the servers confirms the lease
 
 	signals        chan os.Signal
@@ -112,8 +113,8 @@ func (r *run) execute(ctx context.Context, path string) error {
 	return r.watch(ctx)
 }
 
-// mayStart returns an error if the lease may end before the command could be ended, and if a signal
-// or ctx has ended this program.
+// mayStart returns an error if ctx is cancelled, a termination signal has arrived, or the lease expires too
+// soon.
 func (r *run) mayStart(ctx context.Context) error {
 	if ctx.Err() != nil {
 		return context.Cause(ctx)
@@ -126,10 +127,10 @@ func (r *run) mayStart(ctx context.Context) error {
 	return r.checkLease()
 }
 
-// wakeGuardEvery limits how long a guard stays stopped.
+// watchdogWakeInterval limits how long a watchdog can stay suspended.
 const wakeGuardEvery = 2 * time.Second
 
-// watch returns when the job is over, with the cause of ctx if that has ended it.
+// watch handles events until the job is over. If ctx was cancelled, it returns the cause.
 func (r *run) watch(ctx context.Context) (cause error) {
 	done := ctx.Done()
 	var lost <-chan struct{}
@@ -161,7 +162,7 @@ func (r *run) watch(ctx context.Context) (cause error) {
 			r.lose(r.lease.Err())
 		case <-done:
 			done, cause = nil, context.Cause(ctx)
-			r.forwardPending() // the job may have one of them already
+			r.forwardPending() // the job may already have received one of these signals
 			r.request(watchdog.Request{Kind: watchdog.End})
 		case <-timer.C:
 			if r.guard != nil {
@@ -173,14 +174,14 @@ func (r *run) watch(ctx context.Context) (cause error) {
 		}
 	}
 	select {
-	case <-lost: // at the same time as the end of the command
+	case <-lost: // lost just as the command exited
 		r.recordLoss(r.lease.Err())
 	default:
 	}
 	return cause
 }
 
-// request ignores an error: watch learns that a guard has ended.
+// request sends req to the supervisor. Errors are ignored because watch detects a dead watchdog.
 func (r *run) request(req watchdog.Request) { _ = r.supervisor.send(req) }
 
 func (r *run) handle(report watchdog.Report) (over bool) {
@@ -221,7 +222,7 @@ func (r *run) explain(notice shutdown.Notice, processes string) {
 	}
 }
 
-// recordStatus records how the first process has ended.
+// recordStatus records the exit status of the main process.
 func (r *run) recordStatus(status syscall.WaitStatus) {
 	if r.firstEnded {
 		return

@@ -25,10 +25,11 @@ func PrepareGuard() (stop func()) { return func() {} }
 // Guard returns ErrUnsupported.
 func Guard(*ops.Conn) error { return ErrUnsupported }
 
-// Run runs c in a job object, and returns when all its processes have ended. They end with this program too. With
-// a lease it returns ErrUnsupported.
+// Run runs c in a job object and returns when all its processes have exited. They are killed if this program
+// exits. If lease is not nil, Run returns ErrUnsupported.
 //
-// Windows has no SIGTERM, so the end of ctx kills the job at once. The console gives Ctrl-C to the command itself.
+// Windows has no SIGTERM, so cancelling ctx kills the job at once. The console delivers Ctrl-C directly to
+// the command.
 func Run(ctx context.Context, c Command, lease Lease) (o Outcome, err error) {
 	if lease != nil {
 		return o, ErrUnsupported
@@ -65,7 +66,7 @@ func Run(ctx context.Context, c Command, lease Lease) (o Outcome, err error) {
 	return o, err
 }
 
-// errNoProgram stands for a text of Windows that has %1 in place of the name.
+// errNoProgram replaces a Windows error message that contains a literal %1 instead of the file name.
 var errNoProgram = errors.New("it is no Windows program; if it is a script, put its interpreter before it, such as 'powershell -File' or 'bash'")
 
 // run is one call of Run.
@@ -126,7 +127,7 @@ func (r *run) start(path string) (*exec.Cmd, error) {
 		return nil, errors.Join(err, cmd.Process.Kill(), cmd.Wait())
 	}
 	if feed != nil {
-		go func() { // ends with the input, or with the first write after the command
+		go func() { // returns at EOF, or at the first write after the command exits
 			_, _ = io.Copy(feed, r.Stdin)
 			_ = feed.Close()
 		}()
@@ -134,13 +135,13 @@ func (r *run) start(path string) (*exec.Cmd, error) {
 	return cmd, nil
 }
 
-// killed is the exit code of a job that Run has killed: that of SIGKILL.
+// killedExitCode is the exit code of a job that Run killed, as for SIGKILL on Unix.
 const killed = 128 + int(syscall.SIGKILL)
 
 // leftoverPause is the interval at which Run checks whether the last process of a job has ended.
 const leftoverPause = 10 * time.Millisecond
 
-// watch returns when the job is over, with the cause of ctx if that has ended it.
+// watch handles events until the job is over. If ctx was cancelled, it returns the cause.
 func (r *run) watch(ctx context.Context, first *os.Process) (cause error) {
 	exited := make(chan struct{})
 	go func() { // ends with the process

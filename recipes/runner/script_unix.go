@@ -23,7 +23,7 @@ func firstLine(path string) (line string, readable bool) {
 	}
 	defer f.Close()
 	const maxLine = 256
-	line, _ = bufio.NewReader(io.LimitReader(f, maxLine)).ReadString('\n') // a cut line will do
+	line, _ = bufio.NewReader(io.LimitReader(f, maxLine)).ReadString('\n') // a truncated line is enough
 	return line, true
 }
 
@@ -33,7 +33,7 @@ func isPlainScript(path string) bool {
 	return readable && !strings.ContainsRune(line, 0)
 }
 
-// explainScript says why the kernel reports a script as missing that exists.
+// explainScript improves the "not found" error for a script that exists but whose #! interpreter does not.
 func explainScript(path string, err error) error {
 	if !errors.Is(err, ErrNotFound) {
 		return err

@@ -12,8 +12,8 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner/internal/watchdog"
 )
 
-// listen starts to handle the signals that Run passes on. A signal that this program was started to
-// ignore (nohup) stays ignored, here and in the command.
+// listen installs handlers for the signals that Run forwards. A signal that was ignored at startup, as under
+// nohup, stays ignored here and in the command.
 func (r *run) listen() (stop func()) {
 	if r.IgnoreSignals {
 		return func() {}
@@ -56,11 +56,11 @@ func (r *run) forward(s syscall.Signal) {
 		if r.returnTerminal(); r.isPaused() { // this program may be in the foreground again
 			return
 		}
-		r.jobWaitsSince = time.Time{} // it asks again
+		r.jobWaitsSince = time.Time{} // once resumed, the job requests the terminal again
 	}
 	r.signal(s)
 	r.forwarded[s] = true
-	if shutdown.AsksToEnd(s) && (s != syscall.SIGHUP || r.firstEnded) { // otherwise the supervisor finds out whether it was a reload
+	if shutdown.AsksToEnd(s) && (s != syscall.SIGHUP || r.firstEnded) { // for SIGHUP, the supervisor decides whether it only caused a reload
 		r.interrupt(s)
 	}
 }

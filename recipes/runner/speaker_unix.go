@@ -9,14 +9,14 @@ const (
 	maxUnheard  = 100                    // limits the pending calls; further ones are dropped
 )
 
-// speaker makes the calls of OnMessage, OnWarning and Notify, one at a time and in order, in its own goroutine: a
-// call that writes to a full pipe returns only when the pipe is read.
+// notifier runs the OnMessage, OnWarning and Notify callbacks in order on a separate goroutine, because a
+// callback that writes to a full pipe blocks.
 type speaker struct {
 	calls chan func()
 	heard chan struct{} // closed when the last call has returned
 }
 
-// say calls f, and waits for it unless an earlier call has not returned.
+// enqueue schedules f and waits briefly for it, unless an earlier call is still running.
 func (s *speaker) say(f func()) {
 	if s.calls == nil {
 		s.calls = make(chan func(), maxUnheard)

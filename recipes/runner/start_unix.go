@@ -30,7 +30,7 @@ func (r *run) start(path string) error {
 	}
 	job := watchdog.Job{Path: path, Dir: r.Dir, Argv: r.Argv, Env: r.Env, Terminal: r.tty != nil, Observed: r.isObservedFromStart(), Rules: r.rules()}
 	for _, f := range r.tty.addIfForeground(files, r.Stdin, r.Stdout) {
-		job.Files = append(job.Files, int(f.Fd())) // which also makes it block, as programs expect
+		job.Files = append(job.Files, int(f.Fd())) // Fd also sets blocking mode, which programs expect
 	}
 	r.jobWants = r.tty.isGiven()
 	r.observeOwnGroup()
@@ -51,22 +51,22 @@ func (r *run) rules() shutdown.Rules {
 	return shutdown.Rules{Grace: r.Grace, LeftoverGrace: r.Leftovers, Leftovers: shutdown.Leftovers(r.Survivors)}
 }
 
-// errNoGuard is the failure of a guard, and not of the command.
+// errNoWatchdog marks a failure of the watchdog rather than of the command.
 var errNoGuard = errors.New("no watchdog")
 
 var warnOfNoGuard sync.Once
 
-// launch starts a job in a guard, or without one if that fails.
+// launch starts a job under a watchdog, or directly if the watchdog fails.
 func (r *run) launch(job watchdog.Job) error {
 	if r.NoGuard {
 		return r.launchHere(job)
 	}
 	err := r.launchGuarded(job)
-	if errors.Is(err, errNoGuard) { // an idle guard may just have been killed
+	if errors.Is(err, errNoGuard) { // an idle watchdog may just have been killed
 		err = r.launchGuarded(job)
 	}
 	if r.IgnoreSignals && r.session != nil && isAtProcessLimit(err) {
-		if leasedJobs.Load() > 1 { // fewer jobs with a guard are better than more without
+		if leasedJobs.Load() > 1 { // prefer fewer jobs with a watchdog to more jobs without
 			return syscall.EAGAIN
 		}
 		giveUpGuards(r.session.Conn())
@@ -85,13 +85,13 @@ func (r *run) launch(job watchdog.Job) error {
 
 var errNoRoom = errors.New("the limit of processes leaves no room for it")
 
-// isAtProcessLimit reports whether a job has not started for want of processes. A guard that cannot start a thread
-// just ends.
+// isAtProcessLimit reports whether the process limit kept a job from starting. A watchdog that cannot create
+// a thread exits without reporting why.
 func isAtProcessLimit(err error) bool {
 	return errors.Is(err, syscall.EAGAIN) || (errors.Is(err, errNoGuard) && hasFewProcesses())
 }
 
-// launching has jobs start one by one at a low limit of processes, so that each sees the room that the last has left.
+// launchMu serializes job starts under a low process limit, so that each start sees how much room remains.
 var launching sync.Mutex
 
 func (r *run) launchGuarded(job watchdog.Job) error {
@@ -149,7 +149,7 @@ func (r *run) launchHere(job watchdog.Job) (err error) {
 	lease := r.leaseTimes()
 	r.first, err = startChild(func() (int, error) {
 		r.supervisor = superviseHere(r.adoption, func(s *watchdog.Supervisor) {
-			runtime.LockOSThread() // so that no other goroutine can end the thread of the job's parent
+			runtime.LockOSThread() // keep the forking thread alive; see Supervisor.Run
 			defer runtime.UnlockOSThread()
 			s.Run(job, lease)
 		})
@@ -164,7 +164,7 @@ func (r *run) launchHere(job watchdog.Job) (err error) {
 	return err
 }
 
-// endingOrphans counts the jobs that only this program can end, because their guard was killed.
+// orphanedJobs counts the jobs that this program must terminate itself because their watchdog was killed.
 var endingOrphans atomic.Int32
 
 // awaitOtherOrphans returns when this program may die without leaving a job behind.
@@ -174,8 +174,9 @@ func awaitOtherOrphans() {
 	}
 }
 
-// endOrphans ends a job whose guard was killed. A job knows the guard only as its parent, so the
-// signal may have been meant for this program; and nothing would end the job if that followed.
+// terminateOrphans terminates a job whose watchdog was killed. The watchdog is the job's parent, so the
+// signal may have been meant for this program. Also, nothing would terminate the job if this program were
+// killed next.
 func (r *run) endOrphans() {
 	r.guardKilled = true
 	r.pool.addOrphaned(1)
@@ -188,8 +189,8 @@ func (r *run) endOrphans() {
 	r.supervisor = superviseHere(r.adoption, func(s *watchdog.Supervisor) { s.EndOrphans(group, requested, rules, lease) })
 }
 
-// releaseGuard frees the guard for the next job. One with daemons as children is stopped instead: they
-// would count as part of that job.
+// releaseWatchdog frees the watchdog for the next job. If it still has daemons as children, it is stopped
+// instead, because they would count as part of the next job.
 func (r *run) releaseGuard() {
 	switch {
 	case r.guardKilled:

@@ -11,14 +11,13 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner/internal/watchdog"
 )
 
-// The requests that read and set the modes of a terminal; the second drains
-// its output first.
+// The ioctl requests that get and set terminal modes. setModes drains pending output first.
 const (
 	getModes = unix.TIOCGETA
 	setModes = unix.TIOCSETAW
 )
 
-// isIgnored returns false: Go does not tell whether an inherited signal of job control is ignored.
+// isIgnored returns false: Go cannot report whether a job control signal was inherited as ignored.
 func isIgnored(syscall.Signal) bool { return false }
 
 // restoreDefault leaves the signal ignored: Go has no call for its default action.
@@ -27,7 +26,7 @@ func restoreDefault(syscall.Signal) {}
 // stopSelf stops this program, and returns when it continues.
 func stopSelf() { _ = syscall.Kill(os.Getpid(), syscall.SIGSTOP) }
 
-// This system does not show the processes of a job.
+// These functions do nothing because they need Linux's /proc.
 func isStopped(int) bool                         { return false }
 func continueStopped(_, _ int)                   {}
 func stoppedWitnessForks(int) []watchdog.Process { return nil }

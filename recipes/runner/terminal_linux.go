@@ -10,14 +10,14 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner/internal/watchdog"
 )
 
-// The requests that read and set the modes of a terminal; the second drains
-// its output first.
+// The ioctl requests that get and set terminal modes. setModes drains pending output first.
 const (
 	getModes = unix.TCGETS
 	setModes = unix.TCSETSW
 )
 
-// isIgnored reports whether this program ignores s. signal.Ignored misses inherited signals of job control.
+// isIgnored reports whether this program ignores s. signal.Ignored misses job control signals that were
+// inherited as ignored.
 func isIgnored(s syscall.Signal) bool { return ownprocess.IsIgnored(s) }
 
 // restoreDefault gives an ignored signal its default action, for which Go has no call.
@@ -43,18 +43,18 @@ func tree(pid int) (all []watchdog.Process) {
 	return all
 }
 
-// continueStopped continues those of first and its descendants that are stopped, and in group. A signal to the whole
-// group would also erase what its witness has just seen.
+// continueStopped resumes the stopped members of group in the process tree rooted at first. Sending SIGCONT
+// to the whole group would also discard a stop signal that its signal sentinel has just received.
 func continueStopped(first, group int) {
 	for _, p := range tree(first) {
 		if p.Group == group && p.State == 'T' {
-			_ = syscall.Kill(p.PID, syscall.SIGCONT) // it may have ended
+			_ = syscall.Kill(p.PID, syscall.SIGCONT) // it may have exited
 		}
 	}
 }
 
-// stoppedWitnessForks returns the witnesses of a guard that were stopped before their exec. A keeper is a fork without
-// exec too, but leads its group.
+// stoppedSentinelForks returns a watchdog's signal sentinels that were stopped between fork and exec. A
+// subreaper is also a fork without exec, but it leads its process group.
 func stoppedWitnessForks(guardPID int) (forks []watchdog.Process) {
 	for _, pid := range watchdog.Children(guardPID) {
 		if p, _ := watchdog.Inspect(pid); p.State == 'T' && p.Group != pid && watchdog.IsGuard(p) {

@@ -13,12 +13,13 @@ import (
 // stopSignals go to a process group that uses the terminal in the background.
 var stopSignals = []syscall.Signal{syscall.SIGTTIN, syscall.SIGTTOU}
 
-// stops is how this program treats those. While it has a job they are handled, so they do not stop it, and a
-// command gets their default action even if this program was started to ignore them, as by tmux.
+// stops tracks the handling of stopSignals. They are caught while a job runs, so they do not suspend this
+// program. Catching them also gives the command their default action, even if this program inherited them as
+// ignored, as under tmux.
 var stops struct {
 	mu        sync.Mutex // also held while this program starts a command, which would inherit an ignored signal
 	listeners []chan os.Signal
-	ignored   []syscall.Signal // before the first listener
+	ignored   []syscall.Signal // signals that were ignored before the first listener
 }
 
 // listenForStops sends the stopSignals to c.
@@ -45,7 +46,7 @@ func listenForStops(c chan os.Signal) (stop func()) {
 	}
 }
 
-// evenInBackground calls f, which may change the terminal without asking for it.
+// withSIGTTOUIgnored calls f, which can then change the terminal from the background.
 func evenInBackground(f func()) {
 	stops.mu.Lock()
 	defer stops.mu.Unlock()

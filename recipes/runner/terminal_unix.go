@@ -15,13 +15,13 @@ import (
 // do nothing.
 type terminal struct {
 	file         *os.File
-	requests     chan os.Signal // of this program's group for the terminal
+	requests     chan os.Signal // SIGTTIN and SIGTTOU sent to this program's process group
 	stopRequests func()
 
-	given        bool // to the job, and not taken back
+	given        bool // the terminal was given to the job and not taken back
 	givenAtStart bool
-	modes        *unix.Termios // before the job first had it
-	yielded      bool          // to a neighbour, whose modes those may no longer be
+	modes        *unix.Termios // saved before the job first got the terminal
+	yielded      bool          // another program in the pipeline got the terminal, so modes may be stale
 }
 
 // openTerminal returns the controlling terminal, or nil.
@@ -47,9 +47,9 @@ func (t *terminal) readModes() *unix.Termios {
 	return modes
 }
 
-// addIfForeground adds the terminal to the files of a command that is to start in its foreground: this
-// program is there, and stdin and stdout of the command are the terminal. In a pipeline, the other
-// programs may need the terminal, so the command gets it only when it asks.
+// addIfForeground appends the terminal to files if the command should start in the foreground. That requires
+// this program to be in the foreground, and the command's stdin and stdout to be the terminal. In a pipeline
+// other programs may need the terminal, so the command gets it only when it tries to use it.
 func (t *terminal) addIfForeground(files []*os.File, stdin, stdout any) []*os.File {
 	if t == nil || !t.ours() || !atTerminal(stdin) || !atTerminal(stdout) {
 		return files
@@ -60,7 +60,7 @@ func (t *terminal) addIfForeground(files []*os.File, stdin, stdout any) []*os.Fi
 
 func (t *terminal) isGiven() bool { return t != nil && t.given }
 
-// ownRequests gets the signals by which this program's group asks for the terminal.
+// ownRequests delivers a signal when this program's process group uses the terminal from the background.
 func (t *terminal) ownRequests() <-chan os.Signal {
 	if t == nil {
 		return nil
@@ -131,9 +131,9 @@ func (t *terminal) takeBack(jobGroups ...int) {
 	}
 }
 
-// yield gives the terminal to this program's group as it is, and reports whether that has it now. It takes the
-// terminal also from a group that the job has passed it to, as a nested zooctl does, but not from a shell around
-// this program.
+// yield moves this program's process group to the foreground without restoring the terminal modes, and
+// reports whether the group is now in the foreground. It takes the terminal from the job or from a
+// descendant's group, as with a nested zooctl, but never from the calling shell.
 func (t *terminal) yield(group, first int) bool {
 	owner := t.owner()
 	if t.given && (owner == group || owner == first || hasDescendantIn(first, owner)) && t.passOn(unix.Getpgrp()) {
@@ -142,14 +142,14 @@ func (t *terminal) yield(group, first int) bool {
 	return t.ours()
 }
 
-// passOn makes group the foreground group, and reports whether that is in the terminal's session.
+// setForeground makes group the foreground group. It returns false if group is not in the terminal's session.
 func (t *terminal) passOn(group int) (ok bool) {
 	evenInBackground(func() { ok = t.set(group) == nil })
 	return ok
 }
 
-// letOwnWritePass handles s, which this program may have caused itself in the background. After 'stty tostop' a
-// message does that, and would be tried again without end.
+// letOwnWritePass briefly ignores SIGTTOU in case this program caused s itself. After 'stty tostop', printing
+// a message from the background raises SIGTTOU, and the write would be retried forever.
 func (t *terminal) letOwnWritePass(s syscall.Signal) {
 	if modes := t.readModes(); s == syscall.SIGTTOU && modes != nil && modes.Lflag&unix.TOSTOP != 0 {
 		evenInBackground(func() { time.Sleep(time.Millisecond) })

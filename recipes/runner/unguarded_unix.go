@@ -4,7 +4,7 @@ package runner
 
 import "github.com/zooctl/zooctl/recipes/runner/internal/watchdog"
 
-// supervisor starts and ends a job: a guard, or a goroutine of this program.
+// supervisor starts and terminates a job. It is either a watchdog process or a goroutine in this program.
 type supervisor interface {
 	send(watchdog.Request) error
 	reports() <-chan watchdog.Report
@@ -13,7 +13,7 @@ type supervisor interface {
 // maxPending is the number of requests and reports that may wait for their reader.
 const maxPending = 64
 
-// ownSupervisor supervises a job that has no guard.
+// inProcessSupervisor supervises a job that has no watchdog.
 type ownSupervisor struct {
 	requests chan watchdog.Request
 	inbox    chan watchdog.Report

@@ -11,18 +11,20 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner/internal/watchdog"
 )
 
-// witnesses is what a run knows of the signals that the job's group and its own have got.
+// sentinels is the state of a run's signal sentinels: idle processes that reveal which signals a process
+// group receives.
 type witnesses struct {
-	observeAt time.Time         // when the job gets its witness, unless it has one
-	typed     syscall.Signal    // the last key that only the job has got
-	own       *watchdog.Witness // in this program's group: it tells a key from 'kill -INT'
+	observeAt time.Time         // when to start the job's sentinel; zero if not scheduled
+	typed     syscall.Signal    // the last keyboard signal that reached only the job
+	own       *watchdog.Witness // in this program's group, to distinguish Ctrl-C from 'kill -INT'
 }
 
-// isObservedFromStart reports whether the job starts with a witness. Other jobs save the process if they are short.
+// isObservedFromStart reports whether the job starts with a sentinel. For other jobs it is delayed, so short
+// jobs avoid the extra process.
 func (r *run) isObservedFromStart() bool { return r.tty != nil && !r.IgnoreSignals }
 
-// planWitness decides when a job that has just started gets its witness. That of a worker needs one only for the
-// terminal. It must not take a place that a job could have.
+// scheduleSentinel decides when to start the sentinel of a new job. A worker's job needs one only if there is
+// a terminal. None is scheduled under a low process limit, where it could displace a job.
 func (r *run) planWitness() {
 	const shortJob, shortItem = 10 * time.Millisecond, 100 * time.Millisecond
 	switch {
@@ -49,18 +51,19 @@ func (r *run) maintainWitness() {
 		return
 	}
 	r.observe()
-	if r.tty != nil { // what the job has asked so far, it asks again when it is continued
+	if r.tty != nil { // a job that has already stopped for the terminal requests it again when resumed
 		r.continuedAt = watchdog.Now()
 	}
 }
 
-// continueWitnessForks frees a guard that waits in vfork. A witness joins the job's group before its exec, so the
-// terminal can stop it too early to show that. The job, which may be that of another slot, asks again when it is continued.
+// continueSentinelForks unblocks a watchdog that is stuck in vfork. A sentinel joins the job's process group
+// before it calls exec, so the terminal can stop it before it can reveal the signal. The job, which may
+// belong to another slot, requests the terminal again when it is resumed.
 func (r *run) continueWitnessForks() {
 	for _, fork := range stoppedWitnessForks(r.guard.pid) {
 		switch {
 		case r.isPaused():
-			_ = syscall.Kill(fork.PID, syscall.SIGCONT) // it may have ended
+			_ = syscall.Kill(fork.PID, syscall.SIGCONT) // it may have exited
 		case fork.Group == r.commandGroup() && !r.firstEnded:
 			r.continueJob()
 		default:
@@ -69,14 +72,14 @@ func (r *run) continueWitnessForks() {
 	}
 }
 
-// observe makes sure that the command's present group has a witness.
+// observe makes sure that the command's current process group has a sentinel.
 func (r *run) observe() {
 	r.observeAt = time.Time{}
 	r.request(watchdog.Request{Kind: watchdog.Observe})
 }
 
-// observeOwnGroup starts a witness beside this program, if the keys go there. Without it, a key counts only if the
-// command dies of it.
+// observeOwnGroup starts a sentinel in this program's process group if keyboard signals go to that group.
+// Without it, a keyboard signal is detected only if it kills the command.
 func (r *run) observeOwnGroup() {
 	if r.isObservedFromStart() && !r.tty.isGiven() {
 		_, _ = startChild(func() (pid int, err error) {
@@ -88,7 +91,8 @@ func (r *run) observeOwnGroup() {
 	}
 }
 
-// finishOwnWitness returns the signal that this program's group has got, or 0.
+// finishOwnSentinel stops the sentinel in this program's process group and returns the signal that it
+// received, or 0.
 func (r *run) finishOwnWitness() syscall.Signal {
 	w := r.own
 	if w == nil {
@@ -99,7 +103,7 @@ func (r *run) finishOwnWitness() syscall.Signal {
 	return w.Finish()
 }
 
-// recordKey records that the job's group has got s, if that may have come from the terminal.
+// recordKeySignal records a signal that the job's group received, if it may have come from the keyboard.
 func (r *run) recordKey(s syscall.Signal) {
 	if r.tty.isGiven() && !r.forwarded[s] {
 		r.typed = s
@@ -108,7 +112,8 @@ func (r *run) recordKey(s syscall.Signal) {
 
 func isKey(s syscall.Signal) bool { return s == syscall.SIGINT || s == syscall.SIGQUIT }
 
-// recordKeys says in the outcome whether a key has made the command fail. One that succeeds has dealt with it.
+// recordKeyOutcome records whether Ctrl-C or Ctrl-\ made the command fail. A command that succeeds is assumed
+// to have handled the signal.
 func (r *run) recordKeys() {
 	o := &r.outcome
 	shared := r.finishOwnWitness()
@@ -124,8 +129,8 @@ func (r *run) recordKeys() {
 	}
 }
 
-// passKeyOn gives this program's group the key that has made a parallel command fail: its caller handles signals, and
-// has not seen this one.
+// propagateKeySignal sends the keyboard signal that made a parallel command fail to this program's process
+// group. With IgnoreSignals, Run's caller handles signals, but it did not receive this signal.
 func (r *run) passKeyOn() {
 	switch o := r.outcome; {
 	case !r.IgnoreSignals:

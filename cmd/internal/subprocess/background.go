@@ -17,22 +17,26 @@ import (
 	"github.com/zooctl/zooctl/recipes/hold"
 )
 
-// HolderRole is the role of the background process that holds a lock or an ephemeral znode for a script. It
-// reads the typed secrets from stdin. It writes its messages to stderr and, once it is the holder, the
-// command's answer between two NUL bytes. It lets go unless it then reads answerTaken.
+// HolderRole is the reexec role of a holder: a background process that holds a lock or an ephemeral znode for
+// a script.
+//
+// The holder reads the secrets that the user typed from stdin, and writes messages to stderr. Once it holds
+// the resource, it writes the command's output to stderr between two NUL bytes. It releases the resource if
+// stdin is closed without outputAck.
 const HolderRole = "background"
 
-// answerTaken tells a holder that the command has got its answer and succeeds.
+// outputAck tells a holder that the foreground command received its output and will succeed.
 const answerTaken = '!'
 
-// Holder is a command line to run as such a process.
+// Holder describes a zooctl command line to run in a holder process.
 type Holder struct {
 	Words, Env []string
 	Secrets    map[string][]byte
-	Out, Err   io.Writer // get its answer and its messages
+	Out, Err   io.Writer // receive the holder's output and messages
 }
 
-// Start returns when the process is the holder, or with its exit status.
+// Start starts the holder and waits until it holds the resource. If it exits first, the error carries its
+// exit code.
 func (h Holder) Start(ctx context.Context) error {
 	run, err := reexec.Command(HolderRole, programName, h.Env)
 	if err != nil {
@@ -66,14 +70,14 @@ func (h Holder) Start(ctx context.Context) error {
 		_, _ = stdin.Write([]byte{answerTaken}) // 'lock check' reports a process that has died since
 		_, err = answer.WriteTo(h.Out)
 		return errors.Join(err, run.Process.Release())
-	case err == nil, errors.Is(err, io.EOF): // with the answer, the signal has come too late to end the process
+	case err == nil, errors.Is(err, io.EOF): // if err is nil, SIGTERM came too late; closing stdin makes the holder exit
 		_ = stdin.Close()
 		return earlyEnd(ctx, run.Wait())
 	}
 	return err
 }
 
-// earlyEnd returns the error for a process that has ended with err before it held anything.
+// earlyExitError returns the error for a holder that exited before it acquired the resource.
 func earlyEnd(ctx context.Context, err error) error {
 	if ctx.Err() != nil {
 		return context.Cause(ctx)
@@ -109,18 +113,18 @@ func copyUntil(end byte, w io.Writer, r *bufio.Reader) error {
 	}
 }
 
-// Holding is the side of the background process.
+// HolderProcess is the counterpart of [Holder] inside the background process.
 type Holding struct {
-	PID     int // it holds until this process has ended
+	PID     int // the resource is held until this process exits
 	In      io.Reader
 	Err     io.Writer
-	Secrets *map[string][]byte // gets the typed secrets
+	Secrets *map[string][]byte // receives the secrets that the user typed
 	Signals *Signals
 }
 
-// Serve calls keep with a context that ends with the process PID. What keep writes to answer before it calls
-// held is the answer of the command. From then on no signal ends the context: the script may get the same one, and
-// needs what is held for its cleanup. See also [UntilKilled].
+// Serve calls keep with a context that is cancelled when process PID exits. keep writes the command's output
+// to answer and then calls held. From then on signals do not cancel the context, because the script may
+// receive the same signal and needs the resource during its cleanup. See also [UntilKilled].
 func (h Holding) Serve(line context.Context, keep func(ctx context.Context, answer io.Writer, held func()) error) error {
 	if err := json.NewDecoder(h.In).Decode(h.Secrets); err != nil {
 		return err
@@ -131,13 +135,13 @@ func (h Holding) Serve(line context.Context, keep func(ctx context.Context, answ
 	}
 	ctx, cancel := context.WithCancel(line)
 	defer cancel()
-	go func() { // ends with this process at the latest
+	go func() { // may run until this process exits
 		<-gone
 		cancel()
 	}()
-	go func() { // ends with the process that waits for the answer
+	go func() { // runs until the foreground command closes the pipe
 		if rest, _ := io.ReadAll(h.In); bytes.IndexByte(rest, answerTaken) < 0 {
-			cancel() // it has failed or was killed: no process knows of the lock
+			cancel() // the foreground command failed or was killed, so nobody knows about the lock
 		}
 	}()
 	var answer bytes.Buffer
@@ -146,7 +150,7 @@ func (h Holding) Serve(line context.Context, keep func(ctx context.Context, answ
 		if ctx.Err() != nil {
 			return
 		}
-		_, _ = h.Err.Write(append(append([]byte{0}, answer.Bytes()...), 0)) // without a reader there is no waiter
+		_, _ = h.Err.Write(append(append([]byte{0}, answer.Bytes()...), 0)) // fails only if nobody is waiting for the output
 	}))
 	if ctx.Err() != nil && line.Err() == nil {
 		return nil

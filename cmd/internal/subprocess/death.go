@@ -8,14 +8,14 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// Death is a signal of the keyboard of which this program dies after it has cleaned up. After a normal exit,
-// a shell would assume that the signal was handled, and continue its script. The zero value is none.
+// SignalExit is a keyboard signal that this program re-raises after cleaning up. After a normal exit, a shell
+// would assume that the signal was handled and continue its script. The zero value means a normal exit.
 type Death struct {
 	Signal syscall.Signal
-	Group  bool // only a job has got it, so the caller needs it, too
+	Group  bool // only the job received the signal, so send it to this program's process group too
 }
 
-// DeathBy returns the death of a program that s has ended.
+// ExitForSignal returns how to exit after signal s interrupted this program.
 func DeathBy(s syscall.Signal) Death {
 	if s != syscall.SIGINT && s != syscall.SIGQUIT {
 		return Death{}
@@ -23,18 +23,19 @@ func DeathBy(s syscall.Signal) Death {
 	return Death{Signal: s}
 }
 
-// DeathAfter returns the death of a program whose job has ended with o.
+// ExitForOutcome returns how to exit after a job finished with outcome o.
 func DeathAfter(o runner.Outcome) Death {
 	switch {
 	case o.Typed || o.Forwarded:
 		return Death{Signal: o.Signal, Group: o.Typed}
-	case o.Caught != 0 && sharesTerminalWithCaller(): // otherwise the exit code of the command says more
+	case o.Caught != 0 && sharesTerminalWithCaller(): // otherwise the command's exit code is more useful
 		return Death{Signal: o.Caught, Group: o.CaughtAlone}
 	}
 	return Death{}
 }
 
-// Die returns only if there is no signal, or if it cannot end this program.
+// Raise terminates this program with the signal. It returns only if no signal is set or the signal has no
+// effect.
 func (d Death) Die() {
 	if d.Signal == 0 {
 		return
@@ -45,9 +46,9 @@ func (d Death) Die() {
 	ownprocess.Raise(d.Signal)
 }
 
-// Kill ends this program at once. Its guards end its jobs and sessions.
+// Kill kills this program at once. Its watchdogs terminate its jobs and close its sessions.
 func Kill() {
 	if self, err := os.FindProcess(os.Getpid()); err == nil {
-		_ = self.Kill() // the first process of a container cannot be killed, and exits in the usual way
+		_ = self.Kill() // a container's PID 1 cannot kill itself, and exits normally instead
 	}
 }

@@ -8,35 +8,35 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// leaveTime is how long a line that only wants to leave waits for a server. Most elections are shorter.
+// offlineExitDelay is how long an exiting command waits for a server. Most leader elections take less time.
 const leaveTime = 2 * time.Second
 
-// Departure lets a line that was told to end go without a server. It closes the line's session, so that no cleanup
-// waits for one; the znodes go when the session expires. It never does so while a job runs, which needs its lease, or
-// while the result of a job waits for a server.
+// OfflineExit lets an interrupted command exit when no server is reachable. It closes the session locally so
+// that cleanup does not wait for a server; the ephemeral znodes disappear when the session expires. It keeps
+// the session while a job runs and needs its lease, or while a job's result has yet to reach a server.
 type Departure struct {
-	// Begin tells the line to end. So does a signal that has interrupted one of its jobs.
+	// Begin signals that the command should exit. It is also called when a signal interrupts a job.
 	Begin func()
 	begun chan struct{}
 
 	mu     sync.Mutex
 	conn   *ops.Conn
 	jobs   int
-	outage <-chan struct{} // open during the outage in which a job has ended by itself
+	outage <-chan struct{} // set if a job finished during an outage; closed when the connection state changes
 }
 
-// NewDeparture returns the departure of a line.
+// NewOfflineExit returns an OfflineExit for one command invocation.
 func NewDeparture() *Departure {
 	begun := make(chan struct{})
 	return &Departure{Begin: sync.OnceFunc(func() { close(begun) }), begun: begun}
 }
 
-// Watch adds the next session of the line, whose context is ctx.
+// Watch starts monitoring the command's new session. Cancelling ctx has the same effect as Begin.
 func (d *Departure) Watch(ctx context.Context, conn *ops.Conn) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.conn = conn
-	go d.closeIfUnreachable(ctx, conn) // ends with the session
+	go d.closeIfUnreachable(ctx, conn) // runs until the session ends
 }
 
 func (d *Departure) closeIfUnreachable(ctx context.Context, conn *ops.Conn) {
@@ -54,7 +54,7 @@ func (d *Departure) closeIfUnreachable(ctx context.Context, conn *ops.Conn) {
 			return
 		case <-every.C:
 			if !conn.Connected() && !d.needsSession() {
-				_ = conn.Close() // it expires
+				_ = conn.Close() // the servers will expire the session
 			}
 		}
 	}
@@ -66,7 +66,7 @@ func (d *Departure) needsSession() bool {
 	return d.jobs > 0 || (d.outage != nil && !isClosed(d.outage))
 }
 
-// JobStarts is the OnStart of the line's commands.
+// JobStarts counts a running job. Use it as the OnStart callback of a runner.Command.
 func (d *Departure) JobStarts() (onEnd func(interrupted bool, err error)) {
 	d.mu.Lock()
 	defer d.mu.Unlock()

@@ -1,3 +1,3 @@
-// Package subprocess has what commands need to run other programs: who handles signals meanwhile, the options
-// and the result of a job, and the processes and lines that work in the background.
+// Package subprocess supports commands that run other programs. It provides signal handling, job options and
+// errors, the background processes that hold locks for scripts, and the background tasks of zooctl's shell.
 package subprocess

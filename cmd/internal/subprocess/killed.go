@@ -12,19 +12,20 @@ import (
 	"github.com/zooctl/zooctl/ops/reexec"
 )
 
-// unitTime is how long a sender may take from one process of a unit to the next.
+// unitStopDelay is the time allowed for a sender such as systemd to signal all processes of a unit.
 const unitTime = 200 * time.Millisecond
 
-// UntilKilled returns a context that ends at a signal for this holder alone. That is how a script gives up what has no
-// command to release it. If all its processes get the signal, as when systemd stops its unit, the script needs what is
-// held for its cleanup. Only a second process can show the difference.
+// UntilKilled returns a context that is cancelled when a signal is sent to this background process alone.
+// That is how a script gives up a resource that has no release command. If all the script's processes are
+// signalled, as when systemd stops a unit, the resource is kept for the script's cleanup. An idle second
+// process, the signal sentinel, distinguishes the two cases.
 func UntilKilled(parent context.Context) (ctx context.Context, stop func()) {
 	ctx, cancel := context.WithCancel(parent)
 	received := make(chan os.Signal, 1)
 	signal.Notify(received, endSignals()...)
 	wasSignalled := startWitness()
 	var listening sync.WaitGroup
-	listening.Go(func() { // ends with ctx at the latest
+	listening.Go(func() { // returns at the latest when ctx is cancelled
 		select {
 		case <-received:
 			await.Pause(ctx, unitTime)
@@ -41,11 +42,12 @@ func UntilKilled(parent context.Context) (ctx context.Context, stop func()) {
 	}
 }
 
-// startWitness starts an idle shell that ends with this process, if there is one to start. finish ends it, and reports
-// whether a signal had done so.
+// startSentinel tries to start an idle shell that exits with this process. finish stops the shell and reports
+// whether a signal had killed it first.
 func startWitness() (finish func() (signalled bool)) {
 	none := func() bool { return false }
-	// With the role and the session of a holder, it is not taken for a part of the job around the script.
+	// Give the sentinel a holder's environment and its own Unix session, so that an outer zooctl does not
+	// count it as part of its job.
 	holder, err := reexec.Command(HolderRole, programName, os.Environ())
 	if err != nil {
 		return none

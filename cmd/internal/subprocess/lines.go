@@ -9,23 +9,24 @@ import (
 	"syscall"
 )
 
-// Line is a line that runs in the background of a shell.
+// Line is a task: a command line that runs in the background of zooctl's shell.
 type Line struct {
 	Number int    `json:"number"`
 	Line   string `json:"line"`
 
 	cancel context.CancelCauseFunc
-	done   chan struct{} // closed when it has ended
+	done   chan struct{} // closed when the task has finished
 }
 
-// Lines are the background lines of one shell. They end with it.
+// Lines tracks the background tasks of one shell. They do not outlive the shell.
 type Lines struct {
 	mu   sync.Mutex
 	last int
 	all  []*Line
 }
 
-// Start calls run in the background, and writes its start and its exit status to log. The end of ctx does not end it.
+// Start calls run in the background, and logs its start and its exit code. Cancelling ctx does not stop the
+// task.
 func (l *Lines) Start(ctx context.Context, text string, log io.Writer, run func(context.Context) int) {
 	ctx, cancel := context.WithCancelCause(context.WithoutCancel(ctx))
 	l.mu.Lock()
@@ -34,7 +35,7 @@ func (l *Lines) Start(ctx context.Context, text string, log io.Writer, run func(
 	l.all = append(l.all, line)
 	l.mu.Unlock()
 	fmt.Fprintf(log, "[%d] %s\n", line.Number, text)
-	go func() { // ends with the line, or by End
+	go func() { // runs until the task finishes or End cancels it
 		defer close(line.done)
 		defer cancel(nil)
 		status := run(ctx)
@@ -45,14 +46,14 @@ func (l *Lines) Start(ctx context.Context, text string, log io.Writer, run func(
 	}()
 }
 
-// List returns the lines that run, in order.
+// List returns the running tasks in start order.
 func (l *Lines) List() []*Line {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return slices.Clone(l.all)
 }
 
-// End ends lines and waits for them.
+// End cancels the given tasks and waits for them.
 func (l *Lines) End(all []*Line) {
 	for _, line := range all {
 		line.cancel(Signalled{syscall.SIGTERM})

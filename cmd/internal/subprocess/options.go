@@ -10,7 +10,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// Options are the settings of a job under a lease, besides its grace.
+// Options are the settings of a job that runs under a lease, except for the grace period.
 type Options struct {
 	OnSuspend runner.OnSuspend
 	Survivors runner.Survivors
@@ -29,14 +29,14 @@ func (o *Options) Apply(run *runner.Command) {
 // StatusFile is the value of --status-fd: an open file descriptor, inherited from the caller.
 type StatusFile struct{ file *os.File }
 
-// statusFiles keeps the files by number, so that the garbage collector does not close them between
-// the lines of a shell.
+// statusFiles keeps the files by descriptor, so that the garbage collector does not close them between
+// commands in zooctl's shell.
 var statusFiles = struct {
 	sync.Mutex
 	all map[int]*os.File
 }{all: map[int]*os.File{}}
 
-// Set takes the number of an open file.
+// Set parses the number of an inherited file descriptor.
 func (s *StatusFile) Set(text string) error {
 	n, err := strconv.Atoi(text)
 	if err != nil || n < 0 {
@@ -61,7 +61,7 @@ func (s *StatusFile) String() string {
 	return strconv.Itoa(int(s.file.Fd()))
 }
 
-// Type names the value in help.
+// Type returns the type name shown in help.
 func (s *StatusFile) Type() string { return "fd" }
 
 // Write writes an event as a line of JSON, if there is a file.

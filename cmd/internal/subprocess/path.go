@@ -42,7 +42,7 @@ func isPath(entry string) bool {
 	return name == "PATH" || (runtime.GOOS == "windows" && strings.EqualFold(name, "PATH"))
 }
 
-// missingFolder returns a folder with this program in it, if the PATH has no zooctl.
+// extraPathDir returns a directory that contains this program, or "" if PATH already has a zooctl.
 var missingFolder = sync.OnceValue(func() string {
 	if _, err := exec.LookPath(programName); err == nil {
 		return ""
@@ -54,11 +54,12 @@ var missingFolder = sync.OnceValue(func() string {
 	return folderWith(program, userdir.State(os.Getenv))
 })
 
-// folderWith returns a folder in which program is called zooctl, or "". That is its own, unless everybody
-// could put other programs there. Otherwise it is a folder with a link, below state.
+// dirWithZooctl returns a directory in which program is available as "zooctl", or "". It prefers the
+// program's own directory, unless that is world-writable. Otherwise it creates a directory with a symlink
+// below state.
 func folderWith(program, state string) string {
 	folder := filepath.Dir(program)
-	if runtime.GOOS == "windows" { // it has no modes, and links need a privilege
+	if runtime.GOOS == "windows" { // Windows has no permission bits, and symlinks need a privilege
 		if strings.EqualFold(filepath.Base(program), programName+".exe") {
 			return folder
 		}

@@ -14,5 +14,5 @@ func inNewSession(*exec.Cmd) {}
 // wasInherited returns false: this system has no file descriptors.
 func wasInherited(int) bool { return false }
 
-// Detach does nothing: this system has no processes that hold for a script.
+// Detach does nothing: this system does not support background lock holders.
 func Detach() {}

@@ -28,11 +28,11 @@ func wasInherited(n int) bool {
 	return err == nil && flags&unix.FD_CLOEXEC == 0
 }
 
-// Detach lets go of the working folder and of the inherited descriptors above 2, in a process that works in the
-// background. Its script may unmount the one, and wait for the readers of the others.
+// Detach makes a background process leave its working directory and close its inherited descriptors above 2.
+// The calling script may want to unmount the directory, or wait for EOF on a pipe.
 func Detach() {
-	_ = os.Chdir("/") // after a failure it stays where it is
-	last := 255       // the highest that shells choose, for a system that lists none
+	_ = os.Chdir("/") // best effort
+	last := 255       // the highest descriptor that shells use, in case /dev/fd lists none
 	if dir, err := os.Open("/dev/fd"); err == nil {
 		names, _ := dir.Readdirnames(-1) // on macOS, os.ReadDir ends at the first kqueue, which has no stat
 		_ = dir.Close()

@@ -14,13 +14,13 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// Signalled is the cause of a context that a signal has ended.
+// Signalled is the cause of a context that was cancelled by a signal.
 type Signalled struct{ syscall.Signal }
 
 func (s Signalled) Error() string { return "ended by signal: " + s.Signal.String() }
 
-// SignalOf returns the signal that caused err. An interrupt in a shell cancels the line's context
-// without a cause.
+// SignalOf returns the signal that caused err. Cancellation without a cause counts as SIGINT, because that is
+// how zooctl's shell interrupts a command.
 func SignalOf(ctx context.Context, err error) (syscall.Signal, bool) {
 	for _, e := range []error{context.Cause(ctx), err} {
 		if s, ok := errors.AsType[Signalled](e); ok {
@@ -30,8 +30,8 @@ func SignalOf(ctx context.Context, err error) (syscall.Signal, bool) {
 	return syscall.SIGINT, ctx.Err() != nil && errors.Is(context.Cause(ctx), context.Canceled)
 }
 
-// endSignals are the signals by which a user asks this program to end, without those that it
-// was started to ignore, as by nohup.
+// terminationSignals returns the signals that ask this program to exit. It omits SIGHUP and SIGQUIT if they
+// were ignored at startup, as under nohup.
 func endSignals() []os.Signal {
 	signals := []os.Signal{os.Interrupt, syscall.SIGTERM}
 	for _, s := range []os.Signal{syscall.SIGHUP, syscall.SIGQUIT} {
@@ -42,22 +42,22 @@ func endSignals() []os.Signal {
 	return signals
 }
 
-// Signals decides who handles the signals of this program. A line in the background of a shell has
-// nil, and gets none.
+// Signals decides which part of this program handles signals. Background tasks in zooctl's shell use a nil
+// *Signals and receive no signals.
 type Signals struct {
 	Suspended *atomic.Int32 // while above 0, a child or the line editor handles signals
-	Last      *atomic.Int32 // the last signal that came meanwhile
+	Last      *atomic.Int32 // the last signal received while suspended
 
-	suspensions chan chan struct{} // asks the listener to suspend, after the signals that came before
+	suspensions chan chan struct{} // asks the listener to handle pending signals and then suspend
 	stopped     chan struct{}      // closed when the listener has ended
 	reloads     atomic.Int32       // while above 0, SIGHUP is a reload
 	shellEnds   atomic.Bool        // SIGTERM or SIGHUP came while only the line editor handled signals
-	hadTerminal atomic.Bool        // there was a controlling terminal when reloads began
+	hadTerminal atomic.Bool        // there was a controlling terminal when OutlastReloads was called
 }
 
-// Listen returns a context that ends at the first of the endSignals. A later one ends the program at once.
-// SIGPIPE is ignored: the write fails instead. As the first process of a container, the program also answers
-// SIGCHLD. stop waits for the listening goroutine.
+// Listen returns a context that is cancelled by the first termination signal. A later signal kills the
+// program at once. SIGPIPE is ignored, so the write fails instead. As a container's PID 1, the program also
+// reaps orphans. stop waits for the listening goroutine.
 func (s *Signals) Listen(parent context.Context) (ctx context.Context, stop func()) {
 	if os.Getpid() == 1 {
 		runner.ReapOrphans()
@@ -80,7 +80,7 @@ func (s *Signals) Listen(parent context.Context) (ctx context.Context, stop func
 			cancel(Signalled{number})
 		case time.Since(first) > leasetime.SameRequest:
 			ownprocess.Raise(number)
-			Kill() // where there are no signals
+			Kill() // fallback for systems without signals
 		}
 	}
 	s.suspensions, s.stopped = make(chan chan struct{}), make(chan struct{})
@@ -94,7 +94,7 @@ func (s *Signals) Listen(parent context.Context) (ctx context.Context, stop func
 				}
 				handle(sig)
 			case suspended := <-s.suspensions:
-				for range len(received) { // these came before
+				for range len(received) { // these arrived before the suspension
 					handle(<-received)
 				}
 				s.Suspended.Add(1)
@@ -110,8 +110,8 @@ func (s *Signals) Listen(parent context.Context) (ctx context.Context, stop func
 	}
 }
 
-// Suspend leaves signals to the line editor or to a child until restore is called. A signal that came before
-// still counts: a command that is told to end at the moment when it gets a lock must not start anything under it.
+// Suspend leaves signals to the line editor or a child process until restore is called. Pending signals are
+// handled first, so a command that is interrupted just as it acquires a lock does not start its job.
 func (s *Signals) Suspend() (restore func()) {
 	if s == nil {
 		return func() {}
@@ -126,14 +126,14 @@ func (s *Signals) Suspend() (restore func()) {
 	return func() { s.Suspended.Add(-1) }
 }
 
-// AreLeftToChild reports whether an interactive shell may leave a signal to the child of its line. It may not if
-// the signal came just before that child, which then has not got it.
+// AreLeftToChild reports whether the interactive shell can leave a signal to the running child process. It
+// cannot if the signal arrived just before the child started, because the child never received it.
 func (s *Signals) AreLeftToChild() bool {
 	return s != nil && s.Suspended.Load() > 1 && !s.shellEnds.Load() // the shell itself accounts for 1
 }
 
-// OutlastReloads keeps SIGHUP from ending the line until restore is called. A running child still gets the
-// signal. The hangup of the terminal ends the line, because nothing may outlive its owner.
+// OutlastReloads keeps SIGHUP from cancelling the command until restore is called. A running child still
+// receives the signal. A real terminal hangup still cancels the command, which must not outlive its owner.
 func (s *Signals) OutlastReloads() (restore func()) {
 	if s == nil {
 		return func() {}
@@ -156,8 +156,8 @@ func hasTerminal() bool {
 	return err == nil
 }
 
-// TwoSteps handles signals for the graceful shutdown of a worker. The first signal ends begin, so that no new
-// work starts; a later one ends ctx. stop restores the normal handling.
+// TwoSteps implements graceful worker shutdown. The first signal cancels begin, so that no new work starts.
+// A later signal cancels ctx. stop restores the normal handling.
 func (s *Signals) TwoSteps(parent context.Context, onMessage func(string)) (ctx, begin context.Context, stop func()) {
 	ctx, cancel := context.WithCancelCause(parent)
 	begin, enough := context.WithCancel(ctx)
@@ -169,7 +169,7 @@ func (s *Signals) TwoSteps(parent context.Context, onMessage func(string)) (ctx,
 	done := make(chan struct{})
 	go func() { // ends when stop closes received
 		defer close(done)
-		var same <-chan time.Time // until it fires, a signal repeats the first
+		var same <-chan time.Time // until it fires, further signals count as duplicates of the first
 		for asked := false; ; {
 			select {
 			case sig, ok := <-received:

@@ -7,15 +7,16 @@ import (
 	"github.com/zooctl/zooctl/internal/sys/ownprocess"
 )
 
-// UseOneProcessor is for a program that mostly waits for its jobs. It then starts fewer threads, and spends no time on
-// waking them.
+// UseOneProcessor sets GOMAXPROCS to 1 unless the environment sets it. A program that mostly waits for jobs
+// then starts and wakes fewer threads.
 func UseOneProcessor() {
 	if os.Getenv("GOMAXPROCS") == "" {
 		runtime.GOMAXPROCS(1)
 	}
 }
 
-// KeepThreadsFew prepares a worker. It starts its threads now, since its jobs may use up the limit of processes.
+// PrepareWorkerThreads limits a worker to one processor and starts its threads in advance, because its jobs
+// may exhaust the process limit.
 func KeepThreadsFew() {
 	UseOneProcessor()
 	ownprocess.ReserveThreads(2)

@@ -1,5 +1,5 @@
-// Package atomicfile replaces files in one step: a reader sees the old content or the new, never a
-// part. New files have mode 0600, since they may hold secrets.
+// Package atomicfile replaces files atomically: a reader sees either the old or the new content. New files
+// have mode 0600, since they may hold secrets.
 package atomicfile
 
 import (
@@ -14,8 +14,8 @@ import (
 // Write replaces a file by one that holds data, as [Replace] does.
 func Write(name string, data []byte) error { return Replace(name, writing(data)) }
 
-// WriteNoFollow is [Write], but replaces a symbolic link itself. It is for files that root may
-// write in another user's folder.
+// WriteNoFollow is like [Write], but replaces a symbolic link instead of its target. It is for files that
+// root may write in another user's directory.
 func WriteNoFollow(name string, data []byte) error { return replace(name, writing(data)) }
 
 func writing(data []byte) func(*os.File) error {
@@ -36,7 +36,7 @@ func Replace(name string, write func(*os.File) error) error {
 
 func replace(name string, write func(*os.File) error) error {
 	dir := filepath.Dir(name)
-	f, err := os.CreateTemp(dir, ".zooctl-*.tmp") // not made from name, which may have the greatest length
+	f, err := os.CreateTemp(dir, ".zooctl-*.tmp") // not derived from name, which may already have the maximum length
 	if err != nil {
 		return err
 	}
@@ -45,7 +45,7 @@ func replace(name string, write func(*os.File) error) error {
 	}
 	err = SyncDir(dir)
 	if errors.Is(err, fs.ErrPermission) || errors.Is(err, syscall.EINVAL) || errors.Is(err, errors.ErrUnsupported) {
-		return nil // users also write to drop folders and network shares, which cannot be synced
+		return nil // write-only directories and network shares cannot be synced
 	}
 	return err
 }
@@ -63,7 +63,7 @@ func ReplaceOwned(name string, write func(*os.File) error) error {
 	return SyncDir(filepath.Dir(name))
 }
 
-// commit fills the temporary file f and renames it. After a failure f is gone.
+// commit fills the temporary file f and renames it. On failure it removes f.
 func commit(f *os.File, name string, write func(*os.File) error) error {
 	err := write(f)
 	if err == nil {
@@ -81,13 +81,13 @@ func commit(f *os.File, name string, write func(*os.File) error) error {
 	return err
 }
 
-// WriteUnsynced replaces a file below root by way of the file temp. It is for copies that are made
-// again after a crash, where a sync for each of many files would take too long.
+// WriteUnsynced replaces a file below root through the temporary file temp, without fsync. It is for large
+// numbers of files that are recreated after a crash, where syncing each would be too slow.
 func WriteUnsynced(root *os.Root, name, temp string, data []byte) error {
 	return WriteUnsyncedAs(root, name, temp, data, 0o600)
 }
 
-// WriteUnsyncedAs is [WriteUnsynced] with other permissions, whatever the umask is.
+// WriteUnsyncedAs is like [WriteUnsynced], but sets the given mode regardless of the umask.
 func WriteUnsyncedAs(root *os.Root, name, temp string, data []byte, mode fs.FileMode) error {
 	err := root.WriteFile(temp, data, 0o600)
 	if err == nil && mode != 0o600 {
@@ -102,10 +102,10 @@ func WriteUnsyncedAs(root *os.Root, name, temp string, data []byte, mode fs.File
 	return err
 }
 
-// SyncDir writes the names in a directory through to the disk.
+// SyncDir flushes a directory's entries to disk.
 func SyncDir(dir string) error {
 	if runtime.GOOS == "windows" {
-		return nil // it has no such call, and keeps names with the file
+		return nil // Windows cannot sync a directory, and stores names with the file
 	}
 	d, err := os.Open(dir)
 	if err != nil {

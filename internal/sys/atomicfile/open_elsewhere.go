@@ -8,18 +8,18 @@ import (
 	"time"
 )
 
-// closeTime is how long a reader or a virus scanner may keep a file open.
+// inUseTimeout limits the wait for a reader or a virus scanner to close a file.
 const closeTime = 2 * time.Second
 
-// Rename is os.Rename with the patience of [WhenClosed].
+// Rename calls os.Rename through [RetryIfInUse].
 func Rename(from, to string) error {
 	return WhenClosed(func() error { return os.Rename(from, to) })
 }
 
-// WhenClosed calls change, which opens, renames or deletes files. Windows may refuse that while another process has one
-// of them open, so there it tries again for a while.
+// RetryIfInUse calls change, which opens, renames or deletes files. On Windows that can fail while another
+// process has a file open, so it is retried for up to inUseTimeout.
 func WhenClosed(change func() error) error {
-	// A deleted file stays in its folder until the last program has closed it.
+	// A deleted file stays in its directory until the last program has closed it.
 	const accessDenied, sharingViolation, folderNotEmpty syscall.Errno = 5, 32, 145
 	for began, pause := time.Now(), time.Millisecond; ; pause = min(2*pause, 100*time.Millisecond) {
 		err := change()

@@ -1,4 +1,4 @@
-// Package dirfiles finds the files of a directory by their names.
+// Package dirfiles lists the directory entries that match a glob.
 package dirfiles
 
 import (
@@ -8,9 +8,9 @@ import (
 	"path/filepath"
 )
 
-// Match returns the sorted paths of the entries of dir whose names match pattern, and none if dir does not exist.
-// Use it instead of [filepath.Glob], which takes a directory such as "zk [test]" for a pattern too, and reports
-// one that it cannot read as empty.
+// Match returns the sorted paths of the entries in dir whose names match pattern, or nil if dir does not
+// exist. Use it instead of [filepath.Glob], which also treats a directory name such as "zk [test]" as a
+// pattern, and ignores read errors.
 func Match(dir, pattern string) ([]string, error) {
 	entries, err := os.ReadDir(dir)
 	if errors.Is(err, fs.ErrNotExist) {

@@ -1,5 +1,5 @@
-// Package input reads stdin so that a context can end the wait. On Linux and macOS a read that is cancelled
-// consumes nothing, so the next reader of a terminal gets every key.
+// Package input provides reads from stdin and terminals that a context can cancel. On Linux and macOS a
+// cancelled read consumes nothing, so the terminal's next reader loses no keystrokes.
 package input
 
 import (
@@ -10,7 +10,7 @@ import (
 	"strings"
 )
 
-// Reader returns a reader of r whose Read fails with the cause of ctx once that has ended.
+// Reader wraps r so that Read fails with the cause of ctx once ctx is cancelled.
 func Reader(ctx context.Context, r io.Reader) io.Reader { return reader{ctx, r} }
 
 type reader struct {
@@ -28,11 +28,11 @@ func (r reader) Read(b []byte) (int, error) {
 	return r.from.Read(b) // text in memory, or a reader with its own context
 }
 
-// maxLine is more than any terminal passes on as one line.
+// maxLine exceeds the line length limit of any terminal.
 const maxLine = 4 << 20
 
-// Line reads a line and nothing after it, and returns it without its end. The error is io.EOF only if the
-// input has ended before the line began.
+// Line reads one line without reading ahead, and strips the line ending. It returns io.EOF only if no bytes
+// were read.
 func Line(ctx context.Context, r io.Reader) (string, error) {
 	r = Reader(ctx, r)
 	var line []byte

@@ -18,7 +18,7 @@ func readFile(ctx context.Context, f *os.File, b []byte) (int, error) {
 	return copy(b, data), err
 }
 
-// Password reads a line from a terminal without showing it. It calls prompt before.
+// Password calls prompt and then reads a line from a terminal without echo.
 func Password(ctx context.Context, terminal *os.File, prompt func()) (string, error) {
 	fd := int(terminal.Fd())
 	usual, err := term.GetState(fd)
@@ -31,12 +31,12 @@ func Password(ctx context.Context, terminal *os.File, prompt func()) (string, er
 	return string(data), err
 }
 
-// abandonable returns the result of a read of f, unless ctx ends before.
+// readCancellable runs read, which reads from f, and stops waiting for it if ctx is cancelled.
 func abandonable(ctx context.Context, f *os.File, read func() ([]byte, error)) ([]byte, error) {
 	var data []byte
 	var err error
 	done := make(chan struct{})
-	go func() { // ends with the next input, or with the program
+	go func() { // after cancellation, this may block until the next input
 		defer close(done)
 		data, err = read()
 	}()

@@ -10,7 +10,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// readFile reads f only when it has input, so that no read is left behind when ctx ends.
+// readFile waits for input before it reads f, so that cancelling ctx leaves no read pending.
 func readFile(ctx context.Context, f *os.File, b []byte) (int, error) {
 	raw, err := f.SyscallConn()
 	if err != nil {
@@ -51,7 +51,7 @@ func awaitInput(ctx context.Context, fd int) error {
 	}
 }
 
-// Password reads a line from a terminal without showing it. It calls prompt as soon as typing is hidden.
+// Password reads a line from a terminal without echo. It calls prompt once echo is off.
 func Password(ctx context.Context, terminal *os.File, prompt func()) (string, error) {
 	fd := int(terminal.Fd())
 	usual, err := unix.IoctlGetTermios(fd, GetTermios)

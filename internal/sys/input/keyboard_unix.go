@@ -15,8 +15,8 @@ import (
 type Keyboard struct {
 	fd           int
 	usual        unix.Termios
-	wakeR, wakeW *os.File // a byte ends the wait for a key
-	wakeFD       int      // of wakeR
+	wakeR, wakeW *os.File // self-pipe that interrupts Read
+	wakeFD       int      // wakeR's descriptor
 }
 
 // OpenKeyboard fails unless f is a terminal. It changes no setting yet.
@@ -35,7 +35,7 @@ func OpenKeyboard(f *os.File) (*Keyboard, error) {
 	return k, nil
 }
 
-// Raw passes on every key at once, Ctrl-C too, and shows none.
+// Raw switches to raw mode: every key, including Ctrl-C, is delivered at once and without echo.
 func (k *Keyboard) Raw() {
 	raw := k.usual
 	raw.Iflag &^= unix.BRKINT | unix.ICRNL | unix.IXON | unix.INLCR | unix.IGNCR | unix.ISTRIP
@@ -59,8 +59,8 @@ func (k *Keyboard) Size() (columns, rows int) {
 	return int(size.Col), int(size.Row)
 }
 
-// Read waits for keys, at most for pause unless that is negative. woken reports that Wake or a signal has ended
-// the wait. The error is io.EOF if the terminal is gone.
+// Read waits up to timeout for input, or indefinitely if timeout is negative. woken reports that Wake or a
+// signal interrupted the wait. The error is io.EOF if the terminal is gone.
 func (k *Keyboard) Read(b []byte, pause time.Duration) (n int, woken bool, err error) {
 	milliseconds := -1
 	if pause >= 0 {
@@ -87,7 +87,7 @@ func (k *Keyboard) Read(b []byte, pause time.Duration) (n int, woken bool, err e
 	return 0, woken, io.EOF
 }
 
-// Wake ends the present or the next wait of Read. Any goroutine may call it.
+// Wake interrupts the current or next call of Read. Any goroutine may call it.
 func (k *Keyboard) Wake() {
 	if raw, err := k.wakeW.SyscallConn(); err == nil {
 		_ = raw.Write(func(fd uintptr) bool {
@@ -97,7 +97,7 @@ func (k *Keyboard) Wake() {
 	}
 }
 
-// Close frees what the keyboard holds. The terminal stays open.
+// Close releases the keyboard's resources. The terminal stays open.
 func (k *Keyboard) Close() {
 	_ = k.wakeR.Close()
 	_ = k.wakeW.Close()

@@ -12,12 +12,12 @@ import (
 	"golang.org/x/sys/windows"
 )
 
-// Keyboard reads a console key by key, and returns the bytes that a terminal of Unix would send.
+// Keyboard reads a console key by key, and returns the bytes that a Unix terminal would send.
 type Keyboard struct {
 	console windows.Handle
 	usual   uint32
 	pending []byte
-	half    rune // the first of two surrogates
+	half    rune // the pending first half of a UTF-16 surrogate pair
 
 	mu   sync.Mutex
 	wake windows.Handle // an event; 0 after Close
@@ -35,10 +35,10 @@ func OpenKeyboard(f *os.File) (k *Keyboard, err error) {
 	return k, nil
 }
 
-// Raw passes on every key at once, Ctrl-C too, and shows none.
+// Raw switches to raw mode: every key, including Ctrl-C, is delivered at once and without echo.
 func (k *Keyboard) Raw() {
 	raw := k.usual&^(windows.ENABLE_ECHO_INPUT|windows.ENABLE_LINE_INPUT|windows.ENABLE_PROCESSED_INPUT|windows.ENABLE_MOUSE_INPUT) | windows.ENABLE_WINDOW_INPUT
-	if windows.SetConsoleMode(k.console, raw|windows.ENABLE_VIRTUAL_TERMINAL_INPUT) != nil { // only that marks pasted text
+	if windows.SetConsoleMode(k.console, raw|windows.ENABLE_VIRTUAL_TERMINAL_INPUT) != nil { // bracketed paste needs this mode
 		_ = windows.SetConsoleMode(k.console, raw) // fails if the console is closed, which Read notices
 	}
 }
@@ -55,8 +55,8 @@ func (k *Keyboard) Size() (columns, rows int) {
 	return int(info.Window.Right-info.Window.Left) + 1, int(info.Window.Bottom-info.Window.Top) + 1
 }
 
-// Read waits for keys, at most for pause unless that is negative. woken reports that Wake or an event without text,
-// such as a new size, has ended the wait. The error is io.EOF if the console is gone.
+// Read waits up to timeout for input, or indefinitely if timeout is negative. woken reports that Wake or an
+// event without text, such as a resize, interrupted the wait. The error is io.EOF if the console is gone.
 func (k *Keyboard) Read(b []byte, pause time.Duration) (n int, woken bool, err error) {
 	if len(k.pending) == 0 {
 		milliseconds := uint32(windows.INFINITE)
@@ -95,7 +95,7 @@ func (k *Keyboard) readEvents() bool {
 	return ok != 0
 }
 
-// sequences are for a console that does not send them itself.
+// sequences maps special keys to escape sequences, for consoles that do not generate them.
 var sequences = map[uint16]string{
 	windows.VK_UP: "\x1b[A", windows.VK_DOWN: "\x1b[B", windows.VK_RIGHT: "\x1b[C", windows.VK_LEFT: "\x1b[D",
 	windows.VK_HOME: "\x1b[H", windows.VK_END: "\x1b[F", windows.VK_DELETE: "\x1b[3~", windows.VK_BACK: "\x7f",
@@ -104,7 +104,7 @@ var sequences = map[uint16]string{
 // add appends the text of an event to pending.
 func (k *Keyboard) add(e event) {
 	const alt, ctrl = windows.LEFT_ALT_PRESSED | windows.RIGHT_ALT_PRESSED, windows.LEFT_CTRL_PRESSED | windows.RIGHT_CTRL_PRESSED
-	composed := e.key == windows.VK_MENU && e.codeUnit != 0 // it comes with the release of Alt
+	composed := e.key == windows.VK_MENU && e.codeUnit != 0 // a composed character arrives when Alt is released
 	if e.kind != windows.KEY_EVENT || (e.down == 0 && !composed) {
 		return
 	}
@@ -127,14 +127,14 @@ func (k *Keyboard) add(e event) {
 	}
 }
 
-// Wake ends the present or the next wait of Read. Any goroutine may call it.
+// Wake interrupts the current or next call of Read. Any goroutine may call it.
 func (k *Keyboard) Wake() {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	_ = windows.SetEvent(k.wake) // fails after Close
 }
 
-// Close frees what the keyboard holds. The console stays open.
+// Close releases the keyboard's resources. The console stays open.
 func (k *Keyboard) Close() {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -142,9 +142,9 @@ func (k *Keyboard) Close() {
 	k.wake = 0
 }
 
-// cancelRead ends a read that waits, so that it does not take the next line of a console.
+// cancelRead cancels a blocked read, so that it does not consume the console's next line.
 func cancelRead(f *os.File) {
 	if raw, err := f.SyscallConn(); err == nil {
-		_ = raw.Control(func(handle uintptr) { _ = windows.CancelIoEx(windows.Handle(handle), nil) }) // it may have ended
+		_ = raw.Control(func(handle uintptr) { _ = windows.CancelIoEx(windows.Handle(handle), nil) }) // the read may have finished
 	}
 }

@@ -6,7 +6,7 @@ import (
 	"os"
 )
 
-// Open is os.Open, but ctx ends the wait for the writer of a named pipe.
+// Open is like os.Open, but ctx can cancel the wait for a named pipe's writer.
 func Open(ctx context.Context, name string) (*os.File, error) {
 	if info, err := os.Stat(name); err != nil || info.Mode()&fs.ModeNamedPipe == 0 {
 		return os.Open(name)
@@ -16,7 +16,7 @@ func Open(ctx context.Context, name string) (*os.File, error) {
 		err  error
 	)
 	opened := make(chan struct{})
-	go func() { // ends with the next writer, or with the program
+	go func() { // blocks until a writer opens the pipe, even after cancellation
 		pipe, err = os.Open(name)
 		select {
 		case opened <- struct{}{}:

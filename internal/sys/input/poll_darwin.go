@@ -9,8 +9,8 @@ import (
 // selectLimit is the first descriptor that select(2) cannot take.
 const selectLimit = 1024
 
-// pollInput waits until one of fds can be read, for ever if milliseconds is negative. It prefers select(2),
-// because the poll(2) of macOS refuses /dev/tty, and misses the end of a named pipe.
+// pollInput waits until one of fds is readable, indefinitely if milliseconds is negative. It prefers
+// select(2), because poll(2) on macOS rejects /dev/tty and misses EOF on a named pipe.
 func pollInput(fds []unix.PollFd, milliseconds int) (int, error) {
 	var readable unix.FdSet
 	highest := 0
@@ -27,7 +27,7 @@ func pollInput(fds []unix.PollFd, milliseconds int) (int, error) {
 	n, err := unix.Select(highest+1, &readable, nil, nil, limit)
 	for i, fd := range fds {
 		if fds[i].Revents = 0; err == nil && readable.IsSet(int(fd.Fd)) {
-			fds[i].Revents = unix.POLLIN | unix.POLLHUP // select does not say which; a read of nothing does
+			fds[i].Revents = unix.POLLIN | unix.POLLHUP // select cannot distinguish these; a zero-byte read means hangup
 		}
 	}
 	return n, err

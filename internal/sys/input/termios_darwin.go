@@ -2,11 +2,12 @@ package input
 
 import "golang.org/x/sys/unix"
 
-// The requests of ioctl that read and change the settings of a terminal.
+// The ioctl requests that get and set terminal attributes.
 const (
 	GetTermios = unix.TIOCGETA
 	SetTermios = unix.TIOCSETA
 )
 
-// minimumRead is VMIN in raw mode. It is 1 because [pollInput] tells a hangup only by a read of nothing.
+// minimumRead is VMIN in raw mode. It is 1 so that a zero-byte read means a hangup, which [pollInput] cannot
+// detect on macOS.
 const minimumRead = 1

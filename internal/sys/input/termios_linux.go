@@ -2,7 +2,7 @@ package input
 
 import "golang.org/x/sys/unix"
 
-// The requests of ioctl that read and change the settings of a terminal.
+// The ioctl requests that get and set terminal attributes.
 const (
 	GetTermios = unix.TCGETS
 	SetTermios = unix.TCSETS

@@ -1,9 +1,10 @@
-// Package ownprocess does to this process what Go's runtime does not offer.
+// Package ownprocess provides control over the current process that the Go runtime lacks.
 //
-// It raises a signal with the effect that it has on a C program. Once Go has handled SIGTSTP it never stops for it
-// again, and it answers SIGQUIT by listing its goroutines.
+// [Raise] delivers a signal with its default action, as in a C program. Go differs: after handling SIGTSTP
+// once, it never stops for that signal again, and on SIGQUIT it dumps its goroutines.
 //
-// It reserves threads, which count against the limit of processes. Go ends a program that cannot start one.
+// [ReserveThreads] starts threads in advance. Threads count against the process limit, and a Go program
+// crashes if it cannot start one.
 //
-// The watchdog imports this package, so it must stay free of fmt.
+// The watchdog imports this package, so it must not import fmt.
 package ownprocess

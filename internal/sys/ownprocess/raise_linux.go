@@ -6,8 +6,9 @@ import (
 	"unsafe"
 )
 
-// Raise has the kernel take its default action for s. It returns if that does not end the program, or when
-// the program continues. It leaves no core file, which would replace that of a child and hold secrets.
+// Raise makes the kernel take the default action for s. It returns if the program survives, or when it is
+// resumed after a stop. It suppresses the SIGQUIT core dump, which could contain secrets and overwrite a
+// child's core file.
 func Raise(s syscall.Signal) {
 	if s == syscall.SIGQUIT {
 		_, _, _ = syscall.RawSyscall(syscall.SYS_PRCTL, syscall.PR_SET_DUMPABLE, 0, 0)

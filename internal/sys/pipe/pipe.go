@@ -1,4 +1,4 @@
-// Package pipe finds out, without a write, what has become of the reader of an output.
+// Package pipe checks, without writing, whether a pipe's reader has closed it or has read all its data.
 package pipe
 
 import (
@@ -21,8 +21,9 @@ func ReaderIsGone(out io.Writer) (gone bool) {
 // IsBroken reports whether err comes from a write to a pipe that has no reader.
 func IsBroken(err error) bool { return errors.Is(err, syscall.EPIPE) || isBroken(err) }
 
-// AwaitDrained returns when all bytes that were written to out have been read, if out is a pipe. If the reader
-// closes the pipe before, they are lost, although writing them succeeded. Only Linux reports that, as EPIPE.
+// AwaitDrained waits until all bytes written to out have been read, if out is a pipe. If the reader closes
+// the pipe first, the bytes are lost although the write succeeded. That is reported as EPIPE, but only on
+// Linux.
 func AwaitDrained(ctx context.Context, out io.Writer) error {
 	f, ok := out.(*os.File)
 	if !ok {

@@ -15,10 +15,10 @@ import (
 
 const socketVariable = "NOTIFY_SOCKET"
 
-// writeLimit keeps a service manager that does not read from delaying a job.
+// writeTimeout keeps an unresponsive service manager from delaying a job.
 const writeLimit = 100 * time.Millisecond
 
-// A service that waits for its first server asks for extension more time, every extendEvery.
+// While a service waits for its first connection, it regularly asks systemd to extend the startup timeout.
 const (
 	extendEvery = 5 * time.Second
 	extension   = 30 * time.Second
@@ -35,7 +35,8 @@ func Ready(status string) {
 	send("READY=1", statusLine(status))
 }
 
-// Waiting reports why the service has no server. Before it is ready, systemd is asked not to give up on it.
+// Waiting reports why the service is not connected. Until Ready is called, it also keeps extending the
+// startup timeout.
 func Waiting(why string) {
 	if readyStatus.Load() != nil {
 		send(statusLine(why))
@@ -54,15 +55,16 @@ func Waiting(why string) {
 	})
 }
 
-// Connected reports that the service has a server again.
+// Connected restores the status from Ready after the service has reconnected.
 func Connected() {
 	if status := readyStatus.Load(); status != nil {
 		send(statusLine(*status))
 	}
 }
 
-// IsMainProcess reports whether this process is a unit's own, and not a step of its script. Since version 248
-// systemd says so. Otherwise an ancestor with the same socket shows that it is only inherited.
+// IsMainProcess reports whether this is the main process of a systemd unit, rather than a command in the
+// unit's script. systemd 248 and later set SYSTEMD_EXEC_PID. With older versions, it checks that no ancestor
+// has the same NOTIFY_SOCKET.
 func IsMainProcess() bool {
 	socket := os.Getenv(socketVariable)
 	if socket == "" {
@@ -72,7 +74,7 @@ func IsMainProcess() bool {
 		return pid == strconv.Itoa(os.Getpid())
 	}
 	for pid := strconv.Itoa(os.Getppid()); pid != "" && pid != "0"; pid = parentOf(pid) {
-		environ, _ := os.ReadFile("/proc/" + pid + "/environ") // that of the manager may be closed
+		environ, _ := os.ReadFile("/proc/" + pid + "/environ") // the service manager's environment may be unreadable
 		if strings.Contains("\x00"+string(environ), "\x00"+socketVariable+"="+socket+"\x00") {
 			return false
 		}
@@ -81,13 +83,13 @@ func IsMainProcess() bool {
 }
 
 func parentOf(pid string) string {
-	status, _ := os.ReadFile("/proc/" + pid + "/status") // without it there is no parent
+	status, _ := os.ReadFile("/proc/" + pid + "/status") // on error the result is ""
 	_, rest, _ := strings.Cut(string(status), "\nPPid:\t")
 	parent, _, _ := strings.Cut(rest, "\n")
 	return parent
 }
 
-// serveWatchdog sends the signs of life that a unit with WatchdogSec= needs, from the first report on.
+// serveWatchdog starts sending the keep-alive pings that a unit with WatchdogSec= requires.
 func serveWatchdog() {
 	microseconds, err := strconv.ParseInt(os.Getenv("WATCHDOG_USEC"), 10, 64)
 	period := time.Duration(microseconds) * time.Microsecond / 3
@@ -103,7 +105,7 @@ func serveWatchdog() {
 
 func statusLine(status string) string { return "STATUS=" + strings.ReplaceAll(status, "\n", " ") }
 
-// send reports whether there is a service manager to send to.
+// send sends a notification, ignoring errors. It reports whether NOTIFY_SOCKET is set.
 func send(lines ...string) bool {
 	socket := os.Getenv(socketVariable)
 	if socket == "" {

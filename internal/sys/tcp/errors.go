@@ -7,7 +7,7 @@ import (
 	"github.com/zooctl/zooctl/internal/text/errtext"
 )
 
-// The numbers of Windows Sockets, which match none of the constants in package syscall. No other system uses them.
+// Winsock error numbers. They match none of the constants in package syscall, and no other system uses them.
 const (
 	wsaAddrInUse   syscall.Errno = 10048
 	wsaConnAborted syscall.Errno = 10053
@@ -17,7 +17,8 @@ const (
 
 var errRefused = errtext.New(wsaConnRefused, "%v", syscall.ECONNREFUSED)
 
-// Worded gives a refused connection the same words on every system. Windows has a sentence in the user's language.
+// NormalizeErrno gives "connection refused" the same text on every system. Windows would use a localized
+// sentence.
 func Worded(errno syscall.Errno) error {
 	if errno == wsaConnRefused {
 		return errRefused

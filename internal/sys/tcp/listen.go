@@ -1,5 +1,5 @@
-// Package tcp evens out what the systems do differently with sockets: it opens ports without taking the clients of
-// another server, and classifies errors.
+// Package tcp hides platform differences in socket behaviour. It listens without shadowing another server on
+// the same port, and classifies socket errors.
 package tcp
 
 import (
@@ -11,17 +11,18 @@ import (
 	"time"
 )
 
-// Listen is net.Listen for the networks tcp, tcp4 and tcp6. It fails if another server answers at the address. Linux
-// sees to that by itself. macOS and Windows bind 127.0.0.1:P beside 0.0.0.0:P, and the other way round.
+// Listen is like net.Listen for tcp, tcp4 and tcp6, but fails if another server accepts connections at the
+// address. Linux enforces that itself, whereas macOS and Windows allow 127.0.0.1:P and 0.0.0.0:P to be bound
+// at the same time.
 func Listen(ctx context.Context, network, address string) (net.Listener, error) {
 	if runtime.GOOS != "linux" && answers(ctx, network, address) {
-		at, _ := net.ResolveTCPAddr(network, address) // it was dialled
+		at, _ := net.ResolveTCPAddr(network, address) // the address has just been resolved successfully
 		return nil, &net.OpError{Op: "listen", Net: network, Addr: at, Err: os.NewSyscallError("bind", syscall.EADDRINUSE)}
 	}
 	return new(net.ListenConfig).Listen(ctx, network, address)
 }
 
-// answerTime is more than a connection to this machine takes.
+// probeTimeout is ample for a connection to this machine.
 const answerTime = time.Second
 
 // answers reports whether a connection to address, or for a wildcard to the loopback address, succeeds.
@@ -33,7 +34,7 @@ func answers(ctx context.Context, network, address string) bool {
 	if at.IP == nil || at.IP.IsUnspecified() {
 		at.IP = net.IPv4(127, 0, 0, 1)
 	}
-	if !isLocal(at.IP) { // the bind fails, with the true reason
+	if !isLocal(at.IP) { // let bind report the real error
 		return false
 	}
 	c, err := (&net.Dialer{Timeout: answerTime}).DialContext(ctx, "tcp", at.String())
@@ -47,7 +48,7 @@ func isLocal(ip net.IP) bool {
 	if ip.IsLoopback() {
 		return true
 	}
-	own, _ := net.InterfaceAddrs() // then none is known
+	own, _ := net.InterfaceAddrs() // on error, treat the address as not local
 	for _, a := range own {
 		if network, ok := a.(*net.IPNet); ok && network.IP.Equal(ip) {
 			return true

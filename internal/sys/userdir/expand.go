@@ -5,7 +5,8 @@ import (
 	"strings"
 )
 
-// Expand replaces "~" at the start of a file's name by the home folder: no shell has done that after "@" or "=".
+// Expand replaces a leading "~" in a file name with the home directory. Shells do not expand it after "@" or
+// "=".
 func Expand(getenv func(string) string, name string) string {
 	if name != "~" && !strings.HasPrefix(name, "~/") {
 		return name

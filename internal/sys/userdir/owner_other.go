@@ -4,5 +4,5 @@ package userdir
 
 import "io/fs"
 
-// Owner knows no user ids on this system.
+// Owner returns false: this system has no numeric user IDs.
 func Owner(fs.FileInfo) (uid int, known bool) { return 0, false }

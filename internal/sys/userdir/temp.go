@@ -8,9 +8,9 @@ import (
 	"strings"
 )
 
-// CreateTemp is [os.CreateTemp] in the first folder that takes a file: the temporary one, which a hardened service
-// has read-only, or else another of the user's. The name is absolute, and can stand in a list like PATH. The error is
-// that of the temporary folder.
+// CreateTemp is like [os.CreateTemp], but falls back to other directories if the temporary directory is
+// unusable, as in a hardened service. The file's name is absolute and contains no PATH list separator. If all
+// directories fail, the error is the temporary directory's.
 func CreateTemp(pattern string) (*os.File, error) {
 	var first error
 	state := State(os.Getenv)
@@ -42,7 +42,7 @@ func createIn(dir, pattern string) (*os.File, error) {
 	if err != nil {
 		return nil, err
 	}
-	if _, err = f.WriteAt([]byte{0}, 0); err == nil { // a full disk still takes an empty file
+	if _, err = f.WriteAt([]byte{0}, 0); err == nil { // creating an empty file succeeds even on a full disk
 		err = f.Truncate(0)
 	}
 	if err != nil {

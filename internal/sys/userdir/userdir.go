@@ -1,6 +1,6 @@
-// Package userdir finds zooctl's folders for the current user and the owners of files, and expands "~".
+// Package userdir locates zooctl's per-user directories, checks file ownership, and expands "~".
 //
-// Folders follow the XDG Base Directory Specification, which ignores relative paths in variables.
+// It follows the XDG Base Directory Specification, so relative paths in environment variables are ignored.
 package userdir
 
 import (
@@ -10,12 +10,13 @@ import (
 	"runtime"
 )
 
-// Config returns the folder for settings, or "" if the environment names none.
+// Config returns the configuration directory, or "" if the environment does not define one.
 func Config(getenv func(string) string) string {
 	return find(getenv, "XDG_CONFIG_HOME", ".config", "AppData")
 }
 
-// State returns the folder for history, undo and local clusters, or "" if the environment names none.
+// State returns the directory for history, undo data and local clusters, or "" if the environment does not
+// define one.
 func State(getenv func(string) string) string {
 	return find(getenv, "XDG_STATE_HOME", ".local/state", "LocalAppData")
 }
@@ -35,8 +36,8 @@ func find(getenv func(string) string, xdgVariable, belowHome, windowsVariable st
 	return filepath.Join(dir, "zooctl")
 }
 
-// Owns reports whether a file belongs to the current user. On Windows it is always true: the system
-// keeps other users out of a user's folders.
+// Owns reports whether a file belongs to the current user. It is always true on Windows, which keeps other
+// users out of a user's directories.
 func Owns(info fs.FileInfo) bool {
 	uid, known := Owner(info)
 	return runtime.GOOS == "windows" || (known && uid == os.Geteuid())

@@ -1,2 +1,3 @@
-// Package winproc has what Windows offers in place of process groups and SIGSTOP.
+// Package winproc wraps job objects and process suspension, the Windows equivalents of process groups and
+// SIGSTOP.
 package winproc

@@ -7,8 +7,8 @@ import (
 	"golang.org/x/sys/windows"
 )
 
-// Job is a set of processes with all their descendants. They are killed when it is closed, which the end of this
-// process does too. Only a process that asks for it with CREATE_BREAKAWAY_FROM_JOB starts outside.
+// Job is a Windows job object: a set of processes and all their descendants. They are killed when the job is
+// closed or this process exits. Only a process created with CREATE_BREAKAWAY_FROM_JOB escapes.
 type Job windows.Handle
 
 // NewJob returns an empty job.
@@ -50,7 +50,7 @@ func (j Job) IsEmpty() bool {
 // Kill ends the processes of the job with an exit code. It does not wait.
 func (j Job) Kill(code int) { _ = windows.TerminateJobObject(windows.Handle(j), uint32(code)) }
 
-// Spare lets the processes outlive the job.
+// DisableKillOnClose lets the processes keep running after the job is closed.
 func (j Job) Spare() { _ = j.setLimits(windows.JOB_OBJECT_LIMIT_BREAKAWAY_OK) }
 
 // Close kills the processes that are left.

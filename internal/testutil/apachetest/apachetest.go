@@ -1,5 +1,5 @@
-// Package apachetest runs single servers of Apache ZooKeeper on a folder that the caller prepares and
-// inspects. Local clusters keep their folders to themselves.
+// Package apachetest runs individual Apache ZooKeeper servers in directories that the caller can prepare and
+// inspect. Package localcluster does not expose its data directories in that way.
 package apachetest
 
 import (
@@ -18,23 +18,23 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testport"
 )
 
-// ErrEnded means that a server has ended instead of serving.
+// ErrExited means that a server exited before it was ready.
 var ErrEnded = errors.New("the server has ended")
 
-// Server is one server. Its folder gets zoo.cfg, server.log and the dataDir "data".
+// Server is one ZooKeeper server. Dir contains zoo.cfg, server.log and the dataDir "data".
 type Server struct {
 	Dir, Jars string
 	Config    []string // further lines of zoo.cfg
-	JVM       []string // flags
-	Address   string   // for clients
+	JVM       []string // JVM flags
+	Address   string   // client address
 
 	id    int
 	cmd   *exec.Cmd
 	ended chan struct{}
 }
 
-// New returns n members of an ensemble in numbered folders below dir. With n = 0 it returns one standalone
-// server.
+// New returns n members of an ensemble in numbered directories below dir. With n = 0 it returns one
+// standalone server.
 func New(dir, jars string, n int) (servers []*Server, err error) {
 	var members []string
 	for id := 1; id <= max(n, 1); id++ {
@@ -71,7 +71,8 @@ func (s *Server) Log() string {
 	return string(text)
 }
 
-// withWatchdog runs a program until stdin ends, which it does with this process.
+// withWatchdog is a shell script that runs a program and kills it when stdin is closed, which happens when
+// this process exits.
 const withWatchdog = `exec 3<&0; (read -r _ <&3; kill -9 $$) >/dev/null 2>&1 & exec "$@"`
 
 // Start starts the server, and does not wait for it.
@@ -107,7 +108,7 @@ func (s *Server) Start() error {
 	return nil
 }
 
-// Await waits until the server serves, and returns its answer to srvr.
+// Await waits until the server is ready, and returns its response to the srvr command.
 func (s *Server) Await(ctx context.Context) (string, error) {
 	for {
 		if answer := s.srvr(); strings.Contains(answer, "Mode: ") {
@@ -138,7 +139,7 @@ func (s *Server) srvr() string {
 // Kill ends the server with SIGKILL, if it runs.
 func (s *Server) Kill() {
 	if s.cmd != nil {
-		_ = s.cmd.Process.Kill() // it may have ended
+		_ = s.cmd.Process.Kill() // it may have exited
 		<-s.ended
 	}
 }

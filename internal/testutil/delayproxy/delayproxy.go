@@ -1,4 +1,4 @@
-// Package delayproxy makes a server seem far away, for tests and benchmarks.
+// Package delayproxy is a TCP proxy that adds latency, for tests and benchmarks.
 package delayproxy
 
 import (
@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// Start returns an address on loopback for the server at addr. It accepts connections at once, and what either
-// side sends arrives after delay.
+// Start starts a proxy for the server at addr and returns its loopback address. It accepts connections at
+// once, and delays the data in each direction by delay.
 func Start(addr string, delay time.Duration) (distant string, stop func(), err error) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -43,16 +43,16 @@ type delayProxy struct {
 	wg    sync.WaitGroup
 
 	mu    sync.Mutex
-	conns map[net.Conn]bool // open; nil after the end
+	conns map[net.Conn]bool // open connections; nil after close
 }
 
-// delayedChunk is what was read at once. Without bytes it is the end.
+// delayedChunk is the data from one read, which is empty at EOF.
 type delayedChunk struct {
 	bytes []byte
 	due   time.Time
 }
 
-// forward forwards the data and the end of one direction.
+// forward copies one direction of a connection, delaying both data and EOF.
 func (d *delayProxy) forward(to, from net.Conn) {
 	if !d.add(from) {
 		_ = to.Close()
@@ -61,9 +61,9 @@ func (d *delayProxy) forward(to, from net.Conn) {
 	way := make(chan delayedChunk, 1<<10)
 	d.wg.Go(func() {
 		for p := range way {
-			time.Sleep(time.Until(p.due)) // the distance
+			time.Sleep(time.Until(p.due))
 			if len(p.bytes) > 0 {
-				_, _ = to.Write(p.bytes) // the other direction sees the end
+				_, _ = to.Write(p.bytes) // the opposite direction detects a closed connection
 			}
 		}
 		_ = to.Close()

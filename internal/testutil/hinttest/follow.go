@@ -13,15 +13,15 @@ import (
 	"github.com/zooctl/zooctl/internal/text/hints"
 )
 
-// Step is a command of a hint, as zooctl has printed it.
+// Step is one command from a hint that zooctl printed.
 type Step struct {
-	Line   string            // for sh; empty if the hint names no command
-	Values map[string]string // what was printed for the names outside commands
-	blanks []string          // the words in capitals
+	Line   string            // the shell command; empty if the hint has none
+	Values map[string]string // printed values of the {name} placeholders outside commands
+	blanks []string          // uppercase placeholders, such as FILE, that the user must fill in
 }
 
-// Find returns a step of the hint that output contains. The step is named as outcome.removeTree; that of the second
-// command of a hint as outcome.removeTree:2.
+// Find extracts a step of a hint from output. step is the name of the hint's constant, such as
+// "outcome.removeTree". The suffix ":2" selects the hint's second command.
 func Find(step, output string) (Step, error) {
 	byName, err := declared()
 	if err != nil {
@@ -39,7 +39,8 @@ func Find(step, output string) (Step, error) {
 // steps is the number of commands of a hint, or 1 if it has none.
 func steps(h hints.Hint) int { return max(strings.Count(string(h), "`")/2, 1) }
 
-// blank matches a word in capitals, with the $ or - that makes it a variable, a flag or a name such as UTF-8.
+// blank matches an uppercase word. It includes an adjacent $ or -, so that variables, flags and names such as
+// UTF-8 can be told from placeholders.
 var blank = regexp.MustCompile(`[-$]?\b[A-Z][A-Z_]*\b-?`)
 
 func find(hint hints.Hint, command int, output string) (Step, error) {
@@ -72,7 +73,8 @@ func find(hint hints.Hint, command int, output string) (Step, error) {
 	return Step{}, fmt.Errorf("the hint %q was not printed in:\n%s", hint, output)
 }
 
-// expression matches a printed hint, and captures one of its commands and the values outside commands.
+// hintRegexp returns a regular expression that matches the printed hint. It captures the given command and
+// the values outside commands.
 func expression(hint hints.Hint, command int, mark string) *regexp.Regexp {
 	var text strings.Builder
 	within := 0
@@ -88,7 +90,7 @@ func expression(hint hints.Hint, command int, mark string) *regexp.Regexp {
 			}
 			within = part.Command
 			if rest, ours := strings.CutPrefix(part.Text, "zooctl "); ours && within != 0 {
-				text.WriteString(`zooctl (?:--[^\t\n]*? )??`) // what hints.Address adds
+				text.WriteString(`zooctl (?:--[^\t\n]*? )??`) // the flags that hints.WithTargetFlags adds
 				part.Text = rest
 			}
 		}
@@ -104,7 +106,8 @@ func expression(hint hints.Hint, command int, mark string) *regexp.Regexp {
 	return regexp.MustCompile(text.String())
 }
 
-// Filled returns the line with its words in capitals replaced. Each of words has the form FILE=backup.yaml.
+// Filled returns the command with its uppercase placeholders replaced. Each of words has the form
+// FILE=backup.yaml.
 func (s Step) Filled(words ...string) (string, error) {
 	given := map[string]string{}
 	for _, word := range words {
@@ -124,7 +127,7 @@ func (s Step) Filled(words ...string) (string, error) {
 	}), nil
 }
 
-// Shell returns the shell that runs the lines of hints: sh, or on macOS zsh, into which its users paste them.
+// Shell returns the shell that runs hint commands: sh, or zsh on macOS, where users paste them into zsh.
 func Shell() string {
 	if _, err := exec.LookPath("zsh"); err == nil && runtime.GOOS == "darwin" {
 		return "zsh"
@@ -132,8 +135,8 @@ func Shell() string {
 	return "sh"
 }
 
-// Follow finds a step in output as [Find] does, has [Shell] run its command, and returns what that has printed. A failure
-// of either ends the test. words are as for [Step.Filled].
+// Follow finds a step in output with [Find], runs its command in [Shell], and returns the command's output.
+// Any error fails the test. words are passed to [Step.Filled].
 func Follow(t testing.TB, step, output string, words ...string) string {
 	t.Helper()
 	found, err := Find(step, output)
@@ -148,7 +151,7 @@ func Follow(t testing.TB, step, output string, words ...string) string {
 		t.Skip("needs Unix: hints are quoted for sh")
 	}
 	sh := exec.CommandContext(t.Context(), Shell(), "-c", line)
-	sh.Env = append(sh.Environ(), "ZOOCTL_SERVERS=,") // a line that names no ensemble fails
+	sh.Env = append(sh.Environ(), "ZOOCTL_SERVERS=,") // invalid, so that a command that selects no ensemble fails
 	said, err := sh.CombinedOutput()
 	if err != nil {
 		t.Fatalf("%s: %v\n%s", line, err, said)
@@ -156,7 +159,7 @@ func Follow(t testing.TB, step, output string, words ...string) string {
 	return string(said)
 }
 
-// Values is [Follow] for a hint without a command. It returns what was printed for each name, for the test to act on.
+// Values is like [Follow] for a hint without a command. It returns the printed value of each placeholder.
 func Values(t testing.TB, step, output string) map[string]string {
 	t.Helper()
 	found, err := Find(step, output)

@@ -1,4 +1,5 @@
-// Package hinttest lets tests follow hints, and checks that every hint has such a test.
+// Package hinttest lets tests run the commands that zooctl's hints suggest, and checks that every hint has
+// such a test.
 package hinttest
 
 import (
@@ -17,8 +18,8 @@ import (
 	"github.com/zooctl/zooctl/internal/text/hints"
 )
 
-// declared has the hints of zooctl by their names, such as outcome.removeTree. It reads them from the source, so
-// hints cost nothing at the start of the program, and none can be left out of a list.
+// declared returns all hint constants by name, such as outcome.removeTree. It parses the source code instead
+// of using a registry, so hints cost nothing at startup and none can be forgotten.
 var declared = sync.OnceValues(func() (map[string]hints.Hint, error) {
 	root, err := moduleRoot()
 	if err != nil {
@@ -73,7 +74,7 @@ func isSelector(e ast.Expr, pkg, name string) bool {
 	return ok && selector.Sel.Name == name && fmt.Sprint(selector.X) == pkg
 }
 
-// constantText returns the value of a string literal, or of a sum of them.
+// constantText returns the value of a string literal or a concatenation of literals.
 func constantText(e ast.Node) (string, bool) {
 	switch e := e.(type) {
 	case *ast.BasicLit:
@@ -89,7 +90,7 @@ func constantText(e ast.Node) (string, bool) {
 
 type sourceFile struct {
 	*ast.File
-	path      string // from the root of the module
+	path      string // relative to the module root
 	positions *token.FileSet
 }
 

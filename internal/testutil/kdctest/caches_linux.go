@@ -31,8 +31,8 @@ func Keyring(t testing.TB) string {
 	return "KEYRING:user:" + name
 }
 
-// StartKCM starts Heimdal's KCM daemon, and makes it that of the realm's krb5.conf. The daemon always listens in /run,
-// so it gets a /run of its own; where that is not allowed, the test is skipped.
+// StartKCM starts Heimdal's KCM daemon and points the realm's krb5.conf at it. The daemon always listens in
+// /run, so it runs in a private mount namespace. The test is skipped if that is not allowed.
 func (r *Realm) StartKCM(t testing.TB) {
 	t.Helper()
 	program := testkind.Program(t, "/usr/sbin/kcm")
@@ -53,7 +53,7 @@ func (r *Realm) StartKCM(t testing.TB) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		_ = daemon.Process.Signal(syscall.SIGKILL) // it may have ended
+		_ = daemon.Process.Signal(syscall.SIGKILL) // it may have exited
 		_ = daemon.Wait()
 	})
 	socket := filepath.Join(dir, ".heim_org.h5l.kcm-socket")

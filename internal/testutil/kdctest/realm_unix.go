@@ -17,15 +17,15 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
-// Realm is a running realm. It ends with the test.
+// Realm is a running Kerberos realm. It is stopped when the test finishes.
 type Realm struct {
 	Name   string
 	Config string // the path of its krb5.conf
-	Addr   string // of the KDC, for TCP and UDP
+	Addr   string // the KDC's TCP and UDP address
 
 	t        testing.TB
 	dir      string
-	sections string // more of kdc.conf
+	sections string // extra sections for kdc.conf
 	kdc      *exec.Cmd
 	ended    chan struct{}
 }
@@ -125,11 +125,11 @@ func (r *Realm) listen() bool {
 
 // Stop ends the KDC, so that it refuses connections.
 func (r *Realm) Stop() {
-	_ = r.kdc.Process.Kill() // it may have ended
+	_ = r.kdc.Process.Kill() // it may have exited
 	<-r.ended
 }
 
-// Pause makes the KDC accept connections and answer none, until resume is called.
+// Pause suspends the KDC, so that connections succeed but get no reply, until resume is called.
 func (r *Realm) Pause() (resume func()) {
 	_ = r.kdc.Process.Signal(syscall.SIGSTOP) // a KDC that has ended fails the test later
 	return func() { _ = r.kdc.Process.Signal(syscall.SIGCONT) }
@@ -141,13 +141,14 @@ func (r *Realm) Log() string {
 	return string(text)
 }
 
-// Admin runs a command of kadmin.
+// Admin runs a kadmin command.
 func (r *Realm) Admin(words ...string) {
 	r.t.Helper()
 	r.run("kadmin.local", words...)
 }
 
-// Keytab returns the path of a principal's keytab. The first call adds the principal, with options of addprinc.
+// Keytab returns the path of a principal's keytab. The first call creates the principal, passing options to
+// addprinc.
 func (r *Realm) Keytab(principal string, options ...string) string {
 	r.t.Helper()
 	file := r.path(principal, ".keytab")

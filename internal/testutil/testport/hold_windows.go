@@ -11,7 +11,7 @@ type boundSocket windows.Handle
 
 func (s boundSocket) Close() error { return windows.Closesocket(windows.Handle(s)) }
 
-// holdShared only binds: under Wine, no two sockets listen on one port.
+// holdShared binds the port without listening, because Wine does not let two sockets listen on one port.
 func holdShared(_ context.Context, port int) (io.Closer, error) {
 	socket, err := windows.WSASocket(windows.AF_INET, windows.SOCK_STREAM, 0, nil, 0, windows.WSA_FLAG_NO_HANDLE_INHERIT)
 	if err != nil {

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// Every test program has blocks of ports to itself. A socket on the first port of a block reserves the others.
+// Each test binary reserves whole blocks of ports. Listening on a block's first port reserves the block.
 const (
 	firstPort, lastPort = 10_000, 20_000
 	portsEach           = 125
@@ -20,7 +20,7 @@ var ports portPool
 type portPool struct {
 	mu     sync.Mutex
 	blocks []net.Listener // stay open until the program ends
-	free   []int          // the longest unused first
+	free   []int          // least recently used first
 }
 
 func (p *portPool) reserve() (port int, err error) {
@@ -74,8 +74,8 @@ func listen(port int) (net.Listener, error) {
 	return net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", port))
 }
 
-// Listen returns a socket on loopback. Until the test ends, no other test listens on its port, and no system
-// gives that to an outgoing connection.
+// Listen returns a loopback listener whose port no other test uses until this test finishes. The port is
+// below the ephemeral range, so no outgoing connection can take it.
 func Listen(t testing.TB) net.Listener {
 	t.Helper()
 	l, port, err := ports.listen()

@@ -1,4 +1,4 @@
-// Package testport keeps the servers of tests away from each other's ports, and from ZooKeeper's usual one.
+// Package testport keeps test servers off each other's ports and off ZooKeeper's default port.
 package testport
 
 import (
@@ -7,19 +7,20 @@ import (
 	"testing"
 )
 
-// HoldUsual occupies port 2181 until the test ends. Every named cluster prefers that port, so another
-// test would take it while the cluster is down. All test programs hold the port together: if only
-// the first did, it would become free in the middle of the others' tests.
+// HoldDefaultPort occupies port 2181 until the test finishes. Every named cluster prefers that port, so one
+// test could take it while another test's cluster is down. All test binaries share the port: if only the
+// first held it, it would become free during the others' tests.
 func HoldUsual(t testing.TB) {
 	t.Helper()
 	l, err := holdShared(t.Context(), 2181)
 	if err != nil {
-		return // a server of the developer occupies it
+		return // a developer's own server is using the port
 	}
 	t.Cleanup(func() { _ = l.Close() })
 }
 
-// ListenShared listens with SO_REUSEPORT. Only beside such a socket can the stand-in for macOS bind as a Mac does.
+// ListenShared listens with SO_REUSEPORT. The macOS emulation in scripts/platforms needs that option to
+// reproduce the overlapping binds that macOS allows.
 func ListenShared(ctx context.Context, address string) (net.Listener, error) {
 	return (&net.ListenConfig{Control: setReusePort}).Listen(ctx, "tcp4", address)
 }

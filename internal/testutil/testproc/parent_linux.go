@@ -5,5 +5,6 @@ import (
 	"syscall"
 )
 
-// EndWithTest makes the kernel kill a process if the test program ends without its cleanups. Only Linux can.
+// KillOnTestExit makes the kernel kill the process if the test binary exits without running its cleanups. It
+// works only on Linux.
 func EndWithTest(cmd *exec.Cmd) { cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL} }

@@ -1,4 +1,5 @@
-// Package testproc finds the processes that a test has caused, also those that have left its process group.
+// Package testproc finds and inspects the processes that a test started, including those that left its
+// process group.
 package testproc
 
 import (
@@ -23,7 +24,7 @@ func WithEnvironment(text string) (found []Process) {
 	switch runtime.GOOS {
 	case "darwin":
 		return listedByPS(text)
-	case "windows": // Wine would show the /proc of Linux
+	case "windows": // Wine would expose the host's /proc
 		return nil
 	}
 	dirs, _ := filepath.Glob("/proc/[0-9]*") // fails for a bad pattern only
@@ -33,7 +34,7 @@ func WithEnvironment(text string) (found []Process) {
 		if pid == os.Getpid() || !bytes.Contains(environ, []byte(text)) {
 			continue
 		}
-		line, _ := os.ReadFile(filepath.Join(dir, "cmdline")) // the same
+		line, _ := os.ReadFile(filepath.Join(dir, "cmdline")) // also empty after the process exits
 		found = append(found, Process{pid, strings.ReplaceAll(string(line), "\x00", " ")})
 	}
 	return found
@@ -55,7 +56,7 @@ func CountDescriptors() (int, error) {
 func listedByPS(text string) (found []Process) {
 	ps := exec.Command("/bin/ps", "-axwwE", "-o", "pid=", "-o", "command=")
 	ps.Env = []string{}   // so that it does not find itself
-	out, _ := ps.Output() // then there are none
+	out, _ := ps.Output() // on error, nothing is found
 	for line := range strings.Lines(string(out)) {
 		number, rest, _ := strings.Cut(strings.TrimSpace(line)+" ", " ")
 		if pid, _ := strconv.Atoi(number); pid != os.Getpid() && strings.Contains(rest, strings.ReplaceAll(text, "\x00", " ")) {

@@ -1,4 +1,4 @@
-// Package duration reads durations as users write them in flags, contexts and the rules of faults.
+// Package duration parses the durations that users write in flags, configuration and fault rules.
 package duration
 
 import (
@@ -10,9 +10,8 @@ import (
 
 var errDuration = errors.New("not a duration such as 10 (seconds), 1.5s, 300ms, 2m or 7d")
 
-// Parse reads a duration in the form of time.ParseDuration, which may
-// begin with a number of days: "7d", "1d12h", "0.5d". A number without a unit is one of seconds, as
-// for sleep, timeout and flock. A duration is never negative.
+// Parse is like time.ParseDuration, but also accepts a leading number of days: "7d", "1d12h", "0.5d". A bare
+// number means seconds, as for sleep, timeout and flock. Negative durations are rejected.
 func Parse(s string) (time.Duration, error) {
 	if strings.Trim(s, "0123456789.") == "" {
 		s += "s"

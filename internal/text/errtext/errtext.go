@@ -1,4 +1,5 @@
-// Package errtext gives an error a message of its own while it keeps its kind, and so its exit code.
+// Package errtext replaces an error's message while preserving its identity for errors.Is, and therefore its
+// exit code.
 package errtext
 
 import "fmt"

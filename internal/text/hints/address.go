@@ -12,8 +12,9 @@ const program = "zooctl "
 // withoutEnsemble are the commands that need no ensemble, or take its name as an argument.
 var withoutEnsemble = []string{"cluster", "context", "demo", "disk", "exit", "help", "jobs", "kill", "server"}
 
-// Address adds flags, such as --context prod, to each command in the text of a hint that works on an ensemble.
-// Otherwise the command would go to the user's default ensemble. A command that begins with flags of its own stays.
+// WithTargetFlags adds flags such as --context prod to each zooctl command in a hint that connects to an
+// ensemble. Otherwise the command would use the user's default ensemble. Commands that already start with a
+// flag are unchanged.
 func Address(text string, flags []string) string {
 	if len(flags) == 0 {
 		return text
@@ -36,8 +37,8 @@ func addressed(line, flags string) string {
 	return flags + " " + line
 }
 
-// CutCommand slices text around its first command of zooctl, which keeps its quotes. Who wraps text must not break
-// a command, since sh would run the first line of it alone.
+// CutCommand slices text around its first zooctl command, including the quotes. Line wrapping must not split
+// a command, because a shell would run the first line on its own.
 func CutCommand(text string) (before, command, after string) {
 	start := strings.Index(text, "'"+program)
 	if start < 0 {
@@ -57,8 +58,8 @@ func CutCommand(text string) (before, command, after string) {
 	return text, "", ""
 }
 
-// ForShell returns the text of a hint as zooctl's own shell takes its commands: without the name of the program. A
-// command that opens a shell is for another terminal, and keeps it.
+// ForShell adapts a hint for zooctl's interactive shell by removing "zooctl " from its commands. A command
+// that opens a shell keeps the prefix, because it is meant for another terminal.
 func ForShell(text string) string {
 	if line, isLine := strings.CutPrefix(text, program); isLine && !opensShell(line) {
 		return line

@@ -1,5 +1,5 @@
-// Package hints has the type of hints and remedies that name a command or a file. Each is a constant beside the code
-// that gives it, and package advicetest fails unless a test has followed it.
+// Package hints formats the hints that suggest a command or a file to the user. Each hint is a constant next
+// to the code that prints it. Package hinttest checks that a test exercises every hint.
 package hints
 
 import (
@@ -11,19 +11,19 @@ import (
 	"github.com/zooctl/zooctl/internal/text/shellquote"
 )
 
-// Hint is the text of one piece of advice:
+// Hint is a template for a hint:
 //
 //	const removeTree hints.Hint = "`zooctl rm -r {path}` removes it with everything below it"
 //
-// Backticks enclose a line for sh. A {name} stands for a value that zooctl knows, and a word in capitals for one that
-// only the user knows.
+// Backticks enclose a shell command. {name} is a placeholder that zooctl fills in, and an uppercase word is a
+// placeholder for the user to fill in.
 type Hint string
 
-// Part is a piece of a Hint: fixed text, or the name of a value.
+// Part is a piece of a Hint: literal text or a placeholder's name.
 type Part struct {
 	Text    string
 	IsValue bool
-	Command int // the number of the command that it belongs to, from 1; 0 outside commands
+	Command int // 1-based index of the enclosing command; 0 outside commands
 }
 
 // Parts splits the hint at its backticks and values.
@@ -48,12 +48,12 @@ func (h Hint) Parts() []Part {
 	return parts
 }
 
-// With returns the hint as a message shows it, with each command in single quotes. It takes one value for each name,
-// in the order in which the names first appear. In a command, a value becomes one word of sh, and a []string one word
-// for each element. A name without a value is shown in capitals.
+// With formats the hint for a message, with each command in single quotes. It takes one value per
+// placeholder, in order of first appearance. Inside a command, a value is quoted as one shell word, and a
+// []string as one word per element. A placeholder without a value is shown in uppercase.
 func (h Hint) With(values ...any) string { return h.fill("'", shellquote.InHint, values) }
 
-// Line is With for a hint that is one command and is shown by itself, without quotes around it.
+// Line is like With, but omits the quotes. It is for a hint that consists of one command.
 func (h Hint) Line(values ...any) string { return h.fill("", shellquote.Word, values) }
 
 func (h Hint) fill(mark string, quote func(string) string, values []any) string {
@@ -84,7 +84,7 @@ func (h Hint) fill(mark string, quote func(string) string, values []any) string 
 	return string(text)
 }
 
-// Quoted is a value that is written for sh already, such as a pattern of files.
+// Quoted is a value that is already in shell syntax, such as a glob, and is inserted unchanged.
 type Quoted string
 
 func asWords(value any, quote func(string) string) string {
@@ -98,14 +98,14 @@ func asWords(value any, quote func(string) string) string {
 	quoted := make([]string, len(words))
 	for i, word := range words {
 		quoted[i] = quote(word)
-		if strings.Contains(word, program) { // or Address would take it for the start of a command
+		if strings.Contains(word, program) { // keep WithTargetFlags from mistaking it for the start of a command
 			quoted[i] = strings.ReplaceAll(shellquote.Quote(word), program, "z''"+program[1:])
 		}
 	}
 	return strings.Join(quoted, " ")
 }
 
-// File returns the name of a local file in a form that no command takes for a flag.
+// File prefixes a file name with "./" if it would look like a flag.
 func File(name string) string {
 	if strings.HasPrefix(name, "-") {
 		return "./" + name

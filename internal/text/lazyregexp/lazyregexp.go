@@ -1,5 +1,5 @@
-// Package lazyregexp compiles regular expressions at their first use. Compiled in the initializers of
-// variables, they would slow the start of every command.
+// Package lazyregexp compiles regular expressions on first use. Compiling them during package initialization
+// would slow the start of every command.
 package lazyregexp
 
 import (
@@ -7,7 +7,8 @@ import (
 	"sync"
 )
 
-// New returns a function that returns the compiled pattern. That panics if the pattern is invalid.
+// New returns a function that compiles pattern once and returns it. The function panics if pattern is
+// invalid.
 func New(pattern string) func() *regexp.Regexp {
 	return sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(pattern) })
 }

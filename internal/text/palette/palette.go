@@ -1,10 +1,11 @@
-// Package palette has the colours of everything that zooctl shows on a terminal.
+// Package palette defines zooctl's terminal colours.
 //
-// All are among the terminal's own 16, so they follow its theme. None sets text in yellow, white or black on the
-// terminal's background, or in thin blue: a light or a dark theme makes each of these hard to read.
+// It uses only the 16 ANSI colours, so output follows the terminal's theme. It avoids yellow, white, black
+// and non-bold blue text on the default background, because each is hard to read in either a light or a dark
+// theme.
 package palette
 
-// Style is how a piece of text looks: parameters of the terminal's SGR sequence.
+// Style is a text style, as the parameters of an ANSI SGR escape sequence.
 type Style string
 
 // Styles without a colour.
@@ -23,16 +24,16 @@ const (
 	Hint    Style = "36"
 )
 
-// The heading of a full-screen page. Reversed, it is as readable as text of its colour, in any theme.
+// Headings of full-screen pages. Reverse video keeps the same contrast as coloured text in any theme.
 const (
 	Title Style = "1;7;34"
 	Alarm Style = "1;7;31"
 )
 
-// The parts of a typed line.
+// Syntax highlighting of command lines.
 const (
 	Prompt   Style = "1;32"
-	Danger   Style = "1;31" // the prompt, if the next line can do harm
+	Danger   Style = "1;31" // the prompt, when the next command could do damage
 	Command  Style = "1;34"
 	Flag     Style = "36"
 	Quoted   Style = "32"
@@ -49,18 +50,19 @@ const (
 	Literal   Style = "36" // true, false and null
 )
 
-// Matches are black on a colour. They are written reversed, so that they stand out where colours are dropped.
+// Search matches are black on a coloured background. They use reverse video so that they stand out even
+// without colour support.
 const (
 	Match        Style = "7;33;40"
 	CurrentMatch Style = "4;7;36;40"
 )
 
-// Wanted reports whether the user of a terminal with this environment wants colours.
+// Enabled reports whether the environment allows coloured output.
 func Wanted(getenv func(string) string) bool {
 	return getenv("NO_COLOR") == "" && getenv("TERM") != "dumb"
 }
 
-// Paint returns text as a terminal gets it.
+// Paint wraps text in the style's escape sequences.
 func (s Style) Paint(text string) string {
 	if s == Plain || text == "" {
 		return text

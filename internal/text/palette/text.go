@@ -7,13 +7,14 @@ import (
 	"strings"
 )
 
-// Span gives a style to the bytes of a text from one offset up to another.
+// Span applies a style to the byte range [From, To) of a text.
 type Span struct {
 	From, To int
 	Style    Style
 }
 
-// Text is a text with styles. They are kept beside it, so that it can be measured, searched and wrapped.
+// Text is styled text. The styles are stored separately, so that the text can be measured, searched and
+// wrapped.
 type Text struct {
 	Plain string
 	Spans []Span // in order, and without overlap
@@ -27,7 +28,7 @@ func (s Style) Text(text string) Text {
 	return Text{text, []Span{{0, len(text), s}}}
 }
 
-// Parts yields spans that cover the bytes from one offset up to another, also those without a style.
+// Parts yields spans that cover the byte range [from, to), including its unstyled parts.
 func (t Text) Parts(from, to int) iter.Seq[Span] {
 	return func(yield func(Span) bool) {
 		spans := t.Spans[sort.Search(len(t.Spans), func(i int) bool { return t.Spans[i].To > from }):]
@@ -49,7 +50,7 @@ func (t Text) Parts(from, to int) iter.Seq[Span] {
 	}
 }
 
-// Slice returns the bytes from one offset up to another, with their styles.
+// Slice returns the byte range [from, to) with its styles.
 func (t Text) Slice(from, to int) Text {
 	slice := Text{Plain: t.Plain[from:to]}
 	for part := range t.Parts(from, to) {
@@ -60,7 +61,7 @@ func (t Text) Slice(from, to int) Text {
 	return slice
 }
 
-// Map returns the text with each part replaced by what change makes of it.
+// Map applies change to each part of the text, and keeps the styles.
 func (t Text) Map(change func(string) string) Text {
 	var parts []Text
 	for part := range t.Parts(0, len(t.Plain)) {
@@ -74,7 +75,7 @@ func (t Text) Has(style Style) bool {
 	return slices.ContainsFunc(t.Spans, func(s Span) bool { return s.Style == style })
 }
 
-// Painted returns the text as a terminal gets it.
+// Painted returns the text with ANSI escape sequences.
 func (t Text) Painted() string {
 	if len(t.Spans) == 0 {
 		return t.Plain
@@ -86,7 +87,7 @@ func (t Text) Painted() string {
 	return b.String()
 }
 
-// Join returns one text after the other.
+// Join concatenates texts.
 func Join(texts ...Text) Text {
 	var b strings.Builder
 	var spans []Span

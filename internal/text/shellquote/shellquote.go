@@ -1,11 +1,11 @@
-// Package shellquote writes text as one word of a POSIX shell.
+// Package shellquote quotes text as a single POSIX shell word.
 package shellquote
 
 import "strings"
 
 const plain = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-.,:/@%+="
 
-// Word quotes text, unless it needs no quotes as an argument. zsh takes =ls for the path of ls.
+// Word quotes text if necessary. A leading "=" is quoted because zsh expands =ls to the path of ls.
 func Word(text string) string {
 	if text != "" && (text[0] != '=' || text == "=") && strings.Trim(text, plain) == "" {
 		return text
@@ -19,7 +19,7 @@ func Quote(text string) string { return "'" + Escape(text) + "'" }
 // Escape returns text for use between single quotes.
 func Escape(text string) string { return strings.ReplaceAll(text, "'", `'\''`) }
 
-// InHint returns text as one word of a command that a message shows between single quotes.
+// InHint is like Word, but prefers double quotes, because hints show the whole command in single quotes.
 func InHint(text string) string {
 	if word := Word(text); word == text || strings.ContainsAny(text, "\"$`\\!") {
 		return word

@@ -1,5 +1,5 @@
-// Package yamltext is the one writer of YAML. The library quotes by YAML 1.2, but PyYAML and SnakeYAML read 1.1, in
-// which more words are no strings.
+// Package yamltext writes all of zooctl's YAML. The yaml library quotes strings by the rules of YAML 1.2, but
+// PyYAML and SnakeYAML read YAML 1.1, which needs more strings quoted, such as "yes" and "off".
 package yamltext
 
 import (
@@ -17,14 +17,15 @@ var notAString = lazyregexp.New(`^([yYnN]|[Yy]es|YES|[Nn]o|NO|[Oo]n|ON|[Oo]ff|OF
 	`|[-+]?(\d[\d_]*(:[0-5]?\d)+\.[\d_]*|(\d[\d_]*\.[\d_]*|\.[\d_]+)([eE][-+]\d+)?)` +
 	`|\d{4}-\d\d-\d\d|\d{4}-\d\d?-\d\d?([Tt]|[ \t]+)\d\d?:\d\d:\d\d(\.\d*)?([ \t]*(Z|[-+]\d\d?(:\d\d)?))?)$`)
 
-// String returns the node of a string, in a style or else in the plainest that every reader takes for this string.
+// String returns a node for s in the given style. With style 0, s is quoted only if a parser could read it as
+// another type.
 func String(s string, style yaml.Style) *yaml.Node {
 	n := &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!str", Value: s, Style: style}
 	Quote(n)
 	return n
 }
 
-// Quote puts those plain strings of a node between quotes that a reader would take for something else.
+// Quote double-quotes the plain strings in and below n that a YAML 1.1 parser would read as another type.
 func Quote(n *yaml.Node) {
 	if n.Kind == yaml.ScalarNode && n.Tag == "!!str" && n.Style == 0 && notAString().MatchString(n.Value) {
 		n.Style = yaml.DoubleQuotedStyle
@@ -34,11 +35,11 @@ func Quote(n *yaml.Node) {
 	}
 }
 
-// Marshal returns a document. Its strings must come from [String], or have passed [Quote], unless they have a form
-// that no reader mistakes, as paths do.
+// Marshal encodes v as a YAML document. Its strings must come from [String] or pass through [Quote], unless
+// they are unambiguous, as znode paths are.
 func Marshal(v any) ([]byte, error) {
 	var doc bytes.Buffer
-	enc := yaml.NewEncoder(&doc) // one for many documents would keep them in memory
+	enc := yaml.NewEncoder(&doc) // a reused encoder would keep earlier documents in memory
 	enc.SetIndent(2)
 	err := errors.Join(enc.Encode(v), enc.Close())
 	return doc.Bytes(), err

@@ -14,15 +14,16 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// minRestartInterval is the least time between two starts of a leader's command: one that fails at once must
-// not keep the servers busy.
+// minRestartInterval is the minimum time between starts of the leader's command, so that a crash loop does
+// not overload the servers.
 const minRestartInterval = time.Second
 
 // Candidate takes part in an election.
 type Candidate struct {
 	Rejoin bool            // join the election again after each term
 	OnLost *runner.Command // if set, it runs after leadership was lost
-	// WasSignalled reports whether this program was asked to end, while a command had the signals, since the last call.
+	// WasSignalled reports whether, since the last call, a termination signal arrived while signals were
+	// being forwarded to a command.
 	WasSignalled func() bool
 }
 
@@ -34,7 +35,7 @@ func (k Candidate) Run(ctx context.Context, c Client, r *Request, cmd runner.Com
 		res, err := r.Run(ctx, c, cmd)
 		signalled := k.WasSignalled()
 		if sig, ok := errors.AsType[*runner.SignalError](err); ok && sig.Signal == syscall.SIGHUP && !signalled {
-			continue // a reload just before the start of the command
+			continue // a reload signal arrived just before the command started
 		}
 		if errors.Is(err, election.ErrResign) {
 			err = nil

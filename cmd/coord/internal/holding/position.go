@@ -20,8 +20,8 @@ const (
 	maxLine          = 79 // a longer line would not be overwritten
 )
 
-// showPosition shows the place of this session in the queue until hide is called: on a terminal in one line
-// that changes, or else, with Verbose, in a line for each change.
+// showPosition shows this session's queue position until hide is called. On a terminal it updates one line in
+// place. Otherwise, with Verbose, it prints a line for each change.
 func (r *Request) showPosition(c Client, conn *ops.Conn) (hide func()) {
 	onTerminal := c.Terminal != nil
 	if !onTerminal && !r.Verbose {
@@ -60,8 +60,8 @@ func (r *Request) showPosition(c Client, conn *ops.Conn) (hide func()) {
 	}
 }
 
-// place describes the place of the session in the first of the queues in which it waits. It
-// ignores errors: the request for the lock reports them.
+// position describes the session's position in the first queue in which it is waiting. It ignores errors,
+// which the lock request reports.
 func (r *Request) place(ctx context.Context, conn *ops.Conn) (place string, since time.Time) {
 	for _, path := range r.Paths {
 		queue, err := r.Resource.queue(ctx, conn, path)
@@ -75,8 +75,8 @@ func (r *Request) place(ctx context.Context, conn *ops.Conn) (place string, sinc
 	return "", since
 }
 
-// placeIn describes the place of a session in a queue, and returns since when the first client is
-// there. If the session does not wait, place is "".
+// positionIn describes a session's position in a queue, and returns when the first client joined the queue.
+// The description is "" if the session is not waiting.
 func placeIn(queue []recipes.Queued, session int64) (place string, since time.Time) {
 	i := slices.IndexFunc(queue, func(q recipes.Queued) bool { return q.Stat.EphemeralOwner == session })
 	if i < 1 || queue[i].First {

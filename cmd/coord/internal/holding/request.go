@@ -1,5 +1,5 @@
-// Package holding has the life cycle of a client that waits for a lock, a permit or leadership, and works
-// while it holds that.
+// Package holding implements the life cycle that locks, semaphore permits and leadership share: wait for the
+// resource, do work while holding it, and release it.
 package holding
 
 import (
@@ -18,14 +18,14 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// Client is how a request reaches the servers and the user.
+// Client provides a request with ZooKeeper sessions and ways to report progress.
 type Client struct {
 	Sessions      *target.Sessions
 	AskedTimeout  time.Duration // the session timeout that the user has set, or 0
 	Notice        func(string)
 	OnEvent       func(event, path string) // gets runner.EventWaiting and runner.EventReleased
-	Terminal      io.Writer                // if set, it shows the place in the queue in a line that changes
-	SpeaksForUnit bool                     // systemd gets the state of the request
+	Terminal      io.Writer                // if set, shows the queue position in a line that is updated in place
+	SpeaksForUnit bool                     // report the request's state to systemd
 }
 
 // Request asks for a resource.
@@ -34,10 +34,10 @@ type Request struct {
 
 	Resource Resource
 	Paths    []string // only a lock can have several
-	Verbose  bool     // show the place in the queue also without a terminal
+	Verbose  bool     // show the queue position even without a terminal
 }
 
-// Result is the end of a request.
+// Result is the outcome of a request.
 type Result struct {
 	runner.Outcome
 
@@ -54,7 +54,7 @@ func (r *Request) Run(ctx context.Context, c Client, cmd runner.Command) (Result
 	if r.Guard = !cmd.NoGuard; r.Guard && !r.Try {
 		defer runner.PrepareGuard()()
 	}
-	// A standby is ready too: it may wait for days.
+	// Report readiness to systemd while waiting too, because a standby may wait for days.
 	ready := func(state string) {
 		if c.SpeaksForUnit {
 			sdnotify.Ready(state + " " + r.Resource.Name + " at " + path)
@@ -87,7 +87,7 @@ func (r *Request) Keep(ctx context.Context, c Client, keep func(*recipes.Held) e
 	return Result{WasHeld: wasHeld}, err
 }
 
-// maxTrySessions limits the sessions that a request may lose if it must not wait.
+// maxTrySessions is the number of sessions that a non-blocking request may lose before it fails.
 const maxTrySessions = 3
 
 // whileHeld acquires the resource and calls work. If the session is lost before the work has started, only

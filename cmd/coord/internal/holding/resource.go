@@ -11,7 +11,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/election"
 )
 
-// Resource is a kind of thing that clients queue for.
+// Resource is something that clients queue for: a lock, a permit or leadership.
 type Resource struct {
 	Name string // in messages: "the lock"
 
@@ -22,12 +22,12 @@ type Resource struct {
 	term func(ctx context.Context, conn *ops.Conn, held *recipes.Held) (context.Context, func())
 }
 
-// Lock is the locks of all paths of a request.
+// Lock returns the resource that consists of the locks at all of a request's paths.
 func Lock() Resource {
 	return Resource{Name: "the lock", acquire: recipes.AcquireAll, queue: recipes.Contenders, term: unlimited}
 }
 
-// Permit is one of the permits of a semaphore.
+// Permit returns the resource for one permit of a semaphore with the given size.
 func Permit(permits int) Resource {
 	request := recipes.PermitRequest{Permits: permits}
 	acquire := func(ctx context.Context, conn *ops.Conn, paths []string, opts recipes.LockOptions) (*recipes.Held, error) {
@@ -36,7 +36,8 @@ func Permit(permits int) Resource {
 	return Resource{Name: "a permit", acquire: acquire, queue: permitQueue, term: unlimited}
 }
 
-// Leadership is the lead in an election. It ends when the leader is asked to resign.
+// Leadership returns the resource for an election. The leader's command is cancelled when the leader is asked
+// to resign.
 func Leadership() Resource {
 	term := func(ctx context.Context, conn *ops.Conn, held *recipes.Held) (context.Context, func()) {
 		return election.Term(ctx, conn, held.Node())
@@ -56,7 +57,7 @@ func acquireLeadership(ctx context.Context, conn *ops.Conn, paths []string, opts
 	return held, err
 }
 
-// permitQueue returns the waiters for a permit, after the oldest holder.
+// permitQueue returns the oldest permit holder, followed by the waiters.
 func permitQueue(ctx context.Context, conn *ops.Conn, path string) ([]recipes.Queued, error) {
 	_, holders, waiters, err := recipes.Permits(ctx, conn, path)
 	for i := range waiters {

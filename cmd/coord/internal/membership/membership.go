@@ -15,10 +15,10 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// rejoinPause is the time between two attempts of a member that the servers have refused.
+// rejoinPause is the delay before a failed attempt to rejoin is retried.
 const rejoinPause = time.Second
 
-// Membership is a member of the group at Path. Member.Tell and Member.Joined must be set.
+// Membership is a member of the group at Path. Member.OnMessage and Member.Joined must be set.
 type Membership struct {
 	Member    group.Member
 	Path      string
@@ -39,7 +39,7 @@ func (m Membership) stay(ctx context.Context) error {
 	})
 }
 
-// errNotJoined ends a command whose member has never joined.
+// errNotJoined cancels the command if the member fails before it has ever joined.
 var errNotJoined = errors.New("the member cannot join")
 
 // Run runs a command, and keeps the member in the group meanwhile. The command starts when the member has
@@ -76,8 +76,8 @@ func (m Membership) Run(ctx context.Context, cmd runner.Command) (runner.Outcome
 	}
 }
 
-// stayBesideCommand is Stay for a member that calls start when its command may start. Once the member has
-// joined it does not give up, because the command goes on.
+// stayWhileRunning is like Stay, but calls start when the command may start. After the first successful join
+// it retries all errors, because the command keeps running.
 func (m Membership) stayBesideCommand(ctx context.Context, start func(*ops.Conn)) error {
 	defer m.Sessions.Close()
 	onSession, onJoined := m.OnSession, m.Member.Joined
@@ -109,7 +109,8 @@ func (m Membership) stayBesideCommand(ctx context.Context, start func(*ops.Conn)
 	}
 }
 
-// HealthCheck returns a check for [group.Member] that runs a line of sh, silently and for no longer than limit.
+// HealthCheck returns a check for [group.Member] that runs a shell command, discards its output, and times
+// out after limit.
 func HealthCheck(line string, env []string, noGuard bool, limit time.Duration) func(context.Context) error {
 	cmd := runner.Command{Argv: shellquote.SystemLine(line), Env: env, NoGuard: noGuard, Grace: time.Second}
 	return func(ctx context.Context) error {

@@ -8,7 +8,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// barrier reads a meeting or a double barrier.
+// barrier reads a counting barrier ('barrier enter', called a meeting in recipelayout) or a double barrier.
 func (r *reader) barrier(path string) *Job {
 	top, ok := r.one(path, ops.Want{Data: true, Children: true})
 	job := &Job{Kind: recipelayout.Barrier, State: Waiting}
@@ -17,7 +17,7 @@ func (r *reader) barrier(path string) *Job {
 		job.Needed = Seen(needed)
 		names = matching(top.Children, func(name string) bool {
 			number, ok := recipelayout.MeetingNumber(name)
-			return ok && number > last // the others have passed
+			return ok && number > last // members up to last have passed the barrier
 		})
 	}
 	members, read := r.all(childPaths(path, names), wantValue)
@@ -39,7 +39,7 @@ func (r *reader) barrier(path string) *Job {
 
 func barrierMember(z znode) string { return strings.TrimSuffix(string(z.Data), recipelayout.HaltMark) }
 
-// latch reads a latch that has been hit.
+// latch reads a countdown latch that has been counted down at least once.
 func (r *reader) latch(path string) *Job {
 	top, _ := r.one(path, ops.Want{Data: true, Children: true})
 	needed, ok := recipelayout.Count(top.Data)

@@ -8,11 +8,11 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// Changes remembers the jobs of the last report.
+// Changes computes the differences between successive reports.
 type Changes struct{ last map[candidate]Job }
 
-// Next returns the jobs that differ from the last report, by path. One that is missing is gone, or unknown if it
-// could be hidden by a znode that cannot be read.
+// Next returns the recipes that differ from the previous report, sorted by path. A recipe that has
+// disappeared gets the state Gone, or Unknown if an unreadable znode could be hiding it.
 func (c *Changes) Next(r *Report) []Job {
 	unread := make(map[string]bool)
 	for _, e := range r.Unread {

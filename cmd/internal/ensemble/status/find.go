@@ -10,20 +10,21 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// candidate is where names suggest a recipe. Its values and metadata decide.
+// candidate is a path whose znode names suggest a recipe. Reading the values and metadata confirms or rejects
+// it.
 type candidate struct {
 	path string
 	kind recipelayout.Kind
 }
 
-// finder collects the places of recipes. It reads names, as 'ls -R' does.
+// finder collects recipe candidates by listing znode names, as 'ls -R' does.
 type finder struct {
 	conn   *ops.Conn
 	places map[candidate]bool
 	unread ops.Failures
 }
 
-// walk finds the places in the subtree at root.
+// walk finds the candidates in the subtree at root.
 func (f *finder) walk(ctx context.Context, root string) error {
 	groups := newGroupFinder(f.conn)
 	for v, err := range f.conn.ScanSome(ctx, root, ops.ScanOptions{}, f.choose) {
@@ -45,7 +46,8 @@ func (f *finder) walk(ctx context.Context, root string) error {
 	return err
 }
 
-// recognize notes the places that a znode suggests, and reports whether its children are accounted for.
+// recognize records the candidates that a znode suggests. It reports whether the children belong to a recipe,
+// and so cannot be group members.
 func (f *finder) recognize(path string, children []string) (named bool) {
 	add := func(path string, kind recipelayout.Kind) { f.places[candidate{strings.Clone(path), kind}] = true }
 	if stem, kind := owningRecipe(path, children); kind != "" {
@@ -56,12 +58,13 @@ func (f *finder) recognize(path string, children []string) (named bool) {
 	}
 	for _, kind := range recipelayout.Recognize(children) {
 		add(recipelayout.Owner(kind, path), kind)
-		named = named || kind != recipelayout.Latch // members of a group can have the names of hits
+		named = named || kind != recipelayout.Latch // group members can be named like latch hits
 	}
 	return named
 }
 
-// owningRecipe returns the recipe for which the znode at path is a sibling with records or folders, or no kind.
+// owningRecipe returns the path and kind of the recipe that keeps its bookkeeping in the sibling znode at
+// path. kind is "" if there is no such recipe.
 func owningRecipe(path string, children []string) (stem string, kind recipelayout.Kind) {
 	stem, kind = recipelayout.Beside(path)
 	if kind == "" || ops.CheckPath(stem) != nil || stem == "/" {
@@ -74,8 +77,8 @@ func owningRecipe(path string, children []string) (stem string, kind recipelayou
 	return stem, kind
 }
 
-// choose returns the children that the walk visits. It leaves out the clients, items and folders of recipes, so
-// that a long queue costs one list of names.
+// choose returns the children that the walk visits. It skips a recipe's clients, items and bookkeeping
+// znodes, so a long queue costs only one listing.
 func (f *finder) choose(path string, children []string) []string {
 	if _, kind := owningRecipe(path, children); kind == recipelayout.Queue || f.conn.IsReserved(path) {
 		return nil
@@ -86,7 +89,7 @@ func (f *finder) choose(path string, children []string) []string {
 	}
 	var folders []string
 	for _, kind := range kinds {
-		if kind != recipelayout.Semaphore { // applications also have folders named "locks"
+		if kind != recipelayout.Semaphore { // applications also have znodes named "locks"
 			folders = append(folders, recipelayout.Folders(kind)...)
 		}
 	}
@@ -100,7 +103,7 @@ func (f *finder) choose(path string, children []string) []string {
 	return chosen
 }
 
-// lookBeside finds the records and folders that a recipe at root keeps in its siblings.
+// checkSiblings finds the bookkeeping that a recipe at root keeps in root's siblings.
 func (f *finder) lookBeside(ctx context.Context, root string) error {
 	paths, err := f.siblings(ctx, root)
 	if err != nil {

@@ -8,31 +8,32 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// groupFinder finds the znodes that may have only ephemeral children. Names do not show that, and a Stat costs a
-// server ten times as much as a name. So it probes one child, and only if no child has children.
+// groupFinder finds possible groups: znodes that have only ephemeral children. Names do not reveal that, and
+// a Stat costs the server ten times as much as a name. It therefore probes just one child, and only if all
+// the children are leaves.
 type groupFinder struct {
 	conn   *ops.Conn
 	seed   maphash.Seed
-	above  []folder // the parents of the last znode
+	above  []folder // stack of the parent znodes that the walk is currently in
 	probes []folder
 	shapes map[shape]probed
 	found  []string
 }
 
-// folder is a znode with children.
+// parentZnode is a znode with children.
 type folder struct {
 	shape   shape
 	noGroup bool
-	child   string // the path of the first one that can be read
+	child   string // path of the first readable child
 }
 
-// shape is the same for folders at one depth that have children with the same names.
+// shape identifies parent znodes that have the same depth and the same child names.
 type shape struct {
 	depth int
 	names uint64 // a hash
 }
 
-// probed is what the probes of a shape have found.
+// probeResults summarizes the probes of one shape.
 type probed struct {
 	persistent int
 	ephemeral  bool
@@ -40,8 +41,8 @@ type probed struct {
 
 const (
 	probeBatch = 200
-	// After shapeSample persistent children and no ephemeral one, a shape counts as data. Kafka and ClickHouse
-	// have such a folder for each partition or part.
+	// A shape is no longer probed after shapeSample persistent children and no ephemeral child. Kafka and
+	// ClickHouse repeat the same shape for each partition or part.
 	shapeSample = 100
 )
 
@@ -49,7 +50,8 @@ func newGroupFinder(conn *ops.Conn) *groupFinder {
 	return &groupFinder{conn: conn, seed: maphash.MakeSeed(), shapes: make(map[shape]probed)}
 }
 
-// visit takes the next znode of a walk. With named, its children belong to another recipe.
+// visit processes the next znode of a depth-first walk. recognized means that its children belong to another
+// recipe.
 func (g *groupFinder) visit(ctx context.Context, v *ops.Visit, named bool) error {
 	g.leave(v.Depth)
 	if v.Depth > 0 {
@@ -62,7 +64,7 @@ func (g *groupFinder) visit(ctx context.Context, v *ops.Visit, named bool) error
 	if len(v.Children) > 0 {
 		next := folder{shape: shape{depth: v.Depth}, noGroup: named}
 		for _, name := range v.Children {
-			next.shape.names += maphash.String(g.seed, name) // in any order
+			next.shape.names += maphash.String(g.seed, name) // a sum does not depend on the order
 		}
 		g.above = append(g.above, next)
 	}
@@ -72,7 +74,7 @@ func (g *groupFinder) visit(ctx context.Context, v *ops.Visit, named bool) error
 	return g.probe(ctx)
 }
 
-// leave ends the folders from a depth on.
+// popTo pops the ancestors at this depth and deeper, and queues the possible groups for probing.
 func (g *groupFinder) leave(depth int) {
 	for _, f := range g.above[depth:] {
 		known := g.shapes[f.shape]
@@ -84,7 +86,8 @@ func (g *groupFinder) leave(depth int) {
 	g.above = g.above[:depth]
 }
 
-// probe keeps the folders with a child that is ephemeral, or has just left.
+// probe reads one child of each queued parent, and keeps the parent if the child is ephemeral or has just
+// disappeared.
 func (g *groupFinder) probe(ctx context.Context) error {
 	paths := make([]string, len(g.probes))
 	for i, f := range g.probes {
@@ -97,7 +100,7 @@ func (g *groupFinder) probe(ctx context.Context) error {
 			known.persistent++
 		} else {
 			known.ephemeral = true
-			g.found = append(g.found, strings.Clone(ops.Parent(paths[i]))) // the paths of a walk share their memory
+			g.found = append(g.found, strings.Clone(ops.Parent(paths[i]))) // cloned because the walk's paths share memory
 		}
 		g.shapes[g.probes[i].shape] = known
 	}

@@ -16,17 +16,18 @@ type Run struct {
 	Began   time.Time              `json:"began"`
 	Who     string                 `json:"who"`
 	Status  recipelayout.RunStatus `json:"status"`
-	Code    *int                   `json:"code,omitempty"` // nil if its end is not recorded
+	Code    *int                   `json:"code,omitempty"` // exit code; nil if none was recorded
 	Seconds *float64               `json:"seconds,omitempty"`
 	Fence   int64                  `json:"fence"`
 }
 
-// RunRunning is the status of a run without an end whose holder is still there.
+// RunRunning is the status of an unfinished run whose client still holds the lock.
 const RunRunning recipelayout.RunStatus = "running"
 
 // History returns the runs that 'lock run --history' has recorded for a lock, the oldest first.
 func History(ctx context.Context, conn *ops.Conn, lock string) ([]Run, error) {
-	// The holders are read first: one that is gone by then has written all that it ever will.
+	// Read the holders before the history. A holder that is gone by then can no longer record a result, so
+	// its unfinished run is really lost.
 	if err := conn.Sync(ctx, "/"); err != nil {
 		return nil, err
 	}

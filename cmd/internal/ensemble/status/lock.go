@@ -19,11 +19,11 @@ func isShared(z znode) bool {
 
 var errOrderLost = errtext.New(ops.ErrBadArguments, "the sequence numbers are used up, so the order of the clients is lost; delete the path when it is not in use")
 
-// maxLists limits how often a list is read again because all its znodes were deleted before they could be read.
+// maxListAttempts limits the attempts to list a queue whose znodes are all deleted before they can be read.
 const maxLists = 3
 
-// contenders returns the clients in the queue of a lock, an election or a semaphore, the first one first. Each is
-// its first znode.
+// contenders returns the clients of a lock, election or semaphore in queue order. A client with several
+// znodes is represented by its first znode.
 func (r *reader) contenders(path string) (line []znode, ok bool) {
 	for range maxLists {
 		names, listed := r.names(path)

@@ -17,16 +17,16 @@ import (
 
 // Report is the state of the recipes at and below a path.
 type Report struct {
-	Time   time.Time    // by the clock of this machine
-	Jobs   []Job        // by path
-	Unread ops.Failures // by path; recipes may be missing below these znodes
+	Time   time.Time    // on the local clock
+	Jobs   []Job        // sorted by path
+	Unread ops.Failures // unreadable znodes, sorted by path; they may hide recipes
 }
 
 // parallelJobs is the number of recipes that are read at a time.
 const parallelJobs = 16
 
-// Look reads the recipes at and below root. With a limit above 0, those with a client, an item or a last success
-// that is older are stuck or overdue.
+// Collect reads the recipes at and below root. If limit is positive, a recipe is marked stuck or overdue when
+// a client, an item or its last success is older than limit.
 func Look(ctx context.Context, conn *ops.Conn, root string, limit time.Duration) (*Report, error) {
 	if err := conn.Sync(ctx, root); err != nil { // a server that has lost its quorum shows holders that are gone
 		return nil, err
@@ -43,7 +43,7 @@ func Look(ctx context.Context, conn *ops.Conn, root string, limit time.Duration)
 	if err := report.read(ctx, conn, slices.Collect(maps.Keys(f.places))); err != nil {
 		return nil, err
 	}
-	if missing != nil && len(report.Jobs) == 0 && len(report.Unread) == 0 { // an idle lock may have only its records
+	if missing != nil && len(report.Jobs) == 0 && len(report.Unread) == 0 { // an idle lock may exist only as run records in sibling znodes
 		return nil, missing
 	}
 	report.Time = time.Now()
@@ -54,7 +54,7 @@ func Look(ctx context.Context, conn *ops.Conn, root string, limit time.Duration)
 	return report, nil
 }
 
-// read adds the recipes that really are at the places.
+// read reads the candidates and adds the real recipes to the report.
 func (r *Report) read(ctx context.Context, conn *ops.Conn, places []candidate) error {
 	var results, bulk sync.Mutex
 	group, ctx := errgroup.WithContext(ctx)
@@ -75,7 +75,8 @@ func (r *Report) read(ctx context.Context, conn *ops.Conn, places []candidate) e
 	return group.Wait()
 }
 
-// job returns the recipe at a place, or nil if the names only look like one, or its last client has left.
+// recipe reads a candidate. It returns nil if the names only resemble a recipe, or if the last client has
+// left.
 func (r *reader) job(p candidate) *Job {
 	var job *Job
 	switch p.kind {
@@ -113,9 +114,9 @@ func (j *Job) place() candidate { return candidate{j.Path, j.Kind} }
 
 func byPlace(a, b Job) int { return cmp.Or(cmp.Compare(a.Path, b.Path), cmp.Compare(a.Kind, b.Kind)) }
 
-// sortAndDeduplicate sorts the report, and removes what was found twice.
+// sortAndDeduplicate sorts the report and removes duplicates.
 func (r *Report) sortAndDeduplicate() {
-	waiters := make(map[candidate]bool) // the waiters of a semaphore form a lock
+	waiters := make(map[candidate]bool) // a semaphore's wait queue is also detected as a lock
 	for _, j := range r.Jobs {
 		if j.Kind == recipelayout.Semaphore {
 			waiters[candidate{ops.Join(j.Path, recipelayout.PermitWaiters), recipelayout.Lock}] = true

@@ -32,8 +32,8 @@ func (r *reader) once(stem string) *Job {
 	return job
 }
 
-// readRunRecord returns a record, and when its znode was created. It is zero if the znode is missing or no record:
-// applications have names with the same suffixes.
+// readRunRecord returns a run record and its znode's creation time. Both are zero if the znode is missing or
+// is not a run record, since applications may use the same name suffixes.
 func (r *reader) readRunRecord(path string) (run recipelayout.Run, since time.Time, ok bool) {
 	z, ok := r.one(path, wantValue)
 	err := json.Unmarshal(z.Data, &run)
@@ -47,5 +47,5 @@ func (r *reader) readRunRecord(path string) (run recipelayout.Run, since time.Ti
 	return run, created(z.Stat), ok
 }
 
-// isShowable reports whether JSON can show a time.
+// isValidJSONTime reports whether t can be encoded in JSON.
 func isShowable(t time.Time) bool { return t.UTC().Year() >= 1 && t.UTC().Year() <= 9999 }

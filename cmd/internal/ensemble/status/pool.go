@@ -9,7 +9,8 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// pool reads a pool. The ids of tasks have no order, so it reads the Stat of each one that has not ended.
+// pool reads a worker pool. Task IDs are unordered, so finding the oldest takes a Stat of every unfinished
+// task.
 func (r *reader) pool(path string) *Job {
 	job := &Job{
 		Workers: r.count(ops.Join(path, recipelayout.PoolWorkers)),
@@ -56,7 +57,7 @@ func (r *reader) children(path string, want ops.Want) ([]znode, bool) {
 	return all, listed && read
 }
 
-// assignedTasks returns the tasks that workers have.
+// assignedTasks returns the tasks that are assigned to workers.
 func (r *reader) assignedTasks(path string) ([]znode, bool) {
 	workers, listed := r.children(path, wantNames)
 	var paths []string

@@ -44,7 +44,7 @@ func (r *reader) queue(path string) *Job {
 	case !sideListed:
 		job.Dead = unknown[int]()
 		job.Workers = unknown[int]()
-	case slices.ContainsFunc(folders, isOwnFolder): // consumers of Curator and kazoo leave no znode to count
+	case slices.ContainsFunc(folders, isOwnFolder): // Curator and kazoo consumers create no znodes to count
 		job.Dead = r.count(ops.Join(side, recipelayout.QueueDead))
 		job.Workers = r.count(ops.Join(side, recipelayout.QueueWorkers))
 		job.Failing = r.failingWorkers(ops.Join(side, recipelayout.QueueWorkers), job.Workers, func(z znode) (string, bool) {
@@ -54,7 +54,8 @@ func (r *reader) queue(path string) *Job {
 	return job
 }
 
-// failingWorkers returns the workers in a folder that back off. parse returns the name of one, and whether it does.
+// failingWorkers returns the workers below dir that are backing off after failures. parse decodes a worker's
+// znode.
 func (r *reader) failingWorkers(folder string, count Figure[int], parse func(znode) (who string, failing bool)) Figure[[]Client] {
 	if n, _ := count.Get(); n == 0 {
 		return Figure[[]Client]{}
@@ -76,12 +77,12 @@ func isQueueFolder(name string) bool {
 	return slices.Contains(recipelayout.Folders(recipelayout.Queue), name)
 }
 
-// isOwnFolder reports whether only zooctl creates this folder of a queue.
+// isZooctlQueueDir reports whether name is a queue bookkeeping znode that only zooctl creates.
 func isOwnFolder(name string) bool {
 	return isQueueFolder(name) && name != recipelayout.QueueEntries && name != recipelayout.QueueTaken
 }
 
-// folder returns the names in a folder, if that is among the children of parent.
+// namesIfPresent lists parent/name if name is among parent's children.
 func (r *reader) folder(parent string, children []string, name string) ([]string, bool) {
 	if !slices.Contains(children, name) {
 		return nil, true
@@ -99,16 +100,16 @@ func workState(running, all int) State {
 	return Idle
 }
 
-// backlog is the items of a queue by their state.
+// backlog groups a queue's items by state.
 type backlog struct {
 	ready    []string // without a claim or a delay
 	claimed  []string
 	delayed  int
-	due      int // their delay has ended
+	due      int // number of items whose delay has elapsed
 	firstDue time.Time
 }
 
-// sortItems divides the items by the names in the folders of claims and delays.
+// classifyItems groups items by state, given the names of the claim znodes and delay znodes.
 func sortItems(items, taken, delays []string, now time.Time) (b backlog) {
 	claimed := make(map[string]bool, len(taken))
 	for _, name := range taken {
@@ -118,7 +119,7 @@ func sortItems(items, taken, delays []string, now time.Time) (b backlog) {
 	for _, name := range delays {
 		item, due := recipelayout.ParseDelay(name)
 		ends[item] = due
-		delete(claimed, item) // that claim only keeps kazoo's consumers away
+		delete(claimed, item) // a delayed item's claim only hides it from kazoo's consumers
 	}
 	for _, name := range items {
 		due := ends[name]
@@ -140,8 +141,8 @@ func sortItems(items, taken, delays []string, now time.Time) (b backlog) {
 	return b
 }
 
-// firstPush returns when the oldest of the items was pushed. Consumers delete the first ones meanwhile, so it asks
-// for the 1st, 2nd, 4th, 8th and so on.
+// firstPush returns when the oldest item was pushed. Consumers may be deleting the first items, so it reads
+// the 1st, 2nd, 4th, 8th and so on, and uses the first that still exists.
 func (r *reader) firstPush(folder string, names []string) (time.Time, bool) {
 	type item struct{ number, name string }
 	items := make([]item, len(names))

@@ -9,28 +9,28 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// reader reads the znodes of one recipe. A znode that does not exist counts as empty, since recipes create their
-// folders late and clients leave at any time. The methods return ok = false if a znode cannot be read.
+// reader reads the znodes of one recipe. A missing znode counts as empty, because recipes create znodes
+// lazily and clients leave at any time. The methods return ok = false if a znode cannot be read.
 type reader struct {
 	ctx  context.Context
 	conn *ops.Conn
-	bulk *sync.Mutex // shared by the readers of a session
+	bulk *sync.Mutex // serializes the large reads of a session
 
 	unread ops.Failures
-	err    error // ends the whole report
+	err    error // a session error, which fails the whole report
 }
 
-// fewZnodes is the most that a reader asks for beside other readers. Larger reads take turns, or their pending
-// requests would add up to more than a server accepts.
+// maxConcurrentBatch is the largest number of znodes that a reader fetches concurrently with other readers.
+// Larger reads are serialized, or their pending requests would exceed the server's limit.
 const fewZnodes = 8
 
-// znode is one that exists and was read.
+// znode is a znode that was read successfully.
 type znode struct {
 	name string
 	ops.Found
 }
 
-// fetch returns a result for each path, or none after an error of the session.
+// fetch returns a result for each path, or nil after a session error.
 func (r *reader) fetch(paths []string, want ops.Want) []ops.Found {
 	if r.err != nil || len(paths) == 0 {
 		return nil
@@ -44,7 +44,7 @@ func (r *reader) fetch(paths []string, want ops.Want) []ops.Found {
 	return found
 }
 
-// fail records that a znode cannot be read, or makes no sense.
+// fail records that a znode is unreadable or invalid.
 func (r *reader) fail(path string, err error) {
 	r.unread = append(r.unread, &ops.Error{Op: "status", Path: path, Err: err})
 }
@@ -74,7 +74,7 @@ func (r *reader) one(path string, want ops.Want) (z znode, ok bool) {
 	return all[0], ok
 }
 
-// What to read of a znode.
+// The parts of a znode to read.
 var (
 	wantStat  = ops.Want{Stat: true}
 	wantValue = ops.Want{Data: true}
@@ -87,7 +87,7 @@ func (r *reader) names(path string) (names []string, ok bool) {
 	return z.Children, ok
 }
 
-// count returns the number of children without their names.
+// count returns the number of children without listing them.
 func (r *reader) count(path string) Figure[int] {
 	z, ok := r.one(path, wantStat)
 	return seenIf(int(z.Stat.NumChildren), ok)

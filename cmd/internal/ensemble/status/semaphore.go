@@ -21,14 +21,14 @@ func (r *reader) semaphore(path string) *Job {
 		holders, held = r.contenders(ops.Join(path, recipelayout.Permits))
 		waiters, queued = r.contenders(ops.Join(path, recipelayout.PermitWaiters))
 		if !counted && held && len(holders) == 0 {
-			return nil // these are common names of folders
+			return nil // probably unrelated znodes that have the same common names
 		}
 		holders = withoutFirstWaiter(holders, waiters, permits)
 	} else {
 		if read && !counted {
 			return nil
 		}
-		holders, held = r.all(childPaths(path, matching(top.Children, recipelayout.IsHex)), wantValue) // of kazoo's Semaphore
+		holders, held = r.all(childPaths(path, matching(top.Children, recipelayout.IsHex)), wantValue) // kazoo's Semaphore layout
 		slices.SortFunc(holders, byCreation)
 		waiters, queued = r.contenders(path + recipelayout.KazooWaitersSuffix)
 	}
@@ -43,7 +43,8 @@ func (r *reader) semaphore(path string) *Job {
 	return job
 }
 
-// withoutFirstWaiter removes the znode that the first waiter has among the permits. permits is 0 if unknown.
+// withoutFirstWaiter removes the permit znode that the first waiter creates before it holds a permit. permits
+// is 0 if unknown.
 func withoutFirstWaiter(holders, waiters []znode, permits int) []znode {
 	if len(waiters) == 0 {
 		return holders

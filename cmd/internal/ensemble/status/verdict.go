@@ -9,7 +9,8 @@ import (
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 )
 
-// markIfStuck marks a job that has something older than limit. A limit of 0 is none.
+// markIfStuck marks the recipe stuck or overdue if a client, an item or its last success is older than limit.
+// A zero limit disables the check.
 func (j *Job) markIfStuck(now time.Time, limit time.Duration) {
 	if limit <= 0 || j.State == Blocked {
 		return
@@ -40,17 +41,17 @@ func (j *Job) markIfStuck(now time.Time, limit time.Duration) {
 	}
 }
 
-// Verdict is the answer about all recipes of a report.
+// Verdict is the overall result of a report.
 type Verdict string
 
 // The verdicts.
 const (
 	AllWell     Verdict = "ok"
-	SomeStuck   Verdict = "stuck"   // also blocked, failed or overdue
-	SomeUnknown Verdict = "unknown" // nothing that was read is stuck
+	SomeStuck   Verdict = "stuck"   // a recipe is stuck, blocked, failed or overdue
+	SomeUnknown Verdict = "unknown" // no problem was found, but some znodes are unreadable
 )
 
-// Verdict judges the report.
+// Verdict returns the overall result.
 func (r *Report) Verdict() Verdict {
 	switch {
 	case len(r.Troubled()) > 0:
@@ -61,7 +62,7 @@ func (r *Report) Verdict() Verdict {
 	return AllWell
 }
 
-// Troubled returns the jobs that are blocked, stuck, failed or overdue.
+// Troubled returns the recipes that are blocked, stuck, failed or overdue.
 func (r *Report) Troubled() []Job {
 	var some []Job
 	for _, j := range r.Jobs {

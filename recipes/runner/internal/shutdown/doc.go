@@ -1,13 +1,17 @@
-// Package shutdown decides which processes of a job get which signal, and when the job is over. It
-// makes no system calls and reads no clock: its caller says what has happened, and does what
-// [Machine.Step] returns. All times are read from one monotonic clock, on which 0 means never.
+// Package shutdown is a state machine that decides which processes of a job get which signal, and when the
+// job is over. It makes no system calls and reads no clock: the caller reports events and performs the
+// actions that [Machine.Step] returns. All times are on one monotonic clock, on which 0 means never.
 //
-//  1. A job is its command, the first process, and all descendants.
-//  2. To end a job, each process gets SIGTERM once, and SIGKILL after the grace or at the end of
-//     the lease. The end of the first process shortens nothing.
-//  3. A request to end goes to all processes, other signals to the command's group. The same signal
-//     within a second is the same request; a later SIGTERM or SIGINT kills. When the
-//     first process has ended, the rest have the grace.
-//  4. When the command ends by itself, daemons live on. Processes that are still in its group have
-//     the grace to finish, and are then ended by rule 2. [Leftovers] changes that.
+// Rule 1: A job consists of the command's main process and all its descendants. Descendants that have left
+// the command's process group are called daemons.
+//
+// Rule 2: To terminate a job, each process gets SIGTERM once, and SIGKILL after the grace period or when the
+// lease expires. The exit of the main process does not shorten the grace period.
+//
+// Rule 3: SIGTERM, SIGINT, SIGQUIT, SIGSTOP and SIGCONT go to all processes, and other signals to the
+// command's process group. A termination signal repeated within a second counts once; a later SIGTERM or
+// SIGINT kills the job. After the main process exits, the others get the grace period.
+//
+// Rule 4: When the command exits on its own, daemons keep running. Processes still in its group have the
+// grace period to finish and are then terminated by rule 2. [Leftovers] selects other policies.
 package shutdown

@@ -12,7 +12,7 @@ import (
 // reloadTime is how long a command must survive SIGHUP for that to count as a reload.
 const reloadTime = time.Second
 
-// Leftovers selects what happens to processes that outlive a command that has ended by itself.
+// Leftovers selects what happens to processes that remain after the command exits on its own.
 type Leftovers int
 
 // The choices, in the order of runner.Survivors.
@@ -26,11 +26,11 @@ const (
 // Rules are the settings of a job.
 type Rules struct {
 	Grace         time.Duration
-	LeftoverGrace time.Duration // takes the place of Grace in rule 4
+	LeftoverGrace time.Duration // replaces Grace after the command exits on its own
 	Leftovers     Leftovers
 }
 
-// Lease has the times at which a job is ended unless its holder confirms the lease again.
+// Lease holds the times at which a job gets SIGTERM and SIGKILL unless the lease is renewed.
 type Lease struct{ Term, Kill time.Duration }
 
 // Target selects processes of a job.
@@ -46,50 +46,50 @@ const (
 	Everyone
 )
 
-// Send is a signal to send. SIGTERM is for those processes of the target that have not had it yet.
+// Send is a signal to send. SIGTERM goes only to processes that have not received it yet.
 type Send struct {
 	Signal syscall.Signal
 	To     Target
-	// Final marks the SIGTERM that SIGKILL will follow. The jobs of a nested zooctl must have it too, even
-	// if that one is a worker, which would let them finish.
+	// Final marks a SIGTERM that will be followed by SIGKILL. It must also reach the jobs of a nested zooctl,
+	// even a worker that would otherwise let its jobs finish.
 	Final bool
 }
 
-// Notice is a decision that the holder must hear of.
+// Notice is a decision to report to the process that holds the lease.
 type Notice int
 
 // The notices.
 const (
-	LeaseRanOut     Notice = iota + 1 // the job is ended because no new times came
-	Interrupted                       // SIGHUP has ended the command, so it was no reload
-	KilledOnRequest                   // by a second signal
-	EndingLeftovers                   // processes have outlived the command, and are ended
-	Waiting                           // the same, and they may take their time
+	LeaseRanOut     Notice = iota + 1 // the job is being terminated because the lease was not renewed
+	Interrupted                       // SIGHUP terminated the command instead of reloading it
+	KilledOnRequest                   // a second signal asked to kill the job
+	EndingLeftovers                   // processes that outlived the command are being terminated
+	Waiting                           // processes that outlived the command are awaited without a timeout
 	DaemonsLiveOn
 )
 
-// Left says which processes still run after the first one has ended.
+// Remaining describes the processes that still run after the main process has exited.
 type Left struct {
 	Group bool // some in the command's group
 	Any   bool
 }
 
-// Step is what to do now.
+// Step lists the actions that the caller must perform now.
 type Step struct {
 	Sends   []Send
 	Notices []Notice
-	Over    bool          // the lock may be freed
+	Over    bool          // the job is over, so its lock may be released
 	Next    time.Duration // the time of the next step, unless something happens before
-	Polls   bool          // the next step depends on processes whose end or change of group may cause no event
+	Polls   bool          // the caller must poll, because processes may exit or change group without an event
 }
 
-// stage never decreases.
+// stage is the progress of a shutdown. It never decreases.
 type stage int
 
 const (
-	running     stage = iota // no time is set
-	finishing                // the first process has ended; the rest get SIGTERM at due
-	terminating              // SIGKILL follows at due
+	running     stage = iota // no signal is scheduled
+	finishing                // the main process has exited; the rest get SIGTERM at Machine.due
+	terminating              // SIGKILL follows at Machine.due
 	killing
 )
 
@@ -100,16 +100,16 @@ type Machine struct {
 
 	stage      stage
 	due        time.Duration
-	mustEnd    Target // Everyone, until the command ends by itself
-	byItself   bool   // rule 4 applies
+	mustEnd    Target // processes that must exit; Everyone unless the command exits on its own
+	byItself   bool   // the command exited on its own, so rule 4 applies
 	firstEnded bool
 	ranOut     bool
 
-	request   syscall.Signal                   // that asks the job to end; SIGTERM if that was among several
+	request   syscall.Signal                   // the termination signal received; SIGTERM takes precedence
 	forwarded map[syscall.Signal]time.Duration // when each was last passed on
 	stopAsked time.Duration                    // the time of the first SIGTERM or SIGINT
 
-	step Step // collects until the next call of Step
+	step Step // actions accumulated for the next call of Step
 }
 
 // New returns the machine of a job that has just started.
@@ -117,12 +117,12 @@ func New(rules Rules, lease Lease) *Machine {
 	return &Machine{Rules: rules, Lease: lease, mustEnd: Everyone, forwarded: map[syscall.Signal]time.Duration{}}
 }
 
-// AsksToEnd reports whether s asks a program to end.
+// IsTermination reports whether s asks a program to exit.
 func AsksToEnd(s syscall.Signal) bool {
 	return s == syscall.SIGINT || s == syscall.SIGTERM || s == syscall.SIGHUP || s == syscall.SIGQUIT
 }
 
-// End ends the job by rule 2, whatever the reason.
+// Terminate sends SIGTERM to the whole job and schedules SIGKILL (rule 2 in the package comment).
 func (m *Machine) End(now time.Duration) {
 	if m.stage >= terminating && m.mustEnd == Everyone {
 		return
@@ -136,13 +136,14 @@ func (m *Machine) terminate(killAt time.Duration) {
 	m.step.Sends = append(m.step.Sends, Send{Signal: syscall.SIGTERM, To: m.mustEnd, Final: true})
 }
 
-// EnclosingJobEnds sends SIGTERM because a job around this one is ended. That one keeps the time.
+// OuterJobTerminating sends SIGTERM because this job is nested in another job that is being terminated. The
+// outer job's supervisor enforces the grace period.
 func (m *Machine) EnclosingJobEnds() {
 	m.request = syscall.SIGTERM
 	m.step.Sends = append(m.step.Sends, Send{Signal: syscall.SIGTERM, To: Everyone, Final: true})
 }
 
-// Signal handles a signal that the holder has received, by rule 3.
+// Signal handles a signal forwarded by the lease holder (rule 3 in the package comment).
 func (m *Machine) Signal(now time.Duration, s syscall.Signal) {
 	if !AsksToEnd(s) {
 		m.send(s, targetOf(s))
@@ -170,7 +171,8 @@ func (m *Machine) Signal(now time.Duration, s syscall.Signal) {
 	}
 }
 
-// targetOf keeps daemons from signals that mean something only to the command: they would die of a reload.
+// targetOf returns the recipients of s. Daemons are spared signals meant only for the command, because a
+// reload signal would kill them.
 func targetOf(s syscall.Signal) Target {
 	if s == syscall.SIGHUP || (!AsksToEnd(s) && s != syscall.SIGSTOP && s != syscall.SIGCONT) {
 		return Group
@@ -183,7 +185,7 @@ func (m *Machine) forwardedWithin(now time.Duration, s syscall.Signal, span time
 	return ok && now-at < span
 }
 
-// FirstEnded handles the end of the first process. diedOf is the signal that killed it, or 0.
+// MainExited handles the exit of the main process. diedOf is the signal that killed it, or 0.
 func (m *Machine) FirstEnded(now time.Duration, diedOf syscall.Signal) {
 	m.firstEnded = true
 	if m.request == 0 && (diedOf == syscall.SIGHUP || m.forwardedWithin(now, syscall.SIGHUP, reloadTime)) {
@@ -195,7 +197,7 @@ func (m *Machine) FirstEnded(now time.Duration, diedOf syscall.Signal) {
 	}
 	switch {
 	case m.stage >= terminating:
-	case m.request == syscall.SIGTERM: // another SIGTERM would hit the steps of a clean-up
+	case m.request == syscall.SIGTERM: // a second SIGTERM would interrupt cleanup commands
 		m.stage, m.due = terminating, now+m.Grace
 	case m.request != 0:
 		m.stage, m.due = finishing, now+m.Grace
@@ -205,10 +207,11 @@ func (m *Machine) FirstEnded(now time.Duration, diedOf syscall.Signal) {
 	}
 }
 
-// HasFirstEnded reports whether FirstEnded was called.
+// HasMainExited reports whether MainExited was called.
 func (m *Machine) HasFirstEnded() bool { return m.firstEnded }
 
-// terminateUnreached spares processes that may be cleaning up after the request, and ends those that it has missed.
+// terminateUnreached sends SIGTERM to the processes that did not receive the termination signal or that
+// ignore it. The others may be cleaning up and are spared.
 func (m *Machine) terminateUnreached() {
 	if _, ok := m.forwarded[m.request]; !ok || m.request == syscall.SIGHUP { // a terminal, too, signals only the group
 		m.send(syscall.SIGTERM, Daemons)
@@ -235,7 +238,7 @@ func (m *Machine) applyLeftovers(now time.Duration) {
 	}
 }
 
-// Step returns what is due. left counts only after FirstEnded.
+// Step returns the actions that are due. left is used only after MainExited.
 func (m *Machine) Step(now time.Duration, left Left) Step {
 	if m.isOver(left) {
 		m.step.Sends, m.step.Over = nil, true
@@ -271,7 +274,7 @@ func (m *Machine) applyLease(now time.Duration) {
 }
 
 func (m *Machine) advance(now time.Duration, left Left) {
-	onlyDaemons := m.byItself && !left.Group // which have nothing to finish
+	onlyDaemons := m.byItself && !left.Group // daemons are not expected to finish on their own
 	switch {
 	case m.stage == finishing && (now >= m.due || onlyDaemons):
 		m.notice(EndingLeftovers)

@@ -1,19 +1,20 @@
-// Package watchdog starts a job, finds its processes and ends them, as package ending decides.
+// Package watchdog starts a job, tracks its processes, and terminates them as package shutdown decides.
 //
-// A [Supervisor] does that. It normally runs in a guard: a process of this program that is the
-// job's parent, and on Linux the subreaper of all its descendants. The guard's owner sends it a
-// [Request] for each event, and gets [Report]s back. If the owner dies or is stopped, the guard
-// ends the job alone.
+// A [Supervisor] does this work. It normally runs in a watchdog: a separate process of this program, shown as
+// "guard" in ps. The watchdog is the job's parent and, on Linux, the subreaper of all its descendants. The
+// process that started the watchdog is its owner. The owner sends [Request] messages and receives [Report]
+// messages. If the owner dies or stays suspended, the watchdog terminates the job on its own.
 //
-// For jobs that run side by side, one guard has a slot for each: a link, a supervisor, and a keeper, which takes the
-// guard's place as parent and subreaper. A [Witness] shows the signals that a job gets from others.
+// Parallel jobs share one watchdog, which has a slot for each job. A slot consists of a [Link], a Supervisor,
+// and a small subreaper process that acts as the job's parent. A [Sentinel] reveals the signals that a job
+// receives from elsewhere.
 //
-// Only a subreaper finds a process that has changed its group, user and environment, and only one outside its owner
-// does so after 'kill -9'. Cgroups would need a delegation that cron does not give. A job knows the guard only as
-// its parent, so 'kill -9 $PPID' means zooctl, and ends the job.
+// Only a subreaper can find a process that has changed its group, user and environment, and it must be a
+// separate process to survive 'kill -9' of the owner. Cgroups would need delegation, which cron does not
+// provide. A job that runs 'kill -9 $PPID' means to kill zooctl, so killing the watchdog terminates the job.
 //
-// A guard runs while this package is initialised, because initialising the rest of the program
-// would double its cost. Go initialises packages in the order of their names as far as imports
-// allow, and nearly all of them wait for package unicode. So on Linux this package must not import
-// that, nor strings, bytes, fmt or reflect. A test checks it.
+// The watchdog runs during the initialisation of this package, because initialising the rest of the program
+// would double its cost. Go initialises packages in name order as far as imports allow, and nearly all of
+// them wait for package unicode. On Linux this package must therefore not import unicode, strings, bytes, fmt
+// or reflect. A test checks this.
 package watchdog

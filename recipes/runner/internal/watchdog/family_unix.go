@@ -13,33 +13,35 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner/internal/shutdown"
 )
 
-// Process is what the system tells about a process.
+// Process describes an operating system process.
 type Process struct {
 	PID, Parent, Group int
 	Name               string
 	State              byte          // as ps shows it; 0 if the process is hidden
-	Began              time.Duration // by Now, rounded down to a ClockTick
+	Began              time.Duration // start time on the Now clock, rounded down to a ClockTick
 
-	ignored uint64 // a bit for each signal
+	ignored uint64 // bit mask of ignored signals
 	ended   bool   // a zombie without threads
 	helper  helper
-	nested  bool // below the guard of another zooctl
+	nested  bool // a descendant of a nested zooctl's watchdog
 }
 
-// helper is a process of another zooctl that the job runs. It must outlive the job to free that one's locks,
-// and then ends by itself. So it gets no signal, and is not waited for.
+// helper classifies the support processes of a zooctl that runs inside the job. They must outlive the job to
+// release that zooctl's locks, and then exit on their own. They are therefore neither terminated nor waited
+// for.
 type helper int
 
 const (
 	noHelper helper = iota
 	nestedGuard
-	scriptHolder // the background process of 'lock hold' and its like
+	scriptHolder // the background process of 'lock hold' and similar commands
 )
 
-// enclosingEnd tells a nested guard that the job around it is ended. The guards of releases ignore it.
+// outerShutdownSignal notifies a nested watchdog that the outer job is being terminated. Watchdogs of older
+// zooctl versions ignore it.
 const enclosingEnd = syscall.SIGALRM
 
-// identity stays unique when the system gives a process id out again.
+// identity identifies a process even if its PID is reused.
 type identity struct {
 	pid   int
 	began time.Duration
@@ -51,31 +53,31 @@ func (p Process) ignores(s syscall.Signal) bool { return p.ignored&(1<<(s-1)) !=
 
 func (p Process) label() string { return p.Name + " (" + strconv.Itoa(max(p.PID, -p.PID)) + ")" }
 
-// family is the processes of a job.
+// processTree tracks the processes of a job.
 type family struct {
 	first, group int
-	unreported   []int               // groups that stand for an unknown one
-	roots        func() []int        // nil in a guard, where all children of the job's parent belong to it
+	unreported   []int               // candidates for the job's group if the watchdog died before reporting it
+	roots        func() []int        // lists the job's top-level PIDs; nil in a watchdog, where all children count
 	keeper       *keeper             // the parent of the job, or nil for this process
-	status       *syscall.WaitStatus // of the first process, once it has ended
-	leader       int                 // the dead leader of group, while it is not reaped
+	status       *syscall.WaitStatus // exit status of the main process, or nil while it runs
+	leader       int                 // PID of the group's zombie leader until it is reaped; see deadLeader
 	childless    bool                // the job's subreaper has no child left
 
 	witness     *Witness
 	wantWitness bool
-	terminal    bool             // the job has one
-	env         []string         // for witnesses
-	seen        []syscall.Signal // by the witness, or as stops of the first process; the supervisor empties it
+	terminal    bool             // the job has a controlling terminal
+	env         []string         // environment for signal sentinels
+	seen        []syscall.Signal // unreported signals that reached the sentinel or stopped the main process
 
 	terminated, refused map[identity]bool
-	hasSigterm          bool // the processes of this unit have got the next SIGTERM already, from somebody else
+	hasSigterm          bool // the SIGTERM being forwarded already reached the whole systemd unit
 }
 
-// event is a message of a keeper: the answer to an order, or a change of its children.
+// event is a message from a subreaper: the result of starting a job, or a state change of its children.
 type event struct {
-	errno        syscall.Errno // of the start
+	errno        syscall.Errno // why the start failed, or 0
 	first, group int32
-	status       syscall.WaitStatus // of the first process, if it has changed
+	status       syscall.WaitStatus // status of the main process, if changed is set
 	changed      bool
 	childless    bool
 }
@@ -129,15 +131,17 @@ func (f *family) recordWitness(s syscall.Signal, ended bool) {
 		f.seen = append(f.seen, s)
 	}
 	if ended {
-		// One that fails by itself, or is ended with the job, would be started again and again.
+		// Do not restart a sentinel that failed or was terminated with the job, or it would restart in a
+		// loop.
 		failed := s == 0 && !f.witness.dismissed
 		f.wantWitness = f.wantWitness && !failed && s != syscall.SIGTERM && s != syscall.SIGKILL
 		f.witness = nil
 	}
 }
 
-// witnessGroup returns the present process group of the first process, if a terminal may signal that. Otherwise the job
-// has its group to itself: it may wait until it is alone there, and its 'kill 0' is no stop of a unit.
+// sentinelGroup returns the process group for the signal sentinel. With a terminal, that is the main
+// process's current group. Otherwise the sentinel stays outside: the job may wait to be alone in its group,
+// and its 'kill 0' must not be mistaken for systemd stopping the unit.
 func (f *family) witnessGroup() int {
 	if !f.terminal {
 		return ownSession
@@ -148,8 +152,9 @@ func (f *family) witnessGroup() int {
 	return f.group
 }
 
-// isWitnessDone reports whether the witness has no more to show. The keys of a terminal matter only to the first
-// process. The stop of a unit may end that one before it reaches the witness and the others.
+// isSentinelDone reports whether the sentinel is in the wrong group or no longer needed. Keyboard signals
+// matter only while the main process runs. Without a terminal the sentinel stays longer, because systemd may
+// terminate the main process before it signals the sentinel and the others.
 func (f *family) isWitnessDone() bool {
 	if f.status == nil {
 		return f.witness.Group != f.witnessGroup()
@@ -157,10 +162,10 @@ func (f *family) isWitnessDone() bool {
 	return f.terminal || len(f.living(shutdown.Everyone)) == 0
 }
 
-// awaitsWitness reports whether the witness has been dismissed, and has not ended yet.
+// awaitsSentinel reports whether the sentinel was asked to exit and is still running.
 func (f *family) awaitsWitness() bool { return f.witness != nil && f.witness.dismissed }
 
-// maintainWitness keeps a witness in its group. A job runs without one too.
+// maintainSentinel starts or dismisses the sentinel as needed. The job continues if none can be started.
 func (f *family) maintainWitness() {
 	switch {
 	case f.witness != nil && f.isWitnessDone():
@@ -168,7 +173,7 @@ func (f *family) maintainWitness() {
 	case f.witness == nil && f.status == nil && f.wantWitness:
 		group := f.witnessGroup()
 		w, err := StartWitness(group, f.env)
-		if errors.Is(err, syscall.EPERM) { // the command has a session of its own, which a stop of its unit still reaches
+		if errors.Is(err, syscall.EPERM) { // the command is in its own Unix session, but systemd can still signal it
 			w, err = StartWitness(ownSession, f.env)
 		}
 		if f.wantWitness = err == nil; f.wantWitness {
@@ -179,16 +184,17 @@ func (f *family) maintainWitness() {
 
 func (f *family) killWitness() {
 	if f.witness != nil {
-		_ = syscall.Kill(f.witness.PID, syscall.SIGKILL) // it is a child
+		_ = syscall.Kill(f.witness.PID, syscall.SIGKILL) // signalling our own child cannot fail
 		f.witness.Finish()
 		f.witness = nil
 	}
 }
 
-// anyChild is the id by which wait4 takes every child.
+// anyChild makes wait4 wait for any child.
 const anyChild = -1
 
-// reapable returns the children to wait for. Outside a guard, other parts of the program have children too.
+// reapable returns the children to wait for. Outside a watchdog, other parts of the program have children
+// too.
 func (f *family) reapable() []int {
 	switch {
 	case f.keeper != nil:
@@ -213,8 +219,8 @@ func (f *family) inGroup(p Process) bool {
 	return p.Group == f.group || p.Group == f.first || slices.Contains(f.unreported, p.Group)
 }
 
-// left says what still runs after the first process. A walk can miss a process that forks meanwhile,
-// so the kernel's own word counts wherever it has one.
+// remaining reports which processes still run after the main process. A walk of the process tree can miss a
+// concurrent fork, so the results of wait4 and kill take precedence where available.
 func (f *family) left() shutdown.Left {
 	if f.status == nil || f.awaitsWitness() {
 		return shutdown.Left{Group: true, Any: true}
@@ -251,8 +257,8 @@ func (f *family) parent() int {
 	return os.Getpid()
 }
 
-// liveGroups returns those of the command's groups that have a process. Their leaders are gone when the
-// first process is, so a process with such an id is a stranger that has got it since.
+// liveGroups returns the command's process groups that are not empty. Their leaders are gone once the main
+// process has exited, so a process whose PID equals a group ID means that the ID has been reused.
 func (f *family) liveGroups() []int {
 	return slices.DeleteFunc([]int{f.group, f.first}, func(id int) bool {
 		return !groupExists(id) || (adoptsOrphans && f.status != nil && syscall.Kill(id, 0) != syscall.ESRCH)
@@ -261,7 +267,8 @@ func (f *family) liveGroups() []int {
 
 func groupExists(id int) bool { return id > 1 && syscall.Kill(-id, 0) != syscall.ESRCH }
 
-// processes returns the members, without a witness that has outlived the first process: it is no leftover.
+// processes returns the job's processes. After the main process exits it omits the sentinel, which must not
+// count as a leftover.
 func (f *family) processes() []Process {
 	return slices.DeleteFunc(f.members(), func(p Process) bool { return f.status != nil && f.witness != nil && p.PID == f.witness.PID })
 }
@@ -292,9 +299,9 @@ func (f *family) names(to shutdown.Target) (names []string) {
 	return names
 }
 
-// signal sends a signal, and returns the processes that have refused one for the first time. Where it
-// can, it signals a whole group: that also reaches a child that is being forked, and no script sees its
-// step end before it has the signal itself.
+// signal sends a signal and returns the processes for which permission was denied for the first time. Where
+// possible it signals a whole process group. That also reaches a child that is being forked, and a script
+// cannot see its child exit before it receives the signal itself.
 func (f *family) signal(send shutdown.Send) (refused []string) {
 	if f.terminated == nil {
 		f.terminated, f.refused = map[identity]bool{}, map[identity]bool{}
@@ -325,7 +332,7 @@ func (f *family) signal(send shutdown.Send) (refused []string) {
 	}
 	for _, p := range members {
 		if p.helper == nestedGuard && !p.nested && send.Final && send.To == shutdown.Everyone && !f.hasSigterm {
-			_ = syscall.Kill(p.PID, enclosingEnd) // it may have ended
+			_ = syscall.Kill(p.PID, enclosingEnd) // it may have exited
 		}
 	}
 	return refused
@@ -333,7 +340,7 @@ func (f *family) signal(send shutdown.Send) (refused []string) {
 
 func isFatal(s syscall.Signal) bool { return s == syscall.SIGKILL || shutdown.AsksToEnd(s) }
 
-// targets returns the processes that are to get a signal, and the groups that have no others.
+// targets returns the processes to signal, and the process groups that consist only of such processes.
 func (f *family) targets(send shutdown.Send, members []Process) (targets []Process, wholeGroups map[int]bool) {
 	wholeGroups = map[int]bool{f.group: true, f.first: true}
 	var spared []int
@@ -344,7 +351,7 @@ func (f *family) targets(send shutdown.Send, members []Process) (targets []Proce
 		}
 		switch {
 		case p.ended:
-		case p.helper != noHelper, !f.selects(send.To, p), p.nested && passedOn, // by the zooctl that runs it
+		case p.helper != noHelper, !f.selects(send.To, p), p.nested && passedOn, // the nested zooctl forwards the signal
 			send.Signal == syscall.SIGTERM && f.terminated[p.identity()]:
 			spared = append(spared, p.Group)
 		default:
@@ -358,8 +365,8 @@ func (f *family) targets(send shutdown.Send, members []Process) (targets []Proce
 	return targets, wholeGroups
 }
 
-// deliver sends s, and SIGCONT after a request to end, which a stopped process would not handle. The
-// process may have ended.
+// deliver sends s. A termination signal is followed by SIGCONT, because a stopped process would not handle
+// it. Errors are ignored since the process may have exited.
 func deliver(pid int, s syscall.Signal) {
 	_ = syscall.Kill(pid, s)
 	if shutdown.AsksToEnd(s) {

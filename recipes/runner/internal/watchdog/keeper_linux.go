@@ -10,22 +10,24 @@ import (
 	"unsafe"
 )
 
-// CanShare says whether a guard can run jobs side by side. The system calls of a keeper are written for these processors.
+// CanShare reports whether one watchdog can run jobs in parallel. The subreaper's raw system calls support
+// only these architectures.
 const CanShare = runtime.GOARCH == "amd64" || runtime.GOARCH == "arm64"
 
-// keeper is the parent and subreaper of one job at a time, in a guard that runs several: the kernel keeps their
-// orphans apart only by a process for each. A guard for each would cost six threads. A keeper is a fork of the
-// guard with one thread, see [orders.serve]. It decides nothing, and dies with the guard.
+// subreaper is the parent process of one job at a time in a shared watchdog. Each parallel job needs its own
+// subreaper so that its orphans can be told apart, and a full watchdog per job would cost six threads. A
+// subreaper is a single-threaded fork of the watchdog; see [sharedState.serve]. It makes no decisions and
+// dies with the watchdog.
 type keeper struct {
 	pid    int
-	memory []byte // shared with the keeper: orders, and then what they point to
+	memory []byte // shared mapping: a sharedState followed by the data that it points to
 	orders *orders
 	pipe   *os.File
 	events chan event
-	writer int // of pipe; the guard and its keepers share their descriptors
+	writer int // write end of pipe; the watchdog and its subreapers share one descriptor table
 }
 
-// spaceFor returns how much memory the orders for a job need.
+// spaceFor returns the shared memory size needed to start job.
 func spaceFor(job Job) int {
 	size := int(unsafe.Sizeof(orders{})) + len(job.Path) + len(job.Dir) + 8*wordSize
 	for _, texts := range [][]string{job.Argv, job.Env} {
@@ -38,11 +40,11 @@ func spaceFor(job Job) int {
 
 const wordSize = int(unsafe.Sizeof(uintptr(0)))
 
-// reaping lets one slot at a time wait for a killed keeper. Each such wait takes a thread, and many keepers are
-// killed just when the limit of processes allows no further one.
+// reapMu serializes waits for killed subreapers. Each wait occupies a thread, and many subreapers are killed
+// exactly when the process limit allows no more threads.
 var reaping sync.Mutex
 
-// startKeeper starts a keeper that has room for job, and for most others.
+// startSubreaper starts a subreaper with enough shared memory for job and for most later jobs.
 func startKeeper(job Job) (*keeper, error) {
 	memory, err := syscall.Mmap(-1, 0, spaceFor(job)+256<<10, syscall.PROT_READ|syscall.PROT_WRITE, syscall.MAP_SHARED|syscall.MAP_ANON)
 	if err != nil {
@@ -50,15 +52,15 @@ func startKeeper(job Job) (*keeper, error) {
 	}
 	ends, err := NewPipe()
 	if err != nil {
-		_ = syscall.Munmap(memory) // it was mapped
+		_ = syscall.Munmap(memory) // cannot fail for a valid mapping
 		return nil, err
 	}
-	_ = syscall.SetNonblock(ends[0], true) // it is open
+	_ = syscall.SetNonblock(ends[0], true) // cannot fail for an open descriptor
 	k := &keeper{
 		memory: memory, orders: (*orders)(unsafe.Pointer(&memory[0])),
 		pipe: os.NewFile(uintptr(ends[0]), "keeper"), writer: ends[1], events: make(chan event, 1),
 	}
-	go k.receive() // ends with stop
+	go k.receive() // runs until stop is called
 	o := k.orders
 	o.guard, o.events, o.fileLimit = uintptr(os.Getpid()), uintptr(k.writer), jobsFileLimit()
 	o.pageSize = uintptr(syscall.Getpagesize())
@@ -72,12 +74,12 @@ func startKeeper(job Job) (*keeper, error) {
 		return nil, errno
 	}
 	k.pid = int(pid)
-	_, _, _ = syscall.RawSyscall(syscall.SYS_MADVISE, uintptr(unsafe.Pointer(o)), uintptr(len(memory)), syscall.MADV_DONTFORK) // later keepers need none of it
+	_, _, _ = syscall.RawSyscall(syscall.SYS_MADVISE, uintptr(unsafe.Pointer(o)), uintptr(len(memory)), syscall.MADV_DONTFORK) // later subreapers must not inherit this mapping
 	return k, nil
 }
 
-// jobsFileLimit returns the limit of open files with which this process has started. Go has raised it, and
-// shows the old one only by restoring it for an exec, which fails here.
+// jobsFileLimit returns the open file limit that this process started with. Go raises the limit at startup
+// and restores it only for an exec, so this function attempts an exec that is bound to fail.
 var jobsFileLimit = sync.OnceValue(func() (original syscall.Rlimit) {
 	var raised syscall.Rlimit
 	_ = syscall.Getrlimit(syscall.RLIMIT_NOFILE, &raised) // the resource exists
@@ -100,7 +102,7 @@ func (k *keeper) receive() {
 
 func (k *keeper) hasRoomFor(job Job) bool { return spaceFor(job) <= len(k.memory) }
 
-// order has an idle keeper start a job. The next event is the answer.
+// startJob asks an idle subreaper to start a job. The next event carries the result.
 func (k *keeper) order(job Job) {
 	o := k.orders
 	free := arena{k.memory[unsafe.Sizeof(*o):]}
@@ -134,10 +136,10 @@ func (k *keeper) order(job Job) {
 	k.wake()
 }
 
-// arena hands out the memory behind the orders.
+// arena allocates from the shared memory that follows the sharedState.
 type arena struct{ rest []byte }
 
-// words returns n zeros. They are aligned as long as no text came before.
+// words allocates n zeroed words. For alignment, call it before cString.
 func (a *arena) words(n int) []uintptr {
 	words := unsafe.Slice((*uintptr)(unsafe.Pointer(&a.rest[0])), n)
 	clear(words)
@@ -145,7 +147,7 @@ func (a *arena) words(n int) []uintptr {
 	return words
 }
 
-// text returns the address of a C string.
+// cString copies s into the arena with a trailing NUL and returns its address.
 func (a *arena) text(s string) uintptr {
 	address := uintptr(unsafe.Pointer(&a.rest[0]))
 	a.rest[copy(a.rest, s)] = 0
@@ -155,7 +157,7 @@ func (a *arena) text(s string) uintptr {
 
 func (k *keeper) wake() { _ = syscall.Kill(k.pid, syscall.SIGCONT) }
 
-// lives reports whether the keeper has not been killed, and continues one that somebody has stopped.
+// isAlive reports whether the subreaper is alive, and resumes it if it was suspended.
 func (k *keeper) lives() bool {
 	if k.pid > 0 {
 		var status syscall.WaitStatus
@@ -170,10 +172,10 @@ func (k *keeper) lives() bool {
 	return k.pid > 0
 }
 
-// stop kills the keeper and waits for it. Its children then have another parent.
+// stop kills the subreaper and waits for it. Its children are reparented.
 func (k *keeper) stop() {
 	if k.pid > 0 {
-		_ = syscall.Kill(k.pid, syscall.SIGKILL) // it is a child
+		_ = syscall.Kill(k.pid, syscall.SIGKILL) // signalling our own child cannot fail
 		reaping.Lock()
 		reapClone(k.pid)
 		reaping.Unlock()
@@ -182,5 +184,5 @@ func (k *keeper) stop() {
 	_ = k.pipe.Close()
 	for range k.events { // until receive has ended
 	}
-	_ = syscall.Munmap(k.memory) // it was mapped
+	_ = syscall.Munmap(k.memory) // cannot fail for a valid mapping
 }

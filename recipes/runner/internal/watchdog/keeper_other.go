@@ -4,7 +4,7 @@ package watchdog
 
 import "syscall"
 
-// CanShare says whether a guard can run jobs side by side. Its keepers need Linux.
+// CanShare reports whether one watchdog can run jobs in parallel. That needs Linux subreapers.
 const CanShare = false
 
 type keeper struct {

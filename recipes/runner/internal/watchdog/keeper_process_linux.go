@@ -5,21 +5,22 @@ import (
 	"unsafe"
 )
 
-// This file runs in a keeper: a fork without Go's other threads, which must not enter the runtime. So nothing here
-// allocates or grows its stack, and all signals stay blocked.
+// The code in this file runs in a subreaper, a fork that lacks Go's other threads and must not enter the
+// runtime. Nothing here may allocate or grow the stack, and all signals stay blocked.
 
-// orders is the memory that a guard shares with a keeper. The guard writes to it only while the keeper has no job.
+// sharedState is the memory that a watchdog shares with a subreaper. The watchdog writes to it only while the
+// subreaper has no job.
 type orders struct {
-	guard, events uintptr // its process id; the pipe to it
-	awaited       uint64  // the signals that the keeper waits for
+	guard, events uintptr // the watchdog's PID, and the pipe to the watchdog
+	awaited       uint64  // mask of the signals that the subreaper waits for
 	name          [16]byte
 	pageSize      uintptr
 	fileLimit     syscall.Rlimit
 	pending       uint32   // 1 if job is to start
-	job           [12]call // from the fork to the exec of a command
+	job           [12]call // the system calls that start the command, from fork to exec
 
-	// The rest is the keeper's own.
-	mask   uint64 // of signals, for jobs
+	// The remaining fields are private to the subreaper.
+	mask   uint64 // signal mask for jobs
 	action [4]uint64
 	leader [2]call
 	status syscall.WaitStatus
@@ -29,7 +30,7 @@ type orders struct {
 type call struct{ trap, a, b, c, d uintptr }
 
 const (
-	joinGroup  = 1 // the place of setpgid in orders.job
+	joinGroup  = 1 // index of setpgid in sharedState.job
 	vforkFlags = syscall.CLONE_VM | syscall.CLONE_VFORK
 	setMask    = 2 // SIG_SETMASK
 	maskSize   = 8
@@ -43,7 +44,7 @@ func raw(trap, a, b, c, d uintptr) (uintptr, syscall.Errno) {
 	return result, errno
 }
 
-// do makes a system call whose failure changes nothing that the keeper could mend.
+// do makes a system call and ignores errors, from which the subreaper could not recover.
 //
 //go:nosplit
 //go:norace
@@ -52,7 +53,7 @@ func do(trap, a, b, c, d uintptr) uintptr {
 	return result
 }
 
-// fork starts the keeper.
+// fork starts the subreaper.
 //
 //go:nosplit
 //go:norace
@@ -76,8 +77,8 @@ func (o *orders) prepare() {
 		do(syscall.SYS_EXIT_GROUP, 0, 0, 0, 0)
 	}
 	do(syscall.SYS_PRCTL, setChildSubreaper, 1, 0, 0)
-	do(syscall.SYS_PRCTL, syscall.PR_SET_NAME, uintptr(unsafe.Pointer(&o.name)), 0, 0) // that of the forking thread may be zooctl
-	do(syscall.SYS_SETPGID, 0, 0, 0, 0)                                                // an enclosing zooctl then takes it for a guard
+	do(syscall.SYS_PRCTL, syscall.PR_SET_NAME, uintptr(unsafe.Pointer(&o.name)), 0, 0) // the forking thread may be named zooctl
+	do(syscall.SYS_SETPGID, 0, 0, 0, 0)                                                // so that an outer zooctl recognizes it as a watchdog
 	// A command must not run Go's handlers before its exec.
 	for s := uintptr(1); s <= 8*maskSize; s++ {
 		if do(syscall.SYS_RT_SIGACTION, s, 0, uintptr(unsafe.Pointer(&o.action)), maskSize); o.action[0] != ignored {
@@ -89,7 +90,7 @@ func (o *orders) prepare() {
 	o.leader[1].trap = syscall.SYS_EXIT_GROUP
 }
 
-// dropHeap frees the keeper's copy of the guard's heap, except for the pages of its stack.
+// dropHeap frees the subreaper's copy of the watchdog's heap, except for the pages of its stack.
 //
 //go:nosplit
 //go:norace
@@ -104,7 +105,7 @@ func (o *orders) dropHeap() {
 	}
 }
 
-// serve starts commands, reaps children, and passes signals on to the guard. It never returns.
+// serve starts commands, reaps children, and passes signals on to the watchdog. It never returns.
 //
 //go:nosplit
 //go:norace
@@ -149,14 +150,14 @@ func (o *orders) start() {
 // vfork makes the first call, a clone, and has the child make those after it, up to an exec or an exit. It returns the
 // child or 0, and sets event.errno.
 //
-// The child runs on the keeper's stack, while the keeper waits in the clone. One statement makes all calls, so the
-// child leaves the same return addresses there that the keeper needs.
+// The child runs on the subreaper's stack, while the subreaper waits in the clone. One statement makes all calls, so the
+// child leaves the same return addresses there that the subreaper needs.
 //
 //go:nosplit
 //go:norace
 //go:nocheckptr
 func (o *orders) vfork(first *call) uintptr {
-	const mostOfAChild = 2 // the result of dup3 for stderr
+	const mostOfAChild = 2 // the largest result in the child, from dup3 for stderr; larger values are PIDs
 	o.event.errno = 0
 	for c := first; ; {
 		switch result, errno := raw(c.trap, c.a, c.b, c.c, c.d); {
@@ -173,7 +174,7 @@ func (o *orders) vfork(first *call) uintptr {
 	}
 }
 
-// reap collects the children that have ended, and reports a change of the first process or the end of the last.
+// reap reaps exited children, and reports when the main process changes state or none is left.
 //
 //go:nosplit
 //go:norace

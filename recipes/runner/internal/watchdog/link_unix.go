@@ -10,14 +10,15 @@ import (
 	"syscall"
 )
 
-// maxFiles is the most descriptors that a message has.
+// maxFiles is the maximum number of file descriptors in a message.
 const maxFiles = 4
 
-// calling lets one link at a time make a system call; none of them blocks. On a busy machine Go starts a thread for
-// each call that is held up, and ends the program if the limit of processes forbids that.
+// syscallMu serializes the non-blocking system calls of all links. On a busy machine Go starts a thread for
+// each delayed call, and crashes if the process limit forbids that.
 var calling sync.Mutex
 
-// Link is one end of the socket between a guard and its owner. One goroutine may send while another receives.
+// Link is one end of the socket between a watchdog and the process that owns it. One goroutine may send while
+// another receives.
 type Link struct {
 	file     *os.File
 	raw      syscall.RawConn
@@ -25,10 +26,10 @@ type Link struct {
 	written  []byte
 }
 
-// NewLink returns the owner's end of a new link, and the descriptor of the guard's end. The link takes
-// a message of firstSize bytes before the guard reads.
+// NewLink returns the owner's end of a new link and the descriptor of the watchdog's end. The link can buffer
+// a message of firstSize bytes before the watchdog starts reading.
 func NewLink(firstSize int) (ours *Link, theirs int, err error) {
-	syscall.ForkLock.RLock() // macOS cannot make a socket close-on-exec at once
+	syscall.ForkLock.RLock() // macOS cannot set close-on-exec atomically
 	fds, err := syscall.Socketpair(syscall.AF_UNIX, syscall.SOCK_STREAM, 0)
 	if err == nil {
 		syscall.CloseOnExec(fds[0])
@@ -38,7 +39,7 @@ func NewLink(firstSize int) (ours *Link, theirs int, err error) {
 	if err != nil {
 		return nil, 0, err
 	}
-	const leastBuffer = 8 << 10 // of macOS
+	const leastBuffer = 8 << 10 // the default on macOS
 	if firstSize > leastBuffer/2 {
 		_ = syscall.SetsockoptInt(fds[0], syscall.SOL_SOCKET, syscall.SO_SNDBUF, firstSize+128<<10) // Linux has that much anyway
 		_ = syscall.SetsockoptInt(fds[1], syscall.SOL_SOCKET, syscall.SO_RCVBUF, firstSize+128<<10)
@@ -53,7 +54,7 @@ func openLink(fd int) *Link {
 	return l
 }
 
-// Close ends a call of Receive, too.
+// Close closes the link and unblocks Receive.
 func (l *Link) Close() error { return l.file.Close() }
 
 func (l *Link) closeForWriting() {

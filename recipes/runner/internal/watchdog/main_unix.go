@@ -10,23 +10,25 @@ import (
 	"syscall"
 )
 
-// title begins the command line of a guard. Users see it in ps, and a guard knows others by it.
+// title is the prefix of a watchdog's command line. It appears in ps, and watchdogs recognize each other by
+// it.
 const title = "guard of "
 
-// Title returns the command line for a guard of this process.
+// Title returns the command line for a watchdog of this process.
 func Title() string { return title + strconv.Itoa(os.Getpid()) }
 
-// ownerVariable makes a process a guard. It holds the id of the owner.
+// ownerVariable is the environment variable that makes a process a watchdog. It holds the owner's PID.
 const ownerVariable = "ZOOCTL_GUARD_OF"
 
-// settings are the variables by which Go's libraries and the login find, trust and reach the servers. A guard needs
-// them to close a session. It gets no others: who kills a job by a variable must spare its guard.
+// inheritedEnv lists the environment variables for TLS, DNS and Kerberos that a watchdog needs to close a
+// session. It inherits no others, so that a tool that kills a job's processes by matching a variable spares
+// the watchdog.
 var settings = []string{
 	"SSL_CERT_FILE", "SSL_CERT_DIR", "GODEBUG", "LOCALDOMAIN", "RES_OPTIONS", "HOSTALIASES",
 	"KRB5_CONFIG", "KRB5CCNAME", "KRB5_CLIENT_KTNAME", "USER", "LOGNAME",
 }
 
-// Environment returns the environment for a guard of this process.
+// Environment returns the environment for a watchdog of this process.
 func Environment() []string {
 	env := []string{ownerVariable + "=" + strconv.Itoa(os.Getpid()), "GOMAXPROCS=1"}
 	for _, name := range settings {
@@ -37,11 +39,11 @@ func Environment() []string {
 	return env
 }
 
-// The descriptors of a guard. Higher ones belong to the owner's caller, such as the job server of make,
-// and pass through to the job.
+// The file descriptors of a watchdog. Higher descriptors, such as make's job server, come from the owner's
+// caller and are passed on to the job.
 //
-// All guards of a session share a pipe with one byte in it. After the owner's death, each closes the
-// writing end when its job is over. The guard that gets the byte waits for the end of the pipe, and
+// All watchdogs of a ZooKeeper session share a pipe that holds a one-byte token. After the owner dies, each
+// watchdog closes the write end when its job is over. The watchdog that reads the token waits for EOF and
 // then closes the session.
 const (
 	linkFD     = 0
@@ -49,8 +51,8 @@ const (
 	jobsOverFD = 2 // the reading end
 )
 
-// TicketToClose is set in a guard that has to close the session of its dead owner. Only such a guard
-// continues to main.
+// SessionToClose is the encoded session handle if this process is a watchdog that must close its dead owner's
+// session. All other watchdogs exit before main.
 var TicketToClose = runIfGuard()
 
 func runIfGuard() string {
@@ -65,7 +67,8 @@ func runIfGuard() string {
 	return ticket
 }
 
-// serve runs jobs until the owner has died and all are over. It returns the ticket of the session, if that may be closed.
+// serve runs jobs until the owner has died and all jobs are over. It returns the session handle if the
+// session can safely be closed.
 func serve(owner int) (ticket string) {
 	becomeGuard()
 	link := openLink(linkFD)
@@ -92,7 +95,7 @@ func serve(owner int) (ticket string) {
 // receiveAll returns the requests of a link, until it is closed.
 func receiveAll(link *Link) <-chan Request {
 	requests := make(chan Request)
-	go func() { // ends with the link
+	go func() { // runs until the link is closed
 		defer close(requests)
 		for {
 			var r Request
@@ -107,17 +110,18 @@ func receiveAll(link *Link) <-chan Request {
 
 var handleStops sync.Once
 
-// allowStops lets a job ask for the terminal by stopping. tmux, and bash in $(…), pass the signals for that on as
-// ignored; exec resets a signal that is handled.
+// allowStops makes sure that SIGTTIN and SIGTTOU stop the job, which is how it requests the terminal. Under
+// tmux and in bash's $(…) these signals are inherited as ignored. Installing a handler makes exec reset them
+// to the default.
 func allowStops(job Job) {
 	if job.Terminal {
 		handleStops.Do(func() { signal.Notify(make(chan os.Signal, 1), syscall.SIGTTIN, syscall.SIGTTOU) })
 	}
 }
 
-// reporter returns a function that sends reports and never waits: an owner that is stopped reads none, and
-// its job must still be ended. If many are waiting, it drops those of which a job can cause any number.
-// After finish, the owner reads the end of the link.
+// reporter returns a function that sends reports without blocking, because a suspended owner reads nothing
+// and its job must still be terminated. When the queue is half full, it drops the kinds of report that a job
+// can trigger without limit. After finish, the owner reads EOF.
 func reporter(link *Link) (report func(Report), finish func()) {
 	waiting := make(chan Report, 128)
 	go func() { // ends after finish
@@ -134,11 +138,11 @@ func reporter(link *Link) (report func(Report), finish func()) {
 	}, sync.OnceFunc(func() { close(waiting) })
 }
 
-// relayed are the signals that a job may mean for zooctl when it signals its parent.
+// relayed lists the signals that a job may send to its parent in order to reach zooctl.
 var relayed = []syscall.Signal{syscall.SIGTERM, syscall.SIGINT, syscall.SIGHUP, syscall.SIGQUIT, syscall.SIGUSR1, syscall.SIGUSR2}
 
-// relaySignals passes signals on to the owner, for a job that signals its parent. One that the owner
-// was started to ignore stays ignored, also in the job.
+// relaySignals forwards signals to the owner, for jobs that signal their parent. A signal that the owner
+// inherited as ignored stays ignored, in the job too.
 func relaySignals(owner int) {
 	received := make(chan os.Signal, 8)
 	for _, s := range relayed {
@@ -146,7 +150,7 @@ func relaySignals(owner int) {
 			signal.Notify(received, s)
 		}
 	}
-	go func() { // ends with this process
+	go func() { // runs until this process exits
 		for s := range received {
 			if n, ok := s.(syscall.Signal); ok && os.Getppid() == owner {
 				_ = syscall.Kill(owner, n) // it may just have died
@@ -155,7 +159,8 @@ func relaySignals(owner int) {
 	}()
 }
 
-// isChosenToClose returns true in one guard of a session, when the jobs of all are over.
+// isChosenToClose waits until the jobs of all the session's watchdogs are over. It returns true only in the
+// watchdog that read the token.
 func isChosenToClose() (chosen bool) {
 	_ = syscall.Close(jobsLiveFD)
 	for {

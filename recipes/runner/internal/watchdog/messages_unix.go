@@ -9,19 +9,19 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner/internal/shutdown"
 )
 
-// RequestKind says what the owner of a job wants.
+// RequestKind is the type of a Request.
 type RequestKind int
 
 // The requests. Those for a job that is over are ignored.
 const (
-	KeepTicket RequestKind = iota // for the session, which the guard closes after the owner's death
-	Start                         // Job, under Lease
-	Renew                         // Lease
-	Forward                       // Signal
+	KeepTicket RequestKind = iota // store the session handle in Ticket, to close the session if the owner dies
+	Start                         // start Job under Lease
+	Renew                         // replace the deadlines with Lease
+	Forward                       // forward Signal to the job
 	End
-	Observe   // have a witness in the command's group
-	AddSlot   // serve the link in Job.Files too, whose jobs run beside others
-	CloseSlot // the last request on such a link
+	Observe   // start a signal sentinel for the command's process group
+	AddSlot   // serve the link in Job.Files as a slot for parallel jobs
+	CloseSlot // close the slot; the last request on its link
 )
 
 // Request is a message from the owner of a job.
@@ -29,7 +29,7 @@ type Request struct {
 	Kind   RequestKind
 	Ticket string
 	Job    Job
-	Lease  shutdown.Lease // by [Now]
+	Lease  shutdown.Lease // on the [Now] clock
 	Signal syscall.Signal
 }
 
@@ -38,24 +38,24 @@ type Job struct {
 	Path, Dir string
 	Argv, Env []string
 	Files     []int // stdin, stdout, stderr; and the terminal, if the job starts in its foreground
-	Terminal  bool  // the owner has one
-	Observed  bool  // it has a witness from its start
+	Terminal  bool  // the owner has a controlling terminal
+	Observed  bool  // start a signal sentinel together with the job
 	Rules     shutdown.Rules
 }
 
-// ReportKind says what has happened to a job.
+// ReportKind is the type of a Report.
 type ReportKind int
 
 // The reports. The last one of a job is Failed, Unfit or Over.
 const (
-	Failed      ReportKind = iota // to start, with Errno
-	Unfit                         // the guard has no keeper for the job, because of Errno
-	Started                       // as First, in Group, and below Keeper if that is not 0
-	Witnessed                     // Signal has reached the command's group or stopped the first process, before At
-	Changed                       // the first process has ended, with Status
-	Decided                       // Notice, which concerns Names
-	Unsignalled                   // the processes in Names may not be signalled
-	Over                          // since At; Status is that of the first process
+	Failed      ReportKind = iota // the command failed to start, with Errno
+	Unfit                         // the watchdog lacks a subreaper or descriptors for the job, because of Errno
+	Started                       // the command runs with PID First in Group; Keeper is its subreaper's PID, or 0
+	Witnessed                     // Signal reached the command's group or stopped the main process, before At
+	Changed                       // the main process exited with Status
+	Decided                       // the shutdown logic issued Notice about the processes in Names
+	Unsignalled                   // permission to signal the processes in Names was denied
+	Over                          // the job was over by At; Status is the main process's exit status
 )
 
 // Report is a message to the owner of a job.
@@ -65,11 +65,11 @@ type Report struct {
 	First, Group int
 	Keeper       int
 	Signal       syscall.Signal
-	At           time.Duration // by [Now]
+	At           time.Duration // on the [Now] clock
 	Status       syscall.WaitStatus
 	Notice       shutdown.Notice
 	Names        []string // "sleep (4711)"
-	Childless    bool     // with Over: no process is left, so the guard can take another job
+	Childless    bool     // with Over: no process is left, so the watchdog can take another job
 }
 
 func (r *Request) code(c *codec) {

@@ -20,8 +20,8 @@ func (f *family) members() (all []Process) {
 	}
 	children := childLister()
 	seen := map[int]bool{}
-	// A process whose parent ends during the walk moves up to the roots, so those are read again. A
-	// job that does that all the time must not keep the walk from ending.
+	// A process whose parent exits during the walk is reparented and becomes a root, so the roots are read
+	// again. The passes are limited because a job may do that continuously.
 	for range 4 {
 		var queue []found
 		for _, pid := range f.rootsBy(children) {
@@ -63,16 +63,16 @@ func (f *family) rootsBy(children func(int) []int) []int {
 	return children(f.parent())
 }
 
-// guardName is the name of a guard's process. It lacks "zooctl", so that the guard is left to end the
-// job after 'pkill -9 zooctl'.
+// processName is the watchdog's process name. It does not contain "zooctl", so the watchdog survives 'pkill
+// -9 zooctl' and can terminate the job.
 const guardName = "guard"
 
-// holderVariable is in the environment of a scriptHolder, also of those of releases.
+// holderVariable identifies the background process of 'lock hold', in older zooctl versions too.
 const holderVariable = "ZOOCTL_CHILD=background"
 
 func helperOf(p Process) helper {
 	switch {
-	case p.PID != p.Group: // both lead a group
+	case p.PID != p.Group: // both kinds of helper lead a process group
 		return noHelper
 	case IsGuard(p):
 		return nestedGuard
@@ -82,7 +82,7 @@ func helperOf(p Process) helper {
 	return noHelper
 }
 
-// IsGuard reports whether p is a guard, or a fork of one that has not called exec.
+// IsWatchdog reports whether p is a watchdog, or a fork of one that has not called exec.
 func IsGuard(p Process) bool {
 	line := readProc(p.PID, "cmdline")
 	if len(line) == 0 { // it is exiting
@@ -92,13 +92,13 @@ func IsGuard(p Process) bool {
 	return len(words) == 3 && words[0]+" "+words[1]+" " == title
 }
 
-// Children returns the children of a process, with those that have ended and are not reaped.
+// Children returns the children of a process, including zombies.
 func Children(pid int) []int { return childLister()(pid) }
 
 var listsChildren = sync.OnceValue(func() bool { return syscall.Access("/proc/thread-self/children", 0) == nil })
 
-// childLister returns a function that lists children. On a kernel without lists of them, it knows the
-// processes that exist now.
+// childLister returns a function that lists a process's children. If the kernel has no "children" files in
+// /proc, the function uses a snapshot of all processes taken now.
 func childLister() func(pid int) []int {
 	if listsChildren() {
 		return listedChildren
@@ -128,7 +128,7 @@ func ThreadsOf(user int) (threads int) {
 	for _, pid := range numbersIn("/proc") {
 		var tasks syscall.Stat_t
 		if syscall.Stat("/proc/"+strconv.Itoa(pid)+"/task", &tasks) == nil && int(tasks.Uid) == user {
-			threads += int(tasks.Nlink) - 2 // a folder for each, beside . and ..
+			threads += int(tasks.Nlink) - 2 // one subdirectory per thread, plus . and ..
 		}
 	}
 	return threads
@@ -172,8 +172,8 @@ func parseStat(text []byte) (p Process, ok bool) {
 	return p, err == nil
 }
 
-// isInOwnUnit reports whether systemd signals a process when it stops the unit of this one. 'su -' and
-// 'systemd-run --scope' move a job to another.
+// isInOwnUnit reports whether a process is in this process's systemd unit, and so is signalled when the unit
+// stops. 'su -' and 'systemd-run --scope' move a job to another unit.
 func isInOwnUnit(pid int) bool {
 	return isWithin(readProc(pid, "cgroup"), readProc(os.Getpid(), "cgroup"))
 }
@@ -195,13 +195,13 @@ func isWithin(inner, outer []byte) bool {
 // Environ returns the environment with which a process has started, or nothing.
 func Environ(pid int) []string { return splitAt(readProc(pid, "environ"), 0) }
 
-// hasProc reports whether /proc is mounted, and for the process ids of this program's namespace.
+// hasProc reports whether /proc is mounted and belongs to this program's PID namespace.
 var hasProc = sync.OnceValue(func() bool {
 	self, _ := os.Readlink("/proc/self")
 	return self == strconv.Itoa(os.Getpid())
 })
 
-// readProc returns a file about a process, or nothing.
+// readProc returns the contents of /proc/PID/name, or nil.
 func readProc(pid int, name string) []byte {
 	if !hasProc() {
 		return nil
@@ -210,7 +210,7 @@ func readProc(pid int, name string) []byte {
 	return text
 }
 
-// numbersIn returns those names in a folder that are numbers.
+// numbersIn returns the numeric entry names of a directory.
 func numbersIn(folder string) []int {
 	dir, err := os.Open(folder)
 	if err != nil {

@@ -2,8 +2,8 @@ package watchdog
 
 import "golang.org/x/sys/unix"
 
-// refusesSignals reports whether this process may not signal the group -pid. macOS also answers EPERM for a group
-// whose processes have ended and are not reaped yet, so one of them must refuse by itself.
+// isSignalDenied reports whether this process lacks permission to signal the group -pid. macOS also returns
+// EPERM for a group of zombies, so the members are checked individually.
 func refusesSignals(pid int) bool {
 	if unix.Kill(pid, 0) != unix.EPERM {
 		return false

@@ -11,20 +11,22 @@ import (
 	"github.com/zooctl/zooctl/internal/sys/ownprocess"
 )
 
-// slots are the further links of a guard whose jobs run side by side. Such a guard runs no job on its first link.
+// slots tracks the additional links of a watchdog that runs jobs in parallel. Such a watchdog runs no job on
+// its first link.
 type slots struct {
 	serving sync.WaitGroup
-	lostJob atomic.Bool // the keeper of a job and the owner were both killed
+	lostJob atomic.Bool // both a job's subreaper and the owner were killed
 }
 
 // serveSlots adds a slot for the first request and for each further one. After the owner's death it waits for the
 // slots, and reports whether each has seen its job end.
 func serveSlots(first Request, further <-chan Request) (allJobsEnded bool) {
-	leaveOrphansToOwner()        // which ends the job of a killed keeper, as that of a killed guard
-	ownprocess.ReserveThreads(3) // for system calls that a busy machine holds up
+	leaveOrphansToOwner()        // the owner terminates a job whose subreaper is killed
+	ownprocess.ReserveThreads(3) // for system calls that are delayed on a busy machine
 	var all slots
-	// The goroutine that initialises packages is locked to its thread. Each time it wakes, a busy machine may make
-	// Go start a thread, which is fatal at the limit of processes. So it only waits.
+	// This goroutine is initialising packages, so it is locked to its thread. On a busy machine each wakeup
+	// may make Go start a thread, which is fatal at the process limit. Another goroutine therefore does the
+	// work.
 	all.serving.Go(func() {
 		all.add(first)
 		for r := range further {
@@ -35,7 +37,7 @@ func serveSlots(first Request, further <-chan Request) (allJobsEnded bool) {
 	return !all.lostJob.Load()
 }
 
-// add serves the link that a request has brought.
+// add starts serving the link passed in an AddSlot request.
 func (all *slots) add(r Request) {
 	if fd := r.Job.Files[0]; fd >= 0 { // otherwise the owner finds the link closed
 		all.serving.Go(func() { all.serve(openLink(fd)) })
@@ -69,7 +71,8 @@ func (all *slots) serve(link *Link) {
 	_ = link.Close()
 }
 
-// startInKeeper returns the first report of a job in a slot, unless it sets lostJob.
+// startInSubreaper starts a job in a slot and returns the result. If the subreaper dies meanwhile, it sets
+// lostJob instead.
 func (s *Supervisor) startInKeeper(job Job, f *family) Report {
 	if s.keeper != nil && !(s.keeper.lives() && s.keeper.hasRoomFor(job)) {
 		s.stopKeeper()
@@ -87,7 +90,7 @@ func (s *Supervisor) startInKeeper(job Job, f *family) Report {
 		select {
 		case e := <-s.keeper.events:
 			if e.errno != 0 {
-				s.stopKeeper() // at a limit of processes, its place is needed
+				s.stopKeeper() // free a process in case the process limit was reached
 				return failure(Failed, e.errno)
 			}
 			f.keeper, f.first, f.group = s.keeper, int(e.first), int(e.group)

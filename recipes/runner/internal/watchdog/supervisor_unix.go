@@ -14,30 +14,31 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner/internal/shutdown"
 )
 
-// There is no event for a process that leaves its group, or for the end of another process's child.
+// Bounds of the polling interval. Polling is needed because no event occurs when a process leaves its group
+// or another process's child exits.
 const (
 	minPoll = 200 * time.Microsecond
 	maxPoll = 250 * time.Millisecond
 )
 
-// Supervisor runs one job at a time. In a guard, every child of the process, or of the supervisor's keeper, belongs
-// to the job.
+// Supervisor runs one job at a time. In a watchdog, every child of the process, or of the supervisor's
+// subreaper, belongs to the job.
 type Supervisor struct {
 	requests <-chan Request // closed when the owner has died
 	report   func(Report)
 	roots    func() []int
 	sigchld  chan os.Signal
-	enclosed chan os.Signal // gets enclosingEnd, in a guard
+	enclosed chan os.Signal // receives outerShutdownSignal; nil outside a watchdog
 
-	inSlot  bool    // its jobs have a keeper
-	keeper  *keeper // stays from one job to the next
-	lostJob bool    // its keeper was killed
+	inSlot  bool    // jobs run under a subreaper in a shared watchdog
+	keeper  *keeper // reused between jobs
+	lostJob bool    // the job's subreaper was killed
 
-	sigtermSeen time.Duration // when SIGTERM last ended a witness of this job
+	sigtermSeen time.Duration // when SIGTERM last killed this job's signal sentinel
 }
 
-// NewSupervisor returns a supervisor. Outside a guard, roots returns those children of this process
-// that belong to the job, and the supervisor must be closed.
+// NewSupervisor returns a supervisor. In a watchdog, roots is nil. Elsewhere roots returns the children of
+// this process that belong to the job, and the caller must close the supervisor.
 func NewSupervisor(requests <-chan Request, report func(Report), roots func() []int) *Supervisor {
 	s := &Supervisor{requests: requests, report: report, roots: roots, sigchld: make(chan os.Signal, 1)}
 	signal.Notify(s.sigchld, syscall.SIGCHLD)
@@ -71,15 +72,15 @@ func (s *Supervisor) Run(job Job, lease shutdown.Lease) {
 		return
 	}
 	if answer.Kind != Started {
-		f.killWitness() // before the owner may stop the guard
+		f.killWitness() // the owner may kill the watchdog once it has the report
 	}
 	if s.report(answer); answer.Kind == Started {
 		s.supervise(f, shutdown.New(job.Rules, lease))
 	}
 }
 
-// EndOrphans ends a job whose guard was killed. Its status is lost with the guard. group is 0 if the guard
-// had not yet answered the request to start the job.
+// TerminateOrphans terminates a job whose watchdog was killed. The job's exit status is lost. group is 0 if
+// the watchdog had not yet answered the start request.
 func (s *Supervisor) EndOrphans(group int, requested time.Time, rules shutdown.Rules, lease shutdown.Lease) {
 	f := &family{group: group, roots: s.roots, status: new(syscall.WaitStatus(syscall.SIGKILL))}
 	if group == 0 {
@@ -91,7 +92,7 @@ func (s *Supervisor) EndOrphans(group int, requested time.Time, rules shutdown.R
 	s.supervise(f, m)
 }
 
-// start returns the first report of a job.
+// start starts a job and returns a Started, Failed or Unfit report.
 func (s *Supervisor) start(job Job, f *family) Report {
 	if s.inGuard() {
 		defer closeAll(job.Files)
@@ -111,7 +112,7 @@ func (s *Supervisor) start(job Job, f *family) Report {
 	}
 	dieWithParent(attr.Sys, syscall.SIGKILL)
 	if s.inGuard() {
-		dieWithParent(attr.Sys, syscall.SIGTERM) // the owner does the rest
+		dieWithParent(attr.Sys, syscall.SIGTERM) // the owner terminates the remaining processes
 		if f.leader = deadLeader(); f.leader > 0 {
 			f.group, attr.Sys.Pgid = f.leader, f.leader
 			f.maintainWitness()
@@ -120,7 +121,7 @@ func (s *Supervisor) start(job Job, f *family) Report {
 	var err error
 	f.first, err = syscall.ForkExec(job.Path, job.Argv, attr)
 	f.group = cmp.Or(f.leader, f.first)
-	if err != nil || !job.Terminal { // an interactive shell leaves the group, and returns the terminal to it at its end
+	if err != nil || !job.Terminal { // otherwise keep the group: an interactive shell leaves it, but gives it the terminal on exit
 		f.reapLeader()
 	}
 	if err != nil {
@@ -144,7 +145,7 @@ func (s *Supervisor) supervise(f *family, m *shutdown.Machine) {
 	requests := s.requests
 	timer := time.NewTimer(time.Hour)
 	defer timer.Stop()
-	var polling time.Duration // since when
+	var polling time.Duration // when polling began
 	var events <-chan event
 	if f.keeper != nil {
 		events = f.keeper.events
@@ -208,11 +209,12 @@ func (s *Supervisor) apply(f *family, m *shutdown.Machine, r Request) {
 	}
 }
 
-// unitTime is how long after the owner's SIGTERM that of its job may come. systemd signals the main process of a
-// unit first, and then the others.
+// unitStopDelay is how much later than the owner the job may receive SIGTERM. systemd signals a unit's main
+// process first and then the others.
 const unitTime = 50 * time.Millisecond
 
-// jobGetsSigtermToo reports whether the sender of the owner's SIGTERM signals the job as well, as its witness shows.
+// jobGetsSigtermToo uses the signal sentinel to determine whether the sender of the owner's SIGTERM also
+// signalled the job.
 func (s *Supervisor) jobGetsSigtermToo(f *family, lease shutdown.Lease) bool {
 	began := Now()
 	end := began + leasetime.SameRequest
@@ -223,7 +225,7 @@ func (s *Supervisor) jobGetsSigtermToo(f *family, lease shutdown.Lease) bool {
 		if f.witness == nil || Now() >= end {
 			return false
 		}
-		if Now() >= began+unitTime { // on a busy machine only its end shows what it has got
+		if Now() >= began+unitTime { // on a busy machine, only the sentinel's exit status is conclusive
 			f.witness.dismiss()
 		}
 		time.Sleep(time.Millisecond)
@@ -233,7 +235,7 @@ func (s *Supervisor) jobGetsSigtermToo(f *family, lease shutdown.Lease) bool {
 	return true
 }
 
-// reportSignals reports the signals of a terminal that the job has got.
+// reportSignals reports the terminal signals that the job received.
 func (s *Supervisor) reportSignals(f *family) {
 	for _, seen := range f.seen {
 		switch seen {
@@ -246,8 +248,8 @@ func (s *Supervisor) reportSignals(f *family) {
 	f.seen = nil
 }
 
-// reportChanges reports what has happened to the job. The end of the first process comes after that of a
-// dismissed witness, which may have seen its cause.
+// reportChanges reports signals and the exit of the main process. The exit is held back until a dismissed
+// sentinel has exited, because the sentinel may have seen the signal that caused it.
 func (s *Supervisor) reportChanges(f *family, m *shutdown.Machine) {
 	s.reportSignals(f)
 	if f.status == nil || f.awaitsWitness() || m.HasFirstEnded() {

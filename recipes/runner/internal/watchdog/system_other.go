@@ -9,7 +9,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Only on Linux can a process other than the first adopt orphans. Elsewhere a job is its process group.
+// Only on Linux can a process other than PID 1 adopt orphans. Elsewhere a job is its process group.
 const (
 	adoptsOrphans = false
 	noSigpipe     = 0
@@ -31,7 +31,7 @@ func becomeGuard() {}
 
 func dieWithParent(*syscall.SysProcAttr, syscall.Signal) {}
 
-// deadLeader returns 0: the command leads its group, which keeps it from leaving that.
+// deadLeader returns 0, so the command leads its process group and cannot leave it with setsid.
 func deadLeader() int { return 0 }
 
 func reapClone(int) {}

@@ -9,9 +9,9 @@ import (
 // launchd becomes the parent of every orphan.
 const launchd = 1
 
-// unreportedGroups returns the process group of a job whose guard was killed before it could name the group. That
-// group is in this session, is younger than the request to start the job, and has no parent but launchd. There
-// are several if that has happened to several jobs at once.
+// unreportedGroups finds the process group of a job whose watchdog was killed before reporting it. A
+// candidate is in this Unix session, was started after the job was requested, and has no outside parent but
+// launchd. Several groups match if several jobs lost their watchdogs at once.
 func unreportedGroups(requested time.Time) (groups []int) {
 	all, _ := unix.SysctlKinfoProcSlice("kern.proc.all") // without the list nothing can be done
 	groupOf := make(map[int32]int32, len(all))

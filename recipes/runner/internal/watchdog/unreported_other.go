@@ -4,5 +4,5 @@ package watchdog
 
 import "time"
 
-// unreportedGroups returns nothing. On Linux, the owner adopts a job whose guard was killed.
+// unreportedGroups returns nil. On Linux, the owner adopts a job whose watchdog was killed.
 func unreportedGroups(time.Time) []int { return nil }

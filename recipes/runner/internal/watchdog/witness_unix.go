@@ -4,24 +4,28 @@ package watchdog
 
 import "syscall"
 
-// witnessScript waits for a line. bash would give up after TMOUT, and SIGQUIT would leave a core file.
+// sentinelScript waits for a line on stdin. It clears TMOUT so that bash does not time out, and traps SIGQUIT
+// to avoid a core file.
 const witnessScript = `trap 'exit 131' QUIT; TMOUT=; read witness` // not advice: a shell runs it
 
-// Witness is an idle process that shows which signals its process group gets: each stops or ends it. A terminal
-// signals a whole group, whatever the programs in it make of that. A witness ends with its parent.
+// Sentinel is an idle process that reveals which signals its process group receives, because each signal
+// stops or kills it. A terminal signals the whole group, so this works even if the other programs catch the
+// signal. A sentinel exits with its parent.
 //
-// It is a shell and not this program, so 'kill $(pidof zooctl)' does not pass for a signal to a job.
+// It runs a shell rather than this program, so that 'kill $(pidof zooctl)' is not mistaken for a signal to
+// the job.
 type Witness struct {
 	PID, Group int
 	input      int // the writing end of its stdin, or -1
 	dismissed  bool
 }
 
-// ownSession stands for the group of a witness that gets only what is sent to all processes, as to those of a unit.
+// ownSession is a group value that puts a sentinel in a new Unix session. There it receives only signals sent
+// to every process, as when systemd stops a unit.
 const ownSession = -1
 
-// StartWitness starts a witness in a process group of this session, or in its ownSession. With the
-// environment of a job, it is also found by those who look for the job by a variable, as Jenkins does.
+// StartSentinel starts a sentinel in the given process group, which may be ownSession. If env is the job's
+// environment, tools such as Jenkins that find a job by an environment variable signal the sentinel too.
 func StartWitness(group int, env []string) (*Witness, error) {
 	ends, err := NewPipe()
 	if err != nil {
@@ -45,7 +49,7 @@ func StartWitness(group int, env []string) (*Witness, error) {
 
 // NewPipe returns the reading and the writing end of a pipe that Go does not poll.
 func NewPipe() (ends [2]int, err error) {
-	syscall.ForkLock.RLock() // macOS cannot make a pipe close-on-exec at once
+	syscall.ForkLock.RLock() // macOS cannot set close-on-exec atomically
 	defer syscall.ForkLock.RUnlock()
 	if err = openPipe(ends[:]); err == nil {
 		syscall.CloseOnExec(ends[0])
@@ -54,11 +58,11 @@ func NewPipe() (ends [2]int, err error) {
 	return ends, err
 }
 
-// dismiss lets the witness end, after the signals that it has got so far.
+// dismiss asks the sentinel to exit. Signals that it has already received take effect first.
 func (w *Witness) dismiss() {
 	if !w.dismissed && w.input >= 0 {
 		w.dismissed = true
-		_, _ = syscall.Write(w.input, []byte{'\n'}) // it may have ended
+		_, _ = syscall.Write(w.input, []byte{'\n'}) // it may have exited
 	}
 }
 
@@ -69,7 +73,8 @@ func (w *Witness) closeInput() {
 	}
 }
 
-// next returns the signal that has stopped or ended the witness since the last call, or 0. A stopped one continues.
+// next returns the signal that stopped or killed the sentinel since the last call, or 0. It resumes a stopped
+// sentinel.
 func (w *Witness) next(waitOptions int) (s syscall.Signal, ended bool) {
 	var status syscall.WaitStatus
 	pid, err := syscall.Wait4(w.PID, &status, waitOptions|syscall.WUNTRACED, nil)
@@ -87,7 +92,7 @@ func (w *Witness) next(waitOptions int) (s syscall.Signal, ended bool) {
 
 func (w *Witness) interpret(status syscall.WaitStatus) (s syscall.Signal, ended bool) {
 	if by, stopped := stoppedBy(status); stopped {
-		_ = syscall.Kill(w.PID, syscall.SIGCONT) // it is a child
+		_ = syscall.Kill(w.PID, syscall.SIGCONT) // signalling our own child cannot fail
 		return by, false
 	}
 	w.closeInput()
@@ -97,10 +102,11 @@ func (w *Witness) interpret(status syscall.WaitStatus) (s syscall.Signal, ended 
 	return syscall.Signal(max(status.ExitStatus()-128, 0)), true
 }
 
-// Finish ends the witness, and returns the signal that had ended it before, or 0.
+// Finish makes the sentinel exit and waits for it. If a signal killed the sentinel first, Finish returns that
+// signal, and otherwise 0.
 func (w *Witness) Finish() syscall.Signal {
 	w.dismiss()
-	_ = syscall.Kill(w.PID, syscall.SIGCONT) // it is a child
+	_ = syscall.Kill(w.PID, syscall.SIGCONT) // signalling our own child cannot fail
 	for {
 		if s, ended := w.next(0); ended {
 			return s
